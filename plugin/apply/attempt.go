@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"context"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -20,6 +21,8 @@ type attempt struct {
 	step    step
 	tries   int // number of attempts, this one included
 	session Session
+	// work is the context of its reads, and requests that of its writes.
+	work, requests context.Context
 }
 
 // done says how an attempt ended.
@@ -62,7 +65,10 @@ func (r *run) begin(n *node) {
 		r.event(n, EventStarted, "")
 	}
 	r.inflight++
-	a := attempt{run: r, planned: n.planned, step: n.step, tries: n.tries, session: r.exec.Sessions[n.planned.Manifest]}
+	a := attempt{
+		run: r, planned: n.planned, step: n.step, tries: n.tries, session: r.exec.Sessions[n.planned.Manifest],
+		work: r.work, requests: r.requests,
+	}
 	go func() {
 		rep := a.make()
 		r.post(func() {

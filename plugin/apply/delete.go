@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"context"
 	"fmt"
 	"time"
 
@@ -37,7 +38,7 @@ func (a attempt) deleteObject() report {
 			return rep
 		}
 		gone, err := a.sendDelete(version)
-		if gone || a.missing(a.planned, err) {
+		if gone || a.missing(a.work, a.planned, err) {
 			return a.afterDeletion(rep)
 		}
 		if err != nil && !apierrors.IsConflict(err) {
@@ -92,7 +93,7 @@ func (a attempt) checkDeleted(rep *report, accepted bool) (live *unstructured.Un
 	o := a.planned
 	live, err := a.exec.Client.Get(a.work, o.Mapping, o.Ref.Namespace, o.Ref.Name)
 	switch {
-	case a.missing(o, err):
+	case a.missing(a.work, o, err):
 		*rep = a.afterDeletion(*rep)
 	case isUnserved(err):
 		*rep = a.retryUnserved(*rep, err)
@@ -162,13 +163,13 @@ func (a attempt) propagation() metav1.DeletionPropagation {
 // missing reports whether an object doesn't exist, or its kind isn't served any more. A server
 // that is starting, or a proxy, may answer 404 for any kind. The object would then leave the
 // record and stay in the cluster, so discovery has to confirm it.
-func (r *run) missing(o *plan.Object, err error) bool {
+func (r *run) missing(ctx context.Context, o *plan.Object, err error) bool {
 	switch {
 	case err == nil:
 		return false
 	case isUnserved(err):
 		r.exec.Client.InvalidateDiscovery()
-		_, err = r.exec.Client.Mapping(r.work, o.Ref.GroupKind(), o.Mapping.GVK.Version)
+		_, err = r.exec.Client.Mapping(ctx, o.Ref.GroupKind(), o.Mapping.GVK.Version)
 		return isUnserved(err)
 	default:
 		return apierrors.IsNotFound(err)

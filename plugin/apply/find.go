@@ -23,7 +23,7 @@ func (a attempt) find() report {
 	switch {
 	case err == nil:
 		rep.done, rep.answer = doneFound, live
-	case a.missing(o, err):
+	case a.missing(a.work, o, err):
 		rep.done, rep.err = donePassing, errNotMade
 	default:
 		return a.refusal(rep, err)

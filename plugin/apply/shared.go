@@ -18,7 +18,6 @@ func (r *run) settleShared(ctx context.Context, unsaved []string) []ObjectResult
 	var out []ObjectResult
 	ctx, cancel := savingContext(ctx)
 	defer cancel()
-	r.work, r.requests = ctx, ctx
 	saved := r.clock.Now()
 	for _, m := range r.plan.Manifests {
 		session := r.exec.Sessions[m.Name]
@@ -27,7 +26,7 @@ func (r *run) settleShared(ctx context.Context, unsaved []string) []ObjectResult
 		}
 		restored := false
 		for _, s := range slices.Concat(m.Shared, r.shared[m.Name]) {
-			result, left := r.settleOne(s, saved)
+			result, left := r.settleOne(ctx, s, saved)
 			if left {
 				session.Applied(s.Entry)
 				restored = true
@@ -48,10 +47,10 @@ func (r *run) settleShared(ctx context.Context, unsaved []string) []ObjectResult
 
 // settleOne deletes a shared object unless another record lists it. left says that the object
 // still exists and is in no record.
-func (r *run) settleOne(s plan.Shared, saved time.Time) (result ObjectResult, left bool) {
+func (r *run) settleOne(ctx context.Context, s plan.Shared, saved time.Time) (result ObjectResult, left bool) {
 	o := s.Object
-	a := attempt{run: r, planned: o, step: stepDelete, tries: maxHiccups}
-	switch manifest, err := r.others.claim(r.requests, o.Ref, saved); {
+	a := attempt{run: r, planned: o, step: stepDelete, tries: maxHiccups, work: ctx, requests: ctx}
+	switch manifest, err := r.others.claim(ctx, o.Ref, saved); {
 	case err != nil:
 		return ObjectResult{}, true
 	case manifest != "":

@@ -186,7 +186,7 @@ func (t *tracker) ask(n *node) {
 func (t *tracker) answer(n *node, o *plan.Object) {
 	r := t.run
 	u, err := r.exec.Client.Get(r.work, o.Mapping, o.Ref.Namespace, o.Ref.Name)
-	missing := r.missing(o, err)
+	missing := r.missing(r.work, o, err)
 	r.post(func() { t.answered(n, u, err, missing) })
 }
 
