@@ -58,7 +58,8 @@ func (s Streams) Run(ctx context.Context, c Container, command []string, input [
 	if err != nil {
 		return Output{}, fmt.Errorf("%s: %w", c, err)
 	}
-	ctx, stop := context.WithTimeoutCause(ctx, limit, errSlow)
+	deadline := time.Now().Add(limit)
+	ctx, stop := context.WithDeadlineCause(ctx, deadline, errSlow)
 	defer stop()
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -70,6 +71,9 @@ func (s Streams) Run(ctx context.Context, c Container, command []string, input [
 	}
 	err = executor.StreamWithContext(ctx, options)
 	o := Output{Stdout: out.taken(), Stderr: errOut.taken()}
+	if err != nil && !time.Now().Before(deadline) {
+		cancel(errSlow) // the connection has the same deadline, and may notice it first
+	}
 	if cause := context.Cause(ctx); cause != nil {
 		return o, interrupted(c, cause, limit, most)
 	}
