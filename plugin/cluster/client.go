@@ -84,6 +84,7 @@ func Connect(o Options) (*Client, error) {
 		flags.WrapConfigFn = func(cfg *rest.Config) *rest.Config {
 			cfg = dress(cfg, o, warnings)
 			cfg.Wrap(func(next http.RoundTripper) http.RoundTripper { return revalidated{next} })
+			renewToken(cfg, flags)
 			return cfg
 		}
 	}

@@ -251,6 +251,9 @@ func (t *tries) pause(ctx context.Context, err error) error {
 	if t.renewCredentials(err) {
 		return nil
 	}
+	if apierrors.IsUnauthorized(err) {
+		return fmt.Errorf("%w (the credentials have expired or aren't valid: log in again)", t.clean(err))
+	}
 	// retryable reads the server's text, and clean may remove parts of it.
 	asked, again := retryable(err, t.verb)
 	if !again || t.count >= unexplainedReads && isUnexplained(err) {
@@ -269,7 +272,7 @@ func (t *tries) pause(ctx context.Context, err error) error {
 }
 
 // renewCredentials allows one repetition after a 401, because a credential plugin
-// replaces an expired token when it sees that status.
+// replaces an expired token when it sees that status, and so does freshToken.
 func (t *tries) renewCredentials(err error) bool {
 	if t.renewed || !apierrors.IsUnauthorized(err) {
 		return false

@@ -1,0 +1,91 @@
+package cluster
+
+import (
+	"net/http"
+	"os"
+	"strings"
+	"sync"
+
+	"k8s.io/cli-runtime/pkg/genericclioptions"
+	"k8s.io/client-go/rest"
+	"k8s.io/klog/v2"
+)
+
+// freshToken reads the token again when the server has refused it. client-go reads a token file
+// once a minute, and a kubeconfig only at the start.
+type freshToken struct {
+	next http.RoundTripper
+	// read returns the present token, or "" if it has none.
+	read func() (string, error)
+
+	mu sync.Mutex
+	// fresh is sent in the place of the header stale.
+	stale, fresh string
+}
+
+// renewToken makes the clients of a config use a token that has replaced theirs.
+func renewToken(cfg *rest.Config, getter genericclioptions.RESTClientGetter) {
+	file, token, server := cfg.BearerTokenFile, cfg.BearerToken, cfg.Host
+	read := func() (string, error) {
+		text, err := os.ReadFile(file)
+		return strings.TrimSpace(string(text)), err
+	}
+	if file == "" {
+		if token == "" {
+			return
+		}
+		read = func() (string, error) { return tokenInKubeconfig(getter, token, server) }
+	}
+	cfg.Wrap(func(next http.RoundTripper) http.RoundTripper { return &freshToken{next: next, read: read} })
+}
+
+// tokenInKubeconfig returns the present token of the user who had the first one. That user must
+// still belong to the same server: the file may have been replaced by that of another cluster.
+func tokenInKubeconfig(getter genericclioptions.RESTClientGetter, first, server string) (string, error) {
+	loader := getter.ToRawKubeConfigLoader()
+	before, err := loader.RawConfig()
+	if err != nil {
+		return "", err
+	}
+	now, err := loader.ConfigAccess().GetStartingConfig()
+	if err != nil {
+		return "", err
+	}
+	for _, c := range now.Contexts {
+		was, is, at := before.AuthInfos[c.AuthInfo], now.AuthInfos[c.AuthInfo], now.Clusters[c.Cluster]
+		if was != nil && is != nil && at != nil && was.Token == first && is.Token != first && at.Server == server {
+			return is.Token, nil
+		}
+	}
+	return "", nil
+}
+
+// RoundTrip sends a request with the newest token. The caller repeats a refused request.
+func (f *freshToken) RoundTrip(req *http.Request) (*http.Response, error) {
+	given := req.Header.Get("Authorization")
+	f.mu.Lock()
+	if f.fresh != "" && given == f.stale {
+		req = req.Clone(req.Context())
+		req.Header.Set("Authorization", f.fresh)
+	}
+	f.mu.Unlock()
+	resp, err := f.next.RoundTrip(req)
+	if err == nil && resp.StatusCode == http.StatusUnauthorized {
+		f.replace(given)
+	}
+	return resp, err
+}
+
+func (f *freshToken) replace(stale string) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	switch token, err := f.read(); {
+	case err != nil: // its text may quote the file
+		klog.V(2).InfoS("the file with the token can't be read again")
+	case token != "":
+		f.stale, f.fresh = stale, "Bearer "+token
+	}
+}
+
+// WrappedRoundTripper gives client-go access to the wrapped transport.
+func (f *freshToken) WrappedRoundTripper() http.RoundTripper { return f.next }
