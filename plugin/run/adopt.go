@@ -72,12 +72,11 @@ func (r *writingRun) planAdoption(ctx context.Context, a Adoption) (*Planned, er
 	if err != nil {
 		return nil, err
 	}
-	p.addRecorded(rec, plan.Input{Objects: objects, DefaultNamespace: rec.DefaultNamespace})
+	p.addRecorded(rec.Without(otherEntries(rec, objects)), plan.Input{Objects: objects, DefaultNamespace: rec.DefaultNamespace})
 	planned, err := p.Plan(ctx, PlanOptions{Policy: r.Plan.Policy, Refresh: true})
 	if err != nil {
 		return nil, err
 	}
-	planned.Plan.Leftover = nil // the run isn't about other objects of the record
 	refuseChangedValues(planned.Plan)
 	if a.Tool == Helm {
 		namespace, _ := client.Namespace()
@@ -85,6 +84,19 @@ func (r *writingRun) planAdoption(ctx context.Context, a Adoption) (*Planned, er
 		announceTakeovers(planned.Plan, planned.takeovers, false)
 	}
 	return planned, nil
+}
+
+// otherEntries returns the recorded objects that aren't adopted. A plan would take them for objects
+// that have left the files.
+func otherEntries(rec *state.Record, adopted []object.Object) map[object.Ref]bool {
+	others := map[object.Ref]bool{}
+	for _, e := range rec.Entries {
+		others[e.Key.Ref()] = true
+	}
+	for _, o := range adopted {
+		delete(others, o.Ref())
+	}
+	return others
 }
 
 // refuseChangedValues refuses every write that would change values, not only the owner of fields.
