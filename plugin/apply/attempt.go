@@ -2,6 +2,7 @@ package apply
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -81,7 +82,10 @@ func (r *run) begin(n *node) {
 // make performs the step.
 func (a attempt) make() report {
 	if a.session != nil {
-		if err := a.session.Alive(); err != nil {
+		switch err := a.session.Hold(a.requests); {
+		case errors.Is(err, errStopped):
+			return report{done: doneStopped, planned: a.planned, step: a.step}
+		case err != nil:
 			return report{done: doneFailed, planned: a.planned, step: a.step, err: err}
 		}
 	}

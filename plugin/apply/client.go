@@ -31,15 +31,26 @@ type Writer interface {
 	Remove(ctx context.Context, m cluster.Mapping, namespace, name string, o cluster.DeleteOptions) (gone bool, err error)
 }
 
+// Lock is the lock of a manifest.
+type Lock interface {
+	// Alive returns an error if the lock may be lost. Hold first waits for a slow renewal. No
+	// write may start after an error of Hold.
+	Alive() error
+	Hold(ctx context.Context) error
+}
+
 // Session writes the record of one manifest during a run; *state.Session does.
 type Session interface {
-	// Alive returns an error if the lock may be lost. Then no write may start.
-	Alive() error
+	Lock
 	// WriteAhead records that these objects will be written.
 	WriteAhead(ctx context.Context, wanted []state.Key) error
 	// Applied and Removed note an outcome in memory. They can be called concurrently.
 	Applied(e state.Entry)
 	Removed(k state.Key)
+	// Failed notes that an object has failed.
+	Failed()
+	// Pending reports whether Save would write anything.
+	Pending(final bool) bool
 	// Save writes the record. final says that the manifest was applied completely.
 	Save(ctx context.Context, final bool, m state.Metadata) error
 }

@@ -218,7 +218,10 @@ func (r *run) handleKept(n *node, kept *prune.Kept) {
 		r.share(n.planned, kept)
 	}
 	outcome := OutcomeKept
-	if kept.Refused {
+	switch {
+	case kept.Unchecked:
+		outcome = OutcomeFailed
+	case kept.Refused:
 		outcome = OutcomeRefused
 	}
 	r.setOutcome(n, outcome, explanation{reason: kept.Reason})

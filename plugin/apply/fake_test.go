@@ -484,6 +484,12 @@ func (s *fakeSession) Alive() error {
 	return s.dead
 }
 
+func (s *fakeSession) Hold(context.Context) error { return s.Alive() }
+
+func (*fakeSession) Failed() {}
+
+func (*fakeSession) Pending(bool) bool { return true }
+
 func (s *fakeSession) WriteAhead(_ context.Context, wanted []state.Key) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -16,8 +16,8 @@ import (
 )
 
 const (
-	// saveTimeout limits the last save.
-	saveTimeout = time.Minute
+	// saveTimeout limits the last save. A webhook may delay each of its writes by 30 seconds.
+	saveTimeout = 3 * time.Minute
 	// interruptedSaveTimeout limits it after an interrupt, since the user waits for the end.
 	// Nothing is lost if it fails: the record names every object before it is written.
 	interruptedSaveTimeout = 10 * time.Second
@@ -106,6 +106,12 @@ func (r *run) save(ctx context.Context) (unsaved []string, err error) {
 			continue
 		}
 		metadata, complete := r.metadata(m.Name)
+		if r.hasFailed(m.Name) {
+			session.Failed()
+		}
+		if !session.Pending(complete) {
+			continue
+		}
 		if err := session.Save(ctx, complete, metadata); err != nil {
 			unsaved, failed = append(unsaved, m.Name), append(failed, &UnsavedError{Manifest: m.Name, Err: err})
 			continue
@@ -113,6 +119,13 @@ func (r *run) save(ctx context.Context) (unsaved []string, err error) {
 		r.send(Event{Type: EventSaved, Manifest: m.Name})
 	}
 	return unsaved, errors.Join(failed...)
+}
+
+// hasFailed reports whether an object of a manifest has failed.
+func (r *run) hasFailed(manifest string) bool {
+	return slices.ContainsFunc(r.nodes, func(n *node) bool {
+		return n.planned != nil && n.planned.Manifest == manifest && n.outcome == OutcomeFailed
+	})
 }
 
 // savingContext is the context of the last save. It ends some time after an interrupt.

@@ -76,6 +76,9 @@ func (a attempt) accept(rep *report, next *plan.Object) bool {
 		// A patch whose answer was lost has its content written, and the rest is ownership.
 		rep.planned = next
 		return false
+	case before.Op == plan.OpCreate && next.Op == plan.OpAdopt && next.Patch == nil:
+		rep.planned = next // another manifest has created it with the same content
+		return false
 	case before.Op == plan.OpCreate && before.Strategy.Create != rules.CreateUsual && mayReplan(next.Op):
 		rep.planned = next
 		rep.notes = append(rep.notes, "another user or a controller created it in the meantime; it is updated, as its create strategy says")
@@ -102,7 +105,7 @@ func mayReplan(op plan.Op) bool {
 func difference(before, after *plan.Object) string {
 	switch {
 	case before.Op == plan.OpCreate:
-		return "it was to be created and is there now"
+		return strings.TrimSuffix("it was to be created and is there now: "+after.Reason, ": ")
 	case after.Op == plan.OpCreate:
 		return "it is gone"
 	case after.Op != before.Op && after.Reason != "":

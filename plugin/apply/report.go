@@ -35,6 +35,12 @@ func (r *run) warn(n *node, text string) {
 	r.event(n, EventWarning, text)
 }
 
+// warnAbout reports a problem of a manifest.
+func (r *run) warnAbout(manifest, text string) {
+	r.warnings = append(r.warnings, text)
+	r.send(Event{Type: EventWarning, Manifest: manifest, Reason: text})
+}
+
 // eventSettled reports the outcome of an object, unless EventApplied was already its last event.
 func (r *run) eventSettled(n *node) {
 	t := settledType(n)

@@ -125,6 +125,7 @@ func (r *run) loop(ctx context.Context) {
 	if limit := r.exec.Policy.Timeout; limit > 0 {
 		r.after(limit, r.expire)
 	}
+	r.watchCredentials()
 	r.openRoots()
 	for r.unfinished() {
 		if ctx.Err() != nil && !r.interrupted {

@@ -36,7 +36,7 @@ func TestRunCreates(t *testing.T) {
 		assert.ElementsMatch(t, []string{"apply ConfigMap x/a", "apply ConfigMap x/b"}, h.cluster.matching(""), "one request each, nothing else")
 		for i, body := range h.cluster.bodies {
 			assert.NotContains(t, body["metadata"], "uid")
-			assert.NotContains(t, body["metadata"], "resourceVersion")
+			assert.Subset(t, body["metadata"], map[string]any{"resourceVersion": noVersion}, "the request can only create")
 			assert.False(t, h.cluster.options[i].Force)
 		}
 		assert.Equal(t, []string{"Applied", "Ready"}, h.told("a"))

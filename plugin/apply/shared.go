@@ -38,7 +38,7 @@ func (r *run) settleShared(ctx context.Context, unsaved []string) []ObjectResult
 		if restored {
 			metadata, complete := r.metadata(m.Name)
 			if err := session.Save(ctx, complete, metadata); err != nil {
-				r.warnings = append(r.warnings, fmt.Sprintf("manifest %s: objects that no record lists any more could not be recorded again: %v", m.Name, err))
+				r.warnAbout(m.Name, fmt.Sprintf("manifest %s: objects that no record lists any more could not be recorded again: %v", m.Name, err))
 			}
 		}
 	}
@@ -52,6 +52,7 @@ func (r *run) settleOne(ctx context.Context, s plan.Shared, saved time.Time) (re
 	a := attempt{run: r, planned: o, step: stepDelete, tries: maxHiccups, work: ctx, requests: ctx}
 	switch manifest, err := r.others.claim(ctx, o.Ref, saved); {
 	case err != nil:
+		r.warnAbout(o.Manifest, fmt.Sprintf("%s stays in the record, since the other records can't be read: %v", o.Ref, err))
 		return ObjectResult{}, true
 	case manifest != "":
 		return ObjectResult{}, false

@@ -31,11 +31,11 @@ func TestARecordThatCannotBeSaved(t *testing.T) {
 		},
 		"interrupted shortly before the end of patience": {
 			interruptAfter: saveTimeout - time.Second, want: saveTimeout, counts: Counts{Created: 2}, verdict: VerdictFailed,
-			message: "save the record of manifest m: the server did not take it within 1m0s",
+			message: "save the record of manifest m: the server did not take it within 3m0s",
 		},
 		"without an interrupt": {
 			interruptAfter: time.Hour, want: saveTimeout, counts: Counts{Created: 2}, verdict: VerdictFailed,
-			message: "save the record of manifest m: the server did not take it within 1m0s",
+			message: "save the record of manifest m: the server did not take it within 3m0s",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -60,11 +60,11 @@ func (a attempt) apply(o *plan.Object) (*unstructured.Unstructured, error) {
 	if o.Mapping.OnlyPut() {
 		return a.put(o, body, creates)
 	}
-	return a.exec.Client.Apply(a.requests, o.Mapping, body, cluster.ApplyOptions{
-		Force:      o.Force && !creates,
-		Manager:    a.exec.Policy.FieldManager,
-		Validation: a.exec.Policy.Validation,
-	})
+	options := cluster.ApplyOptions{Force: o.Force && !creates, Manager: a.exec.Policy.FieldManager, Validation: a.exec.Policy.Validation}
+	if creates {
+		return a.create(o, options)
+	}
+	return a.exec.Client.Apply(a.requests, o.Mapping, body, options)
 }
 
 // put writes an object of a kind that supports no patch.
@@ -90,7 +90,10 @@ func withPreconditions(body map[string]any, uid, version string) map[string]any 
 	if meta == nil {
 		meta = map[string]any{}
 	}
-	meta["uid"], meta["resourceVersion"] = uid, version
+	meta["resourceVersion"] = version
+	if uid != "" {
+		meta["uid"] = uid
+	}
 	body["metadata"] = meta
 	return body
 }

@@ -142,8 +142,8 @@ func (o *diffOptions) verdict(env *Env, r *plan.Report) error {
 	if unread > 0 {
 		env.warn(fmt.Sprintf("Secrets that could not be read and were not compared: %d", unread))
 	}
-	if failed := r.Failed(); len(failed) > 0 {
-		return exit(ExitDiffFailed, errors.Join(failed...))
+	if err := errors.Join(append(r.Failed(), plan.Unchecked(r.Leftover))...); err != nil {
+		return exit(ExitDiffFailed, err)
 	}
 	if r.Differs() && o.exitCode {
 		return &ExitError{Code: ExitFailed}

@@ -85,13 +85,23 @@ func (p Planner) refuseLost(ctx context.Context, w *candidate) error {
 	return nil
 }
 
-// joins reports whether a record lists a live object for the first time that another record has,
-// or had. The label of the new record is then written even if nothing else differs: a run of the
-// other manifest that is about to delete the object sees by its new version that it has changed.
+// refuseForeign refuses an object that has another owner according to the policy.
+func (p Planner) refuseForeign(o *Object) {
+	if p.Policy.Foreign == nil || o.Op == OpError {
+		return
+	}
+	if reason := p.Policy.Foreign(o); reason != "" {
+		o.Op, o.Patch, o.Status, o.Reason = OpRefuse, nil, nil, reason
+	}
+}
+
+// joins reports whether a record lists a live object for the first time. The label of the
+// record is then written even if nothing else differs: another manifest or an application
+// that is about to delete the object sees by its new version that it has changed.
 // The label of another tool is left alone.
-func (w *candidate) joins(own compare.Ownership, claim Claim) bool {
+func (w *candidate) joins(own compare.Ownership) bool {
 	label := labelsOf(w.out.Live)[state.PartOfLabel]
-	if w.label == "" || label == w.label || w.entry.ContentHash != "" || label == "" && claim.Manifest == "" {
+	if w.label == "" || label == w.label || w.entry.ContentHash != "" {
 		return false
 	}
 	path := fieldpath.MakePathOrDie("metadata", "labels", state.PartOfLabel)

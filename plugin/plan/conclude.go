@@ -13,7 +13,7 @@ import (
 // conclude adds what concerns the run as a whole: leftovers, deletions and
 // records that need a write.
 func (p Planner) conclude(ctx context.Context, out *Plan, inputs []Input, it items, found liveSet) {
-	leaving := leaving{plan: out, guards: p.guards(ctx, inputs, wantedUIDs(it.candidates)), gone: map[string][]state.Key{}, shared: map[string][]Shared{}}
+	leaving := leaving{plan: out, prunes: p.Policy.Prune, guards: p.guards(ctx, inputs, wantedUIDs(it.candidates)), gone: map[string][]state.Key{}, shared: map[string][]Shared{}}
 	for _, left := range it.removed {
 		leaving.conclude(left, found[left.ref])
 	}

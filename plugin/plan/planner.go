@@ -280,6 +280,7 @@ func (p Planner) decideExisting(ctx context.Context, w *candidate, live *unstruc
 		err := p.decideUpdate(ctx, w, ready)
 		if err == nil {
 			p.finishUpdate(ctx, w, ready)
+			p.refuseForeign(o)
 			return p.refuseLost(ctx, w)
 		}
 		if !errors.Is(err, errMoved) {

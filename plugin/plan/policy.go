@@ -44,6 +44,9 @@ type Policy struct {
 	// Strategies reads what the annotations of an object ask of a run, in the place of
 	// kapp's and ours; nil for those. An error is one of the object.
 	Strategies func(body map[string]any) (rules.Strategy, error)
+	// Foreign returns why a compared object must not be written because it has another owner,
+	// or "". It may be nil.
+	Foreign func(o *Object) string
 	// Excluded paths are judged by desired against last applied alone.
 	Excluded []fieldpath.Path
 }

@@ -59,6 +59,7 @@ func wantedUIDs(list []*candidate) map[types.UID]object.Ref {
 type leaving struct {
 	plan   *Plan
 	guards []prune.Filter
+	prunes bool
 	// gone and shared are fields of Manifest, by manifest.
 	gone   map[string][]state.Key
 	shared map[string][]Shared
@@ -86,7 +87,9 @@ func (l leaving) conclude(left *removedEntry, live *unstructured.Unstructured) {
 			l.share(left, live)
 		}
 	default:
-		out.Leftover = append(out.Leftover, leftover(left, kept.Reason))
+		stays := leftover(left, kept.Reason)
+		stays.unchecked = kept.Unchecked && l.prunes
+		out.Leftover = append(out.Leftover, stays)
 	}
 }
 

@@ -118,6 +118,8 @@ type Leftover struct {
 	Reason     string `json:"reason,omitempty"`
 	// Destroy: the run deletes what the record lists, whatever the files say.
 	Destroy bool `json:"destroy,omitempty"`
+	// unchecked is set if the run should prune the object and couldn't check whether it may.
+	unchecked bool
 }
 
 // Summary counts the operations and waits of a Report.

@@ -110,9 +110,21 @@ func (r *Report) Compared() (rest *Report, unread int) {
 		// read makes the answer no answer.
 		return o.Op == OpError && o.Unverified != "" && o.Kind == "Secret" && o.APIVersion == "v1"
 	})
-	if unread = len(r.Objects) - len(out.Objects); unread == 0 {
+	out.Leftover = slices.DeleteFunc(slices.Clone(r.Leftover), func(l Leftover) bool {
+		return l.unchecked && l.Kind == "Secret" && l.APIVersion == "v1"
+	})
+	if unread = len(r.Objects) - len(out.Objects) + len(r.Leftover) - len(out.Leftover); unread == 0 {
 		return r, 0
 	}
 	out.Summary = summarise(&out)
 	return &out, unread
+}
+
+// Unchecked returns an error if objects are left over because --prune couldn't check them.
+func Unchecked(leftover []Leftover) error {
+	all := slices.DeleteFunc(slices.Clone(leftover), func(l Leftover) bool { return !l.unchecked })
+	if len(all) == 0 {
+		return nil
+	}
+	return fmt.Errorf("--prune couldn't check %s, which the record keeps. %s %s: %s", count(len(all), "object"), all[0].Kind, all[0].Name, all[0].Reason)
 }

@@ -91,7 +91,9 @@ func TestPlanWithoutTheRightToReadOneKind(t *testing.T) {
 
 	report := got.Report(object.DefaultMasker())
 	rest, unread := report.Compared()
-	require.Equal(t, 1, unread)
+	require.Equal(t, 2, unread, "the desired Secret and the one to prune")
+	require.Error(t, Unchecked(report.Leftover))
+	require.NoError(t, Unchecked(rest.Leftover))
 	require.Zero(t, rest.Summary.Failed)
 	require.Equal(t, 1, rest.Summary.Create)
 	require.Len(t, report.Objects, 2, "the report itself stays whole")

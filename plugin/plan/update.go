@@ -35,7 +35,7 @@ func (p Planner) decideUpdate(ctx context.Context, w *candidate, ready prepared)
 	}
 	defer func() { o.refuseClaimed(claim, p.Policy.ForceConflicts) }()
 	e.takesOver = !o.Mapping.OnlyPut() && takesOver(o, e)
-	e.adopts = w.tracked && (e.takesOver || !o.Mapping.OnlyPut() && w.joins(e.ownership, claim))
+	e.adopts = w.tracked && (e.takesOver || !o.Mapping.OnlyPut() && w.joins(e.ownership))
 	if len(e.cmp.Findings) == 0 && !e.cmp.Suspect && !e.adopts {
 		o.Hidden = e.hiddenByRules()
 		return nil

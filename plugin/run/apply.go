@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
@@ -139,8 +141,21 @@ func (r *writingRun) explainUnsaved(result apply.Result, err error) error {
 	if result.Interrupted {
 		err = errors.Join(err, fmt.Errorf("interrupted: %s not started", Counted(len(result.Left), "object")))
 	}
-	return errors.Join(err, fmt.Errorf("what this run did is not recorded yet for manifest %s. Nothing is lost, since the record announces it: "+
-		"once the server answers, run the same command again; it goes on from there", strings.Join(result.Unsaved, ", ")))
+	return errors.Join(err, fmt.Errorf("what this run did is not recorded yet for manifest %s. %s", strings.Join(result.Unsaved, ", "), afterUnsaved(err)))
+}
+
+// afterUnsaved says what is known about a record that couldn't be saved, and what to do.
+func afterUnsaved(err error) string {
+	var moved *state.MovedError
+	var lost *state.LostError
+	switch {
+	case errors.As(err, &moved), errors.As(err, &lost) && lost.By != "":
+		return "Another user has changed the record or taken its lock, so it may lack objects of this run: run the same command again to record them"
+	case apierrors.IsUnauthorized(err):
+		return "The credentials have expired: log in, and run the same command again"
+	default:
+		return "The run listed its objects there before it wrote them: once the server accepts writes, run the same command again"
+	}
 }
 
 func (h *Host) reportCounts(c apply.Counts) {

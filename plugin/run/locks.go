@@ -117,7 +117,7 @@ func (l locks) sessions() map[string]apply.Session {
 const (
 	// unlockTimeout limits the time to release the locks, and interruptedUnlockTimeout does so
 	// after an interrupt. Locks also expire soon.
-	unlockTimeout            = 10 * time.Second
+	unlockTimeout            = time.Minute
 	interruptedUnlockTimeout = 3 * time.Second
 )
 

@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,7 +16,7 @@ import (
 // may end without an error.
 func (r *writingRun) mustEnd() (end bool, reason error) {
 	p := r.planned.Plan
-	refused, unwritable := refusals(p), unwritable(p)
+	refused, unwritable := cmp.Or(refusals(p), plan.Unchecked(p.Leftover)), unwritable(p)
 	moves := r.planned.refuseMoves()
 	switch {
 	case moves != nil && !r.ChangeNamespace:
@@ -76,6 +77,10 @@ func (r *writingRun) reportUnchanged() error {
 	}
 	if len(failed) > 0 {
 		return errors.Join(append(failed, errors.New("everything is as wanted and was applied before, but has failed"))...)
+	}
+	if left := r.planned.Plan.Leftover; len(left) > 0 && r.Plan.Policy.Prune {
+		r.host.say("Nothing was written. %s left over and not pruned: see above.", Counted(len(left), "object"))
+		return plan.Unchecked(left)
 	}
 	r.host.say("Nothing to do: everything is as wanted.")
 	return nil

@@ -2,6 +2,7 @@ package run
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -144,7 +145,7 @@ func (r *writingRun) write(ctx context.Context) error {
 	}
 	r.planned.finishTakeovers(ctx)
 	r.planned.printTexts(r.ShowSecrets)
-	return r.planned.runTests(ctx, r.planned.loaded.fileTests())
+	return errors.Join(r.planned.runTests(ctx, r.planned.loaded.fileTests()), plan.Unchecked(r.planned.Plan.Leftover))
 }
 
 // hasWork reports whether the run has anything to do. Destroy also deletes a record whose objects

@@ -152,7 +152,7 @@ func (r *writingRun) runHooks(ctx context.Context, held locks, manifest string, 
 	policy.WaitRules = r.planned.rules.WaitRules
 	runner := hooks.Runner{
 		Cluster: r.planned.client, Clock: r.host.Clock, Manifest: manifest, Record: r.planned.records[manifest], Namespace: namespace, Policy: policy, Logs: r.planned.client.Logs,
-		Alive: session.Alive, Report: report, Tell: func(text string) { r.host.say("%s", text) },
+		Lock: session, Report: report, Tell: func(text string) { r.host.say("%s", text) },
 	}
 	for _, h := range list {
 		if err := runner.Run(ctx, h.release, h.hooks, h.event); err != nil {

@@ -116,6 +116,7 @@ func (s *Store) newLease(manifest, operation string) (*lease, error) {
 		manifest: manifest,
 		holder:   s.Identity.holder(operation),
 		session:  hex.EncodeToString(name),
+		renewing: make(chan struct{}, 1),
 	}, nil
 }
 

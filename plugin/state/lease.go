@@ -30,9 +30,13 @@ type lease struct {
 	// failed is the error of the last renewal, if it failed. takenBy is the new holder.
 	failed  error
 	takenBy string
+	// took is the duration of the last successful write.
+	took time.Duration
+	// denials counts the renewals in a row whose credentials the server refused.
+	denials int
 
-	// renewing lets only one renewal run at a time.
-	renewing sync.Mutex
+	// renewing has room for one value. It lets only one renewal run at a time.
+	renewing chan struct{}
 	stop     context.CancelFunc
 	stopped  chan struct{}
 }
@@ -64,7 +68,18 @@ func (l *lease) body(found *unstructured.Unstructured, now time.Time) map[string
 func (l *lease) accept(u *unstructured.Unstructured, asked time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.live, l.renewed, l.failed = u, asked, nil
+	l.live, l.renewed, l.took, l.failed, l.denials = u, asked, l.clock.Since(asked), nil, 0
+}
+
+// nextTTL is the TTL for the next renewal. It grows if writes are slow, as behind a slow webhook,
+// so that two writes and the pause between them fit into two thirds of it.
+func (l *lease) nextTTL() time.Duration {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.took <= retryEvery {
+		return lockTTL
+	}
+	return lockTTL + 3*min(l.took, slowestWrite)
 }
 
 // isOurs reports whether this session wrote a Lease.
@@ -72,8 +87,9 @@ func (l *lease) isOurs(u *unstructured.Unstructured) bool {
 	return u.GetAnnotations()[AnnotationSession] == l.session
 }
 
-// alive returns an error if no write may start: another run has the Lease, or it couldn't be
-// renewed for two thirds of its TTL. It uses both the wall clock and the monotonic clock, which
+// alive returns an error if no write may start: another run has the Lease, the credentials
+// have expired, or it couldn't be renewed for two thirds of its TTL. The rest of the TTL is for
+// writes in flight. It uses both the wall clock and the monotonic clock, which
 // stops while a laptop sleeps.
 func (l *lease) alive() error {
 	l.mu.Lock()
@@ -83,7 +99,7 @@ func (l *lease) alive() error {
 	}
 	now := l.clock.Now()
 	since := max(now.Sub(l.renewed), now.Round(0).Sub(l.renewed.Round(0)))
-	if since > aliveFor {
+	if since > leaseTTL(l.live)*2/3 || l.denials >= maxDenials {
 		return &LostError{Manifest: l.manifest, Since: since, Err: l.failed}
 	}
 	return nil
@@ -105,7 +121,7 @@ func (l *lease) keep(ctx context.Context) {
 			case <-t.C():
 			}
 			next := renewEvery
-			if err := l.renew(ctx); err != nil {
+			if err := l.renew(ctx, always); err != nil {
 				next = retryEvery
 			}
 			t.Reset(next)
@@ -113,11 +129,37 @@ func (l *lease) keep(ctx context.Context) {
 	}()
 }
 
-// renew writes the Lease once. A save also calls it if the last renewal is too old.
-func (l *lease) renew(ctx context.Context) error {
-	l.renewing.Lock()
-	defer l.renewing.Unlock()
-	ctx, cancel := context.WithTimeout(ctx, renewEvery)
+// hold is alive, but it waits for renewals that are only slow. It may take two: the first slow one
+// still has the short TTL.
+func (l *lease) hold(ctx context.Context) error {
+	for i := 0; i < 2 && l.overdue(); i++ {
+		if err := l.renew(ctx, l.overdue); err != nil && ctx.Err() != nil {
+			return context.Cause(ctx)
+		}
+	}
+	return l.alive()
+}
+
+// overdue reports whether the last renewal is too old although none has failed.
+func (l *lease) overdue() bool {
+	var lost *LostError
+	return errors.As(l.alive(), &lost) && lost.By == "" && lost.Err == nil
+}
+
+func always() bool { return true }
+
+// renew waits for a renewal in flight. Then it writes the Lease once, if that is still needed.
+func (l *lease) renew(ctx context.Context, needed func() bool) error {
+	select {
+	case l.renewing <- struct{}{}:
+		defer func() { <-l.renewing }()
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+	if !needed() {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, slowestWrite)
 	defer cancel()
 
 	live, lost := l.state()
@@ -142,6 +184,9 @@ func (l *lease) touch(ctx context.Context, live *unstructured.Unstructured) erro
 	next := live.DeepCopy()
 	next.SetManagedFields(nil) // absent: the server keeps them
 	if err := unstructured.SetNestedField(next.Object, asked.UTC().Format(microFormat), "spec", "renewTime"); err != nil {
+		return err
+	}
+	if err := unstructured.SetNestedField(next.Object, int64(l.nextTTL()/time.Second), "spec", "leaseDurationSeconds"); err != nil {
 		return err
 	}
 	u, err := l.client.Update(ctx, leases(), next.Object, cluster.WriteOptions{Manager: fieldManager})
@@ -179,6 +224,9 @@ func (l *lease) fail(err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.failed = err
+	if apierrors.IsUnauthorized(err) {
+		l.denials++
+	}
 }
 
 func (l *lease) lose(to string) error {

@@ -32,7 +32,7 @@ func TestLiveLock(t *testing.T) {
 	second.Clock, second.Wait = clock, 0
 	second.OnWait = func(Lock) {
 		theirs.SetTime(theirs.Now().Add(time.Second)) // the same time again would be no write to the server
-		assert.NoError(t, first.lease.renew(context.Background()))
+		assert.NoError(t, first.lease.renew(context.Background(), always))
 	}
 	stop := ticking(clock, pollEvery)
 	_, err = second.Begin(t.Context(), manifest, "state sync")
@@ -47,16 +47,16 @@ func TestLiveLock(t *testing.T) {
 	taken, err := second.Begin(t.Context(), manifest, "state sync")
 	stop()
 	require.NoError(t, err)
-	require.Error(t, first.lease.renew(t.Context()))
+	require.Error(t, first.lease.renew(t.Context(), always))
 	var lost *LostError
 	require.ErrorAs(t, first.Alive(), &lost)
 	assert.Equal(t, second.Identity.holder("state sync"), lost.By)
 	require.NoError(t, first.End(t.Context()))
-	require.NoError(t, taken.lease.renew(t.Context()))
+	require.NoError(t, taken.lease.renew(t.Context(), always))
 	require.NoError(t, taken.Alive(), "the end of the first took nothing away")
 
 	require.NoError(t, second.Unlock(t.Context(), manifest, true))
-	require.Error(t, taken.lease.renew(t.Context()))
+	require.Error(t, taken.lease.renew(t.Context(), always))
 	require.ErrorAs(t, taken.Alive(), &lost)
 	require.NoError(t, taken.End(t.Context()))
 }

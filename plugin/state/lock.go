@@ -15,9 +15,11 @@ const (
 	renewEvery = lockTTL / 3
 	// retryEvery is the pause after a failed renewal.
 	retryEvery = lockTTL / 15
-	// aliveFor is the time after a renewal in which the holder may start writes. The rest of the
-	// TTL is for writes in flight.
-	aliveFor = lockTTL * 2 / 3
+	// slowestWrite limits a renewal. The server waits up to 30 seconds for a webhook.
+	slowestWrite = 40 * time.Second
+	// maxDenials is the number of renewals with refused credentials that end a run. The first one
+	// may meet credentials that are just being replaced.
+	maxDenials = 2
 	// firstPoll is the first pause between two reads of a held Lease. It doubles up to pollEvery.
 	pollEvery = lockTTL / 15
 	firstPoll = lockTTL / 120

@@ -16,6 +16,9 @@ import (
 	testingclock "k8s.io/utils/clock/testing"
 )
 
+// aliveFor is the time after a fast renewal in which the holder may start writes.
+const aliveFor = lockTTL * 2 / 3
+
 // held is somebody else's Lease. Its times are years off, as a wrong clock's would
 // be: nothing may depend on them.
 func held(f *fakeCluster, name, holder, renewed string) {
@@ -382,7 +385,7 @@ func TestAliveEndsAfterTwoThirdsOfTheTTL(t *testing.T) {
 // slept: meanwhile the lock may be somebody else's.
 func TestAliveMindsTheWallClock(t *testing.T) {
 	t.Parallel()
-	l := &lease{manifest: "m", clock: testingclock.NewFakeClock(testTime)}
+	l := &lease{manifest: "m", clock: testingclock.NewFakeClock(testTime), live: &unstructured.Unstructured{}}
 	l.renewed = testTime.Add(-aliveFor - time.Second).Round(0)
 	require.Error(t, l.alive())
 	l.renewed = testTime.Add(-aliveFor)
@@ -407,7 +410,7 @@ func TestLostToAnotherHolder(t *testing.T) {
 			s := newStore(f)
 			session := begin(t, s, "m")
 			c.change(f)
-			require.Error(t, session.lease.renew(t.Context()))
+			require.Error(t, session.lease.renew(t.Context(), always))
 			var lost *LostError
 			require.ErrorAs(t, session.Alive(), &lost)
 			assert.Equal(t, c.by, lost.By)
@@ -444,12 +447,12 @@ func TestLeaseAnswersLost(t *testing.T) {
 
 	session := begin(t, newStore(f), "m")
 	lose("update")
-	require.ErrorIs(t, session.lease.renew(t.Context()), gone)
-	require.NoError(t, session.lease.renew(t.Context()), "our own version of a moment ago")
+	require.ErrorIs(t, session.lease.renew(t.Context(), always), gone)
+	require.NoError(t, session.lease.renew(t.Context(), always), "our own version of a moment ago")
 	require.NoError(t, session.Alive())
 
 	lose("update")
-	require.ErrorIs(t, session.lease.renew(t.Context()), gone)
+	require.ErrorIs(t, session.lease.renew(t.Context(), always), gone)
 	require.NoError(t, session.End(t.Context()))
 	assert.Empty(t, f.names("Lease"), "released in the version that is there")
 }

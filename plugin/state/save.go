@@ -30,10 +30,7 @@ const ResultFailed = "failed"
 func (s *Session) Save(ctx context.Context, final bool, m Metadata) error {
 	s.saving.Lock()
 	defer s.saving.Unlock()
-	s.mu.Lock()
-	pending := s.draft.dirty() || s.bodiesDirty || s.announced || final && s.touched
-	s.mu.Unlock()
-	if !pending {
+	if !s.Pending(final) {
 		return nil
 	}
 	if err := s.holdLock(ctx); err != nil {
@@ -54,11 +51,18 @@ func (s *Session) Save(ctx context.Context, final bool, m Metadata) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.announced = false
+	s.announced, s.failed = false, false
 	if final {
 		s.touched = false
 	}
 	return nil
+}
+
+// Pending reports whether Save would write anything.
+func (s *Session) Pending(final bool) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.draft.dirty() || s.bodiesDirty || s.announced || s.failed || final && s.touched
 }
 
 // holdLock checks the lock before a save. If the server was unavailable for longer than the TTL,
@@ -67,7 +71,7 @@ func (s *Session) holdLock(ctx context.Context) error {
 	if s.lease.alive() == nil {
 		return nil
 	}
-	if err := s.lease.renew(ctx); err != nil {
+	if err := s.lease.renew(ctx, func() bool { return s.lease.alive() != nil }); err != nil {
 		return s.lease.alive()
 	}
 	return nil

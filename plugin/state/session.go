@@ -30,9 +30,11 @@ type Session struct {
 	begun bool
 	// announced says that the record in the cluster shows this run as running.
 	announced bool
-	parts     []bodyPart
-	info      RunInfo
-	notes     []string
+	// failed says that the failure of this run has to be recorded.
+	failed bool
+	parts  []bodyPart
+	info   RunInfo
+	notes  []string
 
 	// saving lets only one save run at a time.
 	saving sync.Mutex
@@ -93,8 +95,20 @@ func (s *Session) load(ctx context.Context, manifest string, fresh bool) error {
 func (s *Session) Record() *Record { return s.record }
 
 // Alive returns a *LostError if another run has the lock, or if the lock couldn't be renewed for
-// two thirds of its TTL. Then no write may start, so call Alive before every write.
+// two thirds of its TTL. It makes no request.
 func (s *Session) Alive() error { return s.lease.alive() }
+
+// Hold is Alive, but it first waits for a renewal that is slow. No write may start after an error,
+// so call Hold before every write.
+func (s *Session) Hold(ctx context.Context) error { return s.lease.hold(ctx) }
+
+// Failed notes that an object has failed. Save then records the run even if no entry has changed.
+// The run of a saved plan is an exception: a new version of the record would outdate the plan.
+func (s *Session) Failed() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.failed = s.record.Exists && s.info.PlanDigest == ""
+}
 
 // Describe sets the facts about this run that are saved with the record.
 func (s *Session) Describe(info RunInfo) {
@@ -165,7 +179,8 @@ func (s *Session) addNotes(notes ...string) {
 // still valid. Changes that weren't saved are lost.
 func (s *Session) End(ctx context.Context) error {
 	if err := s.lease.release(ctx); err != nil {
-		return fmt.Errorf("unlocking manifest %q: %w (the lock ends by itself after %s)", s.draft.manifest, err, lockTTL)
+		live, _ := s.lease.state()
+		return fmt.Errorf("unlocking manifest %q: %w (the lock ends by itself after %s)", s.draft.manifest, err, leaseTTL(live))
 	}
 	return nil
 }

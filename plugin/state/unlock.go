@@ -64,7 +64,7 @@ func (s *Store) watchDead(ctx context.Context, manifest string, u *unstructured.
 		if watched.alive || leaseHolder(u) != first {
 			return nil, &LockedError{Lock: readLock(manifest, u)}
 		}
-		if watched.unchangedFor(s.clock().Now()) > renewEvery+retryEvery {
+		if watched.unchangedFor(s.clock().Now()) > leaseTTL(u)/3+retryEvery {
 			break
 		}
 		if err := sleep(ctx, s.clock(), watched.pause()); err != nil {

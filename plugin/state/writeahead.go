@@ -21,7 +21,7 @@ func (s *Session) WriteAhead(ctx context.Context, wanted []Key) error {
 				k.Ref(), s.draft.manifest, k.Manifest)
 		}
 	}
-	if err := s.Alive(); err != nil {
+	if err := s.Hold(ctx); err != nil {
 		return err
 	}
 	s.saving.Lock()

@@ -59,6 +59,9 @@ type Kept struct {
 	// Refused means that the deletion was wanted and the user can allow it, so a
 	// run that ends with it is not complete.
 	Refused bool
+	// Unchecked means that the filter couldn't read what it needs. A run that should delete the
+	// object has then failed.
+	Unchecked bool
 }
 
 // Filter is one reason to keep objects.

@@ -33,17 +33,26 @@ func ownerMarks() []ownerMark {
 // Name is "taken-over".
 func (TakenOver) Name() string { return "taken-over" }
 
-// Keep looks for the mark of another tool. The marks of the entry are of the Helm release that the
-// run takes over.
+// Keep looks for the mark of another tool.
 func (f TakenOver) Keep(c Candidate) *Kept {
+	tool, mark := f.Owner(c)
+	if tool == "" {
+		return nil
+	}
+	return &Kept{Reason: fmt.Sprintf("it belongs to %s now (%s): it is left alone and leaves the record", tool, mark), Forget: true}
+}
+
+// Owner returns the other tool that has marked an object, and its mark. Both are empty if there is
+// no such tool. The marks of the entry are those of our own release.
+func (f TakenOver) Owner(c Candidate) (tool, mark string) {
 	for _, m := range ownerMarks() {
 		value, _, _ := unstructured.NestedString(c.Live, "metadata", m.field, m.key)
 		if value == "" || m.key == state.PartOfLabel && value == c.Entry.Label || value == c.Entry.Marks[m.key] || f.wrote(c.Live, m) {
 			continue
 		}
-		return &Kept{Reason: fmt.Sprintf("it belongs to %s now (%s: %s): it is left alone and leaves the record", m.tool, m.key, value), Forget: true}
+		return m.tool, m.key + ": " + value
 	}
-	return nil
+	return "", ""
 }
 
 // wrote reports whether our field manager owns a mark.

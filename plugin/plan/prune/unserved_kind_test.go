@@ -13,7 +13,7 @@ import (
 func TestUnservedKind(t *testing.T) {
 	assert.Nil(t, UnservedKind{}.Keep(Candidate{}))
 	got := First([]Filter{UnservedKind{}}, Candidate{Entry: Entry{Unserved: errors.New("the API group is away")}})
-	assert.Equal(t, &Kept{Filter: "unserved-kind", Reason: "its kind can't be looked up: the API group is away"}, got, "it stays listed")
+	assert.Equal(t, &Kept{Filter: "unserved-kind", Reason: "its kind can't be looked up: the API group is away", Unchecked: true}, got, "it stays listed")
 }
 
 func TestUnservedKindIsDroppedOnRequest(t *testing.T) {

@@ -53,7 +53,7 @@ func (h *hook) execute(ctx context.Context, p *plan.Plan) error {
 	}
 	executor := apply.Executor{
 		Client: h.Cluster, Clock: h.Clock, Logs: h.Logs, Policy: policy, Events: h.report,
-		Sessions: map[string]apply.Session{h.Manifest: unrecorded{h.Alive}},
+		Sessions: map[string]apply.Session{h.Manifest: unrecorded{h.Lock}},
 	}
 	result, err := executor.Run(ctx, p, graph)
 	if err != nil {
@@ -86,12 +86,11 @@ func failure(ctx context.Context, o apply.ObjectResult) error {
 }
 
 // unrecorded is a session that only watches the lock: records don't list hooks.
-type unrecorded struct{ alive func() error }
+type unrecorded struct{ apply.Lock }
 
-// Alive returns an error once the lock may be lost.
-func (u unrecorded) Alive() error { return u.alive() }
-
-// WriteAhead, Applied, Removed and Save do nothing.
+// The methods that would change the record do nothing.
+func (unrecorded) Failed()                                          {}
+func (unrecorded) Pending(bool) bool                                { return false }
 func (unrecorded) WriteAhead(context.Context, []state.Key) error    { return nil }
 func (unrecorded) Applied(state.Entry)                              {}
 func (unrecorded) Removed(state.Key)                                {}

@@ -38,8 +38,8 @@ type Runner struct {
 	Policy apply.Policy
 	// Logs reads logs of failed Pods; may be nil.
 	Logs apply.LogReader
-	// Alive returns an error once the lock of the manifest may be lost.
-	Alive func() error
+	// Lock is the lock of the manifest.
+	Lock apply.Lock
 	// Report receives the events of each hook; may be nil.
 	Report func(apply.Event)
 	// Tell receives messages for the user; may be nil.

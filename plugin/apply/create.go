@@ -1,0 +1,42 @@
+package apply
+
+import (
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+)
+
+// noVersion is a resourceVersion that no object has. The server ignores the version when an apply
+// creates an object, so an apply with this one can only create.
+const noVersion = "1"
+
+// create applies a new object. All manifests have one field manager, and so have all applications.
+// The server would thus see no conflict if another one has created the object since the plan.
+// create returns a conflict then. An object without such an owner is merged, as by any apply.
+func (a attempt) create(o *plan.Object, options cluster.ApplyOptions) (*unstructured.Unstructured, error) {
+	answer, err := a.exec.Client.Apply(a.requests, o.Mapping, withPreconditions(o.Send, "", noVersion), options)
+	switch {
+	case err == nil, isFieldConflict(err), isQuotaConflict(err):
+		return answer, err
+	case apierrors.IsConflict(err):
+		live, unread := a.exec.Client.Get(a.requests, o.Mapping, o.Ref.Namespace, o.Ref.Name)
+		if unread != nil || hasOtherOwner(live.Object, o.Send) {
+			return nil, err
+		}
+	case !strings.Contains(strings.ToLower(statusOf(err).Message), "resourceversion"):
+		return nil, err
+	} // otherwise an extension server accepts no version for a new object
+	return a.exec.Client.Apply(a.requests, o.Mapping, o.Send, options)
+}
+
+// hasOtherOwner reports whether a live object belongs to another record or release than a body.
+func hasOtherOwner(live, body map[string]any) bool {
+	release := func(o map[string]any) string {
+		return (&unstructured.Unstructured{Object: o}).GetAnnotations()["meta.helm.sh/release-name"]
+	}
+	return labelOf(live) != "" && labelOf(live) != labelOf(body) || release(live) != release(body)
+}
