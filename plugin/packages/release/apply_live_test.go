@@ -355,7 +355,7 @@ func TestExternalDependency(t *testing.T) {
 // if Helm applied it first. Fields of other field managers stay.
 func TestOnlyOwnManagersAreTakenOver(t *testing.T) {
 	w := newWorld(t)
-	w.make(`{apiVersion: v1, kind: ConfigMap, metadata: {name: d8a-shop-config, labels: {x: "1"}}, data: {a: "1", gone: "1"}}`, "helm")
+	w.make(`{apiVersion: v1, kind: ConfigMap, metadata: {name: d8a-shop-config, labels: {x: "1"}, annotations: {`+w.marks()+`}}, data: {a: "1", gone: "1"}}`, "helm")
 	w.make(`{apiVersion: v1, kind: ConfigMap, metadata: {name: d8a-shop-config}, data: {foreign: "1"}}`, "operator")
 	w.upgrade(`{apiVersion: v1, kind: ConfigMap, metadata: {name: d8a-shop-config, labels: {x: "1"}}, data: {a: "1", gone: "1"}}`)
 	w.upgrade(`{apiVersion: v1, kind: ConfigMap, metadata: {name: d8a-shop-config}, data: {a: "2"}}`)

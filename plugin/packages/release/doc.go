@@ -30,6 +30,7 @@
 //
 // # Invariants
 //
+//   - A release neither changes nor deletes an object of another owner (foreign.go).
 //   - A stored revision never creates or deletes objects outside the release's namespace.
 //   - The number of a revision is stored in the controller's namespace before the revision
 //     is written. So a missing newest revision is noticed.

@@ -192,7 +192,7 @@ func (r *runner) sweep(ctx context.Context) error {
 		}
 		p.Objects = append(p.Objects, &plan.Object{
 			Manifest: r.id.name, Ref: o.Ref, Key: o.Key, Mapping: o.Mapping, MappingKnown: true, Live: live.Object,
-			UID: live.GetUID(), ResourceVersion: live.GetResourceVersion(), Op: plan.OpDelete, Strategy: o.Strategy,
+			UID: live.GetUID(), ResourceVersion: live.GetResourceVersion(), Op: plan.OpDelete, Strategy: o.Strategy, Marks: r.id.marks(),
 		})
 	}
 	graph, err := plan.Order(p.Objects, nil)
@@ -200,14 +200,14 @@ func (r *runner) sweep(ctx context.Context) error {
 		return err
 	}
 	executor := r.executor(&stage{})
-	executor.Policy.Guards, executor.Replan = nil, nil
+	executor.Policy.Guards, executor.Replan = r.id.ownerGuards(), nil
 	result, err := executor.Run(ctx, p, graph)
 	if err != nil {
 		return err
 	}
 	var failed []error
 	for _, o := range result.Objects {
-		if o.Outcome != apply.OutcomeDeleted {
+		if o.Outcome != apply.OutcomeDeleted && o.Outcome != apply.OutcomeKept {
 			failed = append(failed, fmt.Errorf("%s has done its work and is not gone: %s", o.Ref, o.Reason))
 		}
 	}

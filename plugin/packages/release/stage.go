@@ -33,22 +33,22 @@ func policyOf(id identity, rules map[object.Ref]nelm.Rules) plan.Policy {
 	p.FieldManager = fieldManager
 	p.Guards = guardsOf(id)
 	p.Strategies = nelm.Strategies(rules)
+	p.Foreign = func(o *plan.Object) string { return id.foreign(o, rules[o.Ref]) }
 	return p
 }
 
 // guardsOf returns filters that keep live objects from being deleted: because of their
-// annotations, because another release owns them now, or because they are system
+// annotations, because they have another owner now, or because they are system
 // namespaces.
 func guardsOf(id identity) []prune.Filter {
-	return []prune.Filter{
+	return append([]prune.Filter{
 		prune.Annotations{Values: map[string][]string{
 			nelm.HelmResourcePolicyAnnotation: {string(nelm.Keep)},
 			nelm.ResourcePolicyAnnotation:     {string(nelm.Keep), string(nelm.SkipDelete)},
 			nelm.OwnershipAnnotation:          {string(nelm.Anyone)},
 		}},
-		prune.OtherOwner{Own: id.marks()},
 		prune.SystemNamespaces{},
-	}
+	}, id.ownerGuards()...)
 }
 
 // planStage compares the objects of a stage with the cluster and orders them. If entries is
@@ -98,8 +98,8 @@ func adjust(p *plan.Plan, rules map[object.Ref]nelm.Rules, id identity) error {
 		r, wanted := rules[o.Ref]
 		if !wanted {
 			propagate(o)
-		} else if err := adjustObject(o, r, id); err != nil {
-			faults = append(faults, err)
+		} else {
+			adjustObject(o, r, id)
 		}
 		if o.Op == plan.OpCreate && r.Has(nelm.SkipCreate) {
 			continue
@@ -117,17 +117,13 @@ func adjust(p *plan.Plan, rules map[object.Ref]nelm.Rules, id identity) error {
 }
 
 // adjustObject changes the operation of an object according to its rules.
-func adjustObject(o *plan.Object, r nelm.Rules, id identity) error {
-	if o.Live != nil && r.Deletes(nelm.BeforeCreation) && o.Op != plan.OpError {
-		if r.Hook && !isOurs(o.Live, id) {
-			return fmt.Errorf("%s: an object of this name is there that is neither a hook nor the application's: it is not deleted", o.Ref)
-		}
+func adjustObject(o *plan.Object, r nelm.Rules, id identity) {
+	if o.Live != nil && r.Deletes(nelm.BeforeCreation) && o.Op != plan.OpError && id.foreign(o, r) == "" {
 		o.Op, o.Patch, o.Status, o.Reason = plan.OpReplace, nil, nil, ""
 	}
 	if o.Op == plan.OpReplace && r.Has(nelm.SkipRecreate) {
 		o.Op, o.Reason = plan.OpNone, ""
 	}
-	return nil
 }
 
 // propagate sets the deletion propagation from the annotations of the live object.
@@ -135,13 +131,6 @@ func propagate(o *plan.Object) {
 	if r, err := nelm.Read(object.Object{Body: o.Live}); err == nil {
 		o.Strategy.Propagation = r.Propagation
 	}
-}
-
-// isOurs reports whether a live object is a hook or belongs to the application.
-func isOurs(live map[string]any, id identity) bool {
-	u := object.Object{Body: live}.Unstructured()
-	a := u.GetAnnotations()
-	return a["helm.sh/hook"] != "" || a[releaseNameAnnotation] == id.name && a[releaseNamespaceAnnotation] == id.namespace
 }
 
 // unmet finds objects whose Pods need an object that only a later stage creates. Such Pods

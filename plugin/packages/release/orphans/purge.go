@@ -17,6 +17,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // Cluster is the client that the package needs. *cluster.Client implements it.
@@ -146,6 +147,8 @@ func (p *purge) purgeKind(ctx context.Context, m cluster.Mapping) []error {
 		switch Judge(u, p.instance) {
 		case Kept:
 			log.Info("orphan kept: it is annotated " + nelm.HelmResourcePolicyAnnotation + ": keep")
+		case Tracked:
+			log.Info("orphan kept: it belongs to a manifest or another release")
 		case Delete:
 			if err := p.delete(ctx, m, u); err != nil {
 				log.Error("orphan not deleted", "error", err.Error())
@@ -180,16 +183,21 @@ const (
 	Other Verdict = iota
 	// Kept objects are orphans with the annotation to keep them.
 	Kept
+	// Tracked objects have the label of the application, but a manifest or another release has them.
+	Tracked
 	Delete
 )
 
 // Judge decides what to do with an object of a listed kind in the application's namespace.
 func Judge(u *unstructured.Unstructured, instance string) Verdict {
+	release := u.GetAnnotations()["meta.helm.sh/release-name"]
 	switch {
 	case u.GetLabels()[api.LabelInstance] != instance, u.GetDeletionTimestamp() != nil:
 		return Other
 	case strings.TrimSpace(u.GetAnnotations()[nelm.HelmResourcePolicyAnnotation]) == string(nelm.Keep):
 		return Kept
+	case u.GetLabels()[state.PartOfLabel] != "", release != "" && release != api.InstanceName(u.GetNamespace(), instance):
+		return Tracked
 	default:
 		return Delete
 	}

@@ -153,6 +153,17 @@ func TestOnlyLabelledObjectsAreOrphans(t *testing.T) {
 	assert.Equal(t, Kept, Judge(judged("shop", false, map[string]string{"helm.sh/resource-policy": "keep"}), "shop"))
 }
 
+func TestObjectsOfOtherOwnersAreNoOrphans(t *testing.T) {
+	assert.Equal(t, Tracked, Judge(judged("shop", false, map[string]string{"meta.helm.sh/release-name": "web"}), "shop"))
+	u := judged("shop", false, map[string]string{"meta.helm.sh/release-name": "demo.shop"})
+	u.SetNamespace("demo")
+	assert.Equal(t, Delete, Judge(u, "shop"))
+	labels := u.GetLabels()
+	labels["applyset.kubernetes.io/part-of"] = "x"
+	u.SetLabels(labels)
+	assert.Equal(t, Tracked, Judge(u, "shop"))
+}
+
 // TestHelmKeepPolicyProtectsOrphans: Nelm's annotations have no effect.
 func TestHelmKeepPolicyProtectsOrphans(t *testing.T) {
 	for _, werf := range []map[string]string{

@@ -1,0 +1,53 @@
+package release
+
+import (
+	"fmt"
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
+)
+
+// foreign returns why the release must not write an existing object, or "". Like helm install, a
+// release refuses the objects of others.
+func (id identity) foreign(o *plan.Object, r nelm.Rules) string {
+	deletes := o.Op == plan.OpReplace || r.Deletes(nelm.BeforeCreation) || r.Deletes(nelm.Succeeded) || r.Deletes(nelm.Failed)
+	if r.Ownership == nelm.Anyone && !r.Hook && !deletes {
+		return "" // the package declares it as shared
+	}
+	live := object.Object{Body: o.Live}
+	release, namespace := live.Annotation(releaseNameAnnotation), live.Annotation(releaseNamespaceAnnotation)
+	ours := release == id.name && namespace == id.namespace
+	tool, mark := prune.TakenOver{Manager: fieldManager}.Owner(prune.Candidate{Live: o.Live, Entry: prune.Entry{Marks: id.marks()}})
+	switch {
+	case release != "" && !ours:
+		return fmt.Sprintf("it exists and belongs to release %s: give one of the two objects another name", release)
+	case tool != "" && (!ours || o.Op.Writes() || deletes):
+		return fmt.Sprintf("it exists and belongs to %s (%s): remove it there, or give it another name", tool, mark)
+	case ours, id.applied(live), r.Hook && live.Annotation(chart.HookAnnotation) != "":
+		return ""
+	}
+	return fmt.Sprintf("it exists and doesn't belong to the application: delete it, or hand it over with the annotations %s=%s and %s=%s",
+		releaseNameAnnotation, id.name, releaseNamespaceAnnotation, id.namespace)
+}
+
+// applied reports whether the application has applied an object that lacks the annotations of its
+// release. Hooks and shared objects never have them.
+func (id identity) applied(live object.Object) bool {
+	u := live.Unstructured()
+	if instance := u.GetLabels()[api.LabelInstance]; instance != "" && instance != id.instance {
+		return false
+	}
+	return slices.ContainsFunc(u.GetManagedFields(), func(e metav1.ManagedFieldsEntry) bool { return e.Manager == fieldManager })
+}
+
+// ownerGuards keep the objects that another release, a manifest or another tool has taken over.
+func (id identity) ownerGuards() []prune.Filter {
+	return []prune.Filter{prune.OtherOwner{Own: id.marks()}, prune.TakenOver{Manager: fieldManager}}
+}
