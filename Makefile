@@ -118,7 +118,7 @@ picture: build build-controlplane ## Draw the picture of the README from a real 
 
 .PHONY: chaos
 chaos: build build-controlplane ## Kill runs at every request, then random faults for DURATION (30m)
-	TAZUNA_TEST_BIN=$(CURDIR)/bin TAZUNA_TEST_KUBECONFIG=own TAZUNA_TEST_CHAOS=$(DURATION) \
+	TAZUNA_TEST_BIN=$(CURDIR)/bin TAZUNA_TEST_KUBECONFIG=own TAZUNA_TEST_CHAOS=$(DURATION) TAZUNA_TEST_STEPS=2000 \
 		go test -ldflags '-s -w' -count 1 -v -timeout 0 ./test/chaos
 
 .PHONY: bench

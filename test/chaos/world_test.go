@@ -132,7 +132,7 @@ func (w *world) must(t *testing.T, args ...string) outcome {
 // lock first, since otherwise the run would wait until the lock of the killed run has expired.
 func (w *world) recover(t *testing.T, file string) {
 	t.Helper()
-	w.must(t, "state", "unlock", "--yes", w.id)
+	w.must(t, "state", "unlock", "--yes", "--force", w.id)
 	w.must(t, w.apply(file)...)
 	again := w.must(t, w.apply(file)...)
 	require.Contains(t, again.text, "Nothing to do", "the second run has no changes")
