@@ -3,12 +3,16 @@ package apply
 import (
 	"context"
 	"errors"
+	"fmt"
 	"sync"
 	"time"
 
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -68,4 +72,20 @@ func (r *run) entryOfRecord(manifest string, ref object.Ref) (state.Entry, bool)
 		return rec.Find(ref)
 	}
 	return state.Entry{}, false
+}
+
+// rejoin returns the version that a write requires. An object that returns to a record may still
+// have its label. Its adoption would then keep the version, and a deletion in flight would
+// succeed. So rejoin first removes the label, and the write adds it again.
+func (a attempt) rejoin(o *plan.Object) (version string, err error) {
+	if label := labelOf(o.Live); o.Op != plan.OpAdopt || label == "" || label != labelOf(o.Send) {
+		return o.ResourceVersion, nil
+	}
+	patch := fmt.Appendf(nil, `{"metadata":{"resourceVersion":%q,"labels":{%q:null}}}`, o.ResourceVersion, state.PartOfLabel)
+	u, err := a.exec.Client.Patch(a.requests, o.Mapping, o.Ref.Namespace, o.Ref.Name, types.MergePatchType, patch,
+		cluster.WriteOptions{Manager: a.exec.Policy.FieldManager})
+	if err != nil {
+		return "", err
+	}
+	return u.GetResourceVersion(), nil
 }

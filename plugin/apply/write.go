@@ -55,7 +55,11 @@ func (a attempt) apply(o *plan.Object) (*unstructured.Unstructured, error) {
 	}
 	body := o.Send
 	if !creates {
-		body = withPreconditions(o.Send, string(o.UID), o.ResourceVersion)
+		version, err := a.rejoin(o)
+		if err != nil {
+			return nil, err
+		}
+		body = withPreconditions(o.Send, string(o.UID), version)
 	}
 	if o.Mapping.OnlyPut() {
 		return a.put(o, body, creates)

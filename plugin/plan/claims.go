@@ -3,6 +3,7 @@ package plan
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
@@ -56,12 +57,13 @@ func (p Planner) claimOnNew(ctx context.Context, w *candidate) (Claim, error) {
 // refuseClaimed refuses to change an object that another manifest tracks with other
 // content, unless the user forces it. Both may have the object while they agree.
 func (o *Object) refuseClaimed(claim Claim, force bool) {
-	onlyLabel := o.Op == OpAdopt && o.Patch == nil
+	changes := func(d Difference) bool { return d.Verdict != VerdictRelease }
+	onlyLabel := (o.Op == OpAdopt || o.Op == OpUpdate && len(o.Differences) > 0) && o.Patch == nil && !slices.ContainsFunc(o.Differences, changes)
 	switch {
 	case claim.Manifest == "":
 	case o.Op == OpNone || onlyLabel || force:
 		o.Notes = append(o.Notes, "it is also in the record of manifest "+claim.Manifest)
-		if o.Op == OpUpdate || o.Op == OpReplace {
+		if o.Op == OpUpdate && !onlyLabel || o.Op == OpReplace {
 			o.TakenFrom = claim.Manifest
 		}
 	case o.Op == OpUpdate || o.Op == OpAdopt || o.Op == OpReplace:
@@ -95,13 +97,21 @@ func (p Planner) refuseForeign(o *Object) {
 	}
 }
 
-// joins reports whether a record lists a live object for the first time. The label of the
-// record is then written even if nothing else differs: another manifest or an application
-// that is about to delete the object sees by its new version that it has changed.
-// The label of another tool is left alone.
-func (w *candidate) joins(own compare.Ownership) bool {
-	label := labelsOf(w.out.Live)[state.PartOfLabel]
-	if w.label == "" || label == w.label || w.entry.ContentHash != "" {
+// joins reports whether a record lists a live object for the first time that another record or an
+// application may have. The label of the record is then written even if nothing else differs: a
+// run that is about to delete the object sees by its new version that it has changed. The label
+// of another tool is left alone.
+func (w *candidate) joins(own compare.Ownership, claim Claim) bool {
+	label, ofApplication := labelsOf(w.out.Live)[state.PartOfLabel], false
+	for _, e := range own.Entries {
+		ofApplication = ofApplication || e.Author.Manager == PackagePolicy().FieldManager
+	}
+	switch {
+	case w.label == "" || w.entry.ContentHash != "":
+		return false
+	case label == w.label: // the record has listed it before, and left it to another one
+		return claim.Manifest != "" || w.recordExists && !w.recorded
+	case label == "" && claim.Manifest == "" && !ofApplication && !w.recorded:
 		return false
 	}
 	path := fieldpath.MakePathOrDie("metadata", "labels", state.PartOfLabel)

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"strings"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -62,8 +63,10 @@ func (w *candidate) schemaAtWrite() *cluster.Schema {
 }
 
 // awaitsDefinition reports whether the object fits only the definition of its kind that the run
-// applies before it, and not the present one.
-func (w *candidate) awaitsDefinition() bool {
+// applies before it, and not the present one. refusal is the answer to its dry run, which also
+// shows this if the server hasn't published the present schema yet.
+func (w *candidate) awaitsDefinition(refusal error) bool {
 	fits := func(s *cluster.Schema) bool { return len(check.Fields(withoutStatus(w.out.Send), s, false)) == 0 }
-	return w.local != nil && !fits(w.schema) && fits(w.schemaAtWrite())
+	undeclared := strings.Contains(refusal.Error(), "field not declared in schema")
+	return w.local != nil && (undeclared || !fits(w.schema)) && fits(w.schemaAtWrite())
 }

@@ -161,7 +161,9 @@ type candidate struct {
 	label    string
 	// tracked: there is a record, in which the object is or will be.
 	tracked bool
-	schema  *cluster.Schema
+	// recordExists: that record is in the cluster already.
+	recordExists bool
+	schema       *cluster.Schema
 	// proven: metadata alone showed that the object is unchanged.
 	proven bool
 	// run are the ApplySet labels of all manifests of the run.
@@ -196,7 +198,7 @@ func (p Planner) newCandidate(ctx context.Context, in Input, o object.Object, lo
 	w.out.Strategy.Authoritative = in.Authoritative
 	if in.Record != nil {
 		w.entry, w.recorded = in.Record.Find(ref)
-		w.out.Awaited = w.entry.Awaited
+		w.out.Awaited, w.recordExists = w.entry.Awaited, in.Record.Exists
 	}
 	m, err := p.Cluster.Mapping(ctx, gvk.GroupKind(), gvk.Version)
 	switch {

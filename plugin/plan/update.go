@@ -35,7 +35,7 @@ func (p Planner) decideUpdate(ctx context.Context, w *candidate, ready prepared)
 	}
 	defer func() { o.refuseClaimed(claim, p.Policy.ForceConflicts) }()
 	e.takesOver = !o.Mapping.OnlyPut() && takesOver(o, e)
-	e.adopts = w.tracked && (e.takesOver || !o.Mapping.OnlyPut() && w.joins(e.ownership))
+	e.adopts = w.tracked && (e.takesOver || !o.Mapping.OnlyPut() && w.joins(e.ownership, claim))
 	if len(e.cmp.Findings) == 0 && !e.cmp.Suspect && !e.adopts {
 		o.Hidden = e.hiddenByRules()
 		return nil
@@ -53,7 +53,7 @@ func (p Planner) decideUpdate(ctx context.Context, w *candidate, ready prepared)
 	e.cmp.Findings = withoutGuesses(e)
 	o.conclude(decide(e), e)
 	o.settlePatch(e)
-	if err != nil && ctx.Err() == nil && w.awaitsDefinition() {
+	if err != nil && ctx.Err() == nil && w.awaitsDefinition(err) {
 		o.Unverified = "the server can't check it before this run has updated its CustomResourceDefinition"
 		o.Status = statusPatch(e, ready)
 		return nil
