@@ -42,7 +42,7 @@ kubectl -n shop set env deployment/web DEBUG=1 >"$dir/output"
 kubectl -n shop rollout status deployment/web >"$dir/output"
 
 code=0
-kubectl tazuna diff --context-lines=2 --color=always >"$dir/diff" 2>"$dir/output" || code=$?
+kubectl tazuna diff --view=changes --color=always >"$dir/diff" 2>"$dir/output" || code=$?
 [ "$code" -eq 1 ] || { cat "$dir/diff" "$dir/output" >&2; exit 1; }
 mkdir -p "$root/docs/images"
 (cd "$root" && HOME=$tools go run ./test/tools/picture -command 'kubectl tazuna diff' <"$dir/diff" >"$dir/diff.svg")

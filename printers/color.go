@@ -54,7 +54,7 @@ func isOff(value string) bool { return value == "0" || value == "false" }
 // printers in one process don't affect each other.
 type palette struct {
 	header, removed, added, comment, warn, bad, good, other *color.Color
-	removedStrong, addedStrong                              *color.Color
+	removedStrong, addedStrong, replaced                    *color.Color
 }
 
 func newPalette(on bool) palette {
@@ -77,6 +77,7 @@ func newPalette(on bool) palette {
 		good:    paint(color.FgGreen),
 		other:   paint(color.FgMagenta),
 
+		replaced:      paint(color.FgYellow, color.ReverseVideo),
 		removedStrong: paint(color.FgRed, color.ReverseVideo),
 		addedStrong:   paint(color.FgGreen, color.ReverseVideo),
 	}

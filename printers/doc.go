@@ -8,6 +8,11 @@
 //	Before, After ─ object.EncodeYAML ─→ lines ─ diffLines ─→ edits ─ rows
 //	Differences ─ locate (YAML positions) ────────────────────────────┘ comments
 //
+// # Flow of a review
+//
+//	Before, After, Differences ─ fieldChanges ─→ entries ─ share ─→ styled lines
+//	                                                 ─→ Review, Markdown or HTML
+//
 // # Invariants
 //
 //   - Text from files or a cluster is escaped by clean before it is printed. Plain

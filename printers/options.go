@@ -26,6 +26,10 @@ type Options struct {
 	// Width is the maximum number of characters in a line. For a longer line, only the
 	// part around the change is printed. Zero means 400.
 	Width int
+	// Columns is the width of the terminal. Zero means 120.
+	Columns int
+	// Destroys says that the plan deletes all objects, whatever the files have.
+	Destroys bool
 	// Now is the current time, for the age of objects.
 	Now time.Time
 	// FieldManager is this tool's field manager. Authors of a value are only printed if
@@ -35,6 +39,8 @@ type Options struct {
 
 const (
 	defaultContext      = 2
+	defaultColumns      = 120
+	leastColumns        = 40
 	defaultWidth        = 400
 	defaultFieldManager = "tazuna"
 )
@@ -58,6 +64,13 @@ func (o Options) width() int {
 		return defaultWidth
 	}
 	return o.Width
+}
+
+func (o Options) columns() int {
+	if o.Columns <= 0 {
+		return defaultColumns
+	}
+	return max(o.Columns, leastColumns)
 }
 
 func (o Options) fieldManager() string {

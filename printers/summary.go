@@ -138,7 +138,7 @@ func noteLines(r *plan.Report, showIgnored bool) []string {
 	for _, l := range r.Leftover {
 		lines = append(lines, leftoverLine(l))
 	}
-	return lines
+	return append(lines, noiseHints(r)...)
 }
 
 func verbFor(n int) string {

@@ -39,7 +39,7 @@ func addCompletions(root *cobra.Command, env *Env) {
 		"pager":    {"auto", "never"},
 		"progress": {progressAuto, "table", "lines", "none"},
 		"validate": {"strict", "warn", "ignore"},
-		"view":     {viewText, viewFields, viewServer},
+		"view":     {viewChanges, viewText, viewFields, viewServer},
 	} {
 		flags[flag] = cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp)
 	}

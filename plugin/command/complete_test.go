@@ -53,7 +53,7 @@ func TestCompletionOfValues(t *testing.T) {
 		"manifests of an environment":   {"plan -e prod --manifest ", []string{"cni\tthe network", "shop"}},
 		"records without a cluster":     {"state show --kubeconfig none ", nil},
 		"no suggestion after the name of a record": {"state unlock web ", nil},
-		"views": {"diff --view ", []string{"text", "fields", "server"}},
+		"views": {"diff --view ", []string{"changes", "text", "fields", "server"}},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

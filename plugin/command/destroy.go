@@ -39,9 +39,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 refused.`,
 				env.note("note: --force is the original tool's word for --yes")
 				o.run.Agreed = true
 			}
-			if !cmd.Flags().Changed("summary") {
-				o.view.summary = true // the content of deleted objects isn't useful
-			}
+			o.view.table = !cmd.Flags().Changed("summary") // the content of deleted objects isn't useful
 			return o.destroy(cmd.Context(), env, noHooks)
 		},
 	}

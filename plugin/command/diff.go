@@ -50,9 +50,9 @@ func newPlan(env *Env) *cobra.Command {
 	o := &diffOptions{}
 	cmd := &cobra.Command{
 		Use:   "plan [-f FILE|DIR|-] [-k DIR]",
-		Short: "Show the table of what apply would do",
-		Long: `The same comparison as diff, shown as a table of operations without the text of
-the changes. Nothing is written to the cluster.
+		Short: "Show what apply would do, and save it as a plan",
+		Long: `The same comparison as diff. Off a terminal it prints only the table of
+operations. Nothing is written to the cluster.
 
 With --save the plan is kept in a file for "apply --plan": masked, readable by its
 owner only, and bound to this cluster, these files and what was seen of the objects.
@@ -60,7 +60,7 @@ owner only, and bound to this cluster, these files and what was seen of the obje
 Exit codes: 0 nothing to do, 1 something to do, 2 an error.`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			o.view.summary = true
+			o.view.table = true
 			o.flags = func() map[string][]string { return planFlagsOf(cmd) }
 			return o.run(cmd.Context(), env)
 		},
@@ -141,6 +141,9 @@ func (o *diffOptions) verdict(env *Env, r *plan.Report) error {
 	r, unread := r.Compared()
 	if unread > 0 {
 		env.warn(fmt.Sprintf("Secrets that could not be read and were not compared: %d", unread))
+	}
+	if n := len(r.Failed()); n > 0 && o.view.showsReasons(env) {
+		return exit(ExitDiffFailed, fmt.Errorf("%s failed: see above", run.Counted(n, "object")))
 	}
 	if err := errors.Join(append(r.Failed(), plan.Unchecked(r.Leftover))...); err != nil {
 		return exit(ExitDiffFailed, err)

@@ -27,7 +27,7 @@ func (d *display) ShowPlan(ctx context.Context, p *plan.Plan) error {
 	if err := d.view.print(ctx, d.env, report); err != nil {
 		return err
 	}
-	if d.view.summary {
+	if d.view.brief(d.env) {
 		d.noteDeletions(p)
 	}
 	return nil

@@ -3,7 +3,6 @@ package command
 import (
 	"context"
 	"fmt"
-	"io"
 	"os"
 	"os/user"
 	"path/filepath"
@@ -11,7 +10,6 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"golang.org/x/term"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 	"k8s.io/utils/clock"
@@ -194,16 +192,6 @@ func (e *Env) note(format string, args ...any) {
 		return
 	}
 	fmt.Fprintln(e.ErrOut, text)
-}
-
-// colors reports whether to use colours on a stream.
-func (e *Env) colors(w io.Writer) (bool, error) {
-	return printers.ColorEnabled(e.color, e.Getenv, isTerminal(w))
-}
-
-func isTerminal(stream any) bool {
-	f, ok := stream.(*os.File)
-	return ok && term.IsTerminal(int(f.Fd()))
 }
 
 // interruptible returns a context that the first signal cancels. Its cause is

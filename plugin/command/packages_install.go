@@ -61,7 +61,7 @@ func newPackagesRemover(env *Env) *packagesRemover {
 // AddFlags adds the flags of destroy that are useful for "packages uninstall".
 func (r *packagesRemover) AddFlags(cmd *cobra.Command) {
 	r.acceptViewFlags(cmd)
-	r.view.summary = true // the content of deleted objects isn't useful
+	r.view.table = true // the content of deleted objects isn't useful
 	r.addFlags(cmd)
 	cmd.Flags().StringVar(&r.dryRun, "dry-run", "none", "none, or client: only show what would be deleted")
 }

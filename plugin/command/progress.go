@@ -94,7 +94,7 @@ func (o *progressOptions) drawsTable(env *Env) bool {
 	if o.progress == progressTable {
 		return true
 	}
-	return o.progress == progressAuto && isTerminal(env.ErrOut) && env.Getenv("TERM") != "dumb" && env.verbosity == 0
+	return o.progress == progressAuto && env.redraws(env.ErrOut)
 }
 
 // receive displays an event of package apply.

@@ -125,11 +125,9 @@ func (e *Env) printResult(output string, result printable) error {
 	if output != "" {
 		return printers.IgnoreClosed(printers.Structured(e.Out, output, result))
 	}
-	p := printers.DefaultOptions(e.Out)
-	var err error
-	if p.Color, err = e.colors(e.Out); err != nil {
+	p, err := e.printOptions()
+	if err != nil {
 		return err
 	}
-	p.Now = e.Clock.Now()
 	return printers.IgnoreClosed(result.Print(p))
 }

@@ -3,10 +3,8 @@ package command
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	"github.com/spf13/cobra"
-	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -15,9 +13,16 @@ import (
 
 // These are the values of --view.
 const (
-	viewText   = "text"
-	viewFields = "fields"
-	viewServer = "server"
+	viewChanges = "changes"
+	viewText    = "text"
+	viewFields  = "fields"
+	viewServer  = "server"
+)
+
+// These values of -o print a document for reviewers.
+const (
+	outputMarkdown = "markdown"
+	outputHTML     = "html"
 )
 
 // viewOptions configure how a plan is printed.
@@ -31,11 +36,17 @@ type viewOptions struct {
 	summary     bool
 	explain     bool
 	pager       string
+	// table reduces the other views than "changes" to the table of operations.
+	table bool
+	// destroys is set for commands that delete all objects.
+	destroys bool
+	// given reports whether a flag is on the command line.
+	given func(flag string) bool
 }
 
 func (o *viewOptions) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringVarP(&o.output, "output", "o", "", "Print the plan as json, yaml, kyaml, name, jsonpath=… or go-template=…")
+	f.StringVarP(&o.output, "output", "o", "", "Print the plan as markdown, html, json, yaml, kyaml, name, jsonpath=… or go-template=…")
 	f.BoolVar(&o.showSecrets, "show-secrets", false, "Don't mask the values of Secrets")
 	o.addTextFlags(cmd)
 }
@@ -43,10 +54,11 @@ func (o *viewOptions) addFlags(cmd *cobra.Command) {
 // addTextFlags adds the flags for the text of a diff.
 func (o *viewOptions) addTextFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringVar(&o.view, "view", viewText, "text (lines of YAML), fields (a line a path) or server (the whole live object against the server's dry-run)")
-	f.IntVar(&o.context, "context-lines", 2, "Unchanged lines around a change; -1 shows all")
+	o.given = f.Changed
+	f.StringVar(&o.view, "view", "", "Layout of the diff: changes (default on a terminal), text (lines of YAML, default elsewhere), fields (one line for each path), server (the whole live object against the server's dry run)")
+	f.IntVar(&o.context, "context-lines", 2, "Unchanged lines around a change (1 in the view changes); -1 shows all")
 	f.BoolVar(&o.lineNumbers, "line-numbers", true, "Number the lines of a diff")
-	f.BoolVar(&o.summary, "summary", false, "Show the table of operations only")
+	f.BoolVar(&o.summary, "summary", false, "List the objects without their changes")
 	f.BoolVar(&o.explain, "explain", false, "Say why each difference is what it is called")
 	f.BoolVar(&o.showIgnored, "show-ignored", false, "Also show differences that the server would undo, or that rules leave to the cluster")
 	f.StringVar(&o.pager, "pager", "auto", "auto pages on a terminal through $TAZUNA_PAGER or $PAGER; never doesn't")
@@ -54,9 +66,12 @@ func (o *viewOptions) addTextFlags(cmd *cobra.Command) {
 
 func (o *viewOptions) validate() error {
 	switch o.view {
-	case viewText, viewFields, viewServer:
+	case "", viewChanges, viewText, viewFields, viewServer:
 	default:
-		return fmt.Errorf("--view: wanted %s, %s or %s, found %q", viewText, viewFields, viewServer, o.view)
+		return fmt.Errorf("--view: wanted %s, %s, %s or %s, found %q", viewChanges, viewText, viewFields, viewServer, o.view)
+	}
+	if o.summary && (o.output == outputMarkdown || o.output == outputHTML) {
+		return fmt.Errorf("--summary can't be used with -o %s, which folds the objects", o.output)
 	}
 	if o.pager != "auto" && o.pager != "never" {
 		return fmt.Errorf("--pager: wanted auto or never, found %q", o.pager)
@@ -93,86 +108,63 @@ func (o *viewOptions) write(ctx context.Context, env *Env, r *plan.Report) error
 	for _, n := range r.Notes {
 		env.note("note: %s", n)
 	}
-	if o.output != "" {
-		return printers.Structured(env.Out, o.output, r)
-	}
-	if tool := env.Getenv("KUBECTL_EXTERNAL_DIFF"); tool != "" && !o.summary {
-		return env.externalDiff(ctx, tool, r)
-	}
-	colors, err := env.colors(env.Out)
+	p, err := o.options(env)
 	if err != nil {
 		return err
+	}
+	switch tool := env.Getenv("KUBECTL_EXTERNAL_DIFF"); {
+	case o.output == outputMarkdown:
+		return printers.Markdown(r, p)
+	case o.output == outputHTML:
+		return printers.HTML(r, p)
+	case o.output != "":
+		return printers.Structured(env.Out, o.output, r)
+	case tool != "" && !o.summary && !o.table:
+		return env.externalDiff(ctx, tool, r)
 	}
 	out, wait, err := env.page(ctx, o.pager)
 	if err != nil {
 		return err
 	}
-	p := printers.DefaultOptions(out)
-	p.Color, p.Now = colors, env.Clock.Now()
-	p.Explain = o.explain
+	p.Out = out
+	return wait(o.printer(env)(r, p))
+}
+
+// reviews reports whether the output has the content of the view "changes".
+func (o *viewOptions) reviews(env *Env) bool {
+	return o.view == viewChanges || o.view == "" && isTerminal(env.Out) || o.output == outputMarkdown || o.output == outputHTML
+}
+
+// brief reports whether the output only lists the objects.
+func (o *viewOptions) brief(env *Env) bool { return o.summary || o.table && !o.reviews(env) }
+
+// showsReasons reports whether a reader of stderr has seen the reasons of refusals in the diff.
+func (o *viewOptions) showsReasons(env *Env) bool {
+	return o.output == "" && o.view != viewFields && !o.brief(env) && env.Getenv("KUBECTL_EXTERNAL_DIFF") == "" &&
+		env.pagerCommand(o.pager) == "" && sameFile(env.Out, env.ErrOut)
+}
+
+func (o *viewOptions) options(env *Env) (printers.Options, error) {
+	p, err := env.printOptions()
+	p.Explain, p.Destroys = o.explain, o.destroys
 	p.Context, p.LineNumbers, p.ShowIgnored = o.context, o.lineNumbers, o.showIgnored
-	return wait(o.text(r, p))
+	if o.reviews(env) && !o.given("context-lines") {
+		p.Context = 1
+	}
+	return p, err
 }
 
-func (o *viewOptions) text(r *plan.Report, p printers.Options) error {
+func (o *viewOptions) printer(env *Env) func(*plan.Report, printers.Options) error {
 	switch {
-	case o.summary:
-		return printers.Summary(r, p)
+	case o.reviews(env) && o.summary:
+		return printers.ReviewSummary
+	case o.reviews(env):
+		return printers.Review
+	case o.brief(env):
+		return printers.Summary
 	case o.view == viewFields:
-		return printers.Fields(r, p)
+		return printers.Fields
 	default:
-		return printers.Report(r, p)
+		return printers.Report
 	}
-}
-
-// selectOptions select the objects to print and count.
-type selectOptions struct {
-	only     []string
-	kinds    []string
-	names    []string
-	selector string
-	filter   string
-}
-
-func (o *selectOptions) addFlags(cmd *cobra.Command) {
-	f := cmd.Flags()
-	f.StringSliceVar(&o.only, "only", nil, "Only these operations: create, update, adopt, replace, delete, refuse, blocked, error")
-	f.StringSliceVar(&o.kinds, "kind", nil, "Only these kinds (deployment, deployment.apps)")
-	f.StringSliceVar(&o.names, "name", nil, "Only objects with these names; * matches any text")
-	f.StringVarP(&o.selector, "selector", "l", "", "Only objects with these labels (kubectl's selector)")
-	f.StringVar(&o.filter, "diff-filter", "", "Only what kapp's filter selects (JSON)")
-}
-
-// narrow returns the selected part of a report. If the value of -l matches no object
-// and is a log level of the original tool, it is read as a log level: old scripts may
-// use plan -l debug.
-func (o *selectOptions) narrow(env *Env, r *plan.Report, s plan.Selection) (*plan.Report, error) {
-	if isOldLevel(o.selector) && len(r.Objects) > 0 && len(r.Select(plan.Selection{Labels: s.Labels}).Objects) == 0 {
-		env.note("note: no object has the label %s: -l is read as the log level of the original tool, which is -v here", o.selector)
-		s.Labels = nil
-	}
-	return r.Narrow(s)
-}
-
-func (o *selectOptions) selection() (plan.Selection, error) {
-	s := plan.Selection{Kinds: o.kinds, Names: o.names}
-	for _, word := range o.only {
-		op := plan.Op(strings.ToLower(word))
-		if !op.Known() {
-			return s, fmt.Errorf("--only: unknown operation %q", word)
-		}
-		s.Ops = append(s.Ops, op)
-	}
-	var err error
-	if o.selector != "" {
-		if s.Labels, err = labels.Parse(o.selector); err != nil {
-			return s, fmt.Errorf("--selector: %w", err)
-		}
-	}
-	if o.filter != "" {
-		if s.Filter, err = plan.ParseDiffFilter(o.filter); err != nil {
-			return s, fmt.Errorf("--diff-filter: %w", err)
-		}
-	}
-	return s, nil
 }

@@ -110,8 +110,8 @@ func (o *writeOptions) apply(ctx context.Context, env *Env) error {
 	return o.start(env, func(h *run.Host, r run.Options, d run.Display) error { return h.Apply(ctx, r, d) })
 }
 
-// destroy deletes the objects in the records. It prints a table, because the content of
-// deleted objects isn't useful.
+// destroy deletes the objects in the records.
 func (o *writeOptions) destroy(ctx context.Context, env *Env, noHooks bool) error {
+	o.view.destroys = true
 	return o.start(env, func(h *run.Host, r run.Options, d run.Display) error { return h.Destroy(ctx, r, noHooks, d) })
 }

@@ -11,9 +11,6 @@
 //	TAZUNA_TEST_KUBECONFIG=$PWD/.cluster/kubeconfig TAZUNA_TEST_CONTROLPLANE=$PWD/.cluster \
 //		go test ./test/e2e -run 'TestScripts/drift$'
 //
-// The scripts case-* reproduce problems that users have reported for similar tools. The scripts
-// bug-* reproduce bugs of kapp. Each asserts the right result.
-//
 // The oracle, TestMasking and TestProofSequences use random input from the seed TAZUNA_TEST_SEED.
 // TAZUNA_TEST_ORACLE (objects of each kind), TAZUNA_TEST_MASKING (a duration) and
 // TAZUNA_TEST_SEQUENCES (rounds) make them run longer.

@@ -1,0 +1,63 @@
+package command
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+)
+
+// selectOptions select the objects to show or to write.
+type selectOptions struct {
+	only     []string
+	kinds    []string
+	names    []string
+	selector string
+	filter   string
+}
+
+func (o *selectOptions) addFlags(cmd *cobra.Command) {
+	f := cmd.Flags()
+	f.StringSliceVar(&o.only, "only", nil, "Only these operations: create, update, adopt, replace, delete, refuse, blocked, error")
+	f.StringSliceVar(&o.kinds, "kind", nil, "Only these kinds (deployment, deployment.apps)")
+	f.StringSliceVar(&o.names, "name", nil, "Only objects with these names; * matches any text")
+	f.StringVarP(&o.selector, "selector", "l", "", "Only objects with these labels (kubectl's selector)")
+	f.StringVar(&o.filter, "diff-filter", "", "Only what kapp's filter selects (JSON)")
+}
+
+// narrow returns the selected part of a report. If the value of -l matches no object
+// and is a log level of the original tool, it is read as a log level: old scripts may
+// use plan -l debug.
+func (o *selectOptions) narrow(env *Env, r *plan.Report, s plan.Selection) (*plan.Report, error) {
+	if isOldLevel(o.selector) && len(r.Objects) > 0 && len(r.Select(plan.Selection{Labels: s.Labels}).Objects) == 0 {
+		env.note("note: no object has the label %s: -l is read as the log level of the original tool, which is -v here", o.selector)
+		s.Labels = nil
+	}
+	return r.Narrow(s)
+}
+
+func (o *selectOptions) selection() (plan.Selection, error) {
+	s := plan.Selection{Kinds: o.kinds, Names: o.names}
+	for _, word := range o.only {
+		op := plan.Op(strings.ToLower(word))
+		if !op.Known() {
+			return s, fmt.Errorf("--only: unknown operation %q", word)
+		}
+		s.Ops = append(s.Ops, op)
+	}
+	var err error
+	if o.selector != "" {
+		if s.Labels, err = labels.Parse(o.selector); err != nil {
+			return s, fmt.Errorf("--selector: %w", err)
+		}
+	}
+	if o.filter != "" {
+		if s.Filter, err = plan.ParseDiffFilter(o.filter); err != nil {
+			return s, fmt.Errorf("--diff-filter: %w", err)
+		}
+	}
+	return s, nil
+}

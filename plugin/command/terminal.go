@@ -1,0 +1,61 @@
+package command
+
+import (
+	"io"
+	"os"
+	"strconv"
+
+	"golang.org/x/term"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+)
+
+// printOptions returns the options for text on stdout.
+func (e *Env) printOptions() (printers.Options, error) {
+	p := printers.DefaultOptions(e.Out)
+	var err error
+	p.Color, err = e.colors(e.Out)
+	p.Now, p.Columns = e.Clock.Now(), e.columns()
+	return p, err
+}
+
+// colors reports whether to use colours on a stream.
+func (e *Env) colors(w io.Writer) (bool, error) {
+	return printers.ColorEnabled(e.color, e.Getenv, isTerminal(w))
+}
+
+// columns returns $COLUMNS or the width of the terminal. It returns 0 if neither is known.
+func (e *Env) columns() int {
+	if n, err := strconv.Atoi(e.Getenv("COLUMNS")); err == nil {
+		return n
+	}
+	if f, ok := e.Out.(*os.File); ok {
+		if width, _, err := term.GetSize(int(f.Fd())); err == nil {
+			return width
+		}
+	}
+	return 0
+}
+
+// redraws reports whether a stream is a terminal that can move its cursor, and gets no log.
+func (e *Env) redraws(w io.Writer) bool {
+	return isTerminal(w) && e.Getenv("TERM") != "dumb" && e.verbosity == 0
+}
+
+func isTerminal(stream any) bool {
+	f, ok := stream.(*os.File)
+	return ok && term.IsTerminal(int(f.Fd()))
+}
+
+// sameFile reports whether two streams end in the same terminal, pipe or file.
+func sameFile(a, b io.Writer) bool {
+	var infos []os.FileInfo
+	for _, w := range []io.Writer{a, b} {
+		if f, ok := w.(*os.File); ok {
+			if info, err := f.Stat(); err == nil {
+				infos = append(infos, info)
+			}
+		}
+	}
+	return len(infos) == 2 && os.SameFile(infos[0], infos[1])
+}

@@ -1,0 +1,114 @@
+package printers
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+)
+
+// Review prints a plan for a reviewer: the changed fields of each object, changes of many objects
+// once, and a closing sentence. Drift, deletions and refusals come last, next to the question.
+func Review(r *plan.Report, o Options) error { return printReview(r, share(o.entries(r)), o) }
+
+// ReviewSummary is Review with one line for each object.
+func ReviewSummary(r *plan.Report, o Options) error {
+	entries := o.entries(r)
+	for i := range entries {
+		entries[i].items = nil
+	}
+	return printReview(r, entries, o)
+}
+
+// entries describes the objects that change, have failed or are waited for.
+func (o Options) entries(r *plan.Report) []entry {
+	var out []entry
+	for _, object := range r.Objects {
+		if object.Op != plan.OpNone || object.State != "" || o.ShowIgnored && len(object.Hidden) > 0 {
+			out = append(out, o.entryOf(object))
+		}
+	}
+	return out
+}
+
+func printReview(r *plan.Report, entries []entry, o Options) error {
+	slices.SortStableFunc(entries, func(a, b entry) int { return cmp.Compare(a.attention, b.attention) })
+	p, column := newPrinter(o), 0
+	for _, e := range entries {
+		if end := e.title.width() + gap; end <= o.columns()/2 {
+			column = max(column, end)
+		}
+	}
+	for i, e := range entries {
+		if i > 0 && (e.attention != entries[i-1].attention || e.attention == attentionShared) {
+			p.part()
+		}
+		p.styledLines(o.headLines(e, column))
+		p.styledLines(o.itemLines(e))
+	}
+	p.part()
+	for _, note := range noteLines(r, o.ShowIgnored) {
+		for line := range strings.SplitSeq(note, "\n") {
+			p.styledLines(as(styleNote, line).wrap(o.columns(), gap))
+		}
+	}
+	sentence := closing(r)
+	if r.Context != "" {
+		sentence = append(sentence, piece{Text: " Context: "}, piece{cleanCell(r.Context), styleName})
+	}
+	p.styledLines(sentence.wrap(o.columns(), 0))
+	return p.flush()
+}
+
+// closing sums up a plan in one sentence. It contains no text of the user.
+func closing(r *plan.Report) styled {
+	var out styled
+	add := func(n int, words string, s style) {
+		if n > 0 {
+			out = append(out, piece{Text: ", "}, piece{fmt.Sprintf("%d %s", n, words), s})
+		}
+	}
+	among := func(op plan.Op, v plan.Verdict, words string, s style) {
+		others := func(o plan.ObjectReport) bool { return o.Op != op || verdicts(o, v) == 0 }
+		if n := len(slices.DeleteFunc(slices.Clone(r.Objects), others)); n > 0 {
+			out = append(out, piece{fmt.Sprintf(" (%d %s)", n, words), s})
+		}
+	}
+	s := r.Summary
+	add(s.Create, "to create", styleNew)
+	add(s.Update, "to update", styleUpdate)
+	among(plan.OpUpdate, plan.VerdictDrift, "drifted", styleDrift)
+	among(plan.OpUpdate, plan.VerdictConflict, "by force", styleBad)
+	add(s.Adopt, "to adopt", "")
+	add(s.Replace, "to replace", styleReplace)
+	add(s.Delete, "to delete", styleOld)
+	add(s.Exists, "to wait for", "")
+	add(s.Skip, "skipped", "")
+	add(s.Refused+s.Blocked, "refused", styleBad)
+	add(s.Failed, "failed", styleBad)
+	if out == nil {
+		out = styled{{}, {Text: "No object changes"}}
+	}
+	add(s.Leftover, "left over", "")
+	return append(out[1:], piece{Text: "."})
+}
+
+// urgentFirst sorts the entries of a document, which is read from the top.
+func urgentFirst(entries []entry) []entry {
+	slices.SortStableFunc(entries, func(a, b entry) int { return cmp.Compare(b.attention, a.attention) })
+	return entries
+}
+
+// documentNotes returns all notes of a plan, also those that a terminal gets on stderr.
+func documentNotes(r *plan.Report, o Options) []string {
+	var out []string
+	for _, w := range r.Warnings {
+		out = append(out, "warning: "+cleanParagraph(w, "    "))
+	}
+	for _, n := range r.Notes {
+		out = append(out, "note: "+cleanParagraph(n, "    "))
+	}
+	return append(out, noteLines(r, o.ShowIgnored)...)
+}

@@ -1,0 +1,224 @@
+package printers
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/duration"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+)
+
+const definitionKind = "CustomResourceDefinition"
+
+// attention orders the entries of a review by how closely a reviewer should read them.
+type attention int
+
+const (
+	attentionNew attention = iota
+	attentionChange
+	attentionShared
+	attentionDrift
+	attentionLoss
+	attentionRefusal
+)
+
+// entry is one object of a review, or the changes that several objects share.
+type entry struct {
+	// object is empty for shared changes.
+	object       plan.ObjectReport
+	title, facts styled
+	attention    attention
+	items        []item
+	drift        int
+}
+
+// item is a changed field of an entry. Without a label, it is only a remark.
+type item struct {
+	label  string
+	change fieldChange
+	// brief replaces the values.
+	brief  styled
+	remark piece
+	// shareable says that it may be shown once for all objects that have it.
+	shareable bool
+}
+
+// entryOf describes one object.
+func (o Options) entryOf(r plan.ObjectReport) entry {
+	e := entry{object: r}
+	changes, descriptions := fieldChanges(r), 0
+	for _, c := range changes {
+		if c.why.Verdict == plan.VerdictDrift {
+			e.drift++
+		}
+		if r.Kind == definitionKind && c.isDescription() && c.routine() {
+			descriptions++
+			continue
+		}
+		e.items = append(e.items, o.itemOf(r, c))
+	}
+	if descriptions > 0 {
+		e.remark(styleNote, count(descriptions, "description")+" changed (--view text shows them)")
+	}
+	for _, d := range r.Hidden {
+		if o.ShowIgnored {
+			e.items = append(e.items, item{
+				label: cleanCell(strings.TrimPrefix(d.Path, ".")), remark: piece{"ignored: " + cleanCell(cmp.Or(d.Because, o.comment(d))), styleNote},
+				brief: unstyled("files: " + oneLine(d.HasDesired, d.Desired) + ", live: " + oneLine(d.HasLive, d.Live)),
+			})
+		}
+	}
+	e.head(changes, o.Destroys)
+	e.advise()
+	return e
+}
+
+func (c fieldChange) isDescription() bool {
+	path := c.path.String()
+	return strings.HasSuffix(path, ".description") && strings.Contains(path, ".openAPIV3Schema.") &&
+		!strings.HasSuffix(path, ".properties.description") && !strings.Contains(path, ".default.")
+}
+
+func (o Options) itemOf(r plan.ObjectReport, c fieldChange) item {
+	it := item{label: c.path.short(r.Kind), change: c, remark: o.remarkOn(c.why), shareable: r.Op == plan.OpUpdate && c.routine()}
+	if n := len(c.path); n > 2 && c.path[n-3].name == "env" {
+		it.label = strings.TrimSuffix(it.label, ".value")
+	}
+	if c.reordered {
+		it.label += ", order"
+	}
+	if o.Explain && c.why.Because != "" {
+		it.remark = piece{strings.TrimPrefix(it.remark.Text+"; "+cleanCell(c.why.Because), "; "), cmp.Or(it.remark.Style, styleNote)}
+	}
+	if n := len(c.path); r.Kind == definitionKind && c.before.has != c.after.has && n > 1 && c.path[n-2].name == "properties" {
+		it.brief = as(styleNew, "+ field")
+		if c.before.has {
+			it.brief = as(styleOld, "- field")
+		}
+	}
+	return it
+}
+
+// remarkOn says what the values of a change don't show.
+func (o Options) remarkOn(d plan.Difference) piece {
+	switch d.Verdict {
+	case plan.VerdictDrift:
+		return piece{"drift: " + o.authors(d.Authors), styleDrift}
+	case plan.VerdictConflict:
+		return piece{"conflict: owner " + o.authors(d.Authors), styleBad}
+	case plan.VerdictImmutable:
+		return piece{"immutable", styleBad}
+	case plan.VerdictChange:
+		if o.foreignAuthors(d) != "" {
+			return piece{"live value by " + managers(d.Authors), styleNote}
+		}
+	}
+	return piece{o.comment(d), styleNote}
+}
+
+// authors names managers with the age of their last write.
+func (o Options) authors(all []compare.Author) string {
+	var parts []string
+	for _, a := range all {
+		text := strings.TrimSpace(managerName(a.Manager) + " " + cleanCell(a.Subresource))
+		if a.Time != nil {
+			text += ", " + duration.ShortHumanDuration(max(o.Now.Sub(*a.Time), 0)) + " ago"
+		}
+		parts = append(parts, text)
+	}
+	return cmp.Or(strings.Join(parts, "; "), "author unknown")
+}
+
+// head sets the first line of an entry.
+func (e *entry) head(changes []fieldChange, destroys bool) {
+	r := e.object
+	set := func(symbol string, s style, a attention, facts styled) {
+		name := cleanCell(r.Kind + " " + strings.TrimPrefix(r.Namespace+"/"+r.Name, "/"))
+		e.title, e.attention, e.facts = styled{{symbol, s}, {" " + name, styleName}}, a, facts
+	}
+	switch r.Op {
+	case plan.OpCreate:
+		set("+", styleNew, attentionNew, unstyled(mainFacts(r)))
+	case plan.OpUpdate:
+		set("~", styleUpdate, attentionChange, unstyled(count(len(changes), "change")))
+		if slices.ContainsFunc(changes, func(c fieldChange) bool { return c.restartsPods(r) }) {
+			e.facts = append(e.facts, piece{Text: ", restarts Pods"})
+		}
+		if n := conflicts(r); n > 0 {
+			e.attention, e.facts = attentionDrift, append(e.facts, piece{", overwrites " + count(n, "conflict"), styleBad})
+		}
+	case plan.OpAdopt:
+		set("=", styleNote, attentionNew, unstyled("adopted, no value changes"))
+	case plan.OpReplace:
+		set("±", styleReplace, attentionLoss, as(styleReplace, "replaced: "+deletedFirst(r)))
+	case plan.OpDelete:
+		if set("-", styleOld, attentionLoss, as(styleOld, "no longer in the files")); destroys {
+			e.facts = nil
+		}
+	case plan.OpRefuse, plan.OpBlocked:
+		if set("!", styleBad, attentionRefusal, as(styleBad, "refused")); conflicts(r) > 0 {
+			e.facts[0].Text += ": " + count(conflicts(r), "conflict")
+		}
+	case plan.OpError:
+		set("!", styleBad, attentionRefusal, as(styleBad, "failed"))
+	case plan.OpExists:
+		set("?", styleNote, attentionNew, unstyled("missing: the run waits until it is created"))
+	case plan.OpSkip:
+		set("=", styleNote, attentionChange, unstyled("differs, but is never updated"))
+	default:
+		set("=", styleNote, attentionChange, unstyled("unchanged"))
+	}
+	if e.drift > 0 {
+		e.attention, e.facts = max(e.attention, attentionDrift), append(e.facts, piece{fmt.Sprintf(", %d drift", e.drift), styleDrift})
+	}
+}
+
+// advise adds the reason of a refusal with its ways out, and the notes of the plan.
+func (e *entry) advise() {
+	r := e.object
+	e.remark(styleBad, r.Reason)
+	if r.Op == plan.OpRefuse && conflicts(r) > 0 {
+		e.remark(styleNote, "Keep the live value: edit the files. Overwrite it: --force-conflicts.")
+		if tools := plan.OwnersToAdopt(r.Differences); len(tools) > 0 {
+			e.remark(styleNote, "Take over the fields of "+strings.Join(tools, " and ")+": --adopt.")
+		}
+	}
+	if r.Op == plan.OpBlocked && verdicts(r, plan.VerdictImmutable) > 0 {
+		e.remark(styleNote, recreateNote(r.Kind))
+	}
+	if r.State != "" && r.State != "ok" {
+		e.remark(styleUpdate, strings.TrimSuffix("not ready now: "+r.Info, ": "))
+	}
+	first := len(e.items)
+	for _, note := range r.Notes {
+		e.remark(styleNote, note)
+	}
+	if r.Unverified != "" && r.Op != plan.OpError {
+		e.remark(styleNote, "not verified by the server: "+r.Unverified)
+	}
+	for i := first; i < len(e.items); i++ {
+		e.items[i].shareable = e.attention < attentionLoss
+	}
+}
+
+func (e *entry) remark(s style, text string) {
+	for line := range strings.Lines(text) {
+		e.items = append(e.items, item{remark: piece{cleanCell(strings.TrimRight(line, "\r\n")), s}})
+	}
+}
+
+func conflicts(r plan.ObjectReport) int { return verdicts(r, plan.VerdictConflict) }
+
+func verdicts(r plan.ObjectReport, v plan.Verdict) int {
+	n := 0
+	for _, d := range r.Differences {
+		if d.Verdict == v {
+			n++
+		}
+	}
+	return n
+}

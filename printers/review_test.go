@@ -1,0 +1,95 @@
+package printers
+
+import (
+	"bytes"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/charmbracelet/x/ansi"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+)
+
+func updateOf(name string, before, after any) plan.ObjectReport {
+	return plan.ObjectReport{
+		APIVersion: "v1", Kind: "ConfigMap", Namespace: "shop", Name: name, Op: plan.OpUpdate,
+		Before: map[string]any{"v": before}, After: map[string]any{"v": after},
+	}
+}
+
+func shownBy(t testing.TB, view func(*plan.Report, Options) error, columns int, objects ...plan.ObjectReport) string {
+	t.Helper()
+	var out bytes.Buffer
+	o := testOptions(&out)
+	o.Columns, o.Context = columns, 1
+	require.NoError(t, view(&plan.Report{Objects: objects}, o))
+	return out.String()
+}
+
+func TestReviewGolden(t *testing.T) {
+	for _, columns := range []int{80, 120, 200} {
+		goldenPlainAndColored(t, fmt.Sprint("review-", columns), func(o Options) error {
+			o.Columns = columns
+			return Review(sampleReport(t), o)
+		})
+	}
+	goldenPlainAndColored(t, "review-summary", func(o Options) error { return ReviewSummary(sampleReport(t), o) })
+}
+
+func TestReviewShowsValues(t *testing.T) {
+	long := strings.Repeat("-Dpad=1 ", 30)
+	for name, c := range map[string]struct{ before, after, want string }{
+		"the tag of an image":   {"registry.example.com/checkout:1.14.2", "registry.example.com/checkout:1.15.0", "checkout:1.14.2 → 1.15.0\n"},
+		"a word of a long text": {long + "-Dretry=30 x", long + "-Dretry=45 x", "v  … -Dretry=30 → 45 …\n"},
+		"another type":          {"1", `"1"`, `1 → "1"`},
+		"a blank at the end":    {"a", `"a "`, `a → "a "`},
+		"one of many lines":     {`"a\nb\nc\nd\ne\n"`, `"a\nb\nC\nd\ne\n"`, "v, line 3\n        b\n      - c\n      + C\n        d\n\n"},
+		"an inserted item":      {"[a, b, c]", "[x, a, b, c]", "1 change\n    v[0]  + x\n"},
+		"an item with a key":    {"[{name: a, x: 1}]", "[{name: a, x: 2}]", "v[a].x  1 → 2"},
+		"another order":         {"[{name: a}, {name: b}]", "[{name: b}, {name: a}]", "v, order  [a, b] → [b, a]"},
+		"a hidden value":        {`"<-- value not shown (#1)"`, `"<-- value not shown (#2)"`, "changed (hidden)"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			assert.Contains(t, shownBy(t, Review, 80, updateOf("a", body(t, "v: "+c.before)["v"], body(t, "v: "+c.after)["v"])), c.want)
+		})
+	}
+}
+
+func TestSharedChangesNeverHideDrift(t *testing.T) {
+	var all []plan.ObjectReport
+	for i := range 1000 {
+		all = append(all, updateOf(fmt.Sprint("o", i), "1.0", "2.0"))
+	}
+	all[7].Differences = []plan.Difference{{Path: ".v", Verdict: plan.VerdictDrift}}
+	text := shownBy(t, Review, 120, all...)
+	assert.Contains(t, text, "The same change in 999 objects")
+	assert.Regexp(t, `shop/o7 +1 change, 1 drift\n  \* v  1.0 → 2.0  drift: author unknown`, text)
+	assert.Less(t, strings.Count(text, "\n"), 10)
+}
+
+func TestChangedSecretOfAChartGetsAHint(t *testing.T) {
+	o := updateOf("login", "<-- value not shown (#1)", "<-- value not shown (#2)")
+	o.Kind, o.Differences = "Secret", []plan.Difference{{Path: ".v", Verdict: plan.VerdictChange, Live: o.Before["v"], Desired: o.After["v"]}}
+	assert.NotContains(t, shownBy(t, Review, 200, o), "hint:")
+	o.Origin = "db/templates/secret.yaml"
+	assert.Contains(t, shownBy(t, Review, 200, o), "Random passwords and certificates differ on every run")
+}
+
+func FuzzReviewFitsTheTerminal(f *testing.F) {
+	f.Add(strings.Repeat("名前🚀", 60), strings.Repeat("名前🚀", 59)+"x", `.v[name="a"].b`)
+	f.Add("a\n\x1b[2Jb\n", "\xff\n\n", ".v[")
+	f.Add("", "\n\n", "..")
+	f.Fuzz(func(t *testing.T, before, after, path string) {
+		o := updateOf(before, before, after)
+		o.Differences = []plan.Difference{{Path: path, Verdict: plan.VerdictDrift}}
+		text := shownBy(t, Review, 80, o)
+		require.Contains(t, text, "author unknown")
+		require.NotContains(t, text, "\x1b")
+		for line := range strings.Lines(text) {
+			require.LessOrEqual(t, ansi.StringWidth(line), 80, line)
+		}
+	})
+}
