@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -46,7 +47,7 @@ func (r *run) settleShared(ctx context.Context, unsaved []string) []ObjectResult
 }
 
 // settleOne deletes a shared object unless another record lists it. left says that the object
-// still exists and is in no record.
+// still exists, is in no record and has no other owner.
 func (r *run) settleOne(ctx context.Context, s plan.Shared, saved time.Time) (result ObjectResult, left bool) {
 	o := s.Object
 	a := attempt{run: r, planned: o, step: stepDelete, tries: maxHiccups, work: ctx, requests: ctx}
@@ -60,8 +61,8 @@ func (r *run) settleOne(ctx context.Context, s plan.Shared, saved time.Time) (re
 	if r.guards == nil {
 		r.guards = r.makeGuards()
 	}
-	if s.Kept != nil || r.interrupted || r.guards.ask(a.candidate(o)) != nil {
-		return ObjectResult{}, true
+	if kept := cmp.Or(s.Kept, r.guards.ask(a.candidate(o))); kept != nil || r.interrupted {
+		return ObjectResult{}, kept == nil || !kept.Forget
 	}
 	rep := a.deleteObject()
 	result = ObjectResult{Manifest: o.Manifest, Ref: o.Ref, Op: plan.OpDelete, Outcome: OutcomeDeleted, Written: true}
