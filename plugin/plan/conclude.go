@@ -59,11 +59,11 @@ func (p Planner) repair(in Input, list []*candidate, gone []state.Key) string {
 	case p.keyLost(in, list):
 		return "the key of the record's hashes of Secrets is lost"
 	case stale > 0:
-		return fmt.Sprintf("the record doesn't yet say what is live for %s", count(stale, "object"))
+		return fmt.Sprintf("the record doesn't yet say what is live for %s", countObjects(stale))
 	case open > 0:
-		return fmt.Sprintf("the record doesn't yet hide of %s what mask rules hide", count(open, "object"))
+		return fmt.Sprintf("the record doesn't yet hide of %s what mask rules hide", countObjects(open))
 	case len(gone) > 0:
-		return fmt.Sprintf("the record lists %s too many", count(len(gone), "object"))
+		return fmt.Sprintf("the record lists %s too many", countObjects(len(gone)))
 	case in.Project != "" && in.Record.Exists && in.Record.Project != in.Project:
 		return "the record doesn't yet say that it is of project " + in.Project
 	default:
@@ -112,9 +112,9 @@ func (o *Object) hasContent(h object.Hasher, stored string) (bool, error) {
 	return h.Matches(o.Desired.Body, stored)
 }
 
-func count(n int, noun string) string {
+func countObjects(n int) string {
 	if n == 1 {
-		return "1 " + noun
+		return "1 object"
 	}
-	return fmt.Sprintf("%d %ss", n, noun)
+	return fmt.Sprintf("%d objects", n)
 }

@@ -126,5 +126,5 @@ func Unchecked(leftover []Leftover) error {
 	if len(all) == 0 {
 		return nil
 	}
-	return fmt.Errorf("--prune couldn't check %s, which the record keeps. %s %s: %s", count(len(all), "object"), all[0].Kind, all[0].Name, all[0].Reason)
+	return fmt.Errorf("--prune couldn't check %s, which the record keeps. %s %s: %s", countObjects(len(all)), all[0].Kind, all[0].Name, all[0].Reason)
 }

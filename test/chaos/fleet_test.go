@@ -73,7 +73,7 @@ func newFleet(t *testing.T, p plane) *fleet {
 // killed controller has expired.
 func (f *fleet) start(t *testing.T) {
 	t.Helper()
-	f.controller = f.prepare(t, "packages", "controller", "--leader-elect=false",
+	f.controller = f.prepareFor(t, 4*time.Hour, "packages", "controller", "--leader-elect=false",
 		"--socket", filepath.Join(f.dir, "ctl", "s"), "--packages-dir", filepath.Join(f.home, "bundles"))
 	require.NoError(t, f.controller.command.Start())
 }

@@ -82,6 +82,12 @@ const longestRun = 5 * time.Minute
 // prepare returns a run without starting it, so that rules can be added before.
 func (w *world) prepare(t *testing.T, args ...string) *started {
 	t.Helper()
+	return w.prepareFor(t, longestRun, args...)
+}
+
+// prepareFor is prepare with another time limit.
+func (w *world) prepareFor(t *testing.T, limit time.Duration, args ...string) *started {
+	t.Helper()
 	w.runs++
 	s := &started{
 		agent:   fmt.Sprintf("kubectl-tazuna/chaos-%s-%d.", w.id, w.runs),
@@ -91,7 +97,7 @@ func (w *world) prepare(t *testing.T, args ...string) *started {
 	// The shell writes its own pid and then becomes the plugin. So even a rule for the first
 	// request finds the pid.
 	script := fmt.Sprintf("echo $$ >%q; exec %q \"$@\"", s.pidFile, filepath.Join(w.bin, "kubectl-tazuna"))
-	ctx, cancel := context.WithTimeout(t.Context(), longestRun)
+	ctx, cancel := context.WithTimeout(t.Context(), limit)
 	t.Cleanup(cancel)
 	s.command = exec.CommandContext(ctx, "sh", append([]string{"-c", script, "sh"}, args...)...)
 	s.command.Env = append(os.Environ(), "HOME="+w.home, "XDG_CACHE_HOME=", "KUBECONFIG="+w.kubeconfig, "TAZUNA_TEST_USER_AGENT="+s.agent)

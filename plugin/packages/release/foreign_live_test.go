@@ -15,6 +15,7 @@ func (w *world) marks() string {
 }
 
 func TestObjectsOfOthersAreRefusedAndKept(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct{ live, desired, want string }{
 		"of a user":           {"", "", "doesn't belong to the application"},
 		"of a release":        {"annotations: {meta.helm.sh/release-name: web}", "", "belongs to release web"},
