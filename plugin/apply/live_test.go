@@ -351,6 +351,9 @@ spec:
 // What Pods suffer stands beside the Deployment.
 func TestLivePodsThatCannotStart(t *testing.T) {
 	w := newWorld(t)
+	w.apply(w.namespace())
+	w.make(`{apiVersion: v1, kind: ResourceQuota, metadata: {name: none, namespace: NS}, spec: {hard: {count/jobs.batch: "0", pods: "1"}}}`, "admin")
+	w.patch("v1", "ResourceQuota", "none", "status", `{"status":{"hard":{"pods":"1"},"used":{"pods":"0"}}}`) // only its status is enforced
 	w.policy.ObjectTimeout = 10 * time.Second
 	r := w.apply(w.namespace() + `
 ---
@@ -362,8 +365,6 @@ spec:
   template:
     metadata: {labels: {app: pulls}, annotations: {standin.tazuna.dev/waiting: ImagePullBackOff}}
     spec: {containers: [{name: main, image: missing}]}
----
-{apiVersion: v1, kind: ResourceQuota, metadata: {name: none, namespace: NS}, spec: {hard: {count/jobs.batch: "0", pods: "1"}}}
 ---
 apiVersion: apps/v1
 kind: Deployment

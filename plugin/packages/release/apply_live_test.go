@@ -82,7 +82,7 @@ func TestTimeoutNamesWhatItWaitsFor(t *testing.T) {
 // from the same templates, such as kubectl apply without --server-side.
 func TestFieldsThatLeftTheTemplatesAreRemoved(t *testing.T) {
 	w := newWorld(t)
-	for _, o := range load(t, `{apiVersion: v1, kind: ConfigMap, metadata: {name: d8a-shop-config, labels: {x: "1"}}, data: {a: "1", gone: "1"}}`) {
+	for _, o := range load(t, `{apiVersion: v1, kind: ConfigMap, metadata: {name: d8a-shop-config, labels: {x: "1"}, annotations: {`+w.marks()+`}}, data: {a: "1", gone: "1"}}`) {
 		u := o.Unstructured()
 		u.SetNamespace(w.ns)
 		_, err := w.client.Create(t.Context(), w.mapping("v1", "ConfigMap"), u.Object, cluster.WriteOptions{Manager: "kubectl-client-side-apply"})
@@ -266,7 +266,7 @@ func TestHookThatNeedsALaterObject(t *testing.T) {
 	_, err := w.fail(config + needs)
 	assert.ErrorContains(t, err, "Job.batch "+w.ns+"/d8a-shop-before is deployed in stage pre and its Pods need ConfigMap "+w.ns+"/d8a-shop-config, which is created only in stage main")
 	assert.Empty(t, w.history())
-	w.make(config, "somebody")
+	w.make(configMap("d8a-shop-config", w.marks()), "user")
 	w.upgrade(config + needs) // the object already exists
 }
 
