@@ -165,6 +165,9 @@ func (f *fakeCluster) Update(_ context.Context, m cluster.Mapping, body map[stri
 		if u.GetResourceVersion() != live.GetResourceVersion() || u.GetUID() != live.GetUID() {
 			return nil, apierrors.NewConflict(resource(m), u.GetName(), fmt.Errorf("changed"))
 		}
+		if o.DryRun {
+			return u, nil
+		}
 		return f.store(u, o.Manager), nil
 	})
 }

@@ -36,3 +36,21 @@ func TestSlowWebhookDoesNotCostTheLock(t *testing.T) {
 		})
 	}
 }
+
+func TestUnlockWaitsForTheFirstSlowRenewal(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFakeCluster(t).withNamespace()
+		f.before = func(verb, _, _ string) error {
+			if verb == "update" {
+				time.Sleep(30 * time.Second)
+			}
+			return nil
+		}
+		s := newStore(f)
+		s.Clock = clock.RealClock{}
+		session := begin(t, s, "m")
+		var locked *LockedError
+		require.ErrorAs(t, s.Unlock(t.Context(), "m", false), &locked)
+		require.NoError(t, session.Hold(t.Context()))
+	})
+}

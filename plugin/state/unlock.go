@@ -65,7 +65,7 @@ func (s *Store) watchDead(ctx context.Context, manifest string, u *unstructured.
 			return nil, &LockedError{Lock: readLock(manifest, u)}
 		}
 		if watched.unchangedFor(s.clock().Now()) > leaseTTL(u)/3+retryEvery {
-			break
+			return u, s.outlastRenewal(ctx, u)
 		}
 		if err := sleep(ctx, s.clock(), watched.pause()); err != nil {
 			return nil, err
@@ -80,4 +80,14 @@ func (s *Store) watchDead(ctx context.Context, manifest string, u *unstructured.
 		u = next
 	}
 	return u, nil
+}
+
+// outlastRenewal waits for a renewal that a slow webhook still delays. It sends a dry run of the
+// same write, which takes as long. Only the delay counts: the user may lack the right to update.
+func (s *Store) outlastRenewal(ctx context.Context, u *unstructured.Unstructured) error {
+	_, err := s.Client.Update(ctx, leases(), u.Object, cluster.WriteOptions{Manager: fieldManager, DryRun: true})
+	if apierrors.IsForbidden(err) {
+		return nil
+	}
+	return err
 }
