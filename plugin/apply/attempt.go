@@ -94,6 +94,8 @@ func (a attempt) make() report {
 		return a.deleteObject()
 	case stepFind:
 		return a.find()
+	case stepJoin:
+		return a.join()
 	default:
 		return a.write()
 	}

@@ -116,6 +116,11 @@ func (r *run) startNode(n *node) {
 	}
 	switch n.planned.Op {
 	case plan.OpNone, plan.OpSkip:
+		if n.planned.Joins && r.exec.Sessions[n.planned.Manifest] != nil {
+			n.step = stepJoin
+			r.enqueue(n)
+			return
+		}
 		r.handleUnchanged(n)
 	case plan.OpRefuse, plan.OpBlocked:
 		r.setOutcome(n, OutcomeRefused, explanation{reason: Refusal(n.planned)})

@@ -75,8 +75,8 @@ func (r *run) stuck() map[object.Ref]bool {
 	return out
 }
 
-// keysToWrite lists, by manifest, the objects to write and those that only move to another
-// manifest.
+// keysToWrite lists, by manifest, the objects to write and unchanged ones that are new to
+// its record.
 func (r *run) keysToWrite() map[string][]state.Key {
 	leaving := map[object.Ref]bool{}
 	for _, m := range r.plan.Manifests {
@@ -87,7 +87,7 @@ func (r *run) keysToWrite() map[string][]state.Key {
 	keys := map[string][]state.Key{}
 	for _, o := range r.plan.Objects {
 		writes := o.Op.Writes() && o.Op != plan.OpDelete
-		if writes || o.Op == plan.OpNone && !o.Strategy.LeftAlone() && leaving[o.Ref] {
+		if writes || o.Joins || o.Op == plan.OpNone && !o.Strategy.LeftAlone() && leaving[o.Ref] {
 			keys[o.Manifest] = append(keys[o.Manifest], o.Key)
 		}
 	}

@@ -76,8 +76,8 @@ func (a attempt) accept(rep *report, next *plan.Object) bool {
 		// A patch whose answer was lost has its content written, and the rest is ownership.
 		rep.planned = next
 		return false
-	case before.Op == plan.OpCreate && next.Op == plan.OpAdopt && next.Patch == nil:
-		rep.planned = next // another manifest has created it with the same content
+	case (before.Op == plan.OpCreate || before.Op == plan.OpNone) && next.Op == plan.OpAdopt && next.Patch == nil:
+		rep.planned = next // another manifest has created or recorded it with the same content
 		return false
 	case before.Op == plan.OpCreate && before.Strategy.Create != rules.CreateUsual && mayReplan(next.Op):
 		rep.planned = next

@@ -100,7 +100,7 @@ func (p Planner) refuseForeign(o *Object) {
 // joins reports whether a record lists a live object for the first time that another record or an
 // application may have. The label of the record is then written even if nothing else differs: a
 // run that is about to delete the object sees by its new version that it has changed. The label
-// of another tool is left alone.
+// of another tool is left alone. For all other objects that are new to a record, see Object.Joins.
 func (w *candidate) joins(own compare.Ownership, claim Claim) bool {
 	label, ofApplication := labelsOf(w.out.Live)[state.PartOfLabel], false
 	for _, e := range own.Entries {

@@ -110,6 +110,9 @@ type Object struct {
 	// disputed: it is refused because another manifest of the file has the object.
 	disputed bool
 
+	// Joins is set for an unchanged object that its record lists for the first time.
+	Joins bool
+
 	// Finished: a Job that has run and is gone, as it was meant to; nothing is done.
 	Finished bool
 
