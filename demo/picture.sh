@@ -1,5 +1,5 @@
 #!/bin/sh
-# Draws docs/images/diff.svg, the picture of the README: the built plugin on a real
+# Draws the pictures of the README and of docs/gallery.md: the built plugin on a real
 # control plane, with the files of the demo. `make picture` builds what it needs.
 set -eu
 
@@ -21,7 +21,7 @@ trap 'exit 130' HUP INT TERM
 cp -R "$here" "$dir/demo"
 cd "$dir/demo"
 tools=$HOME
-export PATH="$root/bin:$PATH" HOME="$dir/home" COLUMNS=100
+export PATH="$root/bin:$PATH" HOME="$dir/home"
 mkdir "$HOME"
 "$root/bin/controlplane" start --dir "$dir/cp" >"$dir/output"
 KUBECONFIG=$(tail -n 1 "$dir/output")
@@ -41,10 +41,35 @@ kubectl -n shop scale deployment/web --replicas=5 >"$dir/output"
 kubectl -n shop set env deployment/web DEBUG=1 >"$dir/output"
 kubectl -n shop rollout status deployment/web >"$dir/output"
 
-code=0
-kubectl tazuna diff --view=changes --color=always >"$dir/diff" 2>"$dir/output" || code=$?
-[ "$code" -eq 1 ] || { cat "$dir/diff" "$dir/output" >&2; exit 1; }
-mkdir -p "$root/docs/images"
-(cd "$root" && HOME=$tools go run ./test/tools/picture -command 'kubectl tazuna diff' <"$dir/diff" >"$dir/diff.svg")
-cat "$dir/diff.svg" >"$root/docs/images/diff.svg"
-echo "docs/images/diff.svg is up to date"
+(cd "$root" && HOME=$tools go build -o "$dir/picture" ./test/tools/picture)
+
+# draw NAME COLUMNS LIGHT CODE ARGUMENT...: the output of a command that ends with CODE.
+draw() {
+	name=$1 columns=$2 light=$3 wanted=$4 code=0 view=
+	shift 4
+	[ "$1" != diff ] || view=--view=changes # the default of a terminal
+	command=$1
+	shift
+	COLUMNS=$columns kubectl tazuna "$command" $view --color=always "$@" >"$dir/text" 2>"$dir/output" || code=$?
+	[ "$code" -eq "$wanted" ] || { cat "$dir/text" "$dir/output" >&2; exit 1; }
+	"$dir/picture" -light="$light" -command "kubectl tazuna $command${*:+ $*}" <"$dir/text" >"$dir/drawn"
+	cat "$dir/drawn" >"$root/docs/images/$name.svg"
+	echo "docs/images/$name.svg is up to date"
+}
+draw diff 100 false 1 diff
+draw diff-text 100 false 1 diff --view=text --kind=deployment
+
+cd gallery
+kubectl config set-context --current --namespace=shop >"$dir/output"
+kubectl tazuna apply --yes -f old.yaml --manifest store >"$dir/output" 2>&1 || { cat "$dir/output" >&2; exit 1; }
+kubectl scale deployment/checkout --replicas=4 >"$dir/output"
+kubectl patch configmap/limits --field-manager=tuner -p '{"data":{"burst":"50"}}' >"$dir/output"
+kubectl rollout status deployment/checkout >"$dir/output"
+draw upgrade-120 120 false 1 diff -f new.yaml --manifest store --prune --recreate
+draw upgrade-80 80 true 1 diff -f new.yaml --manifest store --prune --recreate
+draw upgrade-200 200 true 1 diff -f new.yaml --manifest store --prune --recreate --color=never
+
+kubectl patch deployment/checkout --patch-file crash.yaml >"$dir/output"
+kubectl wait pod -l crashes --for=create >"$dir/output"
+kubectl wait pod -l crashes --for='jsonpath={.status.containerStatuses[0].state.waiting.reason}=CrashLoopBackOff' >"$dir/output"
+draw status 100 false 0 status deploy/checkout

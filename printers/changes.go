@@ -102,9 +102,6 @@ func encodePair(o plan.ObjectReport) (before, after encoded, err error) {
 		// A character that YAML can't represent must not hide a change.
 		before, after, err = encodeWith(jsonText, o)
 	}
-	if err == nil && o.Before != nil && o.After != nil {
-		before.lines, after.lines = append(before.lines, ""), append(after.lines, "")
-	}
 	return before, after, err
 }
 

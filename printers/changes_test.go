@@ -38,7 +38,7 @@ func TestUpdateLines(t *testing.T) {
 `, printedBlock(t, simpleService(t)))
 }
 
-// A status that is added at the end moves the empty last line.
+// No empty line follows the last line of an object.
 func TestAddedStatusLines(t *testing.T) {
 	got := printedBlock(t, plan.ObjectReport{
 		APIVersion: "apps/v1", Kind: "Deployment", Namespace: "default", Name: "simple-app", Op: plan.OpUpdate,
@@ -50,8 +50,7 @@ func TestAddedStatusLines(t *testing.T) {
 		"  1,  1     a: 1\n"+
 		"  2,  2     name: simple-app\n"+
 		"      3 + status:\n"+
-		"      4 +   key: value\n"+
-		"  3,  5   \n", got)
+		"      4 +   key: value\n", got)
 }
 
 func TestLineNumbersBeyondThreeDigitsPushTheColumn(t *testing.T) {
@@ -87,7 +86,7 @@ func TestNotesOfABlock(t *testing.T) {
 		Before: body(t, "a: 1"), After: body(t, "a: 2"),
 		Notes: []string{"first\nsecond line", "other"}, Unverified: "webhook w has no dry-run",
 	})
-	require.Equal(t, "@@ update x/x (v1) cluster @@\n  0     - a: 1\n      0 + a: 2\n  1,  1   \n"+
+	require.Equal(t, "@@ update x/x (v1) cluster @@\n  0     - a: 1\n      0 + a: 2\n"+
 		"  # first\n    second line\n  # other\n  # not verified by the server: webhook w has no dry-run\n", got)
 }
 
@@ -98,7 +97,7 @@ func TestAdoption(t *testing.T) {
 	}
 	require.Equal(t, "@@ adopt x/x (v1) cluster @@\n  # ownership moves to us; no value changes\n", printedBlock(t, o))
 	o.After = body(t, "a: 2")
-	require.Equal(t, "@@ adopt x/x (v1) cluster @@\n  0     - a: 1\n      0 + a: 2\n  1,  1   \n", printedBlock(t, o))
+	require.Equal(t, "@@ adopt x/x (v1) cluster @@\n  0     - a: 1\n      0 + a: 2\n", printedBlock(t, o))
 }
 
 func TestBodiesThatCannotBeEncodedAreAnError(t *testing.T) {

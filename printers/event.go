@@ -40,6 +40,8 @@ type Event struct {
 	// Details are additional lines about a failure, such as conditions, events and the
 	// last lines of logs.
 	Details []string `json:"details,omitempty"`
+	// Inspect reads the current details of an object that the run waits for. It may be nil.
+	Inspect func() []string `json:"-"`
 	// Seconds is the time since the object was started. For EventProgress and
 	// EventEnded, it is the time since the run was started.
 	Seconds float64 `json:"seconds,omitempty"`

@@ -14,7 +14,7 @@ import (
 
 // Live displays a run on a terminal. It redraws a table of the unfinished objects, and
 // prints finished objects as permanent lines above the table. If the table can't be
-// drawn, it prints the lines of Progress. It reads no keys and handles no signals. It
+// drawn, it prints the lines of Progress. It gets keys from Press, and handles no signals. It
 // is safe for concurrent use.
 type Live struct {
 	program *tea.Program
@@ -76,6 +76,9 @@ func (l *Live) Print(e Event) error {
 	}
 	return nil
 }
+
+// Press passes a key to the table.
+func (l *Live) Press(key Key) { l.program.Send(key) }
 
 // Println prints a text permanently above the table. Other code must not write to the
 // terminal while the table is displayed.

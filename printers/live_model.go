@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// mostRows is the maximum number of rows. The table also leaves a third of the
+	// mostRows is the maximum number of lines for rows. The table also leaves a third of the
 	// screen free.
 	mostRows = 15
 	barWidth = 20
@@ -26,11 +26,15 @@ type liveModel struct {
 	settled, total int
 	rows           []liveRow // in the order in which they were started
 	ended          bool
+	// keys is set once the table reads keys. cursor is the selected row.
+	keys   bool
+	cursor int
 }
 
 type liveRow struct {
 	ref, word, reason string
 	since             time.Time
+	inspect           func() []string
 }
 
 func newLiveModel(p palette) liveModel { return liveModel{paint: p, width: 80, height: 24} }
@@ -48,11 +52,53 @@ func (m liveModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 		return m, tick()
 	case Event:
 		return m.take(msg), nil
+	case Key:
+		return m.press(msg)
 	case liveEnd:
 		m.ended = true
 		return m, tea.Quit
 	}
 	return m, nil
+}
+
+// Key is a key that the table understands.
+type Key int
+
+// KeysAvailable tells the table that keys will follow.
+const (
+	KeysAvailable Key = iota
+	KeyUp
+	KeyDown
+	KeyEnter
+)
+
+// press moves the cursor, or prints the details of its row above the table.
+func (m liveModel) press(key Key) (tea.Model, tea.Cmd) {
+	switch m.keys = true; {
+	case len(m.rows) == 0:
+	case key == KeyUp:
+		m.cursor = max(m.cursor-1, 0)
+	case key == KeyDown:
+		m.cursor = min(m.cursor+1, len(m.rows)-1)
+	case key == KeyEnter:
+		return m, func() tea.Msg { return tea.Println(m.details(m.rows[m.cursor]))() }
+	}
+	return m, nil
+}
+
+func (m liveModel) details(r liveRow) string {
+	var found []string
+	if r.inspect != nil {
+		found = r.inspect()
+	}
+	if len(found) == 0 {
+		found = []string{"no events and no log"}
+	}
+	lines := []string{painted(m.paint.header, cleanCell(r.ref))}
+	for _, text := range append([]string{r.reason}, found...) {
+		lines = append(lines, m.wrapped(text)...)
+	}
+	return strings.Join(lines, "\n")
 }
 
 // take updates the table after an event.
@@ -70,10 +116,13 @@ func (m liveModel) take(e Event) liveModel {
 	}
 	at := slices.IndexFunc(m.rows, func(r liveRow) bool { return r.ref == ref })
 	begun := e.Time.Add(-time.Duration(e.Seconds * float64(time.Second)))
-	switch row := (liveRow{ref: ref, word: e.word(), reason: e.Reason, since: begun}); {
+	switch row := (liveRow{ref: ref, word: e.word(), reason: e.Reason, since: begun, inspect: e.Inspect}); {
 	case !isBusy(e) && at < 0:
 	case !isBusy(e):
 		m.rows = slices.Delete(slices.Clone(m.rows), at, at+1)
+		if at < m.cursor || m.cursor == len(m.rows) {
+			m.cursor = max(0, m.cursor-1)
+		}
 	case at < 0:
 		m.rows = append(slices.Clone(m.rows), row)
 	default:
@@ -103,20 +152,27 @@ func (m liveModel) View() tea.View {
 	return v
 }
 
-// lines returns the lines of the table. No line is wider than the screen.
+// lines returns the lines of the table. No line is wider than the screen. It shows fewer rows
+// rather than a part of a reason.
 func (m liveModel) lines() []string {
-	room := min(mostRows, max(1, m.height*2/3-2))
-	shown := m.rows[:min(room, len(m.rows))]
 	wide := 0
-	for _, r := range shown {
-		wide = max(wide, ansi.StringWidth(cleanCell(r.ref)))
+	for _, r := range m.rows {
+		wide = max(wide, min(ansi.StringWidth(cleanCell(r.ref)), m.width/2))
 	}
-	wide = min(wide, m.width/2)
-	lines := []string{m.header()}
-	for _, r := range shown {
-		lines = append(lines, m.line(r, wide))
+	var body []string
+	room, shown := min(mostRows, max(1, m.height*2/3-2)), 0
+	for i := range m.rows {
+		next := m.row(i, wide)
+		if len(body)+len(next) > room && i > m.cursor {
+			break
+		}
+		if len(body)+len(next) > room { // the cursor is on a later page
+			body, shown = nil, 0
+		}
+		body, shown = append(body, next...), shown+1
 	}
-	if more := len(m.rows) - len(shown); more > 0 {
+	lines := append([]string{m.header()}, body[:min(len(body), max(1, m.height-2))]...)
+	if more := len(m.rows) - shown; more > 0 {
 		lines = append(lines, fmt.Sprintf("  and %d more", more))
 	}
 	for i := range lines {
@@ -131,18 +187,36 @@ func (m liveModel) header() string {
 		done = barWidth * m.settled / m.total
 	}
 	bar := "[" + strings.Repeat("#", done) + strings.Repeat("-", barWidth-done) + "]"
-	return fmt.Sprintf("%s %d of %d done, %s", painted(m.paint.good, bar), m.settled, m.total, m.age(m.begun))
-}
-
-func (m liveModel) line(r liveRow, wide int) string {
-	ref := ansi.Truncate(cleanCell(r.ref), wide, "…")
-	ref += strings.Repeat(" ", max(0, wide-ansi.StringWidth(ref)))
-	reason, _, _ := strings.Cut(r.reason, "\n")
-	line := fmt.Sprintf("  %s  %s  %5s", ref, painted(m.paint.event(r.word), fmt.Sprintf("%-8s", r.word)), m.age(r.since))
-	if reason != "" {
-		line += "  " + cleanCell(reason)
+	line := fmt.Sprintf("%s %d of %d done, %s", painted(m.paint.good, bar), m.settled, m.total, m.age(m.begun))
+	if m.keys && len(m.rows) > 0 {
+		line += painted(m.paint.comment, "  ↑↓ Enter: events and log")
 	}
 	return line
+}
+
+// row returns the lines of a row. A reason that doesn't fit behind the name stands below it.
+func (m liveModel) row(i, wide int) []string {
+	r, cursor := m.rows[i], " "
+	if m.keys && i == m.cursor {
+		cursor = ">"
+	}
+	ref := middleCut(cleanCell(r.ref), wide)
+	ref += strings.Repeat(" ", max(0, wide-ansi.StringWidth(ref)))
+	line := fmt.Sprintf("%s %s  %s  %5s", cursor, ref, painted(m.paint.event(r.word), fmt.Sprintf("%-8s", r.word)), m.age(r.since))
+	if whole := line + "  " + cleanCell(r.reason); r.reason != "" && ansi.StringWidth(whole) < m.width && !strings.Contains(r.reason, "\n") {
+		return []string{whole}
+	}
+	return append([]string{line}, m.wrapped(r.reason)...)
+}
+
+func (m liveModel) wrapped(text string) []string {
+	var out []string
+	for line := range strings.Lines(text) {
+		for _, part := range unstyled("    "+cleanCell(strings.TrimRight(line, "\r\n"))).wrap(m.width-1, 4) {
+			out = append(out, part.String())
+		}
+	}
+	return out
 }
 
 func (m liveModel) age(since time.Time) time.Duration {

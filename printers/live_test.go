@@ -127,3 +127,27 @@ func (b *lockedBuffer) String() string {
 	defer b.mu.Unlock()
 	return b.out.String()
 }
+
+func TestLiveKeepsTheCauseAfterAResize(t *testing.T) {
+	reason := "0 of 1 ready; Pod web-1: container app: ImagePullBackOff: " + strings.Repeat("pull ", 20) + "denied"
+	var m tea.Model = newLiveModel(newPalette(false)).take(waitingFor(strings.Repeat("long-", 30)+"end", reason))
+	for _, width := range []int{200, 50, 80} {
+		m, _ = m.Update(tea.WindowSizeMsg{Width: width, Height: 24})
+		assert.Contains(t, strings.Join(strings.Fields(m.View().Content), " "), reason, width)
+		assert.Regexp(t, `A long\S*…\S*-end `, m.View().Content, width)
+	}
+}
+
+func TestLiveShowsTheRowAtTheCursor(t *testing.T) {
+	var m tea.Model = newLiveModel(newPalette(false))
+	for i := range 40 {
+		e := waitingFor(fmt.Sprint("n", i), "why")
+		e.Inspect = func() []string { return []string{fmt.Sprint("log of ", i)} }
+		m, _ = m.Update(e)
+		m, _ = m.Update(KeyDown)
+	}
+	m, _ = m.Update(KeyUp)
+	assert.Contains(t, m.View().Content, "> A n38")
+	_, cmd := m.Update(KeyEnter)
+	assert.Contains(t, fmt.Sprint(cmd()), "log of 38")
+}

@@ -250,7 +250,12 @@ func PackageExplanation(e *report.Explanation, o Options) error {
 	p := newPrinter(o)
 	state := p.state(e.State)
 	p.line(painted(p.paint.header, cleanCell(e.Name)), "  ", painted(state.color, state.text))
-	for _, s := range e.Steps {
+	p.steps(e.Steps, e.Why, e.Next)
+	return p.flush()
+}
+
+func (p *printer) steps(steps []report.Step, why, next string) {
+	for _, s := range steps {
 		mark, paint := "·", p.paint.comment
 		switch s.State {
 		case "done":
@@ -262,9 +267,8 @@ func PackageExplanation(e *report.Explanation, o Options) error {
 		}
 		p.line("  ", painted(paint, mark+" "+cleanCell(s.Name)), "  ", s.State)
 	}
-	if e.Why != "" {
-		p.line("Why:  ", cleanParagraph(e.Why, "      "))
+	if why != "" {
+		p.line("Why:  ", cleanParagraph(why, "      "))
 	}
-	p.line("Next: ", cleanParagraph(e.Next, "      "))
-	return p.flush()
+	p.line("Next: ", cleanParagraph(next, "      "))
 }

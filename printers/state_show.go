@@ -1,6 +1,7 @@
 package printers
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -68,7 +69,7 @@ func (s *StateShow) Print(o Options) error {
 func (p *printer) shownEntry(e ShownEntry) error {
 	p.manifest(e.Manifest, false)
 	p.line("  Resource: ", cleanCell(e.label()))
-	p.line("  Hash: ", cleanCell(e.hash()))
+	p.line("  Hash: ", cleanCell(cmp.Or(e.ContentHash, e.hash())))
 	if e.UID != "" {
 		p.line("  UID: ", cleanCell(e.UID), ", resource version ", cleanCell(e.ResourceVersion))
 	}

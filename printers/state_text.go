@@ -60,12 +60,15 @@ func (e StateEntry) label() string {
 func (e StateEntry) hash() string {
 	switch {
 	case e.ContentHash != "":
-		return e.ContentHash
+		return shortHash(e.ContentHash)
 	case e.RawKey != "":
 		return "(the key can't be read)"
 	}
 	return notApplied
 }
+
+// shortHash shortens a hash for a table.
+func shortHash(hash string) string { return fmt.Sprintf("%.12s", hash) }
 
 // notApplied is printed instead of a missing hash.
 const notApplied = "(not applied yet)"
@@ -96,9 +99,9 @@ func (d *StateDiff) Print(o Options) error {
 // it returns the recorded hash.
 func (c StateChange) hash() string {
 	if c.ContentHash == "" && c.Was != "" {
-		return "(was: " + c.Was + ")"
+		return "(was: " + shortHash(c.Was) + ")"
 	}
-	return c.ContentHash
+	return shortHash(c.ContentHash)
 }
 
 func (d *StateDiff) empty() bool {
@@ -148,12 +151,12 @@ func (d *StateDrift) empty() bool {
 }
 
 func (p *printer) drifted(o StateDrifted, width int) {
-	hash := "(stored: " + o.StoredHash + ")"
+	hash := "(stored: " + shortHash(o.StoredHash) + ")"
 	if o.StoredHash == "" {
 		hash = notApplied
 	}
 	if o.LiveHash != "" {
-		hash = o.LiveHash + " " + hash
+		hash = shortHash(o.LiveHash) + " " + hash
 	}
 	c := p.paint.warn
 	if o.Status == "live-missing" {

@@ -3,9 +3,14 @@ package printers
 import (
 	"fmt"
 	"slices"
+	"strings"
+	"time"
 
+	"github.com/charmbracelet/x/ansi"
 	"github.com/fatih/color"
+	"k8s.io/apimachinery/pkg/util/duration"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
@@ -19,6 +24,13 @@ type ObjectStatus struct {
 	Status string `json:"status"`
 	// Reason explains the status. A ready object may also have one.
 	Reason string `json:"reason,omitempty"`
+	// Cause has a few lines from the object's Pod, its log or its events.
+	Cause []string `json:"cause,omitempty"`
+	// The other fields are only set if the user has named the object.
+	Since   time.Time     `json:"since,omitzero"`
+	Steps   []report.Step `json:"steps,omitempty"`
+	Details []string      `json:"details,omitempty"`
+	Next    string        `json:"next,omitempty"`
 }
 
 // StatusManifest contains the objects of one manifest, sorted by state key.
@@ -70,6 +82,10 @@ func (s *Status) Names() []string {
 func (s *Status) Print(o Options) error {
 	p := newPrinter(o)
 	for _, m := range s.Manifests {
+		if len(m.Objects) > 0 && m.Objects[0].Steps != nil {
+			p.explainObjects(m)
+			continue
+		}
 		p.manifest(m.Manifest, m.Orphan)
 		if len(m.Objects) == 0 {
 			p.line("  (no state)")
@@ -90,7 +106,53 @@ func (p *printer) objectStatus(o ObjectStatus) string {
 	if o.Reason != "" {
 		text += "  " + painted(p.paint.comment, "# "+cleanCell(o.Reason))
 	}
-	return text
+	lines := []string{text}
+	for _, line := range o.Cause {
+		lines = append(lines, cleanCell(line))
+	}
+	return strings.Join(lines, "\n            ")
+}
+
+// explainObjects prints the steps of each object, why it isn't ready, and what to do next.
+func (p *printer) explainObjects(m StatusManifest) {
+	for _, o := range m.Objects {
+		status := painted(p.statusColor(o.Status), cleanCell(o.Status))
+		if !o.Since.IsZero() {
+			status += " for " + duration.HumanDuration(max(p.o.Now.Sub(o.Since), 0))
+		}
+		p.line(painted(p.paint.header, cleanCell(o.Kind+" "+o.place())), "  ", status, "  (manifest ", cleanCell(m.Manifest), ")")
+		p.steps(o.Steps, strings.TrimSpace(strings.Join(append([]string{o.Reason}, o.Cause...), "\n")), o.Next)
+		if len(o.Details) > len(o.Cause) {
+			p.line("More: ", cleanParagraph(strings.Join(o.Details, "\n"), "      "))
+		}
+	}
+}
+
+// Screen returns the lines of the status for a terminal of this height. If they don't fit, it
+// omits the ready objects first.
+func (s *Status) Screen(o Options, height int) ([]string, error) {
+	shown, lines := *s, []string(nil)
+	for range 2 {
+		var text strings.Builder
+		o.Out = &text
+		if err := shown.Print(o); err != nil {
+			return nil, err
+		}
+		if lines = strings.Split(ansi.Hardwrap(strings.TrimRight(text.String(), "\n"), o.columns()-1, true), "\n"); len(lines) < height-1 {
+			break
+		}
+		shown.Manifests = nil
+		for _, m := range s.Manifests {
+			if m.Objects = slices.DeleteFunc(slices.Clone(m.Objects), func(o ObjectStatus) bool { return o.Status == "Ready" }); len(m.Objects) > 0 {
+				shown.Manifests = append(shown.Manifests, m)
+			}
+		}
+	}
+	last := fmt.Sprintf("%d of %s ready", s.Ready, count(s.Total, "object"))
+	if room := max(height-2, 0); len(lines) > room {
+		last, lines = last+", "+count(len(lines)-room, "more line"), lines[:room]
+	}
+	return append(lines, last), nil
 }
 
 func (r StateResource) place() string {
@@ -126,6 +188,8 @@ func (s *Status) PrintChanged(o Options, before *Status) error {
 
 func (s *Status) has(manifest string, o ObjectStatus) bool {
 	return slices.ContainsFunc(s.Manifests, func(m StatusManifest) bool {
-		return m.Manifest == manifest && slices.Contains(m.Objects, o)
+		return m.Manifest == manifest && slices.ContainsFunc(m.Objects, func(old ObjectStatus) bool {
+			return old.StateResource == o.StateResource && old.Status == o.Status && old.Reason == o.Reason && slices.Equal(old.Cause, o.Cause)
+		})
 	})
 }

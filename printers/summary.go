@@ -132,6 +132,9 @@ func noteLines(r *plan.Report, showIgnored bool) []string {
 	if n := unverified(r.Objects); n > 0 {
 		lines = append(lines, fmt.Sprintf("not verified by the server: %s", count(n, "object")))
 	}
+	if n := r.Summary.Omitted; n > 0 {
+		lines = append(lines, "not selected: "+count(n, "changed object"))
+	}
 	for _, only := range r.RecordOnly {
 		lines = append(lines, fmt.Sprintf("record only: manifest %s: %s", cleanCell(only.Manifest), cleanParagraph(only.Reason, "    ")))
 	}

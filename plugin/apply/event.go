@@ -51,6 +51,9 @@ type Event struct {
 	Reason string
 	// Details are further lines about a failure: conditions, events, the end of a log.
 	Details []string
+	// Inspect reads the current details of an EventWaiting. The receiver of events must call it in
+	// another goroutine.
+	Inspect func() []string `json:"-"`
 	// Elapsed is the time since the object, or the run, was started.
 	Elapsed time.Duration
 	// Settled is the number of objects with an outcome, Total the number of all objects.

@@ -4,12 +4,14 @@ import (
 	"errors"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// errChanged reports that the live object has another version than in the plan.
-var errChanged = errors.New("it has another resourceVersion")
+var errReplan = errors.New("it has to be compared again")
 
 // join confirms an unchanged object that its record lists for the first time. The record names the
 // object by now, so other runs no longer decide to delete it. But they may have done so before.
@@ -17,7 +19,7 @@ func (a attempt) join() report {
 	rep := report{planned: a.planned, step: a.step, done: doneUnchanged}
 	for again := 0; ; again++ {
 		err := a.label(&rep)
-		outdated := errors.Is(err, errChanged) || apierrors.IsConflict(err) || apierrors.IsNotFound(err)
+		outdated := errors.Is(err, errReplan) || apierrors.IsConflict(err) && !isFieldConflict(err) || apierrors.IsNotFound(err)
 		switch {
 		case err == nil:
 			return rep
@@ -42,23 +44,38 @@ func (a attempt) join() report {
 // label adds the record's label to the planned version of an object, so that a deletion in flight
 // fails. If the object has a label, it only checks the version.
 func (a attempt) label(rep *report) error {
-	o := *rep.planned
-	live, err := a.exec.Client.Get(a.requests, o.Mapping, o.Ref.Namespace, o.Ref.Name)
-	if err != nil {
+	o, manager := *rep.planned, a.exec.Policy.FieldManager
+	if labelOf(o.Live) != "" || o.Mapping.OnlyPut() {
+		live, err := a.exec.Client.Get(a.requests, o.Mapping, o.Ref.Namespace, o.Ref.Name)
+		if err == nil && live.GetResourceVersion() != o.ResourceVersion {
+			return errReplan
+		}
 		return err
 	}
-	if live.GetResourceVersion() != o.ResourceVersion {
-		return errChanged
+	if o.Send == nil { // only its metadata was read
+		return errReplan
 	}
-	o.Live = live.Object
-	o.Patch, err = plan.LabelPatch(&o, a.exec.Policy.FieldManager, a.records[o.Manifest].ApplySetID())
-	if err != nil || o.Patch == nil || o.Mapping.OnlyPut() {
-		return err
+	body := withPreconditions(labelBody(&o, manager), string(o.UID), o.ResourceVersion)
+	live, err := a.exec.Client.Apply(a.requests, o.Mapping, body, cluster.ApplyOptions{Manager: manager})
+	if err == nil {
+		o.Live, o.ResourceVersion = live.Object, live.GetResourceVersion()
+		rep.planned = &o
 	}
-	if live, err = a.patch(&o); err != nil {
-		return err
+	return err
+}
+
+// labelBody returns the smallest apply that adds the label. If the manager owns fields of the
+// object, that is the complete desired object, since an apply removes the fields that it omits.
+func labelBody(o *plan.Object, manager string) map[string]any {
+	for _, entry := range (&unstructured.Unstructured{Object: o.Live}).GetManagedFields() {
+		if entry.Manager == manager {
+			return o.Send
+		}
 	}
-	o.Patch, o.Live, o.ResourceVersion = nil, live.Object, live.GetResourceVersion()
-	rep.planned = &o
-	return nil
+	u := &unstructured.Unstructured{}
+	u.SetGroupVersionKind(o.Mapping.GVK)
+	u.SetNamespace(o.Ref.Namespace)
+	u.SetName(o.Ref.Name)
+	u.SetLabels(map[string]string{state.PartOfLabel: labelOf(o.Send)})
+	return u.Object
 }

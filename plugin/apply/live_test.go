@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -312,7 +313,7 @@ spec:
 	require.Equal(t, VerdictDone, r.Verdict, "%+v", r.Objects)
 	assert.Equal(t, 5, r.Counts.Updated)
 	assert.Contains(t, strings.Join(of(r, "ondelete").Notes, ""), "until somebody deletes them")
-	old, err := w.client.List(t.Context(), podMapping(), cluster.ListOptions{Namespace: w.ns, LabelSelector: "app=web"})
+	old, err := w.client.List(t.Context(), cause.PodMapping(), cluster.ListOptions{Namespace: w.ns, LabelSelector: "app=web"})
 	require.NoError(t, err)
 	for _, pod := range old {
 		if pod.GetDeletionTimestamp() == nil {

@@ -33,7 +33,7 @@ const (
 	stepGone        // no request: wait for the end of the deletion
 	stepCreate      // the second half of a replacement
 	stepFind        // read an object that others create
-	stepJoin // confirm an unchanged object that is new to its record
+	stepJoin        // confirm an unchanged object that is new to its record
 )
 
 // node is an object or a group of the graph, with its progress and outcome.

@@ -4,12 +4,10 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
@@ -36,7 +34,7 @@ func newPodWatch(r *run) *podWatch {
 
 // add takes an object that the run waits for. Objects without Pods are ignored.
 func (p *podWatch) add(n *node) {
-	selector := podSelector(n)
+	selector := cause.PodSelector(n.latest)
 	if selector == nil || n.step == stepGone || n.planned.Strategy.NoAssociatedWait {
 		return
 	}
@@ -45,26 +43,6 @@ func (p *podWatch) add(n *node) {
 		p.running = true
 		p.run.after(podsAfter, p.look)
 	}
-}
-
-// podSelector returns the selector of a workload's Pods; nil for any other object.
-func podSelector(n *node) labels.Selector {
-	if ref := n.planned.Ref; ref.Group != "apps" && ref.Group != "batch" || n.latest == nil {
-		return nil
-	}
-	raw, found, _ := unstructured.NestedMap(n.latest.Object, "spec", "selector")
-	if !found || len(raw) == 0 {
-		return nil
-	}
-	parsed := &metav1.LabelSelector{}
-	if runtime.DefaultUnstructuredConverter.FromUnstructured(raw, parsed) != nil {
-		return nil
-	}
-	selector, err := metav1.LabelSelectorAsSelector(parsed)
-	if err != nil {
-		return nil
-	}
-	return selector
 }
 
 // look lists the Pods of each namespace with pending workloads.
@@ -98,7 +76,7 @@ func (p *podWatch) list(namespace string, nodes map[*node]labels.Selector) {
 			options.LabelSelector = selector.String()
 		}
 	}
-	pods, err := p.run.exec.Client.List(p.run.work, podMapping(), options)
+	pods, err := p.run.exec.Client.List(p.run.work, cause.PodMapping(), options)
 	p.run.post(func() {
 		if err != nil {
 			p.denied = p.denied || apierrors.IsForbidden(err)
@@ -128,11 +106,4 @@ func matching(pods []*unstructured.Unstructured, selector labels.Selector) []*un
 		}
 	}
 	return out
-}
-
-func podMapping() cluster.Mapping {
-	return cluster.Mapping{
-		GVR: schema.GroupVersionResource{Version: "v1", Resource: "pods"},
-		GVK: schema.GroupVersionKind{Version: "v1", Kind: "Pod"}, Namespaced: true,
-	}
 }

@@ -179,7 +179,7 @@ func (r *run) complete(manifest string) bool {
 			return false
 		}
 		return !n.outcome.good() && n.outcome != OutcomeKept
-	}) && !r.interrupted
+	}) && !r.interrupted && !r.plan.Partial(manifest)
 }
 
 // record sets an entry for the next save.

@@ -127,12 +127,16 @@ func Refusal(o *plan.Object) string {
 		return o.Reason
 	}
 	if tools := plan.OwnersToAdopt(o.Differences); len(tools) > 0 {
-		owners += ": --adopt takes over what " + strings.Join(tools, " and ") + " applied server-side"
+		separator := ": "
+		if strings.Contains(owners, "\n") {
+			separator = "\n"
+		}
+		owners += separator + "--adopt takes over what " + strings.Join(tools, " and ") + " applied server-side"
 	}
 	return "conflict" + owners
 }
 
-// ownersOf names the conflicting fields with their managers.
+// ownersOf names the conflicting fields with their managers, one on each line.
 func ownersOf(o *plan.Object) string {
 	var fields []string
 	for _, d := range o.Differences {
@@ -145,10 +149,16 @@ func ownersOf(o *plan.Object) string {
 		}
 		fields = append(fields, strings.TrimPrefix(d.Path, ".")+" is owned by "+strings.Join(managers, ", "))
 	}
-	if len(fields) == 0 {
+	const most = 5
+	switch more := len(fields) - most; {
+	case len(fields) == 0:
 		return ""
+	case len(fields) == 1:
+		return " (" + fields[0] + ")"
+	case more > 1:
+		fields = append(fields[:most], fmt.Sprintf("and %d more", more))
 	}
-	return " (" + strings.Join(fields, "; ") + ")"
+	return ":\n" + strings.Join(fields, "\n")
 }
 
 func opWord(op plan.Op) string {

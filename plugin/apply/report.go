@@ -22,6 +22,9 @@ func (r *run) about(n *node, t EventType, why explanation) Event {
 		Type: t, Manifest: o.Manifest, Op: o.Op, Reason: why.reason, Details: why.details,
 		Group: o.Ref.Group, Kind: o.Ref.Kind, Namespace: o.Ref.Namespace, Name: o.Ref.Name,
 	}
+	if t == EventWaiting {
+		e.Inspect = r.inspector(n)
+	}
 	if !n.started.IsZero() {
 		e.Elapsed = r.clock.Since(n.started)
 	}

@@ -13,9 +13,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
-// longestCause limits one line of a server's error. Some quote complete templates.
-const longestCause = 300
-
 // explainReport explains the outcome of an attempt.
 func (r *run) explainReport(n *node, rep report) explanation {
 	if rep.reason != "" {
@@ -100,30 +97,11 @@ func managerOf(message string) string {
 func invalidText(causes []metav1.StatusCause) string {
 	var lines []string
 	for _, c := range causes {
-		line := withoutValue(c.Message)
+		line := plan.WithoutValue(c.Message)
 		if !plan.WholeObject(c.Field) {
 			line = c.Field + ": " + line
 		}
-		lines = append(lines, shorten(line))
+		lines = append(lines, plan.Shorten(line))
 	}
 	return strings.Join(lines, "\n")
-}
-
-// withoutValue removes the quoted value from "Invalid value: {...}: REASON".
-func withoutValue(message string) string {
-	rest, ok := strings.CutPrefix(message, "Invalid value: ")
-	if !ok {
-		return message
-	}
-	if at := strings.LastIndex(rest, ": "); at >= 0 {
-		return rest[at+2:]
-	}
-	return "invalid value"
-}
-
-func shorten(line string) string {
-	if runes := []rune(line); len(runes) > longestCause {
-		return string(runes[:longestCause]) + "..."
-	}
-	return line
 }

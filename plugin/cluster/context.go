@@ -85,6 +85,11 @@ func (c *Client) Elsewhere() string {
 // defaultServer is the address that kubectl uses if no server is configured.
 const defaultServer = "http://localhost:8080"
 
+// IsDefaultServerDown reports whether a message is about a failed connection to that address.
+func IsDefaultServerDown(message string) bool {
+	return strings.Contains(message, "dial tcp") && strings.Contains(message, ":8080: ")
+}
+
 // Configured reports whether a kubeconfig, a flag or the environment of a Pod names a
 // server. Otherwise requests go to port 8080 of this machine, as with kubectl.
 func (c *Client) Configured() bool {

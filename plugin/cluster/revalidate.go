@@ -30,3 +30,7 @@ func (r revalidated) RoundTrip(req *http.Request) (*http.Response, error) {
 
 // WrappedRoundTripper returns the transport below.
 func (r revalidated) WrappedRoundTripper() http.RoundTripper { return r.next }
+
+// CancelRequest does nothing, since contexts cancel requests. The disk cache of client-go logs an
+// error without it.
+func (revalidated) CancelRequest(*http.Request) {}

@@ -56,6 +56,7 @@ func (o *writeOptions) addApplyFlags(cmd *cobra.Command) {
 	o.view.addFlags(cmd)
 	addPlanFlags(cmd, &o.run.Plan)
 	o.addFlags(cmd)
+	o.addSelectFlags(cmd)
 	f := cmd.Flags()
 	f.StringVar(&o.dryRun, "dry-run", "none", "none, client (only show the diff), or server (also ask the server about new objects)")
 	f.BoolVar(&o.wait, "wait", true, "Wait until what was applied is ready")

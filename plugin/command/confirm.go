@@ -10,24 +10,35 @@ import (
 	"strings"
 )
 
+var errQuestionInterrupted = exit(ExitInterrupted, errors.New("interrupted: nothing was written"))
+
 // confirm asks the user before a write. If there is no terminal and yes isn't set, it
 // refuses.
 func (e *Env) confirm(ctx context.Context, yes bool, question, contextName string) error {
 	if yes {
 		return nil
 	}
-	in, done, err := e.asking()
+	answer, err := e.ask(ctx, question, contextName, "")
 	if err != nil {
 		return err
 	}
-	defer done()
-	fmt.Fprintf(e.ErrOut, "%s in context %q? [y/N] ", question, contextName)
-	return confirmed(ctx, in)
+	return agreed(answer)
 }
 
-// confirmed reads one answer. Reading from a terminal can't be cancelled, so the
+// ask prints a question and returns the answer. more lists answers other than yes and no.
+func (e *Env) ask(ctx context.Context, question, contextName, more string) (string, error) {
+	in, done, err := e.asking()
+	if err != nil {
+		return "", err
+	}
+	defer done()
+	fmt.Fprintf(e.ErrOut, "%s in context %q? [y/N] %s", question, contextName, more)
+	return readAnswer(ctx, in)
+}
+
+// readAnswer reads one line, in lower case. Reading from a terminal can't be cancelled, so the
 // goroutine remains after an interrupt. The process exits soon afterwards.
-func confirmed(ctx context.Context, in io.Reader) error {
+func readAnswer(ctx context.Context, in io.Reader) (string, error) {
 	type reply struct {
 		text string
 		err  error
@@ -39,17 +50,17 @@ func confirmed(ctx context.Context, in io.Reader) error {
 	}()
 	select {
 	case <-ctx.Done():
-		return exit(ExitInterrupted, errors.New("interrupted: nothing was written"))
+		return "", errQuestionInterrupted
 	case r := <-replies:
 		if r.err != nil && r.text == "" {
-			return exit(ExitRefused, errors.New("no answer: nothing was written"))
+			return "", exit(ExitRefused, errors.New("no answer: nothing was written"))
 		}
-		return agreed(r.text)
+		return strings.ToLower(strings.TrimSpace(r.text)), nil
 	}
 }
 
 func agreed(answer string) error {
-	switch strings.ToLower(strings.TrimSpace(answer)) {
+	switch answer {
 	case "y", "yes":
 		return nil
 	default:

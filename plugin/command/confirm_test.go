@@ -52,3 +52,11 @@ func TestConfirmedEndsWithTheFirstInterrupt(t *testing.T) {
 		t.Fatal("the question still waits for an answer")
 	}
 }
+
+func confirmed(ctx context.Context, in io.Reader) error {
+	answer, err := readAnswer(ctx, in)
+	if err != nil {
+		return err
+	}
+	return agreed(answer)
+}

@@ -47,6 +47,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 refused.`,
 	hideFlags(cmd, "kustomize", "recursive", "allow-empty", "allow-empty-files") // accepted, so that scripts can use the same flags as for apply
 	o.view.addFlags(cmd)
 	o.addFlags(cmd)
+	o.addSelectFlags(cmd)
 	f := cmd.Flags()
 	f.StringVar(&o.dryRun, "dry-run", "none", "none, or client: only show what would be deleted")
 	f.BoolVar(&o.run.Plan.Policy.PruneProtected, "prune-protected", false, "Delete Namespaces, CustomResourceDefinitions, PersistentVolumes and their claims too")

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
@@ -14,6 +15,9 @@ type display struct {
 	env      *Env
 	view     *viewOptions
 	progress *progressOptions
+	// selects offers the answer "select". except has the objects that the user has switched off.
+	selects bool
+	except  map[object.Ref]bool
 }
 
 func (d *display) streamsEvents() bool { return d.view.output == outputEvents }
@@ -65,17 +69,13 @@ func (d *display) noteDeletions(p *plan.Plan) {
 	}
 }
 
-// Confirm implements run.Display.
-func (d *display) Confirm(ctx context.Context, question, contextName string) error {
-	return d.env.confirm(ctx, false, question, contextName)
-}
-
 // ShowProgress implements run.Display.
 func (d *display) ShowProgress() (receive func(apply.Event), end func(), err error) {
 	w, err := d.progress.writer(d.env, d.view.output)
 	if err != nil {
 		return nil, nil, err
 	}
+	w.reasonsShown = d.view.showsReasons(d.env)
 	return w.receive, w.close, nil
 }
 

@@ -45,9 +45,11 @@ type Env struct {
 	// tracing has the value of --otlp-endpoint.
 	tracing tracing
 	// live is the progress table on stderr. It is nil if there is no table.
-	live atomic.Pointer[printers.Live]
+	live atomic.Pointer[table]
 	// secrets are the values from secret sources. It is nil if there are none.
 	secrets atomic.Pointer[object.Secrets]
+	// unconfigured is set if no kubeconfig or flag names a server.
+	unconfigured atomic.Bool
 	// lostEvents is the first error from writing events to stdout.
 	lostEvents error
 }
@@ -94,10 +96,12 @@ func (e *Env) connectLimited(requests int) (*cluster.Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	return cluster.Connect(cluster.Options{
+	client, err := cluster.Connect(cluster.Options{
 		Getter: e.flags, Plugins: plugins, UserAgent: e.userAgent(), FieldManager: "tazuna", CacheDir: cacheDir(),
 		Warn: e.warn, Clock: e.Clock, Limiter: cluster.NewLimiter(requests, e.Clock), Scrub: e.scrubAnswer,
 	})
+	e.unconfigured.Store(err == nil && !client.Configured())
+	return client, err
 }
 
 // hide adds values that must be masked in all further output.

@@ -68,6 +68,21 @@ func (l *oldLevel) Set(text string) error {
 	return nil
 }
 
+// selectorOrLevel is -l of the commands that write. The four log levels are no selectors there.
+type selectorOrLevel struct {
+	pflag.Value
+	level string
+}
+
+// Set accepts a selector or a log level.
+func (s *selectorOrLevel) Set(text string) error {
+	if isOldLevel(text) {
+		s.level = text
+		return nil
+	}
+	return s.Value.Set(text)
+}
+
 func isOldLevel(word string) bool {
 	return slices.Contains([]string{"debug", "info", "warn", "error"}, word)
 }
@@ -80,6 +95,11 @@ func (e *Env) readOldFlags(cmd *cobra.Command) {
 	}
 	if f := cmd.Flag(oldLevelLetter); f != nil && f.Changed {
 		e.takeOldLevel("-"+oldLevelLetter, f.Value.String())
+	}
+	if f := cmd.Flag("selector"); f != nil {
+		if s, ok := f.Value.(*selectorOrLevel); ok && s.level != "" {
+			e.takeOldLevel("-"+oldLevelLetter, s.level)
+		}
 	}
 }
 

@@ -12,16 +12,15 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-// page returns the writer for a long text. On a terminal, it starts a pager. Otherwise
-// it returns stdout. The caller passes the result of writing to wait. wait returns when
+// page returns the writer for a long text. It starts the pager command. Without one,
+// it returns the stream. The caller passes the result of writing to wait. wait returns when
 // the pager has ended. If the user quits the pager early, that isn't an error.
-func (e *Env) page(ctx context.Context, mode string) (out io.Writer, wait func(error) error, err error) {
-	command := e.pagerCommand(mode)
+func (e *Env) page(ctx context.Context, stream io.Writer, command string) (out io.Writer, wait func(error) error, err error) {
 	if command == "" {
-		return e.Out, func(err error) error { return err }, nil
+		return stream, func(err error) error { return err }, nil
 	}
 	cmd := exec.CommandContext(ctx, "sh", "-c", command)
-	cmd.Stdout, cmd.Stderr = e.Out, e.ErrOut
+	cmd.Stdout, cmd.Stderr = stream, e.ErrOut
 	if e.Getenv("LESS") == "" {
 		cmd.Env = append(os.Environ(), "LESS=FRX")
 	}
@@ -42,8 +41,8 @@ func (e *Env) page(ctx context.Context, mode string) (out io.Writer, wait func(e
 }
 
 // pagerCommand returns the command of the pager, or "" if no pager is used.
-func (e *Env) pagerCommand(mode string) string {
-	if mode == "never" || !isTerminal(e.Out) {
+func (e *Env) pagerCommand(stream io.Writer, mode, fallback string) string {
+	if mode == "never" || !isTerminal(stream) {
 		return ""
 	}
 	for _, name := range []string{"TAZUNA_PAGER", "PAGER"} {
@@ -54,5 +53,15 @@ func (e *Env) pagerCommand(mode string) string {
 			return value
 		}
 	}
-	return ""
+	return fallback
+}
+
+// installedPager returns the pager for users who ask for one and haven't configured any.
+func installedPager() string {
+	for _, program := range []string{"sh", "less"} {
+		if _, err := exec.LookPath(program); err != nil {
+			return ""
+		}
+	}
+	return "less"
 }

@@ -3,7 +3,6 @@ package command
 import (
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"time"
 
@@ -12,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
@@ -59,6 +59,8 @@ type progressWriter struct {
 	env   *Env
 	// stream is set for the JSON stream, which contains every event.
 	stream bool
+	// reasonsShown is set if the user has seen why the plan refuses objects.
+	reasonsShown bool
 }
 
 // writer creates the progressWriter for the options.
@@ -75,10 +77,11 @@ func (o *progressOptions) writer(env *Env, output string) (*progressWriter, erro
 	switch {
 	case o.progress == progressNone:
 	case o.drawsTable(env):
-		live := printers.NewLive(env.ErrOut, colors, os.Environ())
+		live := env.newTable(colors)
 		env.live.Store(live)
-		w.print = live.Print
+		w.print = live.print
 		w.close = func() {
+			live.releaseKeys()
 			live.Close()
 			env.live.Store(nil)
 		}
@@ -99,6 +102,9 @@ func (o *progressOptions) drawsTable(env *Env) bool {
 
 // receive displays an event of package apply.
 func (w *progressWriter) receive(e apply.Event) {
+	if w.reasonsShown && (e.Op == plan.OpRefuse || e.Op == plan.OpBlocked || e.Op == plan.OpError) {
+		e.Reason = run.SeeAbove
+	}
 	if w.stream || !isUncompared(e) {
 		w.write(eventOf(e))
 	}
@@ -125,7 +131,7 @@ func isUncompared(e apply.Event) bool {
 // eventOf converts an event of package apply for printers.
 func eventOf(ev apply.Event) printers.Event {
 	out := printers.Event{
-		Time: ev.Time, Type: string(ev.Type), Manifest: ev.Manifest, Op: ev.Op, Reason: ev.Reason, Details: ev.Details,
+		Time: ev.Time, Type: string(ev.Type), Manifest: ev.Manifest, Op: ev.Op, Reason: ev.Reason, Details: ev.Details, Inspect: ev.Inspect,
 		Seconds: seconds(ev.Elapsed), Settled: ev.Settled, Total: ev.Total, Verdict: string(ev.Verdict),
 	}
 	if ev.Kind != "" {

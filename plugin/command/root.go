@@ -36,6 +36,7 @@ func Execute(env *Env, args []string) (int, string) {
 		<-signals
 		if live := env.live.Load(); live != nil {
 			live.Kill()
+			live.releaseKeys()
 		}
 		env.Exit(ExitInterrupted)
 	})
@@ -46,6 +47,9 @@ func Execute(env *Env, args []string) (int, string) {
 		env.warn(failed.Error())
 	}
 	code, message := ExitCode(ctx, err)
+	if env.unconfigured.Load() && cluster.IsDefaultServerDown(message) {
+		message = "no cluster is configured: set KUBECONFIG or use --kubeconfig, and select a context"
+	}
 	if failed := env.tracing.finish(env, code, message); failed != nil {
 		env.warn(failed.Error())
 	}
@@ -70,8 +74,7 @@ record of what it installed.`,
 		Annotations:   map[string]string{cobra.CommandDisplayNameAnnotation: env.Name},
 		SilenceErrors: true,
 		SilenceUsage:  true,
-		// Args isn't set, so that cobra suggests commands for a misspelt one.
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+		RunE:          func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	addVersionFlag(root, env)
 	root.SetIn(env.In)
@@ -88,6 +91,7 @@ record of what it installed.`,
 	root.AddCommand(newPackages(env)) // after addOldLevelLetter, because the original tool has no such command
 	addCompletionForKubectl(root, env)
 	addCompletions(root, env)
+	suggestCommands(root)
 	root.SetFlagErrorFunc(flagError)
 	return root
 }
@@ -127,5 +131,5 @@ func flagError(cmd *cobra.Command, err error) error {
 	if cmd.Name() == "diff" || cmd.Name() == "plan" {
 		code = ExitDiffFailed
 	}
-	return &ExitError{Code: code, Err: err}
+	return &ExitError{Code: code, Err: suggestFlag(cmd, err)}
 }

@@ -30,7 +30,7 @@ func newState(env *Env) *cobra.Command {
 }
 
 func newStateList(env *Env) *cobra.Command {
-	s := &run.Source{}
+	s := &recordOptions{}
 	var output string
 	cmd := &cobra.Command{
 		Use:   "list",
@@ -40,13 +40,13 @@ that it doesn't name; without a file, of every manifest in the cluster. Nothing 
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return stateList(cmd.Context(), env, s, output) },
 	}
-	addRecordFlags(cmd, s)
+	s.addFlags(cmd)
 	cmd.Flags().StringVarP(&output, "output", "o", "", "Print as json, yaml, kyaml, name, jsonpath=… or go-template=…")
 	return cmd
 }
 
-func stateList(ctx context.Context, env *Env, s *run.Source, output string) error {
-	records, err := env.host().Records(ctx, s)
+func stateList(ctx context.Context, env *Env, s *recordOptions, output string) error {
+	records, err := s.find(ctx, env)
 	if err != nil {
 		return err
 	}
@@ -61,9 +61,15 @@ func stateList(ctx context.Context, env *Env, s *run.Source, output string) erro
 		if err != nil {
 			return err
 		}
+		if records.Hides(rec) {
+			continue
+		}
 		m := listed(rec)
 		m.Orphan = orphan
 		list = append(list, m)
+	}
+	if len(list) == 0 {
+		env.noteNoRecords(records)
 	}
 	return env.printResult(output, printers.NewStateList(list))
 }
@@ -102,6 +108,8 @@ Nothing is written. diff compares with the live objects as well.`,
 		},
 	}
 	addSourceFlags(cmd, s)
+	addAllNamespaces(cmd, new(bool))
+	hideFlags(cmd, "all-namespaces") // it always shows all: its -n is the namespace for the build
 	cmd.Flags().StringVarP(&output, "output", "o", "", "Print as json, yaml, kyaml, name, jsonpath=… or go-template=…")
 	cmd.Flags().BoolVar(&exitCode, "exit-code", false, "Exit with 1 when there are differences")
 	return cmd

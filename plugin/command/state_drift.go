@@ -17,7 +17,7 @@ import (
 )
 
 func newStateDrift(env *Env) *cobra.Command {
-	s := &run.Source{}
+	s := &recordOptions{}
 	var output string
 	var exitCode bool
 	cmd := &cobra.Command{
@@ -40,14 +40,14 @@ of it has that hash. Of others it says "unknown", and who has written them since
 			return err
 		},
 	}
-	addRecordFlags(cmd, s)
+	s.addFlags(cmd)
 	cmd.Flags().StringVarP(&output, "output", "o", "", "Print as json, yaml, kyaml, name, jsonpath=… or go-template=…")
 	cmd.Flags().BoolVar(&exitCode, "exit-code", false, "Exit with 1 when there is drift")
 	return cmd
 }
 
-func stateDrift(ctx context.Context, env *Env, s *run.Source, output string) (drifts bool, err error) {
-	records, err := env.host().Records(ctx, s)
+func stateDrift(ctx context.Context, env *Env, s *recordOptions, output string) (drifts bool, err error) {
+	records, err := s.find(ctx, env)
 	if err != nil {
 		return false, err
 	}
@@ -61,6 +61,9 @@ func stateDrift(ctx context.Context, env *Env, s *run.Source, output string) (dr
 	for _, name := range records.Manifests {
 		m := printers.StateDriftManifest{Manifest: name}
 		rec, err := records.Read(ctx, name)
+		if err == nil && records.Hides(rec) {
+			continue
+		}
 		if err == nil {
 			if keyErr != nil && slices.ContainsFunc(rec.Entries, inventory.HasHashedValues) {
 				env.note("note: manifest %s: values of Secrets can't be compared: %v", name, keyErr)
@@ -73,6 +76,9 @@ func stateDrift(ctx context.Context, env *Env, s *run.Source, output string) (dr
 		}
 		drifts = drifts || slices.ContainsFunc(m.Objects, printers.StateDrifted.Drifts)
 		list = append(list, m)
+	}
+	if len(list) == 0 {
+		env.noteNoRecords(records)
 	}
 	env.noteOrphans(records.Orphans)
 	return drifts, errors.Join(append(failed, env.printResult(output, printers.NewStateDrift(list)))...)

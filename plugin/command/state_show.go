@@ -17,6 +17,7 @@ import (
 
 func newStateShow(env *Env) *cobra.Command {
 	var output string
+	var all bool
 	cmd := &cobra.Command{
 		Use:   "show MANIFEST KIND/NAME...",
 		Short: "Show entries of a record: what was applied last, its hash, who wrote the live object",
@@ -26,10 +27,11 @@ of the files hide, are never recorded and are shown as such. An object is named 
 state list. Nothing is written.`,
 		Args: cobra.MinimumNArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return stateShow(cmd.Context(), env, args[0], args[1:], output)
+			return stateShow(cmd.Context(), env, args[0], args[1:], output, all)
 		},
 	}
 	cmd.Flags().StringVarP(&output, "output", "o", "", "Print as json, yaml, kyaml, name, jsonpath=… or go-template=…")
+	addAllNamespaces(cmd, &all)
 	return cmd
 }
 
@@ -42,7 +44,7 @@ func existing(ctx context.Context, store *state.Store, manifest string) (*state.
 	return rec, err
 }
 
-func stateShow(ctx context.Context, env *Env, manifest string, words []string, output string) error {
+func stateShow(ctx context.Context, env *Env, manifest string, words []string, output string, allNamespaces bool) error {
 	client, err := env.connect()
 	if err != nil {
 		return err
@@ -54,7 +56,8 @@ func stateShow(ctx context.Context, env *Env, manifest string, words []string, o
 	for _, n := range rec.Notes {
 		env.note("note: %s", n)
 	}
-	entries, err := inventory.Pick(rec, words, namespaceOf(client.Namespace()))
+	namespace, explicit := client.Namespace()
+	entries, err := inventory.Pick(rec, words, namespaceOf(namespace, explicit && !allNamespaces))
 	if err != nil {
 		return err
 	}

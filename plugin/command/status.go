@@ -4,16 +4,20 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
 type statusOptions struct {
-	source   run.Source
+	records  recordOptions
+	object   string
+	logs     bool
 	output   string
 	exitCode bool
 	watch    bool
@@ -23,27 +27,36 @@ type statusOptions struct {
 func newStatus(env *Env) *cobra.Command {
 	o := &statusOptions{}
 	cmd := &cobra.Command{
-		Use:   "status [-f FILE]",
-		Short: "Show how far all recorded objects have come",
-		Long: `Shows of every object in the records of the file, or of the whole cluster where there
-is no file, whether it is Ready, NotReady or Missing, by the rules that apply waits
-by. Nothing is built and nothing is written.
+		Use:   "status [KIND/NAME] [-f FILE]",
+		Short: "Show which recorded objects are ready, and why the others aren't",
+		Long: `Shows whether each recorded object is Ready, NotReady or Missing, with the cause from its
+Pods, events and logs. It reads the records of the file, or all records if there is no
+file. -n selects a namespace. Nothing is built and nothing is written.
 
-With --watch, what changes is printed until everything is ready, or Ctrl-C.
+With KIND/NAME it explains one object: its steps, why it isn't ready, and what to do next.
+
+--watch continues until everything is ready. It redraws a terminal, and prints changes elsewhere.
 
 Exit codes: 0, also if something isn't ready; with --exit-code 1 then.`,
 		Example: fmt.Sprintf(`  # everything that this tool has installed in the cluster
   %[1]s status
 
+  # why one object isn't ready
+  %[1]s status deploy/web -n shop
+
   # wait in a script until one manifest is ready
   %[1]s status --manifest web --watch --timeout 5m --exit-code`, env.Name),
-		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
+		Args: cobra.MaximumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			o.object = strings.Join(args, "")
+			return o.run(cmd.Context(), env)
+		},
 	}
-	addRecordFlags(cmd, &o.source)
+	o.records.addFlags(cmd)
 	f := cmd.Flags()
 	f.StringVarP(&o.output, "output", "o", "", "Print as json, yaml, kyaml, name (of what isn't ready), jsonpath=… or go-template=…")
 	f.BoolVar(&o.exitCode, "exit-code", false, "Exit with 1 when something isn't ready")
+	f.BoolVar(&o.logs, "logs", true, "Show the end of the log of a Pod that isn't ready")
 	f.BoolVarP(&o.watch, "watch", "w", false, "Go on until everything is ready")
 	f.DurationVar(&o.timeout, "timeout", 0, "How long to --watch; 0 is without end")
 	return cmd
@@ -56,58 +69,86 @@ func (o *statusOptions) run(ctx context.Context, env *Env) error {
 	case o.timeout != 0 && !o.watch:
 		return errors.New("--timeout is for --watch")
 	}
-	records, err := env.host().Records(ctx, &o.source)
+	records, err := o.records.find(ctx, env)
 	if err != nil {
 		return err
 	}
+	records.Filter.Object, records.Logs = o.object, o.logs
 	found, err := records.Status(ctx)
 	if err != nil {
 		return err
 	}
-	result := statusOf(found)
-	if err := env.printResult(o.output, result); err != nil {
-		return err
+	if len(found) == 0 && o.object != "" {
+		return fmt.Errorf("no record lists %q: use KIND/NAME of an object that `%s status` shows", o.object, env.Name)
 	}
+	if len(found) == 0 {
+		env.noteNoRecords(records)
+	}
+	result := o.statusOf(found)
 	if o.watch {
-		if result, err = o.follow(ctx, env, records, result); err != nil {
-			return err
-		}
+		result, err = o.follow(ctx, env, records, result)
+	} else {
+		err = env.printResult(o.output, result)
 	}
-	if o.exitCode && result.Ready < result.Total {
+	if err == nil && o.exitCode && result.Ready < result.Total {
 		return &ExitError{Code: ExitFailed}
 	}
-	return nil
+	return err
 }
 
-// follow prints changes until all objects are ready. It returns the last status.
+// follow shows the status until all objects are ready. It returns the last status.
 func (o *statusOptions) follow(ctx context.Context, env *Env, records *run.Records, last *printers.Status) (*printers.Status, error) {
-	options := printers.DefaultOptions(env.Out)
-	var err error
-	if options.Color, err = env.colors(env.Out); err != nil {
-		return last, err
+	var screen *printers.Redrawn
+	if _, height := env.size(); env.redraws(env.Out) && height > 0 {
+		screen = &printers.Redrawn{Out: env.Out}
 	}
-	isReady := func() bool { return last.Ready == last.Total }
-	if !isReady() {
+	err := env.showStatus(screen, last, nil)
+	if err == nil && last.Ready < last.Total {
 		err = records.FollowStatus(ctx, o.timeout, func(found []run.ManifestStatus) (bool, error) {
-			next := statusOf(found)
-			err := next.PrintChanged(options, last)
-			last = next
-			return isReady(), err
+			before := last
+			last = o.statusOf(found)
+			return last.Ready == last.Total, env.showStatus(screen, last, before)
 		})
 	}
-	if err != nil {
-		return last, printers.IgnoreClosed(err)
+	if err == nil && screen == nil {
+		env.note("%d of %s ready", last.Ready, run.Counted(last.Total, "object"))
 	}
-	env.note("%d of %s ready", last.Ready, run.Counted(last.Total, "object"))
-	return last, nil
+	return last, printers.IgnoreClosed(err)
 }
 
-func statusOf(found []run.ManifestStatus) *printers.Status {
+// showStatus redraws the screen. Without one, it prints the changes since before, which may be nil.
+func (e *Env) showStatus(screen *printers.Redrawn, s, before *printers.Status) error {
+	options, err := e.printOptions()
+	switch {
+	case err != nil:
+		return err
+	case screen == nil && before == nil:
+		return s.Print(options)
+	case screen == nil:
+		return s.PrintChanged(options, before)
+	}
+	var height int
+	options.Columns, height = e.size()
+	lines, err := s.Screen(options, height)
+	if err != nil {
+		return err
+	}
+	return screen.Draw(lines, options.Columns)
+}
+
+func (o *statusOptions) statusOf(found []run.ManifestStatus) *printers.Status {
 	var list []printers.StatusManifest
 	for _, m := range found {
 		out := printers.StatusManifest{Manifest: m.Manifest}
-		for _, o := range m.Objects {
-			out.Objects = append(out.Objects, printers.ObjectStatus{StateResource: resourceOf(o.Key), Status: o.Status, Reason: o.Reason})
+		for _, s := range m.Objects {
+			shown := printers.ObjectStatus{StateResource: resourceOf(s.Key), Status: s.Status, Reason: s.Reason, Cause: s.Cause}
+			if o.object != "" {
+				shown.Since, shown.Details, shown.Next = s.Since, s.Details, s.Next
+				for _, step := range s.Steps {
+					shown.Steps = append(shown.Steps, report.Step(step))
+				}
+			}
+			out.Objects = append(out.Objects, shown)
 		}
 		list = append(list, out)
 	}

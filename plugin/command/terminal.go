@@ -29,12 +29,18 @@ func (e *Env) columns() int {
 	if n, err := strconv.Atoi(e.Getenv("COLUMNS")); err == nil {
 		return n
 	}
+	width, _ := e.size()
+	return width
+}
+
+// size returns the size of the terminal on stdout, or zeros.
+func (e *Env) size() (width, height int) {
 	if f, ok := e.Out.(*os.File); ok {
-		if width, _, err := term.GetSize(int(f.Fd())); err == nil {
-			return width
+		if width, height, err := term.GetSize(int(f.Fd())); err == nil {
+			return width, height
 		}
 	}
-	return 0
+	return 0, 0
 }
 
 // redraws reports whether a stream is a terminal that can move its cursor, and gets no log.

@@ -122,7 +122,7 @@ func (o *viewOptions) write(ctx context.Context, env *Env, r *plan.Report) error
 	case tool != "" && !o.summary && !o.table:
 		return env.externalDiff(ctx, tool, r)
 	}
-	out, wait, err := env.page(ctx, o.pager)
+	out, wait, err := env.page(ctx, env.Out, env.pagerCommand(env.Out, o.pager, ""))
 	if err != nil {
 		return err
 	}
@@ -141,7 +141,7 @@ func (o *viewOptions) brief(env *Env) bool { return o.summary || o.table && !o.r
 // showsReasons reports whether a reader of stderr has seen the reasons of refusals in the diff.
 func (o *viewOptions) showsReasons(env *Env) bool {
 	return o.output == "" && o.view != viewFields && !o.brief(env) && env.Getenv("KUBECTL_EXTERNAL_DIFF") == "" &&
-		env.pagerCommand(o.pager) == "" && sameFile(env.Out, env.ErrOut)
+		env.pagerCommand(env.Out, o.pager, "") == "" && sameFile(env.Out, env.ErrOut)
 }
 
 func (o *viewOptions) options(env *Env) (printers.Options, error) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime"
 	"strings"
 	"time"
 
@@ -18,9 +19,11 @@ import (
 // writeOptions are the common flags of all commands that write to a cluster. Most of
 // them set options of package run.
 type writeOptions struct {
-	run        run.Options
-	view       viewOptions
-	progress   progressOptions
+	run      run.Options
+	view     viewOptions
+	progress progressOptions
+	// selected is nil for commands that can't leave objects out.
+	selected   *selectOptions
 	wait       bool
 	dryRun     string
 	validation string
@@ -96,13 +99,38 @@ func (o *writeOptions) validate() error {
 	}
 }
 
+// addSelectFlags adds the flags that leave objects out.
+func (o *writeOptions) addSelectFlags(cmd *cobra.Command) {
+	o.selected = &selectOptions{}
+	o.selected.addFlags(cmd)
+	selector := cmd.Flags().Lookup("selector")
+	selector.Value = &selectorOrLevel{Value: selector.Value}
+}
+
+func (o *writeOptions) readSelection() (err error) {
+	if o.selected == nil {
+		return nil
+	}
+	if o.run.Plan.Only, err = o.selected.selection(); err == nil && o.run.Saved != nil && !o.run.Plan.Only.Empty() {
+		return errors.New("--plan applies the complete saved plan: it can't be used with --only, --kind, --name, --selector and --diff-filter")
+	}
+	return err
+}
+
 // start completes the options and starts a run. It also returns an error if events are
 // missing in the stream on stdout.
 func (o *writeOptions) start(env *Env, begin func(h *run.Host, r run.Options, d run.Display) error) error {
 	if err := o.complete(); err != nil {
 		return err
 	}
-	err := begin(env.host(), o.run, &display{env: env, view: &o.view, progress: &o.progress})
+	if err := o.readSelection(); err != nil {
+		return err
+	}
+	// With a small heap, a quarter of the time would go to garbage collection. These bytes are never
+	// touched, and only move the point at which it starts.
+	defer runtime.KeepAlive(make([]byte, 48<<20))
+	o.run.ReasonsShown = o.view.showsReasons(env)
+	err := begin(env.host(), o.run, &display{env: env, view: &o.view, progress: &o.progress, selects: o.selected != nil && o.run.Saved == nil})
 	return errors.Join(err, env.lostEvents)
 }
 

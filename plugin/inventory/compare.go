@@ -93,7 +93,7 @@ func (c Comparison) compareBodies(ctx context.Context, rec *state.Record, desire
 	policy.Rules = c.Rules
 	policy.FieldManager = cmp.Or(rec.FieldManager, policy.FieldManager)
 	planner := plan.Planner{Cluster: c.Client, Policy: policy, Hasher: c.Hasher, ToolVersion: c.ToolVersion, Refresh: true}
-	current, err := planner.Plan(ctx, []plan.Input{{Manifest: rec.Manifest, Objects: desired, Record: rec, DefaultNamespace: rec.DefaultNamespace}})
+	current, err := planner.Plan(ctx, []plan.Input{{Manifest: rec.Manifest, Objects: desired, Record: c.asApplied(rec, desired), DefaultNamespace: rec.DefaultNamespace}})
 	if err != nil {
 		return nil, err
 	}
@@ -110,6 +110,24 @@ func (c Comparison) compareBodies(ctx context.Context, rec *state.Record, desire
 		})
 	}
 	return out, errors.Join(current.Failed()...)
+}
+
+// asApplied returns a copy of the record whose hashes match the desired objects. These have
+// stand-ins for secret values that have drifted, which the plan must not take for changed files.
+func (c Comparison) asApplied(rec *state.Record, desired []object.Object) *state.Record {
+	bodies := map[object.Ref]map[string]any{}
+	for _, o := range desired {
+		bodies[o.Ref()] = o.Body
+	}
+	out := rec.Without(nil)
+	for i, e := range out.Entries {
+		if body := bodies[e.Key.Ref()]; body != nil && HasHashedValues(e) {
+			if hash, err := c.Hasher.Content(body); err == nil { // without the key, no value can be compared
+				out.Entries[i].ContentHash = hash
+			}
+		}
+	}
+	return out
 }
 
 // compareHashes compares the objects for which the record only has a hash.

@@ -1,6 +1,8 @@
 package inventory
 
 import (
+	"strings"
+
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
@@ -36,11 +38,16 @@ func Judge(e state.Entry, f Found, wait []rules.WaitRule) (status, reason string
 	case readiness.Ready:
 		return Ready, v.Note
 	case readiness.Failed:
-		return NotReady, "failed: " + v.Reason
+		return NotReady, failedPrefix + v.Reason
 	case readiness.Waiting:
 	}
 	return NotReady, v.Reason
 }
+
+const failedPrefix = "failed: "
+
+// HasFailed reports whether a reason of Judge says that waiting won't help.
+func HasFailed(reason string) bool { return strings.HasPrefix(reason, failedPrefix) }
 
 // hasRun reports whether a missing object was applied earlier and is of a kind that
 // deletes itself.

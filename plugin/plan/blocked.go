@@ -20,9 +20,6 @@ import (
 // refuses an update in place.
 const RecreateAnnotation = "tazuna.pepabo.com/recreate"
 
-// reasonLimit keeps a refusal readable: the server may quote whole pod specs.
-const reasonLimit = 240
-
 // blocked marks an object whose update the server refuses. It becomes a
 // replacement only where the user asked for that.
 func (p Planner) blocked(ctx context.Context, o *Object, ready prepared, err error) {
@@ -146,35 +143,17 @@ func causesOf(err error) []metav1.StatusCause {
 // reason says field and refusal in short, without the values that the server quotes.
 func (o *Object) reason(err error, causes []metav1.StatusCause) string {
 	if len(causes) == 0 {
-		return shorten(o.scrub(err))
+		return Shorten(o.scrub(err))
 	}
 	var parts []string
 	for _, c := range causes {
-		text := shorten(o.scrubText(withoutValue(c.Message)))
+		text := Shorten(o.scrubText(WithoutValue(c.Message)))
 		if !WholeObject(c.Field) {
 			text = c.Field + ": " + text
 		}
 		parts = append(parts, text)
 	}
 	return strings.Join(parts, "; ") + Oversized(err, o.Send)
-}
-
-// withoutValue cuts the quoted value out of `Invalid value: …: reason`.
-func withoutValue(msg string) string {
-	if !strings.HasPrefix(msg, "Invalid value:") {
-		return msg
-	}
-	if i := strings.LastIndex(msg, ": "); i > len("Invalid value") {
-		return msg[i+2:]
-	}
-	return msg
-}
-
-func shorten(s string) string {
-	if len(s) <= reasonLimit {
-		return s
-	}
-	return strings.ToValidUTF8(s[:reasonLimit], "") + " …"
 }
 
 // named reports whether one of the server's causes speaks of the path.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -16,6 +17,8 @@ type items struct {
 	candidates []*candidate
 	removed    []*removedEntry
 	warnings   []string
+	// wanted are the live objects of all candidates, also of omitted ones.
+	wanted map[types.UID]object.Ref
 }
 
 // removedEntry is an entry of a record that no file names any more.

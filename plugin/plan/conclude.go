@@ -13,7 +13,7 @@ import (
 // conclude adds what concerns the run as a whole: leftovers, deletions and
 // records that need a write.
 func (p Planner) conclude(ctx context.Context, out *Plan, inputs []Input, it items, found liveSet) {
-	leaving := leaving{plan: out, prunes: p.Policy.Prune, guards: p.guards(ctx, inputs, wantedUIDs(it.candidates)), gone: map[string][]state.Key{}, shared: map[string][]Shared{}}
+	leaving := leaving{plan: out, prunes: p.Policy.Prune, guards: p.guards(ctx, inputs, it.wanted), gone: map[string][]state.Key{}, shared: map[string][]Shared{}}
 	for _, left := range it.removed {
 		leaving.conclude(left, found[left.ref])
 	}
@@ -24,7 +24,9 @@ func (p Planner) conclude(ctx context.Context, out *Plan, inputs []Input, it ite
 			continue
 		}
 		m := Manifest{Name: in.Manifest, Record: in.Record, DefaultNamespace: in.DefaultNamespace, Gone: gone[in.Manifest], Shared: leaving.shared[in.Manifest]}
-		m.Repair = p.repair(in, it.candidates, m.Gone)
+		if !out.Partial(in.Manifest) || len(m.Gone) > 0 || slices.ContainsFunc(out.Objects, func(o *Object) bool { return o.Manifest == m.Name }) {
+			m.Repair = p.repair(in, it.candidates, m.Gone)
+		}
 		out.Manifests = append(out.Manifests, m)
 	}
 }
@@ -47,7 +49,7 @@ func (p Planner) repair(in Input, list []*candidate, gone []state.Key) string {
 		case w.out.Manifest != in.Manifest || w.out.Op != OpNone || w.out.Strategy.LeftAlone():
 		case p.staleEntry(w):
 			stale++
-			w.out.Joins = w.entry.ContentHash == "" && w.out.UID != ""
+			w.out.Joins = !w.recorded && w.out.UID != ""
 			// Of a run that was killed nobody knows how far it had come.
 			w.out.Awaited = w.out.Awaited || in.Record.LastRun.Result == state.ResultRunning
 		case p.openEntry(w):

@@ -7,7 +7,6 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -17,7 +16,7 @@ import (
 // deletes, although the files want them or an annotation keeps them.
 type consequences struct {
 	// wanted are the objects that the files name, in their order. Those of manifests that
-	// aren't part of the run count too.
+	// aren't part of the run count too, and so do omitted deletions.
 	wanted []object.Ref
 	// owned are wanted objects, by owner. The run deletes all owners of these.
 	owned map[types.UID][]object.Ref
@@ -30,13 +29,18 @@ func newConsequences(out *Plan, inputs []Input) consequences {
 			c.wanted = append(c.wanted, o.Ref())
 		}
 	}
+	for _, o := range out.Omitted {
+		if o.Leaves() && o.Live != nil {
+			c.wanted = append(c.wanted, o.Ref)
+		}
+	}
 	deleted := map[types.UID]bool{}
 	for _, o := range out.Objects {
 		deleted[o.UID] = deleted[o.UID] || o.deletesDependents()
 	}
-	for _, o := range out.Objects {
+	for _, o := range append(slices.DeleteFunc(slices.Clone(out.Objects), (*Object).Leaves), out.Omitted...) {
 		owners := (&unstructured.Unstructured{Object: o.Live}).GetOwnerReferences()
-		if o.Leaves() || slices.ContainsFunc(owners, func(r metav1.OwnerReference) bool { return !deleted[r.UID] }) {
+		if slices.ContainsFunc(owners, func(r metav1.OwnerReference) bool { return !deleted[r.UID] }) {
 			continue
 		}
 		for _, owner := range owners {
@@ -54,12 +58,8 @@ func (o *Object) deletesDependents() bool {
 // of lists the wanted objects that the cluster deletes with an object.
 func (c consequences) of(o *Object) []object.Ref {
 	out := slices.Clone(c.owned[o.UID])
-	group, _, _ := unstructured.NestedString(o.Live, "spec", "group")
-	name, _, _ := unstructured.NestedString(o.Live, "spec", "names", "kind")
 	for _, ref := range c.wanted {
-		inNamespace := o.Ref.GroupKind() == schema.GroupKind{Kind: "Namespace"} && ref.Namespace == o.Ref.Name
-		ofKind := o.Ref.GroupKind() == object.CustomResourceDefinition && ref.GroupKind() == schema.GroupKind{Group: group, Kind: name}
-		if (inNamespace || ofKind) && !slices.Contains(out, ref) {
+		if contains(o.Ref, o.Live, ref) && !slices.Contains(out, ref) {
 			out = append(out, ref)
 		}
 	}
@@ -70,7 +70,9 @@ func (c consequences) of(o *Object) []object.Ref {
 // it. Otherwise they are only a note.
 func (p Planner) refuseLosses(o *Object, wanted, kept []object.Ref) {
 	var losses []string
-	if len(wanted) > 0 {
+	if len(wanted) > 0 && (!p.Only.Empty() || len(p.Except) > 0) {
+		losses = append(losses, someOf(wanted)+", which this run keeps")
+	} else if len(wanted) > 0 {
 		losses = append(losses, someOf(wanted)+", which the files want")
 	}
 	if len(kept) > 0 {

@@ -39,6 +39,20 @@ func (p Planner) invalidFields(o *Object, faults []check.Fault) error {
 	return e
 }
 
+// locateFaults replaces the server's refusal of an update by the lines of the file that don't
+// match the schema. The error is no InvalidError, so the other objects are still applied.
+func (p Planner) locateFaults(w *candidate) {
+	o := w.out
+	if faults := p.faults(w); o.Op == OpError && len(faults) > 0 && faults[0].Certain {
+		o.Err = locatedError(p.invalidFields(o, faults).Error())
+	}
+}
+
+// locatedError has lines that name their file and object.
+type locatedError string
+
+func (e locatedError) Error() string { return string(e) }
+
 // invalidAnswer describes the fields that the server's answer names.
 func (o *Object) invalidAnswer(err error) error {
 	e, causes := &InvalidError{}, causesOf(err)
@@ -47,7 +61,7 @@ func (o *Object) invalidAnswer(err error) error {
 		if !WholeObject(c.Field) {
 			path = object.ParsePath(c.Field)
 		}
-		e.Lines = append(e.Lines, o.located(path, shorten(o.scrubText(withoutValue(c.Message)))))
+		e.Lines = append(e.Lines, o.located(path, Shorten(o.scrubText(WithoutValue(c.Message)))))
 	}
 	if len(causes) == 0 {
 		e.Lines = []string{o.located(nil, o.answer(err))}
@@ -63,7 +77,7 @@ func (o *Object) answer(err error) string {
 	if errors.As(err, &status) {
 		text = status.Status().Message
 	}
-	return shorten(o.scrubText(ownName.ReplaceAllString(text, "")))
+	return Shorten(o.scrubText(ownName.ReplaceAllString(text, "")))
 }
 
 // ownName is how the server begins most refusals.
@@ -102,7 +116,7 @@ func shownValue(path object.Path, masked map[string]any) string {
 		return "another value (hidden)"
 	}
 	if text, ok := value.(string); ok {
-		return strconv.Quote(shorten(text))
+		return strconv.Quote(Shorten(text))
 	}
 	return fmt.Sprint(value)
 }

@@ -21,7 +21,9 @@ type Plan struct {
 	Context   cluster.ContextInfo
 	Manifests []Manifest
 	// Objects stand in input order, deletions last.
-	Objects  []*Object
+	Objects []*Object
+	// Omitted are the objects that the user didn't select. They and their entries stay unchanged.
+	Omitted  []*Object
 	Leftover []Leftover
 	Warnings []string
 	// Disorder says why there is no order in which the plan could be carried out: a

@@ -88,6 +88,9 @@ type Planner struct {
 	DryRunCreates bool
 	// IgnoreSchema leaves that comparison out.
 	IgnoreSchema bool
+	// Only selects the objects of the plan, and Except omits some of them.
+	Only   Selection
+	Except map[object.Ref]bool
 }
 
 // Plan compares the inputs with their records and the cluster.
@@ -111,6 +114,10 @@ func (p Planner) Plan(ctx context.Context, inputs []Input) (*Plan, error) {
 	}
 	for _, w := range items.candidates {
 		out.Objects = append(out.Objects, w.out)
+	}
+	items.wanted = wantedUIDs(items.candidates)
+	if items, err = p.omit(out, items, found); err != nil {
+		return nil, err
 	}
 	p.conclude(ctx, out, inputs, items, found)
 	for _, o := range out.Objects {

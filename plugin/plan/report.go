@@ -140,6 +140,8 @@ type Summary struct {
 	Reconcile int `json:"waitReconcile"`
 	WaitGone  int `json:"waitDelete"`
 	WaitNoop  int `json:"waitNoop"`
+	// Omitted is the number of changed objects that apply or destroy leaves out.
+	Omitted int `json:"omitted,omitempty"`
 	// RecordOnly is the number of manifests whose record alone would be written.
 	RecordOnly int `json:"recordOnly"`
 }

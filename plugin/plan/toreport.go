@@ -66,6 +66,7 @@ func (p *Plan) report(how reporting) *Report {
 		}
 	}
 	r.Summary = summarise(r)
+	r.Summary.Omitted = p.OmittedChanges()
 	return r
 }
 
@@ -320,7 +321,7 @@ func (p *Plan) Failed() []error {
 // failure is the reason why the object could not be planned, with its name.
 func (o *Object) failure() error {
 	var invalid *InvalidError
-	if errors.As(o.Err, &invalid) {
+	if errors.As(o.Err, &invalid) || errors.As(o.Err, new(locatedError)) {
 		return o.Err // its lines have the name
 	}
 	return fmt.Errorf("%s: %w", o.Ref, o.Err)

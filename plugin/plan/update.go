@@ -59,6 +59,7 @@ func (p Planner) decideUpdate(ctx context.Context, w *candidate, ready prepared)
 		return nil
 	}
 	if err != nil {
+		defer p.locateFaults(w)
 		return p.dryRunFailed(ctx, o, ready, err)
 	}
 	o.Status = statusPatch(e, ready)

@@ -104,3 +104,26 @@ func WorstPod(pods []*unstructured.Unstructured) (*unstructured.Unstructured, Tr
 	}
 	return worst, deepest
 }
+
+// Broken reports whether a container or the Pod has failed.
+func (t Trouble) Broken() bool { return t.rank == rankBroken }
+
+// Running describes a container that runs and isn't ready. If the Pod has to end, ready containers
+// count too.
+func Running(u *unstructured.Unstructured, hasToEnd bool) Trouble {
+	pod := &corev1.Pod{}
+	if runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, pod) != nil || pod.DeletionTimestamp != nil {
+		return Trouble{}
+	}
+	out := Trouble{}
+	for _, c := range pod.Status.ContainerStatuses {
+		switch {
+		case c.State.Running == nil:
+		case !c.Ready:
+			return Trouble{Reason: "container " + c.Name + ": running, but not ready", Container: c.Name, rank: rankPassing}
+		case hasToEnd && out.Reason == "":
+			out = Trouble{Reason: "container " + c.Name + ": still running", Container: c.Name, rank: rankPassing}
+		}
+	}
+	return out
+}

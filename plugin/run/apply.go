@@ -107,7 +107,7 @@ func (l *Loaded) gitCommit(ctx context.Context) string {
 
 // reportOutcome prints the result. It returns an error unless all objects have succeeded.
 func (r *writingRun) reportOutcome(result apply.Result) error {
-	r.host.reportCounts(result.Counts)
+	r.host.reportCounts(result.Counts, r.planned.Plan)
 	left := Counted(len(result.Left), "object")
 	switch result.Verdict {
 	case apply.VerdictDone:
@@ -137,7 +137,7 @@ func (r *writingRun) explainUnsaved(result apply.Result, err error) error {
 	if len(result.Unsaved) == 0 {
 		return err
 	}
-	r.host.reportCounts(result.Counts)
+	r.host.reportCounts(result.Counts, r.planned.Plan)
 	if result.Interrupted {
 		err = errors.Join(err, fmt.Errorf("interrupted: %s not started", Counted(len(result.Left), "object")))
 	}
@@ -158,7 +158,15 @@ func afterUnsaved(err error) string {
 	}
 }
 
-func (h *Host) reportCounts(c apply.Counts) {
-	h.say("%d created, %d updated, %d replaced, %d deleted, %d unchanged, %d refused, %d failed, %d skipped, %d left",
-		c.Created, c.Updated, c.Replaced, c.Deleted, c.Unchanged, c.Refused+c.Kept, c.Failed, c.Skipped, c.Left)
+// reportCounts prints the last line of a run. Rare outcomes only appear if there are any.
+func (h *Host) reportCounts(c apply.Counts, p *plan.Plan) {
+	rare := func(n int, words string) string {
+		if n == 0 {
+			return ""
+		}
+		return fmt.Sprintf(", %d %s", n, words)
+	}
+	h.say("%d created, %d updated, %d replaced, %d deleted, %d unchanged, %d refused, %d failed, %d skipped%s",
+		c.Created, c.Updated, c.Replaced, c.Deleted, c.Unchanged, c.Refused, c.Failed, c.Skipped,
+		rare(c.Kept, "kept")+rare(c.Left, "not started")+rare(len(p.Leftover), "left over")+rare(p.OmittedChanges(), "not selected"))
 }

@@ -62,7 +62,8 @@ func (p *Prepared) releasesToHook(current *plan.Plan) []hookedRelease {
 			if isNew {
 				hooked.before, hooked.after = chart.PreInstall, chart.PostInstall
 			}
-			if hooked.hasHooks() && (isNew || containsAny(release, written[r.Manifest]) || hasNewHook(rec, hooked) || isUnfinished(rec)) {
+			due := (isNew || hasNewHook(rec, hooked) || isUnfinished(rec)) && !current.Partial(r.Manifest)
+			if hooked.hasHooks() && (due || containsAny(release, written[r.Manifest])) {
 				out = append(out, hooked)
 			}
 		}
@@ -129,9 +130,9 @@ func hasNewHook(rec *state.Record, release hookedRelease) bool {
 	})
 }
 
-// isUnfinished reports whether the last run of a manifest was killed or failed.
+// isUnfinished reports whether the last run of a manifest was killed, failed or left changes out.
 func isUnfinished(rec *state.Record) bool {
-	return rec != nil && (rec.LastRun.Result == state.ResultRunning || rec.LastRun.Result == state.ResultFailed)
+	return rec != nil && slices.Contains([]string{state.ResultRunning, state.ResultFailed, state.ResultPartial}, rec.LastRun.Result)
 }
 
 func containsAny(release build.Release, refs []object.Ref) bool {

@@ -55,7 +55,7 @@ func (p *Prepared) hooksToRecord(current *plan.Plan, manifest string) []state.Re
 	}
 	out := recordedForm(p.releasesToUnhook(manifest))
 	isOfManifest := func(l plan.Leftover) bool { return l.Manifest == manifest }
-	if rec := p.records[manifest]; rec != nil && slices.ContainsFunc(current.Leftover, isOfManifest) {
+	if rec := p.records[manifest]; rec != nil && (current.Partial(manifest) || slices.ContainsFunc(current.Leftover, isOfManifest)) {
 		out = append(out, state.Missing(rec.DeleteHooks, out)...)
 	}
 	return out
@@ -70,7 +70,7 @@ func (p *Prepared) updateDeletionHooks(current *plan.Plan) {
 		if hooks == nil || m.Record == nil || !m.Record.Exists {
 			continue
 		}
-		if m.Repair == "" && !state.EqualHooks(hooks, m.Record.DeleteHooks) {
+		if m.Repair == "" && !current.Partial(m.Name) && !state.EqualHooks(hooks, m.Record.DeleteHooks) {
 			m.Repair = "the record doesn't yet name the hooks around the deletion of its charts"
 		}
 		deletes := func(o *plan.Object) bool { return o.Manifest == m.Name && o.Op == plan.OpDelete }
@@ -104,6 +104,9 @@ func (p *Prepared) renderDeletionHooks(ctx context.Context, names []string) erro
 // releasesToDestroy are the releases of a manifest whose hooks run when it is destroyed: those
 // with objects to delete. An earlier run may have deleted what their hooks need.
 func (p *Prepared) releasesToDestroy(current *plan.Plan, manifest string) []hookedRelease {
+	if current.Partial(manifest) {
+		return nil
+	}
 	var deleted []object.Ref
 	for _, o := range current.Objects {
 		if o.Manifest == manifest && o.Op == plan.OpDelete {
@@ -132,6 +135,9 @@ func isPartOf(ref object.Ref, release build.Release, all []build.Release) bool {
 // announceDeletionHooks adds to the plan which hooks destroy would run.
 func (p *Prepared) announceDeletionHooks(current *plan.Plan) {
 	for _, built := range p.results {
+		if current.Partial(built.Manifest) && len(p.releasesToUnhook(built.Manifest)) > 0 {
+			current.Notes = append(current.Notes, fmt.Sprintf("manifest %s: its deletion hooks don't run, because only a part is selected", built.Manifest))
+		}
 		for _, r := range p.releasesToDestroy(current, built.Manifest) {
 			for _, text := range r.describeHooks("destroy runs the %s hook %s") {
 				current.Notes = append(current.Notes, fmt.Sprintf("manifest %s: %s of release %s", r.manifest, text, r.Name))

@@ -61,7 +61,7 @@ func (r *writingRun) planDeletion(ctx context.Context, noHooks bool) (*Planned, 
 	if err := p.refuseLostHooks(noHooks); err != nil {
 		return nil, err
 	}
-	options := PlanOptions{Policy: r.Plan.Policy, Refresh: true}
+	options := PlanOptions{Policy: r.Plan.Policy, Refresh: true, Only: r.Plan.Only, Except: r.Plan.Except}
 	options.Policy.Prune = true
 	planned, err := p.Plan(ctx, options)
 	if err != nil {

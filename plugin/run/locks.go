@@ -65,7 +65,7 @@ func (r *writingRun) manifestsToLock() []plan.Manifest {
 		written[o.Manifest] = written[o.Manifest] || o.Op.Writes()
 	}
 	out := slices.Clone(r.planned.Plan.Manifests)
-	out = slices.DeleteFunc(out, func(m plan.Manifest) bool { return !written[m.Name] && m.Repair == "" && !r.destroys })
+	out = slices.DeleteFunc(out, func(m plan.Manifest) bool { return !written[m.Name] && m.Repair == "" && !r.removesRecord(m) })
 	slices.SortFunc(out, func(a, b plan.Manifest) int { return strings.Compare(a.Name, b.Name) })
 	return out
 }
@@ -80,7 +80,7 @@ func (r *writingRun) planAgain(ctx context.Context, changed *changedRecordError)
 		return err
 	}
 	r.planned = next
-	switch reason := unwritable(next.Plan); {
+	switch reason := unwritable(next.Plan, false); {
 	case reason != nil:
 		return reason
 	case !hasWork(next.Plan), sameAsShown(shown, next.Plan):
@@ -96,12 +96,20 @@ func (r *writingRun) planAgain(ctx context.Context, changed *changedRecordError)
 // describe adds the known facts about the run to the locked records.
 func (l locks) describe(p *Planned, planDigest string) {
 	for _, m := range p.Plan.Manifests {
-		if session := l[m.Name]; session != nil {
-			session.Describe(state.RunInfo{
-				DefaultNamespace: p.namespaceToRecord(m), FieldManager: p.client.FieldManager(), PlanDigest: planDigest,
-				Project: p.loaded.project(), DeleteHooks: p.hooksToRecord(p.Plan, m.Name), Renderings: p.renderings(m.Name),
-			})
+		session := l[m.Name]
+		if session == nil {
+			continue
 		}
+		info := state.RunInfo{
+			DefaultNamespace: p.namespaceToRecord(m), FieldManager: p.client.FieldManager(), PlanDigest: planDigest,
+			Project: p.loaded.project(), DeleteHooks: p.hooksToRecord(p.Plan, m.Name),
+		}
+		if p.Plan.Partial(m.Name) {
+			info.Result = state.ResultPartial
+		} else {
+			info.Renderings = p.renderings(m.Name)
+		}
+		session.Describe(info)
 	}
 }
 

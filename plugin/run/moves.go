@@ -32,7 +32,7 @@ func (p *Planned) refuseMoves() error {
 		if from == "" || from == m.DefaultNamespace {
 			continue
 		}
-		if moved := countMoved(p.Plan.Objects, m, from); moved > 0 {
+		if moved := countMoved(slices.Concat(p.Plan.Objects, p.Plan.Omitted), m, from); moved > 0 {
 			texts = append(texts, fmt.Sprintf("manifest %s is recorded in namespace %s, and -n %s would move %s: apply here and delete there. "+
 				"For the same files in another namespace give another --manifest; to move them add --change-namespace",
 				m.Name, from, m.DefaultNamespace, Counted(moved, "object")))
@@ -71,7 +71,7 @@ func countMoved(objects []*plan.Object, m plan.Manifest, from string) int {
 func (p *Planned) namespaceToRecord(m plan.Manifest) string {
 	from := p.recordedIn[m.Name]
 	left := slices.ContainsFunc(p.Plan.Leftover, func(l plan.Leftover) bool { return l.Manifest == m.Name && l.Namespace == from })
-	if from != "" && from != m.DefaultNamespace && left {
+	if from != "" && from != m.DefaultNamespace && (left || p.Plan.Partial(m.Name)) {
 		return ""
 	}
 	return m.DefaultNamespace

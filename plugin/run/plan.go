@@ -11,6 +11,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/unchanged"
 )
@@ -28,6 +29,9 @@ type PlanOptions struct {
 	Explain bool
 	// WriteUnchanged also writes unchanged objects.
 	WriteUnchanged bool
+	// Only selects the objects of the plan, and Except omits some of them.
+	Only   plan.Selection
+	Except map[object.Ref]bool
 }
 
 // Planned is a plan with everything that it depends on.
@@ -67,7 +71,7 @@ func (p *Prepared) Plan(ctx context.Context, o PlanOptions) (*Planned, error) {
 		return nil, err
 	}
 	planner := plan.Planner{
-		Claims:  p.owners().find,
+		Claims: p.owners().find, Only: o.Only, Except: o.Except,
 		Cluster: p.client, Policy: o.Policy, Hasher: p.hasher, ToolVersion: p.host.Version,
 		DryRunCreates: o.DryRunCreates, IgnoreSchema: o.IgnoreSchema, Refresh: o.Refresh, KeepEvidence: o.Explain || o.WriteUnchanged, Circumstances: p.circumstances(ctx),
 	}
@@ -89,6 +93,7 @@ func (p *Prepared) Plan(ctx context.Context, o PlanOptions) (*Planned, error) {
 	p.updateDeletionHooks(result)
 	result.CheckStages(p.loaded.stages(p.releasesToHook(result)))
 	p.setTimeouts(result)
+	takeovers = slices.DeleteFunc(takeovers, func(t helmTakeover) bool { return result.Partial(t.manifest) })
 	announceTakeovers(result, takeovers, o.Policy.Prune)
 	return &Planned{Prepared: p, Plan: result, planner: planner, takeovers: takeovers}, nil
 }

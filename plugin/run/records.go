@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -23,7 +24,15 @@ type Records struct {
 	// Orphans has recorded manifests of the file's project that aren't in the file.
 	Orphans []string
 	Rules   rules.Config
-	host    *Host
+	// Filter selects the entries that Read returns.
+	Filter inventory.Filter
+	// Logs adds the logs of Pods to a status.
+	Logs bool
+
+	host   *Host
+	causes map[state.Key]*foundCause
+	// secretEntries are the entries with secret values by manifest, also outside the Filter.
+	secretEntries map[string][]state.Entry
 }
 
 // Records finds the records of a source. Without a file or a manifest, it returns all records of
@@ -33,7 +42,7 @@ func (h *Host) Records(ctx context.Context, s *Source) (*Records, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &Records{Client: client, Store: h.Store(client), host: h}
+	r := &Records{Client: client, Store: h.Store(client), host: h, secretEntries: map[string][]state.Entry{}}
 	if r.Rules, err = rules.Defaults(); err != nil {
 		return nil, err
 	}
@@ -66,7 +75,13 @@ func (r *Records) Read(ctx context.Context, manifest string) (*state.Record, err
 	for _, d := range rec.Damaged {
 		r.host.warn("%s", d)
 	}
-	return rec, nil
+	r.secretEntries[manifest] = slices.DeleteFunc(slices.Clone(rec.Entries), func(e state.Entry) bool { return !inventory.HasHashedValues(e) })
+	return r.Filter.Of(ctx, r.Client, rec), nil
+}
+
+// Hides reports whether the Filter has left nothing of a record.
+func (r *Records) Hides(rec *state.Record) bool {
+	return r.Filter != (inventory.Filter{}) && len(rec.Entries) == 0
 }
 
 // findRecorded returns the manifests for a command that only reads records: those of the file, or

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -16,7 +17,7 @@ import (
 // may end without an error.
 func (r *writingRun) mustEnd() (end bool, reason error) {
 	p := r.planned.Plan
-	refused, unwritable := cmp.Or(refusals(p), plan.Unchecked(p.Leftover)), unwritable(p)
+	refused, unwritable := cmp.Or(refusals(p, r.ReasonsShown), plan.Unchecked(p.Leftover)), unwritable(p, r.ReasonsShown)
 	moves := r.planned.refuseMoves()
 	switch {
 	case moves != nil && !r.ChangeNamespace:
@@ -64,7 +65,7 @@ func (r *writingRun) finishUnchanged(ctx context.Context) error {
 // reportUnchanged reports objects that aren't ready. If an object has failed since it was applied,
 // this is an error, as if the run had waited for it.
 func (r *writingRun) reportUnchanged() error {
-	if err := refusals(r.planned.Plan); err != nil {
+	if err := refusals(r.planned.Plan, r.ReasonsShown); err != nil {
 		return fmt.Errorf("%w\nnothing was written", err)
 	}
 	var failed []error
@@ -81,6 +82,10 @@ func (r *writingRun) reportUnchanged() error {
 	if left := r.planned.Plan.Leftover; len(left) > 0 && r.Plan.Policy.Prune {
 		r.host.say("Nothing was written. %s left over and not pruned: see above.", Counted(len(left), "object"))
 		return plan.Unchecked(left)
+	}
+	if len(r.planned.Plan.Omitted) > 0 {
+		r.host.say("Nothing to do for the selected objects.")
+		return nil
 	}
 	r.host.say("Nothing to do: everything is as wanted.")
 	return nil
@@ -102,15 +107,19 @@ func (r *writingRun) resumesWaiting(p *plan.Plan) bool {
 const mostRefusals = 5
 
 // refusals returns an error with all objects that can't be compared or that the plan refuses to
-// write; nil if there are none.
-func refusals(p *plan.Plan) error {
+// write; nil if there are none. shown says that the user has seen the reasons.
+func refusals(p *plan.Plan, shown bool) error {
 	if failed := p.Failed(); len(failed) > 0 {
-		return errors.Join(failed...)
+		return joinFailures(failed, shown)
 	}
 	var refused []string
 	for _, o := range p.Objects {
 		if o.Op == plan.OpRefuse || o.Op == plan.OpBlocked {
-			refused = append(refused, fmt.Sprintf("%s: %s", o.Ref, apply.Refusal(o)))
+			reason := SeeAbove
+			if !shown {
+				reason = strings.ReplaceAll(apply.Refusal(o), "\n", "\n    ")
+			}
+			refused = append(refused, fmt.Sprintf("%s: %s", o.Ref, reason))
 		}
 	}
 	if len(refused) == 0 {
@@ -127,10 +136,20 @@ func refusals(p *plan.Plan) error {
 	return &Error{Refused, errors.New(text)}
 }
 
+// SeeAbove replaces a reason that the plan has shown.
+const SeeAbove = "see the diff above"
+
+func joinFailures(failures []error, shown bool) error {
+	if shown {
+		return fmt.Errorf("%s can't be applied: %s", Counted(len(failures), "object"), SeeAbove)
+	}
+	return errors.Join(failures...)
+}
+
 // unwritable returns an error with all objects that the cluster would refuse in any case, or nil. The
 // cluster doesn't serve their kind or version, or a new object is invalid. The run ends before its
 // first write, so that it doesn't stop half-way.
-func unwritable(p *plan.Plan) error {
+func unwritable(p *plan.Plan, shown bool) error {
 	var all []error
 	for _, o := range p.Objects {
 		var invalid *plan.InvalidError
@@ -141,7 +160,7 @@ func unwritable(p *plan.Plan) error {
 	if len(all) == 0 {
 		return nil
 	}
-	return errors.Join(append(all, errors.New("nothing was written"))...)
+	return fmt.Errorf("%w\nnothing was written", joinFailures(all, shown))
 }
 
 // reportUnfinishedRuns reports records whose last run didn't end. The current run continues it.

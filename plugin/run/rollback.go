@@ -81,7 +81,7 @@ func (r *writingRun) carryOut(ctx context.Context, held locks, back rollback.Rol
 		return err
 	}
 	failure := r.reportOutcome(result)
-	if refused := refusals(planned.Plan); refused != nil {
+	if refused := refusals(planned.Plan, false); refused != nil {
 		return errors.Join(failure, refused)
 	}
 	if err := ignoreUnready(result, failure); err != nil {

@@ -1,8 +1,11 @@
 package run
 
 import (
+	"bytes"
 	"context"
 	"errors"
+	"io"
+	"maps"
 	"slices"
 	"time"
 
@@ -10,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // Options are the options of a run that writes.
@@ -34,6 +38,8 @@ type Options struct {
 	Atomic bool
 	// ShowSecrets shows values of Secrets in messages.
 	ShowSecrets bool
+	// ReasonsShown says that the user sees the reasons of refusals in the plan. Errors omit them.
+	ReasonsShown bool
 	// Saved is the only plan that the run may apply; nil allows any plan.
 	Saved *SavedPlan
 }
@@ -42,9 +48,9 @@ type Options struct {
 type Display interface {
 	// ShowPlan shows the planned changes.
 	ShowPlan(ctx context.Context, p *plan.Plan) error
-	// Confirm asks the user to confirm changes in a context. An error ends the run before it
-	// writes.
-	Confirm(ctx context.Context, question, contextName string) error
+	// Confirm asks the user to confirm a plan. An error ends the run before it writes. If except
+	// isn't nil, the user wants to see a new plan without these objects.
+	Confirm(ctx context.Context, question string, p *plan.Plan) (except map[object.Ref]bool, err error)
 	// ShowProgress returns a function that receives the events of a run, and a function that ends
 	// the display.
 	ShowProgress() (receive func(apply.Event), end func(), err error)
@@ -59,8 +65,11 @@ func (h *Host) Apply(ctx context.Context, o Options, d Display) error {
 		o.Source.Releases = o.Saved.File.Releases
 	}
 	r := &writingRun{Options: o, host: h, display: d}
+	var input bytes.Buffer // standard input can only be read once
 	r.plan = func(ctx context.Context) (*Planned, error) {
-		p, err := h.Prepare(ctx, o.Source, o.Requests)
+		replaying := *h
+		replaying.In = io.MultiReader(bytes.NewReader(input.Bytes()), io.TeeReader(h.In, &input))
+		p, err := replaying.Prepare(ctx, o.Source, o.Requests)
 		if err != nil {
 			return nil, err
 		}
@@ -73,7 +82,7 @@ func (h *Host) Apply(ctx context.Context, o Options, d Display) error {
 			}
 		}
 		p.store.Wait = o.LockTimeout
-		return p.Plan(ctx, o.Plan)
+		return p.Plan(ctx, r.Plan)
 	}
 	return r.run(ctx)
 }
@@ -97,6 +106,9 @@ func (r *writingRun) run(ctx context.Context) error {
 	if r.planned, err = r.plan(ctx); err != nil {
 		return err
 	}
+	if err := r.checkRights(ctx); err != nil {
+		return r.endUnwritten(ctx, err)
+	}
 	if err := r.display.ShowPlan(ctx, r.planned.Plan); err != nil {
 		return err
 	}
@@ -110,8 +122,12 @@ func (r *writingRun) run(ctx context.Context) error {
 	if !r.hasWork() {
 		return r.endUnwritten(ctx, r.finishUnchanged(ctx))
 	}
-	if err := r.confirm(ctx); err != nil {
+	switch except, err := r.confirm(ctx); {
+	case err != nil:
 		return err
+	case except != nil:
+		r.Plan.Except = except
+		return r.run(ctx)
 	}
 	return r.write(ctx)
 }
@@ -138,7 +154,9 @@ func (r *writingRun) write(ctx context.Context) error {
 		return r.rollBack(ctx, held, result, err)
 	}
 	if r.destroys {
-		return r.host.deleteRecords(ctx, held)
+		whole := maps.Clone(held)
+		maps.DeleteFunc(whole, func(name string, _ *state.Session) bool { return r.planned.Plan.Partial(name) })
+		return r.host.deleteRecords(ctx, whole)
 	}
 	if r.Atomic {
 		r.updateFormerOwners(ctx, result)
@@ -152,8 +170,12 @@ func (r *writingRun) write(ctx context.Context) error {
 // are all missing.
 func (r *writingRun) hasWork() bool {
 	p := r.planned.Plan
-	recorded := func(m plan.Manifest) bool { return m.Record != nil && m.Record.Exists }
-	return hasWork(p) || r.destroys && slices.ContainsFunc(p.Manifests, recorded) || r.resumesWaiting(p)
+	return hasWork(p) || slices.ContainsFunc(p.Manifests, r.removesRecord) || r.resumesWaiting(p)
+}
+
+// removesRecord reports whether the run deletes the record of a manifest.
+func (r *writingRun) removesRecord(m plan.Manifest) bool {
+	return r.destroys && m.Record != nil && m.Record.Exists && !r.planned.Plan.Partial(m.Name)
 }
 
 // hasWork reports whether a plan writes, or waits for objects that another user or a controller
@@ -169,18 +191,18 @@ func writes(p *plan.Plan) bool {
 }
 
 // confirm asks for confirmation, unless the run only waits.
-func (r *writingRun) confirm(ctx context.Context) error {
+func (r *writingRun) confirm(ctx context.Context) (except map[object.Ref]bool, err error) {
 	question := "Apply these changes"
 	switch {
 	case r.destroys:
 		question = "Destroy these objects"
 	case !writes(r.planned.Plan):
-		return nil
+		return nil, nil
 	}
 	if r.Agreed {
-		return nil
+		return nil, nil
 	}
-	return r.display.Confirm(ctx, question, r.planned.Plan.Context.Context)
+	return r.display.Confirm(ctx, question, r.planned.Plan)
 }
 
 // masker hides secret values in messages, including those that the rules in the files select.

@@ -25,9 +25,9 @@ type observer struct {
 
 func (*observer) ShowPlan(context.Context, *plan.Plan) error { return nil }
 
-func (o *observer) Confirm(_ context.Context, question, _ string) error {
+func (o *observer) Confirm(_ context.Context, question string, _ *plan.Plan) (map[object.Ref]bool, error) {
 	o.question = question
-	return errDeclined
+	return nil, errDeclined
 }
 
 func (*observer) ShowProgress() (func(apply.Event), func(), error) {

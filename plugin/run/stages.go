@@ -62,6 +62,9 @@ func (r *writingRun) gates(held locks, m config.Manifest, releases []hookedRelea
 	if r.destroys {
 		return r.deletionGates(held, m), nil
 	}
+	if r.planned.Plan.OmittedChanges() > 0 {
+		m.Tests = nil // they may need the omitted objects
+	}
 	tests, err := compileTests(m.Tests)
 	if err != nil {
 		return nil, err

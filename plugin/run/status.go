@@ -3,6 +3,7 @@ package run
 import (
 	"context"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
@@ -12,13 +13,20 @@ import (
 // ManifestStatus has the status of all objects in a record.
 type ManifestStatus struct {
 	Manifest string
-	Objects  []ObjectStatus
+	Objects  []*ObjectStatus
 }
 
 // ObjectStatus is the status of a recorded object, see inventory.Judge.
 type ObjectStatus struct {
 	Key            state.Key
 	Status, Reason string
+	// Cause and Details are the short and the long explanation, see cause.Cause.
+	Cause, Details []string
+	// Since is the time since which the object isn't ready. It may be zero.
+	Since time.Time
+	Steps []Step
+	// Next is the next thing to do.
+	Next string
 }
 
 // Status returns the status of the live objects in the records.
@@ -37,18 +45,23 @@ func (r *Records) Status(ctx context.Context) ([]ManifestStatus, error) {
 		records = append(records, rec)
 		maps.Copy(live, found)
 	}
-	return r.judge(records, live), nil
+	return r.judge(ctx, records, live), nil
 }
 
-func (r *Records) judge(records []*state.Record, live map[state.Key]inventory.Found) []ManifestStatus {
+func (r *Records) judge(ctx context.Context, records []*state.Record, live map[state.Key]inventory.Found) []ManifestStatus {
 	var out []ManifestStatus
-	for _, rec := range records {
+	var all []*ObjectStatus
+	for _, rec := range slices.DeleteFunc(slices.Clone(records), r.Hides) {
 		m := ManifestStatus{Manifest: rec.Manifest}
 		for _, e := range rec.Entries {
 			status, reason := inventory.Judge(e, live[e.Key], r.Rules.WaitRules)
-			m.Objects = append(m.Objects, ObjectStatus{e.Key, status, reason})
+			m.Objects = append(m.Objects, &ObjectStatus{Key: e.Key, Status: status, Reason: reason})
 		}
-		out = append(out, m)
+		out, all = append(out, m), append(all, m.Objects...)
+	}
+	r.findCauses(ctx, all, live)
+	for _, o := range all {
+		o.explain(live[o.Key].Object, r.causes[o.Key], r.host.Program)
 	}
 	return out
 }
@@ -74,7 +87,7 @@ func (r *Records) FollowStatus(ctx context.Context, timeout time.Duration, show 
 		if followed, err = r.follow(ctx, followed); err != nil {
 			return err
 		}
-		if done, err := show(r.judge(followed.records, followed.follower.Live())); done || err != nil {
+		if done, err := show(r.judge(ctx, followed.records, followed.follower.Live())); done || err != nil {
 			return err
 		}
 		select {
@@ -82,6 +95,7 @@ func (r *Records) FollowStatus(ctx context.Context, timeout time.Duration, show 
 			return ctx.Err()
 		case <-timedOut:
 			return nil
+		case <-r.host.Clock.After(causeAge):
 		case <-followed.follower.Changed():
 			r.pause(ctx)
 		}

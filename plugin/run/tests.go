@@ -39,6 +39,10 @@ func compileTests(tests []config.Test) ([]*filetest.Test, error) {
 }
 
 func (p *Planned) runTests(ctx context.Context, tests []config.Test) error {
+	if p.Plan.OmittedChanges() > 0 && len(p.loaded.allTests()) > 0 {
+		p.host.note("tests don't run, because they may need the objects that aren't selected")
+		return nil
+	}
 	compiled, err := compileTests(tests)
 	if err != nil {
 		return err

@@ -18,6 +18,9 @@ const ResultDone = "done"
 // ResultUndone is the Result of a run that failed and was rolled back.
 const ResultUndone = "undone"
 
+// ResultPartial is the Result of a run that only had some of the changes.
+const ResultPartial = "partial"
+
 // ResultFailed is the Result of a run that didn't complete.
 const ResultFailed = "failed"
 

@@ -156,7 +156,7 @@ func (s *recorded) forgets() error {
 	if r, err = s.measure("apply of what is there already", "apply", "-y", "--wait=false", "--summary"); err != nil {
 		return err
 	}
-	r.requests(2*(kinds+s.n/500) + 16 + 3*s.parts())
+	r.requests(s.n + 2*(kinds+s.n/500) + 16 + 3*s.parts()) // each object gets the label
 	s.large(r, 10, 600)
 	return nil
 }

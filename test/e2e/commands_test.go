@@ -28,6 +28,7 @@ func commands() map[string]func(*testscript.TestScript, bool, []string) {
 		"verdicts":         cmdVerdicts,
 		"json":             cmdJSON,
 		"waitfor":          cmdWaitfor,
+		"terminal":         terminal,
 		"own-controlplane": cmdOwnControlplane,
 		"package":          cmdPackage,
 		"deckhouse":        cmdDeckhouse,

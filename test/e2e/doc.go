@@ -41,6 +41,8 @@
 //	[!] json TEMPLATE [WANT]  apply a kubectl jsonpath to the last standard output and compare
 //	waitfor [-t 30s] [-m REGEXP] PROGRAM ARG...
 //	                          repeat until the program succeeds (and its output matches)
+//	terminal FILE COMMAND     run a shell command on a terminal; FILE has lines `see REGEXP` and
+//	                          `type "KEYS"`
 //	own-controlplane          start a control plane for this script alone
 //	package NAME              copy test/testdata/packages/NAME and build its batch binary
 //	deckhouse                 copy test/testdata/deckhouse, programs that answer like Deckhouse

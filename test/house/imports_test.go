@@ -26,6 +26,7 @@ var mayImport = map[string][]string{
 	"plugin/strictyaml": {},
 	// Access to the cluster, and the records in it.
 	"plugin/cluster": {"plugin/object"},
+	"plugin/cause":   {"plugin/object", "plugin/cluster", "plugin/readiness"},
 	"plugin/state":   {"plugin/object", "plugin/cluster"},
 	// Fields of an object and the user's rules for them. They use schemas, but send no requests.
 	"plugin/fields": {"plugin/object", "plugin/cluster"},
@@ -39,13 +40,13 @@ var mayImport = map[string][]string{
 	"plugin/plan/check":   {"plugin/object", "plugin/cluster", "plugin/strictyaml"},
 	"plugin/plan/order":   {"plugin/object", "plugin/fields", "plugin/rules"},
 	"plugin/plan/prune":   {"plugin/object", "plugin/cluster", "plugin/state"},
-	"plugin/apply":        {"plugin/object", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
+	"plugin/apply":        {"plugin/cause", "plugin/object", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
 	// The live objects of records, and objects that could be recorded.
 	"plugin/inventory": {"plugin/object", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
 	// A run from files to record. The packages below it don't depend on it.
 	"plugin/run": {
 		"plugin/object", "plugin/strictyaml", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state",
-		"plugin/plan", "plugin/apply", "plugin/inventory", "plugin/trace",
+		"plugin/plan", "plugin/apply", "plugin/inventory", "plugin/trace", "plugin/cause",
 	},
 	"plugin/run/unchanged": {},
 	"plugin/run/filetest":  {"plugin/cluster", "plugin/config", "plugin/expression"},

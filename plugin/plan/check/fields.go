@@ -57,6 +57,12 @@ func (p place) Validate(value any) *validate.Result {
 	if value == nil || !p.schema.Known() || p.plain(value) {
 		return nil
 	}
+	if fields, ok := value.(map[string]any); ok && p.hasRightFields(fields) {
+		for name, field := range fields {
+			place{p.checker, p.schema.Field(name), p.step(name)}.Validate(field)
+		}
+		return nil
+	}
 	if number, ok := value.(json.Number); ok {
 		value, _ = number.Float64() // the library takes a json.Number for text
 	}
@@ -83,6 +89,16 @@ func (p place) plain(value any) bool {
 	default:
 		return false
 	}
+}
+
+// hasRightFields is plain for a mapping, without its values.
+func (p place) hasRightFields(fields map[string]any) bool {
+	for name := range fields {
+		if !p.mayHave(name) {
+			return false
+		}
+	}
+	return p.schema.Type() == "object" && !slices.ContainsFunc(p.schema.Required(), func(name string) bool { return fields[name] == nil })
 }
 
 // below makes the library validate the fields and items of the value by their places.

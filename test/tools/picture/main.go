@@ -9,15 +9,20 @@ import (
 
 func main() {
 	command := flag.String("command", "", "The command that the window names")
+	light := flag.Bool("light", false, "Use a light background")
 	flag.Parse()
-	if err := run(os.Stdin, os.Stdout, *command); err != nil {
+	colors := darkTheme()
+	if *light {
+		colors = lightTheme()
+	}
+	if err := colors.run(os.Stdin, os.Stdout, *command); err != nil {
 		fmt.Fprintln(os.Stderr, "picture:", err)
 		os.Exit(1)
 	}
 }
 
 // run draws a terminal with this text.
-func run(in io.Reader, out io.Writer, command string) error {
+func (t theme) run(in io.Reader, out io.Writer, command string) error {
 	text, err := io.ReadAll(in)
 	if err != nil {
 		return err
@@ -26,5 +31,5 @@ func run(in io.Reader, out io.Writer, command string) error {
 	if err != nil {
 		return err
 	}
-	return draw(out, lines, command)
+	return t.draw(out, lines, command)
 }

@@ -43,7 +43,7 @@ func TestParseRefusesWhatItCantDraw(t *testing.T) {
 
 func TestRunDrawsAllText(t *testing.T) {
 	var out strings.Builder
-	require.NoError(t, run(strings.NewReader("\x1b[31m  1 - a: <b>\x1b[0m\n\x1b[32;7mnew\x1b[0m\n"), &out, "kubectl tazuna diff & more"))
+	require.NoError(t, darkTheme().run(strings.NewReader("\x1b[31m  1 - a: <b>\x1b[0m\n\x1b[32;7mnew\x1b[0m\n"), &out, "kubectl tazuna diff & more"))
 	got := out.String()
 	assert.NotContains(t, got, "\x1b")
 	for _, want := range []string{

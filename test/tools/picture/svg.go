@@ -5,7 +5,8 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"unicode/utf8"
+
+	"github.com/charmbracelet/x/ansi"
 )
 
 // Sizes in pixels. Each text has a fixed position and width, so that columns are aligned with any
@@ -34,6 +35,16 @@ func darkTheme() theme {
 	}
 }
 
+func lightTheme() theme {
+	return theme{
+		background: "#ffffff", bar: "#f3f4f6", edge: "#d1d5db", text: "#1f2328",
+		colors: [16]string{
+			"#24292f", "#c4202c", "#12702e", "#8a5a00", "#0a5fc9", "#7c45d6", "#17747c", "#6e7781",
+			"#57606a", "#a40e26", "#1a7f37", "#633c01", "#218bff", "#a475f9", "#3192aa", "#8c959f",
+		},
+	}
+}
+
 func (t theme) color(n int) string {
 	if n == 0 {
 		return t.text
@@ -42,9 +53,8 @@ func (t theme) color(n int) string {
 }
 
 // draw draws the lines in a terminal window.
-func draw(out io.Writer, lines [][]span, title string) error {
-	t := darkTheme()
-	width := 2*margin + column*float64(max(widest(lines), utf8.RuneCountInString(title)+8))
+func (t theme) draw(out io.Writer, lines [][]span, title string) error {
+	width := 2*margin + column*float64(max(widest(lines), ansi.StringWidth(title)+8))
 	height := titleBar + 2*margin + row*float64(len(lines)) - (row - fontSize)
 	var b strings.Builder
 	fmt.Fprintf(&b, `<svg xmlns="http://www.w3.org/2000/svg" width="%.0f" height="%.0f" viewBox="0 0 %.0f %.0f" role="img" aria-label="%s">`+"\n",
@@ -74,7 +84,7 @@ func (t theme) window(b *strings.Builder, width, height float64, title string) {
 func (t theme) line(b *strings.Builder, y float64, spans []span) {
 	at := 0
 	for _, s := range spans {
-		columns := utf8.RuneCountInString(s.text)
+		columns := ansi.StringWidth(s.text)
 		x, length := margin+column*float64(at), column*float64(columns)
 		at += columns
 		fill := t.color(s.style.color)
@@ -99,7 +109,7 @@ func widest(lines [][]span) int {
 	for _, line := range lines {
 		n := 0
 		for _, s := range line {
-			n += utf8.RuneCountInString(s.text)
+			n += ansi.StringWidth(s.text)
 		}
 		out = max(out, n)
 	}

@@ -1,0 +1,180 @@
+package cause
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+)
+
+const (
+	// timeout limits the search for one cause.
+	timeout   = 10 * time.Second
+	maxEvents = 3
+	// maxConditions is more than any built-in kind has.
+	maxConditions = 6
+	logLines      = 10
+)
+
+// Reader is the part of *cluster.Client that reads objects.
+type Reader interface {
+	Get(ctx context.Context, m cluster.Mapping, namespace, name string) (*unstructured.Unstructured, error)
+	List(ctx context.Context, m cluster.Mapping, o cluster.ListOptions) ([]*unstructured.Unstructured, error)
+}
+
+// Finder looks for causes.
+type Finder struct {
+	Client Reader
+	// Logs is cluster.Client.Logs. If it is nil, no log is read.
+	Logs   func(ctx context.Context, namespace, pod, container string, previous bool, lines int64) ([]string, error)
+	Masker object.Masker
+}
+
+// Cause explains why an object isn't ready.
+type Cause struct {
+	// Brief has the trouble of the Pod and its last log line, or else the most telling detail.
+	Brief []string
+	// Details are the conditions and events of the object, then the events and the log of its Pod.
+	Details []string
+	// Pod is the worst Pod, or nil. Trouble isn't masked.
+	Pod     *unstructured.Unstructured
+	Trouble readiness.Trouble
+}
+
+// Find looks for the cause. told is the reason that the user knows already.
+func (f Finder) Find(ctx context.Context, live *unstructured.Unstructured, told string) Cause {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	events, _ := f.events(ctx, live)
+	c := Cause{Details: append(conditionLines(live.Object, told), events...)}
+	var err error
+	failure := slices.IndexFunc(c.Details, func(line string) bool { return strings.HasPrefix(line, "condition ReplicaFailure=True") })
+	switch c.Pod, c.Trouble, err = f.worstPod(ctx, live); {
+	case err != nil:
+		c.Brief = []string{"its Pods can't be read: " + err.Error()}
+		c.Details = append(c.Details, c.Brief...)
+	case c.Pod != nil:
+		f.addPod(ctx, &c, c.Pod != live)
+	case failure >= 0:
+		c.Brief = []string{c.Details[failure]}
+	case len(events) > 0:
+		c.Brief = events[:1]
+	}
+	return c
+}
+
+// addPod adds the events and the log of the Pod. other says that the object isn't the Pod itself.
+func (f Finder) addPod(ctx context.Context, c *Cause, other bool) {
+	if other {
+		events, warnings := f.events(ctx, c.Pod)
+		c.Brief = []string{fmt.Sprintf("Pod %s: %s", c.Pod.GetName(), c.Trouble.Reason)}
+		c.Details = slices.Concat(c.Details, c.Brief, events)
+		if warnings && !c.Trouble.Broken() && c.Trouble.Container != "" { // a probe or a volume only leaves an event
+			c.Brief = append(c.Brief, events[0])
+		}
+	}
+	secrets, unread := f.secretsOf(ctx, c.Pod)
+	log := f.log(ctx, c.Pod, c.Trouble)
+	if len(log) > 0 && unread != "" {
+		log = []string{"the log isn't shown: it may quote Secret " + unread + ", which can't be read for masking"}
+	}
+	c.Brief, c.Details = append(c.Brief, log[max(0, len(log)-1):]...), append(c.Details, log...)
+	c.Mask(f.Masker.Scrubber(secrets...))
+}
+
+// Mask passes all texts through a function that hides secrets.
+func (c *Cause) Mask(scrub func(string) string) {
+	for _, lines := range [][]string{c.Brief, c.Details} {
+		for i := range lines {
+			lines[i] = scrub(lines[i])
+		}
+	}
+}
+
+// conditionLines describes the conditions that aren't part of the message yet.
+func conditionLines(body map[string]any, told string) []string {
+	var lines []string
+	for _, c := range readiness.Conditions(body) {
+		text := c.Text()
+		if text == "" || strings.Contains(told, text) || c.Message != "" && strings.Contains(told, c.Message) {
+			continue
+		}
+		if len(lines) < maxConditions {
+			lines = append(lines, fmt.Sprintf("condition %s=%s: %s", c.Type, c.Status, text))
+		}
+	}
+	return lines
+}
+
+// events lists the last warnings about an object, or its last other events if there are none.
+func (f Finder) events(ctx context.Context, about *unstructured.Unstructured) (lines []string, warnings bool) {
+	namespace := about.GetNamespace()
+	if namespace == "" {
+		namespace = "default" // where events about cluster-scoped objects are kept
+	}
+	found, err := f.Client.List(ctx, coreMapping("Event"), cluster.ListOptions{
+		Namespace: namespace, FieldSelector: "involvedObject.uid=" + string(about.GetUID()),
+	})
+	if err != nil {
+		return []string{"events can't be read: " + err.Error()}, false
+	}
+	slices.SortStableFunc(found, func(a, b *unstructured.Unstructured) int {
+		return readiness.EventOf(b.Object).Last.Compare(readiness.EventOf(a.Object).Last)
+	})
+	for _, kind := range []string{"Warning", "Normal"} {
+		for _, event := range found {
+			if text := eventText(event, kind); text != "" && len(lines) < maxEvents && !slices.Contains(lines, text) {
+				lines = append(lines, text)
+			}
+		}
+		if len(lines) > 0 {
+			return lines, kind == "Warning"
+		}
+	}
+	return nil, false
+}
+
+func eventText(event *unstructured.Unstructured, kind string) string {
+	e := readiness.EventOf(event.Object)
+	if e.Type != kind {
+		return ""
+	}
+	return "event " + e.Text()
+}
+
+// log reads the last lines of the container in trouble.
+func (f Finder) log(ctx context.Context, pod *unstructured.Unstructured, t readiness.Trouble) []string {
+	if f.Logs == nil || t.Container == "" {
+		return nil
+	}
+	read, err := f.Logs(ctx, pod.GetNamespace(), pod.GetName(), t.Container, t.Previous, logLines)
+	if err != nil && t.Previous {
+		// The runtime may have deleted the log of the previous run.
+		read, err = f.Logs(ctx, pod.GetNamespace(), pod.GetName(), t.Container, false, logLines)
+	}
+	if apierrors.IsForbidden(err) {
+		return []string{"the log can't be read: " + err.Error()}
+	}
+	if err != nil { // a container that never started has no log
+		return nil
+	}
+	lines := make([]string, 0, len(read))
+	for _, line := range read[max(0, len(read)-logLines):] {
+		lines = append(lines, fmt.Sprintf("log %s/%s: %s", pod.GetName(), t.Container, line))
+	}
+	return lines
+}
+
+func coreMapping(kind string) cluster.Mapping {
+	v1 := schema.GroupVersion{Version: "v1"}
+	return cluster.Mapping{GVR: v1.WithResource(strings.ToLower(kind) + "s"), GVK: v1.WithKind(kind), Namespaced: true}
+}

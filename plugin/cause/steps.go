@@ -1,0 +1,90 @@
+package cause
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+)
+
+// These are the steps of an object with Pods. Other objects only have the last one.
+const (
+	stepCreated   = "Pod created"
+	stepScheduled = "Pod scheduled"
+	stepPulled    = "image pulled"
+	stepRunning   = "containers running"
+	stepReady     = "ready"
+)
+
+// Steps lists the steps from a live object to its readiness.
+func Steps(live *unstructured.Unstructured) []string {
+	if PodSelector(live) == nil && (live == nil || live.GetKind() != "Pod") {
+		return []string{stepReady}
+	}
+	return []string{stepCreated, stepScheduled, stepPulled, stepRunning, stepReady}
+}
+
+// Advice says where an object stands, and what the user can do.
+type Advice struct {
+	// Step is the first of Steps that isn't done. It is empty if no Pod shows that.
+	Step   string
+	Failed bool
+	Next   string
+}
+
+// Advise returns the advice for a live object with this cause.
+func (c Cause) Advise(live *unstructured.Unstructured) Advice {
+	if c.Pod == nil {
+		if PodSelector(live) != nil && strings.Contains(strings.Join(c.Brief, " "), "FailedCreate") {
+			return Advice{stepCreated, true, "fix the Pod template, or the quota or policy that refuses its Pods"}
+		}
+		return Advice{Next: kubectl("describe", live)}
+	}
+	says := func(word string) bool { return strings.Contains(c.Trouble.Reason, word) }
+	logs := kubectl("logs", c.Pod) + " -c " + c.Trouble.Container
+	if c.Trouble.Previous {
+		logs += " --previous"
+	}
+	switch {
+	case c.Trouble.Container == "" && !c.Trouble.Broken():
+		return Advice{stepScheduled, true, "compare its requests, node selector, tolerations and volumes with the nodes: kubectl describe nodes"}
+	case says("ImagePull"), says("ErrImage"), says("InvalidImageName"):
+		return Advice{stepPulled, true, "check the name and tag of the image, and the Pod's imagePullSecrets"}
+	case says("ContainerCreating"), says("PodInitializing"):
+		return Advice{stepPulled, false, "wait, or look at its volumes and init containers: " + kubectl("describe", c.Pod)}
+	case says("OOMKilled"):
+		return Advice{stepRunning, true, "raise the memory limit of container " + c.Trouble.Container}
+	case says("exit code"):
+		return Advice{stepRunning, true, logs}
+	case c.Trouble.Broken():
+		return Advice{stepRunning, true, kubectl("describe", c.Pod)}
+	}
+	return Advice{stepReady, false, logs + " --follow"}
+}
+
+func kubectl(verb string, u *unstructured.Unstructured) string {
+	command := fmt.Sprintf("kubectl %s %s/%s", verb, strings.ToLower(u.GroupVersionKind().GroupKind().String()), u.GetName())
+	if u.GetNamespace() != "" {
+		command += " -n " + u.GetNamespace()
+	}
+	return command
+}
+
+// Since returns when the Pod, or else the object, was last ready or available. If it never was,
+// that is its creation. The time is zero if no condition tells.
+func (c Cause) Since(live *unstructured.Unstructured) time.Time {
+	conditions, _, _ := unstructured.NestedSlice(cmp.Or(c.Pod, live).Object, "status", "conditions")
+	for _, item := range conditions {
+		condition, _ := item.(map[string]any)
+		text, _ := condition["lastTransitionTime"].(string)
+		kind, _ := condition["type"].(string)
+		at, err := time.Parse(time.RFC3339, text)
+		if err == nil && condition["status"] == "False" && slices.Contains([]string{"Ready", "Available", "PodScheduled"}, kind) {
+			return at
+		}
+	}
+	return time.Time{}
+}

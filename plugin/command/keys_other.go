@@ -1,0 +1,12 @@
+//go:build !unix
+
+package command
+
+import (
+	"os"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+)
+
+// readKeys reads nothing: the progress table only has keys on Unix.
+func readKeys(*os.File, func(printers.Key)) (stop func()) { return func() {} }

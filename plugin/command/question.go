@@ -1,0 +1,90 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"os"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+)
+
+// Confirm implements run.Display. It repeats the question after "view" and a cancelled "select".
+func (d *display) Confirm(ctx context.Context, question string, p *plan.Plan) (map[object.Ref]bool, error) {
+	more, selects := "or v(iew): ", d.selects && d.env.redraws(d.env.ErrOut)
+	if selects {
+		more = "or v(iew), s(elect): "
+	}
+	for {
+		switch answer, err := d.env.ask(ctx, question, p.Context.Context, more); {
+		case err != nil:
+			return nil, err
+		case answer == "v" || answer == "view":
+			if err := d.viewAll(ctx, p); err != nil {
+				return nil, err
+			}
+		case selects && (answer == "s" || answer == "select"):
+			if except, err := d.choose(ctx, p); except != nil || err != nil {
+				d.except = except
+				return except, err
+			}
+		default:
+			return nil, agreed(answer)
+		}
+	}
+}
+
+// viewAll shows every line of every changed object. It uses stderr, like the question.
+func (d *display) viewAll(ctx context.Context, p *plan.Plan) error {
+	o, err := d.view.options(d.env)
+	if err != nil {
+		return err
+	}
+	if o.Color, err = d.env.colors(d.env.ErrOut); err != nil {
+		return err
+	}
+	out, wait, err := d.env.page(ctx, d.env.ErrOut, d.env.pagerCommand(d.env.ErrOut, d.view.pager, installedPager()))
+	if err != nil {
+		return err
+	}
+	o.Out, o.Context = out, -1
+	return wait(printers.Report(d.view.report(p), o))
+}
+
+// choose lets the user switch objects on and off. It returns the objects that are off, or nil if
+// the user cancels.
+func (d *display) choose(ctx context.Context, p *plan.Plan) (map[object.Ref]bool, error) {
+	offered := *p
+	offered.Objects = slices.Concat(
+		slices.DeleteFunc(slices.Clone(p.Objects), func(o *plan.Object) bool { return o.Op == plan.OpNone }),
+		slices.DeleteFunc(slices.Clone(p.Omitted), func(o *plan.Object) bool { return !d.except[o.Ref] }))
+	var choices []printers.Choice
+	for i, report := range d.view.report(&offered).Objects {
+		choices = append(choices, printers.Choice{Object: report, Off: d.except[offered.Objects[i].Ref]})
+	}
+	o, err := d.view.options(d.env)
+	if err != nil {
+		return nil, err
+	}
+	in, done, err := d.env.asking()
+	if err != nil {
+		return nil, err
+	}
+	defer done()
+	o.Out = d.env.ErrOut
+	switch choices, err = printers.Choose(ctx, in, choices, o, os.Environ()); {
+	case errors.Is(err, context.Canceled):
+		return nil, errQuestionInterrupted
+	case err != nil || choices == nil:
+		return nil, err
+	}
+	except := map[object.Ref]bool{}
+	for i, c := range choices {
+		if c.Off {
+			except[offered.Objects[i].Ref] = true
+		}
+	}
+	return except, nil
+}

@@ -1,0 +1,41 @@
+package command
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+)
+
+// recordOptions select records, and the entries of one namespace.
+type recordOptions struct {
+	source        run.Source
+	allNamespaces bool
+}
+
+func (o *recordOptions) addFlags(cmd *cobra.Command) {
+	addRecordFlags(cmd, &o.source)
+	addAllNamespaces(cmd, &o.allNamespaces)
+}
+
+func addAllNamespaces(cmd *cobra.Command, all *bool) {
+	cmd.Flags().BoolVarP(all, "all-namespaces", "A", false, "Show the objects of all namespaces, even with -n. This is the default without -n")
+}
+
+func (o *recordOptions) find(ctx context.Context, env *Env) (*run.Records, error) {
+	records, err := env.host().Records(ctx, &o.source)
+	if err == nil && !o.allNamespaces {
+		records.Filter.Namespace = namespaceOf(records.Client.Namespace())
+	}
+	return records, err
+}
+
+// noteNoRecords explains an empty result.
+func (e *Env) noteNoRecords(records *run.Records) {
+	if namespace := records.Filter.Namespace; namespace != "" && len(records.Manifests) > 0 {
+		e.note("No recorded objects in namespace %s. Use -A for all namespaces.", namespace)
+		return
+	}
+	e.note("No records in context %q. `%s apply` creates one.", records.Client.Context().Context, e.Name)
+}

@@ -1,0 +1,90 @@
+package command
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+)
+
+// otherCommands maps commands of kapp, Helm and kubectl to ours. The first one that exists below
+// the current command is suggested.
+func otherCommands() map[string][]string {
+	list, remove := []string{"list", "state list"}, []string{"destroy", "uninstall", "forget"}
+	look, write := []string{"status", "show"}, []string{"apply", "install", "sync"}
+	return map[string][]string{
+		"deploy": write, "install": write, "upgrade": write, "sync": write,
+		"inspect": look, "get": look, "describe": look,
+		"ls": list, "list": list, "delete": remove, "uninstall": remove, "rm": remove,
+		"template": {"build", "render"}, "lint": {"check"}, "drift": {"state drift"},
+	}
+}
+
+// otherFlags maps flags of kapp, Helm and kubectl to ours.
+func otherFlags() map[string]string {
+	return map[string]string{
+		"a": "manifest", "app": "manifest", "file": "filename", "c": "view", "diff-changes": "view", "diff-run": "dry-run",
+		"diff-context": "context-lines", "into-ns": "namespace", "kube-context": "context", "kubeconfig-context": "context",
+		"force": "force-conflicts", "take-ownership": "adopt", "rollback-on-failure": "atomic", "json": "output",
+	}
+}
+
+// suggestCommands makes every group of commands answer an unknown word with the nearest command.
+func suggestCommands(cmd *cobra.Command) {
+	for _, sub := range cmd.Commands() {
+		suggestCommands(sub)
+	}
+	if isGroup(cmd) {
+		cmd.Args = unknownCommand
+	}
+}
+
+func isGroup(cmd *cobra.Command) bool {
+	return cmd.HasSubCommands() && !strings.Contains(cmd.Use, " ")
+}
+
+func unknownCommand(cmd *cobra.Command, args []string) error {
+	if len(args) == 0 {
+		return nil
+	}
+	var known []string
+	for _, sub := range cmd.Commands() {
+		if sub.IsAvailableCommand() {
+			known = append(known, sub.Name())
+		}
+	}
+	hint := strictyaml.DidYouMean(args[0], known)
+	for _, ours := range otherCommands()[args[0]] {
+		if _, rest, err := cmd.Find(strings.Fields(ours)); err == nil && len(rest) == 0 {
+			hint = fmt.Sprintf("; did you mean %q?", ours)
+			break
+		}
+	}
+	return fmt.Errorf("unknown command %q for %q%s", args[0], cmd.CommandPath(), hint)
+}
+
+// suggestFlag adds the nearest flag to an error about an unknown one.
+func suggestFlag(cmd *cobra.Command, err error) error {
+	unknown, ok := errors.AsType[*pflag.NotExistError](err)
+	if !ok {
+		return err
+	}
+	if words := cmd.Flags().Args(); isGroup(cmd) && len(words) > 0 {
+		return unknownCommand(cmd, words) // the flag belongs to that command
+	}
+	name := unknown.GetSpecifiedName()
+	if ours := otherFlags()[name]; cmd.Flag(ours) != nil {
+		return fmt.Errorf("%w; did you mean %q?", err, "--"+ours)
+	}
+	var known []string
+	cmd.Flags().VisitAll(func(f *pflag.Flag) {
+		if !f.Hidden && len(name) > 2 {
+			known = append(known, "--"+f.Name)
+		}
+	})
+	return fmt.Errorf("%w%s", err, strictyaml.Near("--"+name, known))
+}

@@ -1,0 +1,40 @@
+package command
+
+import (
+	"os"
+	"sync"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+)
+
+// table is the progress table with the reader of its keys.
+type table struct {
+	*printers.Live
+	// terminal is nil if standard input isn't a terminal.
+	terminal *os.File
+	start    sync.Once
+	stopKeys func()
+}
+
+func (e *Env) newTable(colors bool) *table {
+	t := &table{Live: printers.NewLive(e.ErrOut, colors, os.Environ()), stopKeys: func() {}}
+	if f, ok := e.In.(*os.File); ok && isTerminal(f) && isTerminal(e.Out) { // a pager behind a pipe needs the keys
+		t.terminal = f
+	}
+	return t
+}
+
+// print shows an event. Keys are only read once the run waits, so that the shell gets the input
+// that the user types during a short run.
+func (t *table) print(e printers.Event) error {
+	if e.Type == printers.EventWaiting && t.terminal != nil {
+		t.start.Do(func() { t.stopKeys = readKeys(t.terminal, t.Press) })
+	}
+	return t.Print(e)
+}
+
+// releaseKeys restores the mode of the terminal.
+func (t *table) releaseKeys() {
+	t.start.Do(func() {})
+	t.stopKeys()
+}

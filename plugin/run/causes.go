@@ -1,0 +1,116 @@
+package run
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cause"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+const (
+	// mostCauses limits the objects of a status that are looked into.
+	mostCauses = 50
+	// causeAge is how long a cause is reused. Pods and events change without their workload.
+	causeAge = 5 * time.Second
+)
+
+// foundCause is a masked cause with the version of its object and the time of the search.
+type foundCause struct {
+	cause.Cause
+	version string
+	at      time.Time
+}
+
+// findCauses updates the causes of the objects that aren't ready.
+func (r *Records) findCauses(ctx context.Context, objects []*ObjectStatus, live map[state.Key]inventory.Found) {
+	finder, now := cause.Finder{Client: r.Client, Masker: object.DefaultMasker()}, r.host.Clock.Now()
+	if r.Logs {
+		finder.Logs = r.Client.Logs
+	}
+	scrubber := sync.OnceValues(func() (func(string) string, error) { return r.scrubber(ctx) })
+	known := r.causes
+	r.causes = map[state.Key]*foundCause{}
+	var searches sync.WaitGroup
+	for _, o := range objects {
+		u, c := live[o.Key].Object, known[o.Key]
+		switch {
+		case o.Status != inventory.NotReady:
+			continue
+		case len(r.causes) >= mostCauses:
+			c = &foundCause{Cause: cause.Cause{Brief: []string{"status KIND/NAME shows the cause"}}}
+		case c == nil || c.version != u.GetResourceVersion() || now.Sub(c.at) >= causeAge:
+			c = &foundCause{version: u.GetResourceVersion(), at: now}
+			searches.Go(func() {
+				if scrub, err := scrubber(); err != nil {
+					c.Brief = []string{"the cause can't be masked: " + err.Error()}
+				} else {
+					c.Cause = finder.Find(ctx, u, o.Reason)
+					c.Mask(scrub)
+				}
+			})
+		}
+		r.causes[o.Key] = c
+	}
+	searches.Wait()
+}
+
+// scrubber hides the secret values of all recorded objects that the user may read.
+func (r *Records) scrubber(ctx context.Context) (func(string) string, error) {
+	masker := object.DefaultMasker()
+	var entries []state.Entry
+	for _, ofManifest := range r.secretEntries {
+		entries = append(entries, ofManifest...)
+	}
+	live, err := inventory.Live(ctx, r.Client, entries)
+	var bodies []map[string]any
+	for _, e := range entries {
+		if u := live[e.Key].Object; u != nil {
+			masker.Rules, bodies = append(masker.Rules, object.HidePaths(e.Key.Ref(), e.Hidden)...), append(bodies, u.Object)
+		}
+	}
+	return masker.Scrubber(bodies...), err
+}
+
+// Step is a step on the way to a ready object. State is done, failed, underway or waiting.
+type Step struct{ Name, State string }
+
+// explain adds the steps of an object, its cause and the advice. c may be nil.
+func (o *ObjectStatus) explain(live *unstructured.Unstructured, c *foundCause, program string) {
+	const exists = "exists"
+	names, advice := append([]string{"recorded", exists}, cause.Steps(live)...), cause.Advice{Next: "nothing to do"}
+	switch {
+	case o.Status == inventory.Missing:
+		advice = cause.Advice{Step: exists, Failed: true, Next: program + " apply creates it, if the files of manifest " + o.Key.Manifest + " still have it"}
+	case o.Status == inventory.Unknown:
+		advice = cause.Advice{Step: exists, Failed: true, Next: "fix this error; docs/rbac.md lists the rights for reading"}
+	case c != nil:
+		o.Cause, o.Details, advice = c.Brief, c.Details, c.Advise(live)
+		o.Since = c.Since(live)
+		advice.Failed = advice.Failed || inventory.HasFailed(o.Reason)
+	}
+	if advice.Step == "" { // no Pod has shown the steps in between
+		names = slices.Delete(names, 2, len(names)-1)
+		if c != nil {
+			advice.Step = names[2]
+		}
+	}
+	o.Next = advice.Next
+	rest := "done"
+	for _, name := range names {
+		step := Step{name, rest}
+		if name == advice.Step {
+			step.State, rest = "underway", "waiting"
+			if advice.Failed {
+				step.State = "failed"
+			}
+		}
+		o.Steps = append(o.Steps, step)
+	}
+}

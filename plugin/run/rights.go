@@ -1,0 +1,120 @@
+package run
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// checkRights returns an error if the user lacks a right for the planned writes. It only warns in
+// a dry run, or if the run itself may grant the rights.
+func (r *writingRun) checkRights(ctx context.Context) error {
+	objects := r.planned.Plan.Objects
+	missing, err := missingRights(ctx, r.planned.client.Allowed, append(recordRights(r.manifestsToLock()), objectRights(objects)...))
+	if err != nil && ctx.Err() == nil {
+		r.host.note("the rights for this run can't be checked: %v", err)
+		return nil
+	}
+	if err != nil || len(missing) == 0 {
+		return err
+	}
+	text := "this run needs rights that you don't have (see docs/rbac.md):\n  cannot " + strings.Join(missing, "\n  cannot ")
+	if r.DryRun || r.grantsRights(ctx) {
+		r.host.warn("%s", text)
+		return nil
+	}
+	return fmt.Errorf("%s\nnothing was written", text)
+}
+
+// grantsRights reports whether the user can write an object of the run that may add rights. Some
+// clusters make the creator of a Namespace its administrator.
+func (r *writingRun) grantsRights(ctx context.Context) bool {
+	granting := slices.DeleteFunc(slices.Clone(r.planned.Plan.Objects), func(o *plan.Object) bool {
+		return !o.Op.Writes() || o.Leaves() || o.Ref.Group != "rbac.authorization.k8s.io" && o.Ref.Kind != "Namespace"
+	})
+	if i := slices.IndexFunc(granting, func(o *plan.Object) bool { return o.Ref.Kind == "Namespace" }); i >= 0 {
+		granting = granting[i : i+1]
+	}
+	missing, err := missingRights(ctx, r.planned.client.Allowed, objectRights(granting))
+	return err == nil && len(granting) > 0 && len(missing) == 0
+}
+
+// recordRights lists the rights to lock and to write records.
+func recordRights(manifests []plan.Manifest) []cluster.Right {
+	var out []cluster.Right
+	add := func(verb, resource, name string) {
+		out = append(out, cluster.Right{Verb: verb, Resource: schema.ParseGroupResource(resource), Namespace: state.Namespace, Name: name})
+	}
+	for _, m := range manifests {
+		if m.Record == nil {
+			continue
+		}
+		add("create", "leases.coordination.k8s.io", "")
+		add("update", "configmaps", state.StateName(m.Name))
+		if !m.Record.Exists {
+			add("create", "configmaps", "")
+			add("create", "secrets", "")
+		}
+	}
+	return out
+}
+
+// objectRights lists the rights for the planned writes. It skips kinds that aren't served yet.
+func objectRights(objects []*plan.Object) []cluster.Right {
+	applies := map[plan.Op][]string{
+		plan.OpCreate: {"create", "patch"}, plan.OpUpdate: {"patch"}, plan.OpAdopt: {"patch"},
+		plan.OpReplace: {"delete", "create", "patch"}, plan.OpDelete: {"delete"},
+	}
+	puts := map[plan.Op][]string{
+		plan.OpCreate: {"create"}, plan.OpUpdate: {"update"}, plan.OpReplace: {"delete", "create"}, plan.OpDelete: {"delete"},
+	}
+	var out []cluster.Right
+	for _, o := range objects {
+		if !o.MappingKnown {
+			continue
+		}
+		verbs, right := applies[o.Op], cluster.Right{Resource: o.Mapping.GVR.GroupResource(), Namespace: o.Ref.Namespace, Name: o.Ref.Name}
+		if o.Mapping.OnlyPut() {
+			verbs = puts[o.Op]
+		}
+		if right.Resource == (schema.GroupResource{Resource: "namespaces"}) {
+			right.Namespace = right.Name // a Role in the Namespace can grant it
+		}
+		for _, right.Verb = range verbs {
+			out = append(out, right)
+		}
+	}
+	return out
+}
+
+// missingRights describes the rights that the user lacks, one for each verb, resource and
+// namespace. It asks for wide rights first, so an administrator needs one request.
+func missingRights(ctx context.Context, allowed func(context.Context, cluster.Right) (bool, error), needed []cluster.Right) ([]string, error) {
+	var out []string
+	answers, reported := map[cluster.Right]bool{}, map[cluster.Right]bool{}
+	everything := cluster.Right{Verb: "*", Resource: schema.GroupResource{Group: "*", Resource: "*"}}
+	for _, right := range needed {
+		inNamespace := cluster.Right{Verb: right.Verb, Resource: right.Resource, Namespace: right.Namespace}
+		settled := reported[inNamespace]
+		for _, question := range []cluster.Right{everything, inNamespace, right} {
+			if _, known := answers[question]; !known && !settled {
+				var err error
+				if answers[question], err = allowed(ctx, question); err != nil {
+					return nil, err
+				}
+			}
+			settled = settled || answers[question]
+		}
+		if !settled {
+			reported[inNamespace], out = true, append(out, right.String())
+		}
+	}
+	return out, nil
+}

@@ -1,0 +1,51 @@
+package e2e
+
+import (
+	"context"
+	"os/exec"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/charmbracelet/x/ansi"
+	"github.com/creack/pty"
+	"github.com/rogpeppe/go-internal/testscript"
+)
+
+// terminal runs a shell command on a terminal, and plays a dialogue with it.
+func terminal(ts *testscript.TestScript, _ bool, args []string) {
+	ctx, cancel := context.WithTimeout(context.Background(), 90*time.Second)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, "sh", "-c", args[1])
+	cmd.Dir, cmd.Env = ts.MkAbs("."), []string{"TERM=xterm"}
+	for _, name := range []string{"PATH", "HOME", "KUBECONFIG", "ID", "NS"} {
+		cmd.Env = append(cmd.Env, name+"="+ts.Getenv(name))
+	}
+	tty, err := pty.StartWithSize(cmd, &pty.Winsize{Rows: 30, Cols: 100})
+	ts.Check(err)
+	defer func() { _, _ = tty.Close(), cmd.Wait() }() // the dialogue checks the result
+	output, seen := "", 0
+	for line := range strings.Lines(ts.ReadFile(args[0])) {
+		switch verb, text, _ := strings.Cut(strings.TrimSpace(line), " "); verb {
+		case "type":
+			keys, err := strconv.Unquote(text)
+			ts.Check(err)
+			_, err = tty.WriteString(keys)
+			ts.Check(err)
+		case "see":
+			pattern := regexp.MustCompile(text)
+			for buffer := make([]byte, 4096); !pattern.MatchString(ansi.Strip(output)[seen:]); {
+				n, err := tty.Read(buffer)
+				if output += string(buffer[:n]); err != nil {
+					ts.Fatalf("the terminal didn't show %q:\n%s", text, ansi.Strip(output))
+				}
+			}
+			seen += pattern.FindStringIndex(ansi.Strip(output)[seen:])[1]
+		default:
+			ts.Fatalf("unknown step %q", line)
+		}
+	}
+	_, err = ts.Stdout().Write([]byte(output))
+	ts.Check(err)
+}
