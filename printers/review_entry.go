@@ -55,7 +55,7 @@ func (o Options) entryOf(r plan.ObjectReport) entry {
 		if c.why.Verdict == plan.VerdictDrift {
 			e.drift++
 		}
-		if r.Kind == definitionKind && c.isDescription() && c.routine() {
+		if r.Kind == definitionKind && c.isDescription() && c.routine() && !c.deprecates() {
 			descriptions++
 			continue
 		}
@@ -81,6 +81,12 @@ func (c fieldChange) isDescription() bool {
 	path := c.path.String()
 	return strings.HasSuffix(path, ".description") && strings.Contains(path, ".openAPIV3Schema.") &&
 		!strings.HasSuffix(path, ".properties.description") && !strings.Contains(path, ".default.")
+}
+
+// deprecates reports whether a text newly calls its field deprecated.
+func (c fieldChange) deprecates() bool {
+	says := func(side any) bool { return strings.Contains(strings.ToLower(fmt.Sprint(side)), "deprecated") }
+	return says(c.after) && !says(c.before)
 }
 
 func (o Options) itemOf(r plan.ObjectReport, c fieldChange) item {

@@ -37,6 +37,11 @@ func mainFacts(r plan.ObjectReport) string {
 	add("", eachOf(dig(spec, "rules"), "host")...)
 	add("", eachOf(dig(spec, "versions"), "name")...)
 	add("", dig(spec, "resources", "requests", "storage"))
+	if r.Kind == "NetworkPolicy" {
+		add("restricts Pods ", dig(spec, "podSelector"))
+		number(len(asList(dig(spec, "ingress"))), "ingress rule")
+		number(len(asList(dig(spec, "egress"))), "egress rule")
+	}
 	add("grants ", dig(body, "roleRef", "name"))
 	number(len(asMap(body["data"]))+len(asMap(body["stringData"]))+len(asMap(body["binaryData"])), "key")
 	number(len(asList(body["rules"])), "rule")

@@ -93,3 +93,16 @@ func FuzzReviewFitsTheTerminal(f *testing.F) {
 		}
 	})
 }
+
+func TestReviewShowsDeprecationsAndPolicies(t *testing.T) {
+	definition := func(text string) map[string]any {
+		return body(t, "spec: {versions: [{name: v1, schema: {openAPIV3Schema: {description: "+text+"}}}]}")
+	}
+	var out strings.Builder
+	require.NoError(t, Review(&plan.Report{Objects: []plan.ObjectReport{
+		{Kind: definitionKind, Op: plan.OpUpdate, Before: definition("Keys"), After: definition("Deprecated")},
+		{Kind: "NetworkPolicy", Op: plan.OpCreate, After: body(t, "spec: {podSelector: {}, ingress: [{}]}")},
+	}}, DefaultOptions(&out)))
+	require.Contains(t, out.String(), "Deprecated")
+	require.Contains(t, out.String(), "restricts Pods {}, 1 ingress rule")
+}

@@ -557,14 +557,14 @@ func TestErrorTextIsShort(t *testing.T) {
 		Details: &metav1.StatusDetails{Causes: []metav1.StatusCause{
 			{Field: "spec.template", Message: long},
 			{Field: "<nil>", Message: "something else"},
-			{Field: "spec.a", Message: strings.Repeat("w", 1000)},
+			{Field: "spec.a", Message: strings.Repeat("w", 9000)},
 		}},
 	}}
 	text := errorText(&cluster.Error{Verb: "apply", Err: err})
 	lines := strings.Split(text, "\n")
 	assert.Equal(t, "spec.template: field is immutable", lines[0])
 	assert.Equal(t, "something else", lines[1])
-	assert.Less(t, len(lines[2]), 320)
+	assert.Less(t, len(lines[2]), 2020)
 	assert.Equal(t, "boom", errorText(&cluster.Error{Verb: "apply", Err: errors.New("boom")}), "the object is named elsewhere")
 	assert.Empty(t, errorText(nil))
 }

@@ -19,12 +19,12 @@ func Shorten(text string) string {
 // valueStart matches the start of a value in JSON, or in the Go syntax of older servers.
 var valueStart = regexp.MustCompile(`^(&?[\w.]*["{(\[]|(-?\d\S*|true|false|null|<nil>)(: |$))`)
 
-// WithoutValue returns the reason in "Invalid value: VALUE: REASON". Both parts may contain colons,
-// and the value may be missing. Other messages are returned unchanged.
+// WithoutValue returns the reason in "Invalid value: VALUE: REASON". Both parts may contain colons.
+// Messages without a value are returned unchanged.
 func WithoutValue(message string) string {
 	rest, ok := strings.CutPrefix(message, "Invalid value: ")
 	if !ok || !valueStart.MatchString(rest) {
-		return rest
+		return message
 	}
 	depth, quoted := 0, false
 	for i := 0; i < len(rest); i++ {

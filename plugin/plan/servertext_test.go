@@ -14,7 +14,7 @@ func TestReasonOfTheServerIsComplete(t *testing.T) {
 		`Invalid value: v1.Selector{M:map[string]string{"a":"b"}}: no: way`: "no: way",
 		`Invalid value: -1: must be positive: see the manual`:               "must be positive: see the manual",
 		`Invalid value: null: required`:                                     "required",
-		`Invalid value: failed rule: self.a > 1`:                            "failed rule: self.a > 1",
+		`Invalid value: failed rule: self.a > 1`:                            "Invalid value: failed rule: self.a > 1",
 		`Invalid value: "cut: off`:                                          "invalid value",
 		`Forbidden: only these: a, b`:                                       "Forbidden: only these: a, b",
 	} {

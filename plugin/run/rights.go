@@ -25,7 +25,7 @@ func (r *writingRun) checkRights(ctx context.Context) error {
 	if err != nil || len(missing) == 0 {
 		return err
 	}
-	text := "this run needs rights that you don't have (see docs/rbac.md):\n  cannot " + strings.Join(missing, "\n  cannot ")
+	text := "forbidden: this run needs rights that you don't have (see docs/rbac.md):\n  cannot " + strings.Join(missing, "\n  cannot ")
 	if r.DryRun || r.grantsRights(ctx) {
 		r.host.warn("%s", text)
 		return nil

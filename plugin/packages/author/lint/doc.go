@@ -6,7 +6,7 @@
 //	                              parts that can't be read, rendered or loaded ────────────┘
 //
 // Each rule is a function that checks a Package. To add a rule, write its function and add a
-// line in rules(). Rules are grouped in files by their subject: files, objects, annotations.
+// line in rules(). Rules are grouped in files by their subject: files, workloads, names.
 //
 // What always holds:
 //
