@@ -52,6 +52,7 @@ func PackageOverview(v *report.Overview, o Options) error {
 	for _, u := range v.URLs {
 		p.field("url", strings.TrimSpace(u.URL+"  "+u.Description))
 	}
+	p.packageWarnings(v.Warnings)
 	for _, w := range v.Without {
 		p.line("  ", painted(p.paint.warn, "not shown: "), cleanParagraph(w, "    "))
 	}
@@ -64,6 +65,12 @@ func PackageOverview(v *report.Overview, o Options) error {
 	p.hookTable(v)
 	p.eventTable(v.Events)
 	return p.flush()
+}
+
+func (p *printer) packageWarnings(warnings []string) {
+	for _, w := range warnings {
+		p.line("  ", painted(p.paint.warn, "warning: "), cleanParagraph(w, "    "))
+	}
 }
 
 func versions(v *report.Overview) string {
@@ -251,6 +258,7 @@ func PackageExplanation(e *report.Explanation, o Options) error {
 	state := p.state(e.State)
 	p.line(painted(p.paint.header, cleanCell(e.Name)), "  ", painted(state.color, state.text))
 	p.steps(e.Steps, e.Why, e.Next)
+	p.packageWarnings(e.Warnings)
 	return p.flush()
 }
 

@@ -41,3 +41,25 @@ func whyDecided(d report.Decision) string {
 	}
 	return d.Reason + ": " + d.Message
 }
+
+// PackageConvergence prints the packages that the controller still works on.
+func PackageConvergence(c *report.Convergence, o Options) error {
+	p := newPrinter(o)
+	if c.Paused {
+		p.line("Not started: the scheduler is paused")
+	} else if c.Converged {
+		p.line("Converged")
+	}
+	t := &table{header: []string{"PACKAGE", "STATE", "WAITS-FOR", "ERROR"}}
+	for _, name := range c.Names() {
+		one, state := c.Packages[name], cell{text: "running"}
+		if one.Error != "" {
+			state = cell{text: "error", color: p.paint.bad}
+		} else if one.WaitsFor != "" {
+			state.text = "waiting"
+		}
+		t.add(cell{text: cleanCell(name)}, state, cell{text: cleanCell(one.WaitsFor)}, cell{text: cleanCell(headline(one.Error))})
+	}
+	p.below("", t)
+	return p.flush()
+}

@@ -9,7 +9,7 @@ import (
 )
 
 // Annotations of an object can limit how long it may stay without a change, and how often its
-// containers may fail. There is no such limit by default: containers often fail at first,
+// containers may fail. Manifests have no such limit by default: containers often fail at first,
 // because another workload isn't up yet.
 
 // changed notes the time of a change of an object.
@@ -75,7 +75,8 @@ func replicasOf(u *unstructured.Unstructured) int {
 	return 1
 }
 
-// failuresOf counts restarts of containers and failed Pods, for Pods created since a time.
+// failuresOf counts restarts, failed pulls and failed Pods, for Pods created since a time. A
+// back-off follows a failed pull, so it counts twice.
 func failuresOf(pods []*unstructured.Unstructured, since time.Time) int {
 	count := 0
 	for _, pod := range pods {
@@ -92,6 +93,8 @@ func failuresOf(pods []*unstructured.Unstructured, since time.Time) int {
 				if n, ok := status["restartCount"].(int64); ok {
 					count += int(n)
 				}
+				reason, _, _ := unstructured.NestedString(status, "state", "waiting", "reason")
+				count += map[string]int{"ErrImagePull": 1, "ImagePullBackOff": 2, "ErrImageNeverPull": 2}[reason]
 			}
 		}
 	}

@@ -20,6 +20,7 @@ import (
 // inputOptions configure the settings and values of a package.
 type inputOptions struct {
 	settings    string
+	format      int
 	complete    bool
 	showSecrets bool
 }
@@ -29,6 +30,7 @@ type inputOptions struct {
 func (o *inputOptions) addFlags(cmd *cobra.Command) {
 	o.addSettingsFlag(cmd)
 	cmd.Flags().BoolVar(&o.complete, "complete", true, "Make up values that hooks would have set")
+	cmd.Flags().IntVar(&o.format, "settings-version", 0, "Convert --settings from this settingsVersion (default: they have the latest)")
 	o.addSecretsFlag(cmd)
 }
 
@@ -93,7 +95,7 @@ func (o *inputOptions) prepare(ctx context.Context, env *Env, p *source.Package)
 	if err != nil {
 		return nil, err
 	}
-	prepared, findings, err := render.Prepare(ctx, p.Bundle, render.Inputs{Settings: settings, Complete: o.complete})
+	prepared, findings, err := render.Prepare(ctx, p.Bundle, render.Inputs{Settings: settings, Format: o.format, Complete: o.complete})
 	env.warnOf(bundle.Warnings(findings))
 	if err != nil {
 		return nil, err

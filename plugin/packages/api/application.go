@@ -44,6 +44,27 @@ type ApplicationSpec struct {
 	// Settings is an object that must match the package's schema. Nil means no settings.
 	Settings    *runtime.RawExtension `json:"settings,omitempty"`
 	Maintenance Maintenance           `json:"maintenance,omitempty"`
+	// SettingsVersion is the format of Settings. 0 means 1.
+	SettingsVersion  int               `json:"settingsVersion,omitempty"`
+	Update           *UpdatePolicy     `json:"update,omitempty"`
+	ResourceRequests []ResourceRequest `json:"resourceRequests,omitempty"`
+}
+
+// ResourceRequest overrides the size of a rendered workload.
+type ResourceRequest struct {
+	Kind                 string                 `json:"kind"`
+	Name                 string                 `json:"name"`
+	Replicas             *int64                 `json:"replicas,omitempty"`
+	MinReplicas          *int64                 `json:"minReplicas,omitempty"`
+	MaxReplicas          *int64                 `json:"maxReplicas,omitempty"`
+	Containers           []ContainerRequest     `json:"containers,omitempty"`
+	VolumeClaimTemplates []runtime.RawExtension `json:"volumeClaimTemplates,omitempty"`
+}
+
+// ContainerRequest overrides the resources of a container.
+type ContainerRequest struct {
+	Name      string                `json:"name"`
+	Resources *runtime.RawExtension `json:"resources,omitempty"`
 }
 
 // Repository returns the name of the PackageRepository of the package.
@@ -58,13 +79,14 @@ func (s *ApplicationSpec) Repository() string {
 type State string
 
 const (
-	StatePending   State = "Pending"
-	StateUpdating  State = "Updating"
-	StateReady     State = "Ready"
-	StateDegraded  State = "Degraded"
-	StateFailed    State = "Failed"
-	StateSuspended State = "Suspended"
-	StateDeleting  State = "Deleting"
+	StatePending     State = "Pending"
+	StateUpdating    State = "Updating"
+	StateConfiguring State = "Configuring"
+	StateReady       State = "Ready"
+	StateDegraded    State = "Degraded"
+	StateFailed      State = "Failed"
+	StateSuspended   State = "Suspended"
+	StateDeleting    State = "Deleting"
 )
 
 // ApplicationStatus is the observed state of an Application.
@@ -79,6 +101,9 @@ type ApplicationStatus struct {
 	Tracking *Tracking `json:"tracking,omitempty"`
 	// LastAppliedConfiguration is an object with the effective settings.
 	LastAppliedConfiguration *runtime.RawExtension `json:"lastAppliedConfiguration,omitempty"`
+	Update                   *UpdateStatus         `json:"update,omitempty"`
+	// Warnings name the parts of the spec that have no effect.
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // Summary describes the state of an application for users, with the reason and a tip.

@@ -29,13 +29,17 @@ type ApplicationPackageStatus struct {
 	AvailableRepositories []string `json:"availableRepositories,omitempty"`
 	// ReleaseChannels maps repositories and channels to versions.
 	ReleaseChannels map[string]map[string]string `json:"releaseChannels,omitempty"`
-	// UsedBy lists the Applications by namespace. UsedByCount is their total number.
-	UsedBy      []NamespaceUsage `json:"usedBy,omitempty"`
-	UsedByCount int              `json:"usedByCount"`
+	// UsedBy lists the Applications. UsedByCount is their number.
+	UsedBy      []PackageUser `json:"usedBy,omitempty"`
+	UsedByCount int           `json:"usedByCount"`
 }
 
-// NamespaceUsage lists the Applications of a namespace that use a package.
-type NamespaceUsage struct {
-	Namespace string   `json:"namespace"`
-	Instances []string `json:"instances"`
+// PackageUser is an Application that uses a package.
+type PackageUser struct {
+	Namespace      string `json:"namespace"`
+	Name           string `json:"name,omitempty"`
+	Version        string `json:"version,omitempty"`
+	RepositoryName string `json:"repositoryName,omitempty"`
+	// Instances repeats Name for readers of the older format.
+	Instances []string `json:"instances,omitempty"`
 }

@@ -48,11 +48,12 @@ const (
 
 // ApplicationPackageVersionStatus has the metadata and the users of the version.
 type ApplicationPackageVersionStatus struct {
-	PackageMetadata *PackageMetadata   `json:"packageMetadata,omitempty"`
-	PackageSchemas  *PackageSchemas    `json:"packageSchemas,omitempty"`
-	Conditions      []metav1.Condition `json:"conditions,omitempty"`
-	UsedBy          []InstanceRef      `json:"usedBy,omitempty"`
-	UsedByCount     int                `json:"usedByCount"`
+	PackageMetadata    *PackageMetadata   `json:"packageMetadata,omitempty"`
+	PackageSchemas     *PackageSchemas    `json:"packageSchemas,omitempty"`
+	Conditions         []metav1.Condition `json:"conditions,omitempty"`
+	ObservedGeneration int64              `json:"observedGeneration,omitempty"`
+	UsedBy             []InstanceRef      `json:"usedBy,omitempty"`
+	UsedByCount        int                `json:"usedByCount"`
 }
 
 // InstanceRef identifies an Application.
@@ -63,8 +64,24 @@ type InstanceRef struct {
 
 // PackageSchemas has the schemas in the format for catalogues.
 type PackageSchemas struct {
-	SettingsSchema *PackageSchema `json:"settingsSchema,omitempty"`
-	ValuesSchema   *PackageSchema `json:"valuesSchema,omitempty"`
+	SettingsSchema      *PackageSchema       `json:"settingsSchema,omitempty"`
+	ValuesSchema        *PackageSchema       `json:"valuesSchema,omitempty"`
+	SettingsConversions []SettingsConversion `json:"settingsConversions,omitempty"`
+}
+
+// SettingsConversion has the jq programs that convert settings from the previous format to Version.
+type SettingsConversion struct {
+	Version      int               `json:"version"`
+	Expr         []string          `json:"expr"`
+	Descriptions map[string]string `json:"descriptions,omitempty"`
+}
+
+// SettingsVersion returns the latest format of the settings. The version may be nil.
+func (v *ApplicationPackageVersion) SettingsVersion() int {
+	if v == nil || v.Status.PackageSchemas == nil {
+		return 1
+	}
+	return len(v.Status.PackageSchemas.SettingsConversions) + 1
 }
 
 // PackageSchema is one schema.
@@ -144,7 +161,10 @@ type VersionCompatibilityRules struct {
 
 // VersionCompatibilityRule limits version changes.
 type VersionCompatibilityRule struct {
-	From             string `json:"from,omitempty"`
+	From string `json:"from,omitempty"`
+	// Step limits the change of "major", "minor" and "patches". -1 is no limit.
+	Step map[string]int64 `json:"step,omitempty"`
+	// The other fields are of an older format, and have no effect.
 	To               string `json:"to,omitempty"`
 	AllowSkipPatches bool   `json:"allowSkipPatches,omitempty"`
 	AllowSkipMinor   bool   `json:"allowSkipMinor,omitempty"`

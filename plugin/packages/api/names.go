@@ -34,6 +34,8 @@ const (
 	// LabelHealth is the InstanceName. Workloads with this label determine the health of the
 	// application.
 	LabelHealth = "health.deckhouse.io/package"
+	// LabelInitialSecret marks a Secret that is created once. Users may change it.
+	LabelInitialSecret = "packages.deckhouse.io/initial-secret"
 	// LabelMaintenance marks the objects of an application in maintenance. Its value is empty.
 	LabelMaintenance = "maintenance.deckhouse.io/no-resource-reconciliation"
 )

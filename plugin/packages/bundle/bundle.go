@@ -35,6 +35,7 @@ type Bundle struct {
 	// SettingsSchema and ValuesSchema are the unparsed schema files. They are nil if the
 	// package doesn't have them.
 	SettingsSchema, ValuesSchema *File
+	Conversions                  []Conversion
 	Changelog                    Changelog
 	// Renders reports whether the package has templates/ or Chart.yaml, and so can be rendered.
 	Renders bool
@@ -58,7 +59,7 @@ type Changelog struct {
 // to an error.
 func Read(fsys fs.FS) (*Bundle, []Finding, error) {
 	r := &bundleReader{fsys: fsys, bundle: &Bundle{FS: fsys}}
-	for _, step := range []func() error{r.definition, r.digests, r.schemas, r.chart, r.changelog, r.names} {
+	for _, step := range []func() error{r.definition, r.digests, r.schemas, r.conversions, r.chart, r.changelog, r.names} {
 		if err := step(); err != nil {
 			return nil, nil, fmt.Errorf("read package: %w", err)
 		}

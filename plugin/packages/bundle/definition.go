@@ -45,6 +45,9 @@ type Edition struct {
 type VersionRule struct {
 	// From and To are constraints for the versions before and after a change.
 	From, To Constraint
+	// Step limits the change of "major", "minor" and "patches". -1 is no limit. Only Step and the
+	// From of an upgrade have an effect.
+	Step map[string]int64
 	// Each field allows a change that skips versions of that kind.
 	AllowSkipPatches, AllowSkipMinor, AllowSkipMajor bool
 	// MaxRollback is the maximum number of versions that a downgrade can go back. 0 means that

@@ -19,6 +19,7 @@ type Metadata struct {
 	Definition                   Definition
 	Changelog                    Changelog
 	SettingsSchema, ValuesSchema *File
+	Conversions                  []Conversion
 }
 
 // ReadMetadata reads a metadata image. It returns findings and errors like Read.
@@ -26,13 +27,13 @@ func ReadMetadata(fsys fs.FS) (*Metadata, []Finding, error) {
 	m := &Metadata{}
 	r := &bundleReader{fsys: fsys, bundle: &Bundle{FS: fsys}}
 	version := func() error { return r.version(&m.Version) }
-	for _, step := range []func() error{r.definition, version, r.schemas, r.changelog} {
+	for _, step := range []func() error{r.definition, version, r.schemas, r.conversions, r.changelog} {
 		if err := step(); err != nil {
 			return nil, nil, fmt.Errorf("read metadata: %w", err)
 		}
 	}
 	b := r.bundle
-	m.Definition, m.Changelog = b.Definition, b.Changelog
+	m.Definition, m.Changelog, m.Conversions = b.Definition, b.Changelog, b.Conversions
 	m.SettingsSchema, m.ValuesSchema = b.SettingsSchema, b.ValuesSchema
 	sortFindings(r.findings)
 	return m, r.findings, nil

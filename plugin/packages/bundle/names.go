@@ -16,7 +16,7 @@ func topNames() []document.Field {
 
 // schemaNames returns the known files in openapi/.
 func schemaNames() []document.Field {
-	return fieldsOf("settings.yaml", "values.yaml", "config-values.yaml")
+	return fieldsOf("settings.yaml", "values.yaml", "config-values.yaml", "conversions")
 }
 
 func fieldsOf(names ...string) []document.Field {

@@ -3,6 +3,7 @@ package bundle
 import (
 	"math"
 	"regexp"
+	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
 )
@@ -143,11 +144,31 @@ func (p *parser) rules(value any, at string) {
 func (p *parser) rule(value any, at string) (r VersionRule) {
 	p.mapping(value, at, true, []document.Field{
 		{Key: "from", Read: func(v any, at string) { r.From = p.constraint(v, at) }},
+		{Key: "step", Read: func(v any, at string) { r.Step = p.step(v, at) }},
 		{Key: "to", Read: func(v any, at string) { r.To = p.constraint(v, at) }},
 		{Key: "allowSkipPatches", Read: func(v any, at string) { r.AllowSkipPatches = p.Truth(v, at) }},
 		{Key: "allowSkipMinor", Read: func(v any, at string) { r.AllowSkipMinor = p.Truth(v, at) }},
 		{Key: "allowSkipMajor", Read: func(v any, at string) { r.AllowSkipMajor = p.Truth(v, at) }},
 		{Key: "maxRollback", Read: func(v any, at string) { r.MaxRollback = p.Integer(v, at, 0, math.MaxInt64) }},
 	})
+	given, _ := value.(map[string]any)
+	old := []string{"to", "allowSkipPatches", "allowSkipMinor", "allowSkipMajor", "maxRollback"}
+	if strings.HasSuffix(at, "downgrade") {
+		old = append(old, "from")
+	}
+	for _, key := range old {
+		if given[key] != nil {
+			p.warn(document.Join(at, key), "is an older key without effect: use step with patches, minor and major")
+		}
+	}
 	return r
+}
+
+func (p *parser) step(value any, at string) map[string]int64 {
+	limits, fields := map[string]int64{}, fieldsOf("patches", "minor", "major")
+	for i, f := range fields {
+		fields[i].Read = func(v any, at string) { limits[f.Key] = p.Integer(v, at, -1, math.MaxInt32) }
+	}
+	p.mapping(value, at, true, fields)
+	return limits
 }

@@ -69,6 +69,9 @@ func ignoreStale(err error) error {
 func (r *applications) submit(ctx context.Context, app *api.Application) (reconcile.Result, error) {
 	name := api.InstanceName(app.Namespace, app.Name)
 	r.gauge.set(app)
+	if err := r.planUpdate(ctx, app); err != nil {
+		return reconcile.Result{}, ignoreStale(err)
+	}
 	desired, missing, err := r.desired(ctx, app)
 	if err != nil {
 		return reconcile.Result{}, err
@@ -92,22 +95,30 @@ func (r *applications) submit(ctx context.Context, app *api.Application) (reconc
 	if err := r.runtime.Update(desired); err != nil {
 		return reconcile.Result{}, fmt.Errorf("submit Application %s/%s: %w", app.Namespace, app.Name, err)
 	}
-	return reconcile.Result{}, r.writeStatus(ctx, app)
+	if err := r.writeStatus(ctx, app); err != nil || !r.isHeld(app) {
+		return reconcile.Result{}, err
+	}
+	return reconcile.Result{RequeueAfter: heldPause}, nil
 }
 
 // runs reports whether the desired version is already loaded. Then the answer of the
 // repository doesn't matter.
 func (r *applications) runs(app *api.Application) bool {
 	known, ok := r.store.Get(api.InstanceName(app.Namespace, app.Name))
-	return ok && known.Version == app.Spec.PackageVersion && known.Is(status.Loaded)
+	return ok && known.Version == r.versionToRun(app) && known.Is(status.Loaded)
 }
 
 // desired returns the desired state of an Application. The condition says which package,
 // version or repository is missing, and is nil if all exist.
 func (r *applications) desired(ctx context.Context, app *api.Application) (Desired, *status.Condition, error) {
+	published, err := r.published(ctx, app)
+	if err != nil {
+		return Desired{}, nil, err
+	}
 	s := app.Spec
 	d := Desired{
-		Namespace: app.Namespace, Name: app.Name, Repository: s.Repository(), Package: s.PackageName, Version: s.PackageVersion,
+		Namespace: app.Namespace, Name: app.Name, Repository: s.Repository(), Package: s.PackageName, Version: r.versionToRun(app),
+		Format: max(s.SettingsVersion, 1), AppliedFormat: published[app.InstalledVersion()].SettingsVersion(), Sizes: s.DeepCopy().ResourceRequests,
 		Maintenance: s.Maintenance == api.NoResourceReconciliation,
 	}
 	if s.Settings != nil && len(s.Settings.Raw) > 0 {
@@ -125,7 +136,7 @@ func (r *applications) desired(ctx context.Context, app *api.Application) (Desir
 		d.Applied, d.AppliedVersion = applied, c.Version
 	}
 	repository := &api.PackageRepository{}
-	err := r.client.Get(ctx, types.NamespacedName{Name: d.Repository}, repository)
+	err = r.client.Get(ctx, types.NamespacedName{Name: d.Repository}, repository)
 	switch {
 	case apierrors.IsNotFound(err):
 		return d, pending(status.ReasonRepositoryUnknown, "there is no PackageRepository %s", d.Repository), nil

@@ -38,7 +38,7 @@ func (r *applications) takeSettings(ctx context.Context, app *api.Application, d
 func (r *applications) refuse(ctx context.Context, app *api.Application, d Desired, why *RoomError) error {
 	name := d.InstanceName()
 	if known, _ := r.store.Get(name); known.Version == "" && d.AppliedVersion != "" {
-		d.Settings, d.Version = d.Applied, d.AppliedVersion
+		d.Settings, d.Version, d.Format = d.Applied, d.AppliedVersion, d.AppliedFormat
 		if err := r.runtime.Update(d); err != nil {
 			return fmt.Errorf("submit Application %s/%s: %w", app.Namespace, app.Name, err)
 		}

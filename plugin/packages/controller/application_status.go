@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/update"
 )
 
 // writeStatus writes the status of an Application if it has changed.
@@ -25,7 +26,7 @@ func (r *applications) writeStatus(ctx context.Context, app *api.Application) er
 		return fmt.Errorf("status of Application %s/%s: %w", app.Namespace, app.Name, err)
 	}
 	told := status.Reported{
-		Conditions: app.Status.Conditions, WantedVersion: app.Spec.PackageVersion, Deleting: !app.DeletionTimestamp.IsZero(),
+		Conditions: app.Status.Conditions, WantedVersion: app.TargetVersion(), Deleting: !app.DeletionTimestamp.IsZero(),
 		Generation: app.Generation, Now: r.clock.Now(),
 	}
 	if app.Status.CurrentVersion != nil {
@@ -79,8 +80,12 @@ func describe(app *api.Application, known status.Internal) error {
 	}
 	a := known.Applied
 	if a == nil {
+		if app.Status.CurrentVersion == nil {
+			app.Status.Warnings = update.Warnings(app.Spec.Update)
+		}
 		return nil
 	}
+	app.Status.Warnings = append(update.Warnings(app.Spec.Update), a.Ignored...)
 	current := &api.CurrentVersion{Version: a.Version}
 	if a.Version == app.Spec.PackageVersion {
 		current.Channel = app.Spec.ReleaseChannel

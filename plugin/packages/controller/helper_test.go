@@ -30,8 +30,10 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/pack"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/repository"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/catalog"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/schedule"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
 )
 
@@ -312,4 +314,8 @@ func (w *world) forget(p *api.PackageRepository) {
 		assert.NoError(w.t, client.IgnoreNotFound(w.client.Patch(ctx, o, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`)))))
 		assert.NoError(w.t, client.IgnoreNotFound(w.client.Delete(ctx, o)))
 	}
+}
+
+func (*stub) Requirements(string, bundle.Requirements) schedule.Decision {
+	return schedule.Decision{Kind: schedule.Enable}
 }

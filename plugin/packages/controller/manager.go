@@ -181,6 +181,7 @@ func index(ctx context.Context, m manager.Manager) error {
 		application(versionIndex, versionsOf),
 		application(packageIndex, func(a *api.Application) []string { return []string{a.Spec.PackageName} }),
 		application(repositoryIndex, func(a *api.Application) []string { return []string{a.Spec.Repository()} }),
+		indexer.IndexField(ctx, &api.ApplicationPackageVersion{}, packageIndex, func(o client.Object) []string { return []string{packageOf(o)} }),
 		indexer.IndexField(ctx, &api.PackageRepositoryOperation{}, repositoryIndex, func(o client.Object) []string {
 			if operation, ok := o.(*api.PackageRepositoryOperation); ok {
 				return []string{operation.Spec.PackageRepositoryName}
@@ -194,12 +195,20 @@ func index(ctx context.Context, m manager.Manager) error {
 	return nil
 }
 
+// packageOf returns the package of an ApplicationPackageVersion.
+func packageOf(o client.Object) string {
+	if v, ok := o.(*api.ApplicationPackageVersion); ok {
+		return v.Spec.PackageName
+	}
+	return ""
+}
+
 // versionsOf returns the versions that an Application uses: the desired one and the
 // installed one.
 func versionsOf(a *api.Application) []string {
 	s := a.Spec
-	names := []string{api.VersionName(s.Repository(), s.PackageName, s.PackageVersion)}
-	if c := a.Status.CurrentVersion; c != nil && c.Version != s.PackageVersion {
+	names := []string{api.VersionName(s.Repository(), s.PackageName, a.TargetVersion())}
+	if c := a.Status.CurrentVersion; c != nil && c.Version != a.TargetVersion() {
 		names = append(names, api.VersionName(s.Repository(), s.PackageName, c.Version))
 	}
 	return names

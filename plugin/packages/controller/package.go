@@ -31,7 +31,7 @@ func (r *packages) Reconcile(ctx context.Context, request reconcile.Request) (re
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	users, err := usersOf(ctx, r.client, packageIndex, request.Name)
+	users, err := r.users(ctx, request.Name)
 	if err != nil {
 		return reconcile.Result{}, err
 	}
@@ -56,7 +56,7 @@ func (r *packages) Reconcile(ctx context.Context, request reconcile.Request) (re
 			delete(p.Status.ReleaseChannels, repository)
 		}
 	}
-	p.Status.UsedBy, p.Status.UsedByCount = byNamespace(users), len(users)
+	p.Status.UsedBy, p.Status.UsedByCount = users, len(users)
 	if equality.Semantic.DeepEqual(base.Status, p.Status) {
 		return reconcile.Result{}, nil
 	}
@@ -87,16 +87,23 @@ func (r *packages) repositories(ctx context.Context, name string) ([]string, err
 	return slices.Compact(all), nil
 }
 
-func byNamespace(users []api.InstanceRef) []api.NamespaceUsage {
-	var all []api.NamespaceUsage
-	for _, u := range users { // users are sorted by namespace
-		if last := len(all) - 1; last >= 0 && all[last].Namespace == u.Namespace {
-			all[last].Instances = append(all[last].Instances, u.Name)
-			continue
-		}
-		all = append(all, api.NamespaceUsage{Namespace: u.Namespace, Instances: []string{u.Name}})
+// users lists the Applications of a package, sorted.
+func (r *packages) users(ctx context.Context, name string) ([]api.PackageUser, error) {
+	list := &api.ApplicationList{}
+	if err := r.client.List(ctx, list, client.MatchingFields{packageIndex: name}, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("list the Applications of %s: %w", name, err)
 	}
-	return all
+	var all []api.PackageUser
+	for i := range list.Items {
+		a := &list.Items[i]
+		all = append(all, api.PackageUser{
+			Namespace: a.Namespace, Name: a.Name, Version: a.TargetVersion(), RepositoryName: a.Spec.Repository(), Instances: []string{a.Name},
+		})
+	}
+	slices.SortFunc(all, func(a, b api.PackageUser) int {
+		return cmp.Or(compare(a.Namespace, b.Namespace), compare(a.Name, b.Name))
+	})
+	return all, nil
 }
 
 func compare(a, b string) int { return cmp.Compare(a, b) }

@@ -71,6 +71,7 @@ func (r *versions) hold(ctx context.Context, v *api.ApplicationPackageVersion, u
 func (r *versions) load(ctx context.Context, request reconcile.Request, v *api.ApplicationPackageVersion, users []api.InstanceRef) error {
 	base := v.DeepCopy()
 	v.Status.UsedBy, v.Status.UsedByCount = users, len(users)
+	v.Status.ObservedGeneration = v.Generation
 	_, done := loaded(v)
 	var fault error
 	if !done {

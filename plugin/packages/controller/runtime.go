@@ -3,7 +3,9 @@ package controller
 import (
 	"context"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/runtime"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/schedule"
 )
 
 // Desired is the desired state of an Application.
@@ -23,6 +25,8 @@ type Runtime interface {
 	// Remove starts to uninstall an application and reports whether that is finished. It
 	// may be called repeatedly.
 	Remove(d Desired) (done bool, err error)
+	// Requirements checks the requirements of a version against the cluster.
+	Requirements(name string, wanted bundle.Requirements) schedule.Decision
 	// SetFacts sets the properties of the cluster.
 	SetFacts(f Facts)
 	// SetPlatform sets the values that templates see as .Platform in addition to its

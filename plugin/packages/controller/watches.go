@@ -83,8 +83,9 @@ func watchApplications(m manager.Manager, o Options, r reconcile.Reconciler) err
 	return builder.ControllerManagedBy(m).Named("application").
 		For(&api.Application{}).
 		WatchesRawSource(o.Changes).
-		Watches(&api.ApplicationPackageVersion{}, applicationsBy(c, versionIndex), builder.WithPredicates(updates(loadedChanged))).
-		Watches(&api.PackageRepository{}, applicationsBy(c, repositoryIndex), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
+		Watches(&api.ApplicationPackageVersion{}, applicationsBy(c, versionIndex, client.Object.GetName), builder.WithPredicates(updates(loadedChanged))).
+		Watches(&api.ApplicationPackageVersion{}, applicationsBy(c, packageIndex, packageOf), builder.WithPredicates(predicate.LabelChangedPredicate{})).
+		Watches(&api.PackageRepository{}, applicationsBy(c, repositoryIndex, client.Object.GetName), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		WithOptions(quick(4)).Complete(r)
 }
 
@@ -204,9 +205,9 @@ func toNames(of func(client.Object) []string) handler.EventHandler {
 }
 
 // applicationsBy enqueues the Applications that an index has for an object.
-func applicationsBy(c client.Client, field string) handler.EventHandler {
+func applicationsBy(c client.Client, field string, key func(client.Object) string) handler.EventHandler {
 	return handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, o client.Object) []reconcile.Request {
-		users, err := usersOf(ctx, c, field, o.GetName())
+		users, err := usersOf(ctx, c, field, key(o))
 		if err != nil {
 			return nil // can't happen unless the index is missing, which tests would catch
 		}

@@ -1,6 +1,7 @@
 package hook
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -28,6 +29,16 @@ type candidate struct {
 // file extension. Scripts never get "hook list", because a script that reads only its first
 // argument would do its work instead of answering.
 func (c candidate) mayBatch() bool { return !c.script && path.Ext(c.file) == "" }
+
+// mayBePortable reports whether a program that didn't answer --config gets "hook config". A script
+// that mentions --config is a broken shell hook, which would do its work instead of answering.
+func (c candidate) mayBePortable() bool {
+	if path.Ext(c.file) != "" || !c.script {
+		return c.mayBatch()
+	}
+	text, err := os.ReadFile(c.path)
+	return err == nil && !bytes.Contains(text, []byte("--config")) && !bytes.Contains(text, []byte("__config__"))
+}
 
 // finder walks the hooks directory and collects what it finds.
 type finder struct {

@@ -125,6 +125,21 @@ func (l Loader) ask(ctx context.Context, c candidate, set *Set) error {
 			return l.askBatch(ctx, c, count, set)
 		}
 	}
+	err := l.askShell(ctx, c, listErr, set)
+	if err == nil || !c.mayBePortable() {
+		return err
+	}
+	batchErr := l.askBatch(ctx, c, unlisted, set)
+	if _, failed := errors.AsType[*Error](batchErr); failed || batchErr != nil && !c.script {
+		return errors.Join(err, batchErr)
+	}
+	return batchErr
+}
+
+// unlisted is the number of hooks of a program without "hook list", which Deckhouse doesn't need.
+const unlisted = -1
+
+func (l Loader) askShell(ctx context.Context, c candidate, listErr error, set *Set) error {
 	out, err := l.question(ctx, c, "--config")
 	if listErr != nil && (err != nil || len(bytes.TrimSpace(out)) == 0) {
 		return fmt.Errorf("is neither a batch binary nor a shell hook:\n%w", errors.Join(listErr, err))
@@ -173,9 +188,9 @@ func (l Loader) askBatch(ctx context.Context, c candidate, count int, set *Set) 
 		return err
 	}
 	switch {
-	case len(batch.Hooks) != count:
+	case len(batch.Hooks) != count && count != unlisted:
 		return fmt.Errorf("hook list finds %d hooks, hook config prints %d", count, len(batch.Hooks))
-	case count == 0 && !batch.SettingsCheck && batch.Readiness == nil:
+	case len(batch.Hooks) == 0 && !batch.SettingsCheck && batch.Readiness == nil:
 		return errors.New("there are no hooks in it")
 	}
 	for i, b := range batch.Hooks {

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -166,4 +168,31 @@ func (a arranged) expected() []drift.Object {
 		}
 	}
 	return out
+}
+
+// withDeletionHooks turns objects that only an uninstall deploys into hooks. A revision keeps all
+// hooks, but only the objects that it has deployed.
+func (r Request) withDeletionHooks() Request {
+	all := r.Objects
+	r.Objects, r.Hooks = nil, slices.Clone(r.Hooks)
+	for _, o := range all {
+		switch rules, err := nelm.Read(o); {
+		case err != nil || !rules.During(nelm.Uninstall) || rules.During(nelm.Install) || rules.During(nelm.Upgrade):
+			r.Objects = append(r.Objects, o)
+		case rules.At(nelm.Uninstall, nelm.After):
+			r.Hooks = append(r.Hooks, asHook(o, chart.PostDelete))
+		default:
+			r.Hooks = append(r.Hooks, asHook(o, chart.PreDelete))
+		}
+	}
+	return r
+}
+
+func asHook(o object.Object, e chart.Event) chart.Hook {
+	o = o.DeepCopy()
+	annotations := map[string]string{}
+	maps.Copy(annotations, o.Unstructured().GetAnnotations())
+	annotations["helm.sh/hook"] = string(e)
+	o.Unstructured().SetAnnotations(annotations)
+	return chart.Hook{Object: o, Events: []chart.Event{e}, DeletePolicies: []chart.DeletePolicy{chart.BeforeCreation}}
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 
 // lookAgain is the polling interval for objects that can't be watched.
@@ -27,7 +26,7 @@ func (s *Service) gates(id identity, o stageOrder) map[string]apply.Gate {
 	return out
 }
 
-// awaitExternal waits until an external object exists and is ready, or ctx ends. The error
+// awaitExternal waits until an external object exists, or ctx ends. The error
 // describes its last state.
 func (s *Service) awaitExternal(ctx context.Context, id identity, e nelm.External) error {
 	last := "not looked at yet"
@@ -73,7 +72,7 @@ func (s *Service) kindOf(ctx context.Context, e nelm.External) (cluster.Mapping,
 	return cluster.Mapping{}, fmt.Errorf("the cluster serves no kind %s", e.Kind)
 }
 
-// followExternal watches the object until it is ready. last describes its current state.
+// followExternal watches the object until it exists. last describes its current state.
 func (s *Service) followExternal(ctx context.Context, id identity, m cluster.Mapping, e nelm.External, last *string) error {
 	namespace := ""
 	if m.Namespaced {
@@ -85,15 +84,10 @@ func (s *Service) followExternal(ctx context.Context, id identity, m cluster.Map
 		if err != nil {
 			return err
 		}
-		if live == nil {
-			*last = "it is not there"
-			continue
-		}
-		verdict := readiness.Of(live)
-		if verdict.State == readiness.Ready {
+		if live != nil {
 			return nil
 		}
-		*last = verdict.Reason
+		*last = "it is not there"
 	}
 	return context.Cause(ctx)
 }

@@ -86,7 +86,7 @@ func (r *orderer) behind(i int, why string) order.Edge {
 func (r *orderer) byWeight() {
 	byWeight := map[int][]int{}
 	for i, o := range r.plan.Objects {
-		if !o.Leaves() {
+		if !o.Leaves() && !r.rules[o.Ref].Weightless {
 			w := r.rules[o.Ref].Weight
 			byWeight[w] = append(byWeight[w], i)
 		}
@@ -128,8 +128,7 @@ func (r *orderer) externals() {
 	}
 }
 
-// dependencies orders objects after those that their annotations name. A dependency on an
-// object with a higher weight has no effect.
+// dependencies orders objects after those that their annotations name.
 func (r *orderer) dependencies() {
 	for i, o := range r.plan.Objects {
 		for _, d := range r.rules[o.Ref].DeployAfter {
@@ -139,10 +138,6 @@ func (r *orderer) dependencies() {
 					continue
 				}
 				found = true
-				if r.rules[other.Ref].Weight > r.rules[o.Ref].Weight {
-					r.warn(o, "deploy-dependency-%s on %s has no effect: that one comes later by its weight", d.ID, other.Ref)
-					continue
-				}
 				e := order.Edge{On: j, Need: order.NeedApplied, Hard: r.rules[other.Ref].FailMode == nelm.FailAtOnce, Why: "deploy-dependency-" + d.ID}
 				if d.Ready {
 					e.Need = order.NeedDone

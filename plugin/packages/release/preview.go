@@ -19,6 +19,7 @@ import (
 // (blocked, refuse, error) or in Plan.Disorder. Notes say whether an upgrade is necessary
 // and which hooks would run. Hooks aren't listed as objects.
 func (s *Service) Preview(ctx context.Context, r Request) (*plan.Plan, error) {
+	r = r.withDeletionHooks()
 	if err := r.check(); err != nil {
 		return nil, err
 	}

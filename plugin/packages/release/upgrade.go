@@ -23,6 +23,7 @@ const concludeTimeout = 30 * time.Second
 // the record or about objects, which it names. It can also be a *TimeoutError or the cause
 // of the end of ctx.
 func (s *Service) Upgrade(ctx context.Context, r Request) (Outcome, error) {
+	r = r.withDeletionHooks()
 	if err := r.check(); err != nil {
 		return Outcome{}, err
 	}

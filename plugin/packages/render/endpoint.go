@@ -8,7 +8,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// The annotations that make an Ingress an endpoint of the application. The second one is the
+// The annotations that make an object an endpoint of the application. The second one is the
 // old name.
 const (
 	EndpointAnnotation       = "packages.deckhouse.io/application-endpoint-description"
@@ -21,20 +21,17 @@ type Endpoint struct {
 	Description string `json:"description,omitempty"`
 }
 
-// Endpoints returns the addresses of all annotated Ingresses, one for each path of each host.
+// Endpoints returns the addresses of all annotated objects, one for each path of each host.
 // The value of the annotation is the description. "true" means no description, and "false"
-// excludes the Ingress. The result is sorted by address, then by description.
+// excludes the object. The result is sorted by address, then by description.
 func Endpoints(objects []object.Object) []Endpoint {
 	var all []Endpoint
 	for _, o := range objects {
-		if o.GVK().Group != "networking.k8s.io" || o.GVK().Kind != "Ingress" {
-			continue
-		}
 		description, isEndpoint := endpointOf(o)
 		if !isEndpoint {
 			continue
 		}
-		for _, url := range urls(o) {
+		for _, url := range urls(o, objects) {
 			all = append(all, Endpoint{URL: url, Description: description})
 		}
 	}
@@ -58,8 +55,20 @@ func endpointOf(o object.Object) (description string, isEndpoint bool) {
 	return value, true
 }
 
-// urls lists the addresses of an Ingress. It skips invalid fields.
-func urls(ingress object.Object) []string {
+func urls(o object.Object, all []object.Object) []string {
+	switch o.GVK().GroupKind().String() {
+	case "Ingress.networking.k8s.io":
+		return ingressURLs(o)
+	case "HTTPRoute." + gatewayGroup:
+		return routeURLs(o, all)
+	case "ServiceAccount": // its token is for the API server
+		return []string{"https://kubernetes.default.svc/"}
+	}
+	return nil
+}
+
+// ingressURLs lists the addresses of an Ingress. It skips invalid fields.
+func ingressURLs(ingress object.Object) []string {
 	spec, _ := ingress.Body["spec"].(map[string]any)
 	secure := secureHosts(spec)
 	var all []string

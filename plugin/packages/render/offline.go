@@ -14,6 +14,8 @@ import (
 type Inputs struct {
 	// Settings are the user's settings. If they are nil, Prepare creates example settings.
 	Settings map[string]any
+	// Format is the settingsVersion of Settings. 0 is the latest.
+	Format int
 	// Complete adds example values for those that hooks would set.
 	Complete bool
 	// Patches are the earlier values patches of hooks.
@@ -42,7 +44,7 @@ func Prepare(ctx context.Context, b *bundle.Bundle, in Inputs) (*Prepared, []bun
 	if err := bundle.AsError(findings); err != nil {
 		return nil, findings, err
 	}
-	p := &Prepared{Bundle: b, Sources: &values.Sources{Schemas: set}}
+	p := &Prepared{Bundle: b, Sources: &values.Sources{Schemas: set, Conversions: b.Conversions}}
 	if err := p.read(); err != nil {
 		return nil, findings, err
 	}
@@ -66,10 +68,10 @@ func (p *Prepared) read() (err error) {
 func (p *Prepared) compute(ctx context.Context, in Inputs) error {
 	given := in.Settings
 	if p.Guessed = given == nil; p.Guessed {
-		given = p.Sources.Guess()
+		given, in.Format = p.Sources.Guess(), 0
 	}
 	var err error
-	if p.Settings, err = p.Sources.Settings(ctx, given, values.Change{}); err != nil {
+	if p.Settings, err = p.Sources.Settings(ctx, given, values.Change{Format: in.Format}); err != nil {
 		if p.Guessed {
 			return fmt.Errorf("guessed settings don't fit; give settings, or the schema an x-example where it is named: %w", err)
 		}

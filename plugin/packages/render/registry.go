@@ -1,15 +1,19 @@
 package render
 
 import (
+	"cmp"
 	"encoding/base64"
 	"fmt"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 )
 
 // Registry is the registry with the images of a package, and the credentials for Pods.
 type Registry struct {
+	// Name is the name of the PackageRepository. The default is api.DefaultRepository.
+	Name string
 	// Repository is the repository of packages: HOST/PATH. Images are at
 	// Repository/PACKAGE@DIGEST.
 	Repository string
@@ -53,7 +57,7 @@ func (r Registry) template() (map[string]any, error) {
 		return nil, err
 	}
 	return map[string]any{
-		"repository": r.repository(), "dockercfg": config, "scheme": scheme, "ca": r.CA,
+		"name": cmp.Or(r.Name, api.DefaultRepository), "repository": r.repository(), "dockercfg": config, "scheme": scheme, "ca": r.CA,
 	}, nil
 }
 

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/confine"
 )
 
@@ -45,6 +46,8 @@ type Request struct {
 	Revision int
 	// Maintenance adds the label that allows users to change objects manually.
 	Maintenance bool
+	// Sizes are spec.resourceRequests.
+	Sizes []api.ResourceRequest
 }
 
 // maxInstanceName is the maximum length of an application's name.
@@ -103,6 +106,11 @@ func DefaultPlatform(kubeVersion string) map[string]any {
 	}
 }
 
+// PlatformValues returns .Platform.
+func (r Request) PlatformValues() map[string]any {
+	return chart.MergeValues(DefaultPlatform(r.Capabilities.KubeVersion), r.Platform)
+}
+
 // roots returns the data for templates besides .Values.
 func (t *Template) roots(r Request) (map[string]any, error) {
 	registry, err := r.Registry.template()
@@ -121,6 +129,6 @@ func (t *Template) roots(r Request) (map[string]any, error) {
 			},
 			"Settings": chart.Numbers(r.Settings),
 		},
-		"Platform": chart.MergeValues(DefaultPlatform(r.Capabilities.KubeVersion), r.Platform),
+		"Platform": r.PlatformValues(),
 	}, nil
 }

@@ -12,6 +12,8 @@ import (
 
 // Result is the output of rendering a package.
 type Result struct {
+	// Ignored names the parts of Request.Sizes that have no effect.
+	Ignored   []string
 	Objects   []object.Object // in Helm's installation order of kinds
 	Hooks     []chart.Hook    // sorted by template; HooksAt sorts them by execution
 	Endpoints []Endpoint

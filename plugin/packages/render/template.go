@@ -81,6 +81,9 @@ func (t *Template) chart(i Instance) (*chart.Chart, error) {
 func (t *Template) Render(ctx context.Context, r Request) (*Result, error) {
 	result, err := t.render(ctx, r)
 	if err == nil {
+		err = result.resize(r.Sizes)
+	}
+	if err == nil {
 		err = r.space().Check(result.All())
 	}
 	if err != nil {

@@ -40,7 +40,7 @@ type ApplicationLine struct {
 // LineOf returns the line of an application, with its age at the time now.
 func LineOf(a *api.Application, now time.Time) ApplicationLine {
 	line := ApplicationLine{
-		Namespace: a.Namespace, Name: a.Name, Package: a.Spec.PackageName, Version: a.Spec.PackageVersion,
+		Namespace: a.Namespace, Name: a.Name, Package: a.Spec.PackageName, Version: a.TargetVersion(),
 		Repository: a.Spec.Repository(), State: "Unknown", Message: "no controller has looked at it yet",
 		Age: duration.HumanDuration(now.Sub(a.CreationTimestamp.Time)),
 	}

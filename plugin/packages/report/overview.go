@@ -5,6 +5,7 @@ type Overview struct {
 	ApplicationLine `json:",inline"`
 	Tip             string      `json:"tip,omitempty"`
 	Maintenance     string      `json:"maintenance,omitempty"`
+	Warnings        []string    `json:"warnings,omitempty"`
 	URLs            []URL       `json:"urls"`
 	Conditions      []Condition `json:"conditions"`
 	// Operations are the operations of the current or the last apply, as a tree. Each operation
@@ -69,6 +70,8 @@ type Explanation struct {
 	Why    string `json:"why,omitempty"`
 	// Next is the next thing to do.
 	Next string `json:"next"`
+	// Warnings are problems besides the step at which the application stands.
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // Names returns the name of the application, for -o name.

@@ -20,10 +20,6 @@ spec:
       served: true
       storage: true
       additionalPrinterColumns:
-        - name: Repositories
-          type: string
-          jsonPath: .status.availableRepositories
-          description: The repositories that offer it.
         - name: UsedBy
           type: integer
           jsonPath: .status.usedByCount
@@ -32,6 +28,11 @@ spec:
           type: date
           jsonPath: .metadata.creationTimestamp
           description: How long it has been there.
+        - name: Repositories
+          type: string
+          jsonPath: .status.availableRepositories
+          description: The repositories that offer it.
+          priority: 1
       subresources:
         status: {}
       schema:
@@ -59,20 +60,22 @@ spec:
                       description: A version.
                       type: string
                 usedBy:
-                  description: The Applications of it, by namespace.
+                  description: The Applications that use it.
                   type: array
                   items:
-                    description: Those of one namespace.
+                    description: One Application.
                     type: object
                     required:
                       - namespace
-                      - instances
                     properties:
                       namespace:
                         description: The namespace.
                         type: string
+                      name: {description: Its name., type: string}
+                      version: {description: Its version., type: string}
+                      repositoryName: {description: Its PackageRepository., type: string}
                       instances:
-                        description: The names of Applications.
+                        description: Its name again, for readers of the older format.
                         type: array
                         items:
                           description: The name of an Application.

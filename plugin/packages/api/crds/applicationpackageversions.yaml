@@ -28,22 +28,28 @@ spec:
           type: string
           jsonPath: .spec.packageRepositoryName
           description: The repository that has it.
-        - name: TransitionTime
-          type: date
-          jsonPath: .status.conditions[?(@.type=='MetadataLoaded')].lastTransitionTime
-          description: When MetadataLoaded last changed.
         - name: MetadataLoaded
           type: string
           jsonPath: .status.conditions[?(@.type=='MetadataLoaded')].status
           description: Whether its metadata could be fetched.
-        - name: Message
-          type: string
-          jsonPath: .status.conditions[?(@.type=='MetadataLoaded')].message
-          description: Why not.
         - name: UsedBy
           type: integer
           jsonPath: .status.usedByCount
           description: How many Applications there are of it.
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+          description: Its age.
+        - name: TransitionTime
+          type: date
+          jsonPath: .status.conditions[?(@.type=='MetadataLoaded')].lastTransitionTime
+          description: When MetadataLoaded last changed.
+          priority: 1
+        - name: Message
+          type: string
+          jsonPath: .status.conditions[?(@.type=='MetadataLoaded')].message
+          description: Why not.
+          priority: 1
       subresources:
         status: {}
       schema:
@@ -269,6 +275,10 @@ spec:
                             to:
                               description: The versions that it ends with, as a semver range.
                               type: string
+                            step:
+                              description: The largest change of major, minor and patches.
+                              type: object
+                              additionalProperties: {description: '-1 is no limit, and 0 forbids a change.', type: integer, minimum: -1}
                             allowSkipPatches:
                               description: Patch versions may be left out.
                               type: boolean
@@ -292,6 +302,10 @@ spec:
                             to:
                               description: The versions that it ends with, as a semver range.
                               type: string
+                            step:
+                              description: The largest change of major, minor and patches.
+                              type: object
+                              additionalProperties: {description: '-1 is no limit, and 0 forbids a change.', type: integer, minimum: -1}
                             allowSkipPatches:
                               description: Patch versions may be left out.
                               type: boolean
@@ -332,6 +346,23 @@ spec:
                           description: An OpenAPI v3 schema.
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
+                    settingsConversions:
+                      description: The conversions of older settings, in their order.
+                      type: array
+                      items:
+                        description: One conversion.
+                        type: object
+                        required: [version, expr]
+                        properties:
+                          version: {description: The format of its result., type: integer}
+                          expr:
+                            description: Its steps.
+                            type: array
+                            items: {description: A jq program., type: string}
+                          descriptions:
+                            description: Its description by language.
+                            type: object
+                            additionalProperties: {description: A text., type: string}
                     valuesSchema:
                       description: What the values of templates are.
                       type: object
@@ -396,6 +427,7 @@ spec:
                       name:
                         description: Its name.
                         type: string
+                observedGeneration: {description: The generation that the controller has seen., type: integer}
                 usedByCount:
                   description: How many Applications there are of this version.
                   type: integer

@@ -91,6 +91,64 @@ spec:
                   description: The settings of the instance, as the settings schema of the package version has them.
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
+                settingsVersion:
+                  description: The format of the settings. The package converts them to its latest format. The default is 1.
+                  type: integer
+                  minimum: 0
+                update:
+                  description: Which versions are installed automatically, and when.
+                  type: object
+                  properties:
+                    mode: {description: The default is Manual., type: string, enum: [AutoPatch, Auto, Manual]}
+                    windows:
+                      description: The times at which an automatic mode starts updates. The default is always.
+                      type: array
+                      items:
+                        description: One window.
+                        type: object
+                        required: [from, to]
+                        properties:
+                          from: {description: The start in UTC., type: string, pattern: '^([01]?[0-9]|2[0-3]):[0-5][0-9]$'}
+                          to: {description: The end in UTC., type: string, pattern: '^([01]?[0-9]|2[0-3]):[0-5][0-9]$'}
+                          days:
+                            description: The default is every day.
+                            type: array
+                            items: {description: A day., type: string, enum: [Mon, Tue, Wed, Thu, Fri, Sat, Sun]}
+                    blockOnAlerts:
+                      description: Has no effect.
+                      type: object
+                      properties:
+                        enabled: {description: Has no effect., type: boolean}
+                        severity: {description: Has no effect., type: integer, minimum: 0, maximum: 9, default: 4}
+                resourceRequests:
+                  description: Sizes that override those of the rendered workloads.
+                  type: array
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys: [kind, name]
+                  items:
+                    description: One workload.
+                    type: object
+                    required: [kind, name]
+                    properties:
+                      kind: {description: Its kind., type: string, enum: [Deployment, StatefulSet, DaemonSet, ReplicaSet, Pod, Job, CronJob]}
+                      name: {description: Its complete name., type: string, minLength: 1}
+                      replicas: {description: A fixed number of replicas., type: integer, minimum: 0}
+                      minReplicas: {description: The lower limit of its autoscaler., type: integer, minimum: 1}
+                      maxReplicas: {description: The upper limit of its autoscaler., type: integer, minimum: 1}
+                      containers:
+                        description: Its containers and init containers.
+                        type: array
+                        items:
+                          description: One container.
+                          type: object
+                          required: [name]
+                          properties:
+                            name: {description: Its name., type: string, minLength: 1}
+                            resources: {description: Its requests and limits., type: object, x-kubernetes-preserve-unknown-fields: true}
+                      volumeClaimTemplates:
+                        description: Has no effect.
+                        type: array
+                        items: {description: Has no effect., type: object, x-kubernetes-preserve-unknown-fields: true}
                 maintenance:
                   description: 'NoResourceReconciliation leaves the objects to people: templates are not applied and what is deleted stays away; hooks keep running.'
                   type: string
@@ -112,6 +170,7 @@ spec:
                       enum:
                         - Pending
                         - Updating
+                        - Configuring
                         - Ready
                         - Degraded
                         - Failed
@@ -190,6 +249,25 @@ spec:
                       description:
                         description: What is there.
                         type: string
+                update:
+                  description: The versions ahead.
+                  type: object
+                  properties:
+                    plan:
+                      description: The steps to the highest reachable version.
+                      type: array
+                      items: {description: A version., type: string}
+                    automaticVersion: {description: The version that an automatic mode has chosen., type: string}
+                    notified:
+                      description: The update that Deckhouse has announced.
+                      type: object
+                      properties:
+                        version: {description: Its version., type: string}
+                        time: {description: The time of the announcement., type: string, format: date-time}
+                warnings:
+                  description: The parts of the spec that have no effect.
+                  type: array
+                  items: {description: One warning., type: string}
                 tracking:
                   description: 'Progress of the apply that goes on, or of the last one: operations with their states and dependencies.'
                   type: object

@@ -22,26 +22,37 @@ spec:
           type: string
           jsonPath: .status.phase
           description: Active or Terminating.
+        - name: Scan
+          type: date
+          jsonPath: .status.lastScanTime
+          description: The time of the last scan.
+        - name: Repository
+          type: string
+          jsonPath: .spec.registry.repo
+          description: Its address.
         - name: Packages
           type: integer
           jsonPath: .status.packagesCount
           description: How many packages there are.
-        - name: Scanned
-          type: date
-          jsonPath: .status.lastScanTime
-          description: When the last scan ended.
+        - name: MSG
+          type: string
+          jsonPath: .status.conditions[?(@.type=='LastScanSucceeded')].message
+          description: The result of the last scan.
         - name: Succeeded
           type: string
           jsonPath: .status.conditions[?(@.type=='LastScanSucceeded')].status
           description: Whether it went well.
+          priority: 1
         - name: Message
           type: string
           jsonPath: .status.message
           description: What is wrong.
+          priority: 1
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
           description: How long it has been there.
+          priority: 1
       subresources:
         status: {}
       schema:

@@ -20,30 +20,47 @@ spec:
       served: true
       storage: true
       additionalPrinterColumns:
-        - name: Repository
-          type: string
-          jsonPath: .spec.packageRepositoryName
-          description: The repository.
+        - name: Count
+          type: integer
+          jsonPath: .status.packages.total
+          description: The number of packages.
         - name: Completed
           type: string
           jsonPath: .status.conditions[?(@.type=='Completed')].status
           description: Whether it has ended.
+        - name: MSG
+          type: string
+          jsonPath: .status.conditions[?(@.type=='Completed')].message
+          description: Its result.
+        - name: CompletionTime
+          type: date
+          jsonPath: .status.completionTime
+          description: Its end.
+        - name: Repository
+          type: string
+          jsonPath: .spec.packageRepositoryName
+          description: The repository.
+          priority: 1
         - name: Processed
           type: string
           jsonPath: .status.conditions[?(@.type=='Processed')].status
           description: Whether it went well.
+          priority: 1
         - name: New
           type: integer
           jsonPath: .status.packages.newVersionsOverall
           description: How many versions are new.
+          priority: 1
         - name: Message
           type: string
           jsonPath: .status.conditions[?(@.type=='Processed')].message
           description: What is wrong.
+          priority: 1
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
           description: How long it has been there.
+          priority: 1
       subresources:
         status: {}
       schema:

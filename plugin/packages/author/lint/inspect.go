@@ -225,6 +225,11 @@ func (i *inspector) hooks(ctx context.Context) {
 	if set == nil {
 		return
 	}
+	for _, h := range set.Hooks {
+		if h.Kind == hook.Shell {
+			i.add(report.Warning, "portable-hooks", h.File, 0, `Deckhouse doesn't run this hook: use a file without an extension that answers "hook config"`)
+		}
+	}
 	for _, w := range set.Warnings {
 		file, text, _ := strings.Cut(w, ": ")
 		i.add(report.Warning, "hooks", file, 0, text)

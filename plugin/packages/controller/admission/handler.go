@@ -69,9 +69,9 @@ func answer(ctx context.Context, f Facts, r *admissionv1.AdmissionRequest) *admi
 	verdict, err := judgeReview(ctx, f, r)
 	switch {
 	case err != nil:
-		response.Result = status(http.StatusInternalServerError, metav1.StatusReasonInternalError, err.Error())
+		response.Result = httpStatus(http.StatusInternalServerError, metav1.StatusReasonInternalError, err.Error())
 	case verdict.Refused != "":
-		response.Result = status(http.StatusForbidden, metav1.StatusReasonForbidden, verdict.Refused)
+		response.Result = httpStatus(http.StatusForbidden, metav1.StatusReasonForbidden, verdict.Refused)
 	default:
 		response.Allowed = true
 	}
@@ -79,7 +79,7 @@ func answer(ctx context.Context, f Facts, r *admissionv1.AdmissionRequest) *admi
 	return response
 }
 
-func status(code int32, reason metav1.StatusReason, message string) *metav1.Status {
+func httpStatus(code int32, reason metav1.StatusReason, message string) *metav1.Status {
 	return &metav1.Status{Status: metav1.StatusFailure, Code: code, Reason: reason, Message: message}
 }
 

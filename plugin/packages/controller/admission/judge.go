@@ -58,9 +58,17 @@ func Judge(ctx context.Context, f Facts, r Request) (Verdict, error) {
 	if err != nil || verdict.Refused != "" {
 		return verdict, err
 	}
+	if j.installed, err = j.installedVersion(ctx); err != nil {
+		return Verdict{}, err
+	}
+	remarks := j.compatible(version)
+	if remarks.Refused != "" {
+		return remarks, nil
+	}
 	if verdict, err = j.settings(ctx, version); err != nil || verdict.Refused != "" {
 		return verdict, err
 	}
+	verdict.Warnings = append(verdict.Warnings, remarks.Warnings...)
 	if text := j.requirements(version); text != "" {
 		return Verdict{Refused: text, Warnings: verdict.Warnings}, nil
 	}
@@ -75,6 +83,8 @@ type judge struct {
 	Facts
 	Request
 	name string
+	// installed is the version of the last apply, or nil.
+	installed *api.ApplicationPackageVersion
 }
 
 // untouched reports whether the spec is unchanged or the Application is being deleted.
@@ -101,7 +111,7 @@ func (j *judge) version(ctx context.Context) (*api.ApplicationPackageVersion, Ve
 	if !there {
 		return nil, refused("spec.packageName: wanted an ApplicationPackage, found none of the name %q", s.PackageName), nil
 	}
-	name := api.VersionName(s.Repository(), s.PackageName, s.PackageVersion)
+	name := api.VersionName(s.Repository(), s.PackageName, j.versionName())
 	version, err := j.Version(ctx, name)
 	if err != nil {
 		return nil, Verdict{}, err
@@ -143,8 +153,11 @@ func (j *judge) settings(ctx context.Context, version *api.ApplicationPackageVer
 	if j.Old != nil && j.Old.Status.LastAppliedConfiguration == nil && schemas.Settings != nil {
 		change.Applied = schemas.Settings.Effective(change.Applied, nil) // as an apply would add the defaults
 	}
-	sources := values.Sources{Schemas: schemas}
-	if _, err := sources.Settings(ctx, given, values.Change{Applied: change.Applied, NewVersion: true}); err != nil {
+	sources := values.Sources{Schemas: schemas, Conversions: conversionsOf(version)}
+	change.Format = max(j.New.Spec.SettingsVersion, 1)
+	published := change
+	published.NewVersion = true
+	if _, err := sources.Settings(ctx, given, published); err != nil {
 		return judged(err)
 	}
 	if j.growing() {
@@ -155,7 +168,7 @@ func (j *judge) settings(ctx context.Context, version *api.ApplicationPackageVer
 	if j.Old == nil || j.newVersion() {
 		return Verdict{}, nil // the loaded package has another version, or none
 	}
-	warnings, _, err := j.Live(ctx, j.name, j.New.Spec.PackageVersion, given, change)
+	warnings, _, err := j.Live(ctx, j.name, j.versionName(), given, change)
 	if err != nil {
 		return judged(err)
 	}
@@ -188,10 +201,10 @@ func (j *judge) change() (values.Change, error) {
 	if j.Old == nil {
 		return values.Change{}, nil
 	}
-	c := values.Change{NewVersion: j.newVersion()}
+	c := values.Change{NewVersion: j.newVersion(), AppliedFormat: j.installed.SettingsVersion()}
 	before := j.Old.Status.LastAppliedConfiguration
 	if before == nil {
-		before = j.Old.Spec.Settings
+		before, c.AppliedFormat = j.Old.Spec.Settings, max(j.Old.Spec.SettingsVersion, 1)
 	}
 	applied, err := mapping(before)
 	c.Applied = applied
@@ -204,7 +217,7 @@ func (j *judge) requirements(version *api.ApplicationPackageVersion) string {
 	if !j.newVersion() {
 		return ""
 	}
-	d := j.Requirements(j.name, requirementsOf(version))
+	d := j.Requirements(j.name, RequirementsOf(version))
 	if d.Enabled() {
 		return ""
 	}

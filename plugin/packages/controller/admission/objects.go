@@ -107,6 +107,8 @@ func policy(name string, selector map[string]any, trusted []string, conditions [
 	conditions = append([]any{
 		condition("not-trusted", notTrusted(trusted)),
 		condition("not-in-maintenance", fmt.Sprintf("!has((%[1]s).metadata.labels) || !('%[2]s' in (%[1]s).metadata.labels)", subject, api.LabelMaintenance)),
+		condition("no-initial-secret", fmt.Sprintf(
+			"!(request.operation == 'UPDATE' && request.resource.resource == 'secrets' && has(oldObject.metadata.labels) && '%s' in oldObject.metadata.labels)", api.LabelInitialSecret)),
 	}, conditions...)
 	return []map[string]any{{
 		"apiVersion": "admissionregistration.k8s.io/v1", "kind": "ValidatingAdmissionPolicy",

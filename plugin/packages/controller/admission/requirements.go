@@ -9,9 +9,9 @@ import (
 
 type rawExtension = runtime.RawExtension
 
-// requirementsOf reads the published requirements of a version. The build of a package
+// RequirementsOf reads the published requirements of a version. The build of a package
 // refuses invalid version ranges. If one gets here anyway, it matches no version.
-func requirementsOf(v *api.ApplicationPackageVersion) bundle.Requirements {
+func RequirementsOf(v *api.ApplicationPackageVersion) bundle.Requirements {
 	var r bundle.Requirements
 	if v.Status.PackageMetadata == nil || v.Status.PackageMetadata.Requirements == nil {
 		return r

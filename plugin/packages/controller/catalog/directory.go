@@ -159,7 +159,7 @@ func (d directory) metadata(ctx context.Context, dir string) (*bundle.Metadata, 
 	}
 	m := &bundle.Metadata{
 		Version: p.Definition.Version, Definition: p.Definition, Changelog: p.Changelog,
-		SettingsSchema: p.SettingsSchema, ValuesSchema: p.ValuesSchema,
+		SettingsSchema: p.SettingsSchema, ValuesSchema: p.ValuesSchema, Conversions: p.Conversions,
 	}
 	if m.Version == "" {
 		m.Version = devVersion

@@ -378,3 +378,7 @@ requirements:
 	assert.JSONEq(t, `{"name":"store","version":"v1.4.0","stage":"Preview","requirements":{"kubernetes":">= 1.29","modules":
 		{"mandatory":{"ingress":">= 1.2.0","dns":null},"anyOf":[{"name":"storage","members":{"ceph":null}}]}}}`, string(data))
 }
+
+func (shop) Platform(context.Context) (map[string]any, error) {
+	return map[string]any{"proxy": map[string]any{"password": "hunter2"}}, nil
+}

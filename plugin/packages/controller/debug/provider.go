@@ -40,6 +40,8 @@ type Provider interface {
 	Journal() *journal.Journal
 	// Queues returns the queues of one instance, or all queues if name is "".
 	Queues(name string) queue.Dump
+	// Platform returns the values that templates see as .Platform.
+	Platform(ctx context.Context) (map[string]any, error)
 	// Scheduler returns the dependency graph.
 	Scheduler() schedule.Dump
 }

@@ -31,6 +31,8 @@ func Handler(p Provider) http.Handler {
 		"packages/snapshots/{name}": s.snapshots,
 		"packages/diff/{name}":      s.diff,
 		"packages/logs/{name}":      s.logs,
+		"packages/global/dump":      s.global,
+		"converge":                  s.converge,
 		"queues/dump":               s.queues,
 		"scheduler/dump":            s.scheduler,
 		"requirements/dump":         s.requirements,

@@ -81,7 +81,7 @@ func Load(ctx context.Context, shelf *Shelf, dir, version string, o Options) (*I
 			Instance: id, Namespaces: o.Hooks.Namespaces, Env: o.Hooks.Env, LogLevel: o.Hooks.LogLevel,
 			TempDir: o.Hooks.TempDir, Limits: o.Hooks.Limits, Pace: pace,
 		},
-		sources: &values.Sources{Schemas: shared.Schemas, Static: shared.Static, Catalogues: o.Catalogues},
+		sources: &values.Sources{Schemas: shared.Schemas, Conversions: shared.Package.Conversions, Static: shared.Static, Catalogues: o.Catalogues},
 	}, nil
 }
 

@@ -71,7 +71,7 @@ func (s *Shared) look(ctx context.Context, w Wanted) (*Preview, error) {
 	}
 	r := w.Render
 	r.Instance = render.Instance{Namespace: w.Namespace, Name: w.Name}
-	sources := &values.Sources{Schemas: s.Schemas, Static: s.Static}
+	sources := &values.Sources{Schemas: s.Schemas, Conversions: s.Package.Conversions, Static: s.Static}
 	if r.Settings, err = sources.Settings(ctx, w.Settings, w.Change); err != nil {
 		return nil, err
 	}

@@ -1,6 +1,11 @@
 package lifecycle
 
-import "github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+import (
+	"reflect"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
+)
 
 // Desired is the desired state of an application, as far as it affects the decision.
 type Desired struct {
@@ -10,6 +15,8 @@ type Desired struct {
 	Source                       string
 	// Settings are spec.settings without defaults.
 	Settings map[string]any
+	Format   int
+	Sizes    []api.ResourceRequest
 	// Maintenance stops changes to the application's objects, so that users can change
 	// them.
 	Maintenance bool
@@ -63,7 +70,7 @@ func Decide(before *Desired, now Desired) Decision {
 	if before.Source != now.Source {
 		add(Replace, DesiredChanged)
 	}
-	if !object.Equal(orEmpty(before.Settings), orEmpty(now.Settings)) {
+	if !object.Equal(orEmpty(before.Settings), orEmpty(now.Settings)) || before.Format != now.Format || !reflect.DeepEqual(before.Sizes, now.Sizes) {
 		add(Reconfigure, SettingsChanged)
 	}
 	if before.Maintenance != now.Maintenance {

@@ -78,7 +78,9 @@ func (r *Runtime) view(a *app) view {
 	}
 	return view{
 		desired: a.desired, dir: a.dir, loaded: a.loaded, monitor: a.monitor, armed: a.armed, taken: a.taken,
-		change: values.Change{Applied: applied, NewVersion: version != "" && version != a.desired.Version},
+		change: values.Change{
+			Applied: applied, NewVersion: version != "" && version != a.desired.Version, Format: a.desired.Format, AppliedFormat: a.desired.AppliedFormat,
+		},
 		before: a.ran || version != "",
 	}
 }

@@ -25,8 +25,11 @@ type Desired struct {
 	Package    string
 	Version    string
 	// Settings are spec.settings without defaults. They may be nil.
-	Settings    map[string]any
-	Maintenance bool
+	Settings map[string]any
+	// Format is their settingsVersion, and AppliedFormat that of Applied.
+	Format, AppliedFormat int
+	Sizes                 []api.ResourceRequest
+	Maintenance           bool
 	// Applied and AppliedVersion are the effective settings and the version of the last
 	// apply, from the Application's status. They replace what this process has lost in a
 	// restart. They aren't part of the desired state.
@@ -41,7 +44,7 @@ func (d Desired) InstanceName() string { return api.InstanceName(d.Namespace, d.
 func (d Desired) asked() lifecycle.Desired {
 	return lifecycle.Desired{
 		Repository: d.Repository, Package: d.Package, Version: d.Version, Source: d.source(),
-		Settings: d.Settings, Maintenance: d.Maintenance,
+		Settings: d.Settings, Format: d.Format, Sizes: d.Sizes, Maintenance: d.Maintenance,
 	}
 }
 
@@ -58,7 +61,7 @@ func (d Desired) source() string {
 // registry returns the repository as templates see it.
 func (d Desired) registry() render.Registry {
 	r := d.Registry
-	return render.Registry{Repository: r.Repo, DockerConfig: r.DockerCfg, Login: r.Login, Password: r.Password, Scheme: r.Scheme, CA: r.CA}
+	return render.Registry{Name: d.Repository, Repository: r.Repo, DockerConfig: r.DockerCfg, Login: r.Login, Password: r.Password, Scheme: r.Scheme, CA: r.CA}
 }
 
 // Facts are the properties of the cluster that requirements are checked against.

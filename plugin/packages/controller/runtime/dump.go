@@ -165,3 +165,9 @@ func (r *Runtime) Scheduler() schedule.Dump {
 	defer r.mu.Unlock()
 	return r.scheduler.Dump()
 }
+
+// Platform returns the values that templates see as .Platform.
+func (r *Runtime) Platform(ctx context.Context) (map[string]any, error) {
+	request, err := r.renderRequest(ctx, view{})
+	return request.PlatformValues(), err
+}

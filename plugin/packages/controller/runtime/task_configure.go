@@ -3,6 +3,7 @@ package runtime
 import (
 	"context"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/instance"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
 )
@@ -21,7 +22,11 @@ func (r *Runtime) configure(a *app) task {
 		for _, warning := range warnings {
 			r.Log.Warn("remark on the settings", "application", a.name, "warning", v.loaded.Scrub(warning))
 		}
-		r.Store.Set(a.name, status.True(status.Configured))
+		valid := status.True(status.Configured)
+		if c := v.change; c.Applied != nil && !c.NewVersion && !v.desired.Maintenance && !object.Equal(c.Applied, v.loaded.Settings()) {
+			valid.Reason = status.ReasonSettingsChanged
+		}
+		r.Store.Set(a.name, valid)
 		return nil
 	}}
 }

@@ -76,7 +76,7 @@ func (r *Runtime) renderRequest(ctx context.Context, v view) (render.Request, er
 		},
 		// The revision is constant, so that an upgrade alone doesn't change the rendered
 		// objects.
-		Revision: 1, Maintenance: v.desired.Maintenance,
+		Revision: 1, Sizes: v.desired.Sizes, Maintenance: v.desired.Maintenance,
 	}, nil
 }
 
@@ -89,7 +89,7 @@ func (r *Runtime) apply(ctx context.Context, a *app, loaded *instance.Instance) 
 		if err := r.Releases.Uninstall(ctx, a.namespace, a.instance, nil); err != nil {
 			return because(status.ManifestsApplied, status.ReasonApplyManifestsFailed, err)
 		}
-		r.commit(a, v, settings, nil)
+		r.commit(a, v, settings, &render.Result{})
 		return nil
 	}
 	result, err := r.rendered(ctx, v)
@@ -112,7 +112,7 @@ func (r *Runtime) apply(ctx context.Context, a *app, loaded *instance.Instance) 
 		return err
 	}
 	r.Log.Info("release", "application", a.name, "revision", outcome.Revision, "upgraded", outcome.Upgraded, "why", outcome.Why)
-	r.recordSuccess(a, v, settings, outcome, urls(result.Endpoints))
+	r.recordSuccess(a, v, settings, outcome, result)
 	if len(outcome.Ignored) > 0 {
 		r.Store.Set(a.name, status.TrueBecause(status.ManifestsApplied, status.ReasonRecordIgnored, r.scrub(a, strings.Join(outcome.Ignored, "; "))))
 	}
@@ -133,23 +133,23 @@ func (r *Runtime) progress(a *app) func(api.Tracking) {
 }
 
 // recordSuccess records a successful apply, or that none was necessary.
-func (r *Runtime) recordSuccess(a *app, v view, settings map[string]any, o release.Outcome, endpoints []api.URL) {
+func (r *Runtime) recordSuccess(a *app, v view, settings map[string]any, o release.Outcome, result *render.Result) {
 	if v.desired.Maintenance {
 		r.Drift.Forget(a.name)
 		if !o.Upgraded { // the rendered objects weren't applied
 			r.Store.Set(a.name, status.True(status.ManifestsApplied))
-			r.Store.SetURLs(a.name, endpoints)
+			r.Store.SetURLs(a.name, urls(result.Endpoints))
 			return
 		}
 	} else {
 		r.Drift.Expect(a.name, o.Expected)
 	}
-	r.commit(a, v, settings, endpoints)
+	r.commit(a, v, settings, result)
 }
 
-func (r *Runtime) commit(a *app, v view, settings map[string]any, endpoints []api.URL) {
+func (r *Runtime) commit(a *app, v view, settings map[string]any, result *render.Result) {
 	r.set(func() { a.applied, a.appliedVersion, a.ran = settings, v.desired.Version, true })
-	r.Store.Commit(a.name, status.Applied{Version: v.desired.Version, Settings: settings, URLs: endpoints})
+	r.Store.Commit(a.name, status.Applied{Version: v.desired.Version, Settings: settings, URLs: urls(result.Endpoints), Ignored: result.Ignored})
 }
 
 func urls(endpoints []render.Endpoint) []api.URL {

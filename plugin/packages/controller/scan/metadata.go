@@ -3,6 +3,7 @@ package scan
 import (
 	"fmt"
 	"maps"
+	"reflect"
 
 	"k8s.io/apimachinery/pkg/runtime"
 
@@ -46,6 +47,9 @@ func schemasOf(m *bundle.Metadata) (*api.PackageSchemas, error) {
 		return nil, fmt.Errorf("schemas: %w", err)
 	}
 	told := &api.PackageSchemas{}
+	for _, c := range m.Conversions {
+		told.SettingsConversions = append(told.SettingsConversions, api.SettingsConversion(c))
+	}
 	var err error
 	if told.SettingsSchema, err = published(set.Settings); err != nil {
 		return nil, fmt.Errorf("settings schema: %w", err)
@@ -135,10 +139,10 @@ func rulesOf(d bundle.Definition) *api.VersionCompatibilityRules {
 
 func ruleOf(r bundle.VersionRule) *api.VersionCompatibilityRule {
 	told := api.VersionCompatibilityRule{
-		From: r.From.String(), To: r.To.String(), MaxRollback: r.MaxRollback,
+		From: r.From.String(), Step: r.Step, To: r.To.String(), MaxRollback: r.MaxRollback,
 		AllowSkipPatches: r.AllowSkipPatches, AllowSkipMinor: r.AllowSkipMinor, AllowSkipMajor: r.AllowSkipMajor,
 	}
-	if told == (api.VersionCompatibilityRule{}) {
+	if reflect.ValueOf(told).IsZero() {
 		return nil
 	}
 	return &told

@@ -30,6 +30,9 @@ const (
 	// IsReady means that the package's own readiness programs (readiness in module-sdk)
 	// report ready. Packages without such programs don't have this condition.
 	IsReady Type = "IsReady"
+	// UpdateAllowed is False while the installed version stays although another one is desired.
+	// Otherwise it is missing.
+	UpdateAllowed Type = "UpdateAllowed"
 	// MaintenanceMode is True while the application is in maintenance.
 	MaintenanceMode Type = "MaintenanceMode"
 )
@@ -38,7 +41,7 @@ const (
 func Types() []Type {
 	return []Type{
 		Pending, RequirementsMet, ReadyOnFilesystem, Loaded, Configured, HooksProcessed, ManifestsApplied, Scaled,
-		IsReady, MaintenanceMode,
+		IsReady, UpdateAllowed, MaintenanceMode,
 	}
 }
 
@@ -48,6 +51,11 @@ const (
 	ReasonLoadFailed      = "LoadFailed"
 	ReasonDependencyCycle = "DependencyCycle"
 	ReasonSettingsInvalid = "SettingsInvalid"
+	// ReasonSettingsChanged of Configured is used while it is True, until the next commit.
+	ReasonSettingsChanged = "SettingsChanged"
+	// Reasons of UpdateAllowed, besides ExternalRequirementsUnmet. UpdateInstalled has the same.
+	ReasonWaitingWindow       = "WaitingWindow"
+	ReasonIncompatibleVersion = "IncompatibleVersion"
 	// ReasonNoRoom of Configured means that the settings would exceed the limit of the
 	// namespace.
 	ReasonNoRoom                   = "NamespaceSettingsLimit"

@@ -30,6 +30,8 @@ type Applied struct {
 	// Settings are the effective settings.
 	Settings map[string]any
 	URLs     []api.URL
+	// Ignored names the parts of the spec that had no effect.
+	Ignored []string
 }
 
 // Get returns a condition. It is Unknown if it was never reported.

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"slices"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -43,7 +44,7 @@ const (
 // Reported is the current state of the Application object.
 type Reported struct {
 	Conditions []metav1.Condition
-	// WantedVersion is spec.packageVersion. CurrentVersion is the version in
+	// WantedVersion is the target version. CurrentVersion is the version in
 	// status.currentVersion, already updated with the last commit. It is "" if nothing was
 	// ever applied.
 	WantedVersion, CurrentVersion string
@@ -102,7 +103,7 @@ func phaseOf(in Internal, told Reported) Phase {
 		return PhaseSuspended
 	case !installed:
 		return PhaseInstall
-	case told.WantedVersion != told.CurrentVersion:
+	case told.WantedVersion != told.CurrentVersion && !in.Failed(UpdateAllowed):
 		return PhaseUpdate
 	}
 	return PhaseReconcile
@@ -127,4 +128,11 @@ func order() []string {
 	return []string{
 		ExternalInstalled, ExternalUpdateInstalled, ExternalConfigurationApplied, ExternalScaled, ExternalManaged, ExternalReady,
 	}
+}
+
+// UpdateHasStarted reports whether the conditions of an Application show an update in progress.
+func UpdateHasStarted(conditions []metav1.Condition) bool {
+	c := Reported{Conditions: conditions}.get(ExternalUpdateInstalled)
+	waits := []string{ExternalPending, ExternalRequirementsUnmet, ReasonWaitingWindow, ReasonIncompatibleVersion}
+	return c != nil && c.Status == metav1.ConditionFalse && !slices.Contains(waits, c.Reason)
 }

@@ -69,16 +69,14 @@ func (j *judge) conditions() []metav1.Condition {
 	return j.said
 }
 
-// deleting sets all existing conditions to False.
+// deleting sets all conditions to False.
 func (j *judge) deleting() {
 	j.why = &finding{reason: ExternalDeleting, message: leaving(j.in)}
 	if f := blocker(j.in, installPipeline()); f != nil && f.failed {
 		j.why.message, j.why.failed = f.message, true
 	}
 	for _, external := range order() {
-		if j.told.get(external) != nil || external == ExternalInstalled || external == ExternalReady {
-			j.isFalse(external, j.why)
-		}
+		j.isFalse(external, j.why)
 	}
 }
 
@@ -185,6 +183,8 @@ func (j *judge) update() {
 	switch {
 	case j.phase == PhaseUpdate:
 		j.isFalse(ExternalUpdateInstalled, j.why)
+	case j.in.Failed(UpdateAllowed):
+		j.isFalse(ExternalUpdateInstalled, found(j.in.Get(UpdateAllowed)))
 	case j.told.get(ExternalUpdateInstalled) == nil:
 	case j.in.Is(ManifestsApplied) || j.told.is(ExternalUpdateInstalled):
 		j.isTrue(ExternalUpdateInstalled)
@@ -227,6 +227,9 @@ func (j *judge) managed() {
 	f := blocker(j.in, reconcileChain())
 	if f == nil {
 		f = progress(j.in, reconcileChain())
+	}
+	if f == nil && j.in.Is(MaintenanceMode) {
+		f = &finding{reason: j.in.Get(MaintenanceMode).Reason}
 	}
 	if f == nil {
 		f = workloads(j.in)

@@ -47,6 +47,9 @@ func found(c Condition) *finding {
 
 // progress returns the first step that a pipeline hasn't completed, or nil.
 func progress(in Internal, pipeline []Type) *finding {
+	if in.Get(Configured).Reason == ReasonSettingsChanged {
+		return &finding{reason: ReasonSettingsChanged, internal: Configured}
+	}
 	if c := in.Get(ManifestsApplied); c.IsApplying() {
 		return &finding{reason: ExternalApplyingManifests, message: c.Message, internal: ManifestsApplied}
 	}
@@ -106,7 +109,7 @@ func externalReason(c Condition) string {
 	case Configured:
 		return ExternalSettingsInvalid
 	case HooksProcessed:
-		if c.Reason == ReasonHookInitializationFailed {
+		if c.Reason == ReasonHookInitializationFailed || c.Reason == ReasonSyncHookFailed {
 			return ExternalHookInitializationFailed
 		}
 		return ExternalHookFailed
@@ -122,6 +125,8 @@ func externalReason(c Condition) string {
 		return ExternalReconciling
 	case IsReady:
 		return ExternalReconciling
+	case UpdateAllowed:
+		return c.Reason
 	case MaintenanceMode:
 	}
 	return string(c.Type)

@@ -76,6 +76,9 @@ func (s *Store) Commit(name string, a Applied) {
 		c := True(ManifestsApplied)
 		c.LastTransitionTime = s.clock.Now()
 		changed := i.set(c)
+		if i.Get(Configured).Reason == ReasonSettingsChanged {
+			changed = i.set(True(Configured))
+		}
 		if i.Applied != nil && reflect.DeepEqual(*i.Applied, a) {
 			return changed
 		}

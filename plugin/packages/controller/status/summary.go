@@ -8,6 +8,9 @@ import (
 
 // summary returns the state, the reason and a tip for the user.
 func (j *judge) summary() api.Summary {
+	if j.why == nil && j.in.Failed(UpdateAllowed) {
+		j.phase, j.why = PhaseUpdate, found(j.in.Get(UpdateAllowed))
+	}
 	if j.why == nil && j.phase == PhaseReconcile {
 		return api.Summary{State: api.StateReady}
 	}
@@ -38,6 +41,9 @@ func stateOf(phase Phase, f *finding) api.State {
 		}
 		return api.StateUpdating
 	case PhaseReconcile:
+		if f.reason == ReasonSettingsChanged {
+			return api.StateConfiguring
+		}
 		if f.reason == ExternalApplyingManifests {
 			return api.StateUpdating // in progress, not a failure
 		}
@@ -69,8 +75,12 @@ func (j *judge) message(state api.State, f *finding) string {
 // headOf returns the beginning of a message.
 func headOf(phase Phase, state api.State, f *finding) string {
 	switch f.reason {
-	case ExternalPending:
+	case ExternalPending, ReasonWaitingWindow:
 		return "It waits"
+	case ReasonIncompatibleVersion:
+		return "The package forbids this change"
+	case ReasonSettingsChanged:
+		return "New settings are being applied"
 	case ExternalRequirementsUnmet:
 		if phase == PhaseSuspended {
 			return "Its requirements are no longer met, so it is uninstalled"
@@ -127,7 +137,11 @@ func tipOf(phase Phase, f *finding) string {
 		return "Correct spec.settings; kubectl get applicationpackageversion -o yaml has the schema."
 	case ExternalHookInitializationFailed, ExternalHookFailed:
 		return "Mend what the hook says; kubectl tazuna packages snapshots shows what it sees. It is tried again."
-	case ExternalApplyingManifests:
+	case ReasonWaitingWindow:
+		return "Wait, or set the annotation " + api.AnnotationApplyNow + " to that version."
+	case ReasonIncompatibleVersion:
+		return "Set another spec.packageVersion. status.update.plan lists the steps of an upgrade."
+	case ExternalApplyingManifests, ReasonSettingsChanged:
 		return "Wait; kubectl tazuna packages status tells how far it has come and what it waits for."
 	case ExternalManifestsApplyFailed:
 		return "Look at the objects that are named, and at kubectl tazuna packages status; it is tried again."

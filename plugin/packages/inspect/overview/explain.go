@@ -57,7 +57,7 @@ func steps() []step {
 // is the command that the user runs, for use in advice.
 func Explain(o *report.Overview, program string) *report.Explanation {
 	name := api.InstanceName(o.Namespace, o.Name)
-	e := &report.Explanation{Name: name, State: o.State, Steps: []report.Step{}}
+	e := &report.Explanation{Name: name, State: o.State, Steps: []report.Step{}, Warnings: o.Warnings}
 	if !answered(o) {
 		e.Why = o.Message
 		e.Next = cmp.Or(o.Tip, fmt.Sprintf("Start a controller: %s packages controller", program))
@@ -85,6 +85,9 @@ func Explain(o *report.Overview, program string) *report.Explanation {
 		e.Why = o.Unmet
 	}
 	e.Next = next(o, e, stood, name, program)
+	if _, held := find(o.Conditions, string(status.UpdateAllowed)); held && e.Stands == "" {
+		e.Why, e.Next = o.Message, o.Tip
+	}
 	return e
 }
 

@@ -28,7 +28,7 @@ type Facts struct {
 func Of(f Facts, now time.Time) *report.Overview {
 	a := f.Application
 	o := &report.Overview{
-		ApplicationLine: report.LineOf(a, now), Maintenance: string(a.Spec.Maintenance), Without: f.Without,
+		ApplicationLine: report.LineOf(a, now), Maintenance: string(a.Spec.Maintenance), Without: f.Without, Warnings: slices.Clone(a.Status.Warnings),
 		URLs: []report.URL{}, Conditions: []report.Condition{}, Operations: []report.OperationNode{},
 		Queue: []report.QueuedTask{}, Hooks: []string{}, Events: f.Events,
 	}

@@ -77,6 +77,10 @@ func (p Platform) get(ctx context.Context, q question) (answer, error) {
 		value, err = p.snapshots(ctx, q, out.Stdout)
 	case queues:
 		value, err = p.queues(ctx, q, out.Stdout)
+	case converge:
+		value, err = p.convergence(ctx, q, out.Stdout)
+	case global:
+		value, err = globalOf(q, out.Stdout)
 	case nodes:
 		value, err = p.nodes(ctx, q, out.Stdout)
 	default:

@@ -360,3 +360,7 @@ func FuzzShapes(f *testing.F) {
 	}
 	f.Fuzz(checkShapes)
 }
+
+func (ours) Platform(context.Context) (map[string]any, error) {
+	return map[string]any{"proxy": map[string]any{"password": "hunter2"}}, nil
+}

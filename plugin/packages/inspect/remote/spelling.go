@@ -16,6 +16,8 @@ const (
 	snapshots topic = "packages/snapshots"
 	renders   topic = "packages/render"
 	queues    topic = "queues/dump"
+	converge  topic = "converge"
+	global    topic = "packages/global/dump"
 	nodes     topic = "scheduler/dump"
 )
 
@@ -36,7 +38,7 @@ func parseQuestion(path string, query url.Values) (q question, ok bool) {
 	}
 	q = question{topic: topic(path), name: query.Get("name"), show: query.Get("secrets") == "show"}
 	switch q.topic {
-	case dumps, queues, nodes:
+	case dumps, queues, nodes, converge, global:
 		return q, true
 	}
 	for _, t := range []topic{snapshots, renders} {
@@ -62,6 +64,10 @@ func (q question) spellings() [][]string {
 		return [][]string{newest, newer, {"queue", "list"}}
 	case nodes:
 		return [][]string{{"scheduler", "dump"}}
+	case converge:
+		return [][]string{{"converge", "-o", "json"}}
+	case global:
+		return [][]string{{"global", "dump"}}
 	case snapshots:
 		return [][]string{{"snapshots", q.name}}
 	case renders:

@@ -24,6 +24,8 @@ const (
 	deleteDependencyPrefix = "werf.io/delete-dependency-"
 	probesPrefix           = "werf.io/ignore-readiness-probe-fails-for-"
 	externalSuffix         = ".external-dependency.werf.io"
+	dependencySuffix       = ".dependency.werf.io"
+	referenceForm          = "APIVERSION:KIND[:NAMESPACE]:NAME"
 )
 
 // Entry describes an annotation.
@@ -42,21 +44,23 @@ const noLogs = "logs of Pods are not collected, as on the platform"
 func Catalogue() []Entry {
 	return []Entry{
 		{Name: WeightAnnotation, Values: "whole number (0)", Effect: "lower ones of a stage come first; beats helm.sh/hook-weight"},
-		{Name: deployDependencyPrefix + "*", Values: "state=ready|present[,name=][,namespace=][,kind=][,group=][,version=]", Effect: "objects of the release that come before, in the same stage"},
+		{Name: deployDependencyPrefix + "*", Values: "state=ready|present[,name=][,namespace=][,kind=][,group=][,version=]", Effect: "objects of the release that come first, in the same stage; the object then has no weight"},
 		{Name: deleteDependencyPrefix + "*", Values: "state=absent[,name=][,namespace=][,kind=][,group=][,version=]", Effect: "objects of the release that have to be gone before it is deleted"},
-		{Name: "*" + externalSuffix + "/resource", Values: "KIND[.VERSION.GROUP]/NAME", Effect: "an object of somebody else that has to be ready before"},
+		{Name: "*" + externalSuffix + "/resource", Values: "KIND[.VERSION.GROUP]/NAME", Effect: "an object outside the release that must exist first"},
 		{Name: "*" + externalSuffix + "/namespace", Values: "namespace (that of the release)", Effect: "where that object is"},
 		{Name: "*" + externalSuffix + "/name", Values: "name", Effect: "what that object is called, if /resource says only the kind"},
+		{Name: "*" + externalSuffix, Values: referenceForm, Effect: "the same in one annotation; the object then has no weight"},
+		{Name: "*" + dependencySuffix, Values: referenceForm, Effect: "a deploy dependency with state=present"},
 		{Name: OwnershipAnnotation, Values: "release, anyone", Effect: "what is anyone's is never deleted with the release"},
-		{Name: DeployOnAnnotation, Values: "list of [pre-|post-]install, upgrade, rollback, uninstall (install,upgrade,rollback)", Effect: "at which actions, and in which stage of them, it is deployed"},
+		{Name: DeployOnAnnotation, Values: "list of [pre-|post-]install, upgrade, rollback, delete or uninstall (install,upgrade,rollback)", Effect: "at which actions, and in which stage of them, it is deployed"},
 		{Name: DeletePolicyAnnotation, Values: "list of before-creation, before-creation-if-immutable (of Jobs), succeeded, failed", Effect: "when it is deleted; beats helm.sh/hook-delete-policy"},
 		{Name: ResourcePolicyAnnotation, Values: "list of skip-create, skip-update, skip-recreate, skip-delete, keep", Effect: "what is not done to it"},
 		{Name: HelmResourcePolicyAnnotation, Values: "keep", Effect: "never deleted, not as an orphan either"},
 		{Name: PropagationAnnotation, Values: "Foreground, Background, Orphan (Foreground)", Effect: "what becomes of its dependants when it is deleted"},
 		{Name: TerminationModeAnnotation, Values: "WaitUntilResourceReady, NonBlocking (WaitUntilResourceReady)", Effect: "whether it is waited for"},
 		{Name: FailModeAnnotation, Values: "FailWholeDeployProcessImmediately, IgnoreAndContinueDeployProcess, HopeUntilEndOfDeployProcess (FailWholeDeployProcessImmediately)", Effect: "what its failure means for the rest"},
-		{Name: FailuresAllowedAnnotation, Values: "whole number (no bound)", Effect: "how often containers of a replica may fail"},
-		{Name: NoActivityAnnotation, Values: "duration (no bound)", Effect: "how long nothing may change on it"},
+		{Name: FailuresAllowedAnnotation, Values: "whole number (1 for Deployments, StatefulSets and DaemonSets)", Effect: "how often containers of a replica may fail"},
+		{Name: NoActivityAnnotation, Values: "duration (4m; no limit for workloads, Jobs and Pods)", Effect: "how long nothing may change on it"},
 		{Name: probesPrefix + "*", Values: "duration", Without: "failures of readiness probes are never counted: an object that isn't ready is waited for"},
 		{Name: ReplicasAnnotation, Values: "whole number", Effect: "spec.replicas of a new object, which is left alone later"},
 		{Name: SensitiveAnnotation, Values: "true, false", Effect: "its values are hidden in what is shown"},

@@ -2,6 +2,7 @@ package nelm
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -85,8 +86,11 @@ func (a *annotations) dependency(key, prefix string, states ...string) Dependenc
 func (a *annotations) externals() []External {
 	var out []External
 	for _, key := range a.keys() {
+		if id, short := strings.CutSuffix(key, externalSuffix); short {
+			out = append(out, a.reference(key, id))
+		}
 		id, field, ok := strings.Cut(key, externalSuffix+"/")
-		if !ok || id == "" {
+		if !ok || id == "" || a.has(id+externalSuffix) {
 			continue
 		}
 		switch field {
@@ -107,16 +111,29 @@ func (a *annotations) external(key, id string) External {
 	if other := a.text(id + externalSuffix + "/name"); other != "" {
 		e.Name = other
 	}
-	parts := strings.SplitN(kind, ".", 3)
-	e.Kind = parts[0]
-	if len(parts) > 1 {
-		e.Version = parts[1]
-	}
-	if len(parts) > 2 {
-		e.Group = parts[2]
+	e.Kind, e.Group, _ = strings.Cut(kind, ".")
+	if version, group, _ := strings.Cut(e.Group, "."); apiVersion.MatchString(version) {
+		e.Version, e.Group = version, group
 	}
 	if e.Kind == "" || e.Name == "" || strings.Contains(e.Name, "/") {
 		a.fault(key, "wanted KIND[.VERSION.GROUP]/NAME; found %q", a.text(key))
+	}
+	return e
+}
+
+var apiVersion = regexp.MustCompile(`^v\d+((alpha|beta)\d+)?$`)
+
+// reference parses APIVERSION:KIND[:NAMESPACE]:NAME.
+func (a *annotations) reference(key, id string) External {
+	parts := strings.Split(a.text(key), ":")
+	gv, err := schema.ParseGroupVersion(parts[0])
+	if err != nil || len(parts) < 3 || len(parts) > 4 || slices.Contains(parts, "") {
+		a.fault(key, "wanted %s; found %q", referenceForm, a.text(key))
+		return External{}
+	}
+	e := External{ID: id, Group: gv.Group, Version: gv.Version, Kind: parts[1], Name: parts[len(parts)-1]}
+	if len(parts) == 4 {
+		e.Namespace = parts[2]
 	}
 	return e
 }

@@ -1,6 +1,7 @@
 package nelm
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 )
 
 // Read reads the annotations of an object that isn't a hook. The error names each
@@ -29,6 +31,7 @@ func Read(o object.Object) (Rules, error) {
 	if r.DeletePolicies == nil && isJob(o) {
 		r.DeletePolicies = []DeletePolicy{BeforeCreationIfImmutable}
 	}
+	r.completeFor(o)
 	return r, faultsOf(o, a.faults)
 }
 
@@ -60,7 +63,27 @@ func ReadHook(h chart.Hook) (Rules, error) {
 			}[p])
 		}
 	}
+	r.completeFor(h.Object)
 	return r, faultsOf(h.Object, a.faults)
+}
+
+// defaultIdle is Nelm's limit for an object that isn't ready and doesn't change.
+const defaultIdle = 4 * time.Minute
+
+// completeFor adds the rules that follow from the kind and the labels. As in Nelm, workloads fail
+// by their containers, and other objects by standing still.
+func (r *Rules) completeFor(o object.Object) {
+	switch o.Ref().GroupKind().String() {
+	case "Deployment.apps", "StatefulSet.apps", "DaemonSet.apps":
+		r.FailuresAllowed = cmp.Or(r.FailuresAllowed, new(1))
+	case "Job.batch", "Pod":
+	case "Secret":
+		if _, initial := o.Unstructured().GetLabels()[api.LabelInitialSecret]; initial {
+			r.ResourcePolicies = append(r.ResourcePolicies, SkipUpdate)
+		}
+	default:
+		r.Idle = cmp.Or(r.Idle, defaultIdle)
+	}
 }
 
 // momentOf maps a Helm event to a stage of an action. Test hooks never run.
@@ -122,6 +145,7 @@ func (a *annotations) rules() Rules {
 	}
 	a.word(SensitiveAnnotation, "true", "false")
 	a.byName(&r)
+	r.Weightless = r.Weightless || len(r.DeployAfter) > 0
 	return r
 }
 
@@ -135,6 +159,13 @@ func (a *annotations) byName(r *Rules) {
 			r.DeployAfter = append(r.DeployAfter, a.dependency(key, deployDependencyPrefix, "ready", "present"))
 		case strings.HasPrefix(key, deleteDependencyPrefix):
 			r.DeleteAfter = append(r.DeleteAfter, a.dependency(key, deleteDependencyPrefix, "absent"))
+		case strings.HasSuffix(key, externalSuffix):
+			r.Weightless = true
+		case strings.HasSuffix(key, dependencySuffix):
+			if id := strings.TrimSuffix(key, dependencySuffix); !a.has(deployDependencyPrefix + id) {
+				e := a.reference(key, id)
+				r.DeployAfter = append(r.DeployAfter, Dependency{ID: id, Group: e.Group, Version: e.Version, Kind: e.Kind, Namespace: e.Namespace, Name: e.Name})
+			}
 		case isNelms(key) && !known(key):
 			r.Warnings = append(r.Warnings, "annotation "+key+": "+unknownText)
 		}
@@ -151,13 +182,16 @@ func (a *annotations) moments() []Moment {
 				stage, action = s, rest
 			}
 		}
+		if action == "delete" {
+			action = string(Uninstall)
+		}
 		switch m := (Moment{Action(action), stage}); m.Action {
-		case Install, Upgrade, Rollback, Uninstall:
+		case Install, Upgrade, Rollback, Uninstall, Test:
 			if !slices.Contains(out, m) {
 				out = append(out, m)
 			}
 		default:
-			a.fault(DeployOnAnnotation, "wanted install, upgrade, rollback or uninstall, with pre- or post- or nothing before; found %q", word)
+			a.fault(DeployOnAnnotation, "wanted install, upgrade, rollback or delete, with pre- or post- or nothing before; found %q", word)
 		}
 	}
 	return out

@@ -10,11 +10,12 @@ import (
 // Action is an operation on a release.
 type Action string
 
-// The actions. Objects may name Rollback, but this program never runs one.
+// The actions. Objects may name Rollback and Test, but this program never runs these.
 const (
 	Install   Action = "install"
 	Upgrade   Action = "upgrade"
 	Rollback  Action = "rollback"
+	Test      Action = "test"
 	Uninstall Action = "uninstall"
 )
 
@@ -91,9 +92,11 @@ type Rules struct {
 	Ownership Ownership
 	// Weight orders the objects of a stage, lowest first.
 	Weight int
+	// Weightless means that only its dependencies order the object.
+	Weightless bool
 	// DeployAfter selects objects of the release that are deployed before this one.
 	// DeleteAfter selects those that must be deleted before it. External are objects
-	// outside the release that must be ready first.
+	// outside the release that must exist first.
 	DeployAfter, DeleteAfter []Dependency
 	External                 []External
 	DeletePolicies           []DeletePolicy
@@ -103,9 +106,9 @@ type Rules struct {
 	// NonBlocking means that the run doesn't wait until the object is ready.
 	NonBlocking bool
 	FailMode    FailMode
-	// FailuresAllowed is the limit per replica. It is nil without the annotation.
+	// FailuresAllowed is the limit per replica. It is nil for no limit.
 	FailuresAllowed *int
-	// Idle is the longest time without a change. It is 0 without the annotation.
+	// Idle is the longest time without a change. It is 0 for no limit.
 	Idle time.Duration
 	// ReplicasOnCreation is nil without the annotation.
 	ReplicasOnCreation *int64

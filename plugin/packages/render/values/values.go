@@ -9,13 +9,15 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
 )
 
 // Sources has the inputs for values, except the settings and the patches of hooks.
 type Sources struct {
-	Schemas schema.Set
+	Schemas     schema.Set
+	Conversions []bundle.Conversion
 	// Static is the content of the package's values.yaml, or nil.
 	Static map[string]any
 	// Catalogues lists the resources that the project offers, by kind of resource. It is nil if
@@ -31,10 +33,20 @@ type Change struct {
 	// NewVersion means that the version of the package has changed since then. Rules that
 	// compare with old settings are skipped. Immutable fields stay immutable.
 	NewVersion bool
+	// Format is the settingsVersion of the new settings, and AppliedFormat that of Applied. 0 is
+	// the latest.
+	Format, AppliedFormat int
 }
 
 // Settings returns the effective settings. Invalid settings are a *schema.InvalidError.
 func (s *Sources) Settings(ctx context.Context, given map[string]any, change Change) (map[string]any, error) {
+	given, err := s.convert(ctx, given, change.Format)
+	if err != nil {
+		return nil, err
+	}
+	if change.Applied, err = s.convertApplied(ctx, change); err != nil {
+		return nil, fmt.Errorf("settings of the last apply: %w", err)
+	}
 	of := s.Schemas.Settings
 	if of == nil {
 		if len(given) == 0 {

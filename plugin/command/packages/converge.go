@@ -1,0 +1,34 @@
+package packages
+
+import (
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+)
+
+func newConverge(env *Env) *cobra.Command {
+	o := &askOptions{}
+	cmd := &cobra.Command{
+		Use:   "converge",
+		Short: "List the packages that the controller still works on",
+		Long: `Lists the applications whose tasks run or fail, or that wait for a requirement.
+Deckhouse lists its modules instead. The command only reads, and doesn't wait.`,
+		Example: fmt.Sprintf("  %s packages converge -o jsonpath={.converged}", env.Name),
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			client, err := o.client(cmd.Context(), env)
+			if err != nil {
+				return err
+			}
+			c, err := client.Convergence(cmd.Context())
+			if err != nil {
+				return err
+			}
+			return o.print(env, c, func(p printers.Options) error { return printers.PackageConvergence(c, p) })
+		},
+	}
+	o.addFlags(cmd)
+	return cmd
+}

@@ -1,0 +1,39 @@
+package packages
+
+import (
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+)
+
+func newGlobal(env *Env) *cobra.Command {
+	o := &askOptions{}
+	dump := &cobra.Command{
+		Use:     "dump",
+		Short:   "Show the values that all packages share",
+		Long:    "Shows the values that templates see as .Platform. Deckhouse shows its global values.",
+		Example: fmt.Sprintf("  %s packages global dump", env.Name),
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			client, err := o.client(cmd.Context(), env)
+			if err != nil {
+				return err
+			}
+			g, err := client.Global(cmd.Context())
+			if err != nil {
+				return err
+			}
+			return o.print(env, g, func(p printers.Options) error { return printers.Structured(p.Out, "yaml", g) })
+		},
+	}
+	o.addFlags(dump)
+	cmd := &cobra.Command{
+		Use:   "global",
+		Short: "Look at the values of the platform",
+		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
+	cmd.AddCommand(dump)
+	return cmd
+}

@@ -1,0 +1,81 @@
+package api
+
+import (
+	"github.com/Masterminds/semver/v3"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// These are the modes of updates.
+const (
+	UpdateManual    = "Manual"
+	UpdateAutoPatch = "AutoPatch"
+	UpdateAuto      = "Auto"
+)
+
+// AnnotationApplyNow names a version that an Application installs outside its windows.
+const AnnotationApplyNow = "application.deckhouse.io/apply-now"
+
+// UpdatePolicy says which versions are installed automatically, and when.
+type UpdatePolicy struct {
+	// Mode is UpdateManual if it is empty.
+	Mode          string         `json:"mode,omitempty"`
+	Windows       []UpdateWindow `json:"windows,omitempty"`
+	BlockOnAlerts *BlockOnAlerts `json:"blockOnAlerts,omitempty"`
+}
+
+// Automatic reports whether the controller chooses versions. The policy may be nil.
+func (p *UpdatePolicy) Automatic() bool {
+	return p != nil && (p.Mode == UpdateAuto || p.Mode == UpdateAutoPatch)
+}
+
+// UpdateWindow is a time of day in UTC. Without days, it is daily.
+type UpdateWindow struct {
+	From string   `json:"from"`
+	To   string   `json:"to"`
+	Days []string `json:"days,omitempty"`
+}
+
+// BlockOnAlerts is accepted for Deckhouse's manifests, and has no effect.
+type BlockOnAlerts struct {
+	Enabled  bool   `json:"enabled,omitempty"`
+	Severity *int64 `json:"severity,omitempty"`
+}
+
+// UpdateStatus has the versions ahead of an Application.
+type UpdateStatus struct {
+	// Plan lists the steps to the highest reachable version, in every mode.
+	Plan []string `json:"plan,omitempty"`
+	// AutomaticVersion is the version that an automatic mode has chosen.
+	AutomaticVersion string `json:"automaticVersion,omitempty"`
+	// Notified is only set by Deckhouse.
+	Notified *Notified `json:"notified,omitempty"`
+}
+
+// Notified is an announced update.
+type Notified struct {
+	Version string      `json:"version"`
+	Time    metav1.Time `json:"time"`
+}
+
+// TargetVersion returns spec.packageVersion, or the automatic version if that is higher.
+func (a *Application) TargetVersion() string {
+	if u := a.Status.Update; u != nil && a.Spec.Update.Automatic() && IsHigher(u.AutomaticVersion, a.Spec.PackageVersion) {
+		return u.AutomaticVersion
+	}
+	return a.Spec.PackageVersion
+}
+
+// InstalledVersion returns the version of the last apply, or "".
+func (a *Application) InstalledVersion() string {
+	if c := a.Status.CurrentVersion; c != nil {
+		return c.Version
+	}
+	return ""
+}
+
+// IsHigher compares two versions. It returns false if one of them is invalid.
+func IsHigher(version, than string) bool {
+	a, errA := semver.NewVersion(version)
+	b, errB := semver.NewVersion(than)
+	return errA == nil && errB == nil && a.GreaterThan(b)
+}

@@ -1,0 +1,63 @@
+package admission
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/update"
+)
+
+// versionName returns the version that judges the settings. Automatic updates may have left
+// spec.packageVersion behind.
+func (j *judge) versionName() string {
+	if j.newVersion() || !j.New.Spec.Update.Automatic() {
+		return j.New.Spec.PackageVersion
+	}
+	if status.UpdateHasStarted(j.Old.Status.Conditions) {
+		return j.Old.TargetVersion()
+	}
+	return cmp.Or(j.Old.InstalledVersion(), j.New.Spec.PackageVersion)
+}
+
+func (j *judge) installedVersion(ctx context.Context) (*api.ApplicationPackageVersion, error) {
+	if j.Old == nil || j.Old.InstalledVersion() == "" {
+		return nil, nil
+	}
+	return j.Version(ctx, api.VersionName(j.Old.Spec.Repository(), j.Old.Spec.PackageName, j.Old.InstalledVersion()))
+}
+
+// compatible checks the change of the version, and the format of the settings.
+func (j *judge) compatible(version *api.ApplicationPackageVersion) Verdict {
+	s, latest := j.New.Spec, version.SettingsVersion()
+	out := Verdict{Warnings: update.Warnings(s.Update)}
+	switch format := max(s.SettingsVersion, 1); {
+	case format > latest:
+		return refused("spec.settingsVersion: wanted at most %d, found %d", latest, format)
+	case format < latest && s.Settings != nil:
+		out.Warnings = append(out.Warnings, fmt.Sprintf("spec.settings is read as settingsVersion %d and converted to %d", format, latest))
+	}
+	if j.installed == nil || j.installed.Spec.PackageName != s.PackageName || !j.newVersion() && j.Old.Spec.Update.Automatic() == s.Update.Automatic() {
+		return out
+	}
+	switch r := update.Check(update.VersionOf(j.installed), update.VersionOf(version)); {
+	case r.Declared:
+		return refused("spec.packageVersion: %s", r.Text)
+	case r.Text != "":
+		out.Warnings = append(out.Warnings, "the default rules of Deckhouse would refuse this: "+r.Text)
+	}
+	return out
+}
+
+func conversionsOf(v *api.ApplicationPackageVersion) []bundle.Conversion {
+	var out []bundle.Conversion
+	if s := v.Status.PackageSchemas; s != nil {
+		for _, c := range s.SettingsConversions {
+			out = append(out, bundle.Conversion(c))
+		}
+	}
+	return out
+}

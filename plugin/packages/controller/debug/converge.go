@@ -1,0 +1,62 @@
+package debug
+
+import (
+	"context"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/schedule"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+)
+
+// Convergence returns the packages that the controller still works on.
+func (c Client) Convergence(ctx context.Context) (*report.Convergence, error) {
+	return ask[report.Convergence](ctx, c, "converge", "")
+}
+
+// Global returns the values that all packages share.
+func (c Client) Global(ctx context.Context) (*report.Global, error) {
+	return ask[report.Global](ctx, c, "packages/global/dump", "")
+}
+
+func (s server) converge(_ context.Context, q question) (any, error) {
+	out, nodes, queues := map[string]report.Unconverged{}, s.Scheduler().Nodes, s.Queues("").Queues
+	for _, name := range s.Names() {
+		one := report.Unconverged{Order: schedule.ApplicationOrder}
+		switch node := nodes[name]; {
+		case len(queues[name].Tasks) > 0:
+			one.Error = maskOf(s, name, q.show).text(queues[name].Tasks[0].Error)
+		case node.Decision.Kind == schedule.Forbid:
+			one.WaitsFor = node.Decision.Message
+		default:
+			continue
+		}
+		out[name] = one
+	}
+	return report.Convergence{Converged: len(out) == 0, Packages: out}, nil
+}
+
+func (s server) global(ctx context.Context, q question) (any, error) {
+	values, err := s.Platform(ctx)
+	values = object.Object{Body: values}.DeepCopy().Body
+	if !q.show {
+		maskByName(values)
+	}
+	return report.Global{Values: values}, err
+}
+
+// maskByName masks the values whose keys sound secret. The platform's values have no schema.
+func maskByName(value any) {
+	switch v := value.(type) {
+	case map[string]any:
+		for key, item := range v {
+			if maskByName(item); object.SoundsSecret(key) {
+				v[key] = schema.Masked
+			}
+		}
+	case []any:
+		for _, item := range v {
+			maskByName(item)
+		}
+	}
+}

@@ -1,0 +1,69 @@
+package update
+
+import (
+	"slices"
+
+	"github.com/Masterminds/semver/v3"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
+)
+
+// Versions are the versions of one package in one repository, by name.
+type Versions map[string]Version
+
+// above lists the versions that a mode may install after start, the lowest first.
+func (all Versions) above(start, mode string) []Version {
+	var out []Version
+	for _, v := range all {
+		if !v.Installable || !api.IsHigher(v.Name, start) {
+			continue
+		}
+		if part, _ := distance(semver.MustParse(start), semver.MustParse(v.Name)); mode == api.UpdateAuto || part == "patches" {
+			out = append(out, v)
+		}
+	}
+	slices.SortFunc(out, func(a, b Version) int { return semver.MustParse(a.Name).Compare(semver.MustParse(b.Name)) })
+	return out
+}
+
+// Path lists the steps from start to the highest reachable version. Each step is as large as
+// possible.
+func (all Versions) Path(start, mode string) []string {
+	line := append([]Version{all[start]}, all.above(start, mode)...)
+	end, next := make([]int, len(line)), make([]int, len(line))
+	for i := range slices.Backward(line) {
+		end[i] = i
+		for j := len(line) - 1; j > i; j-- {
+			if end[j] > end[i] && Check(line[i], line[j]).Text == "" {
+				end[i], next[i] = end[j], j
+			}
+		}
+	}
+	var out []string
+	for i := next[0]; i > 0; i = next[i] {
+		out = append(out, line[i].Name)
+	}
+	return out
+}
+
+// Status returns status.update, or nil. An automatic mode keeps a chosen version until it is
+// installed, and only chooses the next one while the application is settled.
+func (all Versions) Status(app *api.Application, settled bool) *api.UpdateStatus {
+	at, out := app.InstalledVersion(), &api.UpdateStatus{}
+	if _, known := all[at]; !known {
+		return nil
+	}
+	if policy, old := app.Spec.Update, app.Status.Update; policy.Automatic() {
+		switch path := all.Path(at, policy.Mode); {
+		case old != nil && slices.ContainsFunc(all.above(at, policy.Mode), func(v Version) bool { return v.Name == old.AutomaticVersion }):
+			at = old.AutomaticVersion
+		case settled && len(path) > 0:
+			at = path[0]
+		}
+		out.AutomaticVersion = at
+	}
+	if out.Plan = all.Path(at, api.UpdateAuto); len(out.Plan) == 0 && out.AutomaticVersion == "" {
+		return nil
+	}
+	return out
+}

@@ -1,0 +1,53 @@
+package remote
+
+import (
+	"context"
+	"errors"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+)
+
+func (p Platform) convergence(ctx context.Context, q question, data []byte) (*report.Convergence, error) {
+	found, err := read(data)
+	if err != nil {
+		return nil, err
+	}
+	if found["converged"] == nil {
+		return nil, &shapeError{wanted: "converged"}
+	}
+	out, err := decode[report.Convergence](found)
+	if err != nil || q.show {
+		return out, err
+	}
+	held, err := p.all(ctx)
+	if err != nil {
+		return nil, hiddenError(err)
+	}
+	for name, one := range out.Packages {
+		if one.Error != "" && !held.holds(name) {
+			one.Error = withheld
+			out.Packages[name] = one
+		}
+	}
+	return clean(*out, held)
+}
+
+func globalOf(q question, data []byte) (*report.Global, error) {
+	found, err := read(data)
+	if err != nil {
+		return nil, err
+	}
+	if found == nil {
+		return nil, errors.New("this Deckhouse doesn't run its global module as a package")
+	}
+	info, err := under(found, "info")
+	if err != nil {
+		return nil, err
+	}
+	out, err := decode[report.Global](info)
+	if err != nil || q.show {
+		return out, err
+	}
+	out.Values = hideTexts(out.Values)
+	return clean(*out, &holdings{secrets: secretsIn(found)})
+}
