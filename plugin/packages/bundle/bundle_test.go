@@ -98,7 +98,7 @@ func TestReadTellsWhatIsIgnored(t *testing.T) {
 		"misspelt file names": {
 			map[string]string{
 				"hook/run": "", "template/a.yaml": "", "templates/a.yaml": "", "Chart.yml": "", "openapi/setting.yaml": "",
-				"openapi/doc-ru-settings.yaml": "", "openapi/conversions/v2.yaml": "", ".docs": "", "readme.txt": "", "image_digests.json": "",
+				"openapi/doc-ru-settings.yaml": "", "openapi/conversions/v2.yaml": "{version: 2, conversions: [.]}", ".docs": "", "readme.txt": "", "image_digests.json": "",
 			},
 			[]string{
 				"Chart.yml: warning: is used by nothing; did you mean Chart.yaml?",

@@ -73,7 +73,7 @@ func TestApplication(t *testing.T) {
 	d, _ := w.runtime.last(full)
 	assert.Equal(t, Desired{
 		Namespace: w.id, Name: "shop", Repository: w.id, Registry: api.RegistrySpec{Repo: w.root().Name(), Scheme: "http"},
-		Package: web, Version: "v1.0.0", Settings: map[string]any{"replicas": int64(2), "big": int64(9007199254740993)},
+		Package: web, Version: "v1.0.0", Format: 1, AppliedFormat: 1, Settings: map[string]any{"replicas": int64(2), "big": int64(9007199254740993)},
 	}, d)
 	app = eventually(w, app, state(api.StatePending))
 	assert.Equal(t, []string{api.FinalizerApplication}, app.Finalizers)

@@ -182,3 +182,5 @@ func TestVersionsAndACacheThatIsBehind(t *testing.T) {
 	_, err := r.Reconcile(t.Context(), reconcile.Request{NamespacedName: types.NamespacedName{Name: "main-web-v1.0.0"}})
 	require.NoError(t, err, "after a conflict nothing is done, otherwise the missing registry would be an error")
 }
+
+func (*behind) List(context.Context, client.ObjectList, ...client.ListOption) error { return nil }

@@ -223,7 +223,8 @@ func TestLoadBatch(t *testing.T) {
 	for mode, want := range map[string]string{
 		"crash": "hooks/batchhooks: is neither a batch binary nor a shell hook:\n" +
 			"hook hooks/batchhooks (hook list): exit code 2\n  panic: the registry is broken\n" +
-			"hook hooks/batchhooks (--config): exit code 1\n  {\"code\":1,\"message\":\"unknown flag or command\"}",
+			"hook hooks/batchhooks (--config): exit code 1\n  {\"code\":1,\"message\":\"unknown flag or command\"}\n" +
+			"hook hooks/batchhooks (hook config): exit code 2\n  panic: the registry is broken",
 		"empty":    "hooks/batchhooks: there are no hooks in it: hook hooks/batchhooks (hook config): exit code 1\n  {\"code\":1,\"message\":\"can not print configs: no hooks registered\"}",
 		"miscount": "hooks/batchhooks: hook list finds 4 hooks, hook config prints 3",
 	} {

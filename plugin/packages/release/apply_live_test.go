@@ -312,8 +312,8 @@ func TestFinalizerHoldsUninstall(t *testing.T) {
 	assert.Empty(t, w.history())
 }
 
-// TestDependencyAcrossStages: a dependency on an object of a later stage or with a higher
-// weight has no effect and causes a warning.
+// TestDependencyAcrossStages: a dependency on an object of a later stage has no effect and
+// causes a warning. A higher weight is no obstacle.
 func TestDependencyAcrossStages(t *testing.T) {
 	w := newWorld(t)
 	out := w.upgrade(configMap("d8a-shop-a", "werf.io/deploy-dependency-x: 'state=ready,kind=Job'") +
@@ -321,7 +321,7 @@ func TestDependencyAcrossStages(t *testing.T) {
 		job("d8a-shop-after", "helm.sh/hook: post-install", ""))
 	text := strings.Join(out.Warnings, "\n")
 	assert.Contains(t, text, "ConfigMap "+w.ns+"/d8a-shop-a: deploy-dependency-x has no effect: no other object of the same stage is meant")
-	assert.Contains(t, text, "ConfigMap "+w.ns+"/d8a-shop-b: deploy-dependency-x on ConfigMap "+w.ns+"/d8a-shop-c has no effect: that one comes later by its weight")
+	assert.NotContains(t, text, "d8a-shop-b")
 }
 
 // TestExternalDependency: several objects may depend on the same external object, and one
@@ -393,16 +393,14 @@ func TestNoSecretInProgressAndErrors(t *testing.T) {
 	assert.NotContains(t, latest(w.history()).Description, "hunter22")
 }
 
-// TestFirstCrashesDoNotFailTheApply: only failures-allowed-per-replica limits the number of
-// crashes.
-func TestFirstCrashesDoNotFailTheApply(t *testing.T) {
+func TestCrashLoopFailsUnlessMoreFailuresAreAllowed(t *testing.T) {
 	w := newWorld(t)
 	crashing := func(annotations, times string) string {
 		return strings.Replace(deployment("d8a-shop-web", annotations), "metadata: {labels: {app: d8a-shop-web}}",
 			`metadata: {labels: {app: d8a-shop-web}, annotations: {standin.tazuna.dev/restarts: "`+times+`", standin.tazuna.dev/ready-after: 4s}}`, 1)
 	}
-	w.upgrade(crashing("", "3"))
-	_, err := w.fail(crashing("werf.io/failures-allowed-per-replica: '1'", "4"))
+	w.upgrade(crashing("werf.io/failures-allowed-per-replica: '3'", "3"))
+	_, err := w.fail(crashing("", "4"))
 	assert.ErrorContains(t, err, "Deployment.apps "+w.ns+"/d8a-shop-web: its containers have failed ")
 	assert.ErrorContains(t, err, "and 1 are allowed")
 }

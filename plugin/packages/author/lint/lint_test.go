@@ -134,7 +134,7 @@ metadata:
 `,
 			want: []string{
 				at + `error: ConfigMap d8a-test-a: annotation helm.sh/resource-policy: wanted keep; found "kept" (annotations)`,
-				at + `error: ConfigMap d8a-test-a: annotation werf.io/deploy-on: wanted install, upgrade, rollback or uninstall, with pre- or post- or nothing before; found "later" (annotations)`,
+				at + `error: ConfigMap d8a-test-a: annotation werf.io/deploy-on: wanted install, upgrade, rollback or delete, with pre- or post- or nothing before; found "later" (annotations)`,
 				at + `warning: ConfigMap d8a-test-a: annotation werf.io/log-regex-for-main: it has no effect: logs of Pods are not collected, as on the platform (annotations)`,
 				at + `error: ConfigMap d8a-test-a: annotation werf.io/no-activity-timeout: wanted a time such as 90s or 1h; found "5 minutes" (annotations)`,
 				at + `warning: ConfigMap d8a-test-a: annotation werf.io/waight: it is not known and has no effect (annotations)`,

@@ -126,8 +126,8 @@ func TestExternalConditions(t *testing.T) {
 		"update: hook":                        {allGood(hook), toldUpdating(), "Installed=True(Installed) UpdateInstalled=False(HookFailed) ConfigurationApplied=False(HookFailed) Scaled=True(Scaled) Managed=False(HookFailed) Ready=False(HookFailed)"},
 		"suspended":                           {allGood(unmet), updated, "Installed=False(RequirementsUnmet) ConfigurationApplied=Unknown(RequirementsUnmet) Scaled=Unknown(RequirementsUnmet) Managed=Unknown(RequirementsUnmet) Ready=False(RequirementsUnmet)"},
 		"suspended, second report":            {allGood(unmet), afterOnce(allGood(unmet), updated), "Installed=False(RequirementsUnmet) ConfigurationApplied=Unknown(RequirementsUnmet) Scaled=Unknown(RequirementsUnmet) Managed=Unknown(RequirementsUnmet) Ready=False(RequirementsUnmet)"},
-		"deleting":                            {allGood(), deletingOf(toldReady()), "Installed=False(Deleting) ConfigurationApplied=False(Deleting) Scaled=False(Deleting) Managed=False(Deleting) Ready=False(Deleting)"},
-		"deletion before the installation":    {fresh(), deletingOf(toldFirst()), "Installed=False(Deleting) Ready=False(Deleting)"},
+		"deleting":                            {allGood(), deletingOf(toldReady()), "Installed=False(Deleting) UpdateInstalled=False(Deleting) ConfigurationApplied=False(Deleting) Scaled=False(Deleting) Managed=False(Deleting) Ready=False(Deleting)"},
+		"deletion before the installation":    {fresh(), deletingOf(toldFirst()), "Installed=False(Deleting) UpdateInstalled=False(Deleting) ConfigurationApplied=False(Deleting) Scaled=False(Deleting) Managed=False(Deleting) Ready=False(Deleting)"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			assert.Equal(t, c.want, show(Judge(c.in, c.told)))

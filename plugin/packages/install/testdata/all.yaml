@@ -57,6 +57,10 @@ spec:
       || !(''maintenance.deckhouse.io/no-resource-reconciliation'' in (request.operation
       == ''CREATE'' ? object : oldObject).metadata.labels)'
     name: not-in-maintenance
+  - expression: '!(request.operation == ''UPDATE'' && request.resource.resource ==
+      ''secrets'' && has(oldObject.metadata.labels) && ''packages.deckhouse.io/initial-secret''
+      in oldObject.metadata.labels)'
+    name: no-initial-secret
   matchConstraints:
     excludeResourceRules:
     - apiGroups:
@@ -130,6 +134,10 @@ spec:
       || !(''maintenance.deckhouse.io/no-resource-reconciliation'' in (request.operation
       == ''CREATE'' ? object : oldObject).metadata.labels)'
     name: not-in-maintenance
+  - expression: '!(request.operation == ''UPDATE'' && request.resource.resource ==
+      ''secrets'' && has(oldObject.metadata.labels) && ''packages.deckhouse.io/initial-secret''
+      in oldObject.metadata.labels)'
+    name: no-initial-secret
   - expression: '(request.operation == ''CREATE'' ? object : oldObject).metadata.name.startsWith(''d8a-'')'
     name: named-for-an-instance
   - expression: '!(request.operation == ''DELETE'' && request.resource.group == ''''

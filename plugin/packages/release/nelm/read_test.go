@@ -37,7 +37,7 @@ func TestNothingSaid(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, Rules{
 		On:        []Moment{{Install, Main}, {Upgrade, Main}, {Rollback, Main}},
-		Ownership: Release, Propagation: metav1.DeletePropagationForeground, FailMode: FailAtOnce,
+		Ownership: Release, Propagation: metav1.DeletePropagationForeground, FailMode: FailAtOnce, FailuresAllowed: new(1),
 	}, r)
 	r, err = Read(annotated("Job", nil))
 	require.NoError(t, err)
@@ -54,7 +54,9 @@ func TestEffects(t *testing.T) {
 		deployDependencyPrefix + "*": {"state=ready,kind=Deployment,name=db", func(r Rules, _ rules.Strategy) bool {
 			return r.DeployAfter[0] == Dependency{ID: "*", Ready: true, Kind: "Deployment", Name: "db"}
 		}},
-		deleteDependencyPrefix + "*": {"state=absent,group=apps", func(r Rules, _ rules.Strategy) bool { return r.DeleteAfter[0] == Dependency{ID: "*", Group: "apps"} }},
+		"*.dependency.werf.io":          {"apps/v1:Deployment:db", func(r Rules, _ rules.Strategy) bool { return r.DeployAfter[0].Name == "db" }},
+		"*.external-dependency.werf.io": {"v1:Secret:login", func(r Rules, _ rules.Strategy) bool { return r.External[0].Name == "login" }},
+		deleteDependencyPrefix + "*":    {"state=absent,group=apps", func(r Rules, _ rules.Strategy) bool { return r.DeleteAfter[0] == Dependency{ID: "*", Group: "apps"} }},
 		"*" + externalSuffix + "/resource": {"deployments.v1.apps/db", func(r Rules, _ rules.Strategy) bool {
 			return r.External[0] == External{ID: "*", Kind: "deployments", Version: "v1", Group: "apps", Name: "db"}
 		}},
@@ -75,7 +77,7 @@ func TestEffects(t *testing.T) {
 		ReplicasAnnotation:           {"2", func(_ Rules, s rules.Strategy) bool { return *s.ReplicasOnCreation == 2 }},
 	} {
 		a := map[string]string{key: test.value}
-		if strings.HasPrefix(key, "*") && !strings.HasSuffix(key, "/resource") {
+		if strings.HasPrefix(key, "*") && strings.HasSuffix(key, "/namespace") {
 			a["*"+externalSuffix+"/resource"] = "secret/db"
 		}
 		o := annotated("Deployment", a)

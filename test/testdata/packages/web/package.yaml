@@ -12,4 +12,6 @@ requirements:
 versionCompatibilityRules:
   upgrade:
     from: ">= 1.0"
-    allowSkipMinor: true
+    step: {patches: -1, minor: -1, major: -1}
+  downgrade:
+    step: {patches: -1, minor: -1, major: -1}

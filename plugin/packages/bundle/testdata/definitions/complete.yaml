@@ -41,5 +41,5 @@ licensing:
     ce: {available: true, enabledInBundles: [Default, Minimal]}
     se: {available: false}
 versionCompatibilityRules:
-  upgrade: {from: ">= 1.0", to: "< 3", allowSkipPatches: true, allowSkipMinor: true, allowSkipMajor: false}
-  downgrade: {to: ">= 1.1", maxRollback: 2}
+  upgrade: {from: ">= 1.0", step: {patches: -1, minor: 1, major: 0}}
+  downgrade: {step: {patches: -1, minor: 0, major: 0}}
