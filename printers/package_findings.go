@@ -1,7 +1,9 @@
 package printers
 
 import (
+	"cmp"
 	"fmt"
+	"strings"
 
 	"github.com/fatih/color"
 
@@ -12,13 +14,21 @@ import (
 // (RULE), followed by their number.
 func PackageFindings(f *report.Findings, o Options) error {
 	p := newPrinter(o)
+	var distinct []report.Finding
+	places := map[report.Finding][]string{}
 	for _, item := range f.Items {
-		place := item.Place()
-		if place == "" {
-			place = "package.yaml"
+		same := report.Finding{Severity: item.Severity, Rule: item.Rule, Text: item.Text}
+		if places[same] == nil {
+			distinct = append(distinct, same)
 		}
-		p.line(cleanCell(place), ": ", painted(p.severity(item.Severity), cleanCell(string(item.Severity))), ": ",
+		places[same] = append(places[same], cmp.Or(item.Place(), "package.yaml"))
+	}
+	for _, item := range distinct {
+		p.line(cleanCell(places[item][0]), ": ", painted(p.severity(item.Severity), cleanCell(string(item.Severity))), ": ",
 			cleanParagraph(item.Text, "    "), " ", painted(p.paint.comment, "("+cleanCell(item.Rule)+")"))
+		if others := places[item][1:]; len(others) > 0 {
+			p.line("    also in ", cleanCell(strings.Join(others, ", ")))
+		}
 	}
 	if len(f.Items) == 0 {
 		p.line(cleanCell(f.Package), ": nothing found")

@@ -71,9 +71,10 @@ func PackageInstance(i *report.Instance, o Options) error {
 	for _, u := range i.Status.URLs {
 		p.field("url", strings.TrimSpace(u.URL+"  "+u.Description))
 	}
+	p.packageNotes(nil, i.Warnings)
 	p.conditionTable(i.Status.Conditions, "")
 	p.list("hooks", i.Hooks)
-	p.list("images", digestLines(i.Digests))
+	p.list("images", pairLines(i.Digests))
 	for _, part := range []struct {
 		title string
 		value any
@@ -86,13 +87,14 @@ func PackageInstance(i *report.Instance, o Options) error {
 			return fmt.Errorf("print %s: %w", part.title, err)
 		}
 	}
+	p.list("origins of values", pairLines(i.Origins))
 	return p.flush()
 }
 
-func digestLines(digests map[string]string) []string {
+func pairLines(pairs map[string]string) []string {
 	var lines []string
-	for _, name := range slices.Sorted(maps.Keys(digests)) {
-		lines = append(lines, name+": "+digests[name])
+	for _, name := range slices.Sorted(maps.Keys(pairs)) {
+		lines = append(lines, name+": "+pairs[name])
 	}
 	return lines
 }

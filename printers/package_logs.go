@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
@@ -57,4 +58,23 @@ func logValue(text string) string {
 		return strconv.Quote(text)
 	}
 	return cleanCell(text)
+}
+
+// PackageTimeline prints log lines with the time of day, and indents the output of hooks.
+func PackageTimeline(lines []report.LogLine, o Options) error {
+	p := newPrinter(o)
+	for _, l := range lines {
+		if at, err := time.Parse(time.RFC3339, l.Time); err == nil {
+			l.Time = at.Format(time.TimeOnly)
+		}
+		if l.Source != controllerSource {
+			p.line(cleanCell(l.Time), "   ", painted(p.paint.comment, cleanCell(l.Source)+"| "), cleanCell(l.Message))
+			continue
+		}
+		if l.Level == "INFO" {
+			l.Level = ""
+		}
+		p.logLine(l)
+	}
+	return p.flush()
 }

@@ -24,6 +24,13 @@ func Applications(all *report.Applications, o Options) error {
 		return p.flush()
 	}
 	t.print(p)
+	for _, a := range all.Items {
+		if len(a.Running)+len(a.Warnings) > 0 {
+			p.part()
+			p.line(painted(p.paint.header, cleanCell(a.Namespace+"."+a.Name)))
+			p.packageNotes(a.Running, a.Warnings)
+		}
+	}
 	return p.flush()
 }
 
@@ -52,7 +59,7 @@ func PackageOverview(v *report.Overview, o Options) error {
 	for _, u := range v.URLs {
 		p.field("url", strings.TrimSpace(u.URL+"  "+u.Description))
 	}
-	p.packageWarnings(v.Warnings)
+	p.packageNotes(v.Running, v.Warnings)
 	for _, w := range v.Without {
 		p.line("  ", painted(p.paint.warn, "not shown: "), cleanParagraph(w, "    "))
 	}
@@ -67,7 +74,10 @@ func PackageOverview(v *report.Overview, o Options) error {
 	return p.flush()
 }
 
-func (p *printer) packageWarnings(warnings []string) {
+func (p *printer) packageNotes(running, warnings []string) {
+	for _, text := range running {
+		p.line("  now: ", cleanCell(text))
+	}
 	for _, w := range warnings {
 		p.line("  ", painted(p.paint.warn, "warning: "), cleanParagraph(w, "    "))
 	}
@@ -213,7 +223,12 @@ func (p *printer) hookTable(v *report.Overview) {
 func (p *printer) queueTable(tasks []report.QueuedTask, told string) {
 	t := &table{header: []string{"QUEUE", "TASK", "SINCE", "NEXT TRY", "ERROR"}}
 	var more []paragraph
-	for _, task := range tasks {
+	for i := 0; i < len(tasks); i++ {
+		task := tasks[i]
+		if n := repeats(tasks[i:], func(t report.QueuedTask) report.Task { return t.Task }); n > 0 {
+			task.Name += fmt.Sprintf(" and %d more", n)
+			i += n
+		}
 		try := task.NextRetry
 		if task.Error == "" {
 			try = ""
@@ -257,8 +272,8 @@ func PackageExplanation(e *report.Explanation, o Options) error {
 	p := newPrinter(o)
 	state := p.state(e.State)
 	p.line(painted(p.paint.header, cleanCell(e.Name)), "  ", painted(state.color, state.text))
+	p.packageNotes(e.Running, e.Warnings)
 	p.steps(e.Steps, e.Why, e.Next)
-	p.packageWarnings(e.Warnings)
 	return p.flush()
 }
 

@@ -19,13 +19,31 @@ func PackageQueues(q *report.Queues, o Options) error {
 			active++
 		}
 		tasks += queue.Length
-		for _, t := range queue.Tasks {
+		for i := 0; i < len(queue.Tasks); i++ {
+			t := queue.Tasks[i]
+			if n := repeats(queue.Tasks[i:], func(t report.Task) report.Task { return t }); n > 0 {
+				t.Name += fmt.Sprintf(" and %d more", n)
+				i += n
+			}
 			p.line(fmt.Sprintf("  %d. %s (enqueued %s, next retry %s)", t.Index, cleanCell(t.Name), cleanCell(t.Enqueued), cleanCell(t.NextRetry)))
+			if t.Running != nil {
+				p.line("     now: ", cleanCell(t.Running.String()))
+			}
 			if t.Error != "" {
 				p.line("     ", painted(p.paint.bad, "error: "), cleanParagraph(t.Error, "       "))
 			}
 		}
 	}
 	p.line(fmt.Sprintf("Summary: %d queue(s), %d active, %d task(s).", len(q.Queues), active, tasks))
+	p.packageNotes(nil, q.Warnings)
 	return p.flush()
+}
+
+// repeats counts the waiting tasks that follow the first one and have its name.
+func repeats[T any](all []T, task func(T) report.Task) int {
+	first, n := task(all[0]), 0
+	for first.Index > 1 && n+1 < len(all) && task(all[n+1]).Name == first.Name && task(all[n+1]).Index > 1 {
+		n++
+	}
+	return n
 }

@@ -119,6 +119,9 @@ func newNeedles(values [][]byte) *needles {
 	n := &needles{long: map[string][]string{}}
 	seen, common := map[string]bool{}, commonWords()
 	for _, value := range values {
+		if string(value) == "<value not shown>" { // from output that was masked before
+			continue
+		}
 		for _, secret := range append(piecesOf(string(value), common), string(value), strings.TrimSpace(string(value))) {
 			if secret == "" || seen[secret] {
 				continue

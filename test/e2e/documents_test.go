@@ -274,8 +274,11 @@ func (b *sandbox) shell(t *testing.T, script string) (string, int) {
 	out, err := shell.CombinedOutput()
 	code, err := exitCode(err)
 	require.NoError(t, err)
-	return string(out), code
+	return hookProgress.ReplaceAllString(string(out), ""), code
 }
+
+// hookProgress matches the lines that a hook prints twice on a slow machine.
+var hookProgress = regexp.MustCompile(`(?m)^\d\d:\d\d:\d\d   hooks/.*\n`)
 
 func TestCommandsOf(t *testing.T) {
 	assert.Equal(t, []string{"a # x", "b |\n  c", "d \\\n  e"}, commandsOf("a # x\n\n# no\nb |\n  c\nd \\\n  e\n"))

@@ -53,11 +53,12 @@ var mayImport = map[string][]string{
 	"plugin/run/hooks":     {"plugin/object", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply"},
 	"plugin/run/rollback":  {"plugin/object", "plugin/state", "plugin/plan"},
 	// Application packages. Each package only uses those in its list.
-	"plugin/packages/api":    {},
-	"plugin/packages/report": {"plugin/packages/api"},
-	"plugin/packages/bundle": {"plugin/object", "plugin/build/registry"},
-	"plugin/packages/hook":   {"plugin/object", "plugin/cluster", "plugin/packages/bundle"},
-	"plugin/packages/render": {"plugin/object", "plugin/build/chart", "plugin/packages/api", "plugin/packages/bundle", "plugin/packages/hook"},
+	"plugin/packages/api":       {},
+	"plugin/packages/report":    {"plugin/packages/api"},
+	"plugin/packages/bundle":    {"plugin/object", "plugin/build/registry"},
+	"plugin/packages/hook":      {"plugin/object", "plugin/cluster", "plugin/packages/bundle"},
+	"plugin/packages/render":    {"plugin/object", "plugin/build/chart", "plugin/packages/api", "plugin/packages/bundle", "plugin/packages/hook"},
+	"plugin/packages/recording": {"plugin/object", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/render"},
 	"plugin/packages/release": {
 		"plugin/object", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply", "plugin/readiness", "plugin/expression", "plugin/packages/api", "plugin/packages/hook",
 	},
@@ -65,7 +66,7 @@ var mayImport = map[string][]string{
 		"plugin/object", "plugin/build", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/render", "plugin/packages/release",
 	},
 	"plugin/packages/controller": {
-		"plugin/object", "plugin/cluster", "plugin/plan", "plugin/readiness", "plugin/build", "plugin/packages/api", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/render", "plugin/packages/release",
+		"plugin/object", "plugin/cluster", "plugin/plan", "plugin/readiness", "plugin/build", "plugin/packages/recording", "plugin/packages/api", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/render", "plugin/packages/release",
 	},
 	"plugin/packages/inspect": {
 		"plugin/object", "plugin/cluster", "plugin/readiness", "plugin/packages/api", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/controller",

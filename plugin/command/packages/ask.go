@@ -55,6 +55,16 @@ func (o *askOptions) client(ctx context.Context, env *Env) (debug.Client, error)
 	return debug.Client{Transport: transport, Secrets: o.secrets}, err
 }
 
+// about returns the full name of an application, and a client for its controller.
+func (o *askOptions) about(ctx context.Context, env *Env, text string) (string, debug.Client, error) {
+	name, err := instanceName(env, text)
+	if err != nil {
+		return "", debug.Client{}, err
+	}
+	client, err := o.client(ctx, env)
+	return name, client, err
+}
+
 // transport finds the controller that answers.
 func (o *askOptions) transport(ctx context.Context, env *Env) (debug.Transport, error) {
 	way, err := remote.ParseWay(o.via)

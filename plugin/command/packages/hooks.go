@@ -1,9 +1,12 @@
 package packages
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -16,6 +19,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render/values"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
@@ -27,7 +31,7 @@ func newHooks(env *Env) *cobra.Command {
 		Args:  cobra.NoArgs,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	cmd.AddCommand(newHooksList(env), newHooksRun(env))
+	cmd.AddCommand(newHooksList(env), newHooksRun(env), newHooksRuns(env), newHooksReplay(env))
 	return cmd
 }
 
@@ -139,6 +143,8 @@ type hooksRunOptions struct {
 	hooks     hookOptions
 	snapshots string
 	binding   string
+	values    string
+	events    []string
 	output    string
 }
 
@@ -173,6 +179,8 @@ The limits of settings.executionMinInterval don't hold here.`,
 	f := cmd.Flags()
 	f.StringVar(&o.snapshots, "snapshots", "", "A file with objects as kubectl reads them, or with snapshots as \"packages snapshots\" prints them; - is standard input (default: no objects)")
 	f.StringVar(&o.binding, "binding", "", "Only this stage, schedule or kubernetes binding")
+	f.StringVar(&o.values, "values", "", "File with values that earlier hooks have set")
+	f.StringArrayVar(&o.events, "event", nil, "Play an event after the other runs: Added=FILE, Modified=FILE or Deleted=FILE; can be repeated")
 	completeFlag(cmd, "binding", completeBinding)
 	f.StringVarP(&o.output, "output", "o", "", outputUsage)
 	_ = cmd.MarkFlagFilename("snapshots", "yaml", "yml", "json") // only fails if the flag doesn't exist
@@ -180,6 +188,10 @@ The limits of settings.executionMinInterval don't hold here.`,
 }
 
 func (o *hooksRunOptions) run(ctx context.Context, env *Env, ids []string) error {
+	events, err := o.readEvents(env)
+	if err != nil {
+		return err
+	}
 	p, err := o.of.open(ctx, env)
 	if err != nil {
 		return err
@@ -209,6 +221,9 @@ func (o *hooksRunOptions) run(ctx context.Context, env *Env, ids []string) error
 		return err
 	}
 	runs, err := hooks.Run(ctx, phases)
+	if err == nil {
+		err = hooks.Play(ctx, runs, events, trial.Selected(ids, o.binding))
+	}
 	if err != nil {
 		return err
 	}
@@ -218,26 +233,67 @@ func (o *hooksRunOptions) run(ctx context.Context, env *Env, ids []string) error
 	return o.print(env, runs)
 }
 
+func (o *hooksRunOptions) readEvents(env *Env) ([]offline.Event, error) {
+	var all []offline.Event
+	for _, text := range o.events {
+		of, file, _ := strings.Cut(text, "=")
+		if file == "" || !slices.Contains([]binding.Event{binding.Added, binding.Modified, binding.Deleted}, binding.Event(of)) {
+			return nil, fmt.Errorf("--event: wanted Added=FILE, Modified=FILE or Deleted=FILE, found %q", text)
+		}
+		data, err := env.readInput("--event", file)
+		if err != nil {
+			return nil, err
+		}
+		events, err := offline.ReadEvents(binding.Event(of), data, file, cmp.Or(env.Namespace(), "default"))
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, events...)
+	}
+	return all, nil
+}
+
+// progressOf returns a function that prints the lines of a slow hook to stderr. A fast hook
+// prints nothing there, because its report follows at once.
+func (e *Env) progressOf(id string) func(hook.Line) {
+	slow := false
+	return func(l hook.Line) {
+		if slow = slow || l.Early; slow {
+			e.note("%s   %s| %s", l.Time.UTC().Format(time.TimeOnly), id, l.Text)
+		}
+	}
+}
+
 // trial creates the simulated environment in which the hooks run.
 func (o *hooksRunOptions) trial(ctx context.Context, env *Env, p *render.Prepared, set *hook.Set, l hook.Loader) (*trial.Hooks, error) {
 	var data []byte
 	if o.snapshots != "" {
 		var err error
-		if data, err = env.readFile(o.snapshots); err != nil {
-			return nil, fmt.Errorf("--snapshots: %w", err)
+		if data, err = env.readInput("--snapshots", o.snapshots); err != nil {
+			return nil, err
 		}
 	}
 	cluster, err := offline.Load(ctx, set, data, o.snapshots, l.Instance.Namespace)
 	if err != nil {
 		return nil, err
 	}
+	given, err := env.readMapping("--values", o.values)
+	if err != nil {
+		return nil, err
+	}
 	hooks := &trial.Hooks{
+		Output: env.progressOf, Given: given,
 		Package: p.Bundle.Definition.Name,
 		Runner:  &hook.Runner{Instance: l.Instance, Namespaces: l.Namespaces, Env: l.Env, Limits: l.Limits},
 		Cluster: cluster, Settings: p.Settings, Values: p.Values, Schemas: p.Sources.Schemas, Guessed: p.Guessed, Masker: o.in.masker(),
 	}
 	hooks.CheckValues = func(values map[string]any) error {
 		return p.Sources.Check(ctx, values, schema.Check{Old: hooks.Values})
+	}
+	if given != nil {
+		if err := hooks.CheckValues(values.Merge(p.Values, given)); err != nil {
+			return nil, fmt.Errorf("--values %s: %w", o.values, err)
+		}
 	}
 	return hooks, nil
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/lint"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
@@ -47,32 +48,40 @@ there is an error; with --strict also if there is a warning. The hooks are run, 
 	return cmd
 }
 
-func (o *lintOptions) run(ctx context.Context, env *Env) error {
+func (o *lintOptions) inspect(ctx context.Context, env *Env) (*report.Findings, error) {
 	p, findings, err := o.open(ctx, env)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer env.close(p)
 	settings, err := o.in.read(env)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	request, err := o.platform.request(env, &o.of)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	loader, err := o.hooks.loader(env, &o.of)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	result, err := lint.Inspect(ctx, p.Bundle, lint.Inspection{
 		Dir: p.Dir, Findings: findings, Settings: settings, Loader: loader, Request: request,
 	})
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if result.Package == "" {
 		result.Package = o.of.bundle
+	}
+	return result, nil
+}
+
+func (o *lintOptions) run(ctx context.Context, env *Env) error {
+	result, err := o.inspect(ctx, env)
+	if err != nil {
+		return err
 	}
 	err = env.print(o.output, result, func(to printers.Options) error { return printers.PackageFindings(result, to) })
 	if err != nil {

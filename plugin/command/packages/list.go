@@ -3,32 +3,37 @@ package packages
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/objects"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/overview"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/remote"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
 func newList(env *Env) *cobra.Command {
-	all, output := false, ""
+	all, o := false, &askOptions{}
 	cmd := &cobra.Command{
 		Use:     "list",
 		Aliases: []string{"ls"},
 		Short:   "List the applications of a namespace or of the cluster",
-		Long: `Lists Applications: package, wanted and installed version, and state. Only the cluster
-is asked, no controller.`,
+		Long: `Lists Applications: package, wanted and installed version, and state. If a controller
+answers, running hooks and warnings follow the table.`,
 		Example: fmt.Sprintf("  %[1]s packages list -A", env.Name),
 		Args:    cobra.NoArgs,
-		RunE:    func(cmd *cobra.Command, _ []string) error { return list(cmd.Context(), env, all, output) },
+		RunE:    func(cmd *cobra.Command, _ []string) error { return o.list(cmd.Context(), env, all) },
 	}
 	cmd.Flags().BoolVarP(&all, "all-namespaces", "A", false, "Those of all namespaces")
-	cmd.Flags().StringVarP(&output, "output", "o", "", outputUsage)
+	cmd.Flags().StringVarP(&o.output, "output", "o", "", outputUsage)
+	o.addWayFlags(cmd)
 	return cmd
 }
 
-func list(ctx context.Context, env *Env, all bool, output string) error {
+func (o *askOptions) list(ctx context.Context, env *Env, all bool) error {
 	apps, err := findApplications(ctx, env)
 	if err != nil {
 		return err
@@ -42,10 +47,39 @@ func list(ctx context.Context, env *Env, all bool, output string) error {
 		return err
 	}
 	lines := &report.Applications{Items: []report.ApplicationLine{}}
-	for _, a := range found {
-		lines.Items = append(lines.Items, report.LineOf(a, env.Now()))
+	instances, queues, err := o.everything(ctx, env)
+	if err != nil && len(found) > 0 {
+		if why := (remote.Finder{Client: apps.Client, SystemNamespace: o.systemNamespace}).Unattended(ctx, err, env.Now()); why != "" {
+			env.warn(why)
+		} else if o.given() {
+			env.warn("running hooks aren't shown: " + err.Error())
+		}
 	}
-	return env.print(output, lines, func(p printers.Options) error { return printers.Applications(lines, p) })
+	for _, a := range found {
+		f := overview.Facts{Application: a, Queues: queues, Instance: new(instances[api.InstanceName(a.Namespace, a.Name)])}
+		lines.Items = append(lines.Items, overview.Line(f, env.Now()))
+	}
+	return env.print(o.output, lines, func(p printers.Options) error { return printers.Applications(lines, p) })
+}
+
+// glance limits questions whose answers only add to the output.
+const glance = 5 * time.Second
+
+// everything returns the applications and queues of the controller. It doesn't ask Deckhouse,
+// which reports neither running hooks nor warnings.
+func (o *askOptions) everything(ctx context.Context, env *Env) (map[string]report.Instance, *report.Queues, error) {
+	ctx, cancel := context.WithTimeout(ctx, glance)
+	defer cancel()
+	client, err := o.client(ctx, env)
+	if _, deckhouse := client.Transport.(remote.Platform); deckhouse || err != nil {
+		return nil, nil, err
+	}
+	all, err := client.Instances(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	queues, err := client.Queues(ctx, "")
+	return all.Apps, queues, err
 }
 
 // findApplications connects to the cluster and finds its Applications.

@@ -99,7 +99,7 @@ func (o *logsOptions) run(ctx context.Context, env *Env, text string) error {
 	if err := o.print(env, logs); err != nil || !o.follow {
 		return err
 	}
-	return o.goOn(ctx, env, client, name, logs.Next)
+	return followLines(ctx, env, client, name, logs.Next, o.print)
 }
 
 // printWorkloads prints the logs of the application's Pods.
@@ -118,8 +118,8 @@ func (o *logsOptions) printWorkloads(ctx context.Context, env *Env, name string)
 	return o.print(env, lines)
 }
 
-// goOn prints new lines until the context ends.
-func (o *logsOptions) goOn(ctx context.Context, env *Env, client debug.Client, name string, after uint64) error {
+// followLines prints new lines until the context ends.
+func followLines(ctx context.Context, env *Env, client debug.Client, name string, after uint64, show func(*Env, *report.Logs) error) error {
 	for {
 		logs, err := client.Logs(ctx, name, journal.Query{After: after}, followWait)
 		switch {
@@ -133,7 +133,7 @@ func (o *logsOptions) goOn(ctx context.Context, env *Env, client debug.Client, n
 		if logs.Missed {
 			env.warn("lines that came too fast are not shown")
 		}
-		if err := o.print(env, logs); err != nil {
+		if err := show(env, logs); err != nil {
 			return err
 		}
 		after = logs.Next

@@ -1,10 +1,12 @@
 package packages
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"io"
 	"os"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -51,14 +53,31 @@ func (o *inputOptions) masker() object.Masker {
 
 // read returns the settings from the file, or nil if there is none.
 func (o *inputOptions) read(env *Env) (map[string]any, error) {
-	if o.settings == "" {
+	return env.readMapping("--settings", o.settings)
+}
+
+// readMapping returns the mapping in the file of a flag, or nil if the flag isn't set.
+func (e *Env) readMapping(flag, path string) (map[string]any, error) {
+	if path == "" {
 		return nil, nil
 	}
-	data, err := env.readFile(o.settings)
+	data, err := e.readInput(flag, path)
 	if err != nil {
-		return nil, fmt.Errorf("--settings: %w", err)
+		return nil, err
 	}
-	return parseMapping(data, "--settings "+o.settings)
+	return parseMapping(data, flag+" "+path)
+}
+
+// readInput reads the file of a flag. It warns if the file is masked output of another command.
+func (e *Env) readInput(flag, path string) ([]byte, error) {
+	data, err := e.readFile(path)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", flag, err)
+	}
+	if bytes.Contains(data, []byte(strings.Trim(schema.Masked, "<>"))) { // JSON escapes the brackets
+		e.warn(fmt.Sprintf(`%s has masked values, which are used as text. Save it with --show-secrets, or use "packages hooks replay"`, path))
+	}
+	return data, nil
 }
 
 // readFile reads a file, or standard input for "-".

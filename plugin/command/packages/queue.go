@@ -3,10 +3,14 @@ package packages
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/overview"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/remote"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
@@ -66,8 +70,32 @@ func (o *queueOptions) run(ctx context.Context, env *Env, args []string) error {
 		if err != nil {
 			return answer{}, held(ctx, env, name, err)
 		}
-		return answer{all.Shape(), func() error {
+		all.Warnings = o.warnings(ctx, env, client, name)
+		return answer{all.Shape() + strings.Join(all.Warnings, "\n"), func() error {
 			return o.ask.print(env, all, func(p printers.Options) error { return printers.PackageQueues(all, p) })
 		}}, nil
 	})
+}
+
+// warnings returns the warnings of one application, as far as they are available. The
+// queues are useful without them, for example while the API server is down.
+func (o *queueOptions) warnings(ctx context.Context, env *Env, client debug.Client, name string) []string {
+	if _, deckhouse := client.Transport.(remote.Platform); deckhouse || name == "" {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, glance)
+	defer cancel()
+	i, err := client.Instance(ctx, name)
+	if err != nil {
+		return nil
+	}
+	if o.ask.socket != "" { // the socket may belong to another cluster
+		return i.Warnings
+	}
+	if apps, err := findApplications(ctx, env); err == nil {
+		if app, err := apps.Get(ctx, name); err == nil {
+			return overview.Line(overview.Facts{Application: app, Instance: i}, env.Now()).Warnings
+		}
+	}
+	return i.Warnings
 }

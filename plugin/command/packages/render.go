@@ -74,20 +74,7 @@ Either way secret values are masked.`,
 
 // running asks the controller for the objects of an application.
 func (o *renderOptions) running(cmd *cobra.Command, env *Env, text string) error {
-	asked := []string{"socket", "show-secrets", "output"}
-	var other error
-	cmd.Flags().Visit(func(f *pflag.Flag) {
-		if !slices.Contains(asked, f.Name) && cmd.InheritedFlags().Lookup(f.Name) == nil {
-			other = fmt.Errorf("--%s is for a package; %q is taken for the name of an application (a package is given with --bundle)", f.Name, text)
-		}
-	})
-	if other != nil {
-		return other
-	}
-	name, err := instanceName(env, text)
-	if err != nil && source.IsDirectory(text) {
-		return fmt.Errorf("%q is a directory: a package is given with --bundle", text)
-	}
+	name, err := runningName(cmd, env, text)
 	if err != nil {
 		return err
 	}
@@ -152,4 +139,23 @@ func (o *renderOptions) print(env *Env, objects []object.Object) error {
 		return printers.IgnoreClosed(printers.Structured(env.Out, o.output, list))
 	}
 	return writeObjects(env.Out, objects)
+}
+
+// runningName returns the application that an argument names. It refuses flags for packages.
+func runningName(cmd *cobra.Command, env *Env, text string) (string, error) {
+	asked := []string{"socket", "via", "system-namespace", "show-secrets", "settings-only", "output"}
+	var other error
+	cmd.Flags().Visit(func(f *pflag.Flag) {
+		if !slices.Contains(asked, f.Name) && cmd.InheritedFlags().Lookup(f.Name) == nil {
+			other = fmt.Errorf("--%s is for a package; %q is taken for the name of an application (a package is given with --bundle)", f.Name, text)
+		}
+	})
+	if other != nil {
+		return "", other
+	}
+	name, err := instanceName(env, text)
+	if err != nil && source.IsDirectory(text) {
+		return "", fmt.Errorf("%q is a directory: a package is given with --bundle", text)
+	}
+	return name, err
 }

@@ -1,6 +1,7 @@
 package packages
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -28,7 +29,7 @@ runs applications. See docs/packages.md.`,
 	}
 	cmd.AddCommand(
 		newInit(env), newLint(env), newRender(env), newValues(env), newHooks(env),
-		newBuild(env), newPush(env),
+		newBuild(env), newPush(env), newDev(env), newFollow(env), newRetry(env), newScan(env),
 		newController(env), newInstall(env), newUninstall(env), newModule(env), newList(env), newStatus(env), newExplain(env), newEvents(env), newLogs(env), newDiff(env),
 		newDump(env), newSnapshots(env), newQueue(env), newScheduler(env), newConverge(env), newGlobal(env), newAsk(env), newRenderer(env),
 	)
@@ -83,6 +84,8 @@ type packageOptions struct {
 	registry registryOptions
 	bundle   string
 	instance string
+	// namespace replaces the namespace of -n.
+	namespace string
 }
 
 const bundleUsage = "The package: its directory, an OCI layout (oci:DIR[:TAG]), or HOST/REPOSITORY:TAG"
@@ -140,10 +143,7 @@ func (o *packageOptions) identity(env *Env) (hook.Instance, error) {
 	if reasons := validation.IsDNS1123Label(o.instance); len(reasons) > 0 {
 		return hook.Instance{}, fmt.Errorf("--instance %q: %s", o.instance, reasons[0])
 	}
-	namespace := "default"
-	if given := env.Namespace(); given != "" {
-		namespace = given
-	}
+	namespace := cmp.Or(o.namespace, env.Namespace(), "default")
 	if reasons := validation.IsDNS1123Label(namespace); len(reasons) > 0 {
 		return hook.Instance{}, fmt.Errorf("namespace %q: %s", namespace, reasons[0])
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/overview"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/remote"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
@@ -57,6 +58,7 @@ func (o *statusOptions) run(ctx context.Context, env *Env, text string) error {
 		if err != nil {
 			return answer{}, err
 		}
+		v.Events = v.Events[max(0, len(v.Events)-mostEvents):]
 		shape, err := shapeOf(v)
 		return answer{shape, func() error {
 			return o.ask.print(env, v, func(p printers.Options) error { return printers.PackageOverview(v, p) })
@@ -69,9 +71,12 @@ func (o *statusOptions) run(ctx context.Context, env *Env, text string) error {
 func shapeOf(v *report.Overview) (string, error) {
 	still := *v
 	still.Age = ""
-	still.Queue = nil
+	still.Queue, still.Running = nil, nil
 	for _, t := range v.Queue {
 		t.Enqueued, t.NextRetry, t.Attempts = "", "", 0
+		if t.Running != nil {
+			t.Running = &report.Activity{What: t.Running.What, LastLine: t.Running.LastLine}
+		}
 		still.Queue = append(still.Queue, t)
 	}
 	still.LastRuns = map[string]report.LastRun{}
@@ -97,13 +102,13 @@ func (o *askOptions) overview(ctx context.Context, env *Env, name string) (*repo
 	if f.Events, err = apps.Events(ctx, app); err != nil {
 		f.Without = append(f.Without, "events: "+err.Error())
 	}
-	f.Events = f.Events[max(0, len(f.Events)-mostEvents):]
 	client, err := o.client(ctx, env)
 	if err == nil {
 		err = askController(ctx, client, name, &f)
 	}
 	if err != nil {
 		f.Without = append(f.Without, err.Error())
+		f.Unattended = remote.Finder{Client: apps.Client, SystemNamespace: o.systemNamespace}.Unattended(ctx, err, env.Now())
 	}
 	return overview.Of(f, env.Now()), nil
 }

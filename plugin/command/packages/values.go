@@ -2,13 +2,16 @@ package packages
 
 import (
 	"context"
+	"errors"
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
 type valuesOptions struct {
+	ask          askOptions
 	of           packageOptions
 	in           inputOptions
 	settingsOnly bool
@@ -18,14 +21,26 @@ type valuesOptions struct {
 func newValues(env *Env) *cobra.Command {
 	o := &valuesOptions{}
 	cmd := &cobra.Command{
-		Use:   "values [--bundle PACKAGE] [--settings FILE]",
+		Use:   "values [NAME | --bundle PACKAGE [--settings FILE]]",
 		Short: "Print the settings or values of an instance as its templates see them",
 		Long: `Lays the settings over the defaults of the schemas, holds the result against them, and
 prints it: .Values, or with --settings-only the effective settings. Values that the
-schema marks as secret (format: password, writeOnly, x-secret) are masked.`,
-		Args: noArg,
-		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
+schema marks as secret (format: password, writeOnly, x-secret) are masked.
+
+With NAME, prints a table of the values of a running application, each with its origin:
+default, settings or a hook.`,
+		Args: atMostName, ValidArgsFunction: completeInstances(env, &o.ask),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 1 {
+				return o.running(cmd, env, args[0])
+			}
+			if o.ask.given() {
+				return errors.New("--socket and --via need the name of an application")
+			}
+			return o.run(cmd.Context(), env)
+		},
 	}
+	o.ask.addWayFlags(cmd)
 	o.of.addPackageFlags(cmd)
 	o.in.addFlags(cmd)
 	f := cmd.Flags()
@@ -52,4 +67,28 @@ func (o *valuesOptions) run(ctx context.Context, env *Env) error {
 		shown = prepared.Sources.Schemas.Mask(shown)
 	}
 	return printers.IgnoreClosed(printers.Structured(env.Out, o.output, shown))
+}
+
+// running prints the values of an application with their origins.
+func (o *valuesOptions) running(cmd *cobra.Command, env *Env, text string) error {
+	name, err := runningName(cmd, env, text)
+	if err != nil {
+		return err
+	}
+	if o.ask.secrets = o.in.showSecrets; cmd.Flags().Changed("output") {
+		o.ask.output = o.output
+	}
+	client, err := o.ask.client(cmd.Context(), env)
+	if err != nil {
+		return err
+	}
+	i, err := client.Instance(cmd.Context(), name)
+	if err != nil {
+		return held(cmd.Context(), env, name, err)
+	}
+	if o.settingsOnly {
+		return env.print(o.output, i.Status.Settings, nil)
+	}
+	all := report.ValuesOf(i)
+	return o.ask.print(env, all, func(p printers.Options) error { return printers.PackageValues(all, p) })
 }

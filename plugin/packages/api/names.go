@@ -62,6 +62,8 @@ const (
 	// AnnotationRegistryChecksum of a PackageRepository is a checksum of its registry settings
 	// at the last full scan.
 	AnnotationRegistryChecksum = "packages.deckhouse.io/registry-spec-checksum"
+	// AnnotationRetry of an Application runs its failed tasks whenever the value changes.
+	AnnotationRetry = "packages.tazuna.pepabo.com/retry"
 	// AnnotationManagedBy of a release names its installer: ManagedByDeckhouse.
 	AnnotationManagedBy = "packages.deckhouse.io/managed-by"
 	ManagedByDeckhouse  = "deckhouse"

@@ -46,6 +46,8 @@ type File struct {
 	// Name is the slash-separated path in the bundle.
 	Name string
 	Data []byte
+	// Generated means that the lines of Data aren't those of the author's file.
+	Generated bool
 }
 
 // Changelog is the content of changelog.yaml.

@@ -119,7 +119,7 @@ func (r *applications) desired(ctx context.Context, app *api.Application) (Desir
 	d := Desired{
 		Namespace: app.Namespace, Name: app.Name, Repository: s.Repository(), Package: s.PackageName, Version: r.versionToRun(app),
 		Format: max(s.SettingsVersion, 1), AppliedFormat: published[app.InstalledVersion()].SettingsVersion(), Sizes: s.DeepCopy().ResourceRequests,
-		Maintenance: s.Maintenance == api.NoResourceReconciliation,
+		Maintenance: s.Maintenance == api.NoResourceReconciliation, Retry: app.Annotations[api.AnnotationRetry],
 	}
 	if s.Settings != nil && len(s.Settings.Raw) > 0 {
 		settings, err := object.DecodeJSON(s.Settings.Raw)

@@ -29,6 +29,14 @@ type contexts struct {
 	triggers  []Trigger
 	snapshots map[string]snapshot.Snapshot
 	encoded   map[string]json.RawMessage
+	recorded  []any // replaces all of the above
+}
+
+func (q Request) contexts(ctx context.Context) (*contexts, error) {
+	if q.Contexts != nil {
+		return &contexts{hook: q.Hook, recorded: q.Contexts}, nil
+	}
+	return q.Hook.contexts(ctx, q.Triggers, q.Source)
 }
 
 // contexts reads the snapshots that the triggers need.
@@ -116,10 +124,14 @@ func (c *contexts) write(w io.Writer) error {
 	out := bufio.NewWriter(w)
 	separator := "\n"
 	_, _ = out.WriteString("[")
+	all := slices.Clone(c.recorded)
 	for _, t := range c.triggers {
-		data, err := object.EncodeJSON(c.fields(t))
+		all = append(all, c.fields(t, func(name string) any { return c.encoded[name] }, func(_ string, e snapshot.Entry) map[string]any { return e.Fields() }))
+	}
+	for i, fields := range all {
+		data, err := object.EncodeJSON(fields)
 		if err != nil {
-			return fmt.Errorf("binding context %s: %w", t, err)
+			return fmt.Errorf("binding context %d: %w", i+1, err)
 		}
 		_, _ = out.WriteString(separator) // Flush has the error
 		_, _ = out.Write(data)
@@ -129,13 +141,14 @@ func (c *contexts) write(w io.Writer) error {
 	return out.Flush()
 }
 
-// fields returns the fields of one binding context.
-func (c *contexts) fields(t Trigger) map[string]any {
+// fields returns the fields of one binding context. list returns a snapshot, and entry the
+// object of an event.
+func (c *contexts) fields(t Trigger, list func(name string) any, entry func(name string, e snapshot.Entry) map[string]any) map[string]any {
 	fields := map[string]any{"binding": t.String()}
 	if names, with := c.hook.snapshotsOf(t); with {
 		all := make(map[string]any, len(names))
 		for _, name := range names {
-			all[name] = c.encoded[name]
+			all[name] = list(name)
 		}
 		fields["snapshots"] = all
 	}
@@ -148,11 +161,11 @@ func (c *contexts) fields(t Trigger) map[string]any {
 		fields["type"] = typeSchedule
 	case t.Binding == binding.OnKubernetes && t.Change == nil:
 		fields["type"] = typeSynchronization
-		fields["objects"] = c.encoded[t.Name]
+		fields["objects"] = list(t.Name)
 	case t.Binding == binding.OnKubernetes:
 		fields["type"] = typeEvent
 		fields["watchEvent"] = string(t.Change.Event)
-		for key, value := range t.Change.Entry.Fields() {
+		for key, value := range entry(t.Name, t.Change.Entry) {
 			fields[key] = value
 		}
 	}

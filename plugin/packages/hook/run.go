@@ -59,6 +59,12 @@ type Request struct {
 	Values, Settings map[string]any
 	// Source provides the snapshots.
 	Source Source
+	// Contexts, if set, are recorded binding contexts. They replace Triggers and Source.
+	Contexts []any
+	// Secrets returns the secrets among settings or values. It may be nil.
+	Secrets func(values map[string]any) []any
+	// Output receives the lines of the hook while it runs. It may be nil.
+	Output func(Line)
 }
 
 // Result is the output of a run. None of it has taken effect yet.
@@ -75,19 +81,22 @@ type Result struct {
 	// Stdout and Stderr are the output of the hook, without values of Secrets.
 	Stdout, Stderr string
 	Took           time.Duration
+	// Secrets are all secrets that the hook received or wrote, as bodies for object.Scrub.
+	Secrets []map[string]any
+
+	told *contexts
 }
 
 // Run runs a hook once, as soon as its pace allows it. It reads and parses all output of the
 // hook before it returns. Errors are *Error and wrap errors of the packages process, output and
-// snapshot. With an error, the result has only Hook, Operations, Notes, Stdout, Stderr and
-// Took.
+// snapshot. With an error, the result has no Patch and no Metrics.
 func (r *Runner) Run(ctx context.Context, q Request) (result Result, err error) {
 	h := q.Hook
 	result.Hook = h
 	if err := r.Pace.wait(ctx, h, q.Triggers); err != nil {
 		return result, r.failure(h, q.Triggers, err)
 	}
-	told, err := h.contexts(ctx, q.Triggers, q.Source)
+	told, err := q.contexts(ctx)
 	if err != nil {
 		return result, r.failure(h, q.Triggers, err)
 	}
@@ -99,11 +108,13 @@ func (r *Runner) Run(ctx context.Context, q Request) (result Result, err error) 
 	if err := r.prepare(f, told, q); err != nil {
 		return result, r.failure(h, q.Triggers, err)
 	}
-	ran, runErr := r.process(ctx, q, f)
+	lines := &stream{now: r.now}
+	ran, runErr := r.process(ctx, q, f, told, lines)
 	got, readErr := r.collect(f)
 
-	secrets := append(told.secrets(), output.Bodies(got.Operations)...)
-	result.Took = ran.Took
+	secrets := q.secrets(told, got)
+	q.emit(lines, secrets, false)
+	result.Took, result.Secrets, result.told = ran.Took, secrets, told
 	result.Stdout = object.Scrub(string(ran.Stdout.Bytes()), secrets...)
 	result.Stderr = object.Scrub(string(ran.Stderr.Bytes()), secrets...)
 	var exit *process.ExitError
@@ -133,20 +144,43 @@ func (r *Runner) prepare(f *files, told *contexts, q Request) error {
 	)
 }
 
-func (r *Runner) process(ctx context.Context, q Request, f *files) (process.Result, error) {
+func (r *Runner) process(ctx context.Context, q Request, f *files, told *contexts, lines *stream) (process.Result, error) {
 	h, limits := q.Hook, r.Limits.orDefault()
 	under := &Running{Hook: h.ID, Doing: Doing(q.Triggers), Since: r.now()}
 	defer r.end(under)
 	variables := append([]string{contextsFile, valuesFile, settingsFile}, outputs()...)
+	stdout, stderr := &lineWriter{to: lines, name: "stdout"}, &lineWriter{to: lines, name: "stderr"}
+	defer func() { stdout.end(r.now()); stderr.end(r.now()) }()
 	return process.Run(ctx, process.Command{
 		Path: h.Path, Args: h.args, Dir: filepath.Dir(h.Path),
 		Env:       merged(r.Env, identityEnv(r.Instance, r.LogLevel), f.env(variables...)),
 		TimeLimit: limits.Run, Grace: limits.Grace, MaxOutput: limits.Output,
 		Memory: limits.Memory, Owner: r.Instance.Namespace,
-		Watch:   f.tooLarge,
+		Stdout: stdout, Stderr: stderr, WatchEvery: lineDelay / 2,
+		Watch: func() error {
+			if q.Output != nil && lines.due() {
+				// Lines wait while a file is incomplete: it may hold a secret.
+				if got, err := r.collect(f); err == nil {
+					q.emit(lines, q.secrets(told, got), true)
+				}
+			}
+			return f.tooLarge()
+		},
 		Started: func(pid int) { r.begin(under, pid) },
 	})
 }
+
+func (q Request) emit(lines *stream, secrets []map[string]any, early bool) {
+	if q.Output == nil {
+		return
+	}
+	for _, line := range lines.take(object.DefaultMasker().Scrubber(secrets...), early) {
+		q.Output(line)
+	}
+}
+
+// TimeLimit returns how long a run may take, or 0.
+func (r *Runner) TimeLimit() time.Duration { return r.Limits.orDefault().Run }
 
 // collect reads and parses all files that the hook wrote. If it returns an error, the result
 // still has the operations that could be parsed.

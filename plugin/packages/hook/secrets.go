@@ -41,3 +41,46 @@ func appendSecrets(bodies []map[string]any, e snapshot.Entry, secret bool) []map
 	}
 	return bodies
 }
+
+// secrets lists the secrets that a run has received, and those that it has written so far.
+func (q Request) secrets(told *contexts, written Result) []map[string]any {
+	all := append(told.secrets(), output.Bodies(written.Operations)...)
+	if q.Secrets == nil {
+		return all
+	}
+	marked := append(q.Secrets(q.Settings), q.Secrets(q.Values)...)
+	if patched, _, err := written.Patch.Replay(q.Values); err == nil { // Take reports the error
+		marked = append(marked, q.Secrets(patched)...)
+	}
+	return append(all, output.SecretOf(marked))
+}
+
+// Contexts returns the binding contexts of the run, as the hook read them. mask replaces the
+// fields of each object. The result is nil if the hook didn't start, or if its snapshots
+// have more than most bytes.
+func (r Result) Contexts(most int, mask func(binding string, fields map[string]any, ofSecret bool) map[string]any) []any {
+	c := r.told
+	if c == nil {
+		return nil
+	}
+	for _, data := range c.encoded {
+		if most -= len(data) * len(c.triggers); most < 0 {
+			return nil
+		}
+	}
+	entry := func(name string, e snapshot.Entry) map[string]any {
+		return mask(name, e.Fields(), c.ofSecrets(name) || output.IsSecret(e.Ref.Kind))
+	}
+	list := func(name string) any {
+		all := []any{}
+		for _, e := range c.snapshots[name] {
+			all = append(all, entry(name, e))
+		}
+		return all
+	}
+	all := []any{}
+	for _, t := range c.triggers {
+		all = append(all, c.fields(t, list, entry))
+	}
+	return all
+}

@@ -311,8 +311,7 @@ func remark(secret *unstructured.Unstructured, status common.Status, description
 	labels[statusLabel], labels["modifiedAt"] = string(status), strconv.FormatInt(modified, 10)
 	out.SetLabels(labels)
 	out.SetManagedFields(nil)
-	out.Object["data"] = map[string]any{"release": base64.StdEncoding.EncodeToString(again)}
-	return out, nil
+	return out, unstructured.SetNestedField(out.Object, base64.StdEncoding.EncodeToString(again), "data", "release")
 }
 
 // unpackTo reverses packed. It decodes at most limit bytes into a release or a map. Numbers

@@ -5,11 +5,13 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/drift"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
 // Request is the rendered application to install or upgrade.
@@ -27,6 +29,10 @@ type Request struct {
 	// Service.ProgressEvery, and one at the end, even after a failure. Calls don't overlap.
 	// It may be nil.
 	Progress func(api.Tracking)
+	// Begun receives the planned objects of a new revision, before they are applied. It may be nil.
+	Begun func(revision int, deadline time.Time, objects []*plan.Object)
+	// HookValues are stored with a new revision: see Service.SavedValues.
+	HookValues []byte
 }
 
 // Name returns the name of the release.

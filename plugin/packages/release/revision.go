@@ -36,6 +36,7 @@ type Revision struct {
 	// these parts don't count as part of the release.
 	Unread string
 
+	hookValues []byte // only set while the revision is written
 	// trust says whether the signature was verified.
 	trust trust
 	// loaded reports whether the payload was read. Before that, only the data from labels

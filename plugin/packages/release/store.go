@@ -85,6 +85,9 @@ func (s store) create(ctx context.Context, known seal, r *Revision) error {
 		return err
 	}
 	secret := &unstructured.Unstructured{Object: body}
+	if err := known.attachValues(secret, r); err != nil {
+		return err
+	}
 	r.trust, r.loaded = proven, true
 	known.sign(secret, r.trust)
 	made, err := s.cluster.Create(ctx, secrets(), secret.Object, cluster.WriteOptions{})

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/drift"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
 // concludeTimeout limits the writes after the context has ended.
@@ -234,6 +235,13 @@ func (u *upgrade) perform(ctx context.Context, stages []*stage) error {
 		return err
 	}
 	u.outcome.Upgraded = true
+	if u.Begun != nil {
+		var all []*plan.Object
+		for _, st := range stages {
+			all = append(all, st.plan.Objects...)
+		}
+		u.Begun(revision.Number, u.deadline, all)
+	}
 	run := &runner{
 		Service: u.Service, id: u.id, deadline: u.deadline, warnings: u.outcome.Warnings,
 		tracking: newTracking(u.Service, u.id, revision.Number, stages, u.Progress),
@@ -259,6 +267,11 @@ func (u *upgrade) begin(ctx context.Context) (*Revision, error) {
 		Namespace: u.Namespace, Name: u.id.name, Number: 1, Status: common.StatusPendingInstall, Description: "Initial install underway",
 		Package: u.Package, Version: u.Version, Checksum: u.checksum, Maintenance: u.Maintenance, First: now, Last: now,
 		Objects: u.recorded(u.arranged, u.action()), Hooks: u.Hooks,
+	}
+	if len(u.HookValues) <= mostHookValues {
+		revision.hookValues = u.HookValues
+	} else {
+		u.warn([]string{"the values of hooks have more than 128 KiB, so they won't survive a restart of the controller"})
 	}
 	if last := u.last(); last != nil {
 		revision.Number, revision.First = last.Number+1, last.First

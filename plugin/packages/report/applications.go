@@ -35,6 +35,10 @@ type ApplicationLine struct {
 	State      string `json:"state"`
 	Message    string `json:"message,omitempty"`
 	Age        string `json:"age"`
+	// Running describes the hooks and tasks that run now.
+	Running []string `json:"running,omitempty"`
+	// Warnings are problems that the state doesn't show.
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // LineOf returns the line of an application, with its age at the time now.

@@ -39,6 +39,10 @@ type Instance struct {
 	Hooks      []string          `json:"hooks"`
 	// LastRuns has the last run of each hook since the package was loaded.
 	LastRuns map[string]LastRun `json:"lastRuns,omitempty"`
+	// Origins maps the path of each value to "default", "settings" or a hook.
+	Origins map[string]string `json:"origins,omitempty"`
+	// Warnings are problems that no condition shows.
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // LastRun is the last run of a hook.
@@ -53,6 +57,8 @@ type LastRun struct {
 	// Runs is the number of all runs. Failures is the number of failed runs.
 	Runs     int `json:"runs"`
 	Failures int `json:"failures,omitempty"`
+	// Failing counts the scheduled runs that have failed since the last successful one.
+	Failing int `json:"failing,omitempty"`
 }
 
 // InstanceStatus is the status of an application in the controller.

@@ -3,11 +3,12 @@ package report
 // Overview describes one application on one screen.
 type Overview struct {
 	ApplicationLine `json:",inline"`
-	Tip             string      `json:"tip,omitempty"`
-	Maintenance     string      `json:"maintenance,omitempty"`
-	Warnings        []string    `json:"warnings,omitempty"`
-	URLs            []URL       `json:"urls"`
-	Conditions      []Condition `json:"conditions"`
+	Tip             string `json:"tip,omitempty"`
+	Maintenance     string `json:"maintenance,omitempty"`
+	// Unattended means that no controller runs.
+	Unattended bool        `json:"unattended,omitempty"`
+	URLs       []URL       `json:"urls"`
+	Conditions []Condition `json:"conditions"`
 	// Operations are the operations of the current or the last apply, as a tree. Each operation
 	// is below one that it depends on.
 	Operations []OperationNode `json:"operations"`
@@ -68,6 +69,8 @@ type Explanation struct {
 	// Stands is the first step that isn't done, or "" if all steps are done.
 	Stands string `json:"stands,omitempty"`
 	Why    string `json:"why,omitempty"`
+	// Running describes the hooks and tasks that run now.
+	Running []string `json:"running,omitempty"`
 	// Next is the next thing to do.
 	Next string `json:"next"`
 	// Warnings are problems besides the step at which the application stands.

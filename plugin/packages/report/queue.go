@@ -11,6 +11,8 @@ import (
 // Deckhouse. Package controller/queue creates it.
 type Queues struct {
 	Queues map[string]Queue `json:"queues"`
+	// Warnings explain why tasks may be missing.
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // Names lists the queues, sorted, for -o name.
@@ -33,6 +35,8 @@ type Task struct {
 	// Error is the error of the last attempt. Attempts is the number of failed attempts.
 	Error    string `json:"error,omitempty"`
 	Attempts int    `json:"attempts,omitempty"`
+	// Running is set for the task that runs now.
+	Running *Activity `json:"running,omitempty"`
 }
 
 // Shape returns a text that changes only if the tasks, their order or their errors change. It
@@ -43,6 +47,9 @@ func (q *Queues) Shape() string {
 		fmt.Fprintf(&b, "%s:", name)
 		for _, t := range q.Queues[name].Tasks {
 			fmt.Fprintf(&b, " %d %q %q", t.Index, t.Name, t.Error)
+			if t.Running != nil {
+				fmt.Fprintf(&b, " %q %q", t.Running.What, t.Running.LastLine)
+			}
 		}
 		b.WriteByte('\n')
 	}

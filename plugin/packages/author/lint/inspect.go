@@ -97,7 +97,7 @@ func (i *inspector) render(ctx context.Context, b *bundle.Bundle) {
 	if s := p.Sources.Schemas.Settings; s != nil {
 		i.looked.SettingsProperties = s.Properties()
 	}
-	i.looked.Values = p.Values
+	i.looked.Values, i.looked.Schemas = p.Values, p.Sources.Schemas
 	if !p.Guessed {
 		i.secretsOf(p)
 	}
@@ -225,6 +225,7 @@ func (i *inspector) hooks(ctx context.Context) {
 	if set == nil {
 		return
 	}
+	i.looked.Hooks = set.Hooks
 	for _, h := range set.Hooks {
 		if h.Kind == hook.Shell {
 			i.add(report.Warning, "portable-hooks", h.File, 0, `Deckhouse doesn't run this hook: use a file without an extension that answers "hook config"`)

@@ -4,6 +4,8 @@ import (
 	"io/fs"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/confine"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
@@ -23,6 +25,9 @@ type Package struct {
 	Values map[string]any
 	// SettingsProperties lists the properties at the top of the settings schema.
 	SettingsProperties []string
+	Schemas            schema.Set
+	// Hooks are the hooks that could be loaded.
+	Hooks []*hook.Hook
 	// Kinds reports the scope of a kind, if it is known.
 	Kinds confine.Kinds
 }
@@ -61,6 +66,9 @@ func rules() []rule {
 		{name: "orphans", check: orphans},
 		{name: "endpoint", check: endpoint},
 		{name: "tpl-settings", lines: tplSettings},
+		{name: "undeclared-value", lines: undeclaredValues},
+		{name: "null", check: nulls},
+		{name: "blind-hook", check: blindHooks},
 	}
 }
 

@@ -2,6 +2,7 @@ package trial
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
@@ -72,6 +73,13 @@ func Select(set *hook.Set, ids []string, name string) ([]Phase, error) {
 		}
 	}
 	return byName(some, name, len(ids) > 0)
+}
+
+// Selected returns a filter for the runs of events. Its arguments are those of Select.
+func Selected(ids []string, name string) func(hook.Pending) bool {
+	return func(call hook.Pending) bool {
+		return (len(ids) == 0 || slices.Contains(ids, call.Hook.ID)) && (name == "" || call.Triggers[0].Name == name)
+	}
 }
 
 // byName returns the runs of a schedule or kubernetes binding. If strict is set, every hook

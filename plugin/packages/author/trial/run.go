@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render/values"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
@@ -23,6 +24,8 @@ type Hooks struct {
 	Cluster *offline.Cluster
 	// Settings are passed to the hooks. Values are the values before the first run.
 	Settings, Values map[string]any
+	// Given are values that earlier hooks have set. They are never examples.
+	Given map[string]any
 	// Schemas mark secret settings and values. Guessed means that the settings are examples,
 	// and so not secret.
 	Schemas schema.Set
@@ -31,6 +34,8 @@ type Hooks struct {
 	CheckValues func(values map[string]any) error
 	// Masker masks secrets in the result.
 	Masker object.Masker
+	// Output receives the lines of hooks while they run. It may be nil.
+	Output func(hook string) func(hook.Line)
 
 	madeUp []any // example values that the schemas mark as secret
 }
@@ -46,6 +51,7 @@ func (t *Hooks) Run(ctx context.Context, phases []Phase) (*report.HookRuns, erro
 	if t.Guessed {
 		t.madeUp = append(t.Schemas.Secrets(t.Values), t.Schemas.Secrets(t.Settings)...)
 	}
+	t.Values = values.Merge(t.Values, t.Given)
 	for _, phase := range phases {
 		held := all.Failed()
 		for _, call := range phase {
@@ -64,12 +70,44 @@ func (t *Hooks) Run(ctx context.Context, phases []Phase) (*report.HookRuns, erro
 	return all, nil
 }
 
+// Play plays events in their order, and adds the runs that they trigger to all. wanted selects
+// runs. An event that triggers no run is listed in NotRun.
+func (t *Hooks) Play(ctx context.Context, all *report.HookRuns, events []offline.Event, wanted func(hook.Pending) bool) error {
+	for _, e := range events {
+		name := fmt.Sprintf("%s %s", e.Type, object.RefOf(e.Object))
+		if all.Failed() {
+			all.NotRun = append(all.NotRun, name)
+			continue
+		}
+		calls, err := t.Cluster.Play(ctx, e)
+		if err != nil {
+			return err
+		}
+		if calls = slices.DeleteFunc(calls, func(call hook.Pending) bool { return !wanted(call) }); len(calls) == 0 {
+			all.NotRun = append(all.NotRun, name+": no binding selects this object and event, or the result of its filter is unchanged")
+		}
+		for _, call := range calls {
+			run := t.one(ctx, call)
+			run.Binding += fmt.Sprintf(": %s %s", call.Triggers[0].Change.Event, object.RefOf(e.Object))
+			all.Runs = append(all.Runs, run)
+		}
+	}
+	all.Values = t.shown(t.Values, t.secrets())
+	return context.Cause(ctx)
+}
+
 // one executes one run and applies its result.
 func (t *Hooks) one(ctx context.Context, call hook.Pending) report.HookRun {
 	before, secrets, done := t.Values, t.secrets(), len(t.Cluster.Steps())
-	result, err := t.Runner.Run(ctx, hook.Request{
-		Hook: call.Hook, Triggers: call.Triggers, Values: t.Values, Settings: t.Settings, Source: t.Cluster,
-	})
+	q := hook.Request{Hook: call.Hook, Triggers: call.Triggers, Values: t.Values, Settings: t.Settings, Source: t.Cluster}
+	if !t.Masker.Show {
+		q.Secrets = t.marked
+	}
+	if t.Output != nil {
+		show, scrub := t.Output(call.Hook.ID), t.Masker.Scrubber(secrets...)
+		q.Output = func(l hook.Line) { l.Text = scrub(l.Text); show(l) }
+	}
+	result, err := t.Runner.Run(ctx, q)
 	if err != nil {
 		err = errors.Join(err, result.Operate(ctx, t.Cluster))
 	} else {
@@ -77,7 +115,7 @@ func (t *Hooks) one(ctx context.Context, call hook.Pending) report.HookRun {
 		taken, err = result.Take(ctx, hook.Effects{Values: t.Values, CheckValues: t.CheckValues, Objects: t.Cluster})
 		t.Values = taken.Values
 	}
-	secrets = append(secrets, t.secrets()...)
+	secrets = slices.Concat(secrets, t.secrets(), result.Secrets)
 	run := report.HookRun{
 		Hook: call.Hook.ID, Binding: named(call.Triggers), Allowed: err != nil && call.Hook.AllowsFailure(call.Triggers),
 		Objects: t.changes(t.Cluster.Steps()[done:], secrets), Metrics: t.metrics(result.Metrics, secrets), Notes: t.notes(result.Notes, secrets),
@@ -150,13 +188,14 @@ func (t *Hooks) notes(all []string, secrets []map[string]any) []string {
 // secrets lists the content that reports must not contain: data of Secrets, and settings and
 // values that the schemas mark as secret.
 func (t *Hooks) secrets() []map[string]any {
-	all := t.Cluster.Secrets()
-	for _, value := range append(t.Schemas.Secrets(t.Values), t.Schemas.Secrets(t.Settings)...) {
-		if !slices.ContainsFunc(t.madeUp, func(made any) bool { return object.Equal(made, value) }) {
-			all = append(all, output.SecretOf(value))
-		}
-	}
-	return all
+	return append(t.Cluster.Secrets(), output.SecretOf(append(t.marked(t.Values), t.marked(t.Settings)...)))
+}
+
+// marked returns the secrets among values, except for examples.
+func (t *Hooks) marked(values map[string]any) []any {
+	return slices.DeleteFunc(t.Schemas.Secrets(values), func(value any) bool {
+		return slices.ContainsFunc(t.madeUp, func(made any) bool { return object.Equal(made, value) })
+	})
 }
 
 // shown returns a copy of values with secrets masked.

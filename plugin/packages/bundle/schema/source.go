@@ -87,7 +87,7 @@ func readSource(f bundle.File) (*source, []bundle.Finding) {
 		}}
 	}
 	s.raw = raw
-	if root, err := yaml.Parse(string(f.Data)); err == nil {
+	if root, err := yaml.Parse(string(f.Data)); err == nil && !f.Generated {
 		s.note(pointer{}, root.YNode(), 0)
 	} // JSON that isn't valid YAML: there are no lines
 	return s, nil

@@ -233,7 +233,7 @@ func Published(v *api.ApplicationPackageVersion) (schema.Set, error) {
 				continue
 			}
 			name := []string{"openapi/settings.yaml", "openapi/values.yaml"}[i]
-			files[i] = &bundle.File{Name: name, Data: part.OpenAPIV3Schema.Raw}
+			files[i] = &bundle.File{Name: name, Data: part.OpenAPIV3Schema.Raw, Generated: true}
 		}
 	}
 	set, findings := schema.Load(files[0], files[1])

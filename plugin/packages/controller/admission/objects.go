@@ -3,6 +3,7 @@ package admission
 import (
 	"encoding/base64"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
@@ -13,6 +14,7 @@ const (
 	WebhookName        = "tazuna-applications"
 	PolicyHeritage     = "tazuna-heritage"
 	PolicyInstanceName = "tazuna-instance-objects"
+	PolicyScale        = "tazuna-instance-scale"
 )
 
 // Target is the address of the webhook: a URL or a Service.
@@ -75,7 +77,7 @@ func labels() map[string]any {
 //
 // These users may still change them: the trusted users, such as the controller itself, the
 // controllers of the control plane, and kubelets. Objects in maintenance aren't protected.
-// Subresources aren't either, because a Scale lacks the labels that mark maintenance.
+// The subresource status and debug containers stay open.
 func Policies(trusted []string) []map[string]any {
 	heritage := policy(PolicyHeritage, map[string]any{"matchLabels": map[string]any{api.LabelHeritage: "deckhouse"}}, trusted, nil,
 		"it belongs to an application: change the Application's settings, or set spec.maintenance to NoResourceReconciliation")
@@ -86,7 +88,40 @@ func Policies(trusted []string) []map[string]any {
 		// An application creates objects at runtime with its own service account.
 		condition("not-by-an-application", "!request.userInfo.username.matches('^system:serviceaccount:[^:]+:d8a-')"),
 	}, "names that begin with d8a- belong to applications: change the Application's settings, or set its spec.maintenance to NoResourceReconciliation")
-	return append(heritage, named...)
+	return slices.Concat(heritage, named, scalePolicy(trusted))
+}
+
+// scalePolicy protects the subresource scale. A Scale has no labels, so the policy reads the
+// maintenance mode from the Applications of the namespace.
+func scalePolicy(trusted []string) []map[string]any {
+	return withBinding(PolicyScale, map[string]any{
+		// With Fail, nothing in the cluster could scale while the kind Application is missing.
+		"failurePolicy": "Ignore",
+		"paramKind":     map[string]any{"apiVersion": api.GroupVersion().String(), "kind": api.KindApplication},
+		"matchConstraints": map[string]any{"resourceRules": []any{map[string]any{
+			"apiGroups": []any{"*"}, "apiVersions": []any{"*"}, "resources": []any{"*/scale"}, "operations": []any{"UPDATE"}, "scope": "Namespaced",
+		}}},
+		"matchConditions": []any{
+			condition("not-trusted", notTrusted(trusted)),
+			condition("not-by-an-application-or-keda", "!request.userInfo.username.matches('^system:serviceaccount:[^:]+:(d8a-|keda-operator$)')"),
+		},
+		"validations": []any{map[string]any{
+			"expression":        "!(request.name + '-').startsWith('d8a-' + params.metadata.name + '-') || has(params.spec.maintenance) && params.spec.maintenance != ''",
+			"messageExpression": "request.name + ' belongs to the Application ' + params.metadata.name + ': change its settings, or set its spec.maintenance to NoResourceReconciliation'",
+			"reason":            "Forbidden",
+		}},
+	}, map[string]any{"paramRef": map[string]any{"selector": map[string]any{}, "parameterNotFoundAction": "Allow"}})
+}
+
+// withBinding returns a policy and the binding that enforces it.
+func withBinding(name string, policy, binding map[string]any) []map[string]any {
+	binding["policyName"], binding["validationActions"] = name, []any{"Deny"}
+	of := func(kind string, spec map[string]any) map[string]any {
+		return map[string]any{
+			"apiVersion": "admissionregistration.k8s.io/v1", "kind": kind, "metadata": map[string]any{"name": name, "labels": labels()}, "spec": spec,
+		}
+	}
+	return []map[string]any{of("ValidatingAdmissionPolicy", policy), of("ValidatingAdmissionPolicyBinding", binding)}
 }
 
 // subject is the CEL expression for the existing object, or for the new object of a
@@ -110,34 +145,26 @@ func policy(name string, selector map[string]any, trusted []string, conditions [
 		condition("no-initial-secret", fmt.Sprintf(
 			"!(request.operation == 'UPDATE' && request.resource.resource == 'secrets' && has(oldObject.metadata.labels) && '%s' in oldObject.metadata.labels)", api.LabelInitialSecret)),
 	}, conditions...)
-	return []map[string]any{{
-		"apiVersion": "admissionregistration.k8s.io/v1", "kind": "ValidatingAdmissionPolicy",
-		"metadata": map[string]any{"name": name, "labels": labels()},
-		"spec": map[string]any{
-			"failurePolicy": "Fail",
-			"matchConstraints": map[string]any{
-				"objectSelector": selector,
-				"resourceRules": []any{map[string]any{
-					"apiGroups": []any{"*"}, "apiVersions": []any{"*"}, "resources": []any{"*"}, "operations": operations, "scope": "Namespaced",
-				}},
-				// Many components write events, leases and endpoints.
-				"excludeResourceRules": []any{map[string]any{
-					"apiGroups": []any{"", "events.k8s.io", "coordination.k8s.io", "discovery.k8s.io"}, "apiVersions": []any{"*"},
-					"resources": []any{"events", "leases", "endpoints", "endpointslices"}, "operations": []any{"*"},
-				}},
-			},
-			"matchConditions": conditions,
-			"validations": []any{map[string]any{
-				"expression":        "false",
-				"messageExpression": fmt.Sprintf("request.resource.resource + ' ' + request.namespace + '/' + (%s).metadata.name + ': ' + %s", subject, quote(message)),
-				"message":           message, "reason": "Forbidden",
+	return withBinding(name, map[string]any{
+		"failurePolicy": "Fail",
+		"matchConstraints": map[string]any{
+			"objectSelector": selector,
+			"resourceRules": []any{map[string]any{
+				"apiGroups": []any{"*"}, "apiVersions": []any{"*"}, "resources": []any{"*", "pods/resize"}, "operations": operations, "scope": "Namespaced",
+			}},
+			// Many components write events, leases and endpoints.
+			"excludeResourceRules": []any{map[string]any{
+				"apiGroups": []any{"", "events.k8s.io", "coordination.k8s.io", "discovery.k8s.io"}, "apiVersions": []any{"*"},
+				"resources": []any{"events", "leases", "endpoints", "endpointslices"}, "operations": []any{"*"},
 			}},
 		},
-	}, {
-		"apiVersion": "admissionregistration.k8s.io/v1", "kind": "ValidatingAdmissionPolicyBinding",
-		"metadata": map[string]any{"name": name, "labels": labels()},
-		"spec":     map[string]any{"policyName": name, "validationActions": []any{"Deny"}},
-	}}
+		"matchConditions": conditions,
+		"validations": []any{map[string]any{
+			"expression":        "false",
+			"messageExpression": fmt.Sprintf("request.resource.resource + ' ' + request.namespace + '/' + (%s).metadata.name + ': ' + %s", subject, quote(message)),
+			"message":           message, "reason": "Forbidden",
+		}},
+	}, map[string]any{})
 }
 
 // notTrusted returns a CEL expression that is false for the trusted users and for the

@@ -382,3 +382,5 @@ requirements:
 func (shop) Platform(context.Context) (map[string]any, error) {
 	return map[string]any{"proxy": map[string]any{"password": "hunter2"}}, nil
 }
+
+func (shop) Runs(string, int) []json.RawMessage { return nil }

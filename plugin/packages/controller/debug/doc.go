@@ -16,6 +16,7 @@
 //	                                       ?version=V, ?settings=JSON, ?view=server
 //	GET /api/v1/packages/logs/N            lines of the controller's log: report.Logs;
 //	                                       ?after=N, ?since=TIME, ?last=N, ?wait=DURATION
+//	GET /api/v1/packages/runs/N            report.RecordedRuns; ?run=NUMBER
 //	GET /api/v1/queues/dump[?name=N]       N: the queue of the instance and its sub-queues
 //	GET /api/v1/scheduler/dump[?name=N]    all nodes, or one
 //	GET /api/v1/requirements/dump          unmet requirements by name

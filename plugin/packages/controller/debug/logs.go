@@ -43,7 +43,7 @@ func (s server) logs(ctx context.Context, q question) (any, error) {
 		defer cancel()
 		page = j.Follow(ctx, q.name, query)
 	}
-	return maskOf(s, q.name, false).lines(page), nil // the log is always masked
+	return Masked(s, q.name, page), nil // the log is always masked
 }
 
 func readLogQuery(values url.Values) (q journal.Query, wait time.Duration, err error) {
@@ -63,6 +63,11 @@ func readLogQuery(values url.Values) (q journal.Query, wait time.Duration, err e
 		}
 	}
 	return q, min(wait, longestWait), nil
+}
+
+// Masked returns log lines of an application without its secrets.
+func Masked(p Provider, name string, page journal.Page) *report.Logs {
+	return maskOf(p, name, false).lines(page)
 }
 
 // lines masks log lines again, because a secret may have become known after a line was

@@ -60,6 +60,16 @@ func (m mask) instance(i report.Instance) report.Instance {
 		conditions[n] = c
 	}
 	i.Status.Conditions = conditions
+	i.Warnings = slices.Clone(i.Warnings)
+	for n, w := range i.Warnings {
+		i.Warnings[n] = m.text(w)
+	}
+	if origins := i.Origins; origins != nil {
+		i.Origins = map[string]string{}
+		for path, from := range origins {
+			i.Origins[m.text(path)] = from
+		}
+	}
 	if i.LastRuns != nil {
 		runs := make(map[string]report.LastRun, len(i.LastRuns))
 		for hook, run := range i.LastRuns {

@@ -2,6 +2,7 @@ package debug
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -36,6 +37,8 @@ type Provider interface {
 	Diff(ctx context.Context, name string, w Wanted) (Comparison, error)
 	// Hide returns what must be masked for an application.
 	Hide(name string) Hide
+	// Runs returns recorded runs of its hooks, already masked: one, or all if number is 0.
+	Runs(name string, number int) []json.RawMessage
 	// Journal returns the latest log lines, or nil if none are kept.
 	Journal() *journal.Journal
 	// Queues returns the queues of one instance, or all queues if name is "".

@@ -31,6 +31,7 @@ func Handler(p Provider) http.Handler {
 		"packages/snapshots/{name}": s.snapshots,
 		"packages/diff/{name}":      s.diff,
 		"packages/logs/{name}":      s.logs,
+		"packages/runs/{name}":      s.runs,
 		"packages/global/dump":      s.global,
 		"converge":                  s.converge,
 		"queues/dump":               s.queues,

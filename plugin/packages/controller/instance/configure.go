@@ -81,8 +81,12 @@ func (i *Instance) Configure(ctx context.Context, given map[string]any, change v
 	if err := i.sources.Check(ctx, computed.Values, schema.Check{Old: i.Values()}); err != nil {
 		return nil, err
 	}
+	if given, err = i.sources.Convert(ctx, given, change.Format); err != nil {
+		return nil, err
+	}
 	i.mu.Lock()
 	defer i.mu.Unlock()
+	i.given = given
 	i.settings, i.values, i.checked, i.configured = effective, computed.Values, digest, true
 	return warnings, nil
 }

@@ -50,6 +50,7 @@ type Instance struct {
 	effects chan struct{}
 
 	mu         sync.Mutex
+	given      map[string]any // the user's settings without defaults
 	settings   map[string]any
 	values     map[string]any
 	patches    output.ValuesPatch

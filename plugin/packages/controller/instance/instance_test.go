@@ -225,7 +225,7 @@ func TestHooksChangeValues(t *testing.T) {
 		"hooks/nearly.sh": shell("schedule: [{name: s, crontab: '* * * * *', allowFailure: true, queue: side}]", "exit 3"),
 	}), "a")
 	c := &cluster{}
-	run := func(call hook.Pending) (Ran, error) { return i.Run(t.Context(), call, c) }
+	run := func(call hook.Pending) (Ran, error) { return i.Run(t.Context(), call, c, nil) }
 	_, err := i.Render(t.Context(), render.Request{})
 	require.ErrorContains(t, err, "not been accepted")
 	configure(t, i, nil)
@@ -278,7 +278,7 @@ func TestConcurrentRunsLoseNothing(t *testing.T) {
 	var wg sync.WaitGroup
 	for _, call := range i.Stage(binding.BeforeHelm) {
 		wg.Go(func() {
-			_, err := i.Run(t.Context(), call, &cluster{})
+			_, err := i.Run(t.Context(), call, &cluster{}, nil)
 			assert.NoError(t, err)
 		})
 	}
@@ -292,7 +292,7 @@ func TestFailingOperationKeepsValues(t *testing.T) {
 	i := load(t, &Shelf{}, bundleDir(t, map[string]string{"hooks/a.sh": shell("beforeHelm: 1", patch("count", "1")+`
 echo '{"operation":"DeleteInBackground","apiVersion":"v1","kind":"ConfigMap","name":"x"}' > $KUBERNETES_PATCH_PATH`)}), "a")
 	configure(t, i, nil)
-	_, err := i.Run(t.Context(), i.Stage(binding.BeforeHelm)[0], &cluster{fails: errors.New("connection refused")})
+	_, err := i.Run(t.Context(), i.Stage(binding.BeforeHelm)[0], &cluster{fails: errors.New("connection refused")}, nil)
 	require.ErrorContains(t, err, "connection refused")
 	assert.Empty(t, i.Values()["internal"])
 }

@@ -3,11 +3,14 @@ package instance
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/recording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
 // Ran is the result of running a hook.
@@ -18,19 +21,27 @@ type Ran struct {
 	// Allowed is an error that the hook's configuration ignores. Only those effects of the
 	// run apply that the hook requested even for a failure.
 	Allowed error
+	// Record is the run without its secrets.
+	Record report.RecordedRun
 }
 
-// Run runs a hook and applies its effects.
-func (i *Instance) Run(ctx context.Context, call hook.Pending, c Cluster) (Ran, error) {
-	result, err := i.runner.Run(ctx, hook.Request{
+// TimeLimit returns how long a hook may run, or 0.
+func (i *Instance) TimeLimit() time.Duration { return i.runner.TimeLimit() }
+
+// Run runs a hook and applies its effects. lines receives its output, and may be nil.
+func (i *Instance) Run(ctx context.Context, call hook.Pending, c Cluster, lines func(hook.Line)) (Ran, error) {
+	q := hook.Request{
 		Hook: call.Hook, Triggers: call.Triggers, Values: i.Values(), Settings: i.Settings(), Source: c,
-	})
+		Secrets: i.shared.Schemas.Secrets, Output: lines,
+	}
+	result, err := i.runner.Run(ctx, q)
 	ran := Ran{Result: result}
 	if err == nil {
 		ran.Changed, err = i.applyResult(ctx, result, c)
 	} else if operated := result.Operate(ctx, c); operated != nil {
 		err = errors.Join(err, operated)
 	}
+	ran.Record = recording.Run{Request: q, Result: result, Err: err, Schemas: i.shared.Schemas}.Record()
 	if err != nil && ctx.Err() == nil && call.Hook.AllowsFailure(call.Triggers) {
 		ran.Allowed = err
 		return ran, nil
@@ -56,7 +67,7 @@ func (i *Instance) applyResult(ctx context.Context, result hook.Result, c Cluste
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	i.values = taken.Values
-	i.patches = output.Join(i.patches, result.Patch)
+	i.patches = output.Join(i.patches, result.Patch.By(result.Hook.ID))
 	return true, nil
 }
 

@@ -1,10 +1,12 @@
 package journal
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"slices"
 	"strings"
+	"time"
 	"unicode/utf8"
 )
 
@@ -42,7 +44,7 @@ func (h *handler) Handle(ctx context.Context, r slog.Record) error {
 		line.Fields = appendAttr(line.Fields, h.prefix, a)
 		return true
 	})
-	if name := nameIn(line.Fields); name != "" {
+	if name := nameIn(line.Fields); name != "" && ctx.Value(skipKey{}) == nil {
 		line.Fields = slices.DeleteFunc(line.Fields, func(f Field) bool { return f.Key == applicationKey })
 		h.journal.add(name, line)
 	}
@@ -109,4 +111,42 @@ func nameIn(fields []Field) string {
 		}
 	}
 	return ""
+}
+
+type skipKey struct{}
+
+// Skip returns a context for records that belong in the log, but not in the journal.
+func Skip(ctx context.Context) context.Context { return context.WithValue(ctx, skipKey{}, true) }
+
+// Note stores a line that belongs in the journal, but not in the log. pairs are keys and values.
+// A nil Journal drops it.
+func (j *Journal) Note(name string, at time.Time, message string, pairs ...string) {
+	if j == nil {
+		return
+	}
+	line := Line{Time: at, Message: bounded(message)}
+	for pair := range slices.Chunk(pairs, 2) {
+		line.Fields = append(line.Fields, Field{pair[0], strings.Clone(bounded(pair[1]))})
+	}
+	j.add(name, line)
+}
+
+// Scrub masks the fields of an application's lines since a time again.
+func (j *Journal) Scrub(name string, since time.Time, scrub func(string) string) {
+	if j == nil {
+		return
+	}
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	for i, l := range cmp.Or(j.all[name], &pages{}).lines {
+		if l.Time.Before(since) {
+			continue
+		}
+		p, fields := j.all[name], slices.Clone(l.Fields)
+		for n := range fields {
+			fields[n].Value = scrub(fields[n].Value)
+		}
+		p.lines[i].Fields = fields
+		p.bytes += p.lines[i].size() - l.size()
+	}
 }

@@ -1,6 +1,10 @@
 package queue
 
-import "time"
+import (
+	"time"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+)
 
 // Dump is the state of queues, as "packages queue dump" prints it.
 type Dump struct {
@@ -23,8 +27,9 @@ type TaskDump struct {
 	Enqueued  string `json:"enqueued"`
 	NextRetry string `json:"next_retry"`
 	// Error is the error of the last attempt. Attempts counts the failed ones.
-	Error    string `json:"error,omitempty"`
-	Attempts int    `json:"attempts,omitempty"`
+	Error    string           `json:"error,omitempty"`
+	Attempts int              `json:"attempts,omitempty"`
+	Running  *report.Activity `json:"running,omitempty"`
 }
 
 // Dump returns the queues of an instance, or all queues if instance is "".
@@ -48,6 +53,10 @@ func (s *Set) Dump(instance string) Dump {
 
 func (e *entry) dump(index int, now time.Time) TaskDump {
 	d := TaskDump{Index: index, Name: e.Name, Enqueued: rounded(now.Sub(e.enqueued)), NextRetry: "0s", Attempts: e.failures}
+	if a := e.activity.Load(); a != nil {
+		d.Running = new(*a)
+		d.Running.For = rounded(now.Sub(a.Since))
+	}
 	if e.err != nil {
 		d.Error = e.err.Error()
 	}

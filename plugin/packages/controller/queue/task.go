@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"runtime/debug"
+	"sync/atomic"
 	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
 // Task is one unit of work.
@@ -77,6 +79,8 @@ type entry struct {
 	next     time.Time // time of the next attempt; zero means at once
 	// merged are tasks that run as part of this one.
 	merged []*entry
+	// activity is set while the task runs.
+	activity atomic.Pointer[report.Activity]
 }
 
 // ended returns the reason why the task's operation has ended, or nil.
@@ -110,5 +114,18 @@ func (e *entry) run(queue context.Context, payload any) (err error) {
 			err = &PanicError{Text: object.PanicText(caught), Stack: debug.Stack()}
 		}
 	}()
-	return e.Do(ctx, payload)
+	return e.Do(context.WithValue(ctx, entryKey{}, e), payload)
+}
+
+type entryKey struct{}
+
+// Doing sets what dumps show for the running task of a context. end restores the previous
+// activity.
+func Doing(ctx context.Context, a report.Activity) (end func()) {
+	e, ok := ctx.Value(entryKey{}).(*entry)
+	if !ok {
+		return func() {}
+	}
+	before := e.activity.Swap(&a)
+	return func() { e.activity.Store(before) }
 }

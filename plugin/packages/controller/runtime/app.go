@@ -24,6 +24,10 @@ type app struct {
 	runs map[string]report.LastRun
 	// armed reports whether events trigger the hooks.
 	armed bool
+	// stopped says since when an update has stopped the hooks, or is "".
+	stopped string
+	// restored means that the saved values of hooks have been looked for.
+	restored bool
 	// stale means that the package was suspended and must be loaded again before it runs.
 	stale bool
 	// applied are the effective settings of the last apply by this process. appliedVersion
@@ -62,6 +66,7 @@ type view struct {
 	loaded  *instance.Instance
 	monitor Monitor
 	armed   bool
+	stopped string
 	change  values.Change
 	// before reports whether the application was ever applied, by this process or an
 	// earlier one.
@@ -77,7 +82,7 @@ func (r *Runtime) view(a *app) view {
 		applied, version = a.desired.Applied, a.desired.AppliedVersion
 	}
 	return view{
-		desired: a.desired, dir: a.dir, loaded: a.loaded, monitor: a.monitor, armed: a.armed, taken: a.taken,
+		desired: a.desired, dir: a.dir, loaded: a.loaded, monitor: a.monitor, armed: a.armed, stopped: a.stopped, taken: a.taken,
 		change: values.Change{
 			Applied: applied, NewVersion: version != "" && version != a.desired.Version, Format: a.desired.Format, AppliedFormat: a.desired.AppliedFormat,
 		},

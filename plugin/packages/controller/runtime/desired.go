@@ -30,6 +30,10 @@ type Desired struct {
 	Format, AppliedFormat int
 	Sizes                 []api.ResourceRequest
 	Maintenance           bool
+	// Edit changes when the files of the same version have changed.
+	Edit string
+	// Retry changes when the user asks to run failed tasks now.
+	Retry string
 	// Applied and AppliedVersion are the effective settings and the version of the last
 	// apply, from the Application's status. They replace what this process has lost in a
 	// restart. They aren't part of the desired state.
@@ -43,7 +47,7 @@ func (d Desired) InstanceName() string { return api.InstanceName(d.Namespace, d.
 // asked returns the fields that lifecycle.Decide compares.
 func (d Desired) asked() lifecycle.Desired {
 	return lifecycle.Desired{
-		Repository: d.Repository, Package: d.Package, Version: d.Version, Source: d.source(),
+		Repository: d.Repository, Package: d.Package, Version: d.Version, Source: d.source() + d.Edit,
 		Settings: d.Settings, Format: d.Format, Sizes: d.Sizes, Maintenance: d.Maintenance,
 	}
 }

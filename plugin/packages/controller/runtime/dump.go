@@ -2,8 +2,11 @@ package runtime
 
 import (
 	"context"
+	"encoding/json"
+	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -71,7 +74,31 @@ func (r *Runtime) Instance(name string) (i report.Instance, ok bool) {
 		i.Hooks = append(i.Hooks, h.ID)
 	}
 	i.LastRuns = r.lastRuns(name)
+	i.Origins, i.Warnings = v.loaded.Origins()
+	i.Warnings = append(i.Warnings, hookWarnings(v, i)...)
 	return i, true
+}
+
+// hookWarnings lists the problems of hooks that no condition shows.
+func hookWarnings(v view, i report.Instance) []string {
+	var all []string
+	if v.stopped != "" {
+		all = append(all, v.stopped)
+	}
+	if v.monitor != nil {
+		all = append(all, v.monitor.Warnings()...)
+	}
+	for _, id := range i.Hooks {
+		if run := i.LastRuns[id]; run.Failing > 1 {
+			all = append(all, strings.TrimSuffix(fmt.Sprintf("the last %d scheduled runs of %s have failed: %s", run.Failing, id, run.Error), ": "))
+		}
+	}
+	return all
+}
+
+// Runs returns recorded runs of an application's hooks: one, or all if number is 0.
+func (r *Runtime) Runs(name string, number int) []json.RawMessage {
+	return r.recorded.Runs(name, number, r.Clock.Now())
 }
 
 func (r *Runtime) lastRuns(name string) map[string]report.LastRun {

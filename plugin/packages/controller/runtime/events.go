@@ -142,6 +142,7 @@ func (r *Runtime) forget(a *app) {
 		r.removed[a.name] = true
 	}
 	r.mu.Unlock()
+	r.recorded.Forget(a.name)
 	a.operations.End(lifecycle.Done)
 	r.queues.Remove(a.name, &lifecycle.CanceledError{Cause: lifecycle.Done})
 	r.Log.Info("the application is gone", "application", a.name)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/instance"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/journal"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/lifecycle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/queue"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
@@ -69,13 +71,13 @@ func (r *Runtime) runHook(ctx context.Context, a *app, loaded *instance.Instance
 		sees.Sink = leaving{r.Hooks, log}
 	}
 	began := r.Clock.Now()
-	ran, err := loaded.Run(ctx, call, sees)
+	ran, err := r.observed(ctx, a, loaded, call, sees)
 	monitor.Ran(call.Hook.ID)
 	r.noteRun(a, call, began, ran.Result.Took, errors.Join(err, ran.Allowed))
 	for _, out := range []struct{ stream, text string }{{"stdout", ran.Result.Stdout}, {"stderr", ran.Result.Stderr}} {
 		for line := range strings.Lines(out.text) {
 			if line = strings.TrimRight(line, "\r\n"); line != "" {
-				log.Info(debug.HookOutput, "stream", out.stream, "line", loaded.Scrub(line))
+				log.InfoContext(journal.Skip(ctx), debug.HookOutput, "stream", out.stream, "line", line)
 			}
 		}
 	}
@@ -106,6 +108,11 @@ func (r *Runtime) noteRun(a *app, call hook.Pending, began time.Time, took time.
 		run.Runs++
 		if failed != nil {
 			run.Failures++
+		}
+		if slices.ContainsFunc(call.Triggers, func(t hook.Trigger) bool { return t.Binding == binding.OnSchedule }) {
+			if run.Failing++; failed == nil {
+				run.Failing = 0
+			}
 		}
 		a.runs[call.Hook.ID] = run
 	})

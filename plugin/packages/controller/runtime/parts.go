@@ -26,6 +26,7 @@ type Releases interface {
 	Upgrade(ctx context.Context, r release.Request) (release.Outcome, error)
 	Preview(ctx context.Context, r release.Request) (*plan.Plan, error)
 	Uninstall(ctx context.Context, namespace, instance string, waits func([]release.Waiting)) error
+	SavedValues(ctx context.Context, of release.Request) ([]byte, error)
 	Installed(ctx context.Context) ([]release.Found, error)
 	Latest(ctx context.Context, namespace, instance string) (*release.Revision, error)
 }
@@ -68,6 +69,7 @@ type Monitor interface {
 	Arm()
 	Stop()
 	Ran(hook string)
+	Warnings() []string
 	State() map[string]map[string]live.State
 }
 

@@ -12,6 +12,9 @@ import (
 // releases of this controller that have no Application, each in its own queue. It deletes
 // bundles without an Application, and temporary files of killed processes.
 func (r *Runtime) preflight(ctx context.Context, applications []Desired) error {
+	if r.Guest {
+		return nil
+	}
 	if err := r.disk.scratch.clear(r.Log); err != nil {
 		r.Log.Warn("of what killed controllers left, something stays", "error", err.Error())
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/queue"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/schedule"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/recording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
 )
 
@@ -39,6 +40,9 @@ type Options struct {
 	// Namespaces are the namespaces that the Runtime manages. If empty, it manages all. It
 	// never touches releases in other namespaces.
 	Namespaces []string
+	// Guest leaves the releases of other applications alone, so that a controller can run too. It
+	// also treats the requirements of packages as met.
+	Guest bool
 	// Run sets the permissions, environment and limits of hooks.
 	Run instance.HookOptions
 
@@ -67,9 +71,10 @@ const DefaultShutdown = 25 * time.Second
 // don't wait for the work that they start.
 type Runtime struct {
 	Options
-	queues *queue.Set
-	shelf  instance.Shelf
-	disk   *disk
+	queues   *queue.Set
+	shelf    instance.Shelf
+	disk     *disk
+	recorded recording.Store
 	// ctx is the parent context of all operations.
 	ctx  context.Context //nolint:containedctx // operations outlive the calls that begin them
 	stop context.CancelCauseFunc
@@ -202,6 +207,7 @@ func (r *Runtime) Update(d Desired) error {
 		return nil // the removal continues; an Application created afterwards is a new one
 	}
 	decision := lifecycle.Decide(before, d.asked())
+	r.retry(a, d)
 	a.desired = d
 	r.tellMaintenance(a)
 	switch decision.Kind {
@@ -230,6 +236,7 @@ func (r *Runtime) Remove(d Desired) (done bool, err error) {
 		r.apps[name] = a
 		r.queues.Open(name)
 	}
+	r.retry(a, d)
 	ctx, first := a.operations.Remove(r.ctx)
 	if !first {
 		return false, nil
@@ -243,6 +250,19 @@ func (r *Runtime) Remove(d Desired) (done bool, err error) {
 	}
 	r.add(ctx, a, task{name: "Remove", do: func(context.Context) error { return nil }, done: func() { r.teardown(ctx, a) }})
 	return false, nil
+}
+
+// retry runs the failed tasks of an application now, if the user has asked for that.
+func (r *Runtime) retry(a *app, d Desired) {
+	if d.Retry == a.desired.Retry {
+		return
+	}
+	a.desired.Retry = d.Retry
+	for name := range r.queues.Dump(a.name).Queues {
+		if r.queues.Retry(name) {
+			r.Log.Info("retry on request", "queue", name)
+		}
+	}
 }
 
 // tellMaintenance reports whether an application is in maintenance.

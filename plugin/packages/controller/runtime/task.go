@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/queue"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
 // task is a step for an application. It is retried until it succeeds.
@@ -34,6 +35,7 @@ func (r *Runtime) add(ctx context.Context, a *app, t task) {
 		Name: t.name, Context: ctx,
 		Do: func(ctx context.Context, _ any) error {
 			r.Log.Debug("task", "application", a.name, "task", t.name)
+			defer queue.Doing(ctx, report.Activity{What: "task " + t.name, Since: r.Clock.Now()})()
 			return r.scrubbed(a, t.do(ctx))
 		},
 		Failed: func(err error, next time.Time) { r.reportFailure(a, t, err, next) },

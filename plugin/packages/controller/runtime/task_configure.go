@@ -6,6 +6,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/instance"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release"
 )
 
 // configure checks the settings and computes the values.
@@ -22,6 +23,9 @@ func (r *Runtime) configure(a *app) task {
 		for _, warning := range warnings {
 			r.Log.Warn("remark on the settings", "application", a.name, "warning", v.loaded.Scrub(warning))
 		}
+		if err := r.restore(ctx, a, v); err != nil {
+			return because(status.ManifestsApplied, status.ReasonCheckReleaseFailed, err)
+		}
 		valid := status.True(status.Configured)
 		if c := v.change; c.Applied != nil && !c.NewVersion && !v.desired.Maintenance && !object.Equal(c.Applied, v.loaded.Settings()) {
 			valid.Reason = status.ReasonSettingsChanged
@@ -29,6 +33,22 @@ func (r *Runtime) configure(a *app) task {
 		r.Store.Set(a.name, valid)
 		return nil
 	}}
+}
+
+// restore gives the hooks their values of the last apply back, once after the start of the
+// controller. Otherwise the first apply would render defaults and restart workloads.
+func (r *Runtime) restore(ctx context.Context, a *app, v view) error {
+	if d := v.desired; !a.restored && d.AppliedVersion != "" && len(v.loaded.Hooks().Hooks) > 0 {
+		saved, err := r.Releases.SavedValues(ctx, release.Request{Namespace: d.Namespace, Instance: d.Name, Package: d.Package, Version: d.Version})
+		if err != nil {
+			return err
+		}
+		if saved != nil && v.loaded.Restore(ctx, saved) != nil { // the error may quote a value
+			r.Log.Warn("the saved values of hooks don't match the package, and are ignored", "application", a.name)
+		}
+	}
+	r.set(func() { a.restored = true })
+	return nil
 }
 
 // assume sets settings for a package that is being uninstalled, even if they are invalid.

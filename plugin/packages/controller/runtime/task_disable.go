@@ -2,6 +2,8 @@ package runtime
 
 import (
 	"context"
+	"fmt"
+	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/lifecycle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
@@ -19,6 +21,12 @@ func (r *Runtime) disable(a *app, keep bool) task {
 			}
 			r.Health.Forget(a.namespace, a.instance)
 		}
+		r.set(func() {
+			if keep && a.armed && len(a.loaded.Hooks().Hooks) > 0 {
+				a.stopped = fmt.Sprintf("the hooks of %s have been stopped since %s: no schedule or event runs a hook until the new version is enabled",
+					a.loaded.Definition().Version, r.Clock.Now().UTC().Format(time.RFC3339))
+			}
+		})
 		return r.stopHooks(ctx, a)
 	}}
 }

@@ -4,7 +4,9 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/queue"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
 // download stores the bundle of the desired version on disk.
@@ -26,6 +28,8 @@ func (r *Runtime) download(a *app) task {
 func (r *Runtime) fetch(ctx context.Context, d Desired) (string, error) {
 	within, cancel := context.WithTimeoutCause(ctx, r.Download, fmt.Errorf("the bundle was not there within %s", r.Download))
 	defer cancel()
+	now := r.Clock.Now()
+	queue.Doing(ctx, report.Activity{What: "the download of " + d.Version, Since: now, Until: now.Add(r.Download)})
 	p, err := r.Bundles.Bundle(within, d.Registry, d.Package, d.Version)
 	if err == nil {
 		return r.disk.put(d, p)

@@ -34,7 +34,7 @@ func (r *Runtime) enable(a *app) task {
 			v.loaded.Started()
 		}
 		monitor.Arm()
-		r.set(func() { a.armed = a.monitor == monitor })
+		r.set(func() { a.armed, a.stopped = a.monitor == monitor, "" })
 		return nil
 	}}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/instance"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/schedule"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
@@ -54,8 +55,11 @@ func (r *Runtime) open(ctx context.Context, v view) (*instance.Instance, error) 
 }
 
 // node returns the scheduler's node for an application.
-func node(a *app, loaded *instance.Instance) schedule.Node {
+func (r *Runtime) node(a *app, loaded *instance.Instance) schedule.Node {
 	definition := loaded.Definition()
+	if r.Guest {
+		definition.Requirements = bundle.Requirements{}
+	}
 	return schedule.Node{
 		Kind: schedule.Application, Name: a.name, Version: definition.Version, Order: schedule.ApplicationOrder,
 		Requirements: definition.Requirements,
@@ -66,7 +70,7 @@ func node(a *app, loaded *instance.Instance) schedule.Node {
 func (r *Runtime) register(a *app, loaded *instance.Instance) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.scheduler.Check(node(a, loaded))
+	return r.scheduler.Check(r.node(a, loaded))
 }
 
 // schedule adds the application to the scheduler.
@@ -76,7 +80,7 @@ func (r *Runtime) schedule(a *app, loaded *instance.Instance) {
 	if a.operations.Removing() {
 		return
 	}
-	events, err := r.scheduler.Put(node(a, loaded))
+	events, err := r.scheduler.Put(r.node(a, loaded))
 	if err != nil {
 		r.Log.Error("not scheduled", "application", a.name, "error", err.Error())
 		return

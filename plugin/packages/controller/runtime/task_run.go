@@ -92,6 +92,10 @@ func (r *Runtime) apply(ctx context.Context, a *app, loaded *instance.Instance) 
 		r.commit(a, v, settings, &render.Result{})
 		return nil
 	}
+	saved, err := loaded.Save()
+	if err != nil {
+		return err
+	}
 	result, err := r.rendered(ctx, v)
 	if err != nil {
 		return because(status.ManifestsApplied, status.ReasonRenderFailed, err)
@@ -103,6 +107,7 @@ func (r *Runtime) apply(ctx context.Context, a *app, loaded *instance.Instance) 
 	outcome, err := r.Releases.Upgrade(ctx, release.Request{
 		Namespace: a.namespace, Instance: a.instance, Package: v.desired.Package, Version: v.desired.Version,
 		Objects: result.Objects, Hooks: result.Hooks, Maintenance: v.desired.Maintenance, Progress: r.progress(a),
+		Begun: r.begun(ctx, a), HookValues: saved,
 	})
 	for _, w := range outcome.Warnings {
 		r.Log.Warn("release", "application", a.name, "warning", r.scrub(a, w))
@@ -122,8 +127,12 @@ func (r *Runtime) apply(ctx context.Context, a *app, loaded *instance.Instance) 
 // progress returns a function that reports the progress of an apply. The first report marks
 // the apply as started.
 func (r *Runtime) progress(a *app) func(api.Tracking) {
-	begun := false
+	begun, waits := false, ""
 	return func(t api.Tracking) {
+		if now := awaited(t); now != waits && now != "" {
+			waits = now
+			r.note(a, "%s", r.scrub(a, waits))
+		}
 		if !begun {
 			begun = true
 			r.Store.Set(a.name, status.Applying())

@@ -81,12 +81,7 @@ type Options struct {
 // Run runs the controller until the context ends.
 func Run(ctx context.Context, o Options) (err error) {
 	changes := &controller.Changes{}
-	w := &worker{options: o, room: &controller.Room{Limit: o.SettingsLimit}}
-	w.store = status.NewStore(clock.RealClock{}, changes.Changed)
-	w.pool = &follow.Pool{Client: o.Client, Panicked: func(cause any, stack []byte) {
-		o.Log.Error("an event was lost: what heard of it panicked", "cause", object.PanicText(cause), "stack", string(stack))
-	}}
-	w.health = &health.Monitor{Pool: w.pool, Namespaces: o.Namespaces, Report: func(name string, c status.Condition) { w.store.Set(name, c) }}
+	w := newWorker(o, changes.Changed)
 	scratch, err := runtime.OpenScratch(o.Dir)
 	if err != nil {
 		return err
@@ -94,7 +89,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	defer func() { err = errors.Join(err, scratch.Close()) }()
 	w.scratch = scratch
 	catalogs := catalog.Options{CacheDir: o.CacheDir, TempDir: scratch.Dir(), UserAgent: o.UserAgent, Warn: w.warn}
-	if err := w.assemble(changes, catalogs); err != nil {
+	if err := w.assemble(changes.Changed, runtime.Catalogs{Options: catalogs}); err != nil {
 		return err
 	}
 	if err := w.label(ctx, false); err != nil {
@@ -124,10 +119,20 @@ type worker struct {
 	room     *controller.Room
 }
 
+func newWorker(o Options, changed func(name string)) *worker {
+	w := &worker{options: o, room: &controller.Room{Limit: o.SettingsLimit}}
+	w.store = status.NewStore(clock.RealClock{}, changed)
+	w.pool = &follow.Pool{Client: o.Client, Panicked: func(cause any, stack []byte) {
+		o.Log.Error("an event was lost: what heard of it panicked", "cause", object.PanicText(cause), "stack", string(stack))
+	}}
+	w.health = &health.Monitor{Pool: w.pool, Namespaces: o.Namespaces, Report: func(name string, c status.Condition) { w.store.Set(name, c) }}
+	return w
+}
+
 func (w *worker) warn(text string) { w.options.Log.Warn(text) }
 
 // assemble creates the Runtime.
-func (w *worker) assemble(changes *controller.Changes, catalogs catalog.Options) error {
+func (w *worker) assemble(changed func(name string), bundles runtime.Bundles) error {
 	o := w.options
 	monitor := &drift.Monitor{
 		Cluster: o.Client, Random: rand.N[time.Duration], Every: o.DriftInterval,
@@ -138,7 +143,7 @@ func (w *worker) assemble(changes *controller.Changes, catalogs catalog.Options)
 		Warn: func(name, text string) { o.Log.Warn("release", "application", name, "warning", text) },
 	}
 	made, err := runtime.New(runtime.Options{
-		Bundles:  runtime.Catalogs{Options: catalogs},
+		Bundles:  bundles,
 		Releases: w.releases,
 		Drift:    monitor,
 		Orphans:  &orphans.Purger{Cluster: o.Client, Log: o.Log},
@@ -149,7 +154,7 @@ func (w *worker) assemble(changes *controller.Changes, catalogs catalog.Options)
 		},
 		Cluster: &runtime.LiveCluster{Client: o.Client, Warn: w.warn},
 		Engine:  o.Render.Render,
-		Store:   w.store, Changed: changes.Changed,
+		Store:   w.store, Changed: changed,
 		Dir: o.Dir, Scratch: w.scratch, Namespaces: o.Namespaces, Run: o.Hooks, Log: o.Log, Lines: o.Lines,
 	})
 	if err != nil {

@@ -59,7 +59,7 @@ func (j *judge) message(state api.State, f *finding) string {
 	if j.phase == PhaseUpdate {
 		head = fmt.Sprintf("Version %s is not installed yet: %s", j.told.WantedVersion, head)
 		if state == api.StateUpdating && j.told.CurrentVersion != "" {
-			head += fmt.Sprintf(" (version %s goes on)", j.told.CurrentVersion)
+			head += fmt.Sprintf(" (the objects of version %s stay)", j.told.CurrentVersion)
 		}
 	}
 	text := f.message

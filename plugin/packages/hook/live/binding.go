@@ -36,9 +36,9 @@ type tracked struct {
 }
 
 // start watches the objects of the binding.
-func (b *bound) start() {
+func (b *bound) start(late bool) {
 	if b.config.NamespaceLabels != nil {
-		b.followNamespaces()
+		b.followNamespaces(late)
 	}
 	namespaces := b.config.Namespaces
 	switch {
@@ -48,7 +48,7 @@ func (b *bound) start() {
 		namespaces = []string{""}
 	}
 	for _, namespace := range namespaces {
-		b.follow(namespace, false)
+		b.follow(namespace, late)
 	}
 }
 
@@ -228,9 +228,9 @@ func (l *listener) Remove(ref object.Ref) {
 }
 
 // followNamespaces watches the namespaces that match the binding's labels.
-func (b *bound) followNamespaces() {
+func (b *bound) followNamespaces(late bool) {
 	q := follow.Query{Mapping: b.monitor.namespaceKind, Labels: b.config.NamespaceLabels.String(), MetadataOnly: true}
-	b.namespaces = b.monitor.Watches.Follow(q, &chosen{bound: b})
+	b.namespaces = b.monitor.Watches.Follow(q, &chosen{bound: b, late: late})
 }
 
 // chosen watches the objects in all namespaces whose labels match.

@@ -41,13 +41,14 @@ type Monitor struct {
 	cancel        context.CancelFunc
 	namespaceKind cluster.Mapping
 
-	mu      sync.Mutex
-	started bool
-	armed   bool
-	stopped bool
-	bounds  []*bound
-	waiting []hook.Pending // triggered before Arm
-	timer   sync.WaitGroup
+	mu       sync.Mutex
+	started  bool
+	armed    bool
+	stopped  bool
+	bounds   []*bound
+	waiting  []hook.Pending // triggered before Arm
+	unserved map[unserved]error
+	timer    sync.WaitGroup
 }
 
 var _ hook.Source = (*Monitor)(nil)
@@ -117,11 +118,21 @@ func (m *Monitor) findNamespaces(ctx context.Context) error {
 
 // bind starts to watch a binding, unless it is already watched.
 func (m *Monitor) bind(ctx context.Context, h *hook.Hook, k *binding.Kubernetes) error {
-	if m.find(h.ID, k.Name) != nil {
+	if m.isUnserved(h.ID, k.Name) || m.find(h.ID, k.Name) != nil {
 		return nil
 	}
 	b := &bound{monitor: m, hook: h, config: k, trackers: map[string]*tracked{}}
-	mapping, err := m.Kinds.Find(ctx, k.APIVersion, k.Kind)
+	err := m.watch(ctx, b, false)
+	var none *cluster.ErrNoKind
+	if errors.As(err, &none) {
+		return m.awaitKind(b, err)
+	}
+	return err
+}
+
+// watch finds the kind of a binding and watches it. With late, existing objects count as added.
+func (m *Monitor) watch(ctx context.Context, b *bound, late bool) error {
+	mapping, err := m.Kinds.Find(ctx, b.config.APIVersion, b.config.Kind)
 	if err != nil {
 		return b.fault(err)
 	}
@@ -135,7 +146,8 @@ func (m *Monitor) bind(ctx context.Context, h *hook.Hook, k *binding.Kubernetes)
 		return errStopped
 	}
 	m.bounds = append(m.bounds, b)
-	b.start()
+	delete(m.unserved, unserved{b.hook.ID, b.config.Name})
+	b.start(late)
 	return nil
 }
 
@@ -156,6 +168,9 @@ func (m *Monitor) bindings() []*bound {
 
 // Snapshot returns the current objects of a binding.
 func (m *Monitor) Snapshot(_ context.Context, id, name string) (snapshot.Snapshot, error) {
+	if m.isUnserved(id, name) {
+		return snapshot.Snapshot{}, nil
+	}
 	b := m.find(id, name)
 	if b == nil {
 		return nil, fmt.Errorf("hook %s: its binding %q is not followed yet", id, name)
@@ -231,13 +246,17 @@ func (m *Monitor) keep(run hook.Pending) {
 	m.waiting = append(m.waiting, run)
 }
 
+func (m *Monitor) clock() clock.WithTicker {
+	if m.Clock == nil {
+		return clock.RealClock{}
+	}
+	return m.Clock
+}
+
 // keepTime triggers hooks on schedule, until Stop.
 func (m *Monitor) keepTime() {
 	defer m.timer.Done()
-	clk := m.Clock
-	if clk == nil {
-		clk = clock.RealClock{}
-	}
+	clk := m.clock()
 	table := hook.NewTimetable(m.Set, clk.Now())
 	for {
 		due, ok := table.Next()

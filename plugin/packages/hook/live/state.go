@@ -57,6 +57,9 @@ func (m *Monitor) State() map[string]map[string]State {
 }
 
 func (m *Monitor) stateOf(id string, k *binding.Kubernetes) State {
+	if m.isUnserved(id, k.Name) {
+		return State{Snapshot: []Shown{}, Error: "the cluster doesn't serve the kind " + k.Kind, Kind: k.Kind}
+	}
 	b := m.find(id, k.Name)
 	if b == nil {
 		return State{Snapshot: []Shown{}, Error: "not followed yet", Kind: k.Kind}

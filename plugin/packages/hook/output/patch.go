@@ -30,6 +30,8 @@ type PatchStep struct {
 	Value any
 	// From is used by move and copy.
 	From string
+	// Hook is the author of a step that changed values. It isn't part of the JSON.
+	Hook string
 }
 
 // MarshalJSON writes only the fields that the operation uses.

@@ -3,6 +3,7 @@ package output
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
 )
@@ -147,4 +148,24 @@ func covered(path pointer, later JSONPatch, paths []pointer) bool {
 		}
 	}
 	return false
+}
+
+// By returns the patch with a hook as the author of all steps.
+func (p ValuesPatch) By(hook string) ValuesPatch {
+	steps := slices.Clone(p.Steps)
+	for i := range steps {
+		steps[i].Hook = hook
+	}
+	return ValuesPatch{Steps: steps}
+}
+
+// Author returns the hook of the last step that changes the value at a path, or "".
+func (p ValuesPatch) Author(path []string) string {
+	for _, step := range slices.Backward(p.Steps) {
+		at, _ := parsePointer(step.Path) // checked when it was parsed
+		if at.within(path) || pointer(path).within(at) {
+			return step.Hook
+		}
+	}
+	return ""
 }

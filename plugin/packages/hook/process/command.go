@@ -3,6 +3,7 @@ package process
 import (
 	"errors"
 	"fmt"
+	"io"
 	"time"
 )
 
@@ -27,6 +28,8 @@ type Command struct {
 	// MaxOutput is how many bytes of standard output, and of standard error, are kept. 0 keeps
 	// no output.
 	MaxOutput int
+	// Stdout and Stderr, if set, also receive all output at once. They must not fail or block.
+	Stdout, Stderr io.Writer
 	// Watch, if set, is called every WatchEvery while the program runs. If it returns an error,
 	// Run stops the program with this error as the cause.
 	Watch func() error

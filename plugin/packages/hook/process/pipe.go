@@ -3,6 +3,7 @@
 package process
 
 import (
+	"cmp"
 	"io"
 	"os"
 	"time"
@@ -26,13 +27,13 @@ func newPipe(limit int) (*pipe, error) {
 	return &pipe{read: read, write: write, into: newCapture(limit)}, nil
 }
 
-// started closes this process's copy of the writing end, and starts to read.
-func (p *pipe) started() {
+// started closes this process's copy of the writing end, and starts to read. also may be nil.
+func (p *pipe) started(also io.Writer) {
 	p.write.Close()
 	p.done = make(chan struct{})
 	go func() {
 		defer close(p.done)
-		_, _ = io.Copy(p.into, onlyReader{p.read}) // ends with the pipe, or when drain closes it
+		_, _ = io.Copy(io.MultiWriter(p.into, cmp.Or(also, io.Discard)), onlyReader{p.read}) // ends with the pipe, or when drain closes it
 	}()
 }
 

@@ -101,8 +101,8 @@ func start(c Command, stdout, stderr *pipe) (*os.Process, error) {
 		if err != nil {
 			return nil, err
 		}
-		stdout.started()
-		stderr.started()
+		stdout.started(c.Stdout)
+		stderr.started(c.Stderr)
 		return command.Process, nil
 	}
 }

@@ -7,5 +7,5 @@
 //
 //   - Logs and events are masked with the Secrets and the secret settings of the application. If
 //     it is unknown what to mask, they are not returned.
-//   - Nothing is written.
+//   - Only Retry and Scan write.
 package objects

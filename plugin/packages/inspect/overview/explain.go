@@ -33,34 +33,70 @@ type step struct {
 	next string
 }
 
-// hookFailed is the advice if a hook fails.
-const hookFailed = "Mend what the hook says; \"PROGRAM packages snapshots NAME\" shows what it sees, and \"PROGRAM packages hooks run\" tries out the hooks of a package."
-
-// renderFailed is the advice if a template fails.
-const renderFailed = "Mend the template that is named, or give what it asks for in spec.settings; \"PROGRAM packages render --bundle PACKAGE\" tries it without a cluster, \"PROGRAM packages dump NAME -o yaml\" shows the values."
+// Advice that several steps share.
+const (
+	hookFailed   = `Fix the cause that the hook reports. "PROGRAM packages hooks replay NAME --bundle DIR" repeats the run on this machine.`
+	renderFailed = `Fix the template, or set the missing value in spec.settings. "PROGRAM packages values NAME" shows the values.`
+	retry        = "\n" + `Then run "PROGRAM packages retry NAME".`
+	follow       = `Watch it with "PROGRAM packages follow NAME".`
+)
 
 // steps lists the steps of the pipeline in their order.
 func steps() []step {
 	return []step{
-		{"Download", status.ReadyOnFilesystem, "Download", "Check that the registry of the PackageRepository can be reached and holds this version."},
+		{"Download", status.ReadyOnFilesystem, "Download", "Check that the registry of the PackageRepository can be reached and has this version: \"PROGRAM packages scan REPOSITORY\"."},
 		{"Load", status.Loaded, "Load", "The package is at fault: run \"PROGRAM packages lint\" on it, and choose a version that is in order."},
-		{"Scheduling", status.RequirementsMet, "", "Meet the requirement, or choose a version of the package that doesn't have it."},
-		{"Configuration", status.Configured, "Configure", "Correct spec.settings of the Application."},
+		{"Scheduling", status.RequirementsMet, "", `Meet the requirement, or choose another version. "PROGRAM packages scheduler dump NAME" lists all requirements.`},
+		{"Configuration", status.Configured, "Configure", `Correct spec.settings: "kubectl edit OBJECT".`},
 		{"Hook initialization", status.HooksProcessed, "Enable", hookFailed},
 		{"Apply", status.ManifestsApplied, "Run", "Look at the named objects, their Pods and events; \"PROGRAM packages render NAME\" shows what is applied."},
 		{"Workloads", status.Scaled, "", "Look at the Pods of the Deployments and StatefulSets that are named: \"PROGRAM packages logs NAME --workloads\" shows what they write."},
-		{"Readiness", status.IsReady, "", "Mend what the package's own program says; it is asked again and again."},
+		{"Readiness", status.IsReady, "", `Fix the cause that the readiness hook reports. "PROGRAM packages hooks runs NAME" lists its runs.`},
 	}
 }
 
 // Explain explains which step an application has reached and why, and what to do next. program
 // is the command that the user runs, for use in advice.
 func Explain(o *report.Overview, program string) *report.Explanation {
+	e := explain(o)
+	switch {
+	case o.Unattended:
+		e.Next = `Start a controller: "PROGRAM packages controller".`
+	case e.Next == nothing && runningHook(o, "") != nil:
+		e.Next = "It is ready, and a hook is running. " + follow
+	case e.Next == nothing && len(e.Warnings) > 0:
+		e.Next = `It is ready, but has warnings. "PROGRAM packages status NAME" shows more.`
+	case slices.ContainsFunc(o.Queue, func(t report.QueuedTask) bool { return t.Error != "" && t.Running == nil && t.Name != "Configure" }):
+		e.Next += retry
+	}
+	e.Running = slices.DeleteFunc(slices.Clone(o.Running), func(text string) bool { return strings.Contains(e.Why, text) })
+	e.Next = strings.NewReplacer("NAME", e.Name, "PROGRAM", program, "REPOSITORY", o.Repository,
+		"OBJECT", "applications.deckhouse.io "+o.Name+" -n "+o.Namespace).Replace(e.Next)
+	return e
+}
+
+// runningHook returns a hook that runs in a queue whose name has a suffix, or nil.
+func runningHook(o *report.Overview, suffix string) *report.Activity {
+	for _, t := range o.Queue {
+		if t.Running != nil && slices.Contains(o.Hooks, t.Running.Hook) && strings.HasSuffix(t.Queue, suffix) {
+			return t.Running
+		}
+	}
+	return nil
+}
+
+// explain returns the explanation with placeholders in its advice.
+func explain(o *report.Overview) *report.Explanation {
 	name := api.InstanceName(o.Namespace, o.Name)
 	e := &report.Explanation{Name: name, State: o.State, Steps: []report.Step{}, Warnings: o.Warnings}
 	if !answered(o) {
 		e.Why = o.Message
-		e.Next = cmp.Or(o.Tip, fmt.Sprintf("Start a controller: %s packages controller", program))
+		e.Next = cmp.Or(o.Tip, "Start a controller: PROGRAM packages controller")
+		if slices.ContainsFunc(o.Conditions, func(c report.Condition) bool {
+			return c.Reason == status.ReasonPackageNotFound || c.Reason == status.ReasonVersionNotFound
+		}) {
+			e.Next += ` "PROGRAM packages scan REPOSITORY" looks for versions now.`
+		}
 		if o.State == string(api.StateReady) {
 			e.Next = nothing
 		}
@@ -84,30 +120,28 @@ func Explain(o *report.Overview, program string) *report.Explanation {
 	if o.State == string(api.StateSuspended) && o.Unmet != "" {
 		e.Why = o.Unmet
 	}
-	e.Next = next(o, e, stood, name, program)
+	e.Next = next(o, e, stood)
 	if _, held := find(o.Conditions, string(status.UpdateAllowed)); held && e.Stands == "" {
 		e.Why, e.Next = o.Message, o.Tip
 	}
 	return e
 }
 
-// staged assigns the failure of a hook to the step that runs the hook. Hooks before and after
+// staged assigns a failed or running hook to the step that runs the hook. Hooks before and after
 // an apply belong to the step Apply.
 func staged(o *report.Overview) *report.Overview {
 	failed, _ := find(o.Conditions, string(status.HooksProcessed))
-	if failed.Status != "False" || failed.Reason != status.ReasonHookFailed {
+	if t := head(o, step{task: "Run"}); t.Running != nil && t.Running.Hook != "" && t.Error == "" {
+		failed = report.Condition{Status: "Unknown"}
+	} else if failed.Status != "False" || failed.Reason != status.ReasonHookFailed {
 		return o
 	}
 	moved := *o
-	moved.Conditions = nil
+	moved.Conditions = []report.Condition{{Type: string(status.HooksProcessed), Status: "True"}}
 	for _, c := range o.Conditions {
-		switch c.Type {
-		case string(status.HooksProcessed):
-			c.Status, c.Reason, c.Message = "True", "", ""
-		case string(status.ManifestsApplied):
-			continue
+		if c.Type != string(status.HooksProcessed) && c.Type != string(status.ManifestsApplied) {
+			moved.Conditions = append(moved.Conditions, c)
 		}
-		moved.Conditions = append(moved.Conditions, c)
 	}
 	failed.Type = string(status.ManifestsApplied)
 	moved.Conditions = append(moved.Conditions, failed)
@@ -147,12 +181,12 @@ func removal(o *report.Overview, e *report.Explanation, name string) *report.Exp
 		}
 		e.Steps = append(e.Steps, report.Step{Name: task, State: state})
 	}
-	e.Next = "Wait: it is being removed."
+	e.Next = "Wait: it is being removed. " + follow
 	switch t := tasks[e.Stands]; {
 	case strings.Contains(e.Why, "held by"):
-		e.Next = "Wait; where whoever is to take off a named finalizer is gone for good, take it off by hand."
+		e.Next = `Wait. If the controller of the finalizer no longer exists, remove the finalizer with "kubectl edit".`
 	case t.Error != "":
-		e.Next = fmt.Sprintf("Mend what the error names; it is tried again in %s.", t.NextRetry)
+		e.Next = fmt.Sprintf("Fix the cause of the error. It is tried again in %s.", t.NextRetry)
 	}
 	return e
 }
@@ -199,16 +233,22 @@ func why(o *report.Overview, s step) string {
 	if c, _ := find(o.Conditions, string(s.condition)); c.Reason == status.ReasonUninstalling {
 		return c.Message
 	}
+	if t := head(o, s); t.Name != "" && t.Error == "" {
+		if hook := cmp.Or(runningHook(o, api.InstanceName(o.Namespace, o.Name)), runningHook(o, "/sync")); hook != nil {
+			return hook.String()
+		}
+	}
 	if s.condition == status.ManifestsApplied {
 		if names := unfinished(o.Operations); len(names) > 0 && head(o, s).Error == "" {
-			return "it waits for " + strings.Join(names[:min(5, len(names))], ", ") + unwell(o) + warning(o)
+			names = names[:min(5, len(names))]
+			return "it waits for " + strings.Join(names, ", ") + unwell(o) + lastEvents(o, names) + warning(o)
 		}
 	}
 	c, _ := find(o.Conditions, string(s.condition))
 	if c.Reason == status.ReasonApplyingManifests {
 		c.Reason = "its objects are being applied"
 	}
-	text := cmp.Or(head(o, s).Error, c.Message, c.Reason, "nothing is known of it yet")
+	text := cmp.Or(head(o, s).Error, c.Message, c.Reason, "the step hasn't reported a result yet")
 	if s.condition == status.Scaled {
 		text += warning(o)
 	}
@@ -236,17 +276,31 @@ func warning(o *report.Overview) string {
 	return ""
 }
 
+// lastEvents returns a line with the newest event of each object. objects are "KIND NAME".
+func lastEvents(o *report.Overview, objects []string) string {
+	var text strings.Builder
+	for _, object := range objects {
+		for _, e := range slices.Backward(o.Events) {
+			if e.Object == strings.Replace(object, " ", "/", 1) {
+				fmt.Fprintf(&text, "\n  last event (%s): %s: %s: %s", e.Last, e.Object, e.Reason, e.Message)
+				break
+			}
+		}
+	}
+	return text.String()
+}
+
 // next returns the advice. Maintenance matters only if all steps are done.
-func next(o *report.Overview, e *report.Explanation, s step, name, program string) string {
+func next(o *report.Overview, e *report.Explanation, s step) string {
 	switch {
 	case e.Stands == "" && o.Maintenance != "":
-		return "It is in maintenance: nothing is applied until spec.maintenance is removed."
+		return `It is in maintenance: nothing is applied until spec.maintenance is removed. "PROGRAM packages diff NAME" shows the pending changes.`
 	case e.Stands == "":
 		return nothing
-	case failedOf(e) == Underway && s.condition == status.ManifestsApplied && warning(o) != "":
-		return fmt.Sprintf("Mend what the last warning tells of, if it doesn't pass; \"%[1]s packages logs %[2]s --workloads\" shows what its Pods write, \"%[1]s packages status %[2]s --watch\" how it goes.", program, name)
+	case failedOf(e) == Underway && s.condition == status.ManifestsApplied && strings.Contains(e.Why, "last warning"):
+		return `Fix the cause of the last warning if it persists. "PROGRAM packages logs NAME --workloads" shows the logs of the Pods.`
 	case failedOf(e) == Underway:
-		return fmt.Sprintf("Wait; \"%s packages status %s --watch\" shows how it goes.", program, name)
+		return "Wait. " + follow
 	}
 	text := s.next
 	switch c, _ := find(o.Conditions, string(s.condition)); c.Reason {
@@ -256,9 +310,9 @@ func next(o *report.Overview, e *report.Explanation, s step, name, program strin
 		text = renderFailed
 	}
 	if c, _ := find(o.Conditions, string(s.condition)); c.Reason == status.ReasonDependencyNotEnabled {
-		text += " That a module is there is said with \"PROGRAM packages module enable MODULE --version VERSION\"."
+		text += " Declare an installed module with \"PROGRAM packages module enable MODULE --version VERSION\"."
 	}
-	return strings.NewReplacer("NAME", name, "PROGRAM", program).Replace(text)
+	return text
 }
 
 // failedOf returns the state of the first step that isn't done.

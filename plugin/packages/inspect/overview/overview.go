@@ -20,6 +20,8 @@ type Facts struct {
 	Queues   *report.Queues
 	Node     *report.Node
 	Events   []report.EventLine
+	// Unattended is the evidence that no controller runs, or "".
+	Unattended string
 	// Without lists the data that wasn't available.
 	Without []string
 }
@@ -28,7 +30,7 @@ type Facts struct {
 func Of(f Facts, now time.Time) *report.Overview {
 	a := f.Application
 	o := &report.Overview{
-		ApplicationLine: report.LineOf(a, now), Maintenance: string(a.Spec.Maintenance), Without: f.Without, Warnings: slices.Clone(a.Status.Warnings),
+		ApplicationLine: Line(f, now), Unattended: f.Unattended != "", Maintenance: string(a.Spec.Maintenance), Without: f.Without,
 		URLs: []report.URL{}, Conditions: []report.Condition{}, Operations: []report.OperationNode{},
 		Queue: []report.QueuedTask{}, Hooks: []string{}, Events: f.Events,
 	}

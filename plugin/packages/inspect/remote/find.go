@@ -192,3 +192,31 @@ func (f Finder) platform(ctx context.Context) (debug.Transport, error) {
 	}
 	return nil, fmt.Errorf("of %d Pods of Deckhouse in the namespace %s none that runs leads (label %s=true): another one will take over", len(all), platformNamespace, leaderLabel)
 }
+
+// silence is how long a Lease may go without a renewal before its holder counts as ended.
+const silence = time.Minute
+
+// Unattended returns the evidence that no controller runs, or "". failed is the error of a
+// question. A user who merely lacks the rights to find a controller gets "".
+func (f Finder) Unattended(ctx context.Context, failed error, now time.Time) string {
+	var local *debug.NoControllerError
+	var none *NoControllerError
+	var one *AbsentError
+	if !errors.As(failed, &local) && !errors.As(failed, &none) && !errors.As(failed, &one) {
+		return ""
+	}
+	if _, err := f.platform(ctx); !errors.As(err, &one) || one.Err != nil {
+		return ""
+	}
+	if _, err := controller.ReadLeader(ctx, f.Client, cmp.Or(f.SystemNamespace, controller.DefaultSystemNamespace)); err != nil {
+		return ""
+	}
+	switch leaders, err := controller.FindLeaders(ctx, f.Client); {
+	case err != nil:
+	case len(leaders) == 0:
+		return "no controller runs: none answers, and none holds the Lease " + controller.LeaseName + ". The state may be out of date"
+	case now.Sub(leaders[0].Renewed) > silence:
+		return "no controller runs since " + leaders[0].Renewed.UTC().Format(time.RFC3339) + ". The state may be out of date"
+	}
+	return ""
+}

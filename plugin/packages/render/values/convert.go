@@ -7,8 +7,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/filter"
 )
 
-// convert converts settings from a format to the latest one. The format 0 is the latest.
-func (s *Sources) convert(ctx context.Context, settings map[string]any, from int) (map[string]any, error) {
+// Convert converts settings from a format to the latest one. The format 0 is the latest.
+func (s *Sources) Convert(ctx context.Context, settings map[string]any, from int) (map[string]any, error) {
 	if from == 0 || len(s.Conversions) == 0 {
 		return settings, nil
 	}
@@ -41,5 +41,5 @@ func (s *Sources) convertApplied(ctx context.Context, c Change) (map[string]any,
 	if c.AppliedFormat > len(s.Conversions)+1 {
 		return nil, nil
 	}
-	return s.convert(ctx, c.Applied, c.AppliedFormat)
+	return s.Convert(ctx, c.Applied, c.AppliedFormat)
 }

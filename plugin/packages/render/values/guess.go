@@ -15,7 +15,7 @@ func (s *Sources) Guess() map[string]any {
 // properties of the values schema that aren't settings. It keeps existing values.
 func (s *Sources) Complete(values map[string]any) map[string]any {
 	if s.Schemas.Values == nil {
-		return merge(nil, values)
+		return Merge(nil, values)
 	}
 	made := s.Schemas.Values.Example()
 	if s.Schemas.Settings != nil {

@@ -40,7 +40,7 @@ type Change struct {
 
 // Settings returns the effective settings. Invalid settings are a *schema.InvalidError.
 func (s *Sources) Settings(ctx context.Context, given map[string]any, change Change) (map[string]any, error) {
-	given, err := s.convert(ctx, given, change.Format)
+	given, err := s.Convert(ctx, given, change.Format)
 	if err != nil {
 		return nil, err
 	}
@@ -87,7 +87,7 @@ type Computed struct {
 // Values merges static values, effective settings and defaults, and replays earlier patches. It
 // doesn't validate the result; see Check.
 func (s *Sources) Values(settings map[string]any, patches output.ValuesPatch) (Computed, error) {
-	values := merge(s.Static, settings)
+	values := Merge(s.Static, settings)
 	if s.Schemas.Values != nil {
 		values = s.Schemas.Values.Default(values)
 	}
@@ -121,8 +121,8 @@ func (s *Sources) Patch(ctx context.Context, values map[string]any, patch output
 	return next, true, nil
 }
 
-// merge merges over into a copy of base. It merges maps and replaces all other values.
-func merge(base, over map[string]any) map[string]any {
+// Merge merges over into a copy of base. It merges maps and replaces all other values.
+func Merge(base, over map[string]any) map[string]any {
 	out := object.Object{Body: base}.DeepCopy().Body
 	if out == nil {
 		out = map[string]any{}
@@ -131,7 +131,7 @@ func merge(base, over map[string]any) map[string]any {
 		below, isMap := out[key].(map[string]any)
 		above, bothMaps := value.(map[string]any)
 		if isMap && bothMaps {
-			out[key] = merge(below, above)
+			out[key] = Merge(below, above)
 			continue
 		}
 		out[key] = value

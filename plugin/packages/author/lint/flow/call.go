@@ -17,7 +17,7 @@ func (f *frame) call(function *parse.IdentifierNode, nodes []parse.Node, argumen
 	case "set":
 		return f.set(nodes, arguments)
 	case "get", "index":
-		return f.index(arguments)
+		return f.noted(function, f.index(arguments))
 	}
 	if isHarmless(function.Ident) {
 		return value{}

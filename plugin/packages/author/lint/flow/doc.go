@@ -1,4 +1,4 @@
-// Package flow finds templates that run settings as a template.
+// Package flow finds the values that templates read, and the settings that they run as a template.
 //
 // The template function tpl renders a text like a part of the template. If that text comes from
 // the settings, their author can read all data that the template passes to tpl. That is often

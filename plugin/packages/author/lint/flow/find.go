@@ -3,6 +3,7 @@ package flow
 import (
 	"cmp"
 	"io/fs"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -20,8 +21,35 @@ type Call struct {
 // Find lists the calls of tpl that run settings with access to the registry's credentials,
 // sorted by file and line. names are the properties at the top of the settings schema. Find
 // skips files that can't be read or parsed, because other rules report them.
-func Find(files fs.FS, names []string) []Call {
-	a := &analysis{settings: names, texts: map[string]string{}, defined: map[string]*parse.Tree{}, done: map[string]value{}, found: map[Call]string{}}
+func Find(files fs.FS, names []string) []Call { return analyse(files, names).calls() }
+
+// Read is a place where a template of the package itself reads a field.
+type Read struct {
+	File string
+	Line int
+	// Path starts at the root object. "*" stands for any element.
+	Path []string
+}
+
+// Reads lists the first place at which each field is read.
+func Reads(files fs.FS) []Read { return slices.Collect(maps.Values(analyse(files, nil).reads)) }
+
+// noted records that a template reads a value, and returns the value.
+func (f *frame) noted(at parse.Node, v value) value {
+	file, key := f.tree.ParseName, strings.Join(v.place, ".")
+	if _, known := f.reads[key]; !known && len(v.place) > 0 && strings.HasPrefix(file, "templates/") {
+		f.reads[key] = Read{file, f.line(f.tree, at.Position()), v.place}
+	}
+	return v
+}
+
+func (a *analysis) line(tree *parse.Tree, at parse.Pos) int {
+	text := a.texts[tree.ParseName]
+	return 1 + strings.Count(text[:min(int(at), len(text))], "\n")
+}
+
+func analyse(files fs.FS, names []string) *analysis {
+	a := &analysis{reads: map[string]Read{}, settings: names, texts: map[string]string{}, defined: map[string]*parse.Tree{}, done: map[string]value{}, found: map[Call]string{}}
 	var templates []*parse.Tree
 	err := fs.WalkDir(files, ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || !isTemplate(name) || !entry.Type().IsRegular() {
@@ -33,12 +61,12 @@ func Find(files fs.FS, names []string) []Call {
 		return nil
 	})
 	if err != nil {
-		return nil // unreachable: the function returns no error
+		return a // unreachable: the function returns no error
 	}
 	for _, tree := range templates {
 		a.run(tree, rootOf(tree.ParseName))
 	}
-	return a.calls()
+	return a
 }
 
 // isTemplate reports whether the engine parses a file as a template. Templates of subcharts
@@ -72,6 +100,7 @@ type analysis struct {
 	defined map[string]*parse.Tree
 	done    map[string]value // outputs of templates, by their name and argument
 	found   map[Call]string  // calls without Setting → setting
+	reads   map[string]Read
 	depth   int
 }
 
@@ -114,8 +143,7 @@ func (a *analysis) run(tree *parse.Tree, given value) value {
 
 // report stores a call, once for each line.
 func (a *analysis) report(tree *parse.Tree, at parse.Pos, setting string) {
-	text := a.texts[tree.ParseName]
-	call := Call{File: tree.ParseName, Line: 1 + strings.Count(text[:min(int(at), len(text))], "\n")}
+	call := Call{File: tree.ParseName, Line: a.line(tree, at)}
 	if _, known := a.found[call]; !known {
 		a.found[call] = setting
 	}

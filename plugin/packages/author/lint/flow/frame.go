@@ -138,11 +138,11 @@ func (f *frame) operand(node parse.Node, dot value) value {
 	case *parse.DotNode:
 		return dot
 	case *parse.FieldNode:
-		return dot.at(n.Ident)
+		return f.noted(n, dot.at(n.Ident))
 	case *parse.VariableNode:
-		return f.variable(n.Ident[0]).at(n.Ident[1:])
+		return f.noted(n, f.variable(n.Ident[0]).at(n.Ident[1:]))
 	case *parse.ChainNode:
-		return f.operand(n.Node, dot).at(n.Field)
+		return f.noted(n, f.operand(n.Node, dot).at(n.Field))
 	case *parse.PipeNode:
 		return f.pipe(n, dot)
 	case *parse.StringNode:

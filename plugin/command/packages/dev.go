@@ -1,0 +1,188 @@
+package packages
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/edits"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/instance"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/journal"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/runtime"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/serve"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/objects"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+)
+
+// devRemoval limits the removal of the test instance.
+const devRemoval = 2 * time.Minute
+
+type devOptions struct {
+	lint lintOptions
+	keep bool
+
+	sources  string
+	instance hook.Instance
+	findings []report.Finding // of the previous save
+	copies   []string         // of the sources, the newest last
+}
+
+func newDev(env *Env) *cobra.Command {
+	o := &devOptions{}
+	cmd := &cobra.Command{
+		Use:   "dev DIR -n NAMESPACE",
+		Short: "Lint and apply a package on every save",
+		Long: `Installs a test instance of the package in DIR, and updates it whenever a file is saved.
+A save with lint errors isn't applied. Hooks run on this machine and see the cluster.
+The command needs no controller. Ctrl-C removes the instance.`,
+		Example: fmt.Sprintf("  %s packages dev ./shop -n sandbox --settings settings.yaml", env.Name),
+		Args:    oneArg("DIR"), ValidArgsFunction: completeDirectory,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			o.sources = args[0]
+			return o.run(cmd.Context(), env)
+		},
+	}
+	o.lint.of.addInstanceFlag(cmd)
+	o.lint.in.addSettingsFlag(cmd)
+	o.lint.platform.addFlags(cmd)
+	o.lint.hooks.addFlags(cmd)
+	o.lint.hooks.addTimeout(cmd)
+	cmd.Flags().Lookup("kube-version").Usage = "Version of Kubernetes that templates see during lint"
+	cmd.Flags().BoolVar(&o.keep, "keep", false, "Leave the instance in the cluster at the end")
+	return cmd
+}
+
+func (o *devOptions) run(ctx context.Context, env *Env) (err error) {
+	if env.Namespace() == "" {
+		return errors.New("dev applies without asking: name the namespace of the test instance with -n")
+	}
+	if o.lint.in.settings == "-" || o.lint.platform.file == "-" {
+		return errors.New("dev reads its files again on every save, so it can't use standard input")
+	}
+	if _, err := os.ReadDir(o.sources); err != nil {
+		return err
+	}
+	loader, err := o.lint.hooks.loader(env, &o.lint.of)
+	if err != nil {
+		return err
+	}
+	o.instance = loader.Instance
+	client, err := env.Connect()
+	if err != nil {
+		return err
+	}
+	if err := objects.CheckFree(ctx, client, o.instance.Namespace, o.instance.Name); err != nil {
+		return err
+	}
+	dir, err := os.MkdirTemp("", "tazuna-dev-")
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+	lines, limits := journal.New(journal.Limits{}), newLimitOptions()
+	env.note("Watching %s for the instance %s in context %s. Press Ctrl-C to end.", o.sources, o.instance, client.Context().Context)
+	return serve.RunGuest(ctx, serve.Options{
+		Client: client, Dir: dir, Namespaces: []string{o.instance.Namespace}, Render: limits.renderer(),
+		Log: slog.New(lines.Handler(slog.DiscardHandler)), Lines: lines,
+		Hooks: instance.HookOptions{Namespaces: loader.Namespaces, Env: loader.Env, Limits: loader.Limits},
+	}, func(g *serve.Guest) error { return o.watch(ctx, env, g) })
+}
+
+// watch applies every save until ctx ends, and then removes the instance.
+func (o *devOptions) watch(ctx context.Context, env *Env, g *serve.Guest) error {
+	var printing sync.WaitGroup
+	defer printing.Wait()
+	after, stop := context.WithCancel(context.WithoutCancel(ctx))
+	defer stop()
+	printing.Go(func() {
+		for page, name := (journal.Page{}), o.instance.String(); after.Err() == nil; {
+			page = g.Lines.Follow(after, name, journal.Query{After: page.Next})
+			if err := printTimeline(env, debug.Masked(g, name, page)); err != nil {
+				env.warn(err.Error())
+			}
+		}
+	})
+	edits.Watch(ctx, func() {
+		if err := o.apply(ctx, env, g); err != nil && ctx.Err() == nil {
+			env.note("Not applied: %v", err)
+		}
+	}, slices.DeleteFunc([]string{o.sources, o.lint.in.settings, o.lint.platform.file}, func(path string) bool { return path == "" })...)
+	if o.keep {
+		return nil
+	}
+	within, cancel := context.WithTimeout(after, devRemoval)
+	defer cancel()
+	if err := g.Uninstall(within, o.instance.Namespace, o.instance.Name); err != nil {
+		return fmt.Errorf("remove the instance %s: %w", o.instance, err)
+	}
+	return nil
+}
+
+// apply installs a copy of the sources, so that running hooks don't see later edits.
+func (o *devOptions) apply(ctx context.Context, env *Env, g *serve.Guest) (err error) {
+	if o.lint.of.bundle, err = os.MkdirTemp(g.Dir, "sources-"); err != nil {
+		return err
+	}
+	dir := o.lint.of.bundle
+	if err = edits.Copy(o.sources, dir); err == nil {
+		err = o.check(ctx, env)
+	}
+	if err == nil {
+		err = o.install(ctx, env, g)
+	}
+	if err != nil {
+		return errors.Join(err, os.RemoveAll(dir))
+	}
+	if o.copies = append(o.copies, dir); len(o.copies) > 3 { // the last ones may still be loaded
+		err, o.copies = os.RemoveAll(o.copies[0]), o.copies[1:]
+	}
+	return err
+}
+
+// check lints the package. It doesn't repeat unchanged warnings.
+func (o *devOptions) check(ctx context.Context, env *Env) error {
+	found, err := o.lint.inspect(ctx, env)
+	if err != nil {
+		return err
+	}
+	if found.Errors > 0 || !slices.Equal(found.Items, o.findings) {
+		err = env.print("", found, func(to printers.Options) error { return printers.PackageFindings(found, to) })
+	}
+	if o.findings = found.Items; found.Errors > 0 {
+		return errors.New("the package has lint errors")
+	}
+	return err
+}
+
+func (o *devOptions) install(ctx context.Context, env *Env, g *serve.Guest) error {
+	p, _, err := o.lint.open(ctx, env)
+	if err != nil {
+		return err
+	}
+	defer env.close(p)
+	prepared, err := o.lint.in.prepare(ctx, env, p)
+	if err != nil {
+		return err
+	}
+	request, err := o.lint.platform.request(env, &o.lint.of)
+	if err != nil {
+		return err
+	}
+	g.SetPlatform(request.Platform)
+	return g.Install(runtime.Desired{
+		Namespace: o.instance.Namespace, Name: o.instance.Name, Package: p.Definition.Name, Version: cmp.Or(p.Definition.Version, "dev"),
+		Registry: api.RegistrySpec{Repo: request.Registry.Repository}, Settings: prepared.Settings,
+	}, o.lint.of.bundle)
+}

@@ -1,0 +1,92 @@
+package packages
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/journal"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/overview"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/remote"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+)
+
+type followOptions struct {
+	ask   askOptions
+	since time.Duration
+}
+
+func newFollow(env *Env) *cobra.Command {
+	o := &followOptions{}
+	cmd := &cobra.Command{
+		Use:   "follow NAME",
+		Short: "Show a live timeline of an application",
+		Long: `Prints each step as it happens, until Ctrl-C: the trigger of a run, hooks and their output,
+changed values, changed objects, the revision, and the objects that the apply waits for.
+Times are in UTC. Secrets are masked.
+NAME is ` + nameUsage + `.`,
+		Example: fmt.Sprintf("  %s packages follow demo.shop --since 10m", env.Name),
+		Args:    oneArg(nameUsage), ValidArgsFunction: completeApplications(env),
+		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args[0]) },
+	}
+	o.ask.addWayFlags(cmd)
+	cmd.Flags().DurationVar(&o.since, "since", time.Minute, "Start this long ago")
+	return cmd
+}
+
+func (o *followOptions) run(ctx context.Context, env *Env, text string) error {
+	if o.since < 0 {
+		return fmt.Errorf("--since: wanted 0 or more, found %s", o.since)
+	}
+	name, client, err := o.ask.about(ctx, env, text)
+	if err != nil {
+		return err
+	}
+	if _, deckhouse := client.Transport.(remote.Platform); deckhouse {
+		return followDumps(ctx, env, client, name)
+	}
+	logs, err := client.Logs(ctx, name, journal.Query{Since: env.Now().Add(-o.since)}, 0)
+	if err != nil {
+		return held(ctx, env, name, err)
+	}
+	if len(logs.Items) == 0 {
+		env.note("Nothing has happened in the last %s. Waiting.", o.since)
+	}
+	if err := printTimeline(env, logs); err != nil {
+		return err
+	}
+	return followLines(ctx, env, client, name, logs.Next, printTimeline)
+}
+
+func printTimeline(env *Env, logs *report.Logs) error {
+	return env.print("", logs, func(p printers.Options) error { return printers.PackageTimeline(logs.Items, p) })
+}
+
+// followDumps builds a timeline from repeated dumps.
+func followDumps(ctx context.Context, env *Env, client debug.Client, name string) error {
+	env.note("Deckhouse keeps no timeline: showing changes of conditions, tasks and values from now on.")
+	for before := (overview.Facts{}); ; {
+		var now overview.Facts
+		if err := askController(ctx, client, name, &now); err != nil && ctx.Err() == nil {
+			return err
+		} else if err == nil {
+			logs := &report.Logs{}
+			for _, change := range overview.Changes(before, now) {
+				logs.Items = append(logs.Items, report.LogLine{Time: env.Now().UTC().Format(time.RFC3339), Source: "controller", Message: change})
+			}
+			if err := printTimeline(env, logs); err != nil {
+				return err
+			}
+		}
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-time.After(2 * time.Second):
+			before = now
+		}
+	}
+}

@@ -1,0 +1,58 @@
+package packages
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/remote"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+)
+
+func newRetry(env *Env) *cobra.Command {
+	o := &askOptions{}
+	cmd := &cobra.Command{
+		Use:   "retry NAME",
+		Short: "Run the failed tasks of an application now",
+		Long: `Ends the pause before the next attempt of every failed task and hook. The command needs the
+right to patch the Application, and doesn't wait for the result.
+NAME is ` + nameUsage + `.`,
+		Example: fmt.Sprintf("  %s packages retry demo.shop", env.Name),
+		Args:    oneArg(nameUsage), ValidArgsFunction: completeApplications(env),
+		RunE: func(cmd *cobra.Command, args []string) error { return o.retry(cmd.Context(), env, args[0]) },
+	}
+	o.addWayFlags(cmd)
+	return cmd
+}
+
+func (o *askOptions) retry(ctx context.Context, env *Env, text string) error {
+	name, client, unasked := o.about(ctx, env, text)
+	if name == "" {
+		return unasked
+	}
+	if _, deckhouse := client.Transport.(remote.Platform); deckhouse {
+		return errors.New("retry isn't available on Deckhouse: change the spec of the Application to start a run")
+	}
+	v, err := o.overview(ctx, env, name)
+	if err != nil {
+		return err
+	}
+	if v.Unattended {
+		return fmt.Errorf(`no controller runs: start one with "%s packages controller"`, env.Name)
+	}
+	if len(v.Without) == 0 && !slices.ContainsFunc(v.Queue, func(t report.QueuedTask) bool { return t.Error != "" && t.Running == nil }) {
+		_, err := fmt.Fprintf(env.Out, "No task of %s waits for a retry.\n", name)
+		return err
+	}
+	apps, err := findApplications(ctx, env)
+	if err == nil {
+		err = apps.Retry(ctx, v.Namespace, v.Name, env.Now())
+	}
+	if err == nil {
+		_, err = fmt.Fprintf(env.Out, "Retry requested. Watch it with \"%s packages follow %s\".\n", env.Name, name)
+	}
+	return err
+}

@@ -1,0 +1,67 @@
+package packages
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+)
+
+func newScan(env *Env) *cobra.Command {
+	var timeout time.Duration
+	cmd := &cobra.Command{
+		Use:     "scan REPOSITORY",
+		Short:   "Look for new versions in a PackageRepository now",
+		Long:    "Creates a PackageRepositoryOperation, waits for the controller to complete it, and prints the result.",
+		Example: fmt.Sprintf("  %s packages scan main", env.Name),
+		Args:    oneArg("REPOSITORY"), ValidArgsFunction: cobra.NoFileCompletions,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			ctx, cancel := context.WithTimeout(cmd.Context(), timeout)
+			defer cancel()
+			err := scan(ctx, env, args[0])
+			if errors.Is(err, context.DeadlineExceeded) {
+				return fmt.Errorf("the scan of %s hasn't ended within %s: check that a controller runs, or raise --timeout", args[0], timeout)
+			}
+			return err
+		},
+	}
+	cmd.Flags().DurationVar(&timeout, "timeout", 2*time.Minute, "Time to wait for the result")
+	return cmd
+}
+
+func scan(ctx context.Context, env *Env, repository string) error {
+	apps, err := findApplications(ctx, env)
+	if err != nil {
+		return err
+	}
+	o, err := apps.Scan(ctx, repository)
+	if err != nil {
+		return err
+	}
+	found := cmp.Or(o.Status.Packages, &api.OperationPackages{})
+	for _, p := range found.Processed {
+		fmt.Fprintln(env.Out, printers.Message(fmt.Sprintf("%s: %d found, %d new", p.Name, p.FoundVersions, p.NewVersions)))
+	}
+	var failures []error
+	for _, c := range o.Status.Conditions {
+		if c.Status == metav1.ConditionFalse {
+			failures = append(failures, fmt.Errorf("scan %s: %s: %s", repository, c.Reason, c.Message))
+		}
+	}
+	for _, p := range found.Failed {
+		for _, e := range p.Errors {
+			failures = append(failures, fmt.Errorf("%s %s: %s", p.Name, e.Version, e.Message))
+		}
+	}
+	if len(found.Processed)+len(failures) == 0 {
+		fmt.Fprintln(env.Out, "No packages.")
+	}
+	return errors.Join(failures...)
+}

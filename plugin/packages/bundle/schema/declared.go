@@ -1,0 +1,40 @@
+package schema
+
+import "slices"
+
+// Undeclared returns the index of the first key of a path that the schema doesn't allow, or -1.
+// "*" stands for any element. similar is a declared key that the author may have meant.
+func (s *Schema) Undeclared(path []string) (index int, similar string) {
+	nodes := []*node{s.root}
+	for i, key := range path {
+		var below []*node
+		declared, closed := map[string]any{}, false
+		for _, n := range withBranches(nodes) {
+			if n.open && len(n.of(key)) == 0 || key == "*" && len(n.properties) > 0 {
+				return -1, ""
+			}
+			if below = append(below, n.of(key)...); key == "*" && n.items != nil {
+				below = append(below, n.items)
+			}
+			for name := range n.properties {
+				declared[name], closed = true, true
+			}
+		}
+		if nodes = below; len(below) == 0 && closed {
+			return i, nearest(key, declared)
+		}
+	}
+	return -1, ""
+}
+
+// withBranches adds all other schemas for the same value.
+func withBranches(nodes []*node) []*node {
+	for i := 0; i < len(nodes); i++ {
+		for _, b := range nodes[i].branches {
+			if b.keyword != "not" && !slices.Contains(nodes, b.node) {
+				nodes = append(nodes, b.node)
+			}
+		}
+	}
+	return nodes
+}

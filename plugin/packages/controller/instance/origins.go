@@ -1,0 +1,36 @@
+package instance
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+)
+
+// Origins maps the path of each value to its origin: "default", "settings" or a hook. overwritten
+// describes the user's settings that a hook has changed. Neither has secret values.
+func (i *Instance) Origins() (origins map[string]string, overwritten []string) {
+	i.mu.Lock()
+	given, settings, values, patches := i.given, i.settings, i.values, i.patches
+	i.mu.Unlock()
+	origins, shown := map[string]string{}, i.Masked(values)
+	for path, leaf := range report.Leaves(shown) {
+		from := "default"
+		if _, set := leaf.In(given); set {
+			from = "settings"
+		}
+		origins[path] = cmp.Or(patches.Author(leaf.Keys), from)
+	}
+	for path, leaf := range report.Leaves(i.Masked(given)) {
+		wanted, _ := leaf.In(settings)
+		found, _ := leaf.In(values)
+		_, empty := leaf.Value.(map[string]any)
+		if author := patches.Author(leaf.Keys); author != "" && !empty && !object.Equal(wanted, found) {
+			overwritten = append(overwritten, fmt.Sprintf("%s sets %s to %s, but spec.settings has %s", author, path, leaf.Text(shown), report.ValueText(leaf.Value)))
+		}
+	}
+	slices.Sort(overwritten)
+	return origins, overwritten
+}

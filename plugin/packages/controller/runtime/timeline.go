@@ -1,0 +1,120 @@
+package runtime
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/instance"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/queue"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+)
+
+// mostListed limits the values and objects in the timeline of one run.
+const mostListed = 30
+
+// note adds a line to the timeline that "packages follow" prints.
+func (r *Runtime) note(a *app, format string, args ...any) {
+	r.Lines.Note(a.name, r.Clock.Now(), fmt.Sprintf(format, args...))
+}
+
+// observed runs a hook, shows its progress in the timeline and in the queue, and records it.
+func (r *Runtime) observed(ctx context.Context, a *app, loaded *instance.Instance, call hook.Pending, c instance.Cluster) (instance.Ran, error) {
+	id, quiet, early := call.Hook.ID, call.Hook.TellsReadiness(), false
+	doing := report.Activity{What: fmt.Sprintf("hook %s (%s)", id, hook.Doing(call.Triggers)), Hook: id, Since: r.Clock.Now()}
+	if limit := loaded.TimeLimit(); limit > 0 {
+		doing.Until = doing.Since.Add(limit)
+	}
+	defer queue.Doing(ctx, doing)()
+	if !quiet { // readiness hooks run every few seconds
+		r.note(a, "%s starts%s", doing.What, eventsOf(call))
+	}
+	ran, err := loaded.Run(ctx, call, c, func(l hook.Line) {
+		r.Lines.Note(a.name, l.Time, debug.HookOutput, "hook", id, "stream", l.Stream, "line", l.Text)
+		doing.LastLine, early = fmt.Sprintf("%.200s", l.Text), early || l.Early
+		queue.Doing(ctx, doing)
+	})
+	if early {
+		r.Lines.Scrub(a.name, doing.Since, object.DefaultMasker().Scrubber(ran.Result.Secrets...))
+	}
+	ran.Record.Began, ran.Record.Version = doing.Since.UTC().Truncate(time.Second), loaded.Definition().Version
+	number, lost := r.recorded.Add(a.name, ran.Record)
+	if lost != nil {
+		r.Log.Warn("a hook run can't be recorded", "application", a.name, "hook", id, "error", lost.Error())
+	}
+	if ran.Changed {
+		for _, change := range first(ran.Record.Result.Values, mostListed) {
+			r.note(a, "hook %s sets %.300s", id, change)
+		}
+	}
+	if failure := ran.Record.Result.Error; failure != "" && !quiet {
+		r.note(a, "hook %s failed after %s (run %d): %s", id, ran.Record.Took, number, failure)
+	} else if !quiet {
+		r.note(a, "hook %s ended after %s (run %d)", id, ran.Record.Took, number)
+	}
+	return ran, err
+}
+
+// eventsOf names the changes of objects that trigger a run.
+func eventsOf(call hook.Pending) string {
+	var all []string
+	for _, t := range call.Triggers {
+		if t.Change != nil {
+			all = append(all, fmt.Sprintf("%s %s", t.Change.Event, t.Change.Entry.Ref))
+		}
+	}
+	return listed(": ", all)
+}
+
+// begun returns the function that shows the start of an apply with its changed objects.
+func (r *Runtime) begun(ctx context.Context, a *app) func(int, time.Time, []*plan.Object) {
+	return func(revision int, deadline time.Time, objects []*plan.Object) {
+		queue.Doing(ctx, report.Activity{What: fmt.Sprintf("the apply of revision %d", revision), Since: r.Clock.Now(), Until: deadline})
+		var changes []string
+		for _, o := range objects {
+			var fields []string
+			for _, d := range o.Differences {
+				fields = append(fields, d.Path)
+			}
+			if o.Op != plan.OpNone {
+				changes = append(changes, fmt.Sprintf("%s %s %s%s", o.Op, o.Ref.Kind, o.Ref.Name, listed(": ", fields)))
+			}
+		}
+		for _, change := range first(changes, mostListed) {
+			r.note(a, "revision %d: %s", revision, r.scrub(a, change))
+		}
+	}
+}
+
+// awaited names the objects that an apply waits for, or returns "".
+func awaited(t api.Tracking) string {
+	var all []string
+	for _, o := range t.Report.Operations {
+		if o.Status == api.OperationProgressing && o.Category == api.CategoryTrack {
+			all = append(all, o.Kind+" "+o.Name)
+		}
+	}
+	return listed("the apply waits for ", all)
+}
+
+// listed joins the first few texts after a prefix. It returns "" for no texts.
+func listed(prefix string, texts []string) string {
+	if len(texts) == 0 {
+		return ""
+	}
+	return prefix + strings.Join(first(texts, 5), ", ")
+}
+
+func first(texts []string, most int) []string {
+	if len(texts) <= most {
+		return texts
+	}
+	return append(slices.Clone(texts[:most]), fmt.Sprintf("%d more", len(texts)-most))
+}

@@ -1,0 +1,64 @@
+package serve
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/wait"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/runtime"
+)
+
+// Guest runs a package from a directory as a controller does, but without an Application.
+type Guest struct {
+	*runtime.Runtime
+	dir atomic.Pointer[string]
+}
+
+// RunGuest calls use with a running Guest. The Guest outlives ctx until use returns, so that
+// use can still uninstall.
+func RunGuest(ctx context.Context, o Options, use func(*Guest) error) error {
+	version, err := o.Client.ServerVersion(ctx)
+	if err != nil {
+		return err
+	}
+	g, w := &Guest{}, newWorker(o, func(string) {})
+	if err := w.assemble(nil, g); err != nil {
+		return err
+	}
+	g.Runtime, w.Guest = w.Runtime, true
+	g.SetFacts(runtime.Facts{Kubernetes: version.GitVersion, Bootstrapped: true})
+	defer o.Render.Close()
+	ctx, stop := context.WithCancel(context.WithoutCancel(ctx))
+	ended := make(chan error, 1)
+	go func() { ended <- g.Run(ctx, nil) }()
+	err = use(g)
+	stop()
+	return errors.Join(err, <-ended)
+}
+
+// Install installs the files of a directory. They must not change afterwards.
+func (g *Guest) Install(d runtime.Desired, dir string) error {
+	g.dir.Store(&dir)
+	d.Edit = dir
+	return g.Update(d)
+}
+
+// Bundle implements runtime.Bundles.
+func (g *Guest) Bundle(ctx context.Context, _ api.RegistrySpec, _, _ string) (*source.Package, error) {
+	return source.Opener{}.Open(ctx, *g.dir.Load())
+}
+
+// Uninstall removes the instance, if it was installed, and waits for that.
+func (g *Guest) Uninstall(ctx context.Context, namespace, name string) error {
+	if g.dir.Load() == nil {
+		return nil
+	}
+	return wait.PollUntilContextCancel(ctx, 100*time.Millisecond, true, func(context.Context) (bool, error) {
+		return g.Remove(runtime.Desired{Namespace: namespace, Name: name})
+	})
+}

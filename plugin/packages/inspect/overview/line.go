@@ -1,0 +1,129 @@
+package overview
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+)
+
+// Line returns the state of an application with its running tasks and its warnings.
+func Line(f Facts, now time.Time) report.ApplicationLine {
+	a := f.Application
+	line := report.LineOf(a, now)
+	line.Warnings = slices.Concat([]string{f.Unattended, unseen(a), heldBack(f)}, a.Status.Warnings)
+	if f.Instance != nil {
+		line.Warnings = append(line.Warnings, f.Instance.Warnings...)
+	}
+	line.Warnings = slices.DeleteFunc(line.Warnings, func(w string) bool { return w == "" })
+	if f.Queues != nil {
+		line.Running = running(f.Queues, api.InstanceName(a.Namespace, a.Name))
+	}
+	return line
+}
+
+// running describes the running hooks of an application, followed by its other running tasks.
+func running(all *report.Queues, name string) []string {
+	var hooks, others []string
+	for queue, q := range all.Queues {
+		if of, _, _ := strings.Cut(queue, "/"); of != name || len(q.Tasks) == 0 || q.Tasks[0].Running == nil {
+			continue
+		}
+		now := q.Tasks[0].Running
+		text := now.String()
+		if queue != name && q.Length > 1 {
+			text += fmt.Sprintf(" (%d more in its queue)", q.Length-1)
+		}
+		if now.Hook != "" {
+			hooks = append(hooks, text)
+		} else {
+			others = append(others, text)
+		}
+	}
+	slices.Sort(hooks)
+	return append(hooks, others...)
+}
+
+// unseen returns a warning if the status describes an older spec.
+func unseen(a *api.Application) string {
+	var seen int64
+	for _, c := range a.Status.Conditions {
+		seen = max(seen, c.ObservedGeneration)
+	}
+	if seen == 0 || seen >= a.Generation {
+		return ""
+	}
+	return fmt.Sprintf("no controller has looked at the last change of the spec: the status is for generation %d, the spec has %d", seen, a.Generation)
+}
+
+// heldBack returns a warning if maintenance keeps a change of the spec from being applied.
+func heldBack(f Facts) string {
+	a := f.Application
+	if a.Spec.Maintenance == "" || a.InstalledVersion() == "" {
+		return ""
+	}
+	if a.InstalledVersion() != a.TargetVersion() {
+		return "maintenance holds back version " + a.TargetVersion()
+	}
+	if a.Spec.Settings == nil || a.Status.LastAppliedConfiguration == nil {
+		return ""
+	}
+	desired, err := object.DecodeJSON(a.Spec.Settings.Raw)
+	applied, failed := object.DecodeJSON(a.Status.LastAppliedConfiguration.Raw)
+	if err == nil && failed == nil && !contains(applied, desired) { // the API server only stores mappings here
+		return "maintenance holds back a change of spec.settings"
+	}
+	return ""
+}
+
+// contains reports whether applied equals desired, except for keys that defaults have added.
+func contains(applied, desired any) bool {
+	switch d := desired.(type) {
+	case map[string]any:
+		a, _ := applied.(map[string]any)
+		for key, value := range d {
+			if !contains(a[key], value) {
+				return false
+			}
+		}
+		return true
+	case []any:
+		a, _ := applied.([]any)
+		return slices.EqualFunc(a, d, contains)
+	}
+	return desired == nil || object.Equal(applied, desired)
+}
+
+// Changes describes the differences between two answers of a controller. They replace the
+// timeline, which Deckhouse doesn't keep. The first before is empty.
+func Changes(before, after Facts) []string {
+	was := states(before)
+	all := slices.DeleteFunc(states(after), func(s string) bool { return slices.Contains(was, s) })
+	if before.Instance != nil {
+		masked := func(values map[string]any) map[string]any { return values }
+		for _, change := range report.ValueChanges(before.Instance.Values, after.Instance.Values, masked) {
+			all = append(all, "value "+change)
+		}
+	}
+	return all
+}
+
+func states(f Facts) []string {
+	if f.Instance == nil {
+		return nil
+	}
+	var all []string
+	for _, c := range f.Instance.Status.Conditions {
+		all = append(all, strings.TrimSpace(fmt.Sprintf("%s=%s %s %s", c.Type, c.Status, c.Reason, c.Message)))
+	}
+	for _, t := range tasks(f.Queues) {
+		if t.Index == 1 {
+			all = append(all, strings.TrimSuffix("task "+t.Name+": "+t.Error, ": "))
+		}
+	}
+	return all
+}

@@ -1,0 +1,30 @@
+package overview
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+)
+
+func TestChangesOfDumpsFormATimeline(t *testing.T) {
+	facts := func(replicas int, tasks ...report.Task) Facts {
+		return Facts{
+			Instance: &report.Instance{Values: map[string]any{"replicas": replicas}},
+			Queues:   &report.Queues{Queues: map[string]report.Queue{"demo.shop": {Tasks: tasks}}},
+		}
+	}
+	failed := facts(2, report.Task{Index: 1, Name: "Run", Error: "refused"})
+	assert.Equal(t, []string{"task Run: refused", "value replicas: 1 → 2"}, Changes(facts(1), failed))
+	assert.Empty(t, Changes(failed, failed))
+}
+
+func TestLastEventOfAnAwaitedObjectMayBeNormal(t *testing.T) {
+	o := &report.Overview{Events: []report.EventLine{
+		{Last: "1", Type: "Warning", Object: "PersistentVolumeClaim/data", Reason: "Old"},
+		{Last: "2", Type: "Normal", Object: "PersistentVolumeClaim/data", Reason: "FailedBinding", Message: "no volumes"},
+		{Last: "3", Type: "Normal", Object: "Pod/other"},
+	}}
+	assert.Equal(t, "\n  last event (2): PersistentVolumeClaim/data: FailedBinding: no volumes", lastEvents(o, []string{"PersistentVolumeClaim data"}))
+}

@@ -1,0 +1,118 @@
+package recording
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/process"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+)
+
+// Limits of one record, in bytes.
+const (
+	mostInput  = 1 << 20
+	mostOutput = 16 << 10
+)
+
+// Run is a finished run of a hook. It contains secrets.
+type Run struct {
+	Request hook.Request
+	Result  hook.Result
+	Err     error
+	Schemas schema.Set
+}
+
+// Record returns the run without its secrets.
+func (r Run) Record() report.RecordedRun {
+	scrub := object.DefaultMasker().Scrubber(r.Result.Secrets...)
+	mask := func(values map[string]any) map[string]any { return object.MapTexts(r.Schemas.Mask(values), scrub) }
+	result := report.RunResult{ExitCode: exitCode(r.Err), Stdout: tail(r.Result.Stdout), Stderr: tail(r.Result.Stderr)}
+	var failed *hook.Error
+	if errors.As(r.Err, &failed) {
+		result.Error = scrub(failed.Err.Error())
+	} else if r.Err != nil {
+		result.Error = scrub(r.Err.Error())
+	}
+	if after, err := r.Result.Patch.Apply(r.Request.Values); err == nil && !r.Result.Patch.Empty() { // r.Err has the error
+		result.Values = report.ValueChanges(r.Request.Values, after, mask)
+	}
+	for _, o := range r.Result.Operations {
+		result.Operations = append(result.Operations, object.MapTexts(operation(o), scrub))
+	}
+	return report.RecordedRun{
+		Hook: r.Request.Hook.ID, Binding: hook.Doing(r.Request.Triggers), Took: r.Result.Took.Round(time.Millisecond).String(),
+		Input: r.input(scrub, mask), Result: result,
+	}
+}
+
+func (r Run) input(scrub func(string) string, mask func(map[string]any) map[string]any) *report.RunInput {
+	s, in := &standIns{}, &report.RunInput{}
+	in.Contexts = r.Result.Contexts(mostInput, func(binding string, fields map[string]any, ofSecret bool) map[string]any {
+		masked := map[string]any{}
+		if body, ok := fields["object"].(map[string]any); ok {
+			masked["object"] = object.DefaultMasker().One(body)
+		}
+		if result, ok := fields["filterResult"]; ok && ofSecret {
+			masked["filterResult"] = hideAll(result)
+		} else if ok {
+			masked["filterResult"] = result
+		}
+		out, _ := s.replace(fields, object.MapTexts(masked, scrub), "snapshots."+binding+"[]", ofSecret).(map[string]any)
+		return out
+	})
+	if in.Contexts == nil {
+		return nil
+	}
+	in.Settings, _ = s.replace(r.Request.Settings, mask(r.Request.Settings), "settings", false).(map[string]any)
+	in.Values, _ = s.replace(r.Request.Values, mask(r.Request.Values), "values", false).(map[string]any)
+	slices.Sort(s.paths)
+	in.StandIns = slices.Compact(s.paths)
+	return in
+}
+
+// operation describes an operation. A patch of a Secret is left out.
+func operation(o output.Operation) map[string]any {
+	fields := map[string]any{"operation": string(o.Verb) + " " + o.Ref().String()}
+	switch {
+	case o.Object != nil:
+		fields["object"] = object.DefaultMasker().One(o.Object)
+	case output.IsSecret(o.Kind):
+	case o.MergePatch != nil:
+		fields["mergePatch"] = o.MergePatch
+	case o.JSONPatch != nil:
+		fields["jsonPatch"] = report.ValueText(o.JSONPatch)
+	case o.JQ != nil:
+		fields["jqFilter"] = o.JQ.String()
+	}
+	return fields
+}
+
+func exitCode(err error) int {
+	var exit *process.ExitError
+	var stopped *process.StoppedError
+	var start *process.StartError
+	switch {
+	case errors.As(err, &exit):
+		return exit.Code
+	case errors.As(err, &stopped), errors.As(err, &start):
+		return -1
+	}
+	return 0
+}
+
+// tail returns the last lines of masked output.
+func tail(text string) []string {
+	if text = strings.TrimRight(text, "\n"); text == "" {
+		return nil
+	}
+	if len(text) > mostOutput {
+		text = "(earlier output is omitted)\n" + strings.ToValidUTF8(text[len(text)-mostOutput:], "")
+	}
+	return strings.Split(text, "\n")
+}

@@ -1,0 +1,85 @@
+package recording
+
+import (
+	"encoding/base64"
+	"fmt"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+)
+
+// standIn replaces secret text.
+const standIn = "stand-in"
+
+// standIns replaces masked values, and remembers their paths.
+type standIns struct{ paths []string }
+
+// replace returns masked, with a stand-in wherever it differs from original.
+func (s *standIns) replace(original, masked any, path string, encoded bool) any {
+	switch m := masked.(type) {
+	case map[string]any:
+		from, _ := original.(map[string]any)
+		out := make(map[string]any, len(m))
+		for key, value := range m {
+			out[key] = s.replace(from[key], value, report.Below(path, key), encoded)
+		}
+		return out
+	case []any:
+		from, _ := original.([]any)
+		out := make([]any, min(len(m), len(from)))
+		for i := range out {
+			out[i] = s.replace(from[i], m[i], fmt.Sprintf("%s[%d]", path, i), encoded)
+		}
+		return out
+	}
+	if object.Equal(original, masked) {
+		return masked
+	}
+	s.paths = append(s.paths, path)
+	if text, _ := masked.(string); strings.Contains(text, "<hidden>") {
+		return strings.ReplaceAll(text, "<hidden>", standIn)
+	}
+	return ofType(original, encoded)
+}
+
+// ofType returns a stand-in with the type of a secret. With encoded, base64 stays base64.
+func ofType(secret any, encoded bool) any {
+	switch v := secret.(type) {
+	case string:
+		if _, err := base64.StdEncoding.DecodeString(v); encoded && err == nil {
+			return base64.StdEncoding.EncodeToString([]byte(standIn))
+		}
+		return standIn
+	case map[string]any:
+		return map[string]any{}
+	case []any:
+		return []any{}
+	case bool:
+		return false
+	case nil:
+		return nil
+	}
+	return int64(1)
+}
+
+// hideAll masks every scalar of a value.
+func hideAll(value any) any {
+	switch v := value.(type) {
+	case map[string]any:
+		out := make(map[string]any, len(v))
+		for key, item := range v {
+			out[key] = hideAll(item)
+		}
+		return out
+	case []any:
+		out := make([]any, len(v))
+		for i, item := range v {
+			out[i] = hideAll(item)
+		}
+		return out
+	case nil:
+		return nil
+	}
+	return "<value not shown>"
+}

@@ -1,0 +1,126 @@
+package recording
+
+import (
+	"encoding/json"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+)
+
+// Limits of a Store.
+const (
+	runsPerHook = 5
+	oldest      = 24 * time.Hour
+	mostBytes   = 16 << 20
+)
+
+// Store keeps the last runs of each hook in memory, and its last failed run. The zero value is
+// ready to use, and safe for concurrent use.
+type Store struct {
+	mu   sync.Mutex
+	apps map[string]*history
+	size int
+}
+
+type history struct {
+	runs         []kept
+	number, size int
+}
+
+// kept is a record as JSON, which needs far less memory than maps.
+type kept struct {
+	number int
+	hook   string
+	began  time.Time
+	failed bool
+	data   []byte
+}
+
+// Add stores a run of an application and returns its number.
+func (s *Store) Add(name string, run report.RecordedRun) (int, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.apps == nil {
+		s.apps = map[string]*history{}
+	}
+	if s.apps[name] == nil {
+		s.apps[name] = &history{}
+	}
+	h := s.apps[name]
+	h.number++
+	run.Number = h.number
+	data, err := json.Marshal(run)
+	if len(data) > mostInput {
+		run.Input, run.Result.Operations, run.Result.Values = nil, nil, nil
+		data, err = json.Marshal(run)
+	}
+	if err != nil {
+		return run.Number, err
+	}
+	h.runs = append(h.runs, kept{run.Number, run.Hook, run.Began, run.Result.Error != "", data})
+	h.size, s.size = h.size+len(data), s.size+len(data)
+	s.trim(h, run.Began)
+	for s.size > mostBytes {
+		s.drop(s.largest(), 0)
+	}
+	return run.Number, nil
+}
+
+// trim drops the runs beyond the limits of number and age.
+func (s *Store) trim(h *history, now time.Time) {
+	count, failed := map[string]int{}, map[string]bool{}
+	for i := len(h.runs) - 1; i >= 0; i-- {
+		k := h.runs[i]
+		count[k.hook]++
+		if count[k.hook] > runsPerHook && (!k.failed || failed[k.hook]) || now.Sub(k.began) > oldest {
+			s.drop(h, i)
+		}
+		failed[k.hook] = failed[k.hook] || k.failed
+	}
+}
+
+// largest returns the history that uses the most memory, so that one application can't push
+// out the runs of others.
+func (s *Store) largest() *history {
+	most := &history{}
+	for _, h := range s.apps {
+		if h.size > most.size {
+			most = h
+		}
+	}
+	return most
+}
+
+func (s *Store) drop(h *history, i int) {
+	h.size, s.size = h.size-len(h.runs[i].data), s.size-len(h.runs[i].data)
+	h.runs = slices.Delete(h.runs, i, i+1)
+}
+
+// Runs returns the runs of an application as JSON of report.RecordedRun, the newest last. A
+// number other than 0 selects one run.
+func (s *Store) Runs(name string, number int, now time.Time) []json.RawMessage {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	all := []json.RawMessage{}
+	if h := s.apps[name]; h != nil {
+		s.trim(h, now)
+		for _, k := range h.runs {
+			if number == 0 || k.number == number {
+				all = append(all, k.data)
+			}
+		}
+	}
+	return all
+}
+
+// Forget drops the runs of an application.
+func (s *Store) Forget(name string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if h := s.apps[name]; h != nil {
+		s.size -= h.size
+		delete(s.apps, name)
+	}
+}

@@ -1,0 +1,81 @@
+package release
+
+import (
+	"context"
+	"crypto/aes"
+	"crypto/cipher"
+	"crypto/hkdf"
+	"crypto/sha256"
+	"encoding/base64"
+	"errors"
+	"fmt"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
+)
+
+// The values of hooks are stored in the Secret of a revision under hookValuesKey. They are
+// encrypted, because users of the namespace must neither read nor choose them.
+const (
+	hookValuesKey  = "hook-values"
+	mostHookValues = 128 << 10
+)
+
+// cipherFor returns the cipher for the values of one revision.
+func (s seal) cipherFor(r *Revision) (cipher.AEAD, error) {
+	key, err := hkdf.Key(sha256.New, s.key, []byte(s.epoch), fmt.Sprintf("%s %s %d", hookValuesKey, r.Name, r.Number), keySize)
+	if err != nil {
+		return nil, err
+	}
+	block, err := aes.NewCipher(key)
+	if err != nil {
+		return nil, err
+	}
+	return cipher.NewGCMWithRandomNonce(block)
+}
+
+// attachValues adds the values of hooks to the Secret of a revision. Without a key, it adds none.
+func (s seal) attachValues(secret *unstructured.Unstructured, r *Revision) error {
+	if !s.signs() || len(r.hookValues) == 0 {
+		return nil
+	}
+	c, err := s.cipherFor(r)
+	if err != nil {
+		return err
+	}
+	return unstructured.SetNestedField(secret.Object, base64.StdEncoding.EncodeToString(c.Seal(nil, nil, r.hookValues, nil)), "data", hookValuesKey)
+}
+
+// SavedValues returns Request.HookValues of the newest revision. It returns nil if that revision
+// has another package or version, or no values that this controller wrote.
+func (s *Service) SavedValues(ctx context.Context, of Request) ([]byte, error) {
+	r, err := s.record(ctx, identity{of.Namespace, of.Instance, api.InstanceName(of.Namespace, of.Instance)})
+	if err != nil {
+		return nil, err
+	}
+	last := latest(r.revisions)
+	if last == nil || last.trust != proven {
+		return nil, nil
+	}
+	switch err := r.store.load(ctx, r.seal, last); {
+	case errors.Is(err, errContent):
+		return nil, nil // the next upgrade reports this
+	case err != nil:
+		return nil, err
+	}
+	text, _, _ := unstructured.NestedString(last.stored.Object, "data", hookValuesKey)
+	if text == "" || last.Package != of.Package || last.Version != of.Version {
+		return nil, nil
+	}
+	c, err := r.seal.cipherFor(last)
+	if err != nil {
+		return nil, err
+	}
+	sealed, _ := base64.StdEncoding.DecodeString(text) // Open refuses damaged data
+	values, err := c.Open(nil, nil, sealed, nil)
+	if err != nil {
+		s.warn(r.id, []string{"the saved values of hooks were changed by another user, and are ignored"})
+	}
+	return values, nil
+}

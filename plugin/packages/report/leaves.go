@@ -1,0 +1,102 @@
+package report
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// Leaf is a value that isn't a mapping with keys. A list is one leaf.
+type Leaf struct {
+	Keys  []string
+	Value any
+}
+
+// Leaves returns the leaves of settings or values by their dotted path.
+func Leaves(values map[string]any) map[string]Leaf {
+	all := map[string]Leaf{}
+	var walk func(m map[string]any, above []string, path string)
+	walk = func(m map[string]any, above []string, path string) {
+		for key, value := range m {
+			keys := append(slices.Clone(above), key)
+			if below, _ := value.(map[string]any); len(below) > 0 {
+				walk(below, keys, Below(path, key))
+			} else {
+				all[Below(path, key)] = Leaf{keys, value}
+			}
+		}
+	}
+	walk(values, nil, "")
+	return all
+}
+
+// Below returns the dotted path of a key.
+func Below(path, key string) string {
+	if key == "" || strings.Contains(key, ".") {
+		key = strconv.Quote(key)
+	}
+	return strings.TrimPrefix(path+"."+key, ".")
+}
+
+// In returns the value at the leaf's path in other values.
+func (l Leaf) In(values map[string]any) (value any, found bool) {
+	value = values
+	for _, key := range l.Keys {
+		m, _ := value.(map[string]any)
+		if value, found = m[key]; !found {
+			return nil, false
+		}
+	}
+	return value, true
+}
+
+// Text returns the value at the leaf's path as JSON on one line, or "(unset)".
+func (l Leaf) Text(values map[string]any) string {
+	value, found := l.In(values)
+	if !found {
+		return "(unset)"
+	}
+	return ValueText(value)
+}
+
+// ValueText returns a value as JSON on one line.
+func ValueText(value any) string {
+	var b strings.Builder
+	encoder := json.NewEncoder(&b)
+	encoder.SetEscapeHTML(false)
+	if err := encoder.Encode(value); err != nil {
+		return fmt.Sprint(value) // a number that JSON doesn't have
+	}
+	return strings.TrimSpace(b.String())
+}
+
+// ValueChanges lists the changed values as "PATH: OLD → NEW". It prints the result of mask, so a
+// changed secret is listed without its values.
+func ValueChanges(before, after map[string]any, mask func(map[string]any) map[string]any) []string {
+	was, is := mask(before), mask(after)
+	all := Leaves(was)
+	maps.Copy(all, Leaves(is))
+	var changes []string
+	for _, path := range slices.Sorted(maps.Keys(all)) {
+		l := all[path]
+		old, now := l.Text(was), l.Text(is)
+		if (old != now || l.Text(before) != l.Text(after)) && (old[0] != '{' || now[0] != '{') {
+			changes = append(changes, path+": "+old+" → "+now)
+		}
+	}
+	return changes
+}
+
+// ValuesOf lists the values of an application with their origins.
+func ValuesOf(i *Instance) *Values {
+	all, leaves := &Values{Items: []Value{}}, Leaves(i.Values)
+	for _, path := range slices.Sorted(maps.Keys(leaves)) {
+		from := cmp.Or(i.Origins[path], "unknown")
+		all.Items = append(all.Items, Value{Path: path, Value: leaves[path].Value, From: from})
+	}
+	return all
+}

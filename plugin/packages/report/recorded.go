@@ -1,0 +1,100 @@
+package report
+
+import (
+	"fmt"
+	"strconv"
+	"time"
+)
+
+// RecordedRuns is the result of "packages hooks runs". The newest run is last.
+type RecordedRuns struct {
+	Items []RecordedRun `json:"items"`
+}
+
+// Names lists the numbers of the runs, for -o name.
+func (r *RecordedRuns) Names() []string {
+	names := make([]string, len(r.Items))
+	for i, run := range r.Items {
+		names[i] = strconv.Itoa(run.Number)
+	}
+	return names
+}
+
+// RecordedRun is a run of a hook, without secrets.
+type RecordedRun struct {
+	Number  int       `json:"number"`
+	Hook    string    `json:"hook"`
+	Binding string    `json:"binding"`
+	Version string    `json:"version"`
+	Began   time.Time `json:"began"`
+	Took    string    `json:"took"`
+	// Input is absent if it was too large to keep.
+	Input  *RunInput `json:"input,omitempty"`
+	Result RunResult `json:"result"`
+}
+
+// RunInput is the content of the files that a hook reads.
+type RunInput struct {
+	Contexts []any          `json:"bindingContext"`
+	Settings map[string]any `json:"settings"`
+	Values   map[string]any `json:"values"`
+	// StandIns are the paths at which a stand-in replaces a secret.
+	StandIns []string `json:"standIns,omitempty"`
+}
+
+// RunResult is everything that a hook wrote.
+type RunResult struct {
+	// ExitCode is -1 if the program didn't exit by itself.
+	ExitCode int      `json:"exitCode"`
+	Error    string   `json:"error,omitempty"`
+	Stdout   []string `json:"stdout,omitempty"`
+	Stderr   []string `json:"stderr,omitempty"`
+	// Values is the effect of the values patch, as "PATH: OLD → NEW".
+	Values     []string `json:"values,omitempty"`
+	Operations []any    `json:"operations,omitempty"`
+}
+
+// Replay is the result of "packages hooks replay".
+type Replay struct {
+	Recorded RecordedRun `json:"recorded"`
+	Replayed RunResult   `json:"replayed"`
+	// StandIns are the paths at which the hook got a stand-in. Given are those from --values.
+	StandIns []string `json:"standIns"`
+	Given    []string `json:"given"`
+}
+
+// Activity describes a task while it runs.
+type Activity struct {
+	// What is a hook with its bindings, or the task itself.
+	What  string    `json:"what"`
+	Hook  string    `json:"hook,omitempty"`
+	Since time.Time `json:"since"`
+	// For is the time since then, by the clock of the controller.
+	For      string    `json:"for"`
+	Until    time.Time `json:"until,omitzero"`
+	LastLine string    `json:"lastLine,omitempty"`
+}
+
+func (a Activity) String() string {
+	text := fmt.Sprintf("%s has been running for %s", a.What, a.For)
+	if !a.Until.IsZero() {
+		text += ", times out at " + a.Until.UTC().Format(time.RFC3339)
+	}
+	if a.LastLine != "" {
+		text += "; last line: " + a.LastLine
+	}
+	return text
+}
+
+// Value is one value of an application with its origin.
+type Value struct {
+	Path  string `json:"path"`
+	Value any    `json:"value"`
+	// From is "default", "settings" or a hook.
+	From string `json:"from"`
+}
+
+// Values is the result of "packages values NAME".
+type Values struct {
+	Items []Value `json:"items"`
+}

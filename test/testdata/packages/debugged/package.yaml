@@ -1,0 +1,3 @@
+apiVersion: v1
+type: Application
+name: debugged
