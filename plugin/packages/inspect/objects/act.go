@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/rand"
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
@@ -41,7 +42,7 @@ func (a *Applications) Scan(ctx context.Context, repository string) (*api.Packag
 	made, err := a.Client.Create(ctx, m, map[string]any{
 		"apiVersion": owner.GetAPIVersion(), "kind": m.GVK.Kind,
 		"metadata": map[string]any{
-			"generateName":    repository + "-",
+			"name":            repository + "-" + rand.String(8),
 			"labels":          map[string]any{api.LabelRepository: repository, api.LabelOperationType: strings.ToLower(api.OperationUpdate), api.LabelOperationTrigger: api.TriggerManual},
 			"ownerReferences": []any{map[string]any{"apiVersion": owner.GetAPIVersion(), "kind": owner.GetKind(), "name": repository, "uid": string(owner.GetUID())}},
 		},

@@ -90,6 +90,7 @@ spec:
       - DELETE
       resources:
       - '*'
+      - pods/resize
       scope: Namespaced
   validations:
   - expression: "false"
@@ -173,6 +174,7 @@ spec:
       - CREATE
       resources:
       - '*'
+      - pods/resize
       scope: Namespaced
   validations:
   - expression: "false"
@@ -193,6 +195,61 @@ metadata:
   name: tazuna-instance-objects
 spec:
   policyName: tazuna-instance-objects
+  validationActions:
+  - Deny
+---
+# Nobody but the controller and the parts of Kubernetes changes objects of applications,
+# unless they are in maintenance.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/managed-by: kubectl-tazuna
+    app.kubernetes.io/part-of: tazuna-packages
+  name: tazuna-instance-scale
+spec:
+  failurePolicy: Ignore
+  matchConditions:
+  - expression: '!(request.userInfo.username in [''system:kube-controller-manager'',
+      ''system:kube-scheduler'', ''system:apiserver'', ''system:serviceaccount:elsewhere:tazuna-packages''])
+      && !request.userInfo.username.startsWith(''system:serviceaccount:kube-system:'')
+      && !(''system:nodes'' in request.userInfo.groups)'
+    name: not-trusted
+  - expression: '!request.userInfo.username.matches(''^system:serviceaccount:[^:]+:(d8a-|keda-operator$)'')'
+    name: not-by-an-application-or-keda
+  matchConstraints:
+    resourceRules:
+    - apiGroups:
+      - '*'
+      apiVersions:
+      - '*'
+      operations:
+      - UPDATE
+      resources:
+      - '*/scale'
+      scope: Namespaced
+  paramKind:
+    apiVersion: deckhouse.io/v1alpha1
+    kind: Application
+  validations:
+  - expression: '!(request.name + ''-'').startsWith(''d8a-'' + params.metadata.name
+      + ''-'') || has(params.spec.maintenance) && params.spec.maintenance != '''''
+    messageExpression: 'request.name + '' belongs to the Application '' + params.metadata.name
+      + '': change its settings, or set its spec.maintenance to NoResourceReconciliation'''
+    reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/managed-by: kubectl-tazuna
+    app.kubernetes.io/part-of: tazuna-packages
+  name: tazuna-instance-scale
+spec:
+  paramRef:
+    parameterNotFoundAction: Allow
+    selector: {}
+  policyName: tazuna-instance-scale
   validationActions:
   - Deny
 ---
