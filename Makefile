@@ -68,6 +68,7 @@ demo: build build-controlplane ## Show the main job on a real control plane, fro
 
 .PHONY: test
 test: build build-controlplane build-helm ## Run all tests: unit, integration and e2e on one control plane
+	@sh test/tools/neighbours.sh bin
 	@sh test/tools/test.sh
 
 .PHONY: test-unit

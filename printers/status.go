@@ -26,11 +26,28 @@ type ObjectStatus struct {
 	Reason string `json:"reason,omitempty"`
 	// Cause has a few lines from the object's Pod, its log or its events.
 	Cause []string `json:"cause,omitempty"`
+	// Dependents are only set with --tree.
+	Dependents []Dependent `json:"dependents,omitempty"`
 	// The other fields are only set if the user has named the object.
 	Since   time.Time     `json:"since,omitzero"`
 	Steps   []report.Step `json:"steps,omitempty"`
 	Details []string      `json:"details,omitempty"`
 	Next    string        `json:"next,omitempty"`
+}
+
+// Dependent is an object that another one owns. It follows its owner, whose Depth is one less.
+type Dependent struct {
+	Depth  int    `json:"depth"`
+	Kind   string `json:"kind"`
+	Name   string `json:"name"`
+	Status string `json:"status"`
+}
+
+func (p *printer) dependents(all []Dependent) {
+	for _, d := range all {
+		p.line("  ", painted(p.statusColor(d.Status), fmt.Sprintf("%-9s", cleanCell(d.Status))),
+			fmt.Sprintf(" %-20s %s", strings.Repeat("  ", d.Depth-1)+"└ "+cleanCell(d.Kind), cleanCell(d.Name)))
+	}
 }
 
 // StatusManifest contains the objects of one manifest, sorted by state key.
@@ -94,6 +111,7 @@ func (s *Status) Print(o Options) error {
 		}
 		for _, object := range m.Objects {
 			p.line("  ", p.objectStatus(object))
+			p.dependents(object.Dependents)
 		}
 		p.line()
 	}
@@ -122,6 +140,7 @@ func (p *printer) explainObjects(m StatusManifest) {
 		}
 		p.line(painted(p.paint.header, cleanCell(o.Kind+" "+o.place())), "  ", status, "  (manifest ", cleanCell(m.Manifest), ")")
 		p.steps(o.Steps, strings.TrimSpace(strings.Join(append([]string{o.Reason}, o.Cause...), "\n")), o.Next)
+		p.dependents(o.Dependents)
 		if len(o.Details) > len(o.Cause) {
 			p.line("More: ", cleanParagraph(strings.Join(o.Details, "\n"), "      "))
 		}

@@ -70,9 +70,10 @@ func (b Builder) Build(ctx context.Context, m Manifest) (Result, error) {
 	if !known {
 		return Result{}, fmt.Errorf("manifest %s has the unknown type %s; known: %s", m.Name, m.Type, strings.Join(typeNames(), ", "))
 	}
+	b.decrypted = &decrypted{}
 	set, err := t.build(ctx, b, m)
 	if err != nil {
-		return Result{}, fmt.Errorf("build %s: %w", named(m.Name, m.Path), err)
+		return Result{}, fmt.Errorf("build %s: %w", named(m.Name, m.Path), b.withoutSecrets(err))
 	}
 	if set.empty() && !m.AllowEmpty {
 		return Result{}, &EmptyError{Manifest: m.Name, Path: m.Path, Reason: emptyReason(m)}
@@ -83,13 +84,13 @@ func (b Builder) Build(ctx context.Context, m Manifest) (Result, error) {
 	return Result{
 		Manifest: m.Name, DefaultNamespace: m.DefaultNamespace, EmptyFiles: set.emptyFiles,
 		Objects: set.Objects, Warnings: set.Warnings, Rules: set.rules,
-		Releases: set.releases, Text: set.text, AlwaysSync: set.alwaysSync, Secrets: set.secrets,
+		Releases: set.releases, Text: set.text, AlwaysSync: set.alwaysSync, Secrets: set.secrets.With(b.secrets()),
 	}, nil
 }
 
 // named returns the name of a manifest for messages.
 func named(name, path string) string {
-	switch {
+	switch path = ShownPath(path); {
 	case name == "":
 		return path
 	case path == "":
@@ -104,4 +105,12 @@ func typeNames() []string {
 		names = append(names, t.Name)
 	}
 	return names
+}
+
+// ShownPath removes the login and the query from a URL, because both may be secret.
+func ShownPath(path string) string {
+	if strings.Contains(path, "://") {
+		path, _, _ = strings.Cut(withoutPassword(path), "?")
+	}
+	return path
 }

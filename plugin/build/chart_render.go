@@ -23,16 +23,15 @@ type release struct {
 	// those of the cluster.
 	kubeVersion string
 	apiVersions []string
+	// patches change the rendered objects. It may be nil.
+	patches *chartPatches
 }
 
 // render fetches and renders a release.
 func (b Builder) render(ctx context.Context, r release) (content, error) {
-	c, err := chartsource.Fetcher{Registry: b.Registry}.Fetch(ctx, r.source)
+	c, err := chartsource.Fetcher{Registry: b.Registry}.FetchComplete(ctx, r.source)
 	if err != nil {
 		return content{}, err
-	}
-	if missing := unvendored(c); missing != "" {
-		return content{}, fmt.Errorf("chart %s: its dependency %s is not in charts/: run `helm dependency build`", r.source, missing)
 	}
 	capabilities, unanswered, err := b.capabilities(ctx, r)
 	if err != nil {
@@ -139,22 +138,11 @@ func unread(c *chart.Chart, r release, groups []string) []string {
 	return all
 }
 
-// unvendored returns the name of a dependency that is missing from the chart's charts/
-// directory, or "".
-func unvendored(c *chart.Chart) string {
-	for _, d := range c.Metadata().Dependencies {
-		if !d.Vendored {
-			return d.Name
-		}
-	}
-	return ""
-}
-
 // mergedValues merges the values files in order, and then the inline values.
-func mergedValues(files []string, within string, inline []byte, where string) (map[string]any, error) {
+func mergedValues(files []string, read func(string) ([]byte, error), inline []byte, where string) (map[string]any, error) {
 	all := map[string]any{}
 	for _, file := range files {
-		data, err := readWithin(within, file)
+		data, err := read(file)
 		if err != nil {
 			return nil, fmt.Errorf("read values: %w", err)
 		}

@@ -28,10 +28,12 @@ type helmOptions struct {
 	kubeVersion string
 	apiVersions []string
 	server      serverOptions
+	patches     *chartPatches
 }
 
 func helmType() Type {
-	return Type{Type: config.Type{Name: TypeHelm, Block: "helm", PathOptional: true, Read: readHelmOptions}, build: buildHelm, charts: chartOfHelm}
+	also := map[string]func(config.Reader, *yaml.Node, string, *config.Manifest){"kustomize": readChartPatches}
+	return Type{Type: config.Type{Name: TypeHelm, Block: "helm", PathOptional: true, Read: readHelmOptions, Also: also}, build: buildHelm, charts: chartOfHelm}
 }
 
 func readHelmOptions(r config.Reader, block *yaml.Node, at string, m *config.Manifest) {
@@ -96,7 +98,7 @@ func buildHelm(ctx context.Context, b Builder, m Manifest) (content, error) {
 	}
 	r := release{
 		name: o.release, namespace: o.namespace, source: o.source(m), includeCRDs: !o.skipCRDs,
-		kubeVersion: o.kubeVersion, apiVersions: o.apiVersions,
+		kubeVersion: o.kubeVersion, apiVersions: o.apiVersions, patches: o.patches,
 	}
 	if r.name == "" {
 		r.name = m.Name
@@ -105,7 +107,7 @@ func buildHelm(ctx context.Context, b Builder, m Manifest) (content, error) {
 	if r.source.Username, r.source.Password, err = o.server.credentials(b.LookupEnv); err != nil {
 		return content{}, err
 	}
-	if r.values, err = mergedValues(m.inside(o.valueFiles), m.Within, o.values, o.valuesAt); err != nil {
+	if r.values, err = mergedValues(m.inside(o.valueFiles), b.reader(ctx, m), o.values, o.valuesAt); err != nil {
 		return content{}, err
 	}
 	all, err := b.render(ctx, r)

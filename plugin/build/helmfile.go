@@ -19,17 +19,18 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
 )
 
-// TypeHelmfile is the type for helmfiles. Only repositories and releases are supported.
+// TypeHelmfile is the type for helmfiles.
 const TypeHelmfile = "helmfile"
 
 // releasesAtOnce is the number of releases that are fetched and rendered concurrently.
 const releasesAtOnce = 4
 
 type helmfileOptions struct {
-	vars            []helmfile.Var
-	includeCRDs     bool
-	extraValueFiles []string
-	kubeVersion     string
+	vars                     []helmfile.Var
+	includeCRDs              bool
+	extraValueFiles          []string
+	kubeVersion              string
+	allowProgram, onlyGotmpl bool
 }
 
 func helmfileType() Type {
@@ -44,6 +45,8 @@ func readHelmfileOptions(r config.Reader, block *yaml.Node, at string, m *config
 	}
 	r.Mapping(block, at,
 		strictyaml.Field{Key: "vars", Read: func(v *yaml.Node, at string) { o.vars = helmfile.ReadVars(r, v, at) }},
+		strictyaml.Field{Key: "allowProgram", Read: func(v *yaml.Node, at string) { o.allowProgram = r.Bool(v, at) }},
+		strictyaml.Field{Key: "templates", Read: func(v *yaml.Node, at string) { o.onlyGotmpl = r.OneOf(v, at, "all", "gotmpl") == "gotmpl" }},
 		strictyaml.Field{Key: "includeCRDs", Read: func(v *yaml.Node, at string) { o.includeCRDs = r.Bool(v, at) }},
 		strictyaml.Field{Key: "defaultNamespace", Read: func(v *yaml.Node, at string) { m.DefaultNamespace = r.Namespace(v, at) }},
 		strictyaml.Field{Key: "extraValueFiles", Read: func(v *yaml.Node, at string) { o.extraValueFiles = r.Texts(v, at) }},
@@ -55,6 +58,9 @@ func readHelmfileOptions(r config.Reader, block *yaml.Node, at string, m *config
 
 // buildHelmfile reads the helmfile and renders its releases.
 func buildHelmfile(ctx context.Context, b Builder, m Manifest) (content, error) {
+	if b.usesProgram(ctx, m) {
+		return b.runHelmfile(ctx, m)
+	}
 	o, file, err := b.readHelmfile(ctx, m)
 	if err != nil {
 		return content{}, err
@@ -87,7 +93,7 @@ func (b Builder) readHelmfile(ctx context.Context, m Manifest) (*helmfileOptions
 	if err != nil {
 		return nil, nil, err
 	}
-	file, err := helmfile.Parse(text, path, helmfile.Options{Environment: b.Environment, Lenient: b.Lenient, Vars: values})
+	file, err := helmfile.Parse(text, path, helmfile.Options{Environment: b.Environment, Lenient: b.Lenient, Vars: values, OnlyGotmpl: o.onlyGotmpl})
 	return o, file, err
 }
 
@@ -140,6 +146,8 @@ func (b Builder) helmfileVar(ctx context.Context, v helmfile.Var) (any, error) {
 	switch {
 	case v.Env != "":
 		return environment(b.LookupEnv, v.Env)
+	case v.State != "":
+		return b.States.Lookup(ctx, v.State, v.Address)
 	case v.OnePassword == nil:
 		return v.Static, nil
 	case b.Unresolved:
@@ -160,7 +168,7 @@ func helmfilePath(path string) (string, error) {
 			return filepath.Join(path, name), nil
 		}
 	}
-	return "", fmt.Errorf("%s has no helmfile: wanted one of %v", path, helmfile.Names())
+	return "", &helmfile.UnreadableError{Text: fmt.Sprintf("%s has no helmfile: wanted one of %v", path, helmfile.Names())}
 }
 
 // releases renders the releases concurrently. The objects keep the order of the
@@ -236,7 +244,7 @@ func (b Builder) helmfileRelease(ctx context.Context, o *helmfileOptions, m Mani
 	}
 	all := map[string]any{}
 	for _, v := range values {
-		if all, err = v.Merge(all, dir, func(path string) ([]byte, error) { return readWithin(m.Within, path) }); err != nil {
+		if all, err = v.Merge(all, dir, b.reader(ctx, m)); err != nil {
 			return content{}, err
 		}
 	}

@@ -1,6 +1,7 @@
 package build
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,6 +16,7 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
 )
 
@@ -38,34 +40,44 @@ func readKustomizeOptions(r config.Reader, block *yaml.Node, at string, m *confi
 // kustomization, to refuse unsupported features and to record where objects are
 // written. Then it runs kustomize and loads the output with the strict reader.
 func buildKustomize(ctx context.Context, b Builder, m Manifest) (content, error) {
-	if err := kustomizable(m); err != nil {
+	fetched := b.Remote && m.Within == "" // an artifact may be untrusted
+	if err := kustomizable(m, fetched); err != nil {
 		return content{}, err
 	}
-	// A kustomization in an artifact may be untrusted, so it must not fetch remote
-	// bases.
-	read, err := survey(m.Path, b.Remote && m.Within == "")
+	read, err := survey(m.Path, fetched)
 	if err != nil {
 		return content{}, err
 	}
-	built, err := runUntil(ctx, m.Path)
+	disk := newOverlay()
+	disk.convert = func(path string, data []byte) ([]byte, error) {
+		switch {
+		case isKustomization(filepath.Base(path)) && (fetched || read.texts[path]):
+			return b.inflate(ctx, m, disk, path, object.Text(data))
+		case read.texts[path]:
+			return b.plain(ctx, m, data, path)
+		}
+		return data, nil
+	}
+	built, err := runUntil(ctx, disk, m.Path)
 	if ctx.Err() != nil {
 		return content{}, ctx.Err()
 	}
 	if err != nil {
-		return content{}, read.explain(err)
+		return content{}, read.explain(cmp.Or(disk.failed, err))
 	}
 	set, err := read.objects(built)
 	return content{Set: set, emptyFiles: read.emptyFiles}, err
 }
 
-// kustomizable refuses every path except a local directory. kustomize would clone a
-// repository for some paths.
-func kustomizable(m Manifest) error {
+// kustomizable refuses every path except a directory, and with fetched a repository.
+func kustomizable(m Manifest, fetched bool) error {
 	switch {
 	case m.Inline != nil || m.Path == "-":
 		return errors.New("a kustomization cannot be read from standard input")
+	case remote(m.Path) && fetched:
+		return nil
 	case remote(m.Path):
-		return errors.New("remote kustomizations are not fetched: clone the repository and name the directory")
+		return errors.New("remote kustomizations are not fetched without --remote-bases")
 	}
 	info, err := os.Stat(m.Path)
 	if err == nil && !info.IsDir() {
@@ -81,7 +93,7 @@ func isKustomization(name string) bool {
 
 // runUntil runs kustomize and returns early when the context ends. kustomize doesn't
 // accept a context and may wait for a server.
-func runUntil(ctx context.Context, dir string) (resmap.ResMap, error) {
+func runUntil(ctx context.Context, disk filesys.FileSystem, dir string) (resmap.ResMap, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
@@ -91,7 +103,7 @@ func runUntil(ctx context.Context, dir string) (resmap.ResMap, error) {
 	}
 	done := make(chan answer, 1)
 	go func() {
-		built, err := run(dir)
+		built, err := run(disk, dir)
 		done <- answer{built, err}
 	}()
 	select {
@@ -106,15 +118,14 @@ func runUntil(ctx context.Context, dir string) (resmap.ResMap, error) {
 // kustomization's own directory, and it runs no plugins and no Helm. A panic becomes an
 // error, so that the other manifests are still reported. kustomize itself writes notes
 // about deprecated fields to standard error.
-func run(dir string) (built resmap.ResMap, err error) {
-	absolute, err := filepath.Abs(dir)
-	if err != nil {
-		return nil, err
+func run(disk filesys.FileSystem, dir string) (built resmap.ResMap, err error) {
+	if !remote(dir) {
+		dir = canonical(dir)
 	}
 	defer func() {
 		if reason := recover(); reason != nil {
 			err = fmt.Errorf("kustomize failed inside: %v", reason)
 		}
 	}()
-	return krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(filesys.MakeFsOnDisk(), absolute)
+	return krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(disk, dir)
 }

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"strings"
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
@@ -34,8 +33,6 @@ func (k kustomization) fields(root *yaml.Node) {
 			each(value, k.resource)
 		case "generators", "transformers", "validators":
 			each(value, k.plugin)
-		case "helmcharts", "helmchartinflationgenerator", "helmglobals":
-			k.refuse(key, key.Value+": Helm charts in a kustomization are not supported; render the chart into files")
 		case "patches", "patchesstrategicmerge", "patchesjson6902":
 			each(value, k.patch)
 		case "secretgenerator":
@@ -59,12 +56,7 @@ func (k kustomization) refuse(n *yaml.Node, text string) {
 }
 
 // join returns a path relative to the working directory of the process.
-func (k kustomization) join(path string) string {
-	if filepath.IsAbs(path) {
-		return path
-	}
-	return filepath.Join(k.dir, path)
-}
+func (k kustomization) join(path string) string { return below(k.dir, path) }
 
 // resource reads a resource file, or the kustomization in a directory.
 func (k kustomization) resource(n *yaml.Node) {
@@ -110,6 +102,7 @@ func (k kustomization) find(n *yaml.Node) (path string, info os.FileInfo, ok boo
 
 // objects records the objects and Secrets of a resource file.
 func (k kustomization) objects(path string) {
+	k.texts[canonical(path)] = true
 	data, err := readInput(path)
 	k.failed(err)
 	if err == nil && blank(data) {
@@ -178,6 +171,7 @@ func (k kustomization) patchFile(n *yaml.Node) {
 		return
 	}
 	path := k.join(n.Value)
+	k.texts[canonical(path)] = true
 	data, err := readInput(path)
 	if err != nil {
 		return // kustomize reports the error more clearly

@@ -51,7 +51,10 @@ func (k kustomization) secret(n *yaml.Node) {
 			switch folded(key.Value) {
 			case "literals":
 				values.pair(c.Value)
-			case "files", "env", "envs":
+			case "env", "envs":
+				k.texts[canonical(k.join(c.Value))] = true
+				fallthrough
+			case "files":
 				k.secretFile(c.Value, values)
 			}
 		}

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // reading is the information about a kustomization's input files, collected before
@@ -29,14 +31,22 @@ type reading struct {
 	// fetched is set if kustomize may fetch remote files.
 	fetched bool
 
+	// texts are the files that kustomize parses, by their canonical path. They may be encrypted.
+	// Other files become the data of objects, so they stay as they are.
+	texts map[string]bool
+
 	seen map[string]bool
 	errs []error
 }
 
 // survey reads the kustomization in dir and all files that it refers to. It refuses
-// Helm charts and duplicate keys, and remote files unless fetched is set.
+// duplicate keys, and remote files unless fetched is set.
 func survey(dir string, fetched bool) (*reading, error) {
-	r := &reading{seen: map[string]bool{}, fetched: fetched}
+	r := &reading{seen: map[string]bool{}, texts: map[string]bool{}, fetched: fetched}
+	if remote(dir) {
+		r.file, r.credentials = ShownPath(dir), credentials(dir)
+		return r, nil
+	}
 	r.file = r.directory(dir, false)
 	return r, errors.Join(r.errs...)
 }
@@ -49,13 +59,13 @@ func (r *reading) directory(dir string, plugins bool) string {
 		r.failed(err)
 		return dir
 	}
-	canonical, err := filepath.EvalSymlinks(dir)
-	key := fmt.Sprint(plugins, canonical)
+	resolved, err := filepath.EvalSymlinks(dir)
+	key := fmt.Sprint(plugins, resolved)
 	if err != nil || r.seen[key] {
 		r.failed(err)
 		return file
 	}
-	r.seen[key] = true
+	r.seen[key], r.texts[canonical(file)] = true, true
 	data, err := readInput(file)
 	r.failed(err)
 	for _, root := range r.documents(file, data) {
@@ -100,5 +110,6 @@ func readInput(path string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return os.ReadFile(path)
+	data, err := os.ReadFile(path)
+	return object.Text(data), err
 }

@@ -232,8 +232,8 @@ func TestKustomizeRefuses(t *testing.T) {
 			want:    []string{"missing metadata.name"},
 		},
 		"charts": {
-			archive: "-- kustomization.yaml --\nhelmCharts:\n- {name: a, repo: 'https://charts.example'}\n",
-			want:    []string{"kustomization.yaml:1: helmCharts: Helm charts in a kustomization are not supported"},
+			archive: "-- kustomization.yaml --\nhelmCharts:\n- {name: a}\n",
+			want:    []string{"kustomization.yaml: helmCharts[0]: chart "},
 		},
 		"plugin that is a program": {
 			archive: "-- kustomization.yaml --\ngenerators: [g.yaml]\n-- g.yaml --\napiVersion: someteam.example/v1\nkind: Chart\nmetadata: {name: g}\n",

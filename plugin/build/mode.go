@@ -102,6 +102,9 @@ func (m modes) existing(ctx context.Context, revision int, inputs string) (conte
 func (m modes) as(ctx context.Context, revision int, upgrade bool, inputs string) (content, error) {
 	m.request.Release.Revision, m.request.Release.Upgrade = revision, upgrade
 	result, err := m.chart.Render(ctx, m.request)
+	if err == nil && m.release.patches != nil {
+		err = m.release.patches.apply(ctx, result)
+	}
 	if err != nil {
 		return content{}, err
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/tfstate"
 )
 
 // Manifest describes one input of a build.
@@ -226,6 +227,14 @@ type Builder struct {
 	// TempDir is the parent of temporary directories for artifacts. The default is the
 	// system's directory.
 	TempDir string
+	// Run runs the programs sops and helmfile. It may be nil.
+	Run secretsource.Command
+	// HelmfileProgram allows the program helmfile for all manifests.
+	HelmfileProgram bool
+	// States are the Terraform states for variables. It may be nil.
+	States *tfstate.States
+
+	decrypted *decrypted
 }
 
 // providers returns the providers for secret values.
@@ -233,7 +242,5 @@ func (b Builder) providers() *secretsource.Providers {
 	if b.Providers != nil {
 		return b.Providers
 	}
-	return secretsource.NewProviders(nil, func(context.Context, string, ...string) ([]byte, error) {
-		return nil, errors.New("programs can't be started here")
-	})
+	return secretsource.NewProviders(nil, b.run)
 }

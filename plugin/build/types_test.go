@@ -178,7 +178,7 @@ func TestHelmRefuses(t *testing.T) {
 apiVersion: v2
 name: needy
 version: 1.0.0
-dependencies: [{name: redis, version: "1", repository: "https://x"}]
+dependencies: [{name: redis, version: "1"}]
 `)
 	_, err := Builder{}.Build(t.Context(), entry(t, dir, "{name: a, type: helm, path: needy}"))
 	require.ErrorContains(t, err, "its dependency redis is not in charts/: run `helm dependency build`")

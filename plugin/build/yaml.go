@@ -13,6 +13,8 @@ import (
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chartsource"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
@@ -36,24 +38,31 @@ func readYAMLOptions(r config.Reader, block *yaml.Node, at string, m *config.Man
 	)
 }
 
-// buildYAML reads a file, the files of a directory, or standard input.
+// buildYAML reads a file, the files of a directory, a URL, or standard input.
 func buildYAML(ctx context.Context, b Builder, m Manifest) (content, error) {
 	switch {
 	case m.Inline != nil:
-		return load(m.Inline, m.Path)
+		return b.load(ctx, m, m.Inline, m.Path)
 	case m.Path == "-" && b.Stdin == nil:
 		return content{}, errors.New("there is no standard input to read")
 	case m.Path == "-":
-		return load(b.Stdin, "standard input")
+		return b.load(ctx, m, b.Stdin, "standard input")
 	case strings.Contains(m.Path, "://"):
-		return content{}, errors.New("URLs are not read: download the file and name its path")
+		data, err := chartsource.Fetcher{Registry: b.Registry}.Download(ctx, m.Path)
+		if err != nil {
+			return content{}, err
+		}
+		if secretsource.SOPSFormat(object.Text(data)) != "" {
+			return content{}, errors.New("it is encrypted with SOPS: downloaded files aren't decrypted with your keys")
+		}
+		return b.load(ctx, m, bytes.NewReader(data), ShownPath(m.Path))
 	}
 	info, err := os.Stat(m.Path)
 	if err != nil {
 		return content{}, err
 	}
 	if info.Mode().IsRegular() {
-		return loadFile(m.Path)
+		return b.loadFile(ctx, m, m.Path)
 	}
 	if !info.IsDir() { // for -f, the caller has already read such a path into Inline
 		return content{}, notAFile(m.Path)
@@ -62,39 +71,42 @@ func buildYAML(ctx context.Context, b Builder, m Manifest) (content, error) {
 	if err != nil {
 		return content{}, err
 	}
-	return loadFiles(ctx, files)
+	return b.loadFiles(ctx, m, files)
 }
 
 // loadFiles reads all files, so that one error can report the faults of every file.
-func loadFiles(ctx context.Context, files []string) (content, error) {
+func (b Builder) loadFiles(ctx context.Context, m Manifest, files []string) (content, error) {
 	var all content
 	var errs []error
 	for _, file := range files {
 		if err := ctx.Err(); err != nil {
 			return content{}, err
 		}
-		set, err := loadFile(file)
+		set, err := b.loadFile(ctx, m, file)
 		errs = append(errs, err)
 		all.add(set)
 	}
 	return all, errors.Join(errs...)
 }
 
-func loadFile(file string) (content, error) {
+func (b Builder) loadFile(ctx context.Context, m Manifest, file string) (content, error) {
 	f, err := os.Open(file)
 	if err != nil {
 		return content{}, err
 	}
 	defer f.Close()
-	return load(f, file)
+	return b.load(ctx, m, f, file)
 }
 
 // load reads a stream of documents. It takes out kapp configuration first, which isn't
 // a Kubernetes object and has no name.
-func load(r io.Reader, file string) (content, error) {
+func (b Builder) load(ctx context.Context, m Manifest, r io.Reader, file string) (content, error) {
 	data, err := io.ReadAll(r)
 	if err != nil {
 		return content{}, fmt.Errorf("read %s: %w", file, err)
+	}
+	if data, err = b.plain(ctx, m, data, file); err != nil {
+		return content{}, err
 	}
 	if blank(data) {
 		return content{emptyFiles: []string{file}}, nil
@@ -183,7 +195,7 @@ func notAFile(path string) error {
 // hasObjectSuffix reports whether the file extension is one that is read from a
 // directory.
 func hasObjectSuffix(path string) bool {
-	return slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(path))
+	return slices.Contains([]string{".yaml", ".yml", ".json"}, strings.ToLower(filepath.Ext(path)))
 }
 
 // isOwnFile reports whether the file is a tazuna.yaml, which may be in the same

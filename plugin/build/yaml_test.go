@@ -127,7 +127,7 @@ metadata: {name: a}
 		require.EqualError(t, err, filepath.Join(dir, "comments.yaml")+" has no objects: no document has content; if that is meant, use --allow-empty")
 	})
 	t.Run("URL", func(t *testing.T) {
-		assert.Contains(t, refused(t, yamlAt("https://example.com/a.yaml")), "URLs are not read")
+		assert.Contains(t, refused(t, yamlAt("ftp://127.0.0.1/a.yaml")), "wanted http or https")
 	})
 	t.Run("no object", func(t *testing.T) {
 		var empty *EmptyError

@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -95,4 +96,32 @@ func addSecretNames(names map[string]bool, field string, value any) {
 			addSecretNames(names, key, item)
 		}
 	}
+}
+
+// Log returns the masked end of the logs of a Pod's containers. If only isn't empty, it selects
+// containers by name.
+func (f Finder) Log(ctx context.Context, pod *unstructured.Unstructured, only []string, most int64) []string {
+	secrets, unread := f.secretsOf(ctx, pod)
+	if unread != "" {
+		return []string{pod.GetName() + ": the log isn't shown: it may quote Secret " + unread + ", which can't be read for masking"}
+	}
+	var all []string
+	for _, field := range []string{"initContainers", "containers"} {
+		containers, _, _ := unstructured.NestedSlice(pod.Object, "spec", field)
+		for _, c := range containers {
+			fields, _ := c.(map[string]any)
+			name, _ := fields["name"].(string)
+			if len(only) > 0 && !slices.Contains(only, name) {
+				continue
+			}
+			lines, err := f.Logs(ctx, pod.GetNamespace(), pod.GetName(), name, false, most)
+			if err != nil {
+				lines = []string{"the log can't be read: " + err.Error()}
+			}
+			for line := range strings.Lines(f.Masker.Scrub(strings.Join(lines, "\n"), secrets...)) {
+				all = append(all, pod.GetName()+"/"+name+": "+strings.TrimSuffix(line, "\n"))
+			}
+		}
+	}
+	return all
 }

@@ -48,6 +48,8 @@ type ErrNoKind struct { //nolint:errname // one of three of a kind, named for wh
 	// Served lists the versions of the same group that have the kind. The server's
 	// preferred version is the first.
 	Served []string
+	// Spelling is the kind in the letter case that the cluster serves, or "".
+	Spelling string
 }
 
 // Error names the kind, the version and the served versions.
@@ -59,6 +61,9 @@ func (e *ErrNoKind) Error() string {
 			gv = "the core group"
 		}
 		return fmt.Sprintf("no matches for kind %q in %s", e.GroupKind.Kind, gv)
+	}
+	if e.Spelling != "" {
+		return fmt.Sprintf("no matches for kind %q in version %q: kinds are case-sensitive, write %s", e.GroupKind.Kind, gv, e.Spelling)
 	}
 	if len(e.Served) == 0 {
 		return fmt.Sprintf("no matches for kind %q in version %q: the cluster does not serve it", e.GroupKind.Kind, gv)

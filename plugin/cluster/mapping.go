@@ -154,10 +154,22 @@ func (c *Client) lookUp(ctx context.Context, gk schema.GroupKind, version string
 			return m, err
 		}
 		served, _, _ := c.firstServed(ctx, gk, group)
-		return Mapping{}, &ErrNoKind{GroupKind: gk, Version: version, Served: served}
+		return Mapping{}, &ErrNoKind{GroupKind: gk, Version: version, Served: served, Spelling: c.catalogue.spelling(gk.WithVersion(version))}
 	}
 	_, m, err := c.firstServed(ctx, gk, group)
 	return m, err
+}
+
+// spelling returns a known kind that differs only in its letter case, or "".
+func (k *catalogue) spelling(gvk schema.GroupVersionKind) string {
+	if list := k.resources[gvk.GroupVersion()]; list != nil {
+		for _, r := range list.APIResources {
+			if r.Kind != gvk.Kind && strings.EqualFold(r.Kind, gvk.Kind) {
+				return r.Kind
+			}
+		}
+	}
+	return ""
 }
 
 // firstServed returns all versions that have the kind, and the mapping for the first

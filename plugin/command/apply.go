@@ -61,7 +61,7 @@ func (o *writeOptions) addApplyFlags(cmd *cobra.Command) {
 	f.StringVar(&o.dryRun, "dry-run", "none", "none, client (only show the diff), or server (also ask the server about new objects)")
 	f.BoolVar(&o.wait, "wait", true, "Wait until what was applied is ready")
 	f.BoolVar(&o.run.Apply.Replan, "replan", false, "Go on with the new plan where an object changed since the diff")
-	f.StringVar(&o.validation, "validate", "strict", "The server's field validation: strict, warn or ignore")
+	addValidateFlag(cmd, o.run.Source)
 	f.StringVar(&o.maxPrune, "max-prune", "", "Refuse to delete more objects than this number or percentage (10, 20%)")
 	f.BoolVar(&o.run.ChangeNamespace, "change-namespace", false, "Let --prune move objects without a namespace to that of -n: delete them where the record has them")
 	f.BoolVar(&o.run.Atomic, "atomic", false, "All or nothing: refuse a plan that can't be done in whole, and take a run back that failed")

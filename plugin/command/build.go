@@ -34,6 +34,8 @@ for the default.`,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
 	addSourceFlags(cmd, &o.source)
+	cmd.Flags().String("cluster-name", "", "Accepted for old scripts")
+	_ = cmd.Flags().MarkDeprecated("cluster-name", "it has no effect, as in the original tazuna") // the flag exists
 	cmd.Flags().BoolVar(&o.showSecrets, "show-secrets", false, "Don't mask the values of Secrets")
 	return cmd
 }

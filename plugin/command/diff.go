@@ -73,6 +73,7 @@ Exit codes: 0 nothing to do, 1 something to do, 2 an error.`,
 func (o *diffOptions) addFlags(cmd *cobra.Command) {
 	o.plan.Policy = plan.ManifestPolicy()
 	addSourceFlags(cmd, &o.source)
+	addValidateFlag(cmd, &o.source)
 	o.view.addFlags(cmd)
 	o.selected.addFlags(cmd)
 	addPlanFlags(cmd, &o.plan)

@@ -40,7 +40,8 @@ func (e *Env) externalDiff(ctx context.Context, tool string, r *plan.Report) err
 	return e.runExternal(ctx, tool, live, merged)
 }
 
-// runExternal splits the arguments at blanks, as kubectl does. It drops arguments that
+// runExternal splits the arguments at blanks, and puts them after the directories, as kubectl
+// does. It drops arguments that
 // contain other characters than letters, digits, - and =. Exit code 1 of the program
 // means that there are differences.
 func (e *Env) runExternal(ctx context.Context, tool, live, merged string) error {
@@ -52,7 +53,7 @@ func (e *Env) runExternal(ctx context.Context, tool, live, merged string) error 
 			args = append(args, w)
 		}
 	}
-	cmd := exec.CommandContext(ctx, args[0], append(args[1:], live, merged)...)
+	cmd := exec.CommandContext(ctx, args[0], append([]string{live, merged}, args[1:]...)...)
 	cmd.Stdout, cmd.Stderr = e.Out, e.ErrOut
 	err := cmd.Run()
 	var exited *exec.ExitError

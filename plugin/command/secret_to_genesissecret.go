@@ -50,8 +50,8 @@ Exit codes: 0 done, 1 if a Secret could not be exported.`,
 }
 
 func (o *exportOptions) run(ctx context.Context, env *Env) error {
-	if o.Host == "" || o.Vault == "" {
-		return errors.New("--op-host and --vault: wanted both, they name where the items go")
+	if o.Host == "" || o.Vault == "" && !o.DryRun {
+		return errors.New("--op-host and --vault: wanted both, they name where the items go. --dry-run needs no --vault")
 	}
 	client, err := env.connect()
 	if err != nil {

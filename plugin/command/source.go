@@ -1,6 +1,9 @@
 package command
 
 import (
+	"fmt"
+	"strings"
+
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
@@ -9,8 +12,8 @@ import (
 // addSourceFlags adds the flags that select the input of a build.
 func addSourceFlags(cmd *cobra.Command, s *run.Source) {
 	f := cmd.Flags()
-	f.StringSliceVarP(&s.Files, "filename", "f", nil, "A tazuna.yaml, or files and directories with objects; - is standard input (default ./tazuna.yaml)")
-	f.StringVarP(&s.Kustomize, "kustomize", "k", "", "A directory with a kustomization")
+	f.StringSliceVarP(&s.Files, "filename", "f", nil, "A tazuna.yaml, or files, directories and URLs with objects; - is standard input (default ./tazuna.yaml)")
+	f.StringVarP(&s.Kustomize, "kustomize", "k", "", "A directory with a kustomization, or its URL with --remote-bases")
 	f.BoolVarP(&s.Recursive, "recursive", "R", false, "Read directories of -f with their subdirectories")
 	f.StringSliceVar(&s.Manifests, "manifest", nil, "The record's name for plain objects; with a tazuna.yaml, only these manifests")
 	f.StringSliceVarP(&s.Tags, "tags", "t", nil, "Only manifests with one of these tags")
@@ -19,6 +22,7 @@ func addSourceFlags(cmd *cobra.Command, s *run.Source) {
 	addFileFlags(cmd, s)
 	f.BoolVar(&s.Offline, "offline", false, "Fetch nothing: charts and artifacts come from the cache")
 	f.BoolVar(&s.RemoteBases, "remote-bases", false, "Let kustomizations fetch remote files and bases on every run, with the program git for repositories")
+	f.BoolVar(&s.HelmfileProgram, "helmfile-program", false, "Run the program helmfile for helmfiles that the built-in engine can't read")
 	f.BoolVar(&s.NoCache, "no-cache", false, "Fetch charts and artifacts anew, and keep nothing of them")
 }
 
@@ -33,7 +37,7 @@ func addFileFlags(cmd *cobra.Command, s *run.Source) {
 // accepted but hidden, so that scripts can use the same flags as for apply.
 func addRecordFlags(cmd *cobra.Command, s *run.Source) {
 	addSourceFlags(cmd, s)
-	hideFlags(cmd, "kustomize", "recursive", "allow-empty", "allow-empty-files", "offline", "remote-bases", "no-cache")
+	hideFlags(cmd, "kustomize", "recursive", "allow-empty", "allow-empty-files", "offline", "remote-bases", "helmfile-program", "no-cache")
 }
 
 // hideFlags hides flags from help and completion. They are still accepted.
@@ -43,4 +47,26 @@ func hideFlags(cmd *cobra.Command, names ...string) {
 			f.Hidden = true
 		}
 	}
+}
+
+// validateLevel is the value of --validate.
+type validateLevel string
+
+func addValidateFlag(cmd *cobra.Command, s *run.Source) {
+	s.Validate = "strict"
+	cmd.Flags().Var((*validateLevel)(&s.Validate), "validate", "Handling of fields that their kind doesn't declare: strict (fail), warn (drop with a warning), ignore (drop)")
+}
+
+func (v *validateLevel) String() string { return string(*v) }
+
+func (*validateLevel) Type() string { return "string" }
+
+// Set also accepts true and false, as kubectl does.
+func (v *validateLevel) Set(text string) error {
+	level := map[string]validateLevel{"strict": "strict", "true": "strict", "warn": "warn", "ignore": "ignore", "false": "ignore"}[strings.ToLower(text)]
+	if level == "" {
+		return fmt.Errorf("wanted strict, warn or ignore, found %q", text)
+	}
+	*v = level
+	return nil
 }

@@ -17,6 +17,7 @@ import (
 type statusOptions struct {
 	records  recordOptions
 	object   string
+	tree     bool
 	logs     bool
 	output   string
 	exitCode bool
@@ -57,6 +58,7 @@ Exit codes: 0, also if something isn't ready; with --exit-code 1 then.`,
 	f.StringVarP(&o.output, "output", "o", "", "Print as json, yaml, kyaml, name (of what isn't ready), jsonpath=… or go-template=…")
 	f.BoolVar(&o.exitCode, "exit-code", false, "Exit with 1 when something isn't ready")
 	f.BoolVar(&o.logs, "logs", true, "Show the end of the log of a Pod that isn't ready")
+	f.BoolVar(&o.tree, "tree", false, "Also show the objects that each object owns, such as ReplicaSets and Pods")
 	f.BoolVarP(&o.watch, "watch", "w", false, "Go on until everything is ready")
 	f.DurationVar(&o.timeout, "timeout", 0, "How long to --watch; 0 is without end")
 	return cmd
@@ -66,6 +68,8 @@ func (o *statusOptions) run(ctx context.Context, env *Env) error {
 	switch {
 	case o.watch && o.output != "":
 		return errors.New("--watch prints lines as things change: it can't be used with -o")
+	case o.watch && o.tree:
+		return errors.New("--tree can't be used with --watch")
 	case o.timeout != 0 && !o.watch:
 		return errors.New("--timeout is for --watch")
 	}
@@ -75,6 +79,9 @@ func (o *statusOptions) run(ctx context.Context, env *Env) error {
 	}
 	records.Filter.Object, records.Logs = o.object, o.logs
 	found, err := records.Status(ctx)
+	if err == nil && o.tree {
+		err = records.AddDependents(ctx, found)
+	}
 	if err != nil {
 		return err
 	}
@@ -142,6 +149,9 @@ func (o *statusOptions) statusOf(found []run.ManifestStatus) *printers.Status {
 		out := printers.StatusManifest{Manifest: m.Manifest}
 		for _, s := range m.Objects {
 			shown := printers.ObjectStatus{StateResource: resourceOf(s.Key), Status: s.Status, Reason: s.Reason, Cause: s.Cause}
+			for _, d := range s.Dependents {
+				shown.Dependents = append(shown.Dependents, printers.Dependent(d))
+			}
 			if o.object != "" {
 				shown.Since, shown.Details, shown.Next = s.Since, s.Details, s.Next
 				for _, step := range s.Steps {

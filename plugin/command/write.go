@@ -1,11 +1,11 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"runtime"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -23,11 +23,10 @@ type writeOptions struct {
 	view     viewOptions
 	progress progressOptions
 	// selected is nil for commands that can't leave objects out.
-	selected   *selectOptions
-	wait       bool
-	dryRun     string
-	validation string
-	maxPrune   string
+	selected *selectOptions
+	wait     bool
+	dryRun   string
+	maxPrune string
 }
 
 func newWriteOptions(operation string) *writeOptions {
@@ -36,7 +35,7 @@ func newWriteOptions(operation string) *writeOptions {
 			Source: &run.Source{}, Operation: operation,
 			Plan: run.PlanOptions{Policy: plan.ManifestPolicy()}, Apply: apply.DefaultPolicy(false),
 		},
-		wait: true, dryRun: "none", validation: "strict",
+		wait: true, dryRun: "none",
 	}
 }
 
@@ -65,9 +64,10 @@ func (o *writeOptions) complete() error {
 	r := &o.run
 	r.DryRun = o.dryRun != "none"
 	r.Plan.DryRunCreates = o.dryRun == "server" || !r.DryRun && !r.Agreed
-	r.Plan.IgnoreSchema = strings.ToLower(o.validation) != "strict"
+	validate := cmp.Or(r.Source.Validate, "strict")
+	r.Plan.IgnoreSchema = validate != "strict"
 	r.Plan.Refresh = r.Plan.Refresh || o.view.showIgnored || r.Plan.WriteUnchanged
-	r.Apply.FieldManager, r.Apply.Validation = r.Plan.Policy.FieldManager, upperFirst(strings.ToLower(o.validation))
+	r.Apply.FieldManager, r.Apply.Validation = r.Plan.Policy.FieldManager, upperFirst(validate)
 	r.Apply.Guards = append(prune.DefaultFilters(r.Plan.Policy.PruneProtected), prune.TakenOver{Manager: r.Plan.Policy.FieldManager})
 	r.Apply.MaxPrune = limit
 	r.Apply.NoWait, r.ShowSecrets = !o.wait, o.view.showSecrets
@@ -91,12 +91,7 @@ func (o *writeOptions) validate() error {
 	if err := o.progress.validate(o.view.output, !o.run.Agreed && o.dryRun == "none"); err != nil {
 		return err
 	}
-	switch strings.ToLower(o.validation) {
-	case "strict", "warn", "ignore":
-		return o.view.validate()
-	default:
-		return fmt.Errorf("--validate: wanted strict, warn or ignore, found %q", o.validation)
-	}
+	return o.view.validate()
 }
 
 // addSelectFlags adds the flags that leave objects out.

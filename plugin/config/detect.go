@@ -8,6 +8,7 @@ import (
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
 )
 
@@ -16,6 +17,7 @@ import (
 // Only the first document with content counts. If data is a template that isn't valid
 // YAML, the function only checks the keys at the beginning of lines.
 func IsTazunaFile(data []byte) bool {
+	data = object.Text(data)
 	root, err := firstDocument(data)
 	if err != nil && bytes.Contains(data, []byte("{{")) {
 		return looksLikeTazunaFile(data)

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
 )
 
@@ -46,15 +47,20 @@ func Parse(data []byte, path string, o LoadOptions) (*File, error) {
 // content.
 func load(data []byte, path string, o LoadOptions) (*loader, error) {
 	l := &loader{options: o.withDefaults(), file: &File{Path: path, Environment: o.Environment}}
+	l.readStates(data, path)
 	l.document(data, path, nil)
 	l.names()
 	l.dependencies()
+	l.hideSensitive()
 	return l, strictyaml.NewError(l.findings)
 }
 
 func (o LoadOptions) withDefaults() LoadOptions {
 	if o.ReadFile == nil {
-		o.ReadFile = os.ReadFile
+		o.ReadFile = func(path string) ([]byte, error) {
+			data, err := os.ReadFile(path)
+			return object.Text(data), err
+		}
 	}
 	if o.Exists == nil {
 		o.Exists = func(path string) bool {
@@ -101,7 +107,7 @@ type document struct {
 // expanded executes the file as a template and returns the root of its document. It
 // returns nil if there is a finding.
 func (d *document) expanded(data []byte) *yaml.Node {
-	text, ok := d.Reader.expanded(data, plainTemplate(), variables{Environment: d.loader.options.Environment})
+	text, ok := d.Reader.expanded(data, plainTemplate().Funcs(stateFunctions(d.loader.lookUp)), variables{Environment: d.loader.options.Environment})
 	if !ok {
 		return nil
 	}
@@ -110,7 +116,7 @@ func (d *document) expanded(data []byte) *yaml.Node {
 
 // expanded executes the text as a template. ok is false if there is a finding.
 func (r Reader) expanded(data []byte, base *template.Template, variables any) (text string, ok bool) {
-	text, lines, err := expand(string(data), base, variables)
+	text, lines, err := expand(string(object.Text(data)), base, variables)
 	if err != nil {
 		line, text := templateError(err)
 		r.FoundAt(line, "", "%s", text)
@@ -123,6 +129,11 @@ func (r Reader) expanded(data []byte, base *template.Template, variables any) (t
 // document parses the text and returns the root of its only document. It returns nil if
 // there is a finding. wanted describes the expected content for messages.
 func (r Reader) document(data []byte, wanted string) *yaml.Node {
+	data = object.Text(data)
+	if line := object.NoBreakSpace(data); line > 0 {
+		r.FoundAt(line, "", object.NoBreakSpaceText)
+		return nil
+	}
 	var only *yaml.Node
 	documents := yaml.NewDecoder(bytes.NewReader(data))
 	for {
@@ -183,6 +194,7 @@ func (d *document) spec(n *yaml.Node, at string) {
 		{Key: "context_match_mode", Read: func(v *yaml.Node, at string) { g.Mode = d.matchMode(v, at) }},
 		{Key: "environments", Read: func(v *yaml.Node, at string) { environments = d.environments(v, at) }},
 		{Key: "manifests", Read: func(v *yaml.Node, at string) { d.List(v, at, d.entry) }},
+		{Key: "tfstates", Read: func(v *yaml.Node, at string) { d.states(v, at) }},
 		{Key: "rules", Read: d.rules},
 		{Key: "tests", Read: func(v *yaml.Node, at string) { s.Tests = append(s.Tests, d.Tests(v, at)...) }},
 		{Key: "providers", Read: func(v *yaml.Node, at string) { d.providers(v, at) }},

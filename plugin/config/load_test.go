@@ -285,3 +285,8 @@ func FuzzParse(f *testing.F) {
 		require.True(t, IsTazunaFile([]byte(text)), "IsTazunaFile recognises every valid file")
 	})
 }
+
+func TestVersionsOfTheOriginalAreAccepted(t *testing.T) {
+	assert.NoError(t, checkVersion("0.4.2", "v0.1.0"))
+	assert.Error(t, checkVersion("0.5.0", "v0.1.0"))
+}

@@ -143,13 +143,18 @@ func (d *document) typeOptions(at string, p *parts) {
 	}
 	own := block{of: t, at: strictyaml.Join(at, t.Block)}
 	for _, b := range p.blocks {
-		if b.of.Name != p.Type {
-			d.Loose(b.value, b.at, "these options belong to type %s, but the manifest has type %s", b.of.Name, p.Type)
-			continue
+		if b.of.Name == p.Type {
+			own = b
 		}
-		own = b
 	}
 	t.Read(d.Reader, own.value, own.at, &p.Manifest)
+	for _, b := range p.blocks {
+		if read := t.Also[b.of.Block]; read != nil {
+			read(d.Reader, b.value, b.at, &p.Manifest)
+		} else if b.of.Name != p.Type {
+			d.Loose(b.value, b.at, "these options belong to type %s, but the manifest has type %s", b.of.Name, p.Type)
+		}
+	}
 }
 
 // name reads and validates the name of a manifest.
@@ -182,8 +187,7 @@ func (d *document) manifestPath(n *yaml.Node, at string) string {
 	return older
 }
 
-// isURL reports whether the path is a URL. URLs stay unchanged, so that the build can
-// refuse them with a clear message.
+// isURL reports whether the path is a URL.
 func isURL(path string) bool { return strings.Contains(path, "://") }
 
 // withoutEffect reports keys that have no effect in an entry of this kind.

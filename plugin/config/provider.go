@@ -34,11 +34,15 @@ func (d *document) provider(n *yaml.Node, at string) Provider {
 	d.Mapping(n, at, []strictyaml.Field{
 		{Key: "name", Read: func(v *yaml.Node, at string) { p.Name = d.Text(v, at) }},
 		{Key: "type", Read: func(v *yaml.Node, at string) {
-			p.Type = ProviderType(d.OneOf(v, at, string(ProviderEnvFile), string(ProviderOnePassword)))
+			p.Type = ProviderType(d.OneOf(v, at, string(ProviderEnvFile), string(ProviderOnePassword), string(ProviderTFState)))
 		}},
 		{Key: "onepassword", Read: func(v *yaml.Node, at string) {
 			blocks[ProviderOnePassword] = v
 			d.Mapping(v, at)
+		}},
+		{Key: "tfstate", Read: func(v *yaml.Node, at string) {
+			blocks[ProviderTFState], p.States = v, d.loader.file.States
+			d.Mapping(v, at, d.TextField("source", &p.State))
 		}},
 		{Key: "envfile", Read: func(v *yaml.Node, at string) {
 			blocks[ProviderEnvFile] = v
@@ -67,6 +71,9 @@ func (d *document) checkProvider(n *yaml.Node, at string, p Provider, blocks map
 		if of != p.Type {
 			d.Found(block, strictyaml.Join(at, string(of)), "these options belong to type %s, but the provider has type %s", of, p.Type)
 		}
+	}
+	if err := p.States.Check(p.State, "output.any"); p.Type == ProviderTFState && err != nil {
+		d.Found(n, strictyaml.Join(at, "tfstate.source"), "%v", err)
 	}
 	if p.Type == ProviderEnvFile && p.Path == "" {
 		d.Missing(n, at, "envfile.path")

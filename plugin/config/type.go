@@ -22,6 +22,8 @@ type Type struct {
 	// Read reads the options block into the manifest, after the common fields. block is
 	// nil if the manifest has no such block.
 	Read func(r Reader, block *yaml.Node, at string, m *Manifest)
+	// Also reads blocks of other types that this type accepts, by their key. It runs after Read.
+	Also map[string]func(r Reader, block *yaml.Node, at string, m *Manifest)
 }
 
 func typeNames(types []Type) []string {
@@ -45,6 +47,11 @@ type Reader struct {
 // MissingFrom reports a required block that the manifest doesn't have.
 func (r Reader) MissingFrom(m *Manifest, at, key string) {
 	r.Reader.Faults = append(r.Reader.Faults, strictyaml.Finding{File: m.File, Line: m.Line, Field: strictyaml.Join(at, key), Text: "missing"})
+}
+
+// TextField returns a field that stores its text.
+func (r Reader) TextField(key string, into *string) strictyaml.Field {
+	return strictyaml.Field{Key: key, Read: func(v *yaml.Node, at string) { *into = r.Text(v, at) }}
 }
 
 // Namespace reads and validates the name of a namespace.

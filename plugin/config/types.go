@@ -1,10 +1,12 @@
 package config
 
 import (
+	"context"
 	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/tfstate"
 )
 
 // These are the values of apiVersion and kind in a tazuna.yaml. Both keys are optional.
@@ -23,6 +25,8 @@ type File struct {
 	// Warnings report content that is valid but probably a mistake, and content that
 	// some versions of the tool don't support. They are in the order of the file.
 	Warnings []strictyaml.Finding
+	// States are those of spec.tfstates, or nil.
+	States *tfstate.States
 
 	guards []guard
 }
@@ -158,6 +162,8 @@ const (
 	ProviderOnePassword ProviderType = "onepassword"
 	// ProviderEnvFile reads a file with KEY=VALUE lines.
 	ProviderEnvFile ProviderType = "envfile"
+	// ProviderTFState reads a Terraform state.
+	ProviderTFState ProviderType = "tfstate"
 )
 
 // DefaultProvider is the name of the built-in provider, which is 1Password.
@@ -169,6 +175,9 @@ type Provider struct {
 	Type ProviderType
 	// Path is the path of an envfile, joined with the directory of its tazuna.yaml.
 	Path string
+	// State is the name of a Terraform state in States.
+	State  string
+	States *tfstate.States
 }
 
 // LoadOptions are the options of Load.
@@ -184,6 +193,8 @@ type LoadOptions struct {
 	Lenient bool
 	// Types are the supported manifest types.
 	Types []Type
+	// Run runs the program that reads a Terraform state from S3. It may be nil.
+	Run func(ctx context.Context, name string, args ...string) ([]byte, error)
 	// ReadFile reads a file. The default is os.ReadFile.
 	ReadFile func(path string) ([]byte, error)
 	// Exists reports whether a path exists. It is used to recognise paths in included

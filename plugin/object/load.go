@@ -23,7 +23,7 @@ func Load(r io.Reader, file string) (Set, error) {
 	if err != nil {
 		return Set{}, fmt.Errorf("read %s: %w", file, err)
 	}
-	documents, finding := split(data, file)
+	documents, finding := split(Text(data), file)
 	if finding != nil {
 		return Set{}, &LoadError{Findings: []Finding{*finding}}
 	}

@@ -45,7 +45,7 @@ func (c identityCheck) text(path ...string) (string, bool) {
 	text, ok := value.(string)
 	switch {
 	case value == nil || ok && text == "":
-		c.refuse(path, "%s is missing", keyPath(path))
+		c.refuse(path, "%s is missing%s", keyPath(path), otherCase(c.body, path))
 		return "", false
 	case !ok:
 		c.refuse(path, "%s must be text, found %s; quote it", keyPath(path), typeName(value))
@@ -110,4 +110,17 @@ func (c identityCheck) texts(metadata map[string]any, key string) {
 			c.refuse(append(path, name), "the value must be text, found %s; quote it", typeName(m[name]))
 		}
 	}
+}
+
+// otherCase returns a hint if a key of the path exists with another letter case.
+func otherCase(body map[string]any, path []string) string {
+	for _, wanted := range path {
+		for _, key := range sortedKeys(body) {
+			if key != wanted && strings.EqualFold(key, wanted) {
+				return ": keys are case-sensitive, write " + wanted + " instead of " + key
+			}
+		}
+		body, _ = body[wanted].(map[string]any)
+	}
+	return ""
 }

@@ -41,7 +41,10 @@ func split(data []byte, file string) ([]document, *Finding) {
 
 func checkEncoding(data []byte) *Finding {
 	if bytes.HasPrefix(data, []byte("\xff\xfe")) || bytes.HasPrefix(data, []byte("\xfe\xff")) {
-		return &Finding{Text: "the file is UTF-16; wanted UTF-8"}
+		return &Finding{Text: "the file is UTF-16, and ends in the middle of a character"}
+	}
+	if len(data) > 1 && (data[0] == 0) != (data[1] == 0) {
+		return &Finding{Text: "the file looks like UTF-16 without a byte order mark: save it as UTF-8"}
 	}
 	if utf8.Valid(data) {
 		return nil

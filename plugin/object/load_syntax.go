@@ -16,6 +16,10 @@ import (
 
 // parse parses the document into nodes. r.node stays nil for an empty document.
 func (r *reading) parse() {
+	if line := NoBreakSpace(r.text); line > 0 {
+		r.fault(&yaml.Node{Line: line}, "", NoBreakSpaceText)
+		return
+	}
 	node, err := parseYAML(r.text)
 	if err != nil {
 		line, message := r.explain(err)

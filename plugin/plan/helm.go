@@ -109,7 +109,17 @@ type HelmRelease struct {
 // ReadHelmRelease reads a release. If no revision was ever deployed completely, it is the newest
 // one that failed.
 func ReadHelmRelease(ctx context.Context, c Reader, namespace, name string) (HelmRelease, error) {
-	m, err := c.Mapping(ctx, schema.GroupKind{Kind: "Secret"}, "v1")
+	release, err := readHelmRelease(ctx, c, "Secret", namespace, name)
+	if len(release.Objects) == 0 {
+		if other, failed := readHelmRelease(ctx, c, "ConfigMap", namespace, name); failed == nil && len(other.Objects) > 0 {
+			return other, nil // HELM_DRIVER=configmap
+		}
+	}
+	return release, err
+}
+
+func readHelmRelease(ctx context.Context, c Reader, kind, namespace, name string) (HelmRelease, error) {
+	m, err := c.Mapping(ctx, schema.GroupKind{Kind: kind}, "v1")
 	if err != nil {
 		return HelmRelease{}, err
 	}
@@ -126,7 +136,7 @@ func ReadHelmRelease(ctx context.Context, c Reader, namespace, name string) (Hel
 		}
 		if newest := NewestRevision(list); newest != nil {
 			data, _, _ := unstructured.NestedString(newest.Object, "data", "release")
-			return unpackRelease(data)
+			return unpackRelease(data, kind)
 		}
 	}
 	return HelmRelease{}, nil
@@ -145,11 +155,11 @@ func NewestRevision(list []*unstructured.Unstructured) *unstructured.Unstructure
 	return newest
 }
 
-// unpackRelease reads the data of a release's Secret.
-func unpackRelease(data string) (HelmRelease, error) {
-	packed, err := base64.StdEncoding.DecodeString(data) // of the Secret
-	if err == nil {
-		packed, err = base64.StdEncoding.DecodeString(string(packed)) // of Helm
+// unpackRelease reads the data of a release's Secret or ConfigMap.
+func unpackRelease(data, kind string) (HelmRelease, error) {
+	packed, err := base64.StdEncoding.DecodeString(data)
+	if err == nil && kind == "Secret" {
+		packed, err = base64.StdEncoding.DecodeString(string(packed)) // Helm and the API both encode it
 	}
 	if err != nil {
 		return HelmRelease{}, errors.New("its Secret holds no base64")

@@ -32,22 +32,32 @@ const (
 	// KappVersioned marks an object that gets a new name with each change.
 	KappVersioned    = "kapp.k14s.io/versioned"
 	KappKeepOriginal = "kapp.k14s.io/versioned-keep-original"
-	// KappNumVersions is the number of versions to keep, including the newest.
+	// KappNumVersions is the number of versions to keep, besides the newest.
 	KappNumVersions = "kapp.k14s.io/num-versions"
 	// KappExplicitRef refers to a versioned object, in YAML with apiVersion, kind and name. It may
 	// occur several times, with a suffix such as ".x".
 	KappExplicitRef = "kapp.k14s.io/versioned-explicit-ref"
+	// KappNonce, if empty, updates an object on every run. KappRenewDuration updates it when a
+	// duration has passed since its creation and since KappLastRenewed.
+	KappNonce         = "kapp.k14s.io/nonce"
+	KappRenewDuration = "kapp.k14s.io/renew-duration"
+	KappLastRenewed   = "kapp.k14s.io/last-renewed-time"
+	// KappDeployLogs marks Pods whose logs an apply prints. KappLogContainers selects containers.
+	KappDeployLogs    = "kapp.k14s.io/deploy-logs"
+	KappLogContainers = "kapp.k14s.io/deploy-logs-container-names"
+	// KappOwnedForDeletion marks a claim of a StatefulSet that destroy deletes too.
+	KappOwnedForDeletion = "kapp.k14s.io/owned-for-deletion"
 )
 
 // otherKappAnnotations lists annotations that have no effect here, or that kapp itself writes.
 func otherKappAnnotations() []string {
 	const prefix = "kapp.k14s.io/"
 	names := []string{
-		"app", "app-changes-use-app-label", "association", "deploy-logs", "deploy-logs-container-names",
+		"app", "app-changes-use-app-label", "association",
 		"disable-default-label-scoping-rules", "disable-default-ownership-label-rules",
 		"disable-default-secretgen-rebase-rules", "disable-label-scoping", "disable-original",
-		"identity", "is-configmap-migrated", "last-renewed-time", "nonce", "original", "original-diff",
-		"original-diff-full", "original-diff-md5", "owned-for-deletion", "renew-duration",
+		"identity", "is-configmap-migrated", "original", "original-diff",
+		"original-diff-full", "original-diff-md5",
 	}
 	for i := range names {
 		names[i] = prefix + names[i]
@@ -62,6 +72,7 @@ func Annotations() []string {
 		KappDisableWait, KappDisableAssociatedWait, KappMinimumReplicas,
 		KappChangeGroup, KappChangeRule, KappDisableDefaultChange,
 		KappVersioned, KappKeepOriginal, KappNumVersions, KappExplicitRef,
+		KappNonce, KappRenewDuration, KappLastRenewed, KappDeployLogs, KappLogContainers, KappOwnedForDeletion,
 	}, otherKappAnnotations()...)
 }
 

@@ -300,8 +300,8 @@ func (r *reader) rebaseRule(n *yaml.Node, at string) RebaseRule {
 	if single && several {
 		r.Found(n, at, "path and paths exclude each other")
 	}
-	if rule.Type == RebaseRemove && len(rule.Sources) > 0 {
-		r.Found(n, strictyaml.Join(at, "sources"), "sources belong to type: copy; this rule has type: remove")
+	if rule.Type == RebaseRemove {
+		rule.Sources = nil // kapp ignores them too
 	}
 	for _, key := range slices.Concat(
 		absent("resourceMatchers", len(rule.Matchers) == 0),

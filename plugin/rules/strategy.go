@@ -105,12 +105,12 @@ type Replicas struct {
 	Percent bool
 }
 
-// Of returns the number for a Deployment with total Pods. It rounds up. The result is at least 1
+// Of returns the number for a Deployment with total Pods. It rounds down. The result is at least 1
 // and at most total.
 func (r Replicas) Of(total int) int {
 	n := r.Number
 	if r.Percent {
-		n = (total*r.Number + 99) / 100
+		n = total * r.Number / 100
 	}
 	return min(max(n, 1), max(total, 1))
 }

@@ -28,7 +28,7 @@ type Versioning struct {
 	// Kept are earlier versions that stay unchanged. They belong to the manifest, although the
 	// files don't contain them.
 	Kept []object.Ref
-	// Surplus are the oldest versions beyond the number to keep, which includes the new one. Delete
+	// Surplus are the oldest versions beyond the number to keep, besides the newest one. Delete
 	// them after everything else has succeeded.
 	Surplus []object.Ref
 }
@@ -271,7 +271,7 @@ func (v *versioner) old() {
 			v.show(o)
 		}
 		earlier := slices.DeleteFunc(slices.Clone(o.earlier), func(n int) bool { return n == o.chosen })
-		surplus := max(0, len(earlier)+1-o.keep)
+		surplus := max(0, len(earlier)-o.keep)
 		for i, n := range earlier {
 			if i < surplus && !o.frozen {
 				v.out.Surplus = append(v.out.Surplus, o.ref(n))

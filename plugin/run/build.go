@@ -154,11 +154,11 @@ func (h *Host) isUnanswered(r build.Result) bool {
 func (h *Host) newBuilder(l *Loaded, o BuildOptions) (build.Builder, error) {
 	b := build.Builder{
 		Stdin: h.In, Environment: l.source.Environment, Lenient: l.source.Lenient, LookupEnv: h.LookupEnv,
-		Unresolved: o.Unresolved, Remote: l.source.RemoteBases,
+		Unresolved: o.Unresolved, Remote: l.source.RemoteBases, Run: secretsource.RunCommand, HelmfileProgram: l.source.HelmfileProgram,
 	}
 	var declared []config.Provider
 	if l.File != nil {
-		declared = l.File.Tazuna.Spec.Providers
+		declared, b.States = l.File.Tazuna.Spec.Providers, l.File.States
 	}
 	b.Providers = secretsource.NewProviders(declared, secretsource.RunCommand)
 	var err error
@@ -189,7 +189,7 @@ func buildTraced(ctx context.Context, b build.Builder, m build.Manifest) (build.
 	ctx, span := trace.Start(ctx, cmp.Or(names[m.Type], capitalised(m.Type))+".Build",
 		trace.Attribute{Key: "manifest.name", Value: m.Name},
 		trace.Attribute{Key: "manifest.type", Value: m.Type},
-		trace.Attribute{Key: "manifest.path", Value: m.Path},
+		trace.Attribute{Key: "manifest.path", Value: build.ShownPath(m.Path)},
 	)
 	r, err := b.Build(ctx, m)
 	span.Set(trace.Attribute{Key: "manifest.objects", Value: len(r.Objects)})

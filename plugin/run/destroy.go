@@ -64,6 +64,9 @@ func (r *writingRun) planDeletion(ctx context.Context, noHooks bool) (*Planned, 
 	options := PlanOptions{Policy: r.Plan.Policy, Refresh: true, Only: r.Plan.Only, Except: r.Plan.Except}
 	options.Policy.Prune = true
 	planned, err := p.Plan(ctx, options)
+	if err == nil && p.dropKeptClaims(planned.Plan) {
+		planned, err = p.Plan(ctx, options)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -104,7 +107,7 @@ func (p *Prepared) readRecordsToDestroy(ctx context.Context, names []string) err
 	if err != nil { // a deletion compares no values
 		klog.V(2).InfoS("the key for hashes of Secrets is not known", "error", err)
 	}
-	p.hasher = object.Hasher{Key: key}
+	p.hasher, p.claimOwners = object.Hasher{Key: key}, map[object.Ref]object.Ref{}
 	for _, name := range slices.Backward(names) {
 		rec, err := p.store.Read(ctx, name)
 		if err != nil {
@@ -121,7 +124,11 @@ func (p *Prepared) readRecordsToDestroy(ctx context.Context, names []string) err
 		if err := p.loaded.checkOwnsRecord(rec); err != nil {
 			return err
 		}
-		p.addRecorded(rec, plan.Input{DefaultNamespace: rec.DefaultNamespace})
+		claims, err := p.ownedClaims(ctx, rec)
+		if err != nil {
+			return err
+		}
+		p.addRecorded(rec, plan.Input{DefaultNamespace: rec.DefaultNamespace, Former: claims})
 	}
 	return nil
 }

@@ -52,8 +52,11 @@ func (h *Host) ExportSecrets(ctx context.Context, client *cluster.Client, o Secr
 		return err
 	}
 	e := &secretsource.Exporter{Run: secretsource.RunCommandInput, Host: o.Host, Vault: o.Vault, Note: o.Note}
-	titles, err := e.Titles(ctx)
-	if err != nil {
+	var titles map[string]int
+	if o.Vault == "" {
+		h.note("without --vault, 1Password isn't asked whether the items exist")
+		e.Vault = "VAULT"
+	} else if titles, err = e.Titles(ctx); err != nil {
 		return err
 	}
 	list, failed := h.prepareExports(o, e, titles, found)

@@ -3,6 +3,7 @@ package run
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"strings"
 
@@ -24,7 +25,7 @@ func (p *Prepared) keyOf(r build.Release) releaseKey {
 }
 
 // findHelmReleases finds the releases of the selected manifests that Helm has installed and
-// still lists. It makes one request for each namespace.
+// still lists. It makes up to two requests for each namespace.
 func (p *Prepared) findHelmReleases(ctx context.Context) {
 	names := map[string][]string{}
 	for _, r := range p.results {
@@ -56,7 +57,7 @@ func isListed(revisions []*unstructured.Unstructured) bool {
 // listHelmReleases returns the Secrets in which Helm keeps the revisions of releases, without
 // their data. A user who can't read them gets none.
 func (p *Prepared) listHelmReleases(ctx context.Context, namespace string, names []string) map[string][]*unstructured.Unstructured {
-	found, err := p.helmSecrets(ctx, namespace, names...)
+	_, found, err := p.helmRevisions(ctx, namespace, names...)
 	if err != nil {
 		klog.V(2).InfoS("Helm's releases can't be read", "namespace", namespace, "error", err)
 	}
@@ -68,17 +69,18 @@ func (p *Prepared) listHelmReleases(ctx context.Context, namespace string, names
 	return out
 }
 
-func (p *Prepared) helmSecrets(ctx context.Context, namespace string, names ...string) ([]*unstructured.Unstructured, error) {
-	m, err := p.secrets(ctx)
-	if err != nil {
-		return nil, err
-	}
+// helmRevisions lists the Secrets of releases, or their ConfigMaps if there are no such Secrets.
+func (p *Prepared) helmRevisions(ctx context.Context, namespace string, names ...string) (m cluster.Mapping, found []*unstructured.Unstructured, err error) {
 	slices.Sort(names)
-	return p.client.List(ctx, m, cluster.ListOptions{
-		Namespace: namespace, LabelSelector: "owner=helm,name in (" + strings.Join(slices.Compact(names), ",") + ")", MetadataOnly: true,
-	})
-}
-
-func (p *Prepared) secrets(ctx context.Context) (cluster.Mapping, error) {
-	return p.client.Mapping(ctx, schema.GroupKind{Kind: "Secret"}, "v1")
+	options := cluster.ListOptions{Namespace: namespace, LabelSelector: "owner=helm,name in (" + strings.Join(slices.Compact(names), ",") + ")", MetadataOnly: true}
+	var failures []error
+	for _, kind := range []string{"Secret", "ConfigMap"} {
+		if m, err = p.client.Mapping(ctx, schema.GroupKind{Kind: kind}, "v1"); err == nil {
+			found, err = p.client.List(ctx, m, options)
+		}
+		if failures = append(failures, err); len(found) > 0 {
+			return m, found, nil
+		}
+	}
+	return m, nil, errors.Join(failures...)
 }

@@ -231,11 +231,7 @@ func (p *Planned) finishTakeovers(ctx context.Context) {
 }
 
 func (p *Prepared) hideRelease(ctx context.Context, key releaseKey) error {
-	m, err := p.secrets(ctx)
-	if err != nil {
-		return err
-	}
-	revisions, err := p.helmSecrets(ctx, key.namespace, key.name)
+	m, revisions, err := p.helmRevisions(ctx, key.namespace, key.name)
 	if err != nil {
 		return err
 	}

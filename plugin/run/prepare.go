@@ -37,6 +37,8 @@ type Prepared struct {
 	emptyFiles []string
 	// helmReleases has the releases of the run that Helm has installed and still lists.
 	helmReleases map[releaseKey]bool
+	// claimOwners maps the claims that a destroy deletes to their StatefulSets.
+	claimOwners map[object.Ref]object.Ref
 	// recordedIn are the default namespaces of the records, by manifest, if -n gives another one.
 	recordedIn map[string]string
 	// useProofs allows the plan to skip objects that are unchanged according to their record or the
@@ -47,6 +49,9 @@ type Prepared struct {
 // Prepare loads and builds the manifests of a source for the cluster, and reads their records. It
 // writes nothing. requests limits the number of concurrent requests, see Host.Connect.
 func (h *Host) Prepare(ctx context.Context, s *Source, requests int) (*Prepared, error) {
+	if s.loaded.IsZero() {
+		s.loaded = h.Clock.Now()
+	}
 	l, err := h.Load(s)
 	if err != nil {
 		return nil, err
@@ -204,7 +209,32 @@ func (p *Prepared) makeInputs(ctx context.Context) error {
 			Authoritative: r.AlwaysSync, Project: p.loaded.project(), Refused: disputed(r), Hooks: p.hooksOf(r),
 		})
 	}
+	p.dropUndeclared(ctx)
 	return p.nameVersions(ctx)
+}
+
+// dropUndeclared carries out --validate=warn and --validate=ignore.
+func (p *Prepared) dropUndeclared(ctx context.Context) {
+	level := p.loaded.source.Validate
+	if level != "warn" && level != "ignore" {
+		return
+	}
+	var all []*object.Object
+	for _, r := range p.results {
+		for i := range r.Objects {
+			all = append(all, &r.Objects[i])
+		}
+		for _, release := range r.Releases {
+			for i := range release.Hooks {
+				all = append(all, &release.Hooks[i].Object)
+			}
+		}
+	}
+	for _, text := range plan.DropUndeclared(ctx, p.client, p.inputs, all) {
+		if level == "warn" {
+			p.host.warn("%s", text)
+		}
+	}
 }
 
 // readHashKey reads the key for hashes of Secrets. An error only matters if the run has hashed
@@ -244,7 +274,10 @@ func (p *Prepared) nameVersions(ctx context.Context) error {
 	policy.Rules = p.rules
 	planner := plan.Planner{Cluster: p.client, Policy: policy, Hasher: p.hasher}
 	for i := range p.inputs {
-		in, err := planner.WithVersions(ctx, p.inputs[i])
+		in, err := planner.WithRenewals(ctx, p.inputs[i], p.loaded.source.loaded)
+		if err == nil {
+			in, err = planner.WithVersions(ctx, in)
+		}
 		if err != nil {
 			return err
 		}

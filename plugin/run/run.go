@@ -143,7 +143,9 @@ func (r *writingRun) write(ctx context.Context) error {
 		return r.endUnwritten(ctx, r.finishUnchanged(ctx))
 	}
 	held.describe(r.planned, r.Saved.digest())
+	pods := r.podsWithLogs(ctx)
 	result, err := r.apply(ctx, held)
+	r.printLogs(ctx, pods)
 	if err != nil {
 		return r.explainUnsaved(result, err)
 	}

@@ -8,8 +8,11 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
+	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
@@ -40,6 +43,10 @@ type Source struct {
 	// Offline downloads nothing. NoCache ignores the cache. RemoteBases allows kustomizations to
 	// download bases.
 	Offline, NoCache, RemoteBases bool
+	// HelmfileProgram lets all manifests run the program helmfile.
+	HelmfileProgram bool
+	// Validate is "warn" or "ignore" if undeclared fields are dropped.
+	Validate string
 	// Releases are those of a saved plan. Their charts are rendered as for that plan.
 	Releases []saved.Release
 	// Generated replaces all files, even if it is empty. Commands that only read records then
@@ -48,6 +55,8 @@ type Source struct {
 
 	// streams has the content of files that can only be read once, since a run may plan twice.
 	streams map[string][]byte
+	// loaded is the time of the first Prepare, so that a second plan renews the same objects.
+	loaded time.Time
 }
 
 // Generated is a manifest with objects that the caller has generated.
@@ -130,6 +139,9 @@ func (s *Source) generated() *Loaded {
 // IsTazunaFile reports whether a file is a tazuna.yaml. A directory never is, even if it contains
 // one.
 func IsTazunaFile(path string) (bool, error) {
+	if strings.Contains(path, "://") {
+		return false, nil
+	}
 	info, err := os.Stat(path)
 	if err != nil {
 		return false, fmt.Errorf("read -f %s: %w", path, err)
@@ -145,9 +157,11 @@ func IsTazunaFile(path string) (bool, error) {
 }
 
 func (h *Host) tazunaFile(s *Source, path string) (*Loaded, error) {
-	file, err := config.Load(path, config.LoadOptions{
-		Version: h.Version, Environment: s.Environment, Lenient: s.Lenient, Types: build.ConfigTypes(),
-	})
+	options := config.LoadOptions{Version: h.Version, Environment: s.Environment, Lenient: s.Lenient, Types: build.ConfigTypes()}
+	if !s.Offline {
+		options.Run = secretsource.RunCommand
+	}
+	file, err := config.Load(path, options)
 	if err != nil {
 		return nil, suggestLenient(err)
 	}
@@ -190,7 +204,7 @@ func (h *Host) plainFiles(s *Source) (*Loaded, error) {
 				return nil, err
 			}
 			m.Path, m.Inline = streamName(path), bytes.NewReader(data)
-		} else {
+		} else if !strings.Contains(path, "://") {
 			m.Path = filepath.Clean(path)
 		}
 		parts = append(parts, m)

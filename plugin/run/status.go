@@ -4,7 +4,10 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -27,6 +30,10 @@ type ObjectStatus struct {
 	Steps []Step
 	// Next is the next thing to do.
 	Next string
+	// Dependents are set by AddDependents.
+	Dependents []inventory.Dependent
+
+	live *unstructured.Unstructured
 }
 
 // Status returns the status of the live objects in the records.
@@ -55,7 +62,7 @@ func (r *Records) judge(ctx context.Context, records []*state.Record, live map[s
 		m := ManifestStatus{Manifest: rec.Manifest}
 		for _, e := range rec.Entries {
 			status, reason := inventory.Judge(e, live[e.Key], r.Rules.WaitRules)
-			m.Objects = append(m.Objects, &ObjectStatus{Key: e.Key, Status: status, Reason: reason})
+			m.Objects = append(m.Objects, &ObjectStatus{Key: e.Key, Status: status, Reason: reason, live: live[e.Key].Object})
 		}
 		out, all = append(out, m), append(all, m.Objects...)
 	}
@@ -64,6 +71,28 @@ func (r *Records) judge(ctx context.Context, records []*state.Record, live map[s
 		o.explain(live[o.Key].Object, r.causes[o.Key], r.host.Program)
 	}
 	return out
+}
+
+// AddDependents adds the objects that the cluster has created for each object.
+func (r *Records) AddDependents(ctx context.Context, manifests []ManifestStatus) error {
+	var all []*ObjectStatus
+	namespaces := map[string]bool{}
+	for _, m := range manifests {
+		for _, o := range m.Objects {
+			if o.live != nil {
+				all, namespaces[o.live.GetNamespace()] = append(all, o), true
+			}
+		}
+	}
+	delete(namespaces, "")
+	tree, unread, err := inventory.ReadTree(ctx, r.Client, slices.Sorted(maps.Keys(namespaces)))
+	if len(unread) > 0 {
+		r.host.warn("the tree lacks objects that can't be listed: %s", strings.Join(unread, ", "))
+	}
+	for _, o := range all {
+		o.Dependents = tree.Below(o.live.GetUID())
+	}
+	return err
 }
 
 // settleTime is how long FollowStatus waits for more changes after each change, since a rollout

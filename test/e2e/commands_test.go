@@ -35,6 +35,7 @@ func commands() map[string]func(*testscript.TestScript, bool, []string) {
 		"role":             cmdRole,
 		"registry":         cmdRegistry,
 		"chart-repository": cmdChartRepository,
+		"serve":            cmdServe,
 		"push":             cmdPush,
 		"expand":           cmdExpand,
 		"extension-server": cmdExtensionServer,

@@ -50,6 +50,7 @@
 //	registry [secure]         start an OCI registry for this script at $REGISTRY; with secure, it
 //	                          has TLS (ca.pem) and only accepts robot with c0rrect-horse
 //	chart-repository DIR      serve the charts in DIR from a chart repository at $CHARTS
+//	serve DIR                 serve the files in DIR at $CHARTS, with a login below /private/
 //	push chart|files DIR REF  push a directory to a registry, as a chart or as a tar
 //	expand FILE...            replace $REGISTRY, $CHARTS and $WORK in files
 //	skewed-clock FILE DURATION

@@ -58,3 +58,16 @@ func behindPassword(inner http.Handler) http.Handler {
 		}}})
 	})
 }
+
+// cmdServe serves the files of a directory as $CHARTS. Below /private/ they need a login.
+func cmdServe(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) != 1 {
+		ts.Fatalf("usage: serve DIR")
+	}
+	files, mux := http.FileServer(http.Dir(ts.MkAbs(args[0]))), http.NewServeMux()
+	mux.Handle("/", files)
+	mux.Handle("/private/", behindPassword(files))
+	server := httptest.NewServer(mux)
+	ts.Defer(server.Close)
+	ts.Setenv("CHARTS", server.URL)
+}

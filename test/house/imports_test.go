@@ -32,8 +32,9 @@ var mayImport = map[string][]string{
 	"plugin/fields": {"plugin/object", "plugin/cluster"},
 	"plugin/rules":  {"plugin/object", "plugin/cluster", "plugin/fields", "plugin/strictyaml", "plugin/expression", "plugin/readiness"},
 	// From files to objects: manifests, charts, sources of Secrets and registries.
-	"plugin/config": {"plugin/strictyaml", "plugin/rules"},
-	"plugin/build":  {"plugin/object", "plugin/strictyaml", "plugin/rules", "plugin/config"},
+	"plugin/tfstate": {"plugin/object"},
+	"plugin/config":  {"plugin/object", "plugin/tfstate", "plugin/strictyaml", "plugin/rules"},
+	"plugin/build":   {"plugin/object", "plugin/strictyaml", "plugin/rules", "plugin/config", "plugin/tfstate"},
 	// Plans and their execution.
 	"plugin/plan":         {"plugin/object", "plugin/cluster", "plugin/state", "plugin/fields", "plugin/rules", "plugin/readiness"},
 	"plugin/plan/compare": {"plugin/object", "plugin/cluster", "plugin/fields"},

@@ -13,6 +13,8 @@ import (
 	"helm.sh/helm/v4/pkg/chart/loader/archive"
 	helm "helm.sh/helm/v4/pkg/chart/v2"
 	"helm.sh/helm/v4/pkg/chart/v2/loader"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // File is one file of a chart.
@@ -173,6 +175,10 @@ func (c *Chart) Digest(values map[string]any) (string, error) {
 // later documents win, and numbers are float64. Unlike with Helm, keys such as y and off
 // stay text.
 func ReadValues(data []byte, file string) (map[string]any, error) {
+	data = object.Text(data)
+	if line := object.NoBreakSpace(data); line > 0 {
+		return nil, fmt.Errorf("read values %s:%d: %s", file, line, object.NoBreakSpaceText)
+	}
 	data, err := quoteKeys(data, file)
 	if err != nil {
 		return nil, fmt.Errorf("read values %w", err)

@@ -65,3 +65,9 @@ func (r *Result) readCRDs(c *helm.Chart) error {
 	}
 	return nil
 }
+
+// ReadOutput reads the files that "helm template --output-dir" has written, by their path.
+func ReadOutput(texts map[string]string) (*Result, error) {
+	r := &Result{}
+	return r, r.read(texts, false)
+}

@@ -24,8 +24,11 @@ func (f Fetcher) Fetch(ctx context.Context, s Source) (*chart.Chart, error) {
 	if err := s.Check(); err != nil {
 		return nil, err
 	}
+	s, err := f.added(s)
+	if err != nil {
+		return nil, err
+	}
 	var c *chart.Chart
-	var err error
 	switch {
 	case s.Path != "":
 		c, err = local(s)

@@ -19,7 +19,10 @@ func (f Fetcher) Latest(ctx context.Context, s Source) (string, error) {
 		return "", err
 	}
 	var versions []string
-	var err error
+	s, err := f.added(s)
+	if err != nil {
+		return "", err
+	}
 	switch {
 	case s.Path != "":
 		return "", nil

@@ -37,6 +37,9 @@ func (f Fetcher) fromRepository(ctx context.Context, s Source) (*chart.Chart, er
 	if err != nil {
 		return nil, err
 	}
+	if IsOCI(entry.URLs[0]) { // the login of the repository isn't for that host
+		return f.fromRegistry(ctx, Source{Name: entry.URLs[0], Version: entry.Version, CAFile: s.CAFile, Insecure: s.Insecure, PlainHTTP: s.PlainHTTP})
+	}
 	data, err := w.archive(ctx, entry)
 	if err != nil {
 		return nil, err

@@ -11,7 +11,8 @@ type Source struct {
 	// Path is a directory or a .tgz file. If Within is set, Path must not lead out of
 	// that directory, not even through links.
 	Path, Within string
-	// Name is the name of the chart in Repository, or oci://HOST/REPOSITORY.
+	// Name is the name of the chart in Repository, oci://HOST/REPOSITORY, or REPOSITORY/CHART
+	// for a repository of "helm repo add".
 	Name string
 	// Repository is the http or https address of a chart repository.
 	Repository string
@@ -58,7 +59,7 @@ func (s Source) Check() error {
 		return errors.New("a repository has charts by name: name one instead of a path")
 	case IsOCI(s.Name) && s.Repository != "":
 		return fmt.Errorf("%s is a whole address: leave the repository out", s.Name)
-	case s.Name != "" && !IsOCI(s.Name) && s.Repository == "":
+	case s.Name != "" && !strings.Contains(s.Name, "/") && s.Repository == "":
 		return fmt.Errorf("chart %s: wanted a repository, or %sHOST/REPOSITORY as its name", s.Name, ociPrefix)
 	case s.Repository != "" && !strings.HasPrefix(s.Repository, "http://") && !strings.HasPrefix(s.Repository, "https://"):
 		return fmt.Errorf("repository %s: wanted an address with http:// or https://", s.Repository)

@@ -139,3 +139,19 @@ func (w *web) keep(path string, data []byte) error {
 	}
 	return nil
 }
+
+// Download fetches one file with the limits of a chart archive. It isn't cached.
+func (f Fetcher) Download(ctx context.Context, address string) ([]byte, error) {
+	u, err := url.Parse(address)
+	if err != nil {
+		return nil, errors.New("the URL is invalid") // err may contain a password
+	}
+	if f.Registry.Offline {
+		return nil, errors.New("a URL can't be read with --offline")
+	}
+	w, err := f.web(Source{}, u)
+	if err != nil {
+		return nil, err
+	}
+	return w.get(ctx, u, maxArchive)
+}

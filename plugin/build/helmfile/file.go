@@ -2,6 +2,7 @@ package helmfile
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -103,6 +104,9 @@ func (f *File) Source(r Release) (chartsource.Source, error) {
 		path := r.Chart
 		if !filepath.IsAbs(path) {
 			path = filepath.Join(filepath.Dir(f.Path), path)
+		}
+		if _, err := os.Stat(filepath.Dir(path)); err != nil && strings.Count(r.Chart, "/") == 1 && strings.Trim(alias, ".") != "" {
+			return chartsource.Source{Name: r.Chart, Version: r.Version}, nil // a repository of "helm repo add"
 		}
 		// The version in the helmfile doesn't apply to a chart on disk.
 		return chartsource.Source{Path: path}, nil

@@ -1,7 +1,7 @@
 package helmfile
 
 import (
-	"errors"
+	"bytes"
 	"fmt"
 	"strings"
 
@@ -21,6 +21,8 @@ type Options struct {
 	Lenient bool
 	// Vars are the variables that templates read from .Values and .StateValues.
 	Vars Values
+	// OnlyGotmpl makes the file a template only if its name ends in .gotmpl, as in helmfile 1.
+	OnlyGotmpl bool
 }
 
 // harmless lists the keys that don't change the rendered objects.
@@ -35,14 +37,24 @@ func harmless() []string {
 // Parse reads a helmfile.
 func Parse(text []byte, path string, o Options) (*File, error) {
 	f := &File{Path: path, CreateNamespace: true, Secrets: o.Vars.secrets(), Hidden: o.Vars.hidden}
+	if o.OnlyGotmpl && !strings.HasSuffix(path, ".gotmpl") {
+		text = bytes.ReplaceAll(object.Text(text), []byte("{{"), []byte(`{{"{{"}}`))
+	}
 	warnings, err := config.ReadTemplate(text, path, "a helmfile with releases", o.Lenient, base(), variables(o),
 		func(r config.Reader, root *yaml.Node) { parser{r, f}.root(root) })
 	if err != nil {
 		// A template can put any value into its own error message.
-		return nil, errors.New(object.Scrub(err.Error(), f.Secrets))
+		return nil, &UnreadableError{object.Scrub(err.Error(), f.Secrets)}
 	}
 	f.Warnings = warnings
 	return f, nil
+}
+
+// UnreadableError reports a helmfile that the built-in engine can't read.
+type UnreadableError struct{ Text string }
+
+func (e *UnreadableError) Error() string {
+	return e.Text + "\nIf the program helmfile reads this file, let it render: set helmfile.allowProgram in the manifest, or use --helmfile-program"
 }
 
 type parser struct {

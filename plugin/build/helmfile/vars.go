@@ -12,8 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
 )
 
-// Var describes the source of a variable's value. Exactly one of Env, Static and
-// OnePassword is set.
+// Var describes the source of a variable's value. Exactly one source is set.
 type Var struct {
 	Name string
 	// Env is the name of an environment variable, which must be set.
@@ -22,6 +21,8 @@ type Var struct {
 	Static any
 	// OnePassword is a field of a 1Password item.
 	OnePassword *OnePassword
+	// State and Address name a value in a Terraform state.
+	State, Address string
 }
 
 // OnePassword identifies a field by its ID, or by its label if Label is set.
@@ -109,7 +110,13 @@ func (r varReader) read() Var {
 	}
 	before := r.Findings()
 	r.Mapping(r.node, r.at,
-		strictyaml.Field{Key: "from", Read: func(v *yaml.Node, at string) { from = r.OneOf(v, at, "env", "op", "static") }},
+		strictyaml.Field{Key: "from", Read: func(v *yaml.Node, at string) { from = r.OneOf(v, at, "env", "op", "static", "tfstate") }},
+		strictyaml.Field{Key: "tfstate", Read: func(v *yaml.Node, at string) {
+			given["tfstate"]++
+			if r.Mapping(v, at, r.TextField("source", &r.of.State), r.TextField("address", &r.of.Address)); r.of.State == "" || r.of.Address == "" {
+				r.Found(v, at, "wanted source and address")
+			}
+		}},
 		strictyaml.Field{Key: "env", Read: func(v *yaml.Node, at string) { given["env"]++; r.of.Env = r.Text(v, at) }},
 		strictyaml.Field{Key: "static", Read: func(v *yaml.Node, at string) { static(r.Text(v, at)) }},
 		strictyaml.Field{Key: "staticSlice", Read: func(v *yaml.Node, at string) { static(r.slice(v, at)) }},
@@ -132,7 +139,7 @@ func (r varReader) read() Var {
 
 // only reports values for other sources than from, and a missing value for from.
 func (r varReader) only(from string, given map[string]int) {
-	for _, source := range []string{"env", "op", "static"} {
+	for _, source := range []string{"env", "op", "static", "tfstate"} {
 		switch {
 		case source == from && given[source] == 1:
 		case source == from && source == "static":
@@ -196,3 +203,6 @@ func quotedNames(names []string) string {
 	}
 	return text
 }
+
+// Hidden returns the values that must be masked in every object.
+func (v Values) Hidden() []string { return v.hidden }

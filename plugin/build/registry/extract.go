@@ -1,9 +1,11 @@
 package registry
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -67,10 +69,21 @@ func (l Layer) extract(ctx context.Context, x *archive.Extractor) error {
 		return err
 	}
 	defer in.Close()
-	if isArchive {
-		return x.Tar(ctx, in)
+	// "oras push REF FILE" gives any file the media type of a tar archive.
+	content := bufio.NewReader(in)
+	head, err := content.Peek(262)
+	if err != nil && !errors.Is(err, io.EOF) {
+		return err
 	}
-	return x.File(ctx, l.Title(), l.Size, in)
+	if isArchive && (l.Title() == "" || l.Annotations[unpackAnnotation] == "true" || looksPacked(string(head))) {
+		return x.Tar(ctx, content)
+	}
+	return x.File(ctx, l.Title(), l.Size, content)
+}
+
+// looksPacked reports whether the first 262 bytes are those of gzip, zstd or tar.
+func looksPacked(head string) bool {
+	return strings.HasPrefix(head, "\x1f\x8b") || strings.HasPrefix(head, "\x28\xb5\x2f\xfd") || strings.HasSuffix(head, "\x00ustar")
 }
 
 // IsArchive reports whether the layer is a tar archive, compressed or not. It checks

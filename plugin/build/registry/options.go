@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
 	"path/filepath"
@@ -22,6 +23,8 @@ type Options struct {
 	// be untrusted.
 	DockerConfig []byte
 
+	// HelmRepositories is the file that "helm repo add" writes. It may be missing or "".
+	HelmRepositories string
 	// CAFile is a PEM file with certificates that are trusted in addition to the
 	// system's.
 	CAFile string
@@ -175,8 +178,9 @@ func FromEnvironment(getenv func(string) string, home, cache string) (Options, e
 			Password: getenv(PasswordVariable),
 			Token:    getenv(TokenVariable),
 		},
-		CAFile:          getenv(CAFileVariable),
-		CredentialFiles: credentialFiles(getenv, home),
+		CAFile:           getenv(CAFileVariable),
+		CredentialFiles:  credentialFiles(getenv, home),
+		HelmRepositories: cmp.Or(getenv("HELM_REPOSITORY_CONFIG"), helmFile(getenv, home, runtime.GOOS, "repositories.yaml")),
 	}
 	if !o.Credentials.empty() && o.Credentials.Host == "" {
 		return Options{}, errors.New("credentials for a registry are in the environment, but not for which: set " + HostVariable)
@@ -203,13 +207,27 @@ func credentialFiles(getenv func(string) string, home string) []string {
 		add(home, ".docker", "config.json")
 	}
 	add(getenv("XDG_RUNTIME_DIR"), "containers", "auth.json")
-	switch {
-	case getenv("HELM_REGISTRY_CONFIG") != "":
-		add(getenv("HELM_REGISTRY_CONFIG"))
-	case getenv("XDG_CONFIG_HOME") != "":
-		add(getenv("XDG_CONFIG_HOME"), "helm", "registry", "config.json")
-	default:
-		add(home, ".config", "helm", "registry", "config.json")
-	}
+	add(getenv("XDG_CONFIG_HOME"), "containers", "auth.json")
+	add(home, ".config", "containers", "auth.json")
+	add(cmp.Or(getenv("HELM_REGISTRY_CONFIG"), helmFile(getenv, home, runtime.GOOS, "registry/config.json")))
 	return files
+}
+
+// helmFile returns the path of a file in Helm's configuration on an operating system, or "".
+func helmFile(getenv func(string) string, home, system, name string) string {
+	dir, below := home, ".config/helm"
+	switch {
+	case getenv("HELM_CONFIG_HOME") != "":
+		dir, below = getenv("HELM_CONFIG_HOME"), ""
+	case getenv("XDG_CONFIG_HOME") != "":
+		dir, below = getenv("XDG_CONFIG_HOME"), "helm"
+	case system == "windows":
+		dir, below = getenv("APPDATA"), "helm"
+	case system == "darwin":
+		below = "Library/Preferences/helm"
+	}
+	if dir == "" {
+		return ""
+	}
+	return filepath.Join(dir, below, name)
 }

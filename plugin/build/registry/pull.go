@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"slices"
+	"strings"
 
 	ocispec "github.com/opencontainers/image-spec/specs-go/v1"
 	"golang.org/x/sync/errgroup"
@@ -245,7 +246,7 @@ func choose(index ocispec.Index, platform string) (ocispec.Descriptor, error) {
 	var names []string
 	for _, m := range index.Manifests {
 		name := platformName(m.Platform)
-		if name == platform {
+		if baseline(name) == baseline(platform) {
 			return m, nil
 		}
 		if name == "unknown/unknown" { // attestations
@@ -257,6 +258,11 @@ func choose(index ocispec.Index, platform string) (ocispec.Descriptor, error) {
 		return all[0], nil
 	}
 	return ocispec.Descriptor{}, fmt.Errorf("%w: the index has nothing for %s, but %s", ErrNotFound, platform, listed(names))
+}
+
+// baseline removes the variant that an architecture has by default.
+func baseline(platform string) string {
+	return strings.NewReplacer("/arm64/v8", "/arm64", "/amd64/v1", "/amd64").Replace(platform)
 }
 
 func platformName(p *ocispec.Platform) string {

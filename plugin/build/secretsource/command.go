@@ -34,6 +34,9 @@ func RunCommand(ctx context.Context, name string, args ...string) ([]byte, error
 func RunCommandInput(ctx context.Context, input []byte, name string, args ...string) ([]byte, error) {
 	cmd := exec.CommandContext(ctx, name, args...)
 	cmd.WaitDelay = stopDelay
+	if more, ok := ctx.Value(envKey{}).([]string); ok {
+		cmd.Env = append(cmd.Environ(), more...)
+	}
 	if input != nil {
 		cmd.Stdin = bytes.NewReader(input)
 	}
@@ -51,10 +54,20 @@ func RunCommandInput(ctx context.Context, input []byte, name string, args ...str
 	return out.Bytes(), nil
 }
 
+type envKey struct{}
+
+// WithEnv returns a context in which programs get further variables, as KEY=VALUE.
+func WithEnv(ctx context.Context, variables ...string) context.Context {
+	return context.WithValue(ctx, envKey{}, variables)
+}
+
 func quoted(complaint string) string {
 	complaint = strings.TrimSpace(complaint)
 	if complaint == "" {
 		return ""
+	}
+	if _, cause, found := strings.Cut(complaint, "\nSTDERR:\n"); found { // helmfile lists the arguments of Helm first
+		complaint, _, _ = strings.Cut(strings.TrimSpace(cause), "\nCOMBINED OUTPUT:")
 	}
 	if len(complaint) > maxComplaint {
 		complaint = strings.ToValidUTF8(complaint[:maxComplaint], "") + "…"

@@ -5,13 +5,17 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // envFile reads KEY=VALUE lines. Each Fetch reads the file again.
-type envFile struct{ path string }
+type envFile struct {
+	path string
+	run  Command
+}
 
 // Check implements Provider. It checks that the file exists.
 func (e envFile) Check(Source) error {
@@ -20,15 +24,19 @@ func (e envFile) Check(Source) error {
 }
 
 // Fetch implements Provider. It ignores the source's URI and PreferLabel.
-func (e envFile) Fetch(context.Context, Source) (Fields, error) {
+func (e envFile) Fetch(ctx context.Context, _ Source) (Fields, error) {
 	data, err := os.ReadFile(e.path)
+	if err != nil {
+		return Fields{}, err
+	}
+	data, encrypted, err := Decrypt(ctx, e.run, object.Text(data), e.path)
 	if err != nil {
 		return Fields{}, err
 	}
 	values, err := ParseEnvFile(data, e.path)
 	fields := Fields{Values: values}
 	for name := range values {
-		if !object.SoundsSecret(name) {
+		if !object.SoundsSecret(name) && !slices.Contains(encrypted, values[name]) {
 			fields.Open = append(fields.Open, name)
 		}
 	}

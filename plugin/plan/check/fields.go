@@ -26,6 +26,8 @@ type Fault struct {
 	Wrong bool
 	// Certain is set if the server refuses such an object in any case.
 	Certain bool
+	// Undeclared is set if the kind has no such field.
+	Undeclared bool
 }
 
 // Fields compares an object with the schema of its kind. builtIn is set for kinds that
@@ -177,7 +179,7 @@ func (p place) add(err *errors.Validation) {
 	case errors.UnallowedPropertyCode:
 		name, _ := err.Value.(string)
 		p.faults = append(p.faults, Fault{
-			Path: p.step(name), Text: "field not declared in schema" + strictyaml.Near(name, p.schema.Fields()), Certain: true,
+			Path: p.step(name), Text: "field not declared in schema" + strictyaml.Near(name, p.schema.Fields()), Certain: true, Undeclared: true,
 		})
 	case errors.RequiredFailCode:
 		p.faults = append(p.faults, Fault{Path: p.step(strings.TrimPrefix(err.Name, ".")), Text: "must be set"})

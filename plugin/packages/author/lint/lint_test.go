@@ -274,7 +274,7 @@ func TestFiles(t *testing.T) {
 
 // Every rule has a test with a finding.
 func TestRules(t *testing.T) {
-	assert.Len(t, Rules(), 15)
+	assert.Len(t, Rules(), 18)
 	sorted := slices.Clone(Rules())
 	slices.Sort(sorted)
 	assert.Len(t, slices.Compact(sorted), len(Rules()), "names are unique")

@@ -285,8 +285,8 @@ func TestInvalidSettingsChangeNothing(t *testing.T) {
 	w.ready(shop)
 }
 
-// TestHookOfAKindInstalledLater: a hook that watches a missing kind blocks its package
-// until the kind exists. The status says so.
+// TestHookOfAKindInstalledLater: a hook that watches a missing kind doesn't block its package.
+// A warning names the kind until it exists.
 func TestHookOfAKindInstalledLater(t *testing.T) {
 	w := newWorld(t)
 	group := fmt.Sprintf("late-%x.example.com", rand.Uint32())
@@ -294,13 +294,14 @@ func TestHookOfAKindInstalledLater(t *testing.T) {
 	w.start()
 	shop := w.desired("shop", "v1.0.0")
 	w.update(shop)
-	assert.Contains(t, w.waitFalse(shop, status.HooksProcessed, status.ReasonHookInitializationFailed), "Late")
-	assert.Equal(t, "Enable", w.Queues(shop.InstanceName()).Queues[shop.InstanceName()].Tasks[0].Name)
+	w.ready(shop)
+	i, _ := w.Instance(shop.InstanceName())
+	assert.Contains(t, fmt.Sprint(i.Warnings), "Late")
 	w.create(fmt.Sprintf(`{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: lates.%[1]s}, spec: {group: %[1]s, scope: Namespaced, names: {plural: lates, kind: Late}, versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]}}`, group))
 	t.Cleanup(func() {
 		_ = w.client.Delete(t.Context(), w.mapping("apiextensions.k8s.io/v1", "CustomResourceDefinition"), "", "lates."+group, cluster.DeleteOptions{})
 	})
-	w.ready(shop)
+	w.waitFor("the kind is watched", func() bool { i, _ := w.Instance(shop.InstanceName()); return len(i.Warnings) == 0 })
 	assert.Contains(t, w.hooksRan(), "late")
 }
 

@@ -165,8 +165,6 @@ func TestChangesCallHooksFromArmOn(t *testing.T) {
 	assert.Equal(t, Counts{}, m.State()["hooks/h"]["all"].Operations.SinceLastExecution)
 }
 
-// TestKindInstalledLaterIsWatched checks that the start succeeds after a missing kind is
-// installed.
 func TestKindInstalledLaterIsWatched(t *testing.T) {
 	c, ns := connect(t)
 	group := "later" + ns[len("live-"):] + ".example.com"
@@ -175,18 +173,17 @@ func TestKindInstalledLaterIsWatched(t *testing.T) {
 	m := monitor(c, setOf(t, binding.Instance, ns, config), got)
 	m.Kinds.Clock = clocktesting.NewFakePassiveClock(time.Now())
 	defer m.Stop()
-	err := m.Start(t.Context())
-	require.ErrorContains(t, err, "hooks/h")
-	require.ErrorContains(t, err, `binding "things"`)
-	_, err = m.Snapshot(t.Context(), "hooks/h", "maps")
-	require.NoError(t, err, "the other binding still works")
-	_, err = m.Snapshot(t.Context(), "hooks/h", "things")
-	require.Error(t, err, "an unavailable snapshot is an error, not an empty list")
+	require.NoError(t, m.Start(t.Context()))
+	require.Len(t, m.Warnings(), 1)
+	require.Contains(t, m.Warnings()[0], `binding "things"`)
+	things, err := m.Snapshot(t.Context(), "hooks/h", "things")
+	require.NoError(t, err)
+	require.Empty(t, things)
 
 	put(t, c, thingCRD(group))
 	require.Eventually(t, func() bool {
 		m.Kinds.Clock.(*clocktesting.FakePassiveClock).SetTime(m.Kinds.Clock.Now().Add(rediscoverGap))
-		return m.Start(t.Context()) == nil
+		return len(m.Warnings()) == 0
 	}, time.Minute, 50*time.Millisecond)
 	m.Arm()
 	put(t, c, map[string]any{"apiVersion": group + "/v1", "kind": "Thing", "metadata": map[string]any{"name": "one", "namespace": ns}})

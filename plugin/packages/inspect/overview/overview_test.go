@@ -85,7 +85,7 @@ func TestExplain(t *testing.T) {
 				Application: application(api.StateFailed, "x"), Queues: queues("demo.shop", "Enable", "hook hooks/a: exit status 3"),
 				Instance: instance(conditionsUntil(status.HooksProcessed, "False", "SyncHookFailed", "")),
 			},
-			"Hook initialization", Failed, "hook hooks/a: exit status 3", "\"kubectl tazuna packages snapshots demo.shop\"",
+			"Hook initialization", Failed, "hook hooks/a: exit status 3", "\"kubectl tazuna packages retry demo.shop\"",
 		},
 		{
 			"a Job doesn't complete",
@@ -93,7 +93,7 @@ func TestExplain(t *testing.T) {
 				Application: tracked(application(api.StatePending, "x")), Queues: queues("demo.shop", "Run", ""),
 				Instance: instance(conditionsUntil(status.ManifestsApplied, "False", status.ReasonApplyingManifests, "")),
 			},
-			"Apply", Underway, "it waits for Job migrate", "status demo.shop --watch",
+			"Apply", Underway, "it waits for Job migrate", "follow demo.shop",
 		},
 		{
 			"a Pod doesn't start while an apply waits",
@@ -103,7 +103,7 @@ func TestExplain(t *testing.T) {
 					report.Condition{Type: string(status.Scaled), Status: "False", Message: "Deployment web: 0 of 2 replicas are available"})),
 				Events: []report.EventLine{warned("09", "older"), warned("10", "no such image"), {Type: "Normal", Last: "11", Message: "pulled"}},
 			},
-			"Apply", Underway, "it waits for Job migrate\n  Deployment web: 0 of 2 replicas are available\n  last warning (10): Pod/web-1: Failed: no such image", "Mend what the last warning tells of",
+			"Apply", Underway, "it waits for Job migrate\n  Deployment web: 0 of 2 replicas are available\n  last warning (10): Pod/web-1: Failed: no such image", "Fix the cause of the last warning",
 		},
 		{
 			"workloads are not well",
@@ -132,7 +132,7 @@ func TestExplain(t *testing.T) {
 				Application: application(api.StateFailed, "x"), Queues: queues("demo.shop", "Run", "hook hooks/a (beforeHelm): exit status 3"),
 				Instance: instance(conditionsUntil(status.HooksProcessed, "False", status.ReasonHookFailed, "older")),
 			},
-			"Apply", Failed, "hook hooks/a (beforeHelm): exit status 3", "Mend what the hook says",
+			"Apply", Failed, "hook hooks/a (beforeHelm): exit status 3", "hooks replay demo.shop",
 		},
 		{
 			"its removal fails",
@@ -140,7 +140,7 @@ func TestExplain(t *testing.T) {
 				Application: application(api.StateDeleting, "x"), Queues: queues("demo.shop", "Purge", "delete configmaps: refused"),
 				Instance: instance(conditionsUntil("", "", "", "")),
 			},
-			"Purge", Failed, "delete configmaps: refused", "Mend what the error names; it is tried again in 30s.",
+			"Purge", Failed, "delete configmaps: refused", "It is tried again in 30s.",
 		},
 		{
 			"its removal goes on without its package",
@@ -153,7 +153,7 @@ func TestExplain(t *testing.T) {
 				Application: application(api.StateDeleting, "x"), Queues: queues("demo.shop", "Disable", ""),
 				Instance: instance(conditionsUntil(status.ManifestsApplied, "False", status.ReasonUninstalling, "it waits for the end of ConfigMap/c (held by a.b/c)")),
 			},
-			"Disable", Underway, "it waits for the end of ConfigMap/c (held by a.b/c)", "take it off by hand",
+			"Disable", Underway, "it waits for the end of ConfigMap/c (held by a.b/c)", "remove the finalizer",
 		},
 		{
 			"it says itself that it is not ready",
@@ -161,7 +161,7 @@ func TestExplain(t *testing.T) {
 				Application: application(api.StateDegraded, "x"),
 				Instance:    instance(conditionsUntil(status.IsReady, "False", status.ReasonReadinessProbeFailed, "hook hooks/h:ready: the store is not up")),
 			},
-			"Readiness", Failed, "hook hooks/h:ready: the store is not up", "the package's own program",
+			"Readiness", Failed, "hook hooks/h:ready: the store is not up", "the readiness hook",
 		},
 		{
 			"no controller answers",

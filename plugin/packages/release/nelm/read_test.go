@@ -77,7 +77,7 @@ func TestEffects(t *testing.T) {
 		ReplicasAnnotation:           {"2", func(_ Rules, s rules.Strategy) bool { return *s.ReplicasOnCreation == 2 }},
 	} {
 		a := map[string]string{key: test.value}
-		if strings.HasPrefix(key, "*") && strings.HasSuffix(key, "/namespace") {
+		if strings.HasPrefix(key, "*") && strings.Contains(key, "/name") {
 			a["*"+externalSuffix+"/resource"] = "secret/db"
 		}
 		o := annotated("Deployment", a)

@@ -1,0 +1,62 @@
+package build
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+// decrypted collects the secret values of one build.
+type decrypted struct {
+	mu      sync.Mutex
+	secrets *object.Secrets
+}
+
+// plain returns the text of an input file. It decrypts a file of SOPS.
+func (b Builder) plain(ctx context.Context, m Manifest, data []byte, name string) ([]byte, error) {
+	if data = object.Text(data); m.Within != "" && secretsource.SOPSFormat(data) != "" {
+		return nil, fmt.Errorf("%s is encrypted with SOPS: files of an artifact aren't decrypted with your keys", name)
+	}
+	data, values, err := secretsource.Decrypt(ctx, b.run, data, name)
+	b.decrypted.mu.Lock()
+	defer b.decrypted.mu.Unlock()
+	b.decrypted.secrets = b.decrypted.secrets.With(object.NewSecrets(values...))
+	return data, err
+}
+
+// reader returns the function that reads the values files of a manifest.
+func (b Builder) reader(ctx context.Context, m Manifest) func(file string) ([]byte, error) {
+	return func(file string) ([]byte, error) {
+		data, err := readWithin(m.Within, file)
+		if err != nil {
+			return nil, err
+		}
+		return b.plain(ctx, m, data, file)
+	}
+}
+
+// secrets returns the decrypted values, and the sensitive values from Terraform.
+func (b Builder) secrets() *object.Secrets {
+	b.decrypted.mu.Lock()
+	defer b.decrypted.mu.Unlock()
+	return b.decrypted.secrets.With(b.States.Secrets())
+}
+
+// withoutSecrets masks these values in an error.
+func (b Builder) withoutSecrets(err error) error {
+	if text := (object.Masker{Secrets: b.secrets()}).Scrub(err.Error()); text != err.Error() {
+		return errors.New(text)
+	}
+	return err
+}
+
+func (b Builder) run(ctx context.Context, name string, args ...string) ([]byte, error) {
+	if b.Run == nil {
+		return nil, errors.New("programs can't be started here")
+	}
+	return b.Run(ctx, name, args...)
+}

@@ -1,0 +1,103 @@
+package build
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/helmfile"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+// usesProgram reports whether the program helmfile renders a manifest. Only the files decide,
+// so a failed download never changes the engine.
+func (b Builder) usesProgram(ctx context.Context, m Manifest) bool {
+	o, ok := m.Options.(*helmfileOptions)
+	if !ok || !o.allowProgram && !b.HelmfileProgram {
+		return false
+	}
+	b.Lenient = false
+	_, file, err := b.readHelmfile(ctx, m)
+	if err != nil {
+		var unreadable *helmfile.UnreadableError
+		return errors.As(err, &unreadable)
+	}
+	return slices.ContainsFunc(file.Releases, func(r helmfile.Release) bool {
+		source, err := file.Source(r)
+		if err == nil && source.Path != "" && filepath.Ext(source.Path) != ".tgz" {
+			_, err = os.Stat(filepath.Join(source.Path, "Chart.yaml")) // helmfile also takes plain objects
+		}
+		return err != nil || strings.Contains(r.Name+r.Version, "{{") || slices.ContainsFunc(r.Values, func(v helmfile.ValuesOf) bool {
+			return strings.ContainsAny(v.File, "{*:") || strings.Contains(string(v.Inline), "ref+")
+		})
+	})
+}
+
+// runHelmfile renders the releases with the program helmfile.
+func (b Builder) runHelmfile(ctx context.Context, m Manifest) (content, error) {
+	program, err := b.helmfileProgram(ctx, m)
+	if err != nil {
+		return content{}, err
+	}
+	o, _ := m.Options.(*helmfileOptions)
+	cluster, unanswered, err := b.capabilities(ctx, release{name: m.Name, kubeVersion: o.kubeVersion})
+	if err != nil {
+		return content{}, err
+	}
+	if len(cluster.Unread) > 0 {
+		unanswered = append(unanswered, "the cluster can't list the kinds of "+strings.Join(cluster.Unread, ", "))
+	}
+	program.Flags = append(program.Flags, "--kube-version="+cmp.Or(cluster.KubeVersion, chart.DefaultKubeVersion),
+		"--args=--api-versions="+strings.Join(append([]string{"v1"}, cluster.APIVersions...), ","))
+	releases, err := program.Render(ctx)
+	if err != nil {
+		return content{}, err
+	}
+	all, file := content{secrets: object.NewSecrets(program.Vars.Hidden()...)}, &helmfile.File{Path: m.Path, CreateNamespace: true}
+	for _, r := range releases {
+		result, err := chart.ReadOutput(r.Files)
+		if err != nil {
+			return content{}, fmt.Errorf("release %s: %w", r.Name, err)
+		}
+		part := b.rendered(release{name: r.Name, namespace: cmp.Or(r.Namespace, m.DefaultNamespace)}, result)
+		part.Objects, part.releases[0].Unanswered = withoutKnownCRDs(all.Objects, part.Objects), unanswered
+		all.add(part)
+		file.Releases = append(file.Releases, r.Release)
+	}
+	all.Objects = append(namespacesOf(file, m), all.Objects...)
+	return all, nil
+}
+
+func (b Builder) helmfileProgram(ctx context.Context, m Manifest) (helmfile.Program, error) {
+	o, _ := m.Options.(*helmfileOptions)
+	if m.Within != "" || b.Registry.Offline {
+		return helmfile.Program{}, errors.New("this helmfile needs the program helmfile, which runs neither for an artifact nor with --offline")
+	}
+	path, err := helmfilePath(m.Path)
+	if err != nil { // a directory such as helmfile.d
+		path = m.Path
+	}
+	p := helmfile.Program{
+		Path: canonical(path), Environment: b.Environment,
+		// Releases without a namespace must see the one that their objects get.
+		Run: func(ctx context.Context, name string, args ...string) ([]byte, error) {
+			return b.run(secretsource.WithEnv(ctx, "HELM_NAMESPACE="+b.releaseNamespace(release{namespace: m.DefaultNamespace})), name, args...)
+		},
+		Encrypted: func(path string) error { _, err := b.reader(ctx, m)(path); return err },
+	}
+	if o.includeCRDs {
+		p.Flags = append(p.Flags, "--include-crds")
+	}
+	for _, file := range o.extraValueFiles {
+		p.Flags = append(p.Flags, "--values="+below(filepath.Dir(p.Path), file))
+	}
+	p.Vars, err = b.helmfileVars(ctx, o, m, path)
+	return p, err
+}

@@ -1,0 +1,141 @@
+package build
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"sigs.k8s.io/kustomize/api/types"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chartsource"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+// inflate returns a kustomization with rendered files in the place of its helmCharts.
+func (b Builder) inflate(ctx context.Context, m Manifest, disk *overlay, path string, data []byte) ([]byte, error) {
+	var k types.Kustomization
+	if !bytes.Contains(bytes.ToLower(data), []byte("helmchart")) {
+		return data, nil
+	}
+	if err := k.Unmarshal(data); err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	k.FixKustomization()
+	dir, home := filepath.Dir(path), cmp.Or(cmp.Or(k.HelmGlobals, &types.HelmGlobals{}).ChartHome, types.HelmDefaultHome)
+	b.Cluster, b.History, b.Namespace = nil, nil, k.Namespace // kustomize renders without a cluster
+	for i, c := range k.HelmCharts {
+		objects, err := b.inflated(ctx, m, c, dir, below(dir, home))
+		name := fmt.Sprintf("helmCharts[%d]", i)
+		if err == nil {
+			disk.files[filepath.Join(dir, name)], err = streamOf(objects)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%s: %s: %w", path, name, err)
+		}
+		k.Resources = append(k.Resources, name)
+	}
+	k.HelmCharts, k.HelmGlobals = nil, nil
+	return json.Marshal(k)
+}
+
+// inflated renders one chart. Its hooks are ordinary objects, as in kustomize.
+func (b Builder) inflated(ctx context.Context, m Manifest, c types.HelmChart, dir, home string) ([]object.Object, error) {
+	if c.Name == "" || c.NameTemplate != "" {
+		return nil, errors.New("wanted name, and releaseName instead of nameTemplate")
+	}
+	r := release{
+		name: cmp.Or(c.ReleaseName, "release-name"), namespace: c.Namespace, source: sourceIn(home, c, m.Within),
+		includeCRDs: c.IncludeCRDs, kubeVersion: c.KubeVersion, apiVersions: c.ApiVersions,
+	}
+	var err error
+	if r.values, err = b.inflationValues(ctx, m, c, dir, r.source); err != nil {
+		return nil, err
+	}
+	all, err := b.render(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+	for _, h := range all.releases[0].Hooks {
+		if !c.SkipHooks && (!c.SkipTests || !slices.Contains(h.Events, "test")) {
+			all.Objects = append(all.Objects, h.Object)
+		}
+	}
+	return all.Objects, nil
+}
+
+// sourceIn prefers a chart in the directory where kustomize keeps its charts.
+func sourceIn(home string, c types.HelmChart, within string) chartsource.Source {
+	if c.Repo != "" && c.Version != "" {
+		home = filepath.Join(home, c.Name+"-"+c.Version)
+	}
+	if c.Devel && c.Version == "" {
+		c.Version = ">0.0.0-0"
+	}
+	switch _, err := os.Stat(filepath.Join(home, c.Name)); {
+	case err == nil || c.Repo == "":
+		return chartsource.Source{Path: filepath.Join(home, c.Name), Within: within}
+	case chartsource.IsOCI(c.Repo):
+		return chartsource.Source{Name: strings.TrimSuffix(c.Repo, "/") + "/" + c.Name, Version: c.Version}
+	}
+	return chartsource.Source{Name: c.Name, Repository: c.Repo, Version: c.Version}
+}
+
+func (b Builder) inflationValues(ctx context.Context, m Manifest, c types.HelmChart, dir string, s chartsource.Source) (map[string]any, error) {
+	read := func(file string) ([]byte, error) {
+		data, err := readWithin(dir, below(dir, file))
+		if err != nil {
+			return nil, fmt.Errorf("wanted a file in or below the directory of the kustomization: %w", err)
+		}
+		return b.plain(ctx, m, data, file)
+	}
+	values, err := mergedValues(slices.DeleteFunc([]string{c.ValuesFile}, func(f string) bool { return f == "" }), read, nil, "")
+	if err != nil {
+		return nil, err
+	}
+	switch {
+	case len(c.ValuesInline) == 0:
+	case c.ValuesMerge == "" || c.ValuesMerge == "override":
+		values = chart.MergeValues(values, c.ValuesInline)
+	case c.ValuesMerge == "replace":
+		values = c.ValuesInline
+	case c.ValuesMerge != "merge":
+		return nil, fmt.Errorf("valuesMerge: wanted merge, override or replace, found %q", c.ValuesMerge)
+	case c.ValuesFile != "":
+		values = chart.MergeValues(c.ValuesInline, values)
+	default:
+		own, err := chartsource.Fetcher{Registry: b.Registry}.Fetch(ctx, s)
+		if err != nil {
+			return nil, err
+		}
+		values = chart.MergeValues(c.ValuesInline, own.Defaults())
+	}
+	more, err := mergedValues(c.AdditionalValuesFiles, read, nil, "")
+	return chart.MergeValues(values, more), err
+}
+
+func below(dir, path string) string {
+	if filepath.IsAbs(path) {
+		return path
+	}
+	return filepath.Join(dir, path)
+}
+
+func streamOf(objects []object.Object) ([]byte, error) {
+	all := []byte{}
+	for _, o := range objects {
+		text, err := object.EncodeYAML(o.Body)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", o.Ref(), err)
+		}
+		all = append(append(all, "---\n"...), text...)
+	}
+	return all, nil
+}

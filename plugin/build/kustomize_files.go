@@ -1,0 +1,55 @@
+package build
+
+import (
+	"io/fs"
+	"path/filepath"
+
+	"sigs.k8s.io/kustomize/kyaml/filesys"
+)
+
+// overlay is the disk as kustomize sees it, with some files in memory.
+type overlay struct {
+	filesys.FileSystem
+	// files replace or add files, by their canonical path. nil hides a file.
+	files map[string][]byte
+	// convert changes a file of the disk. It may be nil.
+	convert func(path string, data []byte) ([]byte, error)
+	// failed is the error of convert. kustomize reports an unreadable kustomization as missing.
+	failed error
+}
+
+func newOverlay() *overlay {
+	return &overlay{FileSystem: filesys.MakeFsOnDisk(), files: map[string][]byte{}}
+}
+
+func (o *overlay) CleanedAbs(path string) (filesys.ConfirmedDir, string, error) {
+	if _, added := o.files[path]; added {
+		return filesys.ConfirmedDir(filepath.Dir(path)), filepath.Base(path), nil
+	}
+	return o.FileSystem.CleanedAbs(path)
+}
+
+func (o *overlay) ReadFile(path string) ([]byte, error) {
+	switch data, added := o.files[path]; {
+	case data != nil:
+		return data, nil
+	case added:
+		return nil, fs.ErrNotExist
+	}
+	data, err := o.FileSystem.ReadFile(path)
+	if err != nil || o.convert == nil {
+		return data, err
+	}
+	if data, err = o.convert(path, data); err != nil {
+		o.failed = err
+	}
+	return data, err
+}
+
+// canonical returns a path as kustomize reads it. kustomize reports a path that doesn't exist.
+func canonical(path string) string {
+	if dir, name, err := filesys.MakeFsOnDisk().CleanedAbs(path); err == nil {
+		return dir.Join(name)
+	}
+	return path
+}

@@ -1,0 +1,135 @@
+package secretsource
+
+import (
+	"bytes"
+	"context"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+
+	"sigs.k8s.io/kustomize/kyaml/yaml"
+)
+
+// encryptedMark begins every value that SOPS has encrypted.
+const encryptedMark = "ENC[AES256_GCM,"
+
+var envChecksum = regexp.MustCompile(`(?m)^sops_mac=ENC\[`)
+
+// SOPSFormat returns the format of a file that SOPS has encrypted: yaml, json or dotenv. It
+// returns "" for other files, and for a SopsSecret, which an operator decrypts in the cluster.
+func SOPSFormat(data []byte) string {
+	if !bytes.Contains(data, []byte(encryptedMark)) {
+		return ""
+	}
+	if envChecksum.Match(data) {
+		return "dotenv"
+	}
+	all, _ := documents(data) // the reader of the file reports a syntax error
+	switch {
+	case !slices.ContainsFunc(all, func(n *yaml.Node) bool {
+		return child(child(n, "sops"), "mac").Value != "" && child(n, "kind").Value != "SopsSecret"
+	}):
+		return ""
+	case bytes.HasPrefix(bytes.TrimSpace(data), []byte("{")):
+		return "json"
+	}
+	return "yaml"
+}
+
+// Decrypt decrypts a file with the program sops, and lists the values that were encrypted. It
+// returns other files unchanged. Plain text is never written to a disk.
+func Decrypt(ctx context.Context, run Command, data []byte, name string) (plain []byte, secrets []string, err error) {
+	format := SOPSFormat(data)
+	if format == "" {
+		return data, nil, nil
+	}
+	file, err := os.CreateTemp("", "tazuna-sops-") // the data may come from a pipe
+	if err != nil {
+		return nil, nil, err
+	}
+	defer func() { err = errors.Join(err, os.Remove(file.Name())) }()
+	_, err = file.Write(data)
+	if err = errors.Join(err, file.Close()); err == nil {
+		plain, err = run(ctx, "sops", "--input-type", format, "--output-type="+format, "--decrypt", file.Name())
+	}
+	if err != nil {
+		return nil, nil, fmt.Errorf("decrypt %s: %w", name, err)
+	}
+	if format == "dotenv" {
+		return plain, decryptedLines(string(data), string(plain)), nil
+	}
+	before, _ := documents(data)
+	after, err := documents(plain)
+	if err != nil || len(before) != len(after) {
+		return nil, nil, fmt.Errorf("decrypt %s: sops printed other documents than the file has", name)
+	}
+	for i := range after {
+		secrets = append(secrets, decrypted(before[i], after[i], child(after[i], "kind").Value)...)
+	}
+	return plain, secrets, nil
+}
+
+func decryptedLines(before, after string) []string {
+	var all []string
+	for line := range strings.Lines(after) {
+		if key, value, _ := strings.Cut(strings.TrimSpace(line), "="); strings.Contains("\n"+before, "\n"+key+"="+encryptedMark) {
+			all = append(all, unquoted(value))
+		}
+	}
+	return all
+}
+
+// identity matches the paths of fields that name an object. Every message shows them.
+var identity = regexp.MustCompile(`^(\w+\.(apiVersion|kind|metadata\.name(space)?)|Secret\.type)$`)
+
+// decrypted lists the scalars that differ from those in the encrypted file. path begins with the
+// kind of the object, if the file has one.
+func decrypted(before, after *yaml.Node, path string) []string {
+	var all []string
+	for i, c := range after.Content {
+		switch {
+		case after.Kind == yaml.MappingNode && i%2 == 1:
+			key := after.Content[i-1].Value
+			all = append(all, decrypted(child(before, key), c, path+"."+key)...)
+		case after.Kind == yaml.MappingNode:
+		case len(before.Content) == len(after.Content):
+			all = append(all, decrypted(before.Content[i], c, path)...)
+		default: // an encrypted comment is an item of its list
+			all = append(all, decrypted(&yaml.Node{}, c, path)...)
+		}
+	}
+	if after.Value == before.Value || identity.MatchString(path) {
+		return all
+	}
+	if raw, err := base64.StdEncoding.DecodeString(after.Value); err == nil && strings.HasPrefix(path, "Secret.data.") {
+		all = append(all, string(raw))
+	}
+	return append(all, after.Value)
+}
+
+// child returns the value of a key, or an empty node.
+func child(n *yaml.Node, key string) *yaml.Node {
+	for i := 0; n.Kind == yaml.MappingNode && i+1 < len(n.Content); i += 2 {
+		if n.Content[i].Value == key {
+			return n.Content[i+1]
+		}
+	}
+	return &yaml.Node{}
+}
+
+func documents(data []byte) (all []*yaml.Node, err error) {
+	for decoder := yaml.NewDecoder(bytes.NewReader(data)); err == nil; {
+		var doc yaml.Node
+		err = decoder.Decode(&doc)
+		all = append(all, doc.Content...)
+	}
+	if errors.Is(err, io.EOF) {
+		err = nil
+	}
+	return all, err
+}

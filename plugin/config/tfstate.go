@@ -1,0 +1,98 @@
+package config
+
+import (
+	"bytes"
+	"context"
+	"path/filepath"
+	"slices"
+	"text/template"
+	"time"
+
+	"sigs.k8s.io/kustomize/kyaml/yaml"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/tfstate"
+)
+
+// stateTime limits the download of a state for a template.
+const stateTime = 2 * time.Minute
+
+func stateFunctions(lookUp func(name, address string) (any, error)) template.FuncMap {
+	as := func(format func(any) string) any {
+		return func(name, address string) (string, error) {
+			value, err := lookUp(name, address)
+			return format(value), err
+		}
+	}
+	return template.FuncMap{"tfstate": as(tfstate.Text), "tfstateJSON": as(tfstate.JSON)}
+}
+
+func (l *loader) lookUp(name, address string) (any, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), stateTime)
+	defer cancel()
+	return l.file.States.Lookup(ctx, name, address)
+}
+
+// readStates reads spec.tfstates before templates need them. Lookups are empty in this pass.
+func (l *loader) readStates(data []byte, path string) {
+	if !bytes.Contains(data, []byte("tfstates")) {
+		return
+	}
+	d := &document{Reader: Reader{Reader: &strictyaml.Reader{File: path, Lenient: l.options.Lenient}, Dir: filepath.Dir(path)}}
+	empty := stateFunctions(func(string, string) (any, error) { return "", nil })
+	text, _ := d.Reader.expanded(data, plainTemplate().Funcs(empty), variables{Environment: l.options.Environment})
+	if spec := yaml.NewRNode(d.document([]byte(text), "")).Field("spec"); spec != nil && spec.Value.Field("tfstates") != nil {
+		l.file.States = &tfstate.States{Run: l.options.Run, Sources: d.states(spec.Value.Field("tfstates").Value.YNode(), "")}
+	} // the second pass reports all mistakes
+}
+
+// hideSensitive masks sensitive values of states in all findings.
+func (l *loader) hideSensitive() {
+	scrub := object.Masker{Secrets: l.file.States.Secrets()}.Scrubber()
+	for _, list := range [][]strictyaml.Finding{l.findings, l.warnings} {
+		for i := range list {
+			list[i].Text = scrub(list[i].Text)
+		}
+	}
+}
+
+func (d *document) states(n *yaml.Node, at string) []tfstate.Source {
+	if d.within != nil {
+		d.Loose(n, at, "has no effect in an included file: declare states in %s", d.within.File)
+	}
+	var all []tfstate.Source
+	d.List(n, at, func(n *yaml.Node, at string) {
+		s, of := tfstate.Source{}, ""
+		d.Mapping(n, at, d.TextField("name", &s.Name), strictyaml.Field{Key: "backend", Read: func(v *yaml.Node, at string) { of = d.backend(v, at, &s) }})
+		switch {
+		case s.Name == "" || slices.ContainsFunc(all, func(other tfstate.Source) bool { return other.Name == s.Name }):
+			d.Found(n, at, "wanted a unique name")
+		case of == "local" && s.Path != "" && s.Bucket == "", of == "s3" && s.Bucket != "" && s.Key != "" && s.Path == "":
+		default:
+			d.Found(n, strictyaml.Join(at, "backend"), "wanted type local with local.path, or type s3 with s3.bucket and s3.key")
+		}
+		all = append(all, s)
+	})
+	return all
+}
+
+// backend reads the place of a state and returns its type.
+func (d *document) backend(n *yaml.Node, at string, s *tfstate.Source) (of string) {
+	d.Mapping(n, at, []strictyaml.Field{
+		{Key: "type", Read: func(v *yaml.Node, at string) { of = d.OneOf(v, at, "local", "s3") }},
+		{Key: "local", Read: func(v *yaml.Node, at string) { d.Mapping(v, at, d.TextField("path", &s.Path)) }},
+		{Key: "s3", Read: func(v *yaml.Node, at string) {
+			d.Mapping(v, at, d.TextField("bucket", &s.Bucket), d.TextField("key", &s.Key), d.TextField("region", &s.Region),
+				d.TextField("profile", &s.Profile), d.TextField("endpoint", &s.Endpoint),
+				d.TextField("workspace", &s.Workspace), d.TextField("workspaceKeyPrefix", &s.WorkspacePrefix),
+				strictyaml.Field{Key: "usePathStyle", Read: func(v *yaml.Node, at string) {
+					if d.Bool(v, at) {
+						d.Warn(v, at, "has no effect: the program aws chooses the style by s3.addressing_style")
+					}
+				}})
+		}},
+	}...)
+	s.Path = d.join(s.Path)
+	return of
+}

@@ -1,0 +1,91 @@
+package run
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cause"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// ownedClaims finds the claims of a record's StatefulSets that have kapp's annotation
+// owned-for-deletion. Destroy plans them like recorded objects, so all guards apply.
+func (p *Prepared) ownedClaims(ctx context.Context, rec *state.Record) ([]plan.Former, error) {
+	var sets []state.Entry
+	for _, e := range rec.Entries {
+		if e.Key.Group == "apps" && e.Key.Kind == "StatefulSet" {
+			sets = append(sets, e)
+		}
+	}
+	live, err := inventory.Live(ctx, p.client, sets)
+	if err != nil {
+		return nil, err
+	}
+	var all []plan.Former
+	for _, e := range sets {
+		set := live[e.Key].Object
+		if set == nil || string(set.GetUID()) != e.UID {
+			continue
+		}
+		claims, err := p.claimsOf(ctx, set)
+		if err != nil {
+			return nil, fmt.Errorf("find the claims of %s: %w", e.Key.Ref(), err)
+		}
+		for _, claim := range claims {
+			key := state.Key{Manifest: rec.Manifest, Version: "v1", Kind: "PersistentVolumeClaim", Namespace: claim.GetNamespace(), Name: claim.GetName()}
+			mark, owned := claim.GetAnnotations()[rules.KappOwnedForDeletion]
+			if _, recorded := rec.Find(key.Ref()); owned && !recorded {
+				all = append(all, plan.Former{Entry: state.Entry{Key: key, UID: string(claim.GetUID())}, Marks: map[string]string{rules.KappOwnedForDeletion: mark}})
+				p.claimOwners[key.Ref()] = e.Key.Ref()
+			}
+		}
+	}
+	return all, nil
+}
+
+// claimsOf lists the claims that a StatefulSet has created from templates with the annotation.
+func (p *Prepared) claimsOf(ctx context.Context, set *unstructured.Unstructured) ([]*unstructured.Unstructured, error) {
+	var names []string
+	templates, _, _ := unstructured.NestedSlice(set.Object, "spec", "volumeClaimTemplates")
+	for _, item := range templates {
+		if template, _ := item.(map[string]any); fields.MapAt(template, "metadata", "annotations")[rules.KappOwnedForDeletion] != nil {
+			names = append(names, regexp.QuoteMeta(fields.TextAt(template, "metadata", "name")+"-"+set.GetName()))
+		}
+	}
+	selector := cause.PodSelector(set)
+	if len(names) == 0 || selector == nil {
+		return nil, nil
+	}
+	m, err := p.client.Mapping(ctx, schema.GroupKind{Kind: "PersistentVolumeClaim"}, "v1")
+	if err != nil {
+		return nil, err
+	}
+	all, err := p.client.List(ctx, m, cluster.ListOptions{Namespace: set.GetNamespace(), LabelSelector: selector.String(), MetadataOnly: true})
+	made := regexp.MustCompile(`^(` + strings.Join(names, "|") + `)-\d+$`)
+	return slices.DeleteFunc(all, func(u *unstructured.Unstructured) bool { return !made.MatchString(u.GetName()) }), err
+}
+
+// dropKeptClaims removes the claims whose StatefulSet the plan doesn't delete from the inputs. It
+// reports whether there were any.
+func (p *Prepared) dropKeptClaims(planned *plan.Plan) (dropped bool) {
+	for i := range p.inputs {
+		p.inputs[i].Former = slices.DeleteFunc(p.inputs[i].Former, func(f plan.Former) bool {
+			owner := p.claimOwners[f.Entry.Key.Ref()]
+			kept := !slices.ContainsFunc(planned.Objects, func(o *plan.Object) bool { return o.Ref == owner && o.Op == plan.OpDelete })
+			dropped = dropped || kept
+			return kept
+		})
+	}
+	return dropped
+}

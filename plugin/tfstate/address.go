@@ -1,0 +1,83 @@
+package tfstate
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+var step = regexp.MustCompile(`^(?:\.([\pL\d_-]+)|\[(\d+)\]|\["([^"]*)"\])`)
+
+// parse splits an address into names and indexes.
+func parse(address string) ([]string, error) {
+	var steps []string
+	for rest := "." + address; rest != "" || len(steps) < 2; {
+		m := step.FindStringSubmatch(rest)
+		if m == nil {
+			return nil, fmt.Errorf("address: wanted output.NAME or TYPE.NAME.ATTRIBUTE, found %q", address)
+		}
+		steps, rest = append(steps, cmp.Or(m[1:]...)), rest[len(m[0]):]
+	}
+	return steps, nil
+}
+
+// find returns the value at an address, and whether it must be masked.
+func find(state map[string]any, address string) (value any, sensitive bool, err error) {
+	steps, err := parse(address)
+	if err != nil {
+		return nil, false, err
+	}
+	if steps[0] == "output" {
+		value = append(object.Path{"outputs", steps[1], "value"}, steps[2:]...).In(state)
+		sensitive, _ = object.Path{"outputs", steps[1], "sensitive"}.In(state).(bool)
+	}
+	for _, resource := range mappings(state["resources"]) {
+		for _, instance := range mappings(resource["instances"]) {
+			name := nameOf(resource, instance)
+			if len(steps) <= len(name) || !slices.Equal(steps[:len(name)], name) || instance["deposed"] != nil {
+				continue
+			}
+			path := steps[len(name):]
+			value = append(object.Path{"attributes"}, path...).In(instance)
+			// Older states don't mark the attributes that a provider declares as sensitive.
+			sensitive = strings.Contains(JSON(instance["sensitive_attributes"]), `"value":`+JSON(path[0])) ||
+				object.SoundsSecret(strings.Join(path, ".")) || resource["type"] == "random_password"
+		}
+	}
+	if value == nil {
+		return nil, false, fmt.Errorf("%s is missing or null", address)
+	}
+	return value, sensitive, nil
+}
+
+// nameOf returns the steps of the address of a resource's instance.
+func nameOf(resource, instance map[string]any) []string {
+	var name []string
+	if module, ok := resource["module"].(string); ok {
+		var err error
+		if name, err = parse(module); err != nil {
+			name = []string{module} // no address leads there
+		}
+	}
+	if resource["mode"] == "data" {
+		name = append(name, "data")
+	}
+	name = append(name, Text(resource["type"]), Text(resource["name"]))
+	if key := instance["index_key"]; key != nil {
+		name = append(name, Text(key))
+	}
+	return name
+}
+
+func mappings(list any) []map[string]any {
+	items, _ := list.([]any)
+	all := make([]map[string]any, len(items))
+	for i, item := range items {
+		all[i], _ = item.(map[string]any)
+	}
+	return all
+}
