@@ -35,7 +35,7 @@ for the default.`,
 	}
 	addSourceFlags(cmd, &o.source)
 	cmd.Flags().String("cluster-name", "", "Accepted for old scripts")
-	_ = cmd.Flags().MarkDeprecated("cluster-name", "it has no effect, as in the original tazuna") // the flag exists
+	hideFlags(cmd, "cluster-name")
 	cmd.Flags().BoolVar(&o.showSecrets, "show-secrets", false, "Don't mask the values of Secrets")
 	return cmd
 }

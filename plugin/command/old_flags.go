@@ -96,6 +96,9 @@ func (e *Env) readOldFlags(cmd *cobra.Command) {
 	if f := cmd.Flag(oldLevelLetter); f != nil && f.Changed {
 		e.takeOldLevel("-"+oldLevelLetter, f.Value.String())
 	}
+	if cmd.Flags().Changed("cluster-name") {
+		e.note("note: --cluster-name has no effect, as in the original tool")
+	}
 	if f := cmd.Flag("selector"); f != nil {
 		if s, ok := f.Value.(*selectorOrLevel); ok && s.level != "" {
 			e.takeOldLevel("-"+oldLevelLetter, s.level)
