@@ -16,7 +16,7 @@ func PackageRecordedRuns(all *report.RecordedRuns, o Options) error {
 	p := newPrinter(o)
 	t := &table{header: []string{"RUN", "STARTED", "HOOK", "BINDING", "VERSION", "TOOK", "RESULT"}}
 	for _, r := range all.Items {
-		result := cell{text: counted(len(r.Result.Values), "value") + ", " + counted(len(r.Result.Operations), "operation")}
+		result := cell{text: counted(len(r.Result.Values), "changed value") + ", " + counted(len(r.Result.Operations), "operation")}
 		if r.Result.Error != "" {
 			result = cell{text: cleanCell(headline(r.Result.Error)), color: p.paint.bad}
 		}

@@ -4,6 +4,8 @@ package main
 import (
 	"fmt"
 	"os"
+	"runtime/debug"
+	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command"
 )
@@ -12,6 +14,9 @@ import (
 var version = "dev"
 
 func main() {
+	if info, ok := debug.ReadBuildInfo(); ok && version == "dev" && strings.HasPrefix(info.Main.Version, "v") {
+		version = info.Main.Version // go install
+	}
 	code, message := command.Execute(command.SystemEnv(version, os.Exit), os.Args[1:])
 	if message != "" {
 		fmt.Fprintln(os.Stderr, "error: "+message)

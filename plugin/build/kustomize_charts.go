@@ -20,7 +20,7 @@ import (
 )
 
 // inflate returns a kustomization with rendered files in the place of its helmCharts.
-func (b Builder) inflate(ctx context.Context, m Manifest, disk *overlay, path string, data []byte) ([]byte, error) {
+func (b Builder) inflate(ctx context.Context, m Manifest, disk *overlayFS, path string, data []byte) ([]byte, error) {
 	var k types.Kustomization
 	if !bytes.Contains(bytes.ToLower(data), []byte("helmchart")) {
 		return data, nil

@@ -7,8 +7,8 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/filesys"
 )
 
-// overlay is the disk as kustomize sees it, with some files in memory.
-type overlay struct {
+// overlayFS is the disk as kustomize sees it, with some files in memory.
+type overlayFS struct {
 	filesys.FileSystem
 	// files replace or add files, by their canonical path. nil hides a file.
 	files map[string][]byte
@@ -18,18 +18,18 @@ type overlay struct {
 	failed error
 }
 
-func newOverlay() *overlay {
-	return &overlay{FileSystem: filesys.MakeFsOnDisk(), files: map[string][]byte{}}
+func newOverlay() *overlayFS {
+	return &overlayFS{FileSystem: filesys.MakeFsOnDisk(), files: map[string][]byte{}}
 }
 
-func (o *overlay) CleanedAbs(path string) (filesys.ConfirmedDir, string, error) {
+func (o *overlayFS) CleanedAbs(path string) (filesys.ConfirmedDir, string, error) {
 	if _, added := o.files[path]; added {
 		return filesys.ConfirmedDir(filepath.Dir(path)), filepath.Base(path), nil
 	}
 	return o.FileSystem.CleanedAbs(path)
 }
 
-func (o *overlay) ReadFile(path string) ([]byte, error) {
+func (o *overlayFS) ReadFile(path string) ([]byte, error) {
 	switch data, added := o.files[path]; {
 	case data != nil:
 		return data, nil

@@ -35,6 +35,9 @@ func (r *reading) documents(file string, data []byte) []*yaml.Node {
 }
 
 func documentRoots(data []byte) ([]*yaml.Node, error) {
+	if line, problem := object.Mistyped(data); line > 0 {
+		return nil, fmt.Errorf("not YAML: line %d: %s", line, problem)
+	}
 	var roots []*yaml.Node
 	documents := yaml.NewDecoder(bytes.NewReader(data))
 	for {

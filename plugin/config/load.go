@@ -130,8 +130,8 @@ func (r Reader) expanded(data []byte, base *template.Template, variables any) (t
 // there is a finding. wanted describes the expected content for messages.
 func (r Reader) document(data []byte, wanted string) *yaml.Node {
 	data = object.Text(data)
-	if line := object.NoBreakSpace(data); line > 0 {
-		r.FoundAt(line, "", object.NoBreakSpaceText)
+	if line, problem := object.Mistyped(data); line > 0 {
+		r.FoundAt(line, "", "%s", problem)
 		return nil
 	}
 	var only *yaml.Node

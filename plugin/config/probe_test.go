@@ -75,7 +75,7 @@ func TestProviders(t *testing.T) {
 	for provider, want := range map[string]string{
 		"{type: onepassword}":                               "name: missing",
 		"{name: a}":                                         "type: missing",
-		"{name: a, type: vault}":                            `type: wanted envfile, onepassword; found "vault"`,
+		"{name: a, type: vault}":                            `type: wanted envfile, onepassword, tfstate; found "vault"`,
 		"{name: default-op, type: onepassword}":             "default-op is the name of the provider that is always there",
 		"{name: a, type: envfile}":                          "envfile.path: missing",
 		"{name: a, type: onepassword, envfile: {path: b}}":  "these options belong to type envfile, but the provider has type onepassword",
@@ -111,7 +111,7 @@ spec:
 	}
 	assert.Equal(t, []string{
 		`tazuna.yaml:1: unknown field "metadata"; known: apiVersion, kind, spec`,
-		`tazuna.yaml:3: spec: unknown field "newField"; known: minimumSupportedTazunaVersion, project, context_matches, context_match_mode, environments, manifests, rules, tests, providers`,
+		`tazuna.yaml:3: spec: unknown field "newField"; known: minimumSupportedTazunaVersion, project, context_matches, context_match_mode, environments, manifests, tfstates, rules, tests, providers`,
 		`tazuna.yaml:5: spec.manifests[0].kustomize: these options belong to type kustomize, but the manifest has type yaml`,
 		`tazuna.yaml:5: spec.manifests[0].name: missing: yaml-my-dir is taken; check --fix writes it`,
 		`tazuna.yaml:6: spec.manifests[1]: unknown field "speed"; known: name, description, type, path, tags, dependsOn, tests, includes, parallel, kustomize, yaml`,

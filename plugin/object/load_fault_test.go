@@ -70,8 +70,8 @@ func TestLoadFaults(t *testing.T) {
 			text: "a: `x`\n",
 			want: `document 1, line 1: found character that cannot start any token`,
 		},
-		"second document by CR": {
-			text: "a: 1\r---\rb: 2\r",
+		"second document after a Unicode line break": {
+			text: "a: 1\u0085---\u0085b: 2",
 			want: `document 1, line 1: found another document without a line "---" before it`,
 		},
 		"control character": {
@@ -82,9 +82,10 @@ func TestLoadFaults(t *testing.T) {
 			text: "a: 1\nb: \xff\n",
 			want: `line 2: a byte that is not UTF-8`,
 		},
+		"code fence": {text: "```yaml\na: 1\n```\n", want: "document 1, line 1: a code fence of Markdown: remove the line"},
 		"UTF-16": {
-			text: "\xff\xfea\x00",
-			want: `the file is UTF-16; wanted UTF-8`,
+			text: "\xff\xfea",
+			want: `the file is UTF-16, and ends in the middle of a character`,
 		},
 		"word as a key": {
 			text: "spec:\n  on: push\n",

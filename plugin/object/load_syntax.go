@@ -16,8 +16,8 @@ import (
 
 // parse parses the document into nodes. r.node stays nil for an empty document.
 func (r *reading) parse() {
-	if line := NoBreakSpace(r.text); line > 0 {
-		r.fault(&yaml.Node{Line: line}, "", NoBreakSpaceText)
+	if line, problem := Mistyped(r.text); line > 0 {
+		r.fault(&yaml.Node{Line: line}, "", "%s", problem)
 		return
 	}
 	node, err := parseYAML(r.text)

@@ -5,6 +5,8 @@ import (
 	"encoding/binary"
 	"errors"
 	"regexp"
+	"slices"
+	"strings"
 	"unicode/utf16"
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
@@ -29,28 +31,34 @@ func Text(data []byte) []byte {
 	return bytes.ReplaceAll(bytes.ReplaceAll(data, []byte("\r\n"), []byte("\n")), []byte("\r"), []byte("\n"))
 }
 
-// NoBreakSpaceText is the message for the result of NoBreakSpace.
-const NoBreakSpaceText = "a no-break space (U+00A0), which YAML doesn't read as a space: replace it"
-
 var structuralSpace = regexp.MustCompile(`^[ -]*(\x{a0}|"?[\w./-]+"?(\x{a0}+:|:\x{a0})|(kind|apiVersion): +[\w./]*\x{a0})`)
 
-// NoBreakSpace returns the first line of YAML at which a no-break space stands for indentation
-// or follows a key, or 0. Such text is often copied from a web page.
-func NoBreakSpace(text []byte) (line int) {
-	if !bytes.Contains(text, []byte("\u00a0")) {
-		return 0
+// Mistyped finds a mistake that the YAML parser accepts or describes badly, as in text that was
+// copied from a web page. line is 0 if there is none.
+func Mistyped(text []byte) (line int, problem string) {
+	if !slices.ContainsFunc([]string{"\u00a0", "```", "\n\t", "// "}, func(s string) bool { return bytes.Contains(text, []byte(s)) }) {
+		return 0, ""
 	}
-	keys := map[int]bool{} // lines that aren't part of a longer value
+	plain := map[int]bool{} // lines that aren't part of a longer value
 	root, err := parseYAML(text)
 	if root != nil {
-		markPlainLines(root, keys)
+		markPlainLines(root, plain)
 	}
+	broken := err != nil && !errors.Is(err, errSeveralDocuments)
 	for one := range bytes.Lines(text) {
-		if line++; structuralSpace.Match(one) && (keys[line] || err != nil && !errors.Is(err, errSeveralDocuments)) {
-			return line
+		switch line++; {
+		case structuralSpace.Match(one) && (plain[line] || broken):
+			return line, "a no-break space (U+00A0), which YAML doesn't read as a space: replace it"
+		case !broken:
+		case bytes.HasPrefix(one, []byte("```")):
+			return line, "a code fence of Markdown: remove the line"
+		case one[0] == '\t' && strings.Contains(err.Error(), "character"):
+			return line, "a tab where indentation is wanted; YAML indents with spaces only"
+		case bytes.HasPrefix(one, []byte("//")):
+			return line, "a comment with //, which neither JSON nor YAML has"
 		}
 	}
-	return 0
+	return 0, ""
 }
 
 func markPlainLines(n *yaml.Node, lines map[int]bool) {

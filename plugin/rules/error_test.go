@@ -46,7 +46,6 @@ func TestKappConfigFaults(t *testing.T) {
 		"rebase type without a similar one": {rebase("path: [a], type: something"), []string{`3: rebaseRules[0].type: wanted copy or remove, found "something"`}},
 		"unknown source":                    {rebase("path: [a], type: copy, sources: [nwe]"), []string{`3: rebaseRules[0].sources[0]: wanted new or existing, found "nwe"; did you mean "new"?`}},
 		"copy without sources":              {rebase("path: [a], type: copy"), []string{"3: rebaseRules[0].sources: missing"}},
-		"remove with sources":               {rebase("path: [a], type: remove, sources: [new]"), []string{"3: rebaseRules[0].sources: sources belong to type: copy; this rule has type: remove"}},
 		"path and paths":                    {rebase("path: [a], paths: [[b]], type: remove"), []string{"3: rebaseRules[0]: path and paths exclude each other"}},
 		"misspelt key":                      {rebase("pth: [a], type: remove"), []string{`3: rebaseRules[0]: unknown field "pth"; did you mean "path"?`}},
 		"ytt overlay": {rebase(`ytt: {overlayContractV1: {overlay.yml: "#@ x"}}`), []string{

@@ -10,6 +10,7 @@ import (
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
 )
 
@@ -54,6 +55,10 @@ func (r *reader) result() (Config, error) {
 
 // documents reads all documents that aren't empty. It reports an error if there are none.
 func (r *reader) documents(data []byte) {
+	if line, problem := object.Mistyped(data); line > 0 {
+		r.FoundAt(line, "", "%s", problem)
+		return
+	}
 	documents := yaml.NewDecoder(bytes.NewReader(data))
 	for count := 0; ; {
 		root, err := strictyaml.NextDocument(documents)

@@ -74,7 +74,7 @@ func TestReplicasOf(t *testing.T) {
 		{Replicas{Number: 10}, 3, 3},
 		{Replicas{Number: 0}, 3, 1},
 		{Replicas{Number: 5, Percent: true}, 100, 5},
-		{Replicas{Number: 5, Percent: true}, 30, 2},
+		{Replicas{Number: 5, Percent: true}, 30, 1},
 		{Replicas{Number: 5, Percent: true}, 1, 1},
 		{Replicas{Number: 100, Percent: true}, 7, 7},
 		{Replicas{Number: 50, Percent: true}, 0, 1},

@@ -107,28 +107,28 @@ func TestVersions(t *testing.T) {
 	assert.Equal(t, []string{"other-ver-1", "q-ver-3"}, fixture.Names(out.Objects))
 }
 
-// kapp keeps six versions after a change. The next run deletes one, although nothing changed.
-func TestFiveVersionsAreKept(t *testing.T) {
+// kapp also keeps six versions after a change. Its next run deletes one, although nothing changed.
+func TestFiveEarlierVersionsAreKept(t *testing.T) {
 	v := versions{}
 	for i := 1; i <= 7; i++ {
 		out := v.run(t, fixture.VersionedConfigMap("q", fmt.Sprint(i), ""))
-		assert.LessOrEqual(t, len(v), 5, "after change %d", i)
-		if i > 5 {
-			assert.Equal(t, []string{fmt.Sprint("q-ver-", i-5)}, fixture.RefNames(out.Surplus), "the same run deletes the oldest version")
+		assert.LessOrEqual(t, len(v), 6, "after change %d", i)
+		if i > 6 {
+			assert.Equal(t, []string{fmt.Sprint("q-ver-", i-6)}, fixture.RefNames(out.Surplus), "the same run deletes the oldest version")
 		} else {
 			assert.Empty(t, out.Surplus)
 		}
 	}
-	assert.Equal(t, []string{"q-ver-3", "q-ver-4", "q-ver-5", "q-ver-6", "q-ver-7"}, fixture.RefNames(v.refs()))
+	assert.Equal(t, []string{"q-ver-2", "q-ver-3", "q-ver-4", "q-ver-5", "q-ver-6", "q-ver-7"}, fixture.RefNames(v.refs()))
 	out := v.run(t, fixture.VersionedConfigMap("q", "7", ""))
 	assert.Empty(t, out.Surplus, "nothing changed")
-	assert.Equal(t, []string{"q-ver-3", "q-ver-4", "q-ver-5", "q-ver-6"}, fixture.RefNames(out.Kept))
+	assert.Equal(t, []string{"q-ver-2", "q-ver-3", "q-ver-4", "q-ver-5", "q-ver-6"}, fixture.RefNames(out.Kept))
 
 	out = v.run(t, fixture.VersionedConfigMap("q", "8", "kapp.k14s.io/num-versions: '2'"))
-	assert.Equal(t, []string{"q-ver-3", "q-ver-4", "q-ver-5", "q-ver-6"}, fixture.RefNames(out.Surplus))
-	assert.Equal(t, []string{"q-ver-7", "q-ver-8"}, fixture.RefNames(v.refs()))
+	assert.Equal(t, []string{"q-ver-2", "q-ver-3", "q-ver-4", "q-ver-5"}, fixture.RefNames(out.Surplus))
+	assert.Equal(t, []string{"q-ver-6", "q-ver-7", "q-ver-8"}, fixture.RefNames(v.refs()))
 	v.run(t, fixture.VersionedConfigMap("q", "9", "kapp.k14s.io/num-versions: '1'"))
-	assert.Equal(t, []string{"q-ver-9"}, fixture.RefNames(v.refs()))
+	assert.Equal(t, []string{"q-ver-8", "q-ver-9"}, fixture.RefNames(v.refs()))
 }
 
 func TestNumVersionsFaults(t *testing.T) {

@@ -161,6 +161,7 @@ func (h *Host) newBuilder(l *Loaded, o BuildOptions) (build.Builder, error) {
 		declared, b.States = l.File.Tazuna.Spec.Providers, l.File.States
 	}
 	b.Providers = secretsource.NewProviders(declared, secretsource.RunCommand)
+	b.Providers.Warn = func(text string) { h.warn("%s", text) }
 	var err error
 	if b.Registry, err = h.Registries(l.source.Offline, l.source.NoCache); err != nil {
 		return b, err

@@ -47,7 +47,7 @@ var mayImport = map[string][]string{
 	// A run from files to record. The packages below it don't depend on it.
 	"plugin/run": {
 		"plugin/object", "plugin/strictyaml", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state",
-		"plugin/plan", "plugin/apply", "plugin/inventory", "plugin/trace", "plugin/cause",
+		"plugin/plan", "plugin/apply", "plugin/inventory", "plugin/trace", "plugin/cause", "plugin/fields",
 	},
 	"plugin/run/unchanged": {},
 	"plugin/run/filetest":  {"plugin/cluster", "plugin/config", "plugin/expression"},

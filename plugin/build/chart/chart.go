@@ -176,8 +176,8 @@ func (c *Chart) Digest(values map[string]any) (string, error) {
 // stay text.
 func ReadValues(data []byte, file string) (map[string]any, error) {
 	data = object.Text(data)
-	if line := object.NoBreakSpace(data); line > 0 {
-		return nil, fmt.Errorf("read values %s:%d: %s", file, line, object.NoBreakSpaceText)
+	if line, problem := object.Mistyped(data); line > 0 {
+		return nil, fmt.Errorf("read values %s:%d: %s", file, line, problem)
 	}
 	data, err := quoteKeys(data, file)
 	if err != nil {

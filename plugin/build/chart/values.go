@@ -27,7 +27,7 @@ func misplaced(c *helm.Chart, given map[string]any, prefix string) []object.Find
 	var findings []object.Finding
 	for _, name := range subNames(c) {
 		value, present := all[name]
-		if !present {
+		if _, own := c.Values[name]; !present || value == nil && own { // Helm drops such a null
 			continue
 		}
 		sub, isMap := value.(map[string]any)

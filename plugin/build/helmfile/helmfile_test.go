@@ -135,7 +135,7 @@ func TestSource(t *testing.T) {
 		"./local":         {Path: "hf/local"},
 		"../up":           {Path: "up"},
 		"/abs":            {Path: "/abs"},
-		"unknown/chart":   {Path: "hf/unknown/chart"},
+		"unknown/chart":   {Name: "unknown/chart", Version: "1"},
 		"web/app":         {Name: "app", Version: "1", Repository: "https://charts.example.com", Username: "me", Password: "p"},
 		"reg/app":         {Name: "oci://registry.example.com/charts/app", Version: "1"},
 		"oci://a.b/c/app": {Name: "oci://a.b/c/app", Version: "1"},
@@ -177,7 +177,7 @@ f: {from: op, op: {key: id, vault: v, item: i, field: f}}
 
 	for text, want := range map[string]string{
 		"a: {}":                   "t.yaml:1: vars.a.from: missing",
-		"a: {from: vault}":        `vars.a.from: wanted env, op, static; found "vault"`,
+		"a: {from: vault}":        `vars.a.from: wanted env, op, static, tfstate; found "vault"`,
 		"a: {from: env}":          "vars.a.env: missing",
 		"a: {from: env, env: ''}": "vars.a.env: missing",
 		"a: {from: static}":       "wanted exactly one of static, staticSlice and staticMap, found 0",

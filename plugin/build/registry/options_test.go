@@ -15,7 +15,7 @@ func TestFromEnvironment(t *testing.T) {
 		err   string
 	}{
 		"nothing": {
-			want: Options{CredentialFiles: []string{"/home/me/.docker/config.json", "/home/me/.config/helm/registry/config.json"}},
+			want: Options{CredentialFiles: []string{"/home/me/.docker/config.json", "/home/me/.config/containers/auth.json", "/home/me/.config/helm/registry/config.json"}, HelmRepositories: "/home/me/.config/helm/repositories.yaml"},
 		},
 		"everything": {
 			env: map[string]string{
@@ -25,15 +25,16 @@ func TestFromEnvironment(t *testing.T) {
 			},
 			cache: "/cache",
 			want: Options{
-				Credentials:     Credentials{Host: "ghcr.io", Username: "me", Password: "secret", Token: "token"},
-				CAFile:          "/ca.pem",
-				CredentialFiles: []string{"/auth.json", "/docker/config.json", "/run/me/containers/auth.json", "/helm.json"},
-				CacheDir:        "/cache/kubectl-tazuna/registry",
+				Credentials:      Credentials{Host: "ghcr.io", Username: "me", Password: "secret", Token: "token"},
+				CAFile:           "/ca.pem",
+				CredentialFiles:  []string{"/auth.json", "/docker/config.json", "/run/me/containers/auth.json", "/config/containers/auth.json", "/home/me/.config/containers/auth.json", "/helm.json"},
+				HelmRepositories: "/config/helm/repositories.yaml",
+				CacheDir:         "/cache/kubectl-tazuna/registry",
 			},
 		},
 		"another place for configurations": {
 			env:  map[string]string{"XDG_CONFIG_HOME": "/config"},
-			want: Options{CredentialFiles: []string{"/home/me/.docker/config.json", "/config/helm/registry/config.json"}},
+			want: Options{CredentialFiles: []string{"/home/me/.docker/config.json", "/config/containers/auth.json", "/home/me/.config/containers/auth.json", "/config/helm/registry/config.json"}, HelmRepositories: "/config/helm/repositories.yaml"},
 		},
 		"credentials for whom": {
 			env: map[string]string{PasswordVariable: "secret"},

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -34,7 +35,10 @@ func (e envFile) Fetch(ctx context.Context, _ Source) (Fields, error) {
 		return Fields{}, err
 	}
 	values, err := ParseEnvFile(data, e.path)
-	fields := Fields{Values: values}
+	fields := Fields{Values: values, Doubtful: map[string]string{}}
+	for _, m := range trailingComment.FindAllStringSubmatch(string(data), -1) {
+		fields.Doubtful[m[1]] = fmt.Sprintf("%s: the text after # is part of the value of %s: move the comment to its own line, or quote the value", e.path, m[1])
+	}
 	for name := range values {
 		if !object.SoundsSecret(name) && !slices.Contains(encrypted, values[name]) {
 			fields.Open = append(fields.Open, name)
@@ -42,6 +46,8 @@ func (e envFile) Fetch(ctx context.Context, _ Source) (Fields, error) {
 	}
 	return fields, err
 }
+
+var trailingComment = regexp.MustCompile(`(?m)^ *([\w.-]+) *=.* #[^"'\n]*$`)
 
 // ParseEnvFile parses KEY=VALUE lines. It ignores blanks around key and value, empty
 // lines, and lines that begin with '#'. It removes one pair of quotes around the value.

@@ -26,12 +26,16 @@ type Fields struct {
 	// Open lists fields whose values the provider doesn't conceal, such as a region or
 	// a user name. These values aren't masked outside of generated Secrets.
 	Open []string
+	// Doubtful maps fields to a warning about their value.
+	Doubtful map[string]string
 }
 
 // Providers holds the providers by name.
 type Providers struct {
 	named map[string]Provider
 	op    *onePassword
+	// Warn receives warnings about values. It may be nil.
+	Warn func(text string)
 }
 
 // NewProviders creates the declared providers and the default provider. run starts
@@ -107,6 +111,9 @@ func (p *Providers) Resolve(ctx context.Context, s *Secret) (values Values, conc
 			return nil, nil, err
 		}
 		for _, item := range source.Items {
+			if text := fields.Doubtful[item.Field]; text != "" && p.Warn != nil {
+				p.Warn(text)
+			}
 			if !slices.Contains(fields.Open, item.Field) || object.SoundsSecret(item.MapTo) {
 				concealed = append(concealed, fields.Values[item.Field])
 			}

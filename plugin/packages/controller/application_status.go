@@ -44,7 +44,7 @@ func (r *applications) writeStatus(ctx context.Context, app *api.Application) er
 		return fmt.Errorf("write the status of Application %s/%s: %w", app.Namespace, app.Name, err)
 	}
 	if before := base.Status.Summary; before == nil || before.State != verdict.Summary.State {
-		r.log.Info("the application has another state", "application", api.InstanceName(app.Namespace, app.Name),
+		r.log.Info("status changed", "application", api.InstanceName(app.Namespace, app.Name),
 			"state", verdict.Summary.State, "message", verdict.Summary.Message)
 	}
 	return nil

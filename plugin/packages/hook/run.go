@@ -83,6 +83,8 @@ type Result struct {
 	Took           time.Duration
 	// Secrets are all secrets that the hook received or wrote, as bodies for object.Scrub.
 	Secrets []map[string]any
+	// Dir was the directory with the files of the run.
+	Dir string
 
 	told *contexts
 }
@@ -114,7 +116,7 @@ func (r *Runner) Run(ctx context.Context, q Request) (result Result, err error) 
 
 	secrets := q.secrets(told, got)
 	q.emit(lines, secrets, false)
-	result.Took, result.Secrets, result.told = ran.Took, secrets, told
+	result.Took, result.Secrets, result.Dir, result.told = ran.Took, secrets, f.dir, told
 	result.Stdout = object.Scrub(string(ran.Stdout.Bytes()), secrets...)
 	result.Stderr = object.Scrub(string(ran.Stderr.Bytes()), secrets...)
 	var exit *process.ExitError

@@ -27,7 +27,7 @@ const imageRepository = "ghcr.io/kubectl-tazuna/kubectl-tazuna"
 
 // DefaultImage returns the image of a release, or "" if the version isn't a release.
 func DefaultImage(version string) string {
-	if !bundle.IsVersion(version) {
+	if !bundle.IsVersion(version) || strings.Count(version, "-") > 1 { // a commit has no image
 		return ""
 	}
 	return imageRepository + ":" + version

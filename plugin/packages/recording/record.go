@@ -32,7 +32,7 @@ type Run struct {
 func (r Run) Record() report.RecordedRun {
 	scrub := object.DefaultMasker().Scrubber(r.Result.Secrets...)
 	mask := func(values map[string]any) map[string]any { return object.MapTexts(r.Schemas.Mask(values), scrub) }
-	result := report.RunResult{ExitCode: exitCode(r.Err), Stdout: tail(r.Result.Stdout), Stderr: tail(r.Result.Stderr)}
+	result := report.RunResult{ExitCode: exitCode(r.Err), Stdout: r.tail(r.Result.Stdout), Stderr: r.tail(r.Result.Stderr)}
 	var failed *hook.Error
 	if errors.As(r.Err, &failed) {
 		result.Error = scrub(failed.Err.Error())
@@ -106,12 +106,12 @@ func exitCode(err error) int {
 	return 0
 }
 
-// tail returns the last lines of masked output.
-func tail(text string) []string {
+// tail returns the last lines of masked output, without the directory that differs in each run.
+func (r Run) tail(text string) []string {
 	if text = strings.TrimRight(text, "\n"); text == "" {
 		return nil
 	}
-	if len(text) > mostOutput {
+	if text = strings.ReplaceAll(text, r.Result.Dir+"/", ""); len(text) > mostOutput {
 		text = "(earlier output is omitted)\n" + strings.ToValidUTF8(text[len(text)-mostOutput:], "")
 	}
 	return strings.Split(text, "\n")

@@ -44,6 +44,10 @@ func (r *Runtime) observed(ctx context.Context, a *app, loaded *instance.Instanc
 	if early {
 		r.Lines.Scrub(a.name, doing.Since, object.DefaultMasker().Scrubber(ran.Result.Secrets...))
 	}
+	if err != nil && ctx.Err() != nil {
+		r.note(a, "hook %s was stopped: %v", id, context.Cause(ctx))
+		return ran, err
+	}
 	ran.Record.Began, ran.Record.Version = doing.Since.UTC().Truncate(time.Second), loaded.Definition().Version
 	number, lost := r.recorded.Add(a.name, ran.Record)
 	if lost != nil {

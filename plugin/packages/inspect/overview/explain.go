@@ -33,6 +33,9 @@ type step struct {
 	next string
 }
 
+// eventHooks is the condition of a step that only appears while such a hook fails.
+const eventHooks status.Type = "EventHooks"
+
 // Advice that several steps share.
 const (
 	hookFailed   = `Fix the cause that the hook reports. "PROGRAM packages hooks replay NAME --bundle DIR" repeats the run on this machine.`
@@ -50,6 +53,7 @@ func steps() []step {
 		{"Configuration", status.Configured, "Configure", `Correct spec.settings: "kubectl edit OBJECT".`},
 		{"Hook initialization", status.HooksProcessed, "Enable", hookFailed},
 		{"Apply", status.ManifestsApplied, "Run", "Look at the named objects, their Pods and events; \"PROGRAM packages render NAME\" shows what is applied."},
+		{"Events and schedules", eventHooks, "", hookFailed},
 		{"Workloads", status.Scaled, "", "Look at the Pods of the Deployments and StatefulSets that are named: \"PROGRAM packages logs NAME --workloads\" shows what they write."},
 		{"Readiness", status.IsReady, "", `Fix the cause that the readiness hook reports. "PROGRAM packages hooks runs NAME" lists its runs.`},
 	}
@@ -108,8 +112,8 @@ func explain(o *report.Overview) *report.Explanation {
 	o = staged(o)
 	stood := step{}
 	for _, s := range steps() {
-		if _, known := find(o.Conditions, string(s.condition)); s.condition == status.IsReady && !known {
-			continue // the package has no readiness hook
+		if _, known := find(o.Conditions, string(s.condition)); (s.condition == status.IsReady || s.condition == eventHooks) && !known {
+			continue // these steps are optional
 		}
 		state := stateOf(o, s, e.Stands != "")
 		e.Steps = append(e.Steps, report.Step{Name: s.name, State: state})
@@ -131,19 +135,23 @@ func explain(o *report.Overview) *report.Explanation {
 // an apply belong to the step Apply.
 func staged(o *report.Overview) *report.Overview {
 	failed, _ := find(o.Conditions, string(status.HooksProcessed))
-	if t := head(o, step{task: "Run"}); t.Running != nil && t.Running.Hook != "" && t.Error == "" {
+	to := status.ManifestsApplied
+	switch t := head(o, step{task: "Run"}); {
+	case t.Running != nil && t.Running.Hook != "" && t.Error == "":
 		failed = report.Condition{Status: "Unknown"}
-	} else if failed.Status != "False" || failed.Reason != status.ReasonHookFailed {
+	case failed.Reason == status.ReasonEventHookFailed:
+		to = eventHooks
+	case failed.Status != "False" || failed.Reason != status.ReasonHookFailed:
 		return o
 	}
 	moved := *o
 	moved.Conditions = []report.Condition{{Type: string(status.HooksProcessed), Status: "True"}}
 	for _, c := range o.Conditions {
-		if c.Type != string(status.HooksProcessed) && c.Type != string(status.ManifestsApplied) {
+		if c.Type != string(status.HooksProcessed) && c.Type != string(to) {
 			moved.Conditions = append(moved.Conditions, c)
 		}
 	}
-	failed.Type = string(status.ManifestsApplied)
+	failed.Type = string(to)
 	moved.Conditions = append(moved.Conditions, failed)
 	return &moved
 }

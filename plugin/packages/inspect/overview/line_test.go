@@ -28,3 +28,14 @@ func TestLastEventOfAnAwaitedObjectMayBeNormal(t *testing.T) {
 	}}
 	assert.Equal(t, "\n  last event (2): PersistentVolumeClaim/data: FailedBinding: no volumes", lastEvents(o, []string{"PersistentVolumeClaim data"}))
 }
+
+func TestFailedEventHookHasItsOwnStep(t *testing.T) {
+	o := &report.Overview{Conditions: []report.Condition{{Type: "HooksProcessed", Status: "False", Reason: "EventHookFailed", Message: "exit code 1"}}}
+	for _, s := range steps() {
+		if s.condition != eventHooks {
+			o.Conditions = append(o.Conditions, report.Condition{Type: string(s.condition), Status: "True"})
+		}
+	}
+	e := Explain(o, "tazuna")
+	assert.Equal(t, []string{"Events and schedules", "exit code 1"}, []string{e.Stands, e.Why})
+}

@@ -21,6 +21,7 @@ afterHelm*) patch /internal/applied 1 && patch /internal/token '"made-by-the-hoo
 *flood) yes 'a line of the flood that has fifty bytes in total' | head -c 100000000 && echo the end ;;
 *fail)
 	echo "login with $(field password "$VALUES_PATH") and $(field filterResult "$BINDING_CONTEXT_PATH" | base64 -d)"
+	echo "see $VALUES_PATH"
 	exit 3
 	;;
 esac
