@@ -22,7 +22,7 @@ type attempt struct {
 	step    step
 	tries   int // number of attempts, this one included
 	session Session
-	// work is the context of its reads, and requests that of its writes.
+	// work is the context for reads. requests is the context for writes.
 	work, requests context.Context
 }
 
@@ -45,7 +45,7 @@ const (
 // report is the result of an attempt, for the loop.
 type report struct {
 	done    done
-	planned *plan.Object // as it was sent; may have been planned again
+	planned *plan.Object // the plan that was sent, which may be newer than the original
 	step    step         // the next step
 	answer  *unstructured.Unstructured
 	err     error
@@ -157,7 +157,7 @@ func (r *run) handleUnchanged(n *node) {
 		return
 	}
 	if o.Strategy.Noop || o.Finished {
-		n.ready = true // its state doesn't matter
+		n.ready = true // the object's state doesn't matter
 		r.setOutcome(n, OutcomeUnchanged, explanation{})
 		return
 	}

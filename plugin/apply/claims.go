@@ -20,7 +20,7 @@ const classAgain = 5 * time.Second
 // may create it.
 type claims struct {
 	run *run
-	// atFirstUse tells for each class that was read whether it waits for the first Pod.
+	// atFirstUse maps each class that was read to whether it waits for the first Pod.
 	atFirstUse map[string]bool
 	waiting    map[string]map[*node]bool
 }
@@ -29,7 +29,7 @@ func newClaims(r *run) *claims {
 	return &claims{run: r, atFirstUse: map[string]bool{}, waiting: map[string]map[*node]bool{}}
 }
 
-// add takes an object that the run waits for. Anything but a claim with a class is ignored.
+// add registers a pending object. It ignores everything except claims with a storage class.
 func (c *claims) add(n *node) {
 	class := classOf(n)
 	if class == "" || n.step == stepGone || c.waiting[class][n] {
@@ -54,7 +54,7 @@ func classOf(n *node) string {
 	return class
 }
 
-// ask reads a class outside the loop. If that fails for good, the run waits for the claims.
+// ask reads a class outside the loop. After any error other than not found, the run waits for the claims.
 func (c *claims) ask(class string) {
 	r := c.run
 	go func() {

@@ -39,7 +39,7 @@ type Lock interface {
 	Hold(ctx context.Context) error
 }
 
-// Session writes the record of one manifest during a run; *state.Session does.
+// Session writes the record of one manifest during a run. *state.Session implements it.
 type Session interface {
 	Lock
 	// WriteAhead records that these objects will be written.

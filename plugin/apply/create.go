@@ -14,9 +14,9 @@ import (
 // creates an object, so an apply with this one can only create.
 const noVersion = "1"
 
-// create applies a new object. All manifests have one field manager, and so have all applications.
-// The server would thus see no conflict if another one has created the object since the plan.
-// create returns a conflict then. An object without such an owner is merged, as by any apply.
+// create applies a new object. It returns a conflict if another manifest or application has created
+// the object since the plan. The server can't detect that case, because all manifests share one
+// field manager, as do all applications. An existing object without such an owner is merged.
 func (a attempt) create(o *plan.Object, options cluster.ApplyOptions) (*unstructured.Unstructured, error) {
 	answer, err := a.exec.Client.Apply(a.requests, o.Mapping, withPreconditions(o.Send, "", noVersion), options)
 	switch {

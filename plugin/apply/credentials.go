@@ -6,8 +6,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 )
 
-// watchCredentials ends all waits once the server refuses the credentials. An open watch outlives
-// them, so only the renewal of a lock notices it.
+// watchCredentials ends all waits once the server refuses the credentials. An open watch keeps
+// working, so only a lock renewal detects the refusal.
 func (r *run) watchCredentials() {
 	if len(r.exec.Sessions) == 0 {
 		return

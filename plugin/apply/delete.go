@@ -21,11 +21,11 @@ import (
 // that only the uid is required, since some objects change all the time.
 const maxDeletes = 5
 
-// deleteObject deletes one object, for good or as the first half of a replacement.
+// deleteObject deletes one object, permanently or as the first half of a replacement.
 //
-// The request carries the uid and the version that the guards have seen. If the object has
-// changed since, the guards look at it again before the next request. Before each request the
-// other records are asked. So nothing is deleted that belongs to another user by now.
+// The request carries the uid and the version that the guards have seen. If the object has changed
+// since, the guards check it again. The other records are checked before each request. These checks
+// protect an object that has a new owner.
 func (a attempt) deleteObject() report {
 	rep := report{planned: a.planned, step: a.step}
 	if !a.planned.MappingKnown {
@@ -54,8 +54,8 @@ func (a attempt) deleteObject() report {
 	}
 }
 
-// mustKeep asks the other records about an object that is to be deleted for good. It fills in
-// rep if the attempt is over.
+// mustKeep checks the other records before a permanent deletion. It fills in rep if the attempt is
+// over.
 func (a attempt) mustKeep(rep *report, read time.Time) bool {
 	if a.planned.Op != plan.OpDelete {
 		return false
@@ -134,7 +134,7 @@ func (a attempt) mayDeleteAgain(rep *report, live *unstructured.Unstructured, tr
 	}
 }
 
-// afterDeletion goes on after the object was deleted: a replacement creates the new one.
+// afterDeletion continues after the object was deleted. A replacement then creates the new object.
 func (a attempt) afterDeletion(rep report) report {
 	rep.done = doneGone
 	if a.planned.Op != plan.OpReplace {
@@ -176,7 +176,7 @@ func (r *run) missing(ctx context.Context, o *plan.Object, err error) bool {
 	}
 }
 
-// retryUnserved handles a 404 for a kind that is served: it is tried again later.
+// retryUnserved requests a retry after a 404 for a kind that discovery still lists.
 func (a attempt) retryUnserved(rep report, err error) report {
 	rep.err, rep.done = err, doneFailed
 	if a.tries < maxHiccups {

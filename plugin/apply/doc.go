@@ -31,15 +31,15 @@
 //     resourceVersion that the plan has seen. If they are out of date, the object is planned
 //     again, and only the same change is written.
 //   - A create never overwrites fields of other managers. An update does so only if the plan
-//     says so.
+//     requires it.
 //   - An object that fails or is refused stops only the objects that depend on it by a hard edge.
 //   - Deletions start after every write and every wait has succeeded. They require the uid, and
 //     the version that the guards have seen.
 //   - No write starts before the write-ahead was saved, after the context has ended, or while the
 //     lock of the manifest may be lost.
-//   - The records are saved however the run ends. If that fails, the result says so, and the next
+//   - The records are saved however the run ends. If that fails, the result reports it, and the next
 //     run continues from the write-ahead. An interrupt shortens the save.
-//   - If a run ends while it waits for an object, the record says so. The next run continues to
+//   - If a run ends while it waits for an object, the record marks it. The next run continues to
 //     wait, and fails if the object does, even if it has nothing to write.
 //   - An object that is ready according to the server's answer costs no further request.
 //   - Nothing is printed. Texts in events and results contain no secret values.

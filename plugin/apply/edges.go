@@ -27,8 +27,8 @@ func (r *run) openEdges(n *node, need order.Need) {
 	}
 }
 
-// openLooseEdges starts the dependants of a node that can't be written yet, unless they need it. One
-// of them may be what the node waits for, such as the server of a webhook.
+// openLooseEdges starts the dependants of a node that can't be written yet, unless they need it. The
+// write may need one of the dependants, such as a webhook server.
 func (r *run) openLooseEdges(n *node) {
 	for i := range n.dependants {
 		d := &n.dependants[i]
@@ -39,8 +39,8 @@ func (r *run) openLooseEdges(n *node) {
 	}
 }
 
-// endEdges handles the remaining edges of a node that failed or won't become ready. Dependants
-// behind a hard edge are skipped, and those behind a soft edge start all the same.
+// endEdges handles the remaining edges of a node that failed or won't become ready. It skips
+// dependants with a hard edge and starts dependants with a soft edge.
 func (r *run) endEdges(n *node) {
 	for i := range n.dependants {
 		d := &n.dependants[i]
@@ -56,8 +56,8 @@ func (r *run) endEdges(n *node) {
 	}
 }
 
-// dependencyReason explains why a dependant is skipped. It names the object that failed, also
-// if there is a group between the two.
+// dependencyReason explains why a dependant is skipped. It names the object that failed, even if
+// there is a group between the two.
 func dependencyReason(n *node, d *dependant) *explanation {
 	if n.planned == nil {
 		return n.blocked

@@ -66,7 +66,7 @@ type Event struct {
 	Verdict Verdict
 }
 
-// Ref names the object that the event is about; zero for an event about a manifest or the run.
+// Ref names the object of the event. It is zero for an event about a manifest or the run.
 func (e Event) Ref() object.Ref {
 	return object.Ref{Group: e.Group, Kind: e.Kind, Namespace: e.Namespace, Name: e.Name}
 }

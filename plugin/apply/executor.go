@@ -24,7 +24,7 @@ type Executor struct {
 	// Window, if set, returns a further limit before each start. cluster.Limiter.Window lowers
 	// it while the server is busy.
 	Window func() int
-	// Clock is the real one if nil.
+	// Clock defaults to the real clock.
 	Clock clock.Clock
 	// Events receives every event, one at a time, in the goroutine that calls Run. It may be
 	// nil. A slow receiver slows down the run.
@@ -38,12 +38,12 @@ type Executor struct {
 	Replan func(ctx context.Context, o *plan.Object) (*plan.Object, error)
 	// Hasher hashes secret values in the bodies that are recorded.
 	Hasher object.Hasher
-	// Holders is asked before each deletion. If it is nil, no other record is asked.
+	// Holders is called before deletions. If it is nil, the run doesn't check other records.
 	Holders Holders
 	// Proof returns the proof that a live object is unchanged, which is recorded with it. See
 	// plan.Planner.Proof. It may be nil.
 	Proof func(o *plan.Object, live map[string]any) string
-	// Masker hides secret values in texts; nil is the default one.
+	// Masker hides secret values in texts. If it is nil, the run uses the default masker.
 	Masker *object.Masker
 	// Logs reads logs of failed Pods. It may be nil.
 	Logs LogReader
@@ -59,7 +59,7 @@ type Executor struct {
 // finishes the requests in flight and saves the records.
 //
 // The error is about the run itself, such as an *UnsavedError for each record that couldn't be
-// written. The Result has the outcome of every object, also if there is an error.
+// written. The Result has the outcome of every object, even if there is an error.
 func (e *Executor) Run(ctx context.Context, p *plan.Plan, g order.Graph) (Result, error) {
 	r := newRun(e, p, g)
 	r.send(Event{Type: EventBegan})

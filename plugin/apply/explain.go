@@ -4,8 +4,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cause"
 )
 
-// maxExplained limits how many failures are looked into. If everything fails, there is usually one
-// cause.
+// maxExplained limits how many failures the run investigates. If everything fails, there is usually
+// one cause.
 const maxExplained = 20
 
 // explain looks up conditions, events and logs about a failure, then fails the object with

@@ -55,7 +55,7 @@ func (r *run) startGate(n *node) {
 func (r *run) relay(n *node, e Event) {
 	switch e.Type {
 	case EventBegan, EventEnded, EventProgress, EventSaved:
-		return // about the work of the gate as a whole
+		return // these events describe the gate, not an object
 	case EventStarted, EventApplied, EventWaiting, EventRetrying:
 		n.gated = &e
 	case EventWarning:

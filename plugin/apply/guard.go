@@ -7,9 +7,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 )
 
-// guards decide about the deletions of a run. They are made before the first deletion, when
-// every other object has its outcome. They don't change afterwards, since attempts use them
-// concurrently.
+// guards decide about the deletions of a run. They are built before the first deletion, when every
+// other object has its outcome. They don't change afterwards, since attempts use them concurrently.
 type guards struct{ filters []prune.Filter }
 
 func (g *guards) ask(c prune.Candidate) *prune.Kept { return prune.First(g.filters, c) }
@@ -34,7 +33,7 @@ func (r *run) candidate(o *plan.Object) prune.Candidate {
 	return c
 }
 
-// makeGuards adds the guards that depend on this run to those of the policy.
+// makeGuards adds the guards that depend on this run to the policy's guards.
 func (r *run) makeGuards() *guards {
 	filters := append([]prune.Filter{prune.Wanted{UIDs: r.uids}}, r.exec.Policy.Guards...)
 	deletions := 0
@@ -65,8 +64,8 @@ func (r *run) ignores(n *node) bool {
 	return r.exec.Policy.IgnoreUnchanged && !r.requiresReady(n) && n.outcome == OutcomeUnchanged
 }
 
-// incomplete names the first object that failed or isn't ready; empty if there is none. Then
-// nothing may be deleted.
+// incomplete names the first object that failed or isn't ready. Such an object blocks all
+// deletions. The result is empty if no object blocks them.
 func (r *run) incomplete() string {
 	for _, n := range r.nodes {
 		if n.planned == nil || n.planned.Leaves() {

@@ -17,11 +17,11 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// Holders reads which manifests outside the run list objects in their records now. An object
-// that isn't in the map is in no other record.
+// Holders maps objects to the manifests outside the run that currently record them. An object that
+// isn't in the map is in no other record.
 type Holders func(ctx context.Context) (map[object.Ref]string, error)
 
-// holdersAge is how long one answer serves further deletions.
+// holdersAge is how long the result of Holders is cached.
 const holdersAge = time.Second
 
 // otherRecords asks the other records right before each deletion: another manifest may have
@@ -38,8 +38,8 @@ type otherRecords struct {
 	err   error
 }
 
-// claim finds the manifest that lists an object. The answer is from after the given time, when the
-// object was read; zero for an object that was read before the run.
+// claim finds the manifest that lists an object. The result is newer than read, the time when the
+// object was read. Pass zero for an object that was read before the run.
 func (o *otherRecords) claim(ctx context.Context, ref object.Ref, read time.Time) (string, error) {
 	if o.ask == nil {
 		return "", nil
@@ -66,7 +66,7 @@ func (a attempt) claimed(read time.Time) (*prune.Kept, error) {
 	return kept, nil
 }
 
-// entryOfRecord finds what a record says of an object.
+// entryOfRecord returns an object's entry in the record of a manifest.
 func (r *run) entryOfRecord(manifest string, ref object.Ref) (state.Entry, bool) {
 	if rec := r.records[manifest]; rec != nil {
 		return rec.Find(ref)

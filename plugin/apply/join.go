@@ -14,7 +14,8 @@ import (
 var errReplan = errors.New("it has to be compared again")
 
 // join confirms an unchanged object that its record lists for the first time. The record names the
-// object by now, so other runs no longer decide to delete it. But they may have done so before.
+// object by now, so other runs no longer decide to delete it. An earlier deletion may still be in
+// flight.
 func (a attempt) join() report {
 	rep := report{planned: a.planned, step: a.step, done: doneUnchanged}
 	for again := 0; ; again++ {

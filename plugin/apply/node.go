@@ -20,8 +20,8 @@ const (
 	phaseRunning                 // an attempt is in flight
 	phasePausing                 // another attempt follows after a pause
 	phaseWaiting                 // the run waits until the object is ready, or deleted
-	phaseExplaining              // it failed, and the cause is being looked up
-	phaseSettled                 // it has its outcome
+	phaseExplaining              // the object failed, and the run is looking up the cause
+	phaseSettled                 // the node has its outcome
 )
 
 // step is the next request for an object.
@@ -32,7 +32,7 @@ const (
 	stepDelete      // a deletion, or the first half of a replacement
 	stepGone        // no request: wait for the end of the deletion
 	stepCreate      // the second half of a replacement
-	stepFind        // read an object that others create
+	stepFind        // read an object that another user or a controller creates
 	stepJoin        // confirm an unchanged object that is new to its record
 )
 
@@ -47,7 +47,7 @@ type node struct {
 
 	phase   phase
 	step    step
-	blocked *explanation // why it can't start; nil if it can
+	blocked *explanation // why the node can't start; nil if it can
 	gated   *Event       // the last event of the object that a gate works on; nil for none
 
 	started, applied time.Time
@@ -59,7 +59,7 @@ type node struct {
 	uid        types.UID
 	version    string
 	latest     *unstructured.Unstructured
-	denials    int // how often the server refused to show it
+	denials    int // how often the server refused to show the object
 	waitReason string
 	podReason  string
 	failure    explanation
@@ -70,7 +70,7 @@ type node struct {
 	outcome Outcome
 	ready   bool
 	written bool
-	unready bool // it failed during the wait
+	unready bool // the object failed during the wait
 	came    bool // see tracker.came
 	// interrupted is set if an interrupt ended the wait.
 	interrupted bool
@@ -132,7 +132,7 @@ func (n *node) name() string {
 	return n.planned.Ref.String()
 }
 
-// good reports whether dependants may start that don't need the object ready.
+// good reports whether the outcome unblocks dependants that don't need the object ready.
 func (o Outcome) good() bool {
 	return o == OutcomeUnchanged || o == OutcomeApplied || o == OutcomeDeleted
 }

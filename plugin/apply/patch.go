@@ -11,10 +11,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
-// patch writes an object that a server-side apply can't write, see plan.Patch. The first
-// request has the new content. The server records the fields that it changes as an update, so
-// a second request corrects the ownership. If the run ends in between, the next one plans
-// what is left.
+// patch writes an object that a server-side apply can't write, see plan.Patch. The first request
+// has the new content. The server records the fields that it changes as an update, so a second
+// request corrects the ownership. If the run ends in between, the next run plans the rest.
 func (a attempt) patch(o *plan.Object) (*unstructured.Unstructured, error) {
 	written, err := a.sendPatch(o, o.Patch.Data)
 	for again := 0; err == nil; again++ {
@@ -29,7 +28,7 @@ func (a attempt) patch(o *plan.Object) (*unstructured.Unstructured, error) {
 		case !apierrors.IsConflict(refused) || again == maxReplans:
 			return nil, &ownershipError{refused}
 		}
-		// A controller was faster.
+		// A controller changed the object between the two requests.
 		written, err = a.exec.Client.Get(a.requests, o.Mapping, o.Ref.Namespace, o.Ref.Name)
 	}
 	return nil, err

@@ -51,8 +51,8 @@ func (r *run) countFailures(n *node, pods []*unstructured.Unstructured) {
 	}
 }
 
-// writtenAt is the time of our last write by the server's clock. Older Pods don't count. It is
-// zero for an object that is new or wasn't written.
+// writtenAt is the time of this tool's last write by the server's clock. Older Pods don't count. It
+// is zero for an object that is new or wasn't written.
 func (r *run) writtenAt(n *node) time.Time {
 	var at time.Time
 	if n.latest == nil || n.planned.Live == nil {

@@ -32,7 +32,7 @@ func newPodWatch(r *run) *podWatch {
 	return &podWatch{run: r, pending: map[*node]labels.Selector{}}
 }
 
-// add takes an object that the run waits for. Objects without Pods are ignored.
+// add registers an object that the run waits for. Objects without Pods are ignored.
 func (p *podWatch) add(n *node) {
 	selector := cause.PodSelector(n.latest)
 	if selector == nil || n.step == stepGone || n.planned.Strategy.NoAssociatedWait {
@@ -89,7 +89,7 @@ func (p *podWatch) list(namespace string, nodes map[*node]labels.Selector) {
 	})
 }
 
-// podsReason describes the worst trouble among the selected Pods.
+// podsReason describes the worst problem among the selected Pods.
 func podsReason(pods []*unstructured.Unstructured, selector labels.Selector) string {
 	pod, t := readiness.WorstPod(matching(pods, selector))
 	if pod == nil {

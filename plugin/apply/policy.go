@@ -21,8 +21,8 @@ type Policy struct {
 	NoWait bool
 	// IgnoreUnchanged starts deletions even if unchanged objects aren't ready.
 	IgnoreUnchanged bool
-	// Answerable waits for every object, also for unchanged ones. An object that doesn't become
-	// ready is a failure of the run, even if it wasn't ready before.
+	// Answerable waits for every object, including unchanged ones. An object that doesn't become ready
+	// is a failure of the run, even if it wasn't ready before.
 	Answerable bool
 	// ObjectTimeout limits the attempts at one object, and then the wait for it; 0 means 15
 	// minutes for each.
@@ -38,9 +38,9 @@ type Policy struct {
 	Propagation metav1.DeletionPropagation
 	// Guards can prevent deletions; see DefaultPolicy for the usual ones.
 	Guards []prune.Filter
-	// MaxPrune refuses all deletions if there are more.
+	// MaxPrune refuses all deletions if their number exceeds the limit.
 	MaxPrune prune.Limit
-	// WaitRules are the user's conditions for readiness. The first that matches an object
+	// WaitRules are the user's conditions for readiness. The first rule that matches an object
 	// decides, before any built-in rule.
 	WaitRules []rules.WaitRule
 	// CollectLogs adds the last log lines of a failed Pod to the failure.
@@ -67,6 +67,6 @@ const (
 	// staleGrace is the time that a controller has to review a changed object. Until then its
 	// status may still show a failure from before the change.
 	staleGrace = 10 * time.Second
-	// maxReplans limits how often an object is planned again because others keep changing it.
+	// maxReplans limits how often an object is planned again because other users or controllers keep changing it.
 	maxReplans = 10
 )

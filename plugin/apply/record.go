@@ -18,8 +18,8 @@ import (
 const (
 	// saveTimeout limits the last save. A webhook may delay each of its writes by 30 seconds.
 	saveTimeout = 3 * time.Minute
-	// interruptedSaveTimeout limits it after an interrupt, since the user waits for the end.
-	// Nothing is lost if it fails: the record names every object before it is written.
+	// interruptedSaveTimeout limits the last save after an interrupt, since the user is waiting. A
+	// failed save loses nothing, because the record names every object before it is written.
 	interruptedSaveTimeout = 10 * time.Second
 )
 
@@ -154,7 +154,7 @@ func notWithin(limit time.Duration) error {
 	return fmt.Errorf("the server did not take it within %s", limit)
 }
 
-// metadata returns what to record about the last sync, and whether this run is one.
+// metadata returns the sync metadata to record, and whether this run counts as a complete sync.
 func (r *run) metadata(manifest string) (state.Metadata, bool) {
 	m, complete := r.exec.Metadata, r.complete(manifest)
 	if r.exec.Undoes != nil {
@@ -232,8 +232,8 @@ func (r *run) entry(o *plan.Object, answer *unstructured.Unstructured) *state.En
 	return r.entryOf(o, answer.Object)
 }
 
-// entryOf makes the record's entry for a live object; nil if the manifest isn't recorded. An
-// entry without a hash counts as an apply whose end isn't known.
+// entryOf makes the record's entry for a live object; nil if the manifest isn't recorded. An entry
+// without a hash counts as an apply with an unknown outcome.
 func (r *run) entryOf(o *plan.Object, live map[string]any) *state.Entry {
 	if r.exec.Sessions[o.Manifest] == nil {
 		return nil

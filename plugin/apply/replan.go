@@ -62,9 +62,9 @@ func (a attempt) replan(rep *report, conflict error) bool {
 	return a.accept(rep, next)
 }
 
-// accept decides whether the new plan of an object may be applied. Only a change that the user
-// has seen is applied, unless --replan allows others. A new replacement never is. It returns
-// true, with rep filled in, if the attempt is over.
+// accept decides whether the new plan of an object may be applied. Only a change that the user has
+// seen is applied, unless --replan allows others. A newly planned replacement is never applied. It
+// returns true, with rep filled in, if the attempt is over.
 func (a attempt) accept(rep *report, next *plan.Object) bool {
 	before := rep.planned
 	switch {
@@ -73,7 +73,7 @@ func (a attempt) accept(rep *report, next *plan.Object) bool {
 		rep.notes = append(rep.notes, "another user or a controller made the same change in the meantime")
 		return true
 	case sameChange(before, next), before.Patch != nil && next.Op == plan.OpAdopt:
-		// A patch whose answer was lost has its content written, and the rest is ownership.
+		// If a patch's response was lost, the content is written and only the ownership is missing.
 		rep.planned = next
 		return false
 	case (before.Op == plan.OpCreate || before.Op == plan.OpNone) && next.Op == plan.OpAdopt && next.Patch == nil:
@@ -120,7 +120,7 @@ func difference(before, after *plan.Object) string {
 }
 
 // Refusal explains why a plan refuses an object. For a conflict it names the fields and their
-// owners, and --adopt if that is a way out. It contains no values.
+// owners, and --adopt if that flag resolves the conflict. It contains no values.
 func Refusal(o *plan.Object) string {
 	owners := ownersOf(o)
 	if o.Reason != "" || owners == "" {
@@ -182,7 +182,7 @@ func opWord(op plan.Op) string {
 	}
 }
 
-// sameChange reports whether two plans of an object write the same and show the same. Fields
+// sameChange reports whether two plans of an object have the same write and the same diff. Fields
 // that are left to the cluster don't count.
 func sameChange(a, b *plan.Object) bool {
 	// A PUT sends the complete object, with the fields of other managers.

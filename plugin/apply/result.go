@@ -19,7 +19,7 @@ const (
 	OutcomeFailed    Outcome = "failed"
 	OutcomeRefused   Outcome = "refused" // conflict, immutable field or guard
 	OutcomeSkipped   Outcome = "skipped" // a dependency failed, or there was no time left
-	OutcomeLeft      Outcome = "left"    // the run was interrupted before
+	OutcomeLeft      Outcome = "left"    // the run was interrupted first
 )
 
 // ObjectResult is the outcome of one object.
@@ -59,7 +59,7 @@ const (
 // Counts has the number of objects for each outcome.
 type Counts struct {
 	Created   int `json:"created"`
-	Updated   int `json:"updated"` // with adopted ones
+	Updated   int `json:"updated"` // includes adopted objects
 	Replaced  int `json:"replaced"`
 	Deleted   int `json:"deleted"`
 	Unchanged int `json:"unchanged"`

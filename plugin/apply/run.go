@@ -92,8 +92,8 @@ func newRun(e *Executor, p *plan.Plan, g order.Graph) *run {
 	return r
 }
 
-// indexPlan notes the Namespaces and kinds that the plan creates. A missing one is then no
-// failure: it will exist soon.
+// indexPlan notes the Namespaces and kinds that the plan creates. A request that fails because they
+// are still missing is retried.
 func (r *run) indexPlan() {
 	for _, o := range r.plan.Objects {
 		if o.Leaves() {
@@ -156,7 +156,7 @@ func (r *run) await(ctx context.Context) {
 	}
 }
 
-// post makes the loop call a function. It is dropped if the run has ended.
+// post makes the loop call a function. The call is dropped if the run has ended.
 func (r *run) post(f func()) {
 	select {
 	case r.inbox <- f:
@@ -216,7 +216,7 @@ func (r *run) interruptWaiting(n *node) {
 	}
 }
 
-// expire ends the run by Policy.Timeout.
+// expire ends the run when Policy.Timeout is reached.
 func (r *run) expire() {
 	if r.stopping.Load() {
 		return
@@ -225,7 +225,7 @@ func (r *run) expire() {
 	limit := r.exec.Policy.Timeout
 	r.stopAll(func(n *node) {
 		switch n.phase {
-		case phaseExplaining: // it fails soon
+		case phaseExplaining: // the object is about to fail
 		case phaseWaiting:
 			r.timeOut(n, limit)
 		default:

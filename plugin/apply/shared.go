@@ -11,10 +11,10 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 )
 
-// settleShared looks again at the objects that left a record because another one lists them.
-// If two runs drop a shared object at the same time, each of them leaves it to the other. This
-// run has saved its record by now. So the run that saves last finds the object in no record, and
-// deletes it. If it may not delete the object, it puts it back into its record.
+// settleShared rechecks the objects that left a record because another record lists them. If two
+// runs drop a shared object at the same time, each run leaves it to the other. The check follows
+// the save, so the run that saves last finds the object in no record and deletes it. A run that may
+// not delete the object restores the record's entry.
 func (r *run) settleShared(ctx context.Context, unsaved []string) []ObjectResult {
 	var out []ObjectResult
 	ctx, cancel := savingContext(ctx)

@@ -15,10 +15,10 @@ import (
 )
 
 const (
-	// manyNamespaces is the number of namespaces from which on one watch covers all of them.
+	// manyNamespaces is the minimum number of namespaces for using one cluster-wide watch.
 	manyNamespaces = 6
-	// unseenAfter is how long a watch may take to show an object. After that the object is
-	// read by itself: it may not exist.
+	// unseenAfter is how long a watch may take to show an object. After that the object is read
+	// directly, since it may not exist.
 	unseenAfter = 3 * time.Second
 	// pollEvery is the time between two reads for a user who may not watch.
 	pollEvery = 2 * time.Second
@@ -26,13 +26,13 @@ const (
 	maxDenials = 2
 )
 
-// tracker follows the objects that the run waits for. It has one watch for each kind and
-// namespace, or for all namespaces, as long as an object of it is pending.
+// tracker follows the objects that the run waits for. It has one watch for each kind and namespace,
+// or for all namespaces, as long as one of its objects is pending.
 type tracker struct {
 	run    *run
 	scopes map[scopeKey]*scope
 	wide   map[schema.GroupVersionResource]bool // kinds to watch in all namespaces at once
-	narrow map[schema.GroupVersionResource]bool // kinds for which the user may not do that
+	narrow map[schema.GroupVersionResource]bool // kinds that the user may not watch in all namespaces
 	coming map[schema.GroupVersionResource]int  // number of objects not written yet
 }
 
@@ -151,7 +151,7 @@ func (t *tracker) see(s *scope, u *unstructured.Unstructured, deleted bool) {
 	case deleted && n.uid != "" && u.GetUID() != n.uid:
 		// The watch lags behind: it reports an earlier object of the same name.
 	case deleted && s.key.selector != "":
-		t.ask(n) // it may have lost only the label
+		t.ask(n) // the object may have lost only the label
 	case deleted:
 		t.run.handleMissing(n)
 	default:
@@ -160,8 +160,8 @@ func (t *tracker) see(s *scope, u *unstructured.Unstructured, deleted bool) {
 	}
 }
 
-// reopened handles a watch that starts from the beginning. It doesn't show objects that were
-// deleted while it was closed, so objects that it doesn't show are read.
+// reopened handles a restarted watch. The watch omits objects that were deleted while it was
+// closed, so the tracker reads unseen objects directly.
 func (t *tracker) reopened(s *scope) {
 	clear(s.seen)
 	for _, n := range s.pending {
@@ -201,9 +201,8 @@ func (t *tracker) answered(n *node, u *unstructured.Unstructured, err error, mis
 	}
 }
 
-// denied handles an object that the user may not read. The object fails at the second time,
-// since waiting for its time limit would only hide the reason. The first time may be due to
-// credentials that are just being renewed.
+// denied handles an object that the user may not read. The second denial fails the object, since a
+// timeout would hide the reason. The first denial may be caused by a renewal of the credentials.
 func (t *tracker) denied(n *node, err error) {
 	if n.phase != phaseWaiting {
 		return
@@ -228,8 +227,8 @@ func (t *tracker) askAll(s *scope) {
 	}
 }
 
-// deny handles a watch that the user may not open. Instead of all namespaces each one is
-// watched, and instead of a watch the objects are read again and again.
+// deny handles a watch that the user may not open. A watch across namespaces falls back to one
+// watch per namespace. Any other watch falls back to polling.
 func (t *tracker) deny(s *scope) {
 	if s.key.namespace == "" && s.mapping.Namespaced {
 		t.narrow[s.key.resource] = true

@@ -31,8 +31,8 @@ func (r *run) waitReady(n *node, u *unstructured.Unstructured) {
 	}
 }
 
-// onlyMetadata reports whether only the metadata of an object was read. That is so for objects that
-// the record proves unchanged.
+// onlyMetadata reports whether only the metadata of an object was read. This applies to objects
+// that the record proves unchanged.
 func onlyMetadata(body map[string]any) bool {
 	for key := range body {
 		if key != "apiVersion" && key != "kind" && key != "metadata" {
@@ -54,13 +54,13 @@ func (r *run) mustWait(n *node) bool {
 	case n.planned.Op.Writes(), n.planned.Op == plan.OpExists, r.requiresReady(n):
 		return true
 	default:
-		// Deletions start when every object is ready, also an unchanged one.
+		// Deletions start when all objects are ready, including unchanged ones.
 		return r.deletes && !r.exec.Policy.IgnoreUnchanged
 	}
 }
 
-// requiresReady reports whether an object that isn't ready is a failure of the run even if the run
-// doesn't change it: the policy says so, or an earlier run ended while it waited for the object.
+// requiresReady reports whether an object must become ready even if the run doesn't change it.
+// Either the policy requires readiness, or an earlier run ended while it waited for the object.
 func (r *run) requiresReady(n *node) bool { return r.exec.Policy.Answerable || n.planned.Awaited }
 
 func (n *node) goodOutcome() Outcome {
@@ -119,7 +119,7 @@ func (r *run) observe(n *node, u *unstructured.Unstructured) {
 	r.actOn(n, r.readinessOf(n, u))
 }
 
-// actOn acts on a verdict.
+// actOn ends or continues the wait, depending on the verdict.
 func (r *run) actOn(n *node, verdict readiness.Verdict) {
 	switch verdict.State {
 	case readiness.Ready:
@@ -160,7 +160,7 @@ func (r *run) reviewTime(n *node) time.Duration {
 	return staleGrace - r.clock.Since(n.applied)
 }
 
-// judgeLater repeats the judgement after the review time, unless the object changes before.
+// judgeLater checks the failure again after the review time, unless the object changes first.
 func (r *run) judgeLater(n *node, verdict readiness.Verdict) {
 	r.setReason(n, verdict.Reason)
 	latest := n.latest
@@ -191,16 +191,17 @@ func (n *node) untouched() bool {
 	return was > 0 && n.latest != nil && n.latest.GetGeneration() == was
 }
 
-// acceptOldFailure ends the wait for an object that had failed before the run. That is no
-// failure of the run. Objects that need it ready are skipped.
+// acceptOldFailure ends the wait for an object that had failed before the run. The old failure
+// doesn't fail the run. Dependants that need the object ready are skipped.
 func (r *run) acceptOldFailure(n *node, reason string) {
 	text := "still not ready (was so before): " + r.clean(n.planned, reason)
 	r.warn(n, text)
 	r.setOutcome(n, n.goodOutcome(), explanation{reason: text})
 }
 
-// judgeHeld ends the wait for an object that a user has paused. That is no failure if the
-// files say so, or if the run didn't change the object. Objects that need it ready are skipped.
+// judgeHeld ends the wait for a paused object. The object doesn't fail if the files pause it, or if
+// the run neither changed it nor requires it ready. Dependants that need the object ready are
+// skipped.
 func (r *run) judgeHeld(n *node, reason string) {
 	if meant, _, _ := unstructured.NestedBool(n.planned.Desired.Body, "spec", "paused"); !meant && (!n.untouched() || r.requiresReady(n)) {
 		r.explain(n, explanation{reason: reason + ". The files don't pause it: resume it with kubectl rollout resume"})

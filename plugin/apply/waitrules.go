@@ -30,7 +30,7 @@ type failing struct {
 	since     time.Time
 }
 
-// judgeWaiting continues the wait. It starts dependants if a rule says so, and fails the
+// judgeWaiting continues the wait. It starts dependants if a rule unblocks them, and fails the
 // object once a failing condition has lasted too long.
 func (r *run) judgeWaiting(n *node, verdict readiness.Verdict) {
 	r.setReason(n, verdict.Reason)
@@ -46,7 +46,7 @@ func (r *run) judgeWaiting(n *node, verdict readiness.Verdict) {
 		r.judgeHeld(n, verdict.Reason)
 		return
 	}
-	r.claims.add(n) // its class may be new
+	r.claims.add(n) // the claim's class may be new
 	switch {
 	case verdict.FailsAfter == 0:
 		n.failing = failing{}

@@ -15,7 +15,7 @@ func (t *tracker) open(s *scope) {
 	go t.follow(ctx, s, s.mapping, s.key)
 }
 
-// follow posts to the loop what the watch of a scope shows, until ctx ends.
+// follow posts the watch events of a scope to the loop until ctx ends.
 func (t *tracker) follow(ctx context.Context, s *scope, m cluster.Mapping, key scopeKey) {
 	options := cluster.ListOptions{Namespace: key.namespace, LabelSelector: key.selector}
 	for change, err := range cluster.Rewatch(ctx, t.run.exec.Client, t.run.clock, m, options) {
@@ -25,7 +25,7 @@ func (t *tracker) follow(ctx context.Context, s *scope, m cluster.Mapping, key s
 			return
 		case apierrors.IsUnauthorized(err):
 			t.run.post(func() { t.askAll(s) })
-		case err != nil: // it is tried again
+		case err != nil: // Rewatch retries
 		case change.Type == cluster.Restarted:
 			t.run.post(func() { t.reopened(s) })
 		default:

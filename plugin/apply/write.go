@@ -14,7 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 
-// write applies one object. If it has changed since the plan, it is planned again first.
+// write applies one object. If the object has changed since the plan, it is planned again first.
 func (a attempt) write() report {
 	rep := report{planned: a.planned, step: a.step}
 	if dying := readiness.UnwantedDeletion(a.planned.Live); dying != "" && a.step == stepWrite {
@@ -115,8 +115,8 @@ func (a attempt) written(rep report, answer *unstructured.Unstructured) report {
 	return rep
 }
 
-// foundNote returns a note if a create met an object that was created since the plan. A new
-// object would have no other managers. Their fields don't conflict with ours.
+// foundNote returns a note if a create found an existing object and merged with it without a
+// conflict. It detects this case by other field managers, which a new object wouldn't have.
 func foundNote(answer *unstructured.Unstructured, ours string) []string {
 	var others []string
 	for _, entry := range answer.GetManagedFields() {
