@@ -43,7 +43,7 @@ func TestPruneComesLastAndIsConfirmed(t *testing.T) {
 	})
 }
 
-// A server that says of which object it is rid need not be asked once more.
+// If the server's response confirms a deletion, the run doesn't read the object again.
 func TestPruneBelievesAnswers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
@@ -402,8 +402,8 @@ func TestUIDOf(t *testing.T) {
 	assert.Empty(t, uidOf(nil))
 }
 
-// A server that is just starting answers 404 for paths that it will serve: the
-// object is not taken for gone, or nobody would know of it any more.
+// A starting server answers 404 for paths that it will serve. The object must not count as deleted,
+// or the record would stop tracking it.
 func TestDeletionIsNotMisledByAPathThatIsNotThere(t *testing.T) {
 	notServed := serverError(404, "NotFound", "the server could not find the requested resource")
 	for name, c := range map[string]struct {

@@ -50,7 +50,7 @@ type fakeCluster struct {
 	bodies      []map[string]any
 	options     []cluster.ApplyOptions
 	deletes     []cluster.DeleteOptions
-	// outspoken: answers to deletions say that an object is gone.
+	// outspoken makes the response to a deletion confirm that the object no longer exists.
 	outspoken bool
 }
 
@@ -461,7 +461,7 @@ func (f *fakeCluster) over(t testing.TB, op plan.Op, text string) *plan.Object {
 	return o
 }
 
-// fakeSession notes what a record is told.
+// fakeSession captures the updates to a record.
 type fakeSession struct {
 	mu      sync.Mutex
 	dead    error
@@ -472,7 +472,7 @@ type fakeSession struct {
 	failing error
 	// hangs makes a save wait for the end of its context.
 	hangs bool
-	// steps, if set, is where sessions note what they are told, in order.
+	// steps, if set, collects the calls to sessions in order.
 	steps *[]string
 }
 

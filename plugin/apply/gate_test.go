@@ -15,7 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 )
 
-// runStaged runs objects of which each is a manifest of its own.
+// runStaged runs each object as a separate manifest.
 func (h *harness) runStaged(ctx context.Context, stages []order.Stage, objects ...*plan.Object) Result {
 	h.t.Helper()
 	for _, o := range objects {

@@ -17,7 +17,7 @@ func TestHeartbeatIsToldInSilence(t *testing.T) {
 		h := newHarness(t)
 		h.exec.Heartbeat = 30 * time.Second
 		begun := time.Now()
-		// Something is told after 20 s, so the next heartbeat comes at 50 s.
+		// An event is sent after 20 s, so the next heartbeat follows at 50 s.
 		time.AfterFunc(20*time.Second, func() { h.cluster.change("Job x/j", started) })
 		time.AfterFunc(100*time.Second, func() { h.cluster.change("Job x/j", complete) })
 		h.run(creates(t, aJob+"\n---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: c, namespace: x}}")...)

@@ -33,7 +33,7 @@ func TestLiveFieldConflict(t *testing.T) {
 	assert.Equal(t, `changed since the diff: it would be refused now (data.a is owned by "operator")`, of(r, "owned").Reason)
 }
 
-// Somebody changes the object between plan and apply.
+// Another user changes the object between plan and apply.
 func TestLiveChangedSinceTheDiff(t *testing.T) {
 	const was = "{apiVersion: v1, kind: ConfigMap, metadata: {name: c, namespace: NS}, data: {a: \"1\", b: \"1\"}}"
 	const now = "{apiVersion: v1, kind: ConfigMap, metadata: {name: c, namespace: NS}, data: {a: \"2\", b: \"1\"}}"
@@ -85,7 +85,7 @@ func dataOf(u *unstructured.Unstructured) map[string]any {
 	return data
 }
 
-// The object was deleted and made again by somebody else.
+// Another user deleted and recreated the object.
 func TestLivePruneOfANamesake(t *testing.T) {
 	w := newWorld(t)
 	text := w.namespace() + "\n---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: swap, namespace: NS}}"

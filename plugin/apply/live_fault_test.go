@@ -55,7 +55,7 @@ func TestLiveBusyServer(t *testing.T) {
 	w.requireEmpty(text)
 }
 
-// A server that is gone for good ends the run within the client's patience.
+// If the server stays unreachable, the run ends within the client's retry limit.
 func TestLiveServerGoneForGood(t *testing.T) {
 	w := newWorld(t)
 	text := w.namespace()

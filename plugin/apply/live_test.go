@@ -77,7 +77,7 @@ spec:
 	assert.Empty(t, record.Entries)
 }
 
-// A webhook that nobody answers holds what it checks, and nothing else.
+// A webhook without a server blocks only the objects that it checks.
 func TestLiveWebhookWithoutAServer(t *testing.T) {
 	w := newWorld(t)
 	text := `

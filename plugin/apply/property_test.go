@@ -155,7 +155,7 @@ func (s *scenario) check() {
 	assert.Less(s.t, s.result.Elapsed, 10*time.Minute)
 }
 
-// checkEvents: every object ends, and is told to have ended once.
+// checkEvents checks that every object has an outcome and one final event.
 func (s *scenario) checkEvents() {
 	for _, o := range s.result.Objects {
 		assert.NotEmpty(s.t, o.Outcome, o.Ref)

@@ -13,8 +13,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
 
-// An object that somebody made between diff and apply fails the run, unless its
-// create strategy says that it is updated then.
+// If another user creates an object between diff and apply, the run fails unless the create
+// strategy allows an update.
 func TestCreateStrategyUpdatesWhatCameInBetween(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
@@ -37,7 +37,7 @@ func TestCreateStrategyUpdatesWhatCameInBetween(t *testing.T) {
 	})
 }
 
-// existing is an object that somebody else makes.
+// existing returns an object that another user or a controller creates.
 func existing(t *testing.T) *plan.Object {
 	t.Helper()
 	o := creates(t, newConfigMap)[0]

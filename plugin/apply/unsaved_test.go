@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Whoever interrupts a run whose server is gone is not kept for a minute, and is
-// told what became of everything.
+// If the server is unreachable, an interrupted run ends in less than a minute and reports every
+// outcome.
 func TestARecordThatCannotBeSaved(t *testing.T) {
 	for name, c := range map[string]struct {
 		interruptAfter time.Duration // 0: before the first object

@@ -115,7 +115,7 @@ func conditionLines(body map[string]any, told string) []string {
 	return lines
 }
 
-// events lists the last warnings about an object, or its last other events if there are none.
+// events lists the last warnings about an object. Without warnings, it lists the last other events.
 func (f Finder) events(ctx context.Context, about *unstructured.Unstructured) (lines []string, warnings bool) {
 	namespace := about.GetNamespace()
 	if namespace == "" {

@@ -92,12 +92,12 @@ func (s *Schema) ListMapKeys() []string {
 	return nil
 }
 
-// KeyDefault returns the default for a key of a ListMap, or nil if there is none. The
+// KeyDefault returns the default for a key of a ListMap, or nil if the key has no default. The
 // server uses it for items that leave the key out, such as TCP for a port's protocol.
 func (s *Schema) KeyDefault(key string) any { return s.Item().Field(key).Default() }
 
-// Default returns the node's default value, or nil if there is none. Numbers are int64
-// or float64. The value is shared and must not be changed.
+// Default returns the node's default value, or nil if the node has no default. Numbers are int64 or
+// float64. The value is shared and must not be changed.
 func (s *Schema) Default() any {
 	if s == nil {
 		return nil

@@ -16,9 +16,9 @@ const quantityName = "io.k8s.apimachinery.pkg.api.resource.Quantity"
 // maxReferences limits chains of references, which could otherwise be endless.
 const maxReferences = 32
 
-// schemaNode holds the parts of an OpenAPI v3 schema that a diff needs, and those by
-// which new objects are checked. Its JSON form is a subset of the server's, so the same
-// code can read the reduced copy on disk. A new field needs another reducedForm.
+// schemaNode holds the parts of an OpenAPI v3 schema that are needed to diff objects and check new
+// ones. Its JSON form is a subset of the server's, so the same code can read the reduced copy on
+// disk. A new field needs another reducedForm.
 type schemaNode struct {
 	Ref             string                 `json:"$ref,omitempty"`
 	AllOf           []*schemaNode          `json:"allOf,omitempty"`

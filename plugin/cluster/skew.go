@@ -7,8 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/version"
 )
 
-// supportedSkew is the number of minor versions by which a client and a server may
-// differ according to Kubernetes.
+// supportedSkew is the client-server version skew that Kubernetes supports, in minor versions.
 const supportedSkew = 1
 
 // Skew returns a warning if the versions of client and server differ more than

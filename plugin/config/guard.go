@@ -65,10 +65,9 @@ func (e *ContextError) Error() string {
 		e.File, e.Line, what, of, wanted, strings.Join(e.Patterns, ", "))
 }
 
-// CheckContext protects against changes in the wrong cluster. selected is the name of
-// the context that the run uses, or "" if there is none. The error is a *ContextError.
-// A file without context_matches allows every context. The context_matches of included
-// files apply too.
+// CheckContext protects against changes in the wrong cluster. selected is the name of the context
+// that the run uses, or "" if no context is selected. The error is a *ContextError. A file without
+// context_matches allows every context. The context_matches of included files apply too.
 func (f *File) CheckContext(selected string) error {
 	for _, g := range f.guards {
 		if err := g.check(selected); err != nil {

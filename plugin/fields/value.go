@@ -63,7 +63,7 @@ func Copy(m map[string]any) map[string]any {
 	return out
 }
 
-// MapAt returns the map at a path of keys; nil if there is none.
+// MapAt returns the map at a path of keys, or nil if the path holds no map.
 func MapAt(body map[string]any, keys ...string) map[string]any {
 	for _, key := range keys {
 		body, _ = body[key].(map[string]any)
@@ -71,7 +71,7 @@ func MapAt(body map[string]any, keys ...string) map[string]any {
 	return body
 }
 
-// TextAt returns the string at a path of keys; "" if there is none.
+// TextAt returns the string at a path of keys, or "" if the path holds no string.
 func TextAt(body map[string]any, keys ...string) string {
 	last := len(keys) - 1
 	text, _ := MapAt(body, keys[:last]...)[keys[last]].(string)

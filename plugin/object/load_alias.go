@@ -24,9 +24,9 @@ func (r *reading) boundSize() {
 	}
 }
 
-// Exceeds checks the limits for a document of a number of bytes: its size and depth with
-// expanded aliases. It also finds anchors that contain themselves. It returns the node
-// with the problem and a message, or nil if there is none.
+// Exceeds checks the limits for a document of a number of bytes: its size and depth with expanded
+// aliases. It also finds anchors that contain themselves. It returns the node with the problem and
+// a message, or nil if the document passes.
 func Exceeds(root *yaml.Node, size int) (at *yaml.Node, problem string) {
 	w := weigher{anchors: map[*yaml.Node]extent{}, limit: max(expansionFloor, expansionFactor*size)}
 	total := w.weigh(root, 1)

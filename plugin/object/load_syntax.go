@@ -31,9 +31,8 @@ func (r *reading) parse() {
 
 var errSeveralDocuments = errors.New("found another document without a line \"---\" before it")
 
-// parseYAML returns the root of the only document in text, or nil if there is none. It
-// converts a panic of the parser to an error, because the input may be invalid in any
-// way.
+// parseYAML returns the root of the only document in text, or nil if text has no document. It
+// converts a panic of the parser to an error, because the input may be invalid in any way.
 func parseYAML(text []byte) (root *yaml.Node, err error) {
 	defer func() {
 		if fault := recover(); fault != nil {

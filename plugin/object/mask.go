@@ -126,7 +126,7 @@ func IsMark(value any) bool {
 	return ok && strings.Contains(text, notShown)
 }
 
-// kindName is the group and kind by which rules select objects.
+// kindName is the group and kind that rules use to select objects.
 type kindName struct{ group, kind string }
 
 // kindHint returns the first kind that one of the versions has. If none has a kind, it

@@ -65,9 +65,8 @@ func (n *needles) match(v view, hidden []bool) {
 	}
 }
 
-// unescaped applies one kind of unescaping. by receives the rest of the text. It
-// returns the unescaped text and the length of the escape sequence, or 0 if there is
-// none.
+// unescaped applies one kind of unescaping. by receives the rest of the text. It returns the
+// unescaped text and the length of the escape sequence, or 0 if no sequence starts there.
 func (v view) unescaped(by func(rest string) (string, int)) (next view, changed bool) {
 	var out strings.Builder
 	for i := 0; i < len(v.text); {

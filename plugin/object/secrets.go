@@ -44,9 +44,9 @@ const (
 	secretLine = 16
 )
 
-// NewSecrets returns the values of secret sources, or nil if there are none. If a value
-// is a mapping or a list in JSON or YAML, its inner values count too. The lines of a
-// long text also count.
+// NewSecrets returns the values of secret sources, or nil if there is nothing to hide. If a value
+// is a mapping or a list in JSON or YAML, its inner values count too. The lines of a long text also
+// count.
 func NewSecrets(values ...string) *Secrets {
 	var all []string
 	for _, value := range values {

@@ -10,7 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
-// An object that is on its way out will be missing: it is never as wanted.
+// An object that is being deleted never counts as unchanged.
 func TestPlanBlocksWhatIsBeingDeleted(t *testing.T) {
 	tests := map[string]struct{ finalizers, reason string }{
 		"by finalizers":       {"finalizers: [a.example/x, b.example/y], ", "it is being deleted (held by finalizers a.example/x, b.example/y): apply again when it is gone"},

@@ -109,7 +109,7 @@ func TestProven(t *testing.T) {
 	assert.False(t, Planner{}.proven(planned(t), nil), "an object that is gone")
 }
 
-// What nobody wrote since is no drift, whatever else changed.
+// An object that wasn't written since the last apply has no drift, whatever else changed.
 func TestUntouched(t *testing.T) {
 	metadata := strings.Split(strings.Replace(provenLive, `, fieldsV1: {"f:data": {}}`, "", 1), "\ndata:")[0]
 	tests := map[string]struct {

@@ -16,8 +16,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
-// busyCluster has one ConfigMap that somebody else writes so many times while
-// it is compared. It plays the API server's part of that alone: 409.
+// busyCluster has one ConfigMap that another user writes a given number of times during the
+// comparison. It simulates only the API server's 409 response.
 type busyCluster struct {
 	live     *unstructured.Unstructured
 	moves    int

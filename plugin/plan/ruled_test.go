@@ -41,8 +41,8 @@ diffAgainstLastAppliedFieldExclusionRules:
 	assert.Empty(t, e.decidedBy(fieldpath.MakePathOrDie("data", "other")))
 }
 
-// The order of elements says nothing about what is in them: an empty value that the
-// server drops is not taken for somebody's change because its neighbours moved.
+// The order of elements doesn't affect their content. An empty value that the server drops doesn't
+// count as a change just because its neighbours moved.
 func TestOrderIsNoValue(t *testing.T) {
 	list := fieldpath.MakePathOrDie("spec", "env")
 	value := fieldpath.MakePathOrDie("spec", "env", fieldpath.KeyByFields("name", "a"), "value")

@@ -50,8 +50,8 @@ metadata:
   - {manager: operator, operation: Update, apiVersion: demo.example/v1, fieldsType: FieldsV1, fieldsV1: {"f:spec": {"f:theirs": {}}}, time: "2026-01-02T00:00:00Z"}
 spec: {size: 1, other: 1, theirs: 1}`
 
-// Entries of a version that is gone would make the server refuse every apply:
-// they are moved first, and nothing of them is lost.
+// Entries of an unserved version would make the server refuse every apply. They are migrated first,
+// without loss.
 func TestPlanMovesOwnersOfAnUnservedVersion(t *testing.T) {
 	reader := &aged{}
 	reader.live = &unstructured.Unstructured{Object: fixture.Body(t, agedWidget)}

@@ -53,7 +53,7 @@ func (r *reader) result() (Config, error) {
 	return r.config, nil
 }
 
-// documents reads all documents that aren't empty. It reports an error if there are none.
+// documents reads all documents that aren't empty. It reports an error if it finds no such document.
 func (r *reader) documents(data []byte) {
 	if line, problem := object.Mistyped(data); line > 0 {
 		r.FoundAt(line, "", "%s", problem)

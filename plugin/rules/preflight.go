@@ -11,7 +11,7 @@ type PreflightRule struct {
 	At Place
 	// Name is one of PreflightChecks.
 	Name string
-	// Config has the settings of the check as JSON values; nil if there are none.
+	// Config has the settings of the check as JSON values. It is nil without settings.
 	Config map[string]any
 }
 

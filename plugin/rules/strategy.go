@@ -39,7 +39,7 @@ type Strategy struct {
 	// run.
 	WaitTimeout time.Duration
 	// ReadyWhen and FailedWhen are the first rules that decide whether the object is ready or has
-	// failed; nil if there are none.
+	// failed. Each is nil if unset.
 	ReadyWhen, FailedWhen *expression.Condition
 
 	// Only packages set the following fields, see Policy.Strategies.

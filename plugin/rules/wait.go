@@ -20,8 +20,8 @@ type WaitRule struct {
 	// Conditions that mean a failure are checked first. The list may be empty if there is an
 	// expression.
 	Conditions []WaitCondition
-	// Failed is an expression over the whole object that is checked before the conditions, and
-	// Ready one that is checked after them; nil if there is none. kapp doesn't have them.
+	// Failed and Ready are optional expressions over the whole object. Failed is checked before the
+	// conditions, and Ready after them. kapp doesn't have them.
 	Failed, Ready *expression.Condition
 	// ObservedGeneration requires that status.observedGeneration equals metadata.generation before
 	// anything else is checked.

@@ -71,8 +71,8 @@ func (p *Prepared) releasesToHook(current *plan.Plan) []hookedRelease {
 	return out
 }
 
-// announceHooks adds to the plan which hooks a run would run, and the reason for writing
-// a record of which no object is written.
+// announceHooks adds to the plan the hooks that would run. It also explains why a record is written
+// when its objects aren't.
 func (p *Prepared) announceHooks(current *plan.Plan) {
 	for _, r := range p.releasesToHook(current) {
 		for _, text := range r.describeHooks("apply runs the %s hook %s") {

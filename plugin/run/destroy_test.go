@@ -20,7 +20,7 @@ spec:
 
 func TestWhatIsDestroyed(t *testing.T) {
 	for name, c := range map[string]struct {
-		file  string // content of tazuna.yaml; empty if there is none
+		file  string // content of tazuna.yaml; empty if the file is missing
 		from  Source
 		want  []string
 		fails string

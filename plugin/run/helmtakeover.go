@@ -201,7 +201,7 @@ func announceTakeovers(current *plan.Plan, takeovers []helmTakeover, prune bool)
 		for _, o := range current.Objects {
 			writes = writes || o.Manifest == t.manifest && o.Op.Writes()
 			if !prune && o.Manifest == t.manifest && t.hasFormer(o.Ref) {
-				o.Strategy.NoWait = true // nobody may need it any more
+				o.Strategy.NoWait = true // the object may no longer be needed
 				current.Leftover = append(current.Leftover, o.AsLeftover())
 			}
 		}

@@ -31,7 +31,7 @@ type Host struct {
 	LookupEnv func(string) (string, bool)
 	// Identity names this run in locks and records.
 	Identity state.Identity
-	// CacheDir is the user's cache directory; empty if there is none.
+	// CacheDir is the user's cache directory, or "" if it is unavailable.
 	CacheDir string
 	// Connect returns a client for the selected context. It sends no request. requests limits the
 	// number of concurrent requests; 0 means the default of the client.

@@ -107,7 +107,7 @@ func (r *writingRun) resumesWaiting(p *plan.Plan) bool {
 const mostRefusals = 5
 
 // refusals returns an error with all objects that can't be compared or that the plan refuses to
-// write; nil if there are none. shown says that the user has seen the reasons.
+// write. Without such objects it returns nil. shown says that the user has seen the reasons.
 func refusals(p *plan.Plan, shown bool) error {
 	if failed := p.Failed(); len(failed) > 0 {
 		return joinFailures(failed, shown)

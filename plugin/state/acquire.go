@@ -39,9 +39,9 @@ func (s *Store) acquire(ctx context.Context, manifest, operation string) (l *lea
 	}
 }
 
-// takeOver looks at an existing Lease until the run holds it, it is gone, or its holder is known
-// to be alive. It returns false without an error if the Lease is gone: then the caller creates
-// it again. asked is when the caller tried to create it.
+// takeOver polls an existing Lease until the run holds it, it is deleted, or its holder is known to
+// be alive. If the Lease was deleted, takeOver returns false without an error, and the caller
+// recreates the Lease. asked is when the caller tried to create it.
 func (s *Store) takeOver(ctx context.Context, l *lease, asked time.Time, watched *watchedLease) (taken bool, err error) {
 	for {
 		u, err := s.Client.Get(ctx, leases(), Namespace, LockName(l.manifest))

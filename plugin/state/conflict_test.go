@@ -72,8 +72,8 @@ func TestWriteAheadMeetsANewRecord(t *testing.T) {
 	assert.Equal(t, entryValue(hashC), f.data("tazuna-state-m")["m____v1__Namespace__theirs"])
 }
 
-// Answers that get lost, of the create and of the update, are told from
-// somebody else's work by what is there.
+// If the response to a create or update is lost, Save uses the live content to distinguish its own
+// write from another user's.
 func TestSaveAnswersLost(t *testing.T) {
 	t.Parallel()
 	for _, lost := range []string{"create", "update"} {
@@ -107,8 +107,8 @@ func TestSaveAnswersLost(t *testing.T) {
 	}
 }
 
-// A part of an older record that nobody knew of any more is taken in, not
-// overwritten: what it lists was ours.
+// Save merges a forgotten shard of an older record instead of overwriting it, because this tool
+// applied the objects in it.
 func TestSaveTakesInAForgottenShard(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()

@@ -117,7 +117,7 @@ func checkNothingLost(t *testing.T, rec *Record, touched []string) {
 	}
 }
 
-// converge is the next run: it applies what is not as wanted.
+// converge simulates the next run, which applies the objects that aren't up to date.
 func converge(t *testing.T, f *fakeCluster) {
 	t.Helper()
 	s := begin(t, newStore(f), "m")

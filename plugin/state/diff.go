@@ -37,7 +37,7 @@ type Change struct {
 	// Hash is the content hash of the built object. It is empty if the object was removed, or if
 	// the key of the hash isn't known.
 	Hash string
-	// Was is the recorded hash; empty if there is none.
+	// Was is the recorded hash, or "" if no hash is recorded.
 	Was string
 }
 

@@ -231,7 +231,7 @@ func (d *draft) holding(dataKey string) *shard {
 	return nil
 }
 
-// roomFor returns the first shard with room for a new entry. It adds a shard if there is none.
+// roomFor returns the first shard with room for a new entry. It adds a shard if no shard has room.
 func (d *draft) roomFor(k Key) *shard {
 	cost := entryCost(k.DataKey(), encodeEntry(k, "", ""))
 	for _, s := range d.shards {

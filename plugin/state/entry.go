@@ -32,7 +32,7 @@ type Entry struct {
 	packed []byte
 	// UID and ResourceVersion are from the server's answer to that apply.
 	UID, ResourceVersion string
-	// InputKey is a fingerprint by which a later run can prove that the object is unchanged.
+	// InputKey is a fingerprint that lets a later run prove that the object is unchanged.
 	InputKey string
 	// Order is the position of the object in that apply. Deletions go in the reverse order.
 	Order int

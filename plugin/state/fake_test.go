@@ -51,7 +51,7 @@ func (f *fakeCluster) withNamespace() *fakeCluster {
 	return f
 }
 
-// put stores an object as somebody else would.
+// put stores an object as another user would.
 func (f *fakeCluster) put(body map[string]any) *unstructured.Unstructured {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -71,7 +71,7 @@ func (f *fakeCluster) get(kind, name string) *unstructured.Unstructured {
 	return f.copy(u.Object)
 }
 
-// remove deletes an object as somebody else would.
+// remove deletes an object as another user would.
 func (f *fakeCluster) remove(kind, name string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -61,7 +61,7 @@ func TestLiveLock(t *testing.T) {
 	require.NoError(t, taken.End(t.Context()))
 }
 
-// ticking moves a clock whenever somebody waits for it.
+// ticking moves a clock whenever a goroutine waits for it.
 func ticking(c *testingclock.FakeClock, step time.Duration) (stop func()) {
 	done := make(chan struct{})
 	var wg sync.WaitGroup
@@ -80,8 +80,8 @@ func ticking(c *testingclock.FakeClock, step time.Duration) (stop func()) {
 	return func() { close(done); wg.Wait() }
 }
 
-// A user who may do everything but look at Secrets works, with a note; one who may
-// only read can read, and is told why it can't write.
+// A user who lacks only access to Secrets can work and gets a note. A read-only user can read, and
+// an error explains why writes fail.
 func TestLiveLimitedUsers(t *testing.T) {
 	t.Parallel()
 	manifest := freshManifest(t, "limited")

@@ -37,8 +37,8 @@ func (l *losing) RoundTrip(r *http.Request) (*http.Response, error) {
 	return answer, nil
 }
 
-// Whichever answer gets lost, the run goes on: what the server has done already is
-// told from somebody else's work, by the client or by us.
+// The run continues after any lost response. The client or the store distinguishes its own
+// completed write from another user's.
 func TestLiveLostAnswers(t *testing.T) {
 	t.Parallel()
 	for n := range 10 {

@@ -22,10 +22,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// The tests of the files live_*_test.go need a real API server: what it admits, refuses and
-// stores is the point. TAZUNA_TEST_KUBECONFIG names one, see test/controlplane.
-// They share the namespace with whoever else uses it, so each has manifests of
-// its own.
+// The tests of the files live_*_test.go need a real API server: what it admits, refuses and stores
+// is the point. TAZUNA_TEST_KUBECONFIG names one, see test/controlplane. The namespace is shared,
+// so each test has its own manifests.
 
 // live connects to the control plane, as another user if one is given.
 func live(t *testing.T, as ...string) *cluster.Client {

@@ -19,7 +19,7 @@ import (
 // aliveFor is the time after a fast renewal in which the holder may start writes.
 const aliveFor = lockTTL * 2 / 3
 
-// held is somebody else's Lease. Its times are years off, as a wrong clock's would
+// held creates a Lease that another run holds. Its times are years off, as a wrong clock's would
 // be: nothing may depend on them.
 func held(f *fakeCluster, name, holder, renewed string) {
 	heldBy(f, name, holder, "theirs", renewed)
@@ -294,8 +294,8 @@ func TestBeginRace(t *testing.T) {
 				return
 			}
 		})
-		// Begin polls by the run's own clock, which nobody moves here: so each run
-		// starts when the one before has ended, or meets it at the first request.
+		// Begin polls by the run's own clock, which this test doesn't advance. So each run starts after
+		// the previous run has ended, or meets it at the first request.
 		wg.Wait()
 	}
 	assert.Equal(t, 1, most)
@@ -381,8 +381,8 @@ func TestAliveEndsAfterTwoThirdsOfTheTTL(t *testing.T) {
 	require.NoError(t, session.Alive())
 }
 
-// A wall clock that jumps while the monotonic one stands still is a laptop that
-// slept: meanwhile the lock may be somebody else's.
+// When a laptop sleeps, the wall clock jumps and the monotonic clock stands still. Another run may
+// have taken the lock meanwhile.
 func TestAliveMindsTheWallClock(t *testing.T) {
 	t.Parallel()
 	l := &lease{manifest: "m", clock: testingclock.NewFakeClock(testTime), live: &unstructured.Unstructured{}}
@@ -424,7 +424,7 @@ func TestLostToAnotherHolder(t *testing.T) {
 	}
 }
 
-// An answer that gets lost must not look like somebody else's work.
+// A lost response must not look like another run's write.
 func TestLeaseAnswersLost(t *testing.T) {
 	t.Parallel()
 	gone := errors.New("connection reset")
@@ -550,7 +550,7 @@ func TestBeginWithoutRights(t *testing.T) {
 	require.ErrorContains(t, err, "manifest name")
 }
 
-// Who may not delete Leases leaves them without a holder, and nobody waits for them.
+// A user who may not delete Leases leaves them without a holder, so other runs don't wait.
 func TestEndWithoutTheRightToDelete(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()

@@ -43,8 +43,8 @@ func TestMigrateDoesNotWriteOverAnotherEntry(t *testing.T) {
 	require.Len(t, s.data, 2)
 }
 
-// FuzzDraft reads a record of two entries, whatever they are: nothing of it is lost
-// by reading, and none of what can be read by writing its keys anew.
+// FuzzDraft reads a record of two arbitrary entries. Reading loses nothing, and rewriting the keys
+// loses no readable entry.
 func FuzzDraft(f *testing.F) {
 	hash := "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
 	f.Add("m", "m____v1__ConfigMap__ns__a_b", `{"contentHash":"`+hash+`"}`, "m____v1__ConfigMap__ns__a_x5fb", `{"contentHash":""}`)

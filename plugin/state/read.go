@@ -65,7 +65,7 @@ func (s *Store) readShards(ctx context.Context, manifest string) ([]*shard, erro
 	return shards, nil
 }
 
-// readFirst reads the first ConfigMap; nil if there is none.
+// readFirst reads the first ConfigMap. It returns nil if the ConfigMap is missing.
 func (s *Store) readFirst(ctx context.Context, manifest string) (*unstructured.Unstructured, error) {
 	u, err := s.Client.Get(ctx, configMaps(), Namespace, StateName(manifest))
 	if old := originalName(manifest); apierrors.IsNotFound(err) && old != "" {

@@ -442,7 +442,7 @@ func TestSessionResult(t *testing.T) {
 	assert.Equal(t, "stopped", result())
 }
 
-// A run of which nothing came out as wanted has nothing else to save.
+// A run that applied no object successfully saves only its result.
 func TestSessionThatOnlyAnnounced(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()
@@ -478,7 +478,7 @@ func TestWriteAheadAnnouncesOnlyNewObjects(t *testing.T) {
 	assert.Equal(t, []string{"update ConfigMap tazuna-state-m"}, f.requests(), "an announcement that failed is still owed")
 }
 
-// A run that ended, with whatever result, is told from one that was killed.
+// The record distinguishes a run that ended, with any result, from a killed run.
 func TestTheRecordSaysHowTheRunEnded(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {

@@ -89,7 +89,7 @@ func (s *shard) remove(dataKey string) {
 	s.dirty = true
 }
 
-// annotation returns one of the ConfigMap's annotations, empty if there is none.
+// annotation returns one of the ConfigMap's annotations, or "" if it is missing.
 func (s *shard) annotation(name string) string {
 	if s.live == nil {
 		return ""

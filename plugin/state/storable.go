@@ -6,7 +6,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// hashedValue is the start of the text by which object.Hasher.Keyed replaces a value.
+// hashedValue is the prefix of the text that object.Hasher.Keyed substitutes for a value.
 const hashedValue = "hmac:"
 
 // storable reports whether a body contains no secret value and so may be recorded. Values at the

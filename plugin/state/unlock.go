@@ -56,7 +56,7 @@ func (s *Store) Unlock(ctx context.Context, manifest string, force bool) error {
 }
 
 // watchDead watches a Lease until its holder should have renewed it. It returns the last state of
-// the Lease, nil if it is gone, or a *LockedError if the holder is alive.
+// the Lease, nil if it was deleted, or a *LockedError if the holder is alive.
 func (s *Store) watchDead(ctx context.Context, manifest string, u *unstructured.Unstructured) (*unstructured.Unstructured, error) {
 	watched := watchedLease{}
 	first := leaseHolder(u)

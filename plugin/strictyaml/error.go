@@ -57,7 +57,7 @@ func (e *Error) Lenient() bool {
 	return !slices.ContainsFunc(e.Findings, func(f Finding) bool { return !f.Lenient })
 }
 
-// NewError returns an error with the sorted findings; nil if there are none.
+// NewError returns an error with the sorted findings, or nil for an empty list.
 func NewError(findings []Finding) error {
 	if len(findings) == 0 {
 		return nil

@@ -224,7 +224,7 @@ func (r *Reader) Line(n *yaml.Node) int { return r.line(n.Line) }
 // Findings returns the number of mistakes so far.
 func (r *Reader) Findings() int { return len(r.Faults) }
 
-// Err returns all mistakes so far as one *Error, sorted by file and line; nil if there are none.
+// Err returns all mistakes so far as one *Error, sorted by file and line. Without mistakes it returns nil.
 func (r *Reader) Err() error { return NewError(r.Faults) }
 
 // Entries calls entry for each key of a mapping with arbitrary keys, in the order of the file.

@@ -72,7 +72,7 @@ func Start(ctx context.Context, name string, attributes ...Attribute) (context.C
 	return context.WithValue(ctx, spanKey{}, s), s
 }
 
-// Current returns the span of a context; nil if there is none.
+// Current returns the span of a context, or nil if the context has no span.
 func Current(ctx context.Context) *Span {
 	s, _ := ctx.Value(spanKey{}).(*Span)
 	return s

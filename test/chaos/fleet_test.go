@@ -198,7 +198,7 @@ func (f *fleet) objects(ctx context.Context, application string, kinds []schema.
 	return out, nil
 }
 
-// ownerOf returns the application in the name of an object; empty if there is none.
+// ownerOf returns the application in the name of an object, or "" if the name has no application.
 func ownerOf(namespace, name string) string {
 	if rest, ok := strings.CutPrefix(name, "d8a-"); ok {
 		owner, _, _ := strings.Cut(rest, "-")

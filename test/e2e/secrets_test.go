@@ -101,7 +101,7 @@ func (s *secrets) publish(text string) {
 	}
 }
 
-// leak returns a description of a secret in a text; "" if there is none.
+// leak returns a description of a secret in a text, or "" if the text has no secret.
 func (s *secrets) leak(text string) string {
 	for i := 0; i+shortestLeak <= len(text); i++ {
 		value, ok := s.runs[text[i:i+shortestLeak]]

@@ -51,8 +51,8 @@ func (a *Artifact) Close() error {
 	return a.close()
 }
 
-// FindLayer returns the only layer with one of the media types. If there is none, or
-// more than one, the error lists the media types of all layers.
+// FindLayer returns the only layer with one of the media types. Unless exactly one layer matches,
+// the error lists the media types of all layers.
 func (a *Artifact) FindLayer(mediaTypes ...string) (Layer, error) {
 	var found []Layer
 	var all []string

@@ -17,9 +17,9 @@ import (
 // command line sets it.
 const unpackAnnotation = "io.deis.oras.content.unpack"
 
-// Extract unpacks all layers into a new directory. Later layers overwrite earlier ones.
-// A layer is an archive, or a single file that is named by its title. The directory
-// only appears when it is complete, so there is none after an error.
+// Extract unpacks all layers into a new directory. Later layers overwrite earlier ones. A layer is
+// an archive, or a single file that is named by its title. The directory appears only when it is
+// complete, so an error leaves no directory.
 func (a *Artifact) Extract(ctx context.Context, dir string, limits archive.Limits) error {
 	if _, err := os.Lstat(dir); err == nil {
 		return fmt.Errorf("unpack %s: %s is there already", a.Reference, dir)

@@ -75,8 +75,8 @@ func (e *FindingsError) Error() string {
 	return strings.Join(lines, "\n")
 }
 
-// AsError returns a *FindingsError with all findings of severity Error, or nil if there are
-// none.
+// AsError returns a *FindingsError with all findings of severity Error, or nil if no finding is an
+// error.
 func AsError(findings []Finding) error {
 	if wrong := ofSeverity(findings, Error); len(wrong) > 0 {
 		return &FindingsError{Findings: wrong}

@@ -77,12 +77,12 @@ func FindLeaders(ctx context.Context, c *cluster.Client) ([]Leader, error) {
 	return leadersOf(found)
 }
 
-// ReadLeader returns the leader recorded in the Lease of one namespace, or nil if there is
-// none. It returns an error if the user may not read the Lease.
+// ReadLeader returns the leader recorded in the Lease of one namespace, or nil if no controller
+// leads. It returns an error if the user may not read the Lease.
 func ReadLeader(ctx context.Context, c *cluster.Client, namespace string) (*Leader, error) {
 	lease, err := c.Get(ctx, leases(), namespace, LeaseName)
 	if apierrors.IsNotFound(err) {
-		return nil, nil //nolint:nilnil // nobody
+		return nil, nil //nolint:nilnil // without a Lease there is no leader
 	}
 	if err != nil {
 		return nil, fmt.Errorf("look for the controller of packages: %w", err)

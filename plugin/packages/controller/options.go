@@ -45,7 +45,7 @@ type Options struct {
 	// Pod is the name of this process's Pod in SystemNamespace, for the label of the Lease.
 	// It is empty outside a cluster.
 	Pod string
-	// LeaderElection allows several controllers, of which one is active.
+	// LeaderElection allows several controllers. Only one is active at a time.
 	LeaderElection bool
 	// InstallDefinitions applies the CustomResourceDefinitions at the start.
 	InstallDefinitions bool

@@ -450,8 +450,7 @@ func TestMaintenance(t *testing.T) {
 	assert.NotContains(t, w.get("v1", "ConfigMap", "d8a-shop-config").GetLabels(), api.LabelMaintenance)
 }
 
-// TestImmutable: a Job is recreated by default, other objects only if an annotation says
-// so.
+// TestImmutable: a Job is recreated by default, other objects only if an annotation requests it.
 func TestImmutable(t *testing.T) {
 	w := newWorld(t)
 	w.upgrade(job("d8a-shop-task", "", ""))

@@ -85,7 +85,7 @@ type stageOperations struct {
 
 // nodeOperations are the operations of one node of the graph.
 type nodeOperations struct {
-	first int // index of the first one; -1 if there is none
+	first int // index of the first operation; -1 if the node has no operations
 	// applied and ready are the IDs that dependants of the node wait for.
 	applied, ready string
 }
@@ -138,7 +138,7 @@ func (s *stageOperations) connect() {
 	}
 }
 
-// dependencies returns the operations behind edges, or the one before the stage if there are none.
+// dependencies returns the operations that edges point to. It falls back to the operation before the stage.
 func (s *stageOperations) dependencies(edges []order.Edge) []string {
 	var out []string
 	for _, e := range edges {
@@ -156,7 +156,7 @@ func (s *stageOperations) dependencies(edges []order.Edge) []string {
 	return out
 }
 
-// typeOf returns the type of an object's change, or "" if there is none.
+// typeOf returns the type of an object's change, or "" if the object doesn't change.
 func typeOf(o *plan.Object) string {
 	switch o.Op {
 	case plan.OpCreate:

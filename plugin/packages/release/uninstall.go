@@ -16,11 +16,11 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
 )
 
-// Uninstall deletes the objects of an application's release, waits until they are gone, and
-// then deletes its record. It succeeds if the release isn't installed. After an error, the
-// record stays with the status "uninstalling", and the next call continues. The error names
-// each remaining object and what blocks its deletion. waits receives these objects every
-// few seconds while nothing else happens. It may be nil.
+// Uninstall deletes the objects of an application's release, waits until they no longer exist, and
+// then deletes its record. It succeeds if the release isn't installed. After an error, the record
+// stays with the status "uninstalling", and the next call continues. The error names each remaining
+// object and what blocks its deletion. waits receives these objects every few seconds while nothing
+// else happens. It may be nil.
 func (s *Service) Uninstall(ctx context.Context, namespace, instance string, waits func([]Waiting)) error {
 	id := identity{namespace, instance, api.InstanceName(namespace, instance)}
 	r, err := s.record(ctx, id)

@@ -97,7 +97,7 @@ func (u *upgrade) run(ctx context.Context) error {
 	return u.perform(ctx, stages)
 }
 
-// last returns the newest revision, or nil if there is none or the record wasn't read.
+// last returns the newest revision, or nil if the record has no revisions or wasn't read.
 func (u *upgrade) last() *Revision {
 	if u.record == nil {
 		return nil

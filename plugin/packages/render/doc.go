@@ -7,8 +7,8 @@
 //	                                                              ▼
 //	                              Result ◄── labels, endpoints ── objects and hooks
 //
-// Prepare and Prepared.Render do everything without a cluster: they load the schemas, create
-// example settings if there are none, compute the values and render the templates.
+// Prepare and Prepared.Render need no cluster. They load the schemas, create example settings if
+// settings are missing, compute the values and render the templates.
 //
 // # Data for templates
 //

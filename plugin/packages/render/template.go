@@ -47,7 +47,7 @@ func New(b *bundle.Bundle) (*Template, error) {
 	return t, nil
 }
 
-// Static returns the content of values.yaml at the top of the package, or nil if there is none.
+// Static returns the content of values.yaml at the top of the package, or nil if the file is missing.
 func (t *Template) Static() (map[string]any, error) {
 	for _, f := range t.files {
 		if f.Name == "values.yaml" {

@@ -122,8 +122,8 @@ changeRuleBindings:
 	assert.Equal(t, []string{"early", "j", "late"}, got)
 }
 
-// Whoever waits until another object is ready needs a reason that names the two. The default
-// rules give none.
+// An object waits for another object's readiness only for a reason that names both. The default
+// rules give no such reason.
 func TestDefaultRulesWaitForNoReadiness(t *testing.T) {
 	objects := orderInput(t, `
 {apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: disk, namespace: x}}

@@ -71,7 +71,7 @@ func checkOrder(t *testing.T, seed uint64, order rules.ChangeOrder, objects []*O
 		})
 	}
 	if !g.acyclic() {
-		return // the mandatory ones alone do that: the sort says so
+		return // the mandatory rules alone form a cycle, which the sort reports
 	}
 	for _, r := range optional {
 		pairs(r, func(later, earlier int) {

@@ -12,7 +12,7 @@ func TestNotAsked(t *testing.T) {
 	assert.Equal(t, &Kept{Filter: "not-asked"}, First([]Filter{NotAsked{}}, Candidate{}))
 }
 
-// Nobody is told of a flag that lifts a guard before asking for deletions at all.
+// A flag that lifts a guard is suggested only after the user requests deletions.
 func TestNotAskedComesBeforeGuardsWithFlags(t *testing.T) {
 	ns := candidate(t, `{apiVersion: v1, kind: Namespace, metadata: {name: a, uid: u-1}}`)
 	ns.Entry = Entry{UID: "u-1", Confirmed: true}

@@ -19,7 +19,7 @@ func TestTakenOver(t *testing.T) {
 		helm + owned("tazuna", "annotations", "other"):                                                              "it belongs to Helm now (meta.helm.sh/release-name: rel): it is left alone and leaves the record",
 		`labels: {applyset.kubernetes.io/part-of: ours}`:                                                            "",
 		`labels: {applyset.kubernetes.io/part-of: x}`:                                                               "it belongs to another ApplySet now (applyset.kubernetes.io/part-of: x): it is left alone and leaves the record",
-		`labels: {applyset.kubernetes.io/part-of: x}` + owned("tazuna", "labels", "applyset.kubernetes.io/part-of"): "", // of another record that is gone
+		`labels: {applyset.kubernetes.io/part-of: x}` + owned("tazuna", "labels", "applyset.kubernetes.io/part-of"): "", // the label of another, deleted record
 		`labels: {kapp.k14s.io/app: "1"}`:                                                                           "it belongs to kapp now (kapp.k14s.io/app: 1): it is left alone and leaves the record",
 	} {
 		if text != "" {

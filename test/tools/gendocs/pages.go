@@ -102,7 +102,7 @@ func subcommands(b *strings.Builder, c *cobra.Command) {
 	}
 }
 
-// flagTable returns a table of the flags; empty if there are none.
+// flagTable returns a table of the flags, or "" if there are no flags to show.
 func flagTable(flags *pflag.FlagSet) string {
 	var rows []string
 	flags.VisitAll(func(f *pflag.Flag) {

@@ -49,12 +49,12 @@ func JSONStream(data []byte) ([]Document, error) {
 // ErrEmpty means that the text has no document.
 var ErrEmpty = errors.New("there is nothing in it")
 
-// One parses exactly one JSON or YAML document. It returns [ErrEmpty] if there is none.
+// One parses exactly one JSON or YAML document. It returns [ErrEmpty] if data has no document.
 func One(data []byte) (any, error) {
 	return only(Stream(data))
 }
 
-// OneJSON parses exactly one JSON document. It returns [ErrEmpty] if there is none.
+// OneJSON parses exactly one JSON document. It returns [ErrEmpty] if data has no document.
 func OneJSON(data []byte) (any, error) {
 	return only(JSONStream(data))
 }

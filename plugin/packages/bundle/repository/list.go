@@ -37,8 +37,8 @@ func (r Repository) Packages(ctx context.Context) (Offer, error) {
 	return sortOut(tags, bundle.IsName, "is no name of a package"), nil
 }
 
-// Versions lists the versions of a package in ascending order. It returns ErrNoVersions if
-// there are none.
+// Versions lists the versions of a package in ascending order. It returns ErrNoVersions if the
+// package has no versions.
 func (r Repository) Versions(ctx context.Context, name string) (Offer, error) {
 	from := r.Root.Below(name).Below(versionPath)
 	tags, err := r.Client.Tags(ctx, from)

@@ -93,7 +93,7 @@ func (e *exampler) placeholder(n *node, within []*node) any {
 	return nil
 }
 
-// number returns the minimum, or 1 if there is none.
+// number returns the minimum, or 1 if the schema sets no minimum.
 func (n *node) number() any {
 	switch least := n.raw["minimum"].(type) {
 	case nil:

@@ -34,8 +34,7 @@ func (s *Schema) Effective(given map[string]any, catalogues map[string]Catalogue
 	return effective
 }
 
-// Granted returns an error for fields that name a resource that the project doesn't offer, and
-// nil if there are none.
+// Granted returns an error if any field names a resource that the project doesn't offer.
 func (s *Schema) Granted(settings map[string]any, catalogues map[string]Catalogue) error {
 	var faults []Fault
 	s.eachGrant(s.root, nil, nil, func(n *node, path []string) {

@@ -224,7 +224,7 @@ func (n *node) of(key string) []*node {
 	return found
 }
 
-// ofItem returns the schema of a list item, or nil if there is none.
+// ofItem returns the schema of a list item, or nil if the item has no schema.
 func (n *node) ofItem(i int) *node {
 	if i < len(n.itemList) {
 		return n.itemList[i]

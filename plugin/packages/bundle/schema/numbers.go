@@ -122,7 +122,7 @@ func tellImmense(e *jsonschema.ValidationError, values any) {
 	}
 }
 
-// instanceAt returns the value at a path of the library, or nil if there is none.
+// instanceAt returns the value at a path of the library, or nil if the path doesn't exist.
 func instanceAt(value any, path []string) any {
 	for _, key := range path {
 		switch v := value.(type) {

@@ -22,7 +22,7 @@ import (
 // program is a compiled rule.
 type program struct {
 	rule    cel.Program
-	message cel.Program // nil if there is none
+	message cel.Program // nil if the rule has no message expression
 	usesOld bool
 	// shape has the types for values. Nil means values without types.
 	shape *structural.Structural

@@ -19,7 +19,7 @@ import (
 type Catalog interface {
 	// Packages lists the packages.
 	Packages(ctx context.Context) (repository.Offer, error)
-	// Versions lists the versions of a package in ascending order. If there are none, it
+	// Versions lists the versions of a package in ascending order. If the package has no versions, it
 	// returns repository.ErrNoVersions.
 	Versions(ctx context.Context, name string) (repository.Offer, error)
 	// Channels returns the version of each release channel of a package.

@@ -72,7 +72,7 @@ func (d directory) places(ctx context.Context) (all []place, ignored []repositor
 	return all, ignored, nil
 }
 
-// at returns the package in a directory, or nil if there is none.
+// at returns the package in a directory, or nil if the directory holds no package.
 func (d directory) at(ctx context.Context, dir string) (*place, error) {
 	if registry.IsLayout(dir) {
 		l := &layout{

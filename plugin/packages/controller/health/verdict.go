@@ -123,7 +123,7 @@ func Sum(workloads map[string]readiness.Verdict) status.Condition {
 	return status.True(status.Scaled)
 }
 
-// described names the workloads in a state with their reasons; empty if there is none.
+// described names the workloads in a state with their reasons. It returns "" if no workload matches.
 func described(workloads map[string]readiness.Verdict, state readiness.State) string {
 	var named []string
 	for name, v := range workloads {

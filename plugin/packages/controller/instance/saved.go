@@ -17,9 +17,9 @@ type savedStep struct {
 	Step json.RawMessage `json:"step"`
 }
 
-// Save returns the changes that hooks have made to the values, or nil if there are none. The
-// result contains secrets. It omits list items that onStartup hooks have appended, because
-// these hooks append them again after a restart.
+// Save returns the changes that hooks have made to the values, or nil if hooks changed nothing. The
+// result contains secrets. It omits list items that onStartup hooks have appended, because these
+// hooks append them again after a restart.
 func (i *Instance) Save() ([]byte, error) {
 	var all []savedStep
 	for _, step := range i.accepted().Steps {

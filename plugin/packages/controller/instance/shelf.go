@@ -18,7 +18,7 @@ type Shared struct {
 	Schemas schema.Set
 	// Template is nil if the package has no templates.
 	Template *render.Template
-	// Static holds the content of values.yaml, or nil if there is none.
+	// Static holds the content of values.yaml, or nil if the file is missing.
 	Static map[string]any
 	// Warnings are about the bundle.
 	Warnings []bundle.Finding

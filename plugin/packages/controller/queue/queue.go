@@ -29,7 +29,7 @@ func (q *fifo) nudge() {
 	}
 }
 
-// begin starts the worker if there is none. The caller holds the lock.
+// begin starts the worker unless it is already running. The caller holds the lock.
 func (q *fifo) begin() {
 	if q.idle != nil {
 		q.nudge()

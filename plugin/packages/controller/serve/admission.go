@@ -157,7 +157,7 @@ func (f *facts) get(ctx context.Context, kind, name string) (*unstructured.Unstr
 	}
 	u, err := f.options.Client.Get(ctx, m, "", name)
 	if apierrors.IsNotFound(err) {
-		return nil, nil //nolint:nilnil // there is none
+		return nil, nil //nolint:nilnil // a missing object isn't an error
 	}
 	return u, err
 }

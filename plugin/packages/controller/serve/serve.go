@@ -39,7 +39,7 @@ type Options struct {
 	Dir string
 	// CacheDir is the cache for downloads from registries. If empty, nothing is cached.
 	CacheDir string
-	// Socket is the path of the debug socket. If empty, there is none.
+	// Socket is the path of the debug socket. An empty path disables the socket.
 	Socket string
 	// Namespaces are the namespaces whose Applications are managed. If empty, all are.
 	Namespaces []string

@@ -78,8 +78,8 @@ func workloads(in Internal) *finding {
 	return &finding{reason: ExternalReconciling, message: message, internal: Scaled}
 }
 
-// readiness returns the reason why the package's readiness programs don't report ready. It
-// is nil if they do or there are none.
+// readiness returns the reason why the package's readiness programs don't report ready. It returns
+// nil if the programs report ready or the package has no such programs.
 func readiness(in Internal) *finding {
 	c := in.Get(IsReady)
 	if c.Status == metav1.ConditionTrue || c.Reason == "" {

@@ -99,7 +99,7 @@ func (s *Store) SetURLs(name string, urls []api.URL) {
 	})
 }
 
-// Get returns a copy of the reports about an instance. ok is false if there are none.
+// Get returns a copy of the reports about an instance. ok is false if the instance has no reports.
 func (s *Store) Get(name string) (known Internal, ok bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -10,7 +10,7 @@ import (
 type Batch struct {
 	// Hooks are in the order of the binary. The index of a hook is the argument of "hook run".
 	Hooks []BatchHook
-	// Readiness is the hook that "hook ready" runs, or nil if there is none.
+	// Readiness is the hook that "hook ready" runs, or nil if the binary has no such hook.
 	Readiness *BatchHook
 	// SettingsCheck reports whether the binary has "hook check", which validates settings.
 	SettingsCheck bool

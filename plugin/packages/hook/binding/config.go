@@ -151,7 +151,7 @@ func (c *Config) SnapshotNames() []string {
 	return sortedSet(all)
 }
 
-// FindKubernetes returns the binding with the given name, or nil if there is none.
+// FindKubernetes returns the binding with the given name, or nil if it isn't found.
 func (c *Config) FindKubernetes(name string) *Kubernetes {
 	for i := range c.Kubernetes {
 		if c.Kubernetes[i].Name == name {
@@ -161,7 +161,7 @@ func (c *Config) FindKubernetes(name string) *Kubernetes {
 	return nil
 }
 
-// FindSchedule returns the binding with the given name, or nil if there is none.
+// FindSchedule returns the binding with the given name, or nil if it isn't found.
 func (c *Config) FindSchedule(name string) *Schedule {
 	for i := range c.Schedules {
 		if c.Schedules[i].Name == name {

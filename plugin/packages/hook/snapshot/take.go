@@ -35,7 +35,7 @@ func Take(ctx context.Context, k *binding.Kubernetes, bodies []map[string]any) (
 // fails on all.
 const mostFailures = 5
 
-// join joins errors. It returns nil if there are none.
+// join joins errors. It returns nil for an empty list.
 func join(failures []error) error {
 	if more := len(failures) - mostFailures; more > 0 {
 		failures = append(failures[:mostFailures:mostFailures], fmt.Errorf("and %d more objects", more))

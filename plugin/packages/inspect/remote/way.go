@@ -80,7 +80,7 @@ func (e *NoControllerError) Error() string {
 	return fmt.Sprintf("no controller of packages was found (%s): start one with \"packages controller\"%s", strings.Join(reasons, "; "), advice)
 }
 
-// Look searches for a controller in one way. It returns an *AbsentError if there is none.
+// Look searches for a controller in one way. It returns an *AbsentError if it finds no controller.
 type Look func(ctx context.Context) (debug.Transport, error)
 
 // Choose uses the wanted way. If wanted is "", it uses the first of Ways that finds a
