@@ -28,7 +28,7 @@
 //   - Numbers are int64 if they fit. Otherwise they are json.Number with the original
 //     text. This package never puts a float64 into a Body, so 2^53+1 stays exact.
 //   - No function changes its arguments. A result only shares data with an argument if
-//     the function's comment says so.
+//     the function's comment documents it.
 //   - If a value can't be parsed, it is masked completely. Only one walk applies the
 //     mask rules ([Masker] rules). Marks, keyed hashes and scrubbed error texts all use
 //     it.

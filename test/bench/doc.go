@@ -20,7 +20,7 @@
 //   - All programs get the same objects, each program in its own namespace, and run one after the
 //     other.
 //   - Nothing is measured several times to choose the best result. The exceptions are start-up and
-//     the text diff, and their rows say so.
+//     the text diff, and their rows note that.
 //   - Applications are only added, and one controller runs them all. Its memory is the current value,
 //     not the maximum.
 package main

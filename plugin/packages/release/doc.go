@@ -15,7 +15,7 @@
 //	    └ mark revision N+1 as deployed or failed, older ones as superseded;
 //	      keep ten revisions
 //
-//	Service.Uninstall: run delete hooks, delete the objects and wait until they are gone,
+//	Service.Uninstall: run delete hooks, delete the objects and wait for their deletion,
 //	run the remaining hooks, delete the record
 //
 // # What it changes
@@ -45,7 +45,7 @@
 //     annotation is invalid, or if the server refuses a change during planning.
 //   - Once the run has started, the revision ends as deployed or failed, even if the
 //     context ends.
-//   - The record is deleted last, after all objects are gone.
+//   - The record is deleted last, after all objects are deleted.
 //   - An uninstall never deletes hooks, objects with shared ownership, or objects that a
 //     policy protects.
 //   - Errors name the release and the objects. Package apply removes the values of Secrets
