@@ -12,14 +12,14 @@ func newApply(env *Env) *cobra.Command {
 	var planFile string
 	cmd := &cobra.Command{
 		Use:   "apply [-f FILE|DIR|-] [-k DIR]",
-		Short: "Apply manifests: show the diff, ask, apply what was shown, record it",
-		Long: `Shows what would change, asks, and applies exactly that with server-side apply.
-What others changed since the last apply is put back; a field that another
-manager owns with another value is a conflict: the object is refused and shown.
-What was applied is recorded in the cluster.
+		Short: "Show the diff, ask for confirmation, then apply and record it",
+		Long: `Shows the diff, asks, and applies exactly that diff with server-side apply.
+It reverts changes that others made since the last apply. If a field conflicts with
+another manager, it refuses and shows the object. It records the applied objects in
+the cluster.
 
-With --plan it applies what "plan --save" saved, with the same flags, and refuses if
-files or cluster changed since in anything that the plan shows.
+--plan applies a plan from "plan --save", with the same flags. The command refuses if
+a later change to the files or the cluster affects the plan.
 
 Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused.`,
 		Example: fmt.Sprintf(`  # the tazuna.yaml of this directory
@@ -28,7 +28,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
   # plain files under the record "web", from CI
   %[1]s apply -f manifests/ --manifest web --yes
 
-  # exactly what another job showed
+  # the exact plan of another job
   %[1]s plan --save plan.json
   %[1]s apply --plan plan.json --yes`, env.Name),
 		Args: cobra.NoArgs,
@@ -46,7 +46,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 		},
 	}
 	o.addApplyFlags(cmd)
-	cmd.Flags().StringVar(&planFile, "plan", "", "Apply this plan, which plan --save wrote, and nothing else")
+	cmd.Flags().StringVar(&planFile, "plan", "", "Apply exactly this plan, written by plan --save")
 	return cmd
 }
 
@@ -58,14 +58,14 @@ func (o *writeOptions) addApplyFlags(cmd *cobra.Command) {
 	o.addFlags(cmd)
 	o.addSelectFlags(cmd)
 	f := cmd.Flags()
-	f.StringVar(&o.dryRun, "dry-run", "none", "none, client (only show the diff), or server (also ask the server about new objects)")
-	f.BoolVar(&o.wait, "wait", true, "Wait until what was applied is ready")
-	f.BoolVar(&o.run.Apply.Replan, "replan", false, "Go on with the new plan where an object changed since the diff")
+	f.StringVar(&o.dryRun, "dry-run", "none", "Dry run: none, client (only show the diff), server (also validate new objects)")
+	f.BoolVar(&o.wait, "wait", true, "Wait for applied objects to be ready")
+	f.BoolVar(&o.run.Apply.Replan, "replan", false, "Use a new plan for objects that changed since the diff")
 	addValidateFlag(cmd, o.run.Source)
 	f.StringVar(&o.maxPrune, "max-prune", "", "Refuse to delete more objects than this number or percentage (10, 20%)")
-	f.BoolVar(&o.run.ChangeNamespace, "change-namespace", false, "Let --prune move objects without a namespace to that of -n: delete them where the record has them")
-	f.BoolVar(&o.run.Atomic, "atomic", false, "All or nothing: refuse a plan that can't be done in whole, and take a run back that failed")
-	f.BoolVar(&o.run.Plan.WriteUnchanged, "always-write", false, "Write objects that are as wanted too, as the original tool does with each apply")
-	f.Bool("sync", false, "Accepted for old scripts: apply always works by differences")
+	f.BoolVar(&o.run.ChangeNamespace, "change-namespace", false, "Let --prune delete objects from their recorded namespace when -n moves them to another")
+	f.BoolVar(&o.run.Atomic, "atomic", false, "Refuse a plan that can't be applied completely, and roll back a failed run")
+	f.BoolVar(&o.run.Plan.WriteUnchanged, "always-write", false, "Also write unchanged objects, as the original tool does on every apply")
+	f.Bool("sync", false, "Accepted for old scripts: apply always writes only changes")
 	hideFlags(cmd, "sync")
 }

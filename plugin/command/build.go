@@ -21,15 +21,14 @@ func newBuild(env *Env) *cobra.Command {
 	o := &buildOptions{}
 	cmd := &cobra.Command{
 		Use:   "build [-f FILE|DIR|-] [-k DIR]",
-		Short: "Print the objects that the files stand for",
-		Long: `Builds the manifests and prints their objects as YAML. Objects have the namespaces
-that their manifests give them; others have none yet. Values of Secrets, and
-those from 1Password wherever they are, are masked unless --show-secrets is given.
-1Password and other sources of generated Secrets are only asked then.
+		Short: "Print the objects built from the files",
+		Long: `Builds the manifests and prints their objects as YAML. An object has a namespace only
+if its manifest sets one. Values of Secrets and all values from 1Password are masked
+unless you use --show-secrets. Only that flag makes the command read 1Password and
+other sources of generated Secrets.
 
-A cluster is asked only where a chart is rendered: what it serves, and what the
-chart looks up. With --offline, or without a context, charts see what Helm takes
-for the default.`,
+The command reads a cluster only for charts: its APIs and the objects that a chart
+looks up. With --offline, or without a context, charts see Helm's defaults.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}

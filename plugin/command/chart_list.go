@@ -19,7 +19,7 @@ type chartListOptions struct {
 func newChart(env *Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "chart",
-		Short: "Look at the charts of a tazuna.yaml",
+		Short: "Inspect the charts of a tazuna.yaml",
 		Args:  cobra.NoArgs,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
@@ -32,14 +32,14 @@ func newChartList(env *Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "list [-f FILE]",
 		Short: "List the charts that manifests render, with their versions",
-		Long: `Lists the charts of manifests of the types helm, helmfile and oras, with the version
-that the file asks for. No chart is fetched or rendered, and no cluster is asked.
+		Long: `Lists the charts of helm, helmfile and oras manifests, with the version that the file
+requests. It doesn't fetch or render charts, and needs no cluster.
 
-With --check-latest, chart repositories and registries are asked for the highest version
-that is no pre-release. --offline takes the index of a repository that was seen last; a
-registry can't be asked then.
+--check-latest looks up the highest version in chart repositories and registries, and
+skips pre-releases. With --offline it uses the cached index of a repository, and can't
+check registries.
 
-Exit codes: 0, also if something is outdated; 1 if a version could not be looked up.`,
+Exit codes: 0 even if a chart is outdated, 1 if a version could not be looked up.`,
 		Example: fmt.Sprintf(`  %[1]s chart list
   %[1]s chart list --check-latest -o 'jsonpath={.charts[?(@.outdated)].release}'`, env.Name),
 		Args: cobra.NoArgs,
@@ -47,13 +47,13 @@ Exit codes: 0, also if something is outdated; 1 if a version could not be looked
 	}
 	f := cmd.Flags()
 	f.StringSliceVarP(&o.source.Files, "filename", "f", nil, "The tazuna.yaml (default ./tazuna.yaml)")
-	f.StringSliceVar(&o.source.Manifests, "manifest", nil, "Only these manifests")
-	f.StringSliceVarP(&o.source.Tags, "tags", "t", nil, "Only manifests with one of these tags")
+	f.StringSliceVar(&o.source.Manifests, "manifest", nil, "Manifests to list")
+	f.StringSliceVarP(&o.source.Tags, "tags", "t", nil, "Select manifests by any of these tags")
 	addFileFlags(cmd, &o.source)
-	f.BoolVar(&o.source.Offline, "offline", false, "Fetch nothing: indexes and artifacts come from the cache")
-	f.BoolVar(&o.source.NoCache, "no-cache", false, "Fetch indexes and artifacts anew, and keep nothing of them")
+	f.BoolVar(&o.source.Offline, "offline", false, "Use only cached indexes and artifacts")
+	f.BoolVar(&o.source.NoCache, "no-cache", false, "Fetch indexes and artifacts without using the cache")
 	f.BoolVar(&o.checkLatest, "check-latest", false, "Ask repositories and registries for the highest version")
-	f.StringVarP(&o.output, "output", "o", "", "Print as json, yaml, kyaml, name (with --check-latest, of what is outdated), jsonpath=… or go-template=…")
+	f.StringVarP(&o.output, "output", "o", "", "Print as json, yaml, kyaml, name (with --check-latest, outdated charts), jsonpath=… or go-template=…")
 	return cmd
 }
 

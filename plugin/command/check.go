@@ -25,22 +25,22 @@ func newCheck(env *Env) *cobra.Command {
 	o := &checkOptions{}
 	cmd := &cobra.Command{
 		Use:   "check [-f FILE|DIR|-] [-k DIR]",
-		Short: "Check that the files are right and build, without a cluster",
-		Long: `Reads the files, builds every manifest, reads the conditions of tests, and checks
-that the objects don't wait for each other in a circle. It also checks that the providers
-of generated Secrets are there, without asking them for values.
+		Short: "Validate and build the files, without a cluster",
+		Long: `Reads the files, builds every manifest, parses the conditions of tests, and checks
+the objects for dependency cycles. It also checks that the providers of generated
+Secrets exist, without reading their values.
 
---dry-run also reads a cluster, and reports the objects that it would refuse. client
-compares new objects with the schemas of the server. server also sends them as a dry
+--dry-run also reports the objects that a cluster would refuse. The value client checks
+new objects against the server's schemas. The value server also sends them as a dry
 run.
 
---fix gives manifests without a name one, in the file. Comments, order and
-templates stay as they are.`,
+--fix adds missing manifest names to the file. Comments, order and templates stay
+unchanged.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
 	addSourceFlags(cmd, &o.source)
-	cmd.Flags().BoolVar(&o.fix, "fix", false, "Write names for manifests that have none into the tazuna.yaml")
+	cmd.Flags().BoolVar(&o.fix, "fix", false, "Add missing manifest names to the tazuna.yaml")
 	cmd.Flags().StringVar(&o.dryRun, "dry-run", "none", "Also check the objects with a cluster: none, client or server")
 	return cmd
 }

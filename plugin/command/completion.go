@@ -35,13 +35,13 @@ func newCompletionForKubectl(env *Env) *cobra.Command {
 	o := &completionOptions{}
 	cmd := &cobra.Command{
 		Use:   "kubectl",
-		Short: "Print the program by which kubectl completes \"kubectl tazuna\", or install it",
-		Long: `Kubectl's own completion asks a program called ` + completionProgram + ` for the
-words behind "kubectl tazuna". This prints it, a shell script of three lines; it has
-to be executable and on PATH. With --install it is put beside ` + pluginName + `, where
-PATH finds that.
+		Short: "Print or install the script that lets kubectl complete \"kubectl tazuna\"",
+		Long: `kubectl runs a program called ` + completionProgram + ` to complete
+"kubectl tazuna". This command prints that program, a three-line shell script. It must
+be executable and on PATH. --install writes it next to ` + pluginName + `, in the same
+PATH directory.
 
-For kubectl's own completion see "kubectl completion --help".`,
+For kubectl itself, see "kubectl completion --help".`,
 		Example: fmt.Sprintf("  %s completion kubectl --install", env.Name),
 		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
@@ -52,8 +52,8 @@ For kubectl's own completion see "kubectl completion --help".`,
 			return err
 		},
 	}
-	cmd.Flags().BoolVar(&o.install, "install", false, "Put it on PATH, beside "+pluginName)
-	cmd.Flags().BoolVar(&o.force, "force", false, "With --install, overwrite a file of that name")
+	cmd.Flags().BoolVar(&o.install, "install", false, "Install on PATH beside "+pluginName)
+	cmd.Flags().BoolVar(&o.force, "force", false, "With --install, overwrite an existing file")
 	return cmd
 }
 

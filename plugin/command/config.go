@@ -17,7 +17,7 @@ import (
 func newConfig(env *Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "config",
-		Short: "Look at the rules of the diff and at what they decide",
+		Short: "Inspect the diff rules and their effects",
 		Args:  cobra.NoArgs,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
@@ -48,7 +48,7 @@ func newConfigExplain(env *Env) *cobra.Command {
 	o := &explainOptions{plan: run.PlanOptions{Policy: plan.ManifestPolicy()}}
 	cmd := &cobra.Command{
 		Use:   "explain KIND/NAME [PATH]",
-		Short: "Say for every path of an object why it is, or isn't, a difference",
+		Short: "Explain why each field of an object does or doesn't differ",
 		Example: fmt.Sprintf(`  # who decides the replicas of this Deployment
   %s config explain deployment/web .spec.replicas`, env.Name),
 		Args: cobra.RangeArgs(1, 2),

@@ -13,25 +13,25 @@ func newDestroy(env *Env) *cobra.Command {
 	var force, noHooks bool
 	cmd := &cobra.Command{
 		Use:   "destroy [-f FILE] [--manifest NAME]",
-		Short: "Delete what the records list, in reverse order, and then the records",
-		Long: `Deletes the objects that the records of the manifests list: what depends on others
-first, each with the uid that was seen, and waits until they are gone. Then the
-records are removed. What isn't recorded is not deleted: only charts are rendered, for
-their hooks before and after the deletion.
+		Short: "Delete recorded objects in reverse order, then their records",
+		Long: `Deletes the recorded objects of the manifests, dependents first, and waits for the
+deletion. Each object must still have the uid that was read. Then the command removes
+the records. It deletes no unrecorded objects. It renders only charts, for their
+pre-delete and post-delete hooks.
 
-Objects that are kept (annotations of Helm and kapp) stay and leave the record, and so
-does what another record lists. Namespaces, CustomResourceDefinitions,
-PersistentVolumes and their claims need --prune-protected.
+An object is only dropped from the record if a Helm or kapp annotation keeps it, or if
+another record lists it. Namespaces, CustomResourceDefinitions, PersistentVolumes and
+their claims need --prune-protected.
 
-A tazuna.yaml is destroyed only with ` + run.DestroyVariable + `=true in the environment.
-Of manifests that it doesn't name, --manifest may name those that are of its project;
-others are destroyed by their record alone, where there is no tazuna.yaml.
+To destroy a tazuna.yaml, set ` + run.DestroyVariable + `=true in the environment.
+--manifest may also name manifests of the same project that the file doesn't list.
+To destroy any other manifest by its record, run without a tazuna.yaml.
 
 Exit codes: 0 done or nothing to do, 1 something failed, 3 refused.`,
-		Example: fmt.Sprintf(`  # what the tazuna.yaml of this directory installed
+		Example: fmt.Sprintf(`  # the objects of this directory's tazuna.yaml
   `+run.DestroyVariable+`=true %[1]s destroy
 
-  # one manifest by its record alone, where there is no tazuna.yaml
+  # one manifest by its record alone, without a tazuna.yaml
   %[1]s destroy --manifest web`, env.Name),
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -49,11 +49,11 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 refused.`,
 	o.addFlags(cmd)
 	o.addSelectFlags(cmd)
 	f := cmd.Flags()
-	f.StringVar(&o.dryRun, "dry-run", "none", "none, or client: only show what would be deleted")
+	f.StringVar(&o.dryRun, "dry-run", "none", "Dry run: none, client (only show the deletions)")
 	f.BoolVar(&o.run.Plan.Policy.PruneProtected, "prune-protected", false, "Delete Namespaces, CustomResourceDefinitions, PersistentVolumes and their claims too")
 	f.BoolVar(&o.run.Plan.Policy.PruneDependents, "prune-dependents", false, pruneDependentsHelp)
-	f.StringVar(&o.run.Plan.Policy.FieldManager, "field-manager", "tazuna", "The field manager of our server-side applies")
-	f.BoolVar(&noHooks, "no-hooks", false, "Don't render charts, and run none of their hooks before and after the deletion")
+	f.StringVar(&o.run.Plan.Policy.FieldManager, "field-manager", "tazuna", "Field manager for server-side apply")
+	f.BoolVar(&noHooks, "no-hooks", false, "Don't render charts or run their pre-delete and post-delete hooks")
 	f.BoolVar(&force, "force", false, "Accepted for old scripts: the same as --yes")
 	hideFlags(cmd, "force")
 	return cmd

@@ -29,9 +29,9 @@ func newDiff(env *Env) *cobra.Command {
 	o := &diffOptions{}
 	cmd := &cobra.Command{
 		Use:   "diff [-f FILE|DIR|-] [-k DIR]",
-		Short: "Show what apply would change, and what others changed since",
-		Long: `Compares what the files want, what was applied last and what is live, and shows
-only what differs. Nothing is written.
+		Short: "Show pending changes, and drift since the last apply",
+		Long: `Compares the desired, last applied and live objects, and shows only the
+differences. It writes nothing.
 
 Exit codes: 0 no difference, 1 differences, 2 an error.`,
 		Example: fmt.Sprintf(`  # the tazuna.yaml of this directory
@@ -51,11 +51,11 @@ func newPlan(env *Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "plan [-f FILE|DIR|-] [-k DIR]",
 		Short: "Show what apply would do, and save it as a plan",
-		Long: `The same comparison as diff. Off a terminal it prints only the table of
-operations. Nothing is written to the cluster.
+		Long: `Compares objects as diff does. Without a terminal, it prints only the table of
+operations. It writes nothing to the cluster.
 
-With --save the plan is kept in a file for "apply --plan": masked, readable by its
-owner only, and bound to this cluster, these files and what was seen of the objects.
+--save writes a masked plan for "apply --plan". Only its owner can read the file.
+The plan is valid only for this cluster, these files and the observed objects.
 
 Exit codes: 0 nothing to do, 1 something to do, 2 an error.`,
 		Args: noArgs,
@@ -79,7 +79,7 @@ func (o *diffOptions) addFlags(cmd *cobra.Command) {
 	addPlanFlags(cmd, &o.plan)
 	cmd.Flags().StringSliceVar(&o.against, "against", nil, "Compare with these files or directories instead of a cluster")
 	cmd.Flags().BoolVar(&o.exitCode, "exit-code", true, "Exit with 1 when there are differences")
-	cmd.Flags().StringVar(&o.dryRun, "dry-run", "server", "How new objects are checked: server also asks the server with a dry run, client only compares them with its schemas")
+	cmd.Flags().StringVar(&o.dryRun, "dry-run", "server", "Validation of new objects: client (against the server's schemas), server (also with a server-side dry run)")
 }
 
 func (o *diffOptions) run(ctx context.Context, env *Env) error {
@@ -155,18 +155,18 @@ func (o *diffOptions) verdict(env *Env, r *plan.Report) error {
 	return nil
 }
 
-const pruneDependentsHelp = "Delete an object even if the cluster then also deletes others that the files want, or that an annotation keeps"
+const pruneDependentsHelp = "Delete an object even if the deletion cascades to desired objects, or to objects that an annotation keeps"
 
 // addPlanFlags adds the flags that decide what a plan may change.
 func addPlanFlags(cmd *cobra.Command, o *run.PlanOptions) {
 	f, p := cmd.Flags(), &o.Policy
-	f.BoolVar(&p.ForceConflicts, "force-conflicts", false, "Take fields that other managers own with another value")
+	f.BoolVar(&p.ForceConflicts, "force-conflicts", false, "Overwrite conflicting fields of other managers")
 	f.BoolVar(&p.Recreate, "recreate", false, "Replace objects whose update the server refuses; never PersistentVolumes, their claims, StatefulSets, Namespaces and CustomResourceDefinitions")
-	f.BoolVar(&p.Prune, "prune", false, "Delete what the record lists and the files no longer name")
+	f.BoolVar(&p.Prune, "prune", false, "Delete recorded objects that are no longer in the files")
 	f.BoolVar(&p.PruneProtected, "prune-protected", false, "Let --prune delete Namespaces, CustomResourceDefinitions, PersistentVolumes and their claims too")
 	f.BoolVar(&p.PruneDependents, "prune-dependents", false, pruneDependentsHelp)
-	f.BoolVar(&o.Refresh, "refresh", false, "Look at every object, also at those known to be as wanted")
-	f.BoolVar(&p.AdoptApplied, "adopt", false, "Also take over what kubectl or Helm applied server-side, not only what they wrote before that")
-	f.BoolVar(&p.DropKappLabels, "drop-kapp-labels", false, "Remove the labels that kapp put into selectors, Pod templates and claim templates; they are kept otherwise")
-	f.StringVar(&p.FieldManager, "field-manager", "tazuna", "The field manager of our server-side applies")
+	f.BoolVar(&o.Refresh, "refresh", false, "Compare every object, even those known to be unchanged")
+	f.BoolVar(&p.AdoptApplied, "adopt", false, "Also take over fields that kubectl or Helm applied server-side, not only client-side")
+	f.BoolVar(&p.DropKappLabels, "drop-kapp-labels", false, "Remove kapp's labels from selectors, Pod templates and claim templates instead of keeping them")
+	f.StringVar(&p.FieldManager, "field-manager", "tazuna", "Field manager for server-side apply")
 }

@@ -46,7 +46,7 @@ type Env struct {
 	tracing tracing
 	// live is the progress table on stderr. It is nil if there is no table.
 	live atomic.Pointer[table]
-	// secrets are the values from secret sources. It is nil if there are none.
+	// secrets are the values from secret sources. It is nil without such values.
 	secrets atomic.Pointer[object.Secrets]
 	// unconfigured is set if no kubeconfig or flag names a server.
 	unconfigured atomic.Bool

@@ -76,12 +76,12 @@ func newInit(env *Env) *cobra.Command {
 	o := &initOptions{}
 	cmd := &cobra.Command{
 		Use:   "init [-f FILE]",
-		Short: "Write a tazuna.yaml to begin with",
+		Short: "Create a starter tazuna.yaml",
 		Args:  cobra.NoArgs,
 		RunE:  func(*cobra.Command, []string) error { return o.run(env) },
 	}
 	cmd.Flags().StringVarP(&o.file, "filename", "f", run.DefaultFile, "The file to write")
-	cmd.Flags().BoolVar(&o.force, "force", false, "Overwrite a file that is there")
+	cmd.Flags().BoolVar(&o.force, "force", false, "Overwrite an existing file")
 	return cmd
 }
 

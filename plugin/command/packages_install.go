@@ -28,9 +28,9 @@ func (a *packagesApplier) AddFlags(cmd *cobra.Command) {
 	a.view.addTextFlags(cmd)
 	a.addFlags(cmd)
 	f := cmd.Flags()
-	f.StringVar(&a.dryRun, "dry-run", "none", "none, client (only show the diff), or server (also ask the server about new objects)")
+	f.StringVar(&a.dryRun, "dry-run", "none", "Dry run: none, client (only show the diff), server (also validate new objects)")
 	f.BoolVar(&a.wait, "wait", true, "Wait until the controller is up")
-	f.BoolVar(&a.run.Plan.Policy.ForceConflicts, "force-conflicts", false, "Take fields that other managers own with another value")
+	f.BoolVar(&a.run.Plan.Policy.ForceConflicts, "force-conflicts", false, "Overwrite conflicting fields of other managers")
 }
 
 // DryRun returns the value of --dry-run.
@@ -63,7 +63,7 @@ func (r *packagesRemover) AddFlags(cmd *cobra.Command) {
 	r.acceptViewFlags(cmd)
 	r.view.table = true // the content of deleted objects isn't useful
 	r.addFlags(cmd)
-	cmd.Flags().StringVar(&r.dryRun, "dry-run", "none", "none, or client: only show what would be deleted")
+	cmd.Flags().StringVar(&r.dryRun, "dry-run", "none", "Dry run: none, client (only show the deletions)")
 }
 
 // acceptViewFlags accepts flags for the text of a diff, which earlier versions had

@@ -33,9 +33,9 @@ type progressOptions struct {
 
 func (o *progressOptions) addFlags(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&o.progress, "progress", progressAuto,
-		"Show a run as a table that is redrawn, as lines, or not (none); auto is a table on a terminal, else lines")
+		"Progress display: table (redrawn), lines, none, auto (table on a terminal, otherwise lines)")
 	if output := cmd.Flags().Lookup("output"); output != nil {
-		output.Usage += "; events prints what the run does as JSON, a line a step"
+		output.Usage += "; events prints each step of the run as a line of JSON"
 	}
 }
 

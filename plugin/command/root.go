@@ -68,9 +68,9 @@ func NewRoot(env *Env) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "kubectl-tazuna",
 		Short: "Diff, apply and keep track of sets of manifests",
-		Long: `Shows what a set of manifests would change in a cluster, and what others changed
-since you applied it; applies exactly what was shown; keeps in the cluster a
-record of what it installed.`,
+		Long: `Shows how a set of manifests would change a cluster, and what others changed
+since the last apply. Applies exactly that diff, and records the installed
+objects in the cluster.`,
 		Annotations:   map[string]string{cobra.CommandDisplayNameAnnotation: env.Name},
 		SilenceErrors: true,
 		SilenceUsage:  true,
@@ -91,9 +91,34 @@ record of what it installed.`,
 	root.AddCommand(newPackages(env)) // after addOldLevelLetter, because the original tool has no such command
 	addCompletionForKubectl(root, env)
 	addCompletions(root, env)
+	groupCommands(root)
 	suggestCommands(root)
 	root.SetFlagErrorFunc(flagError)
 	return root
+}
+
+// groupCommands sorts the commands into the sections of the root help, as kubectl does.
+// Call it after all commands are added.
+func groupCommands(root *cobra.Command) {
+	const look, change, record, packages, other = "Look", "Change", "Record", "Packages", "Other"
+	for _, id := range []string{look, change, record, packages, other} {
+		root.AddGroup(&cobra.Group{ID: id, Title: id + ":"})
+	}
+	for _, cmd := range root.Commands() {
+		switch cmd.Name() {
+		case "diff", "plan", "status", "build", "check":
+			cmd.GroupID = look
+		case "apply", "destroy":
+			cmd.GroupID = change
+		case "state":
+			cmd.GroupID = record
+		case "packages":
+			cmd.GroupID = packages
+		default:
+			cmd.GroupID = other
+		}
+	}
+	root.SetHelpCommandGroupID(other) // cobra adds help later, during Execute
 }
 
 // addGlobalFlags adds kubectl's connection flags to every command, because kubectl
@@ -102,7 +127,7 @@ func addGlobalFlags(root *cobra.Command, env *Env) {
 	env.flags = cluster.Flags()
 	env.flags.AddFlags(root.PersistentFlags())
 	root.PersistentFlags().StringVar(&env.color, "color", "auto", "Colour the output: auto, always or never")
-	root.PersistentFlags().IntVarP(&env.verbosity, "v", "v", 0, "Log level: 6 shows each request with its duration, 7 and 8 headers, 9 a curl command; never a body that could hold a secret")
+	root.PersistentFlags().IntVarP(&env.verbosity, "v", "v", 0, "Log level: 6 (requests and durations), 7 and 8 (headers), 9 (curl commands). Bodies that may hold secrets are never logged")
 	env.profile.addFlags(root.PersistentFlags())
 	env.tracing.addFlags(root.PersistentFlags())
 	root.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error {

@@ -19,14 +19,14 @@ func newSecretToGenesisSecret(env *Env) *cobra.Command {
 	o := &exportOptions{}
 	cmd := &cobra.Command{
 		Use:   "secret-to-genesissecret --op-host HOST --vault VAULT",
-		Short: "Put live Secrets into 1Password, and write the GenesisSecret files that make them again",
-		Long: `Makes an item of 1Password of each Secret of a namespace, named NAMESPACE.NAME, with the
-command op, and writes a GenesisSecret file for it. An item that is there is compared and
-never changed; where its values differ, the Secret is left out. Nothing is written to the
-cluster, and no value is shown, or handed over otherwise than on op's standard input.
+		Short: "Export live Secrets to 1Password, and write GenesisSecret files that recreate them",
+		Long: `Uses op to create a 1Password item NAMESPACE.NAME for each Secret of a namespace, and
+writes a GenesisSecret file for it. Existing items are never changed. If an item has
+different values, the command skips the Secret. It writes nothing to the cluster, prints
+no values, and passes them only to op's standard input.
 
-Left out are Secrets that are made by controllers, tokens of service accounts, releases
-of Helm, the records of this tool, and those with values that are no text.
+It also skips Secrets created by controllers, service account tokens, Helm releases,
+the records of this tool, and Secrets with binary values.
 
 Exit codes: 0 done, 1 if a Secret could not be exported.`,
 		Example: fmt.Sprintf(`  %[1]s secret-to-genesissecret -n shop --op-host example.1password.com --vault Infra --dry-run
@@ -38,13 +38,13 @@ Exit codes: 0 done, 1 if a Secret could not be exported.`,
 	f.StringVar(&o.Host, "op-host", "", "The host in the addresses of items, op://HOST/VAULT/ITEM")
 	f.StringVar(&o.Vault, "vault", "", "The vault of the items")
 	f.StringVar(&o.Note, "note", "", "The note of new items")
-	f.StringVarP(&o.Selector, "selector", "l", "", "Only Secrets with these labels (kubectl's selector)")
+	f.StringVarP(&o.Selector, "selector", "l", "", "Label selector for Secrets, as in kubectl")
 	f.StringVar(&o.Selector, "label-selector", "", "Accepted for old scripts: the same as --selector")
 	_ = f.MarkHidden("label-selector")
-	f.StringVar(&o.NameRegex, "name-regex", "", "Only Secrets whose name matches (Go syntax, not anchored)")
-	f.BoolVarP(&o.AllNamespaces, "all-namespaces", "A", false, "Secrets of all namespaces; the files are named NAMESPACE.NAME.yaml then")
-	f.StringVar(&o.Dir, "dump-dir", ".", "Where the files are written")
-	f.BoolVar(&o.DryRun, "dry-run", false, "Only show what would be done; op is asked for the titles of the vault's items")
+	f.StringVar(&o.NameRegex, "name-regex", "", "Regular expression for Secret names (Go, not anchored)")
+	f.BoolVarP(&o.AllNamespaces, "all-namespaces", "A", false, "Export from all namespaces, to files named NAMESPACE.NAME.yaml")
+	f.StringVar(&o.Dir, "dump-dir", ".", "Directory for the files")
+	f.BoolVar(&o.DryRun, "dry-run", false, "Only show the planned steps. Still lists the vault's item titles with op")
 	f.BoolVarP(&o.yes, "yes", "y", false, "Don't ask before writing")
 	return cmd
 }

@@ -21,11 +21,11 @@ type selectOptions struct {
 
 func (o *selectOptions) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringSliceVar(&o.only, "only", nil, "Only these operations: create, update, adopt, replace, delete, refuse, blocked, error")
-	f.StringSliceVar(&o.kinds, "kind", nil, "Only these kinds (deployment, deployment.apps)")
-	f.StringSliceVar(&o.names, "name", nil, "Only objects with these names; * matches any text")
-	f.StringVarP(&o.selector, "selector", "l", "", "Only objects with these labels (kubectl's selector)")
-	f.StringVar(&o.filter, "diff-filter", "", "Only what kapp's filter selects (JSON)")
+	f.StringSliceVar(&o.only, "only", nil, "Select operations: create, update, adopt, replace, delete, refuse, blocked, error")
+	f.StringSliceVar(&o.kinds, "kind", nil, "Select kinds (deployment, deployment.apps)")
+	f.StringSliceVar(&o.names, "name", nil, "Select objects by name. * matches any text")
+	f.StringVarP(&o.selector, "selector", "l", "", "Label selector for objects, as in kubectl")
+	f.StringVar(&o.filter, "diff-filter", "", "Filter in kapp's format (JSON)")
 }
 
 // narrow returns the selected part of a report. If the value of -l matches no object

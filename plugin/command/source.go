@@ -15,22 +15,22 @@ func addSourceFlags(cmd *cobra.Command, s *run.Source) {
 	f.StringSliceVarP(&s.Files, "filename", "f", nil, "A tazuna.yaml, or files, directories and URLs with objects; - is standard input (default ./tazuna.yaml)")
 	f.StringVarP(&s.Kustomize, "kustomize", "k", "", "A directory with a kustomization, or its URL with --remote-bases")
 	f.BoolVarP(&s.Recursive, "recursive", "R", false, "Read directories of -f with their subdirectories")
-	f.StringSliceVar(&s.Manifests, "manifest", nil, "The record's name for plain objects; with a tazuna.yaml, only these manifests")
-	f.StringSliceVarP(&s.Tags, "tags", "t", nil, "Only manifests with one of these tags")
+	f.StringSliceVar(&s.Manifests, "manifest", nil, "Record name for plain objects, or the manifests to select from a tazuna.yaml")
+	f.StringSliceVarP(&s.Tags, "tags", "t", nil, "Select manifests by any of these tags")
 	f.BoolVar(&s.AllowEmpty, "allow-empty", false, "Accept a manifest without objects")
 	f.BoolVar(&s.AllowEmptyFiles, "allow-empty-files", false, "Let --prune delete objects although a file is empty")
 	addFileFlags(cmd, s)
-	f.BoolVar(&s.Offline, "offline", false, "Fetch nothing: charts and artifacts come from the cache")
+	f.BoolVar(&s.Offline, "offline", false, "Use only cached charts and artifacts")
 	f.BoolVar(&s.RemoteBases, "remote-bases", false, "Let kustomizations fetch remote files and bases on every run, with the program git for repositories")
 	f.BoolVar(&s.HelmfileProgram, "helmfile-program", false, "Run the program helmfile for helmfiles that the built-in engine can't read")
-	f.BoolVar(&s.NoCache, "no-cache", false, "Fetch charts and artifacts anew, and keep nothing of them")
+	f.BoolVar(&s.NoCache, "no-cache", false, "Fetch charts and artifacts without using the cache")
 }
 
 // addFileFlags adds the flags for reading a tazuna.yaml.
 func addFileFlags(cmd *cobra.Command, s *run.Source) {
 	f := cmd.Flags()
-	f.StringVarP(&s.Environment, "environment", "e", "", "The environment: the variable of templates in a tazuna.yaml, and whose contexts may be used")
-	f.BoolVar(&s.Lenient, "lenient", false, "Make warnings of what only older versions let pass in a tazuna.yaml, such as unknown fields")
+	f.StringVarP(&s.Environment, "environment", "e", "", "Environment of the tazuna.yaml. Sets the template variable and the allowed contexts")
+	f.BoolVar(&s.Lenient, "lenient", false, "Only warn about tazuna.yaml mistakes that older versions accepted, such as unknown fields")
 }
 
 // addRecordFlags adds the flags that select records. Flags that only affect a build are

@@ -18,7 +18,7 @@ import (
 func newState(env *Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "state",
-		Short: "Look at the records that say what was applied",
+		Short: "Inspect the records of applied objects",
 		Args:  cobra.NoArgs,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
@@ -34,9 +34,9 @@ func newStateList(env *Env) *cobra.Command {
 	var output string
 	cmd := &cobra.Command{
 		Use:   "list",
-		Short: "List what was applied, by manifest",
-		Long: `Lists the records of the manifests of the file, and those of manifests
-that it doesn't name; without a file, of every manifest in the cluster. Nothing is written.`,
+		Short: "List applied objects by manifest",
+		Long: `Lists the records of the file's manifests, and of manifests that the file doesn't name.
+Without a file, it lists every record in the cluster. It writes nothing.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return stateList(cmd.Context(), env, s, output) },
 	}
@@ -95,7 +95,7 @@ func newStateDiff(env *Env) *cobra.Command {
 	var exitCode bool
 	cmd := &cobra.Command{
 		Use:   "diff",
-		Short: "Compare what the files build with the records, without looking at live objects",
+		Short: "Compare the desired objects with the records, without reading live objects",
 		Long: `Lists objects as added, modified or removed against the record of their manifest.
 Nothing is written. diff compares with the live objects as well.`,
 		Args: cobra.NoArgs,
@@ -146,7 +146,7 @@ func newStateSync(env *Env) *cobra.Command {
 	o := newWriteOptions("state sync")
 	cmd := &cobra.Command{
 		Use:   "sync",
-		Short: "The same run as apply; deletes with --prune or TAZUNA_STATE_SYNC_DELETE=true",
+		Short: "Run apply, and prune with --prune or TAZUNA_STATE_SYNC_DELETE=true",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if env.Getenv("TAZUNA_STATE_SYNC_DELETE") == "true" {
@@ -163,7 +163,7 @@ func newStateUnlock(env *Env) *cobra.Command {
 	var yes, force bool
 	cmd := &cobra.Command{
 		Use:   "unlock MANIFEST",
-		Short: "Remove the lock of a run that is dead",
+		Short: "Remove the lock of a dead run",
 		Long: `A lock expires by itself 30 seconds after its run died, so this is hardly ever
 needed. The command first watches the lock for 12 seconds. It refuses to remove a
 lock that its run still renews.`,
@@ -173,7 +173,7 @@ lock that its run still renews.`,
 		},
 	}
 	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "Don't ask")
-	cmd.Flags().BoolVar(&force, "force", false, "Remove the lock at once, even if its run is alive: objects that it still creates are in no record")
+	cmd.Flags().BoolVar(&force, "force", false, "Remove the lock at once, even if its run is active. Objects it creates later aren't recorded")
 	return cmd
 }
 

@@ -17,14 +17,14 @@ func newStateAdopt(env *Env) *cobra.Command {
 	var from run.Adoption
 	cmd := &cobra.Command{
 		Use:   "adopt MANIFEST --from kapp APP | helm RELEASE | applyset ID | kubectl",
-		Short: "Put objects that another tool deployed into a record, as they are",
-		Long: `Finds the objects of a kapp app, a Helm release, an ApplySet or of kubectl apply, shows
-them, asks, and takes them over into the record of a manifest: fields that the tool owns
-become ours, its bookkeeping goes, our label is put on. No value changes, and each object
-keeps its uid. What somebody changed since the tool applied it is recorded as it is now.
+		Short: "Record objects that another tool deployed, keeping their values",
+		Long: `Finds the objects of a kapp app, a Helm release, an ApplySet or kubectl apply. It shows
+them, asks, and adds them to the record of a manifest. It takes over the other tool's
+fields, removes that tool's bookkeeping, and adds the record's label. Values and uids stay
+unchanged. Fields changed since the tool's last apply are recorded with their live values.
 
-No files are needed; the next apply compares them with this record. Apps, releases and
-objects of kubectl are looked for in the namespace of -n or the kubeconfig.`,
+It needs no files. The next apply compares the files with this record. It finds
+apps, releases and kubectl's objects in the namespace of -n or the kubeconfig.`,
 		Example: fmt.Sprintf(`  %[1]s state adopt web --from kapp web
   %[1]s state adopt ingress --from helm ingress-nginx -n ingress
   %[1]s state adopt legacy --from kubectl -l app=legacy`, env.Name),
@@ -44,8 +44,8 @@ objects of kubectl are looked for in the namespace of -n or the kubeconfig.`,
 	o.addFlags(cmd)
 	f := cmd.Flags()
 	f.StringVar((*string)(&from.Tool), "from", "", "The tool: kapp, helm, applyset or kubectl")
-	f.StringVarP(&from.Selector, "selector", "l", "", "Of kubectl's, only objects with these labels")
-	f.StringVar(&o.run.Plan.Policy.FieldManager, "field-manager", "tazuna", "The field manager of our server-side applies")
+	f.StringVarP(&from.Selector, "selector", "l", "", "Label selector for --from kubectl")
+	f.StringVar(&o.run.Plan.Policy.FieldManager, "field-manager", "tazuna", "Field manager for server-side apply")
 	return cmd
 }
 

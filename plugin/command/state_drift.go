@@ -22,15 +22,15 @@ func newStateDrift(env *Env) *cobra.Command {
 	var exitCode bool
 	cmd := &cobra.Command{
 		Use:   "drift",
-		Short: "Compare the records with the live objects: what others changed since the last apply",
-		Long: `Lists recorded objects that are not live as they were applied last: live-drifted, with
-the fields and who changed them, or live-missing. Nothing is built, so that it needs
-neither charts nor providers of secrets; nothing is written. What a run announced and
-did not get to is "announced", which is no drift.
+		Short: "Show changes that others made to recorded objects since the last apply",
+		Long: `Lists recorded objects that changed since the last apply: live-drifted, with the fields
+and their managers, or live-missing. It builds and writes nothing, and needs no charts or
+secret providers. An object that a run planned but didn't reach is "announced", and
+doesn't count as drift.
 
-Where the record has only the hash of what was applied last (it is the original tool's,
-or its Secret may not be read), an object counts as applied if what our field manager owns
-of it has that hash. Of others it says "unknown", and who has written them since.`,
+A record has only hashes if the original tool wrote it, or if you can't read its Secret.
+An object then counts as unchanged if the fields that this tool owns match the hash.
+Other objects are reported as "unknown", with the managers that wrote them since.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			drifts, err := stateDrift(cmd.Context(), env, s, output)

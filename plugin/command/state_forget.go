@@ -21,15 +21,15 @@ func newStateForget(env *Env) *cobra.Command {
 	o := &forgetOptions{}
 	cmd := &cobra.Command{
 		Use:   "forget MANIFEST [KIND/NAME...]",
-		Short: "Take entries out of a record, and our label off their objects; deletes no object",
-		Long: `Takes the named entries, or all, out of the record of a manifest. Objects that are
-gone need nothing else. Those that are there are only let go of with --keep-objects:
-the label that names them as ours is taken off, nothing else of them changes, and
-nobody will delete them. A record that lists nothing any more is removed.
+		Short: "Remove objects from a record and unlabel them, without deleting them",
+		Long: `Removes the named entries, or all entries, from the record of a manifest. Objects that
+still exist need --keep-objects. The command then removes the record's label from them
+and changes nothing else. This tool no longer tracks or deletes them. An empty record
+is removed.
 
---damaged takes out what can't be read instead: look at it first, it may be of a newer
-version.`,
-		Example: fmt.Sprintf(`  # go on with another tool: the objects stay
+--damaged removes unreadable entries instead. Check them first, because a newer version
+may have written them.`,
+		Example: fmt.Sprintf(`  # keep the objects for another tool
   %[1]s state forget web --keep-objects
 
   # one object
@@ -40,8 +40,8 @@ version.`,
 		},
 	}
 	f := cmd.Flags()
-	f.BoolVar(&o.keepObjects, "keep-objects", false, "Let go of objects that are there too: they stay, and are nobody's")
-	f.BoolVar(&o.damaged, "damaged", false, "Take out the entries that can't be read")
+	f.BoolVar(&o.keepObjects, "keep-objects", false, "Also forget objects that still exist, without deleting them")
+	f.BoolVar(&o.damaged, "damaged", false, "Remove unreadable entries")
 	f.BoolVarP(&o.yes, "yes", "y", false, "Don't ask")
 	return cmd
 }

@@ -17,18 +17,18 @@ func newStateMigrate(env *Env) *cobra.Command {
 	o := &migrateOptions{}
 	cmd := &cobra.Command{
 		Use:   "migrate [MANIFEST...]",
-		Short: "Bring records of the original tool to the form of today",
-		Long: `Writes entries in the older encoding of data keys under those of today, and adds the
-labels and annotations of a record. Nothing has to be migrated: older records are read
-as they are, and each apply brings what it touches along. Versions of the original
-tool since 0.4 read the result; older ones misread names with other bytes than letters,
-digits, "-" and ".". No object is written.
+		Short: "Convert the original tool's records to the new format",
+		Long: `Rewrites old data keys in the current encoding, and adds the labels and annotations of a
+record. Migration is optional. Old records stay readable, and each apply converts the
+entries that it touches. The original tool reads the result since version 0.4. Older
+versions misread names with characters other than letters, digits, "-" and ".".
+The command writes no objects.
 
---project says of which project the named records are, as the next apply of a tazuna.yaml
-with spec.project does by itself; also of records that another project has.`,
+--project assigns the named records to a project, even if they belong to another one.
+The next apply of a tazuna.yaml with spec.project also sets the project.`,
 		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args) },
 	}
-	cmd.Flags().StringVar(&o.project, "project", "", "The project that the named manifests are of")
+	cmd.Flags().StringVar(&o.project, "project", "", "Project to assign the named manifests to")
 	cmd.Flags().BoolVarP(&o.yes, "yes", "y", false, "Don't ask")
 	return cmd
 }

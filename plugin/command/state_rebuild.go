@@ -20,14 +20,14 @@ func newStateRebuild(env *Env) *cobra.Command {
 	o := &rebuildOptions{}
 	cmd := &cobra.Command{
 		Use:   "rebuild MANIFEST",
-		Short: "Make a record again, or complete it, from the labels of the objects in the cluster",
-		Long: `Looks through all kinds for objects that carry the label of this manifest's record and
-that our field manager applied, and puts those that the record doesn't list into it.
-For a ConfigMap of the record that is lost. No object is written.
+		Short: "Recreate or complete a record from the labels of live objects",
+		Long: `Restores a record whose ConfigMap is lost. It searches all kinds for objects that have
+the record's label and were applied by this tool's field manager, and adds the missing
+entries. It writes no objects.
 
-Where the Secret of the record still knows an object, its entry is restored completely.
-Other objects may be copies that have the label too. They are never deleted until an
-apply has confirmed them: it completes their entries if the files name them.`,
+If the record's Secret still lists an object, its entry is restored completely.
+Other objects may be copies with the same label. They are never deleted until an
+apply finds them in the files and completes their entries.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args[0]) },
 	}

@@ -20,11 +20,11 @@ func newStateShow(env *Env) *cobra.Command {
 	var all bool
 	cmd := &cobra.Command{
 		Use:   "show MANIFEST KIND/NAME...",
-		Short: "Show entries of a record: what was applied last, its hash, who wrote the live object",
-		Long: `Shows all that is known of recorded objects: content hash, uid, the object as it was
-applied last, and who wrote the live one. Values of Secrets, and those that mask rules
-of the files hide, are never recorded and are shown as such. An object is named by KIND/NAME, KIND.GROUP/NAME or the line of
-state list. Nothing is written.`,
+		Short: "Show record entries: the last applied object, its hash, and the live managers",
+		Long: `Shows the content hash, uid, last applied state and live managers of recorded objects.
+Values of Secrets and values hidden by mask rules are never recorded, and are marked in
+the output. Name an object as KIND/NAME, KIND.GROUP/NAME or its line in "state list".
+The command writes nothing.`,
 		Args: cobra.MinimumNArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return stateShow(cmd.Context(), env, args[0], args[1:], output, all)

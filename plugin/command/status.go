@@ -38,7 +38,7 @@ With KIND/NAME it explains one object: its steps, why it isn't ready, and what t
 
 --watch continues until everything is ready. It redraws a terminal, and prints changes elsewhere.
 
-Exit codes: 0, also if something isn't ready; with --exit-code 1 then.`,
+Exit codes: 0, or 1 with --exit-code if an object isn't ready.`,
 		Example: fmt.Sprintf(`  # everything that this tool has installed in the cluster
   %[1]s status
 
@@ -55,12 +55,12 @@ Exit codes: 0, also if something isn't ready; with --exit-code 1 then.`,
 	}
 	o.records.addFlags(cmd)
 	f := cmd.Flags()
-	f.StringVarP(&o.output, "output", "o", "", "Print as json, yaml, kyaml, name (of what isn't ready), jsonpath=… or go-template=…")
+	f.StringVarP(&o.output, "output", "o", "", "Print as json, yaml, kyaml, name (unready objects), jsonpath=… or go-template=…")
 	f.BoolVar(&o.exitCode, "exit-code", false, "Exit with 1 when something isn't ready")
 	f.BoolVar(&o.logs, "logs", true, "Show the end of the log of a Pod that isn't ready")
 	f.BoolVar(&o.tree, "tree", false, "Also show the objects that each object owns, such as ReplicaSets and Pods")
-	f.BoolVarP(&o.watch, "watch", "w", false, "Go on until everything is ready")
-	f.DurationVar(&o.timeout, "timeout", 0, "How long to --watch; 0 is without end")
+	f.BoolVarP(&o.watch, "watch", "w", false, "Watch until everything is ready")
+	f.DurationVar(&o.timeout, "timeout", 0, "Time limit for --watch; 0 is no limit")
 	return cmd
 }
 

@@ -19,7 +19,7 @@ func newTags(env *Env) *cobra.Command {
 		RunE:  func(*cobra.Command, []string) error { return listTags(env, s) },
 	}
 	cmd.Flags().StringSliceVarP(&s.Files, "filename", "f", nil, "The tazuna.yaml (default ./tazuna.yaml)")
-	cmd.Flags().StringSliceVarP(&s.Tags, "tags", "t", nil, "Only these tags")
+	cmd.Flags().StringSliceVarP(&s.Tags, "tags", "t", nil, "Tags to list")
 	addFileFlags(cmd, s)
 	return cmd
 }

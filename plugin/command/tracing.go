@@ -24,8 +24,8 @@ type tracing struct {
 }
 
 func (t *tracing) addFlags(f *pflag.FlagSet) {
-	f.StringVar(&t.endpoint, "otlp-endpoint", "", "Send how long the parts of the run took to this OpenTelemetry collector (OTLP/gRPC; HOST:PORT)")
-	f.BoolVar(&t.insecure, "otlp-insecure", true, "Send it without TLS")
+	f.StringVar(&t.endpoint, "otlp-endpoint", "", "Send traces of the run to this OpenTelemetry collector (OTLP/gRPC): HOST:PORT")
+	f.BoolVar(&t.insecure, "otlp-insecure", true, "Use no TLS for OTLP")
 }
 
 // start starts the span of the run.

@@ -60,15 +60,15 @@ func (o *versionOptions) command(env *Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "version",
 		Short: "Print the versions of this program and of the server",
-		Long: `Prints the version of this program, with the Kubernetes that its libraries are of, and
-that of the server, and warns where the two are further apart than Kubernetes supports:
-one minor version. If a Lease says that a controller of packages works in the cluster,
-its version and its namespace are printed, too. The Lease in namespace ` + controller.DefaultSystemNamespace + `
-comes first. Any user can write one into another namespace, so the command prints what
-it says and doesn't ask that controller.
+		Long: `Prints the versions of this program, its Kubernetes libraries and the server. It warns
+if the libraries and the server differ by more than the supported one minor version.
+If a Lease names a packages controller, the command also prints that controller's
+version and namespace. The Lease in namespace ` + controller.DefaultSystemNamespace + `
+has priority. Any user can create a Lease elsewhere, so the command only prints the
+Lease's data and doesn't contact that controller.
 
-A server that doesn't answer within 5 seconds (or --request-timeout) is an error, after
-the program's own version is printed. Where no kubeconfig names a cluster, none is asked.`,
+If the server doesn't answer within 5 seconds (or --request-timeout), the command prints
+its own version and fails. Without a configured cluster, it contacts no server.`,
 		Example: fmt.Sprintf(`  # without asking a server
   %[1]s version --client
 

@@ -59,9 +59,9 @@ func (o *viewOptions) addTextFlags(cmd *cobra.Command) {
 	f.IntVar(&o.context, "context-lines", 2, "Unchanged lines around a change (1 in the view changes); -1 shows all")
 	f.BoolVar(&o.lineNumbers, "line-numbers", true, "Number the lines of a diff")
 	f.BoolVar(&o.summary, "summary", false, "List the objects without their changes")
-	f.BoolVar(&o.explain, "explain", false, "Say why each difference is what it is called")
+	f.BoolVar(&o.explain, "explain", false, "Explain why each difference is reported")
 	f.BoolVar(&o.showIgnored, "show-ignored", false, "Also show differences that the server would undo, or that rules leave to the cluster")
-	f.StringVar(&o.pager, "pager", "auto", "auto pages on a terminal through $TAZUNA_PAGER or $PAGER; never doesn't")
+	f.StringVar(&o.pager, "pager", "auto", "Paging: auto (use $TAZUNA_PAGER or $PAGER on a terminal), never")
 }
 
 func (o *viewOptions) validate() error {

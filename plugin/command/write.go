@@ -42,14 +42,14 @@ func newWriteOptions(operation string) *writeOptions {
 func (o *writeOptions) addFlags(cmd *cobra.Command) {
 	f, r := cmd.Flags(), &o.run
 	f.BoolVarP(&r.Agreed, "yes", "y", false, "Don't ask before writing")
-	f.DurationVar(&r.Apply.ObjectTimeout, "timeout", 15*time.Minute, "How long one object may take to be accepted, and then to become ready or gone")
-	f.IntVar(&r.Requests, "concurrency", 16, "Requests in flight")
+	f.DurationVar(&r.Apply.ObjectTimeout, "timeout", 15*time.Minute, "Time limit for each object to be accepted, and then to be ready or deleted")
+	f.IntVar(&r.Requests, "concurrency", 16, "Parallel requests")
 	o.progress.addFlags(cmd)
 	f.DurationVar(&r.Apply.WaitTimeout, "wait-timeout", 0,
-		"How long one object may take to become ready or gone, if not as long as --timeout; its annotation tazuna.pepabo.com/wait-timeout beats both")
-	f.DurationVar(&r.Apply.Timeout, "run-timeout", 0, "How long the whole run may take; 0 is without a limit")
-	f.BoolVar(&r.Apply.CollectLogs, "logs", true, "Show the last lines of the log of a failing Pod, whatever its program writes there")
-	f.DurationVar(&r.LockTimeout, "lock-timeout", 0, "How long to wait for other runs on the same record; 0 gives up when one is seen to be alive")
+		"Time limit for each object to be ready or deleted (default --timeout). The annotation tazuna.pepabo.com/wait-timeout overrides both")
+	f.DurationVar(&r.Apply.Timeout, "run-timeout", 0, "Time limit for the whole run; 0 is no limit")
+	f.BoolVar(&r.Apply.CollectLogs, "logs", true, "Show the last log lines of a failing Pod, whatever they contain")
+	f.DurationVar(&r.LockTimeout, "lock-timeout", 0, "Time to wait for other runs on the same record; 0 fails if another run is active")
 }
 
 // complete validates the flags and sets the remaining options of the run.

@@ -30,20 +30,20 @@ func (o *askOptions) addFlags(cmd *cobra.Command) {
 	o.addWayFlags(cmd)
 	f := cmd.Flags()
 	f.StringVarP(&o.output, "output", "o", "text", "Print as text, json, yaml, kyaml, name, jsonpath=… or go-template=…")
-	f.BoolVar(&o.secrets, "show-secrets", false, "Don't mask values that are secret")
+	f.BoolVar(&o.secrets, "show-secrets", false, "Don't mask secret values")
 }
 
 // addWayFlags adds the flags that select the controller.
 func (o *askOptions) addWayFlags(cmd *cobra.Command) {
 	o.addSocketFlag(cmd)
 	f := cmd.Flags()
-	f.StringVar(&o.via, "via", "", "Who is asked: a controller on this machine (socket), one in a Pod of the cluster (exec), or Deckhouse (deckhouse) (default: the first of them that is there)")
-	f.StringVar(&o.systemNamespace, "system-namespace", "", "The namespace of the controller, if that isn't "+controller.DefaultSystemNamespace)
+	f.StringVar(&o.via, "via", "", "Controller to query: socket (on this machine), exec (in a Pod of the cluster), deckhouse (default: the first one found)")
+	f.StringVar(&o.systemNamespace, "system-namespace", "", "Namespace of the controller, if not "+controller.DefaultSystemNamespace)
 	completeFlag(cmd, "via", cobra.FixedCompletions(remote.Names(), cobra.ShellCompDirectiveNoFileComp))
 }
 
 func (o *askOptions) addSocketFlag(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&o.socket, "socket", "", "The socket of the controller (default: that of this cluster's controller on this machine)")
+	cmd.Flags().StringVar(&o.socket, "socket", "", "Socket of the controller (default: the local socket for this cluster)")
 }
 
 // given reports whether a flag selects the controller.

@@ -15,7 +15,7 @@ func newAsk(env *Env) *cobra.Command {
 	o := &askOptions{}
 	cmd := &cobra.Command{
 		Use:    "ask",
-		Short:  "Pass a question on to the controller on this machine, and its answer back",
+		Short:  "Forward a request to the local controller, and print its response",
 		Hidden: true,
 		Args:   cobra.NoArgs,
 		RunE:   func(cmd *cobra.Command, _ []string) error { return o.bridge(cmd.Context(), env) },

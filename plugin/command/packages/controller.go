@@ -53,14 +53,14 @@ func newController(env *Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "controller",
 		Short: "Run the applications of a cluster",
-		Long: `Runs in the foreground and looks after the Applications of the selected cluster:
-scans PackageRepositories, downloads packages, runs their hooks, applies what they
-render, and removes it again. The first interrupt ends it in an orderly way, and what
-is installed stays. Of several controllers one works and the others stand by.
+		Long: `Runs in the foreground and manages the Applications of the selected cluster. It scans
+PackageRepositories, downloads packages, runs their hooks, and applies and removes their
+objects. The first interrupt stops it gracefully, and installed objects stay. If several
+controllers run, one leads and the others stand by.
 
-It writes the definitions of its kinds into the cluster, its log to stderr, and
-answers packages dump, queue, scheduler, snapshots and render of the same user on a
-socket. It refuses to start where Deckhouse itself runs. See docs/packages-controller.md.`,
+The controller installs its CRDs and logs to stderr. On a socket, it serves packages dump,
+queue, scheduler, snapshots and render to the same user. It refuses to start in a cluster
+that runs Deckhouse. See docs/packages-controller.md.`,
 		Args: noArg,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
@@ -70,22 +70,22 @@ socket. It refuses to start where Deckhouse itself runs. See docs/packages-contr
 
 func (o *controllerOptions) addFlags(cmd *cobra.Command) {
 	f, timing := cmd.Flags(), controller.DefaultTiming()
-	f.StringSliceVar(&o.namespaces, "namespaces", nil, "Look after the Applications of these namespaces only (default all)")
-	f.StringVar(&o.platformVersion, "platform-version", "", "The version that requirements on deckhouse are held against; without it none of them is met")
-	f.StringVar(&o.systemNamespace, "system-namespace", controller.DefaultSystemNamespace, "The namespace of the leader's Lease, of the key of release records, and of the ConfigMap platform")
+	f.StringSliceVar(&o.namespaces, "namespaces", nil, "Manage Applications only in these namespaces (default all)")
+	f.StringVar(&o.platformVersion, "platform-version", "", "Version to check deckhouse requirements against. Without it, they are all unmet")
+	f.StringVar(&o.systemNamespace, "system-namespace", controller.DefaultSystemNamespace, "Namespace of the leader's Lease, the key of release records, and the ConfigMap platform")
 	f.BoolVar(&o.leaderElect, "leader-elect", true, "Work only while no other controller of this cluster does")
-	f.BoolVar(&o.definitions, "install-crds", true, "Write the CustomResourceDefinitions of our kinds into the cluster; without it they have to be there")
-	f.StringVar(&o.metrics, "metrics-bind-address", "", "Where /metrics is served, such as 127.0.0.1:8080 (default nowhere)")
-	f.StringVar(&o.health, "health-probe-bind-address", "", "Where /healthz and /readyz are served, such as :8081 (default nowhere)")
-	f.StringVar(&o.dir, "packages-dir", "", "The directory that bundles are kept in (default one of this cluster in the user's cache directory)")
-	f.StringVar(&o.socket, "socket", "", "The socket that questions are answered on (default one of this cluster in the user's runtime directory)")
-	f.DurationVar(&o.applyTimeout, "apply-timeout", release.DefaultLimit, "How long one apply of an application may take (before this flag: "+timeoutVariable+")")
-	f.DurationVar(&o.drift, "drift-interval", drift.Period, "The least time between two looks for objects of applications that are missing; up to a quarter more is added at random")
-	f.DurationVar(&o.election.Lease, "leader-elect-lease-duration", timing.Lease, "For how long a leader counts as one after its last renewal: a controller that stands by waits so long for one that was killed")
-	f.DurationVar(&o.election.Renew, "leader-elect-renew-deadline", timing.Renew, "For how long a leader tries to renew before it gives up and ends")
-	f.DurationVar(&o.election.RetryLease, "leader-elect-retry-period", timing.RetryLease, "The time between two tries to become or stay the leader")
-	f.StringVar(&o.logFormat, "log-format", "text", "How the log is written: text or json")
-	f.StringVar(&o.logLevel, "log-level", "info", "What is logged: debug, info, warn or error and above")
+	f.BoolVar(&o.definitions, "install-crds", true, "Install the controller's CustomResourceDefinitions. If false, they must already exist")
+	f.StringVar(&o.metrics, "metrics-bind-address", "", "Address for /metrics, such as 127.0.0.1:8080 (default off)")
+	f.StringVar(&o.health, "health-probe-bind-address", "", "Address for /healthz and /readyz, such as :8081 (default off)")
+	f.StringVar(&o.dir, "packages-dir", "", "Directory for bundles (default: one per cluster in the user's cache directory)")
+	f.StringVar(&o.socket, "socket", "", "Socket to serve requests on (default: one per cluster in the user's runtime directory)")
+	f.DurationVar(&o.applyTimeout, "apply-timeout", release.DefaultLimit, "Time limit for one apply of an application (also set by "+timeoutVariable+")")
+	f.DurationVar(&o.drift, "drift-interval", drift.Period, "Minimum time between checks for missing objects of applications. Up to 25% is added at random")
+	f.DurationVar(&o.election.Lease, "leader-elect-lease-duration", timing.Lease, "Time that a standby controller waits after the leader's last renewal before it takes over")
+	f.DurationVar(&o.election.Renew, "leader-elect-renew-deadline", timing.Renew, "Time that the leader tries to renew its Lease before it exits")
+	f.DurationVar(&o.election.RetryLease, "leader-elect-retry-period", timing.RetryLease, "Time between attempts to become or stay the leader")
+	f.StringVar(&o.logFormat, "log-format", "text", "Log format: text or json")
+	f.StringVar(&o.logLevel, "log-level", "info", "Minimum log level: debug, info, warn or error")
 	o.webhook.addFlags(cmd)
 	o.hooks.addFlags(cmd)
 	o.hooks.addTimeout(cmd)

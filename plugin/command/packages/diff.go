@@ -25,19 +25,18 @@ func newDiff(env *Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "diff NAME [--version V] [--settings FILE]",
 		Short: "Show what an apply or an upgrade of an application would change",
-		Long: `Has the controller render an application and compare it with the cluster: as it is now,
-with another version of its package, or with other settings. The comparison is that of
-"diff", by the rules of packages. Hooks are not run: values that they have set so far
-count, which a note says. Requirements that the version has and the cluster doesn't
-meet are a warning. Nothing is written.
+		Long: `The controller renders an application and compares it with the cluster, optionally with
+another package version or other settings. It compares as "diff" does, with the rules for
+packages. Hooks don't run. A note reports that their current values are used. Unmet
+requirements of the version cause a warning. The command writes nothing.
 
-Notes tell whether an upgrade is due at all: where none is, what others changed in
-objects stays.
+Notes report whether an upgrade is due. Without an upgrade, changes that others made to
+the objects stay.
 
 NAME is ` + nameUsage + `.
 
 Exit codes: 0 no difference, 1 differences, 2 an error.`,
-		Example: fmt.Sprintf(`  # what somebody changed, and the next upgrade takes back
+		Example: fmt.Sprintf(`  # changes by others that the next upgrade reverts
   %[1]s packages diff demo.shop
 
   # an upgrade
@@ -52,8 +51,8 @@ Exit codes: 0 no difference, 1 differences, 2 an error.`,
 	o.ask.addWayFlags(cmd)
 	o.view.AddFlags(cmd)
 	f := cmd.Flags()
-	f.StringVar(&o.version, "version", "", "The version of the package (default: that of the Application)")
-	f.StringVar(&o.in.settings, "settings", "", "A file (YAML or JSON) in the place of spec.settings of the Application; - is standard input")
+	f.StringVar(&o.version, "version", "", "Package version (default: the Application's version)")
+	f.StringVar(&o.in.settings, "settings", "", "YAML or JSON file that replaces the Application's spec.settings; - is standard input")
 	_ = cmd.MarkFlagFilename("settings", "yaml", "yml", "json") // only fails if the flag doesn't exist
 	completeFlag(cmd, "version", completeVersions(env))
 	return cmd

@@ -13,7 +13,7 @@ func newDump(env *Env) *cobra.Command {
 	o, name := &askOptions{}, ""
 	cmd := &cobra.Command{
 		Use:   "dump [NAME]",
-		Short: "Show what the controller knows of applications",
+		Short: "Show the controller's state of applications",
 		Long: `Asks the running controller for an application, or for all: version, conditions,
 settings and values, images, repository, hooks, and the progress of the last apply.
 Secret values are masked unless --show-secrets is given.
@@ -35,7 +35,7 @@ NAME is ` + nameUsage + `.`,
 		ValidArgsFunction: completeInstances(env, o),
 	}
 	o.addFlags(cmd)
-	cmd.Flags().StringVar(&name, "name", "", "The application, as an argument would name it")
+	cmd.Flags().StringVar(&name, "name", "", "Application name, instead of the argument")
 	completeFlag(cmd, "name", completeInstances(env, o))
 	return cmd
 }

@@ -13,10 +13,10 @@ func newExplain(env *Env) *cobra.Command {
 	o := &askOptions{}
 	cmd := &cobra.Command{
 		Use:   "explain NAME",
-		Short: "Say at which step an application stands, and what to do next",
-		Long: `Goes through the steps of an application (download, load, scheduling, configuration,
-hook initialization, apply, workloads) and names the one where it stands, why, and the
-one thing to do next.
+		Short: "Show an application's current step, and what to do next",
+		Long: `Checks the steps of an application: download, load, scheduling, configuration,
+hook initialization, apply, workloads. It prints the current step, the reason, and the
+next action to take.
 
 NAME is ` + nameUsage + `.`,
 		Example: fmt.Sprintf("  %[1]s packages explain demo.shop", env.Name),

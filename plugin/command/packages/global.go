@@ -31,7 +31,7 @@ func newGlobal(env *Env) *cobra.Command {
 	o.addFlags(dump)
 	cmd := &cobra.Command{
 		Use:   "global",
-		Short: "Look at the values of the platform",
+		Short: "Inspect the values of the platform",
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(dump)

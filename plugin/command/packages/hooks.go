@@ -43,14 +43,14 @@ type hookOptions struct {
 
 func (o *hookOptions) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringVar(&o.namespaces, "hook-namespaces", string(binding.Instance), "Where hooks may look and act: instance (the namespace of the instance) or any")
+	f.StringVar(&o.namespaces, "hook-namespaces", string(binding.Instance), "Namespaces that hooks may access: instance (the instance's namespace) or any")
 	completeFlag(cmd, "hook-namespaces", cobra.FixedCompletions(
 		[]string{string(binding.Instance), string(binding.Any)}, cobra.ShellCompDirectiveNoFileComp))
 }
 
 // addTimeout adds the time limit for hook runs. Loading hooks has its own limit.
 func (o *hookOptions) addTimeout(cmd *cobra.Command) {
-	cmd.Flags().DurationVar(&o.timeout, "hook-timeout", hook.DefaultLimits().Run, "How long one run of a hook may take; 0 is no limit")
+	cmd.Flags().DurationVar(&o.timeout, "hook-timeout", hook.DefaultLimits().Run, "Time limit for one run of a hook; 0 is no limit")
 }
 
 func (o *hookOptions) rule() (binding.Rule, error) {
@@ -109,10 +109,10 @@ func newHooksList(env *Env) *cobra.Command {
 	o := &hooksListOptions{}
 	cmd := &cobra.Command{
 		Use:   "list [--bundle PACKAGE]",
-		Short: "List the hooks of a package with what calls them",
-		Long: `Asks every program under hooks/ for its configuration and prints what calls each hook.
-Files that are no hooks are listed with the reason. A program that can't be loaded
-is an error, and the others are listed all the same.`,
+		Short: "List the hooks of a package and their triggers",
+		Long: `Asks every program under hooks/ for its configuration and prints each hook's triggers.
+Files that aren't hooks are listed with the reason. If a program can't be loaded,
+the command lists the others and fails.`,
 		Args: noArg,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
@@ -153,16 +153,16 @@ func newHooksRun(env *Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "run [HOOK...] [--bundle PACKAGE] [--snapshots FILE] [--binding NAME]",
 		Short: "Run the hooks of a package over files, and print what they would change",
-		Long: `Runs hooks over the objects of a file, or over snapshots that were recorded, and prints
-what each would change: the diff of the values and of every object, metrics, output.
-Nothing reaches a cluster, but the programs do run on this machine.
+		Long: `Runs hooks on the objects in a file, or on recorded snapshots. For each hook, it prints
+the diff of the values and objects, the metrics and the output. Nothing is sent to a
+cluster, but the hooks do run on this machine.
 
-Without HOOK and --binding this is what a run of the package calls: synchronization,
-onStartup, beforeHelm, afterHelm, and then whether the instance is ready. A run that
-fails ends it, with exit code 1.
---binding picks a stage (also beforeDeleteHelm, afterDeleteHelm), a schedule or a
-kubernetes binding by its name; HOOK picks hooks by their ID (packages hooks list).
-The limits of settings.executionMinInterval don't hold here.`,
+Without HOOK and --binding, the command follows a package run: synchronization,
+onStartup, beforeHelm, afterHelm, then the readiness check. It stops with exit code 1
+if a hook fails.
+--binding selects a stage (also beforeDeleteHelm, afterDeleteHelm), a schedule or a
+kubernetes binding by name. HOOK selects hooks by ID (see "packages hooks list").
+The command ignores settings.executionMinInterval.`,
 		Example: fmt.Sprintf(`  # all hooks, over two objects
   %[1]s packages hooks run --snapshots examples/objects.yaml
 
@@ -177,8 +177,8 @@ The limits of settings.executionMinInterval don't hold here.`,
 	o.hooks.addFlags(cmd)
 	o.hooks.addTimeout(cmd)
 	f := cmd.Flags()
-	f.StringVar(&o.snapshots, "snapshots", "", "A file with objects as kubectl reads them, or with snapshots as \"packages snapshots\" prints them; - is standard input (default: no objects)")
-	f.StringVar(&o.binding, "binding", "", "Only this stage, schedule or kubernetes binding")
+	f.StringVar(&o.snapshots, "snapshots", "", "File with Kubernetes objects, or with the output of \"packages snapshots\"; - is standard input (default: no objects)")
+	f.StringVar(&o.binding, "binding", "", "Stage, schedule or kubernetes binding to run")
 	f.StringVar(&o.values, "values", "", "File with values that earlier hooks have set")
 	f.StringArrayVar(&o.events, "event", nil, "Play an event after the other runs: Added=FILE, Modified=FILE or Deleted=FILE; can be repeated")
 	completeFlag(cmd, "binding", completeBinding)

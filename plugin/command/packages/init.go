@@ -13,15 +13,15 @@ func newInit(env *Env) *cobra.Command {
 	var dir string
 	cmd := &cobra.Command{
 		Use:   "init NAME",
-		Short: "Begin a package: a directory with one that works",
-		Long: `Makes a directory with a whole small package in it: settings, a server with an
-endpoint, a hook, and objects to try it with. Nothing that exists is overwritten.`,
+		Short: "Create a directory with a working package",
+		Long: `Creates a directory with a small, complete package: settings, a server with an
+endpoint, a hook, and example objects. It never overwrites existing files.`,
 		Example: fmt.Sprintf(`  # a package in ./shop
   %s packages init shop`, env.Name),
 		Args: oneArg("NAME"),
 		RunE: func(_ *cobra.Command, args []string) error { return initialise(env, args[0], dir) },
 	}
-	cmd.Flags().StringVar(&dir, "dir", "", "Where to make it (default ./NAME)")
+	cmd.Flags().StringVar(&dir, "dir", "", "Target directory (default ./NAME)")
 	_ = cmd.MarkFlagDirname("dir") // only fails if the flag doesn't exist
 	return cmd
 }

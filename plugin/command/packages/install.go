@@ -45,25 +45,25 @@ func newInstall(env *Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "install [-- FLAG...]",
 		Short: "Install the packages controller into the cluster",
-		Long: `Installs what "packages controller" needs to run in the cluster: definitions of its
-kinds, namespace, ServiceAccount with roles, Deployment, Service, the webhook that
-judges Applications before they are stored, and policies that protect their objects.
+		Long: `Installs "packages controller" in the cluster: CRDs, namespace, ServiceAccount with
+roles, Deployment, Service, the webhook that validates Applications, and policies that
+protect their objects.
 
-Name the namespaces of the applications with --namespaces: then the controller has rights
-in these only. Without it the controller can create Pods and read Secrets in all
+Use --namespaces to limit the controller's permissions to the namespaces of your
+applications. Otherwise the controller can create Pods and read Secrets in all
 namespaces, and other users can do so through it. See docs/rbac.md.
 
-It is one run of "apply" under the records packages-crds and packages-controller: it
-shows what would change, asks, and waits until the controller is up. Run it again for
-another version or other flags: only what differs is written, and what is no longer
-needed is deleted. "packages uninstall" takes it back.
+The command runs "apply" with the records packages-crds and packages-controller. It
+shows the diff, asks, and waits until the controller is ready. Run it again to change
+the version or flags. It writes only changed objects and prunes obsolete ones.
+"packages uninstall" removes the installation.
 
-With --dry-run=client -o yaml it prints the objects instead and asks no cluster; each
-rule of the roles says what it is for. Arguments after -- are further flags of
-"packages controller". It refuses where Deckhouse itself runs.
+--dry-run=client -o yaml prints the objects without contacting a cluster, with the
+purpose of each role rule. Arguments after -- are passed to "packages controller".
+The command refuses to install in a cluster that runs Deckhouse.
 See docs/packages-controller.md and docs/rbac.md.`,
 		Example: fmt.Sprintf(`  # for the applications of two namespaces, with rights there only (recommended);
-  # again to bring it up to this version
+  # run again to upgrade to this version
   %[1]s packages install --namespaces shop,blog
 
   # for all namespaces
@@ -92,21 +92,21 @@ See docs/packages-controller.md and docs/rbac.md.`,
 func (o *installOptions) addFlags(cmd *cobra.Command) {
 	f, i := cmd.Flags(), &o.install
 	o.applier.AddFlags(cmd)
-	f.StringVarP(&o.output, "output", "o", "", "With --dry-run=client, print the objects as yaml or json instead of what would change")
-	f.StringVar(&i.Image, "image", i.Image, "The image of the controller (default that of this release)")
-	f.StringSliceVar(&i.PullSecrets, "image-pull-secret", nil, "A Secret of the controller's namespace that the image is pulled with")
-	f.IntVar(&i.Replicas, "replicas", i.Replicas, "How many controllers there are; one works, the others stand by")
-	f.StringToStringVar(&i.Requests, "requests", i.Requests, "What the container is promised")
-	f.StringToStringVar(&i.Limits, "limits", i.Limits, "What the container may take; hooks run in it")
+	f.StringVarP(&o.output, "output", "o", "", "With --dry-run=client, print the objects as yaml or json instead of the diff")
+	f.StringVar(&i.Image, "image", i.Image, "Controller image (default: the image of this release)")
+	f.StringSliceVar(&i.PullSecrets, "image-pull-secret", nil, "Image pull Secret in the controller's namespace")
+	f.IntVar(&i.Replicas, "replicas", i.Replicas, "Number of controllers. One leads, the others stand by")
+	f.StringToStringVar(&i.Requests, "requests", i.Requests, "Container resource requests")
+	f.StringToStringVar(&i.Limits, "limits", i.Limits, "Container resource limits, including hooks")
 	f.StringToStringVar(&i.Annotations, "pod-annotation", nil, "Annotations of the Pods")
 	addSystemNamespace(cmd)
-	f.BoolVar(&i.CreateNamespace, "create-namespace", i.CreateNamespace, "Make that namespace; without it, it has to be there, and uninstall leaves it")
-	f.StringSliceVar(&i.Namespaces, "namespaces", nil, "Look after the Applications of these namespaces only, and have rights there only (recommended; default all)")
-	f.StringVar(&o.rights, "rbac", string(i.Rights), "What the controller may do in the namespaces of applications: common (kinds that packages usually have), minimal (what it does itself; roles of yours add to either), cluster-admin, or none (no roles at all are made)")
-	f.StringVar(&i.PlatformVersion, "platform-version", "", "The version that requirements on deckhouse are held against; without it none of them is met")
-	f.BoolVar(&i.Webhook, "webhook", i.Webhook, "Have the API server ask the controller about Applications before it stores them")
-	f.BoolVar(&i.Protect, "protect", i.Protect, "Keep everybody but the controller from changing objects of applications, by admission policies")
-	f.StringVar(&o.monitors, "prometheus", "auto", "Make a PrometheusRule and a ServiceMonitor: auto (where the cluster serves them; none in what is printed), true or false")
+	f.BoolVar(&i.CreateNamespace, "create-namespace", i.CreateNamespace, "Create the namespace. If false, it must exist, and uninstall keeps it")
+	f.StringSliceVar(&i.Namespaces, "namespaces", nil, "Limit the controller and its permissions to these namespaces (recommended; default all)")
+	f.StringVar(&o.rights, "rbac", string(i.Rights), "Controller permissions in application namespaces: common (usual kinds of packages), minimal (only its own needs), cluster-admin, none (create no roles). Your own roles can extend common and minimal")
+	f.StringVar(&i.PlatformVersion, "platform-version", "", "Version to check deckhouse requirements against. Without it, they are all unmet")
+	f.BoolVar(&i.Webhook, "webhook", i.Webhook, "Install the admission webhook that validates Applications")
+	f.BoolVar(&i.Protect, "protect", i.Protect, "Install admission policies that let only the controller change objects of applications")
+	f.StringVar(&o.monitors, "prometheus", "auto", "Create a PrometheusRule and a ServiceMonitor: auto (if the cluster serves them, but not with -o), true or false")
 	completeFlag(cmd, "output", cobra.FixedCompletions([]string{"yaml", "json"}, cobra.ShellCompDirectiveNoFileComp))
 	completeFlag(cmd, "rbac", cobra.FixedCompletions(install.AllRights(), cobra.ShellCompDirectiveNoFileComp))
 	completeFlag(cmd, "prometheus", cobra.FixedCompletions([]string{"auto", "true", "false"}, cobra.ShellCompDirectiveNoFileComp))

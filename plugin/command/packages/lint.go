@@ -26,11 +26,11 @@ func newLint(env *Env) *cobra.Command {
 	o := &lintOptions{}
 	cmd := &cobra.Command{
 		Use:   "lint PACKAGE",
-		Short: "Say what is wrong with a package",
-		Long: `Reads everything in a package, renders it, asks its hooks for their configuration, and
-prints all that is wrong, as FILE:LINE: SEVERITY: TEXT (RULE). The exit code is 1 if
-there is an error; with --strict also if there is a warning. The hooks are run, with
---config or hook config; see docs/packages.md for the rules.`,
+		Short: "Check a package for problems",
+		Long: `Reads and renders a package, and prints every problem as FILE:LINE: SEVERITY: TEXT (RULE).
+It runs the hooks with --config or "hook config" to read their configuration.
+The exit code is 1 for errors, and with --strict also for warnings.
+See docs/packages.md for the rules.`,
 		Args:              oneArg("PACKAGE"),
 		ValidArgsFunction: completeDirectory,
 		RunE: func(cmd *cobra.Command, args []string) error {

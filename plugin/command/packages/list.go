@@ -21,13 +21,13 @@ func newList(env *Env) *cobra.Command {
 		Use:     "list",
 		Aliases: []string{"ls"},
 		Short:   "List the applications of a namespace or of the cluster",
-		Long: `Lists Applications: package, wanted and installed version, and state. If a controller
-answers, running hooks and warnings follow the table.`,
+		Long: `Lists Applications: package, desired and installed version, and state. If a controller
+answers, it also lists running hooks and warnings.`,
 		Example: fmt.Sprintf("  %[1]s packages list -A", env.Name),
 		Args:    cobra.NoArgs,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return o.list(cmd.Context(), env, all) },
 	}
-	cmd.Flags().BoolVarP(&all, "all-namespaces", "A", false, "Those of all namespaces")
+	cmd.Flags().BoolVarP(&all, "all-namespaces", "A", false, "List in all namespaces")
 	cmd.Flags().StringVarP(&o.output, "output", "o", "", outputUsage)
 	o.addWayFlags(cmd)
 	return cmd

@@ -30,13 +30,13 @@ func newLogs(env *Env) *cobra.Command {
 	o := &logsOptions{}
 	cmd := &cobra.Command{
 		Use:   "logs NAME",
-		Short: "Show what the controller says of an application, or what its Pods say",
-		Long: `Prints the last lines of the controller's log about an application, what its hooks wrote
-included, the last at the end. They are those of the controller that leads, since it
-began; of an application that has been removed, too, for some time.
+		Short: "Print the controller's log for an application, or its Pod logs",
+		Long: `Prints the controller's latest log lines for an application, including hook output,
+newest last. The log begins at the start of the current leader. Lines of a removed
+application are kept for some time.
 
-With --workloads prints the end of the log of each container of its Pods instead, of one
-that has crashed that of the run before. What stands in its Secrets is masked there.
+--workloads prints the last log lines of each container in the application's Pods instead.
+For a crashed container, it uses the previous run. The application's Secrets are masked.
 
 NAME is ` + nameUsage + `.`,
 		Example: fmt.Sprintf(`  %[1]s packages logs demo.shop --since 10m
@@ -48,10 +48,10 @@ NAME is ` + nameUsage + `.`,
 	}
 	o.ask.addWayFlags(cmd)
 	f := cmd.Flags()
-	f.BoolVarP(&o.follow, "follow", "f", false, "Go on with what is said from now on, until Ctrl-C")
-	f.DurationVar(&o.since, "since", 0, "Only what was said in this time, such as 10m (default all that is kept)")
-	f.IntVar(&o.tail, "tail", -1, "The most lines; with --workloads of each container (default all that are kept, and 20)")
-	f.BoolVar(&o.workloads, "workloads", false, "The logs of its Pods, not the controller's")
+	f.BoolVarP(&o.follow, "follow", "f", false, "Stream new lines until Ctrl-C")
+	f.DurationVar(&o.since, "since", 0, "Maximum age of lines, such as 10m (default all stored lines)")
+	f.IntVar(&o.tail, "tail", -1, "Maximum number of lines (default all, or 20 per container with --workloads)")
+	f.BoolVar(&o.workloads, "workloads", false, "Print Pod logs instead of controller logs")
 	f.StringVarP(&o.output, "output", "o", "", outputUsage)
 	return cmd
 }

@@ -13,10 +13,10 @@ import (
 func newModule(env *Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "module",
-		Short: "Say which modules packages may count on",
-		Long: `On a cluster without Deckhouse a module is only a statement: "this is here, in this
-version". Applications whose package requires it are installed once it is made, and
-suspended once it is taken back. kubectl get modules.deckhouse.io lists them.`,
+		Short: "Declare modules that packages can use",
+		Long: `Without Deckhouse, a module only declares that a component is available in a version.
+Applications that require a module are installed when you enable it, and suspended when
+you disable it. "kubectl get modules.deckhouse.io" lists the modules.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
@@ -28,7 +28,7 @@ func newModuleEnable(env *Env) *cobra.Command {
 	version := ""
 	cmd := &cobra.Command{
 		Use:   "enable NAME",
-		Short: "Say that a module is here",
+		Short: "Mark a module available",
 		Args:  oneArg("NAME"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if version != "" && !bundle.IsVersion(version) {
@@ -43,17 +43,16 @@ func newModuleEnable(env *Env) *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().StringVar(&version, "version", "", "Its version, such as v1.2.3; without it every constraint on its version is unmet")
+	cmd.Flags().StringVar(&version, "version", "", "Module version, such as v1.2.3. Without it, no version constraint is met")
 	return cmd
 }
 
 func newModuleDisable(env *Env) *cobra.Command {
 	return &cobra.Command{
 		Use:   "disable NAME",
-		Short: "Say that a module is not here any more",
-		Long: `Takes the statement back that a module is here. Applications that require it are
-uninstalled, with their volumes unless those are kept by helm.sh/resource-policy, and
-stay as Suspended.`,
+		Short: "Mark a module unavailable",
+		Long: `Marks a module unavailable. Applications that require it are uninstalled and stay
+Suspended. Their volumes are deleted too, unless helm.sh/resource-policy keeps them.`,
 		Args: oneArg("NAME"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return withModules(cmd.Context(), env, func(ctx context.Context, m *module.Modules) error {

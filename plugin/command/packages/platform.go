@@ -21,9 +21,9 @@ type platformOptions struct {
 
 func (o *platformOptions) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringVar(&o.file, "platform", "", "A file (YAML or JSON) with what .Platform has besides its defaults; - is standard input")
+	f.StringVar(&o.file, "platform", "", "YAML or JSON file with values to add to the .Platform defaults; - is standard input")
 	f.StringVar(&o.kubeVersion, "kube-version", chart.DefaultKubeVersion, "The version of Kubernetes that templates see")
-	f.StringVar(&o.repository, "repository", "", "The repository that images are in (default registry.example.com/packages)")
+	f.StringVar(&o.repository, "repository", "", "Image repository (default registry.example.com/packages)")
 	_ = cmd.MarkFlagFilename("platform", "yaml", "yml", "json") // only fails if the flag doesn't exist
 }
 

@@ -31,13 +31,13 @@ type inputOptions struct {
 // hooks have run.
 func (o *inputOptions) addFlags(cmd *cobra.Command) {
 	o.addSettingsFlag(cmd)
-	cmd.Flags().BoolVar(&o.complete, "complete", true, "Make up values that hooks would have set")
-	cmd.Flags().IntVar(&o.format, "settings-version", 0, "Convert --settings from this settingsVersion (default: they have the latest)")
+	cmd.Flags().BoolVar(&o.complete, "complete", true, "Generate values that hooks would set")
+	cmd.Flags().IntVar(&o.format, "settings-version", 0, "Convert --settings from this settingsVersion (default: the latest)")
 	o.addSecretsFlag(cmd)
 }
 
 func (o *inputOptions) addSecretsFlag(cmd *cobra.Command) {
-	cmd.Flags().BoolVar(&o.showSecrets, "show-secrets", false, "Don't mask values that are secret")
+	cmd.Flags().BoolVar(&o.showSecrets, "show-secrets", false, "Don't mask secret values")
 }
 
 func (o *inputOptions) addSettingsFlag(cmd *cobra.Command) {
@@ -51,7 +51,7 @@ func (o *inputOptions) masker() object.Masker {
 	return m
 }
 
-// read returns the settings from the file, or nil if there is none.
+// read returns the settings from the file, or nil without a file.
 func (o *inputOptions) read(env *Env) (map[string]any, error) {
 	return env.readMapping("--settings", o.settings)
 }

@@ -31,11 +31,10 @@ func newBuild(env *Env) *cobra.Command {
 	o := &publishOptions{form: "oci:LAYOUT[:VERSION]"}
 	cmd := &cobra.Command{
 		Use:   "build DIR -t " + o.form,
-		Short: "Make the images of a package in an OCI layout directory",
-		Long: `Makes the bundle image and the metadata image of a package and puts them into an
-OCI layout directory. The same files and version give the same digests everywhere.
-Without a VERSION it is that of package.yaml. Nothing is sent to a registry: that
-is "packages push".`,
+		Short: "Build a package's images in an OCI layout directory",
+		Long: `Builds the bundle image and the metadata image of a package in an OCI layout directory.
+The same files and version give the same digests everywhere. VERSION defaults to the
+version in package.yaml. To send the images to a registry, use "packages push".`,
 		Args:              oneArg("DIR"),
 		ValidArgsFunction: completeDirectory,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -56,12 +55,11 @@ func newPush(env *Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "push DIR|LAYOUT -t " + o.form,
 		Short: "Publish a package in a registry",
-		Long: `Makes the images of a package, or takes those of an OCI layout that was built before,
-and publishes them in a registry: REPOSITORY/NAME:VERSION is the bundle,
-REPOSITORY/NAME/version:VERSION its metadata, and the tag NAME of REPOSITORY lists
-it. A version that is there with another content is refused unless --overwrite is
-given. Credentials are those of docker, podman or helm login, or
-TAZUNA_REGISTRY_HOST, _USERNAME, _PASSWORD and _TOKEN.`,
+		Long: `Builds the images of a package, or reads them from an OCI layout, and pushes them to a
+registry. REPOSITORY/NAME:VERSION is the bundle, and REPOSITORY/NAME/version:VERSION is
+its metadata. The tag NAME of REPOSITORY lists the package. To replace an existing
+version that has different content, use --overwrite. Credentials come from docker,
+podman or helm login, or from TAZUNA_REGISTRY_HOST, _USERNAME, _PASSWORD and _TOKEN.`,
 		Args:              oneArg("DIR or LAYOUT"),
 		ValidArgsFunction: completeDirectory,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -80,8 +78,8 @@ TAZUNA_REGISTRY_HOST, _USERNAME, _PASSWORD and _TOKEN.`,
 
 func (o *publishOptions) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringVarP(&o.tag, "tag", "t", "", "Where it goes")
-	f.BoolVar(&o.overwrite, "overwrite", false, "Replace a version that is there with another content")
+	f.StringVarP(&o.tag, "tag", "t", "", "Destination")
+	f.BoolVar(&o.overwrite, "overwrite", false, "Replace an existing version whose content differs")
 	f.StringVarP(&o.output, "output", "o", "", outputUsage)
 	_ = cmd.MarkFlagRequired("tag") // only fails if the flag doesn't exist
 }

@@ -17,7 +17,7 @@ import (
 func newQueue(env *Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "queue",
-		Short: "Look at the task queues of the controller",
+		Short: "Inspect the task queues of the controller",
 		Args:  cobra.NoArgs,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
@@ -36,10 +36,10 @@ func newQueueDump(env *Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "dump [NAME]",
 		Aliases: []string{"list"},
-		Short:   "Show what the controller does for an application, and what waits",
-		Long: `Asks the running controller for the task queues of an application and its hooks, or
-for all: each task, since when it is there, when it is tried again, and why it failed
-the last time. The first task of a queue is the one that runs or is repeated.
+		Short:   "Show the running and waiting tasks of an application",
+		Long: `Shows the running controller's task queues for an application and its hooks, or for all
+applications. It lists each task with its age, next retry and last error. Only the first
+task of a queue runs or is retried.
 
 NAME is ` + nameUsage + `.`,
 		Example: fmt.Sprintf(`  %[1]s packages queue dump --name demo.shop
@@ -50,8 +50,8 @@ NAME is ` + nameUsage + `.`,
 	}
 	o.ask.addFlags(cmd)
 	f := cmd.Flags()
-	f.StringVar(&o.name, "name", "", "The application, as an argument would name it")
-	o.watch.addFlags(cmd, "tasks come, go or fail", time.Second)
+	f.StringVar(&o.name, "name", "", "Application name, instead of the argument")
+	o.watch.addFlags(cmd, "the tasks change", time.Second)
 	completeFlag(cmd, "name", completeInstances(env, &o.ask))
 	return cmd
 }

@@ -31,16 +31,16 @@ func newRender(env *Env) *cobra.Command {
 	o := &renderOptions{}
 	cmd := &cobra.Command{
 		Use:   "render [NAME | --bundle PACKAGE [--settings FILE]]",
-		Short: "Print the objects that an application is, or that an instance of a package would be",
+		Short: "Print the rendered objects of an application or a package",
 		Long: `With the name of an application, asks the running controller to render its templates
 with the present settings and values. NAME is ` + nameUsage + `.
 
-Without, renders the templates of a package for an instance, without a cluster: objects
-and Helm hooks with the labels of the platform. Endpoints, and what templates asked the
-cluster for, are told on standard error. The same input gives the same output, unless a
-template asks for the time or for chance.
+Without NAME, it renders an instance of a package without a cluster. It prints objects
+and Helm hooks with the labels of the platform. Endpoints and the templates' cluster
+lookups go to standard error. The same input gives the same output, unless a template
+uses the time or random values.
 
-Either way secret values are masked.`,
+Secret values are masked in both cases.`,
 		Example: fmt.Sprintf(`  # an application that runs
   %[1]s packages render demo.shop
 
@@ -66,8 +66,8 @@ Either way secret values are masked.`,
 	o.in.addFlags(cmd)
 	o.platform.addFlags(cmd)
 	f := cmd.Flags()
-	f.BoolVar(&o.maintenance, "maintenance", false, "With the label of the maintenance mode")
-	f.BoolVar(&o.upgrade, "upgrade", false, "As an upgrade (.Release.IsUpgrade) and not as an installation")
+	f.BoolVar(&o.maintenance, "maintenance", false, "Add the maintenance mode label")
+	f.BoolVar(&o.upgrade, "upgrade", false, "Render as an upgrade (.Release.IsUpgrade), not an install")
 	f.StringVarP(&o.output, "output", "o", "", "Print as json, yaml, kyaml, name, jsonpath=… or go-template=… (default: a stream of YAML documents)")
 	return cmd
 }

@@ -16,7 +16,7 @@ const rendererCommand = "renderer"
 func newRenderer(env *Env) *cobra.Command {
 	return &cobra.Command{
 		Use:    rendererCommand + " BYTES",
-		Short:  "Render the charts that standard input asks for, with so much memory at most",
+		Short:  "Render the charts requested on standard input, within a memory limit",
 		Hidden: true,
 		Args:   oneArg("the memory limit in bytes"),
 		RunE: func(_ *cobra.Command, args []string) error {

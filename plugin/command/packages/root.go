@@ -19,11 +19,10 @@ func New(env *Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "packages",
 		Aliases: []string{"package"},
-		Short:   "Write, publish and run application packages, and look inside",
-		Long: `Works on application packages (package.yaml, schemas, templates, hooks): begins one,
-says what is wrong with it, shows what an instance of it would be, tries out its
-hooks, and publishes it, all without a cluster; and looks into the controller that
-runs applications. See docs/packages.md.`,
+		Short:   "Write, publish, run and inspect application packages",
+		Long: `Creates, lints, renders and publishes application packages (package.yaml, schemas,
+templates, hooks), and tests their hooks. These commands need no cluster. Other commands
+inspect the controller that runs applications. See docs/packages.md.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
@@ -47,14 +46,14 @@ type registryOptions struct {
 
 func (o *registryOptions) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringVar(&o.caFile, "registry-ca-file", "", "A file of certificates (PEM) that registries are trusted by, besides the system's")
+	f.StringVar(&o.caFile, "registry-ca-file", "", "PEM file with CA certificates to trust for registries, besides the system's")
 	f.BoolVar(&o.plainHTTP, "registry-plain-http", false, "Talk to registries without TLS")
 	f.BoolVar(&o.insecure, "registry-insecure", false, "Don't check the certificates of registries")
 }
 
 // addOfflineFlag adds --offline. Only commands that don't write to a registry have it.
 func (o *registryOptions) addOfflineFlag(cmd *cobra.Command) {
-	cmd.Flags().BoolVar(&o.offline, "offline", false, "Ask no registry: take what the local cache has")
+	cmd.Flags().BoolVar(&o.offline, "offline", false, "Use the local cache instead of registries")
 }
 
 // client creates a client without sending a request.
@@ -109,7 +108,7 @@ func (o *packageOptions) addRegistryFlags(cmd *cobra.Command) {
 }
 
 func (o *packageOptions) addInstanceFlag(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&o.instance, "instance", "test", "The name of the instance; its namespace is that of -n, or default")
+	cmd.Flags().StringVar(&o.instance, "instance", "test", "Instance name. Its namespace comes from -n, or is default")
 }
 
 // maxInstanceName is the maximum length of an Application's name.

@@ -24,7 +24,7 @@ import (
 func newScheduler(env *Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "scheduler",
-		Short: "Look at which applications may run, and why not",
+		Short: "Inspect the scheduling of applications",
 		Args:  cobra.NoArgs,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
@@ -47,14 +47,14 @@ func newSchedulerDump(env *Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "dump [NAME]",
 		Short: "Show which requirement of an application is not met",
-		Long: `Asks the running controller for the scheduler's view of an application, or of all and
-the modules: whether it may run, which requirement is not met, and what it depends on.
+		Long: `Shows the running controller's scheduling of one application, or of all applications and
+modules: whether each may run, its unmet requirement, and its dependencies.
 
-With --bundle, no controller and no cluster is asked: the requirements of that package
-are held against --kube-version, --platform-version and the modules of --module and
---graph. A file for --graph is a YAML list of modules that need each other:
-[{name: ingress, version: v1.2.0, needs: [certificates]}]; it can be looked at without a
-package, too. Modules that form a circle are refused, and the others count.
+--bundle needs no controller or cluster. It checks the package's requirements against
+--kube-version, --platform-version and the modules of --module and --graph.
+--graph also works without a package. Its file is a YAML list of modules:
+[{name: ingress, version: v1.2.0, needs: [certificates]}]
+Modules in a dependency cycle are refused. The other modules are still used.
 
 NAME is ` + nameUsage + `.`,
 		Example: fmt.Sprintf(`  %[1]s packages scheduler dump --name demo.shop
@@ -67,13 +67,13 @@ NAME is ` + nameUsage + `.`,
 	}
 	o.ask.addFlags(cmd)
 	f := cmd.Flags()
-	f.StringVar(&o.name, "name", "", "The application, as an argument would name it")
+	f.StringVar(&o.name, "name", "", "Application name, instead of the argument")
 	o.of.addPackageFlags(cmd)
 	f.Lookup("bundle").DefValue, o.of.bundle = "", ""
-	f.StringVar(&o.kube, "kube-version", chart.DefaultKubeVersion, "With --bundle: the version of Kubernetes")
-	f.StringVar(&o.version, "platform-version", "", "With --bundle: the version of the platform")
-	f.StringArrayVar(&o.modules, "module", nil, "With --bundle: an enabled module, NAME or NAME=VERSION; may be repeated")
-	f.StringVar(&o.graph, "graph", "", "Without a controller: a file with modules that need each other")
+	f.StringVar(&o.kube, "kube-version", chart.DefaultKubeVersion, "Kubernetes version for --bundle")
+	f.StringVar(&o.version, "platform-version", "", "Platform version for --bundle")
+	f.StringArrayVar(&o.modules, "module", nil, "Enabled module for --bundle: NAME or NAME=VERSION; can be repeated")
+	f.StringVar(&o.graph, "graph", "", "File with module dependencies, used without a controller")
 	completeFlag(cmd, "name", completeInstances(env, &o.ask))
 	return cmd
 }

@@ -12,12 +12,11 @@ func newSnapshots(env *Env) *cobra.Command {
 	o := &askOptions{}
 	cmd := &cobra.Command{
 		Use:   "snapshots NAME",
-		Short: "Show what the hooks of an application see of the cluster",
-		Long: `Asks the running controller for the snapshots of an application's hooks: for each
-hook and each of its kubernetes bindings the objects that the hook gets when it runs,
-and how many have changed since the start and since its last run. What hooks take out
-of Secrets is masked unless --show-secrets is given. "packages hooks run" takes a file
-with such an answer (-o yaml) as its objects.
+		Short: "Show the objects that an application's hooks receive",
+		Long: `Shows the running controller's snapshots for an application's hooks. For each kubernetes
+binding, it lists the objects that the hook receives, and how many changed since the
+start and since the hook's last run. Data from Secrets is masked unless you use
+--show-secrets. "packages hooks run" can read its objects from the output of -o yaml.
 
 NAME is ` + nameUsage + `.`,
 		Example: fmt.Sprintf(`  %[1]s packages snapshots demo.shop

@@ -30,11 +30,10 @@ func newStatus(env *Env) *cobra.Command {
 	o := &statusOptions{}
 	cmd := &cobra.Command{
 		Use:   "status NAME",
-		Short: "Show on one screen how an application is",
-		Long: `Shows state, message and tip of an application, its conditions, what the current apply
-is at and waits for, the task queue with errors and next tries, unmet requirements,
-hooks and the last events. What only the controller knows is left out, and told, where
-none answers.
+		Short: "Summarize the status of an application",
+		Long: `Shows an application's state, message, tip, conditions, apply progress, task queue with
+errors and retries, unmet requirements, hooks and latest events. If no controller
+answers, the command reports that and omits the controller's data.
 
 NAME is ` + nameUsage + `.`,
 		Example: fmt.Sprintf(`  %[1]s packages status demo.shop

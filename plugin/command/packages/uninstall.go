@@ -42,14 +42,14 @@ func newUninstall(env *Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "uninstall",
 		Short: "Remove the packages controller from the cluster",
-		Long: `Deletes what "packages install" installed, by its records: first the controller with
-all that belongs to it, then the definitions of its kinds, and with these its
-PackageRepositories and what was found in them.
+		Long: `Deletes the objects that "packages install" recorded: first the controller and its
+objects, then its CRDs. Deleting the CRDs also deletes the PackageRepositories and their
+scan results.
 
-While there are Applications it refuses: with the definition of Applications they would
-go too, and nobody would remove their objects. Delete them first, or give --crds=keep:
-then definitions and Applications stay and what they installed runs on, but nobody
-looks after it, and an Application that is deleted waits for a controller.
+The command refuses while Applications exist, because deleting their CRD would delete them
+and orphan their objects. Delete the Applications first, or use --crds=keep to keep the
+CRDs and Applications. Their workloads then run unmanaged, and the deletion of an
+Application waits for a controller.
 
 Exit codes: 0 done or nothing to do, 1 something failed, 3 refused.`,
 		Args: noArg,
@@ -57,7 +57,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 refused.`,
 	}
 	o.remover.AddFlags(cmd)
 	f := cmd.Flags()
-	f.StringVar(&o.crds, "crds", crdsDelete, "What becomes of the definitions: delete, or keep")
+	f.StringVar(&o.crds, "crds", crdsDelete, "Action for the CRDs: delete or keep")
 	completeFlag(cmd, "crds", cobra.FixedCompletions([]string{crdsDelete, crdsKeep}, cobra.ShellCompDirectiveNoFileComp))
 	return cmd
 }

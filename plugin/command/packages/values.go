@@ -23,7 +23,7 @@ func newValues(env *Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "values [NAME | --bundle PACKAGE [--settings FILE]]",
 		Short: "Print the settings or values of an instance as its templates see them",
-		Long: `Lays the settings over the defaults of the schemas, holds the result against them, and
+		Long: `Merges the settings with the schema defaults, validates the result, and
 prints it: .Values, or with --settings-only the effective settings. Values that the
 schema marks as secret (format: password, writeOnly, x-secret) are masked.
 

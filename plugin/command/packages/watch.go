@@ -19,8 +19,8 @@ type watchOptions struct {
 }
 
 func (w *watchOptions) addFlags(cmd *cobra.Command, when string, interval time.Duration) {
-	cmd.Flags().BoolVarP(&w.on, "watch", "w", false, "Print again whenever "+when+", until Ctrl-C or until the application is gone")
-	cmd.Flags().DurationVar(&w.interval, "interval", interval, "How often --watch looks")
+	cmd.Flags().BoolVarP(&w.on, "watch", "w", false, "Print again whenever "+when+", until Ctrl-C or the application's deletion")
+	cmd.Flags().DurationVar(&w.interval, "interval", interval, "Interval for --watch")
 }
 
 // answer is the result of one request.

@@ -22,10 +22,10 @@ type webhookOptions struct {
 
 func (o *webhookOptions) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringVar(&o.address, "webhook-bind-address", "", "Where the API server may ask about Applications before it stores them, HOST:PORT or :PORT (default nowhere)")
-	f.StringVar(&o.url, "webhook-url", "", "Under which URL the API server finds that, https://HOST:PORT (default that of the bind address)")
-	f.StringVar(&o.service, "webhook-service", "", "Behind which Service the API server finds that: NAMESPACE/NAME")
-	f.BoolVar(&o.protect, "protect", false, "Write the policies that keep everybody but the controller from changing objects of applications")
+	f.StringVar(&o.address, "webhook-bind-address", "", "Address of the webhook that validates Applications: HOST:PORT or :PORT (default off)")
+	f.StringVar(&o.url, "webhook-url", "", "Webhook URL for the API server: https://HOST:PORT (default: from the bind address)")
+	f.StringVar(&o.service, "webhook-service", "", "Service in front of the webhook: NAMESPACE/NAME")
+	f.BoolVar(&o.protect, "protect", false, "Install policies that let only the controller change objects of applications")
 }
 
 func (o *webhookOptions) admission() (serve.Admission, error) {
