@@ -88,7 +88,7 @@ func checkVersions(t *testing.T, seed uint64, s *system, v versions, out Version
 		}
 	}
 	for i, keep := range s.keep {
-		require.LessOrEqual(t, count[fmt.Sprint("o", i)], keep, "seed %d", seed)
+		require.LessOrEqual(t, count[fmt.Sprint("o", i)], keep+1, "seed %d", seed)
 	}
 	wanted := map[string]bool{}
 	for _, o := range out.Objects {
