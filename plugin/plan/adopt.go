@@ -24,15 +24,16 @@ func fieldsWhere(set *fieldpath.Set, keep func(fieldpath.Path) bool) *fieldpath.
 // our entry of managedFields owns. Earlier versions left it behind if a takeover was interrupted.
 func holdsHistory(live, send map[string]any, ours *fieldpath.Set) bool {
 	found := false
-	ours.Iterate(func(p fieldpath.Path) { // can't be left early
+	ours.Iterate(func(p fieldpath.Path) { // Iterate can't stop early
 		found = found || isHistory(p) && fields.Lookup(live, p).OK && !fields.Lookup(send, p).OK
 	})
 	return found
 }
 
-// takesOver reports whether a write of the object takes fields over: an adopted tool owns
-// what the files name or what leaves with this apply, its bookkeeping is still there, or a
-// field that leaves has another name in our entry of managedFields than on the server.
+// takesOver reports whether writing the object takes over fields. It does in three cases:
+//   - An adopted manager owns a desired field, or a field that this apply removes.
+//   - The object still has the bookkeeping of another tool.
+//   - A field is removed, and our managedFields entry uses other field names than the server.
 func takesOver(o *Object, e evidence) bool {
 	leaving := e.leaving()
 	if len(leaving) > 0 && e.ownership.Renamed() {
@@ -53,8 +54,8 @@ func takesOver(o *Object, e evidence) bool {
 	return holdsHistory(o.Live, o.Send, e.ownership.Owned())
 }
 
-// settlePatch keeps the patch only for an object that is written with it. An object that is
-// unchanged is written if it is taken over into a record.
+// settlePatch drops the patch unless the object is updated or adopted. An unchanged object is
+// written if a record adopts it.
 func (o *Object) settlePatch(e evidence) {
 	switch {
 	case e.adopts && o.Op == OpNone:

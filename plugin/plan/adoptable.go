@@ -13,17 +13,16 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 )
 
-// Adoptables turn live objects of other tools into what these asked for, in live
-// values: wanting that changes nothing. Safe for one goroutine.
+// Adoptables reduces live objects to the fields that another tool applied. It keeps the live
+// values, so applying the result changes nothing. It is not safe for concurrent use.
 type Adoptables struct {
 	Reader   Reader
 	releases helmReleases
 }
 
-// Of is the part of a live object that a tool applied: as kapp's copy, client-side
-// kubectl apply's annotation or the manifest of its Helm release has it, else as
-// managedFields tell of the managers that take part in an adoption. Marks and history
-// of other tools are not in it. The error says that nothing of this is there.
+// Of returns the fields of a live object that another tool applied, without that tool's marks and
+// history. It tries kapp's annotation, kubectl's last-applied annotation, the Helm release and the
+// managedFields of adopted managers, in this order. It fails if all of them are missing.
 func (a *Adoptables) Of(ctx context.Context, m cluster.Mapping, live *unstructured.Unstructured) (map[string]any, error) {
 	s, err := a.Reader.Schema(ctx, m.GVK)
 	if err != nil {
@@ -58,8 +57,8 @@ func (a *Adoptables) OfRelease(ctx context.Context, m cluster.Mapping, live *uns
 	return withoutMetadata(body, "labels", managedByLabel), nil
 }
 
-// withKindAndName sees to it that what names an object is in its body: what Helm
-// renders has no namespace.
+// withKindAndName copies apiVersion, kind, name and namespace from the live object. Objects
+// rendered by Helm may have no namespace.
 func withKindAndName(body, live map[string]any) map[string]any {
 	out, meta := fields.Copy(body), fields.Copy(fields.MapAt(body, "metadata"))
 	out["apiVersion"], out["kind"] = live["apiVersion"], live["kind"]
@@ -72,7 +71,7 @@ func withKindAndName(body, live map[string]any) map[string]any {
 	return out
 }
 
-// ofManagers is what tools that are taken over from own of an object.
+// ofManagers returns the part of an object that this tool and adopted managers own.
 func ofManagers(whole, live map[string]any, s *cluster.Schema) (map[string]any, error) {
 	entries, err := compare.Owners(live)
 	if err != nil {
@@ -89,8 +88,8 @@ func ofManagers(whole, live map[string]any, s *cluster.Schema) (map[string]any, 
 	return withKindAndName(body, live), nil
 }
 
-// extract cuts a value down to the fields of a set. A field that is in the set itself
-// is taken as it is, but for a mapping of which others may own the rest.
+// extract reduces a value to the fields of a set. A leaf of the set is kept completely, unless it
+// is a map whose keys may have other owners.
 func extract(s *cluster.Schema, v any, set *fieldpath.Set) any {
 	switch t := v.(type) {
 	case map[string]any:
@@ -107,7 +106,7 @@ func extract(s *cluster.Schema, v any, set *fieldpath.Set) any {
 	return v
 }
 
-// extractAt cuts one field or element; false where the set has nothing of it.
+// extractAt reduces one field or element. It returns false if the set has no path at or below it.
 func extractAt(s *cluster.Schema, v any, set *fieldpath.Set, e fieldpath.PathElement) (any, bool) {
 	below, member := set.WithPrefix(e), set.Members.Has(e)
 	switch {
@@ -122,8 +121,8 @@ func extractAt(s *cluster.Schema, v any, set *fieldpath.Set, e fieldpath.PathEle
 	return v, true
 }
 
-// extractElements does so for a list, in its order. An element of which only its
-// existence is in the set is its keys.
+// extractElements reduces a list and keeps its order. If the set has an element but none of its
+// fields, only the element's keys are kept.
 func extractElements(s *cluster.Schema, list []any, set *fieldpath.Set) []any {
 	named := map[int]fieldpath.PathElement{}
 	note := func(e fieldpath.PathElement) {

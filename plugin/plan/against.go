@@ -7,10 +7,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// Against compares built objects with other built objects, without a cluster:
-// base stands where the live objects and the last apply stand otherwise. There
-// is no schema then, so lists are compared by position, and nobody's ownership. Of
-// the rules, which may be nil, those that hide values count. secrets are hidden too.
+// Against compares two sets of built objects without a cluster. base replaces the live and
+// last-applied objects. Lists are compared by position, and fields have no owners. Only the mask
+// rules are used, and rules may be nil. The values in secrets are masked too.
 func Against(desired, base []object.Object, rules *rules.Config, secrets *object.Secrets) *Plan {
 	out := &Plan{rules: rules, secrets: secrets}
 	old := make(map[object.Ref]object.Object, len(base))
@@ -40,7 +39,7 @@ func againstOne(o, base object.Object, exists bool) *Object {
 		return out
 	}
 	out.Live, out.before = base.Body, comparable(base.Body)
-	// Between two sets of files a null or an empty list is what somebody wrote.
+	// Both sides are files, so a null or an empty list is intentional.
 	for _, f := range compare.Files(out.after, out.before) {
 		v := VerdictChange
 		if !f.Desired.OK {

@@ -18,8 +18,7 @@ const lastAppliedAnnotation = "kubectl.kubernetes.io/last-applied-configuration"
 // kappOriginal is where kapp keeps its body.
 const kappOriginal = "kapp.k14s.io/original"
 
-// applied finds what was applied last, nil when there is nothing but the set of
-// owned fields.
+// applied returns the last-applied object, or nil if only the owned fields are known.
 func applied(want prepared, o *Object, entry state.Entry, recorded bool, h object.Hasher) (body map[string]any, basis Basis) {
 	live := o.Live
 	if recorded && entry.ContentHash != "" {
@@ -43,8 +42,8 @@ func applied(want prepared, o *Object, entry state.Entry, recorded bool, h objec
 	return nil, BasisFields
 }
 
-// appliedByHelm finds what the Helm release of an object applied last. Where that
-// can't be read, managedFields have to do, and the object says so.
+// appliedByHelm returns the object as its Helm release last applied it. If the release can't be
+// read, it adds a note and falls back to managedFields.
 func (p Planner) appliedByHelm(ctx context.Context, w *candidate) (map[string]any, Basis) {
 	body, err := w.releases.applied(ctx, p.Cluster, w.out.Ref, w.out.Live)
 	if err != nil {
@@ -56,8 +55,8 @@ func (p Planner) appliedByHelm(ctx context.Context, w *candidate) (map[string]an
 	return body, BasisHelm
 }
 
-// withStatusOf gives a body the status of another one: the content hash, by
-// which two bodies are called the same, leaves the status out.
+// withStatusOf returns body with the status of from. The content hash omits the status, so bodies
+// with the same hash may differ in it.
 func withStatusOf(body, from map[string]any) map[string]any {
 	if from == nil || object.Equal(body["status"], from["status"]) {
 		return body
@@ -67,8 +66,8 @@ func withStatusOf(body, from map[string]any) map[string]any {
 	return out
 }
 
-// asked returns a body without a status that nobody means to apply, by the same
-// rule as for the files: what was not asked can't have left the files.
+// asked applies dropStatus to a copy of a last-applied body. Otherwise a status that was never
+// applied would count as removed from the files.
 func asked(body map[string]any) map[string]any {
 	if body == nil {
 		return nil
@@ -78,8 +77,7 @@ func asked(body map[string]any) map[string]any {
 	return out
 }
 
-// annotated reads what kapp or client-side kubectl apply left on the object, in
-// one of their annotations.
+// annotated decodes the last-applied object from an annotation of kapp or kubectl.
 func annotated(live map[string]any, annotation string) (map[string]any, bool) {
 	text := fields.TextAt(live, "metadata", "annotations", annotation)
 	if text == "" {
@@ -92,9 +90,8 @@ func annotated(live map[string]any, annotation string) (map[string]any, bool) {
 	return object.DropNulls(comparable(asked(body)), nil), true
 }
 
-// reveal replaces the keyed hashes that an entry holds instead of secret values
-// by the desired or live value with that hash, so that values can be compared;
-// a hash that fits neither stays, and equals nothing.
+// reveal makes the secret values of an entry comparable. It replaces each keyed hash with the
+// desired or live value that has this hash. A hash without a match stays and equals no value.
 func reveal(h object.Hasher, entry state.Entry, a, desired, live map[string]any) map[string]any {
 	if rules := object.HidePaths(entry.Key.Ref(), entry.Hidden); len(rules) > 0 {
 		a = h.Reveal(a, rules, desired, live)
@@ -137,9 +134,9 @@ func isSecret(body map[string]any) bool {
 	return body["kind"] == "Secret" && body["apiVersion"] == "v1"
 }
 
-// ownedFindings lists what our last apply, or a tool that we take over from, left
-// in the cluster and the files no longer name, for objects without a last applied
-// body. Elements of keyed lists are listed as a whole.
+// ownedFindings lists the fields that this tool or an adopted manager owns and that aren't in the
+// files. It is used if the last-applied object is unknown. An element of a keyed list is one
+// finding.
 func ownedFindings(desired, live map[string]any, own compare.Ownership) []compare.Finding {
 	var out []compare.Finding
 	ours, all := own.Owned(), own.Wanted()
@@ -155,9 +152,9 @@ func ownedFindings(desired, live map[string]any, own compare.Ownership) []compar
 	return out
 }
 
-// appliedByOthers lists the fields that a tool whose server-side applies we take over still owns
-// and that the files don't name. Another last apply can be known without them: a run that left that
-// tool its fields has recorded only the files. known are the findings of that last apply.
+// appliedByOthers lists the fields that adopted server-side applies still own and that aren't in
+// the files. The last-applied object lacks them if an earlier run didn't adopt their manager. known
+// has the findings from the last-applied object.
 func appliedByOthers(desired, live map[string]any, own compare.Ownership, known []compare.Finding) []compare.Finding {
 	var applied []compare.Owner
 	for _, e := range own.Entries {
@@ -179,8 +176,8 @@ func appliedByOthers(desired, live map[string]any, own compare.Ownership, known 
 	return out
 }
 
-// goneElement is the outermost element of a keyed list on the way to a path that
-// the files don't have; the path itself where there is none.
+// goneElement returns the outermost owned list element along p that is missing from the files.
+// Without such an element it returns p.
 func goneElement(desired map[string]any, owned *fieldpath.Set, p fieldpath.Path) fieldpath.Path {
 	for i := range p {
 		if at := p[:i+1]; compare.IsItem(at) && owned.Has(at) && !fields.Lookup(desired, at).OK {

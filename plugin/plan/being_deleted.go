@@ -6,12 +6,12 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// beingDeleted says why an object that is being deleted is not as wanted, whatever its
-// fields are: it will be gone, and a write wouldn't keep it.
+// beingDeleted returns the reason why a terminating object is blocked. A write wouldn't stop its
+// deletion.
 func beingDeleted(live *unstructured.Unstructured) string {
 	held := ""
 	f := live.GetFinalizers()
-	if live.GetKind() == "Namespace" { // which has some of its own kind
+	if live.GetKind() == "Namespace" { // a Namespace also has spec.finalizers
 		own, _, _ := unstructured.NestedStringSlice(live.Object, "spec", "finalizers")
 		f = append(f, own...)
 	}

@@ -31,7 +31,7 @@ func (p Planner) blocked(ctx context.Context, o *Object, ready prepared, err err
 	if !p.mayReplace(o) {
 		return
 	}
-	// A replacement deletes first: the server must be willing to take the new one.
+	// A replacement deletes first, so check that the server accepts the new object.
 	if refused := p.probe(ctx, o); refused != nil {
 		o.Reason += "; not replaced, since the server refuses the new object as well: " + o.reason(refused, causesOf(refused))
 		return
@@ -39,15 +39,14 @@ func (p Planner) blocked(ctx context.Context, o *Object, ready prepared, err err
 	o.Op, o.after, o.Status = OpReplace, ready.desired, ready.status
 }
 
-// inTheWay explains a refusal of a change that speaks of no field of the files. Another
-// manager may have set a field that the server doesn't take beside the new values. Such a
-// field stays.
+// inTheWay explains a refusal that names no changed field. Another manager may have set a field
+// that is incompatible with the new values. Such a field isn't removed.
 const inTheWay = "the server would take the files as a new object, but not as a change of this one: either it never changes in this, " +
 	"or a field that another manager set is in the way; then remove that field once in the cluster (kubectl edit), and apply"
 
-// markImmutable gives the verdict to the differences that the server refuses, and
-// reports whether there is one. Without its word for it only a difference at which it
-// points is one: a refusal of the whole spec may have any reason.
+// markImmutable marks the refused differences as immutable and reports whether there are any.
+// Unless the error mentions immutability (said), a cause must point at the difference itself. A
+// refusal of the whole spec may have any reason.
 func (o *Object) markImmutable(causes []metav1.StatusCause, said bool) bool {
 	marked := false
 	for i, d := range o.Differences {
@@ -61,7 +60,7 @@ func (o *Object) markImmutable(causes []metav1.StatusCause, said bool) bool {
 	return marked
 }
 
-// saysImmutable knows the usual words.
+// saysImmutable recognises the server's usual messages about immutable fields.
 func saysImmutable(err error) bool {
 	for _, words := range []string{"immutable", "updates to ", "may not be changed", "may not change", "cannot be changed", "cannot change"} {
 		if strings.Contains(err.Error(), words) {
@@ -71,25 +70,22 @@ func saysImmutable(err error) bool {
 	return false
 }
 
-// onlyAsUpdate reports whether the server refuses the body as a change of this
-// object and not as such: a replacement would help then. The usual words say
-// so; where they don't (a CEL rule may say anything), the server is asked
-// whether it would take the same body under another name.
+// onlyAsUpdate reports whether the server refuses the body only as an update, so that a replacement
+// would help. A CEL rule may return any message. For an unknown message it therefore dry-runs the
+// body under another name.
 func (p Planner) onlyAsUpdate(ctx context.Context, o *Object, err error) bool {
 	if refusedByRule(err) {
-		return false // a replacement would only get round it
+		return false // a replacement would bypass the rule
 	}
 	return saysImmutable(err) || p.probe(ctx, o) == nil
 }
 
-// refusedByRule reports whether a rule of the cluster refuses a request, and not the kind's
-// own validation.
+// refusedByRule reports whether an admission policy or webhook refused the request.
 func refusedByRule(err error) bool {
 	return strings.Contains(err.Error(), "ValidatingAdmissionPolicy") || strings.Contains(err.Error(), "admission webhook")
 }
 
-// probe asks the server whether it would take the body as a new object, under a
-// name that nothing has.
+// probe dry-runs the creation of the object under an unused name.
 func (p Planner) probe(ctx context.Context, o *Object) error {
 	_, err := p.rehearseCreate(ctx, o, withName(o.Send, probeName))
 	return err
@@ -113,14 +109,14 @@ func (p Planner) mayReplace(o *Object) bool {
 	return p.Policy.Recreate && !neverRecreated(gk) || p.Policy.RecreateRuns && runsOnce(gk)
 }
 
-// runsOnce are the kinds that are done when they have run: replacing one runs
-// its new version, which is what a change of it asks for.
+// runsOnce reports whether objects of a kind run to completion. Such an object must be replaced to
+// run its new version.
 func runsOnce(gk schema.GroupKind) bool {
 	return gk == schema.GroupKind{Group: "batch", Kind: "Job"} || gk == schema.GroupKind{Kind: "Pod"}
 }
 
-// neverRecreated need the annotation on the object itself: replacing them
-// loses data or everything inside.
+// neverRecreated reports whether replacing an object of a kind loses data or contained objects.
+// Policy.Recreate doesn't cover these kinds. They need an annotation on the object.
 func neverRecreated(gk schema.GroupKind) bool {
 	switch gk {
 	case object.CustomResourceDefinition, schema.GroupKind{Group: "apps", Kind: "StatefulSet"}:
@@ -140,7 +136,7 @@ func causesOf(err error) []metav1.StatusCause {
 	return status.Status().Details.Causes
 }
 
-// reason says field and refusal in short, without the values that the server quotes.
+// reason summarises the refused fields and their causes, without the values that the server quotes.
 func (o *Object) reason(err error, causes []metav1.StatusCause) string {
 	if len(causes) == 0 {
 		return Shorten(o.scrub(err))
@@ -156,7 +152,7 @@ func (o *Object) reason(err error, causes []metav1.StatusCause) string {
 	return strings.Join(parts, "; ") + Oversized(err, o.Send)
 }
 
-// named reports whether one of the server's causes speaks of the path.
+// named reports whether a cause overlaps the path. A refusal without causes matches every path.
 func named(path string, causes []metav1.StatusCause) bool {
 	plain := strings.TrimPrefix(path, ".")
 	for _, c := range causes {
@@ -167,7 +163,7 @@ func named(path string, causes []metav1.StatusCause) bool {
 	return len(causes) == 0
 }
 
-// pointedAt reports whether one of the causes speaks of the path or of something in it.
+// pointedAt reports whether a cause names the path or a field below it.
 func pointedAt(path string, causes []metav1.StatusCause) bool {
 	plain := strings.TrimPrefix(path, ".")
 	return slices.ContainsFunc(causes, func(c metav1.StatusCause) bool {

@@ -10,7 +10,7 @@ import (
 
 var hpaKind = schema.GroupKind{Group: "autoscaling", Kind: "HorizontalPodAutoscaler"}
 
-// covered reports whether a finding already stands at or above the path.
+// covered reports whether the list has a finding at or above the path.
 func covered(list []compare.Finding, p fieldpath.Path) bool {
 	for _, f := range list {
 		if len(f.Path) <= len(p) && fields.Related(f.Path, p) {

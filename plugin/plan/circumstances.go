@@ -14,14 +14,14 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 )
 
-// ScopeReader is what Circumstances asks of a cluster.
+// ScopeReader is the cluster access that Circumstances needs.
 type ScopeReader interface {
 	Reader
 	ServerVersion(ctx context.Context) (*version.Info, error)
 }
 
-// mutators are the kinds whose objects may change what we send on its way in:
-// with them another verdict may be right for the same object.
+// mutators lists the kinds that configure mutating admission. They can change the verdict for an
+// otherwise unchanged object.
 func mutators() []schema.GroupKind {
 	const group = "admissionregistration.k8s.io"
 	return []schema.GroupKind{
@@ -31,17 +31,16 @@ func mutators() []schema.GroupKind {
 	}
 }
 
-// VerdictScope names the cached verdicts of these records, whose UIDs no other cluster has, for
-// a user under these circumstances.
+// VerdictScope returns the cache key for the verdicts of these records, this user and these
+// circumstances. The UIDs of the records are unique across clusters.
 func VerdictScope(records []string, user, circumstances string) string {
 	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %q", user, records, circumstances))
 	return hex.EncodeToString(sum[:16])
 }
 
-// Circumstances is the fingerprint of what may change a verdict on the cluster's
-// side: the server's version and everything that may mutate requests. An error, or
-// a user who may not see one of them, means that nothing can be proven without
-// looking at the objects.
+// Circumstances returns a fingerprint of the server's version and its mutating admission
+// configuration. Both can change a verdict. After an error, including a missing permission, the
+// caller must compare every object.
 func Circumstances(ctx context.Context, c ScopeReader) (string, error) {
 	facts := make([]string, 1+len(mutators()))
 	g, ctx := errgroup.WithContext(ctx)

@@ -35,9 +35,9 @@ func (p Planner) claimedBy(ctx context.Context, live map[string]any, ours string
 	return claim, nil
 }
 
-// claimOnNew finds the claim on an object that the record doesn't list yet. The label tells too
-// little: it may be missing, or be of a record that has dropped the object, while another one
-// still lists it. A user who may not read all records only learns what the label tells.
+// claimOnNew finds the claim on an object that the record doesn't list yet. The label isn't enough.
+// It may be missing, or name a record that dropped the object while another record still lists it.
+// If the user can't read all records, only the label is used.
 func (p Planner) claimOnNew(ctx context.Context, w *candidate) (Claim, error) {
 	live, ref := w.out.Live, w.out.Ref
 	claim, err := p.claimedBy(ctx, live, w.label, w.run, ref)
@@ -72,8 +72,9 @@ func (o *Object) refuseClaimed(claim Claim, force bool) {
 	}
 }
 
-// refuseLost refuses to change a recorded object that another manifest has taken over since,
-// which the object's label shows. A change that both want, such as that of drift, is made.
+// refuseLost refuses to change a recorded object whose label shows that another manifest took it
+// over. The change is allowed if both manifests have the same content, for example to correct
+// drift.
 func (p Planner) refuseLost(ctx context.Context, w *candidate) error {
 	o := w.out
 	if !w.recorded || !o.Op.Writes() {
@@ -97,10 +98,10 @@ func (p Planner) refuseForeign(o *Object) {
 	}
 }
 
-// joins reports whether a record lists a live object for the first time that another record or an
-// application may have. The label of the record is then written even if nothing else differs: a
-// run that is about to delete the object sees by its new version that it has changed. The label
-// of another tool is left alone. For all other objects that are new to a record, see Object.Joins.
+// joins reports whether the record starts to track a live object that another record or an
+// application may track too. The record's label is then written even if nothing else differs. A run
+// that is about to delete the object notices the new resourceVersion. A label that another tool
+// owns isn't changed. For other newly tracked objects, see Object.Joins.
 func (w *candidate) joins(own compare.Ownership, claim Claim) bool {
 	label, ofApplication := labelsOf(w.out.Live)[state.PartOfLabel], false
 	for _, e := range own.Entries {
@@ -109,7 +110,7 @@ func (w *candidate) joins(own compare.Ownership, claim Claim) bool {
 	switch {
 	case w.label == "" || w.entry.ContentHash != "":
 		return false
-	case label == w.label: // the record has listed it before, and left it to another one
+	case label == w.label: // the record listed the object earlier and left it to another record
 		return claim.Manifest != "" || w.recordExists && !w.recorded
 	case label == "" && claim.Manifest == "" && !ofApplication && !w.recorded:
 		return false

@@ -30,7 +30,7 @@ type removedEntry struct {
 	mappingKnown bool
 	label        string // of the record's ApplySet
 	marks        map[string]string
-	unread       error  // the live object may not be read
+	unread       error  // set if reading the live object is forbidden
 	movedTo      string // the manifest that now wants the object
 	waits        bool   // that manifest is not part of the run
 	damaged      bool   // the record has entries that can't be read
@@ -100,7 +100,7 @@ func (p Planner) collectRemoved(ctx context.Context, inputs []Input, claimed map
 	return out
 }
 
-// partOf is the ApplySet label's value; plain diffs without a record have none.
+// partOf returns the value of the ApplySet label, or "" if the input has no record.
 func partOf(in Input) string {
 	if in.Record == nil {
 		return ""
@@ -127,7 +127,7 @@ func (p Planner) newRemovedEntry(ctx context.Context, in Input, e state.Entry, c
 	return left
 }
 
-// localNamespaces are those that the input has a Namespace for.
+// localNamespaces returns the names of the Namespace objects in the selected manifests.
 func localNamespaces(inputs []Input) map[string]bool {
 	out := map[string]bool{}
 	for _, in := range inputs {

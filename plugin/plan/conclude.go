@@ -10,8 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// conclude adds what concerns the run as a whole: leftovers, deletions and
-// records that need a write.
+// conclude adds leftovers, deletions and record repairs to the plan.
 func (p Planner) conclude(ctx context.Context, out *Plan, inputs []Input, it items, found liveSet) {
 	leaving := leaving{plan: out, prunes: p.Policy.Prune, guards: p.guards(ctx, inputs, it.wanted), gone: map[string][]state.Key{}, shared: map[string][]Shared{}}
 	for _, left := range it.removed {
@@ -50,7 +49,7 @@ func (p Planner) repair(in Input, list []*candidate, gone []state.Key) string {
 		case p.staleEntry(w):
 			stale++
 			w.out.Joins = !w.recorded && w.out.UID != ""
-			// Of a run that was killed nobody knows how far it had come.
+			// The last run was killed, so the object may never have become ready.
 			w.out.Awaited = w.out.Awaited || in.Record.LastRun.Result == state.ResultRunning
 		case p.openEntry(w):
 			open++
@@ -74,8 +73,8 @@ func (p Planner) repair(in Input, list []*candidate, gone []state.Key) string {
 	}
 }
 
-// keyLost reports whether entries of Secrets can no longer be told to be right: the
-// key that their hashes were made with is gone, and not just out of our sight.
+// keyLost reports whether recorded hashes of Secrets can't be verified because their key is
+// missing. A key that the user can't read doesn't count as missing.
 func (p Planner) keyLost(in Input, list []*candidate) bool {
 	if p.Hasher.Key == nil || len(p.Hasher.Key) > 0 {
 		return false
@@ -89,13 +88,13 @@ func (p Planner) keyLost(in Input, list []*candidate) bool {
 	})
 }
 
-// openEntry reports whether a record's entry is from before the mask rules of today:
-// it may hold in clear what these hide. Of a record that can't be read nobody knows.
+// openEntry reports whether an entry was written with other mask rules. It may hold values in clear
+// text that the current rules hide. The result is false if the entry's details can't be read.
 func (p Planner) openEntry(w *candidate) bool {
 	return w.entry.UID != "" && !slices.EqualFunc(w.entry.Hidden, p.Hasher.Hidden(w.out.Desired.Body), slices.Equal)
 }
 
-// staleEntry reports whether a record's entry doesn't stand for the files.
+// staleEntry reports whether an entry is missing or doesn't match the files.
 func (p Planner) staleEntry(w *candidate) bool {
 	if !w.recorded || w.entry.ContentHash == "" || !w.out.Key.Names(w.entry.Key) {
 		return true
@@ -107,7 +106,7 @@ func (p Planner) staleEntry(w *candidate) bool {
 	return err == nil && !same
 }
 
-// hasContent is Hasher.Matches of the built object, whose hash is mostly known.
+// hasContent is Hasher.Matches for the desired object. It tries the already computed hash first.
 func (o *Object) hasContent(h object.Hasher, stored string) (bool, error) {
 	if stored != "" && stored == o.ContentHash {
 		return true, nil

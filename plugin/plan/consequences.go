@@ -50,7 +50,7 @@ func newConsequences(out *Plan, inputs []Input) consequences {
 	return c
 }
 
-// deletesDependents reports whether the run deletes an object together with what it owns.
+// deletesDependents reports whether the run deletes an object together with its dependents.
 func (o *Object) deletesDependents() bool {
 	return (o.Op == OpDelete || o.Op == OpReplace) && o.Strategy.Propagation != metav1.DeletePropagationOrphan
 }
@@ -66,8 +66,8 @@ func (c consequences) of(o *Object) []object.Ref {
 	return out
 }
 
-// refuseLosses refuses a deletion that would take other objects along, unless the policy allows
-// it. Otherwise they are only a note.
+// refuseLosses refuses a deletion that would also delete desired or kept objects. If the policy
+// allows the deletion, it only adds a note.
 func (p Planner) refuseLosses(o *Object, wanted, kept []object.Ref) {
 	var losses []string
 	if len(wanted) > 0 && (!p.Only.Empty() || len(p.Except) > 0) {

@@ -41,10 +41,10 @@ func (p Planner) decideCreate(ctx context.Context, w *candidate, ready prepared)
 	return nil
 }
 
-// faults compares the object with the schema of its kind. If some faults are certain, it
-// only returns those. Servers whose kinds take no patch are of other makers, and their
-// schemas are often incomplete. The status is written by itself, and what the server doesn't take of
-// it is a warning.
+// faults checks the object against the schema of its kind. If some faults are certain, it returns
+// only those. It skips kinds without patch support, because their third-party servers often have
+// incomplete schemas. It also skips the status, which is written separately and only causes
+// warnings.
 func (p Planner) faults(w *candidate) []check.Fault {
 	o := w.out
 	if p.IgnoreSchema || o.MappingKnown && o.Mapping.OnlyPut() {
@@ -75,8 +75,8 @@ func (w *candidate) tooEarly() string {
 	}
 }
 
-// createRefused judges the server's refusal of a new object. faults are those that the
-// schema alone couldn't decide.
+// createRefused handles the server's refusal of a new object. faults are the uncertain faults from
+// the schema check.
 func (p Planner) createRefused(w *candidate, faults []check.Fault, err error) error {
 	o := w.out
 	if errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded) {

@@ -12,40 +12,39 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
 
-// evidence is what a decision about one existing object rests on.
+// evidence is the input for the decision about one existing object.
 type evidence struct {
 	cmp       compare.Result
 	ownership compare.Ownership
-	// result is the server's answer to a forced dry-run, nil when there is none;
-	// both it and live are free of server-owned metadata.
+	// result is the result of a forced dry-run, or nil. Neither result nor live has server-owned
+	// metadata.
 	result, live map[string]any
 	schema       *cluster.Schema
 	custom       bool
-	// desired and applied are the compared bodies; files is what was wanted before
-	// rules changed it.
+	// desired and applied are the compared bodies. files is the desired object before rules changed
+	// it.
 	desired, applied, files map[string]any
-	// last is what was applied last, before rules changed it.
+	// last is the last-applied object before rules changed it.
 	last   map[string]any
 	policy Policy
-	// basis tells where applied came from; left are the paths that the cluster
-	// decides.
+	// basis is the source of applied. left has the paths that are left to the cluster.
 	basis Basis
 	left  []fieldpath.Path
-	// byRules tells which rules decided about which paths.
+	// byRules has the paths that rebase rules matched, with their rules.
 	byRules rules.Rebased
-	// excluded paths are judged by the files against the last apply. ignored are the fields in them
-	// that keep their live value.
+	// excluded paths are only compared between the files and the last apply. ignored has the fields
+	// below them that keep their live value.
 	excluded, ignored []fieldpath.Path
-	// marks are those of other tools that are the user's here.
+	// marks are the marks of other tools that the user's files set.
 	marks []mark
-	// takesOver: a write of the object makes fields of another tool ours. adopts: so does
-	// this plan, also if no value differs.
+	// takesOver is set if writing the object takes over fields of another tool. adopts is set if
+	// the plan writes the object even if no value differs.
 	takesOver, adopts bool
 	// obstacles are removed together with the change.
 	obstacles []obstacle
 }
 
-// decision is what the evidence says about one object.
+// decision is the operation and the differences of one object.
 type decision struct {
 	op            Op
 	force         bool
@@ -71,10 +70,10 @@ func decide(e evidence) decision {
 	return out
 }
 
-// inOtherWords reports whether another manager owns a value that the files have in
-// other words: without a default, as another spelling of a quantity, or so that the
-// server undoes it. An apply changes none of these, as the dry-run has shown, but
-// the server compares the words and would call them a conflict.
+// inOtherWords reports whether another manager owns a value that the files spell differently. The
+// files may omit a default, use another form of a quantity, or have a value that the server
+// reverts. The dry-run shows no change, but the server compares literally and would report a
+// conflict.
 func inOtherWords(e evidence) bool {
 	if e.result == nil {
 		return false
@@ -95,7 +94,8 @@ func inOtherWords(e evidence) bool {
 	return false
 }
 
-// operation names what is done; a conflict refuses the object as a whole.
+// operation chooses the operation. One conflict refuses the whole object, unless conflicts are
+// forced.
 func operation(d *decision, p Policy) Op {
 	if len(d.shown) == 0 {
 		return OpNone
@@ -113,16 +113,16 @@ func operation(d *decision, p Policy) Op {
 	return OpUpdate
 }
 
-// judged is a finding with its verdict. asked is true for what the files or
-// our last apply name, and for everything once such a thing changes.
+// judged is a finding with its verdict. asked is true for paths in the files or the last apply. If
+// one of these paths changes, it is true for all findings.
 type judged struct {
 	compare.Finding
 	verdict Verdict
 	asked   bool
 }
 
-// judgeAll gives every finding a verdict. Where the server was asked, its dry-run has the
-// last word, and what it changes besides is judged too.
+// judgeAll gives every finding a verdict. A dry-run overrides the local verdicts, and its
+// additional changes get verdicts too.
 func judgeAll(e evidence) []judged {
 	var out []judged
 	if e.result == nil {
@@ -147,16 +147,16 @@ func judgeAll(e evidence) []judged {
 		out = append(out, judged{Finding: f, verdict: v, asked: v != VerdictServer})
 	}
 	for i := range out {
-		// What the server adds is shown only beside a change that was asked for.
+		// Show the server's own changes only together with a requested change.
 		out[i].asked = out[i].asked || changes
 	}
 	return out
 }
 
-// confirm corrects a local verdict by what the server would really change.
+// confirm corrects a local verdict with the result of the dry-run.
 func confirm(v Verdict, f compare.Finding, server []compare.Finding) Verdict {
 	if v == VerdictRelease && wouldRemove(f, server) {
-		return VerdictRemove // whoever owns it, or something in it, doesn't keep it
+		return VerdictRemove // the server removes it despite its other owners
 	}
 	if f.Excluded || v == VerdictRelease || relatedToAny(f, server) {
 		return v
@@ -167,16 +167,15 @@ func confirm(v Verdict, f compare.Finding, server []compare.Finding) Verdict {
 	return VerdictIneffective
 }
 
-// wouldRemove reports whether the server would take the value of a finding out as a whole.
+// wouldRemove reports whether the server would remove the value of a finding completely.
 func wouldRemove(f compare.Finding, server []compare.Finding) bool {
 	return slices.ContainsFunc(server, func(g compare.Finding) bool {
 		return g.Live.OK && !g.Desired.OK && len(g.Path) <= len(f.Path) && fields.Related(g.Path, f.Path)
 	})
 }
 
-// judgeServerChange judges what the dry-run changes although the walk named no
-// difference there: inside an atomic container of ours it is somebody's
-// addition, elsewhere it is the server's own doing.
+// judgeServerChange judges a change that only the dry-run found. Inside a desired atomic value,
+// another user added the field. Other changes usually come from the server.
 func judgeServerChange(f compare.Finding, e evidence) Verdict {
 	if in := e.obstacleAt(f.Path); in != nil {
 		return in.verdict
@@ -194,7 +193,7 @@ func judgeServerChange(f compare.Finding, e evidence) Verdict {
 	return judge(f, e.ownership)
 }
 
-// emptied judges what goes as a whole because the files have it empty.
+// emptied judges a value that the server removes because it is empty in the files.
 func emptied(f compare.Finding, e evidence) Verdict {
 	result := f.Desired
 	f.Desired, f.Applied = fields.Lookup(e.desired, f.Path), fields.Lookup(e.applied, f.Path)
@@ -204,8 +203,8 @@ func emptied(f compare.Finding, e evidence) Verdict {
 	return judge(f, e.ownership)
 }
 
-// reordering judges elements that the apply would put into another order: that
-// of the files, if they name the list.
+// reordering judges a list that the apply would reorder. If the files have the list, they define
+// the order.
 func reordering(f compare.Finding, e evidence) Verdict {
 	d, a := fields.Lookup(e.desired, f.Path), fields.Lookup(e.applied, f.Path)
 	switch {
@@ -218,8 +217,8 @@ func reordering(f compare.Finding, e evidence) Verdict {
 	}
 }
 
-// relatedToAny reports whether a finding is about the same as one of the list. That
-// elements stand in another order says nothing about what is in them.
+// relatedToAny reports whether a finding overlaps one in the list. A finding about the order of
+// elements doesn't overlap findings inside the elements.
 func relatedToAny(f compare.Finding, list []compare.Finding) bool {
 	for _, g := range list {
 		if f.Order && len(g.Path) > len(f.Path) || g.Order && len(f.Path) > len(g.Path) {

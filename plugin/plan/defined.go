@@ -52,9 +52,8 @@ func definedKinds(inputs []Input) map[schema.GroupKind]*definedKind {
 	return out
 }
 
-// schemaAtWrite returns the schema by which the server will read the object. If the run has the
-// definition of its kind, that is the new one, so that the first apply sends what the second one
-// finds unchanged.
+// schemaAtWrite returns the schema that the server will use for the write. If the run applies the
+// kind's definition, this is the new schema. A second apply then finds the object unchanged.
 func (w *candidate) schemaAtWrite() *cluster.Schema {
 	if w.local != nil {
 		return w.local.schema(w.out.Desired.GVK().Version)

@@ -58,7 +58,7 @@ func (p Planner) objectsOfKind(ctx context.Context, o *Object) (note string, kep
 	}
 }
 
-// recorded are the objects that the records of the run list.
+// recorded returns the objects that the records of the run list.
 func recorded(out *Plan) map[object.Ref]bool {
 	refs := map[object.Ref]bool{}
 	for _, m := range out.Manifests {
@@ -72,14 +72,14 @@ func recorded(out *Plan) map[object.Ref]bool {
 	return refs
 }
 
-// kindLister names the kinds of a cluster; cluster.Client does.
+// kindLister lists the kinds of a cluster. cluster.Client implements it.
 type kindLister interface {
 	NamespacedKinds(ctx context.Context) (kinds []cluster.Mapping, complete bool, err error)
 }
 
-// objectsInNamespace counts what is in a namespace and in no record of the run. What
-// every namespace has, or a controller made for something else, is not counted. kept are
-// the objects in it, of any record, that an annotation keeps from being deleted.
+// objectsInNamespace counts the objects in a namespace that no record of the run lists. It skips
+// default objects and objects with a controller. kept has all objects, recorded or not, that an
+// annotation protects from deletion.
 func (p Planner) objectsInNamespace(ctx context.Context, o *Object, ours map[object.Ref]bool) (note string, kept []object.Ref) {
 	lister, ok := p.Cluster.(kindLister)
 	if !ok {
@@ -94,7 +94,7 @@ func (p Planner) objectsInNamespace(ctx context.Context, o *Object, ours map[obj
 	keeping := make([][]object.Ref, len(kinds))
 	err = p.each(ctx, len(kinds), func(i int) error {
 		objects, err := p.Cluster.List(ctx, kinds[i], cluster.ListOptions{Namespace: o.Ref.Name, MetadataOnly: true})
-		unread[i] = err != nil // one kind that can't be listed leaves the others
+		unread[i] = err != nil // still count the other kinds
 		counts[i], keeping[i] = foreign(objects, kinds[i], ours), keptByAnnotation(objects, kinds[i])
 		return ctx.Err()
 	})
@@ -153,7 +153,7 @@ func foreign(objects []*unstructured.Unstructured, m cluster.Mapping, ours map[o
 	return n
 }
 
-// madeForIt knows what the cluster itself puts into every namespace.
+// madeForIt reports whether the cluster creates this object in every namespace.
 func madeForIt(ref object.Ref) bool {
 	switch (object.Ref{Group: ref.Group, Kind: ref.Kind}) {
 	case object.Ref{Kind: "ServiceAccount"}:
@@ -165,7 +165,7 @@ func madeForIt(ref object.Ref) bool {
 	}
 }
 
-// controlled tells that the object belongs to another one, which is counted.
+// controlled reports whether the object has a controller as its owner.
 func controlled(o *unstructured.Unstructured) bool {
 	for _, owner := range o.GetOwnerReferences() {
 		if owner.Controller != nil && *owner.Controller {

@@ -10,9 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 )
 
-// DiffFilter is kapp's --diff-filter (docs/coming-from.md): a JSON tree. All
-// members of a node that are given must hold; ops holds if any of them is the
-// object's operation.
+// DiffFilter is the JSON tree of kapp's --diff-filter (docs/coming-from.md). A node matches if all
+// its set fields match. Ops matches if it contains the object's operation.
 type DiffFilter struct {
 	And []DiffFilter `json:"and,omitempty"`
 	Or  []DiffFilter `json:"or,omitempty"`
@@ -23,7 +22,7 @@ type DiffFilter struct {
 	ExistingResource *ResourceFilter `json:"existingResource,omitempty"`
 }
 
-// ResourceFilter is kapp's resource filter. Lists hold if any element does.
+// ResourceFilter is kapp's resource filter. A list matches if any element matches.
 type ResourceFilter struct {
 	Kinds          []string `json:"kinds,omitempty"`
 	Namespaces     []string `json:"namespaces,omitempty"`

@@ -8,9 +8,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 )
 
-// dryRun asks the server what the write of an object would make of it. That is a forced
-// server-side apply, or a patch where fields of another tool become ours: the server can't
-// know before what an apply would remove then. A refused apply is tried as a patch too.
+// dryRun returns the object as the server would store it after a forced server-side apply. A
+// takeover uses a patch instead, because an apply wouldn't remove fields that the other tool still
+// owns. A refused apply may be retried as a patch.
 func (p Planner) dryRun(ctx context.Context, o *Object, e *evidence) (map[string]any, error) {
 	switch {
 	case o.Mapping.OnlyPut():
@@ -32,8 +32,8 @@ func (p Planner) dryRun(ctx context.Context, o *Object, e *evidence) (map[string
 	return withoutMarks(comparable(answer.Object), e.marks), nil
 }
 
-// rehearsePatch plans to turn the live object into body with a patch, and asks the server
-// what that would make of it.
+// rehearsePatch sets o.Patch to the patch from the live object to body, and returns the result of
+// its dry-run.
 func (p Planner) rehearsePatch(ctx context.Context, o *Object, e evidence, body map[string]any) (map[string]any, error) {
 	var err error
 	if o.Patch, err = newPatch(o, e, body); err != nil {

@@ -13,7 +13,7 @@ import (
 // Basis says where the last applied values of an object came from.
 type Basis string
 
-// Where last applied values come from, best first (docs/state.md).
+// Sources of the last-applied values, best first (docs/state.md).
 const (
 	BasisUnchanged  Basis = "the record: the files are as they were applied last"
 	BasisRecord     Basis = "the record's copy of the last apply"
@@ -23,11 +23,11 @@ const (
 	BasisFields     Basis = "managedFields alone: which fields are ours is known, what they were is not"
 )
 
-// Explanation says, path by path, why an object's verdict is what it is.
+// Explanation gives the reason for the verdict of each path of an object.
 type Explanation struct {
 	ObjectReport
-	// Basis tells where the last applied values came from; empty for objects
-	// that don't exist or were not looked at.
+	// Basis is the source of the last-applied values. It is empty if the object doesn't exist or
+	// wasn't compared.
 	Basis Basis           `json:"basis,omitempty"`
 	Paths []ExplainedPath `json:"paths"`
 }
@@ -66,8 +66,7 @@ func (p *Plan) Explain(o *Object, mask object.Masker) Explanation {
 	return out
 }
 
-// everything judges all paths that the files or the last apply name, also those
-// at which nothing differs.
+// everything judges all paths in the files or the last apply, including unchanged paths.
 func (e evidence) everything() []judged {
 	differing := judgeAll(e)
 	var out []judged
@@ -89,14 +88,14 @@ func coveredByJudged(f compare.Finding, list []judged) bool {
 	return false
 }
 
-// difference is the shown form of a judged path with the reason of its verdict.
+// difference converts a judged path to a Difference with the reason for its verdict.
 func (e evidence) difference(j judged) Difference {
 	d := difference(j.Finding, j.verdict, e.ownership)
 	d.Because = because(j, e)
 	return d
 }
 
-// because words the row of the table that decided.
+// because returns the reason for a verdict.
 func because(j judged, e evidence) string {
 	if by := e.decidedBy(j.Path); by != "" {
 		return by
@@ -155,7 +154,7 @@ func (d Difference) Under(prefix string) bool {
 	return prefix == "" || d.Path == want || strings.HasPrefix(d.Path, want+".") || strings.HasPrefix(d.Path, want+"[")
 }
 
-// Under narrows an explanation to a path and what lies below it.
+// Under narrows an explanation to a path and the paths below it.
 func (e Explanation) Under(path string) Explanation {
 	e.Paths = slices.DeleteFunc(slices.Clone(e.Paths), func(p ExplainedPath) bool { return !p.Difference.Under(path) })
 	if len(e.Paths) == 0 && e.Basis != "" {
@@ -164,7 +163,7 @@ func (e Explanation) Under(path string) Explanation {
 	return e
 }
 
-// Select lists the planned objects that a selection wants.
+// Select lists the planned objects that match a selection.
 func (p *Plan) Select(s Selection) []*Object {
 	how := p.reporting(object.DefaultMasker())
 	return slices.DeleteFunc(slices.Clone(p.Objects), func(o *Object) bool {

@@ -11,7 +11,7 @@ import (
 // contain. The planner treats it like an entry of the manifest's record.
 type Former struct {
 	Entry state.Entry
-	// Marks are the annotations by which the other tool finds the object.
+	// Marks are the annotations that the other tool uses to find the object.
 	Marks map[string]string
 }
 

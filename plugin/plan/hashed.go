@@ -19,8 +19,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// Hashed tells what it can of an object whose record holds nothing but the hash of
-// what was applied, as the original tool's does.
+// Hashed checks objects whose record has only a hash of the applied content. The original tool
+// writes such records.
 type Hashed struct {
 	Reader Reader
 	Hasher object.Hasher
@@ -28,10 +28,10 @@ type Hashed struct {
 	Manager string
 }
 
-// AsApplied reports whether the live object is as it was applied: what the manager,
-// and those that are taken over, own of it has the recorded hash. What others changed
-// is theirs, so that it wouldn't fit. That it doesn't fit proves nothing: the server
-// writes some values in other words. The reason says then what else is known.
+// AsApplied reports whether the live object is unchanged since the last apply. It compares the
+// recorded hash with the fields that Manager and adopted managers own. A field changed by another
+// manager has a new owner, so the hash differs. A mismatch doesn't prove drift, because the server
+// normalises some values. reason then describes the known writes.
 func (h Hashed) AsApplied(ctx context.Context, m cluster.Mapping, live *unstructured.Unstructured, e state.Entry) (same bool, reason string, err error) {
 	if e.ContentHash == "" {
 		return false, "an apply of it was begun, and its end isn't known", nil
@@ -53,7 +53,7 @@ func (h Hashed) AsApplied(ctx context.Context, m cluster.Mapping, live *unstruct
 	return false, "the record has only its hash; " + writtenSince(own), nil
 }
 
-// asBuilt are the objects that a build may have had, from what is owned.
+// asBuilt reconstructs the possible built objects from the owned fields.
 func asBuilt(s *cluster.Schema, live map[string]any, own compare.Ownership, k state.Key) []map[string]any {
 	set := own.Wanted()
 	if set.Empty() {
@@ -72,7 +72,8 @@ func asBuilt(s *cluster.Schema, live map[string]any, own compare.Ownership, k st
 	return all
 }
 
-// asText is a Secret with its values in stringData; nil for what isn't one.
+// asText returns a Secret with its values in stringData. It returns nil for other kinds and for
+// empty or binary data.
 func asText(body map[string]any) map[string]any {
 	data, _ := body["data"].(map[string]any)
 	if !isSecret(body) || len(data) == 0 {
@@ -93,10 +94,10 @@ func asText(body map[string]any) map[string]any {
 	return out
 }
 
-// mostPaths bounds how many fields a sentence names.
+// mostPaths limits the number of fields in a message.
 const mostPaths = 3
 
-// writtenSince says which managers wrote the object after ours did, and what.
+// writtenSince describes the managers that wrote the object after the last apply, and their fields.
 func writtenSince(o compare.Ownership) string {
 	var last time.Time
 	for _, e := range o.Entries {

@@ -22,16 +22,15 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// Helm keeps what it applied last in a Secret of the release's namespace: the
-// manifest as text, in JSON, gzipped, in base64. An object says by two annotations
-// which release it belongs to.
+// Helm stores the last-applied manifest in a Secret in the release's namespace, as gzipped JSON in
+// base64. Two annotations name the release of an object.
 const (
 	helmReleaseName      = "meta.helm.sh/release-name"
 	helmReleaseNamespace = "meta.helm.sh/release-namespace"
 	managedByLabel       = "app.kubernetes.io/managed-by"
 )
 
-// maxManifest bounds a release that is unpacked: more than Helm could ever store.
+// maxManifest limits the size of an unpacked release, in bytes.
 const maxManifest = 64 << 20
 
 // helmReleases reads the releases that objects belong to, each once. It is safe for
@@ -41,16 +40,15 @@ type helmReleases struct {
 	read map[object.Ref]*helmRelease
 }
 
-// helmRelease is what one release applied last.
+// helmRelease holds the last-applied objects of one release.
 type helmRelease struct {
 	once    sync.Once
 	objects []object.Object
 	err     error
 }
 
-// applied returns what the Helm release of a live object applied last; nil where it
-// belongs to none, where the release doesn't have it, or where that can't be read,
-// which the error says.
+// applied returns the object as its Helm release last applied it, or nil if no release has the
+// object. It fails if the release can't be read.
 func (h *helmReleases) applied(ctx context.Context, c Reader, ref object.Ref, live map[string]any) (map[string]any, error) {
 	of := object.Ref{
 		Kind: "release", Name: fields.TextAt(live, "metadata", "annotations", helmReleaseName),
@@ -70,7 +68,7 @@ func (h *helmReleases) applied(ctx context.Context, c Reader, ref object.Ref, li
 	for _, o := range r.objects {
 		at := o.Ref()
 		if at.Namespace == "" {
-			at.Namespace = ref.Namespace // what is rendered has none; of the cluster's scope neither
+			at.Namespace = ref.Namespace // rendered objects may omit the namespace
 		}
 		if at == ref {
 			return withManagedBy(object.DropNulls(comparable(asked(o.Body)), nil)), nil
@@ -91,7 +89,7 @@ func (h *helmReleases) release(of object.Ref) *helmRelease {
 	return h.read[of]
 }
 
-// withManagedBy puts on the label that Helm adds to whatever it renders.
+// withManagedBy sets the label that Helm adds to every rendered object.
 func withManagedBy(body map[string]any) map[string]any {
 	return fields.SetLabel(body, managedByLabel, "Helm")
 }
@@ -142,7 +140,8 @@ func readHelmRelease(ctx context.Context, c Reader, kind, namespace, name string
 	return HelmRelease{}, nil
 }
 
-// NewestRevision returns the Secret of the newest revision of a release, nil if there is none.
+// NewestRevision returns the Secret of the newest revision of a release, or nil if no revision
+// exists.
 func NewestRevision(list []*unstructured.Unstructured) *unstructured.Unstructured {
 	var newest *unstructured.Unstructured
 	last := int64(-1)

@@ -7,10 +7,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// Hide masks, in every report that is made of the plan from now on, the texts of which
-// secret says that they hold something secret, whatever the rules of the masker. It is
-// for secrets that only the caller knows, such as those of the settings of a package,
-// which come into objects of any kind.
+// Hide masks the strings that secret matches in all later reports, regardless of the mask rules.
+// Use it for secrets that only the caller knows, such as package settings, which may appear in any
+// kind.
 func (p *Plan) Hide(secret func(text string) bool) {
 	for _, o := range p.Objects {
 		seen := map[string]bool{}
@@ -25,7 +24,7 @@ func (p *Plan) Hide(secret func(text string) bool) {
 	}
 }
 
-// secretPaths finds the texts that hold secrets; keys are none, as for every masker.
+// secretPaths returns the paths of the strings that contain secrets. Map keys are never masked.
 func secretPaths(value any, at object.Path, secret func(string) bool) []object.Path {
 	below := func(element string) object.Path { return append(at[:len(at):len(at)], element) }
 	var all []object.Path

@@ -15,19 +15,19 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 )
 
-// The server may refuse a change because of a field beside it that neither the files nor
-// the last apply name: strategy.rollingUpdate, a default, beside type: Recreate. A new object
-// would not have that field. Such fields are removed together with the change, if the server
-// says that they are the reason, and if no other manager owns them.
+// The server may refuse a change because of a field outside the files and the last apply. For
+// example, the default strategy.rollingUpdate is invalid with type: Recreate. A new object wouldn't
+// have that field. The change removes such a field if the server names it as the cause and no other
+// manager owns it.
 
-// obstacle is a live field that the server doesn't take beside the desired values.
+// obstacle is a live field that the server refuses together with the desired values.
 type obstacle struct {
 	path    fieldpath.Path
 	verdict Verdict
 	because string
 }
 
-// obstacleAt returns the obstacle at or around a path.
+// obstacleAt returns the obstacle at, above or below a path.
 func (e evidence) obstacleAt(p fieldpath.Path) *obstacle {
 	for i, in := range e.obstacles {
 		if fields.Related(in.path, p) {
@@ -42,8 +42,8 @@ const (
 	becauseDisplaced = "it took the place of an element that was applied, and the server doesn't take both"
 )
 
-// makeWay tries the change again without what is in its way. If that doesn't help, the error
-// is the first refusal, since the others are about attempts of ours.
+// makeWay retries the dry-run without the obstacles. If that fails too, it returns the first
+// refusal, which is the one about the user's change.
 func (p Planner) makeWay(ctx context.Context, o *Object, e *evidence, body map[string]any, refusal error) (map[string]any, error) {
 	if !apierrors.IsInvalid(refusal) || refusedByRule(refusal) {
 		return nil, refusal
@@ -71,9 +71,9 @@ func (p Planner) makeWay(ctx context.Context, o *Object, e *evidence, body map[s
 	return nil, refusal
 }
 
-// asNew returns what the server would make of the files as a new object, or nil if it
-// doesn't say. A name may be bound to the content, as that of a definition is: then the live
-// object is asked for with the content of the files alone.
+// asNew returns the result of a dry-run that creates the desired object, or nil on failure. Some
+// kinds, such as CustomResourceDefinitions, don't allow another name. It then dry-runs a patch that
+// replaces the live content with the desired content.
 func (p Planner) asNew(ctx context.Context, o *Object, e evidence) map[string]any {
 	if answer, err := p.rehearseCreate(ctx, o, withName(o.Send, probeName)); err == nil {
 		return answer.Object
@@ -130,10 +130,9 @@ func changedMappings(e evidence, body map[string]any) []fieldpath.Path {
 	return out
 }
 
-// displacedElements finds elements of lists that stand in the place of one that was applied:
-// a Service port that somebody changed from 80 to 81 is another element to the server, which
-// doesn't take both without names. An applied element that left the files is also found, if
-// another manager owns it by now.
+// displacedElements finds list elements that replaced an applied element. For example, a Service
+// port changed from 80 to 81 is a new element, and the server refuses two unnamed ports. It also
+// finds applied elements that were removed from the files and that another manager now owns.
 func displacedElements(e evidence, body map[string]any, at blamed) []obstacle {
 	var out []obstacle
 	eachKeyedList(e.schema, body, nil, func(list fieldpath.Path, elements []fieldpath.Path) {
@@ -191,14 +190,14 @@ func pathsOfElements(s *cluster.Schema, list []any, at fieldpath.Path) []fieldpa
 	return out
 }
 
-// blamed tells of which parts of a body the causes of a refusal speak.
+// blamed matches the causes of a refusal to the parts of a body.
 type blamed struct {
 	body   map[string]any
 	causes []metav1.StatusCause
 }
 
-// mapping reports whether a cause names a mapping or list, something directly in it, or
-// something around it. A refusal without causes may be about anything.
+// mapping reports whether a cause names a map or list, a direct child or a parent. A refusal
+// without causes matches every path.
 func (b blamed) mapping(p fieldpath.Path) bool {
 	at := inServersWords(b.body, p)
 	around := func(field string) bool {

@@ -39,8 +39,8 @@ func (p Planner) invalidFields(o *Object, faults []check.Fault) error {
 	return e
 }
 
-// locateFaults replaces the server's refusal of an update by the lines of the file that don't
-// match the schema. The error is no InvalidError, so the other objects are still applied.
+// locateFaults replaces the server's refusal of an update with the file lines that don't match the
+// schema. The error isn't an InvalidError, so the other objects are still applied.
 func (p Planner) locateFaults(w *candidate) {
 	o := w.out
 	if faults := p.faults(w); o.Op == OpError && len(faults) > 0 && faults[0].Certain {
@@ -70,7 +70,7 @@ func (o *Object) invalidAnswer(err error) error {
 	return e
 }
 
-// answer returns the server's own words, without the name of the object.
+// answer returns the server's message without the name of the object.
 func (o *Object) answer(err error) string {
 	text := err.Error()
 	var status apierrors.APIStatus
@@ -80,7 +80,7 @@ func (o *Object) answer(err error) string {
 	return Shorten(o.scrubText(ownName.ReplaceAllString(text, "")))
 }
 
-// ownName is how the server begins most refusals.
+// ownName matches the prefix of most refusals.
 var ownName = regexp.MustCompile(`^\S+ "[^"]*" is (forbidden|invalid): `)
 
 // located puts position, object and field in front of a text:
@@ -100,8 +100,7 @@ func (o *Object) located(path object.Path, text string) string {
 	return strings.Join(parts, ": ")
 }
 
-// shownValue returns the value of a field for a message. Of a value that is or may be
-// secret, it only returns the type.
+// shownValue formats the value of a field for a message. It hides values that may be secret.
 func shownValue(path object.Path, masked map[string]any) string {
 	value := path.In(masked)
 	last := path[len(path)-1]

@@ -11,9 +11,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
 
-// handOver leaves paths to the cluster: where our entry of managedFields owns
-// one, the live value is sent, since leaving it out would reset it to its
-// default; else it is left out. Either way it is no difference (docs/concepts.md).
+// handOver leaves paths to the cluster. If this tool owns a path, it sends the live value, because
+// omitting the field would reset it. Otherwise it omits the field. Neither case counts as a
+// difference (docs/concepts.md).
 func handOver(body, live map[string]any, own compare.Ownership, paths []fieldpath.Path) map[string]any {
 	ours := own.Owned()
 	for _, p := range paths {
@@ -43,7 +43,7 @@ func (o *Object) WithoutLeft(body map[string]any) map[string]any {
 	return body
 }
 
-// scaled lists the objects that an autoscaler of the input sizes.
+// scaled lists the targets of the autoscalers in the input.
 func scaled(inputs []Input) map[object.Ref]bool {
 	out := map[object.Ref]bool{}
 	for _, in := range inputs {
@@ -61,9 +61,9 @@ func scaled(inputs []Input) map[object.Ref]bool {
 	return out
 }
 
-// autoscaled reports whether spec.replicas is an autoscaler's: one of the input
-// names the object, or the last one to set it was the controller that runs
-// HorizontalPodAutoscalers, through the scale subresource.
+// autoscaled reports whether an autoscaler controls spec.replicas. Either an autoscaler in the
+// input targets the object, or kube-controller-manager owns the field through the scale
+// subresource.
 func autoscaled(own compare.Ownership, named bool) bool {
 	if named {
 		return true
@@ -95,10 +95,9 @@ func (p Planner) leftToCluster(w *candidate, ready prepared, own compare.Ownersh
 
 func statusPath() fieldpath.Path { return fieldpath.MakePathOrDie("status") }
 
-// ignoredFields returns the fields that a rule excludes from the comparison with the live object and
-// that the files haven't changed since the last apply, and those of them with another live value.
-// An update keeps that value: the diff doesn't show the field, so it must not change. A status is
-// written separately.
+// ignoredFields returns the fields that a rule excludes from the comparison and that are unchanged
+// in the files since the last apply. differing is the subset with another live value. An update
+// keeps that value, because the diff doesn't show the field. The status is written separately.
 func (p Planner) ignoredFields(w *candidate, desired, applied, live map[string]any) (unchanged, differing []fieldpath.Path) {
 	for _, path := range rules.ExcludedPaths(p.Policy.Rules, w.schema, desired, applied, live) {
 		d, a := fields.Lookup(desired, path), fields.Lookup(applied, path)

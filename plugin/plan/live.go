@@ -17,10 +17,10 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// liveSet is what the cluster has of the objects that matter.
+// liveSet holds the live objects that the plan needs.
 type liveSet map[object.Ref]*unstructured.Unstructured
 
-// fieldConcurrency is used where Planner.Concurrency is 0.
+// defaultConcurrency is used if Planner.Concurrency is 0.
 const defaultConcurrency = 16
 
 // each runs work for 0..n-1 with bounded concurrency; the first error ends it.
@@ -42,21 +42,21 @@ func (p Planner) each(ctx context.Context, n int, work func(i int) error) error 
 	return g.Wait()
 }
 
-// kindRead is everything that one LIST should answer for.
+// kindRead describes the objects to read with one LIST.
 type kindRead struct {
 	mapping    cluster.Mapping
 	refs       map[object.Ref]bool
 	namespaces map[string]bool
 	candidates []*candidate
-	// left are the entries of this kind that no file names: their bodies are needed.
+	// left has the entries of this kind that were removed from the files. They need a full read.
 	left []*removedEntry
-	// labels are the ApplySet labels of the records that list the objects of this
-	// kind; nil once one of them is in no record yet.
+	// labels are the ApplySet labels of the records that list objects of this kind. They aren't
+	// used if fresh is set, which means that an object may have no label yet.
 	labels map[string]bool
 	fresh  bool
 }
 
-// readLive asks for every kind once.
+// readLive reads the live objects, grouped by kind.
 func (p Planner) readLive(ctx context.Context, it items) (liveSet, error) {
 	reads := groupByKind(it)
 	found := liveSet{}
@@ -113,7 +113,7 @@ func groupByKind(it items) []*kindRead {
 	return order
 }
 
-// note remembers by which label an object of the kind should be found.
+// note remembers the label that an object of the kind should have.
 func (r *kindRead) note(label string, recorded bool) {
 	if label == "" || !recorded {
 		r.fresh = true
@@ -125,9 +125,9 @@ func (r *kindRead) note(label string, recorded bool) {
 	r.labels[label] = true
 }
 
-// selector narrows a LIST to the members of our ApplySets. It never decides:
-// what it doesn't return is looked up. Empty where objects are listed that no
-// record has yet, which have no label.
+// selector narrows a LIST to the members of our ApplySets. It is only an optimisation, because
+// listKind looks up missing objects. It is empty if an object isn't recorded yet and so has no
+// label.
 func (r *kindRead) selector() string {
 	if r.fresh || len(r.labels) == 0 {
 		return ""
@@ -135,8 +135,8 @@ func (r *kindRead) selector() string {
 	return fmt.Sprintf("%s in (%s)", state.PartOfLabel, strings.Join(fields.SortedKeys(r.labels), ","))
 }
 
-// readKind answers for one kind: from metadata where that proves every object
-// to be unchanged, else from one full list.
+// readKind reads one kind. It lists only metadata if that proves every object unchanged. Otherwise
+// it lists the full objects.
 func (p Planner) readKind(ctx context.Context, r *kindRead) ([]*unstructured.Unstructured, error) {
 	if !p.allProvable(r) {
 		return p.listKind(ctx, r, false)
@@ -178,8 +178,8 @@ func (r *kindRead) refOf(u *unstructured.Unstructured) object.Ref {
 	return object.Ref{Group: r.mapping.GVK.Group, Kind: r.mapping.GVK.Kind, Namespace: u.GetNamespace(), Name: u.GetName()}
 }
 
-// listKind lists one kind: in its one namespace, else everywhere; users without
-// that right are served by a list per namespace, then by single gets.
+// listKind lists one kind, across all namespaces if it needs more than one. Without permission it
+// falls back to one list per namespace, then to single gets.
 func (p Planner) listKind(ctx context.Context, r *kindRead, metadataOnly bool) ([]*unstructured.Unstructured, error) {
 	o := cluster.ListOptions{MetadataOnly: metadataOnly, LabelSelector: r.selector()}
 	list, err := p.listWith(ctx, r, o)
@@ -188,7 +188,7 @@ func (p Planner) listKind(ctx context.Context, r *kindRead, metadataOnly bool) (
 	}
 	missing := r.missing(list)
 	if len(missing) > maxLookUps {
-		o.LabelSelector = "" // somebody took the labels off: one list costs less
+		o.LabelSelector = "" // many labels are missing, so one list is cheaper
 		return p.listWith(ctx, r, o)
 	}
 	for _, ref := range missing {
@@ -203,11 +203,9 @@ func (p Planner) listKind(ctx context.Context, r *kindRead, metadataOnly bool) (
 	return list, nil
 }
 
-// maxLookUps is how many objects that a narrowed list didn't return are asked
-// for one by one.
+// maxLookUps limits the single gets for objects that a list with a selector didn't return.
 const maxLookUps = 3
 
-// missing are the objects that a list didn't return.
 func (r *kindRead) missing(list []*unstructured.Unstructured) []object.Ref {
 	found := make(map[object.Ref]bool, len(list))
 	for _, u := range list {
@@ -244,7 +242,7 @@ func (p Planner) listWith(ctx context.Context, r *kindRead, o cluster.ListOption
 	return out, nil
 }
 
-// cantList tells a user or a kind without lists from other failures.
+// cantList reports whether listing is forbidden or unsupported.
 func cantList(err error) bool {
 	return apierrors.IsForbidden(err) || apierrors.IsMethodNotSupported(err)
 }
@@ -274,7 +272,7 @@ func (p Planner) getEach(ctx context.Context, r *kindRead, namespace string) ([]
 	return out, nil
 }
 
-// getOne returns nil for an object that is not there.
+// getOne returns nil if the object is not found.
 func (p Planner) getOne(ctx context.Context, m cluster.Mapping, ref object.Ref) (*unstructured.Unstructured, error) {
 	u, err := p.Cluster.Get(ctx, m, ref.Namespace, ref.Name)
 	switch {

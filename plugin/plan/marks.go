@@ -10,12 +10,11 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
 
-// mark is a label or an annotation by which another tool finds what it deployed.
+// mark is a label or an annotation that another tool uses to find its objects.
 type mark struct{ field, key string }
 
-// marks go when an object becomes ours: left on it, they would have the tool
-// delete it one day. Unlike its history, which is nobody's to write, a mark that
-// stands in the files is like any other field.
+// marks lists the marks that adoption removes. Otherwise the other tool might delete the object
+// later. Unlike a history annotation, a mark in the files is an ordinary field.
 func marks() []mark {
 	return []mark{
 		{"labels", rules.KappApp},
@@ -25,8 +24,7 @@ func marks() []mark {
 	}
 }
 
-// marksIn returns the marks that stand in one of the bodies, where they are the
-// user's.
+// marksIn returns the marks that any of the bodies sets. They count as the user's fields.
 func marksIn(bodies ...map[string]any) []mark {
 	return slices.DeleteFunc(marks(), func(m mark) bool {
 		return !slices.ContainsFunc(bodies, func(body map[string]any) bool {
@@ -35,7 +33,7 @@ func marksIn(bodies ...map[string]any) []mark {
 	})
 }
 
-// withoutMarks returns the body without the marks of other tools but for some.
+// withoutMarks returns the body without the marks of other tools, except the marks listed in but.
 func withoutMarks(body map[string]any, but []mark) map[string]any {
 	for _, m := range marks() {
 		if !slices.Contains(but, m) {
@@ -45,8 +43,7 @@ func withoutMarks(body map[string]any, but []mark) map[string]any {
 	return body
 }
 
-// isHistory reports whether a path is what another tool keeps on objects for
-// itself: its history or its marks.
+// isHistory reports whether a path is a history annotation or a mark of another tool.
 func isHistory(p fieldpath.Path) bool {
 	if len(p) != 3 || p[0].FieldName == nil || p[1].FieldName == nil || p[2].FieldName == nil || *p[0].FieldName != "metadata" {
 		return false
@@ -55,8 +52,8 @@ func isHistory(p fieldpath.Path) bool {
 	return at.field == "annotations" && slices.Contains(historyAnnotations(), at.key) || slices.Contains(marks(), at)
 }
 
-// keepKappLabels adds to what is wanted what kapp has put into selectors and
-// templates of the live object, unless the user asked to drop it.
+// keepKappLabels copies kapp's labels from the live selectors and templates to the desired object,
+// unless Policy.DropKappLabels is set.
 func (p Planner) keepKappLabels(s *cluster.Schema, ready *prepared, live map[string]any) {
 	if p.Policy.DropKappLabels {
 		return

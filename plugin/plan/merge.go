@@ -10,9 +10,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 )
 
-// merged returns the live object as the files want it: with everything that is sent, and
-// without the fields that leave. Fields of other managers stay. The result is the whole
-// content of an update, for changes that a server-side apply can't make.
+// merged returns the live object with the desired fields set and the removed fields deleted. Fields
+// of other managers stay. The result is the full body for changes that a server-side apply can't
+// make.
 func merged(live, send map[string]any, e evidence) map[string]any {
 	body, _ := overlay(e.schema, fields.Some(live), fields.Some(send)).V.(map[string]any)
 	for _, p := range e.leaving() {
@@ -21,9 +21,8 @@ func merged(live, send map[string]any, e evidence) map[string]any {
 	return e.withoutHistory(body, send)
 }
 
-// leaving lists the fields that the last apply named and the files no longer name. Each is
-// the outermost field that the files lack: a default inside it has to go as well, since it
-// would keep the field alive.
+// leaving lists the last-applied fields that were removed from the files. Each path is the
+// outermost missing field, because a default inside it would otherwise keep the field.
 func (e evidence) leaving() []fieldpath.Path {
 	var out []fieldpath.Path
 	for _, f := range e.cmp.Findings {
@@ -38,9 +37,8 @@ func (e evidence) leaving() []fieldpath.Path {
 	return out
 }
 
-// outermost returns the first field on the way to a path that a body lacks. Metadata, maps
-// with arbitrary keys, and lists whose elements have keys are not taken as a whole: other
-// keys and elements in them may have no owner and still be somebody's.
+// outermost returns the first field along a path that the body lacks. It skips metadata, maps with
+// arbitrary keys and keyed lists. Other users may have added entries to them that have no owner.
 func outermost(s *cluster.Schema, body map[string]any, p fieldpath.Path) fieldpath.Path {
 	if len(p) == 0 || p[0].FieldName == nil || *p[0].FieldName == "metadata" {
 		return p
@@ -88,8 +86,8 @@ func isEmpty(v any) bool {
 	}
 }
 
-// withoutHistory removes what the tools before us keep on the object for themselves, unless
-// it is sent or another manager owns it.
+// withoutHistory removes the marks and history annotations of other tools, unless they are sent or
+// another manager owns them.
 func (e evidence) withoutHistory(body, send map[string]any) map[string]any {
 	theirs := e.ownership.Theirs()
 	list := marks()
@@ -105,8 +103,8 @@ func (e evidence) withoutHistory(body, send map[string]any) map[string]any {
 	return body
 }
 
-// overlay lays a wanted value over a live one, as a server-side apply does: maps are merged,
-// and so are lists whose elements have keys. Everything else is replaced.
+// overlay merges a desired value into a live value, like a server-side apply. It merges maps and
+// keyed lists, and replaces everything else.
 func overlay(s *cluster.Schema, live, want fields.Value) fields.Value {
 	switch wv := want.V.(type) {
 	case map[string]any:

@@ -41,7 +41,8 @@ func (p Planner) omit(out *Plan, all items, found liveSet) (items, error) {
 	return all, nil
 }
 
-// asSelectable describes an entry that left the files, before the guards have seen it.
+// asSelectable converts a removed entry to an Object for the selection. The prune filters haven't
+// run yet.
 func (p Planner) asSelectable(left *removedEntry, live *unstructured.Unstructured) *Object {
 	if live == nil {
 		return &Object{Manifest: left.manifest, Ref: left.ref, Key: left.entry.Key, Mapping: left.mapping}

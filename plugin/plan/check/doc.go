@@ -8,7 +8,7 @@
 //
 // # Invariants
 //
-//   - What the schema doesn't describe is accepted. The server is the judge of it.
+//   - Values that the schema doesn't describe are accepted and left to the server.
 //   - A fault is only certain if the server refuses the object before anything else can
 //     change it. A webhook may add a missing field, and the server itself accepts many
 //     built-in objects without a field that their schema requires.

@@ -21,7 +21,7 @@ import (
 // Fault is one field that doesn't match the schema.
 type Fault struct {
 	Path object.Path
-	Text string // what the schema wants
+	Text string // the schema's requirement
 	// Wrong is set if the field has a value and that value is wrong.
 	Wrong bool
 	// Certain is set if the server refuses such an object in any case.
@@ -93,7 +93,8 @@ func (p place) plain(value any) bool {
 	}
 }
 
-// hasRightFields is plain for a mapping, without its values.
+// hasRightFields reports whether a map has all required fields and no unknown ones. It doesn't
+// check the values.
 func (p place) hasRightFields(fields map[string]any) bool {
 	for name := range fields {
 		if !p.mayHave(name) {
@@ -138,7 +139,7 @@ func (p place) rules(value any) spec.Schema {
 	case []any:
 		out.Items = &spec.SchemaOrArray{Schema: &spec.Schema{}}
 	case string:
-		if v != "" || !p.builtIn { // built-in kinds take an empty text for a missing value
+		if v != "" || !p.builtIn { // built-in kinds treat an empty string as missing
 			out.Enum = p.schema.Enum()
 		}
 	default:

@@ -156,7 +156,7 @@ func (o Ownership) Wanted() *fieldpath.Set {
 	return set
 }
 
-// Theirs is the set of fields of all managers but us and those that we take over from.
+// Theirs returns the fields of all managers except this tool and adopted managers.
 func (o Ownership) Theirs() *fieldpath.Set {
 	set := fieldpath.NewSet()
 	for _, e := range o.Entries {

@@ -9,8 +9,8 @@ import (
 // B depends on A, and C is independent. Workloads are written after all ConfigMaps of their
 // namespace. If one of them is in B, the workloads of C would wait until A is ready.
 //
-// So an object comes only after objects that wait for nothing else than it does itself. That holds
-// for soft edges of our own order. Groups are split accordingly.
+// So a soft built-in edge is only kept if the later object already waits for everything that the
+// earlier object waits for. Groups are split accordingly.
 func (g *Graph) keepApart() {
 	if !slices.ContainsFunc(g.Nodes, func(n Node) bool { return slices.ContainsFunc(n.After, asks) }) {
 		return

@@ -8,10 +8,9 @@ import (
 
 // addChangeOrder adds kapp's change groups and rules to the graph of a run.
 //
-// The user's rules come first, while the edges of our own order are put aside. So
-// a circle that is left is the user's, and the sort reports it. Rules with ignoreIfCyclical
-// are added by weight, the highest first, as long as they close no circle. The default rules
-// are added last.
+// It adds the user's rules first, without the preferred built-in edges. Any cycle then comes from
+// the user's rules, and the sort reports it. Rules with ignoreIfCyclical follow by descending
+// weight, unless they create a cycle. The default rules come last.
 func addChangeOrder(g *Graph, order rules.ChangeOrder) {
 	a := changeAdder{graph: g, members: order.Members, gates: map[gate]int{}, insiders: map[insider]int{}}
 	var optional, defaults []rules.Relation
@@ -37,7 +36,7 @@ func addChangeOrder(g *Graph, order rules.ChangeOrder) {
 	a.addByWeight(defaults)
 }
 
-// putAside removes the edges of our own order, if the user has one.
+// putAside removes and returns the preferred edges if the user has change rules.
 func (g *Graph) putAside(relations []rules.Relation) [][]Edge {
 	if !slices.ContainsFunc(relations, func(r rules.Relation) bool { return !r.Default }) {
 		return nil
@@ -127,8 +126,8 @@ func (a *changeAdder) add(r rules.Relation) {
 	}
 }
 
-// addInside relates an object to the others of its own group. Two objects that want to be the
-// last of their group close a circle. More edges wouldn't change that, so they are left out.
+// addInside relates an object to the other members of its group. Two objects that must both come
+// last already form a cycle, so large groups get no further edges.
 func (a *changeAdder) addInside(r rules.Relation, members []int) {
 	key := insider{gate: gateOf(r), weight: r.Weight}
 	if a.insiders[key]++; a.insiders[key] > 2 && len(members) > mostTrials/10 {
@@ -180,7 +179,7 @@ func (a *changeAdder) gate(r rules.Relation) int {
 // mostTrials limits how many edges are tried one by one. Each trial walks the whole graph.
 const mostTrials = 1000
 
-// addByWeight adds relations that must not close a circle, the highest weight first.
+// addByWeight adds relations that must not create a cycle, the highest weight first.
 func (a *changeAdder) addByWeight(relations []rules.Relation) {
 	for len(relations) > 0 {
 		n := 1
@@ -192,8 +191,8 @@ func (a *changeAdder) addByWeight(relations []rules.Relation) {
 	}
 }
 
-// addOptional adds relations of one weight. Usually they close no circle. Otherwise it tries
-// edge by edge, or, if there are too many, removes those on circles.
+// addOptional adds relations of one weight. If they create a cycle, it tries them edge by edge. If
+// there are too many for that, it removes the edges on cycles.
 func (a *changeAdder) addOptional(relations []rules.Relation) {
 	gates := len(a.graph.Nodes)
 	a.undo = nil
@@ -215,9 +214,8 @@ func (a *changeAdder) addOptional(relations []rules.Relation) {
 	}
 }
 
-// leaveOut removes the edges of the current weight whose ends are both on circles. With
-// membersOnly it removes only those between gates and members, so that the rest of a group
-// keeps its place.
+// leaveOut removes the edges of the current weight whose ends are both on cycles. With membersOnly
+// it removes only edges between gates and members, so the rest of a group keeps its place.
 func (a *changeAdder) leaveOut(membersOnly bool) {
 	circles := a.graph.circles()
 	for _, edge := range slices.Backward(a.undo) {
@@ -244,7 +242,7 @@ func (a *changeAdder) removeLast(gates int) {
 	}
 }
 
-// tryEach adds each edge that closes no circle.
+// tryEach adds each edge that creates no cycle.
 func (a *changeAdder) tryEach(relations []rules.Relation) {
 	for _, r := range relations {
 		for _, m := range a.members[r.Group] {

@@ -2,9 +2,9 @@ package order
 
 import "slices"
 
-// giveWay removes edges that close circles. Edges of our own order are removed before those of
-// the user's optional rules, and edges of groups before edges of objects: an object that has
-// to come late then leaves a group, and others keep waiting for the rest of it.
+// giveWay removes edges to break cycles. It removes preferred edges before the user's optional
+// rules, and edges of groups before edges of objects. A late object then leaves its group, and
+// other nodes still wait for the remaining members.
 func (g *Graph) giveWay() {
 	for _, gives := range []func(Node, Edge) bool{
 		func(n Node, e Edge) bool { return e.Origin == Preferred && !e.Hard && n.Object < 0 },
@@ -25,8 +25,8 @@ func (g *Graph) giveWay() {
 	}
 }
 
-// circles marks the nodes on circles and between two circles. It removes the nodes that
-// nothing holds, from both ends of the graph. The others are left.
+// circles marks the nodes on cycles and between two cycles. They remain after repeatedly removing
+// the nodes without incoming or outgoing edges.
 func (g *Graph) circles() []bool {
 	later, open, waited := make([][]int, len(g.Nodes)), make([]int, len(g.Nodes)), make([]int, len(g.Nodes))
 	for i, n := range g.Nodes {
@@ -57,7 +57,7 @@ func (g *Graph) circles() []bool {
 	return left
 }
 
-// peel removes nodes that nothing holds, until there are no more.
+// peel repeatedly removes the nodes whose count in holds is zero.
 func peel(left []bool, holds []int, next func(int) []int) {
 	var free []int
 	for i := range left {
@@ -77,7 +77,7 @@ func peel(left []bool, holds []int, next func(int) []int) {
 	}
 }
 
-// acyclic reports whether every node can start at some time.
+// acyclic reports whether the graph has no cycle.
 func (g *Graph) acyclic() bool {
 	later, open := make([][]int, len(g.Nodes)), make([]int, len(g.Nodes))
 	var free []int

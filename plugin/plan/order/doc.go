@@ -5,12 +5,12 @@
 // change rules (change_rules.go). [Graph.Staged] adds the order of manifests,
 // [Graph.Linked] the edges of a caller.
 //
-// What holds:
+// Invariants:
 //
-//   - An object waits only for what it needs. To wait until another object is ready needs
-//     a reason that names the two.
-//   - The user's order beats ours. Only edges without which the later object can't work
-//     stay: its namespace, its definition, what its Pods need.
+//   - An object waits only for the objects that it needs. Waiting for readiness requires a specific
+//     dependency between the two objects.
+//   - The user's order overrides the built-in order. Only required edges stay: to the object's
+//     namespace, its definition and the objects that its Pods need.
 //   - Deletions come after everything else, in the reverse order.
 //   - An edge passes on failures only if it is hard.
 //   - Nodes that wait for each other are a [CycleError], before anything is written.

@@ -68,7 +68,7 @@ func kindDefinedBy(crd map[string]any) schema.GroupKind {
 }
 
 // definitions maps kinds and groups to the objects that serve them. groups has the
-// CustomResourceDefinitions without a known kind: of deletions only the metadata may be read.
+// CustomResourceDefinitions whose kind is unknown, because a deletion may have only metadata.
 func definitions(s *orderSide) (kinds map[schema.GroupKind]int, groups, services map[string]int) {
 	kinds, groups, services = map[schema.GroupKind]int{}, map[string]int{}, map[string]int{}
 	for _, i := range s.members {

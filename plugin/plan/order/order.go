@@ -7,17 +7,17 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
 
-// Need is what a node waits for at the end of an edge.
+// Need is the state that the earlier node of an edge must reach.
 type Need int
 
 // Needs, the weakest first.
 const (
-	// NeedApplied: the object was written, or its deletion was requested.
+	// NeedApplied means that the object was written, or its deletion was requested.
 	NeedApplied Need = iota
-	// NeedReady: the object is ready, or deleted. A readiness rule can open such an edge
+	// NeedReady means that the object is ready or deleted. A readiness rule can open the edge
 	// earlier, see readiness.Verdict.Unblock.
 	NeedReady
-	// NeedDone: the object is ready. Nothing opens the edge earlier.
+	// NeedDone means that the object is ready. Nothing opens the edge earlier.
 	NeedDone
 )
 
@@ -29,14 +29,14 @@ type Edge struct {
 	// Hard edges pass on failures: if On fails, the later node is skipped. A soft edge
 	// opens as soon as On has any outcome.
 	Hard bool
-	// Origin decides which edges stay if there is a circle.
+	// Origin decides which edges stay if there is a cycle.
 	Origin Origin
 	// Why names the reason from the later node's view: "its namespace".
 	Why string
 }
 
-// Loose reports whether the later object needs nothing of the earlier one. It is only better to
-// write it later.
+// Loose reports whether the edge is only a preference. The later object doesn't depend on the
+// earlier one.
 func (e Edge) Loose() bool { return e.Origin == Preferred && !e.Hard && e.Need == NeedApplied }
 
 // Origin says where an edge comes from.
@@ -44,11 +44,11 @@ type Origin int
 
 // Origins.
 const (
-	// Required: the later object can't work without the earlier one.
+	// Required means that the later object can't work without the earlier one.
 	Required Origin = iota
-	// Preferred: our own order of kinds. The user's order removes such edges.
+	// Preferred is the built-in order of kinds. The user's order overrides it.
 	Preferred
-	// Asked: the user's order.
+	// Asked is the user's order.
 	Asked
 )
 
@@ -120,7 +120,7 @@ type orderRule struct {
 	add  func(*orderSide)
 }
 
-// orderRules lists our own reasons. Each adds at most a few edges for an object.
+// orderRules lists the built-in rules. Each adds at most a few edges per object.
 func orderRules() []orderRule {
 	return []orderRule{
 		{"namespaces", afterNamespace},

@@ -6,15 +6,15 @@ import (
 	"strings"
 )
 
-// CycleError means that objects wait for each other in a circle. None of them could ever
-// start, so the run writes nothing.
+// CycleError means that objects wait for each other in a cycle. None of them could start, so the
+// run writes nothing.
 type CycleError struct {
 	// Members are objects and groups. Each waits for the next one, and the last one waits
 	// for the first. Why has the reason of each.
 	Members, Why []string
 }
 
-// Error prints the circle with the reason of each step.
+// Error returns the cycle with the reason for each step.
 func (e *CycleError) Error() string {
 	var b strings.Builder
 	b.WriteString("these wait for each other in a circle: ")
@@ -38,8 +38,8 @@ func (g *Graph) sort() ([]int, error) {
 	return slices.DeleteFunc(nodes, func(i int) bool { return g.Nodes[i].Object < 0 }), nil
 }
 
-// topological returns the nodes in an order that the graph allows, without those that wait for a
-// circle. open is the number of edges of each node that never opened.
+// topological returns the nodes in an order that the graph allows. It omits nodes that wait for a
+// cycle. open counts the edges of each node that never opened.
 func (g *Graph) topological() (nodes, open []int) {
 	later := make([][]int, len(g.Nodes))
 	open = make([]int, len(g.Nodes))
@@ -67,8 +67,8 @@ func (g *Graph) topological() (nodes, open []int) {
 	return nodes, open
 }
 
-// cycle finds a circle. It starts at a node that was never free, and follows edges that never
-// opened until it meets a node for the second time.
+// cycle finds a cycle. It starts at a blocked node and follows edges that never opened until a node
+// repeats.
 func (g *Graph) cycle(open []int) error {
 	at := 0
 	for open[at] == 0 {

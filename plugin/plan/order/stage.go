@@ -24,7 +24,8 @@ type Stage struct {
 	// GateDeletion stands for it. The group after the last deletion, GateDeleted, always
 	// exists.
 	Deletion bool
-	// Namespaces are those that the work around the deletions needs. They are deleted after it.
+	// Namespaces lists the namespaces that the deletion hooks need. They are deleted after the
+	// hooks.
 	Namespaces []string
 }
 
@@ -46,9 +47,9 @@ func GateDeleted(manifest string) string {
 	return "the deletions of manifest " + strconv.Quote(manifest)
 }
 
-// Staged adds the order of the manifests to a graph. An object starts when the manifests are
-// done that its own one depends on. Deletions start when all manifests are done, and have the
-// reverse order. Staged adds at most two edges for an object. The error is a *CycleError.
+// Staged adds the order of the manifests to a graph. An object starts when the dependencies of its
+// manifest are done. Deletions start when all manifests are done, in reverse order. Staged adds at
+// most two edges per object. The error is a *CycleError.
 func (g Graph) Staged(stages []Stage) (Graph, error) {
 	s := stager{
 		graph: &g, start: map[string]int{}, before: map[string]int{}, behind: map[string]int{},
@@ -166,7 +167,7 @@ func first(o *Object) bool {
 		gk == schema.GroupKind{Group: "apiextensions.k8s.io", Kind: "CustomResourceDefinition"}
 }
 
-// depend lets a manifest wait for those that it depends on.
+// depend makes a manifest wait for its dependencies.
 func (s *stager) depend(stage Stage) {
 	for _, name := range stage.After {
 		if behind, ok := s.behind[name]; ok {

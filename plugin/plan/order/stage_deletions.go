@@ -38,7 +38,7 @@ func (s *stager) deletions(stages []Stage) {
 	}
 }
 
-// addDeleted returns the group behind the deletions of a manifest.
+// addDeleted returns the group after the deletions of a manifest.
 func (s *stager) addDeleted(manifest string) int {
 	if group, ok := s.deleted[manifest]; ok {
 		return group
@@ -51,8 +51,8 @@ func (s *stager) addDeleted(manifest string) int {
 	return group
 }
 
-// afterWork lets the deletion of a Namespace wait for the work of manifests that needs it. If
-// the work of its own manifest fails, the Namespace stays, with everything that shows why.
+// afterWork makes the deletion of a Namespace wait for the hooks that need it. If a hook of its own
+// manifest fails, the Namespace is kept for debugging.
 func (s *stager) afterWork(namespace int, manifests []string) {
 	own := s.graph.objects[namespace].Manifest
 	for _, manifest := range manifests {
@@ -73,7 +73,7 @@ func (s *stager) afterWork(namespace int, manifests []string) {
 	}
 }
 
-// deletionsBehind lets deletions wait for the work behind all manifests.
+// deletionsBehind makes deletions wait for the final group of every manifest.
 func (s *stager) deletionsBehind() {
 	if len(s.behind) == 0 || len(s.deleted) == 0 {
 		return
