@@ -7,8 +7,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 )
 
-// ownedBy returns the fields that managedFields name for a server-side apply of a body. A
-// patch that does the work of an apply has to say so itself.
+// ownedBy returns the fields that a server-side apply of the body would own. A patch that replaces
+// an apply must write them to managedFields itself.
 func ownedBy(s *cluster.Schema, body map[string]any) *fieldpath.Set {
 	set := fieldpath.NewSet()
 	w := owning{set: set}
@@ -39,8 +39,8 @@ func serverOwnedMetadata(name string) bool {
 // owning collects the paths of a body.
 type owning struct{ set *fieldpath.Set }
 
-// field adds a field of a mapping. Keys that the schema doesn't name are owned themselves,
-// beside what is in them.
+// field adds a field of a map. A key that the schema doesn't declare is owned in addition to its
+// contents.
 func (w owning) field(s *cluster.Schema, in map[string]any, k string, at fieldpath.Path) {
 	at = append(at[:len(at):len(at)], fields.Name(k))
 	below := s.Field(k)

@@ -13,23 +13,24 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// PatchManager is the field manager of a Patch. The server records every field that a patch
-// changes as an update by this manager, until OwnershipPatch corrects that. The name is not
-// that of the policy, since hooks of packages make updates under that name. Every policy
-// counts its fields as ours, so a run that was killed in between is completed by the next.
+// PatchManager is the field manager of a Patch. The server records patched fields as an update by
+// this manager until OwnershipPatch corrects that. It is independent of Policy.FieldManager,
+// because package hooks make updates under that name. Every policy adopts its fields, so the next
+// run completes an interrupted takeover.
 const PatchManager = "tazuna"
 
-// Patch changes an object where a server-side apply can't: fields of another tool become
-// ours, or a value is in the way that no apply would remove. It has the whole new content,
-// so that no request of a takeover carries the old one.
+// Patch makes a change that a server-side apply can't make. It takes over fields of another tool,
+// or removes a value that blocks the change. It has the complete new content, so a takeover never
+// sends the old content.
 type Patch struct {
 	// Data is a JSON patch. It sets the content and the managedFields, and is only valid
 	// for the resourceVersion that was planned.
 	Data []byte
-	// TakesOver: fields of other tools become ours, or get the name that the server knows.
+	// TakesOver is set if the patch takes over fields of other tools, or renames owned fields to
+	// match the server.
 	TakesOver bool
-	// Removed are fields that leave although neither the files nor the last apply name
-	// them: the server refuses them beside the new values.
+	// Removed lists the fields that are removed because the server refuses them with the new
+	// values. They are in neither the files nor the last apply.
 	Removed []string
 	// ours is our entry of managedFields.
 	ours metav1.ManagedFieldsEntry
@@ -99,8 +100,8 @@ func differingFields(at string, from, to map[string]any, skip func(string) bool)
 		switch {
 		case skip(k) || have.OK && want.OK && object.Equal(have.V, want.V):
 		case !want.OK:
-			// A removal of what is missing by now would be refused as invalid. The refusal of
-			// an outdated patch has to be a conflict.
+			// Add the field first, because removing a missing field is invalid. An outdated patch
+			// must fail with a conflict instead.
 			out = append(out, patchStep{Op: "add", Path: path}, patchStep{Op: "remove", Path: path})
 		default:
 			out = append(out, patchStep{Op: "add", Path: path, Value: want.V})
@@ -109,9 +110,8 @@ func differingFields(at string, from, to map[string]any, skip func(string) bool)
 	return out
 }
 
-// ownershipChanges replaces managedFields. The resourceVersion binds the patch to one version
-// of the object. It is not a "test", whose failure the server answers with 422 and no reason:
-// a conflict says what happened.
+// ownershipChanges replaces managedFields and binds the patch to one resourceVersion. A mismatch
+// results in a conflict. A failed "test" operation would only return 422 without a reason.
 func ownershipChanges(version any, entries []metav1.ManagedFieldsEntry) []patchStep {
 	return []patchStep{
 		{Op: "replace", Path: "/metadata/resourceVersion", Value: version},
@@ -127,8 +127,8 @@ func encodePatch(steps []patchStep) ([]byte, error) {
 	return data, nil
 }
 
-// OwnershipPatch returns the JSON patch that completes a Patch: the fields that it changed
-// become ours as if they had been applied. It returns nil if nothing is left to do.
+// OwnershipPatch returns the JSON patch that completes a Patch. It records the changed fields as
+// applied by this tool. It returns nil if nothing is left to do.
 func (p *Patch) OwnershipPatch(written *unstructured.Unstructured) ([]byte, error) {
 	entries := written.GetManagedFields()
 	at := slices.IndexFunc(entries, isUpdateOfPatch)

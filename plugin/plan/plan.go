@@ -15,23 +15,23 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// Plan is what a run would do, with the bodies it would send. It holds secrets:
-// it refuses to be marshalled, Report is the form that may leave the process.
+// Plan describes the operations of a run and the bodies to send. It holds secrets, so it can't be
+// marshalled. Use Report for any output.
 type Plan struct {
 	Context   cluster.ContextInfo
 	Manifests []Manifest
-	// Objects stand in input order, deletions last.
+	// Objects are in input order, with deletions last.
 	Objects []*Object
 	// Omitted are the objects that the user didn't select. They and their entries stay unchanged.
 	Omitted  []*Object
 	Leftover []Leftover
 	Warnings []string
-	// Disorder says why there is no order in which the plan could be carried out: a
-	// *CycleError, or an annotation that can't be read; nil for a plan that can.
+	// Disorder is set if the objects can't be ordered. It is an *order.CycleError or an error about
+	// an invalid annotation.
 	Disorder error
-	// Notes tell what else a run would do: hooks of charts.
+	// Notes describe other actions of the run, such as chart hooks.
 	Notes []string
-	// rules are those that the plan was made by.
+	// rules are the rules used for planning.
 	rules *rules.Config
 	// secrets are the values of the run that came from secret sources.
 	secrets *object.Secrets
@@ -44,12 +44,12 @@ type Manifest struct {
 	// Repair says why the record must be written although no object changes;
 	// empty when it needs no write.
 	Repair string
-	// Gone are entries of the record whose object no longer exists and that the
-	// files don't name: they leave the record with the next write.
+	// Gone lists the entries that the next write removes from the record. Their objects are missing
+	// or no longer tracked.
 	Gone []state.Key
-	// Shared are those of Gone that another record lists too.
+	// Shared has the entries of Gone that another record lists too.
 	Shared []Shared
-	// DefaultNamespace is where objects without a namespace go.
+	// DefaultNamespace is used for objects without a namespace.
 	DefaultNamespace string
 }
 
@@ -59,7 +59,7 @@ type Shared struct {
 	// Object is the deletion.
 	Object *Object
 	Entry  state.Entry
-	// Kept says why it may not be deleted even then; nil if it may.
+	// Kept is the reason to keep the object even if both records drop it, or nil.
 	Kept *prune.Kept
 }
 
@@ -73,24 +73,23 @@ type Object struct {
 	// CustomResourceDefinition is created by the same run.
 	Mapping      cluster.Mapping
 	MappingKnown bool
-	// Desired is the built object; Body nil for deletions.
+	// Desired is the built object. Its Body is nil for deletions.
 	Desired object.Object
-	// Live is an untouched copy of what the cluster has, nil when absent.
+	// Live is the unmodified live object, or nil if it doesn't exist.
 	Live map[string]any
-	// Send is the body of the server-side apply: the built object without
-	// server-owned metadata, nulls and status, stringData folded, labels of the
-	// ApplySet put on. It carries no uid and resourceVersion; see UID.
-	// Of a kind that only takes whole objects (Mapping.OnlyPut), an update is the live
-	// object with the changes made.
+	// Send is the body of the server-side apply. It is the built object without server-owned
+	// metadata, nulls and status. It has the ApplySet label, and stringData is folded into data. It
+	// has no uid or resourceVersion, see UID. For an update with Mapping.OnlyPut, it is the live
+	// object with the changes merged in.
 	Send map[string]any
-	// Patch is sent in the place of Send where a server-side apply can't make the change;
-	// nil for an apply.
+	// Patch is sent instead of Send if a server-side apply can't make the change. Otherwise it is
+	// nil.
 	Patch *Patch
-	// Status is what goes to the status subresource afterwards; nil for nothing.
+	// Status is written to the status subresource afterwards, unless it is nil.
 	Status map[string]any
 
-	// Strategy is what the annotations of the wanted object ask of the run, of the
-	// live one for deletions.
+	// Strategy comes from the annotations of the desired object, or of the live object for
+	// deletions.
 	Strategy rules.Strategy
 
 	Op          Op
@@ -102,24 +101,24 @@ type Object struct {
 	Unverified  string
 	Notes       []string
 
-	// Marks are the annotations by which a deleted object belongs to the record, see Input.
+	// Marks are the annotations that link a deleted object to the record, see Input.
 	Marks map[string]string
 
 	// TakenFrom is the manifest that tracked the object with other content before
 	// --force-conflicts; empty for none.
 	TakenFrom string
 
-	// disputed: it is refused because another manifest of the file has the object.
+	// disputed is set if the object is refused because another manifest in the file has it.
 	disputed bool
 
 	// Joins is set for an unchanged object that its record lists for the first time.
 	Joins bool
 
-	// Finished: a Job that has run and is gone, as it was meant to; nothing is done.
+	// Finished is set for a Job that was deleted after it finished. It isn't recreated.
 	Finished bool
 
-	// Awaited: the run that wrote it last ended while it waited for it to become
-	// ready; as long as it isn't, the next run goes on waiting.
+	// Awaited is set if the run that last wrote the object ended before it was ready. Later runs
+	// keep waiting for it.
 	Awaited bool
 
 	// UID and ResourceVersion of Live are the preconditions of the write.
@@ -133,29 +132,28 @@ type Object struct {
 
 	// before and after are the compared values of the text diff, unmasked.
 	before, after map[string]any
-	// live and result are the same sides whole, for the server's view; nil where
-	// they are absent or the server was not asked.
+	// live and result are the complete live object and dry-run result. Each is nil if it isn't
+	// available.
 	live, result map[string]any
-	// hidden are the paths that the record says a rule masked, which this run's rules
-	// may not know.
+	// hidden has the paths that the record lists as masked. The current rules may not cover them.
 	hidden []object.Path
-	// secrets are those of the plan.
+	// secrets is shared with the plan.
 	secrets *object.Secrets
-	// left are the paths that the cluster decides, also where the files have the same.
+	// left has the paths that are left to the cluster, even if the files have the same value.
 	left []fieldpath.Path
-	// evidence is what the decision about an existing object rests on, for Explain.
+	// evidence is the input of the decision about an existing object. Explain uses it.
 	evidence *evidence
-	// again is what the object was planned from, for planning it once more.
+	// again is the candidate that Replan starts from.
 	again *candidate
 }
 
 // ErrUnmarshalable is returned by every attempt to serialise a Plan.
 var ErrUnmarshalable = errors.New("a plan holds secret values and can't be serialised: use its Report")
 
-// MarshalJSON refuses.
+// MarshalJSON always returns ErrUnmarshalable.
 func (*Plan) MarshalJSON() ([]byte, error) { return nil, ErrUnmarshalable }
 
-// MarshalJSON refuses.
+// MarshalJSON always returns ErrUnmarshalable.
 func (*Object) MarshalJSON() ([]byte, error) { return nil, ErrUnmarshalable }
 
 // Empty reports whether applying the plan would write nothing at all.
@@ -173,7 +171,7 @@ func (p *Plan) Empty() bool {
 	return true
 }
 
-// Known reports whether the word names an operation.
+// Known reports whether op is a valid operation other than OpNone.
 func (op Op) Known() bool {
 	switch op {
 	case OpCreate, OpUpdate, OpAdopt, OpReplace, OpDelete, OpRefuse, OpBlocked, OpExists, OpSkip, OpError:

@@ -15,8 +15,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// Reader is what planning asks of a cluster. Apply, Create, Update and Patch are only
-// called as dry-run.
+// Reader is the cluster access that planning needs. Apply, Create, Update and Patch are only called
+// as dry-runs.
 type Reader interface {
 	Mapping(ctx context.Context, gk schema.GroupKind, version string) (cluster.Mapping, error)
 	List(ctx context.Context, m cluster.Mapping, o cluster.ListOptions) ([]*unstructured.Unstructured, error)
@@ -31,30 +31,28 @@ type Reader interface {
 	Context() cluster.ContextInfo
 }
 
-// Input is one built manifest with its record. Record is nil where there is
-// none to compare with: then nothing is called removed.
+// Input is one built manifest with its record. If Record is nil, no object counts as removed.
 type Input struct {
 	Manifest         string
 	Objects          []object.Object
 	Record           *state.Record
 	DefaultNamespace string
-	// Unselected manifests are not part of the run. They are here so that an
-	// object that moved to them is not taken for removed.
+	// Unselected manifests aren't part of the run. They are listed so that an object that moved to
+	// them doesn't count as removed.
 	Unselected bool
 	// Project names the file; empty for none.
 	Project string
-	// Authoritative says that the source of the objects decides on every run, as
-	// that of generated Secrets does: other managers' values are taken over, and
-	// what the server refuses to change is replaced.
+	// Authoritative makes the desired objects win on every run, as for generated Secrets. Fields of
+	// other managers are overwritten, and objects with immutable changes are replaced.
 	Authoritative bool
-	// Marks are annotations, other than those of the record itself, by which objects
-	// show that an earlier apply of the manifest made them: of a release its name. nil
-	// for none.
+	// Marks are additional annotations that show that an earlier apply of the manifest created an
+	// object, such as a release name. It may be nil.
 	Marks map[string]string
 	// Hooks are the objects of the manifest's charts that only exist for an event. They are never
 	// deleted as objects that left the files.
 	Hooks []object.Ref
-	// Refused are objects that are not to be written, and why: another manifest has them.
+	// Refused has the objects that must not be written because another manifest has them, with the
+	// reason.
 	Refused map[object.Ref]string
 	// Former are objects of another tool that the manifest takes over without containing them.
 	Former []Former
@@ -69,24 +67,24 @@ type Planner struct {
 	Hasher  object.Hasher
 	// Concurrency bounds the requests in flight; 0 means 16.
 	Concurrency int
-	// ToolVersion is part of what a verdict depends on.
+	// ToolVersion is part of the key of cached verdicts.
 	ToolVersion string
-	// Circumstances are those of the cluster, see the function; empty where they
-	// are not known: then every object is looked at, and nothing is proven.
+	// Circumstances is the result of the function Circumstances. If it is empty, every object is
+	// compared and no proof is stored.
 	Circumstances string
-	// Verdicts remembers verdicts between runs; nil remembers nothing.
+	// Verdicts caches verdicts between runs. It may be nil.
 	Verdicts VerdictCache
-	// Claims tells which other record lists an object; nil asks nobody.
+	// Claims finds other records that list an object. If it is nil, the check is skipped.
 	Claims Claims
-	// Refresh believes neither records nor memo and looks at every object.
+	// Refresh compares every object, even if the record or the cache shows that it is unchanged.
 	Refresh bool
-	// KeepEvidence keeps with each object what Plan.Explain and Plan.WriteUnchanged look
-	// at. It is the greater part of a large plan's memory.
+	// KeepEvidence keeps the data that Plan.Explain and Plan.WriteUnchanged need. This data takes
+	// most of a large plan's memory.
 	KeepEvidence bool
 	// DryRunCreates also asks the server about objects that don't exist yet. Without it,
 	// they are only compared with the schema of their kind.
 	DryRunCreates bool
-	// IgnoreSchema leaves that comparison out.
+	// IgnoreSchema skips the schema check.
 	IgnoreSchema bool
 	// Only selects the objects of the plan, and Except omits some of them.
 	Only   Selection
@@ -129,8 +127,8 @@ func (p Planner) Plan(ctx context.Context, inputs []Input) (*Plan, error) {
 	return out, nil
 }
 
-// Replan reads one object again and decides anew: for a write that met a newer
-// version of the object.
+// Replan reads and plans one object again. Call it when a write finds a newer version of the
+// object.
 func (p Planner) Replan(ctx context.Context, old *Object) (*Object, error) {
 	if !old.MappingKnown {
 		return nil, fmt.Errorf("plan %s again: its kind is not served yet", old.Ref)
@@ -160,34 +158,34 @@ func (p Planner) Replan(ctx context.Context, old *Object) (*Object, error) {
 	return fresh.out, nil
 }
 
-// candidate is one built object on its way to a decision.
+// candidate is a built object that is being planned.
 type candidate struct {
 	out      *Object
 	entry    state.Entry
 	recorded bool
 	label    string
-	// tracked: there is a record, in which the object is or will be.
+	// tracked is set if a record lists or will list the object.
 	tracked bool
-	// recordExists: that record is in the cluster already.
+	// recordExists is set if the record is already in the cluster.
 	recordExists bool
 	schema       *cluster.Schema
-	// proven: metadata alone showed that the object is unchanged.
+	// proven is set if the metadata alone showed that the object is unchanged.
 	proven bool
-	// run are the ApplySet labels of all manifests of the run.
+	// run has the ApplySet labels of all manifests of the run.
 	run map[string]bool
 	// releases are the Helm releases that objects of the run belong to.
 	releases *helmReleases
-	// scaled: an autoscaler of the input sizes the object.
+	// scaled is set if an autoscaler in the input targets the object.
 	scaled bool
-	// newNamespace: its namespace is created by the same run.
+	// newNamespace is set if the same run creates the object's namespace.
 	newNamespace bool
 	// local is its kind if the CustomResourceDefinition is in the input, else nil.
 	local *definedKind
-	// schemaVersion names the schema of a custom resource, by which the server
-	// reads what it stored; schemaUnknown where it can't be asked for.
+	// schemaVersion identifies the schema that the server uses to read a stored custom resource.
+	// schemaUnknown is set if the lookup failed.
 	schemaVersion string
 	schemaUnknown bool
-	// shown is the version before, where this one is new; shownEntry is its record.
+	// shown is the previous version of a new versioned object. shownEntry is its record entry.
 	shown      object.Ref
 	shownEntry state.Entry
 }
@@ -268,11 +266,11 @@ func (p Planner) makeReady(w *candidate, notes []string) prepared {
 	return ready
 }
 
-// rereads is how often an object is read again because somebody, mostly a
-// controller, wrote it between our read and the dry-run.
+// rereads limits the retries for an object that changes between the read and the dry-run, usually
+// because of a controller.
 const rereads = 5
 
-// errMoved says that the object is no longer the one that was read.
+// errMoved means that the object changed after it was read.
 var errMoved = errors.New("it was changed while it was compared")
 
 // decideExisting compares an object that exists. An object that changes meanwhile is read
@@ -331,7 +329,7 @@ func (p Planner) hashAll(list []*candidate) error {
 	return nil
 }
 
-// readSchema fetches the schema by which an object is compared, or checked if it is new.
+// readSchema fetches the schema for comparing an existing object or checking a new one.
 func (p Planner) readSchema(ctx context.Context, w *candidate, exists bool) {
 	if w.schema != nil || !w.out.MappingKnown {
 		return
@@ -372,7 +370,7 @@ func (p *Plan) NeedsHashKey() bool {
 	return false
 }
 
-// Rehash computes the content hashes anew, with a key that was just made.
+// Rehash recomputes the content hashes with a newly created key.
 func (p *Plan) Rehash(h object.Hasher) error {
 	for _, o := range p.Objects {
 		if o.Desired.Body == nil {

@@ -9,45 +9,45 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
 
-// Policy holds whatever may be refused, or differs between manifests and
-// packages. There is one engine and there are two instances of this value.
+// Policy defines the allowed changes. Manifests and packages share one planner and differ in their
+// policies.
 type Policy struct {
 	// FieldManager is the manager of our server-side applies.
 	FieldManager string
-	// ForceConflicts takes fields from other managers instead of refusing.
+	// ForceConflicts overwrites conflicting fields of other managers.
 	ForceConflicts bool
-	// Recreate replaces objects whose update the server refuses, but for kinds
-	// that hold data or other objects.
+	// Recreate replaces objects whose update the server refuses, except kinds that hold data or
+	// other objects.
 	Recreate bool
-	// RecreateRuns does so for what runs once and is done, Jobs and bare Pods.
+	// RecreateRuns is like Recreate, but only for Jobs and bare Pods.
 	RecreateRuns bool
-	// Prune deletes what left the files; otherwise it is listed as left over.
+	// Prune deletes objects that were removed from the files. Otherwise they are listed as left
+	// over.
 	Prune bool
 	// PruneProtected lets prune delete Namespaces, CRDs, PVs and PVCs.
 	PruneProtected bool
-	// PruneDependents lets a deletion take objects along that the files want or an
-	// annotation keeps: what it owns, what is in its Namespace, the objects of its kind.
+	// PruneDependents allows deleting an owner, a Namespace or a CRD even if that also deletes
+	// objects that are desired or that an annotation keeps.
 	PruneDependents bool
-	// DropKappLabels takes the labels of kapp out of selectors, Pod templates and
-	// claim templates, where they are kept otherwise.
+	// DropKappLabels removes kapp's labels from selectors, Pod templates and claim templates. By
+	// default they are kept.
 	DropKappLabels bool
-	// Adopted tells which managers' fields count as ours, because they are
-	// tools that applied the same files before us.
+	// Adopted reports whether a manager is a tool that applied the same files earlier. Its fields
+	// count as ours.
 	Adopted func(compare.Author) bool
-	// AdoptApplied adds the server-side applies of kubectl and Helm to them.
+	// AdoptApplied also adopts the server-side applies of kubectl and Helm.
 	AdoptApplied bool
-	// Rules are those of kapp's configuration, defaults and the user's; nil for none.
+	// Rules has the default and user rules of kapp's configuration. It may be nil.
 	Rules *rules.Config
-	// Guards keep objects that left the files from being deleted, in the place of
-	// prune.DefaultFilters; nil for those.
+	// Guards protect objects from pruning. If it is nil, prune.DefaultFilters is used.
 	Guards []prune.Filter
-	// Strategies reads what the annotations of an object ask of a run, in the place of
-	// kapp's and ours; nil for those. An error is one of the object.
+	// Strategies reads the strategy from an object's annotations. If it is nil, rules.StrategyOf is
+	// used. An error fails only that object.
 	Strategies func(body map[string]any) (rules.Strategy, error)
 	// Foreign returns why a compared object must not be written because it has another owner,
 	// or "". It may be nil.
 	Foreign func(o *Object) string
-	// Excluded paths are judged by desired against last applied alone.
+	// Excluded paths are only compared between the desired and last-applied object.
 	Excluded []fieldpath.Path
 }
 
@@ -60,10 +60,8 @@ func ManifestPolicy() Policy {
 	}
 }
 
-// PackagePolicy is the policy of application packages: an upgrade that is
-// due makes every object as the templates have it, whoever changed it since; what left
-// them goes, whatever its kind. What keeps an object, and what its annotations ask for,
-// the caller adds.
+// PackagePolicy is the policy of application packages. An upgrade overwrites changes by other
+// managers, and prunes removed objects of any kind. The caller adds Guards and Strategies.
 func PackagePolicy() Policy {
 	return Policy{
 		FieldManager:   "tazuna-packages",
@@ -76,8 +74,8 @@ func PackagePolicy() Policy {
 	}
 }
 
-// adoptedByPackages adds what releases were applied with before us, and what people
-// changed by hand: both count as the release's own.
+// adoptedByPackages extends adoptedByDefault with Helm's server-side applies and kubectl edit.
+// Their fields count as the release's own.
 func adoptedByPackages(a compare.Author) bool {
 	if adoptedByDefault(a) || a.Subresource != "" {
 		return a.Subresource == ""
@@ -85,7 +83,6 @@ func adoptedByPackages(a compare.Author) bool {
 	return a.Manager == "kubectl-edit" || a.Manager == "helm" && a.Operation == string(metav1.ManagedFieldsOperationApply)
 }
 
-// strategyOf reads what the annotations of an object ask of a run.
 func (p Policy) strategyOf(body map[string]any) (rules.Strategy, error) {
 	if p.Strategies != nil {
 		return p.Strategies(body)
@@ -101,8 +98,8 @@ func (p Policy) adopts(a compare.Author) bool {
 	return p.AdoptApplied && appliedServerSide(a)
 }
 
-// adoptedByDefault: tools that wrote the same files with Update requests
-// before us. Their fields are taken over without being called a conflict.
+// adoptedByDefault matches tools that wrote the same files earlier with Update requests. Their
+// fields are taken over without a conflict.
 func adoptedByDefault(a compare.Author) bool {
 	if a.Operation != string(metav1.ManagedFieldsOperationUpdate) || a.Subresource != "" {
 		return false

@@ -11,15 +11,15 @@ import (
 
 // prepared is a built object made ready for comparing and for sending.
 type prepared struct {
-	// desired is compared; it includes a status that is meant.
+	// desired is the compared body. It includes the status unless dropStatus removed it.
 	desired map[string]any
-	// send is the body of the apply, status what follows to the subresource.
+	// send is the body of the apply. status is written to the subresource afterwards.
 	send, status map[string]any
 	notes        []string
 }
 
-// prepare drops what only a server may say and brings spellings that mean the
-// same to one form. Nulls go where the schema doesn't allow them.
+// prepare removes server-owned fields and normalises equivalent spellings. It drops nulls that the
+// schema doesn't allow.
 func prepare(o object.Object, m cluster.Mapping, schema func() *cluster.Schema, label string) prepared {
 	body := comparable(o.Body)
 	if object.BuiltIn(o.GVK().Group) {
@@ -40,15 +40,14 @@ func prepare(o object.Object, m cluster.Mapping, schema func() *cluster.Schema, 
 	return out
 }
 
-// comparable brings a body to the one form in which desired, last applied and
-// live are compared: without what only a server may say, secrets folded into
-// data, bytes on one line.
+// comparable normalises a body for comparison. It removes server-owned fields and history, folds
+// stringData into data, and puts base64 values on one line.
 func comparable(body map[string]any) map[string]any {
 	return object.Normalise(object.FoldStringData(withoutHistory(object.StripServerFields(body))))
 }
 
-// historyAnnotations are what other tools keep about their own applies. They
-// are never compared, shown or sent; they go with the first apply.
+// historyAnnotations lists the annotations where other tools record their applies. They are never
+// compared, shown or sent. The first apply removes them.
 func historyAnnotations() []string {
 	return []string{
 		lastAppliedAnnotation,
@@ -57,15 +56,14 @@ func historyAnnotations() []string {
 	}
 }
 
-// Recordable returns the body without what other tools keep about their own
-// applies: it is never compared, and may show what nobody may see.
+// Recordable returns the body without the history annotations of other tools. They are never
+// compared and may contain secrets.
 func Recordable(body map[string]any) map[string]any {
 	return withoutMetadata(body, "annotations", historyAnnotations()...)
 }
 
-// withoutHistory returns the body without other tools' history and without our
-// own label for members of the set: a missing label is repaired with the next
-// write and is no difference.
+// withoutHistory returns the body without history annotations and the ApplySet label. A missing
+// label doesn't count as a difference. The next write restores it.
 func withoutHistory(body map[string]any) map[string]any {
 	body = withoutMetadata(body, "annotations", historyAnnotations()...)
 	return withoutMetadata(body, "labels", state.PartOfLabel)
@@ -111,8 +109,8 @@ func nullableAt(schema func() *cluster.Schema) func(fieldpath.Path) bool {
 	}
 }
 
-// dropStatus removes a status that nobody means to apply: an export's, any
-// CRD's, and one with nothing but empty leaves, as generated CRDs carry.
+// dropStatus removes a status that isn't meant to be applied: the status of an exported object or a
+// CRD, or a status with only empty values.
 func dropStatus(o object.Object, body map[string]any) []string {
 	status, ok := body["status"]
 	if !ok {
@@ -166,8 +164,8 @@ func zeroish(v any) bool {
 	}
 }
 
-// withPreconditions returns the body with the uid and resourceVersion that the
-// write insists on: resourceVersion alone would re-create a deleted object.
+// withPreconditions returns the body with uid and resourceVersion as preconditions. With
+// resourceVersion alone, the write would recreate a deleted object.
 func withPreconditions(body map[string]any, uid, resourceVersion string) map[string]any {
 	out := fields.Copy(body)
 	meta, _ := out["metadata"].(map[string]any)

@@ -22,32 +22,30 @@ type VerdictCache interface {
 	Remember(uid, resourceVersion, proof string)
 }
 
-// Proof is what the record keeps of an object that is live as the files want it, so
-// that a later run need not look at it again; empty where it isn't, where only the
-// server could tell, or where differences are hidden, which are counted in each run. It stands for our side, see inputKey, and for the metadata
-// of the live object.
+// Proof returns a fingerprint of an up-to-date object. The record stores it so that later runs can
+// skip the comparison. It covers inputKey and the live metadata. It is empty if the object differs,
+// isn't ready, needs a dry-run, or has hidden differences, which every run must count.
 func (p Planner) Proof(o *Object, live map[string]any) string {
 	key := p.inputKey(o)
 	if key == "" || o.again == nil || len(o.Hidden) > 0 || !o.again.proven && !asSent(o, live) {
 		return ""
 	}
 	if state, _ := stateOf(o, live, p.Policy.Rules); state != stateOK {
-		return "" // that it isn't ready is to be seen in the next run too
+		return "" // the next run must also see that it isn't ready
 	}
 	return key + stamp(live)
 }
 
-// asSent reports whether a live object has what was sent, nothing that the server
-// or a webhook put in its place, and nothing that only a dry-run could judge.
+// asSent reports whether the live object has the sent values. It is false if the server or a
+// webhook changed a value, or if only a dry-run could tell.
 func asSent(o *Object, live map[string]any) bool {
 	sent := comparable(o.Send)
 	c := compare.Bodies(sent, sent, comparable(live), o.again.schema, !object.BuiltIn(o.Ref.Group), nil)
 	return len(c.Findings) == 0 && !c.Suspect
 }
 
-// stamp is the fingerprint of metadata that changes with every other write: a
-// cluster that was restored from a backup gives the same resourceVersions again. It
-// holds no annotations, which may be secret.
+// stamp is a fingerprint of metadata that writes change. It is needed because a cluster restored
+// from a backup reuses resourceVersions. It omits annotations, which may be secret.
 func stamp(live map[string]any) string {
 	u := unstructured.Unstructured{Object: live}
 	text := fmt.Appendf(nil, "%d %s\n", u.GetGeneration(), u.GetCreationTimestamp().UTC())
@@ -61,9 +59,8 @@ func stamp(live map[string]any) string {
 	return "-" + hex.EncodeToString(sum[:8])
 }
 
-// inputKey is the fingerprint of everything beside the live object that a verdict
-// depends on: the object's content, the rules, this program and the circumstances.
-// Empty: not known.
+// inputKey is a fingerprint of all inputs of a verdict except the live object: the desired content,
+// the policy, the tool version and the circumstances. It is empty if an input is unknown.
 func (p Planner) inputKey(o *Object) string {
 	if o.ContentHash == "" || p.Circumstances == "" || o.again != nil && o.again.schemaUnknown {
 		return ""
@@ -80,8 +77,8 @@ func (p Planner) inputKey(o *Object) string {
 	return hex.EncodeToString(sum[:16])
 }
 
-// noteSchema notes what the verdict about a recorded custom resource also depends
-// on. The schemas of built-in kinds change with the server alone.
+// noteSchema stores the schema version of a tracked custom resource, which affects its verdict.
+// Built-in schemas only change with the server version.
 func (p Planner) noteSchema(ctx context.Context, w *candidate, in Input) {
 	if in.Record == nil || object.BuiltIn(w.out.Ref.Group) {
 		return
@@ -99,10 +96,9 @@ func (p Policy) digest() string {
 	return fmt.Sprintf("%s %t %t %t %v %s", p.FieldManager, p.ForceConflicts, p.AdoptApplied, p.DropKappLabels, p.Excluded, rules)
 }
 
-// Untouched reports, from the metadata of a live object, that nobody has written it
-// since the record saw it unchanged, whatever the rules are by now. It is false where
-// the record doesn't know, and of custom resources, which the server reads by the
-// schema of today.
+// Untouched reports whether the metadata shows no write since the object was recorded as unchanged.
+// It ignores the current rules. It is false if the record has no proof. It is also false for custom
+// resources, because their schema may have changed.
 func Untouched(e state.Entry, meta *unstructured.Unstructured) bool {
 	if meta == nil || meta.GetDeletionTimestamp() != nil || !object.BuiltIn(e.Key.Group) {
 		return false
@@ -111,9 +107,8 @@ func Untouched(e state.Entry, meta *unstructured.Unstructured) bool {
 	return proven && e.ContentHash != "" && e.UID == string(meta.GetUID()) && e.ResourceVersion == meta.GetResourceVersion() && "-"+mark == stamp(meta.Object)
 }
 
-// provable reports whether metadata alone may show that an object is unchanged:
-// the record or the memo has seen it as such for this very input. Whether they
-// saw the version that is live now is for proven to say.
+// provable reports whether the record or the cache saw the object unchanged for the same input.
+// Metadata may then be enough. proven checks the live version.
 func (p Planner) provable(w *candidate) bool {
 	if p.Refresh || w.out.Op == OpError {
 		return false
@@ -128,9 +123,8 @@ func (p Planner) provable(w *candidate) bool {
 	return p.Verdicts != nil && p.Verdicts.Knows(w.entry.UID, key)
 }
 
-// proven reports whether the object is unchanged, from its metadata alone: it
-// is the same object at the same version as when that was last seen, and the same
-// files were applied last.
+// proven reports whether the metadata shows that the object is unchanged. The UID, the
+// resourceVersion and the input must match an earlier proof.
 func (p Planner) proven(w *candidate, meta *unstructured.Unstructured) bool {
 	if meta == nil || meta.GetDeletionTimestamp() != nil || p.Refresh {
 		return false
@@ -153,7 +147,7 @@ func (p Planner) remember(w *candidate) {
 		return
 	}
 	if state, _ := stateOf(o, o.Live, p.Policy.Rules); state != stateOK {
-		return // that it isn't ready is to be seen in the next run too
+		return // the next run must also see that it isn't ready
 	}
 	if key := p.inputKey(o); key != "" {
 		p.Verdicts.Remember(string(o.UID), o.ResourceVersion, key+stamp(o.Live))

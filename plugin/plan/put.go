@@ -10,15 +10,15 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 )
 
-// Kinds that take no patch, as some extension servers have them, know no
-// server-side apply. What it does for others is done here: the live object with
-// our changes made in it is sent as a whole, with the resourceVersion that was
-// compared. Nothing of it can be forced, and nothing taken over.
+// Some extension servers have kinds without patch support, and so without server-side apply. The
+// tool merges its changes into the live object and sends the result with the compared
+// resourceVersion. Such an update can't force conflicts or take over fields.
 
-// errNotRehearsed keeps the local verdict: a server that ignores dryRun would write.
+// errNotRehearsed means that the dry-run was skipped, so the local verdict stands. A server that
+// ignores dryRun would write the object.
 var errNotRehearsed = errors.New("the server doesn't say that an update of this kind takes a dry-run")
 
-// rehearsePut asks the server what the update would make of the object.
+// rehearsePut returns the result of a dry-run update.
 func (p Planner) rehearsePut(ctx context.Context, o *Object, body map[string]any, e evidence) (map[string]any, error) {
 	if err := p.mayRehearse(ctx, o); err != nil {
 		return nil, err
@@ -30,8 +30,7 @@ func (p Planner) rehearsePut(ctx context.Context, o *Object, body map[string]any
 	return withoutMarks(comparable(answer.Object), e.marks), nil
 }
 
-// rehearseCreate asks the server whether it would take a new object and what it
-// would make of it.
+// rehearseCreate returns the result of a dry-run creation.
 func (p Planner) rehearseCreate(ctx context.Context, o *Object, body map[string]any) (*unstructured.Unstructured, error) {
 	if !o.Mapping.OnlyPut() {
 		return p.Cluster.Apply(ctx, o.Mapping, body, cluster.ApplyOptions{DryRun: true, Manager: p.Policy.FieldManager})

@@ -14,21 +14,20 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// lastFirst returns the entries of a record in the reverse of the order in which
-// they were applied. Where the graph leaves a choice, deletions keep to it.
+// lastFirst returns the entries in reverse apply order. Deletions follow this order where the graph
+// allows it.
 func lastFirst(entries []state.Entry) []state.Entry {
 	out := slices.Clone(entries)
 	slices.SortStableFunc(out, func(a, b state.Entry) int { return cmp.Compare(b.Order, a.Order) })
 	return out
 }
 
-// guards are the filters that an entry without a file passes before its object
-// may be deleted.
+// guards returns the filters that a removed entry must pass before its object is deleted.
 func (p Planner) guards(ctx context.Context, inputs []Input, uids map[types.UID]object.Ref) []prune.Filter {
 	claimed := func(c prune.Candidate) (string, error) {
 		claim, err := p.claimedBy(ctx, c.Live, c.Entry.Label, nil, c.Ref)
 		if claim.Manifest == "" && err == nil && p.Policy.Prune && p.Claims != nil {
-			// Its label may be ours, and another record list it all the same.
+			// Another record may list the object even if it has our label.
 			claim, err = p.Claims(ctx, "", c.Ref)
 		}
 		return claim.Manifest, err
@@ -44,7 +43,7 @@ func (p Planner) guards(ctx context.Context, inputs []Input, uids map[types.UID]
 	return append(entry, prune.DefaultFilters(p.Policy.PruneProtected)...)
 }
 
-// wantedUIDs are the live objects that some file wants, whatever key they had.
+// wantedUIDs indexes the existing desired objects by UID.
 func wantedUIDs(list []*candidate) map[types.UID]object.Ref {
 	out := map[types.UID]object.Ref{}
 	for _, w := range list {
@@ -55,7 +54,7 @@ func wantedUIDs(list []*candidate) map[types.UID]object.Ref {
 	return out
 }
 
-// leaving decides about the entries that no file names.
+// leaving plans the entries that were removed from the files.
 type leaving struct {
 	plan   *Plan
 	guards []prune.Filter
@@ -65,7 +64,6 @@ type leaving struct {
 	shared map[string][]Shared
 }
 
-// conclude decides about one entry.
 func (l leaving) conclude(left *removedEntry, live *unstructured.Unstructured) {
 	if live == nil && left.absent() {
 		l.gone[left.manifest] = append(l.gone[left.manifest], left.entry.Key)
@@ -101,13 +99,13 @@ func (l leaving) share(left *removedEntry, live *unstructured.Unstructured) {
 	})
 }
 
-// absent tells that an object which was not found isn't there: it was looked for,
-// and no other manifest of the files names it.
+// absent reports whether an object that wasn't found counts as deleted. The read must have
+// succeeded, and the object must not have moved to another manifest.
 func (l *removedEntry) absent() bool {
 	return l.mappingKnown && l.unread == nil && l.movedTo == ""
 }
 
-// candidate is what the guards are asked about.
+// candidate builds the input of the prune filters.
 func (l *removedEntry) candidate(live *unstructured.Unstructured) prune.Candidate {
 	c := prune.Candidate{Ref: l.ref, Entry: prune.Entry{
 		Manifest: l.manifest, UID: types.UID(l.entry.UID), Confirmed: l.entry.ContentHash != "", FoundByLabel: l.entry.FoundByLabel, Label: l.label, Marks: l.marks,
@@ -122,7 +120,7 @@ func (l *removedEntry) candidate(live *unstructured.Unstructured) prune.Candidat
 	return c
 }
 
-// sentence joins an object and what a guard says of it.
+// sentence joins the name of an object and the reason of a filter.
 func sentence(ref object.Ref, reason string) string {
 	if rest, ok := strings.CutPrefix(reason, "it "); ok {
 		return ref.String() + " " + rest
@@ -149,6 +147,6 @@ func deletion(left *removedEntry, live *unstructured.Unstructured) *Object {
 	return o
 }
 
-// Leaves reports whether no file names the object: it is deleted, or a guard
-// refuses that.
+// Leaves reports whether the object was removed from the files. A filter may still refuse its
+// deletion.
 func (o *Object) Leaves() bool { return o.Desired.Body == nil }

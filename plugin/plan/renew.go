@@ -35,7 +35,7 @@ func (p Planner) WithRenewals(ctx context.Context, in Input, now time.Time) (Inp
 	return in, nil
 }
 
-// newest returns the live object, or its newest version. It returns nil if there is none.
+// newest returns the live object or its newest version, or nil if neither exists.
 func (p Planner) newest(ctx context.Context, o object.Object, existing []object.Ref) (map[string]any, error) {
 	ref, highest := o.Ref(), -1
 	for _, version := range existing {

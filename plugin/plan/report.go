@@ -14,7 +14,7 @@ const (
 	ReportKind = "Plan"
 )
 
-// Op is what a run would do to one object. The words are kapp's.
+// Op is the planned operation on one object. The names follow kapp.
 type Op string
 
 // Operations. OpNone is an object that is unchanged.
@@ -22,38 +22,38 @@ const (
 	OpNone    Op = ""
 	OpCreate  Op = "create"
 	OpUpdate  Op = "update"
-	OpAdopt   Op = "adopt"   // only bookkeeping moves to us, no value changes
-	OpReplace Op = "replace" // delete and create, asked for by the user
+	OpAdopt   Op = "adopt"   // only ownership changes, no values
+	OpReplace Op = "replace" // delete and create, at the user's request
 	OpDelete  Op = "delete"
-	OpRefuse  Op = "refuse" // conflict: nothing of the object is written
+	OpRefuse  Op = "refuse" // conflict: the object isn't written
 	OpBlocked Op = "blocked"
-	// OpExists: somebody else makes the object and hasn't yet; it is waited for.
+	// OpExists waits for another user or a controller to create the object.
 	OpExists Op = "exists"
-	// OpSkip: the object differs, and says itself that it is never updated.
+	// OpSkip marks an object that differs, but whose update strategy is skip.
 	OpSkip Op = "skip"
 	// OpError marks an object that could not be planned; Reason says why.
 	OpError Op = "error"
 )
 
-// Verdict is the answer of the three-way table for one path (docs/concepts.md).
+// Verdict is the result of the three-way comparison for one path (docs/concepts.md).
 type Verdict string
 
 // Verdicts of a path.
 const (
 	VerdictSame        Verdict = "same"
-	VerdictChange      Verdict = "change"      // the files say something new
-	VerdictDrift       Verdict = "drift"       // somebody changed what we had applied
-	VerdictRemove      Verdict = "remove"      // left the files and is ours alone
-	VerdictRelease     Verdict = "release"     // left the files, another manager keeps it
+	VerdictChange      Verdict = "change"      // the files have a new value
+	VerdictDrift       Verdict = "drift"       // the applied value was changed in the cluster
+	VerdictRemove      Verdict = "remove"      // removed from the files, no other owner
+	VerdictRelease     Verdict = "release"     // removed from the files, another manager keeps it
 	VerdictConflict    Verdict = "conflict"    // another manager owns it with another value
-	VerdictServer      Verdict = "server"      // the server's dry-run changes it beside what was asked
-	VerdictIneffective Verdict = "ineffective" // the server undoes the wanted value
+	VerdictServer      Verdict = "server"      // only the server's dry-run changes it
+	VerdictIneffective Verdict = "ineffective" // the server reverts the desired value
 	VerdictLeft        Verdict = "left"        // a rule leaves it to the cluster
 	VerdictImmutable   Verdict = "immutable"   // the server refuses to change it
 )
 
-// Difference is one path of one object. Live and Desired are masked; nil with
-// the matching Has… false means absent.
+// Difference describes one path of one object. Live and Desired are masked. HasLive and HasDesired
+// distinguish a missing value from null.
 type Difference struct {
 	Path       string           `json:"path"`
 	Verdict    Verdict          `json:"verdict"`
@@ -65,7 +65,7 @@ type Difference struct {
 	// AuthorUnknown is set where a change is certain and managedFields can't
 	// name who made it: deleted fields have no owner.
 	AuthorUnknown bool `json:"authorUnknown,omitempty"`
-	// Because says which row of the table decided, and on what ground.
+	// Because is the reason for the verdict.
 	Because string `json:"because,omitempty"`
 	// at is the parsed Path.
 	at fieldpath.Path
@@ -78,7 +78,8 @@ type ObjectReport struct {
 	Kind       string `json:"kind"`
 	Namespace  string `json:"namespace,omitempty"`
 	Name       string `json:"name"`
-	// ScopeUnknown: the kind is not served, so that no namespace says nothing.
+	// ScopeUnknown is set if the kind isn't served. An empty Namespace then doesn't imply cluster
+	// scope.
 	ScopeUnknown bool              `json:"scopeUnknown,omitempty"`
 	Labels       map[string]string `json:"labels,omitempty"`
 	Origin       string            `json:"origin,omitempty"`
@@ -89,19 +90,19 @@ type ObjectReport struct {
 	Info         string            `json:"reconcileInfo,omitempty"`
 	Created      *time.Time        `json:"created,omitempty"`
 	Differences  []Difference      `json:"differences,omitempty"`
-	// Hidden are differences that are not shown by default: those that the server
-	// undoes (ineffective) and those that a rule leaves to the cluster (left).
+	// Hidden has the differences that aren't shown by default. The server reverts them
+	// (ineffective), or a rule leaves them to the cluster (left).
 	Hidden []Difference `json:"hidden,omitempty"`
-	// Unverified says why the verdict is the local one and not the server's.
+	// Unverified explains why no dry-run confirmed the verdict.
 	Unverified string `json:"unverified,omitempty"`
-	// Reason says why an object is refused or blocked, in the server's or our words.
+	// Reason explains why an object is refused, blocked or failed.
 	Reason string   `json:"reason,omitempty"`
 	Notes  []string `json:"notes,omitempty"`
-	// Before and After are the compared values: live and wanted, both restricted
-	// to what the files and our last apply name. Nil Before: create, nil After: delete.
+	// Before and After are the live and desired object, reduced to the fields in the files and the
+	// last apply. Before is nil for a creation, and After is nil for a deletion.
 	Before map[string]any `json:"before,omitempty"`
 	After  map[string]any `json:"after,omitempty"`
-	// names are the words for the kind beside Kind, as the cluster has them.
+	// names are the cluster's other names for the kind.
 	names []string
 	// failure is set where the object could not be planned. It has the object's name.
 	failure error
@@ -116,7 +117,7 @@ type Leftover struct {
 	Namespace  string `json:"namespace,omitempty"`
 	Name       string `json:"name"`
 	Reason     string `json:"reason,omitempty"`
-	// Destroy: the run deletes what the record lists, whatever the files say.
+	// Destroy is set if the run deletes the recorded objects regardless of the files.
 	Destroy bool `json:"destroy,omitempty"`
 	// unchecked is set if the run should prune the object and couldn't check whether it may.
 	unchecked bool
@@ -156,7 +157,7 @@ type Report struct {
 	Objects  []ObjectReport `json:"objects"`
 	Leftover []Leftover     `json:"leftover,omitempty"`
 	Warnings []string       `json:"warnings,omitempty"`
-	// Notes tell what a run would do besides: hooks of charts.
+	// Notes describe other actions of the run, such as chart hooks.
 	Notes []string `json:"notes,omitempty"`
 	// RecordOnly names manifests whose record alone would be written, and why.
 	RecordOnly []RecordOnly `json:"recordOnly,omitempty"`
@@ -169,8 +170,8 @@ type RecordOnly struct {
 	Reason   string `json:"reason"`
 }
 
-// Differs reports whether a run would change anything: the verdict behind the
-// exit code of diff and plan. Left over objects don't count (docs/exit-codes.md).
+// Differs reports whether a run would change anything. It decides the exit code of diff and plan.
+// Leftover objects don't count (docs/exit-codes.md).
 func (r *Report) Differs() bool {
 	for _, o := range r.Objects {
 		if o.Op != OpNone {

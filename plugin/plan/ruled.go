@@ -11,9 +11,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
 
-// hiddenByRules are the differences between the files and the live object that a
-// rule keeps out of the diff: somebody who wonders where they are should find them.
-// Fields that the files leave empty for the cluster to fill are none.
+// hiddenByRules returns the differences that a rule hides from the diff, so that the user can still
+// look them up. It skips fields that the files leave empty for the cluster to fill.
 func (e evidence) hiddenByRules() []Difference {
 	var out []Difference
 	add := func(p fieldpath.Path, because string) {
@@ -35,8 +34,8 @@ func (e evidence) hiddenByRules() []Difference {
 	return out
 }
 
-// excludedDifferences are the paths in excluded ones at which the live value is not
-// the files', while the files are as they were applied.
+// excludedDifferences returns the excluded paths that differ in the live object but are unchanged
+// in the files since the last apply.
 func (e evidence) excludedDifferences() []fieldpath.Path {
 	named := func(p fieldpath.Path) bool { return fields.Lookup(e.desired, p).OK }
 	if !slices.ContainsFunc(e.excluded, named) {
@@ -51,8 +50,8 @@ func (e evidence) excludedDifferences() []fieldpath.Path {
 	return out
 }
 
-// decidedBy says which rule, or what else, decided that a path is not compared as
-// any other; empty where nothing did.
+// decidedBy describes the rule or other reason that exempts a path from the normal comparison, or
+// returns "".
 func (e evidence) decidedBy(p fieldpath.Path) string {
 	within := func(list []fieldpath.Path) bool {
 		return slices.ContainsFunc(list, func(q fieldpath.Path) bool { return len(q) <= len(p) && fields.Related(q, p) })

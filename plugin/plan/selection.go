@@ -7,15 +7,13 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 )
 
-// Selection narrows a report to some of its objects. The zero value selects
-// all. A report that was narrowed counts, and answers Differs, for what is left
-// of it, so that text and exit code agree.
+// Selection narrows a report to some of its objects. The zero value selects all. The summary and
+// Differs only cover the selected objects, so the output and the exit code agree.
 type Selection struct {
 	Ops   []Op
-	Kinds []string // without regard to case; "deployment" or "deployment.apps"
+	Kinds []string // case-insensitive: "deployment" or "deployment.apps"
 	Names []string // * matches any text
-	// Labels selects by the labels of the wanted object, of the live one for
-	// deletions.
+	// Labels matches the labels of the desired object, or of the live object for deletions.
 	Labels labels.Selector
 	// Filter is kapp's --diff-filter; nil selects all.
 	Filter *DiffFilter
@@ -27,8 +25,8 @@ func (s Selection) Empty() bool {
 		(s.Labels == nil || s.Labels.Empty())
 }
 
-// Select returns the report of the selected objects. Leftovers and records
-// stand for no object of the files: a narrowed report has none of them.
+// Select returns the report of the selected objects. A narrowed report omits leftovers and
+// record-only changes.
 func (r *Report) Select(s Selection) *Report {
 	if s.Empty() {
 		return r
@@ -48,8 +46,8 @@ func (s Selection) selects(o ObjectReport) bool {
 		(s.Filter == nil || s.Filter.matches(o))
 }
 
-// isKind compares with kubectl's forms Kind and kind.group, and with the words that
-// the cluster has for the kind: deployments, deploy.
+// isKind matches kubectl's forms Kind and kind.group, and resource names such as deployments or
+// deploy.
 func (o ObjectReport) isKind(want string) bool {
 	kind, group, qualified := strings.Cut(want, ".")
 	have, _, grouped := strings.Cut(o.APIVersion, "/")

@@ -13,13 +13,12 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// mostValues is how many bytes of values a ConfigMap or a Secret may hold: the API
-// server's own bound, which nobody can move. Keys don't count.
+// mostValues is the API server's fixed limit for the values of a ConfigMap or Secret, in bytes.
+// Keys don't count.
 const mostValues = 1 << 20
 
-// overfull says that no server takes a ConfigMap or Secret with so much in it; empty for
-// others. A large one is refused before anything is made of it: it would be hashed,
-// sent, and searched for in whatever the server says.
+// overfull returns a message if a ConfigMap or Secret exceeds mostValues, or "". Refusing it early
+// avoids the cost of processing and sending its values.
 func overfull(body map[string]any) string {
 	ref := object.RefOf(body)
 	if ref.Group != "" || ref.Kind != "ConfigMap" && ref.Kind != "Secret" {
@@ -33,7 +32,7 @@ func overfull(body map[string]any) string {
 		for key, value := range values {
 			text, _ := value.(string)
 			switch {
-			case part == "data" && texts[key] != nil: // written over
+			case part == "data" && texts[key] != nil: // stringData overwrites it
 			case encoded:
 				text = strings.TrimRight(text, "=\r\n")
 				size += base64.RawStdEncoding.DecodedLen(len(text) - strings.Count(text, "\n") - strings.Count(text, "\r"))
@@ -48,8 +47,8 @@ func overfull(body map[string]any) string {
 	return fmt.Sprintf("too large: its values have %d bytes, and a %s takes %d at most", size, ref.Kind, mostValues)
 }
 
-// Oversized adds to the server's refusal of an object for its size how large it is, as
-// it is sent; empty for other refusals.
+// Oversized returns a message suffix with the size of the sent object if err refuses it as too
+// large. Otherwise it returns "".
 func Oversized(err error, send map[string]any) string {
 	if err == nil || !IsTooLarge(err) {
 		return ""
@@ -61,8 +60,8 @@ func Oversized(err error, send map[string]any) string {
 	return fmt.Sprintf("; the object has %d bytes as it is sent", len(text))
 }
 
-// IsTooLarge tells that the server refused an object for its size: its front door, its
-// validation or its storage. Trying again is of no use.
+// IsTooLarge reports whether an object exceeded a size limit of the request, the validation or the
+// storage. A retry won't help.
 func IsTooLarge(err error) bool {
 	if apierrors.IsRequestEntityTooLargeError(err) || strings.Contains(err.Error(), "etcdserver: request is too large") ||
 		strings.Contains(err.Error(), "trying to send message larger than max") {
@@ -73,5 +72,5 @@ func IsTooLarge(err error) bool {
 	})
 }
 
-// WholeObject tells that the field of a server's cause is none: it is about the object.
+// WholeObject reports whether the field name of a status cause refers to the whole object.
 func WholeObject(name string) bool { return name == "" || name == "[]" || name == "<nil>" }

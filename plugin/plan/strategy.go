@@ -10,7 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// strategyWords name the strategy that decided about an operation, for tables.
+// strategyWords returns the name of the strategy that chose an operation, for tables.
 func strategyWords(s rules.Strategy, op Op) string {
 	switch {
 	case op == OpCreate && s.Create == rules.CreateOrUpdate:
@@ -30,8 +30,8 @@ func strategyWords(s rules.Strategy, op Op) string {
 	}
 }
 
-// decideLeftAlone plans an object that somebody else makes, or that is left as it
-// is. Only one that has to be there and isn't is anything to do: it is waited for.
+// decideLeftAlone plans an object that this tool never writes. If the object must exist and is
+// missing, the run waits for it.
 func (o *Object) decideLeftAlone(live *unstructured.Unstructured) {
 	switch {
 	case live != nil:
@@ -41,9 +41,8 @@ func (o *Object) decideLeftAlone(live *unstructured.Unstructured) {
 	}
 }
 
-// byStrategy turns the operation of an object that differs into the one that its
-// update strategy asks for. What the server refuses as an update was turned into a
-// replacement before, see blocked.
+// byStrategy adjusts the operation of a changed object to its update strategy. blocked has already
+// handled updates that the server refuses.
 func (p Planner) byStrategy(ctx context.Context, o *Object, ready prepared) {
 	switch {
 	case o.Strategy.Update == rules.UpdateSkip && (o.Op.Writes() && o.Op != OpAdopt || o.Op == OpRefuse || o.Op == OpBlocked):
@@ -54,8 +53,8 @@ func (p Planner) byStrategy(ctx context.Context, o *Object, ready prepared) {
 	}
 }
 
-// replaceAlways plans a replacement, unless the server wouldn't take the new
-// object: then the old one had better stay.
+// replaceAlways plans a replacement. If the server would refuse the new object, the old object is
+// kept.
 func (p Planner) replaceAlways(ctx context.Context, o *Object, ready prepared) {
 	if refused := p.probe(ctx, o); refused != nil {
 		o.Op, o.Patch, o.Status = OpBlocked, nil, nil
@@ -68,8 +67,8 @@ func (p Planner) replaceAlways(ctx context.Context, o *Object, ready prepared) {
 	}
 }
 
-// forget takes objects out of the record that the files now leave to somebody else;
-// nothing happens to the objects.
+// forget stops tracking objects that now have the annotation kapp.k14s.io/exists. It doesn't change
+// the objects.
 func forget(out *Plan, list []*candidate, gone map[string][]state.Key) {
 	for _, w := range list {
 		if w.recorded && w.out.Strategy.Exists && w.out.Err == nil {

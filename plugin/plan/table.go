@@ -5,8 +5,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 )
 
-// judge is the table of docs/concepts.md for one path: what the files want (d), what
-// we applied last (a) and what is live (l), which differ here.
+// judge implements the table in docs/concepts.md for one path whose desired, last-applied and live
+// values differ.
 func judge(f compare.Finding, o compare.Ownership) Verdict {
 	d, a := f.Desired, f.Applied
 	if f.Atomic != nil {
@@ -26,7 +26,8 @@ func judge(f compare.Finding, o compare.Ownership) Verdict {
 	}
 }
 
-// removal: what left the files goes only if nobody else wants it.
+// removal judges a field that was removed from the files. The field stays if another manager owns
+// it.
 func removal(f compare.Finding, o compare.Ownership) Verdict {
 	if len(o.Others(f)) > 0 {
 		return VerdictRelease
@@ -48,8 +49,8 @@ func difference(f compare.Finding, v Verdict, o compare.Ownership) Difference {
 		d.Authors = o.Others(f)
 	case VerdictChange:
 		if !f.Applied.OK && f.Live.OK && !f.Excluded {
-			// Without a last applied value nobody can tell our change from theirs:
-			// say who wrote what is there now.
+			// Without a last-applied value, a change looks the same as drift. Report the owners of
+			// the live value.
 			d.Authors = o.Strangers(f)
 		}
 	}

@@ -15,15 +15,14 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
 
-// Report returns the masked form of the plan. It is the only way from a plan
-// to anything that leaves the process. The mask rules of kapp's configuration are
-// added for each object that they match.
+// Report returns the masked form of the plan. All output of a plan must use this form. The mask
+// rules of kapp's configuration are added for each object that they match.
 func (p *Plan) Report(mask object.Masker) *Report {
 	return p.report(p.reporting(mask))
 }
 
-// FullReport is Report with the whole live object against the server's dry-run,
-// where it was asked, on the two sides of the text.
+// FullReport is like Report, but compares the complete live object with the dry-run result, if
+// there is one.
 func (p *Plan) FullReport(mask object.Masker) *Report {
 	how := p.reporting(mask)
 	how.full = true
@@ -36,11 +35,11 @@ func (p *Plan) reporting(mask object.Masker) reporting {
 	return reporting{mask: mask, rules: p.rules}
 }
 
-// reporting is how objects are turned into their masked form.
+// reporting holds the settings for masking objects.
 type reporting struct {
 	mask  object.Masker
 	rules *rules.Config
-	// full: the whole live object against the server's dry-run, where there is one.
+	// full is set by FullReport.
 	full bool
 }
 
@@ -102,7 +101,7 @@ func labelsOf(body map[string]any) map[string]string {
 	return all
 }
 
-// labels are those of an object without any that holds a secret.
+// labels returns the labels of an object, except labels that contain a secret.
 func (r reporting) labels(body map[string]any) map[string]string {
 	all := labelsOf(body)
 	maps.DeleteFunc(all, func(_, value string) bool { return !r.mask.Show && r.mask.Secrets.In(value) })
@@ -135,8 +134,8 @@ func (o *Object) waitTo(rules *rules.Config) string {
 	}
 }
 
-// goesOnWaiting reports whether an object that is unchanged is waited for because the
-// run that wrote it ended before it was ready.
+// goesOnWaiting reports whether the run waits for an unchanged object because the run that wrote it
+// ended before it was ready.
 func (o *Object) goesOnWaiting(rules *rules.Config) bool {
 	if !o.Awaited || o.Op != OpNone || o.UID == "" || o.Strategy.NoWait || o.Strategy.Noop {
 		return false
@@ -145,7 +144,7 @@ func (o *Object) goesOnWaiting(rules *rules.Config) bool {
 	return state != stateOK
 }
 
-// stateOf gives kapp's words for how far an object has come as it is live.
+// stateOf returns the readiness of a live object in kapp's terms.
 func stateOf(o *Object, live map[string]any, by *rules.Config) (state, info string) {
 	var wait []rules.WaitRule
 	if by != nil {
@@ -161,7 +160,7 @@ func stateOf(o *Object, live map[string]any, by *rules.Config) (state, info stri
 	}
 }
 
-// WasReady reports whether an object was there and ready when the plan was made.
+// WasReady reports whether an object existed and was ready when the plan was made.
 func (p *Plan) WasReady(o *Object) bool {
 	if o.Live == nil {
 		return false
@@ -170,7 +169,7 @@ func (p *Plan) WasReady(o *Object) bool {
 	return state == stateOK
 }
 
-// The words of the column Rs.
+// Values of the column Rs.
 const (
 	stateOK      = "ok"
 	stateFail    = "fail"
@@ -180,11 +179,11 @@ const (
 // Unready is an object that is unchanged and yet not ready.
 type Unready struct {
 	Ref object.Ref
-	// Failed: it won't become ready by waiting.
+	// Failed is set if waiting won't make the object ready.
 	Failed bool
-	// Awaited: the run that wrote it ended while it waited for it.
+	// Awaited is set if the run that wrote the object ended while waiting for it.
 	Awaited bool
-	// Reason is what the object says; may be empty.
+	// Reason comes from the readiness check. It may be empty.
 	Reason string
 }
 
@@ -193,8 +192,7 @@ func (u Unready) String() string {
 	return strings.TrimSuffix(fmt.Sprintf("%s: %s", u.Ref, u.Reason), ": ")
 }
 
-// state says how an object is that changes, or that has failed while it is unchanged,
-// or is still waited for.
+// state returns the readiness of an object that changes, has failed or is still awaited.
 func (r reporting) state(o *Object) (state, info string) {
 	waits := o.goesOnWaiting(r.rules)
 	if o.UID == "" || o.Strategy.Noop || o.Op == OpNone && !waits && !saysHowItIs(o, r.rules) {
@@ -202,7 +200,7 @@ func (r reporting) state(o *Object) (state, info string) {
 	}
 	state, info = stateOf(o, o.Live, r.rules)
 	if leaving := readiness.Deletion(o.Live); leaving != "" && o.Leaves() {
-		state, info = stateOngoing, leaving // nobody wants it again
+		state, info = stateOngoing, leaving // the run won't recreate it
 	}
 	if o.Op == OpNone && state != stateFail && !waits {
 		return "", ""
@@ -210,8 +208,8 @@ func (r reporting) state(o *Object) (state, info string) {
 	return state, o.scrubText(info)
 }
 
-// saysHowItIs reports whether an object may have failed: most have no status, and in
-// a large set that is not worth looking into for each.
+// saysHowItIs reports whether an object has a status or a readiness rule. Most objects have
+// neither, and skipping them saves time in large plans.
 func saysHowItIs(o *Object, by *rules.Config) bool {
 	if onlyMetadata(o.Live) {
 		return false
@@ -219,9 +217,9 @@ func saysHowItIs(o *Object, by *rules.Config) bool {
 	return o.Live["status"] != nil || by != nil && readiness.IsRuled(&unstructured.Unstructured{Object: o.Live}, rules.ReadinessRules(o.Strategy, by.WaitRules)...)
 }
 
-// NotReady lists the objects that are unchanged and yet not ready. Objects whose
-// metadata alone was read were ready when they were seen last, or have nothing to
-// be ready with, and are left out; so are those that nobody is to wait for.
+// NotReady lists the unchanged objects that aren't ready. It skips objects with waiting turned off.
+// It also skips objects that were read as metadata only, since they were ready when last seen or
+// have no status.
 func (p *Plan) NotReady() []Unready {
 	var out []Unready
 	for _, o := range p.Objects {
@@ -248,7 +246,7 @@ func onlyMetadata(body map[string]any) bool {
 // there is one masking point; a value that can't be found there is left out.
 func maskDifferences(list []Difference, before, after map[string]any, mask object.Masker, o *Object) []Difference {
 	if len(list) == 0 {
-		return nil // of most objects of a large set: bodies are not masked for nothing
+		return nil // the common case, which needs no masking
 	}
 	if before == nil && after == nil {
 		before, after = mask.Pair(o.Live, o.Desired.Body)

@@ -44,7 +44,7 @@ func (p Planner) readRemoved(ctx context.Context, left []*removedEntry, m cluste
 	return p.listKind(ctx, r, false)
 }
 
-// forbidden: without the right to read it is not known how the objects are.
+// forbidden marks the objects of a kind that the user can't read.
 func (r *kindRead) forbidden(err error) {
 	for _, w := range r.candidates {
 		w.out.Op, w.out.Unverified = OpError, unreadReason(err)
@@ -57,10 +57,9 @@ func (r *kindRead) forbidden(err error) {
 
 func unreadReason(err error) string { return "can't be compared: " + err.Error() }
 
-// servedNow asks discovery again about a kind whose path was answered with 404. It returns the
-// mapping of another version if there is one, and an error otherwise. A server that is just
-// starting answers any path with 404, so there are only no objects of the kind if discovery
-// doesn't know it either.
+// servedNow repeats discovery for a kind whose path returned 404. It returns the mapping of another
+// served version, or an error. A starting server returns 404 for any path, so the objects only
+// count as missing if discovery doesn't know the kind either.
 func (p Planner) servedNow(ctx context.Context, gvk schema.GroupVersionKind) (cluster.Mapping, error) {
 	_, err := p.Cluster.Mapping(ctx, gvk.GroupKind(), gvk.Version)
 	var none *cluster.ErrNoKind
@@ -73,8 +72,8 @@ func (p Planner) servedNow(ctx context.Context, gvk schema.GroupVersionKind) (cl
 	return cluster.Mapping{}, err
 }
 
-// unserved: the kind was known from an older discovery, its CustomResourceDefinition
-// was deleted since, and all its objects with it. of is what discovery says now.
+// unserved handles a kind that an older discovery listed but that is no longer served, usually
+// because its CustomResourceDefinition was deleted. of is the error of the new discovery.
 func (r *kindRead) unserved(err, of error) {
 	for _, w := range r.candidates {
 		if w.local != nil {
@@ -94,20 +93,18 @@ func (w *candidate) notServedYet() {
 	w.out.Notes = append(w.out.Notes, "its CustomResourceDefinition is created by the same run")
 }
 
-// forgetKinds makes readers that remember which kinds there are look again.
+// forgetKinds invalidates the reader's discovery cache, if it has one.
 func (p Planner) forgetKinds() {
 	if c, ok := p.Cluster.(interface{ InvalidateDiscovery() }); ok {
 		c.InvalidateDiscovery()
 	}
 }
 
-// Compared is the report without the objects that this user may not read, and
-// their number.
+// Compared returns the report without the Secrets that the user can't read, and their number.
 func (r *Report) Compared() (rest *Report, unread int) {
 	out := *r
 	out.Objects = slices.DeleteFunc(slices.Clone(r.Objects), func(o ObjectReport) bool {
-		// Users without access to Secrets are ordinary; any other kind that can't be
-		// read makes the answer no answer.
+		// Many users can't read Secrets. Any other unreadable kind remains an error.
 		return o.Op == OpError && o.Unverified != "" && o.Kind == "Secret" && o.APIVersion == "v1"
 	})
 	out.Leftover = slices.DeleteFunc(slices.Clone(r.Leftover), func(l Leftover) bool {

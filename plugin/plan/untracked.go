@@ -8,9 +8,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 )
 
-// untracked is the note about an object that is there although its manifest's
-// record doesn't list it: it is taken over, and nobody should learn that from
-// the record only.
+// untracked returns a note for an existing object that the record doesn't list, so that the user
+// sees the takeover in the plan.
 func untracked(w *candidate, own compare.Ownership) []string {
 	if !w.tracked || w.recorded {
 		return nil

@@ -66,8 +66,8 @@ func (p Planner) decideUpdate(ctx context.Context, w *candidate, ready prepared)
 	return nil
 }
 
-// gather collects the evidence about one existing object.
-// In ready, what the cluster decides takes the live value.
+// gather collects the evidence about one existing object. It also updates ready so that fields left
+// to the cluster keep their live values.
 func (p Planner) gather(ctx context.Context, w *candidate, ready *prepared) (evidence, error) {
 	o := w.out
 	entries, err := compare.Owners(o.Live)
@@ -119,8 +119,8 @@ func (p Planner) gather(ctx context.Context, w *candidate, ready *prepared) (evi
 	return e, nil
 }
 
-// excludedFor is the policy's list. An object without a last applied body has
-// nothing to judge a wanted status by, so that the live one serves.
+// excludedFor returns the paths that the rules and the policy exclude. It returns nil for a desired
+// status without a last-applied object, so that the status is compared with the live one.
 func (p Planner) excludedFor(w *candidate, ready prepared, a, live map[string]any) []fieldpath.Path {
 	if a == nil && ready.desired["status"] != nil {
 		return nil
@@ -128,7 +128,7 @@ func (p Planner) excludedFor(w *candidate, ready prepared, a, live map[string]an
 	return append(rules.ExcludedPaths(p.Policy.Rules, w.schema, ready.desired, a, live), p.Policy.Excluded...)
 }
 
-// conclude writes the decision into the object together with its text.
+// conclude stores the decision and both sides of the text diff in the object.
 func (o *Object) conclude(d decision, e evidence) {
 	o.Op, o.Force, o.Differences, o.Hidden = d.op, d.force, d.shown, append(d.hidden, e.hiddenByRules()...)
 	o.Overridden = d.overridden
@@ -151,15 +151,15 @@ func withoutStatus(body map[string]any) map[string]any {
 	return out
 }
 
-// showStatus puts the status of the files on one side of the text: it is judged
-// by what was asked, never by what controllers wrote since.
+// showStatus copies the desired or last-applied status to one side of the diff. The diff never
+// shows the status that controllers wrote.
 func showStatus(side, from map[string]any) {
 	if status, ok := from["status"]; ok {
 		side["status"] = status
 	}
 }
 
-// statusPatch is sent when the asked status changed.
+// statusPatch returns the desired status if it changed since the last apply, or nil.
 func statusPatch(e evidence, ready prepared) map[string]any {
 	if ready.status == nil || object.Equal(ready.status, e.applied["status"]) {
 		return nil
@@ -167,8 +167,8 @@ func statusPatch(e evidence, ready prepared) map[string]any {
 	return ready.status
 }
 
-// dryRunFailed turns the server's refusal into a verdict; what the plan can't
-// know it says.
+// dryRunFailed turns a failed dry-run into a verdict. If the server couldn't check the object, it
+// sets Unverified.
 func (p Planner) dryRunFailed(ctx context.Context, o *Object, ready prepared, err error) error {
 	if o.Unverified = o.unanswered(err); o.Unverified != "" {
 		return nil
@@ -204,15 +204,14 @@ func noDryRun(err error) bool {
 	return apierrors.IsBadRequest(err) && strings.Contains(err.Error(), "dry run")
 }
 
-// lacksRights tells a user without the right to ask from a request that admission
-// refuses: both are 403.
+// lacksRights distinguishes a missing permission from a refusal by admission. Both return 403.
 func lacksRights(err error) bool { return strings.Contains(err.Error(), " cannot ") }
 
-// scrub takes secret values out of what the server said about the object.
+// scrub removes the object's secret values from a server error.
 func (o *Object) scrub(err error) string { return o.scrubText(err.Error()) }
 
-// scrubText hides the values of the files and the live ones alike: an admission
-// policy may quote either.
+// scrubText hides both desired and live secret values, because an admission policy may quote
+// either.
 func (o *Object) scrubText(text string) string {
 	return o.masker().ScrubAnswer(text, o.Desired.Body, o.Live)
 }
@@ -224,7 +223,6 @@ func (o *Object) masker() object.Masker {
 	return mask
 }
 
-// policyFor is the policy for one object.
 func (p Planner) policyFor(o *Object) Policy {
 	policy := p.Policy
 	policy.ForceConflicts = policy.ForceConflicts || o.Strategy.Authoritative

@@ -15,26 +15,24 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// Versions is what a run does about the versions of a manifest's versioned objects,
-// beside making and keeping the wanted ones, which are among its objects.
+// Versions describes how a run handles the earlier versions of a manifest's versioned objects. The
+// desired versions are in Input.Objects.
 type Versions struct {
-	// Kept are earlier versions that stay as they are, though no file names them.
+	// Kept lists earlier versions that stay unchanged although they aren't in the files.
 	Kept []object.Ref
-	// shown tells for each new version what its text diff is against.
+	// shown maps each new version to the version that its diff is based on.
 	shown map[object.Ref]object.Ref
-	// surplus are the oldest versions beyond the number to keep. They are deleted
-	// after everything else, whether or not pruning was asked for: the object itself
-	// says how many of it there are.
+	// surplus lists the oldest versions beyond the number to keep. They are deleted last, even
+	// without --prune, because the object itself sets that number.
 	surplus []object.Ref
 }
 
 // Keeps reports whether an object is an earlier version that stays.
 func (v Versions) Keeps(ref object.Ref) bool { return slices.Contains(v.Kept, ref) }
 
-// WithVersions gives the versioned objects of a manifest, those with the annotation
-// kapp.k14s.io/versioned, the names of the versions that are wanted, and sets the
-// references to them. Which versions there are the record says; of an object that it
-// has no version of, the cluster is asked.
+// WithVersions renames objects with the annotation kapp.k14s.io/versioned to their desired
+// versions, and updates the references to them. It reads the existing versions from the record, or
+// from the cluster if the record has no version of an object.
 func (p Planner) WithVersions(ctx context.Context, in Input) (Input, error) {
 	if p.Policy.Rules == nil || !slices.ContainsFunc(in.Objects, rules.IsVersioned) {
 		return in, nil
@@ -58,7 +56,7 @@ func (p Planner) WithVersions(ctx context.Context, in Input) (Input, error) {
 	return in, nil
 }
 
-// unique refuses files that name a version themselves.
+// unique fails if the name of a version collides with another object in the files.
 func unique(objects []object.Object) error {
 	from := map[object.Ref]object.Object{}
 	for _, o := range objects {
@@ -70,7 +68,7 @@ func unique(objects []object.Object) error {
 	return nil
 }
 
-// existingVersions lists what exists and may be a version or its plain predecessor.
+// existingVersions lists the existing objects that may be a version or its unversioned predecessor.
 func (p Planner) existingVersions(ctx context.Context, in Input) ([]object.Ref, error) {
 	var out []object.Ref
 	known := map[object.Ref]bool{}
@@ -102,9 +100,8 @@ func (p Planner) existingVersions(ctx context.Context, in Input) ([]object.Ref, 
 	return out, nil
 }
 
-// liveVersions lists the live objects of a kind and namespace that are versions.
-// Where they can't be listed there are none to go by: the plan says what of the
-// objects can't be read.
+// liveVersions lists the live versions with the object's kind and namespace. It returns nil if
+// listing is forbidden or unsupported. The plan reports unreadable objects later.
 func (p Planner) liveVersions(ctx context.Context, o object.Object) ([]object.Ref, error) {
 	m, err := p.Cluster.Mapping(ctx, o.Ref().GroupKind(), o.GVK().Version)
 	if err != nil {
@@ -127,9 +124,9 @@ func (p Planner) liveVersions(ctx context.Context, o object.Object) ([]object.Re
 	return out, nil
 }
 
-// sameVersion compares an object that bears the name of an existing version with
-// it: by the record, or where that doesn't know, by the live object. A version that
-// isn't there any more can be made again.
+// sameVersion reports whether the desired object equals the existing version of the same name. It
+// uses the recorded hash, or else the live object. A missing version counts as equal, since it can
+// be recreated.
 func (p Planner) sameVersion(ctx context.Context, in Input, want object.Object, ref object.Ref) (bool, error) {
 	if in.Record != nil {
 		if entry, ok := in.Record.Find(ref); ok && entry.ContentHash != "" {
@@ -141,7 +138,7 @@ func (p Planner) sameVersion(ctx context.Context, in Input, want object.Object, 
 	}
 	w := p.newCandidate(ctx, in, want, nil)
 	if w.out.Err != nil {
-		return true, nil // the plan says what is wrong with it
+		return true, nil // the plan reports the error
 	}
 	live, err := p.getOne(ctx, w.out.Mapping, ref)
 	switch {
@@ -160,14 +157,14 @@ func (p Planner) sameVersion(ctx context.Context, in Input, want object.Object, 
 	return !slices.ContainsFunc(e.cmp.Findings, tellsVersions), nil
 }
 
-// tellsVersions reports whether a difference makes a version another one. Defaults,
-// which are recorded in the name of whoever made the object, don't.
+// tellsVersions reports whether a difference requires a new version. Server defaults don't,
+// although managedFields assigns them to the object's creator.
 func tellsVersions(f compare.Finding) bool {
 	root := f.Path[0].FieldName
 	return !f.Guessed || root != nil && (*root == "data" || *root == "binaryData")
 }
 
-// showVersion puts the version before on the left side of a new version's diff.
+// showVersion puts the previous version on the left side of a new version's diff.
 func (p Planner) showVersion(ctx context.Context, w *candidate, found liveSet, ready prepared) {
 	o, before := w.out, found[w.shown]
 	if before == nil || o.Op != OpCreate {
@@ -193,12 +190,11 @@ func (p Planner) showVersion(ctx context.Context, w *candidate, found liveSet, r
 	o.Notes = append(o.Notes, fmt.Sprintf("a new version: the diff is against %s", w.shown.Name))
 }
 
-// renamed returns a body under another name.
 func renamed(body map[string]any, name string) map[string]any {
 	return rules.Rename(object.Object{Body: body}, name).Body
 }
 
-// shownEntry finds what the record knows of the version before.
+// shownEntry returns the record entry of the previous version.
 func shownEntry(in Input, ref object.Ref) state.Entry {
 	if in.Record == nil {
 		return state.Entry{}

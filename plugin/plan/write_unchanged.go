@@ -5,11 +5,10 @@ import "github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 // unchangedNote is on objects that are written though they are unchanged.
 const unchangedNote = "it is as wanted, and written all the same (--always-write)"
 
-// WriteUnchanged makes the plan write what is unchanged too, as the original tool
-// does with each apply. What others make, what is never updated and what has finished
-// stays as it is. The values are those that are live, so nobody's are taken; where
-// another manager has one in other words, the words become ours. The plan was made with
-// Planner.Refresh and Planner.KeepEvidence.
+// WriteUnchanged makes the plan also write unchanged objects, as the original tool does on every
+// apply. It skips objects that others create, objects that are never updated, and finished Jobs. No
+// live value changes, but the write takes over fields that another manager spelled differently. The
+// plan must be made with Planner.Refresh and Planner.KeepEvidence.
 func (p *Plan) WriteUnchanged() {
 	for _, o := range p.Objects {
 		if o.Op != OpNone || o.Live == nil || o.Send == nil || o.evidence == nil || o.Finished || o.Strategy.LeftAlone() || o.Strategy.Update == rules.UpdateSkip {

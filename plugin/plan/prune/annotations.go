@@ -6,15 +6,15 @@ import (
 	"strings"
 )
 
-// Annotations keeps objects that carry a value which says so. Helm and kapp
-// leave such objects to the cluster for good, so they are forgotten.
+// Annotations keeps objects that an annotation protects. Like Helm and kapp, the tool stops
+// tracking them.
 type Annotations struct {
-	// Values are the values that keep an object, by annotation. An annotation may
-	// hold several, separated by commas; case and space around don't count.
+	// Values maps annotations to the values that keep an object. An annotation may hold several
+	// comma-separated values. Case and surrounding spaces are ignored.
 	Values map[string][]string
 }
 
-// DefaultAnnotations are those of Helm and kapp.
+// DefaultAnnotations returns the filter for the annotations of Helm and kapp.
 func DefaultAnnotations() Annotations {
 	return Annotations{Values: map[string][]string{
 		"helm.sh/resource-policy":      {"keep"},

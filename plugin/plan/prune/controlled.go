@@ -2,8 +2,8 @@ package prune
 
 import "fmt"
 
-// Controlled keeps objects that a controller made or took over: it deletes them
-// itself, or would make them again.
+// Controlled keeps objects that a controller owns. The controller deletes them itself, or would
+// recreate them.
 type Controlled struct{}
 
 // Name is "controlled".

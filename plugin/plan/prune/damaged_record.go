@@ -1,13 +1,13 @@
 package prune
 
-// DamagedRecord keeps the objects of a record that can't be understood as a
-// whole: the part that is unreadable may say why an object must stay.
+// DamagedRecord keeps the objects of a partly unreadable record. The unreadable part may hold a
+// reason to keep an object.
 type DamagedRecord struct{}
 
 // Name is "damaged-record".
 func (DamagedRecord) Name() string { return "damaged-record" }
 
-// Keep looks whether the record is whole.
+// Keep checks whether the record is damaged.
 func (DamagedRecord) Keep(c Candidate) *Kept {
 	if !c.Entry.Damaged {
 		return nil

@@ -1,22 +1,18 @@
-// Package prune says which deletions must not happen. Each consideration is a
-// filter with a name, in a file with a test; the first filter that keeps an
-// object decides, and its sentence is what the user reads.
+// Package prune decides which objects must not be deleted. Each reason is a named filter in its own
+// file. The first filter that keeps an object decides, and the user sees its reason.
 //
-// Filters are pure: they look at one candidate and at what they were made with.
-// They know nothing of plans and records: whoever asks puts what a record says
-// into the candidate. They are asked twice:
+// Filters are pure. They only use one candidate and their own fields. The caller copies the facts
+// from the record into the candidate. Filters run twice:
 //
-//	planning   EntryFilters, then DefaultFilters: what the plan shows as a deletion,
-//	           as left over, or as an entry that only leaves the record
-//	deleting   DefaultFilters and TakenOver again, with what only the run knows (Wanted,
-//	           Incomplete, OverLimit), and once more on an object that changed in
-//	           between. OtherRecord is asked right before each request
+//   - Planning runs EntryFilters, then DefaultFilters. They decide whether an object is deleted,
+//     left over or only dropped from the record.
+//   - Deleting runs DefaultFilters and TakenOver again, with Wanted, Incomplete and OverLimit. They
+//     run once more if an object has changed meanwhile. OtherRecord runs right before each request.
 //
-// The order of asking is part of the meaning. What may still belong to us comes
-// before what shows that it doesn't; NotAsked comes before the guards that a user
-// can lift, so that nobody is told of a flag for something that was not asked for.
+// The order matters. Filters for objects that may still be ours come before filters that find
+// another owner. NotAsked comes before the filters that a flag can turn off, so those flags are
+// only suggested if the user requested pruning.
 //
-// Beside them stand guards that are no decision about one object: a manifest
-// without objects is refused when it is built, a manifest that doesn't build stops
-// the run, and every deletion carries the uid that was looked at.
+// Other packages add more safeguards. An empty manifest is refused, a failed build stops the run,
+// and every deletion has the checked UID as a precondition.
 package prune

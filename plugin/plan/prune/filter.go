@@ -12,37 +12,36 @@ type Candidate struct {
 	UID types.UID
 	// Live is the object as it was seen last; its metadata is enough.
 	Live map[string]any
-	// Entry is what its record says; the zero value where no record was asked.
+	// Entry describes the object's record entry. It is zero if no record was read.
 	Entry Entry
 }
 
-// Entry is what is known of a record's entry that no file of its manifest names.
+// Entry describes a record entry whose object was removed from the files of its manifest.
 type Entry struct {
-	// Manifest is the one whose record has the entry.
+	// Manifest names the manifest whose record has the entry.
 	Manifest string
-	// UID is that of the object we applied last; empty if it isn't known.
+	// UID identifies the last-applied object. It is empty if unknown.
 	UID types.UID
-	// Confirmed tells that an apply of it is known to have succeeded. An entry
-	// that was only written ahead of one is not.
+	// Confirmed is set if an apply of the object succeeded. It is false for an entry that was only
+	// written ahead of an apply.
 	Confirmed bool
-	// FoundByLabel tells that state rebuild found the object by its label, and that no
-	// apply has confirmed it since.
+	// FoundByLabel is set if state rebuild found the object by its label and no apply has confirmed
+	// it since.
 	FoundByLabel bool
 	// Label is the value of the ApplySet label that objects of the record carry.
 	Label string
 	// Marks are annotations that objects of the record carry as well; nil for none.
 	Marks map[string]string
-	// MovedTo is the manifest whose files name the object now; empty for none.
-	// Elsewhere tells that this manifest is not part of the run.
+	// MovedTo is the manifest that now contains the object, if any. Elsewhere is set if that
+	// manifest isn't part of the run.
 	MovedTo   string
 	Elsewhere bool
-	// Unread is why the live object could not be read, Unserved why its kind could
-	// not be looked up; nil if they could.
+	// Unread is the error from reading the live object. Unserved is the error from looking up its
+	// kind.
 	Unread, Unserved error
-	// Surplus tells that the object says itself, by the number of versions that it
-	// keeps, that this one goes.
+	// Surplus is set for an old version beyond the number of versions to keep.
 	Surplus bool
-	// Damaged tells that the record has entries that can't be understood.
+	// Damaged is set if the record has unreadable entries.
 	Damaged bool
 }
 
@@ -50,14 +49,12 @@ type Entry struct {
 type Kept struct {
 	// Filter is the name of the filter that decided.
 	Filter string
-	// Reason is a sentence about the object, without its name. NotAsked alone gives
-	// none.
+	// Reason is a sentence about the object, without its name. It is only empty for NotAsked.
 	Reason string
-	// Forget means that the object is no longer ours: its entry leaves the record.
-	// Otherwise it stays listed as left over.
+	// Forget removes the entry from the record. Otherwise the object stays listed as left over.
 	Forget bool
-	// Refused means that the deletion was wanted and the user can allow it, so a
-	// run that ends with it is not complete.
+	// Refused means that a requested deletion needs the user's permission. The run is then
+	// incomplete.
 	Refused bool
 	// Unchecked means that the filter couldn't read what it needs. A run that should delete the
 	// object has then failed.
@@ -72,10 +69,9 @@ type Filter interface {
 	Keep(c Candidate) *Kept
 }
 
-// EntryFilters are the guards that rest on the record and on the other manifests
-// of a run, in the order of asking. wanted are the live objects that some file
-// wants; manager is our field manager; claimedBy names another record that lists
-// the object; asked tells whether deletions were asked for at all.
+// EntryFilters returns the filters that depend on the record and the other manifests, in order.
+// wanted has the live objects that are in the files. manager is our field manager. claimedBy finds
+// another record that lists the object. asked is set if the user requested pruning.
 func EntryFilters(wanted map[types.UID]object.Ref, manager string, claimedBy Claim, asked bool) []Filter {
 	return []Filter{
 		Unread{},
@@ -92,8 +88,8 @@ func EntryFilters(wanted map[types.UID]object.Ref, manager string, claimedBy Cla
 	}
 }
 
-// DefaultFilters are the guards of manifests, in the order of asking. protected
-// lets Namespaces, CustomResourceDefinitions and volumes be deleted.
+// DefaultFilters returns the filters for manifests, in order. protected allows deleting Namespaces,
+// CustomResourceDefinitions and volumes.
 func DefaultFilters(protected bool) []Filter {
 	filters := []Filter{DefaultAnnotations(), UnknownStrategy{}, Controlled{}, SystemNamespaces{}}
 	if !protected {
@@ -102,8 +98,8 @@ func DefaultFilters(protected bool) []Filter {
 	return filters
 }
 
-// First asks the filters in order and returns the first answer that keeps the
-// object, with the filter's name; nil when it may be deleted.
+// First returns the result of the first filter that keeps the object, with the filter's name. It
+// returns nil if the object may be deleted.
 func First(filters []Filter, c Candidate) *Kept {
 	for _, f := range filters {
 		if kept := f.Keep(c); kept != nil {

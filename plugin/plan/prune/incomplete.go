@@ -1,9 +1,9 @@
 package prune
 
-// Incomplete keeps everything, because the run before the deletions did not
-// succeed: what failed may still need what would be deleted.
+// Incomplete keeps all objects if the run failed before the deletions. The failed objects may still
+// need them.
 type Incomplete struct {
-	// Reason names what failed; empty lets everything pass.
+	// Reason describes the failure. If it is empty, the filter keeps nothing.
 	Reason string
 }
 

@@ -6,15 +6,15 @@ import (
 	"strings"
 )
 
-// Limit bounds how many objects one run may delete. The zero value is no bound.
+// Limit is the maximum number of objects that one run may delete. The zero value is unlimited.
 type Limit struct {
 	set     bool
 	max     int
 	percent bool
 }
 
-// ParseLimit reads "10" or "5%". An empty text is no bound. Percent counts the
-// objects of the records, rounded down.
+// ParseLimit parses "10" or "5%". An empty string means no limit. A percentage refers to the
+// recorded objects and is rounded down.
 func ParseLimit(text string) (Limit, error) {
 	if text == "" {
 		return Limit{}, nil
@@ -27,7 +27,7 @@ func ParseLimit(text string) (Limit, error) {
 	return Limit{set: true, max: n, percent: percent}, nil
 }
 
-// String is what ParseLimit reads.
+// String returns the limit in the format of ParseLimit.
 func (l Limit) String() string {
 	switch {
 	case !l.set:
@@ -39,8 +39,7 @@ func (l Limit) String() string {
 	}
 }
 
-// Over makes a filter of the limit for a run that would delete n of total
-// recorded objects.
+// Over returns the filter for a run that would delete n of total recorded objects.
 func (l Limit) Over(n, total int) OverLimit {
 	allowed := l.max
 	if l.percent {

@@ -1,7 +1,7 @@
 package prune
 
-// MadeAgain keeps objects that bear the name of ours and another uid: ours was
-// deleted, and somebody made this one.
+// MadeAgain keeps objects with the recorded name but another UID. Another user or a controller
+// recreated them.
 type MadeAgain struct{}
 
 // Name is "made-again".

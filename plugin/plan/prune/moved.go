@@ -2,15 +2,15 @@ package prune
 
 import "fmt"
 
-// Moved keeps objects that the files of another manifest name now. Whatever the
-// order in which the two are applied, the object is one and stays.
+// Moved keeps objects that moved to another manifest, regardless of which manifest is applied
+// first.
 type Moved struct{}
 
 // Name is "moved".
 func (Moved) Name() string { return "moved" }
 
-// Keep looks for the other manifest. The entry leaves its record only with a run
-// that makes one in the other's.
+// Keep checks whether the object moved. The entry is only dropped by a run that adds it to the
+// other record.
 func (Moved) Keep(c Candidate) *Kept {
 	e := c.Entry
 	switch {

@@ -1,14 +1,13 @@
 package prune
 
-// NotAsked keeps everything where no deletion was asked for. What left the files
-// is then listed as left over. An object that keeps a number of versions asks for
-// the deletion of its oldest ones itself.
+// NotAsked keeps objects unless the user requested pruning. They are then listed as left over.
+// Surplus versions of a versioned object don't need that request.
 type NotAsked struct{ Asked bool }
 
 // Name is "not-asked".
 func (NotAsked) Name() string { return "not-asked" }
 
-// Keep keeps all or nothing.
+// Keep checks whether pruning was requested or the object is a surplus version.
 func (f NotAsked) Keep(c Candidate) *Kept {
 	if f.Asked || c.Entry.Surplus {
 		return nil

@@ -6,11 +6,10 @@ import (
 	"slices"
 )
 
-// OtherOwner keeps objects that by their annotations are somebody else's: whoever took
-// one over wrote its own name there.
+// OtherOwner keeps objects whose annotations name another owner.
 type OtherOwner struct {
-	// Own is what our own objects have in these annotations. One without them may be
-	// ours.
+	// Own has the annotation values of our own objects. An object without these annotations may be
+	// ours too.
 	Own map[string]string
 }
 

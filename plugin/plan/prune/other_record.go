@@ -2,23 +2,21 @@ package prune
 
 import "fmt"
 
-// Claim names the manifest, neither of this run nor the candidate's own, whose
-// record lists the object; empty for none.
+// Claim returns another manifest outside the run whose record lists the object, or "".
 type Claim func(c Candidate) (manifest string, err error)
 
-// OtherRecord keeps objects that the record of a manifest outside the run lists:
-// two manifests shared it, and the other one still wants it. Where that can't be
-// found out, the object stays and stays listed.
+// OtherRecord keeps objects that a manifest outside the run still tracks. If the lookup fails, both
+// the object and its entry are kept.
 type OtherRecord struct {
-	// ClaimedBy is asked about objects that all filters before let through; nil
-	// asks nobody.
+	// ClaimedBy is called for objects that passed all earlier filters. If it is nil, the check is
+	// skipped.
 	ClaimedBy Claim
 }
 
 // Name is "other-record".
 func (OtherRecord) Name() string { return "other-record" }
 
-// Keep asks for the other record.
+// Keep checks whether another record lists the object.
 func (f OtherRecord) Keep(c Candidate) *Kept {
 	if f.ClaimedBy == nil {
 		return nil

@@ -6,11 +6,11 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// ProtectedKinds keeps kinds whose deletion takes more with it than the object:
-// everything in a namespace, all objects of a definition, the data of a volume.
+// ProtectedKinds keeps kinds whose deletion also deletes other objects or data, such as Namespaces,
+// CustomResourceDefinitions and volumes.
 type ProtectedKinds struct{ Kinds []schema.GroupKind }
 
-// DefaultProtectedKinds are those that need --prune-protected.
+// DefaultProtectedKinds returns the kinds that need --prune-protected.
 func DefaultProtectedKinds() []schema.GroupKind {
 	return []schema.GroupKind{
 		{Kind: "Namespace"},
@@ -31,7 +31,7 @@ func (f ProtectedKinds) Keep(c Candidate) *Kept {
 	return &Kept{Reason: loss(c.Ref.Kind) + "; allow it with --prune-protected", Refused: true}
 }
 
-// loss says what goes with an object of the kind.
+// loss describes the consequence of deleting an object of the kind.
 func loss(kind string) string {
 	switch kind {
 	case "Namespace":

@@ -2,8 +2,8 @@ package prune
 
 import "slices"
 
-// SystemNamespaces keeps the namespaces without which a cluster, or our records,
-// would be lost. No flag allows their deletion.
+// SystemNamespaces keeps the namespaces that the cluster and the records need. No flag allows their
+// deletion.
 type SystemNamespaces struct{}
 
 // Name is "system-namespace".

@@ -16,7 +16,7 @@ type TakenOver struct {
 	Manager string
 }
 
-// ownerMark is a label or an annotation by which a tool finds its objects.
+// ownerMark is a label or an annotation that a tool uses to find its objects.
 type ownerMark struct{ field, key, tool string }
 
 func ownerMarks() []ownerMark {

@@ -7,7 +7,7 @@ type Unconfirmed struct{}
 // Name is "unconfirmed".
 func (Unconfirmed) Name() string { return "unconfirmed" }
 
-// Keep looks whether state rebuild found the object.
+// Keep checks whether state rebuild found the object.
 func (Unconfirmed) Keep(c Candidate) *Kept {
 	if !c.Entry.FoundByLabel {
 		return nil

@@ -2,14 +2,14 @@ package prune
 
 import "fmt"
 
-// UnknownStrategy keeps objects whose delete strategy is a word that nobody knows:
-// a misspelt "orphan" must not delete.
+// UnknownStrategy keeps objects with an unknown delete strategy. A misspelt "orphan" must not cause
+// a deletion.
 type UnknownStrategy struct{}
 
 // Name is "unknown-strategy".
 func (UnknownStrategy) Name() string { return "unknown-strategy" }
 
-// Keep looks at kapp's annotation; "orphan" is for Annotations to find.
+// Keep checks kapp's annotation. The Annotations filter handles "orphan" earlier.
 func (UnknownStrategy) Keep(c Candidate) *Kept {
 	const key = "kapp.k14s.io/delete-strategy"
 	annotations, _ := metadata(c)["annotations"].(map[string]any)

@@ -6,9 +6,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// Unmarked keeps objects on which nothing shows that we ever wrote them. An entry
-// written ahead of an apply is no proof: the apply may have failed, because the
-// object was somebody else's.
+// Unmarked keeps objects without evidence that this tool applied them. An entry written ahead of an
+// apply isn't enough. The apply may have failed because the object had another owner.
 type Unmarked struct {
 	// Manager is our field manager.
 	Manager string
@@ -38,7 +37,7 @@ func (f Unmarked) Keep(c Candidate) *Kept {
 	return &Kept{Reason: "it bears no mark of ours, an apply of it never succeeded: it is left alone and leaves the record", Forget: true}
 }
 
-// isMarked tells that all marks are there, and that there are any.
+// isMarked reports whether marks isn't empty and all marks are in annotations.
 func isMarked(annotations, marks map[string]string) bool {
 	for key, value := range marks {
 		if annotations[key] != value {

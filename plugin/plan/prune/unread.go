@@ -1,13 +1,12 @@
 package prune
 
-// Unread keeps objects that this user may not read: what can't be looked at can't
-// be known to be ours.
+// Unread keeps objects that the user can't read, because their owner can't be checked.
 type Unread struct{}
 
 // Name is "unread".
 func (Unread) Name() string { return "unread" }
 
-// Keep looks whether the object could be read.
+// Keep checks whether the object could be read.
 func (Unread) Keep(c Candidate) *Kept {
 	if c.Entry.Unread == nil {
 		return nil

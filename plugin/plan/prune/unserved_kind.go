@@ -6,16 +6,15 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 )
 
-// UnservedKind keeps entries whose kind could not be looked up: "could not be
-// listed" is not "isn't there". Where the cluster says that it has no such kind,
-// there is nothing to be deleted: with the definition went all its objects. Such an
-// entry leaves the record when deletions are asked for.
+// UnservedKind keeps entries whose kind couldn't be looked up, because their objects may still
+// exist. If the cluster no longer has the kind, its objects were deleted with the definition.
+// Pruning then drops the entry from the record.
 type UnservedKind struct{ Asked bool }
 
 // Name is "unserved-kind".
 func (UnservedKind) Name() string { return "unserved-kind" }
 
-// Keep looks whether the kind was found.
+// Keep checks whether the kind was found.
 func (f UnservedKind) Keep(c Candidate) *Kept {
 	var none *cluster.ErrNoKind
 	switch {

@@ -8,10 +8,10 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// Wanted keeps objects that the run has applied under another key: one object
-// can be served by two API groups, and two manifests may have traded it.
+// Wanted keeps objects that the run applied under another key. Two API groups may serve the same
+// object, or it may have moved between manifests.
 type Wanted struct {
-	// UIDs are those of all objects that some file wants.
+	// UIDs identifies all live objects that are in the files.
 	UIDs map[types.UID]object.Ref
 }
 

@@ -10,7 +10,7 @@
 // and continues only if both plans are the same.
 //
 //	plan --save:   plan ─► Make ─► Write
-//	apply --plan:  Read ─► flags ─► build and plan again ─► Make ─► Changes ─► continue if there are none
+//	apply --plan:  Read ─► flags ─► build and plan again ─► Make ─► Changes ─► continue if unchanged
 //
 // # Invariants
 //

@@ -26,7 +26,7 @@ type File struct {
 	Objects   []Object   `json:"objects"`
 	// Releases tells how charts were rendered, so that apply renders them in the same way.
 	Releases []Release `json:"releases,omitempty"`
-	// Hooks is the digest of the hooks of charts; empty if there are none.
+	// Hooks is the digest of the chart hooks. It is empty without hooks.
 	Hooks string `json:"hooks,omitempty"`
 	// Report is the masked output for people and other tools. Apply doesn't read it.
 	Report *plan.Report `json:"report"`
@@ -78,10 +78,10 @@ type Object struct {
 
 // Effect identifies the change of one object.
 type Effect struct {
-	// Seen is the digest of the compared part of the live object. It is empty if there is none, or
-	// if the object was known to be unchanged.
+	// Seen is the digest of the compared part of the live object. It is empty if the object is
+	// missing or unchanged.
 	Seen string `json:"seen,omitempty"`
-	// Intent is the digest of the request; empty if there is none.
+	// Intent is the digest of the request. It is empty if nothing is written.
 	Intent string `json:"intent,omitempty"`
 }
 
