@@ -15,8 +15,8 @@ import (
 type Finding struct {
 	Path                   fieldpath.Path
 	Desired, Applied, Live fields.Value
-	// Atomic is the outermost parent that the server replaces as a whole; nil if there is none.
-	// managedFields has its owner and no owners below it.
+	// Atomic is the outermost parent that the server replaces as a whole, or nil. managedFields has
+	// its owner and no owners below it.
 	Atomic fieldpath.Path
 	// WholeDesired and WholeApplied are the values of this parent.
 	WholeDesired, WholeApplied fields.Value

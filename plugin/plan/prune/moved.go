@@ -2,8 +2,7 @@ package prune
 
 import "fmt"
 
-// Moved keeps objects that moved to another manifest, regardless of which manifest is applied
-// first.
+// Moved keeps objects that moved to another manifest. The manifests may be applied in any order.
 type Moved struct{}
 
 // Name is "moved".
