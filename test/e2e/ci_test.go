@@ -40,6 +40,10 @@ spec:
 	b.kubectl(t, "patch", "configmap/settings", "--type=merge", "-p", `{"data":{"mode":"odd"}}`)
 
 	for _, block := range blocks {
+		if _, err := exec.LookPath("jq"); err != nil && strings.Contains(block[1], " jq ") {
+			t.Logf("not run (jq is missing): %s", block[1])
+			continue
+		}
 		code := b.inHome(t, block[1])
 		switch {
 		case strings.Contains(block[1], "drift.txt"):

@@ -84,7 +84,11 @@ echo 'resources: [b.yaml]' >overlays/prod/kustomization.yaml
 		},
 		"docs/coming-from.md": {
 			prepare: kappApp + oneObject + "old.yaml\nkubectl label --local -f old.yaml app=legacy -o yaml | sed s/settings/old/ | kubectl apply -f -\n",
-			fill:    []string{"web        # or: helm RELEASE, applyset ID", "web"},
+			fill: []string{
+				"web        # or: helm RELEASE, applyset ID", "web",
+				"label KIND NAME", "label configmap settings",
+				"delete namespace tazuna", "delete namespace tazuna; kubectl create namespace tazuna",
+			},
 		},
 		"docs/state.md": {
 			prepare: kappApp + oneObject + "old.yaml\nkubectl label --local -f old.yaml app=web -o yaml | sed s/settings/old/ | kubectl apply -f -\n",
@@ -93,26 +97,16 @@ echo 'resources: [b.yaml]' >overlays/prod/kustomization.yaml
 				"kubectl tazuna state adopt web --from helm": "see state-adopt.txtar", "kubectl tazuna state adopt web --from applyset": "see state-adopt.txtar",
 			},
 		},
-		"docs/leaving.md":         {prepare: applied, fill: []string{"label KIND NAME", "label configmap settings", "delete namespace tazuna", "delete namespace tazuna; kubectl create namespace tazuna"}},
 		"docs/troubleshooting.md": {prepare: applied, fill: []string{"KIND/NAME", "configmap/settings"}},
 		"docs/rules.md":           {prepare: applied},
 		"docs/packages-controller.md": {
 			prepare: kindsOfPackages,
 			cannot: map[string]string{
-				"kubectl tazuna packages controller": "runs until somebody ends it: see packages-controller.txtar",
+				"kubectl tazuna packages controller": "runs until it is stopped: see packages-controller.txtar",
 				"kubectl tazuna packages install":    "there is no image: see packages-install.txtar", "kubectl tazuna packages uninstall": "see packages-install.txtar",
 			},
 		},
-		"docs/events.md": {prepare: oneFile, cannot: withoutProgram("jq", "kubectl tazuna apply --yes -o events |")},
 	}
-}
-
-// withoutProgram returns the command with a reason if the program isn't installed.
-func withoutProgram(program, command string) map[string]string {
-	if _, err := exec.LookPath(program); err != nil {
-		return map[string]string{command: "there is no " + program}
-	}
-	return nil
 }
 
 // TestDocuments runs the examples in the documents, each document in an empty home directory. If a
@@ -293,7 +287,7 @@ func TestEveryCommandIsRead(t *testing.T) {
 		"docs/ci.md": "TestRecipesOfCI", "docs/packages.md": "TestPackagesDocument",
 		"docs/packages-troubleshooting.md": "TestPackagesTroubleshooting",
 		"docs/packages-objects.md":         "packages-release.txtar, in which Helm looks",
-		"docs/performance.md":              "make bench", "docs/diff-oracle.md": "TestOracle, for hours",
+		"docs/performance.md":              "make bench",
 	}
 	files, err := filepath.Glob(filepath.Join(repository(t), "docs", "*.md"))
 	require.NoError(t, err)

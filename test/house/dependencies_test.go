@@ -14,12 +14,12 @@ import (
 
 var requirement = regexp.MustCompile(`(?m)^\s+(\S+) v\S+`)
 
-// TestDependenciesAreExplained compares docs/dependencies.md with the imports of this module. Every
-// imported module must be explained, and no other.
+// TestDependenciesAreExplained compares docs/contributing/dependencies.md with the imports of
+// this module. Every imported module must be explained, and no other.
 func TestDependenciesAreExplained(t *testing.T) {
 	gomod, err := os.ReadFile(filepath.Join(root, "go.mod"))
 	require.NoError(t, err)
-	document, err := os.ReadFile(filepath.Join(root, "docs", "dependencies.md"))
+	document, err := os.ReadFile(filepath.Join(root, "docs", "contributing", "dependencies.md"))
 	require.NoError(t, err)
 	// The rules at the end of the document use other modules as examples.
 	explained, _, found := strings.Cut(string(document), "\nRules:")
@@ -38,7 +38,7 @@ func TestDependenciesAreExplained(t *testing.T) {
 	words := regexp.MustCompile(`[^\s,|()]+`).FindAllString(explained, -1)
 	for _, module := range modules {
 		assert.Equal(t, imported[module], slices.Contains(words, module),
-			"%s: imported by us / explained in docs/dependencies.md", module)
+			"%s: imported by us / explained in docs/contributing/dependencies.md", module)
 	}
 }
 
