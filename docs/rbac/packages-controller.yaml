@@ -98,7 +98,7 @@ rules:
   - namespaces
   verbs:
   - get
-# The webhook's certificate is made anew with each start, and its authority written where the API server finds it. Only of this configuration, and not to make others.
+# The webhook's certificate is recreated with each start, and its authority written where the API server finds it. Only of this configuration, and not to make others.
 - apiGroups:
   - admissionregistration.k8s.io
   resourceNames:
@@ -155,7 +155,7 @@ rules:
   - leases
   verbs:
   - create
-# Records of releases are signed with a key that nobody in the namespaces of applications can read. This Secret has it, and says which releases are signed.
+# Records of releases are signed with a key that no user in the namespaces of applications can read. This Secret has it, and says which releases are signed.
 - apiGroups:
   - ""
   resourceNames:
@@ -180,7 +180,7 @@ rules:
   verbs:
   - get
   - patch
-# Who leads is told as an Event.
+# An Event names the leader.
 - apiGroups:
   - ""
   - events.k8s.io

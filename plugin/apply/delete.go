@@ -98,7 +98,7 @@ func (a attempt) checkDeleted(rep *report, accepted bool) (live *unstructured.Un
 	case isUnserved(err):
 		*rep = a.retryUnserved(*rep, err)
 	case err != nil:
-		*rep = a.refusal(*rep, fmt.Errorf("look whether it is gone: %w", err))
+		*rep = a.refusal(*rep, fmt.Errorf("check whether it is deleted: %w", err))
 	case live.GetUID() != o.UID:
 		rep.notes = append(rep.notes, "it was gone already; another object has its name now and was not touched")
 		*rep = a.afterDeletion(*rep)

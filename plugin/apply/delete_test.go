@@ -387,7 +387,7 @@ func TestDeletionThatCanNotBeConfirmedFails(t *testing.T) {
 			return nil
 		}
 		r := h.run(old)
-		assert.Equal(t, "look whether it is gone: connection refused", of(r, "old").Reason)
+		assert.Equal(t, "check whether it is deleted: connection refused", of(r, "old").Reason)
 		assert.Empty(t, h.session.removed)
 	})
 }

@@ -312,7 +312,7 @@ spec:
 	r = w.apply(second)
 	require.Equal(t, VerdictDone, r.Verdict, "%+v", r.Objects)
 	assert.Equal(t, 5, r.Counts.Updated)
-	assert.Contains(t, strings.Join(of(r, "ondelete").Notes, ""), "until somebody deletes them")
+	assert.Contains(t, strings.Join(of(r, "ondelete").Notes, ""), "until they are deleted")
 	old, err := w.client.List(t.Context(), cause.PodMapping(), cluster.ListOptions{Namespace: w.ns, LabelSelector: "app=web"})
 	require.NoError(t, err)
 	for _, pod := range old {

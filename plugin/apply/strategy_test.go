@@ -70,7 +70,7 @@ func TestWhatNobodyMakesFailsInTheEnd(t *testing.T) {
 		h.exec.Policy.ObjectTimeout = time.Minute
 		r := h.run(existing(t))
 		assert.Equal(t, OutcomeFailed, of(r, "a").Outcome)
-		assert.Contains(t, of(r, "a").Reason, "it doesn't exist yet: somebody else has to make it")
+		assert.Contains(t, of(r, "a").Reason, "it doesn't exist yet: another user or a controller must create it")
 	})
 }
 

@@ -86,7 +86,7 @@ func (o *checkOptions) fixNames(env *Env) error {
 	case errors.Is(err, os.ErrNotExist):
 		return err
 	case err != nil || !is:
-		return fmt.Errorf("--fix is for a tazuna.yaml, and %s is none", path)
+		return fmt.Errorf("--fix is for a tazuna.yaml, and %s isn't one", path)
 	}
 	fixed, err := config.Fix(path, config.LoadOptions{
 		Version: env.Version, Environment: o.source.Environment, Types: build.ConfigTypes(),

@@ -15,6 +15,6 @@
 //   - Data goes to stdout, everything else to stderr.
 //   - Nothing is written to a cluster without a confirmation or --yes.
 //   - A command returns an *ExitError or a *run.Error if the exit code isn't 0
-//     (success) or 1 (failure). See docs/exit-codes.md.
+//     (success) or 1 (failure). See docs/ci.md#exit-codes.
 //   - Only cmd imports this package.
 package command

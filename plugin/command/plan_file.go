@@ -62,7 +62,7 @@ func readPlan(cmd *cobra.Command, path string) (*run.SavedPlan, error) {
 	known := planFlagNames()
 	for name, value := range f.Flags {
 		if !slices.Contains(known, name) {
-			return nil, fmt.Errorf("%s: flag %s is none that a plan is bound to", path, name)
+			return nil, fmt.Errorf("%s: flag %s isn't one that a saved plan records", path, name)
 		}
 		if _, set := given[name]; set {
 			continue

@@ -32,7 +32,7 @@ func TestASavedPlanBringsItsFlags(t *testing.T) {
 		"the same flags again":                 {map[string][]string{"filename": {"a", "b"}, "prune": {"true"}, "manifest": {"m"}}, []string{"--prune", "-f", "a,b"}, ""},
 		"another value":                        {map[string][]string{"manifest": {"m"}}, []string{"--manifest", "n"}, `--manifest is given as ["n"], and the plan was saved with ["m"]`},
 		"an additional value":                  {map[string][]string{"manifest": {"m"}}, []string{"--prune"}, `--prune is given as ["true"]`},
-		"a flag that doesn't belong to a plan": {map[string][]string{"yes": {"true"}}, nil, "flag yes is none that a plan is bound to"},
+		"a flag that doesn't belong to a plan": {map[string][]string{"yes": {"true"}}, nil, "flag yes isn't one that a saved plan records"},
 		"an invalid value":                     {map[string][]string{"prune": {"perhaps"}}, nil, "flag prune"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -105,7 +105,7 @@ func (o *forgetOptions) mayForget(env *Env, entries []state.Entry, live map[stat
 	if len(there) == 0 || o.keepObjects {
 		return nil
 	}
-	return exit(ExitRefused, fmt.Errorf("%s: still there, or not known: with --keep-objects they are left as they are and nobody's, destroy deletes them; nothing was written", strings.Join(there, ", ")))
+	return exit(ExitRefused, fmt.Errorf("%s: still there, or not known: with --keep-objects they are kept and no longer tracked, destroy deletes them; nothing was written", strings.Join(there, ", ")))
 }
 
 func (o *forgetOptions) forgetDamaged(ctx context.Context, env *Env, client *cluster.Client, rec *state.Record, words []string) error {

@@ -165,7 +165,7 @@ func askController(ctx context.Context, env *Env, client *cluster.Client, result
 	}
 	for _, other := range leaders[1:] {
 		env.warn(fmt.Sprintf("a Lease in namespace %s says that another controller of packages works there (%s %s). "+
-			"Anyone who can write Leases there can say so. If it is one, stop one of the two: both change the same objects",
+			"Anyone who can write Leases there can claim this. If it is one, stop one of the two: both change the same objects",
 			other.Namespace, other.Holder, other.Version))
 	}
 	return nil

@@ -104,13 +104,13 @@ func TestVersionOfAServer(t *testing.T) {
 			paths:  map[string]string{allLeases: leaseList(aLease("a", "12:00:00"), aLease("b", "12:00:04"))},
 			stdout: `controller of packages v0\.0\.9 \(namespace b, .*\n`,
 			stderr: "Warning: a Lease in namespace a says that another controller of packages works there (pod-1 v0.0.9). " +
-				"Anyone who can write Leases there can say so. If it is one, stop one of the two: both change the same objects\n",
+				"Anyone who can write Leases there can claim this. If it is one, stop one of the two: both change the same objects\n",
 		},
 		"a Lease of a user that claims to be the newest": {
 			paths:  map[string]string{allLeases: leaseList(aLease("team-a", "23:00:00"), aLease("tazuna-system", "12:00:00"))},
 			stdout: `controller of packages v0\.0\.9 \(namespace tazuna-system, .*\n`,
 			stderr: "Warning: a Lease in namespace team-a says that another controller of packages works there (pod-1 v0.0.9). " +
-				"Anyone who can write Leases there can say so. If it is one, stop one of the two: both change the same objects\n",
+				"Anyone who can write Leases there can claim this. If it is one, stop one of the two: both change the same objects\n",
 		},
 	}
 	for name, test := range tests {

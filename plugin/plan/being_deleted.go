@@ -18,5 +18,5 @@ func beingDeleted(live *unstructured.Unstructured) string {
 	if len(f) > 0 {
 		held = " (held by finalizers " + strings.Join(f, ", ") + ")"
 	}
-	return "it is being deleted" + held + ": apply again when it is gone"
+	return "it is being deleted" + held + ": apply again after its deletion"
 }

@@ -13,8 +13,8 @@ import (
 // An object that is being deleted never counts as unchanged.
 func TestPlanBlocksWhatIsBeingDeleted(t *testing.T) {
 	tests := map[string]struct{ finalizers, reason string }{
-		"by finalizers":       {"finalizers: [a.example/x, b.example/y], ", "it is being deleted (held by finalizers a.example/x, b.example/y): apply again when it is gone"},
-		"in its grace period": {"", "it is being deleted: apply again when it is gone"},
+		"by finalizers":       {"finalizers: [a.example/x, b.example/y], ", "it is being deleted (held by finalizers a.example/x, b.example/y): apply again after its deletion"},
+		"in its grace period": {"", "it is being deleted: apply again after its deletion"},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -107,11 +107,11 @@ func because(j judged, e evidence) string {
 	case VerdictSame:
 		return "the files and the live object agree"
 	case VerdictDrift:
-		return "the files are as applied last, the live value is not: somebody changed it, and an apply puts it back"
+		return "the files are as applied last, the live value is not: it was changed in the cluster, and an apply restores it"
 	case VerdictConflict:
 		return fmt.Sprintf("the files say something new, and %s set another value: the object is refused", managersOf(e.ownership.Others(j.Finding)))
 	case VerdictRemove:
-		return "it was applied last, the files no longer name it, and nobody else owns it"
+		return "it was applied last, the files no longer name it, and no other manager owns it"
 	case VerdictRelease:
 		if others := e.ownership.Others(j.Finding); len(others) > 0 {
 			return "it was applied last and the files no longer name it, but " + managersOf(others) + " keeps it"
@@ -158,7 +158,7 @@ func (d Difference) Under(prefix string) bool {
 func (e Explanation) Under(path string) Explanation {
 	e.Paths = slices.DeleteFunc(slices.Clone(e.Paths), func(p ExplainedPath) bool { return !p.Difference.Under(path) })
 	if len(e.Paths) == 0 && e.Basis != "" {
-		e.Notes = append(slices.Clip(e.Notes), "neither the files nor the last apply name "+path+": what is live there is neither compared nor touched")
+		e.Notes = append(slices.Clip(e.Notes), "neither the files nor the last apply name "+path+": the live value is neither compared nor changed")
 	}
 	return e
 }

@@ -117,7 +117,7 @@ func writtenSince(o compare.Ownership) string {
 	case last.IsZero():
 		return "nothing of the object says that it was applied by this manager"
 	case len(parts) == 0:
-		return "nobody else is known to have written it since " + last.Format(time.RFC3339)
+		return "no other manager is known to have written it since " + last.Format(time.RFC3339)
 	default:
 		return "written since by " + strings.Join(parts, "; ")
 	}

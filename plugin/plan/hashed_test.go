@@ -64,7 +64,7 @@ func TestHashed(t *testing.T) {
 		"as applied": {live: fixture.Body(t, hashedLive), built: hashedBuilt, same: true},
 		"other files": {
 			live: fixture.Body(t, hashedLive), built: "{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: x}, data: {k: w}}",
-			reason: "nobody else is known to have written it since 2026-01-02T00:00:00Z",
+			reason: "no other manager is known to have written it since 2026-01-02T00:00:00Z",
 		},
 		"changed by others": {
 			live: changed, built: hashedBuilt,

@@ -171,7 +171,7 @@ type RecordOnly struct {
 }
 
 // Differs reports whether a run would change anything. It decides the exit code of diff and plan.
-// Leftover objects don't count (docs/exit-codes.md).
+// Leftover objects don't count (docs/ci.md#exit-codes).
 func (r *Report) Differs() bool {
 	for _, o := range r.Objects {
 		if o.Op != OpNone {

@@ -37,7 +37,7 @@ func (o *Object) decideLeftAlone(live *unstructured.Unstructured) {
 	case live != nil:
 		setLive(o, live)
 	case !o.Strategy.Noop:
-		o.Op, o.Reason = OpExists, "it isn't there yet: somebody else has to make it (kapp.k14s.io/exists)"
+		o.Op, o.Reason = OpExists, "it isn't there yet: another user or a controller must create it (kapp.k14s.io/exists)"
 	}
 }
 
@@ -73,7 +73,7 @@ func forget(out *Plan, list []*candidate, gone map[string][]state.Key) {
 	for _, w := range list {
 		if w.recorded && w.out.Strategy.Exists && w.out.Err == nil {
 			gone[w.out.Manifest] = append(gone[w.out.Manifest], w.entry.Key)
-			out.Warnings = append(out.Warnings, fmt.Sprintf("%s is somebody else's by its annotation %s: it leaves the record", w.out.Ref, rules.KappExists))
+			out.Warnings = append(out.Warnings, fmt.Sprintf("%s has another owner according to its annotation %s: it leaves the record", w.out.Ref, rules.KappExists))
 		}
 	}
 }

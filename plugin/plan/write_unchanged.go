@@ -3,7 +3,7 @@ package plan
 import "github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 
 // unchangedNote is on objects that are written though they are unchanged.
-const unchangedNote = "it is as wanted, and written all the same (--always-write)"
+const unchangedNote = "it is unchanged, but written again (--always-write)"
 
 // WriteUnchanged makes the plan also write unchanged objects, as the original tool does on every
 // apply. It skips objects that others create, objects that are never updated, and finished Jobs. No

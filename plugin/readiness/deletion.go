@@ -10,7 +10,7 @@ import (
 // says what to do. It is empty if the object isn't being deleted.
 func UnwantedDeletion(body map[string]any) string {
 	if deletion := Deletion(body); deletion != "" {
-		return deletion + ": apply again when it is gone"
+		return deletion + ": apply again after its deletion"
 	}
 	return ""
 }

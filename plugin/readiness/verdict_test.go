@@ -42,7 +42,7 @@ func TestOf(t *testing.T) {
 		"Namespace": {"{apiVersion: v1, kind: Namespace, metadata: {name: a}, status: {phase: Active}}", ready("")},
 		"dying": {
 			`{apiVersion: v1, kind: Namespace, metadata: {name: a, deletionTimestamp: "2026-01-01T00:00:00Z"}, spec: {finalizers: [kubernetes]}}`,
-			failed("it is being deleted (held by kubernetes): apply again when it is gone"),
+			failed("it is being deleted (held by kubernetes): apply again after its deletion"),
 		},
 
 		"App new": {carvel, unseen},
@@ -124,7 +124,7 @@ func TestOf(t *testing.T) {
 		"DaemonSet OnDelete new": {ds + onDelete, unseen},
 		"DaemonSet OnDelete, old Pods ready": {
 			ds + onDelete + "status: {observedGeneration: 1, currentNumberScheduled: 2, desiredNumberScheduled: 2, numberAvailable: 2, numberReady: 2, updatedNumberScheduled: 0}",
-			ready("its update strategy is OnDelete: 2 Pods are of an older version until somebody deletes them"),
+			ready("its update strategy is OnDelete: 2 Pods are of an older version until they are deleted"),
 		},
 		"DaemonSet OnDelete, a Pod not ready": {
 			ds + onDelete + "status: {observedGeneration: 1, currentNumberScheduled: 2, desiredNumberScheduled: 2, numberAvailable: 1, numberReady: 2}",
@@ -154,7 +154,7 @@ func TestOf(t *testing.T) {
 		},
 		"StatefulSet OnDelete": {
 			sts + onDelete + "status: {observedGeneration: 1, replicas: 1, readyReplicas: 1, updatedReplicas: 0}",
-			ready("its update strategy is OnDelete: 1 Pods are of an older version until somebody deletes them"),
+			ready("its update strategy is OnDelete: 1 Pods are of an older version until they are deleted"),
 		},
 		"StatefulSet OnDelete, not ready": {sts + onDelete + "status: {observedGeneration: 1, replicas: 1}", waiting("0 of 1 Pods ready")},
 		"StatefulSet OnDelete, no Pods":   {sts + onDelete + "status: {observedGeneration: 1}", waiting("0 of 1 Pods there")},

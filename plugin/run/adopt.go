@@ -137,7 +137,7 @@ func (h *Host) objectsToAdopt(ctx context.Context, client *cluster.Client, a Ado
 		case found.Err != nil:
 			return nil, fmt.Errorf("read %s: %w", k.Ref(), found.Err)
 		case found.Object == nil:
-			h.warn("%s is gone: it is not recorded", k.Ref())
+			h.warn("%s is missing: it is not recorded", k.Ref())
 			continue
 		}
 		body, err := adoptables.Of(ctx, found.Mapping, found.Object)

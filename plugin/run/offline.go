@@ -89,7 +89,7 @@ func (h *Host) Print(ctx context.Context, s *Source, client *cluster.Client, sho
 	if client != nil && l.checkContext(client) != nil {
 		client = nil // printing is harmless, but charts must not read the wrong cluster
 		if slices.ContainsFunc(l.Manifests, func(m build.Manifest) bool { return build.HasReleases(m.Type) }) {
-			h.note("the context is none that the file is meant for: charts are rendered without a cluster")
+			h.note("the file does not allow this context: charts are rendered without a cluster")
 		}
 	}
 	built, err := h.Build(ctx, l, BuildOptions{Client: client, Unresolved: !showSecrets})

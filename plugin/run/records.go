@@ -131,7 +131,7 @@ func (s *Source) isEmpty() bool {
 // namedRecords returns the manifests of --manifest.
 func (s *Source) namedRecords() ([]string, *Loaded, error) {
 	if len(s.Tags) > 0 {
-		return nil, nil, errors.New("--tags selects manifests of a tazuna.yaml, and there is none")
+		return nil, nil, errors.New("--tags selects manifests of a tazuna.yaml, but no such file is given")
 	}
 	for _, name := range s.Manifests {
 		if err := config.CheckName(name); err != nil {

@@ -77,7 +77,7 @@ func (r *writingRun) reportUnchanged() error {
 		r.host.warn("not ready: %s", u)
 	}
 	if len(failed) > 0 {
-		return errors.Join(append(failed, errors.New("everything is as wanted and was applied before, but has failed"))...)
+		return errors.Join(append(failed, errors.New("nothing to apply, but objects applied earlier have failed"))...)
 	}
 	if left := r.planned.Plan.Leftover; len(left) > 0 && r.Plan.Policy.Prune {
 		r.host.say("Nothing was written. %s left over and not pruned: see above.", Counted(len(left), "object"))
@@ -87,7 +87,7 @@ func (r *writingRun) reportUnchanged() error {
 		r.host.say("Nothing to do for the selected objects.")
 		return nil
 	}
-	r.host.say("Nothing to do: everything is as wanted.")
+	r.host.say("Nothing to do: everything is up to date.")
 	return nil
 }
 

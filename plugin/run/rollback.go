@@ -26,14 +26,14 @@ func (r *writingRun) rollBack(ctx context.Context, held locks, result apply.Resu
 	case len(written) == 0:
 		return fmt.Errorf("%w\nnothing had been written", failure)
 	}
-	r.host.say("The run failed: what it wrote is taken back (--atomic).")
+	r.host.say("The run failed: what it wrote is rolled back (--atomic).")
 	back := rollback.Run{Plan: r.planned.Plan, Written: written, Before: r.planned.records, Hasher: r.planned.hasher}.Rollback()
 	for _, ref := range back.Unready {
-		r.host.note("%s was not ready before the run either: it is taken back and not waited for", ref)
+		r.host.note("%s was not ready before the run either: it is rolled back and not waited for", ref)
 	}
 	err := r.carryOut(ctx, held, back)
 	for _, l := range back.Lost {
-		r.host.warn("not taken back: %s", l)
+		r.host.warn("not rolled back: %s", l)
 	}
 	return describeRollback(failure, err, len(back.Lost) == 0)
 }
@@ -43,13 +43,13 @@ func describeRollback(failure, err error, complete bool) error {
 	var unready *unreadyError
 	switch {
 	case errors.As(err, &unready) && complete:
-		return &Error{Failed, fmt.Errorf("%w\neverything that the run wrote was taken back: %w", failure, err)}
+		return &Error{Failed, fmt.Errorf("%w\neverything that the run wrote was rolled back: %w", failure, err)}
 	case err != nil:
-		return &Error{Failed, fmt.Errorf("%w\nit could not be taken back in whole: %w", failure, err)}
+		return &Error{Failed, fmt.Errorf("%w\nit could not be rolled back completely: %w", failure, err)}
 	case !complete:
-		return &Error{Failed, fmt.Errorf("%w\nit could not be taken back in whole: see above", failure)}
+		return &Error{Failed, fmt.Errorf("%w\nit could not be rolled back completely: see above", failure)}
 	}
-	return fmt.Errorf("%w\neverything that the run wrote was taken back", failure)
+	return fmt.Errorf("%w\neverything that the run wrote was rolled back", failure)
 }
 
 // writtenObjects returns the objects that a run has changed in the cluster.

@@ -149,7 +149,7 @@ func TestDraftForget(t *testing.T) {
 		{index: 1, name: "tazuna-state-m.1", missing: true, data: map[string]string{}},
 	})
 	require.Len(t, damaged, 2)
-	assert.Contains(t, damaged[1].String(), "ConfigMap tazuna/tazuna-state-m.1: this part of the record is gone")
+	assert.Contains(t, damaged[1].String(), "ConfigMap tazuna/tazuna-state-m.1: this part of the record is missing")
 	for _, d := range []DamagedEntry{
 		{ConfigMap: "tazuna-state-m", DataKey: a.DataKey()},
 		{ConfigMap: "tazuna-state-m", DataKey: metadataKey},

@@ -122,7 +122,7 @@ func TestReadShards(t *testing.T) {
 	rec, err = s.Read(t.Context(), "m")
 	require.NoError(t, err)
 	require.Len(t, rec.Damaged, 1)
-	assert.Contains(t, rec.Damaged[0].String(), "tazuna-state-m.1: this part of the record is gone")
+	assert.Contains(t, rec.Damaged[0].String(), "tazuna-state-m.1: this part of the record is missing")
 	assert.Len(t, rec.Entries, 1)
 }
 

@@ -171,11 +171,11 @@ func TestEndlessListings(t *testing.T) {
 func TestTagsThatAreNone(t *testing.T) {
 	ref := hostile(t, func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte(`{"tags":["v1","\u001b[2J"]}`)) })
 	_, err := newClient(t, Options{PlainHTTP: true}).Tags(t.Context(), ref)
-	assert.ErrorContains(t, err, `it lists a tag that is none: "\x1b[2J"`)
+	assert.ErrorContains(t, err, `it lists an invalid tag: "\x1b[2J"`)
 	dir := t.TempDir()
 	writeLayout(t, dir, nil, ocispec.Descriptor{Annotations: map[string]string{ocispec.AnnotationRefName: "a\nb"}})
 	_, err = newClient(t, Options{}).Tags(t.Context(), Reference{Layout: dir})
-	assert.ErrorContains(t, err, `it lists a tag that is none: "a\nb"`)
+	assert.ErrorContains(t, err, `it lists an invalid tag: "a\nb"`)
 }
 
 // TestTagsOfSeveralPages checks that pages are joined without duplicates.

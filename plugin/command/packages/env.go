@@ -66,7 +66,7 @@ type PlanView interface {
 	Fail(err error) error
 }
 
-// These are exit codes for Env.Exit. See docs/exit-codes.md.
+// These are exit codes for Env.Exit. See docs/ci.md#exit-codes.
 const (
 	Failed  = 1
 	Refused = 3

@@ -128,7 +128,7 @@ func followLines(ctx context.Context, env *Env, client debug.Client, name string
 		case err != nil:
 			return err
 		case logs.Next < after:
-			return errors.New("the controller has begun anew, or another one leads: its lines have other numbers")
+			return errors.New("the controller has restarted, or another one leads: its lines have other numbers")
 		}
 		if logs.Missed {
 			env.warn("lines that came too fast are not shown")

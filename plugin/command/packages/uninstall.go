@@ -94,12 +94,12 @@ func (o *uninstallOptions) run(ctx context.Context, env *Env) error {
 func (o *uninstallOptions) mayGo(env *Env, left install.Remaining) error {
 	if o.crds == crdsKeep {
 		if n := len(left.Applications); n > 0 {
-			env.note("%d Application(s) stay, and what they installed runs on: %s. Nobody looks after it, and one that is deleted waits for a controller.", n, some(left.Applications))
+			env.note("%d Application(s) stay, and what they installed runs on: %s. No controller manages it, and one that is deleted waits for a controller.", n, some(left.Applications))
 		}
 		return nil
 	}
 	if n := len(left.Applications); n > 0 {
-		return env.Exit(Refused, fmt.Errorf("there are %d Application(s): %s. Without the controller nobody removes what they installed, and with the definitions they would go themselves. "+
+		return env.Exit(Refused, fmt.Errorf("there are %d Application(s): %s. Without the controller nothing removes what they installed, and with the definitions they would go themselves. "+
 			"Delete them first (kubectl delete applications.deckhouse.io NAME -n NAMESPACE), or keep definitions and Applications with --crds=keep. Nothing was deleted", n, some(left.Applications)))
 	}
 	var gone []string
@@ -165,7 +165,7 @@ func (o *uninstallOptions) cleanUp(ctx context.Context, client *cluster.Client, 
 		return err
 	}
 	if n := len(left.Applications); n > 0 {
-		return fmt.Errorf("the controller is gone, but %d Application(s) came meanwhile: %s. The definitions stay; install it again to have them removed", n, some(left.Applications))
+		return fmt.Errorf("the controller is removed, but %d Application(s) came meanwhile: %s. The definitions stay; install it again to have them removed", n, some(left.Applications))
 	}
 	if err := install.ForgetReleases(ctx, client, namespace); err != nil {
 		return fmt.Errorf("remove the key of the release records: %w", err)

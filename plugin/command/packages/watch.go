@@ -58,7 +58,7 @@ func (w *watchOptions) run(ctx context.Context, env *Env, format string, ask fun
 		case !w.on || !seen:
 			return err
 		case isGone(err):
-			env.note("The application is gone.")
+			env.note("The application is deleted.")
 			return nil
 		case err.Error() != trouble:
 			trouble = err.Error()

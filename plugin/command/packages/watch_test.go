@@ -64,7 +64,7 @@ func TestWatchEnds(t *testing.T) {
 		out, errOut, err := watched(t, true, "text", "a", gone, "never asked")
 		require.NoError(t, err)
 		assert.Equal(t, "a\n", out)
-		assert.Contains(t, errOut, "The application is gone.")
+		assert.Contains(t, errOut, "The application is deleted.")
 		_, _, err = watched(t, true, "text", gone)
 		require.ErrorIs(t, err, gone, "the application never existed")
 	}

@@ -184,7 +184,7 @@ func (f *finder) regular(file, full string, info fs.FileInfo) error {
 	if info.Mode().Perm()&0o111 == 0 {
 		f.skip(file, "not executable")
 		if err == nil && (script || isProgram(start)) {
-			f.odd = append(f.odd, file+": looks like a hook and is not executable, so it is none (chmod +x makes it one)")
+			f.odd = append(f.odd, file+": looks like a hook and is not executable, so it is ignored (use chmod +x)")
 		}
 		return nil
 	}

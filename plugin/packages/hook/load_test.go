@@ -67,7 +67,7 @@ func TestLoadFindsAllAndNamesTheRest(t *testing.T) {
 		{"hooks/venv", "directory of what hooks use, not of hooks"},
 	}, set.Skipped)
 	assert.Equal(t, []string{
-		"hooks/forgotten.sh: looks like a hook and is not executable, so it is none (chmod +x makes it one)",
+		"hooks/forgotten.sh: looks like a hook and is not executable, so it is ignored (use chmod +x)",
 		"hooks/linked-dir: a link to a directory is not followed; hooks in it are not found",
 	}, set.Warnings)
 	assert.Equal(t, Shell, set.Hooks[0].Kind)

@@ -48,7 +48,7 @@ func Objects(o Options) ([]Object, error) {
 	if o.Webhook {
 		out = append(out, Object{
 			Body: admission.Unregistered(),
-			Why:  "The controller fills in how it is asked, with the authority of its certificate. Until\nthen nobody is asked.",
+			Why:  "The controller fills in how it is asked, with the authority of its certificate. Until\nthen no webhook is called.",
 		})
 	}
 	out = append(out, service(o), deployment(o))
@@ -68,7 +68,7 @@ func protectReason(body map[string]any) string {
 	if body["kind"] != "ValidatingAdmissionPolicy" {
 		return ""
 	}
-	return "Nobody but the controller and the parts of Kubernetes changes objects of applications,\nunless they are in maintenance."
+	return "Only the controller and Kubernetes itself change objects of applications,\nunless they are in maintenance."
 }
 
 func metadata(namespace, name string) map[string]any {

@@ -82,7 +82,7 @@ func clusterRules(o Options, definitions []string) []rule {
 			"", "namespaces", "get", "kube-system", o.Namespace),
 	}
 	if o.Webhook {
-		rules = append(rules, right("The webhook's certificate is made anew with each start, and its authority written where the API server finds it. Only of this configuration, and not to make others.",
+		rules = append(rules, right("The webhook's certificate is recreated with each start, and its authority written where the API server finds it. Only of this configuration, and not to make others.",
 			"admissionregistration.k8s.io", "validatingwebhookconfigurations", "get,patch", admission.WebhookName))
 	}
 	return rules
@@ -95,13 +95,13 @@ func ownRules() []rule {
 			"coordination.k8s.io", "leases", "get,update,patch", controller.LeaseName),
 		right("A Lease that isn't there is made; that can't be limited to a name.",
 			"coordination.k8s.io", "leases", "create"),
-		right("Records of releases are signed with a key that nobody in the namespaces of applications can read. This Secret has it, and says which releases are signed.",
+		right("Records of releases are signed with a key that no user in the namespaces of applications can read. This Secret has it, and says which releases are signed.",
 			"", "secrets", "get,patch", release.BookName),
 		right("That Secret is made if it isn't there; that can't be limited to a name.",
 			"", "secrets", "create"),
 		right("The Pod that leads is labelled, so that the Service leads to it.",
 			"", "pods", "get,patch"),
-		right("Who leads is told as an Event.",
+		right("An Event names the leader.",
 			",events.k8s.io", "events", "create,patch"),
 		right("What templates see of the platform.",
 			"", "configmaps", reads, controller.PlatformConfigMap),

@@ -76,7 +76,7 @@ func (s store) load(ctx context.Context, known seal, r *Revision) error {
 }
 
 // errTaken means that a revision with this number already exists.
-var errTaken = errors.New("somebody else works on the release")
+var errTaken = errors.New("another process works on the release")
 
 // create writes a new revision.
 func (s store) create(ctx context.Context, known seal, r *Revision) error {

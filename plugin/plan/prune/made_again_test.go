@@ -20,7 +20,7 @@ func TestMadeAgain(t *testing.T) {
 		assert.Equal(t, c.kept, got != nil, name)
 		if got != nil {
 			assert.True(t, got.Forget, "it is not ours")
-			assert.Contains(t, got.Reason, "made again by somebody else")
+			assert.Contains(t, got.Reason, "recreated by another user")
 		}
 	}
 }

@@ -166,7 +166,7 @@ func TestInspectHookWithoutMode(t *testing.T) {
 	require.NoError(t, os.Chmod(filepath.Join(dir, "hooks", "a.sh"), 0o644))
 	found, err := inspect(t.Context(), t, dir)
 	require.NoError(t, err)
-	assert.Equal(t, []string{"hooks/a.sh: warning: looks like a hook and is not executable, so it is none (chmod +x makes it one) (hooks)"}, found)
+	assert.Equal(t, []string{"hooks/a.sh: warning: looks like a hook and is not executable, so it is ignored (use chmod +x) (hooks)"}, found)
 }
 
 func TestInspectEnds(t *testing.T) {

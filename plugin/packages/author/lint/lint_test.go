@@ -144,7 +144,7 @@ metadata:
 		"keep-data": {
 			yaml: "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: d8a-test-a, annotations: {helm.sh/resource-policy: keep}}}\n---\n" +
 				"{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: d8a-test-b}}",
-			want: []string{at + "warning: PersistentVolumeClaim d8a-test-b: its data are gone when the application is suspended; the annotation helm.sh/resource-policy: keep keeps them (keep-data)"},
+			want: []string{at + "warning: PersistentVolumeClaim d8a-test-b: its data are deleted when the application is suspended; the annotation helm.sh/resource-policy: keep keeps them (keep-data)"},
 		},
 		"endpoint": {
 			yaml: `
@@ -187,7 +187,7 @@ spec:
 `)
 	p.Images = map[string]string{"server": digest, "unused": strings.Replace(digest, "3f", "4f", 1)}
 	assert.Equal(t, []string{
-		"templates/x.yaml: warning: CronJob d8a-test-a: a container runs an image that is none of images_digests.json: it isn't copied with the package (images)",
+		"templates/x.yaml: warning: CronJob d8a-test-a: a container runs an image that is not in images_digests.json: it isn't copied with the package (images)",
 		"templates/x.yaml: error: CronJob d8a-test-a: a container has no image: is its name in images_digests.json? (images)",
 		"images_digests.json: warning: unused: no container runs this image (images)",
 	}, lines(p))

@@ -71,7 +71,7 @@ func images(p *Package, found func(report.Severity, string, string)) {
 			case image == "":
 				found(report.Error, templateOf(o), called(o)+": a container has no image: is its name in images_digests.json?")
 			case name == "":
-				found(report.Warning, templateOf(o), called(o)+": a container runs an image that is none of images_digests.json: it isn't copied with the package")
+				found(report.Warning, templateOf(o), called(o)+": a container runs an image that is not in images_digests.json: it isn't copied with the package")
 			}
 		}
 	}

@@ -145,7 +145,7 @@ func (r *Runtime) forget(a *app) {
 	r.recorded.Forget(a.name)
 	a.operations.End(lifecycle.Done)
 	r.queues.Remove(a.name, &lifecycle.CanceledError{Cause: lifecycle.Done})
-	r.Log.Info("the application is gone", "application", a.name)
+	r.Log.Info("the application is deleted", "application", a.name)
 	if r.Changed != nil {
 		r.Changed(a.name)
 	}

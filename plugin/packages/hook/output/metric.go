@@ -168,7 +168,7 @@ func (f *faults) checkBuckets(m Metric, at string) {
 	case m.Action != MetricObserve:
 	case m.Group != "":
 		f.Found(document.Join(strings.TrimSuffix(at, ".buckets"), "group"),
-			"a histogram can't be of a group: its counts would begin anew with each run")
+			"a histogram can't be of a group: its counts would restart with each run")
 	case len(m.Buckets) == 0:
 		f.Found(at, "is missing: observe needs it")
 	}

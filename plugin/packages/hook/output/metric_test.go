@@ -58,7 +58,7 @@ func TestParseMetricsRefuses(t *testing.T) {
 		`{"name":"a","set":1,"labels":[]}`:                          "metric 1.labels: wanted a mapping, found a list",
 		`{"name":"a","action":"observe","value":1}`:                 "metric 1.buckets: is missing: observe needs it",
 		`{"name":"a","action":"observe","value":1,"buckets":[2,2]}`: "metric 1.buckets[1]: has to be above the one before",
-		`{"name":"a","action":"observe","value":1,"buckets":[2],"group":"g"}`: "metric 1.group: a histogram can't be of a group: its counts would begin anew with each run",
+		`{"name":"a","action":"observe","value":1,"buckets":[2],"group":"g"}`: "metric 1.group: a histogram can't be of a group: its counts would restart with each run",
 		`{"name":"a","set":1,"buckets":[1]}`:                                  "metric 1.buckets: belongs to observe",
 		`{"action":"expire"}`:                                                 "metric 1.group: is missing: expire ends a group",
 		`{"name":"a","add":1}{"name":"b","set":1}{"name":"a","set":1}`:        `metric 3: "a" is used with set here and with add in metric 1`,

@@ -80,14 +80,14 @@ func (f Finder) leader(ctx context.Context) (debug.Transport, error) {
 		c := containerOf(pod, "")
 		return Controller{Runner: f.Runner, Container: c, Socket: socketOf(pod, c.Name)}, nil
 	}
-	return nil, absent(Exec, nil, fmt.Sprintf("%s leads by the Lease %s/%s and is no Pod of that namespace: it runs outside of the cluster, or is gone (last heard of %s)",
+	return nil, absent(Exec, nil, fmt.Sprintf("%s leads by the Lease %s/%s and is no Pod of that namespace: it runs outside of the cluster, or has ended (last renewal %s)",
 		leads.Holder, leads.Namespace, controller.LeaseName, leads.Renewed.UTC().Format(time.RFC3339)))
 }
 
 // nobody returns the error if no controller leads. If the user named no namespace, it suggests
 // the flag for that.
 func (f Finder) nobody(namespace string) error {
-	err := &AbsentError{Way: Exec, Why: fmt.Sprintf("nobody leads by a Lease %s/%s", namespace, controller.LeaseName)}
+	err := &AbsentError{Way: Exec, Why: fmt.Sprintf("no controller holds the Lease %s/%s", namespace, controller.LeaseName)}
 	if f.SystemNamespace == "" {
 		err.Advice = "If the controller was installed in another namespace, use --system-namespace"
 	}

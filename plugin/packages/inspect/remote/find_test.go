@@ -83,7 +83,7 @@ func TestFind(t *testing.T) {
 		},
 		"a missing Pod": {
 			answers: map[string]string{leasePath: lease}, way: Exec,
-			err: "host_x leads by the Lease tazuna-system/packages-controller and is no Pod of that namespace: it runs outside of the cluster, or is gone (last heard of 2026-03-02T12:00:00Z)",
+			err: "host_x leads by the Lease tazuna-system/packages-controller and is no Pod of that namespace: it runs outside of the cluster, or has ended (last renewal 2026-03-02T12:00:00Z)",
 		},
 		"a Pod without read permission": {
 			answers: map[string]string{leasePath: lease, podPath + "c-1": "403"}, way: Exec,
@@ -101,7 +101,7 @@ func TestFind(t *testing.T) {
 		},
 		"nobody": {
 			answers: map[string]string{d8Path: noItems},
-			err:     "exec: nobody leads by a Lease tazuna-system/packages-controller; deckhouse: there are no Pods of it in the namespace d8-system",
+			err:     "exec: no controller holds the Lease tazuna-system/packages-controller; deckhouse: there are no Pods of it in the namespace d8-system",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -126,7 +126,7 @@ func TestOnlyTheSystemNamespaceIsAsked(t *testing.T) {
 	})
 	const advice = "\nIf the controller was installed in another namespace, use --system-namespace"
 	_, err := f.Find(t.Context(), Exec)
-	require.EqualError(t, err, "nobody leads by a Lease tazuna-system/packages-controller"+advice)
+	require.EqualError(t, err, "no controller holds the Lease tazuna-system/packages-controller"+advice)
 	_, err = f.Find(t.Context(), "")
 	require.ErrorContains(t, err, `start one with "packages controller"`+advice)
 
@@ -136,7 +136,7 @@ func TestOnlyTheSystemNamespaceIsAsked(t *testing.T) {
 	assert.Equal(t, Controller{Container: Container{Namespace: "other", Pod: "c-1", Name: "c"}, Socket: "/run/s"}, found)
 	f.SystemNamespace = "third"
 	_, err = f.Find(t.Context(), Exec)
-	require.EqualError(t, err, "nobody leads by a Lease third/packages-controller")
+	require.EqualError(t, err, "no controller holds the Lease third/packages-controller")
 }
 
 func TestPodsOf(t *testing.T) {

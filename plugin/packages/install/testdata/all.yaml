@@ -36,7 +36,7 @@ subjects:
   name: tazuna-packages
   namespace: elsewhere
 ---
-# Nobody but the controller and the parts of Kubernetes changes objects of applications,
+# Only the controller and Kubernetes itself change objects of applications,
 # unless they are in maintenance.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -114,7 +114,7 @@ spec:
   validationActions:
   - Deny
 ---
-# Nobody but the controller and the parts of Kubernetes changes objects of applications,
+# Only the controller and Kubernetes itself change objects of applications,
 # unless they are in maintenance.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -198,7 +198,7 @@ spec:
   validationActions:
   - Deny
 ---
-# Nobody but the controller and the parts of Kubernetes changes objects of applications,
+# Only the controller and Kubernetes itself change objects of applications,
 # unless they are in maintenance.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -254,7 +254,7 @@ spec:
   - Deny
 ---
 # The controller fills in how it is asked, with the authority of its certificate. Until
-# then nobody is asked.
+# then no webhook is called.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
 metadata:

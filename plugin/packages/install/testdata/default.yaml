@@ -118,7 +118,7 @@ rules:
   - namespaces
   verbs:
   - get
-# The webhook's certificate is made anew with each start, and its authority written where the API server finds it. Only of this configuration, and not to make others.
+# The webhook's certificate is recreated with each start, and its authority written where the API server finds it. Only of this configuration, and not to make others.
 - apiGroups:
   - admissionregistration.k8s.io
   resourceNames:
@@ -175,7 +175,7 @@ rules:
   - leases
   verbs:
   - create
-# Records of releases are signed with a key that nobody in the namespaces of applications can read. This Secret has it, and says which releases are signed.
+# Records of releases are signed with a key that no user in the namespaces of applications can read. This Secret has it, and says which releases are signed.
 - apiGroups:
   - ""
   resourceNames:
@@ -200,7 +200,7 @@ rules:
   verbs:
   - get
   - patch
-# Who leads is told as an Event.
+# An Event names the leader.
 - apiGroups:
   - ""
   - events.k8s.io
@@ -532,7 +532,7 @@ subjects:
   name: tazuna-packages
   namespace: tazuna-system
 ---
-# Nobody but the controller and the parts of Kubernetes changes objects of applications,
+# Only the controller and Kubernetes itself change objects of applications,
 # unless they are in maintenance.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -610,7 +610,7 @@ spec:
   validationActions:
   - Deny
 ---
-# Nobody but the controller and the parts of Kubernetes changes objects of applications,
+# Only the controller and Kubernetes itself change objects of applications,
 # unless they are in maintenance.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -694,7 +694,7 @@ spec:
   validationActions:
   - Deny
 ---
-# Nobody but the controller and the parts of Kubernetes changes objects of applications,
+# Only the controller and Kubernetes itself change objects of applications,
 # unless they are in maintenance.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -750,7 +750,7 @@ spec:
   - Deny
 ---
 # The controller fills in how it is asked, with the authority of its certificate. Until
-# then nobody is asked.
+# then no webhook is called.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
 metadata:

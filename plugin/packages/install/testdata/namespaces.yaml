@@ -155,7 +155,7 @@ rules:
   - leases
   verbs:
   - create
-# Records of releases are signed with a key that nobody in the namespaces of applications can read. This Secret has it, and says which releases are signed.
+# Records of releases are signed with a key that no user in the namespaces of applications can read. This Secret has it, and says which releases are signed.
 - apiGroups:
   - ""
   resourceNames:
@@ -180,7 +180,7 @@ rules:
   verbs:
   - get
   - patch
-# Who leads is told as an Event.
+# An Event names the leader.
 - apiGroups:
   - ""
   - events.k8s.io

@@ -141,7 +141,7 @@ func (r Rules) Protected() string {
 	case r.Ownership == Anyone:
 		return "its annotation " + OwnershipAnnotation + " is " + string(Anyone)
 	case r.Has(Keep), r.Has(SkipDelete):
-		return "its resource policy says so"
+		return "its resource policy keeps it"
 	default:
 		return ""
 	}
