@@ -38,8 +38,14 @@ const (
 	readyLimit = 15 * time.Minute
 )
 
-// benchPackage is a small package without hooks. By default its Deployment has no Pods.
+// benchPackage is a small package. By default its Deployment has no Pods. Its hook fills the
+// journal and the recorded runs, and writes 100 MB for one application.
 var benchPackage = map[string]string{
+	"hooks/talk.sh": `#!/bin/sh
+[ "$1" != --config ] || exec echo '{"configVersion": "v1", "beforeHelm": 1}'
+[ "$APPLICATION_NAME" != a-00050 ] || bytes=100000000
+yes 'a line of output that has eighty characters, as many lines of real hooks have it' | head -c "${bytes:-16000}"
+`,
 	"package.yaml": "apiVersion: v1\ntype: Application\nname: small\nversion: v1.0.0\ndescriptions: {en: Small}\n",
 	"openapi/settings.yaml": "type: object\nproperties:\n  text: {type: string, default: something}\n" +
 		"  replicas: {type: integer, default: 0}\n",
@@ -98,7 +104,7 @@ func (w *world) repository() error {
 		if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 			return err
 		}
-		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		if err := os.WriteFile(path, []byte(text), 0o700); err != nil {
 			return err
 		}
 	}
