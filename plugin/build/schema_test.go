@@ -28,7 +28,11 @@ spec:
   rules: []
   tests:
   - {type: ExistNonExist, existNonExist: {resource: {apiVersion: v1, kind: Pod}, namespace: a, name: b, shouldExist: true}}
+  tfstates:
+  - {name: a, backend: {type: local, local: {path: a}}}
+  - {name: b, backend: {type: s3, s3: {bucket: b, key: k, region: r, profile: p, workspace: w, workspaceKeyPrefix: x, endpoint: e, usePathStyle: false}}}
   providers:
+  - {name: tf, type: tfstate, tfstate: {source: a}}
   - {name: op, type: onepassword, onepassword: {}}
   - {name: env, type: envfile, envfile: {path: .env}}
   manifests:
@@ -49,6 +53,7 @@ spec:
   - {name: kustomized, type: kustomize, path: a, kustomize: {defaultNamespace: a}}
   - name: charted
     type: helm
+    kustomize: {patches: [], images: [], replicas: [], labels: [], commonAnnotations: {}}
     helm:
       chart: c
       repository: https://r
@@ -77,7 +82,10 @@ spec:
       wait: true
       timeoutSeconds: 5
       kubeVersion: v1.30.0
+      allowProgram: true
+      templates: all
       vars:
+        f: {from: tfstate, tfstate: {source: a, address: output.f}}
         a: {from: env, env: A}
         b: {from: static, static: b}
         c: {from: static, staticSlice: [c]}
@@ -144,7 +152,7 @@ func eachMapping(t *testing.T, document any, at string, root any, visit func(at 
 }
 
 // free lists the mappings that allow any key.
-var free = []string{".helm.values", ".environments", ".vars", ".staticMap", ".metadata", ".static", ".labels", ".annotations", ".items"}
+var free = []string{".helm.values", ".environments", ".vars", ".staticMap", ".metadata", ".static", ".labels", ".annotations", ".commonAnnotations", ".items"}
 
 func isFree(at string) bool {
 	for _, end := range free {

@@ -117,7 +117,7 @@ func TestParseRefuses(t *testing.T) {
 	}{
 		"nothing":           {text: "# empty\n", want: []string{"tazuna.yaml: the file is empty: wanted a Tazuna document with a spec"}},
 		"no YAML":           {text: "spec:\n  a: [\n", want: []string{"tazuna.yaml:2: not YAML: did not find expected node content"}},
-		"tab":               {text: "spec:\n\ta: 1\n", want: []string{"tazuna.yaml:2: not YAML: found character that cannot start any token"}},
+		"tab":               {text: "spec:\n\ta: 1\n", want: []string{"tazuna.yaml:2: a tab where indentation is wanted; YAML indents with spaces only"}},
 		"text":              {text: "hello\n", want: []string{"tazuna.yaml:1: wanted a mapping, found text"}},
 		"two documents":     {text: "spec: {}\n---\nspec: {}\n", want: []string{"tazuna.yaml:3: a second document: a tazuna file has exactly one"}},
 		"no spec":           {text: "kind: Tazuna\n", want: []string{"tazuna.yaml:1: spec: missing"}},

@@ -34,6 +34,7 @@ func (c *Chart) prepare(r Request) (*prepared, error) {
 	if err := fit(loaded, capabilities); err != nil {
 		return nil, err
 	}
+	dropEmptySections(loaded)
 	given := copyMap(r.Values)
 	if findings := misplaced(loaded, given, ""); len(findings) > 0 {
 		return nil, &ValuesError{Findings: findings}

@@ -48,6 +48,19 @@ func misplaced(c *helm.Chart, given map[string]any, prefix string) []object.Find
 	return findings
 }
 
+// dropEmptySections removes a null that a chart has for the values of a sub-chart. It is what
+// remains when all lines below the key are commented out.
+func dropEmptySections(c *helm.Chart) {
+	for _, name := range subNames(c) {
+		if c.Values[name] == nil {
+			delete(c.Values, name)
+		}
+	}
+	for _, child := range c.Dependencies() {
+		dropEmptySections(child)
+	}
+}
+
 // subNames returns the keys under which sub-charts read their values.
 func subNames(c *helm.Chart) []string {
 	names := map[string]bool{}

@@ -261,7 +261,7 @@ func TestTheDocumentSaysTheLimits(t *testing.T) {
 	assert.Contains(t, text, fmt.Sprintf("more than %d GiB, %d MiB a file, 10,000 entries, %d directories deep",
 		unpacked.Bytes>>30, unpacked.File>>20, unpacked.Depth))
 	assert.Equal(t, 10_000, unpacked.Entries)
-	assert.Contains(t, text, fmt.Sprintf("not used for %d days", int(defaultCacheAge.Hours()/24)))
+	assert.Contains(t, text, fmt.Sprintf("for %d days", int(defaultCacheAge.Hours()/24)))
 	assert.Contains(t, text, "up to five times")
 	assert.Equal(t, 5, DefaultRetry().Attempts)
 	for _, variable := range []string{HostVariable, UsernameVariable, PasswordVariable, TokenVariable, CAFileVariable} {

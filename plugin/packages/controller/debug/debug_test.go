@@ -326,7 +326,7 @@ func TestSocketsOfOthers(t *testing.T) {
 	require.NoError(t, os.Remove(path))
 	require.NoError(t, os.Chmod(dir, 0o777))
 	_, err = listen(t.Context(), path)
-	require.ErrorContains(t, err, "nobody else can write to")
+	require.ErrorContains(t, err, "no other user can write to")
 }
 
 func TestPermissionRefused(t *testing.T) {
