@@ -163,10 +163,20 @@ func (b book) strike(ctx context.Context, release string, s seal) error {
 	return nil
 }
 
+// bookTurn lets this process send one patch at a time. The API server starts a patch over
+// whenever another one lands first, so hundreds at once all time out.
+var bookTurn = make(chan struct{}, 1)
+
 func (b book) patch(ctx context.Context, release string, entry any) (*unstructured.Unstructured, error) {
 	patch, err := json.Marshal(map[string]any{"data": map[string]any{release: entry}})
 	if err != nil {
 		return nil, err
+	}
+	select {
+	case bookTurn <- struct{}{}:
+		defer func() { <-bookTurn }()
+	case <-ctx.Done():
+		return nil, ctx.Err()
 	}
 	return b.cluster.Patch(ctx, secrets(), b.namespace, BookName, types.MergePatchType, patch, cluster.WriteOptions{})
 }

@@ -147,6 +147,7 @@ func (j *Journal) Scrub(name string, since time.Time, scrub func(string) string)
 			fields[n].Value = scrub(fields[n].Value)
 		}
 		p.lines[i].Fields = fields
-		p.bytes += p.lines[i].size() - l.size()
+		grown := p.lines[i].size() - l.size()
+		p.bytes, j.bytes = p.bytes+grown, j.bytes+grown
 	}
 }

@@ -3,6 +3,7 @@ package journal
 import (
 	"context"
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
 )
@@ -15,8 +16,10 @@ type Limits struct {
 	Applications int
 }
 
-// DefaultLimits are for a controller with a thousand applications. They need some megabytes
-// if most applications log little.
+// totalBytes limits the lines of all applications together.
+const totalBytes = 12 << 20
+
+// DefaultLimits are for a controller with a thousand applications.
 func DefaultLimits() Limits { return Limits{Lines: 400, Bytes: 48 << 10, Applications: 2000} }
 
 // Line is one log line.
@@ -47,6 +50,7 @@ type Journal struct {
 
 	mu      sync.Mutex
 	number  uint64
+	bytes   int
 	all     map[string]*pages
 	changed chan struct{} // closed when a line is added
 }
@@ -80,14 +84,36 @@ func (j *Journal) add(name string, l Line) {
 		j.all[name] = p
 	}
 	p.lines, p.bytes = append(p.lines, l), p.bytes+l.size()
-	for len(p.lines) > 1 && (len(p.lines) > j.limits.Lines || p.bytes > j.limits.Bytes) {
+	j.bytes += l.size()
+	j.trim(p, j.limits.Bytes)
+	if j.bytes > totalBytes {
+		j.halveLargest()
+	}
+	close(j.changed)
+	j.changed = make(chan struct{})
+}
+
+// trim drops the oldest lines beyond the limits. The last line always stays.
+func (j *Journal) trim(p *pages, bytes int) {
+	for len(p.lines) > 1 && (len(p.lines) > j.limits.Lines || p.bytes > bytes) {
+		j.bytes -= p.lines[0].size()
 		p.bytes -= p.lines[0].size()
 		p.lost = p.lines[0].Number
 		p.lines[0] = Line{} // releases the memory of its texts
 		p.lines = p.lines[1:]
 	}
-	close(j.changed)
-	j.changed = make(chan struct{})
+}
+
+// halveLargest frees memory where the most is used, so that quiet applications keep their lines.
+func (j *Journal) halveLargest() {
+	largest := &pages{}
+	for _, p := range j.all {
+		if p.bytes > largest.bytes && len(p.lines) > 1 {
+			largest = p
+		}
+	}
+	j.trim(largest, largest.bytes/2)
+	largest.lines = slices.Clone(largest.lines)
 }
 
 // makeRoom drops the application whose last line is the oldest.
@@ -99,6 +125,7 @@ func (j *Journal) makeRoom() {
 				oldest, last = name, n
 			}
 		}
+		j.bytes -= j.all[oldest].bytes
 		delete(j.all, oldest)
 	}
 }

@@ -127,3 +127,22 @@ func TestManyAtOnce(t *testing.T) {
 	all.Wait()
 	assert.Equal(t, uint64(800), j.Read("a.0", Query{}).Next)
 }
+
+func TestNoisyApplicationsShareOneLimit(t *testing.T) {
+	j := New(Limits{})
+	j.Note("quiet", time.Time{}, "first")
+	j.Note("quiet", time.Time{}, "second")
+	text := strings.Repeat("x", 1000)
+	for n := range 40 * 1000 {
+		j.Note(fmt.Sprint("noisy-", n/40), time.Time{}, text)
+	}
+	kept := 0
+	for n := range 1000 {
+		lines := j.Read(fmt.Sprint("noisy-", n), Query{}).Lines
+		require.NotEmpty(t, lines)
+		kept += len(lines) * lines[0].size()
+	}
+	assert.LessOrEqual(t, kept, totalBytes)
+	assert.Greater(t, kept, totalBytes/2)
+	assert.Len(t, j.Read("quiet", Query{}).Lines, 2)
+}
