@@ -45,9 +45,6 @@ shown '- name: orders'
 
 say "Three versions of it: the second needs a module, the third has a template that fails"
 tazuna 0 packages build web -t oci:store:v1.0.0
-cat >>web/package.yaml <<'YAML'
-  downgrade: {from: ">= 1.0"}
-YAML
 sed 's/^requirements:$/requirements:\n  modules: {mandatory: [{name: gateway, constraint: ">= 1.2"}]}/' web/package.yaml >package.yaml
 mv package.yaml web/package.yaml
 tazuna 0 packages build web -t oci:store:v1.1.0
