@@ -34,7 +34,7 @@ func Text(data []byte) []byte {
 var structuralSpace = regexp.MustCompile(`^[ -]*(\x{a0}|"?[\w./-]+"?(\x{a0}+:|:\x{a0})|(kind|apiVersion): +[\w./]*\x{a0})`)
 
 // Mistyped finds a mistake that the YAML parser accepts or describes badly, as in text that was
-// copied from a web page. line is 0 if there is none.
+// copied from a web page. line is 0 if it finds nothing.
 func Mistyped(text []byte) (line int, problem string) {
 	if !slices.ContainsFunc([]string{"\u00a0", "```", "\n\t", "// "}, func(s string) bool { return bytes.Contains(text, []byte(s)) }) {
 		return 0, ""
