@@ -1,13 +1,15 @@
 # What a contributor runs; `make help` lists it. A target needs Go, git and a
 # POSIX shell: neither root nor a package manager nor a container runtime.
 
-# The same flags everywhere, so that every package is compiled once.
+# The same flags everywhere, so that every package is compiled once. The flags turn off debug
+# information, which the linker drops anyway. They also turn off inlining in the generated code of
+# Kubernetes, which makes the build faster and the program smaller.
 export CGO_ENABLED := 0
-export GOFLAGS := -trimpath -buildvcs=false
+export GOFLAGS := $(shell cat test/tools/goflags)
 export GOWORK := off
 
 VERSION ?= $(shell git describe --tags --match 'v*' --dirty 2>/dev/null || echo dev$$(git describe --always --dirty --exclude '*' 2>/dev/null | sed 's/^/-/'))
-LDFLAGS := -s -w -X main.version=$(VERSION)
+LDFLAGS := -s -w -funcalign=16 -X main.version=$(VERSION)
 
 GOLANGCI_LINT := github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
 # The newest that Go 1.26 builds and of whose dependencies all are to be had.
@@ -63,8 +65,9 @@ cluster-stop: ## Stop it and remove its data
 	@[ ! -d $(CLUSTER) ] || { bin/controlplane stop --dir $(CLUSTER) && rm -rf $(CLUSTER); }
 
 .PHONY: demo
-demo: build build-controlplane ## Show the main job on a real control plane, from first apply to drift
-	@sh demo/demo.sh
+demo: ## Show the main job on a real control plane, from first apply to drift
+	@LDFLAGS='$(LDFLAGS)' sh demo/build.sh bin/demo
+	@sh demo/demo.sh bin/demo
 
 .PHONY: test
 test: build build-controlplane build-helm ## Run all tests: unit, integration and e2e on one control plane

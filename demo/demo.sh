@@ -1,11 +1,15 @@
 #!/bin/sh
-# The main job on a real control plane, step by step: every command is printed
-# with its output. Exit codes and outputs are checked, so that this fails where
-# something is wrong. `make demo` builds what it needs.
+# Shows the main job on a real control plane, step by step:
+#
+#	sh demo/demo.sh BIN
+#
+# BIN has the programs of build.sh. The script prints every command with its output, and fails if
+# an exit code or an output is wrong.
 set -eu
 
+[ $# -eq 1 ] || { echo "usage: demo.sh BIN" >&2; exit 2; }
 here=$(cd "$(dirname "$0")" && pwd)
-bin=$(cd "$here/.." && pwd)/bin
+bin=$(cd "$1" && pwd)
 dir=$(mktemp -d "${TMPDIR:-/tmp}/tazuna-demo.XXXXXX")
 
 finish() {

@@ -43,11 +43,11 @@ flags="$flags -X k8s.io/component-base/version.gitMinor=${minor%%.*}"
 # What clients call themselves.
 flags="$flags -X k8s.io/client-go/pkg/version.gitVersion=$version"
 
-# Flags are the same everywhere, since the compiler's cache depends on them. It
-# becomes the compiler, so that the process in the background can be ended.
+# Flags are the same everywhere, since the compiler's cache depends on them. GOGC trades memory for
+# compile time. exec lets the caller end the compiler by the id of the background process.
 compile() {
 	cd "$module"
-	exec env GOWORK=off CGO_ENABLED=0 go build -v -trimpath -buildvcs=false -mod=readonly \
+	exec env GOGC=400 GOWORK=off CGO_ENABLED=0 GOFLAGS="$(cat ../tools/goflags)" go build -v -mod=readonly \
 		-ldflags "$flags" -o "$1" "$2"
 }
 

@@ -26,7 +26,7 @@ if [ ! -x "$built/helm" ]; then
 	# Another build may run: the finished program takes its place in one step.
 	next=$built/helm.$$
 	trap 'rm -f "$next"' EXIT
-	GOWORK=off GOFLAGS='' CGO_ENABLED=0 go build -trimpath -buildvcs=false -mod=readonly \
+	GOGC=400 GOWORK=off GOFLAGS=$(cat ../tools/goflags) CGO_ENABLED=0 go build -mod=readonly \
 		-ldflags '-s -w' -o "$next" helm.sh/helm/v4/cmd/helm
 	mv "$next" "$built/helm"
 fi

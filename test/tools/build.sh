@@ -12,7 +12,8 @@ trap '[ -z "$compiler" ] || kill "$compiler" 2>/dev/null; rm -f "$log"' EXIT
 trap 'exit 1' HUP INT TERM
 
 mkdir -p "$(dirname "$output")"
-go build -v -ldflags "${LDFLAGS:--s -w}" -o "$output" "$package" >"$log" 2>&1 &
+# GOGC trades memory for compile time.
+GOGC=400 go build -v -ldflags "${LDFLAGS:--s -w}" -o "$output" "$package" >"$log" 2>&1 &
 compiler=$!
 seconds=0
 while kill -0 "$compiler" 2>/dev/null; do

@@ -2,16 +2,12 @@
 package main
 
 import (
-	"context"
-	"fmt"
 	"os"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/command"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/linked"
 )
 
 func main() {
-	if err := command.New().ExecuteContext(context.Background()); err != nil {
-		fmt.Fprintln(os.Stderr, "controlplane:", err)
-		os.Exit(1)
-	}
+	os.Exit(command.Main(linked.Servers{}))
 }

@@ -6,9 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"go.etcd.io/etcd/server/v3/embed"
 	"k8s.io/client-go/rest"
-	logsapi "k8s.io/component-base/logs/api/v1"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/control"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/home"
@@ -25,28 +23,27 @@ var ErrMaxAge = errors.New("reached the maximum age")
 
 // plane is a control plane being run.
 type plane struct {
-	opts  Options
-	state home.State
-	store *pki.Store
-	gate  *traffic.Gate
-	phase *control.Phase
-	parts *parts
+	servers Servers
+	opts    Options
+	state   home.State
+	store   *pki.Store
+	gate    *traffic.Gate
+	phase   *control.Phase
+	parts   *parts
 }
 
 // Run runs a control plane until ctx ends, the maximum age is reached or a
 // part fails. It returns nil when ctx ended.
-func Run(ctx context.Context, opts Options) (err error) {
+func Run(ctx context.Context, servers Servers, opts Options) (err error) {
 	lock, err := opts.Home.Lock()
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, lock.Release()) }()
-	// Three components in one process each set up logging.
-	logsapi.ReapplyHandling = logsapi.ReapplyHandlingIgnoreUnchanged
 	// Warnings of the API are meant for people, not for the log of a server.
 	rest.SetDefaultWarningHandler(rest.NoWarnings{})
 
-	p, err := newPlane(opts)
+	p, err := newPlane(servers, opts)
 	if err != nil {
 		return err
 	}
@@ -67,7 +64,7 @@ func limitAge(ctx context.Context, age time.Duration) (context.Context, context.
 	return context.WithTimeoutCause(ctx, age, ErrMaxAge)
 }
 
-func newPlane(opts Options) (*plane, error) {
+func newPlane(servers Servers, opts Options) (*plane, error) {
 	state, err := opts.Home.EnsureState()
 	if err != nil {
 		return nil, err
@@ -80,7 +77,7 @@ func newPlane(opts Options) (*plane, error) {
 		return nil, err
 	}
 	gate := traffic.NewGate(rest.DefaultKubernetesUserAgent())
-	return &plane{opts: opts, state: state, store: store, gate: gate, phase: control.NewPhase(), parts: newParts()}, nil
+	return &plane{servers: servers, opts: opts, state: state, store: store, gate: gate, phase: control.NewPhase(), parts: newParts()}, nil
 }
 
 // writeKubeconfigs gives each component a name of its own, so that the gate can
@@ -102,14 +99,9 @@ func (p *plane) run(ctx context.Context) error {
 	// The parts get a context without the caller's end: they have to end in
 	// order, not all at once.
 	base := context.WithoutCancel(ctx)
-	etcd, err := startEtcd(ctx, p.opts, p.state.Ports)
-	if err != nil {
-		return err
-	}
-	defer etcd.Close()
 	defer p.parts.stop(stopEach)
 
-	if err := p.start(ctx, base, etcd); err != nil {
+	if err := p.start(ctx, base); err != nil {
 		return err
 	}
 	p.phase.Set(control.PhaseUp)
@@ -126,15 +118,20 @@ func (p *plane) run(ctx context.Context) error {
 }
 
 // start brings the parts up. Waiting ends with ctx, the parts end with base.
-func (p *plane) start(ctx, base context.Context, etcd *embed.Etcd) error {
-	p.parts.start(base, "etcd", func(ctx context.Context) error { return watchEtcd(ctx, etcd) })
-
-	p.phase.Set("starting kube-apiserver")
-	server, err := prepareAPIServer(base, p.opts, p.store, p.state.Ports, p.gate)
+func (p *plane) start(ctx, base context.Context) error {
+	setup := Setup{Options: p.opts, Ports: p.state.Ports, Gate: p.gate}
+	etcd, err := p.servers.Etcd(ctx, setup)
 	if err != nil {
 		return err
 	}
-	p.parts.start(base, "kube-apiserver", server.Run)
+	p.parts.start(base, "etcd", etcd)
+
+	p.phase.Set("starting kube-apiserver")
+	server, err := p.servers.APIServer(base, setup, apiServerFlags(p.opts, p.store, p.state.Ports))
+	if err != nil {
+		return err
+	}
+	p.parts.start(base, "kube-apiserver", server)
 	wait, err := newWaiter(p.opts.Home.ComponentKubeconfig(traffic.Supervisor), p.parts.failed)
 	if err != nil {
 		return err
@@ -149,10 +146,8 @@ func (p *plane) start(ctx, base context.Context, etcd *embed.Etcd) error {
 func (p *plane) startAroundAPI(ctx, base context.Context, wait *waiter) error {
 	p.phase.Set("starting controllers and nodes")
 	if !p.opts.WithoutControllers {
-		p.parts.start(base, traffic.ControllerManager, func(ctx context.Context) error {
-			return runControllerManager(ctx, p.opts, p.store)
-		})
-		p.parts.start(base, traffic.Scheduler, func(ctx context.Context) error { return runScheduler(ctx, p.opts) })
+		p.parts.start(base, traffic.ControllerManager, p.servers.ControllerManager(controllerManagerFlags(p.opts, p.store)))
+		p.parts.start(base, traffic.Scheduler, p.servers.Scheduler(schedulerFlags(p.opts)))
 	}
 	if nodes := p.opts.nodes(); nodes > 0 {
 		cert, key := p.store.Kubelet()

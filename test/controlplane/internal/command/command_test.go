@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/home"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/linked"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/traffic"
 )
 
@@ -71,7 +72,7 @@ func TestFaultFlags(t *testing.T) {
 func run(t *testing.T, args ...string) (string, error) {
 	t.Helper()
 	var out bytes.Buffer
-	root := New()
+	root := New(linked.Servers{})
 	root.SetArgs(args)
 	root.SetOut(&out)
 	root.SetErr(&bytes.Buffer{})

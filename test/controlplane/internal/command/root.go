@@ -1,22 +1,34 @@
 package command
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"os"
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/control"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/home"
 )
 
+// Main runs the command line with the given servers and returns the exit code.
+func Main(servers cluster.Servers) int {
+	if err := New(servers).ExecuteContext(context.Background()); err != nil {
+		fmt.Fprintln(os.Stderr, "controlplane:", err)
+		return 1
+	}
+	return 0
+}
+
 // New returns the root command.
-func New() *cobra.Command {
+func New(servers cluster.Servers) *cobra.Command {
 	root := &cobra.Command{
 		Use:           "controlplane",
-		Short:         "Run a real Kubernetes control plane in one process, for tests",
+		Short:         "Run a real Kubernetes control plane",
 		SilenceUsage:  true,
 		SilenceErrors: true,
 	}
@@ -28,10 +40,10 @@ func New() *cobra.Command {
 		}
 		return home.Open(dir)
 	}
-	root.AddCommand(
-		newStart(open), newRun(open), newStop(open), newStatus(open), newUser(open),
-		newRequests(open), newLatency(open), newFault(open),
-	)
+	root.AddCommand(newStart(open), newRun(open, servers), newStop(open), newStatus(open), newUser(open))
+	if servers.UsesGate() {
+		root.AddCommand(newRequests(open), newLatency(open), newFault(open))
+	}
 	return root
 }
 

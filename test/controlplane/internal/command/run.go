@@ -14,7 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/cluster"
 )
 
-func newRun(open opener) *cobra.Command {
+func newRun(open opener, servers cluster.Servers) *cobra.Command {
 	opts := cluster.DefaultOptions()
 	cmd := &cobra.Command{
 		Use:   "run",
@@ -26,9 +26,9 @@ func newRun(open opener) *cobra.Command {
 				return err
 			}
 			opts.Home = h
-			err = runForeground(cmd.Context(), opts)
+			err = runForeground(cmd.Context(), servers, opts)
 			if errors.Is(err, cluster.ErrMaxAge) {
-				// As was asked for: a note for the log, no failure.
+				// --max-age asked for this end, so it isn't a failure.
 				_, err = fmt.Fprintln(cmd.ErrOrStderr(), "controlplane: ended, as it "+err.Error())
 			}
 			return err
@@ -39,11 +39,11 @@ func newRun(open opener) *cobra.Command {
 }
 
 // runForeground runs until a signal; a second signal ends at once.
-func runForeground(ctx context.Context, opts cluster.Options) error {
+func runForeground(ctx context.Context, servers cluster.Servers, opts cluster.Options) error {
 	ctx, stop := signal.NotifyContext(ctx, syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
 	context.AfterFunc(ctx, stop)
-	return cluster.Run(ctx, opts)
+	return cluster.Run(ctx, servers, opts)
 }
 
 func bindOptions(flags *pflag.FlagSet, opts *cluster.Options) {

@@ -18,6 +18,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/cri-streaming/pkg/streaming/remotecommand"
 	utilexec "k8s.io/utils/exec"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/child"
 )
 
 const (
@@ -93,7 +95,7 @@ func (e *executor) runProcess(ctx context.Context, container string, command []s
 	cmd.Args[0] = command[0]
 	cmd.Dir, cmd.Env = dir, env
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = streams.in, streams.out, streams.err
-	cmd.SysProcAttr = ownGroup()
+	cmd.SysProcAttr = child.OwnGroup()
 	cmd.Cancel = func() error { killGroup(cmd); return nil }
 	// Input that nobody closes must not keep a command that has ended.
 	cmd.WaitDelay = 100 * time.Millisecond

@@ -15,6 +15,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/klog/v2"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/child"
 )
 
 // failedStart is the exit code of a program that could not be started, as a
@@ -119,7 +121,7 @@ func newCommand(pod *corev1.Pod, own *process) *exec.Cmd {
 	cmd := exec.Command(words[0], own.around.args(args)...)
 	cmd.Dir, cmd.Env = own.around.dir, own.env
 	cmd.Stdout, cmd.Stderr = own.log, own.log
-	cmd.SysProcAttr = ownGroup()
+	cmd.SysProcAttr = child.OwnGroup()
 	// A grandchild that keeps the output open must not keep Wait forever.
 	cmd.WaitDelay = time.Second
 	return cmd

@@ -1,4 +1,4 @@
-package cluster
+package linked
 
 import (
 	"context"
@@ -8,20 +8,23 @@ import (
 
 	"go.etcd.io/etcd/server/v3/embed"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/home"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/cluster"
 )
 
 const etcdQuota = 2 << 30
 
-// startEtcd starts a single-member etcd and waits until it serves.
-func startEtcd(ctx context.Context, opts Options, ports home.Ports) (*embed.Etcd, error) {
-	server, err := embed.StartEtcd(etcdConfig(opts, ports))
+// Etcd starts a single-member etcd and waits until it serves.
+func (Servers) Etcd(ctx context.Context, setup cluster.Setup) (cluster.Server, error) {
+	server, err := embed.StartEtcd(etcdConfig(setup))
 	if err != nil {
 		return nil, fmt.Errorf("start etcd: %w", err)
 	}
 	select {
 	case <-server.Server.ReadyNotify():
-		return server, nil
+		return func(ctx context.Context) error {
+			defer server.Close()
+			return watchEtcd(ctx, server)
+		}, nil
 	case err := <-server.Err():
 		server.Close()
 		return nil, fmt.Errorf("start etcd: %w", err)
@@ -31,21 +34,21 @@ func startEtcd(ctx context.Context, opts Options, ports home.Ports) (*embed.Etcd
 	}
 }
 
-func etcdConfig(opts Options, ports home.Ports) *embed.Config {
-	client, peer := loopbackURL(ports.EtcdClient), loopbackURL(ports.EtcdPeer)
+func etcdConfig(setup cluster.Setup) *embed.Config {
+	client, peer := loopbackURL(setup.Ports.EtcdClient), loopbackURL(setup.Ports.EtcdPeer)
 	config := embed.NewConfig()
 	config.Name = "controlplane"
-	config.Dir = opts.Home.EtcdData()
+	config.Dir = setup.Home.EtcdData()
 	config.ListenClientUrls, config.AdvertiseClientUrls = []url.URL{client}, []url.URL{client}
 	config.ListenPeerUrls, config.AdvertisePeerUrls = []url.URL{peer}, []url.URL{peer}
 	config.InitialCluster = config.InitialClusterFromName(config.Name)
-	config.UnsafeNoFsync = !opts.Fsync
+	config.UnsafeNoFsync = !setup.Fsync
 	config.QuotaBackendBytes = etcdQuota
 	// A single member votes for itself: waiting as long as a real cluster
 	// would only delay the start.
 	config.TickMs, config.ElectionMs = 10, 100
 	config.LogLevel = "warn"
-	config.LogOutputs = []string{opts.Home.EtcdLog()}
+	config.LogOutputs = []string{setup.Home.EtcdLog()}
 	return config
 }
 

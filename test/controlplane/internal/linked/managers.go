@@ -1,4 +1,4 @@
-package cluster
+package linked
 
 import (
 	"context"
@@ -12,23 +12,27 @@ import (
 	schedapp "k8s.io/kubernetes/cmd/kube-scheduler/app"
 	schedoptions "k8s.io/kubernetes/cmd/kube-scheduler/app/options"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/pki"
-	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/traffic"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/cluster"
 )
 
-// Clients of the managers are not throttled: tests wait for what they do.
-const managerQPS = "--kube-api-qps=2000"
+// ControllerManager implements cluster.Servers.
+func (Servers) ControllerManager(flags []string) cluster.Server {
+	return func(ctx context.Context) error { return runControllerManager(ctx, flags) }
+}
 
-const managerBurst = "--kube-api-burst=4000"
+// Scheduler implements cluster.Servers.
+func (Servers) Scheduler(flags []string) cluster.Server {
+	return func(ctx context.Context) error { return runScheduler(ctx, flags) }
+}
 
-func runControllerManager(ctx context.Context, opts Options, store *pki.Store) error {
+func runControllerManager(ctx context.Context, flags []string) error {
 	manager, err := kcmoptions.NewKubeControllerManagerOptions()
 	if err != nil {
 		return fmt.Errorf("options of kube-controller-manager: %w", err)
 	}
 	known, disabled, aliases := kcmapp.KnownControllers(), kcmapp.ControllersDisabledByDefault(), kcmapp.ControllerAliases()
 	sets := manager.Flags(known, disabled, aliases)
-	if err := parseInto(sets, controllerManagerFlags(opts, store)); err != nil {
+	if err := parseInto(sets, flags); err != nil {
 		return fmt.Errorf("parse flags of kube-controller-manager: %w", err)
 	}
 	if err := manager.ComponentGlobalsRegistry.Set(); err != nil {
@@ -41,32 +45,8 @@ func runControllerManager(ctx context.Context, opts Options, store *pki.Store) e
 	return kcmapp.Run(ctx, config.Complete())
 }
 
-func controllerManagerFlags(opts Options, store *pki.Store) []string {
-	return []string{
-		"--kubeconfig=" + opts.Home.ComponentKubeconfig(traffic.ControllerManager),
-		// No listener: several instances would fight for its port.
-		"--secure-port=0",
-		"--leader-elect=false",
-		// The manager's own certificate may do all, so that it need not wait
-		// for roles and for a service account of each controller.
-		"--use-service-account-credentials=false",
-		"--service-account-private-key-file=" + store.ServiceAccountKey(),
-		"--root-ca-file=" + store.AuthorityCert(),
-		"--cluster-signing-cert-file=" + store.AuthorityCert(),
-		"--cluster-signing-key-file=" + store.AuthorityKey(),
-		"--controllers=*,-node-ipam-controller",
-		managerQPS, managerBurst,
-	}
-}
-
-func runScheduler(ctx context.Context, opts Options) error {
+func runScheduler(ctx context.Context, flags []string) error {
 	scheduler := schedoptions.NewOptions()
-	flags := []string{
-		"--kubeconfig=" + opts.Home.ComponentKubeconfig(traffic.Scheduler),
-		"--secure-port=0",
-		"--leader-elect=false",
-		managerQPS, managerBurst,
-	}
 	if err := parseInto(*scheduler.Flags, flags); err != nil {
 		return fmt.Errorf("parse flags of kube-scheduler: %w", err)
 	}

@@ -1,0 +1,35 @@
+#!/bin/sh
+# Puts the plugin, kubectl and a control plane for the demo into a directory:
+#
+#	LDFLAGS=... sh demo/build.sh DIR
+#
+# With ready-made servers, it only compiles the plugin and a small launcher. Without them, it
+# compiles Kubernetes as `make test` does.
+set -eu
+
+[ $# -eq 1 ] || { echo "usage: build.sh DIR" >&2; exit 2; }
+rm -f "$1/controlplane" # it may be a link into the cache
+mkdir -p "$1"
+out=$(cd "$1" && pwd)
+cd "$(dirname "$0")/.."
+
+code=0
+sh demo/servers.sh "$out" || code=$?
+case $code in
+0) ;;
+3)
+	echo "build.sh: found no ready-made servers, so Kubernetes is compiled. docs/install.md has a faster way"
+	sh test/tools/build.sh "$out/kubectl-tazuna" ./cmd/kubectl-tazuna
+	exec sh test/controlplane/build.sh "$out"
+	;;
+*) exit "$code" ;;
+esac
+
+# After `make build`, the compiler's cache has almost everything. Before it, code without
+# optimisations compiles faster, and is fast enough for the demo.
+if [ ! -e bin/kubectl-tazuna ]; then
+	export GOFLAGS="${GOFLAGS:-} '-gcflags=all=-dwarf=false -l -N'"
+fi
+sh test/tools/build.sh "$out/kubectl-tazuna" ./cmd/kubectl-tazuna
+cd test/controlplane
+sh ../tools/build.sh "$out/controlplane" ./cmd/launcher

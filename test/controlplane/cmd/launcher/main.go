@@ -1,0 +1,14 @@
+// Command launcher runs a control plane from installed programs. It builds much faster than
+// controlplane, but can't count or disturb requests.
+package main
+
+import (
+	"os"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/command"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/external"
+)
+
+func main() {
+	os.Exit(command.Main(external.Servers{}))
+}

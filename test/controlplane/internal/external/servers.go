@@ -1,0 +1,59 @@
+package external
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"syscall"
+	"time"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/child"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/cluster"
+)
+
+// killAfter is the time between SIGTERM and SIGKILL. It is shorter than the time that package
+// cluster waits for a part, so no process is left behind.
+const killAfter = 3 * time.Second
+
+// Servers implements cluster.Servers with installed programs.
+type Servers struct{}
+
+// Etcd implements cluster.Servers. It doesn't wait for etcd, because kube-apiserver does.
+func (Servers) Etcd(_ context.Context, setup cluster.Setup) (cluster.Server, error) {
+	client := fmt.Sprintf("http://127.0.0.1:%d", setup.Ports.EtcdClient)
+	peer := fmt.Sprintf("http://127.0.0.1:%d", setup.Ports.EtcdPeer)
+	return program("etcd", []string{
+		"--name=controlplane", "--data-dir=" + setup.Home.EtcdData(),
+		"--listen-client-urls=" + client, "--advertise-client-urls=" + client,
+		"--listen-peer-urls=" + peer, "--initial-advertise-peer-urls=" + peer, "--initial-cluster=controlplane=" + peer,
+		fmt.Sprintf("--unsafe-no-fsync=%t", !setup.Fsync),
+	}), nil
+}
+
+// APIServer implements cluster.Servers.
+func (Servers) APIServer(_ context.Context, _ cluster.Setup, flags []string) (cluster.Server, error) {
+	return program("kube-apiserver", flags), nil
+}
+
+// ControllerManager implements cluster.Servers.
+func (Servers) ControllerManager(flags []string) cluster.Server {
+	return program("kube-controller-manager", flags)
+}
+
+// Scheduler implements cluster.Servers.
+func (Servers) Scheduler(flags []string) cluster.Server { return program("kube-scheduler", flags) }
+
+// UsesGate implements cluster.Servers.
+func (Servers) UsesGate() bool { return false }
+
+func program(name string, flags []string) cluster.Server {
+	return func(ctx context.Context) error {
+		cmd := exec.CommandContext(ctx, name, flags...)
+		cmd.Stdout, cmd.Stderr = os.Stderr, os.Stderr
+		cmd.SysProcAttr = child.OwnGroup()
+		cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
+		cmd.WaitDelay = killAfter
+		return cmd.Run()
+	}
+}

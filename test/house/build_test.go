@@ -1,0 +1,51 @@
+package house
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"sigs.k8s.io/yaml"
+)
+
+// A package is compiled again if any of its dependencies has another version. One old
+// golang.org/x/sys costs minutes in every first build.
+func TestNestedModulesShareCompiledPackages(t *testing.T) {
+	files := textFiles(t)
+	ours := requiredVersions(files["go.mod"])
+	require.NotEmpty(t, ours)
+	for _, name := range []string{"test/controlplane/go.mod", "test/helm/go.mod"} {
+		theirs := requiredVersions(files[name])
+		require.NotEmpty(t, theirs, name)
+		for module, version := range theirs {
+			if wanted, shared := ours[module]; shared {
+				assert.Equal(t, wanted, version, "%s: %s has another version in go.mod", name, module)
+			}
+		}
+	}
+}
+
+func requiredVersions(gomod string) map[string]string {
+	versions := map[string]string{}
+	for _, match := range regexp.MustCompile(`(?m)^\s+(\S+) (v\S+)`).FindAllStringSubmatch(gomod, -1) {
+		versions[match[1]] = match[2]
+	}
+	return versions
+}
+
+func TestReleaseIsCompiledLikeMakeBuild(t *testing.T) {
+	files := textFiles(t)
+	var config struct {
+		Builds []struct{ Flags, Ldflags []string }
+	}
+	require.NoError(t, yaml.Unmarshal([]byte(files[".goreleaser.yaml"]), &config))
+	require.Len(t, config.Builds, 1)
+	build := config.Builds[0]
+
+	flags := strings.TrimSpace(strings.ReplaceAll(files["test/tools/goflags"], "'", ""))
+	assert.Equal(t, flags, strings.Join(build.Flags, " "))
+	linker, _, _ := strings.Cut(strings.Join(build.Ldflags, " "), "main.version=")
+	assert.Contains(t, files["Makefile"], "LDFLAGS := "+linker+"main.version=")
+}
