@@ -25,7 +25,7 @@ const (
 	maxLongShare = 0.035
 )
 
-// mayInit is the only package with an init function. It must run before other packages initialise.
+// mayInit is the only package with an init function. It changes a setting of the whole process.
 const mayInit = "plugin/command/startup"
 
 // namesWithoutMeaning are package names that don't describe the purpose.
