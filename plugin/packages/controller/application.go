@@ -51,7 +51,7 @@ func (r *applications) Reconcile(ctx context.Context, request reconcile.Request)
 	base := app.DeepCopy()
 	controllerutil.AddFinalizer(app, api.FinalizerApplication)
 	if err := r.client.Patch(ctx, app, client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{})); err != nil {
-		return reconcile.Result{}, ignoreStale(fmt.Errorf("put the finalizer on Application %s: %w", request, err))
+		return reconcile.Result{}, ignoreStale(fmt.Errorf("add the finalizer to Application %s: %w", request, err))
 	}
 	return r.submit(ctx, app)
 }
@@ -101,7 +101,7 @@ func (r *applications) submit(ctx context.Context, app *api.Application) (reconc
 	return reconcile.Result{RequeueAfter: heldPause}, nil
 }
 
-// runs reports whether the desired version is already loaded. Then the answer of the
+// runs reports whether the desired version is already loaded. In that case, the state of the
 // repository doesn't matter.
 func (r *applications) runs(app *api.Application) bool {
 	known, ok := r.store.Get(api.InstanceName(app.Namespace, app.Name))
@@ -124,14 +124,14 @@ func (r *applications) desired(ctx context.Context, app *api.Application) (Desir
 	if s.Settings != nil && len(s.Settings.Raw) > 0 {
 		settings, err := object.DecodeJSON(s.Settings.Raw)
 		if err != nil {
-			return d, nil, fmt.Errorf("settings of Application %s/%s: they are no JSON object", app.Namespace, app.Name)
+			return d, nil, fmt.Errorf("settings of Application %s/%s: not a JSON object", app.Namespace, app.Name)
 		}
 		d.Settings = settings
 	}
 	if c, last := app.Status.CurrentVersion, app.Status.LastAppliedConfiguration; c != nil && last != nil {
 		applied, err := object.DecodeJSON(last.Raw)
 		if err != nil {
-			return d, nil, fmt.Errorf("lastAppliedConfiguration of Application %s/%s: it is no JSON object", app.Namespace, app.Name)
+			return d, nil, fmt.Errorf("lastAppliedConfiguration of Application %s/%s: not a JSON object", app.Namespace, app.Name)
 		}
 		d.Applied, d.AppliedVersion = applied, c.Version
 	}
@@ -139,7 +139,7 @@ func (r *applications) desired(ctx context.Context, app *api.Application) (Desir
 	err = r.client.Get(ctx, types.NamespacedName{Name: d.Repository}, repository)
 	switch {
 	case apierrors.IsNotFound(err):
-		return d, pending(status.ReasonRepositoryUnknown, "there is no PackageRepository %s", d.Repository), nil
+		return d, pending(status.ReasonRepositoryUnknown, "PackageRepository %s not found", d.Repository), nil
 	case err != nil:
 		return d, nil, fmt.Errorf("get PackageRepository %s: %w", d.Repository, err)
 	}
@@ -169,11 +169,11 @@ func (r *applications) missing(ctx context.Context, d Desired) (*status.Conditio
 	err = r.client.Get(ctx, types.NamespacedName{Name: d.Package}, &api.ApplicationPackage{})
 	switch {
 	case apierrors.IsNotFound(err):
-		return pending(status.ReasonPackageNotFound, "there is no ApplicationPackage %s", d.Package), nil
+		return pending(status.ReasonPackageNotFound, "ApplicationPackage %s not found", d.Package), nil
 	case err != nil:
 		return nil, fmt.Errorf("get ApplicationPackage %s: %w", d.Package, err)
 	}
-	return pending(status.ReasonVersionNotFound, "the repository %s has no version %s of the package %s", d.Repository, d.Version, d.Package), nil
+	return pending(status.ReasonVersionNotFound, "repository %s has no version %s of package %s", d.Repository, d.Version, d.Package), nil
 }
 
 func pending(reason, format string, args ...any) *status.Condition {
@@ -216,9 +216,9 @@ func (r *applications) remove(ctx context.Context, app *api.Application) error {
 	case apierrors.IsConflict(err):
 		return ignoreStale(err) // the finalizer is still there, so the next reconcile tries again
 	case client.IgnoreNotFound(err) != nil:
-		return fmt.Errorf("take the finalizer off Application %s/%s: %w", app.Namespace, app.Name, err)
+		return fmt.Errorf("remove the finalizer from Application %s/%s: %w", app.Namespace, app.Name, err)
 	}
-	r.log.Info("the application is removed", "application", desired.InstanceName())
+	r.log.Info("application removed", "application", desired.InstanceName())
 	r.gauge.forget(app.Namespace, app.Name)
 	r.store.Delete(desired.InstanceName())
 	return nil
@@ -234,7 +234,7 @@ func (r *applications) forget(of types.NamespacedName) error {
 	}
 	done, err := r.runtime.Remove(Desired{Namespace: of.Namespace, Name: of.Name})
 	if err != nil {
-		return fmt.Errorf("remove what is left of Application %s: %w", of, err)
+		return fmt.Errorf("delete the remaining objects of Application %s: %w", of, err)
 	}
 	if done {
 		r.store.Delete(name)

@@ -56,7 +56,7 @@ func patch(w *world, o client.Object, text string) {
 	require.NoError(w.t, w.client.Patch(w.t.Context(), o, client.RawPatch(types.MergePatchType, []byte(text))))
 }
 
-func TestApplication(t *testing.T) {
+func TestApplicationInstallsAndUpdates(t *testing.T) {
 	w := newWorld(t)
 	web := w.id + "-web"
 	w.push(web, "v1.0.0", "")
@@ -117,7 +117,7 @@ func TestMissingPackageIsReported(t *testing.T) {
 			return wantCondition(a.Status.Conditions, "Installed=False(Pending: "+text)
 		}
 	}
-	app = eventually(w, app, message("PackageRepositoryNotFound: there is no PackageRepository "+w.id))
+	app = eventually(w, app, message("PackageRepositoryNotFound: PackageRepository "+w.id+" not found"))
 	assert.Equal(t, api.StatePending, app.Status.Summary.State)
 	w.tag(w.root().WithTag(web))
 	w.tag(w.root().Below(web).Below("version").WithTag("v1.0.0"))
@@ -125,10 +125,10 @@ func TestMissingPackageIsReported(t *testing.T) {
 	app = eventually(w, app, message("PackageVersionIsDraft: the metadata of ApplicationPackageVersion "+version(w, web, "v1.0.0").Name+" is not loaded: GetImageError"))
 	other := w.application("other", web+"-x", "v1.0.0")
 	w.create(other)
-	eventually(w, other, message("PackageNotFound: there is no ApplicationPackage "+web+"-x"))
+	eventually(w, other, message("PackageNotFound: ApplicationPackage "+web+"-x not found"))
 	later := w.application("later", web, "v9.0.0")
 	w.create(later)
-	eventually(w, later, message("PackageVersionNotFound: the repository "+w.id+" has no version v9.0.0"))
+	eventually(w, later, message("PackageVersionNotFound: repository "+w.id+" has no version v9.0.0"))
 	w.runtime.locked(func() { assert.Empty(t, w.runtime.updates) })
 	w.push(web, "v9.0.0", "")
 	w.create(manual(w, "again", false))
@@ -164,7 +164,7 @@ func TestFinalizerStaysUntilAllIsDeleted(t *testing.T) {
 	})
 	app = eventually(w, app, state(api.StateDeleting))
 	assert.Equal(t, []string{api.FinalizerApplication}, app.Finalizers)
-	w.runtime.locked(func() { w.runtime.gone[full] = true })
+	w.runtime.locked(func() { w.runtime.removed[full] = true })
 	w.store.Set(full, status.False(status.Loaded, "Removed", ""))
 	w.waitFor("the application is deleted", func() bool {
 		return apierrors.IsNotFound(w.client.Get(t.Context(), client.ObjectKeyFromObject(app), app))
@@ -172,8 +172,8 @@ func TestFinalizerStaysUntilAllIsDeleted(t *testing.T) {
 	w.waitFor("the status is removed from the store", func() bool { _, known := w.store.Get(full); return !known })
 }
 
-// TestForcedRemoval: an Application is uninstalled even if a user removes its finalizer.
-func TestForcedRemoval(t *testing.T) {
+// TestRemovedFinalizerStillUninstalls: an Application is uninstalled even if a user removes its finalizer.
+func TestRemovedFinalizerStillUninstalls(t *testing.T) {
 	w := newWorld(t)
 	app := w.application("shop", w.id+"-web", "v1.0.0")
 	w.create(app)
@@ -183,7 +183,7 @@ func TestForcedRemoval(t *testing.T) {
 	patch(w, app, `{"metadata":{"finalizers":null}}`)
 	w.waitFor("the runtime has received the removal", func() bool {
 		asked := 0
-		w.runtime.locked(func() { asked = w.runtime.removals[w.id+".shop"]; w.runtime.gone[w.id+".shop"] = true })
+		w.runtime.locked(func() { asked = w.runtime.removals[w.id+".shop"]; w.runtime.removed[w.id+".shop"] = true })
 		return asked > 0
 	})
 }
@@ -260,9 +260,9 @@ func (u *upgraded) ServerVersion() (*apiversion.Info, error) {
 	return &apiversion.Info{GitVersion: v}, nil
 }
 
-// TestFactsAreAskedForAgain: no watch reports a new version of Kubernetes or new kinds, so
+// TestFactsArePolled: no watch reports a new version of Kubernetes or new kinds, so
 // they are polled.
-func TestFactsAreAskedForAgain(t *testing.T) {
+func TestFactsArePolled(t *testing.T) {
 	w := prepareWorld(t)
 	var log strings.Builder
 	forgot := 0
@@ -277,7 +277,7 @@ func TestFactsAreAskedForAgain(t *testing.T) {
 	}
 	assert.Equal(t, 2, forgot)
 	assert.Equal(t, []string{"v1.36.1", "v1.37.0"}, []string{w.runtime.facts[0].Kubernetes, w.runtime.facts[1].Kubernetes})
-	assert.Regexp(t, `another version.*v1\.36\.1.*v1\.37\.0`, log.String())
+	assert.Regexp(t, `version changed.*v1\.36\.1.*v1\.37\.0`, log.String())
 }
 
 // TestHealthAndMetricsAreServed: the paths and names are those in the documentation.
@@ -293,7 +293,7 @@ func TestHealthAndMetricsAreServed(t *testing.T) {
 	app.Spec.Maintenance = api.NoResourceReconciliation
 	w.create(app)
 	get := func(url string) string {
-		response, err := http.Get(url) //nolint:gosec // of this very test
+		response, err := http.Get(url) //nolint:gosec // the URL of the test's own server
 		if err != nil {
 			return err.Error()
 		}
@@ -343,7 +343,7 @@ func TestLeaderElection(t *testing.T) {
 	w.waitFor("the second controller leads", func() bool { return running(second) })
 }
 
-func TestOptionsAreNeeded(t *testing.T) {
+func TestRunRejectsMissingOptions(t *testing.T) {
 	require.Error(t, Run(t.Context(), Options{}, nil))
 	d := DefaultTiming()
 	assert.Equal(t, []time.Duration{15 * time.Second, 2 * time.Hour}, []time.Duration{d.RetryMin, d.RetryMax})

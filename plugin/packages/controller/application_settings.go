@@ -26,7 +26,7 @@ func (r *applications) takeSettings(ctx context.Context, app *api.Application, d
 		return nil
 	}
 	if known.Is(status.Loaded) {
-		r.store.Set(name, status.True(status.Configured)) // the Runtime judges new settings again
+		r.store.Set(name, status.True(status.Configured)) // the Runtime checks new settings again
 	} else {
 		r.store.Forget(name, status.Configured)
 	}

@@ -25,14 +25,14 @@ func (r *applications) writeStatus(ctx context.Context, app *api.Application) er
 	if err := describe(app, known); err != nil {
 		return fmt.Errorf("status of Application %s/%s: %w", app.Namespace, app.Name, err)
 	}
-	told := status.Reported{
+	existing := status.Reported{
 		Conditions: app.Status.Conditions, WantedVersion: app.TargetVersion(), Deleting: !app.DeletionTimestamp.IsZero(),
 		Generation: app.Generation, Now: r.clock.Now(),
 	}
 	if app.Status.CurrentVersion != nil {
-		told.CurrentVersion = app.Status.CurrentVersion.Version
+		existing.CurrentVersion = app.Status.CurrentVersion.Version
 	}
-	verdict := status.Judge(known, told)
+	verdict := status.Judge(known, existing)
 	app.Status.Conditions, app.Status.Summary = verdict.Conditions, &verdict.Summary
 	if verdict.Phase == status.PhaseSuspended {
 		app.Status.URLs = nil // a suspended application serves no URLs
@@ -58,7 +58,7 @@ func (r *applications) write(ctx context.Context, app, base *api.Application) er
 	if !isTooLarge(err) {
 		return err
 	}
-	r.log.Error("the status is too large for the server: tracking and lastAppliedConfiguration are not told",
+	r.log.Error("the status is too large for the API server, so tracking and lastAppliedConfiguration are not updated",
 		"application", api.InstanceName(app.Namespace, app.Name), "error", err.Error())
 	whole.Status.Tracking, whole.Status.LastAppliedConfiguration = nil, base.Status.LastAppliedConfiguration
 	whole.DeepCopyInto(app)
@@ -98,8 +98,8 @@ func describe(app *api.Application, known status.Internal) error {
 	if settings == nil {
 		settings = map[string]any{}
 	}
-	if told := app.Status.LastAppliedConfiguration; told != nil {
-		if before, err := object.DecodeJSON(told.Raw); err == nil && object.Equal(before, settings) {
+	if existing := app.Status.LastAppliedConfiguration; existing != nil {
+		if before, err := object.DecodeJSON(existing.Raw); err == nil && object.Equal(before, settings) {
 			return nil // equal, whatever the order of the keys
 		}
 	}
@@ -114,8 +114,8 @@ func describe(app *api.Application, known status.Internal) error {
 // mostOperations limits the operations in a status. The counts always cover all of them.
 const mostOperations = 500
 
-// shortened returns a copy of a report with at most mostOperations operations. Operations
-// that aren't completed come first when choosing. The order stays.
+// shortened returns a copy of a report with at most mostOperations operations. It prefers
+// operations that aren't completed, and keeps the order.
 func shortened(t api.Tracking) *api.Tracking {
 	all := t.Report.Operations
 	if len(all) <= mostOperations {

@@ -24,15 +24,15 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
 )
 
-// behind is a client with an outdated Application in its cache. Patches of the Application
+// staleClient is a client with an outdated Application in its cache. Patches of the Application
 // fail with fault.
-type behind struct {
+type staleClient struct {
 	client.Client
 	app   api.Application
 	fault error
 }
 
-func (b *behind) Get(_ context.Context, key client.ObjectKey, o client.Object, _ ...client.GetOption) error {
+func (b *staleClient) Get(_ context.Context, key client.ObjectKey, o client.Object, _ ...client.GetOption) error {
 	app, ok := o.(*api.Application)
 	if !ok {
 		return apierrors.NewNotFound(schema.GroupResource{}, key.Name)
@@ -41,13 +41,13 @@ func (b *behind) Get(_ context.Context, key client.ObjectKey, o client.Object, _
 	return nil
 }
 
-func (b *behind) Patch(context.Context, client.Object, client.Patch, ...client.PatchOption) error {
+func (b *staleClient) Patch(context.Context, client.Object, client.Patch, ...client.PatchOption) error {
 	return b.fault
 }
 
 // small is a server that rejects a status with more than most bytes.
 type small struct {
-	behind
+	staleClient
 	most  int
 	wrote []api.ApplicationStatus
 }
@@ -72,9 +72,9 @@ func (w smallStatus) Patch(_ context.Context, o client.Object, _ client.Patch, _
 	return nil
 }
 
-// TestStatusThatIsTooLarge: the summary is written anyway, and the log names the missing
+// TestOversizedStatusOmitsLargeFields: the summary is written anyway, and the log names the missing
 // parts.
-func TestStatusThatIsTooLarge(t *testing.T) {
+func TestOversizedStatusOmitsLargeFields(t *testing.T) {
 	store := status.NewStore(clock.RealClock{}, nil)
 	store.SetVersion("demo.shop", "v1.0.0")
 	store.Set("demo.shop", status.True(status.RequirementsMet), status.True(status.ReadyOnFilesystem), status.True(status.Loaded),
@@ -91,9 +91,9 @@ func TestStatusThatIsTooLarge(t *testing.T) {
 	assert.Contains(t, log.String(), "application=demo.shop")
 }
 
-// TestLongTracking: a shortened report keeps the operations that aren't completed, and the
+// TestLongTrackingIsShortened: a shortened report keeps the operations that aren't completed, and the
 // counts of all.
-func TestLongTracking(t *testing.T) {
+func TestLongTrackingIsShortened(t *testing.T) {
 	all := api.Tracking{Completed: 1990, Remaining: 10}
 	for i := range 2000 {
 		op := api.Operation{ID: fmt.Sprint(i), Status: api.OperationCompleted}
@@ -118,9 +118,9 @@ func TestLongTracking(t *testing.T) {
 	assert.Equal(t, &few, shortened(few))
 }
 
-// TestFinalizersAndACacheThatIsBehind: an outdated cache is not an error and changes
+// TestFinalizersTolerateStaleCache: an outdated cache is not an error and changes
 // nothing. Other errors are returned.
-func TestFinalizersAndACacheThatIsBehind(t *testing.T) {
+func TestFinalizersTolerateStaleCache(t *testing.T) {
 	resource := schema.GroupResource{Group: "deckhouse.io", Resource: "applications"}
 	for name, c := range map[string]struct {
 		fault error
@@ -139,10 +139,10 @@ func TestFinalizersAndACacheThatIsBehind(t *testing.T) {
 				gauge, err := newMaintenanceGauge(prometheus.NewRegistry())
 				require.NoError(t, err)
 				runtime, store := newStub(), status.NewStore(clock.RealClock{}, func(string) {})
-				runtime.gone["demo.shop"] = true
+				runtime.removed["demo.shop"] = true
 				store.Set("demo.shop", status.True(status.Loaded))
 				r := &applications{
-					client: &behind{app: app, fault: c.fault}, runtime: runtime, store: store,
+					client: &staleClient{app: app, fault: c.fault}, runtime: runtime, store: store,
 					gauge: gauge, clock: clock.RealClock{}, log: slog.New(slog.DiscardHandler),
 				}
 				_, err = r.Reconcile(t.Context(), reconcile.Request{NamespacedName: types.NamespacedName{Namespace: "demo", Name: "shop"}})
@@ -159,28 +159,28 @@ func TestFinalizersAndACacheThatIsBehind(t *testing.T) {
 	}
 }
 
-// behindOnVersions is a client with an outdated version in its cache, which no Application
-// uses any more.
-type behindOnVersions struct{ client.Client }
+// staleVersionsClient is a client with an outdated version in its cache, which no Application uses
+// any more.
+type staleVersionsClient struct{ client.Client }
 
-func (behindOnVersions) Get(_ context.Context, _ client.ObjectKey, o client.Object, _ ...client.GetOption) error {
+func (staleVersionsClient) Get(_ context.Context, _ client.ObjectKey, o client.Object, _ ...client.GetOption) error {
 	o.SetName("main-web-v1.0.0")
 	o.SetFinalizers([]string{api.FinalizerVersionUsed})
 	return nil
 }
 
-func (behindOnVersions) List(context.Context, client.ObjectList, ...client.ListOption) error {
+func (staleVersionsClient) List(context.Context, client.ObjectList, ...client.ListOption) error {
 	return nil
 }
 
-func (behindOnVersions) Patch(context.Context, client.Object, client.Patch, ...client.PatchOption) error {
+func (staleVersionsClient) Patch(context.Context, client.Object, client.Patch, ...client.PatchOption) error {
 	return apierrors.NewConflict(schema.GroupResource{Resource: "applicationpackageversions"}, "main-web-v1.0.0", nil)
 }
 
-func TestVersionsAndACacheThatIsBehind(t *testing.T) {
-	r := &versions{client: behindOnVersions{}, log: slog.New(slog.DiscardHandler)}
+func TestVersionsTolerateStaleCache(t *testing.T) {
+	r := &versions{client: staleVersionsClient{}, log: slog.New(slog.DiscardHandler)}
 	_, err := r.Reconcile(t.Context(), reconcile.Request{NamespacedName: types.NamespacedName{Name: "main-web-v1.0.0"}})
 	require.NoError(t, err, "after a conflict nothing is done, otherwise the missing registry would be an error")
 }
 
-func (*behind) List(context.Context, client.ObjectList, ...client.ListOption) error { return nil }
+func (*staleClient) List(context.Context, client.ObjectList, ...client.ListOption) error { return nil }

@@ -29,9 +29,9 @@ func RefuseDeckhouse(ctx context.Context, c *cluster.Client) error {
 func besideDeckhouse(err error) error {
 	switch {
 	case err == nil:
-		return fmt.Errorf("the Deployment %s/%s is there: %w", deckhouseNamespace, deckhouseDeployment, ErrDeckhouse)
+		return fmt.Errorf("found Deployment %s/%s: %w", deckhouseNamespace, deckhouseDeployment, ErrDeckhouse)
 	case apierrors.IsNotFound(err):
 		return nil
 	}
-	return fmt.Errorf("find out whether Deckhouse runs here: %w", err)
+	return fmt.Errorf("check whether the cluster runs Deckhouse: %w", err)
 }

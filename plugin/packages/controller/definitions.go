@@ -24,8 +24,8 @@ const FieldManager = "tazuna-packages"
 
 // ErrDeckhouse means that the cluster runs Deckhouse, whose own controller manages
 // application packages.
-var ErrDeckhouse = errors.New("Deckhouse itself runs in this cluster, and looks after application packages; " +
-	"two controllers would undo each other's work")
+var ErrDeckhouse = errors.New("this cluster runs Deckhouse, which already manages application packages. " +
+	"Two controllers would overwrite each other's changes")
 
 // refuse returns ErrDeckhouse if the cluster runs Deckhouse.
 func refuse(ctx context.Context, c client.Client) error {
@@ -52,7 +52,7 @@ func establish(ctx context.Context, c client.Client, write bool) error {
 		}
 		//nolint:staticcheck // Apply wants generated types, which definitions have none of here
 		if err := c.Patch(ctx, crd.DeepCopy(), client.Apply, client.FieldOwner(FieldManager), client.ForceOwnership); err != nil {
-			return fmt.Errorf("write the CustomResourceDefinition %s: %w", crd.GetName(), err)
+			return fmt.Errorf("apply CustomResourceDefinition %s: %w", crd.GetName(), err)
 		}
 	}
 	for _, crd := range crds {
@@ -60,7 +60,7 @@ func establish(ctx context.Context, c client.Client, write bool) error {
 			return established(ctx, c, crd.GetName())
 		})
 		if err != nil {
-			return fmt.Errorf("wait for the CustomResourceDefinition %s to be served: %w", crd.GetName(), err)
+			return fmt.Errorf("wait for CustomResourceDefinition %s to be served: %w", crd.GetName(), err)
 		}
 	}
 	return nil
@@ -129,7 +129,7 @@ func ensureNamespace(ctx context.Context, c client.Client, name string) error {
 		err = c.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}})
 	}
 	if err != nil && !apierrors.IsAlreadyExists(err) {
-		return fmt.Errorf("the namespace %s of the controller: %w", name, err)
+		return fmt.Errorf("get or create the controller's namespace %s: %w", name, err)
 	}
 	return nil
 }

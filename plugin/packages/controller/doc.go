@@ -39,8 +39,8 @@
 //   - An Application has its finalizer before anything is installed. The finalizer is
 //     removed only after the Runtime has deleted everything.
 //   - The Runtime receives Applications only while this process is the leader.
-//   - An Application isn't submitted if its package, version or repository is missing. A
-//     condition names what is missing. An installed version keeps running.
+//   - An Application isn't submitted if its package, version or repository is missing. A condition
+//     names the missing object. An installed version keeps running.
 //   - Only repositories and the server's version and kinds are polled. Everything else is
 //     watched, with one watch per kind.
 //   - A slow repository doesn't block the others: few workers query the same repository at

@@ -43,8 +43,8 @@ type facts struct {
 	forgetKinds func(context.Context)
 	log         *slog.Logger
 	mu          sync.Mutex
-	// told is the last version of Kubernetes that was passed on.
-	told string
+	// lastVersion is the Kubernetes version that the Runtime last received.
+	lastVersion string
 }
 
 // Reconcile collects and passes on all facts, whichever object has changed.
@@ -76,7 +76,7 @@ func (r *facts) collect(ctx context.Context) (Facts, error) {
 	f := Facts{Platform: r.platform, Modules: map[string]string{}, Needs: map[string]map[string]string{}}
 	version, err := r.discovery.ServerVersion()
 	if err != nil {
-		return f, fmt.Errorf("ask the server for its version: %w", err)
+		return f, fmt.Errorf("get the server version: %w", err)
 	}
 	f.Kubernetes = version.GitVersion
 	r.note(f.Kubernetes)
@@ -94,7 +94,7 @@ func (r *facts) collect(ctx context.Context) (Facts, error) {
 	}
 	err = r.client.Get(ctx, kubernetesService(), &corev1.Service{})
 	if err != nil && !apierrors.IsNotFound(err) {
-		return f, fmt.Errorf("get the Service %s: %w", kubernetesService(), err)
+		return f, fmt.Errorf("get Service %s: %w", kubernetesService(), err)
 	}
 	f.Bootstrapped = err == nil
 	return f, nil
@@ -104,10 +104,10 @@ func (r *facts) collect(ctx context.Context) (Facts, error) {
 func (r *facts) note(version string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.told != "" && r.told != version {
-		r.log.Info("Kubernetes has another version", "before", r.told, "now", version)
+	if r.lastVersion != "" && r.lastVersion != version {
+		r.log.Info("the Kubernetes version changed", "before", r.lastVersion, "now", version)
 	}
-	r.told = version
+	r.lastVersion = version
 }
 
 // values reads the ConfigMap. If it is invalid, values logs the error and ignores the
@@ -120,11 +120,11 @@ func (r *facts) values(ctx context.Context) (map[string]any, error) {
 		return map[string]any{}, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("get the ConfigMap %s: %w", name, err)
+		return nil, fmt.Errorf("get ConfigMap %s: %w", name, err)
 	}
 	values, err := parsePlatform(m.Data[PlatformKey])
 	if err != nil {
-		r.log.Error("the ConfigMap of the platform can't be read, so it is as if it weren't there",
+		r.log.Error("ignoring the invalid platform ConfigMap",
 			"configmap", name.String(), "key", PlatformKey, "error", err)
 		return map[string]any{}, nil
 	}

@@ -94,7 +94,7 @@ func (h hungPackages) Packages(context.Context) (repository.Offer, error) {
 	return repository.Offer{Names: []string{h.name}}, nil
 }
 
-func TestHungRepositoriesDelayNoOther(t *testing.T) {
+func TestHungRepositoryDoesNotBlockOthers(t *testing.T) {
 	var w *world
 	var metadata, scans atomic.Int32
 	w = newWorld(t, func(o *Options) {

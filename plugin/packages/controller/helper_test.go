@@ -46,14 +46,14 @@ type stub struct {
 	started  []Desired
 	updates  map[string][]Desired
 	removals map[string]int
-	gone     map[string]bool
+	removed  map[string]bool
 	facts    []Facts
 	platform map[string]any
 	running  bool
 }
 
 func newStub() *stub {
-	return &stub{updates: map[string][]Desired{}, removals: map[string]int{}, gone: map[string]bool{}}
+	return &stub{updates: map[string][]Desired{}, removals: map[string]int{}, removed: map[string]bool{}}
 }
 
 func (s *stub) Run(ctx context.Context, applications []Desired) error {
@@ -69,7 +69,7 @@ func (s *stub) Update(d Desired) error {
 }
 
 func (s *stub) Remove(d Desired) (done bool, err error) {
-	s.locked(func() { s.removals[d.InstanceName()]++; done = s.gone[d.InstanceName()] })
+	s.locked(func() { s.removals[d.InstanceName()]++; done = s.removed[d.InstanceName()] })
 	return done, nil
 }
 
@@ -119,7 +119,7 @@ func prepareWorld(t *testing.T) *world {
 	t.Helper()
 	file := os.Getenv("TAZUNA_TEST_KUBECONFIG")
 	if file == "" {
-		t.Skip("TAZUNA_TEST_KUBECONFIG names no control plane")
+		t.Skip("TAZUNA_TEST_KUBECONFIG is not set")
 	}
 	config, err := clientcmd.BuildConfigFromFlags("", file)
 	require.NoError(t, err)
@@ -256,10 +256,10 @@ func (w *world) application(name, packageName, version string) *api.Application 
 	}
 }
 
-// eventually waits until check returns "". Otherwise check returns what is missing.
+// eventually waits until check returns "". Otherwise check describes the unmet expectation.
 func eventually[T client.Object](w *world, o T, check func(T) string) T {
 	w.t.Helper()
-	missing := "it is not there"
+	missing := "not found"
 	ok := assert.Eventually(w.t, func() bool {
 		if err := w.client.Get(w.t.Context(), client.ObjectKeyFromObject(o), o); err != nil {
 			missing = err.Error()

@@ -16,7 +16,7 @@ import (
 
 // ErrDefinitionGone means that a CustomResourceDefinition was deleted and the controller
 // may not restore it.
-var ErrDefinitionGone = errors.New("nothing can be looked after without it; write it, or start the controller with --install-crds")
+var ErrDefinitionGone = errors.New("the controller can't run without it. Create it again, or start the controller with --install-crds")
 
 // keeper restores CustomResourceDefinitions that are deleted while the controller runs.
 // Kubernetes deletes all objects of a kind together with its definition. Applications are
@@ -63,19 +63,19 @@ func (k *keeper) Start(ctx context.Context) error {
 
 // look checks the definitions once. It returns only errors that a retry can't fix.
 func (k *keeper) look(ctx context.Context) error {
-	gone, err := k.missingDefinition(ctx)
+	missing, err := k.missingDefinition(ctx)
 	switch {
 	case err != nil:
-		k.log.Error("it could not be found out whether our definitions are there", "error", err.Error())
+		k.log.Error("can't check whether the CustomResourceDefinitions exist", "error", err.Error())
 		return nil
-	case gone == "":
+	case missing == "":
 		return nil
 	case !k.write:
-		return fmt.Errorf("the CustomResourceDefinition %s was deleted: %w", gone, ErrDefinitionGone)
+		return fmt.Errorf("CustomResourceDefinition %s was deleted: %w", missing, ErrDefinitionGone)
 	}
-	k.log.Warn("a definition was deleted, and all objects of its kind with it: it is written again", "definition", gone)
+	k.log.Warn("recreating a CustomResourceDefinition that was deleted with all objects of its kind", "definition", missing)
 	if err := establish(ctx, k.client, true); err != nil {
-		k.log.Error("our definitions could not be written", "error", err.Error())
+		k.log.Error("can't apply the CustomResourceDefinitions", "error", err.Error())
 	}
 	return nil
 }

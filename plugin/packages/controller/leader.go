@@ -72,7 +72,7 @@ func FindLeaders(ctx context.Context, c *cluster.Client) ([]Leader, error) {
 	case apierrors.IsNotFound(err), apierrors.IsForbidden(err):
 		return nil, nil // no leader that the user may see
 	case err != nil:
-		return nil, fmt.Errorf("look for the controller of packages: %w", err)
+		return nil, fmt.Errorf("find the packages controller: %w", err)
 	}
 	return leadersOf(found)
 }
@@ -85,7 +85,7 @@ func ReadLeader(ctx context.Context, c *cluster.Client, namespace string) (*Lead
 		return nil, nil //nolint:nilnil // without a Lease there is no leader
 	}
 	if err != nil {
-		return nil, fmt.Errorf("look for the controller of packages: %w", err)
+		return nil, fmt.Errorf("find the packages controller: %w", err)
 	}
 	leader, held, err := leaderOf(lease)
 	if err != nil || !held {

@@ -10,10 +10,10 @@ import (
 )
 
 func TestLeaseLabels(t *testing.T) {
-	ours := map[string]string{"app.kubernetes.io/part-of": "kubectl-tazuna"}
+	base := map[string]string{"app.kubernetes.io/part-of": "kubectl-tazuna"}
 	assert.Equal(t, map[string]string{"app.kubernetes.io/part-of": "kubectl-tazuna", "app.kubernetes.io/version": "v0.1.0-3-gabcdef0", "app.kubernetes.io/instance": "pod-1"}, leaseLabels("v0.1.0-3-gabcdef0", "pod-1"))
-	assert.Equal(t, ours, leaseLabels("", ""))
-	assert.Equal(t, ours, leaseLabels("v0.1.0+local", ""), "a version that isn't a valid label is omitted")
+	assert.Equal(t, base, leaseLabels("", ""))
+	assert.Equal(t, base, leaseLabels("v0.1.0+local", ""), "a version that isn't a valid label is omitted")
 }
 
 // aLease returns the Lease of a controller with version v0.1.0. renewed is a time of day.
@@ -37,7 +37,7 @@ func TestLeadersOf(t *testing.T) {
 		leases []*unstructured.Unstructured
 		want   []Leader
 	}{
-		"nobody":        {},
+		"no leader":     {},
 		"one":           {[]*unstructured.Unstructured{aLease("a", "host_1", "12:00:00")}, []Leader{{"v0.1.0", "a", "host_1", "pod-1", at(0, 0)}}},
 		"never renewed": {[]*unstructured.Unstructured{aLease("a", "host_1", "")}, []Leader{{"v0.1.0", "a", "host_1", "pod-1", time.Time{}}}},
 		"released":      {[]*unstructured.Unstructured{aLease("a", "", "12:00:00")}, nil},
@@ -50,7 +50,7 @@ func TestLeadersOf(t *testing.T) {
 			[]*unstructured.Unstructured{aLease("a", "host_1", "12:00:00"), aLease("b", "host_2", "12:00:03"), aLease("c", "host_3", "10:00:00")},
 			[]Leader{{"v0.1.0", "b", "host_2", "pod-1", at(0, 3)}, {"v0.1.0", "a", "host_1", "pod-1", at(0, 0)}},
 		},
-		"a user's Lease and that of the system": {
+		"a user's Lease and the system's Lease": {
 			[]*unstructured.Unstructured{aLease("a", "mine_1", "23:00:00"), aLease(DefaultSystemNamespace, "host_1", "12:00:00"), aLease("b", "host_2", "10:00:00")},
 			[]Leader{{"v0.1.0", DefaultSystemNamespace, "host_1", "pod-1", at(0, 0)}, {"v0.1.0", "a", "mine_1", "pod-1", at(11*60, 0)}},
 		},

@@ -49,18 +49,18 @@ func Run(ctx context.Context, o Options, ready func()) error {
 	k := &keeper{client: direct, write: o.InstallDefinitions, log: o.Log, wake: make(chan struct{}, 1)}
 	m, err := newManager(o, scheme, k)
 	if err != nil {
-		return fmt.Errorf("make the controller: %w", err)
+		return fmt.Errorf("create the controller: %w", err)
 	}
 	if err := index(ctx, m); err != nil {
 		return err
 	}
-	o.Log.Info("the controller begins", "namespaces", o.Namespaces, "leaderElection", o.LeaderElection)
+	o.Log.Info("starting the controller", "namespaces", o.Namespaces, "leaderElection", o.LeaderElection)
 	l := &leader{options: o, client: m.GetClient(), ready: ready}
 	if err := errors.Join(addReconcilers(m, o, l), m.Add(l), m.Add(k)); err != nil {
 		return err
 	}
 	if err := m.Start(ctx); err != nil {
-		return fmt.Errorf("the controller ends: %w", err)
+		return fmt.Errorf("the controller stopped: %w", err)
 	}
 	return nil
 }
@@ -125,14 +125,14 @@ func newManager(o Options, scheme *runtime.Scheme, k *keeper) (manager.Manager, 
 	}
 	synced := func(r *http.Request) error {
 		if !m.GetCache().WaitForCacheSync(r.Context()) {
-			return errors.New("the watches are not in sync yet")
+			return errors.New("the caches are not synced yet")
 		}
 		return nil
 	}
 	return m, errors.Join(m.AddHealthzCheck("ping", healthz.Ping), m.AddReadyzCheck("watches", synced))
 }
 
-// newCache configures the watches. The cache keeps only what is read.
+// newCache configures the watches. The cache keeps only the fields that the controller reads.
 func newCache(o Options, k *keeper) cache.Options {
 	named := func(namespace, name string) cache.ByObject {
 		return cache.ByObject{Namespaces: map[string]cache.Config{
@@ -239,11 +239,11 @@ func (l *leader) Start(ctx context.Context) error {
 	for i := range list.Items {
 		d, _, err := l.apps.desired(ctx, &list.Items[i])
 		if err != nil {
-			l.options.Log.Error("an Application can't be submitted", "application", d.InstanceName(), "error", err)
+			l.options.Log.Error("can't submit an Application", "application", d.InstanceName(), "error", err)
 		}
 		all = append(all, d)
 	}
-	l.options.Log.Info("this controller leads", "applications", len(all))
+	l.options.Log.Info("this controller is the leader", "applications", len(all))
 	if l.ready != nil {
 		l.ready()
 	}

@@ -33,8 +33,8 @@ func newTasks(registry prometheus.Registerer, queues func() queue.Dump) error {
 	}
 	t := &tasks{
 		queues:  queues,
-		count:   prometheus.NewDesc(TasksMetric, "Tasks of an application that wait or are at work.", []string{"namespace", "name"}, nil),
-		failing: prometheus.NewDesc(FailingMetric, "1 for each task of an application that has failed and is tried again.", []string{"namespace", "name", "task"}, nil),
+		count:   prometheus.NewDesc(TasksMetric, "Number of waiting and running tasks of an application.", []string{"namespace", "name"}, nil),
+		failing: prometheus.NewDesc(FailingMetric, "1 for each task of an application that has failed and is being retried.", []string{"namespace", "name", "task"}, nil),
 	}
 	err := registry.Register(t)
 	var there prometheus.AlreadyRegisteredError

@@ -64,7 +64,7 @@ func (r *operations) Reconcile(ctx context.Context, request reconcile.Request) (
 	err := r.client.Get(ctx, types.NamespacedName{Name: o.Spec.PackageRepositoryName}, repository)
 	if apierrors.IsNotFound(err) {
 		return reconcile.Result{}, r.end(ctx, o, outcome{
-			reason: api.ReasonRepositoryNotFound, message: "there is no PackageRepository " + o.Spec.PackageRepositoryName,
+			reason: api.ReasonRepositoryNotFound, message: "PackageRepository " + o.Spec.PackageRepositoryName + " not found",
 		})
 	}
 	if err != nil {
@@ -75,17 +75,17 @@ func (r *operations) Reconcile(ctx context.Context, request reconcile.Request) (
 	}
 	if !repository.DeletionTimestamp.IsZero() {
 		return reconcile.Result{}, r.end(ctx, o, outcome{
-			reason: api.ReasonRepositoryNotFound, message: "the PackageRepository " + repository.Name + " is being deleted",
+			reason: api.ReasonRepositoryNotFound, message: "PackageRepository " + repository.Name + " is being deleted",
 		})
 	}
-	went, err := r.scan(ctx, repository, o.Spec.Update)
+	scanned, err := r.scan(ctx, repository, o.Spec.Update)
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	if err := r.report(ctx, repository, o.Spec.Update, went); err != nil {
+	if err := r.report(ctx, repository, o.Spec.Update, scanned); err != nil {
 		return reconcile.Result{}, err
 	}
-	return reconcile.Result{}, r.end(ctx, o, went)
+	return reconcile.Result{}, r.end(ctx, o, scanned)
 }
 
 func completed(o *api.PackageRepositoryOperation) bool {
@@ -120,17 +120,17 @@ func (r *operations) begin(ctx context.Context, o *api.PackageRepositoryOperatio
 	return r.write(ctx, o, base)
 }
 
-func (r *operations) end(ctx context.Context, o *api.PackageRepositoryOperation, went outcome) error {
+func (r *operations) end(ctx context.Context, o *api.PackageRepositoryOperation, scanned outcome) error {
 	base := o.DeepCopy()
 	o.Status.CompletionTime = &metav1.Time{Time: r.clock.Now()}
-	if went.result != nil {
-		o.Status.Packages = went.result.Report.DeepCopy()
+	if scanned.result != nil {
+		o.Status.Packages = scanned.result.Report.DeepCopy()
 	}
 	c := metav1.Condition{
 		Type: api.ConditionProcessed, Status: metav1.ConditionTrue, Reason: api.ConditionProcessed, ObservedGeneration: o.Generation,
 	}
-	if went.reason != "" {
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, went.reason, went.message
+	if scanned.reason != "" {
+		c.Status, c.Reason, c.Message = metav1.ConditionFalse, scanned.reason, scanned.message
 	}
 	meta.SetStatusCondition(&o.Status.Conditions, c)
 	meta.SetStatusCondition(&o.Status.Conditions, metav1.Condition{
@@ -146,8 +146,8 @@ func (r *operations) write(ctx context.Context, o, base *api.PackageRepositoryOp
 	return nil
 }
 
-// scan scans a repository and creates objects for new versions. The error is about this
-// cluster. Faults of the repository are in the outcome.
+// scan scans a repository and creates objects for new versions. The error is about this cluster.
+// Errors of the repository are in the outcome.
 func (r *operations) scan(ctx context.Context, p *api.PackageRepository, options *api.OperationOptions) (outcome, error) {
 	c, err := r.open(p.Spec.Registry)
 	if err != nil {
@@ -178,11 +178,11 @@ func (r *operations) scan(ctx context.Context, p *api.PackageRepository, options
 		return outcome{}, err
 	}
 	result.Refuse(refused)
-	went := outcome{result: &result}
+	scanned := outcome{result: &result}
 	if broken := result.Broken(); len(broken) > 0 {
-		went.reason, went.message = api.ReasonPackagesFailed, brokenText(broken)
+		scanned.reason, scanned.message = api.ReasonPackagesFailed, brokenText(broken)
 	}
-	return went, nil
+	return scanned, nil
 }
 
 func brokenText(broken []api.FailedPackage) string {
@@ -217,19 +217,19 @@ func (r *operations) known(ctx context.Context, p *api.PackageRepository) (scan.
 }
 
 // report writes the result of the scan to the status of the repository.
-func (r *operations) report(ctx context.Context, p *api.PackageRepository, options *api.OperationOptions, went outcome) error {
+func (r *operations) report(ctx context.Context, p *api.PackageRepository, options *api.OperationOptions, scanned outcome) error {
 	full := options != nil && options.FullScan
-	if went.result != nil && full {
+	if scanned.result != nil && full {
 		if err := r.recordChecksum(ctx, p); err != nil {
 			return err
 		}
 	}
 	base := p.DeepCopy()
 	now := metav1.NewTime(r.clock.Now().Truncate(time.Second))
-	p.Status.LastScanTime, p.Status.Message = &now, went.message
-	if went.result != nil {
-		p.Status.Packages, p.Status.PackagesCount = went.result.Packages, len(went.result.Packages)
-		if count := len(went.result.New); count > 0 {
+	p.Status.LastScanTime, p.Status.Message = &now, scanned.message
+	if scanned.result != nil {
+		p.Status.Packages, p.Status.PackagesCount = scanned.result.Packages, len(scanned.result.Packages)
+		if count := len(scanned.result.New); count > 0 {
 			p.Status.LastChangeTime, p.Status.LastNewVersions = &now, count
 		}
 		p.Status.PartialScanAvailable = p.Status.PartialScanAvailable || full
@@ -238,14 +238,14 @@ func (r *operations) report(ctx context.Context, p *api.PackageRepository, optio
 		Type: api.ConditionLastScanSucceeded, Status: metav1.ConditionTrue, Reason: api.ConditionLastScanSucceeded,
 		ObservedGeneration: p.Generation, LastTransitionTime: now,
 	}
-	if went.reason != "" {
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, went.reason, went.message
+	if scanned.reason != "" {
+		c.Status, c.Reason, c.Message = metav1.ConditionFalse, scanned.reason, scanned.message
 	}
 	meta.SetStatusCondition(&p.Status.Conditions, c)
 	if err := r.client.Status().Patch(ctx, p, client.MergeFrom(base)); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("write the status of PackageRepository %s: %w", p.Name, err)
 	}
-	r.log.Info("a repository was scanned", "repository", p.Name, "full", full, "failed", went.message, "new", p.Status.LastNewVersions)
+	r.log.Info("repository scanned", "repository", p.Name, "full", full, "failed", scanned.message, "new", p.Status.LastNewVersions)
 	return nil
 }
 
@@ -263,8 +263,8 @@ func (r *operations) recordChecksum(ctx context.Context, p *api.PackageRepositor
 	return nil
 }
 
-// make creates and labels the objects that result from a scan. It returns the versions that
-// can't have an object in refused. The error contains only faults that a retry may fix.
+// make creates and labels the objects that result from a scan. It returns the versions that can't
+// have an object in refused. The error contains only failures that a retry may fix.
 func (r *operations) make(ctx context.Context, p *api.PackageRepository, result scan.Result) (refused map[scan.Version]string, err error) {
 	var faults []error
 	refused = map[scan.Version]string{}

@@ -23,7 +23,7 @@ func (r *operations) makePackage(ctx context.Context, repository, name string, c
 		err = r.client.Get(ctx, types.NamespacedName{Name: name}, p)
 	}
 	if err != nil {
-		return fmt.Errorf("make ApplicationPackage %s: %w", name, err)
+		return fmt.Errorf("create ApplicationPackage %s: %w", name, err)
 	}
 	if maps.Equal(p.Status.ReleaseChannels[repository], channels) {
 		return nil
@@ -59,10 +59,10 @@ func (r *operations) makeVersion(ctx context.Context, p *api.PackageRepository, 
 		Spec: api.ApplicationPackageVersionSpec{PackageName: v.Package, PackageRepositoryName: p.Name, PackageVersion: v.Version},
 	})
 	if apierrors.IsAlreadyExists(err) {
-		return r.isIt(ctx, name, p.Name, v)
+		return r.checkSameVersion(ctx, name, p.Name, v)
 	}
 	if err != nil {
-		return fmt.Errorf("make ApplicationPackageVersion %s: %w", name, err)
+		return fmt.Errorf("create ApplicationPackageVersion %s: %w", name, err)
 	}
 	return nil
 }
@@ -76,12 +76,12 @@ type takenError struct {
 
 // Error names the version that owns the object.
 func (e *takenError) Error() string {
-	return fmt.Sprintf("its ApplicationPackageVersion would be %s, which is that of version %s of the package %s in the repository %s: give one of the repositories another name",
+	return fmt.Sprintf("the ApplicationPackageVersion name %s is already used by version %s of package %s in repository %s: rename one of the repositories",
 		e.name, e.by.PackageVersion, e.by.PackageName, e.by.PackageRepositoryName)
 }
 
-// isIt checks that an existing object belongs to this version.
-func (r *operations) isIt(ctx context.Context, name, repository string, v scan.Version) error {
+// checkSameVersion checks that an existing object belongs to this version.
+func (r *operations) checkSameVersion(ctx context.Context, name, repository string, v scan.Version) error {
 	there := &api.ApplicationPackageVersion{}
 	if err := r.reader.Get(ctx, types.NamespacedName{Name: name}, there); err != nil {
 		return fmt.Errorf("get ApplicationPackageVersion %s: %w", name, err) // deleted since: the next try creates it

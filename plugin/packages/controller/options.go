@@ -95,7 +95,7 @@ const LeaseName = "packages-controller"
 func (o Options) withDefaults() (Options, error) {
 	switch {
 	case o.Config == nil, o.Runtime == nil, o.Store == nil, o.Changes == nil, o.Open == nil, o.Log == nil:
-		return o, errors.New("controller: Config, Runtime, Store, Changes, Open and Log are needed")
+		return o, errors.New("controller: Config, Runtime, Store, Changes, Open and Log are required")
 	}
 	if o.Clock == nil {
 		o.Clock = clock.RealClock{}

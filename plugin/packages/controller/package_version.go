@@ -62,7 +62,7 @@ func (r *versions) hold(ctx context.Context, v *api.ApplicationPackageVersion, u
 		return nil
 	}
 	if err := r.client.Patch(ctx, v, client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{})); client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("finalizer of ApplicationPackageVersion %s: %w", v.Name, err)
+		return fmt.Errorf("update the finalizer of ApplicationPackageVersion %s: %w", v.Name, err)
 	}
 	return nil
 }
@@ -85,7 +85,7 @@ func (r *versions) load(ctx context.Context, request reconcile.Request, v *api.A
 	if !equality.Semantic.DeepEqual(base.Status, v.Status) {
 		err := r.client.Status().Patch(ctx, v, client.MergeFrom(base))
 		if isTooLarge(err) {
-			fault, err = err, r.tellTooLarge(ctx, v, base)
+			fault, err = err, r.reportTooLarge(ctx, v, base)
 		}
 		if client.IgnoreNotFound(err) != nil {
 			return errors.Join(fault, fmt.Errorf("write the status of ApplicationPackageVersion %s: %w", v.Name, err))
@@ -98,19 +98,19 @@ func (r *versions) load(ctx context.Context, request reconcile.Request, v *api.A
 	base = v.DeepCopy()
 	delete(v.Labels, api.LabelDraft)
 	if err := r.client.Patch(ctx, v, client.MergeFrom(base)); client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("ApplicationPackageVersion %s is no draft any more: %w", v.Name, err)
+		return fmt.Errorf("remove the draft label from ApplicationPackageVersion %s: %w", v.Name, err)
 	}
-	r.log.Info("the metadata of a version is loaded", "version", v.Name)
+	r.log.Info("version metadata loaded", "version", v.Name)
 	return nil
 }
 
-// tellTooLarge reports that the metadata of a version is too large for the server. The
+// reportTooLarge reports that the metadata of a version is too large for the server. The
 // version stays a draft.
-func (r *versions) tellTooLarge(ctx context.Context, v, base *api.ApplicationPackageVersion) error {
+func (r *versions) reportTooLarge(ctx context.Context, v, base *api.ApplicationPackageVersion) error {
 	v.Status.PackageMetadata, v.Status.PackageSchemas = base.Status.PackageMetadata, base.Status.PackageSchemas
 	meta.SetStatusCondition(&v.Status.Conditions, metav1.Condition{
 		Type: api.ConditionMetadataLoaded, Status: metav1.ConditionFalse, Reason: api.ReasonFetchingRelease, ObservedGeneration: v.Generation,
-		Message: "its descriptions, changelog and schemas are too large for an object of the cluster",
+		Message: "the descriptions, changelog and schemas are too large for a Kubernetes object",
 	})
 	return r.client.Status().Patch(ctx, v, client.MergeFrom(base))
 }
@@ -132,7 +132,7 @@ func (r *versions) metadata(ctx context.Context, v *api.ApplicationPackageVersio
 	repository := &api.PackageRepository{}
 	if err := r.client.Get(ctx, types.NamespacedName{Name: v.Spec.PackageRepositoryName}, repository); err != nil {
 		if apierrors.IsNotFound(err) {
-			err = fmt.Errorf("there is no PackageRepository %s", v.Spec.PackageRepositoryName)
+			err = fmt.Errorf("PackageRepository %s not found", v.Spec.PackageRepositoryName)
 		}
 		return api.ReasonGetRepository, err
 	}
@@ -140,17 +140,17 @@ func (r *versions) metadata(ctx context.Context, v *api.ApplicationPackageVersio
 	if err != nil {
 		return api.ReasonGetRegistryClient, err
 	}
-	ctx, cancel := context.WithTimeoutCause(ctx, r.limit, fmt.Errorf("the repository %s hasn't given the metadata within %s", repository.Name, r.limit))
+	ctx, cancel := context.WithTimeoutCause(ctx, r.limit, fmt.Errorf("repository %s didn't return the metadata within %s", repository.Name, r.limit))
 	defer cancel()
 	m, err := c.Metadata(ctx, v.Spec.PackageName, v.Spec.PackageVersion)
 	if err != nil {
 		return api.ReasonGetImage, err
 	}
-	told, schemas, err := scan.Metadata(m)
+	metadata, schemas, err := scan.Metadata(m)
 	if err != nil {
 		return api.ReasonFetchingRelease, err
 	}
-	v.Status.PackageMetadata, v.Status.PackageSchemas = told, schemas
+	v.Status.PackageMetadata, v.Status.PackageSchemas = metadata, schemas
 	return "", nil
 }
 

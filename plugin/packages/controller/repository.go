@@ -49,7 +49,7 @@ func (r *repositories) Reconcile(ctx context.Context, request reconcile.Request)
 	base := p.DeepCopy()
 	if controllerutil.AddFinalizer(p, api.FinalizerRepository) {
 		if err := r.client.Patch(ctx, p, client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{})); err != nil {
-			return reconcile.Result{}, client.IgnoreNotFound(fmt.Errorf("put the finalizer on PackageRepository %s: %w", p.Name, err))
+			return reconcile.Result{}, client.IgnoreNotFound(fmt.Errorf("add the finalizer to PackageRepository %s: %w", p.Name, err))
 		}
 	}
 	if err := r.phase(ctx, p, api.PhaseActive, p.Status.Message); err != nil {
@@ -77,9 +77,9 @@ type next struct {
 	full bool
 }
 
-// nextScan decides when to scan a repository. A new repository, or one with changed
-// registry settings, gets a full scan at once. After a failure, the delay is the time for
-// which scans have been failing, between RetryMin and the normal interval.
+// nextScan decides when to scan a repository. A new repository, or one with changed registry
+// settings, gets a full scan at once. After a failure, the delay is as long as scans have been
+// failing, between RetryMin and the normal interval.
 func nextScan(p *api.PackageRepository, now time.Time, timing Timing) next {
 	full := !p.Status.PartialScanAvailable
 	if p.Annotations[api.AnnotationRegistryChecksum] != checksumOf(p.Spec.Registry) || p.Status.LastScanTime == nil {
@@ -151,7 +151,7 @@ func (r *repositories) begin(ctx context.Context, p *api.PackageRepository, full
 		},
 	}
 	if err := r.client.Create(ctx, o); err != nil && !apierrors.IsAlreadyExists(err) {
-		return fmt.Errorf("begin a scan of PackageRepository %s: %w", p.Name, err)
+		return fmt.Errorf("start a scan of PackageRepository %s: %w", p.Name, err)
 	}
 	return nil
 }
@@ -224,10 +224,10 @@ func (r *repositories) remove(ctx context.Context, p *api.PackageRepository) err
 		err := r.client.Patch(ctx, p, client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{}))
 		return client.IgnoreNotFound(err)
 	}
-	message := fmt.Sprintf("its %d versions are being deleted", len(list.Items))
+	message := fmt.Sprintf("deleting %d versions", len(list.Items))
 	if len(used) > 0 {
 		slices.Sort(used)
-		message = fmt.Sprintf("versions of it are used by Applications: %s", listed(slices.Compact(used)))
+		message = fmt.Sprintf("Applications still use versions from this repository: %s", listed(slices.Compact(used)))
 	}
 	return r.phase(ctx, p, api.PhaseTerminating, message)
 }

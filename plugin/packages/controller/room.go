@@ -38,7 +38,7 @@ type RoomError struct {
 
 // Error names the sizes and what to do.
 func (e *RoomError) Error() string {
-	return fmt.Sprintf("settings of %s don't fit: other Applications in namespace %s have %s, and all together may have %s; make settings smaller, or raise --settings-limit of the controller",
+	return fmt.Sprintf("settings of %s exceed the limit: other Applications in namespace %s use %s of %s. Reduce the settings, or raise the controller's --settings-limit",
 		kib(e.Settings), e.Namespace, kib(e.Others), kib(e.Limit))
 }
 

@@ -55,7 +55,7 @@ func TestRoomForSettings(t *testing.T) {
 	}{
 		"all fit":                                       {[]api.Application{sized("a", 1, 50, 0), sized("b", 2, 50, 0)}, "a b", "a b"},
 		"older applications first":                      {[]api.Application{sized("b", 2, 60, 0), sized("a", 1, 60, 0)}, "", "a"},
-		"of the same age, by name":                      {[]api.Application{sized("b", 1, 60, 0), sized("a", 1, 60, 0)}, "", "a"},
+		"same age, sorted by name":                      {[]api.Application{sized("b", 1, 60, 0), sized("a", 1, 60, 0)}, "", "a"},
 		"running applications first":                    {[]api.Application{sized("a", 1, 60, 0), sized("b", 2, 60, 60)}, "", "b"},
 		"refused applications take no room":             {[]api.Application{sized("a", 1, 60, 0), sized("b", 2, 90, 0), sized("c", 3, 40, 0)}, "", "a c"},
 		"a growing application keeps its previous room": {[]api.Application{sized("a", 1, 90, 50), sized("b", 2, 50, 50), sized("c", 3, 10, 0)}, "", "b"},
@@ -80,12 +80,12 @@ func TestRoomForSettings(t *testing.T) {
 	}
 }
 
-func TestRoomErrorTellsAllSizes(t *testing.T) {
+func TestRoomErrorReportsAllSizes(t *testing.T) {
 	err := &RoomError{Namespace: "demo", Settings: 1025, Others: 2 << 20, Limit: 2 << 20}
-	assert.EqualError(t, err, "settings of 2 KiB don't fit: other Applications in namespace demo have 2048 KiB, and all together may have 2048 KiB; make settings smaller, or raise --settings-limit of the controller")
+	assert.EqualError(t, err, "settings of 2 KiB exceed the limit: other Applications in namespace demo use 2048 KiB of 2048 KiB. Reduce the settings, or raise the controller's --settings-limit")
 }
 
-func TestSettingsThatAreAppliedAlready(t *testing.T) {
+func TestAppliedSettingsAreRecognized(t *testing.T) {
 	applied := map[string]any{"a": int64(1), "b": map[string]any{"c": "x", "d": "default"}, "l": []any{map[string]any{"n": "x", "m": "default"}}}
 	for name, test := range map[string]struct {
 		given map[string]any
@@ -95,7 +95,7 @@ func TestSettingsThatAreAppliedAlready(t *testing.T) {
 		"without defaults":          {map[string]any{"b": map[string]any{"c": "x"}, "l": []any{map[string]any{"n": "x"}}}, true},
 		"another value":             {map[string]any{"a": int64(2)}, false},
 		"another key":               {map[string]any{"z": nil}, false},
-		"more in a list":            {map[string]any{"l": []any{map[string]any{"n": "x"}, map[string]any{}}}, false},
+		"a longer list":             {map[string]any{"l": []any{map[string]any{"n": "x"}, map[string]any{}}}, false},
 		"a map instead of a number": {map[string]any{"a": map[string]any{}}, false},
 	} {
 		assert.Equal(t, test.want, isPart(test.given, applied), name)

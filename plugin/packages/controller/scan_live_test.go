@@ -118,13 +118,13 @@ func TestOperations(t *testing.T) {
 	none.Spec.PackageRepositoryName = w.id + "-other"
 	w.create(none)
 	none = eventually(w, none, isCompleted)
-	assert.Empty(t, wantCondition(none.Status.Conditions, "Processed=False(PackageRepositoryNotFound: there is no PackageRepository "+w.id+"-other"))
+	assert.Empty(t, wantCondition(none.Status.Conditions, "Processed=False(PackageRepositoryNotFound: PackageRepository "+w.id+"-other not found"))
 }
 
-// TestVersionsOfOneName: two versions can have the same object name, because repository,
+// TestVersionNameCollisionIsReported: two versions can have the same object name, because repository,
 // package and version may contain the separator. The second version is reported as an
 // error, and no Application gets the wrong one.
-func TestVersionsOfOneName(t *testing.T) {
+func TestVersionNameCollisionIsReported(t *testing.T) {
 	w := newWorld(t)
 	w.push("b-c", "v1.0.0", "")
 	w.push("b-c", "v1.1.0", "")
@@ -147,11 +147,11 @@ func TestVersionsOfOneName(t *testing.T) {
 	})
 	failed := operations.Items[0].Status.Packages.Failed
 	require.Len(t, failed, 1)
-	assert.Contains(t, failed[0].Errors[0].Message, "version v1.0.0 of the package c in the repository "+w.id+"-b")
+	assert.Contains(t, failed[0].Errors[0].Message, "version v1.0.0 of package c in repository "+w.id+"-b")
 	app := w.application("shop", "b-c", "v1.0.0")
 	w.create(app)
 	eventually(w, app, func(a *api.Application) string {
-		if a.Status.Summary == nil || !strings.Contains(a.Status.Summary.Message, "give one of the repositories another name") {
+		if a.Status.Summary == nil || !strings.Contains(a.Status.Summary.Message, "rename one of the repositories") {
 			return fmt.Sprint(a.Status.Summary)
 		}
 		return ""
@@ -161,9 +161,9 @@ func TestVersionsOfOneName(t *testing.T) {
 	require.NoError(t, w.client.Delete(t.Context(), app))
 }
 
-// TestRegistryThatCannotBeReached: the error is reported and the scan is retried. A change
+// TestUnreachableRegistryIsRetried: the error is reported and the scan is retried. A change
 // of the registry settings starts a full scan at once.
-func TestRegistryThatCannotBeReached(t *testing.T) {
+func TestUnreachableRegistryIsRetried(t *testing.T) {
 	w := newWorld(t)
 	web := w.id + "-web"
 	w.push(web, "v1.0.0", "")
@@ -202,7 +202,7 @@ func TestVersionWithoutMetadata(t *testing.T) {
 	}
 	w.create(orphan)
 	eventually(w, orphan, func(v *api.ApplicationPackageVersion) string {
-		return wantCondition(v.Status.Conditions, "MetadataLoaded=False(GetPackageRepositoryError: there is no PackageRepository")
+		return wantCondition(v.Status.Conditions, "MetadataLoaded=False(GetPackageRepositoryError: PackageRepository "+w.id+"-other not found")
 	})
 }
 
@@ -212,9 +212,9 @@ func manualCreated(w *world, name string) *api.PackageRepositoryOperation {
 	return o
 }
 
-// TestUsageHoldsVersions: a version that is in use can't be deleted, nor can its
+// TestVersionsInUseAreNotDeleted: a version that is in use can't be deleted, nor can its
 // repository.
-func TestUsageHoldsVersions(t *testing.T) {
+func TestVersionsInUseAreNotDeleted(t *testing.T) {
 	w := newWorld(t)
 	web := w.id + "-web"
 	w.push(web, "v1.0.0", "")
@@ -242,7 +242,7 @@ func TestUsageHoldsVersions(t *testing.T) {
 		if p.Status.Phase != api.PhaseTerminating || len(p.Status.Message) == 0 {
 			return "not terminating yet"
 		}
-		if p.Status.Message != "versions of it are used by Applications: "+w.id+"/shop" {
+		if p.Status.Message != "Applications still use versions from this repository: "+w.id+"/shop" {
 			return p.Status.Message
 		}
 		return ""
@@ -251,12 +251,12 @@ func TestUsageHoldsVersions(t *testing.T) {
 	assert.Equal(t, p.UID, v.OwnerReferences[0].UID, "an object that is created while its repository is being deleted has it as owner")
 	w.push(web, "v1.2.0", "")
 	late := eventually(w, manualCreated(w, "late"), isCompleted)
-	assert.Empty(t, wantCondition(late.Status.Conditions, "Processed=False(PackageRepositoryNotFound: the PackageRepository "+w.id+" is being deleted"))
+	assert.Empty(t, wantCondition(late.Status.Conditions, "Processed=False(PackageRepositoryNotFound: PackageRepository "+w.id+" is being deleted"))
 	assert.True(t, apierrors.IsNotFound(w.client.Get(t.Context(), client.ObjectKeyFromObject(version(w, web, "v1.2.0")), version(w, web, "v1.2.0"))))
-	w.runtime.locked(func() { w.runtime.gone[w.id+".shop"] = true })
+	w.runtime.locked(func() { w.runtime.removed[w.id+".shop"] = true })
 	require.NoError(t, w.client.Delete(t.Context(), app))
 	for _, o := range []client.Object{p, v, app, &api.ApplicationPackage{ObjectMeta: metav1.ObjectMeta{Name: web}}} {
-		w.waitFor(o.GetName()+" is gone", func() bool {
+		w.waitFor(o.GetName()+" is deleted", func() bool {
 			return apierrors.IsNotFound(w.client.Get(t.Context(), client.ObjectKeyFromObject(o), o))
 		})
 	}

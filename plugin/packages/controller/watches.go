@@ -22,8 +22,8 @@ import (
 )
 
 const (
-	// workers is the number of workers of a reconciler that queries repositories. That many
-	// slow queries can run before others wait.
+	// workers is the number of workers of a reconciler that queries repositories. Further queries wait
+	// for a free worker.
 	workers = 16
 	// workersOfOne is how many workers may query the same repository for metadata.
 	workersOfOne = 4

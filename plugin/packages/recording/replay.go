@@ -36,7 +36,7 @@ func (r Replayer) Replay(ctx context.Context, run report.RecordedRun) (*report.R
 		return nil, context.Cause(ctx)
 	}
 	if err == nil {
-		_, err = result.Take(ctx, hook.Effects{Values: q.Values, Objects: nowhere{}, CheckValues: r.check(ctx, q.Values)})
+		_, err = result.Take(ctx, hook.Effects{Values: q.Values, Objects: discardSink{}, CheckValues: r.check(ctx, q.Values)})
 	}
 	replay := &report.Replay{
 		Recorded: run, Replayed: Run{q, result, err, r.Schemas}.Record().Result,
@@ -56,9 +56,9 @@ func (r Replayer) request(run report.RecordedRun) (hook.Request, error) {
 	at := slices.IndexFunc(all, func(h *hook.Hook) bool { return h.ID == run.Hook })
 	switch {
 	case at < 0:
-		return hook.Request{}, fmt.Errorf("the package has no hook %s: name its sources with --bundle", run.Hook)
+		return hook.Request{}, fmt.Errorf("the package has no hook %s: use --bundle to select the package's sources", run.Hook)
 	case run.Input == nil:
-		return hook.Request{}, fmt.Errorf(`the input of run %d wasn't kept: the hook didn't start, or got more than 1 MiB. Use "packages snapshots" and "packages hooks run"`, run.Number)
+		return hook.Request{}, fmt.Errorf(`the input of run %d wasn't recorded: the hook didn't start, or its input was larger than 1 MiB. Use "packages snapshots" and "packages hooks run"`, run.Number)
 	}
 	// Decoding again gives numbers the types that they have in a controller.
 	in, err := object.DecodeJSON([]byte(report.ValueText(run.Input)))
@@ -86,7 +86,7 @@ func (r Replayer) check(ctx context.Context, before map[string]any) func(map[str
 	return func(after map[string]any) error { return sources.Check(ctx, after, schema.Check{Old: before}) }
 }
 
-// nowhere accepts operations without carrying them out.
-type nowhere struct{}
+// discardSink accepts operations without carrying them out.
+type discardSink struct{}
 
-func (nowhere) Do(context.Context, output.Operation) error { return nil }
+func (discardSink) Do(context.Context, output.Operation) error { return nil }

@@ -45,7 +45,7 @@ type ApplicationLine struct {
 func LineOf(a *api.Application, now time.Time) ApplicationLine {
 	line := ApplicationLine{
 		Namespace: a.Namespace, Name: a.Name, Package: a.Spec.PackageName, Version: a.TargetVersion(),
-		Repository: a.Spec.Repository(), State: "Unknown", Message: "no controller has looked at it yet",
+		Repository: a.Spec.Repository(), State: "Unknown", Message: "no controller has processed the application yet",
 		Age: duration.HumanDuration(now.Sub(a.CreationTimestamp.Time)),
 	}
 	if a.Status.CurrentVersion != nil {

@@ -18,7 +18,7 @@ func TestLineOfAnApplication(t *testing.T) {
 	}
 	want := ApplicationLine{
 		Namespace: "demo", Name: "shop", Package: "store", Version: "v1.4.0", Repository: api.DefaultRepository,
-		State: "Unknown", Message: "no controller has looked at it yet", Age: "60m",
+		State: "Unknown", Message: "no controller has processed the application yet", Age: "60m",
 	}
 	assert.Equal(t, want, LineOf(a, now))
 

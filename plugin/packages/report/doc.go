@@ -4,7 +4,7 @@
 // Lint, trial, inspect and the controller's debug server create the results. Package
 // command/packages prints them.
 //
-// What always holds:
+// Invariants:
 //
 //   - A result is masked when it is created, so printers don't have to hide anything.
 //   - Lists are in display order, and never null.

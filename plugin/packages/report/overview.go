@@ -16,8 +16,8 @@ type Overview struct {
 	Remaining  int             `json:"remaining"`
 	// Unmet is the unmet requirement that blocks the application, as the scheduler reports it.
 	Unmet string `json:"unmet,omitempty"`
-	// Queue lists the waiting tasks of the controller for the application, the first one first.
-	// The tasks of its hooks follow.
+	// Queue lists the waiting tasks of the controller for the application, in order. The tasks of its
+	// hooks follow.
 	Queue []QueuedTask `json:"queue"`
 	Hooks []string     `json:"hooks"`
 	// LastRuns maps hooks to their last run.
@@ -66,14 +66,14 @@ type Explanation struct {
 	State string `json:"state"`
 	// Steps lists all steps in their order.
 	Steps []Step `json:"steps"`
-	// Stands is the first step that isn't done, or "" if all steps are done.
+	// Stands names the first step that isn't done, or "" if all steps are done.
 	Stands string `json:"stands,omitempty"`
 	Why    string `json:"why,omitempty"`
 	// Running describes the hooks and tasks that run now.
 	Running []string `json:"running,omitempty"`
 	// Next is the next thing to do.
 	Next string `json:"next"`
-	// Warnings are problems besides the step at which the application stands.
+	// Warnings are problems other than those of the current step.
 	Warnings []string `json:"warnings,omitempty"`
 }
 

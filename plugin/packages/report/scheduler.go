@@ -28,8 +28,7 @@ type Node struct {
 	Subscribers    []string              `json:"subscribers"`
 }
 
-// Decision is the decision whether a node may run, with the reason. Kind is enable, disable or
-// forbid.
+// Decision says whether a node may run, with the reason. Kind is enable, disable or forbid.
 type Decision struct {
 	Kind    string `json:"kind"`
 	Reason  string `json:"reason"`

@@ -79,11 +79,11 @@ func (c *Certificates) clock() clock.Clock {
 // Keep renews the certificate on time until the context ends. It calls renewed after each
 // renewal, and retries every minute if that fails.
 func (c *Certificates) Keep(ctx context.Context, renewed func(context.Context) error, failed func(error)) {
-	for told := true; ; {
+	for notified := true; ; {
 		c.mu.Lock()
 		wait := c.until.Sub(c.clock().Now())
 		c.mu.Unlock()
-		if !told {
+		if !notified {
 			wait = min(wait, time.Minute)
 		}
 		select {
@@ -95,7 +95,7 @@ func (c *Certificates) Keep(ctx context.Context, renewed func(context.Context) e
 		if err == nil {
 			err = renewed(ctx)
 		}
-		if told = err == nil; err != nil && ctx.Err() == nil {
+		if notified = err == nil; err != nil && ctx.Err() == nil {
 			failed(err)
 		}
 	}

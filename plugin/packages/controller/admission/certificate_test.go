@@ -67,7 +67,7 @@ func TestServeRenewsItsCertificate(t *testing.T) {
 	require.NoError(t, <-ended)
 }
 
-func TestServeThatCannotRegisterIsAnError(t *testing.T) {
+func TestServeFailsIfRegistrationFails(t *testing.T) {
 	l, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	err = Serve(t.Context(), l, facts(), &Certificates{Host: "127.0.0.1"}, func(context.Context) error { return errors.New("forbidden") }, func(error) {})

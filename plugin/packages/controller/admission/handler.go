@@ -55,10 +55,10 @@ func read(body io.Reader) (*admissionv1.AdmissionReview, error) {
 	}
 	review := &admissionv1.AdmissionReview{}
 	if err := json.Unmarshal(data, review); err != nil {
-		return nil, errors.New("review: wanted an AdmissionReview, found something else")
+		return nil, errors.New("review: wanted an AdmissionReview, found other data")
 	}
 	if review.Request == nil {
-		return nil, errors.New("review: wanted a request in it, found none")
+		return nil, errors.New("review: the request is missing")
 	}
 	return review, nil
 }
@@ -111,7 +111,7 @@ func judgeReview(ctx context.Context, f Facts, r *admissionv1.AdmissionRequest) 
 func application(raw runtime.RawExtension) (*api.Application, error) {
 	a := &api.Application{}
 	if err := json.Unmarshal(raw.Raw, a); err != nil {
-		return nil, errors.New("wanted an Application, found what can't be read as one")
+		return nil, errors.New("the object is not a valid Application")
 	}
 	return a, nil
 }

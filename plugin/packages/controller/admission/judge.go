@@ -102,14 +102,14 @@ func (j *judge) newVersion() bool {
 func (j *judge) version(ctx context.Context) (*api.ApplicationPackageVersion, Verdict, error) {
 	s := &j.New.Spec
 	if s.PackageName == "" || s.PackageVersion == "" {
-		return nil, refused("spec: wanted packageName and packageVersion, found %q and %q", s.PackageName, s.PackageVersion), nil
+		return nil, refused("spec: packageName and packageVersion are required, found %q and %q", s.PackageName, s.PackageVersion), nil
 	}
 	there, err := j.HasPackage(ctx, s.PackageName)
 	if err != nil {
 		return nil, Verdict{}, err
 	}
 	if !there {
-		return nil, refused("spec.packageName: wanted an ApplicationPackage, found none of the name %q", s.PackageName), nil
+		return nil, refused("spec.packageName: ApplicationPackage %q not found", s.PackageName), nil
 	}
 	name := api.VersionName(s.Repository(), s.PackageName, j.versionName())
 	version, err := j.Version(ctx, name)
@@ -117,13 +117,13 @@ func (j *judge) version(ctx context.Context) (*api.ApplicationPackageVersion, Ve
 		return nil, Verdict{}, err
 	}
 	if version == nil {
-		return nil, refused("spec.packageVersion: wanted a version of package %q in repository %q, found no ApplicationPackageVersion %q", s.PackageName, s.Repository(), name), nil
+		return nil, refused("spec.packageVersion: package %q has no such version in repository %q: ApplicationPackageVersion %q not found", s.PackageName, s.Repository(), name), nil
 	}
 	if _, draft := version.Labels[api.LabelDraft]; draft {
-		return nil, refused("spec.packageVersion: wanted a version whose metadata is loaded, found that ApplicationPackageVersion %q is a draft%s", name, whyDraft(version)), nil
+		return nil, refused("spec.packageVersion: ApplicationPackageVersion %q is a draft, so its metadata is not loaded%s", name, whyDraft(version)), nil
 	}
 	if !meta.IsStatusConditionTrue(version.Status.Conditions, api.ConditionMetadataLoaded) {
-		return nil, refused("spec.packageVersion: wanted a version whose metadata is loaded, found that of ApplicationPackageVersion %q is not%s", name, whyDraft(version)), nil
+		return nil, refused("spec.packageVersion: the metadata of ApplicationPackageVersion %q is not loaded%s", name, whyDraft(version)), nil
 	}
 	return version, Verdict{}, nil
 }
@@ -140,7 +140,7 @@ func whyDraft(v *api.ApplicationPackageVersion) string {
 func (j *judge) settings(ctx context.Context, version *api.ApplicationPackageVersion) (Verdict, error) {
 	given, err := mapping(j.New.Spec.Settings)
 	if err != nil {
-		return Verdict{Refused: err.Error()}, nil //nolint:nilerr // what was sent is at fault, not the question
+		return Verdict{Refused: err.Error()}, nil //nolint:nilerr // invalid settings are a refusal, not an error
 	}
 	change, err := j.change()
 	if err != nil {
@@ -245,11 +245,11 @@ func Published(v *api.ApplicationPackageVersion) (schema.Set, error) {
 
 func mapping(raw *rawExtension) (map[string]any, error) {
 	if raw == nil || len(raw.Raw) == 0 || string(raw.Raw) == "null" {
-		return nil, nil //nolint:nilnil // none are given
+		return nil, nil //nolint:nilnil // no settings
 	}
 	m, err := object.DecodeJSON(raw.Raw)
 	if err != nil {
-		return nil, errors.New("spec.settings: wanted a JSON object, found something else")
+		return nil, errors.New("spec.settings: wanted a JSON object, found another type")
 	}
 	return m, nil
 }

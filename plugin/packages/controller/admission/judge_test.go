@@ -125,7 +125,7 @@ func TestJudge(t *testing.T) {
 			k.versions["main-store-v1.0.0"].Labels = map[string]string{api.LabelDraft: ""}
 			k.versions["main-store-v1.0.0"].Status.Conditions = []metav1.Condition{{Type: api.ConditionMetadataLoaded, Status: metav1.ConditionFalse, Reason: "GetImageError", Message: "no /version"}}
 		}, Request{New: shop()}, []string{"is a draft", "GetImageError: no /version"}, false},
-		{"metadata isn't loaded", func(k *known) { k.versions["main-store-v1.0.0"].Status.Conditions = nil }, Request{New: shop()}, []string{"metadata is loaded"}, false},
+		{"metadata isn't loaded", func(k *known) { k.versions["main-store-v1.0.0"].Status.Conditions = nil }, Request{New: shop()}, []string{"the metadata of", "is not loaded"}, false},
 		{"a setting that isn't declared", nil, Request{New: shop(settings(`{"replica":2}`))}, []string{"spec.settings", "replica", "forbidden"}, false},
 		{"a wrong type, without its value", nil, Request{New: shop(settings(`{"password":12345678}`))}, []string{"password", "wanted string"}, false},
 		{"a violated rule", nil, Request{New: shop(settings(`{"replicas":10}`))}, []string{"at most 9 replicas"}, false},
@@ -167,7 +167,7 @@ func TestJudge(t *testing.T) {
 	}
 }
 
-func TestLiveIsAskedOnlyOfTheRunningVersion(t *testing.T) {
+func TestLiveCheckRunsOnlyForTheRunningVersion(t *testing.T) {
 	f := facts()
 	_, err := Judge(t.Context(), f, Request{Old: shop(), New: shop(version("v1.1.0"))})
 	require.NoError(t, err)

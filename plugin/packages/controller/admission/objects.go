@@ -80,7 +80,7 @@ func labels() map[string]any {
 // The subresource status and debug containers stay open.
 func Policies(trusted []string) []map[string]any {
 	heritage := policy(PolicyHeritage, map[string]any{"matchLabels": map[string]any{api.LabelHeritage: "deckhouse"}}, trusted, nil,
-		"it belongs to an application: change the Application's settings, or set spec.maintenance to NoResourceReconciliation")
+		"this object belongs to an application: change the Application's settings, or set spec.maintenance to NoResourceReconciliation")
 	named := policy(PolicyInstanceName, map[string]any{}, trusted, []any{
 		condition("named-for-an-instance", "("+subject+").metadata.name.startsWith('d8a-')"),
 		// Users delete Pods to restart them.

@@ -16,14 +16,14 @@ func RequirementsOf(v *api.ApplicationPackageVersion) bundle.Requirements {
 	if v.Status.PackageMetadata == nil || v.Status.PackageMetadata.Requirements == nil {
 		return r
 	}
-	told := v.Status.PackageMetadata.Requirements
-	if told.Kubernetes != nil {
-		r.Kubernetes = constraintOf(told.Kubernetes.Constraint)
+	published := v.Status.PackageMetadata.Requirements
+	if published.Kubernetes != nil {
+		r.Kubernetes = constraintOf(published.Kubernetes.Constraint)
 	}
-	if told.Deckhouse != nil {
-		r.Deckhouse = constraintOf(told.Deckhouse.Constraint)
+	if published.Deckhouse != nil {
+		r.Deckhouse = constraintOf(published.Deckhouse.Constraint)
 	}
-	if m := told.Modules; m != nil {
+	if m := published.Modules; m != nil {
 		r.Mandatory, r.Conditional = modulesOf(m.Mandatory), modulesOf(m.Conditional)
 		r.AnyOf, r.NoneOf = groupsOf(m.AnyOf), groupsOf(m.NoneOf)
 	}

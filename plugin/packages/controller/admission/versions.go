@@ -11,8 +11,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/update"
 )
 
-// versionName returns the version that judges the settings. Automatic updates may have left
-// spec.packageVersion behind.
+// versionName returns the version whose schema applies to the settings. After automatic updates, it
+// may be newer than spec.packageVersion.
 func (j *judge) versionName() string {
 	if j.newVersion() || !j.New.Spec.Update.Automatic() {
 		return j.New.Spec.PackageVersion
@@ -47,7 +47,7 @@ func (j *judge) compatible(version *api.ApplicationPackageVersion) Verdict {
 	case r.Declared:
 		return refused("spec.packageVersion: %s", r.Text)
 	case r.Text != "":
-		out.Warnings = append(out.Warnings, "the default rules of Deckhouse would refuse this: "+r.Text)
+		out.Warnings = append(out.Warnings, "Deckhouse's default rules would refuse this change: "+r.Text)
 	}
 	return out
 }

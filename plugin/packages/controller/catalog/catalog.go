@@ -63,7 +63,7 @@ func Open(spec api.RegistrySpec, o Options) (Catalog, error) {
 		return nil, fmt.Errorf("spec.registry.repo: wanted HOST/PATH, oci:DIRECTORY or an absolute path: %w", err)
 	}
 	if !ref.IsRepository() {
-		return nil, fmt.Errorf("spec.registry.repo: wanted neither tag nor digest, found %s", ref)
+		return nil, fmt.Errorf("spec.registry.repo: must not have a tag or digest, found %s", ref)
 	}
 	opener := source.Opener{Client: client, TempDir: o.TempDir}
 	if ref.IsLayout() {
@@ -83,7 +83,7 @@ func newClient(spec api.RegistrySpec, o Options) (*registry.Client, error) {
 	if spec.DockerCfg != "" {
 		config, err := base64.StdEncoding.DecodeString(strings.TrimSpace(spec.DockerCfg))
 		if err != nil {
-			return nil, errors.New("spec.registry.dockerCfg: wanted a docker configuration in base64")
+			return nil, errors.New("spec.registry.dockerCfg: wanted a base64-encoded Docker configuration")
 		}
 		options.DockerConfig = config
 	} else if spec.Login != "" || spec.Password != "" {

@@ -122,7 +122,7 @@ func TestRegistries(t *testing.T) {
 	assert.NotContains(t, err.Error(), "wr0ng-horse")
 }
 
-func TestRegistrySchemeInAnyCase(t *testing.T) {
+func TestRegistrySchemeIsCaseInsensitive(t *testing.T) {
 	s := httptest.NewServer(testregistry.New(testregistry.Logger(log.New(io.Discard, "", 0))))
 	t.Cleanup(s.Close)
 	root := registry.Reference{Host: strings.TrimPrefix(s.URL, "http://"), Repository: "packages"}
@@ -207,13 +207,13 @@ func TestDirectories(t *testing.T) {
 	c, err = Open(api.RegistrySpec{Repo: filepath.Join(several, "nothing")}, Options{})
 	require.NoError(t, err)
 	_, err = c.Packages(t.Context())
-	assert.ErrorContains(t, err, "found none")
+	assert.ErrorContains(t, err, "no packages in")
 }
 
-func TestSpecsThatAreNone(t *testing.T) {
+func TestOpenRejectsInvalidSpecs(t *testing.T) {
 	for repo, want := range map[string]string{
 		"packages":               "spec.registry.repo",
-		"host.example/org:tag":   "neither tag nor digest",
+		"host.example/org:tag":   "must not have a tag or digest",
 		"user:pw@host.example/x": "spec.registry.repo",
 	} {
 		_, err := Open(api.RegistrySpec{Repo: repo}, Options{})
@@ -221,7 +221,7 @@ func TestSpecsThatAreNone(t *testing.T) {
 		assert.NotContains(t, err.Error(), "pw")
 	}
 	for want, spec := range map[string]api.RegistrySpec{
-		"in base64":                  {DockerCfg: password},
+		"base64-encoded":             {DockerCfg: password},
 		"wanted HTTP or HTTPS":       {Scheme: "ftp"},
 		"wanted certificates in PEM": {CA: "none"},
 	} {

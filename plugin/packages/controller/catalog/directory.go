@@ -67,7 +67,7 @@ func (d directory) places(ctx context.Context) (all []place, ignored []repositor
 		}
 	}
 	if len(all) == 0 && len(ignored) == 0 {
-		return nil, nil, fmt.Errorf("packages in %s: wanted package.yaml, an OCI layout, or directories with them, found none", d.path)
+		return nil, nil, fmt.Errorf("no packages in %s: wanted package.yaml, an OCI layout, or subdirectories that contain them", d.path)
 	}
 	return all, ignored, nil
 }
@@ -86,7 +86,7 @@ func (d directory) at(ctx context.Context, dir string) (*place, error) {
 		return &place{name: name, layout: l}, nil
 	}
 	if _, err := os.Stat(filepath.Join(dir, bundle.DefinitionFile)); errors.Is(err, fs.ErrNotExist) {
-		return nil, nil //nolint:nilnil // a directory without a package is no fault
+		return nil, nil //nolint:nilnil // a directory without a package isn't an error
 	}
 	p, _, err := d.opener.Inspect(dir)
 	if err != nil {
@@ -112,7 +112,7 @@ func (d directory) find(ctx context.Context, name string) (place, error) {
 			return p, nil
 		}
 	}
-	return place{}, fmt.Errorf("package %s: there is none in %s", name, d.path)
+	return place{}, fmt.Errorf("package %s not found in %s", name, d.path)
 }
 
 // Versions returns the single version of sources, or the versions of a layout.

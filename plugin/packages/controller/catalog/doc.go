@@ -23,7 +23,7 @@
 //     configuration of the user who runs the process is ignored, and no credential helper
 //     is run.
 //   - Listing a directory changes nothing in it and runs nothing from it.
-//   - All three follow the rules of package repository: a package without versions is
+//   - All three forms follow the rules of package repository: a package without versions is
 //     ErrNoVersions.
 //   - Errors never contain credentials.
 package catalog

@@ -57,7 +57,7 @@ func (s Socket) Get(ctx context.Context, path string, query url.Values) (int, []
 	defer resp.Body.Close()
 	body, err := io.ReadAll(io.LimitReader(resp.Body, MostAnswer+1))
 	if err == nil && len(body) > MostAnswer {
-		err = fmt.Errorf("answer of the controller: more than %d bytes", MostAnswer)
+		err = fmt.Errorf("the controller's response is larger than %d bytes", MostAnswer)
 	}
 	return resp.StatusCode, body, err
 }
@@ -95,13 +95,13 @@ func (s Socket) explain(err error) error {
 	var why string
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		why = "no controller of this cluster runs on this machine"
+		why = "no controller for this cluster is running on this machine"
 	case errors.Is(err, syscall.ECONNREFUSED):
-		why = "the controller of this cluster has ended without taking away its socket"
+		why = "the controller for this cluster exited and left a stale socket"
 	case errors.Is(err, fs.ErrPermission):
-		return fmt.Errorf("debug socket %s: permission refused: only the user who runs the controller can ask it", s.Path)
+		return fmt.Errorf("debug socket %s: permission denied: only the user who runs the controller can connect", s.Path)
 	case len(s.Path) > longestPath:
-		return fmt.Errorf("debug socket %s: the path is longer than a socket can have (%d bytes)", s.Path, longestPath)
+		return fmt.Errorf("debug socket %s: the path is too long for a socket (at most %d bytes)", s.Path, longestPath)
 	default:
 		return fmt.Errorf("debug socket %s: %w", s.Path, err)
 	}
@@ -228,7 +228,7 @@ func decoded[T any](body []byte, err error) (*T, error) {
 	decoder := json.NewDecoder(bytes.NewReader(body))
 	decoder.UseNumber()
 	if err := decoder.Decode(answer); err != nil {
-		return nil, fmt.Errorf("answer of the controller: %w", err)
+		return nil, fmt.Errorf("decode the controller's response: %w", err)
 	}
 	return answer, nil
 }

@@ -75,7 +75,7 @@ func (s shop) Render(context.Context, string) ([]object.Object, error) {
 
 func (s shop) Diff(_ context.Context, _ string, w Wanted) (Comparison, error) {
 	c := Comparison{
-		Plan:    &plan.Plan{Notes: []string{"version " + w.Version, "a note with " + secret}, Disorder: errors.New("no order, as other-secret says")},
+		Plan:    &plan.Plan{Notes: []string{"version " + w.Version, "a note with " + secret}, Disorder: errors.New("no order, because of other-secret")},
 		Secrets: []map[string]any{output.SecretOf(w.Settings), output.SecretOf("other-secret")},
 	}
 	return c, s.renderErr
@@ -150,7 +150,7 @@ func serve(t *testing.T, p Provider) string {
 	return path
 }
 
-func TestEverythingCanBeAskedAndIsMasked(t *testing.T) {
+func TestAllQueriesReturnMaskedResults(t *testing.T) {
 	path := serve(t, shop{})
 	info, err := os.Stat(path)
 	require.NoError(t, err)
@@ -219,7 +219,7 @@ func get(t *testing.T, path, format, more string) string {
 	return w.Body.String()
 }
 
-func TestShapesAreThoseOfDeckhouse(t *testing.T) {
+func TestResponsesMatchDeckhouseFormat(t *testing.T) {
 	assert.Equal(t, `queues:
   demo.shop:
     length: 1
@@ -238,7 +238,7 @@ func TestShapesAreThoseOfDeckhouse(t *testing.T) {
 }
 
 // Server and client use different types. A field that only one of them has would be lost.
-func TestNothingIsLostOnTheWay(t *testing.T) {
+func TestClientDecodesAllServerFields(t *testing.T) {
 	same := func(sent, read any) {
 		data, err := json.Marshal(sent)
 		require.NoError(t, err)
@@ -264,7 +264,7 @@ func TestErrorsAreOneClearMessage(t *testing.T) {
 		status int
 		want   string
 	}{
-		{"packages/dump?name=demo.shpo", shop{}, 404, `application "demo.shpo" not found; there is demo.shop, demo.blog`},
+		{"packages/dump?name=demo.shpo", shop{}, 404, `application "demo.shpo" not found; known applications include demo.shop, demo.blog`},
 		{"packages/dump?name=test.shop", shop{}, 404, "demo.shop, prod.shop"},
 		{"packages/snapshots/nothing", shop{}, 404, "package not found"},
 		{"queues/dump?name=nothing", shop{}, 404, "not found"},
@@ -282,7 +282,7 @@ func TestErrorsAreOneClearMessage(t *testing.T) {
 	}
 }
 
-func TestNobodyAnswers(t *testing.T) {
+func TestClientReportsMissingController(t *testing.T) {
 	dir := directory(t)
 	require.NoError(t, os.Chmod(dir, 0o700))
 	path := filepath.Join(dir, "uid.sock")
@@ -290,13 +290,13 @@ func TestNobodyAnswers(t *testing.T) {
 	_, err := c.Instances(t.Context())
 	var none *NoControllerError
 	require.ErrorAs(t, err, &none)
-	require.ErrorContains(t, err, "no controller of this cluster runs on this machine")
+	require.ErrorContains(t, err, "no controller for this cluster is running on this machine")
 	require.ErrorContains(t, err, "packages controller")
 
 	stale(t, path)
 	_, err = c.Instances(t.Context())
 	require.ErrorAs(t, err, &none)
-	require.ErrorContains(t, err, "has ended")
+	require.ErrorContains(t, err, "stale socket")
 }
 
 // stale creates a socket on which no process answers.
@@ -308,7 +308,7 @@ func stale(t *testing.T, path string) {
 	require.NoError(t, l.Close())
 }
 
-func TestSocketsOfOthers(t *testing.T) {
+func TestListenReplacesOnlyStaleSockets(t *testing.T) {
 	dir := directory(t)
 	require.NoError(t, os.Chmod(dir, 0o700))
 	path := filepath.Join(dir, "uid.sock")
@@ -321,7 +321,7 @@ func TestSocketsOfOthers(t *testing.T) {
 
 	require.NoError(t, os.WriteFile(path, nil, 0o600))
 	_, err = listen(t.Context(), path)
-	require.ErrorContains(t, err, "wanted nothing or a socket there")
+	require.ErrorContains(t, err, "exists and is not a socket")
 
 	require.NoError(t, os.Remove(path))
 	require.NoError(t, os.Chmod(dir, 0o777))
@@ -329,13 +329,13 @@ func TestSocketsOfOthers(t *testing.T) {
 	require.ErrorContains(t, err, "no other user can write to")
 }
 
-func TestPermissionRefused(t *testing.T) {
+func TestPermissionDeniedIsExplained(t *testing.T) {
 	err := Socket{Path: "/x"}.explain(fmt.Errorf("dial: %w", fs.ErrPermission))
-	require.ErrorContains(t, err, "permission refused")
+	require.ErrorContains(t, err, "permission denied")
 	require.NotErrorAs(t, err, new(*NoControllerError))
 }
 
-func TestServeLeavesNothing(t *testing.T) {
+func TestServeCleansUpOnExit(t *testing.T) {
 	before := runtime.NumGoroutine()
 	path := filepath.Join(directory(t), "run", "uid.sock")
 	for range 5 {

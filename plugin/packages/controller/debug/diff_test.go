@@ -14,14 +14,14 @@ import (
 )
 
 // A comparison is also masked with the secrets in the requested settings.
-func TestDiffIsAskedForAndMasked(t *testing.T) {
+func TestDiffQueryIsMasked(t *testing.T) {
 	client := Client{Transport: Socket{Path: serve(t, shop{})}}
 	wanted := Wanted{Version: "v2.0.0", Settings: map[string]any{"password": "third-token", "replicas": json.Number("9007199254740993")}}
 	r, err := client.Diff(t.Context(), "demo.shop", wanted, false)
 	require.NoError(t, err)
 	assert.Equal(t, "version v2.0.0", r.Notes[0])
 	assert.NotContains(t, r.Notes[1], secret)
-	assert.Contains(t, r.Warnings[0], "none of this can be applied: no order")
+	assert.Contains(t, r.Warnings[0], "these changes can't be applied: no order")
 	assert.NotContains(t, r.Warnings[0], "other-secret")
 
 	shown, err := Client{Transport: client.Transport, Secrets: true}.Diff(t.Context(), "demo.shop", wanted, true)
@@ -32,7 +32,7 @@ func TestDiffIsAskedForAndMasked(t *testing.T) {
 	require.ErrorContains(t, err, `application "demo.shap" not found`)
 	for problem, want := range map[error]string{
 		render.ErrNoChart: "package has no Helm chart",
-		ErrNotLoaded:      "the package of demo.shop is not loaded: see its queue",
+		ErrNotLoaded:      "the package of demo.shop is not loaded: check its task queue",
 		errors.New("fetch v2: refused for third-token"): "fetch v2: refused for <hidden>",
 	} {
 		failing := Client{Transport: Socket{Path: serve(t, shop{renderErr: problem})}}
@@ -41,7 +41,7 @@ func TestDiffIsAskedForAndMasked(t *testing.T) {
 	}
 }
 
-func TestSettingsHaveToBeAnObject(t *testing.T) {
+func TestSettingsMustBeAnObject(t *testing.T) {
 	path := serve(t, shop{})
 	status, body, err := Socket{Path: path}.Get(t.Context(), Prefix+"packages/diff/demo.shop", map[string][]string{"settings": {"[1]"}})
 	require.NoError(t, err)
@@ -49,14 +49,14 @@ func TestSettingsHaveToBeAnObject(t *testing.T) {
 	assert.Equal(t, "settings: wanted a JSON object\n", string(body))
 }
 
-func TestLogsAreAskedForAndMasked(t *testing.T) {
+func TestLogsQueryIsMasked(t *testing.T) {
 	client := Client{Transport: Socket{Path: serve(t, shop{})}, Secrets: true}
 	logs, err := client.Logs(t.Context(), "demo.shop", journal.Query{}, 0)
 	require.NoError(t, err)
 	require.Len(t, logs.Items, 2)
 	data, err := json.Marshal(logs)
 	require.NoError(t, err)
-	assert.NotContains(t, string(data), secret, "also for who wants secrets shown")
+	assert.NotContains(t, string(data), secret, "logs are masked even if secrets are requested")
 	assert.Equal(t, "controller", logs.Items[0].Source)
 	assert.Equal(t, "WARN", logs.Items[0].Level)
 	assert.Equal(t, "hooks/a.sh", logs.Items[1].Source)
@@ -77,5 +77,5 @@ func TestLogsAreAskedForAndMasked(t *testing.T) {
 	status, body, err := client.Transport.Get(t.Context(), Prefix+"packages/logs/demo.shop", map[string][]string{"last": {"x"}})
 	require.NoError(t, err)
 	assert.Equal(t, 400, status)
-	assert.Equal(t, "last: found \"x\"\n", string(body))
+	assert.Equal(t, "last: invalid value \"x\"\n", string(body))
 }

@@ -98,7 +98,7 @@ func (g Guard) Render(stream string) (string, error) {
 	for i, document := range documents(stream) {
 		set, err := object.Load(strings.NewReader(document), fmt.Sprintf("document %d", i+1))
 		if err != nil {
-			return "", fmt.Errorf("objects in the answer of the controller can't be read, so they are not shown: %w", err)
+			return "", fmt.Errorf("the controller's response is hidden because its objects can't be parsed: %w", err)
 		}
 		for _, o := range set.Objects {
 			text, err := object.EncodeYAML(m.body(m.masker.One(o.Body)))

@@ -40,7 +40,7 @@ func (careless) Get(_ context.Context, path string, _ url.Values) (int, []byte, 
 }
 
 // The client masks credentials and the data of Secrets, even if the server doesn't.
-func TestWhatArrivesIsMaskedAgain(t *testing.T) {
+func TestClientMasksResponsesAgain(t *testing.T) {
 	ctx := t.Context()
 	for _, show := range []bool{false, true} {
 		c := Client{Transport: careless{}, Secrets: show}
@@ -53,16 +53,16 @@ func TestWhatArrivesIsMaskedAgain(t *testing.T) {
 		require.NoError(t, err)
 		assert.Contains(t, objects, "---\n# Source: s/templates/s.yaml\napiVersion: v1\n")
 		assert.Contains(t, objects, "name: t\n")
-		told, err := json.Marshal([]any{all, snapshots, objects})
+		got, err := json.Marshal([]any{all, snapshots, objects})
 		require.NoError(t, err)
 		for _, hidden := range []string{secret, "aHVudGVyMi1odW50ZXIy", "robot"} {
-			assert.Equal(t, show, strings.Contains(string(told), hidden), hidden)
+			assert.Equal(t, show, strings.Contains(string(got), hidden), hidden)
 		}
 	}
 }
 
 // Values that the server has masked stay unchanged.
-func TestWhatIsMaskedStaysAsItIs(t *testing.T) {
+func TestMaskedValuesStayUnchanged(t *testing.T) {
 	path := serve(t, shop{})
 	c := Client{Transport: Socket{Path: path}}
 	for _, of := range []string{"packages/dump?name=demo.shop", "packages/snapshots/demo.shop", "packages/render/demo.shop"} {
@@ -103,7 +103,7 @@ func TestStrictGuard(t *testing.T) {
 // Objects that can't be parsed aren't shown.
 func TestGuardFailsClosed(t *testing.T) {
 	shown, err := Guard{}.Render("kind: [" + secret)
-	require.ErrorContains(t, err, "can't be read, so they are not shown")
+	require.ErrorContains(t, err, "hidden because its objects can't be parsed")
 	assert.NotContains(t, err.Error(), secret)
 	assert.Empty(t, shown)
 }

@@ -28,7 +28,7 @@ const longestWait = 30 * time.Second
 func (s server) logs(ctx context.Context, q question) (any, error) {
 	j := s.Journal()
 	if j == nil {
-		return nil, &statusError{http.StatusConflict, "this controller keeps no lines: see its log"}
+		return nil, &statusError{http.StatusConflict, "this controller doesn't store log lines: read its own log instead"}
 	}
 	query, wait, err := readLogQuery(q.more)
 	if err != nil {
@@ -58,7 +58,7 @@ func readLogQuery(values url.Values) (q journal.Query, wait time.Duration, err e
 	} {
 		if text := values.Get(p.name); text != "" {
 			if err := p.read(text); err != nil {
-				return q, 0, fmt.Errorf("%s: found %q", p.name, text)
+				return q, 0, fmt.Errorf("%s: invalid value %q", p.name, text)
 			}
 		}
 	}
@@ -81,13 +81,13 @@ func (m mask) lines(page journal.Page) *report.Logs {
 		for _, f := range l.Fields {
 			shown.Fields = append(shown.Fields, report.LogField{Key: f.Key, Value: m.text(f.Value)})
 		}
-		logs.Items = append(logs.Items, said(shown))
+		logs.Items = append(logs.Items, hookLine(shown))
 	}
 	return logs
 }
 
-// said turns the log entry of a hook's output into a line whose source is the hook.
-func said(l report.LogLine) report.LogLine {
+// hookLine turns the log entry of a hook's output into a line whose source is the hook.
+func hookLine(l report.LogLine) report.LogLine {
 	if l.Message != HookOutput {
 		return l
 	}

@@ -92,7 +92,7 @@ func (m mask) instance(i report.Instance) report.Instance {
 // objects.
 func (m mask) report(p *plan.Plan, full bool) (any, error) {
 	if p.Disorder != nil {
-		p.Warnings = append(p.Warnings, "none of this can be applied: "+p.Disorder.Error())
+		p.Warnings = append(p.Warnings, "these changes can't be applied: "+p.Disorder.Error())
 	}
 	if m.masker.Show {
 		return reportOf(p, m.masker, full), nil

@@ -12,7 +12,7 @@ const mostNames = 5
 // Unknown returns the error message for an unknown application, with similar names.
 func Unknown(name string, known []string) string {
 	if len(known) == 0 {
-		return fmt.Sprintf("application %q not found: this controller has none", name)
+		return fmt.Sprintf("application %q not found: this controller has no applications", name)
 	}
 	near := similar(name, known)
 	if len(near) == 0 {
@@ -22,7 +22,7 @@ func Unknown(name string, known []string) string {
 	if len(near) > mostNames {
 		near, more = near[:mostNames], ", …"
 	}
-	return fmt.Sprintf("application %q not found; there is %s%s", name, strings.Join(near, ", "), more)
+	return fmt.Sprintf("application %q not found; known applications include %s%s", name, strings.Join(near, ", "), more)
 }
 
 // similar returns the known names that resemble name, best match first. It compares the

@@ -15,7 +15,7 @@ import (
 )
 
 // ErrNotLoaded means that the package of an application isn't loaded, or not loaded yet.
-var ErrNotLoaded = errors.New("its package is not loaded")
+var ErrNotLoaded = errors.New("the application's package is not loaded")
 
 // Provider gives access to the runtime of a controller. Names are NAMESPACE.INSTANCE. The
 // server masks all results, so the Provider needn't. Its methods must be safe for
@@ -35,7 +35,7 @@ type Provider interface {
 	// render.ErrNoChart, or an error of the settings, bundle or templates. Even with an
 	// error, the Comparison may hold Secrets.
 	Diff(ctx context.Context, name string, w Wanted) (Comparison, error)
-	// Hide returns what must be masked for an application.
+	// Hide returns the secrets to mask for an application.
 	Hide(name string) Hide
 	// Runs returns recorded runs of its hooks, already masked: one, or all if number is 0.
 	Runs(name string, number int) []json.RawMessage
@@ -66,7 +66,7 @@ type Comparison struct {
 	Secrets []map[string]any
 }
 
-// Hide says what must be masked for an application.
+// Hide holds the secrets to mask for an application.
 type Hide struct {
 	// Values masks settings or values according to the schemas of the package. If nil,
 	// nothing is masked, as for a package without schemas.

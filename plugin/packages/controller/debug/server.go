@@ -153,7 +153,7 @@ func (s server) render(ctx context.Context, q question) (any, error) {
 	case errors.Is(err, render.ErrNoChart):
 		return nil, &statusError{http.StatusBadRequest, "package has no Helm chart"}
 	case errors.Is(err, ErrNotLoaded):
-		return nil, &statusError{http.StatusConflict, "the package of " + q.name + " is not loaded: see its queue"}
+		return nil, &statusError{http.StatusConflict, "the package of " + q.name + " is not loaded: check its task queue"}
 	case err != nil:
 		return nil, &statusError{http.StatusInternalServerError, m.text("render failed: " + err.Error())}
 	}
@@ -186,7 +186,7 @@ func (s server) diff(ctx context.Context, q question) (any, error) {
 	case errors.Is(err, render.ErrNoChart):
 		return nil, &statusError{http.StatusBadRequest, "package has no Helm chart"}
 	case errors.Is(err, ErrNotLoaded):
-		return nil, &statusError{http.StatusConflict, "the package of " + q.name + " is not loaded: see its queue"}
+		return nil, &statusError{http.StatusConflict, "the package of " + q.name + " is not loaded: check its task queue"}
 	case err != nil:
 		return nil, &statusError{http.StatusInternalServerError, m.text(err.Error())}
 	}
@@ -199,7 +199,7 @@ func (s server) snapshots(_ context.Context, q question) (any, error) {
 	}
 	all := s.Snapshots(q.name)
 	if all == nil {
-		return nil, &statusError{http.StatusConflict, "the package of " + q.name + " is not loaded: see its queue"}
+		return nil, &statusError{http.StatusConflict, "the package of " + q.name + " is not loaded: check its task queue"}
 	}
 	return maskOf(s, q.name, q.show).snapshots(all), nil
 }
@@ -225,7 +225,7 @@ func (s server) scheduler(_ context.Context, q question) (any, error) {
 		return node, nil
 	}
 	if _, ok := s.Instance(q.name); ok {
-		return nil, &statusError{http.StatusConflict, q.name + " is not scheduled: its package is not loaded yet, or it is being removed; see its queue"}
+		return nil, &statusError{http.StatusConflict, q.name + " is not scheduled: it is being removed, or its package is not loaded yet. Check its task queue"}
 	}
 	return nil, s.notFound(q.name)
 }

@@ -99,7 +99,7 @@ func isPrivate(dir string) error {
 		return fmt.Errorf("directory of the debug socket: %w", err)
 	}
 	if !info.IsDir() || info.Mode().Perm()&0o022 != 0 {
-		return fmt.Errorf("directory of the debug socket %s: wanted a directory that no other user can write to, found %s: others could put their socket there", dir, info.Mode())
+		return fmt.Errorf("directory of the debug socket %s: wanted a directory that no other user can write to, found %s. Other users could replace the socket", dir, info.Mode())
 	}
 	return nil
 }
@@ -113,11 +113,11 @@ func clear(ctx context.Context, path string) error {
 	case err != nil:
 		return fmt.Errorf("debug socket: %w", err)
 	case info.Mode().Type() != fs.ModeSocket:
-		return fmt.Errorf("debug socket %s: wanted nothing or a socket there, found %s", path, info.Mode())
+		return fmt.Errorf("debug socket %s: the path exists and is not a socket (mode %s)", path, info.Mode())
 	}
 	conn, err := (&net.Dialer{Timeout: answerTime}).DialContext(ctx, "unix", path)
 	if err == nil {
-		return errors.Join(fmt.Errorf("debug socket %s: another controller of this cluster answers there", path), conn.Close())
+		return errors.Join(fmt.Errorf("debug socket %s: another controller for this cluster is already listening", path), conn.Close())
 	}
 	if !errors.Is(err, syscall.ECONNREFUSED) {
 		return fmt.Errorf("debug socket: %w", err)

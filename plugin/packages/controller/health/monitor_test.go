@@ -28,15 +28,17 @@ func workload(namespace, instance, name string, available int) map[string]any {
 	}
 }
 
-// TestMonitorTellsChanges: the Monitor reports only changes of watched applications.
-func TestMonitorTellsChanges(t *testing.T) {
-	var told []string
-	m := &Monitor{Report: func(name string, c status.Condition) { told = append(told, name+" "+string(c.Status)+" "+c.Reason) }}
+// TestMonitorReportsChanges: the Monitor reports only changes of watched applications.
+func TestMonitorReportsChanges(t *testing.T) {
+	var reported []string
+	m := &Monitor{Report: func(name string, c status.Condition) {
+		reported = append(reported, name+" "+string(c.Status)+" "+c.Reason)
+	}}
 	l := &listener{monitor: m, kind: "Deployment"}
 	heard := func(want ...string) {
 		t.Helper()
-		assert.Equal(t, want, told)
-		told = nil
+		assert.Equal(t, want, reported)
+		reported = nil
 	}
 	l.Reset([]map[string]any{workload("x", "x.a", "one", 1), workload("x", "x.b", "two", 0), workload("y", "x.a", "foreign", 0)})
 	heard()
@@ -65,7 +67,7 @@ func TestMonitorTellsChanges(t *testing.T) {
 func TestMonitorOnACluster(t *testing.T) {
 	file := os.Getenv("TAZUNA_TEST_KUBECONFIG")
 	if file == "" {
-		t.Skip("TAZUNA_TEST_KUBECONFIG names no control plane")
+		t.Skip("TAZUNA_TEST_KUBECONFIG is not set")
 	}
 	flags := cluster.Flags()
 	cache := t.TempDir()

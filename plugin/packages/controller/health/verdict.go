@@ -20,7 +20,7 @@ import (
 func Of(body map[string]any) readiness.Verdict {
 	u := &unstructured.Unstructured{Object: body}
 	if u.GetDeletionTimestamp() != nil {
-		return readiness.Verdict{State: readiness.Waiting, Reason: "it is being deleted"}
+		return readiness.Verdict{State: readiness.Waiting, Reason: "being deleted"}
 	}
 	var reason string
 	switch u.GetKind() {
@@ -66,13 +66,13 @@ func numbersOf(u *unstructured.Unstructured) numbers {
 func deployment(n numbers) string {
 	switch {
 	case n.observed < n.generation:
-		return fmt.Sprintf("its controller has seen generation %d of %d", n.observed, n.generation)
+		return fmt.Sprintf("its controller has observed generation %d of %d", n.observed, n.generation)
 	case n.paused:
-		return "its rollout is paused"
+		return "the rollout is paused"
 	case n.updated < n.wanted:
 		return fmt.Sprintf("%d of %d replicas are up to date", n.updated, n.wanted)
 	case n.all > n.updated:
-		return fmt.Sprintf("%d old replicas are still there", n.all-n.updated)
+		return fmt.Sprintf("%d old replicas are pending termination", n.all-n.updated)
 	case n.available < n.wanted:
 		return fmt.Sprintf("%d of %d replicas are available", n.available, n.wanted)
 	default:
@@ -87,7 +87,7 @@ func statefulSet(u *unstructured.Unstructured, n numbers) string {
 	partition, _, _ := unstructured.NestedInt64(u.Object, "spec", "updateStrategy", "rollingUpdate", "partition")
 	switch {
 	case n.observed < n.generation:
-		return fmt.Sprintf("its controller has seen generation %d of %d", n.observed, n.generation)
+		return fmt.Sprintf("its controller has observed generation %d of %d", n.observed, n.generation)
 	case n.ready < n.wanted:
 		return fmt.Sprintf("%d of %d replicas are ready", n.ready, n.wanted)
 	case onDelete == "OnDelete" || partition > 0:
@@ -95,7 +95,7 @@ func statefulSet(u *unstructured.Unstructured, n numbers) string {
 	case update != "" && current != update && n.updated < n.wanted:
 		return fmt.Sprintf("%d of %d replicas are up to date", n.updated, n.wanted)
 	case update != "" && current != update:
-		return "its new revision is not the current one yet"
+		return "the rollout of the new revision is not complete"
 	default:
 		return ""
 	}
@@ -112,7 +112,7 @@ const mostNamed = 5
 // none has failed.
 func Sum(workloads map[string]readiness.Verdict) status.Condition {
 	if len(workloads) == 0 {
-		return status.Unknown(status.Scaled, reasonNoWorkloads, "no Deployment and no StatefulSet of it is there")
+		return status.Unknown(status.Scaled, reasonNoWorkloads, "the application has no Deployments or StatefulSets")
 	}
 	if failed := described(workloads, readiness.Failed); failed != "" {
 		return status.False(status.Scaled, status.ReasonDegraded, failed)

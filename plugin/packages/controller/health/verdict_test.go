@@ -39,24 +39,24 @@ func TestOf(t *testing.T) {
 		text string
 		want readiness.Verdict
 	}{
-		"well":          {d + "spec: {replicas: 2}\nstatus: {observedGeneration: 2, replicas: 2, updatedReplicas: 2, availableReplicas: 2}", ready},
+		"healthy":       {d + "spec: {replicas: 2}\nstatus: {observedGeneration: 2, replicas: 2, updatedReplicas: 2, availableReplicas: 2}", ready},
 		"one replica":   {d + "status: {observedGeneration: 2, replicas: 1, updatedReplicas: 1, availableReplicas: 1}", ready},
 		"scaled to 0":   {d + "spec: {replicas: 0}\nstatus: {observedGeneration: 2}", ready},
-		"going":         {"kind: Deployment\nmetadata: {name: a, deletionTimestamp: '2026-01-01T00:00:00Z'}", waiting("it is being deleted")},
+		"deleting":      {"kind: Deployment\nmetadata: {name: a, deletionTimestamp: '2026-01-01T00:00:00Z'}", waiting("being deleted")},
 		"deadline":      {d + "status: {observedGeneration: 2, conditions: [{type: Progressing, status: 'False', reason: ProgressDeadlineExceeded, message: timed out}]}", failed("ProgressDeadlineExceeded: timed out")},
-		"not observed":  {d + "status: {observedGeneration: 1, replicas: 1, updatedReplicas: 1, availableReplicas: 1}", waiting("its controller has seen generation 1 of 2")},
-		"paused":        {d + "spec: {paused: true}\nstatus: {observedGeneration: 2}", waiting("its rollout is paused")},
+		"not observed":  {d + "status: {observedGeneration: 1, replicas: 1, updatedReplicas: 1, availableReplicas: 1}", waiting("its controller has observed generation 1 of 2")},
+		"paused":        {d + "spec: {paused: true}\nstatus: {observedGeneration: 2}", waiting("the rollout is paused")},
 		"rolling":       {d + "spec: {replicas: 3}\nstatus: {observedGeneration: 2, replicas: 3, updatedReplicas: 1, availableReplicas: 3}", waiting("1 of 3 replicas are up to date")},
-		"old Pods":      {d + "spec: {replicas: 2}\nstatus: {observedGeneration: 2, replicas: 3, updatedReplicas: 2, availableReplicas: 2}", waiting("1 old replicas are still there")},
+		"old Pods":      {d + "spec: {replicas: 2}\nstatus: {observedGeneration: 2, replicas: 3, updatedReplicas: 2, availableReplicas: 2}", waiting("1 old replicas are pending termination")},
 		"not available": {d + "spec: {replicas: 2}\nstatus: {observedGeneration: 2, replicas: 2, updatedReplicas: 2, availableReplicas: 1}", waiting("1 of 2 replicas are available")},
 
-		"set: well":      {s + "spec: {replicas: 2}\nstatus: {observedGeneration: 2, readyReplicas: 2, updatedReplicas: 2, currentRevision: a, updateRevision: a}", ready},
-		"set: not seen":  {s + "status: {observedGeneration: 1}", waiting("its controller has seen generation 1 of 2")},
-		"set: not ready": {s + "spec: {replicas: 2}\nstatus: {observedGeneration: 2, readyReplicas: 1}", waiting("1 of 2 replicas are ready")},
-		"set: rolling":   {s + "spec: {replicas: 2}\nstatus: {observedGeneration: 2, readyReplicas: 2, updatedReplicas: 1, currentRevision: a, updateRevision: b}", waiting("1 of 2 replicas are up to date")},
-		"set: revision":  {s + "spec: {replicas: 2}\nstatus: {observedGeneration: 2, readyReplicas: 2, updatedReplicas: 2, currentRevision: a, updateRevision: b}", waiting("its new revision is not the current one yet")},
-		"set: on delete": {s + "spec: {replicas: 2, updateStrategy: {type: OnDelete}}\nstatus: {observedGeneration: 2, readyReplicas: 2, currentRevision: a, updateRevision: b}", ready},
-		"another kind":   {"kind: ConfigMap\nmetadata: {name: a}", ready},
+		"set: healthy":      {s + "spec: {replicas: 2}\nstatus: {observedGeneration: 2, readyReplicas: 2, updatedReplicas: 2, currentRevision: a, updateRevision: a}", ready},
+		"set: not observed": {s + "status: {observedGeneration: 1}", waiting("its controller has observed generation 1 of 2")},
+		"set: not ready":    {s + "spec: {replicas: 2}\nstatus: {observedGeneration: 2, readyReplicas: 1}", waiting("1 of 2 replicas are ready")},
+		"set: rolling":      {s + "spec: {replicas: 2}\nstatus: {observedGeneration: 2, readyReplicas: 2, updatedReplicas: 1, currentRevision: a, updateRevision: b}", waiting("1 of 2 replicas are up to date")},
+		"set: revision":     {s + "spec: {replicas: 2}\nstatus: {observedGeneration: 2, readyReplicas: 2, updatedReplicas: 2, currentRevision: a, updateRevision: b}", waiting("the rollout of the new revision is not complete")},
+		"set: on delete":    {s + "spec: {replicas: 2, updateStrategy: {type: OnDelete}}\nstatus: {observedGeneration: 2, readyReplicas: 2, currentRevision: a, updateRevision: b}", ready},
+		"another kind":      {"kind: ConfigMap\nmetadata: {name: a}", ready},
 	} {
 		workload := body(t, test.text)
 		assert.Equal(t, test.want, Of(workload), name)
@@ -69,7 +69,7 @@ func TestOf(t *testing.T) {
 
 func TestSum(t *testing.T) {
 	ready := readiness.Verdict{State: readiness.Ready}
-	assert.Equal(t, status.Unknown(status.Scaled, "NoWorkloads", "no Deployment and no StatefulSet of it is there"), Sum(nil))
+	assert.Equal(t, status.Unknown(status.Scaled, "NoWorkloads", "the application has no Deployments or StatefulSets"), Sum(nil))
 	assert.Equal(t, status.True(status.Scaled), Sum(map[string]readiness.Verdict{"Deployment a": ready}))
 	mixed := map[string]readiness.Verdict{
 		"Deployment a": ready, "Deployment b": failed("deadline"), "StatefulSet c": waiting("1 of 2"), "Deployment d": failed("deadline"),

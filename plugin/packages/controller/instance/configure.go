@@ -32,7 +32,7 @@ type LargeError struct {
 
 // Error names the instance and both sizes.
 func (e *LargeError) Error() string {
-	return fmt.Sprintf("settings of %s: wanted at most %d KiB as JSON with their defaults, found %d KiB", e.Instance, MaxSettings>>10, (e.Bytes+1<<10-1)>>10)
+	return fmt.Sprintf("settings of %s: wanted at most %d KiB as JSON including defaults, found %d KiB", e.Instance, MaxSettings>>10, (e.Bytes+1<<10-1)>>10)
 }
 
 // effective returns the user's settings with defaults, within MaxSettings.

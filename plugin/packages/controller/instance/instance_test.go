@@ -124,9 +124,9 @@ func TestLoadedPackageIsShared(t *testing.T) {
 	assert.Equal(t, map[string]any{"replicas": int64(2), "internal": map[string]any{}}, a.Values())
 }
 
-// TestSlowBundleHoldsUpNobodyElse: a caller that needs another bundle doesn't wait. A
+// TestSlowBundleDoesNotBlockOthers: a caller that needs another bundle doesn't wait. A
 // caller that needs the same one can give up.
-func TestSlowBundleHoldsUpNobodyElse(t *testing.T) {
+func TestSlowBundleDoesNotBlockOthers(t *testing.T) {
 	shelf, slow, quick := &Shelf{}, bundleDir(t, nil), bundleDir(t, nil)
 	at, first := shelf.enter(slow + "\x00v1.2.3")
 	require.True(t, first, "the first caller reads the bundle slowly")
@@ -142,12 +142,12 @@ func TestSlowBundleHoldsUpNobodyElse(t *testing.T) {
 	at.err = errors.New("unreadable")
 	close(at.done)
 	_, err := shelf.Take(t.Context(), slow, "v1.2.3")
-	require.EqualError(t, err, "unreadable", "the same reading is everybody's")
+	require.EqualError(t, err, "unreadable", "all callers get the result of the same read")
 	require.NoError(t, shelf.leave(slow+"\x00v1.2.3", at))
 	load(t, shelf, slow, "b") // a failure isn't cached
 }
 
-func TestLoadFaults(t *testing.T) {
+func TestLoadErrors(t *testing.T) {
 	shelf := &Shelf{}
 	for name, files := range map[string]map[string]string{
 		"hooks/a.sh":            {"hooks/a.sh": shell("befreHelm: 1", "true")},
@@ -176,23 +176,23 @@ func TestConfigure(t *testing.T) {
 	assert.Equal(t, int64(0), i.Values()["replicas"])
 }
 
-// TestSettingsThatAStatusCantHold: the error names the instance, the limit and the actual
+// TestOversizedSettingsAreRejected: the error names the instance, the limit and the actual
 // size. The previous settings stay.
-func TestSettingsThatAStatusCantHold(t *testing.T) {
+func TestOversizedSettingsAreRejected(t *testing.T) {
 	i := load(t, &Shelf{}, bundleDir(t, nil), "a")
 	configure(t, i, map[string]any{"class": strings.Repeat("x", MaxSettings-100)})
 	large := map[string]any{"class": strings.Repeat("x", 900<<10)}
 	for _, judge := range []func(context.Context, map[string]any, values.Change) ([]string, error){i.Configure, i.Judge} {
 		_, err := judge(t.Context(), large, values.Change{})
-		require.EqualError(t, err, "settings of demo.a: wanted at most 512 KiB as JSON with their defaults, found 901 KiB")
+		require.EqualError(t, err, "settings of demo.a: wanted at most 512 KiB as JSON including defaults, found 901 KiB")
 		assert.True(t, IsInvalid(err))
 	}
 	assert.Len(t, i.Settings()["class"], MaxSettings-100)
 }
 
-// TestSettingsProgramDecides: the user sees the message of a check program. The program
+// TestCheckProgramValidatesSettings: the user sees the message of a check program. The program
 // doesn't run again for equal settings.
-func TestSettingsProgramDecides(t *testing.T) {
+func TestCheckProgramValidatesSettings(t *testing.T) {
 	asked := filepath.Join(t.TempDir(), "asked")
 	i := load(t, &Shelf{}, bundleDir(t, map[string]string{"hooks/lib/batch": `#!/bin/sh
 echo x >> ` + asked + `
@@ -247,7 +247,7 @@ func TestHooksChangeValues(t *testing.T) {
 	digest, err := i.Digest()
 	require.NoError(t, err)
 	_, err = run(i.Stage(binding.AfterHelm)[0])
-	require.ErrorContains(t, err, "count", "the schema says at most 9")
+	require.ErrorContains(t, err, "count", "the schema allows at most 9")
 	now, err := i.Digest()
 	require.NoError(t, err)
 	assert.Equal(t, digest, now)
@@ -320,7 +320,7 @@ func TestSecretsAreScrubbed(t *testing.T) {
 }
 
 // A check program may quote the new settings, which the instance doesn't have yet.
-func TestVerdictsAreScrubbedOfTheSettingsTheyJudge(t *testing.T) {
+func TestCheckOutputMasksNewSettings(t *testing.T) {
 	i := load(t, &Shelf{}, bundleDir(t, map[string]string{"hooks/lib/batch": `#!/bin/sh
 grep -q '"replicas":7' $SETTINGS_PATH && { echo '{"valid":false,"message":"hunter2-hunter2 is weak"}' >&2; exit 1; }
 grep -q '"replicas":8' $SETTINGS_PATH && { echo '{"valid":true,"warnings":["hunter2-hunter2 is old"]}' >&2; exit 1; }
@@ -345,7 +345,7 @@ exit 2
 	assert.NotContains(t, err.Error(), "hunter2")
 }
 
-func TestWithoutTemplates(t *testing.T) {
+func TestPackageWithoutTemplates(t *testing.T) {
 	i := load(t, &Shelf{}, bundleDir(t, map[string]string{"templates/c.yaml": ""}), "a")
 	configure(t, i, nil)
 	_, err := i.Render(t.Context(), render.Request{})

@@ -37,8 +37,8 @@ type Preview struct {
 	Secrets []any
 	// Programs are files that may be hooks. They weren't run.
 	Programs []string
-	// Skipped counts the values from Former's hooks that no longer have a place. If none of
-	// the values could be used, Misfit is the reason.
+	// Skipped counts the values from Former's hooks that no longer fit the schema. If none of the
+	// values could be used, Misfit is the reason.
 	Skipped int
 	Misfit  string
 }

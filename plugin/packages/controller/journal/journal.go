@@ -19,7 +19,7 @@ type Limits struct {
 // totalBytes limits the lines of all applications together.
 const totalBytes = 12 << 20
 
-// DefaultLimits are for a controller with a thousand applications.
+// DefaultLimits suit a controller with a thousand applications.
 func DefaultLimits() Limits { return Limits{Lines: 400, Bytes: 48 << 10, Applications: 2000} }
 
 // Line is one log line.

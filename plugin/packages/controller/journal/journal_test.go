@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestLinesAreKeptApart(t *testing.T) {
+func TestLinesAreStoredPerApplication(t *testing.T) {
 	var out bytes.Buffer
 	j := New(Limits{})
 	log := slog.New(j.Handler(slog.NewTextHandler(&out, &slog.HandlerOptions{Level: slog.LevelWarn})))
@@ -23,7 +23,7 @@ func TestLinesAreKeptApart(t *testing.T) {
 	log.Error("task failed", "queue", "demo.blog/main/sync", "task", "Run", slog.Group("at", "n", 1))
 	log.WithGroup("g").Warn("no application here", "application", "demo.shop")
 	log.Debug("not kept", "application", "demo.shop")
-	log.Warn("of nobody")
+	log.Warn("without an application")
 
 	shop := j.Read("demo.shop", Query{})
 	require.Len(t, shop.Lines, 2)
@@ -42,7 +42,7 @@ func TestLinesAreKeptApart(t *testing.T) {
 	assert.NotContains(t, out.String(), "revision")
 	assert.Contains(t, out.String(), "queue=demo.blog/main/sync task=Run at.n=1")
 	assert.Contains(t, out.String(), "g.application=demo.shop")
-	assert.Contains(t, out.String(), "of nobody")
+	assert.Contains(t, out.String(), "without an application")
 }
 
 func TestQueries(t *testing.T) {
@@ -68,7 +68,7 @@ func TestQueries(t *testing.T) {
 	assert.Empty(t, texts(j.Read("a.b", Query{After: 5})))
 }
 
-func TestWhatIsKeptIsBounded(t *testing.T) {
+func TestJournalEnforcesLimits(t *testing.T) {
 	j := New(Limits{Lines: 3, Bytes: 10000, Applications: 2})
 	log := slog.New(j.Handler(slog.DiscardHandler))
 	say := func(name, text string) { log.Info(text, "application", name) }
@@ -101,7 +101,7 @@ func TestFollow(t *testing.T) {
 	require.Len(t, first.Lines, 1)
 	got := make(chan Page)
 	go func() { got <- j.Follow(t.Context(), "a.b", Query{After: first.Next}) }()
-	log.Info("of another", "application", "c.d")
+	log.Info("another application", "application", "c.d")
 	log.Info("two", "application", "a.b")
 	page := <-got
 	require.Len(t, page.Lines, 1)
@@ -112,7 +112,7 @@ func TestFollow(t *testing.T) {
 	assert.Empty(t, j.Follow(ended, "a.b", Query{After: page.Next}).Lines)
 }
 
-func TestManyAtOnce(t *testing.T) {
+func TestConcurrentReadersAndWriters(t *testing.T) {
 	j := New(Limits{Lines: 10, Bytes: 1 << 20, Applications: 5})
 	log := slog.New(j.Handler(slog.DiscardHandler))
 	var all sync.WaitGroup

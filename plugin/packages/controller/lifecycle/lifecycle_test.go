@@ -18,15 +18,15 @@ func TestDecide(t *testing.T) {
 		change func(d *Desired)
 		want   Decision
 	}{
-		"no change":                     {func(*Desired) {}, Decision{Kind: Nothing}},
-		"equal settings":                {func(d *Desired) { d.Settings = map[string]any{"replicas": int64(2)} }, Decision{Kind: Nothing}},
-		"settings":                      {func(d *Desired) { d.Settings["replicas"] = int64(3) }, Decision{Reconfigure, []Trigger{SettingsChanged}}},
-		"no settings":                   {func(d *Desired) { d.Settings = nil }, Decision{Reconfigure, []Trigger{SettingsChanged}}},
-		"maintenance":                   {func(d *Desired) { d.Maintenance = true }, Decision{Reconfigure, []Trigger{MaintenanceChanged}}},
-		"version":                       {func(d *Desired) { d.Version = "v1.1.0" }, Decision{Replace, []Trigger{VersionChanged}}},
-		"another package":               {func(d *Desired) { d.Package = "shop" }, Decision{Replace, []Trigger{VersionChanged}}},
-		"another repository":            {func(d *Desired) { d.Repository = "other" }, Decision{Replace, []Trigger{VersionChanged}}},
-		"another way to the repository": {func(d *Desired) { d.Source = "http" }, Decision{Replace, []Trigger{DesiredChanged}}},
+		"no change":                  {func(*Desired) {}, Decision{Kind: Nothing}},
+		"equal settings":             {func(d *Desired) { d.Settings = map[string]any{"replicas": int64(2)} }, Decision{Kind: Nothing}},
+		"settings":                   {func(d *Desired) { d.Settings["replicas"] = int64(3) }, Decision{Reconfigure, []Trigger{SettingsChanged}}},
+		"no settings":                {func(d *Desired) { d.Settings = nil }, Decision{Reconfigure, []Trigger{SettingsChanged}}},
+		"maintenance":                {func(d *Desired) { d.Maintenance = true }, Decision{Reconfigure, []Trigger{MaintenanceChanged}}},
+		"version":                    {func(d *Desired) { d.Version = "v1.1.0" }, Decision{Replace, []Trigger{VersionChanged}}},
+		"another package":            {func(d *Desired) { d.Package = "shop" }, Decision{Replace, []Trigger{VersionChanged}}},
+		"another repository":         {func(d *Desired) { d.Repository = "other" }, Decision{Replace, []Trigger{VersionChanged}}},
+		"another repository address": {func(d *Desired) { d.Source = "http" }, Decision{Replace, []Trigger{DesiredChanged}}},
 		"version and settings": {
 			func(d *Desired) { d.Version = "v1.1.0"; d.Settings = nil; d.Maintenance = true },
 			Decision{Replace, []Trigger{VersionChanged, SettingsChanged, MaintenanceChanged}},
@@ -74,7 +74,7 @@ func TestCancellationsNameTheirCause(t *testing.T) {
 	ended(fourth, "removal started")
 	assert.True(t, o.Removing())
 	o.End(Stopped)
-	ended(removal, "the controller stops")
+	ended(removal, "controller stopped")
 }
 
 // TestRemovalIsFinal: later operations neither start nor affect the removal.

@@ -15,15 +15,15 @@ const (
 	ReconciliationSuperseded Cause = "reconciliation superseded"
 	RemovalStarted           Cause = "removal started"
 	SuspensionStarted        Cause = "suspension started"
-	HooksStopped             Cause = "the hooks are stopped"
-	Stopped                  Cause = "the controller stops"
-	Done                     Cause = "the application is removed"
+	HooksStopped             Cause = "hooks stopped"
+	Stopped                  Cause = "controller stopped"
+	Done                     Cause = "application removed"
 )
 
 // CanceledError is the cause of a canceled operation's context.
 type CanceledError struct{ Cause Cause }
 
-// Error is the cause in words.
+// Error returns the cause as text.
 func (e *CanceledError) Error() string { return string(e.Cause) }
 
 // Is matches context.Canceled.
@@ -31,7 +31,7 @@ func (e *CanceledError) Is(target error) bool { return target == context.Cancele
 
 // operation is a running operation.
 type operation struct {
-	ctx    context.Context //nolint:containedctx // it is what the operation is
+	ctx    context.Context //nolint:containedctx // the context represents the operation
 	cancel context.CancelCauseFunc
 }
 

@@ -16,7 +16,7 @@ type fifo struct {
 	// wake interrupts a pause after a change of the queue.
 	wake chan struct{}
 	// ctx is canceled when the queue is dropped.
-	ctx    context.Context //nolint:containedctx // of the worker, which the queue starts
+	ctx    context.Context //nolint:containedctx // the queue starts the worker with it
 	cancel context.CancelCauseFunc
 	// idle is closed when the worker ends. It is nil without a worker.
 	idle chan struct{}

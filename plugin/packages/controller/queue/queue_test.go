@@ -51,7 +51,7 @@ func (c *calls) get() []string {
 	return append([]string{}, c.all...)
 }
 
-func TestOrder(t *testing.T) {
+func TestTasksRunInOrder(t *testing.T) {
 	s, _ := newSet(t)
 	var done calls
 	for _, name := range []string{"a", "b", "c", "d"} {
@@ -76,19 +76,19 @@ func TestRetryDelaysGrow(t *testing.T) {
 
 	s, clock := newSet(t)
 	var tries calls
-	var told calls
+	var reported calls
 	s.Add("ns.app", Task{Name: "Load", Do: func(context.Context, any) error {
 		tries.note("try")
 		if len(tries.get()) == 4 {
 			return nil
 		}
-		return errors.New("registry is away")
-	}, Failed: func(err error, next time.Time) { told.note(err.Error() + " " + next.Sub(clock.Now()).String()) }})
+		return errors.New("registry is down")
+	}, Failed: func(err error, next time.Time) { reported.note(err.Error() + " " + next.Sub(clock.Now()).String()) }})
 	s.Add("ns.app", Task{Name: "Run", Do: func(context.Context, any) error { return errors.New("no") }})
 	for try, delay := range []time.Duration{15 * time.Second, 30 * time.Second, time.Minute} {
 		eventually(t, "a pause", func() bool { return len(tries.get()) == try+1 && clock.HasWaiters() })
 		head := s.Dump("ns.app").Queues["ns.app"].Tasks[0]
-		assert.Equal(t, TaskDump{1, "Load", head.Enqueued, rounded(delay), "registry is away", try + 1, nil}, head)
+		assert.Equal(t, TaskDump{1, "Load", head.Enqueued, rounded(delay), "registry is down", try + 1, nil}, head)
 		clock.Step(delay - time.Second)
 		assert.Len(t, tries.get(), try+1, "the task isn't retried before its delay")
 		clock.Step(time.Second)
@@ -97,7 +97,7 @@ func TestRetryDelaysGrow(t *testing.T) {
 		d := s.Dump("").Queues["ns.app"]
 		return d.Length == 1 && d.Tasks[0].Name == "Run" && d.Tasks[0].NextRetry == "15s"
 	})
-	assert.Equal(t, []string{"registry is away 15s", "registry is away 30s", "registry is away 1m0s"}, told.get())
+	assert.Equal(t, []string{"registry is down 15s", "registry is down 30s", "registry is down 1m0s"}, reported.get())
 }
 
 // TestDroppedTaskKeepsItsCause: Done receives the reason why a task was dropped.
@@ -106,18 +106,18 @@ func TestDroppedTaskKeepsItsCause(t *testing.T) {
 	cause := errors.New("update superseded")
 	operation, end := context.WithCancelCause(t.Context())
 	var done calls
-	told := func(name string) func(error) { return func(err error) { done.note(name + ": " + err.Error()) } }
-	s.Add("q", Task{Name: "fails", Context: operation, Done: told("fails"), Do: func(context.Context, any) error { return errors.New("no") }})
-	s.Add("q", Task{Name: "waits", Context: operation, Done: told("waits"), Do: func(context.Context, any) error { return nil }})
+	reported := func(name string) func(error) { return func(err error) { done.note(name + ": " + err.Error()) } }
+	s.Add("q", Task{Name: "fails", Context: operation, Done: reported("fails"), Do: func(context.Context, any) error { return errors.New("no") }})
+	s.Add("q", Task{Name: "waits", Context: operation, Done: reported("waits"), Do: func(context.Context, any) error { return nil }})
 	s.Add("q", Task{Name: "other", Do: func(context.Context, any) error { done.note("other done"); return nil }})
 	eventually(t, "a pause", func() bool { return clock.HasWaiters() })
 	end(cause)
-	eventually(t, "the other", func() bool { return len(done.get()) == 3 })
+	eventually(t, "the other task has run", func() bool { return len(done.get()) == 3 })
 	assert.Equal(t, []string{"fails: update superseded", "waits: update superseded", "other done"}, done.get())
 }
 
-// TestRunningTaskIsTold: the context of a running task ends with its operation.
-func TestRunningTaskIsTold(t *testing.T) {
+// TestRunningTaskIsCanceled: the context of a running task ends with its operation.
+func TestRunningTaskIsCanceled(t *testing.T) {
 	s, _ := newSet(t)
 	operation, end := context.WithCancelCause(t.Context())
 	begun, got, done := make(chan struct{}), make(chan error, 1), make(chan error, 1)
@@ -133,7 +133,7 @@ func TestRunningTaskIsTold(t *testing.T) {
 	assert.EqualError(t, <-done, "removal started")
 }
 
-func TestUnique(t *testing.T) {
+func TestDuplicateTasksAreNotAdded(t *testing.T) {
 	s, _ := newSet(t)
 	begun, goOn := make(chan struct{}), make(chan struct{})
 	var done calls
@@ -151,8 +151,8 @@ func TestUnique(t *testing.T) {
 	assert.True(t, s.Add("q", task))
 }
 
-// TestOneQueueDelaysNoOther: a task that never ends blocks only its own queue.
-func TestOneQueueDelaysNoOther(t *testing.T) {
+// TestBlockedQueueDoesNotDelayOthers: a task that never ends blocks only its own queue.
+func TestBlockedQueueDoesNotDelayOthers(t *testing.T) {
 	s, _ := newSet(t)
 	begun := make(chan struct{})
 	s.Add("ns.stuck", Task{Do: func(ctx context.Context, _ any) error { close(begun); <-ctx.Done(); return nil }})
@@ -204,7 +204,7 @@ func TestDelayBeforeMerge(t *testing.T) {
 	eventually(t, "a pause", func() bool { return clock.HasWaiters() })
 	assert.Empty(t, done.get())
 	clock.Step(5 * time.Second)
-	eventually(t, "its run", func() bool { return len(done.get()) == 1 })
+	eventually(t, "the task has run", func() bool { return len(done.get()) == 1 })
 }
 
 func TestDropBelow(t *testing.T) {
@@ -226,8 +226,8 @@ func TestDropBelow(t *testing.T) {
 	assert.Equal(t, Dump{map[string]QueueDump{"ns.a": {0, []TaskDump{}}, "ns.ab/main": {0, []TaskDump{}}}}, s.Dump(""))
 }
 
-// TestRemoveFromWithin: a task can remove its own queue, and the name can be used again.
-func TestRemoveFromWithin(t *testing.T) {
+// TestTaskCanRemoveItsOwnQueue: a task can remove its own queue, and the name can be used again.
+func TestTaskCanRemoveItsOwnQueue(t *testing.T) {
 	s, _ := newSet(t)
 	done := make(chan error, 2)
 	s.Add("q", Task{
@@ -245,8 +245,8 @@ func TestRetryNow(t *testing.T) {
 	var tries calls
 	s.Add("q", Task{Do: func(context.Context, any) error { tries.note("x"); return errors.New("no") }})
 	eventually(t, "a pause", func() bool { return clock.HasWaiters() })
-	eventually(t, "told to", func() bool { return s.Retry("q") })
-	eventually(t, "another try", func() bool { return len(tries.get()) == 2 })
+	eventually(t, "the retry is accepted", func() bool { return s.Retry("q") })
+	eventually(t, "the second attempt", func() bool { return len(tries.get()) == 2 })
 	assert.False(t, s.Retry("other"))
 }
 

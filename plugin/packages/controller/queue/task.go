@@ -68,7 +68,7 @@ type PanicError struct {
 func (e *PanicError) Error() string { return "panic: " + e.Text }
 
 // ErrDropped is the reason for tasks of a removed queue.
-var ErrDropped = errors.New("the queue was given up")
+var ErrDropped = errors.New("the queue was removed")
 
 // entry is a task in a queue.
 type entry struct {

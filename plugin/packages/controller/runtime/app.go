@@ -24,9 +24,9 @@ type app struct {
 	runs map[string]report.LastRun
 	// armed reports whether events trigger the hooks.
 	armed bool
-	// stopped says since when an update has stopped the hooks, or is "".
+	// stopped is the warning that an update has stopped the hooks, or "".
 	stopped string
-	// restored means that the saved values of hooks have been looked for.
+	// restored means that the saved values of hooks were already read, if there are any.
 	restored bool
 	// stale means that the package was suspended and must be loaded again before it runs.
 	stale bool

@@ -42,7 +42,7 @@ func (r *Runtime) Diff(ctx context.Context, name string, w debug.Wanted) (debug.
 		p.Warnings = append(p.Warnings, warning.String())
 	}
 	if d := r.Requirements(name, seen.Definition.Requirements); !d.Enabled() {
-		p.Warnings = append(p.Warnings, fmt.Sprintf("the requirements of %s are not met, so none of this is applied: %s", w.Version, d.Message))
+		p.Warnings = append(p.Warnings, fmt.Sprintf("the requirements of %s are not met, so these changes won't be applied: %s", w.Version, d.Message))
 	}
 	p.Notes = append(p.Notes, notes...)
 	return compared(seen, p), nil
@@ -85,10 +85,10 @@ func (r *Runtime) look(ctx context.Context, v view, w debug.Wanted) (*instance.P
 	}
 	if same {
 		seen, err := v.loaded.Look(ctx, wanted)
-		return seen, guesses(seen, v, w), err
+		return seen, hookNotes(seen, v, w), err
 	}
 	seen, err := r.lookAt(ctx, v, wanted)
-	return seen, guesses(seen, v, w), err
+	return seen, hookNotes(seen, v, w), err
 }
 
 // lookAt downloads another version and previews it.
@@ -104,20 +104,20 @@ func (r *Runtime) lookAt(ctx context.Context, v view, w instance.Wanted) (_ *ins
 	return instance.Look(ctx, p, w)
 }
 
-// guesses returns notes about values that hooks may still change.
-func guesses(seen *instance.Preview, v view, w debug.Wanted) []string {
+// hookNotes returns notes about values that hooks may still change.
+func hookNotes(seen *instance.Preview, v view, w debug.Wanted) []string {
 	if seen == nil {
 		return nil
 	}
 	var notes []string
 	if len(seen.Programs) > 0 {
-		notes = append(notes, fmt.Sprintf("hooks run with the apply and may change values; here are those that hooks have set so far: %s", strings.Join(seen.Programs, ", ")))
+		notes = append(notes, fmt.Sprintf("hooks run during the apply and may change values. This diff uses the values that they have set so far: %s", strings.Join(seen.Programs, ", ")))
 	}
 	if seen.Skipped > 0 {
-		notes = append(notes, fmt.Sprintf("changes that hooks of %s made to values and that have no place in %s: %d", v.desired.Version, w.Version, seen.Skipped))
+		notes = append(notes, fmt.Sprintf("value changes by hooks of %s that don't apply to %s: %d", v.desired.Version, w.Version, seen.Skipped))
 	}
 	if seen.Misfit != "" {
-		notes = append(notes, fmt.Sprintf("what hooks of %s have set doesn't fit %s and is left out: %s", v.desired.Version, w.Version, seen.Misfit))
+		notes = append(notes, fmt.Sprintf("values set by hooks of %s are ignored because they don't match the schema of %s: %s", v.desired.Version, w.Version, seen.Misfit))
 	}
 	return notes
 }

@@ -30,12 +30,12 @@ const dirMode = 0o700 // hooks are programs, and files of packages may hold secr
 func openDisk(root string, scratch *Scratch) (*disk, error) {
 	full, err := filepath.Abs(root)
 	if err != nil {
-		return nil, fmt.Errorf("directory of packages %s: %w", root, err)
+		return nil, fmt.Errorf("package directory %s: %w", root, err)
 	}
 	d := &disk{root: full, scratch: scratch, owned: scratch == nil}
 	for _, dir := range []string{d.deployed(), d.versions()} {
 		if err := os.MkdirAll(dir, dirMode); err != nil {
-			return nil, fmt.Errorf("directory of packages: %w", err)
+			return nil, fmt.Errorf("package directory: %w", err)
 		}
 	}
 	if d.owned {
@@ -88,7 +88,7 @@ func (d *disk) put(of Desired, p *source.Package) (dir string, err error) {
 		}
 		if _, err := os.Stat(dir); err != nil {
 			if err := os.Rename(p.Dir, dir); err != nil {
-				return "", fmt.Errorf("put package %s into its place: %w", p.Origin, err)
+				return "", fmt.Errorf("store package %s: %w", p.Origin, err)
 			}
 		}
 	}

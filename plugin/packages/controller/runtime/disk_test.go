@@ -94,8 +94,8 @@ func must(text string, err error) string {
 	return text
 }
 
-// TestDirectoryOfTheUser: the sources are used in place and never deleted.
-func TestDirectoryOfTheUser(t *testing.T) {
+// TestUserDirectoryIsNeverDeleted: the sources are used in place and never deleted.
+func TestUserDirectoryIsNeverDeleted(t *testing.T) {
 	d, err := openDisk(t.TempDir(), nil)
 	require.NoError(t, err)
 	dir := t.TempDir()

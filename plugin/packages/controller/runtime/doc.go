@@ -18,7 +18,7 @@
 //
 //	app.go       state of one application
 //	events.go    turns decisions of the scheduler into tasks
-//	task.go      what all tasks share
+//	task.go      code that all tasks share
 //	hooks.go     runs hooks for events and schedules
 //	disk.go      stores bundles, cleans up after killed processes
 //	scratch.go   temporary directory of this process, cleans up those of killed ones

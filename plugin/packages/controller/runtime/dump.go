@@ -159,7 +159,7 @@ func (r *Runtime) Render(ctx context.Context, name string) ([]object.Object, err
 	return result.All(), nil
 }
 
-// Hide returns what must be masked for an application.
+// Hide returns the secrets to mask for an application.
 func (r *Runtime) Hide(name string) debug.Hide {
 	v, ok := r.find(name)
 	if !ok {

@@ -19,7 +19,7 @@ func (r *Runtime) dispatch(events []schedule.Event) {
 		}
 		switch e.Kind {
 		case schedule.Decided:
-			r.tellDecision(a, e.Decision)
+			r.reportDecision(a, e.Decision)
 		case schedule.Run:
 			r.reconcile(a, e.Reason)
 		case schedule.TakeAway:
@@ -28,8 +28,8 @@ func (r *Runtime) dispatch(events []schedule.Event) {
 	}
 }
 
-// tellDecision reports whether the requirements are met.
-func (r *Runtime) tellDecision(a *app, d schedule.Decision) {
+// reportDecision reports whether the requirements are met.
+func (r *Runtime) reportDecision(a *app, d schedule.Decision) {
 	if d.Enabled() {
 		r.Store.Set(a.name, status.True(status.RequirementsMet))
 		return
@@ -38,8 +38,8 @@ func (r *Runtime) tellDecision(a *app, d schedule.Decision) {
 	r.Store.Set(a.name, status.False(status.RequirementsMet, d.Reason, d.Message))
 }
 
-// ofRun lists the conditions that a run reports.
-func ofRun() []status.Type {
+// runConditions lists the conditions that a run reports.
+func runConditions() []status.Type {
 	return []status.Type{status.Configured, status.HooksProcessed, status.ManifestsApplied, status.IsReady}
 }
 
@@ -52,7 +52,7 @@ func (r *Runtime) replace(a *app) {
 	}
 	r.dispatch(r.scheduler.Remove(a.name))
 	r.Store.SetVersion(a.name, a.desired.Version)
-	r.Store.Forget(a.name, append(ofRun(), status.ReadyOnFilesystem, status.Loaded)...)
+	r.Store.Forget(a.name, append(runConditions(), status.ReadyOnFilesystem, status.Loaded)...)
 	if a.loaded != nil {
 		r.add(ctx, a, r.disable(a, true))
 	}
@@ -60,8 +60,8 @@ func (r *Runtime) replace(a *app) {
 	r.add(ctx, a, r.load(a, true))
 }
 
-// again runs a scheduled application once more. An application that isn't scheduled reads
-// the change when it is.
+// again runs a scheduled application once more. An application that isn't scheduled reads the
+// change once it is scheduled.
 func (r *Runtime) again(a *app, trigger lifecycle.Trigger) {
 	if events, ok := r.scheduler.Again(a.name, string(trigger)); ok {
 		r.dispatch(events)
@@ -114,7 +114,7 @@ func (r *Runtime) suspend(a *app) {
 	if !ok {
 		return
 	}
-	r.Store.Forget(a.name, ofRun()...)
+	r.Store.Forget(a.name, runConditions()...)
 	t := r.disable(a, false)
 	t.done = func() { r.set(func() { a.stale = true }) }
 	r.add(ctx, a, t)
@@ -145,7 +145,7 @@ func (r *Runtime) forget(a *app) {
 	r.recorded.Forget(a.name)
 	a.operations.End(lifecycle.Done)
 	r.queues.Remove(a.name, &lifecycle.CanceledError{Cause: lifecycle.Done})
-	r.Log.Info("the application is deleted", "application", a.name)
+	r.Log.Info("application deleted", "application", a.name)
 	if r.Changed != nil {
 		r.Changed(a.name)
 	}

@@ -99,16 +99,16 @@ func TestRemovalWithoutThePackage(t *testing.T) {
 	w.ready(shop)
 	w.stop()
 	w.create(`{apiVersion: v1, kind: ConfigMap, metadata: {name: orphan, labels: {packages.deckhouse.io/instance: shop}}}`)
-	w.fails = errors.New("the registry is away")
+	w.fails = errors.New("the registry is down")
 	w.start(shop)
-	assert.Contains(t, w.waitFalse(shop, status.ReadyOnFilesystem, status.ReasonDownloadFailed), "the registry is away")
-	w.gone(shop)
+	assert.Contains(t, w.waitFalse(shop, status.ReadyOnFilesystem, status.ReasonDownloadFailed), "the registry is down")
+	w.waitRemoved(shop)
 	assert.Nil(t, w.get("apps/v1", "Deployment", "d8a-shop-server"))
 	assert.NotNil(t, w.get("v1", "ConfigMap", "orphan"))
 }
 
-// TestMetricsOfHooks: one warning says that the metrics aren't served.
-func TestMetricsOfHooks(t *testing.T) {
+// TestHookMetricsCauseOneWarning: one warning says that the metrics aren't served.
+func TestHookMetricsCauseOneWarning(t *testing.T) {
 	w := newWorld(t)
 	w.pack("v1.0.0", map[string]string{"hooks/before.sh": w.shell("before", "beforeHelm: 1", `echo '{"name":"seen","action":"set","value":1}' > $METRICS_PATH`)})
 	w.start()
@@ -118,20 +118,20 @@ func TestMetricsOfHooks(t *testing.T) {
 	shop.Settings = map[string]any{"replicas": int64(2)}
 	w.update(shop)
 	w.waitFor("settings", func() bool { return w.data("d8a-shop-config", "replicas") == "2" })
-	assert.Equal(t, 1, strings.Count(w.log(), "metrics of hooks of applications"))
+	assert.Equal(t, 1, strings.Count(w.log(), "metrics of application hooks"))
 }
 
-// TestDownloadThatNeverEnds: the download times out, is reported and retried. The
+// TestHungDownloadTimesOut: the download times out, is reported and retried. The
 // application can be removed meanwhile.
-func TestDownloadThatNeverEnds(t *testing.T) {
+func TestHungDownloadTimesOut(t *testing.T) {
 	w := newWorld(t)
 	w.hang = 200 * time.Millisecond
 	w.start()
 	shop := w.desired("shop", "v1.0.0")
 	w.update(shop)
-	assert.Equal(t, "the bundle was not there within 200ms", w.waitFalse(shop, status.ReadyOnFilesystem, status.ReasonDownloadFailed))
+	assert.Equal(t, "the bundle download timed out after 200ms", w.waitFalse(shop, status.ReadyOnFilesystem, status.ReasonDownloadFailed))
 	assert.Equal(t, "Download", w.Queues(shop.InstanceName()).Queues[shop.InstanceName()].Tasks[0].Name)
-	w.gone(shop)
+	w.waitRemoved(shop)
 	assert.Equal(t, 30*time.Minute, DefaultDownload)
 }
 
@@ -148,14 +148,14 @@ func TestDeletionAfterRestart(t *testing.T) {
 	w.hooksRan()
 	w.create(`{apiVersion: v1, kind: ConfigMap, metadata: {name: orphan, labels: {packages.deckhouse.io/instance: shop}}}`)
 	w.begin(shop)
-	w.gone(shop)
+	w.waitRemoved(shop)
 	assert.Equal(t, "beforeDelete afterDelete", w.hooksRan())
 	assert.Nil(t, w.get("v1", "ConfigMap", "orphan"))
 	assert.Nil(t, w.get("apps/v1", "Deployment", "d8a-shop-server"))
 }
 
-// TestStuckApplicationDelaysNoOther: the stuck application can also be removed at once.
-func TestStuckApplicationDelaysNoOther(t *testing.T) {
+// TestStuckApplicationDoesNotDelayOthers: the stuck application can also be removed at once.
+func TestStuckApplicationDoesNotDelayOthers(t *testing.T) {
 	w := newWorld(t)
 	w.pack("v1.0.0", map[string]string{"hooks/before.sh": w.shell("before", "beforeHelm: 1", "sleep 600")})
 	w.pack("v1.1.0", nil)
@@ -169,11 +169,11 @@ func TestStuckApplicationDelaysNoOther(t *testing.T) {
 	w.update(shop)
 	w.ready(shop)
 	assert.Equal(t, 1, w.Queues(stuck.InstanceName()).Queues[stuck.InstanceName()].Length)
-	w.gone(stuck)
+	w.waitRemoved(stuck)
 	assert.NotNil(t, w.get("apps/v1", "Deployment", "d8a-shop-server"))
 }
 
-func TestTimeoutNamesWhatItWaitsFor(t *testing.T) {
+func TestTimeoutNamesPendingObjects(t *testing.T) {
 	w := newWorld(t)
 	w.limit = 3 * time.Second
 	w.pack("v1.0.0", map[string]string{"templates/never.yaml": "apiVersion: batch/v1\nkind: Job\nmetadata: {name: d8a-{{ .Application.Instance.Name }}-never}\nspec:\n  template: {metadata: {annotations: {standin.tazuna.dev/run-for: 300s}}, spec: {restartPolicy: Never, containers: [{name: main, image: registry.example.com/main}]}}\n"})
@@ -184,9 +184,9 @@ func TestTimeoutNamesWhatItWaitsFor(t *testing.T) {
 	assert.Regexp(t, "^install release '"+shop.InstanceName()+"': apply timed out after 3s, waiting for .*Job/d8a-shop-never", message)
 }
 
-// TestDeletionGoesOnAfterAFailingHook: the error names the step and the time of the next
+// TestDeletionResumesAfterHookFailure: the error names the step and the time of the next
 // attempt. Completed steps don't run again.
-func TestDeletionGoesOnAfterAFailingHook(t *testing.T) {
+func TestDeletionResumesAfterHookFailure(t *testing.T) {
 	w := newWorld(t)
 	fixed := w.journal + ".fixed"
 	w.pack("v1.0.0", map[string]string{"hooks/gone.sh": w.shell("afterDelete", "afterDeleteHelm: 1", "[ -e "+fixed+" ] || { echo not yet >&2; exit 1; }")})
@@ -200,19 +200,19 @@ func TestDeletionGoesOnAfterAFailingHook(t *testing.T) {
 	require.NoError(t, err)
 	assert.False(t, done)
 	message := w.waitFalse(shop, status.HooksProcessed, status.ReasonHookFailed)
-	assert.Regexp(t, `(?s)^Disable: hook hooks/gone.sh \(afterDeleteHelm\):.*not yet.*; the next try is at 20`, message)
+	assert.Regexp(t, `(?s)^Disable: hook hooks/gone.sh \(afterDeleteHelm\):.*not yet.*; next retry at 20`, message)
 	task := w.Queues(shop.InstanceName()).Queues[shop.InstanceName()].Tasks[0]
 	assert.Equal(t, "Disable", task.Name)
 	assert.NotNil(t, w.get("v1", "ConfigMap", "orphan"), "the object is kept until all hooks have run")
 	require.NoError(t, os.WriteFile(fixed, nil, 0o600))
-	w.gone(shop)
+	w.waitRemoved(shop)
 	assert.Equal(t, 1, strings.Count(w.hooksRan(), "beforeDelete"), "once")
 	assert.Nil(t, w.get("v1", "ConfigMap", "orphan"))
 }
 
-// TestDeletionOfTheNamespace: hooks can't create objects in a namespace that is being
+// TestRemovalSucceedsInTerminatingNamespace: hooks can't create objects in a namespace that is being
 // deleted. That must not block the removal of the application, and so of the namespace.
-func TestDeletionOfTheNamespace(t *testing.T) {
+func TestRemovalSucceedsInTerminatingNamespace(t *testing.T) {
 	w := newWorld(t)
 	note := func(verb, name string) string {
 		return fmt.Sprintf(`echo '{"operation":"%s","object":{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"d8a-shop-%s","namespace":"%s"}}}' > $KUBERNETES_PATCH_PATH`, verb, name, w.ns)
@@ -233,15 +233,15 @@ func TestDeletionOfTheNamespace(t *testing.T) {
 		u := w.get("v1", "ConfigMap", "holds-it")
 		return u != nil && u.GetDeletionTimestamp() != nil
 	})
-	w.gone(shop)
+	w.waitRemoved(shop)
 	assert.Equal(t, "beforeDelete afterDelete", w.hooksRan())
 	assert.Contains(t, w.log(), "its namespace is being deleted")
 	assert.Contains(t, w.log(), "d8a-shop-gone")
 }
 
-// TestSecretsOfSettingsAreInNoError: a password that a hook prints is masked in conditions,
+// TestErrorsMaskSecretSettings: a password that a hook prints is masked in conditions,
 // queues and the log.
-func TestSecretsOfSettingsAreInNoError(t *testing.T) {
+func TestErrorsMaskSecretSettings(t *testing.T) {
 	w := newWorld(t)
 	w.pack("v1.0.0", map[string]string{"hooks/before.sh": w.shell("before", "beforeHelm: 1", `grep -o '"token":"[^"]*"' $CONFIG_VALUES_PATH; cat $CONFIG_VALUES_PATH >&2; exit 1`)})
 	w.start()
@@ -285,9 +285,9 @@ func TestInvalidSettingsChangeNothing(t *testing.T) {
 	w.ready(shop)
 }
 
-// TestHookOfAKindInstalledLater: a hook that watches a missing kind doesn't block its package.
+// TestHookWatchesKindInstalledLater: a hook that watches a missing kind doesn't block its package.
 // A warning names the kind until it exists.
-func TestHookOfAKindInstalledLater(t *testing.T) {
+func TestHookWatchesKindInstalledLater(t *testing.T) {
 	w := newWorld(t)
 	group := fmt.Sprintf("late-%x.example.com", rand.Uint32())
 	w.pack("v1.0.0", map[string]string{"hooks/late.sh": w.shell("late", "kubernetes: [{name: l, apiVersion: "+group+"/v1, kind: Late}]", "")})
@@ -305,8 +305,8 @@ func TestHookOfAKindInstalledLater(t *testing.T) {
 	assert.Contains(t, w.hooksRan(), "late")
 }
 
-// TestKindsThatComeLater: templates see new kinds despite the discovery cache.
-func TestKindsThatComeLater(t *testing.T) {
+// TestTemplatesSeeNewKinds: templates see new kinds despite the discovery cache.
+func TestTemplatesSeeNewKinds(t *testing.T) {
 	w := newWorld(t)
 	now := time.Now()
 	c := &LiveCluster{Client: w.client, Now: func() time.Time { return now }}
@@ -333,7 +333,7 @@ func TestSuspensionEndsTheWatchesOfHooks(t *testing.T) {
 	w.update(shop)
 	w.ready(shop)
 	assert.Equal(t, idle+1, w.watches())
-	for range 10 { // after repeated changes, there is one release and one set of hooks, or none
+	for range 10 { // after repeated changes, there is one release and one set of hooks, or neither
 		w.modules()
 		w.modules("ingress")
 	}
@@ -354,10 +354,10 @@ func TestEnableNeedsALoadedPackage(t *testing.T) {
 	require.NoError(t, w.purge(a).do(t.Context()))
 }
 
-// TestEndsAtAnyMoment: the controller is stopped and restarted while applications are
+// TestRandomRestartsConverge: the controller is stopped and restarted while applications are
 // installed, changed, upgraded and removed. Afterwards each application has its desired
 // state, and nothing remains of the removed ones.
-func TestEndsAtAnyMoment(t *testing.T) {
+func TestRandomRestartsConverge(t *testing.T) {
 	w := newWorld(t)
 	w.pack("v1.0.0", nil)
 	w.pack("v1.1.0", nil)
@@ -373,7 +373,7 @@ func TestEndsAtAnyMoment(t *testing.T) {
 			all[i].Settings = map[string]any{"replicas": int64(1 + round%2)}
 			w.update(all[i])
 		}
-		time.Sleep(time.Duration(random.IntN(400)) * time.Millisecond) // any moment must be fine
+		time.Sleep(time.Duration(random.IntN(400)) * time.Millisecond) // stop at a random moment
 		w.stop()
 	}
 	w.start(all...)
@@ -393,7 +393,7 @@ func TestEndsAtAnyMoment(t *testing.T) {
 		w.update(d)
 	}
 	for _, d := range all[:3] {
-		w.gone(d)
+		w.waitRemoved(d)
 		assert.Nil(t, w.revision(d))
 		assert.Nil(t, w.get("apps/v1", "Deployment", "d8a-"+d.Name+"-server"))
 	}

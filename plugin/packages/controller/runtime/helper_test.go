@@ -49,7 +49,7 @@ type world struct {
 	t       *testing.T
 	client  *cluster.Client
 	ns      string
-	dir     string // of the runtime
+	dir     string // directory of the runtime
 	journal string // output of hooks
 	// journalRead is how much of the journal hooksRan has returned.
 	journalRead int
@@ -83,7 +83,7 @@ func (w *world) Bundle(ctx context.Context, _ api.RegistrySpec, name, version st
 	case fails != nil:
 		return nil, fails
 	case !ok:
-		return nil, fmt.Errorf("there is no %s of %s", version, name)
+		return nil, fmt.Errorf("version %s of %s not found", version, name)
 	}
 	return source.Opener{}.Open(ctx, dir)
 }
@@ -105,7 +105,7 @@ func newWorld(t *testing.T) *world {
 	t.Helper()
 	file := os.Getenv("TAZUNA_TEST_KUBECONFIG")
 	if file == "" {
-		t.Skip("TAZUNA_TEST_KUBECONFIG names no control plane")
+		t.Skip("TAZUNA_TEST_KUBECONFIG is not set")
 	}
 	t.Parallel()
 	flags := cluster.Flags()
@@ -202,7 +202,7 @@ func (w *world) waitFor(what string, is func() bool) {
 	for deadline := time.Now().Add(patience); !is(); {
 		if time.Now().After(deadline) {
 			w.t.Log(w.Queues(""), w.Scheduler())
-			require.FailNow(w.t, "it never came: "+what)
+			require.FailNow(w.t, "timed out waiting until "+what)
 		}
 		time.Sleep(20 * time.Millisecond)
 	}
@@ -225,8 +225,8 @@ func (w *world) ready(d Desired) status.Internal {
 	return known
 }
 
-// gone waits until an application is removed.
-func (w *world) gone(d Desired) {
+// waitRemoved waits until an application is removed.
+func (w *world) waitRemoved(d Desired) {
 	w.t.Helper()
 	w.waitFor(d.InstanceName()+" is removed", func() bool {
 		done, err := w.Remove(d)
@@ -254,7 +254,7 @@ func (w *world) create(text string) {
 		if m.Namespaced {
 			u.SetNamespace(w.ns)
 		}
-		_, err := w.client.Apply(w.t.Context(), m, u.Object, cluster.ApplyOptions{Manager: "somebody", Force: true})
+		_, err := w.client.Apply(w.t.Context(), m, u.Object, cluster.ApplyOptions{Manager: "another-user", Force: true})
 		require.NoError(w.t, err)
 	}
 }

@@ -24,25 +24,25 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
-// eyes gives the hooks of an application access to the cluster.
-type eyes struct {
+// clusterForHooks gives the hooks of an application access to the cluster.
+type clusterForHooks struct {
 	hook.Source
 	hook.Sink
 }
 
-// leaving applies the changes of hooks during a removal. If the namespace is being deleted,
-// the API server refuses new objects, and the deletion waits for the application. So
-// leaving ignores such errors: the new objects would be deleted anyway.
-type leaving struct {
+// removalSink applies the changes of hooks during a removal. If the namespace is being deleted, the
+// API server refuses new objects, and the deletion waits for the application. So removalSink
+// ignores such errors: the new objects would be deleted anyway.
+type removalSink struct {
 	hook.Sink
 	log *slog.Logger
 }
 
 // Do applies one operation.
-func (l leaving) Do(ctx context.Context, o output.Operation) error {
+func (l removalSink) Do(ctx context.Context, o output.Operation) error {
 	err := l.Sink.Do(ctx, o)
 	if o.Creates() && apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) {
-		l.log.Warn("an object is not made: its namespace is being deleted", "object", o.Ref().String())
+		l.log.Warn("object not created because its namespace is being deleted", "object", o.Ref().String())
 		return nil
 	}
 	return err
@@ -53,7 +53,7 @@ func (r *Runtime) stage(ctx context.Context, a *app, stage binding.Type) error {
 	v := r.view(a)
 	for _, call := range v.loaded.Stage(stage) {
 		if v.monitor == nil {
-			return fmt.Errorf("hook %s (%s): nothing is watched yet", call.Hook.ID, stage)
+			return fmt.Errorf("hook %s (%s): the watches have not started yet", call.Hook.ID, stage)
 		}
 		if _, err := r.runHook(ctx, a, v.loaded, v.monitor, call); err != nil {
 			return err
@@ -66,9 +66,9 @@ func (r *Runtime) stage(ctx context.Context, a *app, stage binding.Type) error {
 func (r *Runtime) runHook(ctx context.Context, a *app, loaded *instance.Instance, monitor Monitor, call hook.Pending) (changed bool, err error) {
 	defer r.Drift.Pause(a.name)()
 	log := r.Log.With("application", a.name, "hook", call.Hook.ID)
-	sees := eyes{monitor, r.Hooks}
+	sees := clusterForHooks{monitor, r.Hooks}
 	if a.operations.Removing() {
-		sees.Sink = leaving{r.Hooks, log}
+		sees.Sink = removalSink{r.Hooks, log}
 	}
 	began := r.Clock.Now()
 	ran, err := r.observed(ctx, a, loaded, call, sees)
@@ -85,10 +85,10 @@ func (r *Runtime) runHook(ctx context.Context, a *app, loaded *instance.Instance
 		log.Info("hook operations", "note", loaded.Scrub(note))
 	}
 	if len(ran.Result.Metrics) > 0 && r.firstMetrics(a, call.Hook.ID) {
-		log.Warn("metrics of hooks of applications are read and checked, and not served, as on the platform", "metrics", len(ran.Result.Metrics))
+		log.Warn("metrics of application hooks are validated but not exported, as on Deckhouse", "metrics", len(ran.Result.Metrics))
 	}
 	if ran.Allowed != nil {
-		log.Warn("a failure that the hook allows", "error", loaded.Scrub(ran.Allowed.Error()))
+		log.Warn("hook failed, but its configuration allows failures", "error", loaded.Scrub(ran.Allowed.Error()))
 	}
 	return ran.Changed, err
 }
@@ -201,7 +201,7 @@ func (r *Runtime) called(a *app, loaded *instance.Instance) func(hook.Pending) {
 			Do: func(ctx context.Context, payload any) error {
 				p, ok := payload.(hook.Pending)
 				if !ok {
-					return errors.New("no run of a hook")
+					return errors.New("the task is not a hook run")
 				}
 				changed, err := r.hookTask(ctx, a, loaded, p, status.ReasonEventHookFailed)
 				if changed {
@@ -243,7 +243,7 @@ func (r *Runtime) hookTask(ctx context.Context, a *app, loaded *instance.Instanc
 	changed, err = r.runHook(ctx, a, loaded, monitor, call)
 	switch {
 	case err == nil:
-		r.mended(a, reason)
+		r.clearHookFailure(a, reason)
 		return changed, nil
 	case ctx.Err() != nil:
 		return false, context.Cause(ctx)
@@ -253,8 +253,8 @@ func (r *Runtime) hookTask(ctx context.Context, a *app, loaded *instance.Instanc
 	return false, err
 }
 
-// mended clears the condition that a failed event hook has set.
-func (r *Runtime) mended(a *app, reason string) {
+// clearHookFailure clears the condition that a failed event hook has set.
+func (r *Runtime) clearHookFailure(a *app, reason string) {
 	known, _ := r.Store.Get(a.name)
 	if c := known.Get(status.HooksProcessed); reason == status.ReasonEventHookFailed && c.Reason == reason {
 		r.Store.Set(a.name, status.True(status.HooksProcessed))

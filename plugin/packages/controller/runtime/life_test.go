@@ -15,9 +15,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/drift"
 )
 
-// TestLifeOfAnApplication covers installation, changed settings, a hook that changes
+// TestApplicationLifecycle covers installation, changed settings, a hook that changes
 // values, a missing object, an upgrade, suspension and resumption, a restart, and deletion.
-func TestLifeOfAnApplication(t *testing.T) {
+func TestApplicationLifecycle(t *testing.T) {
 	w := newWorld(t)
 	w.pack("v1.0.0", nil)
 	w.pack("v1.1.0", map[string]string{"hooks/before.sh": "", "hooks/new.sh": w.shell("new", "beforeHelm: 1", "")})
@@ -26,7 +26,7 @@ func TestLifeOfAnApplication(t *testing.T) {
 	shop := w.desired("shop", "v1.0.0")
 	step := func(name string, do func(t *testing.T)) { require.True(t, t.Run(name, do)) }
 
-	step("from nothing to ready", func(t *testing.T) {
+	step("install until ready", func(t *testing.T) {
 		w.update(shop)
 		known := w.ready(shop)
 		assert.Equal(t, "peers start before after", w.hooksRan())
@@ -51,7 +51,7 @@ func TestLifeOfAnApplication(t *testing.T) {
 		assert.NotEmpty(t, ready.DependsOn)
 	})
 
-	step("settings, and the same again is nothing", func(t *testing.T) {
+	step("changed settings are applied once", func(t *testing.T) {
 		shop.Settings = map[string]any{"replicas": int64(2)}
 		w.update(shop)
 		w.update(shop)
@@ -61,20 +61,20 @@ func TestLifeOfAnApplication(t *testing.T) {
 		assert.Equal(t, 2, w.revision(shop).Number)
 	})
 
-	step("an event changes values, and only then is there another run", func(*testing.T) {
+	step("an event causes a run only if it changes values", func(*testing.T) {
 		w.create(`{apiVersion: v1, kind: ConfigMap, metadata: {name: other, labels: {peer: "yes"}}}`)
 		w.waitFor("the hook's values are applied", func() bool { return w.data("d8a-shop-config", "peers") == "1" })
 		w.ready(shop)
 	})
 
-	step("a lost object is brought back", func(*testing.T) {
+	step("a deleted object is restored", func(*testing.T) {
 		w.lose("v1", "ConfigMap", "d8a-shop-config")
 		w.waitFor("restoration", func() bool { return w.data("d8a-shop-config", "replicas") == "2" })
 		w.ready(shop)
 		w.hooksRan()
 	})
 
-	step("another version is an upgrade of the same release, and keeps objects", func(t *testing.T) {
+	step("a new version upgrades the same release and keeps objects", func(t *testing.T) {
 		w.create(`{apiVersion: v1, kind: ConfigMap, metadata: {name: d8a-shop-state, labels: {packages.deckhouse.io/instance: shop}}}`)
 		uid := w.get("apps/v1", "Deployment", "d8a-shop-server").GetUID()
 		before := w.revision(shop).Number
@@ -88,7 +88,7 @@ func TestLifeOfAnApplication(t *testing.T) {
 		assert.NotNil(t, w.get("v1", "ConfigMap", "d8a-shop-state"), "an orphan is kept when the version changes")
 	})
 
-	step("Suspension, and back", func(*testing.T) { w.suspendAndBack(shop) })
+	step("suspend and resume", func(*testing.T) { w.suspendAndBack(shop) })
 	step("a restart", func(*testing.T) { w.restart(shop) })
 	step("Deletion", func(*testing.T) { w.delete(shop) })
 }
@@ -106,7 +106,7 @@ func TestValuesOfAfterHelmHooksAreApplied(t *testing.T) {
 	w.ready(shop)
 	assert.Equal(t, "start before after", w.hooksRan(), "there is one run, and no hook runs twice")
 	assert.Equal(t, 2, w.revision(shop).Number)
-	w.gone(shop)
+	w.waitRemoved(shop)
 }
 
 // TestOrphansAreDeletedLast: objects that hooks create during a removal are deleted too. By
@@ -132,7 +132,7 @@ func TestOrphansAreDeletedLast(t *testing.T) {
 		return strings.Contains(w.hooksRan(), "again")
 	})
 	w.waitFor("the object exists", func() bool { return w.get("v1", "ConfigMap", "d8a-shop-state") != nil })
-	w.gone(shop)
+	w.waitRemoved(shop)
 	assert.Contains(t, w.hooksRan(), "afterDelete")
 	assert.Nil(t, w.get("v1", "ConfigMap", "d8a-shop-last"), "the object of the last hook is deleted")
 	assert.Nil(t, w.get("v1", "ConfigMap", "d8a-shop-state"), "the object isn't recreated")
@@ -191,7 +191,7 @@ func (w *world) delete(shop Desired) {
 		require.NoError(t, err)
 	}
 	w.update(shop)
-	w.gone(shop)
+	w.waitRemoved(shop)
 	assert.Equal(t, "beforeDelete afterDelete", w.hooksRan())
 	assert.Nil(t, w.get("apps/v1", "Deployment", "d8a-shop-server"))
 	assert.Nil(t, w.get("v1", "ConfigMap", "d8a-shop-state"), "orphans are deleted with the application")

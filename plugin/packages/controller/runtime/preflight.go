@@ -16,7 +16,7 @@ func (r *Runtime) preflight(ctx context.Context, applications []Desired) error {
 		return nil
 	}
 	if err := r.disk.scratch.clear(r.Log); err != nil {
-		r.Log.Warn("of what killed controllers left, something stays", "error", err.Error())
+		r.Log.Warn("can't clean up everything that killed controllers left behind", "error", err.Error())
 	}
 	wanted := map[string]bool{}
 	for _, d := range applications {
@@ -24,14 +24,14 @@ func (r *Runtime) preflight(ctx context.Context, applications []Desired) error {
 	}
 	found, err := r.Releases.Installed(ctx)
 	if err != nil {
-		return fmt.Errorf("look for releases without an Application: %w", err)
+		return fmt.Errorf("find releases without an Application: %w", err)
 	}
 	for _, f := range found {
 		name := api.InstanceName(f.Namespace, f.Instance)
 		if wanted[name] || !r.manages(f.Namespace) {
 			continue
 		}
-		r.Log.Info("a release without an Application is uninstalled", "application", name)
+		r.Log.Info("uninstalling a release that has no Application", "application", name)
 		if _, err := r.Remove(Desired{Namespace: f.Namespace, Name: f.Instance}); err != nil {
 			return err
 		}
@@ -39,7 +39,7 @@ func (r *Runtime) preflight(ctx context.Context, applications []Desired) error {
 	return r.tidy(wanted)
 }
 
-// tidy deletes links of applications that aren't wanted, and bundles without links.
+// tidy deletes links of applications that no longer exist, and bundles without links.
 func (r *Runtime) tidy(wanted map[string]bool) error {
 	names, err := r.disk.names()
 	if err != nil {

@@ -18,12 +18,12 @@ import (
 // they don't delay hooks.
 const readinessQueue = "ready"
 
-// unasked reports, before the first run after a load, that the readiness of the instance is
+// reportReadinessUnknown reports, before the first run after a load, that the readiness of the instance is
 // still unknown.
-func (r *Runtime) unasked(a *app, loaded *instance.Instance) {
+func (r *Runtime) reportReadinessUnknown(a *app, loaded *instance.Instance) {
 	known, _ := r.Store.Get(a.name)
 	if len(loaded.Hooks().Ready) > 0 && known.Get(status.IsReady).Reason == "" && !known.Is(status.IsReady) {
-		r.Store.Set(a.name, status.Unknown(status.IsReady, status.ReasonNotAsked, "its programs have not been asked yet whether it is ready"))
+		r.Store.Set(a.name, status.Unknown(status.IsReady, status.ReasonNotAsked, "the readiness hooks have not run yet"))
 	}
 }
 
@@ -44,7 +44,7 @@ func (r *Runtime) addReadiness(a *app, loaded *instance.Instance, call hook.Pend
 		Do: func(ctx context.Context, payload any) error {
 			p, ok := payload.(hook.Pending)
 			if !ok {
-				return errors.New("no run of a hook")
+				return errors.New("the task is not a hook run")
 			}
 			monitor := r.view(a).monitor
 			if monitor == nil {
@@ -85,8 +85,8 @@ func (r *Runtime) answered(a *app, loaded *instance.Instance, id string, err err
 	}
 }
 
-// verdict derives the condition IsReady from the answers. ok is false if no program has
-// said no and some haven't answered yet.
+// verdict derives the condition IsReady from the answers. ok is false if no program has reported
+// "not ready" and some haven't answered yet.
 func verdict(asked []*hook.Hook, answers map[string]string) (c status.Condition, ok bool) {
 	var no []string
 	for _, id := range slices.Sorted(maps.Keys(answers)) {

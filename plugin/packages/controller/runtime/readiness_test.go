@@ -58,9 +58,9 @@ func build(t *testing.T, file string) string {
 	return string(data)
 }
 
-// TestReadinessIsAsked: the program runs after an apply and on its schedule. "Not ready" is
+// TestReadinessProgramSetsCondition: the program runs after an apply and on its schedule. "Not ready" is
 // a valid answer. It blocks nothing and causes no retries.
-func TestReadinessIsAsked(t *testing.T) {
+func TestReadinessProgramSetsCondition(t *testing.T) {
 	w := newWorld(t)
 	up := filepath.Join(t.TempDir(), "up")
 	w.pack("v1.0.0", map[string]string{"hooks/probe": build(t, up)})
@@ -88,7 +88,7 @@ func TestReadinessIsAsked(t *testing.T) {
 	w.ready(shop)
 	assert.Equal(t, metav1.ConditionUnknown, w.condition(shop, status.IsReady).Status)
 	assert.Empty(t, w.condition(shop, status.IsReady).Reason)
-	w.gone(shop)
+	w.waitRemoved(shop)
 }
 
 func TestVerdict(t *testing.T) {

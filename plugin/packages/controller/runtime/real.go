@@ -50,9 +50,9 @@ type LiveCluster struct {
 	// Now defaults to time.Now.
 	Now func() time.Time
 
-	mu    sync.Mutex
-	told  string
-	asked time.Time
+	mu     sync.Mutex
+	warned string
+	asked  time.Time
 }
 
 // kindsAge is how long discovery data is cached for rendering. Templates and plans depend
@@ -96,10 +96,10 @@ func (c *LiveCluster) warn(missing []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	text := strings.Join(missing, ", ")
-	if text != "" && text != c.told && c.Warn != nil {
-		c.Warn("the cluster can't say what is in " + text + ": templates take it for not served")
+	if text != "" && text != c.warned && c.Warn != nil {
+		c.Warn("discovery failed for " + text + ": templates treat these APIs as not served")
 	}
-	c.told = text
+	c.warned = text
 }
 
 // Namespaced implements Cluster.

@@ -91,9 +91,9 @@ type Runtime struct {
 func New(o Options) (*Runtime, error) {
 	switch {
 	case o.Bundles == nil, o.Releases == nil, o.Drift == nil, o.Orphans == nil, o.Health == nil, o.Hooks == nil, o.Cluster == nil, o.Store == nil:
-		return nil, errors.New("runtime: Bundles, Releases, Drift, Orphans, Health, Hooks, Cluster and Store are needed")
+		return nil, errors.New("runtime: Bundles, Releases, Drift, Orphans, Health, Hooks, Cluster and Store are required")
 	case o.Dir == "":
-		return nil, errors.New("runtime: a directory for bundles is needed")
+		return nil, errors.New("runtime: a directory for bundles is required")
 	}
 	if o.Clock == nil {
 		o.Clock = clock.RealClock{}
@@ -146,7 +146,7 @@ func (r *Runtime) Run(ctx context.Context, applications []Desired) error {
 // close stops all work.
 func (r *Runtime) close() error {
 	r.stop(&lifecycle.CanceledError{Cause: lifecycle.Stopped})
-	ctx, cancel := context.WithTimeoutCause(context.Background(), r.Shutdown, fmt.Errorf("tasks have not ended within %s", r.Shutdown))
+	ctx, cancel := context.WithTimeoutCause(context.Background(), r.Shutdown, fmt.Errorf("tasks did not stop within %s", r.Shutdown))
 	defer cancel()
 	err := r.queues.Close(ctx, &lifecycle.CanceledError{Cause: lifecycle.Stopped})
 	r.mu.Lock()
@@ -174,7 +174,7 @@ func (r *Runtime) SetFacts(f Facts) {
 	events := r.scheduler.SetFacts(schedule.Facts{Kubernetes: f.Kubernetes, Deckhouse: f.Platform, Bootstrapped: f.Bootstrapped})
 	more, err := r.scheduler.SetModules(f.nodes())
 	if err != nil {
-		r.Log.Error("some modules count as absent", "error", err.Error())
+		r.Log.Error("some modules are treated as disabled", "error", err.Error())
 	}
 	r.dispatch(append(events, more...))
 }
@@ -209,7 +209,7 @@ func (r *Runtime) Update(d Desired) error {
 	decision := lifecycle.Decide(before, d.asked())
 	r.retry(a, d)
 	a.desired = d
-	r.tellMaintenance(a)
+	r.reportMaintenance(a)
 	switch decision.Kind {
 	case lifecycle.Replace:
 		r.Log.Info("update", "application", name, "version", d.Version, "because", decision.Triggers)
@@ -242,7 +242,7 @@ func (r *Runtime) Remove(d Desired) (done bool, err error) {
 		return false, nil
 	}
 	r.Log.Info("removal", "application", name)
-	r.Store.Forget(name, append(ofRun(), status.Pending, status.RequirementsMet, status.ReadyOnFilesystem, status.Loaded)...)
+	r.Store.Forget(name, append(runConditions(), status.Pending, status.RequirementsMet, status.ReadyOnFilesystem, status.Loaded)...)
 	r.dispatch(r.scheduler.Remove(name))
 	if !known && d.Package != "" {
 		r.attempt(ctx, a, r.download(a))
@@ -260,16 +260,16 @@ func (r *Runtime) retry(a *app, d Desired) {
 	a.desired.Retry = d.Retry
 	for name := range r.queues.Dump(a.name).Queues {
 		if r.queues.Retry(name) {
-			r.Log.Info("retry on request", "queue", name)
+			r.Log.Info("retry requested", "queue", name)
 		}
 	}
 }
 
-// tellMaintenance reports whether an application is in maintenance.
-func (r *Runtime) tellMaintenance(a *app) {
+// reportMaintenance reports whether an application is in maintenance.
+func (r *Runtime) reportMaintenance(a *app) {
 	c := status.False(status.MaintenanceMode, "", "")
 	if a.desired.Maintenance {
-		c = status.TrueBecause(status.MaintenanceMode, "NoResourceReconciliation", "objects are left to people: nothing is applied")
+		c = status.TrueBecause(status.MaintenanceMode, "NoResourceReconciliation", "objects can be changed manually: nothing is applied")
 	}
 	r.Store.Set(a.name, c)
 }

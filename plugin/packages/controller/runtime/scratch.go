@@ -27,11 +27,11 @@ type Scratch struct {
 func OpenScratch(root string) (s *Scratch, err error) {
 	full, err := filepath.Abs(root)
 	if err != nil {
-		return nil, fmt.Errorf("directory of packages %s: %w", root, err)
+		return nil, fmt.Errorf("package directory %s: %w", root, err)
 	}
 	s = &Scratch{parent: filepath.Join(full, "tmp")}
 	if err := os.MkdirAll(s.parent, dirMode); err != nil {
-		return nil, fmt.Errorf("directory of packages: %w", err)
+		return nil, fmt.Errorf("package directory: %w", err)
 	}
 	unlock, err := s.exclude()
 	if err != nil {
@@ -39,11 +39,11 @@ func OpenScratch(root string) (s *Scratch, err error) {
 	}
 	defer func() { err = errors.Join(err, unlock()) }()
 	if s.dir, err = os.MkdirTemp(s.parent, "process-"); err != nil {
-		return nil, fmt.Errorf("directory of packages: %w", err)
+		return nil, fmt.Errorf("package directory: %w", err)
 	}
 	lock, held, err := tryLock(filepath.Join(s.dir, lockFile))
 	if err == nil && !held {
-		err = errors.New("somebody else has it")
+		err = errors.New("another process holds the lock")
 	}
 	if err != nil {
 		return nil, errors.Join(lockError(s.dir, err), os.RemoveAll(s.dir))
@@ -75,7 +75,7 @@ func (s *Scratch) exclude() (unlock func() error, err error) {
 // lockError explains that the file system must support file locks, which some network file
 // systems don't.
 func lockError(dir string, err error) error {
-	return fmt.Errorf("lock %s: %w: bundles need a disk with file locks", dir, err)
+	return fmt.Errorf("lock %s: %w: bundles need a file system that supports file locks", dir, err)
 }
 
 // clear deletes the directories of killed processes, because they may contain values of
@@ -108,7 +108,7 @@ func clearLeft(path string, isDir bool, log *slog.Logger) error {
 		defer lock.Close()
 		ended, err := process.EndStrays(path)
 		if ended > 0 {
-			log.Warn("programs were ended that hooks of a killed controller had left", "processes", ended)
+			log.Warn("stopped hook processes left behind by a killed controller", "processes", ended)
 		}
 		if err != nil {
 			return err

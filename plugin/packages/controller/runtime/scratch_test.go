@@ -14,9 +14,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestScratchIsClearedOfKilledRuns: killed processes leave values of applications, which
+// TestScratchOfKilledProcessesIsDeleted: killed processes leave values of applications, which
 // may be secret. Directories of running processes stay, whatever their age.
-func TestScratchIsClearedOfKilledRuns(t *testing.T) {
+func TestScratchOfKilledProcessesIsDeleted(t *testing.T) {
 	root := t.TempDir()
 	open := func() *Scratch {
 		s, err := OpenScratch(root)
@@ -24,18 +24,18 @@ func TestScratchIsClearedOfKilledRuns(t *testing.T) {
 		require.NoError(t, os.WriteFile(filepath.Join(s.Dir(), "values.json"), []byte("{}"), 0o600))
 		return s
 	}
-	killed, living, ours := open(), open(), open()
+	killed, living, own := open(), open(), open()
 	require.NoError(t, killed.lock.Close(), "the lock is released as if the process had ended")
 	for _, left := range []string{"tazuna-hook-1/values.json", "process-2/values.json"} { // the second process was killed during its start
 		require.NoError(t, os.MkdirAll(filepath.Join(root, "tmp", filepath.Dir(left)), dirMode))
 		require.NoError(t, os.WriteFile(filepath.Join(root, "tmp", left), nil, 0o600))
 	}
 	require.NoError(t, os.Symlink(root, filepath.Join(root, "tmp", "link-demo.a")))
-	require.NoError(t, ours.clear(slog.New(slog.DiscardHandler)))
+	require.NoError(t, own.clear(slog.New(slog.DiscardHandler)))
 	assert.FileExists(t, filepath.Join(living.Dir(), "values.json"))
-	assert.FileExists(t, filepath.Join(ours.Dir(), "values.json"))
+	assert.FileExists(t, filepath.Join(own.Dir(), "values.json"))
 	require.NoError(t, living.Close())
-	require.NoError(t, ours.Close())
+	require.NoError(t, own.Close())
 	left, err := os.ReadDir(filepath.Join(root, "tmp"))
 	require.NoError(t, err)
 	require.Len(t, left, 1)
@@ -43,8 +43,8 @@ func TestScratchIsClearedOfKilledRuns(t *testing.T) {
 	assert.DirExists(t, root)
 }
 
-// TestScratchThatCannotBe: the error names the path.
-func TestScratchThatCannotBe(t *testing.T) {
+// TestScratchErrorNamesThePath: the error names the path.
+func TestScratchErrorNamesThePath(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "file")
 	require.NoError(t, os.WriteFile(file, nil, 0o600))
 	_, err := OpenScratch(file)
@@ -52,11 +52,11 @@ func TestScratchThatCannotBe(t *testing.T) {
 	assert.Contains(t, err.Error(), file)
 }
 
-// TestScratchEndsWhatHooksLeft: a program outside the process group of its hook is ended
+// TestScratchStopsLeftoverHookProcesses: a program outside the process group of its hook is ended
 // with the controller.
-func TestScratchEndsWhatHooksLeft(t *testing.T) {
+func TestScratchStopsLeftoverHookProcesses(t *testing.T) {
 	if goruntime.GOOS != "linux" {
-		t.Skip("only Linux tells whose a process is")
+		t.Skip("only Linux can identify the processes of a hook")
 	}
 	s, err := OpenScratch(t.TempDir())
 	require.NoError(t, err)

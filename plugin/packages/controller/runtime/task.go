@@ -42,7 +42,7 @@ func (r *Runtime) add(ctx context.Context, a *app, t task) {
 		Done: func(err error) {
 			switch {
 			case err != nil:
-				r.Log.Info("the task is dropped", "application", a.name, "task", t.name, "because", err.Error())
+				r.Log.Info("task dropped", "application", a.name, "task", t.name, "because", err.Error())
 				return
 			case t.clears:
 				r.Store.Forget(a.name, status.HooksProcessed, status.ManifestsApplied)
@@ -59,7 +59,7 @@ func (r *Runtime) attempt(ctx context.Context, a *app, t task) {
 	do := t.do
 	t.do = func(ctx context.Context) error {
 		if err := r.scrubbed(a, do(ctx)); err != nil {
-			r.Log.Warn("it is removed without its package", "application", a.name, "task", t.name, "error", err.Error())
+			r.Log.Warn("removing the application without its package", "application", a.name, "task", t.name, "error", err.Error())
 		}
 		return nil
 	}
@@ -79,7 +79,7 @@ func (r *Runtime) reportFailure(a *app, t task, err error, next time.Time) {
 	}
 	message := err.Error()
 	if a.operations.Removing() {
-		message = fmt.Sprintf("%s: %s; the next try is at %s", t.name, message, next.UTC().Format(time.RFC3339))
+		message = fmt.Sprintf("%s: %s; next retry at %s", t.name, message, next.UTC().Format(time.RFC3339))
 	}
 	r.Store.Set(a.name, status.False(of, reason, message))
 }

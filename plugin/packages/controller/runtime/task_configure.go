@@ -21,7 +21,7 @@ func (r *Runtime) configure(a *app) task {
 			return err
 		}
 		for _, warning := range warnings {
-			r.Log.Warn("remark on the settings", "application", a.name, "warning", v.loaded.Scrub(warning))
+			r.Log.Warn("settings warning", "application", a.name, "warning", v.loaded.Scrub(warning))
 		}
 		if err := r.restore(ctx, a, v); err != nil {
 			return because(status.ManifestsApplied, status.ReasonCheckReleaseFailed, err)
@@ -35,8 +35,8 @@ func (r *Runtime) configure(a *app) task {
 	}}
 }
 
-// restore gives the hooks their values of the last apply back, once after the start of the
-// controller. Otherwise the first apply would render defaults and restart workloads.
+// restore loads the hook values of the last apply, once after the controller starts. Otherwise the
+// first apply would render defaults and restart workloads.
 func (r *Runtime) restore(ctx context.Context, a *app, v view) error {
 	if d := v.desired; !a.restored && d.AppliedVersion != "" && len(v.loaded.Hooks().Hooks) > 0 {
 		saved, err := r.Releases.SavedValues(ctx, release.Request{Namespace: d.Namespace, Instance: d.Name, Package: d.Package, Version: d.Version})
@@ -44,7 +44,7 @@ func (r *Runtime) restore(ctx context.Context, a *app, v view) error {
 			return err
 		}
 		if saved != nil && v.loaded.Restore(ctx, saved) != nil { // the error may quote a value
-			r.Log.Warn("the saved values of hooks don't match the package, and are ignored", "application", a.name)
+			r.Log.Warn("ignoring saved hook values that don't match the package", "application", a.name)
 		}
 	}
 	r.set(func() { a.restored = true })
@@ -62,12 +62,12 @@ func (r *Runtime) assume(ctx context.Context, a *app, v view) error {
 		return err
 	}
 	if !instance.IsInvalid(err) {
-		r.Log.Warn("settings can't be judged", "application", a.name, "error", r.scrubError(a, err))
+		r.Log.Warn("can't validate the settings", "application", a.name, "error", r.scrubError(a, err))
 	}
 	settings := v.change.Applied
 	if settings == nil {
 		settings = map[string]any{}
 	}
-	r.Log.Warn("hooks get the settings of the last apply", "application", a.name, "because", r.scrubError(a, err))
+	r.Log.Warn("hooks use the settings of the last apply", "application", a.name, "because", r.scrubError(a, err))
 	return v.loaded.Assume(ctx, settings)
 }

@@ -82,7 +82,7 @@ func (r *Runtime) prepareHooks(ctx context.Context, a *app, v view) error {
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
-		r.Log.Warn("hooks of the removal may not see everything", "application", a.name, "error", r.scrub(a, err.Error()))
+		r.Log.Warn("delete hooks may get incomplete snapshots", "application", a.name, "error", r.scrub(a, err.Error()))
 	}
 	return nil
 }

@@ -26,7 +26,7 @@ func (r *Runtime) download(a *app) task {
 // fetch downloads a bundle. If that fails, it uses the bundle of an earlier download,
 // because published versions don't change.
 func (r *Runtime) fetch(ctx context.Context, d Desired) (string, error) {
-	within, cancel := context.WithTimeoutCause(ctx, r.Download, fmt.Errorf("the bundle was not there within %s", r.Download))
+	within, cancel := context.WithTimeoutCause(ctx, r.Download, fmt.Errorf("the bundle download timed out after %s", r.Download))
 	defer cancel()
 	now := r.Clock.Now()
 	queue.Doing(ctx, report.Activity{What: "the download of " + d.Version, Since: now, Until: now.Add(r.Download)})
@@ -35,7 +35,7 @@ func (r *Runtime) fetch(ctx context.Context, d Desired) (string, error) {
 		return r.disk.put(d, p)
 	}
 	if dir, ok := r.disk.find(d); ok && ctx.Err() == nil {
-		r.Log.Warn("the bundle that was downloaded before is used", "application", d.InstanceName(), "error", err.Error())
+		r.Log.Warn("using the previously downloaded bundle", "application", d.InstanceName(), "error", err.Error())
 		return dir, nil
 	}
 	return "", err

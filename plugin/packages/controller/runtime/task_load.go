@@ -32,7 +32,7 @@ func (r *Runtime) load(a *app, register bool) task {
 			return err
 		}
 		for _, warning := range loaded.Warnings() {
-			r.Log.Warn("the package is odd", "application", a.name, "warning", warning)
+			r.Log.Warn("package warning", "application", a.name, "warning", warning)
 		}
 		r.Store.Set(a.name, status.True(status.Loaded))
 		if register {
@@ -82,7 +82,7 @@ func (r *Runtime) schedule(a *app, loaded *instance.Instance) {
 	}
 	events, err := r.scheduler.Put(r.node(a, loaded))
 	if err != nil {
-		r.Log.Error("not scheduled", "application", a.name, "error", err.Error())
+		r.Log.Error("can't schedule the application", "application", a.name, "error", err.Error())
 		return
 	}
 	r.dispatch(events)
@@ -101,7 +101,7 @@ func (r *Runtime) exchange(a *app, loaded *instance.Instance) error {
 		err = errors.Join(err, r.disk.sweep(r.inUse()))
 	}
 	if err != nil {
-		r.Log.Warn("bundles that are not needed any more stay", "application", a.name, "error", err.Error())
+		r.Log.Warn("can't delete unused bundles", "application", a.name, "error", err.Error())
 	}
 	return nil
 }

@@ -25,7 +25,7 @@ func (r *Runtime) run(a *app) task {
 		}
 		defer r.Drift.Pause(a.name)()
 		r.Health.Watch(a.namespace, a.instance)
-		r.unasked(a, loaded)
+		r.reportReadinessUnknown(a, loaded)
 		if err := r.stage(ctx, a, binding.BeforeHelm); err != nil {
 			return because(status.HooksProcessed, status.ReasonHookFailed, err)
 		}
@@ -64,7 +64,7 @@ func (r *Runtime) rendered(ctx context.Context, v view) (*render.Result, error) 
 func (r *Runtime) renderRequest(ctx context.Context, v view) (render.Request, error) {
 	capabilities, err := r.Cluster.Capabilities(ctx)
 	if err != nil {
-		return render.Request{}, fmt.Errorf("ask the cluster what it serves: %w", err)
+		return render.Request{}, fmt.Errorf("discover the cluster's APIs: %w", err)
 	}
 	r.mu.Lock()
 	platform := r.platform

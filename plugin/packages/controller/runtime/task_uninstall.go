@@ -14,7 +14,7 @@ func (r *Runtime) waits(a *app) func([]release.Waiting) {
 		if len(waiting) == 0 {
 			return
 		}
-		text := "it waits for the end of " + release.Names(waiting)
+		text := "waiting for the deletion of " + release.Names(waiting)
 		r.Store.Set(a.name, status.False(status.ManifestsApplied, status.ReasonUninstalling, r.scrub(a, text)))
 	}
 }

@@ -51,7 +51,7 @@ func (r *Runtime) observed(ctx context.Context, a *app, loaded *instance.Instanc
 	ran.Record.Began, ran.Record.Version = doing.Since.UTC().Truncate(time.Second), loaded.Definition().Version
 	number, lost := r.recorded.Add(a.name, ran.Record)
 	if lost != nil {
-		r.Log.Warn("a hook run can't be recorded", "application", a.name, "hook", id, "error", lost.Error())
+		r.Log.Warn("can't record a hook run", "application", a.name, "hook", id, "error", lost.Error())
 	}
 	if ran.Changed {
 		for _, change := range first(ran.Record.Result.Values, mostListed) {
@@ -61,7 +61,7 @@ func (r *Runtime) observed(ctx context.Context, a *app, loaded *instance.Instanc
 	if failure := ran.Record.Result.Error; failure != "" && !quiet {
 		r.note(a, "hook %s failed after %s (run %d): %s", id, ran.Record.Took, number, failure)
 	} else if !quiet {
-		r.note(a, "hook %s ended after %s (run %d)", id, ran.Record.Took, number)
+		r.note(a, "hook %s finished after %s (run %d)", id, ran.Record.Took, number)
 	}
 	return ran, err
 }
@@ -105,7 +105,7 @@ func awaited(t api.Tracking) string {
 			all = append(all, o.Kind+" "+o.Name)
 		}
 	}
-	return listed("the apply waits for ", all)
+	return listed("the apply is waiting for ", all)
 }
 
 // listed joins the first few texts after a prefix. It returns "" for no texts.

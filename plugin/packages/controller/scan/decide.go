@@ -139,7 +139,7 @@ func (d *decision) fail(name string, faults ...api.VersionError) {
 		last++
 	}
 	if len(faults) > mostFaults {
-		faults = append(slices.Clone(faults[:mostFaults-1]), api.VersionError{Message: "and more, which are not listed"})
+		faults = append(slices.Clone(faults[:mostFaults-1]), api.VersionError{Message: "more errors are not listed"})
 	}
 	for i := range faults {
 		if text := faults[i].Message; len(text) > longestFault {

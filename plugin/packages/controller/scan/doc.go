@@ -22,7 +22,7 @@
 //
 //   - A package that can't be read is listed in Failed with the reason. It doesn't affect
 //     other packages.
-//   - A version is Gone only if the versions of its package could be listed, or the package
+//   - A version is in Gone only if the versions of its package could be listed, or the package
 //     is missing in the list of packages.
 //   - Ignored tags are reported with the reason and don't make the scan fail.
 //   - Lists are sorted: names alphabetically, versions by semantic version.

@@ -22,18 +22,18 @@ func Metadata(m *bundle.Metadata) (*api.PackageMetadata, *api.PackageSchemas, er
 		return nil, nil, err
 	}
 	d := m.Definition
-	told := &api.PackageMetadata{
+	result := &api.PackageMetadata{
 		Description: maps.Clone(d.Descriptions), Category: d.Category, Stage: d.Stage,
 		Requirements: requirementsOf(d.Requirements), Licensing: licensingOf(d.Editions),
 		VersionCompatibilityRules: rulesOf(d),
 	}
 	if len(m.Changelog.Features)+len(m.Changelog.Fixes) > 0 {
-		told.Changelog = &api.PackageChangelog{Features: m.Changelog.Features, Fixes: m.Changelog.Fixes}
+		result.Changelog = &api.PackageChangelog{Features: m.Changelog.Features, Fixes: m.Changelog.Fixes}
 	}
 	if d.Disable.Confirmation || len(d.Disable.Messages) > 0 {
-		told.DisableOptions = &api.PackageDisableOptions{Confirmation: d.Disable.Confirmation, Messages: d.Disable.Messages}
+		result.DisableOptions = &api.PackageDisableOptions{Confirmation: d.Disable.Confirmation, Messages: d.Disable.Messages}
 	}
-	return told, schemas, nil
+	return result, schemas, nil
 }
 
 // MaxSchemas limits the schemas of a version, in bytes. They are stored in the status of
@@ -46,21 +46,21 @@ func schemasOf(m *bundle.Metadata) (*api.PackageSchemas, error) {
 	if err := bundle.AsError(findings); err != nil {
 		return nil, fmt.Errorf("schemas: %w", err)
 	}
-	told := &api.PackageSchemas{}
+	result := &api.PackageSchemas{}
 	for _, c := range m.Conversions {
-		told.SettingsConversions = append(told.SettingsConversions, api.SettingsConversion(c))
+		result.SettingsConversions = append(result.SettingsConversions, api.SettingsConversion(c))
 	}
 	var err error
-	if told.SettingsSchema, err = published(set.Settings); err != nil {
+	if result.SettingsSchema, err = published(set.Settings); err != nil {
 		return nil, fmt.Errorf("settings schema: %w", err)
 	}
-	if told.ValuesSchema, err = published(set.Values); err != nil {
+	if result.ValuesSchema, err = published(set.Values); err != nil {
 		return nil, fmt.Errorf("values schema: %w", err)
 	}
-	if size := sizeOf(told.SettingsSchema) + sizeOf(told.ValuesSchema); size > MaxSchemas {
+	if size := sizeOf(result.SettingsSchema) + sizeOf(result.ValuesSchema); size > MaxSchemas {
 		return nil, fmt.Errorf("schemas: wanted at most %d KiB as JSON, found %d KiB", MaxSchemas>>10, (size+1<<10-1)>>10)
 	}
-	return told, nil
+	return result, nil
 }
 
 func sizeOf(s *api.PackageSchema) int {
@@ -72,7 +72,7 @@ func sizeOf(s *api.PackageSchema) int {
 
 func published(s *schema.Schema) (*api.PackageSchema, error) {
 	if s == nil {
-		return nil, nil //nolint:nilnil // a package need not have a schema
+		return nil, nil //nolint:nilnil // a package may have no schema
 	}
 	data, err := object.EncodeJSON(s.Published())
 	if err != nil {
@@ -82,17 +82,17 @@ func published(s *schema.Schema) (*api.PackageSchema, error) {
 }
 
 func requirementsOf(r bundle.Requirements) *api.PackageRequirements {
-	told := &api.PackageRequirements{Kubernetes: constraintOf(r.Kubernetes), Deckhouse: constraintOf(r.Deckhouse)}
+	result := &api.PackageRequirements{Kubernetes: constraintOf(r.Kubernetes), Deckhouse: constraintOf(r.Deckhouse)}
 	if len(r.Mandatory)+len(r.Conditional)+len(r.AnyOf)+len(r.NoneOf) > 0 {
-		told.Modules = &api.ModuleRequirements{
+		result.Modules = &api.ModuleRequirements{
 			Mandatory: modulesOf(r.Mandatory), Conditional: modulesOf(r.Conditional),
 			AnyOf: groupsOf(r.AnyOf), NoneOf: groupsOf(r.NoneOf),
 		}
 	}
-	if *told == (api.PackageRequirements{}) {
+	if *result == (api.PackageRequirements{}) {
 		return nil
 	}
-	return told
+	return result
 }
 
 func constraintOf(c bundle.Constraint) *api.VersionConstraint {
@@ -103,47 +103,47 @@ func constraintOf(c bundle.Constraint) *api.VersionConstraint {
 }
 
 func modulesOf(all []bundle.ModuleRequirement) []api.ModuleRequirement {
-	var told []api.ModuleRequirement
+	var result []api.ModuleRequirement
 	for _, m := range all {
-		told = append(told, api.ModuleRequirement{Name: m.Name, Constraint: m.Constraint.String()})
+		result = append(result, api.ModuleRequirement{Name: m.Name, Constraint: m.Constraint.String()})
 	}
-	return told
+	return result
 }
 
 func groupsOf(all []bundle.ModuleGroup) []api.ModuleGroup {
-	var told []api.ModuleGroup
+	var result []api.ModuleGroup
 	for _, g := range all {
-		told = append(told, api.ModuleGroup{Name: g.Name, Description: g.Description, Modules: modulesOf(g.Modules)})
+		result = append(result, api.ModuleGroup{Name: g.Name, Description: g.Description, Modules: modulesOf(g.Modules)})
 	}
-	return told
+	return result
 }
 
 func licensingOf(editions map[string]bundle.Edition) *api.PackageLicensing {
 	if len(editions) == 0 {
 		return nil
 	}
-	told := &api.PackageLicensing{Editions: map[string]api.PackageEdition{}}
+	result := &api.PackageLicensing{Editions: map[string]api.PackageEdition{}}
 	for name, e := range editions {
-		told.Editions[name] = api.PackageEdition{Available: e.Available, EnabledInBundles: e.EnabledInBundles}
+		result.Editions[name] = api.PackageEdition{Available: e.Available, EnabledInBundles: e.EnabledInBundles}
 	}
-	return told
+	return result
 }
 
 func rulesOf(d bundle.Definition) *api.VersionCompatibilityRules {
-	told := &api.VersionCompatibilityRules{Upgrade: ruleOf(d.Upgrade), Downgrade: ruleOf(d.Downgrade)}
-	if *told == (api.VersionCompatibilityRules{}) {
+	result := &api.VersionCompatibilityRules{Upgrade: ruleOf(d.Upgrade), Downgrade: ruleOf(d.Downgrade)}
+	if *result == (api.VersionCompatibilityRules{}) {
 		return nil
 	}
-	return told
+	return result
 }
 
 func ruleOf(r bundle.VersionRule) *api.VersionCompatibilityRule {
-	told := api.VersionCompatibilityRule{
+	result := api.VersionCompatibilityRule{
 		From: r.From.String(), Step: r.Step, To: r.To.String(), MaxRollback: r.MaxRollback,
 		AllowSkipPatches: r.AllowSkipPatches, AllowSkipMinor: r.AllowSkipMinor, AllowSkipMajor: r.AllowSkipMajor,
 	}
-	if reflect.ValueOf(told).IsZero() {
+	if reflect.ValueOf(result).IsZero() {
 		return nil
 	}
-	return &told
+	return &result
 }

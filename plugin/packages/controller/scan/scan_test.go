@@ -70,7 +70,7 @@ func TestDecideFull(t *testing.T) {
 
 func TestPackageWithoutAVersionIsAnError(t *testing.T) {
 	none := Found{Packages: []PackageFound{found("web")}}
-	for name, full := range map[string]bool{"full": true, "the first": false} {
+	for name, full := range map[string]bool{"full": true, "first scan": false} {
 		r := Decide(Known{}, none, full)
 		require.Len(t, r.Broken(), 1, name)
 		assert.Contains(t, r.Broken()[0].Errors[0].Message, "no version")
@@ -83,7 +83,7 @@ func TestPackageWithoutAVersionIsAnError(t *testing.T) {
 	assert.Empty(t, Decide(known, none, false).Broken(), "an incremental scan without new versions isn't an error")
 }
 
-func TestIncrementalScanForgetsNothing(t *testing.T) {
+func TestIncrementalScanKeepsKnownVersions(t *testing.T) {
 	known := Known{Packages: []string{"a", "b"}, Versions: map[string][]string{"a": {"v1.0.0"}, "b": {"v1.0.0", "v1.1.0"}}}
 	r := Decide(known, Found{Packages: []PackageFound{found("b", "v1.1.0")}}, false)
 	assert.Equal(t, []string{"a", "b"}, names(r.Packages))
@@ -153,7 +153,7 @@ func TestReportsAreBounded(t *testing.T) {
 	r.Report.Failed = r.Report.Failed[1:]
 	for _, p := range r.Report.Failed {
 		require.Len(t, p.Errors, mostFaults)
-		assert.Equal(t, "and more, which are not listed", p.Errors[mostFaults-1].Message)
+		assert.Equal(t, "more errors are not listed", p.Errors[mostFaults-1].Message)
 		assert.Less(t, len(p.Errors[0].Message), longestFault+4)
 		assert.True(t, utf8.ValidString(p.Errors[0].Message))
 	}
@@ -172,9 +172,9 @@ func TestRefuse(t *testing.T) {
 	assert.Equal(t, []api.FailedPackage{{Name: "web", Errors: []api.VersionError{{Version: "v1.0.0", Message: "its name is taken"}}}}, r.Report.Failed)
 }
 
-// TestTooMuchIsListed: the limits exist because every package and version becomes an object
+// TestScanLimitsPackagesAndVersions: the limits exist because every package and version becomes an object
 // in the cluster.
-func TestTooMuchIsListed(t *testing.T) {
+func TestScanLimitsPackagesAndVersions(t *testing.T) {
 	many := lister{packages: map[string][]string{}}
 	for i := range MaxPackages {
 		many.packages[fmt.Sprint("p", i)] = []string{"v1.0.0"}
@@ -217,7 +217,7 @@ versionCompatibilityRules: {upgrade: {from: ">= 1.0", to: "< 2", allowSkipMinor:
 		Version: "v1.2.3", Definition: definition, Changelog: bundle.Changelog{Features: []string{"new"}},
 		SettingsSchema: &bundle.File{Name: "openapi/settings.yaml", Data: []byte("type: object\nx-ui: a\nproperties: {replicas: {type: integer, maximum: 9007199254740993, x-deckhouse-immutable: true}}\n")},
 	}
-	told, schemas, err := Metadata(m)
+	got, schemas, err := Metadata(m)
 	require.NoError(t, err)
 	assert.Equal(t, &api.PackageMetadata{
 		Description: map[string]string{"en": "A store"}, Category: "Data", Stage: "Preview",
@@ -232,7 +232,7 @@ versionCompatibilityRules: {upgrade: {from: ">= 1.0", to: "< 2", allowSkipMinor:
 		Changelog:                 &api.PackageChangelog{Features: []string{"new"}},
 		VersionCompatibilityRules: &api.VersionCompatibilityRules{Upgrade: &api.VersionCompatibilityRule{From: ">= 1.0", To: "< 2", AllowSkipMinor: true}},
 		DisableOptions:            &api.PackageDisableOptions{Confirmation: true, Messages: map[string]string{"en": "Sure?"}},
-	}, told)
+	}, got)
 	assert.JSONEq(t, `{"type":"object","additionalProperties":false,"properties":{"replicas":{"type":"integer","maximum":9007199254740993,"x-deckhouse-immutable":true}}}`,
 		string(schemas.SettingsSchema.OpenAPIV3Schema.Raw))
 	assert.Contains(t, string(schemas.SettingsSchema.OpenAPIV3Schema.Raw), "9007199254740993")
@@ -243,8 +243,8 @@ versionCompatibilityRules: {upgrade: {from: ">= 1.0", to: "< 2", allowSkipMinor:
 	m.SettingsSchema.Data = []byte("type: object\ndescription: " + strings.Repeat("x", 600<<10) + "\n")
 	_, _, err = Metadata(m)
 	require.EqualError(t, err, "schemas: wanted at most 512 KiB as JSON, found 601 KiB")
-	told, schemas, err = Metadata(&bundle.Metadata{})
+	got, schemas, err = Metadata(&bundle.Metadata{})
 	require.NoError(t, err)
-	assert.Equal(t, &api.PackageMetadata{}, told)
+	assert.Equal(t, &api.PackageMetadata{}, got)
 	assert.Equal(t, &api.PackageSchemas{}, schemas)
 }

@@ -65,7 +65,7 @@ func bootstrap(f Facts) Decision {
 	if f.Bootstrapped {
 		return Decision{}
 	}
-	return Decision{Forbid, ReasonBootstrap, "cluster bootstrap: wanted it to be complete, found that it is not yet"}
+	return Decision{Forbid, ReasonBootstrap, "the cluster bootstrap is not complete yet"}
 }
 
 // requirements returns the decisions of the rules for package.yaml.

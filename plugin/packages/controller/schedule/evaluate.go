@@ -102,8 +102,8 @@ func (d *moduleDecider) decide(n *node) {
 	n.decision = d.explained(n, Fold(rules...))
 }
 
-// enabledFor returns the modules that count as enabled for a module: the declared ones
-// without its own dependencies that are not enabled after all.
+// enabledFor returns the modules that count as enabled for a module: all declared modules, except
+// its own dependencies that turned out to be disabled.
 func (d *moduleDecider) enabledFor(n *node) map[string]string {
 	enabled := maps.Clone(d.declared)
 	for _, e := range n.edges() {
@@ -180,11 +180,11 @@ func (s *Scheduler) mayRun(n *node) bool {
 // updateState updates the state of an application and returns the resulting events.
 func (s *Scheduler) updateState(n *node) []Event {
 	var events []Event
-	first := n.told == nil
-	if first || *n.told != n.decision {
-		told := n.decision
-		n.told = &told
-		events = append(events, Event{Kind: Decided, Name: n.Name, Decision: told})
+	first := n.reported == nil
+	if first || *n.reported != n.decision {
+		reported := n.decision
+		n.reported = &reported
+		events = append(events, Event{Kind: Decided, Name: n.Name, Decision: reported})
 	}
 	switch {
 	case !n.decision.Enabled():

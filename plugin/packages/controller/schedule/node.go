@@ -68,8 +68,8 @@ type node struct {
 	effective int
 	state     State
 	reason    string // reason of the last Run event
-	// told is the last decision that an event reported. It is nil before the first event.
-	told *Decision
+	// reported is the last decision that an event reported. It is nil before the first event.
+	reported *Decision
 	// seen holds the versions of its modules when it was last scheduled.
 	seen string
 }
@@ -114,5 +114,5 @@ type CycleError struct {
 
 // Error shows the path.
 func (e *CycleError) Error() string {
-	return "requirements form a circle: " + strings.Join(e.Path, " → ")
+	return "requirements form a cycle: " + strings.Join(e.Path, " → ")
 }

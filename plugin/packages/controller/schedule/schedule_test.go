@@ -135,7 +135,7 @@ func TestFold(t *testing.T) {
 	assert.Equal(t, Decision{}, Fold())
 }
 
-func TestLife(t *testing.T) {
+func TestScheduleFollowsModuleChanges(t *testing.T) {
 	s := up(t)
 	shop := app("demo.shop", bundle.Requirements{Mandatory: required(t, "ingress >= 1.2.0")})
 	assert.Equal(t, []string{"decided demo.shop forbid", "disable demo.shop DependencyNotEnabled"}, put(t, s, shop))
@@ -160,7 +160,7 @@ func TestLife(t *testing.T) {
 	assert.Empty(t, texts(s.Remove(RootName)))
 }
 
-func TestPausedUntilEverythingIsThere(t *testing.T) {
+func TestNoEventsBeforeResume(t *testing.T) {
 	s := New()
 	assert.Empty(t, put(t, s, app("ns.a", bundle.Requirements{})))
 	assert.Empty(t, put(t, s, app("ns.b", bundle.Requirements{Mandatory: required(t, "m")})))
@@ -194,8 +194,8 @@ func TestApplicationsNeverWaitForEachOther(t *testing.T) {
 	assert.Equal(t, ApplicationOrder, s.Dump().Nodes["ns.stuck"].EffectiveOrder)
 }
 
-// TestCircleOfRequirementsIsRefusedWithItsPath: the refused node changes nothing.
-func TestCircleOfRequirementsIsRefusedWithItsPath(t *testing.T) {
+// TestRequirementCycleIsRefusedWithItsPath: the refused node changes nothing.
+func TestRequirementCycleIsRefusedWithItsPath(t *testing.T) {
 	s := up(t)
 	module := func(name string, needs ...string) Node {
 		return Node{Kind: Module, Name: name, Requirements: bundle.Requirements{Mandatory: required(t, needs...)}}
@@ -206,21 +206,21 @@ func TestCircleOfRequirementsIsRefusedWithItsPath(t *testing.T) {
 	_, err := s.Put(module("a", "b"))
 	var cycle *CycleError
 	require.ErrorAs(t, err, &cycle)
-	require.EqualError(t, err, "requirements form a circle: a → b → c → a")
-	require.EqualError(t, s.Check(module("a", "a")), "requirements form a circle: a → a")
+	require.EqualError(t, err, "requirements form a cycle: a → b → c → a")
+	require.EqualError(t, s.Check(module("a", "a")), "requirements form a cycle: a → a")
 	assert.Equal(t, before, s.Dump())
 	require.NoError(t, s.Check(module("a", "d")))
 
 	_, err = s.SetModules([]Node{module("a", "b"), module("b", "a"), module("d")})
-	require.EqualError(t, err, "modules: requirements form a circle: b → a → b")
-	assert.Contains(t, s.Dump().Nodes, "d", "the others count")
-	const circle = "requirements form a circle: b → a → b"
-	assert.Equal(t, Decision{Disable, ReasonModule, circle}, s.Dump().Nodes["b"].Decision, "the decision has the reason")
-	assert.Equal(t, Decision{Forbid, ReasonNotEnabled, "dependency 'b' not enabled: " + circle}, s.Dump().Nodes["a"].Decision)
+	require.EqualError(t, err, "modules: requirements form a cycle: b → a → b")
+	assert.Contains(t, s.Dump().Nodes, "d", "the other modules take effect")
+	const message = "requirements form a cycle: b → a → b"
+	assert.Equal(t, Decision{Disable, ReasonModule, message}, s.Dump().Nodes["b"].Decision, "the decision has the reason")
+	assert.Equal(t, Decision{Forbid, ReasonNotEnabled, "dependency 'b' not enabled: " + message}, s.Dump().Nodes["a"].Decision)
 	_, err = s.Put(app("demo.shop", bundle.Requirements{Mandatory: required(t, "d", "a")}))
 	require.NoError(t, err)
-	assert.Equal(t, Decision{Forbid, ReasonNotEnabled, "dependency 'a' not enabled: dependency 'b' not enabled: " + circle}, s.Dump().Nodes["demo.shop"].Decision)
-	require.ErrorContains(t, s.Check(app("d", bundle.Requirements{})), "there is a module of that name")
+	assert.Equal(t, Decision{Forbid, ReasonNotEnabled, "dependency 'a' not enabled: dependency 'b' not enabled: " + message}, s.Dump().Nodes["demo.shop"].Decision)
+	require.ErrorContains(t, s.Check(app("d", bundle.Requirements{})), "a module with that name already exists")
 }
 
 // TestDecisionsDoNotDependOnTheOrder uses a diamond, a cycle and a missing module, added in
@@ -236,7 +236,7 @@ func TestDecisionsDoNotDependOnTheOrder(t *testing.T) {
 		rand.New(rand.NewPCG(seed, 2)).Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
 		s := up(t)
 		_, err := s.SetModules(nodes)
-		require.EqualError(t, err, "modules: requirements form a circle: y → x → y", "named, and the others count")
+		require.EqualError(t, err, "modules: requirements form a cycle: y → x → y", "the error names the cycle, and the other modules take effect")
 		all := s.Dump().Nodes
 		for _, name := range []string{"a", "b", "c", "d"} {
 			assert.Equal(t, Active, all[name].State, name)
@@ -257,7 +257,7 @@ func setLater(t *testing.T, s *Scheduler, nodes []Node) []string {
 	return texts(events)
 }
 
-func TestModulesOfModules(t *testing.T) {
+func TestModulesCanRequireModules(t *testing.T) {
 	s := up(t)
 	a := Node{Name: "a", Order: 10, Version: "v1.0.0", Requirements: bundle.Requirements{Mandatory: required(t, "b")}}
 	b := Node{Name: "b", Order: 20, Version: "v1.0.0"}
@@ -296,21 +296,21 @@ func TestDump(t *testing.T) {
 	assert.Equal(t, map[string]string{"ingress": "v1.2.0", "cilium": "v1.0.0"}, modules)
 }
 
-// TestNeverBothEnabledAndTakenAway makes random changes. The events must always match the
+// TestEventsMatchRequirementsAfterRandomChanges makes random changes. The events must always match the
 // requirements, and each reason must cause only one run.
-func TestNeverBothEnabledAndTakenAway(t *testing.T) {
+func TestEventsMatchRequirementsAfterRandomChanges(t *testing.T) {
 	for seed := range uint64(200) {
 		random := rand.New(rand.NewPCG(seed, 1))
-		s, told := up(t), map[string]EventKind{}
+		s, reported := up(t), map[string]EventKind{}
 		take := func(events []Event) {
 			for _, e := range events {
 				if e.Kind == Decided {
 					continue
 				}
 				if e.Kind == TakeAway {
-					assert.NotEqual(t, TakeAway, told[e.Name], "seed %d", seed)
+					assert.NotEqual(t, TakeAway, reported[e.Name], "seed %d", seed)
 				}
-				told[e.Name] = e.Kind
+				reported[e.Name] = e.Kind
 			}
 		}
 		for i := range 5 {
@@ -331,7 +331,7 @@ func TestNeverBothEnabledAndTakenAway(t *testing.T) {
 			take(s.Complete(fmt.Sprintf("ns.a%d", random.IntN(5))))
 			for name, n := range s.Dump().Nodes {
 				if strings.HasPrefix(name, "ns.") {
-					assert.Equal(t, n.Decision.Enabled(), told[name] == Run, "seed %d: %s", seed, name)
+					assert.Equal(t, n.Decision.Enabled(), reported[name] == Run, "seed %d: %s", seed, name)
 				}
 			}
 		}

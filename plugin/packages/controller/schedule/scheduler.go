@@ -80,18 +80,18 @@ func (s *Scheduler) Put(n Node) ([]Event, error) {
 // Check returns the error that Put would return, and changes nothing.
 func (s *Scheduler) Check(n Node) error {
 	if old, ok := s.nodes[n.Name]; ok && old.Kind != n.Kind {
-		return fmt.Errorf("schedule %s %s: there is a %s of that name", n.Kind, n.Name, old.Kind)
+		return fmt.Errorf("schedule %s %s: a %s with that name already exists", n.Kind, n.Name, old.Kind)
 	}
 	with := maps.Clone(s.nodes)
 	with[n.Name] = &node{Node: n}
-	if path := circle(with, n.Name, []string{n.Name}); path != nil {
+	if path := cycle(with, n.Name, []string{n.Name}); path != nil {
 		return &CycleError{Path: path}
 	}
 	return nil
 }
 
-// circle returns a path that leads from the first name in path back to it, or nil.
-func circle(nodes map[string]*node, at string, path []string) []string {
+// cycle returns a path that leads from the first name in path back to it, or nil.
+func cycle(nodes map[string]*node, at string, path []string) []string {
 	n, ok := nodes[at]
 	if !ok {
 		return nil
@@ -103,7 +103,7 @@ func circle(nodes map[string]*node, at string, path []string) []string {
 		case slices.Contains(path, e.name):
 			continue // can't happen: Check refused that cycle earlier
 		}
-		if found := circle(nodes, e.name, append(slices.Clone(path), e.name)); found != nil {
+		if found := cycle(nodes, e.name, append(slices.Clone(path), e.name)); found != nil {
 			return found
 		}
 	}
@@ -122,14 +122,14 @@ func (s *Scheduler) SetModules(modules []Node) ([]Event, error) {
 	for _, m := range slices.SortedFunc(slices.Values(modules), func(a, b Node) int { return cmp.Compare(a.Name, b.Name) }) {
 		m.Kind = Module
 		err := s.Check(m)
-		var circle *CycleError
-		if errors.As(err, &circle) {
+		var cycle *CycleError
+		if errors.As(err, &cycle) {
 			m.Disabled, m.Requirements = err.Error(), bundle.Requirements{}
 		}
 		if err != nil {
 			refused = append(refused, err.Error())
 		}
-		if err != nil && circle == nil {
+		if err != nil && cycle == nil {
 			continue
 		}
 		s.nodes[m.Name] = &node{Node: m, state: Idle}

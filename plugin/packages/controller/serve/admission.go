@@ -64,7 +64,7 @@ func (w *worker) admit(ctx context.Context) error {
 		return w.write(ctx, admission.Webhook(o.Target, certificates.Bundle()))
 	}
 	failed := func(err error) {
-		w.options.Log.Error("the webhook's certificate could not be renewed", "error", err.Error())
+		w.options.Log.Error("can't renew the webhook's certificate", "error", err.Error())
 	}
 	return admission.Serve(ctx, l, &facts{worker: w}, certificates, register, failed)
 }
@@ -77,7 +77,7 @@ func certificatesOf(t admission.Target) (*admission.Certificates, error) {
 	}
 	u, err := url.Parse(t.URL)
 	if err != nil || u.Scheme != "https" || u.Hostname() == "" {
-		return nil, errors.New("webhook: wanted https://HOST:PORT as its URL")
+		return nil, errors.New("webhook: the URL must have the form https://HOST:PORT")
 	}
 	return &admission.Certificates{Host: u.Hostname()}, nil
 }
@@ -100,11 +100,11 @@ func (w *worker) protect(ctx context.Context) error {
 func (w *worker) whoami(ctx context.Context) (string, error) {
 	client, err := authenticationclient.NewForConfig(w.options.Config)
 	if err != nil {
-		return "", fmt.Errorf("find out who we are: %w", err)
+		return "", fmt.Errorf("get the controller's user name: %w", err)
 	}
 	review, err := client.SelfSubjectReviews().Create(ctx, &authenticationv1.SelfSubjectReview{}, metav1.CreateOptions{})
 	if err != nil {
-		return "", fmt.Errorf("find out who we are: %w", err)
+		return "", fmt.Errorf("get the controller's user name: %w", err)
 	}
 	return review.Status.UserInfo.Username, nil
 }
@@ -118,7 +118,7 @@ func (w *worker) write(ctx context.Context, body map[string]any) error {
 		_, err = w.options.Client.Apply(ctx, m, body, cluster.ApplyOptions{Force: true, Manager: controller.FieldManager})
 	}
 	if err != nil {
-		return fmt.Errorf("write %s %s: %w", gvk.Kind, u.GetName(), err)
+		return fmt.Errorf("apply %s %s: %w", gvk.Kind, u.GetName(), err)
 	}
 	return nil
 }

@@ -30,7 +30,7 @@ func (w *worker) label(ctx context.Context, leads bool) error {
 	m := cluster.Mapping{GVK: gvk, GVR: gvk.GroupVersion().WithResource("pods"), Namespaced: true}
 	_, err = w.options.Client.Patch(ctx, m, w.options.SystemNamespace, w.options.Pod, types.MergePatchType, patch, cluster.WriteOptions{Manager: controller.FieldManager})
 	if err != nil {
-		return fmt.Errorf("label our Pod %s/%s: %w", w.options.SystemNamespace, w.options.Pod, err)
+		return fmt.Errorf("label the controller's Pod %s/%s: %w", w.options.SystemNamespace, w.options.Pod, err)
 	}
 	return nil
 }

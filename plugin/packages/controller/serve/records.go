@@ -20,7 +20,7 @@ func (w *worker) signRecords(ctx context.Context) error {
 		w.releases.KeyNamespace = namespace
 	case ctx.Err() != nil: // the process ends before it has started
 	case apierrors.IsForbidden(err), apierrors.IsNotFound(err):
-		w.options.Log.Warn("release records are not signed, so their hooks don't run at removals. Let this controller get, create and patch the Secret, and restart it: see docs/rbac.md",
+		w.options.Log.Warn("release records are not signed, so their hooks don't run on uninstall. Allow this controller to get, create and patch the Secret, then restart it. See docs/rbac.md",
 			"error", err.Error())
 	default:
 		return err

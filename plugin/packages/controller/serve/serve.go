@@ -123,7 +123,7 @@ func newWorker(o Options, changed func(name string)) *worker {
 	w := &worker{options: o, room: &controller.Room{Limit: o.SettingsLimit}}
 	w.store = status.NewStore(clock.RealClock{}, changed)
 	w.pool = &follow.Pool{Client: o.Client, Panicked: func(cause any, stack []byte) {
-		o.Log.Error("an event was lost: what heard of it panicked", "cause", object.PanicText(cause), "stack", string(stack))
+		o.Log.Error("an event was lost because its handler panicked", "cause", object.PanicText(cause), "stack", string(stack))
 	}}
 	w.health = &health.Monitor{Pool: w.pool, Namespaces: o.Namespaces, Report: func(name string, c status.Condition) { w.store.Set(name, c) }}
 	return w
@@ -136,7 +136,7 @@ func (w *worker) assemble(changed func(name string), bundles runtime.Bundles) er
 	o := w.options
 	monitor := &drift.Monitor{
 		Cluster: o.Client, Random: rand.N[time.Duration], Every: o.DriftInterval,
-		Failed: func(err error) { o.Log.Warn("missing objects could not be looked for", "error", err.Error()) },
+		Failed: func(err error) { o.Log.Warn("can't check for missing objects", "error", err.Error()) },
 	}
 	w.releases = &release.Service{
 		Cluster: o.Client, Limit: o.ApplyLimit, Namespaces: o.Namespaces,

@@ -53,7 +53,8 @@ const (
 	ReasonSettingsInvalid = "SettingsInvalid"
 	// ReasonSettingsChanged of Configured is used while it is True, until the next commit.
 	ReasonSettingsChanged = "SettingsChanged"
-	// Reasons of UpdateAllowed, besides ExternalRequirementsUnmet. UpdateInstalled has the same.
+	// Reasons of UpdateAllowed, besides ExternalRequirementsUnmet. UpdateInstalled uses the same
+	// reasons.
 	ReasonWaitingWindow       = "WaitingWindow"
 	ReasonIncompatibleVersion = "IncompatibleVersion"
 	// ReasonNoRoom of Configured means that the settings would exceed the limit of the

@@ -56,7 +56,7 @@ type Reported struct {
 	Now        time.Time
 }
 
-// Phase is what is currently happening to an instance.
+// Phase is the current activity of an instance.
 type Phase string
 
 // The phases of instances.
@@ -76,8 +76,8 @@ type Verdict struct {
 }
 
 // Judge derives the status of an Application from the reports of the runtime.
-func Judge(in Internal, told Reported) Verdict {
-	j := &judge{in: in, told: told, phase: phaseOf(in, told)}
+func Judge(in Internal, reported Reported) Verdict {
+	j := &judge{in: in, reported: reported, phase: phaseOf(in, reported)}
 	switch j.phase {
 	case PhaseDeleting:
 		j.deleting()
@@ -94,16 +94,16 @@ func Judge(in Internal, told Reported) Verdict {
 // phaseOf returns the phase of an instance. An instance was installed before if it has the
 // condition or a current version. The condition alone isn't enough, because it becomes
 // False when the instance is suspended.
-func phaseOf(in Internal, told Reported) Phase {
-	installed := told.is(ExternalInstalled)
+func phaseOf(in Internal, reported Reported) Phase {
+	installed := reported.is(ExternalInstalled)
 	switch {
-	case told.Deleting:
+	case reported.Deleting:
 		return PhaseDeleting
-	case in.Failed(RequirementsMet) && (installed || told.CurrentVersion != ""):
+	case in.Failed(RequirementsMet) && (installed || reported.CurrentVersion != ""):
 		return PhaseSuspended
 	case !installed:
 		return PhaseInstall
-	case told.WantedVersion != told.CurrentVersion && !in.Failed(UpdateAllowed):
+	case reported.WantedVersion != reported.CurrentVersion && !in.Failed(UpdateAllowed):
 		return PhaseUpdate
 	}
 	return PhaseReconcile

@@ -40,29 +40,29 @@ func fresh(known ...Condition) Internal {
 	return in
 }
 
-func toldFirst() Reported {
+func reportedFirst() Reported {
 	return Reported{WantedVersion: "v1.0.0", Generation: 3, Now: now}
 }
 
-// toldReady returns the status of a healthy application.
-func toldReady(types ...string) Reported {
-	told := toldFirst()
-	told.CurrentVersion = "v1.0.0"
+// reportedReady returns the status of a healthy application.
+func reportedReady(types ...string) Reported {
+	reported := reportedFirst()
+	reported.CurrentVersion = "v1.0.0"
 	if len(types) == 0 {
 		types = []string{ExternalInstalled, ExternalConfigurationApplied, ExternalScaled, ExternalManaged, ExternalReady}
 	}
 	for _, external := range types {
-		told.Conditions = append(told.Conditions, metav1.Condition{
+		reported.Conditions = append(reported.Conditions, metav1.Condition{
 			Type: external, Status: metav1.ConditionTrue, Reason: external, LastTransitionTime: metav1.NewTime(before), ObservedGeneration: 2,
 		})
 	}
-	return told
+	return reported
 }
 
-func toldUpdating() Reported {
-	told := toldReady()
-	told.WantedVersion = "v2.0.0"
-	return told
+func reportedUpdating() Reported {
+	reported := reportedReady()
+	reported.WantedVersion = "v2.0.0"
+	return reported
 }
 
 // show formats conditions as TYPE=STATUS(REASON).
@@ -86,51 +86,51 @@ func TestExternalConditions(t *testing.T) {
 	apply := False(ManifestsApplied, ReasonApplyManifestsFailed, "denied")
 	degraded := False(Scaled, ReasonDegraded, "Deployment d8a-web: deadline")
 	rolling := False(Scaled, ReasonReconciling, "Deployment d8a-web: 1 of 2")
-	updated := toldReady(append(order()[:0:0], order()...)...)
+	updated := reportedReady(append(order()[:0:0], order()...)...)
 	for name, c := range map[string]struct {
-		in   Internal
-		told Reported
-		want string
+		in       Internal
+		reported Reported
+		want     string
 	}{
-		"install: nothing known yet":          {fresh(), toldFirst(), "Installed=False(Reconciling)"},
-		"install: Pending outranks all":       {allGood(TrueBecause(Pending, ReasonVersionDraft, "x"), load), toldFirst(), "Installed=False(Pending)"},
-		"install: requirements":               {fresh(unmet, download), toldFirst(), "Installed=False(RequirementsUnmet)"},
-		"install: download":                   {fresh(download), toldFirst(), "Installed=False(DownloadFailed)"},
-		"install: load":                       {fresh(load), toldFirst(), "Installed=False(LoadFromFilesystemFailed)"},
-		"install: settings":                   {fresh(settings), toldFirst(), "Installed=False(SettingsInvalid)"},
-		"install: hooks don't start":          {fresh(start), toldFirst(), "Installed=False(HookInitializationFailed)"},
-		"install: hook":                       {fresh(hook), toldFirst(), "Installed=False(HookFailed)"},
-		"install: applying is no blocker":     {allGood(Applying()), toldFirst(), "Installed=False(ApplyingManifests)"},
-		"install: apply failed":               {allGood(apply), toldFirst(), "Installed=False(ManifestsApplyFailed)"},
-		"install: rolling out":                {allGood(rolling), toldFirst(), "Installed=False(Reconciling)"},
-		"install: workloads fail":             {allGood(degraded), toldFirst(), "Installed=False(Degraded)"},
-		"install: workloads unknown":          {allGood(Unknown(Scaled, "NoWorkloads", "none")), toldFirst(), "Installed=False(Reconciling)"},
-		"install: done":                       {allGood(), toldFirst(), ready},
-		"installed again after a suspension":  {fresh(True(RequirementsMet)), toldReady(ExternalReady), "Installed=False(Reconciling)"},
-		"reconcile: good":                     {allGood(), toldReady(), ready},
-		"reconcile: good after an update":     {allGood(), updated, strings.Replace(ready, " Conf", " UpdateInstalled=True(UpdateInstalled) Conf", 1)},
-		"reconcile: applying":                 {allGood(Applying()), toldReady(), "Installed=True(Installed) ConfigurationApplied=False(ApplyingManifests) Scaled=True(Scaled) Managed=False(ApplyingManifests) Ready=False(ApplyingManifests)"},
-		"reconcile: bundle gone":              {allGood(download), toldReady(), "Installed=True(Installed) ConfigurationApplied=Unknown(DownloadFailed) Scaled=True(Scaled) Managed=False(DownloadFailed) Ready=False(DownloadFailed)"},
-		"reconcile: load":                     {allGood(load), toldReady(), "Installed=True(Installed) ConfigurationApplied=Unknown(LoadFromFilesystemFailed) Scaled=True(Scaled) Managed=False(LoadFromFilesystemFailed) Ready=False(LoadFromFilesystemFailed)"},
-		"reconcile: settings":                 {allGood(settings), toldReady(), "Installed=True(Installed) ConfigurationApplied=False(SettingsInvalid) Scaled=True(Scaled) Managed=True(Managed) Ready=False(SettingsInvalid)"},
-		"reconcile: hook":                     {allGood(hook), toldReady(), "Installed=True(Installed) ConfigurationApplied=False(HookFailed) Scaled=True(Scaled) Managed=False(HookFailed) Ready=False(HookFailed)"},
-		"reconcile: apply":                    {allGood(apply), toldReady(), "Installed=True(Installed) ConfigurationApplied=False(ManifestsApplyFailed) Scaled=True(Scaled) Managed=False(ManifestsApplyFailed) Ready=False(ManifestsApplyFailed)"},
-		"reconcile: workloads":                {allGood(degraded), toldReady(), "Installed=True(Installed) ConfigurationApplied=True(ConfigurationApplied) Scaled=False(Degraded) Managed=False(Degraded) Ready=False(Degraded)"},
-		"reconcile: nothing to look at":       {allGood(Unknown(Scaled, "NoWorkloads", "none")), toldReady(), "Installed=True(Installed) ConfigurationApplied=True(ConfigurationApplied) Scaled=Unknown(Reconciling) Managed=False(Reconciling) Ready=False(Reconciling)"},
-		"reconcile: the first trouble counts": {allGood(load, hook, degraded), toldReady(), "Installed=True(Installed) ConfigurationApplied=Unknown(LoadFromFilesystemFailed) Scaled=False(Degraded) Managed=False(LoadFromFilesystemFailed) Ready=False(LoadFromFilesystemFailed)"},
-		"restart: nothing known, all stays":   {fresh(), toldReady(), ready},
-		"restart: a fault is told at once":    {fresh(download), toldReady(), "Installed=True(Installed) ConfigurationApplied=Unknown(DownloadFailed) Scaled=Unknown(Reconciling) Managed=False(DownloadFailed) Ready=False(DownloadFailed)"},
-		"update: not begun":                   {allGood(), toldUpdating(), "Installed=True(Installed) UpdateInstalled=False(Reconciling) ConfigurationApplied=False(Reconciling) Scaled=True(Scaled) Managed=True(Managed) Ready=False(Reconciling)"},
-		"update: download":                    {fresh(True(RequirementsMet), download, True(Scaled)), toldUpdating(), "Installed=True(Installed) UpdateInstalled=False(DownloadFailed) ConfigurationApplied=Unknown(DownloadFailed) Scaled=True(Scaled) Managed=False(DownloadFailed) Ready=False(DownloadFailed)"},
-		"update: applying":                    {allGood(Applying()), toldUpdating(), "Installed=True(Installed) UpdateInstalled=False(ApplyingManifests) ConfigurationApplied=False(ApplyingManifests) Scaled=True(Scaled) Managed=False(ApplyingManifests) Ready=False(ApplyingManifests)"},
-		"update: hook":                        {allGood(hook), toldUpdating(), "Installed=True(Installed) UpdateInstalled=False(HookFailed) ConfigurationApplied=False(HookFailed) Scaled=True(Scaled) Managed=False(HookFailed) Ready=False(HookFailed)"},
-		"suspended":                           {allGood(unmet), updated, "Installed=False(RequirementsUnmet) ConfigurationApplied=Unknown(RequirementsUnmet) Scaled=Unknown(RequirementsUnmet) Managed=Unknown(RequirementsUnmet) Ready=False(RequirementsUnmet)"},
-		"suspended, second report":            {allGood(unmet), afterOnce(allGood(unmet), updated), "Installed=False(RequirementsUnmet) ConfigurationApplied=Unknown(RequirementsUnmet) Scaled=Unknown(RequirementsUnmet) Managed=Unknown(RequirementsUnmet) Ready=False(RequirementsUnmet)"},
-		"deleting":                            {allGood(), deletingOf(toldReady()), "Installed=False(Deleting) UpdateInstalled=False(Deleting) ConfigurationApplied=False(Deleting) Scaled=False(Deleting) Managed=False(Deleting) Ready=False(Deleting)"},
-		"deletion before the installation":    {fresh(), deletingOf(toldFirst()), "Installed=False(Deleting) UpdateInstalled=False(Deleting) ConfigurationApplied=False(Deleting) Scaled=False(Deleting) Managed=False(Deleting) Ready=False(Deleting)"},
+		"install: nothing known yet":                         {fresh(), reportedFirst(), "Installed=False(Reconciling)"},
+		"install: Pending outranks all":                      {allGood(TrueBecause(Pending, ReasonVersionDraft, "x"), load), reportedFirst(), "Installed=False(Pending)"},
+		"install: requirements":                              {fresh(unmet, download), reportedFirst(), "Installed=False(RequirementsUnmet)"},
+		"install: download":                                  {fresh(download), reportedFirst(), "Installed=False(DownloadFailed)"},
+		"install: load":                                      {fresh(load), reportedFirst(), "Installed=False(LoadFromFilesystemFailed)"},
+		"install: settings":                                  {fresh(settings), reportedFirst(), "Installed=False(SettingsInvalid)"},
+		"install: hooks don't start":                         {fresh(start), reportedFirst(), "Installed=False(HookInitializationFailed)"},
+		"install: hook":                                      {fresh(hook), reportedFirst(), "Installed=False(HookFailed)"},
+		"install: applying isn't a failure":                  {allGood(Applying()), reportedFirst(), "Installed=False(ApplyingManifests)"},
+		"install: apply failed":                              {allGood(apply), reportedFirst(), "Installed=False(ManifestsApplyFailed)"},
+		"install: rolling out":                               {allGood(rolling), reportedFirst(), "Installed=False(Reconciling)"},
+		"install: workloads fail":                            {allGood(degraded), reportedFirst(), "Installed=False(Degraded)"},
+		"install: workloads unknown":                         {allGood(Unknown(Scaled, "NoWorkloads", "none")), reportedFirst(), "Installed=False(Reconciling)"},
+		"install: done":                                      {allGood(), reportedFirst(), ready},
+		"installed again after a suspension":                 {fresh(True(RequirementsMet)), reportedReady(ExternalReady), "Installed=False(Reconciling)"},
+		"reconcile: good":                                    {allGood(), reportedReady(), ready},
+		"reconcile: good after an update":                    {allGood(), updated, strings.Replace(ready, " Conf", " UpdateInstalled=True(UpdateInstalled) Conf", 1)},
+		"reconcile: applying":                                {allGood(Applying()), reportedReady(), "Installed=True(Installed) ConfigurationApplied=False(ApplyingManifests) Scaled=True(Scaled) Managed=False(ApplyingManifests) Ready=False(ApplyingManifests)"},
+		"reconcile: bundle missing":                          {allGood(download), reportedReady(), "Installed=True(Installed) ConfigurationApplied=Unknown(DownloadFailed) Scaled=True(Scaled) Managed=False(DownloadFailed) Ready=False(DownloadFailed)"},
+		"reconcile: load":                                    {allGood(load), reportedReady(), "Installed=True(Installed) ConfigurationApplied=Unknown(LoadFromFilesystemFailed) Scaled=True(Scaled) Managed=False(LoadFromFilesystemFailed) Ready=False(LoadFromFilesystemFailed)"},
+		"reconcile: settings":                                {allGood(settings), reportedReady(), "Installed=True(Installed) ConfigurationApplied=False(SettingsInvalid) Scaled=True(Scaled) Managed=True(Managed) Ready=False(SettingsInvalid)"},
+		"reconcile: hook":                                    {allGood(hook), reportedReady(), "Installed=True(Installed) ConfigurationApplied=False(HookFailed) Scaled=True(Scaled) Managed=False(HookFailed) Ready=False(HookFailed)"},
+		"reconcile: apply":                                   {allGood(apply), reportedReady(), "Installed=True(Installed) ConfigurationApplied=False(ManifestsApplyFailed) Scaled=True(Scaled) Managed=False(ManifestsApplyFailed) Ready=False(ManifestsApplyFailed)"},
+		"reconcile: workloads":                               {allGood(degraded), reportedReady(), "Installed=True(Installed) ConfigurationApplied=True(ConfigurationApplied) Scaled=False(Degraded) Managed=False(Degraded) Ready=False(Degraded)"},
+		"reconcile: no workloads":                            {allGood(Unknown(Scaled, "NoWorkloads", "none")), reportedReady(), "Installed=True(Installed) ConfigurationApplied=True(ConfigurationApplied) Scaled=Unknown(Reconciling) Managed=False(Reconciling) Ready=False(Reconciling)"},
+		"reconcile: the first failure is reported":           {allGood(load, hook, degraded), reportedReady(), "Installed=True(Installed) ConfigurationApplied=Unknown(LoadFromFilesystemFailed) Scaled=False(Degraded) Managed=False(LoadFromFilesystemFailed) Ready=False(LoadFromFilesystemFailed)"},
+		"restart: conditions stay until the runtime reports": {fresh(), reportedReady(), ready},
+		"restart: a failure is reported at once":             {fresh(download), reportedReady(), "Installed=True(Installed) ConfigurationApplied=Unknown(DownloadFailed) Scaled=Unknown(Reconciling) Managed=False(DownloadFailed) Ready=False(DownloadFailed)"},
+		"update: not started":                                {allGood(), reportedUpdating(), "Installed=True(Installed) UpdateInstalled=False(Reconciling) ConfigurationApplied=False(Reconciling) Scaled=True(Scaled) Managed=True(Managed) Ready=False(Reconciling)"},
+		"update: download":                                   {fresh(True(RequirementsMet), download, True(Scaled)), reportedUpdating(), "Installed=True(Installed) UpdateInstalled=False(DownloadFailed) ConfigurationApplied=Unknown(DownloadFailed) Scaled=True(Scaled) Managed=False(DownloadFailed) Ready=False(DownloadFailed)"},
+		"update: applying":                                   {allGood(Applying()), reportedUpdating(), "Installed=True(Installed) UpdateInstalled=False(ApplyingManifests) ConfigurationApplied=False(ApplyingManifests) Scaled=True(Scaled) Managed=False(ApplyingManifests) Ready=False(ApplyingManifests)"},
+		"update: hook":                                       {allGood(hook), reportedUpdating(), "Installed=True(Installed) UpdateInstalled=False(HookFailed) ConfigurationApplied=False(HookFailed) Scaled=True(Scaled) Managed=False(HookFailed) Ready=False(HookFailed)"},
+		"suspended":                                          {allGood(unmet), updated, "Installed=False(RequirementsUnmet) ConfigurationApplied=Unknown(RequirementsUnmet) Scaled=Unknown(RequirementsUnmet) Managed=Unknown(RequirementsUnmet) Ready=False(RequirementsUnmet)"},
+		"suspended, second report":                           {allGood(unmet), afterOnce(allGood(unmet), updated), "Installed=False(RequirementsUnmet) ConfigurationApplied=Unknown(RequirementsUnmet) Scaled=Unknown(RequirementsUnmet) Managed=Unknown(RequirementsUnmet) Ready=False(RequirementsUnmet)"},
+		"deleting":                                           {allGood(), deletingOf(reportedReady()), "Installed=False(Deleting) UpdateInstalled=False(Deleting) ConfigurationApplied=False(Deleting) Scaled=False(Deleting) Managed=False(Deleting) Ready=False(Deleting)"},
+		"deletion before the installation":                   {fresh(), deletingOf(reportedFirst()), "Installed=False(Deleting) UpdateInstalled=False(Deleting) ConfigurationApplied=False(Deleting) Scaled=False(Deleting) Managed=False(Deleting) Ready=False(Deleting)"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			assert.Equal(t, c.want, show(Judge(c.in, c.told)))
+			assert.Equal(t, c.want, show(Judge(c.in, c.reported)))
 		})
 	}
 }
@@ -139,33 +139,33 @@ func TestExternalConditions(t *testing.T) {
 // restart, the existing conditions stay until the programs have run.
 func TestReadiness(t *testing.T) {
 	no := False(IsReady, ReasonReadinessProbeFailed, "hook hooks/h:ready: the store is not up")
-	notAsked := Unknown(IsReady, ReasonNotAsked, "its programs have not been asked yet whether it is ready")
+	notAsked := Unknown(IsReady, ReasonNotAsked, "the readiness hooks have not run yet")
 	for name, c := range map[string]struct {
-		in      Internal
-		told    Reported
-		state   api.State
-		message string
-		ready   metav1.ConditionStatus
+		in       Internal
+		reported Reported
+		state    api.State
+		message  string
+		ready    metav1.ConditionStatus
 	}{
-		"no readiness program":                          {allGood(), toldReady(), api.StateReady, "", metav1.ConditionTrue},
-		"program reports ready":                         {allGood(True(IsReady)), toldReady(), api.StateReady, "", metav1.ConditionTrue},
-		"program reports not ready":                     {allGood(no), toldReady(), api.StateDegraded, "It says itself that it is not ready: hook hooks/h:ready: the store is not up", metav1.ConditionFalse},
-		"program reports not ready after the first run": {allGood(no), toldFirst(), api.StateDegraded, "It says itself that it is not ready: hook hooks/h:ready: the store is not up", metav1.ConditionFalse},
-		"program didn't run after the first run":        {allGood(notAsked), toldFirst(), api.StateUpdating, "Work is in progress: its programs have not been asked yet whether it is ready", metav1.ConditionFalse},
-		"program didn't run after a restart":            {allGood(notAsked), toldReady(), api.StateReady, "", metav1.ConditionTrue},
-		"workloads override the program":                {allGood(no, False(Scaled, ReasonDegraded, "Deployment web")), toldReady(), api.StateDegraded, "Its workloads are not well: Deployment web", metav1.ConditionFalse},
+		"no readiness program":                          {allGood(), reportedReady(), api.StateReady, "", metav1.ConditionTrue},
+		"program reports ready":                         {allGood(True(IsReady)), reportedReady(), api.StateReady, "", metav1.ConditionTrue},
+		"program reports not ready":                     {allGood(no), reportedReady(), api.StateDegraded, "The application reports that it is not ready: hook hooks/h:ready: the store is not up", metav1.ConditionFalse},
+		"program reports not ready after the first run": {allGood(no), reportedFirst(), api.StateDegraded, "The application reports that it is not ready: hook hooks/h:ready: the store is not up", metav1.ConditionFalse},
+		"program didn't run after the first run":        {allGood(notAsked), reportedFirst(), api.StateUpdating, "Work is in progress: the readiness hooks have not run yet", metav1.ConditionFalse},
+		"program didn't run after a restart":            {allGood(notAsked), reportedReady(), api.StateReady, "", metav1.ConditionTrue},
+		"workloads override the program":                {allGood(no, False(Scaled, ReasonDegraded, "Deployment web")), reportedReady(), api.StateDegraded, "Some workloads are unhealthy: Deployment web", metav1.ConditionFalse},
 	} {
 		t.Run(name, func(t *testing.T) {
-			v := Judge(c.in, c.told)
+			v := Judge(c.in, c.reported)
 			assert.Equal(t, c.state, v.Summary.State)
 			assert.Equal(t, c.message, v.Summary.Message)
 			assert.Equal(t, c.state == api.StateReady, v.Summary.Tip == "")
-			for _, told := range v.Conditions {
-				switch told.Type {
+			for _, reported := range v.Conditions {
+				switch reported.Type {
 				case ExternalReady:
-					assert.Equal(t, c.ready, told.Status)
+					assert.Equal(t, c.ready, reported.Status)
 				case ExternalInstalled:
-					assert.Equal(t, metav1.ConditionTrue, told.Status, "the application is installed")
+					assert.Equal(t, metav1.ConditionTrue, reported.Status, "the application is installed")
 				}
 			}
 		})
@@ -175,70 +175,70 @@ func TestReadiness(t *testing.T) {
 // TestUninstalling: the summary names the objects that an uninstall waits for. That isn't a
 // failure.
 func TestUninstalling(t *testing.T) {
-	going := False(ManifestsApplied, ReasonUninstalling, "it waits for the end of ConfigMap/x (held by a.b/c)")
-	v := Judge(allGood(going), deletingOf(toldReady()))
+	going := False(ManifestsApplied, ReasonUninstalling, "waiting for the deletion of ConfigMap/x (held by a.b/c)")
+	v := Judge(allGood(going), deletingOf(reportedReady()))
 	assert.Equal(t, api.Summary{
-		State: api.StateDeleting, Message: "It is being removed: it waits for the end of ConfigMap/x (held by a.b/c)", Tip: v.Summary.Tip,
+		State: api.StateDeleting, Message: "The application is being removed: waiting for the deletion of ConfigMap/x (held by a.b/c)", Tip: v.Summary.Tip,
 	}, v.Summary)
 	unmet := False(RequirementsMet, ReasonDependencyNotEnabled, "dependency 'ingress' not enabled")
-	v = Judge(allGood(unmet, going), toldReady())
+	v = Judge(allGood(unmet, going), reportedReady())
 	assert.Equal(t, api.StateSuspended, v.Summary.State)
-	assert.Contains(t, v.Summary.Message, "dependency 'ingress' not enabled; it waits for the end of ConfigMap/x (held by a.b/c)")
+	assert.Contains(t, v.Summary.Message, "dependency 'ingress' not enabled; waiting for the deletion of ConfigMap/x (held by a.b/c)")
 	assert.False(t, allGood(going).Failed(ManifestsApplied))
 }
 
-func afterOnce(in Internal, told Reported) Reported {
-	told.Conditions = Judge(in, told).Conditions
-	return told
+func afterOnce(in Internal, reported Reported) Reported {
+	reported.Conditions = Judge(in, reported).Conditions
+	return reported
 }
 
-func deletingOf(told Reported) Reported {
-	told.Deleting = true
-	return told
+func deletingOf(reported Reported) Reported {
+	reported.Deleting = true
+	return reported
 }
 
 func TestSummaries(t *testing.T) {
 	for _, c := range []struct {
-		name string
-		in   Internal
-		told Reported
-		want api.State
-		has  string
+		name     string
+		in       Internal
+		reported Reported
+		want     api.State
+		has      string
 	}{
-		{"install: Pending", allGood(TrueBecause(Pending, ReasonVersionNotFound, "no version v1")), toldFirst(), api.StatePending, "no version v1"},
-		{"install: RequirementsUnmet", fresh(False(RequirementsMet, ReasonDependencyNotEnabled, "dependency 'ingress' not enabled")), toldFirst(), api.StatePending, "dependency 'ingress' not enabled"},
-		{"install: working", fresh(True(Loaded)), toldFirst(), api.StatePending, "RequirementsMet"},
-		{"install: applying", allGood(Applying()), toldFirst(), api.StatePending, "being applied"},
-		{"install: rollout", allGood(False(Scaled, ReasonReconciling, "1 of 2")), toldFirst(), api.StatePending, "1 of 2"},
-		{"install: DownloadFailed", fresh(False(ReadyOnFilesystem, ReasonDownloadFailed, "refused")), toldFirst(), api.StateFailed, "refused"},
-		{"install: LoadFailed", fresh(False(Loaded, ReasonDependencyCycle, "a → b → a")), toldFirst(), api.StateFailed, "DependencyCycle: a → b → a"},
-		{"install: SettingsInvalid", fresh(False(Configured, ReasonSettingsInvalid, "x")), toldFirst(), api.StateFailed, "x"},
-		{"install: HookFailed", fresh(False(HooksProcessed, ReasonSyncHookFailed, "exit 1")), toldFirst(), api.StateFailed, "SyncHookFailed: exit 1"},
-		{"install: ManifestsApplyFailed", allGood(False(ManifestsApplied, ReasonApplyManifestsFailed, "denied")), toldFirst(), api.StateFailed, "denied"},
-		{"install: Degraded", allGood(False(Scaled, ReasonDegraded, "deadline")), toldFirst(), api.StateFailed, "deadline"},
-		{"update: Pending", allGood(TrueBecause(Pending, ReasonVersionNotFound, "no version v2")), toldUpdating(), api.StateUpdating, "objects of version v1.0.0 stay"},
-		{"update: DownloadFailed", allGood(False(ReadyOnFilesystem, ReasonDownloadFailed, "refused")), toldUpdating(), api.StateUpdating, "objects of version v1.0.0 stay"},
-		{"update: LoadFromFilesystemFailed", allGood(False(Loaded, ReasonLoadFailed, "bad")), toldUpdating(), api.StateUpdating, "v2.0.0 is not installed yet"},
-		{"update: SettingsInvalid", allGood(False(Configured, ReasonSettingsInvalid, "bad")), toldUpdating(), api.StateUpdating, "bad"},
-		{"update: applying", allGood(Applying()), toldUpdating(), api.StateUpdating, "being applied"},
-		{"update: HookInitializationFailed", allGood(False(HooksProcessed, ReasonHookInitializationFailed, "bad")), toldUpdating(), api.StateFailed, "bad"},
-		{"update: HookFailed", allGood(False(HooksProcessed, ReasonHookFailed, "bad")), toldUpdating(), api.StateFailed, "bad"},
-		{"update: ManifestsApplyFailed", allGood(False(ManifestsApplied, ReasonApplyManifestsFailed, "bad")), toldUpdating(), api.StateFailed, "bad"},
-		{"reconcile: filesystem first", allGood(False(ReadyOnFilesystem, ReasonDownloadFailed, "first"), False(Loaded, ReasonLoadFailed, "second")), toldReady(), api.StateDegraded, "first"},
-		{"reconcile: then load", allGood(False(Loaded, ReasonLoadFailed, "first"), False(HooksProcessed, ReasonHookFailed, "second")), toldReady(), api.StateDegraded, "first"},
-		{"reconcile: then hooks", allGood(False(HooksProcessed, ReasonHookFailed, "first"), False(ManifestsApplied, ReasonApplyManifestsFailed, "second")), toldReady(), api.StateDegraded, "first"},
-		{"reconcile: then manifests", allGood(False(ManifestsApplied, ReasonApplyManifestsFailed, "first"), False(Configured, ReasonSettingsInvalid, "second")), toldReady(), api.StateDegraded, "first"},
-		{"reconcile: then configuration", allGood(False(Configured, ReasonSettingsInvalid, "first"), False(Scaled, ReasonDegraded, "second")), toldReady(), api.StateDegraded, "first"},
-		{"reconcile: then workloads", allGood(False(Scaled, ReasonDegraded, "first")), toldReady(), api.StateDegraded, "first"},
-		{"suspended", allGood(False(RequirementsMet, ReasonDependencyNotEnabled, "dependency 'ingress' not enabled")), toldReady(), api.StateSuspended, "dependency 'ingress' not enabled"},
-		{"deleting", allGood(), deletingOf(toldReady()), api.StateDeleting, "removed"},
-		{"an unknown reason", allGood(False(ManifestsApplied, "NeverHeardOf", "")), toldReady(), api.StateDegraded, "NeverHeardOf"},
-		{"no reason", allGood(False(Scaled, "", "")), toldReady(), api.StateDegraded, "workloads"},
-		{"good", allGood(), toldReady(), api.StateReady, ""},
-		{"restart", fresh(), toldReady(), api.StateReady, ""},
+		{"install: Pending", allGood(TrueBecause(Pending, ReasonVersionNotFound, "no version v1")), reportedFirst(), api.StatePending, "no version v1"},
+		{"install: RequirementsUnmet", fresh(False(RequirementsMet, ReasonDependencyNotEnabled, "dependency 'ingress' not enabled")), reportedFirst(), api.StatePending, "dependency 'ingress' not enabled"},
+		{"install: working", fresh(True(Loaded)), reportedFirst(), api.StatePending, "RequirementsMet"},
+		{"install: applying", allGood(Applying()), reportedFirst(), api.StatePending, "being applied"},
+		{"install: rollout", allGood(False(Scaled, ReasonReconciling, "1 of 2")), reportedFirst(), api.StatePending, "1 of 2"},
+		{"install: DownloadFailed", fresh(False(ReadyOnFilesystem, ReasonDownloadFailed, "refused")), reportedFirst(), api.StateFailed, "refused"},
+		{"install: LoadFailed", fresh(False(Loaded, ReasonDependencyCycle, "a → b → a")), reportedFirst(), api.StateFailed, "DependencyCycle: a → b → a"},
+		{"install: SettingsInvalid", fresh(False(Configured, ReasonSettingsInvalid, "x")), reportedFirst(), api.StateFailed, "x"},
+		{"install: HookFailed", fresh(False(HooksProcessed, ReasonSyncHookFailed, "exit 1")), reportedFirst(), api.StateFailed, "SyncHookFailed: exit 1"},
+		{"install: ManifestsApplyFailed", allGood(False(ManifestsApplied, ReasonApplyManifestsFailed, "denied")), reportedFirst(), api.StateFailed, "denied"},
+		{"install: Degraded", allGood(False(Scaled, ReasonDegraded, "deadline")), reportedFirst(), api.StateFailed, "deadline"},
+		{"update: Pending", allGood(TrueBecause(Pending, ReasonVersionNotFound, "no version v2")), reportedUpdating(), api.StateUpdating, "objects of version v1.0.0 are kept"},
+		{"update: DownloadFailed", allGood(False(ReadyOnFilesystem, ReasonDownloadFailed, "refused")), reportedUpdating(), api.StateUpdating, "objects of version v1.0.0 are kept"},
+		{"update: LoadFromFilesystemFailed", allGood(False(Loaded, ReasonLoadFailed, "bad")), reportedUpdating(), api.StateUpdating, "v2.0.0 is not installed yet"},
+		{"update: SettingsInvalid", allGood(False(Configured, ReasonSettingsInvalid, "bad")), reportedUpdating(), api.StateUpdating, "bad"},
+		{"update: applying", allGood(Applying()), reportedUpdating(), api.StateUpdating, "being applied"},
+		{"update: HookInitializationFailed", allGood(False(HooksProcessed, ReasonHookInitializationFailed, "bad")), reportedUpdating(), api.StateFailed, "bad"},
+		{"update: HookFailed", allGood(False(HooksProcessed, ReasonHookFailed, "bad")), reportedUpdating(), api.StateFailed, "bad"},
+		{"update: ManifestsApplyFailed", allGood(False(ManifestsApplied, ReasonApplyManifestsFailed, "bad")), reportedUpdating(), api.StateFailed, "bad"},
+		{"reconcile: filesystem first", allGood(False(ReadyOnFilesystem, ReasonDownloadFailed, "first"), False(Loaded, ReasonLoadFailed, "second")), reportedReady(), api.StateDegraded, "first"},
+		{"reconcile: then load", allGood(False(Loaded, ReasonLoadFailed, "first"), False(HooksProcessed, ReasonHookFailed, "second")), reportedReady(), api.StateDegraded, "first"},
+		{"reconcile: then hooks", allGood(False(HooksProcessed, ReasonHookFailed, "first"), False(ManifestsApplied, ReasonApplyManifestsFailed, "second")), reportedReady(), api.StateDegraded, "first"},
+		{"reconcile: then manifests", allGood(False(ManifestsApplied, ReasonApplyManifestsFailed, "first"), False(Configured, ReasonSettingsInvalid, "second")), reportedReady(), api.StateDegraded, "first"},
+		{"reconcile: then configuration", allGood(False(Configured, ReasonSettingsInvalid, "first"), False(Scaled, ReasonDegraded, "second")), reportedReady(), api.StateDegraded, "first"},
+		{"reconcile: then workloads", allGood(False(Scaled, ReasonDegraded, "first")), reportedReady(), api.StateDegraded, "first"},
+		{"suspended", allGood(False(RequirementsMet, ReasonDependencyNotEnabled, "dependency 'ingress' not enabled")), reportedReady(), api.StateSuspended, "dependency 'ingress' not enabled"},
+		{"deleting", allGood(), deletingOf(reportedReady()), api.StateDeleting, "removed"},
+		{"an unknown reason", allGood(False(ManifestsApplied, "NeverHeardOf", "")), reportedReady(), api.StateDegraded, "NeverHeardOf"},
+		{"no reason", allGood(False(Scaled, "", "")), reportedReady(), api.StateDegraded, "workloads"},
+		{"good", allGood(), reportedReady(), api.StateReady, ""},
+		{"restart", fresh(), reportedReady(), api.StateReady, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			s := Judge(c.in, c.told).Summary
+			s := Judge(c.in, c.reported).Summary
 			assert.Equal(t, c.want, s.State)
 			assert.Contains(t, s.Message, c.has)
 			if s.State == api.StateReady {
@@ -253,30 +253,30 @@ func TestSummaries(t *testing.T) {
 
 // A summary is never Ready while work is in progress.
 func TestNeverReadyWhileApplying(t *testing.T) {
-	for _, told := range []Reported{toldFirst(), toldReady(), toldUpdating()} {
+	for _, reported := range []Reported{reportedFirst(), reportedReady(), reportedUpdating()} {
 		for _, in := range []Internal{
 			allGood(Applying()), allGood(False(Scaled, ReasonReconciling, "1 of 2")), allGood(Unknown(Scaled, "NoWorkloads", "none")),
 		} {
-			v := Judge(in, told)
+			v := Judge(in, reported)
 			assert.NotEqual(t, api.StateReady, v.Summary.State, "%s: %s", v.Phase, show(v))
 			assert.False(t, Reported{Conditions: v.Conditions}.is(ExternalReady), show(v))
 		}
 	}
-	v := Judge(allGood(), toldUpdating())
+	v := Judge(allGood(), reportedUpdating())
 	assert.Equal(t, api.StateUpdating, v.Summary.State, "the conditions are about the old version")
 }
 
 func TestOldFailureIsClearedWhileApplying(t *testing.T) {
 	in := allGood(False(ManifestsApplied, ReasonApplyManifestsFailed, "denied by a policy"))
 	in.set(Applying())
-	v := Judge(in, toldReady())
+	v := Judge(in, reportedReady())
 	assert.Equal(t, api.StateUpdating, v.Summary.State)
 	assert.NotContains(t, v.Summary.Message, "denied")
 	assert.NotContains(t, show(v), ExternalManifestsApplyFailed)
 }
 
 func TestTimesChangeWithTheStatus(t *testing.T) {
-	v := Judge(allGood(False(Scaled, ReasonDegraded, "deadline")), toldReady())
+	v := Judge(allGood(False(Scaled, ReasonDegraded, "deadline")), reportedReady())
 	for _, c := range v.Conditions {
 		want := before
 		if slices.Contains([]string{ExternalScaled, ExternalManaged, ExternalReady}, c.Type) {
@@ -285,21 +285,21 @@ func TestTimesChangeWithTheStatus(t *testing.T) {
 		assert.Equal(t, want, c.LastTransitionTime.Time, c.Type)
 		assert.Equal(t, int64(3), c.ObservedGeneration)
 	}
-	for _, c := range Judge(fresh(), toldReady()).Conditions[1:] {
+	for _, c := range Judge(fresh(), reportedReady()).Conditions[1:] {
 		assert.Equal(t, int64(2), c.ObservedGeneration, "%s was kept from the previous status", c.Type)
 	}
 }
 
 func TestJudgeIsStable(t *testing.T) {
-	told := toldFirst()
+	reported := reportedFirst()
 	for _, in := range []Internal{fresh(), allGood(Applying()), allGood(), allGood(Applying()), allGood()} {
-		first := Judge(in, told)
-		if told.is(ExternalInstalled) || in.Is(Scaled) && in.Is(ManifestsApplied) {
-			told.CurrentVersion = told.WantedVersion
+		first := Judge(in, reported)
+		if reported.is(ExternalInstalled) || in.Is(Scaled) && in.Is(ManifestsApplied) {
+			reported.CurrentVersion = reported.WantedVersion
 		}
-		told.Conditions = first.Conditions
-		told.Now = told.Now.Add(time.Minute)
-		second := Judge(in, told)
+		reported.Conditions = first.Conditions
+		reported.Now = reported.Now.Add(time.Minute)
+		second := Judge(in, reported)
 		assert.Equal(t, show(first), show(second))
 		for i := range first.Conditions {
 			assert.Equal(t, first.Conditions[i].LastTransitionTime, second.Conditions[i].LastTransitionTime)
@@ -307,8 +307,8 @@ func TestJudgeIsStable(t *testing.T) {
 	}
 }
 
-func TestLongMessagesAreCut(t *testing.T) {
-	v := Judge(allGood(False(Scaled, ReasonDegraded, strings.Repeat("ä", maxMessage))), toldReady())
+func TestLongMessagesAreTruncated(t *testing.T) {
+	v := Judge(allGood(False(Scaled, ReasonDegraded, strings.Repeat("ä", maxMessage))), reportedReady())
 	require.NotEmpty(t, v.Conditions)
 	for _, c := range v.Conditions {
 		assert.LessOrEqual(t, len(c.Message), maxMessage+8)

@@ -20,10 +20,10 @@ func shorten(message string) string {
 
 // judge builds one Verdict.
 type judge struct {
-	in    Internal
-	told  Reported
-	phase Phase
-	said  []metav1.Condition
+	in       Internal
+	reported Reported
+	phase    Phase
+	derived  []metav1.Condition
 	// why is the reason why the instance isn't ready, or nil if it is ready.
 	why *finding
 	// held means that there is no new information, so the conditions stay unchanged.
@@ -33,12 +33,12 @@ type judge struct {
 func (j *judge) say(external string, status metav1.ConditionStatus, reason, message string) {
 	c := metav1.Condition{
 		Type: external, Status: status, Reason: reason, Message: shorten(message),
-		ObservedGeneration: j.told.Generation, LastTransitionTime: metav1.NewTime(j.told.Now),
+		ObservedGeneration: j.reported.Generation, LastTransitionTime: metav1.NewTime(j.reported.Now),
 	}
-	if old := j.told.get(external); old != nil && old.Status == status {
+	if old := j.reported.get(external); old != nil && old.Status == status {
 		c.LastTransitionTime = old.LastTransitionTime
 	}
-	j.said = append(j.said, c)
+	j.derived = append(j.derived, c)
 }
 
 func (j *judge) isTrue(external string) { j.say(external, metav1.ConditionTrue, external, "") }
@@ -53,9 +53,9 @@ func (j *judge) isUnknown(external string, f *finding) {
 
 // keep copies the current condition, if there is one.
 func (j *judge) keep(external string) bool {
-	old := j.told.get(external)
+	old := j.reported.get(external)
 	if old != nil {
-		j.said = append(j.said, *old)
+		j.derived = append(j.derived, *old)
 	}
 	return old != nil
 }
@@ -63,15 +63,15 @@ func (j *judge) keep(external string) bool {
 // conditions returns the new conditions in order.
 func (j *judge) conditions() []metav1.Condition {
 	places := order()
-	slices.SortStableFunc(j.said, func(a, b metav1.Condition) int {
+	slices.SortStableFunc(j.derived, func(a, b metav1.Condition) int {
 		return slices.Index(places, a.Type) - slices.Index(places, b.Type)
 	})
-	return j.said
+	return j.derived
 }
 
 // deleting sets all conditions to False.
 func (j *judge) deleting() {
-	j.why = &finding{reason: ExternalDeleting, message: leaving(j.in)}
+	j.why = &finding{reason: ExternalDeleting, message: pendingDeletions(j.in)}
 	if f := blocker(j.in, installPipeline()); f != nil && f.failed {
 		j.why.message, j.why.failed = f.message, true
 	}
@@ -83,7 +83,7 @@ func (j *judge) deleting() {
 // suspended reports an application that is uninstalled until its requirements are met.
 func (j *judge) suspended() {
 	j.why = found(j.in.Get(RequirementsMet))
-	if waits := leaving(j.in); waits != "" {
+	if waits := pendingDeletions(j.in); waits != "" {
 		j.why.message += "; " + waits
 	}
 	j.isFalse(ExternalInstalled, j.why)
@@ -149,7 +149,7 @@ func (j *judge) obstacle() *finding {
 	}
 	if j.phase == PhaseUpdate {
 		// The internal conditions are still about the previous version.
-		return &finding{reason: ExternalReconciling, message: "version " + j.told.WantedVersion + " has not been looked at yet"}
+		return &finding{reason: ExternalReconciling, message: "version " + j.reported.WantedVersion + " has not been processed yet"}
 	}
 	if f := workloads(j.in); f != nil {
 		return f
@@ -173,7 +173,7 @@ func (j *judge) hold() {
 			j.isUnknown(external, j.why)
 		}
 	}
-	if j.told.is(ExternalReady) {
+	if j.reported.is(ExternalReady) {
 		j.why = nil
 	}
 }
@@ -185,8 +185,8 @@ func (j *judge) update() {
 		j.isFalse(ExternalUpdateInstalled, j.why)
 	case j.in.Failed(UpdateAllowed):
 		j.isFalse(ExternalUpdateInstalled, found(j.in.Get(UpdateAllowed)))
-	case j.told.get(ExternalUpdateInstalled) == nil:
-	case j.in.Is(ManifestsApplied) || j.told.is(ExternalUpdateInstalled):
+	case j.reported.get(ExternalUpdateInstalled) == nil:
+	case j.in.Is(ManifestsApplied) || j.reported.is(ExternalUpdateInstalled):
 		j.isTrue(ExternalUpdateInstalled)
 	default:
 		j.keep(ExternalUpdateInstalled)

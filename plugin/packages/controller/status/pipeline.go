@@ -55,7 +55,7 @@ func progress(in Internal, pipeline []Type) *finding {
 	}
 	for _, t := range pipeline {
 		if !in.Is(t) {
-			return &finding{reason: ExternalReconciling, message: "not yet there: " + string(t), internal: t}
+			return &finding{reason: ExternalReconciling, message: "waiting for condition " + string(t), internal: t}
 		}
 	}
 	return nil
@@ -73,7 +73,7 @@ func workloads(in Internal) *finding {
 	}
 	message := messageOf(c)
 	if message == "" {
-		message = "nothing is known of its Deployments and StatefulSets yet"
+		message = "the state of the Deployments and StatefulSets is not known yet"
 	}
 	return &finding{reason: ExternalReconciling, message: message, internal: Scaled}
 }
@@ -88,8 +88,8 @@ func readiness(in Internal) *finding {
 	return &finding{reason: ExternalReconciling, message: c.Message, internal: IsReady, failed: c.Status == metav1.ConditionFalse}
 }
 
-// leaving returns what an uninstall waits for, or "".
-func leaving(in Internal) string {
+// pendingDeletions names the objects that an uninstall waits for, or "".
+func pendingDeletions(in Internal) string {
 	if c := in.Get(ManifestsApplied); c.Reason == ReasonUninstalling {
 		return c.Message
 	}

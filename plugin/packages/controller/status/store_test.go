@@ -12,17 +12,17 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 )
 
-func TestStoreTellsChangesOnce(t *testing.T) {
+func TestStoreReportsChangesOnce(t *testing.T) {
 	clock := clocktesting.NewFakeClock(before)
-	var told []string
-	s := NewStore(clock, func(name string) { told = append(told, name) })
+	var changed []string
+	s := NewStore(clock, func(name string) { changed = append(changed, name) })
 	s.Set("demo.shop", True(Loaded), Applying())
-	assert.Len(t, told, 1, "several conditions are one change")
+	assert.Len(t, changed, 1, "several conditions are one change")
 	clock.Step(time.Minute)
 	s.Set("demo.shop", True(Loaded), Applying())
-	assert.Len(t, told, 1, "equal conditions are no change")
+	assert.Len(t, changed, 1, "equal conditions don't count as a change")
 	s.Set("demo.shop", False(ManifestsApplied, ReasonApplyManifestsFailed, "denied"))
-	require.Len(t, told, 2)
+	require.Len(t, changed, 2)
 	known, ok := s.Get("demo.shop")
 	require.True(t, ok)
 	assert.Equal(t, before, known.Get(ManifestsApplied).LastTransitionTime, "the condition was already False")
@@ -31,10 +31,10 @@ func TestStoreTellsChangesOnce(t *testing.T) {
 	s.Track("demo.shop", api.Tracking{Completed: 1})
 	s.SetVersion("demo.shop", "v1.0.0")
 	s.SetVersion("demo.shop", "v1.0.0")
-	assert.Len(t, told, 4)
+	assert.Len(t, changed, 4)
 	s.Forget("demo.shop", Loaded)
 	s.Forget("demo.shop", Loaded)
-	assert.Len(t, told, 5)
+	assert.Len(t, changed, 5)
 	s.Delete("demo.shop")
 	_, ok = s.Get("demo.shop")
 	assert.False(t, ok)
@@ -43,7 +43,7 @@ func TestStoreTellsChangesOnce(t *testing.T) {
 
 // currentVersion, urls and lastAppliedConfiguration change only after the objects are
 // applied.
-func TestCommitRule(t *testing.T) {
+func TestOnlyCommitChangesAppliedState(t *testing.T) {
 	s := NewStore(clocktesting.NewFakeClock(before), nil)
 	settings := map[string]any{"replicas": int64(2), "nested": map[string]any{"a": "b"}}
 	s.SetVersion("demo.shop", "v2.0.0")
@@ -69,7 +69,7 @@ func TestCommitRule(t *testing.T) {
 	assert.Equal(t, "https://other", known.Applied.URLs[0].URL, "the URLs change without an apply")
 }
 
-func TestStoreFromManySides(t *testing.T) {
+func TestStoreIsSafeForConcurrentUse(t *testing.T) {
 	var mu sync.Mutex
 	count := 0
 	s := NewStore(clocktesting.NewFakeClock(before), func(string) { mu.Lock(); count++; mu.Unlock() })

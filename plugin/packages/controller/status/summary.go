@@ -16,7 +16,7 @@ func (j *judge) summary() api.Summary {
 	}
 	why := j.why
 	if why == nil {
-		why = &finding{reason: ExternalReconciling, message: "its state is not known yet"}
+		why = &finding{reason: ExternalReconciling, message: "the state is not known yet"}
 	}
 	state := stateOf(j.phase, why)
 	return api.Summary{State: state, Message: j.message(state, why), Tip: tipOf(j.phase, why)}
@@ -57,9 +57,9 @@ func stateOf(phase Phase, f *finding) api.State {
 func (j *judge) message(state api.State, f *finding) string {
 	head := headOf(j.phase, state, f)
 	if j.phase == PhaseUpdate {
-		head = fmt.Sprintf("Version %s is not installed yet: %s", j.told.WantedVersion, head)
-		if state == api.StateUpdating && j.told.CurrentVersion != "" {
-			head += fmt.Sprintf(" (the objects of version %s stay)", j.told.CurrentVersion)
+		head = fmt.Sprintf("Version %s is not installed yet: %s", j.reported.WantedVersion, head)
+		if state == api.StateUpdating && j.reported.CurrentVersion != "" {
+			head += fmt.Sprintf(" (the objects of version %s are kept)", j.reported.CurrentVersion)
 		}
 	}
 	text := f.message
@@ -76,16 +76,16 @@ func (j *judge) message(state api.State, f *finding) string {
 func headOf(phase Phase, state api.State, f *finding) string {
 	switch f.reason {
 	case ExternalPending, ReasonWaitingWindow:
-		return "It waits"
+		return "Waiting"
 	case ReasonIncompatibleVersion:
 		return "The package forbids this change"
 	case ReasonSettingsChanged:
 		return "New settings are being applied"
 	case ExternalRequirementsUnmet:
 		if phase == PhaseSuspended {
-			return "Its requirements are no longer met, so it is uninstalled"
+			return "The application is uninstalled because its requirements are no longer met"
 		}
-		return "Its requirements are not met"
+		return "The requirements are not met"
 	case ExternalDownloadFailed:
 		return "The package could not be downloaded"
 	case ExternalLoadFromFilesystemFailed:
@@ -93,23 +93,23 @@ func headOf(phase Phase, state api.State, f *finding) string {
 	case ExternalSettingsInvalid:
 		return "The settings are not valid"
 	case ExternalHookInitializationFailed:
-		return "Its hooks could not be started"
+		return "The hooks could not be started"
 	case ExternalHookFailed:
 		return "A hook failed"
 	case ExternalApplyingManifests:
-		return "Its objects are being applied"
+		return "The objects are being applied"
 	case ExternalManifestsApplyFailed:
-		return "Its objects could not be applied"
+		return "The objects could not be applied"
 	case ExternalDegraded:
-		return "Its workloads are not well"
+		return "Some workloads are unhealthy"
 	case ExternalDeleting:
-		return "It is being removed"
+		return "The application is being removed"
 	case ExternalReconciling:
 		if f.internal == IsReady && f.failed {
-			return "It says itself that it is not ready"
+			return "The application reports that it is not ready"
 		}
 		if state == api.StateDegraded {
-			return "Its workloads are not all available"
+			return "Some workloads are not available"
 		}
 		return "Work is in progress"
 	}
@@ -117,46 +117,46 @@ func headOf(phase Phase, state api.State, f *finding) string {
 }
 
 // unknownHead is for unknown reasons.
-const unknownHead = "It is not ready"
+const unknownHead = "The application is not ready"
 
 // tipOf returns what the user can do.
 func tipOf(phase Phase, f *finding) string {
 	switch f.reason {
 	case ExternalPending:
-		return "Check spec.packageName, packageVersion and packageRepositoryName: kubectl get applicationpackageversions lists what there is."
+		return "Check spec.packageName, packageVersion and packageRepositoryName. To list the available versions, run kubectl get applicationpackageversions."
 	case ExternalRequirementsUnmet:
 		if phase == PhaseSuspended {
-			return "Meet the requirements again, and it is installed with the same settings; its orphan resources and kept volumes are still there."
+			return "Meet the requirements to reinstall the application with the same settings. Its orphan resources and kept volumes still exist."
 		}
-		return "Meet the requirements: enable the modules or update the cluster, or choose another version of the package."
+		return "Enable the required modules, update the cluster, or choose another version of the package."
 	case ExternalDownloadFailed:
-		return "Check that the registry can be reached and has this version: kubectl describe packagerepository."
+		return "Check that the registry is reachable and has this version: kubectl describe packagerepository."
 	case ExternalLoadFromFilesystemFailed:
-		return "The package itself is at fault: try kubectl tazuna packages lint on it, or choose another version."
+		return "The package is invalid. Check it with kubectl tazuna packages lint, or choose another version."
 	case ExternalSettingsInvalid:
-		return "Correct spec.settings; kubectl get applicationpackageversion -o yaml has the schema."
+		return "Correct spec.settings. To see the schema, run kubectl get applicationpackageversion -o yaml."
 	case ExternalHookInitializationFailed, ExternalHookFailed:
-		return "Mend what the hook says; kubectl tazuna packages snapshots shows what it sees. It is tried again."
+		return "Fix the error that the hook reports. The hook is retried. To see its input, run kubectl tazuna packages snapshots."
 	case ReasonWaitingWindow:
 		return "Wait, or set the annotation " + api.AnnotationApplyNow + " to that version."
 	case ReasonIncompatibleVersion:
 		return "Set another spec.packageVersion. status.update.plan lists the steps of an upgrade."
 	case ExternalApplyingManifests, ReasonSettingsChanged:
-		return "Wait; kubectl tazuna packages status tells how far it has come and what it waits for."
+		return "Wait. To see the progress, run kubectl tazuna packages status."
 	case ExternalManifestsApplyFailed:
-		return "Look at the objects that are named, and at kubectl tazuna packages status; it is tried again."
+		return "Check the listed objects and kubectl tazuna packages status. The apply is retried."
 	case ExternalDegraded:
-		return "Look at the Deployments and StatefulSets that are named, and at their Pods and events."
+		return "Check the listed Deployments and StatefulSets, their Pods and their events."
 	case ExternalDeleting:
 		if f.failed {
-			return "Mend what the error names; it is tried again, and kubectl tazuna packages queue dump tells when."
+			return "Fix the cause of the error. To see when the removal is retried, run kubectl tazuna packages queue dump."
 		}
-		return "Wait; kubectl tazuna packages queue dump tells what it is at."
+		return "Wait. To see the current step, run kubectl tazuna packages queue dump."
 	case ExternalReconciling:
 		if f.internal == IsReady && f.failed {
-			return "Mend what its program says; it is asked again and again."
+			return "Fix the cause that the readiness hook reports. The hook runs again regularly."
 		}
-		return "Wait; if it stays like this, look at kubectl tazuna packages dump."
+		return "Wait. If nothing changes, check kubectl tazuna packages dump."
 	}
-	return "Look at kubectl tazuna packages dump and at the log of the controller."
+	return "Check kubectl tazuna packages dump and the controller's log."
 }

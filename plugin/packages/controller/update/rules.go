@@ -13,7 +13,7 @@ import (
 type Version struct {
 	Name               string
 	Upgrade, Downgrade api.VersionCompatibilityRule
-	// Installable says that its metadata is loaded and its registry still has it.
+	// Installable means that its metadata is loaded and its registry still has it.
 	Installable bool
 }
 
@@ -37,12 +37,13 @@ func VersionOf(v *api.ApplicationPackageVersion) Version {
 // Refusal says why a change of the version isn't allowed. The zero value allows it.
 type Refusal struct {
 	Text string
-	// Declared is false if the package has no rules, so that only Deckhouse's defaults object.
+	// Declared is false if the package has no rules, so that only Deckhouse's defaults forbid the
+	// change.
 	Declared bool
 }
 
-// Check judges a change. upgrade.from of the new version decides if there is one. Otherwise the
-// steps of the old version limit the highest part of the version that changes.
+// Check checks a version change. If the new version has upgrade.from, that rule decides. Otherwise
+// the steps of the old version limit the most significant part of the version that changes.
 func Check(from, to Version) Refusal {
 	a, errA := semver.NewVersion(from.Name)
 	b, errB := semver.NewVersion(to.Name)
@@ -50,7 +51,7 @@ func Check(from, to Version) Refusal {
 		return Refusal{fmt.Sprintf("incompatible version: %s can't follow %s: ", to.Name, from.Name) + fmt.Sprintf(format, args...), declared}
 	}
 	if errA != nil || errB != nil {
-		return refuse(false, "they can't be compared")
+		return refuse(false, "the versions can't be compared")
 	}
 	if b.GreaterThan(a) && to.Upgrade.From != "" {
 		if c, err := semver.NewConstraint(to.Upgrade.From); err != nil || !c.Check(a) {

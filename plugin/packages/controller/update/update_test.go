@@ -20,15 +20,15 @@ func TestCheck(t *testing.T) {
 		want     string
 		declared bool
 	}{
-		"the next minor version":  {to: Version{Name: "v2.4.9"}},
-		"an older patch":          {to: Version{Name: "v2.3.0"}},
-		"defaults":                {to: Version{Name: "v2.5.0"}, want: "upgrade.step.minor of v2.3.4 is 1"},
-		"no limit":                {from: Version{Upgrade: step("major", -1)}, to: Version{Name: "v9.0.0"}},
-		"zero forbids":            {Version{Upgrade: step("patches", 0)}, Version{Name: "v2.3.5"}, "upgrade.step.patches", true},
-		"defaults complete rules": {Version{Upgrade: step("minor", 5)}, Version{Name: "v2.2.9"}, "downgrade.step.minor", true},
-		"an allowed downgrade":    {from: Version{Downgrade: step("minor", 2)}, to: Version{Name: "v2.1.9"}},
-		"from beats the steps":    {to: Version{Name: "v4.0.0", Upgrade: api.VersionCompatibilityRule{From: ">= 2.3"}}},
-		"from refuses":            {Version{}, Version{Name: "v2.4.0", Upgrade: api.VersionCompatibilityRule{From: ">= 2.3.7"}}, "upgrade.from", true},
+		"the next minor version":           {to: Version{Name: "v2.4.9"}},
+		"an older patch":                   {to: Version{Name: "v2.3.0"}},
+		"defaults":                         {to: Version{Name: "v2.5.0"}, want: "upgrade.step.minor of v2.3.4 is 1"},
+		"no limit":                         {from: Version{Upgrade: step("major", -1)}, to: Version{Name: "v9.0.0"}},
+		"zero forbids":                     {Version{Upgrade: step("patches", 0)}, Version{Name: "v2.3.5"}, "upgrade.step.patches", true},
+		"defaults complete rules":          {Version{Upgrade: step("minor", 5)}, Version{Name: "v2.2.9"}, "downgrade.step.minor", true},
+		"an allowed downgrade":             {from: Version{Downgrade: step("minor", 2)}, to: Version{Name: "v2.1.9"}},
+		"upgrade.from overrides the steps": {to: Version{Name: "v4.0.0", Upgrade: api.VersionCompatibilityRule{From: ">= 2.3"}}},
+		"upgrade.from refuses":             {Version{}, Version{Name: "v2.4.0", Upgrade: api.VersionCompatibilityRule{From: ">= 2.3.7"}}, "upgrade.from", true},
 	} {
 		c.from.Name = "v2.3.4"
 		got := Check(c.from, c.to)

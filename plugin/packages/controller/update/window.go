@@ -43,14 +43,14 @@ func Warnings(p *api.UpdatePolicy) []string {
 	}
 	var out []string
 	if p.BlockOnAlerts != nil && p.BlockOnAlerts.Enabled {
-		out = append(out, "spec.update.blockOnAlerts has no effect: the controller reads no alerts")
+		out = append(out, "spec.update.blockOnAlerts has no effect: the controller doesn't read alerts")
 	}
 	if len(p.Windows) > 0 && !p.Automatic() {
-		out = append(out, "spec.update.windows has no effect in the mode Manual")
+		out = append(out, "spec.update.windows has no effect in Manual mode")
 	}
 	for i, w := range p.Windows {
 		if timeOfDay(w.From) >= timeOfDay(w.To) {
-			out = append(out, fmt.Sprintf("spec.update.windows[%d] never opens: use two windows for a time across midnight", i))
+			out = append(out, fmt.Sprintf("spec.update.windows[%d] never opens: use two windows for a period that spans midnight", i))
 		}
 	}
 	return out

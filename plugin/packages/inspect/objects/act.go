@@ -74,5 +74,5 @@ func CheckFree(ctx context.Context, client *cluster.Client, namespace, name stri
 	case err != nil:
 		return err
 	}
-	return fmt.Errorf("the Application %s/%s exists: choose another --instance or namespace", namespace, name)
+	return fmt.Errorf("Application %s/%s already exists: choose another --instance or namespace", namespace, name)
 }

@@ -33,13 +33,13 @@ func (e *UnknownError) Error() string {
 	return fmt.Sprintf("application %q not found%s", e.Name, e.Others)
 }
 
-// Find finds out how the cluster serves Applications. program is the name of this program, for
+// Find discovers how the cluster serves Applications. program is the name of this program, for
 // messages.
 func Find(ctx context.Context, client *cluster.Client, program string) (*Applications, error) {
 	m, err := client.Mapping(ctx, schema.GroupKind{Group: api.Group, Kind: api.KindApplication}, api.GroupVersion().Version)
 	var none *cluster.ErrNoKind
 	if errors.As(err, &none) {
-		return nil, fmt.Errorf("this cluster has no Applications: \"%s packages controller\" brings their definition", program)
+		return nil, fmt.Errorf("this cluster has no CustomResourceDefinition for Applications: install it with \"%s packages controller\"", program)
 	}
 	return &Applications{client, m}, err
 }
@@ -91,7 +91,7 @@ func (a *Applications) others(ctx context.Context, instance string) string {
 		names = near
 	}
 	slices.Sort(names)
-	return "; there is " + strings.Join(names[:min(5, len(names))], ", ")
+	return "; known applications include " + strings.Join(names[:min(5, len(names))], ", ")
 }
 
 func applicationOf(u *unstructured.Unstructured) (*api.Application, error) {
@@ -129,7 +129,7 @@ func (a *Applications) Events(ctx context.Context, app *api.Application) ([]repo
 	// is ignored.
 	secrets, err := a.secrets(ctx, app)
 	if err != nil && !apierrors.IsForbidden(err) {
-		return nil, fmt.Errorf("find out what has to be masked in events: %w", err)
+		return nil, fmt.Errorf("find the secrets to mask in events: %w", err)
 	}
 	for i := range lines {
 		lines[i].Message = object.Scrub(lines[i].Message, secrets...)

@@ -1,11 +1,11 @@
 // Package objects reads Applications and their objects directly from the cluster, without a
 // controller: Pods with their logs, events, and Secrets.
 //
-// Flow: Find returns the Applications of a cluster. Their methods read what belongs to one of them.
+// Flow: Find returns the Applications of a cluster. Their methods read the objects of one of them.
 //
 // Invariants:
 //
 //   - Logs and events are masked with the Secrets and the secret settings of the application. If
-//     it is unknown what to mask, they are not returned.
+//     the secrets can't be determined, no logs or events are returned.
 //   - Only Retry and Scan write.
 package objects

@@ -37,7 +37,8 @@ func owners() []schema.GroupKind {
 }
 
 // Logs returns the last log lines of all containers in an application's Pods, and the number of
-// Pods. A negative tail means 20 lines for each container. warn receives what is missing.
+// Pods. A negative tail means 20 lines for each container. warn receives a warning for each missing
+// part.
 func (a *Applications) Logs(ctx context.Context, name string, tail int, warn func(string)) (logs *report.Logs, pods int, err error) {
 	app, err := a.Get(ctx, name)
 	if err != nil {
@@ -50,9 +51,9 @@ func (a *Applications) Logs(ctx context.Context, name string, tail int, warn fun
 	secrets, err := a.secrets(ctx, app)
 	switch {
 	case err != nil && !apierrors.IsForbidden(err): // logs can't be printed without knowing what to mask
-		return nil, 0, fmt.Errorf("find out what has to be masked in the logs of %s: %w", name, err)
+		return nil, 0, fmt.Errorf("find the secrets to mask in the logs of %s: %w", name, err)
 	case err != nil:
-		warn(fmt.Sprintf("not all secrets of the application are masked: %v", err))
+		warn(fmt.Sprintf("some secrets of the application can't be masked: %v", err))
 	}
 	if tail < 0 {
 		tail = defaultTail

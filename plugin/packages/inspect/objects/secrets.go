@@ -15,10 +15,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
 )
 
-// secrets returns the values that must be masked in texts about an application: its
-// Secrets, and the settings that the package's schemas mark as secret. If the user may
-// not read some of them, it returns the others with a forbidden error. After any other
-// error, it is unknown what to mask.
+// secrets returns the values that must be masked in texts about an application: its Secrets, and
+// the settings that the package's schemas mark as secret. If the user may not read some of them, it
+// returns the others with a forbidden error. After any other error, the secrets are unknown.
 func (a *Applications) secrets(ctx context.Context, app *api.Application) (all []map[string]any, err error) {
 	found, err := a.of(ctx, schema.GroupKind{Kind: "Secret"}, app.Namespace, api.LabelInstance+"="+app.Name)
 	if err != nil && !apierrors.IsForbidden(err) {

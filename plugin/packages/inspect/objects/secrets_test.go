@@ -16,9 +16,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 )
 
-// playedServer serves Secrets and package versions. It answers requests for them with
-// the given status codes.
-func playedServer(t *testing.T, secrets, versions int) *cluster.Client {
+// stubServer serves Secrets and package versions. It answers requests for them with the given
+// status codes.
+func stubServer(t *testing.T, secrets, versions int) *cluster.Client {
 	t.Helper()
 	status := func(code int) string {
 		reason := map[int]string{http.StatusForbidden: "Forbidden", http.StatusBadRequest: "BadRequest", http.StatusNotFound: "NotFound"}[code]
@@ -61,7 +61,7 @@ func playedServer(t *testing.T, secrets, versions int) *cluster.Client {
 // Secrets that the user may not read can't be masked, so there is a warning. After any
 // other error, nothing may be printed. The two cases must be distinguished, even if
 // both errors occur.
-func TestWhatHasToBeMaskedIsKnownOrNothingIsShown(t *testing.T) {
+func TestNothingIsShownIfSecretsAreUnknown(t *testing.T) {
 	const ok, forbidden, broken, absent = http.StatusOK, http.StatusForbidden, http.StatusBadRequest, http.StatusNotFound
 	app := &api.Application{}
 	app.Namespace, app.Name = "demo", "shop"
@@ -78,7 +78,7 @@ func TestWhatHasToBeMaskedIsKnownOrNothingIsShown(t *testing.T) {
 		"Secrets can't be read, and schemas are forbidden": {broken, forbidden, true, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			_, err := (&Applications{Client: playedServer(t, tt.secrets, tt.versions)}).secrets(t.Context(), app)
+			_, err := (&Applications{Client: stubServer(t, tt.secrets, tt.versions)}).secrets(t.Context(), app)
 			assert.Equal(t, tt.wantErr, err != nil, "%v", err)
 			assert.Equal(t, tt.shown, err == nil || apierrors.IsForbidden(err), "%v", err)
 		})

@@ -7,10 +7,10 @@
 //	Instance, Queues, Node (debug) ┼─ Of ─► report.Overview ─ Explain ─► report.Explanation
 //	Events (cluster) ─────────────┘
 //
-// # What always holds
+// # Invariants
 //
 //   - All functions are pure. They do no IO, and the caller passes the time.
-//   - Everything except the Application may be missing. The overview then lists what is missing
+//   - Everything except the Application may be missing. The overview then lists the missing inputs
 //     in Overview.Without, and doesn't guess.
 //   - The inputs are already masked: by the controller's debug server, and by the caller for
 //     events.

@@ -20,7 +20,7 @@ const (
 )
 
 // nothing is the advice for an application that is ready.
-const nothing = "Nothing: it is ready."
+const nothing = "Nothing: the application is ready."
 
 // step is one step of the pipeline. The condition is true when the step is done.
 type step struct {
@@ -47,14 +47,14 @@ const (
 // steps lists the steps of the pipeline in their order.
 func steps() []step {
 	return []step{
-		{"Download", status.ReadyOnFilesystem, "Download", "Check that the registry of the PackageRepository can be reached and has this version: \"PROGRAM packages scan REPOSITORY\"."},
-		{"Load", status.Loaded, "Load", "The package is at fault: run \"PROGRAM packages lint\" on it, and choose a version that is in order."},
+		{"Download", status.ReadyOnFilesystem, "Download", "Check that the registry of the PackageRepository is reachable and has this version: \"PROGRAM packages scan REPOSITORY\"."},
+		{"Load", status.Loaded, "Load", "The package is invalid. Check it with \"PROGRAM packages lint\", or choose another version."},
 		{"Scheduling", status.RequirementsMet, "", `Meet the requirement, or choose another version. "PROGRAM packages scheduler dump NAME" lists all requirements.`},
 		{"Configuration", status.Configured, "Configure", `Correct spec.settings: "kubectl edit OBJECT".`},
 		{"Hook initialization", status.HooksProcessed, "Enable", hookFailed},
-		{"Apply", status.ManifestsApplied, "Run", "Look at the named objects, their Pods and events; \"PROGRAM packages render NAME\" shows what is applied."},
+		{"Apply", status.ManifestsApplied, "Run", "Check the listed objects, their Pods and their events. \"PROGRAM packages render NAME\" shows the desired objects."},
 		{"Events and schedules", eventHooks, "", hookFailed},
-		{"Workloads", status.Scaled, "", "Look at the Pods of the Deployments and StatefulSets that are named: \"PROGRAM packages logs NAME --workloads\" shows what they write."},
+		{"Workloads", status.Scaled, "", "Check the Pods of the listed Deployments and StatefulSets. \"PROGRAM packages logs NAME --workloads\" shows their logs."},
 		{"Readiness", status.IsReady, "", `Fix the cause that the readiness hook reports. "PROGRAM packages hooks runs NAME" lists its runs.`},
 	}
 }
@@ -67,9 +67,9 @@ func Explain(o *report.Overview, program string) *report.Explanation {
 	case o.Unattended:
 		e.Next = `Start a controller: "PROGRAM packages controller".`
 	case e.Next == nothing && runningHook(o, "") != nil:
-		e.Next = "It is ready, and a hook is running. " + follow
+		e.Next = "The application is ready, and a hook is running. " + follow
 	case e.Next == nothing && len(e.Warnings) > 0:
-		e.Next = `It is ready, but has warnings. "PROGRAM packages status NAME" shows more.`
+		e.Next = `The application is ready, but has warnings. "PROGRAM packages status NAME" shows more.`
 	case slices.ContainsFunc(o.Queue, func(t report.QueuedTask) bool { return t.Error != "" && t.Running == nil && t.Name != "Configure" }):
 		e.Next += retry
 	}
@@ -99,7 +99,7 @@ func explain(o *report.Overview) *report.Explanation {
 		if slices.ContainsFunc(o.Conditions, func(c report.Condition) bool {
 			return c.Reason == status.ReasonPackageNotFound || c.Reason == status.ReasonVersionNotFound
 		}) {
-			e.Next += ` "PROGRAM packages scan REPOSITORY" looks for versions now.`
+			e.Next += ` "PROGRAM packages scan REPOSITORY" scans for new versions now.`
 		}
 		if o.State == string(api.StateReady) {
 			e.Next = nothing
@@ -189,12 +189,12 @@ func removal(o *report.Overview, e *report.Explanation, name string) *report.Exp
 		}
 		e.Steps = append(e.Steps, report.Step{Name: task, State: state})
 	}
-	e.Next = "Wait: it is being removed. " + follow
+	e.Next = "Wait: the application is being removed. " + follow
 	switch t := tasks[e.Stands]; {
 	case strings.Contains(e.Why, "held by"):
 		e.Next = `Wait. If the controller of the finalizer no longer exists, remove the finalizer with "kubectl edit".`
 	case t.Error != "":
-		e.Next = fmt.Sprintf("Fix the cause of the error. It is tried again in %s.", t.NextRetry)
+		e.Next = fmt.Sprintf("Fix the cause of the error. The next retry is in %s.", t.NextRetry)
 	}
 	return e
 }
@@ -249,12 +249,12 @@ func why(o *report.Overview, s step) string {
 	if s.condition == status.ManifestsApplied {
 		if names := unfinished(o.Operations); len(names) > 0 && head(o, s).Error == "" {
 			names = names[:min(5, len(names))]
-			return "it waits for " + strings.Join(names, ", ") + unwell(o) + lastEvents(o, names) + warning(o)
+			return "waiting for " + strings.Join(names, ", ") + unreadyWorkloads(o) + lastEvents(o, names) + warning(o)
 		}
 	}
 	c, _ := find(o.Conditions, string(s.condition))
 	if c.Reason == status.ReasonApplyingManifests {
-		c.Reason = "its objects are being applied"
+		c.Reason = "the objects are being applied"
 	}
 	text := cmp.Or(head(o, s).Error, c.Message, c.Reason, "the step hasn't reported a result yet")
 	if s.condition == status.Scaled {
@@ -263,8 +263,8 @@ func why(o *report.Overview, s step) string {
 	return text
 }
 
-// unwell returns a line about workloads that aren't ready while an apply waits for them.
-func unwell(o *report.Overview) string {
+// unreadyWorkloads returns a line about workloads that aren't ready while an apply waits for them.
+func unreadyWorkloads(o *report.Overview) string {
 	c, _ := find(o.Conditions, string(status.Scaled))
 	if c.Status != "False" || c.Message == "" {
 		return ""
@@ -302,7 +302,7 @@ func lastEvents(o *report.Overview, objects []string) string {
 func next(o *report.Overview, e *report.Explanation, s step) string {
 	switch {
 	case e.Stands == "" && o.Maintenance != "":
-		return `It is in maintenance: nothing is applied until spec.maintenance is removed. "PROGRAM packages diff NAME" shows the pending changes.`
+		return `The application is in maintenance: nothing is applied until spec.maintenance is removed. "PROGRAM packages diff NAME" shows the pending changes.`
 	case e.Stands == "":
 		return nothing
 	case failedOf(e) == Underway && s.condition == status.ManifestsApplied && strings.Contains(e.Why, "last warning"):

@@ -57,7 +57,7 @@ func unseen(a *api.Application) string {
 	if seen == 0 || seen >= a.Generation {
 		return ""
 	}
-	return fmt.Sprintf("no controller has looked at the last change of the spec: the status is for generation %d, the spec has %d", seen, a.Generation)
+	return fmt.Sprintf("no controller has processed the latest spec: the status is for generation %d, the spec is at generation %d", seen, a.Generation)
 }
 
 // heldBack returns a warning if maintenance keeps a change of the spec from being applied.
@@ -67,7 +67,7 @@ func heldBack(f Facts) string {
 		return ""
 	}
 	if a.InstalledVersion() != a.TargetVersion() {
-		return "maintenance holds back version " + a.TargetVersion()
+		return "maintenance postpones version " + a.TargetVersion()
 	}
 	if a.Spec.Settings == nil || a.Status.LastAppliedConfiguration == nil {
 		return ""
@@ -75,7 +75,7 @@ func heldBack(f Facts) string {
 	desired, err := object.DecodeJSON(a.Spec.Settings.Raw)
 	applied, failed := object.DecodeJSON(a.Status.LastAppliedConfiguration.Raw)
 	if err == nil && failed == nil && !contains(applied, desired) { // the API server only stores mappings here
-		return "maintenance holds back a change of spec.settings"
+		return "maintenance postpones a change of spec.settings"
 	}
 	return ""
 }
@@ -98,8 +98,8 @@ func contains(applied, desired any) bool {
 	return desired == nil || object.Equal(applied, desired)
 }
 
-// Changes describes the differences between two answers of a controller. They replace the
-// timeline, which Deckhouse doesn't keep. The first before is empty.
+// Changes describes the differences between two answers of a controller. They replace the timeline,
+// which Deckhouse doesn't keep. In the first call, before is empty.
 func Changes(before, after Facts) []string {
 	was := states(before)
 	all := slices.DeleteFunc(states(after), func(s string) bool { return slices.Contains(was, s) })

@@ -93,7 +93,7 @@ func TestExplain(t *testing.T) {
 				Application: tracked(application(api.StatePending, "x")), Queues: queues("demo.shop", "Run", ""),
 				Instance: instance(conditionsUntil(status.ManifestsApplied, "False", status.ReasonApplyingManifests, "")),
 			},
-			"Apply", Underway, "it waits for Job migrate", "follow demo.shop",
+			"Apply", Underway, "waiting for Job migrate", "follow demo.shop",
 		},
 		{
 			"a Pod doesn't start while an apply waits",
@@ -103,10 +103,10 @@ func TestExplain(t *testing.T) {
 					report.Condition{Type: string(status.Scaled), Status: "False", Message: "Deployment web: 0 of 2 replicas are available"})),
 				Events: []report.EventLine{warned("09", "older"), warned("10", "no such image"), {Type: "Normal", Last: "11", Message: "pulled"}},
 			},
-			"Apply", Underway, "it waits for Job migrate\n  Deployment web: 0 of 2 replicas are available\n  last warning (10): Pod/web-1: Failed: no such image", "Fix the cause of the last warning",
+			"Apply", Underway, "waiting for Job migrate\n  Deployment web: 0 of 2 replicas are available\n  last warning (10): Pod/web-1: Failed: no such image", "Fix the cause of the last warning",
 		},
 		{
-			"workloads are not well",
+			"workloads are unhealthy",
 			Facts{
 				Application: application(api.StateDegraded, "x"),
 				Instance:    instance(conditionsUntil(status.Scaled, "False", "Degraded", "Deployment web: 0 of 2 available")),
@@ -114,7 +114,7 @@ func TestExplain(t *testing.T) {
 			"Workloads", Failed, "Deployment web: 0 of 2 available", "Pods",
 		},
 		{
-			"workloads are not well, and an event tells why",
+			"workloads are unhealthy, and an event has the reason",
 			Facts{
 				Application: application(api.StateDegraded, "x"), Events: []report.EventLine{warned("10", "no such image")},
 				Instance: instance(conditionsUntil(status.Scaled, "False", "Degraded", "Deployment web: 0 of 2 available")),
@@ -122,9 +122,9 @@ func TestExplain(t *testing.T) {
 			"Workloads", Failed, "Deployment web: 0 of 2 available\n  last warning (10): Pod/web-1: Failed: no such image", "Pods",
 		},
 		{
-			"all is well",
+			"the application is ready",
 			Facts{Application: application(api.StateReady, ""), Instance: instance(conditionsUntil("", "", "", ""))},
-			"", Done, "", "Nothing: it is ready.",
+			"", Done, "", "Nothing: the application is ready.",
 		},
 		{
 			"a hook before an apply fails",
@@ -135,28 +135,28 @@ func TestExplain(t *testing.T) {
 			"Apply", Failed, "hook hooks/a (beforeHelm): exit status 3", "hooks replay demo.shop",
 		},
 		{
-			"its removal fails",
+			"the removal fails",
 			Facts{
 				Application: application(api.StateDeleting, "x"), Queues: queues("demo.shop", "Purge", "delete configmaps: refused"),
 				Instance: instance(conditionsUntil("", "", "", "")),
 			},
-			"Purge", Failed, "delete configmaps: refused", "It is tried again in 30s.",
+			"Purge", Failed, "delete configmaps: refused", "The next retry is in 30s.",
 		},
 		{
-			"its removal goes on without its package",
+			"the removal continues without the package",
 			Facts{Application: application(api.StateDeleting, "x"), Queues: queues("demo.shop", "Uninstall", ""), Instance: instance(nil)},
-			"Uninstall", Underway, "", "Wait: it is being removed.",
+			"Uninstall", Underway, "", "Wait: the application is being removed.",
 		},
 		{
-			"a finalizer holds its removal",
+			"a finalizer blocks the removal",
 			Facts{
 				Application: application(api.StateDeleting, "x"), Queues: queues("demo.shop", "Disable", ""),
-				Instance: instance(conditionsUntil(status.ManifestsApplied, "False", status.ReasonUninstalling, "it waits for the end of ConfigMap/c (held by a.b/c)")),
+				Instance: instance(conditionsUntil(status.ManifestsApplied, "False", status.ReasonUninstalling, "waiting for the deletion of ConfigMap/c (held by a.b/c)")),
 			},
-			"Disable", Underway, "it waits for the end of ConfigMap/c (held by a.b/c)", "remove the finalizer",
+			"Disable", Underway, "waiting for the deletion of ConfigMap/c (held by a.b/c)", "remove the finalizer",
 		},
 		{
-			"it says itself that it is not ready",
+			"the readiness hook reports not ready",
 			Facts{
 				Application: application(api.StateDegraded, "x"),
 				Instance:    instance(conditionsUntil(status.IsReady, "False", status.ReasonReadinessProbeFailed, "hook hooks/h:ready: the store is not up")),
@@ -179,12 +179,12 @@ func TestExplain(t *testing.T) {
 	}
 }
 
-func TestExplainNoControllerEver(t *testing.T) {
+func TestExplainBeforeAnyControllerRan(t *testing.T) {
 	a := application("", "")
 	a.Status.Summary = nil
 	e := Explain(Of(Facts{Application: a}, now()), "kubectl tazuna")
 	assert.Equal(t, "Start a controller: kubectl tazuna packages controller", e.Next)
-	assert.Equal(t, "no controller has looked at it yet", e.Why)
+	assert.Equal(t, "no controller has processed the application yet", e.Why)
 }
 
 func TestExplainReadyWithoutController(t *testing.T) {

@@ -64,11 +64,11 @@ const mostQuestion = 1 << 20
 func ReadQuestion(r io.Reader) (path string, query url.Values, err error) {
 	line, err := bufio.NewReader(io.LimitReader(r, mostQuestion)).ReadString('\n')
 	if err != nil {
-		return "", nil, errors.New("wanted a line with a question on the input, found none")
+		return "", nil, errors.New("no query on standard input: wanted one line")
 	}
 	where, err := url.ParseRequestURI(strings.TrimSuffix(line, "\n"))
 	if err != nil || !strings.HasPrefix(where.Path, debug.Prefix) { // the text may contain secrets
-		return "", nil, fmt.Errorf("wanted a path that begins with %s on the input, found another text", debug.Prefix)
+		return "", nil, fmt.Errorf("invalid query on standard input: wanted a path that begins with %s", debug.Prefix)
 	}
 	return where.EscapedPath(), where.Query(), nil
 }
@@ -86,18 +86,18 @@ func WriteAnswer(w io.Writer, status int, body []byte) error {
 func readAnswer(data []byte) (status int, body []byte, err error) {
 	answer, err := http.ReadResponse(bufio.NewReader(bytes.NewReader(data)), nil)
 	if err != nil {
-		return 0, nil, errors.New("its answer can't be read: wanted that of \"packages ask\"")
+		return 0, nil, errors.New("invalid response: wanted the output of \"packages ask\"")
 	}
 	defer answer.Body.Close()
 	if answer.ContentLength < 0 {
-		return 0, nil, errors.New("its answer can't be read: it doesn't say how long it is")
+		return 0, nil, errors.New("invalid response: Content-Length is missing")
 	}
 	if answer.ContentLength > debug.MostAnswer {
-		return 0, nil, fmt.Errorf("the answer has more than %d bytes", debug.MostAnswer)
+		return 0, nil, fmt.Errorf("the response is larger than %d bytes", debug.MostAnswer)
 	}
 	body, err = io.ReadAll(answer.Body)
 	if err != nil {
-		return 0, nil, fmt.Errorf("the answer is cut off: wanted %d bytes, found %d", answer.ContentLength, len(body))
+		return 0, nil, fmt.Errorf("the response is truncated: wanted %d bytes, found %d", answer.ContentLength, len(body))
 	}
 	return answer.StatusCode, body, nil
 }

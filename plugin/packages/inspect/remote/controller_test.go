@@ -27,8 +27,8 @@ func (s *scripted) Run(_ context.Context, _ Container, command []string, input [
 
 var pod = Container{Namespace: "tazuna-system", Pod: "c-1", Name: "controller"}
 
-func TestControllerAsksTheSocketThere(t *testing.T) {
-	body := []byte("application \"demo.shpo\" not found; there is demo.shop\n\x00\xff")
+func TestControllerQueriesTheSocketInThePod(t *testing.T) {
+	body := []byte("application \"demo.shpo\" not found; known applications include demo.shop\n\x00\xff")
 	runner := &scripted{answer: func(_ []string, input string) (Output, error) {
 		path, query, err := ReadQuestion(strings.NewReader(input))
 		require.NoError(t, err)
@@ -54,19 +54,19 @@ func TestControllerFailures(t *testing.T) {
 		err string
 	}{
 		"no controller in the Pod": {
-			Output{Code: 1, Stderr: []byte("error: no controller of this cluster runs on this machine (/run/s): start one\n")},
-			"Pod tazuna-system/c-1: no controller of this cluster runs on this machine (/run/s): start one",
+			Output{Code: 1, Stderr: []byte("error: no controller for this cluster is running on this machine (/run/s): start one\n")},
+			"Pod tazuna-system/c-1: no controller for this cluster is running on this machine (/run/s): start one",
 		},
 		"an older program": {
 			Output{Code: 1, Stderr: []byte("error: unknown command \"ask\" for \"kubectl-tazuna packages\"\nRun 'kubectl-tazuna packages --help' for usage.\n")},
 			`Pod tazuna-system/c-1: unknown command "ask" for "kubectl-tazuna packages"`,
 		},
 		"no output, only an exit code": {Output{Code: 3}, "Pod tazuna-system/c-1: exit code 3"},
-		"incomplete answer":            {Output{Stdout: whole.Bytes()[:whole.Len()-4]}, "Pod tazuna-system/c-1: the answer is cut off: wanted 11 bytes, found 7"},
-		"no output":                    {Output{}, "its answer can't be read"},
-		"another output":               {Output{Stdout: []byte("welcome to this container\n")}, "its answer can't be read"},
-		"no Content-Length":            {Output{Stdout: []byte("HTTP/1.1 200 OK\r\n\r\nx")}, "it doesn't say how long it is"},
-		"too long":                     {Output{Stdout: []byte("HTTP/1.1 200 OK\r\nContent-Length: 999999999999\r\n\r\nx")}, "more than 268435456 bytes"},
+		"incomplete answer":            {Output{Stdout: whole.Bytes()[:whole.Len()-4]}, "Pod tazuna-system/c-1: the response is truncated: wanted 11 bytes, found 7"},
+		"no output":                    {Output{}, "invalid response"},
+		"another output":               {Output{Stdout: []byte("welcome to this container\n")}, "invalid response"},
+		"no Content-Length":            {Output{Stdout: []byte("HTTP/1.1 200 OK\r\n\r\nx")}, "Content-Length is missing"},
+		"too long":                     {Output{Stdout: []byte("HTTP/1.1 200 OK\r\nContent-Length: 999999999999\r\n\r\nx")}, "larger than 268435456 bytes"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			runner := &scripted{answer: func([]string, string) (Output, error) { return c.out, nil }}
@@ -83,7 +83,7 @@ func TestReadQuestion(t *testing.T) {
 	assert.Equal(t, url.Values{"name": {"demo.shop"}}, query)
 	for _, bad := range []string{"", "no line end", "/metrics\n", "hunter2\n", strings.Repeat("x", mostQuestion) + "\n"} {
 		_, _, err := ReadQuestion(strings.NewReader(bad))
-		require.ErrorContains(t, err, "wanted a")
+		require.ErrorContains(t, err, "query on standard input")
 		assert.NotContains(t, err.Error(), "hunter2")
 	}
 }

@@ -38,7 +38,7 @@ func globalOf(q question, data []byte) (*report.Global, error) {
 		return nil, err
 	}
 	if found == nil {
-		return nil, errors.New("this Deckhouse doesn't run its global module as a package")
+		return nil, errors.New("this version of Deckhouse doesn't run its global module as a package")
 	}
 	info, err := under(found, "info")
 	if err != nil {

@@ -22,7 +22,7 @@
 // first, and an older one if the container doesn't know it. shape.go, application.go and
 // newest.go convert the output of each version to the types of package report.
 //
-// # What always holds
+// # Invariants
 //
 //   - Only one Lease counts: that in controller.DefaultSystemNamespace, or in the namespace
 //     that the user names. Its holder must be a Pod in the same namespace.
@@ -34,5 +34,5 @@
 //     Answers of this project's controller are masked again too; see debug.Guard.
 //   - Only known fields of an answer are shown. An answer without known fields isn't shown at
 //     all.
-//   - Errors name the Pod. If the user lacks a right, they name the right.
+//   - Errors name the Pod. If the user lacks a permission, they name it.
 package remote

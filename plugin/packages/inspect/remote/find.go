@@ -31,7 +31,7 @@ type Finder struct {
 	SystemNamespace string
 }
 
-// Find finds a controller in the wanted way. If wanted is "", it tries all Ways in their order.
+// Find finds a controller in the requested way. If wanted is "", it tries all Ways in their order.
 // Choose lists the errors.
 func (f Finder) Find(ctx context.Context, wanted Way) (debug.Transport, error) {
 	return Choose(ctx, wanted, map[Way]Look{Socket: f.socket, Exec: f.leader, Deckhouse: f.platform})
@@ -59,11 +59,11 @@ func (f Finder) leader(ctx context.Context) (debug.Transport, error) {
 	leads, err := controller.ReadLeader(ctx, f.Client, namespace)
 	switch {
 	case apierrors.IsForbidden(err):
-		return nil, absent(Exec, err, fmt.Sprintf("you may not read the Lease %s/%s: wanted the right to get leases there", namespace, controller.LeaseName))
+		return nil, absent(Exec, err, fmt.Sprintf("can't read Lease %s/%s: you need permission to get leases in that namespace", namespace, controller.LeaseName))
 	case err != nil:
 		return nil, err
 	case leads == nil:
-		return nil, f.nobody(namespace)
+		return nil, f.noLeader(namespace)
 	}
 	for _, name := range podsOf(leads) {
 		pod, err := f.pod(ctx, leads.Namespace, name)
@@ -71,22 +71,22 @@ func (f Finder) leader(ctx context.Context) (debug.Transport, error) {
 		case apierrors.IsNotFound(err):
 			continue
 		case apierrors.IsForbidden(err):
-			return nil, absent(Exec, err, fmt.Sprintf("you may not read the Pod %s/%s, which leads: wanted the right to get pods there", leads.Namespace, name))
+			return nil, absent(Exec, err, fmt.Sprintf("can't read the leader Pod %s/%s: you need permission to get pods in that namespace", leads.Namespace, name))
 		case err != nil:
 			return nil, err
 		case !isUp(pod):
-			return nil, absent(Exec, nil, fmt.Sprintf("the Pod %s/%s, which leads, does not run (%s)", leads.Namespace, name, pod.Status.Phase))
+			return nil, absent(Exec, nil, fmt.Sprintf("the leader Pod %s/%s is not running (%s)", leads.Namespace, name, pod.Status.Phase))
 		}
 		c := containerOf(pod, "")
 		return Controller{Runner: f.Runner, Container: c, Socket: socketOf(pod, c.Name)}, nil
 	}
-	return nil, absent(Exec, nil, fmt.Sprintf("%s leads by the Lease %s/%s and is no Pod of that namespace: it runs outside of the cluster, or has ended (last renewal %s)",
+	return nil, absent(Exec, nil, fmt.Sprintf("%s holds the Lease %s/%s but isn't a Pod in that namespace: it runs outside the cluster or has exited (last renewal %s)",
 		leads.Holder, leads.Namespace, controller.LeaseName, leads.Renewed.UTC().Format(time.RFC3339)))
 }
 
-// nobody returns the error if no controller leads. If the user named no namespace, it suggests
+// noLeader returns the error if no controller leads. If the user named no namespace, it suggests
 // the flag for that.
-func (f Finder) nobody(namespace string) error {
+func (f Finder) noLeader(namespace string) error {
 	err := &AbsentError{Way: Exec, Why: fmt.Sprintf("no controller holds the Lease %s/%s", namespace, controller.LeaseName)}
 	if f.SystemNamespace == "" {
 		err.Advice = "If the controller was installed in another namespace, use --system-namespace"
@@ -175,11 +175,11 @@ func (f Finder) platform(ctx context.Context) (debug.Transport, error) {
 	all, err := f.Client.List(ctx, pods(), cluster.ListOptions{Namespace: platformNamespace, LabelSelector: platformLabels})
 	switch {
 	case apierrors.IsForbidden(err):
-		return nil, absent(Deckhouse, err, fmt.Sprintf("you may not list the Pods of %s: wanted the right to list pods there", platformNamespace))
+		return nil, absent(Deckhouse, err, fmt.Sprintf("can't list Pods in %s: you need permission to list pods in that namespace", platformNamespace))
 	case err != nil:
 		return nil, err
 	case len(all) == 0:
-		return nil, absent(Deckhouse, nil, "there are no Pods of it in the namespace "+platformNamespace)
+		return nil, absent(Deckhouse, nil, "no Deckhouse Pods found in namespace "+platformNamespace)
 	}
 	for _, live := range all {
 		pod, err := podOf(live)
@@ -190,14 +190,14 @@ func (f Finder) platform(ctx context.Context) (debug.Transport, error) {
 			return Platform{Runner: f.Runner, Container: containerOf(pod, platformContainer)}, nil
 		}
 	}
-	return nil, fmt.Errorf("of %d Pods of Deckhouse in the namespace %s none that runs leads (label %s=true): another one will take over", len(all), platformNamespace, leaderLabel)
+	return nil, fmt.Errorf("none of the %d Deckhouse Pods in namespace %s is a running leader (label %s=true): wait for a Pod to take over", len(all), platformNamespace, leaderLabel)
 }
 
 // silence is how long a Lease may go without a renewal before its holder counts as ended.
 const silence = time.Minute
 
 // Unattended returns the evidence that no controller runs, or "". failed is the error of a
-// question. A user who merely lacks the rights to find a controller gets "".
+// question. A user who merely lacks the permissions to find a controller gets "".
 func (f Finder) Unattended(ctx context.Context, failed error, now time.Time) string {
 	var local *debug.NoControllerError
 	var none *NoControllerError
@@ -214,9 +214,9 @@ func (f Finder) Unattended(ctx context.Context, failed error, now time.Time) str
 	switch leaders, err := controller.FindLeaders(ctx, f.Client); {
 	case err != nil:
 	case len(leaders) == 0:
-		return "no controller runs: none answers, and none holds the Lease " + controller.LeaseName + ". The state may be out of date"
+		return "no controller is running: none responds or holds the Lease " + controller.LeaseName + ". The state may be out of date"
 	case now.Sub(leaders[0].Renewed) > silence:
-		return "no controller runs since " + leaders[0].Renewed.UTC().Format(time.RFC3339) + ". The state may be out of date"
+		return "no controller has been running since " + leaders[0].Renewed.UTC().Format(time.RFC3339) + ". The state may be out of date"
 	}
 	return ""
 }

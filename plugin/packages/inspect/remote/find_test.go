@@ -63,7 +63,7 @@ func finder(t *testing.T, answers map[string]string) Finder {
 }
 
 func TestFind(t *testing.T) {
-	ours := Controller{Container: Container{Namespace: "tazuna-system", Pod: "c-1", Name: "c"}, Socket: "/run/s"}
+	controllerPod := Controller{Container: Container{Namespace: "tazuna-system", Pod: "c-1", Name: "c"}, Socket: "/run/s"}
 	theirs := Platform{Container: Container{Namespace: "d8-system", Pod: "d-2", Name: "deckhouse"}}
 	d8 := func(pods ...string) string {
 		return `{"apiVersion":"v1","kind":"PodList","items":[` + strings.Join(pods, ",") + `]}`
@@ -75,33 +75,33 @@ func TestFind(t *testing.T) {
 		want    any
 		err     string
 	}{
-		"the leading Pod":        {answers: map[string]string{leasePath: lease, podPath + "c-1": podJSON("tazuna-system", "c-1", "Running", "")}, want: ours},
-		"a Pod by its host name": {answers: map[string]string{leasePath: strings.Replace(lease, "host_x", "c-1_x", 1), podPath + "c-1": podJSON("tazuna-system", "c-1", "Running", "")}, want: ours},
+		"the leading Pod":        {answers: map[string]string{leasePath: lease, podPath + "c-1": podJSON("tazuna-system", "c-1", "Running", "")}, want: controllerPod},
+		"a Pod by its host name": {answers: map[string]string{leasePath: strings.Replace(lease, "host_x", "c-1_x", 1), podPath + "c-1": podJSON("tazuna-system", "c-1", "Running", "")}, want: controllerPod},
 		"a Pod that doesn't run": {
 			answers: map[string]string{leasePath: lease, podPath + "c-1": podJSON("tazuna-system", "c-1", "Failed", "")}, way: Exec,
-			err: "the Pod tazuna-system/c-1, which leads, does not run (Failed)",
+			err: "the leader Pod tazuna-system/c-1 is not running (Failed)",
 		},
 		"a missing Pod": {
 			answers: map[string]string{leasePath: lease}, way: Exec,
-			err: "host_x leads by the Lease tazuna-system/packages-controller and is no Pod of that namespace: it runs outside of the cluster, or has ended (last renewal 2026-03-02T12:00:00Z)",
+			err: "host_x holds the Lease tazuna-system/packages-controller but isn't a Pod in that namespace: it runs outside the cluster or has exited (last renewal 2026-03-02T12:00:00Z)",
 		},
 		"a Pod without read permission": {
 			answers: map[string]string{leasePath: lease, podPath + "c-1": "403"}, way: Exec,
-			err: "you may not read the Pod tazuna-system/c-1, which leads: wanted the right to get pods there",
+			err: "can't read the leader Pod tazuna-system/c-1: you need permission to get pods in that namespace",
 		},
 		"a Lease without read permission": {
 			answers: map[string]string{leasePath: "403"}, way: Exec,
-			err: "you may not read the Lease tazuna-system/packages-controller: wanted the right to get leases there",
+			err: "can't read Lease tazuna-system/packages-controller: you need permission to get leases in that namespace",
 		},
 		"Deckhouse":                  {answers: map[string]string{d8Path: d8(follower, leader)}, want: theirs},
-		"Deckhouse without a leader": {answers: map[string]string{d8Path: d8(follower)}, err: "of 1 Pods of Deckhouse in the namespace d8-system none that runs leads"},
+		"Deckhouse without a leader": {answers: map[string]string{d8Path: d8(follower)}, err: "none of the 1 Deckhouse Pods in namespace d8-system is a running leader"},
 		"Deckhouse without read permission": {
 			answers: map[string]string{d8Path: "403"}, way: Deckhouse,
-			err: "you may not list the Pods of d8-system: wanted the right to list pods there",
+			err: "can't list Pods in d8-system: you need permission to list pods in that namespace",
 		},
-		"nobody": {
+		"no leader": {
 			answers: map[string]string{d8Path: noItems},
-			err:     "exec: no controller holds the Lease tazuna-system/packages-controller; deckhouse: there are no Pods of it in the namespace d8-system",
+			err:     "exec: no controller holds the Lease tazuna-system/packages-controller; deckhouse: no Deckhouse Pods found in namespace d8-system",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -118,7 +118,7 @@ func TestFind(t *testing.T) {
 
 // Users can create a Lease and a Pod in their own namespaces. Questions contain settings, so
 // they are sent there only if the user names that namespace.
-func TestOnlyTheSystemNamespaceIsAsked(t *testing.T) {
+func TestFindSearchesOnlyTheSystemNamespace(t *testing.T) {
 	inOther := func(text string) string { return strings.ReplaceAll(text, "tazuna-system", "other") }
 	f := finder(t, map[string]string{
 		inOther(leasePath): inOther(lease), inOther(podPath) + "c-1": podJSON("other", "c-1", "Running", ""), d8Path: noItems,

@@ -11,7 +11,7 @@ import (
 )
 
 // withheld replaces a text whose secrets aren't known.
-const withheld = "what it said is not shown, as it can't be told what of it is secret (--show-secrets shows it)"
+const withheld = "the message is hidden because it may contain secrets (use --show-secrets to see it)"
 
 // guardOf masks the data of an application in Deckhouse. Deckhouse doesn't report which values
 // are secret, so all texts in values are hidden. Values whose keys look like secrets are also
@@ -22,7 +22,7 @@ func guardOf(secrets []map[string]any) debug.Guard {
 
 // hiddenError explains that an answer isn't shown because its secrets aren't known.
 func hiddenError(err error) error {
-	return fmt.Errorf("find out what is secret (--show-secrets goes without): %w", err)
+	return fmt.Errorf("find the secrets to mask (--show-secrets skips this step): %w", err)
 }
 
 // secretKey matches keys that look like secrets.

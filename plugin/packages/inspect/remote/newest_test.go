@@ -58,7 +58,7 @@ func newestApplication() map[string]any {
 
 // places lists the fields with credentials or settings in all formats.
 var places = map[string]func(of map[string]any, secret string){
-	"settings in force":     func(of map[string]any, s string) { put(of, s, "report", "current", "acceptedValues", "password") },
+	"accepted settings":     func(of map[string]any, s string) { put(of, s, "report", "current", "acceptedValues", "password") },
 	"settings of a release": func(of map[string]any, s string) { put(of, s, "report", "current", "appliedValues", "deep", "token") },
 	"values":                func(of map[string]any, s string) { put(of, s, "info", "values", "internal", "apiKey") },
 	"the URL of a database": func(of map[string]any, s string) {
@@ -79,7 +79,7 @@ func put(of map[string]any, value string, path ...string) {
 }
 
 // A secret from any of these fields must not occur anywhere in an answer.
-func TestNoPlaceOfTheNewestGenerationShowsASecret(t *testing.T) {
+func TestNewestFormatLeaksNoSecrets(t *testing.T) {
 	for place, put := range places {
 		t.Run(place, func(t *testing.T) { checkNewest(t, put, "Kq7vXw2LpR9s") })
 	}
@@ -91,7 +91,7 @@ func FuzzNewest(f *testing.F) {
 	f.Add(`it's "so" <secret>`)
 	f.Fuzz(func(t *testing.T, secret string) {
 		if len(strings.TrimSpace(secret)) < 8 || strings.Contains("hidden value not shown near there", secret) || secret != strings.ToValidUTF8(secret, "") {
-			t.Skip("a part of our own words, or of another value")
+			t.Skip("the secret is part of the mask text or of another value")
 		}
 		for _, put := range places {
 			checkNewest(t, put, secret)
@@ -183,7 +183,7 @@ func walk(value any, visit func(string)) {
 }
 
 // An answer without a known key isn't shown. The error names the version of Deckhouse.
-func TestAnswersOfAnUnknownGenerationAreWithheld(t *testing.T) {
+func TestUnknownFormatIsHidden(t *testing.T) {
 	const strange = `{"state": {"password": "hunter2"}, "demo.shop": {"settings": "hunter2"}}`
 	p := says(map[string]string{
 		"version":       "deckhouse v2.0.0-rc.1 (addon-operator v2, Golang go2)\n",
@@ -197,8 +197,8 @@ func TestAnswersOfAnUnknownGenerationAreWithheld(t *testing.T) {
 		where, err := url.Parse(debug.Prefix + path)
 		require.NoError(t, err)
 		_, body, err := p.Get(t.Context(), where.Path, where.Query())
-		require.ErrorContains(t, err, "Deckhouse v2.0.0-rc.1 answers in a form that this version of kubectl tazuna doesn't know", path)
-		require.ErrorContains(t, err, "use a newer kubectl tazuna", path)
+		require.ErrorContains(t, err, "Deckhouse v2.0.0-rc.1 responded in a format that this version of kubectl tazuna doesn't support", path)
+		require.ErrorContains(t, err, "Use a newer kubectl tazuna", path)
 		require.ErrorContains(t, err, "-- deckhouse-controller packages "+command, path)
 		assert.NotContains(t, err.Error(), "hunter2")
 		assert.Empty(t, body)

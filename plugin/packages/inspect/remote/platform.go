@@ -42,7 +42,7 @@ func refused(status int, text string) answer { return answer{status, []byte(text
 func (p Platform) Get(ctx context.Context, path string, query url.Values) (int, []byte, error) {
 	q, ok := parseQuestion(path, query)
 	if !ok {
-		return http.StatusNotFound, []byte("Deckhouse has no command that answers " + strings.TrimPrefix(path, debug.Prefix)), nil
+		return http.StatusNotFound, []byte("Deckhouse has no command for " + strings.TrimPrefix(path, debug.Prefix)), nil
 	}
 	a, err := p.get(ctx, q)
 	var notRun *notRunError
@@ -137,8 +137,8 @@ func (p Platform) newer(ctx context.Context, q question, unknown *shapeError) er
 	if found := versionWords.FindSubmatch(out.Stdout); err == nil && found != nil {
 		version = "Deckhouse " + string(found[1])
 	}
-	return fmt.Errorf("%s answers in a form that this version of kubectl tazuna doesn't know (%w), so nothing of it is shown: "+
-		"use a newer kubectl tazuna, or run the command of Deckhouse, which shows secrets in clear: kubectl exec -n %s %s -c %s -- %s",
+	return fmt.Errorf("%s responded in a format that this version of kubectl tazuna doesn't support (%w), so the response is hidden. "+
+		"Use a newer kubectl tazuna, or run Deckhouse's own command, which doesn't mask secrets: kubectl exec -n %s %s -c %s -- %s",
 		version, unknown, p.Container.Namespace, p.Container.Pod, p.Container.Name, command(q.spellings()[0]))
 }
 

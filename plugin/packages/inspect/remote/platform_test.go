@@ -56,8 +56,8 @@ func platform(t *testing.T, generation string) Platform {
 	return Platform{Runner: fake{dir}, Container: Container{Namespace: "d8-system", Pod: "deckhouse-1", Name: "deckhouse"}}
 }
 
-// told returns the answers to all questions that Deckhouse supports, as text.
-func told(t *testing.T, p Platform, show bool) string {
+// allAnswers returns the answers to all questions that Deckhouse supports, as text.
+func allAnswers(t *testing.T, p Platform, show bool) string {
 	t.Helper()
 	var b strings.Builder
 	for _, path := range []string{
@@ -89,11 +89,11 @@ func told(t *testing.T, p Platform, show bool) string {
 	return b.String()
 }
 
-func TestAnswersOfAllGenerations(t *testing.T) {
+func TestAllDeckhouseFormatsAreParsed(t *testing.T) {
 	for _, generation := range []string{"newest", "newer", "older"} {
 		for name, show := range map[string]bool{generation: false, generation + "-secrets": true} {
 			t.Run(name, func(t *testing.T) {
-				got := told(t, platform(t, generation), show)
+				got := allAnswers(t, platform(t, generation), show)
 				if !show {
 					for _, secret := range []string{"hunter2", "c0rrect-horse", "eyJhdXRo", "aHVudGVy", "robot", "n3w-s3cret", "0ld-s3cret"} {
 						assert.NotContains(t, got, secret)
@@ -112,13 +112,13 @@ func TestAnswersOfAllGenerations(t *testing.T) {
 	}
 }
 
-// ours is a controller of this project with the same data as the simulated Deckhouse.
-type ours struct {
+// ownController is a controller of this project with the same data as the simulated Deckhouse.
+type ownController struct {
 	debug.Provider
 	apps map[string]report.Instance
 }
 
-func (o ours) Names() []string {
+func (o ownController) Names() []string {
 	var names []string
 	for name := range o.apps {
 		names = append(names, name)
@@ -126,9 +126,12 @@ func (o ours) Names() []string {
 	return names
 }
 
-func (o ours) Instance(name string) (report.Instance, bool) { i, ok := o.apps[name]; return i, ok }
+func (o ownController) Instance(name string) (report.Instance, bool) {
+	i, ok := o.apps[name]
+	return i, ok
+}
 
-func (ours) Queues(name string) queue.Dump {
+func (ownController) Queues(name string) queue.Dump {
 	all := queue.Dump{Queues: map[string]queue.QueueDump{
 		"demo.shop": {Length: 1, Tasks: []queue.TaskDump{
 			{Index: 1, Name: "Purge", Enqueued: "3m12s", NextRetry: "48s", Error: "connect to db://shop:hunter2-hunter2@db: connection refused"},
@@ -144,7 +147,7 @@ func (ours) Queues(name string) queue.Dump {
 	return all
 }
 
-func (ours) Scheduler() schedule.Dump {
+func (ownController) Scheduler() schedule.Dump {
 	return schedule.Dump{Nodes: map[string]schedule.NodeDump{
 		"demo.shop": {
 			Version: "v1.4.0", Order: 999, EffectiveOrder: 999, State: schedule.Idle,
@@ -160,7 +163,7 @@ func (ours) Scheduler() schedule.Dump {
 	}}
 }
 
-func (ours) Snapshots(string) map[string]map[string]live.State {
+func (ownController) Snapshots(string) map[string]map[string]live.State {
 	return map[string]map[string]live.State{
 		"hooks/batchhooks:batch/nightly:1": nil,
 		"hooks/batchhooks:batch/state:0": {"credentials": {
@@ -176,7 +179,7 @@ func (ours) Snapshots(string) map[string]map[string]live.State {
 	}
 }
 
-func (ours) Render(context.Context, string) ([]object.Object, error) {
+func (ownController) Render(context.Context, string) ([]object.Object, error) {
 	origin := func(file string) object.Origin { return object.Origin{File: "chart/store/templates/" + file} }
 	return []object.Object{
 		{Origin: origin("secret.yaml"), Body: map[string]any{
@@ -191,13 +194,13 @@ func (ours) Render(context.Context, string) ([]object.Object, error) {
 }
 
 // This project's controller and Deckhouse return the same answers for the same data.
-func TestAnswersEqualOurs(t *testing.T) {
+func TestDeckhouseAndControllerAnswersAreEqual(t *testing.T) {
 	p := platform(t, "newer")
 	_, body, err := p.Get(t.Context(), debug.Prefix+"packages/dump", url.Values{"secrets": {"show"}})
 	require.NoError(t, err)
 	var all report.Instances
 	require.NoError(t, json.Unmarshal(body, &all))
-	server := debug.Handler(ours{apps: all.Apps})
+	server := debug.Handler(ownController{apps: all.Apps})
 	for _, path := range []string{
 		"packages/dump", "packages/dump?name=demo.shop", "packages/dump?name=demo.shpo",
 		"queues/dump", "queues/dump?name=demo.shop", "queues/dump?name=demo.blog", "queues/dump?name=demo.shpo",
@@ -224,7 +227,7 @@ func TestAnswersEqualOurs(t *testing.T) {
 }
 
 // If the secrets aren't known, the output of Deckhouse is hidden.
-func TestNothingIsShownWhereSecretsCantBeTold(t *testing.T) {
+func TestOutputIsHiddenIfSecretsAreUnknown(t *testing.T) {
 	p := Platform{Container: pod, Runner: &scripted{answer: func(command []string, _ string) (Output, error) {
 		switch strings.Join(command[2:], " ") {
 		case "dump":
@@ -246,11 +249,11 @@ func TestNothingIsShownWhereSecretsCantBeTold(t *testing.T) {
 }
 
 // The error for an unsupported question differs from the one for a version without the command.
-func TestDeckhouseCantTell(t *testing.T) {
+func TestUnsupportedDeckhouseQueriesFail(t *testing.T) {
 	status, body, err := platform(t, "newer").Get(t.Context(), debug.Prefix+"requirements/dump", nil)
 	require.NoError(t, err)
 	assert.Equal(t, 404, status)
-	assert.Equal(t, "Deckhouse has no command that answers requirements/dump", string(body))
+	assert.Equal(t, "Deckhouse has no command for requirements/dump", string(body))
 	_, _, err = platform(t, "older").Get(t.Context(), debug.Prefix+"packages/snapshots/demo.shop", nil)
 	require.EqualError(t, err, `Pod d8-system/deckhouse-1: this version of Deckhouse has no command "deckhouse-controller packages snapshots demo.shop"`)
 }
@@ -361,6 +364,6 @@ func FuzzShapes(f *testing.F) {
 	f.Fuzz(checkShapes)
 }
 
-func (ours) Platform(context.Context) (map[string]any, error) {
+func (ownController) Platform(context.Context) (map[string]any, error) {
 	return map[string]any{"proxy": map[string]any{"password": "hunter2"}}, nil
 }

@@ -25,11 +25,11 @@ func read(data []byte) (map[string]any, error) {
 		return nil, nil //nolint:nilnil // older versions print nothing, newer ones print null
 	}
 	if err != nil {
-		return nil, fmt.Errorf("its answer can't be read: %w", err)
+		return nil, fmt.Errorf("invalid response: %w", err)
 	}
 	found, ok := value.(map[string]any)
 	if !ok {
-		return nil, fmt.Errorf("its answer can't be read: wanted a map, found %s", document.KindOf(value))
+		return nil, fmt.Errorf("invalid response: wanted a map, found %s", document.KindOf(value))
 	}
 	return found, nil
 }
@@ -39,7 +39,7 @@ func read(data []byte) (map[string]any, error) {
 func decode[T any](value any) (*T, error) {
 	data, err := json.Marshal(value)
 	if err != nil {
-		return nil, fmt.Errorf("its answer can't be read: %w", err)
+		return nil, fmt.Errorf("invalid response: %w", err)
 	}
 	decoder := json.NewDecoder(bytes.NewReader(data))
 	decoder.UseNumber()
@@ -47,7 +47,7 @@ func decode[T any](value any) (*T, error) {
 	err = decoder.Decode(into)
 	var kind *json.UnmarshalTypeError
 	if errors.As(err, &kind) { // the original message contains the value
-		return nil, fmt.Errorf("its answer can't be read: %s: wanted %s", kind.Field, kind.Type)
+		return nil, fmt.Errorf("invalid response: %s: wanted %s", kind.Field, kind.Type)
 	}
 	return into, err
 }
@@ -56,7 +56,7 @@ func decode[T any](value any) (*T, error) {
 func under(of map[string]any, key string) (map[string]any, error) {
 	inner, ok := of[key].(map[string]any)
 	if !ok && of[key] != nil || of == nil {
-		return nil, fmt.Errorf("its answer can't be read: wanted a map at %s, found %s", key, document.KindOf(of[key]))
+		return nil, fmt.Errorf("invalid response: wanted a map at %s, found %s", key, document.KindOf(of[key]))
 	}
 	if _, there := of[key]; !there {
 		return nil, &shapeError{wanted: key}
@@ -69,7 +69,7 @@ type shapeError struct{ wanted string }
 
 // Error names the expected key.
 func (e *shapeError) Error() string {
-	return "its answer can't be read: wanted the key " + e.wanted
+	return "invalid response: wanted the key " + e.wanted
 }
 
 func filled[T any](m map[string]T) map[string]T {

@@ -40,7 +40,7 @@ type Streams struct {
 
 // Reasons for incomplete output.
 var (
-	errSlow = errors.New("the time limit is over")
+	errSlow = errors.New("timed out")
 	errFull = errors.New("the output is too long")
 )
 
@@ -114,9 +114,9 @@ func (s Streams) executor(c Container, command []string, input bool, refusal **h
 func interrupted(c Container, cause error, limit time.Duration, most int) error {
 	switch {
 	case errors.Is(cause, errSlow):
-		return fmt.Errorf("%s: no whole answer within %s", c, limit)
+		return fmt.Errorf("%s: no complete response within %s", c, limit)
 	case errors.Is(cause, errFull):
-		return fmt.Errorf("%s: the answer has more than %d bytes, so it is cut off", c, most)
+		return fmt.Errorf("%s: the response was truncated because it is larger than %d bytes", c, most)
 	}
 	return cause
 }
@@ -136,11 +136,11 @@ func (o *Output) ended(c Container, program string, err error) error {
 	case errors.As(err, &exit), absentProgram.MatchString(err.Error()):
 		return &MissingError{c, program}
 	case apierrors.IsForbidden(err):
-		return fmt.Errorf("you may not run commands in %s: wanted the right to create and get pods/exec in the namespace %s, found: %w", c, c.Namespace, err)
+		return fmt.Errorf("can't run commands in %s: you need permission to create and get pods/exec in namespace %s: %w", c, c.Namespace, err)
 	case apierrors.IsNotFound(err):
-		return fmt.Errorf("%s is gone: %w", c, err)
+		return fmt.Errorf("%s no longer exists: %w", c, err)
 	}
-	return fmt.Errorf("%s: the command could not be run to its end: %w", c, err)
+	return fmt.Errorf("%s: the command did not complete: %w", c, err)
 }
 
 // Exit codes of container runtimes for a program that can't be started or doesn't exist.
@@ -158,7 +158,8 @@ type bounded struct {
 	text bytes.Buffer
 }
 
-// Write stores what fits. It accepts and drops the rest, so that the writer doesn't block.
+// Write stores data up to the limit. It accepts and drops the rest, so that the writer doesn't
+// block.
 func (b *bounded) Write(p []byte) (int, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -31,16 +31,16 @@ func TestEnded(t *testing.T) {
 		"failed":                        {err: code(1), code: 1},
 		"missing program":               {err: code(127), want: "Pod tazuna-system/c-1 has no program ask in its container controller"},
 		"program that can't be started": {err: code(126), want: "has no program ask"},
-		"missing program, in a runtime's words": {
+		"missing program, reported by the container runtime": {
 			err:  errors.New(`OCI runtime exec failed: exec: "ask": executable file not found in $PATH: unknown`),
 			want: "has no program ask",
 		},
 		"forbidden": {
 			err:  apierrors.NewForbidden(pods, "c-1", errors.New("no")),
-			want: "you may not run commands in Pod tazuna-system/c-1: wanted the right to create and get pods/exec in the namespace tazuna-system, found",
+			want: "can't run commands in Pod tazuna-system/c-1: you need permission to create and get pods/exec in namespace tazuna-system: ",
 		},
-		"gone": {err: apierrors.NewNotFound(pods, "c-1"), want: "Pod tazuna-system/c-1 is gone"},
-		"lost": {err: errors.New("connection reset by peer"), want: "the command could not be run to its end: connection reset by peer"},
+		"deleted Pod": {err: apierrors.NewNotFound(pods, "c-1"), want: "Pod tazuna-system/c-1 no longer exists"},
+		"lost":        {err: errors.New("connection reset by peer"), want: "the command did not complete: connection reset by peer"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := Output{}
@@ -68,7 +68,7 @@ func TestBoundedOutput(t *testing.T) {
 }
 
 // One server doesn't answer, and one rejects the request.
-func TestStreamsGiveUp(t *testing.T) {
+func TestStreamsReportTimeoutAndForbidden(t *testing.T) {
 	silent := make(chan struct{})
 	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		select {
@@ -80,7 +80,7 @@ func TestStreamsGiveUp(t *testing.T) {
 	defer close(silent)
 	s := Streams{Config: &rest.Config{Host: server.URL}, Limit: 50 * time.Millisecond}
 	_, err := s.Run(t.Context(), pod, []string{"ask"}, nil)
-	require.EqualError(t, err, "Pod tazuna-system/c-1: no whole answer within 50ms")
+	require.EqualError(t, err, "Pod tazuna-system/c-1: no complete response within 50ms")
 
 	refusing := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
@@ -90,7 +90,7 @@ func TestStreamsGiveUp(t *testing.T) {
 	}))
 	defer refusing.Close()
 	_, err = Streams{Config: &rest.Config{Host: refusing.URL}}.Run(t.Context(), pod, []string{"ask"}, nil)
-	require.ErrorContains(t, err, "wanted the right to create and get pods/exec in the namespace tazuna-system")
+	require.ErrorContains(t, err, "you need permission to create and get pods/exec in namespace tazuna-system")
 
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
@@ -98,7 +98,7 @@ func TestStreamsGiveUp(t *testing.T) {
 	require.ErrorIs(t, err, context.Canceled)
 }
 
-func TestWordsOfAFailure(t *testing.T) {
+func TestFailureMessageIsOneMaskedLine(t *testing.T) {
 	o := Output{Code: 1, Stderr: []byte("Error: it failed\n\n  password hunter2-hunter2 refused\nRun 'x --help' for usage.\n")}
 	secret := map[string]any{"apiVersion": "v1", "kind": "Secret", "stringData": map[string]any{"p": "hunter2-hunter2"}}
 	assert.Equal(t, "Error: it failed password <hidden> refused", o.words(object.DefaultMasker(), secret))

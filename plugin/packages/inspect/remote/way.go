@@ -77,15 +77,15 @@ func (e *NoControllerError) Error() string {
 			advice += "\n" + a.Advice
 		}
 	}
-	return fmt.Sprintf("no controller of packages was found (%s): start one with \"packages controller\"%s", strings.Join(reasons, "; "), advice)
+	return fmt.Sprintf("no packages controller found (%s): start one with \"packages controller\"%s", strings.Join(reasons, "; "), advice)
 }
 
 // Look searches for a controller in one way. It returns an *AbsentError if it finds no controller.
 type Look func(ctx context.Context) (debug.Transport, error)
 
-// Choose uses the wanted way. If wanted is "", it uses the first of Ways that finds a
-// controller. It stops if a controller exists but can't be queried. Choose returns the
-// *AbsentError of the wanted way, a *NobodyError, or the error that stopped the search.
+// Choose uses the requested way. If wanted is "", it uses the first of Ways that finds a
+// controller. It stops if a controller exists but can't be queried. Choose returns the *AbsentError
+// of the requested way, a *NoControllerError, or the error that stopped the search.
 func Choose(ctx context.Context, wanted Way, looks map[Way]Look) (debug.Transport, error) {
 	if wanted != "" {
 		return looks[wanted](ctx)

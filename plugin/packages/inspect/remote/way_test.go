@@ -21,13 +21,13 @@ func TestChoose(t *testing.T) {
 		asked  []Way
 		err    string
 	}{
-		"the socket first":            {here: map[Way]bool{Socket: true, Exec: true, Deckhouse: true}, want: Socket, asked: []Way{Socket}},
-		"then a Pod":                  {here: map[Way]bool{Exec: true, Deckhouse: true}, want: Exec, asked: []Way{Socket, Exec}},
-		"then Deckhouse":              {here: map[Way]bool{Deckhouse: true}, want: Deckhouse, asked: []Way{Socket, Exec, Deckhouse}},
-		"wanted":                      {wanted: Deckhouse, here: map[Way]bool{Socket: true, Deckhouse: true}, want: Deckhouse, asked: []Way{Deckhouse}},
-		"the selected way is missing": {wanted: Exec, here: map[Way]bool{Socket: true}, asked: []Way{Exec}, err: "nobody by exec"},
-		"the selected way fails":      {fails: Exec, here: map[Way]bool{Deckhouse: true}, asked: []Way{Socket, Exec}, err: "connection refused"},
-		"no way, with every reason":   {asked: []Way{Socket, Exec, Deckhouse}, err: `no controller of packages was found (socket: nobody by socket; exec: nobody by exec; deckhouse: nobody by deckhouse): start one with "packages controller"`},
+		"the socket first":                       {here: map[Way]bool{Socket: true, Exec: true, Deckhouse: true}, want: Socket, asked: []Way{Socket}},
+		"then a Pod":                             {here: map[Way]bool{Exec: true, Deckhouse: true}, want: Exec, asked: []Way{Socket, Exec}},
+		"then Deckhouse":                         {here: map[Way]bool{Deckhouse: true}, want: Deckhouse, asked: []Way{Socket, Exec, Deckhouse}},
+		"wanted":                                 {wanted: Deckhouse, here: map[Way]bool{Socket: true, Deckhouse: true}, want: Deckhouse, asked: []Way{Deckhouse}},
+		"the selected way is missing":            {wanted: Exec, here: map[Way]bool{Socket: true}, asked: []Way{Exec}, err: "not found by exec"},
+		"the selected way fails":                 {fails: Exec, here: map[Way]bool{Deckhouse: true}, asked: []Way{Socket, Exec}, err: "connection refused"},
+		"all ways fail and report their reasons": {asked: []Way{Socket, Exec, Deckhouse}, err: `no packages controller found (socket: not found by socket; exec: not found by exec; deckhouse: not found by deckhouse): start one with "packages controller"`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var asked []Way
@@ -39,7 +39,7 @@ func TestChoose(t *testing.T) {
 					case c.fails == way:
 						return nil, broken
 					case !c.here[way]:
-						return nil, &AbsentError{Way: way, Why: "nobody by " + string(way)}
+						return nil, &AbsentError{Way: way, Why: "not found by " + string(way)}
 					}
 					return debug.Socket{Path: string(way)}, nil
 				}
