@@ -27,14 +27,14 @@ type askOptions struct {
 }
 
 func (o *askOptions) addFlags(cmd *cobra.Command) {
-	o.addWayFlags(cmd)
+	o.addControllerFlags(cmd)
 	f := cmd.Flags()
 	f.StringVarP(&o.output, "output", "o", "text", "Print as text, json, yaml, kyaml, name, jsonpath=… or go-template=…")
 	f.BoolVar(&o.secrets, "show-secrets", false, "Don't mask secret values")
 }
 
-// addWayFlags adds the flags that select the controller.
-func (o *askOptions) addWayFlags(cmd *cobra.Command) {
+// addControllerFlags adds the flags that select the controller.
+func (o *askOptions) addControllerFlags(cmd *cobra.Command) {
 	o.addSocketFlag(cmd)
 	f := cmd.Flags()
 	f.StringVar(&o.via, "via", "", "Controller to query: socket (on this machine), exec (in a Pod of the cluster), deckhouse (default: the first one found)")
@@ -55,8 +55,8 @@ func (o *askOptions) client(ctx context.Context, env *Env) (debug.Client, error)
 	return debug.Client{Transport: transport, Secrets: o.secrets}, err
 }
 
-// about returns the full name of an application, and a client for its controller.
-func (o *askOptions) about(ctx context.Context, env *Env, text string) (string, debug.Client, error) {
+// resolve returns the full name of an application, and a client for its controller.
+func (o *askOptions) resolve(ctx context.Context, env *Env, text string) (string, debug.Client, error) {
 	name, err := instanceName(env, text)
 	if err != nil {
 		return "", debug.Client{}, err
@@ -65,14 +65,14 @@ func (o *askOptions) about(ctx context.Context, env *Env, text string) (string, 
 	return name, client, err
 }
 
-// transport finds the controller that answers.
+// transport finds a reachable controller.
 func (o *askOptions) transport(ctx context.Context, env *Env) (debug.Transport, error) {
 	way, err := remote.ParseWay(o.via)
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("--via: %w", err)
 	case o.socket != "" && way != "" && way != remote.Socket:
-		return nil, fmt.Errorf("--socket is a way of its own: it can't be used with --via %s", way)
+		return nil, fmt.Errorf("--socket can't be used with --via %s", way)
 	case o.socket != "": // the cluster isn't needed
 		return debug.Socket{Path: o.socket}, nil
 	}
@@ -109,31 +109,31 @@ func clusterUID(ctx context.Context, env *Env) (string, error) {
 	uid, err := client.ClusterUID(ctx)
 	switch {
 	case err != nil:
-		return "", fmt.Errorf("find the controller of this cluster: %w (--socket names it without asking the cluster)", err)
+		return "", fmt.Errorf("find the controller of this cluster: %w (use --socket to skip this lookup)", err)
 	case uid == "":
-		return "", errors.New("find the controller of this cluster: you may not read the namespace kube-system, whose uid names it; give --socket")
+		return "", errors.New("find the controller of this cluster: no permission to read the namespace kube-system, whose UID identifies the cluster: use --socket")
 	}
 	return uid, nil
 }
 
-// held improves the error for an application that exists in the cluster but isn't
+// explainNotLoaded improves the error for an application that exists in the cluster but isn't
 // loaded by the controller. It adds the state of the application. It returns other
 // errors unchanged, and also if the cluster can't be read.
-func held(ctx context.Context, env *Env, name string, err error) error {
+func explainNotLoaded(ctx context.Context, env *Env, name string, err error) error {
 	var none *debug.NotHeldError
 	if !errors.As(err, &none) {
 		return err
 	}
-	apps, unasked := findApplications(ctx, env)
-	if unasked != nil {
+	apps, lookupErr := findApplications(ctx, env)
+	if lookupErr != nil {
 		return err
 	}
-	app, unasked := apps.Get(ctx, name)
-	if unasked != nil {
+	app, lookupErr := apps.Get(ctx, name)
+	if lookupErr != nil {
 		return err
 	}
 	line := report.LineOf(app, env.Now())
-	return fmt.Errorf("the controller has not taken up the application %s yet (%s): %s", name, line.State, line.Message)
+	return fmt.Errorf("the controller has not loaded the application %s yet (%s): %s", name, line.State, line.Message)
 }
 
 // print prints an answer in the selected format.
@@ -159,9 +159,9 @@ func instanceName(env *Env, text string) (string, error) {
 	given := env.Namespace()
 	switch {
 	case !isLabel(name) || both && !isLabel(namespace):
-		return "", fmt.Errorf("name of an application: wanted %s, found %q", nameUsage, text)
+		return "", fmt.Errorf("application name: wanted %s, found %q", nameUsage, text)
 	case both && given != "" && given != namespace:
-		return "", fmt.Errorf("name of an application: %q and -n %s name two namespaces", text, given)
+		return "", fmt.Errorf("application name %q conflicts with -n %s: the namespaces differ", text, given)
 	case both:
 		return api.InstanceName(namespace, name), nil
 	case given != "":

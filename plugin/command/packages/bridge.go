@@ -24,8 +24,8 @@ func newAsk(env *Env) *cobra.Command {
 	return cmd
 }
 
-// bridge passes a question to the socket and prints the answer. It only fails if the
-// controller can't be reached. An error in the controller's answer is part of the
+// bridge forwards a request to the socket and prints the response. It only fails if the
+// controller can't be reached. An error in the controller's response is part of the
 // output.
 func (o *askOptions) bridge(ctx context.Context, env *Env) error {
 	path, query, err := remote.ReadQuestion(env.In)

@@ -71,9 +71,9 @@ that runs Deckhouse. See docs/packages-controller.md.`,
 func (o *controllerOptions) addFlags(cmd *cobra.Command) {
 	f, timing := cmd.Flags(), controller.DefaultTiming()
 	f.StringSliceVar(&o.namespaces, "namespaces", nil, "Manage Applications only in these namespaces (default all)")
-	f.StringVar(&o.platformVersion, "platform-version", "", "Version to check deckhouse requirements against. Without it, they are all unmet")
+	f.StringVar(&o.platformVersion, "platform-version", "", "Version to check deckhouse requirements against. If unset, all of these requirements are unmet")
 	f.StringVar(&o.systemNamespace, "system-namespace", controller.DefaultSystemNamespace, "Namespace of the leader's Lease, the key of release records, and the ConfigMap platform")
-	f.BoolVar(&o.leaderElect, "leader-elect", true, "Work only while no other controller of this cluster does")
+	f.BoolVar(&o.leaderElect, "leader-elect", true, "Use leader election, so that only one controller in the cluster is active")
 	f.BoolVar(&o.definitions, "install-crds", true, "Install the controller's CustomResourceDefinitions. If false, they must already exist")
 	f.StringVar(&o.metrics, "metrics-bind-address", "", "Address for /metrics, such as 127.0.0.1:8080 (default off)")
 	f.StringVar(&o.health, "health-probe-bind-address", "", "Address for /healthz and /readyz, such as :8081 (default off)")
@@ -97,7 +97,7 @@ func (o *controllerOptions) addFlags(cmd *cobra.Command) {
 
 func (o *controllerOptions) run(ctx context.Context, env *Env) error {
 	if goruntime.GOOS == "windows" {
-		return errors.New("packages controller: hooks need process groups and the socket file modes, which Windows has not; run it on Linux or macOS")
+		return errors.New("packages controller: Windows lacks process groups for hooks and file modes for the socket: use Linux or macOS")
 	}
 	lines := journal.New(journal.DefaultLimits())
 	log, err := o.logger(env, lines)
@@ -131,7 +131,6 @@ func (o *controllerOptions) logger(env *Env, lines *journal.Journal) (*slog.Logg
 	return nil, fmt.Errorf("--log-format: wanted text or json, found %q", o.logFormat)
 }
 
-// check validates the flags.
 func (o *controllerOptions) check() error {
 	for _, name := range append([]string{o.systemNamespace}, o.namespaces...) {
 		if reasons := validation.IsDNS1123Label(name); len(reasons) > 0 {
@@ -165,12 +164,12 @@ func (o *controllerOptions) checkElection() error {
 	case e.Lease <= e.Renew:
 		return fmt.Errorf("--leader-elect-lease-duration: wanted more than the renew deadline of %s, found %s", e.Renew, e.Lease)
 	case e.Lease%time.Second != 0:
-		return fmt.Errorf("--leader-elect-lease-duration: wanted whole seconds, as a Lease has them, found %s", e.Lease)
+		return fmt.Errorf("--leader-elect-lease-duration: wanted whole seconds (the unit of a Lease), found %s", e.Lease)
 	}
 	return nil
 }
 
-// options combines flags, environment and cluster to the options of the controller.
+// options combines flags, environment and cluster into the options of the controller.
 func (o *controllerOptions) options(ctx context.Context, env *Env, log *slog.Logger) (serve.Options, error) {
 	if err := o.check(); err != nil {
 		return serve.Options{}, err
@@ -200,8 +199,8 @@ func (o *controllerOptions) options(ctx context.Context, env *Env, log *slog.Log
 		return serve.Options{}, fmt.Errorf("read the kubeconfig: %w", err)
 	}
 	config.UserAgent = env.UserAgent()
-	config.QPS = -1 // the server has its own flow control
-	cache, err := o.places(ctx, env)
+	config.QPS = -1 // the API server has its own flow control
+	cache, err := o.setDefaultPaths(ctx, env)
 	if err != nil {
 		return serve.Options{}, err
 	}
@@ -218,9 +217,9 @@ func (o *controllerOptions) options(ctx context.Context, env *Env, log *slog.Log
 	}, nil
 }
 
-// places sets the default paths for packages and the socket. It returns the directory
+// setDefaultPaths sets the default paths for packages and the socket. It returns the directory
 // for the registry cache.
-func (o *controllerOptions) places(ctx context.Context, env *Env) (cache string, err error) {
+func (o *controllerOptions) setDefaultPaths(ctx context.Context, env *Env) (cache string, err error) {
 	if dir, err := os.UserCacheDir(); err == nil {
 		cache = filepath.Join(dir, "kubectl-tazuna", "registry")
 	}
@@ -238,7 +237,7 @@ func (o *controllerOptions) places(ctx context.Context, env *Env) (cache string,
 		return cache, nil
 	}
 	if cache == "" {
-		return "", errors.New("there is no cache directory of this user: give --packages-dir")
+		return "", errors.New("the user's cache directory is unknown: use --packages-dir")
 	}
 	o.dir = filepath.Join(filepath.Dir(cache), "packages", uid)
 	return cache, nil

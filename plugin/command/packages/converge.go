@@ -12,9 +12,9 @@ func newConverge(env *Env) *cobra.Command {
 	o := &askOptions{}
 	cmd := &cobra.Command{
 		Use:   "converge",
-		Short: "List the packages that the controller still works on",
-		Long: `Lists the applications whose tasks run or fail, or that wait for a requirement.
-Deckhouse lists its modules instead. The command only reads, and doesn't wait.`,
+		Short: "List the packages that the controller is still working on",
+		Long: `Lists the applications that have running or failing tasks, or wait for a requirement.
+On Deckhouse, it lists modules instead. The command only reads, and doesn't wait.`,
 		Example: fmt.Sprintf("  %s packages converge -o jsonpath={.converged}", env.Name),
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

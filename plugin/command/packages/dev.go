@@ -26,7 +26,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-// devRemoval limits the removal of the test instance.
+// devRemoval is the timeout for removing the test instance.
 const devRemoval = 2 * time.Minute
 
 type devOptions struct {
@@ -35,7 +35,7 @@ type devOptions struct {
 
 	sources  string
 	instance hook.Instance
-	findings []report.Finding // of the previous save
+	findings []report.Finding // findings of the previous save
 	copies   []string         // of the sources, the newest last
 }
 
@@ -59,14 +59,14 @@ The command needs no controller. Ctrl-C removes the instance.`,
 	o.lint.platform.addFlags(cmd)
 	o.lint.hooks.addFlags(cmd)
 	o.lint.hooks.addTimeout(cmd)
-	cmd.Flags().Lookup("kube-version").Usage = "Version of Kubernetes that templates see during lint"
-	cmd.Flags().BoolVar(&o.keep, "keep", false, "Leave the instance in the cluster at the end")
+	cmd.Flags().Lookup("kube-version").Usage = "Kubernetes version that templates see during lint"
+	cmd.Flags().BoolVar(&o.keep, "keep", false, "Keep the instance in the cluster on exit")
 	return cmd
 }
 
 func (o *devOptions) run(ctx context.Context, env *Env) (err error) {
 	if env.Namespace() == "" {
-		return errors.New("dev applies without asking: name the namespace of the test instance with -n")
+		return errors.New("dev applies without confirmation: use -n to set the namespace of the test instance")
 	}
 	if o.lint.in.settings == "-" || o.lint.platform.file == "-" {
 		return errors.New("dev reads its files again on every save, so it can't use standard input")
@@ -92,7 +92,7 @@ func (o *devOptions) run(ctx context.Context, env *Env) (err error) {
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	lines, limits := journal.New(journal.Limits{}), newLimitOptions()
-	env.note("Watching %s for the instance %s in context %s. Press Ctrl-C to end.", o.sources, o.instance, client.Context().Context)
+	env.note("Watching %s for the instance %s in context %s. Press Ctrl-C to stop.", o.sources, o.instance, client.Context().Context)
 	return serve.RunGuest(ctx, serve.Options{
 		Client: client, Dir: dir, Namespaces: []string{o.instance.Namespace}, Render: limits.renderer(),
 		Log: slog.New(lines.Handler(slog.DiscardHandler)), Lines: lines,

@@ -27,11 +27,11 @@ func newDiff(env *Env) *cobra.Command {
 		Short: "Show what an apply or an upgrade of an application would change",
 		Long: `The controller renders an application and compares it with the cluster, optionally with
 another package version or other settings. It compares as "diff" does, with the rules for
-packages. Hooks don't run. A note reports that their current values are used. Unmet
+packages. Hooks don't run: their current values are used, and a note reports this. Unmet
 requirements of the version cause a warning. The command writes nothing.
 
-Notes report whether an upgrade is due. Without an upgrade, changes that others made to
-the objects stay.
+Notes report whether an upgrade is due. Until an upgrade, the objects keep changes
+made by other users or controllers.
 
 NAME is ` + nameUsage + `.
 
@@ -48,7 +48,7 @@ Exit codes: 0 no difference, 1 differences, 2 an error.`,
 		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args[0]) },
 		ValidArgsFunction: completeApplications(env),
 	}
-	o.ask.addWayFlags(cmd)
+	o.ask.addControllerFlags(cmd)
 	o.view.AddFlags(cmd)
 	f := cmd.Flags()
 	f.StringVar(&o.version, "version", "", "Package version (default: the Application's version)")
@@ -78,7 +78,7 @@ func (o *diffOptions) run(ctx context.Context, env *Env, text string) error {
 	}
 	r, err := client.Diff(ctx, name, wanted, o.view.Whole())
 	if err != nil {
-		return o.view.Fail(held(ctx, env, name, err))
+		return o.view.Fail(explainNotLoaded(ctx, env, name, err))
 	}
 	return o.view.Show(ctx, r)
 }

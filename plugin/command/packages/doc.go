@@ -1,4 +1,4 @@
-// Package packages contains the command "packages" and its subcommands. Each command
+// Package packages contains the "packages" command and its subcommands. Each command
 // has its own file with its flags, options and a run function.
 //
 // # Flow

@@ -19,10 +19,10 @@ settings and values, images, repository, hooks, and the progress of the last app
 Secret values are masked unless --show-secrets is given.
 
 NAME is ` + nameUsage + `.`,
-		Example: fmt.Sprintf(`  # all applications, a line each
+		Example: fmt.Sprintf(`  # all applications, one line each
   %[1]s packages dump
 
-  # one, as data
+  # one application, as YAML
   %[1]s packages dump --name demo.shop -o yaml`, env.Name),
 		Args: atMostName,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -54,7 +54,7 @@ func dump(ctx context.Context, env *Env, o *askOptions, name string) error {
 	}
 	one, err := client.Instance(ctx, name)
 	if err != nil {
-		return held(ctx, env, name, err)
+		return explainNotLoaded(ctx, env, name, err)
 	}
 	return o.print(env, one, func(p printers.Options) error { return printers.PackageInstance(one, p) })
 }

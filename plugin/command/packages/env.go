@@ -50,14 +50,14 @@ type Env struct {
 	Exit func(code int, err error) error
 }
 
-// PlanView prints a plan as the command diff does.
+// PlanView prints a plan as the diff command does.
 type PlanView interface {
 	// AddFlags adds the flags for the output.
 	AddFlags(cmd *cobra.Command)
 	// Validate refuses invalid combinations of flags.
 	Validate() error
-	// Whole reports whether complete objects are printed, and Unmasked whether secrets
-	// are.
+	// Whole reports whether complete objects are printed. Unmasked reports whether secrets
+	// are printed.
 	Whole() bool
 	Unmasked() bool
 	// Show prints a plan. Its error has exit code 1 for differences and 2 for failures.
@@ -82,8 +82,8 @@ func (e *Env) close(p *source.Package) {
 	}
 }
 
-// warnOf prints findings about the files of a package as warnings.
-func (e *Env) warnOf(findings []bundle.Finding) {
+// warnFindings prints findings about the files of a package as warnings.
+func (e *Env) warnFindings(findings []bundle.Finding) {
 	for _, f := range findings {
 		place, text := f.File, f.Text
 		if f.Line > 0 {

@@ -33,8 +33,8 @@ NAME is ` + nameUsage + `.`,
 		Args:    oneArg(nameUsage), ValidArgsFunction: completeApplications(env),
 		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args[0]) },
 	}
-	o.ask.addWayFlags(cmd)
-	cmd.Flags().DurationVar(&o.since, "since", time.Minute, "Start this long ago")
+	o.ask.addControllerFlags(cmd)
+	cmd.Flags().DurationVar(&o.since, "since", time.Minute, "Include steps newer than this duration, such as 10m")
 	return cmd
 }
 
@@ -42,7 +42,7 @@ func (o *followOptions) run(ctx context.Context, env *Env, text string) error {
 	if o.since < 0 {
 		return fmt.Errorf("--since: wanted 0 or more, found %s", o.since)
 	}
-	name, client, err := o.ask.about(ctx, env, text)
+	name, client, err := o.ask.resolve(ctx, env, text)
 	if err != nil {
 		return err
 	}
@@ -51,7 +51,7 @@ func (o *followOptions) run(ctx context.Context, env *Env, text string) error {
 	}
 	logs, err := client.Logs(ctx, name, journal.Query{Since: env.Now().Add(-o.since)}, 0)
 	if err != nil {
-		return held(ctx, env, name, err)
+		return explainNotLoaded(ctx, env, name, err)
 	}
 	if len(logs.Items) == 0 {
 		env.note("Nothing has happened in the last %s. Waiting.", o.since)

@@ -13,7 +13,7 @@ func newGlobal(env *Env) *cobra.Command {
 	dump := &cobra.Command{
 		Use:     "dump",
 		Short:   "Show the values that all packages share",
-		Long:    "Shows the values that templates see as .Platform. Deckhouse shows its global values.",
+		Long:    "Shows the values that templates see as .Platform. On Deckhouse, it shows the global values.",
 		Example: fmt.Sprintf("  %s packages global dump", env.Name),
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -152,7 +152,7 @@ func newHooksRun(env *Env) *cobra.Command {
 	o := &hooksRunOptions{}
 	cmd := &cobra.Command{
 		Use:   "run [HOOK...] [--bundle PACKAGE] [--snapshots FILE] [--binding NAME]",
-		Short: "Run the hooks of a package over files, and print what they would change",
+		Short: "Run the hooks of a package against files, and print what they would change",
 		Long: `Runs hooks on the objects in a file, or on recorded snapshots. For each hook, it prints
 the diff of the values and objects, the metrics and the output. Nothing is sent to a
 cluster, but the hooks do run on this machine.
@@ -163,7 +163,7 @@ if a hook fails.
 --binding selects a stage (also beforeDeleteHelm, afterDeleteHelm), a schedule or a
 kubernetes binding by name. HOOK selects hooks by ID (see "packages hooks list").
 The command ignores settings.executionMinInterval.`,
-		Example: fmt.Sprintf(`  # all hooks, over two objects
+		Example: fmt.Sprintf(`  # all hooks, with the objects in a file
   %[1]s packages hooks run --snapshots examples/objects.yaml
 
   # one schedule of one hook
@@ -180,7 +180,7 @@ The command ignores settings.executionMinInterval.`,
 	f.StringVar(&o.snapshots, "snapshots", "", "File with Kubernetes objects, or with the output of \"packages snapshots\"; - is standard input (default: no objects)")
 	f.StringVar(&o.binding, "binding", "", "Stage, schedule or kubernetes binding to run")
 	f.StringVar(&o.values, "values", "", "File with values that earlier hooks have set")
-	f.StringArrayVar(&o.events, "event", nil, "Play an event after the other runs: Added=FILE, Modified=FILE or Deleted=FILE; can be repeated")
+	f.StringArrayVar(&o.events, "event", nil, "Simulate an event after the other runs: Added=FILE, Modified=FILE or Deleted=FILE; can be repeated")
 	completeFlag(cmd, "binding", completeBinding)
 	f.StringVarP(&o.output, "output", "o", "", outputUsage)
 	_ = cmd.MarkFlagFilename("snapshots", "yaml", "yml", "json") // only fails if the flag doesn't exist
@@ -309,5 +309,5 @@ func (o *hooksRunOptions) print(env *Env, runs *report.HookRuns) error {
 			failed++
 		}
 	}
-	return env.Exit(Failed, fmt.Errorf("%d of %d runs failed, %d were not made", failed, len(runs.Runs)+len(runs.NotRun), len(runs.NotRun)))
+	return env.Exit(Failed, fmt.Errorf("%d of %d runs failed, %d were skipped", failed, len(runs.Runs)+len(runs.NotRun), len(runs.NotRun)))
 }

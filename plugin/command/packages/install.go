@@ -62,21 +62,21 @@ the version or flags. It writes only changed objects and prunes obsolete ones.
 purpose of each role rule. Arguments after -- are passed to "packages controller".
 The command refuses to install in a cluster that runs Deckhouse.
 See docs/packages-controller.md and docs/rbac.md.`,
-		Example: fmt.Sprintf(`  # for the applications of two namespaces, with rights there only (recommended);
+		Example: fmt.Sprintf(`  # manage two namespaces, with permissions only there (recommended);
   # run again to upgrade to this version
   %[1]s packages install --namespaces shop,blog
 
   # for all namespaces
   %[1]s packages install
 
-  # into a repository of manifests
+  # write the manifests to a file
   %[1]s packages install --dry-run=client -o yaml > controller.yaml
 
   # look for missing objects less often
   %[1]s packages install -- --drift-interval=15m`, env.Name),
 		Args: func(cmd *cobra.Command, args []string) error {
 			if n := cmd.ArgsLenAtDash(); len(args) > 0 && n != 0 {
-				return fmt.Errorf("wanted no argument but flags of the controller after --, found %q", args[0])
+				return fmt.Errorf("unexpected argument %q: put controller flags after --", args[0])
 			}
 			return nil
 		},
@@ -102,8 +102,8 @@ func (o *installOptions) addFlags(cmd *cobra.Command) {
 	addSystemNamespace(cmd)
 	f.BoolVar(&i.CreateNamespace, "create-namespace", i.CreateNamespace, "Create the namespace. If false, it must exist, and uninstall keeps it")
 	f.StringSliceVar(&i.Namespaces, "namespaces", nil, "Limit the controller and its permissions to these namespaces (recommended; default all)")
-	f.StringVar(&o.rights, "rbac", string(i.Rights), "Controller permissions in application namespaces: common (usual kinds of packages), minimal (only its own needs), cluster-admin, none (create no roles). Your own roles can extend common and minimal")
-	f.StringVar(&i.PlatformVersion, "platform-version", "", "Version to check deckhouse requirements against. Without it, they are all unmet")
+	f.StringVar(&o.rights, "rbac", string(i.Rights), "Controller permissions in application namespaces: common (kinds that packages usually contain), minimal (only what the controller itself needs), cluster-admin, none (create no roles). Your own roles can extend common and minimal")
+	f.StringVar(&i.PlatformVersion, "platform-version", "", "Version to check deckhouse requirements against. If unset, all of these requirements are unmet")
 	f.BoolVar(&i.Webhook, "webhook", i.Webhook, "Install the admission webhook that validates Applications")
 	f.BoolVar(&i.Protect, "protect", i.Protect, "Install admission policies that let only the controller change objects of applications")
 	f.StringVar(&o.monitors, "prometheus", "auto", "Create a PrometheusRule and a ServiceMonitor: auto (if the cluster serves them, but not with -o), true or false")
@@ -115,7 +115,7 @@ func (o *installOptions) addFlags(cmd *cobra.Command) {
 const systemNamespaceFlag = "system-namespace"
 
 func addSystemNamespace(cmd *cobra.Command) {
-	cmd.Flags().String(systemNamespaceFlag, controller.DefaultSystemNamespace, "The namespace of the controller; -n is the same")
+	cmd.Flags().String(systemNamespaceFlag, controller.DefaultSystemNamespace, "Namespace of the controller (same as -n)")
 }
 
 // systemNamespace returns the value of --system-namespace. If that flag isn't set, it
@@ -154,7 +154,7 @@ func (o *installOptions) run(ctx context.Context, env *Env) error {
 		return err
 	}
 	if o.install.Rights == install.RightsNone {
-		env.note("No roles are made (--rbac=none): the controller works once you bind some to the user %s", o.install.User())
+		env.note("No roles are created (--rbac=none). The controller can't work until you bind roles to the user %s", o.install.User())
 	}
 	if text := o.install.Reach(); text != "" {
 		env.warn(text)
@@ -163,7 +163,7 @@ func (o *installOptions) run(ctx context.Context, env *Env) error {
 		return err
 	}
 	if o.applier.DryRun() == "none" {
-		env.note("The controller runs in namespace %s. Next: a PackageRepository, and then Applications; see docs/packages-controller.md", o.install.Namespace)
+		env.note("The controller runs in namespace %s. Next, create a PackageRepository and then Applications. See docs/packages-controller.md", o.install.Namespace)
 	}
 	return nil
 }
@@ -183,7 +183,7 @@ func (o *installOptions) validate() error {
 		return fmt.Errorf("--output: wanted yaml or json, found %q", o.output)
 	}
 	if o.output != "" && o.applier.DryRun() != "client" {
-		return errors.New("--output prints the objects and applies nothing: give --dry-run=client with it")
+		return errors.New("--output only prints the objects: use it with --dry-run=client")
 	}
 	return o.install.Validate()
 }
@@ -216,7 +216,7 @@ func (o *installOptions) findMonitoring(ctx context.Context, client *cluster.Cli
 		_, err := client.Mapping(ctx, schema.GroupKind{Group: install.MonitoringGroup, Kind: kind}, install.MonitoringVersion)
 		var none *cluster.ErrNoKind
 		if err != nil && !errors.As(err, &none) {
-			return fmt.Errorf("find out whether the cluster serves %s: %w (--prometheus=false does without)", kind, err)
+			return fmt.Errorf("check whether the cluster serves %s: %w (use --prometheus=false to skip this check)", kind, err)
 		}
 		*wanted = err == nil
 	}

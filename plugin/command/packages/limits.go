@@ -12,7 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
 )
 
-// defaultHookMemory fits into a controller with 1 GiB, next to two renderings.
+// defaultHookMemory fits into a controller with 1 GiB, along with two render processes.
 const defaultHookMemory = 256 << 20
 
 // limitOptions limit the resources of a single application, so that the controller has
@@ -37,7 +37,7 @@ func binary(bytes int64) resource.QuantityValue {
 
 func (o *limitOptions) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.Var(&o.renderMemory, "render-memory", "Memory limit of the process that renders the templates of an application; two of them run at a time")
+	f.Var(&o.renderMemory, "render-memory", "Memory limit of each process that renders an application's templates. Up to two run at a time")
 	f.DurationVar(&o.renderTimeout, "render-timeout", o.renderTimeout, "Time limit for rendering the templates of an application")
 	f.Var(&o.hookMemory, "hook-memory", "Memory limit for all hooks that run in a namespace, with the processes that they start (Linux only); 0 is no limit")
 	f.Var(&o.settings, "settings-limit", "Limit for the settings of all Applications in a namespace together, as JSON; 0 is no limit")

@@ -43,7 +43,7 @@ See docs/packages.md for the rules.`,
 	o.in.addSettingsFlag(cmd)
 	o.platform.addFlags(cmd)
 	o.hooks.addFlags(cmd)
-	cmd.Flags().BoolVar(&o.strict, "strict", false, "Fail for warnings, too")
+	cmd.Flags().BoolVar(&o.strict, "strict", false, "Fail on warnings too")
 	cmd.Flags().StringVarP(&o.output, "output", "o", "", outputUsage)
 	return cmd
 }

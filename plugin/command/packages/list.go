@@ -29,7 +29,7 @@ answers, it also lists running hooks and warnings.`,
 	}
 	cmd.Flags().BoolVarP(&all, "all-namespaces", "A", false, "List in all namespaces")
 	cmd.Flags().StringVarP(&o.output, "output", "o", "", outputUsage)
-	o.addWayFlags(cmd)
+	o.addControllerFlags(cmd)
 	return cmd
 }
 
@@ -47,7 +47,7 @@ func (o *askOptions) list(ctx context.Context, env *Env, all bool) error {
 		return err
 	}
 	lines := &report.Applications{Items: []report.ApplicationLine{}}
-	instances, queues, err := o.everything(ctx, env)
+	instances, queues, err := o.instancesAndQueues(ctx, env)
 	if err != nil && len(found) > 0 {
 		if why := (remote.Finder{Client: apps.Client, SystemNamespace: o.systemNamespace}).Unattended(ctx, err, env.Now()); why != "" {
 			env.warn(why)
@@ -62,13 +62,13 @@ func (o *askOptions) list(ctx context.Context, env *Env, all bool) error {
 	return env.print(o.output, lines, func(p printers.Options) error { return printers.Applications(lines, p) })
 }
 
-// glance limits questions whose answers only add to the output.
-const glance = 5 * time.Second
+// optionalTimeout is the timeout for requests whose responses only add detail to the output.
+const optionalTimeout = 5 * time.Second
 
-// everything returns the applications and queues of the controller. It doesn't ask Deckhouse,
-// which reports neither running hooks nor warnings.
-func (o *askOptions) everything(ctx context.Context, env *Env) (map[string]report.Instance, *report.Queues, error) {
-	ctx, cancel := context.WithTimeout(ctx, glance)
+// instancesAndQueues returns the applications and queues of the controller. It doesn't ask
+// Deckhouse, which reports neither running hooks nor warnings.
+func (o *askOptions) instancesAndQueues(ctx context.Context, env *Env) (map[string]report.Instance, *report.Queues, error) {
+	ctx, cancel := context.WithTimeout(ctx, optionalTimeout)
 	defer cancel()
 	client, err := o.client(ctx, env)
 	if _, deckhouse := client.Transport.(remote.Platform); deckhouse || err != nil {

@@ -46,7 +46,7 @@ NAME is ` + nameUsage + `.`,
 		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args[0]) },
 		ValidArgsFunction: completeApplications(env),
 	}
-	o.ask.addWayFlags(cmd)
+	o.ask.addControllerFlags(cmd)
 	f := cmd.Flags()
 	f.BoolVarP(&o.follow, "follow", "f", false, "Stream new lines until Ctrl-C")
 	f.DurationVar(&o.since, "since", 0, "Maximum age of lines, such as 10m (default all stored lines)")
@@ -61,11 +61,11 @@ func (o *logsOptions) check() error {
 	case o.since < 0:
 		return fmt.Errorf("--since: wanted more than 0, found %s", o.since)
 	case o.follow && o.workloads:
-		return errors.New("--follow is for the lines of the controller: kubectl logs -f follows Pods")
+		return errors.New("--follow can't be used with --workloads: use kubectl logs -f to follow Pods")
 	case o.since > 0 && o.workloads:
-		return errors.New("--since is for the lines of the controller")
+		return errors.New("--since can't be used with --workloads")
 	case o.follow && o.output != "":
-		return errors.New("--follow prints lines as they come: it can't be used with -o")
+		return errors.New("--follow can't be used with -o")
 	}
 	return nil
 }
@@ -91,7 +91,7 @@ func (o *logsOptions) run(ctx context.Context, env *Env, text string) error {
 	}
 	logs, err := client.Logs(ctx, name, query, 0)
 	if err != nil {
-		return held(ctx, env, name, err)
+		return explainNotLoaded(ctx, env, name, err)
 	}
 	if o.tail == 0 {
 		logs.Items = []report.LogLine{}
@@ -128,10 +128,10 @@ func followLines(ctx context.Context, env *Env, client debug.Client, name string
 		case err != nil:
 			return err
 		case logs.Next < after:
-			return errors.New("the controller has restarted, or another one leads: its lines have other numbers")
+			return errors.New("the controller restarted or the leader changed, so the log can't be continued: run the command again")
 		}
 		if logs.Missed {
-			env.warn("lines that came too fast are not shown")
+			env.warn("some lines were dropped because they arrived too fast")
 		}
 		if err := show(env, logs); err != nil {
 			return err

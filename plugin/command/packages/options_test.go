@@ -78,7 +78,7 @@ func TestArguments(t *testing.T) {
 		{newBuild(env), nil, "wanted one argument, DIR, found 0"},
 		{newPush(env), nil, "wanted one argument, DIR or LAYOUT, found 0"},
 		{newRender(env), []string{"a.b", "shop"}, "wanted at most one argument, NAMESPACE.INSTANCE, NAMESPACE/INSTANCE, or INSTANCE with -n, found 2"},
-		{newHooksList(env), []string{"shop"}, `wanted no argument, found "shop": the package is given with --bundle`},
+		{newHooksList(env), []string{"shop"}, `wanted no argument, found "shop": use --bundle to select the package`},
 	} {
 		assert.EqualError(t, c.cmd.ValidateArgs(c.args), c.err)
 	}
@@ -89,7 +89,7 @@ func TestArguments(t *testing.T) {
 // Commands only have flags that affect them. A command that only loads hooks has no
 // time limit for runs, and a command that doesn't depend on the instance has no flag
 // for it.
-func TestFlagsAreOnlyWhereTheyDoSomething(t *testing.T) {
+func TestCommandsHaveNoUnusedFlags(t *testing.T) {
 	env := &Env{Name: "tazuna"}
 	assert.Nil(t, newValues(env).Flags().Lookup("instance"))
 	assert.NotNil(t, newHooksRun(env).Flags().Lookup("hook-timeout"))
@@ -163,7 +163,7 @@ func (flaglessApplier) AddFlags(*cobra.Command) {}
 func (flaglessRemover) AddFlags(*cobra.Command) {}
 
 // Every command has a description, and a flag has the same meaning in all commands.
-func TestTree(t *testing.T) {
+func TestCommandsHaveHelpAndConsistentFlags(t *testing.T) {
 	env, _ := testEnv("", "")
 	env.PlanView = func() PlanView { return flaglessView{} }
 	env.Applier = func() Applier { return flaglessApplier{} }

@@ -27,7 +27,7 @@ type inputOptions struct {
 	showSecrets bool
 }
 
-// addFlags adds all input flags. It is for commands that show the result after the
+// addFlags adds all input flags. Use it for commands that show the result after the
 // hooks have run.
 func (o *inputOptions) addFlags(cmd *cobra.Command) {
 	o.addSettingsFlag(cmd)
@@ -41,7 +41,7 @@ func (o *inputOptions) addSecretsFlag(cmd *cobra.Command) {
 }
 
 func (o *inputOptions) addSettingsFlag(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&o.settings, "settings", "", "A file (YAML or JSON) with the settings of the instance; - is standard input (default: guessed from examples and defaults)")
+	cmd.Flags().StringVar(&o.settings, "settings", "", "YAML or JSON file with the settings of the instance; - is standard input (default: guessed from examples and defaults)")
 	_ = cmd.MarkFlagFilename("settings", "yaml", "yml", "json") // only fails if the flag doesn't exist
 }
 
@@ -115,19 +115,19 @@ func (o *inputOptions) prepare(ctx context.Context, env *Env, p *source.Package)
 		return nil, err
 	}
 	prepared, findings, err := render.Prepare(ctx, p.Bundle, render.Inputs{Settings: settings, Format: o.format, Complete: o.complete})
-	env.warnOf(bundle.Warnings(findings))
+	env.warnFindings(bundle.Warnings(findings))
 	if err != nil {
 		return nil, err
 	}
 	if prepared.Guessed && prepared.Sources.Schemas.Settings != nil {
-		env.note("no settings were given: they are guessed from the schema (packages values --settings-only prints them)")
+		env.note("no settings given, so they are guessed from the schema (print them with packages values --settings-only)")
 	}
 	return prepared, nil
 }
 
-// whole does the same as prepare and also validates the values. It is for values that
+// prepareAndValidate does the same as prepare and also validates the values. It is for values that
 // include the results of hooks.
-func (o *inputOptions) whole(ctx context.Context, env *Env, p *source.Package) (*render.Prepared, error) {
+func (o *inputOptions) prepareAndValidate(ctx context.Context, env *Env, p *source.Package) (*render.Prepared, error) {
 	prepared, err := o.prepare(ctx, env, p)
 	if err != nil {
 		return nil, err

@@ -42,7 +42,7 @@ version in package.yaml. To send the images to a registry, use "packages push".`
 				if to.IsLayout() {
 					return nil
 				}
-				return fmt.Errorf("-t: wanted %s, found %s: that is for packages push", o.form, to)
+				return fmt.Errorf("-t: wanted %s, found %s: use \"packages push\" for a registry", o.form, to)
 			})
 		},
 	}
@@ -67,7 +67,7 @@ podman or helm login, or from TAZUNA_REGISTRY_HOST, _USERNAME, _PASSWORD and _TO
 				if !to.IsLayout() {
 					return nil
 				}
-				return fmt.Errorf("-t: wanted %s, found %s: that is for packages build", o.form, to)
+				return fmt.Errorf("-t: wanted %s, found %s: use \"packages build\" for an OCI layout", o.form, to)
 			})
 		},
 	}
@@ -90,7 +90,7 @@ func (o *publishOptions) run(ctx context.Context, env *Env, from string, judge f
 		return fmt.Errorf("-t: wanted %s: %w", o.form, err)
 	}
 	if to.Digest != "" {
-		return fmt.Errorf("-t: wanted no digest, found %s: the digest comes of what is built", to)
+		return fmt.Errorf("-t: wanted no digest, found %s: the build computes the digest", to)
 	}
 	if err := judge(to); err != nil {
 		return err
@@ -117,8 +117,7 @@ func (o *publishOptions) run(ctx context.Context, env *Env, from string, judge f
 	return o.print(env, images, published)
 }
 
-// build creates the images of a directory or layout. It prints the files that are left
-// out.
+// build creates the images of a directory or layout. It prints the skipped files.
 func (o *publishOptions) build(ctx context.Context, env *Env, client *registry.Client, from, version string) (*pack.Images, error) {
 	p, err := source.Opener{Client: client}.Open(ctx, from)
 	if err != nil {
@@ -126,12 +125,12 @@ func (o *publishOptions) build(ctx context.Context, env *Env, client *registry.C
 	}
 	defer env.close(p)
 	images, findings, err := pack.Build(p.FS, pack.Options{Version: version})
-	env.warnOf(bundle.Warnings(findings))
+	env.warnFindings(bundle.Warnings(findings))
 	if err != nil {
 		return nil, err
 	}
 	for _, left := range images.Left {
-		env.note("left out: %s (%s)", left.Path, left.Reason)
+		env.note("skipped: %s (%s)", left.Path, left.Reason)
 	}
 	return images, nil
 }
@@ -145,7 +144,7 @@ func rootOf(to registry.Reference, name string) (registry.Reference, error) {
 	root, last := path.Split(to.Repository)
 	root = strings.TrimSuffix(root, "/")
 	if last != name || root == "" {
-		return to, fmt.Errorf("-t: wanted HOST/REPOSITORY/%s, since that is the name of the package, found %s", name, to.Name())
+		return to, fmt.Errorf("-t: wanted HOST/REPOSITORY/%s (ending in the package name), found %s", name, to.Name())
 	}
 	return registry.Reference{Host: to.Host, Repository: root}, nil
 }
@@ -161,7 +160,7 @@ func (o *publishOptions) print(env *Env, images *pack.Images, published []pack.P
 	for _, image := range result.Images {
 		suffix := ""
 		if image.Unchanged {
-			suffix = "  (was there)"
+			suffix = "  (unchanged)"
 		}
 		fmt.Fprintf(env.Out, "%s@%s%s\n", image.Reference, image.Digest, suffix)
 	}

@@ -68,7 +68,7 @@ func (o *queueOptions) run(ctx context.Context, env *Env, args []string) error {
 		}
 		all, err := client.Queues(ctx, name)
 		if err != nil {
-			return answer{}, held(ctx, env, name, err)
+			return answer{}, explainNotLoaded(ctx, env, name, err)
 		}
 		all.Warnings = o.warnings(ctx, env, client, name)
 		return answer{all.Shape() + strings.Join(all.Warnings, "\n"), func() error {
@@ -83,7 +83,7 @@ func (o *queueOptions) warnings(ctx context.Context, env *Env, client debug.Clie
 	if _, deckhouse := client.Transport.(remote.Platform); deckhouse || name == "" {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, glance)
+	ctx, cancel := context.WithTimeout(ctx, optionalTimeout)
 	defer cancel()
 	i, err := client.Instance(ctx, name)
 	if err != nil {

@@ -33,7 +33,7 @@ func newRender(env *Env) *cobra.Command {
 		Use:   "render [NAME | --bundle PACKAGE [--settings FILE]]",
 		Short: "Print the rendered objects of an application or a package",
 		Long: `With the name of an application, asks the running controller to render its templates
-with the present settings and values. NAME is ` + nameUsage + `.
+with the current settings and values. NAME is ` + nameUsage + `.
 
 Without NAME, it renders an instance of a package without a cluster. It prints objects
 and Helm hooks with the labels of the platform. Endpoints and the templates' cluster
@@ -41,13 +41,13 @@ lookups go to standard error. The same input gives the same output, unless a tem
 uses the time or random values.
 
 Secret values are masked in both cases.`,
-		Example: fmt.Sprintf(`  # an application that runs
+		Example: fmt.Sprintf(`  # a running application
   %[1]s packages render demo.shop
 
   # the package in this directory, with guessed settings
   %[1]s packages render
 
-  # a published one, as the instance "blog" in the namespace "team-a"
+  # a published package, as the instance "blog" in the namespace "team-a"
   %[1]s packages render --bundle registry.example.com/packages/web:v1.2.0 --settings blog.yaml -n team-a --instance blog`, env.Name),
 		Args: atMostName,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -55,13 +55,13 @@ Secret values are masked in both cases.`,
 				return o.running(cmd, env, args[0])
 			}
 			if o.ask.given() {
-				return errors.New("--socket and --via are for the name of an application, which is not given")
+				return errors.New("--socket and --via need the name of an application")
 			}
 			return o.run(cmd.Context(), env)
 		},
 		ValidArgsFunction: completeInstances(env, &o.ask),
 	}
-	o.ask.addWayFlags(cmd)
+	o.ask.addControllerFlags(cmd)
 	o.of.addFlags(cmd)
 	o.in.addFlags(cmd)
 	o.platform.addFlags(cmd)
@@ -86,7 +86,7 @@ func (o *renderOptions) running(cmd *cobra.Command, env *Env, text string) error
 	stream, err := client.Render(cmd.Context(), name)
 	if err != nil || o.output == "" {
 		_, writeErr := io.WriteString(env.Out, stream)
-		return errors.Join(held(cmd.Context(), env, name, err), writeErr)
+		return errors.Join(explainNotLoaded(cmd.Context(), env, name, err), writeErr)
 	}
 	loaded, err := object.Load(strings.NewReader(stream), name)
 	if err != nil {
@@ -101,7 +101,7 @@ func (o *renderOptions) run(ctx context.Context, env *Env) error {
 		return err
 	}
 	defer env.close(p)
-	prepared, err := o.in.whole(ctx, env, p)
+	prepared, err := o.in.prepareAndValidate(ctx, env, p)
 	if err != nil {
 		return err
 	}
@@ -109,7 +109,7 @@ func (o *renderOptions) run(ctx context.Context, env *Env) error {
 	if err != nil {
 		return err
 	}
-	o.platform.warnOfRequirements(env, p.Definition.Requirements)
+	o.platform.warnUnmetRequirements(env, p.Definition.Requirements)
 	request.Maintenance = o.maintenance
 	if o.upgrade {
 		request.Revision = 2
@@ -122,7 +122,7 @@ func (o *renderOptions) run(ctx context.Context, env *Env) error {
 		env.warn(w.String())
 	}
 	for _, l := range result.Lookups {
-		env.warn(fmt.Sprintf("lookup of %s %s %s/%s: no cluster is asked, so nothing was found", l.APIVersion, l.Kind, l.Namespace, l.Name))
+		env.warn(fmt.Sprintf("lookup of %s %s %s/%s: returns nothing, because rendering uses no cluster", l.APIVersion, l.Kind, l.Namespace, l.Name))
 	}
 	for _, e := range result.Endpoints {
 		env.note("endpoint: %s  %s", e.URL, e.Description)
@@ -147,7 +147,7 @@ func runningName(cmd *cobra.Command, env *Env, text string) (string, error) {
 	var other error
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		if !slices.Contains(asked, f.Name) && cmd.InheritedFlags().Lookup(f.Name) == nil {
-			other = fmt.Errorf("--%s is for a package; %q is taken for the name of an application (a package is given with --bundle)", f.Name, text)
+			other = fmt.Errorf("--%s only applies to a package, but %q is read as an application name: use --bundle to select a package", f.Name, text)
 		}
 	})
 	if other != nil {
@@ -155,7 +155,7 @@ func runningName(cmd *cobra.Command, env *Env, text string) (string, error) {
 	}
 	name, err := instanceName(env, text)
 	if err != nil && source.IsDirectory(text) {
-		return "", fmt.Errorf("%q is a directory: a package is given with --bundle", text)
+		return "", fmt.Errorf("%q is a directory: use --bundle to select a package", text)
 	}
 	return name, err
 }

@@ -39,7 +39,7 @@ NAME is ` + nameUsage + `.`,
 			return o.print(env, runs, func(p printers.Options) error { return printers.PackageRecordedRuns(runs, p) })
 		},
 	}
-	o.addWayFlags(cmd)
+	o.addControllerFlags(cmd)
 	cmd.Flags().StringVarP(&o.output, "output", "o", "", outputUsage)
 	return cmd
 }
@@ -53,7 +53,7 @@ func (o *askOptions) runs(ctx context.Context, env *Env, args []string) (string,
 			return "", nil, fmt.Errorf(`RUN: wanted a number from "packages hooks runs", found %q`, args[1])
 		}
 	}
-	name, client, err := o.about(ctx, env, args[0])
+	name, client, err := o.resolve(ctx, env, args[0])
 	if err != nil {
 		return "", nil, err
 	}
@@ -61,7 +61,7 @@ func (o *askOptions) runs(ctx context.Context, env *Env, args []string) (string,
 	if err == nil && number > 0 && len(runs.Items) == 0 {
 		err = fmt.Errorf(`run %d of %s not found: "packages hooks runs" lists the runs that are still kept`, number, name)
 	}
-	return name, runs, held(ctx, env, name, err)
+	return name, runs, explainNotLoaded(ctx, env, name, err)
 }
 
 type replayOptions struct {
@@ -84,7 +84,7 @@ NAME is ` + nameUsage + `.`,
 		Args:    cobra.RangeArgs(1, 2), ValidArgsFunction: completeApplications(env),
 		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args) },
 	}
-	o.ask.addWayFlags(cmd)
+	o.ask.addControllerFlags(cmd)
 	o.of.addPackageFlags(cmd)
 	o.hooks.addFlags(cmd)
 	o.hooks.addTimeout(cmd)

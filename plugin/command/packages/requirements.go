@@ -2,10 +2,10 @@ package packages
 
 import "github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 
-// warnOfRequirements prints a warning if a cluster with the selected Kubernetes version
+// warnUnmetRequirements prints a warning if a cluster with the selected Kubernetes version
 // would refuse the package. It ignores requirements on the platform and its modules,
 // which are unknown without a cluster.
-func (o *platformOptions) warnOfRequirements(env *Env, r bundle.Requirements) {
+func (o *platformOptions) warnUnmetRequirements(env *Env, r bundle.Requirements) {
 	onVersion := bundle.Requirements{Kubernetes: r.Kubernetes}
 	for _, u := range onVersion.Unmet(bundle.Facts{Kubernetes: o.kubeVersion}) {
 		env.warn("a cluster would refuse this package: requirement " + u.String())

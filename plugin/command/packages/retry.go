@@ -18,20 +18,20 @@ func newRetry(env *Env) *cobra.Command {
 		Use:   "retry NAME",
 		Short: "Run the failed tasks of an application now",
 		Long: `Ends the pause before the next attempt of every failed task and hook. The command needs the
-right to patch the Application, and doesn't wait for the result.
+permission to patch the Application, and doesn't wait for the result.
 NAME is ` + nameUsage + `.`,
 		Example: fmt.Sprintf("  %s packages retry demo.shop", env.Name),
 		Args:    oneArg(nameUsage), ValidArgsFunction: completeApplications(env),
 		RunE: func(cmd *cobra.Command, args []string) error { return o.retry(cmd.Context(), env, args[0]) },
 	}
-	o.addWayFlags(cmd)
+	o.addControllerFlags(cmd)
 	return cmd
 }
 
 func (o *askOptions) retry(ctx context.Context, env *Env, text string) error {
-	name, client, unasked := o.about(ctx, env, text)
+	name, client, lookupErr := o.resolve(ctx, env, text)
 	if name == "" {
-		return unasked
+		return lookupErr
 	}
 	if _, deckhouse := client.Transport.(remote.Platform); deckhouse {
 		return errors.New("retry isn't available on Deckhouse: change the spec of the Application to start a run")
@@ -41,10 +41,10 @@ func (o *askOptions) retry(ctx context.Context, env *Env, text string) error {
 		return err
 	}
 	if v.Unattended {
-		return fmt.Errorf(`no controller runs: start one with "%s packages controller"`, env.Name)
+		return fmt.Errorf(`no controller is running: start one with "%s packages controller"`, env.Name)
 	}
 	if len(v.Without) == 0 && !slices.ContainsFunc(v.Queue, func(t report.QueuedTask) bool { return t.Error != "" && t.Running == nil }) {
-		_, err := fmt.Fprintf(env.Out, "No task of %s waits for a retry.\n", name)
+		_, err := fmt.Fprintf(env.Out, "No task of %s is waiting for a retry.\n", name)
 		return err
 	}
 	apps, err := findApplications(ctx, env)

@@ -47,7 +47,7 @@ type registryOptions struct {
 func (o *registryOptions) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.StringVar(&o.caFile, "registry-ca-file", "", "PEM file with CA certificates to trust for registries, besides the system's")
-	f.BoolVar(&o.plainHTTP, "registry-plain-http", false, "Talk to registries without TLS")
+	f.BoolVar(&o.plainHTTP, "registry-plain-http", false, "Connect to registries without TLS")
 	f.BoolVar(&o.insecure, "registry-insecure", false, "Don't check the certificates of registries")
 }
 
@@ -60,7 +60,7 @@ func (o *registryOptions) addOfflineFlag(cmd *cobra.Command) {
 func (o *registryOptions) client(env *Env) (*registry.Client, error) {
 	home, err := os.UserHomeDir()
 	if err != nil {
-		home = "" // there are no credential files then
+		home = "" // without a home directory, no credential files are read
 	}
 	cache, err := os.UserCacheDir()
 	if err != nil {
@@ -87,7 +87,7 @@ type packageOptions struct {
 	namespace string
 }
 
-const bundleUsage = "The package: its directory, an OCI layout (oci:DIR[:TAG]), or HOST/REPOSITORY:TAG"
+const bundleUsage = "Package to use: a directory, an OCI layout (oci:DIR[:TAG]), or HOST/REPOSITORY:TAG"
 
 func (o *packageOptions) addFlags(cmd *cobra.Command) {
 	o.addPackageFlags(cmd)
@@ -108,13 +108,13 @@ func (o *packageOptions) addRegistryFlags(cmd *cobra.Command) {
 }
 
 func (o *packageOptions) addInstanceFlag(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&o.instance, "instance", "test", "Instance name. Its namespace comes from -n, or is default")
+	cmd.Flags().StringVar(&o.instance, "instance", "test", "Instance name. Set its namespace with -n (if unset, the namespace is default)")
 }
 
 // maxInstanceName is the maximum length of an Application's name.
 const maxInstanceName = 24
 
-// oneArg requires one argument. what describes it for messages.
+// oneArg requires one argument. The parameter what names it in the error.
 func oneArg(what string) cobra.PositionalArgs {
 	return func(_ *cobra.Command, args []string) error {
 		if len(args) != 1 {
@@ -128,7 +128,7 @@ func oneArg(what string) cobra.PositionalArgs {
 // the package is an argument, as in lint.
 func noArg(_ *cobra.Command, args []string) error {
 	if len(args) > 0 {
-		return fmt.Errorf("wanted no argument, found %q: the package is given with --bundle", args[0])
+		return fmt.Errorf("wanted no argument, found %q: use --bundle to select the package", args[0])
 	}
 	return nil
 }
@@ -159,6 +159,6 @@ func (o *packageOptions) open(ctx context.Context, env *Env) (*source.Package, e
 	if err != nil {
 		return nil, err
 	}
-	env.warnOf(p.Warnings)
+	env.warnFindings(p.Warnings)
 	return p, nil
 }

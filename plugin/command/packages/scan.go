@@ -27,7 +27,7 @@ func newScan(env *Env) *cobra.Command {
 			defer cancel()
 			err := scan(ctx, env, args[0])
 			if errors.Is(err, context.DeadlineExceeded) {
-				return fmt.Errorf("the scan of %s hasn't ended within %s: check that a controller runs, or raise --timeout", args[0], timeout)
+				return fmt.Errorf("the scan of %s didn't finish within %s: check that a controller is running, or raise --timeout", args[0], timeout)
 			}
 			return err
 		},

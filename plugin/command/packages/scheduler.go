@@ -59,7 +59,7 @@ Modules in a dependency cycle are refused. The other modules are still used.
 NAME is ` + nameUsage + `.`,
 		Example: fmt.Sprintf(`  %[1]s packages scheduler dump --name demo.shop
 
-  # would this package run there?
+  # check a package against a Kubernetes version and a module
   %[1]s packages scheduler dump --bundle . --kube-version v1.31.0 --module ingress=v1.2.0`, env.Name),
 		Args:              atMostName,
 		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd, env, args) },
@@ -84,7 +84,7 @@ func (o *schedulerOptions) run(cmd *cobra.Command, env *Env, args []string) erro
 	}
 	for _, flag := range []string{"kube-version", "platform-version", "module"} {
 		if cmd.Flags().Changed(flag) {
-			return fmt.Errorf("--%s is for --bundle: a controller knows its cluster", flag)
+			return fmt.Errorf("--%s needs --bundle: a controller reads this from its cluster", flag)
 		}
 	}
 	name, err := namedArg(env, args, o.name)
@@ -117,7 +117,7 @@ func (o *schedulerOptions) print(env *Env, data any, table *report.Scheduler) er
 // offline schedules a package in a simulated cluster.
 func (o *schedulerOptions) offline(ctx context.Context, env *Env, args []string) error {
 	if len(args) > 0 || o.name != "" || o.ask.given() {
-		return errors.New("--bundle or --graph asks no controller: it can't be used with a name, --socket or --via")
+		return errors.New("--bundle and --graph work without a controller, so they can't be used with a name, --socket or --via")
 	}
 	modules, err := o.enabled()
 	if err != nil {

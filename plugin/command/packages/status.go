@@ -17,9 +17,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-// mostEvents is the maximum number of events in a status. "packages events" lists all
+// maxEvents is the maximum number of events in a status. "packages events" lists all
 // of them.
-const mostEvents = 10
+const maxEvents = 10
 
 type statusOptions struct {
 	ask   askOptions
@@ -57,7 +57,7 @@ func (o *statusOptions) run(ctx context.Context, env *Env, text string) error {
 		if err != nil {
 			return answer{}, err
 		}
-		v.Events = v.Events[max(0, len(v.Events)-mostEvents):]
+		v.Events = v.Events[max(0, len(v.Events)-maxEvents):]
 		shape, err := shapeOf(v)
 		return answer{shape, func() error {
 			return o.ask.print(env, v, func(p printers.Options) error { return printers.PackageOverview(v, p) })
@@ -68,22 +68,22 @@ func (o *statusOptions) run(ctx context.Context, env *Env, text string) error {
 // shapeOf returns a text that only changes if the overview changes. It ignores
 // durations.
 func shapeOf(v *report.Overview) (string, error) {
-	still := *v
-	still.Age = ""
-	still.Queue, still.Running = nil, nil
+	stable := *v
+	stable.Age = ""
+	stable.Queue, stable.Running = nil, nil
 	for _, t := range v.Queue {
 		t.Enqueued, t.NextRetry, t.Attempts = "", "", 0
 		if t.Running != nil {
 			t.Running = &report.Activity{What: t.Running.What, LastLine: t.Running.LastLine}
 		}
-		still.Queue = append(still.Queue, t)
+		stable.Queue = append(stable.Queue, t)
 	}
-	still.LastRuns = map[string]report.LastRun{}
+	stable.LastRuns = map[string]report.LastRun{}
 	for hook, run := range v.LastRuns {
-		still.LastRuns[hook] = report.LastRun{Error: run.Error} // hooks may run every minute, so only errors count
+		stable.LastRuns[hook] = report.LastRun{Error: run.Error} // hooks may run every minute, so only errors count
 	}
 	var b bytes.Buffer
-	err := printers.Structured(&b, "json", &still)
+	err := printers.Structured(&b, "json", &stable)
 	return b.String(), err
 }
 
@@ -116,7 +116,7 @@ func (o *askOptions) overview(ctx context.Context, env *Env, name string) (*repo
 func askController(ctx context.Context, client debug.Client, name string, f *overview.Facts) (err error) {
 	var none *debug.NotHeldError
 	if f.Instance, err = client.Instance(ctx, name); errors.As(err, &none) {
-		return errors.New("steps, tasks and hooks: the controller has not taken it up yet")
+		return errors.New("steps, tasks and hooks: the controller has not loaded the application yet")
 	}
 	if err != nil {
 		return err

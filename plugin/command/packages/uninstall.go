@@ -46,7 +46,7 @@ func newUninstall(env *Env) *cobra.Command {
 objects, then its CRDs. Deleting the CRDs also deletes the PackageRepositories and their
 scan results.
 
-The command refuses while Applications exist, because deleting their CRD would delete them
+The command refuses to run while Applications exist, because deleting their CRD would delete them
 and orphan their objects. Delete the Applications first, or use --crds=keep to keep the
 CRDs and Applications. Their workloads then run unmanaged, and the deletion of an
 Application waits for a controller.
@@ -74,7 +74,7 @@ func (o *uninstallOptions) run(ctx context.Context, env *Env) error {
 	if err != nil {
 		return err
 	}
-	if err := o.mayGo(env, left); err != nil {
+	if err := o.checkRemaining(env, left); err != nil {
 		return err
 	}
 	objects, there, err := o.remover.Recorded(ctx, install.Manifest)
@@ -89,37 +89,37 @@ func (o *uninstallOptions) run(ctx context.Context, env *Env) error {
 	return o.finish(ctx, env, client, install.NamespaceOf(objects), there)
 }
 
-// mayGo refuses the uninstallation if Applications would be lost. It prints which other
+// checkRemaining refuses to uninstall if Applications would be lost. It prints which other
 // objects are deleted or kept.
-func (o *uninstallOptions) mayGo(env *Env, left install.Remaining) error {
+func (o *uninstallOptions) checkRemaining(env *Env, left install.Remaining) error {
 	if o.crds == crdsKeep {
 		if n := len(left.Applications); n > 0 {
-			env.note("%d Application(s) stay, and what they installed runs on: %s. No controller manages it, and one that is deleted waits for a controller.", n, some(left.Applications))
+			env.note("%d Application(s) are kept: %s. Their workloads keep running unmanaged, and deleting an Application waits for a controller.", n, shortList(left.Applications))
 		}
 		return nil
 	}
 	if n := len(left.Applications); n > 0 {
-		return env.Exit(Refused, fmt.Errorf("there are %d Application(s): %s. Without the controller nothing removes what they installed, and with the definitions they would go themselves. "+
-			"Delete them first (kubectl delete applications.deckhouse.io NAME -n NAMESPACE), or keep definitions and Applications with --crds=keep. Nothing was deleted", n, some(left.Applications)))
+		return env.Exit(Refused, fmt.Errorf("%d Application(s) still exist: %s. Deleting the CRDs would delete them and orphan their objects. "+
+			"Delete them first (kubectl delete applications.deckhouse.io NAME -n NAMESPACE), or use --crds=keep to keep the CRDs and Applications. Nothing was deleted", n, shortList(left.Applications)))
 	}
-	var gone []string
+	var deleted []string
 	for kind, objects := range left.Others {
-		gone = append(gone, fmt.Sprintf("%d %s(s)", len(objects), kind))
+		deleted = append(deleted, fmt.Sprintf("%d %s(s)", len(objects), kind))
 	}
-	if slices.Sort(gone); len(gone) > 0 {
-		env.note("With the definitions go %s.", strings.Join(gone, ", "))
+	if slices.Sort(deleted); len(deleted) > 0 {
+		env.note("Deleting the CRDs also deletes %s.", strings.Join(deleted, ", "))
 	}
 	return nil
 }
 
-// mostNames is the maximum number of names in a message.
-const mostNames = 5
+// maxNames is the maximum number of names in a message.
+const maxNames = 5
 
-func some(names []string) string {
-	if len(names) <= mostNames {
+func shortList(names []string) string {
+	if len(names) <= maxNames {
 		return strings.Join(names, ", ")
 	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:mostNames], ", "), len(names)-mostNames)
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:maxNames], ", "), len(names)-maxNames)
 }
 
 // finish deletes the objects that aren't in the controller's record. namespace is the
@@ -134,7 +134,7 @@ func (o *uninstallOptions) finish(ctx context.Context, env *Env, client *cluster
 		defined = false
 	}
 	if !agreed && !defined {
-		env.note("Nothing to do: there is no record of an installation. What was printed by \"packages install\" and applied by something else, that deletes.")
+		env.note("Nothing to do: no installation is recorded. If another tool applied the output of \"packages install\", use that tool to delete the objects.")
 		return nil
 	}
 	if o.remover.DryRun() == "none" {
@@ -165,7 +165,7 @@ func (o *uninstallOptions) cleanUp(ctx context.Context, client *cluster.Client, 
 		return err
 	}
 	if n := len(left.Applications); n > 0 {
-		return fmt.Errorf("the controller is removed, but %d Application(s) came meanwhile: %s. The definitions stay; install it again to have them removed", n, some(left.Applications))
+		return fmt.Errorf("the controller is removed, but %d Application(s) were created in the meantime: %s. The CRDs are kept. To remove the Applications, install the controller again", n, shortList(left.Applications))
 	}
 	if err := install.ForgetReleases(ctx, client, namespace); err != nil {
 		return fmt.Errorf("remove the key of the release records: %w", err)

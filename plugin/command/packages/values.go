@@ -40,7 +40,7 @@ default, settings or a hook.`,
 			return o.run(cmd.Context(), env)
 		},
 	}
-	o.ask.addWayFlags(cmd)
+	o.ask.addControllerFlags(cmd)
 	o.of.addPackageFlags(cmd)
 	o.in.addFlags(cmd)
 	f := cmd.Flags()
@@ -55,7 +55,7 @@ func (o *valuesOptions) run(ctx context.Context, env *Env) error {
 		return err
 	}
 	defer env.close(p)
-	prepared, err := o.in.whole(ctx, env, p)
+	prepared, err := o.in.prepareAndValidate(ctx, env, p)
 	if err != nil {
 		return err
 	}
@@ -84,7 +84,7 @@ func (o *valuesOptions) running(cmd *cobra.Command, env *Env, text string) error
 	}
 	i, err := client.Instance(cmd.Context(), name)
 	if err != nil {
-		return held(cmd.Context(), env, name, err)
+		return explainNotLoaded(cmd.Context(), env, name, err)
 	}
 	if o.settingsOnly {
 		return env.print(o.output, i.Status.Settings, nil)

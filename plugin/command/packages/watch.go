@@ -57,8 +57,8 @@ func (w *watchOptions) run(ctx context.Context, env *Env, format string, ask fun
 			seen, last, trouble = true, a.shape, ""
 		case !w.on || !seen:
 			return err
-		case isGone(err):
-			env.note("The application is deleted.")
+		case isNotFound(err):
+			env.note("The application was deleted.")
 			return nil
 		case err.Error() != trouble:
 			trouble = err.Error()
@@ -86,9 +86,9 @@ func separate(env *Env, format string) {
 	}
 }
 
-// isGone reports whether the error means that the cluster or the controller doesn't
+// isNotFound reports whether the error means that the cluster or the controller doesn't
 // have the application.
-func isGone(err error) bool {
+func isNotFound(err error) bool {
 	var unknown *objects.UnknownError
 	var none *debug.NotHeldError
 	return errors.As(err, &unknown) || errors.As(err, &none)

@@ -46,11 +46,11 @@ func TestWatch(t *testing.T) {
 	out, errOut, err := watched(t, true, "text", "a", "a", restarted, restarted, "a", "b", restarted)
 	require.NoError(t, err)
 	assert.Equal(t, "a\n\n--- 2026-11-29T12:00:00Z\nb\n", out, "only changes are printed, with their time")
-	assert.Contains(t, errOut, "no controller", "that nobody answers is told, and waited for")
+	assert.Contains(t, errOut, "no controller", "the watch reports the missing controller and keeps waiting")
 
 	out, _, err = watched(t, true, "text", "", "a", "")
 	require.NoError(t, err)
-	assert.Equal(t, "\n\n--- 2026-11-29T12:00:00Z\na\n\n--- 2026-11-29T12:00:00Z\n\n", out, "an empty output also counts")
+	assert.Equal(t, "\n\n--- 2026-11-29T12:00:00Z\na\n\n--- 2026-11-29T12:00:00Z\n\n", out, "an empty output also counts as a change")
 	out, _, err = watched(t, true, "yaml", "a: 1", "a: 2")
 	require.NoError(t, err)
 	assert.Equal(t, "a: 1\n---\na: 2\n", out, "the output is a stream of documents")
@@ -59,14 +59,14 @@ func TestWatch(t *testing.T) {
 	assert.Equal(t, "{}\n[]\n", out)
 }
 
-func TestWatchEnds(t *testing.T) {
-	for _, gone := range []error{&objects.UnknownError{Name: "demo.shop"}, fmt.Errorf("ask: %w", &debug.NotHeldError{Text: "not found"})} {
-		out, errOut, err := watched(t, true, "text", "a", gone, "never asked")
+func TestWatchStopConditions(t *testing.T) {
+	for _, deleted := range []error{&objects.UnknownError{Name: "demo.shop"}, fmt.Errorf("ask: %w", &debug.NotHeldError{Text: "not found"})} {
+		out, errOut, err := watched(t, true, "text", "a", deleted, "never requested")
 		require.NoError(t, err)
 		assert.Equal(t, "a\n", out)
-		assert.Contains(t, errOut, "The application is deleted.")
-		_, _, err = watched(t, true, "text", gone)
-		require.ErrorIs(t, err, gone, "the application never existed")
+		assert.Contains(t, errOut, "The application was deleted.")
+		_, _, err = watched(t, true, "text", deleted)
+		require.ErrorIs(t, err, deleted, "the application never existed")
 	}
 	refused := errors.New("refused")
 	_, _, err := watched(t, true, "text", refused)

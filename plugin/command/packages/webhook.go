@@ -36,9 +36,9 @@ func (o *webhookOptions) admission() (serve.Admission, error) {
 	case o.address == "":
 		return a, errors.New("--webhook-url and --webhook-service need --webhook-bind-address")
 	case o.url != "" && o.service != "":
-		return a, errors.New("--webhook-url and --webhook-service: wanted one of them, found both")
+		return a, errors.New("--webhook-url and --webhook-service can't be used together")
 	case o.url == "" && o.service == "" && net.ParseIP(hostOf(o.address)) == nil:
-		return a, fmt.Errorf("--webhook-bind-address %q: without --webhook-url and --webhook-service it needs the IP address under which the API server finds it", o.address)
+		return a, fmt.Errorf("--webhook-bind-address %q: needs an IP address that the API server can reach, unless you use --webhook-url or --webhook-service", o.address)
 	case o.url == "" && o.service == "":
 		return a, nil
 	case o.url != "":

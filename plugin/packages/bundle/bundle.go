@@ -84,7 +84,7 @@ func (r *bundleReader) add(s Severity, file, format string, args ...any) {
 // file reads a file. It returns nil if the file doesn't exist. It also returns nil, and adds a
 // finding, if the file is too large, isn't a regular file, or is a link out of the package.
 func (r *bundleReader) file(name string) (*File, error) {
-	info, err := fs.Stat(r.fsys, name) // first, because opening a pipe blocks until another process opens its other end
+	info, err := fs.Stat(r.fsys, name) // stat first, because opening a pipe blocks until another process opens its other end
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return nil, nil
@@ -94,7 +94,7 @@ func (r *bundleReader) file(name string) (*File, error) {
 	case err != nil:
 		return nil, err
 	case !info.Mode().IsRegular():
-		r.add(Error, name, "wanted a file, found something else")
+		r.add(Error, name, "is not a regular file")
 		return nil, nil
 	}
 	in, err := r.fsys.Open(name)
@@ -119,7 +119,7 @@ func (r *bundleReader) definition() error {
 	}
 	if f == nil {
 		if !r.hasFinding(DefinitionFile) {
-			r.add(Error, DefinitionFile, "is missing: it is what makes a directory a package")
+			r.add(Error, DefinitionFile, "is missing: every package needs this file")
 		}
 		return nil
 	}
@@ -152,9 +152,9 @@ func (r *bundleReader) schemas() error {
 	}
 	switch {
 	case settings != nil && legacy != nil:
-		r.add(Warning, legacySettingsFile, "is ignored, because there is %s", SettingsSchemaFile)
+		r.add(Warning, legacySettingsFile, "is ignored, because %s exists", SettingsSchemaFile)
 	case settings == nil && legacy != nil:
-		r.add(Warning, legacySettingsFile, "is the older name; call it %s", SettingsSchemaFile)
+		r.add(Warning, legacySettingsFile, "is a legacy name: rename it to %s", SettingsSchemaFile)
 		settings = legacy
 	}
 	r.bundle.SettingsSchema = settings
@@ -174,7 +174,7 @@ func (r *bundleReader) chart() error {
 	}
 	r.bundle.Renders = templates != nil || chart != nil
 	if !r.bundle.Renders && !r.hasFinding(TemplatesDir) && !r.hasFinding(chartFile) {
-		r.add(Warning, TemplatesDir, "is not there, and no %s either: the package renders nothing", chartFile)
+		r.add(Warning, TemplatesDir, "is missing, and so is %s: the package renders nothing", chartFile)
 	}
 	crds, err := r.entries(crdsDir)
 	if err != nil {

@@ -40,34 +40,34 @@ func TestRead(t *testing.T) {
 	assert.True(t, b.Renders)
 }
 
-// TestReadTellsWhatIsIgnored has packages with parts that the platform silently ignores.
-func TestReadTellsWhatIsIgnored(t *testing.T) {
+// TestReadReportsIgnoredParts uses packages with parts that the platform silently ignores.
+func TestReadReportsIgnoredParts(t *testing.T) {
 	for name, tt := range map[string]struct {
 		files map[string]string
 		want  []string
 	}{
 		"minimal package": {
 			map[string]string{},
-			[]string{"templates: warning: is not there, and no Chart.yaml either: the package renders nothing"},
+			[]string{"templates: warning: is missing, and so is Chart.yaml: the package renders nothing"},
 		},
 		"a chart without templates": {map[string]string{"Chart.yaml": "name: x"}, nil},
 		"CustomResourceDefinitions": {
 			map[string]string{"crds/a.yaml": "a: 1", "templates/a.yaml": ""},
 			[]string{"crds: warning: is ignored: CustomResourceDefinitions of applications are not installed"},
 		},
-		"two schemas of settings": {
+		"two settings schemas": {
 			map[string]string{"openapi/config-values.yaml": "a: 1", "openapi/settings.yaml": "a: 2", "templates/a.yaml": ""},
-			[]string{"openapi/config-values.yaml: warning: is ignored, because there is openapi/settings.yaml"},
+			[]string{"openapi/config-values.yaml: warning: is ignored, because openapi/settings.yaml exists"},
 		},
 		"the former file name": {
 			map[string]string{"openapi/config-values.yaml": "a: 1", "templates/a.yaml": ""},
-			[]string{"openapi/config-values.yaml: warning: is the older name; call it openapi/settings.yaml"},
+			[]string{"openapi/config-values.yaml: warning: is a legacy name: rename it to openapi/settings.yaml"},
 		},
 		"digests": {
 			map[string]string{"images_digests.json": "{\n\"front-end\": \"latest\",\n\"a\": 1}", "templates/a.yaml": ""},
 			[]string{
-				`images_digests.json:2: error: front-end: wanted sha256: and 64 digits from 0 to f, found "latest"`,
-				"images_digests.json:2: warning: front-end: is no name in camelCase, so templates can't say .Images.NAME",
+				`images_digests.json:2: error: front-end: wanted sha256: followed by 64 lowercase hex digits, found "latest"`,
+				"images_digests.json:2: warning: front-end: isn't a camelCase name, so templates can't use .Images.NAME",
 				"images_digests.json:3: error: a: wanted text, found a number",
 			},
 		},
@@ -81,7 +81,7 @@ func TestReadTellsWhatIsIgnored(t *testing.T) {
 		},
 		"a duplicate digest": {
 			map[string]string{"images_digests.json": `{"a":"","a":""}`, "templates/a.yaml": ""},
-			[]string{`images_digests.json:1: error: key "a" is there twice`},
+			[]string{`images_digests.json:1: error: key "a" appears twice`},
 		},
 		"changelog": {
 			map[string]string{"changelog.yaml": "feature: x\nnews: [a]\nfixes: 1", "templates/a.yaml": ""},
@@ -101,11 +101,11 @@ func TestReadTellsWhatIsIgnored(t *testing.T) {
 				"openapi/doc-ru-settings.yaml": "", "openapi/conversions/v2.yaml": "{version: 2, conversions: [.]}", ".docs": "", "readme.txt": "", "image_digests.json": "",
 			},
 			[]string{
-				"Chart.yml: warning: is used by nothing; did you mean Chart.yaml?",
-				"hook: warning: is used by nothing; did you mean hooks?",
-				"image_digests.json: warning: is used by nothing; did you mean images_digests.json?",
-				"openapi/setting.yaml: warning: is used by nothing; did you mean openapi/settings.yaml?",
-				"template: warning: is used by nothing; did you mean templates?",
+				"Chart.yml: warning: is unused; did you mean Chart.yaml?",
+				"hook: warning: is unused; did you mean hooks?",
+				"image_digests.json: warning: is unused; did you mean images_digests.json?",
+				"openapi/setting.yaml: warning: is unused; did you mean openapi/settings.yaml?",
+				"template: warning: is unused; did you mean templates?",
 			},
 		},
 		"a file instead of the directory templates": {
@@ -137,10 +137,10 @@ func texts(findings []Finding) []string {
 func TestReadWithoutDefinition(t *testing.T) {
 	_, findings, err := Read(filesOf(map[string]string{"templates/a.yaml": ""}))
 	require.NoError(t, err)
-	assert.Equal(t, []string{"package.yaml: error: is missing: it is what makes a directory a package"}, texts(findings))
+	assert.Equal(t, []string{"package.yaml: error: is missing: every package needs this file"}, texts(findings))
 	_, findings, err = Read(filesOf(map[string]string{"package.yaml/a": "", "templates/a.yaml": ""}))
 	require.NoError(t, err)
-	assert.Equal(t, []string{"package.yaml: error: wanted a file, found something else"}, texts(findings))
+	assert.Equal(t, []string{"package.yaml: error: is not a regular file"}, texts(findings))
 	assert.False(t, IsBundle(filesOf(map[string]string{"package.yaml/a": ""})))
 	assert.True(t, IsBundle(filesOf(map[string]string{"package.yaml": ""})))
 }
@@ -165,14 +165,14 @@ func TestPipesAreNotOpened(t *testing.T) {
 		files[name] = &fstest.MapFile{Mode: fs.ModeNamedPipe}
 		_, findings, err := Read(pipes{files, t})
 		require.NoError(t, err, name)
-		assert.Contains(t, texts(findings), name+": error: wanted a file, found something else")
+		assert.Contains(t, texts(findings), name+": error: is not a regular file")
 	}
 }
 
 // failing is a file system with a read error.
 type failing struct{ fstest.MapFS }
 
-var errDisk = errors.New("the disk broke")
+var errDisk = errors.New("disk failure")
 
 func (f failing) Open(name string) (fs.File, error) {
 	if name == DigestsFile {
@@ -188,26 +188,26 @@ func (f failing) Stat(name string) (fs.FileInfo, error) {
 	return f.MapFS.Stat(name)
 }
 
-func TestErrorsOfReadingAreNoFindings(t *testing.T) {
+func TestReadReturnsIOErrors(t *testing.T) {
 	_, _, err := Read(failing{filesOf(map[string]string{"package.yaml": definition})})
 	require.ErrorIs(t, err, errDisk)
 	assert.ErrorContains(t, err, "read package: open images_digests.json")
 }
 
-// TestALinkOutOfAPackageIsNotFollowed checks that such a link is reported once, and that all
+// TestLinksOutsideThePackageAreNotFollowed checks that such a link is reported once, and that all
 // other files are read.
-func TestALinkOutOfAPackageIsNotFollowed(t *testing.T) {
+func TestLinksOutsideThePackageAreNotFollowed(t *testing.T) {
 	for name, c := range map[string]struct {
 		link string // to a file or directory outside
 		file bool
 		want []string
 	}{
-		"a file":       {"changelog.yaml", true, []string{"changelog.yaml: error: is a link that leads out of the package"}},
-		"package.yaml": {"package.yaml", true, []string{"package.yaml: error: is a link that leads out of the package"}},
-		"a schema":     {"openapi/settings.yaml", true, []string{"openapi/settings.yaml: error: is a link that leads out of the package"}},
-		"a directory":  {"openapi", false, []string{"openapi: error: is a link that leads out of the package"}},
-		"templates":    {"templates", false, []string{"templates: error: is a link that leads out of the package"}},
-		"Chart.yaml":   {"Chart.yaml", true, []string{"Chart.yaml: error: is a link that leads out of the package"}},
+		"a file":       {"changelog.yaml", true, []string{"changelog.yaml: error: is a link that points outside the package"}},
+		"package.yaml": {"package.yaml", true, []string{"package.yaml: error: is a link that points outside the package"}},
+		"a schema":     {"openapi/settings.yaml", true, []string{"openapi/settings.yaml: error: is a link that points outside the package"}},
+		"a directory":  {"openapi", false, []string{"openapi: error: is a link that points outside the package"}},
+		"templates":    {"templates", false, []string{"templates: error: is a link that points outside the package"}},
+		"Chart.yaml":   {"Chart.yaml", true, []string{"Chart.yaml: error: is a link that points outside the package"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir, outside := t.TempDir(), t.TempDir()

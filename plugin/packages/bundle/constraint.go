@@ -31,7 +31,7 @@ func ParseConstraint(text string) (Constraint, error) {
 	}
 	parsed, err := semver.NewConstraint(text)
 	if err != nil {
-		return Constraint{}, fmt.Errorf("wanted a range of versions such as %q, found %q: %w", ">= 1.29, < 2", text, err)
+		return Constraint{}, fmt.Errorf("wanted a version range such as %q, found %q: %w", ">= 1.29, < 2", text, err)
 	}
 	return Constraint{text: text, parsed: parsed}, nil
 }

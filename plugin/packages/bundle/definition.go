@@ -59,7 +59,7 @@ type VersionRule struct {
 type Requirements struct {
 	// Kubernetes and Deckhouse are version constraints. The zero Constraint allows any version.
 	Kubernetes, Deckhouse Constraint
-	// Mandatory modules must be enabled, with a version that fits.
+	// Mandatory modules must be enabled, with a version that satisfies the constraint.
 	Mandatory []ModuleRequirement
 	// Conditional modules can be disabled. If they are enabled, their version must satisfy the
 	// constraint.

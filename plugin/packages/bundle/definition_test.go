@@ -87,9 +87,9 @@ func joined(modules []ModuleRequirement) string {
 	return strings.Join(all, "; ")
 }
 
-// TestVendorSuffixesAreNoPreRelease checks that the suffix of a vendor doesn't make a version a
+// TestVendorSuffixIsNotAPreRelease checks that the suffix of a vendor doesn't make a version a
 // pre-release.
-func TestVendorSuffixesAreNoPreRelease(t *testing.T) {
+func TestVendorSuffixIsNotAPreRelease(t *testing.T) {
 	for _, version := range []string{"v1.36.3-gke.100", "v1.36.3-eks-abc", "v1.36.3+k3s1", "1.36.3"} {
 		for constraint, want := range map[string]bool{">=1.30": true, "1.36.x": true, ">=1.37": false, "": true} {
 			c, err := ParseConstraint(constraint)

@@ -26,10 +26,10 @@ func ParseDigests(data []byte, file string) (map[string]string, []Finding) {
 	for _, name := range sortedKeys(mapping) {
 		digest := r.Text(mapping[name], name)
 		if _, isText := mapping[name].(string); isText && !imageDigest.MatchString(digest) {
-			r.Found(name, "wanted sha256: and 64 digits from 0 to f, found %q", digest)
+			r.Found(name, "wanted sha256: followed by 64 lowercase hex digits, found %q", digest)
 		}
 		if !imageName.MatchString(name) {
-			r.warn(name, "is no name in camelCase, so templates can't say .Images.NAME")
+			r.warn(name, "isn't a camelCase name, so templates can't use .Images.NAME")
 		}
 		digests[name] = digest
 	}

@@ -28,7 +28,7 @@
 //	hooks/                    programs
 //	changelog.yaml, docs/, oss.yaml, icon   for catalogues
 //
-// # What always holds
+// # Invariants
 //
 //   - Everything that the platform would ignore is reported as a Finding with file, line and
 //     key. It is an Error if the package wouldn't work as its author intends, for example

@@ -8,10 +8,10 @@ import (
 	"unicode"
 )
 
-// Severity is the severity of a finding.
+// Severity distinguishes errors from warnings.
 type Severity string
 
-// The severities.
+// The severities of findings.
 const (
 	// Error means that the platform would reject the package, or that the package wouldn't work
 	// as its author intends.
@@ -21,7 +21,7 @@ const (
 	Warning Severity = "warning"
 )
 
-// Finding is a mistake or an oddity in a file of a bundle.
+// Finding is an error or a warning about a file of a bundle.
 type Finding struct {
 	Severity Severity
 	// File is the slash-separated path in the bundle. Line counts from 1. It is 0 if the
@@ -88,13 +88,13 @@ func AsError(findings []Finding) error {
 func Warnings(findings []Finding) []Finding { return ofSeverity(findings, Warning) }
 
 func ofSeverity(findings []Finding, s Severity) []Finding {
-	var some []Finding
+	var selected []Finding
 	for _, f := range findings {
 		if f.Severity == s {
-			some = append(some, f)
+			selected = append(selected, f)
 		}
 	}
-	return some
+	return selected
 }
 
 // sortFindings sorts findings by file and line. Findings of the same line keep their order.

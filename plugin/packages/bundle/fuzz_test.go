@@ -24,7 +24,7 @@ func FuzzDefinition(f *testing.F) {
 	f.Add([]byte("\"\\e[2J\": 1\nrequirements: {\"\\n\": 1}\nname: \"\\e\""))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		d, findings := ParseDefinition(data, DefinitionFile)
-		// YAML knows more line breaks than Go, and its parser may report an end one line later.
+		// YAML has more kinds of line breaks than Go, and its parser may report the end one line later.
 		lines := 2
 		for _, r := range string(data) {
 			if strings.ContainsRune("\n\r\u0085\u2028\u2029", r) {

@@ -7,7 +7,7 @@ import (
 )
 
 // LinkOut is the message for a link out of the package.
-const LinkOut = "is a link that leads out of the package"
+const LinkOut = "is a link that points outside the package"
 
 // LeadsOut reports whether an error is from an [os.Root] that refused to follow a link out of
 // its directory. Package os doesn't export this error, so LeadsOut compares its text. A test

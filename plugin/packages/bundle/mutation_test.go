@@ -77,9 +77,9 @@ func wrongFor(value any) []any {
 	return []any{number, "no range", true, list}
 }
 
-// TestNothingNeedsToBeThere removes each key. The other keys must still be parsed, and only
-// missing required keys must be reported.
-func TestNothingNeedsToBeThere(t *testing.T) {
+// TestOnlyRequiredKeysAreReportedMissing removes each key. The other keys must still be
+// parsed, and only missing required keys must be reported.
+func TestOnlyRequiredKeysAreReportedMissing(t *testing.T) {
 	data, err := os.ReadFile("testdata/definitions/complete.yaml")
 	require.NoError(t, err)
 	var document map[string]any
@@ -94,7 +94,7 @@ func TestNothingNeedsToBeThere(t *testing.T) {
 		case "type", "name":
 			assert.EqualError(t, AsError(findings), "package.yaml:1: error: "+key+" is missing")
 		case "apiVersion":
-			assert.Equal(t, []string{"package.yaml:1: warning: apiVersion is missing; it is taken for v1"}, texts(findings))
+			assert.Equal(t, []string{"package.yaml:1: warning: apiVersion is missing; assuming v1"}, texts(findings))
 		default:
 			assert.Empty(t, findings, key)
 		}

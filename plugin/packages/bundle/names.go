@@ -50,7 +50,7 @@ func (r *bundleReader) almost(dir string, entries []fs.DirEntry, known []documen
 			continue
 		}
 		if meant := nearest(name, known); meant != "" {
-			r.add(Warning, dir+name, "is used by nothing; did you mean %s?", dir+meant)
+			r.add(Warning, dir+name, "is unused; did you mean %s?", dir+meant)
 		}
 	}
 }

@@ -69,7 +69,7 @@ func (p *parser) complete(value any) {
 		}
 	}
 	if mapping["apiVersion"] == nil {
-		p.warn("", "apiVersion is missing; it is taken for v1")
+		p.warn("", "apiVersion is missing; assuming v1")
 		p.definition.APIVersion = "v1"
 	}
 	if p.definition.Type == TypeModule {
@@ -79,13 +79,13 @@ func (p *parser) complete(value any) {
 
 // moduleOnly warns about a field that has no effect for applications.
 func (p *parser) moduleOnly(_ any, at string) {
-	p.warn(at, "has no effect: it is for packages of the type Module")
+	p.warn(at, "has no effect: it only applies to packages of type Module")
 }
 
 func (p *parser) label(value any, at string) string {
 	name := p.Filled(value, at)
 	if name != "" && !IsName(name) {
-		p.Found(at, "wanted up to 63 small letters, digits and dashes, found %q", name)
+		p.Found(at, "wanted up to 63 lowercase letters, digits and dashes, found %q", name)
 	}
 	return name
 }
@@ -98,7 +98,7 @@ func (p *parser) version(value any, at string) string {
 	if _, err := coreVersion(version); err != nil {
 		p.Found(at, "%s", err)
 	} else {
-		p.warn(at, "wanted vMAJOR.MINOR.PATCH: another version is never listed, and can't be a tag")
+		p.warn(at, "wanted vMAJOR.MINOR.PATCH: versions in other formats are never listed and can't be tags")
 	}
 	return version
 }
@@ -158,7 +158,7 @@ func (p *parser) rule(value any, at string) (r VersionRule) {
 	}
 	for _, key := range old {
 		if given[key] != nil {
-			p.warn(document.Join(at, key), "is an older key without effect: use step with patches, minor and major")
+			p.warn(document.Join(at, key), "is a legacy key and has no effect: use step with patches, minor and major")
 		}
 	}
 	return r

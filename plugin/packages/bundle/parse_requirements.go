@@ -34,7 +34,7 @@ func (p *parser) versionRequirement(value any, at string) (c Constraint) {
 		{Key: "constraint", Read: func(v any, at string) { c = p.constraint(v, at) }},
 	})
 	if c.IsZero() && len(p.Findings) == before {
-		p.warn(at, "asks for nothing: it has no constraint")
+		p.warn(at, "has no effect without a constraint")
 	}
 	return c
 }
@@ -95,12 +95,12 @@ func (p *parser) legacyModules(mapping map[string]any, at string) {
 		case !optional:
 			r.Mandatory = append(r.Mandatory, m)
 		case strings.TrimSpace(text) == "":
-			p.warn(here, "asks for nothing: it is optional and has no range of versions")
+			p.warn(here, "has no effect: the module is optional and has no version range")
 		default:
 			r.Conditional = append(r.Conditional, m)
 		}
 	}
-	p.warn(at, "is the older form; write lists under mandatory and conditional")
+	p.warn(at, "uses the legacy format: list the modules under mandatory and conditional")
 }
 
 // buckets parses requirements on modules, and checks that each module is in only one bucket.
@@ -118,11 +118,11 @@ func (b *buckets) modules(value any, at, bucket string, needsRange bool) []Modul
 			return
 		}
 		if slices.ContainsFunc(all, func(o ModuleRequirement) bool { return o.Name == m.Name }) {
-			b.Found(at, "module %s is in the list twice", m.Name)
+			b.Found(at, "module %s is listed twice", m.Name)
 			return
 		}
 		if needsRange && m.Constraint.IsZero() {
-			b.Found(at, "module %s has no constraint: it would ask for nothing", m.Name)
+			b.Found(at, "module %s needs a constraint to have any effect", m.Name)
 		}
 		all = append(all, m)
 	})
@@ -141,7 +141,7 @@ func (b *buckets) module(value any, at, bucket string) (m ModuleRequirement, ok 
 		return m, false
 	}
 	if other := b.of[m.Name]; other != "" && other != bucket {
-		b.Found(at, "module %s is in the bucket %s too; it may be in one", m.Name, other)
+		b.Found(at, "module %s is also listed under %s: list it only once", m.Name, other)
 		return m, false
 	}
 	b.of[m.Name] = bucket
@@ -166,7 +166,7 @@ func (b *buckets) groups(value any, at, bucket string) []ModuleGroup {
 		case sound && len(g.Modules) == 0:
 			b.Found(at, "group %q has no modules", g.Name)
 		case g.Name != "" && slices.ContainsFunc(all, func(o ModuleGroup) bool { return o.Name == g.Name }):
-			b.Found(at, "group %q is there twice", g.Name)
+			b.Found(at, "group %q appears twice", g.Name)
 		}
 		all = append(all, g)
 	})

@@ -49,11 +49,11 @@ func (r *Runner) CheckSettings(ctx context.Context, c Check, settings map[string
 // sdkMessage returns the message that the SDK writes as JSON in the last line of standard
 // error. It returns "" if the line has no message.
 func sdkMessage(lastLine string) string {
-	var told struct {
+	var line struct {
 		Message string `json:"message"`
 	}
-	if err := json.Unmarshal([]byte(lastLine), &told); err != nil {
+	if err := json.Unmarshal([]byte(lastLine), &line); err != nil {
 		return ""
 	}
-	return told.Message
+	return line.Message
 }

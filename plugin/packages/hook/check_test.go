@@ -53,7 +53,7 @@ func TestCheckSettings(t *testing.T) {
 		dir := bundle(t, map[string]string{"hooks/c.sh": "#!/bin/sh\necho 'checking' >&2; echo '{\"valid\":false,\"message\":\"m\"}' >&2; exit 0\n"})
 		got, err := runner(t).CheckSettings(t.Context(), Check{Path: dir + "/hooks/c.sh"}, nil)
 		require.NoError(t, err)
-		assert.Equal(t, output.Verdict{Message: "m"}, got, "the verdict counts for every exit code")
+		assert.Equal(t, output.Verdict{Message: "m"}, got, "the verdict is used whatever the exit code is")
 	})
 }
 
@@ -87,7 +87,7 @@ func TestRunBatch(t *testing.T) {
 			Hook: set.Find("hooks/batchhooks:batch/early:2"), Triggers: []Trigger{Stage(binding.OnStartup)},
 			Settings: map[string]any{"fail": true},
 		})
-		assert.EqualError(t, err, "hook hooks/batchhooks:batch/early:2 (onStartup): exit code 1\n  execute: settings say so")
+		assert.EqualError(t, err, "hook hooks/batchhooks:batch/early:2 (onStartup): exit code 1\n  execute: the settings request a failure")
 		var exit *process.ExitError
 		assert.ErrorAs(t, err, &exit)
 	})

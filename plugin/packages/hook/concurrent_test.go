@@ -16,8 +16,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
 )
 
-// Several runs of one instance at the same time each have their own files and their own end.
-func TestRunsSideBySide(t *testing.T) {
+// Concurrent runs of one instance have separate files and separate results.
+func TestConcurrentRunsAreIndependent(t *testing.T) {
 	r := runner(t)
 	h := one(t, startup, `
 n=$(tr -dc 0-9 < "$VALUES_PATH")
@@ -46,13 +46,13 @@ sleep 0.05
 }
 
 // Cancelling the context of one run doesn't end the others.
-func TestCancelOneOfMany(t *testing.T) {
+func TestCancelStopsOnlyOneRun(t *testing.T) {
 	r := runner(t)
 	h := one(t, startup, `while [ ! -e "$OUT/go" ]; do sleep 0.02; done; echo done`)
 	out := t.TempDir()
 	r.Env = append(r.Env, "OUT="+out)
 	ctx, cancel := context.WithCancelCause(t.Context())
-	cause := errors.New("this one only")
+	cause := errors.New("cancel only this run")
 	results := make(chan error, 3)
 	begin := func(ctx context.Context) {
 		_, err := r.Run(ctx, Request{Hook: h, Triggers: []Trigger{Stage(binding.OnStartup)}})
@@ -75,8 +75,8 @@ func TestCancelOneOfMany(t *testing.T) {
 
 // Errors contain only a limited part of a hook's output.
 func TestErrorTextsAreBounded(t *testing.T) {
-	_, err := start(t, runner(t), one(t, startup, `i=0; while [ $i -lt 3000 ]; do echo "line $i of a very long story" >&2; i=$((i+1)); done; exit 1`))
-	assert.ErrorContains(t, err, "line 2999 of a very long story")
+	_, err := start(t, runner(t), one(t, startup, `i=0; while [ $i -lt 3000 ]; do echo "line $i of a very long output" >&2; i=$((i+1)); done; exit 1`))
+	assert.ErrorContains(t, err, "line 2999 of a very long output")
 	assert.Less(t, len(err.Error()), 4000)
 	assert.Equal(t, stderrLines, strings.Count(err.Error(), "\n"))
 	_, err = start(t, runner(t), one(t, startup, `head -c 100000 /dev/zero | tr '\0' x >&2; exit 1`))

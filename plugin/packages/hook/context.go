@@ -42,7 +42,7 @@ func (q Request) contexts(ctx context.Context) (*contexts, error) {
 // contexts reads the snapshots that the triggers need.
 func (h *Hook) contexts(ctx context.Context, triggers []Trigger, source Source) (*contexts, error) {
 	if len(triggers) == 0 && !h.ready {
-		return nil, errors.New("nothing calls the hook")
+		return nil, errors.New("the run has no trigger")
 	}
 	c := &contexts{
 		hook: h, triggers: h.compact(triggers),
@@ -82,7 +82,7 @@ func (h *Hook) bound(t Trigger) error {
 
 func (c *contexts) read(ctx context.Context, names []string, source Source) error {
 	if len(names) > 0 && source == nil {
-		return errors.New("there is no source of snapshots")
+		return errors.New("the run has no snapshot source")
 	}
 	var failures []error
 	for _, name := range names {
@@ -133,7 +133,7 @@ func (c *contexts) write(w io.Writer) error {
 		if err != nil {
 			return fmt.Errorf("binding context %d: %w", i+1, err)
 		}
-		_, _ = out.WriteString(separator) // Flush has the error
+		_, _ = out.WriteString(separator) // Flush returns the error
 		_, _ = out.Write(data)
 		separator = ",\n"
 	}

@@ -36,8 +36,8 @@ kubernetes:
 - {name: other, kind: ConfigMap, group: g, includeSnapshotsFrom: [settings]}
 `
 
-// told returns the binding contexts of a run.
-func told(t *testing.T, h *Hook, source Source, triggers ...Trigger) []byte {
+// input returns the binding contexts of a run.
+func input(t *testing.T, h *Hook, source Source, triggers ...Trigger) []byte {
 	t.Helper()
 	c, err := h.contexts(t.Context(), triggers, source)
 	require.NoError(t, err)
@@ -106,28 +106,28 @@ func TestContexts(t *testing.T) {
 			if name == "synchronization-nothing" {
 				given = fixed{}
 			}
-			golden(t, "contexts/"+name+".json", indented(t, told(t, h, given, triggers...)))
+			golden(t, "contexts/"+name+".json", indented(t, input(t, h, given, triggers...)))
 		})
 	}
 }
 
 // The context of a stage has an empty snapshots map if the hook has no kubernetes bindings.
-func TestContextsOfAStageWithoutBindings(t *testing.T) {
+func TestStageContextWithoutKubernetesBindings(t *testing.T) {
 	h := one(t, "configVersion: v1\nbeforeHelm: 1", "")
-	assert.JSONEq(t, `[{"binding":"beforeHelm","snapshots":{}}]`, string(told(t, h, nil, Stage(binding.BeforeHelm))))
+	assert.JSONEq(t, `[{"binding":"beforeHelm","snapshots":{}}]`, string(input(t, h, nil, Stage(binding.BeforeHelm))))
 }
 
-func TestContextsOfABatch(t *testing.T) {
+func TestBatchHookContexts(t *testing.T) {
 	set := load(t, loader(), batchBundle(t))
 	state := set.Find("hooks/batchhooks:batch/state:0")
 	source := fixed{"credentials": {{Filtered: true, Result: map[string]any{"name": "k"}}}}
 	const snapshots = `"snapshots":{"credentials":[{"filterResult":{"name":"k"}}]}`
 	assert.JSONEq(t, `[{"binding":"credentials","type":"Group","groupName":"main",`+snapshots+`}]`,
-		string(told(t, state, source, Synchronized("credentials"), Changed("credentials", snapshot.Change{Event: binding.Added}))),
-		"a batch hook sees the present, once")
-	assert.JSONEq(t, `[{"binding":"beforeHelm",`+snapshots+`}]`, string(told(t, state, source, Stage(binding.BeforeHelm))))
+		string(input(t, state, source, Synchronized("credentials"), Changed("credentials", snapshot.Change{Event: binding.Added}))),
+		"a batch hook gets the current objects once")
+	assert.JSONEq(t, `[{"binding":"beforeHelm",`+snapshots+`}]`, string(input(t, state, source, Stage(binding.BeforeHelm))))
 	ready := set.Ready[0]
-	assert.JSONEq(t, `[]`, string(told(t, ready, nil)))
+	assert.JSONEq(t, `[]`, string(input(t, ready, nil)))
 }
 
 // failing is a Source that always returns an error.
@@ -137,18 +137,18 @@ func (failing) Snapshot(_ context.Context, hook, name string) (snapshot.Snapshot
 	return nil, errors.New(hook + " can't see " + name)
 }
 
-func TestContextsFail(t *testing.T) {
+func TestContextsErrors(t *testing.T) {
 	h := one(t, shellConfig, "")
 	for name, tt := range map[string]struct {
 		triggers []Trigger
 		source   Source
 		want     string
 	}{
-		"no triggers":                {nil, fixed{}, "nothing calls the hook"},
+		"no triggers":                {nil, fixed{}, "the run has no trigger"},
 		"unknown stage":              {[]Trigger{Stage("beforeAll")}, fixed{}, "the hook has no binding beforeAll"},
 		"unknown schedule":           {[]Trigger{Scheduled("x")}, fixed{}, "the hook has no binding x"},
 		"unknown kubernetes binding": {[]Trigger{Synchronized("x")}, fixed{}, "the hook has no binding x"},
-		"no source":                  {[]Trigger{Synchronized("pods")}, nil, "there is no source of snapshots"},
+		"no source":                  {[]Trigger{Synchronized("pods")}, nil, "the run has no snapshot source"},
 		"no snapshot":                {[]Trigger{Scheduled("with-snapshots")}, failing{}, "hooks/one.sh can't see pods\nhooks/one.sh can't see settings"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -171,9 +171,9 @@ func (c counting) Snapshot(ctx context.Context, hook, name string) (snapshot.Sna
 	return c.fixed.Snapshot(ctx, hook, name)
 }
 
-func TestSnapshotsAreReadOnceForARun(t *testing.T) {
+func TestSnapshotsAreReadOncePerRun(t *testing.T) {
 	h := one(t, shellConfig, "")
 	c := counting{testSource(t), map[string]int{}}
-	told(t, h, c, Synchronized("pods"), Scheduled("with-snapshots"), Stage(binding.BeforeHelm), Synchronized("pods"))
+	input(t, h, c, Synchronized("pods"), Scheduled("with-snapshots"), Stage(binding.BeforeHelm), Synchronized("pods"))
 	assert.Equal(t, map[string]int{"pods": 1, "settings": 1, "slim": 1, "other": 1}, c.calls)
 }

@@ -58,7 +58,7 @@
 // While hooks are loaded, they get only the variables of the first three lines. The working
 // directory is the directory of the program. Standard input is empty.
 //
-// # What always holds
+// # Invariants
 //
 //   - Loading ignores no file silently. Each file under hooks/ is a hook, an error, or an entry
 //     of Set.Skipped with a reason.

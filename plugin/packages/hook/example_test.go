@@ -31,7 +31,7 @@ echo "[{\"op\":\"add\",\"path\":\"/pods\",\"value\":$count}]" > "$VALUES_JSON_PA
 func Example() {
 	ctx := context.Background()
 	bundle, _ := os.MkdirTemp("", "bundle-")
-	defer os.RemoveAll(bundle) //nolint:errcheck // an example
+	defer os.RemoveAll(bundle) //nolint:errcheck // an example needs no error handling
 	_ = os.Mkdir(filepath.Join(bundle, "hooks"), 0o755)
 	_ = os.WriteFile(filepath.Join(bundle, "hooks", "counter.sh"), []byte(counter), 0o755)
 

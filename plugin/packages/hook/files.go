@@ -50,11 +50,11 @@ func nameOf(variable string) string {
 func newFiles(parent string, limit int) (*files, error) {
 	dir, err := os.MkdirTemp(parent, "tazuna-hook-") // mode 0700
 	if err != nil {
-		return nil, fmt.Errorf("make a directory for the hook: %w", err)
+		return nil, fmt.Errorf("create a directory for the hook: %w", err)
 	}
 	f := &files{dir: dir, limit: limit}
 	if err := os.Mkdir(f.scratch(), 0o700); err != nil {
-		return nil, errors.Join(fmt.Errorf("make a directory for the hook: %w", err), f.remove())
+		return nil, errors.Join(fmt.Errorf("create a directory for the hook: %w", err), f.remove())
 	}
 	return f, nil
 }
@@ -131,7 +131,7 @@ func (f *files) read(variable string) ([]byte, error) {
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", variable, err)
 	case !info.Mode().IsRegular():
-		return nil, fmt.Errorf("%s: is no regular file any more", variable)
+		return nil, fmt.Errorf("%s: is no longer a regular file", variable)
 	case info.Size() > int64(f.limit):
 		return nil, fmt.Errorf("%s: more than %d bytes", variable, f.limit)
 	}
@@ -149,7 +149,7 @@ func (f *files) remove() error {
 	}
 	_ = filepath.WalkDir(f.dir, func(path string, entry fs.DirEntry, _ error) error {
 		if entry != nil && entry.IsDir() {
-			_ = os.Chmod(path, 0o700) //nolint:gosec // directories need x; RemoveAll tells what stays
+			_ = os.Chmod(path, 0o700) //nolint:gosec // directories need x; RemoveAll reports any failure
 		}
 		return nil
 	})

@@ -27,11 +27,11 @@ type candidate struct {
 
 // mayBatch reports whether the program could be a batch binary: a compiled program without a
 // file extension. Scripts never get "hook list", because a script that reads only its first
-// argument would do its work instead of answering.
+// argument would run the hook instead of answering.
 func (c candidate) mayBatch() bool { return !c.script && path.Ext(c.file) == "" }
 
 // mayBePortable reports whether a program that didn't answer --config gets "hook config". A script
-// that mentions --config is a broken shell hook, which would do its work instead of answering.
+// that mentions --config is a broken shell hook, which would run the hook instead of answering.
 func (c candidate) mayBePortable() bool {
 	if path.Ext(c.file) != "" || !c.script {
 		return c.mayBatch()
@@ -40,14 +40,14 @@ func (c candidate) mayBePortable() bool {
 	return err == nil && !bytes.Contains(text, []byte("--config")) && !bytes.Contains(text, []byte("__config__"))
 }
 
-// finder walks the hooks directory and collects what it finds.
+// finder walks the hooks directory and collects programs, skipped files and failures.
 type finder struct {
-	root    string // absolute path of the bundle
-	found   []candidate
-	skipped []Skipped
-	odd     []string // warnings
-	failed  []LoadFailure
-	visited int
+	root     string // absolute path of the bundle
+	found    []candidate
+	skipped  []Skipped
+	warnings []string
+	failed   []LoadFailure
+	visited  int
 }
 
 // find lists the executable files of a bundle, sorted by path. A bundle without a hooks
@@ -98,7 +98,7 @@ func (f *finder) visit(full string, entry fs.DirEntry, err error) error {
 	}
 	if file == hooksDir {
 		if !entry.IsDir() {
-			return errors.New("hooks is no directory")
+			return errors.New("hooks isn't a directory")
 		}
 		return nil
 	}
@@ -115,7 +115,7 @@ func (f *finder) directory(file, name string) error {
 	case strings.HasPrefix(name, "."):
 		reason = "hidden directory"
 	case name == "lib" || name == "venv":
-		reason = "directory of what hooks use, not of hooks"
+		reason = "library directory"
 	}
 	if reason == "" {
 		return nil
@@ -157,7 +157,7 @@ func (f *finder) file(file, full string, entry fs.DirEntry) error {
 		}
 		inside, err := filepath.Rel(f.root, resolved)
 		if err != nil || !filepath.IsLocal(inside) {
-			f.fail(file, "is a link that leads out of the package")
+			f.fail(file, "is a link that points outside the package")
 			return nil
 		}
 		target = resolved
@@ -169,7 +169,7 @@ func (f *finder) file(file, full string, entry fs.DirEntry) error {
 	switch {
 	case info.IsDir():
 		f.skip(file, "link to a directory")
-		f.odd = append(f.odd, file+": a link to a directory is not followed; hooks in it are not found")
+		f.warnings = append(f.warnings, file+": is a link to a directory, which isn't followed, so hooks in it are ignored")
 		return nil
 	case !info.Mode().IsRegular():
 		f.fail(file, "wanted a file, found a "+kindOf(info.Mode()))
@@ -184,7 +184,7 @@ func (f *finder) regular(file, full string, info fs.FileInfo) error {
 	if info.Mode().Perm()&0o111 == 0 {
 		f.skip(file, "not executable")
 		if err == nil && (script || isProgram(start)) {
-			f.odd = append(f.odd, file+": looks like a hook and is not executable, so it is ignored (use chmod +x)")
+			f.warnings = append(f.warnings, file+": looks like a hook but is not executable, so it is ignored (use chmod +x)")
 		}
 		return nil
 	}

@@ -22,7 +22,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/snapshot"
 )
 
-var update = flag.Bool("update", false, "write the golden files anew")
+var update = flag.Bool("update", false, "rewrite the golden files")
 
 // shop returns the instance that most tests use.
 func shop() Instance { return Instance{Namespace: "default", Name: "shop"} }

@@ -20,7 +20,7 @@ type Instance struct{ Namespace, Name string }
 // String returns NAMESPACE.NAME, the name of the instance in queues and dumps.
 func (i Instance) String() string { return i.Namespace + "." + i.Name }
 
-// Kind is the protocol that a hook's program speaks.
+// Kind is the protocol that a hook's program implements.
 type Kind string
 
 // The kinds of programs.
@@ -28,7 +28,7 @@ const (
 	// Shell programs print their configuration for --config and run without
 	// arguments.
 	Shell Kind = "shell"
-	// Batch programs hold many hooks behind sub-commands.
+	// Batch programs contain many hooks, which subcommands select.
 	Batch Kind = "batch"
 )
 
@@ -70,7 +70,7 @@ type Set struct {
 	Ready []*Hook
 	// Skipped lists every file that isn't a hook, with the reason.
 	Skipped []Skipped
-	// Warnings lists oddities that aren't errors. Each begins with the file.
+	// Warnings lists problems that aren't errors. Each begins with the file name.
 	Warnings []string
 	// Space limits the objects that the hooks can access. Nil means no limit.
 	Space *confine.Space

@@ -7,7 +7,7 @@ import (
 )
 
 // Limits bound the resources of a hook. The zero value means DefaultLimits. If any field is
-// set, every field counts as it is.
+// set, the other fields get no defaults.
 type Limits struct {
 	// Run is the time limit of a run. Load is the time limit of a query (--config, hook list,
 	// hook config, hook check). 0 means no limit.

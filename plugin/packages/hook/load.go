@@ -23,8 +23,8 @@ type Loader struct {
 	Instance Instance
 	// Namespaces limits the namespaces that hooks can watch. Empty means binding.Instance.
 	Namespaces binding.Rule
-	// Kinds reports which kinds are cluster-scoped. Nil knows no kinds. It isn't used if hooks
-	// can watch any namespace.
+	// Kinds reports which kinds are cluster-scoped. If it is nil, all kinds are unknown. It isn't
+	// used if hooks can watch any namespace.
 	Kinds confine.Kinds
 	// Env is the base environment of the hooks; see BaseEnv.
 	Env []string
@@ -39,7 +39,7 @@ type LoadError struct {
 }
 
 // LoadFailure is one program that can't be loaded.
-type LoadFailure struct { //nolint:errname // one part of LoadError, which is the error
+type LoadFailure struct { //nolint:errname // an element of LoadError, which is the error type
 	// File is the path within the bundle.
 	File string
 	// Err is a *binding.Error with all mistakes of a configuration, or an *Error with the end
@@ -66,8 +66,8 @@ func (e *LoadError) Unwrap() []error {
 
 // Error begins each mistake with the file.
 func (f LoadFailure) Error() string {
-	if failure, ok := f.Err.(*Error); ok { //nolint:errorlint // one deeper inside doesn't begin the text
-		return failure.Error() // it names the file itself
+	if failure, ok := f.Err.(*Error); ok { //nolint:errorlint // a wrapped *Error doesn't begin the message
+		return failure.Error() // the message already names the file
 	}
 	var config *binding.Error
 	if !errors.As(f.Err, &config) {
@@ -90,7 +90,7 @@ func (l Loader) Load(ctx context.Context, bundle string) (*Set, error) {
 	if err != nil {
 		return nil, err
 	}
-	set := &Set{Skipped: found.skipped, Warnings: found.odd}
+	set := &Set{Skipped: found.skipped, Warnings: found.warnings}
 	if l.Namespaces != binding.Any {
 		set.Space = &confine.Space{Namespace: l.Instance.Namespace, Kinds: l.Kinds}
 	}
@@ -116,7 +116,7 @@ func (l Loader) Load(ctx context.Context, bundle string) (*Set, error) {
 	return set, nil
 }
 
-// ask finds out which protocol a program speaks, and adds its hooks to the set.
+// ask detects which protocol a program implements, and adds its hooks to the set.
 func (l Loader) ask(ctx context.Context, c candidate, set *Set) error {
 	var listErr error
 	if c.mayBatch() {
@@ -140,19 +140,19 @@ func (l Loader) ask(ctx context.Context, c candidate, set *Set) error {
 const unlisted = -1
 
 func (l Loader) askShell(ctx context.Context, c candidate, listErr error, set *Set) error {
-	out, err := l.question(ctx, c, "--config")
+	out, err := l.query(ctx, c, "--config")
 	if listErr != nil && (err != nil || len(bytes.TrimSpace(out)) == 0) {
 		return fmt.Errorf("is neither a batch binary nor a shell hook:\n%w", errors.Join(listErr, err))
 	}
 	if err != nil {
 		return err
 	}
-	config, odd, err := binding.Parse(out, l.options())
+	config, warnings, err := binding.Parse(out, l.options())
 	if err != nil {
 		return err
 	}
 	set.Hooks = append(set.Hooks, &Hook{ID: c.file, Kind: Shell, File: c.file, Path: c.path, Config: config})
-	set.warn(c.file, odd)
+	set.warn(c.file, warnings)
 	return nil
 }
 
@@ -160,7 +160,7 @@ var listed = regexp.MustCompile(`(?m)^Found (\d+) items`)
 
 // list runs "hook list" and returns the number of hooks.
 func (l Loader) list(ctx context.Context, c candidate) (int, error) {
-	out, err := l.question(ctx, c, "hook", "list")
+	out, err := l.query(ctx, c, "hook", "list")
 	if err != nil {
 		return 0, err
 	}
@@ -176,22 +176,22 @@ func (l Loader) list(ctx context.Context, c candidate) (int, error) {
 }
 
 func (l Loader) askBatch(ctx context.Context, c candidate, count int, set *Set) error {
-	out, err := l.question(ctx, c, "hook", "config")
+	out, err := l.query(ctx, c, "hook", "config")
 	if err != nil {
 		if count == 0 {
-			return fmt.Errorf("there are no hooks in it: %w", err)
+			return fmt.Errorf("the program has no hooks: %w", err)
 		}
 		return err
 	}
-	batch, odd, err := binding.ParseBatch(out, l.options())
+	batch, warnings, err := binding.ParseBatch(out, l.options())
 	if err != nil {
 		return err
 	}
 	switch {
 	case len(batch.Hooks) != count && count != unlisted:
-		return fmt.Errorf("hook list finds %d hooks, hook config prints %d", count, len(batch.Hooks))
+		return fmt.Errorf("hook list reports %d hooks, but hook config prints %d", count, len(batch.Hooks))
 	case len(batch.Hooks) == 0 && !batch.SettingsCheck && batch.Readiness == nil:
-		return errors.New("there are no hooks in it")
+		return errors.New("the program has no hooks")
 	}
 	for i, b := range batch.Hooks {
 		set.Hooks = append(set.Hooks, &Hook{
@@ -205,10 +205,10 @@ func (l Loader) askBatch(ctx context.Context, c candidate, count int, set *Set) 
 	if r := batch.Readiness; r != nil {
 		set.Ready = append(set.Ready, &Hook{
 			ID: c.file + ":ready", Kind: Batch, File: c.file, Path: c.path, Name: r.Name,
-			Config: askedRegularly(r.Config), args: []string{"hook", "ready"}, ready: true,
+			Config: withDefaultSchedule(r.Config), args: []string{"hook", "ready"}, ready: true,
 		})
 	}
-	set.warn(c.file, odd)
+	set.warn(c.file, warnings)
 	return nil
 }
 
@@ -216,13 +216,13 @@ func (l Loader) askBatch(ctx context.Context, c candidate, count int, set *Set) 
 // interval is that of module-sdk.
 const readinessCrontab = "*/15 * * * * *"
 
-// askedRegularly adds a schedule to a readiness hook without one.
-func askedRegularly(c binding.Config) binding.Config {
+// withDefaultSchedule adds a schedule to a readiness hook without one.
+func withDefaultSchedule(c binding.Config) binding.Config {
 	if len(c.Schedules) > 0 {
 		return c
 	}
 	times, err := binding.ParseCrontab(readinessCrontab)
-	if err == nil { // a constant
+	if err == nil { // the crontab is a valid constant
 		c.Schedules = []binding.Schedule{{Name: "readiness", Crontab: readinessCrontab, Times: times, Queue: binding.MainQueue}}
 	}
 	return c
@@ -232,14 +232,14 @@ func (l Loader) options() binding.Options {
 	return binding.Options{Rule: l.Namespaces, Namespace: l.Instance.Namespace, Kinds: l.Kinds}
 }
 
-func (s *Set) warn(file string, odd []binding.Finding) {
-	for _, o := range odd {
+func (s *Set) warn(file string, warnings []binding.Finding) {
+	for _, o := range warnings {
 		s.Warnings = append(s.Warnings, file+": "+o.String())
 	}
 }
 
-// question runs a program with arguments and returns its standard output.
-func (l Loader) question(ctx context.Context, c candidate, args ...string) ([]byte, error) {
+// query runs a program with arguments and returns its standard output.
+func (l Loader) query(ctx context.Context, c candidate, args ...string) ([]byte, error) {
 	doing, limits := strings.Join(args, " "), l.Limits.orDefault()
 	result, err := process.Run(ctx, process.Command{
 		Path: c.path, Args: args, Dir: filepath.Dir(c.path),

@@ -28,7 +28,7 @@ func hookIDs(hooks []*Hook) []string {
 	return ids
 }
 
-func TestLoadFindsAllAndNamesTheRest(t *testing.T) {
+func TestLoadFindsHooksAndListsSkippedFiles(t *testing.T) {
 	hidden := "#!/bin/sh\nexit 9\n"
 	dir := bundle(t, map[string]string{
 		"hooks/b.sh":                 script(startup, ""),
@@ -60,15 +60,15 @@ func TestLoadFindsAllAndNamesTheRest(t *testing.T) {
 		{"hooks/.git", "hidden directory"},
 		{"hooks/.hidden.sh", "hidden file"},
 		{"hooks/README.md", "not executable"},
-		{"hooks/a/lib", "directory of what hooks use, not of hooks"},
+		{"hooks/a/lib", "library directory"},
 		{"hooks/forgotten.sh", "not executable"},
 		{"hooks/link-target/real.txt", "not executable"},
 		{"hooks/linked-dir", "link to a directory"},
-		{"hooks/venv", "directory of what hooks use, not of hooks"},
+		{"hooks/venv", "library directory"},
 	}, set.Skipped)
 	assert.Equal(t, []string{
-		"hooks/forgotten.sh: looks like a hook and is not executable, so it is ignored (use chmod +x)",
-		"hooks/linked-dir: a link to a directory is not followed; hooks in it are not found",
+		"hooks/forgotten.sh: looks like a hook but is not executable, so it is ignored (use chmod +x)",
+		"hooks/linked-dir: is a link to a directory, which isn't followed, so hooks in it are ignored",
 	}, set.Warnings)
 	assert.Equal(t, Shell, set.Hooks[0].Kind)
 	assert.Same(t, set.Hooks[3], set.Find("hooks/b.sh"))
@@ -84,11 +84,11 @@ func TestLoadWithoutHooks(t *testing.T) {
 	assert.ErrorIs(t, err, os.ErrNotExist)
 
 	_, err = loader().Load(t.Context(), bundle(t, map[string]string{"hooks": "a file"}))
-	assert.EqualError(t, err, "find hooks: hooks is no directory")
+	assert.EqualError(t, err, "find hooks: hooks isn't a directory")
 }
 
 // Special files and links out of the package are errors. The other hooks still load.
-func TestLoadTellsWhatIsNoFile(t *testing.T) {
+func TestLoadRejectsSpecialFiles(t *testing.T) {
 	dir := bundle(t, map[string]string{"hooks/a.sh": script(startup, "")})
 	hooks := filepath.Join(dir, "hooks")
 	require.NoError(t, syscall.Mkfifo(filepath.Join(hooks, "pipe.sh"), 0o755))
@@ -105,7 +105,7 @@ func TestLoadTellsWhatIsNoFile(t *testing.T) {
 	assert.Equal(t, []string{"hooks/a.sh"}, hookIDs(set.Hooks))
 	assert.EqualError(t, err, strings.Join([]string{
 		"hooks/linked.sh: wanted a file, found a pipe",
-		"hooks/out.sh: is a link that leads out of the package",
+		"hooks/out.sh: is a link that points outside the package",
 		"hooks/pipe.sh: wanted a file, found a pipe",
 		"hooks/socket: wanted a file, found a socket",
 	}, "\n"))
@@ -136,12 +136,12 @@ func TestLoadFailures(t *testing.T) {
 	}
 	for file, want := range map[string]string{
 		"a-exit.sh":    "hook hooks/a-exit.sh (--config): exit code 1\n  module foo not found",
-		"b-silent.sh":  "hooks/b-silent.sh: wanted a configuration on standard output, found no output at all",
-		"c-words.sh":   "hooks/c-words.sh: the output is no configuration: line 1: not YAML: did not find expected ',' or ']'",
+		"b-silent.sh":  "hooks/b-silent.sh: wanted a configuration on standard output, found no output",
+		"c-words.sh":   "hooks/c-words.sh: the output isn't a valid configuration: line 1: not YAML: did not find expected ',' or ']'",
 		"e-long.sh":    "hook hooks/e-long.sh (--config): printed more than 65536 bytes",
 		"g-stdout.sh":  "hook hooks/g-stdout.sh (--config): exit code 3\n  the reason is on standard output",
 		"f-config.sh":  "hooks/f-config.sh: binding \"cms\": kubernetes[0].jqFilter: filter \"(\": unexpected EOF\nhooks/f-config.sh: unknown key \"foo\"",
-		"i-namespaces": `hooks/i-namespaces: binding "a": kubernetes[0].namespace.nameSelector: hooks see the namespace of their instance only (--hook-namespaces=instance): wanted "default", found "kube-system"`,
+		"i-namespaces": `hooks/i-namespaces: binding "a": kubernetes[0].namespace.nameSelector: hooks can only watch the namespace of their instance (--hook-namespaces=instance): wanted "default", found "kube-system"`,
 	} {
 		assert.Equal(t, want, texts[file], file)
 	}
@@ -155,7 +155,7 @@ func TestLoadFailures(t *testing.T) {
 	assert.ErrorAs(t, err, &config)
 }
 
-func TestLoadEnds(t *testing.T) {
+func TestLoadStopsSlowHooks(t *testing.T) {
 	dir := bundle(t, map[string]string{"hooks/slow.sh": "#!/bin/sh\nsleep 60 & wait\n", "hooks/z.sh": script(startup, "")})
 	t.Run("at its time limit", func(t *testing.T) {
 		l := loader()
@@ -165,7 +165,7 @@ func TestLoadEnds(t *testing.T) {
 		assert.ErrorContains(t, err, "did not end within its time limit of 1s")
 		assert.Equal(t, []string{"hooks/z.sh"}, hookIDs(set.Hooks))
 	})
-	t.Run("with its context", func(t *testing.T) {
+	t.Run("when its context is cancelled", func(t *testing.T) {
 		ctx, cancel := context.WithCancelCause(t.Context())
 		cause := errors.New("the version was changed")
 		time.AfterFunc(50*time.Millisecond, func() { cancel(cause) })
@@ -175,13 +175,13 @@ func TestLoadEnds(t *testing.T) {
 }
 
 // A script without a file extension could do its work if it were called with "hook list".
-func TestScriptsAreNeverAskedAsBatch(t *testing.T) {
+func TestScriptsAreNeverCalledWithHookList(t *testing.T) {
 	dir := bundle(t, map[string]string{"hooks/eager": "#!/bin/sh\nif [ \"$1\" != --config ]; then touch ran; exit 0; fi\necho '" + startup + "'\n"})
 	load(t, loader(), dir)
 	assert.NoFileExists(t, filepath.Join(dir, "hooks", "ran"))
 }
 
-func TestHooksKnowTheirInstanceWhenTheyAreLoaded(t *testing.T) {
+func TestLoadPassesInstanceToHooks(t *testing.T) {
 	t.Setenv("PRIVATE_TOKEN", "x")
 	dir := bundle(t, map[string]string{"hooks/a.sh": `#!/bin/sh
 [ -z "$PRIVATE_TOKEN" ] || exit 1
@@ -225,8 +225,8 @@ func TestLoadBatch(t *testing.T) {
 			"hook hooks/batchhooks (hook list): exit code 2\n  panic: the registry is broken\n" +
 			"hook hooks/batchhooks (--config): exit code 1\n  {\"code\":1,\"message\":\"unknown flag or command\"}\n" +
 			"hook hooks/batchhooks (hook config): exit code 2\n  panic: the registry is broken",
-		"empty":    "hooks/batchhooks: there are no hooks in it: hook hooks/batchhooks (hook config): exit code 1\n  {\"code\":1,\"message\":\"can not print configs: no hooks registered\"}",
-		"miscount": "hooks/batchhooks: hook list finds 4 hooks, hook config prints 3",
+		"empty":    "hooks/batchhooks: the program has no hooks: hook hooks/batchhooks (hook config): exit code 1\n  {\"code\":1,\"message\":\"can not print configs: no hooks registered\"}",
+		"miscount": "hooks/batchhooks: hook list reports 4 hooks, but hook config prints 3",
 	} {
 		t.Run(mode, func(t *testing.T) {
 			l := loader()
@@ -241,7 +241,7 @@ func TestLoadBatch(t *testing.T) {
 		l.Env = append(l.Env, "GOHOOK_MODE=prefix")
 		set := load(t, l, dir)
 		assert.Len(t, set.Hooks, 3)
-		assert.Equal(t, []string{"hooks/batchhooks: 12 bytes of other text stand before the configuration on standard output"}, set.Warnings)
+		assert.Equal(t, []string{"hooks/batchhooks: 12 bytes of other text precede the configuration on standard output"}, set.Warnings)
 	})
 	t.Run("a bare list", func(t *testing.T) {
 		l := loader()
@@ -260,7 +260,7 @@ func TestLoadBatch(t *testing.T) {
 }
 
 // A filter that doesn't compile is an error that names the hook, the binding and the filter.
-func TestFilterThatDoesNotCompile(t *testing.T) {
+func TestInvalidFilterFailsLoad(t *testing.T) {
 	l := loader()
 	l.Namespaces = binding.Any
 	set, err := l.Load(t.Context(), "testdata/cases/J01")
@@ -268,8 +268,8 @@ func TestFilterThatDoesNotCompile(t *testing.T) {
 	assert.Equal(t, []string{"hooks/runtime.sh"}, hookIDs(set.Hooks))
 }
 
-// Each invalid configuration is printed by a hook.
-func TestMistakesInAHookConfiguration(t *testing.T) {
+// A real hook prints each invalid configuration.
+func TestInvalidHookConfigurations(t *testing.T) {
 	files, err := filepath.Glob("binding/testdata/J09/*")
 	require.NoError(t, err)
 	require.NotEmpty(t, files)
@@ -306,7 +306,7 @@ func TestOrder(t *testing.T) {
 			Config: binding.Config{Orders: map[binding.Type]int64{binding.BeforeHelm: 1}},
 		})
 	}
-	assert.Equal(t, []string{"hooks/b:n:2", "hooks/b:n:9", "hooks/b:n:10"}, hookIDs(set.Bound(binding.BeforeHelm)), "the hooks are sorted by number, not as texts")
+	assert.Equal(t, []string{"hooks/b:n:2", "hooks/b:n:9", "hooks/b:n:10"}, hookIDs(set.Bound(binding.BeforeHelm)), "indexes are sorted numerically, not as text")
 }
 
 // Two hooks with equal order run by name. The test loads them ten times.

@@ -66,7 +66,7 @@ func TestMerge(t *testing.T) {
 
 // All contexts are passed once and in order. If two hooks watch the same object, a queue with their
 // events results in one run for each.
-func TestMergeLosesNothing(t *testing.T) {
+func TestMergeKeepsAllTriggers(t *testing.T) {
 	config := binding.Config{Kubernetes: []binding.Kubernetes{{Name: "c"}}}
 	a, b := &Hook{ID: "a", Config: config}, &Hook{ID: "b", Config: config}
 	var queue []Pending

@@ -12,7 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
 )
 
-// Pace limits how often hooks run, as their settings ask: a token bucket holds up to
+// Pace limits how often hooks run, according to their settings. A token bucket holds up to
 // executionBurst runs, and gains one every executionMinInterval.
 //
 // Only runs that events and schedules trigger are counted and delayed. Runs of a stage and
@@ -58,7 +58,7 @@ func (p *Pace) wait(ctx context.Context, h *Hook, triggers []Trigger) error {
 		return nil
 	case <-ctx.Done():
 		reserved.CancelAt(p.clock().Now())
-		return fmt.Errorf("held up by settings.executionMinInterval (%s): %w", h.Config.Settings.MinInterval, context.Cause(ctx))
+		return fmt.Errorf("delayed by settings.executionMinInterval (%s): %w", h.Config.Settings.MinInterval, context.Cause(ctx))
 	}
 }
 

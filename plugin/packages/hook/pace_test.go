@@ -24,7 +24,7 @@ func limited(interval time.Duration, burst int64) *Hook {
 
 func events() []Trigger { return []Trigger{Changed("pods", snapshot.Change{Event: binding.Added})} }
 
-func TestPaceHoldsUpEvents(t *testing.T) {
+func TestPaceDelaysEvents(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h, p, begun := limited(3*time.Second, 2), &Pace{}, time.Now()
 		var at []time.Duration
@@ -44,7 +44,7 @@ func TestPaceHoldsUpEvents(t *testing.T) {
 }
 
 // Runs that the package waits for aren't delayed. Hooks don't affect each other's pace.
-func TestPaceLetsPass(t *testing.T) {
+func TestPaceDoesNotDelayAwaitedRuns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h, p, begun := limited(time.Hour, 1), &Pace{}, time.Now()
 		require.NoError(t, p.wait(t.Context(), h, events()))
@@ -60,35 +60,35 @@ func TestPaceLetsPass(t *testing.T) {
 		require.NoError(t, p.wait(t.Context(), limited(0, 1), events()))
 		require.NoError(t, (*Pace)(nil).wait(t.Context(), h, events()))
 		assert.Zero(t, time.Since(begun))
-		assert.Equal(t, time.Hour, p.Delay(h, events()), "these runs don't count")
+		assert.Equal(t, time.Hour, p.Delay(h, events()), "these runs take no token")
 	})
 }
 
 // A run that is cancelled while it waits returns its token.
-func TestPaceCancelled(t *testing.T) {
+func TestPaceReturnsTokenOnCancel(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h, p := limited(10*time.Second, 1), &Pace{}
 		require.NoError(t, p.wait(t.Context(), h, events()))
 		ctx, cancel := context.WithCancelCause(t.Context())
 		time.AfterFunc(time.Second, func() { cancel(errors.New("removal started")) })
 		err := p.wait(ctx, h, events())
-		require.EqualError(t, err, "held up by settings.executionMinInterval (10s): removal started")
+		require.EqualError(t, err, "delayed by settings.executionMinInterval (10s): removal started")
 		assert.Equal(t, 9*time.Second, p.Delay(h, events()))
 	})
 }
 
-func TestPaceForgets(t *testing.T) {
-	gone, stays, p := limited(time.Hour, 1), limited(time.Hour, 1), &Pace{}
-	require.NoError(t, p.wait(t.Context(), gone, events()))
+func TestPaceForgetsRemovedHooks(t *testing.T) {
+	dropped, stays, p := limited(time.Hour, 1), limited(time.Hour, 1), &Pace{}
+	require.NoError(t, p.wait(t.Context(), dropped, events()))
 	require.NoError(t, p.wait(t.Context(), stays, events()))
 	p.Forget(&Set{Hooks: []*Hook{stays}})
-	_, kept := p.buckets[gone]
+	_, kept := p.buckets[dropped]
 	assert.False(t, kept)
 	assert.NotZero(t, p.Delay(stays, events()))
 }
 
 // The runner starts no process while a run is delayed.
-func TestRunKeepsPace(t *testing.T) {
+func TestRunWaitsForPace(t *testing.T) {
 	dir := t.TempDir()
 	h := one(t, `{"configVersion":"v1","schedule":[{"name":"s","crontab":"* * * * *"}],"settings":{"executionMinInterval":"1h"}}`,
 		"echo run >> "+dir+"/log")
@@ -100,14 +100,14 @@ func TestRunKeepsPace(t *testing.T) {
 	ctx, cancel := context.WithCancelCause(t.Context())
 	cancel(errors.New("removal started"))
 	_, err = r.Run(ctx, q)
-	require.EqualError(t, err, "hook hooks/one.sh (s): held up by settings.executionMinInterval (1h0m0s): removal started")
+	require.EqualError(t, err, "hook hooks/one.sh (s): delayed by settings.executionMinInterval (1h0m0s): removal started")
 	log, err := os.ReadFile(dir + "/log")
 	require.NoError(t, err)
 	assert.Equal(t, "run\n", string(log))
 }
 
 // If many runs wait at once, one starts in each interval.
-func TestPaceIsSafeForManyUsers(t *testing.T) {
+func TestPaceConcurrentUse(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h, p, begun := limited(time.Second, 3), &Pace{}, time.Now()
 		var waiting sync.WaitGroup

@@ -73,7 +73,7 @@ type Result struct {
 	// Patch changes the values.
 	Patch output.ValuesPatch
 	// Operations are confined to the objects that the instance may change. After a failed run,
-	// only the operations that ask to be carried out despite the failure are left.
+	// only status patches with ignoreHookError are left.
 	Operations []output.Operation
 	Metrics    []output.Metric
 	// Notes explain how operations were confined.
@@ -86,7 +86,7 @@ type Result struct {
 	// Dir was the directory with the files of the run.
 	Dir string
 
-	told *contexts
+	input *contexts
 }
 
 // Run runs a hook once, as soon as its pace allows it. It reads and parses all output of the
@@ -98,7 +98,7 @@ func (r *Runner) Run(ctx context.Context, q Request) (result Result, err error) 
 	if err := r.Pace.wait(ctx, h, q.Triggers); err != nil {
 		return result, r.failure(h, q.Triggers, err)
 	}
-	told, err := q.contexts(ctx)
+	input, err := q.contexts(ctx)
 	if err != nil {
 		return result, r.failure(h, q.Triggers, err)
 	}
@@ -107,16 +107,16 @@ func (r *Runner) Run(ctx context.Context, q Request) (result Result, err error) 
 		return result, r.failure(h, q.Triggers, err)
 	}
 	defer f.removed(&err)
-	if err := r.prepare(f, told, q); err != nil {
+	if err := r.prepare(f, input, q); err != nil {
 		return result, r.failure(h, q.Triggers, err)
 	}
 	lines := &stream{now: r.now}
-	ran, runErr := r.process(ctx, q, f, told, lines)
+	ran, runErr := r.process(ctx, q, f, input, lines)
 	got, readErr := r.collect(f)
 
-	secrets := q.secrets(told, got)
+	secrets := q.secrets(input, got)
 	q.emit(lines, secrets, false)
-	result.Took, result.Secrets, result.Dir, result.told = ran.Took, secrets, f.dir, told
+	result.Took, result.Secrets, result.Dir, result.input = ran.Took, secrets, f.dir, input
 	result.Stdout = object.Scrub(string(ran.Stdout.Bytes()), secrets...)
 	result.Stderr = object.Scrub(string(ran.Stderr.Bytes()), secrets...)
 	var exit *process.ExitError
@@ -137,16 +137,16 @@ func (r *Runner) Run(ctx context.Context, q Request) (result Result, err error) 
 }
 
 // prepare writes the input files of the hook, and creates its output files.
-func (r *Runner) prepare(f *files, told *contexts, q Request) error {
+func (r *Runner) prepare(f *files, input *contexts, q Request) error {
 	return errors.Join(
-		f.create(contextsFile, func(out *os.File) error { return told.write(out) }),
+		f.create(contextsFile, func(out *os.File) error { return input.write(out) }),
 		f.createJSON(valuesFile, q.Values),
 		f.createJSON(settingsFile, q.Settings),
 		f.createEmpty(),
 	)
 }
 
-func (r *Runner) process(ctx context.Context, q Request, f *files, told *contexts, lines *stream) (process.Result, error) {
+func (r *Runner) process(ctx context.Context, q Request, f *files, input *contexts, lines *stream) (process.Result, error) {
 	h, limits := q.Hook, r.Limits.orDefault()
 	under := &Running{Hook: h.ID, Doing: Doing(q.Triggers), Since: r.now()}
 	defer r.end(under)
@@ -161,9 +161,9 @@ func (r *Runner) process(ctx context.Context, q Request, f *files, told *context
 		Stdout: stdout, Stderr: stderr, WatchEvery: lineDelay / 2,
 		Watch: func() error {
 			if q.Output != nil && lines.due() {
-				// Lines wait while a file is incomplete: it may hold a secret.
+				// Lines are held back while a file is incomplete, because the file may hold a secret.
 				if got, err := r.collect(f); err == nil {
-					q.emit(lines, q.secrets(told, got), true)
+					q.emit(lines, q.secrets(input, got), true)
 				}
 			}
 			return f.tooLarge()

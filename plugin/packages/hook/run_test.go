@@ -29,7 +29,7 @@ func start(t *testing.T, r *Runner, h *Hook) (Result, error) {
 	return r.Run(t.Context(), Request{Hook: h, Triggers: []Trigger{Stage(binding.OnStartup)}})
 }
 
-func TestRunTellsTheHookAndReadsItsAnswers(t *testing.T) {
+func TestRunPassesInputAndReadsOutput(t *testing.T) {
 	r := runner(t)
 	h := one(t, startup, `
 set -e
@@ -95,7 +95,7 @@ func TestRunFails(t *testing.T) {
 		"a patch of undeclared settings": {
 			`echo '[{"op":"add","path":"/a","value":1}]' > "$CONFIG_VALUES_JSON_PATCH_PATH"`,
 			"hook hooks/one.sh (onStartup): CONFIG_VALUES_JSON_PATCH_PATH: settings are read-only for the hooks of an application: " +
-				"nothing may be written here; change values through VALUES_JSON_PATCH_PATH",
+				"leave this file empty, and change values through VALUES_JSON_PATCH_PATH",
 		},
 		"several files": {
 			`echo x > "$METRICS_PATH"; echo 'operation: Destroy' > "$KUBERNETES_PATCH_PATH"`,
@@ -104,11 +104,11 @@ func TestRunFails(t *testing.T) {
 				"METRICS_PATH: line 1, column 1: not JSON: invalid character 'x' looking for beginning of value",
 		},
 		"a link instead of a file": {
-			`ln -sf /etc/passwd "$METRICS_PATH"`, "hook hooks/one.sh (onStartup): METRICS_PATH: is no regular file any more",
+			`ln -sf /etc/passwd "$METRICS_PATH"`, "hook hooks/one.sh (onStartup): METRICS_PATH: is no longer a regular file",
 		},
 		"a pipe instead of a file": {
 			`rm "$VALUES_JSON_PATCH_PATH"; mkfifo "$VALUES_JSON_PATCH_PATH"`,
-			"hook hooks/one.sh (onStartup): VALUES_JSON_PATCH_PATH: is no regular file any more",
+			"hook hooks/one.sh (onStartup): VALUES_JSON_PATCH_PATH: is no longer a regular file",
 		},
 		"a file that is too large": {
 			`head -c 2000000 /dev/zero > "$METRICS_PATH"`, "hook hooks/one.sh (onStartup): METRICS_PATH: more than 1048576 bytes",
@@ -129,7 +129,7 @@ func TestRunFails(t *testing.T) {
 	}
 }
 
-func TestRunAcceptsWhatChangesNothing(t *testing.T) {
+func TestRunAcceptsEmptyOutput(t *testing.T) {
 	for name, body := range map[string]string{
 		"no output":            "true",
 		"files removed":        `rm "$METRICS_PATH" "$KUBERNETES_PATCH_PATH" "$VALUES_JSON_PATCH_PATH" "$CONFIG_VALUES_JSON_PATCH_PATH"`,
@@ -164,8 +164,8 @@ exit 4`))
 	assert.Empty(t, result.Metrics)
 }
 
-func TestRunEnds(t *testing.T) {
-	t.Run("with its context", func(t *testing.T) {
+func TestRunStopsOnCancelOrFileLimit(t *testing.T) {
+	t.Run("when its context is cancelled", func(t *testing.T) {
 		r := runner(t)
 		ctx, cancel := context.WithCancelCause(t.Context())
 		cause := errors.New("the application is suspended")
@@ -191,8 +191,8 @@ func TestRunEnds(t *testing.T) {
 	})
 }
 
-// One hook never ends, and another one has endless output.
-func TestHookThatHangsIsEnded(t *testing.T) {
+// One hook never exits, and another one prints endless output.
+func TestHangingHookIsKilled(t *testing.T) {
 	set := caseSet(t, "J05", binding.Instance)
 	t.Run("hung", func(t *testing.T) {
 		r := runner(t)
@@ -233,7 +233,7 @@ func TestHookThatHangsIsEnded(t *testing.T) {
 
 // If a filter fails on an object, the error names the object. The other bindings of the hook still
 // work, and the hook runs once the object is repaired.
-func TestFilterThatFails(t *testing.T) {
+func TestFilterFailureNamesTheObject(t *testing.T) {
 	l := loader()
 	l.Namespaces = binding.Any
 	set, _ := l.Load(t.Context(), "testdata/cases/J01")
@@ -246,21 +246,21 @@ func TestFilterThatFails(t *testing.T) {
 
 	_, err := tracker.Set(t.Context(), body(t, `{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"good","namespace":"jq","labels":{"jq":"yes"}},"data":{"n":"7"}}`))
 	require.NoError(t, err)
-	odd := `{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"odd","namespace":"jq","labels":{"jq":"yes"}},"data":{"n":"%s"}}`
-	_, err = tracker.Set(t.Context(), body(t, fmt.Sprintf(odd, "seven")))
+	warnings := `{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"odd","namespace":"jq","labels":{"jq":"yes"}},"data":{"n":"%s"}}`
+	_, err = tracker.Set(t.Context(), body(t, fmt.Sprintf(warnings, "seven")))
 	assert.ErrorContains(t, err, `binding "cms": ConfigMap jq/odd: filter ".data.n | tonumber": `)
 
 	_, err = r.Run(t.Context(), Request{Hook: h, Triggers: []Trigger{Synchronized("cms")}, Source: source})
 	assert.ErrorContains(t, err, `hook hooks/runtime.sh (cms): binding "cms": ConfigMap jq/odd: filter ".data.n | tonumber": `)
 
-	change, err := tracker.Set(t.Context(), body(t, fmt.Sprintf(odd, "8")))
+	change, err := tracker.Set(t.Context(), body(t, fmt.Sprintf(warnings, "8")))
 	require.NoError(t, err)
 	require.NotNil(t, change, "the repaired object triggers the hook")
 	_, err = r.Run(t.Context(), Request{Hook: h, Triggers: []Trigger{Changed("cms", *change)}, Source: source})
 	require.NoError(t, err)
 	log, err := os.ReadFile(filepath.Join(strings.TrimPrefix(r.Env[len(r.Env)-1], "OUT="), "runtime.log"))
 	require.NoError(t, err)
-	assert.JSONEq(t, `[{"binding":"cms","type":"Event","watchEvent":"Added","filterResult":8,"object":`+fmt.Sprintf(odd, "8")+`}]`, string(log))
+	assert.JSONEq(t, `[{"binding":"cms","type":"Event","watchEvent":"Added","filterResult":8,"object":`+fmt.Sprintf(warnings, "8")+`}]`, string(log))
 }
 
 // trackers is a Source that uses one Tracker for each binding, like package live.
@@ -314,7 +314,7 @@ func TestHooksRunInOrder(t *testing.T) {
 	assert.Equal(t, 500, last)
 }
 
-func TestSecretsStayOutOfTexts(t *testing.T) {
+func TestSecretsAreMaskedInOutputAndErrors(t *testing.T) {
 	const secret = "s3cr3t-pa55word"
 	secretBody := body(t, `{"apiVersion":"v1","kind":"Secret","metadata":{"name":"k","namespace":"default"},"stringData":{"p":"`+secret+`"}}`)
 	whole := snapshot.Entry{Ref: object.RefOf(secretBody), Object: secretBody}
@@ -354,7 +354,7 @@ func TestSecretsStayOutOfTexts(t *testing.T) {
 
 // Many runs leave no files and no processes behind. Some of the 200 runs fail, are cancelled or
 // start background processes.
-func TestNothingIsLeftAfterManyRuns(t *testing.T) {
+func TestManyRunsLeakNoFilesOrProcesses(t *testing.T) {
 	r := runner(t)
 	r.Limits.Grace = 0
 	good := one(t, startup, `echo '[{"op":"add","path":"/a","value":1}]' > "$VALUES_JSON_PATCH_PATH"; sleep 60 & mktemp >/dev/null`)

@@ -7,7 +7,7 @@ import (
 )
 
 // secrets lists the content of Secrets that the hook received, as bodies for object.Scrub. It
-// is needed because hooks write what they receive to their logs.
+// is needed because hooks may log their input.
 func (c *contexts) secrets() []map[string]any {
 	var bodies []map[string]any
 	for name, entries := range c.snapshots {
@@ -43,8 +43,8 @@ func appendSecrets(bodies []map[string]any, e snapshot.Entry, secret bool) []map
 }
 
 // secrets lists the secrets that a run has received, and those that it has written so far.
-func (q Request) secrets(told *contexts, written Result) []map[string]any {
-	all := append(told.secrets(), output.Bodies(written.Operations)...)
+func (q Request) secrets(input *contexts, written Result) []map[string]any {
+	all := append(input.secrets(), output.Bodies(written.Operations)...)
 	if q.Secrets == nil {
 		return all
 	}
@@ -59,7 +59,7 @@ func (q Request) secrets(told *contexts, written Result) []map[string]any {
 // fields of each object. The result is nil if the hook didn't start, or if its snapshots
 // have more than most bytes.
 func (r Result) Contexts(most int, mask func(binding string, fields map[string]any, ofSecret bool) map[string]any) []any {
-	c := r.told
+	c := r.input
 	if c == nil {
 		return nil
 	}

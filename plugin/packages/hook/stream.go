@@ -23,9 +23,9 @@ const (
 	// lineDelay gives a hook time to write a new secret to its output files before a line
 	// with this secret is masked.
 	lineDelay = 500 * time.Millisecond
-	// mostLines and mostLineBytes limit the lines that wait. The oldest are dropped.
-	mostLines     = 200
-	mostLineBytes = 64 << 10
+	// maxLines and maxLineBytes limit the buffered lines. The oldest lines are dropped.
+	maxLines     = 200
+	maxLineBytes = 64 << 10
 )
 
 // stream collects the lines of one run until they are masked and passed on.
@@ -36,14 +36,14 @@ type stream struct {
 	waiting []Line
 	size    int
 	dropped int
-	since   time.Time // of the first dropped line
+	since   time.Time // time of the first dropped line
 }
 
 func (s *stream) add(l Line) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.waiting, s.size = append(s.waiting, l), s.size+len(l.Text)
-	for len(s.waiting) > mostLines || s.size > mostLineBytes {
+	for len(s.waiting) > maxLines || s.size > maxLineBytes {
 		if s.dropped++; s.dropped == 1 {
 			s.since = s.waiting[0].Time
 		}
@@ -59,8 +59,8 @@ func (s *stream) due() bool {
 	return s.dropped > 0 && s.since.Before(old) || len(s.waiting) > 0 && s.waiting[0].Time.Before(old)
 }
 
-// take removes and masks lines. With early, the newest lines stay, unless they would be
-// dropped before their turn.
+// take removes and masks lines. With early, it keeps the newest lines in the buffer, unless
+// they would be dropped before they are due.
 func (s *stream) take(scrub func(string) string, early bool) []Line {
 	s.mu.Lock()
 	n, old := 0, s.now().Add(-lineDelay)
@@ -122,7 +122,7 @@ type lineWriter struct {
 func (w *lineWriter) Write(data []byte) (int, error) {
 	now := w.to.now()
 	for part := range bytes.Lines(data) {
-		if w.length += len(part); w.length <= mostLineBytes {
+		if w.length += len(part); w.length <= maxLineBytes {
 			w.begun = append(w.begun, part...)
 		}
 		if part[len(part)-1] == '\n' {
@@ -135,7 +135,7 @@ func (w *lineWriter) Write(data []byte) (int, error) {
 // end ends the current line. It omits an overlong line, because a cut could split a secret.
 func (w *lineWriter) end(now time.Time) {
 	text := string(bytes.TrimRight(w.begun, "\r\n"))
-	if w.length > mostLineBytes {
+	if w.length > maxLineBytes {
 		text = fmt.Sprintf("(a line of %d bytes is omitted)", w.length)
 	}
 	if w.begun, w.length = w.begun[:0], 0; text != "" {

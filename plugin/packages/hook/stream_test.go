@@ -17,9 +17,9 @@ func TestStreamedLines(t *testing.T) {
 		early          bool
 	}{
 		"a new token is hidden while the hook runs": {"key=Zk81hQm2Lx9a for d8a-shop-database\n", "key=<hidden> for d8a-shop-database", true},
-		"after the end, all secrets are known":      {"commit 3f2a9c81d0e7\r\n", "commit 3f2a9c81d0e7", false},
+		"tokens are shown after the hook exits":     {"commit 3f2a9c81d0e7\r\n", "commit 3f2a9c81d0e7", false},
 		"a secret may span lines":                   {"x top\nsecret\n", "x <hidden>", true},
-		"a flood is counted":                        {strings.Repeat("x\n", mostLines+7), "(7 lines are omitted)", true},
+		"dropped lines are counted":                 {strings.Repeat("x\n", maxLines+7), "(7 lines are omitted)", true},
 		"an overlong line isn't cut":                {strings.Repeat("x", 99999) + "\n", "(a line of 100000 bytes is omitted)", true},
 	} {
 		now := start

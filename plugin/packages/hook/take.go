@@ -9,7 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
 )
 
-// Effects has the targets of a hook's output.
+// Effects holds the targets that receive a hook's output.
 type Effects struct {
 	// Values are the values before the patch.
 	Values map[string]any
@@ -45,7 +45,7 @@ func (r Result) Take(ctx context.Context, e Effects) (Taken, error) {
 	changed := !object.Equal(values, e.Values)
 	if changed && e.CheckValues != nil {
 		if err := e.CheckValues(values); err != nil {
-			return before, r.fault(fmt.Errorf("values after its patch: %w", err))
+			return before, r.fault(fmt.Errorf("invalid values after the patch: %w", err))
 		}
 	}
 	if e.Metrics != nil && len(r.Metrics) > 0 {
@@ -64,11 +64,11 @@ func (r Result) Take(ctx context.Context, e Effects) (Taken, error) {
 func (r Result) Operate(ctx context.Context, sink Sink) error {
 	var failures []error
 	if sink == nil && len(r.Operations) > 0 {
-		return r.fault(errors.New("there is nothing that would do its operations on objects"))
+		return r.fault(errors.New("no target is configured for its operations on objects"))
 	}
 	for _, o := range r.Operations {
 		if ctx.Err() != nil {
-			failures = append(failures, fmt.Errorf("not begun from %s on: %w", o, context.Cause(ctx)))
+			failures = append(failures, fmt.Errorf("skipped %s and all later operations: %w", o, context.Cause(ctx)))
 			break
 		}
 		if err := sink.Do(ctx, o); err != nil {

@@ -73,7 +73,7 @@ func TestTake(t *testing.T) {
 	t.Run("all operations are tried, and a failure keeps the values", func(t *testing.T) {
 		r := &record{}
 		taken, err := result.Take(t.Context(), r.effects(before, map[int]error{1: errors.New("forbidden"), 3: output.ErrMissing}))
-		assert.EqualError(t, err, "hook hooks/a.sh: operation 1: Delete of Pod a: forbidden\noperation 3: Delete of Pod c: the object is not there")
+		assert.EqualError(t, err, "hook hooks/a.sh: operation 1: Delete of Pod a: forbidden\noperation 3: Delete of Pod c: the object doesn't exist")
 		assert.ErrorIs(t, err, output.ErrMissing)
 		assert.Equal(t, Taken{Values: before}, taken)
 		assert.Equal(t, all, r.log)
@@ -86,7 +86,7 @@ func TestTake(t *testing.T) {
 			return errors.New("n: wanted at most 1")
 		}
 		taken, err := result.Take(t.Context(), e)
-		assert.EqualError(t, err, "hook hooks/a.sh: values after its patch: n: wanted at most 1")
+		assert.EqualError(t, err, "hook hooks/a.sh: invalid values after the patch: n: wanted at most 1")
 		assert.Equal(t, Taken{Values: before}, taken)
 		assert.Empty(t, r.log)
 	})
@@ -106,7 +106,7 @@ func TestTake(t *testing.T) {
 		assert.EqualError(t, err, "hook hooks/a.sh: another kind")
 		assert.Empty(t, r.log)
 	})
-	t.Run("ends with its context", func(t *testing.T) {
+	t.Run("stops when its context is cancelled", func(t *testing.T) {
 		ctx, cancel := context.WithCancelCause(t.Context())
 		cause := errors.New("the package is removed")
 		r := &record{}
@@ -114,11 +114,11 @@ func TestTake(t *testing.T) {
 		e.Objects = sinkFunc(func(output.Operation) error { cancel(cause); return nil })
 		_, err := result.Take(ctx, e)
 		assert.ErrorIs(t, err, cause)
-		assert.ErrorContains(t, err, "not begun from operation 2: Delete of Pod b on: ")
+		assert.ErrorContains(t, err, "skipped operation 2: Delete of Pod b and all later operations: ")
 	})
 	t.Run("without a sink", func(t *testing.T) {
 		_, err := result.Take(t.Context(), Effects{Values: before})
-		assert.EqualError(t, err, "hook hooks/a.sh: there is nothing that would do its operations on objects")
+		assert.EqualError(t, err, "hook hooks/a.sh: no target is configured for its operations on objects")
 	})
 	t.Run("without metrics and checks", func(t *testing.T) {
 		taken, err := result.Take(t.Context(), Effects{Values: before, Objects: sinkFunc(func(output.Operation) error { return nil })})
@@ -127,7 +127,7 @@ func TestTake(t *testing.T) {
 	})
 }
 
-func TestOperationErrorsHideWhatServersQuote(t *testing.T) {
+func TestOperationErrorsMaskQuotedSecrets(t *testing.T) {
 	result := Result{Hook: &Hook{ID: "h"}, Operations: operations(t,
 		`{"operation":"Create","object":{"apiVersion":"v1","kind":"Secret","metadata":{"name":"k"},"stringData":{"p":"pa55phrase"}}}`)}
 	err := result.Operate(t.Context(), sinkFunc(func(output.Operation) error { return errors.New(`admission denied "pa55phrase"`) }))
@@ -167,7 +167,7 @@ func TestInvalidPatchChangesNothing(t *testing.T) {
 			}
 			return nil
 		}})
-		assert.EqualError(t, err, "hook hooks/outside.sh: values after its patch: undeclared: not declared in values schema")
+		assert.EqualError(t, err, "hook hooks/outside.sh: invalid values after the patch: undeclared: not declared in values schema")
 		assert.Equal(t, before, taken.Values)
 	})
 }

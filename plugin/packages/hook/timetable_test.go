@@ -73,9 +73,8 @@ func TestTimetable(t *testing.T) {
 	assert.Equal(t, at("09:20:00"), due)
 }
 
-// The schedule of a removed hook kept firing (shell-operator 666). A timetable belongs to one
-// set.
-func TestTimetableOfRemovedHook(t *testing.T) {
+// A timetable belongs to one set, so the schedule of a removed hook stops firing.
+func TestTimetableOmitsRemovedHook(t *testing.T) {
 	both := []*Hook{timed(t, "x", map[string]string{"a": "* * * * *"}, nil), timed(t, "y", map[string]string{"a": "* * * * *"}, nil)}
 	assert.Equal(t, []string{"x a", "y a"}, called(NewTimetable(&Set{Hooks: both}, at("08:00:00")).Due(at("08:01:00"))))
 	assert.Equal(t, []string{"y a"}, called(NewTimetable(&Set{Hooks: both[1:]}, at("08:00:00")).Due(at("08:01:00"))))

@@ -131,8 +131,8 @@ func (h *Hook) allowsFailure(t Trigger) bool {
 	return false
 }
 
-// mostNamed limits the bindings that an error names.
-const mostNamed = 5
+// maxNamed limits the bindings that an error names.
+const maxNamed = 5
 
 // Doing names the bindings of a run for error messages.
 func Doing(triggers []Trigger) string {
@@ -142,8 +142,8 @@ func Doing(triggers []Trigger) string {
 			names = append(names, t.String())
 		}
 	}
-	if len(names) > mostNamed {
-		names = append(names[:mostNamed], "...")
+	if len(names) > maxNamed {
+		names = append(names[:maxNamed], "...")
 	}
 	return strings.Join(names, ", ")
 }

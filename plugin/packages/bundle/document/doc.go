@@ -4,7 +4,7 @@
 // Stream, JSONStream and One convert bytes to values. A Reader then converts values to typed
 // data, and collects all mistakes.
 //
-// What always holds:
+// Invariants:
 //
 //   - Parsing is strict. A duplicate key, invalid UTF-8 or text after the end of a document is
 //     a *SyntaxError. It has the line and the column if they are known.

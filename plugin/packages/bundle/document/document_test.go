@@ -16,27 +16,27 @@ func TestStream(t *testing.T) {
 		want  []any
 		lines []int
 	}{
-		"nothing":                      {"", nil, nil},
-		"comments and dashes":          {"# nothing\n---\n---\n# here\n", nil, nil},
-		"one YAML":                     {"a: 1\n", []any{one}, []int{1}},
-		"two YAML":                     {"a: 1\n---\nb: 2\n", []any{one, two}, []int{1, 2}},
-		"a comment after the dashes":   {"--- # first\na: 1\n--- # second\nb: 2", []any{one, two}, []int{1, 3}},
-		"on the line with the dashes":  {"--- {a: 1}\n--- {b: 2}\n", []any{one, two}, []int{1, 2}},
-		"windows line ends":            {"a: 1\r\n---\r\nb: 2\r\n", []any{one, two}, []int{1, 2}},
-		"JSON lines":                   {"{\"a\":1}\n{\"b\":2}\n", []any{one, two}, []int{1, 2}},
-		"JSON without space":           {`{"a":1}{"b":2}`, []any{one, two}, []int{1, 1}},
-		"JSON over lines":              {"{\n\"a\":\n1}\n\n{\"b\":2}", []any{one, two}, []int{1, 5}},
-		"JSON, then YAML":              {"{\"a\":1}\n---\nb: 2\n", []any{one, two}, []int{1, 2}},
-		"YAML, then JSON":              {"a: 1\n---\n{\"b\":2}\n", []any{one, two}, []int{1, 3}},
-		"YAML that begins like JSON":   {"{a: 1}\n---\n{b: 2}", []any{one, two}, []int{1, 2}},
-		"a list":                       {"[1, x]", []any{[]any{int64(1), "x"}}, []int{1}},
-		"null is left out":             {"null\n---\na: 1", []any{one}, []int{2}},
-		"quoted words":                 {"{\"n\": 1, 'off': 2, none: 3}", []any{map[string]any{"n": int64(1), "off": int64(2), "none": int64(3)}}, []int{1}},
-		"a byte order mark":            {"\uFEFFa: 1", []any{one}, []int{1}},
-		"dashes within a value":        {"a: 1 --- 2\n", []any{map[string]any{"a": "1 --- 2"}}, []int{1}},
-		"a word of dashes":             {"----\n", []any{"----"}, []int{1}},
-		"numbers":                      {`{"i":9007199254740993,"f":1.10,"h":123456789012345678901,"e":1e3}`, []any{map[string]any{"i": int64(9007199254740993), "f": json.Number("1.10"), "h": json.Number("123456789012345678901"), "e": int64(1000)}}, []int{1}},
-		"characters outside the plane": {`{"a":"\ud83d\ude00<&>"}`, []any{map[string]any{"a": "😀<&>"}}, []int{1}},
+		"nothing":                     {"", nil, nil},
+		"comments and dashes":         {"# nothing\n---\n---\n# here\n", nil, nil},
+		"one YAML":                    {"a: 1\n", []any{one}, []int{1}},
+		"two YAML":                    {"a: 1\n---\nb: 2\n", []any{one, two}, []int{1, 2}},
+		"a comment after the dashes":  {"--- # first\na: 1\n--- # second\nb: 2", []any{one, two}, []int{1, 3}},
+		"on the line with the dashes": {"--- {a: 1}\n--- {b: 2}\n", []any{one, two}, []int{1, 2}},
+		"windows line ends":           {"a: 1\r\n---\r\nb: 2\r\n", []any{one, two}, []int{1, 2}},
+		"JSON lines":                  {"{\"a\":1}\n{\"b\":2}\n", []any{one, two}, []int{1, 2}},
+		"JSON without space":          {`{"a":1}{"b":2}`, []any{one, two}, []int{1, 1}},
+		"JSON over lines":             {"{\n\"a\":\n1}\n\n{\"b\":2}", []any{one, two}, []int{1, 5}},
+		"JSON, then YAML":             {"{\"a\":1}\n---\nb: 2\n", []any{one, two}, []int{1, 2}},
+		"YAML, then JSON":             {"a: 1\n---\n{\"b\":2}\n", []any{one, two}, []int{1, 3}},
+		"YAML that begins like JSON":  {"{a: 1}\n---\n{b: 2}", []any{one, two}, []int{1, 2}},
+		"a list":                      {"[1, x]", []any{[]any{int64(1), "x"}}, []int{1}},
+		"null is skipped":             {"null\n---\na: 1", []any{one}, []int{2}},
+		"quoted words":                {"{\"n\": 1, 'off': 2, none: 3}", []any{map[string]any{"n": int64(1), "off": int64(2), "none": int64(3)}}, []int{1}},
+		"a byte order mark":           {"\uFEFFa: 1", []any{one}, []int{1}},
+		"dashes within a value":       {"a: 1 --- 2\n", []any{map[string]any{"a": "1 --- 2"}}, []int{1}},
+		"four dashes":                 {"----\n", []any{"----"}, []int{1}},
+		"numbers":                     {`{"i":9007199254740993,"f":1.10,"h":123456789012345678901,"e":1e3}`, []any{map[string]any{"i": int64(9007199254740993), "f": json.Number("1.10"), "h": json.Number("123456789012345678901"), "e": int64(1000)}}, []int{1}},
+		"surrogate pairs":             {`{"a":"\ud83d\ude00<&>"}`, []any{map[string]any{"a": "😀<&>"}}, []int{1}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got, err := Stream([]byte(tt.text))
@@ -56,24 +56,24 @@ func TestStream(t *testing.T) {
 
 func TestStreamFaults(t *testing.T) {
 	for name, tt := range map[string]struct{ text, want string }{
-		"incomplete JSON":           {`{"a":1}` + "\n" + `{"b":`, "line 2, column 6: not JSON: unexpected EOF"},
-		"broken JSON":               {"{\"a\":1}\n{\"b\":tru}", "line 2, column 9: not JSON: invalid character '}' in literal true (expecting 'e')"},
-		"broken first JSON":         {`{"a":1,}x`, "line 1, column 8: not JSON: invalid character '}' looking for beginning of object key string"},
-		"a duplicate key in JSON":   {`{"x":{"a":1,"b":2,"a":3}}`, `line 1, column 19: key "a" is there twice`},
-		"a duplicate key in a list": {"[\n {\"k\":{},\"k\":[]}]", `line 2, column 10: key "k" is there twice`},
-		"a duplicate key in YAML":   {"x: 1\n---\na: 1\nb: 2\na: 3\n", `line 5: not YAML: key "a" already set in map`},
-		"a tab in YAML":             {"a:\n\tb: 1\n", "line 2: not YAML: found character that cannot start any token"},
-		"an unknown anchor":         {"a: *b\n", "not YAML: unknown anchor 'b' referenced"},
-		"not UTF-8":                 {"a: \xff\n", "line 1, column 4: not UTF-8"},
-		"a NUL byte":                {"a: \x00\n", "line 1, column 4: a NUL byte"},
-		"text after JSON":           {`{"a":1} end`, "line 1, column 9: not JSON: invalid character 'e' looking for beginning of value"},
-		"too deep":                  {strings.Repeat("[", 20000), "line 1, column 10001: not JSON: invalid character '[' exceeded max depth"},
-		"YAML in a part, broken":    {"a: 1\n---\nb: [1\n", "line 3: not YAML: did not find expected ',' or ']'"},
-		"text after YAML":           {"a: {b: 1} c\n", "not YAML: did not find expected key"},
-		"text after YAML in {}":     {"{a: 1} b\n", "line 1: something follows the document; documents are divided by a line of three dashes"},
-		"text after one in {}":      {"--- {a: 1}\nb: 1\n", "line 1: something follows the document; documents are divided by a line of three dashes"},
-		"a key that isn't text":     {"x: 1\n---\n- data: {a: 1, n: 2}\n", "line 3, column 16: the plain key n is read as a boolean; quote it"},
-		"a line of dots":            {"a: 1\n...\nb: 2\n", "line 2: something follows the document; documents are divided by a line of three dashes"},
+		"incomplete JSON":                    {`{"a":1}` + "\n" + `{"b":`, "line 2, column 6: not JSON: unexpected EOF"},
+		"broken JSON":                        {"{\"a\":1}\n{\"b\":tru}", "line 2, column 9: not JSON: invalid character '}' in literal true (expecting 'e')"},
+		"broken first JSON":                  {`{"a":1,}x`, "line 1, column 8: not JSON: invalid character '}' looking for beginning of object key string"},
+		"a duplicate key in JSON":            {`{"x":{"a":1,"b":2,"a":3}}`, `line 1, column 19: key "a" appears twice`},
+		"a duplicate key in a list":          {"[\n {\"k\":{},\"k\":[]}]", `line 2, column 10: key "k" appears twice`},
+		"a duplicate key in YAML":            {"x: 1\n---\na: 1\nb: 2\na: 3\n", `line 5: not YAML: key "a" already set in map`},
+		"a tab in YAML":                      {"a:\n\tb: 1\n", "line 2: not YAML: found character that cannot start any token"},
+		"an unknown anchor":                  {"a: *b\n", "not YAML: unknown anchor 'b' referenced"},
+		"not UTF-8":                          {"a: \xff\n", "line 1, column 4: not UTF-8"},
+		"a NUL byte":                         {"a: \x00\n", "line 1, column 4: unexpected NUL byte"},
+		"text after JSON":                    {`{"a":1} end`, "line 1, column 9: not JSON: invalid character 'e' looking for beginning of value"},
+		"too deep":                           {strings.Repeat("[", 20000), "line 1, column 10001: not JSON: invalid character '[' exceeded max depth"},
+		"broken YAML in the second document": {"a: 1\n---\nb: [1\n", "line 3: not YAML: did not find expected ',' or ']'"},
+		"text after YAML":                    {"a: {b: 1} c\n", "not YAML: did not find expected key"},
+		"text after YAML in {}":              {"{a: 1} b\n", "line 1: unexpected text after the document: separate documents with a line of three dashes"},
+		"text after dashes and {}":           {"--- {a: 1}\nb: 1\n", "line 1: unexpected text after the document: separate documents with a line of three dashes"},
+		"a key that isn't text":              {"x: 1\n---\n- data: {a: 1, n: 2}\n", "line 3, column 16: the plain key n is read as a boolean; quote it"},
+		"a line of dots":                     {"a: 1\n...\nb: 2\n", "line 2: unexpected text after the document: separate documents with a line of three dashes"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, err := Stream([]byte(tt.text))
@@ -84,7 +84,7 @@ func TestStreamFaults(t *testing.T) {
 	}
 }
 
-func TestStringsAreNoKeys(t *testing.T) {
+func TestStringValuesAreNotDuplicateKeys(t *testing.T) {
 	got, err := Stream([]byte(`{"a":"a","b":["a","a",{"a":"b","b":"a"}],"c":{"a":null,"c":"c"}}`))
 	require.NoError(t, err)
 	assert.Len(t, got, 1)

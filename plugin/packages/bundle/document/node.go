@@ -28,7 +28,7 @@ func checkNode(text []byte, firstLine int) error {
 		fault = yamlFault(err, firstLine)
 	}
 	fault.Line = max(fault.Line, firstLine) // the decoder omits the line for line 1
-	fault.Text = "something follows the document; documents are divided by a line of three dashes"
+	fault.Text = "unexpected text after the document: separate documents with a line of three dashes"
 	return fault
 }
 

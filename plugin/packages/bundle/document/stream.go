@@ -47,7 +47,7 @@ func JSONStream(data []byte) ([]Document, error) {
 }
 
 // ErrEmpty means that the text has no document.
-var ErrEmpty = errors.New("there is nothing in it")
+var ErrEmpty = errors.New("the document is empty")
 
 // One parses exactly one JSON or YAML document. It returns [ErrEmpty] if data has no document.
 func One(data []byte) (any, error) {
@@ -74,7 +74,7 @@ func only(documents []Document, err error) (any, error) {
 // part is the text between two lines with three dashes, as byte offsets.
 type part struct {
 	start, end int
-	line       int // of start, from 1
+	line       int // line of start, counted from 1
 }
 
 // parts splits a text at lines with three dashes. JSON values can't contain such a line,
@@ -136,15 +136,15 @@ func (s *stream) read(p part) error {
 		return jsonFault
 	}
 	yamlFault := s.yaml(p)
-	if yamlFault != nil && meansJSON(text) {
+	if yamlFault != nil && looksLikeJSON(text) {
 		return jsonFault
 	}
 	return yamlFault
 }
 
-// meansJSON reports whether a text that is neither valid JSON nor valid YAML was probably meant
+// looksLikeJSON reports whether a text that is neither valid JSON nor valid YAML was probably meant
 // as JSON. It decides which of the two errors to return.
-func meansJSON(text []byte) bool {
+func looksLikeJSON(text []byte) bool {
 	next := bytes.TrimLeft(text[1:], " \t\r\n")
 	return len(next) == 0 || bytes.IndexByte([]byte(`"{[}]`), next[0]) >= 0
 }
@@ -195,9 +195,9 @@ func valueEnd(data []byte, at, limit int) (int, error) {
 		}
 		return 0, syntaxAt(data, int64(limit), fmt.Sprintf("not JSON: %v", err))
 	}
-	if key, offset, twice := doubleKey(raw); twice {
+	if key, offset, twice := duplicateKey(raw); twice {
 		start := int(decoder.InputOffset()) - len(raw)
-		return 0, syntaxAt(data, int64(at+start)+offset, fmt.Sprintf("key %q is there twice", key))
+		return 0, syntaxAt(data, int64(at+start)+offset, fmt.Sprintf("key %q appears twice", key))
 	}
 	return at + int(decoder.InputOffset()), nil
 }

@@ -48,7 +48,7 @@ func checkText(data []byte) error {
 			return syntaxAt(data, int64(i), "not UTF-8")
 		}
 		if r == 0 {
-			return syntaxAt(data, int64(i), "a NUL byte")
+			return syntaxAt(data, int64(i), "unexpected NUL byte")
 		}
 		i += size
 	}

@@ -21,9 +21,9 @@ func decodeExact(data []byte) (any, error) {
 	return body["v"], nil
 }
 
-// doubleKey finds an object with a duplicate key. A decoder would silently keep the last value.
+// duplicateKey finds an object with a duplicate key. A decoder would silently keep the last value.
 // data must be one valid JSON value.
-func doubleKey(data []byte) (key string, offset int64, twice bool) {
+func duplicateKey(data []byte) (key string, offset int64, twice bool) {
 	decoder := json.NewDecoder(bytes.NewReader(data))
 	decoder.UseNumber()
 	var open []map[string]bool // one for each open bracket; nil for lists

@@ -9,7 +9,7 @@
 // An OCI layout directory has only one repository, and so contains only one package. Its tag
 // vX.Y.Z is the bundle, and version/vX.Y.Z is the metadata.
 //
-// # What always holds
+// # Invariants
 //
 //   - A package without any version is an error (ErrNoVersions), not an empty list.
 //   - Listings return ignored tags with the reason. Only the six release channels are valid

@@ -34,7 +34,7 @@ func (r Repository) Packages(ctx context.Context) (Offer, error) {
 	if err != nil {
 		return Offer{}, err
 	}
-	return sortOut(tags, bundle.IsName, "is no name of a package"), nil
+	return partition(tags, bundle.IsName, "isn't a valid package name"), nil
 }
 
 // Versions lists the versions of a package in ascending order. It returns ErrNoVersions if the
@@ -46,9 +46,9 @@ func (r Repository) Versions(ctx context.Context, name string) (Offer, error) {
 		return Offer{}, err
 	}
 	if r.Root.IsLayout() {
-		tags = ofLayout(tags)
+		tags = layoutVersions(tags)
 	}
-	o := sortOut(tags, bundle.IsVersion, "is no version (vMAJOR.MINOR.PATCH)")
+	o := partition(tags, bundle.IsVersion, "isn't a version (vMAJOR.MINOR.PATCH)")
 	slices.SortFunc(o.Names, compareVersions)
 	if len(o.Names) == 0 {
 		return o, fmt.Errorf("versions of package %s: %w: wanted tags such as v1.2.3 in %s, found %s",
@@ -57,9 +57,9 @@ func (r Repository) Versions(ctx context.Context, name string) (Offer, error) {
 	return o, nil
 }
 
-// ofLayout returns the versions in a layout directory: the tags of metadata images, without
+// layoutVersions returns the versions in a layout directory: the tags of metadata images, without
 // their prefix.
-func ofLayout(tags []string) []string {
+func layoutVersions(tags []string) []string {
 	var versions []string
 	for _, tag := range tags {
 		if version, ok := strings.CutPrefix(tag, versionPath+"/"); ok {
@@ -75,14 +75,14 @@ func (r Repository) ReleaseChannels(ctx context.Context, name string) (Offer, er
 	if err != nil && !errors.Is(err, registry.ErrNotFound) {
 		return Offer{}, err
 	}
-	o := sortOut(tags, IsChannel, "is no release channel ("+strings.Join(Channels(), ", ")+")")
+	o := partition(tags, IsChannel, "isn't a release channel ("+strings.Join(Channels(), ", ")+")")
 	slices.SortFunc(o.Names, func(a, b string) int {
 		return slices.Index(Channels(), a) - slices.Index(Channels(), b)
 	})
 	return o, nil
 }
 
-func sortOut(tags []string, wanted func(string) bool, reason string) (o Offer) {
+func partition(tags []string, wanted func(string) bool, reason string) (o Offer) {
 	for _, tag := range tags {
 		if wanted(tag) {
 			o.Names = append(o.Names, tag)

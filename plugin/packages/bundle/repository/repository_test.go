@@ -71,7 +71,7 @@ func TestListings(t *testing.T) {
 	packages, err := r.Packages(t.Context())
 	require.NoError(t, err)
 	assert.Equal(t, []string{"store", "web"}, packages.Names)
-	assert.Equal(t, []Ignored{{"Not-A-Name", "is no name of a package"}, {"v1_0", "is no name of a package"}}, packages.Ignored)
+	assert.Equal(t, []Ignored{{"Not-A-Name", "isn't a valid package name"}, {"v1_0", "isn't a valid package name"}}, packages.Ignored)
 	versions, err := r.Versions(t.Context(), "web")
 	require.NoError(t, err)
 	assert.Equal(t, []string{"v1.9.0", "v1.10.0"}, versions.Names)
@@ -96,9 +96,9 @@ func TestOnlySixReleaseChannels(t *testing.T) {
 	assert.Len(t, Channels(), 6)
 }
 
-// TestAPackageWithoutVersionsIsAnError checks that a package with zero versions isn't a
+// TestPackageWithoutVersionsIsAnError checks that a package with zero versions isn't a
 // success.
-func TestAPackageWithoutVersionsIsAnError(t *testing.T) {
+func TestPackageWithoutVersionsIsAnError(t *testing.T) {
 	r := newRepository(t, nil)
 	_, err := r.Versions(t.Context(), "web")
 	require.ErrorIs(t, err, ErrNoVersions)
@@ -120,7 +120,7 @@ func TestAPackageWithoutVersionsIsAnError(t *testing.T) {
 	}
 }
 
-func TestAPartialListingRemovesNothing(t *testing.T) {
+func TestPartialListingKeepsKnownPackages(t *testing.T) {
 	for name, tt := range map[string]struct {
 		known, found []string
 		full         bool

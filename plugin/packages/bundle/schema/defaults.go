@@ -107,7 +107,7 @@ func (s *Schema) checkDefaults(nodes []*node) []bundle.Finding {
 		f.fill(n, start, []*node{n})
 		switch {
 		case f.endless != nil:
-			return []bundle.Finding{s.source.finding(bundle.Error, f.endless.at, "its default has no end: it asks for itself again")}
+			return []bundle.Finding{s.source.finding(bundle.Error, f.endless.at, "the default contains itself, so it expands endlessly")}
 		case f.left <= 0:
 			return []bundle.Finding{s.source.finding(bundle.Error, n.at, "the defaults expand to more than %d values", maxDefaults)}
 		}

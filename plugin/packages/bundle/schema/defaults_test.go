@@ -11,22 +11,22 @@ import (
 
 func TestDefault(t *testing.T) {
 	tests := map[string]struct{ schema, given, want string }{
-		"absent":            {"properties: {a: {default: 1}}", "", "{a: 1}"},
-		"given":             {"properties: {a: {default: 1}}", "{a: 2}", "{a: 2}"},
-		"empty text":        {"properties: {a: {type: string, default: x}}", "{a: ''}", "{a: ''}"},
-		"null":              {"properties: {a: {type: string, default: x}}", "{a: null}", "{a: x}"},
-		"null is a value":   {"properties: {a: {type: string, nullable: true, default: x}}", "{a: null}", "{a: null}"},
-		"missing object":    {"properties: {a: {type: object, properties: {b: {default: 1}}}}", "", "{}"},
-		"object":            {"properties: {a: {type: object, properties: {b: {default: 1}}}}", "{a: {}}", "{a: {b: 1}}"},
-		"default of object": {"properties: {a: {type: object, default: {}, properties: {b: {default: 1}}}}", "", "{a: {b: 1}}"},
-		"items":             {"properties: {a: {type: array, items: {type: object, properties: {b: {default: 1}}}}}", "{a: [{}, {b: 2}]}", "{a: [{b: 1}, {b: 2}]}"},
-		"items of a tuple":  {"properties: {a: {type: array, items: [{}, {properties: {b: {default: 1}}}]}}", "{a: [{}, {}]}", "{a: [{}, {b: 1}]}"},
-		"additional":        {"properties: {a: {type: object, additionalProperties: {type: object, properties: {b: {default: 1}}}}}", "{a: {x: {}}}", "{a: {x: {b: 1}}}"},
-		"null in a map":     {"properties: {a: {type: object, additionalProperties: {type: integer, default: 7}}}", "{a: {x: null}}", "{a: {x: 7}}"},
-		"reference":         {"definitions: {d: {type: object, default: {}, properties: {b: {default: 1}}}}\nproperties: {a: {$ref: '#/definitions/d'}}", "", "{a: {b: 1}}"},
-		"reference and own": {"definitions: {d: {type: object, properties: {b: {default: 1}}}}\nproperties: {a: {$ref: '#/definitions/d', default: {}}}", "", "{a: {b: 1}}"},
-		"branch":            {"properties: {a: {type: integer}}\nallOf: [{properties: {a: {default: 1}}}]", "", "{}"},
-		"as deep as given":  {"definitions: {t: {type: object, properties: {v: {default: 1}, l: {$ref: '#/definitions/t'}}}}\nproperties: {t: {$ref: '#/definitions/t'}}", "{t: {l: {l: {}}}}", "{t: {v: 1, l: {v: 1, l: {v: 1}}}}"},
+		"absent":                   {"properties: {a: {default: 1}}", "", "{a: 1}"},
+		"given":                    {"properties: {a: {default: 1}}", "{a: 2}", "{a: 2}"},
+		"empty text":               {"properties: {a: {type: string, default: x}}", "{a: ''}", "{a: ''}"},
+		"null":                     {"properties: {a: {type: string, default: x}}", "{a: null}", "{a: x}"},
+		"null is a value":          {"properties: {a: {type: string, nullable: true, default: x}}", "{a: null}", "{a: null}"},
+		"missing object":           {"properties: {a: {type: object, properties: {b: {default: 1}}}}", "", "{}"},
+		"object":                   {"properties: {a: {type: object, properties: {b: {default: 1}}}}", "{a: {}}", "{a: {b: 1}}"},
+		"default of object":        {"properties: {a: {type: object, default: {}, properties: {b: {default: 1}}}}", "", "{a: {b: 1}}"},
+		"items":                    {"properties: {a: {type: array, items: {type: object, properties: {b: {default: 1}}}}}", "{a: [{}, {b: 2}]}", "{a: [{b: 1}, {b: 2}]}"},
+		"items of a tuple":         {"properties: {a: {type: array, items: [{}, {properties: {b: {default: 1}}}]}}", "{a: [{}, {}]}", "{a: [{}, {b: 1}]}"},
+		"additional":               {"properties: {a: {type: object, additionalProperties: {type: object, properties: {b: {default: 1}}}}}", "{a: {x: {}}}", "{a: {x: {b: 1}}}"},
+		"null in a map":            {"properties: {a: {type: object, additionalProperties: {type: integer, default: 7}}}", "{a: {x: null}}", "{a: {x: 7}}"},
+		"reference":                {"definitions: {d: {type: object, default: {}, properties: {b: {default: 1}}}}\nproperties: {a: {$ref: '#/definitions/d'}}", "", "{a: {b: 1}}"},
+		"reference with a default": {"definitions: {d: {type: object, properties: {b: {default: 1}}}}\nproperties: {a: {$ref: '#/definitions/d', default: {}}}", "", "{a: {b: 1}}"},
+		"branch":                   {"properties: {a: {type: integer}}\nallOf: [{properties: {a: {default: 1}}}]", "", "{}"},
+		"recursive schema":         {"definitions: {t: {type: object, properties: {v: {default: 1}, l: {$ref: '#/definitions/t'}}}}\nproperties: {t: {$ref: '#/definitions/t'}}", "{t: {l: {l: {}}}}", "{t: {v: 1, l: {v: 1, l: {v: 1}}}}"},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -45,8 +45,8 @@ func TestDefaultIsACopy(t *testing.T) {
 	assert.Equal(t, value(t, "{a: {b: [1]}}"), s.Default(nil))
 }
 
-// TestDefaultsThatExplode has a few lines of definitions that would expand to 2^30 values.
-func TestDefaultsThatExplode(t *testing.T) {
+// TestDefaultExpansionIsLimited uses a few lines of definitions that would expand to 2^30 values.
+func TestDefaultExpansionIsLimited(t *testing.T) {
 	text := "definitions:\n  d00: {type: object, default: {}}\n"
 	for i := range 30 {
 		text += "  d" + itoa(i+1) + ": {type: object, default: {}, properties: {a: {$ref: '#/definitions/d" + itoa(i) + "'}, b: {$ref: '#/definitions/d" + itoa(i) + "'}}}\n"
@@ -56,14 +56,14 @@ func TestDefaultsThatExplode(t *testing.T) {
 	assert.Contains(t, lines(findings), "the defaults expand to more than 20000 values")
 }
 
-func TestDefaultsWithoutEnd(t *testing.T) {
+func TestRecursiveDefaultsAreRejected(t *testing.T) {
 	for _, text := range []string{
 		"definitions:\n  t: {type: object, default: {}, properties: {l: {$ref: '#/definitions/t'}}}\n",
 		"definitions:\n  t: {type: object, properties: {l: {$ref: '#/definitions/t', default: {}}}}\n",
 		"definitions:\n  t: {type: object, properties: {m: {type: object, default: {x: {}}, properties: {x: {$ref: '#/definitions/t'}}}}}\n",
 	} {
 		_, findings := Load(settingsFile(text+"properties:\n  many: {type: array, items: {$ref: '#/definitions/t'}}\n"), nil)
-		assert.Contains(t, lines(findings), "its default has no end: it asks for itself again", text)
+		assert.Contains(t, lines(findings), "the default contains itself, so it expands endlessly", text)
 	}
 }
 

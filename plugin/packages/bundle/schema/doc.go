@@ -26,10 +26,10 @@
 //   - x-extend in values.yaml merges the schema with the schema of the settings. Keywords in
 //     values.yaml override those of the settings, and required is the union of both lists. Only
 //     settings.yaml can be extended.
-//   - An object without additionalProperties allows only the declared properties. That holds
-//     for the whole document, and in properties, items and definitions. It doesn't hold
+//   - An object without additionalProperties allows only the declared properties. This applies
+//     to the whole document, and in properties, items and definitions. It doesn't apply
 //     directly below patternProperties and additionalProperties. In a branch of allOf, anyOf,
-//     oneOf or not, it holds only with "type: object", because branches usually restrict an
+//     oneOf or not, it applies only with "type: object", because branches usually restrict an
 //     object that is declared outside.
 //   - A default applies if the parent object exists. Defaults also apply below
 //     patternProperties, additionalProperties and items, but not in branches. If a value can't
@@ -38,12 +38,12 @@
 //     message, …}] are CEL rules. The libraries of the API server compile them with the types
 //     of the schema. If the types of a rule in x-deckhouse-validations don't fit, it is
 //     compiled without types and with all numbers as double, as on the platform. Such a rule
-//     also holds if it reads a missing key. A rule with oldSelf is checked only for changes.
+//     also passes if it reads a missing key. A rule with oldSelf is checked only for changes.
 //   - x-deckhouse-immutable, x-deckhouse-grantable-resource, x-example, x-examples and
 //     x-required-for-helm (required when templates are rendered) are supported.
 //   - format: password, writeOnly: true and x-secret: true mark a secret.
 //
-// # What always holds
+// # Invariants
 //
 //   - Functions neither change their arguments nor do any IO.
 //   - A number is an int64 if it fits, and otherwise a json.Number, as in package object. An

@@ -56,7 +56,7 @@ func (s *Schema) schemaFaults(err error) []bundle.Finding {
 	var leaves func(*jsonschema.ValidationError)
 	leaves = func(e *jsonschema.ValidationError) {
 		if _, isEither := e.ErrorKind.(*kind.AnyOf); isEither && len(e.Causes) > 0 {
-			leaves(telling(e))
+			leaves(mostSpecific(e))
 			return
 		}
 		if len(e.Causes) == 0 {
@@ -71,9 +71,9 @@ func (s *Schema) schemaFaults(err error) []bundle.Finding {
 	return findings
 }
 
-// telling returns the most helpful of several alternatives: one that concerns the value, and
-// not only its type.
-func telling(e *jsonschema.ValidationError) *jsonschema.ValidationError {
+// mostSpecific returns the most helpful of several errors. It prefers an error about the
+// value to one about its type.
+func mostSpecific(e *jsonschema.ValidationError) *jsonschema.ValidationError {
 	for _, cause := range e.Causes {
 		inner := cause
 		for len(inner.Causes) == 1 {
@@ -98,7 +98,7 @@ var platformFormats = []string{
 func format(name string) *jsonschema.Format {
 	return &jsonschema.Format{Name: name, Validate: func(v any) error {
 		if text, isText := v.(string); isText && !strfmt.Default.Validates(name, text) {
-			return errors.New("another format")
+			return errors.New("invalid format")
 		}
 		return nil
 	}}

@@ -13,7 +13,7 @@ import (
 
 // evaluation evaluates the rules of a schema for one set of values.
 type evaluation struct {
-	ctx    context.Context //nolint:containedctx // of one walk over values
+	ctx    context.Context //nolint:containedctx // lives for one walk over the values
 	schema *Schema
 	faults []Fault
 	left   int64 // remaining cost for all rules together
@@ -69,7 +69,7 @@ func (e *evaluation) ask(r *rule, n *node, path []string, value, old any) {
 	switch {
 	case e.ctx.Err() != nil:
 	case e.left <= 0:
-		e.found(r, path, "the rules cost too much for these values")
+		e.found(r, path, "the rules exceed the cost limit for these values")
 	case err != nil && r.platform && strings.Contains(err.Error(), "no such key"):
 	case err != nil:
 		e.found(r, path, "the rule can't be evaluated: "+reason(err))
@@ -117,5 +117,5 @@ func reason(err error) string {
 			return known
 		}
 	}
-	return "its values don't fit"
+	return "invalid input values"
 }

@@ -10,7 +10,7 @@ import (
 // placeholder of the right type. A list gets one item. Example lets authors try a package
 // without settings.
 func (s *Schema) Example() map[string]any {
-	e := exampler{left: maxExample}
+	e := exampleBuilder{left: maxExample}
 	values, _ := e.value(s.root, nil).(map[string]any)
 	if values == nil {
 		values = map[string]any{}
@@ -21,11 +21,11 @@ func (s *Schema) Example() map[string]any {
 // maxExample limits the number of values in an example.
 const maxExample = 10_000
 
-// exampler creates examples. Its methods get the enclosing schemas in within, and don't create
+// exampleBuilder creates examples. Its methods get the enclosing schemas in within, and don't create
 // an example of a schema inside itself.
-type exampler struct{ left int }
+type exampleBuilder struct{ left int }
 
-func (e *exampler) value(n *node, within []*node) any {
+func (e *exampleBuilder) value(n *node, within []*node) any {
 	if e.left--; e.left < 0 || slices.Contains(within, n) {
 		return nil
 	}
@@ -48,7 +48,7 @@ func (e *exampler) value(n *node, within []*node) any {
 }
 
 // completed adds missing properties to an object from an example or a default.
-func (e *exampler) completed(n *node, value any, within []*node) any {
+func (e *exampleBuilder) completed(n *node, value any, within []*node) any {
 	given, isMap := value.(map[string]any)
 	if !isMap {
 		return value
@@ -64,7 +64,7 @@ func (e *exampler) completed(n *node, value any, within []*node) any {
 	return given
 }
 
-func (e *exampler) placeholder(n *node, within []*node) any {
+func (e *exampleBuilder) placeholder(n *node, within []*node) any {
 	kind := "object"
 	if len(n.types) > 0 {
 		kind = n.types[0]

@@ -16,7 +16,7 @@ const extendKey = "x-extend"
 var mergedMaps = []string{"definitions", "properties", "patternProperties"}
 
 // extend merges the schema with that of the settings if it has x-extend. given is false if the
-// package has no schema of settings. parent is nil if that schema is invalid.
+// package has no settings schema. parent is nil if that schema is invalid.
 func (s *source) extend(parent *source, given bool) (*source, []bundle.Finding) {
 	value, asked := s.raw[extendKey]
 	if !asked {
@@ -31,9 +31,9 @@ func (s *source) extend(parent *source, given bool) (*source, []bundle.Finding) 
 		return s, []bundle.Finding{s.finding(bundle.Error, pointer{extendKey, "schema"},
 			"wanted settings.yaml, found %q: no other schema can be extended", name)}
 	case !given:
-		return s, []bundle.Finding{s.finding(bundle.Error, pointer{extendKey, "schema"}, "the package has no schema of settings")}
+		return s, []bundle.Finding{s.finding(bundle.Error, pointer{extendKey, "schema"}, "the package has no settings schema")}
 	case parent == nil: // parent's findings have the reason
-		return s, []bundle.Finding{s.finding(bundle.Error, pointer{extendKey, "schema"}, "the schema of settings can't be used")}
+		return s, []bundle.Finding{s.finding(bundle.Error, pointer{extendKey, "schema"}, "the settings schema is invalid")}
 	}
 	return s.over(parent), nil
 }

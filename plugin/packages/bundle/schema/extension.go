@@ -31,9 +31,9 @@ var uiTypes = map[string]func(any) (want string, fits bool){
 // checkExtensions warns about extensions without effect.
 func (b *builder) checkExtensions(n *node) {
 	for _, key := range slices.Sorted(maps.Keys(n.raw)) {
-		ours := strings.HasPrefix(key, "x-deckhouse-") || strings.HasPrefix(key, "x-kubernetes-")
-		if ours && !slices.Contains(knownExtensions, key) {
-			b.warn(n.at.to(key), "unknown extension, which does nothing")
+		reserved := strings.HasPrefix(key, "x-deckhouse-") || strings.HasPrefix(key, "x-kubernetes-")
+		if reserved && !slices.Contains(knownExtensions, key) {
+			b.warn(n.at.to(key), "unknown extension, which has no effect")
 		}
 		if check, known := uiTypes[key]; known {
 			if want, fits := check(n.raw[key]); !fits {
@@ -62,7 +62,7 @@ func isResourceName(v any) (string, bool) {
 	of, _ := v.(map[string]any)
 	_, version := of["apiVersion"].(string)
 	_, kind := of["kind"].(string)
-	return "{apiVersion, kind} and perhaps a labelSelector", version && kind
+	return "{apiVersion, kind} with an optional labelSelector", version && kind
 }
 
 // isSwitch checks a list of {to, impact, messages}.

@@ -17,12 +17,12 @@ import (
 func (s *Schema) faults(e *jsonschema.ValidationError) []Fault {
 	switch k := e.ErrorKind.(type) {
 	case *kind.AnyOf:
-		return []Fault{s.fault(e, "fits none of the alternatives: "+s.alternatives(e))}
+		return []Fault{s.fault(e, "matches none of the alternatives: "+s.alternatives(e))}
 	case *kind.OneOf:
 		if len(k.Subschemas) > 0 {
-			return []Fault{s.fault(e, fmt.Sprintf("fits alternatives %d and %d, wanted exactly one", k.Subschemas[0]+1, k.Subschemas[1]+1))}
+			return []Fault{s.fault(e, fmt.Sprintf("matches alternatives %d and %d, wanted exactly one", k.Subschemas[0]+1, k.Subschemas[1]+1))}
 		}
-		return []Fault{s.fault(e, "fits none of the alternatives: "+s.alternatives(e))}
+		return []Fault{s.fault(e, "matches none of the alternatives: "+s.alternatives(e))}
 	case *kind.AdditionalProperties:
 		return s.forbidden(e, k.Properties)
 	case *kind.Required:
@@ -62,7 +62,7 @@ func (s *Schema) forbidden(e *jsonschema.ValidationError, names []string) []Faul
 		f := s.fault(e, "forbidden property: it is not declared in the "+string(s.kind)+" schema")
 		f.Path = keyOf(append(e.InstanceLocation[:len(e.InstanceLocation):len(e.InstanceLocation)], name))
 		if _, isSetting := s.besides[name]; isSetting && len(e.InstanceLocation) == 0 {
-			f.Text += ", which doesn't extend that of the settings (x-extend)"
+			f.Text += ", which doesn't extend the settings schema (x-extend)"
 		} else if meant := nearest(name, properties); meant != "" {
 			f.Text += "; did you mean " + meant + "?"
 		}
@@ -93,7 +93,7 @@ func (s *Schema) missing(e *jsonschema.ValidationError, names []string) []Fault 
 func (s *Schema) alternatives(e *jsonschema.ValidationError) string {
 	var reasons []string
 	for i, cause := range e.Causes {
-		reason := "doesn't fit"
+		reason := "doesn't match"
 		if faults := s.faults(cause); len(faults) > 0 {
 			reason = faults[0].Text
 			if inner := faults[0].Path; inner != keyOf(e.InstanceLocation) {
@@ -116,7 +116,7 @@ func faultText(k jsonschema.ErrorKind) string {
 	case *kind.Pattern:
 		return "wanted text that matches " + k.Want
 	case *kind.Format:
-		return "wanted text of the format " + k.Want
+		return "wanted text in the format " + k.Want
 	case *kind.Minimum:
 		return cmp.Or(integerText(k.Want), "wanted at least "+number(k.Want))
 	case *kind.ExclusiveMinimum:
@@ -142,9 +142,9 @@ func faultText(k jsonschema.ErrorKind) string {
 	case *kind.UniqueItems:
 		return fmt.Sprintf("items %d and %d are the same", k.Duplicates[0]+1, k.Duplicates[1]+1)
 	case *kind.Not:
-		return "is what the schema excludes"
+		return "must not match the schema under not"
 	default:
-		return "doesn't hold: " + strings.Join(k.KeywordPath(), "/")
+		return "violates the keyword " + strings.Join(k.KeywordPath(), "/")
 	}
 }
 

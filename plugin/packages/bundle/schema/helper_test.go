@@ -22,7 +22,7 @@ func valuesFile(text string) *bundle.File {
 	return &bundle.File{Name: "openapi/values.yaml", Data: []byte(text)}
 }
 
-// settings loads a valid schema of settings.
+// settings loads a valid settings schema.
 func settings(t testing.TB, text string) *Schema {
 	t.Helper()
 	set, findings := Load(settingsFile(text), nil)

@@ -38,7 +38,7 @@ properties:
 		"entry removed":                    {"{map: {a: x}}", "{map: {}}", ""},
 		"by pattern":                       {"{pattern: {ab: x}}", "{pattern: {ab: z}}", "pattern.ab: is immutable"},
 		"in a branch":                      {"{branch: {k: x}}", "{branch: {k: z}}", "branch.k: is immutable"},
-		"only true counts":                 {"{words: x}", "{words: z}", ""},
+		"marker that isn't true":           {"{words: x}", "{words: z}", ""},
 		"two":                              {"{class: a, map: {k: x}}", "{class: b, map: {k: z}}", "2 problems"},
 		"no previous settings":             {"", "{class: b}", ""},
 	}

@@ -76,7 +76,7 @@ func (b *builder) extensions(n *node) {
 	if n.raw[immutableKey] == true { // only the boolean true counts
 		n.immutable = true
 	} else if value, given := n.raw[immutableKey]; given && value != false {
-		b.warn(n.at.to(immutableKey), "only true counts: the field can be changed")
+		b.warn(n.at.to(immutableKey), "has no effect unless it is the boolean true, so the field can be changed")
 	}
 	n.secret = n.secret || n.raw[secretKey] == true
 	b.grantOf(n)

@@ -15,21 +15,21 @@ func TestLoadFindings(t *testing.T) {
 		"not a mapping":           {"- a\n", "openapi/settings.yaml:1: error: wanted a schema, found a list"},
 		"type":                    {"type: object\nproperties:\n  a:\n    type: text\n", "openapi/settings.yaml:4: error: properties.a.type: wanted one of array, boolean"},
 		"invalid schema":          {"type: object\nproperties:\n  a: text\n", "openapi/settings.yaml:3: error: properties.a: wanted a schema"},
-		"pattern":                 {"patternProperties:\n  '[': {}\n", "openapi/settings.yaml:2: error: patternProperties.[: no regular expression"},
+		"pattern":                 {"patternProperties:\n  '[': {}\n", "openapi/settings.yaml:2: error: patternProperties.[: invalid regular expression"},
 		"bad pattern":             {"properties:\n  a: {type: string, pattern: '['}\n", "openapi/settings.yaml:2: error: properties.a.pattern: "},
 		"unknown keyword":         {"type: object\nproperties:\n  a:\n    typ: string\n", "openapi/settings.yaml:4: warning: properties.a.typ: unknown keyword, which checks nothing"},
-		"reference":               {"properties:\n  a: {$ref: '#/definitions/b'}\n", "openapi/settings.yaml:2: error: properties.a.$ref: wanted a reference into this schema"},
-		"elsewhere":               {"properties:\n  a: {$ref: 'https://schemas.example/a'}\n", "openapi/settings.yaml:2: error: properties.a.$ref: wanted a reference into this schema"},
-		"reference to itself":     {"definitions:\n  a: {$ref: '#/definitions/b'}\n  b: {$ref: '#/definitions/a'}\n", "it refers to itself"},
-		"extends":                 {"x-extend: {schema: values.yaml}\n", "openapi/settings.yaml:1: error: x-extend: only the schema of values can extend another one"},
-		"immutable":               {"properties:\n  a: {type: string, x-deckhouse-immutable: 'yes'}\n", "openapi/settings.yaml:2: warning: properties.a.x-deckhouse-immutable: only true counts"},
+		"reference":               {"properties:\n  a: {$ref: '#/definitions/b'}\n", "openapi/settings.yaml:2: error: properties.a.$ref: wanted a reference to an existing part of this schema"},
+		"external reference":      {"properties:\n  a: {$ref: 'https://schemas.example/a'}\n", "openapi/settings.yaml:2: error: properties.a.$ref: wanted a reference to an existing part of this schema"},
+		"reference to itself":     {"definitions:\n  a: {$ref: '#/definitions/b'}\n  b: {$ref: '#/definitions/a'}\n", "the reference is circular"},
+		"extends":                 {"x-extend: {schema: values.yaml}\n", "openapi/settings.yaml:1: error: x-extend: only the values schema can extend another schema"},
+		"immutable":               {"properties:\n  a: {type: string, x-deckhouse-immutable: 'yes'}\n", "openapi/settings.yaml:2: warning: properties.a.x-deckhouse-immutable: has no effect unless it is the boolean true"},
 		"grant":                   {"properties:\n  a: {type: integer, x-deckhouse-grantable-resource: storageclasses}\n", "openapi/settings.yaml:2: error: properties.a: a field with x-deckhouse-grantable-resource must have the type string"},
 		"rule":                    {"x-deckhouse-validations:\n- {expression: 'true'}\n", "openapi/settings.yaml:1: error: x-deckhouse-validations: message is missing"},
 		"invalid rule":            {"properties:\n  a: {type: string}\nx-deckhouse-validations:\n- {expression: 'self.a ==', message: m}\n", "openapi/settings.yaml:4: error: x-deckhouse-validations[0]: compilation failed: "},
 		"rule that isn't boolean": {"x-deckhouse-validations:\n- {expression: '1 + 1', message: m}\n", "openapi/settings.yaml:2: error: x-deckhouse-validations[0]: "},
 		"kube rule":               {"type: object\nproperties:\n  a: {type: integer}\nx-kubernetes-validations:\n- {rule: 'self.b > 1'}\n", "openapi/settings.yaml:5: error: x-kubernetes-validations[0]: compilation failed: "},
-		"rule in a branch":        {"anyOf:\n- properties: {a: {type: string}}\n  x-deckhouse-validations: [{expression: 'true', message: m}]\n", "openapi/settings.yaml:2: warning: anyOf[0]: rules in a branch of anyOf, oneOf or not are never asked"},
-		"extension":               {"properties:\n  a: {type: string, x-deckhouse-imutable: true}\n", "openapi/settings.yaml:2: warning: properties.a.x-deckhouse-imutable: unknown extension, which does nothing"},
+		"rule in a branch":        {"anyOf:\n- properties: {a: {type: string}}\n  x-deckhouse-validations: [{expression: 'true', message: m}]\n", "openapi/settings.yaml:2: warning: anyOf[0]: rules in a branch of anyOf, oneOf or not are never evaluated"},
+		"extension":               {"properties:\n  a: {type: string, x-deckhouse-imutable: true}\n", "openapi/settings.yaml:2: warning: properties.a.x-deckhouse-imutable: unknown extension, which has no effect"},
 		"order":                   {"properties:\n  a: {type: string, x-deckhouse-ui-order: first}\n", "openapi/settings.yaml:2: warning: properties.a.x-deckhouse-ui-order: wanted a whole number, found text"},
 		"resource":                {"properties:\n  a: {type: string, x-deckhouse-ui-resource-name: {kind: Secret}}\n", "x-deckhouse-ui-resource-name: wanted {apiVersion, kind}"},
 		"switch":                  {"oneOf:\n- x-deckhouse-enum-switch-settings: [{to: [a], impact: bad}]\n", "openapi/settings.yaml:2: warning: oneOf[0].x-deckhouse-enum-switch-settings: wanted a list"},
@@ -56,7 +56,7 @@ func TestDepth(t *testing.T) {
 	}
 }
 
-func TestLoadNothing(t *testing.T) {
+func TestLoadMissingOrEmptySchema(t *testing.T) {
 	set, findings := Load(nil, nil)
 	assert.Equal(t, Set{}, set)
 	assert.Empty(t, findings)
@@ -109,13 +109,13 @@ properties:
 	}
 }
 
-// TestValuesBesideSettings checks that the schema of values must declare the settings too.
-func TestValuesBesideSettings(t *testing.T) {
+// TestValuesSchemaMustDeclareSettings checks that the values schema must declare the settings too.
+func TestValuesSchemaMustDeclareSettings(t *testing.T) {
 	parent := settingsFile("properties: {a: {type: string}, b: {type: string}, c: {type: string}}\n")
 	set, findings := Load(parent, valuesFile("# mine\nproperties: {b: {type: string}, d: {type: string}}\npatternProperties: {^c: {}}\n"))
-	assert.Equal(t, "openapi/values.yaml:2: warning: the settings are values too, and a can't be there: extend their schema with x-extend: {schema: settings.yaml}", lines(findings))
+	assert.Equal(t, "openapi/values.yaml:2: warning: values include the settings, but this schema doesn't allow a: add x-extend: {schema: settings.yaml}", lines(findings))
 	assert.EqualError(t, set.Values.Validate(t.Context(), value(t, "{a: x}"), Check{}),
-		"values: a: forbidden property: it is not declared in the values schema, which doesn't extend that of the settings (x-extend) (openapi/values.yaml:2)")
+		"values: a: forbidden property: it is not declared in the values schema, which doesn't extend the settings schema (x-extend) (openapi/values.yaml:2)")
 
 	_, findings = Load(parent, valuesFile("additionalProperties: true\n"))
 	assert.Empty(t, findings)
@@ -126,10 +126,10 @@ func TestExtendFaults(t *testing.T) {
 		extend, want string
 		withSettings bool
 	}{
-		"another schema":        {"{schema: other.yaml}", `wanted settings.yaml, found "other.yaml"`, true},
-		"no schema":             {"{}", "wanted {schema: settings.yaml}", true},
-		"text":                  {"settings.yaml", "wanted {schema: settings.yaml}", true},
-		"no schema of settings": {"{schema: settings.yaml}", "the package has no schema of settings", false},
+		"another schema":     {"{schema: other.yaml}", `wanted settings.yaml, found "other.yaml"`, true},
+		"no schema":          {"{}", "wanted {schema: settings.yaml}", true},
+		"text":               {"settings.yaml", "wanted {schema: settings.yaml}", true},
+		"no settings schema": {"{schema: settings.yaml}", "the package has no settings schema", false},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -149,8 +149,8 @@ func TestExtendFaults(t *testing.T) {
 	assert.Contains(t, lines(findings), "openapi/settings.yaml:1: error: type: ")
 }
 
-// TestNoFindings checks that extensions for forms and clusters are accepted.
-func TestNoFindings(t *testing.T) {
+// TestKnownExtensionsHaveNoFindings checks that extensions for forms and clusters are accepted.
+func TestKnownExtensionsHaveNoFindings(t *testing.T) {
 	_, findings := Load(settingsFile(`
 type: object
 properties:

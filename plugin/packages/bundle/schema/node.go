@@ -78,7 +78,7 @@ func (b *builder) node(at pointer, value any) *node {
 	}
 	n := &node{at: at, raw: raw}
 	if _, given := raw["$ref"]; given {
-		if target := b.follow(at, raw["$ref"]); target != nil && len(withoutWords(raw)) == 1 {
+		if target := b.follow(at, raw["$ref"]); target != nil && len(withoutDocs(raw)) == 1 {
 			b.made[at.String()] = target
 			return target
 		} else if target != nil {
@@ -93,8 +93,8 @@ func (b *builder) node(at pointer, value any) *node {
 	return n
 }
 
-// withoutWords removes keywords that only document the schema.
-func withoutWords(raw map[string]any) map[string]any {
+// withoutDocs removes keywords that only document the schema.
+func withoutDocs(raw map[string]any) map[string]any {
 	rest := maps.Clone(raw)
 	for _, key := range []string{"title", "description", "deprecated", "externalDocs"} {
 		delete(rest, key)
@@ -107,11 +107,11 @@ func (b *builder) follow(at pointer, reference any) *node {
 	text, _ := reference.(string)
 	target, value, found := b.source.resolve(text)
 	if !found {
-		b.fault(at.to("$ref"), "wanted a reference into this schema, such as #/definitions/name, that is there")
+		b.fault(at.to("$ref"), "wanted a reference to an existing part of this schema, such as #/definitions/name")
 		return nil
 	}
 	if slices.Contains(b.following, at.String()) {
-		b.fault(at.to("$ref"), "it refers to itself")
+		b.fault(at.to("$ref"), "the reference is circular")
 		return nil
 	}
 	b.following = append(b.following, at.String())
@@ -154,7 +154,7 @@ func (b *builder) structure(n *node) {
 	for text, value := range b.mapping(n, "patternProperties") {
 		re, err := regexp.Compile(text)
 		if err != nil {
-			b.fault(n.at.to("patternProperties", text), "no regular expression: %v", err)
+			b.fault(n.at.to("patternProperties", text), "invalid regular expression: %v", err)
 			continue
 		}
 		n.patterns = append(n.patterns, patternNode{text: text, re: re, node: b.node(n.at.to("patternProperties", text), value)})

@@ -57,16 +57,16 @@ func beyondInteger(value any) int {
 func integerText(bound *big.Rat) string {
 	switch {
 	case bound.Cmp(new(big.Rat).SetInt64(math.MaxInt64)) == 0:
-		return "wanted an integer of 64 bits, found a larger one"
+		return "wanted a 64-bit integer, found a larger one"
 	case bound.Cmp(new(big.Rat).SetInt64(math.MinInt64)) == 0:
-		return "wanted an integer of 64 bits, found a smaller one"
+		return "wanted a 64-bit integer, found a smaller one"
 	}
 	return ""
 }
 
-// immense reports numbers that don't fit in a float64. The library must not get them, because
+// overflows reports numbers that don't fit in a float64. The library must not get them, because
 // it would write out all their digits. n is the nearest known schema of the value.
-func (s *Schema) immense(n *node, path []string, value any) []Fault {
+func (s *Schema) overflows(n *node, path []string, value any) []Fault {
 	var all []Fault
 	switch v := value.(type) {
 	case map[string]any:
@@ -75,7 +75,7 @@ func (s *Schema) immense(n *node, path []string, value any) []Fault {
 			if len(n.of(key)) > 0 {
 				below = n.of(key)[0]
 			}
-			all = append(all, s.immense(below, append(path[:len(path):len(path)], key), v[key])...)
+			all = append(all, s.overflows(below, append(path[:len(path):len(path)], key), v[key])...)
 		}
 	case []any:
 		for i, item := range v {
@@ -83,22 +83,22 @@ func (s *Schema) immense(n *node, path []string, value any) []Fault {
 			if n.ofItem(i) != nil {
 				below = n.ofItem(i)
 			}
-			all = append(all, s.immense(below, append(path[:len(path):len(path)], strconv.Itoa(i)), item)...)
+			all = append(all, s.overflows(below, append(path[:len(path):len(path)], strconv.Itoa(i)), item)...)
 		}
 	case json.Number:
-		if isImmense(v.String()) {
+		if isOverflow(v.String()) {
 			at := s.source.placeOf(n.at)
-			all = append(all, Fault{Path: keyOf(path), Text: "wanted a finite number, found " + immenseText, File: at.file, Line: at.line})
+			all = append(all, Fault{Path: keyOf(path), Text: "wanted a finite number, found " + overflowText, File: at.file, Line: at.line})
 		}
 	}
 	return all
 }
 
-const immenseText = "one that 64 bits can't hold"
+const overflowText = "a number that doesn't fit in 64 bits"
 
-// isImmense reports whether a text is a number that is too large for a float64, or so small
+// isOverflow reports whether a text is a number that is too large for a float64, or so small
 // that it becomes 0.
-func isImmense(text string) bool {
+func isOverflow(text string) bool {
 	f, err := strconv.ParseFloat(text, 64)
 	if err != nil {
 		return errors.Is(err, strconv.ErrRange)
@@ -107,18 +107,18 @@ func isImmense(text string) bool {
 	return f == 0 && strings.ContainsAny(digits, "123456789")
 }
 
-// tellImmense corrects the message for numbers such as 1e400. YAML parsers convert them to
+// fixOverflowErrors corrects the message for numbers such as 1e400. YAML parsers convert them to
 // text, so the library reports a wrong type.
-func tellImmense(e *jsonschema.ValidationError, values any) {
+func fixOverflowErrors(e *jsonschema.ValidationError, values any) {
 	for _, cause := range e.Causes {
-		tellImmense(cause, values)
+		fixOverflowErrors(cause, values)
 	}
 	k, isType := e.ErrorKind.(*kind.Type)
 	if !isType || !slices.Contains(k.Want, "integer") && !slices.Contains(k.Want, "number") {
 		return
 	}
-	if text, isText := instanceAt(values, e.InstanceLocation).(string); isText && isImmense(text) {
-		k.Got = immenseText
+	if text, isText := instanceAt(values, e.InstanceLocation).(string); isText && isOverflow(text) {
+		k.Got = overflowText
 	}
 }
 

@@ -29,15 +29,15 @@ properties:
 	} {
 		assert.NoError(t, s.Validate(t.Context(), value(t, given), Check{}), given)
 	}
-	const larger = "wanted an integer of 64 bits, found a larger one"
-	const none = "one that 64 bits can't hold"
+	const larger = "wanted a 64-bit integer, found a larger one"
+	const none = "a number that doesn't fit in 64 bits"
 	for given, want := range map[string]string{
 		"{replicas: 99999999999999999999}":  "replicas: " + larger + " (openapi/settings.yaml:4)",
 		"{replicas: 9223372036854775808}":   "replicas: " + larger + " (openapi/settings.yaml:4)",
-		"{replicas: -99999999999999999999}": "replicas: wanted an integer of 64 bits, found a smaller one (openapi/settings.yaml:4)",
+		"{replicas: -99999999999999999999}": "replicas: wanted a 64-bit integer, found a smaller one (openapi/settings.yaml:4)",
 		"{port: 99999999999999999999}":      "port: " + larger + " (openapi/settings.yaml:5)",
 		"{list: [1, 99999999999999999999]}": "list[1]: " + larger + " (openapi/settings.yaml:8)",
-		"{either: 99999999999999999999}":    "either: fits none of the alternatives: (1) wanted boolean, found number, (2) " + larger + " (openapi/settings.yaml:9)",
+		"{either: 99999999999999999999}":    "either: matches none of the alternatives: (1) wanted boolean, found number, (2) " + larger + " (openapi/settings.yaml:9)",
 		"{replicas: 1e400}":                 "replicas: wanted null or integer, found " + none + " (openapi/settings.yaml:4)",
 		"{ratio: 1e400}":                    "ratio: wanted number, found " + none + " (openapi/settings.yaml:6)",
 	} {

@@ -19,12 +19,12 @@ func (s *Schema) checkPortable(nodes []*node) []bundle.Finding {
 		if len(n.rules) == 0 {
 			continue
 		}
-		value := (&exampler{left: maxExample}).value(n, nil)
+		value := (&exampleBuilder{left: maxExample}).value(n, nil)
 		n.fill(value)
 		for _, r := range n.rules {
 			if name := r.undeclared(n); name != "" {
 				findings = append(findings, s.source.finding(bundle.Warning, r.at,
-					"the rule asks for %s, which is not declared: it holds whatever the values are", name))
+					"the rule reads %s, which is not declared, so the rule always passes", name))
 			}
 			if why := r.fails(value); r.platform && why != "" {
 				findings = append(findings, s.source.finding(bundle.Warning, r.at, "%s", why))
@@ -81,7 +81,7 @@ func (r *rule) fails(value any) string {
 	if err == nil || !strings.Contains(err.Error(), "no such overload") {
 		return ""
 	}
-	return "the platform can't evaluate this rule, because all numbers are doubles there: write int(…) around them, or 1.0 for 1"
+	return "the platform can't evaluate this rule, because all numbers are doubles there: wrap them in int(…), or write 1.0 instead of 1"
 }
 
 func platformType(value any) *cel.Type {

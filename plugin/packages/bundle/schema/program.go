@@ -100,7 +100,7 @@ func compileUntyped(expression string, base *environment.EnvSet) (*program, erro
 		return nil, fmt.Errorf("compilation failed: %s", oneLine(err.Error()))
 	}
 	if out := ast.OutputType(); !out.IsExactType(cel.BoolType) && !out.IsExactType(cel.DynType) {
-		return nil, fmt.Errorf("wanted an expression that is true or false, found one of type %s", out)
+		return nil, fmt.Errorf("wanted a boolean expression, found one of type %s", out)
 	}
 	made, err := env.Program(ast, cel.CostLimit(celconfig.PerCallLimit), cel.EvalOptions(cel.OptTrackCost),
 		cel.InterruptCheckFrequency(celconfig.CheckFrequency))

@@ -18,16 +18,16 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 )
 
-// maker creates random schemas, and values that often match them.
-type maker struct {
+// generator creates random schemas, and values that often match them.
+type generator struct {
 	*rand.Rand
 	// structuralOnly omits features that CustomResourceDefinitions don't support.
 	structuralOnly bool
 }
 
-func (m maker) one(of ...any) any { return of[m.IntN(len(of))] }
+func (m generator) one(of ...any) any { return of[m.IntN(len(of))] }
 
-func (m maker) schema(depth int) map[string]any {
+func (m generator) schema(depth int) map[string]any {
 	kinds := []func(int) map[string]any{m.text, m.number, m.truth, m.object, m.list}
 	if depth <= 0 {
 		kinds = kinds[:3]
@@ -46,7 +46,7 @@ func (m maker) schema(depth int) map[string]any {
 }
 
 // branch returns a schema that restricts a value without a type.
-func (m maker) branch() map[string]any {
+func (m generator) branch() map[string]any {
 	return m.one(
 		map[string]any{"maxLength": int64(3)}, map[string]any{"minimum": int64(2)}, map[string]any{"required": []any{"a"}},
 		map[string]any{"properties": map[string]any{"a": map[string]any{"enum": []any{"x", int64(1)}}}},
@@ -55,7 +55,7 @@ func (m maker) branch() map[string]any {
 	).(map[string]any)
 }
 
-func (m maker) text(int) map[string]any {
+func (m generator) text(int) map[string]any {
 	s := map[string]any{"type": "string"}
 	switch m.IntN(6) {
 	case 0:
@@ -72,7 +72,7 @@ func (m maker) text(int) map[string]any {
 	return s
 }
 
-func (m maker) number(int) map[string]any {
+func (m generator) number(int) map[string]any {
 	s := map[string]any{"type": m.one("integer", "number")}
 	if m.IntN(2) == 0 {
 		s["minimum"] = int64(m.IntN(3))
@@ -87,9 +87,9 @@ func (m maker) number(int) map[string]any {
 	return s
 }
 
-func (m maker) truth(int) map[string]any { return map[string]any{"type": "boolean"} }
+func (m generator) truth(int) map[string]any { return map[string]any{"type": "boolean"} }
 
-func (m maker) object(depth int) map[string]any {
+func (m generator) object(depth int) map[string]any {
 	s := map[string]any{"type": "object"}
 	if m.IntN(4) == 0 {
 		s["additionalProperties"] = m.schema(depth - 1)
@@ -116,7 +116,7 @@ func (m maker) object(depth int) map[string]any {
 	return s
 }
 
-func (m maker) list(depth int) map[string]any {
+func (m generator) list(depth int) map[string]any {
 	s := map[string]any{"type": "array", "items": m.schema(depth - 1)}
 	if m.IntN(3) == 0 {
 		s["maxItems"] = int64(m.IntN(3))
@@ -125,7 +125,7 @@ func (m maker) list(depth int) map[string]any {
 }
 
 // value returns a value that often matches a schema.
-func (m maker) value(s map[string]any, depth int) any {
+func (m generator) value(s map[string]any, depth int) any {
 	if m.IntN(8) == 0 || depth <= 0 {
 		return m.one("x", "", "x1", "10.0.0.1", "10.0.0.0/8", "1m", int64(0), int64(1), int64(3), json.Number("1.5"), true, nil, []any{}, map[string]any{})
 	}
@@ -170,46 +170,46 @@ func loaded(t *testing.T, raw map[string]any) *Schema {
 	return set.Settings
 }
 
-// TestVerdictsAreKubernetes checks that the OpenAPI validator of Kubernetes accepts the same
+// TestValidationMatchesKubernetes checks that the OpenAPI validator of Kubernetes accepts the same
 // values. It is a fork of the platform's validator.
-func TestVerdictsAreKubernetes(t *testing.T) {
+func TestValidationMatchesKubernetes(t *testing.T) {
 	yes, no := 0, 0
 	for seed := range uint64(600) {
-		m := maker{Rand: rand.New(rand.NewPCG(seed, 1))} //nolint:gosec // a test that can be repeated
+		m := generator{Rand: rand.New(rand.NewPCG(seed, 1))} //nolint:gosec // a fixed seed keeps the test repeatable
 		raw := m.object(3)
 		s := loaded(t, raw)
 		published, err := object.EncodeJSON(s.Published())
 		require.NoError(t, err)
-		var theirs spec.Schema
-		require.NoError(t, json.Unmarshal(published, &theirs))
+		var reference spec.Schema
+		require.NoError(t, json.Unmarshal(published, &reference))
 		for range 4 {
 			value, isMap := m.value(raw, 5).(map[string]any)
 			if !isMap {
 				continue
 			}
-			ours := s.Validate(t.Context(), value, Check{})
-			verdict := validate.NewSchemaValidator(&theirs, nil, "", strfmt.Default).Validate(natives(value))
-			if (ours == nil) != verdict.IsValid() {
+			invalid := s.Validate(t.Context(), value, Check{})
+			verdict := validate.NewSchemaValidator(&reference, nil, "", strfmt.Default).Validate(natives(value))
+			if (invalid == nil) != verdict.IsValid() {
 				given, _ := object.EncodeJSON(value)
-				assert.Fail(t, "another verdict", "seed %d\nschema %s\nvalue %s\nours %v\ntheirs %v", seed, published, given, ours, verdict.Errors)
+				assert.Fail(t, "the verdicts differ", "seed %d\nschema %s\nvalue %s\nthis package %v\nKubernetes %v", seed, published, given, invalid, verdict.Errors)
 				return
 			}
-			if ours == nil {
+			if invalid == nil {
 				yes++
 			} else {
 				no++
 			}
 		}
 	}
-	assert.Greater(t, min(yes, no), 200, "values that fit: %d, others: %d", yes, no)
+	assert.Greater(t, min(yes, no), 200, "valid values: %d, invalid values: %d", yes, no)
 }
 
-// TestDefaultsAreKubernetes checks that defaults are the same as those of the API server, for
+// TestDefaultsMatchKubernetes checks that defaults are the same as those of the API server, for
 // schemas that a CustomResourceDefinition supports.
-func TestDefaultsAreKubernetes(t *testing.T) {
+func TestDefaultsMatchKubernetes(t *testing.T) {
 	changed := 0
 	for seed := range uint64(600) {
-		m := maker{Rand: rand.New(rand.NewPCG(seed, 2)), structuralOnly: true} //nolint:gosec // a test that can be repeated
+		m := generator{Rand: rand.New(rand.NewPCG(seed, 2)), structuralOnly: true} //nolint:gosec // a fixed seed keeps the test repeatable
 		raw := m.object(3)
 		s := loaded(t, raw)
 		value, isMap := m.value(raw, 5).(map[string]any)
@@ -217,14 +217,14 @@ func TestDefaultsAreKubernetes(t *testing.T) {
 			continue
 		}
 		want, _ := natives(value).(map[string]any)
-		theirs := asStructural(raw)
-		defaulting.PruneNonNullableNullsWithoutDefaults(want, theirs)
-		defaulting.Default(want, theirs)
+		reference := asStructural(raw)
+		defaulting.PruneNonNullableNullsWithoutDefaults(want, reference)
+		defaulting.Default(want, reference)
 
 		got := s.Default(withoutUselessNulls(value, s.root).(map[string]any))
 		if !object.Equal(natives(got), want) {
 			text, _ := object.EncodeJSON(raw)
-			assert.Fail(t, "other defaults", "seed %d\nschema %s\nvalue %s\nours %s\ntheirs %s", seed, text, fmt.Sprint(value), fmt.Sprint(got), fmt.Sprint(want))
+			assert.Fail(t, "the defaults differ", "seed %d\nschema %s\nvalue %s\nthis package %s\nKubernetes %s", seed, text, fmt.Sprint(value), fmt.Sprint(got), fmt.Sprint(want))
 			return
 		}
 		if !object.Equal(got, value) {

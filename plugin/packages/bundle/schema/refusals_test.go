@@ -6,8 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-// The names of the following tests describe problems that users of the platform have reported.
-// Each test has the correct result.
+// These tests cover problems that users of the platform have reported.
 
 func TestUndeclaredSettingIsRefused(t *testing.T) {
 	s := settings(t, "type: object\nproperties:\n  replicas: {type: integer}\n")

@@ -29,12 +29,12 @@ func (b *builder) rulesOf(n *node) {
 	r := &ruleReader{builder: b, node: n}
 	r.list(rulesKey, r.platformRule)
 	r.list(kubeRulesKey, r.kubeRule)
-	if len(n.rules) > 0 && slices.ContainsFunc(n.at, neverAsked) {
-		b.warn(n.at, "rules in a branch of anyOf, oneOf or not are never asked")
+	if len(n.rules) > 0 && slices.ContainsFunc(n.at, skipsRules) {
+		b.warn(n.at, "rules in a branch of anyOf, oneOf or not are never evaluated")
 	}
 }
 
-func neverAsked(key string) bool { return key == "anyOf" || key == "oneOf" || key == "not" }
+func skipsRules(key string) bool { return key == "anyOf" || key == "oneOf" || key == "not" }
 
 type ruleReader struct {
 	*builder
@@ -94,7 +94,7 @@ func (r *ruleReader) kubeRule(entry map[string]any, reader *document.Reader) *ru
 		reader.Found("", "rule is missing")
 	}
 	if made.message == "" {
-		made.message = "the rule doesn't hold: " + made.expression
+		made.message = "failed rule: " + made.expression
 	}
 	return made
 }

@@ -9,21 +9,21 @@ import (
 
 func TestRules(t *testing.T) {
 	tests := map[string]struct{ schema, given, want string }{
-		"holds":      {"properties: {a: {type: integer}, b: {type: integer}}\nx-deckhouse-validations: [{expression: 'self.a <= self.b', message: a beyond b}]", "{a: 1, b: 2}", ""},
+		"passes":     {"properties: {a: {type: integer}, b: {type: integer}}\nx-deckhouse-validations: [{expression: 'self.a <= self.b', message: a beyond b}]", "{a: 1, b: 2}", ""},
 		"fails":      {"properties: {a: {type: integer}, b: {type: integer}}\nx-deckhouse-validations: [{expression: 'self.a <= self.b', message: a beyond b}]", "{a: 3, b: 2}", "a beyond b (openapi/settings.yaml:3)"},
 		"kube":       {"properties: {a: {type: integer}}\nx-kubernetes-validations: [{rule: 'self.a % 2 == 1', message: odd ones, fieldPath: .a}]", "{a: 2}", "a: odd ones (openapi/settings.yaml:3)"},
-		"no message": {"properties: {a: {type: integer}}\nx-kubernetes-validations: [{rule: 'self.a > 5'}]", "{a: 2}", "the rule doesn't hold: self.a > 5"},
+		"no message": {"properties: {a: {type: integer}}\nx-kubernetes-validations: [{rule: 'self.a > 5'}]", "{a: 2}", "failed rule: self.a > 5"},
 		"computed":   {"properties: {a: {type: integer}}\nx-kubernetes-validations: [{rule: 'self.a > 5', messageExpression: \"'found ' + string(self.a)\"}]", "{a: 2}", "found 2"},
-		"of a secret": {
+		"on a secret": {
 			"properties: {a: {type: string, format: password}}\nx-kubernetes-validations: [{rule: 'size(self.a) < 5', message: too long, messageExpression: 'self.a'}]",
 			"{a: " + secret + "}", "too long",
 		},
-		"of a property":                     {"properties: {a: {type: string, x-deckhouse-validations: [{expression: 'size(self) < 3', message: too long}]}}", "{a: long}", "a: too long"},
+		"on a property":                     {"properties: {a: {type: string, x-deckhouse-validations: [{expression: 'size(self) < 3', message: too long}]}}", "{a: long}", "a: too long"},
 		"in items":                          {"properties: {l: {type: array, items: {type: object, properties: {v: {type: integer}}, x-deckhouse-validations: [{expression: 'self.v > 1', message: too small}]}}}", "{l: [{v: 2}, {v: 1}]}", "l[1]: too small"},
 		"in a map":                          {"properties: {m: {type: object, additionalProperties: {type: integer, x-deckhouse-validations: [{expression: 'self > 1', message: too small}]}}}", "{m: {a: 2, b: 1}}", "m.b: too small"},
 		"by pattern":                        {"properties: {m: {type: object, patternProperties: {^b: {type: integer, x-deckhouse-validations: [{expression: 'self > 1', message: too small}]}}}}", "{m: {b: 1}}", "m.b: too small"},
 		"in allOf":                          {"properties: {a: {type: integer}}\nallOf: [{type: object, properties: {a: {type: integer}}, x-deckhouse-validations: [{expression: 'self.a > 1', message: too small}]}]", "{a: 1}", "too small"},
-		"of a reference":                    {"definitions: {d: {type: integer, x-deckhouse-validations: [{expression: 'self > 1', message: too small}]}}\nproperties: {a: {$ref: '#/definitions/d'}, b: {$ref: '#/definitions/d'}}", "{a: 1, b: 2}", "a: too small"},
+		"in a reference":                    {"definitions: {d: {type: integer, x-deckhouse-validations: [{expression: 'self > 1', message: too small}]}}\nproperties: {a: {$ref: '#/definitions/d'}, b: {$ref: '#/definitions/d'}}", "{a: 1, b: 2}", "a: too small"},
 		"missing property":                  {"properties: {a: {type: integer}, b: {type: integer}}\nx-deckhouse-validations: [{expression: 'self.a <= self.b', message: a beyond b}]", "{a: 3}", ""},
 		"missing property, Kubernetes rule": {"properties: {a: {type: integer}}\nx-kubernetes-validations: [{rule: 'self.a > 5'}]", "{}", "the rule can't be evaluated: no such key"},
 		"has":                               {"properties: {a: {type: integer}}\nx-deckhouse-validations: [{expression: 'has(self.a)', message: needs a}]", "{}", "needs a"},
@@ -32,7 +32,7 @@ func TestRules(t *testing.T) {
 		"pattern properties":                {"properties: {m: {type: object, patternProperties: {.*: {type: integer}}}}\nx-deckhouse-validations: [{expression: 'self.m.all(k, self.m[k] > 1.0)', message: too small}]", "{m: {a: 1}}", "too small"},
 		"division":                          {"properties: {a: {type: integer}}\nx-deckhouse-validations: [{expression: '10 / self.a > 1', message: m}]", "{a: 0}", "the rule can't be evaluated: division by zero"},
 		"fractions":                         {"properties: {a: {type: number}}\nx-deckhouse-validations: [{expression: 'self.a < 0.5', message: too large}]", "{a: 0.75}", "too large"},
-		"reference with more":               {"definitions: {d: {type: integer, x-deckhouse-validations: [{expression: 'self > 1', message: too small}]}}\nproperties: {a: {$ref: '#/definitions/d', default: 1}}", "{a: 1}", "a: too small"},
+		"reference with other keywords":     {"definitions: {d: {type: integer, x-deckhouse-validations: [{expression: 'self > 1', message: too small}]}}\nproperties: {a: {$ref: '#/definitions/d', default: 1}}", "{a: 1}", "a: too small"},
 		"recursive":                         {"definitions: {t: {type: object, properties: {v: {type: integer}, l: {$ref: '#/definitions/t'}}, x-deckhouse-validations: [{expression: 'self.v > 1', message: too small}]}}\nproperties: {t: {$ref: '#/definitions/t'}}", "{t: {v: 2, l: {v: 1}}}", "t.l: too small"},
 		"int or string":                     {"properties: {a: {x-kubernetes-int-or-string: true}}\nx-kubernetes-validations: [{rule: 'type(self.a) == int', message: no text}]", "{a: b}", "no text"},
 		"libraries":                         {"properties: {a: {type: string}}\nx-deckhouse-validations: [{expression: 'isURL(self.a) && url(self.a).getScheme() == \"https\"', message: https only}]", "{a: 'http://x'}", "https only"},
@@ -66,7 +66,7 @@ x-deckhouse-validations:
 	tests := map[string]struct{ old, new, want string }{
 		"installation":  {"", "{replicas: 1}", ""},
 		"fits":          {"{replicas: 3}", "{replicas: 2}", ""},
-		"doesn't":       {"{replicas: 3}", "{replicas: 1}", "one at a time"},
+		"fails":         {"{replicas: 3}", "{replicas: 1}", "one at a time"},
 		"new part":      {"{replicas: 1}", "{replicas: 1, new: {size: 1}}", ""},
 		"smaller part":  {"{replicas: 1, new: {size: 2}}", "{replicas: 1, new: {size: 1}}", "new: it only grows"},
 		"items":         {"{replicas: 1, list: [1]}", "{replicas: 1, list: [2]}", ""},
@@ -86,8 +86,8 @@ x-deckhouse-validations:
 	}
 }
 
-// TestRulesThatCostTooMuch checks that the evaluation of an expensive rule is stopped.
-func TestRulesThatCostTooMuch(t *testing.T) {
+// TestExpensiveRulesAreStopped checks that the evaluation of an expensive rule is stopped.
+func TestExpensiveRulesAreStopped(t *testing.T) {
 	s := settings(t, `
 type: object
 properties: {a: {type: string}}
@@ -109,7 +109,7 @@ func TestRulesThatFailOnThePlatform(t *testing.T) {
 		"self.a > 1 && self.s.startsWith('e')": "",
 		"!has(self.s) || size(self.s) > 1":     "",
 		"isURL(self.s)":                        "the platform doesn't compile this rule: ",
-		"self.absent > 1":                      "the rule asks for absent, which is not declared: it holds whatever the values are",
+		"self.absent > 1":                      "the rule reads absent, which is not declared, so the rule always passes",
 	}
 	for expression, want := range tests {
 		_, findings := Load(settingsFile(`

@@ -27,7 +27,7 @@ type Schema struct {
 	// always is the compiled schema. rendering also has the requirements of
 	// x-required-for-helm.
 	always, rendering *jsonschema.Schema
-	// besides has the settings that a schema of values doesn't declare, by name.
+	// besides has the settings that a values schema doesn't declare, by name.
 	besides map[string]*node
 }
 
@@ -46,7 +46,7 @@ func Load(settings, values *bundle.File) (Set, []bundle.Finding) {
 	if settings != nil {
 		parent, findings = readSource(*settings)
 		if parent != nil && parent.raw[extendKey] != nil {
-			findings = append(findings, parent.finding(bundle.Error, pointer{extendKey}, "only the schema of values can extend another one"))
+			findings = append(findings, parent.finding(bundle.Error, pointer{extendKey}, "only the values schema can extend another schema"))
 		} else if parent != nil {
 			var more []bundle.Finding
 			set.Settings, more = compile(Settings, parent)
@@ -66,14 +66,14 @@ func Load(settings, values *bundle.File) (Set, []bundle.Finding) {
 	if bundle.AsError(more) == nil {
 		set.Values, more = compile(Values, child)
 		findings = append(findings, more...)
-		findings = append(findings, set.leftOut()...)
+		findings = append(findings, set.undeclaredSettings()...)
 	}
 	return set, unique(findings)
 }
 
-// leftOut warns about settings that the schema of values doesn't allow. Settings are part of
+// undeclaredSettings warns about settings that the values schema doesn't allow. Settings are part of
 // the values, so every patch of a hook would fail the validation.
-func (s Set) leftOut() []bundle.Finding {
+func (s Set) undeclaredSettings() []bundle.Finding {
 	if s.Settings == nil || s.Values == nil || s.Values.root.open {
 		return nil
 	}
@@ -88,7 +88,7 @@ func (s Set) leftOut() []bundle.Finding {
 	}
 	s.Values.besides = s.Settings.root.properties
 	return []bundle.Finding{s.Values.source.finding(bundle.Warning, nil,
-		"the settings are values too, and %s can't be there: extend their schema with x-extend: {schema: settings.yaml}",
+		"values include the settings, but this schema doesn't allow %s: add x-extend: {schema: settings.yaml}",
 		strings.Join(names, ", "))}
 }
 
@@ -123,7 +123,7 @@ func compile(kind Kind, src *source) (*Schema, []bundle.Finding) {
 	return s, findings
 }
 
-// unique drops duplicate findings. They occur because the schema of values includes that of the
+// unique drops duplicate findings. They occur because the values schema includes that of the
 // settings.
 func unique(findings []bundle.Finding) []bundle.Finding {
 	seen := map[bundle.Finding]bool{}

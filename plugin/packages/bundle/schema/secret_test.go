@@ -42,7 +42,7 @@ undeclared: {x: 1}
 	assert.Empty(t, s.Mask(nil))
 }
 
-func TestMaskOfAnotherType(t *testing.T) {
+func TestMaskHidesValueOfWrongType(t *testing.T) {
 	s := settings(t, "properties: {a: {type: string, x-secret: true}}\n")
 	assert.Equal(t, value(t, "{a: <value not shown>}"), s.Mask(value(t, "{a: [{b: hidden}]}")))
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 )
 
-// Check has options for validation.
+// Check holds the options for validation.
 type Check struct {
 	// Old are the previous values with defaults. They are nil for a new installation and for a
 	// change of the package's version. Rules with oldSelf need them.
@@ -47,12 +47,12 @@ type InvalidError struct {
 	Faults []Fault // at least one, in the order of their paths
 }
 
-// mostShown limits the number of faults in the text of an error.
-const mostShown = 20
+// maxShown limits the number of faults in the text of an error.
+const maxShown = 20
 
 func (e *InvalidError) Error() string {
 	var lines []string
-	for _, f := range e.Faults[:min(mostShown, len(e.Faults))] {
+	for _, f := range e.Faults[:min(maxShown, len(e.Faults))] {
 		lines = append(lines, f.String())
 	}
 	if more := len(e.Faults) - len(lines); more > 0 {
@@ -76,7 +76,7 @@ func (s *Schema) Validate(ctx context.Context, values map[string]any, check Chec
 	if values == nil {
 		whole = map[string]any{}
 	}
-	faults := s.immense(s.root, nil, whole)
+	faults := s.overflows(s.root, nil, whole)
 	if len(faults) == 0 {
 		faults = s.validate(compiled, whole)
 	}
@@ -104,8 +104,8 @@ func (s *Schema) validate(compiled *jsonschema.Schema, values any) []Fault {
 	case err == nil:
 		return nil
 	case !errors.As(err, &invalid):
-		return []Fault{{Text: "they can't be checked", File: s.source.file}}
+		return []Fault{{Text: "validation failed unexpectedly", File: s.source.file}}
 	}
-	tellImmense(invalid, values)
+	fixOverflowErrors(invalid, values)
 	return s.faults(invalid)
 }

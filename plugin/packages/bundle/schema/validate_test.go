@@ -59,17 +59,17 @@ properties:
 		"{host: web, ratio: 0.7}":                  "ratio: wanted a multiple of 0.5 (openapi/settings.yaml:7)",
 		"{host: web, mode: slow}":                  "mode: wanted one of fast, safe (openapi/settings.yaml:8)",
 		"{host: web, level: 3}":                    "level: wanted one of 1, 2 (openapi/settings.yaml:9)",
-		"{host: web, wait: soon}":                  "wait: wanted text of the format duration (openapi/settings.yaml:12)",
+		"{host: web, wait: soon}":                  "wait: wanted text in the format duration (openapi/settings.yaml:12)",
 		"{host: web, list: []}":                    "list: wanted at least 1 items, found 0 (openapi/settings.yaml:13)",
 		"{host: web, list: [a, a]}":                "list: items 1 and 2 are the same (openapi/settings.yaml:13)",
 		"{host: web, list: [a, 5]}":                "list[1]: wanted string, found number (openapi/settings.yaml:13)",
 		"{host: web, map: {x: z}}":                 "map.x: wanted integer, found string (openapi/settings.yaml:14)",
 		"{host: web, map: {}}":                     "map: wanted at least 1 properties, found 0 (openapi/settings.yaml:14)",
-		"{host: web, tls: {mode: x}}":              "tls: fits none of the alternatives: (1) tls.secret is required, (2) tls.issuer is required (openapi/settings.yaml:18)",
-		"{host: web, tls: {secret: a, issuer: b}}": "tls: fits alternatives 1 and 2, wanted exactly one (openapi/settings.yaml:18)",
-		"{host: web, either: []}":                  "either: fits none of the alternatives: (1) wanted string, found array, (2) wanted integer, found array (openapi/settings.yaml:24)",
-		"{host: web, net: 10.0.0.0}":               "net: wanted text of the format cidr (openapi/settings.yaml:26)",
-		"{host: web, odd: 2}":                      "odd: is what the schema excludes (openapi/settings.yaml:25)",
+		"{host: web, tls: {mode: x}}":              "tls: matches none of the alternatives: (1) tls.secret is required, (2) tls.issuer is required (openapi/settings.yaml:18)",
+		"{host: web, tls: {secret: a, issuer: b}}": "tls: matches alternatives 1 and 2, wanted exactly one (openapi/settings.yaml:18)",
+		"{host: web, either: []}":                  "either: matches none of the alternatives: (1) wanted string, found array, (2) wanted integer, found array (openapi/settings.yaml:24)",
+		"{host: web, net: 10.0.0.0}":               "net: wanted text in the format cidr (openapi/settings.yaml:26)",
+		"{host: web, odd: 2}":                      "odd: must not match the schema under not (openapi/settings.yaml:25)",
 		"{host: web, hosts: a}":                    "hosts: forbidden property: it is not declared in the settings schema; did you mean host? (openapi/settings.yaml:2)",
 	}
 	for given, want := range bad {
@@ -79,7 +79,7 @@ properties:
 	}
 }
 
-func TestValidateTellsAll(t *testing.T) {
+func TestValidateReportsAllFaults(t *testing.T) {
 	s := settings(t, "type: object\nproperties:\n  a: {type: integer}\n  b: {type: array, items: {type: integer}}\n")
 	err := s.Validate(t.Context(), value(t, "{a: x, b: [x, 1, x], c: 1}"), Check{})
 	var invalid *InvalidError
@@ -92,8 +92,8 @@ func TestValidateTellsAll(t *testing.T) {
   c: forbidden property: it is not declared in the settings schema (openapi/settings.yaml:1)`)
 }
 
-// TestNoFaultTellsAValue checks that messages never contain the invalid value.
-func TestNoFaultTellsAValue(t *testing.T) {
+// TestFaultsNeverQuoteValues checks that messages never contain the invalid value.
+func TestFaultsNeverQuoteValues(t *testing.T) {
 	for _, schema := range []string{
 		"{type: integer}", "{type: object}", "{enum: [a]}", "{type: string, pattern: '^[0-9]+$'}", "{type: string, maxLength: 3}",
 		"{type: string, format: ipv4}", "{anyOf: [{type: integer}, {enum: [b]}]}", "{oneOf: [{type: string}, {maxLength: 99}]}",
@@ -135,7 +135,7 @@ properties:
   token: is required (openapi/values.yaml:3)`)
 }
 
-func TestValidateEndsWithItsContext(t *testing.T) {
+func TestValidateStopsOnCancel(t *testing.T) {
 	s := settings(t, "x-deckhouse-validations: [{expression: 'true', message: m}]\n")
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
@@ -154,9 +154,9 @@ func TestClosedObjects(t *testing.T) {
 		"definition":                     {"definitions: {d: {type: object}}\nproperties: {a: {$ref: '#/definitions/d'}}", "{a: {b: 1}}", "a.b: forbidden"},
 		"branch":                         {"properties: {a: {type: integer}, b: {type: integer}}\noneOf: [{required: [a]}, {properties: {b: {maximum: 5}}, required: [b]}]", "{b: 1}", ""},
 		"property only in a branch":      {"oneOf: [{properties: {a: {type: integer}}}]\nproperties: {}", "{a: 1}", "a: forbidden"},
-		"branch with its own properties": {"properties: {a: {anyOf: [{type: object, properties: {b: {}}}]}}", "{a: {c: 1}}", "a: fits none"},
+		"branch with its own properties": {"properties: {a: {anyOf: [{type: object, properties: {b: {}}}]}}", "{a: {c: 1}}", "a: matches none"},
 		"below a map":                    {"properties: {a: {type: object, additionalProperties: {type: object, properties: {b: {type: integer}}}}}", "{a: {x: {c: 1}}}", ""},
-		"reference with more":            {"definitions: {d: {type: object, properties: {b: {type: integer}}}}\nproperties: {a: {$ref: '#/definitions/d', minProperties: 1}}", "{a: {}}", "a: wanted at least 1 properties"},
+		"reference with other keywords":  {"definitions: {d: {type: object, properties: {b: {type: integer}}}}\nproperties: {a: {$ref: '#/definitions/d', minProperties: 1}}", "{a: {}}", "a: wanted at least 1 properties"},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -9,13 +9,13 @@
 // If the text is the path of an existing directory, it means that directory. Otherwise it is a
 // reference to a registry.
 //
-// # What always holds
+// # Invariants
 //
 //   - The files of a Package are in a directory (Dir), because hooks are programs. The user's
 //     directory is used directly and never changed. An image is unpacked into a temporary
 //     directory, which Close removes.
-//   - Files are opened through an os.Root for that directory. Opening a link that leads out of
-//     it fails.
+//   - Files are opened through an os.Root for that directory. Opening a link that points
+//     outside the directory fails.
 //   - Open returns a Package without Error findings, or an error with all of them. Warnings are
 //     in Package.Warnings.
 //   - Origin identifies the package exactly. For an image, it has the digest.

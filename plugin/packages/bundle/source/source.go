@@ -24,7 +24,7 @@ type Opener struct {
 	Limits archive.Limits
 }
 
-// Origin is the place that a package came from.
+// Origin identifies where a package was read from.
 type Origin struct {
 	// Directory is the directory of the package. It is empty for an image.
 	Directory string
@@ -77,11 +77,11 @@ func (o Opener) Open(ctx context.Context, where string) (*Package, error) {
 	case err == nil:
 		return nil, fmt.Errorf("package %s: wanted a directory or a reference, found a file", where)
 	case looksLikePath(where):
-		return nil, fmt.Errorf("package %s: there is no such directory", where)
+		return nil, fmt.Errorf("package %s: no such directory", where)
 	}
 	ref, err := registry.ParseReference(where)
 	if err != nil {
-		return nil, fmt.Errorf("package %s: there is no such directory, and it is no reference: %w", where, err)
+		return nil, fmt.Errorf("package %s: no such directory, and not a valid reference: %w", where, err)
 	}
 	return o.image(ctx, ref)
 }
@@ -192,7 +192,7 @@ func (o Opener) only(ctx context.Context, ref registry.Reference) (registry.Refe
 	case 1:
 		return ref.WithTag(bundles[0]), nil
 	}
-	return ref, fmt.Errorf("package %s: it holds several; name one: %s", ref, strings.Join(bundles, ", "))
+	return ref, fmt.Errorf("package %s: the layout has several packages, so select one: %s", ref, strings.Join(bundles, ", "))
 }
 
 func (o Opener) unpack(ctx context.Context, a *registry.Artifact) (string, error) {
@@ -202,7 +202,7 @@ func (o Opener) unpack(ctx context.Context, a *registry.Artifact) (string, error
 	}
 	temp, err := os.MkdirTemp(o.TempDir, "tazuna-package-")
 	if err != nil {
-		return "", fmt.Errorf("package %s: make a directory for it: %w", a.Reference, err)
+		return "", fmt.Errorf("package %s: create a temporary directory: %w", a.Reference, err)
 	}
 	if err := a.ExtractInto(ctx, temp, limits); err != nil {
 		return "", errors.Join(fmt.Errorf("package: %w", err), os.RemoveAll(temp))
@@ -219,11 +219,11 @@ func (p *Package) version(tag string) []bundle.Finding {
 	case tag == "" || strings.TrimPrefix(tag, "v") == strings.TrimPrefix(d.Version, "v"):
 		return nil
 	case !bundle.IsVersion(tag):
-		finding.Text = fmt.Sprintf("the image has the tag %q, which is no version (vMAJOR.MINOR.PATCH): it is never listed", tag)
+		finding.Text = fmt.Sprintf("the image has the tag %q, which isn't a version (vMAJOR.MINOR.PATCH): it is never listed", tag)
 	case d.Version == "":
-		finding.Text = "is missing; the image's tag counts: " + tag
+		finding.Text = "is missing; using the image tag " + tag
 	default:
-		finding.Text = fmt.Sprintf("is %s, and the image has the tag %s, which counts", d.Version, tag)
+		finding.Text = fmt.Sprintf("is %s, but the image tag %s overrides it", d.Version, tag)
 	}
 	if bundle.IsVersion(tag) {
 		d.Version = tag

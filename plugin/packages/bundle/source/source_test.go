@@ -113,10 +113,10 @@ func TestOpenFaults(t *testing.T) {
 	p.put(t, p.host+"/packages/broken:v1.0.0", map[string]string{"package.yaml": "type: Module"})
 	p.put(t, p.host+"/packages/other:v1.0.0", map[string]string{"a.txt": "no package"})
 	for where, want := range map[string]string{
-		"":                                  "there is no such directory",
-		filepath.Join(dir, "not-there"):     "there is no such directory",
-		"./not-there":                       "there is no such directory",
-		"web":                               "there is no such directory, and it is no reference",
+		"":                                  "no such directory",
+		filepath.Join(dir, "not-there"):     "no such directory",
+		"./not-there":                       "no such directory",
+		"web":                               "no such directory, and not a valid reference",
 		file:                                "wanted a directory or a reference, found a file",
 		dir:                                 "package.yaml:1: error: type is missing\npackage.yaml:1: error: name is missing",
 		t.TempDir():                         "package.yaml: error: is missing",
@@ -137,16 +137,16 @@ func TestOpenFaults(t *testing.T) {
 	p.leavesNothing(t)
 }
 
-// TestVersionOfAnImage checks that the tag overrides another version in package.yaml, with a
+// TestImageTagOverridesVersion checks that the tag overrides another version in package.yaml, with a
 // warning.
-func TestVersionOfAnImage(t *testing.T) {
+func TestImageTagOverridesVersion(t *testing.T) {
 	p := newPlace(t)
 	for name, tt := range map[string]struct{ version, tag, want, warning string }{
-		"the same":          {"version: v1.0.0", "v1.0.0", "v1.0.0", ""},
-		"without the v":     {"version: 1.0.0", "v1.0.0", "1.0.0", "wanted vMAJOR.MINOR.PATCH"},
-		"missing":           {"", "v1.0.1", "v1.0.1", "is missing; the image's tag counts: v1.0.1"},
-		"other":             {"version: v1.0.0", "v1.0.2", "v1.0.2", "is v1.0.0, and the image has the tag v1.0.2, which counts"},
-		"a tag of a branch": {"version: v1.0.0", "main", "v1.0.0", `the image has the tag "main", which is no version`},
+		"the same":      {"version: v1.0.0", "v1.0.0", "v1.0.0", ""},
+		"without the v": {"version: 1.0.0", "v1.0.0", "1.0.0", "wanted vMAJOR.MINOR.PATCH"},
+		"missing":       {"", "v1.0.1", "v1.0.1", "is missing; using the image tag v1.0.1"},
+		"other":         {"version: v1.0.0", "v1.0.2", "v1.0.2", "is v1.0.0, but the image tag v1.0.2 overrides it"},
+		"a branch tag":  {"version: v1.0.0", "main", "v1.0.0", `the image has the tag "main", which isn't a version`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			where := p.host + "/packages/" + strings.ReplaceAll(name, " ", "-") + ":" + tt.tag

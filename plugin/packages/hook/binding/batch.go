@@ -34,10 +34,10 @@ func ParseBatch(data []byte, o Options) (Batch, []Finding, error) {
 	}
 	p := &parser{options: o, batch: true}
 	p.Unknown = func(key, at string) {
-		p.warn(document.Join(at, key), "this version doesn't know the key; it is without effect")
+		p.warn(document.Join(at, key), "unknown key, which this version ignores")
 	}
 	if skipped > 0 {
-		p.warn("", "%d bytes of other text stand before the configuration on standard output", skipped)
+		p.warn("", "%d bytes of other text precede the configuration on standard output", skipped)
 	}
 	batch := p.envelope(value)
 	p.file()
@@ -114,7 +114,7 @@ func (p *parser) batchFields() []document.Field {
 		}},
 		{Key: "allowFailure", Read: func(v any, at string) {
 			if p.Truth(v, at) {
-				p.warn(at, "of a whole hook is without effect in an application package; set it on the binding")
+				p.warn(at, "has no effect on a whole hook in an application package: set it on the binding")
 			}
 		}},
 		{Key: "logLevel", Read: func(v any, at string) { p.Text(v, at) }},

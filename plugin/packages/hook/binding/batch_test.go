@@ -53,14 +53,14 @@ func TestParseBatch(t *testing.T) {
 	assert.True(t, nightly.Config.AllSnapshots)
 }
 
-func TestParseBatchOlderForms(t *testing.T) {
+func TestParseBatchAcceptsLegacyFormats(t *testing.T) {
 	b, warnings, err := ParseBatch([]byte("usage: batchhooks [command]\n"+
 		`[{"configVersion":"v1","metadata":{"name":"a","path":"p"},"onStartup":1}]`), shop())
 	require.NoError(t, err)
 	require.Len(t, b.Hooks, 1)
 	assert.Equal(t, int64(1), b.Hooks[0].Config.Orders[OnStartup])
 	require.Len(t, warnings, 1)
-	assert.Equal(t, "28 bytes of other text stand before the configuration on standard output", warnings[0].String())
+	assert.Equal(t, "28 bytes of other text precede the configuration on standard output", warnings[0].String())
 }
 
 func TestParseBatchWarns(t *testing.T) {
@@ -72,37 +72,37 @@ func TestParseBatchWarns(t *testing.T) {
 	for _, w := range warnings {
 		texts = append(texts, w.String())
 	}
-	const unknown = "this version doesn't know the key; it is without effect"
+	const unknown = "unknown key, which this version ignores"
 	assert.ElementsMatch(t, []string{
 		"later: " + unknown,
 		`hook "a": hooks[0].metadata.extra: ` + unknown,
-		`hook "a": hooks[0].allowFailure: of a whole hook is without effect in an application package; set it on the binding`,
+		`hook "a": hooks[0].allowFailure: has no effect on a whole hook in an application package: set it on the binding`,
 		`hook "a": hooks[0].unheardOf: ` + unknown,
-		`hook "a": hooks[0].settings.EnableSchedulesOnStartup: is without effect in an application package`,
-		`hook "b": binding "k": hooks[1].kubernetes[0].waitForSynchronization: false is without effect, because the hook has no queue of its own`,
+		`hook "a": hooks[0].settings.EnableSchedulesOnStartup: has no effect in an application package`,
+		`hook "b": binding "k": hooks[1].kubernetes[0].waitForSynchronization: false has no effect, because the hook has no queue of its own`,
 	}, texts)
 }
 
 func TestParseBatchRefuses(t *testing.T) {
 	for name, tt := range map[string]struct{ text, want string }{
-		"nothing":                      {"", "wanted a configuration on standard output, found no output at all"},
-		"only a usage text":            {"Usage: x\nFlags:\n", "the output is no configuration: line 1, column 1: not JSON: invalid character 'U' looking for beginning of value"},
-		"no JSON after the first line": {"{\"version\":\"v1\"}\nUsage: x\n", "the output is no configuration: line 2, column 1: not JSON: invalid character 'U' looking for beginning of value"},
+		"nothing":                      {"", "wanted a configuration on standard output, found no output"},
+		"only a usage text":            {"Usage: x\nFlags:\n", "the output isn't a valid configuration: line 1, column 1: not JSON: invalid character 'U' looking for beginning of value"},
+		"no JSON after the first line": {"{\"version\":\"v1\"}\nUsage: x\n", "the output isn't a valid configuration: line 2, column 1: not JSON: invalid character 'U' looking for beginning of value"},
 		"no hooks":                     {`{"version":"v1"}`, "hooks: is missing"},
 		"another version":              {`{"version":"v2","hooks":[]}`, `version: wanted one of v1, found "v2"`},
 		"startup and kubernetes": {
 			`{"version":"v1","hooks":[{"configVersion":"v1","metadata":{"name":"a"},"onStartup":1,"kubernetes":[{"name":"k","kind":"Pod"}]}]}`,
-			`hook "a": hooks[0].onStartup: excludes kubernetes bindings: a batch hook would be called without its snapshots`,
+			`hook "a": hooks[0].onStartup: can't be combined with kubernetes bindings: a batch hook would run without its snapshots`,
 		},
 		"another namespace": {
 			`[{"configVersion":"v1","metadata":{"name":"a"},"kubernetes":[{"name":"k","kind":"Pod","namespace":{"nameSelector":{"matchNames":["x"]}}}]}]`,
-			`hook "a": binding "k": hooks[0].kubernetes[0].namespace.nameSelector: hooks see the namespace of their instance only (--hook-namespaces=instance): wanted "shop", found "x"`,
+			`hook "a": binding "k": hooks[0].kubernetes[0].namespace.nameSelector: hooks can only watch the namespace of their instance (--hook-namespaces=instance): wanted "shop", found "x"`,
 		},
 		"second hook": {
 			`[{"configVersion":"v1","metadata":{"name":"a"},"onStartup":1},{"configVersion":"v1","metadata":{"name":"b"},"schedule":[{"name":"s","crontab":"x"}]}]`,
 			`hook "b": binding "s": hooks[1].schedule[0].crontab: crontab "x": expected 5 to 6 fields, found 1: [x]`,
 		},
-		"no binding":  {`[{"configVersion":"v1","metadata":{"name":"a"}}]`, `hook "a": hooks[0]: there is no binding in it, so nothing would ever call the hook`},
+		"no binding":  {`[{"configVersion":"v1","metadata":{"name":"a"}}]`, `hook "a": hooks[0]: the configuration has no bindings, so the hook would never run`},
 		"no metadata": {`[{"onStartup":1}]`, `hook "hooks[0]": hooks[0].configVersion: is missing: wanted v1`},
 	} {
 		t.Run(name, func(t *testing.T) {

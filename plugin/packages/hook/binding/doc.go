@@ -5,7 +5,7 @@
 // program with package document and convert it to a Config. They then check names and
 // includeSnapshotsFrom, which needs the whole Config.
 //
-// What always holds:
+// Invariants:
 //
 //   - Parsing is strict. An unknown key, a wrong type, a crontab that never fires, a filter
 //     that doesn't compile and a selector that no API server accepts are errors that name the

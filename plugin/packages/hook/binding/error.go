@@ -9,7 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
 )
 
-// Finding is one mistake or oddity in a configuration.
+// Finding is one error or warning about a configuration.
 type Finding struct {
 	// Hook is the metadata name of a hook in a batch binary, or "" for a shell hook.
 	Hook string
@@ -57,9 +57,9 @@ func single(format string, args ...any) error {
 // syntaxError explains output that can't be parsed as a configuration.
 func syntaxError(err error) error {
 	if errors.Is(err, document.ErrEmpty) {
-		return single("wanted a configuration on standard output, found no output at all")
+		return single("wanted a configuration on standard output, found no output")
 	}
-	return single("the output is no configuration: %v", err)
+	return single("the output isn't a valid configuration: %v", err)
 }
 
 func sortedSet(names []string) []string {

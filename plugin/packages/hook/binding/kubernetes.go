@@ -80,12 +80,12 @@ func (r *kubernetesReading) check(sound bool) {
 		r.Found(document.Join(r.at, "kind"), "is missing")
 	}
 	if r.events > 1 {
-		r.Found(document.Join(r.at, "watchEvent"), "is the former name of executeHookOnEvent, which is there too")
+		r.Found(document.Join(r.at, "watchEvent"), "is the former name of executeHookOnEvent: set only one of them")
 	}
 	r.checkWaiting()
 	r.checkFull()
 	if len(k.Names) > 0 && slices.ContainsFunc(k.Fields, func(f FieldRequirement) bool { return f.Field == "metadata.name" }) {
-		r.Found(document.Join(r.at, "fieldSelector"), "metadata.name and nameSelector exclude each other")
+		r.Found(document.Join(r.at, "fieldSelector"), "metadata.name and nameSelector can't be used together")
 	}
 	if r.batch && k.Group == "" {
 		// One run handles any number of changes, because batch hooks read only the current
@@ -104,9 +104,9 @@ func (r *kubernetesReading) checkWaiting() {
 	case r.queue != "":
 		r.k.WaitForSynchronization = false
 	case r.batch:
-		r.warn(at, "false is without effect, because the hook has no queue of its own")
+		r.warn(at, "false has no effect, because the hook has no queue of its own")
 	default:
-		r.Found(at, "false needs a queue of its own: give the binding a queue")
+		r.Found(at, "false needs a separate queue: set queue on the binding")
 	}
 }
 
@@ -121,7 +121,7 @@ func (r *kubernetesReading) checkFull() {
 			r.k.KeepFullObjects = true
 			return
 		}
-		r.warn(at, "false without a jqFilter leaves nothing of the objects: the snapshot has empty entries")
+		r.warn(at, "false without a jqFilter makes every snapshot entry empty")
 	}
 }
 
@@ -139,7 +139,7 @@ func (r *kubernetesReading) eventList(value any, at string) []Event {
 	r.List(value, at, func(v any, at string) {
 		event := Event(r.Word(v, at, string(Added), string(Modified), string(Deleted)))
 		if slices.Contains(events, event) {
-			r.Found(at, "%s is there twice", event)
+			r.Found(at, "%s appears twice", event)
 		}
 		events = append(events, event)
 	})
@@ -174,7 +174,7 @@ func (r *kubernetesReading) names(value any, at string) []string {
 		r.Found(document.Join(at, "matchNames"), "is missing")
 	}
 	if given && len(names) == 0 && !r.batch {
-		r.Found(document.Join(at, "matchNames"), "is empty; leave nameSelector out to select all")
+		r.Found(document.Join(at, "matchNames"), "is empty: omit nameSelector to select all objects")
 	}
 	return sortedSet(names)
 }
@@ -192,7 +192,7 @@ func (r *kubernetesReading) labels(value any, at string) labels.Selector {
 		return labels.Everything()
 	}
 	if s.MatchLabels == nil && s.MatchExpressions == nil && !r.batch {
-		r.Found(at, "is empty; leave it out to select all")
+		r.Found(at, "is empty: omit it to select all")
 	}
 	selector, err := metav1.LabelSelectorAsSelector(&s)
 	if err != nil {
@@ -273,7 +273,7 @@ func (r *kubernetesReading) namespace(value any, at string) {
 		{Key: "labelSelector", Read: func(v any, at string) { k.NamespaceLabels = r.labels(v, at) }},
 	})
 	if mapping, ok := value.(map[string]any); ok && len(mapping) == 0 {
-		r.Found(at, "is empty; leave it out or name the namespaces")
+		r.Found(at, "is empty: omit it or list the namespaces")
 	}
 }
 
@@ -285,9 +285,9 @@ func (r *kubernetesReading) instanceNamespace() {
 	}
 	k := &r.k
 	at := document.Join(r.at, "namespace")
-	const hint = "hooks see the namespace of their instance only (--hook-namespaces=instance)"
+	const hint = "hooks can only watch the namespace of their instance (--hook-namespaces=instance)"
 	if k.NamespaceLabels != nil {
-		r.Found(document.Join(at, "labelSelector"), "%s, not namespaces chosen by labels", hint)
+		r.Found(document.Join(at, "labelSelector"), "%s, not namespaces selected by labels", hint)
 	}
 	space := confine.Space{Namespace: r.options.Namespace, Kinds: r.options.Kinds}
 	for _, name := range k.Namespaces {

@@ -26,11 +26,11 @@ type Options struct {
 	// Namespace is the namespace of the instance. The rule Instance requires it.
 	Namespace string
 	// Kinds reports which kinds are cluster-scoped. With the rule Instance, no binding can
-	// watch them. Nil knows no kinds.
+	// watch them. If it is nil, all kinds are unknown.
 	Kinds confine.Kinds
 }
 
-// Parse parses the output of a shell hook for --config. It returns oddities as warnings, and
+// Parse parses the output of a shell hook for --config. It returns the warnings, and reports
 // all mistakes in one *Error.
 func Parse(data []byte, o Options) (Config, []Finding, error) {
 	value, err := document.One(data)
@@ -54,13 +54,13 @@ type parser struct {
 	findings []Finding
 }
 
-// hook parses the configuration at a path, and files its findings. name is the name of the hook
+// hook parses the configuration at a path, and records its findings. name is the name of the hook
 // in a batch binary.
 func (p *parser) hook(value any, at, name string) Config {
 	p.at, p.hookName, p.names = at, name, map[string]string{}
 	config := Config{Orders: map[Type]int64{}, AllSnapshots: p.batch}
 	if p.Mapping(value, at, p.hookFields(&config, value)) && len(p.Findings) == 0 {
-		p.whole(&config, at)
+		p.checkConfig(&config, at)
 	}
 	p.file()
 	return config
@@ -95,7 +95,7 @@ func (p *parser) hookFields(config *Config, value any) []document.Field {
 	for _, key := range []string{"beforeAll", "afterAll"} {
 		fields = append(fields, p.refused(key, "is a binding of global hooks; an application package has beforeHelm and afterHelm"))
 	}
-	return append(fields, p.refused("onKubernetesEvent", "is of configVersion v0; write kubernetes"))
+	return append(fields, p.refused("onKubernetesEvent", "belongs to configVersion v0: use kubernetes"))
 }
 
 // refused returns a field that is valid for shell-operator or addon-operator, but not here.
@@ -109,11 +109,11 @@ const maxOrder = 1 << 53
 
 func (p *parser) order(value any, at string) int64 { return p.Integer(value, at, -maxOrder, maxOrder) }
 
-// whole runs the checks that need the whole configuration of a hook.
-func (p *parser) whole(config *Config, at string) {
+// checkConfig runs the checks that need the whole configuration of a hook.
+func (p *parser) checkConfig(config *Config, at string) {
 	bindings := len(config.Orders) + len(config.Schedules) + len(config.Kubernetes)
 	if bindings == 0 && at != readinessKey { // "hook ready" runs without a trigger
-		p.Found(at, "there is no binding in it, so nothing would ever call the hook")
+		p.Found(at, "the configuration has no bindings, so the hook would never run")
 	}
 	p.uniqueKubernetes(config, at)
 	p.uniqueSchedules(config, at)
@@ -127,7 +127,7 @@ func (p *parser) whole(config *Config, at string) {
 	_, startup := config.Orders[OnStartup]
 	if p.batch && startup && len(config.Kubernetes) > 0 {
 		p.Found(document.Join(at, string(OnStartup)),
-			"excludes kubernetes bindings: a batch hook would be called without its snapshots")
+			"can't be combined with kubernetes bindings: a batch hook would run without its snapshots")
 	}
 }
 
@@ -142,9 +142,9 @@ func (p *parser) uniqueKubernetes(config *Config, at string) {
 		case !twice:
 			first[k.Name] = i
 		case p.names[here] == "":
-			p.Found(here, "has no name, and neither has kubernetes[%d]: give them names, their snapshots would be one", j)
+			p.Found(here, "has no name, and neither has kubernetes[%d]: name them, or they would share one snapshot", j)
 		default:
-			p.Found(document.Join(here, "name"), "%q is the name of kubernetes[%d] too", k.Name, j)
+			p.Found(document.Join(here, "name"), "%q is already the name of kubernetes[%d]", k.Name, j)
 		}
 	}
 }
@@ -161,7 +161,7 @@ func (p *parser) uniqueSchedules(config *Config, at string) {
 		case !twice:
 			first[s.Name] = i
 		case p.names[here] != "":
-			p.Found(document.Join(here, "name"), "%q is the name of schedule[%d] too", s.Name, j)
+			p.Found(document.Join(here, "name"), "%q is already the name of schedule[%d]", s.Name, j)
 		case !alike(s, config.Schedules[j]):
 			p.Found(here, "has no name and differs from schedule[%d] in more than its crontab: give it a name", j)
 		}
@@ -178,11 +178,11 @@ func (p *parser) included(names, known []string, at string) {
 		if slices.Contains(known, name) {
 			continue
 		}
-		have := "there is none"
+		have := "the hook has none"
 		if len(known) > 0 {
-			have = "there are " + strings.Join(known, ", ")
+			have = "the hook has " + strings.Join(known, ", ")
 		}
-		p.Found(fmt.Sprintf("%s.includeSnapshotsFrom[%d]", at, i), "%q is no kubernetes binding of this hook; %s", name, have)
+		p.Found(fmt.Sprintf("%s.includeSnapshotsFrom[%d]", at, i), "%q isn't a kubernetes binding; %s", name, have)
 	}
 }
 

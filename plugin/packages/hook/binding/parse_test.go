@@ -14,7 +14,7 @@ import (
 // shop returns options for an instance in the namespace shop.
 func shop() Options { return Options{Rule: Instance, Namespace: "shop"} }
 
-func TestParseAllOfIt(t *testing.T) {
+func TestParseFullConfiguration(t *testing.T) {
 	const text = `
 configVersion: v1
 onStartup: 1
@@ -133,19 +133,19 @@ kubernetes: [{name: pods, kind: Pod, keepFullObjectsInMemory: false}]
 `), shop())
 	require.NoError(t, err)
 	require.Len(t, warnings, 1)
-	assert.Equal(t, `binding "pods": kubernetes[0].keepFullObjectsInMemory: false without a jqFilter leaves nothing of the objects: the snapshot has empty entries`,
+	assert.Equal(t, `binding "pods": kubernetes[0].keepFullObjectsInMemory: false without a jqFilter makes every snapshot entry empty`,
 		warnings[0].String())
 }
 
-// Each file has another mistake.
-func TestMistakesInAHookConfiguration(t *testing.T) {
+// Each file has a different mistake.
+func TestInvalidHookConfigurations(t *testing.T) {
 	for file, want := range map[string]string{
 		"empty-crontab.yaml":    `binding "s": schedule[0].crontab: is empty`,
 		"minute-61.yaml":        `binding "s": schedule[0].crontab: crontab "61 * * * *": end of range (61) above maximum (59): 61`,
-		"unknown-snapshot.yaml": `binding "a": kubernetes[0].includeSnapshotsFrom[0]: "nobody" is no kubernetes binding of this hook; there are a`,
-		"same-name.yaml":        `binding "a": kubernetes[1].name: "a" is the name of kubernetes[0] too`,
+		"unknown-snapshot.yaml": `binding "a": kubernetes[0].includeSnapshotsFrom[0]: "unknown" isn't a kubernetes binding; the hook has a`,
+		"same-name.yaml":        `binding "a": kubernetes[1].name: "a" is already the name of kubernetes[0]`,
 		"unknown-key.yaml":      `binding "a": kubernetes[0]: unknown key "nameSpace"; did you mean namespace?`,
-		"not-yaml.txt":          `the output is no configuration: line 1: not YAML: did not find expected ',' or ']'`,
+		"not-yaml.txt":          `the output isn't a valid configuration: line 1: not YAML: did not find expected ',' or ']'`,
 		"seconds.yaml":          "",
 	} {
 		t.Run(file, func(t *testing.T) {
@@ -162,7 +162,7 @@ func TestMistakesInAHookConfiguration(t *testing.T) {
 	}
 }
 
-// TestParseRefuses has one line for each mistake: the configuration after configVersion, and
+// TestParseRefuses has one row for each mistake: the configuration after configVersion, and
 // the error.
 func TestParseRefuses(t *testing.T) {
 	for _, tt := range []struct{ config, want string }{
@@ -173,8 +173,8 @@ func TestParseRefuses(t *testing.T) {
 		{`beforehelm: 1`, `unknown key "beforehelm"; did you mean beforeHelm?`},
 		{`beforeAll: 1`, `beforeAll: is a binding of global hooks; an application package has beforeHelm and afterHelm`},
 		{`kubernetesValidating: []`, `kubernetesValidating: hooks of application packages can't be webhooks`},
-		{`onKubernetesEvent: []`, `onKubernetesEvent: is of configVersion v0; write kubernetes`},
-		{`settings: {}`, `there is no binding in it, so nothing would ever call the hook`},
+		{`onKubernetesEvent: []`, `onKubernetesEvent: belongs to configVersion v0: use kubernetes`},
+		{`settings: {}`, `the configuration has no bindings, so the hook would never run`},
 		{`schedule: {}`, `schedule: wanted a list, found a mapping`},
 		{`schedule: [x]`, `schedule[0]: wanted a mapping, found text`},
 		{`schedule: [{name: s}]`, `binding "s": schedule[0].crontab: is missing`},
@@ -182,15 +182,15 @@ func TestParseRefuses(t *testing.T) {
 		{`schedule: [{name: s, crontab: 5}]`, `binding "s": schedule[0].crontab: wanted text, found a number`},
 		{`schedule: [{name: s, crontab: "* * *"}]`, `binding "s": schedule[0].crontab: crontab "* * *": expected 5 to 6 fields, found 3: [* * *]`},
 		{`schedule: [{crontab: "CRON_TZ=Mars/Base * * * * *"}]`, `schedule[0].crontab: crontab "CRON_TZ=Mars/Base * * * * *": unknown time zone "Mars/Base"`},
-		{`schedule: [{crontab: "TZ=UTC"}]`, `schedule[0].crontab: crontab "TZ=UTC": nothing follows the time zone`},
+		{`schedule: [{crontab: "TZ=UTC"}]`, `schedule[0].crontab: crontab "TZ=UTC": the schedule is missing after the time zone`},
 		{`schedule: [{crontab: "TZ= 1 2 3 4 5"}]`, `schedule[0].crontab: crontab "TZ= 1 2 3 4 5": the time zone is empty`},
-		{`schedule: [{crontab: "0 0 30 2 *"}]`, `schedule[0].crontab: crontab "0 0 30 2 *": there is no such day`},
+		{`schedule: [{crontab: "0 0 30 2 *"}]`, `schedule[0].crontab: crontab "0 0 30 2 *": this date never occurs`},
 		{`schedule: [{crontab: "@every 10ms"}]`, `schedule[0].crontab: crontab "@every 10ms": wanted at least 1s after @every`},
 		{`schedule: [{crontab: "@every soon"}]`, `schedule[0].crontab: crontab "@every soon": wanted a duration such as 30s after @every, found "soon"`},
 		{`schedule: [{crontab: "@reboot"}]`, `schedule[0].crontab: crontab "@reboot": unrecognized descriptor: @reboot`},
 		{
 			`schedule: [{name: s, crontab: "@daily"}, {name: s, crontab: "@hourly"}]`,
-			`binding "s": schedule[1].name: "s" is the name of schedule[0] too`,
+			`binding "s": schedule[1].name: "s" is already the name of schedule[0]`,
 		},
 		{
 			`schedule: [{crontab: "@daily"}, {crontab: "@hourly", queue: slow}]`,
@@ -198,25 +198,25 @@ func TestParseRefuses(t *testing.T) {
 		},
 		{
 			`schedule: [{name: s, crontab: "@daily", includeSnapshotsFrom: [a]}]`,
-			`binding "s": schedule[0].includeSnapshotsFrom[0]: "a" is no kubernetes binding of this hook; there is none`,
+			`binding "s": schedule[0].includeSnapshotsFrom[0]: "a" isn't a kubernetes binding; the hook has none`,
 		},
 		{`schedule: [{crontab: "@daily", includeSnapshotsFrom: a}]`, `schedule[0].includeSnapshotsFrom: wanted a list, found text`},
 		{`kubernetes: [{name: a}]`, `binding "a": kubernetes[0].kind: is missing`},
 		{`kubernetes: [{kind: ""}]`, `kubernetes[0].kind: is empty`},
-		{`kubernetes: [{kind: Pod}, {kind: Secret}]`, `kubernetes[1]: has no name, and neither has kubernetes[0]: give them names, their snapshots would be one`},
+		{`kubernetes: [{kind: Pod}, {kind: Secret}]`, `kubernetes[1]: has no name, and neither has kubernetes[0]: name them, or they would share one snapshot`},
 		{`kubernetes: [{kind: Pod, apiVersion: a/b/c}]`, `kubernetes[0].apiVersion: wanted GROUP/VERSION or VERSION, found "a/b/c"`},
 		{`kubernetes: [{kind: Pod, executeHookOnEvent: [Created]}]`, `kubernetes[0].executeHookOnEvent[0]: wanted one of Added, Modified, Deleted, found "Created"`},
-		{`kubernetes: [{kind: Pod, executeHookOnEvent: [Added, Added]}]`, `kubernetes[0].executeHookOnEvent[1]: Added is there twice`},
+		{`kubernetes: [{kind: Pod, executeHookOnEvent: [Added, Added]}]`, `kubernetes[0].executeHookOnEvent[1]: Added appears twice`},
 		{`kubernetes: [{kind: Pod, executeHookOnEvent: true}]`, `kubernetes[0].executeHookOnEvent: wanted a list, found a boolean`},
-		{`kubernetes: [{kind: Pod, executeHookOnEvent: [], watchEvent: []}]`, `kubernetes[0].watchEvent: is the former name of executeHookOnEvent, which is there too`},
+		{`kubernetes: [{kind: Pod, executeHookOnEvent: [], watchEvent: []}]`, `kubernetes[0].watchEvent: is the former name of executeHookOnEvent: set only one of them`},
 		{`kubernetes: [{kind: Pod, executeHookOnSynchronization: "yes"}]`, `kubernetes[0].executeHookOnSynchronization: wanted true or false, found text`},
-		{`kubernetes: [{kind: Pod, waitForSynchronization: false}]`, `kubernetes[0].waitForSynchronization: false needs a queue of its own: give the binding a queue`},
+		{`kubernetes: [{kind: Pod, waitForSynchronization: false}]`, `kubernetes[0].waitForSynchronization: false needs a separate queue: set queue on the binding`},
 		{`kubernetes: [{kind: Pod, resynchronizationPeriod: often}]`, `kubernetes[0].resynchronizationPeriod: wanted a duration such as 30s or 5m, found "often"`},
 		{`kubernetes: [{kind: Pod, resynchronizationPeriod: -1s}]`, `kubernetes[0].resynchronizationPeriod: wanted a duration such as 30s or 5m, found "-1s"`},
 		{`kubernetes: [{kind: Pod, nameSelector: {}}]`, `kubernetes[0].nameSelector.matchNames: is missing`},
-		{`kubernetes: [{kind: Pod, nameSelector: {matchNames: []}}]`, `kubernetes[0].nameSelector.matchNames: is empty; leave nameSelector out to select all`},
+		{`kubernetes: [{kind: Pod, nameSelector: {matchNames: []}}]`, `kubernetes[0].nameSelector.matchNames: is empty: omit nameSelector to select all objects`},
 		{`kubernetes: [{kind: Pod, nameSelector: {matchNames: [""]}}]`, `kubernetes[0].nameSelector.matchNames[0]: is empty`},
-		{`kubernetes: [{kind: Pod, labelSelector: {}}]`, `kubernetes[0].labelSelector: is empty; leave it out to select all`},
+		{`kubernetes: [{kind: Pod, labelSelector: {}}]`, `kubernetes[0].labelSelector: is empty: omit it to select all`},
 		{`kubernetes: [{kind: Pod, labelSelector: {matchLabels: {a: 1}}}]`, `kubernetes[0].labelSelector.matchLabels.a: wanted text, found a number`},
 		{`kubernetes: [{kind: Pod, labelSelector: {matchLabel: {a: b}}}]`, `kubernetes[0].labelSelector: unknown key "matchLabel"; did you mean matchLabels?`},
 		{
@@ -234,9 +234,9 @@ func TestParseRefuses(t *testing.T) {
 		},
 		{
 			`kubernetes: [{kind: Pod, nameSelector: {matchNames: [a]}, fieldSelector: {matchExpressions: [{field: metadata.name, operator: "=", value: a}]}}]`,
-			`kubernetes[0].fieldSelector: metadata.name and nameSelector exclude each other`,
+			`kubernetes[0].fieldSelector: metadata.name and nameSelector can't be used together`,
 		},
-		{`kubernetes: [{kind: Pod, namespace: {}}]`, `kubernetes[0].namespace: is empty; leave it out or name the namespaces`},
+		{`kubernetes: [{kind: Pod, namespace: {}}]`, `kubernetes[0].namespace: is empty: omit it or list the namespaces`},
 		{`kubernetes: [{kind: Pod, namespace: {matchNames: [a]}}]`, `kubernetes[0].namespace: unknown key "matchNames"`},
 		{
 			`kubernetes: [{name: cms, kind: ConfigMap, jqFilter: "{n: .data.n"}]`,
@@ -253,21 +253,21 @@ func TestParseRefuses(t *testing.T) {
 	}
 }
 
-func TestParseRefusesTheWhole(t *testing.T) {
+func TestParseRefusesInvalidDocuments(t *testing.T) {
 	for name, tt := range map[string]struct{ text, want string }{
-		"nothing":                   {"", "wanted a configuration on standard output, found no output at all"},
-		"blank":                     {" \n# only a comment\n", "wanted a configuration on standard output, found no output at all"},
+		"nothing":                   {"", "wanted a configuration on standard output, found no output"},
+		"blank":                     {" \n# only a comment\n", "wanted a configuration on standard output, found no output"},
 		"text instead of a mapping": {"hello", "wanted a mapping, found text"},
 		"no version":                {"onStartup: 1", "configVersion: is missing: wanted v1"},
 		"another version":           {"configVersion: v2\nonStartup: 1", `configVersion: wanted one of v1, found "v2"`},
-		"a duplicate key":           {"configVersion: v1\nonStartup: 1\nonStartup: 2", `the output is no configuration: line 3: not YAML: key "onStartup" already set in map`},
+		"a duplicate key":           {"configVersion: v1\nonStartup: 1\nonStartup: 2", `the output isn't a valid configuration: line 3: not YAML: key "onStartup" already set in map`},
 		"a duplicate key in JSON": {
 			`{"configVersion":"v1","onStartup":1,"onStartup":2}`,
-			`the output is no configuration: line 1, column 37: key "onStartup" is there twice`,
+			`the output isn't a valid configuration: line 1, column 37: key "onStartup" appears twice`,
 		},
-		"two documents":   {"configVersion: v1\nonStartup: 1\n---\nonStartup: 2", "the output is no configuration: line 3: wanted one document, found another one"},
-		"incomplete JSON": {`{"configVersion":"v1",`, "the output is no configuration: line 1, column 23: not JSON: unexpected EOF"},
-		"not UTF-8":       {"configVersion: v1\n# \xff", "the output is no configuration: line 2, column 3: not UTF-8"},
+		"two documents":   {"configVersion: v1\nonStartup: 1\n---\nonStartup: 2", "the output isn't a valid configuration: line 3: wanted one document, found another one"},
+		"incomplete JSON": {`{"configVersion":"v1",`, "the output isn't a valid configuration: line 1, column 23: not JSON: unexpected EOF"},
+		"not UTF-8":       {"configVersion: v1\n# \xff", "the output isn't a valid configuration: line 2, column 3: not UTF-8"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, _, err := Parse([]byte(tt.text), shop())
@@ -276,7 +276,7 @@ func TestParseRefusesTheWhole(t *testing.T) {
 	}
 }
 
-func TestParseTellsAllMistakes(t *testing.T) {
+func TestParseReportsAllMistakes(t *testing.T) {
 	_, _, err := Parse([]byte(`
 configVersion: v1
 foo: 1
@@ -293,8 +293,8 @@ func TestInstanceRule(t *testing.T) {
 	for name, tt := range map[string]struct{ namespace, want string }{
 		"the namespace of the instance": {`{nameSelector: {matchNames: [shop]}}`, ""},
 		"another":                       {`{nameSelector: {matchNames: [shop, other]}}`, `wanted "shop", found "other"`},
-		"labels":                        {`{labelSelector: {matchLabels: {pick: "yes"}}}`, "not namespaces chosen by labels"},
-		"anything":                      {`{labelSelector: {matchExpressions: [{key: a, operator: Exists}]}}`, "not namespaces chosen by labels"},
+		"labels":                        {`{labelSelector: {matchLabels: {pick: "yes"}}}`, "not namespaces selected by labels"},
+		"anything":                      {`{labelSelector: {matchExpressions: [{key: a, operator: Exists}]}}`, "not namespaces selected by labels"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			text := "configVersion: v1\nkubernetes: [{name: a, kind: Pod, namespace: " + tt.namespace + "}]"

@@ -79,7 +79,7 @@ func ParseCrontab(text string) (cron.Schedule, error) {
 	}
 	// The start date is arbitrary. Next searches five years ahead, so it finds February 29 too.
 	if times.Next(time.Date(2024, 1, 1, 0, 0, 0, 0, time.UTC)).IsZero() {
-		return nil, fmt.Errorf("crontab %q: there is no such day", text)
+		return nil, fmt.Errorf("crontab %q: this date never occurs", text)
 	}
 	return times, nil
 }
@@ -94,7 +94,7 @@ func cutZone(text string) (zone, rest string, err error) {
 	name, rest, _ = strings.Cut(name, " ")
 	rest = strings.TrimSpace(rest)
 	if rest == "" {
-		return "", "", errors.New("nothing follows the time zone")
+		return "", "", errors.New("the schedule is missing after the time zone")
 	}
 	if name == "" {
 		return "", "", errors.New("the time zone is empty")
@@ -124,7 +124,7 @@ func (p *parser) settings(value any, at string) Settings {
 	}
 	if p.batch {
 		fields = append(fields, document.Field{Key: "EnableSchedulesOnStartup", Read: func(_ any, at string) {
-			p.warn(at, "is without effect in an application package")
+			p.warn(at, "has no effect in an application package")
 		}})
 	}
 	p.Mapping(value, at, fields)

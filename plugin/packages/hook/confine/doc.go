@@ -11,12 +11,12 @@
 //	packages/hook           kubernetes bindings, and operations on objects
 //	packages/release        objects and hooks that a stored revision lists
 //
-// # What always holds
+// # Invariants
 //
 //   - Cluster-scoped kinds are rejected, whatever the name of the object.
 //   - Unknown kinds are accepted, because their scope isn't known. Package hook/live checks
 //     again, with the kind that the cluster has for the name in the hook's configuration.
 //   - The package never changes or drops objects. It reports faults, and the caller rejects
-//     everything. Only packages/release goes on without the faulty objects, because users can
+//     everything. Only packages/release continues without the faulty objects, because users can
 //     write the revisions that it reads.
 package confine

@@ -14,8 +14,8 @@ type Mapper interface {
 	Mapping(ctx context.Context, gk schema.GroupKind, version string) (cluster.Mapping, error)
 }
 
-// Served knows the kinds that a cluster serves. A kind that isn't served in the wanted
-// version is judged by another one: all versions of a kind have the same scope.
+// Served looks up the scope of kinds in a cluster. If the requested version isn't served,
+// it uses another version, because all versions of a kind have the same scope.
 func Served(ctx context.Context, in Mapper) Kinds {
 	return func(gk schema.GroupKind, version string) (namespaced, known bool, err error) {
 		m, err := in.Mapping(ctx, gk, version)

@@ -27,7 +27,7 @@ func (server) Mapping(_ context.Context, gk schema.GroupKind, version string) (c
 	return cluster.Mapping{Namespaced: gk.Kind == "ConfigMap"}, nil
 }
 
-func TestScopeOfAKindIsThatOfItsServedVersion(t *testing.T) {
+func TestScopeUsesAnyServedVersion(t *testing.T) {
 	kinds := Served(t.Context(), server{})
 	for kind, want := range map[string]struct{ namespaced, known, fails bool }{
 		"ConfigMap": {namespaced: true, known: true},

@@ -18,7 +18,7 @@ type Space struct {
 	// Namespace is the namespace of the instance. If it is empty, objects can't set
 	// metadata.namespace at all.
 	Namespace string
-	// Kinds reports the scope of kinds. Nil knows no kinds.
+	// Kinds reports the scope of kinds. If it is nil, all kinds are unknown.
 	Kinds Kinds
 }
 
@@ -32,7 +32,7 @@ func (s Space) ClusterScoped(gk schema.GroupKind, version string) (bool, error) 
 	}
 	namespaced, known, err := s.Kinds(gk, version)
 	if err != nil {
-		return false, fmt.Errorf("find out whether %s lives in a namespace: %w", gk, err)
+		return false, fmt.Errorf("check whether %s is namespaced: %w", gk, err)
 	}
 	return known && !namespaced, nil
 }
@@ -40,21 +40,21 @@ func (s Space) ClusterScoped(gk schema.GroupKind, version string) (bool, error) 
 // Rule names the rule that an object breaks, as "packages lint" prints it.
 type Rule string
 
-// The rules.
+// The rules that an object can break.
 const (
 	Namespace Rule = "instance-namespace"
 	Scope     Rule = "scope"
 )
 
 // OfCluster is the message for a cluster-scoped kind.
-const OfCluster = "wanted a kind that lives in a namespace, found one of the whole cluster"
+const OfCluster = "wanted a namespaced kind, found a cluster-scoped kind"
 
 // HookError reports that a hook wants to watch or change cluster-scoped objects.
 type HookError struct{}
 
 // Error names the flag that allows access to cluster-scoped objects.
 func (HookError) Error() string {
-	return OfCluster + ": hooks reach the namespace of their instance only, unless the controller runs with --hook-namespaces=any"
+	return OfCluster + ": hooks can only access the namespace of their instance, unless the controller runs with --hook-namespaces=any"
 }
 
 // Fault is an object that the application can't have.
@@ -77,7 +77,7 @@ func (s Space) Faults(objects []object.Object) ([]Fault, error) {
 	for _, o := range objects {
 		if written := o.Namespace(); written != "" && !s.Contains(written) {
 			all = append(all, Fault{Namespace, o, fmt.Sprintf(
-				"wanted no metadata.namespace, found %q: objects live in the namespace of their instance", written)})
+				"wanted no metadata.namespace, found %q: objects must be in the namespace of their instance", written)})
 		}
 		ofCluster, err := s.ClusterScoped(o.GVK().GroupKind(), o.GVK().Version)
 		if err != nil {

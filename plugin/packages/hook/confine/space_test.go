@@ -30,19 +30,19 @@ func objects(t *testing.T, text string) []object.Object {
 }
 
 func TestObjectsStayInTheNamespaceOfTheirInstance(t *testing.T) {
-	const elsewhere = "objects live in the namespace of their instance"
+	const elsewhere = "objects must be in the namespace of their instance"
 	for name, c := range map[string]struct {
 		text string
 		want []string
 	}{
 		"without a namespace":                {text: "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}"},
 		"with the namespace of the instance": {text: "{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: team-a}}"},
-		"of an unknown kind":                 {text: "{apiVersion: example.com/v1, kind: Thing, metadata: {name: a}}"},
-		"elsewhere": {
+		"an unknown kind":                    {text: "{apiVersion: example.com/v1, kind: Thing, metadata: {name: a}}"},
+		"external reference": {
 			text: "{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: team-b}}",
 			want: []string{`ConfigMap a: wanted no metadata.namespace, found "team-b": ` + elsewhere},
 		},
-		"of an unknown kind in another namespace": {
+		"an unknown kind in another namespace": {
 			text: "{apiVersion: example.com/v1, kind: Thing, metadata: {name: a, namespace: team-b}}",
 			want: []string{`Thing a: wanted no metadata.namespace, found "team-b": ` + elsewhere},
 		},
@@ -54,7 +54,7 @@ func TestObjectsStayInTheNamespaceOfTheirInstance(t *testing.T) {
 			text: "{apiVersion: v1, kind: Node, metadata: {name: a, namespace: team-a}}",
 			want: []string{"Node a: " + OfCluster},
 		},
-		"in a List in a List": {
+		"in a nested List": {
 			text: "{apiVersion: v1, kind: List, items: [{apiVersion: v1, kind: List, items: [" +
 				"{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: team-b}}, {apiVersion: v1, kind: Node, metadata: {name: b}}]}]}",
 			want: []string{`ConfigMap a: wanted no metadata.namespace, found "team-b": ` + elsewhere, "Node b: " + OfCluster},
@@ -77,10 +77,10 @@ func TestObjectsStayInTheNamespaceOfTheirInstance(t *testing.T) {
 		})
 	}
 	err := teamA.Check(objects(t, "{apiVersion: broken.example/v1, kind: Thing, metadata: {name: a}}"))
-	assert.ErrorContains(t, err, "find out whether Thing.broken.example lives in a namespace: no answer")
+	assert.ErrorContains(t, err, "check whether Thing.broken.example is namespaced: no answer")
 }
 
-func TestASpaceWithoutANamespaceAllowsNone(t *testing.T) {
+func TestSpaceWithoutNamespaceRejectsExplicitNamespaces(t *testing.T) {
 	faults, err := Space{}.Faults(objects(t, "{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: team-a}}"))
 	require.NoError(t, err)
 	require.Len(t, faults, 1)
@@ -100,7 +100,7 @@ func TestLookupsStayInTheNamespaceOfTheInstance(t *testing.T) {
 		"a cluster-scoped object":             {"v1", "Node", "", "x", `lookup of Node "x": templates can't read cluster-scoped objects, only those in the namespace of their instance, team-a`},
 		"the Namespace of the instance":       {"v1", "Namespace", "team-a", "team-a", `lookup of Namespace "team-a": templates can't read cluster-scoped objects, only those in the namespace of their instance, team-a`},
 		"an invalid apiVersion":               {"a/b/c", "Secret", "team-a", "x", `lookup of Secret "x": unexpected GroupVersion string: a/b/c`},
-		"a kind whose group is unavailable":   {"broken.example/v1", "Thing", "team-a", "x", `lookup of Thing "x": find out whether Thing.broken.example lives in a namespace: no answer`},
+		"a kind whose group is unavailable":   {"broken.example/v1", "Thing", "team-a", "x", `lookup of Thing "x": check whether Thing.broken.example is namespaced: no answer`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			err := teamA.CheckLookup(c.version, c.kind, c.namespace, c.name)

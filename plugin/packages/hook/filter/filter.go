@@ -1,6 +1,6 @@
 // Package filter runs jq filters on objects.
 //
-// What always holds:
+// Invariants:
 //
 //   - A filter reads only its input. It can't access the environment, files or modules.
 //   - Integers keep all their digits.

@@ -33,7 +33,7 @@ func TestApply(t *testing.T) {
 		"an empty object":           {`{}`, `{}`},
 		"text to number":            {`.data.n | tonumber`, `7`},
 		"integers keep digits":      {`.big`, `9007199254740993`},
-		"also beyond 64 bits":       {`.huge`, `123456789012345678901234567890`},
+		"integers beyond 64 bits":   {`.huge`, `123456789012345678901234567890`},
 		"not a number":              {`nan`, `null`},
 		"no environment":            {`env`, `{}`},
 		"no $ENV":                   {`$ENV | length`, `0`},
@@ -54,7 +54,7 @@ func TestApply(t *testing.T) {
 	}
 }
 
-func TestResultHasTheProgramsNumbers(t *testing.T) {
+func TestResultUsesExactNumberTypes(t *testing.T) {
 	f, err := Compile(`[1, 1.5, 3/2*2]`)
 	require.NoError(t, err)
 	got, err := f.Apply(t.Context(), nil)
@@ -75,14 +75,14 @@ func TestCompileRefuses(t *testing.T) {
 func TestApplyFailsWithoutQuotingValues(t *testing.T) {
 	const secret = "s3cr3t-value"
 	for name, tt := range map[string]struct{ filter, want string }{
-		"a number":           {`.v | tonumber`, "tonumber"},
-		"a key of text":      {`.v.x`, "string"},
-		"an index":           {`.m[.v][0] | .x | .y`, ""},
-		"a list of text":     {`.v[]`, "string"},
-		"its own error":      {`error(.v)`, "called error"},
-		"its own error text": {`error("x: " + .v)`, "called error"},
-		"an object added":    {`.m + .v`, "object"},
-		"halted":             {`.v | halt_error`, "called error"},
+		"a number":                {`.v | tonumber`, "tonumber"},
+		"a field of a string":     {`.v.x`, "string"},
+		"an index":                {`.m[.v][0] | .x | .y`, ""},
+		"iteration over a string": {`.v[]`, "string"},
+		"error with a value":      {`error(.v)`, "called error"},
+		"error with a message":    {`error("x: " + .v)`, "called error"},
+		"adding to an object":     {`.m + .v`, "object"},
+		"halted":                  {`.v | halt_error`, "called error"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f, err := Compile(tt.filter)
@@ -95,8 +95,8 @@ func TestApplyFailsWithoutQuotingValues(t *testing.T) {
 	}
 }
 
-func TestApplyEnds(t *testing.T) {
-	t.Run("with its context", func(t *testing.T) {
+func TestApplyStopsEndlessFilters(t *testing.T) {
+	t.Run("when its context is cancelled", func(t *testing.T) {
 		f, err := Compile(`[range(1; infinite)] | length`)
 		require.NoError(t, err)
 		cause := errors.New("the package is removed")

@@ -11,7 +11,7 @@
 // breaks, it is reopened, and the objects are listed again if necessary. A Listener receives
 // only the states of objects. It isn't notified of broken watches.
 //
-// # What always holds
+// # Invariants
 //
 //   - Each Listener has its own goroutine, which makes all its calls. A slow or blocked
 //     Listener doesn't delay others. If an object changes several times in the meantime, the

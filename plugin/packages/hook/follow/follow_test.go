@@ -71,21 +71,21 @@ func query() Query {
 	}}
 }
 
-// diary is a Listener that records its calls.
-type diary struct {
+// recorder is a Listener that records its calls.
+type recorder struct {
 	mu    sync.Mutex
 	lines []string
 	block chan struct{} // Set blocks until this channel is closed
 	panik bool          // the next call of Set panics
 }
 
-func (d *diary) write(line string) {
+func (d *recorder) write(line string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.lines = append(d.lines, line)
 }
 
-func (d *diary) Reset(bodies []map[string]any) {
+func (d *recorder) Reset(bodies []map[string]any) {
 	names := make([]string, len(bodies))
 	for i, b := range bodies {
 		names[i] = object.RefOf(b).Name
@@ -93,7 +93,7 @@ func (d *diary) Reset(bodies []map[string]any) {
 	d.write("reset " + strings.Join(names, ","))
 }
 
-func (d *diary) Set(body map[string]any) {
+func (d *recorder) Set(body map[string]any) {
 	if d.block != nil {
 		<-d.block
 	}
@@ -102,31 +102,31 @@ func (d *diary) Set(body map[string]any) {
 	d.panik = false
 	d.mu.Unlock()
 	if panics {
-		panic("a filter that fails badly")
+		panic("the filter panics")
 	}
 	data, _ := body["data"].(map[string]any)
 	value, _ := data["v"].(string)
 	d.write("set " + object.RefOf(body).Name + "=" + value)
 }
 
-func (d *diary) Remove(ref object.Ref) { d.write("remove " + ref.Name) }
+func (d *recorder) Remove(ref object.Ref) { d.write("remove " + ref.Name) }
 
-func (d *diary) read() []string {
+func (d *recorder) read() []string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return slices.Clone(d.lines)
 }
 
-func (d *diary) waitFor(t *testing.T, lines ...string) {
+func (d *recorder) waitFor(t *testing.T, lines ...string) {
 	t.Helper()
 	require.Eventually(t, func() bool { return slices.Equal(lines, d.read()) }, time.Minute, time.Millisecond,
 		"wanted %q", lines)
 }
 
-func TestOneWatchForAll(t *testing.T) {
+func TestListenersShareOneWatch(t *testing.T) {
 	s := &source{items: []*unstructured.Unstructured{configMap("b", "1"), configMap("a", "1")}}
 	p := &Pool{Client: s}
-	first, second := &diary{}, &diary{}
+	first, second := &recorder{}, &recorder{}
 	one := p.Follow(query(), first)
 	require.NoError(t, one.Wait(t.Context()))
 	two := p.Follow(query(), second)
@@ -137,7 +137,7 @@ func TestOneWatchForAll(t *testing.T) {
 	w.Add(configMap("c", "2"))
 	w.Modify(configMap("a", "3"))
 	w.Delete(configMap("b", "1"))
-	for _, d := range []*diary{first, second} {
+	for _, d := range []*recorder{first, second} {
 		d.waitFor(t, "reset a,b", "set c=2", "set a=3", "remove b")
 	}
 	one.Stop()
@@ -152,12 +152,12 @@ func TestOneWatchForAll(t *testing.T) {
 
 // Fields in Without aren't stored, neither from lists nor from changes. A listener that needs
 // full objects gets a separate watch.
-func TestFieldsThatNobodyReadsAreNotKept(t *testing.T) {
+func TestWithoutDropsFields(t *testing.T) {
 	s := &source{items: []*unstructured.Unstructured{configMap("a", "1")}}
 	p := &Pool{Client: s}
 	q := query()
 	q.Without = []string{"data.v", "metadata.managedFields", "spec.template"}
-	trimmed, whole := &diary{}, &diary{}
+	trimmed, whole := &recorder{}, &recorder{}
 	one := p.Follow(q, trimmed)
 	defer one.Stop()
 	require.NoError(t, one.Wait(t.Context()))
@@ -173,18 +173,18 @@ func TestFieldsThatNobodyReadsAreNotKept(t *testing.T) {
 }
 
 // A panic in one listener must not stop the watch of another one.
-func TestPanicInACallbackEndsNoOther(t *testing.T) {
+func TestListenerPanicDoesNotAffectOthers(t *testing.T) {
 	s := &source{items: []*unstructured.Unstructured{configMap("a", "1")}}
 	caught := make(chan any, 1)
 	p := &Pool{Client: s, Panicked: func(cause any, _ []byte) { caught <- cause }}
-	bad, good := &diary{panik: true}, &diary{}
+	bad, good := &recorder{panik: true}, &recorder{}
 	badly, well := p.Follow(query(), bad), p.Follow(query(), good)
 	defer well.Stop()
 	require.NoError(t, badly.Wait(t.Context()))
 	require.NoError(t, well.Wait(t.Context()))
 	w := s.last(t)
 	w.Modify(configMap("a", "2"))
-	assert.Equal(t, "a filter that fails badly", <-caught)
+	assert.Equal(t, "the filter panics", <-caught)
 	bad.waitFor(t, "reset a", "reset a")
 	w.Modify(configMap("a", "3"))
 	bad.waitFor(t, "reset a", "reset a", "set a=3")
@@ -194,10 +194,10 @@ func TestPanicInACallbackEndsNoOther(t *testing.T) {
 	good.waitFor(t, "reset a", "set a=2", "set a=3", "set a=4")
 }
 
-func TestSlowListenerHoldsUpNobodyAndHearsLastStates(t *testing.T) {
+func TestSlowListenerGetsLatestStatesWithoutBlockingOthers(t *testing.T) {
 	s := &source{}
 	p := &Pool{Client: s}
-	slow, quick := &diary{block: make(chan struct{})}, &diary{}
+	slow, quick := &recorder{block: make(chan struct{})}, &recorder{}
 	a, b := p.Follow(query(), slow), p.Follow(query(), quick)
 	defer a.Stop()
 	defer b.Stop()
@@ -209,19 +209,19 @@ func TestSlowListenerHoldsUpNobodyAndHearsLastStates(t *testing.T) {
 	for _, v := range []string{"2", "3", "4"} {
 		w.Modify(configMap("a", v))
 	}
-	w.Delete(configMap("gone", "1"))
-	require.Eventually(t, func() bool { return slices.Contains(quick.read(), "remove gone") }, time.Minute, time.Millisecond)
+	w.Delete(configMap("old", "1"))
+	require.Eventually(t, func() bool { return slices.Contains(quick.read(), "remove old") }, time.Minute, time.Millisecond)
 	close(slow.block)
-	require.Eventually(t, func() bool { return slices.Contains(slow.read(), "remove gone") }, time.Minute, time.Millisecond)
-	heard := slow.read()
-	assert.Equal(t, "set a=4", heard[len(heard)-2])
-	assert.LessOrEqual(t, len(heard), 4)
+	require.Eventually(t, func() bool { return slices.Contains(slow.read(), "remove old") }, time.Minute, time.Millisecond)
+	received := slow.read()
+	assert.Equal(t, "set a=4", received[len(received)-2])
+	assert.LessOrEqual(t, len(received), 4)
 }
 
-func TestCutWatchIsListedAgain(t *testing.T) {
+func TestBrokenWatchRelists(t *testing.T) {
 	s := &source{items: []*unstructured.Unstructured{configMap("a", "1")}}
 	p := &Pool{Client: s}
-	d := &diary{}
+	d := &recorder{}
 	f := p.Follow(query(), d)
 	defer f.Stop()
 	require.NoError(t, f.Wait(t.Context()))
@@ -233,10 +233,10 @@ func TestCutWatchIsListedAgain(t *testing.T) {
 	d.waitFor(t, "reset a", "reset b")
 }
 
-func TestWaitTellsWhyThereIsNothing(t *testing.T) {
+func TestWaitReturnsListError(t *testing.T) {
 	s := &source{err: errors.New("configmaps is forbidden")}
 	p := &Pool{Client: s}
-	f := p.Follow(query(), &diary{})
+	f := p.Follow(query(), &recorder{})
 	defer f.Stop()
 	require.Eventually(t, func() bool { return f.Err() != nil }, time.Minute, time.Millisecond)
 	ctx, cancel := context.WithCancel(t.Context())
@@ -244,13 +244,13 @@ func TestWaitTellsWhyThereIsNothing(t *testing.T) {
 	require.ErrorContains(t, f.Wait(ctx), "forbidden")
 }
 
-func TestNothingIsLeft(t *testing.T) {
+func TestStopLeaksNoGoroutines(t *testing.T) {
 	before := runtime.NumGoroutine()
 	p := &Pool{Client: &source{}}
 	for range 50 {
 		var all []*Following
 		for range 4 {
-			all = append(all, p.Follow(query(), &diary{}))
+			all = append(all, p.Follow(query(), &recorder{}))
 		}
 		for _, f := range all {
 			f.Stop()

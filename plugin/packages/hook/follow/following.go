@@ -15,11 +15,11 @@ type Following struct {
 	feed     *feed
 	listener Listener
 
-	wake chan struct{}
-	quit chan struct{}
-	done chan struct{}
-	told chan struct{} // closed after the first Reset returned
-	stop sync.Once
+	wake   chan struct{}
+	quit   chan struct{}
+	done   chan struct{}
+	synced chan struct{} // closed after the first Reset returned
+	stop   sync.Once
 
 	mu    sync.Mutex
 	inbox inbox
@@ -28,7 +28,7 @@ type Following struct {
 func newFollowing(p *Pool, f *feed, l Listener) *Following {
 	m := &Following{
 		pool: p, feed: f, listener: l,
-		wake: make(chan struct{}, 1), quit: make(chan struct{}), done: make(chan struct{}), told: make(chan struct{}),
+		wake: make(chan struct{}, 1), quit: make(chan struct{}), done: make(chan struct{}), synced: make(chan struct{}),
 	}
 	go m.run()
 	return m
@@ -67,16 +67,16 @@ func (m *Following) run() {
 			m.callListener(next)
 			if first && next.whole {
 				first = false
-				close(m.told)
+				close(m.synced)
 			}
 		}
 	}
 }
 
-func (m *Following) next() (news, bool) {
+func (m *Following) next() (notification, bool) {
 	select {
 	case <-m.quit:
-		return news{}, false
+		return notification{}, false
 	default:
 	}
 	m.mu.Lock()
@@ -84,9 +84,9 @@ func (m *Following) next() (news, bool) {
 	return m.inbox.next()
 }
 
-// callListener makes one call of the Listener. If the call panics, tell reports it and sends all
-// objects again.
-func (m *Following) callListener(n news) {
+// callListener makes one call of the Listener. If the call panics, it reports the panic and
+// sends all objects again.
+func (m *Following) callListener(n notification) {
 	defer func() {
 		cause := recover()
 		if cause == nil {
@@ -96,7 +96,7 @@ func (m *Following) callListener(n news) {
 			m.pool.Panicked(cause, debug.Stack())
 		}
 		if !n.whole { // after a panic in Reset, another Reset would panic again
-			m.feed.retell(m)
+			m.feed.resend(m)
 		}
 	}()
 	switch {
@@ -109,8 +109,8 @@ func (m *Following) callListener(n news) {
 	}
 }
 
-// retell sends all objects to a member again.
-func (f *feed) retell(m *Following) {
+// resend sends all objects to a member again.
+func (f *feed) resend(m *Following) {
 	f.mu.Lock()
 	defer f.mu.Unlock() // hold the lock during put, so that it can't replace newer states
 	bodies := f.all()
@@ -121,10 +121,10 @@ func (f *feed) retell(m *Following) {
 // the error is that of the last list or watch, or else the cause of the context.
 func (m *Following) Wait(ctx context.Context) error {
 	select {
-	case <-m.told:
+	case <-m.synced:
 		return nil
 	case <-m.done:
-		return errors.New("no longer followed")
+		return errors.New("the watch was stopped")
 	case <-ctx.Done():
 	}
 	if err := m.feed.lastError(); err != nil {
@@ -156,8 +156,8 @@ type inbox struct {
 	states map[object.Ref]map[string]any // nil means deleted
 }
 
-// news is one call of a Listener.
-type news struct {
+// notification is one call of a Listener.
+type notification struct {
 	whole  bool
 	bodies []map[string]any
 	ref    object.Ref
@@ -181,18 +181,18 @@ func (in *inbox) set(ref object.Ref, body map[string]any) {
 
 func (in *inbox) remove(ref object.Ref) { in.set(ref, nil) }
 
-func (in *inbox) next() (news, bool) {
+func (in *inbox) next() (notification, bool) {
 	if in.whole {
-		n := news{whole: true, bodies: in.bodies}
+		n := notification{whole: true, bodies: in.bodies}
 		in.whole, in.bodies = false, nil
 		return n, true
 	}
 	if len(in.order) == 0 {
-		return news{}, false
+		return notification{}, false
 	}
 	ref := in.order[0]
 	in.order = in.order[1:]
-	n := news{ref: ref, body: in.states[ref]}
+	n := notification{ref: ref, body: in.states[ref]}
 	delete(in.states, ref)
 	return n, true
 }

@@ -11,7 +11,7 @@
 //	output.Operation ── Sink.Do ──► cluster     (Sink is a hook.Sink)
 //	hook.Timetable ── Monitor.Arm ──► hook.Pending ─► Events
 //
-// # Life of a Monitor
+// # Lifecycle of a Monitor
 //
 //  1. Start watches the objects of every binding and waits until they are known. It returns an
 //     error if the server doesn't serve a kind yet, for example because its
@@ -22,7 +22,7 @@
 //  3. Arm lets changes and schedules trigger hooks, beginning with the changes since Start.
 //  4. Stop ends everything.
 //
-// # What always holds
+// # Invariants
 //
 //   - All users of the same objects share one watch. It ends with the last user.
 //   - Snapshot returns the current objects, or an error as long as they aren't known.

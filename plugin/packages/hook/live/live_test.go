@@ -137,7 +137,7 @@ func TestSnapshotsReachEveryBinding(t *testing.T) {
 	assert.Empty(t, others)
 }
 
-func TestChangesCallHooksFromArmOn(t *testing.T) {
+func TestChangesTriggerHooksAfterArm(t *testing.T) {
 	c, ns := connect(t)
 	put(t, c, configMap(ns, "a", "1"))
 	put(t, c, configMap(ns, "other", "1"))
@@ -243,7 +243,7 @@ func TestSchedules(t *testing.T) {
 	assert.Len(t, got.read(), 1)
 }
 
-func TestStopLeavesNothing(t *testing.T) {
+func TestStopReleasesWatchesAndGoroutines(t *testing.T) {
 	c, ns := connect(t)
 	pool, kinds := &follow.Pool{Client: c}, &Kinds{Discovery: c}
 	round := func() {
@@ -321,7 +321,7 @@ func TestFailedOperationsAreErrors(t *testing.T) {
 	require.ErrorContains(t, sink.Do(t.Context(), o[0]), "nowhere-at-all")
 }
 
-func TestDeleteThatIsHeldNamesTheFinalizer(t *testing.T) {
+func TestBlockedDeleteNamesTheFinalizer(t *testing.T) {
 	c, ns := connect(t)
 	body := configMap(ns, "a", "1")
 	body["metadata"].(map[string]any)["finalizers"] = []any{"example.com/held"}
@@ -346,7 +346,7 @@ func TestDeleteThatIsHeldNamesTheFinalizer(t *testing.T) {
 	}
 }
 
-func TestFilterThatFailsIsReported(t *testing.T) {
+func TestFilterFailureIsReported(t *testing.T) {
 	c, ns := connect(t)
 	var mu sync.Mutex
 	var failures []error

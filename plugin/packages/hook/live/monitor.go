@@ -75,7 +75,7 @@ func (m *Monitor) Start(ctx context.Context) error {
 	if timeout == 0 {
 		timeout = StartTimeout
 	}
-	ctx, cancel := context.WithTimeoutCause(ctx, timeout, fmt.Errorf("the server gave no list for %s", timeout))
+	ctx, cancel := context.WithTimeoutCause(ctx, timeout, fmt.Errorf("the server didn't list the objects within %s", timeout))
 	defer cancel()
 	for _, b := range m.bindings() {
 		if err := b.wait(ctx); err != nil {
@@ -173,7 +173,7 @@ func (m *Monitor) Snapshot(_ context.Context, id, name string) (snapshot.Snapsho
 	}
 	b := m.find(id, name)
 	if b == nil {
-		return nil, fmt.Errorf("hook %s: its binding %q is not followed yet", id, name)
+		return nil, fmt.Errorf("hook %s: binding %q isn't watched yet", id, name)
 	}
 	return b.snapshot()
 }
@@ -231,15 +231,15 @@ func (m *Monitor) call(run hook.Pending) {
 	m.Events(run)
 }
 
-// keepMost limits how many changes of one hook wait for Arm. Older changes are dropped.
-const keepMost = 1000
+// maxWaiting limits how many changes of one hook wait for Arm. Older changes are dropped.
+const maxWaiting = 1000
 
 // keep keeps one run for each hook, with all its triggers.
 func (m *Monitor) keep(run hook.Pending) {
 	for i, w := range m.waiting {
 		if w.Hook == run.Hook {
 			triggers := append(w.Triggers, run.Triggers...)
-			m.waiting[i].Triggers = triggers[max(0, len(triggers)-keepMost):]
+			m.waiting[i].Triggers = triggers[max(0, len(triggers)-maxWaiting):]
 			return
 		}
 	}

@@ -151,7 +151,7 @@ func (t task) replaceOnce(ctx context.Context) error {
 func (t task) live(ctx context.Context) (map[string]any, error) {
 	u, err := t.Client.Get(ctx, t.mapping, t.namespace, t.operation.Name)
 	if apierrors.IsNotFound(err) {
-		return nil, nil //nolint:nilnil // there is no object: that is what Effect takes
+		return nil, nil //nolint:nilnil // Effect expects nil for a missing object
 	}
 	if err != nil {
 		return nil, err
@@ -224,7 +224,7 @@ func (t task) waitDeleted(ctx context.Context, uid types.UID) error {
 			return nil
 		}
 		if waited >= deleteWait {
-			return fmt.Errorf("still there after %s; finalizers: %v", deleteWait, u.GetFinalizers())
+			return fmt.Errorf("still exists after %s; finalizers: %v", deleteWait, u.GetFinalizers())
 		}
 		select {
 		case <-ctx.Done():

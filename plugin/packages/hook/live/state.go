@@ -62,7 +62,7 @@ func (m *Monitor) stateOf(id string, k *binding.Kubernetes) State {
 	}
 	b := m.find(id, k.Name)
 	if b == nil {
-		return State{Snapshot: []Shown{}, Error: "not followed yet", Kind: k.Kind}
+		return State{Snapshot: []Shown{}, Error: "not watched yet", Kind: k.Kind}
 	}
 	taken, err := b.snapshot()
 	if err == nil {

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// unserved is a binding whose kind the cluster doesn't serve. It has no objects until then.
+// unserved is a binding whose kind the cluster doesn't serve. It has no objects for now.
 type unserved struct{ hook, binding string }
 
 // awaitKind starts to look for the kind of a binding, until it is served or the monitor stops.
@@ -51,7 +51,7 @@ func (m *Monitor) Warnings() []string {
 	defer m.mu.Unlock()
 	var all []string
 	for _, err := range m.unserved {
-		all = append(all, err.Error()+": the binding has no objects until this changes")
+		all = append(all, err.Error()+": the binding has no objects until the cluster serves the kind")
 	}
 	slices.Sort(all)
 	return all

@@ -5,7 +5,7 @@
 // position. Pure functions then compute the effect of the values: ValuesPatch.Apply on values,
 // and Operation.Effect on one object. Series.Apply adds metrics to the earlier ones.
 //
-// What always holds:
+// Invariants:
 //
 //   - If a file has a mistake, the parser returns no values of that file. The *Error lists
 //     every mistake.

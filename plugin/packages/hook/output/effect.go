@@ -95,7 +95,7 @@ func (o Operation) patch(ctx context.Context, live map[string]any) (map[string]a
 	}
 	body, ok := next.(map[string]any)
 	if !ok {
-		return nil, fmt.Errorf("makes %s of the object", document.KindOf(next))
+		return nil, fmt.Errorf("the patch turns the object into %s", document.KindOf(next))
 	}
 	return body, nil
 }
@@ -111,10 +111,10 @@ func (o Operation) part(live, patched map[string]any) (map[string]any, error) {
 		}
 		return withoutKey(live, "status"), nil
 	}
-	return nil, fmt.Errorf("what the subresource %q does can be told by a cluster only", o.Subresource)
+	return nil, fmt.Errorf("a patch of the subresource %q can't be simulated without a cluster", o.Subresource)
 }
 
-var errIdentity = errors.New("would make another object of it: apiVersion, kind, namespace and name have to stay")
+var errIdentity = errors.New("a patch must not change apiVersion, kind, namespace or name")
 
 func sameIdentity(live, next map[string]any) error {
 	if object.RefOf(live) != object.RefOf(next) || live["apiVersion"] != next["apiVersion"] {

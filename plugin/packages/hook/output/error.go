@@ -25,7 +25,7 @@ func (e *Error) Error() string {
 	if len(lines) == 1 {
 		return e.File + ": " + lines[0]
 	}
-	return fmt.Sprintf("%s: %d mistakes:\n  %s", e.File, len(lines), strings.Join(lines, "\n  "))
+	return fmt.Sprintf("%s: %d errors:\n  %s", e.File, len(lines), strings.Join(lines, "\n  "))
 }
 
 // faults collects the findings of one file.
@@ -49,7 +49,7 @@ func unreadable(file string, err error) error {
 // Errors for an object that unexpectedly exists or doesn't exist.
 var (
 	// ErrMissing means that the object to patch doesn't exist.
-	ErrMissing = errors.New("the object is not there")
+	ErrMissing = errors.New("the object doesn't exist")
 	// ErrExists means that the object to create already exists.
-	ErrExists = errors.New("the object is there already")
+	ErrExists = errors.New("the object already exists")
 )

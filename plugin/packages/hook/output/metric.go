@@ -15,7 +15,7 @@ import (
 // MetricAction is the kind of an operation on a metric.
 type MetricAction string
 
-// The actions.
+// The actions on metrics.
 const (
 	// MetricAdd increases a counter.
 	MetricAdd MetricAction = "add"
@@ -125,7 +125,7 @@ func (f *faults) metricLabels(value any, at string) map[string]string {
 	out := make(map[string]string, len(mapping))
 	for _, key := range slices.Sorted(maps.Keys(mapping)) {
 		if !labelName.MatchString(key) || strings.HasPrefix(key, "__") {
-			f.Found(at, "%q is no name of a label", key)
+			f.Found(at, "%q isn't a valid label name", key)
 		}
 		out[key] = f.Text(mapping[key], document.Join(at, key))
 	}
@@ -139,12 +139,12 @@ func (f *faults) checkMetric(m Metric, at string, hasValue bool, actions int) {
 		f.Found(at, "wanted one of action, add, set; found none")
 		return
 	case actions > 1:
-		f.Found(at, "action, add and set exclude each other")
+		f.Found(at, "action, add and set can't be used together")
 		return
 	}
 	if m.Action == MetricExpire {
 		if m.Group == "" {
-			f.Found(document.Join(at, "group"), "is missing: expire ends a group")
+			f.Found(document.Join(at, "group"), "is missing: expire needs it")
 		}
 		return
 	}
@@ -155,7 +155,7 @@ func (f *faults) checkMetric(m Metric, at string, hasValue bool, actions int) {
 		f.Found(document.Join(at, "value"), "is missing: %s needs it", m.Action)
 	}
 	if m.Action == MetricAdd && m.Value < 0 {
-		f.Found(document.Join(at, "value"), "a counter can't be lowered")
+		f.Found(document.Join(at, "value"), "a counter can't decrease")
 	}
 	f.checkBuckets(m, at)
 }
@@ -164,18 +164,18 @@ func (f *faults) checkBuckets(m Metric, at string) {
 	at = document.Join(at, "buckets")
 	switch {
 	case m.Action != MetricObserve && m.Buckets != nil:
-		f.Found(at, "belongs to observe")
+		f.Found(at, "only applies to observe")
 	case m.Action != MetricObserve:
 	case m.Group != "":
 		f.Found(document.Join(strings.TrimSuffix(at, ".buckets"), "group"),
-			"a histogram can't be of a group: its counts would restart with each run")
+			"a histogram can't belong to a group: its counts would restart with each run")
 	case len(m.Buckets) == 0:
 		f.Found(at, "is missing: observe needs it")
 	}
 	last := math.Inf(-1)
 	for i, bound := range m.Buckets {
 		if bound <= last {
-			f.Found(fmt.Sprintf("%s[%d]", at, i), "has to be above the one before")
+			f.Found(fmt.Sprintf("%s[%d]", at, i), "must be greater than the previous bucket")
 			return
 		}
 		last = bound

@@ -43,26 +43,26 @@ func TestParseMetricsRefuses(t *testing.T) {
 		`metric 1`:                                                  "line 1, column 1: not JSON: invalid character 'm' looking for beginning of value",
 		`[{"name":"a","add":1}]`:                                    "metric 1: wanted a mapping, found a list",
 		`{"name":"a"}`:                                              "metric 1: wanted one of action, add, set; found none",
-		`{"name":"a","add":1,"set":2}`:                              "metric 1: action, add and set exclude each other",
+		`{"name":"a","add":1,"set":2}`:                              "metric 1: action, add and set can't be used together",
 		`{"name":"a","action":"inc"}`:                               `metric 1.action: wanted one of add, set, observe, expire, found "inc"`,
 		`{"name":"a","action":"set"}`:                               "metric 1.value: is missing: set needs it",
 		`{"name":"a b","add":1}`:                                    `metric 1.name: wanted the name of a metric, found "a b"`,
 		`{"add":1}`:                                                 `metric 1.name: wanted the name of a metric, found ""`,
-		`{"name":"a","add":-1}`:                                     "metric 1.value: a counter can't be lowered",
+		`{"name":"a","add":-1}`:                                     "metric 1.value: a counter can't decrease",
 		`{"name":"a","set":"1"}`:                                    "metric 1.set: wanted a number, found text",
 		`{"name":"a","set":1e999}`:                                  "metric 1.set: the number is too large",
 		`{"name":"a","set":1,"label":1}`:                            `metric 1: unknown key "label"; did you mean labels?`,
-		`{"name":"a","set":1,"labels":{"a-b":"x"}}`:                 `metric 1.labels: "a-b" is no name of a label`,
-		`{"name":"a","set":1,"labels":{"__a":"x"}}`:                 `metric 1.labels: "__a" is no name of a label`,
+		`{"name":"a","set":1,"labels":{"a-b":"x"}}`:                 `metric 1.labels: "a-b" isn't a valid label name`,
+		`{"name":"a","set":1,"labels":{"__a":"x"}}`:                 `metric 1.labels: "__a" isn't a valid label name`,
 		`{"name":"a","set":1,"labels":{"a":1}}`:                     "metric 1.labels.a: wanted text, found a number",
 		`{"name":"a","set":1,"labels":[]}`:                          "metric 1.labels: wanted a mapping, found a list",
 		`{"name":"a","action":"observe","value":1}`:                 "metric 1.buckets: is missing: observe needs it",
-		`{"name":"a","action":"observe","value":1,"buckets":[2,2]}`: "metric 1.buckets[1]: has to be above the one before",
-		`{"name":"a","action":"observe","value":1,"buckets":[2],"group":"g"}`: "metric 1.group: a histogram can't be of a group: its counts would restart with each run",
-		`{"name":"a","set":1,"buckets":[1]}`:                                  "metric 1.buckets: belongs to observe",
-		`{"action":"expire"}`:                                                 "metric 1.group: is missing: expire ends a group",
+		`{"name":"a","action":"observe","value":1,"buckets":[2,2]}`: "metric 1.buckets[1]: must be greater than the previous bucket",
+		`{"name":"a","action":"observe","value":1,"buckets":[2],"group":"g"}`: "metric 1.group: a histogram can't belong to a group: its counts would restart with each run",
+		`{"name":"a","set":1,"buckets":[1]}`:                                  "metric 1.buckets: only applies to observe",
+		`{"action":"expire"}`:                                                 "metric 1.group: is missing: expire needs it",
 		`{"name":"a","add":1}{"name":"b","set":1}{"name":"a","set":1}`:        `metric 3: "a" is used with set here and with add in metric 1`,
-		`{"name":"a b","add":1}{"name":"c","add":-1}`:                         "2 mistakes:\n  metric 1.name: wanted the name of a metric, found \"a b\"\n  metric 2.value: a counter can't be lowered",
+		`{"name":"a b","add":1}{"name":"c","add":-1}`:                         "2 errors:\n  metric 1.name: wanted the name of a metric, found \"a b\"\n  metric 2.value: a counter can't decrease",
 	} {
 		_, err := ParseMetrics([]byte(text))
 		assert.EqualError(t, err, "METRICS_PATH: "+want, text)
@@ -131,12 +131,12 @@ func TestSeriesKinds(t *testing.T) {
 	assert.Equal(t, []uint64{1, 2}, s.Samples()[2].Buckets, "samples are copied")
 
 	before := samples(s)
-	assert.EqualError(t, s.Apply("h", metrics(t, `{"name":"new","set":1}`, `{"name":"c","set":1}`)), `metric "c": is used with set, and was with add`)
-	assert.EqualError(t, s.Apply("h", metrics(t, `{"name":"o","action":"observe","value":1,"buckets":[1]}`)), `metric "o": has other buckets than before`)
+	assert.EqualError(t, s.Apply("h", metrics(t, `{"name":"new","set":1}`, `{"name":"c","set":1}`)), `metric "c": is used with set, but was used with add before`)
+	assert.EqualError(t, s.Apply("h", metrics(t, `{"name":"o","action":"observe","value":1,"buckets":[1]}`)), `metric "o": its buckets have changed`)
 	assert.Equal(t, before, samples(s), "a refused metric changes nothing")
 }
 
-func TestSeriesIsSafeForManyUsers(t *testing.T) {
+func TestSeriesConcurrentUse(t *testing.T) {
 	s := &Series{}
 	var users sync.WaitGroup
 	for i := range 4 {

@@ -109,14 +109,14 @@ func TestParseOperationsRefuses(t *testing.T) {
 		`operation: Create`:                                                                             "document 1.object: is missing: Create needs it",
 		`{operation: Create, object: null}`:                                                             "document 1.object: is missing: Create needs it",
 		`{operation: Create, object: [1]}`:                                                              "document 1.object: wanted a mapping, found a list",
-		`{operation: Create, object: "a: [1"}`:                                                          "document 1.object: the text in it: line 1: not YAML: did not find expected ',' or ']'",
-		`{operation: Create, object: ""}`:                                                               "document 1.object: the text in it: there is nothing in it",
+		`{operation: Create, object: "a: [1"}`:                                                          "document 1.object: parse the string: line 1: not YAML: did not find expected ',' or ']'",
+		`{operation: Create, object: ""}`:                                                               "document 1.object: parse the string: the document is empty",
 		`{operation: Create, object: {kind: Pod, metadata: {name: a}}}`:                                 "document 1.object.apiVersion: is missing",
 		`{operation: Create, object: {apiVersion: v1, metadata: {name: a}}}`:                            "document 1.object.kind: is missing",
 		`{operation: Create, object: {apiVersion: v1, kind: Pod, metadata: {generateName: a}}}`:         "document 1.object.metadata.name: is missing",
 		`{operation: Create, object: {apiVersion: v1, kind: Pod, metadata: {name: 5}}}`:                 "document 1.object.metadata.name: wanted text, found a number",
 		`{operation: Create, object: {apiVersion: a/b/c, kind: Pod, metadata: {name: a}}}`:              `document 1.object.apiVersion: wanted GROUP/VERSION or VERSION, found "a/b/c"`,
-		`{operation: Create, name: b, object: {apiVersion: v1, kind: Pod, metadata: {name: a}}}`:        `document 1.name: "b", but the object says "a"`,
+		`{operation: Create, name: b, object: {apiVersion: v1, kind: Pod, metadata: {name: a}}}`:        `document 1.name: "b", but the object has "a"`,
 		`{operation: Create, mergePatch: {}, object: {apiVersion: v1, kind: Pod, metadata: {name: a}}}`: "document 1.mergePatch: is not a key of Create",
 		`{operation: Delete, kind: Pod}`:                                                                "document 1.name: is missing: Delete needs it",
 		`{operation: Delete, kind: "", name: a}`:                                                        "document 1.kind: is empty",
@@ -125,9 +125,9 @@ func TestParseOperationsRefuses(t *testing.T) {
 		`{operation: Delete, kind: Pod, name: a, Namespace: b}`:                                         `document 1: unknown key "Namespace"; did you mean namespace?`,
 		`{operation: MergePatch, kind: Pod, name: a}`:                                                   "document 1.mergePatch: is missing: MergePatch needs it",
 		`{operation: MergePatch, kind: Pod, name: a, mergePatch: []}`:                                   "document 1.mergePatch: wanted a mapping, found a list",
-		`{operation: MergePatch, kind: Pod, name: a, jsonPatch: []}`:                                    "2 mistakes:\n  document 1.mergePatch: is missing: MergePatch needs it\n  document 1.jsonPatch: is not a key of MergePatch",
+		`{operation: MergePatch, kind: Pod, name: a, jsonPatch: []}`:                                    "2 errors:\n  document 1.mergePatch: is missing: MergePatch needs it\n  document 1.jsonPatch: is not a key of MergePatch",
 		`{operation: JSONPatch, kind: Pod, name: a, jsonPatch: {}}`:                                     "document 1.jsonPatch: wanted a list, found a mapping",
-		`{operation: JSONPatch, kind: Pod, name: a, jsonPatch: [{op: add}]}`:                            "2 mistakes:\n  document 1.jsonPatch[0].path: is missing\n  document 1.jsonPatch[0].value: is missing",
+		`{operation: JSONPatch, kind: Pod, name: a, jsonPatch: [{op: add}]}`:                            "2 errors:\n  document 1.jsonPatch[0].path: is missing\n  document 1.jsonPatch[0].value: is missing",
 		`{operation: JQPatch, kind: Pod, name: a, jqFilter: "("}`:                                       `document 1.jqFilter: filter "(": unexpected EOF`,
 		`{operation: JQPatch, kind: Secret, name: a, jqFilter: ".x = \"s3cret"}`:                        "document 1.jqFilter: the filter can't be compiled",
 		`{operation: JQPatch, kind: Pod, name: a, jqFilter: ""}`:                                        "document 1.jqFilter: is empty",
@@ -214,10 +214,10 @@ func TestEffect(t *testing.T) {
 		})
 	}
 	for operationText, want := range map[string]string{
-		`{"operation":"JQPatch",` + target + `"jqFilter":".data.x"}`:                              "makes text of the object",
+		`{"operation":"JQPatch",` + target + `"jqFilter":".data.x"}`:                              "the patch turns the object into text",
 		`{"operation":"JQPatch",` + target + `"jqFilter":".data.x.y"}`:                            `filter ".data.x.y": expected an object but got: string`,
 		`{"operation":"JSONPatch",` + target + `"jsonPatch":[{"op":"remove","path":"/none"}]}`:    "step 1 (remove /none): there is no /none",
-		`{"operation":"MergePatch",` + target + `"subresource":"scale","mergePatch":{"spec":{}}}`: `what the subresource "scale" does can be told by a cluster only`,
+		`{"operation":"MergePatch",` + target + `"subresource":"scale","mergePatch":{"spec":{}}}`: `a patch of the subresource "scale" can't be simulated without a cluster`,
 	} {
 		_, err := operation(t, operationText).Effect(t.Context(), values(t, live))
 		assert.ErrorContains(t, err, want)
@@ -227,7 +227,7 @@ func TestEffect(t *testing.T) {
 	assert.EqualError(t, err, "the filter fails on the object")
 }
 
-func TestBodiesHoldTheSecrets(t *testing.T) {
+func TestBodiesContainSecrets(t *testing.T) {
 	all := operations(t, `
 {"operation":"Create","object":{"apiVersion":"v1","kind":"Secret","metadata":{"name":"a"},"stringData":{"p":"one-secret"}}}
 {"operation":"MergePatch","kind":"secrets","name":"a","mergePatch":{"stringData":{"p":"two-secret"}}}
@@ -242,7 +242,7 @@ func TestBodiesHoldTheSecrets(t *testing.T) {
 	assert.Contains(t, scrubbed, "[no-matter]")
 }
 
-func TestErrorsCanBeFound(t *testing.T) {
+func TestParseErrorNamesTheFile(t *testing.T) {
 	_, err := ParseOperations([]byte("{}"))
 	var failure *Error
 	require.ErrorAs(t, err, &failure)

@@ -103,7 +103,7 @@ func (r *reading) unpacked(value any, at string) any {
 	}
 	inner, err := document.One([]byte(text))
 	if err != nil {
-		r.Found(at, "the text in it: %v", err)
+		r.Found(at, "parse the string: %v", err)
 		return nil
 	}
 	return inner
@@ -188,7 +188,7 @@ func (r *reading) identify() {
 		case text == "" && part.needed:
 			r.Found(document.Join(at, part.key), "is missing")
 		case *part.to != "" && text != "" && *part.to != text:
-			r.Found(document.Join(r.at, part.field), "%q, but the object says %q", *part.to, text)
+			r.Found(document.Join(r.at, part.field), "%q, but the object has %q", *part.to, text)
 		case text != "":
 			*part.to = text
 		}

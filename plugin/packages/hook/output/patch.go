@@ -62,7 +62,7 @@ func (p JSONPatch) Apply(value any) (any, error) {
 	return value, nil
 }
 
-var errTest = errors.New("the value there is another one")
+var errTest = errors.New("the value doesn't match")
 
 func (s PatchStep) apply(value any) (any, error) {
 	path, err := parsePointer(s.Path)
@@ -88,7 +88,7 @@ func (s PatchStep) apply(value any) (any, error) {
 	case OpMove, OpCopy:
 		return s.transfer(value, path)
 	}
-	return nil, fmt.Errorf("there is no step %q", s.Op)
+	return nil, fmt.Errorf("unknown operation %q", s.Op)
 }
 
 func (s PatchStep) transfer(value any, path pointer) (any, error) {
@@ -135,7 +135,7 @@ func add(value any, p pointer, item any) (any, error) {
 
 func remove(value any, p pointer) (any, error) {
 	if len(p) == 0 {
-		return nil, errors.New("the whole can't be removed")
+		return nil, errors.New("the root can't be removed")
 	}
 	return change(value, p, p, func(parent any, token string) (any, error) {
 		switch v := parent.(type) {

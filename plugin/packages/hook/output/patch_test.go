@@ -84,15 +84,15 @@ func TestJSONPatchFails(t *testing.T) {
 		`[{"op":"remove","path":"/zzz"}]`:                                              "step 1 (remove /zzz): there is no /zzz",
 		`[{"op":"remove","path":"/l/2"}]`:                                              "step 1 (remove /l/2): there is no /l/2",
 		`[{"op":"remove","path":"/l/-"}]`:                                              "step 1 (remove /l/-): there is no /l/-",
-		`[{"op":"remove","path":""}]`:                                                  "step 1 (remove ): the whole can't be removed",
+		`[{"op":"remove","path":""}]`:                                                  "step 1 (remove ): the root can't be removed",
 		`[{"op":"remove","path":"/a/b"},{"op":"replace","path":"/a/b","value":1}]`:     "step 2 (replace /a/b): there is no /a/b",
 		`[{"op":"replace","path":"/l/9","value":1}]`:                                   "step 1 (replace /l/9): there is no /l/9",
 		`[{"op":"move","from":"/a","path":"/a/b/c"}]`:                                  "step 1 (move /a/b/c): a value can't be moved into itself",
 		`[{"op":"move","from":"/none","path":"/b"}]`:                                   "step 1 (move /b): there is no /none",
 		`[{"op":"copy","from":"/s/x","path":"/b"}]`:                                    "step 1 (copy /b): there is no /s/x",
-		`[{"op":"test","path":"/s","value":"secret"}]`:                                 "step 1 (test /s): the value there is another one",
+		`[{"op":"test","path":"/s","value":"secret"}]`:                                 "step 1 (test /s): the value doesn't match",
 		`[{"op":"test","path":"/none","value":null}]`:                                  "step 1 (test /none): there is no /none",
-		`[{"op":"add","path":"/ok","value":1},{"op":"test","path":"/a","value":null}]`: "step 2 (test /a): the value there is another one",
+		`[{"op":"add","path":"/ok","value":1},{"op":"test","path":"/a","value":null}]`: "step 2 (test /a): the value doesn't match",
 	} {
 		t.Run(patch, func(t *testing.T) {
 			p, err := steps(t, patch)
@@ -115,11 +115,11 @@ func TestPatchStepsAreStrict(t *testing.T) {
 		`[{"op":"move","path":"/a"}]`:                       "FILE: [0].from: is missing",
 		`[{"op":"set","path":"/a"}]`:                        `FILE: [0].op: wanted one of add, remove, replace, move, copy, test, found "set"`,
 		`[{"op":"add","path":"a","value":1}]`:               `FILE: [0].path: wanted a path that begins with /: "a"`,
-		`[{"op":"add","path":"/a~2","value":1}]`:            `FILE: [0].path: a ~ in a path is written ~0, a / in a key ~1: "/a~2"`,
-		`[{"op":"add","path":"/a~","value":1}]`:             `FILE: [0].path: a ~ in a path is written ~0, a / in a key ~1: "/a~"`,
+		`[{"op":"add","path":"/a~2","value":1}]`:            `FILE: [0].path: invalid escape (write ~0 for ~, and ~1 for / in a key): "/a~2"`,
+		`[{"op":"add","path":"/a~","value":1}]`:             `FILE: [0].path: invalid escape (write ~0 for ~, and ~1 for / in a key): "/a~"`,
 		`[{"op":"add","path":null,"value":1}]`:              "FILE: [0].path: wanted text, found nothing",
 		`[{"op":"add","path":"/a","value":1,"values":2}]`:   `FILE: [0]: unknown key "values"; did you mean value?`,
-		`[{"op":"add"},{"op":"remove","path":"b"}]`:         "FILE: 3 mistakes:\n  [0].path: is missing\n  [0].value: is missing\n  [1].path: wanted a path that begins with /: \"b\"",
+		`[{"op":"add"},{"op":"remove","path":"b"}]`:         "FILE: 3 errors:\n  [0].path: is missing\n  [0].value: is missing\n  [1].path: wanted a path that begins with /: \"b\"",
 		`[{"op":"remove","path":"/a/b","value":"ignored"}]`: "",
 	} {
 		_, err := steps(t, patch)
@@ -195,7 +195,7 @@ func TestParseValuesPatch(t *testing.T) {
 		`{"op":"add","path":"","value":{}}`:             "VALUES_JSON_PATCH_PATH: step 1: the path is empty: it would add all values",
 		`"text"`:                                        "VALUES_JSON_PATCH_PATH: patch 1: wanted a list, found text",
 		"op: add\npath: /a\nvalue: 1":                   "VALUES_JSON_PATCH_PATH: line 1, column 1: not JSON: invalid character 'o' looking for beginning of value",
-		`{"op":"add","path":"/a","value":1,"value":2}`:  `VALUES_JSON_PATCH_PATH: line 1, column 35: key "value" is there twice`,
+		`{"op":"add","path":"/a","value":1,"value":2}`:  `VALUES_JSON_PATCH_PATH: line 1, column 35: key "value" appears twice`,
 	} {
 		_, err := ParseValuesPatch([]byte(text))
 		assert.EqualError(t, err, want)
@@ -241,7 +241,7 @@ func TestSettingsPatch(t *testing.T) {
 func TestJoin(t *testing.T) {
 	for name, tt := range map[string]struct{ steps, want string }{
 		"the same path":                    {`[{"op":"add","path":"/a","value":1},{"op":"add","path":"/a","value":2}]`, `[{"op":"add","path":"/a","value":2}]`},
-		"below a later one":                {`[{"op":"add","path":"/a/b","value":1},{"op":"add","path":"/a","value":{}}]`, `[{"op":"add","path":"/a","value":{}}]`},
+		"a child of a later path":          {`[{"op":"add","path":"/a/b","value":1},{"op":"add","path":"/a","value":{}}]`, `[{"op":"add","path":"/a","value":{}}]`},
 		"removed later":                    {`[{"op":"add","path":"/a","value":1},{"op":"remove","path":"/a"}]`, `[{"op":"remove","path":"/a"}]`},
 		"a common prefix isn't a parent":   {`[{"op":"add","path":"/ab","value":1},{"op":"add","path":"/a","value":2}]`, `[{"op":"add","path":"/ab","value":1},{"op":"add","path":"/a","value":2}]`},
 		"a parent of a later path is kept": {`[{"op":"add","path":"/a","value":{}},{"op":"add","path":"/a/b","value":1}]`, `[{"op":"add","path":"/a","value":{}},{"op":"add","path":"/a/b","value":1}]`},
@@ -272,7 +272,7 @@ func assertJoinKeepsMeaning(t *testing.T, steps JSONPatch, on map[string]any) {
 	require.Equal(t, plain, joined, encoded(t, steps))
 }
 
-func TestJoinKeepsMeaning(t *testing.T) {
+func TestJoinProducesSameValues(t *testing.T) {
 	paths := []string{"/a", "/a/b", "/a/b/c", "/l", "/l/0", "/l/-", "/a/l/0", "/b", "/0", "/a/0/x"}
 	items := []any{int64(1), nil, map[string]any{}, []any{}, map[string]any{"b": map[string]any{}}, []any{map[string]any{}}}
 	bases := []map[string]any{{}, values(t, `{"a":{"b":{"c":1}},"l":[1,2]}`), values(t, `{"a":[{"x":1}],"l":{"0":1},"b":2}`)}

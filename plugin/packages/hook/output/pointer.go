@@ -21,7 +21,7 @@ func parsePointer(text string) (pointer, error) {
 	}
 	for i := range len(text) {
 		if text[i] == '~' && (i+1 == len(text) || text[i+1] != '0' && text[i+1] != '1') {
-			return nil, errors.New("a ~ in a path is written ~0, a / in a key ~1")
+			return nil, errors.New("invalid escape (write ~0 for ~, and ~1 for / in a key)")
 		}
 	}
 	var p pointer
@@ -71,7 +71,7 @@ const endOfList = "-"
 type absentError struct{ path pointer }
 
 // Error names the part of the path that doesn't exist.
-func (e *absentError) Error() string { return fmt.Sprintf("there is no %s", e.path) }
+func (e *absentError) Error() string { return fmt.Sprintf("path %s not found", e.path) }
 
 // get returns the value at a path.
 func get(value any, p pointer) (any, error) {
@@ -100,7 +100,7 @@ func get(value any, p pointer) (any, error) {
 func index(token string, most int) (int, error) {
 	at, err := strconv.Atoi(token)
 	if err != nil || at < 0 || at > most || strconv.Itoa(at) != token {
-		return 0, errors.New("no such place")
+		return 0, errors.New("invalid list index")
 	}
 	return at, nil
 }

@@ -73,9 +73,9 @@ func fits(sample *Sample, m Metric) error {
 	case sample == nil || m.Action == MetricExpire:
 		return nil
 	case sample.Action != m.Action:
-		return fmt.Errorf("metric %q: is used with %s, and was with %s", m.Name, m.Action, sample.Action)
+		return fmt.Errorf("metric %q: is used with %s, but was used with %s before", m.Name, m.Action, sample.Action)
 	case m.Action == MetricObserve && !slices.Equal(sample.Bounds, m.Buckets):
-		return fmt.Errorf("metric %q: has other buckets than before", m.Name)
+		return fmt.Errorf("metric %q: its buckets have changed", m.Name)
 	}
 	return nil
 }

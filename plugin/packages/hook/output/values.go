@@ -63,7 +63,7 @@ func CheckSettingsPatch(data []byte) error {
 		}
 	}
 	return &Error{File: SettingsPatchFile, Findings: []document.Finding{{
-		Text: "settings are read-only for the hooks of an application: nothing may be written here; change values through " + ValuesPatchFile,
+		Text: "settings are read-only for the hooks of an application: leave this file empty, and change values through " + ValuesPatchFile,
 	}}}
 }
 

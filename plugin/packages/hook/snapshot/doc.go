@@ -1,11 +1,11 @@
-// Package snapshot decides which objects a kubernetes binding selects, what a snapshot keeps of
-// them, and which changes trigger the hook.
+// Package snapshot decides which objects a kubernetes binding selects, which fields a snapshot
+// keeps, and which changes trigger the hook.
 //
 // A watch or files provide objects and deletions. Each binding has a Tracker, which receives
 // them. The Tracker returns a Change if the hook has to run, and a Snapshot whenever a hook
 // runs.
 //
-// What always holds:
+// Invariants:
 //
 //   - A Snapshot is sorted by namespace and name. It has an entry for every object that the
 //     binding selects, even if the result of the filter is {} or null.

@@ -13,15 +13,15 @@ import (
 
 // After any sequence of changes, the snapshot of a tracker equals a new snapshot of the same
 // objects. The reported changes lead to the same result.
-func TestTrackerAgreesWithAFreshLook(t *testing.T) {
+func TestTrackerMatchesFreshSnapshot(t *testing.T) {
 	for seed := range uint64(40) {
 		random := rand.New(rand.NewPCG(seed, 7))
 		k := bound(t, `, jqFilter: ".data.num", labelSelector: {matchLabels: {pick: "yes"}}`)
 		tracker := NewTracker(k)
 		world := map[object.Ref]map[string]any{}
-		heard := map[string]any{}
+		received := map[string]any{}
 		for range 60 {
-			step(t, random, tracker, world, heard)
+			step(t, random, tracker, world, received)
 		}
 		var bodies []map[string]any
 		for _, body := range world {
@@ -32,9 +32,9 @@ func TestTrackerAgreesWithAFreshLook(t *testing.T) {
 		tracked, err := tracker.Snapshot()
 		require.NoError(t, err)
 		require.Equal(t, fresh, tracked, "seed %d", seed)
-		require.Len(t, heard, len(fresh), "seed %d", seed)
+		require.Len(t, received, len(fresh), "seed %d", seed)
 		for _, e := range fresh {
-			require.Equal(t, e.Result, heard[e.Ref.Name], "seed %d: %s", seed, e.Ref)
+			require.Equal(t, e.Result, received[e.Ref.Name], "seed %d: %s", seed, e.Ref)
 		}
 		counts := tracker.Counts()
 		require.Equal(t, len(fresh), counts.Added-counts.Deleted)
@@ -42,7 +42,7 @@ func TestTrackerAgreesWithAFreshLook(t *testing.T) {
 }
 
 // step changes one object, and passes the change to the tracker as an event or as a list.
-func step(t *testing.T, random *rand.Rand, tracker *Tracker, world map[object.Ref]map[string]any, heard map[string]any) {
+func step(t *testing.T, random *rand.Rand, tracker *Tracker, world map[object.Ref]map[string]any, received map[string]any) {
 	t.Helper()
 	body := configMap(t, "ns", fmt.Sprint("o", random.IntN(5)), fmt.Sprintf(`,"data":{"num":%d}`, random.IntN(3)))
 	if random.IntN(4) > 0 {
@@ -52,7 +52,7 @@ func step(t *testing.T, random *rand.Rand, tracker *Tracker, world map[object.Re
 	switch random.IntN(5) {
 	case 0:
 		delete(world, ref)
-		hear(t, heard, tracker.Remove(ref))
+		receive(t, received, tracker.Remove(ref))
 	case 1:
 		world[ref] = body
 		var bodies []map[string]any
@@ -62,23 +62,23 @@ func step(t *testing.T, random *rand.Rand, tracker *Tracker, world map[object.Re
 		changes, err := tracker.Reset(t.Context(), bodies)
 		require.NoError(t, err)
 		for _, change := range changes {
-			hear(t, heard, &change)
+			receive(t, received, &change)
 		}
 	default:
 		world[ref] = body
-		hear(t, heard, set(t, tracker, body))
+		receive(t, received, set(t, tracker, body))
 	}
 }
 
-// hear updates the state of a listener that gets only changes. It fails if a change contradicts
+// receive updates the state of a listener that gets only changes. It fails if a change contradicts
 // the earlier ones.
-func hear(t *testing.T, heard map[string]any, change *Change) {
+func receive(t *testing.T, received map[string]any, change *Change) {
 	t.Helper()
 	if change == nil {
 		return
 	}
 	name := change.Entry.Ref.Name
-	last, known := heard[name]
+	last, known := received[name]
 	switch change.Event {
 	case binding.Added:
 		require.False(t, known, name)
@@ -87,8 +87,8 @@ func hear(t *testing.T, heard map[string]any, change *Change) {
 		require.NotEqual(t, last, change.Entry.Result, name)
 	case binding.Deleted:
 		require.True(t, known, name)
-		delete(heard, name)
+		delete(received, name)
 		return
 	}
-	heard[name] = change.Entry.Result
+	received[name] = change.Entry.Result
 }

@@ -57,7 +57,7 @@ func TestTrackerEvents(t *testing.T) {
 	assert.Nil(t, set(t, tracker, configMap(t, "ns", "a", `,"data":{"x":"1"},"status":{"seen":true}`)), "a change that the filter drops causes no event")
 	now, err := tracker.Snapshot()
 	require.NoError(t, err)
-	assert.Contains(t, text(t, now), `"seen":true`, "the snapshot has it all the same")
+	assert.Contains(t, text(t, now), `"seen":true`, "the snapshot still has the change")
 
 	change = set(t, tracker, configMap(t, "ns", "a", `,"data":{"x":"2"}`))
 	require.NotNil(t, change)
@@ -72,7 +72,7 @@ func TestTrackerEvents(t *testing.T) {
 }
 
 // A hook that changes the object it watches doesn't trigger itself endlessly.
-func TestOwnWritesDoNotCallAgain(t *testing.T) {
+func TestOwnWritesDoNotRetriggerHook(t *testing.T) {
 	tracker := NewTracker(bound(t, ", jqFilter: .spec"))
 	runs := 0
 	body := configMap(t, "ns", "a", `,"spec":{"x":1}`)
@@ -86,7 +86,7 @@ func TestOwnWritesDoNotCallAgain(t *testing.T) {
 	assert.Equal(t, 1, runs)
 }
 
-func TestTrackerExecutesOnChosenEventsOnly(t *testing.T) {
+func TestTrackerTriggersOnlyOnSelectedEvents(t *testing.T) {
 	tracker := NewTracker(bound(t, ", executeHookOnEvent: [Added]"))
 	assert.NotNil(t, set(t, tracker, configMap(t, "ns", "a", "")))
 	assert.Nil(t, set(t, tracker, configMap(t, "ns", "a", `,"data":{}`)))
@@ -143,7 +143,7 @@ func events(changes []Change) string {
 }
 
 // While the filter fails, there is an error with the object's name, and never a null.
-func TestFilterThatFails(t *testing.T) {
+func TestFilterFailureNamesTheObject(t *testing.T) {
 	tracker := NewTracker(bound(t, `, jqFilter: ".data.n | tonumber"`))
 	good, odd := configMap(t, "ns", "good", `,"data":{"n":"7"}`), configMap(t, "ns", "odd", `,"data":{"n":"s3cret"}`)
 	set(t, tracker, good)
@@ -211,7 +211,7 @@ func TestSnapshotIsSortedAndKeepsEmptyResults(t *testing.T) {
 	require.NoError(t, err)
 	taken, err := Take(t.Context(), k, bodies)
 	require.NoError(t, err)
-	assert.Equal(t, tracked, taken, "both ways return the same snapshot")
+	assert.Equal(t, tracked, taken, "Take and the Tracker return the same snapshot")
 	var names []string
 	for _, e := range taken {
 		names = append(names, e.Ref.Namespace+"/"+e.Ref.Name)
@@ -269,7 +269,7 @@ func TestSelects(t *testing.T) {
 }
 
 // Memory doesn't grow with 5000 updates of one object.
-func TestTrackerStaysSmall(t *testing.T) {
+func TestTrackerMemoryIsBounded(t *testing.T) {
 	tracker := NewTracker(bound(t, ", jqFilter: .data.n"))
 	heap := func() uint64 {
 		runtime.GC()
@@ -293,7 +293,7 @@ func TestTrackerStaysSmall(t *testing.T) {
 	assert.Equal(t, "5000", now[0].Result)
 }
 
-func TestTrackerIsSafeForManyUsers(t *testing.T) {
+func TestTrackerConcurrentUse(t *testing.T) {
 	tracker := NewTracker(bound(t, ", jqFilter: .data.n"))
 	var users sync.WaitGroup
 	for i := range 4 {

@@ -31,14 +31,14 @@ func Take(ctx context.Context, k *binding.Kubernetes, bodies []map[string]any) (
 	return all, nil
 }
 
-// mostFailures limits the length of an error, because a filter that fails on one object often
+// maxFailures limits the length of an error, because a filter that fails on one object often
 // fails on all.
-const mostFailures = 5
+const maxFailures = 5
 
 // join joins errors. It returns nil for an empty list.
 func join(failures []error) error {
-	if more := len(failures) - mostFailures; more > 0 {
-		failures = append(failures[:mostFailures:mostFailures], fmt.Errorf("and %d more objects", more))
+	if more := len(failures) - maxFailures; more > 0 {
+		failures = append(failures[:maxFailures:maxFailures], fmt.Errorf("and %d more objects", more))
 	}
 	return errors.Join(failures...)
 }

@@ -1,4 +1,4 @@
-# Everything that the platform takes in silence and does nothing with.
+# Keys that the platform accepts and silently ignores.
 apiVersion: v1
 type: Application
 name: odd
@@ -7,7 +7,7 @@ weight: 900
 critical: true
 exclusiveGroup: group
 subsystems: [networking]
-maintainers: [somebody]
+maintainers: [alice]
 disable: {color: red}
 requirements:
   kubernetes: {}

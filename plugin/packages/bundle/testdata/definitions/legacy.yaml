@@ -1,4 +1,4 @@
-# As packages were written before there were buckets.
+# The legacy format, from before mandatory and conditional lists.
 apiVersion: v1
 type: Application
 name: old

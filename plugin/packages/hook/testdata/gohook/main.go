@@ -126,7 +126,7 @@ func run(number int) error {
 		return err
 	}
 	if settings["fail"] == true {
-		return errors.New("settings say so")
+		return errors.New("the settings request a failure")
 	}
 	switch number {
 	case 0:
