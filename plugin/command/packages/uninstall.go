@@ -46,9 +46,9 @@ func newUninstall(env *Env) *cobra.Command {
 objects, then its CRDs. Deleting the CRDs also deletes the PackageRepositories and their
 scan results.
 
-The command refuses to run while Applications exist, because deleting their CRD would delete them
-and orphan their objects. Delete the Applications first, or use --crds=keep to keep the
-CRDs and Applications. Their workloads then run unmanaged, and the deletion of an
+The command refuses to run while Applications exist, because deleting their CRD would
+delete them and orphan their objects. Delete the Applications first, or use --crds=keep to
+keep the CRDs and Applications. Their workloads then run unmanaged, and the deletion of an
 Application waits for a controller.
 
 Exit codes: 0 done or nothing to do, 1 something failed, 3 refused.`,
