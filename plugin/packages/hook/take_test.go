@@ -95,7 +95,7 @@ func TestTake(t *testing.T) {
 		broken := result
 		broken.Patch = patch(t, `[{"op":"add","path":"/n","value":3},{"op":"remove","path":"/zzz"}]`)
 		_, err := broken.Take(t.Context(), r.effects(before, nil))
-		assert.EqualError(t, err, "hook hooks/a.sh: values patch: step 2 (remove /zzz): there is no /zzz")
+		assert.EqualError(t, err, "hook hooks/a.sh: values patch: step 2 (remove /zzz): path /zzz not found")
 		assert.Empty(t, r.log)
 	})
 	t.Run("refused metrics are an error", func(t *testing.T) {
@@ -146,7 +146,7 @@ func TestInvalidPatchChangesNothing(t *testing.T) {
 		result, err := run(t, "remove-missing.sh")
 		require.NoError(t, err)
 		_, err = result.Take(t.Context(), Effects{Values: map[string]any{}})
-		assert.EqualError(t, err, "hook hooks/remove-missing.sh: values patch: step 1 (remove /internal/not/there): there is no /internal")
+		assert.EqualError(t, err, "hook hooks/remove-missing.sh: values patch: step 1 (remove /internal/not/there): path /internal not found")
 		values, skipped, err := result.Patch.Replay(map[string]any{"from": "other settings"})
 		require.NoError(t, err, "an accepted patch can be applied to any values")
 		assert.Equal(t, 1, skipped)

@@ -282,7 +282,7 @@ func TestOperations(t *testing.T) {
 		want            string // data of the object; "" means no object
 		fails           string
 	}{
-		{name: "a patch of a missing object", operation: `{operation: MergePatch` + at + `, mergePatch: {data: {v: "0"}}}`, fails: "not"},
+		{name: "a patch of a missing object", operation: `{operation: MergePatch` + at + `, mergePatch: {data: {v: "0"}}}`, fails: "doesn't exist"},
 		{name: "a patch of a missing object, ignored", operation: `{operation: MergePatch` + at + `, ignoreMissingObjects: true, mergePatch: {data: {v: "0"}}}`},
 		{name: "create", operation: created("Create", "1"), want: "map[v:1]"},
 		{name: "create an existing object", operation: created("Create", "2"), want: "map[v:1]", fails: "already"},

@@ -216,7 +216,7 @@ func TestEffect(t *testing.T) {
 	for operationText, want := range map[string]string{
 		`{"operation":"JQPatch",` + target + `"jqFilter":".data.x"}`:                              "the patch turns the object into text",
 		`{"operation":"JQPatch",` + target + `"jqFilter":".data.x.y"}`:                            `filter ".data.x.y": expected an object but got: string`,
-		`{"operation":"JSONPatch",` + target + `"jsonPatch":[{"op":"remove","path":"/none"}]}`:    "step 1 (remove /none): there is no /none",
+		`{"operation":"JSONPatch",` + target + `"jsonPatch":[{"op":"remove","path":"/none"}]}`:    "step 1 (remove /none): path /none not found",
 		`{"operation":"MergePatch",` + target + `"subresource":"scale","mergePatch":{"spec":{}}}`: `a patch of the subresource "scale" can't be simulated without a cluster`,
 	} {
 		_, err := operation(t, operationText).Effect(t.Context(), values(t, live))

@@ -75,23 +75,23 @@ func TestJSONPatch(t *testing.T) {
 func TestJSONPatchFails(t *testing.T) {
 	const v = `{"a":{"b":1},"l":[1,2],"s":"text"}`
 	for patch, want := range map[string]string{
-		`[{"op":"add","path":"/x/y","value":1}]`:                                       "step 1 (add /x/y): there is no /x",
-		`[{"op":"add","path":"/s/y","value":1}]`:                                       "step 1 (add /s/y): there is no /s",
-		`[{"op":"add","path":"/s/y/z","value":1}]`:                                     "step 1 (add /s/y/z): there is no /s/y",
-		`[{"op":"add","path":"/l/3","value":1}]`:                                       "step 1 (add /l/3): there is no /l/3",
-		`[{"op":"add","path":"/l/01","value":1}]`:                                      "step 1 (add /l/01): there is no /l/01",
-		`[{"op":"add","path":"/l/x/y","value":1}]`:                                     "step 1 (add /l/x/y): there is no /l/x",
-		`[{"op":"remove","path":"/zzz"}]`:                                              "step 1 (remove /zzz): there is no /zzz",
-		`[{"op":"remove","path":"/l/2"}]`:                                              "step 1 (remove /l/2): there is no /l/2",
-		`[{"op":"remove","path":"/l/-"}]`:                                              "step 1 (remove /l/-): there is no /l/-",
+		`[{"op":"add","path":"/x/y","value":1}]`:                                       "step 1 (add /x/y): path /x not found",
+		`[{"op":"add","path":"/s/y","value":1}]`:                                       "step 1 (add /s/y): path /s not found",
+		`[{"op":"add","path":"/s/y/z","value":1}]`:                                     "step 1 (add /s/y/z): path /s/y not found",
+		`[{"op":"add","path":"/l/3","value":1}]`:                                       "step 1 (add /l/3): path /l/3 not found",
+		`[{"op":"add","path":"/l/01","value":1}]`:                                      "step 1 (add /l/01): path /l/01 not found",
+		`[{"op":"add","path":"/l/x/y","value":1}]`:                                     "step 1 (add /l/x/y): path /l/x not found",
+		`[{"op":"remove","path":"/zzz"}]`:                                              "step 1 (remove /zzz): path /zzz not found",
+		`[{"op":"remove","path":"/l/2"}]`:                                              "step 1 (remove /l/2): path /l/2 not found",
+		`[{"op":"remove","path":"/l/-"}]`:                                              "step 1 (remove /l/-): path /l/- not found",
 		`[{"op":"remove","path":""}]`:                                                  "step 1 (remove ): the root can't be removed",
-		`[{"op":"remove","path":"/a/b"},{"op":"replace","path":"/a/b","value":1}]`:     "step 2 (replace /a/b): there is no /a/b",
-		`[{"op":"replace","path":"/l/9","value":1}]`:                                   "step 1 (replace /l/9): there is no /l/9",
+		`[{"op":"remove","path":"/a/b"},{"op":"replace","path":"/a/b","value":1}]`:     "step 2 (replace /a/b): path /a/b not found",
+		`[{"op":"replace","path":"/l/9","value":1}]`:                                   "step 1 (replace /l/9): path /l/9 not found",
 		`[{"op":"move","from":"/a","path":"/a/b/c"}]`:                                  "step 1 (move /a/b/c): a value can't be moved into itself",
-		`[{"op":"move","from":"/none","path":"/b"}]`:                                   "step 1 (move /b): there is no /none",
-		`[{"op":"copy","from":"/s/x","path":"/b"}]`:                                    "step 1 (copy /b): there is no /s/x",
+		`[{"op":"move","from":"/none","path":"/b"}]`:                                   "step 1 (move /b): path /none not found",
+		`[{"op":"copy","from":"/s/x","path":"/b"}]`:                                    "step 1 (copy /b): path /s/x not found",
 		`[{"op":"test","path":"/s","value":"secret"}]`:                                 "step 1 (test /s): the value doesn't match",
-		`[{"op":"test","path":"/none","value":null}]`:                                  "step 1 (test /none): there is no /none",
+		`[{"op":"test","path":"/none","value":null}]`:                                  "step 1 (test /none): path /none not found",
 		`[{"op":"add","path":"/ok","value":1},{"op":"test","path":"/a","value":null}]`: "step 2 (test /a): the value doesn't match",
 	} {
 		t.Run(patch, func(t *testing.T) {
@@ -215,7 +215,7 @@ func TestValuesPatchStrictAndLenient(t *testing.T) {
 
 	fresh := valuesPatch(t, `{"op":"remove","path":"/zzz"}`)
 	_, err = fresh.Apply(values(t, `{}`))
-	assert.EqualError(t, err, "values patch: step 1 (remove /zzz): there is no /zzz")
+	assert.EqualError(t, err, "values patch: step 1 (remove /zzz): path /zzz not found")
 	got, skipped, err = fresh.Replay(values(t, `{"a":1}`))
 	require.NoError(t, err)
 	assert.Equal(t, 1, skipped)
