@@ -31,7 +31,7 @@ type done int
 
 const (
 	doneFailed    done = iota // another attempt can't help
-	doneRefused               // a conflict that the user has to decide
+	doneRefused               // a conflict that the user has to resolve
 	donePassing               // another attempt may help
 	doneWritten               // written; answer holds the object
 	doneUnchanged             // there was nothing left to write

@@ -11,8 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
-// awaitedAfter applies what is waited for and returns whether the record says that
-// the wait was not over.
+// awaitedAfter runs an apply and reports whether the record marks the wait as unfinished.
 func awaitedAfter(t *testing.T, h *harness, objects ...*plan.Object) bool {
 	t.Helper()
 	h.exec.Policy.ObjectTimeout = time.Minute
@@ -31,7 +30,7 @@ func TestTheRecordSaysWhatWasWaitedForInVain(t *testing.T) {
 		}, true},
 		"ready at once":       {func(h *harness) { h.cluster.touch = complete }, false},
 		"ready after a while": {func(h *harness) { time.AfterFunc(time.Second, func() { h.cluster.change("Job x/j", complete) }) }, false},
-		"nobody was to wait":  {func(h *harness) { h.exec.Policy.NoWait = true }, false},
+		"waiting is turned off":  {func(h *harness) { h.exec.Policy.NoWait = true }, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -43,15 +42,15 @@ func TestTheRecordSaysWhatWasWaitedForInVain(t *testing.T) {
 	}
 }
 
-// What an earlier run waited for in vain is waited for although it is unchanged, and
-// this time it is a failure of the run.
+// If an earlier run ended while it waited for an object, the next run waits for the unchanged
+// object too. The run fails if the object doesn't become ready.
 func TestARunGoesOnWaiting(t *testing.T) {
 	awaited := func(t *testing.T, h *harness) *plan.Object {
 		o := h.cluster.over(t, plan.OpNone, aJob)
 		o.Awaited = true
 		return o
 	}
-	t.Run("until its time is up", func(t *testing.T) {
+	t.Run("until the timeout", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h := newHarness(t)
 			h.cluster.put(t, aJob)
@@ -59,7 +58,7 @@ func TestARunGoesOnWaiting(t *testing.T) {
 			assert.Contains(t, h.told("j"), "Failed: not ready after 1m0s: not complete: 0 active, 0 succeeded, 0 failed")
 		})
 	})
-	t.Run("until it is ready", func(t *testing.T) {
+	t.Run("until the object is ready", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h := newHarness(t)
 			h.cluster.put(t, aJob)
@@ -68,7 +67,7 @@ func TestARunGoesOnWaiting(t *testing.T) {
 			assert.Contains(t, h.told("j"), "Unchanged")
 		})
 	})
-	t.Run("but not for what has failed for good", func(t *testing.T) {
+	t.Run("but not for an object that has failed permanently", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h := newHarness(t)
 			h.cluster.put(t, aJob)
@@ -79,16 +78,16 @@ func TestARunGoesOnWaiting(t *testing.T) {
 			assert.Zero(t, time.Since(begun))
 		})
 	})
-	t.Run("and not without the wish to wait", func(t *testing.T) {
+	t.Run("but not if waiting is turned off", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h := newHarness(t)
 			h.cluster.put(t, aJob)
 			h.exec.Policy.NoWait = true
-			assert.True(t, awaitedAfter(t, h, awaited(t, h)), "the record keeps it")
+			assert.True(t, awaitedAfter(t, h, awaited(t, h)), "the record keeps the mark")
 			assert.Equal(t, []string{"Unchanged"}, h.told("j"))
 		})
 	})
-	t.Run("others are no failure of the run", func(t *testing.T) {
+	t.Run("other unchanged objects don't fail the run", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h := newHarness(t)
 			h.cluster.put(t, aJob)

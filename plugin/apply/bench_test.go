@@ -11,8 +11,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
-// BenchmarkRun3150 is what a run costs beside its requests: mixed kinds in ten
-// namespaces, half of them unchanged.
+// BenchmarkRun3150 measures the cost of a run without its requests. The objects are of mixed kinds
+// in ten namespaces, and half of them are unchanged.
 func BenchmarkRun3150(b *testing.B) {
 	objects := mixed(3150)
 	b.ReportAllocs()

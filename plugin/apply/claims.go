@@ -54,7 +54,8 @@ func classOf(n *node) string {
 	return class
 }
 
-// ask reads a class outside the loop. After any error other than not found, the run waits for the claims.
+// readClass reads a class outside the loop. After any error other than not found, the run waits for
+// the claims.
 func (c *claims) ask(class string) {
 	r := c.run
 	go func() {

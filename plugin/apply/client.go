@@ -27,7 +27,7 @@ type Writer interface {
 	// Create and Update are for kinds that support no patch.
 	Create(ctx context.Context, m cluster.Mapping, body map[string]any, o cluster.WriteOptions) (*unstructured.Unstructured, error)
 	Update(ctx context.Context, m cluster.Mapping, body map[string]any, o cluster.WriteOptions) (*unstructured.Unstructured, error)
-	// Remove deletes an object. gone reports that the object doesn't exist any more.
+	// Remove deletes an object. deleted reports that the object doesn't exist any more.
 	Remove(ctx context.Context, m cluster.Mapping, namespace, name string, o cluster.DeleteOptions) (gone bool, err error)
 }
 

@@ -87,7 +87,7 @@ func (a attempt) refusedDelete(rep report, err error) report {
 	return a.refusal(rep, err)
 }
 
-// checkDeleted reads the object after a request. accepted says that the server took the
+// checkDeleted reads the object after a request. accepted says that the server accepted the
 // request. over is true, with rep filled in, unless the object has changed and still exists.
 func (a attempt) checkDeleted(rep *report, accepted bool) (live *unstructured.Unstructured, over bool) {
 	o := a.planned

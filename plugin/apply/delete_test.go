@@ -22,7 +22,7 @@ import (
 
 const oldConfigMap = `{apiVersion: v1, kind: ConfigMap, metadata: {name: old, namespace: x}}`
 
-// pruning plans the deletion of a live object beside new ones.
+// pruning plans the deletion of a live object together with new objects.
 func pruning(t *testing.T, h *harness, text string) *plan.Object {
 	h.cluster.put(t, text)
 	return h.cluster.over(t, plan.OpDelete, text)
@@ -93,11 +93,11 @@ func TestPruneDoesNotHappen(t *testing.T) {
 			}
 			return o
 		}, "nothing is deleted before everything else is done: ConfigMap x/b failed", VerdictFailed},
-		"when a rollout is stuck, even one that the run did not change": {func(h *harness, o []*plan.Object) []*plan.Object {
+		"when a rollout is stuck, even if the run didn't change it": {func(h *harness, o []*plan.Object) []*plan.Object {
 			h.cluster.put(h.t, aDeployment)
 			return append(o, h.cluster.over(h.t, plan.OpNone, aDeployment))
 		}, "nothing is deleted before everything else is done: Deployment.apps x/d is not ready", VerdictRefused},
-		"beyond the limit": {func(h *harness, o []*plan.Object) []*plan.Object {
+		"above the limit": {func(h *harness, o []*plan.Object) []*plan.Object {
 			h.exec.Policy.MaxPrune, _ = prune.ParseLimit("0")
 			return o
 		}, "1 objects would be deleted and --max-prune 0 allows 0", VerdictRefused},
@@ -111,7 +111,7 @@ func TestPruneDoesNotHappen(t *testing.T) {
 				assert.Equal(t, c.reason, of(r, "old").Reason)
 				assert.Equal(t, c.verdict, r.Verdict)
 				assert.Empty(t, h.cluster.matching("delete"))
-				assert.Empty(t, h.session.removed, "it stays in the record")
+				assert.Empty(t, h.session.removed, "the object stays in the record")
 			})
 		})
 	}
@@ -123,8 +123,8 @@ func TestPruneKeeps(t *testing.T) {
 		outcome Outcome
 		forgets bool
 	}{
-		"what says so":    {`{apiVersion: v1, kind: ConfigMap, metadata: {name: old, namespace: x, annotations: {helm.sh/resource-policy: keep}}}`, OutcomeKept, true},
-		"what has a boss": {`{apiVersion: v1, kind: ConfigMap, metadata: {name: old, namespace: x, ownerReferences: [{kind: A, name: b, controller: true}]}}`, OutcomeKept, false},
+		"keep annotation":    {`{apiVersion: v1, kind: ConfigMap, metadata: {name: old, namespace: x, annotations: {helm.sh/resource-policy: keep}}}`, OutcomeKept, true},
+		"owned by a controller": {`{apiVersion: v1, kind: ConfigMap, metadata: {name: old, namespace: x, ownerReferences: [{kind: A, name: b, controller: true}]}}`, OutcomeKept, false},
 		"namespaces":      {`{apiVersion: v1, kind: Namespace, metadata: {name: old}}`, OutcomeRefused, false},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -164,7 +164,7 @@ func TestPruneOfAnotherObjectWithTheName(t *testing.T) {
 		assert.True(t, h.cluster.has("ConfigMap x/old"))
 		assert.Equal(t, OutcomeDeleted, of(r, "old").Outcome)
 		assert.Equal(t, []string{"it was gone already; another object has its name now and was not touched"}, of(r, "old").Notes)
-		assert.Equal(t, []string{"ConfigMap x/old"}, h.session.removed, "ours is gone")
+		assert.Equal(t, []string{"ConfigMap x/old"}, h.session.removed, "the recorded object no longer exists")
 	})
 }
 
@@ -183,7 +183,7 @@ func TestPruneOfWhatIsGone(t *testing.T) {
 			})
 		})
 	}
-	t.Run("kind that the plan could not look up", func(t *testing.T) {
+	t.Run("kind that the plan couldn't look up", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h := newHarness(t)
 			old := pruning(t, h, oldConfigMap)
@@ -206,7 +206,7 @@ func TestPruneOfABrokenAPIIsNotTakenForGone(t *testing.T) {
 }
 
 func TestPruneLooksAgainAtWhatHasChanged(t *testing.T) {
-	t.Run("and deletes it", func(t *testing.T) {
+	t.Run("and deletes the object", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h := newHarness(t)
 			old := pruning(t, h, oldConfigMap)
@@ -215,7 +215,7 @@ func TestPruneLooksAgainAtWhatHasChanged(t *testing.T) {
 			assert.Equal(t, 2, h.cluster.count("delete"))
 		})
 	})
-	t.Run("and keeps what now says so", func(t *testing.T) {
+	t.Run("and keeps an object that now has the keep annotation", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h := newHarness(t)
 			old := pruning(t, h, oldConfigMap)
@@ -226,7 +226,7 @@ func TestPruneLooksAgainAtWhatHasChanged(t *testing.T) {
 			assert.True(t, h.cluster.has("ConfigMap x/old"))
 		})
 	})
-	t.Run("and ends by insisting on the uid alone", func(t *testing.T) {
+	t.Run("and finally requires only the uid", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h := newHarness(t)
 			old := pruning(t, h, oldConfigMap)
@@ -246,7 +246,7 @@ func TestPruneLooksAgainAtWhatHasChanged(t *testing.T) {
 
 func TestDeletionHeldByAFinalizer(t *testing.T) {
 	held := `{apiVersion: demo.example/v1, kind: Boat, metadata: {name: old, namespace: x, finalizers: [demo.example/dock]}}`
-	t.Run("is waited for", func(t *testing.T) {
+	t.Run("the run waits for the deletion", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h := newHarness(t)
 			old := pruning(t, h, held)
@@ -258,7 +258,7 @@ func TestDeletionHeldByAFinalizer(t *testing.T) {
 			assert.Len(t, h.session.removed, 1)
 		})
 	})
-	t.Run("fails with the holder's name and stops what comes after it", func(t *testing.T) {
+	t.Run("the error names the finalizer, and later deletions are skipped", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h := newHarness(t)
 			h.exec.Policy.Guards, h.exec.Policy.ObjectTimeout = nil, 10*time.Second
@@ -275,7 +275,7 @@ func TestDeletionHeldByAFinalizer(t *testing.T) {
 			assert.Equal(t, []string{"ConfigMap x/other"}, h.session.removed)
 		})
 	})
-	t.Run("is waited for even without waiting", func(t *testing.T) {
+	t.Run("the run waits even with NoWait", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h := newHarness(t)
 			h.exec.Policy.NoWait = true
@@ -318,7 +318,7 @@ func TestReplace(t *testing.T) {
 		})
 	})
 	held := `{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: x, finalizers: [demo/f]}}`
-	t.Run("waits until the old one is gone", func(t *testing.T) {
+	t.Run("waits until the old object is deleted", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h := newHarness(t)
 			o := replacing(t, h, held)
@@ -328,7 +328,7 @@ func TestReplace(t *testing.T) {
 			assert.Equal(t, 30*time.Second, of(r, "a").Elapsed)
 		})
 	})
-	t.Run("is interrupted in between", func(t *testing.T) {
+	t.Run("is interrupted between delete and create", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h := newHarness(t)
 			h.cluster.delay = time.Second
@@ -338,10 +338,10 @@ func TestReplace(t *testing.T) {
 			r := h.runIn(ctx, o)
 			assert.Equal(t, OutcomeLeft, of(r, "a").Outcome)
 			assert.Equal(t, "interrupted after it was deleted and before it was created again", of(r, "a").Reason)
-			assert.Empty(t, h.session.removed, "it stays in the record, so the next run creates it")
+			assert.Empty(t, h.session.removed, "the object stays in the record, so the next run creates it")
 		})
 	})
-	t.Run("does not touch another object with the name", func(t *testing.T) {
+	t.Run("doesn't change another object with the same name", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h := newHarness(t)
 			o := replacing(t, h, wasConfigMap)
@@ -358,7 +358,7 @@ func TestReplace(t *testing.T) {
 			assert.Equal(t, theirs.GetUID(), h.cluster.objects["ConfigMap x/a"].GetUID())
 		})
 	})
-	t.Run("tries the second half again", func(t *testing.T) {
+	t.Run("retries the create", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h := newHarness(t)
 			o := replacing(t, h, wasConfigMap)
@@ -408,14 +408,14 @@ func TestDeletionIsNotMisledByAPathThatIsNotThere(t *testing.T) {
 	notServed := serverError(404, "NotFound", "the server could not find the requested resource")
 	for name, c := range map[string]struct {
 		times   int
-		kind    error // what discovery says of it
+		kind    error // the error of discovery
 		outcome Outcome
 		deleted bool
 	}{
-		"for a moment":              {2, nil, OutcomeDeleted, true},
-		"for good":                  {1000, nil, OutcomeFailed, false},
-		"and so says discovery":     {1000, &cluster.ErrNoKind{}, OutcomeDeleted, false},
-		"and discovery says naught": {1000, serverError(500, "InternalError", "no"), OutcomeFailed, false},
+		"temporary 404":              {2, nil, OutcomeDeleted, true},
+		"permanent 404":                  {1000, nil, OutcomeFailed, false},
+		"discovery confirms it":     {1000, &cluster.ErrNoKind{}, OutcomeDeleted, false},
+		"discovery fails": {1000, serverError(500, "InternalError", "no"), OutcomeFailed, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -32,7 +32,7 @@ type Executor struct {
 	// Heartbeat is the time without events after which the run reports what it waits for; 0
 	// means never.
 	Heartbeat time.Duration
-	// Gates are work between objects, by the name of their group in the graph.
+	// Gates are steps that run between objects, by the name of their group in the graph.
 	Gates map[string]Gate
 	// Replan plans one object again after a conflict. If it is nil, a conflict is final.
 	Replan func(ctx context.Context, o *plan.Object) (*plan.Object, error)
@@ -68,7 +68,7 @@ func (e *Executor) Run(ctx context.Context, p *plan.Plan, g order.Graph) (Result
 	return out, err
 }
 
-// execute announces the objects in the records, runs the loop and saves the records.
+// execute adds the objects to the records, runs the loop and saves the records.
 func (r *run) execute(ctx context.Context) (Result, error) {
 	if err := r.writeAhead(ctx); err != nil {
 		return r.unstarted(err), err

@@ -28,19 +28,17 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// fakeCluster keeps objects in memory and answers as scripted. It knows
-// preconditions, finalizers and watches; what an API server decides beyond that
-// is tested against a real one.
+// fakeCluster keeps objects in memory and returns scripted responses. It supports preconditions,
+// finalizers and watches. All other behaviour of an API server is tested against a real one.
 type fakeCluster struct {
 	mu      sync.Mutex
 	objects map[string]*unstructured.Unstructured
 	version int
 	watches []*fakeWatch
 	calls   []string
-	// refuse, if set, may fail a call: verb and object in, error out.
+	// refuse, if set, receives the verb and the object of each call and may return an error.
 	refuse func(call string) error
-	// touch, if set, changes an object when it is applied, as controllers and
-	// admission would, before it is answered.
+	// touch, if set, changes an applied object before the response, as controllers and admission do.
 	touch func(u *unstructured.Unstructured)
 	// delay is how long every write takes.
 	delay       time.Duration
@@ -71,7 +69,7 @@ func keyOf(m cluster.Mapping, namespace, name string) string {
 	return strings.TrimSpace(fmt.Sprintf("%s %s/%s", m.GVK.Kind, namespace, name))
 }
 
-// called notes a call and gives the scripted refusal.
+// called logs a call and returns the scripted error.
 func (f *fakeCluster) called(call string) error {
 	f.calls = append(f.calls, call)
 	if f.refuse == nil {
@@ -80,7 +78,7 @@ func (f *fakeCluster) called(call string) error {
 	return f.refuse(call)
 }
 
-// enter counts a write in flight and lets it take its time.
+// enter counts a write in flight and applies the delay.
 func (f *fakeCluster) enter(ctx context.Context) error {
 	f.mu.Lock()
 	f.inFlight++
@@ -103,7 +101,7 @@ func (f *fakeCluster) enter(ctx context.Context) error {
 		return nil
 	case <-ctx.Done():
 	}
-	// As the real client, which lets a write on its way have its answer.
+	// Like the real client, the fake waits for the response to a write in flight.
 	select {
 	case <-answer:
 		return nil
@@ -179,7 +177,7 @@ func (f *fakeCluster) Watch(ctx context.Context, m cluster.Mapping, namespace st
 	return w, nil
 }
 
-// Stop ends the watch; nothing is offered to it any more.
+// Stop ends the watch. It receives no further events.
 func (w *fakeWatch) Stop() {
 	w.cluster.mu.Lock()
 	defer w.cluster.mu.Unlock()
@@ -237,8 +235,7 @@ func (f *fakeCluster) Apply(ctx context.Context, m cluster.Mapping, body map[str
 	return f.store(key, merged(live, sent)).DeepCopy(), nil
 }
 
-// preconditions are those of the server: a uid of something that is not there is
-// a conflict.
+// preconditions checks them as the server does. A uid for a missing object is a conflict.
 func preconditions(m cluster.Mapping, sent, live *unstructured.Unstructured) error {
 	gone := live == nil && sent.GetUID() != ""
 	other := live != nil && sent.GetUID() != "" && sent.GetUID() != live.GetUID()
@@ -260,7 +257,7 @@ func (f *fakeCluster) fresh() *unstructured.Unstructured {
 	return u
 }
 
-// merged lays a body over an object and counts the generation.
+// merged merges a body into an object and increments the generation.
 func merged(live, sent *unstructured.Unstructured) *unstructured.Unstructured {
 	out := live.DeepCopy()
 	meta, _ := out.Object["metadata"].(map[string]any)
@@ -281,7 +278,7 @@ func merged(live, sent *unstructured.Unstructured) *unstructured.Unstructured {
 	return out
 }
 
-// store gives an object a new version, lets touch have its way, and tells watches.
+// store gives an object a new version, calls touch and notifies the watches.
 func (f *fakeCluster) store(key string, u *unstructured.Unstructured) *unstructured.Unstructured {
 	kind := watch.Modified
 	if f.objects[key] == nil {
@@ -354,7 +351,7 @@ func (f *fakeCluster) drop(key string) {
 	f.tell(watch.Deleted, u)
 }
 
-// put makes or replaces an object behind the run's back.
+// put creates or replaces an object as another user would.
 func (f *fakeCluster) put(t testing.TB, text string) *unstructured.Unstructured {
 	t.Helper()
 	u := &unstructured.Unstructured{Object: load(t, text).Body}
@@ -368,7 +365,7 @@ func (f *fakeCluster) put(t testing.TB, text string) *unstructured.Unstructured 
 	return f.store(key, merged(live, u)).DeepCopy()
 }
 
-// change edits an object behind the run's back.
+// change edits an object as another user would.
 func (f *fakeCluster) change(key string, edit func(*unstructured.Unstructured)) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -389,7 +386,7 @@ func (f *fakeCluster) has(key string) bool {
 	return f.objects[key] != nil
 }
 
-// count tells how many calls begin with a prefix.
+// count returns the number of calls that start with a prefix.
 func (f *fakeCluster) count(prefix string) int {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -446,14 +443,14 @@ func creates(t testing.TB, text string) []*plan.Object {
 	return out
 }
 
-// over plans one document over what the fake has.
+// over plans one document against the fake's live object.
 func (f *fakeCluster) over(t testing.TB, op plan.Op, text string) *plan.Object {
 	t.Helper()
 	o := creates(t, text)[0]
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	live := f.objects[keyOf(o.Mapping, o.Ref.Namespace, o.Ref.Name)]
-	require.NotNil(t, live, "nothing live of %s", o.Ref)
+	require.NotNil(t, live, "no live object for %s", o.Ref)
 	o.Op, o.Live, o.UID, o.ResourceVersion = op, live.DeepCopy().Object, live.GetUID(), live.GetResourceVersion()
 	if op == plan.OpDelete {
 		o.Desired, o.Send = object.Object{}, nil
@@ -593,7 +590,7 @@ func of(r Result, name string) ObjectResult {
 	return ObjectResult{}
 }
 
-// serverError is an answer with a code and a message.
+// serverError is a response with a code and a message.
 func serverError(code int32, reason metav1.StatusReason, message string) error {
 	return &apierrors.StatusError{ErrStatus: metav1.Status{Status: "Failure", Code: code, Reason: reason, Message: message}}
 }

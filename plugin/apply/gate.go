@@ -8,10 +8,10 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 )
 
-// Gate is work between objects, such as a hook. It starts when the objects before the group of
-// its name are done, and the objects after that group wait for it. Its context ends when the
-// run is stopped. report passes on events about an object that the gate works on, so that the run
-// shows its progress. A gate works on one object at a time.
+// Gate is a step that runs between objects, such as a hook. It belongs to the group with the same
+// name. It starts when the objects before that group are done, and the objects after the group wait
+// for it. Its context ends when the run is stopped. report passes on events about an object that
+// the gate works on, so that the run shows its progress. A gate works on one object at a time.
 type Gate func(ctx context.Context, report func(Event)) error
 
 // GateError is a gate that failed. The objects after it were skipped.

@@ -46,7 +46,7 @@ func TestGatesStandBetweenObjects(t *testing.T) {
 			[]order.Stage{{Manifest: "a", Behind: true}, {Manifest: "b", After: []string{"a"}, Behind: true}}, creates(t, twoConfigMaps)...)
 		assert.Equal(t, VerdictDone, r.Verdict)
 		assert.Equal(t, []string{"behind a after apply ConfigMap x/a", "behind b after apply ConfigMap x/b"}, passed,
-			"the last one is waited for too")
+			"the run waits for the last gate too")
 	})
 }
 
@@ -67,7 +67,7 @@ func TestGateThatFails(t *testing.T) {
 	})
 }
 
-// Without objects there is still work to do.
+// Gates run even if the plan has no objects.
 func TestGatesOfARunWithoutObjects(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)

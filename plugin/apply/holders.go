@@ -24,8 +24,8 @@ type Holders func(ctx context.Context) (map[object.Ref]string, error)
 // holdersAge is how long the result of Holders is cached.
 const holdersAge = time.Second
 
-// otherRecords asks the other records right before each deletion: another manifest may have
-// taken the object over since the plan was made. That manifest first records the object and
+// otherRecords reads the other records right before each deletion, because another manifest may
+// have taken the object over since the plan was made. That manifest first records the object and
 // then writes its label. So the answer has to be newer than the version of the object that the
 // deletion requires.
 type otherRecords struct {

@@ -55,17 +55,17 @@ func TestPruneAsksTheOtherRecords(t *testing.T) {
 			assert.True(t, h.cluster.has("ConfigMap x/old"))
 		})
 	})
-	t.Run("and deletes nothing if they can't be read", func(t *testing.T) {
+	t.Run("and deletes nothing if the records can't be read", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h := newHarness(t)
 			old := pruning(t, h, oldConfigMap)
 			h.exec.Holders = func(context.Context) (map[object.Ref]string, error) { return nil, errors.New("no access") }
 			assert.Equal(t, "whether another record lists it can't be told: no access", of(h.run(old), "old").Reason)
-			assert.Empty(t, h.session.removed, "it stays in the record")
+			assert.Empty(t, h.session.removed, "the object stays in the record")
 			assert.True(t, h.cluster.has("ConfigMap x/old"))
 		})
 	})
-	t.Run("once for deletions at the same time", func(t *testing.T) {
+	t.Run("once for concurrent deletions", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h := newHarness(t)
 			asked := 0
@@ -80,8 +80,8 @@ func TestPruneAsksTheOtherRecords(t *testing.T) {
 	})
 }
 
-// Both manifests have left the object to the other one. Their records are saved when they look
-// again.
+// Each manifest has left the object to the other one. Both records are saved before the second
+// check.
 func TestObjectThatTwoManifestsDropAtTheSameTime(t *testing.T) {
 	for name, c := range map[string]struct {
 		holder   string
@@ -89,9 +89,9 @@ func TestObjectThatTwoManifestsDropAtTheSameTime(t *testing.T) {
 		exists   bool
 		recorded bool
 	}{
-		"is deleted by the last one":                         {"", nil, false, false},
-		"stays while the other one lists it":                 {"q", nil, true, false},
-		"stays in the record if a guard keeps it from going": {"", &prune.Kept{}, true, true},
+		"is deleted by the last run":                         {"", nil, false, false},
+		"stays while the other record lists it":                 {"q", nil, true, false},
+		"stays in the record if a guard prevents the deletion": {"", &prune.Kept{}, true, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -99,7 +99,7 @@ func TestObjectThatTwoManifestsDropAtTheSameTime(t *testing.T) {
 				old := pruning(t, h, oldConfigMap)
 				old.Manifest = "m"
 				h.exec.Holders = func(ctx context.Context) (map[object.Ref]string, error) {
-					assert.Equal(t, []bool{true}, h.session.saves, "the record is saved before")
+					assert.Equal(t, []bool{true}, h.session.saves, "the record is saved first")
 					if c.holder == "" {
 						return map[object.Ref]string{}, nil
 					}

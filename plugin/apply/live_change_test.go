@@ -15,7 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
-// Another manager's field is refused, with its name and the field's.
+// A conflict with another manager is refused. The error names the manager and the field.
 func TestLiveFieldConflict(t *testing.T) {
 	w := newWorld(t)
 	w.make(w.namespace()+"\n---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: owned, namespace: NS}, data: {a: theirs, b: same}}", "operator")
@@ -23,7 +23,7 @@ func TestLiveFieldConflict(t *testing.T) {
 		"{apiVersion: v1, kind: ConfigMap, metadata: {name: free, namespace: NS}}"
 	p, planner := w.plan(ours)
 	for _, o := range p.Objects {
-		if o.Op == plan.OpRefuse { // the plan sees it already; see what the server says
+		if o.Op == plan.OpRefuse { // the plan has found the conflict; this checks the server's response
 			o.Op, o.Force = plan.OpUpdate, false
 		}
 	}
@@ -44,7 +44,7 @@ func TestLiveChangedSinceTheDiff(t *testing.T) {
 		"elsewhere":        {`{"metadata":{"labels":{"x":"y"}}}`, OutcomeApplied},
 		"the same field":   {`{"data":{"a":"3"}}`, OutcomeRefused},
 		"the same change":  {`{"data":{"a":"2"}}`, OutcomeApplied},
-		"another of ours":  {`{"data":{"b":"3"}}`, OutcomeFailed}, // a drift that wasn't shown
+		"another managed field":  {`{"data":{"b":"3"}}`, OutcomeFailed}, // a drift that wasn't shown
 		"deleted":          {"", OutcomeFailed},
 		"nothing happened": {`{}`, OutcomeApplied},
 	} {
@@ -67,14 +67,14 @@ func TestLiveChangedSinceTheDiff(t *testing.T) {
 			case OutcomeFailed:
 				assert.Contains(t, of(r, "c").Reason, "changed since the diff")
 				if name != "deleted" {
-					assert.Equal(t, "3", fmt.Sprint(dataOf(w.get("v1", "ConfigMap", "c"))["b"]), "nothing of theirs is lost")
+					assert.Equal(t, "3", fmt.Sprint(dataOf(w.get("v1", "ConfigMap", "c"))["b"]), "the other user's change is kept")
 				}
 			case OutcomeRefused:
 				assert.Contains(t, of(r, "c").Reason, `is owned by "another"`)
-				assert.Equal(t, "3", fmt.Sprint(dataOf(w.get("v1", "ConfigMap", "c"))[strings.Trim(c.patch[9:11], `"`)]), "nothing of theirs is lost")
+				assert.Equal(t, "3", fmt.Sprint(dataOf(w.get("v1", "ConfigMap", "c"))[strings.Trim(c.patch[9:11], `"`)]), "the other user's change is kept")
 			}
 			if name == "deleted" {
-				assert.Nil(t, w.get("v1", "ConfigMap", "c"), "a deleted object is not made anew")
+				assert.Nil(t, w.get("v1", "ConfigMap", "c"), "a deleted object isn't recreated")
 			}
 		})
 	}
@@ -99,7 +99,7 @@ func TestLivePruneOfANamesake(t *testing.T) {
 	w.requireEmpty(w.namespace())
 }
 
-// The old generated ConfigMap goes after its users have moved on.
+// The old generated ConfigMap is deleted after the workloads have switched to the new one.
 func TestLivePruneAfterTheRollout(t *testing.T) {
 	w := newWorld(t)
 	text := func(conf, fate string) string {
@@ -135,7 +135,7 @@ spec:
 	assert.Nil(t, w.get("v1", "ConfigMap", "conf-a"))
 }
 
-// What can't be updated in place is replaced in one run, where allowed.
+// An object that can't be updated in place is replaced in one run, if that is allowed.
 func TestLiveReplace(t *testing.T) {
 	w := newWorld(t)
 	text := func(v string) string {
@@ -157,7 +157,7 @@ spec: {template: {spec: {restartPolicy: Never, containers: [{name: main, image: 
 	w.planned.Recreate = false
 	r := w.apply(text("2"))
 	assert.Equal(t, OutcomeRefused, of(r, "frozen").Outcome)
-	assert.Equal(t, OutcomeApplied, of(r, "free").Outcome, "the others are tried")
+	assert.Equal(t, OutcomeApplied, of(r, "free").Outcome, "the other objects are applied")
 	assert.Equal(t, frozen.GetUID(), w.get("v1", "ConfigMap", "frozen").GetUID())
 
 	w.planned.Recreate = true
@@ -169,7 +169,7 @@ spec: {template: {spec: {restartPolicy: Never, containers: [{name: main, image: 
 	w.requireEmpty(text("2"))
 }
 
-// A status in the files follows as a patch of its own.
+// A status in the files is written with a separate patch.
 func TestLiveStatus(t *testing.T) {
 	w := newWorld(t)
 	crd := `
@@ -237,7 +237,7 @@ func TestLiveInterruptAndGoOn(t *testing.T) {
 	w.requireEmpty(text)
 }
 
-// A thousand objects cost a request each, and a constant.
+// A thousand objects need one request each, plus a constant number of requests.
 func TestLiveRequestsOfAFirstInstall(t *testing.T) {
 	w := newWorld(t)
 	text := w.namespace()

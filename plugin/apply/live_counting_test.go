@@ -11,7 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 )
 
-// counting counts what an executor asks of a real cluster.
+// counting counts the requests that an executor sends to a real cluster.
 type counting struct {
 	*cluster.Client
 	calls atomic.Int64

@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// disturb adds rules to the control plane that hit only this package's requests.
-// TAZUNA_TEST_CONTROLPLANE is its directory, TAZUNA_TEST_BIN that of the programs.
+// disturb adds rules to the control plane that affect only this package's requests.
+// TAZUNA_TEST_CONTROLPLANE is its directory, TAZUNA_TEST_BIN is the directory of the programs.
 func disturb(t *testing.T, rules ...[]string) {
 	t.Helper()
 	dir, bin := os.Getenv("TAZUNA_TEST_CONTROLPLANE"), os.Getenv("TAZUNA_TEST_BIN")
@@ -70,7 +70,7 @@ func TestLiveServerGoneForGood(t *testing.T) {
 	assert.Less(t, time.Since(begun), 2*time.Minute)
 }
 
-// Watches that end all the time only cost requests.
+// Watches that are cut repeatedly only cause more requests.
 func TestLiveWatchCuts(t *testing.T) {
 	w := newWorld(t)
 	text := w.namespace() + `

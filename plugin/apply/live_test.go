@@ -18,7 +18,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
-// Everything in the worst order, in one run.
+// One run applies objects that the files list in the worst order.
 func TestLiveWorstOrder(t *testing.T) {
 	w := newWorld(t)
 	text := `
@@ -68,7 +68,7 @@ spec:
 	}
 	assert.False(t, record.LastSyncedAt.IsZero())
 
-	// The way back, in one run as well.
+	// One run also deletes them all.
 	r = w.apply("")
 	require.Equal(t, VerdictDone, r.Verdict, "%+v", r.Objects)
 	assert.Equal(t, 6, r.Counts.Deleted)
@@ -126,7 +126,7 @@ spec:
 	record, err := w.store.Read(t.Context(), w.manifest)
 	require.NoError(t, err)
 	e, ok := record.Find(object.Ref{Group: w.docs("dID.example"), Kind: "Pond", Namespace: w.ns, Name: "main"})
-	require.True(t, ok, "it is in the record as begun")
+	require.True(t, ok, "the record has an unfinished entry")
 	assert.Empty(t, e.ContentHash)
 
 	unhook()
@@ -144,7 +144,7 @@ spec:
 	assert.Equal(t, 1, r.Counts.Created)
 }
 
-// A namespace that is on its way out takes nothing in.
+// A terminating namespace accepts no new objects.
 func TestLiveDyingNamespace(t *testing.T) {
 	w := newWorld(t)
 	w.make(w.namespace()+"\n---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: stuck, namespace: NS, finalizers: [demo.example/never]}}", "kubectl")
@@ -171,7 +171,7 @@ func TestLiveDyingNamespace(t *testing.T) {
 	assert.Contains(t, of(r, "wanted").Reason, "being terminated")
 }
 
-// A finalizer that is held keeps what the object needs.
+// While a finalizer blocks a deletion, the dependencies of the object are kept.
 func TestLiveHeldDeletion(t *testing.T) {
 	w := newWorld(t)
 	text := w.namespace() + `
@@ -239,7 +239,7 @@ spec: {template: {spec: {restartPolicy: Never, containers: [{name: main, image: 
 	assert.True(t, of(r, "fine").Ready)
 }
 
-// A Job that cleans itself up has finished.
+// A Job that is deleted by its TTL counts as finished.
 func TestLiveJobWithTTL(t *testing.T) {
 	w := newWorld(t)
 	r := w.apply(w.namespace() + `
@@ -254,7 +254,7 @@ spec:
 	assert.Equal(t, VerdictDone, r.Verdict, "%+v", r.Objects)
 }
 
-// What ready means, with real controllers.
+// Workloads become ready with real controllers.
 func TestLiveWorkloadsGetReady(t *testing.T) {
 	w := newWorld(t)
 	text := w.namespace() + `
@@ -318,13 +318,13 @@ spec:
 	for _, pod := range old {
 		if pod.GetDeletionTimestamp() == nil {
 			image, _, _ := unstructured.NestedSlice(pod.Object, "spec", "containers")
-			assert.Contains(t, fmt.Sprint(image), "a:2", "none of the old ones is left")
+			assert.Contains(t, fmt.Sprint(image), "a:2", "no old Pod is left")
 		}
 	}
 	w.requireEmpty(second)
 }
 
-// A definition whose names are taken fails within moments.
+// A CRD whose names are already in use fails quickly.
 func TestLiveDefinitionWithoutItsNames(t *testing.T) {
 	w := newWorld(t)
 	crd := func(plural string) string {
@@ -349,7 +349,7 @@ spec:
 	w.apply("")
 }
 
-// What Pods suffer stands beside the Deployment.
+// The failure of a Deployment includes the problems of its Pods.
 func TestLivePodsThatCannotStart(t *testing.T) {
 	w := newWorld(t)
 	w.apply(w.namespace())

@@ -21,12 +21,11 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// The live tests of this package need a real control plane with controllers and nodes:
-// what it accepts, refuses and brings up is the point. TAZUNA_TEST_KUBECONFIG
-// names one, see test/controlplane. Each works in a namespace and with a
-// manifest of its own. The inputs are those of the trouble cases they name.
+// The live tests of this package need a real control plane with controllers and nodes, since they
+// check its behaviour. TAZUNA_TEST_KUBECONFIG selects it, see test/controlplane. Each test has its
+// own namespace and manifest.
 
-// world is one test's corner of the cluster.
+// world holds the namespace and the manifest of one test.
 type world struct {
 	t        *testing.T
 	client   *cluster.Client
@@ -66,7 +65,7 @@ func newWorld(t *testing.T) *world {
 	return w
 }
 
-// cleanUp deletes the namespace without waiting: that takes the cluster 5 s.
+// cleanUp deletes the namespace without waiting, since the deletion takes 5 s.
 func (w *world) cleanUp() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
@@ -90,7 +89,7 @@ func (w *world) namespace() string {
 	return w.docs("{apiVersion: v1, kind: Namespace, metadata: {name: NS}}")
 }
 
-// make creates an object behind the run's back.
+// make creates an object as another user would.
 func (w *world) make(text, manager string) *unstructured.Unstructured {
 	w.t.Helper()
 	set, err := object.Load(strings.NewReader(w.docs(text)), "test.yaml")

@@ -71,7 +71,7 @@ type node struct {
 	ready   bool
 	written bool
 	unready bool // the object failed during the wait
-	came    bool // see tracker.came
+	came    bool // see tracker.markArrived
 	// interrupted is set if an interrupt ended the wait.
 	interrupted bool
 	explanation explanation
@@ -132,7 +132,7 @@ func (n *node) name() string {
 	return n.planned.Ref.String()
 }
 
-// good reports whether the outcome unblocks dependants that don't need the object ready.
+// succeeded reports whether the outcome unblocks dependants that don't need the object ready.
 func (o Outcome) good() bool {
 	return o == OutcomeUnchanged || o == OutcomeApplied || o == OutcomeDeleted
 }

@@ -24,7 +24,8 @@ func patching(t *testing.T) (*harness, *plan.Object) {
 	return h, o
 }
 
-// recordUpdate has the next write recorded as the server records a patch.
+// recordUpdate makes the fake add the next write to managedFields as an update, as the server does
+// for a patch.
 func (f *fakeCluster) recordUpdate() {
 	f.touch = func(u *unstructured.Unstructured) {
 		u.SetManagedFields([]metav1.ManagedFieldsEntry{{Manager: plan.PatchManager, Operation: "Update"}})
@@ -66,8 +67,8 @@ func TestOwnershipIsCorrectedOnTheNewestVersion(t *testing.T) {
 	})
 }
 
-// If the answer to a patch is lost, its repetition is a conflict. The plan made then has only
-// the ownership left to change.
+// If the response to a patch is lost, the retry causes a conflict. The new plan then only has to
+// change the ownership.
 func TestPatchWhoseAnswerWasLostIsCompleted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h, o := patching(t)

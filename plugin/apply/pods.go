@@ -19,8 +19,8 @@ const (
 	podsEvery = 10 * time.Second
 )
 
-// podWatch finds out why workloads don't become ready. It lists Pods only after a workload
-// has been waiting for a while, once for each namespace.
+// podWatch determines why workloads don't become ready. It lists Pods only after a workload has
+// been waiting for a while, once for each namespace.
 type podWatch struct {
 	run     *run
 	pending map[*node]labels.Selector

@@ -17,9 +17,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 )
 
-// TestRunHoldsItsPromises makes random plans over random graphs on a cluster that
-// refuses, delays, fails and is interrupted at random, and checks what must hold
-// in any case.
+// TestRunKeepsItsInvariants runs random plans with random graphs. The cluster refuses, delays and
+// fails requests at random, and the run is interrupted at random.
 func TestRunHoldsItsPromises(t *testing.T) {
 	for seed := range uint64(400) {
 		synctest.Test(t, func(t *testing.T) {
@@ -81,7 +80,7 @@ func newScenario(t *testing.T, seed uint64) *scenario {
 
 func (s *scenario) chance(of int) bool { return s.rng.IntN(of) == 0 }
 
-// object makes one with a random operation.
+// object creates an object with a random operation.
 func (s *scenario) object(i int) *plan.Object {
 	kind := []string{"v1, kind: ConfigMap", "batch/v1, kind: Job"}[s.rng.IntN(2)]
 	text := fmt.Sprintf("{apiVersion: %s, metadata: {name: o%d, namespace: x}}", kind, i)
@@ -104,7 +103,7 @@ func (s *scenario) object(i int) *plan.Object {
 	}
 }
 
-// addGraph links objects to earlier ones, some over a group, deletions last.
+// addGraph links objects to earlier ones, some of them through a group. Deletions are last.
 func (s *scenario) addGraph() {
 	n := len(s.objects)
 	s.graph.Nodes = make([]order.Node, n, n+2)
@@ -176,8 +175,8 @@ func (s *scenario) checkEvents() {
 	}
 }
 
-// checkOrder: nothing is written behind something that failed by a hard edge, or
-// before what it comes after was settled far enough.
+// checkOrder checks that no object is written after a hard dependency has failed, or before its
+// dependencies are met.
 func (s *scenario) checkOrder() {
 	started, reached := map[string]int{}, map[string]int{}
 	for at, e := range s.events {
@@ -207,7 +206,8 @@ func (s *scenario) checkOrder() {
 	}
 }
 
-// checkDeletions: none unless all else went well, and never without a uid.
+// checkDeletions checks that objects are only deleted if everything else succeeded, and always with
+// a uid.
 func (s *scenario) checkDeletions() {
 	whole := true
 	for _, o := range s.result.Objects {
@@ -218,7 +218,7 @@ func (s *scenario) checkDeletions() {
 			assert.True(s.t, whole, "%s was deleted by a run that did not succeed", o.Ref)
 		}
 		if o.Op == plan.OpDelete && !s.cluster.has(o.Ref.Kind+" x/"+o.Ref.Name) {
-			assert.True(s.t, whole, "%s is gone", s.objects[i].Ref)
+			assert.True(s.t, whole, "%s was deleted", s.objects[i].Ref)
 		}
 	}
 	for _, d := range s.cluster.deletes {
@@ -226,7 +226,7 @@ func (s *scenario) checkDeletions() {
 	}
 }
 
-// checkRecord: it knows of every object that is there because of the run.
+// checkRecord checks that the record lists every object that the run created.
 func (s *scenario) checkRecord() {
 	assert.Len(s.t, s.session.saves, 1)
 	ahead := map[string]bool{}

@@ -13,13 +13,14 @@ import (
 
 const parcel = "apiVersion: example.com/v1\nkind: Parcel\nmetadata: {name: a, namespace: x}\nspec: {v: new}\n"
 
-// takesNoPatch makes the kind of an object one of whole objects.
+// takesNoPatch marks the kind of an object as one that doesn't support patch.
 func takesNoPatch(o *plan.Object, subresources ...string) *plan.Object {
 	o.Mapping.Verbs, o.Mapping.Subresources = sets.New("get", "list", "create", "update"), sets.New(subresources...)
 	return o
 }
 
-// A kind that takes no patch is created and updated, with the version that was seen.
+// A kind that doesn't support patch is written with create and update. The update requires the
+// version that the plan saw.
 func TestKindsWithoutPatchArePut(t *testing.T) {
 	h := newHarness(t)
 	r := h.run(takesNoPatch(creates(t, parcel)[0]))
@@ -36,7 +37,7 @@ func TestKindsWithoutPatchArePut(t *testing.T) {
 	require.Equal(t, o.UID, sent.GetUID())
 }
 
-// What others wrote into the object since is no other change than the one shown.
+// Fields that other managers wrote since the plan don't count as a different change.
 func TestAPutIsPlannedAgain(t *testing.T) {
 	h := newHarness(t)
 	h.cluster.put(t, parcel)

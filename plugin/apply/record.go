@@ -38,9 +38,9 @@ func (e *UnsavedError) Error() string {
 // Unwrap returns the error of the save.
 func (e *UnsavedError) Unwrap() error { return e.Err }
 
-// writeAhead names in the records every object that the run is going to write, before the first
-// write. So a killed run leaves no unknown object. Entries leave a record only with the last
-// save, so an object that moves to another manifest is always in one of the two records.
+// writeAhead records every object that the run is going to write, before the first write. So a
+// killed run leaves no unknown object. Entries leave a record only with the last save, so an object
+// that moves to another manifest is always in one of the two records.
 func (r *run) writeAhead(ctx context.Context) error {
 	keys := r.keysToWrite()
 	for _, m := range r.plan.Manifests {
@@ -63,8 +63,8 @@ func (r *run) writeAhead(ctx context.Context) error {
 	return nil
 }
 
-// stuck returns the objects that the run won't write. If such an object moves to another
-// manifest, its old entry is its only one.
+// stuck returns the objects that the run won't write. If such an object moves to another manifest,
+// its old entry is its only one.
 func (r *run) stuck() map[object.Ref]bool {
 	out := map[object.Ref]bool{}
 	for _, o := range r.plan.Objects {
@@ -75,8 +75,8 @@ func (r *run) stuck() map[object.Ref]bool {
 	return out
 }
 
-// keysToWrite lists, by manifest, the objects to write and unchanged ones that are new to
-// its record.
+// keysToWrite lists, by manifest, the objects to write and unchanged ones that are new to their
+// record.
 func (r *run) keysToWrite() map[string][]state.Key {
 	leaving := map[object.Ref]bool{}
 	for _, m := range r.plan.Manifests {
@@ -227,12 +227,12 @@ func (r *run) proof(o *plan.Object, live map[string]any) string {
 	return r.exec.Proof(o, live)
 }
 
-// entry makes the record's entry for an object that was written.
+// entry builds the record's entry for an object that was written.
 func (r *run) entry(o *plan.Object, answer *unstructured.Unstructured) *state.Entry {
 	return r.entryOf(o, answer.Object)
 }
 
-// entryOf makes the record's entry for a live object; nil if the manifest isn't recorded. An entry
+// entryOf builds the record's entry for a live object; nil if the manifest isn't recorded. An entry
 // without a hash counts as an apply with an unknown outcome.
 func (r *run) entryOf(o *plan.Object, live map[string]any) *state.Entry {
 	if r.exec.Sessions[o.Manifest] == nil {

@@ -83,7 +83,7 @@ func settledType(n *node) EventType {
 	}
 }
 
-// result collects the outcomes of all objects, and of others that the plan only mentions.
+// result collects the outcomes of all objects, including those that the plan only mentions.
 func (r *run) result(others ...ObjectResult) Result {
 	out := Result{
 		Interrupted: r.interrupted, TimedOut: r.timedOut, Warnings: r.warnings, Elapsed: r.clock.Since(r.start),

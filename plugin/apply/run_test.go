@@ -28,7 +28,7 @@ func TestRunCreates(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		objects := creates(t, twoConfigMaps)
-		objects[0].Force = true // a create is never forced, whatever the plan says
+		objects[0].Force = true // a create is never forced, regardless of the plan
 		r := h.run(objects...)
 
 		assert.Equal(t, VerdictDone, r.Verdict)
@@ -71,7 +71,7 @@ func TestRunRecordsWhatHappened(t *testing.T) {
 		objects := append(creates(t, twoConfigMaps), same)
 		h.run(objects...)
 
-		assert.Len(t, h.session.ahead, 2, "what will be written, not what is as wanted")
+		assert.Len(t, h.session.ahead, 2, "only objects to write, no unchanged ones")
 		a := h.session.applied["ConfigMap x/a"]
 		live := h.cluster.objects["ConfigMap x/a"]
 		assert.Equal(t, string(live.GetUID()), a.UID)
@@ -80,7 +80,7 @@ func TestRunRecordsWhatHappened(t *testing.T) {
 		assert.Equal(t, "key of a "+live.GetResourceVersion(), a.InputKey)
 		assert.Equal(t, 1, a.Order)
 		assert.NotNil(t, a.Body)
-		assert.Contains(t, h.session.applied, "ConfigMap x/same", "its entry is brought up to date with the same save")
+		assert.Contains(t, h.session.applied, "ConfigMap x/same", "the same save updates its entry")
 		assert.Equal(t, []bool{true}, h.session.saves)
 		assert.Equal(t, EventSaved, h.events[len(h.events)-2].Type)
 	})
@@ -110,7 +110,7 @@ func TestRunSaysWhenTheRecordCannotBeSaved(t *testing.T) {
 		}
 		r, err := h.try(t.Context(), creates(t, twoConfigMaps)...)
 		require.ErrorContains(t, err, "save the record of manifest m: conflict")
-		assert.Equal(t, Counts{Created: 2}, r.Counts, "the result is complete all the same")
+		assert.Equal(t, Counts{Created: 2}, r.Counts, "the result is still complete")
 	})
 }
 
@@ -127,7 +127,7 @@ func TestRunStopsWritingWhenTheLockMayBeLost(t *testing.T) {
 		r := h.run(creates(t, twoConfigMaps)...)
 		assert.Equal(t, map[string]Outcome{"a": OutcomeApplied, "b": OutcomeFailed}, outcomes(r))
 		assert.Equal(t, "the lock could not be renewed", of(r, "b").Reason)
-		assert.Equal(t, []bool{false}, h.session.saves, "what happened is saved, as not complete")
+		assert.Equal(t, []bool{false}, h.session.saves, "the progress is saved as an incomplete sync")
 	})
 }
 
@@ -151,7 +151,7 @@ func TestRunLeavesGoneEntriesOut(t *testing.T) {
 	})
 }
 
-// Killed at any moment, the object is in the record of one of the two.
+// If the run is killed at any moment, one of the two records lists the object.
 func TestRunMovesAnObjectBetweenManifests(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
@@ -190,10 +190,10 @@ func TestRunKeepsTheBound(t *testing.T) {
 	t.Run("16 by default", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) { assert.Equal(t, 16, many(t, nil)) })
 	})
-	t.Run("less when the server asks for patience", func(t *testing.T) {
+	t.Run("fewer when the server throttles requests", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) { assert.Equal(t, 3, many(t, func() int { return 3 })) })
 	})
-	t.Run("but never none", func(t *testing.T) {
+	t.Run("but at least one", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) { assert.Equal(t, 1, many(t, func() int { return 0 })) })
 	})
 }
@@ -225,9 +225,9 @@ func TestRunRefusedObjectsStopOnlyWhatNeedsThem(t *testing.T) {
 		}, outcomes(r))
 		assert.Equal(t, "data.a is owned by operator", of(r, "refused").Reason)
 		assert.Equal(t, "it depends on ConfigMap x/refused (its Pods need it), which was refused", of(r, "needs-it").Reason)
-		assert.Equal(t, VerdictFailed, r.Verdict, "failed is graver than refused")
+		assert.Equal(t, VerdictFailed, r.Verdict, "failed takes precedence over refused")
 		assert.Equal(t, []bool{false}, h.session.saves)
-		assert.Len(t, h.session.ahead, 3, "what is refused is not written ahead")
+		assert.Len(t, h.session.ahead, 3, "refused objects aren't in the write-ahead")
 	})
 }
 
@@ -409,7 +409,7 @@ func TestEveryObjectEndsOnce(t *testing.T) {
 	})
 }
 
-// The webhook is there already, and its server is updated in the same run.
+// The webhook already exists, and the same run updates its server.
 func TestTheServerOfAWebhookDoesNotWaitForAnObjectThatItRefuses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)

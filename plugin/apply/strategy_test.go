@@ -74,7 +74,7 @@ func TestWhatNobodyMakesFailsInTheEnd(t *testing.T) {
 	})
 }
 
-// What is left as it is holds nothing up, whether or not it is there.
+// An object that the run leaves alone blocks nothing, whether or not it exists.
 func TestWhatIsLeftAloneCountsAsReady(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)

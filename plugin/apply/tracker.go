@@ -133,8 +133,8 @@ func (t *tracker) drop(n *node) {
 	}
 }
 
-// came notes that an object is pending by now, or never will be. A watch stays open while
-// more objects of its kind are expected.
+// markArrived notes that an object is now pending, or never will be. A watch stays open while more
+// objects of its kind are expected.
 func (t *tracker) came(n *node) {
 	if o := t.run.plan.Objects[n.index]; !n.came && o.Op.Writes() {
 		n.came = true

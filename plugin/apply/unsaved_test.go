@@ -25,11 +25,11 @@ func TestARecordThatCannotBeSaved(t *testing.T) {
 			want: interruptedSaveTimeout, counts: Counts{Left: 2}, verdict: VerdictInterrupted,
 			message: "save the record of manifest m: the server did not take it within 10s",
 		},
-		"interrupted while it is saved": {
+		"interrupted during the save": {
 			interruptAfter: 20 * time.Second, want: 20*time.Second + interruptedSaveTimeout, counts: Counts{Created: 2}, verdict: VerdictFailed,
 			message: "save the record of manifest m: the server did not take it within 10s",
 		},
-		"interrupted shortly before the end of patience": {
+		"interrupted shortly before the timeout": {
 			interruptAfter: saveTimeout - time.Second, want: saveTimeout, counts: Counts{Created: 2}, verdict: VerdictFailed,
 			message: "save the record of manifest m: the server did not take it within 3m0s",
 		},
@@ -64,8 +64,7 @@ func TestARecordThatCannotBeSaved(t *testing.T) {
 	}
 }
 
-// A run that could not announce what it would write has written nothing, and has
-// nothing to save.
+// If the write-ahead fails, the run writes nothing and has nothing to save.
 func TestNothingIsUnsavedOfARunThatDidNotBegin(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)

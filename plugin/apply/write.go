@@ -102,7 +102,7 @@ func withPreconditions(body map[string]any, uid, version string) map[string]any 
 	return body
 }
 
-// written completes a write: it writes the status if there is one, and makes the record's entry.
+// written completes a write: it writes the status if there is one, and builds the record's entry.
 func (a attempt) written(rep report, answer *unstructured.Unstructured) report {
 	rep.done, rep.answer = doneWritten, answer
 	if a.creates(rep.planned) {

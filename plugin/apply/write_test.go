@@ -25,8 +25,7 @@ const (
 	newConfigMap = `{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: x}, data: {k: "2"}}`
 )
 
-// outrun makes the run meet an object that has changed since the plan, and plans
-// it again with what replan says of the newest state.
+// outrun changes the object after the plan. replan returns the new plan for the latest live object.
 func outrun(t *testing.T, h *harness, change func(*unstructured.Unstructured), replan func(*plan.Object)) *plan.Object {
 	h.cluster.put(t, wasConfigMap)
 	o := h.cluster.over(t, plan.OpUpdate, newConfigMap)
@@ -57,9 +56,9 @@ func TestConflictWithAnotherChangeFails(t *testing.T) {
 		replan func(*plan.Object)
 		reason string
 	}{
-		"another value live": {func(o *plan.Object) { o.Differences[0].Live = "3" }, "its differences are no longer those that were shown"},
+		"another live value": {func(o *plan.Object) { o.Differences[0].Live = "3" }, "its differences are no longer those that were shown"},
 		"another verdict":    {func(o *plan.Object) { o.Differences[0].Verdict = plan.VerdictDrift }, "its differences are no longer those that were shown"},
-		"a further path": {func(o *plan.Object) {
+		"an additional path": {func(o *plan.Object) {
 			o.Differences = append(o.Differences, plan.Difference{Path: ".data.l"})
 		}, "its differences are no longer those that were shown"},
 		"force": {func(o *plan.Object) { o.Force = true }, "its differences are no longer those that were shown"},
@@ -112,7 +111,7 @@ func TestConflictAllowedBeforehand(t *testing.T) {
 	}
 }
 
-// The plan saw no owner in the way. One that came since is a change like any other.
+// A field conflict that appears after the plan is handled like any other change.
 func TestFieldConflictThatCameSince(t *testing.T) {
 	until := func(h *harness, last int) {
 		applies := 0
@@ -136,7 +135,7 @@ func TestFieldConflictThatCameSince(t *testing.T) {
 			assert.Equal(t, []string{"ConfigMap x/a: changed since the diff and planned again: its differences are no longer those that were shown"}, r.Warnings)
 		})
 	})
-	t.Run("is refused as the new plan does", func(t *testing.T) {
+	t.Run("is refused if the new plan refuses it", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h := newHarness(t)
 			until(h, 1)
@@ -145,7 +144,7 @@ func TestFieldConflictThatCameSince(t *testing.T) {
 			assert.Equal(t, "changed since the diff: it would be refused now (operator owns data.k)", of(r, "a").Reason)
 		})
 	})
-	t.Run("stays one if nothing has changed", func(t *testing.T) {
+	t.Run("stays a conflict if the object hasn't changed", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h := newHarness(t)
 			until(h, 10)
@@ -208,7 +207,7 @@ func TestUpdateOfADeletedObjectFails(t *testing.T) {
 		}
 		r := h.run(o)
 		assert.Equal(t, "changed since the diff: it is gone", of(r, "a").Reason)
-		assert.False(t, h.cluster.has("ConfigMap x/a"), "a deleted object is not made anew by an update")
+		assert.False(t, h.cluster.has("ConfigMap x/a"), "an update doesn't recreate a deleted object")
 	})
 }
 
@@ -218,7 +217,7 @@ func TestHiddenDifferencesAreComparedByValue(t *testing.T) {
 	same := &plan.Object{Op: plan.OpUpdate, Differences: hidden, Live: map[string]any{"data": map[string]any{"k": "one"}}}
 	other := &plan.Object{Op: plan.OpUpdate, Differences: hidden, Live: map[string]any{"data": map[string]any{"k": "two"}}}
 	assert.True(t, sameChange(before, same))
-	assert.False(t, sameChange(before, other), "the same marks may stand for other values")
+	assert.False(t, sameChange(before, other), "the same placeholders may stand for different values")
 }
 
 func TestFieldConflictIsRefusedWithOwnerAndField(t *testing.T) {
@@ -249,7 +248,7 @@ func TestCreateThatFindsAnObject(t *testing.T) {
 			assert.Equal(t, "changed since the diff: it was to be created and is there now", of(r, "a").Reason)
 		})
 	})
-	t.Run("that agrees", func(t *testing.T) {
+	t.Run("without conflicts", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h := newHarness(t)
 			h.exec.Policy.FieldManager = "tazuna"
@@ -312,9 +311,9 @@ func TestFinalFailuresAreNotTriedAgain(t *testing.T) {
 		"terminating namespace":     terminating(),
 		"forbidden":                 serverError(403, "Forbidden", "not you"),
 		"invalid":                   serverError(422, "Invalid", "bad"),
-		"kind from somewhere else":  &cluster.ErrNoKind{GroupKind: schema.GroupKind{Kind: "ConfigMap"}},
-		"not reachable any more":    errors.New("connection refused (gave up after 9 attempts in 30s)"),
-		"aggregated API not there ": &cluster.ErrUnavailable{},
+		"kind from outside the plan":  &cluster.ErrNoKind{GroupKind: schema.GroupKind{Kind: "ConfigMap"}},
+		"server no longer reachable":    errors.New("connection refused (gave up after 9 attempts in 30s)"),
+		"aggregated API unavailable": &cluster.ErrUnavailable{},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -371,7 +370,7 @@ func TestTriesEndWithTheObjectsTimeout(t *testing.T) {
 		assert.Equal(t, []string{
 			`Retrying: failed calling webhook "w.demo": connection refused`,
 			`Failed: no success within 1m0s: failed calling webhook "w.demo": connection refused`,
-		}, h.told("a"), "the same reason is told once")
+		}, h.told("a"), "the same reason is reported once")
 	})
 }
 
@@ -388,7 +387,7 @@ func TestStatusFollowsAsAPatch(t *testing.T) {
 			assert.Equal(t, "2", h.session.applied["ConfigMap x/a"].ResourceVersion, "the version after the status")
 		})
 	})
-	t.Run("dropped in part", func(t *testing.T) {
+	t.Run("partly dropped", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h := newHarness(t)
 			h.cluster.touch = func(u *unstructured.Unstructured) {
@@ -488,8 +487,8 @@ func TestNewKindsAreServedByTheirDefinition(t *testing.T) {
 		r := h.run(objects...)
 		assert.Equal(t, Counts{Created: 2}, r.Counts)
 		assert.Equal(t, 1, h.cluster.invalidated)
-		assert.Empty(t, h.cluster.matching("map"), "the definition says how the kind is served")
-		assert.NotContains(t, h.cluster.bodies[len(h.cluster.bodies)-1], "status", "status has a door of its own")
+		assert.Empty(t, h.cluster.matching("map"), "the mapping is from the CRD")
+		assert.NotContains(t, h.cluster.bodies[len(h.cluster.bodies)-1], "status", "status is a subresource")
 		assert.Len(t, h.cluster.matching("patch status Order"), 1)
 		assert.Equal(t, objects[1].Send["status"], map[string]any{"phase": "New"}, "the plan is not changed")
 	})
@@ -565,7 +564,7 @@ func TestErrorTextIsShort(t *testing.T) {
 	assert.Equal(t, "spec.template: field is immutable", lines[0])
 	assert.Equal(t, "something else", lines[1])
 	assert.Less(t, len(lines[2]), 2020)
-	assert.Equal(t, "boom", errorText(&cluster.Error{Verb: "apply", Err: errors.New("boom")}), "the object is named elsewhere")
+	assert.Equal(t, "boom", errorText(&cluster.Error{Verb: "apply", Err: errors.New("boom")}), "the text doesn't name the object")
 	assert.Empty(t, errorText(nil))
 }
 

@@ -1,4 +1,4 @@
-// Package cause finds out why a live object isn't ready. It reads the object's events, picks its
+// Package cause determines why a live object isn't ready. It reads the object's events, picks its
 // worst Pod, and reads the events and the log of that Pod. apply and status both use it.
 //
 // It only reads. A part that can't be read is named in the result. The texts don't contain values

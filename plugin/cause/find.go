@@ -41,7 +41,7 @@ type Finder struct {
 
 // Cause explains why an object isn't ready.
 type Cause struct {
-	// Brief has the trouble of the Pod and its last log line, or else the most telling detail.
+	// Brief has the trouble of the Pod and its last log line, or else the most useful detail.
 	Brief []string
 	// Details are the conditions and events of the object, then the events and the log of its Pod.
 	Details []string
@@ -50,7 +50,7 @@ type Cause struct {
 	Trouble readiness.Trouble
 }
 
-// Find looks for the cause. told is the reason that the user knows already.
+// Find looks for the cause. reported is the reason that the user has already seen.
 func (f Finder) Find(ctx context.Context, live *unstructured.Unstructured, told string) Cause {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()

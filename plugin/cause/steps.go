@@ -27,7 +27,7 @@ func Steps(live *unstructured.Unstructured) []string {
 	return []string{stepCreated, stepScheduled, stepPulled, stepRunning, stepReady}
 }
 
-// Advice says where an object stands, and what the user can do.
+// Advice describes the progress of an object and the user's next action.
 type Advice struct {
 	// Step is the first of Steps that isn't done. It is empty if no Pod shows that.
 	Step   string
@@ -74,7 +74,7 @@ func kubectl(verb string, u *unstructured.Unstructured) string {
 }
 
 // Since returns when the Pod, or else the object, was last ready or available. If it never was,
-// that is its creation. The time is zero if no condition tells.
+// that is its creation. The time is zero if no condition has that information.
 func (c Cause) Since(live *unstructured.Unstructured) time.Time {
 	conditions, _, _ := unstructured.NestedSlice(cmp.Or(c.Pod, live).Object, "status", "conditions")
 	for _, item := range conditions {

@@ -31,9 +31,8 @@ func (c *Client) Delete(ctx context.Context, m Mapping, namespace, name string, 
 	return err
 }
 
-// Remove does the same as Delete. gone is true if the server's answer proves that the
-// object with o.UID no longer exists. If gone is false, the object may or may not
-// exist.
+// Remove does the same as Delete. deleted is true if the server's answer proves that the object
+// with o.UID no longer exists. If deleted is false, the object may or may not exist.
 func (c *Client) Remove(ctx context.Context, m Mapping, namespace, name string, o DeleteOptions) (gone bool, err error) {
 	r := c.newRequest(verbDelete, m, namespace, name, "")
 	if err := validTarget(m, namespace, name); err != nil {
@@ -58,7 +57,7 @@ func (c *Client) Remove(ctx context.Context, m Mapping, namespace, name string, 
 func saysGone(answer []byte, m Mapping, uid types.UID) bool {
 	var said struct {
 		Kind     string
-		Status   any // a word, or the status of the object
+		Status   any // a string, or the status of the object
 		Details  struct{ UID types.UID }
 		Metadata struct {
 			UID               types.UID
@@ -96,8 +95,8 @@ func (o DeleteOptions) body() map[string]any {
 	return body
 }
 
-// settleDelete returns a settler that finds out whether the first request has succeeded
-// although its repetition failed.
+// settleDelete returns a settler that checks whether the first request has succeeded although its
+// repetition failed.
 func (c *Client) settleDelete(m Mapping, r *request, o DeleteOptions) settler {
 	return func(ctx context.Context, refusal error) ([]byte, bool) {
 		if apierrors.IsNotFound(refusal) {

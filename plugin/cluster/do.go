@@ -10,9 +10,8 @@ import (
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 )
 
-// do repeats a request until the server answers. An attempt without an answer may still
-// have succeeded. If a later attempt then fails, do calls settle to find out. settle
-// may be nil.
+// do repeats a request until the server answers. An attempt without an answer may still have
+// succeeded. If a later attempt then fails, do calls settle to check that. settle may be nil.
 func (c *Client) do(ctx context.Context, r *request, settle func(context.Context, error) ([]byte, bool)) ([]byte, error) {
 	t := c.newTries(r.verb)
 	t.clean = func(err error) error { return scrubError(err, r.scrub) }

@@ -1,5 +1,5 @@
 // Package cluster is the only client of the Kubernetes API server in this program. It
-// finds out how the server serves a kind, reads and writes objects, and fetches their
+// discovers how the server serves a kind, reads and writes objects, and fetches their
 // schemas.
 //
 // # Flow of a request
@@ -9,7 +9,7 @@
 //
 // send performs one HTTP request and converts an error response to an apierrors status.
 // do repeats the request as retry.go decides. If the connection is lost during a write,
-// settle.go finds out whether the server performed the write.
+// settle.go checks whether the server performed the write.
 //
 // Follow lists objects and then watches them. It reopens broken watches. No other
 // package opens a watch itself.

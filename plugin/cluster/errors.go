@@ -41,7 +41,7 @@ func describe(verb string, gk schema.GroupKind, namespace, name string) string {
 
 // ErrNoKind means that the cluster doesn't serve a kind, or not in the requested version. It is
 // returned as a pointer.
-type ErrNoKind struct { //nolint:errname // one of three of a kind, named for what they say
+type ErrNoKind struct { //nolint:errname // the three error types share the prefix Err
 	GroupKind schema.GroupKind
 	// Version is the requested version. It is empty if any version was acceptable.
 	Version string
@@ -78,7 +78,7 @@ func (e *ErrNoKind) Error() string {
 // ErrUnavailable means that an API group version is registered but can't be reached,
 // for example because the Service of an APIService is missing. It is then unknown
 // whether objects of that group exist. It is returned as a pointer.
-type ErrUnavailable struct { //nolint:errname // one of three of a kind, named for what they say
+type ErrUnavailable struct { //nolint:errname // the three error types share the prefix Err
 	GroupVersion schema.GroupVersion
 	// Reason is the error text from the server or from discovery. It may be empty.
 	Reason string
@@ -95,8 +95,8 @@ func (e *ErrUnavailable) Error() string {
 	return text
 }
 
-// ErrOutcomeUnknown means that a write got no answer, so it may or may not have
-// succeeded. Callers read the object to find out. It is returned as a pointer.
+// ErrOutcomeUnknown means that a write got no answer, so it may or may not have succeeded. Callers
+// read the object to check. It is returned as a pointer.
 type ErrOutcomeUnknown struct{ Err error } //nolint:errname // like the two above
 
 // Error returns the text with the cause.

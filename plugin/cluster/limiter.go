@@ -119,8 +119,8 @@ func (l *Limiter) Window() int {
 	return l.window
 }
 
-// refresh restores the window when its time has come. No timer is necessary: a waiter
-// always waits for another caller's slot, and Release calls refresh.
+// refresh restores the window after restoreAfter. No timer is necessary: a waiter always waits for
+// another caller's slot, and Release calls refresh.
 func (l *Limiter) refresh() {
 	if !l.restore.IsZero() && !l.clock.Now().Before(l.restore) {
 		l.window, l.restore = l.size, time.Time{}

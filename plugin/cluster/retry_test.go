@@ -64,7 +64,7 @@ func TestRetryable(t *testing.T) {
 		verbs string // verbs that are repeated
 		delay time.Duration
 	}{
-		{"429 with a wish", status(429, metav1.StatusReasonTooManyRequests, "", 3), always, 3 * time.Second},
+		{"429 with Retry-After", status(429, metav1.StatusReasonTooManyRequests, "", 3), always, 3 * time.Second},
 		{"429 without", status(429, metav1.StatusReasonTooManyRequests, "", 0), always, 0},
 		{"server timeout before the request was handled", status(500, metav1.StatusReasonServerTimeout, "", 2), always, 2 * time.Second},
 		{"503 of a server that shuts down", status(503, metav1.StatusReasonServiceUnavailable, "apiserver is shutting down", 1), repeatable, time.Second},
@@ -75,7 +75,7 @@ func TestRetryable(t *testing.T) {
 		{"etcd timed out", status(500, "", "etcdserver: request timed out", 0), repeatable, 0},
 		{"etcd without a leader", status(500, "", "etcdserver: no leader", 0), repeatable, 0},
 		{"etcd not reached", status(500, metav1.StatusReasonInternalError, "rpc error: code = Unavailable desc = transport is closing", 0), repeatable, 0},
-		{"500 that asks to come back", status(500, metav1.StatusReasonInternalError, "busy", 1), repeatable, time.Second},
+		{"500 with Retry-After", status(500, metav1.StatusReasonInternalError, "busy", 1), repeatable, time.Second},
 		{"500 for another reason", status(500, metav1.StatusReasonInternalError, "nil pointer", 0), "get list discover", 0},
 		{"webhook unavailable", status(500, metav1.StatusReasonInternalError, `failed calling webhook "x": etcdserver: leader changed`, 0), never, 0},
 		{"conflict", status(409, metav1.StatusReasonConflict, "", 0), never, 0},
@@ -89,8 +89,8 @@ func TestRetryable(t *testing.T) {
 		{"refused before sending", errRefused, always, 0},
 		{"GOAWAY", errGoAway, repeatable, 0},
 		{"HTTP/2 connection lost", errLostHTTP2, repeatable, 0},
-		{"HTTP/2 connection closed under way", &connectionError{sent: true, err: errors.New("read the answer: http2: client connection force closed via ClientConn.Close")}, repeatable, 0},
-		{"HTTP/2 that can't be repeated below", &connectionError{sent: true, err: errors.New("http2: Transport: cannot retry err [stream error] after Request.Body was written")}, repeatable, 0},
+		{"HTTP/2 connection closed during the request", &connectionError{sent: true, err: errors.New("read the answer: http2: client connection force closed via ClientConn.Close")}, repeatable, 0},
+		{"HTTP/2 request that the transport can't repeat", &connectionError{sent: true, err: errors.New("http2: Transport: cannot retry err [stream error] after Request.Body was written")}, repeatable, 0},
 		{"HTTP/2 stream error", errStream, repeatable, 0},
 		{"unknown host", errNoHost, never, 0},
 		{"name server busy", errNameServer, always, 0},

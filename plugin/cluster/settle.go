@@ -9,8 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// settler finds out whether the server performed a write whose response was lost and
-// whose repetition was refused. If it did, the settler returns the missing response.
+// settler checks whether the server performed a write whose response was lost and whose repetition
+// was refused. If it did, the settler returns the missing response.
 type settler = func(ctx context.Context, refusal error) ([]byte, bool)
 
 // settleBody returns a settler that checks whether the write would still change the

@@ -14,7 +14,7 @@ import (
 const (
 	liveSame  = `{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"a","namespace":"default","uid":"u","resourceVersion":"9","managedFields":[{"time":"t1"}]},"data":{"k":"v"}}`
 	rehearsed = `{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"a","namespace":"default","uid":"u","resourceVersion":"9","managedFields":[{"time":"t2"}]},"data":{"k":"v"}}`
-	liveOther = `{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"a","namespace":"default","uid":"u","resourceVersion":"9"},"data":{"k":"somebody else's"}}`
+	liveOther = `{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"a","namespace":"default","uid":"u","resourceVersion":"9"},"data":{"k":"another value"}}`
 )
 
 // The connection is cut after the write, and the repetition is refused. The live object
@@ -100,7 +100,7 @@ func TestLostDeleteIsChecked(t *testing.T) {
 	}{
 		{"gone", []http.HandlerFunc{cut, notFound}, true},
 		{"going", []http.HandlerFunc{cut, conflict, answer(200, going)}, true},
-		{"another object with the name", []http.HandlerFunc{cut, conflict, answer(200, other)}, true},
+		{"another object with the same name", []http.HandlerFunc{cut, conflict, answer(200, other)}, true},
 		{"deleted in the meantime", []http.HandlerFunc{cut, conflict, notFound}, true},
 		{"changed, not deleted", []http.HandlerFunc{cut, conflict, answer(200, still)}, false},
 		{"never existed", []http.HandlerFunc{notFound}, false},

@@ -15,15 +15,15 @@ import (
 // once a minute, and a kubeconfig only at the start.
 type freshToken struct {
 	next http.RoundTripper
-	// read returns the present token, or "" if it has none.
+	// read returns the current token, or "" if there is no token.
 	read func() (string, error)
 
 	mu sync.Mutex
-	// fresh is sent in the place of the header stale.
+	// fresh is sent instead of the header stale.
 	stale, fresh string
 }
 
-// renewToken makes the clients of a config use a token that has replaced theirs.
+// renewToken makes the clients of a config use the new token after a rotation.
 func renewToken(cfg *rest.Config, getter genericclioptions.RESTClientGetter) {
 	file, token, server := cfg.BearerTokenFile, cfg.BearerToken, cfg.Host
 	read := func() (string, error) {
@@ -39,8 +39,9 @@ func renewToken(cfg *rest.Config, getter genericclioptions.RESTClientGetter) {
 	cfg.Wrap(func(next http.RoundTripper) http.RoundTripper { return &freshToken{next: next, read: read} })
 }
 
-// tokenInKubeconfig returns the present token of the user who had the first one. That user must
-// still belong to the same server: the file may have been replaced by that of another cluster.
+// tokenInKubeconfig returns the current token of the user who had the original token. That user
+// must still belong to the same server, since the file may have been replaced by that of another
+// cluster.
 func tokenInKubeconfig(getter genericclioptions.RESTClientGetter, first, server string) (string, error) {
 	loader := getter.ToRawKubeConfigLoader()
 	before, err := loader.RawConfig()

@@ -144,7 +144,7 @@ func allTexts(err error) []string {
 		status := s.Status()
 		texts = append(texts, status.String())
 	}
-	switch u := err.(type) { //nolint:errorlint // it goes down the chain by itself
+	switch u := err.(type) { //nolint:errorlint // the function walks the chain itself
 	case interface{ Unwrap() error }:
 		texts = append(texts, allTexts(u.Unwrap())...)
 	case interface{ Unwrap() []error }:

@@ -113,7 +113,7 @@ func (c Comparison) compareBodies(ctx context.Context, rec *state.Record, desire
 }
 
 // asApplied returns a copy of the record whose hashes match the desired objects. These have
-// stand-ins for secret values that have drifted, which the plan must not take for changed files.
+// stand-ins for secret values that have drifted, which the plan must not mistake for changed files.
 func (c Comparison) asApplied(rec *state.Record, desired []object.Object) *state.Record {
 	bodies := map[object.Ref]map[string]any{}
 	for _, o := range desired {

@@ -43,7 +43,7 @@ func TestLiveHash(t *testing.T) {
 		"secret":           LiveHash(entry, secret, key, nil),
 		"by the record":    LiveHash(hidden, live("ConfigMap", value), key, nil),
 		"by a rule":        LiveHash(entry, live("ConfigMap", value), key, chosen),
-		"by rule and both": LiveHash(hidden, live("ConfigMap", value), key, chosen),
+		"by the record and a rule": LiveHash(hidden, live("ConfigMap", value), key, chosen),
 	} {
 		require.Len(t, sum, 64, name)
 		require.NotContains(t, []string{plain, want}, sum, name)

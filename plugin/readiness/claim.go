@@ -2,8 +2,8 @@ package readiness
 
 import "k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-// claimRule waits until a claim is bound, but nothing else waits for that. Pods that use the
-// claim wait by themselves. Its provisioner may come later in the same run.
+// claimRule waits until a claim is bound, but nothing else waits for that. Pods that use the claim
+// wait by themselves. Its provisioner may be installed later in the same run.
 func claimRule(live *unstructured.Unstructured) Verdict {
 	if phase, _, _ := unstructured.NestedString(live.Object, "status", "phase"); phase == "Lost" {
 		return failed("its volume no longer exists")

@@ -15,8 +15,8 @@ func UnwantedDeletion(body map[string]any) string {
 	return ""
 }
 
-// Deletion says that an object is being deleted and which finalizers hold it. It is empty
-// if the object isn't being deleted.
+// Deletion describes the pending deletion of an object and names the finalizers that block it. It
+// is empty if the object isn't being deleted.
 func Deletion(body map[string]any) string {
 	u := unstructured.Unstructured{Object: body}
 	if body == nil || u.GetDeletionTimestamp() == nil {
@@ -25,8 +25,8 @@ func Deletion(body map[string]any) string {
 	return "it is being deleted (" + DeletionHolders(body) + ")"
 }
 
-// DeletionHolders names the finalizers that hold a deletion, and for a Namespace what is
-// left in it.
+// DeletionHolders names the finalizers that block a deletion. For a Namespace it also names the
+// remaining contents.
 func DeletionHolders(body map[string]any) string {
 	u := unstructured.Unstructured{Object: body}
 	holders := u.GetFinalizers()

@@ -26,7 +26,7 @@ func deploymentRule(live *unstructured.Unstructured) Verdict {
 }
 
 // pausedRule judges a paused Deployment by its Pods alone, as kubectl rollout status does. Its
-// condition Progressing says nothing.
+// condition Progressing is meaningless.
 func pausedRule(live *unstructured.Unstructured) Verdict {
 	count := counts(live)
 	replicas, existing, updated := int64(replicasOf(live)), count("replicas"), count("updatedReplicas")
@@ -49,11 +49,11 @@ func replicasOf(live *unstructured.Unstructured) int {
 	return 1
 }
 
-// MinimumAvailable is a rule that calls a Deployment ready before its rollout has ended:
-// as soon as enough(spec.replicas) new Pods are available.
+// MinimumAvailable is a rule that calls a Deployment ready before its rollout has ended: as soon as
+// enough(spec.replicas) new Pods are available.
 //
-// The status doesn't say which of the available Pods are new. The rule counts all old Pods
-// as available, so it never takes an old Pod for a new one.
+// The status doesn't say which of the available Pods are new. The rule counts all old Pods as
+// available, so it never mistakes an old Pod for a new one.
 func MinimumAvailable(enough func(replicas int) int) Rule {
 	return func(live *unstructured.Unstructured) (Verdict, bool) {
 		if live.GroupVersionKind().GroupKind() != deploymentKind() {

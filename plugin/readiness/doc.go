@@ -4,20 +4,20 @@
 //
 //	live object ─→ Of ─→ Verdict: Ready, Waiting or Failed, and why
 //	               ├ an object that is being deleted is never ready
-//	               ├ the rules of the user, passed to Of; the first that answers counts
+//	               ├ the rules of the user, passed to Of; the first match decides
 //	               └ the built-in rule of the kind (rules.go), else kstatus
 //
 // A new built-in rule is a function in a file of its own and one line in rules.go.
 //
-// The package also reads what other objects tell about a workload that isn't ready: what
-// is wrong with a Pod (TroubleOf), and events (EventOf).
+// The package also explains why a workload isn't ready. TroubleOf describes the problem of a Pod,
+// and EventOf reads an event.
 //
 // Invariants:
 //
 //   - Everything here is a pure function of the objects: no clock, no cluster, no memory of
 //     earlier states.
-//   - Failed means that waiting can't help. A problem that may pass by itself, such as a Pod
+//   - Failed means that waiting can't help. A problem that may resolve itself, such as a Pod
 //     without a node, is Waiting.
-//   - Everyone who needs to know whether an object is ready calls Of with the rules of the
-//     user. So diff, apply and status never disagree.
+//   - Every caller checks readiness with Of and the rules of the user. So diff, apply and status
+//     never disagree.
 package readiness

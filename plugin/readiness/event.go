@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// Event is an object of kind Event, reduced to what users are shown.
+// Event is an object of kind Event, reduced to the fields that users see.
 type Event struct {
 	// Type is Normal or Warning.
 	Type string

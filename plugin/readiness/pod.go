@@ -38,8 +38,8 @@ func podPhase(live *unstructured.Unstructured) string {
 	return phase
 }
 
-// PodHasRun is a rule for Pods that do a task, such as hooks of charts: they are ready when
-// they have succeeded, not already while they run.
+// PodHasRun is a rule for Pods that run to completion, such as hooks of charts. They are only ready
+// when they have succeeded.
 func PodHasRun(live *unstructured.Unstructured) (Verdict, bool) {
 	if live.GroupVersionKind().GroupKind() != (schema.GroupKind{Kind: "Pod"}) {
 		return Verdict{}, false

@@ -26,8 +26,8 @@ const (
 	rankBroken             // a container or the Pod has failed
 )
 
-// TroubleOf finds what keeps a Pod from being ready: the container in the worst state, else
-// the missing node.
+// TroubleOf returns the reason why a Pod isn't ready: the container in the worst state, or else the
+// missing node.
 func TroubleOf(u *unstructured.Unstructured) Trouble {
 	pod := &corev1.Pod{}
 	if runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, pod) != nil {
@@ -89,8 +89,8 @@ func exit(s *corev1.ContainerStateTerminated) string {
 	return text
 }
 
-// WorstPod finds the Pod with the worst trouble, Pods in deletion apart. It returns nil if
-// no Pod has any.
+// WorstPod finds the Pod with the worst trouble. It ignores Pods that are being deleted, and
+// returns nil if no Pod has trouble.
 func WorstPod(pods []*unstructured.Unstructured) (*unstructured.Unstructured, Trouble) {
 	var worst *unstructured.Unstructured
 	var deepest Trouble

@@ -6,8 +6,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// statefulSetRule waits for all Pods also if the update strategy is OnDelete. kstatus then
-// checks nothing.
+// statefulSetRule waits for all Pods even if the update strategy is OnDelete. kstatus then checks
+// nothing.
 func statefulSetRule(live *unstructured.Unstructured) Verdict {
 	if !onDelete(live) {
 		return observedFirst(live)

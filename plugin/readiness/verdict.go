@@ -19,12 +19,12 @@ const (
 // Verdict says whether a live object is ready.
 type Verdict struct {
 	State State
-	// Reason says what is missing or wrong; empty for a ready object.
+	// Reason explains why the object isn't ready; empty for a ready object.
 	Reason string
 	// Note is a warning about an object that counts as ready.
 	Note string
-	// Unblock lets dependants start although the object is still waited for. Rules of the
-	// user set it, and the rule for claims.
+	// Unblock lets dependants start although the object is still waited for. The user's rules and the
+	// rule for claims set it.
 	Unblock bool
 	// Held means that the object stays as it is until a user resumes it. Waiting won't help.
 	Held bool
@@ -33,12 +33,12 @@ type Verdict struct {
 	Condition  string
 }
 
-// Rule judges the live objects that it knows. ok is false for any other object. Rules are
-// never asked about an object that is being deleted.
+// Rule judges the live objects that it knows. ok is false for any other object. Rules are never
+// called for an object that is being deleted.
 type Rule func(live *unstructured.Unstructured) (verdict Verdict, ok bool)
 
-// Of judges a live object, which may be nil. The first of the rules that answers counts, and
-// the built-in rules apply if none does.
+// Of judges a live object, which may be nil. The first rule that matches decides. If no rule
+// matches, the built-in rules apply.
 func Of(live *unstructured.Unstructured, rules ...Rule) Verdict {
 	if live == nil || live.Object == nil {
 		return waiting("not seen yet")
@@ -55,7 +55,7 @@ func Of(live *unstructured.Unstructured, rules ...Rule) Verdict {
 	return byStatus(live)
 }
 
-// IsRuled reports whether one of the rules answers for a live object.
+// IsRuled reports whether one of the rules matches a live object.
 func IsRuled(live *unstructured.Unstructured, rules ...Rule) bool {
 	_, ok := ask(rules, live)
 	return ok

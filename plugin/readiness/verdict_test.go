@@ -11,7 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// live reads an object as the server would answer it.
+// live reads an object as the server would return it.
 func live(t *testing.T, text string) *unstructured.Unstructured {
 	t.Helper()
 	set, err := object.Load(strings.NewReader(text), "test.yaml")
@@ -46,7 +46,7 @@ func TestOf(t *testing.T) {
 		},
 
 		"App new": {carvel, unseen},
-		"App at work": {
+		"App reconciling": {
 			carvel + "status: {observedGeneration: 2, conditions: [{type: Reconciling, status: \"True\"}]}", waiting("it is being reconciled"),
 		},
 		"App failed": {
@@ -185,7 +185,7 @@ func TestOf(t *testing.T) {
 
 		"CRD new":         {crd, waiting("Install in progress")},
 		"CRD established": {crd + "status: {conditions: [{type: Established, status: \"True\"}]}", ready("")},
-		"CRD without its names": {
+		"CRD with conflicting names": {
 			crd + "status: {conditions: [{type: NamesAccepted, status: \"False\", reason: ListKindConflict, message: taken}]}", failed("taken"),
 		},
 		"APIService new":       {"{apiVersion: apiregistration.k8s.io/v1, kind: APIService, metadata: {name: v1.a}}", waiting("not looked at yet")},

@@ -51,7 +51,7 @@ func (s *Store) takeOver(ctx context.Context, l *lease, asked time.Time, watched
 		if err != nil {
 			return false, fmt.Errorf("locking manifest %q: %w", l.manifest, err)
 		}
-		if l.isOurs(u) { // the answer to our own create got lost
+		if l.isOurs(u) { // the response to this run's own create was lost
 			l.accept(u, asked)
 			return true, nil
 		}
@@ -59,7 +59,7 @@ func (s *Store) takeOver(ctx context.Context, l *lease, asked time.Time, watched
 		case leaseFree:
 			if taken, err := s.update(ctx, l, u); err != nil || taken {
 				return taken, err
-			} // otherwise another run was faster: look again
+			} // otherwise another run was faster: read it again
 		case leaseHeld:
 			return false, &LockedError{Lock: readLock(l.manifest, u)}
 		case leaseUnclear:
@@ -70,7 +70,7 @@ func (s *Store) takeOver(ctx context.Context, l *lease, asked time.Time, watched
 	}
 }
 
-// lookLater pauses before the next look at a Lease. The first time it tells the user.
+// lookLater pauses before the next read of a Lease. The first call reports the wait to the user.
 func (s *Store) lookLater(ctx context.Context, held Lock, watched *watchedLease) error {
 	if !watched.told {
 		s.tellWait(ctx, held)
@@ -82,7 +82,7 @@ func (s *Store) lookLater(ctx context.Context, held Lock, watched *watchedLease)
 	return nil
 }
 
-// tellWait reports the wait for a Lease, and has a look at the Leases that the run needs later.
+// tellWait reports the wait for a Lease, and reads the Leases that the run needs later.
 func (s *Store) tellWait(ctx context.Context, held Lock) {
 	if s.OnWait != nil {
 		s.OnWait(held)
@@ -121,16 +121,16 @@ func (s *Store) newLease(manifest, operation string) (*lease, error) {
 }
 
 // watchedLease is what a waiting run has seen of another run's Lease. It relies on changes and on
-// our own clock only, since the other clock may be wrong by hours.
+// the local clock only, since the other clock may be wrong by hours.
 type watchedLease struct {
-	// since is the start of the wait, changed the time of the last change that we saw.
+	// since is the start of the wait, changed the time of the last observed change.
 	since, changed           time.Time
 	resourceVersion, renewed string
 	// session identifies the holder. A new holder starts the observation again.
 	session string
-	// alive says that the present holder has renewed the Lease since we first saw it.
+	// alive says that the current holder has renewed the Lease since the first read.
 	alive bool
-	told  bool // the user knows about the wait
+	told  bool // the wait was reported to the user
 	// looks counts the reads.
 	looks int
 }
@@ -141,7 +141,7 @@ func (w *watchedLease) pause() time.Duration {
 	return min(pollEvery, firstPoll<<min(w.looks-1, 10))
 }
 
-// leaseState is what a waiting run knows of the Lease of another run.
+// leaseState classifies the Lease of another run.
 type leaseState int
 
 const (
@@ -150,8 +150,8 @@ const (
 	leaseHeld                      // its holder is alive, and the waiting time is over
 )
 
-// judge notes the present state of the Lease and decides about it. wait is how long the run
-// waits for a holder that is alive.
+// judge notes the current state of the Lease and classifies it. wait is how long the run waits for
+// a holder that is alive.
 func (w *watchedLease) judge(u *unstructured.Unstructured, now time.Time, wait time.Duration) leaseState {
 	w.look(u, now)
 	switch {
@@ -187,7 +187,7 @@ func (w *watchedLease) note(u *unstructured.Unstructured, now time.Time) {
 
 func (w *watchedLease) unchangedFor(now time.Time) time.Duration { return now.Sub(w.changed) }
 
-// leaseTTL is our TTL, or that of the holder if it is longer.
+// leaseTTL is this run's TTL, or the holder's TTL if it is longer.
 func leaseTTL(u *unstructured.Unstructured) time.Duration {
 	seconds, _, _ := unstructured.NestedInt64(u.Object, "spec", "leaseDurationSeconds")
 	const most = int64(10 * time.Minute / time.Second)

@@ -6,7 +6,7 @@ import (
 	"sync"
 )
 
-// ahead has what was seen of Leases that the run takes later.
+// ahead holds the observations of Leases that the run acquires later.
 type ahead struct {
 	mu       sync.Mutex
 	expected []string
@@ -22,7 +22,7 @@ func (s *Store) Expect(manifests ...string) {
 	s.ahead.expected, s.ahead.seen = slices.Clone(manifests), map[string]*watchedLease{}
 }
 
-// watchedLease returns what was seen of a manifest's Lease so far. The wait for it starts now.
+// watchedLease returns the observations of a manifest's Lease so far. The wait for it starts now.
 func (a *ahead) watchedLease(manifest string) *watchedLease {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -46,7 +46,7 @@ type Run struct {
 	Session     string    `json:"session,omitempty"`
 }
 
-// RunInfo has the caller's facts about a run, for the annotations. An empty DefaultNamespace or
+// RunInfo holds the caller's data about a run, for the annotations. An empty DefaultNamespace or
 // FieldManager doesn't change the recorded one. Result describes the end of the run. By default it
 // is ResultDone after a final save, and ResultFailed otherwise.
 type RunInfo struct {

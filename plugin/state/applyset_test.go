@@ -60,8 +60,8 @@ func TestParentOfTooManyNamespaces(t *testing.T) {
 	assert.NotContains(t, u.GetAnnotations(), ToolingAnnotation)
 }
 
-// Before the apply the parent covers old and new kinds, after it only what is
-// left: KEP-3659 asks for both.
+// As KEP-3659 requires, the parent lists old and new kinds before the apply, and only the remaining
+// kinds after it.
 func TestParentGrowsBeforeAndShrinksAfter(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// benchmarkEntries is a record of 10,000 objects with bodies of some 2 KiB.
+// benchmarkEntries is a record of 10,000 objects with bodies of about 2 KiB.
 func benchmarkEntries() []Entry {
 	entries := make([]Entry, 10_000)
 	for i := range entries {

@@ -40,7 +40,7 @@ type bodiesDocument struct {
 	Entries []bodyEntry `json:"entries"`
 }
 
-// errDamagedBodies means that no version wrote these bodies. They count as lost.
+// errDamagedBodies means that the bodies aren't in the format of any version. They count as lost.
 var errDamagedBodies = errors.New("damaged")
 
 // decodeBodies unpacks the text of one Secret.

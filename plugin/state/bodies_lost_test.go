@@ -10,22 +10,22 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// Only bodies that this tool wrote, and that are surely gone, are lost.
+// Bodies only count as lost if this tool wrote them and they are known to be missing.
 func TestReadTellsLostBodiesFromForbiddenOnes(t *testing.T) {
 	t.Parallel()
 	ours := map[string]any{AnnotationFieldManager: "tazuna"}
 	for name, c := range map[string]struct {
 		annotations map[string]any
 		forbidden   bool
-		announced   bool // the run wrote what it meant to do, and nothing came of it
+		announced   bool // the run saved its write-ahead, but applied nothing
 		want        bool
 		notes       int
 	}{
 		"lost":                     {annotations: ours, want: true, notes: 1},
 		"forbidden":                {annotations: ours, forbidden: true, notes: 1},
 		"never applied":            {annotations: ours, announced: true},
-		"of the original tool":     {notes: 1},
-		"of the original, no view": {forbidden: true, notes: 1},
+		"record of the original tool":     {notes: 1},
+		"original tool, forbidden": {forbidden: true, notes: 1},
 	} {
 		f, hash := newFakeCluster(t).withNamespace(), hashA
 		if c.announced {

@@ -38,7 +38,7 @@ func (s *Store) readBodies(ctx context.Context, rec *Record) []bodyPart {
 		return parts // nothing was applied yet, so no body is missing
 	case apierrors.IsNotFound(err):
 		why = "it does not exist"
-		// The original tool, which names no field manager, keeps none.
+		// The original tool records neither a field manager nor bodies.
 		rec.BodiesLost = rec.FieldManager != ""
 	case apierrors.IsForbidden(err):
 		why = "this user may not read it"

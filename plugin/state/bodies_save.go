@@ -70,7 +70,7 @@ func (s *Session) writeBodies(ctx context.Context, entries []Entry) error {
 	for len(s.parts) < len(packed) {
 		s.parts = append(s.parts, bodyPart{})
 	}
-	for i := len(packed) - 1; i >= 0; i-- { // the first goes last: it says how many there are
+	for i := len(packed) - 1; i >= 0; i-- { // the first Secret is written last, since it holds the number of Secrets
 		part := s.parts[i]
 		if part.live != nil && bytes.Equal(part.packed, packed[i]) && !(i == 0 && changed) {
 			continue
@@ -84,8 +84,8 @@ func (s *Session) writeBodies(ctx context.Context, entries []Entry) error {
 	return s.removeParts(ctx, len(packed))
 }
 
-// writePart writes one Secret, also over the version of another run: bodies that don't match the
-// ConfigMap are ignored, so the last writer may win.
+// writePart writes one Secret, even if that overwrites the version of another run. This is safe,
+// since bodies that don't match the ConfigMap are ignored.
 func (s *Session) writePart(ctx context.Context, i, count int, packed []byte, renderings []Rendering) (*unstructured.Unstructured, error) {
 	live := s.parts[i].live
 	for range 3 {
@@ -139,7 +139,7 @@ func (s *Session) renderPart(i, count int, packed []byte, renderings []Rendering
 		u.SetResourceVersion(live.GetResourceVersion())
 		u.SetLabels(live.GetLabels())
 		if kind, _, _ := unstructured.NestedString(live.Object, "type"); kind != "" {
-			u.Object["type"] = kind // the server does not let it change
+			u.Object["type"] = kind // the type is immutable
 		}
 	}
 	annotations := map[string]string{AnnotationManifest: s.draft.manifest}

@@ -19,7 +19,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// unpackAll reads what encodeBodies made.
+// unpackAll decodes the result of encodeBodies.
 func unpackAll(t *testing.T, packed [][]byte) []bodyEntry {
 	t.Helper()
 	var all []bodyEntry
@@ -31,7 +31,7 @@ func unpackAll(t *testing.T, packed [][]byte) []bodyEntry {
 	return all
 }
 
-// recordOf has these entries in its ConfigMap and nothing else.
+// recordOf returns a record with these entries in its ConfigMap and nothing else.
 func recordOf(entries ...Entry) *Record {
 	rec := &Record{Manifest: "m", Exists: true}
 	for _, e := range entries {
@@ -58,13 +58,13 @@ func TestBodiesRoundTrip(t *testing.T) {
 
 	again, _, err := encodeBodies([]Entry{e, bare}, bodiesLimit)
 	require.NoError(t, err)
-	assert.Equal(t, packed, again, "the same entries, the same bytes: no write for nothing")
+	assert.Equal(t, packed, again, "the same entries give the same bytes, which avoids needless writes")
 	none, _, err := encodeBodies(nil, bodiesLimit)
 	require.NoError(t, err)
 	assert.Empty(t, none)
 }
 
-// Left packed, a body is decoded when asked for, and stored again as it was.
+// A packed body is decoded on demand and stored again unchanged.
 func TestLazyBodies(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()
@@ -105,12 +105,12 @@ func TestBodiesCountOnlyWithTheSameHash(t *testing.T) {
 	}
 	unfinished := recordOf(Entry{Key: e.Key})
 	unfinished.fill([]bodyEntry{{Key: e.Key.String(), UID: "x"}}, false)
-	assert.Empty(t, unfinished.Entries[0].UID, "two empty hashes are no agreement")
+	assert.Empty(t, unfinished.Entries[0].UID, "two empty hashes don't match")
 
 	bump := mustKey(t, "m/g/v2/K/ns/a")
 	rec := recordOf(Entry{Key: bump, ContentHash: hashA})
 	rec.fill(unpackAll(t, packed), false)
-	assert.Nil(t, rec.Entries[0].Body, "a body of another API version is another body")
+	assert.Nil(t, rec.Entries[0].Body, "a body with another API version doesn't match")
 }
 
 func TestDecodeBodiesRefuses(t *testing.T) {
@@ -169,7 +169,7 @@ func TestReadBodiesNotes(t *testing.T) {
 		"newer":            {secret("tazuna-record-m", "m", "", zipped(t, `{"format":99}`)), "format 99, this version knows", false, false},
 		"another's":        {secret("tazuna-record-m", "other", "", text), `it belongs to manifest "other"`, false, false},
 		"bad count":        {secret("tazuna-record-m", "m", "many", text), "wanted a number from 1 to 1000", false, false},
-		"a part is absent": {secret("tazuna-record-m", "m", "2", text), "it does not exist", true, true},
+		"a part is missing": {secret("tazuna-record-m", "m", "2", text), "it does not exist", true, true},
 	} {
 		f := newFakeCluster(t).withNamespace()
 		f.put(configMapBody("tazuna-state-m", map[string]any{AnnotationFieldManager: "tazuna"}, map[string]any{e.Key.DataKey(): entryValue(hashA)}))
@@ -196,7 +196,7 @@ func zipped(t *testing.T, text string) string {
 	return base64.StdEncoding.EncodeToString(out.Bytes())
 }
 
-// An unreachable server is no reason to fail either: the ConfigMap was read.
+// Read also succeeds if the server becomes unreachable after the ConfigMap was read.
 func TestReadBodiesOutage(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()
@@ -241,7 +241,7 @@ func TestPackerKeepsTheLimit(t *testing.T) {
 		assert.Empty(t, notes)
 		total := 0
 		for _, p := range packed {
-			require.LessOrEqual(t, len(p), limit+200, "a little over for the end of the document")
+			require.LessOrEqual(t, len(p), limit+200, "the end of the document may slightly exceed the limit")
 			total += len(p)
 		}
 		assert.LessOrEqual(t, len(packed), 1+3*total/limit, "documents are well filled")
@@ -251,8 +251,8 @@ func TestPackerKeepsTheLimit(t *testing.T) {
 	}
 }
 
-// A CRD of half a megabyte packs well; noise of the same size does not fit and is
-// left out with a note.
+// A CRD of half a megabyte compresses well. Noise of the same size does not fit and is left out
+// with a note.
 func TestPackerLargeBodies(t *testing.T) {
 	t.Parallel()
 	crd := entry(t, "m/apiextensions.k8s.io/v1/CustomResourceDefinition/a", hashA)
@@ -266,7 +266,7 @@ func TestPackerLargeBodies(t *testing.T) {
 	rec := recordOf(blob, crd)
 	rec.fill(unpackAll(t, packed), false)
 	assert.Nil(t, rec.Entries[0].Body)
-	assert.Equal(t, "uid-of-blob", rec.Entries[0].UID, "the rest is recorded all the same")
+	assert.Equal(t, "uid-of-blob", rec.Entries[0].UID, "the other bodies are still recorded")
 	assert.Equal(t, crd, rec.Entries[1])
 }
 
@@ -288,7 +288,7 @@ func TestManyBodiesInSeveralSecrets(t *testing.T) {
 	s.Applied(last)
 	require.NoError(t, s.Save(t.Context(), false, Metadata{}))
 	assert.Equal(t, []string{"update Secret tazuna-record-m.2", "update ConfigMap tazuna-state-m"}, f.requests(),
-		"only what changed")
+		"only changed Secrets are written")
 	for i := range 29 {
 		s.Removed(mustKey(t, fmt.Sprintf("m//v1/ConfigMap/n/a%03d", i)))
 	}
@@ -319,7 +319,7 @@ func TestStorable(t *testing.T) {
 		"hashed":         secret(func(map[string]any) {}),
 		"no data":        secret(func(b map[string]any) { delete(b, "data") }),
 		"null data":      secret(func(b map[string]any) { b["data"] = nil }),
-		"hashed former":  secret(annotate("kubectl.kubernetes.io/last-applied-configuration", mac)),
+		"hashed earlier copy":  secret(annotate("kubectl.kubernetes.io/last-applied-configuration", mac)),
 		"no annotations": secret(func(b map[string]any) { b["metadata"] = map[string]any{"name": "a"} }),
 		"other kind":     {"apiVersion": "v1", "kind": "ConfigMap", "data": map[string]any{"k": "v"}},
 	} {
@@ -335,20 +335,20 @@ func TestStorable(t *testing.T) {
 		"number":          secret(func(b map[string]any) { b["data"] = map[string]any{"k": int64(1)} }),
 		"nearly a hash":   secret(func(b map[string]any) { b["data"] = map[string]any{"k": mac + "0"} }),
 		"no prefix":       secret(func(b map[string]any) { b["data"] = map[string]any{"k": mac[5:]} }),
-		"former copy":     secret(annotate("kubectl.kubernetes.io/last-applied-configuration", "{}")),
-		"kapp's former":   secret(annotate("kapp.k14s.io/original-diff-md5", "x")),
-		"odd metadata":    secret(func(b map[string]any) { b["metadata"] = "plain" }),
-		"odd annotations": secret(func(b map[string]any) { b["metadata"] = map[string]any{"annotations": "plain"} }),
-		"another group's": {"apiVersion": "x.io/v1", "kind": "secret", "spec": map[string]any{"token": "plain"}},
-		"asks to be hidden": {
+		"earlier copy":     secret(annotate("kubectl.kubernetes.io/last-applied-configuration", "{}")),
+		"kapp's earlier copy":   secret(annotate("kapp.k14s.io/original-diff-md5", "x")),
+		"invalid metadata":    secret(func(b map[string]any) { b["metadata"] = "plain" }),
+		"invalid annotations": secret(func(b map[string]any) { b["metadata"] = map[string]any{"annotations": "plain"} }),
+		"another group": {"apiVersion": "x.io/v1", "kind": "secret", "spec": map[string]any{"token": "plain"}},
+		"hidden by annotation": {
 			"apiVersion": "v1", "kind": "ConfigMap",
 			"metadata": map[string]any{"annotations": map[string]any{"werf.io/sensitive": "true"}},
 		},
-		"asks for some paths": {
+		"paths hidden by annotation": {
 			"apiVersion": "v1", "kind": "ConfigMap",
 			"metadata": map[string]any{"annotations": map[string]any{"werf.io/sensitive-paths": "$.data"}},
 		},
-		"former copy of another kind": {
+		"earlier copy in another kind": {
 			"apiVersion": "v1", "kind": "ConfigMap",
 			"metadata": map[string]any{"annotations": map[string]any{"objectset.rio.cattle.io/applied": "plain"}},
 		},
@@ -362,8 +362,7 @@ func TestStorable(t *testing.T) {
 	}
 }
 
-// What the one masking point makes of a Secret is what may be stored, and what
-// goes in unhashed never reaches the cluster.
+// A Secret with hashed values is stored. A Secret with plain values is never sent to the cluster.
 func TestSecretValuesAreNotRecorded(t *testing.T) {
 	t.Parallel()
 	plain := map[string]any{
@@ -385,8 +384,8 @@ func TestSecretValuesAreNotRecorded(t *testing.T) {
 	}
 }
 
-// What a rule of the user hides is stored as its hash, with the place where it was;
-// what came in unhashed leaves the whole body out.
+// A value that a user's rule hides is stored as a hash, together with its path. If the value isn't
+// hashed, the whole body is left out.
 func TestHiddenValuesAreNotRecorded(t *testing.T) {
 	t.Parallel()
 	plain := map[string]any{

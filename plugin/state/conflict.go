@@ -38,7 +38,7 @@ func (e *MovedError) Error() string {
 	return text + "; it was left as it is: run the command again"
 }
 
-// movedError finds out who has changed a ConfigMap.
+// movedError returns an error that names the last writer of a ConfigMap.
 func movedError(manifest string, s *shard, now *unstructured.Unstructured) *MovedError {
 	e := &MovedError{Manifest: manifest, ConfigMap: s.name}
 	if now == nil {

@@ -34,7 +34,7 @@ func TestSaveMeetsAnothersWrite(t *testing.T) {
 			func(f *fakeCluster) { f.remove("ConfigMap", "tazuna-state-m") },
 			`(ConfigMap tazuna/tazuna-state-m) was deleted while this run was under way; it was left as it is`,
 		},
-		"deleted and made again": {
+		"deleted and recreated": {
 			func(f *fakeCluster) {
 				f.remove("ConfigMap", "tazuna-state-m")
 				f.put(configMapBody("tazuna-state-m", nil, theirs))
@@ -56,8 +56,8 @@ func TestSaveMeetsAnothersWrite(t *testing.T) {
 			var moved *MovedError
 			require.ErrorAs(t, err, &moved)
 			assert.Contains(t, err.Error(), c.text)
-			assert.Equal(t, before, f.get("ConfigMap", "tazuna-state-m"), "theirs is left as it is")
-			require.ErrorAs(t, s.Save(t.Context(), true, Metadata{}), &moved, "and stays so")
+			assert.Equal(t, before, f.get("ConfigMap", "tazuna-state-m"), "the other user's version is kept")
+			require.ErrorAs(t, s.Save(t.Context(), true, Metadata{}), &moved, "a second save fails too")
 		})
 	}
 }
@@ -146,7 +146,7 @@ func TestSaveDoesNotTakeInAnothersShard(t *testing.T) {
 	assert.Equal(t, map[string]string{"k": "v"}, f.data("tazuna-state-m.1"))
 }
 
-// A save that fails half way is finished by the next one, with only what is left.
+// If a save fails halfway, the next save writes only the remaining parts.
 func TestSaveAgainAfterAnError(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// killed ends every request after the first n as if the process were gone.
+// killed fails every request after the first n, as if the process had been killed.
 func killed(f *fakeCluster, n int, lateAnswer bool) {
 	gone := errors.New("killed")
 	var mu sync.Mutex
@@ -31,8 +31,8 @@ func killed(f *fakeCluster, n int, lateAnswer bool) {
 	}
 }
 
-// After a kill at any request, between or after any of them being performed, the
-// record lists every object that was touched, and the next run converges.
+// The run is killed before or after each of its requests. The record then lists every object that
+// was touched, and the next run converges.
 func TestSessionKilledAnywhere(t *testing.T) {
 	t.Parallel()
 	for _, late := range []bool{false, true} {
@@ -59,15 +59,15 @@ func TestSessionKilledAnywhere(t *testing.T) {
 				checkNothingLost(t, rec, touched)
 				converge(t, f)
 				if n > 25 {
-					assert.True(t, finished, "the last of these runs must not be cut short at all")
+					assert.True(t, finished, "the last run must not be interrupted")
 				}
 			})
 		}
 	}
 }
 
-// runUntilKilled is the run that is cut short: it changes one object, creates some
-// and deletes one. It returns the objects it had begun to write.
+// runUntilKilled changes one object, creates some and deletes one, until it is killed. It returns
+// the objects that it had started to write.
 func runUntilKilled(t *testing.T, f *fakeCluster) (touched []string, finished bool) {
 	t.Helper()
 	s, err := newStore(f).Begin(t.Context(), "m", "apply")
@@ -98,8 +98,8 @@ func runUntilKilled(t *testing.T, f *fakeCluster) (touched []string, finished bo
 	return touched, s.End(t.Context()) == nil
 }
 
-// checkNothingLost: whatever was begun is listed, and a body never goes with
-// another content's hash.
+// checkNothingLost checks that the record lists every started object, and that each body matches
+// its hash.
 func checkNothingLost(t *testing.T, rec *Record, touched []string) {
 	t.Helper()
 	listed := map[string]Entry{}
@@ -112,7 +112,7 @@ func checkNothingLost(t *testing.T, rec *Record, touched []string) {
 	require.Equal(t, hashA, listed["kept"].ContentHash)
 	for _, e := range rec.Entries {
 		if e.ContentHash == "" {
-			require.Nil(t, e.Body, "an unfinished apply has no body that counts")
+			require.Nil(t, e.Body, "an unfinished apply has no valid body")
 		}
 	}
 }

@@ -58,7 +58,7 @@ func isHash(s string) bool {
 	return true
 }
 
-// ParseDataKey reads a data key in the present encoding, or in the older one that has only "__". A
+// ParseDataKey reads a data key in the current encoding, or in the older one that has only "__". A
 // hashed key gives ErrHashedKey.
 //
 // The older encoding is ambiguous if a name contains "__", or "_x" and two hex digits. Only old

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// admitted is what the API server takes for a key of ConfigMap.data.
+// admitted matches the keys that the API server accepts in ConfigMap.data.
 var admitted = regexp.MustCompile(`^[-._a-zA-Z0-9]{1,253}$`)
 
 func TestDataKey(t *testing.T) {
@@ -52,8 +52,8 @@ func TestParseOldDataKeys(t *testing.T) {
 	}
 }
 
-// Old manifest names could hold what now is an escape. The record's own name
-// tells the two apart.
+// Old manifest names could contain text that now is an escape. The name of the record resolves the
+// ambiguity.
 func TestParseDataKeyOfKnownManifest(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ manifest, data, state string }{
@@ -91,7 +91,7 @@ func TestHashedDataKey(t *testing.T) {
 	assert.NotEqual(t, hashed, other.DataKey())
 }
 
-// A name of 200 bytes fits, and does not once it has to be escaped.
+// A name of 200 bytes fits, unless it has to be escaped.
 func TestEscapingCountsForTheLimit(t *testing.T) {
 	t.Parallel()
 	k := Key{Manifest: "m", Version: "v1", Kind: "Role", Namespace: "default", Name: strings.Repeat(":", 60)}
@@ -100,7 +100,7 @@ func TestEscapingCountsForTheLimit(t *testing.T) {
 	assert.False(t, isHashedDataKey(k.DataKey()))
 }
 
-// randomText draws from everything that has ever been in a name, and more.
+// randomText returns a text with valid and invalid characters for names.
 func randomText(r *rand.Rand, most int) string {
 	pieces := []string{
 		"a", "Z", "0", "-", ".", ":", "_", "__", "_x", "_x3a", "_h", "~", "@", "%", " ", "ü", "名", "\x00", "\x7f",
@@ -133,18 +133,18 @@ func TestDataKeyRoundTrip(t *testing.T) {
 	for range 5_000 {
 		k := randomKey(r)
 		if k.addressable(k.String()) != nil {
-			continue // no object has it
+			continue // not a valid key of an object
 		}
 		checkRoundTrip(t, k)
 		if other, ok := seen[k.DataKey()]; ok {
-			require.Equal(t, other, k, "two keys under one data key")
+			require.Equal(t, other, k, "two keys have the same data key")
 		}
 		seen[k.DataKey()] = k
 	}
 }
 
-// checkRoundTrip: every key comes back from its data key and value, and the API
-// server admits it.
+// checkRoundTrip checks that a key can be parsed from its data key and value, and that the API
+// server accepts the data key.
 func checkRoundTrip(t *testing.T, k Key) {
 	t.Helper()
 	data := k.DataKey()
@@ -186,7 +186,7 @@ func FuzzParseDataKey(f *testing.F) {
 		}
 		again, err := ParseDataKey(encodeDataKey(k.String()))
 		require.NoError(t, err)
-		require.Equal(t, k, again, "writing what was read must not change it")
+		require.Equal(t, k, again, "a parsed key must survive a round trip")
 		known, err := parseDataKeyOf(k.Manifest, data)
 		require.NoError(t, err)
 		require.Equal(t, k, known)

@@ -27,7 +27,7 @@ func (s *Session) Delete(ctx context.Context) error {
 	if !empty {
 		return fmt.Errorf("deleting the record of manifest %q: %w", s.draft.manifest, ErrRecordNotEmpty)
 	}
-	for i := len(shards) - 1; i >= 0; i-- { // the first goes last: without it the others can't be found
+	for i := len(shards) - 1; i >= 0; i-- { // the first shard is deleted last, since readers need it to find the others
 		if err := s.deleteShard(ctx, shards[i]); err != nil {
 			return fmt.Errorf("deleting the record of manifest %q: %w", s.draft.manifest, err)
 		}
@@ -42,7 +42,7 @@ func (s *Session) Delete(ctx context.Context) error {
 	return nil
 }
 
-// deleteBodies deletes the Secrets, also one that couldn't be read.
+// deleteBodies deletes the Secrets, including one that couldn't be read.
 func (s *Session) deleteBodies(ctx context.Context) error {
 	if len(s.parts) == 0 && s.record.Exists {
 		s.parts = []bodyPart{{}}

@@ -43,8 +43,8 @@ type Change struct {
 
 // Diff compares built objects with the record. It returns the differences by type, then by state
 // key, and leaves out unchanged objects. The objects must have their final namespaces. Damaged
-// entries are never reported as removed. h has the key that HashKey returned, also with an error.
-// An error of Diff names an object whose hash can't be computed.
+// entries are never reported as removed. h has the key that HashKey returned, even if it also
+// returned an error. An error of Diff names an object whose hash can't be computed.
 func Diff(rec *Record, built []object.Object, h object.Hasher) ([]Change, error) {
 	return diff(rec, built, h, false)
 }
@@ -102,7 +102,7 @@ func compare(rec *Record, found []int, o object.Object, h object.Hasher) (c Chan
 	}
 	same, err := e.Has(o, h)
 	if errors.Is(err, object.ErrNoHashKey) {
-		if h.Key == nil { // nil: it can't be read; empty: it is known to be lost
+		if h.Key == nil { // nil: the key can't be read; empty: the key is known to be lost
 			c.Type = Unknown
 		}
 		return c, true, nil
@@ -135,7 +135,7 @@ func (e Entry) Has(o object.Object, h object.Hasher) (bool, error) {
 }
 
 // asRecorded returns the body that was hashed. The original tool adds a namespace to cluster-scoped
-// objects before.
+// objects before it hashes them.
 func asRecorded(o object.Object, k Key) map[string]any {
 	if k.Namespace == o.Namespace() {
 		return o.Body

@@ -16,7 +16,7 @@ import (
 
 var testKey = []byte(strings.Repeat("k", 32))
 
-// build makes an object: "apiVersion kind namespace/name", with a value in it.
+// build creates an object with a value from "apiVersion kind namespace/name".
 func build(t *testing.T, text, value string) object.Object {
 	t.Helper()
 	parts := strings.Fields(text)
@@ -29,7 +29,7 @@ func build(t *testing.T, text, value string) object.Object {
 	return object.Object{Body: map[string]any{"apiVersion": parts[0], "kind": parts[1], "metadata": meta, "data": data}}
 }
 
-// recordWith has an entry for each object with the hash it was built with.
+// recordWith returns a record with the content hash of each object.
 func recordWith(t *testing.T, h object.Hasher, objects ...object.Object) *Record {
 	t.Helper()
 	var entries []Entry
@@ -42,7 +42,7 @@ func recordWith(t *testing.T, h object.Hasher, objects ...object.Object) *Record
 	return recordOf(entries...)
 }
 
-// lines is a diff in short.
+// lines returns one short line for each change.
 func lines(t *testing.T, changes []Change, err error) []string {
 	t.Helper()
 	require.NoError(t, err)
@@ -124,8 +124,8 @@ func TestDiffVersionBumpIsModified(t *testing.T) {
 	assert.Equal(t, rec.Entries[0].ContentHash, changes[0].Was)
 }
 
-// Records of the original tool can list one object under two versions: neither is
-// removed while the object is wanted, and both are when it is not.
+// Records of the original tool can list one object under two versions. Both entries stay while the
+// files contain the object, and both are removed otherwise.
 func TestDiffTwoVersionsOfOneObject(t *testing.T) {
 	t.Parallel()
 	h := object.Hasher{}
@@ -167,8 +167,8 @@ func TestDiffNamespaceOnClusterScoped(t *testing.T) {
 	}, lines(t, changes, err))
 }
 
-// Both forms at once, after the original tool's default namespace was changed: as
-// long as the object is wanted neither is removed, since both are that object.
+// The record has both forms after the original tool's default namespace was changed. Both entries
+// are about the same object, so neither is removed while the files contain it.
 func TestDiffNamespaceOnClusterScopedTwice(t *testing.T) {
 	t.Parallel()
 	h := object.Hasher{}
@@ -196,13 +196,13 @@ func TestDiffSecretsByKey(t *testing.T) {
 	}{
 		"same, key known":          {ours, o, testKey, nil},
 		"changed, key known":       {ours, changed, testKey, []string{"modified m//v1/Secret/default/a"}},
-		"key out of reach":         {ours, o, nil, []string{"unknown m//v1/Secret/default/a"}},
-		"changed, out of reach":    {ours, changed, nil, []string{"unknown m//v1/Secret/default/a"}},
+		"key unreadable":         {ours, o, nil, []string{"unknown m//v1/Secret/default/a"}},
+		"changed, key unreadable":    {ours, changed, nil, []string{"unknown m//v1/Secret/default/a"}},
 		"key lost":                 {ours, o, []byte{}, []string{"modified m//v1/Secret/default/a"}},
 		"another key now":          {ours, o, []byte(strings.Repeat("x", 32)), []string{"modified m//v1/Secret/default/a"}},
-		"the original's, no key":   {originals, o, nil, nil},
-		"the original's, key":      {originals, o, testKey, nil},
-		"the original's, lost key": {originals, o, []byte{}, nil},
+		"original tool, no key":   {originals, o, nil, nil},
+		"original tool, key known":      {originals, o, testKey, nil},
+		"original tool, key lost": {originals, o, []byte{}, nil},
 	} {
 		changes, err := Diff(c.rec, []object.Object{c.built}, object.Hasher{Key: c.key})
 		assert.Equal(t, c.want, lines(t, changes, err), name)
@@ -210,7 +210,7 @@ func TestDiffSecretsByKey(t *testing.T) {
 
 	changes, err := Diff(recordOf(), []object.Object{o}, object.Hasher{})
 	assert.Equal(t, []string{"added m//v1/Secret/default/a"}, lines(t, changes, err))
-	assert.Empty(t, changes[0].Hash, "no hash without the key, and none that could be guessed from")
+	assert.Empty(t, changes[0].Hash, "without the key there is no hash, so values can't be guessed")
 }
 
 func TestDiffUnknownComesLast(t *testing.T) {
@@ -245,7 +245,7 @@ func TestDiffOfWhatHasNoHash(t *testing.T) {
 	assert.NotContains(t, err.Error(), "1e999")
 }
 
-// Applying what a diff names, in whatever order, leaves nothing to name.
+// After the changes of a diff are applied in any order, the next diff is empty.
 func TestDiffConverges(t *testing.T) {
 	t.Parallel()
 	h := object.Hasher{Key: testKey}

@@ -130,7 +130,7 @@ func (d *draft) entries() []Entry {
 }
 
 // begin adds an unfinished entry for an object, and reports whether it did. An object that is
-// already recorded keeps its entry, also under another API version.
+// already recorded keeps its entry, even under another API version.
 func (d *draft) begin(k Key) bool {
 	if len(d.find(k.Ref())) > 0 || d.holding(k.DataKey()) != nil {
 		return false
@@ -165,7 +165,7 @@ func (d *draft) finish(k Key, hash string) Key {
 }
 
 // keptNamespace returns the key of a cluster-scoped object with the namespace that the original
-// tool has recorded for it. Without it, the original tool would take the object for removed, and
+// tool has recorded for it. Without it, the original tool would consider the object removed and
 // delete it.
 func keptNamespace(k Key, found []place) Key {
 	for _, p := range found {
@@ -221,7 +221,7 @@ func (d *draft) write(s *shard, k Key, hash string) {
 	d.note(place{shard: s.index, dataKey: dataKey, key: k, hash: hash})
 }
 
-// holding returns the shard that has a data key, also if its value can't be read.
+// holding returns the shard that has a data key, even if its value can't be read.
 func (d *draft) holding(dataKey string) *shard {
 	for _, s := range d.shards {
 		if _, ok := s.data[dataKey]; ok {

@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// shardOf is a shard as if read from the cluster.
+// shardOf returns a shard as if it were read from the cluster.
 func shardOf(i int, data map[string]string) *shard {
 	u := &unstructured.Unstructured{Object: map[string]any{"apiVersion": "v1", "kind": "ConfigMap"}}
 	u.SetName(shardName(StateName("m"), i))
@@ -22,7 +22,7 @@ func shardOf(i int, data map[string]string) *shard {
 	return readShard(i, u)
 }
 
-// reread is the draft that a next run would have.
+// reread returns the draft that the next run would read.
 func reread(l *draft) (*draft, []DamagedEntry) {
 	var shards []*shard
 	for i, s := range l.shards {
@@ -63,7 +63,7 @@ func TestDraftVersionBumpIsOneObject(t *testing.T) {
 	l, _ := newDraft("m", []*shard{shardOf(0, map[string]string{old.DataKey(): encodeEntry(old, hashA, "")})})
 
 	l.begin(now)
-	assert.Equal(t, map[string]string{old.String(): hashA}, hashesOf(l), "nothing new is announced")
+	assert.Equal(t, map[string]string{old.String(): hashA}, hashesOf(l), "no entry is added")
 	l.finish(now, hashB)
 	assert.Equal(t, map[string]string{now.String(): hashB}, hashesOf(l))
 	assert.Len(t, l.shards[0].data, 1)
@@ -84,7 +84,7 @@ func TestDraftTwoVersionsOfOneObject(t *testing.T) {
 
 	l, _ = newDraft("m", []*shard{shardOf(0, data)})
 	l.finish(now, hashC)
-	assert.Equal(t, map[string]string{now.String(): hashC}, hashesOf(l), "an apply settles both")
+	assert.Equal(t, map[string]string{now.String(): hashC}, hashesOf(l), "an apply replaces both entries")
 }
 
 func TestDraftNamespaceOnClusterScoped(t *testing.T) {
@@ -98,7 +98,7 @@ func TestDraftNamespaceOnClusterScoped(t *testing.T) {
 	l.begin(right)
 	assert.Len(t, l.entries(), 2)
 	l.finish(right, hashC)
-	assert.Equal(t, map[string]string{stamped.String(): hashC, other.String(): hashB}, hashesOf(l), "the original tool would delete what has another key")
+	assert.Equal(t, map[string]string{stamped.String(): hashC, other.String(): hashB}, hashesOf(l), "with another key, the original tool would delete the object")
 }
 
 func TestDraftOldDataKeyIsRewritten(t *testing.T) {
@@ -124,7 +124,7 @@ func TestDraftKeepsWhatItCannotRead(t *testing.T) {
 	require.Len(t, damaged, 3)
 	assert.Empty(t, l.entries())
 	assert.Equal(t, "_future", damaged[0].DataKey)
-	assert.Equal(t, k, damaged[2].Key, "it is known whose entry it is")
+	assert.Equal(t, k, damaged[2].Key, "the key of the damaged entry is known")
 	assert.False(t, l.empty())
 
 	l.finish(a, hashA)
@@ -134,11 +134,11 @@ func TestDraftKeepsWhatItCannotRead(t *testing.T) {
 	}
 
 	l.begin(k)
-	assert.Equal(t, strange[k.DataKey()], l.shards[0].data[k.DataKey()], "it says already that there is something")
+	assert.Equal(t, strange[k.DataKey()], l.shards[0].data[k.DataKey()], "the damaged entry already lists the object")
 	l.finish(k, hashB)
 	assert.Equal(t, `{"contentHash":"`+hashB+`","future":1}`, l.shards[0].data[k.DataKey()], "an apply repairs it")
 	_, damaged = reread(l)
-	assert.Len(t, damaged, 3, "a field of a newer version is still one")
+	assert.Len(t, damaged, 3, "a field of a newer version still counts as damage")
 }
 
 func TestDraftForget(t *testing.T) {
@@ -166,8 +166,7 @@ func TestDraftForget(t *testing.T) {
 	assert.Empty(t, damaged)
 }
 
-// While a part is missing nothing is put in its place: the loss would no longer
-// show.
+// A missing shard isn't recreated, since that would hide the loss.
 func TestDraftDoesNotFillAMissingShard(t *testing.T) {
 	t.Parallel()
 	l, _ := newDraft("m", []*shard{
@@ -205,7 +204,7 @@ func TestDraftShards(t *testing.T) {
 	l.drop(gone)
 	fresh := mustKey(t, "m//v1/ConfigMap/default/b00")
 	l.finish(fresh, hashB)
-	assert.Equal(t, before[gone.String()], placement(l)[fresh.String()], "a new entry takes the lowest with room")
+	assert.Equal(t, before[gone.String()], placement(l)[fresh.String()], "a new entry is added to the first shard with room")
 
 	again, damaged := reread(l)
 	assert.Empty(t, damaged)
@@ -226,8 +225,8 @@ func placement(l *draft) map[string]int {
 	return at
 }
 
-// A full ConfigMap must stay below what the API server and etcd take, whatever
-// the names: each key stands in data and again in managedFields.
+// A full ConfigMap must stay below the limits of the API server and etcd for names of any length.
+// Each key is stored in data and again in managedFields.
 func TestShardLimitHoldsForLongNames(t *testing.T) {
 	t.Parallel()
 	for _, length := range []int{1, 100, 253, 300} {
@@ -248,9 +247,8 @@ func TestShardLimitHoldsForLongNames(t *testing.T) {
 	}
 }
 
-// Against a plain map: whatever is done in whatever order, the entries are those
-// that a map would hold, no entry changes its shard, and a next run reads the
-// same.
+// After random operations, the draft has the same entries as a plain map. No entry changes its
+// shard, and the next run reads the same entries.
 func TestDraftAgainstAModel(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(15) {

@@ -69,7 +69,7 @@ type DamagedEntry struct {
 	ConfigMap, DataKey string
 	// Key is the object that the entry seems to be about; zero if that isn't known either.
 	Key Key
-	// Reason says what is wrong.
+	// Reason describes the damage.
 	Reason string
 }
 

@@ -22,9 +22,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 )
 
-// fakeCluster is the part of an API server that this package's flow rests on:
-// names, namespaces, UIDs, resourceVersions and preconditions. What a server
-// decides beyond that is tested against a real one, in integration_test.go.
+// fakeCluster imitates the parts of an API server that this package depends on: names, namespaces,
+// UIDs, resourceVersions and preconditions. The live tests check all other behaviour against a real
+// server.
 type fakeCluster struct {
 	t *testing.T
 
@@ -33,8 +33,7 @@ type fakeCluster struct {
 	version int
 	// log holds "verb kind name" of every request, refused ones included.
 	log []string
-	// before may refuse a request; after may lose the answer of one that was
-	// performed.
+	// before may refuse a request. after may drop the response to a request that was performed.
 	before, after func(verb, kind, name string) error
 	// now stamps managedFields.
 	now func() time.Time
@@ -45,7 +44,7 @@ func newFakeCluster(t *testing.T) *fakeCluster {
 	return &fakeCluster{t: t, objects: map[string]*unstructured.Unstructured{}, now: func() time.Time { return time.Unix(0, 0) }}
 }
 
-// withNamespace has our namespace already.
+// withNamespace adds the namespace of the records.
 func (f *fakeCluster) withNamespace() *fakeCluster {
 	f.put(map[string]any{"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": Namespace}})
 	return f
@@ -60,7 +59,7 @@ func (f *fakeCluster) put(body map[string]any) *unstructured.Unstructured {
 	return f.copy(u.Object)
 }
 
-// get reads an object without a request; nil if it is not there.
+// get reads an object without a request; nil if it doesn't exist.
 func (f *fakeCluster) get(kind, name string) *unstructured.Unstructured {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -78,7 +77,7 @@ func (f *fakeCluster) remove(kind, name string) {
 	delete(f.objects, kind+" "+name)
 }
 
-// names lists what is stored of a kind.
+// names lists the stored objects of a kind.
 func (f *fakeCluster) names(kind string) []string {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -214,7 +213,7 @@ func (f *fakeCluster) perform(verb string, m cluster.Mapping, name string,
 	return u, nil
 }
 
-// store gives an object the next version and who wrote it.
+// store gives an object the next version and records its field manager.
 func (f *fakeCluster) store(u *unstructured.Unstructured, manager string) *unstructured.Unstructured {
 	f.version++
 	u.SetResourceVersion(strconv.Itoa(f.version))
@@ -230,7 +229,7 @@ func (f *fakeCluster) store(u *unstructured.Unstructured, manager string) *unstr
 	return u
 }
 
-// copy goes through JSON, as a request does.
+// copy copies an object through JSON, as a request does.
 func (f *fakeCluster) copy(body map[string]any) *unstructured.Unstructured {
 	f.t.Helper()
 	text, err := json.Marshal(body)

@@ -14,7 +14,7 @@ import (
 // AnnotationFoundByLabel lists entries that state rebuild has found by the label of their objects
 // alone, as short hashes of their state keys. A copy of an object has the label too, so these
 // objects must not be deleted before an apply has confirmed them. An entry with a content hash is
-// confirmed, whatever the annotation says.
+// confirmed, regardless of the annotation.
 const AnnotationFoundByLabel = "tazuna.pepabo.com/found-by-label"
 
 const (
@@ -69,8 +69,9 @@ type Found struct {
 	UID string
 }
 
-// Restore adds objects that the record has lost. What the bodies still say about an object is
-// restored with it. The others count as unconfirmed, see AnnotationFoundByLabel. It returns those.
+// Restore adds objects that are missing from the record. If the bodies still have the details of an
+// object, they are restored too. Restore returns the other objects, which count as unconfirmed, see
+// AnnotationFoundByLabel.
 func (s *Session) Restore(ctx context.Context, objects []Found) (unconfirmed []Key, err error) {
 	parts, bodies, err := s.store.fetchBodies(ctx, s.draft.manifest)
 	if err != nil {

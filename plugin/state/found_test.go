@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// The ConfigMap is lost. The Secret still knows one of the objects, by its uid. The others may be
+// The ConfigMap is lost. The Secret still lists one of the objects, by its uid. The others may be
 // copies.
 func TestRestoredEntriesAreConfirmedByTheBodies(t *testing.T) {
 	f := newFakeCluster(t).withNamespace()
@@ -44,8 +44,8 @@ func TestRestoredEntriesAreConfirmedByTheBodies(t *testing.T) {
 	assert.Equal(t, map[string]bool{"x/known": false, "x/other": false, "copy/known": true}, found())
 }
 
-// The original tool records cluster-scoped objects with its default namespace, and deletes what
-// has another key.
+// The original tool records cluster-scoped objects with its default namespace, and deletes objects
+// that are recorded with another key.
 func TestKeysOfTheOriginalToolStay(t *testing.T) {
 	d, _ := newDraft("m", nil)
 	d.finish(mustKey(t, "m//v1/Namespace/blue/blue"), "old")

@@ -15,7 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-var update = flag.Bool("update", false, "write the golden files anew")
+var update = flag.Bool("update", false, "rewrite the golden files")
 
 // golden compares a text with testdata/name.
 func golden(t *testing.T, name, got string) {
@@ -40,7 +40,7 @@ func loadObjects(t *testing.T, name string) []object.Object {
 	return set.Objects
 }
 
-// describe lists everything that a record says.
+// describe lists the contents of a record.
 func describe(rec *Record) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "manifest: %s\nexists: %v\n", rec.Manifest, rec.Exists)

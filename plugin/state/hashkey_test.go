@@ -17,7 +17,7 @@ func TestHashKey(t *testing.T) {
 	s := newStore(f)
 	key, err := s.HashKey(t.Context(), false)
 	require.ErrorIs(t, err, ErrNoHashKey)
-	assert.NotNil(t, key, "known to be absent")
+	assert.NotNil(t, key, "the key is known to be missing")
 	assert.Empty(t, key)
 	assert.Equal(t, []string{"get Secret tazuna-hash-key"}, f.requests())
 
@@ -33,7 +33,7 @@ func TestHashKey(t *testing.T) {
 	assert.Equal(t, key, again)
 }
 
-// Two runs make the key at once: both go on with the one that is stored.
+// If two runs create the key concurrently, both use the stored key.
 func TestHashKeyRace(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()
@@ -62,7 +62,7 @@ func TestHashKeyOutOfReach(t *testing.T) {
 		}
 		key, err := newStore(f).HashKey(t.Context(), true)
 		assert.True(t, apierrors.IsForbidden(err))
-		assert.Nil(t, key, "it is not known whether there is one")
+		assert.Nil(t, key, "it is unknown whether a key exists")
 	}
 }
 
@@ -91,6 +91,6 @@ func TestHashKeyNeedsRandomness(t *testing.T) {
 
 	s = &Store{Client: f}
 	key, err := s.HashKey(t.Context(), true)
-	require.NoError(t, err, "without a source it is the system's")
+	require.NoError(t, err, "the default source is crypto/rand")
 	assert.Len(t, key, 32)
 }

@@ -78,5 +78,5 @@ func TestCompareKeysIsNotTheOrderOfDataKeys(t *testing.T) {
 	assert.Greater(t, a.DataKey(), b.DataKey())
 	c := Key{Manifest: "m", Version: "v1", Kind: "K", Namespace: "a0", Name: "a"}
 	assert.Negative(t, CompareKeys(a, c))
-	assert.Greater(t, a.DataKey(), c.DataKey(), "the data keys are the other way round")
+	assert.Greater(t, a.DataKey(), c.DataKey(), "the data keys have the opposite order")
 }

@@ -129,8 +129,8 @@ func (l *lease) keep(ctx context.Context) {
 	}()
 }
 
-// hold is alive, but it waits for renewals that are only slow. It may take two: the first slow one
-// still has the short TTL.
+// hold does the same as alive, but first waits for renewals that are only slow. It may wait for
+// two, since the first slow renewal still has the short TTL.
 func (l *lease) hold(ctx context.Context) error {
 	for i := 0; i < 2 && l.overdue(); i++ {
 		if err := l.renew(ctx, l.overdue); err != nil && ctx.Err() != nil {
@@ -196,8 +196,8 @@ func (l *lease) touch(ctx context.Context, live *unstructured.Unstructured) erro
 	return err
 }
 
-// look finds the reason for a version conflict: an earlier write of our own whose answer got lost,
-// or another user who took or removed the lock.
+// look finds the reason for a version conflict. Either the response to an earlier write of this run
+// was lost, or another user took over or removed the lock.
 func (l *lease) look(ctx context.Context) (*unstructured.Unstructured, error) {
 	u, err := l.client.Get(ctx, leases(), Namespace, LockName(l.manifest))
 	switch {
@@ -274,7 +274,7 @@ func (l *lease) free(ctx context.Context, live *unstructured.Unstructured) error
 	return err
 }
 
-// remove deletes the Lease if it is still the one that we wrote.
+// remove deletes the Lease if it is still the one that this run wrote.
 func (l *lease) remove(ctx context.Context, live *unstructured.Unstructured) error {
 	return l.client.Delete(ctx, leases(), Namespace, LockName(l.manifest), cluster.DeleteOptions{
 		UID: live.GetUID(), ResourceVersion: live.GetResourceVersion(),

@@ -16,7 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 )
 
-// The Lease against the real server's versions, on a clock that the test moves.
+// The Lease works with the resource versions of a real server. The test controls the clock.
 func TestLiveLock(t *testing.T) {
 	t.Parallel()
 	manifest := freshManifest(t, "lock")
@@ -26,12 +26,12 @@ func TestLiveLock(t *testing.T) {
 	first, err := dead.Begin(t.Context(), manifest, "apply")
 	require.NoError(t, err)
 
-	// Alive: renewed while the second looks on.
+	// The holder is alive and renews the Lease while the second run waits.
 	second := liveStore(t)
 	clock := testingclock.NewFakeClock(time.Now().Add(-100 * time.Hour))
 	second.Clock, second.Wait = clock, 0
 	second.OnWait = func(Lock) {
-		theirs.SetTime(theirs.Now().Add(time.Second)) // the same time again would be no write to the server
+		theirs.SetTime(theirs.Now().Add(time.Second)) // with the same time, the server would ignore the write
 		assert.NoError(t, first.lease.renew(context.Background(), always))
 	}
 	stop := ticking(clock, pollEvery)
@@ -41,7 +41,7 @@ func TestLiveLock(t *testing.T) {
 	require.ErrorAs(t, err, &locked)
 	assert.Equal(t, dead.Identity.holder("apply"), locked.Lock.Holder)
 
-	// Dead: no more renewals.
+	// The holder is dead and no longer renews the Lease.
 	second.OnWait = nil
 	stop = ticking(clock, pollEvery)
 	taken, err := second.Begin(t.Context(), manifest, "state sync")
@@ -53,7 +53,7 @@ func TestLiveLock(t *testing.T) {
 	assert.Equal(t, second.Identity.holder("state sync"), lost.By)
 	require.NoError(t, first.End(t.Context()))
 	require.NoError(t, taken.lease.renew(t.Context(), always))
-	require.NoError(t, taken.Alive(), "the end of the first took nothing away")
+	require.NoError(t, taken.Alive(), "ending the first session doesn't release the new lock")
 
 	require.NoError(t, second.Unlock(t.Context(), manifest, true))
 	require.Error(t, taken.lease.renew(t.Context(), always))
@@ -118,11 +118,11 @@ func TestLiveLimitedUsers(t *testing.T) {
 	assert.True(t, apierrors.IsForbidden(err))
 }
 
-// grant makes a user who may do these things in our namespace.
+// grant creates a user with these permissions in the namespace of the records.
 func grant(t *testing.T, user string, rights map[string][]any) string {
 	t.Helper()
 	c := live(t)
-	if _, err := (&Store{Client: c}).HashKey(t.Context(), true); err != nil { // and with it the namespace
+	if _, err := (&Store{Client: c}).HashKey(t.Context(), true); err != nil { // creates the namespace
 		require.NoError(t, err)
 	}
 	var rules []any
@@ -148,7 +148,7 @@ func grant(t *testing.T, user string, rights map[string][]any) string {
 		require.NoError(t, err)
 		t.Cleanup(func() { _ = c.Delete(context.Background(), m, Namespace, user, cluster.DeleteOptions{}) })
 	}
-	// The authorizer learns of it a moment later.
+	// The authorizer sees the new role after a short delay.
 	require.Eventually(t, func() bool {
 		_, err := live(t, user).Get(t.Context(), configMaps(), Namespace, "absent")
 		return apierrors.IsNotFound(err)

@@ -14,7 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 )
 
-// losing performs every request and loses the answer of the n-th write.
+// losing performs every request and drops the response to the n-th write.
 type losing struct {
 	next http.RoundTripper
 	n    int
@@ -68,7 +68,7 @@ func TestLiveLostAnswers(t *testing.T) {
 	}
 }
 
-// liveThrough connects through a round tripper of ours.
+// liveThrough connects through a custom round tripper.
 func liveThrough(t *testing.T, network *losing) *cluster.Client {
 	t.Helper()
 	return liveWith(t, func(cfg *rest.Config) *rest.Config {

@@ -22,9 +22,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// The tests of the files live_*_test.go need a real API server: what it admits, refuses and stores
-// is the point. TAZUNA_TEST_KUBECONFIG names one, see test/controlplane. The namespace is shared,
-// so each test has its own manifests.
+// The tests in live_*_test.go need a real API server, since they check which objects it accepts and
+// stores. TAZUNA_TEST_KUBECONFIG selects it, see test/controlplane. The namespace is shared, so
+// each test has its own manifests.
 
 // live connects to the control plane, as another user if one is given.
 func live(t *testing.T, as ...string) *cluster.Client {
@@ -60,7 +60,7 @@ func liveStore(t *testing.T, as ...string) *Store {
 	}
 }
 
-// freshManifest is a name that no other test has; all its objects go afterwards.
+// freshManifest returns a unique manifest name. Its objects are deleted after the test.
 func freshManifest(t *testing.T, word string) string {
 	t.Helper()
 	name := fmt.Sprintf("%s-%x", word, rand.Uint64())
@@ -84,11 +84,11 @@ func cleanUp(t *testing.T, manifest string) {
 	})
 }
 
-// Many first runs on a cluster without our namespace.
+// Many first runs start concurrently on a cluster without the namespace of the records.
 func TestLiveFirstRuns(t *testing.T) {
 	c := live(t)
 	if _, err := c.Get(t.Context(), namespaces(), "", Namespace); err == nil {
-		t.Log("the namespace is there already: only the rest of the race is tested")
+		t.Log("the namespace already exists, so only the rest of the race is tested")
 	}
 	names := make([]string, 6)
 	for i := range names {
@@ -112,7 +112,7 @@ func TestLiveFirstRuns(t *testing.T) {
 	}
 	wg.Wait()
 	for _, key := range keys[1:] {
-		assert.Equal(t, keys[0], key, "one key for all")
+		assert.Equal(t, keys[0], key, "all runs get the same key")
 	}
 	all, err := liveStore(t).Manifests(t.Context())
 	require.NoError(t, err)
@@ -162,7 +162,7 @@ func TestLiveSession(t *testing.T) {
 	assert.False(t, locked)
 
 	s = begin(t, store, manifest)
-	assert.Equal(t, rec.Revision(), s.Record().Revision(), "nobody wrote in between")
+	assert.Equal(t, rec.Revision(), s.Record().Revision(), "there was no write in between")
 	for _, k := range keys {
 		s.Removed(k)
 	}
@@ -174,8 +174,8 @@ func TestLiveSession(t *testing.T) {
 	assert.False(t, rec.Exists)
 }
 
-// Full parts with the shortest and the longest keys are what the API server and
-// etcd just have to take: keys count in data and again in managedFields.
+// The API server and etcd must accept full shards with the shortest and the longest keys. Each key
+// is stored in data and again in managedFields.
 func TestLiveManyObjects(t *testing.T) {
 	t.Parallel()
 	for word, name := range map[string]string{"short": "", "usual": strings.Repeat("x", 120), "long": strings.Repeat("y", 190), "hashed": strings.Repeat("z", 245)} {
@@ -244,7 +244,7 @@ func TestLiveBodiesOfSeveralMegabytes(t *testing.T) {
 	}
 }
 
-// Two names that differ in the last of 80 characters, and in the last of 240.
+// The names differ only in the last of 80 characters, or in the last of 240.
 func TestLiveLongManifestNames(t *testing.T) {
 	t.Parallel()
 	store := liveStore(t)
@@ -285,7 +285,7 @@ func patchRecord(t *testing.T, manifest string, patch []byte) {
 	require.NoError(t, err)
 }
 
-// renamed is a patch of testdata, written for manifest m or demo, for another one.
+// renamed returns a patch from testdata with another manifest name instead of m or demo.
 func renamed(t *testing.T, file, from, to string) []byte {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join("testdata", file))
@@ -356,8 +356,8 @@ func TestLiveSomebodyElseWrites(t *testing.T) {
 	assert.True(t, moved.Deleted)
 }
 
-// The original tool replaces the data and knows nothing of the rest. Afterwards we
-// go on with what it wrote.
+// The original tool replaces the data and ignores everything else. The next run continues with that
+// data.
 func TestLiveTheOriginalToolWrites(t *testing.T) {
 	t.Parallel()
 	manifest := freshManifest(t, "original")
@@ -386,13 +386,13 @@ func TestLiveTheOriginalToolWrites(t *testing.T) {
 	assert.NotNil(t, rec.Entries[0].Body, "the same content still has its body")
 	assert.Nil(t, rec.Entries[1].Body)
 	assert.Equal(t, "theirs", rec.GitCommitHash)
-	assert.Equal(t, "shop", rec.DefaultNamespace, "annotations survive it")
+	assert.Equal(t, "shop", rec.DefaultNamespace, "the annotations are kept")
 	s = begin(t, store, manifest)
 	s.Removed(mustKey(t, manifest+"//v1/Namespace/c"))
 	require.NoError(t, s.Save(t.Context(), true, Metadata{}))
 }
 
-// Two runs of one manifest at once, on a manifest that has no record yet.
+// Two runs start concurrently on a manifest that has no record yet.
 func TestLiveConcurrentRuns(t *testing.T) {
 	t.Parallel()
 	for range 2 {

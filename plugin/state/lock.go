@@ -8,7 +8,7 @@ import (
 )
 
 const (
-	// lockTTL is the time without a renewal, by our own clock, after which the holder of a Lease
+	// lockTTL is the time without a renewal, by the local clock, after which the holder of a Lease
 	// counts as dead.
 	lockTTL = 30 * time.Second
 	// renewEvery is the time between two renewals.
@@ -17,8 +17,8 @@ const (
 	retryEvery = lockTTL / 15
 	// slowestWrite limits a renewal. The server waits up to 30 seconds for a webhook.
 	slowestWrite = 40 * time.Second
-	// maxDenials is the number of renewals with refused credentials that end a run. The first one
-	// may meet credentials that are just being replaced.
+	// maxDenials is the number of renewals with refused credentials that end a run. A single refusal
+	// may be caused by a rotation of the credentials.
 	maxDenials = 2
 	// firstPoll is the first pause between two reads of a held Lease. It doubles up to pollEvery.
 	pollEvery = lockTTL / 15
@@ -58,7 +58,7 @@ type LostError struct {
 	Manifest string
 	// By is the new holder; empty if the Lease couldn't be renewed.
 	By string
-	// Since is the time since the last renewal, by our own clock.
+	// Since is the time since the last renewal, by the local clock.
 	Since time.Duration
 	// Err is the error of the last renewal; nil if none failed.
 	Err error
@@ -77,7 +77,7 @@ func (e *LostError) Error() string {
 	return text
 }
 
-// Unwrap gives the error of the last renewal.
+// Unwrap returns the error of the last renewal.
 func (e *LostError) Unwrap() error { return e.Err }
 
 // leaseHolder returns the holder's name, empty if the Lease is free.

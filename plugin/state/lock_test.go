@@ -19,13 +19,13 @@ import (
 // aliveFor is the time after a fast renewal in which the holder may start writes.
 const aliveFor = lockTTL * 2 / 3
 
-// held creates a Lease that another run holds. Its times are years off, as a wrong clock's would
-// be: nothing may depend on them.
+// held creates a Lease that another run holds. Its times are off by years, since the code must not
+// depend on the holder's clock.
 func held(f *fakeCluster, name, holder, renewed string) {
 	heldBy(f, name, holder, "theirs", renewed)
 }
 
-// heldBy is held by the run of a certain session.
+// heldBy creates a Lease that a given session holds.
 func heldBy(f *fakeCluster, name, holder, session, renewed string) {
 	f.put(map[string]any{
 		"apiVersion": "coordination.k8s.io/v1", "kind": "Lease",
@@ -37,7 +37,7 @@ func heldBy(f *fakeCluster, name, holder, session, renewed string) {
 	})
 }
 
-// waiting is a Begin on its way, on a clock that the test moves.
+// waiting is a call of Begin in progress. The test controls its clock.
 type waiting struct {
 	clock   *testingclock.FakeClock
 	done    chan struct{}
@@ -61,7 +61,8 @@ func beginWaiting(t *testing.T, s *Store) *waiting {
 	return w
 }
 
-// step lets the waiter look once more, after d; false once it has ended.
+// step advances the clock by d, so that Begin reads the Lease again. It returns false if Begin has
+// returned.
 func (w *waiting) step(t *testing.T, d time.Duration) bool {
 	t.Helper()
 	for range 2000 {
@@ -113,11 +114,11 @@ func TestBeginFailsWhileTheHolderIsAlive(t *testing.T) {
 	assert.Contains(t, w.err.Error(), "another run is in progress")
 	assert.Less(t, s.Clock.Now().Sub(testTime), lockTTL, "no need to wait for the whole TTL")
 	require.Len(t, told, 1)
-	assert.Empty(t, writes(f.requests())[1:], "nothing but the first try to create")
+	assert.Empty(t, writes(f.requests())[1:], "the only write is the first create")
 }
 
-// Three runs at once: the first ends, the second comes to the lock before us. It has
-// not shown yet that it is held for long, so it is no reason to give up.
+// Of three concurrent runs, the first ends and the second gets the lock. The third keeps waiting,
+// since the new holder hasn't renewed the Lease yet.
 func TestBeginWaitsForTheNextHolderAsForTheFirst(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()
@@ -128,7 +129,7 @@ func TestBeginWaitsForTheNextHolderAsForTheFirst(t *testing.T) {
 	f.remove("Lease", "tazuna-lock-m")
 	heldBy(f, "tazuna-lock-m", "carol", "two", "r1")
 	require.True(t, w.step(t, pollEvery))
-	require.True(t, w.step(t, pollEvery), "carol is waited for")
+	require.True(t, w.step(t, pollEvery), "the run waits for carol")
 	f.remove("Lease", "tazuna-lock-m")
 	for w.step(t, pollEvery) {
 	}
@@ -168,8 +169,8 @@ func TestBeginStopsWaitingInTime(t *testing.T) {
 	assert.Equal(t, time.Minute, s.Clock.Now().Sub(testTime))
 }
 
-// A dead holder's Lease is taken over after the TTL by our clock; what its times
-// say does not matter.
+// A dead holder's Lease is taken over after the TTL by the local clock. The times in the Lease
+// don't matter.
 func TestBeginTakesADeadHoldersLease(t *testing.T) {
 	t.Parallel()
 	for _, renewed := range []string{"2031-01-01T00:00:00.000000Z", "1999-01-01T00:00:00.000000Z", "nonsense", ""} {
@@ -189,7 +190,7 @@ func TestBeginTakesADeadHoldersLease(t *testing.T) {
 	}
 }
 
-// A run that was killed held several: they are waited out together.
+// A killed run held several Leases. The next run waits for all of them at the same time.
 func TestBeginTakesLocksOfADeadRunTogether(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()
@@ -204,9 +205,9 @@ func TestBeginTakesLocksOfADeadRunTogether(t *testing.T) {
 	require.NoError(t, w.err)
 	at := s.Clock.Now()
 	_ = begin(t, s, "n")
-	assert.Equal(t, at, s.Clock.Now(), "its time ran while the first was waited for")
+	assert.Equal(t, at, s.Clock.Now(), "its TTL passed during the wait for the first Lease")
 
-	held(f, "tazuna-lock-o", "bob", "r1") // this one lives
+	held(f, "tazuna-lock-o", "bob", "r1") // this holder is alive
 	next := &waiting{clock: w.clock, done: make(chan struct{})}
 	go func() {
 		defer close(next.done)
@@ -218,7 +219,7 @@ func TestBeginTakesLocksOfADeadRunTogether(t *testing.T) {
 	_ = begin(t, s, "p")
 }
 
-// A holder that dies while we wait for it: the TTL counts from its last sign.
+// If the holder dies during the wait, the TTL counts from its last renewal.
 func TestBeginCountsTheTTLFromTheLastChange(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()
@@ -259,8 +260,8 @@ func TestBeginIsCancelled(t *testing.T) {
 	require.ErrorContains(t, err, "ctrl-c")
 }
 
-// Of many runs that start at once on a fresh cluster exactly one gets the lock at
-// a time, and all of them in the end.
+// Many runs start concurrently on a new cluster. Only one holds the lock at a time, and each gets
+// it eventually.
 func TestBeginRace(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t)
@@ -304,7 +305,7 @@ func TestBeginRace(t *testing.T) {
 	assert.Len(t, rec.Entries, 8, "no entry is lost")
 }
 
-// until polls for what happens in the background.
+// until polls until a condition holds.
 func until(t *testing.T, what string, ok func() bool) {
 	t.Helper()
 	require.Eventually(t, ok, 10*time.Second, time.Millisecond, what)
@@ -325,8 +326,8 @@ func TestRenewal(t *testing.T) {
 		assert.Equal(t, testTime.Add(time.Duration(i+1)*renewEvery), readLock("m", f.get("Lease", "tazuna-lock-m")).Renewed)
 	}
 	require.NoError(t, session.End(t.Context()))
-	assert.False(t, clock.HasWaiters(), "nothing goes on in the background")
-	require.NoError(t, session.End(t.Context()), "twice does no harm")
+	assert.False(t, clock.HasWaiters(), "no renewal runs in the background")
+	require.NoError(t, session.End(t.Context()), "a second call has no effect")
 }
 
 // refuseLeases makes every renewal fail while it is on.
@@ -364,7 +365,7 @@ func TestAliveEndsAfterTwoThirdsOfTheTTL(t *testing.T) {
 		until(t, "a timer", clock.HasWaiters)
 		clock.Step(retryEvery)
 	}
-	require.NoError(t, session.Alive(), "two thirds are not over yet")
+	require.NoError(t, session.Alive(), "less than two thirds of the TTL have passed")
 	clock.Step(time.Millisecond)
 	var lost *LostError
 	require.ErrorAs(t, session.Alive(), &lost)
@@ -377,7 +378,7 @@ func TestAliveEndsAfterTwoThirdsOfTheTTL(t *testing.T) {
 	assert.Empty(t, f.names("ConfigMap"))
 
 	refuse.set(false)
-	require.NoError(t, session.Save(t.Context(), true, Metadata{}), "the lock is still ours: what happened is recorded")
+	require.NoError(t, session.Save(t.Context(), true, Metadata{}), "the run still holds the lock, so the outcome is recorded")
 	require.NoError(t, session.Alive())
 }
 
@@ -419,7 +420,7 @@ func TestLostToAnotherHolder(t *testing.T) {
 			require.ErrorAs(t, session.Delete(t.Context()), &lost)
 			f.requests()
 			require.NoError(t, session.End(t.Context()))
-			assert.Empty(t, f.requests(), "somebody else's lock is not touched")
+			assert.Empty(t, f.requests(), "another run's lock isn't changed")
 		})
 	}
 }
@@ -438,7 +439,7 @@ func TestLeaseAnswersLost(t *testing.T) {
 			return nil
 		}
 	}
-	// A create that was performed, and repeated by a client below us.
+	// The server performed the create, and the client repeated it.
 	s := newStore(f)
 	lose("create")
 	_, err := s.Begin(t.Context(), "m", "apply")
@@ -448,17 +449,17 @@ func TestLeaseAnswersLost(t *testing.T) {
 	session := begin(t, newStore(f), "m")
 	lose("update")
 	require.ErrorIs(t, session.lease.renew(t.Context(), always), gone)
-	require.NoError(t, session.lease.renew(t.Context(), always), "our own version of a moment ago")
+	require.NoError(t, session.lease.renew(t.Context(), always), "the conflict is with this run's own write")
 	require.NoError(t, session.Alive())
 
 	lose("update")
 	require.ErrorIs(t, session.lease.renew(t.Context(), always), gone)
 	require.NoError(t, session.End(t.Context()))
-	assert.Empty(t, f.names("Lease"), "released in the version that is there")
+	assert.Empty(t, f.names("Lease"), "the current version of the Lease is released")
 }
 
-// A client below us repeats a create whose answer was lost, and gets told that the
-// object exists: it is ours.
+// The client repeats a create whose response was lost, and gets AlreadyExists. The run must
+// recognise its own Lease.
 func TestLeaseCreatedTwice(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()

@@ -33,7 +33,7 @@ func (s *Store) Projects(ctx context.Context) (map[string]string, error) {
 		if full := u.GetAnnotations()[AnnotationManifest]; full != "" {
 			manifest = full
 		}
-		// A ConfigMap that others created with our prefix isn't a record.
+		// A ConfigMap that only has the same name prefix isn't a record.
 		if ValidateManifest(manifest) != nil {
 			continue
 		}

@@ -6,7 +6,7 @@ import "slices"
 // read like any other.
 func (r *Record) Legacy() []Key { return r.legacy }
 
-// Migrate changes the entries of Legacy to the present encoding and returns their number. Hashes
+// Migrate changes the entries of Legacy to the current encoding and returns their number. Hashes
 // and bodies stay. Save writes the change.
 func (s *Session) Migrate() int {
 	s.mu.Lock()
@@ -30,7 +30,7 @@ func (d *draft) legacy() []Key {
 	return out
 }
 
-// reencode changes data keys to the present encoding. Each entry stays in its shard. An entry whose
+// reencode changes data keys to the current encoding. Each entry stays in its shard. An entry whose
 // new data key already exists isn't changed.
 func (d *draft) reencode() int {
 	moved := 0

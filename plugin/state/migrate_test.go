@@ -25,7 +25,7 @@ func TestMigrateKeepsWhatIsRecorded(t *testing.T) {
 	require.Empty(t, l.legacy())
 	require.Zero(t, l.reencode())
 	require.Equal(t, `{"contentHash":"`+hash+`"}`, old.data["m__rbac.authorization.k8s.io__v1__ClusterRole__a_x5fb"])
-	require.Equal(t, "{", old.data["m__broken"], "what can't be read stays as it is")
+	require.Equal(t, "{", old.data["m__broken"], "unreadable entries are kept")
 
 	again, damaged := newDraft("m", []*shard{old})
 	require.Len(t, damaged, 1)

@@ -58,7 +58,7 @@ func derivedName(prefix, manifest string) string {
 }
 
 // originalName returns the name that the original tool uses for the ConfigMap, which it doesn't
-// cut. It is empty if it equals ours, or if the API server refuses it.
+// cut. It is empty if it equals the result of StateName, or if the API server refuses it.
 func originalName(manifest string) string {
 	name := statePrefix + manifest
 	if name == StateName(manifest) || len(name) > maxObjectName {

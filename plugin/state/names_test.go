@@ -35,7 +35,7 @@ func TestDerivedNames(t *testing.T) {
 	assert.NotEqual(t, StateName(long), StateName(long+"m"), "names with the same beginning must not share a record")
 }
 
-// Every name that we derive is one the API server admits, shards included.
+// The API server accepts every derived name, including those of shards.
 func TestDerivedNamesAreAdmitted(t *testing.T) {
 	t.Parallel()
 	subdomain := regexp.MustCompile(`^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$`)
@@ -52,10 +52,10 @@ func TestDerivedNamesAreAdmitted(t *testing.T) {
 
 func TestOriginalName(t *testing.T) {
 	t.Parallel()
-	assert.Empty(t, originalName("nginx"), "the same as ours")
+	assert.Empty(t, originalName("nginx"), "the same as StateName")
 	long := strings.Repeat("m", 240)
 	assert.Equal(t, statePrefix+long, originalName(long))
-	assert.Empty(t, originalName(long+"m"), "no ConfigMap can have it")
+	assert.Empty(t, originalName(long+"m"), "too long for a ConfigMap")
 }
 
 func TestShardNames(t *testing.T) {

@@ -77,7 +77,7 @@ func packedSize(entry []byte) int {
 func gzippedSize(entry []byte) int {
 	var out bytes.Buffer
 	zip := gzip.NewWriter(&out)
-	_, _ = zip.Write(entry) // a buffer takes everything
+	_, _ = zip.Write(entry) // a write to a buffer can't fail
 	_ = zip.Close()
 	return out.Len()
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// The project is a label of the record: written with the next save of a run that says
-// it, left alone by one that doesn't.
+// The project is a label of the record. A run with a project writes the label with its next save,
+// and a run without one keeps it.
 func TestProjectOfARecord(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()

@@ -108,7 +108,7 @@ func shardCount(first *unstructured.Unstructured) (int, error) {
 	return count, nil
 }
 
-// newRecord makes a Record from a draft.
+// newRecord builds a Record from a draft.
 func newRecord(l *draft, damaged []DamagedEntry) *Record {
 	rec := &Record{
 		Manifest:  l.manifest,

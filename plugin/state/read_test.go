@@ -18,7 +18,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// configMapBody is a ConfigMap of our namespace.
+// configMapBody returns a ConfigMap in the namespace of the records.
 func configMapBody(name string, annotations map[string]any, data map[string]any) map[string]any {
 	meta := map[string]any{"name": name, "namespace": Namespace}
 	if annotations != nil {
@@ -27,7 +27,7 @@ func configMapBody(name string, annotations map[string]any, data map[string]any)
 	return map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": meta, "data": data}
 }
 
-// bodiesBody is a bodies Secret with a text.
+// bodiesBody returns a Secret with this text as its bodies.
 func bodiesBody(t *testing.T, manifest, plain string) map[string]any {
 	t.Helper()
 	var packed bytes.Buffer
@@ -159,8 +159,8 @@ func TestReadRefusesAnothersRecord(t *testing.T) {
 	require.ErrorContains(t, err, `belongs to manifest "other"`)
 }
 
-// The original tool does not cut names. Its record of a long name is found, and
-// goes on under that name.
+// The original tool doesn't shorten names. Its record with a long name is found and keeps that
+// name.
 func TestReadOriginalLongName(t *testing.T) {
 	t.Parallel()
 	manifest := strings.Repeat("m", 240)
@@ -215,7 +215,7 @@ func TestWithout(t *testing.T) {
 	entry, found := rest.Find(b)
 	assert.True(t, found)
 	assert.Equal(t, "b", entry.ContentHash)
-	assert.Len(t, rec.Entries, 3, "the record itself stays as it is")
+	assert.Len(t, rec.Entries, 3, "the original record isn't changed")
 }
 
 func TestManifests(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// Record lists the objects that a manifest has installed, as it was read from the cluster. It
-// doesn't change afterwards.
+// Record lists the objects that a manifest has installed. It doesn't change after it was read from
+// the cluster.
 type Record struct {
 	Manifest string
 	// Exists reports whether the cluster has this record. If not, it is empty.
@@ -22,7 +22,7 @@ type Record struct {
 	DefaultNamespace, FieldManager string
 	// DeleteHooks are hooks of charts that run when their release is deleted.
 	DeleteHooks []ReleaseHooks
-	// Renderings tell how the charts of releases were rendered. Records of older versions, and
+	// Renderings describe how the charts of releases were rendered. Records of older versions, and
 	// those without bodies, have none.
 	Renderings []Rendering
 	// Project is the name of the tazuna.yaml with the manifest; empty if it has none.
@@ -50,7 +50,7 @@ type Record struct {
 	configMap string
 }
 
-// RecordOf makes a Record from entries that are stored in another way, such as the release of a
+// RecordOf builds a Record from entries that are stored in another way, such as the release of a
 // package. This package neither reads nor writes such a record, and it isn't an ApplySet.
 func RecordOf(manifest string, entries []Entry) *Record {
 	r := &Record{Manifest: manifest, Exists: true, Entries: entries, BodiesKnown: true}
@@ -58,7 +58,7 @@ func RecordOf(manifest string, entries []Entry) *Record {
 	return r
 }
 
-// Find returns the entry of an object, also if it was applied with another API version. For a
+// Find returns the entry of an object, even if it was applied with another API version. For a
 // cluster-scoped object it also finds an entry with a namespace, as the original tool writes it.
 func (r *Record) Find(ref object.Ref) (Entry, bool) {
 	found := r.lookup(ref)

@@ -49,7 +49,7 @@ func withDeleteHooks(annotations map[string]string, hooks []ReleaseHooks) {
 	case len(hooks) == 0:
 		maps.DeleteFunc(annotations, func(name, _ string) bool { return name == AnnotationDeleteHooks })
 	default:
-		text, _ := json.Marshal(hooks) // texts always encode
+		text, _ := json.Marshal(hooks) // strings always encode
 		annotations[AnnotationDeleteHooks] = string(text)
 	}
 }

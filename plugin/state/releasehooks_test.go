@@ -25,8 +25,8 @@ func TestDeleteHooksOfARecord(t *testing.T) {
 		return rec.DeleteHooks
 	}
 	assert.Equal(t, []ReleaseHooks{one}, save([]ReleaseHooks{one}, entry(t, "m//v1/ConfigMap/x/a", hashA)))
-	assert.Equal(t, []ReleaseHooks{one}, save(nil, entry(t, "m//v1/ConfigMap/x/b", hashA)), "a run without files knows of none")
-	assert.Empty(t, save([]ReleaseHooks{}), "they went, and nothing else was to be written")
+	assert.Equal(t, []ReleaseHooks{one}, save(nil, entry(t, "m//v1/ConfigMap/x/b", hashA)), "a run without files keeps the hooks")
+	assert.Empty(t, save([]ReleaseHooks{}), "the hooks are removed even without other changes")
 	u := f.get("ConfigMap", "tazuna-state-m")
 	assert.NotContains(t, u.GetAnnotations(), AnnotationDeleteHooks)
 }

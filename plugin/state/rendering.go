@@ -47,11 +47,11 @@ func renderings(first *unstructured.Unstructured) []Rendering {
 
 // encodeRenderings returns the value of the data key.
 func encodeRenderings(list []Rendering) string {
-	text, _ := json.Marshal(list) // texts and numbers always encode
+	text, _ := json.Marshal(list) // strings and numbers always encode
 	return base64.StdEncoding.EncodeToString(text)
 }
 
-// currentRenderings returns those of this run, or the recorded ones.
+// currentRenderings returns the renderings of this run, or the recorded ones.
 func (s *Session) currentRenderings() []Rendering {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -18,7 +18,7 @@ const ResultDone = "done"
 // ResultUndone is the Result of a run that failed and was rolled back.
 const ResultUndone = "undone"
 
-// ResultPartial is the Result of a run that only had some of the changes.
+// ResultPartial is the Result of a run that applied only some of the changes.
 const ResultPartial = "partial"
 
 // ResultFailed is the Result of a run that didn't complete.
@@ -69,7 +69,7 @@ func (s *Session) Pending(final bool) bool {
 }
 
 // holdLock checks the lock before a save. If the server was unavailable for longer than the TTL,
-// the lock is still ours unless another run took it.
+// this run still holds the lock unless another run took it over.
 func (s *Session) holdLock(ctx context.Context) error {
 	if s.lease.alive() == nil {
 		return nil
@@ -98,7 +98,7 @@ func (s *Session) saveConfigMaps(ctx context.Context, result string) error {
 	return nil
 }
 
-// result returns the caller's word for the end of the run, or a default.
+// result returns the result that the caller has set, or a default.
 func (s *Session) result(final bool) string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -120,7 +120,7 @@ func (s *Session) saveShard(ctx context.Context, sh *shard, result string) error
 			s.mu.Unlock()
 			return nil
 		}
-		sh.dirty = false // what is noted from here on is for the next save
+		sh.dirty = false // later changes belong to the next save
 		isNew, data, body := sh.live == nil, maps.Clone(sh.data), s.render(sh, result)
 		s.mu.Unlock()
 
@@ -150,10 +150,10 @@ func (s *Session) send(ctx context.Context, isNew bool, body map[string]any) (*u
 	return s.store.Client.Update(ctx, configMaps(), body, cluster.WriteOptions{Manager: fieldManager})
 }
 
-// resolveConflict handles a ConfigMap in an unexpected version. If it has the data that we sent, the answer to
-// an earlier write got lost, and it is returned. If it is a shard that the record didn't count, its
-// entries are added to the draft, and nil is returned. Otherwise another user wrote it, which is an
-// error.
+// resolveConflict handles a ConfigMap in an unexpected version. If it has the data that this run
+// sent, the response to an earlier write was lost, and the ConfigMap is returned. If it is a shard
+// that the record didn't count, its entries are added to the draft, and nil is returned. Otherwise
+// another user wrote it, which is an error.
 func (s *Session) resolveConflict(ctx context.Context, sh *shard, sent map[string]string) (*unstructured.Unstructured, error) {
 	u, err := s.store.Client.Get(ctx, configMaps(), Namespace, sh.name)
 	if apierrors.IsNotFound(err) {
@@ -176,7 +176,7 @@ func (s *Session) resolveConflict(ctx context.Context, sh *shard, sent map[strin
 	return nil, movedError(s.draft.manifest, sh, u)
 }
 
-// render returns the ConfigMap to send. It keeps labels and annotations of others.
+// render returns the ConfigMap to send. It keeps labels and annotations of other tools.
 func (s *Session) render(sh *shard, result string) map[string]any {
 	u := &unstructured.Unstructured{Object: map[string]any{
 		"apiVersion": "v1", "kind": "ConfigMap",

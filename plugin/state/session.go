@@ -21,7 +21,7 @@ type Session struct {
 	draft *draft
 	// bodies has the entries with their details, by object.
 	bodies map[object.Ref]Entry
-	// found has the entries of AnnotationFoundByLabel, also those that are confirmed by now.
+	// found has the entries of AnnotationFoundByLabel, including those that were confirmed since.
 	found map[Key]bool
 	// touched says that the run changed something, so its end has to be recorded. bodiesDirty
 	// says that the bodies have to be saved.
@@ -55,7 +55,7 @@ func (s *Store) Begin(ctx context.Context, manifest, operation string) (*Session
 	l.keep(ctx)
 	session := &Session{store: s, lease: l, operation: operation, bodies: map[object.Ref]Entry{}, found: map[Key]bool{}}
 	if err := session.load(ctx, manifest, fresh); err != nil {
-		_ = l.release(context.WithoutCancel(ctx)) // the error that matters is err
+		_ = l.release(context.WithoutCancel(ctx)) // err is the more important error
 		return nil, err
 	}
 	return session, nil
@@ -98,8 +98,8 @@ func (s *Session) Record() *Record { return s.record }
 // two thirds of its TTL. It makes no request.
 func (s *Session) Alive() error { return s.lease.alive() }
 
-// Hold is Alive, but it first waits for a renewal that is slow. No write may start after an error,
-// so call Hold before every write.
+// Hold does the same as Alive, but first waits for a slow renewal. No write may start after an
+// error, so call Hold before every write.
 func (s *Session) Hold(ctx context.Context) error { return s.lease.hold(ctx) }
 
 // Failed notes that an object has failed. Save then records the run even if no entry has changed.
@@ -110,7 +110,7 @@ func (s *Session) Failed() {
 	s.failed = s.record.Exists && s.info.PlanDigest == ""
 }
 
-// Describe sets the facts about this run that are saved with the record.
+// Describe sets the data about this run that are saved with the record.
 func (s *Session) Describe(info RunInfo) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -175,7 +175,7 @@ func (s *Session) addNotes(notes ...string) {
 	}
 }
 
-// End releases the lock. Call it also after a failure or a cancellation, with a context that is
+// End releases the lock. Call it even after a failure or a cancellation, with a context that is
 // still valid. Changes that weren't saved are lost.
 func (s *Session) End(ctx context.Context) error {
 	if err := s.lease.release(ctx); err != nil {

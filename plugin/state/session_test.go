@@ -25,7 +25,7 @@ import (
 
 var testTime = time.Date(2026, 11, 29, 12, 0, 0, 0, time.UTC)
 
-// newStore is a run of alice's on a clock that stands still.
+// newStore returns a store for the user alice, with a stopped clock.
 func newStore(f *fakeCluster) *Store {
 	return &Store{
 		Client:   f,
@@ -43,7 +43,7 @@ func begin(t *testing.T, s *Store, manifest string) *Session {
 	return session
 }
 
-// entry is a finished one with a small body.
+// entry returns a finished entry with a small body.
 func entry(t *testing.T, key, hash string) Entry {
 	t.Helper()
 	k := mustKey(t, key)
@@ -60,8 +60,7 @@ func entry(t *testing.T, key, hash string) Entry {
 	}
 }
 
-// dump is what a cluster stores, as YAML documents without what the server makes
-// up.
+// dump returns the stored objects as YAML documents, without fields that the server generates.
 func dump(t *testing.T, f *fakeCluster, kinds ...string) string {
 	t.Helper()
 	var docs []string
@@ -75,8 +74,8 @@ func dump(t *testing.T, f *fakeCluster, kinds ...string) string {
 	return strings.Join(docs, "---\n")
 }
 
-// unpackedBodies is the text of the only bodies Secret. What it is packed to may
-// differ between versions of Go.
+// unpackedBodies returns the text of the only Secret with bodies. The compressed form may differ
+// between versions of Go.
 func unpackedBodies(t *testing.T, f *fakeCluster, manifest string) string {
 	t.Helper()
 	text, _, err := unstructured.NestedString(f.get("Secret", BodiesName(manifest)).Object, "data", bodiesDataKey)
@@ -117,7 +116,7 @@ func TestSessionGolden(t *testing.T) {
 		"create ConfigMap tazuna-state-shop",
 		"create Secret tazuna-record-shop", "update ConfigMap tazuna-state-shop",
 		"delete Lease tazuna-lock-shop",
-	}, f.requests(), "the namespace after the 404, the bodies before the hashes, nothing more")
+	}, f.requests(), "the namespace is created after the 404, and the bodies are written before the hashes")
 }
 
 func TestSessionWritesNothingWithoutNeed(t *testing.T) {
@@ -126,14 +125,14 @@ func TestSessionWritesNothingWithoutNeed(t *testing.T) {
 	s := begin(t, newStore(f), "m")
 	s.Applied(entry(t, "m//v1/Namespace/a", hashA))
 	require.NoError(t, s.Save(t.Context(), true, Metadata{}))
-	require.NoError(t, s.Save(t.Context(), true, Metadata{}), "a second time there is nothing left")
+	require.NoError(t, s.Save(t.Context(), true, Metadata{}), "a second save has nothing to write")
 	require.NoError(t, s.End(t.Context()))
 	f.requests()
 
 	s = begin(t, newStore(f), "m")
 	s.Describe(RunInfo{DefaultNamespace: "x"})
 	require.NoError(t, s.WriteAhead(t.Context(), nil))
-	require.NoError(t, s.WriteAhead(t.Context(), []Key{mustKey(t, "m//v1/Namespace/a")}), "known: nothing to announce")
+	require.NoError(t, s.WriteAhead(t.Context(), []Key{mustKey(t, "m//v1/Namespace/a")}), "a recorded object needs no write-ahead")
 	s.Removed(mustKey(t, "m//v1/Namespace/never"))
 	require.NoError(t, s.Save(t.Context(), false, Metadata{}))
 	require.NoError(t, s.Save(t.Context(), true, Metadata{GitCommitHash: "x"}))
@@ -153,14 +152,14 @@ func TestSessionSecondRun(t *testing.T) {
 
 	s = begin(t, newStore(f), "m")
 	require.Len(t, s.Record().Entries, 3)
-	assert.Equal(t, entry(t, "m//v1/Namespace/a", hashA), s.Record().Entries[0], "all of it comes back, numbers exact")
+	assert.Equal(t, entry(t, "m//v1/Namespace/a", hashA), s.Record().Entries[0], "all fields are read back, with exact numbers")
 	require.NoError(t, s.WriteAhead(t.Context(), []Key{mustKey(t, "m//v1/Namespace/b"), mustKey(t, "m//v1/Namespace/d")}))
 	assert.Equal(t, entryValue(hashA), f.data("tazuna-state-m")["m____v1__Namespace__b"], "modified: the old hash stays")
 	assert.Equal(t, entryValue(""), f.data("tazuna-state-m")["m____v1__Namespace__d"])
 	s.Applied(entry(t, "m//v1/Namespace/b", hashB))
 	s.Removed(mustKey(t, "m//v1/Namespace/c"))
 	require.NoError(t, s.Save(t.Context(), false, Metadata{}))
-	assert.Contains(t, f.data("tazuna-state-m")[metadataKey], `"one"`, "_metadata is for the end of a whole run")
+	assert.Contains(t, f.data("tazuna-state-m")[metadataKey], `"one"`, "_metadata is only written at the end of a complete run")
 	rec, err := newStore(f).Read(t.Context(), "m")
 	require.NoError(t, err)
 	assert.Equal(t, ResultFailed, rec.LastRun.Result)
@@ -238,7 +237,7 @@ func TestWriteAheadMakesTheParentFirst(t *testing.T) {
 	assert.Equal(t, "kubectl-tazuna/v1.2.3", u.GetAnnotations()[ToolingAnnotation])
 }
 
-// Bodies may be out of reach; nothing but precision is lost.
+// Without access to the bodies, only the precision of the diff is lost.
 func TestSessionWithoutSecrets(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()
@@ -341,7 +340,7 @@ func TestSessionForget(t *testing.T) {
 	assert.Len(t, rec.Entries, 2)
 }
 
-// Notes and saves come from many goroutines at once.
+// Many goroutines change entries and save concurrently.
 func TestSessionIsSafeForConcurrentUse(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()
@@ -375,8 +374,8 @@ func TestSessionIsSafeForConcurrentUse(t *testing.T) {
 	}
 }
 
-// What is noted while a save is under way may need a further part. Until that one
-// is written it must not be counted: a reader would call it lost.
+// An entry that is added during a save may need another shard. That shard must not be counted
+// before it is written, or a reader would report it as lost.
 func TestPartsAreCountedOnceTheyAreThere(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()
@@ -412,7 +411,7 @@ func TestPartsAreCountedOnceTheyAreThere(t *testing.T) {
 	}
 }
 
-// A bodies Secret that can't be read still goes with its record.
+// A Secret with unreadable bodies is still deleted with its record.
 func TestSessionDeleteTakesUnreadableBodies(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()
@@ -455,7 +454,7 @@ func TestSessionThatOnlyAnnounced(t *testing.T) {
 	assert.Empty(t, f.requests())
 }
 
-// What was noted otherwise waits for the save; only new objects must be announced.
+// WriteAhead only writes if there are new objects. Other changes wait for the save.
 func TestWriteAheadAnnouncesOnlyNewObjects(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()
@@ -475,7 +474,7 @@ func TestWriteAheadAnnouncesOnlyNewObjects(t *testing.T) {
 	f.before = nil
 	f.requests()
 	require.NoError(t, s.WriteAhead(t.Context(), fresh))
-	assert.Equal(t, []string{"update ConfigMap tazuna-state-m"}, f.requests(), "an announcement that failed is still owed")
+	assert.Equal(t, []string{"update ConfigMap tazuna-state-m"}, f.requests(), "a failed write-ahead is repeated")
 }
 
 // The record distinguishes a run that ended, with any result, from a killed run.
@@ -487,8 +486,8 @@ func TestTheRecordSaysHowTheRunEnded(t *testing.T) {
 	}{
 		"killed":                      {func(*Session) error { return nil }, ResultRunning},
 		"ended with nothing applied":  {func(s *Session) error { return s.Save(context.Background(), false, Metadata{}) }, ResultFailed},
-		"ended with everything as is": {func(s *Session) error { return s.Save(context.Background(), true, Metadata{}) }, ResultDone},
-		"ended, in the caller's words": {func(s *Session) error {
+		"ended with everything unchanged": {func(s *Session) error { return s.Save(context.Background(), true, Metadata{}) }, ResultDone},
+		"ended with the caller's result": {func(s *Session) error {
 			s.Describe(RunInfo{Result: "refused"})
 			return s.Save(context.Background(), false, Metadata{})
 		}, "refused"},

@@ -42,7 +42,7 @@ func newShard(manifest string, index int) *shard {
 	return &shard{index: index, name: shardName(StateName(manifest), index), data: map[string]string{}}
 }
 
-// readShard makes a shard from a ConfigMap.
+// readShard builds a shard from a ConfigMap.
 func readShard(index int, u *unstructured.Unstructured) *shard {
 	s := &shard{index: index, name: u.GetName(), data: map[string]string{}}
 	data, _, _ := unstructured.NestedStringMap(u.Object, "data") // the API server admits strings only

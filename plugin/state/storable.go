@@ -10,7 +10,7 @@ import (
 const hashedValue = "hmac:"
 
 // storable reports whether a body contains no secret value and so may be recorded. Values at the
-// hidden paths are secret too. Callers hash secret values before, so this is a second check. In
+// hidden paths are secret too. Callers hash secret values first, so this is a second check. In
 // doubt the body isn't recorded, which only makes the next diff less precise.
 func storable(body map[string]any, hidden []object.Path) bool {
 	masker := object.DefaultMasker()

@@ -25,11 +25,11 @@ func (s *Store) Holder(ctx context.Context, manifest string) (Lock, bool, error)
 	return readLock(manifest, u), leaseHolder(u) != "", nil
 }
 
-// Unlock removes the lock of a manifest from its holder. Call Holder first to show who that is. If
-// there is no lock, nothing happens. Unless force is set, Unlock first watches the lock for longer
-// than the time between two renewals. If the holder renews it, the error is a *LockedError. With
-// force, a holder that is alive notices the loss at its next renewal, and until then it may still
-// write.
+// Unlock removes the lock of a manifest from its holder. Call Holder first to show the holder to
+// the user. If there is no lock, nothing happens. Unless force is set, Unlock first watches the
+// lock for longer than the time between two renewals. If the holder renews it, the error is a
+// *LockedError. With force, a holder that is alive notices the loss at its next renewal, and until
+// then it may still write.
 func (s *Store) Unlock(ctx context.Context, manifest string, force bool) error {
 	if err := ValidateManifest(manifest); err != nil {
 		return err

@@ -166,7 +166,7 @@ func decodeValue(value string) (map[string]json.RawMessage, error) {
 func encodeValue(fields []field, replaced string) string {
 	var b bytes.Buffer
 	b.WriteByte('{')
-	others, _ := decodeValue(replaced) // unreadable: nothing to carry over
+	others, _ := decodeValue(replaced) // an unreadable value has no fields to keep
 	for i, f := range fields {
 		if i > 0 {
 			b.WriteByte(',')

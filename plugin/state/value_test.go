@@ -31,7 +31,7 @@ func TestEncodeEntry(t *testing.T) {
 	assert.Equal(t, `{"contentHash":"`+hashA+`"}`, encodeEntry(k, hashA, "{not json"))
 	assert.Equal(t, `{"contentHash":"`+hashA+`","a":[1],"future":{"x":1.50}}`,
 		encodeEntry(k, hashA, `{"future":{"x":1.50},"contentHash":"zz","a":[1]}`),
-		"what a newer version put there stays, as it is")
+		"fields of a newer version are kept")
 
 	k.Name = strings.Repeat("<", 253)
 	assert.Equal(t, `{"contentHash":"`+hashA+`","key":"`+k.String()+`"}`, encodeEntry(k, hashA, ""))
@@ -85,7 +85,7 @@ func TestParseEntryDamaged(t *testing.T) {
 	}
 }
 
-// A reason goes to the terminal, so it must not quote what may be anything.
+// A reason is printed, so it must not quote the value, which may be any text.
 func TestDamageDoesNotQuoteTheValue(t *testing.T) {
 	t.Parallel()
 	for _, value := range []string{`"s3cret"`, `{"contentHash":"s3cret"}`, `{"contentHash":{"a":"s3cret"}}`, `s3cret`} {

@@ -102,7 +102,7 @@ func attributes(out []byte, field protowire.Number, all []Attribute) []byte {
 		case bool:
 			value = number(nil, valueBool, protowire.EncodeBool(v))
 		case int:
-			value = number(nil, valueInt, uint64(v)) //nolint:gosec // two's complement is how the format has negative ones
+			value = number(nil, valueInt, uint64(v)) //nolint:gosec // the format encodes negative numbers as two's complement
 		}
 		out = bytes(out, field, bytes(text(nil, pairKey, a.Key), pairValue, value))
 	}
