@@ -28,9 +28,9 @@ func TestTheRecordSaysWhatWasWaitedForInVain(t *testing.T) {
 		"failed": {func(h *harness) {
 			h.cluster.touch = func(u *unstructured.Unstructured) { setCondition(u, "Failed", "True", "R", "m") }
 		}, true},
-		"ready at once":       {func(h *harness) { h.cluster.touch = complete }, false},
-		"ready after a while": {func(h *harness) { time.AfterFunc(time.Second, func() { h.cluster.change("Job x/j", complete) }) }, false},
-		"waiting is turned off":  {func(h *harness) { h.exec.Policy.NoWait = true }, false},
+		"ready at once":         {func(h *harness) { h.cluster.touch = complete }, false},
+		"ready after a while":   {func(h *harness) { time.AfterFunc(time.Second, func() { h.cluster.change("Job x/j", complete) }) }, false},
+		"waiting is turned off": {func(h *harness) { h.exec.Policy.NoWait = true }, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

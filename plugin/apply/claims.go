@@ -86,7 +86,7 @@ func (c *claims) askAgain(class string) {
 func (c *claims) decide(class string) {
 	for n := range c.waiting[class] {
 		if c.atFirstUse[class] && n.phase == phaseWaiting {
-			c.run.becomeReady(n, readiness.Verdict{Note: "it is bound when the first Pod uses it"})
+			c.run.becomeReady(n, readiness.Verdict{Note: "the claim is bound when the first Pod uses it"})
 		}
 	}
 }

@@ -100,7 +100,7 @@ func (a attempt) checkDeleted(rep *report, accepted bool) (live *unstructured.Un
 	case err != nil:
 		*rep = a.refusal(*rep, fmt.Errorf("check whether it is deleted: %w", err))
 	case live.GetUID() != o.UID:
-		rep.notes = append(rep.notes, "it was gone already; another object has its name now and was not touched")
+		rep.notes = append(rep.notes, "already deleted; a new object with the same name was not changed")
 		*rep = a.afterDeletion(*rep)
 	case accepted:
 		rep.done, rep.step, rep.answer = doneDeleting, stepGone, live
@@ -119,7 +119,7 @@ func (a attempt) mayDeleteAgain(rep *report, live *unstructured.Unstructured, tr
 		rep.done = doneStopped
 		return false
 	case try > maxDeletes:
-		rep.done, rep.reason = doneFailed, "other users or controllers kept changing it while it was being deleted"
+		rep.done, rep.reason = doneFailed, "other users or controllers kept changing the object while it was being deleted"
 		return false
 	case o.Op == plan.OpDelete:
 		c := a.candidate(o)
@@ -127,7 +127,7 @@ func (a attempt) mayDeleteAgain(rep *report, live *unstructured.Unstructured, tr
 		rep.done, rep.kept = doneKept, a.guards.ask(c)
 		return rep.kept == nil
 	case labelOf(live.Object) != labelOf(o.Live):
-		rep.done, rep.reason = doneRefused, "changed since the diff: another manifest or another tool has taken it over"
+		rep.done, rep.reason = doneRefused, "changed since the diff: another manifest or another tool has taken over the object"
 		return false
 	default:
 		return true

@@ -123,9 +123,9 @@ func TestPruneKeeps(t *testing.T) {
 		outcome Outcome
 		forgets bool
 	}{
-		"keep annotation":    {`{apiVersion: v1, kind: ConfigMap, metadata: {name: old, namespace: x, annotations: {helm.sh/resource-policy: keep}}}`, OutcomeKept, true},
+		"keep annotation":       {`{apiVersion: v1, kind: ConfigMap, metadata: {name: old, namespace: x, annotations: {helm.sh/resource-policy: keep}}}`, OutcomeKept, true},
 		"owned by a controller": {`{apiVersion: v1, kind: ConfigMap, metadata: {name: old, namespace: x, ownerReferences: [{kind: A, name: b, controller: true}]}}`, OutcomeKept, false},
-		"namespaces":      {`{apiVersion: v1, kind: Namespace, metadata: {name: old}}`, OutcomeRefused, false},
+		"namespaces":            {`{apiVersion: v1, kind: Namespace, metadata: {name: old}}`, OutcomeRefused, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -163,7 +163,7 @@ func TestPruneOfAnotherObjectWithTheName(t *testing.T) {
 		r := h.run(old)
 		assert.True(t, h.cluster.has("ConfigMap x/old"))
 		assert.Equal(t, OutcomeDeleted, of(r, "old").Outcome)
-		assert.Equal(t, []string{"it was gone already; another object has its name now and was not touched"}, of(r, "old").Notes)
+		assert.Equal(t, []string{"already deleted; a new object with the same name was not changed"}, of(r, "old").Notes)
 		assert.Equal(t, []string{"ConfigMap x/old"}, h.session.removed, "the recorded object no longer exists")
 	})
 }
@@ -337,7 +337,7 @@ func TestReplace(t *testing.T) {
 			time.AfterFunc(500*time.Millisecond, cancel)
 			r := h.runIn(ctx, o)
 			assert.Equal(t, OutcomeLeft, of(r, "a").Outcome)
-			assert.Equal(t, "interrupted after it was deleted and before it was created again", of(r, "a").Reason)
+			assert.Equal(t, "interrupted after it was deleted and before it was recreated", of(r, "a").Reason)
 			assert.Empty(t, h.session.removed, "the object stays in the record, so the next run creates it")
 		})
 	})
@@ -412,10 +412,10 @@ func TestDeletionIsNotMisledByAPathThatIsNotThere(t *testing.T) {
 		outcome Outcome
 		deleted bool
 	}{
-		"temporary 404":              {2, nil, OutcomeDeleted, true},
-		"permanent 404":                  {1000, nil, OutcomeFailed, false},
-		"discovery confirms it":     {1000, &cluster.ErrNoKind{}, OutcomeDeleted, false},
-		"discovery fails": {1000, serverError(500, "InternalError", "no"), OutcomeFailed, false},
+		"temporary 404":         {2, nil, OutcomeDeleted, true},
+		"permanent 404":         {1000, nil, OutcomeFailed, false},
+		"discovery confirms it": {1000, &cluster.ErrNoKind{}, OutcomeDeleted, false},
+		"discovery fails":       {1000, serverError(500, "InternalError", "no"), OutcomeFailed, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

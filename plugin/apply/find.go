@@ -10,7 +10,7 @@ import (
 )
 
 // errNotMade is the error of an attempt while the object doesn't exist.
-var errNotMade = errors.New("it doesn't exist yet: another user or a controller must create it (kapp.k14s.io/exists)")
+var errNotMade = errors.New("the object doesn't exist yet: another user or a controller must create it (kapp.k14s.io/exists)")
 
 // find reads an object that another user or a controller creates. It writes nothing.
 func (a attempt) find() report {

@@ -89,8 +89,8 @@ func TestObjectThatTwoManifestsDropAtTheSameTime(t *testing.T) {
 		exists   bool
 		recorded bool
 	}{
-		"is deleted by the last run":                         {"", nil, false, false},
-		"stays while the other record lists it":                 {"q", nil, true, false},
+		"is deleted by the last run":                           {"", nil, false, false},
+		"stays while the other record lists it":                {"q", nil, true, false},
 		"stays in the record if a guard prevents the deletion": {"", &prune.Kept{}, true, true},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-var errReplan = errors.New("it has to be compared again")
+var errReplan = errors.New("the object must be compared again")
 
 // join confirms an unchanged object that its record lists for the first time. The record names the
 // object by now, so other runs no longer decide to delete it. An earlier deletion may still be in
@@ -27,7 +27,7 @@ func (a attempt) join() report {
 		case errors.Is(err, errStopped):
 			return a.refusal(rep, err)
 		case !outdated || again == maxReplans:
-			rep.warnings = append(rep.warnings, "it is recorded, but the record's label can't be added: "+a.text(rep.planned, err))
+			rep.warnings = append(rep.warnings, "the object is recorded, but the record's label can't be added: "+a.text(rep.planned, err))
 			return rep
 		}
 		if over := a.replan(&rep, err); !over {

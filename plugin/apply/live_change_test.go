@@ -30,7 +30,7 @@ func TestLiveFieldConflict(t *testing.T) {
 	r := w.run(t.Context(), p, planner)
 	assert.Equal(t, VerdictRefused, r.Verdict)
 	assert.Equal(t, OutcomeApplied, of(r, "free").Outcome)
-	assert.Equal(t, `changed since the diff: it would be refused now (data.a is owned by "operator")`, of(r, "owned").Reason)
+	assert.Equal(t, `changed since the diff: it would now be refused (data.a is owned by "operator")`, of(r, "owned").Reason)
 }
 
 // Another user changes the object between plan and apply.
@@ -41,12 +41,12 @@ func TestLiveChangedSinceTheDiff(t *testing.T) {
 		patch   string
 		outcome Outcome
 	}{
-		"elsewhere":        {`{"metadata":{"labels":{"x":"y"}}}`, OutcomeApplied},
-		"the same field":   {`{"data":{"a":"3"}}`, OutcomeRefused},
-		"the same change":  {`{"data":{"a":"2"}}`, OutcomeApplied},
-		"another managed field":  {`{"data":{"b":"3"}}`, OutcomeFailed}, // a drift that wasn't shown
-		"deleted":          {"", OutcomeFailed},
-		"nothing happened": {`{}`, OutcomeApplied},
+		"elsewhere":             {`{"metadata":{"labels":{"x":"y"}}}`, OutcomeApplied},
+		"the same field":        {`{"data":{"a":"3"}}`, OutcomeRefused},
+		"the same change":       {`{"data":{"a":"2"}}`, OutcomeApplied},
+		"another managed field": {`{"data":{"b":"3"}}`, OutcomeFailed}, // a drift that wasn't shown
+		"deleted":               {"", OutcomeFailed},
+		"nothing happened":      {`{}`, OutcomeApplied},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t)
@@ -92,7 +92,7 @@ func TestLivePruneOfANamesake(t *testing.T) {
 	require.Equal(t, VerdictDone, w.apply(text).Verdict)
 	p, planner := w.plan(w.namespace())
 	require.NoError(t, w.client.Delete(t.Context(), w.mapping("v1", "ConfigMap"), w.ns, "swap", cluster.DeleteOptions{}))
-	w.make("{apiVersion: v1, kind: ConfigMap, metadata: {name: swap, namespace: NS}, data: {mine: \"1\"}}", "somebody")
+	w.make("{apiVersion: v1, kind: ConfigMap, metadata: {name: swap, namespace: NS}, data: {mine: \"1\"}}", "other-tool")
 	r := w.run(t.Context(), p, planner)
 	assert.Equal(t, VerdictDone, r.Verdict)
 	assert.NotNil(t, w.get("v1", "ConfigMap", "swap"))
@@ -198,7 +198,7 @@ spec:
 	require.Equal(t, VerdictDone, r.Verdict, "%+v", r.Objects)
 	lit, _, _ := unstructured.NestedBool(w.get(w.docs("dID.example/v1"), "Lamp", "l").Object, "status", "lit")
 	assert.True(t, lit)
-	assert.Contains(t, strings.Join(r.Warnings, "\n"), "the server did not take status.odd")
+	assert.Contains(t, strings.Join(r.Warnings, "\n"), "the server ignored status.odd")
 	w.apply("")
 }
 

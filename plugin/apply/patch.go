@@ -50,5 +50,5 @@ func (a attempt) halfWritten(o *plan.Object, err error) string {
 	if !errors.As(err, &half) {
 		return ""
 	}
-	return "its new content is written, but its fields aren't recorded as ours yet; apply again: " + a.text(o, half.error)
+	return "the new content is written, but the field ownership isn't updated yet (apply again): " + a.text(o, half.error)
 }

@@ -46,7 +46,7 @@ func (r *run) writeAhead(ctx context.Context) error {
 	for _, m := range r.plan.Manifests {
 		if session := r.exec.Sessions[m.Name]; session != nil && len(keys[m.Name]) > 0 {
 			if err := session.WriteAhead(ctx, keys[m.Name]); err != nil {
-				return fmt.Errorf("record what is about to be written for manifest %s: %w", m.Name, err)
+				return fmt.Errorf("record the objects to be written for manifest %s: %w", m.Name, err)
 			}
 		}
 	}
@@ -151,7 +151,7 @@ func savingContext(ctx context.Context) (context.Context, context.CancelFunc) {
 }
 
 func notWithin(limit time.Duration) error {
-	return fmt.Errorf("the server did not take it within %s", limit)
+	return fmt.Errorf("the server did not accept the write within %s", limit)
 }
 
 // metadata returns the sync metadata to record, and whether this run counts as a complete sync.

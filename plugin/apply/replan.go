@@ -81,7 +81,7 @@ func (a attempt) accept(rep *report, next *plan.Object) bool {
 		return false
 	case before.Op == plan.OpCreate && before.Strategy.Create != rules.CreateUsual && mayReplan(next.Op):
 		rep.planned = next
-		rep.notes = append(rep.notes, "another user or a controller created it in the meantime; it is updated, as its create strategy says")
+		rep.notes = append(rep.notes, "another user or a controller created the object in the meantime; it is updated according to its create strategy")
 		return false
 	case a.exec.Policy.Replan && mayReplan(next.Op):
 		rep.planned = next
@@ -105,17 +105,17 @@ func mayReplan(op plan.Op) bool {
 func difference(before, after *plan.Object) string {
 	switch {
 	case before.Op == plan.OpCreate:
-		return strings.TrimSuffix("it was to be created and is there now: "+after.Reason, ": ")
+		return strings.TrimSuffix("the object already exists: "+after.Reason, ": ")
 	case after.Op == plan.OpCreate:
-		return "it is gone"
+		return "the object was deleted"
 	case after.Op != before.Op && after.Reason != "":
-		return fmt.Sprintf("it would be %s now (%s)", opWord(after.Op), after.Reason)
+		return fmt.Sprintf("it would now be %s (%s)", opWord(after.Op), after.Reason)
 	case after.Op == plan.OpRefuse:
-		return "it would be refused now" + ownersOf(after)
+		return "it would now be refused" + ownersOf(after)
 	case after.Op != before.Op:
-		return fmt.Sprintf("it would be %s now", opWord(after.Op))
+		return fmt.Sprintf("it would now be %s", opWord(after.Op))
 	default:
-		return "its differences are no longer those that were shown"
+		return "the new diff doesn't match the diff that was shown"
 	}
 }
 

@@ -195,9 +195,9 @@ func (r *run) interrupt() {
 func leftReason(n *node) string {
 	switch {
 	case n.lastErr != nil:
-		return "interrupted while trying again"
+		return "interrupted while retrying"
 	case n.step == stepCreate:
-		return "interrupted after it was deleted and before it was created again"
+		return "interrupted after it was deleted and before it was recreated"
 	default:
 		return "interrupted before it was started"
 	}
@@ -241,7 +241,7 @@ func (r *run) outOfTime(n *node) {
 	case n.lastErr != nil:
 		r.fail(n, r.explainError(n, fmt.Sprintf("no success within the time limit of the run, %s: ", limit), n.lastErr))
 	case n.step == stepCreate:
-		r.fail(n, explanation{reason: fmt.Sprintf("deleted and not created again within the time limit of the run, %s", limit)})
+		r.fail(n, explanation{reason: fmt.Sprintf("deleted but not recreated within the time limit of the run, %s", limit)})
 	default:
 		r.setOutcome(n, OutcomeSkipped, explanation{reason: fmt.Sprintf("not started within the time limit of the run, %s", limit)})
 	}

@@ -91,7 +91,7 @@ func TestRunWithoutWriteAheadWritesNothing(t *testing.T) {
 		h := newHarness(t)
 		h.session.failing = errors.New("no access")
 		r, err := h.try(t.Context(), creates(t, twoConfigMaps)...)
-		require.ErrorContains(t, err, "record what is about to be written for manifest m: no access")
+		require.ErrorContains(t, err, "record the objects to be written for manifest m: no access")
 		assert.Empty(t, h.cluster.calls)
 		assert.Equal(t, Counts{Left: 2}, r.Counts)
 		assert.Equal(t, VerdictFailed, r.Verdict)
@@ -315,7 +315,7 @@ func TestInterruptDoesNotWaitForEver(t *testing.T) {
 		r := h.runIn(ctx, creates(t, twoConfigMaps)...)
 		assert.Equal(t, time.Second+fakeGrace, time.Since(begun))
 		assert.Equal(t, Counts{Failed: 2}, r.Counts)
-		assert.Contains(t, of(r, "a").Reason, "it may have been written all the same")
+		assert.Contains(t, of(r, "a").Reason, "the write may still have succeeded")
 	})
 }
 

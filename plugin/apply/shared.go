@@ -39,7 +39,7 @@ func (r *run) settleShared(ctx context.Context, unsaved []string) []ObjectResult
 		if restored {
 			metadata, complete := r.metadata(m.Name)
 			if err := session.Save(ctx, complete, metadata); err != nil {
-				r.warnAbout(m.Name, fmt.Sprintf("manifest %s: objects that no record lists any more could not be recorded again: %v", m.Name, err))
+				r.warnAbout(m.Name, fmt.Sprintf("manifest %s: could not restore the entries of objects that no other record lists: %v", m.Name, err))
 			}
 		}
 	}
@@ -69,7 +69,7 @@ func (r *run) settleOne(ctx context.Context, s plan.Shared, saved time.Time) (re
 	switch rep.done {
 	case doneGone, doneDeleting:
 		r.send(Event{
-			Type: EventDeleted, Manifest: o.Manifest, Op: plan.OpDelete, Reason: "the other manifest dropped it at the same time",
+			Type: EventDeleted, Manifest: o.Manifest, Op: plan.OpDelete, Reason: "the other manifest dropped the object at the same time",
 			Group: o.Ref.Group, Kind: o.Ref.Kind, Namespace: o.Ref.Namespace, Name: o.Ref.Name,
 		})
 		return result, false

@@ -25,7 +25,7 @@ func (a attempt) patchStatus(rep *report) {
 	}
 	rep.answer = answer
 	if lost := lostFields(o.Status, answer.Object["status"], "status"); len(lost) > 0 {
-		rep.warnings = append(rep.warnings, "the server did not take "+strings.Join(lost, ", "))
+		rep.warnings = append(rep.warnings, "the server ignored "+strings.Join(lost, ", "))
 	}
 }
 

@@ -33,7 +33,7 @@ func TestCreateStrategyUpdatesWhatCameInBetween(t *testing.T) {
 		o.Strategy.Create = rules.CreateOrUpdate
 		r := h.run(o)
 		assert.Equal(t, OutcomeApplied, of(r, "a").Outcome)
-		assert.Contains(t, of(r, "a").Notes, "another user or a controller created it in the meantime; it is updated, as its create strategy says")
+		assert.Contains(t, of(r, "a").Notes, "another user or a controller created the object in the meantime; it is updated according to its create strategy")
 	})
 }
 
@@ -70,7 +70,7 @@ func TestWhatNobodyMakesFailsInTheEnd(t *testing.T) {
 		h.exec.Policy.ObjectTimeout = time.Minute
 		r := h.run(existing(t))
 		assert.Equal(t, OutcomeFailed, of(r, "a").Outcome)
-		assert.Contains(t, of(r, "a").Reason, "it doesn't exist yet: another user or a controller must create it")
+		assert.Contains(t, of(r, "a").Reason, "the object doesn't exist yet: another user or a controller must create it")
 	})
 }
 

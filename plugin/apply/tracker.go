@@ -215,7 +215,7 @@ func (t *tracker) denied(n *node, err error) {
 		})
 		return
 	}
-	t.run.fail(n, t.run.explainError(n, "it can't be looked at while waiting: ", err))
+	t.run.fail(n, t.run.explainError(n, "can't read the object while waiting: ", err))
 }
 
 // askAll reads every pending object of a scope whose watch is refused.

@@ -23,19 +23,19 @@ func TestARecordThatCannotBeSaved(t *testing.T) {
 	}{
 		"after an interrupt": {
 			want: interruptedSaveTimeout, counts: Counts{Left: 2}, verdict: VerdictInterrupted,
-			message: "save the record of manifest m: the server did not take it within 10s",
+			message: "save the record of manifest m: the server did not accept the write within 10s",
 		},
 		"interrupted during the save": {
 			interruptAfter: 20 * time.Second, want: 20*time.Second + interruptedSaveTimeout, counts: Counts{Created: 2}, verdict: VerdictFailed,
-			message: "save the record of manifest m: the server did not take it within 10s",
+			message: "save the record of manifest m: the server did not accept the write within 10s",
 		},
 		"interrupted shortly before the timeout": {
 			interruptAfter: saveTimeout - time.Second, want: saveTimeout, counts: Counts{Created: 2}, verdict: VerdictFailed,
-			message: "save the record of manifest m: the server did not take it within 3m0s",
+			message: "save the record of manifest m: the server did not accept the write within 3m0s",
 		},
 		"without an interrupt": {
 			interruptAfter: time.Hour, want: saveTimeout, counts: Counts{Created: 2}, verdict: VerdictFailed,
-			message: "save the record of manifest m: the server did not take it within 3m0s",
+			message: "save the record of manifest m: the server did not accept the write within 3m0s",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -34,7 +34,7 @@ func (a attempt) write() report {
 		}
 		if again == maxReplans {
 			rep.done, rep.err = doneFailed, err
-			rep.reason = "other users or controllers kept changing it while it was being applied"
+			rep.reason = "other users or controllers kept changing the object while it was being applied"
 			return rep
 		}
 		seen := rep.planned.ResourceVersion
@@ -128,7 +128,7 @@ func foundNote(answer *unstructured.Unstructured, ours string) []string {
 	if len(others) == 0 {
 		return nil
 	}
-	return []string{"another user or a controller created it after the plan was made (" + strings.Join(others, ", ") + "); the fields don't conflict and were merged"}
+	return []string{"another user or a controller created the object after the plan was made (" + strings.Join(others, ", ") + "); the fields don't conflict and were merged"}
 }
 
 // refusal reports a failed request.
@@ -156,6 +156,6 @@ func unanswered(rep report) report {
 		rep.done = doneStopped
 		return rep
 	}
-	rep.done, rep.reason = doneFailed, "no answer before the end of the run; it may have been written all the same"
+	rep.done, rep.reason = doneFailed, "no response before the end of the run; the write may still have succeeded"
 	return rep
 }

@@ -56,22 +56,22 @@ func TestConflictWithAnotherChangeFails(t *testing.T) {
 		replan func(*plan.Object)
 		reason string
 	}{
-		"another live value": {func(o *plan.Object) { o.Differences[0].Live = "3" }, "its differences are no longer those that were shown"},
-		"another verdict":    {func(o *plan.Object) { o.Differences[0].Verdict = plan.VerdictDrift }, "its differences are no longer those that were shown"},
+		"another live value": {func(o *plan.Object) { o.Differences[0].Live = "3" }, "the new diff doesn't match the diff that was shown"},
+		"another verdict":    {func(o *plan.Object) { o.Differences[0].Verdict = plan.VerdictDrift }, "the new diff doesn't match the diff that was shown"},
 		"an additional path": {func(o *plan.Object) {
 			o.Differences = append(o.Differences, plan.Difference{Path: ".data.l"})
-		}, "its differences are no longer those that were shown"},
-		"force": {func(o *plan.Object) { o.Force = true }, "its differences are no longer those that were shown"},
+		}, "the new diff doesn't match the diff that was shown"},
+		"force": {func(o *plan.Object) { o.Force = true }, "the new diff doesn't match the diff that was shown"},
 		"refused now": {func(o *plan.Object) {
 			o.Op, o.Reason = plan.OpRefuse, "data.k is owned by operator"
-		}, "it would be refused now (data.k is owned by operator)"},
+		}, "it would now be refused (data.k is owned by operator)"},
 		"refused now, with the owner in the differences": {func(o *plan.Object) {
 			o.Op, o.Differences = plan.OpRefuse, append(o.Differences, plan.Difference{
 				Path: ".data.k", Verdict: plan.VerdictConflict, Authors: []compare.Author{{Manager: "operator"}},
 			})
-		}, `it would be refused now (data.k is owned by "operator")`},
-		"gone":    {func(o *plan.Object) { o.Op, o.UID = plan.OpCreate, "" }, "it is gone"},
-		"blocked": {func(o *plan.Object) { o.Op = plan.OpBlocked }, "it would be blocked now"},
+		}, `it would now be refused (data.k is owned by "operator")`},
+		"gone":    {func(o *plan.Object) { o.Op, o.UID = plan.OpCreate, "" }, "the object was deleted"},
+		"blocked": {func(o *plan.Object) { o.Op = plan.OpBlocked }, "it would now be blocked"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -95,7 +95,7 @@ func TestConflictAllowedBeforehand(t *testing.T) {
 		h.exec.Policy.Replan = true
 		r := h.run(outrun(t, h, elsewhere, func(o *plan.Object) { o.Differences[0].Live = "3" }))
 		assert.Equal(t, OutcomeApplied, of(r, "a").Outcome)
-		assert.Equal(t, []string{"ConfigMap x/a: changed since the diff and planned again: its differences are no longer those that were shown"}, r.Warnings)
+		assert.Equal(t, []string{"ConfigMap x/a: changed since the diff and planned again: the new diff doesn't match the diff that was shown"}, r.Warnings)
 	})
 	for op, want := range map[plan.Op]Outcome{
 		plan.OpReplace: OutcomeFailed, plan.OpRefuse: OutcomeRefused, plan.OpBlocked: OutcomeRefused, plan.OpError: OutcomeFailed,
@@ -132,7 +132,7 @@ func TestFieldConflictThatCameSince(t *testing.T) {
 			until(h, 1)
 			r := h.run(outrun(t, h, elsewhere, func(o *plan.Object) { o.Force = true }))
 			assert.Equal(t, OutcomeApplied, of(r, "a").Outcome)
-			assert.Equal(t, []string{"ConfigMap x/a: changed since the diff and planned again: its differences are no longer those that were shown"}, r.Warnings)
+			assert.Equal(t, []string{"ConfigMap x/a: changed since the diff and planned again: the new diff doesn't match the diff that was shown"}, r.Warnings)
 		})
 	})
 	t.Run("is refused if the new plan refuses it", func(t *testing.T) {
@@ -141,7 +141,7 @@ func TestFieldConflictThatCameSince(t *testing.T) {
 			until(h, 1)
 			r := h.run(outrun(t, h, elsewhere, func(o *plan.Object) { o.Op, o.Reason = plan.OpRefuse, "operator owns data.k" }))
 			assert.Equal(t, OutcomeRefused, of(r, "a").Outcome)
-			assert.Equal(t, "changed since the diff: it would be refused now (operator owns data.k)", of(r, "a").Reason)
+			assert.Equal(t, "changed since the diff: it would now be refused (operator owns data.k)", of(r, "a").Reason)
 		})
 	})
 	t.Run("stays a conflict if the object hasn't changed", func(t *testing.T) {
@@ -192,7 +192,7 @@ func TestConflictWithoutEnd(t *testing.T) {
 		h := newHarness(t)
 		o := outrun(t, h, elsewhere, func(o *plan.Object) { o.ResourceVersion = "0" })
 		r := h.run(o)
-		assert.Equal(t, "other users or controllers kept changing it while it was being applied", of(r, "a").Reason)
+		assert.Equal(t, "other users or controllers kept changing the object while it was being applied", of(r, "a").Reason)
 		assert.Equal(t, maxReplans+1, h.cluster.count("apply"))
 	})
 }
@@ -206,7 +206,7 @@ func TestUpdateOfADeletedObjectFails(t *testing.T) {
 			return creates(t, newConfigMap)[0], nil
 		}
 		r := h.run(o)
-		assert.Equal(t, "changed since the diff: it is gone", of(r, "a").Reason)
+		assert.Equal(t, "changed since the diff: the object was deleted", of(r, "a").Reason)
 		assert.False(t, h.cluster.has("ConfigMap x/a"), "an update doesn't recreate a deleted object")
 	})
 }
@@ -245,7 +245,7 @@ func TestCreateThatFindsAnObject(t *testing.T) {
 				return &next, nil
 			}
 			r := h.run(creates(t, newConfigMap)...)
-			assert.Equal(t, "changed since the diff: it was to be created and is there now", of(r, "a").Reason)
+			assert.Equal(t, "changed since the diff: the object already exists", of(r, "a").Reason)
 		})
 	})
 	t.Run("without conflicts", func(t *testing.T) {
@@ -261,7 +261,7 @@ func TestCreateThatFindsAnObject(t *testing.T) {
 			}
 			r := h.run(creates(t, newConfigMap)...)
 			assert.Equal(t, OutcomeApplied, of(r, "a").Outcome)
-			assert.Equal(t, []string{"another user or a controller created it after the plan was made (kubectl); the fields don't conflict and were merged"}, of(r, "a").Notes)
+			assert.Equal(t, []string{"another user or a controller created the object after the plan was made (kubectl); the fields don't conflict and were merged"}, of(r, "a").Notes)
 		})
 	})
 }
@@ -306,13 +306,13 @@ func TestPassingFailuresAreTriedAgain(t *testing.T) {
 
 func TestFinalFailuresAreNotTriedAgain(t *testing.T) {
 	for name, err := range map[string]error{
-		"denied by a webhook":       serverError(403, "Forbidden", `admission webhook "w" denied the request: no`),
-		"another namespace":         apierrors.NewNotFound(schema.GroupResource{Resource: "namespaces"}, "x"),
-		"terminating namespace":     terminating(),
-		"forbidden":                 serverError(403, "Forbidden", "not you"),
-		"invalid":                   serverError(422, "Invalid", "bad"),
-		"kind from outside the plan":  &cluster.ErrNoKind{GroupKind: schema.GroupKind{Kind: "ConfigMap"}},
-		"server no longer reachable":    errors.New("connection refused (gave up after 9 attempts in 30s)"),
+		"denied by a webhook":        serverError(403, "Forbidden", `admission webhook "w" denied the request: no`),
+		"another namespace":          apierrors.NewNotFound(schema.GroupResource{Resource: "namespaces"}, "x"),
+		"terminating namespace":      terminating(),
+		"forbidden":                  serverError(403, "Forbidden", "not you"),
+		"invalid":                    serverError(422, "Invalid", "bad"),
+		"kind from outside the plan": &cluster.ErrNoKind{GroupKind: schema.GroupKind{Kind: "ConfigMap"}},
+		"server no longer reachable": errors.New("connection refused (gave up after 9 attempts in 30s)"),
 		"aggregated API unavailable": &cluster.ErrUnavailable{},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -396,7 +396,7 @@ func TestStatusFollowsAsAPatch(t *testing.T) {
 			o := creates(t, newConfigMap)[0]
 			o.Status = status
 			r := h.run(o)
-			assert.Equal(t, []string{"ConfigMap x/a: the server did not take status.count"}, r.Warnings)
+			assert.Equal(t, []string{"ConfigMap x/a: the server ignored status.count"}, r.Warnings)
 			assert.Equal(t, VerdictDone, r.Verdict)
 		})
 	})

@@ -54,7 +54,7 @@ func (c Cause) Advise(live *unstructured.Unstructured) Advice {
 	case says("ImagePull"), says("ErrImage"), says("InvalidImageName"):
 		return Advice{stepPulled, true, "check the name and tag of the image, and the Pod's imagePullSecrets"}
 	case says("ContainerCreating"), says("PodInitializing"):
-		return Advice{stepPulled, false, "wait, or look at its volumes and init containers: " + kubectl("describe", c.Pod)}
+		return Advice{stepPulled, false, "wait, or check its volumes and init containers: " + kubectl("describe", c.Pod)}
 	case says("OOMKilled"):
 		return Advice{stepRunning, true, "raise the memory limit of container " + c.Trouble.Container}
 	case says("exit code"):

@@ -165,7 +165,7 @@ func (c *Client) ServerVersion(ctx context.Context) (*version.Info, error) {
 		return nil, fmt.Errorf("get the version of the server %s: %w", c.base, err)
 	}
 	if info == nil {
-		return nil, errors.New("the server gave no version")
+		return nil, errors.New("the server returned no version")
 	}
 	return info, nil
 }

@@ -26,7 +26,7 @@ func TestRemoveTellsWhatIsGone(t *testing.T) {
 		"a status without a uid":             {answer: `{"kind":"Status","apiVersion":"v1","status":"Success"}`, uid: "u"},
 		"no uid in the request":              {answer: status},
 		"a dry run deletes nothing":          {answer: status, uid: "u", dryRun: true},
-		"the deleted object":               {answer: object, uid: "u", want: true},
+		"the deleted object":                 {answer: object, uid: "u", want: true},
 		"another object":                     {answer: object, uid: "v"},
 		"an object with a deletionTimestamp": {answer: marked, uid: "u"},
 		"an answer of another server":        {answer: `{"kind":"Widget","apiVersion":"example.com/v1","metadata":{"name":"a","uid":"u"}}`, kind: widgets, uid: "u"},

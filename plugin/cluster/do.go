@@ -74,10 +74,10 @@ func (c *Client) doObject(ctx context.Context, r *request, settle func(context.C
 func decodeObject(body []byte) (*unstructured.Unstructured, error) {
 	var content map[string]any
 	if err := utiljson.Unmarshal(body, &content); err != nil {
-		return nil, fmt.Errorf("decode the server's answer: %w", err)
+		return nil, fmt.Errorf("decode the server's response: %w", err)
 	}
 	if content == nil {
-		return nil, errors.New("decode the server's answer: it is not an object")
+		return nil, errors.New("decode the server's response: not an object")
 	}
 	return &unstructured.Unstructured{Object: content}, nil
 }

@@ -101,7 +101,7 @@ type ErrOutcomeUnknown struct{ Err error } //nolint:errname // like the two abov
 
 // Error returns the text with the cause.
 func (e *ErrOutcomeUnknown) Error() string {
-	return fmt.Sprintf("no answer, the change may have been made all the same: %v", e.Err)
+	return fmt.Sprintf("no response, but the change may still have been made: %v", e.Err)
 }
 
 // Unwrap returns the cause.

@@ -26,7 +26,7 @@ func TestErrorTexts(t *testing.T) {
 		{&ErrUnavailable{GroupVersion: schema.GroupVersion{Group: "metrics.k8s.io", Version: "v1beta1"}, Reason: "gone"}, "the API metrics.k8s.io/v1beta1 is registered but unavailable (gone)"},
 		{&ErrUnavailable{GroupVersion: schema.GroupVersion{Group: "metrics.k8s.io", Version: "v1"}}, "the API metrics.k8s.io/v1 is registered but unavailable"},
 		{&ErrUnavailable{GroupVersion: schema.GroupVersion{Group: "metrics.k8s.io"}}, "the API metrics.k8s.io is registered but unavailable"},
-		{&ErrOutcomeUnknown{Err: base}, "no answer, the change may have been made all the same: boom"},
+		{&ErrOutcomeUnknown{Err: base}, "no response, but the change may still have been made: boom"},
 	}
 	for _, tt := range tests {
 		require.EqualError(t, tt.err, tt.want)

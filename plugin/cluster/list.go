@@ -117,7 +117,7 @@ func decodePage(body []byte) (*listPage, error) {
 	}
 	page := &listPage{}
 	if err := utiljson.Unmarshal(body, page); err != nil {
-		return nil, fmt.Errorf("decode the server's answer: %w", err)
+		return nil, fmt.Errorf("decode the server's response: %w", err)
 	}
 	return page, nil
 }

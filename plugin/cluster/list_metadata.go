@@ -24,14 +24,14 @@ func isProtobuf(body []byte) bool { return bytes.HasPrefix(body, protobufMark) }
 func decodeMetadataPage(body []byte) (*listPage, error) {
 	var envelope runtime.Unknown
 	if err := envelope.Unmarshal(body[len(protobufMark):]); err != nil {
-		return nil, fmt.Errorf("decode the server's answer: %w", err)
+		return nil, fmt.Errorf("decode the server's response: %w", err)
 	}
 	if envelope.Kind != "PartialObjectMetadataList" {
-		return nil, fmt.Errorf("decode the server's answer: wanted a PartialObjectMetadataList, found %s %s", envelope.APIVersion, envelope.Kind)
+		return nil, fmt.Errorf("decode the server's response: wanted a PartialObjectMetadataList, found %s %s", envelope.APIVersion, envelope.Kind)
 	}
 	var list metav1.PartialObjectMetadataList
 	if err := list.Unmarshal(envelope.Raw); err != nil {
-		return nil, fmt.Errorf("decode the server's answer: %w", err)
+		return nil, fmt.Errorf("decode the server's response: %w", err)
 	}
 	page := &listPage{Items: make([]map[string]any, 0, len(list.Items))}
 	page.Metadata.ResourceVersion, page.Metadata.Continue = list.ResourceVersion, list.Continue
@@ -41,7 +41,7 @@ func decodeMetadataPage(body []byte) (*listPage, error) {
 		}
 		item, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&list.Items[i])
 		if err != nil {
-			return nil, fmt.Errorf("decode the server's answer: %w", err)
+			return nil, fmt.Errorf("decode the server's response: %w", err)
 		}
 		page.Items = append(page.Items, item)
 	}

@@ -60,7 +60,7 @@ func TestListThatBreaksOff(t *testing.T) {
 	require.True(t, apierrors.IsForbidden(err))
 	assert.Nil(t, got)
 	_, err = connectTo(t, play(listOf("t1", "a"), answer(200, `{"items":{}}`))).List(t.Context(), configMaps, ListOptions{})
-	require.ErrorContains(t, err, "list ConfigMap: decode the server's answer")
+	require.ErrorContains(t, err, "list ConfigMap: decode the server's response")
 }
 
 func TestListExpired(t *testing.T) {
@@ -130,7 +130,7 @@ func TestListMetadataBroken(t *testing.T) {
 	require.NoError(t, err)
 	for _, body := range []string{"k8s\x00", "k8s\x00\xff\xff", "k8s\x00" + string(other), "k8s\x00" + string(garbage)} {
 		_, err := connectTo(t, play(answer(200, body))).List(t.Context(), configMaps, ListOptions{MetadataOnly: true})
-		require.ErrorContains(t, err, "list ConfigMap: decode the server's answer", "%q", body)
+		require.ErrorContains(t, err, "list ConfigMap: decode the server's response", "%q", body)
 	}
 }
 

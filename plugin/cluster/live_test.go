@@ -41,7 +41,7 @@ func kubeconfig(t *testing.T) string {
 	t.Helper()
 	file := os.Getenv("TAZUNA_TEST_KUBECONFIG")
 	if file == "" {
-		t.Skip("TAZUNA_TEST_KUBECONFIG names no control plane")
+		t.Skip("TAZUNA_TEST_KUBECONFIG is not set")
 	}
 	return file
 }

@@ -312,7 +312,7 @@ func silent(ctx context.Context) context.Context {
 func reasonOf(err error) string {
 	var stale discovery.StaleGroupVersionError
 	if errors.As(err, &stale) {
-		return "the service behind its APIService does not answer"
+		return "the Service of its APIService does not respond"
 	}
 	return err.Error()
 }

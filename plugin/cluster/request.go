@@ -102,7 +102,7 @@ func validTarget(m Mapping, namespace, name string) error {
 // validSegment applies the API server's rule for names in a path.
 func validSegment(part string) error {
 	if part == "." || part == ".." || strings.ContainsAny(part, "/%") {
-		return fmt.Errorf("%q can't be part of an object's address", part)
+		return fmt.Errorf("%q can't be part of a request path", part)
 	}
 	return nil
 }

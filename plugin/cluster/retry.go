@@ -326,5 +326,5 @@ func interrupted(ctx context.Context, err error) error {
 	if errors.Is(err, cause) {
 		return err
 	}
-	return fmt.Errorf("%w, after: %w", cause, err)
+	return fmt.Errorf("%w (last error: %w)", cause, err)
 }

@@ -89,7 +89,7 @@ func TestRetryable(t *testing.T) {
 		{"refused before sending", errRefused, always, 0},
 		{"GOAWAY", errGoAway, repeatable, 0},
 		{"HTTP/2 connection lost", errLostHTTP2, repeatable, 0},
-		{"HTTP/2 connection closed during the request", &connectionError{sent: true, err: errors.New("read the answer: http2: client connection force closed via ClientConn.Close")}, repeatable, 0},
+		{"HTTP/2 connection closed during the request", &connectionError{sent: true, err: errors.New("read the response: http2: client connection force closed via ClientConn.Close")}, repeatable, 0},
 		{"HTTP/2 request that the transport can't repeat", &connectionError{sent: true, err: errors.New("http2: Transport: cannot retry err [stream error] after Request.Body was written")}, repeatable, 0},
 		{"HTTP/2 stream error", errStream, repeatable, 0},
 		{"unknown host", errNoHost, never, 0},
@@ -325,7 +325,7 @@ func TestPatchThatMayNotBeRepeated(t *testing.T) {
 			}
 			var unknown *ErrOutcomeUnknown
 			require.ErrorAs(t, err, &unknown)
-			require.ErrorContains(t, err, "patch ConfigMap default/a: no answer, the change may have been made all the same")
+			require.ErrorContains(t, err, "patch ConfigMap default/a: no response, but the change may still have been made")
 		})
 	}
 }

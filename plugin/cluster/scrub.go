@@ -11,7 +11,7 @@ import (
 )
 
 // withheld replaces a text that can't be scrubbed.
-const withheld = "(the server's text is withheld: it may show values of the Secret)"
+const withheld = "(the server's message is hidden: it may contain values of the Secret)"
 
 // scrubFor returns the function that scrubs the server's texts about a write. body is
 // the object that is sent. If it is nil, texts about a Secret are withheld.

@@ -28,7 +28,7 @@ const (
 )
 
 // errRequestTimeout is the cause when an attempt exceeds --request-timeout.
-var errRequestTimeout = errors.New("no answer within the request timeout")
+var errRequestTimeout = errors.New("no response within the request timeout")
 
 // connectionError reports a request without a complete response.
 type connectionError struct {
@@ -55,7 +55,7 @@ func (c *Client) send(ctx context.Context, r *request) ([]byte, error) {
 	defer drop(resp.Body)
 	body, err := io.ReadAll(resp.Body)
 	if err != nil {
-		return nil, ended(ctx, attempt, &connectionError{sent: true, err: fmt.Errorf("read the answer: %w", err)})
+		return nil, ended(ctx, attempt, &connectionError{sent: true, err: fmt.Errorf("read the response: %w", err)})
 	}
 	return body, nil
 }

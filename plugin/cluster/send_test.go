@@ -188,7 +188,7 @@ func TestAnswersThatAreNoObjects(t *testing.T) {
 	for name, body := range map[string]string{"not JSON": "<html>", "null": "null", "a list": "[]", "cut short": `{"a":`, "empty": ""} {
 		t.Run(name, func(t *testing.T) {
 			_, err := connectTo(t, play(answer(200, body))).Get(t.Context(), configMaps, "default", "a")
-			require.ErrorContains(t, err, "get ConfigMap default/a: decode the server's answer")
+			require.ErrorContains(t, err, "get ConfigMap default/a: decode the server's response")
 		})
 	}
 }
@@ -275,7 +275,7 @@ func TestRequestTimeout(t *testing.T) {
 	start := time.Now()
 	_, err := c.Get(t.Context(), configMaps, "default", "a")
 	require.ErrorIs(t, err, errRequestTimeout)
-	require.ErrorContains(t, err, "get ConfigMap default/a: no answer within the request timeout")
+	require.ErrorContains(t, err, "get ConfigMap default/a: no response within the request timeout")
 
 	_, err = c.Create(t.Context(), configMaps, configMap("a", nil), WriteOptions{})
 	var unknown *ErrOutcomeUnknown

@@ -26,7 +26,7 @@ func Skew(client, server string) (string, error) {
 	if ours.Major() == theirs.Major() && max(apart, -apart) <= supportedSkew {
 		return "", nil
 	}
-	return fmt.Sprintf("the server is Kubernetes %d.%d, this program is made for %d.%d: Kubernetes supports clients that are at most %d minor version older or newer",
+	return fmt.Sprintf("the server is Kubernetes %d.%d, this program is built for %d.%d: Kubernetes supports clients that are at most %d minor version older or newer",
 		theirs.Major(), theirs.Minor(), ours.Major(), ours.Minor(), supportedSkew), nil
 }
 

@@ -82,7 +82,7 @@ func (f *freshToken) replace(stale string) {
 	defer f.mu.Unlock()
 	switch token, err := f.read(); {
 	case err != nil: // its text may quote the file
-		klog.V(2).InfoS("the file with the token can't be read again")
+		klog.V(2).InfoS("the token file can't be reloaded")
 	case token != "":
 		f.stale, f.fresh = stale, "Bearer "+token
 	}

@@ -34,7 +34,7 @@ func TestHolds(t *testing.T) {
 		"numbers of different types": {text: "self.status.load < 1", want: true},
 		"generation":                 {text: "self.status.observedGeneration == self.metadata.generation", want: true},
 		"conditions":                 {text: "self.status.conditions.exists(c, c.type == 'Synced' && c.status == 'True')", want: true},
-		"one of two conditions":         {text: "self.status.conditions.filter(c, c.type == 'Healthy')[0].status == 'True'"},
+		"one of two conditions":      {text: "self.status.conditions.filter(c, c.type == 'Healthy')[0].status == 'True'"},
 		"existence of a field":       {text: "has(self.status.url)"},
 		"optional":                   {text: "self.?status.?url.orValue('none') == 'none'", want: true},
 		"strings":                    {text: "self.metadata.name.startsWith('d') && self.status.phase.lowerAscii() == 'running'", want: true},

@@ -49,7 +49,7 @@ func KappApp(ctx context.Context, c Client, namespace, app string) (Search, erro
 	}
 	selector := labels.Set{spec.LabelKey: spec.LabelValue}
 	if _, err := labels.ValidatedSelectorFromSet(selector); err != nil {
-		return Search{}, fmt.Errorf("ConfigMap %s/%s: labelKey and labelValue in .data.spec are no label: %w", namespace, u.GetName(), err)
+		return Search{}, fmt.Errorf("ConfigMap %s/%s: labelKey and labelValue in .data.spec aren't a valid label: %w", namespace, u.GetName(), err)
 	}
 	return Search{
 		Selector: selector.String(),
@@ -96,7 +96,7 @@ func byKubectl(u *unstructured.Unstructured) bool {
 }
 
 // ErrNoRelease reports that the Helm release doesn't exist or isn't deployed.
-var ErrNoRelease = errors.New("there is no such Helm release that is deployed")
+var ErrNoRelease = errors.New("the release doesn't exist or isn't deployed")
 
 // OfRelease returns the keys of the objects of a Helm release.
 func OfRelease(ctx context.Context, c Client, manifest, namespace string, rendered []object.Object) ([]state.Key, error) {

@@ -142,7 +142,7 @@ func (c Comparison) compareHashes(ctx context.Context, rec *state.Record, entrie
 			o.Reason = found.Err.Error()
 		case found.Object == nil && e.ContentHash == "":
 			o.Status = Announced
-			o.Reason = "a run announced it and isn't known to have applied it; the next apply makes it, or takes it off the record"
+			o.Reason = "a run planned to create the object, but may not have done so; the next apply creates it or drops it from the record"
 		case found.Object == nil:
 			o.Status = Gone
 		default:

@@ -40,9 +40,9 @@ func TestLiveHash(t *testing.T) {
 	require.Empty(t, LiveHash(hidden, live("ConfigMap", value), object.Hasher{}, nil))
 	require.Empty(t, LiveHash(entry, live("ConfigMap", value), object.Hasher{}, chosen))
 	for name, sum := range map[string]string{
-		"secret":           LiveHash(entry, secret, key, nil),
-		"by the record":    LiveHash(hidden, live("ConfigMap", value), key, nil),
-		"by a rule":        LiveHash(entry, live("ConfigMap", value), key, chosen),
+		"secret":                   LiveHash(entry, secret, key, nil),
+		"by the record":            LiveHash(hidden, live("ConfigMap", value), key, nil),
+		"by a rule":                LiveHash(entry, live("ConfigMap", value), key, chosen),
 		"by the record and a rule": LiveHash(hidden, live("ConfigMap", value), key, chosen),
 	} {
 		require.Len(t, sum, 64, name)

@@ -25,7 +25,7 @@ func Judge(e state.Entry, f Found, wait []rules.WaitRule) (status, reason string
 	case f.Err != nil:
 		return Unknown, f.Err.Error()
 	case (f.Object == nil || f.Object.GetDeletionTimestamp() != nil) && hasRun(e):
-		return Ready, "it has run, and is removed after its time"
+		return Ready, "finished, and deleted after its TTL"
 	case f.Object == nil:
 		return Missing, ""
 	}

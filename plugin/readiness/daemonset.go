@@ -37,7 +37,7 @@ func onDelete(live *unstructured.Unstructured) bool {
 func readyOnDelete(old int64) Verdict {
 	verdict := Verdict{State: Ready}
 	if old > 0 {
-		verdict.Note = fmt.Sprintf("its update strategy is OnDelete: %d Pods are of an older version until they are deleted", old)
+		verdict.Note = fmt.Sprintf("its update strategy is OnDelete: %d Pods keep an older version until they are deleted", old)
 	}
 	return verdict
 }

@@ -67,9 +67,9 @@ func MinimumAvailable(enough func(replicas int) int) Rule {
 		oldPods := max(0, count("replicas")-count("updatedReplicas"))
 		available, minimum := max(0, count("availableReplicas")-oldPods), int64(enough(replicas))
 		if available >= minimum {
-			return Verdict{State: Ready, Note: fmt.Sprintf("%d of %d new Pods are available, which is enough for it; its rollout goes on", available, replicas)}, true
+			return Verdict{State: Ready, Note: fmt.Sprintf("%d of %d new Pods are available, which meets the minimum; the rollout continues", available, replicas)}, true
 		}
-		verdict.Reason += fmt.Sprintf("; %d of %d new Pods that are enough", available, minimum)
+		verdict.Reason += fmt.Sprintf("; %d of %d required new Pods are available", available, minimum)
 		return verdict, true
 	}
 }

@@ -13,10 +13,10 @@ func TestDeploymentIsReadyWithMinimumAvailable(t *testing.T) {
 		status string
 		want   Verdict
 	}{
-		"enough new Pods":                   {"{observedGeneration: 2, replicas: 13, updatedReplicas: 5, availableReplicas: 11}", note("3 of 10 new Pods are available, which is enough for it; its rollout goes on")},
-		"more Pods than necessary":          {"{observedGeneration: 2, replicas: 10, updatedReplicas: 10, availableReplicas: 9}", note("9 of 10 new Pods are available, which is enough for it; its rollout goes on")},
-		"only old Pods are available":       {"{observedGeneration: 2, replicas: 13, updatedReplicas: 3, availableReplicas: 10}", Verdict{State: Waiting, Reason: "Updated: 3/10; 0 of 3 new Pods that are enough"}},
-		"old Pods may be unavailable":       {"{observedGeneration: 2, replicas: 12, updatedReplicas: 4, availableReplicas: 10}", Verdict{State: Waiting, Reason: "Updated: 4/10; 2 of 3 new Pods that are enough"}},
+		"enough new Pods":                   {"{observedGeneration: 2, replicas: 13, updatedReplicas: 5, availableReplicas: 11}", note("3 of 10 new Pods are available, which meets the minimum; the rollout continues")},
+		"more Pods than necessary":          {"{observedGeneration: 2, replicas: 10, updatedReplicas: 10, availableReplicas: 9}", note("9 of 10 new Pods are available, which meets the minimum; the rollout continues")},
+		"only old Pods are available":       {"{observedGeneration: 2, replicas: 13, updatedReplicas: 3, availableReplicas: 10}", Verdict{State: Waiting, Reason: "Updated: 3/10; 0 of 3 required new Pods are available"}},
+		"old Pods may be unavailable":       {"{observedGeneration: 2, replicas: 12, updatedReplicas: 4, availableReplicas: 10}", Verdict{State: Waiting, Reason: "Updated: 4/10; 2 of 3 required new Pods are available"}},
 		"status of the previous generation": {"{observedGeneration: 1, replicas: 10, updatedReplicas: 10, availableReplicas: 10}", waiting("Deployment generation is 2, but latest observed generation is 1")},
 		"no status":                         {"{}", waiting("Replicas: 0/10")},
 	}

@@ -22,7 +22,7 @@ func statefulSetRule(live *unstructured.Unstructured) Verdict {
 	}
 	switch existing, ready := count("replicas"), count("readyReplicas"); {
 	case existing != replicas:
-		return waiting(fmt.Sprintf("%d of %d Pods there", existing, replicas))
+		return waiting(fmt.Sprintf("%d of %d Pods created", existing, replicas))
 	case ready < replicas:
 		return waiting(fmt.Sprintf("%d of %d Pods ready", ready, replicas))
 	}

@@ -19,7 +19,7 @@ func byStatus(live *unstructured.Unstructured) Verdict {
 func byKstatus(live *unstructured.Unstructured) Verdict {
 	result, err := status.Compute(live)
 	if err != nil {
-		return Verdict{State: Ready, Note: "its status has an unknown form, so its readiness isn't known"}
+		return Verdict{State: Ready, Note: "its status has an unknown format, so its readiness isn't known"}
 	}
 	switch result.Status {
 	case status.CurrentStatus:
@@ -59,7 +59,7 @@ func unobserved(live *unstructured.Unstructured) string {
 func staleCondition(live *unstructured.Unstructured) string {
 	for _, c := range Conditions(live.Object) {
 		if c.Type == "Ready" && c.ObservedGeneration > 0 && c.ObservedGeneration < live.GetGeneration() {
-			return fmt.Sprintf("condition Ready is about generation %d of %d", c.ObservedGeneration, live.GetGeneration())
+			return fmt.Sprintf("condition Ready refers to generation %d of %d", c.ObservedGeneration, live.GetGeneration())
 		}
 	}
 	return ""

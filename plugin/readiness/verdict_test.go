@@ -124,7 +124,7 @@ func TestOf(t *testing.T) {
 		"DaemonSet OnDelete new": {ds + onDelete, unseen},
 		"DaemonSet OnDelete, old Pods ready": {
 			ds + onDelete + "status: {observedGeneration: 1, currentNumberScheduled: 2, desiredNumberScheduled: 2, numberAvailable: 2, numberReady: 2, updatedNumberScheduled: 0}",
-			ready("its update strategy is OnDelete: 2 Pods are of an older version until they are deleted"),
+			ready("its update strategy is OnDelete: 2 Pods keep an older version until they are deleted"),
 		},
 		"DaemonSet OnDelete, a Pod not ready": {
 			ds + onDelete + "status: {observedGeneration: 1, currentNumberScheduled: 2, desiredNumberScheduled: 2, numberAvailable: 1, numberReady: 2}",
@@ -154,10 +154,10 @@ func TestOf(t *testing.T) {
 		},
 		"StatefulSet OnDelete": {
 			sts + onDelete + "status: {observedGeneration: 1, replicas: 1, readyReplicas: 1, updatedReplicas: 0}",
-			ready("its update strategy is OnDelete: 1 Pods are of an older version until they are deleted"),
+			ready("its update strategy is OnDelete: 1 Pods keep an older version until they are deleted"),
 		},
 		"StatefulSet OnDelete, not ready": {sts + onDelete + "status: {observedGeneration: 1, replicas: 1}", waiting("0 of 1 Pods ready")},
-		"StatefulSet OnDelete, no Pods":   {sts + onDelete + "status: {observedGeneration: 1}", waiting("0 of 1 Pods there")},
+		"StatefulSet OnDelete, no Pods":   {sts + onDelete + "status: {observedGeneration: 1}", waiting("0 of 1 Pods created")},
 		"StatefulSet OnDelete, new":       {sts + onDelete, unseen},
 
 		"Pod new":       {pod, waiting("Pod phase not available")},
@@ -208,11 +208,11 @@ func TestOf(t *testing.T) {
 		"custom, ready":     {cr + "status: {conditions: [{type: Ready, status: \"True\"}]}", ready("")},
 		"custom, not ready": {cr + "status: {conditions: [{type: Ready, status: \"False\", message: soon}]}", waiting("soon")},
 		"custom, stalled":   {cr + "status: {conditions: [{type: Stalled, status: \"True\", message: stuck}]}", failed("stuck")},
-		"custom, ready for the previous generation": {cr + "status: {conditions: [{type: Ready, status: \"True\", observedGeneration: 1}]}", waiting("condition Ready is about generation 1 of 2")},
+		"custom, ready for the previous generation": {cr + "status: {conditions: [{type: Ready, status: \"True\", observedGeneration: 1}]}", waiting("condition Ready refers to generation 1 of 2")},
 		"custom, ready for this generation":         {cr + "status: {conditions: [{type: Ready, status: \"True\", observedGeneration: 2}]}", ready("")},
 		"custom, invalid status": {
 			cr + "status: {conditions: {a: b}}",
-			ready("its status has an unknown form, so its readiness isn't known"),
+			ready("its status has an unknown format, so its readiness isn't known"),
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

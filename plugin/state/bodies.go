@@ -58,10 +58,10 @@ func decodeBodies(packed []byte) ([]bodyEntry, error) {
 	}
 	var doc bodiesDocument
 	if err := json.Unmarshal(plain, &doc); err != nil {
-		return nil, fmt.Errorf("reading the bodies: %w: not the JSON they were written as", errDamagedBodies) // err may quote a value
+		return nil, fmt.Errorf("reading the bodies: %w: invalid JSON", errDamagedBodies) // err may quote a value
 	}
 	if doc.Format != bodiesFormat {
-		return nil, fmt.Errorf("reading the bodies: format %d, this version knows format %d", doc.Format, bodiesFormat)
+		return nil, fmt.Errorf("reading the bodies: format %d, this version supports format %d", doc.Format, bodiesFormat)
 	}
 	return doc.Entries, nil
 }

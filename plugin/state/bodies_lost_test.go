@@ -21,11 +21,11 @@ func TestReadTellsLostBodiesFromForbiddenOnes(t *testing.T) {
 		want        bool
 		notes       int
 	}{
-		"lost":                     {annotations: ours, want: true, notes: 1},
-		"forbidden":                {annotations: ours, forbidden: true, notes: 1},
-		"never applied":            {annotations: ours, announced: true},
-		"record of the original tool":     {notes: 1},
-		"original tool, forbidden": {forbidden: true, notes: 1},
+		"lost":                        {annotations: ours, want: true, notes: 1},
+		"forbidden":                   {annotations: ours, forbidden: true, notes: 1},
+		"never applied":               {annotations: ours, announced: true},
+		"record of the original tool": {notes: 1},
+		"original tool, forbidden":    {forbidden: true, notes: 1},
 	} {
 		f, hash := newFakeCluster(t).withNamespace(), hashA
 		if c.announced {

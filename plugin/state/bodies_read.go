@@ -45,8 +45,8 @@ func (s *Store) readBodies(ctx context.Context, rec *Record) []bodyPart {
 	case errors.Is(err, errDamagedBodies):
 		rec.BodiesLost = rec.FieldManager != ""
 	}
-	rec.Notes = append(rec.Notes, fmt.Sprintf("what was applied last is guessed from field owners, "+
-		"without the bodies in Secret %s/%s: %s", Namespace, BodiesName(rec.Manifest), why))
+	rec.Notes = append(rec.Notes, fmt.Sprintf("the last-applied fields are inferred from field owners, "+
+		"since the bodies in Secret %s/%s are unavailable: %s", Namespace, BodiesName(rec.Manifest), why))
 	return parts
 }
 

@@ -33,7 +33,7 @@ func (s *Session) saveBodies(ctx context.Context) {
 		if apierrors.IsForbidden(err) && strings.Contains(why, " cannot ") { // a quota or a policy gives its own reason
 			why = "this user may not write it"
 		}
-		s.addNotes(fmt.Sprintf("what was applied could not be recorded in Secret %s/%s, the next diff will be less precise: %s",
+		s.addNotes(fmt.Sprintf("the last-applied bodies could not be saved in Secret %s/%s, so the next diff will be less precise: %s",
 			Namespace, BodiesName(s.draft.manifest), why))
 		s.mu.Lock()
 		s.bodiesDirty = true // a later save of this run tries again
@@ -101,7 +101,7 @@ func (s *Session) writePart(ctx context.Context, i, count int, packed []byte, re
 			return u, err
 		}
 	}
-	return nil, fmt.Errorf("it is being changed all the time")
+	return nil, fmt.Errorf("other writers keep changing the Secret")
 }
 
 func (s *Session) sendPart(ctx context.Context, live *unstructured.Unstructured, body map[string]any) (*unstructured.Unstructured, error) {

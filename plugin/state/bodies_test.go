@@ -130,8 +130,8 @@ func TestDecodeBodiesRefuses(t *testing.T) {
 		"empty":     {nil, "unpacking"},
 		"no gzip":   {[]byte("plain"), "unpacking"},
 		"cut":       {zip(strings.Repeat("a", 1000))[:15], "unpacking"},
-		"no json":   {zip(`{"format":1,"entries":"s3cret"}`), "not the JSON"},
-		"newer":     {zip(`{"format":2}`), "format 2, this version knows format 1"},
+		"no json":   {zip(`{"format":1,"entries":"s3cret"}`), "invalid JSON"},
+		"newer":     {zip(`{"format":2}`), "format 2, this version supports format 1"},
 		"no format": {zip(`{}`), "format 0"},
 	} {
 		_, err := decodeBodies(c.packed)
@@ -162,13 +162,13 @@ func TestReadBodiesNotes(t *testing.T) {
 		usable bool
 		lost   bool
 	}{
-		"absent":           {nil, "it does not exist", false, true},
-		"damaged":          {secret("tazuna-record-m", "m", "", "AAAA"), "unpacking the bodies: damaged", false, true},
-		"no base64":        {secret("tazuna-record-m", "m", "", "%"), "not base64", false, true},
-		"no JSON":          {secret("tazuna-record-m", "m", "", zipped(t, "{")), "reading the bodies: damaged", false, true},
-		"newer":            {secret("tazuna-record-m", "m", "", zipped(t, `{"format":99}`)), "format 99, this version knows", false, false},
-		"another's":        {secret("tazuna-record-m", "other", "", text), `it belongs to manifest "other"`, false, false},
-		"bad count":        {secret("tazuna-record-m", "m", "many", text), "wanted a number from 1 to 1000", false, false},
+		"absent":            {nil, "it does not exist", false, true},
+		"damaged":           {secret("tazuna-record-m", "m", "", "AAAA"), "unpacking the bodies: damaged", false, true},
+		"no base64":         {secret("tazuna-record-m", "m", "", "%"), "not base64", false, true},
+		"no JSON":           {secret("tazuna-record-m", "m", "", zipped(t, "{")), "reading the bodies: damaged", false, true},
+		"newer":             {secret("tazuna-record-m", "m", "", zipped(t, `{"format":99}`)), "format 99, this version supports", false, false},
+		"another's":         {secret("tazuna-record-m", "other", "", text), `it belongs to manifest "other"`, false, false},
+		"bad count":         {secret("tazuna-record-m", "m", "many", text), "wanted a number from 1 to 1000", false, false},
 		"a part is missing": {secret("tazuna-record-m", "m", "2", text), "it does not exist", true, true},
 	} {
 		f := newFakeCluster(t).withNamespace()
@@ -316,30 +316,30 @@ func TestStorable(t *testing.T) {
 		return func(b map[string]any) { b["metadata"].(map[string]any)["annotations"] = map[string]any{name: value} }
 	}
 	for name, body := range map[string]map[string]any{
-		"hashed":         secret(func(map[string]any) {}),
-		"no data":        secret(func(b map[string]any) { delete(b, "data") }),
-		"null data":      secret(func(b map[string]any) { b["data"] = nil }),
-		"hashed earlier copy":  secret(annotate("kubectl.kubernetes.io/last-applied-configuration", mac)),
-		"no annotations": secret(func(b map[string]any) { b["metadata"] = map[string]any{"name": "a"} }),
-		"other kind":     {"apiVersion": "v1", "kind": "ConfigMap", "data": map[string]any{"k": "v"}},
+		"hashed":              secret(func(map[string]any) {}),
+		"no data":             secret(func(b map[string]any) { delete(b, "data") }),
+		"null data":           secret(func(b map[string]any) { b["data"] = nil }),
+		"hashed earlier copy": secret(annotate("kubectl.kubernetes.io/last-applied-configuration", mac)),
+		"no annotations":      secret(func(b map[string]any) { b["metadata"] = map[string]any{"name": "a"} }),
+		"other kind":          {"apiVersion": "v1", "kind": "ConfigMap", "data": map[string]any{"k": "v"}},
 	} {
 		assert.True(t, storable(body, nil), name)
 	}
 	for name, body := range map[string]map[string]any{
-		"plain":           secret(func(b map[string]any) { b["data"] = map[string]any{"k": mac, "l": "cGxhaW4="} }),
-		"stringData":      secret(func(b map[string]any) { b["stringData"] = map[string]any{"k": "plain"} }),
-		"misspelt":        secret(func(b map[string]any) { b["stringdata"] = map[string]any{"k": "plain"} }),
-		"text":            secret(func(b map[string]any) { b["data"] = "plain" }),
-		"nested":          secret(func(b map[string]any) { b["data"] = map[string]any{"k": map[string]any{"x": mac}} }),
-		"list":            secret(func(b map[string]any) { b["data"] = []any{mac} }),
-		"number":          secret(func(b map[string]any) { b["data"] = map[string]any{"k": int64(1)} }),
-		"nearly a hash":   secret(func(b map[string]any) { b["data"] = map[string]any{"k": mac + "0"} }),
-		"no prefix":       secret(func(b map[string]any) { b["data"] = map[string]any{"k": mac[5:]} }),
-		"earlier copy":     secret(annotate("kubectl.kubernetes.io/last-applied-configuration", "{}")),
-		"kapp's earlier copy":   secret(annotate("kapp.k14s.io/original-diff-md5", "x")),
+		"plain":               secret(func(b map[string]any) { b["data"] = map[string]any{"k": mac, "l": "cGxhaW4="} }),
+		"stringData":          secret(func(b map[string]any) { b["stringData"] = map[string]any{"k": "plain"} }),
+		"misspelt":            secret(func(b map[string]any) { b["stringdata"] = map[string]any{"k": "plain"} }),
+		"text":                secret(func(b map[string]any) { b["data"] = "plain" }),
+		"nested":              secret(func(b map[string]any) { b["data"] = map[string]any{"k": map[string]any{"x": mac}} }),
+		"list":                secret(func(b map[string]any) { b["data"] = []any{mac} }),
+		"number":              secret(func(b map[string]any) { b["data"] = map[string]any{"k": int64(1)} }),
+		"nearly a hash":       secret(func(b map[string]any) { b["data"] = map[string]any{"k": mac + "0"} }),
+		"no prefix":           secret(func(b map[string]any) { b["data"] = map[string]any{"k": mac[5:]} }),
+		"earlier copy":        secret(annotate("kubectl.kubernetes.io/last-applied-configuration", "{}")),
+		"kapp's earlier copy": secret(annotate("kapp.k14s.io/original-diff-md5", "x")),
 		"invalid metadata":    secret(func(b map[string]any) { b["metadata"] = "plain" }),
 		"invalid annotations": secret(func(b map[string]any) { b["metadata"] = map[string]any{"annotations": "plain"} }),
-		"another group": {"apiVersion": "x.io/v1", "kind": "secret", "spec": map[string]any{"token": "plain"}},
+		"another group":       {"apiVersion": "x.io/v1", "kind": "secret", "spec": map[string]any{"token": "plain"}},
 		"hidden by annotation": {
 			"apiVersion": "v1", "kind": "ConfigMap",
 			"metadata": map[string]any{"annotations": map[string]any{"werf.io/sensitive": "true"}},

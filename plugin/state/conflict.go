@@ -27,15 +27,15 @@ func (e *MovedError) Error() string {
 	if e.Deleted {
 		what = "was deleted"
 	}
-	text := fmt.Sprintf("the record of manifest %q (ConfigMap %s/%s) %s while this run was under way",
+	text := fmt.Sprintf("the record of manifest %q (ConfigMap %s/%s) %s during this run",
 		e.Manifest, Namespace, e.ConfigMap, what)
 	if e.By != "" {
-		text += ", by " + e.By
+		text += " by " + e.By
 	}
 	if !e.At.IsZero() {
 		text += " at " + e.At.UTC().Format(time.RFC3339)
 	}
-	return text + "; it was left as it is: run the command again"
+	return text + "; nothing was overwritten: run the command again"
 }
 
 // movedError returns an error that names the last writer of a ConfigMap.

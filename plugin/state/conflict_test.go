@@ -23,23 +23,23 @@ func TestSaveMeetsAnothersWrite(t *testing.T) {
 			func(f *fakeCluster) {
 				f.put(configMapBody("tazuna-state-m", map[string]any{AnnotationLastRun: run.encode()}, theirs))
 			},
-			`the record of manifest "m" (ConfigMap tazuna/tazuna-state-m) was changed while this run was under way, ` +
-				`by bob@ci pid 1 state sync at 2026-11-29T11:00:00Z; it was left as it is: run the command again`,
+			`the record of manifest "m" (ConfigMap tazuna/tazuna-state-m) was changed during this run ` +
+				`by bob@ci pid 1 state sync at 2026-11-29T11:00:00Z; nothing was overwritten: run the command again`,
 		},
 		"the original tool": {
 			func(f *fakeCluster) { f.put(configMapBody("tazuna-state-m", nil, theirs)) },
-			`was changed while this run was under way, by field manager somebody at 2026-11-29T11:00:00Z`,
+			`was changed during this run by field manager other-tool at 2026-11-29T11:00:00Z`,
 		},
 		"deleted": {
 			func(f *fakeCluster) { f.remove("ConfigMap", "tazuna-state-m") },
-			`(ConfigMap tazuna/tazuna-state-m) was deleted while this run was under way; it was left as it is`,
+			`(ConfigMap tazuna/tazuna-state-m) was deleted during this run; nothing was overwritten`,
 		},
 		"deleted and recreated": {
 			func(f *fakeCluster) {
 				f.remove("ConfigMap", "tazuna-state-m")
 				f.put(configMapBody("tazuna-state-m", nil, theirs))
 			},
-			`was changed while this run was under way`,
+			`was changed during this run`,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

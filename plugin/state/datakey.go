@@ -92,7 +92,7 @@ func parseDataKeyOf(manifest, s string) (Key, error) {
 	case err == nil:
 		return Key{}, fmt.Errorf("it belongs to manifest %q, not to %q", k.Manifest, manifest)
 	case strings.HasPrefix(s, reservedPrefix):
-		return Key{}, errors.New("this version does not know the key; a newer version wrote it")
+		return Key{}, errors.New("unknown data key; a newer version wrote it")
 	default:
 		return Key{}, err
 	}

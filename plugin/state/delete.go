@@ -33,7 +33,7 @@ func (s *Session) Delete(ctx context.Context) error {
 		}
 	}
 	if err := s.deleteBodies(ctx); err != nil {
-		s.addNotes(fmt.Sprintf("Secret %s/%s was left behind: %v", Namespace, BodiesName(s.draft.manifest), err))
+		s.addNotes(fmt.Sprintf("Secret %s/%s could not be deleted: %v", Namespace, BodiesName(s.draft.manifest), err))
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -196,13 +196,13 @@ func TestDiffSecretsByKey(t *testing.T) {
 	}{
 		"same, key known":          {ours, o, testKey, nil},
 		"changed, key known":       {ours, changed, testKey, []string{"modified m//v1/Secret/default/a"}},
-		"key unreadable":         {ours, o, nil, []string{"unknown m//v1/Secret/default/a"}},
-		"changed, key unreadable":    {ours, changed, nil, []string{"unknown m//v1/Secret/default/a"}},
+		"key unreadable":           {ours, o, nil, []string{"unknown m//v1/Secret/default/a"}},
+		"changed, key unreadable":  {ours, changed, nil, []string{"unknown m//v1/Secret/default/a"}},
 		"key lost":                 {ours, o, []byte{}, []string{"modified m//v1/Secret/default/a"}},
 		"another key now":          {ours, o, []byte(strings.Repeat("x", 32)), []string{"modified m//v1/Secret/default/a"}},
-		"original tool, no key":   {originals, o, nil, nil},
-		"original tool, key known":      {originals, o, testKey, nil},
-		"original tool, key lost": {originals, o, []byte{}, nil},
+		"original tool, no key":    {originals, o, nil, nil},
+		"original tool, key known": {originals, o, testKey, nil},
+		"original tool, key lost":  {originals, o, []byte{}, nil},
 	} {
 		changes, err := Diff(c.rec, []object.Object{c.built}, object.Hasher{Key: c.key})
 		assert.Equal(t, c.want, lines(t, changes, err), name)

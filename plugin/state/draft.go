@@ -44,7 +44,7 @@ func newDraft(manifest string, shards []*shard) (*draft, []DamagedEntry) {
 		if s.missing {
 			damaged = append(damaged, DamagedEntry{
 				ConfigMap: s.name,
-				Reason:    "this part of the record is missing, and with it what it listed",
+				Reason:    "this part of the record is missing, so its entries are lost",
 			})
 		}
 		damaged = append(damaged, d.readEntries(i, s)...)

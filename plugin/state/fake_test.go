@@ -55,7 +55,7 @@ func (f *fakeCluster) put(body map[string]any) *unstructured.Unstructured {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	u := f.copy(body)
-	f.store(u, "somebody")
+	f.store(u, "other-tool")
 	return f.copy(u.Object)
 }
 

@@ -75,7 +75,7 @@ type Found struct {
 func (s *Session) Restore(ctx context.Context, objects []Found) (unconfirmed []Key, err error) {
 	parts, bodies, err := s.store.fetchBodies(ctx, s.draft.manifest)
 	if err != nil {
-		s.addNotes(fmt.Sprintf("what was applied last can't be read: %v", err))
+		s.addNotes(fmt.Sprintf("the last-applied bodies can't be read: %v", err))
 	}
 	known := map[object.Ref]Entry{}
 	for _, b := range bodies {

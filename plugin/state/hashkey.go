@@ -40,7 +40,7 @@ func (s *Store) HashKey(ctx context.Context, create bool) ([]byte, error) {
 	}
 	key := make([]byte, hashKeySize)
 	if _, err := io.ReadFull(s.rand(), key); err != nil {
-		return nil, fmt.Errorf("making the key for hashes of Secrets: %w", err)
+		return nil, fmt.Errorf("creating the key for hashes of Secrets: %w", err)
 	}
 	_, _, err = s.create(ctx, secrets(), hashKeyBody(key))
 	if apierrors.IsAlreadyExists(err) {
@@ -49,7 +49,7 @@ func (s *Store) HashKey(ctx context.Context, create bool) ([]byte, error) {
 		}
 	}
 	if err != nil {
-		return nil, fmt.Errorf("making the key for hashes of Secrets: %w", err)
+		return nil, fmt.Errorf("creating the key for hashes of Secrets: %w", err)
 	}
 	return key, nil
 }
@@ -76,5 +76,5 @@ func readHashKey(u *unstructured.Unstructured) ([]byte, error) {
 }
 
 var errDamagedHashKey = errors.New("Secret " + Namespace + "/" + HashKeyName + ": wanted 32 bytes under data key \"" +
-	hashKeyData + "\", found something else; delete it to have a new one made, " +
-	"after which every recorded Secret counts as modified once")
+	hashKeyData + "\", found something else; delete the Secret to generate a new key. " +
+	"Every recorded Secret then counts as modified once")

@@ -15,7 +15,7 @@ import (
 func (s *Store) Holders(ctx context.Context) (map[object.Ref][]string, error) {
 	list, err := s.Client.List(ctx, configMaps(), cluster.ListOptions{Namespace: Namespace})
 	if err != nil {
-		return nil, fmt.Errorf("looking into all records: %w", err)
+		return nil, fmt.Errorf("reading all records: %w", err)
 	}
 	out := map[object.Ref][]string{}
 	for _, u := range list {

@@ -23,7 +23,7 @@ func TestHolders(t *testing.T) {
 	})
 	record("tazuna-state-b", "b", map[string]any{"b____v1__ConfigMap__x__two": `{not json`})
 	record("tazuna-state-b.1", "b", map[string]any{"b__apps__v1__Deployment__x__web": `{"contentHash":"00"}`})
-	record("somebody", "c", map[string]any{"c____v1__ConfigMap__x__one": `{"contentHash":"00"}`})
+	record("other-tool", "c", map[string]any{"c____v1__ConfigMap__x__one": `{"contentHash":"00"}`})
 
 	got, err := newStore(f).Holders(t.Context())
 	require.NoError(t, err)

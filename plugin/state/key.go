@@ -63,7 +63,7 @@ func (k Key) APIVersion() string {
 // empty, if the text isn't UTF-8, or if no object can have such a name or namespace.
 func ParseKey(s string) (Key, error) {
 	if !utf8.ValidString(s) {
-		return Key{}, fmt.Errorf("state key %q: it is no UTF-8", s)
+		return Key{}, fmt.Errorf("state key %q: invalid UTF-8", s)
 	}
 	parts := strings.Split(s, "/")
 	var k Key

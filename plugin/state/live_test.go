@@ -36,7 +36,7 @@ func liveWith(t *testing.T, wrap func(*rest.Config) *rest.Config, as ...string) 
 	t.Helper()
 	file := os.Getenv("TAZUNA_TEST_KUBECONFIG")
 	if file == "" {
-		t.Skip("TAZUNA_TEST_KUBECONFIG names no control plane")
+		t.Skip("TAZUNA_TEST_KUBECONFIG is not set")
 	}
 	flags := cluster.Flags()
 	cache := t.TempDir()

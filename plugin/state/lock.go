@@ -49,7 +49,7 @@ type LockedError struct{ Lock Lock }
 
 // Error names the holder and what to do.
 func (e *LockedError) Error() string {
-	return fmt.Sprintf("another run is in progress: %s; wait for it, or if you know that it is dead: "+
+	return fmt.Sprintf("another run is in progress: %s; wait for that run, or if it is no longer running, use: "+
 		"kubectl tazuna state unlock %s", e.Lock, e.Lock.Manifest)
 }
 
@@ -67,9 +67,9 @@ type LostError struct {
 // Error explains how the lock was lost.
 func (e *LostError) Error() string {
 	if e.By != "" {
-		return fmt.Sprintf("the lock of manifest %q was taken over by %s; nothing more is written", e.Manifest, e.By)
+		return fmt.Sprintf("the lock of manifest %q was taken over by %s, so this run stops writing", e.Manifest, e.By)
 	}
-	text := fmt.Sprintf("the lock of manifest %q was not renewed for %s; nothing more is written",
+	text := fmt.Sprintf("the lock of manifest %q was not renewed for %s, so this run stops writing",
 		e.Manifest, e.Since.Round(time.Second))
 	if e.Err != nil {
 		text += ": " + e.Err.Error()

@@ -21,7 +21,7 @@ func (s *Store) Manifests(ctx context.Context) ([]string, error) {
 func (s *Store) Projects(ctx context.Context) (map[string]string, error) {
 	list, err := s.Client.List(ctx, configMaps(), cluster.ListOptions{Namespace: Namespace, MetadataOnly: true})
 	if err != nil {
-		return nil, fmt.Errorf("looking for records: %w", err)
+		return nil, fmt.Errorf("listing records: %w", err)
 	}
 	found := map[string]string{}
 	for _, u := range list {

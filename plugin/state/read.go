@@ -79,7 +79,7 @@ func (s *Store) readFirst(ctx context.Context, manifest string) (*unstructured.U
 	}
 	if owner := u.GetAnnotations()[AnnotationManifest]; owner != "" && owner != manifest {
 		return nil, fmt.Errorf("reading the record of manifest %q: ConfigMap %s/%s belongs to manifest %q; "+
-			"rename one of the two", manifest, Namespace, u.GetName(), owner)
+			"rename one of the two manifests", manifest, Namespace, u.GetName(), owner)
 	}
 	return u, checkDefaultNamespace(u)
 }
@@ -90,7 +90,7 @@ func checkDefaultNamespace(first *unstructured.Unstructured) error {
 	if text == "" || len(validation.IsDNS1123Label(text)) == 0 {
 		return nil
 	}
-	return fmt.Errorf("%s %s/%s: annotation %s: wanted the name of a namespace, found %q; remove it, and give -n NAMESPACE",
+	return fmt.Errorf("%s %s/%s: annotation %s: wanted the name of a namespace, found %q; remove the annotation and use -n NAMESPACE",
 		first.GetKind(), Namespace, first.GetName(), AnnotationDefaultNamespace, text)
 }
 
@@ -102,7 +102,7 @@ func shardCount(first *unstructured.Unstructured) (int, error) {
 	}
 	count, err := strconv.Atoi(text)
 	if err != nil || count < 1 || count > maxShards {
-		return 0, fmt.Errorf("%s %s/%s: annotation %s: wanted a number from 1 to %d, found %q; it says how many of %[3]s, %[3]s.1, … there are: correct it, or remove it where there is one",
+		return 0, fmt.Errorf("%s %s/%s: annotation %s: wanted a number from 1 to %d, found %q; set it to the number of parts (%[3]s, %[3]s.1, …), or remove it if there is only one",
 			first.GetKind(), Namespace, first.GetName(), AnnotationShards, maxShards, text)
 	}
 	return count, nil

@@ -180,7 +180,7 @@ func (s *Session) addNotes(notes ...string) {
 func (s *Session) End(ctx context.Context) error {
 	if err := s.lease.release(ctx); err != nil {
 		live, _ := s.lease.state()
-		return fmt.Errorf("unlocking manifest %q: %w (the lock ends by itself after %s)", s.draft.manifest, err, leaseTTL(live))
+		return fmt.Errorf("unlocking manifest %q: %w (the lock expires after %s)", s.draft.manifest, err, leaseTTL(live))
 	}
 	return nil
 }

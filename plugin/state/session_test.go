@@ -251,7 +251,7 @@ func TestSessionWithoutSecrets(t *testing.T) {
 	s.Applied(entry(t, "m//v1/Namespace/a", hashA))
 	require.NoError(t, s.Save(t.Context(), true, Metadata{}))
 	require.Len(t, s.Notes(), 1)
-	assert.Contains(t, s.Notes()[0], "Secret tazuna/tazuna-record-m, the next diff will be less precise: this user may not write it")
+	assert.Contains(t, s.Notes()[0], "Secret tazuna/tazuna-record-m, so the next diff will be less precise: this user may not write it")
 	rec, err := newStore(f).Read(t.Context(), "m")
 	require.NoError(t, err)
 	assert.False(t, rec.BodiesKnown)
@@ -484,8 +484,8 @@ func TestTheRecordSaysHowTheRunEnded(t *testing.T) {
 		end  func(*Session) error
 		want string
 	}{
-		"killed":                      {func(*Session) error { return nil }, ResultRunning},
-		"ended with nothing applied":  {func(s *Session) error { return s.Save(context.Background(), false, Metadata{}) }, ResultFailed},
+		"killed":                          {func(*Session) error { return nil }, ResultRunning},
+		"ended with nothing applied":      {func(s *Session) error { return s.Save(context.Background(), false, Metadata{}) }, ResultFailed},
 		"ended with everything unchanged": {func(s *Session) error { return s.Save(context.Background(), true, Metadata{}) }, ResultDone},
 		"ended with the caller's result": {func(s *Session) error {
 			s.Describe(RunInfo{Result: "refused"})

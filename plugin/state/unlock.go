@@ -20,7 +20,7 @@ func (s *Store) Holder(ctx context.Context, manifest string) (Lock, bool, error)
 		return Lock{}, false, nil
 	}
 	if err != nil {
-		return Lock{}, false, fmt.Errorf("looking at the lock of manifest %q: %w", manifest, err)
+		return Lock{}, false, fmt.Errorf("reading the lock of manifest %q: %w", manifest, err)
 	}
 	return readLock(manifest, u), leaseHolder(u) != "", nil
 }

@@ -57,7 +57,7 @@ func parseEntry(manifest, dataKey, value string) (Key, string, error) {
 	}
 	hash, err := takeHash(fields)
 	if err == nil && len(fields) > 0 {
-		err = fmt.Errorf("fields this version does not know: %s; a newer version wrote them",
+		err = fmt.Errorf("unknown fields: %s; a newer version wrote them",
 			strings.Join(slices.Sorted(maps.Keys(fields)), ", "))
 	}
 	return k, hash, err
@@ -97,7 +97,7 @@ func takeKey(manifest, dataKey string, fields map[string]json.RawMessage) (Key, 
 	case err != nil:
 		return Key{}, err
 	case hashedDataKey(k) != dataKey:
-		return Key{}, fmt.Errorf("the state key %q in the value has another hash than the data key", text)
+		return Key{}, fmt.Errorf("the state key %q in the value doesn't match the hash in the data key", text)
 	case k.Manifest != manifest:
 		return Key{}, fmt.Errorf("it belongs to manifest %q, not to %q", k.Manifest, manifest)
 	}

@@ -70,15 +70,15 @@ func TestParseEntryDamaged(t *testing.T) {
 		"bad hash":          {good, `{"contentHash":"zz","future":1}`, "64 lower-case hex digits"},
 		"upper case":        {good, `{"contentHash":"` + strings.ToUpper(hashA) + `"}`, "64 lower-case hex digits"},
 		"other case":        {good, `{"ContentHash":"` + hashA + `"}`, "no field contentHash"},
-		"newer":             {good, `{"contentHash":"` + hashA + `","future":1,"also":2}`, "does not know: also, future"},
+		"newer":             {good, `{"contentHash":"` + hashA + `","future":1,"also":2}`, "unknown fields: also, future"},
 		"short key":         {"broken__v1__ConfigMap", `{"contentHash":""}`, "wanted 5 or 6 parts"},
 		"other manifest":    {"o____v1__ConfigMap__default__a", `{"contentHash":""}`, `belongs to manifest "o"`},
 		"reserved":          {"_future", `{"contentHash":""}`, "a newer version wrote it"},
 		"hashed, no key":    {long.DataKey(), `{"contentHash":""}`, "no field key"},
-		"hashed, wrong key": {long.DataKey(), `{"contentHash":"","key":"m//v1/K/a"}`, "another hash than the data key"},
+		"hashed, wrong key": {long.DataKey(), `{"contentHash":"","key":"m//v1/K/a"}`, "doesn't match the hash in the data key"},
 		"hashed, bad key":   {long.DataKey(), `{"contentHash":"","key":"m"}`, "wanted 5 or 6 parts"},
 		"hashed, other":     {other.DataKey(), `{"contentHash":"","key":"` + other.String() + `"}`, `belongs to manifest "other"`},
-		"plain with key":    {good, `{"contentHash":"","key":"m//v1/K/a"}`, "does not know: key"},
+		"plain with key":    {good, `{"contentHash":"","key":"m//v1/K/a"}`, "unknown fields: key"},
 	} {
 		_, _, err := parseEntry("m", c.data, c.value)
 		require.ErrorContains(t, err, c.reason, name)

@@ -14,10 +14,10 @@ func (s *Session) WriteAhead(ctx context.Context, wanted []Key) error {
 		if back, err := ParseKey(k.String()); err != nil {
 			return fmt.Errorf("%s can't be recorded: %w", k.Ref(), err)
 		} else if back != k {
-			return fmt.Errorf("%s can't be recorded: its names hold a \"/\"", k.Ref())
+			return fmt.Errorf("%s can't be recorded: a part of its key contains a \"/\"", k.Ref())
 		}
 		if k.Manifest != s.draft.manifest {
-			return fmt.Errorf("%s can't be recorded for manifest %q: its key is of manifest %q",
+			return fmt.Errorf("%s can't be recorded for manifest %q: its key belongs to manifest %q",
 				k.Ref(), s.draft.manifest, k.Manifest)
 		}
 	}

@@ -119,11 +119,11 @@ func verdict(r *http.Response) error {
 	}
 	switch {
 	case r.StatusCode != http.StatusOK:
-		return fmt.Errorf("wanted an OTLP/gRPC collector, found an answer with HTTP status %s", r.Status)
+		return fmt.Errorf("wanted an OTLP/gRPC collector, found a response with HTTP status %s", r.Status)
 	case status == "":
-		return errors.New("wanted an OTLP/gRPC collector, found an answer without a gRPC status")
+		return errors.New("wanted an OTLP/gRPC collector, found a response without a gRPC status")
 	case status != "0":
-		return fmt.Errorf("the collector refused it: gRPC status %s: %s", status, message)
+		return fmt.Errorf("the collector refused the trace: gRPC status %s: %s", status, message)
 	}
 	return nil
 }
