@@ -32,10 +32,10 @@ type done int
 const (
 	doneFailed    done = iota // another attempt can't help
 	doneRefused               // a conflict that the user has to resolve
-	donePassing               // another attempt may help
+	doneTemporary             // another attempt may help
 	doneWritten               // written; answer holds the object
 	doneUnchanged             // there was nothing left to write
-	doneGone                  // the object doesn't exist any more
+	doneMissing               // the object doesn't exist any more
 	doneDeleting              // the object still exists, but is being deleted
 	doneKept                  // a guard prevents the deletion
 	doneStopped               // the run was stopped between two requests
@@ -115,7 +115,7 @@ func (r *run) handleReport(n *node, rep report) {
 		r.handleUnchanged(n)
 	case doneFound:
 		r.handleFound(n, rep.answer)
-	case doneGone:
+	case doneMissing:
 		r.handleDeleted(n)
 	case doneDeleting:
 		r.waitDeleted(n, rep)
@@ -123,7 +123,7 @@ func (r *run) handleReport(n *node, rep report) {
 		r.handleKept(n, rep.kept)
 	case doneRefused:
 		r.setOutcome(n, OutcomeRefused, r.explainReport(n, rep))
-	case donePassing:
+	case doneTemporary:
 		r.tryLater(n, rep)
 	case doneStopped:
 		r.handleStopped(n)

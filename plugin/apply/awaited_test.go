@@ -19,7 +19,7 @@ func awaitedAfter(t *testing.T, h *harness, objects ...*plan.Object) bool {
 	return h.session.applied["Job.batch x/j"].Awaited
 }
 
-func TestTheRecordSaysWhatWasWaitedForInVain(t *testing.T) {
+func TestRecordMarksUnfinishedWaits(t *testing.T) {
 	for name, c := range map[string]struct {
 		prepare func(h *harness)
 		want    bool
@@ -44,7 +44,7 @@ func TestTheRecordSaysWhatWasWaitedForInVain(t *testing.T) {
 
 // If an earlier run ended while it waited for an object, the next run waits for the unchanged
 // object too. The run fails if the object doesn't become ready.
-func TestARunGoesOnWaiting(t *testing.T) {
+func TestNextRunResumesTheWait(t *testing.T) {
 	awaited := func(t *testing.T, h *harness) *plan.Object {
 		o := h.cluster.over(t, plan.OpNone, aJob)
 		o.Awaited = true

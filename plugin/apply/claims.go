@@ -11,8 +11,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 
-// classAgain is the time between two reads of a storage class that doesn't exist yet.
-const classAgain = 5 * time.Second
+// classPollInterval is the time between two reads of a storage class that doesn't exist yet.
+const classPollInterval = 5 * time.Second
 
 // claims finds the PersistentVolumeClaims that the run must not wait for: their storage class
 // binds a claim only when the first Pod uses it, and the run may have no such Pod. Each class
@@ -42,7 +42,7 @@ func (c *claims) add(n *node) {
 	if _, known := c.atFirstUse[class]; known {
 		c.decide(class)
 	} else if len(c.waiting[class]) == 1 {
-		c.ask(class)
+		c.readClass(class)
 	}
 }
 
@@ -56,13 +56,13 @@ func classOf(n *node) string {
 
 // readClass reads a class outside the loop. After any error other than not found, the run waits for
 // the claims.
-func (c *claims) ask(class string) {
+func (c *claims) readClass(class string) {
 	r := c.run
 	go func() {
 		u, err := r.exec.Client.Get(r.work, classMapping(), "", class)
 		r.post(func() {
 			if apierrors.IsNotFound(err) {
-				r.after(classAgain, func() { c.askAgain(class) })
+				r.after(classPollInterval, func() { c.readClassAgain(class) })
 				return
 			}
 			c.atFirstUse[class] = err == nil && u.Object["volumeBindingMode"] == "WaitForFirstConsumer"
@@ -71,11 +71,11 @@ func (c *claims) ask(class string) {
 	}()
 }
 
-// askAgain reads a class again if the run still waits for one of its claims.
-func (c *claims) askAgain(class string) {
+// readClassAgain reads a class again if the run still waits for one of its claims.
+func (c *claims) readClassAgain(class string) {
 	for n := range c.waiting[class] {
 		if n.phase == phaseWaiting {
-			c.ask(class)
+			c.readClass(class)
 			return
 		}
 	}

@@ -28,7 +28,7 @@ type Writer interface {
 	Create(ctx context.Context, m cluster.Mapping, body map[string]any, o cluster.WriteOptions) (*unstructured.Unstructured, error)
 	Update(ctx context.Context, m cluster.Mapping, body map[string]any, o cluster.WriteOptions) (*unstructured.Unstructured, error)
 	// Remove deletes an object. deleted reports that the object doesn't exist any more.
-	Remove(ctx context.Context, m cluster.Mapping, namespace, name string, o cluster.DeleteOptions) (gone bool, err error)
+	Remove(ctx context.Context, m cluster.Mapping, namespace, name string, o cluster.DeleteOptions) (deleted bool, err error)
 }
 
 // Lock is the lock of a manifest.

@@ -29,7 +29,7 @@ const maxDeletes = 5
 func (a attempt) deleteObject() report {
 	rep := report{planned: a.planned, step: a.step}
 	if !a.planned.MappingKnown {
-		rep.done = doneGone // the cluster doesn't serve the kind, so the object can't exist
+		rep.done = doneMissing // the cluster doesn't serve the kind, so the object can't exist
 		return rep
 	}
 	version, read := a.planned.ResourceVersion, time.Time{}
@@ -37,8 +37,8 @@ func (a attempt) deleteObject() report {
 		if a.mustKeep(&rep, read) {
 			return rep
 		}
-		gone, err := a.sendDelete(version)
-		if gone || a.missing(a.work, a.planned, err) {
+		deleted, err := a.sendDelete(version)
+		if deleted || a.missing(a.work, a.planned, err) {
 			return a.afterDeletion(rep)
 		}
 		if err != nil && !apierrors.IsConflict(err) {
@@ -71,7 +71,7 @@ func (a attempt) mustKeep(rep *report, read time.Time) bool {
 }
 
 // sendDelete makes the request. An empty version leaves only the uid as its precondition.
-func (a attempt) sendDelete(version string) (gone bool, err error) {
+func (a attempt) sendDelete(version string) (deleted bool, err error) {
 	o := a.planned
 	return a.exec.Client.Remove(a.requests, o.Mapping, o.Ref.Namespace, o.Ref.Name, cluster.DeleteOptions{
 		UID: o.UID, ResourceVersion: version, Propagation: a.propagation(),
@@ -136,7 +136,7 @@ func (a attempt) mayDeleteAgain(rep *report, live *unstructured.Unstructured, tr
 
 // afterDeletion continues after the object was deleted. A replacement then creates the new object.
 func (a attempt) afterDeletion(rep report) report {
-	rep.done = doneGone
+	rep.done = doneMissing
 	if a.planned.Op != plan.OpReplace {
 		return rep
 	}
@@ -179,8 +179,8 @@ func (r *run) missing(ctx context.Context, o *plan.Object, err error) bool {
 // retryUnserved requests a retry after a 404 for a kind that discovery still lists.
 func (a attempt) retryUnserved(rep report, err error) report {
 	rep.err, rep.done = err, doneFailed
-	if a.tries < maxHiccups {
-		rep.done = donePassing
+	if a.tries < maxInternalErrors {
+		rep.done = doneTemporary
 	}
 	return rep
 }

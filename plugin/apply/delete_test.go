@@ -44,10 +44,10 @@ func TestPruneComesLastAndIsConfirmed(t *testing.T) {
 }
 
 // If the server's response confirms a deletion, the run doesn't read the object again.
-func TestPruneBelievesAnswers(t *testing.T) {
+func TestPruneSkipsTheReadAfterAConfirmedDeletion(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
-		h.cluster.outspoken = true
+		h.cluster.confirmsDeletions = true
 		old := pruning(t, h, oldConfigMap)
 		r := h.run(old)
 		assert.Equal(t, Counts{Deleted: 1}, r.Counts)
@@ -74,7 +74,7 @@ func TestPruneWaitsForTheRollout(t *testing.T) {
 	})
 }
 
-func TestPruneDoesNotHappen(t *testing.T) {
+func TestPruneIsBlocked(t *testing.T) {
 	for name, c := range map[string]struct {
 		prepare func(*harness, []*plan.Object) []*plan.Object
 		reason  string
@@ -117,7 +117,7 @@ func TestPruneDoesNotHappen(t *testing.T) {
 	}
 }
 
-func TestPruneKeeps(t *testing.T) {
+func TestPruneKeepsProtectedObjects(t *testing.T) {
 	for name, c := range map[string]struct {
 		text    string
 		outcome Outcome
@@ -139,7 +139,7 @@ func TestPruneKeeps(t *testing.T) {
 	}
 }
 
-func TestPruneKeepsWhatTheRunApplied(t *testing.T) {
+func TestPruneKeepsAppliedObjects(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		h.cluster.put(t, wasConfigMap)
@@ -154,7 +154,7 @@ func TestPruneKeepsWhatTheRunApplied(t *testing.T) {
 	})
 }
 
-func TestPruneOfAnotherObjectWithTheName(t *testing.T) {
+func TestPruneSkipsARecreatedObject(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		old := pruning(t, h, oldConfigMap)
@@ -168,7 +168,7 @@ func TestPruneOfAnotherObjectWithTheName(t *testing.T) {
 	})
 }
 
-func TestPruneOfWhatIsGone(t *testing.T) {
+func TestPruneSkipsMissingObjects(t *testing.T) {
 	gone := map[string]error{"object": nil, "kind": &cluster.ErrNoKind{}}
 	for name, err := range gone {
 		t.Run(name, func(t *testing.T) {
@@ -194,7 +194,7 @@ func TestPruneOfWhatIsGone(t *testing.T) {
 	})
 }
 
-func TestPruneOfABrokenAPIIsNotTakenForGone(t *testing.T) {
+func TestPruneDoesNotTreatAnUnavailableAPIAsDeleted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		old := pruning(t, h, oldConfigMap)
@@ -205,7 +205,7 @@ func TestPruneOfABrokenAPIIsNotTakenForGone(t *testing.T) {
 	})
 }
 
-func TestPruneLooksAgainAtWhatHasChanged(t *testing.T) {
+func TestPruneRechecksChangedObjects(t *testing.T) {
 	t.Run("and deletes the object", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h := newHarness(t)
@@ -286,7 +286,7 @@ func TestDeletionHeldByAFinalizer(t *testing.T) {
 	})
 }
 
-func TestKeptObjectsKeepWhatTheyNeed(t *testing.T) {
+func TestDependenciesOfKeptObjectsAreKept(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		h.exec.Policy.Guards = []prune.Filter{prune.DefaultAnnotations()}
@@ -404,7 +404,7 @@ func TestUIDOf(t *testing.T) {
 
 // A starting server answers 404 for paths that it will serve. The object must not count as deleted,
 // or the record would stop tracking it.
-func TestDeletionIsNotMisledByAPathThatIsNotThere(t *testing.T) {
+func TestDeletionConfirmsAnUnservedKindWithDiscovery(t *testing.T) {
 	notServed := serverError(404, "NotFound", "the server could not find the requested resource")
 	for name, c := range map[string]struct {
 		times   int

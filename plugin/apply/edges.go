@@ -161,11 +161,11 @@ func (r *run) setOutcome(n *node, o Outcome, why explanation) {
 	r.open--
 	r.tracker.drop(n)
 	r.eventSettled(n)
-	if !o.good() {
+	if !o.succeeded() {
 		r.endEdges(n)
 		return
 	}
-	if n.ready || o == OutcomeDeleted || o.good() && n.planned.Strategy.NoWait {
+	if n.ready || o == OutcomeDeleted || o.succeeded() && n.planned.Strategy.NoWait {
 		r.openEdges(n, order.NeedDone)
 		return
 	}

@@ -48,8 +48,8 @@ type fakeCluster struct {
 	bodies      []map[string]any
 	options     []cluster.ApplyOptions
 	deletes     []cluster.DeleteOptions
-	// outspoken makes the response to a deletion confirm that the object no longer exists.
-	outspoken bool
+	// confirmsDeletions makes the response to a deletion confirm that the object no longer exists.
+	confirmsDeletions bool
 }
 
 type fakeWatch struct {
@@ -338,7 +338,7 @@ func (f *fakeCluster) Remove(ctx context.Context, m cluster.Mapping, namespace, 
 		f.store(key, live)
 	default:
 		f.drop(key)
-		return f.outspoken, nil
+		return f.confirmsDeletions, nil
 	}
 	return false, nil
 }

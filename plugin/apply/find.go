@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 
-// errNotMade is the error of an attempt while the object doesn't exist.
-var errNotMade = errors.New("the object doesn't exist yet: another user or a controller must create it (kapp.k14s.io/exists)")
+// errNotCreated is the error of an attempt while the object doesn't exist.
+var errNotCreated = errors.New("the object doesn't exist yet: another user or a controller must create it (kapp.k14s.io/exists)")
 
 // find reads an object that another user or a controller creates. It writes nothing.
 func (a attempt) find() report {
@@ -24,7 +24,7 @@ func (a attempt) find() report {
 	case err == nil:
 		rep.done, rep.answer = doneFound, live
 	case a.missing(a.work, o, err):
-		rep.done, rep.err = donePassing, errNotMade
+		rep.done, rep.err = doneTemporary, errNotCreated
 	default:
 		return a.refusal(rep, err)
 	}

@@ -50,7 +50,7 @@ func TestGatesStandBetweenObjects(t *testing.T) {
 	})
 }
 
-func TestGateThatFails(t *testing.T) {
+func TestFailedGateSkipsLaterObjects(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		h.exec.Gates = map[string]Gate{

@@ -16,7 +16,7 @@ func (g *guards) ask(c prune.Candidate) *prune.Kept { return prune.First(g.filte
 // startDeletion queues a deletion, unless a guard keeps the object.
 func (r *run) startDeletion(n *node) {
 	if r.guards == nil {
-		r.guards = r.makeGuards()
+		r.guards = r.buildGuards()
 	}
 	if kept := r.guards.ask(r.candidate(n.planned)); kept != nil {
 		r.handleKept(n, kept)
@@ -33,8 +33,8 @@ func (r *run) candidate(o *plan.Object) prune.Candidate {
 	return c
 }
 
-// makeGuards adds the guards that depend on this run to the policy's guards.
-func (r *run) makeGuards() *guards {
+// buildGuards adds the guards that depend on this run to the policy's guards.
+func (r *run) buildGuards() *guards {
 	filters := append([]prune.Filter{prune.Wanted{UIDs: r.uids}}, r.exec.Policy.Guards...)
 	deletions := 0
 	for _, o := range r.plan.Objects {
@@ -73,7 +73,7 @@ func (r *run) incomplete() string {
 		}
 		switch {
 		case n.planned.Strategy.FailureIgnored:
-		case !n.outcome.good():
+		case !n.outcome.succeeded():
 			return fmt.Sprintf("%s %s", n.name(), verbOf(n))
 		case !n.ready && !r.exec.Policy.NoWait && !n.planned.Strategy.NoWait && !r.ignores(n):
 			return fmt.Sprintf("%s is not ready", n.name())

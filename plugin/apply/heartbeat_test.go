@@ -12,7 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
-func TestHeartbeatIsToldInSilence(t *testing.T) {
+func TestHeartbeatIsSentWithoutOtherEvents(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		h.exec.Heartbeat = 30 * time.Second
@@ -38,7 +38,7 @@ func TestHeartbeatIsToldInSilence(t *testing.T) {
 	})
 }
 
-func TestNoHeartbeatUnlessAskedFor(t *testing.T) {
+func TestHeartbeatIsOffByDefault(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		time.AfterFunc(time.Hour/10, func() { h.cluster.change("Job x/j", complete) })

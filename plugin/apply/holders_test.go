@@ -25,7 +25,7 @@ func listedBy(manifest string, refs ...object.Ref) Holders {
 	}
 }
 
-func TestPruneAsksTheOtherRecords(t *testing.T) {
+func TestPruneChecksTheOtherRecords(t *testing.T) {
 	t.Run("before the deletion", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h := newHarness(t)

@@ -86,7 +86,7 @@ func dataOf(u *unstructured.Unstructured) map[string]any {
 }
 
 // Another user deleted and recreated the object.
-func TestLivePruneOfANamesake(t *testing.T) {
+func TestLivePruneSkipsARecreatedObject(t *testing.T) {
 	w := newWorld(t)
 	text := w.namespace() + "\n---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: swap, namespace: NS}}"
 	require.Equal(t, VerdictDone, w.apply(text).Verdict)
@@ -204,7 +204,7 @@ spec:
 
 // An interrupt in the middle of many objects leaves a record that the next run
 // completes.
-func TestLiveInterruptAndGoOn(t *testing.T) {
+func TestLiveInterruptAndResume(t *testing.T) {
 	w := newWorld(t)
 	text := w.namespace()
 	for i := range 200 {

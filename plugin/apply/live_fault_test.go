@@ -56,7 +56,7 @@ func TestLiveBusyServer(t *testing.T) {
 }
 
 // If the server stays unreachable, the run ends within the client's retry limit.
-func TestLiveServerGoneForGood(t *testing.T) {
+func TestLiveServerStaysUnreachable(t *testing.T) {
 	w := newWorld(t)
 	text := w.namespace()
 	for i := range 100 {

@@ -145,7 +145,7 @@ spec:
 }
 
 // A terminating namespace accepts no new objects.
-func TestLiveDyingNamespace(t *testing.T) {
+func TestLiveTerminatingNamespace(t *testing.T) {
 	w := newWorld(t)
 	w.make(w.namespace()+"\n---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: stuck, namespace: NS, finalizers: [demo.example/never]}}", "kubectl")
 	require.NoError(t, w.client.Delete(t.Context(), w.mapping("v1", "Namespace"), "", w.ns, cluster.DeleteOptions{}))
@@ -325,7 +325,7 @@ spec:
 }
 
 // A CRD whose names are already in use fails quickly.
-func TestLiveDefinitionWithoutItsNames(t *testing.T) {
+func TestLiveDefinitionWithConflictingNames(t *testing.T) {
 	w := newWorld(t)
 	crd := func(plural string) string {
 		return `

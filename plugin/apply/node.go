@@ -71,7 +71,7 @@ type node struct {
 	ready   bool
 	written bool
 	unready bool // the object failed during the wait
-	came    bool // see tracker.markArrived
+	arrived bool // see tracker.markArrived
 	// interrupted is set if an interrupt ended the wait.
 	interrupted bool
 	explanation explanation
@@ -93,8 +93,8 @@ type explanation struct {
 	err     error
 }
 
-// makeNodes inverts the edges of the graph: each node gets its dependants.
-func makeNodes(p *plan.Plan, g order.Graph) []*node {
+// buildNodes inverts the edges of the graph: each node gets its dependants.
+func buildNodes(p *plan.Plan, g order.Graph) []*node {
 	nodes := make([]*node, len(g.Nodes))
 	for i, gn := range g.Nodes {
 		nodes[i] = &node{index: i, group: gn.Group, openDependencies: len(gn.After)}
@@ -133,7 +133,7 @@ func (n *node) name() string {
 }
 
 // succeeded reports whether the outcome unblocks dependants that don't need the object ready.
-func (o Outcome) good() bool {
+func (o Outcome) succeeded() bool {
 	return o == OutcomeUnchanged || o == OutcomeApplied || o == OutcomeDeleted
 }
 

@@ -33,7 +33,7 @@ func (f *fakeCluster) recordUpdate() {
 	}
 }
 
-func TestPatchIsFollowedByItsOwnership(t *testing.T) {
+func TestPatchIsFollowedByAnOwnershipUpdate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h, o := patching(t)
 		assert.Equal(t, Counts{Updated: 1}, h.run(o).Counts)
@@ -69,7 +69,7 @@ func TestOwnershipIsCorrectedOnTheNewestVersion(t *testing.T) {
 
 // If the response to a patch is lost, the retry causes a conflict. The new plan then only has to
 // change the ownership.
-func TestPatchWhoseAnswerWasLostIsCompleted(t *testing.T) {
+func TestPatchIsCompletedAfterALostResponse(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h, o := patching(t)
 		first := true

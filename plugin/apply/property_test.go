@@ -19,7 +19,7 @@ import (
 
 // TestRunKeepsItsInvariants runs random plans with random graphs. The cluster refuses, delays and
 // fails requests at random, and the run is interrupted at random.
-func TestRunHoldsItsPromises(t *testing.T) {
+func TestRunKeepsItsInvariants(t *testing.T) {
 	for seed := range uint64(400) {
 		synctest.Test(t, func(t *testing.T) {
 			s := newScenario(t, seed)

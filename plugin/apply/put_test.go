@@ -21,7 +21,7 @@ func takesNoPatch(o *plan.Object, subresources ...string) *plan.Object {
 
 // A kind that doesn't support patch is written with create and update. The update requires the
 // version that the plan saw.
-func TestKindsWithoutPatchArePut(t *testing.T) {
+func TestKindsWithoutPatchUseCreateAndUpdate(t *testing.T) {
 	h := newHarness(t)
 	r := h.run(takesNoPatch(creates(t, parcel)[0]))
 	require.Equal(t, OutcomeApplied, of(r, "a").Outcome)

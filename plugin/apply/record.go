@@ -134,12 +134,12 @@ func savingContext(ctx context.Context) (context.Context, context.CancelFunc) {
 	if ctx.Err() != nil {
 		limit = interruptedSaveTimeout
 	}
-	saving, stop := context.WithTimeoutCause(context.WithoutCancel(ctx), limit, notWithin(limit))
+	saving, stop := context.WithTimeoutCause(context.WithoutCancel(ctx), limit, saveTimeoutError(limit))
 	saving, cancel := context.WithCancelCause(saving)
 	unhook := context.AfterFunc(ctx, func() {
 		select {
 		case <-time.After(interruptedSaveTimeout):
-			cancel(notWithin(interruptedSaveTimeout))
+			cancel(saveTimeoutError(interruptedSaveTimeout))
 		case <-saving.Done():
 		}
 	})
@@ -150,7 +150,7 @@ func savingContext(ctx context.Context) (context.Context, context.CancelFunc) {
 	}
 }
 
-func notWithin(limit time.Duration) error {
+func saveTimeoutError(limit time.Duration) error {
 	return fmt.Errorf("the server did not accept the write within %s", limit)
 }
 
@@ -178,7 +178,7 @@ func (r *run) complete(manifest string) bool {
 		if n.planned == nil || n.planned.Manifest != manifest {
 			return false
 		}
-		return !n.outcome.good() && n.outcome != OutcomeKept
+		return !n.outcome.succeeded() && n.outcome != OutcomeKept
 	}) && !r.interrupted && !r.plan.Partial(manifest)
 }
 

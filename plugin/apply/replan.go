@@ -26,12 +26,12 @@ func (a attempt) outdated(o *plan.Object, err error) bool {
 	case apierrors.IsConflict(err), apierrors.IsAlreadyExists(err):
 		return true
 	default:
-		return !a.creates(o) && isGoneItself(err, o)
+		return !a.creates(o) && isObjectMissing(err, o)
 	}
 }
 
-// isGoneItself reports whether the object is missing, and not its namespace or kind.
-func isGoneItself(err error, o *plan.Object) bool {
+// isObjectMissing reports whether the object is missing, and not its namespace or kind.
+func isObjectMissing(err error, o *plan.Object) bool {
 	if !apierrors.IsNotFound(err) || isUnserved(err) {
 		return false
 	}

@@ -13,16 +13,16 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
-// maxHiccups limits the attempts at an object after internal errors of the server.
-const maxHiccups = 4
+// maxInternalErrors limits the attempts at an object after internal errors of the server.
+const maxInternalErrors = 4
 
 // failure classifies the error of a request.
 type failure int
 
 const (
-	failureFinal    failure = iota
-	failurePassing          // another attempt may succeed, often after other objects of the run
-	failureConflict         // another manager owns a field
+	failureFinal     failure = iota
+	failureTemporary         // another attempt may succeed, often after other objects of the run
+	failureConflict          // another manager owns a field
 )
 
 // classify decides what an error means for the object. The cluster client has already repeated
@@ -33,15 +33,15 @@ func (a attempt) classify(o *plan.Object, err error) failure {
 	case isFieldConflict(err):
 		return failureConflict
 	case isWebhookFailure(err), isQuotaConflict(err):
-		return failurePassing
+		return failureTemporary
 	case ownKind && (isUnserved(err) || isUnavailable(err)):
-		return failurePassing
+		return failureTemporary
 	case a.namespaces[o.Ref.Namespace] && isFreshNamespace(err):
-		return failurePassing
+		return failureTemporary
 	case plan.IsTooLarge(err):
 		return failureFinal
-	case statusOf(err).Code >= 500 && a.tries < maxHiccups:
-		return failurePassing
+	case statusOf(err).Code >= 500 && a.tries < maxInternalErrors:
+		return failureTemporary
 	default:
 		return failureFinal
 	}

@@ -83,7 +83,7 @@ func newRun(e *Executor, p *plan.Plan, g order.Graph) *run {
 		r.records[m.Name] = m.Record
 	}
 	r.indexPlan()
-	r.nodes = makeNodes(p, g)
+	r.nodes = buildNodes(p, g)
 	r.open = r.total
 	r.countGates()
 	r.tracker = newTracker(r)

@@ -43,7 +43,7 @@ func TestRunCreates(t *testing.T) {
 	})
 }
 
-func TestRunUpdatesWithWhatThePlanSaw(t *testing.T) {
+func TestRunUpdatesWithThePlannedVersion(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		live := h.cluster.put(t, `{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: x}, data: {k: "1"}}`)
@@ -60,7 +60,7 @@ func TestRunUpdatesWithWhatThePlanSaw(t *testing.T) {
 	})
 }
 
-func TestRunRecordsWhatHappened(t *testing.T) {
+func TestRunRecordsOutcomes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		h.exec.Proof = func(o *plan.Object, live map[string]any) string {
@@ -98,7 +98,7 @@ func TestRunWithoutWriteAheadWritesNothing(t *testing.T) {
 	})
 }
 
-func TestRunSaysWhenTheRecordCannotBeSaved(t *testing.T) {
+func TestRunReportsAFailedSave(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		h.cluster.touch = nil
@@ -139,7 +139,7 @@ func TestRunOfAManifestWithoutARecord(t *testing.T) {
 	})
 }
 
-func TestRunLeavesGoneEntriesOut(t *testing.T) {
+func TestRunDropsEntriesOfMissingObjects(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		p := &plan.Plan{Manifests: []plan.Manifest{{Name: "m", Gone: []state.Key{{Manifest: "m", Kind: "ConfigMap", Namespace: "x", Name: "old"}}}}}
@@ -198,7 +198,7 @@ func TestRunKeepsTheBound(t *testing.T) {
 	})
 }
 
-func TestRunRefusedObjectsStopOnlyWhatNeedsThem(t *testing.T) {
+func TestRefusedObjectsStopOnlyTheirDependants(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		objects := creates(t, `
@@ -231,7 +231,7 @@ func TestRunRefusedObjectsStopOnlyWhatNeedsThem(t *testing.T) {
 	})
 }
 
-func TestRunRefusedAlone(t *testing.T) {
+func TestRunWithOnlyARefusedObject(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		objects := creates(t, twoConfigMaps)
@@ -274,7 +274,7 @@ func TestRunSkipsAlongAChain(t *testing.T) {
 	})
 }
 
-func TestInterruptFinishesWhatIsInFlight(t *testing.T) {
+func TestInterruptFinishesRequestsInFlight(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		h.exec.Concurrency = 1
@@ -305,7 +305,7 @@ func TestInterruptBeforeTheStart(t *testing.T) {
 	})
 }
 
-func TestInterruptDoesNotWaitForEver(t *testing.T) {
+func TestInterruptDoesNotWaitForever(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		h.cluster.delay = time.Hour
@@ -367,7 +367,7 @@ webhooks: [{name: a, clientConfig: {service: {namespace: x, name: back}}}]
 	})
 }
 
-func TestTheRunTellsItsBeginningAndItsEnd(t *testing.T) {
+func TestRunSendsBeganAndEndedEvents(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		r := h.run(creates(t, twoConfigMaps)...)
@@ -381,7 +381,7 @@ func TestTheRunTellsItsBeginningAndItsEnd(t *testing.T) {
 	})
 }
 
-func TestARunWhoseRecordCannotBeSavedHasFailed(t *testing.T) {
+func TestRunFailsIfTheRecordCannotBeSaved(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		h.session.failing = errors.New("no space left")
@@ -410,7 +410,7 @@ func TestEveryObjectEndsOnce(t *testing.T) {
 }
 
 // The webhook already exists, and the same run updates its server.
-func TestTheServerOfAWebhookDoesNotWaitForAnObjectThatItRefuses(t *testing.T) {
+func TestWebhookServerDoesNotWaitForObjectsThatNeedIt(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		up := false

@@ -50,7 +50,7 @@ func (r *run) settleShared(ctx context.Context, unsaved []string) []ObjectResult
 // still exists, is in no record and has no other owner.
 func (r *run) settleOne(ctx context.Context, s plan.Shared, saved time.Time) (result ObjectResult, left bool) {
 	o := s.Object
-	a := attempt{run: r, planned: o, step: stepDelete, tries: maxHiccups, work: ctx, requests: ctx}
+	a := attempt{run: r, planned: o, step: stepDelete, tries: maxInternalErrors, work: ctx, requests: ctx}
 	switch manifest, err := r.others.claim(ctx, o.Ref, saved); {
 	case err != nil:
 		r.warnAbout(o.Manifest, fmt.Sprintf("%s stays in the record, since the other records can't be read: %v", o.Ref, err))
@@ -59,7 +59,7 @@ func (r *run) settleOne(ctx context.Context, s plan.Shared, saved time.Time) (re
 		return ObjectResult{}, false
 	}
 	if r.guards == nil {
-		r.guards = r.makeGuards()
+		r.guards = r.buildGuards()
 	}
 	if kept := cmp.Or(s.Kept, r.guards.ask(a.candidate(o))); kept != nil || r.interrupted {
 		return ObjectResult{}, kept == nil || !kept.Forget
@@ -67,7 +67,7 @@ func (r *run) settleOne(ctx context.Context, s plan.Shared, saved time.Time) (re
 	rep := a.deleteObject()
 	result = ObjectResult{Manifest: o.Manifest, Ref: o.Ref, Op: plan.OpDelete, Outcome: OutcomeDeleted, Written: true}
 	switch rep.done {
-	case doneGone, doneDeleting:
+	case doneMissing, doneDeleting:
 		r.send(Event{
 			Type: EventDeleted, Manifest: o.Manifest, Op: plan.OpDelete, Reason: "the other manifest dropped the object at the same time",
 			Group: o.Ref.Group, Kind: o.Ref.Kind, Namespace: o.Ref.Namespace, Name: o.Ref.Name,

@@ -15,7 +15,7 @@ import (
 
 // If another user creates an object between diff and apply, the run fails unless the create
 // strategy allows an update.
-func TestCreateStrategyUpdatesWhatCameInBetween(t *testing.T) {
+func TestCreateStrategyUpdatesAnObjectCreatedSinceThePlan(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		h.cluster.put(t, wasConfigMap)
@@ -45,7 +45,7 @@ func existing(t *testing.T) *plan.Object {
 	return o
 }
 
-func TestWhatSomebodyElseMakesIsWaitedFor(t *testing.T) {
+func TestRunWaitsForAnExternalObject(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		made := &unstructured.Unstructured{Object: load(t, wasConfigMap).Body}
@@ -64,7 +64,7 @@ func TestWhatSomebodyElseMakesIsWaitedFor(t *testing.T) {
 	})
 }
 
-func TestWhatNobodyMakesFailsInTheEnd(t *testing.T) {
+func TestMissingExternalObjectTimesOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		h.exec.Policy.ObjectTimeout = time.Minute
@@ -75,7 +75,7 @@ func TestWhatNobodyMakesFailsInTheEnd(t *testing.T) {
 }
 
 // An object that the run leaves alone blocks nothing, whether or not it exists.
-func TestWhatIsLeftAloneCountsAsReady(t *testing.T) {
+func TestObjectsLeftAloneCountAsReady(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		o := creates(t, newConfigMap)[0]

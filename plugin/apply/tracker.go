@@ -29,11 +29,11 @@ const (
 // tracker follows the objects that the run waits for. It has one watch for each kind and namespace,
 // or for all namespaces, as long as one of its objects is pending.
 type tracker struct {
-	run    *run
-	scopes map[scopeKey]*scope
-	wide   map[schema.GroupVersionResource]bool // kinds to watch in all namespaces at once
-	narrow map[schema.GroupVersionResource]bool // kinds that the user may not watch in all namespaces
-	coming map[schema.GroupVersionResource]int  // number of objects not written yet
+	run      *run
+	scopes   map[scopeKey]*scope
+	wide     map[schema.GroupVersionResource]bool // kinds to watch in all namespaces at once
+	narrow   map[schema.GroupVersionResource]bool // kinds that the user may not watch in all namespaces
+	expected map[schema.GroupVersionResource]int  // number of objects not written yet
 }
 
 // scopeKey selects the objects of one watch.
@@ -57,12 +57,12 @@ func newTracker(r *run) *tracker {
 	t := &tracker{
 		run: r, scopes: map[scopeKey]*scope{},
 		wide: map[schema.GroupVersionResource]bool{}, narrow: map[schema.GroupVersionResource]bool{},
-		coming: map[schema.GroupVersionResource]int{},
+		expected: map[schema.GroupVersionResource]int{},
 	}
 	namespaces := map[schema.GroupVersionResource]map[string]bool{}
 	for _, o := range r.plan.Objects {
 		if o.Op.Writes() {
-			t.coming[o.Mapping.GVR]++
+			t.expected[o.Mapping.GVR]++
 		}
 		set := namespaces[o.Mapping.GVR]
 		if set == nil {
@@ -99,7 +99,7 @@ func nameOf(n *node) types.NamespacedName {
 
 // add starts following an object.
 func (t *tracker) add(n *node) {
-	t.came(n)
+	t.markArrived(n)
 	key := t.keyOf(n)
 	s := t.scopes[key]
 	if s == nil {
@@ -112,7 +112,7 @@ func (t *tracker) add(n *node) {
 	}
 	s.pending[nameOf(n)] = n
 	delete(s.seen, nameOf(n))
-	t.run.after(unseenAfter, func() { t.askUnseen(s, n) })
+	t.run.after(unseenAfter, func() { t.readUnseen(s, n) })
 }
 
 // drop stops following an object. The last one of a scope closes its watch.
@@ -120,14 +120,14 @@ func (t *tracker) drop(n *node) {
 	if n.planned == nil {
 		return
 	}
-	t.came(n)
+	t.markArrived(n)
 	key := t.keyOf(n)
 	s := t.scopes[key]
 	if s == nil || s.pending[nameOf(n)] != n {
 		return
 	}
 	delete(s.pending, nameOf(n))
-	if len(s.pending) == 0 && t.coming[key.resource] == 0 {
+	if len(s.pending) == 0 && t.expected[key.resource] == 0 {
 		s.cancel()
 		delete(t.scopes, key)
 	}
@@ -135,10 +135,10 @@ func (t *tracker) drop(n *node) {
 
 // markArrived notes that an object is now pending, or never will be. A watch stays open while more
 // objects of its kind are expected.
-func (t *tracker) came(n *node) {
-	if o := t.run.plan.Objects[n.index]; !n.came && o.Op.Writes() {
-		n.came = true
-		t.coming[o.Mapping.GVR]--
+func (t *tracker) markArrived(n *node) {
+	if o := t.run.plan.Objects[n.index]; !n.arrived && o.Op.Writes() {
+		n.arrived = true
+		t.expected[o.Mapping.GVR]--
 	}
 }
 
@@ -165,14 +165,14 @@ func (t *tracker) see(s *scope, u *unstructured.Unstructured, deleted bool) {
 func (t *tracker) reopened(s *scope) {
 	clear(s.seen)
 	for _, n := range s.pending {
-		t.run.after(unseenAfter, func() { t.askUnseen(s, n) })
+		t.run.after(unseenAfter, func() { t.readUnseen(s, n) })
 	}
 }
 
-func (t *tracker) askUnseen(s *scope, n *node) {
+func (t *tracker) readUnseen(s *scope, n *node) {
 	if s.pending[nameOf(n)] == n && !s.seen[nameOf(n)] && !s.polls {
 		t.ask(n)
-		t.run.after(10*unseenAfter, func() { t.askUnseen(s, n) })
+		t.run.after(10*unseenAfter, func() { t.readUnseen(s, n) })
 	}
 }
 
@@ -218,8 +218,8 @@ func (t *tracker) denied(n *node, err error) {
 	t.run.fail(n, t.run.explainError(n, "can't read the object while waiting: ", err))
 }
 
-// askAll reads every pending object of a scope whose watch is refused.
-func (t *tracker) askAll(s *scope) {
+// readAll reads every pending object of a scope whose watch is refused.
+func (t *tracker) readAll(s *scope) {
 	for _, n := range s.pending {
 		if n.denials == 0 {
 			t.ask(n)
@@ -254,7 +254,7 @@ func (t *tracker) poll(s *scope) {
 			t.answer(n, n.planned)
 		}
 		r.post(func() {
-			if len(s.pending) > 0 || t.coming[s.key.resource] > 0 {
+			if len(s.pending) > 0 || t.expected[s.key.resource] > 0 {
 				r.after(pollEvery, func() { t.poll(s) })
 				return
 			}

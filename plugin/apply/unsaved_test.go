@@ -13,7 +13,7 @@ import (
 
 // If the server is unreachable, an interrupted run ends in less than a minute and reports every
 // outcome.
-func TestARecordThatCannotBeSaved(t *testing.T) {
+func TestSaveTimesOut(t *testing.T) {
 	for name, c := range map[string]struct {
 		interruptAfter time.Duration // 0: before the first object
 		want           time.Duration
@@ -65,7 +65,7 @@ func TestARecordThatCannotBeSaved(t *testing.T) {
 }
 
 // If the write-ahead fails, the run writes nothing and has nothing to save.
-func TestNothingIsUnsavedOfARunThatDidNotBegin(t *testing.T) {
+func TestFailedWriteAheadLeavesNothingUnsaved(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		h.session.failing = errors.New("no space left")

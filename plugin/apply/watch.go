@@ -24,7 +24,7 @@ func (t *tracker) follow(ctx context.Context, s *scope, m cluster.Mapping, key s
 			t.run.post(func() { t.deny(s) })
 			return
 		case apierrors.IsUnauthorized(err):
-			t.run.post(func() { t.askAll(s) })
+			t.run.post(func() { t.readAll(s) })
 		case err != nil: // Rewatch retries
 		case change.Type == cluster.Restarted:
 			t.run.post(func() { t.reopened(s) })

@@ -138,8 +138,8 @@ func (a attempt) refusal(rep report, err error) report {
 		return unanswered(rep)
 	}
 	switch a.classify(rep.planned, err) {
-	case failurePassing:
-		rep.done = donePassing
+	case failureTemporary:
+		rep.done = doneTemporary
 	case failureConflict:
 		rep.done = doneRefused
 	default:

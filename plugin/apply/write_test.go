@@ -25,8 +25,8 @@ const (
 	newConfigMap = `{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: x}, data: {k: "2"}}`
 )
 
-// outrun changes the object after the plan. replan returns the new plan for the latest live object.
-func outrun(t *testing.T, h *harness, change func(*unstructured.Unstructured), replan func(*plan.Object)) *plan.Object {
+// changeAfterPlan changes the object after the plan. replan returns the new plan for the latest live object.
+func changeAfterPlan(t *testing.T, h *harness, change func(*unstructured.Unstructured), replan func(*plan.Object)) *plan.Object {
 	h.cluster.put(t, wasConfigMap)
 	o := h.cluster.over(t, plan.OpUpdate, newConfigMap)
 	o.Differences = []plan.Difference{{Path: ".data.k", Verdict: plan.VerdictChange, Live: "1", Desired: "2", HasLive: true, HasDesired: true}}
@@ -42,10 +42,10 @@ func outrun(t *testing.T, h *harness, change func(*unstructured.Unstructured), r
 
 func elsewhere(u *unstructured.Unstructured) { u.SetLabels(map[string]string{"by": "another"}) }
 
-func TestConflictWithTheSameChangeGoesThrough(t *testing.T) {
+func TestConflictWithTheSameChangeIsApplied(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
-		r := h.run(outrun(t, h, elsewhere, func(*plan.Object) {}))
+		r := h.run(changeAfterPlan(t, h, elsewhere, func(*plan.Object) {}))
 		assert.Equal(t, OutcomeApplied, of(r, "a").Outcome)
 		assert.Equal(t, 2, h.cluster.count("apply"))
 	})
@@ -76,7 +76,7 @@ func TestConflictWithAnotherChangeFails(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				h := newHarness(t)
-				r := h.run(outrun(t, h, elsewhere, c.replan))
+				r := h.run(changeAfterPlan(t, h, elsewhere, c.replan))
 				want := OutcomeFailed
 				if strings.Contains(name, "refused") || name == "blocked" {
 					want = OutcomeRefused
@@ -89,11 +89,11 @@ func TestConflictWithAnotherChangeFails(t *testing.T) {
 	}
 }
 
-func TestConflictAllowedBeforehand(t *testing.T) {
+func TestConflictWithReplanAllowed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		h.exec.Policy.Replan = true
-		r := h.run(outrun(t, h, elsewhere, func(o *plan.Object) { o.Differences[0].Live = "3" }))
+		r := h.run(changeAfterPlan(t, h, elsewhere, func(o *plan.Object) { o.Differences[0].Live = "3" }))
 		assert.Equal(t, OutcomeApplied, of(r, "a").Outcome)
 		assert.Equal(t, []string{"ConfigMap x/a: changed since the diff and planned again: the new diff doesn't match the diff that was shown"}, r.Warnings)
 	})
@@ -104,7 +104,7 @@ func TestConflictAllowedBeforehand(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				h := newHarness(t)
 				h.exec.Policy.Replan = true
-				r := h.run(outrun(t, h, elsewhere, func(o *plan.Object) { o.Op = op }))
+				r := h.run(changeAfterPlan(t, h, elsewhere, func(o *plan.Object) { o.Op = op }))
 				assert.Equal(t, want, of(r, "a").Outcome)
 			})
 		})
@@ -112,7 +112,7 @@ func TestConflictAllowedBeforehand(t *testing.T) {
 }
 
 // A field conflict that appears after the plan is handled like any other change.
-func TestFieldConflictThatCameSince(t *testing.T) {
+func TestFieldConflictAfterThePlan(t *testing.T) {
 	until := func(h *harness, last int) {
 		applies := 0
 		h.cluster.refuse = func(call string) error {
@@ -130,7 +130,7 @@ func TestFieldConflictThatCameSince(t *testing.T) {
 			h := newHarness(t)
 			h.exec.Policy.Replan = true
 			until(h, 1)
-			r := h.run(outrun(t, h, elsewhere, func(o *plan.Object) { o.Force = true }))
+			r := h.run(changeAfterPlan(t, h, elsewhere, func(o *plan.Object) { o.Force = true }))
 			assert.Equal(t, OutcomeApplied, of(r, "a").Outcome)
 			assert.Equal(t, []string{"ConfigMap x/a: changed since the diff and planned again: the new diff doesn't match the diff that was shown"}, r.Warnings)
 		})
@@ -139,7 +139,7 @@ func TestFieldConflictThatCameSince(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h := newHarness(t)
 			until(h, 1)
-			r := h.run(outrun(t, h, elsewhere, func(o *plan.Object) { o.Op, o.Reason = plan.OpRefuse, "operator owns data.k" }))
+			r := h.run(changeAfterPlan(t, h, elsewhere, func(o *plan.Object) { o.Op, o.Reason = plan.OpRefuse, "operator owns data.k" }))
 			assert.Equal(t, OutcomeRefused, of(r, "a").Outcome)
 			assert.Equal(t, "changed since the diff: it would now be refused (operator owns data.k)", of(r, "a").Reason)
 		})
@@ -148,7 +148,7 @@ func TestFieldConflictThatCameSince(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h := newHarness(t)
 			until(h, 10)
-			r := h.run(outrun(t, h, func(*unstructured.Unstructured) {}, func(o *plan.Object) { o.ResourceVersion = "1" }))
+			r := h.run(changeAfterPlan(t, h, func(*unstructured.Unstructured) {}, func(o *plan.Object) { o.ResourceVersion = "1" }))
 			assert.Equal(t, OutcomeRefused, of(r, "a").Outcome)
 			assert.Equal(t, `conflict: data.k is owned by "operator" using v1`, of(r, "a").Reason)
 			assert.Equal(t, 1, h.cluster.count("apply"))
@@ -156,10 +156,10 @@ func TestFieldConflictThatCameSince(t *testing.T) {
 	})
 }
 
-func TestConflictWhereSomebodyMadeTheSameChange(t *testing.T) {
+func TestConflictWhenAnotherUserMadeTheSameChange(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
-		r := h.run(outrun(t, h, elsewhere, func(o *plan.Object) { o.Op = plan.OpNone }))
+		r := h.run(changeAfterPlan(t, h, elsewhere, func(o *plan.Object) { o.Op = plan.OpNone }))
 		assert.Equal(t, OutcomeUnchanged, of(r, "a").Outcome)
 		assert.Equal(t, []string{"another user or a controller made the same change in the meantime"}, of(r, "a").Notes)
 		assert.Equal(t, plan.OpUpdate, of(r, "a").Op, "the planned operation stays in the result")
@@ -170,7 +170,7 @@ func TestConflictWhereSomebodyMadeTheSameChange(t *testing.T) {
 func TestConflictWithoutReplan(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
-		o := outrun(t, h, elsewhere, nil)
+		o := changeAfterPlan(t, h, elsewhere, nil)
 		h.exec.Replan = nil
 		r := h.run(o)
 		assert.Contains(t, of(r, "a").Reason, "changed since the diff: ")
@@ -180,17 +180,17 @@ func TestConflictWithoutReplan(t *testing.T) {
 func TestConflictWhenPlanningAgainFails(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
-		o := outrun(t, h, elsewhere, nil)
+		o := changeAfterPlan(t, h, elsewhere, nil)
 		h.exec.Replan = func(context.Context, *plan.Object) (*plan.Object, error) { return nil, errors.New("no answer") }
 		r := h.run(o)
 		assert.Equal(t, "changed since the diff, and planning it again failed: no answer", of(r, "a").Reason)
 	})
 }
 
-func TestConflictWithoutEnd(t *testing.T) {
+func TestRepeatedConflictsFail(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
-		o := outrun(t, h, elsewhere, func(o *plan.Object) { o.ResourceVersion = "0" })
+		o := changeAfterPlan(t, h, elsewhere, func(o *plan.Object) { o.ResourceVersion = "0" })
 		r := h.run(o)
 		assert.Equal(t, "other users or controllers kept changing the object while it was being applied", of(r, "a").Reason)
 		assert.Equal(t, maxReplans+1, h.cluster.count("apply"))
@@ -200,7 +200,7 @@ func TestConflictWithoutEnd(t *testing.T) {
 func TestUpdateOfADeletedObjectFails(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
-		o := outrun(t, h, elsewhere, func(o *plan.Object) {})
+		o := changeAfterPlan(t, h, elsewhere, func(o *plan.Object) {})
 		h.cluster.remove("ConfigMap x/a")
 		h.exec.Replan = func(context.Context, *plan.Object) (*plan.Object, error) {
 			return creates(t, newConfigMap)[0], nil
@@ -266,7 +266,7 @@ func TestCreateThatFindsAnObject(t *testing.T) {
 	})
 }
 
-func TestPassingFailuresAreTriedAgain(t *testing.T) {
+func TestTemporaryFailuresAreRetried(t *testing.T) {
 	inNamespace := "{apiVersion: v1, kind: Namespace, metadata: {name: x}}\n---\n{apiVersion: v1, kind: Pod, metadata: {name: a, namespace: x}, status: {phase: Succeeded}}"
 	noNamespace := apierrors.NewNotFound(schema.GroupResource{Resource: "namespaces"}, "x")
 	for name, c := range map[string]struct {
@@ -304,7 +304,7 @@ func TestPassingFailuresAreTriedAgain(t *testing.T) {
 	}
 }
 
-func TestFinalFailuresAreNotTriedAgain(t *testing.T) {
+func TestPermanentFailuresAreNotRetried(t *testing.T) {
 	for name, err := range map[string]error{
 		"denied by a webhook":        serverError(403, "Forbidden", `admission webhook "w" denied the request: no`),
 		"another namespace":          apierrors.NewNotFound(schema.GroupResource{Resource: "namespaces"}, "x"),
@@ -327,7 +327,7 @@ func TestFinalFailuresAreNotTriedAgain(t *testing.T) {
 	}
 }
 
-func TestServersAtFaultAreAskedAFewTimes(t *testing.T) {
+func TestInternalErrorsAreRetriedAFewTimes(t *testing.T) {
 	for refusals, outcome := range map[int]Outcome{1: OutcomeApplied, 3: OutcomeApplied, 4: OutcomeFailed} {
 		synctest.Test(t, func(t *testing.T) {
 			h := newHarness(t)
@@ -354,7 +354,7 @@ func terminating() error {
 	}}
 }
 
-func TestTriesEndWithTheObjectsTimeout(t *testing.T) {
+func TestRetriesEndAtTheObjectTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		h.exec.Policy.ObjectTimeout = time.Minute
@@ -419,7 +419,7 @@ func TestStatusFollowsAsAPatch(t *testing.T) {
 	})
 }
 
-func TestDyingObjectsAreNotWritten(t *testing.T) {
+func TestTerminatingObjectsAreNotWritten(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		h.cluster.put(t, wasConfigMap)
@@ -434,7 +434,7 @@ func TestDyingObjectsAreNotWritten(t *testing.T) {
 	})
 }
 
-func TestObjectsThatDieMeanwhileAreNoSuccess(t *testing.T) {
+func TestObjectsDeletedDuringTheApplyFail(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		h.cluster.touch = func(u *unstructured.Unstructured) {
@@ -447,7 +447,7 @@ func TestObjectsThatDieMeanwhileAreNoSuccess(t *testing.T) {
 	})
 }
 
-func TestADyingNamespaceStopsWhatIsInIt(t *testing.T) {
+func TestTerminatingNamespaceBlocksItsObjects(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		ns := `{apiVersion: v1, kind: Namespace, metadata: {name: x}}`
@@ -535,7 +535,7 @@ func TestKindsOfAggregatedServersComeFromDiscovery(t *testing.T) {
 	})
 }
 
-func TestTextsHoldNoSecrets(t *testing.T) {
+func TestTextsContainNoSecrets(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		h.cluster.refuse = func(string) error {

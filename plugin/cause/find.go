@@ -51,11 +51,11 @@ type Cause struct {
 }
 
 // Find looks for the cause. reported is the reason that the user has already seen.
-func (f Finder) Find(ctx context.Context, live *unstructured.Unstructured, told string) Cause {
+func (f Finder) Find(ctx context.Context, live *unstructured.Unstructured, reported string) Cause {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	events, _ := f.events(ctx, live)
-	c := Cause{Details: append(conditionLines(live.Object, told), events...)}
+	c := Cause{Details: append(conditionLines(live.Object, reported), events...)}
 	var err error
 	failure := slices.IndexFunc(c.Details, func(line string) bool { return strings.HasPrefix(line, "condition ReplicaFailure=True") })
 	switch c.Pod, c.Trouble, err = f.worstPod(ctx, live); {
@@ -101,11 +101,11 @@ func (c *Cause) Mask(scrub func(string) string) {
 }
 
 // conditionLines describes the conditions that aren't part of the message yet.
-func conditionLines(body map[string]any, told string) []string {
+func conditionLines(body map[string]any, reported string) []string {
 	var lines []string
 	for _, c := range readiness.Conditions(body) {
 		text := c.Text()
-		if text == "" || strings.Contains(told, text) || c.Message != "" && strings.Contains(told, c.Message) {
+		if text == "" || strings.Contains(reported, text) || c.Message != "" && strings.Contains(reported, c.Message) {
 			continue
 		}
 		if len(lines) < maxConditions {

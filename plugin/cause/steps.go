@@ -43,7 +43,7 @@ func (c Cause) Advise(live *unstructured.Unstructured) Advice {
 		}
 		return Advice{Next: kubectl("describe", live)}
 	}
-	says := func(word string) bool { return strings.Contains(c.Trouble.Reason, word) }
+	reasonHas := func(word string) bool { return strings.Contains(c.Trouble.Reason, word) }
 	logs := kubectl("logs", c.Pod) + " -c " + c.Trouble.Container
 	if c.Trouble.Previous {
 		logs += " --previous"
@@ -51,13 +51,13 @@ func (c Cause) Advise(live *unstructured.Unstructured) Advice {
 	switch {
 	case c.Trouble.Container == "" && !c.Trouble.Broken():
 		return Advice{stepScheduled, true, "compare its requests, node selector, tolerations and volumes with the nodes: kubectl describe nodes"}
-	case says("ImagePull"), says("ErrImage"), says("InvalidImageName"):
+	case reasonHas("ImagePull"), reasonHas("ErrImage"), reasonHas("InvalidImageName"):
 		return Advice{stepPulled, true, "check the name and tag of the image, and the Pod's imagePullSecrets"}
-	case says("ContainerCreating"), says("PodInitializing"):
+	case reasonHas("ContainerCreating"), reasonHas("PodInitializing"):
 		return Advice{stepPulled, false, "wait, or check its volumes and init containers: " + kubectl("describe", c.Pod)}
-	case says("OOMKilled"):
+	case reasonHas("OOMKilled"):
 		return Advice{stepRunning, true, "raise the memory limit of container " + c.Trouble.Container}
-	case says("exit code"):
+	case reasonHas("exit code"):
 		return Advice{stepRunning, true, logs}
 	case c.Trouble.Broken():
 		return Advice{stepRunning, true, kubectl("describe", c.Pod)}

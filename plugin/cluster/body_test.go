@@ -61,7 +61,7 @@ func TestEveryCharacterSurvivesYAML(t *testing.T) {
 	}
 }
 
-func TestEncodeRefusesWhatIsNotJSON(t *testing.T) {
+func TestEncodeRefusesNonJSONValues(t *testing.T) {
 	_, err := encode(map[string]any{"f": func() {}})
 	require.ErrorContains(t, err, "encode the object")
 }

@@ -82,7 +82,7 @@ func Connect(o Options) (*Client, error) {
 		// The flags create the discovery client, which needs the same settings as this
 		// client.
 		flags.WrapConfigFn = func(cfg *rest.Config) *rest.Config {
-			cfg = dress(cfg, o, warnings)
+			cfg = configure(cfg, o, warnings)
 			cfg.Wrap(func(next http.RoundTripper) http.RoundTripper { return revalidated{next} })
 			renewToken(cfg, flags)
 			return cfg
@@ -104,9 +104,9 @@ func Connect(o Options) (*Client, error) {
 	return c, nil
 }
 
-// dress returns a copy of a config with the user agent, the warning handler and the
+// configure returns a copy of a config with the user agent, the warning handler and the
 // policy for credential plugins.
-func dress(cfg *rest.Config, o Options, warnings *Warnings) *rest.Config {
+func configure(cfg *rest.Config, o Options, warnings *Warnings) *rest.Config {
 	cfg = Restrict(cfg, o.Plugins)
 	cfg.WarningHandlerWithContext = warnings
 	if o.UserAgent != "" {
@@ -129,7 +129,7 @@ func Restrict(cfg *rest.Config, policy clientcmdapi.PluginPolicy) *rest.Config {
 
 // newClient creates a client without discovery.
 func newClient(cfg *rest.Config, o Options, warnings *Warnings) (*Client, error) {
-	cfg = dress(cfg, o, warnings)
+	cfg = configure(cfg, o, warnings)
 	base, _, err := rest.DefaultServerUrlFor(cfg)
 	if err != nil {
 		return nil, fmt.Errorf("server address %q: %w", cfg.Host, err)

@@ -162,7 +162,7 @@ func TestServerVersion(t *testing.T) {
 	require.ErrorContains(t, err, "get the version of the server http://127.0.0.1")
 }
 
-func TestDiscoveryLooksLikeUs(t *testing.T) {
+func TestDiscoverySharesUserAgentAndWarnings(t *testing.T) {
 	s := &groupServer{groups: []servedGroup{coreGroup, appsGroup}}
 	agents := map[string]bool{}
 	var warned collected

@@ -33,7 +33,7 @@ func (c *Client) Delete(ctx context.Context, m Mapping, namespace, name string, 
 
 // Remove does the same as Delete. deleted is true if the server's answer proves that the object
 // with o.UID no longer exists. If deleted is false, the object may or may not exist.
-func (c *Client) Remove(ctx context.Context, m Mapping, namespace, name string, o DeleteOptions) (gone bool, err error) {
+func (c *Client) Remove(ctx context.Context, m Mapping, namespace, name string, o DeleteOptions) (deleted bool, err error) {
 	r := c.newRequest(verbDelete, m, namespace, name, "")
 	if err := validTarget(m, namespace, name); err != nil {
 		return false, r.fail(err)
@@ -47,14 +47,14 @@ func (c *Client) Remove(ctx context.Context, m Mapping, namespace, name string, 
 		r.query.Set("dryRun", "All")
 	}
 	answer, err := c.do(ctx, r, c.settleDelete(m, r, o))
-	return err == nil && !o.DryRun && saysGone(answer, m, o.UID), err
+	return err == nil && !o.DryRun && confirmsDeletion(answer, m, o.UID), err
 }
 
-// saysGone reports whether the answer to a deletion proves that the object no longer
+// confirmsDeletion reports whether the answer to a deletion proves that the object no longer
 // exists. The answer is a Status with the UID of the deleted object. For some kinds, it
 // is the object itself. If that object has a deletionTimestamp, it still exists because
 // of finalizers or a grace period. Only built-in kinds follow this rule.
-func saysGone(answer []byte, m Mapping, uid types.UID) bool {
+func confirmsDeletion(answer []byte, m Mapping, uid types.UID) bool {
 	var said struct {
 		Kind     string
 		Status   any // a string, or the status of the object

@@ -10,7 +10,7 @@ import (
 
 // Remove only reports that an object is deleted if the answer proves it. Otherwise
 // callers read the object.
-func TestRemoveTellsWhatIsGone(t *testing.T) {
+func TestRemoveReportsConfirmedDeletions(t *testing.T) {
 	const status = `{"kind":"Status","apiVersion":"v1","status":"Success","details":{"name":"a","kind":"configmaps","uid":"u"}}`
 	const object = `{"kind":"ConfigMap","apiVersion":"v1","metadata":{"name":"a","namespace":"default","uid":"u"},"status":{"a":"b"}}`
 	const marked = `{"kind":"ConfigMap","apiVersion":"v1","metadata":{"name":"a","namespace":"default","uid":"u","deletionTimestamp":"2026-01-01T00:00:00Z"}}`

@@ -26,7 +26,7 @@ func (c *Client) do(ctx context.Context, r *request, settle func(context.Context
 				return body, nil
 			}
 		}
-		if r.writes() && doubtful(err) {
+		if r.writes() && mayHaveSucceeded(err) {
 			doubt = true
 		}
 		if err := t.pause(ctx, err); err != nil {

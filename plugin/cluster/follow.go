@@ -67,7 +67,7 @@ func Follow(ctx context.Context, source ListWatcher, c clock.Clock, m Mapping, o
 	return func(yield func(Change, error) bool) {
 		f := &follower{watcher: source, clock: c, mapping: m, options: o, yield: yield}
 		f.options.ResourceVersion = ""
-		f.repeat(ctx, func() (heard bool) { return f.listAndWatch(ctx, source) })
+		f.repeat(ctx, func() (received bool) { return f.listAndWatch(ctx, source) })
 	}
 }
 
@@ -100,7 +100,7 @@ func Rewatch(ctx context.Context, watcher Watcher, c clock.Clock, m Mapping, o L
 		f := &follower{watcher: watcher, clock: c, mapping: m, options: o, yield: yield}
 		f.options.ResourceVersion = ""
 		first := true
-		f.repeat(ctx, func() (heard bool) {
+		f.repeat(ctx, func() (received bool) {
 			again := !first
 			first = false
 			w, err := f.watch(ctx)
@@ -141,7 +141,7 @@ func (f *follower) report(ctx context.Context, change Change, err error) bool {
 
 // repeat calls attempt until the loop ends. The pauses between attempts grow until an
 // event arrives.
-func (f *follower) repeat(ctx context.Context, attempt func() (heard bool)) {
+func (f *follower) repeat(ctx context.Context, attempt func() (received bool)) {
 	pause := firstReopen
 	for {
 		if attempt() {
@@ -167,7 +167,7 @@ func (f *follower) repeat(ctx context.Context, attempt func() (heard bool)) {
 
 // listAndWatch lists the objects if there is no watch to continue. It then watches them
 // until the watch ends.
-func (f *follower) listAndWatch(ctx context.Context, source ListWatcher) (heard bool) {
+func (f *follower) listAndWatch(ctx context.Context, source ListWatcher) (received bool) {
 	if f.options.ResourceVersion == "" {
 		list, err := source.Collect(ctx, f.mapping, f.options)
 		if err != nil {
@@ -199,23 +199,23 @@ func (f *follower) watch(ctx context.Context) (watch.Interface, error) {
 	return f.watcher.Watch(ctx, f.mapping, f.options.Namespace, f.options)
 }
 
-// read reports the events of one watch until it ends. heard is true if there were any
+// read reports the events of one watch until it ends. received is true if there were any
 // events.
-func (f *follower) read(ctx context.Context, w watch.Interface) (heard bool) {
+func (f *follower) read(ctx context.Context, w watch.Interface) (received bool) {
 	for {
 		select {
 		case <-ctx.Done():
-			return heard
+			return received
 		case e, open := <-w.ResultChan():
 			if !open {
-				return heard
+				return received
 			}
 			object, ok := e.Object.(*unstructured.Unstructured)
 			if !ok || e.Type == watch.Error {
 				f.options.ResourceVersion = ""
-				return heard
+				return received
 			}
-			heard = true
+			received = true
 			// The events of a watch that began without a resource version aren't in
 			// order.
 			if version := object.GetResourceVersion(); f.options.ResourceVersion != "" && version != "" {
@@ -229,7 +229,7 @@ func (f *follower) read(ctx context.Context, w watch.Interface) (heard bool) {
 				change.Type = Deleted
 			}
 			if !f.report(ctx, change, nil) {
-				return heard
+				return received
 			}
 		}
 	}

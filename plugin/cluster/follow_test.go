@@ -73,8 +73,8 @@ func versioned(name, version string) *unstructured.Unstructured {
 	return u
 }
 
-// heard records the changes that a loop receives within a time limit.
-func heard(t *testing.T, s *scripted, within time.Duration) []string {
+// received records the changes that a loop receives within a time limit.
+func received(t *testing.T, s *scripted, within time.Duration) []string {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), within)
 	defer cancel()
@@ -110,12 +110,12 @@ func TestFollowContinuesABrokenWatch(t *testing.T) {
 			playing(watch.Event{Type: watch.Added, Object: versioned("b", "11")}, watch.Event{Type: watch.Bookmark, Object: versioned("", "15")}),
 			playing(watch.Event{Type: watch.Deleted, Object: versioned("a", "16")}),
 		}}
-		assert.Equal(t, []string{"listed a", "updated b", "deleted a"}, heard(t, s, time.Minute))
+		assert.Equal(t, []string{"listed a", "updated b", "deleted a"}, received(t, s, time.Minute))
 		assert.Equal(t, []string{"list", "watch 10", "watch 15", "watch 16"}, s.calls, "the objects are only listed once")
 	})
 }
 
-func TestFollowListsAgainWhereTheServerHasForgotten(t *testing.T) {
+func TestFollowListsAgainAfterAnExpiredVersion(t *testing.T) {
 	status := metav1.Status{Code: 410, Reason: metav1.StatusReasonExpired}
 	for name, broken := range map[string]func() (watch.Interface, error){
 		"refused":                        refusing(&apierrors.StatusError{ErrStatus: status}),
@@ -125,7 +125,7 @@ func TestFollowListsAgainWhereTheServerHasForgotten(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				s := &scripted{watches: []func() (watch.Interface, error){playing(), broken}}
-				assert.Equal(t, []string{"listed ", "listed "}, heard(t, s, time.Minute))
+				assert.Equal(t, []string{"listed ", "listed "}, received(t, s, time.Minute))
 				assert.Equal(t, []string{"list", "watch 10", "watch 10", "list", "watch 10"}, s.calls)
 			})
 		})
@@ -136,7 +136,7 @@ func TestFollowPollsWithoutTheRightToWatch(t *testing.T) {
 	forbidden := apierrors.NewForbidden(schema.GroupResource{Resource: "configmaps"}, "", errors.New("no watch"))
 	synctest.Test(t, func(t *testing.T) {
 		s := &scripted{watches: []func() (watch.Interface, error){refusing(forbidden)}}
-		got := heard(t, s, 3*PollEvery+time.Second)
+		got := received(t, s, 3*PollEvery+time.Second)
 		assert.Equal(t, []string{"listed ", "listed ", "listed ", "listed "}, got)
 		assert.Equal(t, []string{"list", "watch 10", "list", "list", "list"}, s.calls, "without permission, the watch isn't requested again")
 	})
@@ -146,14 +146,14 @@ func TestFollowReportsErrorsAndTriesAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		busy := errors.New("the server is busy")
 		s := &scripted{listErrs: []error{busy, busy}, watches: []func() (watch.Interface, error){refusing(busy)}}
-		assert.Equal(t, []string{"the server is busy", "the server is busy", "listed ", "the server is busy", "listed "}, heard(t, s, time.Minute))
+		assert.Equal(t, []string{"the server is busy", "the server is busy", "listed ", "the server is busy", "listed "}, received(t, s, time.Minute))
 	})
 }
 
-func TestFollowPausesLongerWhileNothingIsHeard(t *testing.T) {
+func TestFollowBacksOffWithoutEvents(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &scripted{watches: slices.Repeat([]func() (watch.Interface, error){playing()}, 1000)}
-		heard(t, s, 10*time.Minute)
+		received(t, s, 10*time.Minute)
 		assert.Less(t, len(s.calls), 75, "if watches end immediately, the pauses grow to ten seconds")
 	})
 }

@@ -67,23 +67,23 @@ func flagsOf(o *Options) *genericclioptions.ConfigFlags {
 	return o.Getter.(*genericclioptions.ConfigFlags)
 }
 
-// hurry is a clock that records pauses and ends them immediately.
-type hurry struct {
+// instantClock is a clock that records pauses and ends them immediately.
+type instantClock struct {
 	clock.RealClock
 	mu     sync.Mutex
 	now    time.Time
 	pauses []time.Duration
 }
 
-func newHurry() *hurry { return &hurry{now: time.Unix(1_700_000_000, 0)} }
+func newHurry() *instantClock { return &instantClock{now: time.Unix(1_700_000_000, 0)} }
 
-func (h *hurry) Now() time.Time {
+func (h *instantClock) Now() time.Time {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return h.now
 }
 
-func (h *hurry) After(d time.Duration) <-chan time.Time {
+func (h *instantClock) After(d time.Duration) <-chan time.Time {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.pauses = append(h.pauses, d)
@@ -93,13 +93,13 @@ func (h *hurry) After(d time.Duration) <-chan time.Time {
 	return over
 }
 
-func (h *hurry) pass(d time.Duration) {
+func (h *instantClock) pass(d time.Duration) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.now = h.now.Add(d)
 }
 
-func (h *hurry) waited() time.Duration {
+func (h *instantClock) waited() time.Duration {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	var sum time.Duration

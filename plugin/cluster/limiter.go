@@ -13,9 +13,9 @@ const (
 	defaultConcurrency = 16
 	// restoreAfter is how long the window stays reduced after the last 429 response.
 	restoreAfter = 10 * time.Second
-	// sameComplaint is the period in which several 429 responses count as one. Requests
+	// throttlePeriod is the period in which several 429 responses count as one. Requests
 	// that are in flight together then only halve the window once.
-	sameComplaint = time.Second
+	throttlePeriod = time.Second
 )
 
 // Limiter limits the number of concurrent requests. The limit, called the window, is
@@ -28,12 +28,12 @@ type Limiter struct {
 	clock clock.PassiveClock
 	size  int
 
-	mu        sync.Mutex
-	window    int
-	inFlight  int
-	complaint time.Time // when the window was last halved
-	restore   time.Time // when the window returns to full size; zero if it is full
-	waiting   []chan struct{}
+	mu       sync.Mutex
+	window   int
+	inFlight int
+	halvedAt time.Time // when the window was last halved
+	restore  time.Time // when the window returns to full size; zero if it is full
+	waiting  []chan struct{}
 }
 
 // NewLimiter creates a limiter with n slots. If n is less than 1, it has 16 slots. If c
@@ -101,9 +101,9 @@ func (l *Limiter) Throttled() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	now := l.clock.Now()
-	if now.Sub(l.complaint) >= sameComplaint {
+	if now.Sub(l.halvedAt) >= throttlePeriod {
 		l.window = max(1, l.window/2)
-		l.complaint = now
+		l.halvedAt = now
 	}
 	l.restore = now.Add(restoreAfter)
 }

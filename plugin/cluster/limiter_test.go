@@ -34,7 +34,7 @@ func TestLimiterHalvesAndRestores(t *testing.T) {
 	assert.Equal(t, 16, l.Size())
 }
 
-func TestLimiterHoldsBack(t *testing.T) {
+func TestLimiterBlocksWhenFull(t *testing.T) {
 	l := NewLimiter(3, nil)
 	var inFlight atomic.Int32
 	var mu sync.Mutex
@@ -61,7 +61,7 @@ func TestLimiterHoldsBack(t *testing.T) {
 
 // If the window shrinks below the number of requests in flight, new requests wait until
 // enough slots are released. When the window is restored, all waiters get a slot.
-func TestLimiterWindowChangesUnderWay(t *testing.T) {
+func TestLimiterWindowChangesWithRequestsInFlight(t *testing.T) {
 	clk := clocktesting.NewFakeClock(time.Unix(1000, 0))
 	l := NewLimiter(4, clk)
 	for range 4 {
@@ -102,7 +102,7 @@ func TestLimiterGivesUpWithTheContext(t *testing.T) {
 }
 
 // If a waiter gives up just when it receives a slot, the next waiter gets the slot.
-func TestLimiterAbandonedTurn(t *testing.T) {
+func TestLimiterPassesOnAnAbandonedSlot(t *testing.T) {
 	l := NewLimiter(1, nil)
 	require.NoError(t, l.Acquire(t.Context()))
 	turn := make(chan struct{})

@@ -45,7 +45,7 @@ func TestListReadsAllPages(t *testing.T) {
 	}, uris(server))
 }
 
-func TestListOfNothing(t *testing.T) {
+func TestEmptyList(t *testing.T) {
 	for _, body := range []string{`{"kind":"ConfigMapList","metadata":{"resourceVersion":"1"},"items":null}`, `{"kind":"ConfigMapList","metadata":{},"items":[]}`} {
 		got, err := connectTo(t, play(answer(200, body))).List(t.Context(), configMaps, ListOptions{})
 		require.NoError(t, err)
@@ -54,7 +54,7 @@ func TestListOfNothing(t *testing.T) {
 }
 
 // An incomplete list is an error.
-func TestListThatBreaksOff(t *testing.T) {
+func TestIncompleteListFails(t *testing.T) {
 	server := play(listOf("t1", "a"), refuse(403, metav1.StatusReasonForbidden, "no more"))
 	got, err := connectTo(t, server).List(t.Context(), configMaps, ListOptions{})
 	require.True(t, apierrors.IsForbidden(err))

@@ -216,7 +216,7 @@ func TestLiveRemove(t *testing.T) {
 }
 
 // The response is lost after the server has performed the write.
-func TestLiveLostAnswers(t *testing.T) {
+func TestLiveLostResponses(t *testing.T) {
 	t.Parallel()
 	c, g := viaGateway(t, nil)
 	ns := namespace(t, c)
@@ -273,7 +273,7 @@ func metav1Nested(body map[string]any, fields ...string) (any, bool, error) {
 }
 
 // A concurrent change by another client is still a conflict.
-func TestLiveLostAnswerAndARival(t *testing.T) {
+func TestLiveLostResponseAndAConcurrentChange(t *testing.T) {
 	t.Parallel()
 	c, g := viaGateway(t, nil)
 	rival := live(t)
@@ -294,7 +294,7 @@ func TestLiveLostAnswerAndARival(t *testing.T) {
 }
 
 // The server throttles, fails and cuts connections, and is then unavailable for a while.
-func TestLiveUnderFire(t *testing.T) {
+func TestLiveRepeatedFaults(t *testing.T) {
 	t.Parallel()
 	c, g := viaGateway(t, nil)
 	ns := namespace(t, c)

@@ -210,7 +210,7 @@ func isMiss(err error) bool {
 
 // lookUpVersion searches one group version for a kind.
 func (c *Client) lookUpVersion(ctx context.Context, gvk schema.GroupVersionKind, group metav1.APIGroup) (Mapping, error) {
-	if !c.catalogue.worthAsking(gvk.GroupVersion(), group) {
+	if !c.catalogue.shouldRequest(gvk.GroupVersion(), group) {
 		return Mapping{}, &ErrNoKind{GroupKind: gvk.GroupKind(), Version: gvk.Version}
 	}
 	list, err := c.resources(ctx, gvk.GroupVersion())
@@ -223,11 +223,11 @@ func (c *Client) lookUpVersion(ctx context.Context, gvk schema.GroupVersionKind,
 	return Mapping{}, &ErrNoKind{GroupKind: gvk.GroupKind(), Version: gvk.Version}
 }
 
-// worthAsking reports whether to request the resources of a group version. Aggregated
+// shouldRequest reports whether to request the resources of a group version. Aggregated
 // discovery leaves out broken versions, but a request for their resources returns the
 // reason. An unlisted version is therefore requested too, but only if discovery was
 // just downloaded.
-func (k *catalogue) worthAsking(gv schema.GroupVersion, group metav1.APIGroup) bool {
+func (k *catalogue) shouldRequest(gv schema.GroupVersion, group metav1.APIGroup) bool {
 	listed := slices.ContainsFunc(group.Versions, func(v metav1.GroupVersionForDiscovery) bool {
 		return v.Version == gv.Version
 	})

@@ -111,7 +111,7 @@ func TestDiscoveryCacheOnDisk(t *testing.T) {
 	assert.Equal(t, 2, s.take(), "a version that isn't in the cache refreshes it")
 }
 
-func TestKindThatComesWithTheRun(t *testing.T) {
+func TestKindAddedDuringTheRun(t *testing.T) {
 	bothFormats(t, func(t *testing.T, s *groupServer) {
 		s.serve(coreGroup, appsGroup)
 		c := connectTo(t, s)

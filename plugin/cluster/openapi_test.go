@@ -105,7 +105,7 @@ func TestSchemaRequests(t *testing.T) {
 	expect(1, 1, "a cache directory that can't be written")
 }
 
-func TestSchemaThatIsNotThere(t *testing.T) {
+func TestMissingSchema(t *testing.T) {
 	c := connectTo(t, newSchemaServer(t))
 	for _, gvk := range []schema.GroupVersionKind{
 		{Group: "nope.example", Version: "v1", Kind: "Thing"},
@@ -127,7 +127,7 @@ func TestSchemaThatIsNotThere(t *testing.T) {
 	}
 }
 
-func TestSchemaThatFails(t *testing.T) {
+func TestSchemaErrors(t *testing.T) {
 	_, err := connectTo(t, play(refuse(500, metav1.StatusReasonInternalError, "boom"))).Schema(t.Context(), deploymentKind)
 	require.ErrorContains(t, err, "get the list of OpenAPI schemas: boom")
 	_, err = connectTo(t, play(answer(200, "<html>"))).Schema(t.Context(), deploymentKind)

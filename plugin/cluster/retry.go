@@ -17,8 +17,8 @@ import (
 
 const (
 	defaultRetryFor = 30 * time.Second
-	// patience multiplies the time limit if the server throttles the request.
-	patience = 4
+	// throttledFactor multiplies the time limit if the server throttles the request.
+	throttledFactor = 4
 	// These are the first and the longest pause if the server names no delay. Each
 	// pause is twice as long as the one before.
 	firstPause   = 100 * time.Millisecond
@@ -32,7 +32,7 @@ const (
 func retryable(err error, v verb) (delay time.Duration, again bool) {
 	var conn *connectionError
 	if errors.As(err, &conn) {
-		return 0, isPassing(conn.err) && (v != verbPatchOnce || !conn.sent)
+		return 0, isTemporary(conn.err) && (v != verbPatchOnce || !conn.sent)
 	}
 	seconds, _ := apierrors.SuggestsClientDelay(err)
 	delay = time.Duration(seconds) * time.Second
@@ -51,11 +51,11 @@ func retryable(err error, v verb) (delay time.Duration, again bool) {
 		// A read is always safe to repeat. A write is only repeated if the cause is
 		// known. The discovery client doesn't return the server's text, so its requests
 		// are repeated as well.
-		return delay, delay > 0 || isEtcdHiccup(err) || v == verbDiscover || v == verbGet || v == verbList
+		return delay, delay > 0 || isTemporaryEtcdError(err) || v == verbDiscover || v == verbGet || v == verbList
 	}
 	// The discovery client returns network errors that aren't wrapped in a
 	// connectionError.
-	return delay, code(err) == 0 && isPassing(err)
+	return delay, code(err) == 0 && isTemporary(err)
 }
 
 // unexplainedReads is the number of attempts for a read that fails with status 500 and
@@ -67,13 +67,13 @@ const unexplainedReads = 3
 // delay.
 func isUnexplained(err error) bool {
 	seconds, _ := apierrors.SuggestsClientDelay(err)
-	return code(err) == http.StatusInternalServerError && seconds == 0 && !isEtcdHiccup(err)
+	return code(err) == http.StatusInternalServerError && seconds == 0 && !isTemporaryEtcdError(err)
 }
 
-// doubtful reports whether the server may have performed a write although it failed.
+// mayHaveSucceeded reports whether the server may have performed a write although it failed.
 // This is the case if the response was lost, or if it is from a proxy that didn't see
 // the result.
-func doubtful(err error) bool {
+func mayHaveSucceeded(err error) bool {
 	var conn *connectionError
 	if errors.As(err, &conn) {
 		return conn.sent
@@ -82,7 +82,7 @@ func doubtful(err error) bool {
 	case http.StatusBadGateway, http.StatusGatewayTimeout:
 		return true
 	case http.StatusInternalServerError:
-		return isEtcdHiccup(err) && !calledWebhook(err)
+		return isTemporaryEtcdError(err) && !calledWebhook(err)
 	}
 	return false
 }
@@ -96,8 +96,8 @@ func code(err error) int32 {
 	return 0
 }
 
-// isEtcdHiccup reports whether the error text describes a temporary failure of etcd.
-func isEtcdHiccup(err error) bool {
+// isTemporaryEtcdError reports whether the error text describes a temporary failure of etcd.
+func isTemporaryEtcdError(err error) bool {
 	text := err.Error()
 	for _, hiccup := range []string{
 		"etcdserver: leader changed",
@@ -160,7 +160,7 @@ func unexpectedText(s metav1.Status) string {
 func isConnection(err error) bool {
 	var conn *connectionError
 	var network net.Error
-	return errors.As(err, &conn) || errors.As(err, &network) || isPassing(err)
+	return errors.As(err, &conn) || errors.As(err, &network) || isTemporary(err)
 }
 
 // isDial reports whether the connection couldn't be opened, so that nothing was sent.
@@ -173,10 +173,10 @@ func isDial(err error) bool {
 	return errors.As(err, &dns)
 }
 
-// isPassing reports whether a network failure may be temporary: a refused, reset or
+// isTemporary reports whether a network failure may be temporary: a refused, reset or
 // interrupted connection. An invalid certificate, an unknown host name and a failing
 // credential plugin are permanent.
-func isPassing(err error) bool {
+func isTemporary(err error) bool {
 	if errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded) || errors.Is(err, errRequestTimeout) {
 		return false
 	}
@@ -296,7 +296,7 @@ func (t *tries) length(asked time.Duration) time.Duration {
 func (t *tries) timeLeft(err error) time.Duration {
 	now, bound := t.c.clock.Now(), t.c.retryFor
 	if apierrors.IsTooManyRequests(err) {
-		bound *= patience
+		bound *= throttledFactor
 	}
 	since, met := t.c.outage.lasting(now, t.c.retryFor)
 	if !met && isDial(err) {

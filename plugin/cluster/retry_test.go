@@ -123,16 +123,16 @@ func hasWord(text, word string) bool {
 	return slices.Contains(strings.Fields(text), word)
 }
 
-func TestDoubtful(t *testing.T) {
+func TestMayHaveSucceeded(t *testing.T) {
 	for _, err := range []error{errSentEOF, errReset, errGoAway, errTimedOut, page(502, ""), page(504, ""), status(500, "", "etcdserver: request timed out", 0)} {
-		assert.True(t, doubtful(err), "%v", err)
+		assert.True(t, mayHaveSucceeded(err), "%v", err)
 	}
 	for _, err := range []error{errRefused, errNoHost, page(503, "service unavailable"), status(429, "", "", 1), status(500, "", "failed calling webhook: etcdserver: leader changed", 0), status(409, "", "", 0)} {
-		assert.False(t, doubtful(err), "%v", err)
+		assert.False(t, mayHaveSucceeded(err), "%v", err)
 	}
 }
 
-func TestRetriesUntilTheAnswer(t *testing.T) {
+func TestRetriesUntilTheServerResponds(t *testing.T) {
 	clk := newHurry()
 	server := play(
 		after("2", refuse(429, metav1.StatusReasonTooManyRequests, "later")),
@@ -232,7 +232,7 @@ func TestOutageIsShared(t *testing.T) {
 }
 
 // A refusal is a response, so it doesn't count as an outage.
-func TestRefusalsAreNoOutage(t *testing.T) {
+func TestRefusalsDoNotCountAsAnOutage(t *testing.T) {
 	clk := newHurry()
 	server := play(refuse(404, metav1.StatusReasonNotFound, "not found"), refuse(500, metav1.StatusReasonInternalError, "etcdserver: no leader"))
 	c := connectTo(t, server, withClock(clk))
@@ -245,7 +245,7 @@ func TestRefusalsAreNoOutage(t *testing.T) {
 }
 
 // The server restarts: it first refuses connections and then works again.
-func TestServerComesBack(t *testing.T) {
+func TestRetriesAcrossAServerRestart(t *testing.T) {
 	server := httptest.NewServer(answer(200, okConfigMap))
 	c := connectAt(t, server.URL)
 	_, err := c.Get(t.Context(), configMaps, "default", "a")
@@ -283,7 +283,7 @@ func TestCancelEndsBackOff(t *testing.T) {
 	assert.Equal(t, 1, server.count())
 }
 
-func TestCredentialsGetASecondChance(t *testing.T) {
+func TestUnauthorizedIsRetriedOnce(t *testing.T) {
 	clk := newHurry()
 	server := play(refuse(401, metav1.StatusReasonUnauthorized, "token expired"), answer(200, okConfigMap))
 	c := connectTo(t, server, withClock(clk))

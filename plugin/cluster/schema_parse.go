@@ -84,7 +84,7 @@ func parseDocument(data []byte) (*schemaDocument, error) {
 		return nil, fmt.Errorf("parse OpenAPI v3 document: %w", err)
 	}
 	doc := newDocument(raw.Components.Schemas)
-	doc.rehearsed = append(raw.Rehearsed, rehearsable(raw.Paths)...)
+	doc.rehearsed = append(raw.Rehearsed, dryRunKinds(raw.Paths)...)
 	for name, definition := range doc.definitions {
 		var kinds struct {
 			GVKs []groupVersionKind `json:"x-kubernetes-group-version-kind"`

@@ -21,9 +21,9 @@ type parameter struct {
 	Name string `json:"name"`
 }
 
-// rehearsable lists the kinds whose update supports the parameter dryRun on all of
+// dryRunKinds lists the kinds whose update supports the parameter dryRun on all of
 // their paths.
-func rehearsable(paths map[string]pathItem) []groupVersionKind {
+func dryRunKinds(paths map[string]pathItem) []groupVersionKind {
 	takes := map[groupVersionKind]bool{}
 	for _, item := range paths {
 		if item.Put == nil || item.Put.Kind.Kind == "" {

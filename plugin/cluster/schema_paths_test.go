@@ -9,7 +9,7 @@ import (
 
 // An update may only be sent as a dry-run if the server documents that. The reduced
 // copy on disk keeps this information.
-func TestRehearsable(t *testing.T) {
+func TestDryRunKinds(t *testing.T) {
 	const document = `{
 		"paths": {
 			"/apis/g/v1/a/{name}": {"put": {"x-kubernetes-group-version-kind": {"group": "g", "version": "v1", "kind": "A"}, "parameters": [{"name": "dryRun"}, {"name": "fieldManager"}]}},

@@ -101,7 +101,7 @@ func TestSchemaOfCustomKind(t *testing.T) {
 	assert.Equal(t, ListSet, at(gadgetSchema(t), "metadata", "finalizers").ListType())
 }
 
-func TestUnknownSchemaAnswersEverything(t *testing.T) {
+func TestNilSchemaSupportsEveryMethod(t *testing.T) {
 	var s *Schema
 	assert.False(t, s.Known())
 	assert.Nil(t, s.Field("a"))
@@ -129,7 +129,7 @@ func TestParseSchemaWithoutTheKind(t *testing.T) {
 }
 
 // These documents are invalid, but extension servers may send them.
-func TestParseSchemaOddities(t *testing.T) {
+func TestParseSchemaOfInvalidDocuments(t *testing.T) {
 	gvk := schema.GroupVersionKind{Group: "g", Version: "v", Kind: "K"}
 	const mark = `"x-kubernetes-group-version-kind":[{"group":"g","version":"v","kind":"K"}]`
 	parse := func(t *testing.T, k, more string) *Schema {
@@ -183,7 +183,7 @@ func TestParseSchemaOddities(t *testing.T) {
 }
 
 // The reduced copy on disk must return the same schema for every node.
-func TestReducedDocumentSaysTheSame(t *testing.T) {
+func TestReducedDocumentHasTheSameSchemas(t *testing.T) {
 	for _, file := range []string{"openapi-apps-v1.json", "openapi-gadget-v1.json"} {
 		t.Run(file, func(t *testing.T) {
 			data, err := os.ReadFile(filepath.Join("testdata", file))

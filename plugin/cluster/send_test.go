@@ -184,7 +184,7 @@ func TestApplyNeedsAManager(t *testing.T) {
 	require.ErrorContains(t, err, "no field manager")
 }
 
-func TestAnswersThatAreNoObjects(t *testing.T) {
+func TestResponsesThatAreNotObjects(t *testing.T) {
 	for name, body := range map[string]string{"not JSON": "<html>", "null": "null", "a list": "[]", "cut short": `{"a":`, "empty": ""} {
 		t.Run(name, func(t *testing.T) {
 			_, err := connectTo(t, play(answer(200, body))).Get(t.Context(), configMaps, "default", "a")
@@ -193,7 +193,7 @@ func TestAnswersThatAreNoObjects(t *testing.T) {
 	}
 }
 
-func TestNumbersOfAnswers(t *testing.T) {
+func TestNumbersInResponses(t *testing.T) {
 	c := connectTo(t, play(answer(200, `{"a":9007199254740993,"b":1.5,"c":1e3,"d":-1}`)))
 	got, err := c.Get(t.Context(), configMaps, "default", "a")
 	require.NoError(t, err)

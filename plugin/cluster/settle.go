@@ -26,7 +26,7 @@ func (c *Client) settleBody(m Mapping, r *request, body map[string]any) settler 
 		if err != nil {
 			return nil, false
 		}
-		again, err := c.rehearse(m, r, body, live)
+		again, err := c.dryRunRequest(m, r, body, live)
 		if err != nil {
 			return nil, false
 		}
@@ -39,9 +39,9 @@ func (c *Client) settleBody(m Mapping, r *request, body map[string]any) settler 
 	}
 }
 
-// rehearse returns the request for a dry-run of a write on the current object. A create
+// dryRunRequest returns the request for a dry-run of a write on the current object. A create
 // becomes an update.
-func (c *Client) rehearse(m Mapping, r *request, body map[string]any, live *unstructured.Unstructured) (*request, error) {
+func (c *Client) dryRunRequest(m Mapping, r *request, body map[string]any, live *unstructured.Unstructured) (*request, error) {
 	version := ""
 	if r.verb == verbCreate || r.verb == verbUpdate {
 		version = live.GetResourceVersion()

@@ -79,7 +79,7 @@ func TestLostWriteIsChecked(t *testing.T) {
 	}
 }
 
-func TestDryRunIsNeverInDoubt(t *testing.T) {
+func TestDryRunNeverHasAnUnknownOutcome(t *testing.T) {
 	server := play(cut, refuse(409, metav1.StatusReasonConflict, "modified"))
 	c := connectTo(t, server, withClock(newHurry()))
 	_, err := c.Apply(t.Context(), configMaps, configMap("a", nil), ApplyOptions{DryRun: true})

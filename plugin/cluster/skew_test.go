@@ -28,7 +28,7 @@ func TestSkew(t *testing.T) {
 	}
 }
 
-func TestSkewOfNoVersions(t *testing.T) {
+func TestSkewOfInvalidVersions(t *testing.T) {
 	_, err := Skew("v1.37.2", "latest")
 	require.EqualError(t, err, `the server's version: wanted one like v1.37.2, found "latest"`)
 	_, err = Skew("", "v1.37.2")

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestServersFlowControlTurnsOursOff(t *testing.T) {
+func TestServerFlowControlDisablesTheThrottle(t *testing.T) {
 	server := play(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("X-Kubernetes-PF-FlowSchema-UID", "some-uid")
 		answer(200, okConfigMap)(w, r)

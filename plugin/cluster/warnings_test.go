@@ -53,7 +53,7 @@ func TestWarningsOnce(t *testing.T) {
 
 // Values of a Secret in a server's text must not appear in any wrapped error or in a
 // warning.
-func TestSecretsStayInside(t *testing.T) {
+func TestSecretsAreScrubbedFromErrorsAndWarnings(t *testing.T) {
 	const value = "correct-horse-battery"
 	encoded := base64.StdEncoding.EncodeToString([]byte(value))
 	says := `data.password: Invalid value: "` + value + `" (` + encoded + `)`

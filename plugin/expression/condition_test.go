@@ -86,7 +86,7 @@ func TestHoldsIsBounded(t *testing.T) {
 	require.ErrorContains(t, err, "cost")
 }
 
-func TestHoldsTakesAnyObject(t *testing.T) {
+func TestHoldsAcceptsAnyObject(t *testing.T) {
 	c, err := Compile("self.status.phase == 'x'")
 	require.NoError(t, err)
 	for _, body := range []map[string]any{nil, {}, {"status": nil}, {"status": []any{int64(1)}}, {"status": map[string]any{"phase": nil}}} {

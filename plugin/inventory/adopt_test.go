@@ -58,7 +58,7 @@ func TestKappApp(t *testing.T) {
 	require.True(t, apierrors.IsNotFound(err))
 }
 
-func TestApplySetWantsAnID(t *testing.T) {
+func TestApplySetRequiresAnID(t *testing.T) {
 	for _, id := range []string{"", "web", "applyset-a,b=c"} {
 		_, err := ApplySet(id)
 		require.ErrorContains(t, err, "ApplySet", id)

@@ -10,13 +10,13 @@ import (
 )
 
 // Wanted converts a record to the desired objects for a plan. Each object has the
-// content of its last apply. blind lists the entries whose content is unknown.
+// content of its last apply. unknown lists the entries whose content is unknown.
 //
 // The record only has hashes for the values of Secrets and for values that a rule has
 // masked. If the live value has the same hash, Wanted inserts the live value. Otherwise
 // it inserts a value that differs from the live value, so that the plan shows a
 // difference.
-func Wanted(rec *state.Record, live map[state.Key]Found, h object.Hasher) (wanted []object.Object, blind []state.Entry) {
+func Wanted(rec *state.Record, live map[state.Key]Found, h object.Hasher) (wanted []object.Object, unknown []state.Entry) {
 	seen := map[object.Ref]bool{}
 	for _, e := range rec.Entries {
 		ref := e.Key.Ref()
@@ -27,13 +27,13 @@ func Wanted(rec *state.Record, live map[state.Key]Found, h object.Hasher) (wante
 		best, _ := rec.Find(ref)
 		body := best.LastApplied()
 		if body == nil || best.ContentHash == "" {
-			blind = append(blind, best)
+			unknown = append(unknown, best)
 			continue
 		}
 		body = hiddenRevealed(best, revealed(body, live[e.Key], h), live[e.Key], h)
 		wanted = append(wanted, object.Object{Body: body, Origin: object.Origin{File: "the record of manifest " + rec.Manifest}})
 	}
-	return wanted, blind
+	return wanted, unknown
 }
 
 // hiddenRevealed replaces the hashes of masked values with the live values that have

@@ -24,8 +24,8 @@ type Watcher interface {
 
 var _ Watcher = (*cluster.Client)(nil)
 
-// askEvery is the time between two reads of objects that can't be watched.
-const askEvery = cluster.PollEvery
+// pollEvery is the time between two reads of objects that can't be watched.
+const pollEvery = cluster.PollEvery
 
 // Follower watches the live objects of entries. While nothing changes, it only sends
 // requests to reopen watches that the server has closed.
@@ -50,7 +50,7 @@ func Follow(ctx context.Context, c Watcher, clk clock.Clock, entries []state.Ent
 		}
 	}
 	if len(unserved) > 0 {
-		go f.ask(ctx, slices.Collect(maps.Keys(unserved)))
+		go f.poll(ctx, slices.Collect(maps.Keys(unserved)))
 	}
 	return f
 }
@@ -145,7 +145,7 @@ func (f *Follower) keep(ctx context.Context, s *scope) {
 	for change, err := range cluster.Follow(ctx, f.client, f.clock, s.mapping, s.options()) {
 		switch {
 		case apierrors.IsForbidden(err), apierrors.IsMethodNotSupported(err):
-			f.ask(ctx, slices.Collect(maps.Values(s.keys)))
+			f.poll(ctx, slices.Collect(maps.Values(s.keys)))
 			return
 		case err != nil: // cluster.Follow tries again
 		case change.Type == cluster.Listed:
@@ -181,14 +181,14 @@ func (f *Follower) seeChange(s *scope, change cluster.Change) {
 	f.see(key, found)
 }
 
-// ask periodically reads objects that can't be watched.
-func (f *Follower) ask(ctx context.Context, keys []state.Key) {
+// poll periodically reads objects that can't be watched.
+func (f *Follower) poll(ctx context.Context, keys []state.Key) {
 	var entries []state.Entry
 	for _, key := range keys {
 		entries = append(entries, state.Entry{Key: key})
 	}
 	for {
-		f.sleep(ctx, askEvery)
+		f.sleep(ctx, pollEvery)
 		found, err := Live(ctx, f.client, entries)
 		if err != nil {
 			return

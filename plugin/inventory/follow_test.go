@@ -154,12 +154,12 @@ func TestFollowOneObject(t *testing.T) {
 	assert.Equal(t, cluster.ListOptions{Namespace: "x", FieldSelector: "metadata.name=a"}, w.lists[0])
 }
 
-func TestFollowWhatCantBeWatched(t *testing.T) {
+func TestFollowPollsUnwatchableObjects(t *testing.T) {
 	w := &watched{objects: map[string]string{"a": "1", "b": "1"}, denied: true}
 	f, clk := following(t, w, "a", "b")
 	require.Eventually(t, clk.HasWaiters, 30*time.Second, time.Millisecond)
 	w.put("a", "2")
-	clk.Step(askEvery)
+	clk.Step(pollEvery)
 	receive(t, f.Changed())
 	assert.Equal(t, "2", f.Live()[keyNamed("a")].Object.GetResourceVersion())
 }
@@ -170,7 +170,7 @@ func TestFollowedKindThatIsNotServed(t *testing.T) {
 	clk := clocktesting.NewFakeClock(time.Unix(0, 0))
 	f := Follow(t.Context(), w, clk, []state.Entry{{Key: key}}, map[state.Key]Found{key: {Err: assert.AnError}})
 	require.Eventually(t, clk.HasWaiters, 30*time.Second, time.Millisecond)
-	clk.Step(askEvery)
+	clk.Step(pollEvery)
 	receive(t, f.Changed())
 	assert.Error(t, f.Live()[key].Err)
 }

@@ -21,9 +21,9 @@ type Trouble struct {
 
 // Ranks of trouble. A higher one hides the lower ones.
 const (
-	rankPassing = iota + 1 // part of a normal start
-	rankStuck              // no node for the Pod
-	rankBroken             // a container or the Pod has failed
+	rankTemporary = iota + 1 // part of a normal start
+	rankStuck                // no node for the Pod
+	rankBroken               // a container or the Pod has failed
 )
 
 // TroubleOf returns the reason why a Pod isn't ready: the container in the worst state, or else the
@@ -72,7 +72,7 @@ func waitingTrouble(c corev1.ContainerStatus, name string) Trouble {
 	t := Trouble{Reason: name + Condition{Reason: w.Reason, Message: w.Message}.Text(), Container: c.Name, rank: rankBroken}
 	switch w.Reason {
 	case "", "ContainerCreating", "PodInitializing":
-		t.rank = rankPassing
+		t.rank = rankTemporary
 	}
 	if last := c.LastTerminationState.Terminated; last != nil {
 		t.Reason = name + w.Reason + ", last " + exit(last)
@@ -120,9 +120,9 @@ func Running(u *unstructured.Unstructured, hasToEnd bool) Trouble {
 		switch {
 		case c.State.Running == nil:
 		case !c.Ready:
-			return Trouble{Reason: "container " + c.Name + ": running, but not ready", Container: c.Name, rank: rankPassing}
+			return Trouble{Reason: "container " + c.Name + ": running, but not ready", Container: c.Name, rank: rankTemporary}
 		case hasToEnd && out.Reason == "":
-			out = Trouble{Reason: "container " + c.Name + ": still running", Container: c.Name, rank: rankPassing}
+			out = Trouble{Reason: "container " + c.Name + ": still running", Container: c.Name, rank: rankTemporary}
 		}
 	}
 	return out

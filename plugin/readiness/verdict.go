@@ -46,7 +46,7 @@ func Of(live *unstructured.Unstructured, rules ...Rule) Verdict {
 	if reason := UnwantedDeletion(live.Object); reason != "" {
 		return failed(reason)
 	}
-	if verdict, ok := ask(rules, live); ok {
+	if verdict, ok := firstMatch(rules, live); ok {
 		return verdict
 	}
 	if rule := builtInRule(live.GroupVersionKind().GroupKind()); rule != nil {
@@ -57,11 +57,11 @@ func Of(live *unstructured.Unstructured, rules ...Rule) Verdict {
 
 // IsRuled reports whether one of the rules matches a live object.
 func IsRuled(live *unstructured.Unstructured, rules ...Rule) bool {
-	_, ok := ask(rules, live)
+	_, ok := firstMatch(rules, live)
 	return ok
 }
 
-func ask(rules []Rule, live *unstructured.Unstructured) (verdict Verdict, ok bool) {
+func firstMatch(rules []Rule, live *unstructured.Unstructured) (verdict Verdict, ok bool) {
 	for _, rule := range rules {
 		if verdict, ok = rule(live); ok {
 			return verdict, true

@@ -221,7 +221,7 @@ func TestOf(t *testing.T) {
 	}
 }
 
-func TestOfNothing(t *testing.T) {
+func TestOfNilObject(t *testing.T) {
 	assert.Equal(t, waiting("not seen yet"), Of(nil))
 	assert.Equal(t, waiting("not seen yet"), Of(&unstructured.Unstructured{}))
 }
@@ -255,7 +255,7 @@ func TestTroubleOf(t *testing.T) {
 		want Trouble
 	}{
 		"none":                     {pod + "status: {phase: Running, containerStatuses: [{name: m, ready: true, state: {running: {}}}]}", Trouble{}},
-		"creating isn't a problem": {pod + "status: {containerStatuses: [{name: m, state: {waiting: {reason: ContainerCreating}}}]}", Trouble{Reason: "container m: ContainerCreating", Container: "m", rank: rankPassing}},
+		"creating isn't a problem": {pod + "status: {containerStatuses: [{name: m, state: {waiting: {reason: ContainerCreating}}}]}", Trouble{Reason: "container m: ContainerCreating", Container: "m", rank: rankTemporary}},
 		"crash loop": {
 			pod + "status: {containerStatuses: [{name: ok, state: {running: {}}}, {name: m, state: {waiting: {reason: CrashLoopBackOff, message: back-off}}, lastState: {terminated: {exitCode: 137, reason: OOMKilled}}}]}",
 			Trouble{Reason: "container m: CrashLoopBackOff, last exit code 137 (OOMKilled)", Container: "m", Previous: true, rank: rankBroken},
@@ -281,7 +281,7 @@ func TestTroubleOf(t *testing.T) {
 	}
 }
 
-func TestWorstPodLeavesDyingOnesOut(t *testing.T) {
+func TestWorstPodIgnoresTerminatingPods(t *testing.T) {
 	a := live(t, `{apiVersion: v1, kind: Pod, metadata: {name: a, deletionTimestamp: "2026-01-01T00:00:00Z"}, status: {phase: Failed, reason: Evicted}}`)
 	b := live(t, `{apiVersion: v1, kind: Pod, metadata: {name: b}, status: {containerStatuses: [{name: m, state: {waiting: {reason: ContainerCreating}}}]}}`)
 	pod, found := WorstPod([]*unstructured.Unstructured{a, b})

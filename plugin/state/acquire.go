@@ -15,25 +15,25 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 )
 
-// acquire takes the Lease of a manifest. madeNamespace reports that the namespace of the records
+// acquire takes the Lease of a manifest. createdNamespace reports that the namespace of the records
 // didn't exist, so there can be no record.
-func (s *Store) acquire(ctx context.Context, manifest, operation string) (l *lease, madeNamespace bool, err error) {
+func (s *Store) acquire(ctx context.Context, manifest, operation string) (l *lease, createdNamespace bool, err error) {
 	l, err = s.newLease(manifest, operation)
 	if err != nil {
 		return nil, false, err
 	}
 	watched := s.ahead.watchedLease(manifest)
 	for {
-		asked := s.clock().Now()
-		u, made, err := s.create(ctx, leases(), l.body(nil, asked))
+		sentAt := s.clock().Now()
+		u, made, err := s.create(ctx, leases(), l.body(nil, sentAt))
 		if err == nil {
-			l.accept(u, asked)
+			l.accept(u, sentAt)
 			return l, made, nil
 		}
 		if !apierrors.IsAlreadyExists(err) {
 			return nil, false, fmt.Errorf("locking manifest %q: %w", manifest, err)
 		}
-		if taken, err := s.takeOver(ctx, l, asked, watched); err != nil || taken {
+		if taken, err := s.takeOver(ctx, l, sentAt, watched); err != nil || taken {
 			return l, false, err
 		}
 	}
@@ -41,8 +41,8 @@ func (s *Store) acquire(ctx context.Context, manifest, operation string) (l *lea
 
 // takeOver polls an existing Lease until the run holds it, it is deleted, or its holder is known to
 // be alive. If the Lease was deleted, takeOver returns false without an error, and the caller
-// recreates the Lease. asked is when the caller tried to create it.
-func (s *Store) takeOver(ctx context.Context, l *lease, asked time.Time, watched *watchedLease) (taken bool, err error) {
+// recreates the Lease. sentAt is when the caller tried to create it.
+func (s *Store) takeOver(ctx context.Context, l *lease, sentAt time.Time, watched *watchedLease) (taken bool, err error) {
 	for {
 		u, err := s.Client.Get(ctx, leases(), Namespace, LockName(l.manifest))
 		if apierrors.IsNotFound(err) {
@@ -51,8 +51,8 @@ func (s *Store) takeOver(ctx context.Context, l *lease, asked time.Time, watched
 		if err != nil {
 			return false, fmt.Errorf("locking manifest %q: %w", l.manifest, err)
 		}
-		if l.isOurs(u) { // the response to this run's own create was lost
-			l.accept(u, asked)
+		if l.isOwn(u) { // the response to this run's own create was lost
+			l.accept(u, sentAt)
 			return true, nil
 		}
 		switch watched.judge(u, s.clock().Now(), s.Wait) {
@@ -63,44 +63,44 @@ func (s *Store) takeOver(ctx context.Context, l *lease, asked time.Time, watched
 		case leaseHeld:
 			return false, &LockedError{Lock: readLock(l.manifest, u)}
 		case leaseUnclear:
-			if err := s.lookLater(ctx, readLock(l.manifest, u), watched); err != nil {
+			if err := s.pauseBeforeRead(ctx, readLock(l.manifest, u), watched); err != nil {
 				return false, err
 			}
 		}
 	}
 }
 
-// lookLater pauses before the next read of a Lease. The first call reports the wait to the user.
-func (s *Store) lookLater(ctx context.Context, held Lock, watched *watchedLease) error {
-	if !watched.told {
-		s.tellWait(ctx, held)
+// pauseBeforeRead pauses before the next read of a Lease. The first call reports the wait to the user.
+func (s *Store) pauseBeforeRead(ctx context.Context, held Lock, watched *watchedLease) error {
+	if !watched.reported {
+		s.reportWait(ctx, held)
 	}
-	watched.told = true
+	watched.reported = true
 	if err := sleep(ctx, s.clock(), watched.pause()); err != nil {
 		return fmt.Errorf("waiting for the lock of manifest %q: %w", held.Manifest, err)
 	}
 	return nil
 }
 
-// tellWait reports the wait for a Lease, and reads the Leases that the run needs later.
-func (s *Store) tellWait(ctx context.Context, held Lock) {
+// reportWait reports the wait for a Lease, and reads the Leases that the run needs later.
+func (s *Store) reportWait(ctx context.Context, held Lock) {
 	if s.OnWait != nil {
 		s.OnWait(held)
 	}
-	s.lookAhead(ctx, held.Manifest)
+	s.readAhead(ctx, held.Manifest)
 }
 
 // update takes over a free or expired Lease. It returns false if another run was faster.
 func (s *Store) update(ctx context.Context, l *lease, u *unstructured.Unstructured) (bool, error) {
-	asked := s.clock().Now()
-	u, err := s.Client.Update(ctx, leases(), l.body(u, asked), cluster.WriteOptions{Manager: fieldManager})
+	sentAt := s.clock().Now()
+	u, err := s.Client.Update(ctx, leases(), l.body(u, sentAt), cluster.WriteOptions{Manager: fieldManager})
 	switch {
 	case apierrors.IsConflict(err), apierrors.IsNotFound(err):
 		return false, nil
 	case err != nil:
 		return false, fmt.Errorf("locking manifest %q: %w", l.manifest, err)
 	}
-	l.accept(u, asked)
+	l.accept(u, sentAt)
 	return true, nil
 }
 
@@ -129,16 +129,16 @@ type watchedLease struct {
 	// session identifies the holder. A new holder starts the observation again.
 	session string
 	// alive says that the current holder has renewed the Lease since the first read.
-	alive bool
-	told  bool // the wait was reported to the user
-	// looks counts the reads.
-	looks int
+	alive    bool
+	reported bool // the wait was reported to the user
+	// reads counts the reads.
+	reads int
 }
 
 // pause is the time until the next read. It is short at first, since many runs end soon.
 func (w *watchedLease) pause() time.Duration {
-	w.looks++
-	return min(pollEvery, firstPoll<<min(w.looks-1, 10))
+	w.reads++
+	return min(pollEvery, firstPoll<<min(w.reads-1, 10))
 }
 
 // leaseState classifies the Lease of another run.

@@ -34,9 +34,9 @@ func (a *ahead) watchedLease(manifest string) *watchedLease {
 	return w
 }
 
-// lookAhead reads the Leases that the run takes later. Errors don't matter here: Begin reads the
+// readAhead reads the Leases that the run takes later. Errors don't matter here: Begin reads the
 // Lease again.
-func (s *Store) lookAhead(ctx context.Context, present string) {
+func (s *Store) readAhead(ctx context.Context, present string) {
 	s.ahead.mu.Lock()
 	defer s.ahead.mu.Unlock()
 	for _, manifest := range s.ahead.expected {

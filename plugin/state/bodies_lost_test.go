@@ -11,7 +11,7 @@ import (
 )
 
 // Bodies only count as lost if this tool wrote them and they are known to be missing.
-func TestReadTellsLostBodiesFromForbiddenOnes(t *testing.T) {
+func TestReadDistinguishesLostFromForbiddenBodies(t *testing.T) {
 	t.Parallel()
 	ours := map[string]any{AnnotationFieldManager: "tazuna"}
 	for name, c := range map[string]struct {

@@ -10,7 +10,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 )
 
-func TestSaveMeetsAnothersWrite(t *testing.T) {
+func TestSaveDetectsAConcurrentWrite(t *testing.T) {
 	t.Parallel()
 	at := testTime.Add(-time.Hour)
 	theirs := map[string]any{"m____v1__Namespace__theirs": entryValue(hashC)}
@@ -62,7 +62,7 @@ func TestSaveMeetsAnothersWrite(t *testing.T) {
 	}
 }
 
-func TestWriteAheadMeetsANewRecord(t *testing.T) {
+func TestWriteAheadDetectsANewRecord(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()
 	s := begin(t, newStore(f), "m")
@@ -74,7 +74,7 @@ func TestWriteAheadMeetsANewRecord(t *testing.T) {
 
 // If the response to a create or update is lost, Save uses the live content to distinguish its own
 // write from another user's.
-func TestSaveAnswersLost(t *testing.T) {
+func TestSaveAfterLostResponses(t *testing.T) {
 	t.Parallel()
 	for _, lost := range []string{"create", "update"} {
 		for name, err := range map[string]error{
@@ -109,7 +109,7 @@ func TestSaveAnswersLost(t *testing.T) {
 
 // Save merges a forgotten shard of an older record instead of overwriting it, because this tool
 // applied the objects in it.
-func TestSaveTakesInAForgottenShard(t *testing.T) {
+func TestSaveMergesAForgottenShard(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()
 	f.put(configMapBody("tazuna-state-m.1", map[string]any{AnnotationManifest: "m"}, map[string]any{
@@ -133,7 +133,7 @@ func TestSaveTakesInAForgottenShard(t *testing.T) {
 	assert.Equal(t, "junk", rec.Damaged[0].DataKey)
 }
 
-func TestSaveDoesNotTakeInAnothersShard(t *testing.T) {
+func TestSaveRefusesTheShardOfAnotherManifest(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()
 	f.put(configMapBody("tazuna-state-m.1", nil, map[string]any{"k": "v"}))

@@ -236,7 +236,7 @@ func TestDiffDamaged(t *testing.T) {
 	}, lines(t, changes, err))
 }
 
-func TestDiffOfWhatHasNoHash(t *testing.T) {
+func TestDiffFailsIfAnObjectCannotBeHashed(t *testing.T) {
 	t.Parallel()
 	o := build(t, "v1 ConfigMap default/a", "1")
 	o.Body["number"] = json.Number("1e999")

@@ -39,7 +39,7 @@ func hashesOf(l *draft) map[string]string {
 	return all
 }
 
-func TestDraftLifeOfAnEntry(t *testing.T) {
+func TestDraftEntryLifecycle(t *testing.T) {
 	t.Parallel()
 	l, _ := newDraft("m", nil)
 	a := mustKey(t, "m//v1/ConfigMap/default/a")
@@ -109,7 +109,7 @@ func TestDraftOldDataKeyIsRewritten(t *testing.T) {
 	assert.Equal(t, []string{"m__g__v1__K__ns__a_x5fb"}, slices.Collect(maps.Keys(l.shards[0].data)))
 }
 
-func TestDraftKeepsWhatItCannotRead(t *testing.T) {
+func TestDraftKeepsUnreadableEntries(t *testing.T) {
 	t.Parallel()
 	k := mustKey(t, "m//v1/ConfigMap/default/newer")
 	a := mustKey(t, "m//v1/ConfigMap/default/a")

@@ -20,10 +20,10 @@ const AnnotationFoundByLabel = "tazuna.pepabo.com/found-by-label"
 const (
 	// foundDigits is the length of a short hash.
 	foundDigits = 16
-	// mostFound limits the annotation, since the API server limits them all to 256 KiB. Above
+	// maxFound limits the annotation, since the API server limits them all to 256 KiB. Above
 	// that, allFound stands for every entry without a content hash.
-	mostFound = 5000
-	allFound  = "*"
+	maxFound = 5000
+	allFound = "*"
 )
 
 func foundMark(k Key) string {
@@ -56,7 +56,7 @@ func (s *Session) foundAnnotation() string {
 			}
 		}
 	}
-	if len(marks) > mostFound {
+	if len(marks) > maxFound {
 		return allFound
 	}
 	slices.Sort(marks)

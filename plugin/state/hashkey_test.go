@@ -50,7 +50,7 @@ func TestHashKeyRace(t *testing.T) {
 	assert.Equal(t, theirs, key)
 }
 
-func TestHashKeyOutOfReach(t *testing.T) {
+func TestHashKeyUnreadable(t *testing.T) {
 	t.Parallel()
 	for _, refused := range []string{"get", "create"} {
 		f := newFakeCluster(t).withNamespace()

@@ -65,10 +65,10 @@ func (l *lease) body(found *unstructured.Unstructured, now time.Time) map[string
 }
 
 // accept notes a successful write that was sent at the time asked.
-func (l *lease) accept(u *unstructured.Unstructured, asked time.Time) {
+func (l *lease) accept(u *unstructured.Unstructured, sentAt time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.live, l.renewed, l.took, l.failed, l.denials = u, asked, l.clock.Since(asked), nil, 0
+	l.live, l.renewed, l.took, l.failed, l.denials = u, sentAt, l.clock.Since(sentAt), nil, 0
 }
 
 // nextTTL is the TTL for the next renewal. It grows if writes are slow, as behind a slow webhook,
@@ -82,8 +82,8 @@ func (l *lease) nextTTL() time.Duration {
 	return lockTTL + 3*min(l.took, slowestWrite)
 }
 
-// isOurs reports whether this session wrote a Lease.
-func (l *lease) isOurs(u *unstructured.Unstructured) bool {
+// isOwn reports whether this session wrote a Lease.
+func (l *lease) isOwn(u *unstructured.Unstructured) bool {
 	return u.GetAnnotations()[AnnotationSession] == l.session
 }
 
@@ -168,7 +168,7 @@ func (l *lease) renew(ctx context.Context, needed func() bool) error {
 	}
 	err := l.touch(ctx, live)
 	if apierrors.IsConflict(err) || apierrors.IsNotFound(err) {
-		if live, err = l.look(ctx); err == nil {
+		if live, err = l.findConflict(ctx); err == nil {
 			err = l.touch(ctx, live)
 		}
 	}
@@ -180,10 +180,10 @@ func (l *lease) renew(ctx context.Context, needed func() bool) error {
 
 // touch writes the current time into the Lease.
 func (l *lease) touch(ctx context.Context, live *unstructured.Unstructured) error {
-	asked := l.clock.Now()
+	sentAt := l.clock.Now()
 	next := live.DeepCopy()
 	next.SetManagedFields(nil) // absent: the server keeps them
-	if err := unstructured.SetNestedField(next.Object, asked.UTC().Format(microFormat), "spec", "renewTime"); err != nil {
+	if err := unstructured.SetNestedField(next.Object, sentAt.UTC().Format(microFormat), "spec", "renewTime"); err != nil {
 		return err
 	}
 	if err := unstructured.SetNestedField(next.Object, int64(l.nextTTL()/time.Second), "spec", "leaseDurationSeconds"); err != nil {
@@ -191,21 +191,21 @@ func (l *lease) touch(ctx context.Context, live *unstructured.Unstructured) erro
 	}
 	u, err := l.client.Update(ctx, leases(), next.Object, cluster.WriteOptions{Manager: fieldManager})
 	if err == nil {
-		l.accept(u, asked)
+		l.accept(u, sentAt)
 	}
 	return err
 }
 
-// look finds the reason for a version conflict. Either the response to an earlier write of this run
+// findConflict finds the reason for a version conflict. Either the response to an earlier write of this run
 // was lost, or another user took over or removed the lock.
-func (l *lease) look(ctx context.Context) (*unstructured.Unstructured, error) {
+func (l *lease) findConflict(ctx context.Context) (*unstructured.Unstructured, error) {
 	u, err := l.client.Get(ctx, leases(), Namespace, LockName(l.manifest))
 	switch {
 	case apierrors.IsNotFound(err):
 		return nil, l.lose("a user who unlocked it")
 	case err != nil:
 		return nil, err
-	case l.isOurs(u):
+	case l.isOwn(u):
 		return u, nil
 	case leaseHolder(u) == "":
 		return nil, l.lose("a user who unlocked it")
@@ -249,7 +249,7 @@ func (l *lease) release(ctx context.Context) error {
 	}
 	err := l.remove(ctx, live)
 	if apierrors.IsConflict(err) {
-		if live, err = l.look(ctx); err == nil {
+		if live, err = l.findConflict(ctx); err == nil {
 			err = l.remove(ctx, live)
 		}
 	}

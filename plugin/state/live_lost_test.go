@@ -39,7 +39,7 @@ func (l *losing) RoundTrip(r *http.Request) (*http.Response, error) {
 
 // The run continues after any lost response. The client or the store distinguishes its own
 // completed write from another user's.
-func TestLiveLostAnswers(t *testing.T) {
+func TestLiveLostResponses(t *testing.T) {
 	t.Parallel()
 	for n := range 10 {
 		t.Run(fmt.Sprint(n), func(t *testing.T) {

@@ -338,7 +338,7 @@ func TestLiveStaleVersionInTheRecord(t *testing.T) {
 	assert.Equal(t, Modified, changes[0].Type)
 }
 
-func TestLiveSomebodyElseWrites(t *testing.T) {
+func TestLiveAnotherUserWrites(t *testing.T) {
 	t.Parallel()
 	manifest := freshManifest(t, "moved")
 	store := liveStore(t)

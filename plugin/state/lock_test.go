@@ -136,7 +136,7 @@ func TestBeginWaitsForTheNextHolderAsForTheFirst(t *testing.T) {
 	require.NoError(t, w.err)
 }
 
-func TestBeginWaitsForALiveHolderIfAsked(t *testing.T) {
+func TestBeginWaitsForALiveHolderIfWaitIsSet(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()
 	held(f, "tazuna-lock-m", "bob", "r")
@@ -384,7 +384,7 @@ func TestAliveEndsAfterTwoThirdsOfTheTTL(t *testing.T) {
 
 // When a laptop sleeps, the wall clock jumps and the monotonic clock stands still. Another run may
 // have taken the lock meanwhile.
-func TestAliveMindsTheWallClock(t *testing.T) {
+func TestAliveChecksTheWallClock(t *testing.T) {
 	t.Parallel()
 	l := &lease{manifest: "m", clock: testingclock.NewFakeClock(testTime), live: &unstructured.Unstructured{}}
 	l.renewed = testTime.Add(-aliveFor - time.Second).Round(0)
@@ -426,7 +426,7 @@ func TestLostToAnotherHolder(t *testing.T) {
 }
 
 // A lost response must not look like another run's write.
-func TestLeaseAnswersLost(t *testing.T) {
+func TestLeaseAfterLostResponses(t *testing.T) {
 	t.Parallel()
 	gone := errors.New("connection reset")
 	f := newFakeCluster(t).withNamespace()

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestMigrateKeepsWhatIsRecorded(t *testing.T) {
+func TestMigrateKeepsTheEntries(t *testing.T) {
 	hash := "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
 	old := &shard{name: "tazuna-state-m", data: map[string]string{
 		"m__rbac.authorization.k8s.io__v1__ClusterRole__a_b": `{"contentHash":"` + hash + `"}`,
@@ -32,7 +32,7 @@ func TestMigrateKeepsWhatIsRecorded(t *testing.T) {
 	require.Equal(t, before, again.entries())
 }
 
-func TestMigrateDoesNotWriteOverAnotherEntry(t *testing.T) {
+func TestMigrateDoesNotOverwriteAnotherEntry(t *testing.T) {
 	hash := "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
 	s := &shard{name: "tazuna-state-m", data: map[string]string{
 		"m____v1__ConfigMap__ns__a_b":    `{"contentHash":"` + hash + `"}`,

@@ -36,7 +36,7 @@ func TestDerivedNames(t *testing.T) {
 }
 
 // The API server accepts every derived name, including those of shards.
-func TestDerivedNamesAreAdmitted(t *testing.T) {
+func TestDerivedNamesAreValid(t *testing.T) {
 	t.Parallel()
 	subdomain := regexp.MustCompile(`^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$`)
 	for n := 1; n < 300; n++ {

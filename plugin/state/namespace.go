@@ -11,8 +11,8 @@ import (
 )
 
 // create creates an object in the namespace of the records. If the namespace is missing, create
-// adds it first and returns madeNamespace.
-func (s *Store) create(ctx context.Context, m cluster.Mapping, body map[string]any) (u *unstructured.Unstructured, madeNamespace bool, err error) {
+// adds it first and returns createdNamespace.
+func (s *Store) create(ctx context.Context, m cluster.Mapping, body map[string]any) (u *unstructured.Unstructured, createdNamespace bool, err error) {
 	u, err = s.Client.Create(ctx, m, body, cluster.WriteOptions{Manager: fieldManager})
 	if !apierrors.IsNotFound(err) {
 		return u, false, err

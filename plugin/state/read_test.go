@@ -151,7 +151,7 @@ func TestReadBadDefaultNamespace(t *testing.T) {
 	}
 }
 
-func TestReadRefusesAnothersRecord(t *testing.T) {
+func TestReadRefusesTheRecordOfAnotherManifest(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()
 	f.put(configMapBody("tazuna-state-m", map[string]any{AnnotationManifest: "other"}, nil))

@@ -119,7 +119,7 @@ func TestSessionGolden(t *testing.T) {
 	}, f.requests(), "the namespace is created after the 404, and the bodies are written before the hashes")
 }
 
-func TestSessionWritesNothingWithoutNeed(t *testing.T) {
+func TestSessionWritesNothingWithoutChanges(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()
 	s := begin(t, newStore(f), "m")
@@ -177,7 +177,7 @@ func TestSessionSecondRun(t *testing.T) {
 	assert.Equal(t, ResultDone, rec.LastRun.Result)
 }
 
-func TestSessionKeepsWhatOthersPutOnTheConfigMap(t *testing.T) {
+func TestSessionKeepsForeignLabelsAndAnnotations(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()
 	body := configMapBody("tazuna-state-m", map[string]any{"team": "x"}, map[string]any{
@@ -197,7 +197,7 @@ func TestSessionKeepsWhatOthersPutOnTheConfigMap(t *testing.T) {
 	assert.Equal(t, `{"gitCommitHash":"b","lastSyncedAt":"2026-11-29T12:00:00Z","future":1}`, f.data("tazuna-state-m")[metadataKey])
 }
 
-func TestWriteAheadRefusesWhatCannotBeRecorded(t *testing.T) {
+func TestWriteAheadRefusesInvalidKeys(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()
 	s := begin(t, newStore(f), "m")
@@ -224,7 +224,7 @@ func TestSessionRefusesAnotherToolsApplySet(t *testing.T) {
 
 // A record that the original tool wrote becomes an ApplySet parent before the
 // first object gets the label.
-func TestWriteAheadMakesTheParentFirst(t *testing.T) {
+func TestWriteAheadWritesTheParentFirst(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()
 	f.put(configMapBody("tazuna-state-m", nil, map[string]any{"m__apps__v1__Deployment__prod__a": entryValue(hashA)}))
@@ -276,7 +276,7 @@ func TestSessionOverwritesStaleBodies(t *testing.T) {
 	assert.NotNil(t, rec.Entries[0].Body)
 }
 
-func TestSessionLeavesAnothersSecretAlone(t *testing.T) {
+func TestSessionKeepsTheSecretOfAnotherManifest(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()
 	f.put(map[string]any{"apiVersion": "v1", "kind": "Secret", "metadata": map[string]any{"name": "tazuna-record-m", "namespace": Namespace}})
@@ -310,7 +310,7 @@ func TestSessionDelete(t *testing.T) {
 	assert.Empty(t, f.names("Lease"))
 }
 
-func TestSessionDeleteRefusesWhatOthersWrote(t *testing.T) {
+func TestSessionDeleteRefusesAChangedRecord(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()
 	f.put(configMapBody("tazuna-state-m", nil, nil))
@@ -376,7 +376,7 @@ func TestSessionIsSafeForConcurrentUse(t *testing.T) {
 
 // An entry that is added during a save may need another shard. That shard must not be counted
 // before it is written, or a reader would report it as lost.
-func TestPartsAreCountedOnceTheyAreThere(t *testing.T) {
+func TestShardsAreCountedOnceTheyExist(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()
 	s := begin(t, newStore(f), "m")
@@ -412,7 +412,7 @@ func TestPartsAreCountedOnceTheyAreThere(t *testing.T) {
 }
 
 // A Secret with unreadable bodies is still deleted with its record.
-func TestSessionDeleteTakesUnreadableBodies(t *testing.T) {
+func TestSessionDeleteRemovesUnreadableBodies(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()
 	f.put(configMapBody("tazuna-state-m", nil, nil))
@@ -442,7 +442,7 @@ func TestSessionResult(t *testing.T) {
 }
 
 // A run that applied no object successfully saves only its result.
-func TestSessionThatOnlyAnnounced(t *testing.T) {
+func TestSessionWithOnlyAWriteAhead(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()
 	s := begin(t, newStore(f), "m")
@@ -455,7 +455,7 @@ func TestSessionThatOnlyAnnounced(t *testing.T) {
 }
 
 // WriteAhead only writes if there are new objects. Other changes wait for the save.
-func TestWriteAheadAnnouncesOnlyNewObjects(t *testing.T) {
+func TestWriteAheadOnlyWritesForNewObjects(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()
 	s := begin(t, newStore(f), "m")
@@ -478,7 +478,7 @@ func TestWriteAheadAnnouncesOnlyNewObjects(t *testing.T) {
 }
 
 // The record distinguishes a run that ended, with any result, from a killed run.
-func TestTheRecordSaysHowTheRunEnded(t *testing.T) {
+func TestRecordHasTheResultOfTheRun(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		end  func(*Session) error

@@ -9,7 +9,7 @@ import (
 	"k8s.io/utils/clock"
 )
 
-func TestSlowWebhookDoesNotCostTheLock(t *testing.T) {
+func TestLockSurvivesASlowWebhook(t *testing.T) {
 	for name, from := range map[string]time.Duration{"from the start": 0, "in the middle of a run": 15 * time.Second} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -181,7 +181,7 @@ func TestExportThatFails(t *testing.T) {
 	}
 }
 
-func TestExportGivesUp(t *testing.T) {
+func TestExportTimesOut(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	endpoint, got := collector(t, "0")
