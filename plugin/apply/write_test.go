@@ -25,7 +25,8 @@ const (
 	newConfigMap = `{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: x}, data: {k: "2"}}`
 )
 
-// changeAfterPlan changes the object after the plan. replan returns the new plan for the latest live object.
+// changeAfterPlan changes the object after the plan. replan returns the new plan for the latest
+// live object.
 func changeAfterPlan(t *testing.T, h *harness, change func(*unstructured.Unstructured), replan func(*plan.Object)) *plan.Object {
 	h.cluster.put(t, wasConfigMap)
 	o := h.cluster.over(t, plan.OpUpdate, newConfigMap)

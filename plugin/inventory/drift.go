@@ -10,7 +10,7 @@ import (
 )
 
 // Wanted converts a record to the desired objects for a plan. Each object has the
-// content of its last apply. unknown lists the entries whose content is unknown.
+// content of its last apply. unknown lists the entries without that content.
 //
 // The record only has hashes for the values of Secrets and for values that a rule has
 // masked. If the live value has the same hash, Wanted inserts the live value. Otherwise

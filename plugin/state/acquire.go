@@ -70,7 +70,8 @@ func (s *Store) takeOver(ctx context.Context, l *lease, sentAt time.Time, watche
 	}
 }
 
-// pauseBeforeRead pauses before the next read of a Lease. The first call reports the wait to the user.
+// pauseBeforeRead pauses before the next read of a Lease. The first call reports the wait to the
+// user.
 func (s *Store) pauseBeforeRead(ctx context.Context, held Lock, watched *watchedLease) error {
 	if !watched.reported {
 		s.reportWait(ctx, held)
@@ -131,8 +132,7 @@ type watchedLease struct {
 	// alive says that the current holder has renewed the Lease since the first read.
 	alive    bool
 	reported bool // the wait was reported to the user
-	// reads counts the reads.
-	reads int
+	reads    int
 }
 
 // pause is the time until the next read. It is short at first, since many runs end soon.

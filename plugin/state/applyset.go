@@ -93,5 +93,5 @@ func checkTooling(configMap, tooling string) error {
 		return nil
 	}
 	return fmt.Errorf("ConfigMap %s/%s is the parent of an ApplySet that %s manages (annotation %s); "+
-		"remove the ApplySet with that tool first", Namespace, configMap, tooling, ToolingAnnotation)
+		"release the ConfigMap with that tool first", Namespace, configMap, tooling, ToolingAnnotation)
 }

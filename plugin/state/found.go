@@ -20,7 +20,7 @@ const AnnotationFoundByLabel = "tazuna.pepabo.com/found-by-label"
 const (
 	// foundDigits is the length of a short hash.
 	foundDigits = 16
-	// maxFound limits the annotation, since the API server limits them all to 256 KiB. Above
+	// maxFound limits the annotation, since the API server limits annotations to 256 KiB. Above
 	// that, allFound stands for every entry without a content hash.
 	maxFound = 5000
 	allFound = "*"

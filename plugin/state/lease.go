@@ -196,8 +196,8 @@ func (l *lease) touch(ctx context.Context, live *unstructured.Unstructured) erro
 	return err
 }
 
-// findConflict finds the reason for a version conflict. Either the response to an earlier write of this run
-// was lost, or another user took over or removed the lock.
+// findConflict finds the reason for a version conflict. Either the response to an earlier write of
+// this run was lost, or another user took over or removed the lock.
 func (l *lease) findConflict(ctx context.Context) (*unstructured.Unstructured, error) {
 	u, err := l.client.Get(ctx, leases(), Namespace, LockName(l.manifest))
 	switch {
