@@ -9,7 +9,7 @@
 //
 // send performs one HTTP request and converts an error response to an apierrors status.
 // do repeats the request as retry.go decides. If the connection is lost during a write,
-// settle.go checks whether the server performed the write.
+// lost_write.go checks whether the server performed the write.
 //
 // Follow lists objects and then watches them. It reopens broken watches. No other
 // package opens a watch itself.

@@ -26,7 +26,7 @@ const (
 )
 
 // retryable decides whether a request may be sent again after an error. delay is the
-// pause that the server requested, or 0. Writes may be repeated too, because settle.go
+// pause that the server requested, or 0. Writes may be repeated too, because lost_write.go
 // can check their outcome afterwards. The exception is verbPatchOnce: it is only
 // repeated if the server can't have performed it.
 func retryable(err error, v verb) (delay time.Duration, again bool) {
