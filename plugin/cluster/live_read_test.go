@@ -61,8 +61,8 @@ func TestLiveVersionUIDAndFlowControl(t *testing.T) {
 	assert.Len(t, uid, 36)
 	assert.True(t, c.throttle.off.Load(), "the server has flow control, so the client's limit is off")
 
-	nobody := "nobody"
-	stranger := live(t, func(o *Options) { flagsOf(o).Impersonate = &nobody })
+	user := "no-rights"
+	stranger := live(t, func(o *Options) { flagsOf(o).Impersonate = &user })
 	uid, err = stranger.ClusterUID(t.Context())
 	require.NoError(t, err)
 	assert.Empty(t, uid)
