@@ -45,7 +45,7 @@ func (s *Store) readBodies(ctx context.Context, rec *Record) []bodyPart {
 	case errors.Is(err, errDamagedBodies):
 		rec.BodiesLost = rec.FieldManager != ""
 	}
-	rec.Notes = append(rec.Notes, fmt.Sprintf("the last-applied fields are inferred from field owners, "+
+	rec.Notes = append(rec.Notes, fmt.Sprintf("the previously applied fields are inferred from field owners, "+
 		"since the bodies in Secret %s/%s are unavailable: %s", Namespace, BodiesName(rec.Manifest), why))
 	return parts
 }
