@@ -16,7 +16,7 @@ func TestRefusal(t *testing.T) {
 	}}
 	assert.Equal(t, `conflict (data.a is owned by "kubectl-patch")`, Refusal(conflict))
 	conflict.Differences[0].Authors = []compare.Author{{Manager: "helm", Operation: "Apply"}}
-	assert.Equal(t, `conflict (data.a is owned by "helm"): --adopt takes over what helm applied server-side`, Refusal(conflict))
+	assert.Equal(t, `conflict (data.a is owned by "helm"): use --adopt to take over the fields that helm applied server-side`, Refusal(conflict))
 	conflict.Reason = "another record lists it"
 	assert.Equal(t, "another record lists it", Refusal(conflict))
 	assert.Empty(t, Refusal(&plan.Object{Op: plan.OpRefuse}))

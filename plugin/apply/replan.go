@@ -131,7 +131,7 @@ func Refusal(o *plan.Object) string {
 		if strings.Contains(owners, "\n") {
 			separator = "\n"
 		}
-		owners += separator + "--adopt takes over what " + strings.Join(tools, " and ") + " applied server-side"
+		owners += separator + "use --adopt to take over the fields that " + strings.Join(tools, " and ") + " applied server-side"
 	}
 	return "conflict" + owners
 }
