@@ -34,14 +34,14 @@ metadata: {name: web, namespace: default}
 	// Output:
 	// ConfigMap default/settings from app.yaml: document 1, line 4
 	// Deployment.apps default/web from app.yaml: document 2, line 9
-	// warning: app.yaml: document 1, line 7: ConfigMap default/settings: items[0].data.debug: a plain y, n, yes, no, on or off is read as a boolean; quote it if text is meant
+	// warning: app.yaml: document 1, line 7: ConfigMap default/settings: items[0].data.debug: a plain y, n, yes, no, on or off is read as a boolean; quote it if it is a string
 }
 
 func ExampleLoad_fault() {
 	_, err := object.Load(strings.NewReader("kind: ConfigMap\nmetadata:\n  name: a\n  name: b\n"), "app.yaml")
 	fmt.Println(err)
 	// Output:
-	// app.yaml: document 1, line 4: the key "name" is given twice, first on line 3 (metadata.name)
+	// app.yaml: document 1, line 4: the key "name" is defined twice, first on line 3 (metadata.name)
 }
 
 func ExampleMasker_Pair() {

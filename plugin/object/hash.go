@@ -11,7 +11,7 @@ import (
 
 // ErrNoHashKey reports that an object has secret values and the key for hashing them is
 // unknown. It is then unknown whether the object has changed.
-var ErrNoHashKey = errors.New("the key for content hashes of Secrets is not known")
+var ErrNoHashKey = errors.New("the key for hashing Secrets is unknown")
 
 // Hasher computes content hashes. A content hash is the SHA-256 of the object's JSON,
 // as lower-case hex, without status and the server's metadata. The order of keys

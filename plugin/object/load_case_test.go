@@ -37,8 +37,8 @@ func TestCaseObjects(t *testing.T) {
 
 func TestCaseRefusals(t *testing.T) {
 	tests := map[string]string{
-		"Y01/dup-key.yaml":  `Y01/dup-key.yaml: document 1, line 17: the key "env" is given twice, first on line 15 (spec.template.spec.containers[0].env)`,
-		"I05/generate.yaml": `I05/generate.yaml: document 2, line 8: Job: an object with generateName can't be applied or tracked, each run would make another one; give metadata.name (metadata.generateName)`,
+		"Y01/dup-key.yaml":  `Y01/dup-key.yaml: document 1, line 17: the key "env" is defined twice, first on line 15 (spec.template.spec.containers[0].env)`,
+		"I05/generate.yaml": `I05/generate.yaml: document 2, line 8: Job: an object with generateName can't be applied or tracked, because each run would create another one; set metadata.name (metadata.generateName)`,
 	}
 	for name, want := range tests {
 		t.Run(name, func(t *testing.T) {

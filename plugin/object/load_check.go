@@ -38,7 +38,7 @@ func (r *reading) checkMapping(n *yaml.Node, at []string) {
 		}
 		here := append(at, name)
 		if earlier := first[name]; earlier != nil {
-			r.fault(key, keyPath(here), "the key %q is given twice, first on line %d", name, r.origin(earlier).Line)
+			r.fault(key, keyPath(here), "the key %q is defined twice, first on line %d", name, r.origin(earlier).Line)
 			r.findings[len(r.findings)-1].Repeated = true
 			continue
 		}
@@ -84,7 +84,7 @@ func (r *reading) checkMerge(key, value *yaml.Node, earlier map[string]*yaml.Nod
 		}
 	}
 	if len(lost) > 0 {
-		r.warn(key, "the merge key << overrides %s, given before it; put << first", strings.Join(sortedSet(lost), ", "))
+		r.warn(key, "the merge key << overrides %s, which is defined before it; put << first", strings.Join(sortedSet(lost), ", "))
 	}
 }
 
@@ -98,7 +98,7 @@ func (r *reading) checkScalar(n *yaml.Node, at []string) {
 	}
 	if _, ok := boolWord(n.Value); ok {
 		// The warning doesn't contain the word, because it may be part of a secret.
-		r.warn(n, "%s: a plain y, n, yes, no, on or off is read as a boolean; quote it if text is meant", keyPath(at))
+		r.warn(n, "%s: a plain y, n, yes, no, on or off is read as a boolean; quote it if it is a string", keyPath(at))
 	}
 }
 

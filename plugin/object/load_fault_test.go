@@ -12,35 +12,35 @@ func TestLoadFaults(t *testing.T) {
 	tests := map[string]struct{ text, want string }{
 		"duplicate key": {
 			"a: 1\n---\nspec:\n  env: 1\n  x: 2\n  env: 3\n",
-			`document 2, line 6: the key "env" is given twice, first on line 4 (spec.env)`,
+			`document 2, line 6: the key "env" is defined twice, first on line 4 (spec.env)`,
 		},
 		"duplicate key, other spelling": {
 			"8080: a\n\"8080\": b\n",
-			`document 1, line 2: the key "8080" is given twice, first on line 1`,
+			`document 1, line 2: the key "8080" is defined twice, first on line 1`,
 		},
 		"duplicate key in JSON": {
 			"{\"a\": {\n\"b\": 1,\n\"b\": 2}}",
-			`document 1, line 3: the key "b" is given twice, first on line 2 (a.b)`,
+			`document 1, line 3: the key "b" is defined twice, first on line 2 (a.b)`,
 		},
 		"duplicate merge key": {
 			"x: &x {a: 1}\nz:\n  <<: *x\n  <<: *x\n",
-			`document 1, line 4: the key "<<" is given twice, first on line 3 (z.<<)`,
+			`document 1, line 4: the key "<<" is defined twice, first on line 3 (z.<<)`,
 		},
 		"duplicate key in a list item": {
 			"a:\n- b: 1\n  b: 2\n",
-			`document 1, line 3: the key "b" is given twice, first on line 2 (a[0].b)`,
+			`document 1, line 3: the key "b" is defined twice, first on line 2 (a[0].b)`,
 		},
 		"tab": {
 			"a:\n  b: 1\n\tc: 2\n",
-			`document 1, line 3: a tab where indentation is wanted; YAML indents with spaces only`,
+			`document 1, line 3: a tab is used for indentation; YAML only allows spaces`,
 		},
 		"tab in the second document": {
 			"a: 1\n---\na:\n\tb: 1\n",
-			`document 2, line 4: a tab where indentation is wanted; YAML indents with spaces only`,
+			`document 2, line 4: a tab is used for indentation; YAML only allows spaces`,
 		},
 		"unknown anchor": {
 			text: "a: 1\nb: *hunter22\n",
-			want: `document 1, line 2: an alias (a plain value that begins with *) without its anchor; quote it if text is meant`,
+			want: `document 1, line 2: an alias (a plain value that begins with *) has no anchor; quote it if it is a string`,
 		},
 		"anchor that contains itself": {
 			text: "a: 1\nb: &b\n- *b\n",
@@ -80,9 +80,9 @@ func TestLoadFaults(t *testing.T) {
 		},
 		"not UTF-8": {
 			text: "a: 1\nb: \xff\n",
-			want: `line 2: a byte that is not UTF-8`,
+			want: `line 2: invalid UTF-8 byte`,
 		},
-		"code fence": {text: "```yaml\na: 1\n```\n", want: "document 1, line 1: a code fence of Markdown: remove the line"},
+		"code fence": {text: "```yaml\na: 1\n```\n", want: "document 1, line 1: found a Markdown code fence: remove the line"},
 		"UTF-16": {
 			text: "\xff\xfea",
 			want: `the file is UTF-16, and ends in the middle of a character`,
@@ -185,7 +185,7 @@ func TestLoadFaults(t *testing.T) {
 		},
 		"generateName": {
 			text: "apiVersion: v1\nkind: Job\nmetadata:\n  generateName: a-\n",
-			want: `document 1, line 4: Job: an object with generateName can't be applied or tracked, each run would make another one; give metadata.name (metadata.generateName)`,
+			want: `document 1, line 4: Job: an object with generateName can't be applied or tracked, because each run would create another one; set metadata.name (metadata.generateName)`,
 		},
 		"percent in a kind": {
 			text: "apiVersion: v1\nkind: 100%d\nmetadata: {}\n",
@@ -226,8 +226,8 @@ func TestLoadFaults(t *testing.T) {
 func TestLoadReportsEveryFaultOfAFile(t *testing.T) {
 	_, err := Load(strings.NewReader("a: 1\na: 2\nb: 1\nb: 2\n---\nx: [\n---\napiVersion: v1\nkind: A\nmetadata: {name: ok}\n---\nkind: B\n"), "f.yaml")
 	assert.EqualError(t, err, `5 problems:
-  f.yaml: document 1, line 2: the key "a" is given twice, first on line 1
-  f.yaml: document 1, line 4: the key "b" is given twice, first on line 3
+  f.yaml: document 1, line 2: the key "a" is defined twice, first on line 1
+  f.yaml: document 1, line 4: the key "b" is defined twice, first on line 3
   f.yaml: document 2, line 6: did not find expected node content
   f.yaml: document 4, line 12: B: apiVersion is missing
   f.yaml: document 4, line 12: B: metadata.name is missing`)

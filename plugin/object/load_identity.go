@@ -86,7 +86,7 @@ func (c identityCheck) name(metadata map[string]any) {
 	name := metadata["name"]
 	if metadata["generateName"] != nil && (name == nil || name == "") {
 		c.refuse([]string{"metadata", "generateName"},
-			"an object with generateName can't be applied or tracked, each run would make another one; give metadata.name")
+			"an object with generateName can't be applied or tracked, because each run would create another one; set metadata.name")
 		return
 	}
 	c.text("metadata", "name")

@@ -53,7 +53,7 @@ func checkEncoding(data []byte) *Finding {
 	for {
 		r, size := utf8.DecodeRune(rest)
 		if r == utf8.RuneError && size <= 1 {
-			return &Finding{Origin: Origin{Line: line}, Text: "a byte that is not UTF-8"}
+			return &Finding{Origin: Origin{Line: line}, Text: "invalid UTF-8 byte"}
 		}
 		if r == '\n' {
 			line++

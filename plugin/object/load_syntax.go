@@ -36,7 +36,7 @@ var errSeveralDocuments = errors.New("found another document without a line \"--
 func parseYAML(text []byte) (root *yaml.Node, err error) {
 	defer func() {
 		if fault := recover(); fault != nil {
-			root, err = nil, errors.New("the YAML parser gave up")
+			root, err = nil, errors.New("the YAML parser failed")
 		}
 	}()
 	decoder := yaml.NewDecoder(bytes.NewReader(text))
@@ -69,11 +69,11 @@ func (r *reading) explain(err error) (line int, message string) {
 	case strings.HasPrefix(message, "unknown anchor"):
 		// The message doesn't contain the name, because it may be a password that
 		// begins with a star.
-		return noticed, "an alias (a plain value that begins with *) without its anchor; quote it if text is meant"
+		return noticed, "an alias (a plain value that begins with *) has no anchor; quote it if it is a string"
 	case strings.Contains(message, "unexpected end of stream"):
 		return opened, message // the construct isn't closed, so the line where it begins is more useful
 	case hasTabIndent(r.text, noticed):
-		return noticed, "a tab where indentation is wanted; YAML indents with spaces only"
+		return noticed, "a tab is used for indentation; YAML only allows spaces"
 	case strings.Contains(message, "expected ',' or") && opened < noticed:
 		return noticed, fmt.Sprintf("%s, opened on line %d", message, r.line+opened-1)
 	default:

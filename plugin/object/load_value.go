@@ -40,7 +40,7 @@ var bareTag = regexp.MustCompile(`!([\s,\]}]|$)`)
 func kubectlValue(text []byte) (value any, err error) {
 	defer func() {
 		if fault := recover(); fault != nil {
-			value, err = nil, fmt.Errorf("the YAML parser gave up")
+			value, err = nil, fmt.Errorf("the YAML parser failed")
 		}
 	}()
 	encoded, err := kubeyaml.YAMLToJSON(text)

@@ -117,7 +117,7 @@ func canonicalNumber(value any) (string, error) {
 	}
 	exact, ok := parseDecimal(text)
 	if !ok {
-		return "", errors.New("a number that JSON doesn't have")
+		return "", errors.New("a number that is not valid in JSON")
 	}
 	if _, isInteger := value.(int64); isInteger {
 		return text, nil

@@ -48,14 +48,14 @@ func Mistyped(text []byte) (line int, problem string) {
 	for one := range bytes.Lines(text) {
 		switch line++; {
 		case structuralSpace.Match(one) && (plain[line] || broken):
-			return line, "a no-break space (U+00A0), which YAML doesn't read as a space: replace it"
+			return line, "found a no-break space (U+00A0), which YAML doesn't read as a space: replace it"
 		case !broken:
 		case bytes.HasPrefix(one, []byte("```")):
-			return line, "a code fence of Markdown: remove the line"
+			return line, "found a Markdown code fence: remove the line"
 		case one[0] == '\t' && strings.Contains(err.Error(), "character"):
-			return line, "a tab where indentation is wanted; YAML indents with spaces only"
+			return line, "a tab is used for indentation; YAML only allows spaces"
 		case bytes.HasPrefix(one, []byte("//")):
-			return line, "a comment with //, which neither JSON nor YAML has"
+			return line, "found a // comment, which neither JSON nor YAML allows"
 		}
 	}
 	return 0, ""

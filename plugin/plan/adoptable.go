@@ -82,7 +82,7 @@ func ofManagers(whole, live map[string]any, s *cluster.Schema) (map[string]any, 
 	own := compare.Ownership{Manager: policy.FieldManager, Adopted: policy.adopts, Entries: entries}
 	set := own.Wanted()
 	if set.Empty() {
-		return nil, fmt.Errorf("%s: nothing says what was applied: no copy, no release, no manager that is known", object.RefOf(live))
+		return nil, fmt.Errorf("%s: the applied fields are unknown: found no last-applied annotation, Helm release or known field manager", object.RefOf(live))
 	}
 	body, _ := extract(s, whole, set).(map[string]any)
 	return withKindAndName(body, live), nil

@@ -33,7 +33,7 @@ func (p Planner) blocked(ctx context.Context, o *Object, ready prepared, err err
 	}
 	// A replacement deletes first, so check that the server accepts the new object.
 	if refused := p.probe(ctx, o); refused != nil {
-		o.Reason += "; not replaced, since the server refuses the new object as well: " + o.reason(refused, causesOf(refused))
+		o.Reason += "; not replaced, because the server also refuses the new object: " + o.reason(refused, causesOf(refused))
 		return
 	}
 	o.Op, o.after, o.Status = OpReplace, ready.desired, ready.status
@@ -41,8 +41,8 @@ func (p Planner) blocked(ctx context.Context, o *Object, ready prepared, err err
 
 // inTheWay explains a refusal that names no changed field. Another manager may have set a field
 // that is incompatible with the new values. Such a field isn't removed.
-const inTheWay = "the server would take the files as a new object, but not as a change of this one: either it never changes in this, " +
-	"or a field that another manager set is in the way; then remove that field once in the cluster (kubectl edit), and apply"
+const inTheWay = "the server accepts the desired object as a new object, but not as an update. Either a changed field is immutable, " +
+	"or a field set by another manager blocks the change. In that case, remove the field with kubectl edit and apply again"
 
 // markImmutable marks the refused differences as immutable and reports whether there are any.
 // Unless the error mentions immutability (said), a cause must point at the difference itself. A

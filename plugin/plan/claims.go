@@ -30,7 +30,7 @@ func (p Planner) claimedBy(ctx context.Context, live map[string]any, ours string
 	}
 	claim, err := p.Claims(ctx, label, ref)
 	if err != nil {
-		return Claim{}, fmt.Errorf("%s: find out which record lists it: %w", ref, err)
+		return Claim{}, fmt.Errorf("%s: look up the record that lists the object: %w", ref, err)
 	}
 	return claim, nil
 }
@@ -49,7 +49,7 @@ func (p Planner) claimOnNew(ctx context.Context, w *candidate) (Claim, error) {
 	case apierrors.IsForbidden(err):
 		return Claim{}, nil
 	case err != nil:
-		return Claim{}, fmt.Errorf("%s: find out which record lists it: %w", ref, err)
+		return Claim{}, fmt.Errorf("%s: look up the record that lists the object: %w", ref, err)
 	}
 	return claim, nil
 }
@@ -68,7 +68,7 @@ func (o *Object) refuseClaimed(claim Claim, force bool) {
 		}
 	case o.Op == OpUpdate || o.Op == OpAdopt || o.Op == OpReplace:
 		o.Op, o.Patch = OpRefuse, nil
-		o.Reason = fmt.Sprintf("manifest %s tracks it with another content: take it out of one of the two, or take it over with --force-conflicts", claim.Manifest)
+		o.Reason = fmt.Sprintf("manifest %s tracks it with different content: remove it from one of the two manifests, or take it over with --force-conflicts", claim.Manifest)
 	}
 }
 

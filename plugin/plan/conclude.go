@@ -59,15 +59,15 @@ func (p Planner) repair(in Input, list []*candidate, gone []state.Key) string {
 	case in.Record.BodiesLost:
 		return "the record's copy of the last apply is lost"
 	case p.keyLost(in, list):
-		return "the key of the record's hashes of Secrets is lost"
+		return "the key for the record's Secret hashes is lost"
 	case stale > 0:
-		return fmt.Sprintf("the record doesn't yet say what is live for %s", countObjects(stale))
+		return fmt.Sprintf("the record is out of date for %s", countObjects(stale))
 	case open > 0:
-		return fmt.Sprintf("the record doesn't yet hide of %s what mask rules hide", countObjects(open))
+		return fmt.Sprintf("the record has unmasked values of %s that mask rules now hide", countObjects(open))
 	case len(gone) > 0:
-		return fmt.Sprintf("the record lists %s too many", countObjects(len(gone)))
+		return fmt.Sprintf("%s must be dropped from the record", countObjects(len(gone)))
 	case in.Project != "" && in.Record.Exists && in.Record.Project != in.Project:
-		return "the record doesn't yet say that it is of project " + in.Project
+		return "the record is not yet assigned to project " + in.Project
 	default:
 		return ""
 	}

@@ -73,7 +73,7 @@ func (p Planner) refuseLosses(o *Object, wanted, kept []object.Ref) {
 	if len(wanted) > 0 && (!p.Only.Empty() || len(p.Except) > 0) {
 		losses = append(losses, someOf(wanted)+", which this run keeps")
 	} else if len(wanted) > 0 {
-		losses = append(losses, someOf(wanted)+", which the files want")
+		losses = append(losses, someOf(wanted)+", which the files still contain")
 	}
 	if len(kept) > 0 {
 		losses = append(losses, someOf(kept)+", which an annotation keeps")
@@ -81,7 +81,7 @@ func (p Planner) refuseLosses(o *Object, wanted, kept []object.Ref) {
 	if len(losses) == 0 {
 		return
 	}
-	text := "its deletion also deletes " + strings.Join(losses, ", and ")
+	text := "deleting it also deletes " + strings.Join(losses, ", and ")
 	if p.Policy.PruneDependents || o.Op != OpDelete && o.Op != OpReplace {
 		o.Notes = append(o.Notes, text)
 		return

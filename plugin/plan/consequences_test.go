@@ -27,14 +27,14 @@ func TestDeletionsThatTakeOthersAlong(t *testing.T) {
 		deleted, wanted string
 		reason          string
 	}{
-		"what it owns":                      {owner, owned, "its deletion also deletes ConfigMap x/owned, which the files want; allow it with --prune-dependents"},
+		"what it owns":                      {owner, owned, "deleting it also deletes ConfigMap x/owned, which the files still contain; allow it with --prune-dependents"},
 		"what has another owner that stays": {owner, twice, ""},
-		"what is in its Namespace":          {`{apiVersion: v1, kind: Namespace, metadata: {name: x, uid: u}}`, owner, "its deletion also deletes ConfigMap x/owner, which the files want; allow it with --prune-dependents"},
+		"what is in its Namespace":          {`{apiVersion: v1, kind: Namespace, metadata: {name: x, uid: u}}`, owner, "deleting it also deletes ConfigMap x/owner, which the files still contain; allow it with --prune-dependents"},
 		"what is in another Namespace":      {`{apiVersion: v1, kind: Namespace, metadata: {name: other, uid: u}}`, owner, ""},
 		"what it defines": {
 			`{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: a.b, uid: u}, spec: {group: b, names: {kind: A}}}`,
 			`{apiVersion: b/v1, kind: A, metadata: {name: a, namespace: x}}`,
-			"its deletion also deletes A.b x/a, which the files want; allow it with --prune-dependents",
+			"deleting it also deletes A.b x/a, which the files still contain; allow it with --prune-dependents",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -53,5 +53,5 @@ func TestDeletionThatTakesOthersAlongIsAllowed(t *testing.T) {
 	o := &Object{Op: OpDelete}
 	Planner{Policy: Policy{PruneDependents: true}}.refuseLosses(o, []object.Ref{{Kind: "A", Name: "a"}}, []object.Ref{{Kind: "B", Name: "b"}})
 	assert.Equal(t, OpDelete, o.Op)
-	assert.Equal(t, []string{"its deletion also deletes A a, which the files want, and B b, which an annotation keeps"}, o.Notes)
+	assert.Equal(t, []string{"deleting it also deletes A a, which the files still contain, and B b, which an annotation keeps"}, o.Notes)
 }

@@ -90,7 +90,7 @@ func (p Planner) createRefused(w *candidate, faults []check.Fault, err error) er
 	case w.local != nil && (apierrors.IsInvalid(err) || apierrors.IsBadRequest(err)):
 		o.Unverified = "the server refuses it, but this run also applies its CustomResourceDefinition: " + o.answer(err)
 	case curable(err):
-		o.Unverified = "the server refuses it for now, and another object may change that: " + o.answer(err)
+		o.Unverified = "the server refuses it for now, but may accept it after other objects are applied: " + o.answer(err)
 	default:
 		o.Op, o.Err = OpError, o.invalidAnswer(err)
 	}

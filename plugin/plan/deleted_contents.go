@@ -44,17 +44,17 @@ func (p Planner) objectsOfKind(ctx context.Context, o *Object) (note string, kep
 	kind, _, _ := unstructured.NestedString(o.Live, "spec", "names", "kind")
 	m, err := p.Cluster.Mapping(ctx, schema.GroupKind{Group: group, Kind: kind}, "")
 	if err != nil {
-		return fmt.Sprintf("every %s goes with it; how many there are can't be told: %v", kind, err), nil
+		return fmt.Sprintf("deleting it also deletes every %s; counting them failed: %v", kind, err), nil
 	}
 	objects, err := p.Cluster.List(ctx, m, cluster.ListOptions{MetadataOnly: true})
 	kept = keptByAnnotation(objects, m)
 	switch {
 	case err != nil:
-		return fmt.Sprintf("every %s goes with it; how many there are can't be told: %v", kind, err), nil
+		return fmt.Sprintf("deleting it also deletes every %s; counting them failed: %v", kind, err), nil
 	case len(objects) == 1:
-		return "1 object of its kind goes with it", kept
+		return "deleting it also deletes 1 object of its kind", kept
 	default:
-		return fmt.Sprintf("%d objects of its kind go with it", len(objects)), kept
+		return fmt.Sprintf("deleting it also deletes %d objects of its kind", len(objects)), kept
 	}
 }
 
@@ -83,11 +83,11 @@ type kindLister interface {
 func (p Planner) objectsInNamespace(ctx context.Context, o *Object, ours map[object.Ref]bool) (note string, kept []object.Ref) {
 	lister, ok := p.Cluster.(kindLister)
 	if !ok {
-		return "everything in it goes with it", nil
+		return "deleting it also deletes all objects in it", nil
 	}
 	kinds, complete, err := lister.NamespacedKinds(ctx)
 	if err != nil {
-		return "everything in it goes with it; what there is can't be told: " + err.Error(), nil
+		return "deleting it also deletes all objects in it; listing them failed: " + err.Error(), nil
 	}
 	counts := make([]int, len(kinds))
 	unread := make([]bool, len(kinds))
@@ -99,7 +99,7 @@ func (p Planner) objectsInNamespace(ctx context.Context, o *Object, ours map[obj
 		return ctx.Err()
 	})
 	if err != nil {
-		return "everything in it goes with it; what there is can't be told: " + err.Error(), nil
+		return "deleting it also deletes all objects in it; listing them failed: " + err.Error(), nil
 	}
 	return contentsText(counts, unread, complete), slices.Concat(keeping...)
 }
@@ -132,13 +132,13 @@ func contentsText(counts []int, unread []bool, complete bool) string {
 	}
 	switch {
 	case total == 0 && complete:
-		return "it holds nothing that is not ours"
+		return "it contains no untracked objects"
 	case total == 0:
-		return "what it holds goes with it; nothing is known that is not ours, and not all kinds could be read"
+		return "deleting it also deletes all objects in it; found no untracked objects, but not all kinds could be read"
 	case total == 1:
-		return "it holds " + bound + "1 object that is not ours and goes with it"
+		return "deleting it also deletes " + bound + "1 untracked object"
 	}
-	return fmt.Sprintf("it holds %s%d objects that are not ours and go with it", bound, total)
+	return fmt.Sprintf("deleting it also deletes %s%d untracked objects", bound, total)
 }
 
 // foreign counts objects of one kind that no record of the run lists.

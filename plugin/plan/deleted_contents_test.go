@@ -22,7 +22,7 @@ spec: {group: demo.example, names: {kind: Crate, plural: crates}}`)
 	kept := &Object{Ref: object.RefOf(crd), Live: crd, Desired: object.Object{Body: crd}}
 	reader := &busyCluster{live: &unstructured.Unstructured{Object: map[string]any{}}}
 	Planner{Cluster: reader}.noteDeletedContents(t.Context(), &Plan{Objects: []*Object{deleted, kept}}, nil)
-	require.Equal(t, []string{"1 object of its kind goes with it"}, deleted.Notes)
+	require.Equal(t, []string{"deleting it also deletes 1 object of its kind"}, deleted.Notes)
 	require.Empty(t, kept.Notes)
 }
 
@@ -32,11 +32,11 @@ func TestLossText(t *testing.T) {
 		unread   []bool
 		complete bool
 	}{
-		"it holds nothing that is not ours": {[]int{0, 0}, []bool{false, false}, true},
-		"what it holds goes with it; nothing is known that is not ours, and not all kinds could be read": {[]int{0, 0}, []bool{false, true}, true},
-		"it holds 1 object that is not ours and goes with it":                                            {[]int{0, 1}, []bool{false, false}, true},
-		"it holds at least 1 object that is not ours and goes with it":                                   {[]int{1, 0}, []bool{false, true}, true},
-		"it holds at least 3 objects that are not ours and go with it":                                   {[]int{1, 2}, []bool{false, false}, false},
+		"it contains no untracked objects": {[]int{0, 0}, []bool{false, false}, true},
+		"deleting it also deletes all objects in it; found no untracked objects, but not all kinds could be read": {[]int{0, 0}, []bool{false, true}, true},
+		"deleting it also deletes 1 untracked object":                                            {[]int{0, 1}, []bool{false, false}, true},
+		"deleting it also deletes at least 1 untracked object":                                   {[]int{1, 0}, []bool{false, true}, true},
+		"deleting it also deletes at least 3 untracked objects":                                   {[]int{1, 2}, []bool{false, false}, false},
 	} {
 		require.Equal(t, want, contentsText(c.counts, c.unread, c.complete))
 	}

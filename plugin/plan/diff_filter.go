@@ -43,7 +43,7 @@ func ParseDiffFilter(text string) (*DiffFilter, error) {
 		return nil, fmt.Errorf("read the diff filter: %w", err)
 	}
 	if _, err := dec.Token(); err != io.EOF {
-		return nil, fmt.Errorf("read the diff filter: something follows the JSON value")
+		return nil, fmt.Errorf("read the diff filter: unexpected text after the JSON value")
 	}
 	return &f, f.validate()
 }

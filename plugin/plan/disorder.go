@@ -35,6 +35,6 @@ func (p *Plan) writes() bool {
 
 func (p *Plan) disordered(err error) {
 	if p.Disorder = err; err != nil {
-		p.Warnings = append(p.Warnings, "this can't be applied: "+err.Error())
+		p.Warnings = append(p.Warnings, "the plan can't be applied: "+err.Error())
 	}
 }

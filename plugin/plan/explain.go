@@ -105,22 +105,22 @@ func because(j judged, e evidence) string {
 	}
 	switch j.verdict {
 	case VerdictSame:
-		return "the files and the live object agree"
+		return "the desired and the live value are equal"
 	case VerdictDrift:
-		return "the files are as applied last, the live value is not: it was changed in the cluster, and an apply restores it"
+		return "the value was changed in the cluster since the last apply, and an apply restores it"
 	case VerdictConflict:
-		return fmt.Sprintf("the files say something new, and %s set another value: the object is refused", managersOf(e.ownership.Others(j.Finding)))
+		return fmt.Sprintf("the files have a new value, but %s set a different one, so the object is refused", managersOf(e.ownership.Others(j.Finding)))
 	case VerdictRemove:
-		return "it was applied last, the files no longer name it, and no other manager owns it"
+		return "the field was removed from the files, and no other manager owns it"
 	case VerdictRelease:
 		if others := e.ownership.Others(j.Finding); len(others) > 0 {
-			return "it was applied last and the files no longer name it, but " + managersOf(others) + " keeps it"
+			return "the field was removed from the files, but " + managersOf(others) + " keeps it"
 		}
-		return "it was applied last and the files no longer name it; the server's default is the same"
+		return "the field was removed from the files, but the server's default has the same value"
 	case VerdictIneffective:
-		return "the files differ from the live object, but the server's dry-run gives the live value: an apply would change nothing"
+		return "the files differ from the live object, but the server's dry-run returns the live value, so an apply would change nothing"
 	case VerdictServer:
-		return "neither the files nor the last apply name it: the server or a webhook would change it beside an apply"
+		return "the field is in neither the files nor the last apply, but the server or a webhook would change it during an apply"
 	case VerdictChange:
 		return becauseChange(j, e)
 	default:
@@ -131,11 +131,11 @@ func because(j judged, e evidence) string {
 func becauseChange(j judged, e evidence) string {
 	switch {
 	case !j.Live.OK:
-		return "the files name it and the live object doesn't have it"
+		return "the field is in the files, but missing from the live object"
 	case j.Applied.OK || e.applied != nil:
-		return "the files say something else than the last apply"
+		return "the value in the files changed since the last apply"
 	default:
-		return "what was applied last is not known, and the live value differs"
+		return "the last-applied value is unknown, and the live value differs"
 	}
 }
 
@@ -158,7 +158,7 @@ func (d Difference) Under(prefix string) bool {
 func (e Explanation) Under(path string) Explanation {
 	e.Paths = slices.DeleteFunc(slices.Clone(e.Paths), func(p ExplainedPath) bool { return !p.Difference.Under(path) })
 	if len(e.Paths) == 0 && e.Basis != "" {
-		e.Notes = append(slices.Clip(e.Notes), "neither the files nor the last apply name "+path+": the live value is neither compared nor changed")
+		e.Notes = append(slices.Clip(e.Notes), "neither the files nor the last apply contain "+path+": the live value is neither compared nor changed")
 	}
 	return e
 }

@@ -15,5 +15,5 @@ func (p Planner) hasFinished(w *candidate) bool {
 // decideFinished plans no operation for a Job that was deleted after it finished.
 func (o *Object) decideFinished() {
 	o.Finished = true
-	o.Notes = append(o.Notes, "it has run and cleaned itself up (ttlSecondsAfterFinished); a change of it runs it again")
+	o.Notes = append(o.Notes, "the Job finished and was deleted (ttlSecondsAfterFinished); change it to run it again")
 }

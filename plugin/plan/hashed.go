@@ -34,7 +34,7 @@ type Hashed struct {
 // normalises some values. reason then describes the known writes.
 func (h Hashed) AsApplied(ctx context.Context, m cluster.Mapping, live *unstructured.Unstructured, e state.Entry) (same bool, reason string, err error) {
 	if e.ContentHash == "" {
-		return false, "an apply of it was begun, and its end isn't known", nil
+		return false, "an apply of the object started, but its result is unknown", nil
 	}
 	s, err := h.Reader.Schema(ctx, m.GVK)
 	if err != nil {
@@ -115,11 +115,11 @@ func writtenSince(o compare.Ownership) string {
 	}
 	switch {
 	case last.IsZero():
-		return "nothing of the object says that it was applied by this manager"
+		return "the object has no sign of an apply by this field manager"
 	case len(parts) == 0:
 		return "no other manager is known to have written it since " + last.Format(time.RFC3339)
 	default:
-		return "written since by " + strings.Join(parts, "; ")
+		return "later written by " + strings.Join(parts, "; ")
 	}
 }
 

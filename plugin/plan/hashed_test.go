@@ -68,11 +68,11 @@ func TestHashed(t *testing.T) {
 		},
 		"changed by others": {
 			live: changed, built: hashedBuilt,
-			reason: "written since by somebody, at or before 2026-01-04T00:00:00Z: .data.a, .data.b, .data.c, and 1 more",
+			reason: "later written by somebody, at or before 2026-01-04T00:00:00Z: .data.a, .data.b, .data.c, and 1 more",
 		},
 		"begun": {live: fixture.Body(t, hashedLive), built: hashedBuilt, begun: true, reason: "its end isn't known"},
 		"without managers": {
-			live: fixture.Body(t, hashedBuilt), built: hashedBuilt, reason: "nothing of the object says that it was applied by this manager",
+			live: fixture.Body(t, hashedBuilt), built: hashedBuilt, reason: "the object has no sign of an apply by this field manager",
 		},
 		"a Secret, built of texts": {
 			live: fixture.Body(t, `{apiVersion: v1, kind: Secret, metadata: {name: s, namespace: x, managedFields: [

@@ -63,7 +63,7 @@ func (h *helmReleases) applied(ctx context.Context, c Reader, ref object.Ref, li
 		r.objects, r.err = stored.Objects, err
 	})
 	if r.err != nil {
-		return nil, fmt.Errorf("what the Helm release %s/%s applied can't be read: %w", of.Namespace, of.Name, r.err)
+		return nil, fmt.Errorf("the manifest of Helm release %s/%s can't be read: %w", of.Namespace, of.Name, r.err)
 	}
 	for _, o := range r.objects {
 		at := o.Ref()
@@ -161,7 +161,7 @@ func unpackRelease(data, kind string) (HelmRelease, error) {
 		packed, err = base64.StdEncoding.DecodeString(string(packed)) // Helm and the API both encode it
 	}
 	if err != nil {
-		return HelmRelease{}, errors.New("its Secret holds no base64")
+		return HelmRelease{}, errors.New("its Secret is not valid base64")
 	}
 	text := io.Reader(bytes.NewReader(packed))
 	if bytes.HasPrefix(packed, []byte{0x1f, 0x8b}) {
@@ -178,7 +178,7 @@ func unpackRelease(data, kind string) (HelmRelease, error) {
 		if limited.N == 0 {
 			return HelmRelease{}, fmt.Errorf("it is larger than %d MiB", maxManifest>>20)
 		}
-		return HelmRelease{}, errors.New("its Secret holds no JSON of a release")
+		return HelmRelease{}, errors.New("its Secret does not contain a release in JSON")
 	}
 	set, err := object.Load(strings.NewReader(release.Manifest), "the manifest of the release")
 	return HelmRelease{Objects: set.Objects, ServerSide: release.ApplyMethod == "ssa"}, err

@@ -80,7 +80,7 @@ func TestHelmReleaseTellsWhatWasApplied(t *testing.T) {
 		},
 		"no permission": {
 			live: helmMade, err: apierrors.NewForbidden(schema.GroupResource{Resource: "secrets"}, "", nil),
-			wantErr: "what the Helm release shop/web applied can't be read: no permission to read its Secret",
+			wantErr: "the manifest of Helm release shop/web can't be read: no permission to read its Secret",
 		},
 		"no base64":   {live: helmMade, secrets: []*unstructured.Unstructured{packedSecret(1, "hunter2!")}, wantErr: "holds no base64"},
 		"no release":  {live: helmMade, secrets: []*unstructured.Unstructured{packedSecret(1, "YUhWdWRHVnlNZz09")}, wantErr: "holds no JSON of a release"},

@@ -38,8 +38,8 @@ func (e evidence) obstacleAt(p fieldpath.Path) *obstacle {
 }
 
 const (
-	becauseDefault   = "the server doesn't take it beside the new values; it was a default, which a new object would not have"
-	becauseDisplaced = "it took the place of an element that was applied, and the server doesn't take both"
+	becauseDefault   = "the server refuses this field together with the new values. It was a default that a new object would not have"
+	becauseDisplaced = "this element replaced an applied element, and the server refuses to have both"
 )
 
 // makeWay retries the dry-run without the obstacles. If that fails too, it returns the first

@@ -32,7 +32,7 @@ func (p Planner) invalidFields(o *Object, faults []check.Fault) error {
 	for _, f := range faults {
 		text := f.Text
 		if f.Wrong {
-			text += ", is " + shownValue(f.Path, masked)
+			text += ", found " + shownValue(f.Path, masked)
 		}
 		e.Lines = append(e.Lines, o.located(f.Path, text))
 	}

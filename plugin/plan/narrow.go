@@ -41,10 +41,10 @@ func checkSelection(r *Report, s Selection) error {
 	if len(parts) == 0 {
 		return nil
 	}
-	parts = append(parts, part{"all of the wanted kind, name and labels", Selection{Kinds: s.Kinds, Names: s.Names, Labels: s.Labels}})
+	parts = append(parts, part{"the selected kind, name and labels together", Selection{Kinds: s.Kinds, Names: s.Names, Labels: s.Labels}})
 	for _, p := range parts {
 		if len(r.Select(p.Selection).Objects) == 0 {
-			return errors.New("no object of the plan has " + p.what + "; " + kindsOf(r))
+			return errors.New("no object in the plan has " + p.what + "; " + kindsOf(r))
 		}
 	}
 	return nil
@@ -57,10 +57,10 @@ func kindsOf(r *Report) string {
 		kinds = append(kinds, o.Kind)
 	}
 	if len(kinds) == 0 {
-		return "it has no objects"
+		return "the plan is empty"
 	}
 	slices.Sort(kinds)
-	return "there are: " + strings.Join(slices.Compact(kinds), ", ")
+	return "kinds in the plan: " + strings.Join(slices.Compact(kinds), ", ")
 }
 
 // singular replaces plurals with the kinds in the plan, as kubectl does: "deployments",

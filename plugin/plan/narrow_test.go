@@ -18,7 +18,7 @@ func TestSelected(t *testing.T) {
 		require.NoError(t, err)
 		return s
 	}
-	const there = "; there are: ConfigMap, Deployment, NetworkPolicy"
+	const there = "; kinds in the plan: ConfigMap, Deployment, NetworkPolicy"
 	tests := map[string]struct {
 		selection Selection
 		want      []string
@@ -28,11 +28,11 @@ func TestSelected(t *testing.T) {
 		"kind":                             {Selection{Kinds: []string{"deployment"}}, []string{"web"}, ""},
 		"plural":                           {Selection{Kinds: []string{"Deployments", "networkpolicies"}}, []string{"web", "closed"}, ""},
 		"plural with group":                {Selection{Kinds: []string{"deployments.apps"}}, []string{"web"}, ""},
-		"unknown kind":                     {Selection{Kinds: []string{"deployment", "nosuch"}}, nil, `no object of the plan has the kind "nosuch"` + there},
-		"unknown group":                    {Selection{Kinds: []string{"deployments.batch"}}, nil, `no object of the plan has the kind "Deployment.batch"` + there},
-		"unknown name":                     {Selection{Names: []string{"we"}}, nil, `no object of the plan has the name "we"` + there},
-		"unknown label":                    {Selection{Labels: label("app=db")}, nil, `no object of the plan has the labels "app=db"` + there},
-		"no object matches all selections": {Selection{Kinds: []string{"configmap"}, Names: []string{"web"}}, nil, "no object of the plan has all of the wanted kind, name and labels" + there},
+		"unknown kind":                     {Selection{Kinds: []string{"deployment", "nosuch"}}, nil, `no object in the plan has the kind "nosuch"` + there},
+		"unknown group":                    {Selection{Kinds: []string{"deployments.batch"}}, nil, `no object in the plan has the kind "Deployment.batch"` + there},
+		"unknown name":                     {Selection{Names: []string{"we"}}, nil, `no object in the plan has the name "we"` + there},
+		"unknown label":                    {Selection{Labels: label("app=db")}, nil, `no object in the plan has the labels "app=db"` + there},
+		"no object matches all selections": {Selection{Kinds: []string{"configmap"}, Names: []string{"web"}}, nil, "no object in the plan has the selected kind, name and labels together" + there},
 		"no object with this operation":    {Selection{Ops: []Op{OpDelete}}, nil, ""},
 		"kind without this operation":      {Selection{Kinds: []string{"configmap"}, Ops: []Op{OpDelete}}, nil, ""},
 	}

@@ -71,7 +71,7 @@ func ourEntry(o *Object, e evidence) (metav1.ManagedFieldsEntry, error) {
 	}
 	raw, err := ownedBy(e.schema, o.Send).ToJSON()
 	if err != nil {
-		return out, fmt.Errorf("write the fields that are ours: %w", err)
+		return out, fmt.Errorf("encode the owned fields: %w", err)
 	}
 	out.FieldsV1 = &metav1.FieldsV1{}
 	out.FieldsV1.SetRawBytes(raw)

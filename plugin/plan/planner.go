@@ -210,7 +210,7 @@ func (p Planner) newCandidate(ctx context.Context, in Input, o object.Object, lo
 	case unknown != nil:
 		w.out.Op, w.out.Err = OpError, fmt.Errorf("%s: %w", o.Origin, unknown)
 	case err == nil && len(m.Verbs) > 0 && !m.Can("get"):
-		w.out.Op, w.out.Err = OpError, fmt.Errorf("%s: the server keeps nothing of kind %s, it only answers one: it can't be applied", o.Origin, gvk.Kind)
+		w.out.Op, w.out.Err = OpError, fmt.Errorf("%s: the server doesn't store objects of kind %s, so they can't be applied", o.Origin, gvk.Kind)
 	case err == nil:
 		w.out.Mapping, w.out.MappingKnown = m, true
 		p.noteSchema(ctx, w, in)
@@ -271,7 +271,7 @@ func (p Planner) makeReady(w *candidate, notes []string) prepared {
 const rereads = 5
 
 // errMoved means that the object changed after it was read.
-var errMoved = errors.New("it was changed while it was compared")
+var errMoved = errors.New("the object kept changing during the comparison")
 
 // decideExisting compares an object that exists. An object that changes meanwhile is read
 // and compared again.
@@ -336,11 +336,11 @@ func (p Planner) readSchema(ctx context.Context, w *candidate, exists bool) {
 	}
 	s, err := p.Cluster.Schema(ctx, w.out.Mapping.GVK)
 	if err != nil {
-		without := "compared by position"
+		effect := "lists are compared by position"
 		if !exists {
-			without = "its fields aren't checked"
+			effect = "its fields aren't checked"
 		}
-		w.out.Notes = append(w.out.Notes, without+": the schema of the kind can't be read: "+err.Error())
+		w.out.Notes = append(w.out.Notes, effect+": the schema of the kind can't be read: "+err.Error())
 	}
 	w.schema = s
 }

@@ -119,13 +119,13 @@ func dropStatus(o object.Object, body map[string]any) []string {
 	switch {
 	case exported(o.Body):
 		delete(body, "status")
-		return []string{"status in the file left out: it belongs to the object that the file was exported from"}
+		return []string{"the status in the file is ignored: it belongs to the object that the file was exported from"}
 	case o.Ref().GroupKind() == object.CustomResourceDefinition:
 		delete(body, "status")
-		return []string{"status in the file left out: the API server writes it for CustomResourceDefinitions"}
+		return []string{"the status in the file is ignored: the API server writes it for CustomResourceDefinitions"}
 	case zeroish(status):
 		delete(body, "status")
-		return []string{"status in the file left out: it holds only empty values"}
+		return []string{"the status in the file is ignored: it has only empty values"}
 	}
 	return nil
 }

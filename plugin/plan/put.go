@@ -16,7 +16,7 @@ import (
 
 // errNotRehearsed means that the dry-run was skipped, so the local verdict stands. A server that
 // ignores dryRun would write the object.
-var errNotRehearsed = errors.New("the server doesn't say that an update of this kind takes a dry-run")
+var errNotRehearsed = errors.New("the server doesn't declare dry-run support for updates of this kind")
 
 // rehearsePut returns the result of a dry-run update.
 func (p Planner) rehearsePut(ctx context.Context, o *Object, body map[string]any, e evidence) (map[string]any, error) {

@@ -21,7 +21,7 @@ func TestRepairOfWhatIsLost(t *testing.T) {
 	}{
 		"nothing":                 {key: []byte("the old one")},
 		"the bodies":              {key: []byte("the old one"), lost: true, want: "the record's copy of the last apply is lost"},
-		"the key":                 {key: []byte{}, want: "the key of the record's hashes of Secrets is lost"},
+		"the key":                 {key: []byte{}, want: "the key for the record's Secret hashes is lost"},
 		"the key may not be read": {},
 	}
 	for name, tt := range tests {

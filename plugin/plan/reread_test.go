@@ -89,7 +89,7 @@ func TestPlanReadsAnObjectAgainThatMovedMeanwhile(t *testing.T) {
 		"somebody deletes it": {cluster: busyCluster{moves: 1, gone: true}, op: OpCreate, attempts: 1},
 		"it never comes to rest": {
 			cluster: busyCluster{moves: 100}, op: OpError, attempts: rereads + 1,
-			err: "a.yaml: document 1, line 1: it was changed while it was compared",
+			err: "a.yaml: document 1, line 1: the object kept changing during the comparison",
 		},
 	}
 	for name, tt := range tests {

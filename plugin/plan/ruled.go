@@ -59,7 +59,7 @@ func (e evidence) decidedBy(p fieldpath.Path) string {
 	by, ruled := e.byRules.RuleAt(p)
 	switch {
 	case ruled && within(e.byRules.Removed):
-		return "taken out of what is wanted by " + by.String()
+		return "removed from the desired object by " + by.String()
 	case ruled && within(e.byRules.Left):
 		return "left to the cluster by " + by.String()
 	case within([]fieldpath.Path{replicasPath()}) && within(e.left):
@@ -70,9 +70,9 @@ func (e evidence) decidedBy(p fieldpath.Path) string {
 		return ""
 	}
 	if by, ok := rules.ExcludedBy(e.policy.Rules, e.schema, p, e.desired, e.applied, e.live); ok {
-		return "judged by the files against the last apply alone, by " + by.String()
+		return "only compared with the last apply, because of " + by.String()
 	}
-	return "judged by the files against the last apply alone, whatever controllers wrote"
+	return "only compared with the last apply, ignoring changes by controllers"
 }
 
 // ruledPaths judges the paths of the files that rules took out of the comparison, so

@@ -34,7 +34,7 @@ diffAgainstLastAppliedFieldExclusionRules:
 	}
 	assert.Contains(t, got[".data.left"], "left to the cluster by ")
 	assert.Contains(t, got[".data.left"], "rebaseRules[0]")
-	assert.Contains(t, got[".data.gone"], "taken out of what is wanted by ")
+	assert.Contains(t, got[".data.gone"], "removed from the desired object by ")
 	assert.Contains(t, got[".data.gone"], "rebaseRules[1]")
 	assert.Contains(t, got[".data.judged"], "diffAgainstLastAppliedFieldExclusionRules[0]")
 	assert.Len(t, got, 3, "what is the same on both sides, and what no rule is about, is not hidden")

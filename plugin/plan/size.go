@@ -44,7 +44,7 @@ func overfull(body map[string]any) string {
 	if size <= mostValues {
 		return ""
 	}
-	return fmt.Sprintf("too large: its values have %d bytes, and a %s takes %d at most", size, ref.Kind, mostValues)
+	return fmt.Sprintf("too large: its values have %d bytes, and a %s allows at most %d", size, ref.Kind, mostValues)
 }
 
 // Oversized returns a message suffix with the size of the sent object if err refuses it as too
@@ -57,7 +57,7 @@ func Oversized(err error, send map[string]any) string {
 	if encodeErr != nil {
 		return ""
 	}
-	return fmt.Sprintf("; the object has %d bytes as it is sent", len(text))
+	return fmt.Sprintf("; the sent object has %d bytes", len(text))
 }
 
 // IsTooLarge reports whether an object exceeded a size limit of the request, the validation or the

@@ -24,11 +24,11 @@ func TestOverfull(t *testing.T) {
 		want string
 	}{
 		"a full ConfigMap":   {object("ConfigMap", "v1", map[string]any{"data": map[string]any{"a": full}}), ""},
-		"one byte more":      {object("ConfigMap", "v1", map[string]any{"data": map[string]any{"a": full, "b": "x"}}), "too large: its values have 1048577 bytes, and a ConfigMap takes 1048576 at most"},
-		"in two parts":       {object("ConfigMap", "v1", map[string]any{"data": map[string]any{"a": "x"}, "binaryData": map[string]any{"b": encoded}}), "too large: its values have 1048577 bytes, and a ConfigMap takes 1048576 at most"},
+		"one byte more":      {object("ConfigMap", "v1", map[string]any{"data": map[string]any{"a": full, "b": "x"}}), "too large: its values have 1048577 bytes, and a ConfigMap allows at most 1048576"},
+		"in two parts":       {object("ConfigMap", "v1", map[string]any{"data": map[string]any{"a": "x"}, "binaryData": map[string]any{"b": encoded}}), "too large: its values have 1048577 bytes, and a ConfigMap allows at most 1048576"},
 		"a full Secret":      {object("Secret", "v1", map[string]any{"data": map[string]any{"a": encoded}}), ""},
 		"texts written over": {object("Secret", "v1", map[string]any{"data": map[string]any{"a": encoded}, "stringData": map[string]any{"a": "x"}}), ""},
-		"a Secret with more": {object("Secret", "v1", map[string]any{"data": map[string]any{"a": encoded}, "stringData": map[string]any{"b": "x"}}), "too large: its values have 1048577 bytes, and a Secret takes 1048576 at most"},
+		"a Secret with more": {object("Secret", "v1", map[string]any{"data": map[string]any{"a": encoded}, "stringData": map[string]any{"b": "x"}}), "too large: its values have 1048577 bytes, and a Secret allows at most 1048576"},
 		"another kind":       {object("Secret", "demo.example/v1", map[string]any{"data": map[string]any{"a": full, "b": "x"}}), ""},
 		"what is no mapping": {object("Secret", "v1", map[string]any{"data": []any{full, "x"}}), ""},
 	} {
@@ -44,9 +44,9 @@ func TestOversized(t *testing.T) {
 		want string
 	}{
 		"nothing":           {nil, ""},
-		"the front door":    {apierrors.NewRequestEntityTooLargeError("limit is 3145728"), "; the object has 12 bytes as it is sent"},
-		"the storage":       {errors.New("etcdserver: request is too large"), "; the object has 12 bytes as it is sent"},
-		"the validation":    {whole, "; the object has 12 bytes as it is sent"},
+		"the front door":    {apierrors.NewRequestEntityTooLargeError("limit is 3145728"), "; the sent object has 12 bytes"},
+		"the storage":       {errors.New("etcdserver: request is too large"), "; the sent object has 12 bytes"},
+		"the validation":    {whole, "; the sent object has 12 bytes"},
 		"a field":           {apierrors.NewInvalid(schema.GroupKind{Kind: "A"}, "a", invalid.ErrorList{invalid.TooLong(invalid.NewPath("spec"), "", 1)}), ""},
 		"any other refusal": {apierrors.NewForbidden(schema.GroupResource{}, "a", nil), ""},
 	} {

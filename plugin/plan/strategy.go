@@ -37,7 +37,7 @@ func (o *Object) decideLeftAlone(live *unstructured.Unstructured) {
 	case live != nil:
 		setLive(o, live)
 	case !o.Strategy.Noop:
-		o.Op, o.Reason = OpExists, "it isn't there yet: another user or a controller must create it (kapp.k14s.io/exists)"
+		o.Op, o.Reason = OpExists, "it doesn't exist yet: another user or a controller must create it (kapp.k14s.io/exists)"
 	}
 }
 
@@ -58,7 +58,7 @@ func (p Planner) byStrategy(ctx context.Context, o *Object, ready prepared) {
 func (p Planner) replaceAlways(ctx context.Context, o *Object, ready prepared) {
 	if refused := p.probe(ctx, o); refused != nil {
 		o.Op, o.Patch, o.Status = OpBlocked, nil, nil
-		o.Reason = "not replaced, since the server refuses the new object: " + o.reason(refused, causesOf(refused))
+		o.Reason = "not replaced, because the server refuses the new object: " + o.reason(refused, causesOf(refused))
 		return
 	}
 	o.Op, o.Patch, o.Status = OpReplace, nil, ready.status
@@ -73,7 +73,7 @@ func forget(out *Plan, list []*candidate, gone map[string][]state.Key) {
 	for _, w := range list {
 		if w.recorded && w.out.Strategy.Exists && w.out.Err == nil {
 			gone[w.out.Manifest] = append(gone[w.out.Manifest], w.entry.Key)
-			out.Warnings = append(out.Warnings, fmt.Sprintf("%s has another owner according to its annotation %s: it leaves the record", w.out.Ref, rules.KappExists))
+			out.Warnings = append(out.Warnings, fmt.Sprintf("%s has another owner according to its annotation %s: it is dropped from the record", w.out.Ref, rules.KappExists))
 		}
 	}
 }

@@ -65,7 +65,7 @@ func (p Planner) servedNow(ctx context.Context, gvk schema.GroupVersionKind) (cl
 	var none *cluster.ErrNoKind
 	switch {
 	case err == nil:
-		return cluster.Mapping{}, fmt.Errorf("the server has %s and does not find its path: it may be starting", gvk.GroupKind())
+		return cluster.Mapping{}, fmt.Errorf("the server lists %s but returns 404 for its path: the server may still be starting", gvk.GroupKind())
 	case errors.As(err, &none) && len(none.Served) > 0:
 		return p.Cluster.Mapping(ctx, gvk.GroupKind(), none.Served[0])
 	}

@@ -42,7 +42,7 @@ func (p Planner) decideUpdate(ctx context.Context, w *candidate, ready prepared)
 	}
 	if o.Mapping.OnlyPut() {
 		o.Send = merged(o.Live, o.Send, e)
-		o.Notes = append(o.Notes, "its kind takes no patch: the whole object is sent")
+		o.Notes = append(o.Notes, "its kind does not support patches: the whole object is sent")
 	} else if err := p.moveUnservedOwners(ctx, o, &e); err != nil {
 		return err
 	}
@@ -179,7 +179,7 @@ func (p Planner) dryRunFailed(ctx context.Context, o *Object, ready prepared, er
 	case apierrors.IsInvalid(err) && p.onlyAsUpdate(ctx, o, err):
 		p.blocked(ctx, o, ready, err)
 	case apierrors.IsInvalid(err):
-		o.Op, o.Err = OpError, fmt.Errorf("%s: the server finds it invalid: %s", o.Desired.Origin, o.reason(err, causesOf(err)))
+		o.Op, o.Err = OpError, fmt.Errorf("%s: the object is invalid: %s", o.Desired.Origin, o.reason(err, causesOf(err)))
 	default:
 		o.Op, o.Err = OpError, fmt.Errorf("%s: %s%s", o.Desired.Origin, o.scrub(err), Oversized(err, o.Send))
 	}

@@ -42,11 +42,11 @@ func (r *reader) labels(n *yaml.Node, at string) map[string]string {
 	pairs, _ := r.Pairs(n, at)
 	for _, p := range pairs {
 		if problems := validation.IsQualifiedName(p.Key.Value); len(problems) > 0 {
-			r.Found(p.Key, at, "%q is no key of a label: %s", p.Key.Value, strings.Join(problems, "; "))
+			r.Found(p.Key, at, "%q is not a valid label key: %s", p.Key.Value, strings.Join(problems, "; "))
 		}
 		value := r.Text(p.Value, strictyaml.Join(at, p.Key.Value))
 		if problems := validation.IsValidLabelValue(value); len(problems) > 0 {
-			r.Found(p.Value, strictyaml.Join(at, p.Key.Value), "no value of a label: %s", strings.Join(problems, "; "))
+			r.Found(p.Value, strictyaml.Join(at, p.Key.Value), "invalid label value: %s", strings.Join(problems, "; "))
 		}
 		labels[p.Key.Value] = value
 	}

@@ -59,7 +59,7 @@ func CheckGroupName(name string) error {
 		return fmt.Errorf("unknown placeholder %s%s", unknown, strictyaml.DidYouMean(unknown, Placeholders()))
 	}
 	if !groupName.MatchString(bare) {
-		return fmt.Errorf("%q is no name of a group: wanted NAME or PREFIX/NAME of letters, digits, '-', '_' and '.'", name)
+		return fmt.Errorf("%q is not a valid group name: wanted NAME or PREFIX/NAME of letters, digits, '-', '_' and '.'", name)
 	}
 	return nil
 }

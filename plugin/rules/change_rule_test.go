@@ -27,7 +27,7 @@ func TestParseChangeRule(t *testing.T) {
 		"update after upserting a":   `wanted upsert or delete as word 1, found "update"`,
 		"upsert while upserting a":   `wanted after or before as word 2, found "while"`,
 		"upsert after upsert a":      `wanted upserting or deleting as word 3, found "upsert"; did you mean "upserting"?`,
-		"upsert after upserting a:b": `"a:b" is no name of a group: wanted NAME or PREFIX/NAME of letters, digits, '-', '_' and '.'`,
+		"upsert after upserting a:b": `"a:b" is not a valid group name: wanted NAME or PREFIX/NAME of letters, digits, '-', '_' and '.'`,
 	} {
 		_, err := ParseChangeRule(text)
 		require.ErrorContains(t, err, want, text)

@@ -144,7 +144,7 @@ func (c Config) Notes() []string {
 		notes = append(notes, c.LabelScopingRules[0].At.String()+": labelScopingRules have no effect: "+never)
 	}
 	if len(c.PreflightRules) > 0 {
-		notes = append(notes, c.PreflightRules[0].At.String()+": preflightRules have no effect: nothing is checked but what the plan asks the server")
+		notes = append(notes, c.PreflightRules[0].At.String()+": preflightRules have no effect: the only checks are the requests of the plan to the server")
 	}
 	return notes
 }
@@ -176,7 +176,7 @@ func (r *reader) minimumVersion(n *yaml.Node, at string) string {
 	case err != nil:
 		r.Found(n, at, "wanted a version such as 0.23.0, found %q", text)
 	case version.GreaterThan(semver.MustParse(Version)):
-		r.Found(n, at, "these rules are for kapp %s or newer; known are the rules up to kapp %s", text, Version)
+		r.Found(n, at, "these rules need kapp %s or newer, but only rules up to kapp %s are supported", text, Version)
 	}
 	return text
 }

@@ -30,13 +30,13 @@ func TestKappConfigFaults(t *testing.T) {
 	}{
 		"unknown rule kind":   {"rebaseRulez: []", []string{`3: unknown field "rebaseRulez"; did you mean "rebaseRules"?`}},
 		"key in another case": {"RebaseRules: []", []string{`3: unknown field "RebaseRules"; did you mean "rebaseRules"?`}},
-		"duplicate key":       {"waitRules: []\nwaitRules: []", []string{`4: key "waitRules" is there twice, first on line 3`}},
+		"duplicate key":       {"waitRules: []\nwaitRules: []", []string{`4: key "waitRules" is defined twice, first on line 3`}},
 		"not a list":          {"rebaseRules: {}", []string{"3: rebaseRules: wanted a list, found a mapping"}},
 		"not a mapping":       {"rebaseRules: [x]", []string{"3: rebaseRules[0]: wanted a mapping, found text"}},
 
 		"version with v":  {"minimumRequiredVersion: v0.23.0", []string{`3: minimumRequiredVersion: wanted a version without the letter v, such as 0.23.0, found "v0.23.0"`}},
 		"invalid version": {"minimumRequiredVersion: new", []string{`3: minimumRequiredVersion: wanted a version such as 0.23.0, found "new"`}},
-		"a later version": {"minimumRequiredVersion: 1.0.0", []string{"3: minimumRequiredVersion: these rules are for kapp 1.0.0 or newer; known are the rules up to kapp 0.64.0"}},
+		"a later version": {"minimumRequiredVersion: 1.0.0", []string{"3: minimumRequiredVersion: these rules need kapp 1.0.0 or newer, but only rules up to kapp 0.64.0 are supported"}},
 		"a number":        {"minimumRequiredVersion: 1.0", []string{"3: minimumRequiredVersion: wanted text, found a number"}},
 
 		"empty rebase rule": {"rebaseRules:\n- {}", []string{
@@ -46,13 +46,13 @@ func TestKappConfigFaults(t *testing.T) {
 		"rebase type without a similar one": {rebase("path: [a], type: something"), []string{`3: rebaseRules[0].type: wanted copy or remove, found "something"`}},
 		"unknown source":                    {rebase("path: [a], type: copy, sources: [nwe]"), []string{`3: rebaseRules[0].sources[0]: wanted new or existing, found "nwe"; did you mean "new"?`}},
 		"copy without sources":              {rebase("path: [a], type: copy"), []string{"3: rebaseRules[0].sources: missing"}},
-		"path and paths":                    {rebase("path: [a], paths: [[b]], type: remove"), []string{"3: rebaseRules[0]: path and paths exclude each other"}},
+		"path and paths":                    {rebase("path: [a], paths: [[b]], type: remove"), []string{"3: rebaseRules[0]: path and paths are mutually exclusive"}},
 		"misspelt key":                      {rebase("pth: [a], type: remove"), []string{`3: rebaseRules[0]: unknown field "pth"; did you mean "path"?`}},
 		"ytt overlay": {rebase(`ytt: {overlayContractV1: {overlay.yml: "#@ x"}}`), []string{
 			"3: rebaseRules[0].ytt: ytt overlays are not supported: name the fields with path and type: copy or remove",
 		}},
 
-		"path without parts":         {rebase("path: [], type: remove"), []string{"3: rebaseRules[0].path: a path without parts"}},
+		"path without parts":         {rebase("path: [], type: remove"), []string{"3: rebaseRules[0].path: the path is empty"}},
 		"path is text":               {rebase("path: spec.a, type: remove"), []string{"3: rebaseRules[0].path: wanted a list, found text"}},
 		"number in a path":           {rebase("path: [a, 0, b], type: remove"), []string{"3: rebaseRules[0].path[1]: wanted a key, {allIndexes: true}, {index: N} or {regex: TEXT}, found a number"}},
 		"boolean word in a path":     {rebase("path: [on], type: remove"), []string{"3: rebaseRules[0].path[0]: wanted text, found the boolean word on: put it in quotes"}},
@@ -77,25 +77,25 @@ func TestKappConfigFaults(t *testing.T) {
 		"wait rule in ytt":                 {"waitRules: [{ytt: {funcContractV1: {resource.star: x}}, resourceMatchers: [allMatcher: {}]}]", []string{"3: waitRules[0].ytt: ytt functions are not supported: name conditions with conditionMatchers, or write an expression under cel"}},
 		"empty condition":                  {wait(""), []string{"3: waitRules[0].conditionMatchers[0].type: missing", "3: waitRules[0].conditionMatchers[0].status: missing"}},
 		"condition without a meaning":      {wait(`type: A, status: "True"`), []string{"3: waitRules[0].conditionMatchers[0]: the condition has no meaning: wanted failure, success or unblockChanges"}},
-		"condition is failure and success": {wait(`type: A, status: "True", failure: true, success: true`), []string{"3: waitRules[0].conditionMatchers[0]: failure and success exclude each other"}},
+		"condition is failure and success": {wait(`type: A, status: "True", failure: true, success: true`), []string{"3: waitRules[0].conditionMatchers[0]: failure and success are mutually exclusive"}},
 		"status is an unquoted True":       {wait("type: A, status: True, success: true"), []string{`3: waitRules[0].conditionMatchers[0].status: wanted text, found the boolean word True: write "True"`}},
-		"timeout of a success":             {wait(`type: A, status: "True", success: true, timeout: 1m`), []string{"3: waitRules[0].conditionMatchers[0].timeout: only a failure has a timeout: the time that it must last"}},
-		"timeout without unit":             {wait(`type: A, status: "True", failure: true, timeout: "30"`), []string{`3: waitRules[0].conditionMatchers[0].timeout: wanted a time such as 30s or 5m, found "30"`}},
-		"timeout is zero":                  {wait(`type: A, status: "True", failure: true, timeout: 0s`), []string{`3: waitRules[0].conditionMatchers[0].timeout: wanted a time such as 30s or 5m, found "0s"`}},
+		"timeout of a success":             {wait(`type: A, status: "True", success: true, timeout: 1m`), []string{"3: waitRules[0].conditionMatchers[0].timeout: timeout needs failure: true, because it sets how long the failure must last"}},
+		"timeout without unit":             {wait(`type: A, status: "True", failure: true, timeout: "30"`), []string{`3: waitRules[0].conditionMatchers[0].timeout: wanted a duration such as 30s or 5m, found "30"`}},
+		"timeout is zero":                  {wait(`type: A, status: "True", failure: true, timeout: 0s`), []string{`3: waitRules[0].conditionMatchers[0].timeout: wanted a duration such as 30s or 5m, found "0s"`}},
 
 		"group without a name":    {"changeGroupBindings: [{resourceMatchers: [allMatcher: {}]}]", []string{"3: changeGroupBindings[0].name: missing"}},
-		"invalid name of a group": {`changeGroupBindings: [{name: "a b", resourceMatchers: [allMatcher: {}]}]`, []string{`3: changeGroupBindings[0].name: "a b" is no name of a group: wanted NAME or PREFIX/NAME of letters, digits, '-', '_' and '.'`}},
+		"invalid name of a group": {`changeGroupBindings: [{name: "a b", resourceMatchers: [allMatcher: {}]}]`, []string{`3: changeGroupBindings[0].name: "a b" is not a valid group name: wanted NAME or PREFIX/NAME of letters, digits, '-', '_' and '.'`}},
 		"unknown placeholder":     {`changeGroupBindings: [{name: "a-{knd}", resourceMatchers: [allMatcher: {}]}]`, []string{`3: changeGroupBindings[0].name: unknown placeholder {knd}; did you mean "{kind}"?`}},
 		"no change rules":         {"changeRuleBindings: [{resourceMatchers: [allMatcher: {}]}]", []string{"3: changeRuleBindings[0].rules: missing"}},
 		"invalid change rule":     {"changeRuleBindings: [{rules: [upsert after a], resourceMatchers: [allMatcher: {}]}]", []string{`3: changeRuleBindings[0].rules[0]: wanted four words such as "upsert after upserting GROUP", found 3`}},
 		"change rule is a number": {"changeRuleBindings: [{rules: [1], resourceMatchers: [allMatcher: {}]}]", []string{"3: changeRuleBindings[0].rules[0]: wanted text, found a number"}},
 
-		"invalid label key":       {"additionalLabels: {a b: c}", []string{`3: additionalLabels: "a b" is no key of a label: name part must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyName',  or 'my.name',  or '123-abc', regex used for validation is '([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]')`}},
-		"invalid label value":     {"additionalLabels: {a: -}", []string{`3: additionalLabels.a: no value of a label: a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyValue',  or 'my_value',  or '12345', regex used for validation is '(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?')`}},
+		"invalid label key":       {"additionalLabels: {a b: c}", []string{`3: additionalLabels: "a b" is not a valid label key: name part must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyName',  or 'my.name',  or '123-abc', regex used for validation is '([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]')`}},
+		"invalid label value":     {"additionalLabels: {a: -}", []string{`3: additionalLabels.a: invalid label value: a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyValue',  or 'my_value',  or '12345', regex used for validation is '(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?')`}},
 		"label value is a number": {"additionalLabels: {a: 1}", []string{"3: additionalLabels.a: wanted text, found a number"}},
 		"unknown check":           {"preflightRules: [{name: PermissionValidator}]", []string{`3: preflightRules[0].name: wanted CRDUpgradeSafety or PermissionValidation, found "PermissionValidator"; did you mean "PermissionValidation"?`}},
 		"check without a name":    {"preflightRules: [{config: {}}]", []string{"3: preflightRules[0].name: missing"}},
-		"invalid number":          {"preflightRules: [{name: PermissionValidation, config: {a: .inf}}]", []string{"3: preflightRules[0].config.a: wanted a number as JSON has them"}},
+		"invalid number":          {"preflightRules: [{name: PermissionValidation, config: {a: .inf}}]", []string{"3: preflightRules[0].config.a: wanted a valid JSON number"}},
 
 		"several errors in order": {"waitRules: 1\nrebaseRules: 2\nx: 3", []string{
 			"3: waitRules: wanted a list, found a number", "4: rebaseRules: wanted a list, found a number",

@@ -85,7 +85,7 @@ func (r *reader) matcher(n *yaml.Node, at string) ResourceMatcher {
 	r.depth++
 	defer func() { r.depth-- }()
 	if r.depth > deepestMatcher {
-		r.Found(n, at, "more than %d matchers in each other", deepestMatcher)
+		r.Found(n, at, "more than %d nested matchers", deepestMatcher)
 		return ResourceMatcher{}
 	}
 	var m ResourceMatcher

@@ -78,7 +78,7 @@ func (r *reader) path(n *yaml.Node, at string, use pathUse) RulePath {
 		return path
 	}
 	if len(path) == 0 {
-		r.Found(n, at, "a path without parts")
+		r.Found(n, at, "the path is empty")
 	} else if last := path[len(path)-1]; use.keyLast && (last.All || last.Index != nil) {
 		r.Found(n, at, "the last part of the path must be a key, found %s", last)
 	}

@@ -298,7 +298,7 @@ func (r *reader) rebaseRule(n *yaml.Node, at string) RebaseRule {
 		return rule
 	}
 	if single && several {
-		r.Found(n, at, "path and paths exclude each other")
+		r.Found(n, at, "path and paths are mutually exclusive")
 	}
 	if rule.Type == RebaseRemove {
 		rule.Sources = nil // kapp ignores them too

@@ -153,7 +153,7 @@ func (r referrer) explicit(o object.Object) (map[string]any, error) {
 func (r referrer) explicitRef(value any, namespace string) (string, error) {
 	text, ok := value.(string)
 	if !ok {
-		return "", errors.New("wanted text that holds YAML")
+		return "", errors.New("wanted text that contains YAML")
 	}
 	ref, err := explicitBody(text)
 	if err != nil {

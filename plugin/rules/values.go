@@ -45,7 +45,7 @@ func (r *reader) number(n *yaml.Node, at string) any {
 		return i
 	}
 	if !json.Valid([]byte(n.Value)) {
-		r.Found(n, at, "wanted a number as JSON has them")
+		r.Found(n, at, "wanted a valid JSON number")
 		return nil
 	}
 	return json.Number(n.Value)

@@ -98,11 +98,11 @@ func (r *reader) waitCondition(n *yaml.Node, at string) WaitCondition {
 	}
 	switch {
 	case c.Failure && c.Success:
-		r.Found(n, at, "failure and success exclude each other")
+		r.Found(n, at, "failure and success are mutually exclusive")
 	case !c.Failure && !c.Success && !c.Unblock:
 		r.Found(n, at, "the condition has no meaning: wanted failure, success or unblockChanges")
 	case c.Timeout > 0 && !c.Failure:
-		r.Found(n, strictyaml.Join(at, "timeout"), "only a failure has a timeout: the time that it must last")
+		r.Found(n, strictyaml.Join(at, "timeout"), "timeout needs failure: true, because it sets how long the failure must last")
 	}
 	return c
 }
@@ -128,7 +128,7 @@ func (r *reader) duration(n *yaml.Node, at string) time.Duration {
 	text := r.Text(n, at)
 	d, err := time.ParseDuration(text)
 	if text != "" && (err != nil || d <= 0) {
-		r.Found(n, at, "wanted a time such as 30s or 5m, found %q", text)
+		r.Found(n, at, "wanted a duration such as 30s or 5m, found %q", text)
 		return 0
 	}
 	return d
@@ -218,11 +218,11 @@ func (r WaitRule) isReady(live map[string]any) (ready bool, reason string) {
 	}
 	switch ready, err := r.Ready.Holds(live); {
 	case err != nil:
-		return false, fmt.Sprintf("it can't be told yet whether %s: %s", r.Ready, err)
+		return false, fmt.Sprintf("waiting until %s can be evaluated: %s", r.Ready, err)
 	case ready:
 		return true, ""
 	default:
-		return false, "not yet so: " + r.Ready.String()
+		return false, "not true yet: " + r.Ready.String()
 	}
 }
 
@@ -297,9 +297,9 @@ func (c *conditionJudge) verdict() readiness.Verdict {
 	switch {
 	case c.out.State == readiness.Ready, c.out.Reason != "":
 	case c.stale:
-		c.out.Reason = fmt.Sprintf("no condition speaks of generation %v yet", c.generation)
+		c.out.Reason = fmt.Sprintf("no condition has observed generation %v yet", c.generation)
 	default:
-		c.out.Reason = "none of the conditions that the rule names is there"
+		c.out.Reason = "the object has no condition that matches the rule"
 	}
 	return c.out
 }

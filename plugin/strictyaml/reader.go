@@ -110,7 +110,7 @@ func (r *Reader) Pairs(n *yaml.Node, at string) ([]Pair, bool) {
 			continue
 		}
 		if first, twice := lines[key.Value]; twice {
-			r.Found(key, at, "key %s is there twice, first on line %d", strconv.Quote(key.Value), r.line(first))
+			r.Found(key, at, "key %s is defined twice, first on line %d", strconv.Quote(key.Value), r.line(first))
 			continue
 		}
 		lines[key.Value] = key.Line

@@ -162,7 +162,7 @@ func (a *changeAdder) gate(r rules.Relation) int {
 	}
 	name := "changes of group " + r.Group.Name
 	if r.Before {
-		name = "what comes before group " + r.Group.Name
+		name = "the predecessors of group " + r.Group.Name
 	}
 	at = a.graph.addGroup(name)
 	a.gates[key] = at

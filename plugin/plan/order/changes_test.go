@@ -113,7 +113,7 @@ func TestChangeOrderTellsOfCircles(t *testing.T) {
 
 func TestChangeOrderFaults(t *testing.T) {
 	for annotations, want := range map[string]string{
-		"kapp.k14s.io/change-group: a b":                                    `annotation kapp.k14s.io/change-group: "a b" is no name of a group`,
+		"kapp.k14s.io/change-group: a b":                                    `annotation kapp.k14s.io/change-group: "a b" is not a valid group name`,
 		"kapp.k14s.io/change-group.x: '{api-group}'":                        `annotation kapp.k14s.io/change-group.x: group {api-group}: the object has no value for {api-group}`,
 		"kapp.k14s.io/change-group: '{nme}'":                                `unknown placeholder {nme}; did you mean "{name}"?`,
 		"kapp.k14s.io/change-rule: upsert a":                                `annotation kapp.k14s.io/change-rule: wanted four words`,

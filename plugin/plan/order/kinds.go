@@ -101,7 +101,7 @@ func afterStorage(s *orderSide) {
 		case ref.Group == "storage.k8s.io", ref.Group == "" && ref.Kind == "PersistentVolume":
 			s.link(s.group(name), Edge{On: i})
 		case ref.Group == "" && ref.Kind == "PersistentVolumeClaim", isWorkload(ref):
-			s.link(i, Edge{On: s.group(name), Why: "storage comes before what claims it"})
+			s.link(i, Edge{On: s.group(name), Why: "storage comes before claims and workloads"})
 		}
 	}
 }

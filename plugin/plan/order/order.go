@@ -167,7 +167,7 @@ func deletionsLast(g *Graph, stay, leave *orderSide) {
 	if len(stay.members) == 0 || len(leave.members) == 0 {
 		return
 	}
-	gate := g.addGroup("everything that is applied")
+	gate := g.addGroup("all applied objects")
 	for _, i := range stay.members {
 		g.Nodes[gate].After = append(g.Nodes[gate].After, Edge{On: i, Need: NeedDone, Why: "deletions come last"})
 	}

@@ -337,7 +337,7 @@ func TestOrderDeletionsComeLast(t *testing.T) {
 	assert.Equal(t, []string{"Deployment d", "Namespace old"}, sequenceOf(t, objects))
 	g, err := Of(objects, nil)
 	require.NoError(t, err)
-	assert.Equal(t, []string{"Deployment d, ready"}, groupEdges(g, objects, "everything that is applied"))
+	assert.Equal(t, []string{"Deployment d, ready"}, groupEdges(g, objects, "all applied objects"))
 }
 
 // Of two definitions of a kind the first in the files comes first.
@@ -406,7 +406,7 @@ func TestOrderCycle(t *testing.T) {
 	_, err := orderBy(objects, []orderRule{circle}, rules.ChangeOrder{})
 	var cycle *CycleError
 	require.ErrorAs(t, err, &cycle)
-	assert.Equal(t, "order the objects: these wait for each other in a circle: "+
+	assert.Equal(t, "order the objects: dependency cycle: "+
 		"ConfigMap x/a (rule one) -> ConfigMap x/b (rule two) -> group g -> ConfigMap x/a", err.Error())
 }
 

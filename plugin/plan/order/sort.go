@@ -17,7 +17,7 @@ type CycleError struct {
 // Error returns the cycle with the reason for each step.
 func (e *CycleError) Error() string {
 	var b strings.Builder
-	b.WriteString("these wait for each other in a circle: ")
+	b.WriteString("dependency cycle: ")
 	for i, m := range e.Members {
 		b.WriteString(m)
 		if e.Why[i] != "" {

@@ -150,7 +150,7 @@ func (s *stager) object(i int, o *Object) {
 	}
 	if before, ok := s.before[o.Manifest]; ok {
 		if first(o) {
-			s.link(before, i, "what hooks may need")
+			s.link(before, i, "objects that hooks may need")
 		} else {
 			s.link(i, before, "the hooks of its manifest")
 		}
@@ -178,10 +178,10 @@ func (s *stager) depend(stage Stage) {
 			continue
 		}
 		for _, i := range s.leaving[name] {
-			s.order(i, earlier, "what depends on its manifest is deleted first")
+			s.order(i, earlier, "dependent manifests are deleted first")
 		}
 		if hooks, ok := s.deletion[name]; ok {
-			s.link(hooks, earlier, "what depends on its manifest is deleted first")
+			s.link(hooks, earlier, "dependent manifests are deleted first")
 		}
 	}
 }

@@ -32,7 +32,7 @@ func (f Annotations) Keep(c Candidate) *Kept {
 		text, _ := annotations[key].(string)
 		for _, value := range strings.Split(strings.ToLower(text), ",") {
 			if value = strings.TrimSpace(value); slices.Contains(wanted, value) {
-				return &Kept{Reason: fmt.Sprintf("its annotation %s: %s says so; it stays in the cluster and leaves the record", key, value), Forget: true}
+				return &Kept{Reason: fmt.Sprintf("it has the annotation %s: %s, so it is kept and dropped from the record", key, value), Forget: true}
 			}
 		}
 	}

@@ -31,6 +31,6 @@ func TestAnnotationsForgetAndSayWhy(t *testing.T) {
 	require.NotNil(t, got)
 	assert.Equal(t, Kept{
 		Filter: "keep-annotation", Forget: true,
-		Reason: "its annotation helm.sh/resource-policy: keep says so; it stays in the cluster and leaves the record",
+		Reason: "it has the annotation helm.sh/resource-policy: keep, so it is kept and dropped from the record",
 	}, *got)
 }

@@ -15,7 +15,7 @@ func (Controlled) Keep(c Candidate) *Kept {
 	for _, item := range owners {
 		owner, _ := item.(map[string]any)
 		if controller, _ := owner["controller"].(bool); controller {
-			return &Kept{Reason: fmt.Sprintf("it belongs to the controller of %v %v", owner["kind"], owner["name"])}
+			return &Kept{Reason: fmt.Sprintf("it is controlled by %v %v", owner["kind"], owner["name"])}
 		}
 	}
 	return nil

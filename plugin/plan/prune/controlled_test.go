@@ -10,7 +10,7 @@ import (
 func TestControlled(t *testing.T) {
 	got := Controlled{}.Keep(candidate(t, `{apiVersion: v1, kind: A, metadata: {name: a, ownerReferences: [{kind: X, name: y}, {kind: ReplicaSet, name: web, controller: true}]}}`))
 	require.NotNil(t, got)
-	assert.Equal(t, "it belongs to the controller of ReplicaSet web", got.Reason)
+	assert.Equal(t, "it is controlled by ReplicaSet web", got.Reason)
 	assert.False(t, got.Forget, "it stays listed")
 	assert.Nil(t, Controlled{}.Keep(candidate(t, `{apiVersion: v1, kind: A, metadata: {name: a, ownerReferences: [{kind: X, name: y}]}}`)))
 	assert.Nil(t, Controlled{}.Keep(candidate(t, `{apiVersion: v1, kind: A, metadata: {name: a}}`)))

@@ -28,5 +28,5 @@ func (f Hook) Keep(c Candidate) *Kept {
 	if !isHook {
 		return nil
 	}
-	return &Kept{Reason: "it is a hook of its chart now; it stays in the cluster and leaves the record", Forget: true}
+	return &Kept{Reason: "it is now a hook of its chart: it is kept and dropped from the record", Forget: true}
 }

@@ -14,7 +14,7 @@ func TestParseLimit(t *testing.T) {
 	} {
 		limit, err := ParseLimit(text)
 		if !ok {
-			require.ErrorContains(t, err, "wanted a number like 10 or a share like 5%", text)
+			require.ErrorContains(t, err, "wanted a number such as 10 or a percentage such as 5%", text)
 			continue
 		}
 		require.NoError(t, err, text)

@@ -12,5 +12,5 @@ func (MadeAgain) Keep(c Candidate) *Kept {
 	if c.Entry.UID == "" || c.Entry.UID == c.UID {
 		return nil
 	}
-	return &Kept{Reason: "it was deleted and recreated by another user: it is left alone and leaves the record", Forget: true}
+	return &Kept{Reason: "it was deleted and recreated by another user: it is kept and dropped from the record", Forget: true}
 }

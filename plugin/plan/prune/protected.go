@@ -35,7 +35,7 @@ func (f ProtectedKinds) Keep(c Candidate) *Kept {
 func loss(kind string) string {
 	switch kind {
 	case "Namespace":
-		return "deleting a Namespace deletes everything in it, also what is not ours"
+		return "deleting a Namespace deletes all objects in it, including untracked ones"
 	case "CustomResourceDefinition":
 		return "deleting a CustomResourceDefinition deletes every object of its kind in the cluster"
 	case "PersistentVolume", "PersistentVolumeClaim":

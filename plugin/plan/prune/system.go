@@ -15,5 +15,5 @@ func (SystemNamespaces) Keep(c Candidate) *Kept {
 	if c.Ref.Group != "" || c.Ref.Kind != "Namespace" || !slices.Contains(names, c.Ref.Name) {
 		return nil
 	}
-	return &Kept{Reason: "the cluster can't do without this namespace; it leaves the record", Forget: true}
+	return &Kept{Reason: "the cluster needs this namespace: it is dropped from the record", Forget: true}
 }

@@ -39,7 +39,7 @@ func (f TakenOver) Keep(c Candidate) *Kept {
 	if tool == "" {
 		return nil
 	}
-	return &Kept{Reason: fmt.Sprintf("it belongs to %s now (%s): it is left alone and leaves the record", tool, mark), Forget: true}
+	return &Kept{Reason: fmt.Sprintf("it belongs to %s now (%s): it is kept and dropped from the record", tool, mark), Forget: true}
 }
 
 // Owner returns the other tool that has marked an object, and its mark. Both are empty if there is

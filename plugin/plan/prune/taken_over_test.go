@@ -13,14 +13,14 @@ func TestTakenOver(t *testing.T) {
 	}
 	for text, reason := range map[string]string{
 		``:   "",
-		helm: "it belongs to Helm now (meta.helm.sh/release-name: rel): it is left alone and leaves the record",
-		helm + owned("helm", "annotations", "meta.helm.sh/release-name"):                                            "it belongs to Helm now (meta.helm.sh/release-name: rel): it is left alone and leaves the record",
+		helm: "it belongs to Helm now (meta.helm.sh/release-name: rel): it is kept and dropped from the record",
+		helm + owned("helm", "annotations", "meta.helm.sh/release-name"):                                            "it belongs to Helm now (meta.helm.sh/release-name: rel): it is kept and dropped from the record",
 		helm + owned("tazuna", "annotations", "meta.helm.sh/release-name"):                                          "", // the files have it
-		helm + owned("tazuna", "annotations", "other"):                                                              "it belongs to Helm now (meta.helm.sh/release-name: rel): it is left alone and leaves the record",
+		helm + owned("tazuna", "annotations", "other"):                                                              "it belongs to Helm now (meta.helm.sh/release-name: rel): it is kept and dropped from the record",
 		`labels: {applyset.kubernetes.io/part-of: ours}`:                                                            "",
-		`labels: {applyset.kubernetes.io/part-of: x}`:                                                               "it belongs to another ApplySet now (applyset.kubernetes.io/part-of: x): it is left alone and leaves the record",
+		`labels: {applyset.kubernetes.io/part-of: x}`:                                                               "it belongs to another ApplySet now (applyset.kubernetes.io/part-of: x): it is kept and dropped from the record",
 		`labels: {applyset.kubernetes.io/part-of: x}` + owned("tazuna", "labels", "applyset.kubernetes.io/part-of"): "", // the label of another, deleted record
-		`labels: {kapp.k14s.io/app: "1"}`:                                                                           "it belongs to kapp now (kapp.k14s.io/app: 1): it is left alone and leaves the record",
+		`labels: {kapp.k14s.io/app: "1"}`:                                                                           "it belongs to kapp now (kapp.k14s.io/app: 1): it is kept and dropped from the record",
 	} {
 		if text != "" {
 			text = ", " + text

@@ -13,7 +13,7 @@ func TestUnknownStrategy(t *testing.T) {
 	got := First(DefaultFilters(true), object("kapp.k14s.io/delete-strategy: orphn"))
 	assert.Equal(t, &Kept{
 		Filter: "unknown-strategy", Refused: true,
-		Reason: "its annotation kapp.k14s.io/delete-strategy says something unknown: wanted orphan or nothing",
+		Reason: "its annotation kapp.k14s.io/delete-strategy has an unknown value: wanted orphan or an empty value",
 	}, got)
 	assert.Equal(t, "keep-annotation", First(DefaultFilters(true), object("kapp.k14s.io/delete-strategy: orphan")).Filter)
 	assert.Nil(t, First(DefaultFilters(true), object("kapp.k14s.io/delete-strategy: ''")))

@@ -15,7 +15,7 @@ func TestWanted(t *testing.T) {
 	got := f.Keep(Candidate{UID: "1", Ref: object.Ref{Group: "extensions", Kind: "Ingress", Namespace: "x", Name: "a"}})
 	require.NotNil(t, got)
 	assert.True(t, got.Forget)
-	assert.Equal(t, "it is the same object as Ingress.networking.k8s.io x/a, which the files want", got.Reason)
+	assert.Equal(t, "it is the same object as Ingress.networking.k8s.io x/a, which the files still contain", got.Reason)
 	assert.Nil(t, f.Keep(Candidate{UID: "2"}))
 	assert.Nil(t, f.Keep(Candidate{}), "without a uid nothing is the same")
 }

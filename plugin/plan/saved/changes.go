@@ -36,7 +36,7 @@ func Changes(was, now *File) []string {
 		}
 	}
 	if was.Hooks != now.Hooks {
-		out = append(out, "the hooks of charts changed")
+		out = append(out, "the chart hooks changed")
 	}
 	return append(out, records(was, now)...)
 }
@@ -49,7 +49,7 @@ func (c Cluster) Other(now Cluster) string {
 			return fmt.Sprintf("the plan was made for another cluster (context %q, %s), this is context %q, %s", c.Context, c.Server, now.Context, now.Server)
 		}
 	case c.Server != now.Server:
-		return fmt.Sprintf("the plan was made for %s, this is %s; whether they are one cluster can't be told without reading namespace kube-system", c.Server, now.Server)
+		return fmt.Sprintf("the plan was made for %s, this is %s; checking that both are the same cluster needs read access to namespace kube-system", c.Server, now.Server)
 	}
 	return ""
 }
@@ -73,7 +73,7 @@ func (o Object) changed(now Object, found bool) string {
 	case o.Input != now.Input:
 		return "its files changed"
 	case o.Manifest != now.Manifest:
-		return fmt.Sprintf("it was of manifest %q and is of manifest %q", o.Manifest, now.Manifest)
+		return fmt.Sprintf("it moved from manifest %q to manifest %q", o.Manifest, now.Manifest)
 	case now.Op == plan.OpNone:
 		return "" // it is already up to date
 	case o.Op != now.Op:
@@ -81,7 +81,7 @@ func (o Object) changed(now Object, found bool) string {
 	case was.Seen != is.Seen:
 		return "it was changed in the cluster"
 	case was.Intent != is.Intent:
-		return "what would be sent is not what was saved"
+		return "the request differs from the saved plan"
 	default:
 		return ""
 	}
@@ -91,7 +91,7 @@ func (o Object) changed(now Object, found bool) string {
 func past(op plan.Op) string {
 	switch op {
 	case plan.OpNone:
-		return "left as it is"
+		return "left unchanged"
 	case plan.OpCreate, plan.OpUpdate, plan.OpDelete, plan.OpReplace, plan.OpRefuse:
 		return string(op) + "d"
 	case plan.OpAdopt:

@@ -68,7 +68,7 @@ func TestChanges(t *testing.T) {
 				p.Objects[0].Force = true
 				return p
 			},
-			[]string{"ConfigMap x/a: what would be sent is not what was saved"},
+			[]string{"ConfigMap x/a: the request differs from the saved plan"},
 		},
 		"another manifest": {
 			func(t *testing.T) *plan.Plan {
@@ -76,7 +76,7 @@ func TestChanges(t *testing.T) {
 				p.Objects[1].Manifest = "n"
 				return p
 			},
-			[]string{`ConfigMap x/b: it was of manifest "m" and is of manifest "n"`},
+			[]string{`ConfigMap x/b: it moved from manifest "m" to manifest "n"`},
 		},
 		"already deleted as planned": {
 			func(t *testing.T) *plan.Plan {
@@ -132,8 +132,8 @@ func TestHooksAreBound(t *testing.T) {
 	require.NoError(t, err)
 	two, err := with(slow, nil)
 	require.NoError(t, err)
-	assert.Equal(t, []string{"the hooks of charts changed"}, Changes(one, two))
-	assert.Equal(t, []string{"the hooks of charts changed"}, Changes(made(t, p, nil), one))
+	assert.Equal(t, []string{"the chart hooks changed"}, Changes(one, two))
+	assert.Equal(t, []string{"the chart hooks changed"}, Changes(made(t, p, nil), one))
 	_, err = with(login, nil)
 	require.ErrorIs(t, err, ErrNoKey)
 	_, err = with(login, []byte("k"))

@@ -12,7 +12,7 @@ import (
 
 // ErrNoKey is returned if a plan has secret values and there is no key for their digests. The error
 // names the object.
-var ErrNoKey = errors.New("it holds secret values, and a digest of them without a key could be guessed from")
+var ErrNoKey = errors.New("it has secret values, which could be guessed from a digest without a key")
 
 // Digester computes the digests of a plan.
 type Digester struct {

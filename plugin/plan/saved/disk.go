@@ -23,7 +23,7 @@ func Write(path string, f *File) (err error) {
 		return fmt.Errorf("save the plan: %w", err)
 	}
 	if info, err := os.Lstat(path); err == nil && !info.Mode().IsRegular() && info.Mode()&os.ModeSymlink == 0 {
-		return fmt.Errorf("save the plan: %s is no ordinary file", path)
+		return fmt.Errorf("save the plan: %s is not a regular file", path)
 	}
 	tmp, err := os.CreateTemp(filepath.Dir(path), ".tazuna-plan-*") // with mode 0600
 	if err != nil {
@@ -64,7 +64,7 @@ func Read(path string) (*File, error) {
 	}
 	f, err := parse(data)
 	if err != nil {
-		return nil, fmt.Errorf("%s is no saved plan of this version: %w", path, err)
+		return nil, fmt.Errorf("%s is not a saved plan of this version: %w", path, err)
 	}
 	return f, nil
 }
@@ -84,7 +84,7 @@ func parse(data []byte) (*File, error) {
 		return nil, err
 	}
 	if _, err := decoder.Token(); !errors.Is(err, io.EOF) {
-		return nil, errors.New("something follows the plan")
+		return nil, errors.New("unexpected text after the plan")
 	}
 	switch f.KeyedBy {
 	case KeyNone, KeyCluster, KeyEnvironment:

@@ -48,7 +48,7 @@ func TestWriteLeavesNothingWhereItCannotWrite(t *testing.T) {
 	dir := t.TempDir()
 	f := made(t, planned(t, []string{settings}, nil), nil)
 	require.Error(t, Write(filepath.Join(dir, "none", "plan.json"), f))
-	require.ErrorContains(t, Write(dir, f), "is no ordinary file")
+	require.ErrorContains(t, Write(dir, f), "is not a regular file")
 	left, err := os.ReadDir(dir)
 	require.NoError(t, err)
 	assert.Empty(t, left)

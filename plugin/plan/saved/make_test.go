@@ -73,5 +73,5 @@ func TestRemovalsBesideTheFilesAreBound(t *testing.T) {
 	before := made(t, p, nil)
 	assert.Equal(t, "13519a79d46f46989f97a376688ce5f506bb85bce3fd200bee5c603b00546c01", before.Objects[0].Intent)
 	p.Objects[0].Patch.Removed = []string{".data.other"}
-	assert.Equal(t, []string{"ConfigMap x/a: what would be sent is not what was saved"}, Changes(before, made(t, p, nil)))
+	assert.Equal(t, []string{"ConfigMap x/a: the request differs from the saved plan"}, Changes(before, made(t, p, nil)))
 }
