@@ -77,8 +77,8 @@ func IndexByKey(s *cluster.Schema, list []any) (KeyIndex, bool) {
 	return out, true
 }
 
-// IndexByValue finds the elements of a set, which are their own keys. An element that
-// stands twice counts once.
+// IndexByValue finds the elements of a set, which are their own keys. A duplicate
+// counts once.
 func IndexByValue(list []any) KeyIndex {
 	out := KeyIndex{at: make(map[string]any, len(list))}
 	for _, v := range list {

@@ -18,7 +18,7 @@ func Lookup(body map[string]any, p fieldpath.Path) Value {
 	return at
 }
 
-// Step returns the child to which a path element refers.
+// Step returns the child that a path element refers to.
 func Step(at Value, e fieldpath.PathElement) Value {
 	switch t := at.V.(type) {
 	case map[string]any:
@@ -38,7 +38,7 @@ func element(list []any, e fieldpath.PathElement) Value {
 	return Value{}
 }
 
-// IndexOf returns the index of the list element to which a path element refers, or -1. An element
+// IndexOf returns the index of the list element that a path element refers to, or -1. An element
 // may lack a key with a default, which the server adds. Such an element is only returned if no
 // other has all keys.
 func IndexOf(list []any, e fieldpath.PathElement) int {

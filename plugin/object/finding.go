@@ -35,14 +35,14 @@ type LoadError struct {
 	Findings []Finding // at least one, sorted by position
 }
 
-// mostShown limits the findings in an error text, because a generator may repeat one
+// maxShown limits the findings in an error text, because a generator may repeat one
 // fault in every document.
-const mostShown = 20
+const maxShown = 20
 
-// Error returns one line for each finding, up to mostShown.
+// Error returns one line for each finding, up to maxShown.
 func (e *LoadError) Error() string {
 	var lines []string
-	for _, finding := range e.Findings[:min(len(e.Findings), mostShown)] {
+	for _, finding := range e.Findings[:min(len(e.Findings), maxShown)] {
 		lines = append(lines, finding.String())
 	}
 	if len(e.Findings) == 1 {

@@ -16,7 +16,7 @@ func hiding(key string, paths ...Path) Hasher {
 const hidden = `{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "a", "annotations": {"token": "hunter22"}},
 	"data": {"password": "hunter22", "mode": "fast", "port": 8080}}`
 
-func TestHiddenValuesEnterTheHashKeyed(t *testing.T) {
+func TestHiddenValuesAreHashedWithTheKey(t *testing.T) {
 	h := hiding("key", Path{"data", "password"}, Path{"data", "port"}, Path{"metadata", "annotations", "token"})
 	body := decode(t, hidden)
 	keyed, err := h.Keyed(body)
@@ -47,7 +47,7 @@ func TestHiddenValuesEnterTheHashKeyed(t *testing.T) {
 	assert.False(t, same)
 }
 
-func TestHiddenValuesNeedAKeyOnlyWhereThereAreAny(t *testing.T) {
+func TestKeyIsOnlyNeededForHiddenValues(t *testing.T) {
 	h := hiding("", Path{"data", "password"})
 	_, err := h.Content(decode(t, hidden))
 	require.ErrorIs(t, err, ErrNoHashKey)

@@ -122,7 +122,7 @@ func TestHasherContentOfSecretCannotBeGuessed(t *testing.T) {
 		plain, err := Hasher{}.Plain(guess.Body)
 		require.NoError(t, err)
 		if plain == stored {
-			t.Fatalf("the stored hash tells the PIN")
+			t.Fatalf("the stored hash reveals the PIN")
 		}
 	}
 	other := Hasher{Key: slices.Repeat([]byte{7}, 32)}
@@ -153,7 +153,7 @@ func TestKeyedReplacesEveryMaskedValue(t *testing.T) {
 	assert.Regexp(t, `^hmac:[0-9a-f]{64}$`, annotations["kubectl.kubernetes.io/last-applied-configuration"])
 }
 
-func TestKeyedOfAStrangersSecret(t *testing.T) {
+func TestKeyedHandlesCustomKindsNamedSecret(t *testing.T) {
 	withData := decode(t, `{"apiVersion":"x.io/v1","kind":"Secret","metadata":{"name":"s"},"data":{"p":"eA=="},"spec":{"a":1}}`)
 	_, err := Hasher{}.Keyed(withData)
 	require.ErrorIs(t, err, ErrNoHashKey)
@@ -182,7 +182,7 @@ func TestKeyedLeavesOtherKindsReadable(t *testing.T) {
 	assert.Equal(t, body, keyed)
 }
 
-func TestPlainRefusesWhatHasNoJSON(t *testing.T) {
+func TestPlainRefusesNonJSONValues(t *testing.T) {
 	for name, value := range map[string]any{"huge": json.Number("1e999"), "channel": make(chan int)} {
 		t.Run(name, func(t *testing.T) {
 			_, err := Hasher{}.Plain(map[string]any{"kind": "A", "metadata": map[string]any{"name": "x"}, "spec": []any{value}})

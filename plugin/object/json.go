@@ -32,20 +32,20 @@ func decodeValue(data []byte) (any, error) {
 	if _, err := decoder.Token(); !errors.Is(err, io.EOF) {
 		return nil, errors.New("decode JSON: found more than one value")
 	}
-	return settleNumbers(value), nil
+	return convertIntegers(value), nil
 }
 
-// settleNumbers replaces each json.Number with an int64 if it fits. It changes the
+// convertIntegers replaces each json.Number with an int64 if it fits. It changes the
 // value in place, because the caller has just decoded it.
-func settleNumbers(value any) any {
+func convertIntegers(value any) any {
 	switch v := value.(type) {
 	case map[string]any:
 		for key, item := range v {
-			v[key] = settleNumbers(item)
+			v[key] = convertIntegers(item)
 		}
 	case []any:
 		for i, item := range v {
-			v[i] = settleNumbers(item)
+			v[i] = convertIntegers(item)
 		}
 	case json.Number:
 		return exactNumber(v)

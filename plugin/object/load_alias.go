@@ -9,7 +9,7 @@ import (
 // These are the limits for a document after its aliases are expanded: expansionFloor
 // bytes, or expansionFactor times its size if that is more, and maxDepth levels. A
 // "billion laughs" document of a few hundred bytes far exceeds the first ones. Some steps
-// need memory for the path of each level, so their need grows with the square of the depth.
+// store the path of each level, so their memory grows with the square of the depth.
 const (
 	expansionFloor  = 16 << 20
 	expansionFactor = 8

@@ -12,7 +12,7 @@ import (
 // The files below testdata/cases reproduce problems that users of similar tools have
 // reported. Each test states the correct result.
 
-func TestCaseObjects(t *testing.T) {
+func TestLoadReadsSampleFiles(t *testing.T) {
 	tests := map[string][]string{
 		"Y03/crlf-bom.yaml":       {"ConfigMap lines-a", "ConfigMap lines-b"},
 		"Y05/anchors.yaml":        {"Deployment.apps anchors"},
@@ -35,7 +35,7 @@ func TestCaseObjects(t *testing.T) {
 	}
 }
 
-func TestCaseRefusals(t *testing.T) {
+func TestLoadRefusesInvalidSampleFiles(t *testing.T) {
 	tests := map[string]string{
 		"Y01/dup-key.yaml":  `Y01/dup-key.yaml: document 1, line 17: the key "env" is defined twice, first on line 15 (spec.template.spec.containers[0].env)`,
 		"I05/generate.yaml": `I05/generate.yaml: document 2, line 8: Job: an object with generateName can't be applied or tracked, because each run would create another one; set metadata.name (metadata.generateName)`,
@@ -49,8 +49,8 @@ func TestCaseRefusals(t *testing.T) {
 	}
 }
 
-// TestCaseSameContent compares pairs of files with the same content.
-func TestCaseSameContent(t *testing.T) {
+// TestEquivalentFilesHaveTheSameContent compares pairs of files with the same content.
+func TestEquivalentFilesHaveTheSameContent(t *testing.T) {
 	tests := map[string]struct{ a, b string }{
 		"byte order mark and CRLF": {"Y03/crlf-bom.yaml", "Y03/plain.yaml"},
 		"nulls":                    {"Y11/nulls.yaml", "Y11/without.yaml"},
@@ -148,7 +148,7 @@ func TestBase64OverSeveralLines(t *testing.T) {
 	require.True(t, ok)
 	assert.Equal(t, []byte{0xff, 0xfe, 0x00, 0x01}, raw[:4])
 	assert.NotContains(t, blob, "\n")
-	assert.Contains(t, field(set.Objects[0].Body, "binaryData", "blob"), "\n", "what is sent is what was built")
+	assert.Contains(t, field(set.Objects[0].Body, "binaryData", "blob"), "\n", "the sent value keeps its line breaks")
 }
 
 func TestRenamedKeyInStringData(t *testing.T) {
@@ -156,5 +156,5 @@ func TestRenamedKeyInStringData(t *testing.T) {
 	second := FoldStringData(loadCase(t, "S03/2-rename.yaml").Objects[0].Body)
 	assert.Equal(t, map[string]any{"user": "YWRtaW4=", "pass": "Zmlyc3Q="}, first["data"])
 	assert.Equal(t, map[string]any{"user2": "YWRtaW4=", "pass": "Zmlyc3Q="}, second["data"])
-	assert.NotContains(t, second, "stringData", "what server-side apply owns is what is stored")
+	assert.NotContains(t, second, "stringData", "server-side apply owns the stored keys")
 }

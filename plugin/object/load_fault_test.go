@@ -218,7 +218,7 @@ func TestLoadFaults(t *testing.T) {
 				lines = append(lines, finding.String())
 			}
 			assert.Contains(t, lines, "dir/f.yaml: "+test.want)
-			assert.NotContains(t, err.Error(), "hunter22", "a value in an error")
+			assert.NotContains(t, err.Error(), "hunter22", "the error contains a value")
 		})
 	}
 }
@@ -253,7 +253,7 @@ func TestLoadBoundsAliases(t *testing.T) {
 	}
 	t.Run("a long chain of merges is valid", func(t *testing.T) {
 		_, err := Load(strings.NewReader(merges), "f.yaml")
-		assert.ErrorContains(t, err, "apiVersion is missing", "it is read, and is no object")
+		assert.ErrorContains(t, err, "apiVersion is missing", "the document is parsed, but isn't an object")
 	})
 	t.Run("common notations are valid", func(t *testing.T) {
 		text := configMap("  a: &a {x: 1}\n" + strings.Repeat("", 1))

@@ -114,13 +114,13 @@ func (c identityCheck) texts(metadata map[string]any, key string) {
 
 // otherCase returns a hint if a key of the path exists with another letter case.
 func otherCase(body map[string]any, path []string) string {
-	for _, wanted := range path {
+	for _, expected := range path {
 		for _, key := range sortedKeys(body) {
-			if key != wanted && strings.EqualFold(key, wanted) {
-				return ": keys are case-sensitive, write " + wanted + " instead of " + key
+			if key != expected && strings.EqualFold(key, expected) {
+				return ": keys are case-sensitive, write " + expected + " instead of " + key
 			}
 		}
-		body, _ = body[wanted].(map[string]any)
+		body, _ = body[expected].(map[string]any)
 	}
 	return ""
 }

@@ -31,7 +31,7 @@ func TestMaskerPair(t *testing.T) {
 		"created": {
 			``, `{"kind":"Secret","data":{"p":"eA=="}}`, ``, `{"kind":"Secret","data":{"p":"` + mark(1) + `"}}`,
 		},
-		"a side without a kind is like the other": {
+		"a side without a kind uses the kind of the other": {
 			`{"spec":{"x":1}}`, `{"kind":"ConfigMap","data":{"a":"1"}}`, `{"spec":{"x":1}}`, `{"kind":"ConfigMap","data":{"a":"1"}}`,
 		},
 		"no kind at all": {
@@ -300,9 +300,9 @@ func TestMaskerMasked(t *testing.T) {
 	}
 }
 
-// TestMarksTellNothing checks that the length of a mark depends neither on the value, nor on
+// TestMarksRevealNothing checks that the length of a mark depends neither on the value, nor on
 // whether another key has the same value.
-func TestMarksTellNothing(t *testing.T) {
+func TestMarksRevealNothing(t *testing.T) {
 	short := DefaultMasker().One(decode(t, `{"kind":"Secret","stringData":{"a":"1","b":"1"}}`))
 	long := DefaultMasker().One(decode(t, `{"kind":"Secret","stringData":{"a":"`+strings.Repeat("x", 999)+`","b":"y"}}`))
 	assert.Equal(t, short, long)

@@ -24,7 +24,7 @@ type Object struct {
 	// namespace for objects of a chart. If it is empty, the run decides.
 	Home string
 	// IfMissing is set for an object that must exist and may belong to others, such as
-	// the Namespace of a helmfile's release. It gives way to any other object of that name.
+	// the Namespace of a helmfile's release. Any other object of that name replaces it.
 	IfMissing bool
 }
 

@@ -34,7 +34,7 @@ func TestCompareRefs(t *testing.T) {
 	assert.Zero(t, CompareRefs(sorted[0], sorted[0]))
 }
 
-func TestObjectNamesItself(t *testing.T) {
+func TestObjectMetadataAccessors(t *testing.T) {
 	o := Object{Body: decode(t, `{"apiVersion":"apps/v1","kind":"Deployment","metadata":{"name":"web","namespace":"default","annotations":{"a":"b","n":1}}}`)}
 	assert.Equal(t, Ref{Group: "apps", Kind: "Deployment", Namespace: "default", Name: "web"}, o.Ref())
 	assert.Equal(t, schema.GroupVersionKind{Group: "apps", Version: "v1", Kind: "Deployment"}, o.GVK())

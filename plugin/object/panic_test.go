@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-func TestPanicTextShowsNothingOfTheCluster(t *testing.T) {
+func TestPanicTextHidesClusterValues(t *testing.T) {
 	assert.Equal(t, "a *errors.errorString", PanicText(errors.New("hunter2")))
 	assert.Equal(t, "a string", PanicText("hunter2"))
 	var none []int

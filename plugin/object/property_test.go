@@ -96,9 +96,9 @@ func TestPropertyJSONReadsBack(t *testing.T) {
 	})
 }
 
-// TestPropertyTwiceIsOnce checks that applying a function twice has the same result as
+// TestPropertyIdempotence checks that applying a function twice has the same result as
 // applying it once.
-func TestPropertyTwiceIsOnce(t *testing.T) {
+func TestPropertyIdempotence(t *testing.T) {
 	for name, tidy := range map[string]func(map[string]any) map[string]any{
 		"Normalise":         Normalise,
 		"FoldStringData":    FoldStringData,

@@ -30,8 +30,8 @@ func (m Masker) Scrubber(bodies ...map[string]any) func(text string) string {
 	if m.Show {
 		return func(text string) string { return text }
 	}
-	wanted := newNeedles(m.secretValues(bodies))
-	return func(text string) string { return wanted.hide(m.Secrets.replaceIn(text)) }
+	secrets := newNeedles(m.secretValues(bodies))
+	return func(text string) string { return secrets.hide(m.Secrets.replaceIn(text)) }
 }
 
 // hide replaces all secrets in a text.

@@ -98,7 +98,7 @@ func TestScrubTwice(t *testing.T) {
 // An attacker who can influence a text, for example by the names of settings, could try
 // parts of a secret. If only correct parts were hidden, the attacker could find the
 // secret step by step.
-func TestScrubTellsNothingPieceByPiece(t *testing.T) {
+func TestScrubPreventsGuessingPieceByPiece(t *testing.T) {
 	const secret = "Kq7vXw2LpR9s"
 	body := map[string]any{"kind": "Secret", "stringData": map[string]any{"password": secret}}
 	for size := 1; size < len(secret); size++ {
@@ -151,7 +151,7 @@ func TestScrubHidesEveryEncoding(t *testing.T) {
 }
 
 // The values of a document in a Secret are secret too, but common words aren't.
-func TestScrubKnowsDocuments(t *testing.T) {
+func TestScrubHidesValuesInsideDocuments(t *testing.T) {
 	tests := map[string]struct {
 		value         string
 		hidden, shown []string

@@ -64,7 +64,7 @@ var secretName = regexp.MustCompile(`(?i)pass|secret|token|credential|private|ap
 func lookFor(values []string) *Secrets {
 	s := &Secrets{whole: map[string]bool{}, runs: map[string][]secretRun{}}
 	for _, value := range sortedSet(values) {
-		if bare := strings.TrimSpace(value); saysSomething(bare) {
+		if bare := strings.TrimSpace(value); isDistinctive(bare) {
 			s.values = append(s.values, value)
 			s.add(bare, value, bare+"\n") // with a trailing newline, as shells often encode it
 		}
@@ -75,8 +75,8 @@ func lookFor(values []string) *Secrets {
 	return s
 }
 
-// saysSomething returns false for a few words that occur in every file.
-func saysSomething(value string) bool {
+// isDistinctive reports whether a value isn't one of the few words that occur in every file.
+func isDistinctive(value string) bool {
 	switch strings.ToLower(value) {
 	case "", "true", "false", "null", "none", "yes", "no", "on", "off":
 		return false
@@ -84,7 +84,7 @@ func saysSomething(value string) bool {
 	return true
 }
 
-// With returns the values of both.
+// With returns the union of both sets of secrets.
 func (s *Secrets) With(more *Secrets) *Secrets {
 	switch {
 	case s == nil:

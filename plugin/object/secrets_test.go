@@ -47,7 +47,7 @@ func deflated(t testing.TB, text string) string {
 	return base64.StdEncoding.EncodeToString(out.Bytes())
 }
 
-func TestSecretsAreFoundWhereverTheyEndUp(t *testing.T) {
+func TestSecretsAreFoundInEveryNotation(t *testing.T) {
 	const password = `exa"mple p&ss`
 	key := "-----BEGIN KEY-----\nQWxsIHlvdXIgYmFzZSBhcmUgYmVsb25n\nIHRvIHVzIQ==\n-----END KEY-----\n"
 	for name, c := range map[string]struct {
@@ -116,7 +116,7 @@ func TestMaskerHidesSecretsInAnyKind(t *testing.T) {
 	for _, side := range []map[string]any{before, after} {
 		text := written(t, side["spec"]) + written(t, field(side, "metadata", "annotations"))
 		assert.NotContains(t, text, "hunter2222")
-		assert.NotContains(t, text, "0ldv4lue99", "what stands in the same place on the other side is hidden too")
+		assert.NotContains(t, text, "0ldv4lue99", "the same field on the other side is hidden too")
 		assert.Contains(t, text, `"host":"db"`)
 		assert.Contains(t, text, `"value":"b"`)
 	}

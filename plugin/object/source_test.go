@@ -38,7 +38,7 @@ func TestPositionIsTheLineOfTheField(t *testing.T) {
 	for field, want := range map[string]string{
 		"spec.containers[0].env[0].value": "pods.yaml:19",
 		"spec.containers[0].env":          "pods.yaml:17",
-		"spec.containers[0].image":        "pods.yaml:16", // it is missing, so the line of the container
+		"spec.containers[0].image":        "pods.yaml:16", // the field is missing, so the container's line is used
 		"spec.containers[1].image":        "pods.yaml:15",
 		"spec.nodeSelector.app":           "pods.yaml:13",
 		"data":                            "pods.yaml:9",

@@ -16,18 +16,18 @@ import (
 )
 
 const (
-	// mostUnpacked limits the unpacked size of one text, in bytes.
-	mostUnpacked = 8 << 20
-	// mostLayers limits nested encodings and compressions.
-	mostLayers = 6
+	// maxUnpacked limits the unpacked size of one text, in bytes.
+	maxUnpacked = 8 << 20
+	// maxLayers limits nested encodings and compressions.
+	maxLayers = 6
 )
 
 // unpack decodes and decompresses a text repeatedly. It returns the result of each
 // step, or nothing for ordinary text. complete is false if a limit was reached or a
 // compressed part can't be read.
 func unpack(text string) (layers []string, complete bool) {
-	left := mostUnpacked
-	for range mostLayers {
+	left := maxUnpacked
+	for range maxLayers {
 		inner, packed, ok := unpackOnce(text, left)
 		if !packed {
 			return layers, true

@@ -42,9 +42,9 @@ func TestEncodeYAMLGolden(t *testing.T) {
 	assertReadsBack(t, body, got)
 }
 
-// TestEncodeYAMLShowsWhatIsThere checks that no text can reverse the direction of a
+// TestEncodeYAMLEscapesInvisibleCharacters checks that no text can reverse the direction of a
 // line or hide a part of it, in keys, single lines and blocks.
-func TestEncodeYAMLShowsWhatIsThere(t *testing.T) {
+func TestEncodeYAMLEscapesInvisibleCharacters(t *testing.T) {
 	const family = "\U0001F468\u200d\U0001F469"
 	body := map[string]any{
 		"turned":        "a\u202eb\u2066c\u061c",

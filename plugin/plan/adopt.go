@@ -35,8 +35,8 @@ func holdsHistory(live, send map[string]any, ours *fieldpath.Set) bool {
 //   - The object still has the bookkeeping of another tool.
 //   - A field is removed, and our managedFields entry uses other field names than the server.
 func takesOver(o *Object, e evidence) bool {
-	leaving := e.leaving()
-	if len(leaving) > 0 && e.ownership.Renamed() {
+	removedFields := e.removedFields()
+	if len(removedFields) > 0 && e.ownership.Renamed() {
 		return true
 	}
 	moves := func(p fieldpath.Path) bool {
@@ -47,16 +47,16 @@ func takesOver(o *Object, e evidence) bool {
 			continue
 		}
 		if !fieldsWhere(entry.Fields, moves).Empty() ||
-			slices.ContainsFunc(leaving, func(p fieldpath.Path) bool { return compare.Holds(entry.Fields, p) }) {
+			slices.ContainsFunc(removedFields, func(p fieldpath.Path) bool { return compare.Holds(entry.Fields, p) }) {
 			return true
 		}
 	}
 	return holdsHistory(o.Live, o.Send, e.ownership.Owned())
 }
 
-// settlePatch drops the patch unless the object is updated or adopted. An unchanged object is
+// dropUnusedPatch drops the patch unless the object is updated or adopted. An unchanged object is
 // written if a record adopts it.
-func (o *Object) settlePatch(e evidence) {
+func (o *Object) dropUnusedPatch(e evidence) {
 	switch {
 	case e.adopts && o.Op == OpNone:
 		o.Op = OpAdopt
@@ -67,7 +67,7 @@ func (o *Object) settlePatch(e evidence) {
 
 // withoutGuesses drops the guessed findings at which the dry-run changes nothing. The server
 // records its defaults as fields of the tool that created the object, so managedFields alone can't
-// tell them from applied fields.
+// distinguish them from applied fields.
 func withoutGuesses(e evidence) []compare.Finding {
 	var server []compare.Finding
 	if e.result != nil {

@@ -18,12 +18,12 @@ func TestOwnersToAdopt(t *testing.T) {
 		differences []Difference
 		want        []string
 	}{
-		"kubectl apply --server-side":   {[]Difference{conflict("kubectl", "Apply", "")}, []string{"kubectl"}},
-		"Helm 4, in two fields":         {[]Difference{conflict("helm", "Apply", ""), conflict("helm", "Apply", "")}, []string{"helm"}},
-		"a person":                      {[]Difference{conflict("kubectl-edit", "Update", "")}, nil},
-		"another tool":                  {[]Difference{conflict("operator", "Apply", "")}, nil},
-		"a subresource":                 {[]Difference{conflict("kubectl", "Apply", "scale")}, nil},
-		"a field that leaves the files": {[]Difference{released}, nil},
+		"kubectl apply --server-side":    {[]Difference{conflict("kubectl", "Apply", "")}, []string{"kubectl"}},
+		"Helm 4, in two fields":          {[]Difference{conflict("helm", "Apply", ""), conflict("helm", "Apply", "")}, []string{"helm"}},
+		"a person":                       {[]Difference{conflict("kubectl-edit", "Update", "")}, nil},
+		"another tool":                   {[]Difference{conflict("operator", "Apply", "")}, nil},
+		"a subresource":                  {[]Difference{conflict("kubectl", "Apply", "scale")}, nil},
+		"a field removed from the files": {[]Difference{released}, nil},
 	} {
 		assert.Equal(t, c.want, OwnersToAdopt(c.differences), name)
 	}

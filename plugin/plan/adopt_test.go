@@ -12,7 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
-// liveWith is an object with managedFields, in the form owners reads.
+// liveWith returns a live object with managedFields.
 func liveWith(t *testing.T, text string, entries ...map[string]any) map[string]any {
 	t.Helper()
 	live := fixture.Body(t, text)
@@ -47,8 +47,8 @@ func TestHoldsHistory(t *testing.T) {
 	live := liveWith(t, text, managerEntry(t, "tazuna", "Apply", `{"f:metadata":{"f:labels":{"f:`+rules.KappApp+`":{},"f:other":{}}}}`))
 	own := ownershipOf(t, live)
 	assert.True(t, holdsHistory(live, fixture.Body(t, "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}"), own.Owned()))
-	assert.False(t, holdsHistory(live, fixture.Body(t, text), own.Owned()), "the files name it")
-	assert.False(t, holdsHistory(fixture.Body(t, "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}"), nil, own.Owned()), "it is gone")
+	assert.False(t, holdsHistory(live, fixture.Body(t, text), own.Owned()), "the files set the annotation")
+	assert.False(t, holdsHistory(fixture.Body(t, "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}"), nil, own.Owned()), "the annotation is missing")
 }
 
 func TestMarks(t *testing.T) {
@@ -59,8 +59,8 @@ func TestMarks(t *testing.T) {
 	assert.Equal(t, fixture.Body(t, "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, labels: {"+rules.KappApp+": '1', app: web}}"), withoutMarks(body, named))
 }
 
-// What an adopted tool owns counts as applied; what only it says is a guess, and
-// an element of a list leaves as a whole.
+// Fields of an adopted manager count as applied. Without other evidence, such a finding is a
+// guess. A list element is removed as a whole.
 func TestOwnedFindings(t *testing.T) {
 	const element = `"f:spec":{"f:ports":{"k:{\"port\":1,\"protocol\":\"TCP\"}":{".":{},"f:name":{},"f:port":{}},"k:{\"port\":2,\"protocol\":\"TCP\"}":{".":{},"f:name":{},"f:port":{}}}`
 	live := liveWith(t, "apiVersion: apps/v1\nkind: Thing\nmetadata: {name: a}\nspec: {replicas: 1, limit: 5, ports: [{port: 1, protocol: TCP, name: a}, {port: 2, protocol: TCP, name: b}]}",
@@ -102,16 +102,16 @@ func TestAdoptedManagers(t *testing.T) {
 		before := p.digest()
 		p.AdoptApplied = true
 		assert.Equal(t, tt.asked, p.adopts(tt.author), "%+v with --adopt", tt.author)
-		assert.NotEqual(t, before, p.digest(), "verdicts of the one are not the other's")
+		assert.NotEqual(t, before, p.digest(), "the two policies don't share verdicts")
 	}
 }
 
-func TestRecordableHoldsNoFormerObjects(t *testing.T) {
+func TestRecordableDropsHistoryAnnotations(t *testing.T) {
 	body := fixture.Body(t, "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\n  uid: u\n  annotations: {"+lastAppliedAnnotation+": old, "+kappOriginal+": old, note: mine}")
 	assert.Equal(t, fixture.Body(t, "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, uid: u, annotations: {note: mine}}"), Recordable(body))
 }
 
-// What is only guessed to differ counts where the server's dry-run changes something.
+// A guessed difference only counts if the server's dry-run changes the field.
 func TestGuessesNeedTheDryRun(t *testing.T) {
 	schema, live := fixture.Schema(t), fixture.Thing(t, "spec: {paused: true}")
 	e := evidence{cmp: compare.Bodies(fixture.Thing(t, "spec: {affinity: {}}"), nil, live, schema, false, nil), live: live, result: live, schema: schema}

@@ -7,7 +7,7 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 )
 
-func TestExtractTakesWhatTheSetHas(t *testing.T) {
+func TestExtractKeepsOnlyFieldsOfTheSet(t *testing.T) {
 	body := map[string]any{
 		"metadata": map[string]any{"labels": map[string]any{"ours": "1", "theirs": "2"}, "uid": "u"},
 		"spec": map[string]any{

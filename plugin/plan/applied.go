@@ -22,7 +22,7 @@ const kappOriginal = "kapp.k14s.io/original"
 func applied(want prepared, o *Object, entry state.Entry, recorded bool, h object.Hasher) (body map[string]any, basis Basis) {
 	live := o.Live
 	if recorded && entry.ContentHash != "" {
-		last := asked(entry.LastApplied())
+		last := withoutIgnoredStatus(entry.LastApplied())
 		if same, err := o.hasContent(h, entry.ContentHash); err == nil && same {
 			return withStatusOf(want.desired, last), BasisUnchanged
 		}
@@ -66,9 +66,9 @@ func withStatusOf(body, from map[string]any) map[string]any {
 	return out
 }
 
-// asked applies dropStatus to a copy of a last-applied body. Otherwise a status that was never
-// applied would count as removed from the files.
-func asked(body map[string]any) map[string]any {
+// withoutIgnoredStatus applies dropStatus to a copy of a last-applied body. Otherwise a status that
+// was never applied would count as removed from the files.
+func withoutIgnoredStatus(body map[string]any) map[string]any {
 	if body == nil {
 		return nil
 	}
@@ -87,7 +87,7 @@ func annotated(live map[string]any, annotation string) (map[string]any, bool) {
 	if err != nil {
 		return nil, false
 	}
-	return object.DropNulls(comparable(asked(body)), nil), true
+	return object.DropNulls(comparable(withoutIgnoredStatus(body)), nil), true
 }
 
 // reveal makes the secret values of an entry comparable. It replaces each keyed hash with the
@@ -144,7 +144,7 @@ func ownedFindings(desired, live map[string]any, own compare.Ownership) []compar
 		if len(p) == 0 || fields.Lookup(desired, p).OK {
 			continue
 		}
-		p = goneElement(desired, all, p).Copy()
+		p = missingElement(desired, all, p).Copy()
 		if l := fields.Lookup(live, p); l.OK && !covered(out, p) {
 			out = append(out, compare.Finding{Path: p, Live: l, Guessed: !compare.Holds(ours, p)})
 		}
@@ -176,9 +176,9 @@ func appliedByOthers(desired, live map[string]any, own compare.Ownership, known 
 	return out
 }
 
-// goneElement returns the outermost owned list element along p that is missing from the files.
+// missingElement returns the outermost owned list element along p that is missing from the files.
 // Without such an element it returns p.
-func goneElement(desired map[string]any, owned *fieldpath.Set, p fieldpath.Path) fieldpath.Path {
+func missingElement(desired map[string]any, owned *fieldpath.Set, p fieldpath.Path) fieldpath.Path {
 	for i := range p {
 		if at := p[:i+1]; compare.IsItem(at) && owned.Has(at) && !fields.Lookup(desired, at).OK {
 			return at

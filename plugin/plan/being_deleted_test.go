@@ -11,7 +11,7 @@ import (
 )
 
 // An object that is being deleted never counts as unchanged.
-func TestPlanBlocksWhatIsBeingDeleted(t *testing.T) {
+func TestPlanBlocksTerminatingObjects(t *testing.T) {
 	tests := map[string]struct{ finalizers, reason string }{
 		"by finalizers":       {"finalizers: [a.example/x, b.example/y], ", "it is being deleted (held by finalizers a.example/x, b.example/y): apply again after its deletion"},
 		"in its grace period": {"", "it is being deleted: apply again after its deletion"},
@@ -25,7 +25,7 @@ func TestPlanBlocksWhatIsBeingDeleted(t *testing.T) {
 			require.Len(t, got.Objects, 1)
 			require.Equal(t, OpBlocked, got.Objects[0].Op)
 			require.Equal(t, tt.reason, got.Objects[0].Reason)
-			require.Zero(t, reader.attempts, "there is nothing to ask the server")
+			require.Zero(t, reader.attempts, "no request is sent")
 		})
 	}
 }

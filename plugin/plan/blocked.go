@@ -16,17 +16,16 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
 
-// RecreateAnnotation on an object allows its replacement where the server
-// refuses an update in place.
+// RecreateAnnotation allows replacing an object if the server refuses to update it.
 const RecreateAnnotation = "tazuna.pepabo.com/recreate"
 
-// blocked marks an object whose update the server refuses. It becomes a
-// replacement only where the user asked for that.
+// blocked marks an object whose update the server refuses. It is only
+// replaced if the user allows that.
 func (p Planner) blocked(ctx context.Context, o *Object, ready prepared, err error) {
 	causes := causesOf(err)
 	o.Op, o.Reason, o.Patch = OpBlocked, o.reason(err, causes), nil
-	if !o.markImmutable(causes, saysImmutable(err)) {
-		o.Notes = append(o.Notes, inTheWay)
+	if !o.markImmutable(causes, mentionsImmutable(err)) {
+		o.Notes = append(o.Notes, updateRefusedNote)
 	}
 	if !p.mayReplace(o) {
 		return
@@ -39,9 +38,9 @@ func (p Planner) blocked(ctx context.Context, o *Object, ready prepared, err err
 	o.Op, o.after, o.Status = OpReplace, ready.desired, ready.status
 }
 
-// inTheWay explains a refusal that names no changed field. Another manager may have set a field
+// updateRefusedNote explains a refusal that names no changed field. Another manager may have set a field
 // that is incompatible with the new values. Such a field isn't removed.
-const inTheWay = "the server accepts the desired object as a new object, but not as an update. Either a changed field is immutable, " +
+const updateRefusedNote = "the server accepts the desired object as a new object, but not as an update. Either a changed field is immutable, " +
 	"or a field set by another manager blocks the change. In that case, remove the field with kubectl edit and apply again"
 
 // markImmutable marks the refused differences as immutable and reports whether there are any.
@@ -60,8 +59,8 @@ func (o *Object) markImmutable(causes []metav1.StatusCause, said bool) bool {
 	return marked
 }
 
-// saysImmutable recognises the server's usual messages about immutable fields.
-func saysImmutable(err error) bool {
+// mentionsImmutable recognises the server's usual messages about immutable fields.
+func mentionsImmutable(err error) bool {
 	for _, words := range []string{"immutable", "updates to ", "may not be changed", "may not change", "cannot be changed", "cannot change"} {
 		if strings.Contains(err.Error(), words) {
 			return true
@@ -77,7 +76,7 @@ func (p Planner) onlyAsUpdate(ctx context.Context, o *Object, err error) bool {
 	if refusedByRule(err) {
 		return false // a replacement would bypass the rule
 	}
-	return saysImmutable(err) || p.probe(ctx, o) == nil
+	return mentionsImmutable(err) || p.probe(ctx, o) == nil
 }
 
 // refusedByRule reports whether an admission policy or webhook refused the request.
@@ -87,7 +86,7 @@ func refusedByRule(err error) bool {
 
 // probe dry-runs the creation of the object under an unused name.
 func (p Planner) probe(ctx context.Context, o *Object) error {
-	_, err := p.rehearseCreate(ctx, o, withName(o.Send, probeName))
+	_, err := p.dryRunCreate(ctx, o, withName(o.Send, probeName))
 	return err
 }
 

@@ -19,10 +19,10 @@ func TestMayReplace(t *testing.T) {
 		annotated bool
 		yes, no   []schema.GroupKind
 	}{
-		"nobody asked":           {no: []schema.GroupKind{job, pod, config, claim, object.CustomResourceDefinition}},
-		"the flag":               {policy: Policy{Recreate: true}, yes: []schema.GroupKind{job, pod, config}, no: []schema.GroupKind{claim, object.CustomResourceDefinition}},
-		"a tazuna.yaml":          {policy: Policy{RecreateRuns: true}, yes: []schema.GroupKind{job, pod}, no: []schema.GroupKind{config, claim, object.CustomResourceDefinition}},
-		"the object's own words": {annotated: true, yes: []schema.GroupKind{job, config, claim, object.CustomResourceDefinition}},
+		"not requested":           {no: []schema.GroupKind{job, pod, config, claim, object.CustomResourceDefinition}},
+		"the flag":                {policy: Policy{Recreate: true}, yes: []schema.GroupKind{job, pod, config}, no: []schema.GroupKind{claim, object.CustomResourceDefinition}},
+		"a tazuna.yaml":           {policy: Policy{RecreateRuns: true}, yes: []schema.GroupKind{job, pod}, no: []schema.GroupKind{config, claim, object.CustomResourceDefinition}},
+		"the object's annotation": {annotated: true, yes: []schema.GroupKind{job, config, claim, object.CustomResourceDefinition}},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -43,7 +43,7 @@ func TestMayReplace(t *testing.T) {
 	}
 }
 
-// A refusal of a change is not always one because a field never changes.
+// A refused change doesn't always mean that a field is immutable.
 func TestMarkImmutable(t *testing.T) {
 	cause := func(field, message string) []metav1.StatusCause {
 		return []metav1.StatusCause{{Type: metav1.CauseTypeForbidden, Field: field, Message: message}}
@@ -53,16 +53,16 @@ func TestMarkImmutable(t *testing.T) {
 		want   []Verdict
 		marked bool
 	}{
-		"the field itself": {cause("spec.size", "a rule of its own"), []Verdict{VerdictImmutable, VerdictRelease, VerdictDrift}, true},
-		"its parent, and the word for it": {
+		"the field itself": {cause("spec.size", "a validation rule of the field"), []Verdict{VerdictImmutable, VerdictRelease, VerdictDrift}, true},
+		"its parent, reported as immutable": {
 			cause("spec", "field is immutable"), []Verdict{VerdictImmutable, VerdictRelease, VerdictImmutable}, true,
 		},
 		"its parent, for another reason": {
 			cause("spec", "size and max cannot be both set"), []Verdict{VerdictChange, VerdictRelease, VerdictDrift}, false,
 		},
-		"a field that nobody named":  {cause("spec.strategy.rollingUpdate", "may not be specified"), []Verdict{VerdictChange, VerdictRelease, VerdictDrift}, false},
-		"a field of a like name":     {cause("spec.sizes", "a rule of its own"), []Verdict{VerdictChange, VerdictRelease, VerdictDrift}, false},
-		"something within the field": {cause("spec.size.x", "a rule of its own"), []Verdict{VerdictImmutable, VerdictRelease, VerdictDrift}, true},
+		"a field without a difference": {cause("spec.strategy.rollingUpdate", "may not be specified"), []Verdict{VerdictChange, VerdictRelease, VerdictDrift}, false},
+		"a field with a similar name":  {cause("spec.sizes", "a validation rule of the field"), []Verdict{VerdictChange, VerdictRelease, VerdictDrift}, false},
+		"a child of the field":         {cause("spec.size.x", "a validation rule of the field"), []Verdict{VerdictImmutable, VerdictRelease, VerdictDrift}, true},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -70,7 +70,7 @@ func TestMarkImmutable(t *testing.T) {
 				{Path: ".spec.size", Verdict: VerdictChange}, {Path: ".spec.max", Verdict: VerdictRelease}, {Path: ".spec.other", Verdict: VerdictDrift},
 			}}
 			err := &apierrors.StatusError{ErrStatus: metav1.Status{Message: tt.causes[0].Message}}
-			require.Equal(t, tt.marked, o.markImmutable(tt.causes, saysImmutable(err)))
+			require.Equal(t, tt.marked, o.markImmutable(tt.causes, mentionsImmutable(err)))
 			var got []Verdict
 			for _, d := range o.Differences {
 				got = append(got, d.Verdict)

@@ -14,7 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 )
 
-// webhooks is a cluster with one object of every kind that may mutate.
+// webhooks is a cluster with one object of each kind that configures mutating admission.
 type webhooks struct {
 	busyCluster
 	version, revision string
@@ -40,7 +40,7 @@ func (w *webhooks) List(context.Context, cluster.Mapping, cluster.ListOptions) (
 	return []*unstructured.Unstructured{u}, w.err
 }
 
-func TestCircumstancesChangeWithWhatMutates(t *testing.T) {
+func TestCircumstancesChangeWithMutatingAdmission(t *testing.T) {
 	of := func(w webhooks) string {
 		got, err := Circumstances(t.Context(), &w)
 		require.NoError(t, err)
@@ -53,10 +53,10 @@ func TestCircumstancesChangeWithWhatMutates(t *testing.T) {
 	assert.NotEqual(t, same, of(webhooks{version: "v1.34.0", revision: "2"}), "a webhook was changed")
 	assert.NotEqual(t, same, of(webhooks{version: "v1.34.0", revision: "1", unserved: true}), "no policies")
 	_, err := Circumstances(t.Context(), &webhooks{err: errors.New("forbidden")})
-	assert.Error(t, err, "what can't be seen may have changed")
+	assert.Error(t, err, "unreadable webhooks may have changed")
 }
 
-func TestMemoScopeTellsRunsApart(t *testing.T) {
+func TestVerdictScopeDistinguishesRuns(t *testing.T) {
 	same := VerdictScope([]string{"r"}, "me", "here")
 	assert.Equal(t, same, VerdictScope([]string{"r"}, "me", "here"))
 	assert.NotEqual(t, same, VerdictScope([]string{"s"}, "me", "here"))

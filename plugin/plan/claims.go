@@ -13,7 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// Claims finds out whether another record lists an object. label is the ApplySet
+// Claims checks whether another record lists an object. label is the ApplySet
 // label that the object carries. An empty label asks for any record outside the run.
 // The answer is empty if there is no such record, or if it doesn't list the object.
 type Claims func(ctx context.Context, label string, ref object.Ref) (Claim, error)
@@ -22,7 +22,7 @@ type Claims func(ctx context.Context, label string, ref object.Ref) (Claim, erro
 // the claim was found by the object's label.
 type Claim struct{ Manifest, ContentHash string }
 
-// claimedBy finds the claim of a manifest that is neither ours nor in this run.
+// claimedBy finds the claim of a manifest that isn't part of this run.
 func (p Planner) claimedBy(ctx context.Context, live map[string]any, ours string, run map[string]bool, ref object.Ref) (Claim, error) {
 	label := labelsOf(live)[state.PartOfLabel]
 	if p.Claims == nil || ours == "" || label == "" || label == ours || run[label] {
@@ -54,8 +54,8 @@ func (p Planner) claimOnNew(ctx context.Context, w *candidate) (Claim, error) {
 	return claim, nil
 }
 
-// refuseClaimed refuses to change an object that another manifest tracks with other
-// content, unless the user forces it. Both may have the object while they agree.
+// refuseClaimed refuses to change an object that another manifest tracks with different
+// content, unless the user forces it. Both may track the object while their content is equal.
 func (o *Object) refuseClaimed(claim Claim, force bool) {
 	changes := func(d Difference) bool { return d.Verdict != VerdictRelease }
 	onlyLabel := (o.Op == OpAdopt || o.Op == OpUpdate && len(o.Differences) > 0) && o.Patch == nil && !slices.ContainsFunc(o.Differences, changes)

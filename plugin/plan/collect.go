@@ -17,29 +17,29 @@ type items struct {
 	candidates []*candidate
 	removed    []*removedEntry
 	warnings   []string
-	// wanted are the live objects of all candidates, also of omitted ones.
-	wanted map[types.UID]object.Ref
+	// desired has the live objects of all candidates, also of omitted ones.
+	desired map[types.UID]object.Ref
 }
 
-// removedEntry is an entry of a record that no file names any more.
+// removedEntry is a record entry whose object was removed from the files.
 type removedEntry struct {
 	manifest     string
 	entry        state.Entry
 	ref          object.Ref
 	mapping      cluster.Mapping
 	mappingKnown bool
-	label        string // of the record's ApplySet
+	label        string // the record's ApplySet label
 	marks        map[string]string
 	unread       error  // set if reading the live object is forbidden
-	movedTo      string // the manifest that now wants the object
+	movedTo      string // the manifest that now contains the object
 	waits        bool   // that manifest is not part of the run
 	damaged      bool   // the record has entries that can't be read
 	surplus      bool   // a version beyond the number to keep
 	unserved     error
 }
 
-// collect finds the resource of every object that the files name, and of every entry of
-// a record that they don't name any more.
+// collect finds the resource of every desired object, and of every record entry
+// whose object was removed from the files.
 func (p Planner) collect(ctx context.Context, inputs []Input) (items, error) {
 	claimed := map[object.Ref][]Input{}
 	for _, in := range inputs {
@@ -75,8 +75,8 @@ func (p Planner) collectDesired(ctx context.Context, inputs []Input) []*candidat
 	return out
 }
 
-// collectRemoved lists the entries of records that the files of their manifest don't name.
-// claimed has the manifests that name an object.
+// collectRemoved lists the record entries that are missing from the files of their manifest.
+// claimed has the manifest that contains each object.
 func (p Planner) collectRemoved(ctx context.Context, inputs []Input, claimed map[object.Ref][]Input) []*removedEntry {
 	var out []*removedEntry
 	for _, in := range inputs {
@@ -122,7 +122,7 @@ func (p Planner) newRemovedEntry(ctx context.Context, in Input, e state.Entry, c
 	}
 	left.mapping, left.mappingKnown, left.unserved = m, err == nil, err
 	if left.mappingKnown && !m.Namespaced {
-		left.ref.Namespace = "" // the original tool gives cluster-scoped objects one
+		left.ref.Namespace = "" // the original tool records a namespace for cluster-scoped objects
 	}
 	return left
 }

@@ -12,17 +12,17 @@ import (
 
 // conclude adds leftovers, deletions and record repairs to the plan.
 func (p Planner) conclude(ctx context.Context, out *Plan, inputs []Input, it items, found liveSet) {
-	leaving := leaving{plan: out, prunes: p.Policy.Prune, guards: p.guards(ctx, inputs, it.wanted), gone: map[string][]state.Key{}, shared: map[string][]Shared{}}
+	removals := removals{plan: out, prunes: p.Policy.Prune, guards: p.guards(ctx, inputs, it.desired), gone: map[string][]state.Key{}, shared: map[string][]Shared{}}
 	for _, left := range it.removed {
-		leaving.conclude(left, found[left.ref])
+		removals.conclude(left, found[left.ref])
 	}
-	gone := leaving.gone
+	gone := removals.gone
 	forget(out, it.candidates, gone)
 	for _, in := range inputs {
 		if in.Unselected {
 			continue
 		}
-		m := Manifest{Name: in.Manifest, Record: in.Record, DefaultNamespace: in.DefaultNamespace, Gone: gone[in.Manifest], Shared: leaving.shared[in.Manifest]}
+		m := Manifest{Name: in.Manifest, Record: in.Record, DefaultNamespace: in.DefaultNamespace, Gone: gone[in.Manifest], Shared: removals.shared[in.Manifest]}
 		if !out.Partial(in.Manifest) || len(m.Gone) > 0 || slices.ContainsFunc(out.Objects, func(o *Object) bool { return o.Manifest == m.Name }) {
 			m.Repair = p.repair(in, it.candidates, m.Gone)
 		}
@@ -37,7 +37,7 @@ func apiVersion(group, version string) string {
 	return group + "/" + version
 }
 
-// repair says why a record must be written although its objects are unchanged.
+// repair returns the reason why a record must be written although its objects are unchanged.
 func (p Planner) repair(in Input, list []*candidate, gone []state.Key) string {
 	if in.Record == nil {
 		return ""

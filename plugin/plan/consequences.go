@@ -13,12 +13,12 @@ import (
 )
 
 // consequences finds the objects that the cluster would delete together with one that the run
-// deletes, although the files want them or an annotation keeps them.
+// deletes, although they are desired or an annotation keeps them.
 type consequences struct {
-	// wanted are the objects that the files name, in their order. Those of manifests that
+	// desired has the objects in the files, in order. Objects of manifests that
 	// aren't part of the run count too, and so do omitted deletions.
-	wanted []object.Ref
-	// owned are wanted objects, by owner. The run deletes all owners of these.
+	desired []object.Ref
+	// owned has the desired objects whose owners are all deleted by the run, by owner.
 	owned map[types.UID][]object.Ref
 }
 
@@ -26,12 +26,12 @@ func newConsequences(out *Plan, inputs []Input) consequences {
 	c := consequences{owned: map[types.UID][]object.Ref{}}
 	for _, in := range inputs {
 		for _, o := range in.Objects {
-			c.wanted = append(c.wanted, o.Ref())
+			c.desired = append(c.desired, o.Ref())
 		}
 	}
 	for _, o := range out.Omitted {
 		if o.Leaves() && o.Live != nil {
-			c.wanted = append(c.wanted, o.Ref)
+			c.desired = append(c.desired, o.Ref)
 		}
 	}
 	deleted := map[types.UID]bool{}
@@ -55,10 +55,10 @@ func (o *Object) deletesDependents() bool {
 	return (o.Op == OpDelete || o.Op == OpReplace) && o.Strategy.Propagation != metav1.DeletePropagationOrphan
 }
 
-// of lists the wanted objects that the cluster deletes with an object.
+// of lists the desired objects that the cluster deletes with an object.
 func (c consequences) of(o *Object) []object.Ref {
 	out := slices.Clone(c.owned[o.UID])
-	for _, ref := range c.wanted {
+	for _, ref := range c.desired {
 		if contains(o.Ref, o.Live, ref) && !slices.Contains(out, ref) {
 			out = append(out, ref)
 		}
@@ -66,22 +66,22 @@ func (c consequences) of(o *Object) []object.Ref {
 	return out
 }
 
-// refuseLosses refuses a deletion that would also delete desired or kept objects. If the policy
+// refuseCascade refuses a deletion that would also delete desired or kept objects. If the policy
 // allows the deletion, it only adds a note.
-func (p Planner) refuseLosses(o *Object, wanted, kept []object.Ref) {
-	var losses []string
-	if len(wanted) > 0 && (!p.Only.Empty() || len(p.Except) > 0) {
-		losses = append(losses, someOf(wanted)+", which this run keeps")
-	} else if len(wanted) > 0 {
-		losses = append(losses, someOf(wanted)+", which the files still contain")
+func (p Planner) refuseCascade(o *Object, desired, kept []object.Ref) {
+	var cascaded []string
+	if len(desired) > 0 && (!p.Only.Empty() || len(p.Except) > 0) {
+		cascaded = append(cascaded, someOf(desired)+", which this run keeps")
+	} else if len(desired) > 0 {
+		cascaded = append(cascaded, someOf(desired)+", which the files still contain")
 	}
 	if len(kept) > 0 {
-		losses = append(losses, someOf(kept)+", which an annotation keeps")
+		cascaded = append(cascaded, someOf(kept)+", which an annotation keeps")
 	}
-	if len(losses) == 0 {
+	if len(cascaded) == 0 {
 		return
 	}
-	text := "deleting it also deletes " + strings.Join(losses, ", and ")
+	text := "deleting it also deletes " + strings.Join(cascaded, ", and ")
 	if p.Policy.PruneDependents || o.Op != OpDelete && o.Op != OpReplace {
 		o.Notes = append(o.Notes, text)
 		return

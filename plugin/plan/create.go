@@ -22,18 +22,18 @@ func (p Planner) decideCreate(ctx context.Context, w *candidate, ready prepared)
 		o.Send, o.after = fields.Set(o.Send, replicasPath(), *n), fields.Set(o.after, replicasPath(), *n)
 	}
 	faults := p.faults(w)
-	tooEarly := w.tooEarly()
+	whyNoDryRun := w.whyNoDryRun()
 	switch {
-	case len(faults) > 0 && (tooEarly != "" || faults[0].Certain):
+	case len(faults) > 0 && (whyNoDryRun != "" || faults[0].Certain):
 		o.Op, o.Err = OpError, p.invalidFields(o, faults)
 		return nil
-	case tooEarly != "" && p.DryRunCreates:
-		o.Unverified = tooEarly
+	case whyNoDryRun != "" && p.DryRunCreates:
+		o.Unverified = whyNoDryRun
 		return nil
-	case tooEarly != "" || !p.DryRunCreates && len(faults) == 0:
+	case whyNoDryRun != "" || !p.DryRunCreates && len(faults) == 0:
 		return nil
 	}
-	result, err := p.rehearseCreate(ctx, o, o.Send)
+	result, err := p.dryRunCreate(ctx, o, o.Send)
 	if err != nil {
 		return p.createRefused(w, faults, err)
 	}
@@ -63,8 +63,8 @@ func (p Planner) faults(w *candidate) []check.Fault {
 	return all
 }
 
-// tooEarly returns the reason why the server can't be asked about a new object yet, or "".
-func (w *candidate) tooEarly() string {
+// whyNoDryRun returns the reason why the server can't be asked about a new object yet, or "".
+func (w *candidate) whyNoDryRun() string {
 	switch {
 	case !w.out.MappingKnown:
 		return "its CustomResourceDefinition is created by the same run"

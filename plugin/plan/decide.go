@@ -65,16 +65,16 @@ func decide(e evidence) decision {
 	}
 	out.op = operation(&out, e.policy)
 	if out.op != OpRefuse {
-		out.force = out.force || inOtherWords(e)
+		out.force = out.force || ownedWithOtherSpelling(e)
 	}
 	return out
 }
 
-// inOtherWords reports whether another manager owns a value that the files spell differently. The
-// files may omit a default, use another form of a quantity, or have a value that the server
-// reverts. The dry-run shows no change, but the server compares literally and would report a
-// conflict.
-func inOtherWords(e evidence) bool {
+// ownedWithOtherSpelling reports whether another manager owns a value that the files spell
+// differently. The files may omit a default, use another form of a quantity, or have a value that
+// the server reverts. The dry-run shows no change, but the server compares literally and would
+// report a conflict.
+func ownedWithOtherSpelling(e evidence) bool {
 	if e.result == nil {
 		return false
 	}

@@ -46,7 +46,7 @@ func TestDecide(t *testing.T) {
 		want            []string
 		hidden          []string
 	}{
-		"drift is healed whoever owns it": {
+		"drift is corrected regardless of the owner": {
 			d: "spec: {replicas: 1}", a: "spec: {replicas: 1}", l: "spec: {replicas: 3}", result: "spec: {replicas: 1}",
 			owners: map[string]string{"kubectl/Update": replicas},
 			op:     OpUpdate, sent: true, want: []string{"drift .spec.replicas by kubectl"},
@@ -55,7 +55,7 @@ func TestDecide(t *testing.T) {
 			d: "data: {a: '1'}", a: "data: {a: '1'}", l: "data: {}", result: "data: {a: '1'}",
 			op: OpUpdate, sent: true, want: []string{"drift .data.a by ?"},
 		},
-		"change of our own": {
+		"change of an owned field": {
 			d: "spec: {replicas: 2}", a: "spec: {replicas: 1}", l: "spec: {replicas: 1}", result: "spec: {replicas: 2}",
 			owners: map[string]string{"tazuna/Apply": replicas},
 			op:     OpUpdate, want: []string{"change .spec.replicas"},
@@ -65,7 +65,7 @@ func TestDecide(t *testing.T) {
 			owners: map[string]string{"operator/Apply": replicas},
 			op:     OpRefuse, want: []string{"conflict .spec.replicas by operator"},
 		},
-		"conflict taken over on purpose": {
+		"forced conflict": {
 			d: "spec: {replicas: 2}", a: "spec: {replicas: 1}", l: "spec: {replicas: 5}", result: "spec: {replicas: 2}",
 			owners: map[string]string{"operator/Apply": replicas},
 			force:  true, op: OpUpdate, sent: true, want: []string{"conflict .spec.replicas by operator"},
@@ -80,16 +80,16 @@ func TestDecide(t *testing.T) {
 			owners: map[string]string{"tazuna/Apply": replicas},
 			op:     OpUpdate, want: []string{"remove .spec.replicas"},
 		},
-		"removed field that another keeps": {
+		"removed field that another manager keeps": {
 			d: "spec: {}", a: "spec: {replicas: 2}", l: "spec: {replicas: 2}", result: "spec: {replicas: 2}",
 			owners: map[string]string{"tazuna/Apply": replicas, "operator/Update": replicas},
 			op:     OpUpdate, want: []string{"release .spec.replicas by operator"},
 		},
-		"the server undoes it": {
+		"the server reverts the value": {
 			d: "spec: {replicas: 2}", a: "spec: {replicas: 1}", l: "spec: {replicas: 1}", result: "spec: {replicas: 1}",
 			op: OpNone, hidden: []string{"ineffective .spec.replicas"},
 		},
-		"default inside an atomic list is nothing": {
+		"default inside an atomic list is ignored": {
 			d: "spec: {ingress: [{from: a}]}", a: "spec: {ingress: [{from: a}]}",
 			l: "spec: {ingress: [{from: a, protocol: TCP}]}", result: "spec: {ingress: [{from: a, protocol: TCP}]}",
 			op: OpNone,
@@ -105,7 +105,7 @@ func TestDecide(t *testing.T) {
 			l: "spec: {ports: [{port: 1, protocol: TCP}, {port: 2, protocol: TCP}]}", result: "spec: {ports: [{port: 2, protocol: TCP}, {port: 1, protocol: TCP}]}",
 			op: OpUpdate, sent: true, want: []string{"drift .spec.ports by ?"},
 		},
-		"an atomic map that the files have empty": {
+		"an atomic map that is empty in the files": {
 			d: "spec: {selector: {}}", a: "spec: {selector: {a: b}}", l: "spec: {selector: {c: d}}", result: "spec: {}",
 			op: OpUpdate, want: []string{"change .spec.selector"},
 		},
@@ -114,18 +114,18 @@ func TestDecide(t *testing.T) {
 			owners: map[string]string{"kubectl-edit/Update": `{"f:spec":{"f:selector":{}}}`},
 			op:     OpUpdate, sent: true, want: []string{"drift .spec.selector by kubectl-edit"},
 		},
-		"another manager's words for the same": {
+		"another manager spells the same value differently": {
 			d: "spec: {replicas: 2, ingress: [{from: a}]}", a: "spec: {replicas: 1, ingress: []}",
 			l: "spec: {replicas: 1, ingress: [{from: a, protocol: TCP}]}", result: "spec: {replicas: 2, ingress: [{from: a, protocol: TCP}]}",
 			owners: map[string]string{"operator/Update": `{"f:spec":{"f:ingress":{}}}`},
 			op:     OpUpdate, sent: true, want: []string{"change .spec.replicas"},
 		},
-		"what the server adds beside a change is shown": {
+		"server additions are shown with a change": {
 			d: "spec: {replicas: 2}", a: "spec: {replicas: 1}", l: "spec: {replicas: 1}",
 			result: "metadata: {name: x, annotations: {hook: '1'}}\nspec: {replicas: 2}",
 			op:     OpUpdate, want: []string{"change .spec.replicas", "server .metadata.annotations"},
 		},
-		"what the server adds by itself is not a change": {
+		"server additions alone aren't a change": {
 			d: "spec: {selector: {a: b}}", a: "spec: {selector: {a: b}}", l: "spec: {selector: {a: b}}",
 			result: "metadata: {name: x, annotations: {hook: '1'}}\nspec: {selector: {a: b}}",
 			op:     OpNone, hidden: []string{"server .metadata.annotations"},
@@ -166,7 +166,7 @@ func lines(list []Difference) []string {
 	return out
 }
 
-func TestWithoutDryRunTheLocalVerdictStands(t *testing.T) {
+func TestLocalVerdictIsUsedWithoutDryRun(t *testing.T) {
 	s := fixture.Schema(t)
 	d, l := fixture.Thing(t, "spec: {replicas: 1}"), fixture.Thing(t, "spec: {replicas: 3}")
 	e := evidence{
@@ -176,14 +176,14 @@ func TestWithoutDryRunTheLocalVerdictStands(t *testing.T) {
 	require.Equal(t, OpUpdate, decide(e).op)
 }
 
-func TestOwnersRefuseWhatTheyCannotRead(t *testing.T) {
+func TestOwnersRefusesInvalidManagedFields(t *testing.T) {
 	_, err := compare.Owners(map[string]any{"metadata": map[string]any{"managedFields": []any{
 		map[string]any{"manager": "m", "operation": "Update", "fieldsV1": map[string]any{"k:no json": map[string]any{}}},
 	}}})
 	require.ErrorContains(t, err, `manager "m"`)
 }
 
-func TestRestrictShowsWhatIsOursAndWhatDiffers(t *testing.T) {
+func TestRestrictShowsOwnedAndChangedFields(t *testing.T) {
 	s := fixture.Schema(t)
 	live := fixture.Thing(t, "spec: {replicas: 3, paused: false, ports: [{port: 1, protocol: TCP}, {port: 9, protocol: TCP}]}")
 	result := fixture.Thing(t, "metadata: {name: x, annotations: {hook: '1'}}\nspec: {replicas: 1, paused: false, ports: [{port: 1, protocol: TCP}, {port: 9, protocol: TCP}]}")
@@ -193,31 +193,31 @@ func TestRestrictShowsWhatIsOursAndWhatDiffers(t *testing.T) {
 	require.Equal(t, fixture.Thing(t, "metadata: {name: x, annotations: {hook: '1'}}\nspec: {replicas: 1, ports: [{port: 1}]}"), after)
 }
 
-// What the diff says stays must stay.
-func TestConfirmBelievesTheServerAboutWhatStays(t *testing.T) {
+// If the diff shows that a field stays, the apply must keep it.
+func TestConfirmUsesTheDryRunForReleasedFields(t *testing.T) {
 	at := func(parts ...any) fieldpath.Path { return fieldpath.MakePathOrDie(parts...) }
 	f := compare.Finding{Path: at("data", "a"), Applied: fields.Some("1"), Live: fields.Some("1")}
-	gone := func(p fieldpath.Path) []compare.Finding { return []compare.Finding{{Path: p, Live: fields.Some("1")}} }
+	removed := func(p fieldpath.Path) []compare.Finding { return []compare.Finding{{Path: p, Live: fields.Some("1")}} }
 	require.Equal(t, VerdictRelease, confirm(VerdictRelease, f, nil))
-	require.Equal(t, VerdictRelease, confirm(VerdictRelease, f, gone(at("data", "b"))))
-	require.Equal(t, VerdictRelease, confirm(VerdictRelease, f, gone(at("data", "a", "deeper"))))
+	require.Equal(t, VerdictRelease, confirm(VerdictRelease, f, removed(at("data", "b"))))
+	require.Equal(t, VerdictRelease, confirm(VerdictRelease, f, removed(at("data", "a", "deeper"))))
 	require.Equal(t, VerdictRelease, confirm(VerdictRelease, f, []compare.Finding{{Path: at("data", "a"), Desired: fields.Some("2"), Live: fields.Some("1")}}))
-	require.Equal(t, VerdictRemove, confirm(VerdictRelease, f, gone(at("data", "a"))))
-	require.Equal(t, VerdictRemove, confirm(VerdictRelease, f, gone(at("data"))))
+	require.Equal(t, VerdictRemove, confirm(VerdictRelease, f, removed(at("data", "a"))))
+	require.Equal(t, VerdictRemove, confirm(VerdictRelease, f, removed(at("data"))))
 }
 
-// What others put into a mapping isn't shown, and the mapping isn't shown as empty.
-func TestRestrictShowsNoMappingAsEmptyThatIsNot(t *testing.T) {
+// Keys of other managers aren't shown, and their mapping isn't shown as empty.
+func TestRestrictNeverShowsFilledMappingsAsEmpty(t *testing.T) {
 	tests := map[string]struct{ live, after, d, before, want string }{
-		"only theirs is live": {
+		"live mapping has only foreign keys": {
 			live: "labels: {theirs: '1'}", after: "labels: {theirs: '1', ours: '2'}", d: "labels: {ours: '2'}",
 			before: "{}", want: "labels: {ours: '2'}",
 		},
-		"nothing is live": {
+		"no live keys": {
 			live: "labels: {}", after: "labels: {ours: '2'}", d: "labels: {ours: '2'}",
 			before: "labels: {}", want: "labels: {ours: '2'}",
 		},
-		"nothing of ours on either side": {
+		"no owned keys on either side": {
 			live: "labels: {theirs: '1'}", after: "labels: {theirs: '1'}", d: "labels: {}",
 			before: "labels: {}", want: "labels: {}",
 		},

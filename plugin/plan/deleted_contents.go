@@ -13,9 +13,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 )
 
-// noteDeletedContents notes how many objects are deleted with each definition and Namespace, also
-// if the user has yet to allow that. It refuses deletions that would also delete objects which the
-// files want or an annotation keeps.
+// noteDeletedContents notes how many objects are deleted with each definition and Namespace, even
+// if the user hasn't allowed that yet. It refuses deletions that would also delete desired objects
+// or objects that an annotation keeps.
 func (p Planner) noteDeletedContents(ctx context.Context, out *Plan, inputs []Input) {
 	lost := newConsequences(out, inputs)
 	for _, o := range out.Objects {
@@ -33,12 +33,12 @@ func (p Planner) noteDeletedContents(ctx context.Context, out *Plan, inputs []In
 		if note != "" {
 			o.Notes = append(o.Notes, note)
 		}
-		p.refuseLosses(o, lost.of(o), kept)
+		p.refuseCascade(o, lost.of(o), kept)
 	}
 }
 
-// objectsOfKind counts the objects of a definition. kept are those that an annotation keeps from
-// being deleted.
+// objectsOfKind counts the objects of a definition. kept has the objects that an annotation
+// protects from deletion.
 func (p Planner) objectsOfKind(ctx context.Context, o *Object) (note string, kept []object.Ref) {
 	group, _, _ := unstructured.NestedString(o.Live, "spec", "group")
 	kind, _, _ := unstructured.NestedString(o.Live, "spec", "names", "kind")
@@ -146,15 +146,15 @@ func foreign(objects []*unstructured.Unstructured, m cluster.Mapping, ours map[o
 	n := 0
 	for _, o := range objects {
 		ref := refOf(o, m)
-		if !ours[ref] && !madeForIt(ref) && !controlled(o) {
+		if !ours[ref] && !isNamespaceDefault(ref) && !controlled(o) {
 			n++
 		}
 	}
 	return n
 }
 
-// madeForIt reports whether the cluster creates this object in every namespace.
-func madeForIt(ref object.Ref) bool {
+// isNamespaceDefault reports whether the cluster creates this object in every namespace.
+func isNamespaceDefault(ref object.Ref) bool {
 	switch (object.Ref{Group: ref.Group, Kind: ref.Kind}) {
 	case object.Ref{Kind: "ServiceAccount"}:
 		return ref.Name == "default"

@@ -12,7 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
-func TestDeletedDefinitionsSayWhatGoesWithThem(t *testing.T) {
+func TestDeletedDefinitionsCountTheirObjects(t *testing.T) {
 	crd := fixture.Body(t, `
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -26,7 +26,7 @@ spec: {group: demo.example, names: {kind: Crate, plural: crates}}`)
 	require.Empty(t, kept.Notes)
 }
 
-func TestLossText(t *testing.T) {
+func TestContentsText(t *testing.T) {
 	for want, c := range map[string]struct {
 		counts   []int
 		unread   []bool
@@ -34,9 +34,9 @@ func TestLossText(t *testing.T) {
 	}{
 		"it contains no untracked objects": {[]int{0, 0}, []bool{false, false}, true},
 		"deleting it also deletes all objects in it; found no untracked objects, but not all kinds could be read": {[]int{0, 0}, []bool{false, true}, true},
-		"deleting it also deletes 1 untracked object":                                            {[]int{0, 1}, []bool{false, false}, true},
-		"deleting it also deletes at least 1 untracked object":                                   {[]int{1, 0}, []bool{false, true}, true},
-		"deleting it also deletes at least 3 untracked objects":                                   {[]int{1, 2}, []bool{false, false}, false},
+		"deleting it also deletes 1 untracked object":                                                             {[]int{0, 1}, []bool{false, false}, true},
+		"deleting it also deletes at least 1 untracked object":                                                    {[]int{1, 0}, []bool{false, true}, true},
+		"deleting it also deletes at least 3 untracked objects":                                                   {[]int{1, 2}, []bool{false, false}, false},
 	} {
 		require.Equal(t, want, contentsText(c.counts, c.unread, c.complete))
 	}

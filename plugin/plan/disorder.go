@@ -6,7 +6,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 )
 
-// checkOrder finds out whether the objects of the plan have an order, and warns about change
+// checkOrder checks that the objects of the plan can be ordered, and warns about change
 // rules without an effect. A plan without changes needs no order.
 func (p *Plan) checkOrder() {
 	if p.writes() {
@@ -16,7 +16,7 @@ func (p *Plan) checkOrder() {
 	}
 }
 
-// CheckStages finds out whether the plan can also keep the order of its manifests.
+// CheckStages checks that the plan can also keep the order of its manifests.
 func (p *Plan) CheckStages(stages []order.Stage) {
 	ordered := slices.ContainsFunc(stages, func(s order.Stage) bool { return len(s.After) > 0 || s.Before || s.Behind })
 	if p.Disorder != nil || !ordered || !p.writes() {

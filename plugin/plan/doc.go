@@ -20,7 +20,7 @@
 //
 //   - The run takes over fields of kubectl, Helm or kapp. An apply would leave their defaults
 //     behind.
-//   - The server refuses the apply because of a field that isn't in the files. in_the_way.go checks
+//   - The server refuses the apply because of a field that isn't in the files. obstacles.go checks
 //     whether that field is a default or drift, which can be removed.
 //
 // The patch has the whole new content, see merge.go, and the fields of other managers stay in it.

@@ -14,12 +14,12 @@ import (
 func (p Planner) dryRun(ctx context.Context, o *Object, e *evidence) (map[string]any, error) {
 	switch {
 	case o.Mapping.OnlyPut():
-		return p.rehearsePut(ctx, o, withPreconditions(o.Send, string(o.UID), o.ResourceVersion), *e)
+		return p.dryRunPut(ctx, o, withPreconditions(o.Send, string(o.UID), o.ResourceVersion), *e)
 	case e.takesOver:
 		body := merged(o.Live, o.Send, *e)
-		result, err := p.rehearsePatch(ctx, o, *e, body)
+		result, err := p.dryRunPatch(ctx, o, *e, body)
 		if err != nil {
-			return p.makeWay(ctx, o, e, body, err)
+			return p.retryWithoutObstacles(ctx, o, e, body, err)
 		}
 		return result, nil
 	}
@@ -27,14 +27,14 @@ func (p Planner) dryRun(ctx context.Context, o *Object, e *evidence) (map[string
 		Force: true, DryRun: true, Manager: p.Policy.FieldManager, Validation: cluster.ValidateStrict,
 	})
 	if err != nil {
-		return p.makeWay(ctx, o, e, merged(o.Live, o.Send, *e), err)
+		return p.retryWithoutObstacles(ctx, o, e, merged(o.Live, o.Send, *e), err)
 	}
 	return withoutMarks(comparable(answer.Object), e.marks), nil
 }
 
-// rehearsePatch sets o.Patch to the patch from the live object to body, and returns the result of
+// dryRunPatch sets o.Patch to the patch from the live object to body, and returns the result of
 // its dry-run.
-func (p Planner) rehearsePatch(ctx context.Context, o *Object, e evidence, body map[string]any) (map[string]any, error) {
+func (p Planner) dryRunPatch(ctx context.Context, o *Object, e evidence, body map[string]any) (map[string]any, error) {
 	var err error
 	if o.Patch, err = newPatch(o, e, body); err != nil {
 		return nil, err

@@ -10,7 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 )
 
-// Basis says where the last applied values of an object came from.
+// Basis is the source of the last-applied values of an object.
 type Basis string
 
 // Sources of the last-applied values, best first (docs/state.md).
@@ -32,13 +32,13 @@ type Explanation struct {
 	Paths []ExplainedPath `json:"paths"`
 }
 
-// ExplainedPath is one path that the files or the last apply name.
+// ExplainedPath is one path in the files or the last apply.
 type ExplainedPath struct {
 	Difference
-	// Applied is the value applied last, where it is known.
+	// Applied is the last-applied value, if it is known.
 	Applied    any  `json:"applied,omitempty"`
 	HasApplied bool `json:"hasApplied"`
-	// Owners are all managers of the path, ours included.
+	// Owners are all managers of the path, including this tool.
 	Owners []compare.Author `json:"owners,omitempty"`
 }
 

@@ -94,8 +94,8 @@ func asText(body map[string]any) map[string]any {
 	return out
 }
 
-// mostPaths limits the number of fields in a message.
-const mostPaths = 3
+// maxPaths limits the number of fields in a message.
+const maxPaths = 3
 
 // writtenSince describes the managers that wrote the object after the last apply, and their fields.
 func writtenSince(o compare.Ownership) string {
@@ -130,8 +130,8 @@ func pathsOf(set *fieldpath.Set) string {
 		paths = append(paths, p.String())
 	}
 	slices.Sort(paths)
-	if more := len(paths) - mostPaths; more > 0 {
-		paths = append(paths[:mostPaths], fmt.Sprintf("and %d more", more))
+	if more := len(paths) - maxPaths; more > 0 {
+		paths = append(paths[:maxPaths], fmt.Sprintf("and %d more", more))
 	}
 	return strings.Join(paths, ", ")
 }

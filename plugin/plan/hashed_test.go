@@ -16,7 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
-// schemaless knows no schema; nothing else is asked of it.
+// schemaless is a cluster without schemas. It implements no other method.
 type schemaless struct{ Reader }
 
 func (schemaless) Schema(context.Context, schema.GroupVersionKind) (*cluster.Schema, error) {
@@ -50,7 +50,7 @@ func TestHashed(t *testing.T) {
 	changed := fixture.Body(t, hashedLive)
 	fields := changed["metadata"].(map[string]any)["managedFields"].([]any)
 	fields[0] = yamlMap(t, `{manager: tazuna, operation: Apply, time: "2026-01-02T00:00:00Z", fieldsV1: {"f:metadata": {"f:labels": {"f:ours": {}}}}}`)
-	fields = append(fields, yamlMap(t, `{manager: somebody, operation: Update, time: "2026-01-04T00:00:00Z", fieldsV1: {"f:data": {"f:a": {}, "f:b": {}, "f:c": {}, "f:k": {}}}}`))
+	fields = append(fields, yamlMap(t, `{manager: another-user, operation: Update, time: "2026-01-04T00:00:00Z", fieldsV1: {"f:data": {"f:a": {}, "f:b": {}, "f:c": {}, "f:k": {}}}}`))
 	changed["metadata"].(map[string]any)["managedFields"] = fields
 
 	for name, c := range map[string]struct {
@@ -68,18 +68,18 @@ func TestHashed(t *testing.T) {
 		},
 		"changed by others": {
 			live: changed, built: hashedBuilt,
-			reason: "later written by somebody, at or before 2026-01-04T00:00:00Z: .data.a, .data.b, .data.c, and 1 more",
+			reason: "later written by another-user, at or before 2026-01-04T00:00:00Z: .data.a, .data.b, .data.c, and 1 more",
 		},
-		"begun": {live: fixture.Body(t, hashedLive), built: hashedBuilt, begun: true, reason: "its end isn't known"},
+		"unfinished apply": {live: fixture.Body(t, hashedLive), built: hashedBuilt, begun: true, reason: "its result is unknown"},
 		"without managers": {
 			live: fixture.Body(t, hashedBuilt), built: hashedBuilt, reason: "the object has no sign of an apply by this field manager",
 		},
-		"a Secret, built of texts": {
+		"a Secret with stringData": {
 			live: fixture.Body(t, `{apiVersion: v1, kind: Secret, metadata: {name: s, namespace: x, managedFields: [
   {manager: tazuna, operation: Apply, time: "2026-01-02T00:00:00Z", fieldsV1: {"f:data": {"f:p": {}}}}]}, data: {p: aHVudGVyMjI=}}`),
 			built: "{apiVersion: v1, kind: Secret, metadata: {name: s, namespace: x}, stringData: {p: hunter22}}", same: true,
 		},
-		"a namespace that it doesn't have": {
+		"cluster-scoped object with a namespace": {
 			live: fixture.Body(t, `{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: r, managedFields: [
   {manager: tazuna, operation: Apply, time: "2026-01-02T00:00:00Z", fieldsV1: {"f:rules": {}}}]}, rules: []}`),
 			built: "{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: r, namespace: x}, rules: []}", same: true,

@@ -71,7 +71,7 @@ func (h *helmReleases) applied(ctx context.Context, c Reader, ref object.Ref, li
 			at.Namespace = ref.Namespace // rendered objects may omit the namespace
 		}
 		if at == ref {
-			return withManagedBy(object.DropNulls(comparable(asked(o.Body)), nil)), nil
+			return withManagedBy(object.DropNulls(comparable(withoutIgnoredStatus(o.Body)), nil)), nil
 		}
 	}
 	return nil, nil

@@ -19,7 +19,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
-// helmCluster has the Secrets of releases. A real Helm's are read in test/e2e.
+// helmCluster has the Secrets of releases. test/e2e reads Secrets that Helm itself wrote.
 type helmCluster struct {
 	busyCluster
 	secrets []*unstructured.Unstructured
@@ -54,7 +54,7 @@ func packedSecret(version int, release string) *unstructured.Unstructured {
 
 const helmMade = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, namespace: shop, annotations: {meta.helm.sh/release-name: web, meta.helm.sh/release-namespace: shop}}\n"
 
-func TestHelmReleaseTellsWhatWasApplied(t *testing.T) {
+func TestHelmReleaseProvidesTheLastAppliedObject(t *testing.T) {
 	const old = "---\n# Source: web/templates/a.yaml\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata: {k: old}\n"
 	const current = "---\n# Source: web/templates/a.yaml\napiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\n  namespace: shop\ndata: {k: new, other: null}\n---\napiVersion: v1\nkind: Secret\nmetadata: {name: a}\n"
 	tests := map[string]struct {
@@ -63,7 +63,7 @@ func TestHelmReleaseTellsWhatWasApplied(t *testing.T) {
 		err     error
 		want    string
 		wantErr string
-		silent  bool // not even asked
+		silent  bool // no request is sent
 	}{
 		"the newest deployed revision": {
 			live: helmMade, secrets: []*unstructured.Unstructured{releaseSecret(t, 9, old), releaseSecret(t, 10, current), releaseSecret(t, 2, old)},
@@ -73,8 +73,8 @@ func TestHelmReleaseTellsWhatWasApplied(t *testing.T) {
 			live: helmMade, secrets: []*unstructured.Unstructured{releaseSecret(t, 1, old)},
 			want: "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, labels: {app.kubernetes.io/managed-by: Helm}}\ndata: {k: old}",
 		},
-		"an object of no release":     {live: "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, namespace: shop}", silent: true},
-		"a release that is not there": {live: helmMade},
+		"an object of no release": {live: "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, namespace: shop}", silent: true},
+		"a missing release":       {live: helmMade},
 		"a release without the object": {
 			live: helmMade, secrets: []*unstructured.Unstructured{releaseSecret(t, 1, "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: b}")},
 		},
@@ -82,8 +82,8 @@ func TestHelmReleaseTellsWhatWasApplied(t *testing.T) {
 			live: helmMade, err: apierrors.NewForbidden(schema.GroupResource{Resource: "secrets"}, "", nil),
 			wantErr: "the manifest of Helm release shop/web can't be read: no permission to read its Secret",
 		},
-		"no base64":   {live: helmMade, secrets: []*unstructured.Unstructured{packedSecret(1, "hunter2!")}, wantErr: "holds no base64"},
-		"no release":  {live: helmMade, secrets: []*unstructured.Unstructured{packedSecret(1, "YUhWdWRHVnlNZz09")}, wantErr: "holds no JSON of a release"},
+		"no base64":   {live: helmMade, secrets: []*unstructured.Unstructured{packedSecret(1, "hunter2!")}, wantErr: "is not valid base64"},
+		"no release":  {live: helmMade, secrets: []*unstructured.Unstructured{packedSecret(1, "YUhWdWRHVnlNZz09")}, wantErr: "does not contain a release in JSON"},
 		"a bad label": {live: helmMade, secrets: []*unstructured.Unstructured{{Object: map[string]any{}}}},
 	}
 	for name, tt := range tests {
@@ -91,7 +91,7 @@ func TestHelmReleaseTellsWhatWasApplied(t *testing.T) {
 			c := &helmCluster{secrets: tt.secrets, err: tt.err}
 			releases := &helmReleases{}
 			live := fixture.Body(t, tt.live)
-			for range 2 { // asked once
+			for range 2 { // the release is only read once
 				got, err := releases.applied(t.Context(), c, object.Ref{Kind: "ConfigMap", Namespace: "shop", Name: "a"}, live)
 				if tt.wantErr != "" {
 					require.ErrorContains(t, err, tt.wantErr)

@@ -11,8 +11,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// Secrets that no rule knows are masked on both sides, so that it is still seen which
-// value changed and which didn't.
+// Secrets that no rule selects are masked on both sides, so that the diff still shows which
+// values changed.
 func TestHide(t *testing.T) {
 	body := func(token, host string) map[string]any {
 		return map[string]any{
@@ -33,6 +33,6 @@ func TestHide(t *testing.T) {
 	assert.NotContains(t, string(data), "hunter")
 	b, a := r.Objects[0].Before["data"].(map[string]any), r.Objects[0].After["data"].(map[string]any)
 	assert.Equal(t, "a", b["open"])
-	assert.Equal(t, b["same"], a["same"], "equal values are told to be equal")
+	assert.Equal(t, b["same"], a["same"], "equal values have equal marks")
 	assert.NotEqual(t, b["dsn"], a["dsn"])
 }

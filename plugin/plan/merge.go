@@ -15,15 +15,15 @@ import (
 // make.
 func merged(live, send map[string]any, e evidence) map[string]any {
 	body, _ := overlay(e.schema, fields.Some(live), fields.Some(send)).V.(map[string]any)
-	for _, p := range e.leaving() {
+	for _, p := range e.removedFields() {
 		body = e.withoutField(body, p)
 	}
 	return e.withoutHistory(body, send)
 }
 
-// leaving lists the last-applied fields that were removed from the files. Each path is the
+// removedFields lists the last-applied fields that were removed from the files. Each path is the
 // outermost missing field, because a default inside it would otherwise keep the field.
-func (e evidence) leaving() []fieldpath.Path {
+func (e evidence) removedFields() []fieldpath.Path {
 	var out []fieldpath.Path
 	for _, f := range e.cmp.Findings {
 		if f.Desired.OK || f.Excluded || judge(f, e.ownership) != VerdictRemove {
@@ -54,7 +54,7 @@ func outermost(s *cluster.Schema, body map[string]any, p fieldpath.Path) fieldpa
 	return p
 }
 
-// withoutField removes a field with everything in it, except what other managers own. A parent
+// withoutField removes a field with its content, except fields that other managers own. A parent
 // that the files lack too, and that is empty afterwards, is removed with it.
 func (e evidence) withoutField(body map[string]any, p fieldpath.Path) map[string]any {
 	held := e.ownership.Theirs()
@@ -165,7 +165,7 @@ func overlayPositions(live, want []any) []any {
 	return out
 }
 
-// mergedOrder returns the keys of two lists in the order of a server-side apply: the wanted
+// mergedOrder returns the keys of two lists in the order of a server-side apply: the desired
 // elements in their order, and the others as close to their old place as possible.
 func mergedOrder(live, want []string) []string {
 	inLive, inWant, done := setOf(live), setOf(want), map[string]bool{}
@@ -179,7 +179,7 @@ func mergedOrder(live, want []string) []string {
 		case len(live) > 0 && !inWant[live[0]]:
 			out, live = append(out, live[0]), live[1:]
 		case len(live) > 0 && (len(shared) == 0 || live[0] != shared[0]):
-			live = live[1:] // it has another place among the wanted elements
+			live = live[1:] // it has another position among the desired elements
 		default:
 			done[want[0]] = true
 			out, want = append(out, want[0]), want[1:]

@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 )
 
-// A body for an update is the live object with what we want in it: what others put
-// there stays, wherever server-side apply would leave it.
+// The body of an update is the live object with the desired fields. Fields of other managers
+// stay wherever a server-side apply would keep them.
 func TestMerged(t *testing.T) {
 	tests := map[string]struct{ live, send, applied, want string }{
 		"values are replaced and added": {
@@ -19,35 +19,35 @@ func TestMerged(t *testing.T) {
 		"a map grows": {
 			live: `{m: {theirs: x}}`, send: `{m: {ours: y}}`, want: `{m: {ours: y, theirs: x}}`,
 		},
-		"what left the files goes, what was never ours stays": {
+		"removed fields are deleted and foreign fields stay": {
 			live: `{a: 1, gone: 2, theirs: 3}`, send: `{a: 1}`, applied: `{a: 1, gone: 2}`, want: `{a: 1, theirs: 3}`,
 		},
-		"elements are found by their key and stand as the files have them": {
+		"elements are matched by key and ordered as in the files": {
 			live: `{keyed: [{name: theirs, v: 1}, {name: a, v: 2, w: 3}]}`, send: `{keyed: [{name: b, v: 5}, {name: a, v: 4}]}`,
 			want: `{keyed: [{name: theirs, v: 1}, {name: b, v: 5}, {name: a, v: 4, w: 3}]}`,
 		},
-		"an element that left goes": {
+		"a removed element is deleted": {
 			live: `{keyed: [{name: theirs, v: 1}, {name: a, v: 2}]}`, send: `{keyed: []}`, applied: `{keyed: [{name: a, v: 2}]}`,
 			want: `{keyed: [{name: theirs, v: 1}]}`,
 		},
-		"a set is joined": {
+		"sets are merged": {
 			live: `{set: [x, y]}`, send: `{set: [z, y]}`, want: `{set: [x, z, y]}`,
 		},
-		"the others keep their place between the wanted elements": {
+		"foreign elements keep their place between desired elements": {
 			live: `{keyed: [{name: a}, {name: theirs}, {name: b}]}`, send: `{keyed: [{name: b}, {name: new}, {name: a}]}`,
 			want: `{keyed: [{name: theirs}, {name: b}, {name: new}, {name: a}]}`,
 		},
-		"a mapping that left goes with its defaults": {
+		"a removed mapping is deleted with its defaults": {
 			live: `{probe: {http: {port: 80, scheme: HTTP}, every: 10}}`, send: `{}`, applied: `{probe: {http: {port: 80}}}`, want: `{}`,
 		},
-		"a choice in a mapping goes with its defaults": {
+		"a removed alternative is deleted with its defaults": {
 			live: `{probe: {http: {port: 80, scheme: HTTP}, every: 10}}`, send: `{probe: {tcp: 80}}`, applied: `{probe: {http: {port: 80}}}`,
 			want: `{probe: {tcp: 80, every: 10}}`,
 		},
-		"elements without a key are taken by position": {
+		"elements without a key are merged by position": {
 			live: `{plain: [{a: 1, theirs: 2}, {a: 3}]}`, send: `{plain: [{a: 5}]}`, want: `{plain: [{a: 5, theirs: 2}]}`,
 		},
-		"keys that are none": {
+		"duplicate keys": {
 			live: `{keyed: [{name: a, v: 1}, {name: a, v: 2}]}`, send: `{keyed: [{name: a, v: 3}]}`, want: `{keyed: [{name: a, v: 3}]}`,
 		},
 		"another type": {
@@ -65,7 +65,7 @@ func TestMerged(t *testing.T) {
 			before := (&unstructured.Unstructured{Object: live}).DeepCopy().Object
 			e := evidence{schema: s, desired: send, cmp: compare.Bodies(send, applied, live, s, true, nil), ownership: compare.Ownership{Manager: "tazuna", Adopted: adoptedByDefault, Puts: true}}
 			require.Equal(t, putBody(t, tt.want), merged(live, send, e))
-			require.Equal(t, before, live, "the live object stays as it was read")
+			require.Equal(t, before, live, "the live object isn't modified")
 		})
 	}
 }

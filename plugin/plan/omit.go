@@ -19,7 +19,7 @@ func (p Planner) omit(out *Plan, all items, found liveSet) (items, error) {
 	whole := *out
 	whole.Objects = slices.Clone(out.Objects)
 	for _, left := range all.removed {
-		if left.movedTo == "" { // otherwise the entry follows the object that the files have
+		if left.movedTo == "" { // otherwise the entry follows the desired object
 			whole.Objects = append(whole.Objects, p.asSelectable(left, found[left.ref]))
 		}
 	}
@@ -37,7 +37,7 @@ func (p Planner) omit(out *Plan, all items, found liveSet) (items, error) {
 	out.Objects = slices.DeleteFunc(out.Objects, func(o *Object) bool { return omitted[o.Ref] })
 	all.candidates = slices.DeleteFunc(all.candidates, func(w *candidate) bool { return omitted[w.out.Ref] })
 	all.removed = slices.DeleteFunc(all.removed, func(left *removedEntry) bool { return omitted[left.ref] })
-	out.refuseWithoutHome()
+	out.refuseWithoutParent()
 	return all, nil
 }
 
@@ -54,8 +54,8 @@ func (p Planner) asSelectable(left *removedEntry, live *unstructured.Unstructure
 	return o
 }
 
-// refuseWithoutHome refuses new objects whose new Namespace or definition is omitted.
-func (p *Plan) refuseWithoutHome() {
+// refuseWithoutParent refuses new objects whose new Namespace or definition is omitted.
+func (p *Plan) refuseWithoutParent() {
 	for _, home := range p.Omitted {
 		for _, o := range p.Objects {
 			if home.Op == OpCreate && o.Op == OpCreate && contains(home.Ref, home.Desired.Body, o.Ref) {

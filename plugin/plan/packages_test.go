@@ -8,12 +8,11 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 )
 
-// TestPackagePolicy: what packages may do that manifests may not, and whose fields
-// count as theirs.
+// Packages allow more changes than manifests, and adopt the fields of more managers.
 func TestPackagePolicy(t *testing.T) {
 	p := PackagePolicy()
 	assert.True(t, p.ForceConflicts && p.Prune && p.PruneProtected && p.RecreateRuns)
-	assert.False(t, p.Recreate, "nothing else is made anew unless it asks for it")
+	assert.False(t, p.Recreate, "other kinds are only recreated on request")
 	for _, ours := range []compare.Author{
 		{Manager: "helm", Operation: "Apply"},
 		{Manager: "helm", Operation: "Update"},

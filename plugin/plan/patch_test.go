@@ -50,8 +50,8 @@ func TestPatchTakesOver(t *testing.T) {
 	})
 }
 
-// An outdated patch has to meet the conflict, and not a field that is missing by now.
-func TestPatchRemovesWhatMayBeMissing(t *testing.T) {
+// An outdated patch must fail with a conflict, not because a field is now missing.
+func TestPatchRemovesFieldsThatMayBeMissing(t *testing.T) {
 	steps := contentChanges(map[string]any{"a/b": 1}, map[string]any{})
 	require.Equal(t, []patchStep{{Op: "add", Path: "/a~1b"}, {Op: "remove", Path: "/a~1b"}}, steps)
 }

@@ -41,8 +41,8 @@ type Plan struct {
 type Manifest struct {
 	Name   string
 	Record *state.Record
-	// Repair says why the record must be written although no object changes;
-	// empty when it needs no write.
+	// Repair is the reason to write the record although no object changes. It is empty if the
+	// record needs no write.
 	Repair string
 	// Gone lists the entries that the next write removes from the record. Their objects are missing
 	// or no longer tracked.
@@ -53,7 +53,7 @@ type Manifest struct {
 	DefaultNamespace string
 }
 
-// Shared is an object that leaves the record of one manifest and stays with another one.
+// Shared is an object that one record drops while another record still lists it.
 // If both drop it at the same time, the run that ends last deletes it.
 type Shared struct {
 	// Object is the deletion.
@@ -69,7 +69,7 @@ type Object struct {
 	Ref      object.Ref
 	// Key is the entry of the record: the old one for deletions.
 	Key state.Key
-	// Mapping is the resource to talk to; MappingKnown is false for a kind whose
+	// Mapping is the object's API resource. MappingKnown is false for a kind whose
 	// CustomResourceDefinition is created by the same run.
 	Mapping      cluster.Mapping
 	MappingKnown bool
@@ -127,7 +127,7 @@ type Object struct {
 	Created         *time.Time
 	// ContentHash is the hash that the record will hold.
 	ContentHash string
-	// Err is set where the object could not be planned; Op is then OpError.
+	// Err is set if the object couldn't be planned. Op is then OpError.
 	Err error
 
 	// before and after are the compared values of the text diff, unmasked.

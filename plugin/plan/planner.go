@@ -113,7 +113,7 @@ func (p Planner) Plan(ctx context.Context, inputs []Input) (*Plan, error) {
 	for _, w := range items.candidates {
 		out.Objects = append(out.Objects, w.out)
 	}
-	items.wanted = wantedUIDs(items.candidates)
+	items.desired = desiredUIDs(items.candidates)
 	if items, err = p.omit(out, items, found); err != nil {
 		return nil, err
 	}
@@ -258,7 +258,7 @@ func (p Planner) decideObject(ctx context.Context, w *candidate, found liveSet) 
 	return p.decideExisting(ctx, w, live)
 }
 
-// makeReady prepares a built object and notes what it left out.
+// makeReady prepares a built object and notes the fields that it omits.
 func (p Planner) makeReady(w *candidate, notes []string) prepared {
 	o := w.out
 	ready := prepare(o.Desired, o.Mapping, w.schemaAtWrite, w.label)
@@ -270,8 +270,8 @@ func (p Planner) makeReady(w *candidate, notes []string) prepared {
 // because of a controller.
 const rereads = 5
 
-// errMoved means that the object changed after it was read.
-var errMoved = errors.New("the object kept changing during the comparison")
+// errChangedMeanwhile means that the object changed after it was read.
+var errChangedMeanwhile = errors.New("the object kept changing during the comparison")
 
 // decideExisting compares an object that exists. An object that changes meanwhile is read
 // and compared again.
@@ -290,7 +290,7 @@ func (p Planner) decideExisting(ctx context.Context, w *candidate, live *unstruc
 			p.refuseForeign(o)
 			return p.refuseLost(ctx, w)
 		}
-		if !errors.Is(err, errMoved) {
+		if !errors.Is(err, errChangedMeanwhile) {
 			return err
 		}
 		if tries == rereads {
@@ -316,8 +316,8 @@ func (p Planner) finishUpdate(ctx context.Context, w *candidate, ready prepared)
 	}
 }
 
-// hashAll computes the content hashes; an object of a masked kind has none
-// while the key is not known.
+// hashAll computes the content hashes. An object with masked values has no hash
+// while the key is unknown.
 func (p Planner) hashAll(list []*candidate) error {
 	for _, w := range list {
 		hash, err := p.Hasher.Content(w.out.Desired.Body)

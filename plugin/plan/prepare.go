@@ -9,7 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// prepared is a built object made ready for comparing and for sending.
+// prepared is a built object in the forms that are compared and sent.
 type prepared struct {
 	// desired is the compared body. It includes the status unless dropStatus removed it.
 	desired map[string]any

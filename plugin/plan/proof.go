@@ -37,7 +37,7 @@ func (p Planner) Proof(o *Object, live map[string]any) string {
 }
 
 // asSent reports whether the live object has the sent values. It is false if the server or a
-// webhook changed a value, or if only a dry-run could tell.
+// webhook changed a value, or if only a dry-run could show that.
 func asSent(o *Object, live map[string]any) bool {
 	sent := comparable(o.Send)
 	c := compare.Bodies(sent, sent, comparable(live), o.again.schema, !object.BuiltIn(o.Ref.Group), nil)

@@ -24,7 +24,7 @@ metadata:
   - {manager: tazuna, operation: Apply, time: "2026-01-02T00:00:00Z", fieldsV1: {"f:data": {}}}
 data: {k: v}`
 
-// planned is an object as the planner has it after a run.
+// planned returns the planner's candidate after a run.
 func planned(t *testing.T) *candidate {
 	t.Helper()
 	w := &candidate{recorded: true}
@@ -33,16 +33,16 @@ func planned(t *testing.T) *candidate {
 	return w
 }
 
-func TestProofIsOnlyOfWhatIsLiveAsSent(t *testing.T) {
+func TestProofNeedsLiveValuesEqualToSentValues(t *testing.T) {
 	p := Planner{Policy: ManifestPolicy(), Circumstances: "here"}
 	tests := map[string]struct {
 		live string
 		want bool
 	}{
-		"as sent":                   {provenLive, true},
-		"a webhook changed a value": {strings.Replace(provenLive, "{k: v}", "{k: w}", 1), false},
-		"a webhook dropped it":      {strings.Replace(provenLive, "{k: v}", "{}", 1), false},
-		"somebody added to it":      {strings.Replace(provenLive, "{k: v}", "{k: v, more: '1'}", 1), true},
+		"as sent":                       {provenLive, true},
+		"a webhook changed a value":     {strings.Replace(provenLive, "{k: v}", "{k: w}", 1), false},
+		"a webhook dropped a value":     {strings.Replace(provenLive, "{k: v}", "{}", 1), false},
+		"another manager added a field": {strings.Replace(provenLive, "{k: v}", "{k: v, more: '1'}", 1), true},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -51,42 +51,42 @@ func TestProofIsOnlyOfWhatIsLiveAsSent(t *testing.T) {
 	}
 	w := planned(t)
 	w.out.ContentHash = ""
-	assert.Empty(t, p.Proof(w.out, fixture.Body(t, provenLive)), "without a hash there is nothing to prove it by")
+	assert.Empty(t, p.Proof(w.out, fixture.Body(t, provenLive)), "there is no proof without a hash")
 	p.Circumstances = ""
-	assert.Empty(t, p.Proof(planned(t).out, fixture.Body(t, provenLive)), "under unknown circumstances nothing is proven")
+	assert.Empty(t, p.Proof(planned(t).out, fixture.Body(t, provenLive)), "there is no proof under unknown circumstances")
 }
 
-// Everything that may change a verdict has to undo a proof.
+// Every input that may change a verdict must invalidate the proof.
 func TestProven(t *testing.T) {
 	metadata := strings.Split(strings.Replace(provenLive, `, fieldsV1: {"f:data": {}}`, "", 1), "\ndata:")[0]
 	tests := map[string]struct {
 		planner func(p *Planner)
-		wanted  func(w *candidate)
+		change  func(w *candidate)
 		live    func(text string) string
 		want    bool
 	}{
-		"nothing changed":        {want: true},
-		"other annotations":      {live: replace("note: theirs", "note: mine"), want: true}, // with another resourceVersion
-		"another version":        {live: replace(`"7"`, `"8"`)},
-		"another object":         {live: replace("uid: u", "uid: v")},
-		"on its way out":         {live: replace("uid: u", "uid: u\n  deletionTimestamp: '2026-01-03T00:00:00Z'")},
-		"restored from a backup": {live: replace("2026-01-02", "2026-01-03")},
-		"another manager":        {live: replace("manager: tazuna", "manager: kubectl")},
-		"another generation":     {live: replace("uid: u", "uid: u\n  generation: 2")},
-		"looking at everything":  {planner: func(p *Planner) { p.Refresh = true }},
-		"another version of us":  {planner: func(p *Planner) { p.ToolVersion = "2" }},
-		"another webhook":        {planner: func(p *Planner) { p.Circumstances = "there" }},
-		"unknown webhooks":       {planner: func(p *Planner) { p.Circumstances = "" }},
-		"force":                  {planner: func(p *Planner) { p.Policy.ForceConflicts = true }},
-		"another field manager":  {planner: func(p *Planner) { p.Policy.FieldManager = "other" }},
-		"taking over more":       {planner: func(p *Planner) { p.Policy.AdoptApplied = true }},
-		"dropping kapp's labels": {planner: func(p *Planner) { p.Policy.DropKappLabels = true }},
-		"other files":            {wanted: func(w *candidate) { w.out.ContentHash = "other" }},
-		"other files last":       {wanted: func(w *candidate) { w.entry.ContentHash = "other" }},
-		"another schema":         {wanted: func(w *candidate) { w.schemaVersion = "2" }},
-		"an unknown schema":      {wanted: func(w *candidate) { w.schemaUnknown = true }},
-		"an autoscaler":          {wanted: func(w *candidate) { w.scaled = true }},
-		"not recorded":           {wanted: func(w *candidate) { w.recorded = false }},
+		"nothing changed":          {want: true},
+		"other annotations":        {live: replace("note: theirs", "note: mine"), want: true}, // with another resourceVersion
+		"another version":          {live: replace(`"7"`, `"8"`)},
+		"another object":           {live: replace("uid: u", "uid: v")},
+		"being deleted":            {live: replace("uid: u", "uid: u\n  deletionTimestamp: '2026-01-03T00:00:00Z'")},
+		"restored from a backup":   {live: replace("2026-01-02", "2026-01-03")},
+		"another manager":          {live: replace("manager: tazuna", "manager: kubectl")},
+		"another generation":       {live: replace("uid: u", "uid: u\n  generation: 2")},
+		"refresh":                  {planner: func(p *Planner) { p.Refresh = true }},
+		"another tool version":     {planner: func(p *Planner) { p.ToolVersion = "2" }},
+		"another webhook":          {planner: func(p *Planner) { p.Circumstances = "there" }},
+		"unknown webhooks":         {planner: func(p *Planner) { p.Circumstances = "" }},
+		"force":                    {planner: func(p *Planner) { p.Policy.ForceConflicts = true }},
+		"another field manager":    {planner: func(p *Planner) { p.Policy.FieldManager = "other" }},
+		"more adopted managers":    {planner: func(p *Planner) { p.Policy.AdoptApplied = true }},
+		"dropping kapp's labels":   {planner: func(p *Planner) { p.Policy.DropKappLabels = true }},
+		"other files":              {change: func(w *candidate) { w.out.ContentHash = "other" }},
+		"other last-applied files": {change: func(w *candidate) { w.entry.ContentHash = "other" }},
+		"another schema":           {change: func(w *candidate) { w.schemaVersion = "2" }},
+		"an unknown schema":        {change: func(w *candidate) { w.schemaUnknown = true }},
+		"an autoscaler":            {change: func(w *candidate) { w.scaled = true }},
+		"not recorded":             {change: func(w *candidate) { w.recorded = false }},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -97,8 +97,8 @@ func TestProven(t *testing.T) {
 			if tt.planner != nil {
 				tt.planner(&p)
 			}
-			if tt.wanted != nil {
-				tt.wanted(w)
+			if tt.change != nil {
+				tt.change(w)
 			}
 			if tt.live != nil {
 				text = tt.live(text)
@@ -106,7 +106,7 @@ func TestProven(t *testing.T) {
 			assert.Equal(t, tt.want, p.proven(w, &unstructured.Unstructured{Object: fixture.Body(t, text)}))
 		})
 	}
-	assert.False(t, Planner{}.proven(planned(t), nil), "an object that is gone")
+	assert.False(t, Planner{}.proven(planned(t), nil), "a missing object")
 }
 
 // An object that wasn't written since the last apply has no drift, whatever else changed.
@@ -117,14 +117,14 @@ func TestUntouched(t *testing.T) {
 		live  func(text string) string
 		want  bool
 	}{
-		"nobody wrote it":            {want: true},
+		"not written since":          {want: true},
 		"another version":            {live: replace(`"7"`, `"8"`)},
 		"another object":             {live: replace("uid: u", "uid: v")},
-		"on its way out":             {live: replace("uid: u", "uid: u\n  deletionTimestamp: '2026-01-03T00:00:00Z'")},
+		"being deleted":              {live: replace("uid: u", "uid: u\n  deletionTimestamp: '2026-01-03T00:00:00Z'")},
 		"restored from a backup":     {live: replace("2026-01-02", "2026-01-03")},
 		"not proven by the last run": {entry: func(e *state.Entry) { e.InputKey = "" }},
 		"another kind of proof":      {entry: func(e *state.Entry) { e.InputKey = "0123" }},
-		"an apply that didn't end":   {entry: func(e *state.Entry) { e.ContentHash = "" }},
+		"an unfinished apply":        {entry: func(e *state.Entry) { e.ContentHash = "" }},
 		"a custom resource":          {entry: func(e *state.Entry) { e.Key.Group = "example.com" }},
 	}
 	for name, tt := range tests {
@@ -140,7 +140,7 @@ func TestUntouched(t *testing.T) {
 			assert.Equal(t, tt.want, Untouched(w.entry, &unstructured.Unstructured{Object: fixture.Body(t, text)}))
 		})
 	}
-	assert.False(t, Untouched(state.Entry{}, nil), "an object that is gone")
+	assert.False(t, Untouched(state.Entry{}, nil), "a missing object")
 }
 
 func replace(old, now string) func(string) string {

@@ -34,7 +34,7 @@ func putSchema(t *testing.T) *cluster.Schema {
 	return s
 }
 
-// putCluster has one Parcel, which takes no patch.
+// putCluster has one Parcel, whose kind doesn't support patches.
 type putCluster struct {
 	busyCluster
 	rehearses bool
@@ -57,7 +57,7 @@ func (c *putCluster) Update(_ context.Context, _ cluster.Mapping, body map[strin
 	return &unstructured.Unstructured{Object: body}, nil
 }
 
-// No update is ever sent to a server that doesn't say that it takes a dry-run.
+// The planner only sends an update if the server declares dry-run support.
 func TestPlanNeverWritesForADiff(t *testing.T) {
 	for _, rehearses := range []bool{false, true} {
 		c := &putCluster{rehearses: rehearses}

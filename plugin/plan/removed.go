@@ -43,8 +43,8 @@ func (p Planner) guards(ctx context.Context, inputs []Input, uids map[types.UID]
 	return append(entry, prune.DefaultFilters(p.Policy.PruneProtected)...)
 }
 
-// wantedUIDs indexes the existing desired objects by UID.
-func wantedUIDs(list []*candidate) map[types.UID]object.Ref {
+// desiredUIDs indexes the existing desired objects by UID.
+func desiredUIDs(list []*candidate) map[types.UID]object.Ref {
 	out := map[types.UID]object.Ref{}
 	for _, w := range list {
 		if w.out.UID != "" {
@@ -54,8 +54,8 @@ func wantedUIDs(list []*candidate) map[types.UID]object.Ref {
 	return out
 }
 
-// leaving plans the entries that were removed from the files.
-type leaving struct {
+// removals plans the entries that were removed from the files.
+type removals struct {
 	plan   *Plan
 	guards []prune.Filter
 	prunes bool
@@ -64,7 +64,7 @@ type leaving struct {
 	shared map[string][]Shared
 }
 
-func (l leaving) conclude(left *removedEntry, live *unstructured.Unstructured) {
+func (l removals) conclude(left *removedEntry, live *unstructured.Unstructured) {
 	if live == nil && left.absent() {
 		l.gone[left.manifest] = append(l.gone[left.manifest], left.entry.Key)
 		return
@@ -92,7 +92,7 @@ func (l leaving) conclude(left *removedEntry, live *unstructured.Unstructured) {
 }
 
 // share notes an object that is left to another record, and whether the other guards keep it too.
-func (l leaving) share(left *removedEntry, live *unstructured.Unstructured) {
+func (l removals) share(left *removedEntry, live *unstructured.Unstructured) {
 	others := slices.DeleteFunc(slices.Clone(l.guards), func(f prune.Filter) bool { return f.Name() == (prune.OtherRecord{}).Name() })
 	l.shared[left.manifest] = append(l.shared[left.manifest], Shared{
 		Object: deletion(left, live), Entry: left.entry, Kept: prune.First(others, left.candidate(live)),

@@ -10,7 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
-func TestDeletionsGoInReverseOfTheRecord(t *testing.T) {
+func TestDeletionsFollowReverseApplyOrder(t *testing.T) {
 	entry := func(name string, order int) state.Entry {
 		return state.Entry{Key: state.Key{Manifest: "m", Version: "v1", Kind: "ConfigMap", Name: name}, Order: order}
 	}
@@ -19,19 +19,18 @@ func TestDeletionsGoInReverseOfTheRecord(t *testing.T) {
 	for _, e := range lastFirst(entries) {
 		names = append(names, e.Key.Name)
 	}
-	require.Equal(t, []string{"c", "a", "e", "b", "d"}, names, "those of which nothing is known come last")
+	require.Equal(t, []string{"c", "a", "e", "b", "d"}, names, "entries with an unknown apply order come last")
 	require.Equal(t, "a", entries[0].Key.Name, "the record is not changed")
 }
 
 func TestSentence(t *testing.T) {
 	ref := object.Ref{Kind: "ConfigMap", Namespace: "x", Name: "a"}
 	require.Equal(t, "ConfigMap x/a moves from manifest a to manifest b", sentence(ref, "it moves from manifest a to manifest b"))
-	require.Equal(t, "ConfigMap x/a is not deleted: its annotation says so", sentence(ref, "its annotation says so"))
+	require.Equal(t, "ConfigMap x/a is not deleted: its annotation protects it", sentence(ref, "its annotation protects it"))
 }
 
-// A deletion that a guard refuses is no object of the files: it is ordered, and
-// counted, among what leaves.
-func TestRefusedDeletionsLeave(t *testing.T) {
+// A refused deletion isn't a desired object. It is ordered and counted with the deletions.
+func TestRefusedDeletionsCountAsDeletions(t *testing.T) {
 	crd := fixture.Body(t, `{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: a.b, uid: u}, spec: {}}`)
 	refused := &Object{Op: OpRefuse, Ref: object.RefOf(crd), Live: crd}
 	require.True(t, refused.Leaves())

@@ -10,8 +10,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
-// What is lost of a record is written again, though all objects are unchanged.
-func TestRepairOfWhatIsLost(t *testing.T) {
+// Lost parts of a record are written again, even if all objects are unchanged.
+func TestRepairRestoresLostPartsOfTheRecord(t *testing.T) {
 	hash, err := object.Hasher{Key: []byte("the old one")}.Content(fixture.Body(t, shopSecret+"\ndata: {k: b3Vycw==}"))
 	require.NoError(t, err)
 	tests := map[string]struct {
@@ -19,10 +19,10 @@ func TestRepairOfWhatIsLost(t *testing.T) {
 		lost bool
 		want string
 	}{
-		"nothing":                 {key: []byte("the old one")},
-		"the bodies":              {key: []byte("the old one"), lost: true, want: "the record's copy of the last apply is lost"},
-		"the key":                 {key: []byte{}, want: "the key for the record's Secret hashes is lost"},
-		"the key may not be read": {},
+		"nothing":                       {key: []byte("the old one")},
+		"the bodies":                    {key: []byte("the old one"), lost: true, want: "the record's copy of the last apply is lost"},
+		"the key":                       {key: []byte{}, want: "the key for the record's Secret hashes is lost"},
+		"no permission to read the key": {},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {

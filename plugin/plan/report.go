@@ -31,7 +31,7 @@ const (
 	OpExists Op = "exists"
 	// OpSkip marks an object that differs, but whose update strategy is skip.
 	OpSkip Op = "skip"
-	// OpError marks an object that could not be planned; Reason says why.
+	// OpError marks an object that couldn't be planned. Reason has the cause.
 	OpError Op = "error"
 )
 
@@ -62,8 +62,8 @@ type Difference struct {
 	HasLive    bool             `json:"hasLive"`
 	HasDesired bool             `json:"hasDesired"`
 	Authors    []compare.Author `json:"authors,omitempty"`
-	// AuthorUnknown is set where a change is certain and managedFields can't
-	// name who made it: deleted fields have no owner.
+	// AuthorUnknown is set if managedFields doesn't show who changed the value. For example,
+	// a deleted field has no owner.
 	AuthorUnknown bool `json:"authorUnknown,omitempty"`
 	// Because is the reason for the verdict.
 	Because string `json:"because,omitempty"`
@@ -104,12 +104,12 @@ type ObjectReport struct {
 	After  map[string]any `json:"after,omitempty"`
 	// names are the cluster's other names for the kind.
 	names []string
-	// failure is set where the object could not be planned. It has the object's name.
+	// failure is set if the object couldn't be planned. It has the object's name.
 	failure error
 }
 
-// Leftover is an object of a record that the files no longer name and that
-// this run doesn't delete.
+// Leftover is a recorded object that was removed from the files and that this run
+// doesn't delete.
 type Leftover struct {
 	Manifest   string `json:"manifest"`
 	APIVersion string `json:"apiVersion"`
@@ -143,7 +143,7 @@ type Summary struct {
 	WaitNoop  int `json:"waitNoop"`
 	// Omitted is the number of changed objects that apply or destroy leaves out.
 	Omitted int `json:"omitted,omitempty"`
-	// RecordOnly is the number of manifests whose record alone would be written.
+	// RecordOnly is the number of manifests where only the record would be written.
 	RecordOnly int `json:"recordOnly"`
 }
 
@@ -159,12 +159,12 @@ type Report struct {
 	Warnings []string       `json:"warnings,omitempty"`
 	// Notes describe other actions of the run, such as chart hooks.
 	Notes []string `json:"notes,omitempty"`
-	// RecordOnly names manifests whose record alone would be written, and why.
+	// RecordOnly lists the manifests where only the record would be written, with the reason.
 	RecordOnly []RecordOnly `json:"recordOnly,omitempty"`
 	Summary    Summary      `json:"summary"`
 }
 
-// RecordOnly is a manifest whose objects are unchanged while its record is not.
+// RecordOnly is a manifest whose objects are unchanged but whose record must be written.
 type RecordOnly struct {
 	Manifest string `json:"manifest"`
 	Reason   string `json:"reason"`

@@ -21,7 +21,7 @@ import (
 type busyCluster struct {
 	live     *unstructured.Unstructured
 	moves    int
-	gone     bool // after the last of the moves
+	missing  bool // after the last of the moves
 	attempts int
 }
 
@@ -34,7 +34,7 @@ func (b *busyCluster) List(context.Context, cluster.Mapping, cluster.ListOptions
 }
 
 func (b *busyCluster) Get(context.Context, cluster.Mapping, string, string) (*unstructured.Unstructured, error) {
-	if b.gone && b.moves == 0 {
+	if b.missing && b.moves == 0 {
 		return nil, apierrors.NewNotFound(schema.GroupResource{Resource: "configmaps"}, "a")
 	}
 	return b.live.DeepCopy(), nil
@@ -75,19 +75,19 @@ func (b *busyCluster) Rehearses(context.Context, schema.GroupVersionKind) (bool,
 
 func (b *busyCluster) Context() cluster.ContextInfo { return cluster.ContextInfo{} }
 
-// An object that a controller writes between our read and the dry-run is read
-// again: a diff must not fail because a cluster is alive.
-func TestPlanReadsAnObjectAgainThatMovedMeanwhile(t *testing.T) {
+// If a controller writes an object between the read and the dry-run, the object is read again.
+// A diff must not fail because the cluster is busy.
+func TestPlanRereadsObjectsThatChangeMeanwhile(t *testing.T) {
 	tests := map[string]struct {
 		cluster  busyCluster
 		op       Op
 		attempts int
 		err      string
 	}{
-		"nobody writes":       {op: OpUpdate, attempts: 1},
-		"a controller writes": {cluster: busyCluster{moves: 2}, op: OpUpdate, attempts: 3},
-		"somebody deletes it": {cluster: busyCluster{moves: 1, gone: true}, op: OpCreate, attempts: 1},
-		"it never comes to rest": {
+		"no other writes":                 {op: OpUpdate, attempts: 1},
+		"a controller writes":             {cluster: busyCluster{moves: 2}, op: OpUpdate, attempts: 3},
+		"another user deletes the object": {cluster: busyCluster{moves: 1, missing: true}, op: OpCreate, attempts: 1},
+		"the object keeps changing": {
 			cluster: busyCluster{moves: 100}, op: OpError, attempts: rereads + 1,
 			err: "a.yaml: document 1, line 1: the object kept changing during the comparison",
 		},
@@ -112,12 +112,12 @@ func TestPlanReadsAnObjectAgainThatMovedMeanwhile(t *testing.T) {
 	}
 }
 
-// The status of an export is not ours: it can't leave the files.
-func TestStatusOfAnExportIsNeverTakenForApplied(t *testing.T) {
+// The status of an exported object isn't applied, so it never counts as removed from the files.
+func TestExportedStatusNeverCountsAsApplied(t *testing.T) {
 	exported := fixture.Body(t, "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: a, uid: u}\nspec: {replicas: 1}\nstatus: {replicas: 1}")
 	meant := fixture.Body(t, "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: a}\nspec: {replicas: 1}\nstatus: {replicas: 1}")
-	require.NotContains(t, asked(exported), "status")
-	require.Contains(t, exported, "status", "the input stays as it is")
-	require.Contains(t, asked(meant), "status")
-	require.Nil(t, asked(nil))
+	require.NotContains(t, withoutIgnoredStatus(exported), "status")
+	require.Contains(t, exported, "status", "the input isn't modified")
+	require.Contains(t, withoutIgnoredStatus(meant), "status")
+	require.Nil(t, withoutIgnoredStatus(nil))
 }

@@ -75,7 +75,7 @@ func (e evidence) decidedBy(p fieldpath.Path) string {
 	return "only compared with the last apply, ignoring changes by controllers"
 }
 
-// ruledPaths judges the paths of the files that rules took out of the comparison, so
+// ruledPaths judges the paths of the files that rules exclude from the comparison, so
 // that they can be explained too.
 func (e evidence) ruledPaths(explained []judged) []judged {
 	var out []judged

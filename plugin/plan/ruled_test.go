@@ -12,7 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
-func TestWhatRulesHideIsSaidWithTheRule(t *testing.T) {
+func TestHiddenDifferencesNameTheirRule(t *testing.T) {
 	set := ruleSet(t, `
 rebaseRules:
 - {path: [data, left], type: copy, sources: [existing, new], resourceMatchers: [{allMatcher: {}}]}
@@ -37,13 +37,13 @@ diffAgainstLastAppliedFieldExclusionRules:
 	assert.Contains(t, got[".data.gone"], "removed from the desired object by ")
 	assert.Contains(t, got[".data.gone"], "rebaseRules[1]")
 	assert.Contains(t, got[".data.judged"], "diffAgainstLastAppliedFieldExclusionRules[0]")
-	assert.Len(t, got, 3, "what is the same on both sides, and what no rule is about, is not hidden")
+	assert.Len(t, got, 3, "equal values and fields without a rule aren't hidden")
 	assert.Empty(t, e.decidedBy(fieldpath.MakePathOrDie("data", "other")))
 }
 
 // The order of elements doesn't affect their content. An empty value that the server drops doesn't
 // count as a change just because its neighbours moved.
-func TestOrderIsNoValue(t *testing.T) {
+func TestReorderingDoesNotChangeValues(t *testing.T) {
 	list := fieldpath.MakePathOrDie("spec", "env")
 	value := fieldpath.MakePathOrDie("spec", "env", fieldpath.KeyByFields("name", "a"), "value")
 	assert.False(t, relatedToAny(compare.Finding{Path: value}, []compare.Finding{{Path: list, Order: true}}))
@@ -60,11 +60,11 @@ func TestZeroScalarsAreGuesses(t *testing.T) {
 	}
 	require.Equal(t, map[string]bool{".a": true, ".b": true, ".c": true, ".d": false, ".e": false}, guessed)
 	for _, f := range compare.Bodies(files, nil, map[string]any{}, nil, true, nil).Findings {
-		require.False(t, f.Guessed, "custom resources keep what they are given: %s", f.Path)
+		require.False(t, f.Guessed, "custom resources keep zero values: %s", f.Path)
 	}
 }
 
-func TestOfWhatIsNewTheFilesDecideWhatIsShown(t *testing.T) {
+func TestNewValuesShowOnlyFieldsInTheFiles(t *testing.T) {
 	files := fixture.Thing(t, "spec: {tasks: {new: {run: x, list: [{a: 1}]}}}")
 	result := fixture.Thing(t, "spec: {tasks: {new: {run: x, mode: default, list: [{a: 1, b: default}]}, added: {by: webhook}}}")
 	live := fixture.Thing(t, "spec: {tasks: {}}")

@@ -47,7 +47,7 @@ func TestSelect(t *testing.T) {
 	}
 }
 
-func TestSelectCountsWhatIsLeft(t *testing.T) {
+func TestSelectCountsOnlySelectedObjects(t *testing.T) {
 	got := sampleReport().Select(Selection{Names: []string{"other"}})
 	require.Equal(t, 1, got.Summary.Noop)
 	require.Zero(t, got.Summary.Create)
@@ -55,8 +55,8 @@ func TestSelectCountsWhatIsLeft(t *testing.T) {
 	require.Empty(t, got.Leftover)
 }
 
-// kapp.md B9: two operations in one filter select either.
-func TestDiffFilterTakesAnyOfItsOperations(t *testing.T) {
+// A filter with two operations selects objects with either of them.
+func TestDiffFilterMatchesAnyOfItsOperations(t *testing.T) {
 	f, err := ParseDiffFilter(`{"ops":["update","add"]}`)
 	require.NoError(t, err)
 	require.Equal(t, []string{"web", "web-config"}, names(sampleReport().Select(Selection{Filter: f})))

@@ -13,11 +13,11 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// mostValues is the API server's fixed limit for the values of a ConfigMap or Secret, in bytes.
+// maxValueBytes is the API server's fixed limit for the values of a ConfigMap or Secret, in bytes.
 // Keys don't count.
-const mostValues = 1 << 20
+const maxValueBytes = 1 << 20
 
-// overfull returns a message if a ConfigMap or Secret exceeds mostValues, or "". Refusing it early
+// overfull returns a message if a ConfigMap or Secret exceeds maxValueBytes, or "". Refusing it early
 // avoids the cost of processing and sending its values.
 func overfull(body map[string]any) string {
 	ref := object.RefOf(body)
@@ -41,10 +41,10 @@ func overfull(body map[string]any) string {
 			}
 		}
 	}
-	if size <= mostValues {
+	if size <= maxValueBytes {
 		return ""
 	}
-	return fmt.Sprintf("too large: its values have %d bytes, and a %s allows at most %d", size, ref.Kind, mostValues)
+	return fmt.Sprintf("too large: its values have %d bytes, and a %s allows at most %d", size, ref.Kind, maxValueBytes)
 }
 
 // Oversized returns a message suffix with the size of the sent object if err refuses it as too

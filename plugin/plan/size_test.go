@@ -13,7 +13,7 @@ import (
 )
 
 func TestOverfull(t *testing.T) {
-	full := strings.Repeat("a", mostValues)
+	full := strings.Repeat("a", maxValueBytes)
 	encoded := base64.StdEncoding.EncodeToString([]byte(full))
 	object := func(kind, version string, parts map[string]any) map[string]any {
 		parts["kind"], parts["apiVersion"], parts["metadata"] = kind, version, map[string]any{"name": "a"}
@@ -23,14 +23,14 @@ func TestOverfull(t *testing.T) {
 		body map[string]any
 		want string
 	}{
-		"a full ConfigMap":   {object("ConfigMap", "v1", map[string]any{"data": map[string]any{"a": full}}), ""},
-		"one byte more":      {object("ConfigMap", "v1", map[string]any{"data": map[string]any{"a": full, "b": "x"}}), "too large: its values have 1048577 bytes, and a ConfigMap allows at most 1048576"},
-		"in two parts":       {object("ConfigMap", "v1", map[string]any{"data": map[string]any{"a": "x"}, "binaryData": map[string]any{"b": encoded}}), "too large: its values have 1048577 bytes, and a ConfigMap allows at most 1048576"},
-		"a full Secret":      {object("Secret", "v1", map[string]any{"data": map[string]any{"a": encoded}}), ""},
-		"texts written over": {object("Secret", "v1", map[string]any{"data": map[string]any{"a": encoded}, "stringData": map[string]any{"a": "x"}}), ""},
-		"a Secret with more": {object("Secret", "v1", map[string]any{"data": map[string]any{"a": encoded}, "stringData": map[string]any{"b": "x"}}), "too large: its values have 1048577 bytes, and a Secret allows at most 1048576"},
-		"another kind":       {object("Secret", "demo.example/v1", map[string]any{"data": map[string]any{"a": full, "b": "x"}}), ""},
-		"what is no mapping": {object("Secret", "v1", map[string]any{"data": []any{full, "x"}}), ""},
+		"a full ConfigMap":          {object("ConfigMap", "v1", map[string]any{"data": map[string]any{"a": full}}), ""},
+		"one byte more":             {object("ConfigMap", "v1", map[string]any{"data": map[string]any{"a": full, "b": "x"}}), "too large: its values have 1048577 bytes, and a ConfigMap allows at most 1048576"},
+		"in two parts":              {object("ConfigMap", "v1", map[string]any{"data": map[string]any{"a": "x"}, "binaryData": map[string]any{"b": encoded}}), "too large: its values have 1048577 bytes, and a ConfigMap allows at most 1048576"},
+		"a full Secret":             {object("Secret", "v1", map[string]any{"data": map[string]any{"a": encoded}}), ""},
+		"stringData overrides data": {object("Secret", "v1", map[string]any{"data": map[string]any{"a": encoded}, "stringData": map[string]any{"a": "x"}}), ""},
+		"a Secret over the limit":   {object("Secret", "v1", map[string]any{"data": map[string]any{"a": encoded}, "stringData": map[string]any{"b": "x"}}), "too large: its values have 1048577 bytes, and a Secret allows at most 1048576"},
+		"another kind":              {object("Secret", "demo.example/v1", map[string]any{"data": map[string]any{"a": full, "b": "x"}}), ""},
+		"data isn't a mapping":      {object("Secret", "v1", map[string]any{"data": []any{full, "x"}}), ""},
 	} {
 		assert.Equal(t, test.want, overfull(test.body), name)
 	}
@@ -44,7 +44,7 @@ func TestOversized(t *testing.T) {
 		want string
 	}{
 		"nothing":           {nil, ""},
-		"the front door":    {apierrors.NewRequestEntityTooLargeError("limit is 3145728"), "; the sent object has 12 bytes"},
+		"the request limit": {apierrors.NewRequestEntityTooLargeError("limit is 3145728"), "; the sent object has 12 bytes"},
 		"the storage":       {errors.New("etcdserver: request is too large"), "; the sent object has 12 bytes"},
 		"the validation":    {whole, "; the sent object has 12 bytes"},
 		"a field":           {apierrors.NewInvalid(schema.GroupKind{Kind: "A"}, "a", invalid.ErrorList{invalid.TooLong(invalid.NewPath("spec"), "", 1)}), ""},
@@ -52,5 +52,5 @@ func TestOversized(t *testing.T) {
 	} {
 		assert.Equal(t, test.want, Oversized(test.err, send), name)
 	}
-	assert.Equal(t, "[]", whole.Status().Details.Causes[0].Field, "what WholeObject knows")
+	assert.Equal(t, "[]", whole.Status().Details.Causes[0].Field, "WholeObject recognises the field name")
 }

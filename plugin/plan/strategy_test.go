@@ -11,11 +11,10 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
-// planOne plans one ConfigMap named a with an annotation against a live one, or
-// against none.
+// planOne plans the ConfigMap "a" with an annotation. The live object may be missing.
 func planOne(t *testing.T, annotation string, exists bool) (*Plan, *busyCluster) {
 	t.Helper()
-	reader := &busyCluster{gone: !exists}
+	reader := &busyCluster{missing: !exists}
 	reader.live = &unstructured.Unstructured{Object: fixture.Body(t, "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, namespace: shop, uid: u, resourceVersion: '7'}\ndata: {k: old}")}
 	if !exists {
 		reader.live.SetName("other")
@@ -33,20 +32,20 @@ func TestPlanFollowsStrategies(t *testing.T) {
 		exists     bool
 		op         Op
 		words      string
-		asked      int // requests but reads
+		asked      int // requests other than reads
 	}{
 		"no annotation":              {"", true, OpUpdate, "", 1},
-		"somebody else's":            {"kapp.k14s.io/exists: ''", true, OpNone, "", 0},
-		"somebody else's, not there": {"kapp.k14s.io/exists: ''", false, OpExists, "", 0},
+		"created by others":          {"kapp.k14s.io/exists: ''", true, OpNone, "", 0},
+		"created by others, missing": {"kapp.k14s.io/exists: ''", false, OpExists, "", 0},
 		"left alone":                 {"kapp.k14s.io/noop: ''", true, OpNone, "", 0},
-		"left alone, not there":      {"kapp.k14s.io/noop: ''", false, OpNone, "", 0},
+		"left alone, missing":        {"kapp.k14s.io/noop: ''", false, OpNone, "", 0},
 		"never updated":              {"kapp.k14s.io/update-strategy: skip", true, OpSkip, "skip", 1},
-		"never updated, but made":    {"kapp.k14s.io/update-strategy: skip", false, OpCreate, "", 0},
+		"never updated, but created": {"kapp.k14s.io/update-strategy: skip", false, OpCreate, "", 0},
 		"always replaced":            {"kapp.k14s.io/update-strategy: always-replace", true, OpReplace, "always replace", 2},
 		"replaced if refused":        {"kapp.k14s.io/update-strategy: fallback-on-replace", true, OpUpdate, "fallback on replace", 1},
-		"updated if it is there":     {"kapp.k14s.io/create-strategy: fallback-on-update", false, OpCreate, "fallback on update", 0},
-		"or nothing":                 {"kapp.k14s.io/create-strategy: fallback-on-update-or-noop", false, OpCreate, "fallback on update or noop", 0},
-		"a word nobody knows":        {"kapp.k14s.io/update-strategy: never", true, OpError, "", 0},
+		"updated if it exists":       {"kapp.k14s.io/create-strategy: fallback-on-update", false, OpCreate, "fallback on update", 0},
+		"updated or skipped":         {"kapp.k14s.io/create-strategy: fallback-on-update-or-noop", false, OpCreate, "fallback on update or noop", 0},
+		"unknown strategy":           {"kapp.k14s.io/update-strategy: never", true, OpError, "", 0},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -60,7 +59,7 @@ func TestPlanFollowsStrategies(t *testing.T) {
 	}
 }
 
-// An object that is left alone is in no record, and asks for no repair of one.
+// An object that is left alone isn't recorded and causes no repair of the record.
 func TestLeftAloneIsNotRecorded(t *testing.T) {
 	got, _ := planOne(t, "kapp.k14s.io/exists: ''", true)
 	assert.True(t, got.Empty())

@@ -12,8 +12,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
-// The server keeps what was applied as stringData in data, but owned by its first
-// name: it finds no conflict there itself.
+// The server stores stringData in data, but records the owner under stringData. So the server
+// itself finds no conflict.
 func TestPlanFindsConflictsWithOwnersOfStringData(t *testing.T) {
 	live := fixture.Body(t, "apiVersion: v1\nkind: Secret\nmetadata: {name: a, namespace: shop, uid: u, resourceVersion: '7'}\ndata: {k: dGhlaXJz}")
 	var entry any

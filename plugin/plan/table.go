@@ -35,7 +35,7 @@ func removal(f compare.Finding, o compare.Ownership) Verdict {
 	return VerdictRemove
 }
 
-// difference turns a finding and its verdict into the form that is shown.
+// difference converts a finding and its verdict to a Difference.
 func difference(f compare.Finding, v Verdict, o compare.Ownership) Difference {
 	d := Difference{
 		Path: f.Path.String(), Verdict: v, at: f.Path,

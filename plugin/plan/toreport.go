@@ -125,7 +125,7 @@ func (o *Object) waitTo(rules *rules.Config) string {
 	case OpDelete:
 		return "delete"
 	case OpNone:
-		if o.goesOnWaiting(rules) {
+		if o.keepsWaiting(rules) {
 			return "reconcile"
 		}
 		return ""
@@ -134,9 +134,9 @@ func (o *Object) waitTo(rules *rules.Config) string {
 	}
 }
 
-// goesOnWaiting reports whether the run waits for an unchanged object because the run that wrote it
+// keepsWaiting reports whether the run waits for an unchanged object because the run that wrote it
 // ended before it was ready.
-func (o *Object) goesOnWaiting(rules *rules.Config) bool {
+func (o *Object) keepsWaiting(rules *rules.Config) bool {
 	if !o.Awaited || o.Op != OpNone || o.UID == "" || o.Strategy.NoWait || o.Strategy.Noop {
 		return false
 	}
@@ -176,7 +176,7 @@ const (
 	stateOngoing = "ongoing"
 )
 
-// Unready is an object that is unchanged and yet not ready.
+// Unready is an unchanged object that isn't ready.
 type Unready struct {
 	Ref object.Ref
 	// Failed is set if waiting won't make the object ready.
@@ -194,13 +194,13 @@ func (u Unready) String() string {
 
 // state returns the readiness of an object that changes, has failed or is still awaited.
 func (r reporting) state(o *Object) (state, info string) {
-	waits := o.goesOnWaiting(r.rules)
-	if o.UID == "" || o.Strategy.Noop || o.Op == OpNone && !waits && !saysHowItIs(o, r.rules) {
+	waits := o.keepsWaiting(r.rules)
+	if o.UID == "" || o.Strategy.Noop || o.Op == OpNone && !waits && !reportsReadiness(o, r.rules) {
 		return "", ""
 	}
 	state, info = stateOf(o, o.Live, r.rules)
-	if leaving := readiness.Deletion(o.Live); leaving != "" && o.Leaves() {
-		state, info = stateOngoing, leaving // the run won't recreate it
+	if deletion := readiness.Deletion(o.Live); deletion != "" && o.Leaves() {
+		state, info = stateOngoing, deletion // the run won't recreate it
 	}
 	if o.Op == OpNone && state != stateFail && !waits {
 		return "", ""
@@ -208,9 +208,9 @@ func (r reporting) state(o *Object) (state, info string) {
 	return state, o.scrubText(info)
 }
 
-// saysHowItIs reports whether an object has a status or a readiness rule. Most objects have
+// reportsReadiness reports whether an object has a status or a readiness rule. Most objects have
 // neither, and skipping them saves time in large plans.
-func saysHowItIs(o *Object, by *rules.Config) bool {
+func reportsReadiness(o *Object, by *rules.Config) bool {
 	if onlyMetadata(o.Live) {
 		return false
 	}
@@ -242,8 +242,8 @@ func onlyMetadata(body map[string]any) bool {
 	return true
 }
 
-// maskDifferences takes the values of a path from the masked bodies, so that
-// there is one masking point; a value that can't be found there is left out.
+// maskDifferences takes the values of a path from the masked bodies, so that masking happens
+// in one place. It omits values that it can't find there.
 func maskDifferences(list []Difference, before, after map[string]any, mask object.Masker, o *Object) []Difference {
 	if len(list) == 0 {
 		return nil // the common case, which needs no masking

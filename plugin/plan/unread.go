@@ -33,7 +33,7 @@ func (p Planner) unreadable(ctx context.Context, r *kindRead, err error) ([]*uns
 	return nil, nil
 }
 
-// readRemoved reads the objects that no file names any more, in the version that the cluster
+// readRemoved reads the objects that were removed from the files, in the version that the cluster
 // serves now.
 func (p Planner) readRemoved(ctx context.Context, left []*removedEntry, m cluster.Mapping) ([]*unstructured.Unstructured, error) {
 	r := &kindRead{mapping: m, refs: map[object.Ref]bool{}, namespaces: map[string]bool{}, fresh: true}

@@ -74,7 +74,7 @@ const (
 	shopWidget = "apiVersion: demo.example/v1\nkind: Widget\nmetadata: {name: a, namespace: shop}"
 )
 
-func TestPlanWithoutTheRightToReadOneKind(t *testing.T) {
+func TestPlanWithoutPermissionToReadOneKind(t *testing.T) {
 	c := &closed{kind: "Secret", err: apierrors.NewForbidden(schema.GroupResource{Resource: "secrets"}, "", errors.New("no"))}
 	got, err := planClosed(t, c, recordOf(object.Ref{Kind: "Secret", Namespace: "shop", Name: "old"}), shopSecret, shopConfig)
 	require.NoError(t, err)
@@ -85,9 +85,9 @@ func TestPlanWithoutTheRightToReadOneKind(t *testing.T) {
 	require.ErrorContains(t, secret.Err, "forbidden")
 	require.Equal(t, secret.Err.Error(), secret.Unverified)
 	require.Equal(t, OpCreate, config.Op)
-	require.Len(t, got.Leftover, 1, "what can't be seen is never deleted")
+	require.Len(t, got.Leftover, 1, "unreadable objects are never deleted")
 	require.Contains(t, got.Leftover[0].Reason, "forbidden")
-	require.Empty(t, got.Manifests[0].Gone, "it may well be there")
+	require.Empty(t, got.Manifests[0].Gone, "the object may still exist")
 
 	report := got.Report(object.DefaultMasker())
 	rest, unread := report.Compared()
@@ -96,23 +96,23 @@ func TestPlanWithoutTheRightToReadOneKind(t *testing.T) {
 	require.NoError(t, Unchecked(rest.Leftover))
 	require.Zero(t, rest.Summary.Failed)
 	require.Equal(t, 1, rest.Summary.Create)
-	require.Len(t, report.Objects, 2, "the report itself stays whole")
+	require.Len(t, report.Objects, 2, "the original report is unchanged")
 	all, unread := rest.Compared()
 	require.Zero(t, unread)
 	require.Same(t, rest, all)
 }
 
-func TestPlanFailsWhereReadingFails(t *testing.T) {
+func TestPlanFailsIfReadingFails(t *testing.T) {
 	_, err := planClosed(t, &closed{kind: "Secret", err: errors.New("boom")}, nil, shopSecret)
 	require.ErrorContains(t, err, "boom")
 }
 
-// Discovery may be remembered from before a CustomResourceDefinition was deleted.
+// Discovery may be cached from before a CustomResourceDefinition was deleted.
 func TestPlanOfAKindThatIsNoLongerServed(t *testing.T) {
-	gone := func() *closed {
+	unservedCluster := func() *closed {
 		return &closed{kind: "Widget", err: &cluster.ErrNoKind{GroupKind: schema.GroupKind{Group: "demo.example", Kind: "Widget"}, Version: "v1"}}
 	}
-	c := gone()
+	c := unservedCluster()
 	got, err := planClosed(t, c, recordOf(object.Ref{Group: "demo.example", Kind: "Widget", Namespace: "shop", Name: "old"}), widgetDefinition, shopWidget)
 	require.NoError(t, err)
 	require.Len(t, got.Objects, 2)
@@ -121,14 +121,14 @@ func TestPlanOfAKindThatIsNoLongerServed(t *testing.T) {
 	require.Equal(t, 1, c.invalidated)
 	require.Len(t, got.Leftover, 1)
 
-	got, err = planClosed(t, gone(), nil, shopWidget, shopConfig)
+	got, err = planClosed(t, unservedCluster(), nil, shopWidget, shopConfig)
 	require.NoError(t, err)
 	require.Equal(t, OpError, got.Objects[0].Op)
 	require.True(t, Unserved(got.Objects[0].Err))
 	require.Equal(t, OpCreate, got.Objects[1].Op)
 }
 
-// moved serves a kind in v2 only, although discovery first says v1.
+// moved serves a kind in v2 only, although discovery first reports v1.
 type moved struct{ closed }
 
 func (m *moved) Mapping(ctx context.Context, gk schema.GroupKind, version string) (cluster.Mapping, error) {
@@ -158,7 +158,7 @@ func TestPlanDeletesThroughAnotherServedVersion(t *testing.T) {
 	record.Entries[0].UID = "1"
 	got, err := Planner{Cluster: c, Policy: policy}.Plan(t.Context(), []Input{{Manifest: "m", Record: record}})
 	require.NoError(t, err)
-	require.Empty(t, got.Manifests[0].Gone, "it exists, so it stays in the record until it is deleted")
+	require.Empty(t, got.Manifests[0].Gone, "an existing object stays in the record until it is deleted")
 	require.Len(t, got.Objects, 1)
 	require.Equal(t, OpDelete, got.Objects[0].Op)
 	require.Equal(t, "v2", got.Objects[0].Mapping.GVK.Version)

@@ -74,7 +74,7 @@ func TestPlanMovesOwnersOfAnUnservedVersion(t *testing.T) {
 			 "time": "2026-01-02T00:00:00Z", "fieldsV1": {"f:spec": {".": {}, "f:other": {}, "f:size": {}}}},
 			{"manager": "operator", "operation": "Update", "apiVersion": "demo.example/v1", "fieldsType": "FieldsV1",
 			 "time": "2026-01-02T00:00:00Z", "fieldsV1": {"f:spec": {"f:theirs": {}}}}]}]`, string(o.Patch.Data))
-	require.Contains(t, string(parsedJSON(t, reader.live.Object)), "v1beta1", "the live object stays as it is")
+	require.Contains(t, string(parsedJSON(t, reader.live.Object)), "v1beta1", "the live object isn't modified")
 }
 
 func parsedJSON(t *testing.T, body map[string]any) []byte {
@@ -93,5 +93,5 @@ func TestUntrackedObjectsAreNoted(t *testing.T) {
 	require.NotContains(t, strings.Join(untracked(w, managed(t, nil)), ""), "fields of")
 	w.recorded = true
 	require.Empty(t, untracked(w, owners))
-	require.Empty(t, untracked(&candidate{out: &Object{}}, owners), "without a record nothing becomes ours")
+	require.Empty(t, untracked(&candidate{out: &Object{}}, owners), "without a record, no object becomes tracked")
 }

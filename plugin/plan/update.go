@@ -48,11 +48,11 @@ func (p Planner) decideUpdate(ctx context.Context, w *candidate, ready prepared)
 	}
 	e.result, err = p.dryRun(ctx, o, &e)
 	if apierrors.IsConflict(err) {
-		return fmt.Errorf("%w: %s", errMoved, o.scrub(err))
+		return fmt.Errorf("%w: %s", errChangedMeanwhile, o.scrub(err))
 	}
 	e.cmp.Findings = withoutGuesses(e)
 	o.conclude(decide(e), e)
-	o.settlePatch(e)
+	o.dropUnusedPatch(e)
 	if err != nil && ctx.Err() == nil && w.awaitsDefinition(err) {
 		o.Unverified = "the server can't check it before this run has updated its CustomResourceDefinition"
 		o.Status = statusPatch(e, ready)
@@ -189,11 +189,11 @@ func (p Planner) dryRunFailed(ctx context.Context, o *Object, ready prepared, er
 // unanswered returns the reason why the server can't judge a dry-run, or "" if it can.
 func (o *Object) unanswered(err error) string {
 	switch {
-	case errors.Is(err, errNotRehearsed):
+	case errors.Is(err, errDryRunSkipped):
 		return err.Error()
 	case noDryRun(err):
 		return "a webhook of the kind doesn't support dry-run"
-	case apierrors.IsForbidden(err) && lacksRights(err):
+	case apierrors.IsForbidden(err) && lacksPermission(err):
 		return "no permission for a dry-run: " + o.scrub(err)
 	default:
 		return ""
@@ -204,8 +204,8 @@ func noDryRun(err error) bool {
 	return apierrors.IsBadRequest(err) && strings.Contains(err.Error(), "dry run")
 }
 
-// lacksRights distinguishes a missing permission from a refusal by admission. Both return 403.
-func lacksRights(err error) bool { return strings.Contains(err.Error(), " cannot ") }
+// lacksPermission distinguishes a missing permission from a refusal by admission. Both return 403.
+func lacksPermission(err error) bool { return strings.Contains(err.Error(), " cannot ") }
 
 // scrub removes the object's secret values from a server error.
 func (o *Object) scrub(err error) string { return o.scrubText(err.Error()) }

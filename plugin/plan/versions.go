@@ -41,8 +41,8 @@ func (p Planner) WithVersions(ctx context.Context, in Input) (Input, error) {
 	if err != nil {
 		return in, err
 	}
-	same := func(wanted object.Object, existing object.Ref) (bool, error) {
-		return p.sameVersion(ctx, in, wanted, existing)
+	same := func(desired object.Object, existing object.Ref) (bool, error) {
+		return p.sameVersion(ctx, in, desired, existing)
 	}
 	out, err := rules.PlanVersions(in.Objects, existing, p.Policy.Rules.TemplateRules, same)
 	if err != nil {
@@ -154,12 +154,12 @@ func (p Planner) sameVersion(ctx context.Context, in Input, want object.Object, 
 	if err != nil {
 		return false, err
 	}
-	return !slices.ContainsFunc(e.cmp.Findings, tellsVersions), nil
+	return !slices.ContainsFunc(e.cmp.Findings, needsNewVersion), nil
 }
 
-// tellsVersions reports whether a difference requires a new version. Server defaults don't,
+// needsNewVersion reports whether a difference requires a new version. Server defaults don't,
 // although managedFields assigns them to the object's creator.
-func tellsVersions(f compare.Finding) bool {
+func needsNewVersion(f compare.Finding) bool {
 	root := f.Path[0].FieldName
 	return !f.Guessed || root != nil && (*root == "data" || *root == "binaryData")
 }
@@ -173,7 +173,7 @@ func (p Planner) showVersion(ctx context.Context, w *candidate, found liveSet, r
 	p.readSchema(ctx, w, true)
 	live := renamed(comparable(before.Object), o.Ref.Name)
 	last, known := annotated(before.Object, kappOriginal)
-	if applied := asked(w.shownEntry.LastApplied()); applied != nil {
+	if applied := withoutIgnoredStatus(w.shownEntry.LastApplied()); applied != nil {
 		last, known = reveal(p.Hasher, w.shownEntry, applied, ready.desired, live), true
 	}
 	if known {

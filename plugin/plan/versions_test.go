@@ -14,7 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
-// versionCluster lists some objects and gives each by its name.
+// versionCluster lists some objects and returns each by its name.
 type versionCluster struct {
 	busyCluster
 	objects []*unstructured.Unstructured
@@ -32,10 +32,10 @@ func (c *versionCluster) Get(_ context.Context, _ cluster.Mapping, _, name strin
 			return u, nil
 		}
 	}
-	return (&busyCluster{gone: true}).Get(context.Background(), cluster.Mapping{}, "", "")
+	return (&busyCluster{missing: true}).Get(context.Background(), cluster.Mapping{}, "", "")
 }
 
-func TestWithVersionsGoesOnWithWhatThereIs(t *testing.T) {
+func TestWithVersionsContinuesFromExistingVersions(t *testing.T) {
 	const annotated = "annotations: {kapp.k14s.io/versioned: ''}"
 	configMap := func(name, value string) map[string]any {
 		return fixture.Body(t, "{apiVersion: v1, kind: ConfigMap, metadata: {name: "+name+", namespace: shop, "+annotated+"}, data: {a: '"+value+"'}}")
@@ -50,12 +50,12 @@ func TestWithVersionsGoesOnWithWhatThereIs(t *testing.T) {
 		kept   []string
 		lists  int
 	}{
-		"nothing is there":               {want: "q-ver-1", lists: 1},
-		"begun, and never made":          {record: begun("q-ver-4"), want: "q-ver-4"},
-		"begun, made with another one":   {record: begun("q-ver-4"), live: []map[string]any{configMap("q-ver-4", "0")}, want: "q-ver-5", kept: []string{"q-ver-4"}},
-		"somebody's, the same content":   {live: []map[string]any{configMap("q-ver-7", "1")}, want: "q-ver-7", lists: 1},
-		"somebody's, another one":        {live: []map[string]any{configMap("q-ver-7", "0")}, want: "q-ver-8", kept: []string{"q-ver-7"}, lists: 1},
-		"a name that only looks like it": {live: []map[string]any{configMap("q-ver-x", "1")}, want: "q-ver-1", lists: 1},
+		"no versions":                           {want: "q-ver-1", lists: 1},
+		"unfinished apply, never created":       {record: begun("q-ver-4"), want: "q-ver-4"},
+		"unfinished apply, other content":       {record: begun("q-ver-4"), live: []map[string]any{configMap("q-ver-4", "0")}, want: "q-ver-5", kept: []string{"q-ver-4"}},
+		"untracked, same content":               {live: []map[string]any{configMap("q-ver-7", "1")}, want: "q-ver-7", lists: 1},
+		"untracked, other content":              {live: []map[string]any{configMap("q-ver-7", "0")}, want: "q-ver-8", kept: []string{"q-ver-7"}, lists: 1},
+		"a name that only looks like a version": {live: []map[string]any{configMap("q-ver-x", "1")}, want: "q-ver-1", lists: 1},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -72,7 +72,7 @@ func TestWithVersionsGoesOnWithWhatThereIs(t *testing.T) {
 			require.NoError(t, err)
 			assert.Equal(t, []string{tt.want}, fixture.Names(got.Objects))
 			assert.Equal(t, tt.kept, fixture.RefNames(got.Versions.Kept))
-			assert.Equal(t, tt.lists, reader.lists, "the cluster is only asked for what no record has")
+			assert.Equal(t, tt.lists, reader.lists, "the cluster is only read for objects without a recorded version")
 		})
 	}
 }

@@ -2,7 +2,7 @@ package plan
 
 import "github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 
-// unchangedNote is on objects that are written though they are unchanged.
+// unchangedNote is the note for unchanged objects that are written anyway.
 const unchangedNote = "it is unchanged, but written again (--always-write)"
 
 // WriteUnchanged makes the plan also write unchanged objects, as the original tool does on every

@@ -21,7 +21,7 @@ type Relation struct {
 	Object int
 	Group  ChangeGroup
 	Before bool
-	// Optional relations are left out if they would close a circle. Those of a higher weight
+	// Optional relations are left out if they would create a cycle. Those of a higher weight
 	// are kept first.
 	Optional bool
 	Weight   int
@@ -67,7 +67,7 @@ func ChangeOrderOf(c *Config, changes []Change) (ChangeOrder, error) {
 	return r.order, nil
 }
 
-// Change is what a run does to one object.
+// Change is the operation of a run on one object.
 type Change struct {
 	// Object is the index of the object in the run.
 	Object int

@@ -9,7 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 )
 
-// concrete returns the paths to which a rule's path expands. Each of them exists in at least one
+// concrete expands the path of a rule to concrete paths. Each of them exists in at least one
 // body. They have the same form as the paths in the differences of package compare: elements of a
 // list have keys if the schema defines them and every element has them, and otherwise an index.
 //

@@ -38,7 +38,7 @@ func TestConcrete(t *testing.T) {
 	}{
 		"keys":                                         {path: "[spec, replicas]", a: "spec: {replicas: 1}", want: []string{".spec.replicas"}},
 		"keys, in another body":                        {path: "[spec, replicas]", a: "spec: {}", b: "spec: {replicas: 1}", want: []string{".spec.replicas"}},
-		"keys, nowhere":                                {path: "[spec, replicas]", a: "spec: {}", b: "spec: {paused: true}"},
+		"keys, in no body":                             {path: "[spec, replicas]", a: "spec: {}", b: "spec: {paused: true}"},
 		"null is a value":                              {path: "[spec, replicas]", a: "spec: {replicas: null}", want: []string{".spec.replicas"}},
 		"no body":                                      {path: "[spec, replicas]"},
 		"elements by key":                              {path: "[spec, ports, {allIndexes: true}, name]", a: "spec: {ports: [{port: 1, name: a}, {port: 2, protocol: UDP, name: b}]}", want: []string{`.spec.ports[port=1,protocol="TCP"].name`, `.spec.ports[port=2,protocol="UDP"].name`}},

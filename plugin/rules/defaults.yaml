@@ -1,16 +1,16 @@
-# The rules that hold without any configuration. Rules of your own run after
-# these; nothing replaces one of them.
+# The built-in rules, which always apply. Your own rules run after them and can't
+# replace them.
 #
-# They are fewer than kapp's. An apply here only touches the fields that the files
-# name, so what the cluster adds beside them needs no rule: labels and annotations
-# of others, defaults, the token Secrets of a ServiceAccount (kapp keeps those
-# with a ytt overlay). Rules remain for fields that the files, or a tool that is
-# taken over from, did name and that the cluster has decided since.
+# There are fewer than in kapp. An apply only touches the fields in the files, so
+# fields that the cluster adds need no rule: other managers' labels and annotations,
+# defaults, and the token Secrets of a ServiceAccount (kapp keeps those with a ytt
+# overlay). The remaining rules cover fields that the files or a previous tool set
+# and that the cluster has changed since.
 apiVersion: kapp.k14s.io/v1alpha1
 kind: Config
 
 rebaseRules:
-# What the files say counts; where they say nothing, what the cluster chose stays.
+# Use the value in the files. If they have no value, keep the live one.
 - paths:
   - [spec, clusterIP]
   - [spec, clusterIPs]
@@ -68,7 +68,7 @@ rebaseRules:
   sources: [new, existing]
   resourceMatchers:
   - apiVersionKindMatcher: {apiVersion: v1, kind: Pod}
-# What secretgen-controller fills in wins over the placeholder in the files.
+# The value from secretgen-controller overrides the placeholder in the files.
 - paths:
   - [data, .dockerconfigjson]
   - [metadata, annotations, secretgen.carvel.dev/status]
@@ -94,8 +94,8 @@ rebaseRules:
           matcher:
             emptyFieldMatcher: {path: [aggregationRule]}
 
-# Judged by what the files say against what they said at the last apply; what
-# controllers make of it is no difference. Nothing is taken out of what is sent.
+# These fields are only compared with the last apply, so changes by controllers
+# don't count as differences. The fields are still sent.
 diffAgainstLastAppliedFieldExclusionRules:
 - path: [status]
   resourceMatchers:
@@ -103,8 +103,8 @@ diffAgainstLastAppliedFieldExclusionRules:
 - path: [metadata, annotations, deployment.kubernetes.io/revision]
   resourceMatchers: *deployments
 
-# On top of what is never shown in any configuration; see the documentation of
-# masking.
+# These values are masked in addition to the values that are always masked. See the
+# documentation of masking.
 diffMaskRules:
 - path: [data]
   resourceMatchers: &secrets
@@ -112,7 +112,7 @@ diffMaskRules:
 - path: [stringData]
   resourceMatchers: *secrets
 
-# Where versioned ConfigMaps and Secrets are referred to.
+# Fields that refer to versioned ConfigMaps and Secrets.
 templateRules:
 - resourceMatchers:
   - apiVersionKindMatcher: {apiVersion: v1, kind: ConfigMap}
@@ -266,7 +266,7 @@ templateRules:
     - path: [spec, fetch, inline, pathsFrom, {allIndexes: true}, secretRef]
       resourceMatchers: *packageRepositories
 
-# Groups that rules below, and rules of your own, refer to.
+# Groups that the rules below and your own rules can refer to.
 changeGroupBindings:
 - name: change-groups.kapp.k14s.io/crds
   resourceMatchers: &crds
@@ -297,8 +297,8 @@ changeGroupBindings:
   resourceMatchers: &rbac
   - anyMatcher: {matchers: *roles}
   - anyMatcher: {matchers: *roleBindings}
-# What Pods may meet when they start. Services are left out: their selectors may
-# need objects that come later.
+# Objects that Pods may need when they start. Services are left out, because their
+# selectors may need objects that come later.
 - name: change-groups.kapp.k14s.io/pod-related
   resourceMatchers: &podRelated
   - apiGroupKindMatcher: {apiGroup: networking.k8s.io, kind: NetworkPolicy}
@@ -319,8 +319,8 @@ changeGroupBindings:
   resourceMatchers:
   - apiGroupKindMatcher: {apiGroup: packaging.carvel.dev, kind: PackageInstall}
 
-# The annotation kapp.k14s.io/disable-default-change-group-and-rules keeps an
-# object out of all of these.
+# The annotation kapp.k14s.io/disable-default-change-group-and-rules excludes an
+# object from all of these rules.
 changeRuleBindings:
 - rules:
   - upsert after upserting change-groups.kapp.k14s.io/crds-{api-group}-{kind}
@@ -333,7 +333,7 @@ changeRuleBindings:
             hasAnnotationMatcher: {keys: [kapp.k14s.io/disable-default-change-group-and-rules]}
       - &customResources
         customResourceMatcher: {}
-# Objects of a kind go before the kind, and before what tends to them.
+# Custom resources are deleted before their definition and their controller.
 - rules:
   - delete before deleting change-groups.kapp.k14s.io/crds
   ignoreIfCyclical: true

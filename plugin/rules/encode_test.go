@@ -30,7 +30,7 @@ func TestEncode(t *testing.T) {
 	assert.Equal(t, withoutPlaces(c), withoutPlaces(again))
 }
 
-func TestEncodeNothing(t *testing.T) {
+func TestEncodeEmptyConfig(t *testing.T) {
 	got := Config{}.Encode()
 	assert.Equal(t, kappText(""), string(got))
 	c, err := Parse(got, "a.yaml")
@@ -55,7 +55,7 @@ func TestEncodeOddTexts(t *testing.T) {
 	}
 }
 
-func TestDigestIsOfTheContent(t *testing.T) {
+func TestDigestDependsOnlyOnTheContent(t *testing.T) {
 	digest := func(text string) string {
 		c, err := Parse([]byte(text), "a.yaml")
 		require.NoError(t, err)
@@ -104,7 +104,7 @@ func FuzzKappConfig(f *testing.F) {
 		text := c.Encode()
 		again, err := Parse(text, "b.yaml")
 		if err != nil {
-			t.Fatalf("accepted, but not again: %v\n%s", err, text)
+			t.Fatalf("the encoded configuration doesn't parse: %v\n%s", err, text)
 		}
 		assert.Equal(t, string(text), string(again.Encode()))
 		assert.Equal(t, withoutPlaces(c), withoutPlaces(again))

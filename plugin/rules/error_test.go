@@ -176,7 +176,7 @@ func TestDocumentFaults(t *testing.T) {
 }
 
 // An alias can refer to a mapping that contains it. The reader must not loop.
-func TestAliasesEnd(t *testing.T) {
+func TestRecursiveAliasesDoNotLoop(t *testing.T) {
 	for name, matcher := range map[string]string{
 		"an alias in itself":        "&a {notMatcher: {matcher: *a}}",
 		"several aliases in itself": "&a {anyMatcher: {matchers: [*a, *a, *a]}}",

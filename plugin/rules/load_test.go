@@ -137,7 +137,7 @@ func TestLoadKappConfigReadsEverything(t *testing.T) {
 	}, withoutPlaces(got))
 }
 
-func TestRulesKnowTheirPlace(t *testing.T) {
+func TestRulesHaveTheirPosition(t *testing.T) {
 	got, err := Load("testdata/kapp/complete.yaml")
 	require.NoError(t, err)
 	var places []string
@@ -163,7 +163,7 @@ func TestRulesKnowTheirPlace(t *testing.T) {
 	assert.Equal(t, "f: x", Place{File: "f", Rule: "x"}.String())
 }
 
-func TestNotesSayWhatHasNoEffect(t *testing.T) {
+func TestNotesListRulesWithoutEffect(t *testing.T) {
 	got, err := Load("testdata/kapp/complete.yaml")
 	require.NoError(t, err)
 	assert.Equal(t, []string{
@@ -196,7 +196,7 @@ func TestParseKappConfigAccepts(t *testing.T) {
 	}
 }
 
-func TestLoadKappConfigOfNoFile(t *testing.T) {
+func TestLoadKappConfigFailsForMissingFile(t *testing.T) {
 	_, err := Load(filepath.Join(t.TempDir(), "none.yaml"))
 	require.ErrorIs(t, err, os.ErrNotExist)
 	assert.ErrorContains(t, err, "read kapp configuration")

@@ -66,7 +66,7 @@ func TestSelects(t *testing.T) {
 		"custom resources":                      {"customResourceMatcher: {}", []string{"custom", "gateway"}},
 		"empty: absent":                         {"emptyFieldMatcher: {path: [status]}", []string{"custom", "deployment", "gateway", "namespace", "service"}},
 		"empty: null, map":                      {"emptyFieldMatcher: {path: [spec]}", []string{"namespace", "service"}},
-		"empty: in nothing":                     {"emptyFieldMatcher: {path: [spec, list]}", []string{"namespace", "service"}},
+		"empty: missing parent":                 {"emptyFieldMatcher: {path: [spec, list]}", []string{"namespace", "service"}},
 		"empty: list":                           {"emptyFieldMatcher: {path: [list]}", []string{"custom", "deployment", "gateway", "namespace", "service"}},
 		"empty: every element":                  {"emptyFieldMatcher: {path: [spec, list, {allIndexes: true}, x]}", []string{"custom", "namespace", "service"}},
 		"empty: one element":                    {"emptyFieldMatcher: {path: [spec, list, {index: 1}, x]}", []string{"custom", "deployment", "namespace", "service"}},

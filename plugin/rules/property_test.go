@@ -65,7 +65,7 @@ func literally(c *Config, s *cluster.Schema, desired, live map[string]any) map[s
 
 // Applying the paths of Rebase, as a plan does, gives the same object as applying the rules step by
 // step. Only the identity of the object differs, since rules can't change it.
-func TestRebaseSaysWhatTheRulesMake(t *testing.T) {
+func TestRebaseEqualsApplyingRulesStepByStep(t *testing.T) {
 	s := fixture.Schema(t)
 	for seed := range uint64(3000) {
 		r := rand.New(rand.NewPCG(seed, 7))

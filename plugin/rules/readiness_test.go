@@ -57,7 +57,7 @@ func TestReadiness(t *testing.T) {
 	assert.Equal(t, readiness.Waiting, readiness.Of(nil, ReadinessRules(own, rules)...).State)
 }
 
-func TestReadinessOfAShareOfADeployment(t *testing.T) {
+func TestReadinessWithMinimumReplicas(t *testing.T) {
 	s := strategyWith(t, "kapp.k14s.io/apps-v1-deployment-wait-minimum-replicas-available: '30%'")
 	live := &unstructured.Unstructured{Object: fixture.Body(t, `{apiVersion: apps/v1, kind: Deployment, metadata: {name: a, namespace: x, generation: 1}, spec: {replicas: 10},
 status: {observedGeneration: 1, replicas: 10, updatedReplicas: 10, availableReplicas: 3}}`)}

@@ -249,7 +249,7 @@ const (
 	RebaseRemove RebaseType = "remove"
 )
 
-// RebaseSource is the object from which a value is copied.
+// RebaseSource is the object that a value is copied from.
 type RebaseSource string
 
 // The sources of a copy.

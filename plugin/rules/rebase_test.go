@@ -79,7 +79,7 @@ func TestRebase(t *testing.T) {
 	assert.Empty(t, Rebase(nil, nil, map[string]any{}, map[string]any{}))
 }
 
-func TestRulesThatDecided(t *testing.T) {
+func TestRuleAtReturnsTheDecidingRule(t *testing.T) {
 	c := ruleSet(t, `rebaseRules:
 - {path: [data], type: copy, sources: [existing], resourceMatchers: [allMatcher: {}]}
 - {path: [data, a], type: copy, sources: [new], resourceMatchers: [allMatcher: {}]}
@@ -138,7 +138,7 @@ func rebaseOf(t testing.TB, rules, d, l string) map[string]any {
 
 // kapp ignores the matchers of both kinds of exclusions, and creates objects without the excluded
 // fields.
-func TestExclusionsHoldForMatchingObjectsOnly(t *testing.T) {
+func TestExclusionsApplyOnlyToMatchingObjects(t *testing.T) {
 	c := ruleSet(t, `diffAgainstExistingFieldExclusionRules:
 - path: [data]
   resourceMatchers:
@@ -195,7 +195,7 @@ func TestDefaultRulesOfAggregatedRoles(t *testing.T) {
 }
 
 // Values that the cluster has chosen are kept if the files don't set them.
-func TestDefaultRulesKeepWhatTheClusterChose(t *testing.T) {
+func TestDefaultRulesKeepClusterAssignedValues(t *testing.T) {
 	for name, test := range map[string]struct {
 		object, live string
 		want         []string

@@ -99,7 +99,7 @@ volumes:
 	}
 }
 
-func TestReferencesThatAreToSomethingElse(t *testing.T) {
+func TestReferencesToOtherObjectsAreUnchanged(t *testing.T) {
 	for name, text := range map[string]string{
 		"another namespace of the object":    "{apiVersion: v1, kind: Pod, metadata: {name: x, namespace: other}, spec: {volumes: [{configMap: {name: q}}]}}",
 		"another namespace in the reference": "{apiVersion: v1, kind: ServiceAccount, metadata: {name: x, namespace: ns}, secrets: [{name: q, namespace: other}]}",

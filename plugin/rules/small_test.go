@@ -26,13 +26,13 @@ func TestWithAdditionalLabels(t *testing.T) {
 }
 
 // kapp doesn't report rules for kinds or groups without objects.
-func TestRulesThatMatchNothingAreWarned(t *testing.T) {
+func TestUnmatchedRulesCauseWarnings(t *testing.T) {
 	c := defaultRules(t).With(*ruleSet(t, `rebaseRules:
 - {path: [a], type: remove, resourceMatchers: [apiVersionKindMatcher: {apiVersion: v1, kind: Configmap}]}
 - {path: [a], type: remove, resourceMatchers: [apiVersionKindMatcher: {apiVersion: v1, kind: ConfigMap}]}
 waitRules:
 - conditionMatchers: [{type: Ready, status: "True", success: true}]
-  resourceMatchers: [kindNamespaceNameMatcher: {kind: ConfigMap, name: nobody}]
+  resourceMatchers: [kindNamespaceNameMatcher: {kind: ConfigMap, name: missing}]
 `))
 	objects := fixture.Objects(t, "{apiVersion: v1, kind: ConfigMap, metadata: {name: a, annotations: {kapp.k14s.io/change-rule: upsert after upserting databses, kapp.k14s.io/udpate-strategy: skip, other/x: ''}}}")
 	assert.Equal(t, []string{

@@ -72,7 +72,7 @@ func TestTakeKappConfigFromJSON(t *testing.T) {
 	assert.Empty(t, origins(t, rest))
 }
 
-func TestTakeKappConfigKnowsLines(t *testing.T) {
+func TestTakeKappConfigKeepsLineNumbers(t *testing.T) {
 	text := "apiVersion: v1\nkind: A\n---\n" + kappText("rebaseRules:\n- {path: [a], type: remove, resourceMatchers: [allMatcher: {}]}\n")
 	c, _, err := Take([]byte(text), "a.yaml")
 	require.NoError(t, err)

@@ -23,7 +23,7 @@ type Versioning struct {
 	// the order of the input. If an object also asks for a copy with its plain name, the copy comes
 	// after it.
 	Objects []object.Object
-	// Shown has the object with which each new version is compared in the diff.
+	// Shown has the object that the diff compares each new version with.
 	Shown map[object.Ref]object.Ref
 	// Kept are earlier versions that stay unchanged. They belong to the manifest, although the
 	// files don't contain them.
@@ -35,7 +35,7 @@ type Versioning struct {
 
 // sameAs reports whether a desired object equals the existing one. Both have the same name. It is
 // only called with the newest version.
-type sameAs func(wanted object.Object, existing object.Ref) (bool, error)
+type sameAs func(desired object.Object, existing object.Ref) (bool, error)
 
 // versionName returns the name of one version.
 func versionName(base string, n int) string { return base + versionMark + strconv.Itoa(n) }
@@ -282,7 +282,7 @@ func (v *versioner) old() {
 	}
 }
 
-// show chooses the object with which a new version is compared in the diff. This is the newest
+// show chooses the object that the diff compares a new version with. This is the newest
 // existing version, or the object with the plain name if there is no version yet.
 func (v *versioner) show(o *versionedObject) {
 	if n, ok := o.newest(); ok {

@@ -90,16 +90,16 @@ func checkVersions(t *testing.T, seed uint64, s *system, v versions, out Version
 	for i, keep := range s.keep {
 		require.LessOrEqual(t, count[fmt.Sprint("o", i)], keep+1, "seed %d", seed)
 	}
-	wanted := map[string]bool{}
+	desired := map[string]bool{}
 	for _, o := range out.Objects {
-		wanted[o.Name()] = true
+		desired[o.Name()] = true
 	}
 	for _, o := range out.Objects {
 		if o.Ref().Kind == "Pod" {
-			require.True(t, wanted[referred(o)], "seed %d: %s refers to %s", seed, o.Ref(), referred(o))
+			require.True(t, desired[referred(o)], "seed %d: %s refers to %s", seed, o.Ref(), referred(o))
 		}
 	}
 	for _, ref := range append(out.Kept, out.Surplus...) {
-		require.False(t, wanted[ref.Name], "seed %d: %s is both old and wanted", seed, ref)
+		require.False(t, desired[ref.Name], "seed %d: %s is both old and desired", seed, ref)
 	}
 }

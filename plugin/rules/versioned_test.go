@@ -63,11 +63,11 @@ func (v versions) refs() []object.Ref {
 	return out
 }
 
-func (v versions) same(wanted object.Object, existing object.Ref) (bool, error) {
-	if wanted.Ref() != existing {
-		return false, fmt.Errorf("compared %s with %s", wanted.Ref(), existing)
+func (v versions) same(desired object.Object, existing object.Ref) (bool, error) {
+	if desired.Ref() != existing {
+		return false, fmt.Errorf("compared %s with %s", desired.Ref(), existing)
 	}
-	return object.Equal(wanted.Body, v[existing]), nil
+	return object.Equal(desired.Body, v[existing]), nil
 }
 
 // run plans the objects and applies the plan.
@@ -173,7 +173,7 @@ func referred(o object.Object) string {
 	return fields.TextAt(volumes[0], "configMap", "name")
 }
 
-func TestVersionsOfWhatSomebodyElseMakes(t *testing.T) {
+func TestExternallyCreatedObjectsHaveNoVersions(t *testing.T) {
 	out := versions{}.run(t, fixture.VersionedConfigMap("q", "1", "kapp.k14s.io/exists: ''"))
 	assert.Equal(t, []string{"q"}, fixture.Names(out.Objects))
 }
@@ -200,7 +200,7 @@ func TestVersionsFromAPlainObject(t *testing.T) {
 	assert.Empty(t, out.Kept, "the plain object is treated like any object that was removed from the files")
 }
 
-func TestVersionsAreOfOneObject(t *testing.T) {
+func TestVersionsBelongToOneObject(t *testing.T) {
 	ref := func(group, kind, namespace string) object.Ref {
 		return object.Ref{Group: group, Kind: kind, Namespace: namespace, Name: "q-ver-4"}
 	}
@@ -223,7 +223,7 @@ func TestVersionsErrors(t *testing.T) {
 	require.EqualError(t, err, "compare with the newest version ConfigMap ns/q-ver-1: no access")
 }
 
-func TestPlanVersionsLeavesTheInput(t *testing.T) {
+func TestPlanVersionsDoesNotModifyTheInput(t *testing.T) {
 	text := fixture.VersionedConfigMap("q", "1", "kapp.k14s.io/versioned-keep-original: ''") + referring("q")
 	objects := fixture.Objects(t, text)
 	_, err := PlanVersions(objects, nil, defaultRules(t).TemplateRules, versions{}.same)
@@ -238,7 +238,7 @@ func TestPlanVersionsLeavesTheInput(t *testing.T) {
 
 // A new version changes the objects that refer to it, whatever their order in the files. Here c
 // refers to b, and b to a.
-func TestChangesTravelAlongReferences(t *testing.T) {
+func TestChangesPropagateAlongReferences(t *testing.T) {
 	ref := func(to string) string {
 		return "kapp.k14s.io/versioned-explicit-ref: 'apiVersion: v1\n\n  kind: ConfigMap\n\n  name: " + to + "\n\n  '"
 	}
@@ -269,7 +269,7 @@ func TestChangesTravelAlongReferences(t *testing.T) {
 }
 
 // Versioned objects that refer to each other don't cause an endless loop.
-func TestVersionsInACircle(t *testing.T) {
+func TestVersionsWithCyclicReferences(t *testing.T) {
 	ref := func(to string) string {
 		return "kapp.k14s.io/versioned-explicit-ref.x: '{apiVersion: v1, kind: ConfigMap, name: " + to + "}'"
 	}

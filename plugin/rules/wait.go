@@ -250,11 +250,11 @@ func (c *conditionJudge) decide(rules []WaitCondition) bool {
 }
 
 // holds reports whether a condition of the object matches that of the rule and is up to date.
-func (c *conditionJudge) holds(wanted WaitCondition, have map[string]any) bool {
-	if have["type"] != wanted.Type || have["status"] != wanted.Status {
+func (c *conditionJudge) holds(expected WaitCondition, have map[string]any) bool {
+	if have["type"] != expected.Type || have["status"] != expected.Status {
 		return false
 	}
-	if wanted.ObservedGeneration && !object.Equal(have["observedGeneration"], c.generation) {
+	if expected.ObservedGeneration && !object.Equal(have["observedGeneration"], c.generation) {
 		c.stale = true
 		return false
 	}
@@ -262,34 +262,34 @@ func (c *conditionJudge) holds(wanted WaitCondition, have map[string]any) bool {
 }
 
 // failure, success and unblock apply the meaning of a condition, and report whether it decides.
-func (c *conditionJudge) failure(wanted WaitCondition, have map[string]any) bool {
+func (c *conditionJudge) failure(expected WaitCondition, have map[string]any) bool {
 	switch {
-	case !wanted.Failure:
+	case !expected.Failure:
 		return false
-	case wanted.Timeout == 0:
+	case expected.Timeout == 0:
 		c.out = readiness.Verdict{State: readiness.Failed, Reason: conditionText(have)}
 		return true
-	case c.out.FailsAfter == 0 || wanted.Timeout < c.out.FailsAfter:
-		c.out.FailsAfter, c.out.Condition, c.out.Reason = wanted.Timeout, wanted.Type, conditionText(have)
+	case c.out.FailsAfter == 0 || expected.Timeout < c.out.FailsAfter:
+		c.out.FailsAfter, c.out.Condition, c.out.Reason = expected.Timeout, expected.Type, conditionText(have)
 	}
 	return false
 }
 
-func (c *conditionJudge) success(wanted WaitCondition, _ map[string]any) bool {
-	if wanted.Success {
+func (c *conditionJudge) success(expected WaitCondition, _ map[string]any) bool {
+	if expected.Success {
 		c.out = readiness.Verdict{State: readiness.Ready}
 	}
-	return wanted.Success
+	return expected.Success
 }
 
-func (c *conditionJudge) unblock(wanted WaitCondition, have map[string]any) bool {
-	if wanted.Unblock {
+func (c *conditionJudge) unblock(expected WaitCondition, have map[string]any) bool {
+	if expected.Unblock {
 		c.out.Unblock = true
 		if c.out.Reason == "" {
 			c.out.Reason = conditionText(have)
 		}
 	}
-	return wanted.Unblock
+	return expected.Unblock
 }
 
 // verdict returns the result. It has a reason unless the object is ready.

@@ -50,7 +50,7 @@ func TestJudgeWait(t *testing.T) {
 		"invalid conditions":          {conditions, "{conditions: [text, {}, {type: 1}]}", readiness.Verdict{Reason: "the object has no condition that matches the rule"}},
 		"conditions are text":         {conditions, "{conditions: x}", readiness.Verdict{Reason: "the object has no condition that matches the rule"}},
 
-		"failing, not for long yet":                  {patient, "{conditions: [{type: Ready, status: 'False', reason: Wait}]}", readiness.Verdict{FailsAfter: 5 * time.Minute, Condition: "Ready", Reason: "Ready=False: Wait"}},
+		"failing, within the timeout":                {patient, "{conditions: [{type: Ready, status: 'False', reason: Wait}]}", readiness.Verdict{FailsAfter: 5 * time.Minute, Condition: "Ready", Reason: "Ready=False: Wait"}},
 		"the shorter time counts":                    {patient, "{conditions: [{type: Ready, status: 'False'}, {type: Degraded, status: 'True'}]}", readiness.Verdict{FailsAfter: time.Minute, Condition: "Degraded", Reason: "Degraded=True"}},
 		"success overrides a failure with a timeout": {patient, "{conditions: [{type: Ready, status: 'True'}, {type: Degraded, status: 'True'}]}", readiness.Verdict{State: readiness.Ready}},
 
@@ -65,7 +65,7 @@ func TestJudgeWait(t *testing.T) {
 		"expression on a missing field":        {expressions, "{}", readiness.Verdict{Reason: "waiting until self.status.phase == 'Up' can be evaluated: no such key: phase"}},
 		"a condition overrides the expression": {both, "{phase: Up, conditions: [{type: Failed, status: 'True'}]}", readiness.Verdict{State: readiness.Failed, Reason: "Failed=True"}},
 		"the expression decides":               {both, "{phase: Up, conditions: [{type: Half, status: 'False'}]}", readiness.Verdict{State: readiness.Ready}},
-		"half, and not ready":                  {both, "{phase: Down, conditions: [{type: Half, status: 'True'}]}", readiness.Verdict{Unblock: true, Reason: "Half=True"}},
+		"unblocked, but not ready":             {both, "{phase: Down, conditions: [{type: Half, status: 'True'}]}", readiness.Verdict{Unblock: true, Reason: "Half=True"}},
 
 		"failure, any time": {perCondition, "{conditions: [{type: Failed, status: 'True', observedGeneration: 1}]}", readiness.Verdict{State: readiness.Failed, Reason: "Failed=True"}},
 	}

@@ -16,7 +16,7 @@ type Finding struct {
 	// Field is the path in the document, such as "spec.manifests[2].path". It is empty for the
 	// document itself.
 	Field string
-	// Text describes what is wrong, what is expected and what was found.
+	// Text describes the mistake, with the expected and the actual value.
 	Text string
 	// Lenient marks a mistake that is only a warning if the Reader is lenient.
 	Lenient bool
@@ -37,7 +37,7 @@ func (f Finding) String() string {
 	return b.String()
 }
 
-// Error lists everything that is wrong with a file.
+// Error lists all mistakes in a file.
 type Error struct {
 	// Findings has at least one element, in the order of the file.
 	Findings []Finding

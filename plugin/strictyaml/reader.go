@@ -143,7 +143,7 @@ func (r *Reader) merged(n *yaml.Node, at string) []Pair {
 	return all
 }
 
-// resolve returns the node to which an alias refers. After maxMerges it returns null, which ends
+// resolve returns the target of an alias. After maxMerges it returns null, which ends
 // every recursion.
 func (r *Reader) resolve(n *yaml.Node) *yaml.Node {
 	if n.Kind != yaml.AliasNode {

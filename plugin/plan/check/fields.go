@@ -66,7 +66,7 @@ func (p place) Validate(value any) *validate.Result {
 		return nil
 	}
 	if number, ok := value.(json.Number); ok {
-		value, _ = number.Float64() // the library takes a json.Number for text
+		value, _ = number.Float64() // the library treats a json.Number as text
 	}
 	rules := p.rules(value)
 	validator := validate.NewSchemaValidator(&rules, nil, "", strfmt.Default, p.below)
@@ -149,15 +149,15 @@ func (p place) rules(value any) spec.Schema {
 }
 
 func (p place) types() spec.StringOrArray {
-	switch wanted := p.schema.Type(); {
+	switch expected := p.schema.Type(); {
 	case p.schema.IsQuantity():
 		return spec.StringOrArray{"string", "number"}
 	case p.schema.IsIntOrString():
 		return spec.StringOrArray{"string", "integer"}
-	case wanted == "":
+	case expected == "":
 		return nil
 	default:
-		return spec.StringOrArray{wanted}
+		return spec.StringOrArray{expected}
 	}
 }
 

@@ -82,13 +82,13 @@ func TestFields(t *testing.T) {
 	}
 }
 
-func TestFieldsAcceptsWhatNoSchemaDescribes(t *testing.T) {
+func TestFieldsAcceptsValuesWithoutSchema(t *testing.T) {
 	body := fixture.Body(t, "apiVersion: demo.example/v1\nkind: Machine\nmetadata: {name: a}\nspec: {a: 1}")
 	assert.Empty(t, Fields(body, nil, true))
 	assert.Empty(t, Fields(body, cluster.DefinedSchema(fixture.Body(t, machine), "v2"), false))
 }
 
-func TestFieldsTakesAnEmptyWordOfABuiltInKindForAMissingOne(t *testing.T) {
+func TestFieldsTreatsEmptyStringsOfBuiltInKindsAsMissing(t *testing.T) {
 	schema := cluster.DefinedSchema(fixture.Body(t, machine), "v1")
 	body := fixture.Body(t, "apiVersion: demo.example/v1\nkind: Machine\nmetadata: {name: a}\nspec: {model: m, power: ''}")
 	assert.Empty(t, Fields(body, schema, true))

@@ -66,7 +66,7 @@ func TestCompare(t *testing.T) {
 	}
 }
 
-func TestCompareCustomResourcesTakeEmptyAtItsWord(t *testing.T) {
+func TestCompareKeepsEmptyValuesOfCustomResources(t *testing.T) {
 	s := fixture.Schema(t)
 	d, l := fixture.Thing(t, "spec: {ports: []}"), fixture.Thing(t, "spec: {replicas: 1}")
 	require.Equal(t, []string{".spec.ports"}, paths(Bodies(d, nil, l, s, true, nil)))
@@ -121,7 +121,7 @@ func TestCompareExactSeesBothSides(t *testing.T) {
 	require.Equal(t, []string{".spec.paused"}, paths(Exact(result, live, s, false)))
 }
 
-func TestCompareWithoutSchemaGoesByPosition(t *testing.T) {
+func TestCompareWithoutSchemaUsesPositions(t *testing.T) {
 	d := fixture.Thing(t, "spec: {ports: [{port: 1, name: a}, {port: 2}]}")
 	l := fixture.Thing(t, "spec: {ports: [{port: 2}, {port: 1, name: a}]}")
 	require.NotEmpty(t, paths(Bodies(d, d, l, nil, false, nil)))

@@ -56,7 +56,7 @@ func bothMaps(b, w fields.Value) (before, after sideMap, ok bool) {
 // namedOnly reduces a new value to the fields in the files. The others are defaults of the server,
 // which the diff doesn't show for new objects either.
 func namedOnly(s *cluster.Schema, w, d fields.Value) fields.Value {
-	switch wanted := d.V.(type) {
+	switch desired := d.V.(type) {
 	case map[string]any:
 		got, ok := w.V.(map[string]any)
 		if !ok {
@@ -64,14 +64,14 @@ func namedOnly(s *cluster.Schema, w, d fields.Value) fields.Value {
 		}
 		out := map[string]any{}
 		for k, v := range got {
-			if dv := fields.Get(wanted, k); dv.OK {
+			if dv := fields.Get(desired, k); dv.OK {
 				out[k] = namedOnly(s.Field(k), fields.Some(v), dv).V
 			}
 		}
 		return fields.Some(out)
 	case []any:
 		if got, ok := w.V.([]any); ok {
-			return fields.Some(namedElements(s, got, wanted))
+			return fields.Some(namedElements(s, got, desired))
 		}
 	}
 	if object.Equal(d.V, "") || object.Equal(d.V, int64(0)) {
@@ -82,12 +82,12 @@ func namedOnly(s *cluster.Schema, w, d fields.Value) fields.Value {
 
 // namedElements applies namedOnly to the elements of a list. It finds them by key if the list has
 // keys.
-func namedElements(s *cluster.Schema, got, wanted []any) []any {
+func namedElements(s *cluster.Schema, got, desired []any) []any {
 	out := make([]any, 0, len(got))
 	for i, v := range got {
-		d := fields.Index(wanted, i)
+		d := fields.Index(desired, i)
 		if s.ListType() == cluster.ListMap {
-			d = sameKey(s, wanted, v)
+			d = sameKey(s, desired, v)
 		}
 		if !d.OK {
 			out = append(out, v) // the server adds this element, so the diff shows it

@@ -16,7 +16,7 @@ func (g *Graph) keepApart() {
 		return
 	}
 	h := g.findHolds()
-	if len(h.sets) > mostSets {
+	if len(h.sets) > maxSets {
 		return
 	}
 	waiters := make([][]place, len(g.Nodes))
@@ -38,8 +38,8 @@ func (g *Graph) keepApart() {
 	}
 }
 
-// mostSets limits the work for a group, which grows with the square of the number of sets.
-const mostSets = 200
+// maxSets limits the work for a group, which grows with the square of the number of sets.
+const maxSets = 200
 
 // place is an edge: the node and the index in its list.
 type place struct{ node, at int }
@@ -53,7 +53,7 @@ func (g *Graph) isLooseGroup(i int) bool {
 	return n.Object < 0 && !slices.ContainsFunc(n.After, func(e Edge) bool { return !e.Loose() })
 }
 
-// holds has for each node the set of nodes for which it waits by the user's order.
+// holds maps each node to the set of nodes that the user's order makes it wait for.
 type holds struct {
 	graph *Graph
 	// sets are the different sets, each sorted. The first one is empty.

@@ -38,11 +38,11 @@ func TestIndependentManifestsDoNotWaitForEachOther(t *testing.T) {
 	assert.True(t, g.reaches(b, a))
 	assert.True(t, g.reaches(d, b))
 	assert.True(t, g.reaches(c, c2), "ConfigMaps come before Deployments")
-	assert.True(t, g.reaches(b2, b), "in each manifest")
-	assert.True(t, g.reaches(b2, c2), "and in those that wait for less")
+	assert.True(t, g.reaches(b2, b), "ConfigMaps come first in each manifest")
+	assert.True(t, g.reaches(b2, c2), "ConfigMaps of manifests with fewer dependencies come first too")
 }
 
-// A ConfigMap that waits for a Job by a change rule holds no Deployment that doesn't use it.
+// A change rule makes a ConfigMap wait for a Job. Deployments that don't use it don't wait.
 func TestObjectsDoNotWaitForTheChangeRulesOfOthers(t *testing.T) {
 	objects := orderInput(t, `
 {apiVersion: v1, kind: ConfigMap, metadata: {name: late, namespace: z, annotations: {kapp.k14s.io/change-rule: upsert after upserting demo.example/job}}}

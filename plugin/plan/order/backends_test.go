@@ -16,7 +16,7 @@ const patched = `
 {apiVersion: apiregistration.k8s.io/v1, kind: APIService, metadata: {name: v1.demo.example}, spec: {service: {namespace: x, name: api}}}
 `
 
-func TestJobsRunAfterWhatTheyPatch(t *testing.T) {
+func TestJobsRunAfterTheObjectsTheyPatch(t *testing.T) {
 	const webhook, api = "MutatingWebhookConfiguration gate, hard", "APIService v1.demo.example, hard"
 	for container, want := range map[string][]string{
 		`{args: [patch, --webhook-name=gate, --secret-name=gate]}`:                   {webhook},
@@ -68,7 +68,7 @@ func TestOnlyObjectsThatAWebhookMatchesWaitForIt(t *testing.T) {
 	assert.Empty(t, edgesOf(g, objects, "Lane l"))
 }
 
-func TestAWebhookThatMayFailStopsNobody(t *testing.T) {
+func TestWebhookWithIgnorePolicyHasOnlySoftEdges(t *testing.T) {
 	objects := orderInput(t, fmt.Sprintf(hooked, "Ignore"))
 	g, err := Of(objects, nil)
 	require.NoError(t, err)
@@ -99,8 +99,8 @@ spec:
 	assert.NotContains(t, edgesOf(g, objects, "Pool new"), "conversion of pools.demo.example")
 }
 
-// The user's rule has ignoreIfCyclical, which is about circles among the user's own rules.
-func TestOptionalRulesOfTheUserBeatOurOrder(t *testing.T) {
+// The user's rule has ignoreIfCyclical, which only covers cycles among the user's own rules.
+func TestOptionalUserRulesOverrideBuiltInOrder(t *testing.T) {
 	c := defaultRules(t).With(*ruleSet(t, `changeGroupBindings:
 - {name: jobs, resourceMatchers: [apiGroupKindMatcher: {apiGroup: batch, kind: Job}]}
 changeRuleBindings:

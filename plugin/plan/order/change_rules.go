@@ -14,7 +14,7 @@ import (
 func addChangeOrder(g *Graph, order rules.ChangeOrder) {
 	a := changeAdder{graph: g, members: order.Members, gates: map[gate]int{}, insiders: map[insider]int{}}
 	var optional, defaults []rules.Relation
-	aside := g.putAside(order.Relations)
+	aside := g.takePreferred(order.Relations)
 	for _, r := range order.Relations {
 		switch {
 		case !r.Optional:
@@ -29,15 +29,15 @@ func addChangeOrder(g *Graph, order rules.ChangeOrder) {
 		return
 	}
 	a.addByWeight(optional)
-	g.putBack(aside)
+	g.restorePreferred(aside)
 	if !g.acyclic() {
-		g.giveWay()
+		g.breakCycles()
 	}
 	a.addByWeight(defaults)
 }
 
-// putAside removes and returns the preferred edges if the user has change rules.
-func (g *Graph) putAside(relations []rules.Relation) [][]Edge {
+// takePreferred removes and returns the preferred edges if the user has change rules.
+func (g *Graph) takePreferred(relations []rules.Relation) [][]Edge {
 	if !slices.ContainsFunc(relations, func(r rules.Relation) bool { return !r.Default }) {
 		return nil
 	}
@@ -56,7 +56,7 @@ func (g *Graph) putAside(relations []rules.Relation) [][]Edge {
 	return out
 }
 
-func (g *Graph) putBack(aside [][]Edge) {
+func (g *Graph) restorePreferred(aside [][]Edge) {
 	for i, edges := range aside {
 		g.Nodes[i].After = append(g.Nodes[i].After, edges...)
 	}
@@ -130,7 +130,7 @@ func (a *changeAdder) add(r rules.Relation) {
 // last already form a cycle, so large groups get no further edges.
 func (a *changeAdder) addInside(r rules.Relation, members []int) {
 	key := insider{gate: gateOf(r), weight: r.Weight}
-	if a.insiders[key]++; a.insiders[key] > 2 && len(members) > mostTrials/10 {
+	if a.insiders[key]++; a.insiders[key] > 2 && len(members) > maxTrials/10 {
 		return
 	}
 	for _, m := range members {
@@ -176,8 +176,8 @@ func (a *changeAdder) gate(r rules.Relation) int {
 	return at
 }
 
-// mostTrials limits how many edges are tried one by one. Each trial walks the whole graph.
-const mostTrials = 1000
+// maxTrials limits how many edges are tried one by one. Each trial walks the whole graph.
+const maxTrials = 1000
 
 // addByWeight adds relations that must not create a cycle, the highest weight first.
 func (a *changeAdder) addByWeight(relations []rules.Relation) {
@@ -203,7 +203,7 @@ func (a *changeAdder) addOptional(relations []rules.Relation) {
 	}
 	switch {
 	case a.graph.acyclic():
-	case trials > mostTrials:
+	case trials > maxTrials:
 		a.leaveOut(true)
 		if !a.graph.acyclic() {
 			a.leaveOut(false)
@@ -217,9 +217,9 @@ func (a *changeAdder) addOptional(relations []rules.Relation) {
 // leaveOut removes the edges of the current weight whose ends are both on cycles. With membersOnly
 // it removes only edges between gates and members, so the rest of a group keeps its place.
 func (a *changeAdder) leaveOut(membersOnly bool) {
-	circles := a.graph.circles()
+	onCycles := a.graph.onCycles()
 	for _, edge := range slices.Backward(a.undo) {
-		if circles[edge.later] && circles[edge.on] && (edge.member || !membersOnly) {
+		if onCycles[edge.later] && onCycles[edge.on] && (edge.member || !membersOnly) {
 			node := &a.graph.Nodes[edge.later]
 			at := slices.IndexFunc(node.After, func(e Edge) bool { return e.On == edge.on && !e.Hard })
 			if at >= 0 {

@@ -10,8 +10,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
 
-// Against the rules taken one by one: in the order found, every mandatory relation
-// holds, and every optional one that does not would have closed a circle.
+// The resulting order satisfies every mandatory relation. An optional relation is only dropped
+// if it would create a cycle.
 func TestChangeOrderProperties(t *testing.T) {
 	for seed := range uint64(200) {
 		r := rand.New(rand.NewPCG(seed, 5))
@@ -75,7 +75,7 @@ func checkOrder(t *testing.T, seed uint64, order rules.ChangeOrder, objects []*O
 	}
 	for _, r := range optional {
 		pairs(r, func(later, earlier int) {
-			require.True(t, g.reaches(later, earlier) || g.reaches(earlier, later), "seed %d: %s was dropped for nothing", seed, r.Why)
+			require.True(t, g.reaches(later, earlier) || g.reaches(earlier, later), "seed %d: %s was dropped although it creates no cycle", seed, r.Why)
 		})
 	}
 }

@@ -12,12 +12,12 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
 
-// cmap is a ConfigMap with annotations, given as the inside of a mapping.
+// cmap returns a ConfigMap. The annotations are a YAML mapping without its braces.
 func cmap(name, annotations string) string {
 	return "{apiVersion: v1, kind: ConfigMap, metadata: {name: " + name + ", namespace: ns, annotations: {" + annotations + "}}}"
 }
 
-// changes reads documents as one run: those after "delete:" are deletions.
+// changes reads documents as one run. The prefix "delete:" marks a deletion.
 func changes(t testing.TB, docs ...string) []*Object {
 	t.Helper()
 	var out []*Object
@@ -66,26 +66,26 @@ func TestChangeOrder(t *testing.T) {
 		"placeholders": {docs: []string{
 			cmap("app", rule+": 'upsert after upserting {kind}-{namespace}-db'"), cmap("db", group+"'ConfigMap-ns-{name}'"),
 		}, want: "db app"},
-		"of deletions":            {docs: []string{"delete:" + cmap("db", group+"db"), "delete:" + cmap("app", rule+": delete before deleting db")}, want: "app db"},
-		"rule of the other half":  {docs: []string{cmap("app", rule+": delete after deleting db"), cmap("db", group+"db")}, want: "app db"},
-		"group of the other half": {docs: []string{cmap("app", rule+": upsert after upserting db"), "delete:" + cmap("db", group+"db")}, want: "app db"},
-		"member of its own group": {docs: []string{cmap("last", group+"all, "+rule+": upsert after upserting all"), cmap("a", group+"all"), cmap("b", group+"all")}, want: "a b last"},
+		"deletions":                           {docs: []string{"delete:" + cmap("db", group+"db"), "delete:" + cmap("app", rule+": delete before deleting db")}, want: "app db"},
+		"deletion rule on an applied object":  {docs: []string{cmap("app", rule+": delete after deleting db"), cmap("db", group+"db")}, want: "app db"},
+		"group with only the other operation": {docs: []string{cmap("app", rule+": upsert after upserting db"), "delete:" + cmap("db", group+"db")}, want: "app db"},
+		"member of its own group":             {docs: []string{cmap("last", group+"all, "+rule+": upsert after upserting all"), cmap("a", group+"all"), cmap("b", group+"all")}, want: "a b last"},
 		"by bindings": {
 			config: "changeGroupBindings: [{name: db, resourceMatchers: [kindNamespaceNameMatcher: {kind: ConfigMap, namespace: ns, name: db}]}]\n" +
 				"changeRuleBindings: [{rules: [upsert after upserting db], resourceMatchers: [hasAnnotationMatcher: {keys: [late]}]}]\n",
 			docs: []string{cmap("app", "late: ''"), cmap("x", ""), cmap("db", "")}, want: "x db app",
 		},
-		"optional gives way": {
+		"optional rule is dropped": {
 			config: "changeRuleBindings: [{rules: [upsert after upserting app], ignoreIfCyclical: true, resourceMatchers: [kindNamespaceNameMatcher: {kind: ConfigMap, namespace: ns, name: db}]}]\n",
 			docs:   []string{cmap("app", group+"app, "+rule+": upsert after upserting db"), cmap("db", group+"db")}, want: "db app",
 		},
-		"optional, only where it must": {
+		"optional rule is only dropped for the cycle": {
 			config: "changeRuleBindings: [{rules: [upsert after upserting all], ignoreIfCyclical: true, resourceMatchers: [kindNamespaceNameMatcher: {kind: ConfigMap, namespace: ns, name: db}]}]\n",
 			docs: []string{
 				cmap("app", group+"all, "+rule+": upsert after upserting db"), cmap("db", group+"db"), cmap("free", group+"all"),
 			}, want: "free db app",
 		},
-		"the later binding weighs more": {
+		"the later binding has precedence": {
 			config: "changeGroupBindings:\n- {name: a, resourceMatchers: [kindNamespaceNameMatcher: {kind: ConfigMap, namespace: ns, name: a}]}\n- {name: b, resourceMatchers: [kindNamespaceNameMatcher: {kind: ConfigMap, namespace: ns, name: b}]}\n" +
 				"changeRuleBindings:\n- {rules: [upsert after upserting b], ignoreIfCyclical: true, resourceMatchers: [kindNamespaceNameMatcher: {kind: ConfigMap, namespace: ns, name: a}]}\n" +
 				"- {rules: [upsert after upserting a], ignoreIfCyclical: true, resourceMatchers: [kindNamespaceNameMatcher: {kind: ConfigMap, namespace: ns, name: b}]}\n",
@@ -101,14 +101,14 @@ func TestChangeOrder(t *testing.T) {
 	}
 }
 
-func TestChangeOrderTellsOfCircles(t *testing.T) {
+func TestChangeOrderReportsCycles(t *testing.T) {
 	const group, rule = "kapp.k14s.io/change-group: ", "kapp.k14s.io/change-rule: "
 	_, err := ordered(t, nil, changes(t,
 		cmap("a", group+"a, "+rule+"upsert after upserting b"), cmap("b", group+"b, "+rule+"upsert after upserting a")))
-	var circle *CycleError
-	require.ErrorAs(t, err, &circle)
-	assert.Contains(t, circle.Error(), "upsert after upserting b (kapp.k14s.io/change-rule)")
-	assert.Contains(t, circle.Error(), "ConfigMap ns/a")
+	var cycle *CycleError
+	require.ErrorAs(t, err, &cycle)
+	assert.Contains(t, cycle.Error(), "upsert after upserting b (kapp.k14s.io/change-rule)")
+	assert.Contains(t, cycle.Error(), "ConfigMap ns/a")
 }
 
 func TestChangeOrderFaults(t *testing.T) {
@@ -131,7 +131,7 @@ func TestChangeOrderFaults(t *testing.T) {
 	_, err = rules.ChangeOrderOf(c, changesOf(changes(t, cmap("x", ""))))
 	require.ErrorContains(t, err, "rules.yaml:3: changeGroupBindings[0]: group x-{api-group}")
 	_, err = rules.ChangeOrderOf(c, changesOf(changes(t, "delete:"+cmap("x", ""))))
-	require.NoError(t, err, "of an object to delete not all is known")
+	require.NoError(t, err, "a deleted object may have only a name")
 }
 
 func TestChangeOrderWarnings(t *testing.T) {
@@ -146,16 +146,16 @@ func TestChangeOrderWarnings(t *testing.T) {
 		warnings(nil, cmap("app", rule+"upsert after deleting db"), db))
 	assert.Equal(t, []string{`ConfigMap ns/app: annotation kapp.k14s.io/change-rule: "delete before upserting db": the rule has no effect: deletions come last`},
 		warnings(nil, "delete:"+cmap("app", rule+"delete before upserting db"), db))
-	assert.Empty(t, warnings(nil, cmap("app", rule+"upsert before deleting db"), db), "it holds in any case")
-	assert.Empty(t, warnings(nil, cmap("app", rule+"delete after upserting db"), db), "nothing of it happens")
+	assert.Empty(t, warnings(nil, cmap("app", rule+"upsert before deleting db"), db), "the rule always holds")
+	assert.Empty(t, warnings(nil, cmap("app", rule+"delete after upserting db"), db), "the rule applies to no change")
 
-	c := ruleSet(t, "changeRuleBindings: [{rules: [upsert after upserting nobody], resourceMatchers: [allMatcher: {}]}]\n")
-	assert.Equal(t, []string{`rules.yaml:3: changeRuleBindings[0]: "upsert after upserting nobody": no object is in that group`},
-		warnings(c, db, cmap("x", "")), "once, not for every object")
-	assert.Empty(t, warnings(defaultRules(t), db), "the defaults are for objects that need not be there")
+	c := ruleSet(t, "changeRuleBindings: [{rules: [upsert after upserting missing], resourceMatchers: [allMatcher: {}]}]\n")
+	assert.Equal(t, []string{`rules.yaml:3: changeRuleBindings[0]: "upsert after upserting missing": no object is in that group`},
+		warnings(c, db, cmap("x", "")), "one warning for the rule, not one for each object")
+	assert.Empty(t, warnings(defaultRules(t), db), "default rules don't warn about empty groups")
 }
 
-// The default rules on a set of usual objects: what is below comes after.
+// The default rules order a set of typical objects. In each pair, the first object comes first.
 func TestDefaultChangeRules(t *testing.T) {
 	objects := changes(t,
 		"{apiVersion: apps/v1, kind: Deployment, metadata: {name: web, namespace: ns}}",
@@ -187,11 +187,11 @@ func TestDefaultChangeRules(t *testing.T) {
 	}
 	assert.Less(t, slices.Index(got, "early"), slices.Index(got, "web"), "%v", got)
 
-	var gone []*Object
+	var deletions []*Object
 	for _, o := range objects {
-		gone = append(gone, &Object{Ref: o.Ref, Body: o.Body, Leaves: true, Deleted: true})
+		deletions = append(deletions, &Object{Ref: o.Ref, Body: o.Body, Leaves: true, Deleted: true})
 	}
-	got, err = ordered(t, defaultRules(t), gone)
+	got, err = ordered(t, defaultRules(t), deletions)
 	require.NoError(t, err)
 	for _, pair := range []string{"widget widgets.example.org", "widgets.example.org web", "account ns", "app account", "app role"} {
 		first, then, _ := strings.Cut(pair, " ")
@@ -199,7 +199,7 @@ func TestDefaultChangeRules(t *testing.T) {
 	}
 }
 
-// A group costs a node and not an edge for every pair; the budget of a run is
+// A group needs one node instead of an edge for every pair. The budget of a run is
 // 3,150 objects in 0.2 s.
 func TestChangeOrderIsLinear(t *testing.T) {
 	edges := func(n int) int {
@@ -236,14 +236,13 @@ func BenchmarkChangeOrder3150(b *testing.B) {
 		}
 		addChangeOrder(g, order)
 		if !g.acyclic() {
-			b.Fatal("a circle")
+			b.Fatal("a cycle")
 		}
 	}
 }
 
-// Whatever optional rules ask for, the graph stays without circles, and mandatory
-// relations all hold.
-func TestOptionalRulesNeverCloseCircles(t *testing.T) {
+// Optional rules never create a cycle, and all mandatory relations hold.
+func TestOptionalRulesNeverCreateCycles(t *testing.T) {
 	var docs []string
 	text := "changeRuleBindings:\n"
 	for i := range 12 {

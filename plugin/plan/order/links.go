@@ -35,14 +35,14 @@ func (g Graph) Linked(groups []string, links []Link) (Graph, error) {
 		}
 	}
 	if !out.acyclic() {
-		out.giveWay()
+		out.breakCycles()
 	}
 	out.keepApart()
 	sequence, err := out.sort()
 	if err != nil {
-		var circle *CycleError
-		if errors.As(err, &circle) {
-			return g, circle
+		var cycle *CycleError
+		if errors.As(err, &cycle) {
+			return g, cycle
 		}
 		return g, fmt.Errorf("order the objects: %w", err)
 	}

@@ -22,23 +22,23 @@ func TestLinked(t *testing.T) {
 	linked, err := base.Linked([]string{"a gate"}, []Link{
 		{Later: gate, Edge: Edge{On: 2, Need: NeedReady, Hard: true}},
 		{Later: 0, Edge: Edge{On: gate, Need: NeedReady, Hard: true}},
-		{Later: 0, Edge: Edge{On: 0}}, // on itself: nothing
+		{Later: 0, Edge: Edge{On: 0}}, // a link to itself is ignored
 	})
 	require.NoError(t, err)
-	assert.Equal(t, []int{1, 2, 0}, linked.Sequence, "our own order of kinds gives way")
+	assert.Equal(t, []int{1, 2, 0}, linked.Sequence, "links override the built-in order of kinds")
 	assert.Equal(t, "a gate", linked.Nodes[gate].Group)
-	assert.Len(t, base.Nodes, gate, "the graph it was made of is as it was")
+	assert.Len(t, base.Nodes, gate, "the original graph is unchanged")
 
 	_, err = base.Linked(nil, []Link{
 		{Later: 0, Edge: Edge{On: 1, Hard: true, Why: "one"}}, {Later: 1, Edge: Edge{On: 0, Hard: true, Why: "two"}},
 	})
-	var circle *CycleError
-	require.ErrorAs(t, err, &circle)
-	assert.Len(t, circle.Members, 2)
+	var cycle *CycleError
+	require.ErrorAs(t, err, &cycle)
+	assert.Len(t, cycle.Members, 2)
 }
 
 func TestPodNeeds(t *testing.T) {
 	objects := orderInput(t, twoConfigMaps)
-	assert.Equal(t, []object.Ref{{Kind: "ConfigMap", Namespace: "x", Name: "b"}}, PodNeeds(objects[2].Ref, objects[2].Body), "what is optional doesn't count")
+	assert.Equal(t, []object.Ref{{Kind: "ConfigMap", Namespace: "x", Name: "b"}}, PodNeeds(objects[2].Ref, objects[2].Body), "optional references don't count")
 	assert.Nil(t, PodNeeds(objects[0].Ref, objects[0].Body))
 }

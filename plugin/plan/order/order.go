@@ -21,7 +21,7 @@ const (
 	NeedDone
 )
 
-// Edge says that a node comes after another one.
+// Edge orders a node after another one.
 type Edge struct {
 	// On is the node that comes first.
 	On   int
@@ -39,7 +39,7 @@ type Edge struct {
 // earlier one.
 func (e Edge) Loose() bool { return e.Origin == Preferred && !e.Hard && e.Need == NeedApplied }
 
-// Origin says where an edge comes from.
+// Origin is the source of an edge.
 type Origin int
 
 // Origins.

@@ -44,7 +44,7 @@ func orderFile(t testing.TB, path string) string {
 	return string(data)
 }
 
-// sequenceOf names the objects in the order found.
+// sequenceOf returns the names of the objects in the resulting order.
 func sequenceOf(t testing.TB, objects []*Object) []string {
 	t.Helper()
 	g, err := Of(objects, nil)
@@ -56,7 +56,7 @@ func sequenceOf(t testing.TB, objects []*Object) []string {
 	return names
 }
 
-// edgesOf describes the edges of one object, those to groups by the group's name.
+// edgesOf describes the edges of one object. An edge to a group has the group's name.
 func edgesOf(g Graph, objects []*Object, name string) []string {
 	at := slices.IndexFunc(objects, func(o *Object) bool { return o.Ref.Kind+" "+o.Ref.Name == name })
 	return nodeEdges(g, objects, at)
@@ -88,7 +88,7 @@ func nodeEdges(g Graph, objects []*Object, at int) []string {
 	return out
 }
 
-func TestOrderOfTheWorstInput(t *testing.T) {
+func TestOrderOfReversedInput(t *testing.T) {
 	objects := orderInput(t, orderFile(t, "testdata/order/reversed.yaml"))
 	assert.Equal(t, []string{
 		"CustomResourceDefinition orders.demo.example", "Namespace fresh",
@@ -146,7 +146,7 @@ func TestOrderOfTiers(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, []string{"Role read, hard"}, edgesOf(g, objects, "RoleBinding reads"))
 	assert.NotContains(t, edgesOf(g, objects, "StatefulSet db"), "configuration of namespace elsewhere",
-		"configuration of another namespace is no concern")
+		"configuration of another namespace is ignored")
 }
 
 func TestOrderClusterRoleOfABindingInANamespace(t *testing.T) {
@@ -308,16 +308,16 @@ spec:
 }
 
 func TestOrderOfDeletions(t *testing.T) {
-	objects := orderDeletions(t, orderFile(t, "testdata/order/farewell.yaml"))
+	objects := orderDeletions(t, orderFile(t, "testdata/order/deletions.yaml"))
 	assert.Equal(t, []string{
 		"Boat b", "CustomResourceDefinition boats.demo.example",
-		"Deployment d", "ServiceAccount worker", "ConfigMap c", "Namespace farewell",
+		"Deployment d", "ServiceAccount worker", "ConfigMap c", "Namespace harbour",
 	}, sequenceOf(t, objects))
 
 	g, err := Of(objects, nil)
 	require.NoError(t, err)
 	assert.Equal(t, []string{"Boat b, ready, hard"}, edgesOf(g, objects, "CustomResourceDefinition boats.demo.example"))
-	assert.Contains(t, edgesOf(g, objects, "Namespace farewell"), "Boat b, ready, hard")
+	assert.Contains(t, edgesOf(g, objects, "Namespace harbour"), "Boat b, ready, hard")
 	assert.Contains(t, edgesOf(g, objects, "ServiceAccount worker"), "Deployment d, ready, hard")
 }
 
@@ -340,7 +340,7 @@ func TestOrderDeletionsComeLast(t *testing.T) {
 	assert.Equal(t, []string{"Deployment d, ready"}, groupEdges(g, objects, "all applied objects"))
 }
 
-// Of two definitions of a kind the first in the files comes first.
+// Two definitions of one kind keep the order of the files.
 func TestOrderOfTwoDefinitionsOfAKind(t *testing.T) {
 	crd := `
 apiVersion: apiextensions.k8s.io/v1
@@ -357,13 +357,13 @@ spec: {group: demo.example, names: {kind: Clock, plural: %s}}
 	assert.Equal(t, []string{"CustomResourceDefinition watches.demo.example, ready, hard"}, edgesOf(g, objects, "Clock c"))
 }
 
-func TestOrderOfNothing(t *testing.T) {
+func TestOrderOfEmptyInput(t *testing.T) {
 	g, err := Of(nil, nil)
 	require.NoError(t, err)
 	assert.Empty(t, g.Nodes)
 }
 
-func TestOrderTakesAnythingForABody(t *testing.T) {
+func TestOrderAcceptsMalformedBodies(t *testing.T) {
 	for _, body := range []map[string]any{
 		nil, {"spec": "text"}, {"spec": map[string]any{"template": []any{1}}}, {"webhooks": []any{"x", map[string]any{"rules": "y"}}},
 	} {
@@ -396,14 +396,14 @@ func TestOrderCycle(t *testing.T) {
 ---
 {apiVersion: v1, kind: ConfigMap, metadata: {name: b, namespace: x}}
 `)
-	circle := orderRule{"circle", func(s *orderSide) {
+	cyclic := orderRule{"cycle", func(s *orderSide) {
 		s.link(2, Edge{On: 3, Hard: true, Why: "rule one"})
 		s.link(3, Edge{On: s.group("group g"), Hard: true, Why: "rule two"})
 		s.link(s.group("group g"), Edge{On: 2, Hard: true})
 		s.link(1, Edge{On: 2})
 		s.link(1, Edge{On: 0})
 	}}
-	_, err := orderBy(objects, []orderRule{circle}, rules.ChangeOrder{})
+	_, err := orderBy(objects, []orderRule{cyclic}, rules.ChangeOrder{})
 	var cycle *CycleError
 	require.ErrorAs(t, err, &cycle)
 	assert.Equal(t, "order the objects: dependency cycle: "+
@@ -432,8 +432,7 @@ func TestOrderDefaultRulesMakeNoCycle(t *testing.T) {
 	}
 }
 
-// TestOrderIsLinear holds the number of edges: groups are there so that it stays
-// a small multiple of the number of objects.
+// Groups keep the number of edges at a small multiple of the number of objects.
 func TestOrderIsLinear(t *testing.T) {
 	edges := func(n int) int {
 		g, err := Of(manyObjects(n), nil)
@@ -505,9 +504,9 @@ func BenchmarkOrder3150(b *testing.B) {
 	}
 }
 
-// An object that two manifests have is made by the first: what waits for it doesn't wait
-// for the one that is refused.
-func TestOrderKnowsTheTwinThatIsMade(t *testing.T) {
+// If two manifests contain an object, the first one creates it. Its dependents don't wait for
+// the refused copy.
+func TestOrderIgnoresTheRefusedDuplicate(t *testing.T) {
 	space := "{apiVersion: v1, kind: Namespace, metadata: {name: x}}"
 	made := object.Object{Body: fixture.Body(t, space)}
 	objects := []*Object{

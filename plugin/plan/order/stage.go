@@ -53,7 +53,7 @@ func GateDeleted(manifest string) string {
 func (g Graph) Staged(stages []Stage) (Graph, error) {
 	s := stager{
 		graph: &g, start: map[string]int{}, before: map[string]int{}, behind: map[string]int{},
-		deletion: map[string]int{}, deleted: map[string]int{}, ended: map[string]int{}, leaving: map[string][]int{},
+		deletion: map[string]int{}, deleted: map[string]int{}, ended: map[string]int{}, deletedObjects: map[string][]int{},
 	}
 	s.gates(stages)
 	for i, o := range g.objects {
@@ -67,7 +67,7 @@ func (g Graph) Staged(stages []Stage) (Graph, error) {
 	}
 	s.deletionsBehind()
 	if !g.acyclic() {
-		g.giveWay()
+		g.breakCycles()
 	}
 	g.keepApart()
 	sequence, err := g.sort()
@@ -84,8 +84,8 @@ type stager struct {
 	// These are the groups of each manifest: before, between and after its objects and its
 	// deletions, see deletions.
 	start, before, behind, deletion, deleted, ended map[string]int
-	// leaving are the deleted objects of each manifest.
-	leaving map[string][]int
+	// deletedObjects are the deleted objects of each manifest.
+	deletedObjects map[string][]int
 }
 
 // gates adds the groups that something waits for.
@@ -177,7 +177,7 @@ func (s *stager) depend(stage Stage) {
 		if !deletes {
 			continue
 		}
-		for _, i := range s.leaving[name] {
+		for _, i := range s.deletedObjects[name] {
 			s.order(i, earlier, "dependent manifests are deleted first")
 		}
 		if hooks, ok := s.deletion[name]; ok {

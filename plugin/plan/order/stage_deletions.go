@@ -22,7 +22,7 @@ func (s *stager) deletions(stages []Stage) {
 		if !o.Deleted {
 			continue
 		}
-		s.leaving[o.Manifest] = append(s.leaving[o.Manifest], i)
+		s.deletedObjects[o.Manifest] = append(s.deletedObjects[o.Manifest], i)
 		group := s.addDeleted(o.Manifest)
 		if hooks, ok := s.deletion[o.Manifest]; ok {
 			s.link(i, hooks, "the hooks before it")

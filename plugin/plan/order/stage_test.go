@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// staged orders objects named after their manifests: a1 is of manifest a.
+// staged orders objects named after their manifests. For example, a1 is in manifest a.
 func staged(t *testing.T, objects []*Object, stages ...Stage) ([]string, error) {
 	t.Helper()
 	for _, o := range objects {
@@ -35,7 +35,7 @@ const stagedInput = `
 `
 
 func TestStaged(t *testing.T) {
-	t.Run("nothing asked", func(t *testing.T) {
+	t.Run("no dependencies", func(t *testing.T) {
 		got, err := staged(t, orderInput(t, stagedInput), Stage{Manifest: "a"}, Stage{Manifest: "b"})
 		require.NoError(t, err)
 		assert.Equal(t, []string{"a1", "a2", "b1", "c1"}, got)
@@ -46,18 +46,18 @@ func TestStaged(t *testing.T) {
 		require.NoError(t, err)
 		assert.Equal(t, []string{"c1", "b1", "a1", "a2"}, got)
 	})
-	t.Run("a manifest without objects passes on", func(t *testing.T) {
+	t.Run("an empty manifest passes on its dependencies", func(t *testing.T) {
 		got, err := staged(t, orderInput(t, stagedInput),
 			Stage{Manifest: "a", After: []string{"e"}}, Stage{Manifest: "e", After: []string{"b"}}, Stage{Manifest: "b"})
 		require.NoError(t, err)
 		assert.Equal(t, []string{"b1", "c1", "a1", "a2"}, got)
 	})
-	t.Run("one that is not in the run counts as done", func(t *testing.T) {
+	t.Run("a manifest outside the run counts as done", func(t *testing.T) {
 		got, err := staged(t, orderInput(t, stagedInput), Stage{Manifest: "a", After: []string{"z"}})
 		require.NoError(t, err)
 		assert.Len(t, got, 4)
 	})
-	t.Run("deletions go the other way, and last", func(t *testing.T) {
+	t.Run("deletions come last, in reverse order", func(t *testing.T) {
 		objects := append(orderDeletions(t, `
 {apiVersion: v1, kind: ConfigMap, metadata: {name: a3, namespace: x}}
 ---
@@ -69,9 +69,9 @@ func TestStaged(t *testing.T) {
 	})
 }
 
-// Configuration comes before the workloads of its namespace, unless the file says
-// otherwise.
-func TestStagedOverridesOrderAlone(t *testing.T) {
+// Configuration comes before the workloads of its namespace, unless the order of the
+// manifests contradicts it.
+func TestStagedOverridesPreferredOrder(t *testing.T) {
 	got, err := staged(t, orderInput(t, `
 {apiVersion: v1, kind: ConfigMap, metadata: {name: b1, namespace: x}}
 ---
@@ -83,15 +83,15 @@ func TestStagedOverridesOrderAlone(t *testing.T) {
 	assert.Less(t, slices.Index(got, "a1"), slices.Index(got, "b1"))
 }
 
-// A manifest can't wait for one that needs an object of it.
-func TestStagedRefusesCircles(t *testing.T) {
+// A manifest can't depend on another manifest that needs one of its objects.
+func TestStagedRefusesCycles(t *testing.T) {
 	_, err := staged(t, orderInput(t, `
 {apiVersion: v1, kind: Namespace, metadata: {name: a}}
 ---
 {apiVersion: v1, kind: ConfigMap, metadata: {name: b1, namespace: a}}
 `), Stage{Manifest: "a", After: []string{"b"}}, Stage{Manifest: "b"})
-	var circle *CycleError
-	require.ErrorAs(t, err, &circle)
+	var cycle *CycleError
+	require.ErrorAs(t, err, &cycle)
 	assert.Contains(t, err.Error(), `Namespace a (the start of its manifest) -> the start of manifest "a" (its dependsOn) -> manifest "b" (its objects) -> ConfigMap a/b1 (its namespace) -> Namespace a`)
 }
 
@@ -111,7 +111,7 @@ func TestStagedGates(t *testing.T) {
 		}
 	}
 	assert.Subset(t, groups, []string{GateBefore("a"), GateBehind("a")})
-	assert.NotContains(t, groups, GateBehind("b"), "a manifest that nobody waits for costs nothing")
+	assert.NotContains(t, groups, GateBehind("b"), "a manifest without dependents adds no nodes")
 }
 
 // Hooks around a deletion run while their Namespace exists, also if another manifest has it.

@@ -22,7 +22,7 @@ func (r resource) String() string {
 
 // afterWebhooks lets custom objects wait for the webhooks that default and check them, and
 // for the workloads that convert them. Webhooks for all groups are mostly policies. If one
-// of them fails, the objects are written all the same.
+// of them fails, the objects are still written.
 func afterWebhooks(s *orderSide) {
 	hooked := map[resource]bool{}
 	for _, i := range s.members {

@@ -16,9 +16,8 @@ const laterConfig = `
 {apiVersion: batch/v1, kind: Job, metadata: {name: j, namespace: x, annotations: {kapp.k14s.io/change-group: demo.example/job}}, spec: {template: {spec: {containers: [{name: c%s}]}}}}
 `
 
-// What the user says beats our own order where that is order alone, and the rest of
-// it holds.
-func TestOrderGivesWayToChangeRules(t *testing.T) {
+// The user's rules override preferred edges. The rest of the built-in order stays.
+func TestChangeRulesOverridePreferredOrder(t *testing.T) {
 	objects := orderInput(t, fmt.Sprintf(laterConfig, ""))
 	g, err := Of(objects, nil)
 	require.NoError(t, err)
@@ -31,18 +30,18 @@ func TestOrderGivesWayToChangeRules(t *testing.T) {
 	assert.Equal(t, []string{"ConfigMap early"}, groupEdges(g, objects, "configuration of namespace x"))
 }
 
-// What Pods can't start without is no matter of order: then the rule is a circle.
-func TestOrderDoesNotGiveWayToWhatCannotWork(t *testing.T) {
+// Edges to objects that Pods need are required. A rule that contradicts them creates a cycle.
+func TestChangeRulesDoNotOverrideRequiredOrder(t *testing.T) {
 	_, err := Of(orderInput(t, fmt.Sprintf(laterConfig, ", envFrom: [{configMapRef: {name: late}}]")), nil)
-	var circle *CycleError
-	require.ErrorAs(t, err, &circle)
+	var cycle *CycleError
+	require.ErrorAs(t, err, &cycle)
 	assert.Equal(t, []string{
 		"ConfigMap x/late", "changes of group demo.example/job", "Job.batch x/j",
-	}, circle.Members, "the objects and rules of the circle, and nothing else")
+	}, cycle.Members, "the error names only the objects and rules of the cycle")
 	assert.ErrorContains(t, err, "its Pods need it")
 }
 
-// Many objects whose rules contradict each other: some rules give way, all at once.
+// contradicting returns many objects with conflicting rules. Some rules are dropped together.
 func contradicting(n int) []*Object {
 	objects := manyObjects(n)
 	for i, o := range objects {
@@ -67,8 +66,8 @@ func TestOrderOfContradictingRules(t *testing.T) {
 	assert.Len(t, g.Sequence, 3000)
 }
 
-// BenchmarkOrderWhole3150 is all of the order of a run: our own considerations and
-// kapp's default rules, for a mixed set. Budget: 0.2 s.
+// BenchmarkOrderWhole3150 orders a mixed set with the built-in order and
+// kapp's default rules. Budget: 0.2 s.
 func BenchmarkOrderWhole3150(b *testing.B) {
 	objects, c := manyObjects(3150), defaultRules(b)
 	b.ReportAllocs()

@@ -28,10 +28,10 @@ func (Annotations) Name() string { return "keep-annotation" }
 // Keep looks for the annotations.
 func (f Annotations) Keep(c Candidate) *Kept {
 	annotations, _ := metadata(c)["annotations"].(map[string]any)
-	for key, wanted := range f.Values {
+	for key, keepValues := range f.Values {
 		text, _ := annotations[key].(string)
 		for _, value := range strings.Split(strings.ToLower(text), ",") {
-			if value = strings.TrimSpace(value); slices.Contains(wanted, value) {
+			if value = strings.TrimSpace(value); slices.Contains(keepValues, value) {
 				return &Kept{Reason: fmt.Sprintf("it has the annotation %s: %s, so it is kept and dropped from the record", key, value), Forget: true}
 			}
 		}

@@ -25,7 +25,7 @@ func TestAnnotations(t *testing.T) {
 	}
 }
 
-func TestAnnotationsForgetAndSayWhy(t *testing.T) {
+func TestAnnotationsDropTheEntryWithAReason(t *testing.T) {
 	got := First([]Filter{DefaultAnnotations()}, candidate(t,
 		`{apiVersion: v1, kind: A, metadata: {name: a, annotations: {helm.sh/resource-policy: keep}}}`))
 	require.NotNil(t, got)

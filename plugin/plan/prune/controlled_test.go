@@ -11,8 +11,8 @@ func TestControlled(t *testing.T) {
 	got := Controlled{}.Keep(candidate(t, `{apiVersion: v1, kind: A, metadata: {name: a, ownerReferences: [{kind: X, name: y}, {kind: ReplicaSet, name: web, controller: true}]}}`))
 	require.NotNil(t, got)
 	assert.Equal(t, "it is controlled by ReplicaSet web", got.Reason)
-	assert.False(t, got.Forget, "it stays listed")
+	assert.False(t, got.Forget, "the entry stays in the record")
 	assert.Nil(t, Controlled{}.Keep(candidate(t, `{apiVersion: v1, kind: A, metadata: {name: a, ownerReferences: [{kind: X, name: y}]}}`)))
 	assert.Nil(t, Controlled{}.Keep(candidate(t, `{apiVersion: v1, kind: A, metadata: {name: a}}`)))
-	assert.Nil(t, Controlled{}.Keep(Candidate{}), "a body that is not known")
+	assert.Nil(t, Controlled{}.Keep(Candidate{}), "an unknown body")
 }

@@ -9,7 +9,7 @@
 //   - Deleting runs DefaultFilters and TakenOver again, with Wanted, Incomplete and OverLimit. They
 //     run once more if an object has changed meanwhile. OtherRecord runs right before each request.
 //
-// The order matters. Filters for objects that may still be ours come before filters that find
+// The order matters. Filters for objects that the record may still own come before filters that find
 // another owner. NotAsked comes before the filters that a flag can turn off, so those flags are
 // only suggested if the user requested pruning.
 //

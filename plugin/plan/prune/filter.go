@@ -45,7 +45,7 @@ type Entry struct {
 	Damaged bool
 }
 
-// Kept says why an object is not deleted.
+// Kept is the reason why an object isn't deleted.
 type Kept struct {
 	// Filter is the name of the filter that decided.
 	Filter string
@@ -70,14 +70,14 @@ type Filter interface {
 }
 
 // EntryFilters returns the filters that depend on the record and the other manifests, in order.
-// wanted has the live objects that are in the files. manager is our field manager. claimedBy finds
+// desired has the live objects that are in the files. manager is our field manager. claimedBy finds
 // another record that lists the object. asked is set if the user requested pruning.
-func EntryFilters(wanted map[types.UID]object.Ref, manager string, claimedBy Claim, asked bool) []Filter {
+func EntryFilters(desired map[types.UID]object.Ref, manager string, claimedBy Claim, asked bool) []Filter {
 	return []Filter{
 		Unread{},
 		Moved{},
 		UnservedKind{Asked: asked},
-		Wanted{UIDs: wanted},
+		Wanted{UIDs: desired},
 		MadeAgain{},
 		Unconfirmed{},
 		Unmarked{Manager: manager},

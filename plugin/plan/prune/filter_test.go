@@ -8,7 +8,7 @@ import (
 
 func TestFirst(t *testing.T) {
 	c := candidate(t, `{apiVersion: v1, kind: Namespace, metadata: {name: a, annotations: {helm.sh/resource-policy: keep}}}`)
-	assert.Equal(t, "keep-annotation", First(DefaultFilters(false), c).Filter, "the first one decides")
+	assert.Equal(t, "keep-annotation", First(DefaultFilters(false), c).Filter, "the first filter decides")
 	assert.Nil(t, First(nil, c))
 	assert.Nil(t, First(DefaultFilters(false), candidate(t, `{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: x}}`)))
 }

@@ -20,6 +20,6 @@ func TestHook(t *testing.T) {
 	} {
 		got := filter.Keep(Candidate{Ref: ref})
 		assert.Equal(t, kept, got != nil, ref)
-		assert.Equal(t, kept, got != nil && got.Forget, "%s leaves the record", ref)
+		assert.Equal(t, kept, got != nil && got.Forget, "%s is dropped from the record", ref)
 	}
 }

@@ -19,7 +19,7 @@ func TestMadeAgain(t *testing.T) {
 		got := MadeAgain{}.Keep(Candidate{UID: "u-1", Entry: Entry{UID: c.recorded}})
 		assert.Equal(t, c.kept, got != nil, name)
 		if got != nil {
-			assert.True(t, got.Forget, "it is not ours")
+			assert.True(t, got.Forget, "the recreated object isn't tracked")
 			assert.Contains(t, got.Reason, "recreated by another user")
 		}
 	}

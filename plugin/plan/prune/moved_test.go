@@ -12,7 +12,7 @@ func TestMoved(t *testing.T) {
 	assert.Equal(t, &Kept{Reason: "it moves from manifest a to manifest b", Forget: true},
 		Moved{}.Keep(Candidate{Entry: Entry{Manifest: "a", MovedTo: "b"}}))
 	assert.Equal(t, &Kept{Reason: "it moved to manifest b, which is not part of this run: it stays with manifest a until then"},
-		Moved{}.Keep(Candidate{Entry: Entry{Manifest: "a", MovedTo: "b", Elsewhere: true}}), "it stays listed")
+		Moved{}.Keep(Candidate{Entry: Entry{Manifest: "a", MovedTo: "b", Elsewhere: true}}), "the entry stays in the record")
 }
 
 func TestMovedIsNotForgottenWhileItCannotBeRead(t *testing.T) {

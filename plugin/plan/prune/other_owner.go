@@ -8,8 +8,8 @@ import (
 
 // OtherOwner keeps objects whose annotations name another owner.
 type OtherOwner struct {
-	// Own has the annotation values of our own objects. An object without these annotations may be
-	// ours too.
+	// Own has the annotation values of our own objects. An object without these annotations isn't
+	// kept.
 	Own map[string]string
 }
 

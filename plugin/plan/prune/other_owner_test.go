@@ -28,7 +28,7 @@ func TestMarksOfAnotherRecord(t *testing.T) {
 	marks := map[string]string{"a/name": "x"}
 	f := Unmarked{Manager: "tazuna"}
 	c := candidate(t, `{apiVersion: v1, kind: A, metadata: {name: a, annotations: {a/name: x}}}`)
-	assert.NotNil(t, f.Keep(c), "nobody asked for marks")
+	assert.NotNil(t, f.Keep(c), "the entry has no marks")
 	c.Entry.Marks = marks
 	assert.Nil(t, f.Keep(c))
 	c = candidate(t, `{apiVersion: v1, kind: A, metadata: {name: a, annotations: {a/name: w}}}`)

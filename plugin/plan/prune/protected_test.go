@@ -30,7 +30,7 @@ func TestProtectedKinds(t *testing.T) {
 	assert.Contains(t, ProtectedKinds{Kinds: []schema.GroupKind{{Kind: "Thing"}}}.Keep(Candidate{Ref: object.Ref{Kind: "Thing"}}).Reason, "kind Thing are protected")
 }
 
-func TestDefaultFiltersLetProtectedKindsThroughOnRequest(t *testing.T) {
+func TestDefaultFiltersAllowProtectedKindsOnRequest(t *testing.T) {
 	ns := Candidate{Ref: object.Ref{Kind: "Namespace", Name: "a"}}
 	assert.Equal(t, "protected-kind", First(DefaultFilters(false), ns).Filter)
 	assert.Nil(t, First(DefaultFilters(true), ns))

@@ -9,7 +9,7 @@ type SystemNamespaces struct{}
 // Name is "system-namespace".
 func (SystemNamespaces) Name() string { return "system-namespace" }
 
-// Keep compares the name. "tazuna" is where the records are.
+// Keep compares the name. The records are in "tazuna".
 func (SystemNamespaces) Keep(c Candidate) *Kept {
 	names := []string{"default", "kube-system", "kube-public", "kube-node-lease", "tazuna"}
 	if c.Ref.Group != "" || c.Ref.Kind != "Namespace" || !slices.Contains(names, c.Ref.Name) {

@@ -11,6 +11,6 @@ func TestUnconfirmed(t *testing.T) {
 	got := First(EntryFilters(nil, "tazuna", nil, true), Candidate{Entry: Entry{FoundByLabel: true}})
 	if assert.NotNil(t, got) {
 		assert.Equal(t, "unconfirmed", got.Filter)
-		assert.False(t, got.Forget, "it stays in the record")
+		assert.False(t, got.Forget, "the entry stays in the record")
 	}
 }

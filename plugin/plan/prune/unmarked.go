@@ -16,8 +16,8 @@ type Unmarked struct {
 // Name is "unmarked".
 func (Unmarked) Name() string { return "unmarked" }
 
-// Keep looks for the uid of a confirmed apply, the record's label, or an entry of
-// ours in managedFields.
+// Keep looks for the uid of a confirmed apply, the record's label, or this tool's entry
+// in managedFields.
 func (f Unmarked) Keep(c Candidate) *Kept {
 	if c.Entry.Confirmed && c.Entry.UID == c.UID {
 		return nil

@@ -16,12 +16,12 @@ func TestUnmarked(t *testing.T) {
 	}{
 		"nothing":                         {Entry{}, `{apiVersion: v1, kind: A, metadata: {name: a, uid: u-1}}`, true},
 		"a confirmed apply":               {Entry{UID: "u-1", Confirmed: true}, `{apiVersion: v1, kind: A, metadata: {name: a, uid: u-1}}`, false},
-		"an apply that was only begun":    {Entry{UID: "u-1"}, `{apiVersion: v1, kind: A, metadata: {name: a, uid: u-1}}`, true},
+		"an unfinished apply":             {Entry{UID: "u-1"}, `{apiVersion: v1, kind: A, metadata: {name: a, uid: u-1}}`, true},
 		"our label":                       {Entry{Label: "l"}, `{apiVersion: v1, kind: A, metadata: {name: a, uid: u-1, labels: {applyset.kubernetes.io/part-of: l}}}`, false},
 		"another record's label":          {Entry{Label: "l"}, `{apiVersion: v1, kind: A, metadata: {name: a, uid: u-1, labels: {applyset.kubernetes.io/part-of: m}}}`, true},
 		"a record without a label":        {Entry{}, `{apiVersion: v1, kind: A, metadata: {name: a, uid: u-1, labels: {applyset.kubernetes.io/part-of: ""}}}`, true},
-		"fields of ours":                  {Entry{}, `{apiVersion: v1, kind: A, metadata: {name: a, uid: u-1, managedFields: [{manager: tazuna, operation: Apply}]}}`, false},
-		"fields of somebody else":         {Entry{}, `{apiVersion: v1, kind: A, metadata: {name: a, uid: u-1, managedFields: [{manager: kubectl, operation: Apply}]}}`, true},
+		"fields of this tool":             {Entry{}, `{apiVersion: v1, kind: A, metadata: {name: a, uid: u-1, managedFields: [{manager: tazuna, operation: Apply}]}}`, false},
+		"fields of another manager":       {Entry{}, `{apiVersion: v1, kind: A, metadata: {name: a, uid: u-1, managedFields: [{manager: kubectl, operation: Apply}]}}`, true},
 		"another uid and our field owner": {Entry{UID: "u-2", Confirmed: true}, `{apiVersion: v1, kind: A, metadata: {name: a, uid: u-1, managedFields: [{manager: tazuna, operation: Apply}]}}`, false},
 	} {
 		one := candidate(t, c.live)

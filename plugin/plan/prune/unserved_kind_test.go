@@ -12,8 +12,8 @@ import (
 
 func TestUnservedKind(t *testing.T) {
 	assert.Nil(t, UnservedKind{}.Keep(Candidate{}))
-	got := First([]Filter{UnservedKind{}}, Candidate{Entry: Entry{Unserved: errors.New("the API group is away")}})
-	assert.Equal(t, &Kept{Filter: "unserved-kind", Reason: "its kind can't be looked up: the API group is away", Unchecked: true}, got, "it stays listed")
+	got := First([]Filter{UnservedKind{}}, Candidate{Entry: Entry{Unserved: errors.New("the API group is unavailable")}})
+	assert.Equal(t, &Kept{Filter: "unserved-kind", Reason: "its kind can't be looked up: the API group is unavailable", Unchecked: true}, got, "the entry stays in the record")
 }
 
 func TestUnservedKindIsDroppedOnRequest(t *testing.T) {
@@ -23,5 +23,5 @@ func TestUnservedKindIsDroppedOnRequest(t *testing.T) {
 	c.Entry.Unserved = &cluster.ErrNoKind{Served: []string{"v2"}}
 	assert.False(t, UnservedKind{Asked: true}.Keep(c).Forget, "its objects exist in another version")
 	c.Entry.Unserved = &cluster.ErrUnavailable{}
-	assert.False(t, UnservedKind{Asked: true}.Keep(c).Forget, "it may be there")
+	assert.False(t, UnservedKind{Asked: true}.Keep(c).Forget, "the object may exist")
 }

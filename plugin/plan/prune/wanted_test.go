@@ -17,5 +17,5 @@ func TestWanted(t *testing.T) {
 	assert.True(t, got.Forget)
 	assert.Equal(t, "it is the same object as Ingress.networking.k8s.io x/a, which the files still contain", got.Reason)
 	assert.Nil(t, f.Keep(Candidate{UID: "2"}))
-	assert.Nil(t, f.Keep(Candidate{}), "without a uid nothing is the same")
+	assert.Nil(t, f.Keep(Candidate{}), "an object without a uid matches nothing")
 }

@@ -44,11 +44,11 @@ func TestChanges(t *testing.T) {
 			},
 			[]string{"ConfigMap x/a: it was changed in the cluster"},
 		},
-		"one object less": {
+		"one object removed": {
 			func(t *testing.T) *plan.Plan { return planned(t, []string{settings}, []string{slow}) },
 			[]string{"ConfigMap x/b: it was to be created and is no longer part of the plan"},
 		},
-		"one object more": {
+		"one object added": {
 			func(t *testing.T) *plan.Plan {
 				return planned(t, []string{settings, other, "{apiVersion: v1, kind: ConfigMap, metadata: {name: c, namespace: x}}"}, []string{slow})
 			},
@@ -121,7 +121,7 @@ func TestFieldsThatAreLeftToTheClusterMayChange(t *testing.T) {
 	assert.NotEmpty(t, Changes(file("2 replicas", nil), file("3 replicas", same)))
 }
 
-func TestHooksAreBound(t *testing.T) {
+func TestChangedHooksInvalidateThePlan(t *testing.T) {
 	p := planned(t, []string{settings}, nil)
 	with := func(text string, key []byte) (*File, error) {
 		a := about()
@@ -140,7 +140,7 @@ func TestHooksAreBound(t *testing.T) {
 	require.NoError(t, err)
 }
 
-func TestAnotherCluster(t *testing.T) {
+func TestPlanOfAnotherClusterIsRefused(t *testing.T) {
 	p := planned(t, []string{settings}, nil)
 	was := made(t, p, nil)
 	for name, c := range map[string]struct {
@@ -151,7 +151,7 @@ func TestAnotherCluster(t *testing.T) {
 		"the same at another address":   {"cluster-1", "https://two.example", ""},
 		"another":                       {"cluster-2", "https://one.example", "another cluster"},
 		"unknown uid, the same address": {"", "https://one.example", ""},
-		"unknown uid, another address":  {"", "https://two.example", "whether they are one cluster can't be told"},
+		"unknown uid, another address":  {"", "https://two.example", "checking that both are the same cluster needs read access"},
 	} {
 		now := *was
 		now.Cluster = Cluster{UID: c.uid, Server: c.server}

@@ -31,7 +31,7 @@ func TestWriteAndRead(t *testing.T) {
 	assert.Len(t, left, 1, "no temporary file is left")
 }
 
-func TestWriteReplacesALinkAndNotWhatItLeadsTo(t *testing.T) {
+func TestWriteReplacesASymlinkInsteadOfItsTarget(t *testing.T) {
 	dir := t.TempDir()
 	target, link := filepath.Join(dir, "target"), filepath.Join(dir, "plan.json")
 	require.NoError(t, os.WriteFile(target, []byte("mine"), 0o644))
@@ -44,7 +44,7 @@ func TestWriteReplacesALinkAndNotWhatItLeadsTo(t *testing.T) {
 	require.NoError(t, err)
 }
 
-func TestWriteLeavesNothingWhereItCannotWrite(t *testing.T) {
+func TestFailedWriteLeavesNoFile(t *testing.T) {
 	dir := t.TempDir()
 	f := made(t, planned(t, []string{settings}, nil), nil)
 	require.Error(t, Write(filepath.Join(dir, "none", "plan.json"), f))

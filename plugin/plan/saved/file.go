@@ -15,7 +15,7 @@ type File struct {
 	Kind        string    `json:"kind"`
 	Created     time.Time `json:"created"`
 	ToolVersion string    `json:"toolVersion"`
-	// Cluster is the cluster for which the plan was made.
+	// Cluster is the cluster that the plan was made for.
 	Cluster Cluster `json:"cluster"`
 	// Flags are the flags that affect the plan, by name, with the user's values.
 	Flags map[string][]string `json:"flags,omitempty"`
@@ -24,7 +24,7 @@ type File struct {
 	// Manifests and Objects are in the order of the plan.
 	Manifests []Manifest `json:"manifests"`
 	Objects   []Object   `json:"objects"`
-	// Releases tells how charts were rendered, so that apply renders them in the same way.
+	// Releases describes how charts were rendered, so that apply renders them in the same way.
 	Releases []Release `json:"releases,omitempty"`
 	// Hooks is the digest of the chart hooks. It is empty without hooks.
 	Hooks string `json:"hooks,omitempty"`

@@ -65,9 +65,9 @@ func TestDigestsOfSecretsDependOnTheKey(t *testing.T) {
 	assert.Equal(t, one.Objects, made(t, p, NewKey([]byte("one"))).Objects)
 }
 
-// What a change removes beside the files is bound as well. The digest of any other change stays the
-// same, so that plans saved by earlier versions can be applied.
-func TestRemovalsBesideTheFilesAreBound(t *testing.T) {
+// The digest also covers removed fields that aren't in the files. Other changes keep their digest,
+// so that plans saved by earlier versions can be applied.
+func TestDigestCoversRemovedObstacles(t *testing.T) {
 	p := planned(t, []string{settings}, []string{slow})
 	p.Objects[0].Patch = &plan.Patch{TakesOver: true}
 	before := made(t, p, nil)

@@ -1,4 +1,4 @@
-# Every key and every matcher that the format has.
+# Every key and every matcher of the format.
 apiVersion: kapp.k14s.io/v1alpha1
 kind: Config
 metadata:

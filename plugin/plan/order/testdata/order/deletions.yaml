@@ -1,10 +1,10 @@
 apiVersion: v1
 kind: Namespace
-metadata: {name: farewell}
+metadata: {name: harbour}
 ---
 apiVersion: v1
 kind: ServiceAccount
-metadata: {name: worker, namespace: farewell}
+metadata: {name: worker, namespace: harbour}
 ---
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -21,14 +21,14 @@ spec:
 ---
 apiVersion: demo.example/v1
 kind: Boat
-metadata: {name: b, namespace: farewell, finalizers: [demo.example/dock]}
+metadata: {name: b, namespace: harbour, finalizers: [demo.example/dock]}
 spec: {sails: 1}
 ---
 apiVersion: v1
 kind: ConfigMap
-metadata: {name: c, namespace: farewell}
+metadata: {name: c, namespace: harbour}
 ---
 apiVersion: apps/v1
 kind: Deployment
-metadata: {name: d, namespace: farewell}
+metadata: {name: d, namespace: harbour}
 spec: {template: {spec: {serviceAccountName: worker}}}

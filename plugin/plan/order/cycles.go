@@ -2,21 +2,21 @@ package order
 
 import "slices"
 
-// giveWay removes edges to break cycles. It removes preferred edges before the user's optional
+// breakCycles removes edges to break cycles. It removes preferred edges before the user's optional
 // rules, and edges of groups before edges of objects. A late object then leaves its group, and
 // other nodes still wait for the remaining members.
-func (g *Graph) giveWay() {
+func (g *Graph) breakCycles() {
 	for _, gives := range []func(Node, Edge) bool{
 		func(n Node, e Edge) bool { return e.Origin == Preferred && !e.Hard && n.Object < 0 },
 		func(_ Node, e Edge) bool { return e.Origin == Preferred && !e.Hard },
 		func(_ Node, e Edge) bool { return e.Origin == Preferred },
 		func(_ Node, e Edge) bool { return !e.Hard },
 	} {
-		circles := g.circles()
+		onCycles := g.onCycles()
 		for i := range g.Nodes {
 			node := &g.Nodes[i]
-			if circles[i] {
-				node.After = slices.DeleteFunc(node.After, func(e Edge) bool { return circles[e.On] && gives(*node, e) })
+			if onCycles[i] {
+				node.After = slices.DeleteFunc(node.After, func(e Edge) bool { return onCycles[e.On] && gives(*node, e) })
 			}
 		}
 		if g.acyclic() {
@@ -25,9 +25,9 @@ func (g *Graph) giveWay() {
 	}
 }
 
-// circles marks the nodes on cycles and between two cycles. They remain after repeatedly removing
+// onCycles marks the nodes on cycles and between two cycles. They remain after repeatedly removing
 // the nodes without incoming or outgoing edges.
-func (g *Graph) circles() []bool {
+func (g *Graph) onCycles() []bool {
 	later, open, waited := make([][]int, len(g.Nodes)), make([]int, len(g.Nodes)), make([]int, len(g.Nodes))
 	for i, n := range g.Nodes {
 		open[i] = len(n.After)

@@ -42,9 +42,9 @@ const (
 	becauseDisplaced = "this element replaced an applied element, and the server refuses to have both"
 )
 
-// makeWay retries the dry-run without the obstacles. If that fails too, it returns the first
+// retryWithoutObstacles retries the dry-run without the obstacles. If that fails too, it returns the first
 // refusal, which is the one about the user's change.
-func (p Planner) makeWay(ctx context.Context, o *Object, e *evidence, body map[string]any, refusal error) (map[string]any, error) {
+func (p Planner) retryWithoutObstacles(ctx context.Context, o *Object, e *evidence, body map[string]any, refusal error) (map[string]any, error) {
 	if !apierrors.IsInvalid(refusal) || refusedByRule(refusal) {
 		return nil, refusal
 	}
@@ -62,7 +62,7 @@ func (p Planner) makeWay(ctx context.Context, o *Object, e *evidence, body map[s
 		for _, f := range found {
 			body = fields.Remove(body, f.path)
 		}
-		result, err := p.rehearsePatch(ctx, o, *e, body)
+		result, err := p.dryRunPatch(ctx, o, *e, body)
 		if err == nil || apierrors.IsConflict(err) || ctx.Err() != nil {
 			return result, err
 		}
@@ -75,7 +75,7 @@ func (p Planner) makeWay(ctx context.Context, o *Object, e *evidence, body map[s
 // kinds, such as CustomResourceDefinitions, don't allow another name. It then dry-runs a patch that
 // replaces the live content with the desired content.
 func (p Planner) asNew(ctx context.Context, o *Object, e evidence) map[string]any {
-	if answer, err := p.rehearseCreate(ctx, o, withName(o.Send, probeName)); err == nil {
+	if answer, err := p.dryRunCreate(ctx, o, withName(o.Send, probeName)); err == nil {
 		return answer.Object
 	}
 	alone := fields.Copy(o.Send)
@@ -83,14 +83,14 @@ func (p Planner) asNew(ctx context.Context, o *Object, e evidence) map[string]an
 	if status, ok := o.Live["status"]; ok {
 		alone["status"] = status
 	}
-	answer, err := p.rehearsePatch(ctx, o, e, alone)
+	answer, err := p.dryRunPatch(ctx, o, e, alone)
 	if err != nil {
 		return nil
 	}
 	return answer
 }
 
-// leftoverDefaults finds the fields that a new object would not have, in mappings in which
+// leftoverDefaults finds the fields that a new object would not have, in mappings where
 // the change sets or removes another key. Elements of lists and metadata are never defaults.
 func leftoverDefaults(e evidence, body, send, asNew map[string]any, at blamed) []obstacle {
 	if asNew == nil {
@@ -199,7 +199,7 @@ type blamed struct {
 // mapping reports whether a cause names a map or list, a direct child or a parent. A refusal
 // without causes matches every path.
 func (b blamed) mapping(p fieldpath.Path) bool {
-	at := inServersWords(b.body, p)
+	at := serverPath(b.body, p)
 	around := func(field string) bool {
 		return at == field || strings.HasPrefix(at, field+".") || strings.HasPrefix(at, field+"[")
 	}
@@ -209,8 +209,8 @@ func (b blamed) mapping(p fieldpath.Path) bool {
 	})
 }
 
-// inServersWords writes a path as the server's messages do: spec.containers[0].env.
-func inServersWords(body map[string]any, p fieldpath.Path) string {
+// serverPath writes a path as the server's messages do: spec.containers[0].env.
+func serverPath(body map[string]any, p fieldpath.Path) string {
 	out, at := "", fields.Map(body)
 	for _, e := range p {
 		if e.FieldName != nil {
