@@ -16,14 +16,14 @@ func Against(desired, base []object.Object, rules *rules.Config, secrets *object
 	for _, o := range base {
 		old[o.Ref()] = o
 	}
-	desired := map[object.Ref]bool{}
+	isDesired := map[object.Ref]bool{}
 	for _, o := range desired {
-		desired[o.Ref()] = true
+		isDesired[o.Ref()] = true
 		before, exists := old[o.Ref()]
 		out.Objects = append(out.Objects, againstOne(o, before, exists))
 	}
 	for _, o := range base {
-		if !desired[o.Ref()] {
+		if !isDesired[o.Ref()] {
 			out.Objects = append(out.Objects, &Object{
 				Ref: o.Ref(), Key: state.KeyOf("", o), Op: OpDelete, Live: o.Body, before: comparable(o.Body),
 			})

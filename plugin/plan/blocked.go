@@ -40,7 +40,7 @@ func (p Planner) blocked(ctx context.Context, o *Object, ready prepared, err err
 
 // updateRefusedNote explains a refusal that names no changed field. Another manager may have set a field
 // that is incompatible with the new values. Such a field isn't removed.
-const updateRefusedNote = "the server accepts the desired object as a new object, but not as an update. Either a changed field is immutable, " +
+const updateRefusedNote = "the server accepts the desired object as a new object, but not as an update. Either a changed field can never be updated, " +
 	"or a field set by another manager blocks the change. In that case, remove the field with kubectl edit and apply again"
 
 // markImmutable marks the refused differences as immutable and reports whether there are any.
