@@ -1,5 +1,5 @@
-# What krew needs to know to install a release. Version, addresses and checksums
-# are those of the next release: the zeros stand until it is made.
+# The krew manifest for the next release. The checksums are placeholders until that
+# release is built.
 apiVersion: krew.googlecontainertools.github.com/v1alpha2
 kind: Plugin
 metadata:
@@ -9,10 +9,9 @@ spec:
   homepage: https://github.com/kubectl-tazuna/kubectl-tazuna
   shortDescription: Three-way diff, apply and track sets of manifests
   description: |
-    Shows what a set of manifests would change in a cluster and what others
-    changed since it was applied, with the author of every drift. Applies exactly
-    what was shown and keeps in the cluster a record of what it installed, so that
-    it knows what is left over. Values of Secrets are never shown.
+    Shows your changes and the drift in a cluster, with the author of each
+    drifted field. Applies exactly that diff. Records the applied objects in
+    the cluster, so that it can prune them later. Secret values are masked.
   platforms:
     - selector:
         matchLabels:

@@ -1,12 +1,12 @@
-# Whoever applies into one namespace: apply, apply --prune, destroy, state sync.
-# Namespace tazuna has to be there.
+# For users who apply to one namespace: apply, apply --prune, destroy, state sync.
+# Namespace tazuna must exist.
 #
-# In namespace tazuna: the record, the lock. delete is for locks, for records that
-# are destroyed, and for parts of a record that are no longer needed.
+# In namespace tazuna: the record and the lock. delete is for locks, destroyed records
+# and unused parts of a record.
 #
-# This reads and changes the records of all manifests, also those of other namespaces.
-# They hold what was applied last in clear, except for Secrets. manifest-deployer.yaml is
-# limited to one manifest.
+# This role can read and change the records of all manifests, also those of other namespaces.
+# They hold the last applied objects in plain text, except for masked values.
+# manifest-deployer.yaml is limited to one manifest.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {name: tazuna-deployer, namespace: tazuna}
@@ -15,9 +15,9 @@ rules:
 - {apiGroups: [""], resources: [secrets], verbs: [get, create, update, delete]}
 - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, create, update, delete]}
 ---
-# In the namespace of the objects; add the kinds that the files have. A server-side
-# apply is a patch, also one that creates; watch is for waiting, delete for --prune,
-# destroy and replacements.
+# In the namespace of the objects. Add the kinds that your files have. A server-side
+# apply is a patch, even if it creates the object. watch is for waiting. delete is for
+# --prune, destroy and replacements.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {name: tazuna-deployer, namespace: APP}
@@ -28,7 +28,7 @@ rules:
 - apiGroups: [apps]
   resources: [deployments]
   verbs: [get, list, watch, create, patch, delete]
-# What a failed rollout is explained with. Without it the explanation is shorter.
+# For explaining a failed rollout. Without these rights, the explanation is shorter.
 - {apiGroups: [""], resources: [pods, events], verbs: [get, list, watch]}
 - {apiGroups: [""], resources: [pods/log], verbs: [get]}
 - {apiGroups: [apps], resources: [replicasets], verbs: [get, list]}

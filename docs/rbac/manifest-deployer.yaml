@@ -1,12 +1,10 @@
-# A deployer who sees the record of one manifest only: as deployer.yaml, but in namespace
-# tazuna limited to the objects of this manifest. APP is the namespace of the objects and
-# the name of the manifest (--manifest, or name in tazuna.yaml). Namespace tazuna has to
-# be there.
+# Like deployer.yaml, but limited to the record of one manifest. APP is both the namespace
+# of the objects and the name of the manifest (--manifest, or name in tazuna.yaml).
+# Namespace tazuna must exist.
 #
-# A record with more than 900 KiB has further parts with the names tazuna-state-APP.1,
-# tazuna-record-APP.1 and so on: add them. A right to create can't be limited to names.
-# list is for --prune: the ConfigMaps of other manifests tell names and hashes, but no
-# content.
+# A record over 900 KiB has more parts, named tazuna-state-APP.1, tazuna-record-APP.1 and
+# so on. Add these names. RBAC can't limit create to names. list is for --prune. It reveals
+# the object names and hashes of other manifests, but no content.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {name: tazuna-manifest-deployer, namespace: tazuna}
@@ -19,7 +17,7 @@ rules:
 - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create]}
 - {apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [tazuna-lock-APP], verbs: [get, update, delete]}
 ---
-# In the namespace of the objects; add the kinds that the files have.
+# In the namespace of the objects. Add the kinds that your files have.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {name: tazuna-manifest-deployer, namespace: APP}

@@ -1,10 +1,9 @@
-# Whoever looks into applications: packages list, status, explain, events, and what the
-# controller knows of them (dump, queue, scheduler, snapshots, render).
+# For users who inspect applications: packages list, status, explain and events, and the
+# commands that query the controller (dump, queue, scheduler, snapshots, render).
 #
-# The controller in the cluster is asked by a command in its Pod. Whoever may run
-# commands there can do all that the controller may, and see all Secrets that it has:
-# give the second role to administrators only. Without it the first four commands work
-# as well, and say what they can't tell.
+# A query runs a command in the controller's Pod. A user who may do that has all rights of
+# the controller and can see its Secrets. So give the second role only to administrators.
+# Without it, the first four commands still work, and report which details are missing.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata: {name: tazuna-packages-viewer}
@@ -18,8 +17,8 @@ metadata: {name: tazuna-packages-viewer}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: tazuna-packages-viewer}
 subjects: [{apiGroup: rbac.authorization.k8s.io, kind: User, name: USER}]
 ---
-# Where Deckhouse looks after packages, the namespace is d8-system and the Lease isn't
-# needed, and of pods also the verb list.
+# With Deckhouse, use the namespace d8-system and add the verb list for pods. The Lease
+# isn't needed there.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {name: tazuna-packages-viewer, namespace: tazuna-system}

@@ -1,9 +1,8 @@
-# Whoever compares, and lists records: diff, plan, state list, state diff. Nothing
-# can be written with it, so what the server would make of a change isn't asked: such
-# differences are marked "not verified by the server".
+# For users who only read: diff, plan, state list, state diff. A dry run needs write
+# rights, so differences are marked "not verified by the server".
 #
-# In namespace tazuna. Without the Secrets the last apply is known by its hashes
-# only, and changed Secrets can't be told from unchanged ones.
+# In namespace tazuna. Without the right to read Secrets, the plugin knows only the hashes
+# of the last apply, and can't detect changed Secrets.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {name: tazuna-viewer, namespace: tazuna}
@@ -11,7 +10,7 @@ rules:
 - {apiGroups: [""], resources: [configmaps], verbs: [get, list]}
 - {apiGroups: [""], resources: [secrets], verbs: [get]}
 ---
-# In every namespace with objects of the files; add the kinds that these have.
+# In every namespace with objects of the files. Add the kinds that your files have.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {name: tazuna-viewer, namespace: APP}

@@ -16,12 +16,14 @@ import (
 
 // reader defines how the commands of a document are run.
 type reader struct {
+	// until is the heading at which the test stops. Another test runs the rest of the document.
+	until string
 	// prepare is a shell script that creates what the document expects.
 	prepare string
 	// fill has pairs of a placeholder and its value.
 	fill []string
-	// cannot has the prefixes of commands that can't be run in this test, with the reason.
-	cannot map[string]string
+	// skip has the prefixes of commands that can't be run in this test, with the reason.
+	skip map[string]string
 	// patience is how long to wait for the output in a console block.
 	patience time.Duration
 }
@@ -42,8 +44,8 @@ kubectl annotate --field-manager=kapp configmap settings "kapp.k14s.io/identity=
 `
 )
 
-// kindsOfPackages runs the controller until its CRDs are served.
-const kindsOfPackages = `dir=$(mktemp -d)
+// installPackageCRDs runs the controller until its CRDs are served.
+const installPackageCRDs = `dir=$(mktemp -d)
 kubectl tazuna packages controller --socket "$dir/s" --packages-dir "$dir" --metrics-bind-address= >"$dir/log" 2>&1 &
 controller=$!
 tries=0
@@ -70,16 +72,16 @@ sed s/settings/more/ platform/a.yaml >overlays/prod/b.yaml
 sed s/settings/plain/ platform/a.yaml >manifests/c.yaml
 echo 'resources: [b.yaml]' >overlays/prod/kustomization.yaml
 `,
-			cannot: map[string]string{
-				"make": "a target of its own", "cp bin/": "writes outside of the test", "kubectl tazuna completion kubectl --install": "see completion.txtar",
+			skip: map[string]string{
+				"make": "make targets are tested separately", "cp bin/": "writes outside the sandbox", "kubectl tazuna completion kubectl --install": "see completion.txtar",
 			},
 		},
 		"docs/install.md": {
-			cannot: map[string]string{
-				"kubectl krew": "see release-check", "make build": "what is tested is built already", "cp bin/": "writes outside of the test",
+			skip: map[string]string{
+				"kubectl krew": "see release-check", "make build": "the binary under test is already built", "cp bin/": "writes outside the sandbox",
 				"curl ": "there is no release yet", "sha256sum ": "there is no release yet", "tar ": "there is no release yet",
-				"kubectl-tazuna completion bash >": "writes outside of the test", "kubectl tazuna completion kubectl --install": "see completion.txtar and release-check",
-				"source ": "for a shell that goes on",
+				"kubectl-tazuna completion bash >": "writes outside the sandbox", "kubectl tazuna completion kubectl --install": "see completion.txtar and release-check",
+				"source ": "needs an interactive shell",
 			},
 		},
 		"docs/coming-from.md": {
@@ -93,15 +95,15 @@ echo 'resources: [b.yaml]' >overlays/prod/kustomization.yaml
 		"docs/state.md": {
 			prepare: kappApp + oneObject + "old.yaml\nkubectl label --local -f old.yaml app=web -o yaml | sed s/settings/old/ | kubectl apply -f -\n",
 			fill:    []string{"APP", "web"},
-			cannot: map[string]string{
+			skip: map[string]string{
 				"kubectl tazuna state adopt web --from helm": "see state-adopt.txtar", "kubectl tazuna state adopt web --from applyset": "see state-adopt.txtar",
 			},
 		},
-		"docs/troubleshooting.md": {prepare: applied, fill: []string{"KIND/NAME", "configmap/settings"}},
+		"docs/troubleshooting.md": {until: applicationsHeading, prepare: applied, fill: []string{"KIND/NAME", "configmap/settings"}},
 		"docs/rules.md":           {prepare: applied},
 		"docs/packages-controller.md": {
-			prepare: kindsOfPackages,
-			cannot: map[string]string{
+			prepare: installPackageCRDs,
+			skip: map[string]string{
 				"kubectl tazuna packages controller": "runs until it is stopped: see packages-controller.txtar",
 				"kubectl tazuna packages install":    "there is no image: see packages-install.txtar", "kubectl tazuna packages uninstall": "see packages-install.txtar",
 			},
@@ -113,7 +115,7 @@ echo 'resources: [b.yaml]' >overlays/prod/kustomization.yaml
 // block has a file name, it writes the file. It runs commands in order and compares their output
 // with the console block. In an output, "..." matches any text.
 //
-//nolint:tparallel // the documents are read one after the other: they use one record
+//nolint:tparallel // the documents share one record, so they run one after the other
 func TestDocuments(t *testing.T) {
 	t.Parallel()
 	s := newSite(t).startOwn(t) // one document deletes the namespace tazuna
@@ -146,6 +148,9 @@ func (b *sandbox) follow(t *testing.T, r reader, document string) {
 		out, code := b.shell(t, r.prepare)
 		require.Zero(t, code, out)
 	}
+	if r.until != "" {
+		document, _, _ = strings.Cut(document, r.until)
+	}
 	done := 0
 	for _, block := range fence.FindAllStringSubmatch(document, -1) {
 		kind, name, _ := strings.Cut(block[1], " ")
@@ -153,21 +158,21 @@ func (b *sandbox) follow(t *testing.T, r reader, document string) {
 		case name != "":
 			writeExample(t, filepath.Join(b.home, filepath.FromSlash(name)), block[2])
 		case kind == "yaml" && isObject(block[2]):
-			b.accepts(t, block[2])
+			b.validateObject(t, block[2])
 		case kind == "console":
 			for _, step := range strings.Split("\n"+block[2], "\n$ ")[1:] {
 				command, want, _ := strings.Cut(step, "\n")
-				b.does(t, r, command, &want)
+				b.runCommand(t, r, command, &want)
 				done++
 			}
 		case kind == "sh":
 			for _, command := range commandsOf(block[2]) {
-				b.does(t, r, command, nil)
+				b.runCommand(t, r, command, nil)
 				done++
 			}
 		}
 	}
-	assert.NotZero(t, done, "the test no longer finds the commands")
+	assert.NotZero(t, done, "the test found no commands")
 }
 
 var inNamespace = regexp.MustCompile(`namespace: ([a-z-]+)`)
@@ -178,8 +183,8 @@ func isObject(text string) bool {
 	return ok && !strings.HasPrefix(version, "kapp.k14s.io/") && !strings.HasPrefix(version, "tazuna.pepabo.com/")
 }
 
-// accepts checks with the API server that an object in a document is valid.
-func (b *sandbox) accepts(t *testing.T, object string) {
+// validateObject checks with the API server that an object in a document is valid.
+func (b *sandbox) validateObject(t *testing.T, object string) {
 	t.Helper()
 	b.file(t, "example.yaml", object)
 	script := "kubectl create --dry-run=server --validate=strict -f example.yaml"
@@ -190,16 +195,16 @@ func (b *sandbox) accepts(t *testing.T, object string) {
 	require.Zero(t, code, "%s\n%s", object, out)
 }
 
-// does runs one command of a document, unless it can't be run in this test.
-func (b *sandbox) does(t *testing.T, r reader, command string, want *string) {
+// runCommand runs one command of a document, unless it can't be run in this test.
+func (b *sandbox) runCommand(t *testing.T, r reader, command string, want *string) {
 	t.Helper()
-	for beginning, reason := range r.cannot {
+	for beginning, reason := range r.skip {
 		if strings.HasPrefix(command, beginning) {
 			t.Logf("not run (%s): %s", reason, command)
 			return
 		}
 	}
-	command = agree(strings.NewReplacer(r.fill...).Replace(command))
+	command = withYes(strings.NewReplacer(r.fill...).Replace(command))
 	out, code := b.shell(t, command)
 	for begun := time.Now(); want != nil && time.Since(begun) < r.patience && !shows(out, *want); {
 		time.Sleep(waitPause)
@@ -226,8 +231,8 @@ var (
 	compares = regexp.MustCompile(`^kubectl tazuna (diff|plan)\b`)
 )
 
-// agree adds --yes to a command that asks for confirmation.
-func agree(command string) string {
+// withYes adds --yes to a command that asks for confirmation.
+func withYes(command string) string {
 	if strings.Contains(command, "--yes") {
 		return command
 	}
@@ -274,20 +279,19 @@ func (b *sandbox) shell(t *testing.T, script string) (string, int) {
 // hookProgress matches the lines that a hook prints twice on a slow machine.
 var hookProgress = regexp.MustCompile(`(?m)^\d\d:\d\d:\d\d   hooks/.*\n`)
 
-func TestCommandsOf(t *testing.T) {
+func TestCommandsAreSplitAndConfirmed(t *testing.T) {
 	assert.Equal(t, []string{"a # x", "b |\n  c", "d \\\n  e"}, commandsOf("a # x\n\n# no\nb |\n  c\nd \\\n  e\n"))
-	assert.Equal(t, "kubectl tazuna apply -k x --yes ", agree("kubectl tazuna apply -k x"))
-	assert.Equal(t, "kubectl tazuna apply --yes # why", agree("kubectl tazuna apply # why"))
-	assert.Equal(t, "kubectl tazuna diff", agree("kubectl tazuna diff"))
+	assert.Equal(t, "kubectl tazuna apply -k x --yes ", withYes("kubectl tazuna apply -k x"))
+	assert.Equal(t, "kubectl tazuna apply --yes # why", withYes("kubectl tazuna apply # why"))
+	assert.Equal(t, "kubectl tazuna diff", withYes("kubectl tazuna diff"))
 }
 
-// TestEveryCommandIsRead checks that every command in the documents is tested somewhere.
-func TestEveryCommandIsRead(t *testing.T) {
+// TestEveryDocumentedCommandIsTested fails if no test runs the commands of a document.
+func TestEveryDocumentedCommandIsTested(t *testing.T) {
 	elsewhere := map[string]string{
 		"docs/ci.md": "TestRecipesOfCI", "docs/packages.md": "TestPackagesDocument",
-		"docs/packages-troubleshooting.md": "TestPackagesTroubleshooting",
-		"docs/packages-objects.md":         "packages-release.txtar, in which Helm looks",
-		"docs/performance.md":              "make bench",
+		"docs/packages-objects.md": "packages-release.txtar, which runs Helm",
+		"docs/performance.md":      "make bench",
 	}
 	files, err := filepath.Glob(filepath.Join(repository(t), "docs", "*.md"))
 	require.NoError(t, err)

@@ -36,7 +36,7 @@ func TestPackagesDocument(t *testing.T) {
 			}
 		}
 	}
-	assert.Greater(t, commands, 8, "the test no longer finds the blocks")
+	assert.Greater(t, commands, 8, "the test found too few commands")
 }
 
 func writeExample(t *testing.T, path, text string) {
@@ -53,8 +53,8 @@ func writeExample(t *testing.T, path, text string) {
 // one.
 func checkExample(t *testing.T, s site, command, want string) {
 	t.Helper()
-	args, ours := strings.CutPrefix(command, "kubectl tazuna ")
-	require.True(t, ours, "%s: only commands of the plugin can be run here", command)
+	args, isPlugin := strings.CutPrefix(command, "kubectl tazuna ")
+	require.True(t, isPlugin, "%s: this test runs only commands of the plugin", command)
 	home := t.TempDir()
 	got := s.run(t, []string{"KUBECONFIG=/dev/null", "HOME=" + home, "XDG_CACHE_HOME="}, "kubectl-tazuna", strings.Fields(args)...)
 	text := got.stdout
@@ -68,19 +68,24 @@ func checkExample(t *testing.T, s site, command, want string) {
 	assert.Regexp(t, "(?s)^"+strings.Join(parts, ".*")+"\n*$", text, "%s\n%s", command, got.stderr)
 }
 
-// TestPackagesTroubleshooting runs the examples in docs/packages-troubleshooting.md while a
+// applicationsHeading starts the part of docs/troubleshooting.md that needs a packages controller.
+const applicationsHeading = "\n## An application isn't ready\n"
+
+// TestPackagesTroubleshooting runs the examples for applications in docs/troubleshooting.md while a
 // controller runs. The node simulates Pods whose image can't be pulled. If an output appears with a
 // delay, the test waits for it.
 func TestPackagesTroubleshooting(t *testing.T) {
 	t.Parallel()
 	s := newSite(t).startOwn(t)
-	const name = "docs/packages-troubleshooting.md"
+	const name = "docs/troubleshooting.md"
 	text, err := os.ReadFile(filepath.Join(repository(t), name))
 	require.NoError(t, err)
-	document := strings.ReplaceAll(string(text),
+	_, examples, found := strings.Cut(string(text), applicationsHeading)
+	require.True(t, found, "%s has no section for applications", name)
+	document := strings.ReplaceAll(examples,
 		"metadata: {labels: {app: d8a-{{ .Application.Instance.Name }}-migrate}}",
 		"metadata: {labels: {app: d8a-{{ .Application.Instance.Name }}-migrate}, annotations: {standin.tazuna.dev/waiting: ImagePullBackOff}}")
-	require.NotEqual(t, string(text), document)
+	require.NotEqual(t, examples, document)
 	w := newPackagesMasking(t, s, 1) // provides a controller
 	w.more = []string{"XDG_RUNTIME_DIR=" + filepath.Dir(w.socket)}
 	w.socket = ""
