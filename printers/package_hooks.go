@@ -23,7 +23,7 @@ func PackageHooks(l *report.HookList, o Options) error {
 				order = strconv.FormatInt(*b.Order, 10)
 			}
 			t.add(cell{text: cleanCell(h.ID)}, cell{text: cleanCell(h.Type)}, cell{text: cleanCell(b.Type)},
-				cell{text: cleanCell(b.Name)}, cell{text: order}, cell{text: cleanCell(b.Queue)}, cell{text: cleanCell(whenAndWhat(h, b))})
+				cell{text: cleanCell(b.Name)}, cell{text: order}, cell{text: cleanCell(b.Queue)}, cell{text: cleanCell(describeBinding(h, b))})
 		}
 	}
 	t.ditto()
@@ -45,8 +45,8 @@ func PackageHooks(l *report.HookList, o Options) error {
 	return p.flush()
 }
 
-// whenAndWhat describes a binding on one line.
-func whenAndWhat(h report.Hook, b report.Binding) string {
+// describeBinding describes a binding on one line.
+func describeBinding(h report.Hook, b report.Binding) string {
 	var parts []string
 	if b.Crontab != "" {
 		parts = append(parts, b.Crontab)

@@ -63,12 +63,12 @@ func PackageOverview(v *report.Overview, o Options) error {
 	for _, w := range v.Without {
 		p.line("  ", painted(p.paint.warn, "not shown: "), cleanParagraph(w, "    "))
 	}
-	told := p.conditionTable(v.Conditions, v.Message)
+	printed := p.conditionTable(v.Conditions, v.Message)
 	p.operations(v)
 	if v.Unmet != "" {
 		p.list("unmet requirement", []string{v.Unmet})
 	}
-	p.queueTable(v.Queue, told)
+	p.queueTable(v.Queue, printed)
 	p.hookTable(v)
 	p.eventTable(v.Events)
 	return p.flush()
@@ -95,9 +95,9 @@ func versions(v *report.Overview) string {
 }
 
 // conditionTable prints conditions as a table, followed by messages that have several
-// lines. It skips messages that are part of told, the text printed so far. It returns
+// lines. It skips messages that are part of printed, the text printed so far. It returns
 // the updated text.
-func (p *printer) conditionTable(conditions []report.Condition, told string) string {
+func (p *printer) conditionTable(conditions []report.Condition, printed string) string {
 	var more []paragraph
 	t := &table{header: []string{"CONDITION", "STATUS", "REASON", "SINCE", "MESSAGE"}}
 	for _, c := range conditions {
@@ -109,22 +109,22 @@ func (p *printer) conditionTable(conditions []report.Condition, told string) str
 		more = append(more, paragraph{c.Type, c.Message})
 	}
 	p.below("", t)
-	return p.rest(more, told)
+	return p.rest(more, printed)
 }
 
 // paragraph is a text with its title.
 type paragraph struct{ name, text string }
 
 // rest prints the texts that have several lines, because a table only shows the first
-// line. It skips texts that are part of told, and returns the updated text.
-func (p *printer) rest(texts []paragraph, told string) string {
+// line. It skips texts that are part of printed, and returns the updated text.
+func (p *printer) rest(texts []paragraph, printed string) string {
 	for _, t := range texts {
-		if strings.Contains(t.text, "\n") && !strings.Contains(told, t.text) {
+		if strings.Contains(t.text, "\n") && !strings.Contains(printed, t.text) {
 			p.line("  ", painted(p.paint.bad, cleanCell(t.name)+": "), cleanParagraph(t.text, "    "))
-			told += "\n" + t.text
+			printed += "\n" + t.text
 		}
 	}
-	return told
+	return printed
 }
 
 // below prints a table below a title. It prints nothing for an empty table.
@@ -218,9 +218,9 @@ func (p *printer) hookTable(v *report.Overview) {
 	p.below("", t)
 }
 
-// queueTable prints the tasks of an application. It skips errors that are part of told,
+// queueTable prints the tasks of an application. It skips errors that are part of printed,
 // the text printed so far. Only failed tasks have a time for the next attempt.
-func (p *printer) queueTable(tasks []report.QueuedTask, told string) {
+func (p *printer) queueTable(tasks []report.QueuedTask, printed string) {
 	t := &table{header: []string{"QUEUE", "TASK", "SINCE", "NEXT TRY", "ERROR"}}
 	var more []paragraph
 	for i := 0; i < len(tasks); i++ {
@@ -240,7 +240,7 @@ func (p *printer) queueTable(tasks []report.QueuedTask, told string) {
 		more = append(more, paragraph{task.Name, task.Error})
 	}
 	p.below("queue", t)
-	p.rest(more, told)
+	p.rest(more, printed)
 }
 
 func (p *printer) eventTable(events []report.EventLine) {

@@ -25,7 +25,7 @@ func PackageScheduler(s *report.Scheduler, o Options) error {
 		}
 		t.add(cell{text: cleanCell(name)}, cell{text: cleanCell(n.Version)}, cell{text: cleanCell(n.State)},
 			cell{text: strconv.Itoa(n.Order)}, cell{text: strconv.Itoa(n.EffectiveOrder)}, decision,
-			cell{text: cleanCell(n.ScheduleReason)}, cell{text: cleanCell(whyDecided(n.Decision))})
+			cell{text: cleanCell(n.ScheduleReason)}, cell{text: cleanCell(decisionReason(n.Decision))})
 	}
 	if len(t.rows) == 0 {
 		p.line("No nodes.")
@@ -35,7 +35,7 @@ func PackageScheduler(s *report.Scheduler, o Options) error {
 	return p.flush()
 }
 
-func whyDecided(d report.Decision) string {
+func decisionReason(d report.Decision) string {
 	if d.Reason == "" || d.Message == "" {
 		return d.Reason + d.Message
 	}

@@ -22,7 +22,7 @@ func (p *printer) refused(o plan.ObjectReport) {
 		p.line("  ", painted(p.paint.bad, fmt.Sprintf("%s: %s has %s, the files have %s", clean(d.Path),
 			owners(d.Authors), oneLine(d.HasLive, d.Live), oneLine(d.HasDesired, d.Desired))))
 	}
-	p.withheld(len(o.Differences) - contested)
+	p.noteUnapplied(len(o.Differences) - contested)
 	if tools := plan.OwnersToAdopt(o.Differences); len(tools) > 0 {
 		p.note("way out: --adopt takes over what " + strings.Join(tools, " and ") + " applied server-side")
 	}
@@ -45,7 +45,7 @@ func (p *printer) blocked(o plan.ObjectReport) {
 		p.line("  ", painted(p.paint.bad, fmt.Sprintf("%s: immutable: live %s, the files have %s", clean(d.Path),
 			oneLine(d.HasLive, d.Live), oneLine(d.HasDesired, d.Desired))))
 	}
-	p.withheld(len(o.Differences) - immutable)
+	p.noteUnapplied(len(o.Differences) - immutable)
 	if immutable > 0 {
 		p.note(recreateNote(o.Kind))
 	}
@@ -69,7 +69,7 @@ func (p *printer) reason(text string) {
 	}
 }
 
-func (p *printer) withheld(n int) {
+func (p *printer) noteUnapplied(n int) {
 	if n > 0 {
 		p.note("not applied either: " + count(n, "other difference") + " of this object")
 	}

@@ -52,22 +52,22 @@ func addCompletions(root *cobra.Command, env *Env) {
 func (c completer) register(cmd *cobra.Command, flags map[string]cobra.CompletionFunc) {
 	for name, complete := range flags {
 		if cmd.Flags().Lookup(name) != nil || cmd.PersistentFlags().Lookup(name) != nil {
-			_ = cmd.RegisterFlagCompletionFunc(name, inTime(complete)) // only fails if the command defines its own
+			_ = cmd.RegisterFlagCompletionFunc(name, withTimeLimit(complete)) // only fails if the command defines its own
 		}
 	}
 	if strings.Contains(cmd.Use, " MANIFEST") && cmd.ValidArgsFunction == nil {
 		cmd.ValidArgsFunction = c.firstRecord
 	}
 	if cmd.ValidArgsFunction != nil {
-		cmd.ValidArgsFunction = inTime(cmd.ValidArgsFunction)
+		cmd.ValidArgsFunction = withTimeLimit(cmd.ValidArgsFunction)
 	}
 	for _, sub := range cmd.Commands() {
 		c.register(sub, flags)
 	}
 }
 
-// inTime adds the time limit to a completion.
-func inTime(complete cobra.CompletionFunc) cobra.CompletionFunc {
+// withTimeLimit adds the time limit to a completion.
+func withTimeLimit(complete cobra.CompletionFunc) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, word string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		outer := cmd.Context()
 		ctx, cancel := context.WithTimeout(outer, completionTime)

@@ -22,12 +22,12 @@ func (e *Env) confirm(ctx context.Context, yes bool, question, contextName strin
 	if err != nil {
 		return err
 	}
-	return agreed(answer)
+	return checkAnswer(answer)
 }
 
 // ask prints a question and returns the answer. more lists answers other than yes and no.
 func (e *Env) ask(ctx context.Context, question, contextName, more string) (string, error) {
-	in, done, err := e.asking()
+	in, done, err := e.answerSource()
 	if err != nil {
 		return "", err
 	}
@@ -59,7 +59,7 @@ func readAnswer(ctx context.Context, in io.Reader) (string, error) {
 	}
 }
 
-func agreed(answer string) error {
+func checkAnswer(answer string) error {
 	switch answer {
 	case "y", "yes":
 		return nil
@@ -68,10 +68,10 @@ func agreed(answer string) error {
 	}
 }
 
-// asking returns the file from which to read an answer. It is standard input if that is
+// answerSource returns the file from which to read an answer. It is standard input if that is
 // a terminal. Otherwise it is the terminal of the process, because manifests may be
 // piped to standard input.
-func (e *Env) asking() (*os.File, func(), error) {
+func (e *Env) answerSource() (*os.File, func(), error) {
 	if f, ok := e.In.(*os.File); ok && isTerminal(f) {
 		return f, func() {}, nil
 	}

@@ -58,5 +58,5 @@ func confirmed(ctx context.Context, in io.Reader) error {
 	if err != nil {
 		return err
 	}
-	return agreed(answer)
+	return checkAnswer(answer)
 }

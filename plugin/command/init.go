@@ -97,7 +97,7 @@ func (o *initOptions) run(env *Env) error {
 	case err != nil:
 		return err
 	}
-	_, err = fmt.Fprintf(f, skeleton, schemaAddress, pinned(env.Version), projectOf(o.file))
+	_, err = fmt.Fprintf(f, skeleton, schemaAddress, minimumVersion(env.Version), projectOf(o.file))
 	if err := errors.Join(err, f.Close()); err != nil {
 		return fmt.Errorf("write %s: %w", o.file, err)
 	}
@@ -116,9 +116,9 @@ func projectOf(file string) string {
 	return name
 }
 
-// pinned returns the minimum version for the file. If this program's version isn't a
+// minimumVersion returns the minimum version for the file. If this program's version isn't a
 // semantic version, it returns 0.0.0.
-func pinned(version string) string {
+func minimumVersion(version string) string {
 	v, err := semver.NewVersion(version)
 	if err != nil {
 		return "0.0.0"

@@ -31,7 +31,7 @@ func (d *display) Confirm(ctx context.Context, question string, p *plan.Plan) (m
 				return except, err
 			}
 		default:
-			return nil, agreed(answer)
+			return nil, checkAnswer(answer)
 		}
 	}
 }
@@ -68,7 +68,7 @@ func (d *display) choose(ctx context.Context, p *plan.Plan) (map[object.Ref]bool
 	if err != nil {
 		return nil, err
 	}
-	in, done, err := d.env.asking()
+	in, done, err := d.env.answerSource()
 	if err != nil {
 		return nil, err
 	}

@@ -27,7 +27,7 @@ func Execute(env *Env, args []string) (int, string) {
 	if !signal.Ignored(syscall.SIGHUP) { // nohup ignores it
 		signal.Notify(signals, syscall.SIGHUP)
 	}
-	outliveReaders()
+	handleSIGPIPE()
 	ctx, cancel := interruptible(context.Background(), signals)
 	defer cancel()
 	// Resetting the signal handler would not be sufficient. A shell starts background
@@ -56,11 +56,11 @@ func Execute(env *Env, args []string) (int, string) {
 	return code, printers.Message(env.scrub(message))
 }
 
-// outliveReaders turns a write to a closed pipe into an error. By default, SIGPIPE
+// handleSIGPIPE turns a write to a closed pipe into an error. By default, SIGPIPE
 // would end the process, but a run has to save its record and release its lock first.
 // The signal is handled instead of ignored, because child processes would inherit an
 // ignored signal.
-func outliveReaders() { signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) }
+func handleSIGPIPE() { signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) }
 
 // NewRoot creates the command tree. It does nothing else, because the command reference
 // is generated from it too.

@@ -51,7 +51,7 @@ func (o *forgetOptions) run(ctx context.Context, env *Env, manifest string, word
 	if err != nil {
 		return err
 	}
-	rec, err := existing(ctx, env.host().Store(client), manifest)
+	rec, err := readExistingRecord(ctx, env.host().Store(client), manifest)
 	if err != nil {
 		return err
 	}

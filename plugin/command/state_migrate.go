@@ -57,7 +57,7 @@ func (o *migrateOptions) run(ctx context.Context, env *Env, names []string) erro
 	}
 	var failed []error
 	for _, name := range names {
-		rec, err := existing(ctx, store, name)
+		rec, err := readExistingRecord(ctx, store, name)
 		if err == nil {
 			err = o.one(ctx, env, client, store, rec)
 		}

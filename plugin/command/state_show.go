@@ -35,8 +35,8 @@ The command writes nothing.`,
 	return cmd
 }
 
-// existing reads a record and fails if it doesn't exist.
-func existing(ctx context.Context, store *state.Store, manifest string) (*state.Record, error) {
+// readExistingRecord reads a record and fails if it doesn't exist.
+func readExistingRecord(ctx context.Context, store *state.Store, manifest string) (*state.Record, error) {
 	rec, err := store.Read(ctx, manifest)
 	if err == nil && !rec.Exists {
 		err = fmt.Errorf("there is no record of manifest %s: `state list` shows those that there are", manifest)
@@ -49,7 +49,7 @@ func stateShow(ctx context.Context, env *Env, manifest string, words []string, o
 	if err != nil {
 		return err
 	}
-	rec, err := existing(ctx, env.host().Store(client), manifest)
+	rec, err := readExistingRecord(ctx, env.host().Store(client), manifest)
 	if err != nil {
 		return err
 	}

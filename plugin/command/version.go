@@ -16,8 +16,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-// versionPatience is the default time limit for reading the server's version.
-const versionPatience = 5 * time.Second
+// versionTimeout is the default time limit for reading the server's version.
+const versionTimeout = 5 * time.Second
 
 type versionOptions struct {
 	client bool
@@ -89,7 +89,7 @@ func (o *versionOptions) run(ctx context.Context, env *Env) error {
 	})
 	var unanswered error
 	if !o.client {
-		unanswered = askVersions(ctx, env, result)
+		unanswered = addServerVersions(ctx, env, result)
 	}
 	if err := env.printResult(o.output, result); err != nil {
 		return err
@@ -114,9 +114,9 @@ func moduleVersion(info *debug.BuildInfo, path string) string {
 	return ""
 }
 
-// askVersions adds the versions of the server and of the controller. It has a time
+// addServerVersions adds the versions of the server and of the controller. It has a time
 // limit.
-func askVersions(ctx context.Context, env *Env, result *printers.Versions) error {
+func addServerVersions(ctx context.Context, env *Env, result *printers.Versions) error {
 	client, err := env.connect()
 	if err != nil {
 		return err
@@ -125,19 +125,19 @@ func askVersions(ctx context.Context, env *Env, result *printers.Versions) error
 		env.note("note: no kubeconfig names a cluster, so no server was asked")
 		return nil
 	}
-	patience := env.requestTimeout(versionPatience)
-	bounded, cancel := context.WithTimeout(ctx, patience)
+	timeout := env.requestTimeout(versionTimeout)
+	bounded, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	server, err := client.ServerVersion(bounded)
 	// Either this time limit or the client's own may end the request.
 	var slow net.Error
 	switch {
 	case errors.Is(bounded.Err(), context.DeadlineExceeded), errors.As(err, &slow) && slow.Timeout():
-		return fmt.Errorf("get the version of the server %s: no answer within %s", client.Context().Server, patience)
+		return fmt.Errorf("get the version of the server %s: no answer within %s", client.Context().Server, timeout)
 	case err != nil:
 		return err
 	}
-	if err := askController(bounded, env, client, result); err != nil {
+	if err := addControllerVersion(bounded, env, client, result); err != nil {
 		env.warn(err.Error())
 	}
 	result.Server = &printers.ServerVersion{Version: server.GitVersion, Platform: server.Platform}
@@ -151,9 +151,9 @@ func askVersions(ctx context.Context, env *Env, result *printers.Versions) error
 	return nil
 }
 
-// askController adds the version of the packages controller if a Lease names a leader.
+// addControllerVersion adds the version of the packages controller if a Lease names a leader.
 // It warns if there are several leaders.
-func askController(ctx context.Context, env *Env, client *cluster.Client, result *printers.Versions) error {
+func addControllerVersion(ctx context.Context, env *Env, client *cluster.Client, result *printers.Versions) error {
 	leaders, err := controller.FindLeaders(ctx, client)
 	if err != nil || len(leaders) == 0 {
 		return err

@@ -11,7 +11,7 @@ import (
 // dependencies validates the names in dependsOn and refuses circular dependencies.
 func (l *loader) dependencies() {
 	if len(l.findings) > 0 {
-		return // names may be missing because of the earlier faults
+		return // names may be missing because of the earlier errors
 	}
 	known := map[string]*entry{}
 	var names []string
@@ -25,7 +25,7 @@ func (l *loader) dependencies() {
 		}
 	}
 	if len(l.findings) == 0 {
-		l.refuseCircle(known)
+		l.refuseCycle(known)
 	}
 }
 
@@ -46,8 +46,8 @@ func (l *loader) depend(m *entry, need needed, known map[string]*entry, names []
 	}
 }
 
-// refuseCircle reports manifests that depend on each other in a circle.
-func (l *loader) refuseCircle(known map[string]*entry) {
+// refuseCycle reports manifests that depend on each other in a circle.
+func (l *loader) refuseCycle(known map[string]*entry) {
 	const onTrack, done = 1, 2
 	state := map[string]int{}
 	var track []string

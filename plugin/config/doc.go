@@ -13,9 +13,9 @@
 //
 //   - Unknown fields, duplicate keys and values of the wrong type are errors with file
 //     and line, even if a template produced them. No part of a file is silently
-//     ignored. With LoadOptions.Lenient, faults that old files may contain are only
+//     ignored. With LoadOptions.Lenient, errors that old files may contain are only
 //     warnings.
-//   - One *strictyaml.Error contains all faults of a file and its included files.
+//   - One *strictyaml.Error contains all errors of a file and its included files.
 //   - Error texts contain keys, names and patterns, but no other values.
 //   - The package accesses neither a cluster nor environment variables. It doesn't read
 //     the manifests. Their paths in a File are already joined with the directory of the

@@ -18,7 +18,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
 )
 
-// Load reads the tazuna.yaml at path and its included files. It returns all faults in
+// Load reads the tazuna.yaml at path and its included files. It returns all errors in
 // their content as one *strictyaml.Error.
 func Load(path string, o LoadOptions) (*File, error) {
 	data, err := o.withDefaults().ReadFile(path)

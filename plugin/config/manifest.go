@@ -105,7 +105,7 @@ func (d *document) fields(p *parts) []strictyaml.Field {
 	return fields
 }
 
-// required reports missing fields. It is only called for an entry without other faults:
+// required reports missing fields. It is only called for an entry without other errors:
 // a misspelt "nmae" should not cause a second message.
 func (d *document) required(n *yaml.Node, at string, p *parts) {
 	if p.Type == "" {

@@ -31,7 +31,7 @@ func CheckName(name string) error {
 	case len(name) > MaxNameLength:
 		return fmt.Errorf("the name has %d characters, at most %d are allowed", len(name), MaxNameLength)
 	case !wellFormed(name):
-		return fmt.Errorf("the name %q must consist of a-z, 0-9 and '-', starting and ending with a letter or digit%s", name, renamed(name))
+		return fmt.Errorf("the name %q must consist of a-z, 0-9 and '-', starting and ending with a letter or digit%s", name, suggestName(name))
 	}
 	return nil
 }
@@ -41,9 +41,9 @@ func wellFormed(name string) bool {
 	return strings.Trim(name, nameLetters) == "" && name[0] != '-' && name[len(name)-1] != '-'
 }
 
-// renamed suggests a similar valid name. Older versions of the tool allowed capitals
+// suggestName suggests a similar valid name. Older versions of the tool allowed capitals
 // and underscores, so existing files may contain them.
-func renamed(name string) string {
+func suggestName(name string) string {
 	near := strings.Trim(strings.NewReplacer("_", "-", ".", "-", " ", "-").Replace(strings.ToLower(name)), "-")
 	if near == "" || !wellFormed(near) {
 		return ""

@@ -11,8 +11,8 @@ import (
 )
 
 // rules reads the files with kapp configuration that a tazuna.yaml names. Their rules
-// apply to all manifests, even if an included file names them. Faults in these files
-// are reported together with the faults in tazuna.yaml.
+// apply to all manifests, even if an included file names them. Errors in these files
+// are reported together with the errors in tazuna.yaml.
 func (d *document) rules(n *yaml.Node, at string) {
 	d.List(n, at, func(v *yaml.Node, at string) {
 		before := d.Findings()

@@ -35,9 +35,9 @@ func typeNames(types []Type) []string {
 	return names
 }
 
-// Reader reads the values of YAML nodes strictly. It collects faults as findings with
-// file and line. After a fault, a read function returns the zero value, so that one
-// pass finds all faults.
+// Reader reads the values of YAML nodes strictly. It collects errors as findings with
+// file and line. After an error, a read function returns the zero value, so that one
+// pass finds all errors.
 type Reader struct {
 	*strictyaml.Reader
 	// Dir is the directory of the file. Relative paths are joined with it.

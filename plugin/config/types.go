@@ -188,7 +188,7 @@ type LoadOptions struct {
 	// Environment is the value of -e. Templates can read it, and it selects the entry
 	// of spec.environments that restricts the context. It may be empty.
 	Environment string
-	// Lenient turns errors about faults that older versions accepted into warnings:
+	// Lenient turns errors about errors that older versions accepted into warnings:
 	// unknown fields, manifests without a name, and options without effect.
 	Lenient bool
 	// Types are the supported manifest types.

@@ -141,11 +141,11 @@ func (r *writingRun) explainUnsaved(result apply.Result, err error) error {
 	if result.Interrupted {
 		err = errors.Join(err, fmt.Errorf("interrupted: %s not started", Counted(len(result.Left), "object")))
 	}
-	return errors.Join(err, fmt.Errorf("what this run did is not recorded yet for manifest %s. %s", strings.Join(result.Unsaved, ", "), afterUnsaved(err)))
+	return errors.Join(err, fmt.Errorf("what this run did is not recorded yet for manifest %s. %s", strings.Join(result.Unsaved, ", "), unsavedAdvice(err)))
 }
 
-// afterUnsaved says what is known about a record that couldn't be saved, and what to do.
-func afterUnsaved(err error) string {
+// unsavedAdvice says what is known about a record that couldn't be saved, and what to do.
+func unsavedAdvice(err error) string {
 	var moved *state.MovedError
 	var lost *state.LostError
 	switch {

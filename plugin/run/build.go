@@ -100,7 +100,7 @@ func (h *Host) buildEach(ctx context.Context, l *Loaded, o BuildOptions) (*Built
 			b.History = o.history(m.Name)
 		}
 		r, err := buildTraced(ctx, b, m)
-		if err == nil && h.isUnanswered(r) {
+		if err == nil && h.warnFailedLookups(r) {
 			out.failed = append(out.failed, m.Name)
 		}
 		last := len(out.Results) - 1
@@ -137,9 +137,9 @@ func (h *Host) warnEmptyFiles(files []string, allowed bool) []string {
 	return files
 }
 
-// isUnanswered warns about charts whose questions the cluster couldn't answer, and
+// warnFailedLookups warns about charts whose questions the cluster couldn't answer, and
 // reports whether there are any.
-func (h *Host) isUnanswered(r build.Result) bool {
+func (h *Host) warnFailedLookups(r build.Result) bool {
 	found := false
 	for _, release := range r.Releases {
 		for _, text := range release.Unanswered {

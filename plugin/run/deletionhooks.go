@@ -18,8 +18,8 @@ import (
 // A record names the hooks that a chart runs before and after its deletion. destroy can
 // then tell whether it still has the charts of these hooks.
 
-// releasesToUnhook are the releases of a manifest that have hooks around their deletion.
-func (p *Prepared) releasesToUnhook(manifest string) []hookedRelease {
+// releasesWithDeletionHooks are the releases of a manifest that have hooks around their deletion.
+func (p *Prepared) releasesWithDeletionHooks(manifest string) []hookedRelease {
 	r, _ := p.resultOf(manifest)
 	return withDeletionHooks(manifest, r.Releases)
 }
@@ -53,7 +53,7 @@ func (p *Prepared) hooksToRecord(current *plan.Plan, manifest string) []state.Re
 	if _, built := p.resultOf(manifest); !built || slices.Contains(p.recordOnly, manifest) {
 		return nil
 	}
-	out := recordedForm(p.releasesToUnhook(manifest))
+	out := recordedForm(p.releasesWithDeletionHooks(manifest))
 	isOfManifest := func(l plan.Leftover) bool { return l.Manifest == manifest }
 	if rec := p.records[manifest]; rec != nil && (current.Partial(manifest) || slices.ContainsFunc(current.Leftover, isOfManifest)) {
 		out = append(out, state.Missing(rec.DeleteHooks, out)...)
@@ -114,7 +114,7 @@ func (p *Prepared) releasesToDestroy(current *plan.Plan, manifest string) []hook
 		}
 	}
 	built, _ := p.resultOf(manifest)
-	return slices.DeleteFunc(p.releasesToUnhook(manifest), func(r hookedRelease) bool {
+	return slices.DeleteFunc(p.releasesWithDeletionHooks(manifest), func(r hookedRelease) bool {
 		return !slices.ContainsFunc(deleted, func(ref object.Ref) bool { return isPartOf(ref, r.Release, built.Releases) })
 	})
 }
@@ -135,7 +135,7 @@ func isPartOf(ref object.Ref, release build.Release, all []build.Release) bool {
 // announceDeletionHooks adds to the plan which hooks destroy would run.
 func (p *Prepared) announceDeletionHooks(current *plan.Plan) {
 	for _, built := range p.results {
-		if current.Partial(built.Manifest) && len(p.releasesToUnhook(built.Manifest)) > 0 {
+		if current.Partial(built.Manifest) && len(p.releasesWithDeletionHooks(built.Manifest)) > 0 {
 			current.Notes = append(current.Notes, fmt.Sprintf("manifest %s: its deletion hooks don't run, because only a part is selected", built.Manifest))
 		}
 		for _, r := range p.releasesToDestroy(current, built.Manifest) {
@@ -150,7 +150,7 @@ func (p *Prepared) announceDeletionHooks(current *plan.Plan) {
 // this run has. With noHooks it only reports them.
 func (p *Prepared) refuseLostHooks(noHooks bool) error {
 	for _, name := range p.recordOnly {
-		known := recordedForm(p.releasesToUnhook(name))
+		known := recordedForm(p.releasesWithDeletionHooks(name))
 		for _, lost := range state.Missing(p.records[name].DeleteHooks, known) {
 			text := fmt.Sprintf("manifest %s: release %s has hooks around its deletion (%s)", name, lost.Release, strings.Join(lost.Hooks, ", "))
 			if noHooks {

@@ -96,7 +96,7 @@ func (o SecretExport) secrets(ctx context.Context, client *cluster.Client) ([]*u
 		return nil, fmt.Errorf("list Secrets: %w", err)
 	}
 	list = slices.DeleteFunc(list, func(u *unstructured.Unstructured) bool {
-		return !regex.MatchString(u.GetName()) || madeByPrograms(u)
+		return !regex.MatchString(u.GetName()) || isGeneratedSecret(u)
 	})
 	slices.SortFunc(list, func(a, b *unstructured.Unstructured) int {
 		return strings.Compare(a.GetNamespace()+"."+a.GetName(), b.GetNamespace()+"."+b.GetName())
@@ -104,9 +104,9 @@ func (o SecretExport) secrets(ctx context.Context, client *cluster.Client) ([]*u
 	return list, nil
 }
 
-// madeByPrograms reports whether a program creates the Secret, or whether it is only
+// isGeneratedSecret reports whether a program creates the Secret, or whether it is only
 // valid in this cluster.
-func madeByPrograms(u *unstructured.Unstructured) bool {
+func isGeneratedSecret(u *unstructured.Unstructured) bool {
 	kind, _, _ := unstructured.NestedString(u.Object, "type")
 	return metav1.GetControllerOf(u) != nil || u.GetNamespace() == state.Namespace ||
 		kind == "kubernetes.io/service-account-token" || kind == "bootstrap.kubernetes.io/token" || strings.HasPrefix(kind, "helm.sh/release")

@@ -206,7 +206,7 @@ func (p *Prepared) makeInputs(ctx context.Context) error {
 		p.inputs = append(p.inputs, plan.Input{
 			Manifest: r.Manifest, Objects: r.Objects, Record: p.records[r.Manifest],
 			DefaultNamespace: r.DefaultNamespace, Unselected: !p.loaded.Selected[r.Manifest],
-			Authoritative: r.AlwaysSync, Project: p.loaded.project(), Refused: disputed(r), Hooks: p.hooksOf(r),
+			Authoritative: r.AlwaysSync, Project: p.loaded.project(), Refused: duplicateObjects(r), Hooks: p.hooksOf(r),
 		})
 	}
 	p.dropUndeclared(ctx)

@@ -41,9 +41,9 @@ func isReserved(ref object.Ref) bool {
 	}
 }
 
-// disputed returns the refused objects with the reason. An earlier manifest has the same object
+// duplicateObjects returns the refused objects with the reason. An earlier manifest has the same object
 // with another content.
-func disputed(r build.Result) map[object.Ref]string {
+func duplicateObjects(r build.Result) map[object.Ref]string {
 	out := map[object.Ref]string{}
 	for _, o := range r.Objects {
 		first, ok := r.Claimed[o.Ref()]

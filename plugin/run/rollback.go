@@ -31,7 +31,7 @@ func (r *writingRun) rollBack(ctx context.Context, held locks, result apply.Resu
 	for _, ref := range back.Unready {
 		r.host.note("%s was not ready before the run either: it is rolled back and not waited for", ref)
 	}
-	err := r.carryOut(ctx, held, back)
+	err := r.applyRollback(ctx, held, back)
 	for _, l := range back.Lost {
 		r.host.warn("not rolled back: %s", l)
 	}
@@ -63,8 +63,8 @@ func writtenObjects(r apply.Result) map[object.Ref]bool {
 	return out
 }
 
-// carryOut plans and applies a rollback, and deletes the records that the run has created.
-func (r *writingRun) carryOut(ctx context.Context, held locks, back rollback.Rollback) error {
+// applyRollback plans and applies a rollback, and deletes the records that the run has created.
+func (r *writingRun) applyRollback(ctx context.Context, held locks, back rollback.Rollback) error {
 	planned, err := r.planRollback(ctx, held, back)
 	if err != nil {
 		return err

@@ -95,9 +95,9 @@ func (r *Records) AddDependents(ctx context.Context, manifests []ManifestStatus)
 	return err
 }
 
-// settleTime is how long FollowStatus waits for more changes after each change, since a rollout
+// debounceTime is how long FollowStatus waits for more changes after each change, since a rollout
 // changes many objects at once.
-const settleTime = 200 * time.Millisecond
+const debounceTime = 200 * time.Millisecond
 
 // FollowStatus calls show with the current status, and again after each change of an object or a
 // record. It ends when show returns done or an error, or after the timeout. A timeout of 0 means no
@@ -132,7 +132,7 @@ func (r *Records) FollowStatus(ctx context.Context, timeout time.Duration, show 
 }
 
 func (r *Records) pause(ctx context.Context) {
-	timer := r.host.Clock.NewTimer(settleTime)
+	timer := r.host.Clock.NewTimer(debounceTime)
 	defer timer.Stop()
 	select {
 	case <-ctx.Done():

@@ -40,7 +40,7 @@ func (h *hook) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if old != nil && !h.isOurs(old) {
+	if old != nil && !h.belongsToRelease(old) {
 		return errors.New("an object of this name exists that is neither a hook nor part of the release: it is not deleted")
 	}
 	if h.replaces = old != nil && h.Deletes(chart.BeforeCreation); h.replaces {
@@ -81,9 +81,9 @@ func (h *hook) find(ctx context.Context) (*unstructured.Unstructured, error) {
 	return live, err
 }
 
-// isOurs reports whether an object is a hook of the release, or one of its other objects: an
+// belongsToRelease reports whether an object is a hook of the release, or one of its other objects: an
 // object can become a hook with a new version of its chart.
-func (h *hook) isOurs(live *unstructured.Unstructured) bool {
+func (h *hook) belongsToRelease(live *unstructured.Unstructured) bool {
 	a := live.GetAnnotations()
 	switch {
 	case a[MarkAnnotation] != "":

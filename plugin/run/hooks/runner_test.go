@@ -46,7 +46,7 @@ func TestOnlyHooksAndObjectsOfTheReleaseAreReplaced(t *testing.T) {
 		live := &unstructured.Unstructured{Object: map[string]any{}}
 		live.SetAnnotations(test.annotations)
 		live.SetUID(test.uid)
-		assert.Equal(t, test.want, h.isOurs(live), name)
+		assert.Equal(t, test.want, h.belongsToRelease(live), name)
 	}
 }
 

@@ -143,10 +143,10 @@ func TestSecretsComeFromWhatWasLive(t *testing.T) {
 
 func TestWhatIsLost(t *testing.T) {
 	for name, c := range map[string]struct {
-		did    func(w *world) *plan.Object
-		entry  func(w *world) []state.Entry
-		reason string
-		wanted int
+		did     func(w *world) *plan.Object
+		entry   func(w *world) []state.Entry
+		reason  string
+		desired int
 	}{
 		"taken over": {
 			did:    func(w *world) *plan.Object { return w.did(plan.OpAdopt, slow, fast) },
@@ -166,7 +166,7 @@ func TestWhatIsLost(t *testing.T) {
 		"deleted": {
 			did:    func(w *world) *plan.Object { return w.did(plan.OpDelete, "", fast) },
 			entry:  func(w *world) []state.Entry { return []state.Entry{w.recorded(fast)} },
-			reason: "as a new object", wanted: 1,
+			reason: "as a new object", desired: 1,
 		},
 		"fields of other managers": {
 			did: func(w *world) *plan.Object {
@@ -175,7 +175,7 @@ func TestWhatIsLost(t *testing.T) {
 				return o
 			},
 			entry:  func(w *world) []state.Entry { return []state.Entry{w.recorded(fast)} },
-			reason: "fields were taken from a, b", wanted: 1,
+			reason: "fields were taken from a, b", desired: 1,
 		},
 	} {
 		w := newWorld(t)
@@ -183,7 +183,7 @@ func TestWhatIsLost(t *testing.T) {
 		b := w.back(c.entry(w)...)
 		require.Len(t, b.Lost, 1, name)
 		assert.Contains(t, b.Lost[0].Reason, c.reason, name)
-		assert.Len(t, b.Objects["m"], c.wanted, name)
+		assert.Len(t, b.Objects["m"], c.desired, name)
 	}
 }
 

@@ -28,7 +28,7 @@ func revealSecret(h object.Hasher, recorded map[string]any, from ...map[string]a
 				if hashes[key] == nil || hashes[key] != hash {
 					continue
 				}
-				if value, ok := spelled(field, values[key]); ok {
+				if value, ok := encodeForField(field, values[key]); ok {
 					wanted[key] = value
 				}
 			}
@@ -37,8 +37,8 @@ func revealSecret(h object.Hasher, recorded map[string]any, from ...map[string]a
 	return out
 }
 
-// spelled converts a value in data to the encoding of the field.
-func spelled(field string, value any) (any, bool) {
+// encodeForField converts a value in data to the encoding of the field.
+func encodeForField(field string, value any) (any, bool) {
 	if field == "data" {
 		return value, true
 	}
