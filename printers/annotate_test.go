@@ -67,7 +67,7 @@ func TestComment(t *testing.T) {
 	}
 	require.Empty(t, Options{FieldManager: "ci"}.comment(plan.Difference{
 		Verdict: plan.VerdictChange, Authors: []compare.Author{{Manager: "ci"}},
-	}), "our own manager may have another name")
+	}), "this tool's manager may have another name")
 }
 
 // annotated returns the diff of two YAML bodies with differences.
@@ -105,10 +105,10 @@ func TestAnnotateChoosesTheLine(t *testing.T) {
 			"a: {b: 1, c: 2, d: 3}", "a: {b: 1, c: 9, d: 9}", drift(".a"),
 			"  ...\n-   c: 2  # drift: author unknown\n-   d: 3\n+   c: 9\n+   d: 9\n",
 		},
-		"what the server will add": {
+		"a value that the server will add": {
 			"a: 1", "a: 2", plan.Difference{Path: ".a", Verdict: plan.VerdictServer}, "- a: 1\n+ a: 2  # by the server\n",
 		},
-		"what the server will remove": {
+		"a value that the server will remove": {
 			"{a: 1, b: 2}", "a: 1", plan.Difference{Path: ".b", Verdict: plan.VerdictServer}, "  ...\n- b: 2  # by the server\n",
 		},
 		"a new element next to a similar one": {
@@ -145,7 +145,7 @@ func TestAnnotateJoinsCommentsOfALine(t *testing.T) {
 	require.Equal(t, xHeader+"- a: 1  # drift: author unknown; immutable\n+ a: 2\n", got, "equal comments are printed once")
 }
 
-func TestAnUpdateWithoutVisibleChangeSaysSo(t *testing.T) {
+func TestUpdateWithoutVisibleChangeGetsNote(t *testing.T) {
 	require.Equal(t, xHeader+"  # the compared values are equal\n", annotated(t, "a: 1", "a: 1"))
 	require.Equal(t, xHeader+"  # the compared values are equal apart from:\n  # .b: released (kept by m)\n",
 		annotated(t, "a: 1", "a: 1", plan.Difference{

@@ -92,5 +92,5 @@ func summariseString(s string) string {
 	if utf8.ValidString(s) {
 		return s
 	}
-	return fmt.Sprintf("<%d bytes that are no text, sha256 %.8x>", len(s), sha256.Sum256([]byte(s)))
+	return fmt.Sprintf("<%d bytes of binary data, sha256 %.8x>", len(s), sha256.Sum256([]byte(s)))
 }

@@ -39,7 +39,7 @@ func maskedUpdate(before, after map[string]any, differences ...plan.Difference) 
 
 // The output shows for each key whether it is added, changed, removed or unchanged. It
 // never contains a value.
-func TestCaseSecretValuesAreNotShown(t *testing.T) {
+func TestSecretValuesAreNotShown(t *testing.T) {
 	before, after := caseBody(t, "S01-1.yaml"), caseBody(t, "S01-2.yaml")
 	for name, r := range map[string]*plan.Report{
 		"update": maskedUpdate(before, after), "create": maskedUpdate(nil, after), "delete": maskedUpdate(before, nil),
@@ -59,7 +59,7 @@ func TestCaseSecretValuesAreNotShown(t *testing.T) {
 }
 
 // Escape sequences only appear if colours are enabled, and never in machine formats.
-func TestCaseColorWhereItBelongs(t *testing.T) {
+func TestColorsAppearOnlyIfEnabled(t *testing.T) {
 	r := maskedUpdate(caseBody(t, "T01-1.yaml"), caseBody(t, "T01-2.yaml"))
 	for _, color := range []bool{false, true} {
 		var out bytes.Buffer
@@ -71,7 +71,7 @@ func TestCaseColorWhereItBelongs(t *testing.T) {
 }
 
 // Binary values are printed as base64.
-func TestCaseBinaryData(t *testing.T) {
+func TestBinaryDataIsPrintedAsBase64(t *testing.T) {
 	single := caseBody(t, "Y17.yaml")
 	require.Empty(t, drawnUpdate(t, single, single))
 
@@ -88,20 +88,20 @@ func drawnUpdate(t *testing.T, before, after map[string]any) string {
 	return strings.TrimPrefix(got, "@@ update configmap/long-line (v1) cluster @@\n  # the compared values are equal\n")
 }
 
-func TestStringsThatAreNoTextAreSummarised(t *testing.T) {
+func TestInvalidUTF8IsSummarised(t *testing.T) {
 	side := func(s string) map[string]any { return configMap(map[string]any{"blob": s, "list": []any{s, "text"}}) }
 	got := drawnUpdate(t, side("\xff\xfe\x00\x01"), side("\xff\xfe\x00\x02"))
 	harmless(t, got)
-	require.Equal(t, 4, strings.Count(got, "<4 bytes that are no text, sha256 "), "different values have different summaries")
+	require.Equal(t, 4, strings.Count(got, "<4 bytes of binary data, sha256 "), "different values have different summaries")
 	require.Empty(t, drawnUpdate(t, side("\xff"), side("\xff")))
 
 	withKey := drawnUpdate(t, configMap(map[string]any{"a": "1"}), configMap(map[string]any{"a\xff": "1"}))
 	harmless(t, withKey)
-	require.Contains(t, withKey, "<2 bytes that are no text, sha256 ")
+	require.Contains(t, withKey, "<2 bytes of binary data, sha256 ")
 }
 
 // summariseBytes must not change the Report, which other printers also use.
-func TestSummarisingCopies(t *testing.T) {
+func TestSummarisingLeavesReportUnchanged(t *testing.T) {
 	in := map[string]any{"a": []any{"\xff"}, "m": map[string]any{"\xfe": int64(1)}}
 	before := fmt.Sprint(in)
 	_, err := encodeBody(in, jsonText)
@@ -110,7 +110,7 @@ func TestSummarisingCopies(t *testing.T) {
 }
 
 // If an item is inserted at the beginning, only its two lines are changes.
-func TestCaseInsertedListItem(t *testing.T) {
+func TestInsertedListItemIsOnlyChange(t *testing.T) {
 	service := func(ports string) map[string]any { return body(t, "spec:\n  ports:\n"+ports) }
 	one, two := "  - {name: one, port: 80}\n", "  - {name: two, port: 81}\n"
 	require.Contains(t, drawnUpdate(t, service(one+two), service("  - {name: zero, port: 79}\n"+one+two)),
@@ -118,6 +118,6 @@ func TestCaseInsertedListItem(t *testing.T) {
 }
 
 // The order of keys in a file isn't a difference.
-func TestShuffledKeysAreNoDifference(t *testing.T) {
+func TestKeyOrderIsIgnored(t *testing.T) {
 	require.Empty(t, drawnUpdate(t, body(t, "{a: 1, b: {c: 2, d: 3}}"), body(t, "{b: {d: 3, c: 2}, a: 1}")))
 }

@@ -116,7 +116,7 @@ func encodeWith(encode func(map[string]any) (string, error), o plan.ObjectReport
 func unchangedNote(o plan.ObjectReport) string {
 	switch {
 	case o.Op == plan.OpAdopt:
-		return "ownership moves to us; no value changes"
+		return "ownership moves to this tool; no value changes"
 	case len(o.Differences) > 0:
 		return "the compared values are equal apart from:"
 	}

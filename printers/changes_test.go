@@ -53,7 +53,7 @@ func TestAddedStatusLines(t *testing.T) {
 		"      4 +   key: value\n", got)
 }
 
-func TestLineNumbersBeyondThreeDigitsPushTheColumn(t *testing.T) {
+func TestLongLineNumbersWidenColumn(t *testing.T) {
 	p := newPrinter(Options{LineNumbers: true})
 	require.Equal(t, "1234     - ", p.gutter(row{kind: rowRemoved, left: 1234}))
 	require.Equal(t, "    1234 + ", p.gutter(row{kind: rowAdded, right: 1234}))
@@ -80,7 +80,7 @@ func TestCreateAndDeleteShowEveryLine(t *testing.T) {
 `, printedBlock(t, deletedRole(t)))
 }
 
-func TestNotesOfABlock(t *testing.T) {
+func TestBlockPrintsNotes(t *testing.T) {
 	got := printedBlock(t, plan.ObjectReport{
 		APIVersion: "v1", Kind: "X", Name: "x", Op: plan.OpUpdate,
 		Before: body(t, "a: 1"), After: body(t, "a: 2"),
@@ -95,7 +95,7 @@ func TestAdoption(t *testing.T) {
 	o := plan.ObjectReport{
 		APIVersion: "v1", Kind: "X", Name: "x", Op: plan.OpAdopt, Before: body(t, "a: 1"), After: body(t, "a: 1"),
 	}
-	require.Equal(t, "@@ adopt x/x (v1) cluster @@\n  # ownership moves to us; no value changes\n", printedBlock(t, o))
+	require.Equal(t, "@@ adopt x/x (v1) cluster @@\n  # ownership moves to this tool; no value changes\n", printedBlock(t, o))
 	o.After = body(t, "a: 2")
 	require.Equal(t, "@@ adopt x/x (v1) cluster @@\n  0     - a: 1\n      0 + a: 2\n", printedBlock(t, o))
 }

@@ -28,12 +28,12 @@ func TestColorEnabled(t *testing.T) {
 		"CLICOLOR=0":                        {"auto", env{"CLICOLOR": "0"}, true, false},
 		"CLICOLOR=1 needs a terminal":       {"auto", env{"CLICOLOR": "1"}, false, false},
 		"CLICOLOR_FORCE in a pipe":          {"auto", env{"CLICOLOR_FORCE": "1"}, false, true},
-		"CLICOLOR_FORCE=0 says nothing":     {"auto", env{"CLICOLOR_FORCE": "0"}, false, false},
+		"CLICOLOR_FORCE=0 has no effect":    {"auto", env{"CLICOLOR_FORCE": "0"}, false, false},
 		"CLICOLOR_FORCE overrides CLICOLOR": {"auto", env{"CLICOLOR_FORCE": "1", "CLICOLOR": "0"}, false, true},
 		"FORCE_COLOR in a pipe":             {"auto", env{"FORCE_COLOR": "1"}, false, true},
 		"FORCE_COLOR=true":                  {"auto", env{"FORCE_COLOR": "true"}, false, true},
 		"FORCE_COLOR=0":                     {"auto", env{"FORCE_COLOR": "0"}, true, false},
-		"FORCE_COLOR beats TERM=dumb":       {"auto", env{"FORCE_COLOR": "1", "TERM": "dumb"}, false, true},
+		"FORCE_COLOR overrides TERM=dumb":   {"auto", env{"FORCE_COLOR": "1", "TERM": "dumb"}, false, true},
 		"TERM=dumb":                         {"auto", env{"TERM": "dumb"}, true, false},
 		"the flag overrides NO_COLOR":       {"always", env{"NO_COLOR": "1"}, false, true},
 		"the flag overrides force":          {"never", env{"FORCE_COLOR": "1"}, true, false},
@@ -54,7 +54,7 @@ func TestColorEnabledRefusesOtherModes(t *testing.T) {
 
 // Each printer has its own colours, regardless of the library's global switch and the
 // environment.
-func TestColorIsNoProcessState(t *testing.T) {
+func TestColorIgnoresGlobalState(t *testing.T) {
 	t.Setenv("NO_COLOR", "1")
 	before := color.NoColor
 	r := &plan.Report{Objects: []plan.ObjectReport{simpleService(t)}}

@@ -85,7 +85,7 @@ func TestLocateFindsNothing(t *testing.T) {
 	}
 }
 
-func TestLocateInTextsThatAreNoYAML(t *testing.T) {
+func TestLocateInInvalidYAML(t *testing.T) {
 	for _, text := range []string{"", "{", "a: b: c", "\x1b"} {
 		_, ok := (&locator{body: encoded{text: text}}).find(".a")
 		require.False(t, ok, text)

@@ -9,7 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
-func TestFieldsPrintsOneLineAPath(t *testing.T) {
+func TestFieldsPrintsOneLinePerPath(t *testing.T) {
 	var out bytes.Buffer
 	o := DefaultOptions(&out)
 	o.Summary, o.ShowIgnored = false, true
@@ -29,7 +29,7 @@ func TestFieldsPrintsOneLineAPath(t *testing.T) {
 `, out.String())
 }
 
-func TestHighlightMarksWhatDiffersInALine(t *testing.T) {
+func TestHighlightMarksChangedPartOfLine(t *testing.T) {
 	a, b := row{kind: rowRemoved, text: "image: example.com/web:1"}, row{kind: rowAdded, text: "image: example.com/web:20"}
 	rs := []row{a, b}
 	markChanges(rs)

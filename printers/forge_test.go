@@ -125,7 +125,7 @@ func TestAManifestCannotForgeALine(t *testing.T) {
 	}
 }
 
-func TestABodyThatYAMLCannotHoldIsShownAsJSON(t *testing.T) {
+func TestBodyFallsBackToJSON(t *testing.T) {
 	side := func(n int64) map[string]any { return map[string]any{"a": "\u0080", "n": n} }
 	o := plan.ObjectReport{Before: side(1), After: side(2)}
 	before, after, err := encodeWith(jsonText, o)

@@ -48,7 +48,7 @@ document.title = [...seen, page.querySelector(".entry[open]").id, "elements=" + 
 func TestHTMLWorksInChromium(t *testing.T) {
 	program, err := exec.LookPath("chromium")
 	if err != nil || testing.Short() {
-		t.Skip("needs chromium on PATH, and isn't short")
+		t.Skip("needs chromium on PATH, and is skipped with -short")
 	}
 	pages := map[string]string{"/": pageUser, "/page": samplePage(t)}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

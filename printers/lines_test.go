@@ -63,7 +63,7 @@ func TestDiffLines(t *testing.T) {
 	}
 }
 
-func TestDiffLinesSettlesBlocks(t *testing.T) {
+func TestDiffLinesAlignsBlocks(t *testing.T) {
 	a := strings.Split("ports:\n- name: a\n  port: 80\n- name: b\n  port: 80\nx: 1", "\n")
 	b := strings.Split("ports:\n- name: a\n  port: 80\n- name: n\n  port: 80\n- name: b\n  port: 80\nx: 1", "\n")
 	require.Equal(t, []edit{{3, 3, 3, 5}}, diffLines(a, b), "an added item starts with its dash")

@@ -194,7 +194,7 @@ func (m liveModel) header() string {
 	return line
 }
 
-// row returns the lines of a row. A reason that doesn't fit behind the name stands below it.
+// row returns the lines of a row. A reason that doesn't fit after the name is printed below it.
 func (m liveModel) row(i, wide int) []string {
 	r, cursor := m.rows[i], " "
 	if m.keys && i == m.cursor {

@@ -50,7 +50,7 @@ func TestLiveFitsTheScreen(t *testing.T) {
 	}
 }
 
-func TestLiveTimesGoOn(t *testing.T) {
+func TestLiveUpdatesTimes(t *testing.T) {
 	e := waitingFor("a", "why")
 	e.Time, e.Total = testNow, 1
 	m := newLiveModel(newPalette(false)).take(e)
@@ -59,7 +59,7 @@ func TestLiveTimesGoOn(t *testing.T) {
 	assert.Contains(t, next.View().Content, "1m5s  why")
 }
 
-func TestLiveLeavesLines(t *testing.T) {
+func TestLiveKeepsPermanentLines(t *testing.T) {
 	var out lockedBuffer
 	l := NewLive(&out, false, []string{"TERM=xterm"})
 	for _, e := range sampleRun() {
@@ -73,13 +73,13 @@ func TestLiveLeavesLines(t *testing.T) {
 		assert.Contains(t, text, want)
 	}
 	for _, query := range []string{"\x1b[?2026$p", "\x1b[c", "\x1b[?u", "\x1b[?2004h", "\x1b[>", " q"} {
-		assert.NotContains(t, text, query, "nothing that asks the terminal for an answer or changes a mode")
+		assert.NotContains(t, text, query, "the output doesn't query the terminal or change its mode")
 	}
 	assert.Equal(t, strings.Count(text, "\x1b[?25l"), strings.Count(text, "\x1b[?25h"), "the cursor is visible again")
 
 	require.NoError(t, l.Print(waitingFor("late", "after the end")))
 	l.Println("so it is")
-	assert.Contains(t, out.String(), "waiting  A late: after the end\nso it is\n", "what comes late is a line")
+	assert.Contains(t, out.String(), "waiting  A late: after the end\nso it is\n", "late events are printed as lines")
 }
 
 // No line is lost at the end, even if the table hasn't been drawn yet.

@@ -54,7 +54,7 @@ func TestLongLineOneCharacterChanged(t *testing.T) {
 	before := longJSON("z")
 	after := before[:200000] + "é" + before[200001:]
 	got := printedUpdate(t, configMap(map[string]any{"json": before}), configMap(map[string]any{"json": after}), nil)
-	require.Contains(t, got, "differs at 2000", "says where")
+	require.Contains(t, got, "differs at 2000", "shows the position")
 	require.Contains(t, got, "é", "shows the change itself")
 	require.Less(t, len(got), 1500)
 }
@@ -131,5 +131,5 @@ func TestOneLine(t *testing.T) {
 	require.Equal(t, `["<b>",{"a":1}]`, oneLine(true, []any{"<b>", map[string]any{"a": 1}}))
 	require.Equal(t, `"`+strings.Repeat("x", 99)+"… (302 characters)", oneLine(true, strings.Repeat("x", 300)))
 	require.Equal(t, `"\u001b\u202e"`, oneLine(true, "\x1b\u202e"))
-	require.Contains(t, oneLine(true, func() {}), "<encode JSON", "a broken value is told, not hidden")
+	require.Contains(t, oneLine(true, func() {}), "<encode JSON", "a broken value is reported, not hidden")
 }

@@ -14,7 +14,7 @@ import (
 const (
 	// mostMarkdown is below the 65,536 characters of a comment on GitHub. It is counted in bytes.
 	mostMarkdown = 65000
-	// markdownReserve is the room for the note on what was left out.
+	// markdownReserve is the room for the note about omitted entries.
 	markdownReserve = 300
 	// leastFolded is the number of bytes that each part keeps before whole parts are left out.
 	leastFolded = 600
@@ -89,7 +89,7 @@ func fitFolds(folds []fold, room int) string {
 		"The first line counts all objects. `-o html` shows everything.\n", shortened, len(folds), dropped)
 }
 
-// markdown returns the part with at most so many bytes of its lines.
+// markdown returns the part, with its lines cut to the given number of bytes.
 func (f fold) markdown(most int) (text string, whole bool) {
 	if len(f.lines) == 0 {
 		return "<div>" + f.summary + "</div>\n\n", true

@@ -31,7 +31,7 @@ func PackageFindings(f *report.Findings, o Options) error {
 		}
 	}
 	if len(f.Items) == 0 {
-		p.line(cleanCell(f.Package), ": nothing found")
+		p.line(cleanCell(f.Package), ": no findings")
 	} else {
 		p.line(cleanCell(f.Package), ": ", counted(f.Errors, "error"), ", ", counted(f.Warnings, "warning"))
 	}

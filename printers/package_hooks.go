@@ -15,7 +15,7 @@ import (
 // files under hooks/ that aren't hooks.
 func PackageHooks(l *report.HookList, o Options) error {
 	p := newPrinter(o)
-	t := &table{header: []string{"Hook", "Type", "Binding", "Name", "Order", "Queue", "When and what"}}
+	t := &table{header: []string{"Hook", "Type", "Binding", "Name", "Order", "Queue", "Trigger"}}
 	for _, h := range l.Hooks {
 		for _, b := range h.Bindings {
 			order := ""
@@ -31,13 +31,13 @@ func PackageHooks(l *report.HookList, o Options) error {
 		t.print(p)
 	}
 	for _, file := range l.Checks {
-		p.line(cleanCell(file), " judges settings")
+		p.line(cleanCell(file), " validates settings")
 	}
 	for _, id := range l.Ready {
-		p.line(cleanCell(id), " tells whether the instance is ready")
+		p.line(cleanCell(id), " reports whether the instance is ready")
 	}
 	for _, s := range l.Skipped {
-		p.line(painted(p.paint.comment, "# "+cleanCell(s.File)+" is no hook: "+cleanCell(s.Reason)))
+		p.line(painted(p.paint.comment, "# "+cleanCell(s.File)+" isn't a hook: "+cleanCell(s.Reason)))
 	}
 	if len(l.Hooks)+len(l.Checks)+len(l.Ready) == 0 {
 		p.line("No hooks.")
@@ -58,10 +58,10 @@ func describeBinding(h report.Hook, b report.Binding) string {
 		parts = append(parts, "on "+strings.Join(b.Events, "/"))
 	}
 	if b.Resynchronization != "" {
-		parts = append(parts, "again each "+b.Resynchronization)
+		parts = append(parts, "repeated every "+b.Resynchronization)
 	}
 	if h.MinInterval != "" && (b.Crontab != "" || b.Objects != "") {
-		parts = append(parts, fmt.Sprintf("at most %d each %s", h.Burst, h.MinInterval))
+		parts = append(parts, fmt.Sprintf("at most %d every %s", h.Burst, h.MinInterval))
 	}
 	return strings.Join(parts, "; ")
 }
@@ -113,7 +113,7 @@ func (p *printer) hookRun(run report.HookRun) error {
 	}
 	switch {
 	case run.Error != "" && run.Allowed:
-		p.line("  ", painted(p.paint.warn, "failed, as it may: "), cleanParagraph(run.Error, "    "))
+		p.line("  ", painted(p.paint.warn, "failed (allowed): "), cleanParagraph(run.Error, "    "))
 	case run.Error != "":
 		p.line("  ", painted(p.paint.bad, "failed: "), cleanParagraph(run.Error, "    "))
 	case !run.ChangedValues() && len(run.Objects) == 0 && len(run.Metrics) == 0:

@@ -201,7 +201,7 @@ func headline(text string) string {
 
 // hookTable prints the hooks with their last runs.
 func (p *printer) hookTable(v *report.Overview) {
-	t := &table{header: []string{"HOOK", "LAST RUN", "BECAUSE OF", "TOOK", "RUNS", "FAILED", "ERROR"}}
+	t := &table{header: []string{"HOOK", "LAST RUN", "TRIGGER", "TOOK", "RUNS", "FAILED", "ERROR"}}
 	for _, name := range v.Hooks {
 		run, ran := v.LastRuns[name]
 		if !ran {

@@ -34,7 +34,7 @@ func PackageReplay(r *report.Replay, o Options) error {
 	p, run := newPrinter(o), r.Recorded
 	p.line(painted(p.paint.header, cleanCell(fmt.Sprintf("Run %d: %s (%s), recorded at %s", run.Number, run.Hook, run.Binding, run.Began.Format(time.RFC3339)))))
 	if len(r.StandIns) > 0 {
-		p.note(cleanCell("stand-ins replace these secrets: " + strings.Join(r.StandIns, ", ")))
+		p.note(cleanCell("placeholders replace these secrets: " + strings.Join(r.StandIns, ", ")))
 	}
 	if len(r.Given) > 0 {
 		p.note(cleanCell("from --values: " + strings.Join(r.Given, ", ")))

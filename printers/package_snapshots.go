@@ -17,7 +17,7 @@ func PackageSnapshots(all report.Snapshots, o Options) error {
 		p.part()
 		p.line(painted(p.paint.header, "Hook "+cleanCell(hook)))
 		if len(all[hook]) == 0 {
-			p.line("  no binding that has a snapshot")
+			p.line("  no binding has a snapshot")
 		}
 		for _, name := range slices.Sorted(maps.Keys(all[hook])) {
 			if err := p.snapshot(name, all[hook][name]); err != nil {

@@ -19,7 +19,7 @@ func TestPackageFindings(t *testing.T) {
 	goldenPlainAndColored(t, "package-findings", func(o Options) error { return PackageFindings(f, o) })
 	var out bytes.Buffer
 	require.NoError(t, PackageFindings(report.NewFindings("shop", nil), testOptions(&out)))
-	assert.Equal(t, "shop: nothing found\n", out.String())
+	assert.Equal(t, "shop: no findings\n", out.String())
 }
 
 func TestPackageHooks(t *testing.T) {

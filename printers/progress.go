@@ -77,7 +77,7 @@ const mostPending = 5
 // pendingText returns the text of a progress message, with the number of finished
 // objects and the unfinished ones.
 func pendingText(e Event) string {
-	lines := []string{fmt.Sprintf("%d of %d objects done after %s, still busy with %d",
+	lines := []string{fmt.Sprintf("%d of %d objects done after %s, %d pending",
 		e.Settled, e.Total, seconds(e.Seconds), len(e.Pending))}
 	for i, p := range e.Pending {
 		if i == mostPending {

@@ -75,7 +75,7 @@ func TestProgressGolden(t *testing.T) {
 	}
 }
 
-func TestProgressNamesAFewOfMany(t *testing.T) {
+func TestProgressLimitsPendingObjects(t *testing.T) {
 	var out bytes.Buffer
 	e := Event{Type: EventProgress, Total: 40}
 	for range 12 {
@@ -90,7 +90,7 @@ func waitingFor(name, reason string) Event {
 	return Event{Type: EventWaiting, Object: &EventObject{Kind: "A", Name: name}, Reason: reason}
 }
 
-func TestProgressTellsChangesOnly(t *testing.T) {
+func TestProgressPrintsOnlyChanges(t *testing.T) {
 	var out bytes.Buffer
 	p := NewProgress(&out, false)
 	for range 100 {

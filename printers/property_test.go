@@ -164,7 +164,7 @@ func TestEqualBodiesHaveNoText(t *testing.T) {
 }
 
 // Comments are only added to changed lines, and no comment is lost.
-func TestEveryDifferenceIsTold(t *testing.T) {
+func TestEveryDifferenceIsPrinted(t *testing.T) {
 	random := rand.New(rand.NewSource(6))
 	for range 500 {
 		before := randomBody(random, 2)

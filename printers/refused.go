@@ -24,10 +24,10 @@ func (p *printer) refused(o plan.ObjectReport) {
 	}
 	p.noteUnapplied(len(o.Differences) - contested)
 	if tools := plan.OwnersToAdopt(o.Differences); len(tools) > 0 {
-		p.note("way out: --adopt takes over what " + strings.Join(tools, " and ") + " applied server-side")
+		p.note("to resolve: use --adopt to take over the fields that " + strings.Join(tools, " and ") + " applied server-side")
 	}
 	if contested > 0 {
-		p.note("ways out: put the live value into the files; or take the fields with --force-conflicts;")
+		p.note("to resolve: put the live value into the files, overwrite the fields with --force-conflicts,")
 		p.note("or remove the fields from the files and leave them to their manager")
 	}
 }
@@ -57,10 +57,10 @@ func (p *printer) blocked(o plan.ObjectReport) {
 func recreateNote(kind string) string {
 	switch kind {
 	case "PersistentVolumeClaim", "PersistentVolume", "StatefulSet", "Namespace", "CustomResourceDefinition":
-		return `way out: restore the live value in the files, or delete and create the object again ` +
+		return `to resolve: restore the live value in the files, or delete and recreate the object ` +
 			`with the annotation tazuna.pepabo.com/recreate: "true" (no flag does this for a ` + kind + `)`
 	}
-	return "way out: restore the live value in the files, or delete and create the object again with --recreate"
+	return "to resolve: restore the live value in the files, or delete and recreate the object with --recreate"
 }
 
 func (p *printer) reason(text string) {

@@ -46,8 +46,8 @@ func TestRefusedNamesFieldManagerAndBothValues(t *testing.T) {
 `, got, "no red and green lines: nothing of the object is written")
 }
 
-func TestRefusedNamesAdoptWhereAToolAppliedServerSide(t *testing.T) {
-	const hint = "  # way out: --adopt takes over what helm applied server-side\n"
+func TestRefusedSuggestsAdoptForServerSideOwners(t *testing.T) {
+	const hint = "  # to resolve: use --adopt to take over the fields that helm applied server-side\n"
 	refused := func(by compare.Author) string {
 		return printedBlock(t, plan.ObjectReport{Op: plan.OpRefuse, Differences: []plan.Difference{conflict(".b", int64(1), int64(2), by)}})
 	}
@@ -65,7 +65,7 @@ func TestRefusedForAnotherReason(t *testing.T) {
 		}))
 }
 
-func TestRefusedCountsWhatElseIsNotWritten(t *testing.T) {
+func TestRefusedCountsOtherDifferences(t *testing.T) {
 	other := plan.Difference{Path: ".a", Verdict: plan.VerdictChange}
 	got := printedBlock(t, plan.ObjectReport{
 		Op: plan.OpRefuse, Differences: []plan.Difference{conflict(".b", int64(1), int64(2)), other, other},
@@ -73,7 +73,7 @@ func TestRefusedCountsWhatElseIsNotWritten(t *testing.T) {
 	require.Contains(t, got, "  # not applied either: 2 other differences of this object\n")
 }
 
-func TestBlockedTellsTheWayOutOfEachKind(t *testing.T) {
+func TestBlockedSuggestsFixForEachKind(t *testing.T) {
 	block := func(kind string) string {
 		return printedBlock(t, plan.ObjectReport{
 			APIVersion: "v1", Kind: kind, Name: "x", Op: plan.OpBlocked, Reason: "field is immutable",
@@ -88,7 +88,7 @@ func TestBlockedTellsTheWayOutOfEachKind(t *testing.T) {
 	for _, kind := range []string{
 		"PersistentVolumeClaim", "PersistentVolume", "StatefulSet", "Namespace", "CustomResourceDefinition",
 	} {
-		require.NotContains(t, block(kind), "--recreate", "%s: deleting it loses data or takes others along", kind)
+		require.NotContains(t, block(kind), "--recreate", "%s: deleting it loses data or deletes other objects", kind)
 		require.Contains(t, block(kind), `tazuna.pepabo.com/recreate: "true"`, kind)
 	}
 	require.Contains(t, block("Job"), "  .spec.a: immutable: live 1, the files have 2\n")
@@ -107,7 +107,7 @@ func TestErrorBlock(t *testing.T) {
 	}))
 }
 
-func TestIgnoredOnlyWhenAskedFor(t *testing.T) {
+func TestIgnoredIsPrintedOnlyOnRequest(t *testing.T) {
 	o := plan.ObjectReport{APIVersion: "v1", Kind: "Service", Name: "x", Hidden: []plan.Difference{
 		{Path: ".spec.a", HasLive: true, Live: true, HasDesired: true, Desired: "no"},
 	}}

@@ -25,7 +25,7 @@ func TestReportGolden(t *testing.T) {
 	})
 }
 
-func TestReportOfNothing(t *testing.T) {
+func TestReportWithoutChanges(t *testing.T) {
 	r := &plan.Report{Objects: []plan.ObjectReport{{
 		APIVersion: "v1", Kind: "ConfigMap", Name: "same",
 		Before: body(t, "a: 1"), After: body(t, "a: 1"),
@@ -44,7 +44,7 @@ func TestReportWithoutTable(t *testing.T) {
 	o.Summary = false
 	require.NoError(t, Report(sampleReport(t), o))
 	require.NotContains(t, out.String(), "Wait to:")
-	require.Contains(t, out.String(), "left over: configmap/gone (v1) namespace: shop", "notes are told either way")
+	require.Contains(t, out.String(), "left over: configmap/gone (v1) namespace: shop", "notes are printed either way")
 }
 
 func TestSummaryAlone(t *testing.T) {
@@ -59,7 +59,7 @@ type brokenWriter struct{ err error }
 
 func (w brokenWriter) Write([]byte) (int, error) { return 0, w.err }
 
-func TestReportKeepsTheWritersError(t *testing.T) {
+func TestReportReturnsWriteError(t *testing.T) {
 	broken := errors.New("broken pipe")
 	o := testOptions(nil)
 	o.Out = brokenWriter{broken}

@@ -109,7 +109,7 @@ func (o Options) itemOf(r plan.ObjectReport, c fieldChange) item {
 	return it
 }
 
-// remarkOn says what the values of a change don't show.
+// remarkOn returns a remark with the facts that the values of a change don't show.
 func (o Options) remarkOn(d plan.Difference) piece {
 	switch d.Verdict {
 	case plan.VerdictDrift:
@@ -183,7 +183,7 @@ func (e *entry) head(changes []fieldChange, destroys bool) {
 	}
 }
 
-// advise adds the reason of a refusal with its ways out, and the notes of the plan.
+// advise adds the reason of a refusal with its solutions, and the notes of the plan.
 func (e *entry) advise() {
 	r := e.object
 	e.remark(styleBad, r.Reason)

@@ -76,13 +76,13 @@ func podSpec(body map[string]any) any {
 func deletedFirst(r plan.ObjectReport) string {
 	switch {
 	case r.Kind == "Namespace" || r.Kind == definitionKind:
-		return "it and all its objects are deleted first"
+		return "the object and everything in it are deleted first"
 	case r.Kind == "PersistentVolumeClaim":
-		return "it is deleted first, and its data may be lost"
+		return "the object is deleted first, and its data may be lost"
 	case r.Kind != "Pod" && dig(podSpec(r.After), "containers") != nil:
-		return "it and its Pods are deleted first"
+		return "the object and its Pods are deleted first"
 	}
-	return "it is deleted first"
+	return "the object is deleted first"
 }
 
 // restartsPods reports whether a change starts a rollout.

@@ -27,7 +27,7 @@ func (o Options) beside(left, right styled, column int) (line styled, fits bool)
 	return slices.Concat(left, blanks(gap), right), room >= gap
 }
 
-// stacked is beside, but puts the second text below the first one if they don't fit.
+// stacked works like beside, but puts the second text below the first one if they don't fit.
 func (o Options) stacked(left, right styled, column, indent int) []styled {
 	if line, fits := o.beside(left, right, column); fits {
 		return []styled{line}

@@ -11,9 +11,9 @@ import (
 )
 
 const (
-	// leastSharing is the number of objects from which an equal change is shown once.
+	// leastSharing is the minimum number of objects for showing an equal change only once.
 	leastSharing = 3
-	// mostSharersNamed is the number of objects up to which a shared change names them.
+	// mostSharersNamed is the maximum number of objects that a shared change lists by name.
 	mostSharersNamed = 6
 )
 

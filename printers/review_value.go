@@ -97,7 +97,7 @@ func (s side) lines() []string {
 	return []string{s.text()}
 }
 
-// inline returns a change in at most so many columns, or nil.
+// inline returns a change in at most the given number of columns, or nil.
 func (c fieldChange) inline(columns int) styled {
 	before, after := c.texts()
 	var forms []styled

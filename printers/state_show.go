@@ -78,7 +78,7 @@ func (p *printer) shownEntry(e ShownEntry) error {
 		p.line("  Written by: ", cleanCell(authorLine(a)))
 	}
 	if e.LastApplied == nil {
-		p.line("  Last applied: not known")
+		p.line("  Last applied: unknown")
 		p.line()
 		return nil
 	}

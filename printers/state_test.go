@@ -55,7 +55,7 @@ func TestStateListGolden(t *testing.T) {
 }
 
 // A name that is longer than the column makes the whole column wider.
-func TestHashesStandBelowEachOther(t *testing.T) {
+func TestHashesAreAligned(t *testing.T) {
 	for _, print := range []func(Options) error{sampleStateList().Print, sampleStateDiff().Print} {
 		var out bytes.Buffer
 		require.NoError(t, print(Options{Out: &out}))
@@ -129,7 +129,7 @@ func TestStateDriftGolden(t *testing.T) {
 	require.Equal(t, "deployment.apps/nginx\nconfigmap/my-cm\n", structured(t, "name", sampleStateDrift()))
 }
 
-func TestStateOfNothing(t *testing.T) {
+func TestEmptyStateResults(t *testing.T) {
 	tests := map[string]struct {
 		result interface{ Print(Options) error }
 		want   string

@@ -26,12 +26,12 @@ func TestStatusGolden(t *testing.T) {
 	goldenPlainAndColored(t, "status", sampleStatus().Print)
 	golden(t, "status-json", []byte(structured(t, "json", sampleStatus())))
 	require.Equal(t, "deployment.apps/nginx\nclusterrole.rbac.authorization.k8s.io/cert-manager:leaderelection-and-more\nsecret/generated\n",
-		structured(t, "name", sampleStatus()), "what is not ready")
+		structured(t, "name", sampleStatus()), "only objects that aren't ready")
 	require.Equal(t, 1, sampleStatus().Ready)
 	require.Equal(t, 4, sampleStatus().Total)
 }
 
-func TestStatusPrintsWhatChanged(t *testing.T) {
+func TestStatusPrintsChanges(t *testing.T) {
 	next := sampleStatus()
 	next.Manifests[0].Objects[1] = ObjectStatus{StateResource: nginx, Status: "Ready"}
 	var out bytes.Buffer

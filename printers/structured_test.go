@@ -136,7 +136,7 @@ func TestStructuredErrors(t *testing.T) {
 	require.ErrorContains(t, Structured(&out, "yaml", []int{1}), "encode []int")
 }
 
-func TestEncodeJSONEscapesWhatATerminalWouldObey(t *testing.T) {
+func TestEncodeJSONEscapesControlCharacters(t *testing.T) {
 	var out bytes.Buffer
 	require.NoError(t, encodeJSON(&out, map[string]any{"a<": "\x1b\x7f\u009b\u202e é 値 \U000e0041 &"}, ""))
 	require.Contains(t, out.String(), `"a<":"\u001b\u007f\u009b\u202e é 値 \udb40\udc41 &"`)

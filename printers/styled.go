@@ -74,7 +74,7 @@ func (s styled) wrap(columns, indent int) []styled {
 	return out
 }
 
-// breakAt returns the number of bytes for a line with so many columns.
+// breakAt returns the number of bytes for a line with the given number of columns.
 func breakAt(text string, columns int) int {
 	end := 0
 	for end < len(text) {

@@ -78,9 +78,9 @@ func (v *Versions) Print(o Options) error {
 	if c := v.Controller; c != nil {
 		version := c.Version
 		if version == "" {
-			version = "of an unknown version"
+			version = "version unknown"
 		}
-		p.line("controller of packages " + cleanCell(fmt.Sprintf("%s (namespace %s, %s, last seen %s)", version, c.Namespace, c.Holder, c.Renewed)))
+		p.line("packages controller " + cleanCell(fmt.Sprintf("%s (namespace %s, %s, last seen %s)", version, c.Namespace, c.Holder, c.Renewed)))
 	}
 	return p.flush()
 }

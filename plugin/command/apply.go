@@ -35,7 +35,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if planFile != "" {
 				if o.run.Plan.WriteUnchanged {
-					return errors.New("--plan does what was saved: it can't be used with --always-write")
+					return errors.New("--plan applies exactly the saved plan, so it can't be used with --always-write")
 				}
 				var err error
 				if o.run.Saved, err = readPlan(cmd, planFile); err != nil {

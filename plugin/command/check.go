@@ -68,7 +68,7 @@ func (o *checkOptions) run(ctx context.Context, env *Env) error {
 	for _, m := range manifests {
 		objects += len(m.Objects)
 	}
-	fmt.Fprintf(env.Out, "%s, %s: all build\n", run.Counted(len(manifests), "manifest"), run.Counted(objects, "object"))
+	fmt.Fprintf(env.Out, "%s, %s: built without errors\n", run.Counted(len(manifests), "manifest"), run.Counted(objects, "object"))
 	return nil
 }
 
@@ -77,7 +77,7 @@ func (o *checkOptions) fixNames(env *Env) error {
 	path := run.DefaultFile
 	switch {
 	case o.source.Kustomize != "" || len(o.source.Files) > 1:
-		return errors.New("--fix is for one tazuna.yaml: -f names it")
+		return errors.New("--fix needs exactly one tazuna.yaml: name it with -f")
 	case len(o.source.Files) == 1:
 		path = o.source.Files[0]
 	}
@@ -86,7 +86,7 @@ func (o *checkOptions) fixNames(env *Env) error {
 	case errors.Is(err, os.ErrNotExist):
 		return err
 	case err != nil || !is:
-		return fmt.Errorf("--fix is for a tazuna.yaml, and %s isn't one", path)
+		return fmt.Errorf("--fix needs a tazuna.yaml, but %s isn't one", path)
 	}
 	fixed, err := config.Fix(path, config.LoadOptions{
 		Version: env.Version, Environment: o.source.Environment, Types: build.ConfigTypes(),
@@ -99,7 +99,7 @@ func (o *checkOptions) fixNames(env *Env) error {
 			return fmt.Errorf("write the fixed file: %w", err)
 		}
 		for _, name := range f.Names {
-			env.note("%s: a manifest is named %s now", f.Path, name)
+			env.note("%s: added the manifest name %s", f.Path, name)
 		}
 		fmt.Fprintf(env.Out, "fixed: %s\n", f.Path)
 	}

@@ -23,7 +23,7 @@ const completionTime = 2 * time.Second
 // completer completes the values of flags and arguments. It reads the kubeconfig and a
 // tazuna.yaml. It only asks a cluster for namespaces and the names of records. If it
 // can't find values, it returns none, without an error. The command itself reports the
-// fault when it runs.
+// error when it runs.
 type completer struct{ env *Env }
 
 // addCompletions adds completions for the flags of all commands.

@@ -32,7 +32,7 @@ contexts:
   - {name: one, context: {cluster: c, user: u}}
 `
 
-func TestCompletionOfValues(t *testing.T) {
+func TestCompletionSuggestsValues(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for name, content := range map[string]string{
 		"tazuna.yaml": completionFile, "config": completionKubeconfig, "other.yaml": strings.ReplaceAll(completionFile, "shop", "blog"), "broken.yaml": "spec: [",
@@ -64,7 +64,7 @@ func TestCompletionOfValues(t *testing.T) {
 }
 
 // A server that accepts the connection but doesn't answer must not block the shell.
-func TestCompletionOfASilentServer(t *testing.T) {
+func TestCompletionTimesOutOnSilentServer(t *testing.T) {
 	var config net.ListenConfig
 	silent, err := config.Listen(t.Context(), "tcp", "127.0.0.1:0")
 	require.NoError(t, err)
@@ -164,9 +164,9 @@ func TestCompletionForKubectl(t *testing.T) {
 
 	require.NoError(t, os.WriteFile(file, []byte("theirs"), 0o600))
 	_, err = install(path)
-	assert.ErrorContains(t, err, file+" is there already and is another; --force overwrites it")
+	assert.ErrorContains(t, err, file+" already exists with different content: use --force to overwrite it")
 	_, err = install(path, "--force")
 	require.NoError(t, err)
 	_, err = install("relative")
-	assert.ErrorContains(t, err, "is in no directory of PATH")
+	assert.ErrorContains(t, err, "is not in any directory of PATH")
 }

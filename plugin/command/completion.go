@@ -52,14 +52,14 @@ For kubectl itself, see "kubectl completion --help".`,
 			return err
 		},
 	}
-	cmd.Flags().BoolVar(&o.install, "install", false, "Install on PATH beside "+pluginName)
+	cmd.Flags().BoolVar(&o.install, "install", false, "Install on PATH next to "+pluginName)
 	cmd.Flags().BoolVar(&o.force, "force", false, "With --install, overwrite an existing file")
 	return cmd
 }
 
 func (o *completionOptions) run(env *Env) error {
 	if runtime.GOOS == "windows" {
-		return errors.New("--install is for systems with a shell: on Windows kubectl starts no scripts of this kind")
+		return errors.New("--install isn't supported on Windows, where kubectl can't run shell scripts")
 	}
 	dir, err := pluginDirectory(env.Getenv("PATH"))
 	if err != nil {
@@ -68,12 +68,12 @@ func (o *completionOptions) run(env *Env) error {
 	file := filepath.Join(dir, completionProgram)
 	switch there, err := os.ReadFile(file); {
 	case err == nil && string(there) != completionScript && !o.force:
-		return fmt.Errorf("%s is there already and is another; --force overwrites it", file)
+		return fmt.Errorf("%s already exists with different content: use --force to overwrite it", file)
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
 		return err
 	}
 	if err := os.WriteFile(file, []byte(completionScript), 0o755); err != nil { //nolint:gosec // a program
-		return fmt.Errorf("%w; without --install it is printed, to be put elsewhere on PATH", err)
+		return fmt.Errorf("%w. Omit --install to print the script, and save it in another directory of PATH", err)
 	}
 	if err := os.Chmod(file, 0o755); err != nil { //nolint:gosec // one that was there keeps its mode otherwise
 		return err
@@ -94,5 +94,5 @@ func pluginDirectory(path string) (string, error) {
 			return dir, nil
 		}
 	}
-	return "", fmt.Errorf("%s is in no directory of PATH: kubectl would not find it either", pluginName)
+	return "", fmt.Errorf("%s is not in any directory of PATH, so kubectl can't find it", pluginName)
 }

@@ -49,7 +49,7 @@ func newConfigExplain(env *Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "explain KIND/NAME [PATH]",
 		Short: "Explain why each field of an object does or doesn't differ",
-		Example: fmt.Sprintf(`  # who decides the replicas of this Deployment
+		Example: fmt.Sprintf(`  # explain the replicas field of a Deployment
   %s config explain deployment/web .spec.replicas`, env.Name),
 		Args: cobra.RangeArgs(1, 2),
 		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args) },
@@ -81,7 +81,7 @@ func (o *explainOptions) run(ctx context.Context, env *Env, args []string) error
 		list.Items = append(list.Items, result.Explain(obj, view.masker()).Under(path))
 	}
 	if len(list.Items) == 0 {
-		return fmt.Errorf("the files name no %s: wanted one of the kinds and names that build prints", args[0])
+		return fmt.Errorf("%s not found in the files: use a kind and name that the build command prints", args[0])
 	}
 	if o.output != "" {
 		return printers.IgnoreClosed(printers.Structured(env.Out, o.output, list))

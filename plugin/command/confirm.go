@@ -80,7 +80,7 @@ func (e *Env) answerSource() (*os.File, func(), error) {
 			return tty, func() { closeSoon(tty) }, nil
 		}
 	}
-	return nil, nil, exit(ExitRefused, errors.New("there is no terminal to ask on: give --yes to go on without being asked; nothing was written"))
+	return nil, nil, exit(ExitRefused, errors.New("can't ask for confirmation without a terminal: use --yes; nothing was written"))
 }
 
 // closeSoon closes a terminal without waiting, because the close may block as long as a

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestConfirmedReadsAnAnswer(t *testing.T) {
+func TestConfirmationReadsAnswer(t *testing.T) {
 	tests := map[string]struct {
 		answer string
 		want   string
@@ -36,7 +36,7 @@ func TestConfirmedReadsAnAnswer(t *testing.T) {
 	}
 }
 
-func TestConfirmedEndsWithTheFirstInterrupt(t *testing.T) {
+func TestConfirmationStopsOnInterrupt(t *testing.T) {
 	in, unanswered := io.Pipe() // a reader that blocks like a terminal
 	defer func() { _ = unanswered.Close() }()
 	ctx, cancel := context.WithCancelCause(t.Context())

@@ -36,7 +36,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 refused.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if force {
-				env.note("note: --force is the original tool's word for --yes")
+				env.note("note: --force is the original tool's name for --yes")
 				o.run.Agreed = true
 			}
 			o.view.table = !cmd.Flags().Changed("summary") // the content of deleted objects isn't useful

@@ -106,7 +106,7 @@ func (o *diffOptions) compare(ctx context.Context, env *Env) (*plan.Report, erro
 		return nil, err
 	}
 	if o.save != "" && (!selection.Empty() || len(o.against) > 0) {
-		return nil, errors.New("--save keeps a whole plan of a cluster: it can't be used with --against, --only, --kind, --name, --selector and --diff-filter")
+		return nil, errors.New("--save needs a complete plan for a cluster, so it can't be used with --against, --only, --kind, --name, --selector or --diff-filter")
 	}
 	result, err := o.makePlan(ctx, env)
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 )
 
-func TestExitCodeOfARun(t *testing.T) {
+func TestExitCodeFollowsRunResult(t *testing.T) {
 	why := errors.New("why")
 	refused := &run.Error{Ending: run.Refused, Err: why}
 	for name, c := range map[string]struct {

@@ -40,10 +40,9 @@ func (e *Env) externalDiff(ctx context.Context, tool string, r *plan.Report) err
 	return e.runExternal(ctx, tool, live, merged)
 }
 
-// runExternal splits the arguments at blanks, and puts them after the directories, as kubectl
-// does. It drops arguments that
-// contain other characters than letters, digits, - and =. Exit code 1 of the program
-// means that there are differences.
+// runExternal splits the arguments at spaces, and puts them after the directories, as kubectl does.
+// It drops arguments with characters other than letters, digits, - and =. Exit code 1 of the
+// program means that there are differences.
 func (e *Env) runExternal(ctx context.Context, tool, live, merged string) error {
 	words := strings.Fields(tool)
 	args := words[:1]

@@ -31,7 +31,7 @@ func TestReleasedFlagsAreAccepted(t *testing.T) {
 		name, flags, _ := strings.Cut(strings.TrimSpace(line), ":")
 		cmd, rest, err := root.Find(strings.Fields(name))
 		require.NoError(t, err, name)
-		require.Empty(t, rest, "there is no command %s", name)
+		require.Empty(t, rest, "command %s not found", name)
 		for _, flag := range strings.Fields(flags) {
 			assert.NotNil(t, cmd.Flags().Lookup(flag), "%s --%s", name, flag)
 		}

@@ -26,23 +26,23 @@ spec:
   # An older kubectl-tazuna refuses this file.
   minimumSupportedTazunaVersion: %q
 
-  # Names the records of this file in the cluster: those of other files there are not
-  # taken for what left this one.
+  # Labels this file's records in the cluster, so that records of other files
+  # aren't mistaken for manifests that were removed from this file.
   project: %s
 
-  # Only contexts with such a name may be used. Go's regular expressions; they match
-  # any part of the name unless ^ and $ bind them.
+  # Allow only contexts whose name matches one of these Go regular expressions.
+  # Without ^ and $, a pattern matches any part of the name.
   # context_matches:
   #   - ^kind-
   # context_match_mode: or
 
-  # With -e NAME, the contexts of that environment may be used instead, and
-  # {{ .Environment }} stands for NAME anywhere in this file.
+  # With -e NAME, the contexts of that environment are allowed instead, and
+  # {{ .Environment }} expands to NAME anywhere in this file.
   # environments:
   #   staging:
   #     context_matches: [-staging$]
 
-  # What is installed. Each manifest has a record of its own in the cluster.
+  # The manifests to install. Each has its own record in the cluster.
   manifests: []
   #   - name: cni
   #     type: kustomize          # also yaml, helm, helmfile, oras, genesissecret
@@ -93,7 +93,7 @@ func (o *initOptions) run(env *Env) error {
 	f, err := os.OpenFile(o.file, flags, 0o644)
 	switch {
 	case errors.Is(err, fs.ErrExist):
-		return fmt.Errorf("%s is there already; --force overwrites it", o.file)
+		return fmt.Errorf("%s already exists: use --force to overwrite it", o.file)
 	case err != nil:
 		return err
 	}

@@ -49,7 +49,7 @@ func readKeys(terminal *os.File, press func(printers.Key)) (stop func()) {
 	})
 }
 
-// setLineMode switches line editing and echo. It reports whether it could.
+// setLineMode switches line editing and echo. It reports whether it succeeded.
 func setLineMode(fd int, on bool) bool {
 	foreground, err := unix.IoctlGetInt(fd, unix.TIOCGPGRP)
 	if err != nil || foreground != unix.Getpgrp() {

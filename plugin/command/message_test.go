@@ -10,13 +10,13 @@ import (
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 )
 
-// TestNoMessageSteersTheTerminal uses untrusted text in an error and in a warning.
-func TestNoMessageSteersTheTerminal(t *testing.T) {
+// The test puts untrusted text into an error and a warning.
+func TestMessagesEscapeControlCharacters(t *testing.T) {
 	const hostile, harmless = "no\x1b[2Jwhere", `no\x1b[2Jwhere`
-	var told bytes.Buffer
+	var stderr bytes.Buffer
 	env := &Env{
 		Name: "kubectl tazuna", Getenv: func(string) string { return "" }, Exit: func(int) { t.Error("ended") },
-		IOStreams: genericiooptions.IOStreams{In: strings.NewReader(""), Out: io.Discard, ErrOut: &told},
+		IOStreams: genericiooptions.IOStreams{In: strings.NewReader(""), Out: io.Discard, ErrOut: &stderr},
 	}
 	code, message := Execute(env, []string{"tags", "-f", hostile})
 	assert.Equal(t, ExitFailed, code)
@@ -24,5 +24,5 @@ func TestNoMessageSteersTheTerminal(t *testing.T) {
 	assert.NotContains(t, message, "\x1b")
 
 	env.warn("the server says " + hostile)
-	assert.Equal(t, "Warning: the server says "+harmless+"\n", told.String())
+	assert.Equal(t, "Warning: the server says "+harmless+"\n", stderr.String())
 }

@@ -62,13 +62,13 @@ func (*oldLevel) Type() string { return "level" }
 // Set accepts the log levels of the original tool.
 func (l *oldLevel) Set(text string) error {
 	if !isOldLevel(text) {
-		return fmt.Errorf("this command has no selector of objects; -l is the log level of the original tool here: wanted debug, info, warn or error, found %q", text)
+		return fmt.Errorf("this command has no label selector, so -l is the original tool's log level: wanted debug, info, warn or error, found %q", text)
 	}
 	*l = oldLevel(text)
 	return nil
 }
 
-// selectorOrLevel is -l of the commands that write. The four log levels are no selectors there.
+// selectorOrLevel is -l of the commands that write. The four log levels don't count as selectors.
 type selectorOrLevel struct {
 	pflag.Value
 	level string
@@ -107,7 +107,7 @@ func (e *Env) readOldFlags(cmd *cobra.Command) {
 }
 
 func (e *Env) takeOldLevel(flag, level string) {
-	e.note("note: %s is of the original tool: it is -v here, and %s is read as -v %d", flag, level, e.oldVerbosity(level))
+	e.note("note: %s is the original tool's flag for -v, so %s is read as -v %d", flag, level, e.oldVerbosity(level))
 }
 
 // oldVerbosity applies an old log level, unless -v is set. It returns the resulting

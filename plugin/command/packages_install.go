@@ -29,7 +29,7 @@ func (a *packagesApplier) AddFlags(cmd *cobra.Command) {
 	a.addFlags(cmd)
 	f := cmd.Flags()
 	f.StringVar(&a.dryRun, "dry-run", "none", "Dry run: none, client (only show the diff), server (also validate new objects)")
-	f.BoolVar(&a.wait, "wait", true, "Wait until the controller is up")
+	f.BoolVar(&a.wait, "wait", true, "Wait for the controller to be ready")
 	f.BoolVar(&a.run.Plan.Policy.ForceConflicts, "force-conflicts", false, "Overwrite conflicting fields of other managers")
 }
 

@@ -56,13 +56,13 @@ func readPlan(cmd *cobra.Command, path string) (*run.SavedPlan, error) {
 	given := planFlagsOf(cmd)
 	for name, value := range given {
 		if !slices.Equal(value, f.Flags[name]) {
-			return nil, exit(ExitRefused, fmt.Errorf("--%s is given as %q, and the plan was saved with %q: leave it away, or make a new plan", name, value, f.Flags[name]))
+			return nil, exit(ExitRefused, fmt.Errorf("--%s is set to %q, but the plan was saved with %q: omit the flag, or save a new plan", name, value, f.Flags[name]))
 		}
 	}
 	known := planFlagNames()
 	for name, value := range f.Flags {
 		if !slices.Contains(known, name) {
-			return nil, fmt.Errorf("%s: flag %s isn't one that a saved plan records", path, name)
+			return nil, fmt.Errorf("%s: flag %s isn't allowed in a saved plan", path, name)
 		}
 		if _, set := given[name]; set {
 			continue
@@ -76,7 +76,7 @@ func readPlan(cmd *cobra.Command, path string) (*run.SavedPlan, error) {
 
 func setFlag(f *pflag.Flag, value []string) error {
 	if f == nil {
-		return errors.New("there is no such flag here")
+		return errors.New("this command has no such flag")
 	}
 	f.Changed = true
 	if list, ok := f.Value.(pflag.SliceValue); ok {

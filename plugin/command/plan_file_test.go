@@ -22,7 +22,7 @@ func savedWith(t *testing.T, flags map[string][]string) string {
 	return path
 }
 
-func TestASavedPlanBringsItsFlags(t *testing.T) {
+func TestSavedPlanRestoresFlags(t *testing.T) {
 	for name, c := range map[string]struct {
 		saved map[string][]string
 		args  []string
@@ -30,9 +30,9 @@ func TestASavedPlanBringsItsFlags(t *testing.T) {
 	}{
 		"all flags":                            {map[string][]string{"filename": {"a", "b"}, "prune": {"true"}, "manifest": {"m"}}, nil, ""},
 		"the same flags again":                 {map[string][]string{"filename": {"a", "b"}, "prune": {"true"}, "manifest": {"m"}}, []string{"--prune", "-f", "a,b"}, ""},
-		"another value":                        {map[string][]string{"manifest": {"m"}}, []string{"--manifest", "n"}, `--manifest is given as ["n"], and the plan was saved with ["m"]`},
-		"an additional value":                  {map[string][]string{"manifest": {"m"}}, []string{"--prune"}, `--prune is given as ["true"]`},
-		"a flag that doesn't belong to a plan": {map[string][]string{"yes": {"true"}}, nil, "flag yes isn't one that a saved plan records"},
+		"another value":                        {map[string][]string{"manifest": {"m"}}, []string{"--manifest", "n"}, `--manifest is set to ["n"], but the plan was saved with ["m"]`},
+		"an additional value":                  {map[string][]string{"manifest": {"m"}}, []string{"--prune"}, `--prune is set to ["true"]`},
+		"a flag that doesn't belong to a plan": {map[string][]string{"yes": {"true"}}, nil, "flag yes isn't allowed in a saved plan"},
 		"an invalid value":                     {map[string][]string{"prune": {"perhaps"}}, nil, "flag prune"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -35,7 +35,7 @@ func TestProfile(t *testing.T) {
 	}
 }
 
-func TestNoProfile(t *testing.T) {
+func TestProfileWritesNoFileIfDisabledOrInvalid(t *testing.T) {
 	dir := t.TempDir()
 	tests := map[string]struct {
 		profile profile

@@ -44,7 +44,7 @@ func (o *progressOptions) validate(output string, asks bool) error {
 		return fmt.Errorf("--progress: wanted auto, table, lines or none, found %q", o.progress)
 	}
 	if output == outputEvents && asks {
-		return errors.New("-o events shows no diff that could be agreed to: give --yes")
+		return errors.New("-o events can't ask for confirmation: use --yes")
 	}
 	return nil
 }
@@ -117,13 +117,12 @@ func (w *progressWriter) write(e printers.Event) {
 		return
 	}
 	if err := printers.IgnoreClosed(w.print(e)); err != nil && w.stream && w.env.lostEvents == nil {
-		w.env.lostEvents = fmt.Errorf("events are missing in the output: %w", err)
+		w.env.lostEvents = fmt.Errorf("some events could not be written: %w", err)
 	}
 }
 
-// isUncompared reports whether an event announces the wait for an unchanged object
-// whose metadata only was read. If the run really has to wait, a later event explains
-// why.
+// isUncompared reports whether an event announces the wait for an unchanged object that was read
+// only as metadata. If the run really has to wait, a later event explains why.
 func isUncompared(e apply.Event) bool {
 	return e.Type == apply.EventWaiting && e.Op == plan.OpNone && e.Reason == "not looked at yet"
 }

@@ -26,7 +26,7 @@ func TestProgressOptions(t *testing.T) {
 		"usual":                       {progress: "auto", asks: true},
 		"lines":                       {progress: "lines"},
 		"unknown":                     {progress: "often", want: `wanted auto, table, lines or none, found "often"`},
-		"events without confirmation": {progress: "auto", output: "events", asks: true, want: "give --yes"},
+		"events without confirmation": {progress: "auto", output: "events", asks: true, want: "use --yes"},
 		"events":                      {progress: "auto", output: "events"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -68,7 +68,7 @@ func TestEventOf(t *testing.T) {
 	}, got)
 }
 
-func TestProgressGoesWhereItIsSent(t *testing.T) {
+func TestProgressUsesSelectedStream(t *testing.T) {
 	for name, c := range map[string]struct {
 		progress, output, out, errOut string
 	}{

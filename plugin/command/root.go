@@ -15,7 +15,7 @@ import (
 
 	_ "k8s.io/client-go/plugin/pkg/client/auth" // every kubeconfig that works with kubectl works here
 
-	_ "github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/startup" // start-up time
+	_ "github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/startup" // shortens the start-up time
 )
 
 // Execute runs the command line in args and returns the exit code and a message. The
@@ -67,7 +67,7 @@ func handleSIGPIPE() { signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) }
 func NewRoot(env *Env) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "kubectl-tazuna",
-		Short: "Diff, apply and keep track of sets of manifests",
+		Short: "Diff, apply and track sets of manifests",
 		Long: `Shows how a set of manifests would change a cluster, and what others changed
 since the last apply. Applies exactly that diff, and records the installed
 objects in the cluster.`,
@@ -144,7 +144,7 @@ func addGlobalFlags(root *cobra.Command, env *Env) {
 // noArgs refuses arguments. Its error has the exit code for failures of the command.
 func noArgs(cmd *cobra.Command, args []string) error {
 	if err := cobra.NoArgs(cmd, args); err != nil {
-		return flagError(cmd, fmt.Errorf("unexpected argument %q: files are given with -f or -k", args[0]))
+		return flagError(cmd, fmt.Errorf("unexpected argument %q: use -f or -k to name files", args[0]))
 	}
 	return nil
 }

@@ -33,7 +33,7 @@ func (o *selectOptions) addFlags(cmd *cobra.Command) {
 // use plan -l debug.
 func (o *selectOptions) narrow(env *Env, r *plan.Report, s plan.Selection) (*plan.Report, error) {
 	if isOldLevel(o.selector) && len(r.Objects) > 0 && len(r.Select(plan.Selection{Labels: s.Labels}).Objects) == 0 {
-		env.note("note: no object has the label %s: -l is read as the log level of the original tool, which is -v here", o.selector)
+		env.note("note: no object has the label %s, so -l is read as the original tool's log level (now -v)", o.selector)
 		s.Labels = nil
 	}
 	return r.Narrow(s)

@@ -96,8 +96,8 @@ func newStateDiff(env *Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "diff",
 		Short: "Compare the desired objects with the records, without reading live objects",
-		Long: `Lists objects as added, modified or removed against the record of their manifest.
-Nothing is written. diff compares with the live objects as well.`,
+		Long: `Lists objects as added, modified or removed, compared with the record of their
+manifest. It writes nothing. Use diff to compare with the live objects too.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			differs, err := stateDiff(cmd.Context(), env, s, output)
@@ -109,7 +109,7 @@ Nothing is written. diff compares with the live objects as well.`,
 	}
 	addSourceFlags(cmd, s)
 	addAllNamespaces(cmd, new(bool))
-	hideFlags(cmd, "all-namespaces") // it always shows all: its -n is the namespace for the build
+	hideFlags(cmd, "all-namespaces") // the command always shows all objects: -n is the namespace for the build
 	cmd.Flags().StringVarP(&output, "output", "o", "", "Print as json, yaml, kyaml, name, jsonpath=… or go-template=…")
 	cmd.Flags().BoolVar(&exitCode, "exit-code", false, "Exit with 1 when there are differences")
 	return cmd
@@ -138,7 +138,7 @@ func stateDiff(ctx context.Context, env *Env, s *run.Source, output string) (dif
 // noteOrphans prints the records whose manifests aren't in the file.
 func (e *Env) noteOrphans(names []string) {
 	if len(names) > 0 {
-		e.note("note: the cluster has records of manifests that this file doesn't name: %s; `state list` shows what they list", strings.Join(names, ", "))
+		e.note("note: the cluster has records of manifests that aren't in this file: %s. `state list` shows their objects", strings.Join(names, ", "))
 	}
 }
 
@@ -163,8 +163,8 @@ func newStateUnlock(env *Env) *cobra.Command {
 	var yes, force bool
 	cmd := &cobra.Command{
 		Use:   "unlock MANIFEST",
-		Short: "Remove the lock of a dead run",
-		Long: `A lock expires by itself 30 seconds after its run died, so this is hardly ever
+		Short: "Remove the lock of a run that has died",
+		Long: `A lock expires by itself 30 seconds after its run died, so this is rarely
 needed. The command first watches the lock for 12 seconds. It refuses to remove a
 lock that its run still renews.`,
 		Args: cobra.ExactArgs(1),
@@ -172,7 +172,7 @@ lock that its run still renews.`,
 			return unlock(cmd.Context(), env, args[0], yes, force)
 		},
 	}
-	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "Don't ask")
+	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "Don't ask for confirmation")
 	cmd.Flags().BoolVar(&force, "force", false, "Remove the lock at once, even if its run is active. Objects it creates later aren't recorded")
 	return cmd
 }
@@ -188,7 +188,7 @@ func unlock(ctx context.Context, env *Env, manifest string, yes, force bool) err
 		return err
 	}
 	if !held {
-		env.note("There is no lock of manifest %s: nothing to do.", manifest)
+		env.note("Manifest %s isn't locked: nothing to do.", manifest)
 		return nil
 	}
 	env.note("%s", lock)
@@ -200,11 +200,11 @@ func unlock(ctx context.Context, env *Env, manifest string, yes, force bool) err
 	}
 	err = store.Unlock(ctx, manifest, force)
 	if _, alive := errors.AsType[*state.LockedError](err); alive {
-		return fmt.Errorf("the run is alive and renews its lock: wait for it or end it; --force removes the lock all the same (%s)", lock)
+		return fmt.Errorf("the run is active and renews its lock: wait for it, stop it, or use --force to remove the lock anyway (%s)", lock)
 	}
 	if err != nil {
 		return err
 	}
-	env.note("The lock of manifest %s is removed.", manifest)
+	env.note("Removed the lock of manifest %s.", manifest)
 	return nil
 }

@@ -43,7 +43,7 @@ apps, releases and kubectl's objects in the namespace of -n or the kubeconfig.`,
 	o.view.addFlags(cmd)
 	o.addFlags(cmd)
 	f := cmd.Flags()
-	f.StringVar((*string)(&from.Tool), "from", "", "The tool: kapp, helm, applyset or kubectl")
+	f.StringVar((*string)(&from.Tool), "from", "", "Tool that deployed the objects: kapp, helm, applyset or kubectl")
 	f.StringVarP(&from.Selector, "selector", "l", "", "Label selector for --from kubectl")
 	f.StringVar(&o.run.Plan.Policy.FieldManager, "field-manager", "tazuna", "Field manager for server-side apply")
 	return cmd
@@ -58,11 +58,11 @@ func checkAdoption(a run.Adoption) error {
 	case !slices.Contains([]run.Tool{run.Kapp, run.Helm, run.ApplySet, run.Kubectl}, a.Tool):
 		return fmt.Errorf("--from: wanted kapp, helm, applyset or kubectl, found %q", a.Tool)
 	case isKubectl && a.Name != "":
-		return fmt.Errorf("--from kubectl: wanted no name, found %q; -l narrows it", a.Name)
+		return fmt.Errorf("--from kubectl takes no name, found %q: use -l to select objects", a.Name)
 	case !isKubectl && a.Selector != "":
-		return fmt.Errorf("-l is for --from kubectl, found --from %q", a.Tool)
+		return fmt.Errorf("-l needs --from kubectl, found --from %q", a.Tool)
 	case !isKubectl && a.Name == "":
-		return fmt.Errorf("--from %s: wanted the name of what to adopt, found none", a.Tool)
+		return fmt.Errorf("--from %s needs the name of the app, release or ApplySet to adopt", a.Tool)
 	}
 	return nil
 }

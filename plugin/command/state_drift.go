@@ -97,7 +97,7 @@ func addDrift(ctx context.Context, m *printers.StateDriftManifest, c inventory.C
 		return cmp.Or(cmp.Compare(a.Status, b.Status), cmp.Compare(a.StateResource.String(), b.StateResource.String()))
 	})
 	if drift.HashOnly > 0 {
-		m.Notes = append(rec.Notes, fmt.Sprintf("of %s the record has only the hash of what was applied last: what isn't listed is as applied by it", run.Counted(drift.HashOnly, "object")))
+		m.Notes = append(rec.Notes, fmt.Sprintf("the record has only the last applied hash for %s: unlisted objects match their hash", run.Counted(drift.HashOnly, "object")))
 	}
 	return err
 }

@@ -42,7 +42,7 @@ may have written them.`,
 	f := cmd.Flags()
 	f.BoolVar(&o.keepObjects, "keep-objects", false, "Also forget objects that still exist, without deleting them")
 	f.BoolVar(&o.damaged, "damaged", false, "Remove unreadable entries")
-	f.BoolVarP(&o.yes, "yes", "y", false, "Don't ask")
+	f.BoolVarP(&o.yes, "yes", "y", false, "Don't ask for confirmation")
 	return cmd
 }
 
@@ -90,12 +90,12 @@ func (o *forgetOptions) mayForget(env *Env, entries []state.Entry, live map[stat
 	var there []string
 	for _, e := range entries {
 		f := live[e.Key]
-		word := "gone"
+		word := "missing"
 		switch {
 		case f.Err != nil:
-			word = "not known: " + f.Err.Error()
+			word = "unknown: " + f.Err.Error()
 		case f.Object != nil:
-			word = "stays"
+			word = "exists"
 		}
 		env.note("%s: %s", e.Key.Ref(), word)
 		if f.Object != nil || f.Err != nil {
@@ -105,21 +105,21 @@ func (o *forgetOptions) mayForget(env *Env, entries []state.Entry, live map[stat
 	if len(there) == 0 || o.keepObjects {
 		return nil
 	}
-	return exit(ExitRefused, fmt.Errorf("%s: still there, or not known: with --keep-objects they are kept and no longer tracked, destroy deletes them; nothing was written", strings.Join(there, ", ")))
+	return exit(ExitRefused, fmt.Errorf("%s: still in the cluster, or unreadable: use --keep-objects to keep and stop tracking them, or destroy to delete them; nothing was written", strings.Join(there, ", ")))
 }
 
 func (o *forgetOptions) forgetDamaged(ctx context.Context, env *Env, client *cluster.Client, rec *state.Record, words []string) error {
 	if len(words) > 0 {
-		return errors.New("--damaged takes out all that can't be read: it can't be used with names")
+		return errors.New("--damaged removes all unreadable entries, so it can't be used with names")
 	}
 	if len(rec.Damaged) == 0 {
-		env.note("Everything in the record of manifest %s can be read: nothing to do.", rec.Manifest)
+		env.note("The record of manifest %s has no unreadable entries: nothing to do.", rec.Manifest)
 		return nil
 	}
 	for _, d := range rec.Damaged {
 		env.note("%s", d)
 	}
-	if err := env.confirm(ctx, o.yes, fmt.Sprintf("Take this out of the record of manifest %s", rec.Manifest), client.Context().Context); err != nil {
+	if err := env.confirm(ctx, o.yes, fmt.Sprintf("Remove these entries from the record of manifest %s", rec.Manifest), client.Context().Context); err != nil {
 		return err
 	}
 	return env.host().RewriteRecord(ctx, env.host().Store(client), rec, "state forget", func(s *state.Session) error {

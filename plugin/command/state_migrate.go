@@ -29,7 +29,7 @@ The next apply of a tazuna.yaml with spec.project also sets the project.`,
 		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args) },
 	}
 	cmd.Flags().StringVar(&o.project, "project", "", "Project to assign the named manifests to")
-	cmd.Flags().BoolVarP(&o.yes, "yes", "y", false, "Don't ask")
+	cmd.Flags().BoolVarP(&o.yes, "yes", "y", false, "Don't ask for confirmation")
 	return cmd
 }
 
@@ -40,10 +40,10 @@ type migrateOptions struct {
 
 func (o *migrateOptions) run(ctx context.Context, env *Env, names []string) error {
 	if problems := validation.IsValidLabelValue(o.project); len(problems) > 0 {
-		return fmt.Errorf("--project: %q is no value of a label: %s", o.project, strings.Join(problems, "; "))
+		return fmt.Errorf("--project: %q isn't a valid label value: %s", o.project, strings.Join(problems, "; "))
 	}
 	if o.project != "" && len(names) == 0 {
-		return errors.New("--project: wanted the manifests that are of it, found none")
+		return errors.New("--project needs the names of the manifests to assign")
 	}
 	client, err := env.connect()
 	if err != nil {
@@ -68,19 +68,19 @@ func (o *migrateOptions) run(ctx context.Context, env *Env, names []string) erro
 
 func (o *migrateOptions) one(ctx context.Context, env *Env, client *cluster.Client, store *state.Store, rec *state.Record) error {
 	for _, d := range rec.Damaged {
-		env.warn(fmt.Sprintf("stays as it is: %s", d))
+		env.warn(fmt.Sprintf("left unchanged: %s", d))
 	}
 	old := rec.Legacy()
 	moves := o.project != "" && rec.Project != o.project
 	if len(old) == 0 && !moves {
-		env.note("The record of manifest %s has the form of today: nothing to do.", rec.Manifest)
+		env.note("The record of manifest %s already has the current format: nothing to do.", rec.Manifest)
 		return nil
 	}
 	for _, k := range old {
-		env.note("%s: its data key becomes %s", k.Ref(), k.DataKey())
+		env.note("%s: data key changes to %s", k.Ref(), k.DataKey())
 	}
 	if moves {
-		env.note("The record of manifest %s becomes one of project %s.", rec.Manifest, o.project)
+		env.note("The record of manifest %s will be assigned to project %s.", rec.Manifest, o.project)
 	}
 	question := fmt.Sprintf("Rewrite %s of the record of manifest %s", entriesCounted(len(old)), rec.Manifest)
 	if err := env.confirm(ctx, o.yes, question, client.Context().Context); err != nil {

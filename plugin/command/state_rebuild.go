@@ -32,7 +32,7 @@ apply finds them in the files and completes their entries.`,
 		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args[0]) },
 	}
 	cmd.Flags().StringVar(&o.manager, "field-manager", "tazuna", "The field manager that the objects were applied with")
-	cmd.Flags().BoolVarP(&o.yes, "yes", "y", false, "Don't ask")
+	cmd.Flags().BoolVarP(&o.yes, "yes", "y", false, "Don't ask for confirmation")
 	return cmd
 }
 
@@ -53,16 +53,16 @@ func (o *rebuildOptions) run(ctx context.Context, env *Env, manifest string) err
 	}
 	lost := slices.DeleteFunc(slices.Clone(rec.Damaged), func(d state.DamagedEntry) bool { return d.DataKey != "" })
 	for _, f := range added {
-		env.note("%s: is not in the record", f.Key.Ref())
+		env.note("%s: not in the record", f.Key.Ref())
 	}
 	for _, d := range lost {
 		env.note("%s", d)
 	}
 	if len(added) == 0 && len(lost) == 0 {
-		env.note("The record of manifest %s lists every object that carries its label: nothing to do.", manifest)
+		env.note("The record of manifest %s lists every object that has its label: nothing to do.", manifest)
 		return nil
 	}
-	question := fmt.Sprintf("Put %s into the record of manifest %s", run.Counted(len(added), "object"), manifest)
+	question := fmt.Sprintf("Add %s to the record of manifest %s", run.Counted(len(added), "object"), manifest)
 	if err := env.confirm(ctx, o.yes, question, client.Context().Context); err != nil {
 		return err
 	}
@@ -75,7 +75,7 @@ func (o *rebuildOptions) run(ctx context.Context, env *Env, manifest string) err
 		s.Describe(state.RunInfo{FieldManager: o.manager})
 		unconfirmed, err := s.Restore(ctx, added)
 		for _, k := range unconfirmed {
-			env.note("%s: only its label is known; it isn't deleted until an apply confirms it", k.Ref())
+			env.note("%s: found only by its label, so it won't be deleted until an apply confirms it", k.Ref())
 		}
 		return err
 	})

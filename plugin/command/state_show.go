@@ -39,7 +39,7 @@ The command writes nothing.`,
 func readExistingRecord(ctx context.Context, store *state.Store, manifest string) (*state.Record, error) {
 	rec, err := store.Read(ctx, manifest)
 	if err == nil && !rec.Exists {
-		err = fmt.Errorf("there is no record of manifest %s: `state list` shows those that there are", manifest)
+		err = fmt.Errorf("manifest %s has no record: use `state list` to see all records", manifest)
 	}
 	return rec, err
 }
@@ -93,7 +93,7 @@ func showEntry(e state.Entry, f inventory.Found) printers.ShownEntry {
 	}
 	switch {
 	case f.Err != nil:
-		out.Live = "not known: " + f.Err.Error()
+		out.Live = "unknown: " + f.Err.Error()
 	case f.Object != nil && e.UID != "" && string(f.Object.GetUID()) != e.UID:
 		out.Live = fmt.Sprintf("replaced: its uid is %s", f.Object.GetUID())
 	case f.Object != nil:

@@ -32,7 +32,7 @@ func newStatus(env *Env) *cobra.Command {
 		Short: "Show which recorded objects are ready, and why the others aren't",
 		Long: `Shows whether each recorded object is Ready, NotReady or Missing, with the cause from its
 Pods, events and logs. It reads the records of the file, or all records if there is no
-file. -n selects a namespace. Nothing is built and nothing is written.
+file. -n selects a namespace. It builds and writes nothing.
 
 With KIND/NAME it explains one object: its steps, why it isn't ready, and what to do next.
 
@@ -56,7 +56,7 @@ Exit codes: 0, or 1 with --exit-code if an object isn't ready.`,
 	o.records.addFlags(cmd)
 	f := cmd.Flags()
 	f.StringVarP(&o.output, "output", "o", "", "Print as json, yaml, kyaml, name (unready objects), jsonpath=… or go-template=…")
-	f.BoolVar(&o.exitCode, "exit-code", false, "Exit with 1 when something isn't ready")
+	f.BoolVar(&o.exitCode, "exit-code", false, "Exit with 1 when an object isn't ready")
 	f.BoolVar(&o.logs, "logs", true, "Show the end of the log of a Pod that isn't ready")
 	f.BoolVar(&o.tree, "tree", false, "Also show the objects that each object owns, such as ReplicaSets and Pods")
 	f.BoolVarP(&o.watch, "watch", "w", false, "Watch until everything is ready")
@@ -67,11 +67,11 @@ Exit codes: 0, or 1 with --exit-code if an object isn't ready.`,
 func (o *statusOptions) run(ctx context.Context, env *Env) error {
 	switch {
 	case o.watch && o.output != "":
-		return errors.New("--watch prints lines as things change: it can't be used with -o")
+		return errors.New("--watch can't be used with -o")
 	case o.watch && o.tree:
 		return errors.New("--tree can't be used with --watch")
 	case o.timeout != 0 && !o.watch:
-		return errors.New("--timeout is for --watch")
+		return errors.New("--timeout needs --watch")
 	}
 	records, err := o.records.find(ctx, env)
 	if err != nil {

@@ -11,8 +11,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
 )
 
-// otherCommands maps commands of kapp, Helm and kubectl to ours. The first one that exists below
-// the current command is suggested.
+// otherCommands maps commands of kapp, Helm and kubectl to this tool's commands. The first one that
+// exists below the current command is suggested.
 func otherCommands() map[string][]string {
 	list, remove := []string{"list", "state list"}, []string{"destroy", "uninstall", "forget"}
 	look, write := []string{"status", "show"}, []string{"apply", "install", "sync"}
@@ -24,7 +24,7 @@ func otherCommands() map[string][]string {
 	}
 }
 
-// otherFlags maps flags of kapp, Helm and kubectl to ours.
+// otherFlags maps flags of kapp, Helm and kubectl to this tool's flags.
 func otherFlags() map[string]string {
 	return map[string]string{
 		"a": "manifest", "app": "manifest", "file": "filename", "c": "view", "diff-changes": "view", "diff-run": "dry-run",

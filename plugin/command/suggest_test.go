@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-func TestUnknownWordsSuggestTheNearest(t *testing.T) {
+func TestUnknownCommandsAndFlagsGetSuggestions(t *testing.T) {
 	for line, want := range map[string]string{
 		"deploy -a web -f x": "apply", "inspect": "status", "ls": "state list", "list": "state list", "delete": "destroy",
 		"aply": "apply", "state ls": "list", "state drfit": "drift", "packages lsit": "list",

@@ -14,7 +14,7 @@ func newTags(env *Env) *cobra.Command {
 	s := &run.Source{}
 	cmd := &cobra.Command{
 		Use:   "tags [-f FILE]",
-		Short: "List the tags of a tazuna.yaml and the manifests that carry them",
+		Short: "List the tags of a tazuna.yaml and their manifests",
 		Args:  cobra.NoArgs,
 		RunE:  func(*cobra.Command, []string) error { return listTags(env, s) },
 	}

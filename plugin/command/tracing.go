@@ -25,7 +25,7 @@ type tracing struct {
 
 func (t *tracing) addFlags(f *pflag.FlagSet) {
 	f.StringVar(&t.endpoint, "otlp-endpoint", "", "Send traces of the run to this OpenTelemetry collector (OTLP/gRPC): HOST:PORT")
-	f.BoolVar(&t.insecure, "otlp-insecure", true, "Use no TLS for OTLP")
+	f.BoolVar(&t.insecure, "otlp-insecure", true, "Disable TLS for OTLP")
 }
 
 // start starts the span of the run.

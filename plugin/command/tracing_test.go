@@ -44,7 +44,7 @@ func TestTracing(t *testing.T) {
 	require.Equal(t, ExitFailed, code)
 	require.Contains(t, message, "absent.yaml")
 	require.Contains(t, string(sent), "tazuna.Check")
-	require.Contains(t, string(sent), message, "the failure is told")
+	require.Contains(t, string(sent), message, "the failure is reported")
 	code, _, warned = run("config", "defaults", "--otlp-endpoint", "127.0.0.1:1")
 	require.Zero(t, code)
 	require.Contains(t, warned, "Warning: send the trace to 127.0.0.1:1: ")

@@ -25,7 +25,7 @@ func output(t *testing.T, args ...string) string {
 	return out.String()
 }
 
-func TestHelpLeavesTheFlagsOfEveryCommandToOptions(t *testing.T) {
+func TestHelpOmitsGlobalFlags(t *testing.T) {
 	for _, args := range [][]string{{"--help"}, {"diff", "--help"}, {"help", "apply"}, {"state", "list", "--help"}} {
 		got := output(t, args...)
 		assert.NotContains(t, got, "--kubeconfig", "%v", args)
@@ -36,5 +36,5 @@ func TestHelpLeavesTheFlagsOfEveryCommandToOptions(t *testing.T) {
 	for _, flag := range []string{"--kubeconfig", "--context", "--namespace", "--as", "--color"} {
 		assert.Contains(t, all, flag)
 	}
-	assert.Contains(t, output(t, "__complete", "diff", "--kube"), "--kubeconfig", "completion still knows them")
+	assert.Contains(t, output(t, "__complete", "diff", "--kube"), "--kubeconfig", "completion still offers global flags")
 }

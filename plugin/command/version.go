@@ -69,7 +69,7 @@ Lease's data and doesn't contact that controller.
 
 If the server doesn't answer within 5 seconds (or --request-timeout), the command prints
 its own version and fails. Without a configured cluster, it contacts no server.`,
-		Example: fmt.Sprintf(`  # without asking a server
+		Example: fmt.Sprintf(`  # without contacting a server
   %[1]s version --client
 
   # in a script
@@ -77,7 +77,7 @@ its own version and fails. Without a configured cluster, it contacts no server.`
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
-	cmd.Flags().BoolVar(&o.client, "client", false, "Ask no server")
+	cmd.Flags().BoolVar(&o.client, "client", false, "Print only the client version, without contacting a server")
 	cmd.Flags().StringVarP(&o.output, "output", "o", "", "Print as json, yaml, kyaml, jsonpath=… or go-template=…")
 	return cmd
 }
@@ -122,7 +122,7 @@ func addServerVersions(ctx context.Context, env *Env, result *printers.Versions)
 		return err
 	}
 	if !client.Configured() {
-		env.note("note: no kubeconfig names a cluster, so no server was asked")
+		env.note("note: no kubeconfig names a cluster, so the server version is unknown")
 		return nil
 	}
 	timeout := env.requestTimeout(versionTimeout)
@@ -164,8 +164,8 @@ func addControllerVersion(ctx context.Context, env *Env, client *cluster.Client,
 		result.Controller.Renewed = leader.Renewed.UTC().Format(time.RFC3339)
 	}
 	for _, other := range leaders[1:] {
-		env.warn(fmt.Sprintf("a Lease in namespace %s says that another controller of packages works there (%s %s). "+
-			"Anyone who can write Leases there can claim this. If it is one, stop one of the two: both change the same objects",
+		env.warn(fmt.Sprintf("a Lease in namespace %s claims that another packages controller runs there (%s %s). "+
+			"Any user who can write Leases there can claim this. If it is true, stop one of the two controllers, because both change the same objects",
 			other.Namespace, other.Holder, other.Version))
 	}
 	return nil
@@ -183,7 +183,7 @@ func (e *Env) requestTimeout(otherwise time.Duration) time.Duration {
 func newOptions(env *Env) *cobra.Command {
 	return &cobra.Command{
 		Use:   "options",
-		Short: "List the flags that every command takes",
+		Short: "List the flags that every command accepts",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			_, err := fmt.Fprintf(env.Out, "These flags can be passed to any command:\n\n%s", cmd.InheritedFlags().FlagUsages())

@@ -80,7 +80,7 @@ func apiServer(t *testing.T, version string, paths map[string]string) string {
 	return s.URL
 }
 
-func TestVersionOfAServer(t *testing.T) {
+func TestVersionPrintsServerAndController(t *testing.T) {
 	const parts = `^kubectl-tazuna v0\.1\.0 \(go\S+, \S+/\S+, for Kubernetes v1\.37\.2\)\nserver v1\.37\.0\+k3s1 \(linux/arm64\)\n`
 	tests := map[string]struct {
 		paths          map[string]string
@@ -88,29 +88,29 @@ func TestVersionOfAServer(t *testing.T) {
 	}{
 		"a controller in any namespace": {
 			paths:  map[string]string{allLeases: leaseList(aLease("packages", "12:00:00"))},
-			stdout: `controller of packages v0\.0\.9 \(namespace packages, pod-1, last seen 2026-03-02T12:00:00Z\)\n`,
+			stdout: `packages controller v0\.0\.9 \(namespace packages, pod-1, last seen 2026-03-02T12:00:00Z\)\n`,
 		},
 		"Leases are only readable in the usual namespace": {
 			paths:  map[string]string{systemLease: aLease("tazuna-system", "12:00:00")},
-			stdout: `controller of packages v0\.0\.9 \(namespace tazuna-system, pod-1, last seen 2026-03-02T12:00:00Z\)\n`,
+			stdout: `packages controller v0\.0\.9 \(namespace tazuna-system, pod-1, last seen 2026-03-02T12:00:00Z\)\n`,
 		},
 		"Leases aren't readable": {},
 		"no leader":              {paths: map[string]string{allLeases: leaseList()}},
 		"a controller that was moved, with an old Lease": {
 			paths:  map[string]string{allLeases: leaseList(aLease("a", "12:00:00"), aLease("b", "12:30:00"))},
-			stdout: `controller of packages v0\.0\.9 \(namespace b, .*\n`,
+			stdout: `packages controller v0\.0\.9 \(namespace b, .*\n`,
 		},
 		"two leaders": {
 			paths:  map[string]string{allLeases: leaseList(aLease("a", "12:00:00"), aLease("b", "12:00:04"))},
-			stdout: `controller of packages v0\.0\.9 \(namespace b, .*\n`,
-			stderr: "Warning: a Lease in namespace a says that another controller of packages works there (pod-1 v0.0.9). " +
-				"Anyone who can write Leases there can claim this. If it is one, stop one of the two: both change the same objects\n",
+			stdout: `packages controller v0\.0\.9 \(namespace b, .*\n`,
+			stderr: "Warning: a Lease in namespace a claims that another packages controller runs there (pod-1 v0.0.9). " +
+				"Any user who can write Leases there can claim this. If it is true, stop one of the two controllers, because both change the same objects\n",
 		},
 		"a Lease of a user that claims to be the newest": {
 			paths:  map[string]string{allLeases: leaseList(aLease("team-a", "23:00:00"), aLease("tazuna-system", "12:00:00"))},
-			stdout: `controller of packages v0\.0\.9 \(namespace tazuna-system, .*\n`,
-			stderr: "Warning: a Lease in namespace team-a says that another controller of packages works there (pod-1 v0.0.9). " +
-				"Anyone who can write Leases there can claim this. If it is one, stop one of the two: both change the same objects\n",
+			stdout: `packages controller v0\.0\.9 \(namespace tazuna-system, .*\n`,
+			stderr: "Warning: a Lease in namespace team-a claims that another packages controller runs there (pod-1 v0.0.9). " +
+				"Any user who can write Leases there can claim this. If it is true, stop one of the two controllers, because both change the same objects\n",
 		},
 	}
 	for name, test := range tests {
@@ -123,7 +123,7 @@ func TestVersionOfAServer(t *testing.T) {
 	}
 }
 
-func TestVersionWarnsOfASkew(t *testing.T) {
+func TestVersionWarnsAboutSkew(t *testing.T) {
 	stdout, stderr, err := versions(t, "-o", "json", "--server", apiServer(t, "v1.20.4", nil))
 	require.NoError(t, err)
 	assert.Contains(t, stdout, `"version": "v1.20.4"`)
@@ -147,12 +147,12 @@ func TestVersionWithoutAServer(t *testing.T) {
 	assert.Empty(t, stderr)
 
 	stdout, _, err = versions(t, "--server", "http://127.0.0.1:1")
-	require.ErrorContains(t, err, "http://127.0.0.1:1", "a server that isn't there is an error")
-	assert.Contains(t, stdout, "v0.1.0", "what is known is printed all the same")
+	require.ErrorContains(t, err, "http://127.0.0.1:1", "an unreachable server is an error")
+	assert.Contains(t, stdout, "v0.1.0", "the client version is still printed")
 }
 
 // A server that accepts the connection but doesn't answer must not block the command.
-func TestVersionOfASilentServer(t *testing.T) {
+func TestVersionTimesOutOnSilentServer(t *testing.T) {
 	var config net.ListenConfig
 	silent, err := config.Listen(t.Context(), "tcp", "127.0.0.1:0")
 	require.NoError(t, err)

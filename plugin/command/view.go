@@ -36,7 +36,7 @@ type viewOptions struct {
 	summary     bool
 	explain     bool
 	pager       string
-	// table reduces the other views than "changes" to the table of operations.
+	// table reduces all views except "changes" to the table of operations.
 	table bool
 	// destroys is set for commands that delete all objects.
 	destroys bool
@@ -71,7 +71,7 @@ func (o *viewOptions) validate() error {
 		return fmt.Errorf("--view: wanted %s, %s, %s or %s, found %q", viewChanges, viewText, viewFields, viewServer, o.view)
 	}
 	if o.summary && (o.output == outputMarkdown || o.output == outputHTML) {
-		return fmt.Errorf("--summary can't be used with -o %s, which folds the objects", o.output)
+		return fmt.Errorf("--summary can't be used with -o %s, which already collapses the objects", o.output)
 	}
 	if o.pager != "auto" && o.pager != "never" {
 		return fmt.Errorf("--pager: wanted auto or never, found %q", o.pager)

@@ -41,9 +41,9 @@ func newWriteOptions(operation string) *writeOptions {
 
 func (o *writeOptions) addFlags(cmd *cobra.Command) {
 	f, r := cmd.Flags(), &o.run
-	f.BoolVarP(&r.Agreed, "yes", "y", false, "Don't ask before writing")
+	f.BoolVarP(&r.Agreed, "yes", "y", false, "Don't ask for confirmation")
 	f.DurationVar(&r.Apply.ObjectTimeout, "timeout", 15*time.Minute, "Time limit for each object to be accepted, and then to be ready or deleted")
-	f.IntVar(&r.Requests, "concurrency", 16, "Parallel requests")
+	f.IntVar(&r.Requests, "concurrency", 16, "Maximum number of parallel requests")
 	o.progress.addFlags(cmd)
 	f.DurationVar(&r.Apply.WaitTimeout, "wait-timeout", 0,
 		"Time limit for each object to be ready or deleted (default --timeout). The annotation tazuna.pepabo.com/wait-timeout overrides both")
@@ -84,9 +84,9 @@ func (o *writeOptions) validate() error {
 	case r.Requests < 1:
 		return fmt.Errorf("--concurrency: wanted 1 or more, found %d", r.Requests)
 	case r.Apply.WaitTimeout < 0:
-		return fmt.Errorf("--wait-timeout: wanted a time such as 90s, found %s", r.Apply.WaitTimeout)
+		return fmt.Errorf("--wait-timeout: wanted a duration such as 90s, found %s", r.Apply.WaitTimeout)
 	case r.Apply.Timeout < 0:
-		return fmt.Errorf("--run-timeout: wanted a time such as 1h, found %s", r.Apply.Timeout)
+		return fmt.Errorf("--run-timeout: wanted a duration such as 1h, found %s", r.Apply.Timeout)
 	}
 	if err := o.progress.validate(o.view.output, !o.run.Agreed && o.dryRun == "none"); err != nil {
 		return err
@@ -107,7 +107,7 @@ func (o *writeOptions) readSelection() (err error) {
 		return nil
 	}
 	if o.run.Plan.Only, err = o.selected.selection(); err == nil && o.run.Saved != nil && !o.run.Plan.Only.Empty() {
-		return errors.New("--plan applies the complete saved plan: it can't be used with --only, --kind, --name, --selector and --diff-filter")
+		return errors.New("--plan applies the complete saved plan, so it can't be used with --only, --kind, --name, --selector or --diff-filter")
 	}
 	return err
 }

@@ -46,7 +46,7 @@ func (l *loader) depend(m *entry, need needed, known map[string]*entry, names []
 	}
 }
 
-// refuseCycle reports manifests that depend on each other in a circle.
+// refuseCycle reports manifests that depend on each other in a cycle.
 func (l *loader) refuseCycle(known map[string]*entry) {
 	const onTrack, done = 1, 2
 	state := map[string]int{}
@@ -75,7 +75,7 @@ func (l *loader) refuseCycle(known map[string]*entry) {
 			first := known[circle[0]]
 			l.findings = append(l.findings, strictyaml.Finding{
 				File: first.File, Line: first.Line, Field: first.at + ".dependsOn",
-				Text: "these manifests wait for each other in a circle: " + strings.Join(circle, " -> "),
+				Text: "these manifests form a dependency cycle: " + strings.Join(circle, " -> "),
 			})
 			return
 		}

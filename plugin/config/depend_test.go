@@ -22,7 +22,7 @@ func TestDependsOn(t *testing.T) {
 	assert.Equal(t, map[string][]string{"app": {"db", "net"}, "db": {"net"}, "net": nil, "free": nil}, f.Dependencies())
 }
 
-func TestDependsOnRefuses(t *testing.T) {
+func TestInvalidDependsOnIsRefused(t *testing.T) {
 	for name, test := range map[string]struct{ entries, want string }{
 		"unknown": {
 			"  - {name: app, type: yaml, path: a, dependsOn: [dbb]}\n  - {name: db, type: yaml, path: b}\n",
@@ -35,7 +35,7 @@ func TestDependsOnRefuses(t *testing.T) {
 		"a cycle": {
 			"  - {name: z, type: yaml, path: a, dependsOn: [a]}\n  - {name: a, type: yaml, path: a, dependsOn: [b]}\n" +
 				"  - {name: b, type: yaml, path: a, dependsOn: [c]}\n  - {name: c, type: yaml, path: a, dependsOn: [a]}\n",
-			"tazuna.yaml:4: spec.manifests[1].dependsOn: these manifests wait for each other in a circle: a -> b -> c -> a",
+			"tazuna.yaml:4: spec.manifests[1].dependsOn: these manifests form a dependency cycle: a -> b -> c -> a",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -46,7 +46,7 @@ func TestDependsOnRefuses(t *testing.T) {
 }
 
 // Without dependsOn, the order of the file counts after a manifest with tests or wait.
-func TestDependenciesOfASequence(t *testing.T) {
+func TestDependenciesFollowFileOrder(t *testing.T) {
 	test := "tests: [{type: ExistNonExist, existNonExist: {resource: {apiVersion: v1, kind: Pod}, name: x}}]"
 	f, err := manifests(t, `  - {name: a, type: yaml, path: a}
   - {name: b, type: yaml, path: a, `+test+`}

@@ -61,10 +61,10 @@ spec:
 	assert.Empty(t, fixed, "the fixed file needs no further changes")
 }
 
-func TestFixWhereATemplateHidesThePlace(t *testing.T) {
+func TestFixRefusesTemplatedEntries(t *testing.T) {
 	o := disk(map[string]string{"tazuna.yaml": "spec:\n  manifests:\n  - {{ if true }}{type: yaml, path: a}{{ end }}\n"})
 	_, err := Fix("tazuna.yaml", o)
-	require.EqualError(t, err, "tazuna.yaml:3: a template hides the place: write name: yaml-a by hand")
+	require.EqualError(t, err, "tazuna.yaml:3: can't edit an entry that a template produces: add name: yaml-a by hand")
 }
 
 func TestWriteFixed(t *testing.T) {

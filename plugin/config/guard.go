@@ -49,9 +49,9 @@ type ContextError struct {
 
 // Error names the context, the patterns and the flag that selects another context.
 func (e *ContextError) Error() string {
-	wanted := "one of"
+	quantifier := "one of"
 	if e.Mode == MatchAnd {
-		wanted = "all of"
+		quantifier = "all of"
 	}
 	what := fmt.Sprintf("context %q is refused", e.Selected)
 	if e.Selected == "" {
@@ -61,8 +61,8 @@ func (e *ContextError) Error() string {
 	if e.Environment != "" {
 		of = " of environment " + e.Environment
 	}
-	return fmt.Sprintf("%s:%d: %s: context_matches%s wants %s: %s; select another with --context",
-		e.File, e.Line, what, of, wanted, strings.Join(e.Patterns, ", "))
+	return fmt.Sprintf("%s:%d: %s: context_matches%s requires %s: %s; select another with --context",
+		e.File, e.Line, what, of, quantifier, strings.Join(e.Patterns, ", "))
 }
 
 // CheckContext protects against changes in the wrong cluster. selected is the name of the context
@@ -109,7 +109,7 @@ func (f *File) Unanchored() []strictyaml.Finding {
 			if !strings.ContainsAny(p, "^$") && !strings.Contains(p, `\b`) && !strings.Contains(p, `\A`) {
 				all = append(all, strictyaml.Finding{
 					File: g.File, Line: g.Line, Field: "context_matches",
-					Text: fmt.Sprintf("the pattern %s matches any part of a name, as in %q: write ^ and $ if that is not meant", p, "non"+p),
+					Text: fmt.Sprintf("the pattern %s matches any part of a name, as in %q: add ^ and $ to match the whole name", p, "non"+p),
 				})
 			}
 		}
@@ -191,5 +191,5 @@ func (d *document) guard(n *yaml.Node, at string, g guard, environments []guardO
 	if len(names) > 0 {
 		report = d.Found // a misspelt environment would disable its context_matches
 	}
-	report(n, strictyaml.Join(at, "environments"), "no environment %s, which -e asks for%s", strconv.Quote(asked), strictyaml.DidYouMean(asked, names))
+	report(n, strictyaml.Join(at, "environments"), "-e names the unknown environment %s%s", strconv.Quote(asked), strictyaml.DidYouMean(asked, names))
 }

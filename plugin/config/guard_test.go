@@ -21,13 +21,13 @@ func TestCheckContext(t *testing.T) {
 		"or, last":                     {"{context_matches: [dev, staging]}", "my-staging", true},
 		"or, none":                     {"{context_matches: [dev, staging]}", "prod", false},
 		"patterns are not anchored":    {"{context_matches: [prod]}", "nonprod", true},
-		"but may be":                   {"{context_matches: [^prod$]}", "nonprod", false},
-		"case counts":                  {"{context_matches: [prod]}", "PROD", false},
+		"patterns can be anchored":     {"{context_matches: [^prod$]}", "nonprod", false},
+		"patterns are case-sensitive":  {"{context_matches: [prod]}", "PROD", false},
 		"and, all":                     {"{context_matches: [eu, prod], context_match_mode: and}", "prod-eu", true},
 		"and, one":                     {"{context_matches: [eu, prod], context_match_mode: and}", "prod-us", false},
 		"explicit or":                  {"{context_matches: [eu, prod], context_match_mode: or}", "prod-us", true},
 		"no context selected":          {"{context_matches: [prod]}", "", false},
-		"a pattern that takes nothing": {"{context_matches: ['^$']}", "", true},
+		"a pattern for the empty name": {"{context_matches: ['^$']}", "", true},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -45,11 +45,11 @@ func TestCheckContext(t *testing.T) {
 	}
 }
 
-func TestContextErrorSaysWhatAndWhere(t *testing.T) {
+func TestContextErrorNamesContextPatternsAndLine(t *testing.T) {
 	text := "spec:\n  context_match_mode: %s\n  context_matches:\n  - ^dev\n  - eu$\n"
 	for mode, want := range map[string]string{
-		"or":  `a/tazuna.yaml:4: context "prod" is refused: context_matches wants one of: ^dev, eu$; select another with --context`,
-		"and": `a/tazuna.yaml:4: context "prod" is refused: context_matches wants all of: ^dev, eu$; select another with --context`,
+		"or":  `a/tazuna.yaml:4: context "prod" is refused: context_matches requires one of: ^dev, eu$; select another with --context`,
+		"and": `a/tazuna.yaml:4: context "prod" is refused: context_matches requires all of: ^dev, eu$; select another with --context`,
 	} {
 		f, err := Parse([]byte(fmt.Sprintf(text, mode)), "a/tazuna.yaml", withTypes())
 		require.NoError(t, err)
@@ -60,7 +60,7 @@ func TestContextErrorSaysWhatAndWhere(t *testing.T) {
 	assert.ErrorContains(t, f.CheckContext(""), "a run without a context is refused")
 }
 
-func TestEnvironmentsGuard(t *testing.T) {
+func TestEnvironmentsRestrictContexts(t *testing.T) {
 	text := `spec:
   context_matches: [^dev$]
   context_match_mode: and
@@ -74,14 +74,14 @@ func TestEnvironmentsGuard(t *testing.T) {
 		environment, selected string
 		passes                bool
 	}{
-		"none: the file's":                   {"", "dev", true},
-		"none: not an environment's":         {"", "prod-eu", false},
-		"they replace the file's":            {"prod", "dev", false},
-		"the file's mode is inherited":       {"prod", "prod-us", false},
-		"and holds":                          {"prod", "prod-eu", true},
-		"an own mode":                        {"staging", "stg-us", true},
-		"without patterns every context may": {"open", "anything", true},
-		"without anything every context may": {"bare", "anything", true},
+		"without -e the file's patterns apply": {"", "dev", true},
+		"without -e no environment applies":    {"", "prod-eu", false},
+		"an environment replaces the patterns": {"prod", "dev", false},
+		"the file's mode is inherited":         {"prod", "prod-us", false},
+		"all patterns match in mode and":       {"prod", "prod-eu", true},
+		"an environment has its own mode":      {"staging", "stg-us", true},
+		"no patterns allow every context":      {"open", "anything", true},
+		"an empty entry allows every context":  {"bare", "anything", true},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -97,10 +97,10 @@ func TestEnvironmentsGuard(t *testing.T) {
 	o := withTypes()
 	o.Environment = "prd"
 	_, err := Parse([]byte(text), "tazuna.yaml", o)
-	require.EqualError(t, err, `tazuna.yaml:2: spec.environments: no environment "prd", which -e asks for; did you mean "prod"?`)
+	require.EqualError(t, err, `tazuna.yaml:2: spec.environments: -e names the unknown environment "prd"; did you mean "prod"?`)
 	o.Lenient = true
 	_, err = Parse([]byte(text), "tazuna.yaml", o)
-	require.ErrorContains(t, err, `no environment "prd"`, "its guard would be lost")
+	require.ErrorContains(t, err, `unknown environment "prd"`, "a misspelt environment must not disable its patterns")
 	f, err := Parse([]byte("spec:\n  context_matches: [^dev$]\n"), "tazuna.yaml", o)
 	require.NoError(t, err)
 	assert.Len(t, f.Warnings, 1)
@@ -118,7 +118,7 @@ func TestContextErrorNamesTheEnvironment(t *testing.T) {
 	f, err := Parse([]byte("spec:\n  environments:\n    prod:\n      context_matches: [^prod-]\n"), "tazuna.yaml", o)
 	require.NoError(t, err)
 	require.EqualError(t, f.CheckContext("dev"),
-		`tazuna.yaml:4: context "dev" is refused: context_matches of environment prod wants one of: ^prod-; select another with --context`)
+		`tazuna.yaml:4: context "dev" is refused: context_matches of environment prod requires one of: ^prod-; select another with --context`)
 }
 
 func TestUnanchored(t *testing.T) {

@@ -66,14 +66,14 @@ func TestIncludes(t *testing.T) {
 	}, paths, "in the place of the entry, with paths relative to the including file")
 	assert.Equal(t, []Provider{
 		{Name: "a", Type: ProviderEnvFile, Path: "cluster/a.env"}, {Name: "b", Type: ProviderEnvFile, Path: "cluster/net/b.env"},
-	}, f.Tazuna.Spec.Providers, "its providers count")
+	}, f.Tazuna.Spec.Providers, "the providers of the included file are added")
 	assert.Len(t, f.Tazuna.Spec.Tests, 1, "the tests of the included file are added")
 	require.NoError(t, f.CheckContext("prod-eu"))
 	require.Error(t, f.CheckContext("prod-us"))
-	require.ErrorContains(t, f.CheckContext("dev-eu"), "cluster/net/tazuna.yaml:3", "its guard counts")
+	require.ErrorContains(t, f.CheckContext("dev-eu"), "cluster/net/tazuna.yaml:3", "the context_matches of the included file apply")
 }
 
-func TestIncludesThatFail(t *testing.T) {
+func TestInvalidIncludesAreRefused(t *testing.T) {
 	tests := map[string]struct {
 		entry string
 		want  string
@@ -83,9 +83,9 @@ func TestIncludesThatFail(t *testing.T) {
 		"no path":     {"{includes: [{}]}", "tazuna.yaml:3: spec.manifests[0].includes[0].path: missing"},
 		"nested":      {"{includes: [{path: nested.yaml}]}", "nested.yaml:1: spec.manifests[0].includes[0].path: leaf.yaml is included by an included file: include it from tazuna.yaml"},
 		"faulty":      {"{includes: [{path: faulty.yaml}]}", `faulty.yaml:2: spec: unknown field "manifest"; did you mean "manifests"?`},
-		"too new":     {"{includes: [{path: new.yaml}]}", "new.yaml:1: spec.minimumSupportedTazunaVersion: this file needs version 9.0.0 or newer, this is 1.0.0: install a newer kubectl-tazuna"},
+		"too new":     {"{includes: [{path: new.yaml}]}", "new.yaml:1: spec.minimumSupportedTazunaVersion: this file needs version 9.0.0 or newer, but this is 1.0.0: install a newer kubectl-tazuna"},
 		"other keys":  {"{includes: [{path: leaf.yaml}], type: yaml, tags: [a]}", "tazuna.yaml:3: spec.manifests[0].type: has no effect in an entry with includes\ntazuna.yaml:3: spec.manifests[0].tags: has no effect in an entry with includes"},
-		"same name":   {"{includes: [{path: leaf.yaml}, {path: leaf2.yaml}]}", `leaf2.yaml:1: spec.manifests[0].name: manifest "leaf" is there twice, first in leaf.yaml, line 1`},
+		"same name":   {"{includes: [{path: leaf.yaml}, {path: leaf2.yaml}]}", `leaf2.yaml:1: spec.manifests[0].name: manifest "leaf" is defined twice, first in leaf.yaml, line 1`},
 		"no document": {"{includes: [{path: empty.yaml}]}", "empty.yaml: the file is empty: wanted a Tazuna document with a spec"},
 	}
 	for name, test := range tests {
@@ -108,7 +108,7 @@ func TestIncludesThatFail(t *testing.T) {
 
 // Older versions joined the paths in an included file with the directory of the root.
 // Such files still work, with a warning.
-func TestOlderPathsOfIncludes(t *testing.T) {
+func TestIncludesAcceptOldRelativePaths(t *testing.T) {
 	files := map[string]string{
 		"tazuna.yaml":     "spec: {manifests: [{includes: [{path: net/tazuna.yaml}]}]}",
 		"net/tazuna.yaml": "spec: {manifests: [{name: cni, type: yaml, path: net/cni}]}",
@@ -118,10 +118,10 @@ func TestOlderPathsOfIncludes(t *testing.T) {
 		path    string
 		warning string
 	}{
-		"neither is there": {nil, "net/net/cni", ""},
-		"the new one":      {[]string{"net/net/cni"}, "net/net/cni", ""},
-		"the older one":    {[]string{"net/cni"}, "net/cni", "net/tazuna.yaml:1: spec.manifests[0].path: net/cni is read, relative to tazuna.yaml as in older versions: write it relative to this file"},
-		"both":             {[]string{"net/cni", "net/net/cni"}, "net/net/cni", "net/tazuna.yaml:1: spec.manifests[0].path: net/net/cni is read, which is relative to this file; older versions would read net/cni"},
+		"neither path exists": {nil, "net/net/cni", ""},
+		"the new one":         {[]string{"net/net/cni"}, "net/net/cni", ""},
+		"the older one":       {[]string{"net/cni"}, "net/cni", "net/tazuna.yaml:1: spec.manifests[0].path: using net/cni, relative to tazuna.yaml as in older versions: make the path relative to this file"},
+		"both":                {[]string{"net/cni", "net/net/cni"}, "net/net/cni", "net/tazuna.yaml:1: spec.manifests[0].path: using net/net/cni, relative to this file. Older versions would use net/cni"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f, err := Load("tazuna.yaml", disk(files, test.there...))

@@ -127,8 +127,8 @@ func (r Reader) expanded(data []byte, base *template.Template, variables any) (t
 }
 
 // document parses the text and returns the root of its only document. It returns nil if
-// there is a finding. wanted describes the expected content for messages.
-func (r Reader) document(data []byte, wanted string) *yaml.Node {
+// there is a finding. expected describes the content for messages.
+func (r Reader) document(data []byte, expected string) *yaml.Node {
 	data = object.Text(data)
 	if line, problem := object.Mistyped(data); line > 0 {
 		r.FoundAt(line, "", "%s", problem)
@@ -141,14 +141,14 @@ func (r Reader) document(data []byte, wanted string) *yaml.Node {
 		switch {
 		case errors.Is(err, io.EOF):
 			if only == nil {
-				r.FoundAt(0, "", "the file is empty: wanted %s", wanted)
+				r.FoundAt(0, "", "the file is empty: wanted %s", expected)
 			}
 			return only
 		case err != nil:
 			r.FoundAt(strictyaml.SyntaxError(err))
 			return nil
 		case root != nil && only != nil:
-			r.Found(root, "", "a second document: a tazuna file has exactly one")
+			r.Found(root, "", "found a second document: a tazuna file must have exactly one")
 			return nil
 		case root != nil:
 			only = root
@@ -207,11 +207,11 @@ func (d *document) spec(n *yaml.Node, at string) {
 func (d *document) project(n *yaml.Node, at string) {
 	name := d.Text(n, at)
 	if problems := validation.IsValidLabelValue(name); len(problems) > 0 {
-		d.Found(n, at, "%s is no value of a label: %s", strconv.Quote(name), strings.Join(problems, "; "))
+		d.Found(n, at, "%s isn't a valid label value: %s", strconv.Quote(name), strings.Join(problems, "; "))
 		return
 	}
 	if d.within != nil {
-		d.Warn(n, at, "has no effect in an included file: the project is that of %s", d.within.File)
+		d.Warn(n, at, "has no effect in an included file: set the project in %s", d.within.File)
 		return
 	}
 	d.loader.file.Tazuna.Spec.Project = name

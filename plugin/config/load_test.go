@@ -70,7 +70,7 @@ func TestParse(t *testing.T) {
 	accepted := map[string]string{
 		"no apiVersion and no kind":                           "spec: {}\n",
 		"no manifests":                                        "spec: {manifests: []}\n",
-		"nulls are absences":                                  "apiVersion: null\nspec: {context_matches: , manifests: null}\n",
+		"null counts as absent":                               "apiVersion: null\nspec: {context_matches: , manifests: null}\n",
 		"byte order mark, CRLF":                               "\uFEFFkind: Tazuna\r\nspec:\r\n  manifests: []\r\n",
 		"empty documents around":                              "---\n# nothing\n---\nspec: {}\n---\n",
 		"a comment with a template":                           "spec: {} # {{ .Environment }}\n",
@@ -91,7 +91,7 @@ func TestParse(t *testing.T) {
 	}
 }
 
-func TestParseMergesAsYAMLDoes(t *testing.T) {
+func TestParseSupportsMergeKeys(t *testing.T) {
 	f, err := Parse([]byte(accMerge), "tazuna.yaml", withTypes())
 	require.NoError(t, err)
 	m := f.Tazuna.Spec.Manifests
@@ -109,7 +109,7 @@ const accMerge = `spec:
     tags: [own]
 `
 
-func TestParseRefuses(t *testing.T) {
+func TestParseRefusesInvalidFiles(t *testing.T) {
 	tests := map[string]struct {
 		text    string
 		version string
@@ -119,7 +119,7 @@ func TestParseRefuses(t *testing.T) {
 		"no YAML":           {text: "spec:\n  a: [\n", want: []string{"tazuna.yaml:2: not YAML: did not find expected node content"}},
 		"tab":               {text: "spec:\n\ta: 1\n", want: []string{"tazuna.yaml:2: a tab where indentation is wanted; YAML indents with spaces only"}},
 		"text":              {text: "hello\n", want: []string{"tazuna.yaml:1: wanted a mapping, found text"}},
-		"two documents":     {text: "spec: {}\n---\nspec: {}\n", want: []string{"tazuna.yaml:3: a second document: a tazuna file has exactly one"}},
+		"two documents":     {text: "spec: {}\n---\nspec: {}\n", want: []string{"tazuna.yaml:3: found a second document: a tazuna file must have exactly one"}},
 		"no spec":           {text: "kind: Tazuna\n", want: []string{"tazuna.yaml:1: spec: missing"}},
 		"other kind":        {text: "kind: tazuna\nspec: {}\n", want: []string{`tazuna.yaml:1: kind: wanted Tazuna, found "tazuna"`}},
 		"other apiVersion":  {text: "apiVersion: v1\nspec: {}\n", want: []string{`tazuna.yaml:1: apiVersion: wanted tazuna.pepabo.com/v1, found "v1"`}},
@@ -127,13 +127,13 @@ func TestParseRefuses(t *testing.T) {
 		"misspelt":          {text: "spec:\n  manifest: []\n", want: []string{`tazuna.yaml:2: spec: unknown field "manifest"; did you mean "manifests"?`}},
 		"camel case":        {text: "spec:\n  contextMatches: []\n", want: []string{`tazuna.yaml:2: spec: unknown field "contextMatches"; did you mean "context_matches"?`}},
 		"key twice":         {text: "spec: {}\nkind: Tazuna\nspec: {}\n", want: []string{`tazuna.yaml:3: key "spec" is there twice, first on line 1`}},
-		"key that is none":  {text: "spec: {}\n[a]: b\n", want: []string{"tazuna.yaml:2: wanted text as key, found a list"}},
+		"list as key":       {text: "spec: {}\n[a]: b\n", want: []string{"tazuna.yaml:2: wanted text as key, found a list"}},
 		"wrong types":       {text: "spec:\n  context_matches: abc\n  manifests: {}\n", want: []string{"tazuna.yaml:2: spec.context_matches: wanted a list, found text", "tazuna.yaml:3: spec.manifests: wanted a list, found a mapping"}},
 		"number for text":   {text: "spec:\n  minimumSupportedTazunaVersion: 1.2\n", want: []string{"tazuna.yaml:2: spec.minimumSupportedTazunaVersion: wanted text, found a number"}},
 		"bad pattern":       {text: "spec:\n  context_matches:\n  - ok\n  - '('\n", want: []string{"tazuna.yaml:4: spec.context_matches[1]: error parsing regexp: missing closing ): `(`"}},
 		"bad mode":          {text: "spec:\n  context_match_mode: any\n", want: []string{`tazuna.yaml:2: spec.context_match_mode: wanted or, and; found "any"`}},
 		"bad version":       {text: "spec:\n  minimumSupportedTazunaVersion: new\n", want: []string{`tazuna.yaml:2: spec.minimumSupportedTazunaVersion: wanted a semantic version such as 1.2.3, found "new"`}},
-		"too old":           {text: "spec:\n  minimumSupportedTazunaVersion: v1.3.0\n", version: "1.2.9", want: []string{"tazuna.yaml:2: spec.minimumSupportedTazunaVersion: this file needs version v1.3.0 or newer, this is 1.2.9: install a newer kubectl-tazuna"}},
+		"too old":           {text: "spec:\n  minimumSupportedTazunaVersion: v1.3.0\n", version: "1.2.9", want: []string{"tazuna.yaml:2: spec.minimumSupportedTazunaVersion: this file needs version v1.3.0 or newer, but this is 1.2.9: install a newer kubectl-tazuna"}},
 		"empty entry":       {text: "spec:\n  manifests:\n  - {}\n", want: []string{"tazuna.yaml:3: spec.manifests[0].type: missing", "tazuna.yaml:3: spec.manifests[0].path: missing", "tazuna.yaml:3: spec.manifests[0].name: missing"}},
 		"null entry":        {text: "spec:\n  manifests:\n  -\n", want: []string{"tazuna.yaml:3: spec.manifests[0]: wanted a mapping, found nothing"}},
 		"misspelt in entry": {text: "spec:\n  manifests:\n  - nmae: a\n    type: yaml\n    path: b\n", want: []string{`tazuna.yaml:3: spec.manifests[0]: unknown field "nmae"; did you mean "name"?`}},
@@ -159,17 +159,17 @@ func TestParseRefuses(t *testing.T) {
 		},
 		"bad namespace": {
 			text: "spec:\n  manifests:\n  - name: a\n    type: yaml\n    path: b\n    yaml: {defaultNamespace: A}\n",
-			want: []string{`tazuna.yaml:6: spec.manifests[0].yaml.defaultNamespace: "A" is no name of a namespace: a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start and end with an alphanumeric character (e.g. 'my-name',  or '123-abc', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?')`},
+			want: []string{`tazuna.yaml:6: spec.manifests[0].yaml.defaultNamespace: "A" isn't a valid namespace name: a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start and end with an alphanumeric character (e.g. 'my-name',  or '123-abc', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?')`},
 		},
 		"name twice": {
 			text: "spec:\n  manifests:\n  - {name: a, type: yaml, path: b}\n  - {name: b, type: yaml, path: b}\n  - {name: a, type: yaml, path: c}\n",
-			want: []string{`tazuna.yaml:5: spec.manifests[2].name: manifest "a" is there twice, first on line 3`},
+			want: []string{`tazuna.yaml:5: spec.manifests[2].name: manifest "a" is defined twice, first on line 3`},
 		},
 		"everything at once, in the order of the file": {
 			text: "kind: Tazona\nspec:\n  manifests:\n  - {name: A_b, type: yaml, path: b}\n  context_matches: 1\n",
 			want: []string{
 				`tazuna.yaml:1: kind: wanted Tazuna, found "Tazona"`,
-				`tazuna.yaml:4: spec.manifests[0].name: the name "A_b" must consist of a-z, 0-9 and '-', starting and ending with a letter or digit; "a-b" would do`,
+				`tazuna.yaml:4: spec.manifests[0].name: the name "A_b" must consist of a-z, 0-9 and '-', starting and ending with a letter or digit; try "a-b"`,
 				"tazuna.yaml:5: spec.context_matches: wanted a list, found a number",
 			},
 		},

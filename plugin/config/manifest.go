@@ -180,10 +180,10 @@ func (d *document) manifestPath(n *yaml.Node, at string) string {
 		return path
 	}
 	if d.loader.options.Exists(path) {
-		d.Warn(n, at, "%s is read, which is relative to this file; older versions would read %s", path, older)
+		d.Warn(n, at, "using %s, relative to this file. Older versions would use %s", path, older)
 		return path
 	}
-	d.Warn(n, at, "%s is read, relative to %s as in older versions: write it relative to this file", older, d.within.File)
+	d.Warn(n, at, "using %s, relative to %s as in older versions: make the path relative to this file", older, d.within.File)
 	return older
 }
 

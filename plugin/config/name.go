@@ -48,13 +48,13 @@ func suggestName(name string) string {
 	if near == "" || !wellFormed(near) {
 		return ""
 	}
-	return fmt.Sprintf("; %q would do", near)
+	return fmt.Sprintf("; try %q", near)
 }
 
 func (r Reader) namespace(n *yaml.Node, at string) string {
 	name := r.Text(n, at)
 	if problems := validation.IsDNS1123Label(name); name != "" && len(problems) > 0 {
-		r.Found(n, at, "%q is no name of a namespace: %s", name, strings.Join(problems, "; "))
+		r.Found(n, at, "%q isn't a valid namespace name: %s", name, strings.Join(problems, "; "))
 	}
 	return name
 }
@@ -74,7 +74,7 @@ func (l *loader) names() {
 			}
 			l.findings = append(l.findings, strictyaml.Finding{
 				File: m.File, Line: m.Line, Field: strictyaml.Join(m.at, "name"),
-				Text: fmt.Sprintf("manifest %q is there twice, first %s", m.Name, place),
+				Text: fmt.Sprintf("manifest %q is defined twice, first %s", m.Name, place),
 			})
 			continue
 		}
@@ -100,7 +100,7 @@ func (l *loader) nameless(m *entry, taken map[string]*entry) {
 	m.nameless = true
 	m.Name = deriveName(m.Type, m.Path, func(name string) bool { return taken[name] != nil })
 	taken[m.Name] = m
-	f.Text = fmt.Sprintf("missing: %s is taken; check --fix writes it", m.Name)
+	f.Text = fmt.Sprintf("missing, so %s is used: run check --fix to add it", m.Name)
 	l.warnings = append(l.warnings, f)
 }
 

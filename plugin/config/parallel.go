@@ -21,7 +21,7 @@ func (d *document) children(n *yaml.Node, at string) (list *yaml.Node) {
 // parallel replaces the entry with its children. Manifests without dependencies run
 // concurrently anyway.
 func (d *document) parallel(n *yaml.Node, at string, p *parts) {
-	d.Warn(n, at, "type parallel is obsolete: its children are manifests like others, and dependsOn orders manifests")
+	d.Warn(n, at, "type parallel is obsolete: its children are ordinary manifests. Use dependsOn to order manifests")
 	// Versions with this type required a path and ignored it.
 	d.withoutEffect(n, at, p, "of type parallel", "type", typeParallel, "name", "description", "dependsOn", "tags", "tests", "path")
 	if p.children == nil {

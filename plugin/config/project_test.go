@@ -22,7 +22,7 @@ func TestProject(t *testing.T) {
 	assert.Contains(t, f.Warnings[len(f.Warnings)-1].String(), "inner.yaml:2")
 
 	_, err = Load("wrong.yaml", o)
-	require.ErrorContains(t, err, `"a b" is no value of a label`)
+	require.ErrorContains(t, err, `"a b" isn't a valid label value`)
 	f, err = Load("with-nothing.yaml", o)
 	require.NoError(t, err)
 	assert.Empty(t, f.Tazuna.Spec.Project)

@@ -19,7 +19,7 @@ func (d *document) providers(n *yaml.Node, at string) {
 		s := &d.loader.file.Tazuna.Spec
 		for _, other := range s.Providers {
 			if other.Name == p.Name {
-				d.Found(v, strictyaml.Join(at, "name"), "provider %s is there twice", strconv.Quote(p.Name))
+				d.Found(v, strictyaml.Join(at, "name"), "provider %s is defined twice", strconv.Quote(p.Name))
 				return
 			}
 		}
@@ -61,7 +61,7 @@ func (d *document) checkProvider(n *yaml.Node, at string, p Provider, blocks map
 	case "":
 		d.Missing(n, at, "name")
 	case DefaultProvider:
-		d.Found(n, strictyaml.Join(at, "name"), "%s is the name of the provider that is always there", DefaultProvider)
+		d.Found(n, strictyaml.Join(at, "name"), "%s is reserved for the built-in provider", DefaultProvider)
 	}
 	if p.Type == "" {
 		d.Missing(n, at, "type")

@@ -27,7 +27,7 @@ func expand(text string, base *template.Template, data any) (expanded string, li
 		return text, nil, nil
 	}
 	if strings.Contains(text, lineMark) {
-		return "", nil, errors.New("the file holds a NUL byte")
+		return "", nil, errors.New("the file contains a NUL byte")
 	}
 	t, err := base.New("file").Parse(text)
 	if err != nil {

@@ -29,7 +29,7 @@ func TestExpand(t *testing.T) {
 	}
 }
 
-func TestTemplatesOfAFile(t *testing.T) {
+func TestFileIsExpandedAsTemplate(t *testing.T) {
 	o := withTypes()
 	o.Environment = "prod"
 	text := `spec:
@@ -47,7 +47,7 @@ func TestTemplatesOfAFile(t *testing.T) {
 `
 	_, err := Parse([]byte(text), "tazuna.yaml", o)
 	require.EqualError(t, err, `tazuna.yaml:12: spec.manifests[1]: unknown field "depth"; known: name, description, type, path, tags, dependsOn, tests, includes, parallel, kustomize, yaml`,
-		"the line is that of the file, not of what the template made of it")
+		"the line refers to the file, not to the expanded template")
 
 	o.Lenient = true
 	f, err := Parse([]byte(text), "tazuna.yaml", o)
@@ -59,13 +59,13 @@ func TestTemplatesOfAFile(t *testing.T) {
 	assert.Equal(t, 9, m[1].Line)
 }
 
-func TestTemplatesThatFail(t *testing.T) {
+func TestTemplateErrorsHaveFileAndLine(t *testing.T) {
 	for text, want := range map[string]string{
 		"spec:\n  {{ if }}\n":              "t.yaml:2: template: missing value for if",
 		"spec:\n  {{ .Name }}\n":           `t.yaml:2: template: <.Name>: can't evaluate field Name in type config.variables`,
 		"spec: {{ env \"HOME\" }}\n":       `t.yaml:1: template: function "env" not defined`,
 		"spec: {}\n\n{{ .Environment.X }}": `t.yaml:3: template: <.Environment.X>: can't evaluate field X in type string`,
-		"spec: {{ 1 }}\x00\n":              "t.yaml: template: the file holds a NUL byte",
+		"spec: {{ 1 }}\x00\n":              "t.yaml: template: the file contains a NUL byte",
 	} {
 		_, err := Parse([]byte(text), "t.yaml", withTypes())
 		assert.EqualError(t, err, want)

@@ -10,7 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
 )
 
-func TestTests(t *testing.T) {
+func TestParseReadsTests(t *testing.T) {
 	f, err := Parse([]byte(`spec:
   tests:
   - type: WaitUntil
@@ -40,7 +40,7 @@ func TestTests(t *testing.T) {
 	}, f.Tazuna.Spec.Tests)
 }
 
-func TestTestsRefuse(t *testing.T) {
+func TestInvalidTestsAreRefused(t *testing.T) {
 	for name, test := range map[string]struct{ test, want string }{
 		"unknown type":              {"{type: waitUntil}", `tazuna.yaml:3: spec.tests[0].type: wanted WaitUntil, ExistNonExist; found "waitUntil"; did you mean "WaitUntil"?`},
 		"no type":                   {"{waitUntil: {}}", "tazuna.yaml:3: spec.tests[0].type: missing"},
@@ -76,7 +76,7 @@ func TestProviders(t *testing.T) {
 		"{type: onepassword}":                               "name: missing",
 		"{name: a}":                                         "type: missing",
 		"{name: a, type: vault}":                            `type: wanted envfile, onepassword, tfstate; found "vault"`,
-		"{name: default-op, type: onepassword}":             "default-op is the name of the provider that is always there",
+		"{name: default-op, type: onepassword}":             "default-op is reserved for the built-in provider",
 		"{name: a, type: envfile}":                          "envfile.path: missing",
 		"{name: a, type: onepassword, envfile: {path: b}}":  "these options belong to type envfile, but the provider has type onepassword",
 		"{name: a, type: onepassword, onepassword: {a: b}}": `unknown field "a"`,
@@ -85,7 +85,7 @@ func TestProviders(t *testing.T) {
 		require.ErrorContains(t, err, want, provider)
 	}
 	_, err = Parse([]byte("spec: {providers: [{name: a, type: onepassword}, {name: a, type: onepassword}]}"), "tazuna.yaml", withTypes())
-	require.ErrorContains(t, err, `provider "a" is there twice`)
+	require.ErrorContains(t, err, `provider "a" is defined twice`)
 }
 
 func TestLenient(t *testing.T) {
@@ -113,9 +113,9 @@ spec:
 		`tazuna.yaml:1: unknown field "metadata"; known: apiVersion, kind, spec`,
 		`tazuna.yaml:3: spec: unknown field "newField"; known: minimumSupportedTazunaVersion, project, context_matches, context_match_mode, environments, manifests, tfstates, rules, tests, providers`,
 		`tazuna.yaml:5: spec.manifests[0].kustomize: these options belong to type kustomize, but the manifest has type yaml`,
-		`tazuna.yaml:5: spec.manifests[0].name: missing: yaml-my-dir is taken; check --fix writes it`,
+		`tazuna.yaml:5: spec.manifests[0].name: missing, so yaml-my-dir is used: run check --fix to add it`,
 		`tazuna.yaml:6: spec.manifests[1]: unknown field "speed"; known: name, description, type, path, tags, dependsOn, tests, includes, parallel, kustomize, yaml`,
-		`tazuna.yaml:6: spec.manifests[1].name: missing: yaml-my-dir-2 is taken; check --fix writes it`,
+		`tazuna.yaml:6: spec.manifests[1].name: missing, so yaml-my-dir-2 is used: run check --fix to add it`,
 	}, warnings)
 
 	o.Lenient = true

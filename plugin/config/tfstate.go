@@ -77,7 +77,7 @@ func (d *document) states(n *yaml.Node, at string) []tfstate.Source {
 	return all
 }
 
-// backend reads the place of a state and returns its type.
+// backend reads the location of a state and returns its type.
 func (d *document) backend(n *yaml.Node, at string, s *tfstate.Source) (of string) {
 	d.Mapping(n, at, []strictyaml.Field{
 		{Key: "type", Read: func(v *yaml.Node, at string) { of = d.OneOf(v, at, "local", "s3") }},
@@ -88,7 +88,7 @@ func (d *document) backend(n *yaml.Node, at string, s *tfstate.Source) (of strin
 				d.TextField("workspace", &s.Workspace), d.TextField("workspaceKeyPrefix", &s.WorkspacePrefix),
 				strictyaml.Field{Key: "usePathStyle", Read: func(v *yaml.Node, at string) {
 					if d.Bool(v, at) {
-						d.Warn(v, at, "has no effect: the program aws chooses the style by s3.addressing_style")
+						d.Warn(v, at, "has no effect: the aws program uses its own setting s3.addressing_style")
 					}
 				}})
 		}},

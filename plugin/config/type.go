@@ -68,11 +68,11 @@ func (r Reader) join(path string) string {
 }
 
 // ReadDocument reads another YAML file than tazuna.yaml with the same strict rules.
-// read receives the root of its only document. wanted describes the expected content
+// read receives the root of its only document. expected describes the content
 // for messages. The error is a *strictyaml.Error.
-func ReadDocument(data []byte, path, wanted string, lenient bool, read func(r Reader, root *yaml.Node)) ([]strictyaml.Finding, error) {
+func ReadDocument(data []byte, path, expected string, lenient bool, read func(r Reader, root *yaml.Node)) ([]strictyaml.Finding, error) {
 	r := Reader{Reader: &strictyaml.Reader{File: path, Lenient: lenient}, Dir: filepath.Dir(path)}
-	if root := r.document(data, wanted); root != nil {
+	if root := r.document(data, expected); root != nil {
 		read(r, root)
 	}
 	return r.Warnings, r.Err()
@@ -80,12 +80,12 @@ func ReadDocument(data []byte, path, wanted string, lenient bool, read func(r Re
 
 // ReadTemplate does the same as ReadDocument, but executes the file as a template
 // first. base provides the functions and options, and variables the data.
-func ReadTemplate(data []byte, path, wanted string, lenient bool, base *template.Template, variables any,
+func ReadTemplate(data []byte, path, expected string, lenient bool, base *template.Template, variables any,
 	read func(r Reader, root *yaml.Node),
 ) ([]strictyaml.Finding, error) {
 	r := Reader{Reader: &strictyaml.Reader{File: path, Lenient: lenient}, Dir: filepath.Dir(path)}
 	if text, ok := r.expanded(data, base, variables); ok {
-		if root := r.document([]byte(text), wanted); root != nil {
+		if root := r.document([]byte(text), expected); root != nil {
 			read(r, root)
 		}
 	}

@@ -86,8 +86,8 @@ func (r *writingRun) planAdoption(ctx context.Context, a Adoption) (*Planned, er
 	return planned, nil
 }
 
-// otherEntries returns the recorded objects that aren't adopted. A plan would take them for objects
-// that have left the files.
+// otherEntries returns the recorded objects that aren't adopted. A plan would mistake them for
+// objects that were removed from the files.
 func otherEntries(rec *state.Record, adopted []object.Object) map[object.Ref]bool {
 	others := map[object.Ref]bool{}
 	for _, e := range rec.Entries {
@@ -103,7 +103,7 @@ func otherEntries(rec *state.Record, adopted []object.Object) map[object.Ref]boo
 func refuseChangedValues(p *plan.Plan) {
 	for _, o := range p.Objects {
 		if o.Op.Writes() && o.Op != plan.OpAdopt {
-			o.Op, o.Patch, o.Reason = plan.OpRefuse, nil, "it can't be taken over as it is: its values would change; apply it from files"
+			o.Op, o.Patch, o.Reason = plan.OpRefuse, nil, "adopting the object would change its values: apply it from files instead"
 		}
 	}
 }
@@ -137,7 +137,7 @@ func (h *Host) objectsToAdopt(ctx context.Context, client *cluster.Client, a Ado
 		case found.Err != nil:
 			return nil, fmt.Errorf("read %s: %w", k.Ref(), found.Err)
 		case found.Object == nil:
-			h.warn("%s is missing: it is not recorded", k.Ref())
+			h.warn("%s is missing and won't be recorded", k.Ref())
 			continue
 		}
 		body, err := adoptables.Of(ctx, found.Mapping, found.Object)
@@ -210,12 +210,12 @@ func (h *Host) search(ctx context.Context, client *cluster.Client, s inventory.S
 		return nil, err
 	}
 	if !complete {
-		h.warn("a part of the API can't be read: objects of its kinds are not found")
+		h.warn("some API groups can't be read, so their objects are not searched")
 	}
 	s.Kinds = kinds
 	found, err := inventory.Find(ctx, client, s)
 	for _, u := range found.Unread {
-		h.warn("not looked through: %s", u)
+		h.warn("not searched: %s", u)
 	}
 	return found.Keys, err
 }

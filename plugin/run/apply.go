@@ -116,9 +116,9 @@ func (r *writingRun) reportOutcome(result apply.Result) error {
 		return refusal("some objects were refused")
 	case apply.VerdictInterrupted:
 		if len(result.Left) == 0 {
-			return &Error{Interrupted, errors.New("interrupted while waiting; run the same command again to go on")}
+			return &Error{Interrupted, errors.New("interrupted while waiting; run the same command again to continue")}
 		}
-		return &Error{Interrupted, fmt.Errorf("interrupted: %s not started; run the same command again to go on", left)}
+		return &Error{Interrupted, fmt.Errorf("interrupted: %s not started; run the same command again to continue", left)}
 	case apply.VerdictFailed:
 	}
 	var all []error
@@ -141,10 +141,10 @@ func (r *writingRun) explainUnsaved(result apply.Result, err error) error {
 	if result.Interrupted {
 		err = errors.Join(err, fmt.Errorf("interrupted: %s not started", Counted(len(result.Left), "object")))
 	}
-	return errors.Join(err, fmt.Errorf("what this run did is not recorded yet for manifest %s. %s", strings.Join(result.Unsaved, ", "), unsavedAdvice(err)))
+	return errors.Join(err, fmt.Errorf("the changes of this run are not yet recorded for manifest %s. %s", strings.Join(result.Unsaved, ", "), unsavedAdvice(err)))
 }
 
-// unsavedAdvice says what is known about a record that couldn't be saved, and what to do.
+// unsavedAdvice describes the state of a record that couldn't be saved, and what to do.
 func unsavedAdvice(err error) string {
 	var moved *state.MovedError
 	var lost *state.LostError
@@ -154,7 +154,7 @@ func unsavedAdvice(err error) string {
 	case apierrors.IsUnauthorized(err):
 		return "The credentials have expired: log in, and run the same command again"
 	default:
-		return "The run listed its objects there before it wrote them: once the server accepts writes, run the same command again"
+		return "The record already lists the objects of this run. Run the same command again when the server accepts writes"
 	}
 }
 

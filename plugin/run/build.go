@@ -37,8 +37,8 @@ type Built struct {
 	// Rules are the built-in rules and those in the files. They apply to the whole run, so their
 	// documents aren't among the objects.
 	Rules rules.Config
-	// failed has the manifests with objects that aren't known. They can't be built, or the cluster
-	// couldn't answer their charts.
+	// failed has the manifests whose objects are unknown. They can't be built, or a lookup of their
+	// charts has failed.
 	failed []string
 	// emptyFiles are files without content that may have had objects.
 	emptyFiles []string
@@ -107,7 +107,7 @@ func (h *Host) buildEach(ctx context.Context, l *Loaded, o BuildOptions) (*Built
 		switch {
 		case err != nil && !l.Selected[m.Name] && ctx.Err() == nil:
 			out.failed = append(out.failed, m.Name)
-			h.warn("manifest %s, which is not selected, doesn't build: nothing is deleted in this run: %v", m.Name, err)
+			h.warn("unselected manifest %s can't be built, so nothing is deleted in this run: %v", m.Name, err)
 		case err != nil:
 			failed = append(failed, err)
 		case last >= 0 && out.Results[last].Manifest == m.Name:
@@ -137,8 +137,8 @@ func (h *Host) warnEmptyFiles(files []string, allowed bool) []string {
 	return files
 }
 
-// warnFailedLookups warns about charts whose questions the cluster couldn't answer, and
-// reports whether there are any.
+// warnFailedLookups warns about charts whose cluster lookups have failed, and reports whether there
+// are any.
 func (h *Host) warnFailedLookups(r build.Result) bool {
 	found := false
 	for _, release := range r.Releases {
@@ -150,7 +150,7 @@ func (h *Host) warnFailedLookups(r build.Result) bool {
 	return found
 }
 
-// newBuilder makes what builds the manifests.
+// newBuilder creates the builder for the manifests.
 func (h *Host) newBuilder(l *Loaded, o BuildOptions) (build.Builder, error) {
 	b := build.Builder{
 		Stdin: h.In, Environment: l.source.Environment, Lenient: l.source.Lenient, LookupEnv: h.LookupEnv,

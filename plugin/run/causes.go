@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	// mostCauses limits the objects of a status that are looked into.
+	// mostCauses limits the number of objects for which a status searches the cause.
 	mostCauses = 50
 	// causeAge is how long a cause is reused. Pods and events change without their workload.
 	causeAge = 5 * time.Second
@@ -87,9 +87,9 @@ func (o *ObjectStatus) explain(live *unstructured.Unstructured, c *foundCause, p
 	names, advice := append([]string{"recorded", exists}, cause.Steps(live)...), cause.Advice{Next: "nothing to do"}
 	switch {
 	case o.Status == inventory.Missing:
-		advice = cause.Advice{Step: exists, Failed: true, Next: program + " apply creates it, if the files of manifest " + o.Key.Manifest + " still have it"}
+		advice = cause.Advice{Step: exists, Failed: true, Next: program + " apply creates it, if the files of manifest " + o.Key.Manifest + " still contain it"}
 	case o.Status == inventory.Unknown:
-		advice = cause.Advice{Step: exists, Failed: true, Next: "fix this error; docs/rbac.md lists the rights for reading"}
+		advice = cause.Advice{Step: exists, Failed: true, Next: "fix this error. docs/rbac.md lists the required read permissions"}
 	case c != nil:
 		o.Cause, o.Details, advice = c.Brief, c.Details, c.Advise(live)
 		o.Since = c.Since(live)

@@ -82,7 +82,7 @@ func (p *Prepared) announceHooks(current *plan.Plan) {
 		for i := range current.Manifests {
 			m := &current.Manifests[i]
 			if m.Name == r.manifest && m.Repair == "" && !writes {
-				m.Repair = fmt.Sprintf("the hooks of release %s have not come to their end", r.Name)
+				m.Repair = fmt.Sprintf("the hooks of release %s have not finished", r.Name)
 			}
 		}
 	}

@@ -16,7 +16,7 @@ import (
 )
 
 // A record names the hooks that a chart runs before and after its deletion. destroy can
-// then tell whether it still has the charts of these hooks.
+// then check whether it still has the charts of these hooks.
 
 // releasesWithDeletionHooks are the releases of a manifest that have hooks around their deletion.
 func (p *Prepared) releasesWithDeletionHooks(manifest string) []hookedRelease {
@@ -34,7 +34,7 @@ func withDeletionHooks(manifest string, releases []build.Release) []hookedReleas
 	return out
 }
 
-// recordedForm is what a record keeps of hooks around a deletion, in a fixed order.
+// recordedForm returns the deletion hooks as a record stores them, in a fixed order.
 func recordedForm(releases []hookedRelease) []state.ReleaseHooks {
 	out := []state.ReleaseHooks{}
 	for _, r := range releases {
@@ -46,9 +46,9 @@ func recordedForm(releases []hookedRelease) []state.ReleaseHooks {
 	return out
 }
 
-// hooksToRecord are the deletion hooks that the record of a manifest will name: those of
-// its charts, and as long as objects of removed charts are left, those of these charts
-// too. It is nil for a manifest that wasn't built.
+// hooksToRecord returns the deletion hooks for the record of a manifest. They include the hooks of
+// removed charts while objects of these charts remain. The result is nil for a manifest that wasn't
+// built.
 func (p *Prepared) hooksToRecord(current *plan.Plan, manifest string) []state.ReleaseHooks {
 	if _, built := p.resultOf(manifest); !built || slices.Contains(p.recordOnly, manifest) {
 		return nil
@@ -61,8 +61,8 @@ func (p *Prepared) hooksToRecord(current *plan.Plan, manifest string) []state.Re
 	return out
 }
 
-// updateDeletionHooks plans the write of records that name other hooks than the charts
-// have. It warns about hooks that don't run because their chart left the file.
+// updateDeletionHooks plans to write records whose hooks differ from the hooks of the charts. It
+// warns about hooks that don't run because their chart was removed from the file.
 func (p *Prepared) updateDeletionHooks(current *plan.Plan) {
 	for i := range current.Manifests {
 		m := &current.Manifests[i]
@@ -71,7 +71,7 @@ func (p *Prepared) updateDeletionHooks(current *plan.Plan) {
 			continue
 		}
 		if m.Repair == "" && !current.Partial(m.Name) && !state.EqualHooks(hooks, m.Record.DeleteHooks) {
-			m.Repair = "the record doesn't yet name the hooks around the deletion of its charts"
+			m.Repair = "the record doesn't list the deletion hooks of its charts yet"
 		}
 		deletes := func(o *plan.Object) bool { return o.Manifest == m.Name && o.Op == plan.OpDelete }
 		if !slices.ContainsFunc(current.Objects, deletes) {
@@ -79,13 +79,13 @@ func (p *Prepared) updateDeletionHooks(current *plan.Plan) {
 		}
 		for _, lost := range state.Missing(m.Record.DeleteHooks, hooks) {
 			current.Warnings = append(current.Warnings, fmt.Sprintf(
-				"manifest %s: the chart of release %s left the file, so its hooks around the deletion don't run: %s", m.Name, lost.Release, strings.Join(lost.Hooks, ", ")))
+				"manifest %s: the chart of release %s was removed from the file, so its deletion hooks don't run: %s", m.Name, lost.Release, strings.Join(lost.Hooks, ", ")))
 		}
 	}
 }
 
-// renderDeletionHooks renders the charts of the manifests that are destroyed, only for
-// their hooks: the records list what is deleted.
+// renderDeletionHooks renders the charts of the destroyed manifests to get their hooks. The objects
+// to delete come from the records.
 func (p *Prepared) renderDeletionHooks(ctx context.Context, names []string) error {
 	charts := *p.loaded
 	charts.Manifests = slices.DeleteFunc(slices.Clone(p.loaded.Manifests), func(m build.Manifest) bool {
@@ -93,7 +93,7 @@ func (p *Prepared) renderDeletionHooks(ctx context.Context, names []string) erro
 	})
 	built, err := p.host.buildEach(ctx, &charts, BuildOptions{Client: p.client, namespaces: p.recordedNamespaces(), history: p.history})
 	if err != nil {
-		return fmt.Errorf("%w\nits hooks before and after the deletion are not known; --no-hooks deletes without them", err)
+		return fmt.Errorf("%w\nthe deletion hooks are unknown: use --no-hooks to delete without them", err)
 	}
 	for _, r := range built.Results {
 		p.results = append(p.results, build.Result{Manifest: r.Manifest, Releases: r.Releases})
@@ -101,8 +101,8 @@ func (p *Prepared) renderDeletionHooks(ctx context.Context, names []string) erro
 	return nil
 }
 
-// releasesToDestroy are the releases of a manifest whose hooks run when it is destroyed: those
-// with objects to delete. An earlier run may have deleted what their hooks need.
+// releasesToDestroy returns the releases of a manifest that have objects to delete. Only their
+// hooks run, because an earlier run may have deleted objects that the other hooks need.
 func (p *Prepared) releasesToDestroy(current *plan.Plan, manifest string) []hookedRelease {
 	if current.Partial(manifest) {
 		return nil
@@ -132,11 +132,11 @@ func isPartOf(ref object.Ref, release build.Release, all []build.Release) bool {
 	return contains(release, ref) || !slices.ContainsFunc(all, func(r build.Release) bool { return contains(r, ref) })
 }
 
-// announceDeletionHooks adds to the plan which hooks destroy would run.
+// announceDeletionHooks adds the hooks that destroy would run to the plan.
 func (p *Prepared) announceDeletionHooks(current *plan.Plan) {
 	for _, built := range p.results {
 		if current.Partial(built.Manifest) && len(p.releasesWithDeletionHooks(built.Manifest)) > 0 {
-			current.Notes = append(current.Notes, fmt.Sprintf("manifest %s: its deletion hooks don't run, because only a part is selected", built.Manifest))
+			current.Notes = append(current.Notes, fmt.Sprintf("manifest %s: its deletion hooks don't run, because only some objects are selected", built.Manifest))
 		}
 		for _, r := range p.releasesToDestroy(current, built.Manifest) {
 			for _, text := range r.describeHooks("destroy runs the %s hook %s") {
@@ -152,12 +152,12 @@ func (p *Prepared) refuseLostHooks(noHooks bool) error {
 	for _, name := range p.recordOnly {
 		known := recordedForm(p.releasesWithDeletionHooks(name))
 		for _, lost := range state.Missing(p.records[name].DeleteHooks, known) {
-			text := fmt.Sprintf("manifest %s: release %s has hooks around its deletion (%s)", name, lost.Release, strings.Join(lost.Hooks, ", "))
+			text := fmt.Sprintf("manifest %s: release %s has deletion hooks (%s)", name, lost.Release, strings.Join(lost.Hooks, ", "))
 			if noHooks {
 				p.host.note("%s: they don't run", text)
 				continue
 			}
-			return refusal("%s, and no file of this run has its chart: destroy it with the tazuna.yaml that has it, or --no-hooks deletes without them; nothing was deleted", text)
+			return refusal("%s, but no file of this run has its chart: use the tazuna.yaml that has the chart, or --no-hooks to delete without them; nothing was deleted", text)
 		}
 	}
 	return nil

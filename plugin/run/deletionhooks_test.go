@@ -9,7 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-func TestWhichDeletedObjectShowsThatAReleaseStillExists(t *testing.T) {
+func TestDeletedObjectIsPartOfRelease(t *testing.T) {
 	space, claim := object.Ref{Kind: "Namespace", Name: "shop"}, object.Ref{Kind: "PersistentVolumeClaim", Namespace: "shop", Name: "data"}
 	web, other, unknown := object.Ref{Kind: "Service", Namespace: "shop", Name: "web"}, object.Ref{Kind: "Service", Namespace: "shop", Name: "other"}, object.Ref{Kind: "Service", Namespace: "shop", Name: "old"}
 	release := build.Release{Name: "web", Objects: []object.Ref{web, claim}}
@@ -17,9 +17,9 @@ func TestWhichDeletedObjectShowsThatAReleaseStillExists(t *testing.T) {
 	all := []build.Release{release, volumes, {Name: "other", Objects: []object.Ref{other}}}
 
 	assert.True(t, isPartOf(web, release, all))
-	assert.True(t, isPartOf(unknown, release, all), "an older version of the chart had it")
+	assert.True(t, isPartOf(unknown, release, all), "an object of an older chart version")
 	assert.False(t, isPartOf(other, release, all))
-	assert.False(t, isPartOf(space, release, all), "createNamespace made it")
-	assert.False(t, isPartOf(claim, release, all), "a destroy without --prune-protected left it")
-	assert.True(t, isPartOf(claim, volumes, all), "the release has nothing else")
+	assert.False(t, isPartOf(space, release, all), "a Namespace from createNamespace")
+	assert.False(t, isPartOf(claim, release, all), "an object left by destroy without --prune-protected")
+	assert.True(t, isPartOf(claim, volumes, all), "the only object of the release")
 }

@@ -42,11 +42,11 @@ func (r *writingRun) podsWithLogs(ctx context.Context) []*unstructured.Unstructu
 func (r *writingRun) printLogs(ctx context.Context, before []*unstructured.Unstructured) {
 	finder := cause.Finder{Client: r.planned.client, Logs: r.planned.client.Logs, Masker: r.masker()}
 	for _, pod := range r.podsWithLogs(ctx) {
-		wanted := []string{"", "for-new", "for-new-or-existing"}
+		modes := []string{"", "for-new", "for-new-or-existing"}
 		if slices.ContainsFunc(before, func(old *unstructured.Unstructured) bool { return old.GetUID() == pod.GetUID() }) {
-			wanted = []string{"for-existing", "for-new-or-existing"}
+			modes = []string{"for-existing", "for-new-or-existing"}
 		}
-		if when, asked := pod.GetAnnotations()[rules.KappDeployLogs]; !asked || !slices.Contains(wanted, when) {
+		if when, asked := pod.GetAnnotations()[rules.KappDeployLogs]; !asked || !slices.Contains(modes, when) {
 			continue
 		}
 		var bodies []map[string]any

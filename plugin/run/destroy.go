@@ -82,7 +82,7 @@ func (r *writingRun) planDeletion(ctx context.Context, noHooks bool) (*Planned, 
 func (h *Host) recordsToDestroy(s *Source) ([]string, *Loaded, error) {
 	names, l, err := h.findRecorded(s)
 	if err == nil && len(names) == 0 && l.File == nil {
-		err = errors.New("nothing to destroy is named: give --manifest NAME, or -f with a tazuna.yaml")
+		err = errors.New("nothing to destroy: use --manifest NAME, or -f with a tazuna.yaml")
 	}
 	return names, l, err
 }
@@ -105,7 +105,7 @@ func (h *Host) checkMayDestroy(l *Loaded) error {
 func (p *Prepared) readRecordsToDestroy(ctx context.Context, names []string) error {
 	key, err := p.store.HashKey(ctx, false)
 	if err != nil { // a deletion compares no values
-		klog.V(2).InfoS("the key for hashes of Secrets is not known", "error", err)
+		klog.V(2).InfoS("the hash key for Secrets is unknown", "error", err)
 	}
 	p.hasher, p.claimOwners = object.Hasher{Key: key}, map[object.Ref]object.Ref{}
 	for _, name := range slices.Backward(names) {
@@ -118,7 +118,7 @@ func (p *Prepared) readRecordsToDestroy(ctx context.Context, names []string) err
 		}
 		p.warnAboutDamage(rec)
 		if !rec.Exists {
-			p.host.say("There is no record of manifest %s: nothing to destroy.", name)
+			p.host.say("Manifest %s has no record: nothing to destroy.", name)
 			continue
 		}
 		if err := p.loaded.checkOwnsRecord(rec); err != nil {
@@ -145,11 +145,11 @@ func (h *Host) deleteRecords(ctx context.Context, held locks) error {
 		case err != nil:
 			return err
 		default:
-			h.say("The record of manifest %s is removed.", name)
+			h.say("Removed the record of manifest %s.", name)
 		}
 	}
 	if len(left) == 0 {
 		return nil
 	}
-	return refusal("not everything could be deleted: the records of %s list what is left over, see above", strings.Join(left, ", "))
+	return refusal("some objects could not be deleted and remain in the records of %s: see above", strings.Join(left, ", "))
 }

@@ -18,7 +18,7 @@ spec:
   - {name: web, type: yaml, path: web}
 `
 
-func TestWhatIsDestroyed(t *testing.T) {
+func TestDestroySelectsRecords(t *testing.T) {
 	for name, c := range map[string]struct {
 		file  string // content of tazuna.yaml; empty if the file is missing
 		from  Source
@@ -54,7 +54,7 @@ func TestWhatIsDestroyed(t *testing.T) {
 	}
 }
 
-func TestDestroyOfAFileNeedsTheVariable(t *testing.T) {
+func TestDestroyWithFileNeedsEnvironmentVariable(t *testing.T) {
 	fromFile := &Loaded{File: &config.File{Path: "tazuna.yaml"}}
 	for value, allowed := range map[string]bool{"true": true, "1": true, "T": true, "": false, "false": false, "yes": false, "0": false} {
 		h := &Host{Getenv: func(string) string { return value }}

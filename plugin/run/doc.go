@@ -24,5 +24,5 @@
 //     since the plan was shown, the run plans again under the locks. It continues if the changes are
 //     the same.
 //   - All output goes through Host.Notify, Host.Out and Display.
-//   - An *Error tells whether a run failed, was refused or was interrupted.
+//   - An *Error reports whether a run failed, was refused or was interrupted.
 package run

@@ -10,11 +10,11 @@ import (
 )
 
 // withoutExisting returns the results without IfMissing objects that others have created.
-// Those that the record of the manifest lists stay.
+// Objects in the record of the manifest stay.
 func (p *Prepared) withoutExisting(ctx context.Context, results []build.Result) ([]build.Result, error) {
 	for i := range results {
 		r := &results[i]
-		var wanted []object.Object
+		var kept []object.Object
 		for _, o := range r.Objects {
 			if o.IfMissing && !p.isRecorded(r.Manifest, o.Ref()) {
 				exists, err := p.exists(ctx, o)
@@ -25,9 +25,9 @@ func (p *Prepared) withoutExisting(ctx context.Context, results []build.Result) 
 					continue
 				}
 			}
-			wanted = append(wanted, o)
+			kept = append(kept, o)
 		}
-		r.Objects = wanted
+		r.Objects = kept
 	}
 	return results, nil
 }

@@ -21,10 +21,10 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// SecretExport selects Secrets and says where they are written: their values into items of
-// 1Password, and a GenesisSecret file for each item.
+// SecretExport selects Secrets and their destination. Their values are written to 1Password items,
+// and each item gets a GenesisSecret file.
 type SecretExport struct {
-	// Host and Vault name the place of the items. Note is the note of new ones.
+	// Host and Vault are the location of the items. Note is the note for new items.
 	Host, Vault, Note string
 	// Selector and NameRegex select Secrets by labels and by name.
 	Selector, NameRegex string
@@ -54,19 +54,19 @@ func (h *Host) ExportSecrets(ctx context.Context, client *cluster.Client, o Secr
 	e := &secretsource.Exporter{Run: secretsource.RunCommandInput, Host: o.Host, Vault: o.Vault, Note: o.Note}
 	var titles map[string]int
 	if o.Vault == "" {
-		h.note("without --vault, 1Password isn't asked whether the items exist")
+		h.note("without --vault, existing 1Password items are not checked")
 		e.Vault = "VAULT"
 	} else if titles, err = e.Titles(ctx); err != nil {
 		return err
 	}
 	list, failed := h.prepareExports(o, e, titles, found)
 	if len(list) == 0 {
-		h.say("There is no Secret to export.")
+		h.say("No Secrets to export.")
 	}
 	if len(list) == 0 || o.DryRun {
 		return errors.Join(failed...)
 	}
-	if err := o.Confirm(fmt.Sprintf("Write items of vault %s and %s for Secrets", o.Vault, Counted(len(list), "file"))); err != nil {
+	if err := o.Confirm(fmt.Sprintf("Write items to vault %s and %s for Secrets", o.Vault, Counted(len(list), "file"))); err != nil {
 		return err
 	}
 	for _, x := range list {
@@ -127,7 +127,7 @@ func (h *Host) prepareExports(o SecretExport, e *secretsource.Exporter, titles m
 		next := exportedSecret{x, filepath.Join(o.Dir, name+".yaml")}
 		word := "a new item"
 		if x.Exists {
-			word = "the item that is there, if its values are the same"
+			word = "the existing item (if its values are equal)"
 		}
 		h.say("Secret %s/%s: %s %q, and %s", u.GetNamespace(), u.GetName(), word, x.Title, next.path)
 		list = append(list, next)
@@ -140,7 +140,7 @@ func (h *Host) writeExport(ctx context.Context, x exportedSecret, e *secretsourc
 	have, err := os.ReadFile(x.path)
 	switch {
 	case err == nil && !bytes.Equal(have, x.File):
-		return fmt.Errorf("%s is there already, with another content: nothing of it is written", x.path)
+		return fmt.Errorf("%s already exists with different content, so this Secret is not exported", x.path)
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
 		return err
 	}

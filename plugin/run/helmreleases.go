@@ -55,7 +55,7 @@ func isListed(revisions []*unstructured.Unstructured) bool {
 }
 
 // listHelmReleases returns the Secrets in which Helm keeps the revisions of releases, without
-// their data. A user who can't read them gets none.
+// their data. The list is empty if the user can't read them.
 func (p *Prepared) listHelmReleases(ctx context.Context, namespace string, names []string) map[string][]*unstructured.Unstructured {
 	_, found, err := p.helmRevisions(ctx, namespace, names...)
 	if err != nil {

@@ -34,7 +34,8 @@ type formerObject struct {
 	rendered object.Object
 }
 
-// takeOverReleases adds to the inputs what the chart of a taken over release no longer has.
+// takeOverReleases adds the objects that were removed from the charts of Helm's releases to the
+// inputs.
 func (p *Prepared) takeOverReleases(ctx context.Context, policy plan.Policy) ([]plan.Input, []helmTakeover, error) {
 	inputs := slices.Clone(p.inputs)
 	var out []helmTakeover
@@ -68,7 +69,7 @@ func (p *Prepared) helmReleasesOf(manifest string) []releaseKey {
 	return out
 }
 
-// planTakeover reads a release. It returns nil if the release stays with Helm, and tells why.
+// planTakeover reads a release. It returns nil if the release stays with Helm, and prints why.
 func (p *Prepared) planTakeover(ctx context.Context, manifest string, key releaseKey, adopt bool) (*helmTakeover, error) {
 	found := fmt.Sprintf("manifest %s: Helm has installed release %s in namespace %s", manifest, key.name, key.namespace)
 	stored, err := plan.ReadHelmRelease(ctx, p.client, key.namespace, key.name)
@@ -76,13 +77,13 @@ func (p *Prepared) planTakeover(ctx context.Context, manifest string, key releas
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
 	case err != nil:
-		p.host.warn("%s, and it can't be read: %v. Objects that left the chart aren't found.", found, err)
+		p.host.warn("%s, but the release can't be read: %v. Objects that were removed from the chart can't be found.", found, err)
 		return nil, nil
 	case stored.ServerSide && !adopt:
-		p.host.note("%s and owns the fields of its objects: --adopt takes them over", found)
+		p.host.note("%s and owns the fields of its objects: use --adopt to take them over", found)
 		return nil, nil
 	}
-	p.host.note("%s: apply takes its objects over, and Helm no longer lists it", found)
+	p.host.note("%s: apply takes over its objects, and Helm will no longer list it", found)
 	former, err := p.formerObjects(ctx, manifest, key, stored.Objects)
 	return &helmTakeover{releaseKey: key, manifest: manifest, former: former}, err
 }
@@ -108,7 +109,7 @@ func (p *Prepared) formerObjects(ctx context.Context, manifest string, key relea
 	for _, e := range entries {
 		found := live[e.Key]
 		if found.Err != nil {
-			p.host.warn("%s left the chart of release %s, and it can't be read: %v", e.Key.Ref(), key.name, found.Err)
+			p.host.warn("%s was removed from the chart of release %s and can't be read: %v", e.Key.Ref(), key.name, found.Err)
 		}
 		if found.Object == nil || !plan.IsOfRelease(found.Object.GetAnnotations(), key.name, key.namespace) {
 			continue
@@ -118,7 +119,7 @@ func (p *Prepared) formerObjects(ctx context.Context, manifest string, key relea
 			return nil, err
 		}
 		if owner.Manifest != "" {
-			p.host.note("%s left the chart of release %s and stays with manifest %s", e.Key.Ref(), key.name, owner.Manifest)
+			p.host.note("%s was removed from the chart of release %s and stays with manifest %s", e.Key.Ref(), key.name, owner.Manifest)
 			continue
 		}
 		e.UID = string(found.Object.GetUID())
@@ -130,7 +131,7 @@ func (p *Prepared) formerObjects(ctx context.Context, manifest string, key relea
 // missingObjects returns the objects of a release that no manifest of the run has. It ignores kinds
 // that the cluster doesn't serve, since their objects can't exist.
 func (p *Prepared) missingObjects(ctx context.Context, manifest string, key releaseKey, rendered []object.Object) (map[state.Key]object.Object, error) {
-	wanted, out := p.wanted(), map[state.Key]object.Object{}
+	desired, out := p.desiredRefs(), map[state.Key]object.Object{}
 	for _, o := range rendered {
 		keys, err := inventory.OfRelease(ctx, p.client, manifest, key.namespace, []object.Object{o})
 		if plan.Unserved(err) {
@@ -139,16 +140,16 @@ func (p *Prepared) missingObjects(ctx context.Context, manifest string, key rele
 		if err != nil {
 			return nil, err
 		}
-		if !wanted[keys[0].Ref()] {
+		if !desired[keys[0].Ref()] {
 			out[keys[0]] = o
 		}
 	}
 	return out, nil
 }
 
-// wanted has the objects of all manifests of the run, the hooks of their charts, and the objects that
-// charts have only for an installation.
-func (p *Prepared) wanted() map[object.Ref]bool {
+// desiredRefs returns the objects of all manifests of the run, the hooks of their charts, and the
+// objects that charts render only for an installation.
+func (p *Prepared) desiredRefs() map[object.Ref]bool {
 	out := map[object.Ref]bool{}
 	for _, in := range p.inputs {
 		for _, o := range in.Objects {
@@ -222,11 +223,11 @@ func (t helmTakeover) hasFormer(ref object.Ref) bool {
 func (p *Planned) finishTakeovers(ctx context.Context) {
 	for _, t := range p.takeovers {
 		if err := p.hideRelease(ctx, t.releaseKey); err != nil {
-			p.host.warn("Helm still lists release %s: %v. `kubectl label secret -n %s -l owner=helm,name=%s owner=tazuna --overwrite` ends that.",
+			p.host.warn("Helm still lists release %s: %v. To fix this, run `kubectl label secret -n %s -l owner=helm,name=%s owner=tazuna --overwrite`.",
 				t.name, err, t.namespace, t.name)
 			continue
 		}
-		p.host.say("Release %s in namespace %s is taken over from Helm.", t.name, t.namespace)
+		p.host.say("Took over release %s in namespace %s from Helm.", t.name, t.namespace)
 	}
 }
 

@@ -65,7 +65,7 @@ func (p *Prepared) releases() []saved.Release {
 	return out
 }
 
-// renderings returns what the record of a manifest will know about its releases. It is nil for a
+// renderings returns the release data to store in the record of a manifest. It is nil for a
 // manifest that wasn't built.
 func (p *Prepared) renderings(manifest string) []state.Rendering {
 	result, _ := p.resultOf(manifest)
@@ -78,7 +78,7 @@ func (p *Prepared) renderings(manifest string) []state.Rendering {
 	return out
 }
 
-// leaveInstallOnly leaves everything to the cluster that charts render only for an installation.
+// leaveInstallOnly keeps the live objects and values that charts render only for an installation.
 // Objects that an upgrade doesn't render stay in the cluster and in the record.
 func (p *Prepared) leaveInstallOnly() {
 	var more rules.Config

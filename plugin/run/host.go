@@ -79,7 +79,7 @@ func (h *Host) Store(c *cluster.Client) *state.Store {
 	return &state.Store{
 		Client: c, Clock: h.Clock, Identity: h.Identity, LazyBodies: true,
 		OnWait: func(l state.Lock) {
-			h.say("waiting for another run: %s; if that died, its lock runs out soon, or `%s state unlock %s` removes it", l, h.Program, l.Manifest)
+			h.say("waiting for another run: %s. If that run has died, its lock expires soon, or `%s state unlock %s` removes it", l, h.Program, l.Manifest)
 		},
 	}
 }

@@ -73,7 +73,7 @@ func (r *writingRun) manifestsToLock() []plan.Manifest {
 // planAgain replaces an outdated plan. If the changes differ, the user must confirm them, so the
 // run ends. Only runs without confirmation show the new plan and continue.
 func (r *writingRun) planAgain(ctx context.Context, changed *changedRecordError) error {
-	r.host.say("Another run changed the record of manifest %s meanwhile: comparing again.", changed.manifest)
+	r.host.say("Another run has changed the record of manifest %s: comparing again.", changed.manifest)
 	shown := r.planned.Plan
 	next, err := r.plan(ctx)
 	if err != nil {
@@ -86,7 +86,7 @@ func (r *writingRun) planAgain(ctx context.Context, changed *changedRecordError)
 	case !hasWork(next.Plan), sameAsShown(shown, next.Plan):
 		return nil
 	case r.Saved != nil:
-		return r.Saved.outdated([]string{"another run changed the record, and what would be done with it"})
+		return r.Saved.outdated([]string{"another run changed the record, so the planned changes differ"})
 	case !r.Agreed:
 		return changed
 	}

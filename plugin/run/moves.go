@@ -17,14 +17,14 @@ func (p *Prepared) warnAboutMove(r *build.Result, namespace string) {
 	case r.DefaultNamespace != "":
 		delete(p.recordedIn, r.Manifest)
 	case recorded != "" && recorded != namespace:
-		p.host.warn("manifest %s: its record has objects in namespace %s, and -n names %s", r.Manifest, recorded, namespace)
+		p.host.warn("manifest %s: its record has objects in namespace %s, but -n is %s", r.Manifest, recorded, namespace)
 	}
 }
 
-// refuseMoves refuses a plan that would move objects to another namespace because of -n: apply them
-// there and delete them where the record has them. -n may be mistyped, or two namespaces may have a
-// manifest of the same name. Once the record lists the objects in the new namespace too, those in
-// the old one can be deleted.
+// refuseMoves refuses a plan that would move objects to another namespace because of -n, and so
+// delete them from their recorded namespace. -n may be mistyped, or two namespaces may have a
+// manifest of the same name. Once the record lists the objects in the new namespace too, the old
+// ones can be deleted.
 func (p *Planned) refuseMoves() error {
 	var texts []string
 	for _, m := range p.Plan.Manifests {
@@ -33,8 +33,8 @@ func (p *Planned) refuseMoves() error {
 			continue
 		}
 		if moved := countMoved(slices.Concat(p.Plan.Objects, p.Plan.Omitted), m, from); moved > 0 {
-			texts = append(texts, fmt.Sprintf("manifest %s is recorded in namespace %s, and -n %s would move %s: apply here and delete there. "+
-				"For the same files in another namespace give another --manifest; to move them add --change-namespace",
+			texts = append(texts, fmt.Sprintf("manifest %s is recorded in namespace %s, and -n %s would move %s and delete the old ones. "+
+				"Use another --manifest for a copy in another namespace, or --change-namespace to move them",
 				m.Name, from, m.DefaultNamespace, Counted(moved, "object")))
 		}
 	}
@@ -65,9 +65,9 @@ func countMoved(objects []*plan.Object, m plan.Manifest, from string) int {
 	return moved
 }
 
-// namespaceToRecord is the default namespace that the record gets. It is empty, which keeps the
-// recorded one, while the record lists objects there that the run leaves: if -n was mistyped, the
-// next run without it returns to them.
+// namespaceToRecord returns the default namespace to store in the record. It returns "" to keep the
+// recorded namespace while objects remain there. If -n was mistyped, the next run without -n then
+// finds these objects again.
 func (p *Planned) namespaceToRecord(m plan.Manifest) string {
 	from := p.recordedIn[m.Name]
 	left := slices.ContainsFunc(p.Plan.Leftover, func(l plan.Leftover) bool { return l.Manifest == m.Name && l.Namespace == from })

@@ -10,11 +10,11 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-func TestPruneThatMovesAManifestToAnotherNamespace(t *testing.T) {
+func TestPruneRefusesToMoveManifestToAnotherNamespace(t *testing.T) {
 	entry := func(namespace string) state.Entry {
 		return state.Entry{Key: state.Key{Manifest: "m", Version: "v1", Kind: "ConfigMap", Namespace: namespace, Name: "a"}}
 	}
-	wanted := &plan.Object{
+	desired := &plan.Object{
 		Manifest: "m", Op: plan.OpUpdate, Ref: entry("new").Key.Ref(),
 		Desired: object.Object{Body: map[string]any{}},
 	}
@@ -30,7 +30,7 @@ func TestPruneThatMovesAManifestToAnotherNamespace(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := &Planned{Prepared: &Prepared{recordedIn: map[string]string{"m": c.from}}, Plan: &plan.Plan{
-				Objects:   []*plan.Object{wanted, deleted},
+				Objects:   []*plan.Object{desired, deleted},
 				Manifests: []plan.Manifest{{Name: "m", DefaultNamespace: "new", Record: state.RecordOf("m", c.recorded)}},
 			}}
 			assert.Equal(t, c.refused, p.refuseMoves() != nil)

@@ -34,7 +34,7 @@ func (h *Host) Check(ctx context.Context, s *Source) ([]build.Result, error) {
 	return results, h.checkOrder(l, results, &built.Rules)
 }
 
-// checkOrder refuses objects that wait for each other in a circle, as a first apply of the
+// checkOrder refuses objects that wait for each other in a cycle, as a first apply of the
 // selected manifests would. It warns about change rules without an effect.
 func (h *Host) checkOrder(l *Loaded, results []build.Result, changes *rules.Config) error {
 	var objects []*order.Object
@@ -89,7 +89,7 @@ func (h *Host) Print(ctx context.Context, s *Source, client *cluster.Client, sho
 	if client != nil && l.checkContext(client) != nil {
 		client = nil // printing is harmless, but charts must not read the wrong cluster
 		if slices.ContainsFunc(l.Manifests, func(m build.Manifest) bool { return build.HasReleases(m.Type) }) {
-			h.note("the file does not allow this context: charts are rendered without a cluster")
+			h.note("the file doesn't allow this context, so charts are rendered without a cluster")
 		}
 	}
 	built, err := h.Build(ctx, l, BuildOptions{Client: client, Unresolved: !showSecrets})

@@ -81,7 +81,7 @@ func (p *Prepared) Plan(ctx context.Context, o PlanOptions) (*Planned, error) {
 	}
 	result, err := planner.Plan(ctx, inputs)
 	if failed := cache.Close(); failed != nil {
-		klog.V(2).InfoS("unchanged objects are not remembered", "error", failed)
+		klog.V(2).InfoS("unchanged objects are not cached", "error", failed)
 	}
 	if err != nil {
 		return nil, err

@@ -90,8 +90,8 @@ func (l *Loaded) checkContext(client *cluster.Client) error {
 		return &Error{Refused, err}
 	}
 	if flag := client.Elsewhere(); flag != "" && l.File.Guarded() {
-		return refusal("%s: %s sends the run to another cluster than that of context %q, "+
-			"and context_matches can't tell which: select a context that has it, with --context", l.File.Path, flag, client.Context().Context)
+		return refusal("%s: %s overrides the cluster of context %q, "+
+			"so context_matches can't check it: use --context to select a context for that cluster", l.File.Path, flag, client.Context().Context)
 	}
 	return nil
 }
@@ -124,7 +124,7 @@ func (p *Prepared) readRecords(ctx context.Context) error {
 
 func (p *Prepared) warnAboutDamage(rec *state.Record) {
 	for _, d := range rec.Damaged {
-		p.host.warn("record of manifest %s: %s; nothing is deleted while this lasts", rec.Manifest, d)
+		p.host.warn("record of manifest %s: %s; nothing is deleted until this is fixed", rec.Manifest, d)
 	}
 }
 
@@ -159,7 +159,7 @@ func (p *Prepared) build(ctx context.Context) error {
 			continue
 		}
 		if recorded != current {
-			p.host.warn("manifest %s: objects without a namespace stay in %q, where its record has them, although the context says %q (-n changes it)",
+			p.host.warn("manifest %s: objects without a namespace stay in their recorded namespace %q, although the context's namespace is %q (use -n to change it)",
 				r.Manifest, recorded, current)
 		}
 		r.DefaultNamespace = recorded
@@ -182,7 +182,7 @@ func (p *Prepared) place(ctx context.Context) error {
 	kinds := &scopes{ctx: ctx, client: p.client}
 	results, err := build.Finish(ctx, p.results, kinds, namespace)
 	if kinds.failed != nil { // one error for the connection, not one for each object
-		return fmt.Errorf("ask %s which kinds it serves: %w", p.client.Context().Server, kinds.failed)
+		return fmt.Errorf("discover the kinds that %s serves: %w", p.client.Context().Server, kinds.failed)
 	}
 	if err != nil {
 		return err
@@ -213,7 +213,7 @@ func (p *Prepared) makeInputs(ctx context.Context) error {
 	return p.nameVersions(ctx)
 }
 
-// dropUndeclared carries out --validate=warn and --validate=ignore.
+// dropUndeclared implements --validate=warn and --validate=ignore.
 func (p *Prepared) dropUndeclared(ctx context.Context) {
 	level := p.loaded.source.Validate
 	if level != "warn" && level != "ignore" {

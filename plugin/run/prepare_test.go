@@ -8,7 +8,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-func TestNotesOfARecordNeedSomethingApplied(t *testing.T) {
+func TestRecordNotesAreHiddenBeforeFirstApply(t *testing.T) {
 	rec := &state.Record{Notes: []string{"bodies are missing"}}
 	require.Empty(t, relevantNotes(rec), "an empty record")
 	rec.Entries = []state.Entry{{}}

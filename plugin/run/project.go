@@ -28,18 +28,18 @@ func (l *Loaded) checkProject(rec *state.Record) error {
 		return nil
 	}
 	if l.project() == "" {
-		return refusal("%s: the record of manifest %s is of project %s, and this file has no spec.project: rename the manifest, or add spec.project: %s if the file is of that project",
+		return refusal("%s: the record of manifest %s belongs to project %s, but this file has no spec.project: rename the manifest, or add spec.project: %s if the file belongs to that project",
 			l.File.Path, rec.Manifest, rec.Project, rec.Project)
 	}
-	return refusal("%s: the record of manifest %s is of project %s, and this file is of project %s: rename the manifest, or if the project has another name now: state migrate --project %s %s",
+	return refusal("%s: the record of manifest %s belongs to project %s, but this file belongs to project %s: rename the manifest, or if the project was renamed, run state migrate --project %s %s",
 		l.File.Path, rec.Manifest, rec.Project, l.project(), l.project(), rec.Manifest)
 }
 
-// checkMayPrune refuses to delete objects of a project for files that are of none.
+// checkMayPrune refuses to delete the objects of a project if the files belong to no project.
 func (p *Prepared) checkMayPrune() error {
 	for _, name := range slices.Sorted(maps.Keys(p.records)) {
 		if rec := p.records[name]; p.loaded.File == nil && rec.Project != "" {
-			return refusal("the record of manifest %s is of project %s, and these files are of no %s: --prune would delete what that project has. Give another --manifest, or leave out --prune",
+			return refusal("the record of manifest %s belongs to project %s, but these files aren't part of a %s, so --prune would delete that project's objects: use another --manifest, or omit --prune",
 				rec.Manifest, rec.Project, DefaultFile)
 		}
 	}
@@ -53,10 +53,10 @@ func (l *Loaded) checkOwnsRecord(rec *state.Record) error {
 	if l.File == nil || sameProject || l.names(rec.Manifest) {
 		return nil
 	}
-	whose := "and its record is of no project"
+	whose := "and its record belongs to no project"
 	if rec.Project != "" {
-		whose = "and its record is of project " + rec.Project
+		whose = "and its record belongs to project " + rec.Project
 	}
-	return refusal("%s doesn't name manifest %s, %s: it may be another file's. Nothing was deleted. "+
-		"destroy --manifest %s deletes it by its record alone in a directory without a %s, and without -f", l.File.Path, rec.Manifest, whose, rec.Manifest, DefaultFile)
+	return refusal("%s doesn't name manifest %s, %s, so another file may own it. Nothing was deleted. "+
+		"To delete it anyway, run destroy --manifest %s without -f in a directory without a %s", l.File.Path, rec.Manifest, whose, rec.Manifest, DefaultFile)
 }

@@ -79,7 +79,7 @@ func (r *Records) Read(ctx context.Context, manifest string) (*state.Record, err
 	return r.Filter.Of(ctx, r.Client, rec), nil
 }
 
-// Hides reports whether the Filter has left nothing of a record.
+// Hides reports whether the Filter excludes all entries of a record.
 func (r *Records) Hides(rec *state.Record) bool {
 	return r.Filter != (inventory.Filter{}) && len(rec.Entries) == 0
 }
@@ -94,7 +94,7 @@ func (h *Host) findRecorded(s *Source) ([]string, *Loaded, error) {
 	file := *s
 	byName := len(s.Manifests) > 0 && len(s.Tags) == 0 && s.Kustomize == ""
 	if byName {
-		file.Manifests = nil // the file needn't have them any more
+		file.Manifests = nil // they may have been removed from the file
 	}
 	l, err := h.Load(&file)
 	switch {
@@ -150,7 +150,7 @@ func (h *Host) orphans(ctx context.Context, store *state.Store, l *Loaded) []str
 	}
 	projects, err := store.Projects(ctx)
 	if err != nil {
-		h.note("manifests that left the file can't be told: %v", err)
+		h.note("can't find the manifests that were removed from the file: %v", err)
 		return nil
 	}
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(projects)), func(name string) bool {

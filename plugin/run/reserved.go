@@ -17,7 +17,7 @@ func refuseReserved(results []build.Result) error {
 	for _, r := range results {
 		for _, o := range r.Objects {
 			if isReserved(o.Ref()) {
-				found = append(found, fmt.Errorf("%s: %s is a name for the records of this tool: choose another name or namespace", o.Origin, o.Ref()))
+				found = append(found, fmt.Errorf("%s: the name of %s is reserved for this tool's records: choose another name or namespace", o.Origin, o.Ref()))
 			}
 		}
 	}
@@ -42,7 +42,7 @@ func isReserved(ref object.Ref) bool {
 }
 
 // duplicateObjects returns the refused objects with the reason. An earlier manifest has the same object
-// with another content.
+// with different content.
 func duplicateObjects(r build.Result) map[object.Ref]string {
 	out := map[object.Ref]string{}
 	for _, o := range r.Objects {
@@ -52,9 +52,9 @@ func duplicateObjects(r build.Result) map[object.Ref]string {
 		}
 		as := ""
 		if theirs, ours := first.Object.GVK().GroupVersion(), o.GVK().GroupVersion(); theirs != ours {
-			as = fmt.Sprintf(", as %s instead of %s,", theirs, ours)
+			as = fmt.Sprintf(" as %s instead of %s,", theirs, ours)
 		}
-		out[o.Ref()] = fmt.Sprintf("manifest %s has it%s with another content (%s, here %s) and stands first in the file: take it out of one of the two",
+		out[o.Ref()] = fmt.Sprintf("manifest %s is earlier in the file and has this object%s with different content (%s, here %s): remove it from one of the two",
 			first.Manifest, as, first.Object.Origin, o.Origin)
 	}
 	return out

@@ -31,7 +31,7 @@ func TestNamesOfRecordsAreReserved(t *testing.T) {
 	require.False(t, isReserved(object.Ref{Kind: "Namespace", Name: "tazuna"}))
 }
 
-func TestRefuseReservedNamesThePlace(t *testing.T) {
+func TestReservedNameErrorHasFileAndLine(t *testing.T) {
 	at := func(name string) object.Object {
 		return object.Object{
 			Body: map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{
@@ -42,5 +42,5 @@ func TestRefuseReservedNamesThePlace(t *testing.T) {
 	}
 	require.NoError(t, refuseReserved([]build.Result{{Objects: []object.Object{at("web")}}}))
 	err := refuseReserved([]build.Result{{Objects: []object.Object{at("web"), at(state.StateName("web"))}}})
-	require.EqualError(t, err, "a.yaml: document 2, line 7: ConfigMap tazuna/tazuna-state-web is a name for the records of this tool: choose another name or namespace")
+	require.EqualError(t, err, "a.yaml: document 2, line 7: the name of ConfigMap tazuna/tazuna-state-web is reserved for this tool's records: choose another name or namespace")
 }

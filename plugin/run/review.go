@@ -23,7 +23,7 @@ func (r *writingRun) mustEnd() (end bool, reason error) {
 	case moves != nil && !r.ChangeNamespace:
 		return true, moves
 	case r.Atomic && refused != nil:
-		return true, refusal("%w\n--atomic does all or nothing: nothing was written", refused)
+		return true, refusal("%w\n--atomic needs a plan that can be applied completely: nothing was written", refused)
 	case r.DryRun:
 		return true, refused
 	case unwritable != nil:
@@ -175,12 +175,12 @@ func (p *Planned) reportUnfinishedRuns() {
 				begun++
 			}
 		}
-		objects := Counted(begun, "object") + " are"
+		objects := Counted(begun, "object") + " were"
 		if begun == 1 {
-			objects = "1 object is"
+			objects = "1 object was"
 		}
 		last := m.Record.LastRun
-		p.host.say("Manifest %s: the last run (%s by %s@%s, %s) was killed, or is not done yet. %s begun and not confirmed; this run goes on from there.",
+		p.host.say("Manifest %s: the last run (%s by %s@%s, %s) was killed or is still running. %s started but not confirmed. This run continues from there.",
 			m.Name, last.Operation, last.User, last.Host, last.Time.UTC().Format("2006-01-02 15:04:05Z"), objects)
 	}
 }

@@ -37,10 +37,10 @@ func (h *Host) RewriteRecord(ctx context.Context, store *state.Store, rec *state
 	err = s.Delete(ctx)
 	switch {
 	case errors.Is(err, state.ErrRecordNotEmpty):
-		h.say("The record of manifest %s is written.", rec.Manifest)
+		h.say("Saved the record of manifest %s.", rec.Manifest)
 		return nil
 	case err == nil:
-		h.say("The record of manifest %s listed nothing any more and is removed.", rec.Manifest)
+		h.say("Removed the record of manifest %s, because it is empty.", rec.Manifest)
 	}
 	return err
 }

@@ -18,7 +18,7 @@ import (
 )
 
 // The object may have been recreated, or taken over by another record, before its label is removed.
-func TestLiveForgettingTakesOnlyItsOwnLabelOff(t *testing.T) {
+func TestLiveForgetRemovesOnlyItsOwnLabel(t *testing.T) {
 	file := os.Getenv("TAZUNA_TEST_KUBECONFIG")
 	if file == "" {
 		t.Skip("TAZUNA_TEST_KUBECONFIG names no control plane")
@@ -54,7 +54,7 @@ func TestLiveForgettingTakesOnlyItsOwnLabelOff(t *testing.T) {
 
 	require.NoError(t, removeLabel(t.Context(), client, "ours", seen(func(u *unstructured.Unstructured) {
 		u.SetLabels(map[string]string{state.PartOfLabel: "ours"})
-	})), "it was taken over in between")
+	})), "another record took the object over in the meantime")
 	assert.Equal(t, map[string]string{state.PartOfLabel: "theirs", "other": "stays"}, labels())
 
 	require.NoError(t, removeLabel(t.Context(), client, "theirs", seen(func(u *unstructured.Unstructured) { u.SetUID("former") })), "the object was recreated in the meantime")

@@ -22,14 +22,14 @@ func (r *writingRun) rollBack(ctx context.Context, held locks, result apply.Resu
 	case !r.Atomic:
 		return failure
 	case result.Verdict == apply.VerdictInterrupted || ctx.Err() != nil:
-		return fmt.Errorf("%w\nwhat was written stays, since the run was interrupted: --atomic takes back failures", failure)
+		return fmt.Errorf("%w\nthe changes were kept, because --atomic doesn't roll back an interrupted run", failure)
 	case len(written) == 0:
-		return fmt.Errorf("%w\nnothing had been written", failure)
+		return fmt.Errorf("%w\nnothing was written, so there is nothing to roll back", failure)
 	}
-	r.host.say("The run failed: what it wrote is rolled back (--atomic).")
+	r.host.say("The run failed: rolling back its changes (--atomic).")
 	back := rollback.Run{Plan: r.planned.Plan, Written: written, Before: r.planned.records, Hasher: r.planned.hasher}.Rollback()
 	for _, ref := range back.Unready {
-		r.host.note("%s was not ready before the run either: it is rolled back and not waited for", ref)
+		r.host.note("%s was not ready before the run either, so the rollback doesn't wait for it", ref)
 	}
 	err := r.applyRollback(ctx, held, back)
 	for _, l := range back.Lost {
@@ -43,13 +43,13 @@ func describeRollback(failure, err error, complete bool) error {
 	var unready *unreadyError
 	switch {
 	case errors.As(err, &unready) && complete:
-		return &Error{Failed, fmt.Errorf("%w\neverything that the run wrote was rolled back: %w", failure, err)}
+		return &Error{Failed, fmt.Errorf("%w\nall changes of the run were rolled back: %w", failure, err)}
 	case err != nil:
-		return &Error{Failed, fmt.Errorf("%w\nit could not be rolled back completely: %w", failure, err)}
+		return &Error{Failed, fmt.Errorf("%w\nthe run could not be rolled back completely: %w", failure, err)}
 	case !complete:
-		return &Error{Failed, fmt.Errorf("%w\nit could not be rolled back completely: see above", failure)}
+		return &Error{Failed, fmt.Errorf("%w\nthe run could not be rolled back completely: see above", failure)}
 	}
-	return fmt.Errorf("%w\neverything that the run wrote was rolled back", failure)
+	return fmt.Errorf("%w\nall changes of the run were rolled back", failure)
 }
 
 // writtenObjects returns the objects that a run has changed in the cluster.
@@ -144,7 +144,7 @@ type unreadyError struct{ refs []string }
 
 // Error names the objects.
 func (e *unreadyError) Error() string {
-	return "not ready since is " + strings.Join(e.refs, ", ")
+	return "no longer ready: " + strings.Join(e.refs, ", ")
 }
 
 // ignoreUnready replaces the failure of a rollback by an *unreadyError if everything was written,

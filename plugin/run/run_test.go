@@ -41,13 +41,13 @@ func (o *observer) ShowUnwritten(events []apply.Event) error {
 
 // A run writes only after confirmation. Other runs end with a reason, or because nothing has
 // changed.
-func TestRunsThatDoNotWrite(t *testing.T) {
+func TestRunWritesNothingWithoutConfirmation(t *testing.T) {
 	object := func(op plan.Op, err error) *plan.Object {
 		return &plan.Object{Ref: object.Ref{Kind: "ConfigMap", Namespace: "x", Name: string(op)}, Op: op, Err: err, Reason: "because"}
 	}
 	update, refused := object(plan.OpUpdate, nil), object(plan.OpRefuse, nil)
 	unserved := object(plan.OpError, &cluster.ErrNoKind{})
-	circle := errors.New("a circle")
+	circle := errors.New("a cycle")
 	for name, c := range map[string]struct {
 		plan     plan.Plan
 		options  Options
@@ -62,10 +62,10 @@ func TestRunsThatDoNotWrite(t *testing.T) {
 		"a deletion":                    {plan: plan.Plan{Objects: []*plan.Object{object(plan.OpDelete, nil)}}, destroys: true, question: "Destroy these objects"},
 		"nothing to do":                 {plan: plan.Plan{Objects: []*plan.Object{object(plan.OpNone, nil)}}, verdict: apply.VerdictDone},
 		"only a refused object":         {plan: plan.Plan{Objects: []*plan.Object{refused}}, fails: "nothing was written", verdict: apply.VerdictRefused},
-		"atomic, with a refused object": {plan: plan.Plan{Objects: []*plan.Object{update, refused}}, options: Options{Atomic: true}, fails: "--atomic does all or nothing", verdict: apply.VerdictRefused},
+		"atomic, with a refused object": {plan: plan.Plan{Objects: []*plan.Object{update, refused}}, options: Options{Atomic: true}, fails: "--atomic needs a plan that can be applied completely", verdict: apply.VerdictRefused},
 		"a dry run":                     {plan: plan.Plan{Objects: []*plan.Object{update}}, options: Options{DryRun: true}, verdict: apply.VerdictDone},
 		"a kind that isn't served":      {plan: plan.Plan{Objects: []*plan.Object{update, unserved}}, fails: "nothing was written", verdict: apply.VerdictFailed},
-		"no possible order":             {plan: plan.Plan{Objects: []*plan.Object{update}, Disorder: circle}, fails: "a circle", verdict: apply.VerdictFailed},
+		"no possible order":             {plan: plan.Plan{Objects: []*plan.Object{update}, Disorder: circle}, fails: "a cycle", verdict: apply.VerdictFailed},
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := &Host{Clock: clock.RealClock{}, Notify: func(n Notice) { t.Log(n.Text) }}

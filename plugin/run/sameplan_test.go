@@ -31,7 +31,7 @@ func TestSameChanges(t *testing.T) {
 		"another unchanged object": {func(r *plan.Report) { r.Objects = r.Objects[1:] }, true},
 		"another operation":        {func(r *plan.Report) { r.Objects[1].Op = plan.OpCreate }, false},
 		"another live value":       {func(r *plan.Report) { r.Objects[1].Differences[0].Live = "3" }, false},
-		"one object more":          {func(r *plan.Report) { r.Objects[0].Op = plan.OpDelete }, false},
+		"an additional object":     {func(r *plan.Report) { r.Objects[0].Op = plan.OpDelete }, false},
 		"a record to repair":       {func(r *plan.Report) { r.RecordOnly = []plan.RecordOnly{{Manifest: "m"}} }, false},
 		"a missing object":         {func(r *plan.Report) { r.Objects = r.Objects[:1] }, false},
 	}

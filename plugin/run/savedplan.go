@@ -43,7 +43,7 @@ func (p *Planned) Save(ctx context.Context, path string, flags map[string][]stri
 	if err := saved.Write(path, f); err != nil {
 		return err
 	}
-	p.host.say("The plan is saved: %s apply --plan %s", p.host.Program, path)
+	p.host.say("Saved the plan. To apply it, run: %s apply --plan %s", p.host.Program, path)
 	return nil
 }
 
@@ -65,19 +65,19 @@ func (p *Planned) savedForm(ctx context.Context, flags map[string][]string, keyF
 		Created: p.host.Clock.Now(), ToolVersion: p.host.Version, ClusterUID: uid, Flags: flags, KeyedBy: from, Hooks: p.hookObjects(), Releases: p.releases(),
 	})
 	if errors.Is(err, saved.ErrNoKey) {
-		return nil, fmt.Errorf("the plan can't be saved: %w. The cluster has no key for that yet, which the first apply of a Secret makes: set %s to a secret of at least %d bytes here and for apply", err, PlanKeyVariable, minPlanKey)
+		return nil, fmt.Errorf("the plan can't be saved: %w. The cluster has no hash key until the first apply of a Secret: set %s to a secret of at least %d bytes, both here and for apply", err, PlanKeyVariable, minPlanKey)
 	}
 	return f, err
 }
 
-// planKey returns the hash key for a saved plan and its source. wanted is the required source. If
+// planKey returns the hash key for a saved plan and its source. required is the source to use. If
 // it is nil, the environment is preferred to the cluster.
-func (h *Host) planKey(hasher object.Hasher, wanted *saved.KeySource) ([]byte, saved.KeySource, error) {
+func (h *Host) planKey(hasher object.Hasher, required *saved.KeySource) ([]byte, saved.KeySource, error) {
 	secret := h.Getenv(PlanKeyVariable)
 	from := saved.KeyNone
 	switch {
-	case wanted != nil:
-		from = *wanted
+	case required != nil:
+		from = *required
 	case secret != "":
 		from = saved.KeyEnvironment
 	case len(hasher.Key) > 0:
@@ -85,11 +85,11 @@ func (h *Host) planKey(hasher object.Hasher, wanted *saved.KeySource) ([]byte, s
 	}
 	switch {
 	case from == saved.KeyEnvironment && len(secret) < minPlanKey:
-		return nil, from, fmt.Errorf("%s: wanted the secret that the plan is saved under, of at least %d bytes, found %d", PlanKeyVariable, minPlanKey, len(secret))
+		return nil, from, fmt.Errorf("%s: wanted the plan's secret key of at least %d bytes, found %d", PlanKeyVariable, minPlanKey, len(secret))
 	case from == saved.KeyEnvironment:
 		return saved.NewKey([]byte(secret)), from, nil
 	case from == saved.KeyCluster && len(hasher.Key) == 0:
-		return nil, from, errors.New("the plan was saved under the cluster's hash key, which can't be read now")
+		return nil, from, errors.New("the plan was saved with the cluster's hash key, which can't be read now")
 	case from == saved.KeyCluster:
 		return saved.NewKey(hasher.Key), from, nil
 	default:
@@ -140,7 +140,7 @@ func (r *writingRun) checkSavedPlan(ctx context.Context) error {
 }
 
 func (s *SavedPlan) outdated(changes []string) error {
-	return refusal("the plan in %s no longer holds, nothing was written; make a new one:\n  %s", s.Path, strings.Join(changes, "\n  "))
+	return refusal("the plan in %s is out of date, so nothing was written. Save a new plan:\n  %s", s.Path, strings.Join(changes, "\n  "))
 }
 
 // digest returns a hash of the saved plan for the record; empty without a saved plan.

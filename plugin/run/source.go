@@ -84,10 +84,10 @@ type Loaded struct {
 // Load finds the manifests of a source. It reads a tazuna.yaml, but builds nothing.
 func (h *Host) Load(s *Source) (*Loaded, error) {
 	if s.Offline && s.NoCache {
-		return nil, errors.New("--offline and --no-cache can't be used together: nothing would be found")
+		return nil, errors.New("--offline and --no-cache can't be used together: --offline reads only from the cache")
 	}
 	if s.Offline && s.RemoteBases {
-		return nil, errors.New("--offline and --remote-bases can't be used together: what kustomize fetches is not cached")
+		return nil, errors.New("--offline and --remote-bases can't be used together: remote bases are not cached")
 	}
 	l, err := h.find(s)
 	if err != nil {
@@ -107,7 +107,7 @@ func (h *Host) find(s *Source) (*Loaded, error) {
 		return s.plain(build.Manifest{Type: "kustomize", Path: s.Kustomize})
 	case len(s.Files) == 0:
 		if _, err := os.Stat(DefaultFile); err != nil {
-			return nil, fmt.Errorf("nothing to work on: no -f or -k is given and there is no ./%s", DefaultFile)
+			return nil, fmt.Errorf("no input files: use -f or -k, or create ./%s", DefaultFile)
 		}
 		return h.tazunaFile(s, DefaultFile)
 	}
@@ -188,7 +188,7 @@ func (h *Host) tazunaFile(s *Source, path string) (*Loaded, error) {
 func suggestLenient(err error) error {
 	var faulty *strictyaml.Error
 	if errors.As(err, &faulty) && slices.ContainsFunc(faulty.Findings, func(f strictyaml.Finding) bool { return f.Lenient }) && faulty.Lenient() {
-		return fmt.Errorf("%w\n--lenient makes warnings of this, for files of the original tazuna", err)
+		return fmt.Errorf("%w\nuse --lenient to turn these errors into warnings, for files of the original tazuna", err)
 	}
 	return err
 }
@@ -215,10 +215,10 @@ func (h *Host) plainFiles(s *Source) (*Loaded, error) {
 // plain joins several parts in one manifest.
 func (s *Source) plain(parts ...build.Manifest) (*Loaded, error) {
 	if len(s.Tags) > 0 {
-		return nil, errors.New("--tags selects manifests of a tazuna.yaml and means nothing for plain objects")
+		return nil, errors.New("--tags selects manifests of a tazuna.yaml and can't be used with plain objects")
 	}
 	if len(s.Manifests) > 1 {
-		return nil, errors.New("plain objects have one record: give one --manifest")
+		return nil, errors.New("plain objects have only one record: use one --manifest")
 	}
 	name := ""
 	if len(s.Manifests) == 1 {
@@ -291,5 +291,5 @@ func (l *Loaded) NeedRecord() error {
 	if l.recorded {
 		return nil
 	}
-	return errors.New("plain objects need --manifest NAME: the name of the record in the cluster that says what was applied")
+	return errors.New("plain objects need --manifest NAME, which names the record of applied objects in the cluster")
 }

@@ -143,8 +143,8 @@ func hooksAround(manifest string, releases []hookedRelease) (before, after []rel
 	return before, after
 }
 
-// runHooks runs hooks one after the other. Hooks need the lock of their manifest: a
-// manifest that isn't locked has no objects to write, and so no hooks either.
+// runHooks runs hooks one after the other. Hooks need the lock of their manifest. A manifest that
+// isn't locked has no objects to write, and so no hooks either.
 func (r *writingRun) runHooks(ctx context.Context, held locks, manifest string, list []releaseHooks, report func(apply.Event)) error {
 	session := held[manifest]
 	if session == nil {
@@ -165,8 +165,7 @@ func (r *writingRun) runHooks(ctx context.Context, held locks, manifest string, 
 	return nil
 }
 
-// printTexts prints the text that manifests have for the user once they are applied. It
-// is secret.
+// printTexts prints the text that manifests show to the user after an apply. The text is secret.
 func (p *Planned) printTexts(showSecrets bool) {
 	for _, r := range p.results {
 		switch {

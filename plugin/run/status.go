@@ -25,7 +25,7 @@ type ObjectStatus struct {
 	Status, Reason string
 	// Cause and Details are the short and the long explanation, see cause.Cause.
 	Cause, Details []string
-	// Since is the time since which the object isn't ready. It may be zero.
+	// Since is the time when the object stopped being ready. It may be zero.
 	Since time.Time
 	Steps []Step
 	// Next is the next thing to do.
@@ -87,7 +87,7 @@ func (r *Records) AddDependents(ctx context.Context, manifests []ManifestStatus)
 	delete(namespaces, "")
 	tree, unread, err := inventory.ReadTree(ctx, r.Client, slices.Sorted(maps.Keys(namespaces)))
 	if len(unread) > 0 {
-		r.host.warn("the tree lacks objects that can't be listed: %s", strings.Join(unread, ", "))
+		r.host.warn("the tree omits objects that can't be listed: %s", strings.Join(unread, ", "))
 	}
 	for _, o := range all {
 		o.Dependents = tree.Below(o.live.GetUID())

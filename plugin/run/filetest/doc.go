@@ -5,13 +5,13 @@
 //
 //	config.Test ─ Compile ─► Test ─ Run ─► nil, or the reason why it failed
 //
-// Run watches the object. It judges the object after each change, and otherwise once per interval.
+// Run watches the object. It checks the object after each change, and otherwise once per interval.
 //
 // # Invariants
 //
 //   - Compile reports an invalid expression before anything is applied.
-//   - The test ends after the configured number of equal answers in a row. An object that can't be
-//     read counts as a failed answer.
+//   - The test ends after the configured number of equal results in a row. An object that can't be
+//     read counts as a failed check.
 //   - The package never writes. Errors contain no value of the object, since a condition may be
 //     about a Secret.
 package filetest

@@ -61,11 +61,11 @@ func (p *Test) String() string {
 	case p.settings.ShouldExist:
 		return name + " exists"
 	default:
-		return name + " is gone"
+		return name + " doesn't exist"
 	}
 }
 
-// Run waits until the test passes. It fails after too many failed answers in a row, after the
+// Run waits until the test passes. It fails after too many failed checks in a row, after the
 // timeout, or when ctx ends.
 func (p *Test) Run(ctx context.Context, c Cluster, k clock.WithTicker) error {
 	r := &run{Test: p, cluster: c, clock: k}
@@ -89,7 +89,7 @@ type run struct {
 	cluster   Cluster
 	clock     clock.WithTicker
 	good, bad int
-	reason    string // the reason of the last failed answer
+	reason    string // the reason of the last failed check
 }
 
 // limited returns a context that ends after the timeout of the test.
@@ -112,7 +112,7 @@ func (r *run) limited(ctx context.Context) (context.Context, context.CancelFunc)
 
 // notPassed returns the error of a failed test with the last reason.
 func (r *run) notPassed(why string) error {
-	text := fmt.Sprintf("%s:%d: test is not passed %s: %s", r.settings.File, r.settings.Line, why, r.Test)
+	text := fmt.Sprintf("%s:%d: test did not pass %s: %s", r.settings.File, r.settings.Line, why, r.Test)
 	if r.reason != "" {
 		text += ": " + r.reason
 	}
@@ -138,9 +138,9 @@ func (r *run) follow(ctx context.Context) error {
 }
 
 // round watches the object until the test ends. If the object can't be read, this is a failed
-// answer.
+// check.
 //
-// An answer counts when it changes, and then once per interval. So a number of equal answers in a
+// A result counts when it changes, and then once per interval. So a number of equal results in a
 // row always takes this number of intervals, no matter how often the object is written.
 func (r *run) round(ctx context.Context) error {
 	m, err := r.cluster.Mapping(ctx, r.gk, r.version)
@@ -202,7 +202,7 @@ func (r *run) sightings(ctx context.Context, m cluster.Mapping) <-chan sighting 
 	return out
 }
 
-// unanswered counts an error as a failed answer, since the kind may not be served yet, or the
+// unanswered counts an error as a failed check, since the kind may not be served yet, or the
 // server may be busy.
 func (r *run) unanswered(ctx context.Context, err error) error {
 	if ctx.Err() != nil {
@@ -213,7 +213,7 @@ func (r *run) unanswered(ctx context.Context, err error) error {
 		return r.count(true, "") // the cluster has no objects of a kind that it doesn't serve
 	}
 	if apierrors.IsForbidden(err) {
-		return r.notPassed(fmt.Sprintf("because it can't be asked (%v)", err))
+		return r.notPassed(fmt.Sprintf("because the object can't be read (%v)", err))
 	}
 	return r.count(false, err.Error())
 }
@@ -230,16 +230,16 @@ func (r *run) judge(now *unstructured.Unstructured) (good bool, reason string) {
 	case r.condition == nil && (now != nil) == r.settings.ShouldExist:
 		return true, ""
 	case r.condition == nil && now != nil:
-		return false, "it is still there"
+		return false, "the object still exists"
 	case now == nil:
-		return false, "it is not there"
+		return false, "the object doesn't exist"
 	}
 	holds, err := r.condition.Holds(now.Object)
 	switch {
 	case err != nil:
-		return false, "the condition can't be judged yet"
+		return false, "the condition can't be evaluated yet"
 	case !holds:
-		return false, "the condition does not hold"
+		return false, "the condition is false"
 	}
 	return true, ""
 }
@@ -255,7 +255,7 @@ func (r *run) count(good bool, reason string) error {
 	}
 	r.good, r.bad, r.reason = 0, r.bad+1, reason
 	if r.settings.Failures > 0 && r.bad >= r.settings.Failures {
-		return r.notPassed(fmt.Sprintf("after %d bad answers in a row", r.bad))
+		return r.notPassed(fmt.Sprintf("after %d consecutive failed checks", r.bad))
 	}
 	return nil
 }

@@ -104,7 +104,7 @@ func TestWaitUntil(t *testing.T) {
 	})
 }
 
-func TestAnswersInARow(t *testing.T) {
+func TestPassesAfterConsecutiveSuccesses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		test := waitUntil()
 		test.Successes = 3
@@ -117,17 +117,17 @@ func TestAnswersInARow(t *testing.T) {
 		time.AfterFunc(3500*time.Millisecond, func() { c.set(2, true) })
 		begin := time.Now()
 		require.NoError(t, compiled(t, test).Run(t.Context(), c, clock.RealClock{}))
-		assert.Equal(t, 7500*time.Millisecond, time.Since(begin), "three good answers in a row take two intervals")
+		assert.Equal(t, 7500*time.Millisecond, time.Since(begin), "three consecutive successes take two intervals")
 	})
 }
 
-func TestBadAnswersInARow(t *testing.T) {
+func TestFailsAfterConsecutiveFailures(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		test := waitUntil()
 		test.Failures = 3
 		begin := time.Now()
 		err := compiled(t, test).Run(t.Context(), &one{}, clock.RealClock{})
-		require.EqualError(t, err, "tazuna.yaml:7: test is not passed after 3 bad answers in a row: Deployment.apps shop/web meets object.status.ready >= 2: it is not there")
+		require.EqualError(t, err, "tazuna.yaml:7: test did not pass after 3 consecutive failed checks: Deployment.apps shop/web meets object.status.ready >= 2: the object doesn't exist")
 		assert.Equal(t, 4*time.Second, time.Since(begin))
 	})
 }
@@ -139,7 +139,7 @@ func TestTimeout(t *testing.T) {
 		c := &one{}
 		c.set(1, true)
 		err := compiled(t, test).Run(t.Context(), c, clock.RealClock{})
-		require.EqualError(t, err, "tazuna.yaml:7: test is not passed within 5s: Deployment.apps shop/web meets object.status.ready >= 2: the condition does not hold")
+		require.EqualError(t, err, "tazuna.yaml:7: test did not pass within 5s: Deployment.apps shop/web meets object.status.ready >= 2: the condition is false")
 	})
 }
 
@@ -160,7 +160,7 @@ func TestExistNonExist(t *testing.T) {
 	}
 }
 
-func TestWatchesEnd(t *testing.T) {
+func TestEndedWatchIsRestarted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := &one{}
 		time.AfterFunc(time.Second, func() {
@@ -174,7 +174,7 @@ func TestWatchesEnd(t *testing.T) {
 	})
 }
 
-func TestKindsThatAreNotThere(t *testing.T) {
+func TestUnservedKindHasNoObjects(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := &one{mapping: &cluster.ErrNoKind{GroupKind: schema.GroupKind{Kind: "Widget"}}}
 		test := waitUntil()
@@ -191,11 +191,11 @@ func TestKindsThatAreNotThere(t *testing.T) {
 	})
 }
 
-func TestWhatCannotBeAsked(t *testing.T) {
+func TestForbiddenReadFails(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := &one{mapping: apierrors.NewForbidden(schema.GroupResource{Resource: "widgets"}, "web", errors.New("no"))}
 		err := compiled(t, waitUntil()).Run(t.Context(), c, clock.RealClock{})
-		require.ErrorContains(t, err, "because it can't be asked")
+		require.ErrorContains(t, err, "because the object can't be read")
 	})
 }
 
@@ -228,7 +228,7 @@ func TestCompile(t *testing.T) {
 func TestString(t *testing.T) {
 	test := waitUntil()
 	test.Type, test.Namespace = config.ExistNonExist, ""
-	assert.Equal(t, "Deployment.apps web is gone", compiled(t, test).String())
+	assert.Equal(t, "Deployment.apps web doesn't exist", compiled(t, test).String())
 	test.ShouldExist = true
 	assert.Equal(t, "Deployment.apps web exists", compiled(t, test).String())
 }

@@ -7,7 +7,7 @@
 //	    create it, replace it or update it → a Job or a Pod: wait until it has succeeded
 //	  └ after the last one: delete those whose policy requires it, in reverse order
 //
-// Each step is a plan of one object, which package apply carries out. So a hook is
+// Each step is a plan of one object, which package apply executes. So a hook is
 // written, waited for and explained like any other object.
 //
 // # Invariants

@@ -27,9 +27,8 @@ func (h *hook) apply(ctx context.Context) error {
 	return h.execute(ctx, planned)
 }
 
-// strategyOf adds to the user's annotations which hooks are waited for: Jobs and Pods until
-// they have succeeded. Definitions are waited for too, since the next hook may be of their
-// kind, and they take no time.
+// strategyOf adds to the user's annotations that Jobs and Pods must succeed. The run also waits for
+// CustomResourceDefinitions, since the next hook may be of their kind, and they are ready quickly.
 func strategyOf(body map[string]any) (rules.Strategy, error) {
 	s, err := rules.StrategyOf(body)
 	s.RunsOnce = true
@@ -41,7 +40,7 @@ func strategyOf(body map[string]any) (rules.Strategy, error) {
 	return s, err
 }
 
-// execute carries out a plan of one object.
+// execute applies a plan of one object.
 func (h *hook) execute(ctx context.Context, p *plan.Plan) error {
 	graph, err := plan.Order(p.Objects, nil)
 	if err != nil {
@@ -73,7 +72,7 @@ func (h *hook) report(e apply.Event) {
 	h.Report(e)
 }
 
-// failure is the error of an object that isn't done, with what is known about the cause.
+// failure returns the error of an object that isn't done, with its cause if known.
 func failure(ctx context.Context, o apply.ObjectResult) error {
 	switch {
 	case ctx.Err() != nil:

@@ -41,7 +41,7 @@ func (h *hook) run(ctx context.Context) error {
 		return err
 	}
 	if old != nil && !h.belongsToRelease(old) {
-		return errors.New("an object of this name exists that is neither a hook nor part of the release: it is not deleted")
+		return errors.New("an object of this name already exists and is kept, because it is neither a hook nor part of the release")
 	}
 	if h.replaces = old != nil && h.Deletes(chart.BeforeCreation); h.replaces {
 		if err := h.delete(ctx, old); err != nil {
@@ -81,8 +81,8 @@ func (h *hook) find(ctx context.Context) (*unstructured.Unstructured, error) {
 	return live, err
 }
 
-// belongsToRelease reports whether an object is a hook of the release, or one of its other objects: an
-// object can become a hook with a new version of its chart.
+// belongsToRelease reports whether an object is a hook or another object of the release. An object
+// can become a hook in a new version of its chart.
 func (h *hook) belongsToRelease(live *unstructured.Unstructured) bool {
 	a := live.GetAnnotations()
 	switch {
@@ -110,7 +110,7 @@ func (h *hook) isRecorded(live *unstructured.Unstructured) bool {
 
 func (h *hook) mark() string { return h.Manifest + "/" + h.release }
 
-// marked is the object to apply: that of the chart with its namespace and the mark.
+// marked returns the chart's object with its namespace and MarkAnnotation.
 func (h *hook) marked() object.Object {
 	o := h.Object.DeepCopy()
 	u := o.Unstructured()
@@ -135,7 +135,7 @@ func (h *hook) discard(ctx context.Context, policy chart.DeletePolicy) error {
 		err = h.delete(ctx, live)
 	}
 	if err != nil {
-		return h.explain(fmt.Errorf("delete it afterwards: %w", err))
+		return h.explain(fmt.Errorf("delete the finished hook: %w", err))
 	}
 	return nil
 }

@@ -29,12 +29,12 @@ type Runner struct {
 	Cluster  Cluster
 	Clock    clock.Clock
 	Manifest string
-	// Record is that of the manifest from before the run. An object that it lists may have become
+	// Record is the manifest's record from before the run. An object that it lists may have become
 	// a hook.
 	Record *state.Record
 	// Namespace is the default namespace of hooks.
 	Namespace string
-	// Policy is that of the run. Its ObjectTimeout limits the wait for each hook.
+	// Policy is the run's policy. Its ObjectTimeout limits the wait for each hook.
 	Policy apply.Policy
 	// Logs reads logs of failed Pods; may be nil.
 	Logs apply.LogReader

@@ -16,8 +16,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// What hooks do in a cluster is shown by the scripts chart-hooks-as-with-helm,
-// chart-hook-that-hangs and type-helm.
+// The scripts chart-hooks-as-with-helm, chart-hook-that-hangs and type-helm test hooks in a
+// cluster.
 
 func TestOnlyHooksAndObjectsOfTheReleaseAreReplaced(t *testing.T) {
 	h := &hook{

@@ -54,7 +54,7 @@ func (r Run) Rollback() Rollback {
 		entry, recorded := r.entryBefore(o.Ref)
 		if !recorded {
 			if o.Live != nil {
-				out.lose(o.Ref, "it was there and in no record: it stays as this run left it, and is recorded")
+				out.lose(o.Ref, "the object existed without a record, so it keeps the changes of this run and is recorded")
 				continue
 			}
 			out.allowed[o.Ref] = true // the run has created it, so delete it
@@ -81,18 +81,18 @@ func (b *Rollback) lose(ref object.Ref, reason string) {
 	b.Lost = append(b.Lost, Lost{Ref: ref, Reason: reason})
 }
 
-// reportLosses reports what can't be restored, although the fields are.
+// reportLosses reports the changes that restoring the fields doesn't undo.
 func (b *Rollback) reportLosses(o *plan.Object) {
 	switch {
 	case o.Op == plan.OpDelete && o.Live != nil, o.Op == plan.OpReplace:
-		b.lose(o.Ref, "it was deleted: it is made again from what was recorded, as a new object")
+		b.lose(o.Ref, "the object was deleted, so it is recreated from the record as a new object")
 	case len(o.Overridden) > 0:
 		var names []string
 		for _, a := range o.Overridden {
 			names = append(names, a.Manager)
 		}
 		slices.Sort(names)
-		b.lose(o.Ref, "fields were taken from "+strings.Join(slices.Compact(names), ", ")+": they are not given back")
+		b.lose(o.Ref, "fields were taken from "+strings.Join(slices.Compact(names), ", ")+", and their ownership is not restored")
 	}
 }
 
@@ -113,12 +113,12 @@ func (r Run) entryBefore(ref object.Ref) (state.Entry, bool) {
 func (r Run) bodyBefore(e state.Entry, o *plan.Object) (body map[string]any, reason string) {
 	body = e.LastApplied()
 	if body == nil {
-		return nil, "what was applied before isn't known: the record holds its hash only"
+		return nil, "the previously applied object is unknown, because the record has only its hash"
 	}
 	body = r.Hasher.Reveal(body, object.HidePaths(e.Key.Ref(), e.Hidden), o.Live, o.Desired.Body)
 	body = revealSecret(r.Hasher, body, o.Live, o.Desired.Body)
 	if holdsHash(body) {
-		return nil, "the record knows values of it by their hashes only, and they were not live any more"
+		return nil, "the record has only hashes of some values, and the live object no longer had these values"
 	}
 	return body, ""
 }

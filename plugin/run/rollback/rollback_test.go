@@ -77,7 +77,7 @@ const (
 	newKey = "{apiVersion: v1, kind: Secret, metadata: {name: s, namespace: x}, stringData: {k: new}, data: {l: b2xk}}"
 )
 
-func TestWhatWasRecordedIsWantedAgain(t *testing.T) {
+func TestRollbackRestoresRecordedObjects(t *testing.T) {
 	w := newWorld(t)
 	w.did(plan.OpUpdate, slow, fast)
 	b := w.back(w.recorded(fast))
@@ -87,14 +87,14 @@ func TestWhatWasRecordedIsWantedAgain(t *testing.T) {
 }
 
 // The rollback restores the recorded object, not manual changes of the live one.
-func TestDriftIsNotMadeAgain(t *testing.T) {
+func TestRollbackDoesNotRestoreDrift(t *testing.T) {
 	w := newWorld(t)
 	w.did(plan.OpUpdate, fast, slow)
 	b := w.back(w.recorded(fast))
 	assert.True(t, object.Equal(body(t, fast), b.Objects["m"][0].Body))
 }
 
-func TestWhatTheRunMadeIsWantedByNobody(t *testing.T) {
+func TestRollbackDeletesCreatedObjects(t *testing.T) {
 	w := newWorld(t)
 	made := w.did(plan.OpCreate, slow, "")
 	other := &plan.Object{Manifest: "m", Ref: object.Ref{Kind: "ConfigMap", Namespace: "x", Name: "other"}, Op: plan.OpDelete}
@@ -118,14 +118,14 @@ func TestWhatTheRunMadeIsWantedByNobody(t *testing.T) {
 
 // The run has recreated a recorded object that was missing. The rollback keeps it in its recorded
 // state.
-func TestMissingObjectsOfTheRecordStay(t *testing.T) {
+func TestRollbackKeepsRecreatedObjects(t *testing.T) {
 	w := newWorld(t)
 	w.did(plan.OpCreate, slow, "")
 	b := w.back(w.recorded(fast))
 	assert.True(t, object.Equal(body(t, fast), b.Objects["m"][0].Body))
 }
 
-func TestSecretsComeFromWhatWasLive(t *testing.T) {
+func TestRollbackRestoresSecretsFromLiveValues(t *testing.T) {
 	live := "{apiVersion: v1, kind: Secret, metadata: {name: s, namespace: x}, data: {k: b2xk, l: b2xk, theirs: eA==}}"
 	w := newWorld(t)
 	w.did(plan.OpUpdate, newKey, live)
@@ -138,10 +138,10 @@ func TestSecretsComeFromWhatWasLive(t *testing.T) {
 	b = w.back(w.recorded(oldKey))
 	assert.Empty(t, b.Objects)
 	require.Len(t, b.Lost, 1)
-	assert.Contains(t, b.Lost[0].String(), "Secret x/s: the record knows values of it by their hashes only")
+	assert.Contains(t, b.Lost[0].String(), "Secret x/s: the record has only hashes of some values")
 }
 
-func TestWhatIsLost(t *testing.T) {
+func TestRollbackReportsLosses(t *testing.T) {
 	for name, c := range map[string]struct {
 		did     func(w *world) *plan.Object
 		entry   func(w *world) []state.Entry
@@ -151,17 +151,17 @@ func TestWhatIsLost(t *testing.T) {
 		"taken over": {
 			did:    func(w *world) *plan.Object { return w.did(plan.OpAdopt, slow, fast) },
 			entry:  func(*world) []state.Entry { return nil },
-			reason: "it was there and in no record",
+			reason: "the object existed without a record",
 		},
 		"an apply that never ended": {
 			did:    func(w *world) *plan.Object { return w.did(plan.OpUpdate, slow, fast) },
 			entry:  func(w *world) []state.Entry { e := w.recorded(fast); e.ContentHash = ""; return []state.Entry{e} },
-			reason: "it was there and in no record",
+			reason: "the object existed without a record",
 		},
 		"a record of the original tool": {
 			did:    func(w *world) *plan.Object { return w.did(plan.OpUpdate, slow, fast) },
 			entry:  func(w *world) []state.Entry { e := w.recorded(fast); e.Body = nil; return []state.Entry{e} },
-			reason: "holds its hash only",
+			reason: "has only its hash",
 		},
 		"deleted": {
 			did:    func(w *world) *plan.Object { return w.did(plan.OpDelete, "", fast) },
@@ -187,7 +187,7 @@ func TestWhatIsLost(t *testing.T) {
 	}
 }
 
-func TestWhatTheRunDidNotWriteIsLeft(t *testing.T) {
+func TestRollbackSkipsUnwrittenObjects(t *testing.T) {
 	w := newWorld(t)
 	o := w.did(plan.OpUpdate, slow, fast)
 	w.run.Written = nil
@@ -199,7 +199,7 @@ func TestWhatTheRunDidNotWriteIsLeft(t *testing.T) {
 }
 
 // The rollback doesn't wait for an object that wasn't ready before the run.
-func TestWhatWasNotReadyIsNotWaitedFor(t *testing.T) {
+func TestRollbackDoesNotWaitForPreviouslyUnreadyObjects(t *testing.T) {
 	job := func(image string, ready bool) string {
 		status := "{conditions: [{type: Failed, status: 'True'}]}"
 		if ready {

@@ -23,13 +23,13 @@ func revealSecret(h object.Hasher, recorded map[string]any, from ...map[string]a
 		values, _ := object.FoldStringData(body)["data"].(map[string]any)
 		hashes, _ := keyed["data"].(map[string]any)
 		for _, field := range []string{"data", "stringData"} {
-			wanted, _ := out[field].(map[string]any)
-			for key, hash := range wanted {
+			target, _ := out[field].(map[string]any)
+			for key, hash := range target {
 				if hashes[key] == nil || hashes[key] != hash {
 					continue
 				}
 				if value, ok := encodeForField(field, values[key]); ok {
-					wanted[key] = value
+					target[key] = value
 				}
 			}
 		}

@@ -108,7 +108,7 @@ func (m *Cache) Close() error {
 		return nil
 	}
 	if err := m.write(); err != nil {
-		return fmt.Errorf("remember unchanged objects: %w", err)
+		return fmt.Errorf("cache unchanged objects: %w", err)
 	}
 	m.dirty = false
 	return nil

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestCacheSurvivesAndExpires(t *testing.T) {
+func TestCachePersistsAndExpires(t *testing.T) {
 	dir, now := t.TempDir(), time.Unix(1_800_000_000, 0)
 	m := Open(dir, "scope", now)
 	m.Remember("u1", "7", "k")
@@ -24,7 +24,7 @@ func TestCacheSurvivesAndExpires(t *testing.T) {
 	require.False(t, Open(dir, "scope", now.Add(-time.Hour)).Equal("u1", "7", "k"), "an entry from the future is ignored")
 }
 
-func TestCacheWithoutFactsKnowsNothing(t *testing.T) {
+func TestIncompleteEntriesAndNilCacheMatchNothing(t *testing.T) {
 	m := Open(t.TempDir(), "scope", time.Unix(1, 0))
 	m.Remember("", "7", "k")
 	m.Remember("u", "", "k")
@@ -45,7 +45,7 @@ func TestCacheIgnoresADamagedFile(t *testing.T) {
 	require.True(t, Open(dir, "scope", time.Unix(2, 0)).Equal("u", "7", "k"))
 }
 
-func TestCacheReportsThatItCannotBeWritten(t *testing.T) {
+func TestCacheReportsWriteErrors(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "file")
 	require.NoError(t, os.WriteFile(file, nil, 0o600))
 	m := Open(filepath.Join(file, "below"), "scope", time.Unix(1, 0))
@@ -53,7 +53,7 @@ func TestCacheReportsThatItCannotBeWritten(t *testing.T) {
 	require.Error(t, m.Close())
 }
 
-func TestCacheKnowsProofsByTheirInputKey(t *testing.T) {
+func TestCacheFindsEntriesByInputKeyPrefix(t *testing.T) {
 	m := Open(t.TempDir(), "scope", time.Now())
 	m.Remember("u", "7", "key-stamp")
 	for _, tt := range []struct {
@@ -65,6 +65,6 @@ func TestCacheKnowsProofsByTheirInputKey(t *testing.T) {
 		}
 	}
 	if m.Equal("u", "7", "key") || !m.Equal("u", "7", "key-stamp") {
-		t.Error("a verdict counts for its whole proof only")
+		t.Error("Equal needs the complete input key")
 	}
 }
