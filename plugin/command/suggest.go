@@ -58,9 +58,9 @@ func unknownCommand(cmd *cobra.Command, args []string) error {
 		}
 	}
 	hint := strictyaml.DidYouMean(args[0], known)
-	for _, ours := range otherCommands()[args[0]] {
-		if _, rest, err := cmd.Find(strings.Fields(ours)); err == nil && len(rest) == 0 {
-			hint = fmt.Sprintf("; did you mean %q?", ours)
+	for _, equivalent := range otherCommands()[args[0]] {
+		if _, rest, err := cmd.Find(strings.Fields(equivalent)); err == nil && len(rest) == 0 {
+			hint = fmt.Sprintf("; did you mean %q?", equivalent)
 			break
 		}
 	}
@@ -77,8 +77,8 @@ func suggestFlag(cmd *cobra.Command, err error) error {
 		return unknownCommand(cmd, words) // the flag belongs to that command
 	}
 	name := unknown.GetSpecifiedName()
-	if ours := otherFlags()[name]; cmd.Flag(ours) != nil {
-		return fmt.Errorf("%w; did you mean %q?", err, "--"+ours)
+	if equivalent := otherFlags()[name]; cmd.Flag(equivalent) != nil {
+		return fmt.Errorf("%w; did you mean %q?", err, "--"+equivalent)
 	}
 	var known []string
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {

@@ -47,5 +47,5 @@ type changedRecordError struct{ manifest string }
 
 // Error names the manifest and tells the user to run the command again.
 func (e *changedRecordError) Error() string {
-	return fmt.Sprintf("the record of manifest %s changed after the diff, so nothing was applied: run the command again", e.manifest)
+	return fmt.Sprintf("the record of manifest %s changed since the diff, so nothing was applied: run the command again", e.manifest)
 }

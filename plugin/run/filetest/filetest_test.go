@@ -144,7 +144,7 @@ func TestTimeout(t *testing.T) {
 }
 
 func TestExistNonExist(t *testing.T) {
-	for name, exists := range map[string]bool{"comes": true, "goes": false} {
+	for name, exists := range map[string]bool{"created": true, "deleted": false} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				test := waitUntil()
