@@ -80,10 +80,9 @@ krews:
     homepage: https://github.com/kubectl-tazuna/kubectl-tazuna
     short_description: Three-way diff, apply and track sets of manifests
     description: |
-      Shows what a set of manifests would change in a cluster and what others
-      changed since it was applied, with the author of every drift. Applies exactly
-      what was shown and keeps in the cluster a record of what it installed, so that
-      it knows what is left over. Values of Secrets are never shown.
+      Shows your changes and the drift in a cluster, with the author of each
+      drifted field. Applies exactly that diff. Records the applied objects in
+      the cluster, so that it can prune them later. Secret values are masked.
     repository:
       owner: kubectl-tazuna
       name: krew-index

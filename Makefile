@@ -117,7 +117,7 @@ vuln: ## Look for known vulnerabilities; fails where their database can't be rea
 	@sh test/tools/vuln.sh bin/tools/govulncheck
 
 .PHONY: picture
-picture: build build-controlplane ## Draw the pictures of the README and the gallery from real diffs
+picture: build build-controlplane ## Draw the pictures of the README and docs/views.md from real diffs
 	@sh demo/picture.sh
 
 .PHONY: chaos

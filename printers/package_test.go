@@ -34,7 +34,7 @@ func TestPackageHooks(t *testing.T) {
 			{ID: "hooks/batch:x:0", Type: "batch", Bindings: []report.Binding{{Type: "schedule", Name: "nightly", Crontab: "0 3 * * *", Queue: "slow"}}},
 		},
 		Checks: []string{"hooks/batch"}, Ready: []string{"hooks/batch:ready"},
-		Skipped: []report.Skipped{{File: "hooks/lib", Reason: "directory of what hooks use, not of hooks"}},
+		Skipped: []report.Skipped{{File: "hooks/lib", Reason: "library directory"}},
 	}
 	goldenPlainAndColored(t, "package-hooks", func(o Options) error { return PackageHooks(l, o) })
 	var out bytes.Buffer

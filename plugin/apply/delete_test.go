@@ -149,7 +149,7 @@ func TestPruneKeepsAppliedObjects(t *testing.T) {
 		same.Desired, same.Send = object.Object{}, nil
 		r := h.run(wanted, &same)
 		assert.Equal(t, OutcomeKept, of(r, "old").Outcome)
-		assert.Equal(t, "it is the same object as ConfigMap x/a, which the files want", of(r, "old").Reason)
+		assert.Equal(t, "it is the same object as ConfigMap x/a, which the files still contain", of(r, "old").Reason)
 		assert.Len(t, h.session.removed, 1)
 	})
 }

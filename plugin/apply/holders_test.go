@@ -33,7 +33,7 @@ func TestPruneChecksTheOtherRecords(t *testing.T) {
 			h.exec.Holders = listedBy("q", old.Ref)
 			r := h.run(old)
 			assert.Equal(t, OutcomeKept, of(r, "old").Outcome)
-			assert.Equal(t, "it is in the record of manifest q too: it is left alone and leaves the record of m", of(r, "old").Reason)
+			assert.Equal(t, "it is in the record of manifest q too: it is kept and dropped from the record of m", of(r, "old").Reason)
 			assert.Equal(t, []string{"ConfigMap x/old"}, h.session.removed)
 			assert.Empty(t, h.cluster.matching("delete"))
 		})
@@ -60,7 +60,7 @@ func TestPruneChecksTheOtherRecords(t *testing.T) {
 			h := newHarness(t)
 			old := pruning(t, h, oldConfigMap)
 			h.exec.Holders = func(context.Context) (map[object.Ref]string, error) { return nil, errors.New("no access") }
-			assert.Equal(t, "whether another record lists it can't be told: no access", of(h.run(old), "old").Reason)
+			assert.Equal(t, "the check for other records that list it failed: no access", of(h.run(old), "old").Reason)
 			assert.Empty(t, h.session.removed, "the object stays in the record")
 			assert.True(t, h.cluster.has("ConfigMap x/old"))
 		})

@@ -162,7 +162,7 @@ func TestWaitEndsWhereItMayNotLook(t *testing.T) {
 				begun := time.Now()
 				r := h.run(creates(t, aJob)...)
 				assert.Equal(t, OutcomeFailed, of(r, "j").Outcome)
-				assert.Equal(t, "it can't be looked at while waiting: no access", of(r, "j").Reason)
+				assert.Equal(t, "can't read the object while waiting: no access", of(r, "j").Reason)
 				assert.Less(t, time.Since(begun), time.Minute)
 			})
 		})
@@ -529,7 +529,7 @@ func TestClaimsThatWaitForAConsumerAreNotWaitedFor(t *testing.T) {
 				assert.Equal(t, ready, of(r, "b").Ready)
 				assert.Equal(t, 1, h.cluster.count("get StorageClass"))
 				if ready {
-					assert.Equal(t, []string{"it is bound when the first Pod uses it"}, of(r, "a").Notes)
+					assert.Equal(t, []string{"the claim is bound when the first Pod uses it"}, of(r, "a").Notes)
 				}
 			})
 		})

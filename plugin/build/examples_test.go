@@ -55,7 +55,7 @@ func TestExamplesOfDocuments(t *testing.T) {
 	seen := map[string]int{}
 	for _, e := range readExamples(t) {
 		// Examples of packages have their own test, and templates aren't valid YAML.
-		if strings.HasPrefix(e.name, "packages.md") || strings.HasPrefix(e.name, "packages-troubleshooting.md packages/") {
+		if strings.HasPrefix(e.name, "packages.md") || strings.HasPrefix(e.name, "troubleshooting.md packages/") {
 			continue
 		}
 		what := e.check(t)

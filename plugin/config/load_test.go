@@ -117,7 +117,7 @@ func TestParseRefusesInvalidFiles(t *testing.T) {
 	}{
 		"nothing":           {text: "# empty\n", want: []string{"tazuna.yaml: the file is empty: wanted a Tazuna document with a spec"}},
 		"no YAML":           {text: "spec:\n  a: [\n", want: []string{"tazuna.yaml:2: not YAML: did not find expected node content"}},
-		"tab":               {text: "spec:\n\ta: 1\n", want: []string{"tazuna.yaml:2: a tab where indentation is wanted; YAML indents with spaces only"}},
+		"tab":               {text: "spec:\n\ta: 1\n", want: []string{"tazuna.yaml:2: a tab is used for indentation; YAML only allows spaces"}},
 		"text":              {text: "hello\n", want: []string{"tazuna.yaml:1: wanted a mapping, found text"}},
 		"two documents":     {text: "spec: {}\n---\nspec: {}\n", want: []string{"tazuna.yaml:3: found a second document: a tazuna file must have exactly one"}},
 		"no spec":           {text: "kind: Tazuna\n", want: []string{"tazuna.yaml:1: spec: missing"}},
@@ -126,7 +126,7 @@ func TestParseRefusesInvalidFiles(t *testing.T) {
 		"metadata":          {text: "metadata: {name: a}\nspec: {}\n", want: []string{`tazuna.yaml:1: unknown field "metadata"; known: apiVersion, kind, spec`}},
 		"misspelt":          {text: "spec:\n  manifest: []\n", want: []string{`tazuna.yaml:2: spec: unknown field "manifest"; did you mean "manifests"?`}},
 		"camel case":        {text: "spec:\n  contextMatches: []\n", want: []string{`tazuna.yaml:2: spec: unknown field "contextMatches"; did you mean "context_matches"?`}},
-		"key twice":         {text: "spec: {}\nkind: Tazuna\nspec: {}\n", want: []string{`tazuna.yaml:3: key "spec" is there twice, first on line 1`}},
+		"key twice":         {text: "spec: {}\nkind: Tazuna\nspec: {}\n", want: []string{`tazuna.yaml:3: key "spec" is defined twice, first on line 1`}},
 		"list as key":       {text: "spec: {}\n[a]: b\n", want: []string{"tazuna.yaml:2: wanted text as key, found a list"}},
 		"wrong types":       {text: "spec:\n  context_matches: abc\n  manifests: {}\n", want: []string{"tazuna.yaml:2: spec.context_matches: wanted a list, found text", "tazuna.yaml:3: spec.manifests: wanted a list, found a mapping"}},
 		"number for text":   {text: "spec:\n  minimumSupportedTazunaVersion: 1.2\n", want: []string{"tazuna.yaml:2: spec.minimumSupportedTazunaVersion: wanted text, found a number"}},

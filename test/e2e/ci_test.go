@@ -55,8 +55,8 @@ spec:
 	}
 	assert.True(t, json.Valid([]byte(b.read(t, "drift.json"))))
 	assert.Contains(t, b.read(t, "drift.json"), `"verdict": "drift"`)
-	assert.Contains(t, b.read(t, "comment.md"), "```diff\n@@ update configmap/settings")
-	for _, name := range []string{"drift.txt", "drift.json", "plan.txt", "comment.md", "plan.json", "other.json"} {
+	assert.Contains(t, b.read(t, "comment.md"), "/settings</code>")
+	for _, name := range []string{"drift.txt", "drift.json", "comment.md", "plan.json", "other.json"} {
 		assert.NotContains(t, b.read(t, name), "kKq7vexlorcNt", name)
 	}
 	gone := b.run(t, b.env(), "kubectl", "get", "configmap/settings")

@@ -152,5 +152,5 @@ func (b *sandbox) applyAndDestroy(t *testing.T) {
 	pruned := b.must(t, apply...)
 	assert.Contains(t, pruned.stderr, "2 deleted")
 	destroyed := b.must(t, "destroy", "--yes", "--manifest", b.namespace)
-	assert.Contains(t, destroyed.stderr, "The record of manifest "+b.namespace+" is removed")
+	assert.Contains(t, destroyed.stderr, "Removed the record of manifest "+b.namespace+".")
 }

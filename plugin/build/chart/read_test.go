@@ -63,12 +63,12 @@ func TestRepeatedKeys(t *testing.T) {
 	c := chartOf(t, "-- templates/a.yaml --\n# first\n---\n"+configMap+"data:\n  a: one\n  b: x\n  a: two\n")
 	result := render(t, c, request())
 	assert.Equal(t, map[string]any{"a": "two", "b": "x"}, data(t, result.Objects[0]))
-	assert.Equal(t, `demo/templates/a.yaml: document 2, line 9: the key "a" is given twice, first on line 5, at "  a:"; the last one is used`, warnings(result))
+	assert.Equal(t, `demo/templates/a.yaml: document 2, line 9: the key "a" is defined twice, first on line 5, at "  a:"; the last one is used`, warnings(result))
 
 	r := request()
 	r.StrictKeys = true
 	_, err := c.Render(t.Context(), r)
-	assert.ErrorContains(t, err, `demo/templates/a.yaml: document 2, line 9: the key "a" is given twice`)
+	assert.ErrorContains(t, err, `demo/templates/a.yaml: document 2, line 9: the key "a" is defined twice`)
 }
 
 func TestOutputErrors(t *testing.T) {

@@ -101,7 +101,7 @@ func TestParseRefuses(t *testing.T) {
 		"no chart":          {"releases:\n- {name: a}\n", "h.yaml:2: releases[0].chart: missing"},
 		"no name":           {"releases:\n- {chart: a}\n", "h.yaml:2: releases[0].name: missing"},
 		"no url":            {"repositories:\n- {name: a}\n", "h.yaml:2: repositories[0].url: missing"},
-		"key twice":         {"releases:\n- {name: a, chart: b, values: [{x: 1, x: 2}]}\n", `key "x" is there twice`},
+		"key twice":         {"releases:\n- {name: a, chart: b, values: [{x: 1, x: 2}]}\n", `key "x" is defined twice`},
 		"the environment":   {"a: {{ env \"HOME\" }}\n", `h.yaml:1: template: function "env" not defined`},
 		"expandenv":         {"a: {{ expandenv \"$HOME\" }}\n", `function "expandenv" not defined`},
 		"the network":       {"a: {{ getHostByName \"x\" }}\n", `function "getHostByName" not defined`},

@@ -249,16 +249,16 @@ func TestExtractEndsWithItsContext(t *testing.T) {
 	assert.Empty(t, left)
 }
 
-// TestTheDocumentSaysTheLimits compares docs/registries.md with the default limits.
+// TestTheDocumentSaysTheLimits compares docs/tazuna-yaml.md with the default limits.
 func TestTheDocumentSaysTheLimits(t *testing.T) {
-	document, err := os.ReadFile("../../../docs/registries.md")
+	document, err := os.ReadFile("../../../docs/tazuna-yaml.md")
 	require.NoError(t, err)
 	text := strings.Join(strings.Fields(string(document)), " ")
 	l, unpacked := DefaultLimits(), archive.DefaultLimits()
-	assert.Contains(t, text, fmt.Sprintf("More than %d MiB a layer, %d GiB in all, %d layers, %d MiB of manifest or config.",
+	assert.Contains(t, text, fmt.Sprintf("over %d MiB per layer, %d GiB in total, %d layers, or %d MiB per manifest or config",
 		l.Layer>>20, l.Total>>30, l.Layers, l.Manifest>>20))
 	assert.Equal(t, l.Manifest, l.Config)
-	assert.Contains(t, text, fmt.Sprintf("more than %d GiB, %d MiB a file, 10,000 entries, %d directories deep",
+	assert.Contains(t, text, fmt.Sprintf("more than %d GiB, %d MiB per file, 10,000 entries, or %d directory levels",
 		unpacked.Bytes>>30, unpacked.File>>20, unpacked.Depth))
 	assert.Equal(t, 10_000, unpacked.Entries)
 	assert.Contains(t, text, fmt.Sprintf("for %d days", int(defaultCacheAge.Hours()/24)))

@@ -65,7 +65,7 @@ func TestRepositoryIsScanned(t *testing.T) {
 	assert.True(t, o.Spec.Update.FullScan)
 	assert.Equal(t, api.TriggerAuto, o.Labels[api.LabelOperationTrigger])
 	require.NotNil(t, o.Status.Packages)
-	assert.Equal(t, []api.FailedPackage{{Name: name, Errors: []api.VersionError{{Version: "main", Message: "ignored: is no version (vMAJOR.MINOR.PATCH)"}}}}, o.Status.Packages.Failed)
+	assert.Equal(t, []api.FailedPackage{{Name: name, Errors: []api.VersionError{{Version: "main", Message: "ignored: isn't a version (vMAJOR.MINOR.PATCH)"}}}}, o.Status.Packages.Failed)
 	assert.Equal(t, 2, o.Status.Packages.NewVersionsOverall)
 }
 

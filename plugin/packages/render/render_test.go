@@ -360,7 +360,7 @@ func TestRenderNamesALinkOut(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, bundle.AsError(findings))
 	_, _, err = Prepare(t.Context(), b, Inputs{})
-	assert.EqualError(t, err, "package web: templates/hosts: is a link that leads out of the package")
+	assert.EqualError(t, err, "package web: templates/hosts: is a link that points outside the package")
 	assert.True(t, bundle.LeadsOut(err), "the error can be recognised")
 }
 

@@ -104,7 +104,7 @@ spec: {selector: {matchLabels: {app: {{ .Application.Package.Name }}}}}
 		},
 		"a default of more than 64 bits": {
 			files: map[string]string{"openapi/settings.yaml": "type: object\nproperties:\n  size: {type: integer, default: 99999999999999999999}\n"},
-			want:  []string{"openapi/settings.yaml:3: error: size: wanted an integer of 64 bits, found a larger one (settings)"},
+			want:  []string{"openapi/settings.yaml:3: error: size: wanted a 64-bit integer, found a larger one (settings)"},
 		},
 		"settings without examples": {
 			files: map[string]string{"openapi/settings.yaml": "type: object\nproperties:\n  size: {type: string, pattern: '^[0-9]+Gi$'}\n"},
@@ -140,7 +140,7 @@ spec: {selector: {matchLabels: {app: {{ .Application.Package.Name }}}}}
 			},
 			want: []string{
 				"hooks/a.sh: error: --config: exit code 1 (hooks)",
-				"hooks/b.sh: error: there is no binding in it, so nothing would ever call the hook (hooks)",
+				"hooks/b.sh: error: the configuration has no bindings, so the hook would never run (hooks)",
 			},
 		},
 	} {
@@ -166,7 +166,7 @@ func TestInspectHookWithoutMode(t *testing.T) {
 	require.NoError(t, os.Chmod(filepath.Join(dir, "hooks", "a.sh"), 0o644))
 	found, err := inspect(t.Context(), t, dir)
 	require.NoError(t, err)
-	assert.Equal(t, []string{"hooks/a.sh: warning: looks like a hook and is not executable, so it is ignored (use chmod +x) (hooks)"}, found)
+	assert.Equal(t, []string{"hooks/a.sh: warning: looks like a hook but is not executable, so it is ignored (use chmod +x) (hooks)"}, found)
 }
 
 func TestInspectEnds(t *testing.T) {
@@ -245,7 +245,7 @@ func TestInspectTellsOfLinksOut(t *testing.T) {
 			for _, line := range found {
 				file, text, _ := strings.Cut(line, ": ")
 				files = append(files, file)
-				assert.Contains(t, text, "error: is a link that leads out of the package")
+				assert.Contains(t, text, "error: is a link that points outside the package")
 			}
 			assert.Equal(t, c.want, files)
 		})

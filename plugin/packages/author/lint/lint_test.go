@@ -87,11 +87,11 @@ func TestObjects(t *testing.T) {
 		},
 		"instance-namespace": {
 			yaml: "{apiVersion: v1, kind: ConfigMap, metadata: {name: d8a-test-a, namespace: other}}",
-			want: []string{at + `error: ConfigMap d8a-test-a: wanted no metadata.namespace, found "other": objects live in the namespace of their instance (instance-namespace)`},
+			want: []string{at + `error: ConfigMap d8a-test-a: wanted no metadata.namespace, found "other": objects must be in the namespace of their instance (instance-namespace)`},
 		},
 		"scope": {
 			yaml: "{apiVersion: v1, kind: Namespace, metadata: {name: d8a-test-a}}\n---\n{apiVersion: example.com/v1, kind: Unknown, metadata: {name: d8a-test-a}}",
-			want: []string{at + "error: Namespace d8a-test-a: wanted a kind that lives in a namespace, found one of the whole cluster (scope)"},
+			want: []string{at + "error: Namespace d8a-test-a: wanted a namespaced kind, found a cluster-scoped kind (scope)"},
 		},
 		"pdb": {
 			yaml: `

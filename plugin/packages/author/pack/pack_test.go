@@ -212,7 +212,7 @@ func TestBuildRefuses(t *testing.T) {
 	require.NoError(t, err)
 	defer func() { assert.NoError(t, root.Close()) }()
 	_, _, err = Build(root.FS(), Options{Version: "v1.0.0"})
-	require.EqualError(t, err, "build package web v1.0.0: docs/hosts: is a link that leads out of the package")
+	require.EqualError(t, err, "build package web v1.0.0: docs/hosts: is a link that points outside the package")
 
 	_, _, err = Build(sources(), Options{Version: "v1.0.0", MaxBytes: 100})
 	assert.ErrorContains(t, err, "with it the package is too large")

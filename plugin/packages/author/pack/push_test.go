@@ -128,7 +128,7 @@ func TestPushToALayout(t *testing.T) {
 	assert.Equal(t, "v1.10.0", p.Definition.Version)
 	require.NoError(t, p.Close())
 	_, err = opener.Open(t.Context(), dir)
-	assert.ErrorContains(t, err, "it holds several; name one: v1.0.0, v1.10.0, v1.9.0")
+	assert.ErrorContains(t, err, "the layout has several packages, so select one: v1.0.0, v1.10.0, v1.9.0")
 }
 
 // TestABuiltPackageIsBuiltTheSame checks that pushing from a layout publishes the same images

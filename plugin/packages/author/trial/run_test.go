@@ -177,7 +177,7 @@ func TestValuesAreChecked(t *testing.T) {
 	h := hooks(t, set, "", map[string]any{"mine": true})
 	h.CheckValues = func(map[string]any) error { return errors.New("stolen: forbidden property") }
 	all := runs(t, h, Reconciliation(set))
-	assert.Equal(t, "values after its patch: stolen: forbidden property", all.Runs[0].Error)
+	assert.Equal(t, "invalid values after the patch: stolen: forbidden property", all.Runs[0].Error)
 	assert.Equal(t, map[string]any{"mine": true}, all.Values)
 }
 

@@ -25,7 +25,7 @@ func TestFactsModules(t *testing.T) {
 	assert.Equal(t, schedule.Active, all["a"].State)
 	assert.Equal(t, map[string]schedule.DependencyDump{"b": {Constraint: ">= 2.0"}, "c": {}}, all["a"].Dependencies)
 	assert.Equal(t, schedule.Disable, all["odd"].Decision.Kind)
-	assert.Contains(t, all["odd"].Decision.Message, "properties.requirements.modules.a: wanted a range of versions")
+	assert.Contains(t, all["odd"].Decision.Message, "properties.requirements.modules.a: wanted a version range")
 
 	delete(f.Modules, "b")
 	_, err = s.SetModules(f.nodes())

@@ -58,4 +58,4 @@ ready:
 - hooks/batchhooks:ready
 skipped:
 - file: hooks/lib
-  reason: directory of what hooks use, not of hooks
+  reason: library directory
