@@ -23,7 +23,7 @@ builds:
       - -gcflags=k8s.io/api/...=-dwarf=false -l
       - -gcflags=k8s.io/client-go/...=-dwarf=false -l
     ldflags:
-      - -s -w -funcalign=16 -X main.version=v{{ .Version }}
+      - -s -w -X main.version=v{{ .Version }}
     goos: [linux, darwin, windows]
     goarch: [amd64, arm64]
     mod_timestamp: "{{ .CommitTimestamp }}"

@@ -9,7 +9,7 @@ export GOFLAGS := $(shell cat test/tools/goflags)
 export GOWORK := off
 
 VERSION ?= $(shell git describe --tags --match 'v*' --dirty 2>/dev/null || echo dev$$(git describe --always --dirty --exclude '*' 2>/dev/null | sed 's/^/-/'))
-LDFLAGS := -s -w -funcalign=16 -X main.version=$(VERSION)
+LDFLAGS := -s -w -X main.version=$(VERSION)
 
 GOLANGCI_LINT := github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
 # The newest that Go 1.26 builds and of whose dependencies all are to be had.
