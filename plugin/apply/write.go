@@ -119,10 +119,16 @@ func (a attempt) written(rep report, answer *unstructured.Unstructured) report {
 // conflict. It detects this case by other field managers, which a new object wouldn't have.
 func foundNote(answer *unstructured.Unstructured, ours string) []string {
 	var others []string
-	for _, entry := range answer.GetManagedFields() {
-		own := entry.Operation == metav1.ManagedFieldsOperationApply && (ours == "" || entry.Manager == ours)
-		if entry.Subresource == "" && !own && !slices.Contains(others, entry.Manager) {
-			others = append(others, entry.Manager)
+	// GetManagedFields would encode all field sets again, for every created object.
+	field, _, _ := unstructured.NestedFieldNoCopy(answer.Object, "metadata", "managedFields")
+	entries, _ := field.([]any)
+	for _, item := range entries {
+		entry, _ := item.(map[string]any)
+		manager, _ := entry["manager"].(string)
+		subresource, _ := entry["subresource"].(string)
+		own := entry["operation"] == string(metav1.ManagedFieldsOperationApply) && (ours == "" || manager == ours)
+		if subresource == "" && !own && !slices.Contains(others, manager) {
+			others = append(others, manager)
 		}
 	}
 	if len(others) == 0 {

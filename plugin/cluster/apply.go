@@ -6,6 +6,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // These are the levels of field validation on the server.
@@ -53,6 +55,11 @@ func (c *Client) Apply(ctx context.Context, m Mapping, body map[string]any, o Ap
 	manager := c.manager(o.Manager)
 	if manager == "" {
 		return nil, r.fail(errors.New("no field manager was given"))
+	}
+	if o.Validation != "" && object.BuiltIn(m.GVK.Group) {
+		// kube-apiserver refuses unknown fields of an apply at every level. The other levels only make
+		// it parse the body again to find duplicate keys, which a map can't have.
+		o.Validation = ValidateIgnore
 	}
 	c.write(r, m, body, data, WriteOptions{DryRun: o.DryRun, Manager: manager, Validation: o.Validation})
 	r.contentType = string(types.ApplyYAMLPatchType)

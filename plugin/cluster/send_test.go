@@ -52,9 +52,16 @@ func TestRequestsAsSent(t *testing.T) {
 				_, err := c.Apply(ctx, configMaps, body, ApplyOptions{Force: true, DryRun: true, Validation: ValidateStrict})
 				return err
 			},
-			"PATCH", "/api/v1/namespaces/default/configmaps/a?dryRun=All&fieldManager=tazuna&fieldValidation=Strict&force=true",
+			"PATCH", "/api/v1/namespaces/default/configmaps/a?dryRun=All&fieldManager=tazuna&fieldValidation=Ignore&force=true",
 			"application/apply-patch+yaml",
 			`{"apiVersion":"v1","data":{"big":9007199254740993},"kind":"ConfigMap","metadata":{"name":"a","namespace":"default"}}`,
+		},
+		{
+			"apply of a custom kind keeps the level of validation", func(ctx context.Context, c *Client) error {
+				_, err := c.Apply(ctx, widgets, body, ApplyOptions{Validation: ValidateStrict})
+				return err
+			},
+			"PATCH", "/apis/demo.example/v1/widgets/a?fieldManager=tazuna&fieldValidation=Strict", "application/apply-patch+yaml", "",
 		},
 		{
 			"apply of a subresource as another manager", func(ctx context.Context, c *Client) error {

@@ -115,10 +115,8 @@ func (w *maskWalk) descend(value any, path, at Path, set func(any)) {
 	}
 	switch v := value.(type) {
 	case map[string]any:
-		for _, key := range sortedKeys(v) {
-			if matches(path[0], key) {
-				w.descend(v[key], path[1:], extend(at, key), func(n any) { v[key] = n })
-			}
+		for _, key := range matchingKeys(v, path[0]) {
+			w.descend(v[key], path[1:], extend(at, key), func(n any) { v[key] = n })
 		}
 	case []any:
 		index, consumed := listStep(path[0])
@@ -135,6 +133,18 @@ func (w *maskWalk) descend(value any, path, at Path, set func(any)) {
 	default:
 		w.hideValue(value, at, set)
 	}
+}
+
+// matchingKeys returns the sorted keys that match one element of a path.
+func matchingKeys(m map[string]any, element string) []string {
+	var keys []string
+	for key := range m {
+		if matches(element, key) {
+			keys = append(keys, key)
+		}
+	}
+	slices.Sort(keys)
+	return keys
 }
 
 // hide masks the value at the end of a path. In a mapping it masks each value, so that

@@ -7,6 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"runtime"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
@@ -98,12 +101,13 @@ func (b bodyEntry) entry(k Key) Entry {
 // allows. The same entries always give the same texts. The notes name objects whose body was left
 // out, and why.
 func encodeBodies(entries []Entry, limit int) (packed [][]byte, notes []string, err error) {
+	texts, omitted, err := encodeEach(entries)
+	if err != nil {
+		return nil, nil, err
+	}
 	p := packer{limit: limit}
-	for _, e := range entries {
-		text, note, err := encodeBody(e)
-		if err != nil {
-			return nil, nil, err
-		}
+	for i, e := range entries {
+		text, note := texts[i], omitted[i]
 		if !p.fits(text) {
 			note = fmt.Sprintf("the last-applied body of %s is not recorded: it is too large", e.Key.Ref())
 			e.Body, e.packed = nil, nil
@@ -122,6 +126,23 @@ func encodeBodies(entries []Entry, limit int) (packed [][]byte, notes []string, 
 		return nil, nil, fmt.Errorf("packing the bodies: %w", err)
 	}
 	return packed, notes, nil
+}
+
+// encodeEach encodes the entries on all cores. The check for secret values is most of the time that
+// a save takes.
+func encodeEach(entries []Entry) (texts [][]byte, notes []string, err error) {
+	texts, notes = make([][]byte, len(entries)), make([]string, len(entries))
+	var group errgroup.Group
+	workers := runtime.GOMAXPROCS(0)
+	for first := range workers {
+		group.Go(func() (err error) {
+			for i := first; i < len(entries) && err == nil; i += workers {
+				texts[i], notes[i], err = encodeBody(entries[i])
+			}
+			return err
+		})
+	}
+	return texts, notes, group.Wait()
 }
 
 // encodeBody encodes one entry. It leaves out a body that contains secret values.
