@@ -1,5 +1,5 @@
-# Taste is decided here and not in review. Every linter is named: a new version of
-# golangci-lint adds none by itself. `make lint` installs the pinned version.
+# This file decides questions of style. Linters are listed explicitly, so a new version of
+# golangci-lint adds none. `make lint` installs the pinned version.
 version: "2"
 
 run:
@@ -43,7 +43,7 @@ linters:
     - wastedassign
   settings:
     errcheck:
-      # What is printed for a person may fail: the reader is gone.
+      # Printing for a person may fail if the reader has closed the pipe.
       exclude-functions:
         - (io.Closer).Close
         - (*os.File).Close
@@ -115,12 +115,12 @@ linters:
     generated: strict
     warn-unused: false
     rules:
-      # Tests may stop at what can't be, and run programs without a deadline.
+      # Tests may abort on impossible states, and run programs without a deadline.
       - path: _test\.go
         linters: [forbidigo, forcetypeassert, noctx, unparam]
       - path: _test\.go
         text: unused-parameter
-      # The main packages are where a process may end.
+      # Only the main packages may exit the process.
       - path: (^|/)cmd/|test/tools/|test/bench/
         linters: [forbidigo]
 

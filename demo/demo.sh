@@ -29,13 +29,14 @@ fail() {
 	exit 1
 }
 
-# Colours as the plugin itself decides, but its output goes through a file here.
+# Use colours when the plugin would. It can't decide itself, since its output is written to a file
+# here.
 color=never bold='' plain=''
 if { [ -t 1 ] && [ -z "${NO_COLOR:-}" ]; } || [ "${CLICOLOR_FORCE:-0}" != 0 ]; then
 	color=always bold=$(printf '\033[1m') plain=$(printf '\033[0m')
 fi
 
-# say TEXT: what comes next.
+# say TEXT: announces the next step.
 say() {
 	printf '\n%s# %s%s\n' "$bold" "$*" "$plain"
 }
@@ -64,12 +65,13 @@ tazuna() {
 	kubectl tazuna "$@" --color="$color" >"$dir/output" 2>&1 || code=$?
 	show
 	[ "$code" -eq "$wanted" ] || fail "exit code $code, wanted $wanted: kubectl tazuna $*"
-	# Nothing that was ever in a Secret of this demo may be seen.
+	# No value of a Secret in this demo may appear in the output.
 	! grep -q "$secrets" "$dir/output" || fail "the value of a Secret was shown"
 }
 secrets='correct-horse\|battery-staple\|Y29ycmVjdC1ob3JzZQ\|YmF0dGVyeS1zdGFwbGU'
 
-# shown PATTERN: the last command printed it; hidden PATTERN: it did not.
+# shown PATTERN: checks that the last command printed the pattern. hidden PATTERN: checks that it
+# didn't.
 shown() {
 	grep -q -- "$1" "$dir/output" || fail "not in the output: $1"
 }
@@ -106,7 +108,7 @@ say "On an empty cluster everything is new"
 tazuna 1 plan
 shown '8 create'
 
-say "apply shows it in full, does it in the right order, and waits until it is ready."
+say "apply shows the full diff, writes the objects in the right order, and waits until they are ready."
 say "The values of the Secret are not shown"
 tazuna 0 apply --yes
 shown 'create secret/login'
@@ -115,11 +117,11 @@ run 0 kubectl -n shop get deployment/web service/web backup/orders
 tazuna 0 apply --yes
 shown 'Nothing to do'
 
-say "What is ours is written down in the cluster"
+say "The applied objects are recorded in the cluster"
 tazuna 0 state list
 shown 'shop'
 
-say "A change of the files shows as exactly that"
+say "After an edit of the files, the diff shows only that edit"
 change shop/web.yaml 'web:1.4.2' 'web:1.5.0'
 change shop/login.yaml 'correct-horse' 'battery-staple'
 change platform/backups.yaml 'keep: 7' 'keep: 14'
@@ -128,27 +130,27 @@ shown 'image: registry.example.com/shop/web:1.5.0'
 shown 'keep: 14'
 hidden 'replicas'
 
-say "Meanwhile somebody else is at work: two changes of what we applied, and two that are none of our business"
+say "Meanwhile another user changes two applied fields, and makes two unrelated changes"
 run 0 kubectl -n shop scale deployment/web --replicas=5
 run 0 kubectl -n shop patch networkpolicy/closed --type=merge -p '{"spec":{"ingress":[{}]}}'
 run 0 kubectl -n shop set env deployment/web DEBUG=1
 run 0 kubectl -n shop annotate service/web example.com/owner=ops
 run 0 kubectl -n shop rollout status deployment/web
 
-say "Three ways: what we want, what we applied last, what is live. Drift has its author"
+say "The diff compares the files, the last apply and the live objects. It names the author of drift"
 tazuna 1 diff
 shown 'replicas: 5 .*drift: changed by kubectl (scale)'
 shown 'drift: changed by kubectl-patch'
 hidden 'DEBUG'
 hidden 'example.com/owner'
 
-say "apply brings the new and heals the drift; what isn't ours stays"
+say "apply writes the edit and reverts the drift. The unrelated changes stay"
 tazuna 0 apply --yes
 run 0 kubectl -n shop get deployment/web -o 'jsonpath={.spec.replicas}{" "}{..image}{" "}{..env}'
 shown '^2 registry.example.com/shop/web:1.5.0 .*DEBUG'
 tazuna 0 diff
 
-say "A field that another manager owns with another value is refused, not taken"
+say "If another manager owns a field with a different value, apply refuses to overwrite it"
 cat >theirs.yaml <<'EOF'
 apiVersion: v1
 kind: ConfigMap
@@ -164,16 +166,16 @@ run 0 kubectl -n shop get configmap/settings -o 'jsonpath={.data}'
 shown '"theme":"dark"'
 change shop/kustomization.yaml 'theme=light' 'greeting=hello'
 
-say "The wrong context is refused before anything is asked"
+say "A wrong context is refused before any request"
 run 0 kubectl config rename-context controlplane production
 tazuna 3 apply --yes
 shown 'context_matches'
 run 0 kubectl config rename-context production controlplane
 
-say "In the end files, record and cluster agree"
+say "Now the files, the record and the cluster match"
 tazuna 0 diff
 tazuna 0 state diff
 
 . ./packages.sh
 
-say "That was it. The control plane is stopped, its data removed"
+say "Done. The control plane is stopped and its data is removed"

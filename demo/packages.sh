@@ -1,7 +1,7 @@
 # The second half of the demo, read by demo.sh: application packages, first without a
 # cluster, then run by the controller.
 
-# await PATTERN COMMAND ARG...: shows a command once its output has what is waited for.
+# await PATTERN COMMAND ARG...: shows a command once its output matches the pattern.
 await() {
 	pattern=$1 tries=0
 	shift
@@ -17,19 +17,19 @@ await() {
 	show
 }
 
-# state STATE: waits until the application has it.
+# state STATE: waits until the application has this state.
 state() {
 	await "^$1 " kubectl -n shop get application/orders \
 		-o 'jsonpath={.status.summary.state} {.status.currentVersion.version} {.status.summary.message}'
 }
 
-# want PATCH: changes what is wanted of the application.
+# want PATCH: patches the application.
 want() {
 	run 0 kubectl -n shop patch application/orders --type=merge -p "$1"
 }
 
-say "Application packages, without a cluster: what is wrong with one, what an instance of it"
-say "would be, and what its hook would do with a Service that it finds"
+say "Application packages, without a cluster: lint a package, render an instance,"
+say "and run its hook against a Service"
 cp -R "$here/../test/testdata/packages/web" web
 cat >service.yaml <<'YAML'
 apiVersion: v1
@@ -43,7 +43,7 @@ shown 'deployment.apps/d8a-test-frontend'
 tazuna 0 packages hooks run --bundle web --snapshots service.yaml
 shown '- name: orders'
 
-say "Three versions of it: the second needs a module, the third has a template that fails"
+say "Three versions of the package: the second needs a module, the third has a template that fails"
 tazuna 0 packages build web -t oci:store:v1.0.0
 sed 's/^requirements:$/requirements:\n  modules: {mandatory: [{name: gateway, constraint: ">= 1.2"}]}/' web/package.yaml >package.yaml
 mv package.yaml web/package.yaml
@@ -51,7 +51,7 @@ tazuna 0 packages build web -t oci:store:v1.1.0
 printf '{{ fail "this version is broken" }}\n' >web/templates/broken.yaml
 tazuna 0 packages build web -t oci:store:v2.0.0
 
-say "The controller runs them: here in the background, its log in a file"
+say "The controller runs the packages. Here it runs in the background and logs to a file"
 kubectl tazuna packages controller --socket "$dir/ctl/socket" --packages-dir "$dir/bundles" >"$dir/controller.log" 2>&1 &
 controller=$!
 await applications kubectl api-resources --api-group=deckhouse.io
@@ -71,7 +71,7 @@ YAML
 run 0 kubectl apply -f repository.yaml
 await v2.0.0 kubectl get applicationpackageversions
 
-say "Installed"
+say "Install an application"
 run 0 kubectl apply -f orders.yaml
 state Ready
 tazuna 0 packages status shop.orders --socket "$dir/ctl/socket"
@@ -79,7 +79,7 @@ shown 'Scaled  *True'
 tazuna 0 packages snapshots shop.orders --socket "$dir/ctl/socket"
 shown 'Hook hooks/backends.sh'
 
-say "A version whose module isn't there suspends the application, and it says so"
+say "A version whose module is missing suspends the application. The status shows the reason"
 want '{"spec":{"packageVersion":"v1.1.0"}}'
 await gateway kubectl -n shop get application/orders -o 'jsonpath={.status.summary}'
 tazuna 0 packages explain shop.orders --socket "$dir/ctl/socket"
@@ -87,7 +87,7 @@ shown 'gateway'
 tazuna 0 packages module enable gateway --version v1.2.0
 await 'Ready v1.1.0' kubectl -n shop get application/orders -o 'jsonpath={.status.summary.state} {.status.currentVersion.version}'
 
-say "A broken version: looked into, and back"
+say "Inspect a broken version, and return to a working one"
 want '{"spec":{"packageVersion":"v2.0.0"}}'
 await 'this version is broken' kubectl -n shop get application/orders -o 'jsonpath={.status.summary.message}'
 tazuna 0 packages explain shop.orders --socket "$dir/ctl/socket"
@@ -97,14 +97,14 @@ shown 'Run'
 want '{"spec":{"packageVersion":"v1.1.0"}}'
 state Ready
 
-say "The module goes: the application is suspended. It comes back: so does the application"
+say "Removing the module suspends the application. Adding the module again resumes it"
 tazuna 0 packages module disable gateway
 state Suspended
 run 0 kubectl -n shop wait --for=delete deployment/d8a-orders-frontend --timeout=120s
 tazuna 0 packages module enable gateway --version v1.2.0
 state Ready
 
-say "Deleted, with all that it had"
+say "Delete the application with all its objects"
 run 0 kubectl -n shop delete application/orders --timeout=120s
 run 0 kubectl -n shop get deployments,services,configmaps -o name
 hidden 'd8a-orders'

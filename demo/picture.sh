@@ -43,7 +43,7 @@ kubectl -n shop rollout status deployment/web >"$dir/output"
 
 (cd "$root" && HOME=$tools go build -o "$dir/picture" ./test/tools/picture)
 
-# draw NAME COLUMNS LIGHT CODE ARGUMENT...: the output of a command that ends with CODE.
+# draw NAME COLUMNS LIGHT CODE ARGUMENT...: draws the output of a command that exits with CODE.
 draw() {
 	name=$1 columns=$2 light=$3 wanted=$4 code=0 view=
 	shift 4

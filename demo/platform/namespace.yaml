@@ -3,7 +3,7 @@ kind: Namespace
 metadata:
   name: shop
 ---
-# Closed to everybody: an empty list is a wish of its own.
+# Denies all traffic: the empty list is a desired value.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -62,7 +62,7 @@ func freeAddress() (string, error) {
 	return l.Addr().String(), l.Close()
 }
 
-// gone returns an error if the controller has ended.
+// exited returns an error if the controller has ended.
 func (b *background) gone() error {
 	select {
 	case <-b.ended:
@@ -117,5 +117,5 @@ func valueOf(text io.Reader, name string) (float64, error) {
 			return strconv.ParseFloat(fields[1], 64)
 		}
 	}
-	return 0, errors.Join(lines.Err(), fmt.Errorf("no line begins with %s", name))
+	return 0, errors.Join(lines.Err(), fmt.Errorf("no line starts with %s", name))
 }

@@ -76,7 +76,7 @@ func (w *world) idle(t *table, sizes []int, during time.Duration) error {
 		return err
 	}
 	defer b.stop()
-	if err := b.until("its kinds are there", func() (bool, error) {
+	if err := b.until("its kinds are served", func() (bool, error) {
 		_, err := w.run(kubectl("get", "applications", "-A"))
 		return err == nil, nil
 	}); err != nil {
@@ -183,7 +183,7 @@ func (w *world) rest(t *table, b *background, n int, during time.Duration) error
 		instead: fmt.Sprintf("%.1f a second: %s", float64(cost.requests)/cost.seconds, orNone(tally(cost.kinds))),
 	})
 	r.memory(idleBudget)
-	r.note(cost.others == "", true, "watches, leases, lists and looks only%s", cost.others)
+	r.note(cost.others == "", true, "only watches, leases, lists and discovery%s", cost.others)
 	searches := int(during/driftInterval) + 1
 	lists := searches * benchKinds * (n/pageSize + 1)
 	listed := 0
@@ -192,7 +192,7 @@ func (w *world) rest(t *table, b *background, n int, during time.Duration) error
 			listed++
 		}
 	}
-	r.note(listed > 0, true, "missing objects are looked for")
+	r.note(listed > 0, true, "missing objects are searched for")
 	r.note(listed <= lists, true, "≤ %d lists for that (found %d)", lists, listed)
 	r.requests(int(during.Seconds()) + idleRequests + lists + searches*lookRequests)
 	t.add(r)
@@ -275,7 +275,7 @@ func (b *background) until(what string, so func() (bool, error)) error {
 			return err
 		}
 	}
-	return fmt.Errorf("wait for %v until %s: it took longer", readyLimit, what)
+	return fmt.Errorf("timed out after %v waiting until %s", readyLimit, what)
 }
 
 // tally counts equal words, such as "3 get leases, 1 watch pods".

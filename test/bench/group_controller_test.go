@@ -10,7 +10,7 @@ import (
 )
 
 // An idle controller only sends certain requests.
-func TestIdleRequests(t *testing.T) {
+func TestIdleControllerRequests(t *testing.T) {
 	tests := map[string]struct {
 		text         string
 		idle, writes bool
@@ -38,12 +38,12 @@ func TestIdleRequests(t *testing.T) {
 	assert.Equal(t, "get /version", request{Verb: "get", Route: "/version"}.String())
 }
 
-func TestTally(t *testing.T) {
+func TestTallyCountsEqualWords(t *testing.T) {
 	assert.Equal(t, "1 Failed, 2 Ready", tally([]string{"Ready", "Failed", "Ready"}))
 	assert.Equal(t, "none", orNone(tally(nil)))
 }
 
-func TestValueOf(t *testing.T) {
+func TestValueOfFindsNamedLine(t *testing.T) {
 	text := "# HELP go_goroutines Number\ngo_goroutines 42\ngo_goroutines_other 7\nVmRSS:\t   2048 kB\n"
 	for name, want := range map[string]float64{"go_goroutines": 42, "VmRSS:": 2048} {
 		got, err := valueOf(strings.NewReader(text), name)

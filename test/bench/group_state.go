@@ -153,7 +153,7 @@ func (s *recorded) forgets() error {
 	}
 	r.requests(s.n + 2*(kinds+s.n/500) + 2*s.parts() + 16)
 	s.large(r, 25, 400)
-	if r, err = s.measure("apply of what is there already", "apply", "-y", "--wait=false", "--summary"); err != nil {
+	if r, err = s.measure("apply of existing objects", "apply", "-y", "--wait=false", "--summary"); err != nil {
 		return err
 	}
 	r.requests(s.n + 2*(kinds+s.n/500) + 16 + 3*s.parts()) // each object gets the label

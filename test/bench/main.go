@@ -33,12 +33,12 @@ var allGroups = []string{"life", "far", "state", "text", "controller", "start"}
 func main() {
 	var o options
 	flag.StringVar(&o.bin, "bin", "bin", "Directory of kubectl-tazuna, kubectl, helm and controlplane")
-	flag.IntVar(&o.most, "most", 1000, "The largest number of objects: 100, 1000 or 10000")
-	flag.IntVar(&o.least, "least", 100, "The smallest number of objects")
-	flag.IntVar(&o.othersFar, "others-far", 1000, "Up to how many objects kubectl and helm are measured with added latency")
-	flag.BoolVar(&o.counts, "counts", false, "Fail by requests only, not by times and memory: for a busy machine")
-	groups := flag.String("groups", strings.Join(allGroups, ","), "What to measure: life (install to destroy), far (the same with 20 ms a request), state (its commands), text, controller, start")
-	flag.DurationVar(&o.idle, "idle", 30*time.Second, "For how long an idle controller is watched")
+	flag.IntVar(&o.most, "most", 1000, "Largest number of objects: 100, 1000 or 10000")
+	flag.IntVar(&o.least, "least", 100, "Smallest number of objects")
+	flag.IntVar(&o.othersFar, "others-far", 1000, "Largest number of objects for kubectl and helm with added latency")
+	flag.BoolVar(&o.counts, "counts", false, "Check only request budgets, not time and memory; use on a busy machine")
+	groups := flag.String("groups", strings.Join(allGroups, ","), "Groups to measure: life (install to destroy), far (the same with 20 ms a request), state (its commands), text, controller, start")
+	flag.DurationVar(&o.idle, "idle", 30*time.Second, "Time to watch an idle controller")
 	flag.Parse()
 	o.groups = strings.Split(*groups, ",")
 	if err := run(o); err != nil {
@@ -55,7 +55,7 @@ func (o options) check() error {
 		}
 	}
 	if len(o.sizes()) == 0 {
-		return fmt.Errorf("-least %d, -most %d: no number of objects lies between them, wanted one of %v", o.least, o.most, sizes)
+		return fmt.Errorf("-least %d, -most %d: the range must include one of %v", o.least, o.most, sizes)
 	}
 	return nil
 }

@@ -13,7 +13,7 @@ func measured(seconds, mebibyte float64, requests, writes int) outcome {
 }
 
 // The error names the exceeded budget and the measured values.
-func TestVerdict(t *testing.T) {
+func TestVerdictNamesExceededBudgets(t *testing.T) {
 	tests := map[string]struct {
 		budget func(r *row)
 		counts string // with -counts
@@ -49,7 +49,7 @@ func TestVerdict(t *testing.T) {
 	require.ErrorContains(t, (&table{rows: []*row{writing}}).verdict(true), "no writes")
 }
 
-func TestPrint(t *testing.T) {
+func TestPrintShowsCostsAndBudgets(t *testing.T) {
 	r := newRow("first install of 10", measured(2, 100, 10, 3))
 	r.requests(9)
 	r.against(line{program: "kubectl apply", outcome: measured(5, 50, 20, 10)}, 2)
@@ -71,7 +71,7 @@ func TestPrint(t *testing.T) {
 }
 
 // The table has a short reason if another program fails.
-func TestReason(t *testing.T) {
+func TestReasonShortensErrors(t *testing.T) {
 	for text, want := range map[string]string{
 		"helm install: exit status 1: level=WARN\nError: INSTALLATION FAILED: create: failed to create: Secret \"sh.helm.release.v1.bench.v1\" is invalid: data: Too long: may not be more than 1048576 bytes": "the release does not fit: Too long: may not be more than 1048576 bytes",
 		"helm install: exit status 1: Error: Request entity too large: limit is 3145728":                                                                                                                       "the release does not fit: Request entity too large: limit is 3145728",

@@ -30,7 +30,7 @@ func TestControllerKilledInHooks(t *testing.T) {
 		t.Run("removal, at "+at.String(), func(t *testing.T) { h.removalAt(t, fmt.Sprintf("r%d", i), at) })
 	}
 	_, early := f.departed()
-	require.Empty(t, early, "objects that were left when their application went")
+	require.Empty(t, early, "objects left after their application was deleted")
 	f.stop(t)
 }
 
@@ -145,7 +145,7 @@ func (h *hooked) crash(t *testing.T, processes []int, meanwhile func()) {
 		return
 	}
 	for _, pid := range processes {
-		h.ended(t, "what a hook of a killed controller had started", pid)
+		h.ended(t, "the child process of a killed controller's hook", pid)
 	}
 }
 
@@ -201,7 +201,7 @@ func (h *hooked) installation(t *testing.T) {
 	all()
 	h.end(t, syscall.SIGTERM)
 	for _, pid := range processes {
-		h.ended(t, "what a hook of a stopped controller had started", pid)
+		h.ended(t, "the child process of a stopped controller's hook", pid)
 	}
 	h.start(h.whole)
 	all()
@@ -298,7 +298,7 @@ func (h *hooked) removalAt(t *testing.T, name string, a at) {
 	h.delete(t, name)
 	h.controller = nil
 	o := c.end(t)
-	require.True(t, o.killed, "the controller ended by itself with code %d:\n%s", o.code, o.text)
+	require.True(t, o.killed, "the controller exited unexpectedly with code %d:\n%s", o.code, o.text)
 	if !strings.Contains(a.match, "applications") { // otherwise this may be the request that removes the application
 		h.held(t, name)
 	}
@@ -312,7 +312,7 @@ func (h *hooked) ready(t *testing.T, name string) {
 	h.eventually(t, name+" is ready", func() string {
 		u, ok := h.applications(t)[name]
 		if !ok {
-			return "it is not there"
+			return "the application doesn't exist"
 		}
 		if state, version := standing(u); state != "Ready" || version != "v1.0.0" {
 			return fmt.Sprint(u.Object["status"])

@@ -138,10 +138,10 @@ func (f *fleet) settle(t *testing.T) {
 	t.Helper()
 	f.eventually(t, "all applications are in their desired state", func() string { return f.unsettled(t) })
 	_, early := f.departed()
-	require.Empty(t, early, "objects that were left when their application went")
+	require.Empty(t, early, "objects left after their application was deleted")
 }
 
-// unsettled describes what isn't in the desired state yet.
+// unsettled describes the applications and objects that aren't in the desired state yet.
 func (f *fleet) unsettled(t *testing.T) string {
 	t.Helper()
 	there := f.applications(t)
@@ -155,7 +155,7 @@ func (f *fleet) unsettled(t *testing.T) string {
 				return fmt.Sprintf("the stuck application: wanted Pending, found %q", state)
 			}
 		case !wanted:
-			return fmt.Sprintf("%s: wanted gone, found %s", name, u.Object["status"])
+			return fmt.Sprintf("%s: wanted deleted, found %s", name, u.Object["status"])
 		case state != "Ready" || version != want:
 			return fmt.Sprintf("%s: wanted Ready %s, found %s", name, want, u.Object["status"])
 		}
@@ -184,7 +184,7 @@ func (f *fleet) wrongObjects(t *testing.T) string {
 				continue
 			}
 			if _, wanted := f.want[owner]; !wanted {
-				return fmt.Sprintf("%s %s is left, and its application gone", gvr.Resource, name)
+				return fmt.Sprintf("%s %s still exists after its application was deleted", gvr.Resource, name)
 			}
 			switch {
 			case items[i].GetLabels()["status"] == "deployed" && gvr.Resource == "secrets":
@@ -203,7 +203,7 @@ func (f *fleet) wrongObjects(t *testing.T) string {
 		}
 		want := []string{version + ":", "version:" + version, "services", "deployments"}
 		if !slices.Equal(found[name], want) || newest[name] != "deployed" {
-			return fmt.Sprintf("%s: wanted %v in one revision that is deployed, found %v, %q", name, want, found[name], newest[name])
+			return fmt.Sprintf("%s: wanted %v in one deployed revision, found %v, %q", name, want, found[name], newest[name])
 		}
 	}
 	return ""

@@ -53,12 +53,12 @@ func newFleet(t *testing.T, p plane) *fleet {
 			t.Logf("the log of the last controller:\n%s", f.controller.out)
 		}
 	})
-	f.eventually(t, "the definitions are there", func() string {
+	f.eventually(t, "the definitions exist", func() string {
 		_, err := f.list(t.Context(), deckhouse("applications"), "")
 		return missing(err)
 	})
 	repository := f.repository(t)
-	f.eventually(t, "the repository is there", func() string {
+	f.eventually(t, "the repository exists", func() string {
 		u := parsed(t, fmt.Sprintf(`{"apiVersion":"deckhouse.io/v1alpha1","kind":"PackageRepository","metadata":{"name":"main"},"spec":{"registry":{"repo":%q}}}`, repository))
 		_, err := f.client.Resource(deckhouse("packagerepositories")).Create(t.Context(), u, metav1.CreateOptions{})
 		return missing(err)
@@ -85,7 +85,7 @@ func (f *fleet) kill(t *testing.T) {
 	f.controller = nil
 	_ = c.command.Process.Kill() // checked below
 	o := c.end(t)
-	require.True(t, o.killed, "the controller ended by itself with code %d:\n%s", o.code, o.text)
+	require.True(t, o.killed, "the controller exited unexpectedly with code %d:\n%s", o.code, o.text)
 }
 
 // stop interrupts the controller.
@@ -242,7 +242,7 @@ func (f *fleet) eventually(t *testing.T, what string, problem func() string) {
 			break
 		}
 	}
-	require.Fail(t, "waited in vain until "+what, last)
+	require.Fail(t, "timed out waiting until "+what, last)
 }
 
 // missing returns an error that disappears once the definitions are served.

@@ -71,7 +71,7 @@ func (m model) apply(s applyStep) (next model, refused bool) {
 	return next, refused
 }
 
-// rival returns the manifest outside a run that objects to a wish, or "". The last writer may
+// rival returns the manifest outside a run that conflicts with a wish, or "". The last writer may
 // change a shared object.
 func (o modelled) rival(run []string, w wish) string {
 	others := except(o.Records, run...)

@@ -87,7 +87,7 @@ func (e *episode) applyKilled() {
 	e.finish(s, e.prepareApply(s))
 }
 
-// agreeingApply returns a run that prunes, and that no other manifest objects to.
+// agreeingApply returns a run that prunes, and that no other manifest conflicts with.
 func (e *episode) agreeingApply(manifests []string) applyStep {
 	s := e.anyApply(manifests)
 	s.prune = true

@@ -141,7 +141,7 @@ func differing(what string, got, want map[string]string) []string {
 	}
 	for name, text := range got {
 		if _, ok := want[name]; !ok {
-			out = append(out, fmt.Sprintf("%s %s was not to be there: %s", what, name, text))
+			out = append(out, fmt.Sprintf("%s %s is unexpected: %s", what, name, text))
 		}
 	}
 	slices.Sort(out)

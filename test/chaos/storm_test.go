@@ -42,7 +42,7 @@ func storms() map[string]storm {
 			rules:    [][]string{{"", "--status", "429", "--retry-after", "1", "--times", "8"}},
 			complete: true,
 		},
-		"a change of the leader": {
+		"a leader change": {
 			rules:    [][]string{{"writes=true,nth=4", "--status", "500", "--message", "etcdserver: leader changed", "--times", "15"}},
 			complete: true,
 		},
@@ -87,9 +87,10 @@ func storms() map[string]storm {
 	}
 }
 
-// TestStorms causes faults during runs that create, update and prune. A run must either succeed or
-// fail with the reason. The next run without faults must restore the desired state.
-func TestStorms(t *testing.T) {
+// TestRunsSurviveServerFaults causes faults during runs that create, update and prune. A run must
+// either succeed or fail with the reason. The next run without faults must restore the desired
+// state.
+func TestRunsSurviveServerFaults(t *testing.T) {
 	p := startPlane(t)
 	want := undisturbed(t, p)
 	t.Run("rules", func(t *testing.T) {
@@ -171,12 +172,12 @@ func (w *world) waitFor(t *testing.T, run *started, what string, ok func() bool)
 		}
 		time.Sleep(50 * time.Millisecond)
 	}
-	require.Fail(t, "it never came: "+what)
+	require.Fail(t, "timed out waiting for: "+what)
 }
 
-// TestObstacles tests obstacles in the cluster. Each run must either succeed or fail with an error
-// that names the obstacle. Without the obstacle, the next run must succeed.
-func TestObstacles(t *testing.T) {
+// TestRunsReportObstacles tests obstacles in the cluster. Each run must either succeed or fail with
+// an error that names the obstacle. Without the obstacle, the next run must succeed.
+func TestRunsReportObstacles(t *testing.T) {
 	p := startPlane(t)
 	t.Run("a quota", func(t *testing.T) { quota(t, newWorld(t, p, "quota")) })
 	t.Run("a terminating namespace", func(t *testing.T) { terminating(t, newWorld(t, p, "leaving")) })
@@ -234,7 +235,7 @@ func terminating(t *testing.T, w *world) {
 	require.Eventually(t, func() bool {
 		_, err := w.client.Resource(namespaces).Get(t.Context(), w.id, metav1.GetOptions{})
 		return err != nil
-	}, time.Minute, 100*time.Millisecond, "the namespace goes")
+	}, time.Minute, 100*time.Millisecond, "the namespace is being deleted")
 	w.create(t, namespaces, `{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"leaving"}}`)
 	w.recover(t, file)
 	assert.Len(t, w.snapshot(t).Entries, 5)

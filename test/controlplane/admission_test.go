@@ -48,7 +48,7 @@ webhooks:
   rules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [secrets]}]
 `
 
-func TestExtensions(t *testing.T) {
+func TestAdmissionPoliciesAndWebhooks(t *testing.T) {
 	p := newPlane(t, "--without-controllers")
 	webhook := refusingWebhook(t)
 	authority := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: webhook.Certificate().Raw})
@@ -61,7 +61,7 @@ func TestExtensions(t *testing.T) {
 	p.eventually("refused by webhook", "create", "secret", "generic", "s", "--dry-run=server")
 }
 
-// refusingWebhook refuses everything.
+// refusingWebhook denies every request.
 func refusingWebhook(t *testing.T) *httptest.Server {
 	t.Helper()
 	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

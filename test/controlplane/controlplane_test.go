@@ -22,7 +22,7 @@ func TestWorkload(t *testing.T) {
 		t.Errorf("exec with input: got %q, %v", got, err)
 	}
 	if got, err := p.tryKubectl("", "-n", "demo", "exec", pod, "--", "sh", "-c", "exit 3"); err == nil || !strings.Contains(got, "exit code 3") {
-		t.Errorf("exec that fails: got %q, %v", got, err)
+		t.Errorf("failing exec: got %q, %v", got, err)
 	}
 	p.kubectl("delete", "namespace", "demo", "--timeout=30s")
 }
@@ -56,7 +56,7 @@ metadata: {name: claim}
 spec: {storageClassName: standin, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
 `
 
-func TestFates(t *testing.T) {
+func TestPodAnnotationsAndLocalProcesses(t *testing.T) {
 	p := newPlane(t)
 	p.apply(fates)
 	p.eventually("ImagePullBackOff", "get", "pod", "pulling")
@@ -109,15 +109,15 @@ func TestCrashAndRestart(t *testing.T) {
 	p.control("stop", "--kill")
 	p.start("--without-controllers")
 	if p.kubeconfig != before {
-		t.Errorf("the kubeconfig went from %s to %s", before, p.kubeconfig)
+		t.Errorf("the kubeconfig changed from %s to %s", before, p.kubeconfig)
 	}
 	p.kubeconfig = user
 	p.kubectl("get", "configmap", "kept")
 	if _, err := p.tryKubectl("", "delete", "configmap", "kept"); err == nil {
-		t.Error("a reader may delete")
+		t.Error("a read-only user was allowed to delete")
 	}
 	p.kubeconfig = strings.TrimSpace(p.control("user", "--name", "late", "--group", "readers", "--expired"))
 	if _, err := p.tryKubectl("", "get", "configmap", "kept"); err == nil {
-		t.Error("an expired certificate was taken")
+		t.Error("an expired certificate was accepted")
 	}
 }

@@ -62,7 +62,7 @@ func (p *plane) start(flags ...string) {
 // control runs controlplane and returns its standard output.
 func (p *plane) control(args ...string) string {
 	p.t.Helper()
-	// The context of a test is over when its cleanup runs.
+	// The test's context is already cancelled when its cleanup runs.
 	ctx := context.WithoutCancel(p.t.Context())
 	out, err := p.run(ctx, "controlplane", "", append(args, "--dir", p.dir)...)
 	if err != nil {
@@ -71,7 +71,7 @@ func (p *plane) control(args ...string) string {
 	return out
 }
 
-// kubectl runs kubectl, which has to go well, and returns its output.
+// kubectl runs kubectl, which must succeed, and returns its output.
 func (p *plane) kubectl(args ...string) string {
 	p.t.Helper()
 	out, err := p.tryKubectl("", args...)
@@ -81,7 +81,6 @@ func (p *plane) kubectl(args ...string) string {
 	return out
 }
 
-// apply applies a manifest.
 func (p *plane) apply(manifest string) {
 	p.t.Helper()
 	if out, err := p.tryKubectl(manifest, "apply", "-f", "-"); err != nil {
@@ -93,7 +92,7 @@ func (p *plane) tryKubectl(stdin string, args ...string) (string, error) {
 	return p.run(p.t.Context(), "kubectl", stdin, append([]string{"--kubeconfig", p.kubeconfig}, args...)...)
 }
 
-// run returns standard output, and standard error too when it did not go well.
+// run returns standard output. If the program fails, it also returns standard error.
 func (p *plane) run(ctx context.Context, program, stdin string, args ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, commandLimit)
 	defer cancel()
@@ -117,7 +116,7 @@ func (p *plane) count(flags ...string) int {
 	return n
 }
 
-// eventually waits until kubectl prints the wanted text.
+// eventually waits until kubectl prints the expected text.
 func (p *plane) eventually(want string, args ...string) {
 	p.t.Helper()
 	last := ""

@@ -119,13 +119,13 @@ func (run *script) askAgain(ts *testscript.TestScript, args []string) {
 	agent := fmt.Sprintf("kubectl-tazuna/e2e-%s-again.", run.id)
 	out, err := run.beside(ts, agent, args)
 	if err != nil {
-		ts.Fatalf("the same %s again, as the harness does after the last one: %v\n%s", args[0], err, out)
+		ts.Fatalf("repeated %s (the harness repeats the last one): %v\n%s", args[0], err, out)
 	}
 	if len(run.requests(ts, agent)) == 0 {
-		ts.Fatalf("no request of the second run was seen at all")
+		ts.Fatalf("the control plane saw no request of the second run")
 	}
 	if written := run.requests(ts, agent, "--writes"); len(written) > 0 {
-		ts.Fatalf("the same %s again made %d write requests (an apply that has to: writes-again REASON):\n%s\n%s",
+		ts.Fatalf("the repeated %s made %d write requests (if the apply must write, use writes-again REASON):\n%s\n%s",
 			args[0], len(written), strings.Join(written, "\n"), out)
 	}
 }
@@ -170,7 +170,7 @@ func cmdWritesAgain(ts *testscript.TestScript, neg bool, args []string) {
 	of(ts).again.exempt = reason
 }
 
-func TestReadAgain(t *testing.T) {
+func TestReadAgainCountsApplies(t *testing.T) {
 	script := strings.Join([]string{
 		"# tazuna apply in a comment",
 		"tazuna apply --yes -f a.yaml",

@@ -87,7 +87,7 @@ func (run *script) exec(ts *testscript.TestScript, neg bool, program string, arg
 	run.code = code
 	switch {
 	case neg && code == 0:
-		ts.Fatalf("%s succeeded, but a failure was wanted", program)
+		ts.Fatalf("%s succeeded, but should have failed", program)
 	case !neg && code != 0:
 		ts.Fatalf("%s ended with exit code %d", program, code)
 	}
@@ -109,7 +109,7 @@ func cmdWrites(ts *testscript.TestScript, neg bool, args []string) {
 	run := of(ts)
 	// Without this check, a program that ignores the user agent would seem to write nothing.
 	if len(run.requests(ts, run.agent)) == 0 {
-		ts.Fatalf("no request with the user agent %s was seen at all", run.agent)
+		ts.Fatalf("the control plane saw no request with the user agent %s", run.agent)
 	}
 	written := run.requests(ts, run.agent, "--writes")
 	if (strconv.Itoa(len(written)) == args[0]) == neg {
@@ -156,7 +156,7 @@ func cmdJSON(ts *testscript.TestScript, neg bool, args []string) {
 func query(document, template string) (string, error) {
 	var data any
 	if err := json.Unmarshal([]byte(document), &data); err != nil {
-		return "", fmt.Errorf("standard output is no JSON: %w", err)
+		return "", fmt.Errorf("standard output isn't JSON: %w", err)
 	}
 	path := jsonpath.New("json").AllowMissingKeys(true)
 	if err := path.Parse(template); err != nil {
@@ -192,7 +192,7 @@ func cmdWaitfor(ts *testscript.TestScript, neg bool, args []string) {
 			return
 		}
 		if time.Now().After(deadline) {
-			ts.Fatalf("still not so after %s: %v", patience, err)
+			ts.Fatalf("still failing after %s: %v", patience, err)
 		}
 		time.Sleep(waitPause)
 	}

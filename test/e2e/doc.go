@@ -11,7 +11,7 @@
 //	TAZUNA_TEST_KUBECONFIG=$PWD/.cluster/kubeconfig TAZUNA_TEST_CONTROLPLANE=$PWD/.cluster \
 //		go test ./test/e2e -run 'TestScripts/drift$'
 //
-// The oracle, TestMasking and TestProofSequences use random input from the seed TAZUNA_TEST_SEED.
+// The oracle, TestMasking and TestCacheMatchesLiveAfterRandomEdits use random input from the seed TAZUNA_TEST_SEED.
 // TAZUNA_TEST_ORACLE (objects of each kind), TAZUNA_TEST_MASKING (a duration) and
 // TAZUNA_TEST_SEQUENCES (rounds) make them run longer.
 //

@@ -84,7 +84,7 @@ func (w *packagesMasking) run(t *testing.T) {
 	require.Contains(t, string(said), "hook output")
 	w.clean(t, "the log of the controller", string(said))
 	w.onTheDisk(t)
-	t.Logf("%d outputs without any of %d runs", w.outputs, len(w.runs))
+	t.Logf("%d outputs contain none of %d secret fragments", w.outputs, len(w.runs))
 }
 
 const (
@@ -299,11 +299,11 @@ func (w *packagesMasking) settle(t *testing.T) {
 		require.Eventually(t, func() bool {
 			got = w.kubectl(t, "get", "application", name, "-o", "jsonpath={.status.summary.state} {.status.summary.message}")
 			return strings.HasPrefix(got, want)
-		}, patienceOfPackages, waitPause, "%s never was %s", name, want)
+		}, patienceOfPackages, waitPause, "%s never became %s", name, want)
 		w.clean(t, "the summary of "+name, got)
 		t.Logf("%s: %s", name, got)
 	}
-	assert.Contains(t, w.kubectl(t, "get", "packagerepository", "-o", "yaml"), "no to", "the registry was asked with credentials")
+	assert.Contains(t, w.kubectl(t, "get", "packagerepository", "-o", "yaml"), "no to", "the registry received credentials")
 }
 
 // foreignEvents creates events of other controllers about objects of the application.
@@ -315,7 +315,7 @@ func (w *packagesMasking) foreignEvents(t *testing.T) {
 		Metadata struct{ Annotations map[string]string }
 	}
 	require.NoError(t, json.Unmarshal([]byte(live), &c))
-	require.NotEmpty(t, w.leak(live), "the test finds nothing")
+	require.NotEmpty(t, w.leak(live), "the test doesn't detect the secret")
 	for i, text := range []string{c.Metadata.Annotations["note"], c.Data["dsn"], c.Data["key"], c.Data["coded"]} {
 		w.create(t, m{
 			"apiVersion": "v1", "kind": "Event", "metadata": m{"name": fmt.Sprint("foreign-", i), "namespace": w.namespace},

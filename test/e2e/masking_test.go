@@ -68,7 +68,7 @@ func (w *masking) run(t *testing.T) {
 	w.refusing(t)
 	w.publishCaches(t)
 	w.file(t, "objects.json", w.objects())
-	require.NotEmpty(t, w.leak(w.must(t, "build", "--show-secrets", "-f", filepath.Join(w.home, "objects.json")).stdout), "the test finds nothing")
+	require.NotEmpty(t, w.leak(w.must(t, "build", "--show-secrets", "-f", filepath.Join(w.home, "objects.json")).stdout), "the test doesn't detect the secret")
 	w.look(t)
 	w.say(t, "apply", "--yes", "-v=8", "--wait=false", "--force-conflicts")
 	w.kept(t)
@@ -86,7 +86,7 @@ func (w *masking) run(t *testing.T) {
 	w.refused(t)
 	w.broken(t)
 	w.files(t)
-	t.Logf("%d outputs without any of %d runs", w.outputs, len(w.runs))
+	t.Logf("%d outputs contain none of %d secret fragments", w.outputs, len(w.runs))
 }
 
 // publishCaches makes the plugin cache the public data of the server.
@@ -267,7 +267,7 @@ func (w *masking) refusing(t *testing.T) {
 	file := w.file(t, "probe.json", refused)
 	require.Eventually(t, func() bool {
 		return strings.Contains(w.site.run(t, w.env(), "kubectl", "create", "--dry-run=server", "-f", file).stderr, "no to probe")
-	}, established, waitPause, "the policy is not in force")
+	}, established, waitPause, "the policy is not active")
 }
 
 // adopt takes over a Secret, and an object that declares its secret paths. Their values are no
@@ -417,7 +417,7 @@ func (w *masking) files(t *testing.T) {
 		w.clean(t, path, text)
 		w.clean(t, "the name of a file", path)
 	})
-	assert.Greater(t, seen, 10, "no files to look at")
+	assert.Greater(t, seen, 10, "no files to check")
 	left, err := os.ReadDir(filepath.Join(w.home, "tmp"))
 	require.NoError(t, err)
 	assert.Empty(t, left, "temporary files are left")

@@ -370,7 +370,7 @@ func (o *oracle) compare(t *testing.T) {
 		if slices.Contains(ours, s.name) == slices.Contains(kubectls, s.name) {
 			continue
 		}
-		t.Errorf("%s %s: we say it differs: %v, the server: %v\n%q\nwanted %s", s.kind.resource.Resource, s.name,
+		t.Errorf("%s %s: the plugin reports a difference: %v, the server: %v\n%q\ndesired %s", s.kind.resource.Resource, s.name,
 			slices.Contains(ours, s.name), slices.Contains(kubectls, s.name), s.edits, encode(s.body))
 	}
 	t.Logf("%d objects of %d kinds, %d of them differ", len(o.objects), len(o.kinds), differ[""])

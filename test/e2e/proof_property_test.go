@@ -19,9 +19,9 @@ const (
 	sequenceRounds  = 6
 )
 
-// TestProofSequences edits objects at random with another manager. After each round, the diff with
+// TestCacheMatchesLiveAfterRandomEdits edits objects at random with another manager. After each round, the diff with
 // cached results must be the same as the one that reads every object.
-func TestProofSequences(t *testing.T) {
+func TestCacheMatchesLiveAfterRandomEdits(t *testing.T) {
 	t.Parallel()
 	o := newOracle(t, newSite(t), seed(t), sequenceObjects)
 	o.apply(t)

@@ -17,9 +17,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// TestProofs tests cached results: the record and the local cache of earlier runs. Whatever
+// TestCacheMatchesLive tests cached results: the record and the local cache of earlier runs. Whatever
 // changes, the diff must be the same as without the cache.
-func TestProofs(t *testing.T) {
+func TestCacheMatchesLive(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
 	for name, attack := range attacks() {
@@ -30,7 +30,7 @@ func TestProofs(t *testing.T) {
 	}
 }
 
-// attack is one case of TestProofs.
+// attack is one case of TestCacheMatchesLive.
 type attack func(t *testing.T, s site)
 
 // after returns an attack on objects that were applied and are cached.

@@ -68,8 +68,8 @@ func (b *sandbox) as(t *testing.T, role string) *sandbox {
 	return &limited
 }
 
-// TestRolesOfTheDocuments works only with the permissions in docs/rbac.
-func TestRolesOfTheDocuments(t *testing.T) {
+// TestDocumentedRolesAreSufficient works only with the permissions in docs/rbac.
+func TestDocumentedRolesAreSufficient(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
 	t.Run("viewer", func(t *testing.T) {

@@ -114,7 +114,7 @@ func replaceNames(dir, id string) error {
 func of(ts *testscript.TestScript) *script {
 	run, ok := ts.Value(scriptKey{}).(*script)
 	if !ok {
-		panic(fmt.Sprintf("%T is no script", run))
+		panic(fmt.Sprintf("%T isn't a script", run))
 	}
 	return run
 }

@@ -59,7 +59,7 @@ func testSet(t *testing.T, s site, set string) {
 	assert.Zero(t, second.code, "second apply:\n%s%s", second.stdout, second.stderr)
 	assert.Empty(t, s.writes(t, "kubectl-tazuna/second."), "write requests of the second apply")
 	for _, agent := range []string{"kubectl-tazuna/first.", "kubectl-tazuna/second."} {
-		assert.NotEmpty(t, s.requests(t, agent), "no request of %s was seen at all", agent)
+		assert.NotEmpty(t, s.requests(t, agent), "the control plane saw no request of %s", agent)
 	}
 }
 

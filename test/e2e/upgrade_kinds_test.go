@@ -2,8 +2,8 @@ package e2e
 
 import "fmt"
 
-// upgradedKinds returns the kinds of TestUpgradeOracle. Their edits choose between fields that
-// can't stand beside each other, and leave out fields that have defaults.
+// upgradedKinds returns the kinds of TestUpgradeOracle. Their edits choose between mutually
+// exclusive fields, and omit fields that have defaults.
 func upgradedKinds(group string) []editedKind {
 	return []editedKind{
 		upgradedWorkload(deployments(), "spec/template",

@@ -14,13 +14,14 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// upgradeEdits limits the edits that lead to the old objects, and from these to the new ones.
+// upgradeEdits limits the edits that create the old objects, and the edits from the old to the new
+// objects.
 const upgradeEdits = 4
 
-// TestUpgradeOracle compares upgrades with those of kubectl. Two namespaces get the same objects
-// with `kubectl apply`. Then one of them gets newer ones with `kubectl apply`, and the other one
-// gets them with our apply. Every change that kubectl can make has to work, and has to lead to the
-// same spec with the same number of changes, so that no Pod restarts more often.
+// TestUpgradeOracle compares upgrades with kubectl's. Two namespaces get the same objects with
+// `kubectl apply`. Then kubectl upgrades one namespace, and the plugin the other. Every change that
+// kubectl can make must work. It must produce the same spec with the same number of changes, so
+// that no Pod restarts more often.
 func TestUpgradeOracle(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
@@ -73,7 +74,7 @@ func (u upgrade) edited(s *subject) map[string]any {
 	return (&unstructured.Unstructured{Object: s.body}).DeepCopy().Object
 }
 
-// shared removes what differs between the two namespaces from a text.
+// shared removes the differences between the two namespaces from a text.
 func (u upgrade) shared(text string) string {
 	return strings.ReplaceAll(text, u.namespace, "NAMESPACE")
 }
@@ -89,7 +90,7 @@ func (u upgrade) list(t *testing.T, bodies map[string]map[string]any) string {
 	return u.sandbox.file(t, "objects.json", encode(list))
 }
 
-// kubectlApplies applies objects. kubectl goes on after an object that the server refuses.
+// kubectlApplies applies objects. kubectl continues after an object that the server refuses.
 func (u upgrade) kubectlApplies(t *testing.T, bodies map[string]map[string]any) {
 	t.Helper()
 	u.run(t, u.env(), "kubectl", "apply", "-f", u.list(t, bodies))
@@ -113,7 +114,7 @@ func (u upgrade) taken(t *testing.T) map[string]bool {
 	return out
 }
 
-// applies upgrades the objects with our apply.
+// applies upgrades the objects with the plugin.
 func (u upgrade) applies(t *testing.T, names map[string]bool) {
 	t.Helper()
 	bodies := map[string]map[string]any{}
@@ -123,7 +124,7 @@ func (u upgrade) applies(t *testing.T, names map[string]bool) {
 	file := u.list(t, bodies)
 	result := u.tazuna(t, "apply", "--yes", "--wait=false", "-f", file, "--manifest", u.namespace)
 	assert.Zero(t, result.code, "%s", strings.Join(regexp.MustCompile(`(?m)^.*(blocked|refused|failed|error).*$`).FindAllString(result.stdout+result.stderr, -1), "\n"))
-	assert.Zero(t, u.tazuna(t, "diff", "-f", file, "--manifest", u.namespace).code, "after the apply, we still see differences")
+	assert.Zero(t, u.tazuna(t, "diff", "-f", file, "--manifest", u.namespace).code, "after the apply, the plugin still reports differences")
 }
 
 // allocated are fields that the server fills with another value for each Service.
@@ -147,7 +148,7 @@ func (u upgrade) compare(t *testing.T, theirs upgrade, names map[string]bool) {
 	t.Logf("kubectl can make %d of %d upgrades", len(names), len(u.objects))
 }
 
-// observed returns the live objects as soon as the controller of Deployments has seen all of them.
+// observed returns the live objects as soon as the Deployment controller has seen all of them.
 func (u upgrade) observed(t *testing.T) map[string]*unstructured.Unstructured {
 	t.Helper()
 	var out map[string]*unstructured.Unstructured
@@ -164,8 +165,8 @@ func (u upgrade) observed(t *testing.T) map[string]*unstructured.Unstructured {
 	return out
 }
 
-// rollouts counts the changes of an object's spec. Annotations count as well in the generation of
-// a Deployment, so its revision has to do, which counts the Pod templates.
+// rollouts counts the changes of an object's spec. A Deployment's generation also counts
+// annotations, so rollouts uses its revision, which counts Pod templates.
 func rollouts(o *unstructured.Unstructured) string {
 	if o.GetKind() == "Deployment" {
 		return o.GetAnnotations()["deployment.kubernetes.io/revision"]

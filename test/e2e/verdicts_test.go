@@ -59,7 +59,7 @@ func cmdVerdicts(ts *testscript.TestScript, neg bool, args []string) {
 	fmt.Fprint(ts.Stderr(), stderr)
 	var r report
 	if err := json.Unmarshal([]byte(stdout), &r); err != nil {
-		ts.Fatalf("exit code %d, and the report is no JSON: %v\n%s", code, err, stdout)
+		ts.Fatalf("exit code %d, and the report isn't JSON: %v\n%s", code, err, stdout)
 	}
 	lines := r.lines()
 	if wanted := min(len(lines), 1); code != wanted {

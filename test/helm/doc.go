@@ -1,3 +1,3 @@
-// Package helm pins the helm command with which the tests make releases as users
-// have them, see test/e2e. build.sh builds it.
+// Package helm pins the helm command that the tests in test/e2e use to create real releases.
+// build.sh builds it.
 package helm

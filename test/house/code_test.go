@@ -78,7 +78,7 @@ func TestNoInit(t *testing.T) {
 	})
 }
 
-func TestPackageNamesSaySomething(t *testing.T) {
+func TestPackageNamesAreSpecific(t *testing.T) {
 	eachFile(t, func(name string, _ *token.FileSet, f *ast.File) {
 		assert.NotContains(t, namesWithoutMeaning, strings.TrimSuffix(f.Name.Name, "_test"), name)
 	})

@@ -16,9 +16,9 @@ var (
 	flagOfLine = regexp.MustCompile(`(?:^|\s)(--[a-z][a-z-]*|-[a-zA-Z])\b`)
 )
 
-// TestCommandsOfDocuments checks that every command and flag in the documents exists. It looks them
+// TestDocumentedCommandsExist checks that every command and flag in the documents exists. It looks them
 // up in the reference, which is generated from the program.
-func TestCommandsOfDocuments(t *testing.T) {
+func TestDocumentedCommandsExist(t *testing.T) {
 	files := textFiles(t)
 	looked := 0
 	for _, name := range namesOf(files, ".md") {
@@ -37,7 +37,7 @@ func TestCommandsOfDocuments(t *testing.T) {
 	assert.Greater(t, looked, 60, "the test no longer finds the commands")
 }
 
-func TestUnknownWords(t *testing.T) {
+func TestUnknownWordsFindsTypos(t *testing.T) {
 	files := textFiles(t)
 	assert.Empty(t, unknownWords(files, []string{"state", "show", "web"}, " deployment/api -o yaml --context one"))
 	assert.Equal(t, []string{"there is no command aply"}, unknownWords(files, []string{"aply"}, " -f x --yes"))

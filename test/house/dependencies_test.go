@@ -38,7 +38,7 @@ func TestDependenciesAreExplained(t *testing.T) {
 	words := regexp.MustCompile(`[^\s,|()]+`).FindAllString(explained, -1)
 	for _, module := range modules {
 		assert.Equal(t, imported[module], slices.Contains(words, module),
-			"%s: imported by us / explained in docs/contributing/dependencies.md", module)
+			"%s: imported / explained in docs/contributing/dependencies.md", module)
 	}
 }
 

@@ -39,7 +39,7 @@ func TestLinks(t *testing.T) {
 			if !ok && anchor == "" && isDirectory(files, to) {
 				continue
 			}
-			if assert.True(t, ok, "%s: %s leads nowhere", name, match[1]) && anchor != "" {
+			if assert.True(t, ok, "%s: %s doesn't exist", name, match[1]) && anchor != "" {
 				assert.Contains(t, anchors(content), anchor, "%s: %s has no such heading", name, match[1])
 			}
 		}
@@ -66,8 +66,8 @@ func anchors(content string) []string {
 	return out
 }
 
-// TestMakeTargets checks that all make targets in the documents exist.
-func TestMakeTargets(t *testing.T) {
+// TestDocumentedMakeTargetsExist checks that all make targets in the documents exist.
+func TestDocumentedMakeTargetsExist(t *testing.T) {
 	files := textFiles(t)
 	targets := map[string]bool{}
 	for _, match := range defined.FindAllStringSubmatch(files["Makefile"], -1) {

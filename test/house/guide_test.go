@@ -36,9 +36,9 @@ func TestPathsInTheGuidesExist(t *testing.T) {
 	}
 }
 
-// TestMapOfFolders checks the short names in the map. Names next to a folder are in the same parent
+// TestFoldersInContributingExist checks the short names in the map. Names next to a folder are in the same parent
 // folder. Names in a description are in the folder itself.
-func TestMapOfFolders(t *testing.T) {
+func TestFoldersInContributingExist(t *testing.T) {
 	files := textFiles(t)
 	rows := mapRow.FindAllStringSubmatch(files[contributing], -1)
 	require.NotEmpty(t, rows)

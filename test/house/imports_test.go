@@ -103,7 +103,7 @@ func TestImports(t *testing.T) {
 	for _, p := range goPackages(t) {
 		name := strings.TrimPrefix(p.ImportPath, module)
 		line, ok := lineOf(name)
-		if !assert.True(t, ok, "%s: no rule says what it may import", name) {
+		if !assert.True(t, ok, "%s: mayImport has no rule for this package", name) {
 			continue
 		}
 		for _, imported := range p.Imports {

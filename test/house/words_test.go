@@ -21,7 +21,7 @@ var forbidden = []*regexp.Regexp{
 	regexp.MustCompile(`\b[Ss]eed 00` + `\d`),
 }
 
-func TestNothingOfThisMachine(t *testing.T) {
+func TestNoLocalPathsOrPrivateReferences(t *testing.T) {
 	for name, content := range textFiles(t) {
 		for number, line := range strings.Split(content, "\n") {
 			for _, pattern := range forbidden {

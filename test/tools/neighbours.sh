@@ -1,5 +1,5 @@
 #!/bin/sh
-# Puts the programs that scripts compare with into a directory:
+# Installs the programs that the e2e scripts compare results with into a directory:
 #
 #	sh test/tools/neighbours.sh DIR
 #

@@ -72,7 +72,7 @@ published "$work/another-place/two" >"$work/two.txt"
 cat "$work/one.txt"
 diff "$work/one.txt" "$work/two.txt" || fail "two releases of one commit differ"
 [ "$(wc -l <"$work/one.txt")" -eq $((2 * platforms + 2)) ] ||
-	fail "wanted for each of $platforms platforms an archive and a list of contents, checksums.txt and krew/tazuna.yaml, found the above"
+	fail "wanted an archive and a list of contents for each of $platforms platforms, checksums.txt and krew/tazuna.yaml, found the files above"
 
 echo "== archives"
 rm -rf dist
@@ -97,4 +97,4 @@ echo "== krew: install into an empty home directory"
 mkdir "$work/path"
 [ ! -x bin/kubectl ] || ln -s "$here/bin/kubectl" "$work/path/kubectl"
 PATH=$work/path:$PATH sh test/tools/krew-install.sh dist "$work/home"
-echo "release-check: archives are well; dist/ holds the release"
+echo "release-check: the archives are ok; dist/ holds the release"

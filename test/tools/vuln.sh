@@ -42,7 +42,7 @@ asking=
 status=0
 "$govulncheck" -db "$database" ./cmd/... || status=$?
 case $status in
-0) echo "vuln: nothing known of what is called" ;;
+0) echo "vuln: the code calls no function with a known vulnerability" ;;
 3) status=1 ;; # govulncheck's exit code for findings
 *) status=2 && echo "vuln: NOT CHECKED: govulncheck ended with an error" >&2 ;;
 esac

@@ -24,8 +24,8 @@ func TestReferenceIsCurrent(t *testing.T) {
 	assert.Len(t, files, len(want), "there are pages of commands that don't exist: run `make docs`")
 }
 
-// TestEveryCommandSaysWhatItDoes checks the format of the short descriptions.
-func TestEveryCommandSaysWhatItDoes(t *testing.T) {
+// TestShortDescriptionsAreWellFormed checks the format of the short descriptions.
+func TestShortDescriptionsAreWellFormed(t *testing.T) {
 	walk(newRoot(), func(c *cobra.Command) {
 		assert.NotEmpty(t, c.Short, c.CommandPath())
 		assert.NotRegexp(t, `\.$`, c.Short, "%s: no full stop at the end", c.CommandPath())

@@ -121,7 +121,7 @@ func checkFiles(image v1.Image, program string) error {
 				return err
 			}
 			if header.Mode&0o555 != 0o555 {
-				return fmt.Errorf("%s: wanted a file that everybody may start, found mode %o", entry, header.Mode)
+				return fmt.Errorf("%s: wanted a file that all users may execute, found mode %o", entry, header.Mode)
 			}
 		case !slices.Contains(allowed, name) && !slices.Contains(allowed, name+"/"):
 			others = append(others, name)

@@ -21,7 +21,7 @@ import (
 // which still shows that it needs no other files.
 func start(ctx context.Context, out io.Writer, index v1.ImageIndex) error {
 	if runtime.GOOS != "linux" {
-		_, err := fmt.Fprintln(out, "image: the program was not started: it is for linux")
+		_, err := fmt.Fprintln(out, "image: the program was not started, since it only runs on Linux")
 		return err
 	}
 	image, err := forThisMachine(index)

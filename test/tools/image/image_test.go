@@ -121,7 +121,7 @@ func TestCheckIndex(t *testing.T) {
 	index := base(t)
 	err := checkIndex(io.Discard, index, aMade(t))
 	assert.ErrorContains(t, err, `linux/amd64: user: wanted "65532:65532", found ""`)
-	assert.ErrorContains(t, err, `linux/arm64: user`, "all that is wrong comes in one error")
+	assert.ErrorContains(t, err, `linux/arm64: user`, "one error reports all mistakes")
 	assert.NotContains(t, err.Error(), "wanted images for")
 
 	one := mutate.RemoveManifests(index, func(d v1.Descriptor) bool { return d.Platform.Architecture == "arm64" })

@@ -17,8 +17,8 @@ import (
 )
 
 func main() {
-	goreleaser := flag.String("goreleaser", "goreleaser", "The program to release with")
-	source := flag.String("source", ".", "The repository of which the last commit is released")
+	goreleaser := flag.String("goreleaser", "goreleaser", "Path of goreleaser")
+	source := flag.String("source", ".", "Repository whose last commit is released")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	err := run(ctx, os.Stdout, *goreleaser, *source)
@@ -59,7 +59,7 @@ func run(ctx context.Context, out io.Writer, goreleaser, source string) error {
 	if digests[0] != digests[1] {
 		return fmt.Errorf("two images of one commit differ: %s and %s", digests[0], digests[1])
 	}
-	_, err = fmt.Fprintf(out, "image: all is well; made twice, the digest is %s\n", digests[0])
+	_, err = fmt.Fprintf(out, "image: ok; both builds have the digest %s\n", digests[0])
 	return err
 }
 

@@ -8,7 +8,7 @@ import (
 )
 
 func main() {
-	command := flag.String("command", "", "The command that the window names")
+	command := flag.String("command", "", "Command to show in the title bar")
 	light := flag.Bool("light", false, "Use a light background")
 	flag.Parse()
 	colors := darkTheme()

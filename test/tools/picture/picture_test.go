@@ -34,7 +34,7 @@ func TestParse(t *testing.T) {
 	}
 }
 
-func TestParseRefusesWhatItCantDraw(t *testing.T) {
+func TestParseRejectsUnsupportedSequences(t *testing.T) {
 	for _, in := range []string{"\x1b[2J", "a\x1b[48;5;1mb", "\x1b[31", "\x1b[4mx"} {
 		_, err := parse(in)
 		require.ErrorContains(t, err, "line 1: escape sequence", "%q", in)

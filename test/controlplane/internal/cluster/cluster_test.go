@@ -43,7 +43,7 @@ func TestNodes(t *testing.T) {
 	}
 }
 
-func TestPartsEndInReverseOrder(t *testing.T) {
+func TestPartsStopInReverseOrder(t *testing.T) {
 	p := newParts()
 	var ended []string
 	for _, name := range []string{"first", "second", "third"} {
@@ -58,7 +58,7 @@ func TestPartsEndInReverseOrder(t *testing.T) {
 		t.Errorf("got %v, want %v", ended, want)
 	}
 	if len(p.failed) != 0 {
-		t.Errorf("an asked end is a failure: %v", <-p.failed)
+		t.Errorf("a requested stop was reported as a failure: %v", <-p.failed)
 	}
 }
 
@@ -71,6 +71,6 @@ func TestPartsReportTheFirstFailure(t *testing.T) {
 	}
 	p.start(t.Context(), "gone", func(context.Context) error { return nil })
 	if err := <-p.failed; err == nil {
-		t.Error("an unexpected end is no failure")
+		t.Error("an unexpected exit wasn't reported as a failure")
 	}
 }

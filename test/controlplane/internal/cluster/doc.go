@@ -7,6 +7,6 @@
 //
 // Invariants:
 //   - Everything listens on loopback only.
-//   - Parts end in the reverse order of their start, each within a time limit, so a stopping
+//   - Parts stop in the reverse order of their start, each within a time limit, so a stopping
 //     control plane can't hang.
 package cluster

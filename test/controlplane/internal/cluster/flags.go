@@ -15,7 +15,7 @@ const (
 	serviceAddress = "10.96.0.1"
 )
 
-// Clients of the managers are not throttled: tests wait for what they do.
+// The managers' clients aren't throttled, since tests wait for the managers.
 const managerQPS = "--kube-api-qps=2000"
 
 const managerBurst = "--kube-api-burst=4000"
@@ -52,14 +52,14 @@ func apiServerFlags(opts Options, store *pki.Store, ports home.Ports) []string {
 	return overrideFlags(flags, opts.APIServerFlags)
 }
 
-// overrideFlags puts the given flags after ours and drops ours of the same
-// name, as list flags would otherwise hold both values.
+// overrideFlags appends the given flags and drops defaults with the same name. Otherwise list flags
+// would have both values.
 func overrideFlags(flags, overrides []string) []string {
 	replaced := map[string]bool{}
 	for _, flag := range overrides {
 		replaced[flagName(flag)] = true
 	}
-	// This one is a list of ours and theirs together.
+	// This flag is a list of the default and the given values.
 	delete(replaced, "disable-admission-plugins")
 
 	kept := slices.DeleteFunc(flags, func(flag string) bool { return replaced[flagName(flag)] })
@@ -77,11 +77,11 @@ func flagName(flag string) string {
 func controllerManagerFlags(opts Options, store *pki.Store) []string {
 	return []string{
 		"--kubeconfig=" + opts.Home.ComponentKubeconfig(traffic.ControllerManager),
-		// No listener: several instances would fight for its port.
+		// No listener: several instances would need the same port.
 		"--secure-port=0",
 		"--leader-elect=false",
-		// The manager's own certificate may do all, so that it need not wait
-		// for roles and for a service account of each controller.
+		// The manager's certificate has all permissions. So it needn't wait for roles, or for a
+		// service account for each controller.
 		"--use-service-account-credentials=false",
 		"--service-account-private-key-file=" + store.ServiceAccountKey(),
 		"--root-ca-file=" + store.AuthorityCert(),

@@ -7,32 +7,32 @@ import (
 )
 
 const (
-	// autoNodes asks for the default number of nodes.
+	// autoNodes selects the default number of nodes.
 	autoNodes    = -1
 	defaultNodes = 2
 )
 
-// Options tells how to run a control plane.
+// Options configures a control plane.
 type Options struct {
-	// Home is where everything is kept.
+	// Home is the directory with all data.
 	Home home.Home
-	// Fsync makes etcd flush to disk as a real one does. Off, because only
-	// benchmarks of the disk need it and it dominates the time of writes.
+	// Fsync makes etcd flush to disk. It is off by default, since it dominates the time of writes
+	// and only disk benchmarks need it.
 	Fsync bool
 	// WithoutControllers leaves out the controller manager and the scheduler.
 	WithoutControllers bool
-	// Nodes is the number of stand-in nodes; negative means two, or none
-	// without controllers, as nothing would schedule onto them.
+	// Nodes is the number of stand-in nodes. A negative value means two, or zero without
+	// controllers, since no scheduler runs then.
 	Nodes int
-	// APIServerFlags are further flags of kube-apiserver, as name=value.
+	// APIServerFlags are additional flags of kube-apiserver, as name=value.
 	APIServerFlags []string
-	// MaxAge ends the control plane after this time; zero means never.
+	// MaxAge stops the control plane after this time; zero means never.
 	MaxAge time.Duration
 }
 
-// DefaultOptions are the options used unless told otherwise.
+// DefaultOptions returns the default options.
 func DefaultOptions() Options {
-	// A forgotten control plane costs 300 MiB; no test runs this long.
+	// A forgotten control plane uses 300 MiB. No test runs this long.
 	return Options{Nodes: autoNodes, MaxAge: 6 * time.Hour}
 }
 

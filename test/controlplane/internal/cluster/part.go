@@ -21,12 +21,12 @@ type parts struct {
 }
 
 func newParts() *parts {
-	// One slot: whoever fails first is the cause, the rest are consequences.
+	// One slot is enough: the first failure causes the others.
 	return &parts{failed: make(chan error, 1)}
 }
 
-// start runs a component until its context ends. Ending on its own is a
-// failure, with or without an error.
+// start runs a component until its context ends. An earlier exit is a failure, with or without an
+// error.
 func (p *parts) start(ctx context.Context, name string, run func(context.Context) error) {
 	own, cancel := context.WithCancel(ctx)
 	started := &part{name: name, cancel: cancel, done: make(chan struct{})}
@@ -47,8 +47,7 @@ func (p *parts) start(ctx context.Context, name string, run func(context.Context
 	}()
 }
 
-// stop ends the components in the reverse order of their start and gives each
-// of them at most the given time.
+// stop stops the components in reverse order, each within the given time.
 func (p *parts) stop(each time.Duration) {
 	for i := len(p.running) - 1; i >= 0; i-- {
 		p.running[i].cancel()

@@ -15,13 +15,13 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/traffic"
 )
 
-// stopEach bounds the end of one part.
+// stopEach limits the time for stopping one part.
 const stopEach = 4 * time.Second
 
-// ErrMaxAge is the cause when a control plane ended because of its age.
+// ErrMaxAge means that a control plane stopped because of its age.
 var ErrMaxAge = errors.New("reached the maximum age")
 
-// plane is a control plane being run.
+// plane is a running control plane.
 type plane struct {
 	servers Servers
 	opts    Options
@@ -40,7 +40,7 @@ func Run(ctx context.Context, servers Servers, opts Options) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, lock.Release()) }()
-	// Warnings of the API are meant for people, not for the log of a server.
+	// API warnings are meant for people, not for a server log.
 	rest.SetDefaultWarningHandler(rest.NoWarnings{})
 
 	p, err := newPlane(servers, opts)
@@ -80,8 +80,8 @@ func newPlane(servers Servers, opts Options) (*plane, error) {
 	return &plane{servers: servers, opts: opts, state: state, store: store, gate: gate, phase: control.NewPhase(), parts: newParts()}, nil
 }
 
-// writeKubeconfigs gives each component a name of its own, so that the gate can
-// tell them apart, and all rights, so that none waits for roles to appear.
+// writeKubeconfigs gives each component its own user, so that the gate can distinguish them. The
+// users have all permissions, so that no component waits for roles.
 func writeKubeconfigs(h home.Home, store *pki.Store, server string) error {
 	all := []string{"system:masters"}
 	errs := []error{
@@ -96,8 +96,7 @@ func writeKubeconfigs(h home.Home, store *pki.Store, server string) error {
 
 // run starts the parts, waits for the end and stops the parts.
 func (p *plane) run(ctx context.Context) error {
-	// The parts get a context without the caller's end: they have to end in
-	// order, not all at once.
+	// The caller's cancellation doesn't reach the parts. They must stop in order, not all at once.
 	base := context.WithoutCancel(ctx)
 	defer p.parts.stop(stopEach)
 
@@ -117,7 +116,7 @@ func (p *plane) run(ctx context.Context) error {
 	}
 }
 
-// start brings the parts up. Waiting ends with ctx, the parts end with base.
+// start starts the parts. ctx cancels the wait, and base cancels the parts.
 func (p *plane) start(ctx, base context.Context) error {
 	setup := Setup{Options: p.opts, Ports: p.state.Ports, Gate: p.gate}
 	etcd, err := p.servers.Etcd(ctx, setup)
@@ -142,7 +141,7 @@ func (p *plane) start(ctx, base context.Context) error {
 	return p.startAroundAPI(ctx, base, wait)
 }
 
-// startAroundAPI starts what needs an API server.
+// startAroundAPI starts the parts that need an API server.
 func (p *plane) startAroundAPI(ctx, base context.Context, wait *waiter) error {
 	p.phase.Set("starting controllers and nodes")
 	if !p.opts.WithoutControllers {

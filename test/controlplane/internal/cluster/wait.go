@@ -14,7 +14,7 @@ import (
 
 const (
 	pollEvery = 30 * time.Millisecond
-	// pollLimit bounds a start even when the caller's context never ends.
+	// pollLimit limits the start even if the caller's context never ends.
 	pollLimit = 5 * time.Minute
 )
 
@@ -37,15 +37,14 @@ func newWaiter(kubeconfig string, failed <-chan error) (*waiter, error) {
 	return &waiter{client: client, failed: failed}, nil
 }
 
-// forAPI waits until the API server calls itself ready.
+// forAPI waits until the API server reports that it is ready.
 func (w *waiter) forAPI(ctx context.Context) error {
 	return w.poll(ctx, func(ctx context.Context) error {
 		return w.client.Discovery().RESTClient().Get().AbsPath("/readyz").Do(ctx).Error()
 	})
 }
 
-// forCluster waits until a client can make Pods in the default namespace and
-// have them scheduled.
+// forCluster waits until a client can create Pods in the default namespace and have them scheduled.
 func (w *waiter) forCluster(ctx context.Context, controllers bool, nodes int) error {
 	return w.poll(ctx, func(ctx context.Context) error {
 		if _, err := w.client.CoreV1().Namespaces().Get(ctx, metav1.NamespaceDefault, metav1.GetOptions{}); err != nil {
@@ -67,8 +66,8 @@ func (w *waiter) nodesUsable(ctx context.Context, controllers bool, want int) er
 	}
 	usable := 0
 	for i := range list.Items {
-		// The controller manager takes the first taint off; without it nothing
-		// schedules, so the taint does not matter.
+		// The controller manager removes the initial taint. Without controllers no scheduler runs,
+		// so the taint doesn't matter.
 		if !controllers || !hasTaint(&list.Items[i], corev1.TaintNodeNotReady) {
 			usable++
 		}

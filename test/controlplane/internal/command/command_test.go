@@ -17,8 +17,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/traffic"
 )
 
-// What start is told has to reach run.
-func TestRunArgs(t *testing.T) {
+// The options of start must reach run.
+func TestRunArgsKeepAllOptions(t *testing.T) {
 	h, err := home.Open(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
@@ -80,7 +80,7 @@ func run(t *testing.T, args ...string) (string, error) {
 	return out.String(), err
 }
 
-func TestWithoutAControlPlane(t *testing.T) {
+func TestCommandsWithoutAControlPlane(t *testing.T) {
 	dir := t.TempDir()
 	if out, err := run(t, "status", "--dir", dir); err != nil || !strings.Contains(out, `"stopped"`) {
 		t.Errorf("status: got %q, %v", out, err)
@@ -90,7 +90,7 @@ func TestWithoutAControlPlane(t *testing.T) {
 	}
 	for _, args := range [][]string{{"requests"}, {"latency"}, {"fault", "--list"}, {"user", "--name", "x"}} {
 		if _, err := run(t, append(args, "--dir", dir)...); err == nil {
-			t.Errorf("%v went well", args)
+			t.Errorf("%v succeeded unexpectedly", args)
 		}
 	}
 	if _, err := run(t, "status"); err == nil || !strings.Contains(err.Error(), "--dir") {

@@ -22,7 +22,7 @@ func newFault(open opener) *cobra.Command {
 	var opts faultOptions
 	cmd := &cobra.Command{
 		Use:   "fault",
-		Short: "Disturb requests that match",
+		Short: "Inject faults into matching requests",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			client, err := open.client()
@@ -54,20 +54,20 @@ func newFault(open opener) *cobra.Command {
 func bindFault(cmd *cobra.Command, opts *faultOptions) {
 	flags, rule := cmd.Flags(), &opts.rule
 	flags.StringVar(&rule.Match, "match", "",
-		"which requests: key=value pairs of verb, group, resource, subresource, namespace, name, method, path, user-agent, writes, dry-run, nth")
-	flags.IntVar(&rule.Status, "status", 0, "answer with this code instead of performing")
-	flags.IntVar(&rule.RetryAfter, "retry-after", 0, "with --status: seconds the client shall wait")
-	flags.StringVar(&rule.Message, "message", "", "with --status: message of the answer")
-	flags.BoolVar(&rule.Cut, "cut", false, "close the connection instead of performing")
-	flags.BoolVar(&opts.cutAfter, "cut-after", false, "perform, then close the connection without an answer")
-	flags.DurationVar(&rule.CutIn.Duration, "cut-in", 0, "perform and answer, and close the connection after this time")
-	flags.DurationVar(&rule.Delay.Duration, "delay", 0, "wait this time first")
+		"requests to match: key=value pairs of verb, group, resource, subresource, namespace, name, method, path, user-agent, writes, dry-run, nth")
+	flags.IntVar(&rule.Status, "status", 0, "respond with this status code instead of performing the request")
+	flags.IntVar(&rule.RetryAfter, "retry-after", 0, "with --status: seconds in the Retry-After header")
+	flags.StringVar(&rule.Message, "message", "", "with --status: message of the response")
+	flags.BoolVar(&rule.Cut, "cut", false, "close the connection instead of performing the request")
+	flags.BoolVar(&opts.cutAfter, "cut-after", false, "perform the request, then close the connection without a response")
+	flags.DurationVar(&rule.CutIn.Duration, "cut-in", 0, "perform the request and respond, then close the connection after this time")
+	flags.DurationVar(&rule.Delay.Duration, "delay", 0, "delay the request by this time")
 	flags.IntVar(&rule.KillPID, "kill-pid", 0, "kill this process and close the connection")
-	flags.StringVar(&rule.KillPIDFile, "kill-pid-file", "", "like --kill-pid, with the process id read from a file at that moment")
-	flags.StringVar(&opts.when, "when", "", "with --kill-pid or --cut: before (default) or after performing")
-	flags.IntVar(&rule.Times, "times", 0, "fire so many times (default: always, or once with nth)")
+	flags.StringVar(&rule.KillPIDFile, "kill-pid-file", "", "like --kill-pid, with the process id read from a file when the rule fires")
+	flags.StringVar(&opts.when, "when", "", "with --kill-pid or --cut: act before (default) or after the request is performed")
+	flags.IntVar(&rule.Times, "times", 0, "number of times that the rule fires (default: always, or once with nth)")
 	flags.BoolVar(&opts.list, "list", false, "list the rules with their counts")
-	flags.BoolVar(&opts.clear, "clear", false, "take all rules away")
+	flags.BoolVar(&opts.clear, "clear", false, "remove all rules")
 	cmd.MarkFlagsMutuallyExclusive("status", "cut", "cut-after", "cut-in", "kill-pid", "kill-pid-file", "list", "clear")
 }
 
@@ -110,7 +110,7 @@ func newLatency(open opener) *cobra.Command {
 			return printJSON(cmd.OutOrStdout(), latencies)
 		},
 	}
-	cmd.Flags().StringVar(&add, "add", "", "delay of each request; 0 takes it away, and all delays without --user-agent")
+	cmd.Flags().StringVar(&add, "add", "", "delay of each request; 0 removes the delay, or all delays without --user-agent")
 	cmd.Flags().StringVar(&latency.UserAgent, "user-agent", "", "only user agents with this prefix (default: every client)")
 	return cmd
 }

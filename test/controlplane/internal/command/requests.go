@@ -19,7 +19,7 @@ type requestsOptions struct {
 	list   bool
 }
 
-// summary is what the command prints by default.
+// summary is the default output of the command.
 type summary struct {
 	Since   time.Time       `json:"since"`
 	Total   int             `json:"total"`
@@ -46,14 +46,14 @@ func newRequests(open opener) *cobra.Command {
 		},
 	}
 	flags := cmd.Flags()
-	flags.BoolVar(&opts.reset, "reset", false, "forget all requests after printing")
+	flags.BoolVar(&opts.reset, "reset", false, "clear the recorded requests after printing")
 	flags.StringVar(&opts.filter.UserAgent, "user-agent", "", "only user agents with this prefix")
 	flags.StringVar(&opts.filter.Verb, "verb", "", "only this verb")
 	flags.StringVar(&opts.filter.Resource, "resource", "",
 		`only this resource: "deployments", "deployments.apps", "pods/log", "pods/*" or a path such as "/version"`)
 	flags.BoolVar(&opts.filter.Writes, "writes", false, "only create, update, patch, delete and deletecollection without dry run")
-	flags.BoolVar(&opts.filter.Clients, "clients", false, "leave out the control plane's own components")
-	flags.BoolVar(&opts.count, "count", false, "print the number alone")
+	flags.BoolVar(&opts.filter.Clients, "clients", false, "exclude the control plane's own components")
+	flags.BoolVar(&opts.count, "count", false, "print only the number")
 	flags.BoolVar(&opts.list, "list", false, "print every request as a line of JSON")
 	cmd.MarkFlagsMutuallyExclusive("count", "list")
 	return cmd

@@ -61,7 +61,7 @@ func (o opener) client() (*control.Client, error) {
 		return nil, err
 	}
 	if pid == 0 {
-		return nil, errors.New("no control plane runs in this directory")
+		return nil, errors.New("no control plane is running in this directory")
 	}
 	state, err := h.LoadState()
 	if err != nil {

@@ -38,7 +38,7 @@ func newRun(open opener, servers cluster.Servers) *cobra.Command {
 	return cmd
 }
 
-// runForeground runs until a signal; a second signal ends at once.
+// runForeground runs until it receives a signal. A second signal exits at once.
 func runForeground(ctx context.Context, servers cluster.Servers, opts cluster.Options) error {
 	ctx, stop := signal.NotifyContext(ctx, syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
@@ -47,15 +47,15 @@ func runForeground(ctx context.Context, servers cluster.Servers, opts cluster.Op
 }
 
 func bindOptions(flags *pflag.FlagSet, opts *cluster.Options) {
-	flags.BoolVar(&opts.Fsync, "fsync", opts.Fsync, "let etcd flush to disk, as a real one does")
+	flags.BoolVar(&opts.Fsync, "fsync", opts.Fsync, "make etcd flush to disk")
 	flags.BoolVar(&opts.WithoutControllers, "without-controllers", opts.WithoutControllers,
-		"run neither kube-controller-manager nor kube-scheduler")
+		"don't run kube-controller-manager and kube-scheduler")
 	flags.IntVar(&opts.Nodes, "nodes", opts.Nodes, "number of stand-in nodes (default 2, or 0 without controllers)")
 	flags.StringArrayVar(&opts.APIServerFlags, "apiserver-flag", nil, "flag of kube-apiserver as name=value (repeatable)")
-	flags.DurationVar(&opts.MaxAge, "max-age", opts.MaxAge, "end by itself after this time; 0 means never")
+	flags.DurationVar(&opts.MaxAge, "max-age", opts.MaxAge, "stop automatically after this time; 0 means never")
 }
 
-// runArgs is the command line that bindOptions reads back as the same options.
+// runArgs returns the command line that bindOptions parses into the same options.
 func runArgs(opts cluster.Options) []string {
 	args := []string{
 		"run", "--dir", opts.Home.Root(),

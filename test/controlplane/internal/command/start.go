@@ -21,7 +21,7 @@ const (
 	startTimeout = time.Minute
 	startPoll    = 25 * time.Millisecond
 	watchPoll    = 200 * time.Millisecond
-	// startCall bounds one look at the phase while starting.
+	// startCall limits one request for the phase during the start.
 	startCall = time.Second
 )
 
@@ -38,7 +38,7 @@ func newStart(open opener) *cobra.Command {
 				return err
 			}
 			opts.Home = h
-			ctx, cancel := context.WithTimeoutCause(cmd.Context(), timeout, fmt.Errorf("not up within %s", timeout))
+			ctx, cancel := context.WithTimeoutCause(cmd.Context(), timeout, fmt.Errorf("the control plane didn't start within %s", timeout))
 			defer cancel()
 			if err := start(ctx, opts, cmd.ErrOrStderr()); err != nil {
 				return fmt.Errorf("%w\nlast lines of the log:\n%s", err, tail(h.Log()))
@@ -48,7 +48,7 @@ func newStart(open opener) *cobra.Command {
 		},
 	}
 	bindOptions(cmd.Flags(), &opts)
-	cmd.Flags().DurationVar(&timeout, "timeout", timeout, "how long to wait until it is up")
+	cmd.Flags().DurationVar(&timeout, "timeout", timeout, "time to wait for the control plane to start")
 	return cmd
 }
 
@@ -70,17 +70,17 @@ func start(ctx context.Context, opts cluster.Options, progress io.Writer) error 
 	}
 	if err := waitUp(ctx, opts.Home, ended, progress); err != nil {
 		if pid == 0 {
-			// What did not come up must not stay in the background.
+			// A control plane that failed to start must not stay in the background.
 			err = errors.Join(err, stop(context.WithoutCancel(ctx), opts.Home, true))
 		}
 		return err
 	}
-	_, _ = fmt.Fprintf(progress, "up after %.1fs\n", time.Since(began).Seconds()) // progress is a courtesy
+	_, _ = fmt.Fprintf(progress, "up after %.1fs\n", time.Since(began).Seconds()) // progress output is optional
 	return nil
 }
 
-// runningToStay returns the process that runs in the home, or 0. One that is
-// stopping is waited for.
+// runningToStay returns the process that runs in the home, or 0. It waits for a process that is
+// stopping.
 func runningToStay(ctx context.Context, h home.Home) (int, error) {
 	for {
 		pid, err := h.Running()
@@ -95,18 +95,18 @@ func runningToStay(ctx context.Context, h home.Home) (int, error) {
 	}
 }
 
-// watch tells when a process that another one started has ended.
+// watch reports the exit of a process that another command started.
 func watch(ctx context.Context, h home.Home, pid int, ended chan<- error) {
 	for ctx.Err() == nil {
 		if running, err := h.Running(); err == nil && running != pid {
-			ended <- errors.New("the control plane ended")
+			ended <- errors.New("the control plane exited")
 			return
 		}
 		time.Sleep(watchPoll)
 	}
 }
 
-// launch runs this program apart from our terminal, so that it outlives us.
+// launch starts this program detached from the terminal, so that it outlives this process.
 func launch(opts cluster.Options, ended chan<- error) error {
 	program, err := os.Executable()
 	if err != nil {
@@ -116,7 +116,7 @@ func launch(opts cluster.Options, ended chan<- error) error {
 	if err != nil {
 		return fmt.Errorf("open log: %w", err)
 	}
-	defer func() { _ = log.Close() }() // the child has its own
+	defer func() { _ = log.Close() }() // the child has its own descriptor
 	cmd := exec.Command(program, runArgs(opts)...)
 	cmd.Stdout, cmd.Stderr = log, log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
@@ -128,18 +128,18 @@ func launch(opts cluster.Options, ended chan<- error) error {
 		if err == nil {
 			err = errors.New("exit status 0")
 		}
-		ended <- fmt.Errorf("the control plane ended: %w", err)
+		ended <- fmt.Errorf("the control plane exited: %w", err)
 	}()
 	return nil
 }
 
-// waitUp waits for the phase up and tells each new phase.
+// waitUp waits for the phase up and prints each new phase.
 func waitUp(ctx context.Context, h home.Home, ended <-chan error, progress io.Writer) error {
 	last := ""
 	for {
 		phase := currentPhase(ctx, h)
 		if phase != "" && phase != last && phase != control.PhaseUp {
-			_, _ = fmt.Fprintln(progress, phase) // progress is a courtesy
+			_, _ = fmt.Fprintln(progress, phase) // progress output is optional
 		}
 		if phase == control.PhaseUp {
 			return nil

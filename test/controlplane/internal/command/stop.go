@@ -23,7 +23,7 @@ func newStop(open opener) *cobra.Command {
 	var kill bool
 	cmd := &cobra.Command{
 		Use:   "stop",
-		Short: "Stop the control plane; its data stays for the next start",
+		Short: "Stop the control plane and keep its data for the next start",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			h, err := open()
@@ -33,11 +33,11 @@ func newStop(open opener) *cobra.Command {
 			return stop(cmd.Context(), h, kill)
 		},
 	}
-	cmd.Flags().BoolVar(&kill, "kill", false, "kill at once, as a crash would")
+	cmd.Flags().BoolVar(&kill, "kill", false, "kill the process at once, to simulate a crash")
 	return cmd
 }
 
-// stop ends the process that holds the lock and waits until it is gone.
+// stop stops the process that holds the lock and waits until it has exited.
 func stop(ctx context.Context, h home.Home, kill bool) error {
 	pid, err := h.Running()
 	if err != nil || pid == 0 {
@@ -55,7 +55,7 @@ func signalAndWait(ctx context.Context, h home.Home, pid int, signal syscall.Sig
 	if err := syscall.Kill(pid, signal); err != nil && !errors.Is(err, syscall.ESRCH) {
 		return fmt.Errorf("signal process %d: %w", pid, err)
 	}
-	ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("process %d did not end within %s", pid, limit))
+	ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("process %d did not exit within %s", pid, limit))
 	defer cancel()
 	for {
 		running, err := h.Running()
@@ -73,7 +73,7 @@ func signalAndWait(ctx context.Context, h home.Home, pid int, signal syscall.Sig
 func newStatus(open opener) *cobra.Command {
 	return &cobra.Command{
 		Use:   "status",
-		Short: "Print the process id and the phase as JSON; the phase is \"stopped\" when none runs",
+		Short: "Print the process id and the phase as JSON; the phase is \"stopped\" if no control plane is running",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			h, err := open()

@@ -11,7 +11,7 @@ const (
 	tailLines = 20
 )
 
-// tail returns the last lines of a file, or why there are none.
+// tail returns the last lines of a file, or the reason why it has no lines to show.
 func tail(path string) string {
 	file, err := os.Open(path)
 	if err != nil {

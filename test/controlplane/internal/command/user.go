@@ -15,7 +15,7 @@ func newUser(open opener) *cobra.Command {
 	var user pki.Client
 	cmd := &cobra.Command{
 		Use:   "user",
-		Short: "Make a kubeconfig with a client certificate and print its path",
+		Short: "Create a kubeconfig with a client certificate and print its path",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			h, err := open()
@@ -32,7 +32,7 @@ func newUser(open opener) *cobra.Command {
 	}
 	cmd.Flags().StringVar(&user.Name, "name", "", "name of the user (required)")
 	cmd.Flags().StringArrayVar(&user.Groups, "group", nil, "group of the user (repeatable)")
-	cmd.Flags().BoolVar(&user.Expired, "expired", false, "make a certificate that has expired already")
+	cmd.Flags().BoolVar(&user.Expired, "expired", false, "create an expired certificate")
 	return cmd
 }
 
@@ -49,8 +49,8 @@ func makeUser(h home.Home, user pki.Client) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	// Names such as system:serviceaccount:a:b are fine in a certificate, but
-	// not all are in a path.
+	// Names such as system:serviceaccount:a:b are valid in a certificate, but may be invalid in a
+	// path.
 	path := h.UserKubeconfig(strings.NewReplacer("/", "_", ":", "_").Replace(user.Name))
 	return path, pki.WriteKubeconfig(store, state.APIURL(), path, user)
 }

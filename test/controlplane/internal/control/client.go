@@ -23,17 +23,17 @@ type Client struct {
 	http  *http.Client
 }
 
-// NewClient makes a client of the control plane with the given state.
+// NewClient returns a client for the control plane with the given state.
 func NewClient(state home.State) *Client {
 	return &Client{url: state.ControlURL(), token: state.Token, http: &http.Client{Timeout: callLimit}}
 }
 
-// Status asks how the control plane is doing.
+// Status returns the status of the control plane.
 func (c *Client) Status(ctx context.Context) (Status, error) {
 	return fetch[Status](ctx, c, http.MethodGet, "/status", nil)
 }
 
-// Requests asks for the recorded requests and may forget them.
+// Requests returns the recorded requests, and optionally clears them.
 func (c *Client) Requests(ctx context.Context, filter traffic.Filter, reset bool) (traffic.Snapshot, error) {
 	method := http.MethodGet
 	if reset {
@@ -52,12 +52,12 @@ func (c *Client) Rules(ctx context.Context) ([]traffic.RuleState, error) {
 	return fetch[[]traffic.RuleState](ctx, c, http.MethodGet, "/rules", nil)
 }
 
-// ClearRules takes all rules away.
+// ClearRules removes all rules.
 func (c *Client) ClearRules(ctx context.Context) ([]traffic.RuleState, error) {
 	return fetch[[]traffic.RuleState](ctx, c, http.MethodDelete, "/rules", nil)
 }
 
-// SetLatency changes a delay and lists what is then in force.
+// SetLatency changes a delay and returns the active delays.
 func (c *Client) SetLatency(ctx context.Context, latency traffic.Latency) ([]traffic.Latency, error) {
 	return fetch[[]traffic.Latency](ctx, c, http.MethodPost, "/latencies", latency)
 }
@@ -90,13 +90,13 @@ func (c *Client) call(ctx context.Context, method, path string, body, into any) 
 	defer func() { _ = response.Body.Close() }() // read only
 	answer, err := io.ReadAll(response.Body)
 	if err != nil {
-		return fmt.Errorf("read answer of the control plane: %w", err)
+		return fmt.Errorf("read response from the control plane: %w", err)
 	}
 	if response.StatusCode != http.StatusOK {
-		return fmt.Errorf("the control plane refused: %s", strings.TrimSpace(string(answer)))
+		return fmt.Errorf("the control plane refused the request: %s", strings.TrimSpace(string(answer)))
 	}
 	if err := json.Unmarshal(answer, into); err != nil {
-		return fmt.Errorf("parse answer of the control plane: %w", err)
+		return fmt.Errorf("parse response from the control plane: %w", err)
 	}
 	return nil
 }

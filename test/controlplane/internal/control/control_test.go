@@ -72,7 +72,7 @@ func TestRules(t *testing.T) {
 		t.Errorf("listed %+v, %v", listed, err)
 	}
 	if _, err := client.AddRule(t.Context(), traffic.Rule{Status: 1}); err == nil || !strings.Contains(err.Error(), "status 1") {
-		t.Errorf("a bad rule: %v", err)
+		t.Errorf("an invalid rule: %v", err)
 	}
 	if left, err := client.ClearRules(t.Context()); err != nil || len(left) != 0 {
 		t.Errorf("left %+v, %v", left, err)
@@ -90,13 +90,13 @@ func TestLatencies(t *testing.T) {
 	}
 }
 
-func TestTokenIsNeeded(t *testing.T) {
+func TestTokenIsRequired(t *testing.T) {
 	client, state := listen(t, traffic.NewGate(""), NewPhase())
 	if _, err := client.Status(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	state.Token = "guessed"
 	if _, err := NewClient(state).Status(t.Context()); err == nil {
-		t.Error("another token was taken")
+		t.Error("a wrong token was accepted")
 	}
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/traffic"
 )
 
-// bodyLimit bounds what a call may send.
+// bodyLimit limits the size of a request body.
 const bodyLimit = 1 << 20
 
 // Endpoint is the running endpoint.
@@ -40,22 +40,22 @@ func Listen(state home.State, gate *traffic.Gate, phase *Phase) (*Endpoint, erro
 	}
 	go func() {
 		if err := server.Serve(listener); err != nil && err != http.ErrServerClosed {
-			klog.ErrorS(err, "The control endpoint ended")
+			klog.ErrorS(err, "The control endpoint stopped")
 		}
 	}()
 	return &Endpoint{server: server}, nil
 }
 
-// Close ends the endpoint.
+// Close stops the endpoint.
 func (e *Endpoint) Close() {
-	_ = e.server.Close() // the process is about to end
+	_ = e.server.Close() // the process is about to exit
 }
 
 func guard(token string, next http.Handler) http.Handler {
 	want := []byte("Bearer " + token)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if subtle.ConstantTimeCompare([]byte(r.Header.Get("Authorization")), want) != 1 {
-			http.Error(w, "the token of the control plane's directory is needed", http.StatusUnauthorized)
+			http.Error(w, "the request needs the token from the control plane's directory", http.StatusUnauthorized)
 			return
 		}
 		r.Body = http.MaxBytesReader(w, r.Body, bodyLimit)
@@ -130,6 +130,6 @@ func decode(w http.ResponseWriter, r *http.Request, into any) bool {
 func reply(w http.ResponseWriter, value any) {
 	w.Header().Set("Content-Type", "application/json")
 	if err := json.NewEncoder(w).Encode(value); err != nil {
-		klog.ErrorS(err, "A reply of the control endpoint was not sent")
+		klog.ErrorS(err, "The control endpoint failed to send a response")
 	}
 }

@@ -11,7 +11,7 @@ type Home struct {
 	root string
 }
 
-// Open returns the home at dir and makes the directory when it is missing.
+// Open returns the home at dir and creates the directory when it is missing.
 func Open(dir string) (Home, error) {
 	root, err := filepath.Abs(dir)
 	if err != nil {
@@ -29,7 +29,7 @@ func (h Home) Root() string { return h.root }
 // Kubeconfig is the administrator's kubeconfig.
 func (h Home) Kubeconfig() string { return filepath.Join(h.root, "kubeconfig") }
 
-// UserKubeconfig is the kubeconfig of a user made on request.
+// UserKubeconfig is the kubeconfig of a user created with the user command.
 func (h Home) UserKubeconfig(name string) string {
 	return filepath.Join(h.root, "users", name+".kubeconfig")
 }
@@ -42,10 +42,10 @@ func (h Home) ComponentKubeconfig(name string) string {
 // PKI is the directory of certificates and keys.
 func (h Home) PKI() string { return filepath.Join(h.root, "pki") }
 
-// Log is the file that takes the output of a background process.
+// Log is the file that receives the output of a background process.
 func (h Home) Log() string { return filepath.Join(h.root, "log") }
 
-// EtcdLog is the file that takes the log of etcd.
+// EtcdLog is the file that receives the log of etcd.
 func (h Home) EtcdLog() string { return filepath.Join(h.root, "etcd.log") }
 
 // EtcdData is the directory of etcd's data.

@@ -17,7 +17,7 @@ func openTemp(t *testing.T) Home {
 	return h
 }
 
-func TestStateStays(t *testing.T) {
+func TestStateIsKept(t *testing.T) {
 	h := openTemp(t)
 	if _, err := h.LoadState(); err == nil {
 		t.Error("a new home has a state")
@@ -45,7 +45,7 @@ func TestBrokenStateIsNotReplaced(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := h.EnsureState(); err == nil {
-		t.Error("a broken state was taken")
+		t.Error("a broken state was accepted")
 	}
 }
 

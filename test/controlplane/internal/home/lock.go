@@ -16,10 +16,10 @@ const (
 )
 
 // ErrLocked is returned by Lock when another process runs in this home.
-var ErrLocked = errors.New("a control plane already runs in this directory")
+var ErrLocked = errors.New("a control plane is already running in this directory")
 
-// Lock is held by the running control plane. The kernel drops it when the
-// process ends, however it ends.
+// Lock is held by the running control plane. The kernel releases it when the process exits for any
+// reason.
 type Lock struct {
 	file *os.File
 }
@@ -37,7 +37,7 @@ func (h Home) Lock() (*Lock, error) {
 }
 
 func takeLock(file *os.File) error {
-	// Running holds the lock for an instant when it looks: try again for a while.
+	// Running briefly holds the lock to check it, so retry for a while.
 	var err error
 	for range lockAttempts {
 		if err = syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err == nil {
@@ -57,7 +57,7 @@ func takeLock(file *os.File) error {
 	return nil
 }
 
-// Release gives the lock back.
+// Release releases the lock.
 func (l *Lock) Release() error {
 	return l.file.Close()
 }
@@ -73,8 +73,8 @@ func (h Home) Running() (int, error) {
 	}
 	defer func() { _ = file.Close() }() // read only
 
-	// A shared lock: two callers that ask at the same time must not take each
-	// other for the control plane.
+	// The lock is shared, so that two concurrent callers don't mistake each other for the control
+	// plane.
 	err = syscall.Flock(int(file.Fd()), syscall.LOCK_SH|syscall.LOCK_NB)
 	if err == nil {
 		return 0, nil
@@ -85,8 +85,8 @@ func (h Home) Running() (int, error) {
 	return settledPID(h.lockFile())
 }
 
-// settledPID reads the pid twice: a process that has just taken the lock may
-// not yet have replaced the pid of its predecessor, which may be anyone's now.
+// settledPID reads the pid twice. A process that has just taken the lock may not have replaced the
+// previous pid yet, and that pid may now belong to any process.
 func settledPID(path string) (int, error) {
 	last := 0
 	for range lockAttempts {
@@ -97,7 +97,7 @@ func settledPID(path string) (int, error) {
 		last = pid
 		time.Sleep(lockPause)
 	}
-	return 0, errors.New("read lock: the process id does not settle")
+	return 0, errors.New("read lock: the process id keeps changing")
 }
 
 func readPID(path string) (int, error) {
@@ -107,7 +107,7 @@ func readPID(path string) (int, error) {
 	}
 	pid, err := strconv.Atoi(strings.TrimSpace(string(raw)))
 	if err != nil || pid <= 1 {
-		return 0, fmt.Errorf("read lock: %q is no process id", raw)
+		return 0, fmt.Errorf("read lock: %q isn't a process id", raw)
 	}
 	return pid, nil
 }

@@ -7,9 +7,8 @@ import (
 	"net"
 )
 
-// Ports come from below the usual ephemeral range: a stopped control plane must
-// find its ports free when it starts again, and outgoing connections of other
-// programs would take ephemeral ones in the meantime.
+// Ports are below the usual ephemeral range. A stopped control plane needs the same ports when it
+// restarts, and outgoing connections of other programs could take ephemeral ones in the meantime.
 const (
 	firstPort    = 20000
 	portCount    = 10000
@@ -38,5 +37,5 @@ func freePorts(n int) ([]int, error) {
 			return ports, nil
 		}
 	}
-	return nil, errors.New("find free ports: too many tried ports were taken")
+	return nil, errors.New("find free ports: too many ports are in use")
 }

@@ -11,11 +11,11 @@ import (
 	"path/filepath"
 )
 
-// State is what a home remembers between runs.
+// State has the settings that a home keeps between runs.
 type State struct {
 	Ports Ports `json:"ports"`
-	// Token guards the control endpoint: anyone on this machine can reach its
-	// port, and it can be told to kill a process.
+	// Token protects the control endpoint. Any user of this machine can reach its port, and a rule
+	// can kill a process.
 	Token string `json:"token"`
 }
 
@@ -34,7 +34,7 @@ func (s State) APIURL() string { return fmt.Sprintf("https://127.0.0.1:%d", s.Po
 // ControlURL is the address of the control endpoint.
 func (s State) ControlURL() string { return fmt.Sprintf("http://127.0.0.1:%d", s.Ports.Control) }
 
-// LoadState reads the state; it is an error when there is none yet.
+// LoadState reads the state. A missing state is an error.
 func (h Home) LoadState() (State, error) {
 	var state State
 	raw, err := os.ReadFile(h.stateFile())
@@ -47,7 +47,7 @@ func (h Home) LoadState() (State, error) {
 	return state, nil
 }
 
-// EnsureState reads the state or makes and stores a new one.
+// EnsureState reads the state or creates and stores a new one.
 func (h Home) EnsureState() (State, error) {
 	state, err := h.LoadState()
 	if err == nil || !errors.Is(err, fs.ErrNotExist) {
@@ -71,7 +71,7 @@ func newState() (State, error) {
 	}
 	secret := make([]byte, 16)
 	if _, err := rand.Read(secret); err != nil {
-		return State{}, fmt.Errorf("make control token: %w", err)
+		return State{}, fmt.Errorf("generate control token: %w", err)
 	}
 	return State{
 		Ports: Ports{API: ports[0], EtcdClient: ports[1], EtcdPeer: ports[2], Kubelet: ports[3], Control: ports[4]},
@@ -79,11 +79,10 @@ func newState() (State, error) {
 	}, nil
 }
 
-// WriteFile stores raw under path so that a reader sees all of it or nothing,
-// making the parent directory when it is missing.
+// WriteFile writes raw to path atomically. It creates the parent directory if necessary.
 func WriteFile(path string, raw []byte) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		return fmt.Errorf("make parent directory: %w", err)
+		return fmt.Errorf("create parent directory: %w", err)
 	}
 	next := path + ".next"
 	if err := os.WriteFile(next, raw, 0o600); err != nil {

@@ -52,8 +52,8 @@ func (Servers) APIServer(ctx context.Context, setup cluster.Setup, flags []strin
 	return prepared.Run, nil
 }
 
-// wrapHandlerChain changes the aggregator only: it is the last of the three
-// chained servers, and requests pass the handler chain of the last one alone.
+// wrapHandlerChain changes only the aggregator. It is the last of the three chained servers, and
+// requests pass only its handler chain.
 func wrapHandlerChain(config *app.Config, gate *traffic.Gate) {
 	generic := &config.Aggregator.GenericConfig.Config
 	build := generic.BuildHandlerChainFunc

@@ -44,8 +44,7 @@ func etcdConfig(setup cluster.Setup) *embed.Config {
 	config.InitialCluster = config.InitialClusterFromName(config.Name)
 	config.UnsafeNoFsync = !setup.Fsync
 	config.QuotaBackendBytes = etcdQuota
-	// A single member votes for itself: waiting as long as a real cluster
-	// would only delay the start.
+	// A single member votes for itself. The usual election timeout would only delay the start.
 	config.TickMs, config.ElectionMs = 10, 100
 	config.LogLevel = "warn"
 	config.LogOutputs = []string{setup.Home.EtcdLog()}

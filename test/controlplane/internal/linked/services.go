@@ -23,12 +23,12 @@ import (
 // resolveTimeout bounds the search for an endpoint.
 const resolveTimeout = 5 * time.Second
 
-// services plays the network between the API server and what it calls behind Services:
-// webhooks and aggregated servers. Endpoints of local processes are on this machine.
+// services simulates the network between the API server and the webhooks and aggregated servers
+// behind Services. Endpoints of local processes are on this machine.
 type services struct {
 	// self is where the API server itself listens.
 	self string
-	// client is made at the first call, when the server answers.
+	// client is created at the first call, when the server is running.
 	client func() (kubernetes.Interface, error)
 }
 
@@ -42,7 +42,7 @@ func newServices(kubeconfig, self string) webhook.ServiceResolver {
 	})}
 }
 
-// ResolveEndpoint finds out where a port of a Service leads.
+// ResolveEndpoint returns the address behind a port of a Service.
 func (s *services) ResolveEndpoint(namespace, name string, port int32) (*url.URL, error) {
 	if namespace == metav1.NamespaceDefault && name == "kubernetes" {
 		return url.Parse(s.self)
@@ -86,7 +86,7 @@ func nameOfPort(service *corev1.Service, port int32) (string, bool) {
 	return "", false
 }
 
-// readyEndpoint is the first endpoint that takes traffic at the named port, if any.
+// readyEndpoint is the first endpoint that accepts traffic at the named port, if any.
 func readyEndpoint(slice *discoveryv1.EndpointSlice, portName string) *url.URL {
 	for _, port := range slice.Ports {
 		if ptr.Deref(port.Name, "") != portName || port.Port == nil {

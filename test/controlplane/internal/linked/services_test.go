@@ -24,6 +24,6 @@ func TestReadyEndpoint(t *testing.T) {
 		t.Errorf("got %v, want %s", got, want)
 	}
 	if got := readyEndpoint(slice, "none"); got != nil {
-		t.Errorf("got %s for a port that isn't there", got)
+		t.Errorf("got %s for a missing port", got)
 	}
 }

@@ -40,11 +40,11 @@ type Authority struct {
 type Client struct {
 	Name   string
 	Groups []string
-	// Expired makes a certificate whose time is already over.
+	// Expired creates a certificate that has already expired.
 	Expired bool
 }
 
-// NewAuthority makes a self-signed authority.
+// NewAuthority creates a self-signed authority.
 func NewAuthority(name string) (*Authority, error) {
 	key, err := newKey()
 	if err != nil {
@@ -121,8 +121,7 @@ func (a *Authority) issue(template *x509.Certificate) (Pair, error) {
 	return sign(template, a.cert, key, a.key)
 }
 
-// newKey makes an elliptic-curve key: an RSA one would cost a noticeable part
-// of the start.
+// newKey generates an elliptic-curve key. An RSA key would noticeably slow down the start.
 func newKey() (*ecdsa.PrivateKey, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -134,7 +133,7 @@ func newKey() (*ecdsa.PrivateKey, error) {
 func newTemplate(subject pkix.Name, until time.Time) (*x509.Certificate, error) {
 	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 120))
 	if err != nil {
-		return nil, fmt.Errorf("make serial number: %w", err)
+		return nil, fmt.Errorf("generate serial number: %w", err)
 	}
 	return &x509.Certificate{
 		SerialNumber:          serial,

@@ -39,7 +39,7 @@ func EnsureKubeconfig(store *Store, server, path string, client Client) error {
 		return nil
 	}
 	if !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("look for kubeconfig: %w", err)
+		return fmt.Errorf("check for kubeconfig: %w", err)
 	}
 	return WriteKubeconfig(store, server, path, client)
 }

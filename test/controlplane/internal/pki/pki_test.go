@@ -12,7 +12,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 )
 
-func TestEnsureKeepsWhatIsThere(t *testing.T) {
+func TestEnsureKeepsExistingFiles(t *testing.T) {
 	dir := t.TempDir()
 	first, err := Ensure(dir, "10.0.0.1")
 	if err != nil {
@@ -91,6 +91,6 @@ func TestOpenNeedsAnAuthority(t *testing.T) {
 		t.Error("an empty directory was opened")
 	}
 	if _, err := ParseAuthority(Pair{Cert: []byte("x"), Key: []byte("y")}); err == nil {
-		t.Error("nonsense was parsed")
+		t.Error("invalid PEM was accepted")
 	}
 }

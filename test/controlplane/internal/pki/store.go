@@ -24,7 +24,7 @@ type Store struct {
 	authority *Authority
 }
 
-// Ensure opens the store at dir and first makes what is missing in it.
+// Ensure creates the missing files of the store at dir, and opens the store.
 func Ensure(dir, serviceAddress string) (*Store, error) {
 	store, err := openOrMake(dir)
 	if err != nil {
@@ -77,13 +77,13 @@ func (s *Store) AuthorityCert() string { return s.certFile(pairAuthority) }
 // AuthorityKey is the file of the authority's key.
 func (s *Store) AuthorityKey() string { return s.keyFile(pairAuthority) }
 
-// APIServer is the certificate and key file the API server serves with.
+// APIServer returns the API server's serving certificate and key files.
 func (s *Store) APIServer() (cert, key string) { return s.certFile(pairAPI), s.keyFile(pairAPI) }
 
-// Kubelet is the certificate and key file the stand-in kubelet serves with.
+// Kubelet returns the stand-in kubelet's serving certificate and key files.
 func (s *Store) Kubelet() (cert, key string) { return s.certFile(pairKubelet), s.keyFile(pairKubelet) }
 
-// ToKubelet is the certificate and key file the API server shows to kubelets.
+// ToKubelet returns the API server's client certificate and key files for kubelets.
 func (s *Store) ToKubelet() (cert, key string) {
 	return s.certFile(pairToKubelet), s.keyFile(pairToKubelet)
 }
@@ -107,7 +107,7 @@ func (s *Store) ensureServiceAccountKey() error {
 }
 
 func (s *Store) ensure(name string, make func() (Pair, error)) error {
-	// The certificate is written last, so its presence means a whole pair.
+	// The certificate is written last, so its presence means that the pair is complete.
 	if _, err := os.Stat(s.certFile(name)); err == nil {
 		return nil
 	}

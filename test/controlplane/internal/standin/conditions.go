@@ -50,7 +50,7 @@ func readiness(outcome fate) (corev1.ConditionStatus, string) {
 	}
 }
 
-// gatesOpen tells whether all readiness gates are true.
+// gatesOpen reports whether all readiness gates are true.
 func gatesOpen(pod *corev1.Pod) bool {
 	for _, gate := range pod.Spec.ReadinessGates {
 		if condition := findCondition(&pod.Status, gate.ConditionType); condition == nil || condition.Status != corev1.ConditionTrue {
@@ -69,7 +69,7 @@ func findCondition(status *corev1.PodStatus, kind corev1.PodConditionType) *core
 	return nil
 }
 
-// setCondition keeps the transition time while the value stays.
+// setCondition keeps the transition time if the value is unchanged.
 func setCondition(status *corev1.PodStatus, condition corev1.PodCondition) {
 	old := findCondition(status, condition.Type)
 	if old == nil {

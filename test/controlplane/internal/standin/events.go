@@ -10,8 +10,8 @@ import (
 	"k8s.io/client-go/tools/record"
 )
 
-// podEvents reports troubles as a kubelet does. Pods that fare well get no
-// events: nothing reads them, and each is a write.
+// podEvents reports problems as a kubelet does. Healthy Pods get no events, since nothing reads
+// them and each event is a write.
 type podEvents struct {
 	broadcaster record.EventBroadcaster
 	recorder    record.EventRecorder
@@ -26,7 +26,7 @@ func newPodEvents(client kubernetes.Interface) *podEvents {
 
 func (e *podEvents) stop() { e.broadcaster.Shutdown() }
 
-// report looks for containers that came into trouble between two statuses.
+// report finds containers that started to fail between two statuses.
 func (e *podEvents) report(before, after *corev1.Pod) {
 	for i := range after.Status.ContainerStatuses {
 		status := &after.Status.ContainerStatuses[i]

@@ -35,8 +35,8 @@ type executor struct {
 	pod     *corev1.Pod
 }
 
-// ExecInContainer runs a command: a real one where the Pod asks for it, else a
-// simulated one.
+// ExecInContainer runs a command as a local process if the Pod requests that, and simulates it
+// otherwise.
 func (e *executor) ExecInContainer(
 	ctx context.Context, _, _, container string, command []string, stdin io.Reader, stdout, stderr io.WriteCloser,
 	_ bool, _ <-chan remotecommand.TerminalSize, _ time.Duration,
@@ -55,14 +55,14 @@ func (e *executor) ExecInContainer(
 	return nil
 }
 
-// AttachContainer shows the log of the container and what is added to it. A
-// real one begins with now, but there a client attaches before much is written.
+// AttachContainer prints the container's log from the beginning and follows it. A real kubelet
+// prints only new output, but its clients attach before much is written.
 func (e *executor) AttachContainer(
 	ctx context.Context, _, _, container string, _ io.Reader, stdout, _ io.WriteCloser,
 	_ bool, _ <-chan remotecommand.TerminalSize,
 ) error {
 	if stdout == nil {
-		return errors.New("attach without output is not played")
+		return errors.New("attach without output isn't supported")
 	}
 	options := logOptions{follow: true, tail: -1}
 	return e.kubelet.writeLog(ctx, e.pod, container, options, stdout)
@@ -80,7 +80,7 @@ func (e *executor) runProcess(ctx context.Context, container string, command []s
 	if err != nil {
 		return err
 	}
-	defer func() { _ = os.RemoveAll(dir) }() // the home's end takes what stays
+	defer func() { _ = os.RemoveAll(dir) }() // leftovers are deleted with the home
 	ctx, cancel := context.WithTimeout(ctx, execLimit)
 	defer cancel()
 	env := podEnv(e.pod, &e.pod.Spec.Containers[i])
@@ -97,7 +97,7 @@ func (e *executor) runProcess(ctx context.Context, container string, command []s
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = streams.in, streams.out, streams.err
 	cmd.SysProcAttr = child.OwnGroup()
 	cmd.Cancel = func() error { killGroup(cmd); return nil }
-	// Input that nobody closes must not keep a command that has ended.
+	// Open input must not block after the command has exited.
 	cmd.WaitDelay = 100 * time.Millisecond
 	err = cmd.Run()
 	if cmd.ProcessState == nil {
@@ -109,8 +109,8 @@ func (e *executor) runProcess(ctx context.Context, container string, command []s
 	return nil
 }
 
-// lookPath finds a program on the search path of a container; the last of several
-// PATH counts, as it does for the program itself.
+// lookPath finds a program on a container's search path. If PATH is set several times, the last
+// value counts, as it does for the program.
 func lookPath(program string, env []string) (string, error) {
 	if strings.ContainsRune(program, '/') {
 		return program, nil
@@ -134,8 +134,8 @@ func exitError(code int) error {
 	return utilexec.CodeExitError{Err: fmt.Errorf("command terminated with exit code %d", code), Code: code}
 }
 
-// forwarder connects port-forward to the port of a Pod's local process or, where
-// nothing listens there, to the same port of this machine.
+// forwarder connects port-forward to the port of a Pod's local process. If nothing listens there,
+// it uses the same port of this machine.
 type forwarder struct {
 	address string
 }
@@ -151,7 +151,7 @@ func (f forwarder) PortForward(ctx context.Context, _, _ string, port int32, str
 		return fmt.Errorf("connect to port %d: %w", port, err)
 	}
 	var copies sync.WaitGroup
-	closeBoth := func() { _, _ = conn.Close(), stream.Close() } // one is closed already
+	closeBoth := func() { _, _ = conn.Close(), stream.Close() } // one side is already closed
 	copies.Go(func() { defer closeBoth(); _, _ = io.Copy(conn, stream) })
 	copies.Go(func() { defer closeBoth(); _, _ = io.Copy(stream, conn) })
 	copies.Wait()

@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// A program is looked for where its container looks, not where the control plane does.
-func TestLookPath(t *testing.T) {
+// The container's PATH is searched, not the control plane's.
+func TestLookPathUsesContainerPath(t *testing.T) {
 	dir := t.TempDir()
 	program := filepath.Join(dir, "ask")
 	for name, mode := range map[string]os.FileMode{"ask": 0o755, "text": 0o644} {

@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	// crashEvery is the time between two crashes. A real kubelet backs off for
-	// minutes; what tests look at is the count and the reason.
+	// crashEvery is the time between two crashes. A real kubelet backs off for minutes, but tests
+	// only check the count and the reason.
 	crashEvery = 200 * time.Millisecond
 	// crashLimit bounds the crashes of a Pod that its policy restarts forever.
 	crashLimit = 10
@@ -22,13 +22,13 @@ const (
 	reasonInvalid = "InvalidStandinAnnotation"
 )
 
-// Clock is the time a fate is decided at.
+// Clock has the times that determine a fate.
 type Clock struct {
 	Now time.Time
 	// Since is when the Pod was first seen on its node. The status has it in
 	// whole seconds only, which would make short durations end early.
 	Since time.Time
-	// Asked is when the Pod was first seen deleted, likewise.
+	// Asked is when the Pod's deletion was first seen, with the same precision.
 	Asked time.Time
 }
 
@@ -36,31 +36,31 @@ type Clock struct {
 type Process struct {
 	// Starts is how often it was started.
 	Starts int32
-	// Running tells whether it runs; if not, it ended at Ended with ExitCode.
+	// Running reports whether the process runs. Otherwise it exited at Ended with ExitCode.
 	Running bool
-	// Ready is what its readiness probe says.
+	// Ready is the result of the readiness probe.
 	Ready bool
-	// Asked tells whether it was asked to end.
+	// Asked reports whether the process was asked to terminate.
 	Asked    bool
 	Ended    time.Time
 	ExitCode int32
 }
 
-// Step is what to do with a Pod now.
+// Step is the next action for a Pod.
 type Step struct {
-	// Status is the wanted status; nil leaves the present one.
+	// Status is the desired status; nil keeps the current one.
 	Status *corev1.PodStatus
 	// Delete removes the object of a Pod that is done terminating.
 	Delete bool
 	// Start runs the local process of the Pod, for the first time or again.
 	Start bool
-	// Ask asks the local process of a deleted Pod to end.
+	// Ask asks the local process of a deleted Pod to terminate.
 	Ask bool
-	// Again is when to look again; zero means when the Pod changes.
+	// Again is the time until the next check; zero means when the Pod changes.
 	Again time.Duration
 }
 
-// state is what the containers of a Pod do.
+// state is the state of a Pod's containers.
 type state int
 
 const (
@@ -82,7 +82,7 @@ type fate struct {
 	start    bool
 }
 
-// Next decides what becomes of a Pod that is bound to one of our nodes.
+// Next returns the next step for a Pod that is bound to a stand-in node.
 func Next(pod *corev1.Pod, process Process, clock Clock) Step {
 	wish, err := ParseWish(pod.Annotations)
 	if pod.DeletionTimestamp != nil {
@@ -103,9 +103,9 @@ func Next(pod *corev1.Pod, process Process, clock Clock) Step {
 	return Step{Status: newStatus(pod, outcome, clock), Again: outcome.again, Start: outcome.start}
 }
 
-// terminate lets a deleted Pod linger as long as it asked to; its grace period
-// is deliberately no bound, so that tests can have a Pod that does not end. A local
-// process is asked to end first, and has the grace period for that.
+// terminate keeps a deleted Pod for the time in its annotation. It ignores the grace period, so
+// that tests can have a Pod that doesn't terminate. A local process is first asked to terminate
+// within the grace period.
 func terminate(pod *corev1.Pod, wish Wish, process Process, clock Clock) Step {
 	elapsed := clock.Now.Sub(clock.Asked)
 	if wait := left(wish.TerminateAfter, elapsed); wait > 0 {
@@ -118,7 +118,7 @@ func terminate(pod *corev1.Pod, wish Wish, process Process, clock Clock) Step {
 	return Step{Delete: true}
 }
 
-// decide is the fate after the given time on the node.
+// decide returns the fate of a Pod after the given time on the node.
 func decide(pod *corev1.Pod, wish Wish, elapsed time.Duration) fate {
 	recovered := wish.ReadyAfter > 0 && elapsed >= wish.ReadyAfter
 	switch {
@@ -139,7 +139,7 @@ func decide(pod *corev1.Pod, wish Wish, elapsed time.Duration) fate {
 	}
 }
 
-// ends tells whether the containers stop by themselves.
+// ends reports whether the containers exit on their own.
 func ends(pod *corev1.Pod, wish Wish) bool {
 	return wish.Fail > 0 || wish.RunFor > 0 || ofJob(pod)
 }
@@ -149,8 +149,7 @@ func ofJob(pod *corev1.Pod) bool {
 	return owner != nil && owner.Kind == "Job"
 }
 
-// ending runs first, then ends: watchers see a Pod running before it is done,
-// as with a real kubelet.
+// ending first reports the Pod as running and then as finished, like a real kubelet.
 func ending(pod *corev1.Pod, wish Wish, elapsed time.Duration) fate {
 	if elapsed < wish.RunFor {
 		return fate{state: stateReady, again: wish.RunFor - elapsed}
@@ -166,7 +165,7 @@ func ending(pod *corev1.Pod, wish Wish, elapsed time.Duration) fate {
 	return fate{state: stateEnded, exitCode: wish.Fail}
 }
 
-// follow is the fate of a Pod with a local process: what the process does.
+// follow derives a Pod's fate from its local process.
 func follow(pod *corev1.Pod, wish Wish, process Process, clock Clock) fate {
 	restarts := max(process.Starts-1, 0)
 	policy := pod.Spec.RestartPolicy
@@ -194,7 +193,7 @@ func follow(pod *corev1.Pod, wish Wish, process Process, clock Clock) fate {
 	return crash
 }
 
-// crashing counts up to the limit and stays there.
+// crashing counts restarts up to the limit.
 func crashing(limit, exitCode int32, elapsed time.Duration) fate {
 	count := int32(min(int64(elapsed/crashEvery)+1, int64(limit)))
 	outcome := fate{

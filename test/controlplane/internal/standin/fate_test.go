@@ -12,7 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-// newPod makes a Pod with annotations given as name, value, name, value.
+// newPod returns a Pod with annotations given as name, value, name, value.
 func newPod(policy corev1.RestartPolicy, annotations ...string) *corev1.Pod {
 	pod := &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Name: "p", Namespace: "a", UID: "uid", Generation: 3, Annotations: map[string]string{}},
@@ -33,8 +33,7 @@ func jobPod(policy corev1.RestartPolicy, annotations ...string) *corev1.Pod {
 	return pod
 }
 
-// live walks a Pod through its fate until the given age, taking each step at
-// the moment it asked for.
+// live advances a Pod to the given age, and takes each step at its requested time.
 func live(t *testing.T, pod *corev1.Pod, age time.Duration) Step {
 	t.Helper()
 	begin := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
@@ -50,11 +49,11 @@ func live(t *testing.T, pod *corev1.Pod, age time.Duration) Step {
 		}
 		clock.Now = next
 	}
-	t.Fatal("the fate does not come to rest")
+	t.Fatal("the status keeps changing")
 	return Step{}
 }
 
-func TestFate(t *testing.T) {
+func TestNextFollowsAnnotations(t *testing.T) {
 	always, onFailure, never := corev1.RestartPolicyAlways, corev1.RestartPolicyOnFailure, corev1.RestartPolicyNever
 	tests := map[string]struct {
 		pod      *corev1.Pod
@@ -75,7 +74,7 @@ func TestFate(t *testing.T) {
 		"recovers from crashes":     {pod: newPod(always, "restarts", "4", "ready-after", "2s"), age: 3 * time.Second, phase: corev1.PodRunning, ready: true, restarts: 4},
 		"fails":                     {pod: newPod(never, "fail", "3"), age: time.Hour, phase: corev1.PodFailed, exit: 3},
 		"fails later":               {pod: newPod(never, "fail", "3", "run-for", "2s"), age: time.Second, phase: corev1.PodRunning, ready: true},
-		"fails again and again":     {pod: newPod(always, "fail", "3"), age: time.Hour, phase: corev1.PodRunning, waiting: reasonCrash, restarts: crashLimit},
+		"keeps failing":     {pod: newPod(always, "fail", "3"), age: time.Hour, phase: corev1.PodRunning, waiting: reasonCrash, restarts: crashLimit},
 		"fails and is restarted":    {pod: jobPod(onFailure, "fail", "3"), age: time.Hour, phase: corev1.PodRunning, waiting: reasonCrash, restarts: crashLimit},
 		"job":                       {pod: jobPod(never), age: time.Second, phase: corev1.PodSucceeded},
 		"job that may be restarted": {pod: jobPod(onFailure), age: time.Second, phase: corev1.PodSucceeded},
@@ -116,8 +115,8 @@ func waitingReason(status *corev1.ContainerStatus) string {
 	return status.State.Waiting.Reason
 }
 
-// A fate at rest must not change what it wrote, or it would write forever.
-func TestFateIsStable(t *testing.T) {
+// A final status must not change, or it would be written forever.
+func TestFinalStatusIsStable(t *testing.T) {
 	for name, pod := range map[string]*corev1.Pod{
 		"ready":   newPod(corev1.RestartPolicyAlways),
 		"waiting": newPod(corev1.RestartPolicyAlways, "waiting", "x"),
@@ -169,7 +168,7 @@ func TestReadinessGates(t *testing.T) {
 		t.Errorf("with an open gate: got %+v", ready)
 	}
 	if findCondition(&pod.Status, "gate") == nil {
-		t.Error("the gate's own condition is gone")
+		t.Error("the gate's own condition was removed")
 	}
 }
 
@@ -182,7 +181,7 @@ func TestTermination(t *testing.T) {
 	}{
 		"at once":     {pod: newPod(corev1.RestartPolicyAlways), gone: true},
 		"later":       {pod: newPod(corev1.RestartPolicyAlways, "terminate-after", "10s"), after: 9 * time.Second},
-		"in the end":  {pod: newPod(corev1.RestartPolicyAlways, "terminate-after", "10s"), after: 10 * time.Second, gone: true},
+		"after the delay":  {pod: newPod(corev1.RestartPolicyAlways, "terminate-after", "10s"), after: 10 * time.Second, gone: true},
 		"bad wish":    {pod: newPod(corev1.RestartPolicyAlways, "terminate-after", "soon"), gone: true},
 		"done before": {pod: jobPod(corev1.RestartPolicyNever), gone: true},
 	}
@@ -223,7 +222,7 @@ func TestTerminationOfAProcess(t *testing.T) {
 	}
 }
 
-func TestEndedPodsStay(t *testing.T) {
+func TestFinishedPodsAreUnchanged(t *testing.T) {
 	pod := jobPod(corev1.RestartPolicyNever)
 	live(t, pod, time.Second)
 	if step := Next(pod, Process{}, Clock{Now: time.Now(), Since: time.Now()}); step != (Step{}) {
@@ -249,9 +248,9 @@ func TestFollowProcess(t *testing.T) {
 		"ended just now":        {policy: always, process: Process{Starts: 1, Ended: now}, phase: corev1.PodRunning},
 		"ended a while ago":     {policy: always, process: Process{Starts: 1, Ended: now.Add(-2 * processBackoff)}, phase: corev1.PodRunning, start: true},
 		"ended too often":       {policy: always, process: Process{Starts: crashLimit + 1}, phase: corev1.PodRunning, count: crashLimit},
-		"ended well for good":   {policy: never, process: Process{Starts: 1}, phase: corev1.PodSucceeded},
-		"ended badly for good":  {policy: never, process: Process{Starts: 1, ExitCode: 2}, phase: corev1.PodFailed},
-		"ended well, on demand": {policy: corev1.RestartPolicyOnFailure, process: Process{Starts: 1}, phase: corev1.PodSucceeded},
+		"succeeded without restart":   {policy: never, process: Process{Starts: 1}, phase: corev1.PodSucceeded},
+		"failed without restart":  {policy: never, process: Process{Starts: 1, ExitCode: 2}, phase: corev1.PodFailed},
+		"succeeded, restart only on failure": {policy: corev1.RestartPolicyOnFailure, process: Process{Starts: 1}, phase: corev1.PodSucceeded},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

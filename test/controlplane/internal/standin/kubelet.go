@@ -17,10 +17,10 @@ import (
 	"k8s.io/cri-streaming/pkg/streaming/remotecommand"
 )
 
-// streamIdle bounds streams that nothing flows on.
+// streamIdle is the timeout of idle streams.
 const streamIdle = time.Hour
 
-// kubelet is the endpoint that the API server turns to for Pods of any node.
+// kubelet is the endpoint that the API server calls for the Pods of all nodes.
 type kubelet struct {
 	opts      Options
 	pods      *pods
@@ -31,7 +31,7 @@ func newKubelet(opts Options, pods *pods, processes *processes) *kubelet {
 	return &kubelet{opts: opts, pods: pods, processes: processes}
 }
 
-// serve serves until ctx ends.
+// serve runs the endpoint until ctx ends.
 func (k *kubelet) serve(ctx context.Context) error {
 	tlsConfig, err := k.tlsConfig()
 	if err != nil {
@@ -65,7 +65,7 @@ func (k *kubelet) tlsConfig() (*tls.Config, error) {
 	}
 	authorities := x509.NewCertPool()
 	if !authorities.AppendCertsFromPEM(raw) {
-		return nil, errors.New("read client authority: no certificate in it")
+		return nil, errors.New("read client authority: the file has no certificate")
 	}
 	return &tls.Config{
 		MinVersion: tls.VersionTLS12,
@@ -85,7 +85,7 @@ func (k *kubelet) routes() http.Handler {
 	return mux
 }
 
-// pod finds the Pod of a request or answers that there is none.
+// pod returns the Pod of a request, or responds with "not found".
 func (k *kubelet) pod(w http.ResponseWriter, r *http.Request) (*corev1.Pod, bool) {
 	pod, found := k.pods.get(r.PathValue("namespace"), r.PathValue("pod"))
 	if !found {

@@ -6,10 +6,9 @@ import (
 	"time"
 )
 
-// logLimit bounds the lines kept of one log.
+// logLimit is the maximum number of lines kept for one log.
 const logLimit = 20_000
 
-// logLine is one line of a log.
 type logLine struct {
 	at   time.Time
 	text string
@@ -25,7 +24,7 @@ type logBuffer struct {
 
 func newLogBuffer() *logBuffer { return &logBuffer{} }
 
-// Write takes output of a process; a last line without its end waits for more.
+// Write appends output of a process. An incomplete last line is buffered.
 func (b *logBuffer) Write(raw []byte) (int, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -55,8 +54,7 @@ func (b *logBuffer) push(line logLine) {
 	b.lines = append(b.lines, line)
 }
 
-// from returns the lines after the first n ever written, and how many there
-// have been by now.
+// from returns the lines after the first n ever written, and the total number of lines.
 func (b *logBuffer) from(n int) ([]logLine, int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

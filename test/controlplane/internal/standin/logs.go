@@ -69,7 +69,7 @@ func intParam(query url.Values, name string, into *int) error {
 	}
 	number, err := strconv.Atoi(text)
 	if err != nil || number < 0 {
-		return fmt.Errorf("%s: %q is no number", name, text)
+		return fmt.Errorf("%s: %q isn't a number", name, text)
 	}
 	*into = number
 	return nil
@@ -90,11 +90,11 @@ func (k *kubelet) serveLogs(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	w.Header().Set("Content-Type", "text/plain")
-	// An error here means that the client has gone; nobody is left to tell.
+	// An error here means that the client has disconnected.
 	_ = k.writeLog(r.Context(), pod, container, options, &flushWriter{writer: w})
 }
 
-// logAvailable refuses in the words of a kubelet.
+// logAvailable returns the error of a kubelet if the log isn't available.
 func logAvailable(pod *corev1.Pod, container string, options logOptions) error {
 	statuses := slices.Concat(pod.Status.ContainerStatuses, pod.Status.InitContainerStatuses)
 	status := findStatus(statuses, container)
@@ -117,8 +117,7 @@ func waitingWords(reason string) string {
 	return reason
 }
 
-// writeLog writes the log and, if asked, what is added to it until the Pod
-// ends.
+// writeLog writes the log. On request, it follows the log until the Pod ends.
 func (k *kubelet) writeLog(ctx context.Context, pod *corev1.Pod, container string, options logOptions, to io.Writer) error {
 	ctx, cancel := context.WithTimeout(ctx, followLimit)
 	defer cancel()
@@ -154,8 +153,8 @@ func containerEnded(pod *corev1.Pod, container string) bool {
 	return findStatus(statuses, container).State.Terminated != nil
 }
 
-// lines returns the lines after the first n, and how many there are by now: of
-// the local process, or made from the Pod.
+// lines returns the lines after the first n, and the total number of lines. They come from the
+// local process, or are generated from the Pod.
 func (k *kubelet) lines(pod *corev1.Pod, container string, n int) ([]logLine, int) {
 	if log, found := k.processes.log(pod.UID); found && container == pod.Spec.Containers[0].Name {
 		return log.from(n)
@@ -164,7 +163,7 @@ func (k *kubelet) lines(pod *corev1.Pod, container string, n int) ([]logLine, in
 	return all[min(n, len(all)):], max(n, len(all))
 }
 
-// madeLog is the log of a container that only exists on paper.
+// madeLog generates the log of a simulated container.
 func madeLog(pod *corev1.Pod, container string) []logLine {
 	at := time.Time{}
 	if pod.Status.StartTime != nil {
@@ -189,7 +188,7 @@ func madeLog(pod *corev1.Pod, container string) []logLine {
 	return lines
 }
 
-// logPrinter writes lines until the limit of bytes.
+// logPrinter writes lines up to the byte limit.
 type logPrinter struct {
 	to      io.Writer
 	options logOptions

@@ -56,9 +56,9 @@ func TestLogAvailable(t *testing.T) {
 		want     string
 	}{
 		"running":             {pod: running},
-		"no previous one":     {pod: running, previous: true, want: "not found"},
+		"no previous container":     {pod: running, previous: true, want: "not found"},
 		"crashed":             {pod: crashed},
-		"previous of crashed": {pod: crashed, previous: true},
+		"previous log of a crashed container": {pod: crashed, previous: true},
 		"pulling":             {pod: pulling, want: "trying and failing to pull image"},
 		"not started":         {pod: newPod(corev1.RestartPolicyAlways), want: "ContainerCreating"},
 	}
@@ -72,7 +72,7 @@ func TestLogAvailable(t *testing.T) {
 	}
 }
 
-func TestMadeLog(t *testing.T) {
+func TestGeneratedLog(t *testing.T) {
 	pod := jobPod(corev1.RestartPolicyNever, "log", "one\ntwo\n", "fail", "3")
 	live(t, pod, time.Minute)
 	var text []string
@@ -110,7 +110,7 @@ func TestLogBuffer(t *testing.T) {
 	buffer := newLogBuffer()
 	_, _ = fmt.Fprint(buffer, "one\ntw")
 	if lines, n := buffer.from(0); len(lines) != 1 || n != 1 {
-		t.Errorf("a line without its end: got %v, %d", lines, n)
+		t.Errorf("an incomplete line: got %v, %d", lines, n)
 	}
 	_, _ = fmt.Fprint(buffer, "o\nthree\n")
 	if lines, n := buffer.from(1); n != 3 || len(lines) != 2 || lines[0].text != "two" {
@@ -121,7 +121,7 @@ func TestLogBuffer(t *testing.T) {
 	}
 	lines, n := buffer.from(3*logLimit + 1)
 	if n != 3*logLimit+3 || len(lines) != 2 || len(buffer.lines) > logLimit {
-		t.Errorf("got %d lines, %d in all, %d kept", len(lines), n, len(buffer.lines))
+		t.Errorf("got %d lines, %d in total, %d kept", len(lines), n, len(buffer.lines))
 	}
 	if lines, _ := buffer.from(0); len(lines) != len(buffer.lines) {
 		t.Errorf("from the start: got %d lines", len(lines))

@@ -21,12 +21,12 @@ import (
 const (
 	leaseEvery    = 10 * time.Second
 	leaseDuration = 40
-	// registerFor bounds the attempts: the server may call itself ready a
-	// moment before it lets anyone in.
+	// registerFor limits the attempts. The server may report that it is ready shortly before it
+	// accepts requests.
 	registerFor = 30 * time.Second
 )
 
-// nodes keeps Node objects and their Leases.
+// nodes maintains Node objects and their Leases.
 type nodes struct {
 	client kubernetes.Interface
 	opts   Options
@@ -70,8 +70,7 @@ func (n *nodes) registerOne(ctx context.Context, name string) error {
 	return n.renewLease(ctx, name)
 }
 
-// refresh brings back a node of an earlier run, which the controllers may have
-// given up in the meantime.
+// refresh restores a node of an earlier run, which the controllers may have marked as unreachable.
 func (n *nodes) refresh(ctx context.Context, node *corev1.Node) error {
 	present, err := n.client.CoreV1().Nodes().Get(ctx, node.Name, metav1.GetOptions{})
 	if err != nil {
@@ -153,7 +152,7 @@ func (n *nodes) renewLeases(ctx context.Context) error {
 		}
 		for _, name := range n.names() {
 			if err := n.renewLease(ctx, name); err != nil && ctx.Err() == nil {
-				klog.ErrorS(err, "A node's lease was not renewed", "node", name)
+				klog.ErrorS(err, "Failed to renew a node's lease", "node", name)
 			}
 		}
 	}

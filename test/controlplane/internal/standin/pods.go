@@ -22,7 +22,7 @@ import (
 
 const podWorkers = 8
 
-// pods walks the Pods of our nodes through their fates.
+// pods updates the Pods of the stand-in nodes.
 type pods struct {
 	client    kubernetes.Interface
 	nodes     []string
@@ -33,7 +33,7 @@ type pods struct {
 	queue     workqueue.TypedRateLimitingInterface[cache.ObjectName]
 
 	mu sync.Mutex
-	// seen tells when what was first seen of each Pod.
+	// seen has the times when each Pod and its deletion were first seen.
 	seen map[types.UID]Clock
 }
 
@@ -55,7 +55,7 @@ func newPods(client kubernetes.Interface, nodes []string, processes *processes) 
 	}
 }
 
-// run works until ctx ends.
+// run updates Pods until ctx ends.
 func (p *pods) run(ctx context.Context) error {
 	defer p.recorder.stop()
 	if err := p.watch(); err != nil {
@@ -110,7 +110,7 @@ func (p *pods) forget(object any) {
 	p.processes.stop(pod.UID)
 }
 
-// get returns a Pod of ours as last seen.
+// get returns the last seen version of a Pod on a stand-in node.
 func (p *pods) get(namespace, name string) (*corev1.Pod, bool) {
 	object, found, err := p.informer.GetStore().GetByKey(namespace + "/" + name)
 	if err != nil || !found {
@@ -120,8 +120,8 @@ func (p *pods) get(namespace, name string) (*corev1.Pod, bool) {
 	return pod, ok
 }
 
-// clock tells the time for a Pod. What happened before this process was started
-// has to be told by the Pod itself.
+// clock returns the Clock of a Pod. Times before the start of this process come from the Pod
+// itself.
 func (p *pods) clock(pod *corev1.Pod) Clock {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -159,7 +159,7 @@ func (p *pods) workOnce(ctx context.Context) bool {
 		return true
 	default:
 		if !apierrors.IsConflict(err) {
-			klog.ErrorS(err, "A pod did not advance", "pod", key)
+			klog.ErrorS(err, "Failed to update a pod", "pod", key)
 		}
 		p.queue.AddRateLimited(key)
 		return true
@@ -170,7 +170,7 @@ func (p *pods) workOnce(ctx context.Context) bool {
 	return true
 }
 
-// advance takes one step with a Pod.
+// advance performs the next step for a Pod.
 func (p *pods) advance(ctx context.Context, pod *corev1.Pod) (time.Duration, error) {
 	step := Next(pod, p.processes.state(pod.UID), p.clock(pod))
 	if step.Delete {
@@ -196,8 +196,8 @@ func (p *pods) advance(ctx context.Context, pod *corev1.Pod) (time.Duration, err
 	return step.Again, nil
 }
 
-// startProcess starts the process of a Pod, unless the Pod went meanwhile: then
-// nobody else would end it.
+// startProcess starts the process of a Pod. It skips a Pod that was deleted in the meantime, since
+// nothing would stop the process.
 func (p *pods) startProcess(ctx context.Context, pod *corev1.Pod) {
 	p.processes.start(ctx, pod, func() { p.enqueue(pod) })
 	if present, found := p.get(pod.Namespace, pod.Name); !found || present.UID != pod.UID {
@@ -210,7 +210,7 @@ func (p *pods) remove(ctx context.Context, pod *corev1.Pod) error {
 	options.Preconditions = metav1.NewUIDPreconditions(string(pod.UID))
 	err := p.client.CoreV1().Pods(pod.Namespace).Delete(ctx, pod.Name, *options)
 	if apierrors.IsNotFound(err) || apierrors.IsConflict(err) {
-		// Gone, or another Pod has its name now.
+		// The Pod was deleted, or another Pod has its name now.
 		return nil
 	}
 	if err != nil {

@@ -14,9 +14,8 @@ import (
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 )
 
-// podEnv is the environment of a container as far as its Pod alone tells it,
-// plus the search path of this process so that programs are found, the Pod's own
-// first, as in an image.
+// podEnv returns the container's variables that can be resolved from the Pod alone. It adds the
+// search path of this process after the Pod's own, so that programs are found.
 func podEnv(pod *corev1.Pod, container *corev1.Container) []string {
 	path := os.Getenv("PATH")
 	if words := strings.Fields(pod.Annotations[Prefix+"process"]); len(words) > 0 && filepath.IsAbs(words[0]) {
@@ -55,14 +54,14 @@ func podField(pod *corev1.Pod, path string) string {
 	}
 }
 
-// accountKubeconfig writes a kubeconfig with a token of the Pod's service
-// account: a local process has no mounted token to find.
+// accountKubeconfig writes a kubeconfig with a token of the Pod's service account, since a local
+// process has no mounted token.
 func (p *processes) accountKubeconfig(ctx context.Context, pod *corev1.Pod, dir string) (string, error) {
 	request := &authenticationv1.TokenRequest{}
 	account := pod.Spec.ServiceAccountName
 	token, err := p.client.CoreV1().ServiceAccounts(pod.Namespace).CreateToken(ctx, account, request, metav1.CreateOptions{})
 	if err != nil {
-		return "", fmt.Errorf("make token of service account %s: %w", account, err)
+		return "", fmt.Errorf("create token for service account %s: %w", account, err)
 	}
 	const name = "pod"
 	config := clientcmdapi.NewConfig()

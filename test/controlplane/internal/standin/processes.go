@@ -45,7 +45,7 @@ func newProcesses(opts Options, client kubernetes.Interface) *processes {
 	return &processes{opts: opts, client: client, running: map[types.UID]*process{}}
 }
 
-// state tells about the process of a Pod.
+// state returns the state of a Pod's process.
 func (p *processes) state(uid types.UID) Process {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -66,8 +66,8 @@ func (p *processes) log(uid types.UID) (*logBuffer, bool) {
 	return process.log, true
 }
 
-// start starts the process of a Pod, or starts it again; changed is called when
-// it has ended. A failure to start counts as an end, so the Pod shows it.
+// start starts or restarts the process of a Pod, and calls changed when it exits. A failed start
+// counts as an exit, so that the Pod's status shows it.
 func (p *processes) start(ctx context.Context, pod *corev1.Pod, changed func()) {
 	own, err := p.prepared(ctx, pod)
 	p.mu.Lock()
@@ -122,7 +122,7 @@ func newCommand(pod *corev1.Pod, own *process) *exec.Cmd {
 	cmd.Dir, cmd.Env = own.around.dir, own.env
 	cmd.Stdout, cmd.Stderr = own.log, own.log
 	cmd.SysProcAttr = child.OwnGroup()
-	// A grandchild that keeps the output open must not keep Wait forever.
+	// A grandchild that keeps the output open must not block Wait forever.
 	cmd.WaitDelay = time.Second
 	return cmd
 }
@@ -138,7 +138,7 @@ func (p *processes) wait(own *process, cmd *exec.Cmd, changed func()) {
 	changed()
 }
 
-// exitCode follows the shells for processes that a signal ended.
+// exitCode follows the shell convention for processes that a signal killed.
 func exitCode(cmd *exec.Cmd, err error) int32 {
 	if cmd.ProcessState == nil {
 		return failedStart
@@ -152,17 +152,17 @@ func exitCode(cmd *exec.Cmd, err error) int32 {
 	return int32(cmd.ProcessState.ExitCode())
 }
 
-// ask asks the process of a Pod to end.
+// ask asks the process of a Pod to terminate.
 func (p *processes) ask(uid types.UID) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if own, found := p.running[uid]; found && own.state.Running {
 		own.state.Asked = true
-		_ = own.cmd.Process.Signal(syscall.SIGTERM) // one that ended meanwhile is what we want
+		_ = own.cmd.Process.Signal(syscall.SIGTERM) // the process may have exited already
 	}
 }
 
-// stop ends the process of a Pod with all its children and forgets it.
+// stop kills the process of a Pod with all its children and forgets it.
 func (p *processes) stop(uid types.UID) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -186,18 +186,18 @@ func (o *process) end() {
 		killGroup(o.cmd)
 	}
 	if err := os.RemoveAll(o.around.dir); err != nil {
-		klog.ErrorS(err, "The directory of a process stays")
+		klog.ErrorS(err, "Failed to remove the directory of a process")
 	}
 }
 
-// killGroup ends whatever is left of the process's group.
+// killGroup kills the remaining processes of the group.
 func killGroup(cmd *exec.Cmd) {
 	if cmd.Process != nil && cmd.Process.Pid > 1 {
-		_ = syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) // none left is what we want
+		_ = syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) // the group may be empty already
 	}
 }
 
-// prepare makes the directory and the environment of a process.
+// prepare creates the directory and the environment of a process.
 func (p *processes) prepare(ctx context.Context, pod *corev1.Pod) (surroundings, []string, error) {
 	dir, err := p.scratch()
 	if err != nil {
@@ -215,14 +215,14 @@ func (p *processes) prepare(ctx context.Context, pod *corev1.Pod) (surroundings,
 	return around, append(env, "KUBECONFIG="+kubeconfig), nil
 }
 
-// scratch makes an empty directory.
+// scratch creates an empty directory.
 func (p *processes) scratch() (string, error) {
 	if err := os.MkdirAll(p.opts.Scratch, 0o700); err != nil {
-		return "", fmt.Errorf("make scratch directory: %w", err)
+		return "", fmt.Errorf("create scratch directory: %w", err)
 	}
 	dir, err := os.MkdirTemp(p.opts.Scratch, "run-")
 	if err != nil {
-		return "", fmt.Errorf("make scratch directory: %w", err)
+		return "", fmt.Errorf("create scratch directory: %w", err)
 	}
 	return dir, nil
 }

@@ -15,16 +15,16 @@ import (
 )
 
 const (
-	// probeEvery is the time between two probes, whatever the Pod asks for: tests
-	// wait for them.
+	// probeEvery is the time between two probes. The Pod's setting is ignored, since tests wait for
+	// the probes.
 	probeEvery = 200 * time.Millisecond
-	// probeTimeout and failures are generous: a busy machine is no failure.
+	// probeTimeout and failures are generous, so that probes don't fail on a busy machine.
 	probeTimeout = 5 * time.Second
 	failures     = 3
 )
 
-// watchReadiness keeps what the readiness probe of a local process says until ctx ends.
-// Probes that are not by HTTP count as passed.
+// watchReadiness tracks the readiness probe of a local process until ctx ends. Probes other than
+// HTTP always pass.
 func (p *processes) watchReadiness(ctx context.Context, own *process, pod *corev1.Pod, changed func()) {
 	url := probeURL(&pod.Spec.Containers[0], own.around.address)
 	client := &http.Client{Timeout: probeTimeout, Transport: &http.Transport{
@@ -66,11 +66,11 @@ func answers(ctx context.Context, client *http.Client, url string) bool {
 	if err != nil {
 		return false
 	}
-	_ = response.Body.Close() // nothing was asked of it
+	_ = response.Body.Close() // the body isn't used
 	return response.StatusCode >= http.StatusOK && response.StatusCode < http.StatusBadRequest
 }
 
-// probeURL is what the readiness probe of a container asks, empty if it has none by HTTP.
+// probeURL returns the URL of a container's HTTP readiness probe, or "" without such a probe.
 func probeURL(container *corev1.Container, address string) string {
 	probe := container.ReadinessProbe
 	if probe == nil || probe.HTTPGet == nil {
@@ -84,8 +84,8 @@ func probeURL(container *corev1.Container, address string) string {
 	return scheme + "://" + host + "/" + strings.TrimPrefix(probe.HTTPGet.Path, "/")
 }
 
-// portNumber is a port that may be given by the name it has in the container; 0 where
-// there is no such name.
+// portNumber resolves a port number or the name of a container port. It returns 0 for an unknown
+// name.
 func portNumber(container *corev1.Container, port intstr.IntOrString) int {
 	if port.Type == intstr.Int {
 		return port.IntValue()

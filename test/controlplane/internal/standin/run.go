@@ -11,17 +11,17 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 )
 
-// Options tells how to play nodes.
+// Options configures the stand-in nodes.
 type Options struct {
-	// Kubeconfig is of a user who may do everything.
+	// Kubeconfig belongs to a user with all permissions.
 	Kubeconfig string
 	// Nodes is the number of nodes.
 	Nodes int
 	// Port is where the kubelet's endpoint of all nodes listens.
 	Port int
-	// CertFile and KeyFile are what the endpoint serves with.
+	// CertFile and KeyFile are the endpoint's serving certificate and key.
 	CertFile, KeyFile string
-	// ClientCA signed the certificate the API server shows to the endpoint.
+	// ClientCA signed the API server's client certificate for the endpoint.
 	ClientCA string
 	// Scratch is the parent of the working directories of local processes.
 	Scratch string
@@ -30,7 +30,7 @@ type Options struct {
 	AuthorityCA []byte
 }
 
-// Run plays the nodes until ctx ends.
+// Run simulates the nodes until ctx ends.
 func Run(ctx context.Context, opts Options) error {
 	client, err := newClient(opts.Kubeconfig)
 	if err != nil {
@@ -55,7 +55,7 @@ func Run(ctx context.Context, opts Options) error {
 	select {
 	case err := <-failed:
 		if err == nil && ctx.Err() == nil {
-			err = errors.New("a part of the nodes ended")
+			err = errors.New("a component of the stand-in nodes stopped")
 		}
 		return err
 	case <-ctx.Done():
@@ -68,7 +68,7 @@ func newClient(kubeconfig string) (kubernetes.Interface, error) {
 	if err != nil {
 		return nil, fmt.Errorf("load kubeconfig: %w", err)
 	}
-	// The server has its own limits, and tests wait for us.
+	// The server has its own limits, and tests wait for these requests.
 	config.QPS = -1
 	config.ContentType = runtime.ContentTypeProtobuf
 	rest.AddUserAgent(config, "standin")

@@ -13,7 +13,7 @@ import (
 // sleepLimit bounds a simulated sleep.
 const sleepLimit = time.Minute
 
-// streams are the streams of a command; none is nil.
+// streams are the streams of a command. They are never nil.
 type streams struct {
 	in       io.Reader
 	out, err io.Writer
@@ -21,8 +21,7 @@ type streams struct {
 
 func newStreams(in io.Reader, out, err io.Writer) streams {
 	s := streams{in: bytes.NewReader(nil), out: io.Discard, err: io.Discard}
-	// Interfaces that hold a nil pointer are not expected: the caller passes
-	// its streams on as it got them.
+	// The caller passes its streams on unchanged, so no interface holds a nil pointer.
 	if in != nil {
 		s.in = in
 	}
@@ -35,9 +34,8 @@ func newStreams(in io.Reader, out, err io.Writer) streams {
 	return s
 }
 
-// simulate plays a few commands well enough to see that exec works: echo, cat,
-// true, false, exit, sleep and a shell around one of them. Of any other it
-// prints the command line.
+// simulate implements enough commands to test exec: echo, cat, true, false, exit, sleep and a shell
+// around them. For any other command it prints the command line.
 func simulate(ctx context.Context, command []string, streams streams) int {
 	if len(command) == 0 {
 		return 0
@@ -52,7 +50,7 @@ func simulate(ctx context.Context, command []string, streams streams) int {
 		return printTo(streams.out, strings.Join(args, " ")+"\n")
 	case "cat":
 		if len(args) == 0 {
-			_, _ = io.Copy(streams.out, streams.in) // the client has gone
+			_, _ = io.Copy(streams.out, streams.in) // the client has disconnected
 			return 0
 		}
 	case "true":
@@ -67,8 +65,7 @@ func simulate(ctx context.Context, command []string, streams streams) int {
 	return printTo(streams.out, strings.Join(command, " ")+"\n")
 }
 
-// simulateScript runs commands separated by ";" and stops at an exit. Quotes
-// are only taken off.
+// simulateScript runs commands separated by ";" and stops at an exit. Quotes are only stripped.
 func simulateScript(ctx context.Context, script string, streams streams) int {
 	code := 0
 	for line := range strings.SplitSeq(script, ";") {

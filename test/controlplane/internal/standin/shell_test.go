@@ -25,8 +25,8 @@ func TestSimulate(t *testing.T) {
 		"bad sleep":        {command: []string{"sleep", "long"}, code: 1},
 		"any other":        {command: []string{"ls", "-l"}, out: "ls -l\n"},
 		"shell":            {command: []string{"sh", "-c", `echo "a b"; echo c >&2; exit 3; echo d`}, out: "a b\n", err: "c\n", code: 3},
-		"code of the last": {command: []string{"/bin/bash", "-c", "false; true"}},
-		"shell by itself":  {command: []string{"sh"}, out: "sh\n"},
+		"exit code of the last command": {command: []string{"/bin/bash", "-c", "false; true"}},
+		"shell without a script":  {command: []string{"sh"}, out: "sh\n"},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

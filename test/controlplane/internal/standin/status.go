@@ -13,8 +13,8 @@ import (
 // nodeAddress is the address of every node: the kubelet's server listens there.
 const nodeAddress = "127.0.0.1"
 
-// newStatus builds the status of a Pod with the given fate. What others wrote
-// into the present status, such as readiness gates, stays.
+// newStatus builds the status of a Pod with the given fate. It keeps fields that controllers wrote,
+// such as readiness gates.
 func newStatus(pod *corev1.Pod, outcome fate, clock Clock) *corev1.PodStatus {
 	status := pod.Status.DeepCopy()
 	status.ObservedGeneration = pod.Generation
@@ -48,8 +48,8 @@ func phaseOf(outcome fate) corev1.PodPhase {
 	}
 }
 
-// addressOf derives the address of a Pod from its UID: no state to keep, and a
-// clash would need tens of thousands of Pods.
+// addressOf derives the address of a Pod from its UID. That needs no state, and a collision would
+// need tens of thousands of Pods.
 func addressOf(uid types.UID) string {
 	sum := fnv.New32a()
 	_, _ = sum.Write([]byte(uid)) // a hash never fails
@@ -73,7 +73,7 @@ func containerStatuses(pod *corev1.Pod, outcome fate, clock Clock) []corev1.Cont
 	return statuses
 }
 
-// baseStatus fills what does not depend on the fate.
+// baseStatus sets the fields that don't depend on the fate.
 func baseStatus(pod *corev1.Pod, container *corev1.Container) corev1.ContainerStatus {
 	return corev1.ContainerStatus{
 		Name:        container.Name,
@@ -98,7 +98,7 @@ func containerState(status, old *corev1.ContainerStatus, outcome fate, clock Clo
 		return waiting(outcome), last
 	case stateCrashing:
 		last = old.LastTerminationState
-		// One crash has one time: looking at it again must not change it.
+		// The time of a crash must not change with later checks.
 		if last.Terminated == nil || old.RestartCount != outcome.restarts {
 			last.Terminated = terminated(status, old, outcome, clock)
 		}
@@ -130,7 +130,7 @@ func terminated(status, old *corev1.ContainerStatus, outcome fate, clock Clock) 
 	}
 }
 
-// startedAt keeps the start of a container that already runs.
+// startedAt keeps the start time of a container that already runs.
 func startedAt(old *corev1.ContainerStatus, clock Clock) metav1.Time {
 	if old.State.Running != nil {
 		return old.State.Running.StartedAt
@@ -138,8 +138,7 @@ func startedAt(old *corev1.ContainerStatus, clock Clock) metav1.Time {
 	return metav1.NewTime(clock.Now)
 }
 
-// initStatuses lets init containers be over as soon as the Pod starts, and
-// sidecars among them run along.
+// initStatuses completes init containers as soon as the Pod starts. Sidecars keep running.
 func initStatuses(pod *corev1.Pod, outcome fate, clock Clock) []corev1.ContainerStatus {
 	statuses := make([]corev1.ContainerStatus, 0, len(pod.Spec.InitContainers))
 	for i := range pod.Spec.InitContainers {

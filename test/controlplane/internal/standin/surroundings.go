@@ -14,19 +14,18 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// surroundings are what a local process finds in place of a container's own file
-// system and network, so that the same arguments work here and there and many
-// Pods get on with each other on one machine.
+// surroundings replace a container's file system and network for a local process. So the same
+// arguments work in both places, and many Pods can share one machine.
 type surroundings struct {
 	// dir is the working directory of the process.
 	dir string
-	// mounts lead from paths of emptyDir volumes to directories of this machine.
+	// mounts maps paths of emptyDir volumes to directories of this machine.
 	mounts map[string]string
-	// address is what the process listens on.
+	// address is the listen address of the process.
 	address string
 }
 
-// surround makes the directories of the volumes of a Pod's first container below dir.
+// surround creates the directories for the volumes of a Pod's first container below dir.
 func surround(pod *corev1.Pod, dir string) (surroundings, error) {
 	around := surroundings{dir: dir, mounts: map[string]string{}, address: ProcessAddress(addressOf(pod.UID))}
 	for _, mount := range pod.Spec.Containers[0].VolumeMounts {
@@ -34,19 +33,18 @@ func surround(pod *corev1.Pod, dir string) (surroundings, error) {
 		if i < 0 {
 			continue
 		}
-		// Short, as the path of a socket has to be.
+		// The name is short, since socket paths have a length limit.
 		path := filepath.Join(dir, fmt.Sprintf("v%d", i), filepath.FromSlash(mount.SubPath))
 		if err := os.MkdirAll(path, 0o700); err != nil {
-			return surroundings{}, fmt.Errorf("make volume %s: %w", mount.Name, err)
+			return surroundings{}, fmt.Errorf("create volume %s: %w", mount.Name, err)
 		}
 		around.mounts[strings.TrimSuffix(mount.MountPath, "/")] = path
 	}
 	return around, nil
 }
 
-// ProcessAddress is where what listens on all addresses of a Pod's local process is
-// found on this machine. Only Linux has more loopback addresses than one without
-// being told.
+// ProcessAddress returns the address of a Pod's local process on this machine. Only Linux has
+// several loopback addresses by default.
 func ProcessAddress(podIP string) string {
 	address, err := netip.ParseAddr(podIP)
 	if err != nil || !address.Is4() || runtime.GOOS != "linux" {
@@ -57,10 +55,10 @@ func ProcessAddress(podIP string) string {
 	return netip.AddrFrom4(octets).String()
 }
 
-// everyAddress is what servers are told to listen on all addresses.
+// everyAddress matches a listen address that means all addresses.
 var everyAddress = regexp.MustCompile(`^:[0-9]+$`)
 
-// args are a command line as it has to be here.
+// args rewrites a command line for this machine.
 func (s surroundings) args(args []string) []string {
 	translated := make([]string, 0, len(args))
 	for _, arg := range args {
@@ -74,8 +72,8 @@ func (s surroundings) args(args []string) []string {
 	return translated
 }
 
-// env are variables, NAME=VALUE, as they have to be here. The search path is one of this
-// machine, also where a volume is mounted at the beginning of it.
+// env rewrites variables, NAME=VALUE, for this machine. The search path stays unchanged, even if it
+// starts with the mount path of a volume.
 func (s surroundings) env(variables []string) []string {
 	translated := make([]string, 0, len(variables))
 	for _, variable := range variables {
@@ -89,7 +87,7 @@ func (s surroundings) env(variables []string) []string {
 	return translated
 }
 
-// text replaces a path in a volume, or an address that stands for all.
+// text replaces a path in a volume, or a wildcard address.
 func (s surroundings) text(text string) string {
 	if everyAddress.MatchString(text) {
 		return s.address + text
@@ -106,8 +104,7 @@ func (s surroundings) text(text string) string {
 	return s.mounts[longest] + strings.TrimPrefix(text, longest)
 }
 
-// around tells of the surroundings and variables of a Pod's local process, if it has
-// one that was started.
+// around returns the surroundings and variables of a Pod's local process, if one was started.
 func (p *processes) around(uid types.UID) (surroundings, []string, bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -9,7 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-func TestSurroundings(t *testing.T) {
+func TestSurroundingsRewritePathsAndAddresses(t *testing.T) {
 	pod := newPod(corev1.RestartPolicyAlways)
 	pod.Spec.Volumes = []corev1.Volume{
 		{Name: "run", VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}},

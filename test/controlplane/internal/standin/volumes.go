@@ -14,8 +14,8 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// StorageClass is the class whose claims are given a volume. No object of this
-// name exists: claims of other classes stay pending, as without a provisioner.
+// StorageClass is the class whose claims get a volume. No object with this name exists. Claims of
+// other classes stay pending, as without a provisioner.
 const StorageClass = "standin"
 
 const volumeLimit = 10 * time.Second
@@ -68,11 +68,11 @@ func (v *volumes) provision(ctx context.Context, claim *corev1.PersistentVolumeC
 	defer cancel()
 	_, err := v.client.CoreV1().PersistentVolumes().Create(ctx, newVolume(claim), metav1.CreateOptions{})
 	if err != nil && !apierrors.IsAlreadyExists(err) {
-		klog.ErrorS(err, "A claim got no volume", "claim", klog.KObj(claim))
+		klog.ErrorS(err, "Failed to provision a volume for a claim", "claim", klog.KObj(claim))
 	}
 }
 
-// reclaim removes the volume of a claim that is gone.
+// reclaim removes the volume of a deleted claim.
 func (v *volumes) reclaim(ctx context.Context, volume *corev1.PersistentVolume) {
 	if volume.Spec.StorageClassName != StorageClass || volume.Status.Phase != corev1.VolumeReleased {
 		return
@@ -81,13 +81,12 @@ func (v *volumes) reclaim(ctx context.Context, volume *corev1.PersistentVolume) 
 	defer cancel()
 	err := v.client.CoreV1().PersistentVolumes().Delete(ctx, volume.Name, metav1.DeleteOptions{})
 	if err != nil && !apierrors.IsNotFound(err) {
-		klog.ErrorS(err, "A volume was not reclaimed", "volume", volume.Name)
+		klog.ErrorS(err, "Failed to reclaim a volume", "volume", volume.Name)
 	}
 }
 
-// newVolume is named after the claim's UID, so that there is one for each claim.
-// Its policy is to retain, as the controller manager has no means to delete it;
-// reclaim does that.
+// newVolume returns a volume named after the claim's UID, so that each claim has one. Its policy is
+// Retain, since the controller manager can't delete it. reclaim does that.
 func newVolume(claim *corev1.PersistentVolumeClaim) *corev1.PersistentVolume {
 	return &corev1.PersistentVolume{
 		ObjectMeta: metav1.ObjectMeta{Name: "pvc-" + string(claim.UID)},

@@ -9,21 +9,21 @@ import (
 // Prefix is the prefix of all annotations.
 const Prefix = "standin.tazuna.dev/"
 
-// Wish is the fate that the annotations of a Pod ask for. The zero value means
-// ready at once, or done at once for a Pod of a Job.
+// Wish is the fate that the annotations of a Pod select. The zero value means ready at once, or
+// done at once for a Pod of a Job.
 type Wish struct {
-	// ReadyAfter ("ready-after: 5s") runs unready for so long; together with
-	// Waiting or Restarts it is when these troubles end.
+	// ReadyAfter ("ready-after: 5s") keeps the Pod unready for this time. With Waiting or Restarts,
+	// these problems end after this time.
 	ReadyAfter time.Duration
-	// RunFor ("run-for: 10s") ends the containers after so long.
+	// RunFor ("run-for: 10s") ends the containers after this time.
 	RunFor time.Duration
-	// TerminateAfter ("terminate-after: 10s") takes so long to end once deleted.
+	// TerminateAfter ("terminate-after: 10s") delays the termination of a deleted Pod.
 	TerminateAfter time.Duration
-	// Waiting ("waiting: ImagePullBackOff") is a reason never to start.
+	// Waiting ("waiting: ImagePullBackOff") keeps the containers waiting with this reason.
 	Waiting string
 	// Fail ("fail: 3") ends the containers with this exit code.
 	Fail int32
-	// Restarts ("restarts: 4") crashes so many times.
+	// Restarts ("restarts: 4") is the number of crashes.
 	Restarts int32
 	// Log ("log: text") is added to the log.
 	Log string
@@ -34,7 +34,7 @@ type Wish struct {
 	Process string
 }
 
-// ParseWish reads annotations; those without the prefix are not ours.
+// ParseWish parses annotations. It ignores annotations without the prefix.
 func ParseWish(annotations map[string]string) (Wish, error) {
 	var wish Wish
 	for name, into := range map[string]*time.Duration{
@@ -63,7 +63,7 @@ func parseDuration(annotations map[string]string, name string, into *time.Durati
 	}
 	duration, err := time.ParseDuration(text)
 	if err != nil || duration < 0 {
-		return fmt.Errorf("annotation %s%s: %q is no duration", Prefix, name, text)
+		return fmt.Errorf("annotation %s%s: %q isn't a duration", Prefix, name, text)
 	}
 	*into = duration
 	return nil
@@ -76,7 +76,7 @@ func parseNumber(annotations map[string]string, name string, into *int32) error 
 	}
 	number, err := strconv.ParseInt(text, 10, 32)
 	if err != nil || number < 1 || number > 255 {
-		return fmt.Errorf("annotation %s%s: %q is no number from 1 to 255", Prefix, name, text)
+		return fmt.Errorf("annotation %s%s: %q isn't a number from 1 to 255", Prefix, name, text)
 	}
 	*into = int32(number)
 	return nil

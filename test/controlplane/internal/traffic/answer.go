@@ -30,5 +30,5 @@ func answer(w http.ResponseWriter, request *Request, rule *Rule) {
 		w.Header().Set("Retry-After", strconv.Itoa(rule.RetryAfter))
 	}
 	w.WriteHeader(rule.Status)
-	_, _ = w.Write(raw) // the client has gone
+	_, _ = w.Write(raw) // the client has disconnected
 }

@@ -5,8 +5,8 @@ import (
 	"sync"
 )
 
-// connections knows the open connections by the address of their client, which
-// is how a handler finds its own: behind HTTP/2 it cannot take it over.
+// connections has the open connections by client address. A handler finds its connection this way,
+// since it can't hijack one with HTTP/2.
 type connections struct {
 	mu   sync.Mutex
 	open map[string]net.Conn
@@ -16,13 +16,13 @@ func newConnections() *connections {
 	return &connections{open: map[string]net.Conn{}}
 }
 
-// cut closes the connection under all the layers, without a goodbye.
+// cut closes the TCP connection without a TLS or HTTP/2 shutdown.
 func (c *connections) cut(remote string) {
 	c.mu.Lock()
 	conn := c.open[remote]
 	c.mu.Unlock()
 	if conn != nil {
-		_ = conn.Close() // already gone is as good
+		_ = conn.Close() // it may be closed already
 	}
 }
 
@@ -54,7 +54,7 @@ func (t *trackedConn) Close() error {
 	return t.Conn.Close()
 }
 
-// trackedListener hands out tracked connections.
+// trackedListener returns tracked connections.
 type trackedListener struct {
 	net.Listener
 	owner *connections

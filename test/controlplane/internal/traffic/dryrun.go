@@ -11,14 +11,14 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// bodyPeek bounds the options of a deletion; real ones are far smaller.
+// bodyPeek limits the size of delete options. Real ones are far smaller.
 const bodyPeek = 64 << 10
 
 // protobufPrefix starts every protobuf body of the API.
 const protobufPrefix = "k8s\x00"
 
-// dryRun tells whether the request asks for a dry run. Deletions may say so in
-// their body only, which is put back for the server after a look.
+// dryRun reports whether the request is a dry run. A deletion may have this option only in its
+// body, so dryRun reads the body and restores it for the server.
 func dryRun(r *http.Request) bool {
 	if slices.Contains(r.URL.Query()["dryRun"], metav1.DryRunAll) {
 		return true
@@ -34,8 +34,8 @@ func dryRun(r *http.Request) bool {
 	return slices.Contains(deleteOptions(head).DryRun, metav1.DryRunAll)
 }
 
-// deleteOptions reads JSON or protobuf; what is neither gives no options, as
-// the server will refuse it.
+// deleteOptions parses JSON or protobuf. Any other body has no options, since the server will
+// refuse it.
 func deleteOptions(raw []byte) metav1.DeleteOptions {
 	var options metav1.DeleteOptions
 	if !bytes.HasPrefix(raw, []byte(protobufPrefix)) {

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Gate is what every request passes.
+// Gate is the filter that every request passes.
 type Gate struct {
 	identity  identity
 	parser    parser
@@ -17,7 +17,7 @@ type Gate struct {
 	conns     *connections
 }
 
-// NewGate makes a gate. ownAgent is the default user agent of this process.
+// NewGate returns a gate. ownAgent is the default user agent of this process.
 func NewGate(ownAgent string) *Gate {
 	return &Gate{
 		identity: identity{ownAgent: ownAgent},
@@ -35,13 +35,13 @@ func (g *Gate) Listen(listener net.Listener) net.Listener {
 // Requests returns the recorded requests.
 func (g *Gate) Requests(filter Filter, reset bool) Snapshot { return g.recorder.read(filter, reset) }
 
-// AddRule makes a rule active.
+// AddRule activates a rule.
 func (g *Gate) AddRule(rule Rule) (RuleState, error) { return g.rules.add(rule) }
 
 // Rules lists the active rules.
 func (g *Gate) Rules() []RuleState { return g.rules.states() }
 
-// ClearRules takes all rules away.
+// ClearRules removes all rules.
 func (g *Gate) ClearRules() { g.rules.clear() }
 
 // SetLatency changes the delay of a user agent.
@@ -58,7 +58,7 @@ func (g *Gate) Wrap(next http.Handler) http.Handler {
 		request.User, request.Own = user, own
 		visit := &visit{gate: g, next: next, request: request, rule: g.rules.pick(request)}
 		g.recorder.begin(request)
-		// Handlers may panic to abort an answer, and so does a cut.
+		// Handlers may panic to abort a response, and so does a cut.
 		defer func() { g.recorder.end(request, visit.status(), visit.fault()) }()
 		if pause(r.Context(), g.latencies.of(request)) {
 			visit.serve(w, r)
@@ -66,7 +66,7 @@ func (g *Gate) Wrap(next http.Handler) http.Handler {
 	})
 }
 
-// pause waits and tells whether the request is still wanted.
+// pause waits, and reports whether the client is still waiting.
 func pause(ctx context.Context, delay time.Duration) bool {
 	if delay <= 0 {
 		return true

@@ -23,7 +23,7 @@ import (
 
 const cmPath = "/api/v1/namespaces/a/configmaps/c"
 
-// served is a gate in front of a handler that counts what reaches it.
+// served is a gate in front of a handler that counts its requests.
 type served struct {
 	gate      *Gate
 	url       string
@@ -81,7 +81,7 @@ func TestGatePerformsAndRecords(t *testing.T) {
 	}
 }
 
-func TestGateAnswers(t *testing.T) {
+func TestGateRespondsWithStatus(t *testing.T) {
 	s := serve(t, true)
 	s.rule(t, Rule{Status: http.StatusTooManyRequests, RetryAfter: 7, Message: "slow down"})
 	response, body, err := s.get(t)
@@ -104,14 +104,14 @@ func TestGateAnswers(t *testing.T) {
 	}
 }
 
-func TestGateCuts(t *testing.T) {
+func TestGateCutsConnection(t *testing.T) {
 	for _, http2 := range []bool{false, true} {
 		for _, when := range []When{Before, After} {
 			t.Run(string(when)+" over HTTP/2 "+strconv.FormatBool(http2), func(t *testing.T) {
 				s := serve(t, http2)
 				s.rule(t, Rule{Cut: true, When: when, Times: 1})
 				if _, _, err := s.get(t); err == nil {
-					t.Fatal("there was an answer")
+					t.Fatal("the client received a response")
 				}
 				want := int32(0)
 				if when == After {
@@ -128,7 +128,7 @@ func TestGateCuts(t *testing.T) {
 	}
 }
 
-func TestGateDelays(t *testing.T) {
+func TestGateDelaysRequest(t *testing.T) {
 	s := serve(t, true)
 	wait := metav1.Duration{Duration: 60 * time.Millisecond}
 	s.rule(t, Rule{Delay: wait})
@@ -144,11 +144,11 @@ func TestGateDelays(t *testing.T) {
 	}
 }
 
-func TestGateKills(t *testing.T) {
+func TestGateKillsProcess(t *testing.T) {
 	s := serve(t, true)
 	victim := exec.CommandContext(t.Context(), "sleep", "60")
 	if err := victim.Start(); err != nil {
-		t.Skip("no sleep here:", err)
+		t.Skip("sleep isn't installed:", err)
 	}
 	file := filepath.Join(t.TempDir(), "pid")
 	if err := home.WriteFile(file, []byte(strconv.Itoa(victim.Process.Pid)+"\n")); err != nil {
@@ -170,7 +170,7 @@ func TestGateKills(t *testing.T) {
 	}
 }
 
-func TestIdentity(t *testing.T) {
+func TestIdentityOfComponents(t *testing.T) {
 	who := identity{ownAgent: "controlplane/v1"}
 	tests := map[string]struct {
 		user, agent, want string

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// Names of the components, as they stand in user agents and field managers.
+// Names of the components, as they appear in user agents and field managers.
 const (
 	ControllerManager = "kube-controller-manager"
 	Scheduler         = "kube-scheduler"
@@ -22,19 +22,19 @@ func Components() []string {
 	return []string{ControllerManager, Scheduler, Kubelet, Supervisor}
 }
 
-// UserOf is the user a component's certificate names.
+// UserOf returns the user in a component's certificate.
 func UserOf(component string) string { return userPrefix + component }
 
-// identity tells the components apart. They share one process and so one
-// default user agent, though managedFields and tests want each one's own.
+// identity distinguishes the components. They share one process and its default user agent, but
+// managedFields and tests need a separate one for each.
 type identity struct {
 	// ownAgent is the default user agent of this process.
 	ownAgent string
 }
 
-// claim returns the user of the request, as far as its certificate tells, and
-// whether it comes from the control plane itself; if so, its User-Agent header
-// is rewritten to what the component would send from a process of its own.
+// claim returns the user in the request's certificate, and whether the request comes from the
+// control plane itself. For such a request, it sets the User-Agent header that the component would
+// send as a separate process.
 func (i identity) claim(r *http.Request) (user string, own bool) {
 	if r.TLS != nil && len(r.TLS.PeerCertificates) > 0 {
 		user = r.TLS.PeerCertificates[0].Subject.CommonName

@@ -22,8 +22,8 @@ type latencies struct {
 	list []Latency
 }
 
-// set replaces the delay of a prefix; zero takes it away, and zero with an
-// empty prefix takes all away.
+// set replaces the delay of a prefix. Zero removes the delay, and zero with an empty prefix removes
+// all delays.
 func (l *latencies) set(latency Latency) error {
 	if outOfBounds(latency.Add.Duration) {
 		return fmt.Errorf("latency %s: want 0 to %s", latency.Add.Duration, maxDelay)

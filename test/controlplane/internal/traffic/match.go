@@ -7,9 +7,9 @@ import (
 	"strings"
 )
 
-// Match selects the requests that a rule disturbs, written as comma-separated
-// key=value pairs. A key with an empty value asks for an empty field, as in
-// "subresource=". The zero value takes every request of a client.
+// Match selects the requests that a rule disturbs, written as comma-separated key=value pairs. A
+// key with an empty value matches an empty field, as in "subresource=". The zero value matches
+// every request of a client.
 type Match struct {
 	fields map[string]string
 	// nth is the number of the matching request the rule fires on; zero means all.
@@ -23,7 +23,7 @@ func matchKeys() []string {
 	}
 }
 
-// ParseMatch reads the written form.
+// ParseMatch parses comma-separated key=value pairs.
 func ParseMatch(text string) (Match, error) {
 	match := Match{fields: map[string]string{}}
 	for pair := range strings.SplitSeq(text, ",") {
@@ -46,7 +46,7 @@ func (m *Match) set(key, value string) error {
 	case key == "nth":
 		nth, err := strconv.Atoi(value)
 		if err != nil || nth < 1 {
-			return fmt.Errorf("match nth=%s: want a number from 1", value)
+			return fmt.Errorf("match nth=%s: want a positive number", value)
 		}
 		m.nth = nth
 	case key == "writes" || key == "dry-run":
@@ -62,7 +62,7 @@ func (m *Match) set(key, value string) error {
 	return nil
 }
 
-// String is the written form, with sorted keys.
+// String returns the key=value pairs, sorted by key.
 func (m Match) String() string {
 	var pairs []string
 	for _, key := range matchKeys() {
@@ -76,7 +76,7 @@ func (m Match) String() string {
 	return strings.Join(pairs, ",")
 }
 
-// takes tells whether the request has all the asked fields.
+// takes reports whether the request matches all fields.
 func (m Match) takes(r *Request) bool {
 	if _, named := m.fields["user-agent"]; r.Own && !named {
 		return false

@@ -11,7 +11,7 @@ func patchOf(name string) *Request {
 	}
 }
 
-func TestMatchTakes(t *testing.T) {
+func TestMatchSelectsRequests(t *testing.T) {
 	status := &Request{
 		Method: "PUT", Verb: "update", Resource: "deployments/status", resource: "deployments", subresource: "status",
 		Group: "apps", Namespace: "a", Name: "d", UserAgent: ControllerManager + "/v1", Own: true,
@@ -28,16 +28,16 @@ func TestMatchTakes(t *testing.T) {
 		"other name":                    {match: "name=d", request: patchOf("c")},
 		"name is not a prefix":          {match: "name=c", request: patchOf("cc")},
 		"user agent is a prefix":        {match: "user-agent=tool", request: patchOf("c"), want: true},
-		"user agent of another":         {match: "user-agent=other", request: patchOf("c")},
+		"another user agent":         {match: "user-agent=other", request: patchOf("c")},
 		"path is a prefix":              {match: "path=/api/v1/", request: patchOf("c"), want: true},
 		"method in any case":            {match: "method=patch", request: patchOf("c"), want: true},
 		"writes":                        {match: "writes=true", request: patchOf("c"), want: true},
-		"a dry run is no write":         {match: "writes=true", request: dry},
+		"a dry run isn't a write":         {match: "writes=true", request: dry},
 		"dry runs":                      {match: "dry-run=true", request: dry, want: true},
-		"components are spared":         {match: "verb=update", request: status},
+		"components are excluded":         {match: "verb=update", request: status},
 		"unless named":                  {match: "user-agent=kube-controller-manager,verb=update", request: status, want: true},
-		"an empty subresource is asked": {match: "user-agent=kube,subresource=", request: status},
-		"the resource alone":            {match: "user-agent=kube,resource=deployments", request: status, want: true},
+		"an empty subresource": {match: "user-agent=kube,subresource=", request: status},
+		"only the resource":            {match: "user-agent=kube,resource=deployments", request: status, want: true},
 		"spaces":                        {match: " verb=patch , name=c ", request: patchOf("c"), want: true},
 	}
 	for name, test := range tests {
@@ -53,10 +53,10 @@ func TestMatchTakes(t *testing.T) {
 	}
 }
 
-func TestParseMatchRefuses(t *testing.T) {
+func TestParseMatchRejectsInvalidInput(t *testing.T) {
 	for _, text := range []string{"verb", "colour=red", "nth=0", "nth=x", "writes=maybe"} {
 		if _, err := ParseMatch(text); err == nil {
-			t.Errorf("%q was taken", text)
+			t.Errorf("%q was accepted", text)
 		}
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// Filter selects requests. Its zero value takes all of them.
+// Filter selects requests. Its zero value selects all of them.
 type Filter struct {
 	// UserAgent is a prefix.
 	UserAgent string
@@ -17,20 +17,20 @@ type Filter struct {
 	// Resource is "deployments", "deployments.apps", "pods/log", "pods/*" (with
 	// any subresource or none) or a path such as "/openapi/v3".
 	Resource string
-	// Writes takes only requests that change the cluster.
+	// Writes selects only requests that change the cluster.
 	Writes bool
-	// Clients leaves out the control plane's own components.
+	// Clients excludes the control plane's own components.
 	Clients bool
 }
 
-// Snapshot is what the recorder held at one instant.
+// Snapshot is the content of the recorder at one instant.
 type Snapshot struct {
 	Since    time.Time `json:"since"`
 	Dropped  int       `json:"dropped"`
 	Requests []Request `json:"requests"`
 }
 
-// Count is a number of like requests.
+// Count is a number of similar requests.
 type Count struct {
 	Verb      string `json:"verb"`
 	Group     string `json:"group,omitempty"`

@@ -34,7 +34,7 @@ func TestFilter(t *testing.T) {
 		"any subresource":    {filter: Filter{Resource: "pods/*"}, want: 4},
 		"resource of group":  {filter: Filter{Resource: "pods.metrics"}, want: 1},
 		"route":              {filter: Filter{Resource: "/version"}, want: 1},
-		"route is no prefix": {filter: Filter{Resource: "/ver"}, want: 0},
+		"route is not a prefix": {filter: Filter{Resource: "/ver"}, want: 0},
 		"several":            {filter: Filter{Resource: "pods", UserAgent: "tool", Verb: "list"}, want: 2},
 	}
 	for name, test := range tests {
@@ -43,7 +43,7 @@ func TestFilter(t *testing.T) {
 				t.Errorf("got %d, want %d", got, test.want)
 			}
 			if back := ParseFilter(test.filter.Values()); back != test.filter {
-				t.Errorf("got %+v back from its encoding", back)
+				t.Errorf("got %+v after encoding and parsing", back)
 			}
 		})
 	}

@@ -5,10 +5,10 @@ import (
 	"time"
 )
 
-// keep bounds the memory of the recorder to some 100 MB at the very worst.
+// keep limits the memory of the recorder to about 100 MB at most.
 const keep = 200_000
 
-// recorder keeps the last requests since a reset, in the order they came.
+// recorder keeps the last requests since a reset, in order of arrival.
 type recorder struct {
 	mu    sync.Mutex
 	limit int
@@ -24,7 +24,7 @@ func newRecorder(limit int) *recorder {
 	return &recorder{limit: limit, since: time.Now()}
 }
 
-// begin records a request that has come in.
+// begin records an incoming request.
 func (r *recorder) begin(request *Request) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -47,9 +47,9 @@ func (r *recorder) end(request *Request, status int, fault string) {
 	request.Millis = float64(took.Microseconds()) / 1000
 }
 
-// read returns copies of the requests that the filter takes, oldest first, and
-// forgets everything when reset is set. Both happen at one instant, so no
-// request is lost or seen twice between two reads.
+// read returns copies of the requests that the filter selects, oldest first. It clears the recorder
+// if reset is set. Both happen at one instant, so no request is lost or seen twice between two
+// reads.
 func (r *recorder) read(filter Filter, reset bool) Snapshot {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -9,7 +9,7 @@ import (
 	apirequest "k8s.io/apiserver/pkg/endpoints/request"
 )
 
-// Request is what is known about one request.
+// Request describes one request.
 type Request struct {
 	Time time.Time `json:"time"`
 	// Method and Path are those of HTTP; the path includes the query.
@@ -30,18 +30,18 @@ type Request struct {
 	DryRun    bool   `json:"dryRun,omitempty"`
 	// Own is set for requests of the control plane's own components.
 	Own bool `json:"own,omitempty"`
-	// Status is the code answered; zero while the request is running, or when
-	// it ended without an answer.
+	// Status is the response code. It is zero while the request is running, or if it ended without
+	// a response.
 	Status int     `json:"status"`
 	Millis float64 `json:"millis"`
-	// Fault tells which rule disturbed the request and how.
+	// Fault names the rule that disturbed the request, and its action.
 	Fault string `json:"fault,omitempty"`
 
 	resource    string
 	subresource string
 }
 
-// Write tells whether the request changes the cluster.
+// Write reports whether the request changes the cluster.
 func (r *Request) Write() bool {
 	return !r.DryRun && r.Resource != "" && slices.Contains(writeVerbs(), r.Verb)
 }

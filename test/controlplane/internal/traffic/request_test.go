@@ -82,7 +82,7 @@ func TestParse(t *testing.T) {
 				t.Errorf("write: got %v, want %v", got.Write(), test.write)
 			}
 			if body, err := io.ReadAll(r.Body); err != nil || string(body) != test.body {
-				t.Errorf("the body is no longer whole: %q, %v", body, err)
+				t.Errorf("the body is incomplete: %q, %v", body, err)
 			}
 		})
 	}
@@ -115,7 +115,7 @@ func TestDryRunOfProtobufBody(t *testing.T) {
 				t.Errorf("got %v, want %v", got, test.want)
 			}
 			if body, err := io.ReadAll(r.Body); err != nil || string(body) != test.body {
-				t.Errorf("the body is no longer whole (%d bytes), %v", len(body), err)
+				t.Errorf("the body is incomplete (%d bytes), %v", len(body), err)
 			}
 		})
 	}

@@ -15,46 +15,46 @@ import (
 // maxDelay bounds every wait that a rule or a latency may cause.
 const maxDelay = 5 * time.Minute
 
-// When tells whether a rule acts before or after the request is performed.
+// When selects whether a rule acts before or after the request is performed.
 type When string
 
-// The two moments of a rule.
+// The values of When.
 const (
 	Before When = "before"
 	After  When = "after"
 )
 
-// Rule disturbs matching requests. Exactly one of Status, Cut, CutIn, KillPID,
-// KillPIDFile or, alone, Delay says how; Delay also goes with the others.
+// Rule disturbs matching requests. Its action is exactly one of Status, Cut, CutIn, KillPID,
+// KillPIDFile and Delay. Delay can also be combined with another action.
 type Rule struct {
-	// Match is the written form of a Match.
+	// Match is a Match as key=value pairs.
 	Match string `json:"match,omitempty"`
 	// Status answers with this code instead of performing the request.
 	Status int `json:"status,omitempty"`
-	// RetryAfter is the seconds the answer asks the client to wait.
+	// RetryAfter is the number of seconds that the response asks the client to wait.
 	RetryAfter int `json:"retryAfter,omitempty"`
-	// Message is the message of the answer.
+	// Message is the message of the response.
 	Message string `json:"message,omitempty"`
-	// Cut closes the connection: before performing the request, or after it but
-	// without an answer. All requests on the connection are hit, as in a real cut.
+	// Cut closes the connection: before performing the request, or after it but without a response.
+	// This affects all requests on the connection.
 	Cut bool `json:"cut,omitempty"`
-	// CutIn performs and answers, and closes the connection this much later.
+	// CutIn performs the request and responds, and closes the connection after this time.
 	CutIn metav1.Duration `json:"cutIn,omitzero"`
 	// Delay waits before anything else.
 	Delay metav1.Duration `json:"delay,omitzero"`
-	// KillPID kills this process and then cuts.
+	// KillPID kills this process and then closes the connection.
 	KillPID int `json:"killPID,omitempty"`
 	// KillPIDFile is like KillPID with the process id read from a file when
 	// the rule fires.
 	KillPIDFile string `json:"killPIDFile,omitempty"`
-	// When places Cut and the kills; the zero value means before.
+	// When is the moment of Cut and the kills. The zero value means before.
 	When When `json:"when,omitempty"`
 	// Times is how often the rule fires; zero means always, or once when the
 	// match has an nth.
 	Times int `json:"times,omitempty"`
 }
 
-// Validate tells what is wrong with the rule.
+// Validate returns an error if the rule is invalid.
 func (r Rule) Validate() error {
 	if _, err := ParseMatch(r.Match); err != nil {
 		return err
@@ -67,7 +67,7 @@ func (r Rule) Validate() error {
 	}
 	switch {
 	case actions > 1:
-		return errors.New("a rule takes one of a status, a cut or a kill")
+		return errors.New("a rule can have only one of a status, a cut and a kill")
 	case actions == 0 && r.Delay.Duration == 0:
 		return errors.New("a rule needs a status, a cut, a kill or a delay")
 	case r.Status != 0 && !slices.Contains(statuses(), r.Status):
@@ -75,7 +75,7 @@ func (r Rule) Validate() error {
 	case outOfBounds(r.Delay.Duration) || outOfBounds(r.CutIn.Duration):
 		return fmt.Errorf("durations: want 0 to %s", maxDelay)
 	case r.KillPID != 0 && (r.KillPID <= 1 || r.KillPID == os.Getpid()):
-		return fmt.Errorf("process %d: not to be killed", r.KillPID)
+		return fmt.Errorf("refusing to kill process %d", r.KillPID)
 	case r.When != "" && r.When != Before && r.When != After:
 		return fmt.Errorf("when %q: want before or after", r.When)
 	case r.Times < 0:
@@ -96,7 +96,7 @@ func statuses() []int {
 
 func (r Rule) kills() bool { return r.KillPID != 0 || r.KillPIDFile != "" }
 
-// action is the word for the record.
+// action names the rule's action in the recorded request.
 func (r Rule) action() string {
 	var words []string
 	if r.Delay.Duration > 0 {

@@ -5,12 +5,11 @@ import (
 	"sync/atomic"
 )
 
-// RuleState is a rule with its history.
+// RuleState is a rule with its counters.
 type RuleState struct {
 	ID int `json:"id"`
 	Rule
-	// Matched counts the requests the rule's match took, Fired those it
-	// disturbed.
+	// Matched counts the matching requests, and Fired the disturbed ones.
 	Matched int `json:"matched"`
 	Fired   int `json:"fired"`
 
@@ -19,7 +18,7 @@ type RuleState struct {
 
 // rules is the list of active rules.
 type rules struct {
-	// any spares requests the lock while there is no rule.
+	// any lets requests skip the lock while there is no rule.
 	any atomic.Bool
 
 	mu     sync.Mutex

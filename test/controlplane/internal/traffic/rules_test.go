@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// fired tells on which of n like requests the rules fire.
+// fired reports which of n equal requests the rules fire on.
 func fired(t *testing.T, n int, rulesToAdd ...Rule) []int {
 	t.Helper()
 	var list rules
@@ -34,11 +34,11 @@ func TestRuleFires(t *testing.T) {
 	}{
 		"none":               {want: nil},
 		"always":             {rules: []Rule{{Cut: true}}, want: []int{1, 2, 3, 4, 5}},
-		"so many times":      {rules: []Rule{{Cut: true, Times: 2}}, want: []int{1, 2}},
-		"on the nth alone":   {rules: []Rule{{Match: "nth=3", Cut: true}}, want: []int{3}},
+		"a limited number of times":      {rules: []Rule{{Cut: true, Times: 2}}, want: []int{1, 2}},
+		"only on the nth":   {rules: []Rule{{Match: "nth=3", Cut: true}}, want: []int{3}},
 		"from the nth on":    {rules: []Rule{{Match: "nth=3", Cut: true, Times: 2}}, want: []int{3, 4}},
-		"not on others":      {rules: []Rule{{Match: "name=other", Cut: true}}, want: nil},
-		"each counts itself": {rules: []Rule{{Match: "nth=2", Cut: true}, {Match: "nth=4", Status: 500}}, want: []int{2, 4}},
+		"not on other requests":      {rules: []Rule{{Match: "name=other", Cut: true}}, want: nil},
+		"each rule has its own count": {rules: []Rule{{Match: "nth=2", Cut: true}, {Match: "nth=4", Status: 500}}, want: []int{2, 4}},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -129,6 +129,6 @@ func TestLatencies(t *testing.T) {
 	set("", 0)
 	check(own, 0)
 	if err := list.set(Latency{Add: metav1.Duration{Duration: time.Hour}}); err == nil {
-		t.Error("an hour was taken")
+		t.Error("a delay of an hour was accepted")
 	}
 }

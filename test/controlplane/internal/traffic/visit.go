@@ -23,7 +23,7 @@ type visit struct {
 	void   *voidWriter
 }
 
-// status is the code answered so far.
+// status is the response code so far.
 func (v *visit) status() int {
 	switch {
 	case v.void != nil:
@@ -42,7 +42,7 @@ func (v *visit) fault() string {
 	return v.rule.action()
 }
 
-// serve performs the request as the rule says.
+// serve performs the request according to the rule.
 func (v *visit) serve(w http.ResponseWriter, r *http.Request) {
 	rule := v.rule
 	if rule == nil {
@@ -75,8 +75,8 @@ func (v *visit) perform(w http.ResponseWriter, r *http.Request) {
 	v.next.ServeHTTP(wrapped, r)
 }
 
-// cut ends the connection, and the client's process with it if asked, before
-// the request is performed or after it with the answer thrown away.
+// cut closes the connection, and kills the client's process if the rule names one. It acts before
+// the request is performed, or afterwards with the response discarded.
 func (v *visit) cut(r *http.Request) {
 	if v.rule.moment() == After {
 		v.void = newVoidWriter()
@@ -84,7 +84,7 @@ func (v *visit) cut(r *http.Request) {
 	}
 	if v.rule.kills() {
 		if err := kill(v.rule); err != nil {
-			klog.ErrorS(err, "A rule could not kill", "rule", v.rule.Match)
+			klog.ErrorS(err, "A rule failed to kill its process", "rule", v.rule.Match)
 		}
 	}
 	v.gate.conns.cut(r.RemoteAddr)
@@ -105,7 +105,7 @@ func kill(rule *Rule) error {
 	}
 	// Zero and negative ids stand for whole groups of processes.
 	if pid <= 1 || pid == os.Getpid() {
-		return fmt.Errorf("process %d: not to be killed", pid)
+		return fmt.Errorf("refusing to kill process %d", pid)
 	}
 	if err := syscall.Kill(pid, syscall.SIGKILL); err != nil {
 		return fmt.Errorf("kill process %d: %w", pid, err)

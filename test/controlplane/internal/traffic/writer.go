@@ -8,14 +8,14 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/responsewriter"
 )
 
-// statusWriter remembers the code of an answer.
+// statusWriter records the code of a response.
 type statusWriter struct {
 	http.ResponseWriter
 	status int
 }
 
-// newStatusWriter returns the writer and the form of it that a handler needs to
-// stream or to take over the connection.
+// newStatusWriter returns the writer, and a wrapper that lets a handler stream or hijack the
+// connection.
 func newStatusWriter(w http.ResponseWriter) (*statusWriter, http.ResponseWriter) {
 	writer := &statusWriter{ResponseWriter: w}
 	return writer, responsewriter.WrapForHTTP1Or2(writer)
@@ -43,7 +43,7 @@ func (w *statusWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	return http.NewResponseController(w.ResponseWriter).Hijack()
 }
 
-// voidWriter takes an answer that nobody will see.
+// voidWriter discards a response.
 type voidWriter struct {
 	header http.Header
 	status int
@@ -64,8 +64,8 @@ func (w *voidWriter) Write(raw []byte) (int, error) {
 	return len(raw), nil
 }
 
-// Flush lets handlers stream into the void.
+// Flush lets handlers stream a discarded response.
 func (w *voidWriter) Flush() {}
 
-// CloseNotify is asked for by the server's filters, which never use it.
+// CloseNotify is required by the server's filters, which never use it.
 func (w *voidWriter) CloseNotify() <-chan bool { return make(chan bool) }

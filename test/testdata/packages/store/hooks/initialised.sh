@@ -1,5 +1,5 @@
 #!/bin/sh
-# Notes in the values that the cluster was made, once its Job is done.
+# Records in the values that the cluster was created, once its Job is done.
 set -eu
 . "$(dirname "$0")/lib/patch.sh"
 
