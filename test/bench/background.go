@@ -63,7 +63,7 @@ func freeAddress() (string, error) {
 }
 
 // exited returns an error if the controller has ended.
-func (b *background) gone() error {
+func (b *background) exited() error {
 	select {
 	case <-b.ended:
 		return fmt.Errorf("the controller ended: %w: %s", errors.Join(b.err, io.ErrUnexpectedEOF), end(b.log.String()))

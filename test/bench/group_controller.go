@@ -166,7 +166,7 @@ func (w *world) rest(t *table, b *background, n int, during time.Duration) error
 	}
 	began := time.Now()
 	time.Sleep(during)
-	if err := b.gone(); err != nil {
+	if err := b.exited(); err != nil {
 		return err
 	}
 	cost, err := w.since(b, before, began)
@@ -268,7 +268,7 @@ func (r request) idle() bool {
 // until polls once per second until the condition is met or the controller has ended.
 func (b *background) until(what string, so func() (bool, error)) error {
 	for began := time.Now(); time.Since(began) < readyLimit; time.Sleep(time.Second) {
-		if err := b.gone(); err != nil {
+		if err := b.exited(); err != nil {
 			return err
 		}
 		if is, err := so(); is || err != nil {

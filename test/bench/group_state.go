@@ -98,7 +98,7 @@ func (s *recorded) drifts() error {
 	if err != nil {
 		return err
 	}
-	if err := s.w.all(kubectl("apply", "--server-side", "--force-conflicts", "--field-manager=somebody", "-f", file)); err != nil {
+	if err := s.w.all(kubectl("apply", "--server-side", "--force-conflicts", "--field-manager=other-user", "-f", file)); err != nil {
 		return err
 	}
 	touched := (s.n + 99) / 100

@@ -324,7 +324,7 @@ func (h *hooked) ready(t *testing.T, name string) {
 // nothingLeft waits until an application is deleted, and checks that none of its objects are left.
 func (h *hooked) nothingLeft(t *testing.T, name string) {
 	t.Helper()
-	h.eventually(t, name+" is gone", func() string {
+	h.eventually(t, name+" is deleted", func() string {
 		if u, ok := h.applications(t)[name]; ok {
 			return fmt.Sprint(u.Object["status"])
 		}

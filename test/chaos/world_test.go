@@ -49,7 +49,7 @@ func (w *world) create(t *testing.T, gvr schema.GroupVersionResource, text strin
 	t.Helper()
 	var u unstructured.Unstructured
 	require.NoError(t, u.UnmarshalJSON([]byte(text)))
-	_, err := w.client.Resource(gvr).Namespace(u.GetNamespace()).Create(t.Context(), &u, metav1.CreateOptions{FieldManager: "somebody"})
+	_, err := w.client.Resource(gvr).Namespace(u.GetNamespace()).Create(t.Context(), &u, metav1.CreateOptions{FieldManager: "other-user"})
 	require.NoError(t, err)
 }
 

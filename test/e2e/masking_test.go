@@ -216,7 +216,7 @@ func (w *masking) changeLive(t *testing.T) {
 		if resource == "secrets" {
 			gvr = secretResource
 		}
-		_, err := w.client.Resource(gvr).Namespace(w.namespace).Patch(t.Context(), name, types.MergePatchType, []byte(encode(body)), metav1.PatchOptions{FieldManager: "somebody"})
+		_, err := w.client.Resource(gvr).Namespace(w.namespace).Patch(t.Context(), name, types.MergePatchType, []byte(encode(body)), metav1.PatchOptions{FieldManager: "other-user"})
 		require.NoError(t, err)
 	}
 	former, _ := json.Marshal(m{"apiVersion": "v1", "kind": "Secret", "metadata": m{"name": "plain"}, "stringData": m{"text": w.next()}})

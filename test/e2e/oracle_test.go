@@ -313,7 +313,7 @@ func (o *oracle) editOne(t *testing.T, s *subject, edits int) {
 		require.NoError(t, err)
 		before := live.DeepCopy()
 		done := "live: " + s.kind.edit(s.random, live.Object)
-		_, err = o.resource(s).Update(t.Context(), live, metav1.UpdateOptions{FieldManager: "somebody"})
+		_, err = o.resource(s).Update(t.Context(), live, metav1.UpdateOptions{FieldManager: "other-user"})
 		// A controller may have written the object in the meantime.
 		if (apierrors.IsConflict(err) || apierrors.IsInvalid(err)) && tries < 20 {
 			continue
@@ -324,7 +324,7 @@ func (o *oracle) editOne(t *testing.T, s *subject, edits int) {
 			continue
 		}
 		before.SetResourceVersion("") // overwrite changes that a controller has made since
-		_, err = o.resource(s).Update(t.Context(), before, metav1.UpdateOptions{FieldManager: "somebody"})
+		_, err = o.resource(s).Update(t.Context(), before, metav1.UpdateOptions{FieldManager: "other-user"})
 		require.NoError(t, err, "%s: undo %v", s.name, done)
 	}
 }

@@ -88,11 +88,11 @@ func (o *oracle) disturb(t *testing.T, s *subject) {
 	case 0, 1, 2:
 		o.editOne(t, s, 1)
 	case 3:
-		patch("foreign label", "somebody", types.MergePatchType, m{"metadata": m{"labels": m{"theirs": value}}})
+		patch("foreign label", "other-user", types.MergePatchType, m{"metadata": m{"labels": m{"theirs": value}}})
 	case 4:
 		patch("foreign annotation", "kubectl-annotate", types.MergePatchType, m{"metadata": m{"annotations": m{"theirs": value}}})
 	case 5:
-		patch("without our label", "somebody", types.MergePatchType, m{"metadata": m{"labels": m{partOf: nil}}})
+		patch("without our label", "other-user", types.MergePatchType, m{"metadata": m{"labels": m{partOf: nil}}})
 	case 6:
 		patch("server-side apply", "operator", types.ApplyPatchType, m{
 			"apiVersion": s.body["apiVersion"], "kind": s.body["kind"], "metadata": m{"name": s.name, "annotations": m{"operator": value}},

@@ -73,7 +73,7 @@ func twoWritesInASecond(t *testing.T, p *proofs) {
 		p.patch(t, configMapResource, "settings", `{"data":{"mode":"fast"}}`)
 		p.agree(t, nil)
 		p.patch(t, configMapResource, "settings", `{"data":{"mode":"slow"}}`)
-		p.agree(t, []string{"update ConfigMap/settings .data.mode drift by somebody"})
+		p.agree(t, []string{"update ConfigMap/settings .data.mode drift by other-user"})
 		p.patch(t, configMapResource, "settings", `{"data":{"mode":"fast"}}`)
 	}
 }
@@ -101,26 +101,26 @@ func madeAgain(t *testing.T, p *proofs) {
 		old.SetResourceVersion("")
 		old.SetUID("")
 		old.SetManagedFields(nil)
-		_, err := p.client.Resource(gvr).Namespace(p.namespace).Create(t.Context(), old, metav1.CreateOptions{FieldManager: "somebody"})
+		_, err := p.client.Resource(gvr).Namespace(p.namespace).Create(t.Context(), old, metav1.CreateOptions{FieldManager: "other-user"})
 		require.NoError(t, err)
 	}
 	p.agree(t, nil)
 	p.patch(t, configMapResource, "settings", `{"data":{"mode":"slow"}}`)
-	p.agree(t, []string{"update ConfigMap/settings .data.mode drift by somebody"})
+	p.agree(t, []string{"update ConfigMap/settings .data.mode drift by other-user"})
 }
 
 func statusOnly(t *testing.T, p *proofs) {
 	p.patch(t, deployments1, "web", `{"status":{"conditions":[{"type":"Odd","status":"True"}]}}`, "status")
 	p.agree(t, nil)
 	p.patch(t, deployments1, "web", `{"spec":{"replicas":1},"status":{"conditions":[]}}`)
-	p.agree(t, []string{"update Deployment/web .spec.replicas drift by somebody"})
+	p.agree(t, []string{"update Deployment/web .spec.replicas drift by other-user"})
 }
 
 func labelsOnly(t *testing.T, p *proofs) {
 	p.patch(t, configMapResource, "settings", `{"metadata":{"labels":{"theirs":"1"}}}`)
 	p.agree(t, nil)
 	p.patch(t, configMapResource, "settings", `{"metadata":{"labels":{"ours":"2"}}}`)
-	p.agree(t, []string{"update ConfigMap/settings .metadata.labels.ours drift by somebody"})
+	p.agree(t, []string{"update ConfigMap/settings .metadata.labels.ours drift by other-user"})
 	p.patch(t, configMapResource, "settings", `{"metadata":{"labels":{"ours":"1","`+partOf+`":null}}}`)
 	p.agree(t, nil)
 }
@@ -148,7 +148,7 @@ func rulesChanged(t *testing.T, p *proofs) {
 	p.agree(t, []string{"update ConfigMap/settings .data.other remove"}, rules("rebaseRules:\n- {path: [data, other], type: remove, "+matcher+"}\n")...)
 	p.agree(t, nil)
 	p.patch(t, configMapResource, "settings", `{"data":{"mode":"slow"}}`)
-	drift := []string{"update ConfigMap/settings .data.mode drift by somebody"}
+	drift := []string{"update ConfigMap/settings .data.mode drift by other-user"}
 	p.agree(t, drift)
 	p.agree(t, nil, rules("diffAgainstExistingFieldExclusionRules:\n- {path: [data, mode], "+matcher+"}\n")...)
 	p.agree(t, drift)
@@ -165,14 +165,14 @@ func memoForged(t *testing.T, p *proofs) {
 	p.patch(t, configMapResource, "settings", `{"data":{"mode":"slow"}}`)
 	version := p.get(t, configMapResource, "settings").GetResourceVersion()
 	p.rewriteMemos(t, func(old string) string { return versionIn.ReplaceAllString(old, `"$1":"`+version+`"`) })
-	p.agree(t, []string{"update ConfigMap/settings .data.mode drift by somebody"})
+	p.agree(t, []string{"update ConfigMap/settings .data.mode drift by other-user"})
 }
 
 func recordForged(t *testing.T, p *proofs) {
 	p.patch(t, configMapResource, "settings", `{"data":{"mode":"slow"}}`)
 	version := p.get(t, configMapResource, "settings").GetResourceVersion()
 	p.rewriteRecord(t, func(old string) string { return versionIn.ReplaceAllString(old, `"$1":"`+version+`"`) })
-	p.agree(t, []string{"update ConfigMap/settings .data.mode drift by somebody"})
+	p.agree(t, []string{"update ConfigMap/settings .data.mode drift by other-user"})
 }
 
 func recordOfAnotherLife(t *testing.T, p *proofs) {
@@ -181,7 +181,7 @@ func recordOfAnotherLife(t *testing.T, p *proofs) {
 	})
 	p.agree(t, nil)
 	p.patch(t, configMapResource, "settings", `{"data":{"mode":"slow"}}`)
-	p.agree(t, []string{"update ConfigMap/settings .data.mode drift by somebody"})
+	p.agree(t, []string{"update ConfigMap/settings .data.mode drift by other-user"})
 }
 
 func memoDamaged(t *testing.T, p *proofs) {
@@ -195,7 +195,7 @@ func memoDamaged(t *testing.T, p *proofs) {
 	}
 	p.agree(t, nil)
 	p.patch(t, configMapResource, "settings", `{"data":{"mode":"slow"}}`)
-	p.agree(t, []string{"update ConfigMap/settings .data.mode drift by somebody"})
+	p.agree(t, []string{"update ConfigMap/settings .data.mode drift by other-user"})
 }
 
 func memoOutOfDate(t *testing.T, p *proofs) {
@@ -330,7 +330,7 @@ spec:
 	}
 	p.file(t, "objects.yaml", provenObjects)
 	require.NoError(t, p.client.Resource(autoscalers).Namespace(p.namespace).Delete(t.Context(), "web", metav1.DeleteOptions{}))
-	p.agree(t, []string{"update Deployment/web .spec.replicas drift by somebody"})
+	p.agree(t, []string{"update Deployment/web .spec.replicas drift by other-user"})
 }
 
 // otherSchema: the schema of a custom resource has changed since the last write.

@@ -106,7 +106,7 @@ func (p *proofs) agree(t *testing.T, want []string, args ...string) {
 func (p *proofs) patch(t *testing.T, gvr schema.GroupVersionResource, name, patch string, subresources ...string) {
 	t.Helper()
 	_, err := p.client.Resource(gvr).Namespace(p.namespace).Patch(t.Context(), name, types.MergePatchType, []byte(patch),
-		metav1.PatchOptions{FieldManager: "somebody"}, subresources...)
+		metav1.PatchOptions{FieldManager: "other-user"}, subresources...)
 	require.NoError(t, err)
 }
 

@@ -74,7 +74,7 @@ func TestNextFollowsAnnotations(t *testing.T) {
 		"recovers from crashes":     {pod: newPod(always, "restarts", "4", "ready-after", "2s"), age: 3 * time.Second, phase: corev1.PodRunning, ready: true, restarts: 4},
 		"fails":                     {pod: newPod(never, "fail", "3"), age: time.Hour, phase: corev1.PodFailed, exit: 3},
 		"fails later":               {pod: newPod(never, "fail", "3", "run-for", "2s"), age: time.Second, phase: corev1.PodRunning, ready: true},
-		"keeps failing":     {pod: newPod(always, "fail", "3"), age: time.Hour, phase: corev1.PodRunning, waiting: reasonCrash, restarts: crashLimit},
+		"keeps failing":             {pod: newPod(always, "fail", "3"), age: time.Hour, phase: corev1.PodRunning, waiting: reasonCrash, restarts: crashLimit},
 		"fails and is restarted":    {pod: jobPod(onFailure, "fail", "3"), age: time.Hour, phase: corev1.PodRunning, waiting: reasonCrash, restarts: crashLimit},
 		"job":                       {pod: jobPod(never), age: time.Second, phase: corev1.PodSucceeded},
 		"job that may be restarted": {pod: jobPod(onFailure), age: time.Second, phase: corev1.PodSucceeded},
@@ -179,11 +179,11 @@ func TestTermination(t *testing.T) {
 		after time.Duration
 		gone  bool
 	}{
-		"at once":     {pod: newPod(corev1.RestartPolicyAlways), gone: true},
-		"later":       {pod: newPod(corev1.RestartPolicyAlways, "terminate-after", "10s"), after: 9 * time.Second},
-		"after the delay":  {pod: newPod(corev1.RestartPolicyAlways, "terminate-after", "10s"), after: 10 * time.Second, gone: true},
-		"bad wish":    {pod: newPod(corev1.RestartPolicyAlways, "terminate-after", "soon"), gone: true},
-		"done before": {pod: jobPod(corev1.RestartPolicyNever), gone: true},
+		"at once":         {pod: newPod(corev1.RestartPolicyAlways), gone: true},
+		"later":           {pod: newPod(corev1.RestartPolicyAlways, "terminate-after", "10s"), after: 9 * time.Second},
+		"after the delay": {pod: newPod(corev1.RestartPolicyAlways, "terminate-after", "10s"), after: 10 * time.Second, gone: true},
+		"bad wish":        {pod: newPod(corev1.RestartPolicyAlways, "terminate-after", "soon"), gone: true},
+		"done before":     {pod: jobPod(corev1.RestartPolicyNever), gone: true},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -241,15 +241,15 @@ func TestFollowProcess(t *testing.T) {
 		start   bool
 		count   int32
 	}{
-		"before the start":      {policy: always, phase: corev1.PodRunning, start: true},
-		"running":               {policy: always, process: Process{Starts: 1, Running: true, Ready: true}, phase: corev1.PodRunning, ready: true},
-		"not ready":             {policy: always, process: Process{Starts: 1, Running: true}, phase: corev1.PodRunning},
-		"running again":         {policy: always, process: Process{Starts: 3, Running: true, Ready: true}, phase: corev1.PodRunning, ready: true, count: 2},
-		"ended just now":        {policy: always, process: Process{Starts: 1, Ended: now}, phase: corev1.PodRunning},
-		"ended a while ago":     {policy: always, process: Process{Starts: 1, Ended: now.Add(-2 * processBackoff)}, phase: corev1.PodRunning, start: true},
-		"ended too often":       {policy: always, process: Process{Starts: crashLimit + 1}, phase: corev1.PodRunning, count: crashLimit},
-		"succeeded without restart":   {policy: never, process: Process{Starts: 1}, phase: corev1.PodSucceeded},
-		"failed without restart":  {policy: never, process: Process{Starts: 1, ExitCode: 2}, phase: corev1.PodFailed},
+		"before the start":                   {policy: always, phase: corev1.PodRunning, start: true},
+		"running":                            {policy: always, process: Process{Starts: 1, Running: true, Ready: true}, phase: corev1.PodRunning, ready: true},
+		"not ready":                          {policy: always, process: Process{Starts: 1, Running: true}, phase: corev1.PodRunning},
+		"running again":                      {policy: always, process: Process{Starts: 3, Running: true, Ready: true}, phase: corev1.PodRunning, ready: true, count: 2},
+		"ended just now":                     {policy: always, process: Process{Starts: 1, Ended: now}, phase: corev1.PodRunning},
+		"ended a while ago":                  {policy: always, process: Process{Starts: 1, Ended: now.Add(-2 * processBackoff)}, phase: corev1.PodRunning, start: true},
+		"ended too often":                    {policy: always, process: Process{Starts: crashLimit + 1}, phase: corev1.PodRunning, count: crashLimit},
+		"succeeded without restart":          {policy: never, process: Process{Starts: 1}, phase: corev1.PodSucceeded},
+		"failed without restart":             {policy: never, process: Process{Starts: 1, ExitCode: 2}, phase: corev1.PodFailed},
 		"succeeded, restart only on failure": {policy: corev1.RestartPolicyOnFailure, process: Process{Starts: 1}, phase: corev1.PodSucceeded},
 	}
 	for name, test := range tests {

@@ -55,12 +55,12 @@ func TestLogAvailable(t *testing.T) {
 		previous bool
 		want     string
 	}{
-		"running":             {pod: running},
-		"no previous container":     {pod: running, previous: true, want: "not found"},
-		"crashed":             {pod: crashed},
+		"running":                             {pod: running},
+		"no previous container":               {pod: running, previous: true, want: "not found"},
+		"crashed":                             {pod: crashed},
 		"previous log of a crashed container": {pod: crashed, previous: true},
-		"pulling":             {pod: pulling, want: "trying and failing to pull image"},
-		"not started":         {pod: newPod(corev1.RestartPolicyAlways), want: "ContainerCreating"},
+		"pulling":                             {pod: pulling, want: "trying and failing to pull image"},
+		"not started":                         {pod: newPod(corev1.RestartPolicyAlways), want: "ContainerCreating"},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -23,22 +23,22 @@ func TestMatchSelectsRequests(t *testing.T) {
 		request *Request
 		want    bool
 	}{
-		"nothing asked":                 {match: "", request: patchOf("c"), want: true},
-		"all fields":                    {match: "verb=patch,group=,resource=configmaps,subresource=,namespace=a,name=c", request: patchOf("c"), want: true},
-		"other name":                    {match: "name=d", request: patchOf("c")},
-		"name is not a prefix":          {match: "name=c", request: patchOf("cc")},
-		"user agent is a prefix":        {match: "user-agent=tool", request: patchOf("c"), want: true},
-		"another user agent":         {match: "user-agent=other", request: patchOf("c")},
-		"path is a prefix":              {match: "path=/api/v1/", request: patchOf("c"), want: true},
-		"method in any case":            {match: "method=patch", request: patchOf("c"), want: true},
-		"writes":                        {match: "writes=true", request: patchOf("c"), want: true},
-		"a dry run isn't a write":         {match: "writes=true", request: dry},
-		"dry runs":                      {match: "dry-run=true", request: dry, want: true},
-		"components are excluded":         {match: "verb=update", request: status},
-		"unless named":                  {match: "user-agent=kube-controller-manager,verb=update", request: status, want: true},
-		"an empty subresource": {match: "user-agent=kube,subresource=", request: status},
-		"only the resource":            {match: "user-agent=kube,resource=deployments", request: status, want: true},
-		"spaces":                        {match: " verb=patch , name=c ", request: patchOf("c"), want: true},
+		"nothing asked":           {match: "", request: patchOf("c"), want: true},
+		"all fields":              {match: "verb=patch,group=,resource=configmaps,subresource=,namespace=a,name=c", request: patchOf("c"), want: true},
+		"other name":              {match: "name=d", request: patchOf("c")},
+		"name is not a prefix":    {match: "name=c", request: patchOf("cc")},
+		"user agent is a prefix":  {match: "user-agent=tool", request: patchOf("c"), want: true},
+		"another user agent":      {match: "user-agent=other", request: patchOf("c")},
+		"path is a prefix":        {match: "path=/api/v1/", request: patchOf("c"), want: true},
+		"method in any case":      {match: "method=patch", request: patchOf("c"), want: true},
+		"writes":                  {match: "writes=true", request: patchOf("c"), want: true},
+		"a dry run isn't a write": {match: "writes=true", request: dry},
+		"dry runs":                {match: "dry-run=true", request: dry, want: true},
+		"components are excluded": {match: "verb=update", request: status},
+		"unless named":            {match: "user-agent=kube-controller-manager,verb=update", request: status, want: true},
+		"an empty subresource":    {match: "user-agent=kube,subresource=", request: status},
+		"only the resource":       {match: "user-agent=kube,resource=deployments", request: status, want: true},
+		"spaces":                  {match: " verb=patch , name=c ", request: patchOf("c"), want: true},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -24,18 +24,18 @@ func TestFilter(t *testing.T) {
 		filter Filter
 		want   int
 	}{
-		"all":                {filter: Filter{}, want: 5},
-		"clients":            {filter: Filter{Clients: true}, want: 4},
-		"writes":             {filter: Filter{Writes: true}, want: 1},
-		"verb":               {filter: Filter{Verb: "list"}, want: 2},
-		"user agent":         {filter: Filter{UserAgent: "tool/1"}, want: 3},
-		"resource":           {filter: Filter{Resource: "pods"}, want: 3},
-		"subresource":        {filter: Filter{Resource: "pods/log"}, want: 1},
-		"any subresource":    {filter: Filter{Resource: "pods/*"}, want: 4},
-		"resource of group":  {filter: Filter{Resource: "pods.metrics"}, want: 1},
-		"route":              {filter: Filter{Resource: "/version"}, want: 1},
+		"all":                   {filter: Filter{}, want: 5},
+		"clients":               {filter: Filter{Clients: true}, want: 4},
+		"writes":                {filter: Filter{Writes: true}, want: 1},
+		"verb":                  {filter: Filter{Verb: "list"}, want: 2},
+		"user agent":            {filter: Filter{UserAgent: "tool/1"}, want: 3},
+		"resource":              {filter: Filter{Resource: "pods"}, want: 3},
+		"subresource":           {filter: Filter{Resource: "pods/log"}, want: 1},
+		"any subresource":       {filter: Filter{Resource: "pods/*"}, want: 4},
+		"resource of group":     {filter: Filter{Resource: "pods.metrics"}, want: 1},
+		"route":                 {filter: Filter{Resource: "/version"}, want: 1},
 		"route is not a prefix": {filter: Filter{Resource: "/ver"}, want: 0},
-		"several":            {filter: Filter{Resource: "pods", UserAgent: "tool", Verb: "list"}, want: 2},
+		"several":               {filter: Filter{Resource: "pods", UserAgent: "tool", Verb: "list"}, want: 2},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

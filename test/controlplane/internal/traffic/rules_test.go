@@ -32,12 +32,12 @@ func TestRuleFires(t *testing.T) {
 		rules []Rule
 		want  []int
 	}{
-		"none":               {want: nil},
-		"always":             {rules: []Rule{{Cut: true}}, want: []int{1, 2, 3, 4, 5}},
-		"a limited number of times":      {rules: []Rule{{Cut: true, Times: 2}}, want: []int{1, 2}},
-		"only on the nth":   {rules: []Rule{{Match: "nth=3", Cut: true}}, want: []int{3}},
-		"from the nth on":    {rules: []Rule{{Match: "nth=3", Cut: true, Times: 2}}, want: []int{3, 4}},
-		"not on other requests":      {rules: []Rule{{Match: "name=other", Cut: true}}, want: nil},
+		"none":                        {want: nil},
+		"always":                      {rules: []Rule{{Cut: true}}, want: []int{1, 2, 3, 4, 5}},
+		"a limited number of times":   {rules: []Rule{{Cut: true, Times: 2}}, want: []int{1, 2}},
+		"only on the nth":             {rules: []Rule{{Match: "nth=3", Cut: true}}, want: []int{3}},
+		"from the nth on":             {rules: []Rule{{Match: "nth=3", Cut: true, Times: 2}}, want: []int{3, 4}},
+		"not on other requests":       {rules: []Rule{{Match: "name=other", Cut: true}}, want: nil},
 		"each rule has its own count": {rules: []Rule{{Match: "nth=2", Cut: true}, {Match: "nth=4", Status: 500}}, want: []int{2, 4}},
 	}
 	for name, test := range tests {

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Records in the values that the cluster was created, once its Job is done.
+# Notes in the values that the cluster was made, once its Job is done.
 set -eu
 . "$(dirname "$0")/lib/patch.sh"
 
