@@ -1,5 +1,5 @@
-# Releases: `goreleaser release` on a tag, where nobody else's changes lie about. Not
-# part of CI; `make release-check` runs all of it but what leaves the machine.
+# Releases: run `goreleaser release` on a tag, in a clean clone. CI doesn't run it.
+# `make release-check` runs every step except publishing.
 #
 # Archives, their lists of contents and the checksums are the same bytes whenever and
 # wherever they are made of a commit: no time but the commit's is in them.

@@ -74,7 +74,7 @@ compile_shown() {
 }
 
 # Only one build at a time: two would take the same cores from each other. A
-# lock whose owner is gone is taken over.
+# lock is taken over if its process has ended.
 lock=$cache/lock
 take_lock() {
 	waited=0

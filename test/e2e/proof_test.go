@@ -232,7 +232,7 @@ const opened = `[JSONPatch{op: "replace", path: "/spec/ingress", value: [Object.
 
 // openedDoor returns the difference that this mutation causes.
 func openedDoor() []string {
-	return []string{"update NetworkPolicy/door .spec.ingress[0].ports drift by nobody known"}
+	return []string{"update NetworkPolicy/door .spec.ingress[0].ports drift by an unknown manager"}
 }
 
 // forced is a mutation of the ConfigMap.
@@ -271,7 +271,7 @@ func policyUndidTheApply(t *testing.T, p *proofs) {
 	require.Equal(t, "forced", p.get(t, configMapResource, "settings").Object["data"].(m)["mode"])
 	p.agree(t, nil)
 	p.removePolicy(t, "configmaps")
-	p.settle(t, []string{"update ConfigMap/settings .data.mode drift by nobody known"})
+	p.settle(t, []string{"update ConfigMap/settings .data.mode drift by an unknown manager"})
 }
 
 // webhookAdded: a webhook can't be reached, so every write fails, and the cached results must not
@@ -280,7 +280,7 @@ func webhookAdded(t *testing.T, p *proofs) {
 	_, err := p.client.Resource(webhooks).Create(t.Context(), &unstructured.Unstructured{Object: m{
 		"apiVersion": "admissionregistration.k8s.io/v1", "kind": "MutatingWebhookConfiguration", "metadata": m{"name": p.namespace},
 		"webhooks": list(m{
-			"name": "nobody.example.com", "admissionReviewVersions": list("v1"), "sideEffects": "None", "failurePolicy": "Fail", "timeoutSeconds": int64(1),
+			"name": "missing.example.com", "admissionReviewVersions": list("v1"), "sideEffects": "None", "failurePolicy": "Fail", "timeoutSeconds": int64(1),
 			"namespaceSelector": m{"matchLabels": m{"kubernetes.io/metadata.name": p.namespace}},
 			"clientConfig":      m{"url": "https://127.0.0.1:1/"},
 			"rules":             list(m{"apiGroups": list("networking.k8s.io"), "apiVersions": list("v1"), "operations": list("*"), "resources": list("networkpolicies")}),
@@ -348,7 +348,7 @@ func otherSchema(t *testing.T, p *proofs) {
 	p.apply(t)
 	p.look(t)
 	define(`"a":{"type":"string"}`)
-	p.settle(t, []string{"error Bolt/bolt .spec.b drift by nobody known"})
+	p.settle(t, []string{"error Bolt/bolt .spec.b drift by an unknown manager"})
 	define(`"a":{"type":"string"},"b":{"type":"string"}`)
 	p.settle(t, nil)
 }

@@ -115,7 +115,7 @@ func by(authors []author, unknown bool) string {
 		names = append(names, a.String())
 	}
 	if unknown {
-		names = append(names, "nobody known")
+		names = append(names, "an unknown manager")
 	}
 	return strings.Join(names, ", ")
 }

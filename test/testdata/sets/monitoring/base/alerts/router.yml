@@ -1,6 +1,6 @@
 route:
-  receiver: nobody
+  receiver: silent
   group_by: [alertname, namespace]
   group_wait: 30s
 receivers:
-- name: nobody
+- name: silent
