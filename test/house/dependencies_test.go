@@ -2,6 +2,7 @@ package house
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -40,6 +41,16 @@ func TestDependenciesAreExplained(t *testing.T) {
 		assert.Equal(t, imported[module], slices.Contains(words, module),
 			"%s: imported / explained in docs/contributing/dependencies.md", module)
 	}
+}
+
+func TestTranslationsOfKubectlAreNotLinked(t *testing.T) {
+	list := exec.CommandContext(t.Context(), "go", "list", "-deps", "./cmd/kubectl-tazuna")
+	list.Dir = root
+	out, err := list.Output()
+	require.NoError(t, err)
+	linked := strings.Fields(string(out))
+	require.Contains(t, linked, "k8s.io/kubectl/pkg/kuberc")
+	assert.NotContains(t, linked, "k8s.io/kubectl/pkg/util/i18n")
 }
 
 // moduleOf returns the required module of a package. It is empty for the packages of this module
