@@ -1,5 +1,5 @@
-# What a contributor runs; `make help` lists it. A target needs Go, git and a
-# POSIX shell: neither root nor a package manager nor a container runtime.
+# `make help` lists the targets. They need Go, git and a POSIX shell, but no root, package manager
+# or container runtime.
 
 # The same flags everywhere, so that every package is compiled once. The flags turn off debug
 # information, which the linker drops anyway. They also turn off inlining in the generated code of
@@ -12,7 +12,7 @@ VERSION ?= $(shell git describe --tags --match 'v*' --dirty 2>/dev/null || echo 
 LDFLAGS := -s -w -X main.version=$(VERSION)
 
 GOLANGCI_LINT := github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
-# The newest that Go 1.26 builds and of whose dependencies all are to be had.
+# The newest version that builds with Go 1.26.
 GORELEASER := github.com/goreleaser/goreleaser/v2@v2.16.0
 CYCLONEDX := github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod@v1.10.0
 KREW := sigs.k8s.io/krew/cmd/krew@v0.4.4
@@ -21,7 +21,7 @@ GOVULNCHECK := golang.org/x/vuln/cmd/govulncheck@v1.9.0
 # The gofumpt of the golangci-lint above, so that the two agree.
 GOFUMPT := mvdan.cc/gofumpt@v0.12.0
 
-# The linters that look at one package only: the others would first read all of
+# These linters look at one package only. The others would first read all of
 # Kubernetes for test/controlplane.
 LIGHT_LINTERS := errcheck,forcetypeassert,gochecknoinits,ineffassign,intrange,misspell,nolintlint,reassign,revive,testifylint,unconvert,wastedassign
 
@@ -51,7 +51,7 @@ build-controlplane: ## Build bin/controlplane and bin/kubectl (once: all of Kube
 	@sh test/controlplane/build.sh bin
 
 .PHONY: build-helm
-build-helm: ## Build bin/helm, with which the tests make releases (once)
+build-helm: ## Build bin/helm for the tests (once)
 	@sh test/helm/build.sh bin
 
 .PHONY: cluster
@@ -61,7 +61,7 @@ cluster: build-controlplane ## Start a real control plane in the background
 	echo "  export KUBECONFIG=$$kubeconfig PATH=\"$(CURDIR)/bin:\$$PATH\""
 
 .PHONY: cluster-stop
-cluster-stop: ## Stop it and remove its data
+cluster-stop: ## Stop that control plane and remove its data
 	@[ ! -d $(CLUSTER) ] || { bin/controlplane stop --dir $(CLUSTER) && rm -rf $(CLUSTER); }
 
 .PHONY: demo
@@ -99,7 +99,7 @@ docs: ## Write docs/reference from the commands
 	go run ./test/tools/gendocs docs/reference
 
 .PHONY: release-check
-release-check: ## Make a release of the last commit twice, with its image, compare, install it with krew
+release-check: ## Build a release and its image twice, compare, install with krew
 	@for tool in $(GORELEASER) $(CYCLONEDX) $(KREW) $(VALIDATE_KREW); do \
 		sh test/tools/install.sh bin/tools $$tool || exit 1; \
 	done
@@ -107,12 +107,12 @@ release-check: ## Make a release of the last commit twice, with its image, compa
 	@$(MAKE) --no-print-directory image-check
 
 .PHONY: image-check
-image-check: ## Make the image of the last commit twice, compare, look into it
+image-check: ## Build the image twice, compare, check its contents
 	@sh test/tools/install.sh bin/tools $(GORELEASER)
 	go run ./test/tools/image -goreleaser bin/tools/goreleaser
 
 .PHONY: vuln
-vuln: ## Look for known vulnerabilities; fails where their database can't be read
+vuln: ## Look for known vulnerabilities; fails if their database can't be read
 	@sh test/tools/install.sh bin/tools $(GOVULNCHECK)
 	@sh test/tools/vuln.sh bin/tools/govulncheck
 
@@ -138,5 +138,5 @@ fuzz: ## Fuzz every fuzz target for FUZZTIME (20s)
 	@sh test/tools/fuzz.sh $(FUZZTIME)
 
 .PHONY: clean
-clean: cluster-stop ## Remove what was built here; caches in the home directory stay
+clean: cluster-stop ## Remove bin and dist; caches in the home directory stay
 	rm -rf bin dist

@@ -18,7 +18,7 @@ sh demo/servers.sh "$out" || code=$?
 case $code in
 0) ;;
 3)
-	echo "build.sh: found no ready-made servers, so Kubernetes is compiled. docs/install.md has a faster way"
+	echo "build.sh: found no ready-made servers, so Kubernetes is compiled. CONTRIBUTING.md has a faster way"
 	sh test/tools/build.sh "$out/kubectl-tazuna" ./cmd/kubectl-tazuna
 	exec sh test/controlplane/build.sh "$out"
 	;;

@@ -15,7 +15,7 @@ import (
 
 	_ "k8s.io/client-go/plugin/pkg/client/auth" // every kubeconfig that works with kubectl works here
 
-	_ "github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/startup" // shortens the start-up time
+	_ "github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/startup" // turns off the log of libraries
 )
 
 // Execute runs the command line in args and returns the exit code and a message. The
