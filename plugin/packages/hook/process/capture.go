@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"io"
+	"regexp"
 )
 
 // Captured is the output of a program on one stream. If the output exceeds the limit, Captured
@@ -44,9 +45,13 @@ func fromNextWord(text []byte) []byte {
 }
 
 // Last returns the end of the output for an error message. The arguments limit the number of
-// lines and bytes.
+// lines and bytes. If a Go program crashed, Last returns the beginning of its crash report instead,
+// because the reason precedes the stack.
 func (c Captured) Last(lines, size int) string {
 	text := bytes.TrimSpace(bytes.ToValidUTF8(c.Bytes(), []byte("\uFFFD")))
+	if report := crashReport(text); report != nil {
+		return first(report, lines, size)
+	}
 	start := len(text)
 	for range lines {
 		i := bytes.LastIndexByte(text[:start], '\n')
@@ -63,6 +68,40 @@ func (c Captured) Last(lines, size int) string {
 		return "..." + string(text[cut:])
 	}
 	return string(text)
+}
+
+var (
+	crashReason = regexp.MustCompile(`(?m)^(panic|fatal error): `)
+	crashStack  = regexp.MustCompile(`(?m)^goroutine \d+ .*\]:$`)
+)
+
+// crashReport returns the text from the last reason for a crash that the Go runtime printed. It
+// returns nil if there is no reason with a stack after it.
+func crashReport(text []byte) []byte {
+	reasons := crashReason.FindAllIndex(text, -1)
+	if len(reasons) == 0 {
+		return nil
+	}
+	if report := text[reasons[len(reasons)-1][0]:]; crashStack.Match(report) {
+		return report
+	}
+	return nil
+}
+
+// first returns the first lines of a text without its empty lines. Like Last, it cuts no word.
+func first(text []byte, lines, size int) string {
+	var kept []byte
+	for line := range bytes.Lines(text) {
+		if lines > 0 && len(bytes.TrimSpace(line)) > 0 {
+			kept = append(kept, line...)
+			lines--
+		}
+	}
+	kept = bytes.TrimSpace(kept)
+	if len(kept) > size {
+		return string(kept[:bytes.LastIndexAny(kept[:size+1], between)+1]) + "..."
+	}
+	return string(kept)
 }
 
 // capture keeps the beginning and the end of the data written to it. Write never fails and

@@ -77,3 +77,13 @@ func TestCapturedTexts(t *testing.T) {
 	assert.Equal(t, "... z", Captured{Head: []byte("hunter2 z")}.Last(1, 5))
 	assert.Equal(t, "\uFFFD", Captured{Head: []byte{0xff}}.Last(1, 10), "invalid UTF-8 is replaced")
 }
+
+func TestLastShowsTheReasonOfAGoCrash(t *testing.T) {
+	stack := "\n\ngoroutine 1 [running]:\n" + strings.Repeat("main.f()\n\t/src/main.go:7 +0x25\n", 20)
+	for _, reason := range []string{"panic: no hook name", "fatal error: concurrent map writes"} {
+		crashed := Captured{Head: []byte("starting\n" + reason + stack)}
+		assert.Equal(t, reason+"\ngoroutine 1 [running]:\nmain.f()\n\t/src/main.go:7 +0x25", crashed.Last(4, 2000))
+	}
+	assert.Equal(t, "panic: bad ...", Captured{Head: []byte("panic: bad hunter2" + stack)}.Last(4, 14), "a word isn't cut")
+	assert.Equal(t, "b", Captured{Head: []byte("panic: only a log line\na\nb")}.Last(1, 100), "a crash has a stack")
+}
