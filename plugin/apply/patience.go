@@ -1,21 +1,39 @@
 package apply
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 
-// Annotations of an object can limit how long it may stay without a change, and how often its
-// containers may fail. Manifests have no such limit by default: containers often fail at first,
-// because another workload isn't up yet.
+// The strategy of an object can limit how long it may show no activity, and how often its
+// containers may fail. Only packages set these limits. Manifests have no limits, because containers
+// often fail at first while another workload starts.
 
-// changed notes the time of a change of an object.
+// changed records activity of an object at the current time.
 func (r *run) changed(n *node) { n.moved = r.clock.Now() }
 
-// watchIdle fails an object that hasn't changed for longer than it allows.
+// activeAt records activity at a time from the cluster's clock, which may be ahead of this one.
+func (r *run) activeAt(n *node, at time.Time) {
+	switch {
+	case at.After(r.clock.Now()):
+		r.changed(n)
+	case at.After(n.moved):
+		n.moved = at
+	}
+}
+
+// watchIdle fails an object that shows no activity for longer than its limit. Activity is an update
+// of the object or of its Pods, or an event about the object. Events are listed only when the limit
+// is reached.
 func (r *run) watchIdle(n *node) {
 	limit := n.planned.Strategy.Idle
 	if limit <= 0 || n.step == stepGone {
@@ -23,31 +41,80 @@ func (r *run) watchIdle(n *node) {
 	}
 	r.changed(n)
 	begun := n.applied
-	var look func()
-	look = func() {
+	var check func()
+	isIdle := func() bool {
 		if n.phase != phaseWaiting || !n.applied.Equal(begun) {
-			return
+			return false
 		}
-		if left := limit - r.clock.Since(n.moved); left > 0 {
-			r.after(left, look)
-			return
+		left := limit - r.clock.Since(n.moved)
+		if left > 0 {
+			r.after(left, check)
 		}
-		r.explain(n, explanation{reason: fmt.Sprintf("nothing has changed on it for %s: %s", limit, r.clean(n.planned, n.reason()))})
+		return left <= 0
 	}
-	r.after(limit, look)
+	check = func() {
+		if !isIdle() {
+			return
+		}
+		r.findLastEvent(n.latest, func(at time.Time) {
+			r.activeAt(n, at)
+			if isIdle() {
+				r.explain(n, explanation{reason: fmt.Sprintf("no activity for %s: %s", limit, r.clean(n.planned, n.reason()))})
+			}
+		})
+	}
+	r.after(limit, check)
 }
 
-// countFailures fails a workload whose containers have failed more often than it allows.
-// pods are the Pods of its selector.
+// findLastEvent lists the events about an object outside the loop, and then calls found in the
+// loop. The time is zero if there are no events, or if they can't be read.
+func (r *run) findLastEvent(about *unstructured.Unstructured, found func(at time.Time)) {
+	v1 := corev1.SchemeGroupVersion
+	mapping := cluster.Mapping{GVR: v1.WithResource("events"), GVK: v1.WithKind("Event"), Namespaced: true}
+	options := cluster.ListOptions{
+		Namespace:     cmp.Or(about.GetNamespace(), metav1.NamespaceDefault),
+		FieldSelector: "involvedObject.uid=" + string(about.GetUID()),
+	}
+	go func() {
+		events, _ := r.exec.Client.List(r.work, mapping, options)
+		var last time.Time
+		for _, event := range events {
+			if at := readiness.EventOf(event.Object).Last; at.After(last) {
+				last = at
+			}
+		}
+		r.post(func() { found(last) })
+	}()
+}
+
+// countOwnFailures applies the failure limit to an object that is a Pod itself.
+func (r *run) countOwnFailures(n *node) {
+	if n.planned.Ref.GroupKind() == (schema.GroupKind{Kind: "Pod"}) {
+		r.limitFailures(n, failuresOf([]*unstructured.Unstructured{n.latest}, time.Time{}))
+	}
+}
+
+// countFailures applies the failure limit to the Pods of a workload, and records their activity.
 func (r *run) countFailures(n *node, pods []*unstructured.Unstructured) {
-	allowed := n.planned.Strategy.FailuresAllowed
-	if allowed == nil || n.phase != phaseWaiting {
+	for _, pod := range pods {
+		for _, e := range pod.GetManagedFields() {
+			if e.Time != nil {
+				r.activeAt(n, e.Time.Time)
+			}
+		}
+	}
+	r.limitFailures(n, failuresOf(pods, r.writtenAt(n)))
+}
+
+// limitFailures fails an object whose containers have failed more often than it allows.
+func (r *run) limitFailures(n *node, failures int) {
+	perReplica := n.planned.Strategy.FailuresAllowed
+	if perReplica == nil || n.phase != phaseWaiting {
 		return
 	}
-	replicas := max(1, replicasOf(n.latest))
-	if failures := failuresOf(pods, r.writtenAt(n)); failures > *allowed*replicas {
-		r.explain(n, explanation{reason: fmt.Sprintf("its containers have failed %d times, and %d are allowed (%d for each of %d replicas): %s",
-			failures, *allowed*replicas, *allowed, replicas, r.clean(n.planned, n.reason()))})
+	if limit := *perReplica * max(1, replicasOf(n.latest)); failures > limit {
+		r.explain(n, explanation{reason: fmt.Sprintf("its containers have failed too often (failures: %d, allowed: %d): %s",
+			failures, limit, r.clean(n.planned, n.reason()))})
 	}
 }
 
@@ -75,28 +142,42 @@ func replicasOf(u *unstructured.Unstructured) int {
 	return 1
 }
 
-// failuresOf counts restarts, failed pulls and failed Pods, for Pods created since a time. A
-// back-off follows a failed pull, so it counts twice.
+// failuresOf counts the failures of containers in Pods created since a time. Pods that have failed
+// or are being deleted don't count: their controller decides whether to replace them.
 func failuresOf(pods []*unstructured.Unstructured, since time.Time) int {
 	count := 0
 	for _, pod := range pods {
-		if pod.GetCreationTimestamp().Time.Before(since) {
+		phase, _, _ := unstructured.NestedString(pod.Object, "status", "phase")
+		if phase == "Failed" || pod.GetDeletionTimestamp() != nil || pod.GetCreationTimestamp().Time.Before(since) {
 			continue
-		}
-		if phase, _, _ := unstructured.NestedString(pod.Object, "status", "phase"); phase == "Failed" {
-			count++
 		}
 		for _, field := range []string{"initContainerStatuses", "containerStatuses"} {
 			list, _, _ := unstructured.NestedSlice(pod.Object, "status", field)
 			for _, item := range list {
 				status, _ := item.(map[string]any)
-				if n, ok := status["restartCount"].(int64); ok {
-					count += int(n)
-				}
-				reason, _, _ := unstructured.NestedString(status, "state", "waiting", "reason")
-				count += map[string]int{"ErrImagePull": 1, "ImagePullBackOff": 2, "ErrImageNeverPull": 2}[reason]
+				count += containerFailures(status)
 			}
 		}
 	}
 	return count
+}
+
+// containerFailures counts the back-offs and failed pulls of a container. The kubelet restarts a
+// container at once after its first crash, so a crashed container has as many back-offs as
+// restarts. A container that runs again has no failures, so that a later run can wait for it.
+func containerFailures(status map[string]any) int {
+	restarts, _, _ := unstructured.NestedInt64(status, "restartCount")
+	if code, _, _ := unstructured.NestedInt64(status, "state", "terminated", "exitCode"); code != 0 {
+		return int(restarts)
+	}
+	switch reason, _, _ := unstructured.NestedString(status, "state", "waiting", "reason"); reason {
+	case "CrashLoopBackOff":
+		return max(1, int(restarts))
+	case "ErrImagePull":
+		return 1
+	case "ImagePullBackOff", "ErrImageNeverPull": // a back-off follows a failed pull; the other error is final
+		return 2
+	default:
+		return 0
+	}
 }

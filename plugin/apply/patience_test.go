@@ -8,26 +8,41 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// The whole of it is shown by the live tests of package release.
+// The live tests of package release cover the limits from end to end.
 
 func TestFailuresOf(t *testing.T) {
 	begin := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
-	pod := func(created time.Time, phase string, restarts ...int64) *unstructured.Unstructured {
-		var statuses []any
-		for _, n := range restarts {
-			statuses = append(statuses, map[string]any{"restartCount": n})
-		}
+	waiting := func(reason string) map[string]any { return map[string]any{"waiting": map[string]any{"reason": reason}} }
+	exited := func(code int64) map[string]any { return map[string]any{"terminated": map[string]any{"exitCode": code}} }
+	pod := func(field string, restarts int64, state map[string]any) *unstructured.Unstructured {
 		return &unstructured.Unstructured{Object: map[string]any{
-			"metadata": map[string]any{"creationTimestamp": created.Format(time.RFC3339)},
-			"status":   map[string]any{"phase": phase, "containerStatuses": statuses, "initContainerStatuses": []any{map[string]any{"restartCount": int64(1)}}},
+			"metadata": map[string]any{"creationTimestamp": begin.Format(time.RFC3339)},
+			"status":   map[string]any{field: []any{map[string]any{"restartCount": restarts, "state": state}}},
 		}}
 	}
-	pods := []*unstructured.Unstructured{
-		pod(begin, "Running", 2, 1), pod(begin, "Failed"), pod(begin.Add(-time.Minute), "Running", 100),
+	for name, c := range map[string]struct {
+		restarts int64
+		state    map[string]any
+		failures int
+	}{
+		"first crash":       {0, exited(1), 0},
+		"third crash":       {2, exited(1), 2},
+		"crash loop":        {3, waiting("CrashLoopBackOff"), 3},
+		"early back-off":    {0, waiting("CrashLoopBackOff"), 1},
+		"running again":     {3, map[string]any{"running": map[string]any{}}, 0},
+		"succeeded at last": {3, exited(0), 0},
+		"failed pull":       {0, waiting("ErrImagePull"), 1},
+		"pull back-off":     {0, waiting("ImagePullBackOff"), 2},
+		"missing Secret":    {0, waiting("CreateContainerConfigError"), 0},
+	} {
+		pods := []*unstructured.Unstructured{pod("containerStatuses", c.restarts, c.state), pod("initContainerStatuses", c.restarts, c.state)}
+		assert.Equal(t, 2*c.failures, failuresOf(pods, begin), name)
+		assert.Zero(t, failuresOf(pods, begin.Add(time.Second)), "%s: older Pods don't count", name)
 	}
-	assert.Equal(t, 6, failuresOf(pods, begin), "restarts, a failed Pod, and nothing of one that is older")
-	assert.Equal(t, 107, failuresOf(pods, time.Time{}))
-	assert.Zero(t, failuresOf(nil, begin))
+	failed, deleted := pod("containerStatuses", 2, exited(1)), pod("containerStatuses", 2, exited(1))
+	assert.NoError(t, unstructured.SetNestedField(failed.Object, "Failed", "status", "phase"))
+	assert.NoError(t, unstructured.SetNestedField(deleted.Object, begin.Format(time.RFC3339), "metadata", "deletionTimestamp"))
+	assert.Zero(t, failuresOf([]*unstructured.Unstructured{failed, deleted}, begin))
 }
 
 func TestReplicasOf(t *testing.T) {

@@ -126,6 +126,7 @@ func (r *run) actOn(n *node, verdict readiness.Verdict) {
 		r.becomeReady(n, verdict)
 	case readiness.Waiting:
 		r.judgeWaiting(n, verdict)
+		r.countOwnFailures(n)
 	case readiness.Failed:
 		r.judgeFailed(n, verdict)
 	}

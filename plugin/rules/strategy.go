@@ -54,8 +54,8 @@ type Strategy struct {
 	// FailuresAllowed is how many times the containers of one replica may fail before the workload
 	// counts as failed; nil means no limit.
 	FailuresAllowed *int
-	// Idle is the time without any change after which an object counts as failed while a run waits
-	// for it; 0 means no limit.
+	// Idle is how long an object may show no activity while a run waits for it. After that it
+	// counts as failed; 0 means no limit.
 	Idle time.Duration
 }
 

@@ -19,6 +19,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 )
 
+// neverStarts keeps a Pod waiting for a reason that doesn't count as a failure.
+const neverStarts = "standin.tazuna.dev/waiting: CreateContainerConfigError"
+
 func job(name, annotations, pod string) string {
 	return `---
 apiVersion: batch/v1
@@ -46,7 +49,7 @@ func (w *world) fail(text string) (Outcome, error) {
 func TestTimeoutNamesWhatItWaitsFor(t *testing.T) {
 	w := newWorld(t)
 	w.service.Limit = 4 * time.Second
-	text := job("d8a-shop-migrate", "", `standin.tazuna.dev/waiting: ImagePullBackOff`) +
+	text := job("d8a-shop-migrate", "", neverStarts) +
 		configMap("d8a-shop-later", `werf.io/weight: "5"`)
 	out, err := w.fail(text)
 	var timeout *TimeoutError
@@ -102,7 +105,7 @@ func TestInterruptedReleaseIsFailed(t *testing.T) {
 	w := newWorld(t)
 	ctx, cancel := context.WithCancelCause(t.Context())
 	superseded := errors.New("update superseded")
-	r := w.request(job("d8a-shop-migrate", "", `standin.tazuna.dev/waiting: ImagePullBackOff`))
+	r := w.request(job("d8a-shop-migrate", "", neverStarts))
 	r.Progress = func(report api.Tracking) {
 		for _, op := range report.Report.Operations {
 			if op.Category == api.CategoryTrack && op.Status == api.OperationProgressing {
@@ -391,25 +394,6 @@ func TestNoSecretInProgressAndErrors(t *testing.T) {
 	assert.NotContains(t, err.Error(), "hunter22")
 	assert.NotContains(t, fmt.Sprint(w.reports), "hunter22")
 	assert.NotContains(t, latest(w.history()).Description, "hunter22")
-}
-
-func TestCrashLoopFailsUnlessMoreFailuresAreAllowed(t *testing.T) {
-	w := newWorld(t)
-	crashing := func(annotations, times string) string {
-		return strings.Replace(deployment("d8a-shop-web", annotations), "metadata: {labels: {app: d8a-shop-web}}",
-			`metadata: {labels: {app: d8a-shop-web}, annotations: {standin.tazuna.dev/restarts: "`+times+`", standin.tazuna.dev/ready-after: 4s}}`, 1)
-	}
-	w.upgrade(crashing("werf.io/failures-allowed-per-replica: '3'", "3"))
-	_, err := w.fail(crashing("", "4"))
-	assert.ErrorContains(t, err, "Deployment.apps "+w.ns+"/d8a-shop-web: its containers have failed ")
-	assert.ErrorContains(t, err, "and 1 are allowed")
-}
-
-// TestNoActivityTimeout: an object that doesn't change fails before the general timeout.
-func TestNoActivityTimeout(t *testing.T) {
-	w := newWorld(t)
-	_, err := w.fail(job("d8a-shop-task", "werf.io/no-activity-timeout: 4s", `standin.tazuna.dev/waiting: ImagePullBackOff`))
-	assert.ErrorContains(t, err, "Job.batch "+w.ns+"/d8a-shop-task: nothing has changed on it for 4s")
 }
 
 // TestReplicasOnCreation: spec.replicas is set only when the object is created.

@@ -67,20 +67,22 @@ func ReadHook(h chart.Hook) (Rules, error) {
 	return r, faultsOf(h.Object, a.faults)
 }
 
-// defaultIdle is Nelm's limit for an object that isn't ready and doesn't change.
+// defaultIdle is Nelm's limit for an object that isn't ready and shows no activity.
 const defaultIdle = 4 * time.Minute
 
-// completeFor adds the rules that follow from the kind and the labels. As in Nelm, workloads fail
-// by their containers, and other objects by standing still.
+// completeFor adds the rules that follow from the kind and the labels. As in Nelm, objects with
+// containers have a failure limit and no idle limit: a migration may run silently for a long time.
 func (r *Rules) completeFor(o object.Object) {
 	switch o.Ref().GroupKind().String() {
 	case "Deployment.apps", "StatefulSet.apps", "DaemonSet.apps":
 		r.FailuresAllowed = cmp.Or(r.FailuresAllowed, new(1))
 	case "Job.batch", "Pod":
+		r.FailuresAllowed = cmp.Or(r.FailuresAllowed, new(0))
 	case "Secret":
 		if _, initial := o.Unstructured().GetLabels()[api.LabelInitialSecret]; initial {
 			r.ResourcePolicies = append(r.ResourcePolicies, SkipUpdate)
 		}
+		fallthrough
 	default:
 		r.Idle = cmp.Or(r.Idle, defaultIdle)
 	}

@@ -23,7 +23,7 @@ func annotated(kind string, annotations map[string]string) object.Object {
 	for k, v := range annotations {
 		a[k] = v
 	}
-	version := map[string]string{"Job": "batch/v1", "Deployment": "apps/v1"}[kind]
+	version := map[string]string{"Job": "batch/v1", "Deployment": "apps/v1", "StatefulSet": "apps/v1", "DaemonSet": "apps/v1"}[kind]
 	if version == "" {
 		version = "v1"
 	}
@@ -32,7 +32,20 @@ func annotated(kind string, annotations map[string]string) object.Object {
 	}}
 }
 
-func TestNothingSaid(t *testing.T) {
+func TestDefaultLimitsByKind(t *testing.T) {
+	for kind, want := range map[string]rules.Strategy{
+		"Deployment": {FailuresAllowed: new(1)}, "StatefulSet": {FailuresAllowed: new(1)}, "DaemonSet": {FailuresAllowed: new(1)},
+		"Job": {FailuresAllowed: new(0)}, "Pod": {FailuresAllowed: new(0)},
+		"PersistentVolumeClaim": {Idle: 4 * time.Minute}, "Secret": {Idle: 4 * time.Minute},
+	} {
+		r, err := Read(annotated(kind, nil))
+		require.NoError(t, err)
+		assert.Equal(t, want.FailuresAllowed, r.Strategy().FailuresAllowed, kind)
+		assert.Equal(t, want.Idle, r.Strategy().Idle, kind)
+	}
+}
+
+func TestRulesWithoutAnnotations(t *testing.T) {
 	r, err := Read(annotated("Deployment", nil))
 	require.NoError(t, err)
 	assert.Equal(t, Rules{

@@ -108,7 +108,7 @@ type Rules struct {
 	FailMode    FailMode
 	// FailuresAllowed is the limit per replica. It is nil for no limit.
 	FailuresAllowed *int
-	// Idle is the longest time without a change. It is 0 for no limit.
+	// Idle is the longest time without activity. It is 0 for no limit.
 	Idle time.Duration
 	// ReplicasOnCreation is nil without the annotation.
 	ReplicasOnCreation *int64
