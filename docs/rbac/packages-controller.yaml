@@ -1,4 +1,4 @@
-# What the controller needs of the whole cluster.
+# Cluster-wide permissions of the controller.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -8,7 +8,7 @@ metadata:
     app.kubernetes.io/part-of: kubectl-tazuna
   name: tazuna-packages
 rules:
-# The definitions of the kinds have to be served before they are watched. The names are theirs.
+# Wait until the controller's own kinds are served.
 - apiGroups:
   - apiextensions.k8s.io
   resourceNames:
@@ -22,7 +22,7 @@ rules:
   - customresourcedefinitions
   verbs:
   - get
-# Repositories are scanned, and hold a finalizer while there are versions of them.
+# Scan repositories, and keep a finalizer on them while they have versions.
 - apiGroups:
   - deckhouse.io
   resources:
@@ -33,7 +33,7 @@ rules:
   - watch
   - update
   - patch
-# A scan is an object, and what it finds are objects: made, kept up and removed by the controller.
+# Create, update and delete scans, and the packages and versions that they find.
 - apiGroups:
   - deckhouse.io
   resources:
@@ -48,7 +48,7 @@ rules:
   - update
   - patch
   - delete
-# Their states are published.
+# Update the status of these objects.
 - apiGroups:
   - deckhouse.io
   resources:
@@ -60,7 +60,7 @@ rules:
   - get
   - update
   - patch
-# Owned objects keep their owner from going first, where the cluster checks who may ask for that.
+# Set blockOwnerDeletion in owner references. Some clusters check this permission.
 - apiGroups:
   - deckhouse.io
   resources:
@@ -70,7 +70,7 @@ rules:
   - applicationpackageversions/finalizers
   verbs:
   - update
-# Requirements on modules are held against these.
+# Check the modules that packages require.
 - apiGroups:
   - deckhouse.io
   resources:
@@ -79,7 +79,7 @@ rules:
   - get
   - list
   - watch
-# Where Deckhouse itself runs, the controller refuses to start.
+# Detect Deckhouse. The controller doesn't start in a cluster that runs it.
 - apiGroups:
   - apps
   resourceNames:
@@ -88,7 +88,7 @@ rules:
   - deployments
   verbs:
   - get
-# The uid of kube-system names the cluster, and by it the socket that questions are answered on.
+# Read the UID of kube-system. It identifies the cluster in the name of the debug socket.
 - apiGroups:
   - ""
   resourceNames:
@@ -98,7 +98,7 @@ rules:
   - namespaces
   verbs:
   - get
-# The webhook's certificate is recreated with each start, and its authority written where the API server finds it. Only of this configuration, and not to make others.
+# Write the CA bundle of the webhook, whose certificate is recreated at each start. The controller can't create or change other configurations.
 - apiGroups:
   - admissionregistration.k8s.io
   resourceNames:
@@ -126,7 +126,7 @@ subjects:
   name: tazuna-packages
   namespace: tazuna-system
 ---
-# What it needs in its own namespace.
+# Permissions in the controller's own namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -137,7 +137,7 @@ metadata:
   name: tazuna-packages
   namespace: tazuna-system
 rules:
-# Of several controllers one leads, by this Lease.
+# Elect a leader with this Lease.
 - apiGroups:
   - coordination.k8s.io
   resourceNames:
@@ -148,14 +148,14 @@ rules:
   - get
   - update
   - patch
-# A Lease that isn't there is made; that can't be limited to a name.
+# Create the Lease. RBAC can't limit create to a name.
 - apiGroups:
   - coordination.k8s.io
   resources:
   - leases
   verbs:
   - create
-# Records of releases are signed with a key that no user in the namespaces of applications can read. This Secret has it, and says which releases are signed.
+# Keep the signing key and the list of signed releases, out of reach of users in the namespaces of applications.
 - apiGroups:
   - ""
   resourceNames:
@@ -165,14 +165,14 @@ rules:
   verbs:
   - get
   - patch
-# That Secret is made if it isn't there; that can't be limited to a name.
+# Create that Secret. RBAC can't limit create to a name.
 - apiGroups:
   - ""
   resources:
   - secrets
   verbs:
   - create
-# The Pod that leads is labelled, so that the Service leads to it.
+# Label the leader's Pod, so that the Service selects it.
 - apiGroups:
   - ""
   resources:
@@ -180,7 +180,7 @@ rules:
   verbs:
   - get
   - patch
-# An Event names the leader.
+# Report the leader in an Event.
 - apiGroups:
   - ""
   - events.k8s.io
@@ -189,7 +189,7 @@ rules:
   verbs:
   - create
   - patch
-# What templates see of the platform.
+# Read the platform values for templates.
 - apiGroups:
   - ""
   resourceNames:
@@ -219,7 +219,7 @@ subjects:
   name: tazuna-packages
   namespace: tazuna-system
 ---
-# What it looks at elsewhere.
+# Permissions in the namespace default.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -230,7 +230,7 @@ metadata:
   name: tazuna-packages
   namespace: default
 rules:
-# That a cluster is up is seen by this Service.
+# Check that the cluster is up.
 - apiGroups:
   - ""
   resourceNames:
@@ -278,7 +278,7 @@ metadata:
     app.kubernetes.io/part-of: kubectl-tazuna
   name: tazuna-packages-applications
 ---
-# What the controller itself does in the namespaces of applications.
+# The controller's own work in the namespaces of applications.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -291,7 +291,7 @@ metadata:
     packages.tazuna.pepabo.com/aggregate-to-controller: "true"
   name: tazuna-packages-applications-minimal
 rules:
-# Applications are watched and hold a finalizer until all of them is removed.
+# Watch Applications, and keep a finalizer on each until its objects are deleted.
 - apiGroups:
   - deckhouse.io
   resources:
@@ -302,7 +302,7 @@ rules:
   - watch
   - update
   - patch
-# Their states are published.
+# Update the status of these objects.
 - apiGroups:
   - deckhouse.io
   resources:
@@ -311,14 +311,14 @@ rules:
   - get
   - update
   - patch
-# Owned objects keep their owner from going first, where the cluster checks who may ask for that.
+# Set blockOwnerDeletion in owner references. Some clusters check this permission.
 - apiGroups:
   - deckhouse.io
   resources:
   - applications/finalizers
   verbs:
   - update
-# Releases are kept as Helm keeps them: in Secrets of the namespace. They can't be told apart from other Secrets by a rule.
+# Store releases in Secrets, as Helm does. RBAC can't limit access to these Secrets.
 - apiGroups:
   - ""
   resources:
@@ -331,7 +331,7 @@ rules:
   - update
   - patch
   - delete
-# The health of an application is that of these workloads.
+# Check the health of applications.
 - apiGroups:
   - apps
   resources:
@@ -341,7 +341,7 @@ rules:
   - get
   - list
   - watch
-# What keeps a workload from becoming ready is looked for here.
+# Explain why a workload isn't ready.
 - apiGroups:
   - ""
   - events.k8s.io
@@ -369,7 +369,7 @@ metadata:
     packages.tazuna.pepabo.com/aggregate-to-controller: "true"
   name: tazuna-packages-applications-common
 rules:
-# Settings, storage and addresses.
+# Configuration, storage and Services.
 - apiGroups:
   - ""
   resources:
@@ -384,7 +384,7 @@ rules:
   - update
   - patch
   - delete
-# Pods that templates have themselves, and those that hooks remove.
+# Pods in templates, and Pods that hooks delete.
 - apiGroups:
   - ""
   resources:
@@ -412,7 +412,7 @@ rules:
   - update
   - patch
   - delete
-# Jobs, also those of hooks in the templates.
+# Jobs, including Helm hooks.
 - apiGroups:
   - batch
   resources:
@@ -426,7 +426,7 @@ rules:
   - update
   - patch
   - delete
-# Traffic from outside, and what may flow inside.
+# Ingresses and network policies.
 - apiGroups:
   - networking.k8s.io
   resources:
@@ -440,7 +440,7 @@ rules:
   - update
   - patch
   - delete
-# Numbers of replicas.
+# Autoscalers.
 - apiGroups:
   - autoscaling
   resources:
@@ -479,7 +479,7 @@ rules:
   - update
   - patch
   - delete
-# What these may do, in their namespace. The API server refuses to let the controller grant what it hasn't itself.
+# Permissions of workloads in their namespace. The controller can grant only permissions that it has itself.
 - apiGroups:
   - rbac.authorization.k8s.io
   resources:
@@ -494,7 +494,7 @@ rules:
   - patch
   - delete
 ---
-# Applications of all namespaces are looked after.
+# The controller manages Applications in all namespaces.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:

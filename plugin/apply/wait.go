@@ -195,7 +195,7 @@ func (n *node) untouched() bool {
 // acceptOldFailure ends the wait for an object that had failed before the run. The old failure
 // doesn't fail the run. Dependants that need the object ready are skipped.
 func (r *run) acceptOldFailure(n *node, reason string) {
-	text := "still not ready (was so before): " + r.clean(n.planned, reason)
+	text := "still not ready, as before this run: " + r.clean(n.planned, reason)
 	r.warn(n, text)
 	r.setOutcome(n, n.goodOutcome(), explanation{reason: text})
 }
@@ -233,7 +233,7 @@ func (r *run) handleMissing(n *node) {
 		r.tracker.drop(n)
 		r.handleDeleted(n)
 	case n.latest != nil && readiness.CleansUp(n.latest):
-		r.becomeReady(n, readiness.Verdict{Note: "it finished and cleaned itself up; whether it succeeded was not seen"})
+		r.becomeReady(n, readiness.Verdict{Note: "it finished and was cleaned up before its result could be read"})
 	default:
 		r.fail(n, explanation{reason: "another user or a controller deleted it while the run waited for it"})
 	}
@@ -244,7 +244,7 @@ func (r *run) timeOut(n *node, limit time.Duration) {
 	reason := r.clean(n.planned, n.reason())
 	switch {
 	case n.step == stepGone:
-		r.explain(n, explanation{reason: fmt.Sprintf("not gone after %s: %s", limit, reason)})
+		r.explain(n, explanation{reason: fmt.Sprintf("not deleted after %s: %s", limit, reason)})
 	case n.untouched() && !r.requiresReady(n) && r.before(n).State != readiness.Ready:
 		r.acceptOldFailure(n, n.reason())
 	default:

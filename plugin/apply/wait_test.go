@@ -30,7 +30,7 @@ func setCondition(u *unstructured.Unstructured, kind, status, reason, message st
 	}, "status", "conditions")
 }
 
-// rollOut gives a Deployment the status of one that is done.
+// rollOut sets the status of a finished rollout.
 func rollOut(u *unstructured.Unstructured) {
 	for _, field := range []string{"replicas", "updatedReplicas", "readyReplicas", "availableReplicas"} {
 		_ = unstructured.SetNestedField(u.Object, int64(1), "status", field)
@@ -42,7 +42,7 @@ func rollOut(u *unstructured.Unstructured) {
 	}, "status", "conditions")
 }
 
-func TestWaitIsOneWatchForAllOfAKind(t *testing.T) {
+func TestWaitUsesOneWatchPerKind(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		var text []string
@@ -63,7 +63,7 @@ func TestWaitIsOneWatchForAllOfAKind(t *testing.T) {
 	})
 }
 
-func TestWaitCostsNothingForWhatIsReadyAtOnce(t *testing.T) {
+func TestWaitSendsNoRequestsForReadyObjects(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		h.cluster.touch = complete
@@ -72,7 +72,7 @@ func TestWaitCostsNothingForWhatIsReadyAtOnce(t *testing.T) {
 	})
 }
 
-func TestWaitWatchesEverywhereForManyNamespaces(t *testing.T) {
+func TestWaitWatchesClusterWideForManyNamespaces(t *testing.T) {
 	input := func(t *testing.T, n int) []*plan.Object {
 		var text []string
 		for i := range n {
@@ -101,7 +101,7 @@ func TestWaitWatchesEverywhereForManyNamespaces(t *testing.T) {
 			assert.ElementsMatch(t, []string{"watch Job n0", "watch Job n1"}, h.cluster.matching("watch"))
 		})
 	})
-	t.Run("and so have many where the user may not", func(t *testing.T) {
+	t.Run("many namespaces have one each without cluster-wide rights", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h := newHarness(t)
 			h.cluster.refuse = func(call string) error {
@@ -118,7 +118,7 @@ func TestWaitWatchesEverywhereForManyNamespaces(t *testing.T) {
 	})
 }
 
-func TestWaitIsNarrowedByOurLabel(t *testing.T) {
+func TestWaitFiltersByLabel(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		o := creates(t, `{apiVersion: batch/v1, kind: Job, metadata: {name: j, namespace: x, labels: {applyset.kubernetes.io/part-of: set-1}}}`)[0]
@@ -128,7 +128,7 @@ func TestWaitIsNarrowedByOurLabel(t *testing.T) {
 	})
 }
 
-func TestWaitAsksWhereItMayNotWatch(t *testing.T) {
+func TestWaitPollsIfWatchIsForbidden(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		h.cluster.refuse = func(call string) error {
@@ -144,9 +144,8 @@ func TestWaitAsksWhereItMayNotWatch(t *testing.T) {
 	})
 }
 
-// A token that expires in the middle, or a right that is not there, is said and not
-// waited out.
-func TestWaitEndsWhereItMayNotLook(t *testing.T) {
+// An expired token or a missing permission ends the wait at once.
+func TestWaitFailsIfReadsAreRefused(t *testing.T) {
 	for name, refusal := range map[string]error{
 		"expired": serverError(401, "Unauthorized", "no access"), "no right": serverError(403, "Forbidden", "no access"),
 	} {
@@ -185,7 +184,7 @@ func TestWaitSurvivesOneRefusal(t *testing.T) {
 	})
 }
 
-func TestWaitGoesOnAfterACut(t *testing.T) {
+func TestWaitContinuesAfterADisconnect(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		time.AfterFunc(time.Second, h.cluster.cutWatches)
@@ -199,7 +198,7 @@ func TestWaitGoesOnAfterACut(t *testing.T) {
 	})
 }
 
-func TestWaitNoticesWhatHappenedDuringACut(t *testing.T) {
+func TestWaitSeesChangesDuringADisconnect(t *testing.T) {
 	for name, c := range map[string]struct {
 		happens func(h *harness)
 		outcome Outcome
@@ -229,7 +228,7 @@ func TestWaitNoticesWhatHappenedDuringACut(t *testing.T) {
 	}
 }
 
-func TestWaitIgnoresWhatIsOlderThanTheWrite(t *testing.T) {
+func TestWaitIgnoresStatesOlderThanTheWrite(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		h.cluster.put(t, aJob)
@@ -261,7 +260,7 @@ func TestWaitFailsWithTheObject(t *testing.T) {
 		assert.Equal(t, 3*time.Second, time.Since(begun))
 		assert.Equal(t, "BackoffLimitExceeded: Job has reached the specified backoff limit", of(r, "j").Reason)
 		assert.Equal(t, VerdictFailed, r.Verdict)
-		assert.Contains(t, h.session.applied, "Job.batch x/j", "it was applied all the same")
+		assert.Contains(t, h.session.applied, "Job.batch x/j", "the Job was still applied")
 		assert.Equal(t, []bool{false}, h.session.saves)
 	})
 }
@@ -276,7 +275,7 @@ func TestWaitTimesOut(t *testing.T) {
 	})
 }
 
-func TestWaitIsOffOnRequest(t *testing.T) {
+func TestWaitCanBeTurnedOff(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		h.exec.Policy.NoWait = true
@@ -288,7 +287,7 @@ func TestWaitIsOffOnRequest(t *testing.T) {
 	})
 }
 
-func TestWaitIsKeptWhereAnEdgeAsksForIt(t *testing.T) {
+func TestWaitStaysOnForDependencies(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		h.exec.Policy.NoWait = true
@@ -331,7 +330,7 @@ func TestAJobThatCleansItselfUpHasFinished(t *testing.T) {
 				r := h.run(creates(t, "{apiVersion: batch/v1, kind: Job, metadata: {name: j, namespace: x}, spec: {"+c.spec+"}}")...)
 				assert.Equal(t, c.outcome, of(r, "j").Outcome)
 				if c.outcome == OutcomeApplied {
-					assert.Equal(t, []string{"it finished and cleaned itself up; whether it succeeded was not seen"}, of(r, "j").Notes)
+					assert.Equal(t, []string{"it finished and was cleaned up before its result could be read"}, of(r, "j").Notes)
 				} else {
 					assert.Equal(t, "another user or a controller deleted it while the run waited for it", of(r, "j").Reason)
 				}
@@ -363,20 +362,20 @@ func TestFailingBeforeTheChange(t *testing.T) {
 		return h, h.cluster.over(t, plan.OpUpdate, text)
 	}
 	changed := strings.Replace(aDeployment, "spec: {", "spec: {replicas: 1, ", 1)
-	t.Run("is no failure of a change that makes no new generation", func(t *testing.T) {
+	t.Run("doesn't fail a change without a new generation", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h, o := begin(t, strings.Replace(aDeployment, "namespace: x", "namespace: x, labels: {a: b}", 1))
 			begun := time.Now()
 			r := h.run(o)
 			assert.Equal(t, OutcomeApplied, of(r, "d").Outcome)
 			assert.False(t, of(r, "d").Ready)
-			assert.Equal(t, "still not ready (was so before): ProgressDeadlineExceeded: too slow", of(r, "d").Reason)
+			assert.Equal(t, "still not ready, as before this run: ProgressDeadlineExceeded: too slow", of(r, "d").Reason)
 			assert.Equal(t, VerdictDone, r.Verdict)
 			assert.Len(t, r.Warnings, 1)
 			assert.Zero(t, time.Since(begun))
 		})
 	})
-	t.Run("gives the controller a moment", func(t *testing.T) {
+	t.Run("gives the controller time to react", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h, o := begin(t, changed)
 			time.AfterFunc(5*time.Second, func() { h.cluster.change("Deployment x/d", stalled) })
@@ -384,7 +383,7 @@ func TestFailingBeforeTheChange(t *testing.T) {
 			assert.True(t, of(h.run(o), "d").Ready)
 		})
 	})
-	t.Run("but is a failure of the change when it stays", func(t *testing.T) {
+	t.Run("fails the change if it persists", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h, o := begin(t, changed)
 			time.AfterFunc(time.Second, func() { h.cluster.change("Deployment x/d", stalled) })
@@ -406,7 +405,7 @@ func TestUnchangedObjectsAreNotWaitedFor(t *testing.T) {
 	})
 }
 
-func TestUnchangedDefinitionsAreWaitedForWhenTheirObjectsNeedIt(t *testing.T) {
+func TestObjectsWaitForTheirUnchangedDefinition(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		h.cluster.put(t, orderDefinition)
@@ -417,7 +416,7 @@ func TestUnchangedDefinitionsAreWaitedForWhenTheirObjectsNeedIt(t *testing.T) {
 	})
 }
 
-func TestWaitTellsWhatPodsSuffer(t *testing.T) {
+func TestWaitReportsPodProblems(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		h.exec.Policy.ObjectTimeout = time.Minute
@@ -450,7 +449,7 @@ status:
 	})
 }
 
-func TestWaitTellsWhyNoPodCanBeMade(t *testing.T) {
+func TestWaitReportsWhyPodsCannotBeCreated(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		h.exec.Policy.ObjectTimeout = time.Minute
@@ -462,7 +461,7 @@ func TestWaitTellsWhyNoPodCanBeMade(t *testing.T) {
 	})
 }
 
-func TestManyFailuresAreNotAllLookedInto(t *testing.T) {
+func TestOnlyTheFirstFailuresAreExplained(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		h.cluster.touch = func(u *unstructured.Unstructured) { setCondition(u, "Failed", "True", "R", "m") }
@@ -476,7 +475,7 @@ func TestManyFailuresAreNotAllLookedInto(t *testing.T) {
 	})
 }
 
-func TestWebhooksWaitForTheWorkloadBehind(t *testing.T) {
+func TestWebhooksWaitForTheirWorkload(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		time.AfterFunc(4*time.Second, func() { h.cluster.change("Deployment x/back", rollOut) })
@@ -497,7 +496,7 @@ webhooks: [{name: a, clientConfig: {service: {namespace: x, name: back}}}]
 	})
 }
 
-func TestUnchangedObjectsKnownByMetadataAreLookedAtBeforeADeletion(t *testing.T) {
+func TestUnchangedObjectsAreReadInFullBeforeADeletion(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		text := "{apiVersion: demo.example/v1, kind: Pool, metadata: {name: p, namespace: x}}"
@@ -545,12 +544,12 @@ func TestAFinishedJobIsNotWaitedFor(t *testing.T) {
 		gone := h.cluster.over(t, plan.OpDelete, wasConfigMap)
 		r := h.run(done, gone)
 		assert.Equal(t, OutcomeUnchanged, of(r, "j").Outcome)
-		assert.Equal(t, 1, r.Counts.Deleted, "it keeps nothing from being deleted")
+		assert.Equal(t, 1, r.Counts.Deleted, "the Job doesn't block deletions")
 		assert.Empty(t, h.cluster.matching("watch Job", "get Job"))
 	})
 }
 
-func TestNobodyWaitsForWhatSaysSo(t *testing.T) {
+func TestAnnotationDisablesTheWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		objects := creates(t, aJob+"\n---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: after, namespace: x, annotations: {kapp.k14s.io/change-rule: upsert after upserting demo.example/j}}}")
@@ -558,7 +557,7 @@ func TestNobodyWaitsForWhatSaysSo(t *testing.T) {
 		objects[0].Desired.Body["metadata"].(map[string]any)["annotations"] = map[string]any{"kapp.k14s.io/change-group": "demo.example/j"}
 		r := h.run(objects...)
 		assert.Equal(t, VerdictDone, r.Verdict)
-		assert.Equal(t, OutcomeApplied, of(r, "after").Outcome, "what comes after it does not wait either")
+		assert.Equal(t, OutcomeApplied, of(r, "after").Outcome, "its dependants don't wait either")
 		assert.Equal(t, []string{"Applied"}, h.told("j"))
 	})
 }
@@ -586,7 +585,7 @@ func TestTimeoutsOfOneObject(t *testing.T) {
 	}
 }
 
-func TestARuleThatUnblocksLetsDependantsStartAndNotDeletions(t *testing.T) {
+func TestUnblockRuleStartsDependantsButNotDeletions(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)
 		rules, err := rules.Parse([]byte(`apiVersion: kapp.k14s.io/v1alpha1
@@ -614,7 +613,7 @@ waitRules:
 			at[e.Name+" "+string(e.Type)] = e.Time.Sub(begun)
 		}
 		assert.Equal(t, time.Second, at["after Applied"])
-		assert.Equal(t, 5*time.Minute, at["j Ready"], "a failure that has not lasted is none")
+		assert.Equal(t, 5*time.Minute, at["j Ready"], "a brief failure doesn't count")
 		assert.Equal(t, 5*time.Minute, at["a Deleted"])
 	})
 }

@@ -159,7 +159,7 @@ func (a *annotationReader) fault(key, format string, args ...any) {
 func (a *annotationReader) present(key string) bool {
 	v := fields.Get(a.annotations, key)
 	if text, ok := v.V.(string); ok && (strings.EqualFold(text, "false") || strings.EqualFold(text, "no")) {
-		a.fault(key, "it counts whatever its value is: leave it out instead of writing %q", text)
+		a.fault(key, "any value turns it on, even %q: remove the annotation instead", text)
 	}
 	return v.OK
 }

@@ -17,7 +17,7 @@ var definitions embed.FS
 func CRDs() ([]*unstructured.Unstructured, error) {
 	files, err := fs.Glob(definitions, "crds/*.yaml")
 	if err != nil {
-		return nil, fmt.Errorf("list the definitions of our kinds: %w", err)
+		return nil, fmt.Errorf("list the embedded CustomResourceDefinitions: %w", err)
 	}
 	all := make([]*unstructured.Unstructured, 0, len(files))
 	for _, file := range files {

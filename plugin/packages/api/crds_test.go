@@ -69,7 +69,7 @@ func agree(t *testing.T, path string, of reflect.Type, schema map[string]any) {
 		assert.Equal(t, true, schema["x-kubernetes-preserve-unknown-fields"], path)
 		return
 	}
-	switch of.Kind() { //nolint:exhaustive // the others are in no kind of ours
+	switch of.Kind() { //nolint:exhaustive // no kind of this package uses the others
 	case reflect.String:
 		want = "string"
 	case reflect.Int, reflect.Int64:

@@ -17,7 +17,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
 )
 
-var update = flag.Bool("update", false, "write the golden files anew")
+var update = flag.Bool("update", false, "rewrite the golden files")
 
 // documented is the file that docs/rbac.md refers to.
 const documented = "../../../docs/rbac/packages-controller.yaml"
@@ -51,7 +51,7 @@ func printed(t *testing.T, o Options) []byte {
 	return data
 }
 
-func TestRightsInAllNamespacesAreWarnedOf(t *testing.T) {
+func TestRightsInAllNamespacesCauseAWarning(t *testing.T) {
 	for name, c := range map[string]struct {
 		rights     Rights
 		namespaces []string
@@ -90,7 +90,7 @@ func TestObjects(t *testing.T) {
 }
 
 // The roles in the documentation are the same as the installed ones.
-func TestRolesOfTheDocuments(t *testing.T) {
+func TestDocumentedRolesMatch(t *testing.T) {
 	objects, err := Objects(DefaultOptions("v1.2.3"))
 	require.NoError(t, err)
 	objects = slices.DeleteFunc(objects, func(o Object) bool {
@@ -102,7 +102,7 @@ func TestRolesOfTheDocuments(t *testing.T) {
 	golden(t, documented, data)
 }
 
-func TestWhatIsPrintedIsWhatIsMeant(t *testing.T) {
+func TestPrintedObjectsParseToTheSameObjects(t *testing.T) {
 	objects, err := Objects(DefaultOptions("v1.2.3"))
 	require.NoError(t, err)
 	data, err := YAML(objects)
@@ -159,11 +159,11 @@ func TestEveryKindIsWatched(t *testing.T) {
 	}
 }
 
-func TestServiceLeadsToTheLeader(t *testing.T) {
+func TestServiceSelectsTheLeader(t *testing.T) {
 	spec, _ := service(DefaultOptions("v1.2.3")).Body["spec"].(map[string]any)
 	assert.Equal(t, map[string]any{"app.kubernetes.io/name": name, controller.LeaderLabel: "true"}, spec["selector"])
 	template, _ := deployment(DefaultOptions("v1.2.3")).Body["spec"].(map[string]any)
-	assert.NotContains(t, template, controller.LeaderLabel, "no Pod leads before it says so")
+	assert.NotContains(t, template, controller.LeaderLabel, "only the leader labels its Pod")
 }
 
 func TestNamespaceOf(t *testing.T) {
@@ -178,14 +178,14 @@ func TestDefaultImage(t *testing.T) {
 	assert.Empty(t, DefaultImage("dev"))
 	data, err := os.ReadFile("../../../.goreleaser.yaml")
 	require.NoError(t, err)
-	assert.Contains(t, string(data), "repositories: ["+imageRepository+"]", "what is released is what is installed")
+	assert.Contains(t, string(data), "repositories: ["+imageRepository+"]", "a release installs its own image")
 	assert.Contains(t, string(data), `tags: ["v{{ .Version }}"]`)
 }
 
 func TestRefusedOptions(t *testing.T) {
 	for want, change := range map[string]func(*Options){
-		"--image: this program is no release":           func(o *Options) { o.Image = "" },
-		"--image: wanted the reference":                 func(o *Options) { o.Image = "a b" },
+		"--image: this is a development build":          func(o *Options) { o.Image = "" },
+		"--image: wanted an image reference":            func(o *Options) { o.Image = "a b" },
 		"--replicas: wanted 1 or more, found 0":         func(o *Options) { o.Replicas = 0 },
 		"--rbac: wanted common, minimal, cluster-admin": func(o *Options) { o.Rights = "some" },
 		"--platform-version: wanted":                    func(o *Options) { o.PlatformVersion = "1.70" },

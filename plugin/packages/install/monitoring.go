@@ -14,7 +14,7 @@ func monitoring(o Options) []Object {
 	var out []Object
 	if o.Monitor {
 		out = append(out, Object{
-			Why: "What Prometheus scrapes: the controller that works.",
+			Why: "Prometheus scrapes the leading controller.",
 			Body: map[string]any{
 				"apiVersion": MonitoringGroup + "/" + MonitoringVersion, "kind": KindMonitor, "metadata": metadata(o.Namespace, name),
 				"spec": map[string]any{

@@ -48,7 +48,7 @@ func Objects(o Options) ([]Object, error) {
 	if o.Webhook {
 		out = append(out, Object{
 			Body: admission.Unregistered(),
-			Why:  "The controller fills in how it is asked, with the authority of its certificate. Until\nthen no webhook is called.",
+			Why:  "The controller adds the webhooks and their CA bundle when it starts. Until\nthen no webhook is called.",
 		})
 	}
 	out = append(out, service(o), deployment(o))

@@ -120,9 +120,9 @@ func DefaultOptions(version string) Options {
 func (o Options) Validate() error {
 	switch {
 	case o.Image == "":
-		return errors.New("--image: this program is no release, so there is no image of it: wanted one that has it as kubectl-tazuna, with packages controller as its arguments")
+		return errors.New("--image: this is a development build without a published image: pass an image that runs kubectl-tazuna packages controller")
 	case strings.ContainsAny(o.Image, " \t\n"):
-		return fmt.Errorf("--image: wanted the reference of an image, found %q", o.Image)
+		return fmt.Errorf("--image: wanted an image reference, found %q", o.Image)
 	case o.Replicas < 1:
 		return fmt.Errorf("--replicas: wanted 1 or more, found %d", o.Replicas)
 	case !slices.Contains(AllRights(), string(o.Rights)):
@@ -163,7 +163,7 @@ func (o Options) checkArgs() error {
 	for _, arg := range o.Args {
 		name, _, _ := strings.Cut(arg, "=")
 		if slices.Contains(ownFlags(), name) {
-			return fmt.Errorf("%s is set by install and can't be given to the controller as well", name)
+			return fmt.Errorf("%s is set by install, so you can't pass it to the controller", name)
 		}
 	}
 	return nil

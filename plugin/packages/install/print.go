@@ -38,7 +38,7 @@ func YAML(objects []Object) ([]byte, error) {
 func writeRole(out *bytes.Buffer, o Object) error {
 	rules, _ := o.Body["rules"].([]any)
 	if len(rules) != len(o.Rules) {
-		return errors.New("a role with rules that have no reason")
+		return errors.New("a role has a rule without a reason")
 	}
 	head := map[string]any{}
 	for key, value := range o.Body {

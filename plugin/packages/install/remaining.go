@@ -68,7 +68,7 @@ func listKind(ctx context.Context, c *cluster.Client, kind string) (cluster.Mapp
 		return m, nil, nil
 	}
 	if err != nil {
-		return m, nil, fmt.Errorf("find out whether the cluster serves %s: %w", kind, err)
+		return m, nil, fmt.Errorf("check whether the cluster serves %s: %w", kind, err)
 	}
 	found, err := c.List(ctx, m, cluster.ListOptions{MetadataOnly: true})
 	if apierrors.IsNotFound(err) {
@@ -94,7 +94,7 @@ func RemoveFinalizers(ctx context.Context, c *cluster.Client) error {
 		}
 		for _, u := range found {
 			if err := removeFinalizers(ctx, c, m, u); err != nil {
-				return fmt.Errorf("take the finalizers off %s %s: %w", kind, u.GetName(), err)
+				return fmt.Errorf("remove the finalizers of %s %s: %w", kind, u.GetName(), err)
 			}
 		}
 	}

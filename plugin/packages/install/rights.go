@@ -64,25 +64,25 @@ func right(why, groups, resources, verbs string, names ...string) rule {
 // controller.
 func clusterRules(o Options, definitions []string) []rule {
 	rules := []rule{
-		right("The definitions of the kinds have to be served before they are watched. The names are theirs.",
+		right("Wait until the controller's own kinds are served.",
 			"apiextensions.k8s.io", "customresourcedefinitions", "get", definitions...),
-		right("Repositories are scanned, and hold a finalizer while there are versions of them.",
+		right("Scan repositories, and keep a finalizer on them while they have versions.",
 			api.Group, "packagerepositories", "get,list,watch,update,patch"),
-		right("A scan is an object, and what it finds are objects: made, kept up and removed by the controller.",
+		right("Create, update and delete scans, and the packages and versions that they find.",
 			api.Group, "packagerepositoryoperations,applicationpackages,applicationpackageversions", writes),
-		right("Their states are published.",
+		right("Update the status of these objects.",
 			api.Group, "packagerepositories/status,packagerepositoryoperations/status,applicationpackages/status,applicationpackageversions/status", "get,update,patch"),
-		right("Owned objects keep their owner from going first, where the cluster checks who may ask for that.",
+		right("Set blockOwnerDeletion in owner references. Some clusters check this permission.",
 			api.Group, "packagerepositories/finalizers,packagerepositoryoperations/finalizers,applicationpackages/finalizers,applicationpackageversions/finalizers", "update"),
-		right("Requirements on modules are held against these.",
+		right("Check the modules that packages require.",
 			api.Group, "modules", reads),
-		right("Where Deckhouse itself runs, the controller refuses to start.",
+		right("Detect Deckhouse. The controller doesn't start in a cluster that runs it.",
 			"apps", "deployments", "get", "deckhouse"),
-		right("The uid of kube-system names the cluster, and by it the socket that questions are answered on.",
+		right("Read the UID of kube-system. It identifies the cluster in the name of the debug socket.",
 			"", "namespaces", "get", "kube-system", o.Namespace),
 	}
 	if o.Webhook {
-		rules = append(rules, right("The webhook's certificate is recreated with each start, and its authority written where the API server finds it. Only of this configuration, and not to make others.",
+		rules = append(rules, right("Write the CA bundle of the webhook, whose certificate is recreated at each start. The controller can't create or change other configurations.",
 			"admissionregistration.k8s.io", "validatingwebhookconfigurations", "get,patch", admission.WebhookName))
 	}
 	return rules
@@ -91,19 +91,19 @@ func clusterRules(o Options, definitions []string) []rule {
 // ownRules returns the rules for the namespace of the controller.
 func ownRules() []rule {
 	return []rule{
-		right("Of several controllers one leads, by this Lease.",
+		right("Elect a leader with this Lease.",
 			"coordination.k8s.io", "leases", "get,update,patch", controller.LeaseName),
-		right("A Lease that isn't there is made; that can't be limited to a name.",
+		right("Create the Lease. RBAC can't limit create to a name.",
 			"coordination.k8s.io", "leases", "create"),
-		right("Records of releases are signed with a key that no user in the namespaces of applications can read. This Secret has it, and says which releases are signed.",
+		right("Keep the signing key and the list of signed releases, out of reach of users in the namespaces of applications.",
 			"", "secrets", "get,patch", release.BookName),
-		right("That Secret is made if it isn't there; that can't be limited to a name.",
+		right("Create that Secret. RBAC can't limit create to a name.",
 			"", "secrets", "create"),
-		right("The Pod that leads is labelled, so that the Service leads to it.",
+		right("Label the leader's Pod, so that the Service selects it.",
 			"", "pods", "get,patch"),
-		right("An Event names the leader.",
+		right("Report the leader in an Event.",
 			",events.k8s.io", "events", "create,patch"),
-		right("What templates see of the platform.",
+		right("Read the platform values for templates.",
 			"", "configmaps", reads, controller.PlatformConfigMap),
 	}
 }
@@ -111,7 +111,7 @@ func ownRules() []rule {
 // bootstrapRules returns the rules for the namespace default.
 func bootstrapRules() []rule {
 	return []rule{
-		right("That a cluster is up is seen by this Service.",
+		right("Check that the cluster is up.",
 			"", "services", reads, "kubernetes"),
 	}
 }
@@ -120,17 +120,17 @@ func bootstrapRules() []rule {
 // applications.
 func minimalRules() []rule {
 	return []rule{
-		right("Applications are watched and hold a finalizer until all of them is removed.",
+		right("Watch Applications, and keep a finalizer on each until its objects are deleted.",
 			api.Group, "applications", "get,list,watch,update,patch"),
-		right("Their states are published.",
+		right("Update the status of these objects.",
 			api.Group, "applications/status", "get,update,patch"),
-		right("Owned objects keep their owner from going first, where the cluster checks who may ask for that.",
+		right("Set blockOwnerDeletion in owner references. Some clusters check this permission.",
 			api.Group, "applications/finalizers", "update"),
-		right("Releases are kept as Helm keeps them: in Secrets of the namespace. They can't be told apart from other Secrets by a rule.",
+		right("Store releases in Secrets, as Helm does. RBAC can't limit access to these Secrets.",
 			"", "secrets", writes),
-		right("The health of an application is that of these workloads.",
+		right("Check the health of applications.",
 			"apps", "deployments,statefulsets", reads),
-		right("What keeps a workload from becoming ready is looked for here.",
+		right("Explain why a workload isn't ready.",
 			",events.k8s.io,apps", "pods,events,replicasets,controllerrevisions", reads),
 	}
 }
@@ -138,23 +138,23 @@ func minimalRules() []rule {
 // commonRules returns the rules for the kinds that most packages use.
 func commonRules() []rule {
 	return []rule{
-		right("Settings, storage and addresses.",
+		right("Configuration, storage and Services.",
 			"", "configmaps,services,persistentvolumeclaims", writes),
-		right("Pods that templates have themselves, and those that hooks remove.",
+		right("Pods in templates, and Pods that hooks delete.",
 			"", "pods", writes),
 		right("Workloads.",
 			"apps", "deployments,statefulsets,daemonsets", writes),
-		right("Jobs, also those of hooks in the templates.",
+		right("Jobs, including Helm hooks.",
 			"batch", "jobs,cronjobs", writes),
-		right("Traffic from outside, and what may flow inside.",
+		right("Ingresses and network policies.",
 			"networking.k8s.io", "ingresses,networkpolicies", writes),
-		right("Numbers of replicas.",
+		right("Autoscalers.",
 			"autoscaling", "horizontalpodautoscalers", writes),
 		right("Disruptions.",
 			"policy", "poddisruptionbudgets", writes),
 		right("Identities of workloads.",
 			"", "serviceaccounts", writes),
-		right("What these may do, in their namespace. The API server refuses to let the controller grant what it hasn't itself.",
+		right("Permissions of workloads in their namespace. The controller can grant only permissions that it has itself.",
 			"rbac.authorization.k8s.io", "roles,rolebindings", writes),
 	}
 }
@@ -166,27 +166,27 @@ func roles(o Options, definitions []string) []Object {
 		return nil
 	case RightsAll:
 		return []Object{binding(o, "ClusterRoleBinding", "", name, "cluster-admin",
-			"Everything, in the whole cluster: chosen with --rbac=cluster-admin.")}
+			"All permissions in the whole cluster, because of --rbac=cluster-admin.")}
 	case RightsCommon, RightsMinimal:
 	}
 	out := []Object{
-		role("ClusterRole", "", name, "What the controller needs of the whole cluster.", clusterRules(o, definitions)),
+		role("ClusterRole", "", name, "Cluster-wide permissions of the controller.", clusterRules(o, definitions)),
 		binding(o, "ClusterRoleBinding", "", name, name, ""),
-		role("Role", o.Namespace, name, "What it needs in its own namespace.", ownRules()),
+		role("Role", o.Namespace, name, "Permissions in the controller's own namespace.", ownRules()),
 		binding(o, "RoleBinding", o.Namespace, name, name, ""),
-		role("Role", "default", name, "What it looks at elsewhere.", bootstrapRules()),
+		role("Role", "default", name, "Permissions in the namespace default.", bootstrapRules()),
 		binding(o, "RoleBinding", "default", name, name, ""),
 		aggregate(),
-		added(nameMinimal, "What the controller itself does in the namespaces of applications.", minimalRules()),
+		added(nameMinimal, "The controller's own work in the namespaces of applications.", minimalRules()),
 	}
 	if o.Rights == RightsCommon {
 		out = append(out, added(nameCommon, "The kinds that packages usually consist of.", commonRules()))
 	}
 	if len(o.Namespaces) == 0 {
-		return append(out, binding(o, "ClusterRoleBinding", "", nameApplications, nameApplications, "Applications of all namespaces are looked after."))
+		return append(out, binding(o, "ClusterRoleBinding", "", nameApplications, nameApplications, "The controller manages Applications in all namespaces."))
 	}
 	for _, namespace := range slices.Compact(slices.Sorted(slices.Values(o.Namespaces))) {
-		out = append(out, binding(o, "RoleBinding", namespace, nameApplications, nameApplications, "Applications of this namespace are looked after."))
+		out = append(out, binding(o, "RoleBinding", namespace, nameApplications, nameApplications, "The controller manages Applications in this namespace."))
 	}
 	return out
 }
@@ -216,7 +216,7 @@ func aggregate() Object {
 	meta := metadata("", nameApplications)
 	meta["annotations"] = map[string]any{ruleAnnotation: "delete before deleting " + rightsGroup}
 	return Object{
-		Why: "What the controller may do in the namespaces of applications: the cluster puts\ntogether what ClusterRoles with this label allow. Where packages have objects of other\nkinds, add a ClusterRole with it.",
+		Why: "Permissions in the namespaces of applications. The cluster aggregates all\nClusterRoles with this label. If packages contain other kinds, add a ClusterRole\nwith the label.",
 		Body: map[string]any{
 			"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "ClusterRole", "metadata": meta,
 			"aggregationRule": map[string]any{"clusterRoleSelectors": []any{

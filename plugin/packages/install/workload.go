@@ -79,7 +79,7 @@ func deployment(o Options) Object {
 				"template": map[string]any{"metadata": meta, "spec": pod(o)},
 			},
 		},
-		Why: "Of several replicas one works and the others stand by.",
+		Why: "One replica leads, and the others stand by.",
 	}
 }
 
@@ -194,7 +194,7 @@ func service(o Options) Object {
 			"apiVersion": "v1", "kind": "Service", "metadata": metadata(o.Namespace, name),
 			"spec": map[string]any{"type": "ClusterIP", "selector": to, "ports": ports},
 		},
-		Why: "Leads to the Pod that works, which the controller labels.",
+		Why: "Selects the leader's Pod, which the controller labels.",
 	}
 }
 

@@ -45,8 +45,8 @@ func (w *world) fail(text string) (Outcome, error) {
 	return out, err
 }
 
-// TestTimeoutNamesWhatItWaitsFor: the error names the object and its state.
-func TestTimeoutNamesWhatItWaitsFor(t *testing.T) {
+// TestTimeoutNamesUnfinishedObjects: the error names the object and its state.
+func TestTimeoutNamesUnfinishedObjects(t *testing.T) {
 	w := newWorld(t)
 	w.service.Limit = 4 * time.Second
 	text := job("d8a-shop-migrate", "", neverStarts) +
@@ -81,9 +81,9 @@ func TestTimeoutNamesWhatItWaitsFor(t *testing.T) {
 	assert.Nil(t, w.get("batch/v1", "Job", "d8a-shop-migrate"))
 }
 
-// TestFieldsThatLeftTheTemplatesAreRemoved: this includes fields that another tool wrote
+// TestFieldsRemovedFromTemplatesAreRemoved: this includes fields that another tool wrote
 // from the same templates, such as kubectl apply without --server-side.
-func TestFieldsThatLeftTheTemplatesAreRemoved(t *testing.T) {
+func TestFieldsRemovedFromTemplatesAreRemoved(t *testing.T) {
 	w := newWorld(t)
 	for _, o := range load(t, `{apiVersion: v1, kind: ConfigMap, metadata: {name: d8a-shop-config, labels: {x: "1"}, annotations: {`+w.marks()+`}}, data: {a: "1", gone: "1"}}`) {
 		u := o.Unstructured()
@@ -292,7 +292,7 @@ func TestFailModes(t *testing.T) {
 	w.delete("batch/v1", "Job", "d8a-shop-task")
 	out := w.upgrade(broken("IgnoreAndContinueDeployProcess") + later)
 	assert.True(t, out.Deployed)
-	assert.Contains(t, strings.Join(out.Warnings, "\n"), "Job.batch "+w.ns+"/d8a-shop-task failed, and its annotation werf.io/fail-mode lets that pass")
+	assert.Contains(t, strings.Join(out.Warnings, "\n"), "Job.batch "+w.ns+"/d8a-shop-task failed, but its annotation werf.io/fail-mode ignores the failure")
 }
 
 // TestFinalizerHoldsUninstall: the uninstall times out and names the object and its
@@ -302,10 +302,10 @@ func TestFinalizerHoldsUninstall(t *testing.T) {
 	w.upgrade(config)
 	w.make(`{apiVersion: v1, kind: ConfigMap, metadata: {name: d8a-shop-config, finalizers: [example.com/hold]}}`, "holder")
 	w.service.Limit = 2 * time.Second
-	var told []string // reported before the timeout
-	err := w.service.Uninstall(t.Context(), w.ns, "shop", func(waiting []Waiting) { told = append(told, Names(waiting)) })
-	require.NotEmpty(t, told)
-	assert.Equal(t, "ConfigMap/d8a-shop-config (held by example.com/hold)", told[len(told)-1])
+	var reported []string // reported before the timeout
+	err := w.service.Uninstall(t.Context(), w.ns, "shop", func(waiting []Waiting) { reported = append(reported, Names(waiting)) })
+	require.NotEmpty(t, reported)
+	assert.Equal(t, "ConfigMap/d8a-shop-config (held by example.com/hold)", reported[len(reported)-1])
 	require.ErrorContains(t, err, "uninstall release '"+w.ns+".shop': not done after 2s, waiting for ConfigMap/d8a-shop-config")
 	assert.ErrorContains(t, err, "example.com/hold")
 	assert.Equal(t, "1 uninstalling", standing(w.history()))
@@ -323,7 +323,7 @@ func TestDependencyAcrossStages(t *testing.T) {
 		configMap("d8a-shop-b", "werf.io/deploy-dependency-x: 'state=present,name=d8a-shop-c'") + configMap("d8a-shop-c", "werf.io/weight: '3'") +
 		job("d8a-shop-after", "helm.sh/hook: post-install", ""))
 	text := strings.Join(out.Warnings, "\n")
-	assert.Contains(t, text, "ConfigMap "+w.ns+"/d8a-shop-a: deploy-dependency-x has no effect: no other object of the same stage is meant")
+	assert.Contains(t, text, "ConfigMap "+w.ns+"/d8a-shop-a: deploy-dependency-x has no effect: it matches no other object of the same stage")
 	assert.NotContains(t, text, "d8a-shop-b")
 }
 
@@ -339,7 +339,7 @@ func TestExternalDependency(t *testing.T) {
 			if name := op.Name[strings.LastIndex(op.Name, "/")+1:]; op.Type == opWaitExternal && op.Status == api.OperationProgressing && !made[name] {
 				made[name] = true
 				assert.Nil(t, w.get("v1", "ConfigMap", "d8a-shop-a"))
-				w.make("{apiVersion: v1, kind: ConfigMap, metadata: {name: "+name+"}}", "somebody")
+				w.make("{apiVersion: v1, kind: ConfigMap, metadata: {name: "+name+"}}", "other-user")
 			}
 		}
 	}
@@ -351,7 +351,7 @@ func TestExternalDependency(t *testing.T) {
 	w.service.Limit = 2 * time.Second
 	_, err = w.fail(configMap("d8a-shop-a", "no.external-dependency.werf.io/resource: 'secret/none'"))
 	assert.ErrorContains(t, err, "waiting for external object secret/none")
-	assert.ErrorContains(t, err, "it is not there")
+	assert.ErrorContains(t, err, "not found")
 }
 
 // TestOnlyOwnManagersAreTakenOver: a field that is no longer in the templates is removed even
@@ -368,7 +368,7 @@ func TestOnlyOwnManagersAreTakenOver(t *testing.T) {
 	assert.NotContains(t, live.GetLabels(), "x")
 }
 
-func TestNullFieldsAreNotGiven(t *testing.T) {
+func TestNullFieldsAreOmitted(t *testing.T) {
 	w := newWorld(t)
 	text := `{apiVersion: v1, kind: ConfigMap, metadata: {name: d8a-shop-config, labels: null}, data: {a: "1", foo: null}}`
 	w.upgrade(text)
@@ -502,12 +502,12 @@ func TestReleaseOfHelm(t *testing.T) {
 	assert.True(t, w.upgrade(config).Deployed, "the next upgrade applies again")
 }
 
-// TestUnchangedHoldsUpNothing: an unchanged object that isn't ready doesn't block
+// TestUnchangedObjectsDoNotBlockDeletions: an unchanged object that isn't ready doesn't block
 // deletions.
-func TestUnchangedHoldsUpNothing(t *testing.T) {
+func TestUnchangedObjectsDoNotBlockDeletions(t *testing.T) {
 	w := newWorld(t)
 	w.upgrade(config + deployment("d8a-shop-web", ""))
-	w.make(`{apiVersion: apps/v1, kind: Deployment, metadata: {name: d8a-shop-web}, spec: {template: {metadata: {annotations: {standin.tazuna.dev/waiting: ImagePullBackOff}}}}}`, "somebody")
+	w.make(`{apiVersion: apps/v1, kind: Deployment, metadata: {name: d8a-shop-web}, spec: {template: {metadata: {annotations: {standin.tazuna.dev/waiting: ImagePullBackOff}}}}}`, "other-user")
 	out := w.upgrade(deployment("d8a-shop-web", ""))
 	assert.True(t, out.Deployed)
 	assert.Nil(t, w.get("v1", "ConfigMap", "d8a-shop-config"))

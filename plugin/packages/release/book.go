@@ -47,7 +47,7 @@ func PrepareKey(ctx context.Context, c Cluster, namespace string) error {
 		_, err = c.Patch(ctx, secrets(), namespace, BookName, types.MergePatchType, []byte("{}"), cluster.WriteOptions{DryRun: true})
 	}
 	if err != nil {
-		return fmt.Errorf("the key of the release records, Secret %s/%s: %w", namespace, BookName, err)
+		return fmt.Errorf("signing key in Secret %s/%s: %w", namespace, BookName, err)
 	}
 	return nil
 }
@@ -86,7 +86,7 @@ func readBook(secret *unstructured.Unstructured) (map[string][]byte, error) {
 		}
 	}
 	if err != nil || len(data[keyData]) != keySize {
-		return nil, fmt.Errorf("wanted %d bytes under %q, found something else: delete the Secret to have a new key made", keySize, keyData)
+		return nil, fmt.Errorf("wanted %d bytes under %q, found something else: delete the Secret to create a new key", keySize, keyData)
 	}
 	return data, nil
 }
@@ -108,7 +108,7 @@ func (b book) open(ctx context.Context, release string) (seal, error) {
 		known, err = parseSeal(data[keyData], string(data[release]))
 	}
 	if err != nil {
-		return seal{}, fmt.Errorf("read what is known of release %s in Secret %s/%s: %w", release, b.namespace, BookName, err)
+		return seal{}, fmt.Errorf("read the entry of release %s in Secret %s/%s: %w", release, b.namespace, BookName, err)
 	}
 	return known, nil
 }
@@ -121,11 +121,11 @@ func (b book) begin(ctx context.Context, s seal) (seal, error) {
 	}
 	if s.key == nil {
 		if err := b.make(ctx); err != nil {
-			return s, fmt.Errorf("make the key of the release records, Secret %s/%s: %w", b.namespace, BookName, err)
+			return s, fmt.Errorf("create the signing key in Secret %s/%s: %w", b.namespace, BookName, err)
 		}
 		data, err := b.read(ctx)
 		if err != nil {
-			return s, fmt.Errorf("read the key of the release records, Secret %s/%s: %w", b.namespace, BookName, err)
+			return s, fmt.Errorf("read the signing key in Secret %s/%s: %w", b.namespace, BookName, err)
 		}
 		s.key = data[keyData]
 	}
@@ -144,10 +144,10 @@ func (b book) enter(ctx context.Context, release string, s seal) error {
 	}
 	secret, err := b.patch(ctx, release, base64.StdEncoding.EncodeToString([]byte(s.entry())))
 	if err != nil {
-		return fmt.Errorf("enter release %s into Secret %s/%s: %w", release, b.namespace, BookName, err)
+		return fmt.Errorf("add release %s to Secret %s/%s: %w", release, b.namespace, BookName, err)
 	}
 	if data, err := readBook(secret); err != nil || string(data[keyData]) != string(s.key) {
-		return errors.New("the key of the release records was replaced meanwhile: it is tried again with the new one")
+		return errors.New("the signing key was replaced during the apply: the next attempt uses the new key")
 	}
 	return nil
 }

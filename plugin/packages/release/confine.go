@@ -83,7 +83,7 @@ func (r *record) onlyMarked(ctx context.Context, one *Revision) error {
 		return err
 	}
 	if len(unlisted) > 0 {
-		r.warnings = append(r.warnings, fmt.Sprintf("revision %d isn't signed, and its objects of these kinds are left alone, since the controller may not list them: %s", one.Number, strings.Join(unlisted, ", ")))
+		r.warnings = append(r.warnings, fmt.Sprintf("revision %d isn't signed, and the controller may not list these kinds, so their objects are left alone: %s", one.Number, strings.Join(unlisted, ", ")))
 	}
 	var foreign []object.Ref
 	one.Objects = slices.DeleteFunc(one.Objects, func(o object.Object) bool {
@@ -96,7 +96,7 @@ func (r *record) onlyMarked(ctx context.Context, one *Revision) error {
 		return !there || !r.id.has(u)
 	})
 	if len(foreign) > 0 {
-		r.warnings = append(r.warnings, fmt.Sprintf("revision %d isn't signed, and lists objects without the marks of the release, which are left alone: %s", one.Number, names(foreign, mostLeft)))
+		r.warnings = append(r.warnings, fmt.Sprintf("revision %d isn't signed, and lists objects without the release's annotations, which are left alone: %s", one.Number, names(foreign, mostLeft)))
 	}
 	return nil
 }
@@ -118,7 +118,7 @@ func (r *record) byMarks(ctx context.Context, one *Revision) error {
 	}
 	slices.SortFunc(one.Objects, func(a, b object.Object) int { return strings.Compare(a.Ref().String(), b.Ref().String()) })
 	r.warnings = append(r.warnings, fmt.Sprintf(
-		"revision %d of the release is missing: it was deleted or changed, or the controller was killed before it wrote it. The %d live objects with the marks of the release count as its objects", one.Number, len(one.Objects)))
+		"revision %d of the release is missing: it was deleted or changed, or the controller was killed before it wrote it. The %d live objects with the release's annotations are used instead", one.Number, len(one.Objects)))
 	return nil
 }
 
@@ -128,13 +128,13 @@ func (r *record) live(ctx context.Context, kinds []cluster.Mapping) (out map[obj
 	out = map[object.Ref]*unstructured.Unstructured{}
 	for _, m := range kinds {
 		list, err := r.cluster.List(ctx, m, cluster.ListOptions{Namespace: r.id.namespace, MetadataOnly: true})
-		var gone *cluster.ErrNoKind // its definition was deleted in the meantime
-		if errors.As(err, &gone) || apierrors.IsForbidden(err) || apierrors.IsNotFound(err) || apierrors.IsMethodNotSupported(err) {
+		var unserved *cluster.ErrNoKind // its definition was deleted in the meantime
+		if errors.As(err, &unserved) || apierrors.IsForbidden(err) || apierrors.IsNotFound(err) || apierrors.IsMethodNotSupported(err) {
 			unlisted = append(unlisted, m.GVK.Kind)
 			continue
 		}
 		if err != nil {
-			return nil, nil, fmt.Errorf("look for the objects of release %s: %w", r.id.name, err)
+			return nil, nil, fmt.Errorf("list the objects of release %s: %w", r.id.name, err)
 		}
 		for _, u := range list {
 			u.SetGroupVersionKind(m.GVK)

@@ -30,7 +30,7 @@ func Decide(last *Revision, checksum string, maintenance bool) Decision {
 	case !last.Deployed():
 		return Decision{Upgrade: true, Why: fmt.Sprintf("its last revision, %d, is %s", last.Number, last.Status)}
 	case last.Checksum == "" || last.Checksum != checksum:
-		return Decision{Upgrade: true, Why: "what is rendered has changed"}
+		return Decision{Upgrade: true, Why: "the rendered objects have changed"}
 	default:
 		return Decision{Look: true, Why: "it is up to date"}
 	}

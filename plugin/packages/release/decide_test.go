@@ -40,14 +40,14 @@ func TestDecide(t *testing.T) {
 		"first":                              {nil, "a", false, nil, true, "it is not installed yet"},
 		"first installation, in maintenance": {nil, "a", true, nil, true, "it is not installed yet"},
 		"same":                               {deployed, "a", false, nil, false, "it is up to date"},
-		"changed":                            {deployed, "b", false, nil, true, "what is rendered has changed"},
-		"without checksum":                   {&Revision{Status: common.StatusDeployed}, "", false, nil, true, "what is rendered has changed"},
+		"changed":                            {deployed, "b", false, nil, true, "the rendered objects have changed"},
+		"without checksum":                   {&Revision{Status: common.StatusDeployed}, "", false, nil, true, "the rendered objects have changed"},
 		"missing":                            {deployed, "a", false, missing, true, "missing in the cluster: Secret x/s"},
 		"failed":                             {failed, "a", false, nil, true, "its last revision, 3, is failed"},
 		"failed in maintenance":              {failed, "a", true, nil, true, "its last revision, 3, is failed"},
-		"into maintenance":                   {deployed, "b", true, nil, true, "what is rendered has changed"},
+		"into maintenance":                   {deployed, "b", true, nil, true, "the rendered objects have changed"},
 		"in maintenance":                     {resting, "b", true, missing, false, "it is in maintenance: nothing is applied"},
-		"out of maintenance":                 {resting, "b", false, nil, true, "what is rendered has changed"},
+		"out of maintenance":                 {resting, "b", false, nil, true, "the rendered objects have changed"},
 		"pending":                            {&Revision{Number: 1, Status: common.StatusPendingInstall}, "a", false, nil, true, "its last revision, 1, is pending-install"},
 	} {
 		got := Decide(test.last, test.checksum, test.maintenance).Looked(test.missing)
@@ -104,12 +104,12 @@ func TestRecordRoundTrip(t *testing.T) {
 
 	for _, data := range []string{"", "!", "YQ==", "YWJj"} {
 		body["data"] = map[string]any{"release": data}
-		assert.ErrorContains(t, decode(secret, got), "read Secret x/sh.helm.release.v1.x.shop.v4: wanted a release of Helm", data)
+		assert.ErrorContains(t, decode(secret, got), "read Secret x/sh.helm.release.v1.x.shop.v4: wanted a Helm release", data)
 	}
 }
 
-// TestRemark: all other data of a record by another tool stays unchanged.
-func TestRemark(t *testing.T) {
+// TestStatusChangeKeepsOtherData: all other data of a record by another tool stays unchanged.
+func TestStatusChangeKeepsOtherData(t *testing.T) {
 	data, err := packed(map[string]any{
 		"name": "a", "version": 1, "config": map[string]any{"n": json.Number("9007199254740993")}, "info": map[string]any{"status": "deployed", "notes": "x"},
 		"chart": map[string]any{"templates": []any{"t"}},
@@ -193,7 +193,7 @@ func TestOrder(t *testing.T) {
 		"in the order of the templates": {configMap("a", "") + configMap("b", ""), "a b", ""},
 		"weights":                       {configMap("a", "werf.io/weight: '1'") + configMap("b", "") + configMap("c", "werf.io/weight: '-1'"), "c b a", ""},
 		"dependency":                    {configMap("a", "werf.io/deploy-dependency-x: 'state=present,name=b'") + configMap("b", ""), "b a", ""},
-		"circle":                        {configMap("a", "werf.io/deploy-dependency-x: 'state=ready,name=b'") + configMap("b", "werf.io/deploy-dependency-x: 'state=ready,name=a'"), "a b", "are not kept, since dependency cycle"},
+		"circle":                        {configMap("a", "werf.io/deploy-dependency-x: 'state=ready,name=b'") + configMap("b", "werf.io/deploy-dependency-x: 'state=ready,name=a'"), "a b", "are ignored, because these wait for each other in a circle"},
 		"dependencies override weights": {configMap("a", "werf.io/deploy-dependency-x: 'state=ready,name=b'") + configMap("b", "werf.io/weight: '1'"), "b a", ""},
 		"dependencies override the order of kinds": {
 			configMap("a", "werf.io/deploy-dependency-x: 'state=ready,kind=Deployment'") + deployment("d", ""), "d a", "",
@@ -276,6 +276,6 @@ func TestManifestsOfOthers(t *testing.T) {
 	require.Len(t, objects, 2)
 	assert.Equal(t, "a", objects[0].Name())
 	assert.Equal(t, "b", objects[1].Name())
-	assert.Equal(t, "m, document 3 is no object; m, document 4 is no object; ", unread)
+	assert.Equal(t, "m, document 3 isn't an object; m, document 4 isn't an object; ", unread)
 	assert.Len(t, readable(load(t, configMap("a", "werf.io/weight: heavy")+configMap("b", ""))), 1)
 }

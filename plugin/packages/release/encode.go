@@ -135,7 +135,7 @@ func packed(release any) ([]byte, error) {
 	}
 	data := []byte(base64.StdEncoding.EncodeToString(out.Bytes()))
 	if len(data) > maxSecret {
-		return nil, fmt.Errorf("it takes %d bytes packed, and a Secret holds %d", len(data), maxSecret)
+		return nil, fmt.Errorf("the compressed revision has %d bytes, and the limit of a Secret is %d", len(data), maxSecret)
 	}
 	return data, nil
 }
@@ -238,7 +238,7 @@ func objectsOf(manifest, name string) (objects []object.Object, unread string) {
 			return objects, unreadOf(faults)
 		}
 		if len(faults) == mostFaults {
-			return objects, fmt.Sprintf("%s isn't read from document %d on, since too many before it are no objects; ", name, n)
+			return objects, fmt.Sprintf("%s isn't read from document %d on, because too many earlier documents aren't objects; ", name, n)
 		}
 		if err != nil {
 			return objects, unreadOf(append(faults, fmt.Sprintf("%s ends at document %d", name, n)))
@@ -246,7 +246,7 @@ func objectsOf(manifest, name string) (objects []object.Object, unread string) {
 		body, err := decodeDocument(text)
 		switch {
 		case err != nil:
-			faults = append(faults, fmt.Sprintf("%s, document %d is no object", name, n))
+			faults = append(faults, fmt.Sprintf("%s, document %d isn't an object", name, n))
 		case body != nil:
 			objects = append(objects, object.Object{Body: body, Origin: object.Origin{File: name, Document: n}})
 		}
@@ -322,7 +322,7 @@ func unpackTo(data string, stored any, limit int64) error {
 		raw, err = base64.StdEncoding.DecodeString(string(raw))
 	}
 	if err != nil || len(raw) == 0 {
-		return errors.New("wanted a release of Helm, found no base64")
+		return errors.New("wanted a Helm release, found invalid base64")
 	}
 	text := io.Reader(bytes.NewReader(raw))
 	if bytes.HasPrefix(raw, []byte{0x1f, 0x8b}) {
@@ -337,7 +337,7 @@ func unpackTo(data string, stored any, limit int64) error {
 		if limited.N == 0 {
 			return fmt.Errorf("the release is larger than %d MiB", limit>>20)
 		}
-		return errors.New("wanted a release of Helm, found other JSON or none")
+		return errors.New("wanted a Helm release, found other content")
 	}
 	return nil
 }

@@ -25,7 +25,7 @@ func (s *Service) entries(ctx context.Context, id identity, revisions []*Revisio
 	var warnings []string
 	for _, r := range revisions {
 		if r.Unread != "" {
-			warnings = append(warnings, fmt.Sprintf("revision %d can't be understood in full, what is left out stays in the cluster: %s", r.Number, strings.TrimSuffix(r.Unread, "; ")))
+			warnings = append(warnings, fmt.Sprintf("revision %d can't be read completely, so its unreadable objects stay in the cluster: %s", r.Number, strings.TrimSuffix(r.Unread, "; ")))
 		}
 		for _, o := range r.Objects {
 			o, err := s.place(ctx, id, o)
@@ -63,7 +63,7 @@ func (s *Service) entries(ctx context.Context, id identity, revisions []*Revisio
 func entryOf(id identity, o object.Object, confirmed bool) (known, string) {
 	rules, err := nelm.Read(o)
 	if err != nil {
-		return known{}, fmt.Sprintf("an earlier revision has an object whose annotations can't be read, so that it is left alone: %v", err)
+		return known{}, fmt.Sprintf("an object of an earlier revision is left alone, because its annotations are invalid: %v", err)
 	}
 	e := known{Entry: state.Entry{Key: state.KeyOf(id.name, o)}, protected: rules.Protected()}
 	if confirmed {
@@ -76,11 +76,11 @@ func entryOf(id identity, o object.Object, confirmed bool) (known, string) {
 
 // entriesFor returns the entries that a plan needs: those of desired objects, and those of
 // objects to delete. elsewhere are the objects of other stages.
-func entriesFor(all []known, wanted, elsewhere map[object.Ref]bool) []state.Entry {
+func entriesFor(all []known, desired, elsewhere map[object.Ref]bool) []state.Entry {
 	var out []state.Entry
 	for _, e := range all {
 		ref := e.Key.Ref()
-		if wanted[ref] || e.protected == "" && !elsewhere[ref] {
+		if desired[ref] || e.protected == "" && !elsewhere[ref] {
 			out = append(out, e.Entry)
 		}
 	}

@@ -29,7 +29,7 @@ func (s *Service) gates(id identity, o stageOrder) map[string]apply.Gate {
 // awaitExternal waits until an external object exists, or ctx ends. The error
 // describes its last state.
 func (s *Service) awaitExternal(ctx context.Context, id identity, e nelm.External) error {
-	last := "not looked at yet"
+	last := "not checked yet"
 	for {
 		m, err := s.kindOf(ctx, e)
 		if err == nil {
@@ -69,7 +69,7 @@ func (s *Service) kindOf(ctx context.Context, e nelm.External) (cluster.Mapping,
 		}
 	}
 	s.Cluster.InvalidateDiscovery()
-	return cluster.Mapping{}, fmt.Errorf("the cluster serves no kind %s", e.Kind)
+	return cluster.Mapping{}, fmt.Errorf("the cluster doesn't serve the kind %s", e.Kind)
 }
 
 // followExternal watches the object until it exists. last describes its current state.
@@ -87,7 +87,7 @@ func (s *Service) followExternal(ctx context.Context, id identity, m cluster.Map
 		if live != nil {
 			return nil
 		}
-		*last = "it is not there"
+		*last = "not found"
 	}
 	return context.Cause(ctx)
 }

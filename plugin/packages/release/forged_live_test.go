@@ -81,20 +81,20 @@ func TestUnsignedRecordThatIsUpToDateIsSigned(t *testing.T) {
 func TestUnsignedRecordIsUpgraded(t *testing.T) {
 	w := newWorld(t)
 	w.old(config + configMap("d8a-shop-old", ""))
-	w.make(configMap("foreign", ""), "somebody")
+	w.make(configMap("foreign", ""), "other-user")
 	w.forge(1, common.StatusDeployed, w.request(config+configMap("d8a-shop-old", "")+configMap("foreign", "")))
 
 	out := w.upgrade(strings.Replace(config, `"1"`, `"2"`, 1))
 	assert.Equal(t, "1 superseded, 2 deployed", standing(w.history()))
 	assert.Nil(t, w.get("v1", "ConfigMap", "d8a-shop-old"))
 	assert.NotNil(t, w.get("v1", "ConfigMap", "foreign"))
-	assert.Contains(t, strings.Join(out.Ignored, "\n"), "lists objects without the marks of the release, which are left alone: ConfigMap "+w.ns+"/foreign")
+	assert.Contains(t, strings.Join(out.Ignored, "\n"), "lists objects without the release's annotations, which are left alone: ConfigMap "+w.ns+"/foreign")
 	assert.Equal(t, []trust{claimed, proven}, []trust{w.history()[0].trust, w.history()[1].trust}, "the old revision stays unsigned, and the new one is signed")
 }
 
-// TestUnsignedRecordOfSomethingElse: a forged record can't prevent an upgrade by claiming
+// TestUnsignedRecordWithOtherObjectsIsUpgraded: a forged record can't prevent an upgrade by claiming
 // to be up to date.
-func TestUnsignedRecordOfSomethingElse(t *testing.T) {
+func TestUnsignedRecordWithOtherObjectsIsUpgraded(t *testing.T) {
 	w := newWorld(t)
 	w.old(config)
 	forged := w.request(config)
@@ -106,7 +106,7 @@ func TestUnsignedRecordOfSomethingElse(t *testing.T) {
 	require.NoError(t, err)
 	out := w.upgrade(config)
 	assert.True(t, out.Upgraded)
-	assert.Equal(t, "its record isn't signed, and lists something else than what is rendered", out.Why)
+	assert.Equal(t, "its record isn't signed, and differs from the rendered objects", out.Why)
 }
 
 // TestForgedRevisionTouchesNothing: the upgrade and the uninstall succeed, and neither
@@ -198,9 +198,9 @@ func TestProvenRevisionStaysInItsNamespace(t *testing.T) {
 	assert.Nil(t, live.GetDeletionTimestamp())
 }
 
-// TestRecordThatIsGone: the release continues from the annotations of the live objects. An
+// TestReleaseSurvivesADeletedRecord: the release continues from the annotations of the live objects. An
 // unsigned revision can't replace the deleted ones.
-func TestRecordThatIsGone(t *testing.T) {
+func TestReleaseSurvivesADeletedRecord(t *testing.T) {
 	w := newWorld(t)
 	lose := func() {
 		for _, r := range w.history() {
@@ -210,7 +210,7 @@ func TestRecordThatIsGone(t *testing.T) {
 		}
 	}
 	w.upgrade(config + configMap("d8a-shop-old", ""))
-	w.make(configMap("foreign", ""), "somebody")
+	w.make(configMap("foreign", ""), "other-user")
 	uid := w.get("v1", "ConfigMap", "d8a-shop-config").GetUID()
 	lose()
 	w.forge(1, common.StatusDeployed, w.request(config))
@@ -279,9 +279,9 @@ func TestControllersShareOneKey(t *testing.T) {
 	assert.Empty(t, out.Warnings)
 }
 
-// TestMarksThatWereCopied: if another controller copies the release's annotations to an
+// TestCopiedAnnotationsDoNotConferOwnership: if another controller copies the release's annotations to an
 // object that it owns, that object doesn't belong to the release.
-func TestMarksThatWereCopied(t *testing.T) {
+func TestCopiedAnnotationsDoNotConferOwnership(t *testing.T) {
 	id := identity{"x", "shop", "x.shop"}
 	u := object.Object{Body: map[string]any{}}.Unstructured()
 	assert.False(t, id.has(u))

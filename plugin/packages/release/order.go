@@ -50,7 +50,7 @@ func orderOf(p *plan.Plan, rules map[object.Ref]nelm.Rules, answerable bool) (st
 	graph, err := base.Linked(r.groups, r.links)
 	var circle *order.CycleError
 	if errors.As(err, &circle) {
-		r.warnings = append(r.warnings, "the dependencies of the objects on each other are not kept, since "+circle.Error())
+		r.warnings = append(r.warnings, "the dependency annotations are ignored, because "+circle.Error())
 		graph, err = base.Linked(r.groups, r.links[:sure])
 	}
 	r.graph = graph
@@ -145,7 +145,7 @@ func (r *orderer) dependencies() {
 				r.link(i, e)
 			}
 			if !found {
-				r.warn(o, "deploy-dependency-%s has no effect: no other object of the same stage is meant", d.ID)
+				r.warn(o, "deploy-dependency-%s has no effect: it matches no other object of the same stage", d.ID)
 			}
 		}
 	}

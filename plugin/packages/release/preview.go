@@ -75,13 +75,13 @@ func leaves(o *plan.Object) int {
 func (u *upgrade) whyPreview(due bool) string {
 	switch last := u.last(); {
 	case last != nil && last.Status == common.StatusUninstalling:
-		return "an uninstallation of the release that was begun is ended first, which deletes its objects"
+		return "an interrupted uninstall of the release is completed first, which deletes its objects"
 	case due:
 		return "an upgrade is due: " + u.outcome.Why
 	case u.Maintenance:
 		return "no upgrade is due: " + u.outcome.Why
 	}
-	return "no upgrade is due: " + u.outcome.Why + ". What others changed stays until one is"
+	return "no upgrade is due: " + u.outcome.Why + ". Manual changes stay until the next upgrade"
 }
 
 // merge adds the objects of a stage to the plan. Hooks become notes.

@@ -124,7 +124,7 @@ func (r *runner) collect(st *stage, result apply.Result) {
 			r.swept = append(r.swept, planned)
 		}
 		if failed && rules.FailMode == nelm.Ignore {
-			r.warnings = append(r.warnings, fmt.Sprintf("%s failed, and its annotation %s lets that pass: %s", o.Ref, nelm.FailModeAnnotation, o.Reason))
+			r.warnings = append(r.warnings, fmt.Sprintf("%s failed, but its annotation %s ignores the failure: %s", o.Ref, nelm.FailModeAnnotation, o.Reason))
 		}
 	}
 }
@@ -139,12 +139,12 @@ func (r *runner) conclude(ctx context.Context, st *stage, result apply.Result) e
 	}
 	var failed []error
 	for _, o := range result.Objects {
-		rules, wanted := st.rules[o.Ref]
+		rules, desired := st.rules[o.Ref]
 		switch {
-		case wanted && rules.FailMode == nelm.Ignore:
+		case desired && rules.FailMode == nelm.Ignore:
 		case o.Outcome == apply.OutcomeFailed, o.Outcome == apply.OutcomeRefused, o.Outcome == apply.OutcomeSkipped && !result.Interrupted:
 			failed = append(failed, objectError(o))
-		case st.answerable && wanted && !rules.NonBlocking && !o.Ready && !result.Interrupted:
+		case st.answerable && desired && !rules.NonBlocking && !o.Ready && !result.Interrupted:
 			failed = append(failed, objectError(o))
 		}
 	}
@@ -208,7 +208,7 @@ func (r *runner) sweep(ctx context.Context) error {
 	var failed []error
 	for _, o := range result.Objects {
 		if o.Outcome != apply.OutcomeDeleted && o.Outcome != apply.OutcomeKept {
-			failed = append(failed, fmt.Errorf("%s has done its work and is not gone: %s", o.Ref, o.Reason))
+			failed = append(failed, fmt.Errorf("%s has finished, but couldn't be deleted: %s", o.Ref, o.Reason))
 		}
 	}
 	return errors.Join(failed...)

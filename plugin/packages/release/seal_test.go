@@ -28,9 +28,9 @@ func testSeal() seal {
 	return seal{key: []byte("0123456789abcdef0123456789abcdef"), epoch: "e1", number: 3}
 }
 
-// TestSignatureCoversWhatIsDecidedBy: a revision with a changed label, name, namespace or
+// TestSignatureCoversLabelsNameAndPayload: a revision with a changed label, name, namespace or
 // payload is refused, as is one from another installation.
-func TestSignatureCoversWhatIsDecidedBy(t *testing.T) {
+func TestSignatureCoversLabelsNameAndPayload(t *testing.T) {
 	known := testSeal()
 	label := func(key, value string) func(*unstructured.Unstructured) {
 		return func(u *unstructured.Unstructured) {
@@ -91,7 +91,7 @@ func TestUnsignedReleaseProvesNothing(t *testing.T) {
 		assert.True(t, known.holds(secret))
 	}
 	seal{}.sign(secret, proven)
-	assert.NotContains(t, secret.GetAnnotations(), signatureAnnotation, "a signature that holds no more")
+	assert.NotContains(t, secret.GetAnnotations(), signatureAnnotation, "a signature that is no longer valid")
 }
 
 func TestBookEntry(t *testing.T) {
@@ -130,7 +130,7 @@ func TestHugeRevision(t *testing.T) {
 	assert.NoError(t, decode(secret, &Revision{trust: proven}))
 
 	_, unread := objectsOf(strings.Repeat("---\nx\n", 2*mostFaults), "m")
-	assert.Equal(t, "m isn't read from document 1001 on, since too many before it are no objects; ", unread)
+	assert.Equal(t, "m isn't read from document 1001 on, because too many earlier documents aren't objects; ", unread)
 	_, unread = objectsOf(strings.Repeat("---\nx\n", 20), "m")
-	assert.Contains(t, unread, "m, document 5 is no object; and 15 more; ")
+	assert.Contains(t, unread, "m, document 5 isn't an object; and 15 more; ")
 }

@@ -80,7 +80,7 @@ func (s *Service) compareStage(ctx context.Context, id identity, name nelm.Stage
 // conclude orders a stage, or returns the reason why it can't be applied.
 func (st *stage) conclude(faults error) (err error) {
 	for _, l := range st.plan.Leftover { // the next revision wouldn't list it any more
-		return fmt.Errorf("%s %s/%s is to be deleted and can't be: %s", l.Kind, l.Namespace, l.Name, l.Reason)
+		return fmt.Errorf("%s %s/%s can't be deleted: %s", l.Kind, l.Namespace, l.Name, l.Reason)
 	}
 	if faults != nil {
 		return faults
@@ -95,8 +95,8 @@ func adjust(p *plan.Plan, rules map[object.Ref]nelm.Rules, id identity) error {
 	var faults []error
 	var out []*plan.Object
 	for _, o := range p.Objects {
-		r, wanted := rules[o.Ref]
-		if !wanted {
+		r, desired := rules[o.Ref]
+		if !desired {
 			propagate(o)
 		} else {
 			adjustObject(o, r, id)
@@ -143,7 +143,7 @@ func unmet(stages []*stage) error {
 			for _, need := range order.PodNeeds(o.Ref, o.Desired.Body) {
 				if later, ok := created[need]; ok && o.Op.Writes() {
 					faults = append(faults, fmt.Errorf(
-						"%s is deployed in stage %s and its Pods need %s, which is created only in stage %s: deploy that one earlier (helm.sh/hook or %s)",
+						"%s is deployed in stage %s and its Pods need %s, which is created only in stage %s: deploy that object earlier (helm.sh/hook or %s)",
 						o.Ref, stages[i].name, need, later, nelm.DeployOnAnnotation))
 				}
 			}

@@ -76,7 +76,7 @@ func (s store) load(ctx context.Context, known seal, r *Revision) error {
 }
 
 // errTaken means that a revision with this number already exists.
-var errTaken = errors.New("another process works on the release")
+var errTaken = errors.New("another process is changing the release")
 
 // create writes a new revision.
 func (s store) create(ctx context.Context, known seal, r *Revision) error {
@@ -93,7 +93,7 @@ func (s store) create(ctx context.Context, known seal, r *Revision) error {
 	made, err := s.cluster.Create(ctx, secrets(), secret.Object, cluster.WriteOptions{})
 	switch {
 	case apierrors.IsAlreadyExists(err):
-		return fmt.Errorf("revision %d of release %s is there already: %w", r.Number, r.Name, errTaken)
+		return fmt.Errorf("revision %d of release %s already exists: %w", r.Number, r.Name, errTaken)
 	case err != nil:
 		return fmt.Errorf("record revision %d of release %s: %w", r.Number, r.Name, err)
 	}

@@ -18,12 +18,12 @@ import (
 
 // tracking builds the progress report of an apply.
 type tracking struct {
-	mu    sync.Mutex // protects the fields below once the apply has started
-	clock clock.PassiveClock
-	every time.Duration
-	tell  func(api.Tracking)
-	told  time.Time
-	fresh bool // there are changes since the last report
+	mu         sync.Mutex // protects the fields below once the apply has started
+	clock      clock.PassiveClock
+	every      time.Duration
+	tell       func(api.Tracking)
+	reportedAt time.Time
+	fresh      bool // there are changes since the last report
 	// panicked is the panic value of the listener. After a panic, the listener gets no more
 	// reports.
 	panicked any
@@ -310,11 +310,11 @@ func (t *tracking) settleMeta() {
 
 // report sends the report if now is set or the interval is over.
 func (t *tracking) report(now bool) {
-	if t.tell == nil || !now && (!t.fresh || t.clock.Since(t.told) < t.every) {
+	if t.tell == nil || !now && (!t.fresh || t.clock.Since(t.reportedAt) < t.every) {
 		return
 	}
 	t.settleMeta()
-	t.fresh, t.told = false, t.clock.Now()
+	t.fresh, t.reportedAt = false, t.clock.Now()
 	defer func() { // a panic of the listener must not stop the apply
 		if cause := recover(); cause != nil {
 			t.tell, t.panicked = nil, cause

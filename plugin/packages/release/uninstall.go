@@ -102,9 +102,9 @@ func readableHooks(hooks []chart.Hook) []chart.Hook {
 
 // uninstallStage runs the hooks of a stage. The main stage also deletes the objects.
 func (s *Service) uninstallStage(ctx context.Context, run *runner, name nelm.Stage, parts []part, revisions []*Revision) error {
-	wanted := map[object.Ref]bool{}
+	desired := map[object.Ref]bool{}
 	for _, p := range parts {
-		wanted[p.object.Ref()] = true
+		desired[p.object.Ref()] = true
 	}
 	var entries []entry
 	if name == nelm.Main {
@@ -112,7 +112,7 @@ func (s *Service) uninstallStage(ctx context.Context, run *runner, name nelm.Sta
 		if err != nil {
 			return err
 		}
-		entries = entriesFor(all, wanted, nil)
+		entries = entriesFor(all, desired, nil)
 	}
 	if len(parts) == 0 && len(entries) == 0 {
 		return nil

@@ -28,7 +28,7 @@ func (u *upgrade) unsigned(ctx context.Context) (due bool, err error) {
 		}
 	}
 	if !same {
-		u.outcome.Why = "its record isn't signed, and lists something else than what is rendered"
+		u.outcome.Why = "its record isn't signed, and differs from the rendered objects"
 		return true, nil
 	}
 	last.trust = proven
@@ -46,16 +46,16 @@ func (u *upgrade) lists(r *Revision) (bool, error) {
 	if err := unpackTo(data, stored, maxClaimed); err != nil {
 		return false, err
 	}
-	wanted, err := helmHooks(u.Hooks)
+	desired, err := helmHooks(u.Hooks)
 	if err != nil {
 		return false, err
 	}
-	a, err := json.Marshal(wanted)
+	a, err := json.Marshal(desired)
 	if err != nil {
 		return false, err
 	}
 	b, err := json.Marshal(stored.Hooks)
-	if err != nil || string(a) != string(b) && len(wanted)+len(stored.Hooks) > 0 {
+	if err != nil || string(a) != string(b) && len(desired)+len(stored.Hooks) > 0 {
 		return false, err
 	}
 	for _, action := range []nelm.Action{nelm.Install, nelm.Upgrade} {

@@ -116,9 +116,9 @@ func (u *upgrade) read(ctx context.Context) (err error) {
 
 // load reads the rest of the record.
 func (u *upgrade) load(ctx context.Context) error {
-	told := len(u.record.warnings)
+	reported := len(u.record.warnings)
 	err := u.record.load(ctx)
-	u.ignore(u.record.warnings[told:])
+	u.ignore(u.record.warnings[reported:])
 	return err
 }
 
@@ -135,7 +135,7 @@ func (u *upgrade) warn(warnings []string) {
 // partly deleted release isn't possible.
 func (u *upgrade) finishUninstall(ctx context.Context) error {
 	if err := u.Uninstall(ctx, u.Namespace, u.Instance, nil); err != nil {
-		return fmt.Errorf("end the uninstallation that was begun before: %w", err)
+		return fmt.Errorf("complete the interrupted uninstall: %w", err)
 	}
 	return u.read(ctx)
 }
@@ -198,19 +198,19 @@ func (u *upgrade) eachStage(ctx context.Context, conclude func(st *stage, faults
 	var stages []*stage
 	for _, name := range nelm.Stages() {
 		parts := u.arranged.at(u.action(), name)
-		wanted, elsewhere := map[object.Ref]bool{}, u.arranged.hooks()
+		desired, elsewhere := map[object.Ref]bool{}, u.arranged.hooks()
 		for _, other := range nelm.Stages() {
 			for _, p := range u.arranged.at(u.action(), other) {
 				if other == name {
-					wanted[p.object.Ref()] = true
+					desired[p.object.Ref()] = true
 				} else {
 					elsewhere[p.object.Ref()] = true
 				}
 			}
 		}
-		entries := entriesFor(all, wanted, elsewhere)
+		entries := entriesFor(all, desired, elsewhere)
 		if name != nelm.Main { // only the main stage deletes objects that the release no longer has
-			entries = slices.DeleteFunc(entries, func(e entry) bool { return !wanted[e.Key.Ref()] })
+			entries = slices.DeleteFunc(entries, func(e entry) bool { return !desired[e.Key.Ref()] })
 		}
 		if len(parts) == 0 && len(entries) == 0 {
 			continue
@@ -254,7 +254,7 @@ func (u *upgrade) perform(ctx context.Context, stages []*stage) error {
 	err = errors.Join(failed, u.conclude(after, revision, failed))
 	u.outcome.Tracking = run.tracking.end(err == nil)
 	if run.tracking.panicked != nil {
-		u.outcome.Warnings = append(u.outcome.Warnings, fmt.Sprintf("the listener to the progress panicked and heard no more: %s", object.PanicText(run.tracking.panicked)))
+		u.outcome.Warnings = append(u.outcome.Warnings, fmt.Sprintf("the progress listener panicked and got no further reports: %s", object.PanicText(run.tracking.panicked)))
 	}
 	return err
 }
@@ -271,7 +271,7 @@ func (u *upgrade) begin(ctx context.Context) (*Revision, error) {
 	if len(u.HookValues) <= mostHookValues {
 		revision.hookValues = u.HookValues
 	} else {
-		u.warn([]string{"the values of hooks have more than 128 KiB, so they won't survive a restart of the controller"})
+		u.warn([]string{"the values of hooks are larger than 128 KiB, so they won't survive a restart of the controller"})
 	}
 	if last := u.last(); last != nil {
 		revision.Number, revision.First = last.Number+1, last.First
@@ -279,7 +279,7 @@ func (u *upgrade) begin(ctx context.Context) (*Revision, error) {
 	}
 	for _, old := range u.record.revisions {
 		if old.Status.IsPending() {
-			if err := u.record.setStatus(ctx, old, common.StatusFailed, "interrupted: a later revision was begun"); err != nil {
+			if err := u.record.setStatus(ctx, old, common.StatusFailed, "interrupted: a later revision has started"); err != nil {
 				return nil, err
 			}
 		}

@@ -73,7 +73,7 @@ func (p *Prepared) compute(ctx context.Context, in Inputs) error {
 	var err error
 	if p.Settings, err = p.Sources.Settings(ctx, given, values.Change{Format: in.Format}); err != nil {
 		if p.Guessed {
-			return fmt.Errorf("guessed settings don't fit; give settings, or the schema an x-example where it is named: %w", err)
+			return fmt.Errorf("the generated example settings are invalid; pass settings, or add an x-example to this field of the schema: %w", err)
 		}
 		return err
 	}

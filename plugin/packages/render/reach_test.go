@@ -88,7 +88,7 @@ func TestSettingsReachOnlyTheNamespaceOfTheInstance(t *testing.T) {
 }
 
 // "packages lint" recommends a dict instead of the root object.
-func TestTplCanBeGivenADict(t *testing.T) {
+func TestTplAcceptsADict(t *testing.T) {
 	result := rendered(t, `
 -- openapi/settings.yaml --
 properties: {text: {type: string, default: "{{ .Name }}{{ .Application }}"}}

@@ -98,7 +98,7 @@ func TestRegistrySchemeInAnyCase(t *testing.T) {
 	assert.EqualError(t, err, `scheme of the registry: wanted HTTP or HTTPS, found "ftp"`)
 }
 
-func TestDockerConfigIsTakenAsItIs(t *testing.T) {
+func TestDockerConfigIsPassedUnchanged(t *testing.T) {
 	made, err := Registry{DockerConfig: "e30=", Login: "ignored"}.template()
 	require.NoError(t, err)
 	assert.Equal(t, "e30=", made["dockercfg"])
@@ -179,7 +179,7 @@ func TestRenderRefuses(t *testing.T) {
 		"duplicate object": {
 			"-- templates/a.yaml --\n{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}\n-- templates/b.yaml --\n{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}\n",
 			Request{Instance: shop},
-			"ConfigMap a is there twice: demo.shop/templates/a.yaml: document 1, line 1; demo.shop/templates/b.yaml",
+			"ConfigMap a is rendered twice: demo.shop/templates/a.yaml: document 1, line 1; demo.shop/templates/b.yaml",
 		},
 		"labels":       {"-- templates/a.yaml --\n{apiVersion: v1, kind: ConfigMap, metadata: {name: a, labels: text}}\n", Request{Instance: shop}, "labels"},
 		"no templates": {"", Request{Instance: shop}, "render package store: the package has no templates"},
@@ -271,7 +271,7 @@ properties:
 	}
 
 	_, _, err := Prepare(t.Context(), with(""), Inputs{})
-	assert.EqualError(t, err, `guessed settings don't fit; give settings, or the schema an x-example where it is named: `+
+	assert.EqualError(t, err, `the generated example settings are invalid; pass settings, or add an x-example to this field of the schema: `+
 		`settings: host: wanted text that matches ^[a-z]+\.example$ (openapi/settings.yaml:3)`)
 
 	p, findings, err := Prepare(t.Context(), with(", x-example: shop.example"), Inputs{})
@@ -293,8 +293,8 @@ properties:
 	assert.NotEmpty(t, findings)
 }
 
-// TestHandedPackages renders the packages in test/testdata twice, and expects the same bytes.
-func TestHandedPackages(t *testing.T) {
+// TestSamplePackagesRenderReproducibly renders the packages in test/testdata twice, and expects the same bytes.
+func TestSamplePackagesRenderReproducibly(t *testing.T) {
 	for _, name := range []string{"web", "store", "dashboards"} {
 		t.Run(name, func(t *testing.T) {
 			b, findings, err := bundle.Read(os.DirFS("../../../test/testdata/packages/" + name))
@@ -349,7 +349,7 @@ func leaksNothing(t *testing.T, b *bundle.Bundle) {
 	assert.LessOrEqual(t, openFiles(t), files)
 }
 
-func TestRenderNamesALinkOut(t *testing.T) {
+func TestRenderNamesALinkOutOfThePackage(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, os.CopyFS(dir, os.DirFS("../../../test/testdata/packages/web")))
 	require.NoError(t, os.Symlink("/etc/hosts", filepath.Join(dir, "templates", "hosts")))
@@ -379,6 +379,6 @@ func TestRegistrySecrets(t *testing.T) {
 	assert.ElementsMatch(t, []any{"", "YTpi", "b", "token"}, Registry{DockerConfig: encode(
 		`{"auths": {"registry.example": {"username": "a", "password": "b", "auth": "YTpi", "identitytoken": "token"}}}`,
 	)}.secrets())
-	assert.Contains(t, Registry{DockerConfig: "no base64"}.secrets(), "no base64", "as a whole where it can't be understood")
+	assert.Contains(t, Registry{DockerConfig: "no base64"}.secrets(), "no base64", "an invalid configuration is hidden completely")
 	assert.Contains(t, Registry{DockerConfig: encode("no JSON")}.secrets(), "no JSON")
 }

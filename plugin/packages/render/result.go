@@ -57,7 +57,7 @@ func (r *Result) distinct() error {
 	var twice []string
 	for _, o := range r.All() {
 		if first, there := seen[o.Ref()]; there {
-			twice = append(twice, fmt.Sprintf("%s is there twice: %s; %s", o.Ref(), first, o.Origin))
+			twice = append(twice, fmt.Sprintf("%s is rendered twice: %s; %s", o.Ref(), first, o.Origin))
 			continue
 		}
 		seen[o.Ref()] = o.Origin

@@ -23,11 +23,11 @@ spec:
         - name: UsedBy
           type: integer
           jsonPath: .status.usedByCount
-          description: How many Applications there are of it.
+          description: The number of Applications of this package.
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
-          description: How long it has been there.
+          description: The age of the object.
         - name: Repositories
           type: string
           jsonPath: .status.availableRepositories
@@ -41,7 +41,7 @@ spec:
           type: object
           properties:
             status:
-              description: What was found.
+              description: The findings.
               type: object
               properties:
                 availableRepositories:
@@ -51,10 +51,10 @@ spec:
                     description: The name of a PackageRepository.
                     type: string
                 releaseChannels:
-                  description: 'By repository: the release channels.'
+                  description: The release channels of each repository.
                   type: object
                   additionalProperties:
-                    description: 'By release channel: the version.'
+                    description: The version of each release channel.
                     type: object
                     additionalProperties:
                       description: A version.
@@ -81,5 +81,5 @@ spec:
                           description: The name of an Application.
                           type: string
                 usedByCount:
-                  description: How many Applications there are of it.
+                  description: The number of Applications of this package.
                   type: integer

@@ -35,7 +35,7 @@ spec:
         - name: UsedBy
           type: integer
           jsonPath: .status.usedByCount
-          description: How many Applications there are of it.
+          description: The number of Applications of this version.
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
@@ -48,19 +48,19 @@ spec:
         - name: Message
           type: string
           jsonPath: .status.conditions[?(@.type=='MetadataLoaded')].message
-          description: Why not.
+          description: The reason why the version can't be used.
           priority: 1
       subresources:
         status: {}
       schema:
         openAPIV3Schema:
-          description: 'One version of a package in one repository: what it requires, and which settings it takes. It is written by the controller.'
+          description: One version of a package in one repository, with its requirements and settings. The controller writes it.
           type: object
           required:
             - spec
           properties:
             spec:
-              description: Which version it is.
+              description: The identity of the version.
               type: object
               required:
                 - packageName
@@ -86,27 +86,27 @@ spec:
                 - rule: self == oldSelf
                   message: 'the spec of an ApplicationPackageVersion never changes: make another one'
             status:
-              description: What its metadata says.
+              description: The metadata of the version.
               type: object
               properties:
                 packageMetadata:
-                  description: What package.yaml and changelog.yaml say.
+                  description: The contents of package.yaml and changelog.yaml.
                   type: object
                   properties:
                     description:
-                      description: What it is, by language.
+                      description: The description in each language.
                       type: object
                       additionalProperties:
                         description: A text.
                         type: string
                     category:
-                      description: What catalogues list it under.
+                      description: The category in catalogues.
                       type: string
                     stage:
-                      description: How mature it is, such as Preview.
+                      description: The maturity of the package, such as Preview.
                       type: string
                     requirements:
-                      description: What a cluster must be like.
+                      description: The requirements for the cluster.
                       type: object
                       properties:
                         kubernetes:
@@ -144,7 +144,7 @@ spec:
                                     description: The module.
                                     type: string
                                   constraint:
-                                    description: 'The versions that fit, as a semver range; empty: any.'
+                                    description: The allowed versions, as a semver range. An empty range allows any version.
                                     type: string
                             conditional:
                               description: Modules whose version must fit if they are enabled.
@@ -159,10 +159,10 @@ spec:
                                     description: The module.
                                     type: string
                                   constraint:
-                                    description: 'The versions that fit, as a semver range; empty: any.'
+                                    description: The allowed versions, as a semver range. An empty range allows any version.
                                     type: string
                             anyOf:
-                              description: Groups of which at least one member must be enabled.
+                              description: Groups of modules. At least one member of each must be enabled.
                               type: array
                               items:
                                 description: One group.
@@ -175,7 +175,7 @@ spec:
                                     description: Its name.
                                     type: string
                                   description:
-                                    description: What it is for.
+                                    description: The purpose of the group.
                                     type: string
                                   modules:
                                     description: Its members.
@@ -190,10 +190,10 @@ spec:
                                           description: The module.
                                           type: string
                                         constraint:
-                                          description: 'The versions that fit, as a semver range; empty: any.'
+                                          description: The allowed versions, as a semver range. An empty range allows any version.
                                           type: string
                             noneOf:
-                              description: Groups of which no member may be enabled.
+                              description: Groups of modules that must not be enabled.
                               type: array
                               items:
                                 description: One group.
@@ -206,7 +206,7 @@ spec:
                                     description: Its name.
                                     type: string
                                   description:
-                                    description: What it is for.
+                                    description: The purpose of the group.
                                     type: string
                                   modules:
                                     description: Its members.
@@ -221,10 +221,10 @@ spec:
                                           description: The module.
                                           type: string
                                         constraint:
-                                          description: 'The versions that fit, as a semver range; empty: any.'
+                                          description: The allowed versions, as a semver range. An empty range allows any version.
                                           type: string
                     licensing:
-                      description: Where it is to be had.
+                      description: Where it is available.
                       type: object
                       properties:
                         editions:
@@ -237,7 +237,7 @@ spec:
                               - available
                             properties:
                               available:
-                                description: Whether it is to be had.
+                                description: Whether it is available.
                                 type: boolean
                               enabledInBundles:
                                 description: Bundles that have it enabled.
@@ -246,7 +246,7 @@ spec:
                                   description: A bundle.
                                   type: string
                     changelog:
-                      description: What is new.
+                      description: The changes in this version.
                       type: object
                       properties:
                         features:
@@ -256,13 +256,13 @@ spec:
                             description: A text.
                             type: string
                         fixes:
-                          description: Faults that are gone.
+                          description: Fixed bugs.
                           type: array
                           items:
                             description: A text.
                             type: string
                     versionCompatibilityRules:
-                      description: Between which versions an instance may change.
+                      description: The allowed upgrades and downgrades of an instance.
                       type: object
                       properties:
                         upgrade:
@@ -270,23 +270,23 @@ spec:
                           type: object
                           properties:
                             from:
-                              description: The versions that the change begins with, as a semver range.
+                              description: The source versions, as a semver range.
                               type: string
                             to:
-                              description: The versions that it ends with, as a semver range.
+                              description: The target versions, as a semver range.
                               type: string
                             step:
                               description: The largest change of major, minor and patches.
                               type: object
                               additionalProperties: {description: '-1 is no limit, and 0 forbids a change.', type: integer, minimum: -1}
                             allowSkipPatches:
-                              description: Patch versions may be left out.
+                              description: Patch versions may be skipped.
                               type: boolean
                             allowSkipMinor:
-                              description: Minor versions may be left out.
+                              description: Minor versions may be skipped.
                               type: boolean
                             allowSkipMajor:
-                              description: Major versions may be left out.
+                              description: Major versions may be skipped.
                               type: boolean
                             maxRollback:
                               description: How many versions a downgrade may go back.
@@ -297,30 +297,30 @@ spec:
                           type: object
                           properties:
                             from:
-                              description: The versions that the change begins with, as a semver range.
+                              description: The source versions, as a semver range.
                               type: string
                             to:
-                              description: The versions that it ends with, as a semver range.
+                              description: The target versions, as a semver range.
                               type: string
                             step:
                               description: The largest change of major, minor and patches.
                               type: object
                               additionalProperties: {description: '-1 is no limit, and 0 forbids a change.', type: integer, minimum: -1}
                             allowSkipPatches:
-                              description: Patch versions may be left out.
+                              description: Patch versions may be skipped.
                               type: boolean
                             allowSkipMinor:
-                              description: Minor versions may be left out.
+                              description: Minor versions may be skipped.
                               type: boolean
                             allowSkipMajor:
-                              description: Major versions may be left out.
+                              description: Major versions may be skipped.
                               type: boolean
                             maxRollback:
                               description: How many versions a downgrade may go back.
                               type: integer
                               format: int64
                     disableOptions:
-                      description: About its removal, for user interfaces.
+                      description: The confirmation that user interfaces show before a removal.
                       type: object
                       required:
                         - confirmation
@@ -329,7 +329,7 @@ spec:
                           description: Whether to ask first.
                           type: boolean
                         messages:
-                          description: What to ask, by language.
+                          description: The question in each language.
                           type: object
                           additionalProperties:
                             description: A text.
@@ -339,7 +339,7 @@ spec:
                   type: object
                   properties:
                     settingsSchema:
-                      description: What users may set.
+                      description: The schema of the settings.
                       type: object
                       properties:
                         openAPIV3Schema:
@@ -364,7 +364,7 @@ spec:
                             type: object
                             additionalProperties: {description: A text., type: string}
                     valuesSchema:
-                      description: What the values of templates are.
+                      description: The schema of the values of templates.
                       type: object
                       properties:
                         openAPIV3Schema:
@@ -385,7 +385,7 @@ spec:
                       - lastTransitionTime
                     properties:
                       type:
-                        description: What it is about.
+                        description: The type of the condition.
                         type: string
                       status:
                         description: '"True", "False" or "Unknown".'
@@ -395,17 +395,17 @@ spec:
                           - 'False'
                           - Unknown
                       reason:
-                        description: Why, in one word for programs; that of a condition that is True is its type.
+                        description: A machine-readable reason. A condition that is True has its type as the reason.
                         type: string
                       message:
-                        description: Why, for people.
+                        description: A human-readable message.
                         type: string
                       lastTransitionTime:
                         description: When the status last changed.
                         type: string
                         format: date-time
                       observedGeneration:
-                        description: The generation of the object that it was found at.
+                        description: The generation of the object when the condition was set.
                         type: integer
                         format: int64
                   x-kubernetes-list-type: map
@@ -429,5 +429,5 @@ spec:
                         type: string
                 observedGeneration: {description: The generation that the controller has seen., type: integer}
                 usedByCount:
-                  description: How many Applications there are of this version.
+                  description: The number of Applications of this version.
                   type: integer

@@ -48,11 +48,11 @@ spec:
         - name: Message
           type: string
           jsonPath: .status.summary.message
-          description: What is going on or wrong.
+          description: The current activity or problem.
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
-          description: How long it has been there.
+          description: The age of the object.
       subresources:
         status: {}
       schema:
@@ -63,7 +63,7 @@ spec:
             - spec
           properties:
             spec:
-              description: What is wanted.
+              description: The desired state.
               type: object
               required:
                 - packageName
@@ -75,20 +75,20 @@ spec:
                   minLength: 1
                   maxLength: 253
                 packageVersion:
-                  description: The version of the package, such as v1.2.3. Another one is an upgrade or downgrade of the same release.
+                  description: The version of the package, such as v1.2.3. A change upgrades or downgrades the release.
                   type: string
                   minLength: 1
                   maxLength: 128
                 packageRepositoryName:
-                  description: The PackageRepository that the package comes from; without it, the one with the name deckhouse.
+                  description: The PackageRepository of the package. The default is deckhouse.
                   type: string
                   maxLength: 253
                 releaseChannel:
-                  description: 'The release channel that the version was taken from. It is only told: the version is that of packageVersion.'
+                  description: The release channel of the version, for information only. packageVersion selects the version.
                   type: string
                   maxLength: 63
                 settings:
-                  description: The settings of the instance, as the settings schema of the package version has them.
+                  description: The settings of the instance. They must match the settings schema of the package version.
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
                 settingsVersion:
@@ -150,16 +150,16 @@ spec:
                         type: array
                         items: {description: Has no effect., type: object, x-kubernetes-preserve-unknown-fields: true}
                 maintenance:
-                  description: 'NoResourceReconciliation leaves the objects to people: templates are not applied and what is deleted stays away; hooks keep running.'
+                  description: With NoResourceReconciliation, templates aren't applied and deleted objects aren't restored. Hooks keep running.
                   type: string
                   enum:
                     - NoResourceReconciliation
             status:
-              description: What was found.
+              description: The findings.
               type: object
               properties:
                 summary:
-                  description: How it is, in a few words.
+                  description: A summary of the state.
                   type: object
                   required:
                     - state
@@ -177,10 +177,10 @@ spec:
                         - Suspended
                         - Deleting
                     message:
-                      description: What is going on or wrong, and why.
+                      description: The current activity or problem, with its cause.
                       type: string
                     tip:
-                      description: What to do next.
+                      description: The suggested next step.
                       type: string
                 conditions:
                   description: 'In detail: Installed, UpdateInstalled, ConfigurationApplied, Scaled, Managed, Ready.'
@@ -196,7 +196,7 @@ spec:
                       - lastTransitionTime
                     properties:
                       type:
-                        description: What it is about.
+                        description: The type of the condition.
                         type: string
                       status:
                         description: '"True", "False" or "Unknown".'
@@ -206,17 +206,17 @@ spec:
                           - 'False'
                           - Unknown
                       reason:
-                        description: Why, in one word for programs; that of a condition that is True is its type.
+                        description: A machine-readable reason. A condition that is True has its type as the reason.
                         type: string
                       message:
-                        description: Why, for people.
+                        description: A human-readable message.
                         type: string
                       lastTransitionTime:
                         description: When the status last changed.
                         type: string
                         format: date-time
                       observedGeneration:
-                        description: The generation of the object that it was found at.
+                        description: The generation of the object when the condition was set.
                         type: integer
                         format: int64
                   x-kubernetes-list-type: map
@@ -235,7 +235,7 @@ spec:
                       description: The release channel that it was taken from.
                       type: string
                 urls:
-                  description: Endpoints, of the Ingresses that were applied last.
+                  description: The endpoints of the last apply.
                   type: array
                   items:
                     description: One endpoint.
@@ -247,7 +247,7 @@ spec:
                         description: Its address.
                         type: string
                       description:
-                        description: What is there.
+                        description: The observed state.
                         type: string
                 update:
                   description: The versions ahead.
@@ -269,11 +269,11 @@ spec:
                   type: array
                   items: {description: One warning., type: string}
                 tracking:
-                  description: 'Progress of the apply that goes on, or of the last one: operations with their states and dependencies.'
+                  description: The operations of the current or last apply, with their states and dependencies.
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
                 lastAppliedConfiguration:
-                  description: The effective settings of the last apply that went well.
+                  description: The effective settings of the last successful apply.
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
           x-kubernetes-validations:

@@ -25,18 +25,18 @@ spec:
         - name: Phase
           type: string
           jsonPath: .status.phase
-          description: 'Ready: it is enabled.'
+          description: Ready means that the module is enabled.
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
-          description: How long it has been there.
+          description: The age of the object.
       schema:
         openAPIV3Schema:
-          description: Something that the cluster has and packages can require. It only says so; nothing is installed by it.
+          description: A feature of the cluster that packages can require. The object only declares the feature, and installs nothing.
           type: object
           properties:
             properties:
-              description: What it is.
+              description: The description.
               type: object
               properties:
                 version:
@@ -44,19 +44,19 @@ spec:
                   type: string
                   maxLength: 128
                 requirements:
-                  description: What it needs itself; without that it counts as disabled.
+                  description: The requirements of the module. If they aren't met, it counts as disabled.
                   type: object
                   properties:
                     modules:
-                      description: 'Other modules that have to be enabled: name to a range of versions; an empty one is any.'
+                      description: Other modules that must be enabled, each with a range of versions. An empty range allows any version.
                       type: object
                       additionalProperties:
                         description: A range of versions, such as '>= 1.2, < 2'.
                         type: string
             status:
-              description: How it is.
+              description: The current state.
               type: object
               properties:
                 phase:
-                  description: 'Ready: it is enabled. Whatever else stands here: it is not.'
+                  description: Ready means that the module is enabled. Any other value means that it isn't.
                   type: string

@@ -41,35 +41,35 @@ spec:
         - name: Succeeded
           type: string
           jsonPath: .status.conditions[?(@.type=='LastScanSucceeded')].status
-          description: Whether it went well.
+          description: Whether it succeeded.
           priority: 1
         - name: Message
           type: string
           jsonPath: .status.message
-          description: What is wrong.
+          description: The problem.
           priority: 1
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
-          description: How long it has been there.
+          description: The age of the object.
           priority: 1
       subresources:
         status: {}
       schema:
         openAPIV3Schema:
-          description: A registry with packages, and how it is reached.
+          description: A registry with packages, and its connection settings.
           type: object
           required:
             - spec
           properties:
             spec:
-              description: How it is reached.
+              description: The connection settings.
               type: object
               required:
                 - registry
               properties:
                 scanInterval:
-                  description: The time between two scans, at least 3m; without it, 6h.
+                  description: The time between two scans, at least 3m. The default is 6h.
                   type: string
                   pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                   x-kubernetes-validations:
@@ -83,11 +83,11 @@ spec:
                     - repo
                   properties:
                     scheme:
-                      description: HTTP or HTTPS, in any case; without it, HTTPS.
+                      description: HTTP or HTTPS, in upper or lower case. The default is HTTPS.
                       type: string
                       pattern: ^([hH][tT][tT][pP][sS]?)?$
                     repo:
-                      description: HOST/PATH of the packages; or, for trials, oci:DIRECTORY or the DIRECTORY of a package where the controller runs.
+                      description: HOST/PATH of the packages. For tests, use oci:DIRECTORY or the DIRECTORY of a package on the controller's machine.
                       type: string
                       minLength: 1
                       maxLength: 1024
@@ -95,16 +95,16 @@ spec:
                       description: 'Credentials: a docker configuration, in base64.'
                       type: string
                     login:
-                      description: 'Credentials: the user, where there is no dockerCfg.'
+                      description: 'Credentials: the user name, if dockerCfg isn''t set.'
                       type: string
                     password:
                       description: 'Credentials: the password of login.'
                       type: string
                     ca:
-                      description: Certificates (PEM) that the registry is trusted by besides those of the system.
+                      description: CA certificates (PEM) to trust for the registry, in addition to the system's.
                       type: string
             status:
-              description: What the last scan found.
+              description: The findings of the last scan.
               type: object
               properties:
                 phase:
@@ -114,10 +114,10 @@ spec:
                     - Active
                     - Terminating
                 message:
-                  description: What is wrong.
+                  description: The problem.
                   type: string
                 packages:
-                  description: The packages on offer.
+                  description: The available packages.
                   type: array
                   items:
                     description: One package.
@@ -149,7 +149,7 @@ spec:
                   description: Whether the next scan may look for new versions only.
                   type: boolean
                 conditions:
-                  description: 'LastScanSucceeded: how the last scan went.'
+                  description: LastScanSucceeded reports the result of the last scan.
                   type: array
                   items:
                     description: One condition.
@@ -162,7 +162,7 @@ spec:
                       - lastTransitionTime
                     properties:
                       type:
-                        description: What it is about.
+                        description: The type of the condition.
                         type: string
                       status:
                         description: '"True", "False" or "Unknown".'
@@ -172,17 +172,17 @@ spec:
                           - 'False'
                           - Unknown
                       reason:
-                        description: Why, in one word for programs; that of a condition that is True is its type.
+                        description: A machine-readable reason. A condition that is True has its type as the reason.
                         type: string
                       message:
-                        description: Why, for people.
+                        description: A human-readable message.
                         type: string
                       lastTransitionTime:
                         description: When the status last changed.
                         type: string
                         format: date-time
                       observedGeneration:
-                        description: The generation of the object that it was found at.
+                        description: The generation of the object when the condition was set.
                         type: integer
                         format: int64
                   x-kubernetes-list-type: map

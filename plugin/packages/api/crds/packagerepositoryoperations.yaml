@@ -44,7 +44,7 @@ spec:
         - name: Processed
           type: string
           jsonPath: .status.conditions[?(@.type=='Processed')].status
-          description: Whether it went well.
+          description: Whether it succeeded.
           priority: 1
         - name: New
           type: integer
@@ -54,12 +54,12 @@ spec:
         - name: Message
           type: string
           jsonPath: .status.conditions[?(@.type=='Processed')].message
-          description: What is wrong.
+          description: The problem.
           priority: 1
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
-          description: How long it has been there.
+          description: The age of the object.
           priority: 1
       subresources:
         status: {}
@@ -71,7 +71,7 @@ spec:
             - spec
           properties:
             spec:
-              description: What is to be done.
+              description: The requested operation.
               type: object
               required:
                 - packageRepositoryName
@@ -83,30 +83,30 @@ spec:
                   minLength: 1
                   maxLength: 253
                 type:
-                  description: 'What is done: Update.'
+                  description: The type of the operation, which is Update.
                   type: string
                   enum:
                     - Update
                 update:
-                  description: How it is scanned.
+                  description: The options of the scan.
                   type: object
                   properties:
                     fullScan:
-                      description: Look at everything, not only for new versions.
+                      description: Scan all versions, not only new ones.
                       type: boolean
                     timeout:
-                      description: A scan that takes longer is given up; without it, 5m.
+                      description: The time limit of a scan. The default is 5m.
                       type: string
                       pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
               x-kubernetes-validations:
                 - rule: self == oldSelf
                   message: 'the spec of a PackageRepositoryOperation never changes: make another one'
             status:
-              description: How it went.
+              description: The outcome.
               type: object
               properties:
                 packages:
-                  description: The packages that it came across.
+                  description: The packages that the scan found.
                   type: object
                   properties:
                     discovered:
@@ -148,7 +148,7 @@ spec:
                             description: How many of them are new.
                             type: integer
                     failed:
-                      description: Packages that something is wrong with.
+                      description: Packages with errors.
                       type: array
                       items:
                         description: One package.
@@ -161,7 +161,7 @@ spec:
                             description: Its name.
                             type: string
                           errors:
-                            description: What is wrong.
+                            description: The problem.
                             type: array
                             items:
                               description: One fault.
@@ -170,16 +170,16 @@ spec:
                                 - message
                               properties:
                                 version:
-                                  description: The version, or tag, that it is about.
+                                  description: The affected version or tag.
                                   type: string
                                 message:
-                                  description: What is wrong.
+                                  description: The problem.
                                   type: string
                     total:
                       description: How many packages are listed.
                       type: integer
                     processedOverall:
-                      description: How many were looked at.
+                      description: The number that the scan has processed.
                       type: integer
                     newVersionsOverall:
                       description: How many versions are new.
@@ -193,7 +193,7 @@ spec:
                   type: string
                   format: date-time
                 conditions:
-                  description: 'Completed: nothing more is done. Processed: whether it went well.'
+                  description: Completed reports that the scan has ended, and Processed whether it succeeded.
                   type: array
                   items:
                     description: One condition.
@@ -206,7 +206,7 @@ spec:
                       - lastTransitionTime
                     properties:
                       type:
-                        description: What it is about.
+                        description: The type of the condition.
                         type: string
                       status:
                         description: '"True", "False" or "Unknown".'
@@ -216,17 +216,17 @@ spec:
                           - 'False'
                           - Unknown
                       reason:
-                        description: Why, in one word for programs; that of a condition that is True is its type.
+                        description: A machine-readable reason. A condition that is True has its type as the reason.
                         type: string
                       message:
-                        description: Why, for people.
+                        description: A human-readable message.
                         type: string
                       lastTransitionTime:
                         description: When the status last changed.
                         type: string
                         format: date-time
                       observedGeneration:
-                        description: The generation of the object that it was found at.
+                        description: The generation of the object when the condition was set.
                         type: integer
                         format: int64
                   x-kubernetes-list-type: map

@@ -45,7 +45,7 @@ func keepData(p *Package, found func(report.Severity, string, string)) {
 	for _, o := range p.Objects {
 		if o.GVK().Kind == "PersistentVolumeClaim" && !isKept(o) && !staysBehind(o) {
 			found(report.Warning, templateOf(o), called(o)+
-				": its data are deleted when the application is suspended; the annotation helm.sh/resource-policy: keep keeps them")
+				": its data is deleted when the application is suspended: to keep it, add the annotation helm.sh/resource-policy: keep")
 		}
 	}
 }

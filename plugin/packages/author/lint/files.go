@@ -20,7 +20,7 @@ const docsFile = "docs/README.md"
 
 func docs(p *Package, found func(report.Severity, string, string)) {
 	if _, err := fs.Stat(p.Files, docsFile); errors.Is(err, fs.ErrNotExist) {
-		found(report.Warning, docsFile, "is missing: it says what the package is for")
+		found(report.Warning, docsFile, "is missing: describe the package in this file")
 	}
 }
 

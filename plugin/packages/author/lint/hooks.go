@@ -35,7 +35,7 @@ func blindness(p *Package, c *binding.Config, k binding.Kubernetes) string {
 	}
 	for _, f := range k.Fields {
 		if f.Field == "metadata.namespace" && f.Equal && len(k.Namespaces) > 0 && k.NamespaceLabels == nil && !slices.Contains(k.Namespaces, f.Value) {
-			return "its fieldSelector names a namespace that the hook doesn't see"
+			return "its fieldSelector names a namespace that the hook can't read"
 		}
 	}
 	for _, o := range p.Objects {

@@ -148,8 +148,8 @@ func (i *inspector) linksOut(files fs.FS, err error) {
 		i.add(report.Error, "package", "templates", 0, errors.Join(err, walkErr).Error())
 	}
 	for _, link := range links {
-		told := func(f report.Finding) bool { return f.File == link }
-		if !isIcon(link) && !slices.ContainsFunc(i.found, told) {
+		isAboutLink := func(f report.Finding) bool { return f.File == link }
+		if !isIcon(link) && !slices.ContainsFunc(i.found, isAboutLink) {
 			i.add(report.Error, "package", link, 0, bundle.LinkOut)
 		}
 	}

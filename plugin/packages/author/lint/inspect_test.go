@@ -118,7 +118,7 @@ spec: {selector: {matchLabels: {app: {{ .Application.Package.Name }}}}}
 			files: map[string]string{"templates/b.yaml": "a: b\n\nc: {{ fail \"not today\" }}\n"},
 			want:  []string{"templates/b.yaml:3: error: "},
 		},
-		"output that is no YAML": {
+		"output that isn't YAML": {
 			files: map[string]string{"templates/b.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: [}\n"},
 			want:  []string{"templates/b.yaml: error: its output"},
 		},
@@ -169,7 +169,7 @@ func TestInspectHookWithoutMode(t *testing.T) {
 	assert.Equal(t, []string{"hooks/a.sh: warning: looks like a hook but is not executable, so it is ignored (use chmod +x) (hooks)"}, found)
 }
 
-func TestInspectEnds(t *testing.T) {
+func TestInspectStopsWhenCancelled(t *testing.T) {
 	dir := t.TempDir()
 	write(t, dir, "package.yaml", definition)
 	ctx, cancel := context.WithCancelCause(t.Context())
@@ -179,7 +179,7 @@ func TestInspectEnds(t *testing.T) {
 }
 
 // Templates can copy a secret setting to places that findings quote.
-func TestInspectTellsNoSecret(t *testing.T) {
+func TestInspectHidesSecrets(t *testing.T) {
 	dir := t.TempDir()
 	write(t, dir, "package.yaml", definition)
 	write(t, dir, "openapi/settings.yaml", "{type: object, properties: {key: {type: string, format: password}}}")
@@ -202,7 +202,7 @@ func TestInspectTellsNoSecret(t *testing.T) {
 }
 
 // Special files under hooks/ are reported, and not ignored.
-func TestInspectTellsOfHooksThatAreNoFiles(t *testing.T) {
+func TestInspectReportsHooksThatAreSpecialFiles(t *testing.T) {
 	dir := t.TempDir()
 	write(t, dir, "package.yaml", definition)
 	write(t, dir, "docs/README.md", "# shop\n")
@@ -215,7 +215,7 @@ func TestInspectTellsOfHooksThatAreNoFiles(t *testing.T) {
 }
 
 // Every link out of the package is reported once, with its name.
-func TestInspectTellsOfLinksOut(t *testing.T) {
+func TestInspectReportsLinksOutOfThePackage(t *testing.T) {
 	for name, c := range map[string]struct{ links, want []string }{
 		"templates and charts": {
 			[]string{"templates/a.yaml", "charts/lib", "docs/picture.png", "icon.png"},

@@ -56,7 +56,7 @@ func lines(p *Package) []string {
 	return all
 }
 
-func TestSoundPackage(t *testing.T) {
+func TestValidPackageHasNoFindings(t *testing.T) {
 	assert.Empty(t, lines(sound()))
 	assert.Empty(t, lines(with(t, "")))
 }
@@ -71,8 +71,8 @@ func TestObjects(t *testing.T) {
 			yaml: "{apiVersion: v1, kind: ConfigMap, metadata: {name: settings}}\n---\n" +
 				"{apiVersion: v1, kind: ConfigMap, metadata: {name: d8a-test-}}",
 			want: []string{
-				at + "error: ConfigMap settings: wanted a name that begins with d8a-INSTANCE- (d8a-test-), so that two instances can live in one namespace (instance-prefix)",
-				at + "error: ConfigMap d8a-test-: wanted a name that begins with d8a-INSTANCE- (d8a-test-), so that two instances can live in one namespace (instance-prefix)",
+				at + "error: ConfigMap settings: wanted a name that begins with d8a-INSTANCE- (d8a-test-), so that two instances can share a namespace (instance-prefix)",
+				at + "error: ConfigMap d8a-test-: wanted a name that begins with d8a-INSTANCE- (d8a-test-), so that two instances can share a namespace (instance-prefix)",
 			},
 		},
 		"name-length": {
@@ -81,8 +81,8 @@ func TestObjects(t *testing.T) {
 				"{apiVersion: v1, kind: ConfigMap, metadata: {name: d8a-test-a23456789b123456789c123456789d1234}}\n---\n" +
 				"{apiVersion: v1, kind: ConfigMap, metadata: {name: d8a-test-a23456789b123456789c123456789d12345}}",
 			want: []string{
-				at + "error: CronJob d8a-test-a23456789b123456789c1234: wanted at most 23 characters behind d8a-INSTANCE-, found 24: the name is too long for an instance with a name of 24 (name-length)",
-				at + "error: ConfigMap d8a-test-a23456789b123456789c123456789d12345: wanted at most 34 characters behind d8a-INSTANCE-, found 35: the name is too long for an instance with a name of 24 (name-length)",
+				at + "error: CronJob d8a-test-a23456789b123456789c1234: wanted at most 23 characters after d8a-INSTANCE-, found 24: an instance name can have 24 characters (name-length)",
+				at + "error: ConfigMap d8a-test-a23456789b123456789c123456789d12345: wanted at most 34 characters after d8a-INSTANCE-, found 35: an instance name can have 24 characters (name-length)",
 			},
 		},
 		"instance-namespace": {
@@ -114,7 +114,7 @@ spec: {template: {metadata: {labels: {app: bare}}}}
 		},
 		"service-port": {
 			yaml: "{apiVersion: v1, kind: Service, metadata: {name: d8a-test-a}, spec: {ports: [{port: 80, targetPort: http}, {port: 81, targetPort: 8080}, {port: 82}]}}",
-			want: []string{at + "warning: Service d8a-test-a: wanted the name of a container port as targetPort, found 8080: the number is written twice (service-port)"},
+			want: []string{at + "warning: Service d8a-test-a: wanted the name of a container port as targetPort, found 8080: the number is repeated in the container (service-port)"},
 		},
 		"annotations": {
 			yaml: `
@@ -134,17 +134,17 @@ metadata:
 `,
 			want: []string{
 				at + `error: ConfigMap d8a-test-a: annotation helm.sh/resource-policy: wanted keep; found "kept" (annotations)`,
-				at + `error: ConfigMap d8a-test-a: annotation werf.io/deploy-on: wanted install, upgrade, rollback or delete, with pre- or post- or nothing before; found "later" (annotations)`,
-				at + `warning: ConfigMap d8a-test-a: annotation werf.io/log-regex-for-main: it has no effect: logs of Pods are not collected, as on the platform (annotations)`,
+				at + `error: ConfigMap d8a-test-a: annotation werf.io/deploy-on: wanted install, upgrade, rollback or delete, optionally with the prefix pre- or post-; found "later" (annotations)`,
+				at + `warning: ConfigMap d8a-test-a: annotation werf.io/log-regex-for-main: has no effect: Pod logs aren't collected, as in Deckhouse (annotations)`,
 				at + `error: ConfigMap d8a-test-a: annotation werf.io/no-activity-timeout: wanted a time such as 90s or 1h; found "5 minutes" (annotations)`,
-				at + `warning: ConfigMap d8a-test-a: annotation werf.io/waight: it is not known and has no effect (annotations)`,
+				at + `warning: ConfigMap d8a-test-a: annotation werf.io/waight: is unknown and has no effect (annotations)`,
 				at + `error: ConfigMap d8a-test-a: annotation werf.io/weight: wanted a whole number; found "ten" (annotations)`,
 			},
 		},
 		"keep-data": {
 			yaml: "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: d8a-test-a, annotations: {helm.sh/resource-policy: keep}}}\n---\n" +
 				"{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: d8a-test-b}}",
-			want: []string{at + "warning: PersistentVolumeClaim d8a-test-b: its data are deleted when the application is suspended; the annotation helm.sh/resource-policy: keep keeps them (keep-data)"},
+			want: []string{at + "warning: PersistentVolumeClaim d8a-test-b: its data is deleted when the application is suspended: to keep it, add the annotation helm.sh/resource-policy: keep (keep-data)"},
 		},
 		"endpoint": {
 			yaml: `
@@ -228,7 +228,7 @@ func TestOrphans(t *testing.T) {
 	}
 	p := sound()
 	p.SettingsProperties = []string{"replicas", orphanKey}
-	assert.Equal(t, []string{"openapi/settings.yaml: error: orphanResources: belongs into values.yaml: here users could change what is deleted (orphans)"}, lines(p))
+	assert.Equal(t, []string{"openapi/settings.yaml: error: orphanResources: move it to values.yaml, or users can choose which objects are deleted (orphans)"}, lines(p))
 }
 
 func picture(t *testing.T, side int) []byte {
@@ -242,8 +242,8 @@ func TestTplOnSettings(t *testing.T) {
 	p := sound()
 	p.SettingsProperties = []string{"extra"}
 	p.Files = fstest.MapFS{"docs/README.md": {}, "templates/a.yaml": {Data: []byte("a: b\n{{ tpl .Values.extra . }}\n{{ tpl .Values.other . }}\n")}}
-	assert.Equal(t, []string{"templates/a.yaml:2: warning: tpl runs .Values.extra as a template: the author of the settings can read everything that templates see, " +
-		"the registry's credentials included. Print the value without tpl, or pass tpl a dict with what the text may use (tpl-settings)"}, lines(p))
+	assert.Equal(t, []string{"templates/a.yaml:2: warning: tpl runs .Values.extra as a template: the author of the settings can read all data of the templates, " +
+		"including the registry credentials. Print the value without tpl, or pass tpl a dict with only the data that it needs (tpl-settings)"}, lines(p))
 }
 
 func TestFiles(t *testing.T) {
@@ -251,7 +251,7 @@ func TestFiles(t *testing.T) {
 		files fstest.MapFS
 		want  []string
 	}{
-		"no documents": {fstest.MapFS{"package.yaml": {}}, []string{"docs/README.md: warning: is missing: it says what the package is for (docs)"}},
+		"no documents": {fstest.MapFS{"package.yaml": {}}, []string{"docs/README.md: warning: is missing: describe the package in this file (docs)"}},
 		"icon":         {fstest.MapFS{"docs/README.md": {}, "icon.png": {Data: picture(t, 300)}, "icon.svg": {Data: []byte("<svg/>")}}, nil},
 		"no icon": {
 			fstest.MapFS{"docs/README.md": {}, "icon.png": {Data: picture(t, 300), Mode: fs.ModeNamedPipe}},

@@ -25,7 +25,7 @@ func instancePrefix(p *Package, found func(report.Severity, string, string)) {
 	for _, o := range p.Objects {
 		if suffix, ok := strings.CutPrefix(o.Name(), p.prefix()); !ok || suffix == "" {
 			found(report.Error, templateOf(o), fmt.Sprintf(
-				"%s: wanted a name that begins with d8a-INSTANCE- (%s), so that two instances can live in one namespace", called(o), p.prefix()))
+				"%s: wanted a name that begins with d8a-INSTANCE- (%s), so that two instances can share a namespace", called(o), p.prefix()))
 		}
 	}
 }
@@ -43,7 +43,7 @@ func nameLength(p *Package, found func(report.Severity, string, string)) {
 		}
 		if len(suffix) > limit {
 			found(report.Error, templateOf(o), fmt.Sprintf(
-				"%s: wanted at most %d characters behind d8a-INSTANCE-, found %d: the name is too long for an instance with a name of 24",
+				"%s: wanted at most %d characters after d8a-INSTANCE-, found %d: an instance name can have 24 characters",
 				called(o), limit, len(suffix)))
 		}
 	}

@@ -19,7 +19,7 @@ const valuesSchema = "openapi/values.yaml"
 // kind of every object that survives the uninstallation of the release.
 func orphans(p *Package, found func(report.Severity, string, string)) {
 	if slices.Contains(p.SettingsProperties, orphanKey) {
-		found(report.Error, "openapi/settings.yaml", orphanKey+": belongs into values.yaml: here users could change what is deleted")
+		found(report.Error, "openapi/settings.yaml", orphanKey+": move it to values.yaml, or users can choose which objects are deleted")
 	}
 	listed, wrong := orphanKinds(p.Values[orphanKey])
 	if wrong != "" {

@@ -12,8 +12,8 @@ func tplSettings(p *Package) []report.Finding {
 	for _, call := range flow.Find(p.Files, p.SettingsProperties) {
 		all = append(all, report.Finding{
 			Severity: report.Warning, File: call.File, Line: call.Line,
-			Text: "tpl runs " + call.Setting + " as a template: the author of the settings can read everything that templates see, " +
-				"the registry's credentials included. Print the value without tpl, or pass tpl a dict with what the text may use",
+			Text: "tpl runs " + call.Setting + " as a template: the author of the settings can read all data of the templates, " +
+				"including the registry credentials. Print the value without tpl, or pass tpl a dict with only the data that it needs",
 		})
 	}
 	return all

@@ -53,7 +53,7 @@ func servicePort(p *Package, found func(report.Severity, string, string)) {
 			port, _ := entry.(map[string]any)
 			if target, isNumber := port["targetPort"].(int64); isNumber {
 				found(report.Warning, templateOf(o), fmt.Sprintf(
-					"%s: wanted the name of a container port as targetPort, found %d: the number is written twice", called(o), target))
+					"%s: wanted the name of a container port as targetPort, found %d: the number is repeated in the container", called(o), target))
 			}
 		}
 	}

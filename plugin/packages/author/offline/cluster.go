@@ -61,7 +61,7 @@ func (c *Cluster) Snapshot(ctx context.Context, id, name string) (snapshot.Snaps
 	if c.recorded != nil {
 		taken, ok := c.recorded[id][name]
 		if !ok {
-			return nil, fmt.Errorf("binding %q of hook %s: the recording has no snapshot of it", name, id)
+			return nil, fmt.Errorf("binding %q of hook %s: the recording has no snapshot for this binding", name, id)
 		}
 		return taken, nil
 	}

@@ -40,7 +40,7 @@ func (c *Cluster) Play(ctx context.Context, e Event) ([]hook.Pending, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.recorded != nil {
-		return nil, errors.New("events can't change recorded snapshots: give --snapshots a file with objects")
+		return nil, errors.New("events can't change recorded snapshots: pass a file with objects to --snapshots")
 	}
 	ref := object.RefOf(e.Object)
 	before := c.objects[ref]

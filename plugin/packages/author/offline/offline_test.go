@@ -159,7 +159,7 @@ hooks/b.sh: null
 
 	lacking := cluster(t, set, "hooks/a.sh: {cms: []}", "")
 	_, err := lacking.Snapshot(t.Context(), "hooks/a.sh", "pods")
-	assert.EqualError(t, err, `binding "pods" of hook hooks/a.sh: the recording has no snapshot of it`)
+	assert.EqualError(t, err, `binding "pods" of hook hooks/a.sh: the recording has no snapshot for this binding`)
 }
 
 func TestLoadRefuses(t *testing.T) {

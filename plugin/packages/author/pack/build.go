@@ -51,7 +51,7 @@ func Build(fsys fs.FS, o Options) (*Images, []bundle.Finding, error) {
 	if own := b.Definition.Version; own != "" && own != "dev" && own != version {
 		findings = append(findings, bundle.Finding{
 			Severity: bundle.Warning, File: bundle.DefinitionFile, Key: "version",
-			Text: fmt.Sprintf("is %s, and %s is built, which counts", own, version),
+			Text: fmt.Sprintf("%s is replaced by %s, the version of this build", own, version),
 		})
 	}
 	images, err := build(fsys, b.Definition, version, o)

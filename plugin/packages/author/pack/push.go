@@ -64,8 +64,8 @@ func isFree(ctx context.Context, c *registry.Client, ref registry.Reference, ima
 	case err != nil:
 		return err
 	case there.Digest != want:
-		return fmt.Errorf("publish %s: %w, with another content: wanted %s, found %s; "+
-			"raise the version, or say that it is to be overwritten", ref, registry.ErrExists, want, there.Digest)
+		return fmt.Errorf("publish %s: %w with different content: wanted %s, found %s; "+
+			"raise the version, or overwrite it", ref, registry.ErrExists, want, there.Digest)
 	}
 	return nil
 }

@@ -131,9 +131,9 @@ func TestPushToALayout(t *testing.T) {
 	assert.ErrorContains(t, err, "the layout has several packages, so select one: v1.0.0, v1.10.0, v1.9.0")
 }
 
-// TestABuiltPackageIsBuiltTheSame checks that pushing from a layout publishes the same images
+// TestPushFromALayoutKeepsTheImages checks that pushing from a layout publishes the same images
 // that were built into it.
-func TestABuiltPackageIsBuiltTheSame(t *testing.T) {
+func TestPushFromALayoutKeepsTheImages(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "layout")
 	to := repositoryAt(t, "oci:"+dir)
 	images := built(t, sources(), "v1.0.0")

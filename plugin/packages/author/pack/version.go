@@ -20,7 +20,7 @@ func (fs files) putVersion(version string) error {
 		}
 		data, err := withVersion(f.data, version)
 		if err != nil {
-			return fmt.Errorf("%s: put the version in: %w", f.name, err)
+			return fmt.Errorf("%s: set the version: %w", f.name, err)
 		}
 		fs[i].data = data
 		return nil

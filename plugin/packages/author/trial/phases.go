@@ -59,7 +59,7 @@ func Select(set *hook.Set, ids []string, name string) ([]Phase, error) {
 		for _, id := range ids {
 			h := set.Find(id)
 			if h == nil {
-				return nil, fmt.Errorf("there is no hook %q; there are %s", id, listed(IDs(set)))
+				return nil, fmt.Errorf("hook %q not found; the hooks are %s", id, listed(IDs(set)))
 			}
 			some.Hooks = append(some.Hooks, h)
 		}

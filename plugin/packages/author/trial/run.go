@@ -70,9 +70,9 @@ func (t *Hooks) Run(ctx context.Context, phases []Phase) (*report.HookRuns, erro
 	return all, nil
 }
 
-// Play plays events in their order, and adds the runs that they trigger to all. wanted selects
+// Play plays events in their order, and adds the runs that they trigger to all. filter selects
 // runs. An event that triggers no run is listed in NotRun.
-func (t *Hooks) Play(ctx context.Context, all *report.HookRuns, events []offline.Event, wanted func(hook.Pending) bool) error {
+func (t *Hooks) Play(ctx context.Context, all *report.HookRuns, events []offline.Event, filter func(hook.Pending) bool) error {
 	for _, e := range events {
 		name := fmt.Sprintf("%s %s", e.Type, object.RefOf(e.Object))
 		if all.Failed() {
@@ -83,7 +83,7 @@ func (t *Hooks) Play(ctx context.Context, all *report.HookRuns, events []offline
 		if err != nil {
 			return err
 		}
-		if calls = slices.DeleteFunc(calls, func(call hook.Pending) bool { return !wanted(call) }); len(calls) == 0 {
+		if calls = slices.DeleteFunc(calls, func(call hook.Pending) bool { return !filter(call) }); len(calls) == 0 {
 			all.NotRun = append(all.NotRun, name+": no binding selects this object and event, or the result of its filter is unchanged")
 		}
 		for _, call := range calls {

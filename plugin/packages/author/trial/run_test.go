@@ -198,7 +198,7 @@ echo '{"operation":"Create","object":{"apiVersion":"v1","kind":"Secret","metadat
 	assert.NotContains(t, string(data), "correct-horse")
 	assert.NotContains(t, string(data), "battery-staple")
 	assert.Contains(t, string(data), "d8a-shop-new")
-	assert.Contains(t, string(data), "y3R5cHQtaGVyZQ", "what is no secret is shown")
+	assert.Contains(t, string(data), "y3R5cHQtaGVyZQ", "other values are shown")
 
 	h = hooks(t, set, "{apiVersion: v1, kind: Secret, metadata: {name: d8a-shop-key}, stringData: {k: correct-horse}}", map[string]any{})
 	h.Masker.Show = true
@@ -207,7 +207,7 @@ echo '{"operation":"Create","object":{"apiVersion":"v1","kind":"Secret","metadat
 }
 
 // Hooks can write secrets to any output, not only to objects and values.
-func TestSecretsBesideObjects(t *testing.T) {
+func TestSecretsAreHiddenInAllOutput(t *testing.T) {
 	set := bundleOf(t, map[string][2]string{"a.sh": {early, `
 echo '{"name":"m_correcthorse","group":"correcthorse","action":"set","value":1,"labels":{"key":"is correcthorse"}}' > "$METRICS_PATH"
 cat > "$KUBERNETES_PATCH_PATH" <<END
@@ -243,7 +243,7 @@ func TestCancelled(t *testing.T) {
 
 // A batch binary can be run manually with only some of its variables. It then skips output
 // without a file.
-func TestHookByHand(t *testing.T) {
+func TestBatchBinaryRunsManually(t *testing.T) {
 	dir := directory(t, "store")
 	contexts, values := filepath.Join(dir, "contexts.json"), filepath.Join(dir, "values.json")
 	require.NoError(t, os.WriteFile(contexts, []byte(`[{"binding":"beforeHelm","snapshots":{"members":[]}}]`), 0o600))
@@ -288,5 +288,5 @@ echo '{"operation":"Create","object":{"apiVersion":"v1","kind":"ConfigMap","meta
 		return string(data)
 	}
 	assert.NotContains(t, run(false), "correct-horse")
-	assert.Contains(t, run(true), "correct-horse", "what was guessed is nobody's secret")
+	assert.Contains(t, run(true), "correct-horse", "generated example values aren't secrets")
 }

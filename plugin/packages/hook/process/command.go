@@ -70,7 +70,7 @@ type ExitError struct {
 // Error returns the exit code or the signal.
 func (e *ExitError) Error() string {
 	if e.Signal != "" {
-		return "was ended by signal: " + e.Signal
+		return "was killed by signal: " + e.Signal
 	}
 	return fmt.Sprintf("exit code %d", e.Code)
 }

@@ -68,8 +68,8 @@ func statOf(pid string) (group int, resident int64) {
 func proportionalOf(pid string) (size int64, ok bool) {
 	data, err := os.ReadFile(filepath.Join("/proc", pid, "smaps_rollup"))
 	if err != nil {
-		_, gone := os.Stat(filepath.Join("/proc", pid))
-		return 0, gone != nil
+		_, statErr := os.Stat(filepath.Join("/proc", pid))
+		return 0, statErr != nil
 	}
 	for line := range bytes.Lines(data) {
 		if rest, found := bytes.CutPrefix(line, []byte("Pss:")); found {

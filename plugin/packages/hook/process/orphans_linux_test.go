@@ -11,7 +11,7 @@ import (
 
 // In a container, this program is process 1. Processes that a hook leaves behind become its
 // children, and no other process reaps them.
-func TestOrphansAreCollectedWhereTheyBecomeOurs(t *testing.T) {
+func TestOrphansAreReapedAsProcessOne(t *testing.T) {
 	require.NoError(t, unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0))
 	defer func() { require.NoError(t, unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 0, 0, 0, 0)) }()
 	other := shell(t, `sleep 0.2; exit 3`)

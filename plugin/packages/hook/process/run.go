@@ -111,9 +111,9 @@ func start(c Command, stdout, stderr *pipe) (*os.Process, error) {
 func startHint(err error) error {
 	switch {
 	case errors.Is(err, syscall.ENOEXEC):
-		return errors.New("the system can't execute it: a script needs a first line such as #!/bin/sh, a program has to be built for this system")
+		return errors.New("invalid executable format: start a script with a line such as #!/bin/sh, or build the program for this system")
 	case errors.Is(err, fs.ErrNotExist):
-		return errors.New("the file or the interpreter that its first line names is not there")
+		return errors.New("the file, or the interpreter in its first line, doesn't exist")
 	}
 	var pathErr *fs.PathError
 	if errors.As(err, &pathErr) {

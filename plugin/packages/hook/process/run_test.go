@@ -91,8 +91,8 @@ func TestRunDoesNotStart(t *testing.T) {
 		return path
 	}
 	for name, tt := range map[string]struct{ path, want string }{
-		"missing file":        {filepath.Join(dir, "none"), "not there"},
-		"missing interpreter": {write("a.sh", "#!/no/such/shell\n", 0o755), "not there"},
+		"missing file":        {filepath.Join(dir, "none"), "doesn't exist"},
+		"missing interpreter": {write("a.sh", "#!/no/such/shell\n", 0o755), "doesn't exist"},
 		"no interpreter line": {write("b.sh", "echo hello\n", 0o755), "#!/bin/sh"},
 		"not executable":      {write("c.sh", "#!/bin/sh\n", 0o644), "permission denied"},
 		"a directory":         {dir, "permission denied"},
@@ -129,8 +129,8 @@ func groupOf(t *testing.T, path string) []int {
 	return pids
 }
 
-// gone reports whether a process has ended. Zombies that init never reaps count as ended.
-func gone(pid int) bool {
+// hasEnded reports whether a process has ended. Zombies that init never reaps count as ended.
+func hasEnded(pid int) bool {
 	if err := syscall.Kill(pid, 0); errors.Is(err, syscall.ESRCH) {
 		return true
 	}
@@ -141,7 +141,7 @@ func gone(pid int) bool {
 func assertGone(t *testing.T, pids []int) {
 	t.Helper()
 	for _, pid := range pids {
-		assert.Eventually(t, func() bool { return gone(pid) }, 2*time.Second, 5*time.Millisecond, "process %d", pid)
+		assert.Eventually(t, func() bool { return hasEnded(pid) }, 2*time.Second, 5*time.Millisecond, "process %d", pid)
 	}
 }
 
@@ -219,7 +219,7 @@ func TestMemoryLimit(t *testing.T) {
 			_, err := Run(t.Context(), c)
 			var limit *MemoryLimitError
 			require.ErrorAs(t, err, &limit)
-			assert.ErrorContains(t, err, "took more memory than their limit of 64 MiB, and this hook took the most (--hook-memory)")
+			assert.ErrorContains(t, err, "exceeded their memory limit of 64 MiB, and this hook used the most (--hook-memory)")
 			if _, err := os.Stat(filepath.Join(c.Dir, "pids")); err == nil {
 				assertGone(t, groupOf(t, filepath.Join(c.Dir, "pids")))
 			}

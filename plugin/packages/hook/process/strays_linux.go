@@ -33,7 +33,7 @@ func EndStrays(dir string) (ended int, err error) {
 		for _, pid := range strays {
 			seen[pid] = true
 			if err := syscall.Kill(pid, syscall.SIGKILL); err != nil && !errors.Is(err, syscall.ESRCH) {
-				faults = append(faults, fmt.Errorf("kill process %d, which a hook has left: %w", pid, err))
+				faults = append(faults, fmt.Errorf("kill process %d, which a hook left behind: %w", pid, err))
 			}
 		}
 		if err := errors.Join(faults...); err != nil {
@@ -41,14 +41,14 @@ func EndStrays(dir string) (ended int, err error) {
 		}
 		time.Sleep(strayGap)
 	}
-	return len(seen), fmt.Errorf("processes that hooks have left below %s start others as fast as they are killed", dir)
+	return len(seen), fmt.Errorf("leftover hook processes in %s start new processes as fast as they are killed", dir)
 }
 
 // straysOf lists the processes to kill. It ignores zombies, because they have no environment.
 func straysOf(dir string) ([]int, error) {
 	all, err := os.ReadDir("/proc")
 	if err != nil {
-		return nil, fmt.Errorf("look for processes that hooks have left: %w", err)
+		return nil, fmt.Errorf("list leftover hook processes: %w", err)
 	}
 	marker := []byte("=" + filepath.Clean(dir) + "/")
 	var strays []int

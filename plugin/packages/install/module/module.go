@@ -27,7 +27,7 @@ type Cluster interface {
 type Modules struct{ Cluster Cluster }
 
 // ErrDeckhouse means that Deckhouse manages the modules of the cluster.
-var ErrDeckhouse = errors.New("Deckhouse itself runs in this cluster: its modules are enabled with a ModuleConfig")
+var ErrDeckhouse = errors.New("Deckhouse itself runs in this cluster: use a ModuleConfig to enable its modules")
 
 // Enable records that a module is enabled. version may be "".
 func (m *Modules) Enable(ctx context.Context, name, version string) error {
@@ -76,12 +76,12 @@ func (m *Modules) prepare(ctx context.Context, name string) (cluster.Mapping, er
 	case err == nil:
 		return cluster.Mapping{}, fmt.Errorf("module %s: %w", name, ErrDeckhouse)
 	case !apierrors.IsNotFound(err) && !apierrors.IsForbidden(err):
-		return cluster.Mapping{}, fmt.Errorf("module %s: find out whether Deckhouse runs here: %w", name, err)
+		return cluster.Mapping{}, fmt.Errorf("module %s: check for Deckhouse: %w", name, err)
 	}
 	mapping, err := m.Cluster.Mapping(ctx, schema.GroupKind{Group: api.Group, Kind: api.KindModule}, api.Version)
 	var none *cluster.ErrNoKind
 	if errors.As(err, &none) {
-		return mapping, fmt.Errorf("module %s: the cluster doesn't know Modules; packages controller makes it: %w", name, err)
+		return mapping, fmt.Errorf("module %s: the cluster doesn't serve the kind Module; run packages controller to install it: %w", name, err)
 	}
 	if err != nil {
 		return mapping, fmt.Errorf("module %s: %w", name, err)

@@ -18,7 +18,7 @@ metadata:
   name: tazuna-packages
   namespace: elsewhere
 ---
-# Everything, in the whole cluster: chosen with --rbac=cluster-admin.
+# All permissions in the whole cluster, because of --rbac=cluster-admin.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
@@ -263,7 +263,7 @@ metadata:
     app.kubernetes.io/part-of: tazuna-packages
   name: tazuna-applications
 ---
-# Leads to the Pod that works, which the controller labels.
+# Selects the leader's Pod, which the controller labels.
 apiVersion: v1
 kind: Service
 metadata:
@@ -288,7 +288,7 @@ spec:
     packages.tazuna.pepabo.com/leader: "true"
   type: ClusterIP
 ---
-# Of several replicas one works and the others stand by.
+# One replica leads, and the others stand by.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -404,7 +404,7 @@ spec:
       - emptyDir: {}
         name: tmp
 ---
-# What Prometheus scrapes: the controller that works.
+# Prometheus scrapes the leading controller.
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:

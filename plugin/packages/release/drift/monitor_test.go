@@ -90,7 +90,7 @@ func TestAbsent(t *testing.T) {
 	slices.Sort(s.lists)
 	assert.Equal(t, []string{
 		"Secret  packages.deckhouse.io/instance", "Secret y  metadata.name=b", "Service x packages.deckhouse.io/instance",
-	}, s.lists, "one list for each kind, and a look at what that doesn't show")
+	}, s.lists, "one list for each kind, and one more request for each object that it lacks")
 
 	s = storeOf(a, b)
 	s.bare[b.Ref] = true
@@ -110,7 +110,7 @@ func TestAbsent(t *testing.T) {
 	assert.Equal(t, []object.Ref{c.Ref}, missing, "without its kind, the object is missing")
 }
 
-func TestWhatCantBeReadIsNotMissing(t *testing.T) {
+func TestUnreadableObjectsAreNotMissing(t *testing.T) {
 	a, b := obj("Secret", "x", "a"), obj("Service", "x", "b")
 	s := storeOf()
 	s.broken = "Secret"
@@ -174,14 +174,14 @@ func TestRestorationMonitor(t *testing.T) {
 	assert.Empty(t, f.take(), "the monitor was paused during the list")
 }
 
-func TestFailuresOfTheMonitorAreTold(t *testing.T) {
+func TestMonitorReportsItsFailures(t *testing.T) {
 	s, f := storeOf(), &found{}
 	s.broken = "Secret"
-	var told error
-	m := &Monitor{Cluster: s, Missing: f.missing, Failed: func(err error) { told = err }}
+	var reported error
+	m := &Monitor{Cluster: s, Missing: f.missing, Failed: func(err error) { reported = err }}
 	m.Expect("x.one", []Object{obj("Secret", "x", "a")})
 	m.Check(t.Context())
-	assert.ErrorContains(t, told, "the server is away")
+	assert.ErrorContains(t, reported, "the server is away")
 	assert.Empty(t, f.take())
 }
 
@@ -215,9 +215,9 @@ func TestPeriod(t *testing.T) {
 	assert.Eventually(t, func() bool { return runtime.NumGoroutine() <= before+1 }, 10*time.Second, 10*time.Millisecond)
 }
 
-// TestOneListForAThousand: the number of lists doesn't depend on the number of
+// TestOneListServesAThousandApplications: the number of lists doesn't depend on the number of
 // applications.
-func TestOneListForAThousand(t *testing.T) {
+func TestOneListServesAThousandApplications(t *testing.T) {
 	s, f := storeOf(), &found{}
 	m := &Monitor{Cluster: s, Missing: f.missing}
 	for i := range 1000 {

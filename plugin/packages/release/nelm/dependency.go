@@ -76,7 +76,7 @@ func (a *annotations) dependency(key, prefix string, states ...string) Dependenc
 	case !slices.Contains(states, state):
 		a.fault(key, "state: wanted %s; found %q", strings.Join(states, " or "), state)
 	case !selects:
-		a.fault(key, "wanted at least one of name, namespace, kind, group, version; without them it would mean every object")
+		a.fault(key, "wanted at least one of name, namespace, kind, group, version: an empty selector would match every object")
 	}
 	d.Ready = state == "ready"
 	return d
@@ -98,7 +98,7 @@ func (a *annotations) externals() []External {
 			out = append(out, a.external(key, id))
 		case "namespace", "name":
 			if a.text(id+externalSuffix+"/resource") == "" {
-				a.fault(key, "there is no %s%s/resource beside it", id, externalSuffix)
+				a.fault(key, "needs the annotation %s%s/resource", id, externalSuffix)
 			}
 		}
 	}

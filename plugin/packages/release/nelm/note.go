@@ -19,7 +19,7 @@ type Note struct {
 	Fault bool
 }
 
-const unknownText = "it is not known and has no effect"
+const unknownText = "is unknown and has no effect"
 
 // Notes lists the problems of an object's annotations, sorted by name: invalid values,
 // unknown annotations, and annotations without effect.
@@ -31,7 +31,7 @@ func Notes(o object.Object) []Note {
 		entry, ok := entryOf(key)
 		switch {
 		case ok && entry.Without != "":
-			out = append(out, Note{Annotation: key, Text: "it has no effect: " + entry.Without})
+			out = append(out, Note{Annotation: key, Text: "has no effect: " + entry.Without})
 		case !ok && isNelms(key):
 			out = append(out, Note{Annotation: key, Text: unknownText})
 		}

@@ -193,7 +193,7 @@ func (a *annotations) moments() []Moment {
 				out = append(out, m)
 			}
 		default:
-			a.fault(DeployOnAnnotation, "wanted install, upgrade, rollback or delete, with pre- or post- or nothing before; found %q", word)
+			a.fault(DeployOnAnnotation, "wanted install, upgrade, rollback or delete, optionally with the prefix pre- or post-; found %q", word)
 		}
 	}
 	return out
@@ -246,7 +246,7 @@ func words[W ~string](a *annotations, key string, known ...W) []W {
 	for _, text := range a.list(key) {
 		word := W(text)
 		if !slices.Contains(known, word) {
-			a.fault(key, "wanted words of %q; found %q", known, text)
+			a.fault(key, "wanted a list of %q; found %q", known, text)
 			continue
 		}
 		out = append(out, word)

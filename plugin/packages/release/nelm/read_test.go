@@ -126,7 +126,7 @@ var unshown = func() map[string]string {
 
 func TestFaultsNameAnnotationAndValue(t *testing.T) {
 	for key, value := range map[string]string{
-		WeightAnnotation: "heavy", OwnershipAnnotation: "nobody", DeployOnAnnotation: "pre-everything", DeletePolicyAnnotation: "never",
+		WeightAnnotation: "heavy", OwnershipAnnotation: "everyone", DeployOnAnnotation: "pre-everything", DeletePolicyAnnotation: "never",
 		ResourcePolicyAnnotation: "skip-all", HelmResourcePolicyAnnotation: "delete", PropagationAnnotation: "Wide", TerminationModeAnnotation: "Never",
 		FailModeAnnotation: "Panic", FailuresAllowedAnnotation: "-1", NoActivityAnnotation: "4", ReplicasAnnotation: "many", SensitiveAnnotation: "perhaps",
 		probesPrefix + "c": "soon", deployDependencyPrefix + "d": "state=gone,name=x", deleteDependencyPrefix + "d": "state=ready,name=x",
@@ -150,23 +150,23 @@ func TestFaultsNameAnnotationAndValue(t *testing.T) {
 	assert.ErrorContains(t, err, WeightAnnotation)
 	assert.ErrorContains(t, err, ReplicasAnnotation, "all at once")
 	_, err = Read(annotated("Deployment", map[string]string{"d" + externalSuffix + "/namespace": "y"}))
-	assert.ErrorContains(t, err, "there is no d.external-dependency.werf.io/resource beside it")
+	assert.ErrorContains(t, err, "needs the annotation d.external-dependency.werf.io/resource")
 }
 
 func TestUnknownAnnotationIsAWarning(t *testing.T) {
 	r, err := Read(annotated("ConfigMap", map[string]string{"werf.io/wieght": "1", "other/x": "1", "werf.io/skip-logs": "true", "x.external-dependency.werf.io/kind": "a"}))
 	require.NoError(t, err)
 	assert.Equal(t, []string{
-		"annotation werf.io/wieght: it is not known and has no effect",
-		"annotation x.external-dependency.werf.io/kind: it is not known and has no effect",
+		"annotation werf.io/wieght: is unknown and has no effect",
+		"annotation x.external-dependency.werf.io/kind: is unknown and has no effect",
 	}, r.Warnings)
 }
 
 func TestNotes(t *testing.T) {
 	assert.Equal(t, []Note{
 		{WeightAnnotation, `wanted a whole number; found "x"`, true},
-		{"werf.io/log-regex-for-c", "it has no effect: " + noLogs, false},
-		{"werf.io/waight", "it is not known and has no effect", false},
+		{"werf.io/log-regex-for-c", "has no effect: " + noLogs, false},
+		{"werf.io/waight", "is unknown and has no effect", false},
 	}, func() []Note {
 		got := Notes(annotated("ConfigMap", map[string]string{WeightAnnotation: "x", "werf.io/log-regex-for-c": ".*", "werf.io/waight": "1", OwnershipAnnotation: "anyone"}))
 		slices.SortStableFunc(got, func(a, b Note) int { return map[bool]int{true: -1, false: 1}[a.Fault && !b.Fault] })

@@ -41,7 +41,7 @@ func Parse(value any) ([]Kind, error) {
 		kind, _ := fields["kind"].(string)
 		version, _ := fields["version"].(string)
 		if kind == "" || version == "" {
-			return nil, fmt.Errorf("item %d: wanted the texts kind and version", i+1)
+			return nil, fmt.Errorf("item %d: wanted kind and version as strings", i+1)
 		}
 		k := Kind{Kind: kind, Version: version, AnyGroup: true}
 		if group, rest, qualified := strings.Cut(version, "/"); qualified {

@@ -44,7 +44,7 @@ func (p *Purger) Purge(ctx context.Context, namespace, instance string, list any
 	one := &purge{Purger: p, namespace: namespace, instance: instance, log: p.Log.With("application", api.InstanceName(namespace, instance))}
 	kinds, err := Parse(list)
 	if err != nil {
-		one.log.Error("orphan resources: the value orphanResources can't be understood; nothing is deleted", "error", err.Error())
+		one.log.Error("orphan resources: the value orphanResources is invalid, so nothing is deleted", "error", err.Error())
 		return nil
 	}
 	return one.run(ctx, kinds)
@@ -79,7 +79,7 @@ func (p *purge) run(ctx context.Context, kinds []Kind) error {
 func (p *purge) resolve(ctx context.Context, kinds []Kind) ([]cluster.Mapping, error) {
 	served, unread, err := p.Cluster.Served(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("find out which kinds there are: %w", err)
+		return nil, fmt.Errorf("discover the API resources: %w", err)
 	}
 	fresh := false
 	known := map[schema.GroupVersionResource]bool{}
@@ -90,12 +90,12 @@ func (p *purge) resolve(ctx context.Context, kinds []Kind) ([]cluster.Mapping, e
 		if len(found) == 0 && !fresh { // the kind may be newer than the discovery data
 			fresh = true
 			if served, unread, err = p.again(ctx, k); err != nil {
-				return out, fmt.Errorf("find out which kinds there are: %w", err)
+				return out, fmt.Errorf("discover the API resources: %w", err)
 			}
 			found = k.serves(served)
 		}
 		if len(found) == 0 && k.unknown(unread) {
-			faults = append(faults, fmt.Errorf("kind %s: its group can't be read at present", k))
+			faults = append(faults, fmt.Errorf("kind %s: its API group is unavailable", k))
 			continue
 		}
 		if len(found) == 0 {
@@ -108,7 +108,7 @@ func (p *purge) resolve(ctx context.Context, kinds []Kind) ([]cluster.Mapping, e
 				faults = append(faults, fmt.Errorf("kind %s: %w", k, err))
 			case known[m.GVR]:
 			case !m.Namespaced:
-				p.log.Warn("orphan resources: kind skipped, its objects have no namespace", "kind", k.String())
+				p.log.Warn("orphan resources: kind skipped, it is cluster-scoped", "kind", k.String())
 			case !m.Can("list") || !m.Can("delete"):
 				p.log.Warn("orphan resources: kind skipped, its objects can't be listed and deleted", "kind", gvk.String())
 			default:

@@ -153,7 +153,7 @@ func TestOnlyLabelledObjectsAreOrphans(t *testing.T) {
 	assert.Equal(t, Kept, Judge(judged("shop", false, map[string]string{"helm.sh/resource-policy": "keep"}), "shop"))
 }
 
-func TestObjectsOfOtherOwnersAreNoOrphans(t *testing.T) {
+func TestObjectsOfOtherOwnersAreNotOrphans(t *testing.T) {
 	assert.Equal(t, Tracked, Judge(judged("shop", false, map[string]string{"meta.helm.sh/release-name": "web"}), "shop"))
 	u := judged("shop", false, map[string]string{"meta.helm.sh/release-name": "demo.shop"})
 	u.SetNamespace("demo")
@@ -185,7 +185,7 @@ func TestClusterScopedAndUnservedKindsAreSkipped(t *testing.T) {
 	w := newWorld(t)
 	require.NoError(t, w.purge(w.client, []any{item("Namespace", "v1"), item("Widget", "example.com/v1"), item("Job", "apps/v1")}))
 	log := w.log.String()
-	assert.Contains(t, log, `level=WARN msg="orphan resources: kind skipped, its objects have no namespace"`)
+	assert.Contains(t, log, `level=WARN msg="orphan resources: kind skipped, it is cluster-scoped"`)
 	assert.Contains(t, log, `kind="Namespace (v1 of any group)"`)
 	assert.Contains(t, log, `level=WARN msg="orphan resources: kind skipped, the cluster doesn't serve it"`)
 	assert.Contains(t, log, `kind="Widget (example.com/v1)"`)
@@ -259,7 +259,7 @@ func TestMalformedListOfOrphanKinds(t *testing.T) {
 		p := &Purger{Log: slog.New(slog.NewTextHandler(&log, nil))} // has no cluster: a request would panic
 		require.NoError(t, p.Purge(t.Context(), "demo", "shop", value), name)
 		assert.Contains(t, log.String(), "level=ERROR", name)
-		assert.Contains(t, log.String(), "orphan resources: the value orphanResources can't be understood", name)
+		assert.Contains(t, log.String(), "orphan resources: the value orphanResources is invalid", name)
 	}
 }
 

@@ -52,7 +52,7 @@ func (s *Sources) Settings(ctx context.Context, given map[string]any, change Cha
 		if len(given) == 0 {
 			return map[string]any{}, nil
 		}
-		return nil, fmt.Errorf("the package has no schema of settings (openapi/settings.yaml), so none can be set; found %s",
+		return nil, fmt.Errorf("the package has no settings schema (openapi/settings.yaml), so it accepts no settings; found %s",
 			strings.Join(slices.Sorted(maps.Keys(given)), ", "))
 	}
 	effective := of.Effective(given, s.Catalogues)

@@ -129,7 +129,7 @@ func TestSettingsWithoutSchema(t *testing.T) {
 	require.NoError(t, err)
 	assert.Empty(t, settings)
 	_, err = s.Settings(t.Context(), value(t, "{b: 1, a: hidden}"), Change{})
-	assert.EqualError(t, err, "the package has no schema of settings (openapi/settings.yaml), so none can be set; found a, b")
+	assert.EqualError(t, err, "the package has no settings schema (openapi/settings.yaml), so it accepts no settings; found a, b")
 
 	computed, err := s.Values(nil, patch(t, `[{"op": "add", "path": "/any", "value": 1}]`))
 	require.NoError(t, err)
@@ -169,7 +169,7 @@ func TestPatch(t *testing.T) {
 
 // The names of the following tests describe problems that users of the platform have reported.
 
-func TestPatchBesideAnUndeclaredField(t *testing.T) {
+func TestPatchNextToAnUndeclaredField(t *testing.T) {
 	s := sources(t, settingsSchema, valuesSchema)
 	_, _, err := s.Patch(t.Context(), value(t, "{internal: {count: 1}}"),
 		patch(t, `[{"op": "add", "path": "/internal/states", "value": "up"}]`))

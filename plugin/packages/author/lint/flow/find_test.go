@@ -24,25 +24,25 @@ func findIn(archive string) []string {
 
 func TestTplOnSettingsIsFound(t *testing.T) {
 	for name, c := range map[string]struct{ text, setting string }{
-		"a value":                  {"{{ tpl .Values.extra . }}", ".Values.extra"},
-		"the settings":             {"{{ tpl .Application.Settings.extra $ }}", ".Application.Settings.extra"},
-		"a part of them":           {"{{ tpl (toYaml .Values.sub.labels) . }}", ".Values.sub.labels"},
-		"all values":               {"{{ tpl (toYaml .Values) . }}", ".Values"},
-		"a variable":               {"{{ $x := .Values.extra }}{{ $y := $x | trim }}{{ tpl $y $ }}", ".Values.extra"},
-		"a variable of the root":   {"{{ $root := . }}{{ with .Values.extra }}{{ tpl . $root }}{{ end }}", ".Values.extra"},
-		"assigned in a branch":     {`{{ $x := "" }}{{ if .Values.on }}{{ $x = .Values.extra }}{{ end }}{{ tpl $x . }}`, ".Values.extra"},
-		"with":                     {"{{ with .Values.extra }}{{ tpl . $ }}{{ end }}", ".Values.extra"},
-		"range":                    {"{{ range .Values.list }}{{ tpl .text $ }}{{ end }}", ".Values.list[].text"},
-		"range with variables":     {"{{ range $k, $v := .Values.list }}{{ tpl $v $ }}{{ end }}", ".Values.list[]"},
-		"a pipeline":               {"{{ tpl (.Values.extra | default \"x\" | quote) . | nindent 2 }}", ".Values.extra"},
-		"printf":                   {`{{ tpl (printf "%s" .Values.extra) . }}`, ".Values.extra"},
-		"index":                    {`{{ tpl (index .Values "extra") . }}`, ".Values.extra"},
-		"the registry in a dict":   {`{{ tpl .Values.extra (dict "r" .Application.Package.Registry) }}`, ".Values.extra"},
-		"merged with the root":     {`{{ tpl .Values.extra (merge (dict "a" 1) .) }}`, ".Values.extra"},
-		"set in a dict":            {`{{ $d := dict "a" 1 }}{{ $_ := set $d "root" . }}{{ tpl .Values.extra $d }}`, ".Values.extra"},
-		"in an else":               {"{{ if .Values.a }}{{ else }}{{ tpl .Values.extra . }}{{ end }}", ".Values.extra"},
-		"what an include prints":   {`{{ define "x" }}{{ .Values.extra }}{{ end }}{{ tpl (include "x" .) . }}`, ".Values.extra"},
-		"what tpl of text returns": {"{{ tpl (tpl .Values.extra (dict)) . }}", ".Values.extra"},
+		"a value":                {"{{ tpl .Values.extra . }}", ".Values.extra"},
+		"the settings":           {"{{ tpl .Application.Settings.extra $ }}", ".Application.Settings.extra"},
+		"a part of them":         {"{{ tpl (toYaml .Values.sub.labels) . }}", ".Values.sub.labels"},
+		"all values":             {"{{ tpl (toYaml .Values) . }}", ".Values"},
+		"a variable":             {"{{ $x := .Values.extra }}{{ $y := $x | trim }}{{ tpl $y $ }}", ".Values.extra"},
+		"a variable of the root": {"{{ $root := . }}{{ with .Values.extra }}{{ tpl . $root }}{{ end }}", ".Values.extra"},
+		"assigned in a branch":   {`{{ $x := "" }}{{ if .Values.on }}{{ $x = .Values.extra }}{{ end }}{{ tpl $x . }}`, ".Values.extra"},
+		"with":                   {"{{ with .Values.extra }}{{ tpl . $ }}{{ end }}", ".Values.extra"},
+		"range":                  {"{{ range .Values.list }}{{ tpl .text $ }}{{ end }}", ".Values.list[].text"},
+		"range with variables":   {"{{ range $k, $v := .Values.list }}{{ tpl $v $ }}{{ end }}", ".Values.list[]"},
+		"a pipeline":             {"{{ tpl (.Values.extra | default \"x\" | quote) . | nindent 2 }}", ".Values.extra"},
+		"printf":                 {`{{ tpl (printf "%s" .Values.extra) . }}`, ".Values.extra"},
+		"index":                  {`{{ tpl (index .Values "extra") . }}`, ".Values.extra"},
+		"the registry in a dict": {`{{ tpl .Values.extra (dict "r" .Application.Package.Registry) }}`, ".Values.extra"},
+		"merged with the root":   {`{{ tpl .Values.extra (merge (dict "a" 1) .) }}`, ".Values.extra"},
+		"set in a dict":          {`{{ $d := dict "a" 1 }}{{ $_ := set $d "root" . }}{{ tpl .Values.extra $d }}`, ".Values.extra"},
+		"in an else":             {"{{ if .Values.a }}{{ else }}{{ tpl .Values.extra . }}{{ end }}", ".Values.extra"},
+		"output of an include":   {`{{ define "x" }}{{ .Values.extra }}{{ end }}{{ tpl (include "x" .) . }}`, ".Values.extra"},
+		"output of another tpl":  {"{{ tpl (tpl .Values.extra (dict)) . }}", ".Values.extra"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			assert.Equal(t, []string{"templates/a.yaml:3 " + c.setting}, findIn("-- templates/a.yaml --\na: b\n\n"+c.text+"\n"))
@@ -77,7 +77,7 @@ func TestHelpersAreFollowed(t *testing.T) {
 {{- $text := .value | toYaml }}
 {{- tpl $text .context }}
 {{- end }}
-`), "the way of popular libraries")
+`), "popular library charts do this")
 	assert.Empty(t, findIn("-- templates/_helpers.tpl --\n{{ define \"unused\" }}{{ tpl .Values.extra . }}{{ end }}\n"))
 	assert.Equal(t, []string{"charts/sub/templates/a.yaml:1 .Values.sub.text"},
 		findIn("-- charts/sub/templates/a.yaml --\n{{ tpl .Values.text . }}\n-- charts/other/templates/a.yaml --\n{{ tpl .Values.text . }}\n"), "a sub-chart sees its part")

@@ -1,4 +1,4 @@
-# What the package is and what it needs. The version is added by "packages build".
+# The name and the requirements of the package. The version is added by "packages build".
 apiVersion: v1
 type: Application
 name: PACKAGE_NAME

@@ -1,4 +1,4 @@
-# Objects for "packages hooks run": what the hooks find in the namespace.
+# Objects for "packages hooks run": the hooks see them in the namespace.
 apiVersion: v1
 kind: Service
 metadata:

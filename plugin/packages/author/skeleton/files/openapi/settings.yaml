@@ -1,4 +1,4 @@
-# What users may set in spec.settings of an Application. A key that isn't declared
+# The schema of spec.settings of an Application. A key that isn't declared
 # here is refused.
 type: object
 properties:
@@ -10,7 +10,7 @@ properties:
   greeting:
     type: string
     default: hello
-    description: What the server answers with.
+    description: The text of the server's response.
 x-deckhouse-validations:
 - expression: self.replicas <= 10
   message: wanted at most 10 replicas

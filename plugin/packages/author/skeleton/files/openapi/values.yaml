@@ -1,4 +1,4 @@
-# What templates find in .Values: the settings, and what the hooks add to them.
+# The schema of .Values in templates: the settings, and the values that hooks add.
 x-extend:
   schema: settings.yaml
 type: object
