@@ -13,9 +13,12 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
-// blindHooks finds kubernetes bindings through which a hook can never see an object.
+// blindHooks finds hooks without bindings, and kubernetes bindings that can never match an object.
 func blindHooks(p *Package, found func(report.Severity, string, string)) {
 	for _, h := range p.Hooks {
+		if len(h.Config.Orders)+len(h.Config.Schedules)+len(h.Config.Kubernetes) == 0 {
+			found(report.Warning, h.File, fmt.Sprintf("hook %q has no bindings, so it never runs", h.Name))
+		}
 		for _, k := range h.Config.Kubernetes {
 			if why := blindness(p, &h.Config, k); why != "" {
 				found(report.Warning, h.File, fmt.Sprintf("binding %q never shows the hook an object: %s", k.Name, why))

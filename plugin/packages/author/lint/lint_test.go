@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 )
 
 const digest = "sha256:3f1c0a9d6b1f1f2e0a7c4b8d5e6f708192a3b4c5d6e7f8091a2b3c4d5e6f7081"
@@ -244,6 +245,12 @@ func TestTplOnSettings(t *testing.T) {
 	p.Files = fstest.MapFS{"docs/README.md": {}, "templates/a.yaml": {Data: []byte("a: b\n{{ tpl .Values.extra . }}\n{{ tpl .Values.other . }}\n")}}
 	assert.Equal(t, []string{"templates/a.yaml:2: warning: tpl runs .Values.extra as a template: the author of the settings can read all data of the templates, " +
 		"including the registry credentials. Print the value without tpl, or pass tpl a dict with only the data that it needs (tpl-settings)"}, lines(p))
+}
+
+func TestHookWithoutBindingsIsAWarning(t *testing.T) {
+	p := sound()
+	p.Hooks = []*hook.Hook{{File: "hooks/batch", Name: "idle"}}
+	assert.Equal(t, []string{`hooks/batch: warning: hook "idle" has no bindings, so it never runs (blind-hook)`}, lines(p))
 }
 
 func TestFiles(t *testing.T) {
