@@ -260,9 +260,9 @@ subjects:
   name: tazuna-packages
   namespace: tazuna-system
 ---
-# What the controller may do in the namespaces of applications: the cluster puts
-# together what ClusterRoles with this label allow. Where packages have objects of other
-# kinds, add a ClusterRole with it.
+# Permissions in the namespaces of applications. The cluster aggregates all
+# ClusterRoles with this label. If packages contain other kinds, add a ClusterRole
+# with the label.
 aggregationRule:
   clusterRoleSelectors:
   - matchLabels:

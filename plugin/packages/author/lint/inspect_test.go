@@ -128,7 +128,7 @@ spec: {selector: {matchLabels: {app: {{ .Application.Package.Name }}}}}
 		},
 		"a duplicate object": {
 			files: map[string]string{"templates/b.yaml": server},
-			want:  []string{"templates: error: render package shop: Deployment.apps d8a-test-web is there twice"},
+			want:  []string{"templates: error: render package shop: Deployment.apps d8a-test-web is rendered twice"},
 		},
 		"a duplicate key": {
 			files: map[string]string{"templates/server.yaml": "kind: Deployment\n" + server},

@@ -253,7 +253,7 @@ spec:
   validationActions:
   - Deny
 ---
-# The controller fills in how it is asked, with the authority of its certificate. Until
+# The controller adds the webhooks and their CA bundle when it starts. Until
 # then no webhook is called.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration

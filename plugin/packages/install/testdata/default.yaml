@@ -280,9 +280,9 @@ subjects:
   name: tazuna-packages
   namespace: tazuna-system
 ---
-# What the controller may do in the namespaces of applications: the cluster puts
-# together what ClusterRoles with this label allow. Where packages have objects of other
-# kinds, add a ClusterRole with it.
+# Permissions in the namespaces of applications. The cluster aggregates all
+# ClusterRoles with this label. If packages contain other kinds, add a ClusterRole
+# with the label.
 aggregationRule:
   clusterRoleSelectors:
   - matchLabels:
@@ -749,7 +749,7 @@ spec:
   validationActions:
   - Deny
 ---
-# The controller fills in how it is asked, with the authority of its certificate. Until
+# The controller adds the webhooks and their CA bundle when it starts. Until
 # then no webhook is called.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
