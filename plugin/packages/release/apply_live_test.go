@@ -348,7 +348,7 @@ func TestExternalDependency(t *testing.T) {
 	assert.Equal(t, map[string]bool{"db": true, "cache": true}, made)
 	assert.False(t, w.get("v1", "ConfigMap", "d8a-shop-a").GetCreationTimestamp().Time.Before(w.get("v1", "ConfigMap", "db").GetCreationTimestamp().Time))
 
-	w.service.Limit = 2 * time.Second
+	w.service.Limit = 5 * time.Second
 	_, err = w.fail(configMap("d8a-shop-a", "no.external-dependency.werf.io/resource: 'secret/none'"))
 	assert.ErrorContains(t, err, "waiting for external object secret/none")
 	assert.ErrorContains(t, err, "not found")
