@@ -268,7 +268,7 @@ func TestDeletionHeldByAFinalizer(t *testing.T) {
 			ns := pruning(t, h, `{apiVersion: v1, kind: Namespace, metadata: {name: x}}`)
 			other := pruning(t, h, `{apiVersion: v1, kind: ConfigMap, metadata: {name: other, namespace: x}}`)
 			r := h.run(ns, crd, old, other)
-			assert.Equal(t, "not gone after 10s: held by demo.example/dock", of(r, "old").Reason)
+			assert.Equal(t, "not deleted after 10s: held by demo.example/dock", of(r, "old").Reason)
 			assert.Equal(t, OutcomeSkipped, of(r, "x").Outcome)
 			assert.Equal(t, OutcomeSkipped, of(r, "boats.demo.example").Outcome)
 			assert.Equal(t, OutcomeDeleted, of(r, "other").Outcome)

@@ -54,7 +54,7 @@ kind: Job
 metadata: {name: d8a-{{ .Application.Instance.Name }}-never}
 spec:
   template:
-    metadata: {annotations: {standin.tazuna.dev/waiting: ImagePullBackOff}}
+    metadata: {annotations: {standin.tazuna.dev/waiting: CreateContainerConfigError}}
     spec: {restartPolicy: Never, containers: [{name: never, image: never}]}
 `
 

@@ -72,7 +72,7 @@ func checkExample(t *testing.T, s site, command, want string) {
 const applicationsHeading = "\n## An application isn't ready\n"
 
 // TestPackagesTroubleshooting runs the examples for applications in docs/troubleshooting.md while a
-// controller runs. The node simulates Pods whose image can't be pulled. If an output appears with a
+// controller runs. The node simulates Pods that can't start. If an output appears with a
 // delay, the test waits for it.
 func TestPackagesTroubleshooting(t *testing.T) {
 	t.Parallel()
@@ -84,7 +84,7 @@ func TestPackagesTroubleshooting(t *testing.T) {
 	require.True(t, found, "%s has no section for applications", name)
 	document := strings.ReplaceAll(examples,
 		"metadata: {labels: {app: d8a-{{ .Application.Instance.Name }}-migrate}}",
-		"metadata: {labels: {app: d8a-{{ .Application.Instance.Name }}-migrate}, annotations: {standin.tazuna.dev/waiting: ImagePullBackOff}}")
+		"metadata: {labels: {app: d8a-{{ .Application.Instance.Name }}-migrate}, annotations: {standin.tazuna.dev/waiting: CreateContainerConfigError}}")
 	require.NotEqual(t, examples, document)
 	w := newPackagesMasking(t, s, 1) // provides a controller
 	w.more = []string{"XDG_RUNTIME_DIR=" + filepath.Dir(w.socket)}

@@ -145,7 +145,7 @@ func TestLoadFailures(t *testing.T) {
 	} {
 		assert.Equal(t, want, texts[file], file)
 	}
-	assert.Contains(t, texts["d-interp.sh"], "the interpreter that its first line names is not there")
+	assert.Contains(t, texts["d-interp.sh"], "the interpreter in its first line, doesn't exist")
 	assert.Contains(t, texts["h-binary"], "hook hooks/h-binary (--config): start ")
 	assert.Len(t, failure.Failures, 9)
 	assert.Equal(t, strings.Count(err.Error(), "hooks/0-good"), 0)

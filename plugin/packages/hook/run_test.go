@@ -83,7 +83,7 @@ func TestRunFails(t *testing.T) {
 			"hook hooks/one.sh (onStartup): exit code 3\n  the reason",
 		},
 		"reason on standard output": {"echo 'a line'; exit 1", "hook hooks/one.sh (onStartup): exit code 1\n  a line"},
-		"killed by another process": {"kill -KILL $$", "hook hooks/one.sh (onStartup): was ended by signal: killed"},
+		"killed by another process": {"kill -KILL $$", "hook hooks/one.sh (onStartup): was killed by signal: killed"},
 		"broken values patch": {
 			`printf '[{"op":"add","path":"/a","value":1},{"op":"ad' > "$VALUES_JSON_PATCH_PATH"`,
 			"hook hooks/one.sh (onStartup): VALUES_JSON_PATCH_PATH: line 1, column 46: not JSON: unexpected EOF",

@@ -193,7 +193,7 @@ func TestOrder(t *testing.T) {
 		"in the order of the templates": {configMap("a", "") + configMap("b", ""), "a b", ""},
 		"weights":                       {configMap("a", "werf.io/weight: '1'") + configMap("b", "") + configMap("c", "werf.io/weight: '-1'"), "c b a", ""},
 		"dependency":                    {configMap("a", "werf.io/deploy-dependency-x: 'state=present,name=b'") + configMap("b", ""), "b a", ""},
-		"circle":                        {configMap("a", "werf.io/deploy-dependency-x: 'state=ready,name=b'") + configMap("b", "werf.io/deploy-dependency-x: 'state=ready,name=a'"), "a b", "are ignored, because these wait for each other in a circle"},
+		"circle":                        {configMap("a", "werf.io/deploy-dependency-x: 'state=ready,name=b'") + configMap("b", "werf.io/deploy-dependency-x: 'state=ready,name=a'"), "a b", "are ignored: dependency cycle"},
 		"dependencies override weights": {configMap("a", "werf.io/deploy-dependency-x: 'state=ready,name=b'") + configMap("b", "werf.io/weight: '1'"), "b a", ""},
 		"dependencies override the order of kinds": {
 			configMap("a", "werf.io/deploy-dependency-x: 'state=ready,kind=Deployment'") + deployment("d", ""), "d a", "",

@@ -50,7 +50,7 @@ func orderOf(p *plan.Plan, rules map[object.Ref]nelm.Rules, answerable bool) (st
 	graph, err := base.Linked(r.groups, r.links)
 	var circle *order.CycleError
 	if errors.As(err, &circle) {
-		r.warnings = append(r.warnings, "the dependency annotations are ignored, because "+circle.Error())
+		r.warnings = append(r.warnings, "the dependency annotations are ignored: "+circle.Error())
 		graph, err = base.Linked(r.groups, r.links[:sure])
 	}
 	r.graph = graph

@@ -11,7 +11,7 @@ import (
 // standard lists the supported keywords of OpenAPI v3. Other keywords would silently check
 // nothing.
 var standard = []string{
-	"$ref", "additionalItems", "additionalProperties", "allOf", "anyOf", "default", "definitions",
+	"$ref", "$schema", "additionalItems", "additionalProperties", "allOf", "anyOf", "default", "definitions",
 	"dependencies", "deprecated", "description", "discriminator", "enum", "example", "exclusiveMaximum",
 	"exclusiveMinimum", "externalDocs", "format", "items", "maxItems", "maxLength", "maxProperties",
 	"maximum", "minItems", "minLength", "minProperties", "minimum", "multipleOf", "not", "nullable",

@@ -102,7 +102,6 @@ func TestParseBatchRefuses(t *testing.T) {
 			`[{"configVersion":"v1","metadata":{"name":"a"},"onStartup":1},{"configVersion":"v1","metadata":{"name":"b"},"schedule":[{"name":"s","crontab":"x"}]}]`,
 			`hook "b": binding "s": hooks[1].schedule[0].crontab: crontab "x": expected 5 to 6 fields, found 1: [x]`,
 		},
-		"no binding":  {`[{"configVersion":"v1","metadata":{"name":"a"}}]`, `hook "a": hooks[0]: the configuration has no bindings, so the hook would never run`},
 		"no metadata": {`[{"onStartup":1}]`, `hook "hooks[0]": hooks[0].configVersion: is missing: wanted v1`},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -110,4 +109,10 @@ func TestParseBatchRefuses(t *testing.T) {
 			assert.EqualError(t, err, tt.want)
 		})
 	}
+}
+
+func TestBatchHookWithoutBindingsIsAccepted(t *testing.T) {
+	batch, _, err := ParseBatch([]byte(`[{"configVersion":"v1","metadata":{"name":"a"}}]`), shop())
+	assert.NoError(t, err)
+	assert.Len(t, batch.Hooks, 1)
 }

@@ -112,7 +112,7 @@ func (p *parser) order(value any, at string) int64 { return p.Integer(value, at,
 // checkConfig runs the checks that need the whole configuration of a hook.
 func (p *parser) checkConfig(config *Config, at string) {
 	bindings := len(config.Orders) + len(config.Schedules) + len(config.Kubernetes)
-	if bindings == 0 && at != readinessKey { // "hook ready" runs without a trigger
+	if bindings == 0 && !p.batch { // Deckhouse accepts a hook of a batch binary without bindings
 		p.Found(at, "the configuration has no bindings, so the hook would never run")
 	}
 	p.uniqueKubernetes(config, at)

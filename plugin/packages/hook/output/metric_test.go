@@ -185,3 +185,7 @@ func TestParseVerdict(t *testing.T) {
 		})
 	}
 }
+
+func TestMetricNamesMayHaveHyphens(t *testing.T) {
+	assert.Regexp(t, metricName, "queue-length.total")
+}
