@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 )
 
@@ -18,7 +19,7 @@ type exportOptions struct {
 func newSecretToGenesisSecret(env *Env) *cobra.Command {
 	o := &exportOptions{}
 	cmd := &cobra.Command{
-		Use:   "secret-to-genesissecret --op-host HOST --vault VAULT",
+		Use:   "secret-to-genesissecret --op-host HOST [--vault VAULT]",
 		Short: "Export live Secrets to 1Password, and write GenesisSecret files that recreate them",
 		Long: `Uses op to create a 1Password item NAMESPACE.NAME for each Secret of a namespace, and
 writes a GenesisSecret file for it. Existing items are never changed. If an item has
@@ -35,27 +36,33 @@ Exit codes: 0 done, 1 if a Secret could not be exported.`,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
 	f := cmd.Flags()
-	f.StringVar(&o.Host, "op-host", "", "The host in the addresses of items, op://HOST/VAULT/ITEM")
-	f.StringVar(&o.Vault, "vault", "", "The vault of the items")
-	f.StringVar(&o.Note, "note", "", "The note of new items")
+	f.StringVar(&o.Host, "op-host", "", "Host in the item addresses, op://HOST/VAULT/ITEM (required)")
+	f.StringVar(&o.Vault, "vault", "", "Vault for the items. Optional if op lists only one vault")
+	f.StringVar(&o.Note, "note", "", "Note to add to new items")
 	f.StringVarP(&o.Selector, "selector", "l", "", "Label selector for Secrets, as in kubectl")
 	f.StringVar(&o.Selector, "label-selector", "", "Accepted for old scripts: the same as --selector")
 	_ = f.MarkHidden("label-selector")
 	f.StringVar(&o.NameRegex, "name-regex", "", "Regular expression for Secret names (Go, not anchored)")
 	f.BoolVarP(&o.AllNamespaces, "all-namespaces", "A", false, "Export from all namespaces, to files named NAMESPACE.NAME.yaml")
 	f.StringVar(&o.Dir, "dump-dir", ".", "Directory for the files")
-	f.BoolVar(&o.DryRun, "dry-run", false, "Only show the planned steps. Still lists the vault's item titles with op")
+	f.BoolVar(&o.DryRun, "dry-run", false, "Only show the planned steps. With --vault, op still lists the item titles")
 	f.BoolVarP(&o.yes, "yes", "y", false, "Don't ask before writing")
 	return cmd
 }
 
 func (o *exportOptions) run(ctx context.Context, env *Env) error {
-	if o.Host == "" || o.Vault == "" && !o.DryRun {
-		return errors.New("--op-host and --vault: wanted both, they name where the items go. --dry-run needs no --vault")
+	if o.Host == "" {
+		return errors.New("--op-host is required, for example --op-host example.1password.com")
 	}
 	client, err := env.connect()
 	if err != nil {
 		return err
+	}
+	if o.Vault == "" && !o.DryRun {
+		if o.Vault, err = secretsource.OnlyVault(ctx, secretsource.RunCommand); err != nil {
+			return err
+		}
+		env.note("note: using %s, the only vault that op lists", o.Vault)
 	}
 	o.Confirm = func(question string) error {
 		return env.confirm(ctx, o.yes, question, client.Context().Context)

@@ -112,6 +112,31 @@ func (e *Exporter) describe(o object.Object, out Export) ([]byte, error) {
 // applySetLabel links an object to its ApplySet. A recreated Secret gets its own label.
 const applySetLabel = "applyset.kubernetes.io/part-of"
 
+// OnlyVault returns the name of the user's only vault. It fails if the user has several.
+func OnlyVault(ctx context.Context, run Command) (string, error) {
+	answer, err := run(ctx, "op", "--format", "json", "vault", "list")
+	if err != nil {
+		return "", fmt.Errorf("list vaults: %w", err)
+	}
+	var vaults []struct {
+		Name string `json:"name"`
+	}
+	if err := json.Unmarshal(answer, &vaults); err != nil {
+		return "", errors.New("list vaults: the output of op isn't a JSON list")
+	}
+	if len(vaults) == 0 {
+		return "", errors.New("op lists no vault: create one, or check op's account")
+	}
+	var names []string
+	for _, v := range vaults {
+		names = append(names, v.Name)
+	}
+	if len(names) > 1 {
+		return "", fmt.Errorf("op lists %d vaults: use --vault with one of %s", len(names), strings.Join(names, ", "))
+	}
+	return names[0], nil
+}
+
 // Titles counts the items of the vault by title.
 func (e *Exporter) Titles(ctx context.Context) (map[string]int, error) {
 	if err := checkWord(e.Vault); err != nil {
