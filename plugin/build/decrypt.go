@@ -22,10 +22,15 @@ func (b Builder) plain(ctx context.Context, m Manifest, data []byte, name string
 		return nil, fmt.Errorf("%s is encrypted with SOPS: files of an artifact aren't decrypted with your keys", name)
 	}
 	data, values, err := secretsource.Decrypt(ctx, b.run, data, name)
+	b.hide(values)
+	return data, err
+}
+
+// hide adds values that are masked in all objects and errors of the build.
+func (b Builder) hide(values []string) {
 	b.decrypted.mu.Lock()
 	defer b.decrypted.mu.Unlock()
 	b.decrypted.secrets = b.decrypted.secrets.With(object.NewSecrets(values...))
-	return data, err
 }
 
 // reader returns the function that reads the values files of a manifest.

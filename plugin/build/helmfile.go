@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/helmfile"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -24,6 +25,10 @@ const TypeHelmfile = "helmfile"
 
 // releasesAtOnce is the number of releases that are fetched and rendered concurrently.
 const releasesAtOnce = 4
+
+// unresolvedAddress is only a warning, because a later step such as "vals eval" may resolve the address.
+const unresolvedAddress = ": a ref+ address in its values reaches the chart unresolved. " +
+	"To resolve it, set helmfile.allowProgram in the manifest, or use --helmfile-program"
 
 type helmfileOptions struct {
 	vars                     []helmfile.Var
@@ -238,18 +243,26 @@ func (b Builder) helmfileRelease(ctx context.Context, o *helmfileOptions, m Mani
 	if source.Path != "" {
 		source.Within = m.Within
 	}
-	values := r.Values
+	list := r.Values
 	for _, extra := range o.extraValueFiles {
-		values = append(values, helmfile.ValuesOf{File: extra})
+		list = append(list, helmfile.ValuesOf{File: extra})
 	}
 	all := map[string]any{}
-	for _, v := range values {
-		if all, err = v.Merge(all, dir, b.reader(ctx, m)); err != nil {
+	var warnings []object.Warning
+	for i, v := range list {
+		values, err := v.Read(dir, b.reader(ctx, m))
+		if err != nil {
 			return content{}, err
 		}
+		if i < len(r.Values) && helmfile.HasAddress(values) {
+			warnings = append(warnings, object.Warning{Origin: object.Origin{File: file.Path, Line: r.Line}, Text: "release " + r.Name + unresolvedAddress})
+		}
+		all = chart.MergeValues(all, values)
 	}
-	return b.render(ctx, release{
+	rendered, err := b.render(ctx, release{
 		name: r.Name, namespace: cmp.Or(r.Namespace, m.DefaultNamespace), source: source, values: all,
 		includeCRDs: o.includeCRDs, kubeVersion: o.kubeVersion,
 	})
+	rendered.Warnings = append(rendered.Warnings, slices.Compact(warnings)...)
+	return rendered, err
 }

@@ -12,8 +12,6 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/helmfile"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // usesProgram reports whether the program helmfile renders a manifest. Only the files decide,
@@ -23,7 +21,7 @@ func (b Builder) usesProgram(ctx context.Context, m Manifest) bool {
 	if !ok || !o.allowProgram && !b.HelmfileProgram {
 		return false
 	}
-	b.Lenient = false
+	b.Lenient, b.decrypted = false, &decrypted{}
 	_, file, err := b.readHelmfile(ctx, m)
 	if err != nil {
 		var unreadable *helmfile.UnreadableError
@@ -35,7 +33,8 @@ func (b Builder) usesProgram(ctx context.Context, m Manifest) bool {
 			_, err = os.Stat(filepath.Join(source.Path, "Chart.yaml")) // helmfile also takes plain objects
 		}
 		return err != nil || strings.Contains(r.Name+r.Version, "{{") || slices.ContainsFunc(r.Values, func(v helmfile.ValuesOf) bool {
-			return strings.ContainsAny(v.File, "{*:") || strings.Contains(string(v.Inline), "ref+")
+			values, _ := v.Read(filepath.Dir(file.Path), b.reader(ctx, m)) // the engine that renders reports the error
+			return strings.ContainsAny(v.File, "{*:") || helmfile.HasAddress(values)
 		})
 	})
 }
@@ -56,11 +55,12 @@ func (b Builder) runHelmfile(ctx context.Context, m Manifest) (content, error) {
 	}
 	program.Flags = append(program.Flags, "--kube-version="+cmp.Or(cluster.KubeVersion, chart.DefaultKubeVersion),
 		"--args=--api-versions="+strings.Join(append([]string{"v1"}, cluster.APIVersions...), ","))
-	releases, err := program.Render(ctx)
+	releases, fetched, err := program.Render(ctx)
 	if err != nil {
 		return content{}, err
 	}
-	all, file := content{secrets: object.NewSecrets(program.Vars.Hidden()...)}, &helmfile.File{Path: m.Path, CreateNamespace: true}
+	b.hide(append(fetched, program.Vars.Hidden()...))
+	all, file := content{}, &helmfile.File{Path: m.Path, CreateNamespace: true}
 	for _, r := range releases {
 		result, err := chart.ReadOutput(r.Files)
 		if err != nil {
@@ -78,25 +78,21 @@ func (b Builder) runHelmfile(ctx context.Context, m Manifest) (content, error) {
 func (b Builder) helmfileProgram(ctx context.Context, m Manifest) (helmfile.Program, error) {
 	o, _ := m.Options.(*helmfileOptions)
 	if m.Within != "" || b.Registry.Offline {
-		return helmfile.Program{}, errors.New("this helmfile needs the program helmfile, which runs neither for an artifact nor with --offline")
+		return helmfile.Program{}, errors.New("this helmfile needs the program helmfile, which doesn't run for artifacts or with --offline")
 	}
 	path, err := helmfilePath(m.Path)
 	if err != nil { // a directory such as helmfile.d
 		path = m.Path
 	}
 	p := helmfile.Program{
-		Path: canonical(path), Environment: b.Environment,
-		// Releases without a namespace must see the one that their objects get.
-		Run: func(ctx context.Context, name string, args ...string) ([]byte, error) {
-			return b.run(secretsource.WithEnv(ctx, "HELM_NAMESPACE="+b.releaseNamespace(release{namespace: m.DefaultNamespace})), name, args...)
-		},
-		Encrypted: func(path string) error { _, err := b.reader(ctx, m)(path); return err },
+		Path: canonical(path), Environment: b.Environment, Run: b.run, Read: b.reader(ctx, m),
+		Namespace: b.releaseNamespace(release{namespace: m.DefaultNamespace}),
 	}
 	if o.includeCRDs {
 		p.Flags = append(p.Flags, "--include-crds")
 	}
 	for _, file := range o.extraValueFiles {
-		p.Flags = append(p.Flags, "--values="+below(filepath.Dir(p.Path), file))
+		p.ValuesFiles = append(p.ValuesFiles, below(filepath.Dir(p.Path), file))
 	}
 	p.Vars, err = b.helmfileVars(ctx, o, m, path)
 	return p, err

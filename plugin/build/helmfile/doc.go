@@ -1,5 +1,5 @@
-// Package helmfile reads the repositories and releases of a helmfile. It renders
-// nothing.
+// Package helmfile reads the repositories and releases of a helmfile. For a file that Parse
+// can't read, Program runs the installed program helmfile.
 //
 // # Flow
 //
@@ -13,7 +13,9 @@
 //   - An unsupported field that could change the rendered objects is an error with file
 //     and line, or a warning in lenient mode. A field that can't change them (needs,
 //     wait, labels …) is a warning.
-//   - Templates have no functions that read the environment, files or the network,
+//   - For Parse, templates have no functions that read the environment, files or the network,
 //     because a helmfile may come from an untrusted source.
 //   - Error texts never contain values of secret variables.
+//   - If the program may fetch secrets, each value that it passes to Helm is reported as secret,
+//     unless the value is written in an input file. The program's error messages are then hidden.
 package helmfile

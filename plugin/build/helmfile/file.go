@@ -70,9 +70,8 @@ type ValuesOf struct {
 	Where  string
 }
 
-// Merge merges the values into base. dir is the directory of the helmfile. read reads a
-// file.
-func (v ValuesOf) Merge(base map[string]any, dir string, read func(path string) ([]byte, error)) (map[string]any, error) {
+// Read returns the values. dir is the directory of the helmfile. read reads a file.
+func (v ValuesOf) Read(dir string, read func(path string) ([]byte, error)) (map[string]any, error) {
 	text, where := v.Inline, v.Where
 	if v.File != "" {
 		where = v.File
@@ -84,11 +83,12 @@ func (v ValuesOf) Merge(base map[string]any, dir string, read func(path string) 
 			return nil, fmt.Errorf("read values: %w", err)
 		}
 	}
-	values, err := chart.ReadValues(text, where)
-	if err != nil {
-		return nil, err
-	}
-	return chart.MergeValues(base, values), nil
+	return chart.ReadValues(text, where)
+}
+
+// HasAddress reports whether values have a ref+ address, which only the program helmfile resolves.
+func HasAddress(values map[string]any) bool {
+	return slices.ContainsFunc(scalarsIn(values), func(s scalar) bool { return address.MatchString(s.value) })
 }
 
 // Source returns the location of a release's chart. A declared repository takes

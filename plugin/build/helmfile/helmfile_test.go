@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chartsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 )
@@ -65,12 +66,13 @@ func TestParse(t *testing.T) {
 		return []byte("env: file\nlist: [1]\n"), nil
 	}
 	for _, v := range r.Values {
-		values, err = v.Merge(values, "hf", read)
+		more, err := v.Read("hf", read)
 		require.NoError(t, err)
+		values = chart.MergeValues(values, more)
 	}
 	assert.Equal(t, map[string]any{"env": "prod", "kept": true, "list": []any{float64(1)}, "deep": map[string]any{"x": "1"}}, values)
-	_, err = r.Values[0].Merge(nil, "hf", func(string) ([]byte, error) { return nil, errors.New("gone") })
-	require.EqualError(t, err, "read values: gone")
+	_, err = r.Values[0].Read("hf", func(string) ([]byte, error) { return nil, errors.New("missing") })
+	require.EqualError(t, err, "read values: missing")
 }
 
 func TestReleasesCreateTheirNamespaceByDefault(t *testing.T) {

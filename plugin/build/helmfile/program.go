@@ -1,7 +1,6 @@
 package helmfile
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -13,21 +12,32 @@ import (
 	"slices"
 	"strings"
 
-	"sigs.k8s.io/yaml"
+	"github.com/Masterminds/semver/v3"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
+// firstWithPostRenderer is the first helmfile that runs a post-renderer when Helm 3 writes files.
+const firstWithPostRenderer = "1.4.5"
+
 // Program renders a helmfile with the installed program helmfile.
 type Program struct {
-	Run func(ctx context.Context, name string, args ...string) ([]byte, error)
-	// Path is a helmfile, or a directory of helmfiles.
+	Run secretsource.Command
+	// Path is the absolute path of a helmfile, or of a directory of helmfiles.
 	Path, Environment string
-	Vars              Values
+	// Namespace is the namespace of releases that name none.
+	Namespace string
+	Vars      Values
 	// Flags are further flags for "helmfile template".
 	Flags []string
-	// Encrypted is called for each file under "secrets", before anything is rendered.
-	Encrypted func(path string) error
+	// ValuesFiles are merged over the values of every release.
+	ValuesFiles []string
+	// Read reads a file, and decrypts it if it is encrypted with SOPS.
+	Read func(path string) ([]byte, error)
+
+	// dir is the private directory for all temporary files, including those of helmfile.
+	dir string
 }
 
 // Rendered is the output for one release.
@@ -37,96 +47,104 @@ type Rendered struct {
 	Files map[string]string
 }
 
-// Render renders all releases. Its temporary files are in a private directory.
-func (p Program) Render(ctx context.Context) (all []Rendered, err error) {
-	dir, err := os.MkdirTemp("", "tazuna-helmfile-")
+// Render renders all releases. secrets are the values that helmfile may have fetched from a secret
+// store. The caller must mask them.
+func (p Program) Render(ctx context.Context) (all []Rendered, secrets []string, err error) {
+	if p.dir, err = os.MkdirTemp("", "tazuna-helmfile-"); err != nil {
+		return nil, nil, err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(p.dir)) }()
+	in := newInputs(p)
+	states, err := p.states(ctx, in)
 	if err != nil {
+		return nil, nil, err
+	}
+	if err := p.checkPostRenderer(ctx, states); err != nil {
+		return nil, nil, err
+	}
+	if all, err = p.template(ctx, in, states); err != nil || !in.fetchesSecrets() {
+		return all, nil, err
+	}
+	secrets, err = p.fetchedValues(ctx, in, states, all)
+	return all, secrets, err
+}
+
+// template runs "helmfile template". It leaves the values files that helmfile generates in valuesDir.
+func (p Program) template(ctx context.Context, in *inputs, states []state) ([]Rendered, error) {
+	out := filepath.Join(p.dir, "out")
+	flags := slices.Concat(p.Flags, []string{
+		"--skip-cleanup", "--output-dir=" + out, "--output-dir-template={{.OutputDir}}/{{.Release.Namespace}}@{{.Release.Name}}",
+	})
+	for i, file := range p.ValuesFiles {
+		plain := filepath.Join(p.dir, fmt.Sprintf("extra-%d.yaml", i))
+		data, err := p.Read(file)
+		if err := cmp.Or(err, os.WriteFile(plain, data, 0o600)); err != nil {
+			return nil, fmt.Errorf("read values: %w", err)
+		}
+		flags = append(flags, "--values="+plain)
+	}
+	if _, err := p.runOnFile(ctx, in, "template", flags...); err != nil {
 		return nil, err
 	}
-	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	vars, err := json.Marshal(p.Vars.all)
-	if err := cmp.Or(err, os.WriteFile(filepath.Join(dir, "vars.yaml"), vars, 0o600)); err != nil {
-		return nil, err
-	}
-	releases, err := p.releases(ctx, dir)
-	if err != nil {
-		return nil, err
-	}
-	out := filepath.Join(dir, "out")
-	_, err = p.run(ctx, dir, "template", append(p.Flags, "--output-dir="+out, "--output-dir-template={{.OutputDir}}/{{.Release.Namespace}}@{{.Release.Name}}")...)
-	if err != nil {
-		return nil, err
+	var releases []Release
+	for _, s := range states {
+		for _, r := range s.Releases {
+			releases = append(releases, Release{Name: r.Name, Namespace: r.Namespace, CreateNamespace: cmp.Or(r.CreateNamespace, s.HelmDefaults.CreateNamespace)})
+		}
 	}
 	return collect(os.DirFS(out), releases)
 }
 
-func (p Program) run(ctx context.Context, dir, command string, flags ...string) ([]byte, error) {
-	args := []string{command, "--file=" + p.Path, "--environment=" + cmp.Or(p.Environment, "default"), "--quiet", "--no-color"}
+func (p Program) valuesDir() string { return filepath.Join(p.dir, "values") }
+
+func (p Program) environment() string { return cmp.Or(p.Environment, "default") }
+
+// runOnFile runs a command of helmfile on the user's file.
+func (p Program) runOnFile(ctx context.Context, in *inputs, command string, flags ...string) ([]byte, error) {
+	args := []string{command, "--file=" + p.Path, "--environment=" + p.environment(), "--quiet", "--no-color"}
 	if len(p.Vars.all) > 0 {
-		args = append(args, "--state-values-file="+filepath.Join(dir, "vars.yaml"))
+		file := filepath.Join(p.dir, "vars.yaml")
+		vars, err := json.Marshal(p.Vars.all)
+		if err := cmp.Or(err, os.WriteFile(file, vars, 0o600)); err != nil {
+			return nil, err
+		}
+		args = append(args, "--state-values-file="+file)
 	}
-	out, err := p.Run(ctx, "helmfile", append(args, flags...)...)
-	if err != nil {
+	out, err := p.run(ctx, secretsource.Process{}, append(args, flags...)...)
+	var failed *secretsource.ExitError
+	switch {
+	case errors.As(err, &failed) && in.fetchesSecrets():
+		return nil, fmt.Errorf("helmfile failed, and its message is hidden because it may quote fetched secrets. To read it, run: helmfile %s",
+			strings.Join(args[:3], " "))
+	case err != nil:
 		return nil, errors.New(object.Scrub(err.Error(), p.Vars.secrets()))
 	}
 	return out, nil
 }
 
-// part has the fields that matter here of a release, of helmDefaults or of an environment.
-type part struct {
-	Name, Namespace, PostRenderer string
-	CreateNamespace               *bool
-	Secrets                       []any
+func (p Program) run(ctx context.Context, process secretsource.Process, args ...string) ([]byte, error) {
+	process.Env = []string{
+		"HELM_NAMESPACE=" + p.Namespace, "HELMFILE_UPGRADE_NOTICE_DISABLED=true",
+		"HELMFILE_TEMPDIR=" + p.valuesDir(), "TMPDIR=" + p.dir, "TMP=" + p.dir,
+	}
+	return p.Run(secretsource.WithProcess(ctx, process), "helmfile", args...)
 }
 
-// releases asks the program for the releases of the helmfile and of those that it includes.
-func (p Program) releases(ctx context.Context, dir string) ([]Release, error) {
-	out, err := p.run(ctx, dir, "build")
+// checkPostRenderer refuses a version of helmfile that may skip a post-renderer silently.
+func (p Program) checkPostRenderer(ctx context.Context, states []state) error {
+	at := slices.IndexFunc(states, func(s state) bool {
+		return slices.ContainsFunc(s.parts(), func(one part) bool { return one.PostRenderer != "" })
+	})
+	if at < 0 {
+		return nil
+	}
+	out, err := p.run(ctx, secretsource.Process{}, "--version")
 	if err != nil {
-		return nil, err
+		return err
 	}
-	var all []Release
-	for _, document := range bytes.Split(out, []byte("---\n#  Source: "))[1:] {
-		source, text, _ := bytes.Cut(document, []byte("\n"))
-		var state struct {
-			HelmDefaults part
-			Releases     []part
-			Environments map[string]part
-		}
-		if yaml.Unmarshal(text, &state) != nil { // its error may quote a value
-			return nil, fmt.Errorf(`the output of "helmfile build" for %s can't be read`, source)
-		}
-		for _, one := range append(state.Releases, state.HelmDefaults, state.Environments[cmp.Or(p.Environment, "default")]) {
-			if err := p.inspect(one, string(source)); err != nil {
-				return nil, err
-			}
-		}
-		for _, r := range state.Releases {
-			all = append(all, Release{Name: r.Name, Namespace: r.Namespace, CreateNamespace: cmp.Or(r.CreateNamespace, state.HelmDefaults.CreateNamespace)})
-		}
-	}
-	return all, nil
-}
-
-func (p Program) inspect(one part, source string) error {
-	if one.PostRenderer != "" { // Helm skips it when it writes files
-		return fmt.Errorf("%s: postRenderer isn't supported: use strategicMergePatches or jsonPatches", source)
-	}
-	for _, entry := range one.Secrets {
-		pattern, isPath := entry.(string)
-		if !isPath || strings.Contains(pattern, "://") {
-			return fmt.Errorf("%s: secrets: wanted paths of local files, so that their values can be masked", source)
-		}
-		if !filepath.IsAbs(pattern) {
-			pattern = filepath.Join(filepath.Dir(source), pattern)
-		}
-		paths, err := filepath.Glob(pattern)
-		for _, path := range paths {
-			err = errors.Join(err, p.Encrypted(path))
-		}
-		if err != nil {
-			return err
-		}
+	version, err := semver.NewVersion(strings.TrimSpace(strings.TrimPrefix(string(out), "helmfile version ")))
+	if err != nil || version.LessThan(semver.MustParse(firstWithPostRenderer)) {
+		return fmt.Errorf("%s: postRenderer needs helmfile %s or newer, found %q", states[at].source, firstWithPostRenderer, strings.TrimSpace(string(out)))
 	}
 	return nil
 }

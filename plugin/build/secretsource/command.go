@@ -14,8 +14,8 @@ import (
 // status and the standard error.
 type Command func(ctx context.Context, name string, args ...string) ([]byte, error)
 
-// maxComplaint is the maximum length of standard error in an error text, in bytes.
-const maxComplaint = 500
+// maxStderr is the maximum length of standard error in an error text, in bytes.
+const maxStderr = 500
 
 // stopDelay is how long a program may keep running after it was told to stop.
 const stopDelay = 5 * time.Second
@@ -34,14 +34,18 @@ func RunCommand(ctx context.Context, name string, args ...string) ([]byte, error
 func RunCommandInput(ctx context.Context, input []byte, name string, args ...string) ([]byte, error) {
 	cmd := exec.CommandContext(ctx, name, args...)
 	cmd.WaitDelay = stopDelay
-	if more, ok := ctx.Value(envKey{}).([]string); ok {
-		cmd.Env = append(cmd.Environ(), more...)
+	if process, ok := ctx.Value(processKey{}).(Process); ok {
+		cmd.Dir = process.Dir
+		cmd.Env = append(cmd.Environ(), process.Env...)
+		if input == nil {
+			input = process.Input
+		}
 	}
 	if input != nil {
 		cmd.Stdin = bytes.NewReader(input)
 	}
-	var out, complaint bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &complaint
+	var out, stderr bytes.Buffer
+	cmd.Stdout, cmd.Stderr = &out, &stderr
 	err := cmd.Run()
 	switch {
 	case errors.Is(err, exec.ErrNotFound):
@@ -49,28 +53,45 @@ func RunCommandInput(ctx context.Context, input []byte, name string, args ...str
 	case ctx.Err() != nil:
 		return nil, fmt.Errorf("%s was stopped: %w", name, context.Cause(ctx))
 	case err != nil:
-		return nil, fmt.Errorf("%s %s: %w%s", name, strings.Join(args[:min(len(args), 4)], " "), err, quoted(complaint.String()))
+		return nil, &ExitError{fmt.Errorf("%s %s: %w%s", name, strings.Join(args[:min(len(args), 4)], " "), err, quoted(stderr.String()))}
 	}
 	return out.Bytes(), nil
 }
 
-type envKey struct{}
+// ExitError reports a program that failed. Its text quotes the program's standard error.
+type ExitError struct{ err error }
 
-// WithEnv returns a context in which programs get further variables, as KEY=VALUE.
-func WithEnv(ctx context.Context, variables ...string) context.Context {
-	return context.WithValue(ctx, envKey{}, variables)
+func (e *ExitError) Error() string { return e.err.Error() }
+
+func (e *ExitError) Unwrap() error { return e.err }
+
+// Process has optional settings for running a program.
+type Process struct {
+	// Env has further environment variables, as KEY=VALUE.
+	Env []string
+	// Dir is the working directory.
+	Dir string
+	// Input is the standard input.
+	Input []byte
 }
 
-func quoted(complaint string) string {
-	complaint = strings.TrimSpace(complaint)
-	if complaint == "" {
+type processKey struct{}
+
+// WithProcess returns a context in which programs run with these settings.
+func WithProcess(ctx context.Context, p Process) context.Context {
+	return context.WithValue(ctx, processKey{}, p)
+}
+
+func quoted(stderr string) string {
+	stderr = strings.TrimSpace(stderr)
+	if stderr == "" {
 		return ""
 	}
-	if _, cause, found := strings.Cut(complaint, "\nSTDERR:\n"); found { // helmfile lists the arguments of Helm first
-		complaint, _, _ = strings.Cut(strings.TrimSpace(cause), "\nCOMBINED OUTPUT:")
+	if _, cause, found := strings.Cut(stderr, "\nSTDERR:\n"); found { // helmfile lists the arguments of Helm first
+		stderr, _, _ = strings.Cut(strings.TrimSpace(cause), "\nCOMBINED OUTPUT:")
 	}
-	if len(complaint) > maxComplaint {
-		complaint = strings.ToValidUTF8(complaint[:maxComplaint], "") + "…"
+	if len(stderr) > maxStderr {
+		stderr = strings.ToValidUTF8(stderr[:maxStderr], "") + "…"
 	}
-	return ": " + complaint
+	return ": " + stderr
 }

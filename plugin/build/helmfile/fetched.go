@@ -1,0 +1,153 @@
+package helmfile
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"sigs.k8s.io/kustomize/kyaml/yaml"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
+)
+
+// fetchedValues returns the values that helmfile may have fetched from a secret store. helmfile
+// doesn't report them, and a template can compute an address. So every value that helmfile passed
+// to Helm counts, unless it is written in an input file.
+func (p Program) fetchedValues(ctx context.Context, in *inputs, states []state, rendered []Rendered) ([]string, error) {
+	var passed []scalar
+	for _, path := range matching(p.valuesDir(), "*") {
+		data, err := readRegular(path)
+		if errors.Is(err, os.ErrInvalid) {
+			continue
+		}
+		values, parseErr := scalarsOf(data)
+		if err != nil || parseErr != nil { // the error may quote a value
+			return nil, fmt.Errorf("can't mask fetched secrets: can't parse the values file %s that helmfile generated", filepath.Base(path))
+		}
+		passed = append(passed, values...)
+	}
+	var secrets []string
+	for _, s := range states {
+		var addresses []string
+		for _, one := range s.parts() {
+			passed = append(passed, scalarsIn(one.Set, one.SetString, one.PostRendererArgs, one.Args, one.Hooks)...)
+			if slices.ContainsFunc(rendered, func(r Rendered) bool { return r.Name == one.Name }) {
+				addresses = append(addresses, addressesIn(one.Set, one.SetString)...)
+			}
+		}
+		passed = append(passed, scalarsIn(s.RenderedValues)...)
+		resolved, err := p.resolve(ctx, s.source, addresses)
+		if err != nil {
+			return nil, fmt.Errorf("%s: can't mask a ref+ address under set or setString: %w. Move the address to values", s.source, err)
+		}
+		secrets = append(secrets, resolved...)
+	}
+	return append(secrets, in.unwritten(passed)...), nil
+}
+
+// resolve lets helmfile resolve addresses of the helmfile source. This is needed for "set", because
+// helmfile passes its values as arguments and leaves no file.
+func (p Program) resolve(ctx context.Context, source string, addresses []string) ([]string, error) {
+	if len(addresses) == 0 {
+		return nil, nil
+	}
+	file := filepath.Join(p.dir, "addresses.yaml")
+	text, err := json.Marshal(map[string]any{"resolved": addresses})
+	if err := cmp.Or(err, os.WriteFile(file, text, 0o600)); err != nil {
+		return nil, err
+	}
+	// An address can have a relative path. If helmfile reads several files, it doesn't enter their directory.
+	dirs := []string{filepath.Dir(source)}
+	if source != p.Path {
+		dirs = slices.Compact(append(dirs, filepath.Dir(p.Path), ""))
+	}
+	var all []string
+	for _, dir := range dirs {
+		first, ok := p.embed(ctx, dir, file)
+		if !ok {
+			continue
+		}
+		if second, _ := p.embed(ctx, dir, file); !slices.Equal(first, second) {
+			return nil, errors.New("its value changes with every read")
+		}
+		all = append(all, first...)
+	}
+	if len(all) == 0 {
+		return nil, cmp.Or(ctx.Err(), errors.New("helmfile failed to resolve it a second time"))
+	}
+	return all, nil
+}
+
+// embed returns the values of a values file after helmfile has resolved its addresses in dir. It
+// drops helmfile's error, which may quote a secret.
+func (p Program) embed(ctx context.Context, dir, file string) (values []string, ok bool) {
+	input := fmt.Appendf(nil, "releases: [{name: addresses, chart: none/none, values: [%q]}]\n", file)
+	out, err := p.run(ctx, secretsource.Process{Dir: dir, Input: input}, "build", "--embed-values", "--file=-", "--environment=default", "--quiet")
+	var built struct{ Releases []struct{ Values yaml.Node } }
+	if err != nil || yaml.Unmarshal(out, &built) != nil || len(built.Releases) != 1 {
+		return nil, false
+	}
+	for _, s := range appendScalars(nil, "", &built.Releases[0].Values) {
+		values = append(values, s.value)
+	}
+	return values, true
+}
+
+// addressesIn returns the texts that have an address.
+func addressesIn(values ...any) []string {
+	var all []string
+	for _, s := range scalarsIn(values...) {
+		if strings.Contains(s.value, addressMark) {
+			all = append(all, s.value)
+		}
+	}
+	return all
+}
+
+// scalar is a value in YAML with the nearest key above it.
+type scalar struct{ key, value string }
+
+func scalarsIn(values ...any) []scalar {
+	var n yaml.Node
+	_ = n.Encode(values) // the values were read from YAML
+	return appendScalars(nil, "", &n)
+}
+
+func scalarsOf(data []byte) (all []scalar, err error) {
+	for decoder := yaml.NewDecoder(bytes.NewReader(data)); err == nil; {
+		var document yaml.Node
+		err = decoder.Decode(&document)
+		all = appendScalars(all, "", &document)
+	}
+	if errors.Is(err, io.EOF) {
+		err = nil
+	}
+	return all, err
+}
+
+func appendScalars(all []scalar, key string, n *yaml.Node) []scalar {
+	if n.Kind == yaml.ScalarNode {
+		if raw, err := base64.StdEncoding.DecodeString(n.Value); err == nil && n.Tag == "!!binary" {
+			return append(all, scalar{key, string(raw)})
+		}
+		return append(all, scalar{key, n.Value})
+	}
+	for i, child := range n.Content {
+		switch {
+		case n.Kind != yaml.MappingNode:
+			all = appendScalars(all, key, child)
+		case i%2 == 1:
+			all = appendScalars(all, n.Content[i-1].Value, child)
+		}
+	}
+	return all
+}

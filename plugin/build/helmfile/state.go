@@ -1,0 +1,110 @@
+package helmfile
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
+)
+
+// state is one helmfile as "helmfile build" prints it: templates are executed, and addresses of
+// vals aren't resolved yet.
+type state struct {
+	source, text string
+
+	Bases, Values  []any
+	HelmDefaults   part
+	Releases       []part
+	Environments   map[string]part
+	RenderedValues any
+}
+
+// part has the fields that matter here of a release, of helmDefaults or of an environment.
+type part struct {
+	Name, Namespace, PostRenderer, ValuesPathPrefix string
+	CreateNamespace                                 *bool
+
+	// These lists have paths of files and inline values.
+	Values, Defaults, Secrets, JSONPatches, StrategicMergePatches, Transformers []any
+	// These lists reach programs as arguments, without a values file.
+	Set, SetString, PostRendererArgs, Args, Hooks []any
+}
+
+// parts returns the releases and helmDefaults.
+func (s state) parts() []part { return append(slices.Clone(s.Releases), s.HelmDefaults) }
+
+// states runs "helmfile build" for the helmfile and those that it includes. It adds their files to in.
+func (p Program) states(ctx context.Context, in *inputs) ([]state, error) {
+	out, err := p.runOnFile(ctx, in, "build")
+	if err != nil {
+		return nil, err
+	}
+	var all []state
+	for _, document := range bytes.Split(out, []byte("---\n#  Source: "))[1:] {
+		source, text, _ := bytes.Cut(document, []byte("\n"))
+		s := state{source: string(source), text: string(text)}
+		if yaml.Unmarshal(text, &s) != nil { // the error may quote a value
+			return nil, fmt.Errorf(`can't parse the output of "helmfile build" for %s`, source)
+		}
+		if err := p.addFiles(in, s); err != nil {
+			return nil, err
+		}
+		all = append(all, s)
+	}
+	return all, nil
+}
+
+// addFiles adds the files that a helmfile names to in.
+func (p Program) addFiles(in *inputs, s state) error {
+	dir := filepath.Dir(s.source)
+	in.addHelmfile(s.source)
+	in.addBuilt(s.text)
+	for _, one := range append(s.parts(), s.Environments[p.environment()], part{Values: slices.Concat(s.Bases, s.Values)}) {
+		in.addPublic(one.Name + "\n" + one.Namespace)
+		paths, _ := filesOf(in, dir, one.ValuesPathPrefix, one.Values)
+		patches, _ := filesOf(in, dir, "", slices.Concat(one.Defaults, one.JSONPatches, one.StrategicMergePatches, one.Transformers))
+		for _, path := range append(paths, patches...) {
+			in.addFile(path, dir, true)
+		}
+		paths, inline := filesOf(in, dir, one.ValuesPathPrefix, one.Secrets)
+		in.opaque = in.opaque || inline
+		for _, path := range paths {
+			if err := p.addSecrets(in, path); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// addSecrets adds a file that is listed under "secrets". Program.Read learns the values of a SOPS
+// file. The values of any other file are found by fetchedValues.
+func (p Program) addSecrets(in *inputs, path string) error {
+	plain, err := p.Read(path)
+	raw, rawErr := readRegular(path)
+	in.scan(string(plain))
+	in.opaque = in.opaque || secretsource.SOPSFormat(raw) == ""
+	return errors.Join(err, rawErr)
+}
+
+// filesOf returns the existing local files in a list of paths, patterns and inline values.
+func filesOf(in *inputs, dir, prefix string, entries []any) (paths []string, hasInline bool) {
+	for _, entry := range entries {
+		switch pattern, isPath := entry.(string); {
+		case !isPath:
+			hasInline = true
+		case strings.Contains(pattern, "://"):
+			in.opaque = true
+		default:
+			paths = append(paths, matching(dir, prefix+pattern)...)
+		}
+	}
+	return paths, hasInline
+}
