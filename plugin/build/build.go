@@ -13,7 +13,7 @@ import (
 type EmptyError struct {
 	// Manifest is the name of the manifest, Path its path.
 	Manifest, Path string
-	// Reason tells where Build looked for objects. It may be empty.
+	// Reason describes where Build looked for objects. It may be empty.
 	Reason string
 }
 
@@ -23,7 +23,7 @@ func (e *EmptyError) Error() string {
 	if e.Reason != "" {
 		text += ": " + e.Reason
 	}
-	return text + "; if that is meant, use --allow-empty"
+	return text + ". If that is intended, use --allow-empty"
 }
 
 // content is what one source provides: objects, kapp rules, releases and text.

@@ -125,6 +125,6 @@ func TestNullMeansNotGiven(t *testing.T) {
 
 func TestDuplicateObjectNamesBothPlaces(t *testing.T) {
 	_, err := finished(t, yamlAt("testdata/cases/I01/two-versions.yaml"))
-	require.EqualError(t, err, `HorizontalPodAutoscaler.autoscaling default/same is there twice: testdata/cases/I01/two-versions.yaml: document 1, line 1 (manifest set); and testdata/cases/I01/two-versions.yaml: document 2, line 8 (manifest set); autoscaling/v2 and autoscaling/v1 are versions of the same object
-HorizontalPodAutoscaler.autoscaling default/same is there twice: testdata/cases/I01/two-versions.yaml: document 1, line 1 (manifest set); and testdata/cases/I01/two-versions.yaml: document 3, line 15 (manifest set)`)
+	require.EqualError(t, err, `HorizontalPodAutoscaler.autoscaling default/same is defined twice: testdata/cases/I01/two-versions.yaml: document 1, line 1 (manifest set); and testdata/cases/I01/two-versions.yaml: document 2, line 8 (manifest set); autoscaling/v2 and autoscaling/v1 are versions of the same object
+HorizontalPodAutoscaler.autoscaling default/same is defined twice: testdata/cases/I01/two-versions.yaml: document 1, line 1 (manifest set); and testdata/cases/I01/two-versions.yaml: document 3, line 15 (manifest set)`)
 }

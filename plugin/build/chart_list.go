@@ -25,7 +25,7 @@ type ChartUse struct {
 	// Version is the version that the file requires. For a chart on disk it is the
 	// chart's own version. Empty means the highest version.
 	Version string
-	// File and Line tell where the release is defined. They are empty for a manifest of
+	// File and Line are the position of the release. They are empty for a manifest of
 	// type helm, because the manifest itself defines the release.
 	File   string
 	Line   int
@@ -64,7 +64,7 @@ func chartsOfORAS(ctx context.Context, b Builder, m Manifest) (all []ChartUse, e
 func chartOfHelm(ctx context.Context, b Builder, m Manifest) ([]ChartUse, error) {
 	o, ok := m.Options.(*helmOptions)
 	if !ok {
-		return nil, errors.New("there are no options of type helm")
+		return nil, errors.New("the manifest has no helm options")
 	}
 	source := o.source(m)
 	var err error

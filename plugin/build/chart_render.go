@@ -49,7 +49,7 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 	}
 	all, err := modes{Builder: b, release: r, chart: c, request: request}.render(ctx)
 	if err != nil {
-		return content{}, discreet(err, found.bodies...)
+		return content{}, scrubError(err, found.bodies...)
 	}
 	of := &all.releases[0]
 	of.Unanswered = slices.Concat(of.Unanswered, unanswered, unread(c, r, capabilities.Unread))
@@ -76,7 +76,7 @@ func (b Builder) rendered(r release, result *chart.Result) content {
 	all.Warnings = result.Warnings
 	if b.Cluster == nil && len(result.Lookups) > 0 {
 		all.Warnings = append(all.Warnings, object.Warning{Text: fmt.Sprintf(
-			"release %s: the chart looks for objects in the cluster (%s), and found nothing without one: what it makes of that may differ",
+			"release %s: the chart looks up objects in the cluster (%s). Without a cluster it finds none, so its output may differ",
 			r.name, asked(result.Lookups))})
 	}
 	hooks := slices.Clone(result.Hooks)
@@ -115,9 +115,9 @@ func (b Builder) capabilities(ctx context.Context, r release) (all chart.Capabil
 	if b.Cluster != nil {
 		switch all, err = b.Cluster.Capabilities(ctx); {
 		case err != nil && (r.kubeVersion == "" || ctx.Err() != nil):
-			return all, nil, fmt.Errorf("release %s: ask the cluster what it serves: %w", r.name, err)
+			return all, nil, fmt.Errorf("release %s: discover the cluster's APIs: %w", r.name, err)
 		case err != nil:
-			all, unanswered = chart.Capabilities{}, []string{fmt.Sprintf("the cluster can't be asked what it serves: %v", err)}
+			all, unanswered = chart.Capabilities{}, []string{fmt.Sprintf("can't discover the cluster's APIs: %v", err)}
 		}
 	}
 	all.KubeVersion = cmp.Or(r.kubeVersion, all.KubeVersion)
@@ -132,7 +132,7 @@ func unread(c *chart.Chart, r release, groups []string) []string {
 	for _, version := range groups {
 		group, _, _ := strings.Cut(version, "/")
 		if c.Mentions(group, r.values) {
-			all = append(all, fmt.Sprintf("the chart asks for %s, and the cluster can't say which kinds that has", version))
+			all = append(all, fmt.Sprintf("the chart checks for %s, but the cluster can't list the kinds of that API", version))
 		}
 	}
 	return all

@@ -42,9 +42,9 @@ func (f *finds) remember(lookup chart.LookupFunc) chart.LookupFunc {
 	}
 }
 
-// discreet masks secret values of the bodies in the text of an error. An error without
+// scrubError masks secret values of the bodies in the text of an error. An error without
 // such values is returned unchanged.
-func discreet(err error, secrets ...map[string]any) error {
+func scrubError(err error, secrets ...map[string]any) error {
 	text := object.Scrub(err.Error(), secrets...)
 	if text == err.Error() {
 		return err

@@ -6,7 +6,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// Place tells where an object was built.
+// Place records where an object was built.
 type Place struct {
 	// Manifest is the name of the manifest. It is empty for files without a manifest.
 	Manifest string
@@ -32,7 +32,7 @@ type DuplicateError struct {
 // Error names both places. If the API versions differ, it also explains that they
 // belong to the same object.
 func (e *DuplicateError) Error() string {
-	text := fmt.Sprintf("%s is there twice: %s; and %s", e.Ref, e.First, e.Second)
+	text := fmt.Sprintf("%s is defined twice: %s; and %s", e.Ref, e.First, e.Second)
 	first, second := e.First.Object.GVK().GroupVersion(), e.Second.Object.GVK().GroupVersion()
 	if first != second {
 		text += fmt.Sprintf("; %s and %s are versions of the same object", first, second)
@@ -53,7 +53,7 @@ func (f *finisher) unique(r *Result, o object.Object) {
 	case first.Manifest != r.Manifest && object.Equal(first.Object.Body, o.Body):
 		r.Warnings = append(r.Warnings, object.Warning{
 			Origin: o.Origin, Ref: &ref,
-			Text: fmt.Sprintf("also built at %s, with equal content: it stays while either manifest has it", first),
+			Text: fmt.Sprintf("also built at %s, with equal content. The object is kept while either manifest contains it", first),
 		})
 	case first.Manifest != r.Manifest:
 		if r.Claimed == nil {

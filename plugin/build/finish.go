@@ -95,7 +95,7 @@ func (f *finisher) placed(r *Result, o object.Object) (object.Object, error) {
 	namespaced, known, err := f.scopes.namespaced(o.GVK())
 	switch {
 	case err != nil:
-		return o, fmt.Errorf("%s: %s: find out whether the kind is namespaced: %w", o.Origin, o.Ref(), err)
+		return o, fmt.Errorf("%s: %s: check whether the kind is namespaced: %w", o.Origin, o.Ref(), err)
 	case !known:
 		return o, nil
 	case namespaced && o.Namespace() == "" && o.Home != "":

@@ -61,7 +61,7 @@ func TestFinishDecidesNamespaces(t *testing.T) {
 			texts: []string{configMap}, argument: "shop", scoper: Builtin{},
 			want: []string{"ConfigMap shop/a"},
 		},
-		"the manifest's own wins": {
+		"the manifest's namespace wins": {
 			texts: []string{configMap, strings.ReplaceAll(configMap, "name: a", "name: b")}, own: "own", argument: "shop", scoper: Builtin{},
 			want: []string{"ConfigMap own/a", "ConfigMap shop/b"},
 		},
@@ -78,11 +78,11 @@ func TestFinishDecidesNamespaces(t *testing.T) {
 			want:     []string{"ClusterRole.rbac.authorization.k8s.io r"},
 			warnings: []string{`m0: m0.yaml: document 1, line 1: ClusterRole.rbac.authorization.k8s.io r: metadata.namespace "x" is ignored: the kind is cluster-scoped`},
 		},
-		"nobody knows": {
+		"unknown scope": {
 			texts: []string{widget}, argument: "shop", scoper: Builtin{},
 			want: []string{"Widget.demo.example w"},
 		},
-		"nobody to ask": {
+		"no cluster": {
 			texts: []string{configMap}, argument: "shop",
 			want: []string{"ConfigMap a"},
 		},
@@ -99,7 +99,7 @@ func TestFinishDecidesNamespaces(t *testing.T) {
 			texts: []string{crd("Namespaced"), widget}, argument: "shop", scoper: fixed{},
 			want: []string{"CustomResourceDefinition.apiextensions.k8s.io widgets.demo.example", "Widget.demo.example shop/w"},
 		},
-		"a CRD that is none": {
+		"invalid CRD": {
 			texts: []string{strings.ReplaceAll(crd("Namespaced"), "scope: Namespaced, ", ""), widget}, argument: "shop", scoper: Builtin{},
 			want: []string{"CustomResourceDefinition.apiextensions.k8s.io widgets.demo.example", "Widget.demo.example w"},
 		},
@@ -130,16 +130,16 @@ func (f failing) Namespaced(schema.GroupKind, string) (bool, bool, error) {
 	return false, false, errors.New("the server is away")
 }
 
-func TestFinishAsksOnceAKindAndSaysWhatFailed(t *testing.T) {
+func TestFinishLooksUpEachKindOnceAndReportsFailures(t *testing.T) {
 	asked := 0
 	in := results(t, widget, strings.ReplaceAll(widget, "name: w", "name: v"), crd("Cluster")+"---\n"+configMap)
 	_, err := Finish(t.Context(), in[:2], failing{&asked}, "shop")
-	require.ErrorContains(t, err, "m0.yaml: document 1, line 1: Widget.demo.example w: find out whether the kind is namespaced: the server is away")
+	require.ErrorContains(t, err, "m0.yaml: document 1, line 1: Widget.demo.example w: check whether the kind is namespaced: the server is away")
 	assert.ErrorContains(t, err, "Widget.demo.example v")
 	assert.Equal(t, 1, asked)
 }
 
-func TestFinishLeavesItsInputAlone(t *testing.T) {
+func TestFinishDoesNotChangeItsInput(t *testing.T) {
 	in := results(t, configMap, clusterRole)
 	before := []string{in[0].Objects[0].Ref().String(), in[1].Objects[0].Ref().String()}
 	out, err := Finish(t.Context(), in, Builtin{}, "shop")
@@ -166,26 +166,26 @@ func TestFinishRefusesDuplicates(t *testing.T) {
 	}{
 		"in one manifest, even with equal content": {
 			texts: []string{deployment("v1", "", "") + "---\n" + deployment("v1", "", "")},
-			want:  []string{"Deployment.apps default/web is there twice: m0.yaml: document 1, line 1 (manifest m0); and m0.yaml: document 2, line 5 (manifest m0)"},
+			want:  []string{"Deployment.apps default/web is defined twice: m0.yaml: document 1, line 1 (manifest m0); and m0.yaml: document 2, line 5 (manifest m0)"},
 		},
 		"two versions": {
 			texts: []string{deployment("v1", "", "") + "---\n" + deployment("v1beta1", "", "")},
-			want:  []string{"Deployment.apps default/web is there twice: m0.yaml: document 1, line 1 (manifest m0); and m0.yaml: document 2, line 5 (manifest m0); apps/v1 and apps/v1beta1 are versions of the same object"},
+			want:  []string{"Deployment.apps default/web is defined twice: m0.yaml: document 1, line 1 (manifest m0); and m0.yaml: document 2, line 5 (manifest m0); apps/v1 and apps/v1beta1 are versions of the same object"},
 		},
 		"namespace written and defaulted": {
 			texts: []string{deployment("v1", ", namespace: default", "") + "---\n" + deployment("v1", "", "")},
-			want:  []string{"Deployment.apps default/web is there twice: m0.yaml: document 1, line 1 (manifest m0); and m0.yaml: document 2, line 5 (manifest m0)"},
+			want:  []string{"Deployment.apps default/web is defined twice: m0.yaml: document 1, line 1 (manifest m0); and m0.yaml: document 2, line 5 (manifest m0)"},
 		},
 		"three times": {
 			texts: []string{deployment("v1", "", "") + "---\n" + deployment("v1", "", "") + "---\n" + deployment("v1", "", "")},
 			want: []string{
-				"Deployment.apps default/web is there twice: m0.yaml: document 1, line 1 (manifest m0); and m0.yaml: document 2, line 5 (manifest m0)",
-				"Deployment.apps default/web is there twice: m0.yaml: document 1, line 1 (manifest m0); and m0.yaml: document 3, line 9 (manifest m0)",
+				"Deployment.apps default/web is defined twice: m0.yaml: document 1, line 1 (manifest m0); and m0.yaml: document 2, line 5 (manifest m0)",
+				"Deployment.apps default/web is defined twice: m0.yaml: document 1, line 1 (manifest m0); and m0.yaml: document 3, line 9 (manifest m0)",
 			},
 		},
 		"equal content in two manifests": {
 			texts:    []string{deployment("v1", "", ""), deployment("v1", ", namespace: default", "")},
-			warnings: []string{"m1: m1.yaml: document 1, line 1: Deployment.apps default/web: also built at m0.yaml: document 1, line 1 (manifest m0), with equal content: it stays while either manifest has it"},
+			warnings: []string{"m1: m1.yaml: document 1, line 1: Deployment.apps default/web: also built at m0.yaml: document 1, line 1 (manifest m0), with equal content. The object is kept while either manifest contains it"},
 		},
 		"one name in two groups": {
 			texts: []string{deployment("v1", "", "") + "---\napiVersion: demo.example/v1\nkind: Deployment\nmetadata: {name: web}\n"},
@@ -213,7 +213,7 @@ func TestFinishRefusesDuplicates(t *testing.T) {
 
 // If two manifests contain the same object with different content, it belongs to the
 // first one. The other objects aren't affected.
-func TestFinishLeavesDisputesToThePlan(t *testing.T) {
+func TestFinishLeavesConflictingManifestsToThePlan(t *testing.T) {
 	one := "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n"
 	out, err := Finish(t.Context(), results(t, one, one+"data: {a: b}\n", one+"data: {a: c}\n"), Builtin{}, "default")
 	require.NoError(t, err)
@@ -221,19 +221,19 @@ func TestFinishLeavesDisputesToThePlan(t *testing.T) {
 	require.NoError(t, out[0].Disputes())
 	for i, where := range []string{"m1.yaml: document 1, line 1 (manifest m1)", "m2.yaml: document 1, line 1 (manifest m2)"} {
 		r := out[i+1]
-		require.Len(t, r.Objects, 1, "it is still one that the manifest has")
+		require.Len(t, r.Objects, 1, "the manifest still contains the object")
 		assert.Equal(t, "m0", r.Claimed[r.Objects[0].Ref()].Manifest)
 		var duplicate *DuplicateError
 		require.ErrorAs(t, r.Disputes(), &duplicate)
-		assert.EqualError(t, duplicate, "ConfigMap default/a is there twice: m0.yaml: document 1, line 1 (manifest m0); and "+where)
+		assert.EqualError(t, duplicate, "ConfigMap default/a is defined twice: m0.yaml: document 1, line 1 (manifest m0); and "+where)
 	}
 }
 
-func TestFinishNamesNoManifestWhereThereIsNone(t *testing.T) {
+func TestFinishOmitsEmptyManifestNames(t *testing.T) {
 	in := results(t, configMap, configMap)
 	in[0].Manifest, in[1].Manifest = "", ""
 	_, err := Finish(t.Context(), in, Builtin{}, "default")
-	require.EqualError(t, err, "ConfigMap default/a is there twice: m0.yaml: document 1, line 1; and m1.yaml: document 1, line 1")
+	require.EqualError(t, err, "ConfigMap default/a is defined twice: m0.yaml: document 1, line 1; and m1.yaml: document 1, line 1")
 }
 
 func TestBuiltinScopes(t *testing.T) {
@@ -267,7 +267,7 @@ func TestBuiltinScopes(t *testing.T) {
 	}
 }
 
-func TestIfMissingObjectsGiveWay(t *testing.T) {
+func TestExplicitObjectsReplaceIfMissingObjects(t *testing.T) {
 	namespace := func(ifMissing bool, labels map[string]any) object.Object {
 		body := map[string]any{"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": "shop", "labels": labels}}
 		return object.Object{Body: body, IfMissing: ifMissing}

@@ -94,7 +94,7 @@ func (o *helmOptions) source(m Manifest) chartsource.Source {
 func buildHelm(ctx context.Context, b Builder, m Manifest) (content, error) {
 	o, ok := m.Options.(*helmOptions)
 	if !ok {
-		return content{}, errors.New("there are no options of type helm")
+		return content{}, errors.New("the manifest has no helm options")
 	}
 	r := release{
 		name: o.release, namespace: o.namespace, source: o.source(m), includeCRDs: !o.skipCRDs,

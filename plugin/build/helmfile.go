@@ -113,7 +113,7 @@ func (b Builder) helmfileVars(ctx context.Context, o *helmfileOptions, m Manifes
 		}
 		given.Set(v.Name, value, v.Secret())
 	}
-	given, err := hinted(given, m, path, b.Lenient)
+	given, err := applyHintFile(given, m, path, b.Lenient)
 	if err != nil {
 		return given, err
 	}
@@ -128,9 +128,9 @@ func (b Builder) helmfileVars(ctx context.Context, o *helmfileOptions, m Manifes
 	return given, nil
 }
 
-// hinted checks the variables against the hint file next to the helmfile, if there is
+// applyHintFile checks the variables against the hint file next to the helmfile, if there is
 // one.
-func hinted(given helmfile.Values, m Manifest, path string, lenient bool) (helmfile.Values, error) {
+func applyHintFile(given helmfile.Values, m Manifest, path string, lenient bool) (helmfile.Values, error) {
 	hintPath := filepath.Join(filepath.Dir(path), helmfile.HintFile)
 	text, err := readWithin(m.Within, hintPath)
 	switch {
@@ -187,7 +187,7 @@ func (b Builder) releases(ctx context.Context, o *helmfileOptions, m Manifest, f
 		group.Go(func() error {
 			parts[i], errs[i] = b.helmfileRelease(ctx, o, m, file, r)
 			if errs[i] != nil {
-				errs[i] = fmt.Errorf("%s:%d: release %s: %w", file.Path, r.Line, r.Name, discreet(errs[i], file.Secrets))
+				errs[i] = fmt.Errorf("%s:%d: release %s: %w", file.Path, r.Line, r.Name, scrubError(errs[i], file.Secrets))
 			}
 			return nil
 		})

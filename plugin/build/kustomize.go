@@ -124,7 +124,7 @@ func run(disk filesys.FileSystem, dir string) (built resmap.ResMap, err error) {
 	}
 	defer func() {
 		if reason := recover(); reason != nil {
-			err = fmt.Errorf("kustomize failed inside: %v", reason)
+			err = fmt.Errorf("kustomize panicked: %v", reason)
 		}
 	}()
 	return krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(disk, dir)

@@ -11,16 +11,16 @@ import (
 // explain shortens kustomize's error and removes secrets. If kustomize reports a
 // duplicate object, explain adds the positions of both objects.
 func (r *reading) explain(err error) error {
-	text := shorter(r.discreet(err).Error())
+	text := shorter(r.scrubError(err).Error())
 	if places := r.places(text); len(places) > 1 {
-		text += "; written at " + strings.Join(places, "; and ")
+		text += "; defined at " + strings.Join(places, "; and ")
 	}
 	return errors.New(text)
 }
 
-// discreet removes secrets from kustomize's errors. These errors may quote whole
+// scrubError removes secrets from kustomize's errors. These errors may quote whole
 // generators and patches, including the values of Secrets.
-func (r *reading) discreet(err error) error {
+func (r *reading) scrubError(err error) error {
 	text := regexp.MustCompile("(?s)with config: `.*`").ReplaceAllString(err.Error(), "(config not shown)")
 	for _, c := range r.credentials {
 		text = strings.ReplaceAll(text, c, "")

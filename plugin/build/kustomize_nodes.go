@@ -65,7 +65,7 @@ func (r *reading) twice(file string, n *yaml.Node) {
 			continue
 		}
 		if first, again := lines[c.Value]; again {
-			r.errs = append(r.errs, fmt.Errorf("%s:%d: key %q is there twice, first on line %d", file, c.Line, c.Value, first))
+			r.errs = append(r.errs, fmt.Errorf("%s:%d: duplicate key %q, first on line %d", file, c.Line, c.Value, first))
 			continue
 		}
 		lines[c.Value] = c.Line

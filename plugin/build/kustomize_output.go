@@ -36,7 +36,7 @@ func (r *reading) load(res *resource.Resource) (object.Set, error) {
 	quoteWords(root)
 	text, err := yaml.String(root)
 	if err != nil {
-		return object.Set{}, r.discreet(err)
+		return object.Set{}, r.scrubError(err)
 	}
 	set, err := object.Load(strings.NewReader(text), "output of kustomize in "+r.file)
 	if err != nil {

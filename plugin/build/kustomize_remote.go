@@ -48,7 +48,7 @@ func (k kustomization) local(n *yaml.Node, path string) bool {
 		k.credentials = append(k.credentials, credentials(path)...)
 		return false
 	}
-	k.refuse(n, withoutPassword(path)+": remote files and bases are not fetched without --remote-bases; copy it beside the kustomization, or have it fetched on every run")
+	k.refuse(n, withoutPassword(path)+": remote files and bases are not fetched without --remote-bases. Copy the files next to the kustomization, or use the flag to fetch them on every run")
 	return false
 }
 

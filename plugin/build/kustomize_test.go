@@ -201,17 +201,17 @@ func TestKustomizeRefuses(t *testing.T) {
 		},
 		"key twice in a kustomization": {
 			archive: "-- kustomization.yaml --\nresources: [d.yaml]\nnamePrefix: a-\nnamePrefix: b-\n" + deployment,
-			want:    []string{`kustomization.yaml:3: key "namePrefix" is there twice, first on line 2`},
+			want:    []string{`kustomization.yaml:3: duplicate key "namePrefix", first on line 2`},
 		},
 		"key twice in a resource": {
 			archive: "-- kustomization.yaml --\nresources: [c.yaml]\n-- c.yaml --\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n  k: a\n  k: b\n",
-			want:    []string{`c.yaml:6: key "k" is there twice, first on line 5`},
+			want:    []string{`c.yaml:6: duplicate key "k", first on line 5`},
 		},
 		"key twice in a patch": {
 			archive: "-- kustomization.yaml --\nresources: [d.yaml]\npatches: [{path: p.yaml}]\n-- p.yaml --\napiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec:\n  replicas: 1\n  replicas: 2\n" + deployment,
-			want:    []string{`p.yaml:6: key "replicas" is there twice, first on line 5`},
+			want:    []string{`p.yaml:6: duplicate key "replicas", first on line 5`},
 		},
-		"resource that is not there": {
+		"missing resource": {
 			archive: "-- kustomization.yaml --\nresources:\n- absent.yaml\n- d.yaml\n" + deployment,
 			want:    []string{"kustomization.yaml:2: ", "absent.yaml: no such file or directory"},
 		},
@@ -235,7 +235,7 @@ func TestKustomizeRefuses(t *testing.T) {
 			archive: "-- kustomization.yaml --\nhelmCharts:\n- {name: a}\n",
 			want:    []string{"kustomization.yaml: helmCharts[0]: chart "},
 		},
-		"plugin that is a program": {
+		"exec plugin": {
 			archive: "-- kustomization.yaml --\ngenerators: [g.yaml]\n-- g.yaml --\napiVersion: someteam.example/v1\nkind: Chart\nmetadata: {name: g}\n",
 			want:    []string{"external plugins disabled"},
 		},
@@ -243,7 +243,7 @@ func TestKustomizeRefuses(t *testing.T) {
 			archive: "-- kustomization.yaml --\ntransformers: [g.yaml]\n-- g.yaml --\napiVersion: v1\nkind: F\nmetadata:\n  name: g\n  annotations:\n    config.kubernetes.io/function: |\n      container: {image: registry.example/f}\n",
 			want:    []string{"external plugins disabled"},
 		},
-		"aliases that expand without end in a resource": {
+		"alias bomb in a resource": {
 			archive: "-- kustomization.yaml --\nresources: [c.yaml]\n-- c.yaml --\n" + laughs,
 			want:    []string{"c.yaml: line 1: aliases expand this document to more than"},
 		},
@@ -267,9 +267,9 @@ func TestKustomizeRefuses(t *testing.T) {
 			archive: "-- kustomization.yaml --\nresources: [/dev/zero]\n",
 			want:    []string{"/dev/zero is a pipe, a socket or a device: wanted a file"},
 		},
-		"nothing in it": {
+		"empty kustomization": {
 			archive: "-- kustomization.yaml --\nnamePrefix: a-\n",
-			want:    []string{"has no objects: the kustomization gives none"},
+			want:    []string{"has no objects: the kustomization builds nothing"},
 		},
 	}
 	for name, test := range tests {
@@ -308,7 +308,7 @@ func TestKustomizeFetchesNothing(t *testing.T) {
 	for name, archive := range map[string]string{
 		"resource":                 "resources: [URL/a.yaml]\n",
 		"resource in other case":   "Resources: ['URL/a.yaml']\n",
-		"resource in odd letters":  "re\u017Fources: ['URL/a.yaml']\n",
+		"resource with mixed case": "re\u017Fources: ['URL/a.yaml']\n",
 		"base":                     "bases: [URL/org/repo]\n",
 		"component":                "components: [URL/org/repo]\n",
 		"generator":                "generators: [URL/g.yaml]\n",
@@ -375,7 +375,7 @@ func TestKustomizeFetches(t *testing.T) {
 	require.ErrorContains(t, err, "remote files and bases are not fetched", "an artifact fetches nothing")
 }
 
-func TestKustomizeGivesUpWithTheRun(t *testing.T) {
+func TestKustomizeStopsWhenCancelled(t *testing.T) {
 	asked, end := make(chan bool, 10), make(chan bool)
 	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
 		asked <- true

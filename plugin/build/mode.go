@@ -51,7 +51,7 @@ func (m modes) render(ctx context.Context) (content, error) {
 	if !m.asksForMode() {
 		return m.as(ctx, revision, revision > 1, inputs)
 	}
-	if !known { // only the objects can tell whether it exists
+	if !known { // only live objects show whether the release exists
 		install, err := m.as(ctx, 1, false, inputs)
 		of := Release{Name: m.release.name, Namespace: m.release.namespace}
 		if err == nil {
@@ -72,7 +72,7 @@ func (m modes) asksForMode() bool {
 	})
 }
 
-// existing renders a release that exists, and finds out what only an installation renders.
+// existing renders a release that exists, and determines its install-only objects.
 func (m modes) existing(ctx context.Context, revision int, inputs string) (content, error) {
 	install, installErr := m.as(ctx, revision, false, inputs)
 	upgrade, upgradeErr := m.as(ctx, revision, true, inputs)
@@ -91,7 +91,7 @@ func (m modes) existing(ctx context.Context, revision int, inputs string) (conte
 	of := &upgrade.releases[0]
 	of.Exists = true
 	if installErr != nil {
-		of.Unanswered = append(of.Unanswered, fmt.Sprintf("the objects that only an installation has are unknown: %v", installErr))
+		of.Unanswered = append(of.Unanswered, fmt.Sprintf("can't determine the objects that the chart only renders at installation: %v", installErr))
 		return upgrade, nil
 	}
 	of.InstallOnly = objectsOfInstall(install.Objects, upgrade.Objects)

@@ -124,7 +124,7 @@ func buildORAS(ctx context.Context, b Builder, m Manifest) (all content, err err
 func unpacked(ctx context.Context, b Builder, m Manifest, use func(o *orasOptions, inner Manifest, dir string) error) (err error) {
 	o, ok := m.Options.(*orasOptions)
 	if !ok {
-		return errors.New("there are no options of type oras")
+		return errors.New("the manifest has no oras options")
 	}
 	dir, err := os.MkdirTemp(b.TempDir, "kubectl-tazuna-")
 	if err != nil {

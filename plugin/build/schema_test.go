@@ -164,7 +164,7 @@ func isFree(at string) bool {
 }
 
 // The published schema and the reader accept the same keys everywhere.
-func TestSchemaIsThatOfTheReader(t *testing.T) {
+func TestSchemaMatchesTheReader(t *testing.T) {
 	for _, test := range []struct {
 		schema, text string
 		read         func(text []byte) error

@@ -33,7 +33,7 @@ func serverFields(r config.Reader, o *serverOptions) []strictyaml.Field {
 				strictyaml.Field{Key: "username", Read: text(&o.username)},
 				strictyaml.Field{Key: "password", Read: func(v *yaml.Node, at string) {
 					o.password = r.Text(v, at)
-					r.Warn(v, at, "a password in a file is read by everybody who reads the file: passwordEnv names a variable instead")
+					r.Warn(v, at, "anyone who can read this file can read the password: use passwordEnv to name an environment variable")
 				}},
 				strictyaml.Field{Key: "usernameEnv", Read: text(&o.usernameEnv)},
 				strictyaml.Field{Key: "passwordEnv", Read: text(&o.passwordEnv)},

@@ -217,7 +217,7 @@ type Builder struct {
 	Unresolved bool
 	// Registry holds the connection settings for registries and chart repositories.
 	Registry registry.Options
-	// History tells charts whether they are installed or upgraded. If it is nil, all are installed.
+	// History decides whether charts are installed or upgraded. If it is nil, all are installed.
 	History History
 	// Cluster is the cluster for which charts are rendered. It may be nil.
 	Cluster Cluster

@@ -93,7 +93,7 @@ func TestHelm(t *testing.T) {
 	}, data(r))
 	assert.Equal(t, []string{"v1 Secret shop x"}, cluster.lookups)
 	require.Len(t, r.Releases, 1)
-	assert.Len(t, r.Releases[0].Hooks, 1, "a hook is no object")
+	assert.Len(t, r.Releases[0].Hooks, 1, "hooks aren't listed as objects")
 	assert.Len(t, r.Releases[0].Objects, 3)
 
 	finished, err := Finish(t.Context(), []Result{r}, Builtin{}, "run")
@@ -110,16 +110,16 @@ func TestHelmWithoutACluster(t *testing.T) {
 	assert.Equal(t, "inline", data(r)["value"])
 	assert.Equal(t, "default", data(r)["ns"])
 	require.Len(t, r.Warnings, 1)
-	assert.Contains(t, r.Warnings[0].Text, "the chart looks for objects in the cluster (Secret x), and found nothing without one")
+	assert.Contains(t, r.Warnings[0].Text, "the chart looks up objects in the cluster (Secret x). Without a cluster it finds none")
 }
 
 // If the cluster can't be read, a chart may render wrong objects. They must not be
 // applied.
-func TestHelmOfAClusterThatCannotSay(t *testing.T) {
+func TestHelmFailsIfDiscoveryFails(t *testing.T) {
 	dir := files(t, chartFiles)
 	m := entry(t, dir, "{name: app, type: helm, path: web}")
 	_, err := Builder{Cluster: &answers{err: errors.New("discovery failed")}}.Build(t.Context(), m)
-	require.ErrorContains(t, err, "release app: ask the cluster what it serves: discovery failed")
+	require.ErrorContains(t, err, "release app: discover the cluster's APIs: discovery failed")
 	r, err := Builder{Cluster: &answers{err: errors.New("discovery failed")}}.Build(t.Context(),
 		entry(t, dir, "{name: app, type: helm, path: web, helm: {kubeVersion: v1.30.0}}"))
 	require.NoError(t, err, "a version that is given doesn't need the cluster")
@@ -148,12 +148,12 @@ func TestCapabilitiesOfCharts(t *testing.T) {
 		options   string
 		kube, has string
 	}{
-		"the cluster's":                      {served, "{}", "v1.36.3", "apps/v1 cluster.example/v1"},
-		"kubeVersion replaces the version":   {served, "{kubeVersion: v1.30.0}", "v1.30.0", "apps/v1 cluster.example/v1"},
-		"apiVersions are added":              {served, "{apiVersions: [more.example/v1]}", "v1.36.3", "apps/v1 cluster.example/v1 more.example/v1"},
-		"Helm's without a cluster":           {nil, "{}", chart.DefaultKubeVersion, "apps/v1"},
-		"added to Helm's, without a cluster": {nil, "{apiVersions: [more.example/v1]}", chart.DefaultKubeVersion, "apps/v1 more.example/v1"},
-		"given version, without a cluster":   {nil, "{kubeVersion: v1.30.0}", "v1.30.0", "apps/v1"},
+		"from the cluster":                            {served, "{}", "v1.36.3", "apps/v1 cluster.example/v1"},
+		"kubeVersion replaces the version":            {served, "{kubeVersion: v1.30.0}", "v1.30.0", "apps/v1 cluster.example/v1"},
+		"apiVersions are added":                       {served, "{apiVersions: [more.example/v1]}", "v1.36.3", "apps/v1 cluster.example/v1 more.example/v1"},
+		"Helm's defaults without a cluster":           {nil, "{}", chart.DefaultKubeVersion, "apps/v1"},
+		"added to Helm's defaults, without a cluster": {nil, "{apiVersions: [more.example/v1]}", chart.DefaultKubeVersion, "apps/v1 more.example/v1"},
+		"given version, without a cluster":            {nil, "{kubeVersion: v1.30.0}", "v1.30.0", "apps/v1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r, err := Builder{Cluster: test.cluster}.Build(t.Context(), entry(t, dir, "{name: app, type: helm, path: web, helm: "+test.options+"}"))
@@ -164,12 +164,12 @@ func TestCapabilitiesOfCharts(t *testing.T) {
 	}
 }
 
-func TestChartThatAsksForAnUnreadableGroupIsUnanswered(t *testing.T) {
+func TestChartThatChecksAnUnreadableGroupIsUnanswered(t *testing.T) {
 	dir := files(t, askingChart)
 	cluster := &answers{served: chart.Capabilities{APIVersions: []string{"apps/v1"}, Unread: []string{"broken.example/v1", "other.example"}}}
 	r, err := Builder{Cluster: cluster}.Build(t.Context(), entry(t, dir, "{name: app, type: helm, path: web}"))
 	require.NoError(t, err)
-	assert.Equal(t, []string{"the chart asks for broken.example/v1, and the cluster can't say which kinds that has"}, r.Releases[0].Unanswered)
+	assert.Equal(t, []string{"the chart checks for broken.example/v1, but the cluster can't list the kinds of that API"}, r.Releases[0].Unanswered)
 }
 
 func TestHelmRefuses(t *testing.T) {
@@ -191,7 +191,7 @@ dependencies: [{name: redis, version: "1"}]
 		"{name: a, type: helm}":                                                    "tazuna.yaml:3: spec.manifests[0].helm.chart: missing",
 		"{name: a, type: helm, path: a, helm: {chart: b}}":                         "wanted either a path or the name of a chart, found both",
 		"{name: a, type: helm, helm: {chart: b}}":                                  "chart b: wanted a repository, or oci://HOST/REPOSITORY as its name",
-		"{name: a, type: helm, helm: {chart: oci://x/y, repository: 'https://x'}}": "oci://x/y is a whole address",
+		"{name: a, type: helm, helm: {chart: oci://x/y, repository: 'https://x'}}": "oci://x/y is a complete reference",
 		"{name: a, type: helm, path: b, helm: {createNamespace: true}}":            "spec.manifests[0].helm.namespace: missing",
 		"{name: a, type: helm, path: b, helm: {values: [1]}}":                      "spec.manifests[0].helm.values: wanted a mapping, found a list",
 	} {
@@ -200,12 +200,12 @@ dependencies: [{name: redis, version: "1"}]
 	}
 }
 
-func TestPasswordsInFilesAreWarnedOf(t *testing.T) {
+func TestPasswordInAFileCausesAWarning(t *testing.T) {
 	f, err := config.Parse([]byte("spec: {manifests: [{name: a, type: helm, helm: {chart: b, repository: 'https://x', auth: {password: hunter22}}}]}"),
 		"tazuna.yaml", config.LoadOptions{Types: ConfigTypes()})
 	require.NoError(t, err)
 	require.Len(t, f.Warnings, 1)
-	assert.Contains(t, f.Warnings[0].Text, "passwordEnv names a variable instead")
+	assert.Contains(t, f.Warnings[0].Text, "use passwordEnv")
 	assert.NotContains(t, f.Warnings[0].String(), "hunter22")
 }
 
@@ -236,7 +236,7 @@ func TestGenesisSecret(t *testing.T) {
 	r, err = Builder{Providers: providers, Unresolved: true}.Build(t.Context(), m)
 	require.NoError(t, err)
 	assert.Equal(t, map[string]any{"k": ""}, r.Objects[0].Body["stringData"], "keys, no values")
-	assert.Equal(t, 1, calls, "and nobody was asked")
+	assert.Equal(t, 1, calls, "op isn't called again")
 
 	r, err = Builder{}.Build(t.Context(), entry(t, dir, "{name: s, type: genesissecret, path: out.yaml}"))
 	require.NoError(t, err, "a manifest that only prints is not empty")
@@ -252,7 +252,7 @@ releases:
 - {name: one, namespace: first, chart: ../web}
 - {name: two, chart: ../web, values: [{value: "{{ .Values.v }}"}]}
 -- hf/tazuna.hint.yaml --
-vars: {v: {type: string, default: hinted}}
+vars: {v: {type: string, default: applyHintFile}}
 `)
 	r, err := Builder{}.Build(t.Context(), entry(t, dir, "{name: h, type: helmfile, path: hf, helmfile: {defaultNamespace: second, includeCRDs: true}}"))
 	require.NoError(t, err)
@@ -269,7 +269,7 @@ vars: {v: {type: string, default: hinted}}
 			values = append(values, d["value"])
 		}
 	}
-	assert.Equal(t, []any{"hinted"}, values, "the hint file in the directory counts")
+	assert.Equal(t, []any{"applyHintFile"}, values, "the hint file in the directory counts")
 }
 
 func TestHelmfileErrorsNameEveryRelease(t *testing.T) {

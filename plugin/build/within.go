@@ -15,7 +15,7 @@ func readWithin(within, file string) ([]byte, error) {
 	}
 	below, err := filepath.Rel(within, file)
 	if err != nil || !filepath.IsLocal(below) {
-		return nil, fmt.Errorf("%s leads out of the artifact", file)
+		return nil, fmt.Errorf("%s is outside the artifact", file)
 	}
 	root, err := os.OpenRoot(within)
 	if err != nil {

@@ -208,18 +208,18 @@ func isOwnFile(path string) bool {
 	return err == nil && config.IsTazunaFile(data)
 }
 
-// emptyReason tells where Build looked for objects.
+// emptyReason describes where Build looked for objects.
 func emptyReason(m Manifest) string {
 	info, err := os.Stat(m.Path)
 	switch {
 	case m.Type == TypeKustomize:
-		return "the kustomization gives none"
+		return "the kustomization builds nothing"
 	case m.Type != TypeYAML:
 		return ""
 	case err != nil || !info.IsDir():
 		return "no document has content"
 	case m.Recursive:
-		return "no .yaml, .yml or .json file in the directory or below has any"
+		return "no .yaml, .yml or .json file in the directory or below has an object"
 	}
-	return "no .yaml, .yml or .json file in the directory has any; subdirectories are read only with recursive: true or -R"
+	return "no .yaml, .yml or .json file in the directory has an object. Subdirectories are only read with recursive: true or -R"
 }

@@ -60,7 +60,7 @@ func TestYAMLDirectory(t *testing.T) {
 	assert.Equal(t, []string{"ConfigMap a", "ConfigMap b", "ConfigMap b2", "ConfigMap c", "ConfigMap d"}, refs(build(t, m).Objects))
 }
 
-func TestYAMLFileIsReadWhateverItsName(t *testing.T) {
+func TestYAMLFileMayHaveAnyName(t *testing.T) {
 	dir := files(t, "-- objects.txt --\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n")
 	assert.Equal(t, []string{"ConfigMap a"}, refs(build(t, yamlAt(filepath.Join(dir, "objects.txt"))).Objects))
 }
@@ -118,13 +118,13 @@ metadata: {name: a}
 	t.Run("a kustomization among the files", func(t *testing.T) {
 		assert.Contains(t, refused(t, at("kustomization")), "kustomization.yaml is a kustomization: use type kustomize or -k for its directory")
 	})
-	t.Run("nothing there", func(t *testing.T) {
+	t.Run("missing path", func(t *testing.T) {
 		_, err := Builder{}.Build(t.Context(), at("absent.yaml"))
 		require.ErrorIs(t, err, os.ErrNotExist)
 	})
 	t.Run("without a name", func(t *testing.T) {
 		_, err := Builder{}.Build(t.Context(), Manifest{Type: TypeYAML, Path: filepath.Join(dir, "comments.yaml")})
-		require.EqualError(t, err, filepath.Join(dir, "comments.yaml")+" has no objects: no document has content; if that is meant, use --allow-empty")
+		require.EqualError(t, err, filepath.Join(dir, "comments.yaml")+" has no objects: no document has content. If that is intended, use --allow-empty")
 	})
 	t.Run("URL", func(t *testing.T) {
 		assert.Contains(t, refused(t, yamlAt("ftp://127.0.0.1/a.yaml")), "wanted http or https")
@@ -134,7 +134,7 @@ metadata: {name: a}
 		_, err := Builder{}.Build(t.Context(), at("none"))
 		require.ErrorAs(t, err, &empty)
 		assert.Equal(t, "set", empty.Manifest)
-		assert.Contains(t, err.Error(), "subdirectories are read only with recursive: true or -R; if that is meant, use --allow-empty")
+		assert.Contains(t, err.Error(), "Subdirectories are only read with recursive: true or -R. If that is intended, use --allow-empty")
 
 		_, err = Builder{}.Build(t.Context(), at("comments.yaml"))
 		require.ErrorAs(t, err, &empty)
@@ -205,7 +205,7 @@ func TestBuildChecksTheType(t *testing.T) {
 	assert.Equal(t, "manifest set has the unknown type jsonnet; known: "+strings.Join(typeNames(), ", "), refused(t, m))
 }
 
-func TestBuildStopsWhenTold(t *testing.T) {
+func TestBuildStopsWhenCancelled(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	_, err := Builder{}.Build(ctx, yamlAt(t.TempDir()))

@@ -63,7 +63,7 @@ func TestVendorSuffixOfKubeVersion(t *testing.T) {
 			case "no":
 				assert.EqualError(t, err, "chart picky: kubeVersion in Chart.yaml: wanted Kubernetes "+constraint+", found "+version)
 			default:
-				assert.EqualError(t, err, "chart picky: kubeVersion in Chart.yaml: wanted a constraint on versions, found \""+constraint+"\"")
+				assert.EqualError(t, err, "chart picky: kubeVersion in Chart.yaml: wanted a version constraint, found \""+constraint+"\"")
 			}
 		})
 	}

@@ -79,7 +79,7 @@ func TestSubCharts(t *testing.T) {
 		want   []string
 		crds   []string
 	}{
-		"as they are": {nil, []string{"cache-cold", "db", "extra", "cache-hot", "metrics", "own"}, []string{"dbs.demo.example"}},
+		"defaults": {nil, []string{"cache-cold", "db", "extra", "cache-hot", "metrics", "own"}, []string{"dbs.demo.example"}},
 		"condition": {
 			map[string]any{"db": map[string]any{"enabled": false}},
 			[]string{"cache-cold", "extra", "cache-hot", "metrics", "own"},
@@ -145,16 +145,16 @@ func TestMetadata(t *testing.T) {
 	var missing *MissingError
 	require.ErrorAs(t, err, &missing)
 	assert.Equal(t, []string{"gone"}, missing.Names)
-	assert.EqualError(t, err, "chart demo: Chart.yaml asks for gone, which charts/ does not have; fetch dependencies first")
+	assert.EqualError(t, err, "chart demo: Chart.yaml depends on gone, but charts/ doesn't contain it: fetch the dependencies first")
 }
 
-func TestChartsThatDontFit(t *testing.T) {
+func TestUninstallableChartsAreRefused(t *testing.T) {
 	tests := map[string]struct{ chart, want string }{
 		"library": {
 			"-- Chart.yaml --\n{apiVersion: v2, name: demo, version: 0.1.0, type: library}\n",
-			"it is a library",
+			"a library chart",
 		},
-		"two of one name": {
+		"duplicate name": {
 			"-- charts/a/Chart.yaml --\n{apiVersion: v2, name: twin, version: 1.0.0}\n" +
 				"-- charts/b/Chart.yaml --\n{apiVersion: v2, name: twin, version: 2.0.0}\n",
 			`charts/ of demo has two charts "twin" (1.0.0 and 2.0.0)`,
@@ -170,10 +170,10 @@ func TestChartsThatDontFit(t *testing.T) {
 
 func TestNewRefuses(t *testing.T) {
 	tests := map[string]struct{ name, text, want string }{
-		"no Chart.yaml":  {"values.yaml", "a: 1", "Chart.yaml file is missing"},
-		"no version":     {"Chart.yaml", "{apiVersion: v2, name: demo}", "version is required"},
-		"values no map":  {"values.yaml", "- a", "values.yaml"},
-		"bad Chart.yaml": {"Chart.yaml", "a: [", "Chart.yaml"},
+		"no Chart.yaml":       {"values.yaml", "a: 1", "Chart.yaml file is missing"},
+		"no version":          {"Chart.yaml", "{apiVersion: v2, name: demo}", "version is required"},
+		"values aren't a map": {"values.yaml", "- a", "values.yaml"},
+		"bad Chart.yaml":      {"Chart.yaml", "a: [", "Chart.yaml"},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -232,9 +232,9 @@ func archiveOf(t *testing.T, files map[string]string) []byte {
 	return buf.Bytes()
 }
 
-// TestLoadEndsAtLinks checks that a link to a parent directory doesn't cause an endless
+// TestLoadStopsAtLinkCycles checks that a link to a parent directory doesn't cause an endless
 // loop.
-func TestLoadEndsAtLinks(t *testing.T) {
+func TestLoadStopsAtLinkCycles(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "Chart.yaml"), []byte("{apiVersion: v2, name: demo, version: 0.1.0}"), 0o600))
 	require.NoError(t, os.Symlink(".", filepath.Join(dir, "again")))

@@ -21,7 +21,7 @@ func hookOf(o object.Object) (h Hook, isHook bool, warnings []object.Warning) {
 		word = strings.ToLower(strings.TrimSpace(word))
 		event, known := eventOf(word)
 		if !known {
-			read.warn("%s: %q is no event; this hook never runs", HookAnnotation, word)
+			read.warn("%s: %q isn't a hook event, so this hook never runs", HookAnnotation, word)
 			h.Events = nil
 			break
 		}
@@ -63,7 +63,7 @@ func (r *annotationReader) policies() []DeletePolicy {
 			policies = append(policies, policy)
 		case "":
 		default:
-			r.warn("%s: %q is no policy and is not used", DeletePolicyAnnotation, policy)
+			r.warn("%s: %q isn't a delete policy and is ignored", DeletePolicyAnnotation, policy)
 		}
 	}
 	if len(policies) == 0 {

@@ -53,8 +53,8 @@ func TestHooks(t *testing.T) {
 	assert.Equal(t, []string{"b"}, names(result.HooksAt(PostUpgrade)))
 	assert.Equal(t, []string{"old-test"}, names(result.HooksAt(TestEvent)))
 	assert.Empty(t, result.HooksAt(PreDelete))
-	assert.Equal(t, `demo/templates/hooks.yaml: document 4, line 26: Job.batch early: helm.sh/hook-delete-policy: "sometimes" is no policy and is not used
-demo/templates/hooks.yaml: document 6, line 42: Job.batch never: helm.sh/hook: "crd-install" is no event; this hook never runs
+	assert.Equal(t, `demo/templates/hooks.yaml: document 4, line 26: Job.batch early: helm.sh/hook-delete-policy: "sometimes" isn't a delete policy and is ignored
+demo/templates/hooks.yaml: document 6, line 42: Job.batch never: helm.sh/hook: "crd-install" isn't a hook event, so this hook never runs
 demo/templates/hooks.yaml: document 7, line 49: Job.batch odd: helm.sh/hook-weight: wanted a whole number, found "heavy"; 0 is used`, warnings(result))
 }
 

@@ -6,8 +6,8 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-// The wanted values are those of `helm install`, version 4.
-func TestLineBreaksAtTheEndOfATemplateAreThoseOfHelm(t *testing.T) {
+// The expected values come from `helm install`, version 4.
+func TestTrailingLineBreaksMatchHelm(t *testing.T) {
 	const head = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n  k: "
 	const hook = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, annotations: {helm.sh/hook: pre-install}}\ndata:\n  k: "
 	for _, c := range []struct{ name, template, want string }{

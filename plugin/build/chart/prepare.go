@@ -94,7 +94,7 @@ func (c Capabilities) helm() (*common.Capabilities, error) {
 // dependencies.
 func fit(c *helm.Chart, capabilities *common.Capabilities) error {
 	if strings.EqualFold(c.Metadata.Type, "library") {
-		return errors.New("it is a library (type in Chart.yaml) and has nothing to install")
+		return errors.New("a library chart (type in Chart.yaml) can't be installed")
 	}
 	if err := fitKubeVersion(c.Metadata.KubeVersion, capabilities.KubeVersion); err != nil {
 		return err
@@ -117,7 +117,7 @@ type MissingError struct {
 }
 
 func (e *MissingError) Error() string {
-	return fmt.Sprintf("Chart.yaml asks for %s, which charts/ does not have; fetch dependencies first",
+	return fmt.Sprintf("Chart.yaml depends on %s, but charts/ doesn't contain it: fetch the dependencies first",
 		strings.Join(e.Names, ", "))
 }
 
@@ -128,7 +128,7 @@ func fitKubeVersion(wanted string, found common.KubeVersion) error {
 	}
 	constraint, err := semver.NewConstraint(wanted)
 	if err != nil {
-		return fmt.Errorf("kubeVersion in Chart.yaml: wanted a constraint on versions, found %q", wanted)
+		return fmt.Errorf("kubeVersion in Chart.yaml: wanted a version constraint, found %q", wanted)
 	}
 	version, err := semver.NewVersion(found.String())
 	if err != nil {

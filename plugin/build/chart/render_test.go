@@ -13,7 +13,7 @@ import (
 
 const configMap = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n"
 
-func TestRenderGivesTheEnginesRoots(t *testing.T) {
+func TestRenderProvidesBuiltInObjects(t *testing.T) {
 	c := chartOf(t, `
 -- values.yaml --
 color: red
@@ -59,8 +59,8 @@ func TestRenderDefaultCapabilities(t *testing.T) {
 	assert.Equal(t, map[string]any{"kube": DefaultKubeVersion, "apps": "true"}, data(t, render(t, c, request()).Objects[0]))
 }
 
-// TestDefaultKubeVersionIsOfTheLibraries compares the constant with go.mod.
-func TestDefaultKubeVersionIsOfTheLibraries(t *testing.T) {
+// TestDefaultKubeVersionMatchesGoMod compares the constant with go.mod.
+func TestDefaultKubeVersionMatchesGoMod(t *testing.T) {
 	gomod, err := os.ReadFile("../../../go.mod")
 	require.NoError(t, err)
 	minor := DefaultKubeVersion[len("v1.") : len(DefaultKubeVersion)-len(".0")]
@@ -75,7 +75,7 @@ func TestRenderRefusesRequests(t *testing.T) {
 	}{
 		"no name":       {func(r *Request) { r.Release.Name = "" }, "chart demo: the release has no name"},
 		"capitals":      {func(r *Request) { r.Release.Name = "Web" }, `chart demo: release name "Web": wanted lower-case letters`},
-		"root of Helm":  {func(r *Request) { r.Roots = map[string]any{"Values": 1} }, "chart demo: root .Values is the template engine's own"},
+		"root of Helm":  {func(r *Request) { r.Roots = map[string]any{"Values": 1} }, "chart demo: root .Values is reserved by the template engine"},
 		"root's name":   {func(r *Request) { r.Roots = map[string]any{"a-b": 1} }, `chart demo: root "a-b": wanted a name that begins`},
 		"kube version":  {func(r *Request) { r.Capabilities.KubeVersion = "banana" }, `chart demo: version of Kubernetes "banana"`},
 		"54 characters": {func(r *Request) { r.Release.Name = "r23456789012345678901234567890123456789012345678901234" }, "has 54 characters, wanted at most 53"},
@@ -108,7 +108,7 @@ func TestLookup(t *testing.T) {
 
 	result := render(t, c, request())
 	assert.Equal(t, "nothing", data(t, result.Objects[0])["found"])
-	assert.Equal(t, question, result.Lookups, "a caller can say that nobody answered")
+	assert.Equal(t, question, result.Lookups, "the result lists unanswered lookups")
 
 	r := request()
 	r.Lookup = func(_ context.Context, apiVersion, kind, namespace, name string) (map[string]any, error) {

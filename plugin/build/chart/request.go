@@ -95,7 +95,7 @@ func (r Request) check() error {
 	}
 	for root := range r.Roots {
 		if slices.Contains(engineRoots, root) {
-			return fmt.Errorf("root .%s is the template engine's own", root)
+			return fmt.Errorf("root .%s is reserved by the template engine", root)
 		}
 		if !rootName.MatchString(root) {
 			return fmt.Errorf("root %q: wanted a name that begins with a capital letter", root)

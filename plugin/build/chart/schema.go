@@ -48,10 +48,10 @@ func checkSchema(schema []byte, values map[string]any, origin object.Origin) ([]
 	case errors.As(err, &reference):
 		return nil, []object.Warning{{
 			Origin: origin,
-			Text:   "it refers to " + reference.URL + ", which is not fetched: the values are not checked",
+			Text:   "the schema refers to " + reference.URL + ", which isn't fetched, so the values aren't checked",
 		}}
 	case err != nil:
-		return []object.Finding{{Origin: origin, Text: "no JSON schema: " + err.Error()}}, nil
+		return []object.Finding{{Origin: origin, Text: "invalid JSON schema: " + err.Error()}}, nil
 	}
 	var invalid *jsonschema.ValidationError
 	err = compiled.Validate(values)
@@ -108,7 +108,7 @@ func schemaText(k jsonschema.ErrorKind) string {
 	case *kind.Pattern:
 		return "wanted text that matches " + k.Want
 	case *kind.Format:
-		return "wanted a text of the format " + k.Want
+		return "wanted text in the format " + k.Want
 	case *kind.Minimum:
 		return "wanted at least " + k.Want.RatString()
 	case *kind.Maximum:
@@ -120,7 +120,7 @@ func schemaText(k jsonschema.ErrorKind) string {
 	case *kind.FalseSchema:
 		return "not allowed here"
 	default:
-		return "does not hold: " + strings.Join(k.KeywordPath(), "/")
+		return "violates the schema keyword " + strings.Join(k.KeywordPath(), "/")
 	}
 }
 

@@ -61,24 +61,24 @@ size: small
 	assert.EqualError(t, err, "chart demo: values: demo/charts/sub/values.schema.json: wanted integer, found string (size)")
 }
 
-func TestSchemaElsewhereIsNotFetched(t *testing.T) {
+func TestRemoteSchemaIsNotFetched(t *testing.T) {
 	for _, ref := range []string{"https://schemas.example/a.json", "file:///etc/passwd", "urn:example:a"} {
 		c := chartOf(t, `-- values.schema.json --
 {"properties": {"a": {"$ref": "`+ref+`"}}}
 -- templates/a.yaml --
 `+configMap)
 		result := render(t, c, request())
-		assert.Equal(t, "demo/values.schema.json: it refers to "+ref+", which is not fetched: the values are not checked", warnings(result))
+		assert.Equal(t, "demo/values.schema.json: the schema refers to "+ref+", which isn't fetched, so the values aren't checked", warnings(result))
 	}
 }
 
-func TestSchemaThatIsNone(t *testing.T) {
+func TestInvalidSchema(t *testing.T) {
 	c := chartOf(t, "-- values.schema.json --\n{\"type\": \"banana\"}\n-- templates/a.yaml --\n"+configMap)
 	_, err := c.Render(t.Context(), request())
-	assert.ErrorContains(t, err, "chart demo: values: demo/values.schema.json: no JSON schema: ")
+	assert.ErrorContains(t, err, "chart demo: values: demo/values.schema.json: invalid JSON schema: ")
 }
 
-func TestValuesOfAnotherShape(t *testing.T) {
+func TestValuesWithADifferentTypeCauseAWarning(t *testing.T) {
 	c := chartOf(t, `
 -- values.yaml --
 a: {b: {c: 1}}

@@ -25,7 +25,7 @@ func (f Fetcher) added(s Source) (Source, error) {
 	}
 	data, err := os.ReadFile(f.Registry.HelmRepositories)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) || yaml.Unmarshal(data, &file) != nil { // its error may quote a password
-		return s, fmt.Errorf("the list of Helm's repositories, %s, can't be read", f.Registry.HelmRepositories)
+		return s, fmt.Errorf("can't read Helm's repository list %s", f.Registry.HelmRepositories)
 	}
 	alias, name, _ := strings.Cut(s.Name, "/")
 	for _, r := range file.Repositories {

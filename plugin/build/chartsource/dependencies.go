@@ -24,7 +24,7 @@ func (f Fetcher) FetchComplete(ctx context.Context, s Source) (*chart.Chart, err
 
 func (f Fetcher) complete(ctx context.Context, s Source, depth int) (*chart.Chart, error) {
 	if depth > deepest {
-		return nil, errors.New("the dependencies form a circle")
+		return nil, errors.New("the dependencies form a cycle")
 	}
 	c, err := f.Fetch(ctx, s)
 	if err != nil {

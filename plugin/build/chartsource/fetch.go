@@ -86,7 +86,7 @@ func confined(s Source) (string, error) {
 		return "", err
 	}
 	if below, err := filepath.Rel(within, path); err != nil || !filepath.IsLocal(below) {
-		return "", fmt.Errorf("%s leads out of the artifact", s.Path)
+		return "", fmt.Errorf("%s is outside the artifact", s.Path)
 	}
 	return path, nil
 }

@@ -100,7 +100,7 @@ func TestRepositoryVersions(t *testing.T) {
 		assert.Equal(t, version, c.Metadata().Version, wanted)
 	}
 	for wanted, text := range map[string]string{
-		"^3":    "no version is ^3; there are: 2.0.0-rc.1, 1.10.0, 1.9.0, 1.2.0",
+		"^3":    "wanted version ^3, found these versions: 2.0.0-rc.1, 1.10.0, 1.9.0, 1.2.0",
 		"newer": `version "newer": wanted a version such as 1.2.3 or a constraint such as ^1.2`,
 	} {
 		_, err := Fetcher{}.Fetch(t.Context(), r.source(wanted))
@@ -112,7 +112,7 @@ func TestRepositoryVersions(t *testing.T) {
 	require.ErrorContains(t, err, `the repository has no chart "wep"`)
 }
 
-func TestRepositoryThatLies(t *testing.T) {
+func TestInvalidRepositoryResponses(t *testing.T) {
 	r := newRepository(t)
 	r.add(t, "web", "1.0.0")
 	r.files["/dir/web-1.0.0.tgz"] = archive(t, "web", "6.6.6")
@@ -121,14 +121,14 @@ func TestRepositoryThatLies(t *testing.T) {
 
 	r.files["/dir/index.yaml"] = []byte("entries: {web: [{version: 1.0.0, urls: [web-1.0.0.tgz]}]}")
 	_, err = Fetcher{}.Fetch(t.Context(), r.source(""))
-	require.ErrorContains(t, err, "wanted version 1.0.0, the chart in it says 6.6.6", "without a digest the chart itself has to agree")
+	require.ErrorContains(t, err, "wanted version 1.0.0, found 6.6.6 in Chart.yaml", "without a digest the chart itself has to agree")
 
 	for index, want := range map[string]string{
-		"entries: {web: [{version: 1.0.0}]}":                              "index.yaml has no address for version 1.0.0",
+		"entries: {web: [{version: 1.0.0}]}":                              "index.yaml has no URL for version 1.0.0",
 		"entries: {web: [{version: 1.0.0, urls: ['file:///etc/hosts']}]}": "wanted http or https",
-		"entries: {web: [{version: 1.0.0, urls: ['%zz']}]}":               "index.yaml has an odd address",
-		"entries: [": "index.yaml is no YAML",
-		"entries: {web: [{version: 1.0.0, urls: [none.tgz]}]}": "/dir/none.tgz: the server answers 404",
+		"entries: {web: [{version: 1.0.0, urls: ['%zz']}]}":               "index.yaml has an invalid URL",
+		"entries: [": "index.yaml isn't a valid",
+		"entries: {web: [{version: 1.0.0, urls: [none.tgz]}]}": "/dir/none.tgz: the server returned 404",
 	} {
 		r.files["/dir/index.yaml"] = []byte(index)
 		_, err := Fetcher{}.Fetch(t.Context(), r.source(""))
@@ -151,7 +151,7 @@ func TestCredentialsStayWithTheirHost(t *testing.T) {
 
 	r.files["redirect /dir/web-1.0.0.tgz"] = []byte(other.URL + "/web.tgz?signature=x")
 	_, err = Fetcher{}.Fetch(t.Context(), s)
-	require.NoError(t, err, "the archive is the one that the index names, wherever it lies")
+	require.NoError(t, err, "the archive comes from the URL in the index")
 	assert.Equal(t, []string{"/web.tgz false"}, other.asked, "another host gets no credentials")
 
 	r.files["redirect /dir/web-1.0.0.tgz"] = []byte(other.URL + "/gone.tgz?signature=topsecret")
@@ -166,7 +166,7 @@ func TestCredentialsStayWithTheirHost(t *testing.T) {
 
 	s.Repository = strings.Replace(r.URL, "http://", "http://user:hunter22@", 1)
 	_, err = Fetcher{}.Fetch(t.Context(), s)
-	require.ErrorContains(t, err, "holds credentials")
+	require.ErrorContains(t, err, "contains credentials")
 }
 
 func TestCacheAndOffline(t *testing.T) {
@@ -177,15 +177,15 @@ func TestCacheAndOffline(t *testing.T) {
 	offline.Registry.Offline = true
 
 	_, err := offline.Fetch(t.Context(), r.source(""))
-	require.ErrorContains(t, err, "offline, and not seen before")
-	assert.Empty(t, r.asked, "nothing was asked")
+	require.ErrorContains(t, err, "offline, and the repository index isn't cached")
+	assert.Empty(t, r.asked, "no request is sent")
 
 	for range 2 {
 		_, err = cached.Fetch(t.Context(), r.source(""))
 		require.NoError(t, err)
 	}
 	assert.Equal(t, []string{"/dir/index.yaml false", "/dir/web-1.0.0.tgz false", "/dir/index.yaml false"}, r.asked,
-		"the index is asked for each time, an archive once")
+		"the index is requested each time, and an archive only once")
 	_, err = offline.Fetch(t.Context(), r.source(""))
 	require.NoError(t, err)
 
@@ -194,9 +194,9 @@ func TestCacheAndOffline(t *testing.T) {
 	require.Len(t, kept, 1)
 	require.NoError(t, os.WriteFile(kept[0], []byte("damaged"), 0o600))
 	_, err = offline.Fetch(t.Context(), r.source(""))
-	require.ErrorContains(t, err, "offline, and not in the cache", "a damaged archive is none")
+	require.ErrorContains(t, err, "offline, and not in the cache", "a damaged archive counts as missing")
 	_, err = cached.Fetch(t.Context(), r.source(""))
-	require.NoError(t, err, "and is fetched anew")
+	require.NoError(t, err, "a damaged archive is fetched again")
 }
 
 func TestRegistryCharts(t *testing.T) {
@@ -245,7 +245,7 @@ func TestLocalCharts(t *testing.T) {
 	require.NoError(t, err)
 	for _, path := range []string{"../out", "link", "../web.tgz"} {
 		_, err := Fetcher{}.Fetch(t.Context(), Source{Path: filepath.Join(within, path), Within: within})
-		require.ErrorContains(t, err, "leads out of the artifact", path)
+		require.ErrorContains(t, err, "is outside the artifact", path)
 	}
 	_, err = Fetcher{}.Fetch(t.Context(), Source{Path: filepath.Join(dir, "none")})
 	require.ErrorIs(t, err, os.ErrNotExist)
@@ -253,13 +253,13 @@ func TestLocalCharts(t *testing.T) {
 
 func TestCheckSource(t *testing.T) {
 	for want, s := range map[string]Source{
-		"":                            {Path: "a"},
-		"neither a path nor the name": {},
-		"found both":                  {Path: "a", Name: "b"},
-		"a repository has charts":     {Path: "a", Repository: "https://x"},
-		"is a whole address":          {Name: "oci://x/y", Repository: "https://x"},
-		"wanted a repository, or":     {Name: "web"},
-		"with http:// or https://":    {Name: "web", Repository: "oci://x"},
+		"":                         {Path: "a"},
+		"found neither":            {},
+		"found both":               {Path: "a", Name: "b"},
+		"needs a chart name":       {Path: "a", Repository: "https://x"},
+		"is a complete reference":  {Name: "oci://x/y", Repository: "https://x"},
+		"wanted a repository, or":  {Name: "web"},
+		"with http:// or https://": {Name: "web", Repository: "oci://x"},
 	} {
 		err := s.Check()
 		if want == "" {

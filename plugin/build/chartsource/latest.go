@@ -96,7 +96,7 @@ func (w *web) entries(ctx context.Context, name string) ([]indexEntry, error) {
 	}
 	var all index
 	if err := yaml.Unmarshal(data, &all); err != nil {
-		return nil, fmt.Errorf("index.yaml is no YAML of a chart repository: %w", err)
+		return nil, fmt.Errorf("index.yaml isn't a valid chart repository index: %w", err)
 	}
 	entries := all.Entries[name]
 	if len(entries) == 0 {

@@ -17,10 +17,10 @@ func TestLatest(t *testing.T) {
 	offline.Registry.Offline = true
 
 	_, err := offline.Latest(t.Context(), r.source(""))
-	require.ErrorContains(t, err, "offline, and not seen before")
+	require.ErrorContains(t, err, "offline, and the repository index isn't cached")
 	latest, err := cached.Latest(t.Context(), r.source("1.2.0"))
 	require.NoError(t, err)
-	assert.Equal(t, "1.10.0", latest, "whatever is asked for")
+	assert.Equal(t, "1.10.0", latest, "the requested version doesn't matter")
 	assert.Equal(t, []string{"/dir/index.yaml false"}, r.asked, "no archive is fetched")
 	latest, err = offline.Latest(t.Context(), r.source(""))
 	require.NoError(t, err)
@@ -40,7 +40,7 @@ func TestLatest(t *testing.T) {
 	r.password = ""
 	r.add(t, "web", "2.0.0-rc.1")
 	_, err = Fetcher{}.Latest(t.Context(), r.source(""))
-	require.ErrorContains(t, err, "no version is a release")
+	require.ErrorContains(t, err, "wanted a stable release")
 }
 
 func TestOutdated(t *testing.T) {

@@ -56,7 +56,7 @@ func unpacked(ctx context.Context, artifact *registry.Artifact) (*chart.Chart, e
 		return nil, err
 	}
 	if layer.Size > maxArchive {
-		return nil, fmt.Errorf("the chart has %d bytes, at most %d are read", layer.Size, maxArchive)
+		return nil, fmt.Errorf("the chart has %d bytes, the limit is %d", layer.Size, maxArchive)
 	}
 	data, err := layer.ReadAll(ctx)
 	if err != nil {
@@ -89,7 +89,7 @@ func matches(wanted string, c *chart.Chart) error {
 		return nil
 	}
 	if _, err := best(wanted, []string{c.Metadata().Version}); err != nil {
-		return fmt.Errorf("wanted version %s, the chart in it says %s", wanted, c.Metadata().Version)
+		return fmt.Errorf("wanted version %s, found %s in Chart.yaml", wanted, c.Metadata().Version)
 	}
 	return nil
 }

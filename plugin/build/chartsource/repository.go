@@ -55,10 +55,10 @@ func (f Fetcher) fromRepository(ctx context.Context, s Source) (*chart.Chart, er
 func (f Fetcher) repository(s Source) (*web, error) {
 	base, err := url.Parse(s.Repository)
 	if err != nil || base.Host == "" {
-		return nil, errors.New("the repository is no address") // err may contain a password
+		return nil, errors.New("the repository isn't a valid URL") // err may contain a password
 	}
 	if base.User != nil {
-		return nil, errors.New("the address of the repository holds credentials: give them beside it")
+		return nil, errors.New("the repository URL contains credentials: set the username and password separately")
 	}
 	return f.web(s, base)
 }
@@ -81,7 +81,7 @@ func (w *web) find(ctx context.Context, s Source) (indexEntry, error) {
 			return e, nil
 		}
 	}
-	return indexEntry{}, fmt.Errorf("index.yaml has no address for version %s", version)
+	return indexEntry{}, fmt.Errorf("index.yaml has no URL for version %s", version)
 }
 
 // index fetches index.yaml. An offline run uses the cached copy.
@@ -91,7 +91,7 @@ func (w *web) index(ctx context.Context) ([]byte, error) {
 	if w.offline {
 		data, err := os.ReadFile(kept)
 		if err != nil {
-			return nil, fmt.Errorf("offline, and not seen before: %w", err)
+			return nil, fmt.Errorf("offline, and the repository index isn't cached: %w", err)
 		}
 		return data, nil
 	}
@@ -117,7 +117,7 @@ func (w *web) archive(ctx context.Context, e indexEntry) ([]byte, error) {
 	}
 	address, err := w.base.Parse(e.URLs[0])
 	if err != nil {
-		return nil, fmt.Errorf("index.yaml has an odd address for version %s", e.Version)
+		return nil, fmt.Errorf("index.yaml has an invalid URL for version %s", e.Version)
 	}
 	data, err := w.get(ctx, address, maxArchive)
 	if err != nil {

@@ -52,17 +52,17 @@ func (s Source) String() string {
 func (s Source) Check() error {
 	switch {
 	case s.Path == "" && s.Name == "":
-		return errors.New("there is neither a path nor the name of a chart")
+		return errors.New("wanted a path or the name of a chart, found neither")
 	case s.Path != "" && s.Name != "":
 		return errors.New("wanted either a path or the name of a chart, found both")
 	case s.Path != "" && s.Repository != "":
-		return errors.New("a repository has charts by name: name one instead of a path")
+		return errors.New("a repository needs a chart name, not a path")
 	case IsOCI(s.Name) && s.Repository != "":
-		return fmt.Errorf("%s is a whole address: leave the repository out", s.Name)
+		return fmt.Errorf("%s is a complete reference: remove the repository", s.Name)
 	case s.Name != "" && !strings.Contains(s.Name, "/") && s.Repository == "":
 		return fmt.Errorf("chart %s: wanted a repository, or %sHOST/REPOSITORY as its name", s.Name, ociPrefix)
 	case s.Repository != "" && !strings.HasPrefix(s.Repository, "http://") && !strings.HasPrefix(s.Repository, "https://"):
-		return fmt.Errorf("repository %s: wanted an address with http:// or https://", s.Repository)
+		return fmt.Errorf("repository %s: wanted a URL with http:// or https://", s.Repository)
 	}
 	return nil
 }

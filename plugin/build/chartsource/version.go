@@ -31,16 +31,16 @@ func best(wanted string, versions []string) (string, error) {
 		}
 	}
 	if found == nil {
-		return "", fmt.Errorf("no version is %s; there are: %s", describe(wanted), newest(versions))
+		return "", fmt.Errorf("wanted %s, found these versions: %s", describe(wanted), newest(versions))
 	}
 	return found.Original(), nil
 }
 
 func describe(wanted string) string {
 	if wanted == "" {
-		return "a release (give a pre-release by its version)"
+		return "a stable release (a pre-release needs its exact version)"
 	}
-	return wanted
+	return "version " + wanted
 }
 
 // mostListed is the number of versions that an error lists.

@@ -55,16 +55,16 @@ func (f Fetcher) web(s Source, base *url.URL) (*web, error) {
 // redirect removes the credentials from a request to another host or scheme.
 func (w *web) redirect(r *http.Request, via []*http.Request) error {
 	if len(via) >= maxRedirects {
-		return fmt.Errorf("more than %d redirections", maxRedirects)
+		return fmt.Errorf("more than %d redirects", maxRedirects)
 	}
-	if !w.mine(r.URL) {
+	if !w.isOwnServer(r.URL) {
 		r.Header.Del("Authorization")
 	}
 	return nil
 }
 
-// mine reports whether u is on the repository's own server.
-func (w *web) mine(u *url.URL) bool { return u.Scheme == w.base.Scheme && u.Host == w.base.Host }
+// isOwnServer reports whether u is on the repository's own server.
+func (w *web) isOwnServer(u *url.URL) bool { return u.Scheme == w.base.Scheme && u.Host == w.base.Host }
 
 // get fetches a file of at most limit bytes. Errors show the address without its query,
 // because the query may contain a signature.
@@ -75,12 +75,12 @@ func (w *web) get(ctx context.Context, u *url.URL, limit int64) ([]byte, error) 
 	}
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, u.String(), nil)
 	if err != nil {
-		return nil, fmt.Errorf("%s is no address", shown)
+		return nil, fmt.Errorf("%s isn't a valid URL", shown)
 	}
 	if w.userAgent != "" {
 		request.Header.Set("User-Agent", w.userAgent)
 	}
-	if w.mine(u) && (w.username != "" || w.password != "") {
+	if w.isOwnServer(u) && (w.username != "" || w.password != "") {
 		request.SetBasicAuth(w.username, w.password)
 	}
 	response, err := w.client.Do(request)
@@ -89,7 +89,7 @@ func (w *web) get(ctx context.Context, u *url.URL, limit int64) ([]byte, error) 
 	}
 	defer response.Body.Close()
 	if response.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("%s: the server answers %s", shown, response.Status)
+		return nil, fmt.Errorf("%s: the server returned %s", shown, response.Status)
 	}
 	data, err := io.ReadAll(io.LimitReader(response.Body, limit+1))
 	if err != nil {
@@ -123,11 +123,11 @@ func (w *web) keep(path string, data []byte) error {
 		return nil
 	}
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		return fmt.Errorf("keep in the cache: %w", err)
+		return fmt.Errorf("write to the cache: %w", err)
 	}
 	temp, err := os.CreateTemp(filepath.Dir(path), ".tmp-")
 	if err != nil {
-		return fmt.Errorf("keep in the cache: %w", err)
+		return fmt.Errorf("write to the cache: %w", err)
 	}
 	_, err = temp.Write(data)
 	err = errors.Join(err, temp.Close())
@@ -135,7 +135,7 @@ func (w *web) keep(path string, data []byte) error {
 		err = os.Rename(temp.Name(), path)
 	}
 	if err != nil {
-		return fmt.Errorf("keep in the cache: %w", errors.Join(err, os.Remove(temp.Name())))
+		return fmt.Errorf("write to the cache: %w", errors.Join(err, os.Remove(temp.Name())))
 	}
 	return nil
 }

@@ -97,9 +97,9 @@ func TestReleasesCreateTheirNamespaceByDefault(t *testing.T) {
 func TestParseRefuses(t *testing.T) {
 	for name, test := range map[string]struct{ text, want string }{
 		"nothing":           {"", "h.yaml: the file is empty: wanted a helmfile with releases"},
-		"not understood":    {"bases: [a]\n", "h.yaml:1: bases: this part of helmfile is not understood, and may change what is rendered"},
-		"of a release":      {"releases:\n- {name: a, chart: b, set: []}\n", "h.yaml:2: releases[0].set: this part of helmfile is not understood"},
-		"a template":        {"releases:\n- {name: a, chart: b, values: [v.yaml.gotmpl]}\n", "h.yaml:2: releases[0].values[0]: templates of values files are not understood"},
+		"unsupported field": {"bases: [a]\n", "h.yaml:1: bases: the built-in engine doesn't support this field, which may change the rendered objects"},
+		"of a release":      {"releases:\n- {name: a, chart: b, set: []}\n", "h.yaml:2: releases[0].set: the built-in engine doesn't support this field"},
+		"a template":        {"releases:\n- {name: a, chart: b, values: [v.yaml.gotmpl]}\n", "h.yaml:2: releases[0].values[0]: the built-in engine doesn't support templates in values files"},
 		"no chart":          {"releases:\n- {name: a}\n", "h.yaml:2: releases[0].chart: missing"},
 		"no name":           {"releases:\n- {chart: a}\n", "h.yaml:2: releases[0].name: missing"},
 		"no url":            {"repositories:\n- {name: a}\n", "h.yaml:2: repositories[0].url: missing"},

@@ -72,8 +72,8 @@ func (h *Hint) Complete(given Values) (Values, error) {
 			continue
 		case v.Required:
 			fault("var %s is required", v.Name)
-		case v.wanted(given) != "":
-			fault("var %s is required %s", v.Name, v.wanted(given))
+		case v.requiredBecause(given) != "":
+			fault("var %s is required %s", v.Name, v.requiredBecause(given))
 		}
 		out.Set(v.Name, v.value(), false)
 	}
@@ -97,9 +97,9 @@ func (r HintRule) text() string {
 	return "one of the vars " + quotedNames(r.Vars) + " is required"
 }
 
-// wanted returns the reason why a missing variable is required, or "" if it isn't
+// requiredBecause returns the reason why a missing variable is required, or "" if it isn't
 // required.
-func (v HintVar) wanted(given Values) string {
+func (v HintVar) requiredBecause(given Values) string {
 	for _, other := range v.RequiredWith {
 		if given.has(other) {
 			return "because " + other + " is given"
@@ -135,7 +135,7 @@ func (v HintVar) check(value any) error {
 		return nil
 	}
 	if !formats()[v.Format](text) {
-		return fmt.Errorf("the value is no %s", v.Format)
+		return fmt.Errorf("the value isn't a valid %s", v.Format)
 	}
 	return nil
 }
@@ -205,23 +205,23 @@ func (r hintReader) variable(name string, n *yaml.Node, at string) HintVar {
 		strictyaml.Field{Key: "required_without", Read: func(n *yaml.Node, at string) { v.RequiredWithout = r.Texts(n, at) }},
 	)
 	if r.Findings() == before {
-		r.consistent(n, at, v)
+		r.checkConsistency(n, at, v)
 	}
 	return v
 }
 
-// consistent reports contradictions in the description of a variable.
-func (r hintReader) consistent(n *yaml.Node, at string, v HintVar) {
+// checkConsistency reports contradictions in the description of a variable.
+func (r hintReader) checkConsistency(n *yaml.Node, at string, v HintVar) {
 	conditional := len(v.RequiredWith)+len(v.RequiredWithout) > 0
 	switch {
 	case v.Type == "":
 		r.Missing(n, at, "type")
 	case v.Required && v.Default != nil:
-		r.Found(n, at, "a required variable has no default")
+		r.Found(n, at, "a required variable can't have a default")
 	case v.Required && conditional:
-		r.Found(n, at, "a required variable has no conditions under which it is required")
+		r.Found(n, at, "a required variable can't have required_with or required_without")
 	case v.Format != "" && v.Type != "string":
-		r.Found(n, at, "format is for strings, the variable is a %s", v.Type)
+		r.Found(n, at, "format only applies to strings, but the variable is a %s", v.Type)
 	case v.Default != nil:
 		if err := v.check(v.Default); err != nil {
 			r.Found(n, at+".default", "%v", err)

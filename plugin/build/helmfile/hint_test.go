@@ -58,13 +58,13 @@ func TestHintRefuses(t *testing.T) {
 	}
 }
 
-func TestHintKeepsSecrets(t *testing.T) {
+func TestHintErrorsQuoteNoSecret(t *testing.T) {
 	h, err := ParseHint([]byte("vars: {a: {type: string, format: ip}}\n"), "h.yaml", false)
 	require.NoError(t, err)
 	var v Values
 	v.Set("a", "hunter22", true)
 	_, err = h.Complete(v)
-	require.EqualError(t, err, "h.yaml: var a: the value is no ip")
+	require.EqualError(t, err, "h.yaml: var a: the value isn't a valid ip")
 	v.Set("a", "10.0.0.1", true)
 	out, err := h.Complete(v)
 	require.NoError(t, err)
@@ -75,9 +75,9 @@ func TestParseHintRefuses(t *testing.T) {
 	for text, want := range map[string]string{
 		"vars: {a: {}}":             "h.yaml:1: vars.a.type: missing",
 		"vars: {a: {type: number}}": `vars.a.type: wanted string, slice, map; found "number"`,
-		"vars: {a: {type: string, required: true, default: x}}":                    "a required variable has no default",
-		"vars: {a: {type: string, required: true, required_with: [a]}}":            "a required variable has no conditions",
-		"vars: {a: {type: slice, format: ip}}":                                     "format is for strings, the variable is a slice",
+		"vars: {a: {type: string, required: true, default: x}}":                    "a required variable can't have a default",
+		"vars: {a: {type: string, required: true, required_with: [a]}}":            "a required variable can't have required_with",
+		"vars: {a: {type: slice, format: ip}}":                                     "format only applies to strings, but the variable is a slice",
 		"vars: {a: {type: string, format: phone}}":                                 `vars.a.format: wanted cidr, datetime, email, hostname, ip, semver, url, uuid; found "phone"`,
 		"vars: {a: {type: string, default: 3}}":                                    "vars.a.default: wanted a string, found a int",
 		"vars: {a: {type: string, required_with: [b]}}":                            `vars.a: no variable is named "b"`,

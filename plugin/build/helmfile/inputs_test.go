@@ -5,9 +5,9 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/rogpeppe/go-internal/txtar"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-	"golang.org/x/tools/txtar"
 )
 
 // inputsOf returns the inputs of a directory of helmfiles, given as a txtar archive.
@@ -28,17 +28,17 @@ func TestInputsDetectFetchedSecrets(t *testing.T) {
 		files             string
 		addresses, opaque bool
 	}{
-		"plain values":        {top + "a: {{ .Values.exec }} {{ env \"A\" }}\nexec: {command: [ls]}\n", false, false},
-		"address":             {top + "a: ref+vault://a#/b\n", true, false},
-		"computed backend":    {top + "a: ref+{{ .Values.backend }}://a\n", true, false},
-		"function":            {top + "a: {{ .Values.a | fetchSecretValue }}\n", false, true},
-		"program":             {top + "a: {{exec \"pass\" (list)}}\n", false, true},
-		"computed file name":  {top + "a: {{ readFile .Values.a }}\n", false, true},
-		"plain file":          {top + "a: {{ readFile \"d/a.txt\" }}\n-- d/a.txt --\nb\n", false, false},
-		"file with address":   {top + "a: {{ readFile \"d/a.txt\" }}\n-- d/a.txt --\nref+vault://a\n", true, false},
-		"helper template":     {top + "a: {{ include \"a\" . }}\n-- _a.tpl --\n{{ expandSecretRefs . }}\n", false, true},
-		"computed base":       {top + "bases: [d/{{ .Values.a }}.gotmpl]\n-- d/b.gotmpl --\n{{ fetchSecretValue . }}\n", false, true},
-		"files with a circle": {top + "bases: [d/a.yaml]\n-- d/a.yaml --\nbases: [helmfile.yaml.gotmpl, a.yaml]\n", false, false},
+		"plain values":       {top + "a: {{ .Values.exec }} {{ env \"A\" }}\nexec: {command: [ls]}\n", false, false},
+		"address":            {top + "a: ref+vault://a#/b\n", true, false},
+		"computed backend":   {top + "a: ref+{{ .Values.backend }}://a\n", true, false},
+		"function":           {top + "a: {{ .Values.a | fetchSecretValue }}\n", false, true},
+		"program":            {top + "a: {{exec \"pass\" (list)}}\n", false, true},
+		"computed file name": {top + "a: {{ readFile .Values.a }}\n", false, true},
+		"plain file":         {top + "a: {{ readFile \"d/a.txt\" }}\n-- d/a.txt --\nb\n", false, false},
+		"file with address":  {top + "a: {{ readFile \"d/a.txt\" }}\n-- d/a.txt --\nref+vault://a\n", true, false},
+		"helper template":    {top + "a: {{ include \"a\" . }}\n-- _a.tpl --\n{{ expandSecretRefs . }}\n", false, true},
+		"computed base":      {top + "bases: [d/{{ .Values.a }}.gotmpl]\n-- d/b.gotmpl --\n{{ fetchSecretValue . }}\n", false, true},
+		"files with a cycle": {top + "bases: [d/a.yaml]\n-- d/a.yaml --\nbases: [helmfile.yaml.gotmpl, a.yaml]\n", false, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			in := inputsOf(t, c.files)

@@ -54,7 +54,7 @@ func Parse(text []byte, path string, o Options) (*File, error) {
 type UnreadableError struct{ Text string }
 
 func (e *UnreadableError) Error() string {
-	return e.Text + "\nIf the program helmfile reads this file, let it render: set helmfile.allowProgram in the manifest, or use --helmfile-program"
+	return e.Text + "\nTo render this file with the program helmfile, set helmfile.allowProgram in the manifest, or use --helmfile-program"
 }
 
 type parser struct {
@@ -86,7 +86,7 @@ func (p parser) defaults(n *yaml.Node, at string) {
 }
 
 // withoutEffect is the warning about a harmless key.
-const withoutEffect = "has no effect here: it changes how helmfile works and not what it renders"
+const withoutEffect = "has no effect here: it doesn't change the rendered objects"
 
 // known reads the given fields of a mapping. Other keys cause a warning if they are
 // harmless, and otherwise an error.
@@ -105,7 +105,7 @@ func (p parser) known(n *yaml.Node, at string, fields ...strictyaml.Field) {
 				return
 			}
 		}
-		p.Loose(key, at, "this part of helmfile is not understood, and may change what is rendered")
+		p.Loose(key, at, "the built-in engine doesn't support this field, which may change the rendered objects")
 	})
 }
 
@@ -165,7 +165,7 @@ func (p parser) values(n *yaml.Node, at string) ValuesOf {
 	}
 	file := p.Text(n, at)
 	if strings.HasSuffix(file, ".gotmpl") {
-		p.Loose(n, at, "templates of values files are not understood: %s would be read as it stands", file)
+		p.Loose(n, at, "the built-in engine doesn't support templates in values files: %s would be read as plain YAML", file)
 	}
 	return ValuesOf{File: file}
 }

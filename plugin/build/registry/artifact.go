@@ -67,7 +67,7 @@ func (a *Artifact) FindLayer(mediaTypes ...string) (Layer, error) {
 	if len(found) == 1 {
 		return found[0], nil
 	}
-	return Layer{}, fmt.Errorf("%s: wanted one layer of type %s, found %d; the layers are of %s",
+	return Layer{}, fmt.Errorf("%s: wanted one layer of type %s, found %d (layer types: %s)",
 		a.Reference, strings.Join(mediaTypes, " or "), len(found), listed(all))
 }
 

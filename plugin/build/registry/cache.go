@@ -40,7 +40,7 @@ func (c *Client) openCache() *cache {
 	}
 	opened, err := openCache(c.options.CacheDir)
 	if err != nil {
-		c.warn(err.Error() + "; nothing is kept")
+		c.warn(err.Error() + ". Continuing without a cache")
 		return nil
 	}
 	return opened
@@ -54,11 +54,11 @@ func (c *Client) warn(text string) {
 
 func openCache(dir string) (*cache, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return nil, fmt.Errorf("cache of registries: %w", err)
+		return nil, fmt.Errorf("registry cache: %w", err)
 	}
 	storage, err := oci.NewStorage(dir)
 	if err != nil {
-		return nil, fmt.Errorf("cache of registries: %w", err)
+		return nil, fmt.Errorf("registry cache: %w", err)
 	}
 	return &cache{dir: dir, storage: storage}, nil
 }
@@ -110,7 +110,7 @@ func (c *cache) refPath(ref Reference) string {
 func (c *cache) note(ref Reference, manifest ocispec.Descriptor, now time.Time) error {
 	path := c.refPath(ref)
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		return fmt.Errorf("cache of registries: %w", err)
+		return fmt.Errorf("registry cache: %w", err)
 	}
 	manifest = ocispec.Descriptor{MediaType: manifest.MediaType, Digest: manifest.Digest, Size: manifest.Size}
 	data, err := json.Marshal(seen{Reference: ref.String(), Manifest: manifest})
@@ -132,7 +132,7 @@ func (c *cache) recall(ref Reference, now time.Time) (ocispec.Descriptor, error)
 		return ocispec.Descriptor{}, fmt.Errorf("%w: it was never fetched on this machine, or too long ago", ErrOffline)
 	}
 	if err != nil {
-		return ocispec.Descriptor{}, fmt.Errorf("cache of registries: %w", err)
+		return ocispec.Descriptor{}, fmt.Errorf("registry cache: %w", err)
 	}
 	var s seen
 	if err := json.Unmarshal(data, &s); err != nil || s.Reference != ref.String() {
@@ -203,7 +203,7 @@ func (c *Client) PruneCache() (freed int64, err error) {
 	}
 	freed, err = cache.prune(c.options.Now().Add(-c.options.CacheAge))
 	if err != nil {
-		return freed, fmt.Errorf("tidy the cache of registries: %w", err)
+		return freed, fmt.Errorf("prune the registry cache: %w", err)
 	}
 	return freed, nil
 }

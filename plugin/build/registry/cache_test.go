@@ -101,7 +101,7 @@ func TestDamagedEntriesAreFetchedAgain(t *testing.T) {
 	checkSample(t, c.client(t, nil), c.ref, digest)
 	damage(t, c.dir)
 	_, err := c.client(t, offline).Pull(t.Context(), c.ref)
-	require.ErrorIs(t, err, ErrCorrupt, "and never given out")
+	require.ErrorIs(t, err, ErrCorrupt, "damaged content is never returned")
 	checkSample(t, c.client(t, nil), c.ref, digest)
 	checkSample(t, c.client(t, offline), c.ref, digest)
 }
@@ -146,7 +146,7 @@ func TestPruneCache(t *testing.T) {
 	checkSample(t, c.client(t, at(20*24*time.Hour)), c.ref, digest) // marks the entry as used
 	freed, err = c.client(t, at(40*24*time.Hour)).PruneCache()
 	require.NoError(t, err)
-	assert.Zero(t, freed, "what is used stays")
+	assert.Zero(t, freed, "used entries are kept")
 	checkSample(t, c.client(t, offline), c.ref, digest)
 	freed, err = c.client(t, at(90*24*time.Hour)).PruneCache()
 	require.NoError(t, err)
@@ -158,7 +158,7 @@ func TestPruneCache(t *testing.T) {
 	assert.Zero(t, freed)
 }
 
-func TestAPullTidiesTheCache(t *testing.T) {
+func TestPullPrunesTheCache(t *testing.T) {
 	c := newCached(t)
 	old := filepath.Join(c.dir, "blobs", "sha256", "old")
 	require.NoError(t, os.MkdirAll(filepath.Dir(old), 0o700))
@@ -168,7 +168,7 @@ func TestAPullTidiesTheCache(t *testing.T) {
 	assert.NoFileExists(t, old)
 }
 
-func TestManyAtOnceShareACache(t *testing.T) {
+func TestConcurrentPullsShareACache(t *testing.T) {
 	c := newCached(t)
 	digest := mustDigest(t, sample(t))
 	var group sync.WaitGroup
@@ -187,9 +187,9 @@ func TestManyAtOnceShareACache(t *testing.T) {
 	assert.Empty(t, left)
 }
 
-// TestNamesOfServersAreNoPaths checks that names from a server or a user don't affect
+// TestRemoteNamesDoNotAffectCachePaths checks that names from a server or a user don't affect
 // the paths of files.
-func TestNamesOfServersAreNoPaths(t *testing.T) {
+func TestRemoteNamesDoNotAffectCachePaths(t *testing.T) {
 	c := newCached(t)
 	checkSample(t, c.client(t, nil), c.ref, mustDigest(t, sample(t)))
 	refs, err := os.ReadDir(filepath.Join(c.dir, "refs"))

@@ -51,7 +51,7 @@ func New(o Options) (*Client, error) {
 // repository returns the repository of a reference without contacting the server.
 func (c *Client) repository(ref Reference) (*remote.Repository, error) {
 	if c.options.Offline {
-		return nil, fmt.Errorf("%w, and no server may be asked (offline)", ErrOffline)
+		return nil, fmt.Errorf("%w, and offline mode allows no requests", ErrOffline)
 	}
 	return &remote.Repository{
 		Client:           c.auth,

@@ -112,7 +112,7 @@ func TestPushRefusesToOverwrite(t *testing.T) {
 	full := t.TempDir()
 	require.NoError(t, os.WriteFile(filepath.Join(full, "mine"), nil, 0o600))
 	_, err = c.Push(t.Context(), Reference{Layout: full, Tag: "v1"}, sample(t), PushOptions{})
-	assert.ErrorContains(t, err, "is no layout and not empty")
+	assert.ErrorContains(t, err, "isn't empty and isn't an OCI layout")
 }
 
 // TestNoCredentialsInErrors uses a server whose errors repeat the request.
@@ -166,7 +166,7 @@ func TestSignedAddressesAreNotShown(t *testing.T) {
 	assert.ErrorContains(t, err, "<hidden>")
 }
 
-func TestCredentialsGoToTheirHostOnly(t *testing.T) {
+func TestCredentialsAreOnlySentToTheirHost(t *testing.T) {
 	s := plainServer(t)
 	var sent atomic.Bool
 	s.before = func(w http.ResponseWriter, r *http.Request) bool {
@@ -187,7 +187,7 @@ func TestHints(t *testing.T) {
 	plain := plainServer(t)
 	secure, _ := secureServer(t)
 	_, err := newClient(t, Options{}).Pull(t.Context(), reference(t, plain.host+"/app:v1"))
-	assert.ErrorContains(t, err, "ask for plain HTTP")
+	assert.ErrorContains(t, err, "enable plain HTTP")
 	_, err = newClient(t, Options{}).Pull(t.Context(), reference(t, secure.host+"/app:v1"))
 	assert.ErrorContains(t, err, "CA file")
 	plain.Close()
@@ -215,15 +215,15 @@ func TestOptionsFaults(t *testing.T) {
 	require.NoError(t, err)
 	checkSample(t, c, ref, mustDigest(t, sample(t)))
 	require.Len(t, warnings, 1)
-	assert.Contains(t, warnings[0], "cache of registries: ")
-	assert.Contains(t, warnings[0], "nothing is kept")
+	assert.Contains(t, warnings[0], "registry cache: ")
+	assert.Contains(t, warnings[0], "Continuing without a cache")
 	secure, ca := secureServer(t)
 	c = newClient(t, Options{CAFile: ca, CredentialFiles: []string{empty}})
 	_, err = c.Pull(t.Context(), reference(t, secure.host+"/app:v1"))
-	assert.ErrorContains(t, err, "read credentials of registries")
+	assert.ErrorContains(t, err, "read registry credentials")
 }
 
-func TestRequestsAreRepeated(t *testing.T) {
+func TestRequestsAreRetried(t *testing.T) {
 	s := plainServer(t)
 	c := newClient(t, Options{PlainHTTP: true})
 	ref := reference(t, s.host+"/app:v1")
@@ -256,8 +256,8 @@ func mustDigest(t *testing.T, i Image) string {
 	return d
 }
 
-// TestBrokenTransfersAreRepeated interrupts and modifies responses.
-func TestBrokenTransfersAreRepeated(t *testing.T) {
+// TestBrokenTransfersAreRetried interrupts and modifies responses.
+func TestBrokenTransfersAreRetried(t *testing.T) {
 	for name, spoil := range map[string]func(w http.ResponseWriter){
 		"cut off": func(w http.ResponseWriter) {
 			w.Header().Set("Content-Length", "100000")
@@ -317,7 +317,7 @@ func TestAStalledTransferEnds(t *testing.T) {
 	assert.ErrorContains(t, err, "stalled")
 }
 
-func TestACancelledPullSaysWhy(t *testing.T) {
+func TestCancelledPullReportsTheCause(t *testing.T) {
 	s := plainServer(t)
 	c := newClient(t, Options{PlainHTTP: true})
 	ctx, cancel := context.WithCancelCause(t.Context())

@@ -25,9 +25,9 @@ func openStores(config []byte, files []string) ([]credentialStore, error) {
 		store, err := credentials.NewMemoryStoreFromDockerConfig(config)
 		if err != nil {
 			// The library's error may quote parts of the configuration.
-			return nil, errors.New("read credentials of registries: the docker configuration that was given can't be understood")
+			return nil, errors.New("read registry credentials: the given docker configuration is invalid")
 		}
-		stores = append(stores, credentialStore{file: "the docker configuration that was given", store: store})
+		stores = append(stores, credentialStore{file: "the given docker configuration", store: store})
 	}
 	for _, file := range files {
 		if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) {
@@ -35,7 +35,7 @@ func openStores(config []byte, files []string) ([]credentialStore, error) {
 		}
 		store, err := credentials.NewStore(file, credentials.StoreOptions{})
 		if err != nil {
-			return nil, fmt.Errorf("read credentials of registries: %w", err)
+			return nil, fmt.Errorf("read registry credentials: %w", err)
 		}
 		stores = append(stores, credentialStore{file: file, store: store})
 	}

@@ -52,7 +52,7 @@ func TestABrokenHelperIsAnError(t *testing.T) {
 func TestTheFirstFileWins(t *testing.T) {
 	s, ca := secureServer(t)
 	files := []string{
-		credentialsFile(t, "other.example", "somebody", "else-entirely"),
+		credentialsFile(t, "other.example", "other-user", "else-entirely"),
 		credentialsFile(t, s.host, user, password),
 		credentialsFile(t, s.host, "late", "too-late-for-it"),
 	}
@@ -75,8 +75,8 @@ func TestLatest(t *testing.T) {
 	checkSample(t, c.client(t, offline), c.ref.WithTag("latest"), digest)
 }
 
-// TestRepetitionEndsWithItsContext checks that a pause ends when the context ends.
-func TestRepetitionEndsWithItsContext(t *testing.T) {
+// TestRetriesEndWithTheirContext checks that a pause ends when the context ends.
+func TestRetriesEndWithTheirContext(t *testing.T) {
 	c := newClient(t, Options{Retry: Retry{Attempts: 5, MinWait: time.Hour, MaxWait: time.Hour}})
 	ctx, cancel := context.WithCancel(t.Context())
 	tries := 0
@@ -92,7 +92,7 @@ func TestRepetitionEndsWithItsContext(t *testing.T) {
 	tries = 0
 	err = c.repeat(t.Context(), func(context.Context) error { tries++; return disk })
 	require.ErrorIs(t, err, os.ErrPermission)
-	assert.Equal(t, 1, tries, "a full disk is full the next time too")
+	assert.Equal(t, 1, tries, "a full disk isn't retried")
 }
 
 // TestGivenConfiguration checks that a docker configuration from a cluster needs no
@@ -112,7 +112,7 @@ func TestGivenConfiguration(t *testing.T) {
 	require.Error(t, err)
 	assert.NoFileExists(t, ran)
 	_, err = newClient(t, Options{CA: pem, DockerConfig: []byte(password)}).Pull(t.Context(), ref)
-	require.ErrorContains(t, err, "docker configuration that was given")
+	require.ErrorContains(t, err, "the given docker configuration")
 	assert.NotContains(t, err.Error(), password)
 	_, err = New(Options{CA: []byte("none")})
 	assert.ErrorContains(t, err, "wanted certificates in PEM, found none")

@@ -105,9 +105,9 @@ func (c *Client) hint(err error, kind error) string {
 	text := err.Error()
 	switch {
 	case strings.Contains(text, "server gave HTTP response to HTTPS client"):
-		return "; for a registry without TLS ask for plain HTTP"
+		return "; for a registry without TLS, enable plain HTTP"
 	case strings.Contains(text, "certificate signed by unknown authority"):
-		return "; name the authority's certificate (CA file)"
+		return "; set a CA file with the authority's certificate"
 	case errors.Is(kind, ErrDenied) && !c.hasCredentials():
 		return "; no credentials were given"
 	}

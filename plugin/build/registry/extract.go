@@ -22,7 +22,7 @@ const unpackAnnotation = "io.deis.oras.content.unpack"
 // complete, so an error leaves no directory.
 func (a *Artifact) Extract(ctx context.Context, dir string, limits archive.Limits) error {
 	if _, err := os.Lstat(dir); err == nil {
-		return fmt.Errorf("unpack %s: %s is there already", a.Reference, dir)
+		return fmt.Errorf("unpack %s: %s already exists", a.Reference, dir)
 	}
 	temp, err := os.MkdirTemp(filepath.Dir(dir), ".tazuna-unpack-")
 	if err != nil {

@@ -29,9 +29,9 @@ func hostile(t *testing.T, answer http.HandlerFunc) Reference {
 	return reference(t, strings.TrimPrefix(s.URL, "http://")+"/app:v1")
 }
 
-// TestServersThatLie checks wrong responses. Each must cause a clear error, and the
+// TestInvalidServerResponses checks wrong responses. Each must cause a clear error, and the
 // client must neither accept the content nor wait forever.
-func TestServersThatLie(t *testing.T) {
+func TestInvalidServerResponses(t *testing.T) {
 	manifest := []byte(`{"schemaVersion":2,"config":{},"layers":[]}`)
 	head := func(w http.ResponseWriter, digest string, size int) {
 		w.Header().Set("Content-Type", ocispec.MediaTypeImageManifest)
@@ -44,7 +44,7 @@ func TestServersThatLie(t *testing.T) {
 		kind   error
 		text   string
 	}{
-		"another manifest than the digest says": {
+		"manifest doesn't match the digest": {
 			answer: func(w http.ResponseWriter, r *http.Request) {
 				head(w, digest, len(manifest))
 				if r.Method == http.MethodGet {
@@ -53,11 +53,11 @@ func TestServersThatLie(t *testing.T) {
 			},
 			kind: ErrCorrupt,
 		},
-		"a digest that is none": {
+		"invalid digest": {
 			answer: func(w http.ResponseWriter, _ *http.Request) { head(w, "sha256:../../etc", len(manifest)) },
 			text:   "digest",
 		},
-		"no digest at all, and another at each time": {
+		"no digest, and the content changes": {
 			answer: func() http.HandlerFunc {
 				var calls atomic.Int64
 				return func(w http.ResponseWriter, _ *http.Request) {
@@ -67,7 +67,7 @@ func TestServersThatLie(t *testing.T) {
 			}(),
 			kind: ErrCorrupt,
 		},
-		"a manifest larger than any": {
+		"oversized manifest": {
 			answer: func(w http.ResponseWriter, _ *http.Request) { head(w, digest, 1<<40) },
 			kind:   ErrTooLarge,
 		},
@@ -92,7 +92,7 @@ func TestServersThatLie(t *testing.T) {
 			},
 			text: "malformed",
 		},
-		"words that steer a terminal": {
+		"control characters in an error": {
 			answer: func(w http.ResponseWriter, r *http.Request) {
 				if r.Method == http.MethodHead {
 					head(w, digest, len(manifest))
@@ -116,7 +116,7 @@ func TestServersThatLie(t *testing.T) {
 			c := newClient(t, Options{PlainHTTP: true, CacheDir: filepath.Join(t.TempDir(), "cache")})
 			_, err := c.Pull(t.Context(), hostile(t, tt.answer))
 			require.Error(t, err)
-			assert.Less(t, len(err.Error()), 1000, "errors are no pages")
+			assert.Less(t, len(err.Error()), 1000, "an error doesn't quote a whole page")
 			assert.False(t, strings.ContainsFunc(err.Error(), unicode.IsControl), "%q", err)
 			if tt.kind != nil {
 				require.ErrorIs(t, err, tt.kind)
@@ -168,14 +168,14 @@ func TestEndlessListings(t *testing.T) {
 	require.Error(t, err)
 }
 
-func TestTagsThatAreNone(t *testing.T) {
+func TestInvalidTagsAreRefused(t *testing.T) {
 	ref := hostile(t, func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte(`{"tags":["v1","\u001b[2J"]}`)) })
 	_, err := newClient(t, Options{PlainHTTP: true}).Tags(t.Context(), ref)
-	assert.ErrorContains(t, err, `it lists an invalid tag: "\x1b[2J"`)
+	assert.ErrorContains(t, err, `the registry lists an invalid tag: "\x1b[2J"`)
 	dir := t.TempDir()
 	writeLayout(t, dir, nil, ocispec.Descriptor{Annotations: map[string]string{ocispec.AnnotationRefName: "a\nb"}})
 	_, err = newClient(t, Options{}).Tags(t.Context(), Reference{Layout: dir})
-	assert.ErrorContains(t, err, `it lists an invalid tag: "a\nb"`)
+	assert.ErrorContains(t, err, `the registry lists an invalid tag: "a\nb"`)
 }
 
 // TestTagsOfSeveralPages checks that pages are joined without duplicates.
@@ -249,8 +249,8 @@ func TestExtractEndsWithItsContext(t *testing.T) {
 	assert.Empty(t, left)
 }
 
-// TestTheDocumentSaysTheLimits compares docs/tazuna-yaml.md with the default limits.
-func TestTheDocumentSaysTheLimits(t *testing.T) {
+// TestDocumentedLimitsMatchTheDefaults compares docs/tazuna-yaml.md with the default limits.
+func TestDocumentedLimitsMatchTheDefaults(t *testing.T) {
 	document, err := os.ReadFile("../../../docs/tazuna-yaml.md")
 	require.NoError(t, err)
 	text := strings.Join(strings.Fields(string(document)), " ")

@@ -43,7 +43,7 @@ func openLayout(dir string) (*layout, error) {
 	}
 	l := &layout{root: root, Fetcher: oci.NewStorageFromFS(root.FS())}
 	if err := l.read(); err != nil {
-		return nil, errors.Join(fmt.Errorf("%s is no OCI layout: %w", dir, err), root.Close())
+		return nil, errors.Join(fmt.Errorf("%s isn't an OCI layout: %w", dir, err), root.Close())
 	}
 	return l, nil
 }
@@ -107,7 +107,7 @@ func (l *layout) find(ref Reference) (ocispec.Descriptor, error) {
 	case len(found) == 0:
 		return ocispec.Descriptor{}, fmt.Errorf("%w; the layout has the tags %s", ErrNotFound, listed(l.tags()))
 	}
-	return ocispec.Descriptor{}, fmt.Errorf("the layout holds %d artifacts that fit; name a tag: %s",
+	return ocispec.Descriptor{}, fmt.Errorf("the layout has %d matching artifacts; use one of the tags: %s",
 		len(found), strings.Join(l.tags(), ", "))
 }
 
@@ -130,7 +130,7 @@ func plain(d ocispec.Descriptor) ocispec.Descriptor {
 // necessary, and moves an existing tag.
 func pushTo(ctx context.Context, dir string, p packed, tag string) error {
 	if err := makeLayout(dir); err != nil {
-		return fmt.Errorf("make layout: %w", err)
+		return fmt.Errorf("create layout: %w", err)
 	}
 	store, err := oci.NewWithContext(ctx, dir)
 	if err != nil {
@@ -159,7 +159,7 @@ func makeLayout(dir string) error {
 	}
 	entries, err := os.ReadDir(dir)
 	if err == nil && len(entries) > 0 && !IsLayout(dir) {
-		err = fmt.Errorf("%s is no layout and not empty", dir)
+		err = fmt.Errorf("%s isn't empty and isn't an OCI layout", dir)
 	}
 	return err
 }

@@ -183,7 +183,7 @@ func FromEnvironment(getenv func(string) string, home, cache string) (Options, e
 		HelmRepositories: cmp.Or(getenv("HELM_REPOSITORY_CONFIG"), helmFile(getenv, home, runtime.GOOS, "repositories.yaml")),
 	}
 	if !o.Credentials.empty() && o.Credentials.Host == "" {
-		return Options{}, errors.New("credentials for a registry are in the environment, but not for which: set " + HostVariable)
+		return Options{}, errors.New("the environment has registry credentials, but no host for them: set " + HostVariable)
 	}
 	if cache != "" {
 		o.CacheDir = filepath.Join(cache, "kubectl-tazuna", "registry")

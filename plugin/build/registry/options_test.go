@@ -32,13 +32,13 @@ func TestFromEnvironment(t *testing.T) {
 				CacheDir:         "/cache/kubectl-tazuna/registry",
 			},
 		},
-		"another place for configurations": {
+		"custom configuration directory": {
 			env:  map[string]string{"XDG_CONFIG_HOME": "/config"},
 			want: Options{CredentialFiles: []string{"/home/me/.docker/config.json", "/config/containers/auth.json", "/home/me/.config/containers/auth.json", "/config/helm/registry/config.json"}, HelmRepositories: "/config/helm/repositories.yaml"},
 		},
-		"credentials for whom": {
+		"credentials without a host": {
 			env: map[string]string{PasswordVariable: "secret"},
-			err: "credentials for a registry are in the environment, but not for which: set TAZUNA_REGISTRY_HOST",
+			err: "the environment has registry credentials, but no host for them: set TAZUNA_REGISTRY_HOST",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

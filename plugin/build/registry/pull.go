@@ -82,7 +82,7 @@ func (c *Client) newPuller(from *source) (*puller, error) {
 	}
 	temp, err := os.MkdirTemp(c.options.TempDir, "tazuna-registry-")
 	if err != nil {
-		return nil, fmt.Errorf("make a directory for what is fetched: %w", err)
+		return nil, fmt.Errorf("create a download directory: %w", err)
 	}
 	p.temp = temp
 	if p.into, err = oci.NewStorage(temp); err != nil {
@@ -257,7 +257,7 @@ func choose(index ocispec.Index, platform string) (ocispec.Descriptor, error) {
 	if len(all) == 1 {
 		return all[0], nil
 	}
-	return ocispec.Descriptor{}, fmt.Errorf("%w: the index has nothing for %s, but %s", ErrNotFound, platform, listed(names))
+	return ocispec.Descriptor{}, fmt.Errorf("%w: the index has no entry for %s; it has %s", ErrNotFound, platform, listed(names))
 }
 
 // baseline removes the variant that an architecture has by default.
@@ -290,7 +290,7 @@ func (l Limits) check(m ocispec.Manifest) error {
 			return fmt.Errorf("%w: layer %d has %d bytes, the limit is %d", ErrTooLarge, i+1, layer.Size, l.Layer)
 		}
 		if total += layer.Size; total > l.Total {
-			return fmt.Errorf("%w: the layers have more than %d bytes in all", ErrTooLarge, l.Total)
+			return fmt.Errorf("%w: the layers have more than %d bytes in total", ErrTooLarge, l.Total)
 		}
 	}
 	return nil

@@ -19,7 +19,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry/archive"
 )
 
-func TestPullHoldsTheLimits(t *testing.T) {
+func TestPullEnforcesTheLimits(t *testing.T) {
 	s := plainServer(t)
 	ref := reference(t, s.host+"/app:v1")
 	image := sample(t)
@@ -49,8 +49,8 @@ func TestPullHoldsTheLimits(t *testing.T) {
 	assert.ErrorIs(t, err, ErrTooLarge)
 }
 
-// TestManifestsOfStrangers uses invalid documents in place of manifests.
-func TestManifestsOfStrangers(t *testing.T) {
+// TestInvalidManifestsAreRefused uses invalid documents in place of manifests.
+func TestInvalidManifestsAreRefused(t *testing.T) {
 	layer := func(size int64) map[string]any {
 		return map[string]any{"mediaType": "application/x", "digest": someDigest, "size": size}
 	}
@@ -67,7 +67,7 @@ func TestManifestsOfStrangers(t *testing.T) {
 		"a digest as path": {ocispec.MediaTypeImageManifest, map[string]any{"config": map[string]any{"digest": "sha256:../../evil", "size": 1}}, "corrupt: digest"},
 		"no digest":        {ocispec.MediaTypeImageManifest, map[string]any{}, "corrupt: digest"},
 		"missing blobs":    {ocispec.MediaTypeImageManifest, map[string]any{"config": config}, "not found"},
-		"empty index":      {ocispec.MediaTypeImageIndex, map[string]any{}, "the index has nothing for linux/"},
+		"empty index":      {ocispec.MediaTypeImageIndex, map[string]any{}, "the index has no entry for linux/"},
 		"index of indexes": {ocispec.MediaTypeImageIndex, map[string]any{"manifests": []any{config}}, "not found"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -102,7 +102,7 @@ func TestLayoutFaults(t *testing.T) {
 	_, err := c.Pull(t.Context(), Reference{Layout: filepath.Join(dir, "not-there")})
 	require.ErrorIs(t, err, ErrNotFound)
 	_, err = c.Tags(t.Context(), Reference{Layout: dir})
-	assert.ErrorContains(t, err, "is no OCI layout")
+	assert.ErrorContains(t, err, "isn't an OCI layout")
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "oci-layout"), []byte(`{"imageLayoutVersion":"2"}`), 0o600))
 	_, err = c.Tags(t.Context(), Reference{Layout: dir})
 	assert.ErrorContains(t, err, `wanted version 1.0.0, found "2"`)
@@ -122,7 +122,7 @@ func TestLayoutFaults(t *testing.T) {
 		require.NoError(t, err)
 	}
 	_, err = c.Pull(t.Context(), Reference{Layout: layout})
-	assert.ErrorContains(t, err, "the layout holds 2 artifacts that fit; name a tag: v1, v2")
+	assert.ErrorContains(t, err, "the layout has 2 matching artifacts; use one of the tags: v1, v2")
 	_, err = c.Pull(t.Context(), Reference{Layout: layout, Tag: "v3"})
 	require.ErrorIs(t, err, ErrNotFound)
 	assert.ErrorContains(t, err, "the layout has the tags v1, v2")
@@ -151,13 +151,13 @@ func TestChoose(t *testing.T) {
 		want      ocispec.Descriptor
 		err       string
 	}{
-		"the one":              {"linux/amd64", []ocispec.Descriptor{arm, amd, proof}, amd, ""},
-		"with variant":         {"linux/arm64/v8", []ocispec.Descriptor{amd, arm}, arm, ""},
-		"the only one":         {"linux/riscv64", []ocispec.Descriptor{proof, amd}, amd, ""},
-		"without platform":     {"linux/amd64", []ocispec.Descriptor{{MediaType: "x"}}, ocispec.Descriptor{MediaType: "x"}, ""},
-		"none of several":      {"linux/riscv64", []ocispec.Descriptor{amd, arm}, ocispec.Descriptor{}, "nothing for linux/riscv64, but linux/amd64, linux/arm64/v8"},
-		"nothing but a proof":  {"linux/amd64", []ocispec.Descriptor{proof}, ocispec.Descriptor{}, "but nothing"},
-		"a proof is asked for": {"unknown/unknown", []ocispec.Descriptor{amd, proof}, proof, ""},
+		"the one":                  {"linux/amd64", []ocispec.Descriptor{arm, amd, proof}, amd, ""},
+		"with variant":             {"linux/arm64/v8", []ocispec.Descriptor{amd, arm}, arm, ""},
+		"the only one":             {"linux/riscv64", []ocispec.Descriptor{proof, amd}, amd, ""},
+		"without platform":         {"linux/amd64", []ocispec.Descriptor{{MediaType: "x"}}, ocispec.Descriptor{MediaType: "x"}, ""},
+		"none of several":          {"linux/riscv64", []ocispec.Descriptor{amd, arm}, ocispec.Descriptor{}, "nothing for linux/riscv64, but linux/amd64, linux/arm64/v8"},
+		"only an attestation":      {"linux/amd64", []ocispec.Descriptor{proof}, ocispec.Descriptor{}, "it has nothing"},
+		"attestation is requested": {"unknown/unknown", []ocispec.Descriptor{amd, proof}, proof, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got, err := choose(ocispec.Index{Manifests: tt.manifests}, tt.platform)
@@ -221,18 +221,18 @@ func TestLayers(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, "a: 1", string(data))
 	_, err = a.FindLayer("text/plain")
-	assert.ErrorContains(t, err, "wanted one layer of type text/plain, found 0; the layers are of \"text/yaml\", \""+ocispec.MediaTypeImageLayerGzip)
+	assert.ErrorContains(t, err, "wanted one layer of type text/plain, found 0 (layer types: \"text/yaml\", \""+ocispec.MediaTypeImageLayerGzip)
 	dir := filepath.Join(t.TempDir(), "out")
 	require.NoError(t, a.Extract(t.Context(), dir, archive.DefaultLimits()))
 	assert.FileExists(t, filepath.Join(dir, "a.yaml"))
 	assert.FileExists(t, filepath.Join(dir, "in", "a.txt"))
-	assert.ErrorContains(t, a.Extract(t.Context(), dir, archive.DefaultLimits()), "is there already")
+	assert.ErrorContains(t, a.Extract(t.Context(), dir, archive.DefaultLimits()), "already exists")
 
 	for name, layer := range map[string]Blob{
-		"no title":  {MediaType: "application/x", Data: []byte("1")},
-		"a way out": titled("../evil", "application/x", []byte("1")),
-		"a link":    linkLayer(t, "../evil"),
-		"no tar":    {MediaType: ocispec.MediaTypeImageLayer, Data: []byte(strings.Repeat("1", 1000))},
+		"no title":                   {MediaType: "application/x", Data: []byte("1")},
+		"path outside the directory": titled("../evil", "application/x", []byte("1")),
+		"a link":                     linkLayer(t, "../evil"),
+		"no tar":                     {MediaType: ocispec.MediaTypeImageLayer, Data: []byte(strings.Repeat("1", 1000))},
 	} {
 		parent := t.TempDir()
 		bad := push(strings.ReplaceAll(name, " ", ""), layer)
@@ -240,7 +240,7 @@ func TestLayers(t *testing.T) {
 		assert.ErrorContains(t, err, "unpack "+bad.Reference.String()+": ", name)
 		left, err := os.ReadDir(parent)
 		require.NoError(t, err)
-		assert.Empty(t, left, "after an error there is nothing")
+		assert.Empty(t, left, "an error leaves no files")
 	}
 }
 

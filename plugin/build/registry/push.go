@@ -49,7 +49,7 @@ func (c *Client) push(ctx context.Context, ref Reference, image Image, o PushOpt
 		pushed.Unchanged = true
 		return pushed, nil
 	case there != "" && !o.Overwrite:
-		return Pushed{}, fmt.Errorf("%w, with another content: wanted %s, found %s", ErrExists, pushed.Digest, there)
+		return Pushed{}, fmt.Errorf("%w, with different content: wanted %s, found %s", ErrExists, pushed.Digest, there)
 	}
 	if ref.IsLayout() {
 		return pushed, pushTo(ctx, ref.Layout, p, ref.Tag)

@@ -73,7 +73,7 @@ func parseRemote(text string) (Reference, error) {
 	host, path, ok := strings.Cut(rest, "/")
 	if !ok || !looksLikeHost(host) {
 		return Reference{}, fmt.Errorf("reference %q: wanted HOST/REPOSITORY[:TAG][@DIGEST]; "+
-			"%q is no host (it has no dot, no port and is not localhost)", text, host)
+			"%q isn't a host (a host has a dot or a port, or is localhost)", text, host)
 	}
 	r := Reference{Host: host, Repository: path, Digest: sum}
 	if i := strings.IndexByte(path, ':'); i >= 0 {

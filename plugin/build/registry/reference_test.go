@@ -38,9 +38,9 @@ func TestParseReference(t *testing.T) {
 
 func TestParseReferenceFaults(t *testing.T) {
 	for text, want := range map[string]string{
-		"":                          `"" is no host`,
-		"app":                       `"app" is no host (it has no dot, no port and is not localhost)`,
-		"org/app:v1":                `"org" is no host`,
+		"":                          `"" isn't a host`,
+		"app":                       `"app" isn't a host (a host has a dot or a port, or is localhost)`,
+		"org/app:v1":                `"org" isn't a host`,
 		"https://ghcr.io/app":       `found the scheme "https"`,
 		"ghcr.io/app:":              "the tag after the colon is empty",
 		"ghcr.io/app@sha256:12":     "wanted a digest such as sha256:… after the @",

@@ -22,7 +22,7 @@ func (c *Client) repeat(ctx context.Context, try func(ctx context.Context) error
 	wait := c.options.Retry.MinWait
 	for attempt := 1; ; attempt++ {
 		err := try(ctx)
-		if err == nil || attempt >= c.options.Retry.Attempts || !mayPass(err) || ctx.Err() != nil {
+		if err == nil || attempt >= c.options.Retry.Attempts || !isTransient(err) || ctx.Err() != nil {
 			return err
 		}
 		select {
@@ -34,8 +34,8 @@ func (c *Client) repeat(ctx context.Context, try func(ctx context.Context) error
 	}
 }
 
-// mayPass reports whether an error may disappear on the next attempt.
-func mayPass(err error) bool {
+// isTransient reports whether an error may disappear on the next attempt.
+func isTransient(err error) bool {
 	var network net.Error
 	var disk *fs.PathError
 	switch {
@@ -87,7 +87,7 @@ func (w *watched) Read(p []byte) (int, error) {
 		return n, nil
 	}
 	if !errors.Is(err, io.EOF) && errors.Is(context.Cause(w.ctx), errStalled) {
-		return n, fmt.Errorf("%w: no byte for %s", errStalled, w.stall)
+		return n, fmt.Errorf("%w: no data for %s", errStalled, w.stall)
 	}
 	return n, err
 }

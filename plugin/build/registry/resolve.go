@@ -88,7 +88,7 @@ func fromLayout(ref Reference) (*source, error) {
 func (c *Client) fromCache(ref Reference) (*source, error) {
 	cache := c.cache()
 	if cache == nil {
-		return nil, fmt.Errorf("%w: there is no cache, and no server may be asked (offline)", ErrOffline)
+		return nil, fmt.Errorf("%w: there is no cache, and offline mode allows no requests", ErrOffline)
 	}
 	if ref.IsRepository() {
 		ref.Tag = defaultTag

@@ -54,7 +54,7 @@ func (c *Client) tags(ctx context.Context, ref Reference) ([]string, error) {
 func check(names []string, good func(string) bool) error {
 	for _, name := range names {
 		if !good(name) {
-			return fmt.Errorf("it lists an invalid tag: %.200q", name)
+			return fmt.Errorf("the registry lists an invalid tag: %.200q", name)
 		}
 	}
 	return nil

@@ -75,13 +75,13 @@ func ParseEnvFile(data []byte, path string) (Values, error) {
 func lineFault(key string, found bool) string {
 	switch {
 	case !found:
-		return "there is no ="
+		return "the line has no ="
 	case key == "":
-		return "there is nothing before the ="
+		return "the key is empty"
 	case strings.HasPrefix(key, "export "):
-		return "export is not understood"
+		return "export isn't supported"
 	case strings.ContainsAny(key, " \t\"'"):
-		return "the key has blanks or quotes"
+		return "the key has spaces or quotes"
 	}
 	return ""
 }

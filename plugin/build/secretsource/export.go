@@ -48,19 +48,19 @@ func (e *Exporter) Prepare(secret map[string]any, titles map[string]int) (Export
 	out := Export{Title: o.Namespace() + "." + o.Name(), values: Values{}}
 	data, _ := secret["data"].(map[string]any)
 	if len(data) == 0 {
-		return out, errors.New("it has no values")
+		return out, errors.New("the Secret has no values")
 	}
 	for key, value := range data {
 		text, _ := value.(string)
 		raw, err := base64.StdEncoding.DecodeString(text)
 		if err != nil || !utf8.Valid(raw) || strings.ContainsRune(string(raw), 0) {
-			return out, fmt.Errorf("the value of %q is binary: an item holds text", key)
+			return out, fmt.Errorf("the value of %q is binary, and an item can only store text", key)
 		}
 		out.values[key] = string(raw)
 	}
 	switch count := titles[out.Title]; {
 	case count > 1:
-		return out, fmt.Errorf("vault %s has %d items of the title %q", e.Vault, count, out.Title)
+		return out, fmt.Errorf("vault %s has %d items with the title %q", e.Vault, count, out.Title)
 	default:
 		out.Exists = count == 1
 	}
@@ -150,7 +150,7 @@ func (e *Exporter) Titles(ctx context.Context) (map[string]int, error) {
 		Title string `json:"title"`
 	}
 	if err := json.Unmarshal(answer, &items); err != nil {
-		return nil, fmt.Errorf("list the items of vault %s: the answer of op is no JSON list of items", e.Vault)
+		return nil, fmt.Errorf("list the items of vault %s: the output of op isn't a JSON list of items", e.Vault)
 	}
 	titles := map[string]int{}
 	for _, i := range items {
@@ -164,7 +164,7 @@ func (e *Exporter) Titles(ctx context.Context) (map[string]int, error) {
 func (e *Exporter) Store(ctx context.Context, x Export) error {
 	if !x.Exists {
 		if err := e.create(ctx, x); err != nil {
-			return fmt.Errorf("make the item %q in vault %s: %w", x.Title, e.Vault, err)
+			return fmt.Errorf("create the item %q in vault %s: %w", x.Title, e.Vault, err)
 		}
 	}
 	op := &onePassword{run: func(ctx context.Context, name string, args ...string) ([]byte, error) {
@@ -181,7 +181,7 @@ func (e *Exporter) Store(ctx context.Context, x Export) error {
 		}
 	}
 	if len(wrong) > 0 {
-		return fmt.Errorf("item %q of vault %s has other values than the Secret, or several fields, for %s", x.Title, e.Vault, strings.Join(wrong, ", "))
+		return fmt.Errorf("item %q of vault %s differs from the Secret, or has several fields, for %s", x.Title, e.Vault, strings.Join(wrong, ", "))
 	}
 	return nil
 }
@@ -204,7 +204,7 @@ func (e *Exporter) create(ctx context.Context, x Export) error {
 	}
 	item, err := json.Marshal(map[string]any{"title": x.Title, "category": "SECURE_NOTE", "fields": fields})
 	if err != nil {
-		return errors.New("its values are no JSON")
+		return errors.New("can't encode the values as JSON")
 	}
 	if _, err := e.Run(ctx, item, "op", "--format", "json", "item", "create", "--vault", e.Vault, "-"); err != nil {
 		return errors.New(scrubbed(err.Error(), values))

@@ -55,7 +55,7 @@ func liveSecret(data map[string]any) map[string]any {
 	}
 }
 
-func TestExportAndBack(t *testing.T) {
+func TestExportedFileRecreatesTheSecret(t *testing.T) {
 	v := &vault{items: map[string]string{}}
 	e := &Exporter{Run: v.run, Host: "my.example", Vault: "Infra", Note: "why"}
 	x, err := e.Prepare(liveSecret(map[string]any{"password": "aHVudGVyMjI=", "empty": ""}), nil)
@@ -88,31 +88,31 @@ func TestExportAndBack(t *testing.T) {
 	require.NoError(t, err)
 	assert.True(t, x.Exists)
 	err = e.Store(t.Context(), x)
-	require.ErrorContains(t, err, "has other values than the Secret, or several fields, for password")
+	require.ErrorContains(t, err, "differs from the Secret, or has several fields, for password")
 	assert.NotContains(t, err.Error(), "hunter22")
 	assert.NotContains(t, err.Error(), "other\"")
-	assert.Len(t, v.inputs, 1, "an item that is there is never written")
+	assert.Len(t, v.inputs, 1, "an existing item is never written")
 }
 
 func TestExportRefuses(t *testing.T) {
 	e := &Exporter{Host: "my.example", Vault: "Infra"}
 	for want, data := range map[string]map[string]any{
-		"it has no values": {},
-		`"blob" is binary`: {"blob": "/w=="},
-		`"nul" is binary`:  {"nul": "AA=="},
+		"the Secret has no values": {},
+		`"blob" is binary`:         {"blob": "/w=="},
+		`"nul" is binary`:          {"nul": "AA=="},
 	} {
 		_, err := e.Prepare(liveSecret(data), nil)
 		require.ErrorContains(t, err, want)
 	}
 	_, err := e.Prepare(liveSecret(map[string]any{"k": "dg=="}), map[string]int{"shop.db.main": 2})
-	require.ErrorContains(t, err, "2 items of the title")
+	require.ErrorContains(t, err, "2 items with the title")
 	_, err = (&Exporter{Vault: "--help"}).Titles(t.Context())
 	require.ErrorContains(t, err, "begins with '-'")
 	_, err = (&Exporter{Vault: "Infra"}).Prepare(liveSecret(map[string]any{"k": "dg=="}), nil)
 	require.ErrorContains(t, err, "no host")
 }
 
-func TestExportErrorsHoldNoValue(t *testing.T) {
+func TestExportErrorsQuoteNoValue(t *testing.T) {
 	v := &vault{items: map[string]string{}, fails: "op said: hunter22 and hunter are no good"}
 	e := &Exporter{Run: v.run, Host: "my.example", Vault: "Infra"}
 	x, err := e.Prepare(liveSecret(map[string]any{"a": "aHVudGVy", "b": "aHVudGVyMjI="}), nil)

@@ -181,7 +181,7 @@ func (o *onePassword) ask(ctx context.Context, of vaultItem) ([]opField, error) 
 		Fields []opField `json:"fields"`
 	}
 	if err := json.Unmarshal(out, &item); err != nil {
-		return nil, errors.New("the answer of op is no JSON object of an item") // err may quote the answer
+		return nil, errors.New("the output of op isn't an item in JSON") // err may quote the answer
 	}
 	return item.Fields, nil
 }

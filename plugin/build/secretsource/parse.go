@@ -119,7 +119,7 @@ func (p parser) static(n *yaml.Node, at string) map[string]string {
 // dataKey reports names that aren't valid keys of a Secret.
 func (p parser) dataKey(n *yaml.Node, at, key string) {
 	if problems := validation.IsConfigMapKey(key); key != "" && len(problems) > 0 {
-		p.Found(n, at, "%s is no key of a Secret: %s", strconv.Quote(key), strings.Join(problems, "; "))
+		p.Found(n, at, "%s isn't a valid Secret key: %s", strconv.Quote(key), strings.Join(problems, "; "))
 	}
 }
 
@@ -152,7 +152,7 @@ func (p parser) kubernetes(n *yaml.Node, at string, o *Output) {
 		}},
 		strictyaml.Field{Key: "context", Read: func(v *yaml.Node, at string) {
 			if p.Text(v, at) != "" {
-				p.Warn(v, at, "has no effect: a run acts on the cluster of its own context; context_matches guards that")
+				p.Warn(v, at, "has no effect: a run always uses its own context. Use context_matches to restrict the context")
 			}
 		}},
 	)
@@ -162,6 +162,6 @@ func (p parser) kubernetes(n *yaml.Node, at string, o *Output) {
 	if o.Name == "" {
 		p.Missing(n, at, "name")
 	} else if problems := validation.IsDNS1123Subdomain(o.Name); len(problems) > 0 {
-		p.Found(n, at+".name", "%s is no name of a Secret: %s", strconv.Quote(o.Name), strings.Join(problems, "; "))
+		p.Found(n, at+".name", "%s isn't a valid Secret name: %s", strconv.Quote(o.Name), strings.Join(problems, "; "))
 	}
 }

@@ -65,18 +65,18 @@ func TestParseDefaultsAndWarnings(t *testing.T) {
 
 func TestParseRefuses(t *testing.T) {
 	for name, test := range map[string]struct{ text, want string }{
-		"nothing":           {"", "a.yaml: the file is empty: wanted a GenesisSecret with a spec"},
-		"no spec":           {"kind: GenesisSecret\n", "a.yaml:1: spec: missing"},
-		"no outputs":        {"spec: {provider: a}\n", "a.yaml:1: spec.outputs: missing"},
-		"both outputs":      {"spec:\n  outputs:\n  - {stdout: {}, kubernetesSecret: {name: a}}\n", "a.yaml:3: spec.outputs[0]: wanted either kubernetesSecret or stdout: {}"},
-		"neither":           {"spec:\n  outputs:\n  - {}\n", "a.yaml:3: spec.outputs[0]: wanted either kubernetesSecret or stdout: {}"},
-		"no name":           {"spec:\n  outputs:\n  - {kubernetesSecret: {namespace: a}}\n", "a.yaml:3: spec.outputs[0].kubernetesSecret.name: missing"},
-		"odd name":          {"spec:\n  outputs:\n  - {kubernetesSecret: {name: A}}\n", `a.yaml:3: spec.outputs[0].kubernetesSecret.name: "A" is no name of a Secret`},
-		"no mapTo":          {"spec:\n  secrets: [{uri: a, items: {x: {}}}]\n  outputs: [{stdout: {}}]\n", "a.yaml:2: spec.secrets[0].items.x.mapTo: missing"},
-		"odd key":           {"spec:\n  secrets: [{uri: a, items: {x: {mapTo: a/b}}}]\n  outputs: [{stdout: {}}]\n", `"a/b" is no key of a Secret`},
-		"misspelt":          {"spec:\n  secret: []\n  outputs: [{stdout: {}}]\n", `a.yaml:2: spec: unknown field "secret"; did you mean "secrets"?`},
-		"stdout with words": {"spec:\n  outputs: [{stdout: {file: a}}]\n", `unknown field "file"`},
-		"a number":          {"spec:\n  static: {port: 5432}\n  outputs: [{stdout: {}}]\n", "a.yaml:2: spec.static.port: wanted text, found a number"},
+		"nothing":             {"", "a.yaml: the file is empty: wanted a GenesisSecret with a spec"},
+		"no spec":             {"kind: GenesisSecret\n", "a.yaml:1: spec: missing"},
+		"no outputs":          {"spec: {provider: a}\n", "a.yaml:1: spec.outputs: missing"},
+		"both outputs":        {"spec:\n  outputs:\n  - {stdout: {}, kubernetesSecret: {name: a}}\n", "a.yaml:3: spec.outputs[0]: wanted either kubernetesSecret or stdout: {}"},
+		"neither":             {"spec:\n  outputs:\n  - {}\n", "a.yaml:3: spec.outputs[0]: wanted either kubernetesSecret or stdout: {}"},
+		"no name":             {"spec:\n  outputs:\n  - {kubernetesSecret: {namespace: a}}\n", "a.yaml:3: spec.outputs[0].kubernetesSecret.name: missing"},
+		"invalid name":        {"spec:\n  outputs:\n  - {kubernetesSecret: {name: A}}\n", `a.yaml:3: spec.outputs[0].kubernetesSecret.name: "A" isn't a valid Secret name`},
+		"no mapTo":            {"spec:\n  secrets: [{uri: a, items: {x: {}}}]\n  outputs: [{stdout: {}}]\n", "a.yaml:2: spec.secrets[0].items.x.mapTo: missing"},
+		"invalid key":         {"spec:\n  secrets: [{uri: a, items: {x: {mapTo: a/b}}}]\n  outputs: [{stdout: {}}]\n", `"a/b" isn't a valid Secret key`},
+		"misspelt":            {"spec:\n  secret: []\n  outputs: [{stdout: {}}]\n", `a.yaml:2: spec: unknown field "secret"; did you mean "secrets"?`},
+		"stdout with a value": {"spec:\n  outputs: [{stdout: {file: a}}]\n", `unknown field "file"`},
+		"a number":            {"spec:\n  static: {port: 5432}\n  outputs: [{stdout: {}}]\n", "a.yaml:2: spec.static.port: wanted text, found a number"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, _, err := Parse([]byte(test.text), "a.yaml", false)

@@ -50,26 +50,26 @@ func TestOnePassword(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, Values{"kind": "db", "USER": "admin", "TOKEN": "t0psecret", "EMPTY": "", "NAME": "admin"}, values)
 	assert.Equal(t, [][]string{{"op", "--format", "json", "item", "get", "--vault", "Infra Vault", "db"}}, calls,
-		"each item is asked for once, and the arguments are a list")
+		"each item is requested once, with separate arguments")
 
 	_, _, err = NewProviders(nil, run).Resolve(t.Context(), secret(t, "spec:\n  secrets: [{uri: op://h/v/i}]\n  outputs: [{stdout: {}}]\n"))
-	require.NoError(t, err, "the default provider is always there")
+	require.NoError(t, err, "the default provider always exists")
 }
 
 func TestOnePasswordRefuses(t *testing.T) {
 	run := func(context.Context, string, ...string) ([]byte, error) { return []byte(item), nil }
 	for name, test := range map[string]struct{ source, want string }{
-		"no such field":   {"{uri: op://h/v/i, items: {none: {mapTo: A}}}", `s.yaml:2: provider default-op: op://h/v/i has no field "none"`},
-		"two such labels": {"{uri: op://h/v/i, preferLabel: true, items: {token: {mapTo: A}}}", `op://h/v/i has several fields named "token": name it by its id`},
-		"no uri":          {"{items: {a: {mapTo: A}}}", "s.yaml:2: uri: missing: wanted op://HOST/VAULT/ITEM"},
-		"op's own form":   {"{uri: op://v/i}", `uri: other parts: wanted op://HOST/VAULT/ITEM, found "op://v/i"`},
-		"no host":         {"{uri: 'op:///v/i'}", "uri: no host"},
-		"other scheme":    {"{uri: 'https://h/v/i'}", "uri: another scheme"},
-		"too many parts":  {"{uri: op://h/v/i/f}", "uri: other parts"},
-		"empty part":      {"{uri: op://h//i}", "uri: an empty name"},
-		"an option":       {"{uri: op://h/v/--help}", "uri: a name that begins with '-'"},
-		"odd letters":     {"{uri: op://h/v/a;b}", "the character ';' in a name"},
-		"static key":      {"{uri: op://h/v/i, items: {username: {mapTo: S}}}", `key "S" is in static too`},
+		"no such field":      {"{uri: op://h/v/i, items: {none: {mapTo: A}}}", `s.yaml:2: provider default-op: op://h/v/i has no field "none"`},
+		"two such labels":    {"{uri: op://h/v/i, preferLabel: true, items: {token: {mapTo: A}}}", `op://h/v/i has several fields named "token": select the field by its id`},
+		"no uri":             {"{items: {a: {mapTo: A}}}", "s.yaml:2: uri: missing: wanted op://HOST/VAULT/ITEM"},
+		"op's own form":      {"{uri: op://v/i}", `uri: other parts: wanted op://HOST/VAULT/ITEM, found "op://v/i"`},
+		"no host":            {"{uri: 'op:///v/i'}", "uri: no host"},
+		"other scheme":       {"{uri: 'https://h/v/i'}", "uri: another scheme"},
+		"too many parts":     {"{uri: op://h/v/i/f}", "uri: other parts"},
+		"empty part":         {"{uri: op://h//i}", "uri: an empty name"},
+		"an option":          {"{uri: op://h/v/--help}", "uri: a name that begins with '-'"},
+		"invalid characters": {"{uri: op://h/v/a;b}", "the character ';' in a name"},
+		"static key":         {"{uri: op://h/v/i, items: {username: {mapTo: S}}}", `key "S" is in static too`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := secret(t, "spec:\n  secrets: ["+test.source+"]\n  static: {S: x}\n  outputs: [{stdout: {}}]\n")
@@ -98,12 +98,12 @@ func TestFailuresOfOp(t *testing.T) {
 	_, _, err := p.Resolve(t.Context(), s)
 	require.EqualError(t, err, `s.yaml:2: provider default-op: item "i" of vault "v": op item get: exit status 1: you are not signed in`)
 	_, _, err = p.Resolve(t.Context(), s)
-	require.EqualError(t, err, `s.yaml:2: provider default-op: item "i" of vault "v": the answer of op is no JSON object of an item`)
+	require.EqualError(t, err, `s.yaml:2: provider default-op: item "i" of vault "v": the output of op isn't an item in JSON`)
 	_, _, err = p.Resolve(t.Context(), s)
-	require.NoError(t, err, "a failure is not kept")
+	require.NoError(t, err, "a failure isn't cached")
 }
 
-func TestOneCallForManyAtOnce(t *testing.T) {
+func TestConcurrentReadsShareOneCall(t *testing.T) {
 	var calls atomic.Int32
 	release := make(chan struct{})
 	p := NewProviders(nil, func(context.Context, string, ...string) ([]byte, error) {
@@ -162,11 +162,11 @@ func TestParseEnvFile(t *testing.T) {
 	assert.Equal(t, Values{"A": "last", "B": "two words", "C": "single", "D": "double", "E": `"odd'`, "F": "a=b", "G": "", "H": "'"}, values)
 
 	for text, want := range map[string]string{
-		"A=1\nhunter2\n":       ".env:2: wanted KEY=VALUE: there is no =",
-		"=hunter2":             ".env:1: wanted KEY=VALUE: there is nothing before the =",
-		"export A=hunter2":     ".env:1: wanted KEY=VALUE: export is not understood",
-		"A hunter2 = B":        ".env:1: wanted KEY=VALUE: the key has blanks or quotes",
-		"A=1\n\n'hunter2'=\"b": ".env:3: wanted KEY=VALUE: the key has blanks or quotes",
+		"A=1\nhunter2\n":       ".env:2: wanted KEY=VALUE: the line has no =",
+		"=hunter2":             ".env:1: wanted KEY=VALUE: the key is empty",
+		"export A=hunter2":     ".env:1: wanted KEY=VALUE: export isn't supported",
+		"A hunter2 = B":        ".env:1: wanted KEY=VALUE: the key has spaces or quotes",
+		"A=1\n\n'hunter2'=\"b": ".env:3: wanted KEY=VALUE: the key has spaces or quotes",
 	} {
 		_, err := ParseEnvFile([]byte(text), ".env")
 		require.EqualError(t, err, want, "and no part of the line is quoted")

@@ -66,7 +66,7 @@ func Decrypt(ctx context.Context, run Command, data []byte, name string) (plain 
 	before, _ := documents(data)
 	after, err := documents(plain)
 	if err != nil || len(before) != len(after) {
-		return nil, nil, fmt.Errorf("decrypt %s: sops printed other documents than the file has", name)
+		return nil, nil, fmt.Errorf("decrypt %s: the output of sops doesn't match the documents of the file", name)
 	}
 	for i := range after {
 		secrets = append(secrets, decrypted(before[i], after[i], child(after[i], "kind").Value)...)

@@ -121,7 +121,7 @@ func TestFailuresKeepTheirType(t *testing.T) {
 		require.EqualError(t, got, want.Error())
 		assert.ErrorAs(t, got, as)
 	}
-	assert.Len(t, r.idle, 1, "a child goes on after a failure")
+	assert.Len(t, r.idle, 1, "a child is reused after a failure")
 }
 
 const loop = `{{ range until 1000000 }}{{ range until 1000000 }}{{ end }}{{ end }}`
@@ -134,11 +134,11 @@ func TestLimits(t *testing.T) {
 		template, want string
 		time           time.Duration
 	}{
-		"memory at once":    {`{{ $x := until 60000000 }}{{ $y := until 60000000 }}`, "more memory than the limit of 256 MiB (--render-memory", 0},
-		"memory bit by bit": {`{{ $x := list }}{{ range until 1000000 }}{{ $x = append $x (repeat 100000 "x") }}{{ end }}`, "limit of 256 MiB (--render-memory", 0},
-		"recursion":         {`{{ define "a" }}{{ tpl "{{ template \"a\" . }}" . }}{{ end }}{{ template "a" . }}`, "", 0},
-		"a loop":            {loop, "within the limit of 500ms (--render-timeout", 500 * time.Millisecond},
-		"a large result":    {`{{ range until 300 }}{apiVersion: v1, kind: A, metadata: {name: "n{{ . }}"}, x: "{{ repeat 50000 "y" }}"}` + "\n---\n{{ end }}", "objects of more than 8 MiB", 0},
+		"memory at once":        {`{{ $x := until 60000000 }}{{ $y := until 60000000 }}`, "more memory than the limit of 256 MiB (--render-memory", 0},
+		"memory in small steps": {`{{ $x := list }}{{ range until 1000000 }}{{ $x = append $x (repeat 100000 "x") }}{{ end }}`, "limit of 256 MiB (--render-memory", 0},
+		"recursion":             {`{{ define "a" }}{{ tpl "{{ template \"a\" . }}" . }}{{ end }}{{ template "a" . }}`, "", 0},
+		"a loop":                {loop, "within the limit of 500ms (--render-timeout", 500 * time.Millisecond},
+		"a large result":        {`{{ range until 300 }}{apiVersion: v1, kind: A, metadata: {name: "n{{ . }}"}, x: "{{ repeat 50000 "y" }}"}` + "\n---\n{{ end }}", "objects are larger than 8 MiB", 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			own := limits
@@ -185,7 +185,7 @@ func TestChildEndsWithItsCaller(t *testing.T) {
 		assert.NoError(t, err)
 	case <-time.After(20 * time.Second):
 		worker.kill()
-		assert.Fail(t, "the child goes on without its caller")
+		assert.Fail(t, "the child outlives its caller")
 	}
 }
 
@@ -200,9 +200,9 @@ func TestChildHasNoCredentials(t *testing.T) {
 	assert.Equal(t, fmt.Sprintf("%s %s %d", os.Args[0], childArgument, DefaultMemory), strings.Join(worker.command.Args, " "))
 }
 
-// TestTurns checks that a namespace has only one rendering at a time and doesn't block
+// TestNamespacesTakeTurns checks that a namespace has only one rendering at a time and doesn't block
 // other namespaces.
-func TestTurns(t *testing.T) {
+func TestNamespacesTakeTurns(t *testing.T) {
 	var turns turns
 	leave, err := turns.enter(t.Context(), "a")
 	require.NoError(t, err)

@@ -41,7 +41,7 @@ func start(args []string, memory int64) (*child, error) {
 	}
 	program, err := self()
 	if err != nil {
-		return nil, fmt.Errorf("find this program, which renders the templates: %w", err)
+		return nil, fmt.Errorf("find this executable to render templates: %w", err)
 	}
 	c := &child{format: f, errors: &beginning{}, limit: memory}
 	c.command = exec.Command(program, append(args[:len(args):len(args)], fmt.Sprint(memory))...) //nolint:noctx // see above
@@ -84,7 +84,7 @@ func (c *child) close() {
 func (c *child) render(ctx context.Context, of *chart.Chart, q chart.Request) (*chart.Result, error) {
 	stop := context.AfterFunc(ctx, c.kill)
 	defer stop()
-	result, err := c.converse(ctx, order{Files: of.Files(), Request: q, Asks: q.Lookup != nil}, q.Lookup)
+	result, err := c.exchange(ctx, order{Files: of.Files(), Request: q, Asks: q.Lookup != nil}, q.Lookup)
 	var known *failure
 	var large *largeError
 	if ctx.Err() == nil && (err == nil || errors.As(err, &known)) {
@@ -97,11 +97,11 @@ func (c *child) render(ctx context.Context, of *chart.Chart, q chart.Request) (*
 	case errors.As(err, &large):
 		return nil, &ResultError{c.limit / resultPart}
 	}
-	return nil, c.died(err)
+	return nil, c.exitError(err)
 }
 
-// converse sends the order and answers the child's lookups until the result arrives.
-func (c *child) converse(ctx context.Context, o order, lookup chart.LookupFunc) (*chart.Result, error) {
+// exchange sends the order and answers the child's lookups until the result arrives.
+func (c *child) exchange(ctx context.Context, o order, lookup chart.LookupFunc) (*chart.Result, error) {
 	if err := c.write(c.in, o); err != nil {
 		return nil, err
 	}
@@ -117,7 +117,7 @@ func (c *child) converse(ctx context.Context, o order, lookup chart.LookupFunc) 
 		case said.Result != nil:
 			return said.Result, nil
 		case said.Question == nil || lookup == nil:
-			return nil, errors.New("the process that renders templates said nothing that makes sense")
+			return nil, errors.New("the process that renders templates sent an invalid message")
 		}
 		var a answer
 		found, err := lookup(ctx, said.Question.APIVersion, said.Question.Kind, said.Question.Namespace, said.Question.Name)
@@ -133,8 +133,8 @@ func (c *child) converse(ctx context.Context, o order, lookup chart.LookupFunc) 
 // outOfMemory matches what Go or the child prints when memory runs out.
 var outOfMemory = regexp.MustCompile(`out of memory|cannot (allocate|map|reserve)|stack exceeds|failed to create new OS thread`)
 
-// died explains why a child has exited on its own.
-func (c *child) died(err error) error {
+// exitError explains why a child has exited on its own.
+func (c *child) exitError(err error) error {
 	said := c.errors.String()
 	if outOfMemory.MatchString(said) {
 		return &MemoryError{c.limit}

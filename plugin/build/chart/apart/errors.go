@@ -18,7 +18,7 @@ type TimeError struct{ Limit time.Duration }
 
 // Error names the limit.
 func (e *TimeError) Error() string {
-	return fmt.Sprintf("the templates were not rendered within the limit of %s (--render-timeout of the controller): do they loop?", e.Limit)
+	return fmt.Sprintf("the templates were not rendered within the limit of %s (--render-timeout of the controller): check them for endless loops", e.Limit)
 }
 
 // ResultError reports a rendering whose result is larger than its limit.
@@ -26,7 +26,7 @@ type ResultError struct{ Limit int64 }
 
 // Error names the limit and the flag that sets it.
 func (e *ResultError) Error() string {
-	return fmt.Sprintf("the templates make objects of more than %s, the limit that follows from --render-memory of the controller", size(e.Limit))
+	return fmt.Sprintf("the rendered objects are larger than %s, a limit derived from --render-memory of the controller", size(e.Limit))
 }
 
 // size formats a number of bytes for messages.

@@ -34,17 +34,17 @@ func limitMemory(limit int64) error {
 
 // watchMemory returns an error when this process uses more memory than its limit.
 func watchMemory(limit int64) error {
-	for held() <= limit {
+	for usedMemory() <= limit {
 		time.Sleep(lookEvery)
 	}
 	return errMemory
 }
 
-// isGrown reports whether a new process should replace this one.
-func isGrown(limit int64) bool { return float64(held()) > renewAt*float64(limit) }
+// needsRestart reports whether a new process should replace this one.
+func needsRestart(limit int64) bool { return float64(usedMemory()) > renewAt*float64(limit) }
 
-// held returns the memory that Go has obtained from the operating system, in bytes.
-func held() int64 {
+// usedMemory returns the memory that Go has obtained from the operating system, in bytes.
+func usedMemory() int64 {
 	sample := []metrics.Sample{{Name: "/memory/classes/total:bytes"}}
 	metrics.Read(sample)
 	return int64(sample[0].Value.Uint64()) //nolint:gosec // no machine has so much

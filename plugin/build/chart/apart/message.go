@@ -17,7 +17,7 @@ import (
 type order struct {
 	Files   []chart.File
 	Request chart.Request // without Lookup
-	// Asks tells the child that the caller answers lookups.
+	// Asks is set if the caller answers lookups.
 	Asks bool
 }
 

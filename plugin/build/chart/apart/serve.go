@@ -56,7 +56,7 @@ func (s *server) listen(in io.Reader) error {
 func (s *server) work() error {
 	for {
 		said := s.render(<-s.frames)
-		said.Last = isGrown(s.memory)
+		said.Last = needsRestart(s.memory)
 		if err := s.write(s.out, said); err != nil || said.Last {
 			return err
 		}
@@ -66,7 +66,7 @@ func (s *server) work() error {
 func (s *server) render(frame []byte) (said reply) {
 	defer func() {
 		if cause := recover(); cause != nil {
-			said = reply{Failure: &failure{Text: "the templates made the engine panic: " + object.PanicText(cause)}}
+			said = reply{Failure: &failure{Text: "the template engine panicked: " + object.PanicText(cause)}}
 		}
 	}()
 	var o order

@@ -44,7 +44,7 @@ func TestUnpack(t *testing.T) {
 			}},
 			want: map[string]string{"lib/": "", "lib/a": "1", "b": "-> lib/a", "lib/up": "-> ../b", "c": "1"},
 		},
-		"a link before what it leads to": {
+		"a link before its target": {
 			layers: [][]item{{{name: "b", kind: tar.TypeSymlink, link: "a"}, {name: "a", content: "1"}}},
 			want:   map[string]string{"a": "1", "b": "-> a"},
 		},
@@ -62,7 +62,7 @@ func TestUnpack(t *testing.T) {
 			},
 			want: map[string]string{"d/": "", "d/y": "1"},
 		},
-		"a whiteout spares its own layer": {
+		"a whiteout doesn't affect its own layer": {
 			layers: [][]item{
 				{{name: "d/old", content: "1"}, {name: "d/sub/old", content: "1"}},
 				{{name: "d/new", content: "2"}, {name: "d/sub/new", content: "2"}, {name: "d/.wh..wh..opq"}, {name: "d/.wh.new"}},
@@ -104,32 +104,32 @@ func TestNothingIsWrittenOutside(t *testing.T) {
 		"write through a link":       {{name: "a", kind: tar.TypeSymlink, link: ".."}, {name: "a/evil", content: "x"}},
 		"write through a link down":  {{name: "d/", kind: tar.TypeDir}, {name: "a", kind: tar.TypeSymlink, link: "d"}, {name: "a/evil", content: "x"}},
 		"a link made through a link": {{name: "a", kind: tar.TypeSymlink, link: "."}, {name: "a/b", kind: tar.TypeSymlink, link: "../.."}, {name: "a/b/evil", content: "x"}},
-		"a link that ends elsewhere than it reads": {
+		"a link that resolves through another link": {
 			{name: "d/e/f/", kind: tar.TypeDir},
 			{name: "l", kind: tar.TypeSymlink, link: "d/e/f/g"},
 			{name: "d/e/f/g", kind: tar.TypeSymlink, link: "../../.."},
 			{name: "k", kind: tar.TypeSymlink, link: "l/../evil"},
 		},
-		"a link to nothing":             {{name: "a", kind: tar.TypeSymlink, link: "not-there"}},
-		"links in a circle":             {{name: "a", kind: tar.TypeSymlink, link: "b"}, {name: "b", kind: tar.TypeSymlink, link: "a"}},
-		"hard link out":                 {{name: "a", kind: tar.TypeLink, link: "../evil"}},
-		"hard link to the system":       {{name: "a", kind: tar.TypeLink, link: "/etc/passwd"}},
-		"hard link to a link":           {{name: "a", kind: tar.TypeSymlink, link: "../secret"}, {name: "b", kind: tar.TypeLink, link: "a"}},
-		"hard link by a link":           {{name: "d", kind: tar.TypeSymlink, link: ".."}, {name: "b", kind: tar.TypeLink, link: "d/secret"}},
-		"hard link to itself":           {{name: "a", kind: tar.TypeLink, link: "a"}},
-		"hard link to nothing":          {{name: "a", kind: tar.TypeLink, link: "b"}},
-		"device":                        {{name: "a", kind: tar.TypeChar}},
-		"pipe":                          {{name: "a", kind: tar.TypeFifo}},
-		"a file twice":                  {{name: "a", content: "1"}, {name: "./a", content: "2"}},
-		"a file and a directory":        {{name: "a/b", content: "1"}, {name: "a", content: "2"}},
-		"below a file":                  {{name: "a", content: "1"}, {name: "a/b", content: "2"}},
-		"the top is a file":             {{name: ".", content: "1"}},
-		"a name that is no text":        {{name: "a\xff", content: "1"}},
-		"a name that steers a terminal": {{name: "a\x1b[2J", content: "1"}},
-		"whiteout out":                  {{name: "../.wh.secret"}},
-		"whiteout by a link":            {{name: "d", kind: tar.TypeSymlink, link: ".."}, {name: "d/.wh.secret"}},
-		"whiteout of the parent":        {{name: "a/.wh..."}},
-		"whiteout of nothing":           {{name: ".wh."}},
+		"a link to nothing":              {{name: "a", kind: tar.TypeSymlink, link: "not-there"}},
+		"link cycle":                     {{name: "a", kind: tar.TypeSymlink, link: "b"}, {name: "b", kind: tar.TypeSymlink, link: "a"}},
+		"hard link out":                  {{name: "a", kind: tar.TypeLink, link: "../evil"}},
+		"hard link to the system":        {{name: "a", kind: tar.TypeLink, link: "/etc/passwd"}},
+		"hard link to a link":            {{name: "a", kind: tar.TypeSymlink, link: "../secret"}, {name: "b", kind: tar.TypeLink, link: "a"}},
+		"hard link by a link":            {{name: "d", kind: tar.TypeSymlink, link: ".."}, {name: "b", kind: tar.TypeLink, link: "d/secret"}},
+		"hard link to itself":            {{name: "a", kind: tar.TypeLink, link: "a"}},
+		"hard link to nothing":           {{name: "a", kind: tar.TypeLink, link: "b"}},
+		"device":                         {{name: "a", kind: tar.TypeChar}},
+		"pipe":                           {{name: "a", kind: tar.TypeFifo}},
+		"a file twice":                   {{name: "a", content: "1"}, {name: "./a", content: "2"}},
+		"a file and a directory":         {{name: "a/b", content: "1"}, {name: "a", content: "2"}},
+		"below a file":                   {{name: "a", content: "1"}, {name: "a/b", content: "2"}},
+		"the root is a file":             {{name: ".", content: "1"}},
+		"a name with invalid UTF-8":      {{name: "a\xff", content: "1"}},
+		"a name with control characters": {{name: "a\x1b[2J", content: "1"}},
+		"whiteout out":                   {{name: "../.wh.secret"}},
+		"whiteout by a link":             {{name: "d", kind: tar.TypeSymlink, link: ".."}, {name: "d/.wh.secret"}},
+		"whiteout of the parent":         {{name: "a/.wh..."}},
+		"whiteout of nothing":            {{name: ".wh."}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			outside := t.TempDir()
@@ -168,7 +168,7 @@ func TestLimits(t *testing.T) {
 		})
 	}
 	_, err := unpack(t, small, tarOf(t, item{name: "a", content: "123456"}), tarOf(t, item{name: "b", content: "123456"}))
-	assert.ErrorIs(t, err, ErrTooLarge, "the limit is one over all layers")
+	assert.ErrorIs(t, err, ErrTooLarge, "the limit covers all layers together")
 }
 
 // TestABombIsNotUnpacked uses a small archive that unpacks to much more than its
@@ -201,7 +201,7 @@ func TestCompression(t *testing.T) {
 		assert.ErrorIs(t, err, ErrFormat, "a changed byte")
 	}
 	_, err = unpack(t, DefaultLimits(), append(gzipOf(t, plain), "trailing"...))
-	assert.ErrorIs(t, err, ErrFormat, "what follows an archive is not skipped over")
+	assert.ErrorIs(t, err, ErrFormat, "data after the archive is read too")
 }
 
 // TestTheWholeInputIsRead checks this because a reader only reports a wrong digest at
@@ -240,12 +240,12 @@ func TestFile(t *testing.T) {
 	assert.ErrorIs(t, x.File(t.Context(), ".", 1, strings.NewReader("c")), ErrUnsafe)
 	assert.ErrorIs(t, x.File(t.Context(), "c", 6, strings.NewReader("cccccc")), ErrTooLarge)
 	assert.EqualError(t, x.File(t.Context(), "d", 3, strings.NewReader("d")),
-		`archive entry "d": not a proper archive: it ends after 1 of 3 bytes`)
+		`archive entry "d": invalid archive: it ends after 1 of 3 bytes`)
 	require.NoError(t, x.Close())
 	assert.Equal(t, "abc", tree(t, dir)["a/b.yaml"])
 }
 
-func TestNewWantsAnEmptyDirectory(t *testing.T) {
+func TestNewNeedsAnEmptyDirectory(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "a"), nil, 0o600))
 	_, err := New(dir, DefaultLimits())

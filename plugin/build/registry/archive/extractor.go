@@ -73,7 +73,7 @@ func (x *Extractor) Abandon() error { return x.root.Close() }
 func (x *Extractor) clean(name string) (string, error) {
 	switch {
 	case !utf8.ValidString(name) || strings.ContainsFunc(name, unicode.IsControl):
-		return "", fmt.Errorf("%w: a name that is no text, or would steer a terminal", ErrUnsafe)
+		return "", fmt.Errorf("%w: a name with invalid UTF-8 or control characters", ErrUnsafe)
 	case path.IsAbs(name):
 		return "", fmt.Errorf("%w: an absolute path", ErrUnsafe)
 	}
@@ -87,7 +87,7 @@ func (x *Extractor) clean(name string) (string, error) {
 		}
 	}
 	if !filepath.IsLocal(filepath.FromSlash(clean)) {
-		return "", fmt.Errorf("%w: a path that leads out of the directory", ErrUnsafe)
+		return "", fmt.Errorf("%w: a path outside the directory", ErrUnsafe)
 	}
 	if depth := strings.Count(clean, "/") + 1; depth > x.limits.Depth {
 		return "", fmt.Errorf("%w: %d directories deep, the limit is %d", ErrTooLarge, depth, x.limits.Depth)
@@ -100,7 +100,7 @@ func (x *Extractor) clean(name string) (string, error) {
 // as required.
 func (x *Extractor) claim(name string, directory bool) (there bool, err error) {
 	if file, seen := x.written[name]; seen && (file || !directory) {
-		return false, fmt.Errorf("%w: it is there twice", ErrFormat)
+		return false, fmt.Errorf("%w: duplicate entry", ErrFormat)
 	}
 	if err := x.parents(path.Dir(name)); err != nil {
 		return false, err

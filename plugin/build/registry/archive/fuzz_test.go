@@ -100,7 +100,7 @@ func checkTree(t *testing.T, dir string, limits Limits) {
 	err = filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
 		require.NoError(t, err)
 		resolved, err := filepath.EvalSymlinks(path)
-		require.NoError(t, err, "a link that leads nowhere")
+		require.NoError(t, err, "a dangling link")
 		inside, err := filepath.Rel(root, resolved)
 		require.NoError(t, err)
 		require.True(t, filepath.IsLocal(inside), "%s leads to %s", path, resolved)
@@ -116,5 +116,5 @@ func checkTree(t *testing.T, dir string, limits Limits) {
 		return nil
 	})
 	require.NoError(t, err)
-	require.LessOrEqual(t, total, 51*limits.Bytes, "hard links count once a name")
+	require.LessOrEqual(t, total, 51*limits.Bytes, "each name of a hard link counts")
 }

@@ -13,7 +13,7 @@ var (
 	// isn't allowed.
 	ErrUnsafe = errors.New("unsafe")
 	// ErrFormat reports input that isn't a valid archive.
-	ErrFormat = errors.New("not a proper archive")
+	ErrFormat = errors.New("invalid archive")
 )
 
 // Error reports a fault of an entry.
@@ -61,10 +61,10 @@ func (x *Extractor) count(size int64) error {
 		return fmt.Errorf("%w: more than %d entries", ErrTooLarge, x.limits.Entries)
 	}
 	if size < 0 || size > x.limits.File {
-		return fmt.Errorf("%w: %d bytes, the limit of a file is %d", ErrTooLarge, size, x.limits.File)
+		return fmt.Errorf("%w: %d bytes, the limit per file is %d", ErrTooLarge, size, x.limits.File)
 	}
 	if x.bytes += size; x.bytes > x.limits.Bytes {
-		return fmt.Errorf("%w: more than %d bytes in all", ErrTooLarge, x.limits.Bytes)
+		return fmt.Errorf("%w: more than %d bytes in total", ErrTooLarge, x.limits.Bytes)
 	}
 	return nil
 }

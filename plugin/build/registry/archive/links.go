@@ -48,11 +48,11 @@ func (x *Extractor) isFile(name string) error {
 	info, err := x.root.Lstat(name)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return fmt.Errorf("%w: there is no such file before it", ErrFormat)
+		return fmt.Errorf("%w: the target isn't an earlier entry", ErrFormat)
 	case err != nil:
 		return err
 	case !info.Mode().IsRegular():
-		return fmt.Errorf("%w: it is no regular file", ErrUnsafe)
+		return fmt.Errorf("%w: the target isn't a regular file", ErrUnsafe)
 	}
 	return nil
 }
@@ -73,9 +73,9 @@ func (x *Extractor) checkLinks() error {
 		}
 		switch _, err := x.root.Stat(name); {
 		case errors.Is(err, fs.ErrNotExist):
-			return &Error{Entry: name, Err: fmt.Errorf("%w: the link to %q leads nowhere", ErrUnsafe, target)}
+			return &Error{Entry: name, Err: fmt.Errorf("%w: the link to %q has no target", ErrUnsafe, target)}
 		case err != nil:
-			return &Error{Entry: name, Err: fmt.Errorf("%w: the link to %q leads out of the directory, or in a circle", ErrUnsafe, target)}
+			return &Error{Entry: name, Err: fmt.Errorf("%w: the link to %q points outside the directory, or forms a cycle", ErrUnsafe, target)}
 		}
 		return nil
 	})

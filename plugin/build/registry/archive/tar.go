@@ -25,7 +25,7 @@ func (x *Extractor) Tar(ctx context.Context, in io.Reader) error {
 	source := withContext(ctx, in)
 	entry, err := x.tar(source)
 	if err != nil {
-		return &Error{Entry: entry, Err: source.blame(err)}
+		return &Error{Entry: entry, Err: source.causeOf(err)}
 	}
 	return nil
 }
@@ -73,7 +73,7 @@ func (x *Extractor) entry(h *tar.Header, content io.Reader) error {
 		return x.directory(name)
 	}
 	if name == "." {
-		return fmt.Errorf("%w: the top is no directory", ErrFormat)
+		return fmt.Errorf("%w: the root entry isn't a directory", ErrFormat)
 	}
 	if isWhiteout(name) {
 		return x.whiteout(name)
@@ -134,7 +134,7 @@ type boundedReader struct {
 func (b *boundedReader) Read(p []byte) (int, error) {
 	n, err := b.in.Read(p)
 	if b.left -= int64(n); b.left < 0 {
-		return n, fmt.Errorf("%w: it goes on after all that may be in it", ErrTooLarge)
+		return n, fmt.Errorf("%w: the archive is longer than its limits allow", ErrTooLarge)
 	}
 	return n, err
 }
@@ -162,9 +162,9 @@ func (r *contextReader) Read(p []byte) (n int, err error) {
 	return n, err
 }
 
-// blame returns the error that caused err. That is the reader's own error if there is
+// causeOf returns the error that caused err. That is the reader's own error if there is
 // one. An error without a known kind becomes an ErrFormat.
-func (r *contextReader) blame(err error) error {
+func (r *contextReader) causeOf(err error) error {
 	var path *fs.PathError
 	var link *os.LinkError
 	switch {
