@@ -252,7 +252,7 @@ releases:
 - {name: one, namespace: first, chart: ../web}
 - {name: two, chart: ../web, values: [{value: "{{ .Values.v }}"}]}
 -- hf/tazuna.hint.yaml --
-vars: {v: {type: string, default: applyHintFile}}
+vars: {v: {type: string, default: hinted}}
 `)
 	r, err := Builder{}.Build(t.Context(), entry(t, dir, "{name: h, type: helmfile, path: hf, helmfile: {defaultNamespace: second, includeCRDs: true}}"))
 	require.NoError(t, err)
@@ -269,7 +269,7 @@ vars: {v: {type: string, default: applyHintFile}}
 			values = append(values, d["value"])
 		}
 	}
-	assert.Equal(t, []any{"applyHintFile"}, values, "the hint file in the directory counts")
+	assert.Equal(t, []any{"hinted"}, values, "the hint file in the directory counts")
 }
 
 func TestHelmfileErrorsNameEveryRelease(t *testing.T) {

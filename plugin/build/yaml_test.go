@@ -159,7 +159,7 @@ metadata: {name: b}
 `)
 	link := func(target, name string) {
 		if err := os.Symlink(target, filepath.Join(dir, "set", name)); err != nil {
-			t.Skip("no links here:", err)
+			t.Skip("can't create links:", err)
 		}
 	}
 	link("../elsewhere", "linked")
