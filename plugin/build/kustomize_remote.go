@@ -86,9 +86,24 @@ func (k kustomization) pathsBelow(n *yaml.Node, seen map[*yaml.Node]bool) {
 	seen[n] = true
 	for i, c := range n.Content {
 		k.pathsBelow(c, seen)
-		if n.Kind == yaml.MappingNode && i%2 == 1 && slices.Contains(pathKeys(), folded(n.Content[i-1].Value)) {
+		if n.Kind != yaml.MappingNode || i%2 == 0 {
+			continue
+		}
+		key := folded(n.Content[i-1].Value)
+		if slices.Contains(pathKeys(), key) {
 			k.path(target(c))
 		}
+		if key == "env" || key == "envs" {
+			k.envFile(target(c))
+		}
+	}
+}
+
+// envFile marks an env file of a generator, or a list of them, as text that kustomize parses.
+func (k kustomization) envFile(n *yaml.Node) {
+	each(n, k.envFile)
+	if n.Kind == yaml.ScalarNode {
+		k.texts[canonical(k.join(n.Value))] = true
 	}
 }
 

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // keep records the body of a Secret and ignores other objects.
@@ -51,10 +53,7 @@ func (k kustomization) secret(n *yaml.Node) {
 			switch folded(key.Value) {
 			case "literals":
 				values.pair(c.Value)
-			case "env", "envs":
-				k.texts[canonical(k.join(c.Value))] = true
-				fallthrough
-			case "files":
+			case "env", "envs", "files":
 				k.secretFile(c.Value, values)
 			}
 		}
@@ -75,7 +74,7 @@ func (k kustomization) secretFile(entry string, values words) {
 		return
 	}
 	values.add(string(data))
-	for line := range strings.Lines(string(data)) {
+	for line := range strings.Lines(string(object.Text(data))) {
 		values.pair(strings.TrimSpace(line))
 	}
 }
