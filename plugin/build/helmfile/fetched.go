@@ -23,26 +23,35 @@ import (
 // doesn't report them, and a template can compute an address. So every value that helmfile passed
 // to Helm counts, unless it is written in an input file.
 func (p Program) fetchedValues(ctx context.Context, in *inputs, states []state, rendered []Rendered) ([]string, error) {
-	var passed []scalar
-	for _, path := range matching(p.valuesDir(), "*") {
-		data, err := readRegular(path)
-		if errors.Is(err, os.ErrInvalid) {
+	passed, err := p.generatedValues()
+	if err != nil {
+		return nil, err
+	}
+	for _, r := range rendered {
+		if !in.opaque || !in.templated[r.Name] {
 			continue
 		}
-		values, parseErr := scalarsOf(data)
-		if err != nil || parseErr != nil { // the error may quote a value
-			return nil, fmt.Errorf("can't mask fetched secrets: can't parse the values file %s that helmfile generated", filepath.Base(path))
+		for _, text := range r.Files {
+			values, err := scalarsOf([]byte(text))
+			if err != nil { // the error may quote a value
+				return nil, fmt.Errorf("can't mask fetched secrets: the output of release %s isn't valid YAML", r.Name)
+			}
+			passed = append(passed, values...)
 		}
-		passed = append(passed, values...)
 	}
 	var secrets []string
+	keepsNoFiles := len(matching(p.valuesDir(), "*")) == 0
 	for _, s := range states {
 		var addresses []string
 		for _, one := range s.parts() {
 			passed = append(passed, scalarsIn(one.Set, one.SetString, one.PostRendererArgs, one.Args, one.Hooks)...)
-			if slices.ContainsFunc(rendered, func(r Rendered) bool { return r.Name == one.Name }) {
-				addresses = append(addresses, addressesIn(one.Set, one.SetString)...)
+			if !slices.ContainsFunc(rendered, func(r Rendered) bool { return r.Name == one.Name }) {
+				continue
 			}
+			if keepsNoFiles && hasValues(in, s, one) {
+				return nil, errors.New("can't mask fetched secrets: helmfile didn't keep its values files in HELMFILE_TEMPDIR")
+			}
+			addresses = append(addresses, addressesIn(one.Set, one.SetString)...)
 		}
 		passed = append(passed, scalarsIn(s.RenderedValues)...)
 		resolved, err := p.resolve(ctx, s.source, addresses)
@@ -52,6 +61,29 @@ func (p Program) fetchedValues(ctx context.Context, in *inputs, states []state, 
 		secrets = append(secrets, resolved...)
 	}
 	return append(secrets, in.unwritten(passed)...), nil
+}
+
+// hasValues reports whether helmfile must have generated a values file for a release.
+func hasValues(in *inputs, s state, release part) bool {
+	paths, inline := filesOf(in, filepath.Dir(s.source), release.ValuesPathPrefix, slices.Concat(release.Values, release.Secrets))
+	return inline || len(paths) > 0
+}
+
+// generatedValues returns the values of the values files and patches that helmfile has generated.
+func (p Program) generatedValues() ([]scalar, error) {
+	var all []scalar
+	for _, path := range matching(p.valuesDir(), "*") {
+		data, err := readRegular(path)
+		if errors.Is(err, os.ErrInvalid) {
+			continue
+		}
+		values, parseErr := scalarsOf(data)
+		if err != nil || parseErr != nil { // the error may quote a value
+			return nil, fmt.Errorf("can't mask fetched secrets: can't parse the values file %s that helmfile generated", filepath.Base(path))
+		}
+		all = append(all, values...)
+	}
+	return all, nil
 }
 
 // resolve lets helmfile resolve addresses of the helmfile source. This is needed for "set", because

@@ -35,6 +35,8 @@ type inputs struct {
 	opaque bool
 	// fetchedKeys are the keys that have a fetched value in some file.
 	fetchedKeys map[string]bool
+	// templated has the names of releases whose objects are templates of helmfile.
+	templated map[string]bool
 	// public is the text of the files, and built is the output of "helmfile build".
 	public, built strings.Builder
 	// seen has the paths of the files, with true for public ones.
@@ -42,7 +44,7 @@ type inputs struct {
 }
 
 func newInputs(p Program) *inputs {
-	in := &inputs{fetchedKeys: map[string]bool{}, seen: map[string]bool{}}
+	in := &inputs{fetchedKeys: map[string]bool{}, templated: map[string]bool{}, seen: map[string]bool{}}
 	vars, _ := json.Marshal(p.Vars.all) // Program.runOnFile reports the error
 	in.addPublic(string(vars))
 	in.addPublic(p.environment() + "\n" + p.Namespace)

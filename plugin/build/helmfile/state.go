@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -28,8 +30,8 @@ type state struct {
 
 // part has the fields that matter here of a release, of helmDefaults or of an environment.
 type part struct {
-	Name, Namespace, PostRenderer, ValuesPathPrefix string
-	CreateNamespace                                 *bool
+	Name, Namespace, Chart, PostRenderer, ValuesPathPrefix string
+	CreateNamespace                                        *bool
 
 	// These lists have paths of files and inline values.
 	Values, Defaults, Secrets, JSONPatches, StrategicMergePatches, Transformers []any
@@ -73,6 +75,12 @@ func (p Program) addFiles(in *inputs, s state) error {
 		for _, path := range append(paths, patches...) {
 			in.addFile(path, dir, true)
 		}
+		if templates := objectTemplates(dir, one.Chart); len(templates) > 0 {
+			in.templated[one.Name] = true
+			for _, path := range templates {
+				in.addFile(path, dir, true)
+			}
+		}
 		paths, inline := filesOf(in, dir, one.ValuesPathPrefix, one.Secrets)
 		in.opaque = in.opaque || inline
 		for _, path := range paths {
@@ -82,6 +90,24 @@ func (p Program) addFiles(in *inputs, s state) error {
 		}
 	}
 	return nil
+}
+
+// objectTemplates returns the templates of a local directory that has plain objects and no chart.
+// helmfile executes them with its own functions.
+func objectTemplates(dir, chart string) []string {
+	roots := matching(dir, chart)
+	if chart == "" || len(roots) != 1 || len(matching(roots[0], "Chart.yaml")) > 0 {
+		return nil
+	}
+	var all []string
+	// helmfile reports unreadable files.
+	_ = fs.WalkDir(os.DirFS(roots[0]), ".", func(path string, _ fs.DirEntry, _ error) error {
+		if strings.HasSuffix(path, ".gotmpl") {
+			all = append(all, filepath.Join(roots[0], path))
+		}
+		return nil
+	})
+	return all
 }
 
 // addSecrets adds a file that is listed under "secrets". Program.Read learns the values of a SOPS
