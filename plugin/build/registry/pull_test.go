@@ -155,7 +155,7 @@ func TestChoose(t *testing.T) {
 		"with variant":             {"linux/arm64/v8", []ocispec.Descriptor{amd, arm}, arm, ""},
 		"the only one":             {"linux/riscv64", []ocispec.Descriptor{proof, amd}, amd, ""},
 		"without platform":         {"linux/amd64", []ocispec.Descriptor{{MediaType: "x"}}, ocispec.Descriptor{MediaType: "x"}, ""},
-		"none of several":          {"linux/riscv64", []ocispec.Descriptor{amd, arm}, ocispec.Descriptor{}, "nothing for linux/riscv64, but linux/amd64, linux/arm64/v8"},
+		"none of several":          {"linux/riscv64", []ocispec.Descriptor{amd, arm}, ocispec.Descriptor{}, "no entry for linux/riscv64; it has linux/amd64, linux/arm64/v8"},
 		"only an attestation":      {"linux/amd64", []ocispec.Descriptor{proof}, ocispec.Descriptor{}, "it has nothing"},
 		"attestation is requested": {"unknown/unknown", []ocispec.Descriptor{amd, proof}, proof, ""},
 	} {
