@@ -123,7 +123,7 @@ func TestOpenFaults(t *testing.T) {
 		p.host + "/packages/broken:v1.0.0":  "package.yaml:1: error: type: wanted Application, found Module",
 		p.host + "/packages/other:v1.0.0":   "package.yaml: error: is missing",
 		p.host + "/packages/nothing:v1.0.0": "not found",
-		"oci:" + dir:                        "is no OCI layout",
+		"oci:" + dir:                        "isn't an OCI layout",
 	} {
 		_, err := p.Open(t.Context(), where)
 		require.ErrorContains(t, err, want, where)
