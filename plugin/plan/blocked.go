@@ -31,7 +31,7 @@ func (p Planner) blocked(ctx context.Context, o *Object, ready prepared, err err
 		return
 	}
 	// A replacement deletes first, so check that the server accepts the new object.
-	if refused := p.probe(ctx, o); refused != nil {
+	if refused := p.dryRunAsNew(ctx, o); refused != nil {
 		o.Reason += "; not replaced, because the server also refuses the new object: " + o.reason(refused, causesOf(refused))
 		return
 	}
@@ -76,7 +76,7 @@ func (p Planner) onlyAsUpdate(ctx context.Context, o *Object, err error) bool {
 	if refusedByRule(err) {
 		return false // a replacement would bypass the rule
 	}
-	return mentionsImmutable(err) || p.probe(ctx, o) == nil
+	return mentionsImmutable(err) || p.dryRunAsNew(ctx, o) == nil
 }
 
 // refusedByRule reports whether an admission policy or webhook refused the request.
@@ -84,8 +84,8 @@ func refusedByRule(err error) bool {
 	return strings.Contains(err.Error(), "ValidatingAdmissionPolicy") || strings.Contains(err.Error(), "admission webhook")
 }
 
-// probe dry-runs the creation of the object under an unused name.
-func (p Planner) probe(ctx context.Context, o *Object) error {
+// dryRunAsNew dry-runs the creation of the object under an unused name.
+func (p Planner) dryRunAsNew(ctx context.Context, o *Object) error {
 	_, err := p.dryRunCreate(ctx, o, withName(o.Send, probeName))
 	return err
 }

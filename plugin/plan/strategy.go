@@ -56,7 +56,7 @@ func (p Planner) byStrategy(ctx context.Context, o *Object, ready prepared) {
 // replaceAlways plans a replacement. If the server would refuse the new object, the old object is
 // kept.
 func (p Planner) replaceAlways(ctx context.Context, o *Object, ready prepared) {
-	if refused := p.probe(ctx, o); refused != nil {
+	if refused := p.dryRunAsNew(ctx, o); refused != nil {
 		o.Op, o.Patch, o.Status = OpBlocked, nil, nil
 		o.Reason = "not replaced, because the server refuses the new object: " + o.reason(refused, causesOf(refused))
 		return

@@ -69,7 +69,7 @@ func (r *record) inside(ctx context.Context, one *Revision) error {
 }
 
 // onlyMarked keeps only objects that exist and have the release's annotations. Its hooks
-// don't run at all: see farewell.
+// don't run at all: see startUninstall.
 func (r *record) onlyMarked(ctx context.Context, one *Revision) error {
 	kinds := map[schema.GroupVersionResource]cluster.Mapping{}
 	for _, o := range one.Objects {

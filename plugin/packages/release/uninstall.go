@@ -38,7 +38,7 @@ func (s *Service) uninstall(ctx context.Context, r *record, waits func([]Waiting
 	if err := r.load(ctx); err != nil {
 		return err
 	}
-	revisions := since(r.revisions) // farewell changes the status, which shows the deployed revision
+	revisions := since(r.revisions) // startUninstall changes the status, which shows the deployed revision
 	hooks, err := s.startUninstall(ctx, r)
 	if err != nil {
 		return err

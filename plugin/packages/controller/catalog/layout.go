@@ -40,14 +40,14 @@ func (l layout) name(ctx context.Context) (string, error) {
 
 // Versions returns the versions of the package.
 func (l layout) Versions(ctx context.Context, name string) (repository.Offer, error) {
-	if err := l.wanted(ctx, name); err != nil {
+	if err := l.checkName(ctx, name); err != nil {
 		return repository.Offer{}, err
 	}
 	return l.Repository.Versions(ctx, name)
 }
 
-// wanted returns an error if the layout holds another package.
-func (l layout) wanted(ctx context.Context, name string) error {
+// checkName returns an error if the layout holds another package.
+func (l layout) checkName(ctx context.Context, name string) error {
 	found, err := l.name(ctx)
 	if err != nil {
 		return err
@@ -71,7 +71,7 @@ func (l layout) Metadata(ctx context.Context, name, version string) (*bundle.Met
 
 // Bundle unpacks a bundle image.
 func (l layout) Bundle(ctx context.Context, name, version string) (*source.Package, error) {
-	if err := l.wanted(ctx, name); err != nil {
+	if err := l.checkName(ctx, name); err != nil {
 		return nil, err
 	}
 	return l.opener.Open(ctx, l.Repository.Bundle(name, version).String())
