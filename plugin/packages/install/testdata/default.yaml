@@ -590,12 +590,12 @@ spec:
       scope: Namespaced
   validations:
   - expression: "false"
-    message: 'it belongs to an application: change the Application''s settings, or
-      set spec.maintenance to NoResourceReconciliation'
+    message: 'this object belongs to an application: change the Application''s settings,
+      or set spec.maintenance to NoResourceReconciliation'
     messageExpression: 'request.resource.resource + '' '' + request.namespace + ''/''
       + (request.operation == ''CREATE'' ? object : oldObject).metadata.name + '':
-      '' + ''it belongs to an application: change the Application\''s settings, or
-      set spec.maintenance to NoResourceReconciliation'''
+      '' + ''this object belongs to an application: change the Application\''s settings,
+      or set spec.maintenance to NoResourceReconciliation'''
     reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1
