@@ -27,8 +27,8 @@ func (p *printer) refused(o plan.ObjectReport) {
 		p.note("to resolve: use --adopt to take over the fields that " + strings.Join(tools, " and ") + " applied server-side")
 	}
 	if contested > 0 {
-		p.note("to resolve: put the live value into the files, overwrite the fields with --force-conflicts,")
-		p.note("or remove the fields from the files and leave them to their manager")
+		p.note("to keep the live value: put it into the files, or remove the field from the files")
+		p.note("to overwrite it: use --force-conflicts")
 	}
 }
 

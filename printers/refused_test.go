@@ -41,8 +41,8 @@ func TestRefusedNamesFieldManagerAndBothValues(t *testing.T) {
   .spec.type: "operator" (Apply) has "NodePort", the files have "ClusterIP"
   .spec.ports[port=80,protocol="TCP"]: "x" (Update), "y z" has {"port":80}, the files have nothing
   .spec.externalName: another manager has nothing, the files have "`+strings.Repeat("long", 24)+`lon… (402 characters)
-  # to resolve: put the live value into the files, overwrite the fields with --force-conflicts,
-  # or remove the fields from the files and leave them to their manager
+  # to keep the live value: put it into the files, or remove the field from the files
+  # to overwrite it: use --force-conflicts
 `, got, "no red and green lines: nothing of the object is written")
 }
 

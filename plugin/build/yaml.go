@@ -181,6 +181,8 @@ func (l *lister) entry(path string) error {
 		return nil
 	case isKustomization(filepath.Base(path)):
 		return fmt.Errorf("%s is a kustomization: use type kustomize or -k for its directory", path)
+	case isChartFile(path):
+		return fmt.Errorf("%s is a Helm chart: list it in a tazuna.yaml with \"type: helm\"", filepath.Dir(path))
 	}
 	l.files = append(l.files, path)
 	return nil
@@ -206,6 +208,17 @@ func isOwnFile(path string) bool {
 	}
 	data, err := os.ReadFile(path)
 	return err == nil && config.IsTazunaFile(data)
+}
+
+// isChartFile reports whether the file describes a Helm chart. An object with that file name has a
+// kind.
+func isChartFile(path string) bool {
+	if filepath.Base(path) != "Chart.yaml" {
+		return false
+	}
+	var head struct{ Kind, Name string }
+	data, err := os.ReadFile(path)
+	return err == nil && yaml.Unmarshal(data, &head) == nil && head.Kind == "" && head.Name != ""
 }
 
 // emptyReason describes where Build looked for objects.

@@ -14,12 +14,12 @@ func newApply(env *Env) *cobra.Command {
 		Use:   "apply [-f FILE|DIR|-] [-k DIR]",
 		Short: "Show the diff, ask for confirmation, then apply and record it",
 		Long: `Shows the diff, asks, and applies exactly that diff with server-side apply.
-It reverts changes that others made since the last apply. If a field conflicts with
-another manager, it refuses and shows the object. It records the applied objects in
-the cluster.
+It restores the fields of your files that others changed. It refuses an object if the
+files set a new value for a field that another manager owns. It records the applied
+objects in the cluster.
 
---plan applies a plan from "plan --save", with the same flags. The command refuses if
-a later change to the files or the cluster affects the plan.
+--plan applies a saved plan, and reuses the flags of "plan --save". The command refuses
+if a later change to the files or the cluster affects the plan.
 
 Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused.`,
 		Example: fmt.Sprintf(`  # the tazuna.yaml of this directory

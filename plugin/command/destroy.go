@@ -19,11 +19,11 @@ deletion. Each object must still have the uid that was read. Then the command re
 the records. It deletes no unrecorded objects. It renders only charts, for their
 pre-delete and post-delete hooks.
 
-An object is only dropped from the record if a Helm or kapp annotation keeps it, or if
-another record lists it. Namespaces, CustomResourceDefinitions, PersistentVolumes and
-their claims need --prune-protected.
+An object isn't deleted if a Helm or kapp annotation keeps it, or if another record
+lists it. The command drops it from this record. Namespaces, CustomResourceDefinitions,
+PersistentVolumes and their claims need --prune-protected.
 
-To destroy a tazuna.yaml, set ` + run.DestroyVariable + `=true in the environment.
+To destroy the objects of a tazuna.yaml, set ` + run.DestroyVariable + `=true.
 --manifest may also name manifests of the same project that the file doesn't list.
 To destroy any other manifest by its record, run without a tazuna.yaml.
 
@@ -44,6 +44,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 refused.`,
 		},
 	}
 	addSourceFlags(cmd, o.run.Source)
+	cmd.Flag("filename").Usage = "Path of the tazuna.yaml (default ./tazuna.yaml)"
 	hideFlags(cmd, "kustomize", "recursive", "allow-empty", "allow-empty-files") // accepted, so that scripts can use the same flags as for apply
 	o.view.addFlags(cmd)
 	o.addFlags(cmd)

@@ -2,6 +2,8 @@ package command
 
 import (
 	"context"
+	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -29,6 +31,18 @@ func (o *recordOptions) find(ctx context.Context, env *Env) (*run.Records, error
 		records.Filter.Namespace = namespaceOf(records.Client.Namespace())
 	}
 	return records, err
+}
+
+// warnAboutUnrecorded warns about each name of --manifest that has no record, and reports whether
+// there is one. Such a name is often mistyped, so it must not pass as ready or free of drift.
+func (o *recordOptions) warnAboutUnrecorded(env *Env, records *run.Records) (found bool) {
+	for _, name := range records.Unrecorded {
+		if slices.Contains(o.source.Manifests, name) {
+			env.warn(fmt.Sprintf("manifest %s has no record. `%s state list` shows the recorded manifests.", name, env.Name))
+			found = true
+		}
+	}
+	return found
 }
 
 // noteNoRecords explains an empty result.

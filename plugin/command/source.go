@@ -15,7 +15,7 @@ func addSourceFlags(cmd *cobra.Command, s *run.Source) {
 	f.StringSliceVarP(&s.Files, "filename", "f", nil, "A tazuna.yaml, or files, directories and URLs with objects; - is standard input (default ./tazuna.yaml)")
 	f.StringVarP(&s.Kustomize, "kustomize", "k", "", "A directory with a kustomization, or its URL with --remote-bases")
 	f.BoolVarP(&s.Recursive, "recursive", "R", false, "Read the directories of -f recursively")
-	f.StringSliceVar(&s.Manifests, "manifest", nil, "Record name for plain objects, or the manifests to select from a tazuna.yaml")
+	f.StringSliceVar(&s.Manifests, "manifest", nil, "Name for the objects of -f or -k. With a tazuna.yaml, the manifests to select")
 	f.StringSliceVarP(&s.Tags, "tags", "t", nil, "Select manifests by any of these tags")
 	f.BoolVar(&s.AllowEmpty, "allow-empty", false, "Accept a manifest without objects")
 	f.BoolVar(&s.AllowEmptyFiles, "allow-empty-files", false, "Let --prune delete objects even if a file is empty")

@@ -42,7 +42,7 @@ Other objects are reported as "unknown", with the managers that wrote them since
 	}
 	s.addFlags(cmd)
 	cmd.Flags().StringVarP(&output, "output", "o", "", "Print as json, yaml, kyaml, name, jsonpath=… or go-template=…")
-	cmd.Flags().BoolVar(&exitCode, "exit-code", false, "Exit with 1 when there is drift")
+	cmd.Flags().BoolVar(&exitCode, "exit-code", false, "Exit with 1 when there is drift, or --manifest has no record")
 	return cmd
 }
 
@@ -81,6 +81,7 @@ func stateDrift(ctx context.Context, env *Env, s *recordOptions, output string) 
 		env.noteNoRecords(records)
 	}
 	env.noteOrphans(records.Orphans)
+	drifts = s.warnAboutUnrecorded(env, records) || drifts
 	return drifts, errors.Join(append(failed, env.printResult(output, printers.NewStateDrift(list)))...)
 }
 

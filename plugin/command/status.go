@@ -38,7 +38,7 @@ With KIND/NAME it explains one object: its steps, why it isn't ready, and what t
 
 --watch continues until everything is ready. It redraws a terminal, and prints changes elsewhere.
 
-Exit codes: 0, or 1 with --exit-code if an object isn't ready.`,
+Exit codes: 0, or 1 with --exit-code if an object isn't ready or --manifest has no record.`,
 		Example: fmt.Sprintf(`  # everything that this tool has installed in the cluster
   %[1]s status
 
@@ -91,13 +91,14 @@ func (o *statusOptions) run(ctx context.Context, env *Env) error {
 	if len(found) == 0 {
 		env.noteNoRecords(records)
 	}
+	unrecorded := o.records.warnAboutUnrecorded(env, records)
 	result := o.statusOf(found)
 	if o.watch {
 		result, err = o.follow(ctx, env, records, result)
 	} else {
 		err = env.printResult(o.output, result)
 	}
-	if err == nil && o.exitCode && result.Ready < result.Total {
+	if err == nil && o.exitCode && (result.Ready < result.Total || unrecorded) {
 		return &ExitError{Code: ExitFailed}
 	}
 	return err

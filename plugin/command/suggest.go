@@ -80,6 +80,9 @@ func suggestFlag(cmd *cobra.Command, err error) error {
 	if equivalent := otherFlags()[name]; cmd.Flag(equivalent) != nil {
 		return fmt.Errorf("%w; did you mean %q?", err, "--"+equivalent)
 	}
+	if (name == "set" || name == "values") && cmd.Flag("manifest") != nil {
+		return fmt.Errorf("%w; set the values of a chart in tazuna.yaml, with helm.values or helm.valueFiles", err)
+	}
 	var known []string
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		if !f.Hidden && len(name) > 2 {

@@ -60,6 +60,8 @@ func (p Planner) repair(in Input, list []*candidate, gone []state.Key) string {
 		return "the record's copy of the last apply is lost"
 	case p.keyLost(in, list):
 		return "the key for the record's Secret hashes is lost"
+	case stale > 0 && !in.Record.Exists:
+		return fmt.Sprintf("apply creates the record with %s", countObjects(stale))
 	case stale > 0:
 		return fmt.Sprintf("the record is out of date for %s", countObjects(stale))
 	case open > 0:

@@ -89,8 +89,8 @@ func TestUntrackedObjectsAreNoted(t *testing.T) {
 		"kubectl-client-side-apply/Update": `{"f:spec":{}}`, "operator/Apply": `{"f:spec":{}}`, "tazuna/Apply": `{"f:spec":{}}`,
 	})
 	w := &candidate{out: &Object{Manifest: "shop"}, label: "applyset", tracked: true}
-	require.Equal(t, []string{"exists and is not tracked yet: it becomes part of manifest shop, with the fields of kubectl-client-side-apply"}, untracked(w, owners))
-	require.NotContains(t, strings.Join(untracked(w, managed(t, nil)), ""), "fields of")
+	require.Equal(t, []string{"exists and is not tracked yet: manifest shop takes it over, including the fields owned by kubectl-client-side-apply"}, untracked(w, owners))
+	require.NotContains(t, strings.Join(untracked(w, managed(t, nil)), ""), "fields owned by")
 	w.recorded = true
 	require.Empty(t, untracked(w, owners))
 	require.Empty(t, untracked(&candidate{out: &Object{}}, owners), "without a record, no object becomes tracked")

@@ -82,7 +82,7 @@ func (r *writingRun) planDeletion(ctx context.Context, noHooks bool) (*Planned, 
 func (h *Host) recordsToDestroy(s *Source) ([]string, *Loaded, error) {
 	names, l, err := h.findRecorded(s)
 	if err == nil && len(names) == 0 && l.File == nil {
-		err = errors.New("nothing to destroy: use --manifest NAME, or -f with a tazuna.yaml")
+		err = errors.New("destroy needs a record: use --manifest NAME, or -f with a tazuna.yaml. \"state list\" shows the names")
 	}
 	return names, l, err
 }
@@ -93,9 +93,8 @@ func (h *Host) checkMayDestroy(l *Loaded) error {
 	if l.File == nil {
 		return nil
 	}
-	value := h.Getenv(DestroyVariable)
-	if allowed, err := strconv.ParseBool(value); err != nil || !allowed {
-		return refusal("%s: destroying it needs %s=true in the environment, found %q; nothing was deleted", l.File.Path, DestroyVariable, value)
+	if allowed, err := strconv.ParseBool(h.Getenv(DestroyVariable)); err != nil || !allowed {
+		return refusal("nothing was deleted: set %s=true to destroy the objects of %s", DestroyVariable, l.File.Path)
 	}
 	return nil
 }

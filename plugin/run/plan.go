@@ -49,8 +49,14 @@ func (h *Host) Plan(ctx context.Context, s *Source, o PlanOptions) (*Planned, er
 	if err != nil {
 		return nil, err
 	}
-	return p.Plan(ctx, o)
+	planned, err := p.Plan(ctx, o)
+	if err == nil && !p.loaded.recorded && slices.ContainsFunc(planned.Plan.Objects, isRefusedObject) {
+		h.note("without --manifest, drift may be shown as a conflict: use --manifest NAME to compare with the record")
+	}
+	return planned, err
 }
+
+func isRefusedObject(o *plan.Object) bool { return o.Op == plan.OpRefuse }
 
 // CheckObjects returns an error with all objects of a source that the cluster would refuse.
 func (h *Host) CheckObjects(ctx context.Context, s *Source, o PlanOptions) error {

@@ -28,6 +28,8 @@ type Records struct {
 	Filter inventory.Filter
 	// Logs adds the logs of Pods to a status.
 	Logs bool
+	// Unrecorded has the manifests for which Read has found no record.
+	Unrecorded []string
 
 	host   *Host
 	causes map[state.Key]*foundCause
@@ -74,6 +76,9 @@ func (r *Records) Read(ctx context.Context, manifest string) (*state.Record, err
 	}
 	for _, d := range rec.Damaged {
 		r.host.warn("%s", d)
+	}
+	if !rec.Exists && !slices.Contains(r.Unrecorded, manifest) {
+		r.Unrecorded = append(r.Unrecorded, manifest)
 	}
 	r.secretEntries[manifest] = slices.DeleteFunc(slices.Clone(rec.Entries), func(e state.Entry) bool { return !inventory.HasHashedValues(e) })
 	return r.Filter.Of(ctx, r.Client, rec), nil

@@ -83,11 +83,16 @@ func (r *writingRun) reportUnchanged() error {
 		r.host.say("Nothing was written. %s left over and not pruned: see above.", Counted(len(left), "object"))
 		return plan.Unchecked(left)
 	}
-	if len(r.planned.Plan.Omitted) > 0 {
+	switch left := len(r.planned.Plan.Leftover); {
+	case len(r.planned.Plan.Omitted) > 0:
 		r.host.say("Nothing to do for the selected objects.")
-		return nil
+	case r.destroys:
+		r.host.say("Nothing to do: no object was deleted.")
+	case left > 0:
+		r.host.say("Nothing to do: the objects of the files are up to date. %s left over: see above.", Counted(left, "object"))
+	default:
+		r.host.say("Nothing to do: everything is up to date.")
 	}
-	r.host.say("Nothing to do: everything is up to date.")
 	return nil
 }
 

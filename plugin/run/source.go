@@ -2,6 +2,7 @@ package run
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -144,7 +145,7 @@ func IsTazunaFile(path string) (bool, error) {
 	}
 	info, err := os.Stat(path)
 	if err != nil {
-		return false, fmt.Errorf("read -f %s: %w", path, err)
+		return false, fmt.Errorf("read -f %s: %w", path, cmp.Or(errors.Unwrap(err), err)) // without the second copy of the path
 	}
 	if info.IsDir() {
 		return false, nil
@@ -184,11 +185,13 @@ func (h *Host) tazunaFile(s *Source, path string) (*Loaded, error) {
 	return l, nil
 }
 
-// suggestLenient adds the flag that accepts the file, if there is one.
+// suggestLenient adds the flag that accepts the file, if there is one. It doesn't for a typo, since
+// the flag would ignore the mistyped field.
 func suggestLenient(err error) error {
 	var faulty *strictyaml.Error
-	if errors.As(err, &faulty) && slices.ContainsFunc(faulty.Findings, func(f strictyaml.Finding) bool { return f.Lenient }) && faulty.Lenient() {
-		return fmt.Errorf("%w\nuse --lenient to turn these errors into warnings, for files of the original tazuna", err)
+	if errors.As(err, &faulty) && slices.ContainsFunc(faulty.Findings, func(f strictyaml.Finding) bool { return f.Lenient }) && faulty.Lenient() &&
+		!slices.ContainsFunc(faulty.Findings, strictyaml.Finding.IsTypo) {
+		return fmt.Errorf("%w\nuse --lenient to turn these errors into warnings", err)
 	}
 	return err
 }
@@ -291,5 +294,5 @@ func (l *Loaded) NeedRecord() error {
 	if l.recorded {
 		return nil
 	}
-	return errors.New("plain objects need --manifest NAME, which names the record of applied objects in the cluster")
+	return errors.New("-f and -k need --manifest NAME: choose a name for this set of objects, such as --manifest web")
 }

@@ -22,6 +22,9 @@ type Finding struct {
 	Lenient bool
 }
 
+// IsTypo reports whether the finding suggests a similar known word.
+func (f Finding) IsTypo() bool { return strings.Contains(f.Text, suggestion) }
+
 // String returns the finding in one line, which starts with file:line.
 func (f Finding) String() string {
 	var b strings.Builder

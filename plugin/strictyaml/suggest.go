@@ -5,6 +5,8 @@ import (
 	"strings"
 )
 
+const suggestion = "; did you mean"
+
 // DidYouMean returns the end of a message about an unknown word. It suggests the most similar known
 // word. If none is similar, it lists all of them.
 func DidYouMean(word string, known []string) string {
@@ -15,7 +17,7 @@ func DidYouMean(word string, known []string) string {
 		}
 	}
 	if best != "" {
-		return fmt.Sprintf("; did you mean %q?", best)
+		return fmt.Sprintf("%s %q?", suggestion, best)
 	}
 	if len(known) == 0 {
 		return ""
@@ -60,7 +62,7 @@ func step(rows [][]int, a, b string, i, j int) int {
 
 // Near is DidYouMean for a message that already lists the known words.
 func Near(word string, known []string) string {
-	if hint := DidYouMean(word, known); strings.HasPrefix(hint, "; did you mean") {
+	if hint := DidYouMean(word, known); strings.HasPrefix(hint, suggestion) {
 		return hint
 	}
 	return ""

@@ -160,7 +160,7 @@ func (a *changeAdder) gate(r rules.Relation) int {
 	if ok {
 		return at
 	}
-	name := "changes of group " + r.Group.Name
+	name := "group " + r.Group.Name
 	if r.Before {
 		name = "the predecessors of group " + r.Group.Name
 	}

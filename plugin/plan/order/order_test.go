@@ -406,8 +406,10 @@ func TestOrderCycle(t *testing.T) {
 	_, err := orderBy(objects, []orderRule{cyclic}, rules.ChangeOrder{})
 	var cycle *CycleError
 	require.ErrorAs(t, err, &cycle)
-	assert.Equal(t, "order the objects: dependency cycle: "+
-		"ConfigMap x/a (rule one) -> ConfigMap x/b (rule two) -> group g -> ConfigMap x/a", err.Error())
+	assert.Equal(t, "order the objects: dependency cycle:\n"+
+		"  ConfigMap x/a waits for ConfigMap x/b: rule one\n"+
+		"  ConfigMap x/b waits for group g: rule two\n"+
+		"  group g waits for ConfigMap x/a", err.Error())
 }
 
 func TestOrderDefaultRulesMakeNoCycle(t *testing.T) {

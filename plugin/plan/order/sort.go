@@ -14,18 +14,18 @@ type CycleError struct {
 	Members, Why []string
 }
 
-// Error returns the cycle with the reason for each step.
+// Error returns the cycle with one line for each step.
 func (e *CycleError) Error() string {
 	var b strings.Builder
-	b.WriteString("dependency cycle: ")
+	b.WriteString("dependency cycle:")
 	for i, m := range e.Members {
-		b.WriteString(m)
-		if e.Why[i] != "" {
-			b.WriteString(" (" + e.Why[i] + ")")
+		next := e.Members[(i+1)%len(e.Members)]
+		b.WriteString("\n  " + m + " waits for " + next)
+		if why := e.Why[i]; why != "" && why != m && why != next {
+			b.WriteString(": " + why)
 		}
-		b.WriteString(" -> ")
 	}
-	return b.String() + e.Members[0]
+	return b.String()
 }
 
 // sort returns the objects in an order that the graph allows. Free objects keep the order of

@@ -92,7 +92,11 @@ func TestStagedRefusesCycles(t *testing.T) {
 `), Stage{Manifest: "a", After: []string{"b"}}, Stage{Manifest: "b"})
 	var cycle *CycleError
 	require.ErrorAs(t, err, &cycle)
-	assert.Contains(t, err.Error(), `Namespace a (the start of its manifest) -> the start of manifest "a" (its dependsOn) -> manifest "b" (its objects) -> ConfigMap a/b1 (its namespace) -> Namespace a`)
+	assert.Contains(t, err.Error(), `
+  Namespace a waits for the start of manifest "a": the start of its manifest
+  the start of manifest "a" waits for manifest "b": its dependsOn
+  manifest "b" waits for ConfigMap a/b1: its objects
+  ConfigMap a/b1 waits for Namespace a: its namespace`)
 }
 
 func TestStagedGates(t *testing.T) {

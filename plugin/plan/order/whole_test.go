@@ -36,7 +36,7 @@ func TestChangeRulesDoNotOverrideRequiredOrder(t *testing.T) {
 	var cycle *CycleError
 	require.ErrorAs(t, err, &cycle)
 	assert.Equal(t, []string{
-		"ConfigMap x/late", "changes of group demo.example/job", "Job.batch x/j",
+		"ConfigMap x/late", "group demo.example/job", "Job.batch x/j",
 	}, cycle.Members, "the error names only the objects and rules of the cycle")
 	assert.ErrorContains(t, err, "its Pods need it")
 }
