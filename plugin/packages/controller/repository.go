@@ -81,16 +81,20 @@ type next struct {
 // settings, gets a full scan at once. After a failure, the delay is as long as scans have been
 // failing, between RetryMin and the normal interval.
 func nextScan(p *api.PackageRepository, now time.Time, timing Timing) next {
-	full := !p.Status.PartialScanAvailable
-	if p.Annotations[api.AnnotationRegistryChecksum] != checksumOf(p.Spec.Registry) || p.Status.LastScanTime == nil {
+	c := meta.FindStatusCondition(p.Status.Conditions, api.ConditionLastScanSucceeded)
+	failed := c != nil && c.Status == metav1.ConditionFalse
+	// A failed scan records no checksum, so only the generation shows that it had the current settings.
+	changed := p.Annotations[api.AnnotationRegistryChecksum] != checksumOf(p.Spec.Registry)
+	tried := failed && c.ObservedGeneration == p.Generation
+	if changed && !tried || p.Status.LastScanTime == nil {
 		return next{full: true}
 	}
 	wait := intervalOf(p)
-	if c := meta.FindStatusCondition(p.Status.Conditions, api.ConditionLastScanSucceeded); c != nil && c.Status == metav1.ConditionFalse {
+	if failed {
 		failing := p.Status.LastScanTime.Sub(c.LastTransitionTime.Time)
 		wait = min(wait, max(failing, timing.RetryMin), timing.RetryMax)
 	}
-	return next{in: max(0, p.Status.LastScanTime.Add(wait).Sub(now)), full: full}
+	return next{in: max(0, p.Status.LastScanTime.Add(wait).Sub(now)), full: changed || !p.Status.PartialScanAvailable}
 }
 
 func intervalOf(p *api.PackageRepository) time.Duration {
