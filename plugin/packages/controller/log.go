@@ -2,6 +2,7 @@ package controller
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 
 	"github.com/go-logr/logr"
@@ -13,7 +14,7 @@ func libraryLog(l *slog.Logger) logr.Logger {
 	return logr.FromSlogHandler(demoted{l.Handler()})
 }
 
-// demoted turns info messages into debug messages.
+// demoted turns info messages, and errors caused by a graceful stop, into debug messages.
 type demoted struct{ slog.Handler }
 
 func demote(level slog.Level) slog.Level {
@@ -31,7 +32,26 @@ func (d demoted) Enabled(ctx context.Context, level slog.Level) bool {
 // Handle implements slog.Handler.
 func (d demoted) Handle(ctx context.Context, r slog.Record) error {
 	r.Level = demote(r.Level)
+	if causedByStop(r) {
+		r.Level = slog.LevelDebug
+	}
+	if !d.Handler.Enabled(ctx, r.Level) {
+		return nil
+	}
 	return d.Handler.Handle(ctx, r)
+}
+
+// causedByStop recognizes the errors that controller-runtime logs during a graceful stop: a canceled
+// request, and the released Lease. If a running manager loses the Lease, Start returns that error.
+func causedByStop(r slog.Record) bool {
+	stopping, found := r.Message == "error received after stop sequence was engaged", false
+	r.Attrs(func(a slog.Attr) bool {
+		if err, ok := a.Value.Any().(error); ok {
+			found = errors.Is(err, context.Canceled) || stopping && err.Error() == "leader election lost"
+		}
+		return !found
+	})
+	return found
 }
 
 // WithAttrs implements slog.Handler.
