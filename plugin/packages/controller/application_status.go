@@ -20,13 +20,14 @@ import (
 
 // writeStatus writes the status of an Application if it has changed.
 func (r *applications) writeStatus(ctx context.Context, app *api.Application) error {
-	known, _ := r.store.Get(api.InstanceName(app.Namespace, app.Name))
+	name := api.InstanceName(app.Namespace, app.Name)
+	known, _ := r.store.Get(name)
 	base := app.DeepCopy()
 	if err := describe(app, known); err != nil {
 		return fmt.Errorf("status of Application %s/%s: %w", app.Namespace, app.Name, err)
 	}
 	existing := status.Reported{
-		Conditions: app.Status.Conditions, WantedVersion: app.TargetVersion(), Deleting: !app.DeletionTimestamp.IsZero(),
+		Name: name, Conditions: app.Status.Conditions, WantedVersion: app.TargetVersion(), Deleting: !app.DeletionTimestamp.IsZero(),
 		Generation: app.Generation, Now: r.clock.Now(),
 	}
 	if app.Status.CurrentVersion != nil {
@@ -44,8 +45,7 @@ func (r *applications) writeStatus(ctx context.Context, app *api.Application) er
 		return fmt.Errorf("write the status of Application %s/%s: %w", app.Namespace, app.Name, err)
 	}
 	if before := base.Status.Summary; before == nil || before.State != verdict.Summary.State {
-		r.log.Info("status changed", "application", api.InstanceName(app.Namespace, app.Name),
-			"state", verdict.Summary.State, "message", verdict.Summary.Message)
+		r.log.Info("status changed", "application", name, "state", verdict.Summary.State, "message", verdict.Summary.Message)
 	}
 	return nil
 }

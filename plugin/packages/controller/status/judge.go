@@ -43,6 +43,8 @@ const (
 
 // Reported is the current state of the Application object.
 type Reported struct {
+	// Name is NAMESPACE.INSTANCE, for the commands in tips.
+	Name       string
 	Conditions []metav1.Condition
 	// WantedVersion is the target version. CurrentVersion is the version in
 	// status.currentVersion, already updated with the last commit. It is "" if nothing was

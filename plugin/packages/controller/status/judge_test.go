@@ -197,6 +197,13 @@ func deletingOf(reported Reported) Reported {
 	return reported
 }
 
+func TestTipNamesTheApplication(t *testing.T) {
+	reported := reportedReady()
+	reported.Name = "demo.shop"
+	tip := Judge(allGood(False(HooksProcessed, ReasonHookFailed, "bad")), reported).Summary.Tip
+	assert.Contains(t, tip, `"kubectl tazuna packages snapshots demo.shop"`)
+}
+
 func TestSummaries(t *testing.T) {
 	for _, c := range []struct {
 		name     string

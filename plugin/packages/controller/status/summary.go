@@ -19,7 +19,7 @@ func (j *judge) summary() api.Summary {
 		why = &finding{reason: ExternalReconciling, message: "the state is not known yet"}
 	}
 	state := stateOf(j.phase, why)
-	return api.Summary{State: state, Message: j.message(state, why), Tip: tipOf(j.phase, why)}
+	return api.Summary{State: state, Message: j.message(state, why), Tip: tipOf(j.phase, why, j.reported.Name)}
 }
 
 // stateOf maps a phase and a reason to a state.
@@ -119,44 +119,45 @@ func headOf(phase Phase, state api.State, f *finding) string {
 // unknownHead is for unknown reasons.
 const unknownHead = "The application is not ready"
 
-// tipOf returns what the user can do.
-func tipOf(phase Phase, f *finding) string {
+// tipOf returns what the user can do about the named application.
+func tipOf(phase Phase, f *finding, name string) string {
+	command := func(words string) string { return `"kubectl tazuna packages ` + words + " " + name + `"` }
 	switch f.reason {
 	case ExternalPending:
-		return "Check spec.packageName, packageVersion and packageRepositoryName. To list the available versions, run kubectl get applicationpackageversions."
+		return `Check spec.packageName, packageVersion and packageRepositoryName. "kubectl get applicationpackageversions" lists the available versions.`
 	case ExternalRequirementsUnmet:
 		if phase == PhaseSuspended {
 			return "Meet the requirements to reinstall the application with the same settings. Its orphan resources and kept volumes still exist."
 		}
 		return "Enable the required modules, update the cluster, or choose another version of the package."
 	case ExternalDownloadFailed:
-		return "Check that the registry is reachable and has this version: kubectl describe packagerepository."
+		return `Check that the registry is reachable and has this version: "kubectl describe packagerepository".`
 	case ExternalLoadFromFilesystemFailed:
-		return "The package is invalid. Check it with kubectl tazuna packages lint, or choose another version."
+		return `The package is invalid. Check it with "kubectl tazuna packages lint DIR", or choose another version.`
 	case ExternalSettingsInvalid:
-		return "Correct spec.settings. To see the schema, run kubectl get applicationpackageversion -o yaml."
+		return `Correct spec.settings. To see the schema, run "kubectl get applicationpackageversions -o yaml".`
 	case ExternalHookInitializationFailed, ExternalHookFailed:
-		return "Fix the error that the hook reports. The hook is retried. To see its input, run kubectl tazuna packages snapshots."
+		return "Fix the error that the hook reports. The hook is retried. To see its input, run " + command("snapshots") + "."
 	case ReasonWaitingWindow:
 		return "Wait, or set the annotation " + api.AnnotationApplyNow + " to that version."
 	case ReasonIncompatibleVersion:
 		return "Set another spec.packageVersion. status.update.plan lists the steps of an upgrade."
 	case ExternalApplyingManifests, ReasonSettingsChanged:
-		return "Wait. To see the progress, run kubectl tazuna packages status."
+		return "Wait. To see the progress, run " + command("status") + "."
 	case ExternalManifestsApplyFailed:
-		return "Check the listed objects and kubectl tazuna packages status. The apply is retried."
+		return "Check the listed objects and " + command("status") + ". The apply is retried."
 	case ExternalDegraded:
 		return "Check the listed Deployments and StatefulSets, their Pods and their events."
 	case ExternalDeleting:
 		if f.failed {
-			return "Fix the cause of the error. To see when the removal is retried, run kubectl tazuna packages queue dump."
+			return "Fix the cause of the error. To see when the removal is retried, run " + command("queue dump") + "."
 		}
-		return "Wait. To see the current step, run kubectl tazuna packages queue dump."
+		return "Wait. To see the current step, run " + command("queue dump") + "."
 	case ExternalReconciling:
 		if f.internal == IsReady && f.failed {
 			return "Fix the cause that the readiness hook reports. The hook runs again regularly."
 		}
-		return "Wait. If nothing changes, check kubectl tazuna packages dump."
+		return "Wait. If nothing changes, check " + command("dump") + "."
 	}
-	return "Check kubectl tazuna packages dump and the controller's log."
+	return "Check " + command("dump") + " and the controller's log."
 }

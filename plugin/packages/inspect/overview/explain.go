@@ -38,7 +38,7 @@ const eventHooks status.Type = "EventHooks"
 
 // Advice that several steps share.
 const (
-	hookFailed   = `Fix the cause that the hook reports. "PROGRAM packages hooks replay NAME --bundle DIR" repeats the run on this machine.`
+	hookFailed   = `Fix the cause that the hook reports. "PROGRAM packages hooks replay NAME --bundle DIR" repeats the run on this machine. A changed package needs a new version.`
 	renderFailed = `Fix the template, or set the missing value in spec.settings. "PROGRAM packages values NAME" shows the values.`
 	retry        = "\n" + `Then run "PROGRAM packages retry NAME".`
 	follow       = `Watch it with "PROGRAM packages follow NAME".`
@@ -48,7 +48,7 @@ const (
 func steps() []step {
 	return []step{
 		{"Download", status.ReadyOnFilesystem, "Download", "Check that the registry of the PackageRepository is reachable and has this version: \"PROGRAM packages scan REPOSITORY\"."},
-		{"Load", status.Loaded, "Load", "The package is invalid. Check it with \"PROGRAM packages lint\", or choose another version."},
+		{"Load", status.Loaded, "Load", "The package is invalid. Check it with \"PROGRAM packages lint DIR\", or choose another version."},
 		{"Scheduling", status.RequirementsMet, "", `Meet the requirement, or choose another version. "PROGRAM packages scheduler dump NAME" lists all requirements.`},
 		{"Configuration", status.Configured, "Configure", `Correct spec.settings: "kubectl edit OBJECT".`},
 		{"Hook initialization", status.HooksProcessed, "Enable", hookFailed},
@@ -70,7 +70,7 @@ func Explain(o *report.Overview, program string) *report.Explanation {
 		e.Next = "The application is ready, and a hook is running. " + follow
 	case e.Next == nothing && len(e.Warnings) > 0:
 		e.Next = `The application is ready, but has warnings. "PROGRAM packages status NAME" shows more.`
-	case slices.ContainsFunc(o.Queue, func(t report.QueuedTask) bool { return t.Error != "" && t.Running == nil && t.Name != "Configure" }):
+	case !pending(o) && slices.ContainsFunc(o.Queue, func(t report.QueuedTask) bool { return t.Error != "" && t.Running == nil && t.Name != "Configure" }):
 		e.Next += retry
 	}
 	e.Running = slices.DeleteFunc(slices.Clone(o.Running), func(text string) bool { return strings.Contains(e.Why, text) })
@@ -93,7 +93,7 @@ func runningHook(o *report.Overview, suffix string) *report.Activity {
 func explain(o *report.Overview) *report.Explanation {
 	name := api.InstanceName(o.Namespace, o.Name)
 	e := &report.Explanation{Name: name, State: o.State, Steps: []report.Step{}, Warnings: o.Warnings}
-	if !answered(o) {
+	if !answered(o) || pending(o) {
 		e.Why = o.Message
 		e.Next = cmp.Or(o.Tip, "Start a controller: PROGRAM packages controller")
 		if slices.ContainsFunc(o.Conditions, func(c report.Condition) bool {
@@ -205,6 +205,13 @@ func answered(o *report.Overview) bool {
 	_, early := find(o.Conditions, string(status.RequirementsMet)) // both kinds of conditions have one named Scaled
 	_, far := find(o.Conditions, string(status.ReadyOnFilesystem))
 	return early || far || len(o.Queue) > 0
+}
+
+// pending reports whether the application waits for its package, version or repository. The steps
+// then still describe the previous spec.
+func pending(o *report.Overview) bool {
+	c, _ := find(o.Conditions, string(status.Pending))
+	return isTrue(c) && o.State != string(api.StateDeleting)
 }
 
 // stateOf returns the state of a step. behind means that an earlier step isn't done yet.

@@ -179,6 +179,26 @@ func TestExplain(t *testing.T) {
 	}
 }
 
+func TestExplainNamesAMissingVersionBeforeOlderErrors(t *testing.T) {
+	missing := report.Condition{Type: string(status.Pending), Status: "True", Reason: status.ReasonVersionNotFound}
+	for name, f := range map[string]Facts{
+		"ready":            {Instance: instance(conditionsUntil("", "", "", ""))},
+		"invalid settings": {Instance: instance(conditionsUntil(status.Configured, "False", "SettingsInvalid", "older"))},
+		"failing hook": {
+			Instance: instance(conditionsUntil(status.HooksProcessed, "False", status.ReasonHookFailed, "older")),
+			Queues:   queues("demo.shop", "Run", "older"),
+		},
+	} {
+		f.Application = application(api.StateUpdating, "no version v9")
+		f.Application.Spec.PackageRepositoryName = "main"
+		f.Instance.Status.Conditions = append(f.Instance.Status.Conditions, missing)
+		e := Explain(Of(f, now()), "kubectl tazuna")
+		assert.Equal(t, "no version v9", e.Why, name)
+		assert.Equal(t, `the tip "kubectl tazuna packages scan main" scans for new versions now.`, e.Next, name)
+		assert.Empty(t, e.Steps, name)
+	}
+}
+
 func TestExplainBeforeAnyControllerRan(t *testing.T) {
 	a := application("", "")
 	a.Status.Summary = nil
