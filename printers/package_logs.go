@@ -1,6 +1,7 @@
 package printers
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -73,8 +74,44 @@ func PackageTimeline(lines []report.LogLine, o Options) error {
 		}
 		if l.Level == "INFO" {
 			l.Level = ""
+			if text := timelineSentence(l); text != "" {
+				l.Message, l.Fields = text, nil
+			}
 		}
 		p.logLine(l)
 	}
 	return p.flush()
+}
+
+// timelineSentence returns a sentence for the controller's log lines about its main steps, and ""
+// for other lines. The log itself keeps its keys for programs.
+func timelineSentence(l report.LogLine) string {
+	field := map[string]string{}
+	for _, f := range l.Fields {
+		field[f.Key] = f.Value
+	}
+	switch {
+	case l.Message == "update":
+		return "loading version " + field["version"]
+	case l.Message == "removal":
+		return "removing the application"
+	case l.Message == "reconciliation":
+		return "reconciling: " + reconcileReason(field["because"])
+	case l.Message == "release" && field["upgraded"] == "true":
+		return fmt.Sprintf("revision %s is applied: %s", field["revision"], field["why"])
+	case l.Message == "release" && field["upgraded"] == "false":
+		return fmt.Sprintf("revision %s is unchanged: %s", field["revision"], field["why"])
+	}
+	return ""
+}
+
+func reconcileReason(trigger string) string {
+	return cmp.Or(map[string]string{
+		"RequirementsMet":    "the package is loaded and may run",
+		"SettingsChanged":    "the settings changed",
+		"MaintenanceChanged": "spec.maintenance changed",
+		"HookValuesChanged":  "a hook changed values",
+		"DependencyChanged":  "a required module changed",
+		"DriftDetected":      "objects are missing",
+	}[trigger], trigger)
 }

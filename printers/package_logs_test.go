@@ -1,7 +1,10 @@
 package printers
 
 import (
+	"bytes"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
@@ -19,4 +22,30 @@ func TestPackageLogs(t *testing.T) {
 		{Source: "d8a-shop-server-0/server", Message: "listening"},
 	}
 	goldenPlainAndColored(t, "package-logs", func(o Options) error { return PackageLogs(lines, o) })
+}
+
+func TestTimelinePrintsStepsAsSentences(t *testing.T) {
+	line := func(message string, pairs ...string) report.LogLine {
+		l := report.LogLine{Level: "INFO", Source: controllerSource, Message: message}
+		for i := 0; i < len(pairs); i += 2 {
+			l.Fields = append(l.Fields, report.LogField{Key: pairs[i], Value: pairs[i+1]})
+		}
+		return l
+	}
+	var out bytes.Buffer
+	require.NoError(t, PackageTimeline([]report.LogLine{
+		line("update", "version", "dev", "because", "[DesiredStateChanged]"),
+		line("reconciliation", "because", "SettingsChanged"),
+		line("reconciliation", "because", "Unknown"),
+		line("release", "revision", "1", "upgraded", "true", "why", "first installation"),
+		line("release", "revision", "1", "upgraded", "false", "why", "the release is up to date"),
+		line("retry requested", "queue", "demo.shop"),
+	}, testOptions(&out)))
+	require.Equal(t, `loading version dev
+reconciling: the settings changed
+reconciling: Unknown
+revision 1 is applied: first installation
+revision 1 is unchanged: the release is up to date
+retry requested queue=demo.shop
+`, out.String())
 }
