@@ -157,17 +157,19 @@ func newHooksRun(env *Env) *cobra.Command {
 the diff of the values and objects, the metrics and the output. Nothing is sent to a
 cluster, but the hooks do run on this machine.
 
-Without HOOK and --binding, the command follows a package run: synchronization,
-onStartup, beforeHelm, afterHelm, then the readiness check. It stops with exit code 1
-if a hook fails.
---binding selects a stage (also beforeDeleteHelm, afterDeleteHelm), a schedule or a
-kubernetes binding by name. HOOK selects hooks by ID (see "packages hooks list").
+By default, all hooks run in the same order as in a cluster: synchronization, onStartup,
+beforeHelm, afterHelm, then the readiness check. If a hook fails, the command stops with
+exit code 1.
+
+HOOK is a file such as hooks/backup, or the ID of one hook in it (FILE:NAME:INDEX, see
+"packages hooks list"). --binding selects a stage (also beforeDeleteHelm, afterDeleteHelm),
+a schedule or a kubernetes binding by name.
 The command ignores settings.executionMinInterval.`,
 		Example: fmt.Sprintf(`  # all hooks, with the objects in a file
   %[1]s packages hooks run --snapshots examples/objects.yaml
 
   # one schedule of one hook
-  %[1]s packages hooks run hooks/backup.sh --binding nightly --snapshots objects.yaml`, env.Name),
+  %[1]s packages hooks run hooks/backup --binding nightly --snapshots objects.yaml`, env.Name),
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args) },
 	}
@@ -188,6 +190,9 @@ The command ignores settings.executionMinInterval.`,
 }
 
 func (o *hooksRunOptions) run(ctx context.Context, env *Env, ids []string) error {
+	if i := slices.IndexFunc(ids, hasDefinition); i >= 0 {
+		return directoryError(ids[i])
+	}
 	events, err := o.readEvents(env)
 	if err != nil {
 		return err

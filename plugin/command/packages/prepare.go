@@ -41,7 +41,7 @@ func (o *inputOptions) addSecretsFlag(cmd *cobra.Command) {
 }
 
 func (o *inputOptions) addSettingsFlag(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&o.settings, "settings", "", "YAML or JSON file with the settings of the instance; - is standard input (default: guessed from examples and defaults)")
+	cmd.Flags().StringVar(&o.settings, "settings", "", "YAML or JSON file with the settings of the instance; - is standard input (default: the schema's examples and defaults)")
 	_ = cmd.MarkFlagFilename("settings", "yaml", "yml", "json") // only fails if the flag doesn't exist
 }
 
@@ -120,7 +120,7 @@ func (o *inputOptions) prepare(ctx context.Context, env *Env, p *source.Package)
 		return nil, err
 	}
 	if prepared.Guessed && prepared.Sources.Schemas.Settings != nil {
-		env.note("no settings given, so they are guessed from the schema (print them with packages values --settings-only)")
+		env.note("no --settings: using the schema's examples and defaults")
 	}
 	return prepared, nil
 }

@@ -78,7 +78,7 @@ podman or helm login, or from TAZUNA_REGISTRY_HOST, _USERNAME, _PASSWORD and _TO
 
 func (o *publishOptions) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringVarP(&o.tag, "tag", "t", "", "Destination")
+	f.StringVarP(&o.tag, "tag", "t", "", "Where to write the images: "+o.form)
 	f.BoolVar(&o.overwrite, "overwrite", false, "Replace an existing version whose content differs")
 	f.StringVarP(&o.output, "output", "o", "", outputUsage)
 	_ = cmd.MarkFlagRequired("tag") // only fails if the flag doesn't exist

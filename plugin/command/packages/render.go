@@ -44,7 +44,7 @@ Secret values are masked in both cases.`,
 		Example: fmt.Sprintf(`  # a running application
   %[1]s packages render demo.shop
 
-  # the package in this directory, with guessed settings
+  # the package in this directory, with the example settings of its schema
   %[1]s packages render
 
   # a published package, as the instance "blog" in the namespace "team-a"
@@ -52,7 +52,7 @@ Secret values are masked in both cases.`,
 		Args: atMostName,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				return o.running(cmd, env, args[0])
+				return withBundleHint(o.running(cmd, env, args[0]), args[0])
 			}
 			if o.ask.given() {
 				return errors.New("--socket and --via need the name of an application")
@@ -155,7 +155,20 @@ func runningName(cmd *cobra.Command, env *Env, text string) (string, error) {
 	}
 	name, err := instanceName(env, text)
 	if err != nil && source.IsDirectory(text) {
-		return "", fmt.Errorf("%q is a directory: use --bundle to select a package", text)
+		return "", directoryError(text)
 	}
 	return name, err
+}
+
+func directoryError(arg string) error {
+	return fmt.Errorf("%q is a directory: use --bundle to select a package", arg)
+}
+
+// withBundleHint adds a hint to the error of a query if the application's name is also the
+// directory of a package.
+func withBundleHint(err error, name string) error {
+	if err == nil || !hasDefinition(name) || strings.Contains(err.Error(), "--bundle") {
+		return err
+	}
+	return fmt.Errorf("%w\n%w", err, directoryError(name))
 }

@@ -3,13 +3,16 @@ package packages
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 )
@@ -108,7 +111,7 @@ func (o *packageOptions) addRegistryFlags(cmd *cobra.Command) {
 }
 
 func (o *packageOptions) addInstanceFlag(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&o.instance, "instance", "test", "Instance name. Set its namespace with -n (if unset, the namespace is default)")
+	cmd.Flags().StringVar(&o.instance, "instance", "test", "Name of the instance; -n sets its namespace")
 }
 
 // maxInstanceName is the maximum length of an Application's name.
@@ -122,6 +125,12 @@ func oneArg(what string) cobra.PositionalArgs {
 		}
 		return nil
 	}
+}
+
+// hasDefinition reports whether a directory has a package.yaml.
+func hasDefinition(dir string) bool {
+	_, err := os.Lstat(filepath.Join(dir, bundle.DefinitionFile))
+	return err == nil
 }
 
 // noArg refuses arguments. Its error mentions --bundle, because users may expect that
@@ -151,6 +160,9 @@ func (o *packageOptions) identity(env *Env) (hook.Instance, error) {
 
 // open opens the package and prints warnings. The caller closes the package.
 func (o *packageOptions) open(ctx context.Context, env *Env) (*source.Package, error) {
+	if o.bundle == "." && source.IsDirectory(".") && !hasDefinition(".") {
+		return nil, errors.New("the current directory has no package.yaml: use --bundle to select a package")
+	}
 	client, err := o.registry.client(env)
 	if err != nil {
 		return nil, err

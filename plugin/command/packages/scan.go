@@ -47,7 +47,11 @@ func scan(ctx context.Context, env *Env, repository string) error {
 	}
 	found := cmp.Or(o.Status.Packages, &api.OperationPackages{})
 	for _, p := range found.Processed {
-		fmt.Fprintln(env.Out, printers.Message(fmt.Sprintf("%s: %d found, %d new", p.Name, p.FoundVersions, p.NewVersions)))
+		noun := "versions"
+		if p.FoundVersions == 1 {
+			noun = "version"
+		}
+		fmt.Fprintln(env.Out, printers.Message(fmt.Sprintf("%s: %d %s, %d new", p.Name, p.FoundVersions, noun, p.NewVersions)))
 	}
 	var failures []error
 	for _, c := range o.Status.Conditions {

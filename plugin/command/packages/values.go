@@ -32,7 +32,7 @@ default, settings or a hook.`,
 		Args: atMostName, ValidArgsFunction: completeInstances(env, &o.ask),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 1 {
-				return o.running(cmd, env, args[0])
+				return withBundleHint(o.running(cmd, env, args[0]), args[0])
 			}
 			if o.ask.given() {
 				return errors.New("--socket and --via need the name of an application")

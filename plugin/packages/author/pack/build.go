@@ -68,7 +68,7 @@ func (o Options) version(d bundle.Definition) (string, error) {
 	}
 	switch {
 	case version == "":
-		return "", errors.New("wanted a version (vMAJOR.MINOR.PATCH); none was given, and package.yaml has none")
+		return "", errors.New("the version is missing: end -t with a version such as :v1.0.0, or set version in package.yaml")
 	case !bundle.IsVersion(version):
 		return "", fmt.Errorf("wanted a version such as v1.2.3, found %q", version)
 	}

@@ -171,7 +171,7 @@ func TestVersionOfABuild(t *testing.T) {
 		"dev is replaced":     {"version: dev\n" + definition, "v2.0.1", "version: v2.0.1\n" + definition, "", ""},
 		"the same version":    {own, "v2.0.0", own, "", ""},
 		"added in flow style": {flow, "v1.0.0", "{apiVersion: v1, type: Application, name: web, version: v1.0.0}\n", "", ""},
-		"none":                {definition, "", "", "", "wanted a version (vMAJOR.MINOR.PATCH); none was given, and package.yaml has none"},
+		"none":                {definition, "", "", "", "the version is missing: end -t with a version such as :v1.0.0, or set version in package.yaml"},
 		"a branch":            {definition, "main", "", "", `wanted a version such as v1.2.3, found "main"`},
 		"a pre-release":       {definition, "v1.0.0-rc.1", "", "", `found "v1.0.0-rc.1"`},
 		"dev can't be built":  {"version: dev\n" + definition, "", "", "", `found "dev"`},

@@ -48,20 +48,20 @@ func stageOf(set *hook.Set, stage binding.Type) Phase {
 	return phase
 }
 
-// Select selects runs by hook and by binding. ids lists the hooks. Empty means all hooks. name
-// is a stage, a schedule or a kubernetes binding. For a kubernetes binding, Select returns its
-// synchronization. Without a name, it returns the Reconciliation. If a hook or binding doesn't
-// exist, the error lists the existing ones.
+// Select selects runs by hook and by binding. ids lists hooks by ID or file. Empty means all
+// hooks. name is a stage, a schedule or a kubernetes binding. For a kubernetes binding, Select
+// returns its synchronization. Without a name, it returns the Reconciliation. If a hook or binding
+// doesn't exist, the error lists the existing ones.
 func Select(set *hook.Set, ids []string, name string) ([]Phase, error) {
 	some := set
 	if len(ids) > 0 {
 		some = &hook.Set{}
 		for _, id := range ids {
-			h := set.Find(id)
-			if h == nil {
+			matching := slices.DeleteFunc(slices.Clone(set.Hooks), func(h *hook.Hook) bool { return h.ID != id && h.File != id })
+			if len(matching) == 0 {
 				return nil, fmt.Errorf("hook %q not found; the hooks are %s", id, listed(IDs(set)))
 			}
-			some.Hooks = append(some.Hooks, h)
+			some.Hooks = append(some.Hooks, matching...)
 		}
 	}
 	if name == "" {
@@ -72,13 +72,14 @@ func Select(set *hook.Set, ids []string, name string) ([]Phase, error) {
 			return []Phase{stageOf(some, stage)}, nil
 		}
 	}
-	return byName(some, name, len(ids) > 0)
+	return byName(some, name, len(ids) > 0 && len(ids) == len(some.Hooks))
 }
 
 // Selected returns a filter for the runs of events. Its arguments are those of Select.
 func Selected(ids []string, name string) func(hook.Pending) bool {
 	return func(call hook.Pending) bool {
-		return (len(ids) == 0 || slices.Contains(ids, call.Hook.ID)) && (name == "" || call.Triggers[0].Name == name)
+		selected := len(ids) == 0 || slices.Contains(ids, call.Hook.ID) || slices.Contains(ids, call.Hook.File)
+		return selected && (name == "" || call.Triggers[0].Name == name)
 	}
 }
 

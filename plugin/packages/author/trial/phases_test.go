@@ -41,6 +41,8 @@ func TestSelect(t *testing.T) {
 	}{
 		{name: "beforeHelm", want: []string{"hooks/batchhooks:batch/state:0 beforeHelm"}},
 		{name: "count", want: []string{"hooks/batchhooks:batch/backups:1 count"}},
+		{ids: []string{"hooks/batchhooks"}, name: "count", want: []string{"hooks/batchhooks:batch/backups:1 count"}},
+		{ids: []string{"hooks/batchhooks:batch/state:0"}, name: "beforeHelm", want: []string{"hooks/batchhooks:batch/state:0 beforeHelm"}},
 		{ids: []string{"hooks/initialised.sh"}, want: []string{"hooks/initialised.sh jobs", "hooks/initialised.sh afterHelm"}},
 		{ids: []string{"hooks/initialised.sh"}, name: "jobs", want: []string{"hooks/initialised.sh jobs"}},
 		{ids: []string{"hooks/initialised.sh"}, name: "members", err: `hook hooks/initialised.sh has no binding "members"; it has afterHelm, jobs`},

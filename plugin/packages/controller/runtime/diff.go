@@ -111,7 +111,7 @@ func hookNotes(seen *instance.Preview, v view, w debug.Wanted) []string {
 	}
 	var notes []string
 	if len(seen.Programs) > 0 {
-		notes = append(notes, fmt.Sprintf("hooks run during the apply and may change values. This diff uses the values that they have set so far: %s", strings.Join(seen.Programs, ", ")))
+		notes = append(notes, "this diff doesn't run hooks, so their values may be missing or outdated: "+strings.Join(seen.Programs, ", "))
 	}
 	if seen.Skipped > 0 {
 		notes = append(notes, fmt.Sprintf("value changes by hooks of %s that don't apply to %s: %d", v.desired.Version, w.Version, seen.Skipped))

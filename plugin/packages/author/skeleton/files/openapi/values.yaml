@@ -3,8 +3,8 @@ x-extend:
   schema: settings.yaml
 type: object
 properties:
-  # Kinds of objects that are deleted with the Application although they are in no
-  # template: they carry the label packages.deckhouse.io/instance.
+  # Hooks and workloads may create objects that no template has. To delete them with the
+  # Application, list their kinds here, and label them packages.deckhouse.io/instance=INSTANCE.
   orphanResources:
     type: array
     default: []
