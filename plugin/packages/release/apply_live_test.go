@@ -130,7 +130,7 @@ func TestUnfinishedRevisionsBlockNothing(t *testing.T) {
 	w.make(configMap("d8a-shop-new", "meta.helm.sh/release-name: "+w.ns+".shop, meta.helm.sh/release-namespace: "+w.ns), fieldManager)
 
 	out := w.upgrade(config)
-	assert.Equal(t, "its last revision, 2, is pending-upgrade", out.Why)
+	assert.Equal(t, "the last revision, 2, is pending-upgrade", out.Why)
 	assert.Equal(t, "1 superseded, 2 failed, 3 deployed", standing(w.history()))
 	assert.Nil(t, w.get("v1", "ConfigMap", "d8a-shop-old"))
 	assert.Nil(t, w.get("v1", "ConfigMap", "d8a-shop-new"), "the objects of the crashed run are deleted")
@@ -428,7 +428,7 @@ func TestMaintenance(t *testing.T) {
 	out, err = restarted.Upgrade(t.Context(), r)
 	require.NoError(t, err)
 	assert.False(t, out.Upgraded)
-	assert.Equal(t, "it is in maintenance: nothing is applied", out.Why)
+	assert.Equal(t, "the application is in maintenance", out.Why)
 	assert.Nil(t, w.get("v1", "ConfigMap", "d8a-shop-config"))
 	assert.True(t, w.upgrade(config).Upgraded)
 	assert.NotContains(t, w.get("v1", "ConfigMap", "d8a-shop-config").GetLabels(), api.LabelMaintenance)

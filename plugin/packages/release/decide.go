@@ -24,15 +24,15 @@ type Decision struct {
 func Decide(last *Revision, checksum string, maintenance bool) Decision {
 	switch {
 	case last == nil:
-		return Decision{Upgrade: true, Why: "it is not installed yet"}
+		return Decision{Upgrade: true, Why: "first installation"}
 	case maintenance && last.Deployed() && last.Maintenance:
-		return Decision{Why: "it is in maintenance: nothing is applied"}
+		return Decision{Why: "the application is in maintenance"}
 	case !last.Deployed():
-		return Decision{Upgrade: true, Why: fmt.Sprintf("its last revision, %d, is %s", last.Number, last.Status)}
+		return Decision{Upgrade: true, Why: fmt.Sprintf("the last revision, %d, is %s", last.Number, last.Status)}
 	case last.Checksum == "" || last.Checksum != checksum:
 		return Decision{Upgrade: true, Why: "the rendered objects have changed"}
 	default:
-		return Decision{Look: true, Why: "it is up to date"}
+		return Decision{Look: true, Why: "the release is up to date"}
 	}
 }
 

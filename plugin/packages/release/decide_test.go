@@ -37,18 +37,18 @@ func TestDecide(t *testing.T) {
 		upgrade     bool
 		why         string
 	}{
-		"first":                              {nil, "a", false, nil, true, "it is not installed yet"},
-		"first installation, in maintenance": {nil, "a", true, nil, true, "it is not installed yet"},
-		"same":                               {deployed, "a", false, nil, false, "it is up to date"},
+		"first":                              {nil, "a", false, nil, true, "first installation"},
+		"first installation, in maintenance": {nil, "a", true, nil, true, "first installation"},
+		"same":                               {deployed, "a", false, nil, false, "the release is up to date"},
 		"changed":                            {deployed, "b", false, nil, true, "the rendered objects have changed"},
 		"without checksum":                   {&Revision{Status: common.StatusDeployed}, "", false, nil, true, "the rendered objects have changed"},
 		"missing":                            {deployed, "a", false, missing, true, "missing in the cluster: Secret x/s"},
-		"failed":                             {failed, "a", false, nil, true, "its last revision, 3, is failed"},
-		"failed in maintenance":              {failed, "a", true, nil, true, "its last revision, 3, is failed"},
+		"failed":                             {failed, "a", false, nil, true, "the last revision, 3, is failed"},
+		"failed in maintenance":              {failed, "a", true, nil, true, "the last revision, 3, is failed"},
 		"into maintenance":                   {deployed, "b", true, nil, true, "the rendered objects have changed"},
-		"in maintenance":                     {resting, "b", true, missing, false, "it is in maintenance: nothing is applied"},
+		"in maintenance":                     {resting, "b", true, missing, false, "the application is in maintenance"},
 		"out of maintenance":                 {resting, "b", false, nil, true, "the rendered objects have changed"},
-		"pending":                            {&Revision{Number: 1, Status: common.StatusPendingInstall}, "a", false, nil, true, "its last revision, 1, is pending-install"},
+		"pending":                            {&Revision{Number: 1, Status: common.StatusPendingInstall}, "a", false, nil, true, "the last revision, 1, is pending-install"},
 	} {
 		got := Decide(test.last, test.checksum, test.maintenance).Looked(test.missing)
 		assert.Equal(t, test.upgrade, got.Upgrade, name)

@@ -106,7 +106,7 @@ func TestUnsignedRecordWithOtherObjectsIsUpgraded(t *testing.T) {
 	require.NoError(t, err)
 	out := w.upgrade(config)
 	assert.True(t, out.Upgraded)
-	assert.Equal(t, "its record isn't signed, and differs from the rendered objects", out.Why)
+	assert.Equal(t, "the record isn't signed, and differs from the rendered objects", out.Why)
 }
 
 // TestForgedRevisionTouchesNothing: the upgrade and the uninstall succeed, and neither
@@ -215,7 +215,7 @@ func TestReleaseSurvivesADeletedRecord(t *testing.T) {
 	lose()
 	w.forge(1, common.StatusDeployed, w.request(config))
 	out := w.upgrade(config)
-	assert.Equal(t, "its last revision, 1, is missing", out.Why)
+	assert.Equal(t, "the last revision, 1, is missing", out.Why)
 	assert.Equal(t, "2 deployed", standing(w.history()))
 	assert.Equal(t, uid, w.get("v1", "ConfigMap", "d8a-shop-config").GetUID())
 	assert.Nil(t, w.get("v1", "ConfigMap", "d8a-shop-old"), "an object that was removed from the templates is deleted")
@@ -242,7 +242,7 @@ func TestEarlierStateOfTheRecord(t *testing.T) {
 	require.NoError(t, err)
 	out := w.upgrade(config)
 	assert.True(t, out.Upgraded)
-	assert.Equal(t, "its last revision, 2, is missing", out.Why)
+	assert.Equal(t, "the last revision, 2, is missing", out.Why)
 	value, _, _ := unstructured.NestedString(w.get("v1", "ConfigMap", "d8a-shop-config").Object, "data", "a")
 	assert.Equal(t, "1", value)
 }

@@ -227,7 +227,7 @@ func TestHelmReadsReleases(t *testing.T) {
 	w := newWorld(t)
 	out := w.upgrade(config + deployment("d8a-shop-web", ""))
 	assert.True(t, out.Upgraded)
-	assert.Equal(t, "it is not installed yet", out.Why)
+	assert.Equal(t, "first installation", out.Why)
 	w.upgrade(strings.Replace(config, `"1"`, `"2"`, 1) + deployment("d8a-shop-web", ""))
 	name := w.ns + ".shop"
 	list := w.helm("list")
@@ -261,7 +261,7 @@ func TestUpgradeOnlyIfNeeded(t *testing.T) {
 	w.upgrade(config)
 	out := w.upgrade(config)
 	assert.False(t, out.Upgraded)
-	assert.Equal(t, "it is up to date", out.Why)
+	assert.Equal(t, "the release is up to date", out.Why)
 	assert.Equal(t, "1 deployed", standing(w.history()), "there is no new revision")
 
 	w.make(strings.Replace(config, `"1"`, `"by hand"`, 1), "kubectl-edit")
@@ -282,7 +282,7 @@ func TestUpgradeOnlyIfNeeded(t *testing.T) {
 
 	w.mark(common.StatusFailed)
 	out = w.upgrade(config + deployment("d8a-shop-web", ""))
-	assert.Equal(t, "its last revision, 3, is failed", out.Why)
+	assert.Equal(t, "the last revision, 3, is failed", out.Why)
 	assert.True(t, out.Deployed)
 }
 

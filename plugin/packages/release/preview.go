@@ -80,6 +80,8 @@ func (u *upgrade) whyPreview(due bool) string {
 		return "an upgrade is due: " + u.outcome.Why
 	case u.Maintenance:
 		return "no upgrade is due: " + u.outcome.Why
+	case last != nil && last.Version != u.Version:
+		return "no upgrade is due: version " + u.Version + " renders the same objects. Manual changes stay until the next upgrade"
 	}
 	return "no upgrade is due: " + u.outcome.Why + ". Manual changes stay until the next upgrade"
 }

@@ -28,7 +28,7 @@ func (u *upgrade) unsigned(ctx context.Context) (due bool, err error) {
 		}
 	}
 	if !same {
-		u.outcome.Why = "its record isn't signed, and differs from the rendered objects"
+		u.outcome.Why = "the record isn't signed, and differs from the rendered objects"
 		return true, nil
 	}
 	last.trust = proven
