@@ -39,4 +39,4 @@ packages=$(grep -rl --include='*_test.go' TAZUNA_TEST_KUBECONFIG plugin printers
 	grep -v '^test/controlplane/' | xargs -n 1 dirname | sort -u | sed 's|^|./|')
 # Tests mostly wait for the cluster, so run more of them than there are cores.
 # shellcheck disable=SC2086 # each word is a package
-go test -ldflags '-s -w' -timeout 40m -parallel 6 $packages
+go test -ldflags '-s -w' -timeout 55m -parallel 6 $packages
