@@ -30,7 +30,11 @@ func (m Masker) Scrubber(bodies ...map[string]any) func(text string) string {
 	if m.Show {
 		return func(text string) string { return text }
 	}
-	secrets := newNeedles(m.secretValues(bodies))
+	values := m.secretValues(bodies)
+	if len(values) == 0 { // every printed line is scrubbed, and needles are costly to create
+		return m.Secrets.replaceIn
+	}
+	secrets := newNeedles(values)
 	return func(text string) string { return secrets.hide(m.Secrets.replaceIn(text)) }
 }
 
