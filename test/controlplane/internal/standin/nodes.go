@@ -13,7 +13,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/kubernetes"
-	"k8s.io/component-base/version"
 	"k8s.io/klog/v2"
 	"k8s.io/utils/ptr"
 )
@@ -59,8 +58,12 @@ func (n *nodes) register(ctx context.Context) error {
 }
 
 func (n *nodes) registerOne(ctx context.Context, name string) error {
-	node := n.newNode(name)
-	_, err := n.client.CoreV1().Nodes().Create(ctx, node, metav1.CreateOptions{})
+	server, err := n.client.Discovery().ServerVersion()
+	if err != nil {
+		return err
+	}
+	node := n.newNode(name, server.GitVersion)
+	_, err = n.client.CoreV1().Nodes().Create(ctx, node, metav1.CreateOptions{})
 	if apierrors.IsAlreadyExists(err) {
 		err = n.refresh(ctx, node)
 	}
@@ -81,7 +84,7 @@ func (n *nodes) refresh(ctx context.Context, node *corev1.Node) error {
 	return err
 }
 
-func (n *nodes) newNode(name string) *corev1.Node {
+func (n *nodes) newNode(name, version string) *corev1.Node {
 	return &corev1.Node{
 		ObjectMeta: metav1.ObjectMeta{
 			Name: name,
@@ -107,7 +110,7 @@ func (n *nodes) newNode(name string) *corev1.Node {
 				OSImage:                 "stand-in",
 				KernelVersion:           "0",
 				ContainerRuntimeVersion: "standin://1.0.0",
-				KubeletVersion:          version.Get().GitVersion,
+				KubeletVersion:          version,
 				MachineID:               name,
 				SystemUUID:              name,
 				BootID:                  name,
