@@ -25,6 +25,7 @@ func TestCrashLoopFailsUnlessMoreFailuresAreAllowed(t *testing.T) {
 }
 
 func TestJobsAndPodsFailAtTheFirstBackOff(t *testing.T) {
+	t.Parallel()
 	const badImage = "standin.tazuna.dev/waiting: ErrImagePull"
 	for name, text := range map[string]string{
 		"Job with a bad image":  job("d8a-shop-task", "", badImage),
@@ -57,6 +58,7 @@ func TestNoActivityFailsBeforeTheTimeout(t *testing.T) {
 
 // Each case is active for longer than the limit, and then stops. The Job itself doesn't change.
 func TestActivityPostponesTheFailure(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		limit time.Duration
 		act   func(w *world, n int)

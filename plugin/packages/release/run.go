@@ -164,20 +164,20 @@ func objectError(o apply.ObjectResult) error {
 		text += "\n  " + line
 	}
 	if o.Err != nil {
-		return fmt.Errorf("%s: %s%w", o.Ref, text, withoutText{o.Err})
+		return fmt.Errorf("%s: %s%w", o.Ref, text, silentError{o.Err})
 	}
 	return fmt.Errorf("%s: %s", o.Ref, text)
 }
 
-// withoutText wraps an error for errors.Is and errors.As without its text, which may contain
+// silentError wraps an error for errors.Is and errors.As without its text, which may contain
 // secrets. The text next to it contains none.
-type withoutText struct{ err error }
+type silentError struct{ err error }
 
 // Error returns "".
-func (withoutText) Error() string { return "" }
+func (silentError) Error() string { return "" }
 
 // Unwrap returns the wrapped error.
-func (q withoutText) Unwrap() error { return q.err }
+func (q silentError) Unwrap() error { return q.err }
 
 // sweep deletes the objects in swept.
 func (r *runner) sweep(ctx context.Context) error {
