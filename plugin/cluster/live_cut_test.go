@@ -16,7 +16,7 @@ import (
 // All sixteen requests share one HTTP/2 connection. If the connection is cut, the
 // server has already performed some of them and not the others.
 func TestLiveCutConnections(t *testing.T) {
-	t.Parallel()
+	// Not parallel: client-go shares one connection between clients, so a cut would hit other tests.
 	agent := fmt.Sprintf("cut-%x", time.Now().UnixNano())
 	c := live(t, func(o *Options) { o.UserAgent = agent })
 	ns := namespace(t, c)
