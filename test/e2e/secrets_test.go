@@ -4,7 +4,11 @@ import (
 	"encoding/base64"
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 // shortestLeak is the number of consecutive bytes of a secret that counts as a leak.
@@ -72,13 +76,16 @@ func (s *secrets) keep(value string) string {
 	return value
 }
 
+// generated matches the runs that occur by chance in UIDs, hashes, times and generated names.
+var generated = regexp.MustCompile(`^([\da-f-]+|[\dTZ:-]+|[bcdfghj-np-tv-xz24-9-]+)$`)
+
 // add adds a run of a text that reveals bytes of a value. It ignores runs that are mostly
-// punctuation, such as in JSON.
+// punctuation, such as in JSON, and runs that the cluster may generate.
 func (s *secrets) add(text string, at int, bytes, value string) {
 	if at+shortestLeak > len(text) || lettersIn(bytes) <= shortestLeak/2 {
 		return
 	}
-	if run := text[at : at+shortestLeak]; !s.public[run] {
+	if run := text[at : at+shortestLeak]; !s.public[run] && !generated.MatchString(run) {
 		s.runs[run] = value
 	}
 }
@@ -111,4 +118,15 @@ func (s *secrets) leak(text string) string {
 		return fmt.Sprintf("%q of %q, in: …%s…", text[i:i+shortestLeak], value, text[max(0, i-200):min(len(text), i+200)])
 	}
 	return ""
+}
+
+func TestLeakSearchIgnoresGeneratedIdentifiers(t *testing.T) {
+	t.Parallel()
+	s := newSecrets(1)
+	login := s.keep("cm9ib3Q6S1FYWEpWWldLWVpW") // one of its base64 forms contains 205a
+	assert.Empty(t, s.leak(`"uid":"6205a6ba-179c-4f79-ae8c-ba92a8d8a1ab"`))
+	assert.NotEmpty(t, s.leak(login))
+	for _, prefix := range []string{"", "a", "ab"} {
+		assert.NotEmpty(t, s.leak(base64.StdEncoding.EncodeToString([]byte(prefix+login))))
+	}
 }
