@@ -1,12 +1,14 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
@@ -72,18 +74,37 @@ func (r *writingRun) planAdoption(ctx context.Context, a Adoption) (*Planned, er
 	if err != nil {
 		return nil, err
 	}
-	p.addRecorded(rec.Without(otherEntries(rec, objects)), plan.Input{Objects: objects, DefaultNamespace: rec.DefaultNamespace})
+	namespace, _ := client.Namespace()
+	input := plan.Input{Objects: objects, DefaultNamespace: cmp.Or(rec.DefaultNamespace, adoptedNamespace(objects, namespace))}
+	p.addRecorded(rec.Without(otherEntries(rec, objects)), input)
 	planned, err := p.Plan(ctx, PlanOptions{Policy: r.Plan.Policy, Refresh: true})
 	if err != nil {
 		return nil, err
 	}
 	refuseChangedValues(planned.Plan)
 	if a.Tool == Helm {
-		namespace, _ := client.Namespace()
 		planned.takeovers = []helmTakeover{{releaseKey: releaseKey{a.Name, namespace}, manifest: a.Manifest}}
 		announceTakeovers(planned.Plan, planned.takeovers, false)
 	}
 	return planned, nil
+}
+
+// adoptedNamespace returns the default namespace for the record of an adoption. Without one, files
+// that name no namespace would move the objects to the namespace of the context. It prefers the
+// namespace of the run, and is empty if the objects are in several others.
+func adoptedNamespace(objects []object.Object, ofRun string) string {
+	used := sets.New[string]()
+	for _, o := range objects {
+		used.Insert(o.Namespace())
+	}
+	used.Delete("")
+	switch {
+	case used.Has(ofRun):
+		return ofRun
+	case used.Len() == 1:
+		return used.UnsortedList()[0]
+	}
+	return ""
 }
 
 // otherEntries returns the recorded objects that aren't adopted. A plan would mistake them for
@@ -117,7 +138,7 @@ func (h *Host) objectsToAdopt(ctx context.Context, client *cluster.Client, a Ado
 	if len(keys) == 0 {
 		where := "" // other tools are searched in all namespaces
 		if namespace, _ := client.Namespace(); a.Tool == Kubectl {
-			where = " in namespace " + namespace
+			where = " in namespace " + namespace + ": use -n for another namespace, or check -l"
 		}
 		return nil, fmt.Errorf("--from %s: no objects found%s", a.source(), where)
 	}
@@ -177,6 +198,9 @@ func findHelmObjects(ctx context.Context, client *cluster.Client, namespace stri
 		return nil, fmt.Errorf("read the Helm release %s in namespace %s: %w", a.Name, namespace, err)
 	}
 	keys, err := inventory.OfRelease(ctx, client, a.Manifest, namespace, release.Objects)
+	if errors.Is(err, inventory.ErrNoRelease) {
+		err = fmt.Errorf("%w: use -n for another namespace", err)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("find the Helm release %s in namespace %s: %w", a.Name, namespace, err)
 	}
