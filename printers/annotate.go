@@ -105,7 +105,7 @@ func (o Options) comment(d plan.Difference) string {
 	case plan.VerdictServer:
 		return "by the server"
 	case plan.VerdictRelease:
-		return "released (kept by " + managers(d.Authors) + ")"
+		return "not in the files, but kept by " + managers(d.Authors)
 	case plan.VerdictIneffective:
 		return "the server undoes this value"
 	case plan.VerdictImmutable:
@@ -115,6 +115,9 @@ func (o Options) comment(d plan.Difference) string {
 	}
 	return ""
 }
+
+// missingNote describes the drift of a deleted object. The cluster doesn't know its author.
+const missingNote = "drift: deleted since the last apply"
 
 func driftAuthors(d plan.Difference) string {
 	if d.AuthorUnknown || len(d.Authors) == 0 {

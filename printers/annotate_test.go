@@ -40,9 +40,9 @@ func TestComment(t *testing.T) {
 		"server":                           {plan.Difference{Verdict: plan.VerdictServer}, "by the server"},
 		"release": {
 			plan.Difference{Verdict: plan.VerdictRelease, Authors: []compare.Author{operator, edit}},
-			"released (kept by operator, kubectl-edit)",
+			"not in the files, but kept by operator, kubectl-edit",
 		},
-		"release to an unknown manager":    {plan.Difference{Verdict: plan.VerdictRelease}, "released (kept by another manager)"},
+		"release to an unknown manager":    {plan.Difference{Verdict: plan.VerdictRelease}, "not in the files, but kept by another manager"},
 		"ineffective":                      {plan.Difference{Verdict: plan.VerdictIneffective}, "the server undoes this value"},
 		"immutable":                        {plan.Difference{Verdict: plan.VerdictImmutable}, "immutable"},
 		"a removed field needs no comment": {plan.Difference{Verdict: plan.VerdictRemove, Authors: []compare.Author{edit}}, ""},
@@ -134,7 +134,7 @@ func TestAnnotateFallsBackToNotes(t *testing.T) {
 		plan.Difference{Path: ".gone", Verdict: plan.VerdictDrift},
 		plan.Difference{Path: "unreadable", Verdict: plan.VerdictServer})
 	require.Equal(t, xHeader+"- a: 1\n+ a: 2\n"+
-		"  # .keep: released (kept by m)\n  # .gone: drift: author unknown\n  # unreadable: by the server\n", got)
+		"  # .keep: not in the files, but kept by m\n  # .gone: drift: author unknown\n  # unreadable: by the server\n", got)
 }
 
 func TestAnnotateJoinsCommentsOfALine(t *testing.T) {
@@ -147,7 +147,7 @@ func TestAnnotateJoinsCommentsOfALine(t *testing.T) {
 
 func TestUpdateWithoutVisibleChangeGetsNote(t *testing.T) {
 	require.Equal(t, xHeader+"  # the compared values are equal\n", annotated(t, "a: 1", "a: 1"))
-	require.Equal(t, xHeader+"  # the compared values are equal apart from:\n  # .b: released (kept by m)\n",
+	require.Equal(t, xHeader+"  # the compared values are equal apart from:\n  # .b: not in the files, but kept by m\n",
 		annotated(t, "a: 1", "a: 1", plan.Difference{
 			Path: ".b", Verdict: plan.VerdictRelease, Authors: []compare.Author{{Manager: "m"}},
 		}))

@@ -39,6 +39,9 @@ func (p *printer) block(o plan.ObjectReport) error {
 		}
 	}
 	p.explained(o)
+	if o.Missing {
+		p.note(missingNote)
+	}
 	for _, note := range o.Notes {
 		p.note(cleanParagraph(note, "    "))
 	}

@@ -19,7 +19,7 @@ func (p *printer) refused(o plan.ObjectReport) {
 			continue
 		}
 		contested++
-		p.line("  ", painted(p.paint.bad, fmt.Sprintf("%s: %s has %s, the files have %s", clean(d.Path),
+		p.line("  ", painted(p.paint.bad, fmt.Sprintf("conflict in %s: %s has %s, the files have %s", clean(d.Path),
 			owners(d.Authors), oneLine(d.HasLive, d.Live), oneLine(d.HasDesired, d.Desired))))
 	}
 	p.noteUnapplied(len(o.Differences) - contested)

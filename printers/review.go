@@ -71,13 +71,14 @@ func closing(r *plan.Report) styled {
 		}
 	}
 	among := func(op plan.Op, v plan.Verdict, words string, s style) {
-		others := func(o plan.ObjectReport) bool { return o.Op != op || verdicts(o, v) == 0 }
+		others := func(o plan.ObjectReport) bool { return o.Op != op || verdicts(o, v) == 0 && !o.Missing }
 		if n := len(slices.DeleteFunc(slices.Clone(r.Objects), others)); n > 0 {
 			out = append(out, piece{fmt.Sprintf(" (%d %s)", n, words), s})
 		}
 	}
 	s := r.Summary
 	add(s.Create, "to create", styleNew)
+	among(plan.OpCreate, plan.VerdictDrift, "drifted", styleDrift)
 	add(s.Update, "to update", styleUpdate)
 	among(plan.OpUpdate, plan.VerdictDrift, "drifted", styleDrift)
 	among(plan.OpUpdate, plan.VerdictConflict, "by force", styleBad)

@@ -148,7 +148,9 @@ func (e *entry) head(changes []fieldChange, destroys bool) {
 	}
 	switch r.Op {
 	case plan.OpCreate:
-		set("+", styleNew, attentionNew, unstyled(mainFacts(r)))
+		if set("+", styleNew, attentionNew, unstyled(mainFacts(r))); r.Missing {
+			e.attention, e.facts = attentionDrift, as(styleDrift, missingNote)
+		}
 	case plan.OpUpdate:
 		set("~", styleUpdate, attentionChange, unstyled(count(len(changes), "change")))
 		if slices.ContainsFunc(changes, func(c fieldChange) bool { return c.restartsPods(r) }) {

@@ -27,7 +27,7 @@ func (r *run) explainError(n *node, prefix string, err error) explanation {
 
 // text describes an error about an object, without the object's name and without secret values.
 func (r *run) text(o *plan.Object, err error) string {
-	return r.clean(o, errorText(err)) + plan.Oversized(err, o.Send)
+	return r.clean(o, errorText(err)) + plan.Advice(err, o.Send)
 }
 
 // clean hides the secret values of one object in a text.

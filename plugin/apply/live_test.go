@@ -194,7 +194,7 @@ spec:
 	w.policy.ObjectTimeout = 4 * time.Second
 	r := w.apply("")
 	assert.Equal(t, VerdictFailed, r.Verdict)
-	assert.Equal(t, "not deleted after 4s: held by demo.example/dock", of(r, "b").Reason)
+	assert.Equal(t, "not deleted after 4s: held by finalizer demo.example/dock", of(r, "b").Reason)
 	assert.Equal(t, Counts{Deleted: 1, Failed: 1, Skipped: 2}, r.Counts)
 	assert.NotNil(t, w.get("v1", "Namespace", w.ns))
 

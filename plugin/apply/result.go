@@ -68,6 +68,8 @@ type Counts struct {
 	Refused   int `json:"refused"`
 	Skipped   int `json:"skipped"`
 	Left      int `json:"left"`
+	// Adopted counts the updated objects whose values are unchanged.
+	Adopted int `json:"adopted"`
 }
 
 // Result is the outcome of a run.
@@ -138,6 +140,9 @@ func (c *Counts) addApplied(op plan.Op) {
 		c.Created++
 	case plan.OpReplace:
 		c.Replaced++
+	case plan.OpAdopt:
+		c.Updated++
+		c.Adopted++
 	default:
 		c.Updated++
 	}

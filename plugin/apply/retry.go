@@ -76,9 +76,8 @@ func isUnserved(err error) bool {
 // isFreshNamespace recognises errors in a namespace that was just created: the caches of
 // admission plugins don't have it yet, or its default ServiceAccount is missing.
 func isFreshNamespace(err error) bool {
-	status := statusOf(err)
 	if apierrors.IsNotFound(err) {
-		return status.Details != nil && status.Details.Kind == "namespaces"
+		return plan.MissingNamespace(err)
 	}
 	if !apierrors.IsForbidden(err) || apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) {
 		return false

@@ -430,7 +430,7 @@ func TestTerminatingObjectsAreNotWritten(t *testing.T) {
 			u.SetFinalizers([]string{"demo.example/never"})
 		})
 		r := h.run(h.cluster.over(t, plan.OpUpdate, newConfigMap))
-		assert.Equal(t, "it is being deleted (held by demo.example/never): apply again after its deletion", of(r, "a").Reason)
+		assert.Equal(t, "it is being deleted (held by finalizer demo.example/never): apply again after its deletion", of(r, "a").Reason)
 		assert.Empty(t, h.cluster.matching("apply"))
 	})
 }
@@ -462,7 +462,7 @@ func TestTerminatingNamespaceBlocksItsObjects(t *testing.T) {
 			}}, "status", "conditions")
 		})
 		r := h.run(append(creates(t, newConfigMap), h.cluster.over(t, plan.OpNone, ns))...)
-		assert.Equal(t, "it is being deleted (held by kubernetes, demo.example/never in 1 resource instances): apply again after its deletion", of(r, "x").Reason)
+		assert.Equal(t, "it is being deleted (held by finalizer kubernetes, demo.example/never in 1 resource instances): apply again after its deletion", of(r, "x").Reason)
 		assert.Equal(t, OutcomeSkipped, of(r, "a").Outcome)
 		assert.Empty(t, h.cluster.matching("apply"))
 	})

@@ -31,7 +31,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
   # the exact plan of another job
   %[1]s plan --save plan.json
   %[1]s apply --plan plan.json --yes`, env.Name),
-		Args: cobra.NoArgs,
+		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if planFile != "" {
 				if o.run.Plan.WriteUnchanged {
@@ -42,7 +42,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 					return err
 				}
 			}
-			return o.apply(cmd.Context(), env)
+			return explainPlanMistake(o.apply(cmd.Context(), env), planFile, o.run.Source.Files)
 		},
 	}
 	o.addApplyFlags(cmd)

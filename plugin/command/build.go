@@ -29,7 +29,7 @@ other sources of generated Secrets.
 
 The command reads a cluster only for charts: its APIs and the objects that a chart
 looks up. With --offline, or without a context, charts see Helm's defaults.`,
-		Args: cobra.NoArgs,
+		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
 	addSourceFlags(cmd, &o.source)

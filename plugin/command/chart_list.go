@@ -20,7 +20,7 @@ func newChart(env *Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "chart",
 		Short: "Inspect the charts of a tazuna.yaml",
-		Args:  cobra.NoArgs,
+		Args:  noArgs,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(newChartList(env))
@@ -42,7 +42,7 @@ check registries.
 Exit codes: 0 even if a chart is outdated, 1 if a version could not be looked up.`,
 		Example: fmt.Sprintf(`  %[1]s chart list
   %[1]s chart list --check-latest -o 'jsonpath={.charts[?(@.outdated)].release}'`, env.Name),
-		Args: cobra.NoArgs,
+		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
 	f := cmd.Flags()

@@ -36,7 +36,7 @@ run.
 
 --fix adds missing manifest names to the file. Comments, order and templates stay
 unchanged.`,
-		Args: cobra.NoArgs,
+		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
 	addSourceFlags(cmd, &o.source)

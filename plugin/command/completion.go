@@ -43,7 +43,7 @@ PATH directory.
 
 For kubectl itself, see "kubectl completion --help".`,
 		Example: fmt.Sprintf("  %s completion kubectl --install", env.Name),
-		Args:    cobra.NoArgs,
+		Args:    noArgs,
 		RunE: func(*cobra.Command, []string) error {
 			if o.install {
 				return o.run(env)

@@ -18,7 +18,7 @@ func newConfig(env *Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "config",
 		Short: "Inspect the diff rules and their effects",
-		Args:  cobra.NoArgs,
+		Args:  noArgs,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(newConfigDefaults(env), newConfigExplain(env))
@@ -29,7 +29,7 @@ func newConfigDefaults(env *Env) *cobra.Command {
 	return &cobra.Command{
 		Use:   "defaults",
 		Short: "Print the built-in rules as a kapp Config document",
-		Args:  cobra.NoArgs,
+		Args:  noArgs,
 		RunE: func(*cobra.Command, []string) error {
 			_, err := io.WriteString(env.Out, rules.DefaultsText())
 			return err
@@ -51,7 +51,7 @@ func newConfigExplain(env *Env) *cobra.Command {
 		Short: "Explain why each field of an object does or doesn't differ",
 		Example: fmt.Sprintf(`  # explain the replicas field of a Deployment
   %s config explain deployment/web .spec.replicas`, env.Name),
-		Args: cobra.RangeArgs(1, 2),
+		Args: wantArgs(cobra.RangeArgs(1, 2)),
 		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args) },
 	}
 	addSourceFlags(cmd, &o.source)

@@ -33,7 +33,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 refused.`,
 
   # one manifest by its record alone, without a tazuna.yaml
   %[1]s destroy --manifest web`, env.Name),
-		Args: cobra.NoArgs,
+		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if force {
 				env.note("note: --force is the original tool's name for --yes")
@@ -45,6 +45,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 refused.`,
 	}
 	addSourceFlags(cmd, o.run.Source)
 	cmd.Flag("filename").Usage = "Path of the tazuna.yaml (default ./tazuna.yaml)"
+	cmd.Flag("manifest").Usage = "Manifests to destroy"
 	hideFlags(cmd, "kustomize", "recursive", "allow-empty", "allow-empty-files") // accepted, so that scripts can use the same flags as for apply
 	o.view.addFlags(cmd)
 	o.addFlags(cmd)

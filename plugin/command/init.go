@@ -77,7 +77,7 @@ func newInit(env *Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "init [-f FILE]",
 		Short: "Create a starter tazuna.yaml",
-		Args:  cobra.NoArgs,
+		Args:  noArgs,
 		RunE:  func(*cobra.Command, []string) error { return o.run(env) },
 	}
 	cmd.Flags().StringVarP(&o.file, "filename", "f", run.DefaultFile, "The file to write")

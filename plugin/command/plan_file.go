@@ -3,6 +3,7 @@ package command
 import (
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 
@@ -72,6 +73,26 @@ func readPlan(cmd *cobra.Command, path string) (*run.SavedPlan, error) {
 		}
 	}
 	return &run.SavedPlan{File: f, Path: path}, nil
+}
+
+// explainPlanMistake replaces the error of an apply that has a saved plan without its files, or a
+// saved plan as its file.
+func explainPlanMistake(err error, planFile string, files []string) error {
+	switch {
+	case planFile != "" && errors.Is(err, run.ErrNoInput):
+		return errors.New("--plan needs the files from which the plan was made: run it in the same checkout")
+	case err != nil && len(files) == 1 && isSavedPlan(files[0]):
+		return fmt.Errorf("%s is a saved plan: use --plan instead of -f", files[0])
+	}
+	return err
+}
+
+func isSavedPlan(path string) bool {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // a pipe can't be read twice
+		return false
+	}
+	_, err := saved.Read(path)
+	return err == nil
 }
 
 func setFlag(f *pflag.Flag, value []string) error {

@@ -157,6 +157,6 @@ func eventObject(ref object.Ref) *printers.EventObject {
 func countsOf(c apply.Counts) map[string]int {
 	return map[string]int{
 		"created": c.Created, "updated": c.Updated, "replaced": c.Replaced, "deleted": c.Deleted, "unchanged": c.Unchanged,
-		"kept": c.Kept, "failed": c.Failed, "refused": c.Refused, "skipped": c.Skipped, "left": c.Left,
+		"kept": c.Kept, "failed": c.Failed, "refused": c.Refused, "skipped": c.Skipped, "left": c.Left, "adopted": c.Adopted,
 	}
 }

@@ -2,7 +2,6 @@ package command
 
 import (
 	"context"
-	"fmt"
 	"os"
 	"os/signal"
 	"syscall"
@@ -139,14 +138,6 @@ func addGlobalFlags(root *cobra.Command, env *Env) {
 		env.tracing.start(env, cmd)
 		return nil
 	}
-}
-
-// noArgs refuses arguments. Its error has the exit code for failures of the command.
-func noArgs(cmd *cobra.Command, args []string) error {
-	if err := cobra.NoArgs(cmd, args); err != nil {
-		return flagError(cmd, fmt.Errorf("unexpected argument %q: use -f or -k to name files", args[0]))
-	}
-	return nil
 }
 
 // flagError adds the exit code for invalid flags. For diff and plan it is 2, as in

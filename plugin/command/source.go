@@ -37,6 +37,8 @@ func addFileFlags(cmd *cobra.Command, s *run.Source) {
 // accepted but hidden, so that scripts can use the same flags as for apply.
 func addRecordFlags(cmd *cobra.Command, s *run.Source) {
 	addSourceFlags(cmd, s)
+	cmd.Flag("filename").Usage = "Path of the tazuna.yaml (default ./tazuna.yaml)"
+	cmd.Flag("manifest").Usage = "Manifests to select"
 	hideFlags(cmd, "kustomize", "recursive", "allow-empty", "allow-empty-files", "offline", "remote-bases", "helmfile-program", "no-cache")
 }
 

@@ -19,7 +19,7 @@ func newState(env *Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "state",
 		Short: "Inspect the records of applied objects",
-		Args:  cobra.NoArgs,
+		Args:  noArgs,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(
@@ -37,7 +37,7 @@ func newStateList(env *Env) *cobra.Command {
 		Short: "List applied objects by manifest",
 		Long: `Lists the records of the file's manifests, and of manifests that the file doesn't name.
 Without a file, it lists every record in the cluster. It writes nothing.`,
-		Args: cobra.NoArgs,
+		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return stateList(cmd.Context(), env, s, output) },
 	}
 	s.addFlags(cmd)
@@ -98,7 +98,7 @@ func newStateDiff(env *Env) *cobra.Command {
 		Short: "Compare the desired objects with the records, without reading live objects",
 		Long: `Lists objects as added, modified or removed, compared with the record of their
 manifest. It writes nothing. Use diff to compare with the live objects too.`,
-		Args: cobra.NoArgs,
+		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			differs, err := stateDiff(cmd.Context(), env, s, output)
 			if err == nil && differs && exitCode {
@@ -147,7 +147,7 @@ func newStateSync(env *Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "sync",
 		Short: "Run apply, and prune with --prune or TAZUNA_STATE_SYNC_DELETE=true",
-		Args:  cobra.NoArgs,
+		Args:  noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if env.Getenv("TAZUNA_STATE_SYNC_DELETE") == "true" {
 				o.run.Plan.Policy.Prune = true
@@ -167,7 +167,7 @@ func newStateUnlock(env *Env) *cobra.Command {
 		Long: `A lock expires by itself 30 seconds after its run died, so this is rarely
 needed. The command first watches the lock for 12 seconds. It refuses to remove a
 lock that its run still renews.`,
-		Args: cobra.ExactArgs(1),
+		Args: wantArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return unlock(cmd.Context(), env, args[0], yes, force)
 		},

@@ -28,7 +28,7 @@ apps, releases and kubectl's objects in the namespace of -n or the kubeconfig.`,
 		Example: fmt.Sprintf(`  %[1]s state adopt web --from kapp web
   %[1]s state adopt ingress --from helm ingress-nginx -n ingress
   %[1]s state adopt legacy --from kubectl -l app=legacy`, env.Name),
-		Args: cobra.RangeArgs(1, 2),
+		Args: wantArgs(cobra.RangeArgs(1, 2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			from.Manifest = args[0]
 			if len(args) > 1 {

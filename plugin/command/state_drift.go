@@ -31,7 +31,7 @@ doesn't count as drift.
 A record has only hashes if the original tool wrote it, or if you can't read its Secret.
 An object then counts as unchanged if the fields that this tool owns match the hash.
 Other objects are reported as "unknown", with the managers that wrote them since.`,
-		Args: cobra.NoArgs,
+		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			drifts, err := stateDrift(cmd.Context(), env, s, output)
 			if err == nil && drifts && exitCode {

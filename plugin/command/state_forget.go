@@ -34,7 +34,7 @@ may have written them.`,
 
   # one object
   %[1]s state forget web deployment/old --keep-objects`, env.Name),
-		Args: cobra.MinimumNArgs(1),
+		Args: wantArgs(cobra.MinimumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return o.run(cmd.Context(), env, args[0], args[1:])
 		},
@@ -58,7 +58,7 @@ func (o *forgetOptions) run(ctx context.Context, env *Env, manifest string, word
 	if o.damaged {
 		return o.forgetDamaged(ctx, env, client, rec, words)
 	}
-	entries, err := inventory.Pick(rec, words, namespaceOf(client.Namespace()))
+	entries, err := inventory.Pick(ctx, client, rec, words, namespaceOf(client.Namespace()))
 	if err != nil {
 		return err
 	}
@@ -94,6 +94,8 @@ func (o *forgetOptions) mayForget(env *Env, entries []state.Entry, live map[stat
 		switch {
 		case f.Err != nil:
 			word = "unknown: " + f.Err.Error()
+		case f.Object != nil && o.keepObjects:
+			word = "exists, and stays in the cluster"
 		case f.Object != nil:
 			word = "exists"
 		}

@@ -28,7 +28,7 @@ entries. It writes no objects.
 If the record's Secret still lists an object, its entry is restored completely.
 Other objects may be copies with the same label. They are never deleted until an
 apply finds them in the files and completes their entries.`,
-		Args: cobra.ExactArgs(1),
+		Args: wantArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args[0]) },
 	}
 	cmd.Flags().StringVar(&o.manager, "field-manager", "tazuna", "The field manager that the objects were applied with")

@@ -25,7 +25,7 @@ func newStateShow(env *Env) *cobra.Command {
 Values of Secrets and values hidden by mask rules are never recorded, and are marked in
 the output. Name an object as KIND/NAME, KIND.GROUP/NAME or its line in "state list".
 The command writes nothing.`,
-		Args: cobra.MinimumNArgs(2),
+		Args: wantArgs(cobra.MinimumNArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return stateShow(cmd.Context(), env, args[0], args[1:], output, all)
 		},
@@ -57,7 +57,7 @@ func stateShow(ctx context.Context, env *Env, manifest string, words []string, o
 		env.note("note: %s", n)
 	}
 	namespace, explicit := client.Namespace()
-	entries, err := inventory.Pick(rec, words, namespaceOf(namespace, explicit && !allNamespaces))
+	entries, err := inventory.Pick(ctx, client, rec, words, namespaceOf(namespace, explicit && !allNamespaces))
 	if err != nil {
 		return err
 	}

@@ -47,7 +47,7 @@ Exit codes: 0, or 1 with --exit-code if an object isn't ready or --manifest has 
 
   # wait in a script until one manifest is ready
   %[1]s status --manifest web --watch --timeout 5m --exit-code`, env.Name),
-		Args: cobra.MaximumNArgs(1),
+		Args: wantArgs(cobra.MaximumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.object = strings.Join(args, "")
 			return o.run(cmd.Context(), env)

@@ -15,7 +15,7 @@ func newTags(env *Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "tags [-f FILE]",
 		Short: "List the tags of a tazuna.yaml and their manifests",
-		Args:  cobra.NoArgs,
+		Args:  noArgs,
 		RunE:  func(*cobra.Command, []string) error { return listTags(env, s) },
 	}
 	cmd.Flags().StringSliceVarP(&s.Files, "filename", "f", nil, "The tazuna.yaml (default ./tazuna.yaml)")

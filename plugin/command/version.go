@@ -74,7 +74,7 @@ its own version and fails. Without a configured cluster, it contacts no server.`
 
   # in a script
   %[1]s version --client -o jsonpath={.client.version}`, env.Name),
-		Args: cobra.NoArgs,
+		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
 	cmd.Flags().BoolVar(&o.client, "client", false, "Print only the client version, without contacting a server")
@@ -184,7 +184,7 @@ func newOptions(env *Env) *cobra.Command {
 	return &cobra.Command{
 		Use:   "options",
 		Short: "List the flags that every command accepts",
-		Args:  cobra.NoArgs,
+		Args:  noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			_, err := fmt.Fprintf(env.Out, "These flags can be passed to any command:\n\n%s", cmd.InheritedFlags().FlagUsages())
 			return err

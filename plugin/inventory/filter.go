@@ -2,8 +2,6 @@ package inventory
 
 import (
 	"context"
-	"slices"
-	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -13,7 +11,7 @@ import (
 type Filter struct {
 	// Namespace selects the objects in a namespace, and the Namespace itself.
 	Namespace string
-	// Object is an argument as for Pick. Its kind may also be a plural or a short name.
+	// Object is an argument as for Pick.
 	Object string
 }
 
@@ -33,12 +31,5 @@ func (f Filter) selects(ctx context.Context, c Client, k state.Key) bool {
 	if f.Object == "" {
 		return k.Namespace == f.Namespace || k.Ref() == object.Ref{Kind: "Namespace", Name: f.Namespace}
 	}
-	kind, name, _ := strings.Cut(f.Object, "/")
-	if name == k.Name {
-		m, err := c.Mapping(ctx, k.Ref().GroupKind(), "") // a kind that isn't served has no other names
-		if err == nil && slices.Contains(m.Names, strings.TrimSuffix(strings.ToLower(kind), "."+k.Group)) {
-			return names(k.Kind+"/"+name, k, f.Namespace)
-		}
-	}
-	return names(f.Object, k, f.Namespace)
+	return names(ctx, c, f.Object, k, f.Namespace)
 }

@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,9 +10,10 @@ import (
 )
 
 // Pick returns the entries for the user's arguments. An argument is KIND/NAME,
-// KIND.GROUP/NAME, or a line of `state list`. namespace restricts the first two forms.
-// If it is empty, all namespaces match. Without arguments, Pick returns all entries.
-func Pick(rec *state.Record, words []string, namespace string) ([]state.Entry, error) {
+// KIND.GROUP/NAME, or a line of `state list`. KIND may also be a plural or a short name.
+// namespace restricts the first two forms. If it is empty, all namespaces match. Without
+// arguments, Pick returns all entries.
+func Pick(ctx context.Context, c Client, rec *state.Record, words []string, namespace string) ([]state.Entry, error) {
 	if len(words) == 0 {
 		return rec.Entries, nil
 	}
@@ -19,7 +21,7 @@ func Pick(rec *state.Record, words []string, namespace string) ([]state.Entry, e
 	for _, word := range words {
 		found := false
 		for _, e := range rec.Entries {
-			if !names(word, e.Key, namespace) {
+			if !names(ctx, c, word, e.Key, namespace) {
 				continue
 			}
 			found = true
@@ -35,7 +37,7 @@ func Pick(rec *state.Record, words []string, namespace string) ([]state.Entry, e
 }
 
 // names reports whether an argument identifies an entry.
-func names(word string, k state.Key, namespace string) bool {
+func names(ctx context.Context, c Client, word string, k state.Key, namespace string) bool {
 	if word == strings.TrimPrefix(k.String(), k.Manifest+"/") {
 		return true
 	}
@@ -43,7 +45,12 @@ func names(word string, k state.Key, namespace string) bool {
 	if !ok || name != k.Name || namespace != "" && k.Namespace != "" && k.Namespace != namespace {
 		return false
 	}
-	kind = strings.ToLower(kind)
-	have := strings.ToLower(k.Kind)
-	return kind == have || kind == have+"."+k.Group
+	is := func(have string) bool {
+		return strings.EqualFold(kind, have) || strings.EqualFold(kind, have+"."+k.Group)
+	}
+	if is(k.Kind) {
+		return true
+	}
+	m, err := c.Mapping(ctx, k.Ref().GroupKind(), "") // a kind that isn't served has no other names
+	return err == nil && slices.ContainsFunc(m.Names, is)
 }

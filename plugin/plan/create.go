@@ -18,6 +18,7 @@ import (
 func (p Planner) decideCreate(ctx context.Context, w *candidate, ready prepared) error {
 	o := w.out
 	o.Op, o.Status, o.after = OpCreate, ready.status, ready.desired
+	o.Missing = w.recorded && w.entry.UID != "" && w.entry.ContentHash != ""
 	if n := o.Strategy.ReplicasOnCreation; n != nil {
 		o.Send, o.after = fields.Set(o.Send, replicasPath(), *n), fields.Set(o.after, replicasPath(), *n)
 	}

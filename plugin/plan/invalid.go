@@ -66,8 +66,17 @@ func (o *Object) invalidAnswer(err error) error {
 	if len(causes) == 0 {
 		e.Lines = []string{o.located(nil, o.answer(err))}
 	}
-	e.Lines[len(e.Lines)-1] += Oversized(err, o.Send)
+	e.Lines[len(e.Lines)-1] += Advice(err, o.Send)
 	return e
+}
+
+// Advice returns the next step for a refusal of the server, to append to its text. It is empty for
+// most errors.
+func Advice(err error, body map[string]any) string {
+	if MissingNamespace(err) {
+		return ": create the namespace, or add it to the files"
+	}
+	return Oversized(err, body)
 }
 
 // answer returns the server's message without the name of the object.
@@ -128,7 +137,7 @@ func curable(err error) bool {
 	switch {
 	case strings.Contains(text, "no params found"):
 		return true
-	case apierrors.IsInvalid(err), missingNamespace(err):
+	case apierrors.IsInvalid(err), MissingNamespace(err):
 		return false
 	}
 	return slices.ContainsFunc([]string{
@@ -137,8 +146,8 @@ func curable(err error) bool {
 	}, func(words string) bool { return strings.Contains(text, words) })
 }
 
-// missingNamespace recognises the answer for an object in a namespace that doesn't exist.
-func missingNamespace(err error) bool {
+// MissingNamespace recognises the answer for an object in a namespace that doesn't exist.
+func MissingNamespace(err error) bool {
 	var status apierrors.APIStatus
 	return apierrors.IsNotFound(err) && errors.As(err, &status) && status.Status().Details != nil && status.Status().Details.Kind == "namespaces"
 }

@@ -114,6 +114,9 @@ type Object struct {
 	// Joins is set for an unchanged object that its record lists for the first time.
 	Joins bool
 
+	// Missing is set for an object to create that was applied before and then deleted.
+	Missing bool
+
 	// Finished is set for a Job that was deleted after it finished. It isn't recreated.
 	Finished bool
 

@@ -93,6 +93,8 @@ type ObjectReport struct {
 	// Hidden has the differences that aren't shown by default. The server reverts them
 	// (ineffective), or a rule leaves them to the cluster (left).
 	Hidden []Difference `json:"hidden,omitempty"`
+	// Missing is set for an object to create that was applied before and then deleted.
+	Missing bool `json:"missing,omitempty"`
 	// Unverified explains why no dry-run confirmed the verdict.
 	Unverified string `json:"unverified,omitempty"`
 	// Reason explains why an object is refused, blocked or failed.

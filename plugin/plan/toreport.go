@@ -74,7 +74,7 @@ func (r reporting) object(o *Object) ObjectReport {
 	out := ObjectReport{
 		Manifest: o.Manifest, Kind: o.Ref.Kind, Namespace: o.Ref.Namespace, Name: o.Ref.Name,
 		APIVersion: apiVersion(o.Key.Group, o.Key.Version), Op: o.Op, Created: o.Created,
-		Unverified: o.Unverified, Reason: o.Reason, Notes: o.Notes,
+		Missing: o.Missing, Unverified: o.Unverified, Reason: o.Reason, Notes: o.Notes,
 	}
 	out.Labels, out.names = r.labels(o.Live), o.Mapping.Names
 	if o.Desired.Body != nil {

@@ -30,14 +30,18 @@ func Deletion(body map[string]any) string {
 func DeletionHolders(body map[string]any) string {
 	u := unstructured.Unstructured{Object: body}
 	holders := u.GetFinalizers()
+	var contents []string
 	if u.GetKind() == "Namespace" {
 		inner, _, _ := unstructured.NestedStringSlice(body, "spec", "finalizers")
-		holders = append(append(holders, inner...), namespaceContents(body)...)
+		holders, contents = append(holders, inner...), namespaceContents(body)
 	}
-	if len(holders) == 0 {
+	switch len(holders) {
+	case 0:
 		return "being deleted"
+	case 1:
+		return "held by finalizer " + strings.Join(append(holders, contents...), ", ")
 	}
-	return "held by " + strings.Join(holders, ", ")
+	return "held by finalizers " + strings.Join(append(holders, contents...), ", ")
 }
 
 // namespaceContents returns the server's messages about objects that are left in a Namespace.

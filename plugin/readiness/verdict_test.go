@@ -42,7 +42,7 @@ func TestOf(t *testing.T) {
 		"Namespace": {"{apiVersion: v1, kind: Namespace, metadata: {name: a}, status: {phase: Active}}", ready("")},
 		"dying": {
 			`{apiVersion: v1, kind: Namespace, metadata: {name: a, deletionTimestamp: "2026-01-01T00:00:00Z"}, spec: {finalizers: [kubernetes]}}`,
-			failed("it is being deleted (held by kubernetes): apply again after its deletion"),
+			failed("it is being deleted (held by finalizer kubernetes): apply again after its deletion"),
 		},
 
 		"App new": {carvel, unseen},

@@ -70,7 +70,8 @@ func (h *Host) CheckObjects(ctx context.Context, s *Source, o PlanOptions) error
 // Plan compares the prepared manifests with the cluster.
 func (p *Prepared) Plan(ctx context.Context, o PlanOptions) (*Planned, error) {
 	o.Policy.RecreateRuns = p.loaded.File != nil
-	o.Policy.Prune = o.Policy.Prune && len(p.failed)+len(p.emptyFiles) == 0
+	incomplete := o.Policy.Prune && len(p.failed)+len(p.emptyFiles) > 0
+	o.Policy.Prune = o.Policy.Prune && !incomplete
 	o.Policy.Rules = p.rules
 	inputs, takeovers, err := p.takeOverReleases(ctx, o.Policy)
 	if err != nil {
@@ -95,6 +96,9 @@ func (p *Prepared) Plan(ctx context.Context, o PlanOptions) (*Planned, error) {
 	if o.WriteUnchanged {
 		result.WriteUnchanged()
 	}
+	if incomplete {
+		explainUnpruned(result.Leftover)
+	}
 	p.announceHooks(result)
 	p.updateDeletionHooks(result)
 	result.CheckStages(p.loaded.stages(p.releasesToHook(result)))
@@ -102,6 +106,13 @@ func (p *Prepared) Plan(ctx context.Context, o PlanOptions) (*Planned, error) {
 	takeovers = slices.DeleteFunc(takeovers, func(t helmTakeover) bool { return result.Partial(t.manifest) })
 	announceTakeovers(result, takeovers, o.Policy.Prune)
 	return &Planned{Prepared: p, Plan: result, planner: planner, takeovers: takeovers}, nil
+}
+
+// explainUnpruned gives a reason to the objects that --prune would delete if the input were complete.
+func explainUnpruned(all []plan.Leftover) {
+	for i := range all {
+		all[i].Reason = cmp.Or(all[i].Reason, "not pruned, because a file is empty or a manifest failed")
+	}
 }
 
 // setTimeouts sets the timeout of the manifest for objects without their own.

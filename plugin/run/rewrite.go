@@ -40,7 +40,7 @@ func (h *Host) RewriteRecord(ctx context.Context, store *state.Store, rec *state
 		h.say("Saved the record of manifest %s.", rec.Manifest)
 		return nil
 	case err == nil:
-		h.say("Removed the record of manifest %s, because it is empty.", rec.Manifest)
+		h.say("Removed the record of manifest %s, because it lists no more objects.", rec.Manifest)
 	}
 	return err
 }

@@ -98,6 +98,9 @@ func (h *Host) Load(s *Source) (*Loaded, error) {
 	return l, nil
 }
 
+// ErrNoInput means that neither flags nor the directory name any files.
+var ErrNoInput = errors.New("no input files: use -f or -k, or create ./" + DefaultFile)
+
 func (h *Host) find(s *Source) (*Loaded, error) {
 	switch {
 	case s.Generated != nil:
@@ -108,7 +111,7 @@ func (h *Host) find(s *Source) (*Loaded, error) {
 		return s.plain(build.Manifest{Type: "kustomize", Path: s.Kustomize})
 	case len(s.Files) == 0:
 		if _, err := os.Stat(DefaultFile); err != nil {
-			return nil, fmt.Errorf("no input files: use -f or -k, or create ./%s", DefaultFile)
+			return nil, ErrNoInput
 		}
 		return h.tazunaFile(s, DefaultFile)
 	}

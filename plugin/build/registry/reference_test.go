@@ -40,6 +40,7 @@ func TestParseReferenceFaults(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                          `"" isn't a host`,
 		"app":                       `"app" isn't a host (a host has a dot or a port, or is localhost)`,
+		"./app":                     `"." isn't a host`,
 		"org/app:v1":                `"org" isn't a host`,
 		"https://ghcr.io/app":       `found the scheme "https"`,
 		"ghcr.io/app:":              "the tag after the colon is empty",

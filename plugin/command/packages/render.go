@@ -170,5 +170,5 @@ func withBundleHint(err error, name string) error {
 	if err == nil || !hasDefinition(name) || strings.Contains(err.Error(), "--bundle") {
 		return err
 	}
-	return fmt.Errorf("%w\n%w", err, directoryError(name))
+	return fmt.Errorf("%w\n%w", directoryError(name), err)
 }

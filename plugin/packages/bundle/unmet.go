@@ -86,14 +86,14 @@ func (f Facts) missing(m ModuleRequirement, mandatory bool) *Unmet {
 	case f.fits(m) || (!enabled && !mandatory):
 		return nil
 	case !enabled:
-		return &Unmet{Requirement: "module " + m.Name, Wanted: wantedOf(m), Found: "it is not enabled"}
+		return &Unmet{Requirement: "module " + m.Name, Wanted: wantedOf(m), Found: "no enabled module"}
 	}
 	return &Unmet{Requirement: "module " + m.Name, Wanted: m.Constraint.String(), Found: orUnknown(version)}
 }
 
 func wantedOf(m ModuleRequirement) string {
 	if m.Constraint.IsZero() {
-		return "it to be enabled"
+		return "any version"
 	}
 	return m.Constraint.String()
 }

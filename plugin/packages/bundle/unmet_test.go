@@ -34,8 +34,8 @@ func TestUnmetRequirementNamesWantedAndFound(t *testing.T) {
 			`{modules: {mandatory: [{name: a}, {name: b, constraint: "^1"}, {name: c, constraint: "^1"}, {name: d, constraint: "^1"}]}}`,
 			Facts{Modules: map[string]string{"b": "v2.0.0", "d": "main"}},
 			[]string{
-				"module a: wanted it to be enabled, found it is not enabled", "module b: wanted ^1, found v2.0.0",
-				"module c: wanted ^1, found it is not enabled", "module d: wanted ^1, found main",
+				"module a: wanted any version, found no enabled module", "module b: wanted ^1, found v2.0.0",
+				"module c: wanted ^1, found no enabled module", "module d: wanted ^1, found main",
 			},
 		},
 		"a conditional module": {

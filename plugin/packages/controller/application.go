@@ -173,7 +173,11 @@ func (r *applications) missing(ctx context.Context, d Desired) (*status.Conditio
 	case err != nil:
 		return nil, fmt.Errorf("get ApplicationPackage %s: %w", d.Package, err)
 	}
-	return pending(status.ReasonVersionNotFound, "repository %s has no version %s of package %s", d.Repository, d.Version, d.Package), nil
+	hint := ""
+	if r.client.Get(ctx, types.NamespacedName{Name: api.VersionName(d.Repository, d.Package, "v"+d.Version)}, version) == nil {
+		hint = "; did you mean v" + d.Version + "?"
+	}
+	return pending(status.ReasonVersionNotFound, "repository %s has no version %s of package %s%s", d.Repository, d.Version, d.Package, hint), nil
 }
 
 func pending(reason, format string, args ...any) *status.Condition {

@@ -46,14 +46,19 @@ func (h *Hook) Named(name string) (Trigger, error) {
 	if len(found) == 1 {
 		return found[0], nil
 	}
-	var have []string
-	for _, t := range h.triggers() {
-		have = append(have, t.String())
-	}
 	if len(found) > 1 {
 		return Trigger{}, fmt.Errorf("hook %s has %d bindings named %q", h.ID, len(found), name)
 	}
-	return Trigger{}, fmt.Errorf("hook %s has no binding %q; it has %s", h.ID, name, strings.Join(have, ", "))
+	return Trigger{}, fmt.Errorf("hook %s has no binding %q; it has %s", h.ID, name, strings.Join(h.Bindings(), ", "))
+}
+
+// Bindings returns the names that Named accepts.
+func (h *Hook) Bindings() []string {
+	var names []string
+	for _, t := range h.triggers() {
+		names = append(names, t.String())
+	}
+	return names
 }
 
 // triggers lists one trigger for each binding: first the stages in their order, then the

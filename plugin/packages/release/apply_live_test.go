@@ -305,7 +305,7 @@ func TestFinalizerHoldsUninstall(t *testing.T) {
 	var reported []string // reported before the timeout
 	err := w.service.Uninstall(t.Context(), w.ns, "shop", func(waiting []Waiting) { reported = append(reported, Names(waiting)) })
 	require.NotEmpty(t, reported)
-	assert.Equal(t, "ConfigMap/d8a-shop-config (held by example.com/hold)", reported[len(reported)-1])
+	assert.Equal(t, "ConfigMap/d8a-shop-config (held by finalizer example.com/hold)", reported[len(reported)-1])
 	require.ErrorContains(t, err, "uninstall release '"+w.ns+".shop': not done after 2s, waiting for ConfigMap/d8a-shop-config")
 	assert.ErrorContains(t, err, "example.com/hold")
 	assert.Equal(t, "1 uninstalling", standing(w.history()))

@@ -156,7 +156,7 @@ func (s *stager) object(i int, o *Object) {
 		}
 	}
 	if behind, ok := s.behind[o.Manifest]; ok {
-		s.link(behind, i, "its objects")
+		s.link(behind, i, "an object of manifest "+o.Manifest)
 	}
 }
 

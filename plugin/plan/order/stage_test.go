@@ -95,7 +95,7 @@ func TestStagedRefusesCycles(t *testing.T) {
 	assert.Contains(t, err.Error(), `
   Namespace a waits for the start of manifest "a": the start of its manifest
   the start of manifest "a" waits for manifest "b": its dependsOn
-  manifest "b" waits for ConfigMap a/b1: its objects
+  manifest "b" waits for ConfigMap a/b1: an object of manifest b
   ConfigMap a/b1 waits for Namespace a: its namespace`)
 }
 

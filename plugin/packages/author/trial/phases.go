@@ -102,9 +102,19 @@ func byName(set *hook.Set, name string, strict bool) ([]Phase, error) {
 	case len(phase) == 0 && len(set.Hooks) == 1:
 		return nil, missing
 	case len(phase) == 0:
-		return nil, fmt.Errorf("no hook has a binding %q; the hooks are %s", name, listed(IDs(set)))
+		return nil, fmt.Errorf("no hook has a binding %q; the bindings are %s", name, listed(bindings(set)))
 	}
 	return []Phase{phase}, nil
+}
+
+// bindings returns the sorted names of the bindings of all hooks.
+func bindings(set *hook.Set) []string {
+	var names []string
+	for _, h := range set.Hooks {
+		names = append(names, h.Bindings()...)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 // IDs lists the IDs of the hooks in a set.

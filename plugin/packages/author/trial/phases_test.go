@@ -48,8 +48,7 @@ func TestSelect(t *testing.T) {
 		{ids: []string{"hooks/initialised.sh"}, name: "members", err: `hook hooks/initialised.sh has no binding "members"; it has afterHelm, jobs`},
 		{ids: []string{"hooks/initialised"}, err: `hook "hooks/initialised" not found; the hooks are ` +
 			`hooks/batchhooks:batch/backups:1, hooks/batchhooks:batch/farewell:2, hooks/batchhooks:batch/state:0, hooks/initialised.sh`},
-		{name: "onStartup", err: `no hook has a binding "onStartup"; the hooks are ` +
-			`hooks/batchhooks:batch/backups:1, hooks/batchhooks:batch/farewell:2, hooks/batchhooks:batch/state:0, hooks/initialised.sh`},
+		{name: "onStartup", err: `no hook has a binding "onStartup"; the bindings are afterDeleteHelm, afterHelm, backups, beforeHelm, count, jobs, members`},
 	} {
 		phases, err := Select(set, c.ids, c.name)
 		if c.err != "" {

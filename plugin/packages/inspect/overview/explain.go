@@ -38,9 +38,11 @@ const eventHooks status.Type = "EventHooks"
 
 // Advice that several steps share.
 const (
-	hookFailed   = `Fix the cause that the hook reports. "PROGRAM packages hooks replay NAME --bundle DIR" repeats the run on this machine. A changed package needs a new version.`
-	renderFailed = `Fix the template, or set the missing value in spec.settings. "PROGRAM packages values NAME" shows the values.`
-	retry        = "\n" + `Then run "PROGRAM packages retry NAME".`
+	newVersion   = "If you change the package, publish a new version and set spec.packageVersion."
+	hookFailed   = `Fix the cause that the hook reports. "PROGRAM packages hooks replay NAME --bundle DIR" repeats the run on this machine. ` + newVersion
+	renderFailed = `Fix the template, or set the missing value in spec.settings. "PROGRAM packages values NAME" shows the values. ` + newVersion
+	applyFailed  = `Fix the template of an invalid object, or check the Pods and events of an object that isn't ready. "PROGRAM packages render NAME" shows the desired objects. ` + newVersion
+	retry        = "\n" + `To try the same version again now, run "PROGRAM packages retry NAME".`
 	follow       = `Watch it with "PROGRAM packages follow NAME".`
 )
 
@@ -52,7 +54,7 @@ func steps() []step {
 		{"Scheduling", status.RequirementsMet, "", `Meet the requirement, or choose another version. "PROGRAM packages scheduler dump NAME" lists all requirements.`},
 		{"Configuration", status.Configured, "Configure", `Correct spec.settings: "kubectl edit OBJECT".`},
 		{"Hook initialization", status.HooksProcessed, "Enable", hookFailed},
-		{"Apply", status.ManifestsApplied, "Run", "Check the listed objects, their Pods and their events. \"PROGRAM packages render NAME\" shows the desired objects."},
+		{"Apply", status.ManifestsApplied, "Run", applyFailed},
 		{"Events and schedules", eventHooks, "", hookFailed},
 		{"Workloads", status.Scaled, "", "Check the Pods of the listed Deployments and StatefulSets. \"PROGRAM packages logs NAME --workloads\" shows their logs."},
 		{"Readiness", status.IsReady, "", `Fix the cause that the readiness hook reports. "PROGRAM packages hooks runs NAME" lists its runs.`},
