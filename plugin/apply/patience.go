@@ -56,19 +56,28 @@ func (r *run) watchIdle(n *node) {
 		if !isIdle() {
 			return
 		}
-		r.findLastEvent(n.latest, func(at time.Time) {
+		r.findLastEvent(n.latest, func(at time.Time, err error) {
 			r.activeAt(n, at)
 			if isIdle() {
-				r.explain(n, explanation{reason: fmt.Sprintf("no activity for %s: %s", limit, r.clean(n.planned, n.reason()))})
+				r.failIdle(n, err)
 			}
 		})
 	}
 	r.after(limit, check)
 }
 
+// failIdle fails an object without activity. unread is the error of listing its events.
+func (r *run) failIdle(n *node, unread error) {
+	reason := fmt.Sprintf("no activity for %s: %s", n.planned.Strategy.Idle, r.clean(n.planned, n.reason()))
+	if unread != nil {
+		reason += "; its events can't be read: " + r.text(n.planned, unread)
+	}
+	r.explain(n, explanation{reason: reason})
+}
+
 // findLastEvent lists the events about an object outside the loop, and then calls found in the
-// loop. The time is zero if there are no events, or if they can't be read.
-func (r *run) findLastEvent(about *unstructured.Unstructured, found func(at time.Time)) {
+// loop. The time is zero if there are no events.
+func (r *run) findLastEvent(about *unstructured.Unstructured, found func(at time.Time, err error)) {
 	v1 := corev1.SchemeGroupVersion
 	mapping := cluster.Mapping{GVR: v1.WithResource("events"), GVK: v1.WithKind("Event"), Namespaced: true}
 	options := cluster.ListOptions{
@@ -76,14 +85,14 @@ func (r *run) findLastEvent(about *unstructured.Unstructured, found func(at time
 		FieldSelector: "involvedObject.uid=" + string(about.GetUID()),
 	}
 	go func() {
-		events, _ := r.exec.Client.List(r.work, mapping, options)
+		events, err := r.exec.Client.List(r.work, mapping, options)
 		var last time.Time
 		for _, event := range events {
 			if at := readiness.EventOf(event.Object).Last; at.After(last) {
 				last = at
 			}
 		}
-		r.post(func() { found(last) })
+		r.post(func() { found(last, err) })
 	}()
 }
 
