@@ -43,7 +43,7 @@ func (o *writeOptions) addFlags(cmd *cobra.Command) {
 	f, r := cmd.Flags(), &o.run
 	f.BoolVarP(&r.Agreed, "yes", "y", false, "Don't ask for confirmation")
 	f.DurationVar(&r.Apply.ObjectTimeout, "timeout", 15*time.Minute, "Time limit for each object to be accepted, and then to be ready or deleted")
-	f.IntVar(&r.Requests, "concurrency", 16, "Maximum number of parallel requests")
+	f.IntVar(&r.Requests, "concurrency", 32, "Maximum number of parallel requests")
 	o.progress.addFlags(cmd)
 	f.DurationVar(&r.Apply.WaitTimeout, "wait-timeout", 0,
 		"Time limit for each object to be ready or deleted (default --timeout). The annotation tazuna.pepabo.com/wait-timeout overrides both")
