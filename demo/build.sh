@@ -13,8 +13,11 @@ mkdir -p "$1"
 out=$(cd "$1" && pwd)
 cd "$(dirname "$0")/.."
 
+# This downloads the modules while the servers are downloaded. The build reports its errors.
+go list -deps ./cmd/kubectl-tazuna >/dev/null 2>&1 &
 code=0
 sh demo/servers.sh "$out" || code=$?
+wait
 case $code in
 0) ;;
 3)
@@ -26,9 +29,10 @@ case $code in
 esac
 
 # After `make build`, the compiler's cache has almost everything. Before it, code without
-# optimisations compiles faster, and is fast enough for the demo.
+# optimisations compiles faster, and is fast enough for the demo. One compiler on each core
+# needs less CPU time than compilers that share the cores.
 if [ ! -e bin/kubectl-tazuna ]; then
-	export GOFLAGS="${GOFLAGS:-} '-gcflags=all=-dwarf=false -l -N'"
+	export GOMAXPROCS=1 GOFLAGS="${GOFLAGS:-} -p=$(getconf _NPROCESSORS_ONLN) '-gcflags=all=-dwarf=false -l -N'"
 fi
 sh test/tools/build.sh "$out/kubectl-tazuna" ./cmd/kubectl-tazuna
 cd test/controlplane

@@ -14,7 +14,7 @@ import (
 
 // killAfter is the time between SIGTERM and SIGKILL. It is shorter than the time that package
 // cluster waits for a part, so no process is left behind.
-const killAfter = 3 * time.Second
+const killAfter = time.Second
 
 // Servers implements cluster.Servers with installed programs.
 type Servers struct{}
@@ -31,9 +31,10 @@ func (Servers) Etcd(_ context.Context, setup cluster.Setup) (cluster.Server, err
 	}), nil
 }
 
-// APIServer implements cluster.Servers.
+// APIServer implements cluster.Servers. It turns the watch cache off. An old etcd doesn't report
+// its progress, so some reads would wait three seconds for the cache.
 func (Servers) APIServer(_ context.Context, _ cluster.Setup, flags []string) (cluster.Server, error) {
-	return program("kube-apiserver", flags), nil
+	return program("kube-apiserver", append([]string{"--watch-cache=false"}, flags...)), nil
 }
 
 // ControllerManager implements cluster.Servers.
