@@ -13,27 +13,45 @@ mkdir -p "$1"
 out=$(cd "$1" && pwd)
 cd "$(dirname "$0")/.."
 
-# This downloads the modules while the servers are downloaded. The build reports its errors.
-go list -deps ./cmd/kubectl-tazuna >/dev/null 2>&1 &
-code=0
-sh demo/servers.sh "$out" || code=$?
-wait
-case $code in
-0) ;;
-3)
+# The shell doesn't pass an interrupt on to a job in the background.
+job=
+trap '[ -z "$job" ] || kill "$job" 2>/dev/null' EXIT
+trap 'exit 1' HUP INT TERM
+
+# join waits for the job in the background, and sets code to its exit code.
+join() {
+	code=0
+	wait "$job" || code=$?
+	job=
+}
+
+compile_kubernetes() {
 	echo "build.sh: found no ready-made servers, so Kubernetes is compiled. CONTRIBUTING.md has a faster way"
 	sh test/tools/build.sh "$out/kubectl-tazuna" ./cmd/kubectl-tazuna
 	exec sh test/controlplane/build.sh "$out"
-	;;
-*) exit "$code" ;;
-esac
+}
+
+sh demo/servers.sh --available || compile_kubernetes
+sh demo/servers.sh "$out" &
+job=$!
 
 # After `make build`, the compiler's cache has almost everything. Before it, code without
-# optimisations compiles faster, and is fast enough for the demo. One compiler on each core
-# needs less CPU time than compilers that share the cores.
+# optimisations compiles faster, and is fast enough for the demo. Many compilers with one thread
+# each need less CPU time than a few with many threads.
 if [ ! -e bin/kubectl-tazuna ]; then
-	export GOMAXPROCS=1 GOFLAGS="${GOFLAGS:-} -p=$(getconf _NPROCESSORS_ONLN) '-gcflags=all=-dwarf=false -l -N'"
+	export GOMAXPROCS=1
+	export GOFLAGS="${GOFLAGS:-} -p=$(($(getconf _NPROCESSORS_ONLN) + 1)) '-gcflags=all=-dwarf=false -l -N'"
 fi
+# The two programs share most packages. These are compiled once, before both are linked.
+sh test/tools/build.sh "$out/packages" ./plugin/command
+rm "$out/packages"
+
+join
+[ "$code" -ne 3 ] || compile_kubernetes
+[ "$code" -eq 0 ] || exit "$code"
+
+(cd test/controlplane && exec sh ../tools/build.sh "$out/controlplane" ./cmd/launcher) &
+job=$!
 sh test/tools/build.sh "$out/kubectl-tazuna" ./cmd/kubectl-tazuna
-cd test/controlplane
-sh ../tools/build.sh "$out/controlplane" ./cmd/launcher
+join
+exit "$code"

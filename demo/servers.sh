@@ -1,14 +1,14 @@
 #!/bin/sh
 # Puts ready-made servers of Kubernetes and kubectl into a directory:
 #
-#	sh demo/servers.sh DIR
+#	sh demo/servers.sh DIR|--available
 #
 # It uses the programs on the PATH if all of them are installed. Otherwise micromamba downloads
 # them from conda-forge, and they must match servers.sha256. The exit code is 3 if neither works
-# on this machine.
+# on this machine. --available only sets the exit code, without a download.
 set -eu
 
-[ $# -eq 1 ] || { echo "usage: servers.sh DIR" >&2; exit 2; }
+[ $# -eq 1 ] || { echo "usage: servers.sh DIR|--available" >&2; exit 2; }
 out=$1
 sums=$(cd "$(dirname "$0")" && pwd)/servers.sha256
 programs='etcd kube-apiserver kube-controller-manager kube-scheduler kubectl'
@@ -36,12 +36,13 @@ download() {
 	PATH=$kept/bin:$PATH
 }
 
-if ! installed; then
-	if [ "$(uname -sm)" != "Linux x86_64" ] || ! command -v micromamba >/dev/null 2>&1; then
-		exit 3
-	fi
-	download
-fi
+downloadable() {
+	[ "$(uname -sm)" = "Linux x86_64" ] && command -v micromamba >/dev/null 2>&1
+}
+
+installed || downloadable || exit 3
+[ "$out" != --available ] || exit 0
+installed || download
 for program in $programs; do
 	found=$(command -v "$program")
 	[ "$(cd "$(dirname "$found")" && pwd)" = "$(cd "$out" && pwd)" ] || ln -sf "$found" "$out/$program"
