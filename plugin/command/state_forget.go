@@ -14,6 +14,7 @@ import (
 )
 
 type forgetOptions struct {
+	heir                      string
 	keepObjects, damaged, yes bool
 }
 
@@ -26,6 +27,9 @@ func newStateForget(env *Env) *cobra.Command {
 still exist need --keep-objects. The command then removes the record's label from them
 and changes nothing else. This tool no longer tracks or deletes them. An empty record
 is removed.
+
+Use --hand-over if another tool will apply the objects server-side. Otherwise its changes
+conflict with this tool's fields, and it can't remove them.
 
 --damaged removes unreadable entries instead. Check them first, because a newer version
 may have written them.`,
@@ -41,8 +45,10 @@ may have written them.`,
 	}
 	f := cmd.Flags()
 	f.BoolVar(&o.keepObjects, "keep-objects", false, "Also forget objects that still exist, without deleting them")
+	f.StringVar(&o.heir, "hand-over", "", "Give the applied fields to this field manager, such as helm or kubectl")
 	f.BoolVar(&o.damaged, "damaged", false, "Remove unreadable entries")
 	f.BoolVarP(&o.yes, "yes", "y", false, "Don't ask for confirmation")
+	cmd.MarkFlagsMutuallyExclusive("hand-over", "damaged")
 	return cmd
 }
 
@@ -73,7 +79,7 @@ func (o *forgetOptions) run(ctx context.Context, env *Env, manifest string, word
 	if err := env.confirm(ctx, o.yes, question, client.Context().Context); err != nil {
 		return err
 	}
-	return env.host().Forget(ctx, client, rec, entries, live)
+	return env.host().Forget(ctx, client, rec, entries, live, o.heir)
 }
 
 // entriesCounted formats a number of entries for a question.
@@ -88,12 +94,13 @@ func entriesCounted(n int) string {
 // object still exists, unless --keep-objects is set.
 func (o *forgetOptions) mayForget(env *Env, entries []state.Entry, live map[state.Key]inventory.Found) error {
 	var there []string
+	why := "still in the cluster"
 	for _, e := range entries {
 		f := live[e.Key]
 		word := "missing"
 		switch {
 		case f.Err != nil:
-			word = "unknown: " + f.Err.Error()
+			word, why = "unknown: "+f.Err.Error(), "still in the cluster, or unreadable"
 		case f.Object != nil && o.keepObjects:
 			word = "exists, and stays in the cluster"
 		case f.Object != nil:
@@ -107,7 +114,7 @@ func (o *forgetOptions) mayForget(env *Env, entries []state.Entry, live map[stat
 	if len(there) == 0 || o.keepObjects {
 		return nil
 	}
-	return exit(ExitRefused, fmt.Errorf("%s: still in the cluster, or unreadable: use --keep-objects to keep and stop tracking them, or destroy to delete them; nothing was written", strings.Join(there, ", ")))
+	return exit(ExitRefused, fmt.Errorf("%s: %s: use --keep-objects to keep and stop tracking them, or destroy to delete them; nothing was written", strings.Join(there, ", "), why))
 }
 
 func (o *forgetOptions) forgetDamaged(ctx context.Context, env *Env, client *cluster.Client, rec *state.Record, words []string) error {

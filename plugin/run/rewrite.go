@@ -1,17 +1,19 @@
 package run
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -46,12 +48,13 @@ func (h *Host) RewriteRecord(ctx context.Context, store *state.Store, rec *state
 }
 
 // Forget removes entries from a record, and the label of the record from their live objects. It
-// deletes no object. If the label can't be removed, the entry is kept.
-func (h *Host) Forget(ctx context.Context, client *cluster.Client, rec *state.Record, entries []state.Entry, live map[state.Key]inventory.Found) error {
+// deletes no object. If heir isn't empty, that field manager gets the applied fields. If an object
+// can't be written, its entry is kept.
+func (h *Host) Forget(ctx context.Context, client *cluster.Client, rec *state.Record, entries []state.Entry, live map[state.Key]inventory.Found, heir string) error {
 	return h.RewriteRecord(ctx, h.Store(client), rec, "state forget", func(s *state.Session) error {
 		var failed []error
 		for _, e := range entries {
-			if err := removeLabel(ctx, client, rec.ApplySetID(), live[e.Key]); err != nil {
+			if err := stopTracking(ctx, client, rec, live[e.Key], heir); err != nil {
 				failed = append(failed, fmt.Errorf("%s stays in the record: %w", e.Key.Ref(), err))
 				continue
 			}
@@ -61,19 +64,21 @@ func (h *Host) Forget(ctx context.Context, client *cluster.Client, rec *state.Re
 	})
 }
 
-// removeLabel removes the label of a record from a live object. It ignores an object that was
-// recreated in the meantime, or that another record has taken over.
-func removeLabel(ctx context.Context, client *cluster.Client, label string, f inventory.Found) error {
-	if f.Object == nil || f.Object.GetLabels()[state.PartOfLabel] != label {
-		return nil // missing, unreadable, or in another record
+// stopTracking removes the label of a record from a live object, and hands its fields over. It
+// ignores an object that was recreated in the meantime, or that another record has taken over.
+func stopTracking(ctx context.Context, client *cluster.Client, rec *state.Record, f inventory.Found, heir string) error {
+	if f.Object == nil {
+		if heir != "" {
+			return f.Err // the fields of an unreadable object can't be handed over
+		}
+		return nil
 	}
-	path := "/metadata/labels/" + strings.ReplaceAll(state.PartOfLabel, "/", "~1")
-	patch, err := object.EncodeJSON([]any{
-		map[string]any{"op": "test", "path": "/metadata/uid", "value": string(f.Object.GetUID())},
-		map[string]any{"op": "test", "path": path, "value": label},
-		map[string]any{"op": "remove", "path": path},
-	})
-	if err != nil {
+	label := f.Object.GetLabels()[state.PartOfLabel]
+	if label != "" && label != rec.ApplySetID() {
+		return nil
+	}
+	patch, err := stopTrackingPatch(f.Object, cmp.Or(rec.FieldManager, "tazuna"), heir)
+	if err != nil || patch == nil {
 		return err
 	}
 	namespace, name := f.Object.GetNamespace(), f.Object.GetName()
@@ -86,4 +91,23 @@ func removeLabel(ctx context.Context, client *cluster.Client, label string, f in
 		return nil // a test in the patch failed because the object or its label has changed
 	}
 	return err
+}
+
+// stopTrackingPatch returns the JSON patch of stopTracking, or nil if there is nothing to write.
+func stopTrackingPatch(live *unstructured.Unstructured, manager, heir string) ([]byte, error) {
+	var ops []any
+	if heir != "" {
+		var err error
+		if ops, err = handOver(live.GetManagedFields(), manager, heir); err != nil {
+			return nil, err
+		}
+	}
+	if label := live.GetLabels()[state.PartOfLabel]; label != "" {
+		path := "/metadata/labels/" + strings.ReplaceAll(state.PartOfLabel, "/", "~1")
+		ops = append(ops, patchOp("test", path, label), patchOp("remove", path, nil))
+	}
+	if len(ops) == 0 {
+		return nil, nil
+	}
+	return json.Marshal(append([]any{patchOp("test", "/metadata/uid", string(live.GetUID()))}, ops...))
 }

@@ -1,0 +1,60 @@
+package run
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+)
+
+// handOver returns the operations of a JSON patch that give the applied fields of one manager to
+// another. Otherwise the other manager would only share them: its changes would conflict, and it
+// couldn't remove a field.
+func handOver(entries []metav1.ManagedFieldsEntry, from, to string) ([]any, error) {
+	find := func(manager string) int {
+		return slices.IndexFunc(entries, func(e metav1.ManagedFieldsEntry) bool {
+			return e.Manager == manager && e.Operation == metav1.ManagedFieldsOperationApply && e.Subresource == "" && e.FieldsV1 != nil
+		})
+	}
+	at := func(i int) string { return fmt.Sprintf("/metadata/managedFields/%d", i) }
+	own, other := find(from), find(to)
+	if own < 0 || own == other {
+		return nil, nil
+	}
+	ops := []any{patchOp("test", at(own), entries[own])}
+	if other < 0 {
+		return append(ops, patchOp("replace", at(own)+"/manager", to)), nil
+	}
+	if a, b := entries[own].APIVersion, entries[other].APIVersion; a != b {
+		return nil, fmt.Errorf("%s applied it as %s, but %s as %s: apply both with the same version first", from, a, to, b)
+	}
+	both, err := unionOf(entries[own].FieldsV1, entries[other].FieldsV1)
+	if err != nil {
+		return nil, err
+	}
+	return append(ops, patchOp("test", at(other), entries[other]), patchOp("replace", at(other)+"/fieldsV1", both), patchOp("remove", at(own), nil)), nil
+}
+
+func unionOf(all ...*metav1.FieldsV1) (*metav1.FieldsV1, error) {
+	union := fieldpath.NewSet()
+	for _, fields := range all {
+		set := fieldpath.NewSet()
+		if err := set.FromJSON(bytes.NewReader(fields.GetRawBytes())); err != nil {
+			return nil, fmt.Errorf("read managedFields: %w", err)
+		}
+		union = union.Union(set)
+	}
+	data, err := union.ToJSON()
+	return metav1.NewFieldsV1(string(data)), err
+}
+
+// patchOp returns an operation of a JSON patch. value is nil for a removal.
+func patchOp(op, path string, value any) map[string]any {
+	out := map[string]any{"op": op, "path": path}
+	if value != nil {
+		out["value"] = value
+	}
+	return out
+}
