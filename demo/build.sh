@@ -36,11 +36,11 @@ sh demo/servers.sh "$out" &
 job=$!
 
 # After `make build`, the compiler's cache has almost everything. Before it, code without
-# optimisations compiles faster, and is fast enough for the demo. Many compilers with one thread
-# each need less CPU time than a few with many threads.
+# optimisations compiles faster, and is fast enough for the demo. A compiler also needs less CPU
+# time if it has one thread, and collects garbage only near a memory limit.
 if [ ! -e bin/kubectl-tazuna ]; then
-	export GOMAXPROCS=1
-	export GOFLAGS="${GOFLAGS:-} -p=$(($(getconf _NPROCESSORS_ONLN) + 1)) '-gcflags=all=-dwarf=false -l -N'"
+	export GOMAXPROCS=1 GOGC=off GOMEMLIMIT=768MiB
+	export GOFLAGS="${GOFLAGS:-} -p=$(getconf _NPROCESSORS_ONLN) '-gcflags=all=-dwarf=false -l -N'"
 fi
 # The two programs share most packages. These are compiled once, before both are linked.
 sh test/tools/build.sh "$out/packages" ./plugin/command

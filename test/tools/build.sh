@@ -13,7 +13,7 @@ trap 'exit 1' HUP INT TERM
 
 mkdir -p "$(dirname "$output")"
 # GOGC trades memory for compile time.
-GOGC=400 go build -v -ldflags "${LDFLAGS:--s -w}" -o "$output" "$package" >"$log" 2>&1 &
+GOGC=${GOGC:-400} go build -v -ldflags "${LDFLAGS:--s -w}" -o "$output" "$package" >"$log" 2>&1 &
 compiler=$!
 seconds=0
 while kill -0 "$compiler" 2>/dev/null; do
