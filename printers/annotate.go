@@ -139,7 +139,7 @@ func (o Options) foreignAuthors(d plan.Difference) string {
 	if len(foreign) == 0 {
 		return ""
 	}
-	return "live value by " + bounded(foreign)
+	return "live value set by " + bounded(foreign)
 }
 
 // bounded lists authors with a time limit. The time in managedFields is the manager's

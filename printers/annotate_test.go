@@ -51,7 +51,7 @@ func TestComment(t *testing.T) {
 		},
 		"a change that overwrites another manager": {
 			plan.Difference{Verdict: plan.VerdictChange, Authors: []compare.Author{{Manager: "tazuna"}, edit}},
-			"live value by kubectl-edit, at or before 2026-03-02T10:30:00Z",
+			"live value set by kubectl-edit, at or before 2026-03-02T10:30:00Z",
 		},
 		"a name that reads like a sentence": {
 			plan.Difference{Verdict: plan.VerdictDrift, Authors: []compare.Author{{Manager: "me, at or before 1970"}}},

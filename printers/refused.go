@@ -71,7 +71,7 @@ func (p *printer) reason(text string) {
 
 func (p *printer) noteUnapplied(n int) {
 	if n > 0 {
-		p.note("not applied either: " + count(n, "other difference") + " of this object")
+		p.note("not applied, and not shown: " + count(n, "difference") + " of this object")
 	}
 }
 

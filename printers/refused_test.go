@@ -70,7 +70,7 @@ func TestRefusedCountsOtherDifferences(t *testing.T) {
 	got := printedBlock(t, plan.ObjectReport{
 		Op: plan.OpRefuse, Differences: []plan.Difference{conflict(".b", int64(1), int64(2)), other, other},
 	})
-	require.Contains(t, got, "  # not applied either: 2 other differences of this object\n")
+	require.Contains(t, got, "  # not applied, and not shown: 2 differences of this object\n")
 }
 
 func TestBlockedSuggestsFixForEachKind(t *testing.T) {

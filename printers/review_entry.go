@@ -120,7 +120,7 @@ func (o Options) remarkOn(d plan.Difference) piece {
 		return piece{"immutable", styleBad}
 	case plan.VerdictChange:
 		if o.foreignAuthors(d) != "" {
-			return piece{"live value by " + managers(d.Authors), styleNote}
+			return piece{"live value set by " + managers(d.Authors), styleNote}
 		}
 	}
 	return piece{o.comment(d), styleNote}

@@ -100,7 +100,7 @@ func noiseHints(r *plan.Report) []string {
 	for _, o := range r.Objects {
 		if o.Kind == "Secret" && strings.Contains(o.Origin, "templates/") && slices.ContainsFunc(o.Differences, changed) {
 			return []string{"hint: a chart changes Secret " + cleanCell(o.Name) +
-				". Random passwords and certificates differ on every run: set them in the chart's values"}
+				". If you didn't change it, the chart may generate random values on every run: set them in the chart's values"}
 		}
 	}
 	return nil

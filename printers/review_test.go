@@ -75,7 +75,7 @@ func TestChangedSecretOfAChartGetsAHint(t *testing.T) {
 	o.Kind, o.Differences = "Secret", []plan.Difference{{Path: ".v", Verdict: plan.VerdictChange, Live: o.Before["v"], Desired: o.After["v"]}}
 	assert.NotContains(t, shownBy(t, Review, 200, o), "hint:")
 	o.Origin = "db/templates/secret.yaml"
-	assert.Contains(t, shownBy(t, Review, 200, o), "Random passwords and certificates differ on every run")
+	assert.Contains(t, shownBy(t, Review, 200, o), "the chart may generate random values on every run")
 }
 
 func FuzzReviewFitsTheTerminal(f *testing.F) {

@@ -66,7 +66,7 @@ func (e *ErrNoKind) Error() string {
 		return fmt.Sprintf("no matches for kind %q in version %q: kinds are case-sensitive, write %s", e.GroupKind.Kind, gv, e.Spelling)
 	}
 	if len(e.Served) == 0 {
-		return fmt.Sprintf("no matches for kind %q in version %q: the cluster does not serve it", e.GroupKind.Kind, gv)
+		return fmt.Sprintf("no matches for kind %q in version %q: the cluster does not serve it; check the spelling, or install its CRD", e.GroupKind.Kind, gv)
 	}
 	served := make([]string, len(e.Served))
 	for i, v := range e.Served {

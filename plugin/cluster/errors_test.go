@@ -20,7 +20,7 @@ func TestErrorTexts(t *testing.T) {
 		{&Error{Verb: "list", GroupKind: deployment, Namespace: "shop", Err: base}, "list Deployment.apps in namespace shop: boom"},
 		{&Error{Verb: "list", GroupKind: deployment, Err: base}, "list Deployment.apps: boom"},
 		{&ErrNoKind{GroupKind: schema.GroupKind{Group: "policy", Kind: "PodDisruptionBudget"}, Version: "v1beta1", Served: []string{"v1"}}, `no matches for kind "PodDisruptionBudget" in version "policy/v1beta1": the cluster serves it as policy/v1`},
-		{&ErrNoKind{GroupKind: deployment, Version: "v2"}, `no matches for kind "Deployment" in version "apps/v2": the cluster does not serve it`},
+		{&ErrNoKind{GroupKind: deployment, Version: "v2"}, `no matches for kind "Deployment" in version "apps/v2": the cluster does not serve it; check the spelling, or install its CRD`},
 		{&ErrNoKind{GroupKind: deployment}, `no matches for kind "Deployment" in group apps`},
 		{&ErrNoKind{GroupKind: schema.GroupKind{Kind: "Thing"}}, `no matches for kind "Thing" in the core group`},
 		{&ErrUnavailable{GroupVersion: schema.GroupVersion{Group: "metrics.k8s.io", Version: "v1beta1"}, Reason: "gone"}, "the API metrics.k8s.io/v1beta1 is registered but unavailable (gone)"},

@@ -56,6 +56,9 @@ func readPlan(cmd *cobra.Command, path string) (*run.SavedPlan, error) {
 	}
 	given := planFlagsOf(cmd)
 	for name, value := range given {
+		if _, was := f.Flags[name]; !was {
+			return nil, exit(ExitRefused, fmt.Errorf("the plan was saved without --%s: omit the flag, or save a new plan", name))
+		}
 		if !slices.Equal(value, f.Flags[name]) {
 			return nil, exit(ExitRefused, fmt.Errorf("--%s is set to %q, but the plan was saved with %q: omit the flag, or save a new plan", name, value, f.Flags[name]))
 		}

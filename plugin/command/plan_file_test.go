@@ -31,7 +31,7 @@ func TestSavedPlanRestoresFlags(t *testing.T) {
 		"all flags":                            {map[string][]string{"filename": {"a", "b"}, "prune": {"true"}, "manifest": {"m"}}, nil, ""},
 		"the same flags again":                 {map[string][]string{"filename": {"a", "b"}, "prune": {"true"}, "manifest": {"m"}}, []string{"--prune", "-f", "a,b"}, ""},
 		"another value":                        {map[string][]string{"manifest": {"m"}}, []string{"--manifest", "n"}, `--manifest is set to ["n"], but the plan was saved with ["m"]`},
-		"an additional value":                  {map[string][]string{"manifest": {"m"}}, []string{"--prune"}, `--prune is set to ["true"]`},
+		"an additional value":                  {map[string][]string{"manifest": {"m"}}, []string{"--prune"}, "the plan was saved without --prune"},
 		"a flag that doesn't belong to a plan": {map[string][]string{"yes": {"true"}}, nil, "flag yes isn't allowed in a saved plan"},
 		"an invalid value":                     {map[string][]string{"prune": {"perhaps"}}, nil, "flag prune"},
 	} {

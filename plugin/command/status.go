@@ -85,6 +85,9 @@ func (o *statusOptions) run(ctx context.Context, env *Env) error {
 	if err != nil {
 		return err
 	}
+	if len(found) == 0 && o.object != "" && !strings.Contains(o.object, "/") {
+		return fmt.Errorf("wanted KIND/NAME, found %q: use --manifest to name a manifest", o.object)
+	}
 	if len(found) == 0 && o.object != "" {
 		return fmt.Errorf("no record lists %q: use KIND/NAME of an object that `%s status` shows", o.object, env.Name)
 	}

@@ -33,6 +33,16 @@ func otherFlags() map[string]string {
 	}
 }
 
+// flagAdvice has the advice for flags that users expect, and that have no equivalent flag.
+func flagAdvice() map[string]string {
+	const values = "set the values of a chart in tazuna.yaml, with helm.values or helm.valueFiles"
+	return map[string]string{
+		"set": values, "values": values,
+		"server-side": "remove it, because every apply is server-side",
+		"save":        `use "plan --save FILE" to save a plan`,
+	}
+}
+
 // suggestCommands makes every group of commands answer an unknown word with the nearest command.
 func suggestCommands(cmd *cobra.Command) {
 	for _, sub := range cmd.Commands() {
@@ -80,8 +90,8 @@ func suggestFlag(cmd *cobra.Command, err error) error {
 	if equivalent := otherFlags()[name]; cmd.Flag(equivalent) != nil {
 		return fmt.Errorf("%w; did you mean %q?", err, "--"+equivalent)
 	}
-	if (name == "set" || name == "values") && cmd.Flag("manifest") != nil {
-		return fmt.Errorf("%w; set the values of a chart in tazuna.yaml, with helm.values or helm.valueFiles", err)
+	if advice := flagAdvice()[name]; advice != "" && cmd.Flag("manifest") != nil {
+		return fmt.Errorf("%w; %s", err, advice)
 	}
 	var known []string
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {

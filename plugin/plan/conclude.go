@@ -61,13 +61,15 @@ func (p Planner) repair(in Input, list []*candidate, gone []state.Key) string {
 	case p.keyLost(in, list):
 		return "the key for the record's Secret hashes is lost"
 	case stale > 0 && !in.Record.Exists:
-		return fmt.Sprintf("apply creates the record with %s", countObjects(stale))
+		return fmt.Sprintf("apply also records %s without changes", countObjects(stale))
 	case stale > 0:
 		return fmt.Sprintf("the record is out of date for %s", countObjects(stale))
 	case open > 0:
 		return fmt.Sprintf("the record has unmasked values of %s that mask rules now hide", countObjects(open))
-	case len(gone) > 0:
-		return fmt.Sprintf("%s must be dropped from the record", countObjects(len(gone)))
+	case len(gone) == 1:
+		return fmt.Sprintf("apply drops %s from the record, because it is missing or no longer tracked", gone[0].Ref())
+	case len(gone) > 1:
+		return fmt.Sprintf("apply drops %s and %d more from the record, because they are missing or no longer tracked", gone[0].Ref(), len(gone)-1)
 	case in.Project != "" && in.Record.Exists && in.Record.Project != in.Project:
 		return "the record is not yet assigned to project " + in.Project
 	default:

@@ -3,6 +3,7 @@ package plan
 import (
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -18,6 +19,13 @@ type Former struct {
 // HelmMarks returns the annotations that Helm sets on every object of a release.
 func HelmMarks(name, namespace string) map[string]string {
 	return map[string]string{helmReleaseName: name, helmReleaseNamespace: namespace}
+}
+
+// HelmRelease returns the Helm release that has installed the live object. The name is empty if
+// there is none.
+func (o *Object) HelmRelease() (name, namespace string) {
+	annotations := fields.MapAt(o.Live, "metadata", "annotations")
+	return fields.TextAt(annotations, helmReleaseName), fields.TextAt(annotations, helmReleaseNamespace)
 }
 
 // IsOfRelease reports whether an object has the annotations of a release.

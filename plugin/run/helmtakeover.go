@@ -214,6 +214,30 @@ func announceTakeovers(current *plan.Plan, takeovers []helmTakeover, prune bool)
 	}
 }
 
+// warnAboutOtherReleases warns if a chart writes objects of a Helm release with another name. That
+// release isn't taken over.
+func (p *Prepared) warnAboutOtherReleases(current *plan.Plan) {
+	seen := map[releaseKey]bool{{}: true}
+	for _, r := range p.results {
+		for _, release := range r.Releases {
+			seen[p.keyOf(release)] = true
+		}
+	}
+	for _, o := range current.Objects {
+		var key releaseKey
+		key.name, key.namespace = o.HelmRelease()
+		if seen[key] || !o.Op.Writes() || o.Leaves() {
+			continue
+		}
+		if built, _ := p.resultOf(o.Manifest); len(built.Releases) > 0 {
+			seen[key] = true
+			current.Warnings = append(current.Warnings, fmt.Sprintf("manifest %s: it applies objects of Helm release %s in namespace %s, "+
+				"which stays with Helm and can still delete them. To take the release over, use its name and namespace for the chart",
+				o.Manifest, key.name, key.namespace))
+		}
+	}
+}
+
 func (t helmTakeover) hasFormer(ref object.Ref) bool {
 	return slices.ContainsFunc(t.former, func(f formerObject) bool { return f.entry.Key.Ref() == ref })
 }

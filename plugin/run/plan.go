@@ -105,6 +105,7 @@ func (p *Prepared) Plan(ctx context.Context, o PlanOptions) (*Planned, error) {
 	p.setTimeouts(result)
 	takeovers = slices.DeleteFunc(takeovers, func(t helmTakeover) bool { return result.Partial(t.manifest) })
 	announceTakeovers(result, takeovers, o.Policy.Prune)
+	p.warnAboutOtherReleases(result)
 	return &Planned{Prepared: p, Plan: result, planner: planner, takeovers: takeovers}, nil
 }
 

@@ -158,8 +158,8 @@ func (p *Prepared) build(ctx context.Context) error {
 		if recorded == "" || r.DefaultNamespace != "" {
 			continue
 		}
-		if recorded != current {
-			p.host.warn("manifest %s: objects without a namespace stay in their recorded namespace %q, although the context's namespace is %q (use -n to change it)",
+		if recorded != current && slices.ContainsFunc(r.Objects, func(o object.Object) bool { return o.Namespace() == "" }) {
+			p.host.warn("manifest %s: objects without a namespace stay in their recorded namespace %q, although the context's namespace is %q (use -n to choose a namespace)",
 				r.Manifest, recorded, current)
 		}
 		r.DefaultNamespace = recorded

@@ -131,7 +131,7 @@ func TestMissingPackageIsReported(t *testing.T) {
 	eventually(w, later, message("PackageVersionNotFound: repository "+w.id+" has no version v9.0.0"))
 	mistyped := w.application("mistyped", web, "1.0.0")
 	w.create(mistyped)
-	eventually(w, mistyped, message("has no version 1.0.0 of package "+web+"; did you mean v1.0.0?"))
+	eventually(w, mistyped, message("PackageVersionNotFound: repository "+w.id+" has no version 1.0.0 of package "+web+"; did you mean v1.0.0?"))
 	w.runtime.locked(func() { assert.Empty(t, w.runtime.updates) })
 	w.push(web, "v9.0.0", "")
 	w.create(manual(w, "again", false))

@@ -38,12 +38,13 @@ const eventHooks status.Type = "EventHooks"
 
 // Advice that several steps share.
 const (
-	newVersion   = "If you change the package, publish a new version and set spec.packageVersion."
-	hookFailed   = `Fix the cause that the hook reports. "PROGRAM packages hooks replay NAME --bundle DIR" repeats the run on this machine. ` + newVersion
-	renderFailed = `Fix the template, or set the missing value in spec.settings. "PROGRAM packages values NAME" shows the values. ` + newVersion
-	applyFailed  = `Fix the template of an invalid object, or check the Pods and events of an object that isn't ready. "PROGRAM packages render NAME" shows the desired objects. ` + newVersion
-	retry        = "\n" + `To try the same version again now, run "PROGRAM packages retry NAME".`
-	follow       = `Watch it with "PROGRAM packages follow NAME".`
+	newVersion      = "To change a published package, publish a new version and set spec.packageVersion."
+	hookFailed      = `Fix the cause that the hook reports. "PROGRAM packages hooks replay NAME --bundle DIR" repeats the run on this machine. ` + newVersion
+	renderFailed    = `Fix the template, or set the missing value in spec.settings. "PROGRAM packages values NAME" shows the values. ` + newVersion
+	applyFailed     = `Fix the template of an invalid object, or check the Pods and events of an object that isn't ready. "PROGRAM packages render NAME" shows the desired objects. ` + newVersion
+	startController = `Start a controller: "PROGRAM packages controller". If one runs, check that its --namespaces include this namespace.`
+	retry           = "\n" + `To try the same version again now, run "PROGRAM packages retry NAME".`
+	follow          = `Watch it with "PROGRAM packages follow NAME".`
 )
 
 // steps lists the steps of the pipeline in their order.
@@ -67,7 +68,7 @@ func Explain(o *report.Overview, program string) *report.Explanation {
 	e := explain(o)
 	switch {
 	case o.Unattended:
-		e.Next = `Start a controller: "PROGRAM packages controller".`
+		e.Next = startController
 	case e.Next == nothing && runningHook(o, "") != nil:
 		e.Next = "The application is ready, and a hook is running. " + follow
 	case e.Next == nothing && len(e.Warnings) > 0:
@@ -97,7 +98,7 @@ func explain(o *report.Overview) *report.Explanation {
 	e := &report.Explanation{Name: name, State: o.State, Steps: []report.Step{}, Warnings: o.Warnings}
 	if !answered(o) || pending(o) {
 		e.Why = o.Message
-		e.Next = cmp.Or(o.Tip, "Start a controller: PROGRAM packages controller")
+		e.Next = cmp.Or(o.Tip, startController)
 		if slices.ContainsFunc(o.Conditions, func(c report.Condition) bool {
 			return c.Reason == status.ReasonPackageNotFound || c.Reason == status.ReasonVersionNotFound
 		}) {

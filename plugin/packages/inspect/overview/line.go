@@ -57,6 +57,9 @@ func unseen(a *api.Application) string {
 	if seen == 0 || seen >= a.Generation {
 		return ""
 	}
+	if a.DeletionTimestamp != nil {
+		return "the application is being deleted, and the deletion waits for a controller"
+	}
 	return fmt.Sprintf("no controller has processed the latest spec: the status is for generation %d, the spec is at generation %d", seen, a.Generation)
 }
 

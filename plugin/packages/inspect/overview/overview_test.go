@@ -199,11 +199,18 @@ func TestExplainNamesAMissingVersionBeforeOlderErrors(t *testing.T) {
 	}
 }
 
+func TestUnprocessedDeletionIsReported(t *testing.T) {
+	a := application(api.StateFailed, "an old error")
+	a.Generation, a.DeletionTimestamp = 2, &metav1.Time{Time: now()}
+	a.Status.Conditions = []metav1.Condition{{Type: "Installed", ObservedGeneration: 1}}
+	assert.Contains(t, Line(Facts{Application: a}, now()).Warnings, "the application is being deleted, and the deletion waits for a controller")
+}
+
 func TestExplainBeforeAnyControllerRan(t *testing.T) {
 	a := application("", "")
 	a.Status.Summary = nil
 	e := Explain(Of(Facts{Application: a}, now()), "kubectl tazuna")
-	assert.Equal(t, "Start a controller: kubectl tazuna packages controller", e.Next)
+	assert.Equal(t, `Start a controller: "kubectl tazuna packages controller". If one runs, check that its --namespaces include this namespace.`, e.Next)
 	assert.Equal(t, "no controller has processed the application yet", e.Why)
 }
 
