@@ -52,9 +52,10 @@ func (h *Host) RewriteRecord(ctx context.Context, store *state.Store, rec *state
 // can't be written, its entry is kept.
 func (h *Host) Forget(ctx context.Context, client *cluster.Client, rec *state.Record, entries []state.Entry, live map[state.Key]inventory.Found, heir string) error {
 	return h.RewriteRecord(ctx, h.Store(client), rec, "state forget", func(s *state.Session) error {
+		u := untracking{label: rec.ApplySetID(), manager: cmp.Or(rec.FieldManager, "tazuna"), heir: heir}
 		var failed []error
 		for _, e := range entries {
-			if err := stopTracking(ctx, client, rec, live[e.Key], heir); err != nil {
+			if err := u.write(ctx, client, live[e.Key]); err != nil {
 				failed = append(failed, fmt.Errorf("%s stays in the record: %w", e.Key.Ref(), err))
 				continue
 			}
@@ -64,20 +65,24 @@ func (h *Host) Forget(ctx context.Context, client *cluster.Client, rec *state.Re
 	})
 }
 
-// stopTracking removes the label of a record from a live object, and hands its fields over. It
-// ignores an object that was recreated in the meantime, or that another record has taken over.
-func stopTracking(ctx context.Context, client *cluster.Client, rec *state.Record, f inventory.Found, heir string) error {
+// untracking removes the label of a record from objects. If heir isn't empty, it also hands the
+// fields of manager over to heir.
+type untracking struct{ label, manager, heir string }
+
+// write changes a live object. It ignores an object that was recreated in the meantime, or that
+// another record has taken over.
+func (u untracking) write(ctx context.Context, client *cluster.Client, f inventory.Found) error {
 	if f.Object == nil {
-		if heir != "" {
+		if u.heir != "" {
 			return f.Err // the fields of an unreadable object can't be handed over
 		}
 		return nil
 	}
 	label := f.Object.GetLabels()[state.PartOfLabel]
-	if label != "" && label != rec.ApplySetID() {
+	if label != "" && label != u.label {
 		return nil
 	}
-	patch, err := stopTrackingPatch(f.Object, cmp.Or(rec.FieldManager, "tazuna"), heir)
+	patch, err := u.patch(f.Object)
 	if err != nil || patch == nil {
 		return err
 	}
@@ -93,12 +98,12 @@ func stopTracking(ctx context.Context, client *cluster.Client, rec *state.Record
 	return err
 }
 
-// stopTrackingPatch returns the JSON patch of stopTracking, or nil if there is nothing to write.
-func stopTrackingPatch(live *unstructured.Unstructured, manager, heir string) ([]byte, error) {
+// patch returns the JSON patch for a live object, or nil if there is nothing to write.
+func (u untracking) patch(live *unstructured.Unstructured) ([]byte, error) {
 	var ops []any
-	if heir != "" {
+	if u.heir != "" {
 		var err error
-		if ops, err = handOver(live.GetManagedFields(), manager, heir); err != nil {
+		if ops, err = handOver(live.GetManagedFields(), u.manager, u.heir); err != nil {
 			return nil, err
 		}
 	}

@@ -30,10 +30,9 @@ func TestLiveForgetRemovesOnlyItsOwnLabel(t *testing.T) {
 	require.NoError(t, err)
 	m, err := client.Mapping(t.Context(), schema.GroupKind{Kind: "ConfigMap"}, "v1")
 	require.NoError(t, err)
-	ours, theirs := &state.Record{Manifest: "ours"}, &state.Record{Manifest: "theirs"}
 	body := map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{
 		"name": fmt.Sprintf("test-forget-%x", rand.Uint32()), "namespace": "default",
-		"labels": map[string]any{state.PartOfLabel: theirs.ApplySetID(), "other": "stays"},
+		"labels": map[string]any{state.PartOfLabel: "theirs", "other": "stays"},
 	}}
 	live, err := client.Create(t.Context(), m, body, cluster.WriteOptions{Manager: "test"})
 	require.NoError(t, err)
@@ -53,14 +52,14 @@ func TestLiveForgetRemovesOnlyItsOwnLabel(t *testing.T) {
 		return now.GetLabels()
 	}
 
-	require.NoError(t, stopTracking(t.Context(), client, ours, seen(func(u *unstructured.Unstructured) {
-		u.SetLabels(map[string]string{state.PartOfLabel: ours.ApplySetID()})
-	}), ""), "another record took the object over in the meantime")
-	assert.Equal(t, map[string]string{state.PartOfLabel: theirs.ApplySetID(), "other": "stays"}, labels())
+	require.NoError(t, untracking{label: "ours"}.write(t.Context(), client, seen(func(u *unstructured.Unstructured) {
+		u.SetLabels(map[string]string{state.PartOfLabel: "ours"})
+	})), "another record took the object over in the meantime")
+	assert.Equal(t, map[string]string{state.PartOfLabel: "theirs", "other": "stays"}, labels())
 
-	require.NoError(t, stopTracking(t.Context(), client, theirs, seen(func(u *unstructured.Unstructured) { u.SetUID("former") }), ""), "the object was recreated in the meantime")
-	assert.Equal(t, map[string]string{state.PartOfLabel: theirs.ApplySetID(), "other": "stays"}, labels())
+	require.NoError(t, untracking{label: "theirs"}.write(t.Context(), client, seen(func(u *unstructured.Unstructured) { u.SetUID("former") })), "the object was recreated in the meantime")
+	assert.Equal(t, map[string]string{state.PartOfLabel: "theirs", "other": "stays"}, labels())
 
-	require.NoError(t, stopTracking(t.Context(), client, theirs, seen(func(*unstructured.Unstructured) {}), ""))
+	require.NoError(t, untracking{label: "theirs"}.write(t.Context(), client, seen(func(*unstructured.Unstructured) {})))
 	assert.Equal(t, map[string]string{"other": "stays"}, labels())
 }
