@@ -21,8 +21,8 @@ func HelmMarks(name, namespace string) map[string]string {
 	return map[string]string{helmReleaseName: name, helmReleaseNamespace: namespace}
 }
 
-// HelmRelease returns the Helm release that has installed the live object. The name is empty if
-// there is none.
+// HelmRelease returns the Helm release that has installed the live object. The name is empty for
+// other objects.
 func (o *Object) HelmRelease() (name, namespace string) {
 	annotations := fields.MapAt(o.Live, "metadata", "annotations")
 	return fields.TextAt(annotations, helmReleaseName), fields.TextAt(annotations, helmReleaseNamespace)
