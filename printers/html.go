@@ -82,7 +82,7 @@ func (o Options) pageEntries(r *plan.Report) ([]pageEntry, error) {
 	var out []pageEntry
 	for _, e := range urgentFirst(entries) {
 		r := e.object
-		shown := pageEntry{ID: anchor(r), Open: open[anchor(r)], Drift: e.drift > 0, Title: e.title, Facts: e.facts, Lines: o.itemLines(e)}
+		shown := pageEntry{ID: anchor(r), Open: open[anchor(r)], Drift: e.drift > 0 || r.Missing, Title: e.title, Facts: e.facts, Lines: o.itemLines(e)}
 		if shown.ID != "" {
 			shown.Op, shown.Kind, shown.Namespace = headingWord(r), cleanCell(r.Kind), cmp.Or(cleanCell(r.Namespace), "(cluster)")
 		}

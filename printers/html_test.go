@@ -12,6 +12,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
 func samplePage(t *testing.T) string {
@@ -22,6 +24,13 @@ func TestUserTextStaysTextInHTML(t *testing.T) {
 	page := samplePage(t)
 	assert.NotRegexp(t, `<img|<script>1`, page)
 	assert.Contains(t, page, "&lt;img src=x&gt;")
+}
+
+func TestDriftFilterOfHTMLKeepsDeletedObjects(t *testing.T) {
+	o := plan.ObjectReport{APIVersion: "v1", Kind: "ConfigMap", Name: "settings", Op: plan.OpCreate}
+	assert.Contains(t, shownBy(t, HTML, 0, o), `data-drift="false"`)
+	o.Missing = true
+	assert.Contains(t, shownBy(t, HTML, 0, o), `data-drift="true"`)
 }
 
 // pageUser uses the page in a frame, and writes what it sees into its title.
