@@ -3,7 +3,6 @@ package run
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -114,5 +114,5 @@ func (u untracking) patch(live *unstructured.Unstructured) ([]byte, error) {
 	if len(ops) == 0 {
 		return nil, nil
 	}
-	return json.Marshal(append([]any{patchOp("test", "/metadata/uid", string(live.GetUID()))}, ops...))
+	return object.EncodeJSON(append([]any{patchOp("test", "/metadata/uid", string(live.GetUID()))}, ops...))
 }
