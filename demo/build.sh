@@ -39,9 +39,14 @@ job=$!
 # optimisations compiles faster, and is fast enough for the demo. A compiler also needs less CPU
 # time if it has one thread, and collects garbage only near a memory limit.
 if [ ! -e bin/kubectl-tazuna ]; then
-	export GOMAXPROCS=1 GOGC=off GOMEMLIMIT=768MiB
-	export GOFLAGS="${GOFLAGS:-} -p=$(getconf _NPROCESSORS_ONLN) '-gcflags=all=-dwarf=false -l -N'"
+	export GOGC=off GOMEMLIMIT=768MiB
+	export GOFLAGS="${GOFLAGS:-} -p=$(($(getconf _NPROCESSORS_ONLN) + 1)) '-gcflags=all=-dwarf=false -l -N -c=1'"
 fi
+# Go compiles nothing until it has downloaded all modules, one for each core at a time. So download
+# them first, beside the base of the standard library. The next build reports any error.
+GOMAXPROCS=8 go list -deps ./cmd/kubectl-tazuna >/dev/null 2>&1 &
+go build fmt
+wait "$!" || true
 # The two programs share most packages. These are compiled once, before both are linked.
 sh test/tools/build.sh "$out/packages" ./plugin/command
 rm "$out/packages"
