@@ -23,11 +23,12 @@ func Changes(was, now *File) []string {
 	for _, o := range now.Objects {
 		found[o.ref()] = o
 	}
+	shown, differing := was.differences(), now.differences()
 	for _, o := range was.Objects {
 		current, ok := found[o.ref()]
 		delete(found, o.ref())
 		if text := o.changed(current, ok); text != "" {
-			out = append(out, o.ref().String()+": "+text)
+			out = append(out, o.ref().String()+": "+text+changedFields(shown[o.ref()], differing[o.ref()]))
 		}
 	}
 	for _, o := range now.Objects {

@@ -28,13 +28,13 @@ func TestChanges(t *testing.T) {
 			func(t *testing.T) *plan.Plan {
 				return planned(t, []string{"{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: x}, data: {mode: faster}}", other}, []string{slow})
 			},
-			[]string{"ConfigMap x/a: its files changed"},
+			[]string{"ConfigMap x/a: its files changed (data.mode)"},
 		},
 		"the cluster": {
 			func(t *testing.T) *plan.Plan {
 				return planned(t, []string{settings, other}, []string{"{apiVersion: v1, kind: ConfigMap, metadata: {name: a, namespace: x}, data: {mode: slower}}"})
 			},
-			[]string{"ConfigMap x/a: it was changed in the cluster"},
+			[]string{"ConfigMap x/a: it was changed in the cluster (data.mode)"},
 		},
 		"recreated": {
 			func(t *testing.T) *plan.Plan {

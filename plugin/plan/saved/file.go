@@ -28,7 +28,8 @@ type File struct {
 	Releases []Release `json:"releases,omitempty"`
 	// Hooks is the digest of the chart hooks. It is empty without hooks.
 	Hooks string `json:"hooks,omitempty"`
-	// Report is the masked output for people and other tools. Apply doesn't read it.
+	// Report is the masked output for people and other tools. Apply only reads it to name the fields
+	// of an outdated plan.
 	Report *plan.Report `json:"report"`
 }
 

@@ -1,0 +1,54 @@
+package saved
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+)
+
+// mostFields limits the number of fields in a message.
+const mostFields = 3
+
+// differences returns the masked differences of each object, as the report shows them.
+func (f *File) differences() map[object.Ref][]plan.Difference {
+	out := map[object.Ref][]plan.Difference{}
+	if f.Report == nil || len(f.Report.Objects) != len(f.Objects) {
+		return out
+	}
+	for i, o := range f.Objects {
+		out[o.ref()] = f.Report.Objects[i].Differences
+	}
+	return out
+}
+
+// changedFields names the fields whose difference is new or has other values, with the other
+// managers that wrote them. The text is in parentheses, or empty. It has no values.
+func changedFields(was, now []plan.Difference) string {
+	var fields []string
+	for _, d := range now {
+		if !slices.ContainsFunc(was, func(old plan.Difference) bool { return sameDifference(old, d) }) {
+			fields = append(fields, strings.TrimPrefix(d.Path, ".")+writtenBy(d))
+		}
+	}
+	if len(fields) == 0 {
+		return ""
+	}
+	if more := len(fields) - mostFields; more > 1 {
+		fields = append(fields[:mostFields], fmt.Sprintf("and %d more", more))
+	}
+	return " (" + strings.Join(fields, "; ") + ")"
+}
+
+func sameDifference(a, b plan.Difference) bool {
+	return a.Path == b.Path && a.Verdict == b.Verdict && object.Equal(a.Live, b.Live) && object.Equal(a.Desired, b.Desired)
+}
+
+func writtenBy(d plan.Difference) string {
+	if len(d.Authors) == 0 || d.Verdict != plan.VerdictDrift && d.Verdict != plan.VerdictConflict {
+		return ""
+	}
+	return fmt.Sprintf(", written by %q", d.Authors[0].Manager)
+}
