@@ -43,6 +43,9 @@ func (o *askOptions) retry(ctx context.Context, env *Env, text string) error {
 	if v.Unattended {
 		return fmt.Errorf(`no controller is running: start one with "%s packages controller"`, env.Name)
 	}
+	if len(v.Conditions) == 0 {
+		return fmt.Errorf("no controller has started on %s: check that the controller's --namespaces include %s", name, v.Namespace)
+	}
 	if len(v.Without) == 0 && !slices.ContainsFunc(v.Queue, func(t report.QueuedTask) bool { return t.Error != "" && t.Running == nil }) {
 		_, err := fmt.Fprintf(env.Out, "No task of %s is waiting for a retry.\n", name)
 		return err
