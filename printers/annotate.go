@@ -121,9 +121,17 @@ const missingNote = "drift: deleted since the last apply"
 
 func driftAuthors(d plan.Difference) string {
 	if d.AuthorUnknown || len(d.Authors) == 0 {
-		return "author unknown"
+		return unknownAuthor(d)
 	}
-	return "changed by " + bounded(d.Authors)
+	return "changed by " + withLastWrite(d.Authors)
+}
+
+// unknownAuthor describes drift without an author. The cluster never knows who deleted a field.
+func unknownAuthor(d plan.Difference) string {
+	if d.HasDesired && !d.HasLive {
+		return "field deleted, author unknown"
+	}
+	return "author unknown"
 }
 
 // foreignAuthors returns the other managers that wrote the value which a change
@@ -139,12 +147,11 @@ func (o Options) foreignAuthors(d plan.Difference) string {
 	if len(foreign) == 0 {
 		return ""
 	}
-	return "live value set by " + bounded(foreign)
+	return "live value set by " + withLastWrite(foreign)
 }
 
-// bounded lists authors with a time limit. The time in managedFields is the manager's
-// last write, so the manager made the change at that time or before.
-func bounded(authors []compare.Author) string {
+// withLastWrite lists authors with the time of their last write. The change itself may be older.
+func withLastWrite(authors []compare.Author) string {
 	parts := make([]string, len(authors))
 	for i, a := range authors {
 		parts[i] = managerName(a.Manager)
@@ -152,7 +159,7 @@ func bounded(authors []compare.Author) string {
 			parts[i] += " (" + clean(a.Subresource) + ")"
 		}
 		if a.Time != nil {
-			parts[i] += ", at or before " + a.Time.UTC().Format(time.RFC3339)
+			parts[i] += ", last write " + a.Time.UTC().Format(time.RFC3339)
 		}
 	}
 	return strings.Join(parts, "; ")

@@ -21,11 +21,11 @@ func TestComment(t *testing.T) {
 	}{
 		"drift": {
 			plan.Difference{Verdict: plan.VerdictDrift, Authors: []compare.Author{edit}},
-			"drift: changed by kubectl-edit, at or before 2026-03-02T10:30:00Z",
+			"drift: changed by kubectl-edit, last write 2026-03-02T10:30:00Z",
 		},
 		"drift by two": {
 			plan.Difference{Verdict: plan.VerdictDrift, Authors: []compare.Author{edit, scale}},
-			"drift: changed by kubectl-edit, at or before 2026-03-02T10:30:00Z; hpa (scale)",
+			"drift: changed by kubectl-edit, last write 2026-03-02T10:30:00Z; hpa (scale)",
 		},
 		"drift by an unknown manager": {plan.Difference{Verdict: plan.VerdictDrift}, "drift: author unknown"},
 		"a deleted field has no author": {
@@ -51,11 +51,11 @@ func TestComment(t *testing.T) {
 		},
 		"a change that overwrites another manager": {
 			plan.Difference{Verdict: plan.VerdictChange, Authors: []compare.Author{{Manager: "tazuna"}, edit}},
-			"live value set by kubectl-edit, at or before 2026-03-02T10:30:00Z",
+			"live value set by kubectl-edit, last write 2026-03-02T10:30:00Z",
 		},
 		"a name that reads like a sentence": {
-			plan.Difference{Verdict: plan.VerdictDrift, Authors: []compare.Author{{Manager: "me, at or before 1970"}}},
-			`drift: changed by "me, at or before 1970"`,
+			plan.Difference{Verdict: plan.VerdictDrift, Authors: []compare.Author{{Manager: "me, last write 1970"}}},
+			`drift: changed by "me, last write 1970"`,
 		},
 		"a manager without a name": {
 			plan.Difference{Verdict: plan.VerdictDrift, Authors: []compare.Author{{Manager: ""}}},
@@ -146,8 +146,8 @@ func TestAnnotateJoinsCommentsOfALine(t *testing.T) {
 }
 
 func TestUpdateWithoutVisibleChangeGetsNote(t *testing.T) {
-	require.Equal(t, xHeader+"  # the compared values are equal\n", annotated(t, "a: 1", "a: 1"))
-	require.Equal(t, xHeader+"  # the compared values are equal apart from:\n  # .b: not in the files, but kept by m\n",
+	require.Equal(t, xHeader+"  # no line of the object changes\n", annotated(t, "a: 1", "a: 1"))
+	require.Equal(t, xHeader+"  # no line of the object changes\n  # .b: not in the files, but kept by m\n",
 		annotated(t, "a: 1", "a: 1", plan.Difference{
 			Path: ".b", Verdict: plan.VerdictRelease, Authors: []compare.Author{{Manager: "m"}},
 		}))

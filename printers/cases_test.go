@@ -85,7 +85,7 @@ func TestBinaryDataIsPrintedAsBase64(t *testing.T) {
 func drawnUpdate(t *testing.T, before, after map[string]any) string {
 	t.Helper()
 	got := printedUpdate(t, before, after, func(o *Options) { o.LineNumbers, o.Context = false, 0 })
-	return strings.TrimPrefix(got, "@@ update configmap/long-line (v1) cluster @@\n  # the compared values are equal\n")
+	return strings.TrimPrefix(got, "@@ update configmap/long-line (v1) cluster @@\n  # no line of the object changes\n")
 }
 
 func TestInvalidUTF8IsSummarised(t *testing.T) {

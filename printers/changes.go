@@ -117,13 +117,10 @@ func encodeWith(encode func(map[string]any) (string, error), o plan.ObjectReport
 }
 
 func unchangedNote(o plan.ObjectReport) string {
-	switch {
-	case o.Op == plan.OpAdopt:
+	if o.Op == plan.OpAdopt {
 		return "ownership moves to this tool; no value changes"
-	case len(o.Differences) > 0:
-		return "the compared values are equal apart from:"
 	}
-	return "the compared values are equal"
+	return "no line of the object changes"
 }
 
 func (p *printer) row(r row) {

@@ -21,7 +21,7 @@ func TestHeadings(t *testing.T) {
 		},
 	}
 	for want, o := range tests {
-		require.Equal(t, want+"\n  # the compared values are equal\n", printedBlock(t, o))
+		require.Equal(t, want+"\n  # no line of the object changes\n", printedBlock(t, o))
 	}
 }
 

@@ -24,8 +24,8 @@ func TestFieldsPrintsOneLinePerPath(t *testing.T) {
 	require.NoError(t, Fields(r, o))
 	require.Equal(t, `@@ update deployment/web (apps/v1) namespace: shop @@
   drift       .spec.replicas: 5 -> 2  # drift: author unknown
-  remove      .data.old: "x" -> nothing
-  ineffective .spec.x: nothing -> true  # the server undoes this value
+  remove      .data.old: "x" -> <none>
+  ineffective .spec.x: <none> -> true  # the server undoes this value
 `, out.String())
 }
 

@@ -128,7 +128,7 @@ func backward(s string, i, n int) int {
 // value.
 func oneLine(has bool, value any) string {
 	if !has {
-		return "nothing"
+		return notSet
 	}
 	text := compactJSON(value)
 	const limit = 100

@@ -126,7 +126,7 @@ func TestShortenedRandom(t *testing.T) {
 }
 
 func TestOneLine(t *testing.T) {
-	require.Equal(t, "nothing", oneLine(false, nil))
+	require.Equal(t, "<none>", oneLine(false, nil))
 	require.Equal(t, "null", oneLine(true, nil))
 	require.Equal(t, `["<b>",{"a":1}]`, oneLine(true, []any{"<b>", map[string]any{"a": 1}}))
 	require.Equal(t, `"`+strings.Repeat("x", 99)+"… (302 characters)", oneLine(true, strings.Repeat("x", 300)))

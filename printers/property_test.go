@@ -138,7 +138,7 @@ func TestPrintedHunksApply(t *testing.T) {
 		after := mutated(random, before)
 		context := random.Intn(5) - 1
 		printed := printedUpdate(t, before, after, func(o *Options) { o.Context = context })
-		if strings.Contains(printed, "values are equal") {
+		if strings.Contains(printed, "no line of the object changes") {
 			require.Equal(t, fmt.Sprint(before), fmt.Sprint(after))
 			continue
 		}

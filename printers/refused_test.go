@@ -39,8 +39,8 @@ func TestRefusedNamesFieldManagerAndBothValues(t *testing.T) {
 	})
 	require.Equal(t, `@@ refuse service/b (v1) namespace: a @@
   conflict in .spec.type: "operator" (Apply) has "NodePort", the files have "ClusterIP"
-  conflict in .spec.ports[port=80,protocol="TCP"]: "x" (Update), "y z" has {"port":80}, the files have nothing
-  conflict in .spec.externalName: another manager has nothing, the files have "`+strings.Repeat("long", 24)+`lon… (402 characters)
+  conflict in .spec.ports[port=80,protocol="TCP"]: "x" (Update), "y z" has {"port":80}, the files have <none>
+  conflict in .spec.externalName: another manager has <none>, the files have "`+strings.Repeat("long", 24)+`lon… (402 characters)
   # to keep the live value: put it into the files, or remove the field from the files
   # to overwrite it: use --force-conflicts
 `, got, "no red and green lines: nothing of the object is written")

@@ -113,9 +113,9 @@ func (o Options) itemOf(r plan.ObjectReport, c fieldChange) item {
 func (o Options) remarkOn(d plan.Difference) piece {
 	switch d.Verdict {
 	case plan.VerdictDrift:
-		return piece{"drift: " + o.authors(d.Authors), styleDrift}
+		return piece{"drift: " + cmp.Or(o.authors(d.Authors), unknownAuthor(d)), styleDrift}
 	case plan.VerdictConflict:
-		return piece{"conflict: owner " + o.authors(d.Authors), styleBad}
+		return piece{"conflict: owner " + cmp.Or(o.authors(d.Authors), "unknown"), styleBad}
 	case plan.VerdictImmutable:
 		return piece{"immutable", styleBad}
 	case plan.VerdictChange:
@@ -136,7 +136,7 @@ func (o Options) authors(all []compare.Author) string {
 		}
 		parts = append(parts, text)
 	}
-	return cmp.Or(strings.Join(parts, "; "), "author unknown")
+	return strings.Join(parts, "; ")
 }
 
 // head sets the first line of an entry.

@@ -48,6 +48,8 @@ func TestReviewShowsValues(t *testing.T) {
 		"a blank at the end":    {"a", `"a "`, `a → "a "`},
 		"one of many lines":     {`"a\nb\nc\nd\ne\n"`, `"a\nb\nC\nd\ne\n"`, "v, line 3\n        b\n      - c\n      + C\n        d\n\n"},
 		"an inserted item":      {"[a, b, c]", "[x, a, b, c]", "1 change\n    v[0]  + x\n"},
+		"an added number":       {"{a: 1}", "{a: 1, b: 2}", "v.b  <none> → 2\n"},
+		"a removed number":      {"{a: 1, b: 2}", "{a: 1}", "v.b  2 → <none>\n"},
 		"an item with a key":    {"[{name: a, x: 1}]", "[{name: a, x: 2}]", "v[a].x  1 → 2"},
 		"another order":         {"[{name: a}, {name: b}]", "[{name: b}, {name: a}]", "v, order  [a, b] → [b, a]"},
 		"a hidden value":        {`"<-- value not shown (#1)"`, `"<-- value not shown (#2)"`, "changed (hidden)"},

@@ -20,6 +20,7 @@ const (
 	longestChange = 600
 	arrow         = " → "
 	hiddenValue   = "(hidden)"
+	notSet        = "<none>"
 )
 
 // token is a word, a number or a version, or any other character. The limit keeps a change in a
@@ -51,7 +52,7 @@ func quoteUnclear(text, marks string) string {
 	switch {
 	case object.IsMark(text) && strings.HasPrefix(text, "<--") && len(text) < 32:
 		return hiddenValue
-	case text == "" || text == hiddenValue || text != strings.TrimSpace(text) || text != cleanCell(text) || strings.ContainsAny(text, marks+"→"):
+	case text == "" || text == hiddenValue || text == notSet || text != strings.TrimSpace(text) || text != cleanCell(text) || strings.ContainsAny(text, marks+"→"):
 		return strconv.Quote(summariseString(text))
 	}
 	return text
@@ -108,6 +109,10 @@ func (c fieldChange) inline(columns int) styled {
 		}
 		forms = []styled{unstyled(c.before.text()), unstyled("same value")}
 	case c.before.multiline() || c.after.multiline():
+	case !c.before.has && isNumber(after):
+		forms = []styled{{{notSet + arrow, ""}, {after, styleNew}}}
+	case !c.after.has && isNumber(before):
+		forms = []styled{{{before, styleOld}, {arrow + notSet, ""}}}
 	case !c.before.has:
 		forms = []styled{as(styleNew, "+ "+after)}
 	case !c.after.has:
@@ -129,6 +134,11 @@ func (c fieldChange) inline(columns int) styled {
 		}
 	}
 	return nil
+}
+
+// isNumber reports whether a "+" or "-" before the text would look like its sign.
+func isNumber(text string) bool {
+	return strings.IndexAny(text, "-0123456789") == 0
 }
 
 // changedWord shows two texts that differ only at the end of one word, such as the tag of an

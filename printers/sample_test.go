@@ -92,7 +92,7 @@ func driftedDeployment(t testing.TB) plan.ObjectReport {
 			{
 				Path: `.spec.template.spec.containers[name="logs"].image`, Verdict: plan.VerdictDrift,
 				Live: "log:hand", HasLive: true, Desired: "log:7", HasDesired: true,
-				Authors: []compare.Author{author("kubectl-edit"), author("a manager, at or before 1999")},
+				Authors: []compare.Author{author("kubectl-edit"), author("a manager, last write 1999")},
 			},
 			{
 				Path: ".spec.template.spec.nodeSelector.disk", Verdict: plan.VerdictRelease,

@@ -105,7 +105,8 @@ func (s *Status) Print(o Options) error {
 		}
 		p.manifest(m.Manifest, m.Orphan)
 		if len(m.Objects) == 0 {
-			p.line("  (no state)")
+			p.line("  (no state)") // scripts of the original tool look for this line
+			p.note("the record lists no objects: apply the manifest first")
 		} else {
 			p.line(fmt.Sprintf("  %-9s %-20s %s", "STATUS", "KIND", "NAMESPACE/NAME"))
 		}

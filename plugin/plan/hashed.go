@@ -111,7 +111,7 @@ func writtenSince(o compare.Ownership) string {
 		if o.Ours(e.Author) || o.Adopted(e.Author) || e.Author.Subresource != "" || at == nil || at.Before(last) {
 			continue
 		}
-		parts = append(parts, fmt.Sprintf("%s, at or before %s: %s", e.Author.Manager, at.Format(time.RFC3339), pathsOf(e.Fields)))
+		parts = append(parts, fmt.Sprintf("%s, last write %s: %s", e.Author.Manager, at.Format(time.RFC3339), pathsOf(e.Fields)))
 	}
 	switch {
 	case last.IsZero():

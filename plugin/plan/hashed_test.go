@@ -68,7 +68,7 @@ func TestHashed(t *testing.T) {
 		},
 		"changed by others": {
 			live: changed, built: hashedBuilt,
-			reason: "later written by another-user, at or before 2026-01-04T00:00:00Z: .data.a, .data.b, .data.c, and 1 more",
+			reason: "later written by another-user, last write 2026-01-04T00:00:00Z: .data.a, .data.b, .data.c, and 1 more",
 		},
 		"unfinished apply": {live: fixture.Body(t, hashedLive), built: hashedBuilt, begun: true, reason: "its result is unknown"},
 		"without managers": {

@@ -57,10 +57,11 @@ func stateOf(phase Phase, f *finding) api.State {
 func (j *judge) message(state api.State, f *finding) string {
 	head := headOf(j.phase, state, f)
 	if j.phase == PhaseUpdate {
-		head = fmt.Sprintf("Version %s is not installed yet: %s", j.reported.WantedVersion, head)
+		kept := ""
 		if state == api.StateUpdating && j.reported.CurrentVersion != "" {
-			head += fmt.Sprintf(" (the objects of version %s are kept)", j.reported.CurrentVersion)
+			kept = fmt.Sprintf(", and the objects of %s are kept", j.reported.CurrentVersion)
 		}
+		head = fmt.Sprintf("Version %s is not installed yet%s. %s", j.reported.WantedVersion, kept, head)
 	}
 	text := f.message
 	if text == "" && headOf("", "", f) == unknownHead {
