@@ -22,8 +22,10 @@ type Finding struct {
 	Lenient bool
 }
 
-// IsTypo reports whether the finding suggests a similar known word.
-func (f Finding) IsTypo() bool { return strings.Contains(f.Text, suggestion) }
+// IsTypo reports whether the finding suggests a similar known word or another place.
+func (f Finding) IsTypo() bool {
+	return strings.Contains(f.Text, suggestion) || strings.Contains(f.Text, misplacement)
+}
 
 // String returns the finding in one line, which starts with file:line.
 func (f Finding) String() string {

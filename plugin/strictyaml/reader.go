@@ -17,6 +17,7 @@ type Reader struct {
 	File   string
 	Faults []Finding
 	merges int
+	unset  map[string][]string
 	// Lines maps the lines that the parser reads to lines of the file. They differ if the text is
 	// the output of a template. If Lines is nil, they are the same.
 	Lines []int
@@ -74,6 +75,7 @@ func (r *Reader) Mapping(n *yaml.Node, at string, fields ...Field) {
 	if !ok {
 		return
 	}
+	r.rememberUnset(at, fields, pairs)
 	for _, p := range pairs {
 		f, known := lookUp(fields, p.Key.Value)
 		switch {
@@ -81,7 +83,7 @@ func (r *Reader) Mapping(n *yaml.Node, at string, fields ...Field) {
 		case known:
 			f.Read(p.Value, Join(at, f.Key))
 		default:
-			r.Loose(p.Key, at, "unknown field %s%s", strconv.Quote(p.Key.Value), DidYouMean(p.Key.Value, Keys(fields)))
+			r.Loose(p.Key, at, "unknown field %s%s", strconv.Quote(p.Key.Value), r.advise(p.Key.Value, at, fields))
 		}
 	}
 }

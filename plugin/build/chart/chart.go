@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -185,9 +186,19 @@ func ReadValues(data []byte, file string) (map[string]any, error) {
 	}
 	values, err := loader.LoadValues(bytes.NewReader(data))
 	if err != nil {
-		return nil, fmt.Errorf("read values %s: %w", file, err)
+		return nil, valuesError(file, err)
 	}
 	return values, nil
+}
+
+var parserProblem = regexp.MustCompile(`: yaml: line (\d+): (.*)$`)
+
+// valuesError puts the line of a syntax error next to the file, and drops Helm's wrapping.
+func valuesError(file string, err error) error {
+	if m := parserProblem.FindStringSubmatch(err.Error()); m != nil {
+		return fmt.Errorf("read values %s:%s: not YAML: %s", file, m[1], m[2])
+	}
+	return fmt.Errorf("read values %s: %w", file, err)
 }
 
 // MergeValues merges over into base, as Helm merges two values files. It merges maps

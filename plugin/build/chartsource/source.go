@@ -60,7 +60,7 @@ func (s Source) Check() error {
 	case IsOCI(s.Name) && s.Repository != "":
 		return fmt.Errorf("%s is a complete reference: remove the repository", s.Name)
 	case strings.HasPrefix(s.Name, "./") || strings.HasPrefix(s.Name, "../"):
-		return fmt.Errorf("chart %s is a local directory: use \"path: %[1]s\" instead of a chart name", s.Name)
+		return fmt.Errorf("chart %s is a local directory: remove \"chart\", and set \"path: %[1]s\" next to \"type\"", s.Name)
 	case s.Name != "" && !strings.Contains(s.Name, "/") && s.Repository == "":
 		return fmt.Errorf("chart %s: wanted a repository, or %sHOST/REPOSITORY as its name", s.Name, ociPrefix)
 	case s.Repository != "" && !strings.HasPrefix(s.Repository, "http://") && !strings.HasPrefix(s.Repository, "https://"):
