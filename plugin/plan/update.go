@@ -32,6 +32,8 @@ func (p Planner) decideUpdate(ctx context.Context, w *candidate, ready prepared)
 	}
 	if claim.Manifest == "" {
 		o.Notes = append(o.Notes, untracked(w, e.ownership)...)
+	} else if !w.recordExists {
+		o.Notes = append(o.Notes, "manifest "+o.Manifest+" is new: did you mean "+claim.Manifest+"?")
 	}
 	defer func() { o.refuseClaimed(claim, p.Policy.ForceConflicts) }()
 	e.takesOver = !o.Mapping.OnlyPut() && takesOver(o, e)
