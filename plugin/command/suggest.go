@@ -93,6 +93,9 @@ func suggestFlag(cmd *cobra.Command, err error) error {
 	if advice := flagAdvice()[name]; advice != "" && cmd.Flag("manifest") != nil {
 		return fmt.Errorf("%w; %s", err, advice)
 	}
+	if name == "bundle" && (strings.Contains(cmd.Use, " PACKAGE") || strings.Contains(cmd.Use, " DIR")) {
+		return fmt.Errorf("%w; name the directory of the package as an argument", err)
+	}
 	var known []string
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		if !f.Hidden && len(name) > 2 {

@@ -31,7 +31,7 @@ func newLint(env *Env) *cobra.Command {
 It runs the hooks with --config or "hook config" to read their configuration.
 The exit code is 1 for errors, and with --strict also for warnings.
 See docs/packages.md for the rules.`,
-		Args:              oneArg("PACKAGE"),
+		Args:              oneArg("the directory of the package"),
 		ValidArgsFunction: completeDirectory,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.of.bundle = args[0]

@@ -74,7 +74,7 @@ func TestArguments(t *testing.T) {
 		err  string
 	}{
 		{newInit(env), nil, "wanted one argument, NAME, found 0"},
-		{newLint(env), []string{"a", "b"}, "wanted one argument, PACKAGE, found 2"},
+		{newLint(env), []string{"a", "b"}, "wanted one argument, the directory of the package, found 2"},
 		{newBuild(env), nil, "wanted one argument, DIR, found 0"},
 		{newPush(env), nil, "wanted one argument, DIR or LAYOUT, found 0"},
 		{newRender(env), []string{"a.b", "shop"}, "wanted at most one argument, NAMESPACE.INSTANCE, NAMESPACE/INSTANCE, or INSTANCE with -n, found 2"},

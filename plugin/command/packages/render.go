@@ -170,5 +170,5 @@ func withBundleHint(err error, name string) error {
 	if err == nil || !hasDefinition(name) || strings.Contains(err.Error(), "--bundle") {
 		return err
 	}
-	return fmt.Errorf("%q is read as an application name. For the directory, use --bundle %[1]s\n%w", name, err)
+	return fmt.Errorf("%q is a package directory: use --bundle %[1]s\nIf you meant an application with this name: %w", name, err)
 }

@@ -146,7 +146,7 @@ func (r *applications) desired(ctx context.Context, app *api.Application) (Desir
 	d.Registry = repository.Spec.Registry
 	missing, err := r.missing(ctx, d)
 	if missing != nil && meta.IsStatusConditionFalse(repository.Status.Conditions, api.ConditionLastScanSucceeded) {
-		missing.Message += fmt.Sprintf(`; the last scan of the repository failed, see "kubectl describe packagerepository %s"`, d.Repository)
+		missing.Message += fmt.Sprintf(`; %s, see "kubectl describe packagerepository %s"`, status.ScanFailed, d.Repository)
 	}
 	return d, missing, err
 }

@@ -79,6 +79,9 @@ func (a *Applications) others(ctx context.Context, instance string) string {
 	if err != nil || len(all) == 0 {
 		return ""
 	}
+	if i := slices.IndexFunc(all, func(other *api.Application) bool { return other.Name == instance }); i >= 0 {
+		return fmt.Sprintf("; it exists in namespace %s: use -n %[1]s, or the name %[1]s.%s", all[i].Namespace, instance)
+	}
 	var near, names []string
 	for _, other := range all {
 		name := api.InstanceName(other.Namespace, other.Name)
