@@ -118,7 +118,7 @@ func encodeWith(encode func(map[string]any) (string, error), o plan.ObjectReport
 
 func unchangedNote(o plan.ObjectReport) string {
 	if o.Op == plan.OpAdopt {
-		return "ownership moves to this tool; no value changes"
+		return "the object is adopted, and no value changes"
 	}
 	return "no line of the object changes"
 }

@@ -2,9 +2,12 @@ package printers
 
 import (
 	"fmt"
+	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 )
 
 // refused prints an object that can't be written because of a conflict with another
@@ -19,8 +22,8 @@ func (p *printer) refused(o plan.ObjectReport) {
 			continue
 		}
 		contested++
-		p.line("  ", painted(p.paint.bad, fmt.Sprintf("conflict in %s: %s has %s, the files have %s", clean(d.Path),
-			owners(d.Authors), oneLine(d.HasLive, d.Live), oneLine(d.HasDesired, d.Desired))))
+		p.line("  ", painted(p.paint.bad, fmt.Sprintf("conflict in %s: %s %s, the files have %s", clean(d.Path),
+			ownersHave(d.Authors), oneLine(d.HasLive, d.Live), oneLine(d.HasDesired, d.Desired))))
 	}
 	p.noteUnapplied(len(o.Differences) - contested)
 	if tools := plan.OwnersToAdopt(o.Differences); len(tools) > 0 {
@@ -30,6 +33,21 @@ func (p *printer) refused(o plan.ObjectReport) {
 		p.note("to keep the live value: put it into the files, or remove the field from the files")
 		p.note("to overwrite it: use --force-conflicts")
 	}
+}
+
+// ownersHave returns the subject and the verb of a sentence about the owners of a field.
+func ownersHave(authors []compare.Author) string {
+	names := make([]string, len(authors))
+	for i, a := range authors {
+		names[i] = strconv.Quote(a.Manager)
+	}
+	switch names = slices.Compact(names); len(names) {
+	case 0:
+		return "another manager has"
+	case 1:
+		return "field manager " + names[0] + " has"
+	}
+	return "field managers " + strings.Join(names, ", ") + " have"
 }
 
 // blocked prints an object with changes to immutable fields.

@@ -38,8 +38,8 @@ func TestRefusedNamesFieldManagerAndBothValues(t *testing.T) {
 		},
 	})
 	require.Equal(t, `@@ refuse service/b (v1) namespace: a @@
-  conflict in .spec.type: "operator" (Apply) has "NodePort", the files have "ClusterIP"
-  conflict in .spec.ports[port=80,protocol="TCP"]: "x" (Update), "y z" has {"port":80}, the files have <none>
+  conflict in .spec.type: field manager "operator" has "NodePort", the files have "ClusterIP"
+  conflict in .spec.ports[port=80,protocol="TCP"]: field managers "x", "y z" have {"port":80}, the files have <none>
   conflict in .spec.externalName: another manager has <none>, the files have "`+strings.Repeat("long", 24)+`lon… (402 characters)
   # to keep the live value: put it into the files, or remove the field from the files
   # to overwrite it: use --force-conflicts
