@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/remote"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
@@ -169,6 +170,9 @@ func directoryError(arg string) error {
 func withBundleHint(err error, name string) error {
 	if err == nil || !hasDefinition(name) || strings.Contains(err.Error(), "--bundle") {
 		return err
+	}
+	if _, none := errors.AsType[*remote.NoControllerError](err); none {
+		err = errors.New(`no controller is running. Start one with "packages controller"`)
 	}
 	return fmt.Errorf("%q is a package directory: use --bundle %[1]s\nIf you meant an application with this name: %w", name, err)
 }

@@ -17,6 +17,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/catalog"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
 )
 
@@ -176,11 +177,26 @@ func (r *applications) missing(ctx context.Context, d Desired) (*status.Conditio
 	case err != nil:
 		return nil, fmt.Errorf("get ApplicationPackage %s: %w", d.Package, err)
 	}
-	hint := ""
-	if r.client.Get(ctx, types.NamespacedName{Name: api.VersionName(d.Repository, d.Package, "v"+d.Version)}, version) == nil {
-		hint = "; did you mean v" + d.Version + "?"
+	hint, err := r.otherVersions(ctx, d)
+	if err != nil {
+		return nil, err
 	}
 	return pending(status.ReasonVersionNotFound, "repository %s has no version %s of package %s%s", d.Repository, d.Version, d.Package, hint), nil
+}
+
+// otherVersions returns the end of a message about a missing version. It suggests the same version
+// with a "v", or the version of a package directory.
+func (r *applications) otherVersions(ctx context.Context, d Desired) (string, error) {
+	all := &api.ApplicationPackageVersionList{}
+	if err := r.client.List(ctx, all, client.MatchingLabels{api.LabelRepository: d.Repository, api.LabelPackage: d.Package}); err != nil {
+		return "", fmt.Errorf("list the versions of package %s: %w", d.Package, err)
+	}
+	for _, v := range all.Items {
+		if v.Spec.PackageVersion == catalog.DevVersion || v.Spec.PackageVersion == "v"+d.Version {
+			return "; did you mean " + v.Spec.PackageVersion + "?", nil
+		}
+	}
+	return "", nil
 }
 
 func pending(reason, format string, args ...any) *status.Condition {

@@ -245,7 +245,11 @@ func (r *operations) report(ctx context.Context, p *api.PackageRepository, optio
 	if err := r.client.Status().Patch(ctx, p, client.MergeFrom(base)); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("write the status of PackageRepository %s: %w", p.Name, err)
 	}
-	r.log.Info("repository scanned", "repository", p.Name, "full", full, "failed", scanned.message, "new", p.Status.LastNewVersions)
+	if c.Status == metav1.ConditionFalse {
+		r.log.Warn("repository scan failed", "repository", p.Name, "full", full, "error", scanned.message)
+		return nil
+	}
+	r.log.Info("repository scanned", "repository", p.Name, "full", full, "new", p.Status.LastNewVersions)
 	return nil
 }
 

@@ -59,7 +59,7 @@ func (s *Schema) forbidden(e *jsonschema.ValidationError, names []string) []Faul
 	properties, _ := raw["properties"].(map[string]any)
 	var all []Fault
 	for _, name := range names {
-		f := s.fault(e, "forbidden property: it is not declared in the "+string(s.kind)+" schema")
+		f := s.fault(e, "forbidden property, not declared in the "+string(s.kind)+" schema")
 		f.Path = keyOf(append(e.InstanceLocation[:len(e.InstanceLocation):len(e.InstanceLocation)], name))
 		if _, isSetting := s.besides[name]; isSetting && len(e.InstanceLocation) == 0 {
 			f.Text += ", which doesn't extend the settings schema (x-extend)"

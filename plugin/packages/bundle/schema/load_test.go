@@ -101,7 +101,7 @@ properties:
 		"{a: 'no', internal: {}}":          "values: not no (openapi/settings.yaml:11)",
 		"{a: b, internal: {}, x-1: text}":  "values: x-1: wanted integer, found string (openapi/settings.yaml:8)",
 		"{a: b, internal: {d: text}}":      "values: internal.d: wanted boolean, found string (openapi/settings.yaml:10)",
-		"{a: b, internal: {e: 1}}":         "values: internal.e: forbidden property: it is not declared in the values schema (openapi/values.yaml:7)",
+		"{a: b, internal: {e: 1}}":         "values: internal.e: forbidden property, not declared in the values schema (openapi/values.yaml:7)",
 		"{a: 1, internal: {}}":             "values: a: wanted string, found number (openapi/settings.yaml:5)",
 	}
 	for given, want := range tests {
@@ -115,7 +115,7 @@ func TestValuesSchemaMustDeclareSettings(t *testing.T) {
 	set, findings := Load(parent, valuesFile("# mine\nproperties: {b: {type: string}, d: {type: string}}\npatternProperties: {^c: {}}\n"))
 	assert.Equal(t, "openapi/values.yaml:2: warning: values include the settings, but this schema doesn't allow a: add x-extend: {schema: settings.yaml}", lines(findings))
 	assert.EqualError(t, set.Values.Validate(t.Context(), value(t, "{a: x}"), Check{}),
-		"values: a: forbidden property: it is not declared in the values schema, which doesn't extend the settings schema (x-extend) (openapi/values.yaml:2)")
+		"values: a: forbidden property, not declared in the values schema, which doesn't extend the settings schema (x-extend) (openapi/values.yaml:2)")
 
 	_, findings = Load(parent, valuesFile("additionalProperties: true\n"))
 	assert.Empty(t, findings)

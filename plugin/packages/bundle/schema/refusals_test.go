@@ -11,7 +11,7 @@ import (
 func TestUndeclaredSettingIsRefused(t *testing.T) {
 	s := settings(t, "type: object\nproperties:\n  replicas: {type: integer}\n")
 	assert.EqualError(t, s.Validate(t.Context(), value(t, "{replica: 2}"), Check{}),
-		"settings: replica: forbidden property: it is not declared in the settings schema; did you mean replicas? (openapi/settings.yaml:1)")
+		"settings: replica: forbidden property, not declared in the settings schema; did you mean replicas? (openapi/settings.yaml:1)")
 }
 
 func TestImmutableSettingCannotChange(t *testing.T) {

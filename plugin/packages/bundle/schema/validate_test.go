@@ -70,7 +70,7 @@ properties:
 		"{host: web, either: []}":                  "either: matches none of the alternatives: (1) wanted string, found array, (2) wanted integer, found array (openapi/settings.yaml:24)",
 		"{host: web, net: 10.0.0.0}":               "net: wanted text in the format cidr (openapi/settings.yaml:26)",
 		"{host: web, odd: 2}":                      "odd: must not match the schema under not (openapi/settings.yaml:25)",
-		"{host: web, hosts: a}":                    "hosts: forbidden property: it is not declared in the settings schema; did you mean host? (openapi/settings.yaml:2)",
+		"{host: web, hosts: a}":                    "hosts: forbidden property, not declared in the settings schema; did you mean host? (openapi/settings.yaml:2)",
 	}
 	for given, want := range bad {
 		t.Run(given, func(t *testing.T) {
@@ -89,7 +89,7 @@ func TestValidateReportsAllFaults(t *testing.T) {
   a: wanted integer, found string (openapi/settings.yaml:3)
   b[0]: wanted integer, found string (openapi/settings.yaml:4)
   b[2]: wanted integer, found string (openapi/settings.yaml:4)
-  c: forbidden property: it is not declared in the settings schema (openapi/settings.yaml:1)`)
+  c: forbidden property, not declared in the settings schema (openapi/settings.yaml:1)`)
 }
 
 // TestFaultsNeverQuoteValues checks that messages never contain the invalid value.

@@ -14,8 +14,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
 )
 
-// devVersion is the version of sources that don't name one.
-const devVersion = "dev"
+// DevVersion is the version of sources that don't name one.
+const DevVersion = "dev"
 
 // directory is a catalog in a directory: the sources of one package, or subdirectories with
 // sources and OCI layouts.
@@ -51,6 +51,9 @@ func (d directory) places(ctx context.Context) (all []place, ignored []repositor
 		return []place{*p}, nil, nil
 	}
 	entries, err := os.ReadDir(d.path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil, fmt.Errorf("directory %s not found. Correct spec.registry.repo", d.path)
+	}
 	if err != nil {
 		return nil, nil, fmt.Errorf("packages in %s: %w", d.path, err)
 	}
@@ -162,7 +165,7 @@ func (d directory) metadata(ctx context.Context, dir string) (*bundle.Metadata, 
 		SettingsSchema: p.SettingsSchema, ValuesSchema: p.ValuesSchema, Conversions: p.Conversions,
 	}
 	if m.Version == "" {
-		m.Version = devVersion
+		m.Version = DevVersion
 	}
 	return m, p.Close() // m holds everything in memory
 }
@@ -181,7 +184,7 @@ func (d directory) Bundle(ctx context.Context, name, version string) (*source.Pa
 		return nil, err
 	}
 	if opened.Definition.Version == "" {
-		opened.Definition.Version = devVersion
+		opened.Definition.Version = DevVersion
 	}
 	if opened.Definition.Version != version {
 		return nil, errors.Join(

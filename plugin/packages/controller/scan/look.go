@@ -50,10 +50,10 @@ const parallel = 4
 func Look(ctx context.Context, from Lister) (Found, error) {
 	offer, err := from.Packages(ctx)
 	if err != nil {
-		return Found{}, fmt.Errorf("list the packages: %w", err)
+		return Found{}, fmt.Errorf("can't list the packages: %w", err)
 	}
 	if n := len(offer.Names); n > MaxPackages {
-		return Found{}, fmt.Errorf("list the packages: wanted at most %d, found %d", MaxPackages, n)
+		return Found{}, fmt.Errorf("can't list the packages: wanted at most %d, found %d", MaxPackages, n)
 	}
 	found := Found{Packages: make([]PackageFound, len(offer.Names)), Ignored: offer.Ignored}
 	group := errgroup.Group{}

@@ -124,7 +124,7 @@ func TestLook(t *testing.T) {
 	assert.Empty(t, r.Broken())
 	assert.Equal(t, "no metadata", r.Report.Failed[0].Errors[0].Message)
 	_, err = Look(t.Context(), lister{})
-	require.ErrorContains(t, err, "list the packages: refused")
+	require.ErrorContains(t, err, "can't list the packages: refused")
 	ctx, cancel := context.WithCancelCause(t.Context())
 	cancel(errors.New("it took too long"))
 	_, err = Look(ctx, l)
@@ -191,7 +191,7 @@ func TestScanLimitsPackagesAndVersions(t *testing.T) {
 	assert.Equal(t, "versions: wanted at most 2000, found 2001", r.Broken()[0].Errors[0].Message)
 	many.packages["one-more"] = nil
 	_, err = Look(t.Context(), many)
-	require.EqualError(t, err, "list the packages: wanted at most 2000, found 2001")
+	require.EqualError(t, err, "can't list the packages: wanted at most 2000, found 2001")
 }
 
 func TestMetadata(t *testing.T) {

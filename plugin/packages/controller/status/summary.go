@@ -65,6 +65,9 @@ func (j *judge) message(state api.State, f *finding) string {
 		head = fmt.Sprintf("Version %s is not installed yet%s. %s", j.reported.WantedVersion, kept, head)
 	}
 	text := f.message
+	if f.reason == ExternalSettingsInvalid {
+		text = strings.TrimPrefix(text, "settings: ") // the head names them
+	}
 	if text == "" && headOf("", "", f) == unknownHead {
 		text = f.reason
 	}

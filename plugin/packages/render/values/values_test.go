@@ -173,8 +173,8 @@ func TestPatchNextToAnUndeclaredField(t *testing.T) {
 	s := sources(t, settingsSchema, valuesSchema)
 	_, _, err := s.Patch(t.Context(), value(t, "{internal: {count: 1}}"),
 		patch(t, `[{"op": "add", "path": "/internal/states", "value": "up"}]`))
-	assert.EqualError(t, err, "values patch: values: internal.states: forbidden property: "+
-		"it is not declared in the values schema; did you mean state? (openapi/values.yaml:5)")
+	assert.EqualError(t, err, "values patch: values: internal.states: forbidden property, "+
+		"not declared in the values schema; did you mean state? (openapi/values.yaml:5)")
 }
 
 func TestRemoveOfAnAbsentPath(t *testing.T) {
