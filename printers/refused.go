@@ -27,10 +27,10 @@ func (p *printer) refused(o plan.ObjectReport) {
 	}
 	p.noteUnapplied(len(o.Differences) - contested)
 	if tools := plan.OwnersToAdopt(o.Differences); len(tools) > 0 {
-		p.note("to resolve: use --adopt to take over the fields that " + strings.Join(tools, " and ") + " applied server-side")
+		p.note("to take over the fields that " + strings.Join(tools, " and ") + " applied server-side, and overwrite their values: use --adopt")
 	}
 	if contested > 0 {
-		p.note("to keep the live value: put it into the files, or remove the field from the files")
+		p.note("to keep the live value: put it into your files or chart values, or remove the field there")
 		p.note("to overwrite it: use --force-conflicts")
 	}
 }
@@ -89,7 +89,7 @@ func (p *printer) reason(text string) {
 
 func (p *printer) noteUnapplied(n int) {
 	if n > 0 {
-		p.note("not applied, and not shown: " + count(n, "difference") + " of this object")
+		p.note("the object isn't applied, so this view omits " + count(n, "other difference"))
 	}
 }
 

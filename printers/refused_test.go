@@ -41,13 +41,13 @@ func TestRefusedNamesFieldManagerAndBothValues(t *testing.T) {
   conflict in .spec.type: field manager "operator" has "NodePort", the files have "ClusterIP"
   conflict in .spec.ports[port=80,protocol="TCP"]: field managers "x", "y z" have {"port":80}, the files have <none>
   conflict in .spec.externalName: another manager has <none>, the files have "`+strings.Repeat("long", 24)+`lon… (402 characters)
-  # to keep the live value: put it into the files, or remove the field from the files
+  # to keep the live value: put it into your files or chart values, or remove the field there
   # to overwrite it: use --force-conflicts
 `, got, "no red and green lines: nothing of the object is written")
 }
 
 func TestRefusedSuggestsAdoptForServerSideOwners(t *testing.T) {
-	const hint = "  # to resolve: use --adopt to take over the fields that helm applied server-side\n"
+	const hint = "  # to take over the fields that helm applied server-side, and overwrite their values: use --adopt\n"
 	refused := func(by compare.Author) string {
 		return printedBlock(t, plan.ObjectReport{Op: plan.OpRefuse, Differences: []plan.Difference{conflict(".b", int64(1), int64(2), by)}})
 	}
@@ -70,7 +70,7 @@ func TestRefusedCountsOtherDifferences(t *testing.T) {
 	got := printedBlock(t, plan.ObjectReport{
 		Op: plan.OpRefuse, Differences: []plan.Difference{conflict(".b", int64(1), int64(2)), other, other},
 	})
-	require.Contains(t, got, "  # not applied, and not shown: 2 differences of this object\n")
+	require.Contains(t, got, "  # the object isn't applied, so this view omits 2 other differences\n")
 }
 
 func TestBlockedSuggestsFixForEachKind(t *testing.T) {

@@ -153,6 +153,7 @@ func (e *entry) head(changes []fieldChange, destroys bool) {
 		}
 	case plan.OpUpdate:
 		set("~", styleUpdate, attentionChange, unstyled(count(len(changes), "change")))
+		e.countDrift(" (%d drifted)")
 		if slices.ContainsFunc(changes, func(c fieldChange) bool { return c.restartsPods(r) }) {
 			e.facts = append(e.facts, piece{Text: ", restarts Pods"})
 		}
@@ -180,8 +181,15 @@ func (e *entry) head(changes []fieldChange, destroys bool) {
 	default:
 		set("=", styleNote, attentionChange, unstyled("unchanged"))
 	}
+	if r.Op != plan.OpUpdate {
+		e.countDrift(", %d drifted")
+	}
+}
+
+// countDrift adds the number of drifted fields to the first line, if there are any.
+func (e *entry) countDrift(format string) {
 	if e.drift > 0 {
-		e.attention, e.facts = max(e.attention, attentionDrift), append(e.facts, piece{fmt.Sprintf(", %d drift", e.drift), styleDrift})
+		e.attention, e.facts = max(e.attention, attentionDrift), append(e.facts, piece{fmt.Sprintf(format, e.drift), styleDrift})
 	}
 }
 

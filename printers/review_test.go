@@ -68,7 +68,7 @@ func TestSharedChangesNeverHideDrift(t *testing.T) {
 	all[7].Differences = []plan.Difference{{Path: ".v", Verdict: plan.VerdictDrift}}
 	text := shownBy(t, Review, 120, all...)
 	assert.Contains(t, text, "The same change in 999 objects")
-	assert.Regexp(t, `shop/o7 +1 change, 1 drift\n  \* v  1.0 → 2.0  drift: author unknown`, text)
+	assert.Regexp(t, `shop/o7 +1 change \(1 drifted\)\n  \* v  1.0 → 2.0  drift: author unknown`, text)
 	assert.Less(t, strings.Count(text, "\n"), 10)
 }
 

@@ -3,7 +3,9 @@ package build
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
 	"slices"
 	"strings"
@@ -143,6 +145,9 @@ func mergedValues(files []string, read func(string) ([]byte, error), inline []by
 	all := map[string]any{}
 	for _, file := range files {
 		data, err := read(file)
+		if errors.Is(err, fs.ErrNotExist) {
+			return nil, fmt.Errorf("values file %s not found. Its path is relative to the file that lists it", ShownPath(file))
+		}
 		if err != nil {
 			return nil, fmt.Errorf("read values: %w", err)
 		}

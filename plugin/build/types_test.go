@@ -183,7 +183,7 @@ dependencies: [{name: redis, version: "1"}]
 	_, err := Builder{}.Build(t.Context(), entry(t, dir, "{name: a, type: helm, path: needy}"))
 	require.ErrorContains(t, err, "its dependency redis is not in charts/: run `helm dependency build`")
 	_, err = Builder{}.Build(t.Context(), entry(t, dir, "{name: a, type: helm, path: web, helm: {valueFiles: [none.yaml]}}"))
-	require.ErrorContains(t, err, "read values: open ")
+	require.ErrorContains(t, err, "none.yaml not found. Its path is relative to the file that lists it")
 	_, err = Builder{}.Build(t.Context(), entry(t, dir, "{name: a, type: helm, helm: {chart: web, repository: 'https://x.invalid', auth: {passwordEnv: NOT_SET}}}"))
 	require.ErrorContains(t, err, "auth: the environment variable NOT_SET is not set")
 

@@ -37,8 +37,8 @@ Exit codes: 0 no difference, 1 differences, 2 an error.`,
 		Example: fmt.Sprintf(`  # the tazuna.yaml of this directory
   %[1]s diff
 
-  # plain files, without a record
-  %[1]s diff -f manifests/ -R`, env.Name),
+  # plain files, compared with the last apply of the manifest "web"
+  %[1]s diff -f manifests/ -R --manifest web`, env.Name),
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}

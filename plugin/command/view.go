@@ -56,7 +56,7 @@ func (o *viewOptions) addTextFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	o.given = f.Changed
 	f.StringVar(&o.view, "view", "", "Layout of the diff: changes (default on a terminal), text (lines of YAML, default elsewhere), fields (one line for each path), server (the whole live object against the server's dry run)")
-	f.IntVar(&o.context, "context-lines", 2, "Unchanged lines around a change (1 in the view changes); -1 shows all")
+	f.IntVar(&o.context, "context-lines", 2, "Number of unchanged lines around a change, or -1 for all. With --view changes, the default is 1")
 	f.BoolVar(&o.lineNumbers, "line-numbers", true, "Number the lines of a diff")
 	f.BoolVar(&o.summary, "summary", false, "List the objects without their changes")
 	f.BoolVar(&o.explain, "explain", false, "Explain why each difference is reported")

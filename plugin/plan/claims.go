@@ -56,7 +56,8 @@ func (p Planner) claimOnNew(ctx context.Context, w *candidate) (Claim, error) {
 
 // refuseClaimed refuses to change an object that another manifest tracks with different
 // content, unless the user forces it. Both may track the object while their content is equal.
-func (o *Object) refuseClaimed(claim Claim, force bool) {
+// If the object's own manifest is new, its name may be mistyped.
+func (o *Object) refuseClaimed(claim Claim, force, isNew bool) {
 	changes := func(d Difference) bool { return d.Verdict != VerdictRelease }
 	onlyLabel := (o.Op == OpAdopt || o.Op == OpUpdate && len(o.Differences) > 0) && o.Patch == nil && !slices.ContainsFunc(o.Differences, changes)
 	switch {
@@ -69,6 +70,9 @@ func (o *Object) refuseClaimed(claim Claim, force bool) {
 	case o.Op == OpUpdate || o.Op == OpAdopt || o.Op == OpReplace:
 		o.Op, o.Patch = OpRefuse, nil
 		o.Reason = fmt.Sprintf("manifest %s tracks it with different content: remove it from one of the two manifests, or take it over with --force-conflicts", claim.Manifest)
+		if isNew {
+			o.Reason = fmt.Sprintf("manifest %s is new: did you mean %s? If not, %s", o.Manifest, claim.Manifest, o.Reason)
+		}
 	}
 }
 
@@ -84,7 +88,7 @@ func (p Planner) refuseLost(ctx context.Context, w *candidate) error {
 	if err != nil || claim.ContentHash != "" && claim.ContentHash == o.ContentHash {
 		return err
 	}
-	o.refuseClaimed(claim, p.Policy.ForceConflicts)
+	o.refuseClaimed(claim, p.Policy.ForceConflicts, false)
 	return nil
 }
 

@@ -32,10 +32,8 @@ func (p Planner) decideUpdate(ctx context.Context, w *candidate, ready prepared)
 	}
 	if claim.Manifest == "" {
 		o.Notes = append(o.Notes, untracked(w, e.ownership)...)
-	} else if !w.recordExists {
-		o.Notes = append(o.Notes, "manifest "+o.Manifest+" is new: did you mean "+claim.Manifest+"?")
 	}
-	defer func() { o.refuseClaimed(claim, p.Policy.ForceConflicts) }()
+	defer func() { o.refuseClaimed(claim, p.Policy.ForceConflicts, !w.recordExists) }()
 	e.takesOver = !o.Mapping.OnlyPut() && takesOver(o, e)
 	e.adopts = w.tracked && (e.takesOver || !o.Mapping.OnlyPut() && w.joins(e.ownership, claim))
 	if len(e.cmp.Findings) == 0 && !e.cmp.Suspect && !e.adopts {
