@@ -24,8 +24,9 @@ func New(env *Env) *cobra.Command {
 		Aliases: []string{"package"},
 		Short:   "Write, publish, run and inspect application packages",
 		Long: `Creates, lints, renders and publishes application packages (package.yaml, schemas,
-templates, hooks), and tests their hooks. These commands need no cluster. Other commands
-inspect the controller that runs applications. See docs/packages.md.`,
+templates, hooks), and tests their hooks. init, lint, build, push and commands with --bundle
+need no cluster. The other commands run or inspect applications in a cluster.
+See docs/packages.md.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}

@@ -49,7 +49,7 @@ func (r *repositories) Reconcile(ctx context.Context, request reconcile.Request)
 	base := p.DeepCopy()
 	if controllerutil.AddFinalizer(p, api.FinalizerRepository) {
 		if err := r.client.Patch(ctx, p, client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{})); err != nil {
-			return reconcile.Result{}, client.IgnoreNotFound(fmt.Errorf("add the finalizer to PackageRepository %s: %w", p.Name, err))
+			return reconcile.Result{}, ignoreStale(fmt.Errorf("add the finalizer to PackageRepository %s: %w", p.Name, err))
 		}
 	}
 	if err := r.phase(ctx, p, api.PhaseActive, p.Status.Message); err != nil {
@@ -226,7 +226,7 @@ func (r *repositories) remove(ctx context.Context, p *api.PackageRepository) err
 			return nil
 		}
 		err := r.client.Patch(ctx, p, client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{}))
-		return client.IgnoreNotFound(err)
+		return ignoreStale(err)
 	}
 	message := fmt.Sprintf("deleting %d versions", len(list.Items))
 	if len(used) > 0 {

@@ -80,6 +80,9 @@ func (o Opener) Open(ctx context.Context, where string) (*Package, error) {
 		return nil, fmt.Errorf("package %s: no such directory", where)
 	}
 	ref, err := registry.ParseReference(where)
+	if err != nil && !strings.ContainsAny(where, ":@") {
+		return nil, fmt.Errorf("package %s: no such directory. Name a directory, oci:DIR[:TAG] or HOST/REPOSITORY:TAG", where)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("package %s: no such directory, and not a valid reference: %w", where, err)
 	}
