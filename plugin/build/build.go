@@ -15,6 +15,7 @@ type EmptyError struct {
 	Manifest, Path string
 	// Reason describes where Build looked for objects. It may be empty.
 	Reason string
+	hint   string
 }
 
 // Error names the manifest and the flag that allows an empty one.
@@ -23,7 +24,7 @@ func (e *EmptyError) Error() string {
 	if e.Reason != "" {
 		text += ": " + e.Reason
 	}
-	return text + ". If that is intended, use --allow-empty"
+	return text + ". If that is intended, use --allow-empty" + e.hint
 }
 
 // content is what one source provides: objects, kapp rules, releases and text.
@@ -73,10 +74,10 @@ func (b Builder) Build(ctx context.Context, m Manifest) (Result, error) {
 	b.decrypted = &decrypted{}
 	set, err := t.build(ctx, b, m)
 	if err != nil {
-		return Result{}, fmt.Errorf("build %s: %w", named(m.Name, m.Path), b.withoutSecrets(err))
+		return Result{}, fmt.Errorf("build %s: %w%s", named(m.Name, m.Path), b.withoutSecrets(err), valuesHint(m))
 	}
 	if set.empty() && !m.AllowEmpty {
-		return Result{}, &EmptyError{Manifest: m.Name, Path: m.Path, Reason: emptyReason(m)}
+		return Result{}, &EmptyError{Manifest: m.Name, Path: m.Path, Reason: emptyReason(m), hint: valuesHint(m)}
 	}
 	if set.empty() { // the caller allows that
 		set.emptyFiles = nil
@@ -93,7 +94,7 @@ func named(name, path string) string {
 	switch path = ShownPath(path); {
 	case name == "":
 		return path
-	case path == "":
+	case path == "" || path == name:
 		return "manifest " + name
 	}
 	return fmt.Sprintf("manifest %s (%s)", name, path)

@@ -236,3 +236,11 @@ func emptyReason(m Manifest) string {
 	}
 	return "no .yaml, .yml or .json file in the directory has an object. Subdirectories are only read with recursive: true or -R"
 }
+
+// valuesHint returns the end of an error about a file that -f may have named as with Helm.
+func valuesHint(m Manifest) string {
+	if name := filepath.Base(m.Path); m.Type != TypeYAML || !strings.HasPrefix(name, "values") || filepath.Ext(name) == "" {
+		return ""
+	}
+	return "\nIf the file has the values of a chart, list it in helm.valueFiles of a tazuna.yaml"
+}

@@ -56,7 +56,7 @@ type validateLevel string
 
 func addValidateFlag(cmd *cobra.Command, s *run.Source) {
 	s.Validate = "strict"
-	cmd.Flags().Var((*validateLevel)(&s.Validate), "validate", "Handling of fields that their kind doesn't declare: strict (fail), warn (drop with a warning), ignore (drop)")
+	cmd.Flags().Var((*validateLevel)(&s.Validate), "validate", "Handling of unknown fields: strict (fail), warn (drop with a warning), ignore (drop)")
 }
 
 func (v *validateLevel) String() string { return string(*v) }

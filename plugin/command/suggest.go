@@ -33,14 +33,26 @@ func otherFlags() map[string]string {
 	}
 }
 
-// flagAdvice has the advice for flags that users expect, and that have no equivalent flag.
-func flagAdvice() map[string]string {
-	const values = "set the values of a chart in tazuna.yaml, with helm.values or helm.valueFiles"
-	return map[string]string{
-		"set": values, "values": values,
-		"server-side": "remove it, because every apply is server-side",
-		"save":        `use "plan --save FILE" to save a plan`,
+// flagAdvice has the advice for flags that users expect on a command, and that have no equivalent.
+func flagAdvice(cmd *cobra.Command) map[string]string {
+	const (
+		values   = "set the values of a chart in tazuna.yaml, with helm.values or helm.valueFiles"
+		settings = "put the settings in a file, and use --settings FILE"
+	)
+	advice := map[string]string{}
+	if strings.Contains(cmd.Use, " PACKAGE") || strings.Contains(cmd.Use, " DIR") {
+		advice["bundle"] = "name the directory of the package as an argument"
 	}
+	if cmd.Flag("settings") != nil {
+		advice["set"], advice["values"] = settings, settings
+	}
+	if cmd.Flag("manifest") != nil {
+		advice["set"], advice["values"] = values, values
+		advice["server-side"] = "remove it, because every apply is server-side"
+		advice["save"] = `use "plan --save FILE" to save a plan`
+		advice["detailed-exitcode"] = "remove it, because diff always exits with 1 for differences and with 2 for an error"
+	}
+	return advice
 }
 
 // suggestCommands makes every group of commands answer an unknown word with the nearest command.
@@ -90,11 +102,8 @@ func suggestFlag(cmd *cobra.Command, err error) error {
 	if equivalent := otherFlags()[name]; cmd.Flag(equivalent) != nil {
 		return fmt.Errorf("%w; did you mean %q?", err, "--"+equivalent)
 	}
-	if advice := flagAdvice()[name]; advice != "" && cmd.Flag("manifest") != nil {
+	if advice := flagAdvice(cmd)[name]; advice != "" {
 		return fmt.Errorf("%w; %s", err, advice)
-	}
-	if name == "bundle" && (strings.Contains(cmd.Use, " PACKAGE") || strings.Contains(cmd.Use, " DIR")) {
-		return fmt.Errorf("%w; name the directory of the package as an argument", err)
 	}
 	var known []string
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {

@@ -56,8 +56,7 @@ func (p Planner) claimOnNew(ctx context.Context, w *candidate) (Claim, error) {
 
 // refuseClaimed refuses to change an object that another manifest tracks with different
 // content, unless the user forces it. Both may track the object while their content is equal.
-// If the object's own manifest is new, its name may be mistyped.
-func (o *Object) refuseClaimed(claim Claim, force, isNew bool) {
+func (o *Object) refuseClaimed(claim Claim, force bool) {
 	changes := func(d Difference) bool { return d.Verdict != VerdictRelease }
 	onlyLabel := (o.Op == OpAdopt || o.Op == OpUpdate && len(o.Differences) > 0) && o.Patch == nil && !slices.ContainsFunc(o.Differences, changes)
 	switch {
@@ -69,11 +68,24 @@ func (o *Object) refuseClaimed(claim Claim, force, isNew bool) {
 		}
 	case o.Op == OpUpdate || o.Op == OpAdopt || o.Op == OpReplace:
 		o.Op, o.Patch = OpRefuse, nil
-		o.Reason = fmt.Sprintf("manifest %s tracks it with different content: remove it from one of the two manifests, or take it over with --force-conflicts", claim.Manifest)
-		if isNew {
-			o.Reason = fmt.Sprintf("manifest %s is new: did you mean %s? If not, %s", o.Manifest, claim.Manifest, o.Reason)
+		o.Reason = fmt.Sprintf("manifest %s tracks the object with different content: remove the object from one of the two manifests, or take it over with --force-conflicts", claim.Manifest)
+	}
+}
+
+// mistypedManifests warns about manifests without a record whose refused objects belong to another
+// manifest.
+func mistypedManifests(list []*candidate) []string {
+	var out []string
+	for _, w := range list {
+		if w.recordExists || w.claimant == "" || w.out.Op != OpRefuse {
+			continue
+		}
+		text := fmt.Sprintf("manifest %s has no record, and has objects of manifest %s. Did you mean %[2]s?", w.out.Manifest, w.claimant)
+		if !slices.Contains(out, text) {
+			out = append(out, text)
 		}
 	}
+	return out
 }
 
 // refuseLost refuses to change a recorded object whose label shows that another manifest took it
@@ -88,7 +100,7 @@ func (p Planner) refuseLost(ctx context.Context, w *candidate) error {
 	if err != nil || claim.ContentHash != "" && claim.ContentHash == o.ContentHash {
 		return err
 	}
-	o.refuseClaimed(claim, p.Policy.ForceConflicts, false)
+	o.refuseClaimed(claim, p.Policy.ForceConflicts)
 	return nil
 }
 

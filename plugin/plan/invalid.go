@@ -74,7 +74,7 @@ func (o *Object) invalidAnswer(err error) error {
 // most errors.
 func Advice(err error, body map[string]any) string {
 	if MissingNamespace(err) {
-		return ": create the namespace, or add it to the files"
+		return ": check its name, create it, or add it to the files"
 	}
 	return Oversized(err, body)
 }

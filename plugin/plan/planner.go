@@ -122,7 +122,7 @@ func (p Planner) Plan(ctx context.Context, inputs []Input) (*Plan, error) {
 		o.secrets = out.secrets
 	}
 	p.noteDeletedContents(ctx, out, inputs)
-	out.Warnings = append(out.Warnings, items.warnings...)
+	out.Warnings = slices.Concat(out.Warnings, items.warnings, mistypedManifests(items.candidates))
 	out.checkOrder()
 	return out, nil
 }
@@ -168,7 +168,9 @@ type candidate struct {
 	tracked bool
 	// recordExists is set if the record is already in the cluster.
 	recordExists bool
-	schema       *cluster.Schema
+	// claimant is another manifest whose record lists the object.
+	claimant string
+	schema   *cluster.Schema
 	// proven is set if the metadata alone showed that the object is unchanged.
 	proven bool
 	// run has the ApplySet labels of all manifests of the run.

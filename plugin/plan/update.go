@@ -30,10 +30,10 @@ func (p Planner) decideUpdate(ctx context.Context, w *candidate, ready prepared)
 			return err
 		}
 	}
-	if claim.Manifest == "" {
+	if w.claimant = claim.Manifest; claim.Manifest == "" {
 		o.Notes = append(o.Notes, untracked(w, e.ownership)...)
 	}
-	defer func() { o.refuseClaimed(claim, p.Policy.ForceConflicts, !w.recordExists) }()
+	defer func() { o.refuseClaimed(claim, p.Policy.ForceConflicts) }()
 	e.takesOver = !o.Mapping.OnlyPut() && takesOver(o, e)
 	e.adopts = w.tracked && (e.takesOver || !o.Mapping.OnlyPut() && w.joins(e.ownership, claim))
 	if len(e.cmp.Findings) == 0 && !e.cmp.Suspect && !e.adopts {

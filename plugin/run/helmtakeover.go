@@ -40,6 +40,9 @@ func (p *Prepared) takeOverReleases(ctx context.Context, policy plan.Policy) ([]
 	inputs := slices.Clone(p.inputs)
 	var out []helmTakeover
 	for i := range inputs {
+		if policy.AdoptApplied && !inputs[i].Record.Exists {
+			p.noteUnknownReleases(inputs[i].Manifest)
+		}
 		for _, key := range p.helmReleasesOf(inputs[i].Manifest) {
 			t, err := p.planTakeover(ctx, inputs[i].Manifest, key, policy.AdoptApplied)
 			if err != nil {
@@ -69,6 +72,16 @@ func (p *Prepared) helmReleasesOf(manifest string) []releaseKey {
 	return out
 }
 
+// noteUnknownReleases names the releases of a manifest that --adopt can't take over from Helm.
+func (p *Prepared) noteUnknownReleases(manifest string) {
+	built, _ := p.resultOf(manifest)
+	for _, r := range built.Releases {
+		if key := p.keyOf(r); !p.helmReleases[key] && p.loaded.Selected[manifest] {
+			p.host.note("manifest %s: found no Helm release %s in namespace %s. To take one over, check the release's name and namespace", manifest, key.name, key.namespace)
+		}
+	}
+}
+
 // planTakeover reads a release. It returns nil if the release stays with Helm, and prints why.
 func (p *Prepared) planTakeover(ctx context.Context, manifest string, key releaseKey, adopt bool) (*helmTakeover, error) {
 	found := fmt.Sprintf("manifest %s: Helm has installed release %s in namespace %s", manifest, key.name, key.namespace)
@@ -80,7 +93,7 @@ func (p *Prepared) planTakeover(ctx context.Context, manifest string, key releas
 		p.host.warn("%s, but the release can't be read: %v. Objects that were removed from the chart can't be found.", found, err)
 		return nil, nil
 	case stored.ServerSide && !adopt:
-		p.host.note("%s and owns the fields of its objects: use --adopt to take them over", found)
+		p.host.note("%s and owns the fields of its objects: use --adopt to take them over. Without it, the release stays with Helm", found)
 		return nil, nil
 	}
 	p.host.note("%s: apply takes over its objects, and Helm will no longer list it", found)

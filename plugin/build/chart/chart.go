@@ -196,7 +196,7 @@ var parserProblem = regexp.MustCompile(`: yaml: line (\d+): (.*)$`)
 // valuesError puts the line of a syntax error next to the file, and drops Helm's wrapping.
 func valuesError(file string, err error) error {
 	if m := parserProblem.FindStringSubmatch(err.Error()); m != nil {
-		return fmt.Errorf("read values %s:%s: not YAML: %s", file, m[1], m[2])
+		return fmt.Errorf("%s:%s: not YAML: %s", file, m[1], m[2])
 	}
 	return fmt.Errorf("read values %s: %w", file, err)
 }

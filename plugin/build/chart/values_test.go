@@ -144,5 +144,5 @@ func TestReadAndMergeValues(t *testing.T) {
 	assert.Equal(t, float64(3), base["a"].(map[string]any)["b"], "nothing is shared")
 
 	_, err = ReadValues([]byte("a: ["), "base.yaml")
-	assert.EqualError(t, err, "read values base.yaml:1: not YAML: did not find expected node content")
+	assert.EqualError(t, err, "base.yaml:1: not YAML: did not find expected node content")
 }
