@@ -146,10 +146,14 @@ func (r *applications) desired(ctx context.Context, app *api.Application) (Desir
 	}
 	d.Registry = repository.Spec.Registry
 	missing, err := r.missing(ctx, d)
-	if missing != nil && meta.IsStatusConditionFalse(repository.Status.Conditions, api.ConditionLastScanSucceeded) {
+	if missing != nil && scanFailed(repository) {
 		missing.Message += fmt.Sprintf(`; %s, see "kubectl describe packagerepository %s"`, status.ScanFailed, d.Repository)
 	}
 	return d, missing, err
+}
+
+func scanFailed(p *api.PackageRepository) bool {
+	return meta.IsStatusConditionFalse(p.Status.Conditions, api.ConditionLastScanSucceeded)
 }
 
 // missing returns a condition if the package or version doesn't exist or its metadata isn't

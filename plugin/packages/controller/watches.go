@@ -85,7 +85,7 @@ func watchApplications(m manager.Manager, o Options, r reconcile.Reconciler) err
 		WatchesRawSource(o.Changes).
 		Watches(&api.ApplicationPackageVersion{}, applicationsBy(c, versionIndex, client.Object.GetName), builder.WithPredicates(updates(loadedChanged))).
 		Watches(&api.ApplicationPackageVersion{}, applicationsBy(c, packageIndex, packageOf), builder.WithPredicates(predicate.LabelChangedPredicate{})).
-		Watches(&api.PackageRepository{}, applicationsBy(c, repositoryIndex, client.Object.GetName), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
+		Watches(&api.PackageRepository{}, applicationsBy(c, repositoryIndex, client.Object.GetName), builder.WithPredicates(updates(repositoryChanged))).
 		WithOptions(quick(4)).Complete(r)
 }
 
@@ -174,6 +174,13 @@ func loadedChanged(before, after client.Object) bool {
 	whyA, okA := loaded(a)
 	whyB, okB := loaded(b)
 	return okA != okB || whyA != whyB
+}
+
+// repositoryChanged reports whether the spec changed, or whether scans began or ceased to fail.
+func repositoryChanged(before, after client.Object) bool {
+	a, isRepository := before.(*api.PackageRepository)
+	b, isToo := after.(*api.PackageRepository)
+	return !isRepository || !isToo || a.Generation != b.Generation || scanFailed(a) != scanFailed(b)
 }
 
 func usersChanged(before, after client.Object) bool {
