@@ -40,7 +40,7 @@ func flagAdvice(cmd *cobra.Command) map[string]string {
 		settings = "put the settings in a file, and use --settings FILE"
 	)
 	advice := map[string]string{}
-	if strings.Contains(cmd.Use, " PACKAGE") || strings.Contains(cmd.Use, " DIR") {
+	if strings.Contains(cmd.Use, "PACKAGE") || strings.Contains(cmd.Use, " DIR") {
 		advice["bundle"] = "name the directory of the package as an argument"
 	}
 	if cmd.Flag("settings") != nil {

@@ -83,6 +83,9 @@ func (o *devOptions) run(ctx context.Context, env *Env) (err error) {
 	if err != nil {
 		return err
 	}
+	if err := objects.CheckNamespace(ctx, client, o.instance.Namespace); err != nil {
+		return err
+	}
 	if err := objects.CheckFree(ctx, client, o.instance.Namespace, o.instance.Name); err != nil {
 		return err
 	}

@@ -25,16 +25,24 @@ type lintOptions struct {
 func newLint(env *Env) *cobra.Command {
 	o := &lintOptions{}
 	cmd := &cobra.Command{
-		Use:   "lint PACKAGE",
+		Use:   "lint [PACKAGE]",
 		Short: "Check a package for problems",
 		Long: `Reads and renders a package, and prints every problem as FILE:LINE: SEVERITY: TEXT (RULE).
 It runs the hooks with --config or "hook config" to read their configuration.
+PACKAGE defaults to the current directory.
 The exit code is 1 for errors, and with --strict also for warnings.
 See docs/packages.md for the rules.`,
-		Args:              oneArg("the directory of the package"),
+		Args: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 0 && hasDefinition(".") {
+				return nil
+			}
+			return oneArg("the directory of the package")(cmd, args)
+		},
 		ValidArgsFunction: completeDirectory,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o.of.bundle = args[0]
+			if o.of.bundle = "."; len(args) > 0 {
+				o.of.bundle = args[0]
+			}
 			return o.run(cmd.Context(), env)
 		},
 	}

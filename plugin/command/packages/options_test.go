@@ -73,10 +73,10 @@ func TestArguments(t *testing.T) {
 		args []string
 		err  string
 	}{
-		{newInit(env), nil, "wanted one argument, NAME, found 0"},
+		{newInit(env), nil, "an argument is missing: NAME"},
 		{newLint(env), []string{"a", "b"}, "wanted one argument, the directory of the package, found 2"},
-		{newBuild(env), nil, "wanted one argument, DIR, found 0"},
-		{newPush(env), nil, "wanted one argument, DIR or LAYOUT, found 0"},
+		{newBuild(env), nil, "an argument is missing: DIR"},
+		{newPush(env), nil, "an argument is missing: DIR or LAYOUT"},
 		{newRender(env), []string{"a.b", "shop"}, "wanted at most one argument, NAMESPACE.INSTANCE, NAMESPACE/INSTANCE, or INSTANCE with -n, found 2"},
 		{newHooksList(env), []string{"shop"}, `wanted no argument, found "shop": use --bundle to select the package`},
 	} {

@@ -121,7 +121,10 @@ const maxInstanceName = 24
 // oneArg requires one argument. The parameter what names it in the error.
 func oneArg(what string) cobra.PositionalArgs {
 	return func(_ *cobra.Command, args []string) error {
-		if len(args) != 1 {
+		if len(args) == 0 {
+			return fmt.Errorf("an argument is missing: %s", what)
+		}
+		if len(args) > 1 {
 			return fmt.Errorf("wanted one argument, %s, found %d", what, len(args))
 		}
 		return nil

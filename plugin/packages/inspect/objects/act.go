@@ -61,6 +61,21 @@ func (a *Applications) Scan(ctx context.Context, repository string) (*api.Packag
 	})
 }
 
+// CheckNamespace returns an error if the namespace is missing. A user who may not read it passes.
+func CheckNamespace(ctx context.Context, client *cluster.Client, name string) error {
+	m, err := client.Mapping(ctx, schema.GroupKind{Kind: "Namespace"}, "v1")
+	if err == nil {
+		_, err = client.Get(ctx, m, "", name)
+	}
+	switch {
+	case apierrors.IsNotFound(err):
+		return fmt.Errorf("namespace %s not found: create it with \"kubectl create namespace %[1]s\"", name)
+	case apierrors.IsForbidden(err):
+		return nil
+	}
+	return err
+}
+
 // CheckFree returns an error unless it is certain that no Application has this name.
 func CheckFree(ctx context.Context, client *cluster.Client, namespace, name string) error {
 	m, err := client.Mapping(ctx, schema.GroupKind{Group: api.Group, Kind: api.KindApplication}, api.GroupVersion().Version)
