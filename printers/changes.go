@@ -58,7 +58,7 @@ func (p *printer) explained(o plan.ObjectReport) {
 	}
 	for _, d := range o.Differences {
 		if d.Because != "" {
-			p.note(clean(d.Path) + " is " + string(d.Verdict) + ": " + cleanParagraph(d.Because, "    "))
+			p.note(clean(d.Path) + " (" + string(d.Verdict) + "): " + cleanParagraph(d.Because, "    "))
 		}
 	}
 }
@@ -118,7 +118,7 @@ func encodeWith(encode func(map[string]any) (string, error), o plan.ObjectReport
 
 func unchangedNote(o plan.ObjectReport) string {
 	if o.Op == plan.OpAdopt {
-		return "the object is adopted, and no value changes"
+		return "apply will adopt the object, and change no value"
 	}
 	return "no line of the object changes"
 }

@@ -80,7 +80,7 @@ func mistypedManifests(list []*candidate) []string {
 		if w.recordExists || w.claimant == "" || w.out.Op != OpRefuse {
 			continue
 		}
-		text := fmt.Sprintf("manifest %s has no record, and has objects of manifest %s. Did you mean %[2]s?", w.out.Manifest, w.claimant)
+		text := fmt.Sprintf("manifest %s has no record. Objects in its files belong to manifest %s. Did you mean %[2]s?", w.out.Manifest, w.claimant)
 		if !slices.Contains(out, text) {
 			out = append(out, text)
 		}

@@ -89,7 +89,7 @@ func TestUntrackedObjectsAreNoted(t *testing.T) {
 		"kubectl-client-side-apply/Update": `{"f:spec":{}}`, "operator/Apply": `{"f:spec":{}}`, "tazuna/Apply": `{"f:spec":{}}`,
 	})
 	w := &candidate{out: &Object{Manifest: "shop"}, label: "applyset", tracked: true}
-	require.Equal(t, []string{"exists and is not tracked yet: manifest shop starts to track it, and takes over the fields owned by kubectl-client-side-apply"}, untracked(w, owners))
+	require.Equal(t, []string{"the object exists and is not tracked yet: manifest shop will track it, and take over the fields owned by kubectl-client-side-apply"}, untracked(w, owners))
 	require.NotContains(t, strings.Join(untracked(w, managed(t, nil)), ""), "fields owned by")
 	w.recorded = true
 	require.Empty(t, untracked(w, owners))

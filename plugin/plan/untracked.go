@@ -20,10 +20,10 @@ func untracked(w *candidate, own compare.Ownership) []string {
 			managers = append(managers, e.Author.Manager)
 		}
 	}
-	note := fmt.Sprintf("exists and is not tracked yet: manifest %s starts to track it", w.out.Manifest)
+	note := fmt.Sprintf("the object exists and is not tracked yet: manifest %s will track it", w.out.Manifest)
 	if len(managers) > 0 {
 		slices.Sort(managers)
-		note += ", and takes over the fields owned by " + strings.Join(slices.Compact(managers), ", ")
+		note += ", and take over the fields owned by " + strings.Join(slices.Compact(managers), ", ")
 	}
 	return []string{note}
 }

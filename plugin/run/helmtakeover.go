@@ -96,7 +96,11 @@ func (p *Prepared) planTakeover(ctx context.Context, manifest string, key releas
 		p.host.note("%s and owns the fields of its objects: use --adopt to take them over. Without it, the release stays with Helm", found)
 		return nil, nil
 	}
-	p.host.note("%s: apply takes over its objects, and Helm will no longer list it", found)
+	command := "apply"
+	if stored.ServerSide {
+		command += " --adopt"
+	}
+	p.host.note("%s: %s takes over its objects, and Helm will no longer list it", found, command)
 	former, err := p.formerObjects(ctx, manifest, key, stored.Objects)
 	return &helmTakeover{releaseKey: key, manifest: manifest, former: former}, err
 }
