@@ -60,10 +60,20 @@ func TestScratchStopsLeftoverHookProcesses(t *testing.T) {
 	}
 	s, err := OpenScratch(t.TempDir())
 	require.NoError(t, err)
-	left := exec.CommandContext(t.Context(), "sleep", "600")
+	left := exec.CommandContext(t.Context(), "cat")
 	left.Env = []string{"PATH=" + os.Getenv("PATH"), "VALUES_PATH=" + filepath.Join(s.Dir(), "tazuna-hook-1", "values.json")}
+	in, err := left.StdinPipe()
+	require.NoError(t, err)
+	out, err := left.StdoutPipe()
+	require.NoError(t, err)
 	require.NoError(t, left.Start())
+	// Linux shows the environment of a process only a moment after its start. So wait for its echo.
+	_, err = in.Write([]byte{'x'})
+	require.NoError(t, err)
+	_, err = out.Read(make([]byte, 1))
+	require.NoError(t, err)
 	require.NoError(t, s.Close())
+	require.NoError(t, in.Close()) // a process that still runs now exits with 0
 	var exit *exec.ExitError
 	require.ErrorAs(t, left.Wait(), &exit)
 	assert.False(t, exit.Exited(), "the process was ended by a signal")
