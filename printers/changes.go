@@ -118,7 +118,7 @@ func encodeWith(encode func(map[string]any) (string, error), o plan.ObjectReport
 
 func unchangedNote(o plan.ObjectReport) string {
 	if o.Op == plan.OpAdopt {
-		return "apply will adopt the object, and change no value"
+		return "apply will adopt the object, and change only its ownership metadata"
 	}
 	return "no line of the object changes"
 }

@@ -95,7 +95,7 @@ func TestAdoption(t *testing.T) {
 	o := plan.ObjectReport{
 		APIVersion: "v1", Kind: "X", Name: "x", Op: plan.OpAdopt, Before: body(t, "a: 1"), After: body(t, "a: 1"),
 	}
-	require.Equal(t, "@@ adopt x/x (v1) cluster @@\n  # apply will adopt the object, and change no value\n", printedBlock(t, o))
+	require.Equal(t, "@@ adopt x/x (v1) cluster @@\n  # apply will adopt the object, and change only its ownership metadata\n", printedBlock(t, o))
 	o.After = body(t, "a: 2")
 	require.Equal(t, "@@ adopt x/x (v1) cluster @@\n  0     - a: 1\n      0 + a: 2\n", printedBlock(t, o))
 }

@@ -30,7 +30,7 @@ func (p *printer) refused(o plan.ObjectReport) {
 		p.note("to take over the fields that " + strings.Join(tools, " and ") + " applied server-side, and overwrite their values: use --adopt")
 	}
 	if contested > 0 {
-		p.note("to keep the live value: put it into your files or chart values, or remove the field there")
+		p.note("to keep the live value: copy it into your files or chart values, or remove the field from them")
 		p.note("to overwrite it: use --force-conflicts")
 	}
 }

@@ -41,7 +41,7 @@ func TestRefusedNamesFieldManagerAndBothValues(t *testing.T) {
   conflict in .spec.type: field manager "operator" has "NodePort", the files have "ClusterIP"
   conflict in .spec.ports[port=80,protocol="TCP"]: field managers "x", "y z" have {"port":80}, the files have <none>
   conflict in .spec.externalName: another manager has <none>, the files have "`+strings.Repeat("long", 24)+`lon… (402 characters)
-  # to keep the live value: put it into your files or chart values, or remove the field there
+  # to keep the live value: copy it into your files or chart values, or remove the field from them
   # to overwrite it: use --force-conflicts
 `, got, "no red and green lines: nothing of the object is written")
 }

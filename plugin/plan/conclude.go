@@ -61,7 +61,7 @@ func (p Planner) repair(in Input, list []*candidate, gone []state.Key) string {
 	case p.keyLost(in, list):
 		return "the key for the record's Secret hashes is lost"
 	case stale > 0 && !in.Record.Exists:
-		return fmt.Sprintf("apply starts to track %s, which counts as a difference", countObjects(stale))
+		return fmt.Sprintf("apply will add %s to the record, which counts as a difference", countObjects(stale))
 	case stale > 0:
 		return fmt.Sprintf("the record is out of date for %s", countObjects(stale))
 	case open > 0:

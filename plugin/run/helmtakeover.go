@@ -100,7 +100,7 @@ func (p *Prepared) planTakeover(ctx context.Context, manifest string, key releas
 	if stored.ServerSide {
 		command += " --adopt"
 	}
-	p.host.note("%s: %s takes over its objects, and Helm will no longer list it", found, command)
+	p.host.note("%s: %s takes over its objects, and Helm will no longer list it. The objects lose their meta.helm.sh annotations", found, command)
 	former, err := p.formerObjects(ctx, manifest, key, stored.Objects)
 	return &helmTakeover{releaseKey: key, manifest: manifest, former: former}, err
 }

@@ -58,9 +58,9 @@ PackageRepositories, downloads packages, runs their hooks, and applies and remov
 objects. The first interrupt stops it gracefully, and installed objects stay. If several
 controllers run, one leads and the others stand by.
 
-The controller installs its CRDs and logs to stderr. On a socket, it serves packages dump,
-queue, scheduler, snapshots and render to the same user. It refuses to start in a cluster
-that runs Deckhouse. See docs/packages-controller.md.`,
+The controller installs its CRDs and logs to stderr. Commands such as "packages dump"
+reach it through a socket, which only the user who started it can use. It refuses to start
+in a cluster that runs Deckhouse. See docs/packages-controller.md.`,
 		Args: noArg,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}

@@ -147,7 +147,7 @@ func (r *applications) desired(ctx context.Context, app *api.Application) (Desir
 	d.Registry = repository.Spec.Registry
 	missing, err := r.missing(ctx, d)
 	if missing != nil && scanFailed(repository) {
-		missing.Message += fmt.Sprintf(`; %s, see "kubectl describe packagerepository %s"`, status.ScanFailed, d.Repository)
+		missing.Message = fmt.Sprintf(`%s (see "kubectl describe packagerepository %s"): %s`, status.ScanFailed, d.Repository, missing.Message)
 	}
 	return d, missing, err
 }

@@ -39,7 +39,7 @@ func Find(ctx context.Context, client *cluster.Client, program string) (*Applica
 	m, err := client.Mapping(ctx, schema.GroupKind{Group: api.Group, Kind: api.KindApplication}, api.GroupVersion().Version)
 	var none *cluster.ErrNoKind
 	if errors.As(err, &none) {
-		return nil, fmt.Errorf("this cluster has no CustomResourceDefinition for Applications: install it with \"%s packages controller\"", program)
+		return nil, fmt.Errorf("this cluster has no CustomResourceDefinition for Applications: start a local controller with \"%s packages controller\", or install one with \"%[1]s packages install\"", program)
 	}
 	return &Applications{client, m}, err
 }
