@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -145,7 +146,8 @@ func mergedValues(files []string, read func(string) ([]byte, error), inline []by
 	all := map[string]any{}
 	for _, file := range files {
 		data, err := read(file)
-		if errors.Is(err, fs.ErrNotExist) {
+		// Decrypting the file may fail because another file is missing, such as a key.
+		if missing, ok := errors.AsType[*fs.PathError](err); ok && errors.Is(err, fs.ErrNotExist) && filepath.Base(missing.Path) == filepath.Base(file) {
 			return nil, fmt.Errorf("values file %s not found. Its path is relative to the file that lists it", ShownPath(file))
 		}
 		if err != nil {

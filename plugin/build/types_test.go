@@ -322,3 +322,9 @@ func constantsOfTypes(t *testing.T, files []string) []string {
 	require.Len(t, all, len(Types()))
 	return all
 }
+
+func TestAMissingKeyIsNotReportedAsAMissingValuesFile(t *testing.T) {
+	read := func(string) ([]byte, error) { return os.ReadFile(filepath.Join(t.TempDir(), "keys.txt")) }
+	_, err := mergedValues([]string{"values.yaml"}, read, nil, "")
+	assert.ErrorContains(t, err, "keys.txt")
+}
