@@ -14,9 +14,10 @@ func newApply(env *Env) *cobra.Command {
 		Use:   "apply [-f FILE|DIR|-] [-k DIR]",
 		Short: "Show the diff, ask for confirmation, then apply and record it",
 		Long: `Shows the diff, asks, and applies exactly that diff with server-side apply.
-If a live field has drifted from the value in your files, apply restores that value. It
-refuses an object if the files set a new value for a field that another manager owns. It
-records the applied objects in the cluster.
+It records the applied objects in the cluster.
+
+If another manager changed a field since the last apply, apply restores your value. If you
+changed that field too, apply refuses the object. Use --force-conflicts to overwrite it.
 
 --plan applies a saved plan, and reuses the flags of "plan --save". The command refuses
 if a later change to the files or the cluster affects the plan.
