@@ -24,6 +24,7 @@ type liveModel struct {
 	width, height  int
 	begun, now     time.Time
 	settled, total int
+	unchanged      int       // of the settled objects
 	rows           []liveRow // in the order in which they were started
 	ended          bool
 	// keys is set once the table reads keys. cursor is the selected row.
@@ -110,6 +111,9 @@ func (m liveModel) take(e Event) liveModel {
 		m.now = e.Time
 	}
 	m.settled, m.total = e.Settled, e.Total
+	if e.Type == EventUnchanged {
+		m.unchanged++
+	}
 	ref := e.ref()
 	if ref == "" || e.Type == EventPlanned || e.Type == "Warning" {
 		return m
@@ -187,7 +191,11 @@ func (m liveModel) header() string {
 		done = barWidth * m.settled / m.total
 	}
 	bar := "[" + strings.Repeat("#", done) + strings.Repeat("-", barWidth-done) + "]"
-	line := fmt.Sprintf("%s %d of %d done, %s", painted(m.paint.good, bar), m.settled, m.total, m.age(m.begun))
+	line := fmt.Sprintf("%s %d of %d done", painted(m.paint.good, bar), m.settled, m.total)
+	if m.unchanged > 0 {
+		line += fmt.Sprintf(" (%d unchanged)", m.unchanged)
+	}
+	line += ", " + m.age(m.begun).String()
 	if m.keys && len(m.rows) > 0 {
 		line += painted(m.paint.comment, "  ↑↓ Enter: events and log")
 	}
