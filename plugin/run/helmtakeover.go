@@ -268,7 +268,7 @@ func (p *Planned) finishTakeovers(ctx context.Context) {
 				t.name, err, t.namespace, t.name)
 			continue
 		}
-		p.host.say("Took over release %s in namespace %s from Helm. The stored revisions stay, so you can return to Helm with \"helm upgrade\".\n"+
+		p.host.say("Took over release %s in namespace %s from Helm. The stored revisions stay, so you can return to Helm: see \"Back to Helm\" in docs/coming-from.md.\n"+
 			"These revisions block \"helm install %[1]s\". If you won't return, delete the revisions:\n"+
 			"  kubectl delete secret,configmap -n %[2]s -l owner=tazuna,name=%[1]s", t.name, t.namespace)
 	}
