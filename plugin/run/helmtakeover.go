@@ -100,7 +100,7 @@ func (p *Prepared) planTakeover(ctx context.Context, manifest string, key releas
 	if stored.ServerSide {
 		command += " --adopt"
 	}
-	p.host.note("%s: %s takes over its objects, and Helm will no longer list it. The objects lose their meta.helm.sh annotations", found, command)
+	p.host.note("%s. %s takes over the release's objects, and removes their meta.helm.sh annotations. Helm will then no longer list the release", found, command)
 	former, err := p.formerObjects(ctx, manifest, key, stored.Objects)
 	return &helmTakeover{releaseKey: key, manifest: manifest, former: former}, err
 }
@@ -268,9 +268,10 @@ func (p *Planned) finishTakeovers(ctx context.Context) {
 				t.name, err, t.namespace, t.name)
 			continue
 		}
-		p.host.say("Took over release %s in namespace %s from Helm. The stored revisions stay, so you can return to Helm: see \"Back to Helm\" in docs/coming-from.md.\n"+
-			"These revisions block \"helm install %[1]s\". If you won't return, delete the revisions:\n"+
-			"  kubectl delete secret,configmap -n %[2]s -l owner=tazuna,name=%[1]s", t.name, t.namespace)
+		p.host.say("Took over release %s in namespace %s from Helm.\n"+
+			"Helm's stored revisions stay, and block \"helm install %[1]s\". If you don't need that history, delete the revisions:\n"+
+			"  kubectl delete secret,configmap -n %[2]s -l owner=tazuna,name=%[1]s\n"+
+			"To return to Helm, see \"Back to Helm\" in docs/coming-from.md.", t.name, t.namespace)
 	}
 }
 
