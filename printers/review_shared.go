@@ -85,9 +85,9 @@ func joinSharing(groups []sharing, who []int, it item) []sharing {
 }
 
 func (g sharing) entry(all []entry) entry {
-	what := "note on"
+	what := "A note on each of"
 	if n := fieldsIn(g.items); n > 0 {
-		what = strings.TrimPrefix(count(n, "change"), "1 ") + " in"
+		what = "The same " + strings.TrimPrefix(count(n, "change"), "1 ") + " in"
 	}
 	var objects []plan.ObjectReport
 	restarted := 0
@@ -102,7 +102,7 @@ func (g sharing) entry(all []entry) entry {
 	if restarted > 0 {
 		facts = fmt.Sprintf("restarts the Pods of %d; %s", restarted, facts)
 	}
-	title := fmt.Sprintf("The same %s %d objects", what, len(objects))
+	title := fmt.Sprintf("%s %d objects", what, len(objects))
 	return entry{title: as(styleName, title), facts: unstyled(cleanCell(facts)), attention: attentionShared, items: g.items}
 }
 

@@ -166,7 +166,7 @@ func addPlanFlags(cmd *cobra.Command, o *run.PlanOptions) {
 	f.BoolVar(&p.PruneProtected, "prune-protected", false, "Let --prune delete Namespaces, CustomResourceDefinitions, PersistentVolumes and their claims too")
 	f.BoolVar(&p.PruneDependents, "prune-dependents", false, pruneDependentsHelp)
 	f.BoolVar(&o.Refresh, "refresh", false, "Compare every object, even those known to be unchanged")
-	f.BoolVar(&p.AdoptApplied, "adopt", false, "Take over fields that kubectl or Helm applied server-side. Releases of Helm 4 need this")
+	f.BoolVar(&p.AdoptApplied, "adopt", false, "Take over fields that kubectl or Helm applied server-side. Use it for objects that Helm 4 installed")
 	f.BoolVar(&p.DropKappLabels, "drop-kapp-labels", false, "Remove kapp's labels from selectors, Pod templates and claim templates instead of keeping them")
 	f.StringVar(&p.FieldManager, "field-manager", "tazuna", "Field manager for server-side apply")
 }
