@@ -11,7 +11,11 @@ import (
 
 // Review prints a plan for a reviewer: the changed fields of each object, changes of many objects
 // once, and a closing sentence. Drift, deletions and refusals come last, next to the question.
-func Review(r *plan.Report, o Options) error { return printReview(r, share(o.entries(r)), o) }
+func Review(r *plan.Report, o Options) error {
+	// The entries already name the objects that the server didn't verify.
+	notes := slices.DeleteFunc(noteLines(r, o.ShowIgnored), func(line string) bool { return line == unverifiedLine(r) })
+	return printReview(r, share(o.entries(r)), notes, o)
+}
 
 // ReviewSummary is Review with one line for each object.
 func ReviewSummary(r *plan.Report, o Options) error {
@@ -19,7 +23,7 @@ func ReviewSummary(r *plan.Report, o Options) error {
 	for i := range entries {
 		entries[i].items = nil
 	}
-	return printReview(r, entries, o)
+	return printReview(r, entries, noteLines(r, o.ShowIgnored), o)
 }
 
 // entries describes the objects that change, have failed or are waited for.
@@ -33,7 +37,7 @@ func (o Options) entries(r *plan.Report) []entry {
 	return out
 }
 
-func printReview(r *plan.Report, entries []entry, o Options) error {
+func printReview(r *plan.Report, entries []entry, notes []string, o Options) error {
 	slices.SortStableFunc(entries, func(a, b entry) int { return cmp.Compare(a.attention, b.attention) })
 	p, column := newPrinter(o), 0
 	for _, e := range entries {
@@ -49,7 +53,7 @@ func printReview(r *plan.Report, entries []entry, o Options) error {
 		p.styledLines(o.itemLines(e))
 	}
 	p.part()
-	for _, note := range noteLines(r, o.ShowIgnored) {
+	for _, note := range notes {
 		for line := range strings.SplitSeq(note, "\n") {
 			p.styledLines(as(styleNote, line).wrap(o.columns(), gap))
 		}

@@ -85,7 +85,7 @@ func joinSharing(groups []sharing, who []int, it item) []sharing {
 }
 
 func (g sharing) entry(all []entry) entry {
-	what := "A note on each of"
+	what := "Note on"
 	if n := fieldsIn(g.items); n > 0 {
 		what = "The same " + strings.TrimPrefix(count(n, "change"), "1 ") + " in"
 	}

@@ -129,8 +129,8 @@ func noteLines(r *plan.Report, showIgnored bool) []string {
 			lines = append(lines, fmt.Sprintf("%s that %s %s hidden (--show-ignored)", count(hidden.n, "difference"), hidden.who, verbFor(hidden.n)))
 		}
 	}
-	if n := unverified(r.Objects); n > 0 {
-		lines = append(lines, fmt.Sprintf("not verified by the server: %s", count(n, "object")))
+	if unverified(r.Objects) > 0 {
+		lines = append(lines, unverifiedLine(r))
 	}
 	if n := r.Summary.Omitted; n > 0 {
 		lines = append(lines, "not selected: "+count(n, "changed object"))
@@ -142,6 +142,10 @@ func noteLines(r *plan.Report, showIgnored bool) []string {
 		lines = append(lines, leftoverLine(l))
 	}
 	return append(lines, noiseHints(r)...)
+}
+
+func unverifiedLine(r *plan.Report) string {
+	return "not verified by the server: " + count(unverified(r.Objects), "object")
 }
 
 func verbFor(n int) string {

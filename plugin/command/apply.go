@@ -16,8 +16,9 @@ func newApply(env *Env) *cobra.Command {
 		Long: `Shows the diff, asks, and applies exactly that diff with server-side apply.
 It records the applied objects in the cluster.
 
-If another manager changed a field since the last apply, apply restores your value. If you
-changed that field too, apply refuses the object. Use --force-conflicts to overwrite it.
+If another manager, such as kubectl, changed a field in the cluster, the command restores
+the value from your files. If that field also changed in your files, the command refuses
+the object. Use --force-conflicts to overwrite the field.
 
 --plan applies a saved plan, and reuses the flags of "plan --save". The command refuses
 if a later change to the files or the cluster affects the plan.

@@ -70,7 +70,7 @@ func (w *candidate) whyNoDryRun() string {
 	case !w.out.MappingKnown:
 		return "its CustomResourceDefinition is created by the same run"
 	case w.newNamespace:
-		return "its namespace is created by the same run"
+		return "the namespace is created by the same run, so only the schema is checked"
 	default:
 		return ""
 	}

@@ -96,9 +96,9 @@ func (p *Prepared) planTakeover(ctx context.Context, manifest string, key releas
 		p.host.note("%s and owns the fields of its objects: use --adopt to take them over. Without it, the release stays with Helm", found)
 		return nil, nil
 	}
-	command := "apply"
+	command := "An apply"
 	if stored.ServerSide {
-		command += " --adopt"
+		command = "With --adopt, apply"
 	}
 	p.host.note("%s. %s takes over the release's objects, and removes their meta.helm.sh annotations. Helm will then no longer list the release", found, command)
 	former, err := p.formerObjects(ctx, manifest, key, stored.Objects)
