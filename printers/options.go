@@ -30,6 +30,8 @@ type Options struct {
 	Columns int
 	// Destroys says that the plan deletes all objects, whatever the files have.
 	Destroys bool
+	// Concludes adds a line to the text of a plan that has no differences and no notes.
+	Concludes bool
 	// Now is the current time, for the age of objects.
 	Now time.Time
 	// FieldManager is this tool's field manager. Authors of a value are only printed if

@@ -111,6 +111,9 @@ func waitCounts(s plan.Summary) string {
 // differences, changes that only affect records, and leftover objects.
 func (p *printer) notes(r *plan.Report) {
 	lines := noteLines(r, p.o.ShowIgnored)
+	if len(lines) == 0 && p.o.Concludes && !r.Differs() {
+		lines = []string{"No differences."}
+	}
 	if len(lines) == 0 {
 		return
 	}

@@ -108,6 +108,7 @@ func (o *diffOptions) compare(ctx context.Context, env *Env) (*plan.Report, erro
 	if o.save != "" && (!selection.Empty() || len(o.against) > 0) {
 		return nil, errors.New("--save needs a complete plan for a cluster, so it can't be used with --against, --only, --kind, --name, --selector or --diff-filter")
 	}
+	o.view.concludes = selection.Empty() && o.view.view != viewFields
 	result, err := o.makePlan(ctx, env)
 	if err != nil {
 		return nil, err

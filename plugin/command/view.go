@@ -40,6 +40,8 @@ type viewOptions struct {
 	table bool
 	// destroys is set for commands that delete all objects.
 	destroys bool
+	// concludes is set if an unchanged plan gets a closing line below its table.
+	concludes bool
 	// given reports whether a flag is on the command line.
 	given func(flag string) bool
 }
@@ -146,7 +148,7 @@ func (o *viewOptions) showsReasons(env *Env) bool {
 
 func (o *viewOptions) options(env *Env) (printers.Options, error) {
 	p, err := env.printOptions()
-	p.Explain, p.Destroys = o.explain, o.destroys
+	p.Explain, p.Destroys, p.Concludes = o.explain, o.destroys, o.concludes
 	p.Context, p.LineNumbers, p.ShowIgnored = o.context, o.lineNumbers, o.showIgnored
 	if o.reviews(env) && !o.given("context-lines") {
 		p.Context = 1
