@@ -70,7 +70,7 @@ func (w *candidate) whyNoDryRun() string {
 	case !w.out.MappingKnown:
 		return "its CustomResourceDefinition is created by the same run"
 	case w.newNamespace:
-		return "the namespace is created by the same run, so only the schema is checked"
+		return "the namespace doesn't exist yet, so only the schema is checked"
 	default:
 		return ""
 	}
