@@ -28,7 +28,7 @@ type plane struct {
 func newPlane(t *testing.T, flags ...string) *plane {
 	t.Helper()
 	if testing.Short() {
-		t.Skip("starts a control plane")
+		t.Skip("runs in make test-all")
 	}
 	p := &plane{t: t, bin: build(t), dir: t.TempDir()}
 	p.start(flags...)

@@ -1,5 +1,5 @@
 // Command launcher runs a control plane from installed programs. It builds much faster than
-// controlplane, but can't count or disturb requests.
+// controlplane, and works with any version of Kubernetes.
 package main
 
 import (

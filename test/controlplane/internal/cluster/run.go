@@ -118,7 +118,7 @@ func (p *plane) run(ctx context.Context) error {
 
 // start starts the parts. ctx cancels the wait, and base cancels the parts.
 func (p *plane) start(ctx, base context.Context) error {
-	setup := Setup{Options: p.opts, Ports: p.state.Ports, Gate: p.gate}
+	setup := Setup{Options: p.opts, Ports: p.state.Ports, Store: p.store, Gate: p.gate}
 	etcd, err := p.servers.Etcd(ctx, setup)
 	if err != nil {
 		return err

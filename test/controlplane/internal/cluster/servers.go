@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/home"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/pki"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/traffic"
 )
 
@@ -14,7 +15,9 @@ type Server func(ctx context.Context) error
 type Setup struct {
 	Options
 	Ports home.Ports
-	Gate  *traffic.Gate
+	Store *pki.Store
+	// Gate must see every request to Ports.API.
+	Gate *traffic.Gate
 }
 
 // Servers provides the servers of Kubernetes. The caller must run every Server that it gets.
@@ -23,6 +26,4 @@ type Servers interface {
 	APIServer(ctx context.Context, setup Setup, flags []string) (Server, error)
 	ControllerManager(flags []string) Server
 	Scheduler(flags []string) Server
-	// UsesGate reports whether requests to the API server pass Setup.Gate.
-	UsesGate() bool
 }

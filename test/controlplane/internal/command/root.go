@@ -41,9 +41,7 @@ func New(servers cluster.Servers) *cobra.Command {
 		return home.Open(dir)
 	}
 	root.AddCommand(newStart(open), newRun(open, servers), newStop(open), newStatus(open), newUser(open))
-	if servers.UsesGate() {
-		root.AddCommand(newRequests(open), newLatency(open), newFault(open))
-	}
+	root.AddCommand(newRequests(open), newLatency(open), newFault(open))
 	return root
 }
 

@@ -5,8 +5,12 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
+	"strconv"
 	"syscall"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/child"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/cluster"
@@ -33,8 +37,27 @@ func (Servers) Etcd(_ context.Context, setup cluster.Setup) (cluster.Server, err
 
 // APIServer implements cluster.Servers. It turns the watch cache off. An old etcd doesn't report
 // its progress, so some reads would wait three seconds for the cache.
-func (Servers) APIServer(_ context.Context, _ cluster.Setup, flags []string) (cluster.Server, error) {
-	return program("kube-apiserver", append([]string{"--watch-cache=false"}, flags...)), nil
+func (Servers) APIServer(_ context.Context, setup cluster.Setup, flags []string) (cluster.Server, error) {
+	front, err := newFront(setup)
+	if err != nil {
+		return nil, err
+	}
+	tunnel, egressFile, err := newTunnel(setup)
+	if err != nil {
+		return nil, err
+	}
+	server := program("kube-apiserver", slices.Concat([]string{"--watch-cache=false"}, flags, []string{
+		"--secure-port=" + strconv.Itoa(setup.Ports.Backend),
+		"--egress-selector-config-file=" + egressFile,
+		"--enable-aggregator-routing=true", // connect to a Pod, not to the address of its Service
+	}))
+	return func(ctx context.Context) error {
+		group, ctx := errgroup.WithContext(ctx)
+		for _, part := range []cluster.Server{front, tunnel, server} {
+			group.Go(func() error { return part(ctx) })
+		}
+		return group.Wait()
+	}, nil
 }
 
 // ControllerManager implements cluster.Servers.
@@ -45,9 +68,6 @@ func (Servers) ControllerManager(flags []string) cluster.Server {
 // Scheduler implements cluster.Servers.
 func (Servers) Scheduler(flags []string) cluster.Server { return program("kube-scheduler", flags) }
 
-// UsesGate implements cluster.Servers.
-func (Servers) UsesGate() bool { return false }
-
 func program(name string, flags []string) cluster.Server {
 	return func(ctx context.Context) error {
 		cmd := exec.CommandContext(ctx, name, flags...)
@@ -55,6 +75,9 @@ func program(name string, flags []string) cluster.Server {
 		cmd.SysProcAttr = child.OwnGroup()
 		cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 		cmd.WaitDelay = killAfter
-		return cmd.Run()
+		if err := cmd.Run(); err != nil {
+			return err
+		}
+		return fmt.Errorf("%s exited", name)
 	}
 }

@@ -51,6 +51,9 @@ func (h Home) EtcdLog() string { return filepath.Join(h.root, "etcd.log") }
 // EtcdData is the directory of etcd's data.
 func (h Home) EtcdData() string { return filepath.Join(h.root, "etcd") }
 
+// EgressConfig is the file that tells the API server how to reach Pods and nodes.
+func (h Home) EgressConfig() string { return filepath.Join(h.root, "egress.json") }
+
 // Scratch is the parent of the temporary directories of stand-in containers.
 func (h Home) Scratch() string { return filepath.Join(h.root, "scratch") }
 

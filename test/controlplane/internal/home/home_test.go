@@ -34,7 +34,7 @@ func TestStateIsKept(t *testing.T) {
 	for i := range reflect.ValueOf(first.Ports).NumField() {
 		ports[int(reflect.ValueOf(first.Ports).Field(i).Int())] = true
 	}
-	if len(ports) != 5 || ports[0] || len(first.Token) != 32 {
+	if len(ports) != 6 || ports[0] || len(first.Token) != 32 {
 		t.Errorf("got %+v", first)
 	}
 }

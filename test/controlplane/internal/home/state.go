@@ -26,6 +26,8 @@ type Ports struct {
 	EtcdPeer   int `json:"etcdPeer"`
 	Kubelet    int `json:"kubelet"`
 	Control    int `json:"control"`
+	// Backend is the port of an API server that runs as a separate program, behind a proxy on API.
+	Backend int `json:"backend"`
 }
 
 // APIURL is the address of the API server.
@@ -65,7 +67,7 @@ func (h Home) EnsureState() (State, error) {
 }
 
 func newState() (State, error) {
-	ports, err := freePorts(5)
+	ports, err := freePorts(6)
 	if err != nil {
 		return State{}, err
 	}
@@ -74,7 +76,7 @@ func newState() (State, error) {
 		return State{}, fmt.Errorf("generate control token: %w", err)
 	}
 	return State{
-		Ports: Ports{API: ports[0], EtcdClient: ports[1], EtcdPeer: ports[2], Kubelet: ports[3], Control: ports[4]},
+		Ports: Ports{API: ports[0], EtcdClient: ports[1], EtcdPeer: ports[2], Kubelet: ports[3], Control: ports[4], Backend: ports[5]},
 		Token: hex.EncodeToString(secret),
 	}, nil
 }

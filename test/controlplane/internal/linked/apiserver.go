@@ -17,6 +17,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/home"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/standin"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/traffic"
 )
 
@@ -30,7 +31,7 @@ func (Servers) APIServer(ctx context.Context, setup cluster.Setup, flags []strin
 		return nil, err
 	}
 	// Despite its name, this function is the only way to set a resolver.
-	restore := app.SetServiceResolverForTests(newServices(setup.Home.ComponentKubeconfig(traffic.Supervisor), home.State{Ports: setup.Ports}.APIURL()))
+	restore := app.SetServiceResolverForTests(standin.NewServices(setup.Home.ComponentKubeconfig(traffic.Supervisor), home.State{Ports: setup.Ports}.APIURL()))
 	defer restore()
 	config, err := app.NewConfig(completed)
 	if err != nil {

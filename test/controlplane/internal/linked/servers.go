@@ -2,6 +2,3 @@ package linked
 
 // Servers implements cluster.Servers with the code of Kubernetes that is linked into this program.
 type Servers struct{}
-
-// UsesGate implements cluster.Servers.
-func (Servers) UsesGate() bool { return true }

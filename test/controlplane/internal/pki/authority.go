@@ -95,6 +95,27 @@ func (a *Authority) IssueClient(client Client) (Pair, error) {
 	return a.issue(template)
 }
 
+// Pool returns a pool with only the authority's certificate.
+func (a *Authority) Pool() *x509.CertPool {
+	pool := x509.NewCertPool()
+	pool.AddCert(a.cert)
+	return pool
+}
+
+// Reissue signs a client certificate with the subject and the validity of another one, and a new
+// key. It fails if the authority hasn't signed the other one.
+func (a *Authority) Reissue(original *x509.Certificate) (Pair, error) {
+	if err := original.CheckSignatureFrom(a.cert); err != nil {
+		return Pair{}, fmt.Errorf("check the certificate of %s: %w", original.Subject.CommonName, err)
+	}
+	template, err := newTemplate(original.Subject, original.NotAfter)
+	if err != nil {
+		return Pair{}, err
+	}
+	template.NotBefore, template.ExtKeyUsage = original.NotBefore, original.ExtKeyUsage
+	return a.issue(template)
+}
+
 // IssueServer signs a server certificate for the given names and addresses.
 func (a *Authority) IssueServer(name string, hosts []string) (Pair, error) {
 	template, err := newTemplate(pkix.Name{CommonName: name}, time.Now().Add(lifetime))

@@ -178,6 +178,7 @@ func TestIdentityOfComponents(t *testing.T) {
 	}{
 		"controller":       {user: UserOf(ControllerManager), agent: "controlplane/v1 (x)/job", want: "kube-controller-manager/v1 (x)/job", own: true},
 		"scheduler":        {user: UserOf(Scheduler), agent: "controlplane/v1", want: "kube-scheduler/v1", own: true},
+		"separate program": {user: UserOf(Scheduler), agent: "kube-scheduler/v2", want: "kube-scheduler/v2", own: true},
 		"call to itself":   {agent: "controlplane/v1", want: "kube-apiserver/v1", own: true},
 		"client":           {user: "alice", agent: "kubectl/v1", want: "kubectl/v1"},
 		"other version":    {user: "alice", agent: "controlplane/v2", want: "controlplane/v2"},

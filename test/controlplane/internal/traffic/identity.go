@@ -41,7 +41,7 @@ func (i identity) claim(r *http.Request) (user string, own bool) {
 	}
 	agent := r.UserAgent()
 	if !strings.HasPrefix(agent, i.ownAgent) {
-		return user, false
+		return user, componentOf(user) != apiServer // a component that runs as a separate program
 	}
 	r.Header.Set("User-Agent", i.rename(agent, componentOf(user)))
 	return user, true

@@ -1,12 +1,10 @@
-package linked
+package standin
 
 import (
 	"testing"
 
 	discoveryv1 "k8s.io/api/discovery/v1"
 	"k8s.io/utils/ptr"
-
-	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/standin"
 )
 
 func TestReadyEndpoint(t *testing.T) {
@@ -19,7 +17,7 @@ func TestReadyEndpoint(t *testing.T) {
 			{Addresses: []string{"10.130.0.2"}, Conditions: discoveryv1.EndpointConditions{Ready: ptr.To(true)}},
 		},
 	}
-	want := "https://" + standin.ProcessAddress("10.130.0.2") + ":9443"
+	want := "https://" + ProcessAddress("10.130.0.2") + ":9443"
 	if got := readyEndpoint(slice, "webhook"); got == nil || got.String() != want {
 		t.Errorf("got %v, want %s", got, want)
 	}

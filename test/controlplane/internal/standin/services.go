@@ -1,4 +1,4 @@
-package linked
+package standin
 
 import (
 	"context"
@@ -12,28 +12,26 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apiserver/pkg/util/webhook"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/clientcmd"
 	"k8s.io/utils/ptr"
-
-	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/standin"
 )
 
 // resolveTimeout bounds the search for an endpoint.
 const resolveTimeout = 5 * time.Second
 
-// services simulates the network between the API server and the webhooks and aggregated servers
+// Services simulates the network between the API server and the webhooks and aggregated servers
 // behind Services. Endpoints of local processes are on this machine.
-type services struct {
+type Services struct {
 	// self is where the API server itself listens.
 	self string
 	// client is created at the first call, when the server is running.
 	client func() (kubernetes.Interface, error)
 }
 
-func newServices(kubeconfig, self string) webhook.ServiceResolver {
-	return &services{self: self, client: sync.OnceValues(func() (kubernetes.Interface, error) {
+// NewServices returns the Services of the cluster of a kubeconfig. self is the URL of its API server.
+func NewServices(kubeconfig, self string) *Services {
+	return &Services{self: self, client: sync.OnceValues(func() (kubernetes.Interface, error) {
 		config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
 		if err != nil {
 			return nil, fmt.Errorf("load kubeconfig: %w", err)
@@ -43,7 +41,7 @@ func newServices(kubeconfig, self string) webhook.ServiceResolver {
 }
 
 // ResolveEndpoint returns the address behind a port of a Service.
-func (s *services) ResolveEndpoint(namespace, name string, port int32) (*url.URL, error) {
+func (s *Services) ResolveEndpoint(namespace, name string, port int32) (*url.URL, error) {
 	if namespace == metav1.NamespaceDefault && name == "kubernetes" {
 		return url.Parse(s.self)
 	}
@@ -94,7 +92,7 @@ func readyEndpoint(slice *discoveryv1.EndpointSlice, portName string) *url.URL {
 		}
 		for _, e := range slice.Endpoints {
 			if ptr.Deref(e.Conditions.Ready, true) && len(e.Addresses) > 0 {
-				return endpoint(standin.ProcessAddress(e.Addresses[0]), *port.Port)
+				return endpoint(ProcessAddress(e.Addresses[0]), *port.Port)
 			}
 		}
 	}
