@@ -50,8 +50,7 @@ type Versions struct {
 	Server *ServerVersion `json:"server,omitempty"`
 	// Controller is nil if none was found or the user may not read its Lease.
 	Controller *ControllerVersion `json:"controller,omitempty"`
-	// Skew is a warning if Kubernetes doesn't support the difference between the
-	// client's and the server's version.
+	// Skew is a warning if the server's version is outside the supported range.
 	Skew string `json:"skew,omitempty"`
 }
 

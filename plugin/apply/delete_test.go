@@ -250,7 +250,7 @@ func TestDeletionHeldByAFinalizer(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h := newHarness(t)
 			old := pruning(t, h, held)
-			time.AfterFunc(20*time.Second, func() { h.cluster.remove("Boat x/old") })
+			time.AfterFunc(9*time.Second, func() { h.cluster.remove("Boat x/old") })
 			r := h.run(old)
 			assert.Equal(t, OutcomeDeleted, of(r, "old").Outcome)
 			assert.Equal(t, []string{"Waiting: held by finalizer demo.example/dock", "Deleted"}, h.told("old"))

@@ -203,6 +203,13 @@ func (f *fakeCluster) tell(t watch.EventType, u *unstructured.Unstructured) {
 	}
 }
 
+// silenceWatches stops the events of all watches and keeps them open, as some proxies do.
+func (f *fakeCluster) silenceWatches() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.watches = nil
+}
+
 // cutWatches ends all watches, as a restarted server does.
 func (f *fakeCluster) cutWatches() {
 	f.mu.Lock()

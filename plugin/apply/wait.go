@@ -90,6 +90,7 @@ func (r *run) wait(n *node, u *unstructured.Unstructured, reason string) {
 			r.timeOut(n, limit)
 		}
 	})
+	r.readBeforeLimit(n, limit)
 	r.watchIdle(n)
 	r.tracker.add(n)
 	r.pods.add(n)
@@ -101,6 +102,22 @@ func (r *run) wait(n *node, u *unstructured.Unstructured, reason string) {
 	}
 }
 
+// lastReadLead is how long before a time limit the run reads a pending object once more.
+const lastReadLead = 2 * time.Second
+
+// readBeforeLimit reads an object directly just before its wait ends, since its watch may have
+// fallen silent.
+func (r *run) readBeforeLimit(n *node, limit time.Duration) {
+	if total := r.exec.Policy.Timeout; total > 0 {
+		limit = min(limit, total-r.clock.Since(r.start))
+	}
+	r.after(limit-min(lastReadLead, limit/4), func() {
+		if n.phase == phaseWaiting {
+			r.tracker.ask(n)
+		}
+	})
+}
+
 // observe handles a newer state of an object that the run waits for.
 func (r *run) observe(n *node, u *unstructured.Unstructured) {
 	if n.phase != phaseWaiting || older(u.GetResourceVersion(), n.version) {
@@ -110,8 +127,10 @@ func (r *run) observe(n *node, u *unstructured.Unstructured) {
 		r.handleMissing(n)
 		return
 	}
+	if u.GetResourceVersion() != n.version { // a reopened watch repeats the last state
+		r.changed(n)
+	}
 	n.latest, n.version = u, u.GetResourceVersion()
-	r.changed(n)
 	if n.step == stepGone {
 		r.setReason(n, readiness.DeletionHolders(u.Object))
 		return

@@ -104,11 +104,12 @@ func Connect(o Options) (*Client, error) {
 	return c, nil
 }
 
-// configure returns a copy of a config with the user agent, the warning handler and the
-// policy for credential plugins.
+// configure returns a copy of a config with the user agent, the warning handler, the policy for
+// credential plugins and the check for answers of proxies.
 func configure(cfg *rest.Config, o Options, warnings *Warnings) *rest.Config {
 	cfg = Restrict(cfg, o.Plugins)
 	cfg.WarningHandlerWithContext = warnings
+	cfg.Wrap(func(next http.RoundTripper) http.RoundTripper { return proxyCheck{next} })
 	if o.UserAgent != "" {
 		cfg.UserAgent = o.UserAgent
 	}
@@ -142,7 +143,6 @@ func newClient(cfg *rest.Config, o Options, warnings *Warnings) (*Client, error)
 		return nil, fmt.Errorf("prepare the connection to %s: %w", cfg.Host, err)
 	}
 	o = withDefaults(o)
-	httpClient.CheckRedirect = sameServer
 	return &Client{
 		getter:       o.Getter,
 		http:         httpClient,
@@ -159,15 +159,6 @@ func newClient(cfg *rest.Config, o Options, warnings *Warnings) (*Client, error)
 		scrub:        o.Scrub,
 		schemas:      newSchemaStore(o.CacheDir, cfg.Host),
 	}, nil
-}
-
-// sameServer refuses redirects to another server, which would receive the credentials and the body.
-func sameServer(next *http.Request, before []*http.Request) error {
-	first := before[0].URL
-	if next.URL.Scheme != first.Scheme || next.URL.Host != first.Host || len(before) > 5 {
-		return http.ErrUseLastResponse
-	}
-	return nil
 }
 
 func withDefaults(o Options) Options {

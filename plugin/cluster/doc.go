@@ -22,6 +22,7 @@
 //   - A body is sent as the caller passed it. Numbers keep their digits, and no field
 //     is added or dropped.
 //   - An empty list means that no objects exist. A failed read is always an error.
+//   - A page of a proxy never counts as a missing object or kind, see proxy.go.
 //   - An API group that can't be reached doesn't affect requests for other groups.
 //   - Discovery is downloaded again at most once in a run when kinds aren't found, and
 //     once more after each InvalidateDiscovery.

@@ -19,6 +19,11 @@ const (
 	// watch is opened again. The pause doubles until an event arrives.
 	firstReopen   = 100 * time.Millisecond
 	longestReopen = 10 * time.Second
+	// A proxy may stop forwarding a watch and keep it open. So a watch without events is opened
+	// again: soon if a user waits for it, and otherwise after the server's bookmark is overdue. The
+	// server sends one every minute.
+	maxWaitSilence   = 10 * time.Second
+	maxFollowSilence = 150 * time.Second
 )
 
 // Watcher is the part of *Client that opens watches.
@@ -57,15 +62,19 @@ type Change struct {
 }
 
 // Follow lists the selected objects and then watches them until ctx ends or the caller
-// leaves the loop. It continues a broken watch where it ended. If the server no longer
+// leaves the loop. It continues a broken or silent watch where it ended. If the server no longer
 // has that resource version, Follow lists the objects again. If the user may not watch
 // them, it lists them every PollEvery.
 //
 // An error explains why the objects can't be read at the moment. Follow tries again
 // unless the caller leaves the loop.
 func Follow(ctx context.Context, source ListWatcher, c clock.Clock, m Mapping, o ListOptions) iter.Seq2[Change, error] {
+	return follow(ctx, source, c, m, o, maxFollowSilence)
+}
+
+func follow(ctx context.Context, source ListWatcher, c clock.Clock, m Mapping, o ListOptions, maxSilence time.Duration) iter.Seq2[Change, error] {
 	return func(yield func(Change, error) bool) {
-		f := &follower{watcher: source, clock: c, mapping: m, options: o, yield: yield}
+		f := &follower{watcher: source, clock: c, mapping: m, options: o, maxSilence: maxSilence, yield: yield}
 		f.options.ResourceVersion = ""
 		f.repeat(ctx, func() (received bool) { return f.listAndWatch(ctx, source) })
 	}
@@ -76,7 +85,7 @@ func Follow(ctx context.Context, source ListWatcher, c clock.Clock, m Mapping, o
 func FollowOne(ctx context.Context, source ListWatcher, c clock.Clock, m Mapping, namespace, name string) iter.Seq2[*unstructured.Unstructured, error] {
 	return func(yield func(*unstructured.Unstructured, error) bool) {
 		o := ListOptions{Namespace: namespace, FieldSelector: "metadata.name=" + name}
-		for change, err := range Follow(ctx, source, c, m, o) {
+		for change, err := range follow(ctx, source, c, m, o, maxWaitSilence) {
 			live := change.Object
 			switch {
 			case change.Type == Deleted:
@@ -92,12 +101,12 @@ func FollowOne(ctx context.Context, source ListWatcher, c clock.Clock, m Mapping
 }
 
 // Rewatch watches the selected objects without a list, because each watch begins with
-// all existing objects. This needs only one request, so it suits a short wait. A broken
-// watch starts again from the beginning. If the user may not watch the objects, Rewatch
+// all existing objects. This needs only one request, so it suits a short wait. A broken or
+// silent watch starts again from the beginning. If the user may not watch the objects, Rewatch
 // reports the error.
 func Rewatch(ctx context.Context, watcher Watcher, c clock.Clock, m Mapping, o ListOptions) iter.Seq2[Change, error] {
 	return func(yield func(Change, error) bool) {
-		f := &follower{watcher: watcher, clock: c, mapping: m, options: o, yield: yield}
+		f := &follower{watcher: watcher, clock: c, mapping: m, options: o, maxSilence: maxWaitSilence, yield: yield}
 		f.options.ResourceVersion = ""
 		first := true
 		f.repeat(ctx, func() (received bool) {
@@ -124,10 +133,11 @@ type follower struct {
 	mapping Mapping
 	// options.ResourceVersion is where the next watch continues. If it is empty, a new
 	// list is necessary.
-	options ListOptions
-	polls   bool // the user may not watch
-	yield   func(Change, error) bool
-	left    bool // the caller has left the loop
+	options    ListOptions
+	maxSilence time.Duration
+	polls      bool // the user may not watch
+	yield      func(Change, error) bool
+	left       bool // the caller has left the loop
 }
 
 // report passes a change or an error to the caller. It returns false if the loop has
@@ -199,38 +209,45 @@ func (f *follower) watch(ctx context.Context) (watch.Interface, error) {
 	return f.watcher.Watch(ctx, f.mapping, f.options.Namespace, f.options)
 }
 
-// read reports the events of one watch until it ends. received is true if there were any
-// events.
+// read reports the events of one watch until it ends or falls silent. received is true if there
+// were any events.
 func (f *follower) read(ctx context.Context, w watch.Interface) (received bool) {
 	for {
-		select {
-		case <-ctx.Done():
+		e, open := f.next(ctx, w)
+		if !open {
 			return received
-		case e, open := <-w.ResultChan():
-			if !open {
-				return received
-			}
-			object, ok := e.Object.(*unstructured.Unstructured)
-			if !ok || e.Type == watch.Error {
-				f.options.ResourceVersion = ""
-				return received
-			}
-			received = true
-			// The events of a watch that began without a resource version aren't in
-			// order.
-			if version := object.GetResourceVersion(); f.options.ResourceVersion != "" && version != "" {
-				f.options.ResourceVersion = version
-			}
-			if e.Type == watch.Bookmark {
-				continue
-			}
-			change := Change{Type: Updated, Object: object}
-			if e.Type == watch.Deleted {
-				change.Type = Deleted
-			}
-			if !f.report(ctx, change, nil) {
-				return received
-			}
+		}
+		object, ok := e.Object.(*unstructured.Unstructured)
+		if !ok || e.Type == watch.Error {
+			f.options.ResourceVersion = ""
+			return received
+		}
+		received = true
+		// The events of a watch that began without a resource version aren't in order.
+		if version := object.GetResourceVersion(); f.options.ResourceVersion != "" && version != "" {
+			f.options.ResourceVersion = version
+		}
+		if e.Type == watch.Bookmark {
+			continue
+		}
+		change := Change{Type: Updated, Object: object}
+		if e.Type == watch.Deleted {
+			change.Type = Deleted
+		}
+		if !f.report(ctx, change, nil) {
+			return received
 		}
 	}
+}
+
+// next waits for an event. open is false if the watch has ended or has been silent for too long.
+func (f *follower) next(ctx context.Context, w watch.Interface) (e watch.Event, open bool) {
+	silence := f.clock.NewTimer(f.maxSilence)
+	defer silence.Stop()
+	select {
+	case <-ctx.Done():
+	case <-silence.C():
+	case e, open = <-w.ResultChan():
+	}
+	return e, open
 }

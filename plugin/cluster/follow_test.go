@@ -190,7 +190,7 @@ func TestFollowOne(t *testing.T) {
 func TestRewatchNeedsNoList(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &scripted{watches: []func() (watch.Interface, error){playing(watch.Event{Type: watch.Added, Object: versioned("a", "3")}), refusing(errors.New("away"))}}
-		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		ctx, cancel := context.WithTimeout(t.Context(), maxWaitSilence)
 		defer cancel()
 		var got []string
 		for change, err := range Rewatch(ctx, s, clock.RealClock{}, configMaps, ListOptions{}) {
@@ -198,5 +198,16 @@ func TestRewatchNeedsNoList(t *testing.T) {
 		}
 		assert.Equal(t, []string{"updated a", "away", "restarted"}, got)
 		assert.Equal(t, []string{"watch", "watch", "watch"}, s.calls)
+	})
+}
+
+func TestFollowReopensASilentWatch(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		silent := func() (watch.Interface, error) { return watch.NewFake(), nil }
+		s := &scripted{watches: []func() (watch.Interface, error){
+			silent, playing(watch.Event{Type: watch.Added, Object: versioned("b", "11")}),
+		}}
+		assert.Equal(t, []string{"listed ", "updated b"}, received(t, s, maxFollowSilence+time.Second))
+		assert.Equal(t, []string{"list", "watch 10", "watch 10", "watch 11"}, s.calls, "it continues without a list")
 	})
 }

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -98,6 +99,22 @@ func (c *Client) Mapping(ctx context.Context, gk schema.GroupKind, version strin
 			return Mapping{}, err
 		}
 	}
+}
+
+// OptionalMapping does the same as Mapping for a built-in kind that many servers lack. It downloads
+// discovery again only if the server's current schemas have the kind.
+func (c *Client) OptionalMapping(ctx context.Context, gk schema.GroupKind) (Mapping, error) {
+	c.catalogue.mu.Lock()
+	m, err := c.lookUp(ctx, gk, "")
+	c.catalogue.mu.Unlock()
+	if !isMiss(err) {
+		return m, err
+	}
+	published, schemaErr := c.hasSchema(ctx, gk)
+	if schemaErr != nil || !published {
+		return Mapping{}, cmp.Or(schemaErr, err)
+	}
+	return c.Mapping(ctx, gk, "")
 }
 
 // InvalidateDiscovery must be called when new kinds may exist, for example after

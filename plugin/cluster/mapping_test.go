@@ -1,8 +1,11 @@
 package cluster
 
 import (
+	"fmt"
+	"net/http"
 	"net/http/httptest"
 	"path/filepath"
+	"sync/atomic"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -216,5 +219,34 @@ func TestDiscoveryThatFails(t *testing.T) {
 		require.ErrorContains(t, err, "connection refused")
 		var miss *ErrNoKind
 		assert.NotErrorAs(t, err, &miss)
+	})
+}
+
+func TestAMissingOptionalKindDownloadsNoDiscovery(t *testing.T) {
+	bothFormats(t, func(t *testing.T, s *groupServer) {
+		var published atomic.Value
+		published.Store("Other")
+		mux := http.NewServeMux()
+		mux.Handle("/", s)
+		mux.Handle("/openapi/v3", answer(200, `{"paths":{"apis/demo.example/v1":{"serverRelativeURL":"/schema"}}}`))
+		mux.HandleFunc("/schema", func(w http.ResponseWriter, _ *http.Request) {
+			fmt.Fprintf(w, `{"components":{"schemas":{"K":{"x-kubernetes-group-version-kind":[
+				{"group":"demo.example","version":"v1","kind":%q}]}}}}`, published.Load())
+		})
+		s.serve(coreGroup, appsGroup)
+		c := connectTo(t, mux)
+		mustMap(t, c, "apps", "Deployment", "v1")
+		s.take()
+
+		_, err := c.OptionalMapping(t.Context(), groupKind("demo.example", "Widget"))
+		assert.True(t, isMiss(err), "%v", err)
+		assert.Zero(t, s.take())
+
+		s.serve(coreGroup, appsGroup, demoGroup)
+		published.Store("Widget")
+		c.schemas = newSchemaStore("", "")
+		m, err := c.OptionalMapping(t.Context(), groupKind("demo.example", "Widget"))
+		require.NoError(t, err, "the server has the kind now, although the cached discovery lacks it")
+		assert.Equal(t, "widgets", m.GVR.Resource)
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/http"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -72,6 +73,27 @@ func (c *Client) SchemaVersion(ctx context.Context, gv schema.GroupVersion) (str
 	return c.schemas.paths[pathKey(gv)], nil
 }
 
+// hasSchema reports whether the server publishes a schema for any version of a kind.
+func (c *Client) hasSchema(ctx context.Context, gk schema.GroupKind) (bool, error) {
+	c.schemas.mu.Lock()
+	defer c.schemas.mu.Unlock()
+	if err := c.openAPIPaths(ctx); err != nil {
+		return false, err
+	}
+	for key := range c.schemas.paths {
+		version, inGroup := strings.CutPrefix(key, "apis/"+gk.Group+"/")
+		if !inGroup {
+			continue
+		}
+		gvk := gk.WithVersion(version)
+		doc, err := c.document(ctx, gvk.GroupVersion())
+		if err != nil || doc.kind(gvk) != nil {
+			return err == nil, err
+		}
+	}
+	return false, nil
+}
+
 // pathKey returns the key of a group version in the server's list of schemas.
 func pathKey(gv schema.GroupVersion) string {
 	if gv.Group == "" {
@@ -113,7 +135,8 @@ func (c *Client) openAPIPaths(ctx context.Context) error {
 		return nil
 	}
 	data, err := c.openAPI(ctx, "/openapi/v3")
-	if apierrors.IsNotFound(err) || apierrors.IsForbidden(err) {
+	var proxy *proxyError
+	if apierrors.IsNotFound(err) || apierrors.IsForbidden(err) || errors.As(err, &proxy) && proxy.code == http.StatusNotFound {
 		c.schemas.paths = map[string]string{}
 		return nil
 	}
@@ -164,7 +187,7 @@ func (s *schemaStore) file(key, address string) string {
 
 // reducedForm names the parts of a schema that a cached document has. A document that an
 // older version cached lacks some of them, so it isn't read.
-const reducedForm = "-checked"
+const reducedForm = "-keyed"
 
 // load reads a cached document. It returns nil if the file is missing or damaged.
 func (s *schemaStore) load(key, address string) *schemaDocument {

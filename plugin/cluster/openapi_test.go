@@ -91,7 +91,7 @@ func TestSchemaRequests(t *testing.T) {
 	files, err := filepath.Glob(filepath.Join(dir, "openapi", "*", "apis_apps_v1", "*"))
 	require.NoError(t, err)
 	require.Len(t, files, 1, "only the latest document is kept")
-	assert.Equal(t, "BBBB-checked.json", filepath.Base(files[0]))
+	assert.Equal(t, "BBBB-keyed.json", filepath.Base(files[0]))
 
 	require.NoError(t, os.WriteFile(files[0], []byte(`{"components":`), 0o600))
 	wantSchema(t, connectAt(t, address, share))

@@ -8,7 +8,7 @@ import (
 // ListType describes how the server merges a list (x-kubernetes-list-type).
 type ListType int
 
-// These are the list types. Lists without a type or without a schema are atomic.
+// These are the list types. A list is atomic unless its schema has a list type or merges patches.
 const (
 	ListAtomic ListType = iota
 	ListMap

@@ -3,6 +3,7 @@ package cluster
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 
@@ -34,6 +35,8 @@ type schemaNode struct {
 	Items           *schemaNode            `json:"items,omitempty"`
 	ListType        string                 `json:"x-kubernetes-list-type,omitempty"`
 	ListMapKeys     []string               `json:"x-kubernetes-list-map-keys,omitempty"`
+	PatchStrategy   string                 `json:"x-kubernetes-patch-strategy,omitempty"`
+	PatchMergeKey   string                 `json:"x-kubernetes-patch-merge-key,omitempty"`
 	MapType         string                 `json:"x-kubernetes-map-type,omitempty"`
 	IntOrString     bool                   `json:"x-kubernetes-int-or-string,omitempty"`
 	PreserveUnknown bool                   `json:"x-kubernetes-preserve-unknown-fields,omitempty"`
@@ -171,11 +174,13 @@ func decodeNode(raw json.RawMessage) *schemaNode {
 	return n
 }
 
-// expand decodes additionalProperties, which is either a schema or a boolean.
+// expand decodes additionalProperties, which is either a schema or a boolean. It also completes the
+// types of lists.
 func (n *schemaNode) expand() {
 	if n == nil {
 		return
 	}
+	n.deriveListType()
 	if len(n.RawValues) > 0 && n.RawValues[0] == '{' {
 		n.Values = decodeNode(n.RawValues)
 	}
@@ -185,6 +190,20 @@ func (n *schemaNode) expand() {
 	}
 	for _, p := range n.AllOf {
 		p.expand()
+	}
+}
+
+// deriveListType gives a list without a type the type that the server derives from its patch
+// strategy. Up to Kubernetes 1.29, containers and many other lists have only that strategy.
+func (n *schemaNode) deriveListType() {
+	strategy, key := n.PatchStrategy, n.PatchMergeKey
+	n.PatchStrategy, n.PatchMergeKey = "", ""
+	switch {
+	case n.ListType != "" || !slices.Contains(strings.Split(strategy, ","), "merge"):
+	case key == "":
+		n.ListType = "set"
+	default:
+		n.ListType, n.ListMapKeys = "map", []string{key}
 	}
 }
 

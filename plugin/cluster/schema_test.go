@@ -236,3 +236,32 @@ func FuzzParseSchema(f *testing.F) {
 		}
 	})
 }
+
+func TestListsWithoutATypeFollowTheirPatchStrategy(t *testing.T) {
+	const strategy, key = `"x-kubernetes-patch-strategy":`, `,"x-kubernetes-patch-merge-key":"name"`
+	tests := map[string]struct {
+		extensions string
+		want       ListType
+		keys       []string
+	}{
+		"containers":         {strategy + `"merge"` + key, ListMap, []string{"name"}},
+		"volumes":            {strategy + `"merge,retainKeys"` + key, ListMap, []string{"name"}},
+		"finalizers":         {strategy + `"merge"`, ListSet, nil},
+		"replaced":           {strategy + `"replace"` + key, ListAtomic, nil},
+		"the list type wins": {strategy + `"merge"` + key + `,"x-kubernetes-list-type":"atomic"`, ListAtomic, nil},
+	}
+	for name, test := range tests {
+		t.Run(name, func(t *testing.T) {
+			doc, err := parseDocument([]byte(`{"components":{"schemas":{"K":{
+				"x-kubernetes-group-version-kind":[{"version":"v1","kind":"K"}],
+				"properties":{"list":{"type":"array",` + test.extensions + `}}}}}}`))
+			require.NoError(t, err)
+			cached, err := doc.reduced()
+			require.NoError(t, err)
+			s, err := ParseSchema(cached, schema.GroupVersionKind{Version: "v1", Kind: "K"})
+			require.NoError(t, err)
+			assert.Equal(t, test.want, s.Field("list").ListType())
+			assert.Equal(t, test.keys, s.Field("list").ListMapKeys())
+		})
+	}
+}

@@ -23,7 +23,7 @@ const (
 	// a minute.
 	grace = 15 * time.Second
 	// maxErrorText is the maximum length of an error text from a response that isn't a
-	// Status, such as a proxy's error page, in bytes.
+	// Status, in bytes.
 	maxErrorText = 2048
 )
 
@@ -71,6 +71,10 @@ func (c *Client) open(ctx context.Context, r *request) (*http.Response, error) {
 		return nil, err
 	}
 	resp, err := c.http.Do(req)
+	if proxy, ok := errors.AsType[*proxyError](err); ok {
+		c.observe(ctx, r, &http.Response{StatusCode: proxy.code, Header: proxy.header})
+		return nil, proxy
+	}
 	if err != nil {
 		return nil, &connectionError{sent: !isDial(err), err: err}
 	}
@@ -142,7 +146,7 @@ func ended(ctx, attempt context.Context, err error) error {
 }
 
 // statusError converts an error response to a status. A Status from the server keeps
-// its reason. Other responses, such as a proxy's page, get the same text as in
+// its reason. Other responses get the same text as in
 // client-go. The Retry-After header takes precedence over the delay in the body.
 func statusError(r *request, resp *http.Response) error {
 	body, _ := io.ReadAll(io.LimitReader(resp.Body, 1<<20))

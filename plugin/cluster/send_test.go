@@ -222,7 +222,7 @@ func TestServersReasonStaysVisible(t *testing.T) {
 		{"status", refuse(403, metav1.StatusReasonForbidden, `configmaps "a" is forbidden`), apierrors.IsForbidden, `get ConfigMap default/a: configmaps "a" is forbidden`},
 		{"missing object", refuse(404, metav1.StatusReasonNotFound, `configmaps "a" not found`), apierrors.IsNotFound, "not found"},
 		{"status without a code", answer(409, `{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"Conflict","message":"m"}`), apierrors.IsConflict, "m"},
-		{"a proxy's page", page403, apierrors.IsForbidden, "get ConfigMap default/a: <html>denied by the firewall</html>"},
+		{"a proxy's page", page403, apierrors.IsForbidden, `get ConfigMap default/a: a proxy in front of the API server answered 403 Forbidden ("denied by the firewall")`},
 		{"an object with a bad code", answer(500, okConfigMap), apierrors.IsInternalError, "an error on the server"},
 	}
 	for _, tt := range tests {

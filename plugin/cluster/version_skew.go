@@ -7,11 +7,15 @@ import (
 	"k8s.io/apimachinery/pkg/util/version"
 )
 
-// supportedSkew is the client-server version skew that Kubernetes supports, in minor versions.
-const supportedSkew = 1
+const (
+	// OldestServer is the oldest supported version of Kubernetes. The tests run on it.
+	OldestServer = "1.29"
+	// maxNewerMinors is how many minor versions a server may be ahead of the client's libraries.
+	maxNewerMinors = 1
+)
 
-// Skew returns a warning if the versions of client and server differ more than
-// Kubernetes supports, and otherwise "". Both versions have the form that servers
+// Skew returns a warning if the server is outside the supported range, and otherwise "".
+// Both versions have the form that servers
 // return, such as v1.37.2 or v1.34.5-gke.100. Other texts are errors.
 func Skew(client, server string) (string, error) {
 	ours, err := minorVersion("client", client)
@@ -22,12 +26,12 @@ func Skew(client, server string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	apart := int(ours.Minor()) - int(theirs.Minor())
-	if ours.Major() == theirs.Major() && max(apart, -apart) <= supportedSkew {
+	newest := version.MajorMinor(ours.Major(), ours.Minor()+maxNewerMinors)
+	found := version.MajorMinor(theirs.Major(), theirs.Minor())
+	if found.AtLeast(version.MustParseGeneric(OldestServer)) && newest.AtLeast(found) {
 		return "", nil
 	}
-	return fmt.Sprintf("the server is Kubernetes %d.%d, this program is built for %d.%d: Kubernetes supports clients that are at most %d minor version older or newer",
-		theirs.Major(), theirs.Minor(), ours.Major(), ours.Minor(), supportedSkew), nil
+	return fmt.Sprintf("the server is Kubernetes %s, but this program supports %s to %s", found, OldestServer, newest), nil
 }
 
 func minorVersion(whose, text string) (*version.Version, error) {

@@ -14,9 +14,10 @@ func TestSkew(t *testing.T) {
 		{"v1.37.2", "v1.38.0-alpha.1", ""},
 		{"v1.37.2", "v1.36.5-gke.1234000", ""},
 		{"v1.37.2", "v1.36.5+k3s1", ""},
-		{"v1.37.2", "v1.35.9", "the server is Kubernetes 1.35, this program is built for 1.37"},
-		{"v1.37.2", "v1.39.0", "the server is Kubernetes 1.39, this program is built for 1.37"},
-		{"v1.37.2", "v2.37.0", "the server is Kubernetes 2.37, this program is built for 1.37"},
+		{"v1.37.2", "v1.29.0-eks-c417bb3", ""},
+		{"v1.37.2", "v1.28.15", "the server is Kubernetes 1.28, but this program supports 1.29 to 1.38"},
+		{"v1.37.2", "v1.39.0", "the server is Kubernetes 1.39, but this program supports 1.29 to 1.38"},
+		{"v1.37.2", "v2.37.0", "the server is Kubernetes 2.37, but this program supports 1.29 to 1.38"},
 	} {
 		got, err := Skew(c.client, c.server)
 		require.NoError(t, err, c.server)

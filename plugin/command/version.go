@@ -61,7 +61,7 @@ func (o *versionOptions) command(env *Env) *cobra.Command {
 		Use:   "version",
 		Short: "Print the versions of this program and of the server",
 		Long: `Prints the versions of this program, its Kubernetes libraries and the server. It warns
-if the libraries and the server differ by more than the supported one minor version.
+if the server is older than ` + cluster.OldestServer + `, or more than one minor version newer than the libraries.
 If a Lease names a packages controller, the command also prints that controller's
 version and namespace. The Lease in namespace ` + controller.DefaultSystemNamespace + `
 has priority. Any user can create a Lease elsewhere, so the command only prints the

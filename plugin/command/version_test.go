@@ -128,7 +128,7 @@ func TestVersionWarnsAboutSkew(t *testing.T) {
 	require.NoError(t, err)
 	assert.Contains(t, stdout, `"version": "v1.20.4"`)
 	assert.Contains(t, stdout, `"skew": "the server is Kubernetes 1.20,`)
-	assert.Contains(t, stderr, "Warning: the server is Kubernetes 1.20, this program is built for 1.37")
+	assert.Contains(t, stderr, "Warning: the server is Kubernetes 1.20, but this program supports 1.29 to 1.38")
 
 	_, stderr, err = versions(t, "--server", apiServer(t, "odd", nil))
 	require.NoError(t, err)

@@ -138,9 +138,10 @@ func TestFollowByWatch(t *testing.T) {
 	// If the server can't continue a watch, a new list and a new watch follow.
 	w.put("a", "5")
 	stream.Error(&metav1.Status{Code: 410})
-	require.Eventually(t, clk.HasWaiters, 30*time.Second, time.Millisecond)
-	clk.Step(time.Minute)
-	receive(t, w.watches)
+	require.Eventually(t, func() bool {
+		clk.Step(time.Second)
+		return len(w.watches) > 0
+	}, 30*time.Second, time.Millisecond)
 	receive(t, f.Changed())
 	assert.Equal(t, "5", f.Live()[keyNamed("a")].Object.GetResourceVersion())
 }

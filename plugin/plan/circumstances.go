@@ -17,6 +17,7 @@ import (
 // ScopeReader is the cluster access that Circumstances needs.
 type ScopeReader interface {
 	Reader
+	OptionalMapping(ctx context.Context, gk schema.GroupKind) (cluster.Mapping, error)
 	ServerVersion(ctx context.Context) (*version.Info, error)
 }
 
@@ -66,8 +67,8 @@ func Circumstances(ctx context.Context, c ScopeReader) (string, error) {
 
 // versionsOf lists the objects of a kind by UID and resourceVersion. A kind that
 // the cluster doesn't serve has none.
-func versionsOf(ctx context.Context, c Reader, gk schema.GroupKind) (string, error) {
-	m, err := c.Mapping(ctx, gk, "")
+func versionsOf(ctx context.Context, c ScopeReader, gk schema.GroupKind) (string, error) {
+	m, err := c.OptionalMapping(ctx, gk)
 	if Unserved(err) {
 		return "none", nil
 	}

@@ -26,11 +26,11 @@ func (w *webhooks) ServerVersion(context.Context) (*version.Info, error) {
 	return &version.Info{GitVersion: w.version}, nil
 }
 
-func (w *webhooks) Mapping(ctx context.Context, gk schema.GroupKind, v string) (cluster.Mapping, error) {
+func (w *webhooks) OptionalMapping(ctx context.Context, gk schema.GroupKind) (cluster.Mapping, error) {
 	if w.unserved && gk.Kind != "MutatingWebhookConfiguration" {
 		return cluster.Mapping{}, &cluster.ErrNoKind{GroupKind: gk}
 	}
-	return w.busyCluster.Mapping(ctx, gk, v)
+	return w.Mapping(ctx, gk, "")
 }
 
 func (w *webhooks) List(context.Context, cluster.Mapping, cluster.ListOptions) ([]*unstructured.Unstructured, error) {
