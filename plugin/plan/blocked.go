@@ -3,7 +3,6 @@ package plan
 import (
 	"context"
 	"errors"
-	"slices"
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -42,32 +41,6 @@ func (p Planner) blocked(ctx context.Context, o *Object, ready prepared, err err
 // that is incompatible with the new values. Such a field isn't removed.
 const updateRefusedNote = "the server accepts the desired object as a new object, but not as an update. Either a changed field can never be updated, " +
 	"or a field set by another manager blocks the change. In that case, remove the field with kubectl edit and apply again"
-
-// markImmutable marks the refused differences as immutable and reports whether there are any.
-// Unless the error mentions immutability (said), a cause must point at the difference itself. A
-// refusal of the whole spec may have any reason.
-func (o *Object) markImmutable(causes []metav1.StatusCause, said bool) bool {
-	marked := false
-	for i, d := range o.Differences {
-		if d.Verdict == VerdictIneffective || d.Verdict == VerdictRelease {
-			continue
-		}
-		if said && named(d.Path, causes) || pointedAt(d.Path, causes) {
-			o.Differences[i].Verdict, marked = VerdictImmutable, true
-		}
-	}
-	return marked
-}
-
-// mentionsImmutable recognises the server's usual messages about immutable fields.
-func mentionsImmutable(err error) bool {
-	for _, words := range []string{"immutable", "updates to ", "may not be changed", "may not change", "cannot be changed", "cannot change"} {
-		if strings.Contains(err.Error(), words) {
-			return true
-		}
-	}
-	return false
-}
 
 // onlyAsUpdate reports whether the server refuses the body only as an update, so that a replacement
 // would help. A CEL rule may return any message. For an unknown message it therefore dry-runs the
@@ -149,24 +122,4 @@ func (o *Object) reason(err error, causes []metav1.StatusCause) string {
 		parts = append(parts, text)
 	}
 	return strings.Join(parts, "; ") + Oversized(err, o.Send)
-}
-
-// named reports whether a cause overlaps the path. A refusal without causes matches every path.
-func named(path string, causes []metav1.StatusCause) bool {
-	plain := strings.TrimPrefix(path, ".")
-	for _, c := range causes {
-		if c.Field != "" && (strings.HasPrefix(plain, c.Field) || strings.HasPrefix(c.Field, plain)) {
-			return true
-		}
-	}
-	return len(causes) == 0
-}
-
-// pointedAt reports whether a cause names the path or a field below it.
-func pointedAt(path string, causes []metav1.StatusCause) bool {
-	plain := strings.TrimPrefix(path, ".")
-	return slices.ContainsFunc(causes, func(c metav1.StatusCause) bool {
-		rest, ok := strings.CutPrefix(c.Field, plain)
-		return ok && (rest == "" || rest[0] == '.' || rest[0] == '[')
-	})
 }

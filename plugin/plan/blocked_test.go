@@ -79,3 +79,34 @@ func TestMarkImmutable(t *testing.T) {
 		})
 	}
 }
+
+func TestFieldsThatARefusalExemptsAreNotImmutable(t *testing.T) {
+	const (
+		statefulSet = "Forbidden: updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template', " +
+			"'updateStrategy', 'persistentVolumeClaimRetentionPolicy' and 'minReadySeconds' are forbidden"
+		pod = "Forbidden: pod updates may not change fields other than `spec.containers[*].image`,`spec.activeDeadlineSeconds`," +
+			"`spec.tolerations` (only additions to existing tolerations)\n-  spec.nodeName"
+		claim = "Forbidden: spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims"
+	)
+	tests := map[string]struct {
+		message            string
+		immutable, mutable []string
+	}{
+		"StatefulSet": {statefulSet, []string{".spec.serviceName"}, []string{`.spec.template.spec.containers[name="db"].image`, ".spec.replicas"}},
+		"Pod":         {pod, []string{`.spec.containers[name="a"].args`, ".spec.nodeName"}, []string{`.spec.containers[name="a"].image`}},
+		"claim":       {claim, []string{".spec.accessModes"}, []string{".spec.resources.requests.storage"}},
+		"unbound":     {claim, []string{".spec.resources.requests.storage"}, []string{".metadata.labels.a"}},
+	}
+	for name, test := range tests {
+		t.Run(name, func(t *testing.T) {
+			o := &Object{}
+			for _, path := range append(test.immutable, test.mutable...) {
+				o.Differences = append(o.Differences, Difference{Path: path, Verdict: VerdictChange})
+			}
+			require.True(t, o.markImmutable([]metav1.StatusCause{{Field: "spec", Message: test.message}}, true))
+			for i, d := range o.Differences {
+				require.Equal(t, i < len(test.immutable), d.Verdict == VerdictImmutable, d.Path)
+			}
+		})
+	}
+}
