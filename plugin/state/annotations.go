@@ -25,6 +25,9 @@ const (
 	// AnnotationShards is on the first object of a record. It has the number of objects that the
 	// record consists of; one if it is missing.
 	AnnotationShards = "tazuna.pepabo.com/shards"
+	// AnnotationPartSize is on the first ConfigMap of a record, if a proxy has refused a part as too
+	// large. It limits the bytes in each ConfigMap and Secret.
+	AnnotationPartSize = "tazuna.pepabo.com/part-size"
 	// AnnotationSession is the random name of the run that holds a Lease.
 	AnnotationSession = "tazuna.pepabo.com/session"
 )

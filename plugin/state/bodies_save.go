@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/base64"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -28,7 +29,11 @@ func (s *Session) saveBodies(ctx context.Context) {
 	if !dirty {
 		return
 	}
-	if err := s.writeBodies(ctx, entries); err != nil {
+	err := s.writeBodies(ctx, entries)
+	for errors.Is(err, errShrunk) { // ends at minPartBytes
+		err = s.writeBodies(ctx, entries)
+	}
+	if err != nil {
 		why := err.Error()
 		if apierrors.IsForbidden(err) && strings.Contains(why, " cannot ") { // a quota or a policy gives its own reason
 			why = "this user may not write it"
@@ -57,7 +62,7 @@ func (s *Session) bodyEntries() []Entry {
 
 // writeBodies writes the Secrets that differ from those in the cluster.
 func (s *Session) writeBodies(ctx context.Context, entries []Entry) error {
-	packed, notes, err := encodeBodies(entries, bodiesLimit)
+	packed, notes, err := encodeBodies(entries, s.draft.maxBodiesBytes())
 	if err != nil {
 		return err
 	}
@@ -76,12 +81,21 @@ func (s *Session) writeBodies(ctx context.Context, entries []Entry) error {
 			continue
 		}
 		u, err := s.writePart(ctx, i, len(packed), packed[i], renderings)
+		if apierrors.IsRequestEntityTooLargeError(err) && s.shrink(len(packed[i])) {
+			return errShrunk
+		}
 		if err != nil {
 			return err
 		}
 		s.parts[i] = bodyPart{live: u, packed: packed[i]}
 	}
 	return s.removeParts(ctx, len(packed))
+}
+
+func (s *Session) shrink(refusedBytes int) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.draft.shrink(refusedBytes)
 }
 
 // writePart writes one Secret, even if that overwrites the version of another run. This is safe,

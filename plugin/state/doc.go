@@ -33,7 +33,7 @@
 //     they may be overwritten, since they count only with the right hash.
 //   - The identity of an object has no API version. An entry with another version is about the same
 //     object, which is modified, never removed and added.
-//   - An entry stays in its ConfigMap (shard).
+//   - An entry stays in its ConfigMap (shard), unless a proxy refuses that ConfigMap as too large.
 //   - Reading never writes. A Session writes only its Lease until WriteAhead or Save has something
 //     to write.
 //   - The namespace is created only after a write has failed with status 404.

@@ -21,7 +21,12 @@ type draft struct {
 	// namespaced finds the identities with a namespace by the identity without one. The original
 	// tool also records cluster-scoped objects with its default namespace.
 	namespaced map[object.Ref][]object.Ref
-	limit      int
+	// limit is the cost up to which a shard takes new entries.
+	limit int
+	// partSize is the value of AnnotationPartSize, or 0.
+	partSize int
+	// moved says that split has added shards which the cluster doesn't count yet.
+	moved bool
 }
 
 // place is an entry and its position in the record.
@@ -41,6 +46,9 @@ func newDraft(manifest string, shards []*shard) (*draft, []DamagedEntry) {
 	}
 	var damaged []DamagedEntry
 	for i, s := range shards {
+		if i == 0 {
+			d.readPartSize(s)
+		}
 		if s.missing {
 			damaged = append(damaged, DamagedEntry{
 				ConfigMap: s.name,
@@ -69,11 +77,19 @@ func (d *draft) readEntries(i int, s *shard) []DamagedEntry {
 	return damaged
 }
 
-// note adds an entry to the index.
+// note adds an entry to the index. It replaces a copy in another shard, which split moves or a
+// killed run has left.
 func (d *draft) note(p place) {
 	ref := p.key.Ref()
 	if bare := withoutNamespace(ref); bare != ref && len(d.places[ref]) == 0 {
 		d.namespaced[bare] = append(d.namespaced[bare], ref)
+	}
+	for i, old := range d.places[ref] {
+		if old.dataKey == p.dataKey && old.shard != p.shard {
+			d.shards[old.shard].remove(old.dataKey)
+			d.places[ref][i] = p
+			return
+		}
 	}
 	d.places[ref] = append(d.places[ref], p)
 }

@@ -2,8 +2,10 @@ package state
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"strconv"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -80,21 +82,36 @@ func (s *Session) holdLock(ctx context.Context) error {
 	return nil
 }
 
-// saveConfigMaps writes the changed shards. The first one is always written, and last: it has the
-// number of shards. A shard that isn't counted yet does no harm, but a missing one would look lost.
+// saveConfigMaps writes the changed shards. It starts again with smaller ones if a proxy refuses one.
 func (s *Session) saveConfigMaps(ctx context.Context, result string) error {
-	s.mu.Lock()
-	s.draft.first().dirty = true
-	shards := s.draft.shards
-	s.mu.Unlock()
-	for i := len(shards) - 1; i >= 0; i-- {
-		if err := s.saveShard(ctx, shards[i], result); err != nil {
-			return fmt.Errorf("saving the record of manifest %q: %w", s.draft.manifest, err)
-		}
+	err := s.saveShards(ctx, result)
+	for errors.Is(err, errShrunk) { // ends at minPartBytes
+		err = s.saveShards(ctx, result)
+	}
+	if err != nil {
+		return fmt.Errorf("saving the record of manifest %q: %w", s.draft.manifest, err)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.begun = false
+	return nil
+}
+
+// saveShards always writes the first shard, and last: it has the number of shards. A shard that
+// isn't counted yet does no harm, but a missing one would look lost.
+func (s *Session) saveShards(ctx context.Context, result string) error {
+	if err := s.saveMoved(ctx); err != nil {
+		return err
+	}
+	s.mu.Lock()
+	s.draft.first().dirty = true
+	shards := s.draft.shards
+	s.mu.Unlock()
+	for _, sh := range slices.Backward(shards) {
+		if err := s.saveShard(ctx, sh, result); err != nil {
+			return err
+		}
+	}
 	return nil
 }
 
@@ -131,6 +148,10 @@ func (s *Session) saveShard(ctx context.Context, sh *shard, result string) error
 		s.mu.Lock()
 		if err != nil {
 			sh.dirty = true
+			if apierrors.IsRequestEntityTooLargeError(err) && s.draft.shrink(sh.cost) {
+				s.draft.split()
+				err = errShrunk
+			}
 			s.mu.Unlock()
 			return err
 		}
@@ -216,6 +237,7 @@ func (s *Session) describeRecord(sh *shard, labels, annotations map[string]strin
 	}
 	count := s.draft.count()
 	set(AnnotationShards, strconv.Itoa(count), count > 1)
+	set(AnnotationPartSize, strconv.Itoa(s.draft.partSize), s.draft.partSize > 0)
 	found := s.foundAnnotation()
 	set(AnnotationFoundByLabel, found, found != "")
 	if s.info.DefaultNamespace != "" {
