@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/admission"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/install"
 )
 
@@ -141,6 +142,11 @@ func (o *installOptions) run(ctx context.Context, env *Env) error {
 	}
 	if err := controller.RefuseDeckhouse(ctx, client); err != nil {
 		return env.Exit(Refused, fmt.Errorf("packages install: %w", err))
+	}
+	if o.install.Protect {
+		if err := admission.CheckPolicies(ctx, client); err != nil {
+			return err
+		}
 	}
 	if err := o.findMonitoring(ctx, client); err != nil {
 		return err

@@ -84,6 +84,9 @@ func certificatesOf(t admission.Target) (*admission.Certificates, error) {
 
 // protect applies the policies. The controller's own user may still change the objects.
 func (w *worker) protect(ctx context.Context) error {
+	if err := admission.CheckPolicies(ctx, w.options.Client); err != nil {
+		return err
+	}
 	name, err := w.whoami(ctx)
 	if err != nil {
 		return err
