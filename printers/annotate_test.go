@@ -76,7 +76,7 @@ func annotated(t *testing.T, before, after string, differences ...plan.Differenc
 	var out bytes.Buffer
 	o := testOptions(&out)
 	o.LineNumbers, o.Context = false, 0
-	require.NoError(t, Changes(&plan.Report{Objects: []plan.ObjectReport{{
+	require.NoError(t, printBlocks(&plan.Report{Objects: []plan.ObjectReport{{
 		APIVersion: "v1", Kind: "X", Name: "x", Op: plan.OpUpdate,
 		Before: body(t, before), After: body(t, after), Differences: differences,
 	}}}, o))

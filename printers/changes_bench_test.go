@@ -45,7 +45,7 @@ func BenchmarkChanges(b *testing.B) {
 		b.Run(name, func(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
-				if err := Changes(r, DefaultOptions(io.Discard)); err != nil {
+				if err := printBlocks(r, DefaultOptions(io.Discard)); err != nil {
 					b.Fatal(err)
 				}
 			}
@@ -55,7 +55,7 @@ func BenchmarkChanges(b *testing.B) {
 
 func TestLargeUpdateIsAnnotated(t *testing.T) {
 	var out bytes.Buffer
-	require.NoError(t, Changes(&plan.Report{Objects: []plan.ObjectReport{largeUpdate(10)}}, testOptions(&out)))
+	require.NoError(t, printBlocks(&plan.Report{Objects: []plan.ObjectReport{largeUpdate(10)}}, testOptions(&out)))
 	require.Equal(t, 20, strings.Count(out.String(), "# drift: changed by kubectl-edit"))
 	require.Equal(t, 2000, strings.Count(out.String(), " changed\n"))
 	require.NotContains(t, out.String(), "\n  #", "every comment found its line")

@@ -102,7 +102,7 @@ func TestAdoption(t *testing.T) {
 
 func TestBodiesThatCannotBeEncodedAreAnError(t *testing.T) {
 	o := testOptions(nil)
-	err := Changes(&plan.Report{Objects: []plan.ObjectReport{{
+	err := printBlocks(&plan.Report{Objects: []plan.ObjectReport{{
 		APIVersion: "v1", Kind: "X", Name: "x", Op: plan.OpUpdate,
 		Before: map[string]any{"a": func() {}}, After: map[string]any{"a": int64(1)},
 	}}}, o)

@@ -55,9 +55,12 @@ document.title = [...seen, page.querySelector(".entry[open]").id, "elements=" + 
 }</script>`
 
 func TestHTMLWorksInChromium(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs in make test-all")
+	}
 	program, err := exec.LookPath("chromium")
-	if err != nil || testing.Short() {
-		t.Skip("needs chromium on PATH, and is skipped with -short")
+	if err != nil {
+		t.Skip("needs chromium")
 	}
 	pages := map[string]string{"/": pageUser, "/page": samplePage(t)}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -36,7 +36,7 @@ func printedUpdate(t *testing.T, before, after map[string]any, change func(*Opti
 	if change != nil {
 		change(&o)
 	}
-	require.NoError(t, Changes(&plan.Report{Objects: []plan.ObjectReport{{
+	require.NoError(t, printBlocks(&plan.Report{Objects: []plan.ObjectReport{{
 		APIVersion: "v1", Kind: "ConfigMap", Name: "long-line", Op: plan.OpUpdate, Before: before, After: after,
 	}}}, o))
 	return out.String()

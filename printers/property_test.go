@@ -177,7 +177,7 @@ func TestEveryDifferenceIsPrinted(t *testing.T) {
 		}
 		var out bytes.Buffer
 		r := &plan.Report{Objects: []plan.ObjectReport{{Op: plan.OpUpdate, Before: before, After: after, Differences: differences}}}
-		require.NoError(t, Changes(r, testOptions(&out)))
+		require.NoError(t, printBlocks(r, testOptions(&out)))
 		for key := range before {
 			require.Equal(t, 1, strings.Count(out.String(), "author-of-"+key), out.String())
 		}

@@ -15,7 +15,7 @@ import (
 func printedBlock(t *testing.T, o plan.ObjectReport) string {
 	t.Helper()
 	var out bytes.Buffer
-	require.NoError(t, Changes(&plan.Report{Objects: []plan.ObjectReport{o}}, testOptions(&out)))
+	require.NoError(t, printBlocks(&plan.Report{Objects: []plan.ObjectReport{o}}, testOptions(&out)))
 	return out.String()
 }
 
@@ -115,6 +115,6 @@ func TestIgnoredIsPrintedOnlyOnRequest(t *testing.T) {
 	var out bytes.Buffer
 	options := testOptions(&out)
 	options.ShowIgnored = true
-	require.NoError(t, Changes(&plan.Report{Objects: []plan.ObjectReport{o}}, options))
+	require.NoError(t, printBlocks(&plan.Report{Objects: []plan.ObjectReport{o}}, options))
 	require.Equal(t, "@@ ignored service/x (v1) cluster @@\n  .spec.a: the server keeps true, the files have \"no\"\n", out.String())
 }

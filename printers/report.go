@@ -23,16 +23,6 @@ func Report(r *plan.Report, o Options) error {
 	return p.flush()
 }
 
-// Changes only prints the blocks of a plan. If there are no differences, it prints
-// nothing.
-func Changes(r *plan.Report, o Options) error {
-	p := newPrinter(o)
-	if err := p.changes(r); err != nil {
-		return err
-	}
-	return p.flush()
-}
-
 // Summary prints the table of operations and the notes, without blocks.
 func Summary(r *plan.Report, o Options) error {
 	p := newPrinter(o)

@@ -31,7 +31,7 @@ func TestReportWithoutChanges(t *testing.T) {
 		Before: body(t, "a: 1"), After: body(t, "a: 1"),
 	}}}
 	var out bytes.Buffer
-	require.NoError(t, Changes(r, testOptions(&out)))
+	require.NoError(t, printBlocks(r, testOptions(&out)))
 	require.Empty(t, out.String(), "equal objects print nothing")
 
 	require.NoError(t, Report(r, testOptions(&out)))
@@ -73,4 +73,13 @@ func TestZeroOptions(t *testing.T) {
 	require.NoError(t, Report(&plan.Report{Objects: []plan.ObjectReport{simpleService(t)}}, Options{Out: &out}))
 	require.Equal(t, "@@ update service/simple-app (v1) namespace: default @@\n"+
 		"  ...\n-     targetPort: 80\n+     targetPort: 81\n", out.String())
+}
+
+// printBlocks prints the blocks of a plan, without the table and the notes.
+func printBlocks(r *plan.Report, o Options) error {
+	p := newPrinter(o)
+	if err := p.changes(r); err != nil {
+		return err
+	}
+	return p.flush()
 }

@@ -37,9 +37,9 @@ type Options struct {
 	Warn func(string)
 	// Clock is used for pauses between attempts. The default is the real clock.
 	Clock clock.WithTicker
-	// Limiter is informed when the server throttles requests (status 429). The default
-	// is a new one of size 16.
-	Limiter *Limiter
+	// MaxRequests limits the concurrent requests, apart from watches, log streams, discovery and
+	// Leases. The limit shrinks while the server throttles requests. 0 means no limit.
+	MaxRequests int
 	// RetryFor limits how long a request is repeated while the server fails or can't be
 	// reached. 0 means 30 s. If the server only throttles requests, the limit is four
 	// times as long.
@@ -58,6 +58,7 @@ type Client struct {
 	fieldManager string
 	clock        clock.WithTicker
 	limiter      *Limiter
+	limited      bool // requests need a slot of the limiter
 	throttle     *throttle
 	outage       *outage
 	warnings     *Warnings
@@ -150,7 +151,8 @@ func newClient(cfg *rest.Config, o Options, warnings *Warnings) (*Client, error)
 		timeout:      timeout,
 		fieldManager: o.FieldManager,
 		clock:        o.Clock,
-		limiter:      o.Limiter,
+		limiter:      NewLimiter(o.MaxRequests, o.Clock),
+		limited:      o.MaxRequests > 0,
 		throttle:     newThrottle(),
 		outage:       &outage{},
 		warnings:     warnings,
@@ -164,9 +166,6 @@ func newClient(cfg *rest.Config, o Options, warnings *Warnings) (*Client, error)
 func withDefaults(o Options) Options {
 	if o.Clock == nil {
 		o.Clock = clock.RealClock{}
-	}
-	if o.Limiter == nil {
-		o.Limiter = NewLimiter(0, o.Clock)
 	}
 	if o.RetryFor == 0 {
 		o.RetryFor = defaultRetryFor

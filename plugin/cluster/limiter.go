@@ -21,9 +21,6 @@ const (
 // Limiter limits the number of concurrent requests. The limit, called the window, is
 // halved when the server throttles requests. It returns to its full size after 10 s
 // without throttling.
-//
-// Callers acquire a slot for each request. The Client itself only reports throttling
-// and acquires no slots, so a caller may hold a slot during any call.
 type Limiter struct {
 	clock clock.PassiveClock
 	size  int
@@ -107,9 +104,6 @@ func (l *Limiter) Throttled() {
 	}
 	l.restore = now.Add(restoreAfter)
 }
-
-// Size returns the full window. Starting more goroutines than that has no benefit.
-func (l *Limiter) Size() int { return l.size }
 
 // Window returns the current window.
 func (l *Limiter) Window() int {

@@ -2,6 +2,8 @@ package cluster
 
 import (
 	"context"
+	"net/http"
+	"path"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -15,7 +17,6 @@ import (
 func TestLimiterHalvesAndRestores(t *testing.T) {
 	clk := clocktesting.NewFakeClock(time.Unix(1000, 0))
 	l := NewLimiter(0, clk)
-	assert.Equal(t, 16, l.Size())
 	assert.Equal(t, 16, l.Window())
 
 	for range 16 {
@@ -31,7 +32,6 @@ func TestLimiterHalvesAndRestores(t *testing.T) {
 	assert.Equal(t, 1, l.Window())
 	clk.Step(time.Second)
 	assert.Equal(t, 16, l.Window(), "the window is restored after ten seconds")
-	assert.Equal(t, 16, l.Size())
 }
 
 func TestLimiterBlocksWhenFull(t *testing.T) {
@@ -110,4 +110,35 @@ func TestLimiterPassesOnAnAbandonedSlot(t *testing.T) {
 	l.Release()
 	l.abandon(turn)
 	assert.Zero(t, l.inFlight)
+}
+
+func TestMaxRequestsLimitsEverythingButLeases(t *testing.T) {
+	arrived, release := make(chan string, 4), make(chan struct{})
+	c := connectTo(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		arrived <- path.Base(r.URL.Path)
+		<-release
+		answer(200, okConfigMap)(w, r)
+	}), func(o *Options) { o.MaxRequests = 1 })
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	defer close(release)
+	get := func(m Mapping, name string) {
+		wg.Go(func() {
+			_, err := c.Get(t.Context(), m, "default", name)
+			assert.NoError(t, err)
+		})
+	}
+
+	get(configMaps, "first")
+	require.Equal(t, "first", <-arrived)
+	get(configMaps, "second")
+	require.Eventually(t, func() bool {
+		c.limiter.mu.Lock()
+		defer c.limiter.mu.Unlock()
+		return len(c.limiter.waiting) == 1
+	}, 30*time.Second, time.Millisecond)
+	leases := configMaps
+	leases.GVK = leaseKind.WithVersion("v1")
+	get(leases, "lock")
+	assert.Equal(t, "lock", <-arrived)
 }

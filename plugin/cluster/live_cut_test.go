@@ -18,7 +18,7 @@ import (
 func TestLiveCutConnections(t *testing.T) {
 	// Not parallel: client-go shares one connection between clients, so a cut would hit other tests.
 	agent := fmt.Sprintf("cut-%x", time.Now().UnixNano())
-	c := live(t, func(o *Options) { o.UserAgent = agent })
+	c := live(t, func(o *Options) { o.UserAgent, o.MaxRequests = agent, 16 })
 	ns := namespace(t, c)
 	for nth, action := range map[int][]string{
 		9:  {"--cut"},
@@ -31,9 +31,7 @@ func TestLiveCutConnections(t *testing.T) {
 	}
 	var wg sync.WaitGroup
 	for i := range 100 {
-		require.NoError(t, c.Limiter().Acquire(t.Context()))
 		wg.Go(func() {
-			defer c.Limiter().Release()
 			body := in(ns, configMap(fmt.Sprintf("many-%d", i), map[string]any{"i": fmt.Sprint(i)}))
 			var err error
 			if i%2 == 0 {
@@ -48,7 +46,7 @@ func TestLiveCutConnections(t *testing.T) {
 	all, err := c.List(t.Context(), configMaps, ListOptions{Namespace: ns, FieldSelector: "metadata.name!=kube-root-ca.crt", MetadataOnly: true})
 	require.NoError(t, err)
 	assert.Len(t, all, 100)
-	assert.Less(t, c.Limiter().Window(), c.Limiter().Size(), "the 429 response halves the window")
+	assert.Less(t, c.Limiter().Window(), 16, "the 429 response halves the window")
 }
 
 // controlplane runs a command of the test control plane. Rules with nth only apply once

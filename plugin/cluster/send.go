@@ -27,6 +27,8 @@ const (
 	maxErrorText = 2048
 )
 
+var leaseKind = schema.GroupKind{Group: "coordination.k8s.io", Kind: "Lease"}
+
 // errRequestTimeout is the cause when an attempt exceeds --request-timeout.
 var errRequestTimeout = errors.New("no response within the request timeout")
 
@@ -45,6 +47,13 @@ func (e *connectionError) Unwrap() error { return e.err }
 func (c *Client) send(ctx context.Context, r *request) ([]byte, error) {
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
+	}
+	// A lock must be renewed in time, even while slow requests hold all slots.
+	if c.limited && r.gk != leaseKind {
+		if c.limiter.Acquire(ctx) != nil {
+			return nil, context.Cause(ctx)
+		}
+		defer c.limiter.Release()
 	}
 	attempt, done := c.attemptContext(ctx, r)
 	defer done()

@@ -89,8 +89,7 @@ func (e *Env) host() *run.Host {
 // connect creates a client for the selected context without sending a request.
 func (e *Env) connect() (*cluster.Client, error) { return e.connectLimited(0) }
 
-// connectLimited limits the number of concurrent requests. 0 means the client's
-// default.
+// connectLimited limits the number of concurrent requests. 0 means no limit.
 func (e *Env) connectLimited(requests int) (*cluster.Client, error) {
 	plugins, err := e.credentialPlugins()
 	if err != nil {
@@ -98,7 +97,7 @@ func (e *Env) connectLimited(requests int) (*cluster.Client, error) {
 	}
 	client, err := cluster.Connect(cluster.Options{
 		Getter: e.flags, Plugins: plugins, UserAgent: e.userAgent(), FieldManager: "tazuna", CacheDir: cacheDir(),
-		Warn: e.warn, Clock: e.Clock, Limiter: cluster.NewLimiter(requests, e.Clock), Scrub: e.scrubAnswer,
+		Warn: e.warn, Clock: e.Clock, MaxRequests: requests, Scrub: e.scrubAnswer,
 	})
 	e.unconfigured.Store(err == nil && !client.Configured())
 	return client, err

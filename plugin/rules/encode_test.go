@@ -13,7 +13,7 @@ import (
 var update = flag.Bool("update", false, "write golden files instead of comparing with them")
 
 func TestEncode(t *testing.T) {
-	c, err := Load("testdata/kapp/complete.yaml")
+	c, err := parseFile("testdata/kapp/complete.yaml")
 	require.NoError(t, err)
 	got := c.Encode()
 

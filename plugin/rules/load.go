@@ -3,9 +3,7 @@ package rules
 import (
 	"bytes"
 	"errors"
-	"fmt"
 	"io"
-	"os"
 	"strings"
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
@@ -14,18 +12,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
 )
 
-// Load reads a file that contains only kapp configuration. All invalid rules are reported in one
-// *strictyaml.Error.
-func Load(path string) (Config, error) {
-	data, err := os.ReadFile(path)
-	if err != nil {
-		return Config{}, fmt.Errorf("read kapp configuration: %w", err)
-	}
-	return Parse(data, path)
-}
-
-// Parse reads configuration like Load, from text that the caller has read. file is the name in
-// messages and in the places of rules.
+// Parse reads a text that contains only kapp configuration. All invalid rules are reported in one
+// *strictyaml.Error. file is the name in messages and in the places of rules.
 func Parse(data []byte, file string) (Config, error) {
 	r := newReader(file)
 	r.documents(data)

@@ -3,7 +3,6 @@ package rules
 import (
 	"encoding/json"
 	"os"
-	"path/filepath"
 	"reflect"
 	"regexp"
 	"strings"
@@ -64,7 +63,7 @@ func keyed(keys ...string) RulePath {
 func pointer[T any](v T) *T { return &v }
 
 func TestLoadKappConfigReadsEverything(t *testing.T) {
-	got, err := Load("testdata/kapp/complete.yaml")
+	got, err := parseFile("testdata/kapp/complete.yaml")
 	require.NoError(t, err)
 	every := []ResourceMatcher{{Type: MatchAll}}
 	assert.Equal(t, Config{
@@ -138,7 +137,7 @@ func TestLoadKappConfigReadsEverything(t *testing.T) {
 }
 
 func TestRulesHaveTheirPosition(t *testing.T) {
-	got, err := Load("testdata/kapp/complete.yaml")
+	got, err := parseFile("testdata/kapp/complete.yaml")
 	require.NoError(t, err)
 	var places []string
 	for _, rule := range got.Rules() {
@@ -164,7 +163,7 @@ func TestRulesHaveTheirPosition(t *testing.T) {
 }
 
 func TestNotesListRulesWithoutEffect(t *testing.T) {
-	got, err := Load("testdata/kapp/complete.yaml")
+	got, err := parseFile("testdata/kapp/complete.yaml")
 	require.NoError(t, err)
 	assert.Equal(t, []string{
 		"testdata/kapp/complete.yaml:39: ownershipLabelRules[0]: ownershipLabelRules have no effect: labels of Pods and selectors are never altered",
@@ -194,12 +193,6 @@ func TestParseKappConfigAccepts(t *testing.T) {
 			require.NoError(t, err)
 		})
 	}
-}
-
-func TestLoadKappConfigFailsForMissingFile(t *testing.T) {
-	_, err := Load(filepath.Join(t.TempDir(), "none.yaml"))
-	require.ErrorIs(t, err, os.ErrNotExist)
-	assert.ErrorContains(t, err, "read kapp configuration")
 }
 
 func TestKappConfigWith(t *testing.T) {
@@ -253,4 +246,12 @@ func TestWaitRuleExpressions(t *testing.T) {
 		_, err := Parse([]byte(rule(text)), "a.yaml")
 		assert.ErrorContains(t, err, want, text)
 	}
+}
+
+func parseFile(path string) (Config, error) {
+	data, err := os.ReadFile(path)
+	if err != nil {
+		return Config{}, err
+	}
+	return Parse(data, path)
 }

@@ -12,11 +12,6 @@ func selectsAny(matchers []ResourceMatcher, body map[string]any) bool {
 	return body != nil && subjectOf(body).anyOf(matchers)
 }
 
-// selects reports whether a matcher selects the object.
-func selects(m ResourceMatcher, body map[string]any) bool {
-	return selectsAny([]ResourceMatcher{m}, body)
-}
-
 // subject is an object with the values that matchers need.
 type subject struct {
 	body       map[string]any

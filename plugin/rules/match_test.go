@@ -91,7 +91,7 @@ func TestSelects(t *testing.T) {
 			assert.False(t, selectsAny(c.MaskRules[0].Matchers, nil), "a missing object is never selected")
 		})
 	}
-	assert.False(t, selects(ResourceMatcher{}, map[string]any{}), "a matcher without a type selects nothing")
+	assert.False(t, selectsAny([]ResourceMatcher{{}}, map[string]any{}), "a matcher without a type selects nothing")
 	assert.False(t, selectsAny(nil, map[string]any{}))
 }
 

@@ -71,16 +71,6 @@ func Rebase(c *Config, s *cluster.Schema, desired, live map[string]any) Rebased 
 	return r.out
 }
 
-// leftToCluster returns the paths that keep their live value.
-func leftToCluster(c *Config, s *cluster.Schema, desired, live map[string]any) []fieldpath.Path {
-	return Rebase(c, s, desired, live).Left
-}
-
-// removed returns the paths that the rules remove from the desired object.
-func removed(c *Config, s *cluster.Schema, desired, live map[string]any) []fieldpath.Path {
-	return Rebase(c, s, desired, live).Removed
-}
-
 // rebasing is the state while the rules are applied to one object.
 type rebasing struct {
 	schema        *cluster.Schema

@@ -71,8 +71,8 @@ func TestRebase(t *testing.T) {
 			c := ruleSet(t, rules)
 			desired, live := fixture.Thing(t, test.d), fixture.Thing(t, test.l)
 			before := fixture.Thing(t, test.d)
-			assert.Equal(t, test.left, texts(leftToCluster(c, fixture.Schema(t), desired, live)), "left")
-			assert.Equal(t, test.removed, texts(removed(c, fixture.Schema(t), desired, live)), "removed")
+			assert.Equal(t, test.left, texts(Rebase(c, fixture.Schema(t), desired, live).Left), "left")
+			assert.Equal(t, test.removed, texts(Rebase(c, fixture.Schema(t), desired, live).Removed), "removed")
 			assert.Equal(t, before, desired, "the arguments don't change")
 		})
 	}
@@ -157,7 +157,7 @@ diffAgainstLastAppliedFieldExclusionRules:
 
 	secret, changed := object("Secret", "{a: '1'}"), object("Secret", "{a: '2', noise: x}")
 	assert.Equal(t, Rebased{}, Rebase(c, nil, secret, nil), "a Secret is created with its data")
-	assert.Equal(t, []string{".data"}, texts(leftToCluster(c, nil, secret, changed)))
+	assert.Equal(t, []string{".data"}, texts(Rebase(c, nil, secret, changed).Left))
 	assert.Equal(t, []string{".data.noise"}, texts(ExcludedPaths(c, nil, changed, secret)))
 }
 
@@ -189,9 +189,9 @@ func TestDefaultRulesOfAggregatedRoles(t *testing.T) {
 	}
 	c := defaultRules(t)
 	live := "[{verbs: [get], apiGroups: [''], resources: [pods]}]"
-	assert.Equal(t, []string{".rules"}, texts(leftToCluster(c, nil, role("{clusterRoleSelectors: []}", "[]"), role("{clusterRoleSelectors: []}", live))))
-	assert.Empty(t, leftToCluster(c, nil, role("null", "[]"), role("null", live)))
-	assert.Empty(t, leftToCluster(c, nil, role("{}", "[]"), role("{}", live)))
+	assert.Equal(t, []string{".rules"}, texts(Rebase(c, nil, role("{clusterRoleSelectors: []}", "[]"), role("{clusterRoleSelectors: []}", live)).Left))
+	assert.Empty(t, Rebase(c, nil, role("null", "[]"), role("null", live)).Left)
+	assert.Empty(t, Rebase(c, nil, role("{}", "[]"), role("{}", live)).Left)
 }
 
 // Values that the cluster has chosen are kept if the files don't set them.
@@ -215,7 +215,7 @@ func TestDefaultRulesKeepClusterAssignedValues(t *testing.T) {
 			desired := fixture.Body(t, test.object)
 			live := fixture.Thing(t, test.live)
 			live["apiVersion"], live["kind"] = desired["apiVersion"], desired["kind"]
-			assert.Equal(t, test.want, texts(leftToCluster(defaultRules(t), nil, desired, live)))
+			assert.Equal(t, test.want, texts(Rebase(defaultRules(t), nil, desired, live).Left))
 		})
 	}
 }

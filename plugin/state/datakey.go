@@ -20,9 +20,6 @@ const (
 	reservedPrefix = "_"
 )
 
-// ErrHashedKey is returned for a data key of the form _h<sha256>. Its state key is in the value.
-var ErrHashedKey = errors.New("the data key is a hash; the state key is in its value")
-
 // DataKey returns the object's key in ConfigMap.data. It is the state key with "/" as "__" and
 // every other byte outside [-.a-zA-Z0-9] as _x and two lower-case hex digits. A result of more than
 // 253 bytes is replaced by _h and the SHA-256 of the state key.
@@ -58,25 +55,11 @@ func isHash(s string) bool {
 	return true
 }
 
-// ParseDataKey reads a data key in the current encoding, or in the older one that has only "__". A
-// hashed key gives ErrHashedKey.
+// parseDataKeyOf reads a data key in the record of a manifest, in the current encoding or in the
+// older one that has only "__". Its errors don't repeat the key.
 //
 // The older encoding is ambiguous if a name contains "__", or "_x" and two hex digits. Only old
-// manifest names can, since names in Kubernetes have no "_". parseDataKeyOf solves that with the
-// manifest name.
-func ParseDataKey(s string) (Key, error) {
-	if isHashedDataKey(s) {
-		return Key{}, fmt.Errorf("data key %s: %w", s, ErrHashedKey)
-	}
-	k, err := ParseKey(decodeDataKey(s))
-	if err != nil {
-		return Key{}, fmt.Errorf("data key %s: %w", s, err)
-	}
-	return k, nil
-}
-
-// parseDataKeyOf reads a data key in the record of a manifest. With the manifest name it also reads
-// old keys that are ambiguous otherwise. Its errors don't repeat the key.
+// manifest names can, since names in Kubernetes have no "_". The manifest name resolves that.
 func parseDataKeyOf(manifest, s string) (Key, error) {
 	k, err := ParseKey(decodeDataKey(s))
 	if err == nil && k.Manifest == manifest {

@@ -31,7 +31,7 @@ func TestDataKey(t *testing.T) {
 		k, err := ParseKey(state)
 		require.NoError(t, err)
 		assert.Equal(t, data, k.DataKey())
-		back, err := ParseDataKey(data)
+		back, err := parseDataKeyOf(k.Manifest, data)
 		require.NoError(t, err)
 		assert.Equal(t, k, back)
 	}
@@ -46,7 +46,8 @@ func TestParseOldDataKeys(t *testing.T) {
 		"my_xAB____v1__ConfigMap__default__a":         "my_xAB//v1/ConfigMap/default/a",
 		"my_x____v1__ConfigMap__default__a":           "my_x//v1/ConfigMap/default/a",
 	} {
-		k, err := ParseDataKey(data)
+		manifest, _, _ := strings.Cut(state, "/")
+		k, err := parseDataKeyOf(manifest, data)
 		require.NoError(t, err)
 		assert.Equal(t, state, k.String())
 	}
@@ -83,8 +84,7 @@ func TestHashedDataKey(t *testing.T) {
 	k.Name += "n"
 	hashed := k.DataKey()
 	assert.Regexp(t, `^_h[0-9a-f]{64}$`, hashed)
-	_, err := ParseDataKey(hashed)
-	require.ErrorIs(t, err, ErrHashedKey)
+	assert.True(t, isHashedDataKey(hashed))
 
 	other := k
 	other.Name = k.Name[:len(k.Name)-1] + "m"
@@ -154,7 +154,7 @@ func checkRoundTrip(t *testing.T, k Key) {
 	require.Equal(t, k, back)
 	require.Empty(t, hash)
 	if !isHashedDataKey(data) {
-		back, err = ParseDataKey(data)
+		back, err = parseDataKeyOf(k.Manifest, data)
 		require.NoError(t, err)
 		require.Equal(t, k, back)
 	}
@@ -180,15 +180,13 @@ func FuzzParseDataKey(f *testing.F) {
 	f.Add("_metadata")
 	f.Add("___________")
 	f.Fuzz(func(t *testing.T, data string) {
-		k, err := ParseDataKey(data)
+		manifest, _, _ := strings.Cut(data, "__")
+		k, err := parseDataKeyOf(manifest, data)
 		if err != nil {
 			return
 		}
-		again, err := ParseDataKey(encodeDataKey(k.String()))
+		again, err := parseDataKeyOf(manifest, encodeDataKey(k.String()))
 		require.NoError(t, err)
 		require.Equal(t, k, again, "a parsed key must survive a round trip")
-		known, err := parseDataKeyOf(k.Manifest, data)
-		require.NoError(t, err)
-		require.Equal(t, k, known)
 	})
 }

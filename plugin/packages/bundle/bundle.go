@@ -220,12 +220,6 @@ func (r *bundleReader) changelog() error {
 	return nil
 }
 
-// IsBundle reports whether the files are a package, which means that package.yaml exists.
-func IsBundle(fsys fs.FS) bool {
-	info, err := fs.Stat(fsys, DefinitionFile)
-	return err == nil && info.Mode().IsRegular()
-}
-
 // Hidden reports whether any part of a slash-separated path begins with a dot.
 func Hidden(name string) bool {
 	return slices.ContainsFunc(strings.Split(path.Clean(name), "/"), func(part string) bool {

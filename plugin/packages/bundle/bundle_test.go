@@ -141,8 +141,6 @@ func TestReadWithoutDefinition(t *testing.T) {
 	_, findings, err = Read(filesOf(map[string]string{"package.yaml/a": "", "templates/a.yaml": ""}))
 	require.NoError(t, err)
 	assert.Equal(t, []string{"package.yaml: error: is not a regular file"}, texts(findings))
-	assert.False(t, IsBundle(filesOf(map[string]string{"package.yaml/a": ""})))
-	assert.True(t, IsBundle(filesOf(map[string]string{"package.yaml": ""})))
 }
 
 // pipes is a file system that fails the test if a special file is opened, because opening a

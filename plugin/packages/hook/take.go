@@ -16,8 +16,6 @@ type Effects struct {
 	// CheckValues validates the patched values, for example by their schema. Nil accepts all
 	// values.
 	CheckValues func(values map[string]any) error
-	// Metrics receives metrics. Nil drops them, as Deckhouse does for applications.
-	Metrics func(hook string, metrics []output.Metric) error
 	// Objects carries out the operations on objects.
 	Objects Sink
 }
@@ -30,10 +28,11 @@ type Taken struct {
 	Changed bool
 }
 
-// Take applies a result: metrics first, then operations on objects, then values.
+// Take applies a result: operations on objects first, then values. It drops metrics, as Deckhouse
+// does for applications.
 //
 // Take computes and validates the new values first. If the patch can't be applied or the schema
-// rejects the values, it changes neither objects nor metrics. Take tries all operations and
+// rejects the values, it changes no objects. Take tries all operations and
 // joins their errors. If one fails, the values stay unchanged, and the other operations aren't
 // rolled back.
 func (r Result) Take(ctx context.Context, e Effects) (Taken, error) {
@@ -46,11 +45,6 @@ func (r Result) Take(ctx context.Context, e Effects) (Taken, error) {
 	if changed && e.CheckValues != nil {
 		if err := e.CheckValues(values); err != nil {
 			return before, r.fault(fmt.Errorf("invalid values after the patch: %w", err))
-		}
-	}
-	if e.Metrics != nil && len(r.Metrics) > 0 {
-		if err := e.Metrics(r.Hook.ID, r.Metrics); err != nil {
-			return before, r.fault(err)
 		}
 	}
 	if err := r.Operate(ctx, e.Objects); err != nil {

@@ -5,7 +5,6 @@ package hook
 import (
 	"context"
 	"errors"
-	"fmt"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -35,10 +34,6 @@ type record struct{ log []string }
 func (r *record) effects(values map[string]any, fail map[int]error) Effects {
 	return Effects{
 		Values: values,
-		Metrics: func(hook string, metrics []output.Metric) error {
-			r.log = append(r.log, fmt.Sprintf("%d metrics of %s", len(metrics), hook))
-			return nil
-		},
 		Objects: sinkFunc(func(o output.Operation) error {
 			r.log = append(r.log, o.String())
 			return fail[o.Number]
@@ -54,7 +49,7 @@ func TestTake(t *testing.T) {
 		Operations: operations(t, threeDeletes), Metrics: []output.Metric{{Name: "m"}},
 	}
 	before := map[string]any{"n": int64(1)}
-	all := []string{"1 metrics of hooks/a.sh", "operation 1: Delete of Pod a", "operation 2: Delete of Pod b", "operation 3: Delete of Pod c"}
+	all := []string{"operation 1: Delete of Pod a", "operation 2: Delete of Pod b", "operation 3: Delete of Pod c"}
 
 	t.Run("effects are applied in order", func(t *testing.T) {
 		r := &record{}
@@ -96,14 +91,6 @@ func TestTake(t *testing.T) {
 		broken.Patch = patch(t, `[{"op":"add","path":"/n","value":3},{"op":"remove","path":"/zzz"}]`)
 		_, err := broken.Take(t.Context(), r.effects(before, nil))
 		assert.EqualError(t, err, "hook hooks/a.sh: values patch: step 2 (remove /zzz): path /zzz not found")
-		assert.Empty(t, r.log)
-	})
-	t.Run("refused metrics are an error", func(t *testing.T) {
-		r := &record{}
-		e := r.effects(before, nil)
-		e.Metrics = func(string, []output.Metric) error { return errors.New("another kind") }
-		_, err := result.Take(t.Context(), e)
-		assert.EqualError(t, err, "hook hooks/a.sh: another kind")
 		assert.Empty(t, r.log)
 	})
 	t.Run("stops when its context is cancelled", func(t *testing.T) {

@@ -9,14 +9,11 @@ import (
 
 // Link is an edge that a caller adds to a graph.
 type Link struct {
-	// Later is the node that waits. Objects are named by their index, groups by
-	// GroupNode.
+	// Later is the node that waits. Objects are named by their index. Added groups
+	// follow the nodes of the graph.
 	Later int
 	Edge
 }
-
-// GroupNode is the node of the i-th group that is added to a graph.
-func (g Graph) GroupNode(i int) int { return len(g.Nodes) + i }
 
 // Linked adds groups and edges of the user's order. If the error
 // is a *CycleError, the returned graph is the unchanged one.

@@ -18,7 +18,7 @@ func TestLinked(t *testing.T) {
 	objects := orderInput(t, twoConfigMaps)
 	base, err := Of(objects, nil)
 	require.NoError(t, err)
-	gate := base.GroupNode(0)
+	gate := len(base.Nodes)
 	linked, err := base.Linked([]string{"a gate"}, []Link{
 		{Later: gate, Edge: Edge{On: 2, Need: NeedReady, Hard: true}},
 		{Later: 0, Edge: Edge{On: gate, Need: NeedReady, Hard: true}},

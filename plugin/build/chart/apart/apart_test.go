@@ -82,7 +82,7 @@ metadata: {name: b, annotations: {helm.sh/hook: post-install, helm.sh/hook-weigh
 // TestSameResult checks that a child renders exactly what this process renders,
 // including the types of numbers.
 func TestSameResult(t *testing.T) {
-	r, c := renderer(t, DefaultLimits()), chartOf(t, everything)
+	r, c := renderer(t, Limits{Memory: DefaultMemory, Time: DefaultTime}), chartOf(t, everything)
 	q := request("shop")
 	q.Values = map[string]any{
 		"float": 3.0, "whole": int64(9007199254740993), "none": nil, "list": []any{}, "map": map[string]any{}, "text": "\xff", "deep": []any{[]any{nil, 0.5}},
@@ -106,7 +106,7 @@ func TestSameResult(t *testing.T) {
 }
 
 func TestFailuresKeepTheirType(t *testing.T) {
-	r := renderer(t, DefaultLimits())
+	r := renderer(t, Limits{Memory: DefaultMemory, Time: DefaultTime})
 	for template, as := range map[string]any{
 		`{{ fail "because" }}`:        new(*chart.TemplateError),
 		"a: b":                        new(*chart.OutputError),
@@ -159,7 +159,7 @@ func TestLimits(t *testing.T) {
 
 // TestCancel checks that cancelling a rendering ends its process.
 func TestCancel(t *testing.T) {
-	r := renderer(t, DefaultLimits())
+	r := renderer(t, Limits{Memory: DefaultMemory, Time: DefaultTime})
 	worker, err := r.child()
 	require.NoError(t, err)
 	r.keep(worker)

@@ -36,9 +36,6 @@ const (
 	idleTime = 10 * time.Second
 )
 
-// DefaultLimits returns the limits for a controller with 1 GiB of memory.
-func DefaultLimits() Limits { return Limits{Memory: DefaultMemory, Time: DefaultTime} }
-
 // Renderer renders charts in child processes. It is safe for concurrent use.
 type Renderer struct {
 	Limits Limits

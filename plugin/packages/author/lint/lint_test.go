@@ -5,7 +5,6 @@ import (
 	"image"
 	"image/png"
 	"io/fs"
-	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -281,8 +280,10 @@ func TestFiles(t *testing.T) {
 
 // Every rule has a test with a finding.
 func TestRules(t *testing.T) {
-	assert.Len(t, Rules(), 18)
-	sorted := slices.Clone(Rules())
-	slices.Sort(sorted)
-	assert.Len(t, slices.Compact(sorted), len(Rules()), "names are unique")
+	names := map[string]bool{}
+	for _, r := range rules() {
+		names[r.name] = true
+	}
+	assert.Len(t, rules(), 18)
+	assert.Len(t, names, 18, "names are unique")
 }

@@ -40,15 +40,6 @@ type rule struct {
 	lines func(p *Package) []report.Finding
 }
 
-// Rules lists the names of all rules, in the order of their execution.
-func Rules() []string {
-	var names []string
-	for _, r := range rules() {
-		names = append(names, r.name)
-	}
-	return names
-}
-
 func rules() []rule {
 	return []rule{
 		{name: "docs", check: docs},

@@ -67,11 +67,4 @@ func TestRecursiveDefaultsAreRejected(t *testing.T) {
 	}
 }
 
-func TestOpen(t *testing.T) {
-	s := Open(Values)
-	given := value(t, "{a: {b: [1]}}")
-	assert.Equal(t, given, s.Default(given))
-	assert.NoError(t, s.Validate(t.Context(), given, Check{}))
-}
-
 func itoa(i int) string { return string(rune('0'+i/10)) + string(rune('0'+i%10)) }

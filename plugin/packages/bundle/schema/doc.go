@@ -10,7 +10,7 @@
 //	Schema.Default(values)            fills in defaults
 //	Schema.Validate(values, Check)    checks types, forbidden properties and CEL rules
 //	Schema.Frozen(old, new)           checks immutable fields
-//	Schema.Grants, Granted            check fields that name a resource of the project
+//	Schema.Granted                    checks fields that name a resource of the project
 //	Schema.Mask(values)               masks secrets
 //	Schema.Example(), Published()     return example settings, and the schema for catalogues
 //

@@ -13,13 +13,6 @@ type Catalogue struct {
 	Allowed []string
 }
 
-// Grants lists the kinds of project resources that settings can refer to, sorted.
-func (s *Schema) Grants() []string {
-	names := map[string]bool{}
-	s.eachGrant(s.root, nil, nil, func(n *node, _ []string) { names[n.grant] = true })
-	return slices.Sorted(maps.Keys(names))
-}
-
 // Effective returns the settings that apply to an application: the given settings with the
 // defaults of the schema. If a field names a project resource and has no value, the default of
 // the project applies. Fields without a catalogue don't change.

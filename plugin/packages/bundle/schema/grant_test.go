@@ -18,7 +18,6 @@ properties:
 
 func TestEffective(t *testing.T) {
 	s := settings(t, grants)
-	assert.Equal(t, []string{"postgresclasses", "storageclasses"}, s.Grants())
 	catalogues := map[string]Catalogue{
 		"storageclasses":  {Default: "fast", Allowed: []string{"fast", "slow"}},
 		"postgresclasses": {Default: "small"},

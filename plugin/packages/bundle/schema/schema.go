@@ -92,14 +92,6 @@ func (s Set) undeclaredSettings() []bundle.Finding {
 		strings.Join(names, ", "))}
 }
 
-// Open returns a schema that allows everything. It is for packages without a schema.
-func Open(kind Kind) *Schema {
-	s, _ := compile(kind, &source{
-		file: string(kind), raw: map[string]any{"type": "object", "additionalProperties": true},
-	})
-	return s
-}
-
 // compile creates a Schema and checks it completely.
 func compile(kind Kind, src *source) (*Schema, []bundle.Finding) {
 	b := &builder{source: src, made: map[string]*node{}}

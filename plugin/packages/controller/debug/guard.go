@@ -39,22 +39,6 @@ func (g Guard) Instance(i report.Instance) report.Instance {
 	return i
 }
 
-// Queues masks the errors of tasks.
-func (g Guard) Queues(q report.Queues) report.Queues {
-	m := g.mask()
-	shown := report.Queues{Queues: make(map[string]report.Queue, len(q.Queues))}
-	for name, one := range q.Queues {
-		tasks := make([]report.Task, len(one.Tasks))
-		for i, t := range one.Tasks {
-			t.Error = m.text(t.Error)
-			tasks[i] = t
-		}
-		one.Tasks = tasks
-		shown.Queues[name] = one
-	}
-	return shown
-}
-
 // Snapshots masks the objects that hooks see. The filter result of a Secret is masked
 // completely if the answer also contains the Secret.
 func (g Guard) Snapshots(all report.Snapshots) report.Snapshots {

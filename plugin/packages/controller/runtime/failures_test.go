@@ -59,7 +59,7 @@ func TestMaintenanceAppliesTheLabelOnce(t *testing.T) {
 	w.waitFor("the queue is empty", func() bool { return w.Queues(shop.InstanceName()).Queues[shop.InstanceName()].Length == 0 })
 	assert.Equal(t, number, w.revision(shop).Number)
 	assert.Nil(t, w.get("v1", "ConfigMap", "d8a-shop-config"), "the missing object isn't restored")
-	assert.True(t, w.condition(shop, status.MaintenanceMode).Abnormal())
+	assert.EqualValues(t, "True", w.condition(shop, status.MaintenanceMode).Status)
 
 	shop.Maintenance = false
 	w.update(shop)

@@ -144,12 +144,3 @@ func (c Condition) IsApplying() bool {
 func (c Condition) InProgress() bool {
 	return c.IsApplying() || c.Type == ManifestsApplied && c.Status == metav1.ConditionFalse && c.Reason == ReasonUninstalling
 }
-
-// Abnormal reports whether a user should look at the condition. Pending and MaintenanceMode
-// are abnormal if they are True, the others if they aren't.
-func (c Condition) Abnormal() bool {
-	if c.Type == MaintenanceMode || c.Type == Pending {
-		return c.Status == metav1.ConditionTrue
-	}
-	return c.Status != metav1.ConditionTrue
-}

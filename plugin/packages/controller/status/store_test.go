@@ -88,12 +88,3 @@ func TestStoreIsSafeForConcurrentUse(t *testing.T) {
 	defer mu.Unlock()
 	assert.NotZero(t, count)
 }
-
-func TestAbnormal(t *testing.T) {
-	assert.False(t, True(Loaded).Abnormal())
-	assert.True(t, Unknown(Loaded, "", "").Abnormal())
-	assert.True(t, False(Loaded, ReasonLoadFailed, "").Abnormal())
-	assert.True(t, TrueBecause(MaintenanceMode, "NoResourceReconciliation", "").Abnormal())
-	assert.False(t, False(MaintenanceMode, "", "").Abnormal())
-	assert.False(t, False(Pending, "", "").Abnormal())
-}

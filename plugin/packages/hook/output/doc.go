@@ -3,7 +3,7 @@
 //
 // Each parser converts the bytes of a file to typed values and reports every mistake with its
 // position. Pure functions then compute the effect of the values: ValuesPatch.Apply on values,
-// and Operation.Effect on one object. Series.Apply adds metrics to the earlier ones.
+// and Operation.Effect on one object.
 //
 // Invariants:
 //

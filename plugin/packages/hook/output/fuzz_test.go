@@ -97,11 +97,5 @@ func FuzzMetrics(f *testing.F) {
 			require.True(t, m.Action == MetricExpire && m.Group != "" || metricName.MatchString(m.Name))
 			require.False(t, m.Action == MetricAdd && m.Value < 0)
 		}
-		s := &Series{}
-		if err := s.Apply("h", all); err != nil {
-			return
-		}
-		require.LessOrEqual(t, len(s.Samples()), len(all))
-		require.NoError(t, s.Apply("h", all), "accepted metrics are accepted again")
 	})
 }

@@ -1,11 +1,7 @@
 package output
 
 import (
-	"fmt"
-	"maps"
-	"slices"
 	"strings"
-	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -67,90 +63,6 @@ func TestParseMetricsRefuses(t *testing.T) {
 		_, err := ParseMetrics([]byte(text))
 		assert.EqualError(t, err, "METRICS_PATH: "+want, text)
 	}
-}
-
-func metrics(t *testing.T, lines ...string) []Metric {
-	t.Helper()
-	got, err := ParseMetrics([]byte(strings.Join(lines, "\n")))
-	require.NoError(t, err)
-	return got
-}
-
-func samples(s *Series) string {
-	var out []string
-	for _, one := range s.Samples() {
-		labels := ""
-		for _, key := range slices.Sorted(maps.Keys(one.Labels)) {
-			labels += fmt.Sprintf("%s=%s,", key, one.Labels[key])
-		}
-		out = append(out, fmt.Sprintf("%s{%s}%v", one.Name, strings.TrimSuffix(labels, ","), one.Value))
-	}
-	return strings.Join(out, " ")
-}
-
-// This is the example in the public documentation. Series of a group that a run doesn't set
-// again are removed. Counters keep their value.
-func TestGroups(t *testing.T) {
-	s := &Series{}
-	require.NoError(t, s.Apply("h1", metrics(t,
-		`{"group":"g1","name":"hook_metric","action":"add","value":1,"labels":{"kind":"pod"}}`,
-		`{"group":"g1","name":"hook_metric","action":"add","value":1,"labels":{"kind":"replicaset"}}`,
-		`{"group":"g1","name":"special","action":"set","value":12}`,
-		`{"name":"common","action":"set","value":100,"labels":{"source":"s1"}}`)))
-	require.NoError(t, s.Apply("h2", metrics(t,
-		`{"group":"g2","name":"hook_metric","action":"add","value":1,"labels":{"kind":"secret"}}`,
-		`{"name":"common","action":"set","value":200}`)))
-	assert.Equal(t, "common{hook=h1,source=s1}100 common{hook=h2}200 hook_metric{hook=h1,kind=pod}1 "+
-		"hook_metric{hook=h1,kind=replicaset}1 hook_metric{hook=h2,kind=secret}1 special{hook=h1}12", samples(s))
-
-	require.NoError(t, s.Apply("h1", metrics(t, `{"group":"g1","name":"hook_metric","action":"add","value":1,"labels":{"kind":"pod"}}`)))
-	assert.Equal(t, "common{hook=h1,source=s1}100 common{hook=h2}200 hook_metric{hook=h1,kind=pod}2 hook_metric{hook=h2,kind=secret}1", samples(s))
-
-	require.NoError(t, s.Apply("h2", metrics(t, `{"group":"g2","action":"expire"}`)))
-	assert.Equal(t, "common{hook=h1,source=s1}100 common{hook=h2}200 hook_metric{hook=h1,kind=pod}2", samples(s))
-
-	require.NoError(t, s.Apply("h1", metrics(t,
-		`{"group":"g1","name":"before","set":1}`, `{"group":"g1","action":"expire"}`, `{"group":"g1","name":"after","set":1}`)))
-	assert.Equal(t, "after{hook=h1}1 common{hook=h1,source=s1}100 common{hook=h2}200", samples(s))
-
-	s.Forget("h1")
-	assert.Equal(t, "common{hook=h2}200", samples(s))
-}
-
-func TestSeriesKinds(t *testing.T) {
-	s := &Series{}
-	require.NoError(t, s.Apply("h", metrics(t,
-		`{"name":"c","add":1}`, `{"name":"c","add":2.5}`, `{"name":"g","set":1}`, `{"name":"g","set":-4}`,
-		`{"name":"o","action":"observe","value":1,"buckets":[1,5]}`, `{"name":"o","action":"observe","value":3,"buckets":[1,5]}`,
-		`{"name":"o","action":"observe","value":9,"buckets":[1,5]}`)))
-	assert.Equal(t, "c{hook=h}3.5 g{hook=h}-4 o{hook=h}13", samples(s))
-	histogram := s.Samples()[2]
-	assert.Equal(t, uint64(3), histogram.Count)
-	assert.Equal(t, []uint64{1, 2}, histogram.Buckets)
-	histogram.Buckets[0] = 99
-	assert.Equal(t, []uint64{1, 2}, s.Samples()[2].Buckets, "samples are copied")
-
-	before := samples(s)
-	assert.EqualError(t, s.Apply("h", metrics(t, `{"name":"new","set":1}`, `{"name":"c","set":1}`)), `metric "c": is used with set, but was used with add before`)
-	assert.EqualError(t, s.Apply("h", metrics(t, `{"name":"o","action":"observe","value":1,"buckets":[1]}`)), `metric "o": its buckets have changed`)
-	assert.Equal(t, before, samples(s), "a refused metric changes nothing")
-}
-
-func TestSeriesConcurrentUse(t *testing.T) {
-	s := &Series{}
-	var users sync.WaitGroup
-	for i := range 4 {
-		users.Go(func() {
-			for range 100 {
-				if err := s.Apply(fmt.Sprint("h", i), []Metric{{Name: "c", Action: MetricAdd, Value: 1}, {Name: "g", Group: "g", Action: MetricSet}}); err != nil {
-					t.Error(err)
-				}
-				s.Samples()
-			}
-		})
-	}
-	users.Wait()
-	assert.Equal(t, "c{hook=h0}100 c{hook=h1}100", strings.Join(strings.Fields(samples(s))[:2], " "))
 }
 
 // The verdict is found in any standard error.
