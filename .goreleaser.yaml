@@ -1,4 +1,4 @@
-# Releases: run `goreleaser release` on a tag, in a clean clone. CI doesn't run it.
+# Releases: .github/workflows/release.yml runs `make release` for each tag.
 # `make release-check` runs every step except publishing.
 #
 # Archives, their lists of contents and the checksums are the same bytes whenever and

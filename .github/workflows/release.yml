@@ -1,0 +1,41 @@
+name: release
+
+on:
+  push:
+    tags: ["v*"]
+
+permissions:
+  contents: read
+
+jobs:
+  release:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    permissions:
+      contents: write # the release and its files
+      packages: write # the image
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # the changelog needs the earlier tags
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version: 1.26.x
+          cache: false # a release is built from the sources alone
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: make test
+      - uses: docker/login-action@v3
+        with:
+          registry: ghcr.io
+          username: ${{ github.actor }}
+          password: ${{ github.token }}
+      - run: make release
+        env:
+          GITHUB_TOKEN: ${{ github.token }}
+      - name: Attach the krew manifest
+        run: gh release upload "$GITHUB_REF_NAME" dist/krew/tazuna.yaml
+        env:
+          GH_TOKEN: ${{ github.token }}
