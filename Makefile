@@ -25,6 +25,10 @@ GOFUMPT := mvdan.cc/gofumpt@v0.12.0
 # Kubernetes for test/controlplane.
 LIGHT_LINTERS := errcheck,forcetypeassert,gochecknoinits,ineffassign,intrange,misspell,nolintlint,reassign,revive,testifylint,unconvert,wastedassign
 
+# The version of Kubernetes for demo, test, test-script and cover: 1.29, 1.34, 1.37 or any.
+export KUBERNETES ?= any
+REST := oldest newest controlplane race demos
+
 # Where `make cluster` keeps its control plane.
 CLUSTER ?= .cluster
 FUZZTIME ?= 20s
@@ -66,21 +70,36 @@ cluster-stop: ## Stop that control plane and remove its data
 
 .PHONY: demo
 demo: ## Show the main job on a real control plane, from first apply to drift
-	@LDFLAGS='$(LDFLAGS)' sh demo/build.sh bin/demo
+	@LDFLAGS='$(LDFLAGS)' sh demo/build.sh bin/demo $(KUBERNETES)
 	@sh demo/demo.sh bin/demo
 
 .PHONY: test
-test: build build-controlplane build-helm ## Run all tests: unit, integration and e2e on one control plane
-	@sh test/tools/neighbours.sh bin
-	@sh test/tools/test.sh
+test: build ## Run all unit and integration tests, and the main scripts
+	@sh test/tools/test.sh main
+
+.PHONY: test-all
+test-all: build ## Run everything: test and test-rest
+	@sh test/tools/test.sh main $(REST)
+
+.PHONY: test-rest
+test-rest: build ## Run all scripts, chaos, the race detector, and the oldest and newest Kubernetes
+	@sh test/tools/test.sh $(REST)
+
+.PHONY: test-script
+test-script: build ## Run one script of test/e2e (SCRIPT=drift)
+	@SCRIPT='$(SCRIPT)' sh test/tools/test.sh script
 
 .PHONY: test-unit
 test-unit: ## Run the tests that need no control plane
-	go test ./...
+	go test -short -vet=off ./plugin/... ./printers/...
 
 .PHONY: test-race
-test-race: ## Run the race detector on the packages that link neither kubectl nor Helm
-	@sh test/tools/race.sh
+test-race: build ## Run the unit and integration tests with the race detector
+	@sh test/tools/test.sh race
+
+.PHONY: cover
+cover: ## Measure the coverage of unit tests and scripts together (KUBERNETES=1.37: all scripts)
+	@LDFLAGS='$(LDFLAGS)' sh test/tools/test.sh cover
 
 .PHONY: lint
 lint: ## Run golangci-lint, gofumpt and go vet as CI does
@@ -97,6 +116,11 @@ fmt: ## Format all Go code
 .PHONY: docs
 docs: ## Write docs/reference from the commands
 	go run ./test/tools/gendocs docs/reference
+
+.PHONY: release
+release: ## Publish the release of the current tag; needs GITHUB_TOKEN and a login at the registry
+	@for tool in $(GORELEASER) $(CYCLONEDX); do sh test/tools/install.sh bin/tools $$tool || exit 1; done
+	GOFLAGS= PATH="$(CURDIR)/bin/tools:$$PATH" goreleaser release --clean --timeout 90m
 
 .PHONY: release-check
 release-check: ## Build a release and its image twice, compare, install with krew

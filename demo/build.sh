@@ -1,13 +1,14 @@
 #!/bin/sh
 # Puts the plugin, kubectl and a control plane for the demo into a directory:
 #
-#	LDFLAGS=... sh demo/build.sh DIR
+#	LDFLAGS=... sh demo/build.sh DIR VERSION
 #
-# With ready-made servers, it only compiles the plugin and a small launcher. Without them, it
-# compiles Kubernetes as `make test` does.
+# With ready-made servers of that version, it only compiles the plugin and a small launcher. For 1.37,
+# and for "any" without ready-made servers, it compiles Kubernetes.
 set -eu
 
-[ $# -eq 1 ] || { echo "usage: build.sh DIR" >&2; exit 2; }
+[ $# -eq 2 ] || { echo "usage: build.sh DIR VERSION" >&2; exit 2; }
+version=$2
 rm -f "$1/controlplane" # it may be a link into the cache
 mkdir -p "$1"
 out=$(cd "$1" && pwd)
@@ -26,13 +27,17 @@ join() {
 }
 
 compile_kubernetes() {
-	echo "build.sh: found no ready-made servers, so Kubernetes is compiled. CONTRIBUTING.md has a faster way"
+	case $version in
+	1.37) ;;
+	any) echo "build.sh: found no ready-made servers, so Kubernetes is compiled. CONTRIBUTING.md has a faster way" ;;
+	*) echo "build.sh: found no servers of Kubernetes $version: see CONTRIBUTING.md" >&2 && exit 1 ;;
+	esac
 	sh test/tools/build.sh "$out/kubectl-tazuna" ./cmd/kubectl-tazuna
 	exec sh test/controlplane/build.sh "$out"
 }
 
-sh demo/servers.sh --available || compile_kubernetes
-sh demo/servers.sh "$out" &
+sh test/tools/servers.sh "$version" || compile_kubernetes
+sh test/tools/servers.sh "$version" "$out" &
 job=$!
 
 # After `make build`, the compiler's cache has almost everything. Before it, code without

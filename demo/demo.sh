@@ -99,7 +99,6 @@ KUBECONFIG=$(tail -n 1 "$dir/output")
 export KUBECONFIG
 run 0 kubectl get nodes
 tazuna 0 version
-! grep -q Warning "$dir/output" || say "The ready-made servers have another version than the plugin's libraries. The demo works anyway"
 
 say "Two manifests: plain YAML with a custom resource and its definition, and a kustomization"
 run 0 cat tazuna.yaml

@@ -20,9 +20,12 @@ type plane struct {
 // startPlane starts a control plane for a test, with additional flags.
 func startPlane(t *testing.T, flags ...string) plane {
 	t.Helper()
+	if testing.Short() {
+		t.Skip("runs in make test-all")
+	}
 	bin := os.Getenv("TAZUNA_TEST_BIN")
 	if bin == "" || os.Getenv("TAZUNA_TEST_KUBECONFIG") == "" {
-		t.Skip("TAZUNA_TEST_BIN and TAZUNA_TEST_KUBECONFIG are not set: run `make test` or `make chaos`")
+		t.Skip("TAZUNA_TEST_BIN and TAZUNA_TEST_KUBECONFIG are not set: run `make test-all` or `make chaos`")
 	}
 	dir, err := os.MkdirTemp("", "tazuna-chaos-") // a short path, since it contains sockets
 	require.NoError(t, err)

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// sampleKills is the number of kills in `make test`.
+// sampleKills is the number of kills in `make test-all`.
 const sampleKills = 10
 
 // TestKillAtEveryRequest kills a run at its k-th request. The run creates, updates and prunes

@@ -66,7 +66,7 @@ func readAgain(script string, known []string) again {
 
 // prepareAgain reads the script that will run.
 func (run *script) prepareAgain(env *testscript.Env) error {
-	name := strings.TrimPrefix(filepath.Base(env.WorkDir), "script-")
+	name := scriptName(env)
 	text, err := os.ReadFile(filepath.Join("testdata", "script", name+".txtar"))
 	if err != nil {
 		return err
@@ -121,10 +121,10 @@ func (run *script) askAgain(ts *testscript.TestScript, args []string) {
 	if err != nil {
 		ts.Fatalf("repeated %s (the harness repeats the last one): %v\n%s", args[0], err, out)
 	}
-	if len(run.requests(ts, agent)) == 0 {
+	if len(run.requests(ts, agent, false)) == 0 {
 		ts.Fatalf("the control plane saw no request of the second run")
 	}
-	if written := run.requests(ts, agent, "--writes"); len(written) > 0 {
+	if written := run.requests(ts, agent, true); len(written) > 0 {
 		ts.Fatalf("the repeated %s made %d write requests (if the apply must write, use writes-again REASON):\n%s\n%s",
 			args[0], len(written), strings.Join(written, "\n"), out)
 	}

@@ -20,7 +20,7 @@ var shellBlocks = regexp.MustCompile("(?ms)^```sh\n(.*?)^```$")
 // tazuna.yaml, and there is no terminal, as in a CI job.
 func TestRecipesOfCI(t *testing.T) {
 	t.Parallel()
-	b := newSite(t).newSandbox(t, "recipes")
+	b := newSlowSite(t).newSandbox(t, "recipes")
 	document, err := os.ReadFile(filepath.Join(repository(t), "docs", "ci.md"))
 	require.NoError(t, err)
 	blocks := shellBlocks.FindAllStringSubmatch(string(document), -1)

@@ -6,9 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"net/http/httputil"
-	"net/url"
 	"regexp"
 	"strings"
 	"testing"
@@ -16,9 +14,6 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 	"github.com/stretchr/testify/assert"
-	"k8s.io/client-go/rest"
-	"k8s.io/client-go/tools/clientcmd"
-	"k8s.io/client-go/tools/clientcmd/api"
 )
 
 // cmdSkewedClock writes a kubeconfig for a proxy in front of the control plane. To its clients, the
@@ -30,60 +25,28 @@ func cmdSkewedClock(ts *testscript.TestScript, neg bool, args []string) {
 	}
 	ahead, err := time.ParseDuration(args[1])
 	ts.Check(err)
-	from := ts.Getenv("KUBECONFIG")
-	config, err := clientcmd.BuildConfigFromFlags("", from)
-	ts.Check(err)
-	proxy, err := skewingProxy(config, ahead)
-	ts.Check(err)
-	server := httptest.NewServer(proxy)
-	ts.Defer(func() {
-		server.CloseClientConnections() // otherwise watches would not end
-		server.Close()
-	})
-	kubeconfig, err := clientcmd.LoadFromFile(from)
-	ts.Check(err)
-	for _, c := range kubeconfig.Clusters {
-		*c = api.Cluster{Server: server.URL}
+	proxy := newProxy(ts)
+	forward := proxy.Rewrite
+	proxy.Rewrite = func(r *httputil.ProxyRequest) {
+		forward(r)
+		r.Out.Header.Set("Accept-Encoding", "identity")
+		body, err := io.ReadAll(r.In.Body)
+		if err != nil {
+			body = nil // the server will refuse the invalid body
+		}
+		body = shiftTimes(body, ahead)
+		r.Out.Body, r.Out.ContentLength = io.NopCloser(bytes.NewReader(body)), int64(len(body))
 	}
-	for _, u := range kubeconfig.AuthInfos {
-		*u = api.AuthInfo{} // the proxy has the credentials
+	proxy.ModifyResponse = func(r *http.Response) error {
+		if date, err := http.ParseTime(r.Header.Get("Date")); err == nil {
+			r.Header.Set("Date", date.Add(-ahead).UTC().Format(http.TimeFormat))
+		}
+		r.Header.Del("Content-Length")
+		r.ContentLength = -1
+		r.Body = &shiftedBody{lines: bufio.NewReader(r.Body), inner: r.Body, by: -ahead}
+		return nil
 	}
-	ts.Check(clientcmd.WriteToFile(*kubeconfig, ts.MkAbs(args[0])))
-}
-
-// skewingProxy returns a proxy to a cluster for a client whose clock is ahead.
-func skewingProxy(config *rest.Config, ahead time.Duration) (http.Handler, error) {
-	transport, err := rest.TransportFor(config)
-	if err != nil {
-		return nil, err
-	}
-	target, err := url.Parse(config.Host)
-	if err != nil {
-		return nil, err
-	}
-	return &httputil.ReverseProxy{
-		Transport:     transport,
-		FlushInterval: -1, // for watches
-		Rewrite: func(r *httputil.ProxyRequest) {
-			r.SetURL(target)
-			r.Out.Header.Set("Accept-Encoding", "identity")
-			body, err := io.ReadAll(r.In.Body)
-			if err != nil {
-				body = nil // the server will refuse the invalid body
-			}
-			body = shiftTimes(body, ahead)
-			r.Out.Body, r.Out.ContentLength = io.NopCloser(bytes.NewReader(body)), int64(len(body))
-		},
-		ModifyResponse: func(r *http.Response) error {
-			if date, err := http.ParseTime(r.Header.Get("Date")); err == nil {
-				r.Header.Set("Date", date.Add(-ahead).UTC().Format(http.TimeFormat))
-			}
-			r.Header.Del("Content-Length")
-			r.ContentLength = -1
-			r.Body = &shiftedBody{lines: bufio.NewReader(r.Body), inner: r.Body, by: -ahead}
-			return nil
-		},
-	}, nil
+	serveProxy(ts, args[0], proxy)
 }
 
 // timestamps matches the times of Kubernetes, which are in UTC and may have fractions.

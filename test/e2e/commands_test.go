@@ -40,6 +40,8 @@ func commands() map[string]func(*testscript.TestScript, bool, []string) {
 		"expand":           cmdExpand,
 		"extension-server": cmdExtensionServer,
 		"skewed-clock":     cmdSkewedClock,
+		"proxy":            cmdProxy,
+		"requests":         cmdRequests,
 		"transcript":       cmdTranscript,
 	}
 }
@@ -108,21 +110,28 @@ func cmdWrites(ts *testscript.TestScript, neg bool, args []string) {
 	}
 	run := of(ts)
 	// Without this check, a program that ignores the user agent would seem to write nothing.
-	if len(run.requests(ts, run.agent)) == 0 {
+	if len(run.requests(ts, run.agent, false)) == 0 {
 		ts.Fatalf("the control plane saw no request with the user agent %s", run.agent)
 	}
-	written := run.requests(ts, run.agent, "--writes")
+	written := run.requests(ts, run.agent, true)
 	if (strconv.Itoa(len(written)) == args[0]) == neg {
 		ts.Fatalf("%d write requests:\n%s", len(written), strings.Join(written, "\n"))
 	}
 }
 
-// requests returns the requests of one run as JSON texts.
-func (run *script) requests(ts *testscript.TestScript, agent string, flags ...string) []string {
-	args := append([]string{"requests", "--dir", run.controlplane, "--user-agent", agent, "--list"}, flags...)
-	out, err := exec.Command(filepath.Join(run.bin, "controlplane"), args...).Output()
+func cmdRequests(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) > 0 {
+		ts.Fatalf("usage: requests")
+	}
+	run := of(ts)
+	fmt.Fprintln(ts.Stdout(), strings.Join(run.requests(ts, run.agent, false), "\n"))
+}
+
+// requests returns the requests of one run as JSON texts, or only its write requests.
+func (run *script) requests(ts *testscript.TestScript, agent string, writes bool) []string {
+	found, err := run.fetchRequests(agent, writes)
 	ts.Check(err)
-	return strings.FieldsFunc(string(out), func(r rune) bool { return r == '\n' })
+	return found
 }
 
 func cmdApplyTwice(ts *testscript.TestScript, neg bool, args []string) {

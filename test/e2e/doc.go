@@ -4,12 +4,11 @@
 //
 // The tests need the control plane in TAZUNA_TEST_KUBECONFIG and TAZUNA_TEST_CONTROLPLANE (its
 // directory). The programs kubectl-tazuna, kubectl, controlplane and helm must be in
-// TAZUNA_TEST_BIN, whose default is bin in the repository. `make test` sets all three variables.
-// Without them the tests are skipped. To run one script:
+// TAZUNA_TEST_BIN, whose default is bin in the repository. The make targets set all three variables.
+// Without them the tests are skipped. With -short, as in `make test`, only the scripts in
+// testdata/main-scripts.txt run. To run one script:
 //
-//	make build build-helm cluster
-//	TAZUNA_TEST_KUBECONFIG=$PWD/.cluster/kubeconfig TAZUNA_TEST_CONTROLPLANE=$PWD/.cluster \
-//		go test ./test/e2e -run 'TestScripts/drift$'
+//	make test-script SCRIPT=drift
 //
 // The oracle, TestMasking and TestCacheMatchesLiveAfterRandomEdits use random input from the seed TAZUNA_TEST_SEED.
 // TAZUNA_TEST_ORACLE (objects of each kind), TAZUNA_TEST_MASKING (a duration) and
@@ -27,6 +26,8 @@
 // repeated command must send no write request. This doesn't apply to --always-write and to input
 // from stdin. If the last apply must write again, the script gives the reason with writes-again.
 //
+// The condition [kubernetes:1.30] holds on that version of the server and on later ones.
+//
 // Additional commands of scripts:
 //
 //	[!] tazuna ARG...         run kubectl-tazuna; with ! it must fail
@@ -34,6 +35,7 @@
 //	cpctl ARG...              run controlplane with --dir, see its README
 //	code N                    check the exit code of the last tazuna or kubectl
 //	[!] writes N              check the number of write requests of the last tazuna
+//	requests                  print the requests of the last tazuna, one JSON object a line
 //	apply-twice ARG...        run tazuna apply -y ARG... twice; the second one must write nothing
 //	writes-again REASON       allow the repeated apply to write
 //	verdicts ARG...           run tazuna diff -o json ARG... and print a sorted line for each
@@ -56,6 +58,9 @@
 //	skewed-clock FILE DURATION
 //	                          write a kubeconfig with which the client's clock seems to be ahead
 //	                          of the control plane, or behind it if the duration is negative
+//	proxy FILE HABIT NUMBER   write a kubeconfig for a proxy: max-body BYTES refuses larger requests,
+//	                          silent-after SECONDS stops forwarding each watch, and page STATUS
+//	                          answers every request with a web page
 //	transcript FILE           run the commands in the terminal log FILE until their output matches,
 //	                          apart from times and similar values; with TAZUNA_TEST_UPDATE=1, write
 //	                          the current output instead

@@ -24,7 +24,7 @@ import (
 // more rounds, and TAZUNA_TEST_SEED changes the secrets.
 func TestPackagesMasking(t *testing.T) {
 	t.Parallel()
-	s := newSite(t).startOwn(t)
+	s := newSlowSite(t).startOwn(t)
 	limit, _ := time.ParseDuration(os.Getenv("TAZUNA_TEST_MASKING")) // 0 if it isn't set
 	start := time.Now()
 	for round := 0; round == 0 || time.Since(start) < limit; round++ {

@@ -28,7 +28,7 @@ const maskingTime = 15 * time.Second
 // cluster. TAZUNA_TEST_SEED changes the secrets.
 func TestMasking(t *testing.T) {
 	t.Parallel()
-	s := newSite(t)
+	s := newSlowSite(t)
 	limit := maskingTime
 	if text := os.Getenv("TAZUNA_TEST_MASKING"); text != "" {
 		var err error

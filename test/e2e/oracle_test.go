@@ -43,7 +43,7 @@ const (
 // docs/contributing/diff-oracle.md lists the exceptions with their reasons.
 func TestOracle(t *testing.T) {
 	t.Parallel()
-	s := newSite(t)
+	s := newSlowSite(t)
 	seeds := number(t, "TAZUNA_TEST_ORACLE", oracleSeeds)
 	for from := 0; from < seeds; from += oracleRound {
 		o := newOracle(t, s, seed(t)+from, min(oracleRound, seeds-from))

@@ -18,7 +18,7 @@ var fence = regexp.MustCompile("(?ms)^```([^\n]*)\n(.*?)^```$")
 // the file. It runs the commands in console blocks and compares their output. In an output, "..."
 // matches any text.
 func TestPackagesDocument(t *testing.T) {
-	s := newSite(t)
+	s := newSlowSite(t)
 	document, err := os.ReadFile("../../docs/packages.md")
 	require.NoError(t, err)
 	dir, commands := t.TempDir(), 0
@@ -76,7 +76,7 @@ const applicationsHeading = "\n## An application isn't ready\n"
 // delay, the test waits for it.
 func TestPackagesTroubleshooting(t *testing.T) {
 	t.Parallel()
-	s := newSite(t).startOwn(t)
+	s := newSlowSite(t).startOwn(t)
 	const name = "docs/troubleshooting.md"
 	text, err := os.ReadFile(filepath.Join(repository(t), name))
 	require.NoError(t, err)

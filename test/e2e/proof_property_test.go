@@ -23,7 +23,7 @@ const (
 // cached results must be the same as the one that reads every object.
 func TestCacheMatchesLiveAfterRandomEdits(t *testing.T) {
 	t.Parallel()
-	o := newOracle(t, newSite(t), seed(t), sequenceObjects)
+	o := newOracle(t, newSlowSite(t), seed(t), sequenceObjects)
 	o.apply(t)
 	for round := range number(t, "TAZUNA_TEST_SEQUENCES", sequenceRounds) {
 		for _, s := range o.objects {

@@ -21,7 +21,7 @@ import (
 // changes, the diff must be the same as without the cache.
 func TestCacheMatchesLive(t *testing.T) {
 	t.Parallel()
-	s := newSite(t)
+	s := newSlowSite(t)
 	for name, attack := range attacks() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

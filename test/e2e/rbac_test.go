@@ -71,7 +71,7 @@ func (b *sandbox) as(t *testing.T, role string) *sandbox {
 // TestDocumentedRolesAreSufficient works only with the permissions in docs/rbac.
 func TestDocumentedRolesAreSufficient(t *testing.T) {
 	t.Parallel()
-	s := newSite(t)
+	s := newSlowSite(t)
 	t.Run("viewer", func(t *testing.T) {
 		t.Parallel()
 		b := s.newSandbox(t, "viewer")

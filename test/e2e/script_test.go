@@ -2,31 +2,66 @@ package e2e
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"k8s.io/apimachinery/pkg/util/version"
 )
 
-// TestScripts runs every script in testdata/script.
+// TestScripts runs every script in testdata/script. With -short, it runs only the main ones.
 func TestScripts(t *testing.T) {
+	t.Parallel()
 	s := newSite(t)
+	main := readMainScripts(t)
 	s.unasked = &unasked{}
 	t.Cleanup(func() {
 		assert.Empty(t, s.unasked.names, "the last apply or destroy of these scripts wasn't reached, so it wasn't repeated")
 	})
 	testscript.Run(t, testscript.Params{
-		Dir:                filepath.Join("testdata", "script"),
-		Setup:              s.setUp,
+		Dir: filepath.Join("testdata", "script"),
+		Setup: func(env *testscript.Env) error {
+			if testing.Short() && !slices.Contains(main, scriptName(env)) {
+				env.T().Skip(slowReason)
+			}
+			return s.setUp(env)
+		},
+		Condition:          s.newCondition(t),
 		Cmds:               commands(),
 		RequireUniqueNames: true,
 	})
+}
+
+// newCondition evaluates [kubernetes:1.30], which holds on that version and later ones.
+func (s site) newCondition(t *testing.T) func(string) (bool, error) {
+	t.Helper()
+	var versions struct{ ServerVersion struct{ GitVersion string } }
+	printed := s.run(t, nil, "kubectl", "version", "-o", "json", "--kubeconfig", s.kubeconfig)
+	require.NoError(t, json.Unmarshal([]byte(printed.stdout), &versions), printed.stderr)
+	server, err := version.ParseGeneric(versions.ServerVersion.GitVersion)
+	require.NoError(t, err)
+	return func(condition string) (bool, error) {
+		text, known := strings.CutPrefix(condition, "kubernetes:")
+		wanted, err := version.ParseGeneric(text)
+		if !known || err != nil {
+			return false, fmt.Errorf("unknown condition %q", condition)
+		}
+		return server.AtLeast(wanted), nil
+	}
+}
+
+// scriptName returns the name of a script. testscript names its directory script-NAME.
+func scriptName(env *testscript.Env) string {
+	return strings.TrimPrefix(filepath.Base(env.WorkDir), "script-")
 }
 
 // script is the state of a running script.
@@ -45,8 +80,7 @@ type scriptKey struct{}
 
 // setUp sets the names, the kubeconfig and the PATH of a script.
 func (s site) setUp(env *testscript.Env) error {
-	// testscript names the directory script-NAME.
-	id := newID(strings.TrimPrefix(filepath.Base(env.WorkDir), "script-"))
+	id := newID(scriptName(env))
 	run := &script{site: s, id: id}
 	env.Values[scriptKey{}] = run
 

@@ -18,7 +18,7 @@ const leastObjects = 30
 // real deployments. One run must be sufficient, and the next one must have nothing to do.
 func TestSets(t *testing.T) {
 	t.Parallel()
-	s := newSite(t)
+	s := newSlowSite(t)
 	sets, err := filepath.Glob(filepath.Join("..", "testdata", "sets", "*"))
 	require.NoError(t, err)
 	require.NotEmpty(t, sets)
@@ -57,9 +57,9 @@ func testSet(t *testing.T, s site, set string) {
 
 	second := tazuna("kubectl-tazuna/second.", "apply", "--yes")
 	assert.Zero(t, second.code, "second apply:\n%s%s", second.stdout, second.stderr)
-	assert.Empty(t, s.writes(t, "kubectl-tazuna/second."), "write requests of the second apply")
+	assert.Empty(t, s.requests(t, "kubectl-tazuna/second.", true), "write requests of the second apply")
 	for _, agent := range []string{"kubectl-tazuna/first.", "kubectl-tazuna/second."} {
-		assert.NotEmpty(t, s.requests(t, agent), "the control plane saw no request of %s", agent)
+		assert.NotEmpty(t, s.requests(t, agent, false), "the control plane saw no request of %s", agent)
 	}
 }
 
@@ -83,16 +83,10 @@ func (s site) startOwn(t *testing.T) site {
 	return s
 }
 
-// writes returns the write requests with a user agent as JSON texts.
-func (s site) writes(t *testing.T, agent string) []string {
+// requests returns the requests with a user agent as JSON texts, or only the write requests.
+func (s site) requests(t *testing.T, agent string, writes bool) []string {
 	t.Helper()
-	return s.requests(t, agent, "--writes")
-}
-
-func (s site) requests(t *testing.T, agent string, flags ...string) []string {
-	t.Helper()
-	args := append([]string{"requests", "--dir", s.controlplane, "--user-agent", agent, "--list"}, flags...)
-	listed := s.run(t, nil, "controlplane", args...)
-	require.Zero(t, listed.code, listed.stderr)
-	return strings.FieldsFunc(listed.stdout, func(r rune) bool { return r == '\n' })
+	found, err := s.fetchRequests(agent, writes)
+	require.NoError(t, err)
+	return found
 }

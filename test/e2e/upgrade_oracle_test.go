@@ -24,7 +24,7 @@ const upgradeEdits = 4
 // that no Pod restarts more often.
 func TestUpgradeOracle(t *testing.T) {
 	t.Parallel()
-	s := newSite(t)
+	s := newSlowSite(t)
 	seeds := number(t, "TAZUNA_TEST_ORACLE", oracleSeeds)
 	for from := 0; from < seeds; from += oracleRound {
 		theirs, ours := newUpgrade(t, s, seed(t)+from, min(oracleRound, seeds-from)), newUpgrade(t, s, seed(t)+from, min(oracleRound, seeds-from))

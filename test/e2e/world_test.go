@@ -48,6 +48,18 @@ func newSite(t *testing.T) site {
 	return s
 }
 
+// slowReason is the reason for skipping a test with -short.
+const slowReason = "runs in make test-all"
+
+// newSlowSite does the same as newSite for a test that `make test` leaves out.
+func newSlowSite(t *testing.T) site {
+	t.Helper()
+	if testing.Short() {
+		t.Skip(slowReason)
+	}
+	return newSite(t)
+}
+
 // repository returns the root directory of the repository.
 func repository(t *testing.T) string {
 	t.Helper()

@@ -86,6 +86,7 @@ var mayImport = map[string][]string{
 	"test/tools/gendocs": {"plugin/command"},
 	"test/tools/picture": {},
 	"test/tools/image":   {},
+	"test/tools/summary": {},
 	"test/e2e":           {},
 	"test/fixture":       {"plugin/object", "plugin/cluster"},
 	"test/house":         {},

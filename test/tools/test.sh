@@ -1,42 +1,158 @@
 #!/bin/sh
-# Runs all tests. It first runs those that need no control plane. Then it starts one for
-# the others, and always stops it. The programs in bin/ must be built.
+# Runs stages of the tests, and ends with the skipped tests and the counts:
+#
+#	[KUBERNETES=VERSION] sh test/tools/test.sh STAGE...
+#
+# The stages are the functions below whose names start with stage_. Later stages run even if one
+# fails. bin/kubectl-tazuna must be built. bin/test-events.json keeps the complete output of the tests.
 set -eu
 
 cd "$(dirname "$0")/../.."
+root=$(pwd)
+events=$root/bin/test-events.json
+oldest=1.29 newest=1.37 chosen=${KUBERNETES:-any}
 
 # The path must be short, since the directory contains sockets.
 dir=$(mktemp -d "${TMPDIR:-/tmp}/tazuna-test.XXXXXX")
-finish() {
-	status=$?
-	trap - EXIT
-	if [ "$status" -ne 0 ] && [ -f "$dir/cp/log" ]; then
-		echo "test.sh: last lines of the control plane's log:" >&2
-		tail -n 15 "$dir/cp/log" >&2
-	fi
-	bin/controlplane stop --dir "$dir/cp" >/dev/null 2>&1 || true
-	rm -rf "$dir"
-	exit "$status"
-}
-trap finish EXIT
+trap 'rm -rf "$dir"' EXIT
 trap 'exit 130' HUP INT TERM
 
-echo "== unit tests"
-unset TAZUNA_TEST_KUBECONFIG TAZUNA_TEST_CONTROLPLANE
-go test -ldflags '-s -w' ./...
+# prepare VERSION puts all programs for a version of Kubernetes into a directory, and sets bin. The
+# newest version is compiled. So is "any" on a machine without ready-made servers.
+prepare() {
+	sh test/tools/neighbours.sh bin
+	if [ "$1" = "$newest" ] || { [ "$1" = any ] && ! sh test/tools/servers.sh any; }; then
+		bin=$root/bin
+		sh test/controlplane/build.sh bin
+		sh test/helm/build.sh bin
+		return
+	fi
+	bin=$root/bin/kubernetes-$1
+	sh test/tools/servers.sh "$1" "$bin" || {
+		echo "test.sh: found no servers of Kubernetes $1: see CONTRIBUTING.md" >&2
+		return 1
+	}
+	(cd test/controlplane && sh ../tools/build.sh "$bin/controlplane" ./cmd/launcher)
+	sh test/tools/neighbours.sh "$bin"
+	[ -e "$bin/helm" ] || sh test/helm/build.sh "$bin"
+	ln -sf "$root/bin/kubectl-tazuna" "$bin"
+}
 
-echo "== unit tests of the control plane"
-(cd test/controlplane && go test -short -ldflags '-s -w' ./...)
+# start_cluster VERSION starts a control plane that ends with the stage.
+start_cluster() {
+	prepare "$1"
+	export PATH="$bin:$PATH" TAZUNA_TEST_BIN="$bin" TAZUNA_TEST_CONTROLPLANE="$dir/$stage"
+	trap 'controlplane stop --kill --dir "$TAZUNA_TEST_CONTROLPLANE"' EXIT
+	trap 'exit 130' HUP INT TERM
+	TAZUNA_TEST_KUBECONFIG=$(controlplane start --dir "$TAZUNA_TEST_CONTROLPLANE" --timeout 5m)
+	export TAZUNA_TEST_KUBECONFIG
+}
 
-echo "== integration and e2e tests"
-bin/controlplane start --dir "$dir/cp" --timeout 5m >"$dir/start"
-TAZUNA_TEST_KUBECONFIG=$(tail -n 1 "$dir/start")
-TAZUNA_TEST_CONTROLPLANE=$dir/cp
-TAZUNA_TEST_BIN=$(pwd)/bin
-export TAZUNA_TEST_KUBECONFIG TAZUNA_TEST_CONTROLPLANE TAZUNA_TEST_BIN
-# Packages need the control plane if one of their tests contains the variable.
-packages=$(grep -rl --include='*_test.go' TAZUNA_TEST_KUBECONFIG plugin printers test |
-	grep -v '^test/controlplane/' | xargs -n 1 dirname | sort -u | sed 's|^|./|')
-# Tests mostly wait for the cluster, so run more of them than there are cores.
-# shellcheck disable=SC2086 # each word is a package
-go test -ldflags '-s -w' -timeout 55m -parallel 6 $packages
+# go_test ARG... runs go test. Tests mostly wait for the cluster, so more of them run than there are
+# cores. `make lint` runs vet. GOGC speeds up the compiler and the linker, and isn't for the tests.
+go_test() {
+	GOGC=400 go test -json -vet=off -ldflags '-s -w' -exec 'env GOGC=100' -timeout 50m -p 4 -parallel 6 "$@" |
+		tee -a "$events" | "$dir/summary"
+}
+
+# main: all unit and integration tests, and the main scripts.
+stage_main() {
+	start_cluster "$chosen"
+	code=0
+	go_test -short ./... || code=1
+	# Packages without tests are left out, since some of them import all of Kubernetes.
+	cd test/controlplane
+	# shellcheck disable=SC2046 # each word is a package
+	go_test -short $(find . -name '*_test.go' -exec dirname {} \; | sort -u) || code=1
+	return "$code"
+}
+
+# script: the scripts that match the regular expression $SCRIPT.
+stage_script() {
+	start_cluster "$chosen"
+	go_test -run "^TestScripts\$/^(${SCRIPT:?use SCRIPT=NAME})\$" ./test/e2e
+	grep -q '"Test":"TestScripts/' "$events" || {
+		echo "test.sh: no script in test/e2e/testdata/script is named $SCRIPT" >&2
+		return 1
+	}
+}
+
+# oldest: the main scripts on the oldest supported Kubernetes.
+stage_oldest() {
+	start_cluster "$oldest"
+	go_test -short -run '^TestScripts$' ./test/e2e
+}
+
+# newest: all scripts, the oracles and the chaos tests.
+stage_newest() {
+	start_cluster "$newest"
+	go_test ./test/e2e ./test/chaos
+}
+
+# controlplane: the tests of the compiled control plane itself.
+stage_controlplane() {
+	cd test/controlplane
+	go_test .
+}
+
+# race: all unit and integration tests of the plugin, with the race detector.
+stage_race() {
+	compiler=$(go env CC)
+	command -v "${compiler%% *}" >/dev/null 2>&1 || {
+		echo "test.sh: the race detector needs a C compiler, and $compiler is missing" >&2
+		return 1
+	}
+	start_cluster "$newest"
+	CGO_ENABLED=1 go_test -race ./plugin/... ./printers/...
+}
+
+# cover: the unit and integration tests and the scripts, with an instrumented plugin. On the newest
+# Kubernetes it runs all scripts, and otherwise the main ones.
+stage_cover() {
+	start_cluster "$chosen"
+	out=$root/bin/cover measured=./cmd/...,./plugin/...,./printers/... short=-short code=0
+	[ "$chosen" != "$newest" ] || short=
+	rm -rf "$out"
+	mkdir -p "$out/bin" "$dir/counters"
+	find "$bin/" -maxdepth 1 ! -type d ! -name kubectl-tazuna -exec ln -s {} "$out/bin" \;
+	go build -coverpkg "$measured" -ldflags "$LDFLAGS" -o "$out/bin" ./cmd/kubectl-tazuna
+	go_test -short -coverpkg "$measured" ./plugin/... ./printers/... -args -test.gocoverdir="$dir/counters" >"$dir/unit" || {
+		grep -v '^ok' "$dir/unit"
+		code=1
+	}
+	(export GOCOVERDIR="$dir/counters" TAZUNA_TEST_BIN="$out/bin" && go_test $short -run '^TestScripts$' ./test/e2e) || code=1
+	go tool covdata percent -i "$dir/counters"
+	go tool covdata textfmt -i "$dir/counters" -o "$out/profile.out"
+	go tool cover -html "$out/profile.out" -o "$out/index.html"
+	go tool cover -func "$out/profile.out" | awk 'END { print "coverage: " $NF " of statements, see bin/cover/index.html" }'
+	return "$code"
+}
+
+# demos: the demo on the oldest and on the newest Kubernetes.
+stage_demos() {
+	for version in "$oldest" "$newest"; do
+		prepare "$version"
+		sh demo/demo.sh "$bin" >"$dir/demo" 2>&1 || { cat "$dir/demo" && return 1; }
+		echo "ok  	demo on Kubernetes $version"
+	done
+}
+
+go build -o "$dir/summary" ./test/tools/summary
+: >"$events"
+failed=
+for stage in "$@"; do
+	echo "== $stage"
+	started=$(date +%s)
+	# Inside `if` or before `||`, the subshell would ignore set -e.
+	set +e
+	(set -e && "stage_$stage")
+	code=$?
+	set -e
+	[ "$code" -eq 0 ] || failed="$failed $stage"
+	echo "== $stage: $(($(date +%s) - started)) s"
+done
+"$dir/summary" -total <"$events" 2>/dev/null || true # the stages have reported their failures
+[ -z "$failed" ] || {
+	echo "test.sh: failed stages:$failed" >&2
+	exit 1
+}

@@ -1,0 +1,139 @@
+package main
+
+import (
+	"fmt"
+	"maps"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+const (
+	// maxNames is the number of tests that a line names for one reason to skip.
+	maxNames = 3
+	// A long output is shown with its first and last lines. A crash is at the start, and the failed
+	// line of a script at the end.
+	maxFirstLines, maxLastLines = 30, 80
+)
+
+// event is a line of `go test -json`.
+type event struct {
+	Action, Package, Test, Output string
+}
+
+// id names a test, or a package if test is empty.
+type id struct{ pkg, test string }
+
+func (i id) String() string { return strings.TrimSpace(path.Base(i.pkg) + " " + i.test) }
+
+// result is the outcome of a test. Of several runs, the greatest one counts.
+type result int
+
+const (
+	skipped result = iota + 1
+	passed
+	failed
+)
+
+var results = map[string]result{"skip": skipped, "pass": passed, "fail": failed}
+
+// tally collects the results of tests.
+type tally struct {
+	// running has the output of the tests and packages without a result.
+	running map[id][]string
+	ended   map[id]result
+	reasons map[id]string
+}
+
+func newTally() *tally {
+	return &tally{running: map[id][]string{}, ended: map[id]result{}, reasons: map[id]string{}}
+}
+
+// add notes an event and returns the text to print for it.
+func (t *tally) add(e event) string {
+	key := id{e.Package, e.Test}
+	switch e.Action {
+	case "build-output":
+		return e.Output
+	case "start", "run", "output":
+		t.running[key] = append(t.running[key], e.Output)
+	case "skip", "pass", "fail":
+		return t.end(key, results[e.Action])
+	}
+	return ""
+}
+
+// logLine matches the first line of a message that a test has logged.
+var logLine = regexp.MustCompile(`(?m)^\s+\S+\.go:\d+: (.+)`)
+
+func (t *tally) end(key id, r result) string {
+	output := t.running[key]
+	delete(t.running, key)
+	t.ended[key] = max(t.ended[key], r)
+	switch {
+	case r == failed && key.test == "":
+		return t.failRunning(key.pkg) + shorten(output)
+	case r == failed:
+		return shorten(output)
+	case r == passed && key.test == "" && len(output) > 0:
+		return output[len(output)-1]
+	case r == skipped:
+		t.reasons[key] = "no reason given"
+		for _, match := range logLine.FindAllStringSubmatch(strings.Join(output, ""), -1) {
+			if match[1] != "WORK=$WORK" { // testscript's log of the script
+				t.reasons[key] = match[1]
+			}
+		}
+	}
+	return ""
+}
+
+func shorten(lines []string) string {
+	if omitted := len(lines) - maxFirstLines - maxLastLines; omitted > 0 {
+		lines = slices.Replace(lines, maxFirstLines, maxFirstLines+omitted, fmt.Sprintf("[%d lines omitted]\n", omitted))
+	}
+	return strings.Join(lines, "")
+}
+
+// failRunning fails the tests that a crash or a timeout of their package has cut off.
+func (t *tally) failRunning(pkg string) (output string) {
+	for key := range t.running {
+		if key.pkg == pkg {
+			output += t.end(key, failed)
+		}
+	}
+	return output
+}
+
+func (t *tally) isGreen() bool {
+	all := slices.Collect(maps.Values(t.ended))
+	return len(t.running) == 0 && slices.Contains(all, passed) && !slices.Contains(all, failed)
+}
+
+// format returns the last lines of a run. Subtests count as tests.
+func (t *tally) format() string {
+	counts, byReason := map[result]int{}, map[string][]string{}
+	var lines []string
+	for key, r := range t.ended {
+		if key.test != "" {
+			counts[r]++
+		}
+		switch {
+		case r == failed:
+			lines = append(lines, fmt.Sprintf("failed: %s\n", key))
+		case r == skipped && key.test != "":
+			byReason[t.reasons[key]] = append(byReason[t.reasons[key]], key.String())
+		}
+	}
+	for reason, names := range byReason {
+		slices.Sort(names)
+		shown := strings.Join(names[:min(len(names), maxNames)], ", ")
+		if len(names) > maxNames {
+			shown += ", …"
+		}
+		lines = append(lines, fmt.Sprintf("skipped %d: %s (%s)\n", len(names), reason, shown))
+	}
+	slices.Sort(lines)
+	return strings.Join(lines, "") + fmt.Sprintf("%d passed, %d failed, %d skipped\n", counts[passed], counts[failed], counts[skipped])
+}
