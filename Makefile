@@ -22,7 +22,7 @@ GOVULNCHECK := golang.org/x/vuln/cmd/govulncheck@v1.9.0
 GOFUMPT := mvdan.cc/gofumpt@v0.12.0
 
 # These linters look at one package only. The others would first read all of
-# Kubernetes for test/controlplane.
+# Kubernetes for test/controlplane. So vet runs there without the package that imports it.
 LIGHT_LINTERS := errcheck,forcetypeassert,gochecknoinits,ineffassign,intrange,misspell,nolintlint,reassign,revive,testifylint,unconvert,wastedassign
 
 # The version of Kubernetes for demo, test, test-script and cover: 1.29, 1.34, 1.37 or any.
@@ -102,11 +102,14 @@ cover: ## Measure the coverage of unit tests and scripts together (KUBERNETES=1.
 	@LDFLAGS='$(LDFLAGS)' sh test/tools/test.sh cover
 
 .PHONY: lint
-lint: ## Run golangci-lint, gofumpt and go vet as CI does
+lint: ## Run golangci-lint, gofumpt, go vet and actionlint as CI does
 	@sh test/tools/install.sh bin/tools $(GOLANGCI_LINT)
+	@sh test/tools/actionlint.sh
 	bin/tools/golangci-lint run ./...
 	cd test/controlplane && ../../bin/tools/golangci-lint run --config ../../.golangci.yml \
 		--enable-only=$(LIGHT_LINTERS) ./...
+	cd test/controlplane && ../../bin/tools/golangci-lint run --config ../../.golangci.yml \
+		--enable-only=govet $$(ls -d . ./internal/* | grep -v /linked)
 
 .PHONY: fmt
 fmt: ## Format all Go code

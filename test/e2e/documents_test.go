@@ -121,6 +121,10 @@ func TestDocuments(t *testing.T) {
 	s := newSite(t).startOwn(t) // one document deletes the namespace tazuna
 	readers := readers()
 	for _, name := range keysOf(readers) {
+		if testing.Short() && name != "README.md" {
+			t.Run(name, func(t *testing.T) { t.Skip(slowReason) })
+			continue
+		}
 		document, err := os.ReadFile(filepath.Join(repository(t), name))
 		require.NoError(t, err)
 		b := s.newSandbox(t, strings.ToLower(strings.TrimSuffix(filepath.Base(name), ".md")))

@@ -95,6 +95,7 @@ func (s site) setUp(env *testscript.Env) error {
 	}
 	env.Setenv("PATH", s.bin+string(os.PathListSeparator)+env.Getenv("PATH"))
 	env.Setenv("BIN", s.bin)
+	env.Setenv("GOGC", os.Getenv("GOGC"))
 	env.Setenv("ID", id)
 	env.Setenv("NS", id)
 	if err := run.prepareAgain(env); err != nil {

@@ -20,7 +20,7 @@ if [ ! -x "$kept/$name" ]; then
 	# Copy and then rename, so that an interrupted build leaves no incomplete file.
 	next=$kept.$$
 	trap 'rm -rf "$next"' EXIT
-	GOBIN=$next go install -ldflags '-s -w' "$2" 2>&1 | grep -v '^go: downloading' || true
+	GOGC=400 GOBIN=$next go install -ldflags '-s -w' "$2" 2>&1 | grep -v '^go: downloading' || true
 	[ -x "$next/$name" ] || { echo "install.sh: $2 did not build" >&2; exit 1; }
 	rm -rf "$kept"
 	mv "$next" "$kept"

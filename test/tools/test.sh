@@ -12,6 +12,9 @@ root=$(pwd)
 events=$root/bin/test-events.json
 oldest=1.29 newest=1.37 chosen=${KUBERNETES:-any}
 
+# Fewer garbage collections save a fifth of the CPU time of the compiler, the servers and the scripts.
+export GOGC="${GOGC:-400}"
+
 # The path must be short, since the directory contains sockets.
 dir=$(mktemp -d "${TMPDIR:-/tmp}/tazuna-test.XXXXXX")
 trap 'rm -rf "$dir"' EXIT
@@ -49,9 +52,9 @@ start_cluster() {
 }
 
 # go_test ARG... runs go test. Tests mostly wait for the cluster, so more of them run than there are
-# cores. `make lint` runs vet. GOGC speeds up the compiler and the linker, and isn't for the tests.
+# cores. `make lint` runs vet.
 go_test() {
-	GOGC=400 go test -json -vet=off -ldflags '-s -w' -exec 'env GOGC=100' -timeout 50m -p 4 -parallel 6 "$@" |
+	go test -json -vet=off -ldflags '-s -w' -timeout 50m -p 4 -parallel 6 "$@" |
 		tee -a "$events" | "$dir/summary"
 }
 
