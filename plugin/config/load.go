@@ -107,7 +107,10 @@ type document struct {
 // expanded executes the file as a template and returns the root of its document. It
 // returns nil if there is a finding.
 func (d *document) expanded(data []byte) *yaml.Node {
-	text, ok := d.Reader.expanded(data, plainTemplate().Funcs(stateFunctions(d.loader.lookUp)), variables{Environment: d.loader.options.Environment})
+	inserted := map[string]string{}
+	functions := stateFunctions(d.loader.lookUp, func(address, text string) { inserted[text] = address })
+	text, ok := d.Reader.expanded(data, plainTemplate().Funcs(functions), variables{Environment: d.loader.options.Environment})
+	ok = ok && d.checkInserted(text, inserted)
 	if !ok {
 		return nil
 	}

@@ -18,14 +18,22 @@ import (
 // stateTime limits the download of a state for a template.
 const stateTime = 2 * time.Minute
 
-func stateFunctions(lookUp func(name, address string) (any, error)) template.FuncMap {
-	as := func(format func(any) string) any {
-		return func(name, address string) (string, error) {
+// stateFunctions returns the functions of templates. It calls inserted for each string that tfstate
+// inserts as it is.
+func stateFunctions(lookUp func(name, address string) (any, error), inserted func(address, text string)) template.FuncMap {
+	return template.FuncMap{
+		"tfstate": func(name, address string) (string, error) {
 			value, err := lookUp(name, address)
-			return format(value), err
-		}
+			if text, ok := value.(string); ok {
+				inserted(address, text)
+			}
+			return tfstate.Text(value), err
+		},
+		"tfstateJSON": func(name, address string) (string, error) {
+			value, err := lookUp(name, address)
+			return tfstate.JSON(value), err
+		},
 	}
-	return template.FuncMap{"tfstate": as(tfstate.Text), "tfstateJSON": as(tfstate.JSON)}
 }
 
 func (l *loader) lookUp(name, address string) (any, error) {
@@ -40,7 +48,7 @@ func (l *loader) readStates(data []byte, path string) {
 		return
 	}
 	d := &document{Reader: Reader{Reader: &strictyaml.Reader{File: path, Lenient: l.options.Lenient}, Dir: filepath.Dir(path)}}
-	empty := stateFunctions(func(string, string) (any, error) { return "", nil })
+	empty := stateFunctions(func(string, string) (any, error) { return "", nil }, func(string, string) {})
 	text, _ := d.Reader.expanded(data, plainTemplate().Funcs(empty), variables{Environment: l.options.Environment})
 	if spec := yaml.NewRNode(d.document([]byte(text), "")).Field("spec"); spec != nil && spec.Value.Field("tfstates") != nil {
 		l.file.States = &tfstate.States{Run: l.options.Run, Sources: d.states(spec.Value.Field("tfstates").Value.YNode(), "")}
