@@ -2,15 +2,17 @@ package printers
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
-	"unicode"
 	"unicode/utf8"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // clean makes untrusted text safe to print on one line. It replaces control and format
 // characters (terminal escapes, carriage returns, bidirectional overrides, zero-width
 // spaces) and invalid UTF-8 with escapes as in Go. Tabs stay, because values use them
-// for indentation.
+// for indentation. It also escapes the start of a command for a CI system.
 func clean(s string) string {
 	if isPlain(s) {
 		return s
@@ -35,8 +37,13 @@ func isPlain(s string) bool {
 			return false
 		}
 	}
-	return true
+	return !isCommand(s)
 }
+
+// command matches a line that GitHub Actions and similar systems run as a command, even indented.
+var command = regexp.MustCompile(`^[\s\x{3000}]*::[\w-]+(\s.*)?::`)
+
+func isCommand(s string) bool { return strings.Contains(s, "::") && command.MatchString(s) }
 
 func escape(s string, keepTabs bool) string {
 	var b strings.Builder
@@ -46,21 +53,17 @@ func escape(s string, keepTabs bool) string {
 		switch {
 		case r == utf8.RuneError && size == 1:
 			fmt.Fprintf(&b, `\x%02x`, s[i])
-		case visible(r) || r == '\t' && keepTabs:
+		case object.IsVisible(r) || r == '\t' && keepTabs:
 			b.WriteString(s[i : i+size])
 		default:
 			b.WriteString(escapeRune(r))
 		}
 		i += size
 	}
+	if isCommand(b.String()) {
+		return strings.Replace(b.String(), ":", escapeRune(':'), 1)
+	}
 	return b.String()
-}
-
-// visible reports whether a character is visible and doesn't affect other characters.
-// The ideographic space is common in Japanese text, but unicode.IsPrint only accepts
-// the ASCII space.
-func visible(r rune) bool {
-	return unicode.IsPrint(r) || r == '\u3000'
 }
 
 func escapeRune(r rune) string {

@@ -6,6 +6,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 func TestClean(t *testing.T) {
@@ -54,7 +56,7 @@ func harmless(t *testing.T, text string) {
 		t.Fatal("not UTF-8")
 	}
 	for i, r := range text {
-		if r != '\n' && r != '\t' && !visible(r) {
+		if r != '\n' && r != '\t' && !object.IsVisible(r) {
 			t.Fatalf("character %U in %q", r, text[max(0, i-60):min(len(text), i+20)])
 		}
 	}
@@ -70,4 +72,27 @@ func FuzzClean(f *testing.F) {
 		require.False(t, strings.ContainsAny(clean(s), "\n"), "the result has one line")
 		require.Equal(t, clean(s), clean(clean(s)), "cleaning twice changes nothing")
 	})
+}
+
+func TestNoLineStartsWithACommandForCI(t *testing.T) {
+	for text, want := range map[string]string{
+		"::error::owned":                       `\x3a:error::owned`,
+		"log:\n  ::set-output name=a::b":       "log:\n  \\x3a:set-output name=a::b",
+		"::1":                                  "::1",
+		"listen on ::1 or std::string::npos x": "listen on ::1 or std::string::npos x",
+	} {
+		require.Equal(t, want, Message(text))
+	}
+	require.Equal(t, `\x3a:stop-commands::x`, cleanCell("::stop-commands::x"))
+}
+
+func TestEventsAndKYAMLEscapeControlCharacters(t *testing.T) {
+	const text = "it\u0092s \u202e"
+	var events, kyaml strings.Builder
+	require.NoError(t, NewEventLines(&events).Print(Event{Reason: text}))
+	require.Contains(t, events.String(), `it\u0092s \u202e"`)
+	require.Equal(t, 1, strings.Count(events.String(), "\n"))
+
+	require.NoError(t, Structured(&kyaml, "kyaml", map[string]any{"apiVersion": "v1", "kind": "K", "text": text}))
+	require.Contains(t, kyaml.String(), `it\u0092s \u202e"`)
 }

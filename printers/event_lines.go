@@ -1,7 +1,6 @@
 package printers
 
 import (
-	"encoding/json"
 	"io"
 	"sync"
 
@@ -15,15 +14,13 @@ const EventKind = "Event"
 // EventLines prints each event immediately as one line of JSON. It is safe for
 // concurrent use.
 type EventLines struct {
-	mu      sync.Mutex
-	encoder *json.Encoder
+	mu  sync.Mutex
+	out io.Writer
 }
 
 // NewEventLines returns a printer that writes to out, which is usually stdout.
 func NewEventLines(out io.Writer) *EventLines {
-	encoder := json.NewEncoder(out)
-	encoder.SetEscapeHTML(false)
-	return &EventLines{encoder: encoder}
+	return &EventLines{out: out}
 }
 
 // Print writes one event. Callers should continue the run after an error, because the
@@ -31,9 +28,9 @@ func NewEventLines(out io.Writer) *EventLines {
 func (l *EventLines) Print(e Event) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.encoder.Encode(struct {
+	return encodeJSON(l.out, struct {
 		APIVersion string `json:"apiVersion"`
 		Kind       string `json:"kind"`
 		Event
-	}{plan.APIVersion, EventKind, e})
+	}{plan.APIVersion, EventKind, e}, "")
 }

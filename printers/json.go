@@ -5,7 +5,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"unicode/utf8"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // encodeJSON writes a value as JSON with sorted keys and exact numbers. It indents the
@@ -19,38 +20,6 @@ func encodeJSON(w io.Writer, value any, indent string) error {
 	if err := encoder.Encode(value); err != nil {
 		return fmt.Errorf("encode JSON: %w", err)
 	}
-	_, err := w.Write(escapeJSON(buffer.Bytes()))
+	_, err := w.Write(object.EscapeJSON(buffer.Bytes()))
 	return err
-}
-
-// escapeJSON replaces invisible characters with \u escapes. In JSON, they only occur
-// inside strings, so the value stays the same.
-func escapeJSON(data []byte) []byte {
-	var out []byte
-	start := 0
-	for i := 0; i < len(data); {
-		if data[i] >= ' ' && data[i] <= '~' || data[i] == '\n' {
-			i++
-			continue
-		}
-		r, size := utf8.DecodeRune(data[i:])
-		if !visible(r) {
-			out = append(out, data[start:i]...)
-			out = appendJSONRune(out, r)
-			start = i + size
-		}
-		i += size
-	}
-	if start == 0 {
-		return data
-	}
-	return append(out, data[start:]...)
-}
-
-func appendJSONRune(out []byte, r rune) []byte {
-	if r > 0xffff {
-		r -= 0x10000
-		return fmt.Appendf(out, `\u%04x\u%04x`, 0xd800+r>>10, 0xdc00+r&0x3ff)
-	}
-	return fmt.Appendf(out, `\u%04x`, r)
 }

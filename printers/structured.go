@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"regexp"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -60,7 +61,7 @@ func printWhole(w io.Writer, format string, result any) error {
 	case "json":
 		return encodeJSON(w, body.Object, "    ")
 	case "kyaml":
-		return (&kubeprinters.KYAMLPrinter{}).PrintObj(body, w)
+		return printKYAML(w, body.Object)
 	}
 	// The YAML printer of cli-runtime would round numbers that don't fit into a
 	// float64.
@@ -70,6 +71,17 @@ func printWhole(w io.Writer, format string, result any) error {
 	}
 	_, err = w.Write(data)
 	return err
+}
+
+// notInYAML matches the characters that JSON allows in a string, but YAML doesn't.
+var notInYAML = regexp.MustCompile(`[\x7f-\x9f\x{fffe}\x{ffff}]`)
+
+func printKYAML(w io.Writer, body map[string]any) error {
+	data, err := object.EncodeJSON(body)
+	if err != nil {
+		return fmt.Errorf("encode KYAML: %w", err)
+	}
+	return (&kubeprinters.KYAMLPrinter{}).PrintObj(&runtime.Unknown{Raw: notInYAML.ReplaceAllFunc(data, object.EscapeJSON)}, w)
 }
 
 func printNames(w io.Writer, result any) error {

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 )
@@ -29,15 +30,23 @@ func planFlagNames() []string {
 	return names
 }
 
-// planFlagsOf returns the flags for a saved plan that the user has set.
+// planFlagsOf returns the flags for a saved plan that the user has set, without the secrets in URLs.
 func planFlagsOf(cmd *cobra.Command) map[string][]string {
 	out := map[string][]string{}
 	for _, name := range planFlagNames() {
 		if f := cmd.Flags().Lookup(name); f != nil && f.Changed {
-			out[name] = flagValue(f)
+			out[name] = maskURLs(flagValue(f))
 		}
 	}
 	return out
+}
+
+func maskURLs(values []string) []string {
+	masked := make([]string, len(values))
+	for i, value := range values {
+		masked[i] = object.MaskURL(value)
+	}
+	return masked
 }
 
 func flagValue(f *pflag.Flag) []string {
@@ -59,8 +68,9 @@ func readPlan(cmd *cobra.Command, path string) (*run.SavedPlan, error) {
 		if _, was := f.Flags[name]; !was {
 			return nil, exit(ExitRefused, fmt.Errorf("the plan was saved without --%s: omit the flag, or save a new plan", name))
 		}
-		if !slices.Equal(value, f.Flags[name]) {
-			return nil, exit(ExitRefused, fmt.Errorf("--%s is set to %q, but the plan was saved with %q: omit the flag, or save a new plan", name, value, f.Flags[name]))
+		// Plans of older versions have complete URLs.
+		if was := maskURLs(f.Flags[name]); !slices.Equal(value, was) {
+			return nil, exit(ExitRefused, fmt.Errorf("--%s is set to %q, but the plan was saved with %q: omit the flag, or save a new plan", name, value, was))
 		}
 	}
 	known := planFlagNames()
@@ -70,6 +80,9 @@ func readPlan(cmd *cobra.Command, path string) (*run.SavedPlan, error) {
 		}
 		if _, set := given[name]; set {
 			continue
+		}
+		if slices.ContainsFunc(value, object.IsMaskedURL) {
+			return nil, fmt.Errorf("%s doesn't store the login or the query of a URL: pass --%s again, with the complete form of %q", path, name, value)
 		}
 		if err := setFlag(cmd.Flags().Lookup(name), value); err != nil {
 			return nil, fmt.Errorf("%s: flag %s: %w", path, name, err)

@@ -88,7 +88,7 @@ func showEntry(e state.Entry, f inventory.Found) printers.ShownEntry {
 	}
 	if body := e.LastApplied(); body != nil {
 		mask := object.DefaultMasker()
-		mask.Rules = append(mask.Rules, object.HidePaths(e.Key.Ref(), e.Hidden)...)
+		mask.Rules = append(mask.Rules, e.MaskRules()...)
 		out.LastApplied = mask.One(body)
 	}
 	switch {

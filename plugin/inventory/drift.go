@@ -39,7 +39,7 @@ func Wanted(rec *state.Record, live map[state.Key]Found, h object.Hasher) (wante
 // hiddenRevealed replaces the hashes of masked values with the live values that have
 // the same hash.
 func hiddenRevealed(e state.Entry, body map[string]any, f Found, h object.Hasher) map[string]any {
-	rules := object.HidePaths(e.Key.Ref(), e.Hidden)
+	rules := e.HiddenPaths()
 	if len(rules) == 0 {
 		return body
 	}
@@ -162,7 +162,7 @@ func LiveHash(e state.Entry, live map[string]any, h object.Hasher, hide func(bod
 		return ""
 	}
 	h.Hide = func(body map[string]any) []object.MaskRule {
-		rules := object.HidePaths(e.Key.Ref(), e.Hidden)
+		rules := e.HiddenPaths()
 		if hide != nil {
 			rules = append(rules, hide(body)...)
 		}

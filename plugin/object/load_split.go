@@ -2,6 +2,7 @@ package object
 
 import (
 	"bytes"
+	"slices"
 	"unicode/utf8"
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
@@ -24,6 +25,9 @@ func split(data []byte, file string) ([]document, *Finding) {
 	if fault := checkEncoding(data); fault != nil {
 		fault.Origin.File = file
 		return nil, fault
+	}
+	if len(data) > 0 && !bytes.HasSuffix(data, []byte("\n")) {
+		data = append(slices.Clip(data), '\n') // as kubectl does, which matters to a block of text
 	}
 	var documents []document
 	for _, chunk := range chunks(data) {

@@ -74,8 +74,10 @@ func (m Masker) Masked(body map[string]any) bool {
 // walk returns masked copies of versions of one object. If a value is hidden in one
 // version because it contains a secret, it is hidden in all versions.
 func (m Masker) walk(extra []MaskRule, replace func(maskedValue) any, sides ...map[string]any) []map[string]any {
-	if paths := m.Secrets.paths(sides...); len(paths) > 0 {
-		extra = append(extra, MaskRule{Paths: paths})
+	for _, side := range sides {
+		if paths := m.Secrets.paths(side); len(paths) > 0 {
+			extra = append(extra, MaskRule{Paths: AnchorPaths(side, paths)})
+		}
 	}
 	out, hint := make([]map[string]any, len(sides)), kindHint(sides...)
 	w := maskWalk{rules: m.Rules, replace: replace}

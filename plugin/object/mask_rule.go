@@ -76,3 +76,10 @@ func sensitiveRules(body map[string]any) []MaskRule {
 func hideAll() MaskRule {
 	return MaskRule{Open: []string{"apiVersion", "kind", "metadata"}}
 }
+
+// HideValues returns the rules that mask everything of an object except its identity.
+func HideValues(of Ref) []MaskRule {
+	rule := hideAll()
+	rule.Group, rule.Kind, rule.Paths = of.Group, of.Kind, []Path{{"metadata", "annotations"}, {"metadata", "labels"}}
+	return []MaskRule{rule}
+}

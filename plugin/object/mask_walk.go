@@ -119,13 +119,8 @@ func (w *maskWalk) descend(value any, path, at Path, set func(any)) {
 			w.descend(v[key], path[1:], extend(at, key), func(n any) { v[key] = n })
 		}
 	case []any:
-		index, consumed := listStep(path[0])
-		rest := path
-		if consumed {
-			rest = path[1:]
-		}
 		for i := range v {
-			if index < 0 || index == i {
+			if rest, selected := listStep(path, i, v[i]); selected {
 				w.descend(v[i], rest, extend(at, strconv.Itoa(i)), func(n any) { v[i] = n })
 			}
 		}

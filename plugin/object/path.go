@@ -21,18 +21,6 @@ func matches(element, key string) bool {
 	return element == key
 }
 
-// listStep interprets a path element for a list. index is -1 for all items. consumed is
-// false if the element is a key, which then applies to the items.
-func listStep(element string) (index int, consumed bool) {
-	if element == "*" {
-		return -1, true
-	}
-	if i, err := strconv.Atoi(element); err == nil && i >= 0 {
-		return i, true
-	}
-	return -1, false
-}
-
 // rewrite returns a copy in which change was applied to the selected values. The copy
 // shares all other data with value.
 func rewrite(value any, path Path, change func(any) any) any {
@@ -49,15 +37,10 @@ func rewrite(value any, path Path, change func(any) any) any {
 		}
 		return out
 	case []any:
-		index, consumed := listStep(path[0])
-		rest := path
-		if consumed {
-			rest = path[1:]
-		}
 		out := make([]any, len(v))
 		for i, item := range v {
 			out[i] = item
-			if index < 0 || index == i {
+			if rest, selected := listStep(path, i, item); selected {
 				out[i] = rewrite(item, rest, change)
 			}
 		}

@@ -106,21 +106,15 @@ func leafTexts(value any) []string {
 	return texts
 }
 
-// shortestRun is the minimum length of secrets that are hidden everywhere. A shorter
-// secret would match parts of many words.
-const shortestRun = 4
-
-// needles contains the secrets to search for, grouped by their first bytes. This is
-// fast because a text is short, but a Secret may have a megabyte.
+// needles contains the secrets of objects, to search for in the texts of servers and programs.
 type needles struct {
-	begins [1 << 16]bool // the first two bytes, which exclude nearly all positions
-	long   map[string][]string
+	matcher
 	// short secrets are only hidden if they are a complete quoted value.
 	short []string
 }
 
 func newNeedles(values [][]byte) *needles {
-	n := &needles{long: map[string][]string{}}
+	n := &needles{}
 	seen, common := map[string]bool{}, commonWords()
 	for _, value := range values {
 		if string(value) == "<value not shown>" { // from output that was masked before
@@ -135,28 +129,13 @@ func newNeedles(values [][]byte) *needles {
 				n.short = append(n.short, secret, base64.StdEncoding.EncodeToString([]byte(secret)))
 				continue
 			}
-			n.begins[int(secret[0])<<8|int(secret[1])] = true
-			n.long[secret[:shortestRun]] = append(n.long[secret[:shortestRun]], secret)
+			n.addSecret(secret, false)
 		}
 	}
 	return n
 }
 
-func (n *needles) empty() bool { return len(n.long) == 0 && len(n.short) == 0 }
-
-// at returns the length of the longest secret at position i, or 0.
-func (n *needles) at(text string, i int) int {
-	if i+shortestRun > len(text) || !n.begins[int(text[i])<<8|int(text[i+1])] {
-		return 0
-	}
-	longest := 0
-	for _, secret := range n.long[text[i:i+shortestRun]] {
-		if len(secret) > longest && strings.HasPrefix(text[i:], secret) {
-			longest = len(secret)
-		}
-	}
-	return longest
-}
+func (n *needles) empty() bool { return len(n.runs) == 0 && len(n.short) == 0 }
 
 // hideShort hides short secrets between quotes.
 func (n *needles) hideShort(text string) string {

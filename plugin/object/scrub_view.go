@@ -1,6 +1,9 @@
 package object
 
 import (
+	"html"
+	"iter"
+	"regexp"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -27,43 +30,63 @@ func (v view) span(i int) (from, to int) {
 // base64, in an object's JSON, escaped for a log.
 const deepest = 4
 
-// findWhole marks all secrets in a text. It finds them in plain form, escaped for JSON,
-// Go, a shell, YAML or a URL, in hexadecimal, and in base64 with either alphabet. They
-// may be part of a longer encoded text.
+// findWhole marks all secrets in a text. It finds them in plain form, escaped (see unescape), in
+// hexadecimal, and in base64 with either alphabet. They may be part of a longer encoded text.
 func (n *needles) findWhole(text string, hidden []bool) {
 	n.look(view{text: text}, hidden, deepest)
 }
 
 func (n *needles) look(v view, hidden []bool, depth int) {
-	n.match(v, hidden)
-	if depth == 0 {
-		return
-	}
-	for _, unescape := range []func(string) (string, int){backslash, percent, plus, doubledQuote, shellQuote} {
-		if next, changed := v.unescaped(unescape); changed {
-			n.look(next, hidden, depth-1)
+	for layer := range v.layers() {
+		n.mark(layer, hidden)
+		if depth == 0 {
+			return
 		}
-	}
-	for _, code := range []code{base64Code, hexCode} {
-		v.decoded(code, func(next view) {
-			if isPrintable(next.text) { // every word is valid base64, but few decode to text
-				n.look(next, hidden, depth-1)
-				return
-			}
-			n.match(next, hidden)
-		})
+		depth--
+		for _, code := range []code{base64Code, hexCode} {
+			layer.decoded(code, func(next view) {
+				if isPrintable(next.text) { // every word is valid base64, but few decode to text
+					n.look(next, hidden, depth)
+					return
+				}
+				n.mark(next, hidden)
+			})
+		}
 	}
 }
 
-func (n *needles) match(v view, hidden []bool) {
-	for i := range len(v.text) {
-		if size := n.at(v.text, i); size > 0 {
-			from, _ := v.span(i)
-			_, to := v.span(i + size - 1)
-			hide(hidden, from, to)
+// layers yields the view itself, and then the result of each round of unescaping.
+func (v view) layers() iter.Seq[view] {
+	return func(yield func(view) bool) {
+		for round, changed := 0, true; changed && yield(v) && round < deepest; round++ {
+			if !strings.ContainsAny(v.text, "\\%&'\n\r\t") && !strings.Contains(v.text, "  ") {
+				return
+			}
+			v, changed = v.unescaped(unescape)
 		}
 	}
 }
+
+// unescape decodes one escape of JSON, JavaScript, Go, YAML, a shell, a URL, HTML, XML or SQL. It
+// also turns any white space into one blank, since templates fold and indent lines.
+func unescape(rest string) (string, int) {
+	switch rest[0] {
+	case '\\':
+		return backslash(rest)
+	case '%':
+		return percent(rest)
+	case '&':
+		return entity(rest)
+	case '\'':
+		return singleQuote(rest)
+	}
+	if size := countSpace(rest); size > 1 || size == 1 && rest[0] != ' ' {
+		return " ", size
+	}
+	return "", 0
+}
+
+func countSpace(text string) int { return len(text) - len(strings.TrimLeft(text, " \t\r\n")) }
 
 // unescaped applies one kind of unescaping. by receives the rest of the text. It returns the
 // unescaped text and the length of the escape sequence, or 0 if no sequence starts there.
@@ -106,6 +129,8 @@ func backslash(rest string) (string, int) {
 		return "", 0
 	}
 	switch c := rest[1]; c {
+	case '\n', '\r': // the line continues
+		return "", 1 + countSpace(rest[1:])
 	case 'x':
 		if code, ok := digits(rest, 2, 2, 16); ok {
 			return string([]byte{byte(code)}), 4
@@ -164,25 +189,20 @@ func percent(rest string) (string, int) {
 	return string([]byte{byte(code)}), 3
 }
 
-// plus decodes a blank in the query of a URL.
-func plus(rest string) (string, int) {
-	if rest[0] != '+' {
-		return "", 0
+var entityText = regexp.MustCompile(`^&#?\w{1,8};`)
+
+// entity decodes a character reference of HTML or XML.
+func entity(rest string) (string, int) {
+	text := entityText.FindString(rest)
+	if plain := html.UnescapeString(text); plain != text {
+		return plain, len(text)
 	}
-	return " ", 1
+	return "", 0
 }
 
-// doubledQuote decodes a single quote in a single-quoted YAML string.
-func doubledQuote(rest string) (string, int) {
-	if !strings.HasPrefix(rest, "''") {
-		return "", 0
-	}
-	return "'", 2
-}
-
-// shellQuote decodes a single quote in a single-quoted shell string.
-func shellQuote(rest string) (string, int) {
-	for _, quoted := range []string{`'\''`, `'"'"'`} {
+// singleQuote decodes a single quote in a single-quoted string of a shell, YAML or SQL.
+func singleQuote(rest string) (string, int) {
+	for _, quoted := range []string{`'\''`, `'"'"'`, "''"} {
 		if strings.HasPrefix(rest, quoted) {
 			return "'", len(quoted)
 		}

@@ -23,16 +23,9 @@ import (
 //	4 to 7 bytes      as a word: without a letter, digit or one of -_./ next to it
 //	1 to 3 bytes      only if it is the whole text
 type Secrets struct {
-	values []string
-	whole  map[string]bool
-	runs   map[string][]secretRun // by their first bytes
-	begins [1 << 16]bool          // the first two bytes of all runs
-}
-
-// secretRun is one notation of a value.
-type secretRun struct {
-	text string
-	word bool
+	values  []string
+	whole   map[string]bool
+	matcher matcher
 }
 
 const (
@@ -58,11 +51,11 @@ func NewSecrets(values ...string) *Secrets {
 // SoundsSecret reports whether the name of a variable or key suggests a secret value.
 func SoundsSecret(name string) bool { return secretName.MatchString(name) }
 
-var secretName = regexp.MustCompile(`(?i)pass|secret|token|credential|private|api[_-]?key|access[_-]?key|encryption[_-]?key|dockercfg|auth|dsn`)
+var secretName = regexp.MustCompile(`(?i)pass|secret|token|credential|private|api[_-]?key|access[_-]?key|encryption[_-]?key|connection[_-]?string|dockercfg|auth|dsn`)
 
 // lookFor does the same as NewSecrets, but doesn't split values into parts.
 func lookFor(values []string) *Secrets {
-	s := &Secrets{whole: map[string]bool{}, runs: map[string][]secretRun{}}
+	s := &Secrets{whole: map[string]bool{}}
 	for _, value := range sortedSet(values) {
 		if bare := strings.TrimSpace(value); isDistinctive(bare) {
 			s.values = append(s.values, value)
@@ -102,23 +95,18 @@ func (s *Secrets) add(value string, spellings ...string) {
 		s.whole[value] = true
 		return
 	}
-	forms := append(secretForms([][]byte{[]byte(value)}), hex.EncodeToString([]byte(value)))
-	for _, spelling := range spellings {
+	word := len(value) < longSecret
+	s.matcher.addSecret(value, word)
+	// Decoding every word of every object would be slow, so these forms are searched as they are.
+	forms := append(numberForms(value), hex.EncodeToString([]byte(value)), base64.RawURLEncoding.EncodeToString([]byte(value)))
+	for _, spelling := range append(spellings, value) {
 		forms = append(forms, base64.RawStdEncoding.EncodeToString([]byte(spelling)))
 	}
-	forms = append(forms, numberForms(value)...)
-	if len(value) >= longSecret {
+	if !word {
 		forms = append(forms, insideBase64(value)...)
 	}
-	for _, form := range append(forms, value) {
-		if len(form) < shortestRun {
-			continue
-		}
-		s.begins[int(form[0])<<8|int(form[1])] = true
-		key, run := form[:shortestRun], secretRun{form, len(value) < longSecret}
-		if !slices.Contains(s.runs[key], run) {
-			s.runs[key] = append(s.runs[key], run)
-		}
+	for _, form := range forms {
+		s.matcher.add(form, word)
 	}
 }
 
@@ -174,40 +162,13 @@ func (s *Secrets) In(value any) bool {
 	text, isText := value.(string)
 	if !isText {
 		number, ok := numberText(value)
-		return ok && s.within(number)
+		return ok && s.matcher.isIn(number)
 	}
-	if s.whole[strings.TrimSpace(text)] || s.within(text) {
+	if s.whole[strings.TrimSpace(text)] || s.matcher.isIn(text) {
 		return true
 	}
 	layers, complete := unpack(text)
-	return !complete || slices.ContainsFunc(layers, s.within)
-}
-
-// within reports whether a text contains one of the runs.
-func (s *Secrets) within(text string) bool {
-	for i := 0; i+shortestRun <= len(text); i++ {
-		if s.begins[int(text[i])<<8|int(text[i+1])] && s.at(text, i) > 0 {
-			return true
-		}
-	}
-	return false
-}
-
-// at returns the length of the longest run at position i, or 0.
-func (s *Secrets) at(text string, i int) int {
-	longest := 0
-	for _, run := range s.runs[text[i:i+shortestRun]] {
-		end := i + len(run.text)
-		if strings.HasPrefix(text[i:], run.text) && (!run.word || !joined(text, i-1) && !joined(text, end)) {
-			longest = max(longest, len(run.text))
-		}
-	}
-	return longest
-}
-
-// joined reports whether the byte at i is part of a word.
-func joined(text string, i int) bool {
-	return i >= 0 && i < len(text) && (isLetter(text[i]) || '0' <= text[i] && text[i] <= '9' || strings.IndexByte("-_./", text[i]) >= 0)
+	return !complete || slices.ContainsFunc(layers, s.matcher.isIn)
 }
 
 // replaceIn replaces the values in a text.
@@ -216,10 +177,8 @@ func (s *Secrets) replaceIn(text string) string {
 		return text
 	}
 	hidden := make([]bool, len(text))
-	for i := 0; i+shortestRun <= len(text); i++ {
-		if s.begins[int(text[i])<<8|int(text[i+1])] {
-			hide(hidden, i, i+s.at(text, i))
-		}
+	for layer := range (view{text: text}).layers() {
+		s.matcher.mark(layer, hidden)
 	}
 	return replaceHidden(text, hidden)
 }

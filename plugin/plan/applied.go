@@ -93,7 +93,7 @@ func annotated(live map[string]any, annotation string) (map[string]any, bool) {
 // reveal makes the secret values of an entry comparable. It replaces each keyed hash with the
 // desired or live value that has this hash. A hash without a match stays and equals no value.
 func reveal(h object.Hasher, entry state.Entry, a, desired, live map[string]any) map[string]any {
-	if rules := object.HidePaths(entry.Key.Ref(), entry.Hidden); len(rules) > 0 {
+	if rules := entry.HiddenPaths(); len(rules) > 0 {
 		a = h.Reveal(a, rules, desired, live)
 	}
 	if !isSecret(a) {

@@ -68,7 +68,8 @@ func (p Planner) collectDesired(ctx context.Context, inputs []Input) []*candidat
 			w.newNamespace = namespaces[o.Namespace()]
 			w.shown = in.Versions.shown[o.Ref()]
 			w.shownEntry = shownEntry(in, w.shown)
-			w.out.hidden = slices.Concat(w.entry.Hidden, w.shownEntry.Hidden)
+			w.out.hidden = slices.Concat(w.entry.MaskRules(), w.shownEntry.MaskRules())
+			w.out.hiddenUnknown = w.entry.Secrecy == state.HiddenUnknown || w.shownEntry.Secrecy == state.HiddenUnknown
 			out = append(out, w)
 		}
 	}

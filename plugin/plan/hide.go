@@ -12,15 +12,17 @@ import (
 // kind.
 func (p *Plan) Hide(secret func(text string) bool) {
 	for _, o := range p.Objects {
+		var paths []object.Path
 		seen := map[string]bool{}
 		for _, body := range []map[string]any{o.Desired.Body, o.Live, o.before, o.after, o.live, o.result} {
 			for _, path := range secretPaths(body, nil, secret) {
 				if text := strings.Join(path, "\x00"); !seen[text] {
 					seen[text] = true
-					o.hidden = append(o.hidden, path)
+					paths = append(paths, path)
 				}
 			}
 		}
+		o.hidden = append(o.hidden, object.HidePaths(o.Ref, paths)...)
 	}
 }
 

@@ -138,8 +138,10 @@ type Object struct {
 	// live and result are the complete live object and dry-run result. Each is nil if it isn't
 	// available.
 	live, result map[string]any
-	// hidden has the paths that the record lists as masked. The current rules may not cover them.
-	hidden []object.Path
+	// hidden selects the values that the record lists as masked. The current rules may not cover them.
+	hidden []object.MaskRule
+	// hiddenUnknown says that the record doesn't tell which values were masked.
+	hiddenUnknown bool
 	// secrets is shared with the plan.
 	secrets *object.Secrets
 	// left has the paths that are left to the cluster, even if the files have the same value.

@@ -140,7 +140,7 @@ func deletion(left *removedEntry, live *unstructured.Unstructured) *Object {
 	o := &Object{
 		Manifest: left.manifest, Ref: left.ref, Key: left.entry.Key,
 		Mapping: left.mapping, MappingKnown: true, Op: OpDelete,
-		hidden: left.entry.Hidden, Marks: left.marks,
+		hidden: left.entry.MaskRules(), hiddenUnknown: left.entry.Secrecy == state.HiddenUnknown, Marks: left.marks,
 	}
 	setLive(o, live)
 	o.before = object.StripServerFields(withoutStatus(live.Object))

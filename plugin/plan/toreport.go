@@ -46,7 +46,7 @@ type reporting struct {
 // maskFor adds the configured rules that match the object to the masker.
 func (r reporting) maskFor(o *Object) object.Masker {
 	out := r.mask
-	out.Rules = slices.Concat(r.mask.Rules, rules.MaskRulesFor(r.rules, o.Desired.Body, o.Live, o.before), object.HidePaths(o.Ref, o.hidden))
+	out.Rules = slices.Concat(r.mask.Rules, rules.MaskRulesFor(r.rules, o.Desired.Body, o.Live, o.before), o.recordRules())
 	return out
 }
 

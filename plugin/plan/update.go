@@ -219,7 +219,7 @@ func (o *Object) scrubText(text string) string {
 // masker hides the values of the object that are secret.
 func (o *Object) masker() object.Masker {
 	mask := object.DefaultMasker()
-	mask.Rules, mask.Secrets = append(mask.Rules, object.HidePaths(o.Ref, o.hidden)...), o.secrets
+	mask.Rules, mask.Secrets = append(mask.Rules, o.recordRules()...), o.secrets
 	return mask
 }
 

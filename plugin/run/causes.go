@@ -72,7 +72,7 @@ func (r *Records) scrubber(ctx context.Context) (func(string) string, error) {
 	var bodies []map[string]any
 	for _, e := range entries {
 		if u := live[e.Key].Object; u != nil {
-			masker.Rules, bodies = append(masker.Rules, object.HidePaths(e.Key.Ref(), e.Hidden)...), append(bodies, u.Object)
+			masker.Rules, bodies = append(masker.Rules, e.MaskRules()...), append(bodies, u.Object)
 		}
 	}
 	return masker.Scrubber(bodies...), err

@@ -47,6 +47,8 @@ type Run struct {
 	PlanDigest  string    `json:"planDigest,omitempty"`
 	Result      string    `json:"result,omitempty"`
 	Session     string    `json:"session,omitempty"`
+	// ListsHidden says that the run has left AnnotationHiddenValues complete.
+	ListsHidden bool `json:"listsHidden,omitempty"`
 }
 
 // RunInfo holds the caller's data about a run, for the annotations. An empty DefaultNamespace or

@@ -21,9 +21,9 @@ func TestReadDistinguishesLostFromForbiddenBodies(t *testing.T) {
 		want        bool
 		notes       int
 	}{
-		"lost":                        {annotations: ours, want: true, notes: 1},
-		"forbidden":                   {annotations: ours, forbidden: true, notes: 1},
-		"never applied":               {annotations: ours, announced: true},
+		"lost":                        {annotations: ours, want: true, notes: 2},
+		"forbidden":                   {annotations: ours, forbidden: true, notes: 2},
+		"never applied":               {annotations: ours, announced: true, notes: 1},
 		"record of the original tool": {notes: 1},
 		"original tool, forbidden":    {forbidden: true, notes: 1},
 	} {

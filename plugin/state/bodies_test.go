@@ -178,8 +178,9 @@ func TestReadBodiesNotes(t *testing.T) {
 		}
 		rec, err := newStore(f).Read(t.Context(), "m")
 		require.NoError(t, err, name)
-		require.Len(t, rec.Notes, 1, name)
+		require.NotEmpty(t, rec.Notes, name)
 		assert.Contains(t, rec.Notes[0], c.reason, name)
+		assert.Equal(t, c.usable, len(rec.Notes) == 1, "%s: without the body, another note is about hidden values", name)
 		assert.False(t, rec.BodiesKnown, name)
 		assert.Equal(t, c.usable, rec.Entries[0].Body != nil, name)
 		assert.Equal(t, c.lost, rec.BodiesLost, name)

@@ -28,6 +28,8 @@ type Entry struct {
 	// Hidden are the paths of values that a rule of the user masked in that apply. They are HMACs
 	// in Body, and the live values must not be shown.
 	Hidden []object.Path
+	// Secrecy tells whether Hidden is complete. MaskRules combines both.
+	Secrecy Secrecy
 	// packed is the body as JSON, if it isn't decoded.
 	packed []byte
 	// UID and ResourceVersion are from the server's answer to that apply.

@@ -35,7 +35,9 @@ func (s *Store) read(ctx context.Context, manifest string) (*Record, *draft, []b
 	if !rec.Exists {
 		return rec, l, nil, nil
 	}
-	return rec, l, s.readBodies(ctx, rec), nil
+	parts := s.readBodies(ctx, rec)
+	rec.markSecrecy(l.first().annotation(AnnotationHiddenValues))
+	return rec, l, parts, nil
 }
 
 // readShards reads the ConfigMaps of a record; none if it doesn't exist.

@@ -238,6 +238,8 @@ func (s *Session) describeRecord(sh *shard, labels, annotations map[string]strin
 	count := s.draft.count()
 	set(AnnotationShards, strconv.Itoa(count), count > 1)
 	set(AnnotationPartSize, strconv.Itoa(s.draft.partSize), s.draft.partSize > 0)
+	hidden := s.hiddenAnnotation()
+	set(AnnotationHiddenValues, hidden, hidden != "")
 	found := s.foundAnnotation()
 	set(AnnotationFoundByLabel, found, found != "")
 	if s.info.DefaultNamespace != "" {
@@ -270,6 +272,6 @@ func (s *Session) run(result string) Run {
 	return Run{
 		User: who.User, Host: who.Host, PID: who.PID, ToolVersion: who.ToolVersion,
 		Operation: s.operation, Session: s.lease.session, Time: s.store.clock().Now(),
-		PlanDigest: s.info.PlanDigest, Result: result,
+		PlanDigest: s.info.PlanDigest, Result: result, ListsHidden: s.listsHidden(),
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
@@ -22,6 +23,7 @@ func Write(path string, f *File) (err error) {
 	if err != nil {
 		return fmt.Errorf("save the plan: %w", err)
 	}
+	data = object.EscapeJSON(data) // reviewers print the file
 	if info, err := os.Lstat(path); err == nil && !info.Mode().IsRegular() && info.Mode()&os.ModeSymlink == 0 {
 		return fmt.Errorf("save the plan: %s is not a regular file", path)
 	}

@@ -115,7 +115,7 @@ func (r Run) bodyBefore(e state.Entry, o *plan.Object) (body map[string]any, rea
 	if body == nil {
 		return nil, "the previously applied object is unknown, because the record has only its hash"
 	}
-	body = r.Hasher.Reveal(body, object.HidePaths(e.Key.Ref(), e.Hidden), o.Live, o.Desired.Body)
+	body = r.Hasher.Reveal(body, e.HiddenPaths(), o.Live, o.Desired.Body)
 	body = revealSecret(r.Hasher, body, o.Live, o.Desired.Body)
 	if holdsHash(body) {
 		return nil, "the record has only hashes of some values, and the live object no longer had these values"

@@ -125,7 +125,9 @@ func (t *Hooks) one(ctx context.Context, call hook.Pending) report.HookRun {
 		run.Error = t.Masker.Scrub(text(err), secrets...)
 	}
 	if !object.Equal(before, t.Values) {
-		run.ValuesBefore, run.ValuesAfter = t.shown(before, secrets), t.shown(t.Values, secrets)
+		run.ValuesBefore, run.ValuesAfter = object.MaskChange(before, t.Values, func(values map[string]any) map[string]any {
+			return t.shown(values, secrets)
+		})
 	}
 	return run
 }
@@ -151,7 +153,9 @@ func (t *Hooks) changes(steps []offline.Step, secrets []map[string]any) []report
 		}
 		if s.Before == nil || s.After == nil || !object.Equal(s.Before, s.After) {
 			before, after := t.Masker.Pair(s.Before, s.After)
-			c.Before, c.After = t.Masker.ScrubBody(before, secrets...), t.Masker.ScrubBody(after, secrets...)
+			c.Before, c.After = object.MaskChange(before, after, func(body map[string]any) map[string]any {
+				return t.Masker.ScrubBody(body, secrets...)
+			})
 		}
 		changes = append(changes, c)
 	}

@@ -5,6 +5,7 @@ import (
 	"net/url"
 	"regexp"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
@@ -24,9 +25,6 @@ func guardOf(secrets []map[string]any) debug.Guard {
 func hiddenError(err error) error {
 	return fmt.Errorf("find the secrets to mask (--show-secrets skips this step): %w", err)
 }
-
-// secretKey matches keys that look like secrets.
-var secretKey = regexp.MustCompile(`(?i)pass|secret|token|credential|private|api_?-?key|access_?-?key|dockercfg|auth|dsn`)
 
 // valuesKey matches keys of settings, values and credentials in answers of all versions:
 // values, acceptedValues, appliedValues, settings, repository.
@@ -65,7 +63,7 @@ func soundSecret(value any, found []any) []any {
 	switch v := value.(type) {
 	case map[string]any:
 		for key, inner := range v {
-			if secretKey.MatchString(key) {
+			if object.SoundsSecret(key) {
 				found = append(found, passwordOf(inner))
 				continue
 			}
@@ -109,7 +107,7 @@ func hideText(value any) any {
 	case map[string]any:
 		copied := make(map[string]any, len(v))
 		for key, inner := range v {
-			if _, text := inner.(string); !text && inner != nil && secretKey.MatchString(key) {
+			if _, text := inner.(string); !text && inner != nil && object.SoundsSecret(key) {
 				inner = schema.Masked
 			}
 			copied[key] = hideText(inner)

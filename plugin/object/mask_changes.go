@@ -1,0 +1,43 @@
+package object
+
+import "strconv"
+
+// changedSuffix follows a masked value that differs from its earlier version.
+const changedSuffix = " (changed)"
+
+// MaskChange masks two versions of a body with mask. If a value has
+// changed but its masked forms are equal, the later one is marked as changed.
+func MaskChange(before, after map[string]any, mask func(map[string]any) map[string]any) (b, a map[string]any) {
+	b = mask(before)
+	a, _ = markChanges(before, after, b, mask(after)).(map[string]any)
+	return b, a
+}
+
+func markChanges(before, after, maskedBefore, maskedAfter any) any {
+	if Equal(before, after) {
+		return maskedAfter
+	}
+	switch masked := maskedAfter.(type) {
+	case map[string]any:
+		if masked == nil {
+			return masked
+		}
+		out := make(map[string]any, len(masked))
+		for key, item := range masked {
+			out[key] = markChanges(below(before, key), below(after, key), below(maskedBefore, key), item)
+		}
+		return out
+	case []any:
+		out := make([]any, len(masked))
+		for i, item := range masked {
+			step := strconv.Itoa(i)
+			out[i] = markChanges(below(before, step), below(after, step), below(maskedBefore, step), item)
+		}
+		return out
+	case string:
+		if maskedBefore == masked {
+			return masked + changedSuffix
+		}
+	}
+	return maskedAfter
+}
