@@ -40,7 +40,7 @@ func (e *DuplicateError) Error() string {
 	return text
 }
 
-// unique checks whether o was built before. A duplicate in the same manifest is an
+// unique checks whether o was built before. A different one in the same manifest is an
 // error. A duplicate in another manifest is a warning if the contents are equal, and is
 // added to Claimed if they differ.
 func (f *finisher) unique(r *Result, o object.Object) {

@@ -30,7 +30,8 @@ type Scoper interface {
 // among the objects take precedence over s. s may be nil.
 //
 // Two objects are duplicates if group, kind, namespace and name are equal. The version
-// doesn't matter. Duplicates in one manifest are errors that wrap a *DuplicateError.
+// doesn't matter. Equal duplicates in one manifest count once. Different ones are errors that wrap
+// a *DuplicateError.
 // For duplicates in two manifests, the later Result gets a warning if the contents are
 // equal, and an entry in Claimed if they differ. An IfMissing object gives way to any
 // other.
@@ -78,16 +79,21 @@ type finisher struct {
 	errs   []error
 }
 
+// result gives the objects of a manifest their namespaces. Equal copies of an object count once.
 func (f *finisher) result(r *Result) {
-	for i := range r.Objects {
-		o, err := f.placed(r, r.Objects[i])
-		if err != nil {
+	kept := make([]object.Object, 0, len(r.Objects))
+	copies := map[object.Ref][]map[string]any{}
+	for _, built := range r.Objects {
+		o, err := f.placed(r, built)
+		switch {
+		case err != nil:
 			f.errs = append(f.errs, err)
-			continue
+		case !slices.ContainsFunc(copies[o.Ref()], func(body map[string]any) bool { return object.Equal(body, o.Body) }):
+			f.unique(r, o)
+			kept, copies[o.Ref()] = append(kept, o), append(copies[o.Ref()], o.Body)
 		}
-		r.Objects[i] = o
-		f.unique(r, o)
 	}
+	r.Objects = kept
 }
 
 // placed returns the object with its final namespace.

@@ -164,8 +164,11 @@ func TestFinishRefusesDuplicates(t *testing.T) {
 		want     []string
 		warnings []string
 	}{
-		"in one manifest, even with equal content": {
-			texts: []string{deployment("v1", "", "") + "---\n" + deployment("v1", "", "")},
+		"equal content in one manifest": {
+			texts: []string{deployment("v1", "", "") + "---\n" + deployment("v1", ", namespace: default", "")},
+		},
+		"different content in one manifest": {
+			texts: []string{deployment("v1", "", "") + "---\n" + deployment("v1", ", labels: {a: b}", "")},
 			want:  []string{"Deployment.apps default/web is defined twice: m0.yaml: document 1, line 1 (manifest m0); and m0.yaml: document 2, line 5 (manifest m0)"},
 		},
 		"two versions": {
@@ -173,11 +176,11 @@ func TestFinishRefusesDuplicates(t *testing.T) {
 			want:  []string{"Deployment.apps default/web is defined twice: m0.yaml: document 1, line 1 (manifest m0); and m0.yaml: document 2, line 5 (manifest m0); apps/v1 and apps/v1beta1 are versions of the same object"},
 		},
 		"namespace written and defaulted": {
-			texts: []string{deployment("v1", ", namespace: default", "") + "---\n" + deployment("v1", "", "")},
+			texts: []string{deployment("v1", ", namespace: default", "") + "---\n" + deployment("v1", ", labels: {a: b}", "")},
 			want:  []string{"Deployment.apps default/web is defined twice: m0.yaml: document 1, line 1 (manifest m0); and m0.yaml: document 2, line 5 (manifest m0)"},
 		},
 		"three times": {
-			texts: []string{deployment("v1", "", "") + "---\n" + deployment("v1", "", "") + "---\n" + deployment("v1", "", "")},
+			texts: []string{deployment("v1", "", "") + "---\n" + deployment("v1", ", labels: {a: b}", "") + "---\n" + deployment("v1", ", labels: {a: c}", "")},
 			want: []string{
 				"Deployment.apps default/web is defined twice: m0.yaml: document 1, line 1 (manifest m0); and m0.yaml: document 2, line 5 (manifest m0)",
 				"Deployment.apps default/web is defined twice: m0.yaml: document 1, line 1 (manifest m0); and m0.yaml: document 3, line 9 (manifest m0)",

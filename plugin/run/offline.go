@@ -6,10 +6,13 @@ import (
 	"fmt"
 	"slices"
 
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
@@ -44,7 +47,7 @@ func (h *Host) checkOrder(l *Loaded, results []build.Result, changes *rules.Conf
 			continue
 		}
 		for _, o := range r.Objects {
-			objects = append(objects, &order.Object{Ref: o.Ref(), Manifest: r.Manifest, Body: o.Body})
+			objects = append(objects, &order.Object{Ref: o.Ref(), Manifest: r.Manifest, Body: bodyInAnyNamespace(o)})
 		}
 		for _, release := range r.Releases {
 			releases = append(releases, hookedRelease{release, r.Manifest, chart.PreInstall, chart.PostInstall})
@@ -59,6 +62,16 @@ func (h *Host) checkOrder(l *Loaded, results []build.Result, changes *rules.Conf
 	}
 	_, err = graph.Staged(l.stages(releases))
 	return err
+}
+
+// bodyInAnyNamespace gives an object the default namespace if a run would give it the one of its
+// context. Rules for the order may refer to the namespace.
+func bodyInAnyNamespace(o object.Object) map[string]any {
+	namespaced, _, err := build.Builtin{}.Namespaced(o.Ref().GroupKind(), o.GVK().Version)
+	if err != nil || !namespaced || o.Namespace() != "" {
+		return o.Body
+	}
+	return fields.Set(o.Body, fieldpath.MakePathOrDie("metadata", "namespace"), "default")
 }
 
 // checkFile compiles all tests of a tazuna.yaml. It warns about patterns for contexts that match

@@ -61,3 +61,26 @@ func becomesBoolean(key *yaml.Node) bool {
 	}
 	return false
 }
+
+// hasOnlyMergedDuplicates reports whether a text is YAML in which no mapping repeats a key itself.
+// The strict decoder also refuses a key that overrides one of a merge (<<), which YAML allows.
+func hasOnlyMergedDuplicates(text []byte) bool {
+	var node yaml.Node
+	return bytes.Contains(text, []byte("<<")) && yaml.Unmarshal(text, &node) == nil && !repeatsKey(&node)
+}
+
+func repeatsKey(n *yaml.Node) bool {
+	seen := map[string]bool{}
+	for i, child := range n.Content {
+		if n.Kind == yaml.MappingNode && i%2 == 0 {
+			if seen[child.Value] {
+				return true
+			}
+			seen[child.Value] = true
+		}
+		if repeatsKey(child) {
+			return true
+		}
+	}
+	return false
+}

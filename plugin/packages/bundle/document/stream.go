@@ -152,6 +152,9 @@ func looksLikeJSON(text []byte) bool {
 func (s *stream) yaml(p part) error {
 	text := s.data[p.start:p.end]
 	data, err := yaml.YAMLToJSONStrict(text)
+	if err != nil && hasOnlyMergedDuplicates(text) {
+		data, err = yaml.YAMLToJSON(text)
+	}
 	if err != nil {
 		return yamlFault(err, p.line)
 	}
