@@ -27,6 +27,18 @@ func TestNestedModulesShareCompiledPackages(t *testing.T) {
 	}
 }
 
+// Another import would make `make test` compile all of Kubernetes.
+func TestOnlyOneProgramImportsTheServers(t *testing.T) {
+	files := textFiles(t)
+	var importers []string
+	for _, name := range namesOf(files, ".go") {
+		if strings.Contains(files[name], "test/controlplane/internal/"+`linked"`) {
+			importers = append(importers, name)
+		}
+	}
+	assert.Equal(t, []string{"test/controlplane/cmd/controlplane/main.go"}, importers)
+}
+
 func requiredVersions(gomod string) map[string]string {
 	versions := map[string]string{}
 	for _, match := range regexp.MustCompile(`(?m)^\s+(\S+) (v\S+)`).FindAllStringSubmatch(gomod, -1) {

@@ -62,7 +62,7 @@ go_test() {
 stage_main() {
 	start_cluster "$chosen"
 	code=0
-	go_test -short ./... || code=1
+	go_test -short ./test/e2e ./... || code=1 # the scripts start first, and wait while others compile
 	# Packages without tests are left out, since some of them import all of Kubernetes.
 	cd test/controlplane
 	# shellcheck disable=SC2046 # each word is a package

@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/external"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/home"
-	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/linked"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/controlplane/internal/traffic"
 )
 
@@ -72,7 +72,7 @@ func TestFaultFlags(t *testing.T) {
 func run(t *testing.T, args ...string) (string, error) {
 	t.Helper()
 	var out bytes.Buffer
-	root := New(linked.Servers{})
+	root := New(external.Servers{})
 	root.SetArgs(args)
 	root.SetOut(&out)
 	root.SetErr(&bytes.Buffer{})
