@@ -95,7 +95,7 @@ stage_newest() {
 # controlplane: the tests of the compiled control plane itself.
 stage_controlplane() {
 	cd test/controlplane
-	go_test .
+	go_test -count=1 . # Go's cache doesn't see the sources of the program
 }
 
 # race: all unit and integration tests of the plugin, with the race detector.
