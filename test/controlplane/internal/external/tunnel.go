@@ -48,13 +48,13 @@ func connect(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusBadGateway)
 		return
 	}
-	defer pod.Close()
+	defer func() { _ = pod.Close() }()
 	server, _, err := http.NewResponseController(w).Hijack()
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
 	}
-	defer server.Close()
+	defer func() { _ = server.Close() }()
 	fmt.Fprint(server, "HTTP/1.1 200 OK\r\n\r\n")
 	// An error of either direction is the end of the connection.
 	go func() {
