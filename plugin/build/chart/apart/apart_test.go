@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"runtime/debug"
 	"slices"
 	"strconv"
 	"strings"
@@ -31,6 +32,9 @@ func TestMain(m *testing.M) {
 		os.Exit(m.Run())
 	}
 	memory, err := strconv.ParseInt(os.Args[at+1], 10, 64)
+	if hasRaceDetector() {
+		memory = 1 << 50
+	}
 	if err == nil {
 		err = Serve(os.Stdin, os.Stdout, memory)
 	}
@@ -39,6 +43,13 @@ func TestMain(m *testing.M) {
 		os.Exit(1)
 	}
 	os.Exit(0)
+}
+
+// hasRaceDetector reports whether this is a build with -race. The detector alone reserves more
+// memory than any limit.
+func hasRaceDetector() bool {
+	info, ok := debug.ReadBuildInfo()
+	return ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
 }
 
 func renderer(t *testing.T, limits Limits) *Renderer {
@@ -129,6 +140,9 @@ const loop = `{{ range until 1000000 }}{{ range until 1000000 }}{{ end }}{{ end 
 // TestLimits checks that a rendering is stopped at each limit, that the error names the
 // limit and the flag, and that the next rendering works.
 func TestLimits(t *testing.T) {
+	if hasRaceDetector() {
+		t.Skip("runs in make test, since the race detector needs more memory than the limit")
+	}
 	limits := Limits{Memory: DefaultMemory, Time: 20 * time.Second}
 	for name, test := range map[string]struct {
 		template, want string

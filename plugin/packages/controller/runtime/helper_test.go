@@ -9,6 +9,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -169,6 +170,7 @@ func (w *world) begin(all ...Desired) {
 	w.modules("ingress")
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
+	all = slices.Clone(all) // tests change their list while the runtime starts
 	go func() { ended <- r.Run(ctx, all) }()
 	w.stop = sync.OnceFunc(func() {
 		cancel()
