@@ -123,7 +123,9 @@ stage_cover() {
 		grep -v '^ok' "$dir/unit"
 		code=1
 	}
-	(export GOCOVERDIR="$dir/counters" TAZUNA_TEST_BIN="$out/bin" && go_test $short -run '^TestScripts$' ./test/e2e) || code=1
+	export GOCOVERDIR="$dir/counters" TAZUNA_TEST_BIN="$out/bin" PATH="$out/bin:${PATH#"$bin":}"
+	go_test $short -run '^TestScripts$' ./test/e2e || code=1
+	unset GOCOVERDIR
 	go tool covdata percent -i "$dir/counters"
 	go tool covdata textfmt -i "$dir/counters" -o "$out/profile.out"
 	go tool cover -html "$out/profile.out" -o "$out/index.html"
