@@ -34,3 +34,18 @@ func FuzzAddress(f *testing.F) {
 		assert.NotEqual(t, value == nil, err == nil)
 	})
 }
+
+func TestAttributesWithPlainNamesMayBeSecret(t *testing.T) {
+	state, err := object.DecodeJSON([]byte(`{"resources": [
+		{"type": "aws_ssm_parameter", "name": "a", "instances": [{"attributes": {"value": "v", "name": "n"}}]},
+		{"type": "queue", "name": "a", "instances": [{"attributes": {"value": "v", "primary_connection_string": "c"}}]}]}`))
+	require.NoError(t, err)
+	for address, want := range map[string]bool{
+		"aws_ssm_parameter.a.value": true, "aws_ssm_parameter.a.name": false,
+		"queue.a.value": false, "queue.a.primary_connection_string": true,
+	} {
+		_, sensitive, err := find(state, address)
+		require.NoError(t, err)
+		assert.Equal(t, want, sensitive, address)
+	}
+}
