@@ -98,3 +98,12 @@ func TestTheLastLineOfAFileEndsAsInKubectl(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, "two\n", Path{"data", "text"}.In(set.Objects[0].Body))
 }
+
+func TestAnItemWithASecretNameKeepsItsOtherSecretsHidden(t *testing.T) {
+	body := map[string]any{"kind": "Users", "users": []any{
+		map[string]any{"name": "first-value", "password": "second-value"}, map[string]any{"name": "guest", "password": "open"},
+	}}
+	shown := written(t, Masker{Secrets: NewSecrets("first-value", "second-value")}.One(body))
+	assert.NotRegexp(t, "first-value|second-value", shown)
+	assert.Contains(t, shown, `"password":"open"`)
+}

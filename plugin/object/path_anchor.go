@@ -31,7 +31,9 @@ func AnchorPaths(body map[string]any, paths []Path) []Path {
 			case body == nil:
 				out[i][depth] = "*"
 			case isList && index >= 0 && index < len(list):
-				out[i][depth] = anchorItem(list, index)
+				name := append(slices.Clone(path[:depth+1]), "name")
+				nameIsHidden := slices.ContainsFunc(paths, func(other Path) bool { return slices.Equal(other, name) })
+				out[i][depth] = anchorItem(list, index, nameIsHidden)
 			}
 			value = below(value, step)
 		}
@@ -39,8 +41,9 @@ func AnchorPaths(body map[string]any, paths []Path) []Path {
 	return out
 }
 
-func anchorItem(list []any, index int) string {
-	if name, ok := field(list[index], "name").(string); ok && !IsKeyed(name) {
+// anchorItem doesn't use a hidden name, because masking may replace it before the item's other values.
+func anchorItem(list []any, index int, nameIsHidden bool) string {
+	if name, ok := field(list[index], "name").(string); ok && !nameIsHidden && !IsKeyed(name) {
 		return ItemNamed(name)
 	}
 	return ItemsExcept(slices.DeleteFunc(slices.Clone(list), func(item any) bool { return Equal(item, list[index]) }))
@@ -66,7 +69,8 @@ func ItemsExcept(items []any) string {
 func listStep(path Path, index int, item any) (rest Path, selected bool) {
 	element := path[0]
 	if name, ok := strings.CutPrefix(element, namedItem); ok {
-		return path[1:], field(item, "name") == name
+		found := field(item, "name")
+		return path[1:], found == name || IsMark(found) // another rule may have masked the name
 	}
 	if strings.HasPrefix(element, otherItems) {
 		text, err := EncodeJSON(item)
