@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
@@ -33,7 +33,7 @@ func maskedUpdate(before, after map[string]any, differences ...plan.Difference) 
 	case after == nil:
 		o.Op = plan.OpDelete
 	}
-	o.Before, o.After = object.DefaultMasker().Pair(before, after)
+	o.Before, o.After = mask.Default().Pair(before, after)
 	return &plan.Report{APIVersion: plan.APIVersion, Kind: plan.ReportKind, Objects: []plan.ObjectReport{o}}
 }
 

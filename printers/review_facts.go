@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
@@ -95,7 +95,7 @@ func (c fieldChange) restartsPods(r plan.ObjectReport) bool {
 // noiseHints returns a hint if a chart changes the value of a Secret.
 func noiseHints(r *plan.Report) []string {
 	changed := func(d plan.Difference) bool {
-		return d.Verdict == plan.VerdictChange && object.IsMark(d.Live) && object.IsMark(d.Desired)
+		return d.Verdict == plan.VerdictChange && mask.IsMark(d.Live) && mask.IsMark(d.Desired)
 	}
 	for _, o := range r.Objects {
 		if o.Kind == "Secret" && strings.Contains(o.Origin, "templates/") && slices.ContainsFunc(o.Differences, changed) {

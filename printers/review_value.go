@@ -9,6 +9,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
@@ -50,7 +51,7 @@ func flow(value any) string {
 // quoteUnclear quotes a text whose ends can't be seen, or that has one of the marks.
 func quoteUnclear(text, marks string) string {
 	switch {
-	case object.IsMark(text) && strings.HasPrefix(text, "<--") && len(text) < 32:
+	case mask.IsMark(text) && strings.HasPrefix(text, "<--") && len(text) < 32:
 		return hiddenValue
 	case text == "" || text == hiddenValue || text == notSet || text != strings.TrimSpace(text) || text != cleanCell(text) || strings.ContainsAny(text, marks+"→"):
 		return strconv.Quote(summariseString(text))

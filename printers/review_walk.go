@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
@@ -177,5 +178,5 @@ func walkByPosition(path steps, a, b []any) []fieldChange {
 // routine reports whether a change is neither drift nor a conflict, and has no hidden value.
 func (c fieldChange) routine() bool {
 	return urgency(c.why.Verdict) < urgency(plan.VerdictDrift) &&
-		!object.IsMark(compactJSON([]any{c.before.value, c.after.value}))
+		!mask.IsMark(compactJSON([]any{c.before.value, c.after.value}))
 }

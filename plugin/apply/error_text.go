@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
@@ -50,8 +50,8 @@ func (r *run) cleanForeign(o *plan.Object, text string) string {
 	return masker.Scrub(text, bodies...)
 }
 
-func (r *run) masker() object.Masker {
-	masker := object.DefaultMasker()
+func (r *run) masker() mask.Masker {
+	masker := mask.Default()
 	if r.exec.Masker != nil {
 		masker = *r.exec.Masker
 	}

@@ -6,7 +6,7 @@ import (
 
 	"k8s.io/utils/clock"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -37,14 +37,14 @@ type Executor struct {
 	// Replan plans one object again after a conflict. If it is nil, a conflict is final.
 	Replan func(ctx context.Context, o *plan.Object) (*plan.Object, error)
 	// Hasher hashes secret values in the bodies that are recorded.
-	Hasher object.Hasher
+	Hasher mask.Hasher
 	// Holders is called before deletions. If it is nil, the run doesn't check other records.
 	Holders Holders
 	// Proof returns the proof that a live object is unchanged, which is recorded with it. See
 	// plan.Planner.Proof. It may be nil.
 	Proof func(o *plan.Object, live map[string]any) string
 	// Masker hides secret values in texts. If it is nil, the run uses the default masker.
-	Masker *object.Masker
+	Masker *mask.Masker
 	// Logs reads logs of failed Pods. It may be nil.
 	Logs LogReader
 	// Metadata is recorded for manifests that were applied completely. If LastSyncedAt is zero,

@@ -9,6 +9,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
@@ -202,7 +203,7 @@ func sameDifferences(a, b *plan.Object) bool {
 			!sameShown(x.Live, y.Live) || !sameShown(x.Desired, y.Desired) {
 			return false
 		}
-		if object.IsMark(x.Live) && !sameRoot(a, b, x.Path) {
+		if mask.IsMark(x.Live) && !sameRoot(a, b, x.Path) {
 			return false
 		}
 	}

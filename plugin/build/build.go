@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
@@ -36,7 +37,7 @@ type content struct {
 	// text and alwaysSync have the meaning of the fields in Result.
 	text       string
 	alwaysSync bool
-	secrets    *object.Secrets
+	secrets    *mask.Secrets
 	emptyFiles []string
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -114,10 +115,10 @@ func TestCasesThatAreRefused(t *testing.T) {
 }
 
 func TestNullMeansNotGiven(t *testing.T) {
-	want, err := object.Hasher{}.Content(build(t, yamlAt("testdata/cases/Y11/without.yaml")).Objects[0].Body)
+	want, err := mask.Hasher{}.Content(build(t, yamlAt("testdata/cases/Y11/without.yaml")).Objects[0].Body)
 	require.NoError(t, err)
 	for kind, m := range both(t, "Y11/nulls.yaml") {
-		got, err := object.Hasher{}.Content(build(t, m).Objects[0].Body)
+		got, err := mask.Hasher{}.Content(build(t, m).Objects[0].Body)
 		require.NoError(t, err)
 		assert.Equal(t, want, got, kind)
 	}

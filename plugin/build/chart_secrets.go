@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -45,7 +46,7 @@ func (f *finds) remember(lookup chart.LookupFunc) chart.LookupFunc {
 // scrubError masks secret values of the bodies in the text of an error. An error without
 // such values is returned unchanged.
 func scrubError(err error, secrets ...map[string]any) error {
-	text := object.Scrub(err.Error(), secrets...)
+	text := mask.Scrub(err.Error(), secrets...)
 	if text == err.Error() {
 		return err
 	}

@@ -7,13 +7,14 @@ import (
 	"sync"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // decrypted collects the secret values of one build.
 type decrypted struct {
 	mu      sync.Mutex
-	secrets *object.Secrets
+	secrets *mask.Secrets
 }
 
 // plain returns the text of an input file. It decrypts a file of SOPS.
@@ -30,7 +31,7 @@ func (b Builder) plain(ctx context.Context, m Manifest, data []byte, name string
 func (b Builder) hide(values []string) {
 	b.decrypted.mu.Lock()
 	defer b.decrypted.mu.Unlock()
-	b.decrypted.secrets = b.decrypted.secrets.With(object.NewSecrets(values...))
+	b.decrypted.secrets = b.decrypted.secrets.With(mask.NewSecrets(values...))
 }
 
 // reader returns the function that reads the values files of a manifest.
@@ -45,7 +46,7 @@ func (b Builder) reader(ctx context.Context, m Manifest) func(file string) ([]by
 }
 
 // secrets returns the decrypted values, and the sensitive values from Terraform.
-func (b Builder) secrets() *object.Secrets {
+func (b Builder) secrets() *mask.Secrets {
 	b.decrypted.mu.Lock()
 	defer b.decrypted.mu.Unlock()
 	return b.decrypted.secrets.With(b.States.Secrets())
@@ -53,7 +54,7 @@ func (b Builder) secrets() *object.Secrets {
 
 // withoutSecrets masks these values in an error.
 func (b Builder) withoutSecrets(err error) error {
-	if text := (object.Masker{Secrets: b.secrets()}).Scrub(err.Error()); text != err.Error() {
+	if text := (mask.Masker{Secrets: b.secrets()}).Scrub(err.Error()); text != err.Error() {
 		return errors.New(text)
 	}
 	return err

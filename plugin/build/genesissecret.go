@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -48,7 +49,7 @@ func buildGenesis(ctx context.Context, b Builder, m Manifest) (content, error) {
 	if err != nil {
 		return content{}, err
 	}
-	all.secrets = object.NewSecrets(concealed...)
+	all.secrets = mask.NewSecrets(concealed...)
 	all.Objects, all.text = secret.Objects(values), secret.Text(values)
 	return all, nil
 }

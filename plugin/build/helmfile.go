@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/helmfile"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
 )
@@ -71,7 +72,7 @@ func buildHelmfile(ctx context.Context, b Builder, m Manifest) (content, error) 
 		return content{}, err
 	}
 	all, err := b.releases(ctx, o, m, file)
-	all.secrets = all.secrets.With(object.NewSecrets(file.Hidden...))
+	all.secrets = all.secrets.With(mask.NewSecrets(file.Hidden...))
 	for _, w := range file.Warnings {
 		all.Warnings = append(all.Warnings, object.Warning{
 			Origin: object.Origin{File: w.File, Line: w.Line}, Text: w.Field + ": " + w.Text,

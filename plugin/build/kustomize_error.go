@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 )
 
 // explain shortens kustomize's error and removes secrets. If kustomize reports a
@@ -27,7 +27,7 @@ func (r *reading) scrubError(err error) error {
 	for _, c := range r.credentials {
 		text = strings.ReplaceAll(text, c, "")
 	}
-	return errors.New(object.Scrub(text, r.secrets...))
+	return errors.New(mask.Scrub(text, r.secrets...))
 }
 
 // shorter removes the messages about kustomize's failed attempts. kustomize tries each

@@ -9,6 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/tfstate"
@@ -119,7 +120,7 @@ type Result struct {
 	AlwaysSync bool
 	// Secrets are values from a secret source. Objects of other manifests may contain
 	// them too.
-	Secrets *object.Secrets
+	Secrets *mask.Secrets
 	// Claimed maps objects to the earlier manifest that also contains them, with
 	// different content. The earlier manifest owns these objects. Finish sets it.
 	Claimed map[object.Ref]Place
@@ -150,8 +151,8 @@ func (r *Result) Add(part Result) {
 }
 
 // SecretsOf returns the secrets of all results.
-func SecretsOf(results []Result) *object.Secrets {
-	var all *object.Secrets
+func SecretsOf(results []Result) *mask.Secrets {
+	var all *mask.Secrets
 	for _, r := range results {
 		all = all.With(r.Secrets)
 	}

@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 
@@ -36,7 +36,7 @@ type Finder struct {
 	Client Reader
 	// Logs is cluster.Client.Logs. If it is nil, no log is read.
 	Logs   func(ctx context.Context, namespace, pod, container string, previous bool, lines int64) ([]string, error)
-	Masker object.Masker
+	Masker mask.Masker
 }
 
 // Cause explains why an object isn't ready.

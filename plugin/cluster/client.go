@@ -15,7 +15,7 @@ import (
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 	"k8s.io/utils/clock"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 )
 
 // Options select the cluster and the user.
@@ -45,7 +45,7 @@ type Options struct {
 	// times as long.
 	RetryFor time.Duration
 	// Scrub removes the secret values of the bodies from a text of the server. The
-	// default is object.ScrubAnswer.
+	// default is mask.ScrubAnswer.
 	Scrub func(text string, bodies ...map[string]any) string
 }
 
@@ -171,7 +171,7 @@ func withDefaults(o Options) Options {
 		o.RetryFor = defaultRetryFor
 	}
 	if o.Scrub == nil {
-		o.Scrub = object.ScrubAnswer
+		o.Scrub = mask.ScrubAnswer
 	}
 	return o
 }

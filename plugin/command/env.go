@@ -16,7 +16,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -47,7 +47,7 @@ type Env struct {
 	// live is the progress table on stderr. It is nil if there is no table.
 	live atomic.Pointer[table]
 	// secrets are the values from secret sources. It is nil without such values.
-	secrets atomic.Pointer[object.Secrets]
+	secrets atomic.Pointer[mask.Secrets]
 	// unconfigured is set if no kubeconfig or flag names a server.
 	unconfigured atomic.Bool
 	// lostEvents is the first error from writing events to stdout.
@@ -104,11 +104,11 @@ func (e *Env) connectLimited(requests int) (*cluster.Client, error) {
 }
 
 // hide adds values that must be masked in all further output.
-func (e *Env) hide(more *object.Secrets) { e.secrets.Store(e.secrets.Load().With(more)) }
+func (e *Env) hide(more *mask.Secrets) { e.secrets.Store(e.secrets.Load().With(more)) }
 
 // mask returns a masker that also masks the run's secrets.
-func (e *Env) mask() object.Masker {
-	m := object.DefaultMasker()
+func (e *Env) mask() mask.Masker {
+	m := mask.Default()
 	m.Secrets = e.secrets.Load()
 	return m
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 )
@@ -44,7 +44,7 @@ func planFlagsOf(cmd *cobra.Command) map[string][]string {
 func maskURLs(values []string) []string {
 	masked := make([]string, len(values))
 	for i, value := range values {
-		masked[i] = object.MaskURL(value)
+		masked[i] = mask.URL(value)
 	}
 	return masked
 }
@@ -81,7 +81,7 @@ func readPlan(cmd *cobra.Command, path string) (*run.SavedPlan, error) {
 		if _, set := given[name]; set {
 			continue
 		}
-		if slices.ContainsFunc(value, object.IsMaskedURL) {
+		if slices.ContainsFunc(value, mask.IsMaskedURL) {
 			return nil, fmt.Errorf("%s doesn't store the login or the query of a URL: pass --%s again, with the complete form of %q", path, name, value)
 		}
 		if err := setFlag(cmd.Flags().Lookup(name), value); err != nil {

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -55,7 +55,7 @@ func stateDrift(ctx context.Context, env *Env, s *recordOptions, output string) 
 	if errors.Is(keyErr, state.ErrNoHashKey) {
 		keyErr = nil
 	}
-	comparison := inventory.Comparison{Client: records.Client, Rules: &records.Rules, Hasher: object.Hasher{Key: key}, ToolVersion: env.Version}
+	comparison := inventory.Comparison{Client: records.Client, Rules: &records.Rules, Hasher: mask.Hasher{Key: key}, ToolVersion: env.Version}
 	var list []printers.StateDriftManifest
 	var failed []error
 	for _, name := range records.Manifests {

@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -87,9 +87,9 @@ func showEntry(e state.Entry, f inventory.Found) printers.ShownEntry {
 		UID: e.UID, ResourceVersion: e.ResourceVersion, Order: e.Order, Live: "missing",
 	}
 	if body := e.LastApplied(); body != nil {
-		mask := object.DefaultMasker()
-		mask.Rules = append(mask.Rules, e.MaskRules()...)
-		out.LastApplied = mask.One(body)
+		masker := mask.Default()
+		masker.Rules = append(masker.Rules, e.MaskRules()...)
+		out.LastApplied = masker.One(body)
 	}
 	switch {
 	case f.Err != nil:

@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
@@ -83,8 +83,8 @@ func (o *viewOptions) validate() error {
 
 // masker returns the masker for the values of Secrets. A plan adds the mask rules of
 // its files itself.
-func (o *viewOptions) masker() object.Masker {
-	m := object.DefaultMasker()
+func (o *viewOptions) masker() mask.Masker {
+	m := mask.Default()
 	m.Show = o.showSecrets
 	return m
 }

@@ -10,7 +10,7 @@ import (
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/tfstate"
 )
@@ -57,7 +57,7 @@ func (l *loader) readStates(data []byte, path string) {
 
 // hideSensitive masks sensitive values of states in all findings.
 func (l *loader) hideSensitive() {
-	scrub := object.Masker{Secrets: l.file.States.Secrets()}.Scrubber()
+	scrub := mask.Masker{Secrets: l.file.States.Secrets()}.Scrubber()
 	for _, list := range [][]strictyaml.Finding{l.findings, l.warnings} {
 		for i := range list {
 			list[i].Text = scrub(list[i].Text)

@@ -6,6 +6,7 @@ import (
 	"errors"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
@@ -17,7 +18,7 @@ type Comparison struct {
 	Client *cluster.Client
 	Rules  *rules.Config
 	// Hasher has the key for the hashes in the records.
-	Hasher object.Hasher
+	Hasher mask.Hasher
 	// ToolVersion is the version of this program.
 	ToolVersion string
 }
@@ -98,7 +99,7 @@ func (c Comparison) compareBodies(ctx context.Context, rec *state.Record, desire
 		return nil, err
 	}
 	var out []DriftedObject
-	for i, report := range current.Report(object.DefaultMasker()).Objects {
+	for i, report := range current.Report(mask.Default()).Objects {
 		o := current.Objects[i]
 		status := DriftOf(report)
 		if status == "" || o.Leaves() || o.Op == plan.OpError {

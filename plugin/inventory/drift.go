@@ -4,6 +4,7 @@ import (
 	"encoding/base64"
 	"encoding/json"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -16,7 +17,7 @@ import (
 // masked. If the live value has the same hash, Wanted inserts the live value. Otherwise
 // it inserts a value that differs from the live value, so that the plan shows a
 // difference.
-func Wanted(rec *state.Record, live map[state.Key]Found, h object.Hasher) (wanted []object.Object, unknown []state.Entry) {
+func Wanted(rec *state.Record, live map[state.Key]Found, h mask.Hasher) (wanted []object.Object, unknown []state.Entry) {
 	seen := map[object.Ref]bool{}
 	for _, e := range rec.Entries {
 		ref := e.Key.Ref()
@@ -38,7 +39,7 @@ func Wanted(rec *state.Record, live map[state.Key]Found, h object.Hasher) (wante
 
 // hiddenRevealed replaces the hashes of masked values with the live values that have
 // the same hash.
-func hiddenRevealed(e state.Entry, body map[string]any, f Found, h object.Hasher) map[string]any {
+func hiddenRevealed(e state.Entry, body map[string]any, f Found, h mask.Hasher) map[string]any {
 	rules := e.HiddenPaths()
 	if len(rules) == 0 {
 		return body
@@ -70,7 +71,7 @@ func otherThan(value, live any) any {
 			}
 		}
 	case string:
-		if object.IsKeyed(v) {
+		if mask.IsKeyed(v) {
 			return another(live)
 		}
 	}
@@ -95,7 +96,7 @@ func another(live any) any {
 
 // revealed replaces the hashes in a Secret with the live values that have the same
 // hash.
-func revealed(body map[string]any, f Found, h object.Hasher) map[string]any {
+func revealed(body map[string]any, f Found, h mask.Hasher) map[string]any {
 	if body["kind"] != "Secret" || body["apiVersion"] != "v1" {
 		return body
 	}
@@ -157,11 +158,11 @@ func DriftOf(o plan.ObjectReport) string {
 // These are the values of Secrets, and the values that the record or hide masks. hide
 // may be nil. The result is "" if the object isn't valid JSON, or if it has secret
 // values and the key is unknown.
-func LiveHash(e state.Entry, live map[string]any, h object.Hasher, hide func(body map[string]any) []object.MaskRule) string {
+func LiveHash(e state.Entry, live map[string]any, h mask.Hasher, hide func(body map[string]any) []mask.Rule) string {
 	if live == nil {
 		return ""
 	}
-	h.Hide = func(body map[string]any) []object.MaskRule {
+	h.Hide = func(body map[string]any) []mask.Rule {
 		rules := e.HiddenPaths()
 		if hide != nil {
 			rules = append(rules, hide(body)...)

@@ -1,33 +1,33 @@
 package object
 
-// copyValue copies maps and lists. Scalars don't need a copy.
+import (
+	"maps"
+	"slices"
+)
+
+// Copy returns a deep copy of a JSON value. A nil map or list stays nil.
+func Copy[T any](value T) T {
+	copied, _ := copyValue(value).(T) // only fails for nil, which is the zero value
+	return copied
+}
+
 func copyValue(value any) any {
 	switch v := value.(type) {
 	case map[string]any:
-		return copyMap(v)
-	case []any:
-		if v == nil {
-			return v
+		out := maps.Clone(v)
+		for key, item := range out {
+			out[key] = copyValue(item)
 		}
-		out := make([]any, len(v))
-		for i := range v {
-			out[i] = copyValue(v[i])
+		return out
+	case []any:
+		out := slices.Clone(v)
+		for i, item := range out {
+			out[i] = copyValue(item)
 		}
 		return out
 	default:
 		return value
 	}
-}
-
-func copyMap(m map[string]any) map[string]any {
-	if m == nil {
-		return nil
-	}
-	out := make(map[string]any, len(m))
-	for key, value := range m {
-		out[key] = copyValue(value)
-	}
-	return out
 }
 
 // shallow copies only the top level. Its fields can then be set or deleted without
@@ -40,9 +40,9 @@ func shallow(m map[string]any) map[string]any {
 	return out
 }
 
-// field returns the value below nested maps. It returns nil if a key is missing or its
+// Field returns the value below nested maps. It returns nil if a key is missing or its
 // value isn't a map.
-func field(value any, keys ...string) any {
+func Field(value any, keys ...string) any {
 	for _, key := range keys {
 		m, ok := value.(map[string]any)
 		if !ok {
@@ -51,4 +51,8 @@ func field(value any, keys ...string) any {
 		value = m[key]
 	}
 	return value
+}
+
+func sortedKeys(m map[string]any) []string {
+	return slices.Sorted(maps.Keys(m))
 }

@@ -60,8 +60,8 @@ func equalLists(a, b []any) bool {
 }
 
 func equalNumbers(a, b any) bool {
-	x, okA := numberText(a)
-	y, okB := numberText(b)
+	x, okA := NumberText(a)
+	y, okB := NumberText(b)
 	if !okA || !okB {
 		// These are Go types that JSON doesn't have, such as a caller's []string.
 		return okA == okB && reflect.DeepEqual(a, b)

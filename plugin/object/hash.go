@@ -9,31 +9,11 @@ import (
 	"strconv"
 )
 
-// ErrNoHashKey reports that an object has secret values and the key for hashing them is
-// unknown. It is then unknown whether the object has changed.
-var ErrNoHashKey = errors.New("the key for hashing Secrets is unknown")
-
-// Hasher computes content hashes. A content hash is the SHA-256 of the object's JSON,
-// as lower-case hex, without status and the server's metadata. The order of keys
-// doesn't matter.
-type Hasher struct {
-	// Key consists of 32 random bytes. Values of Secrets are hashed with it before they
-	// are part of the content hash. nil means that the key is unknown.
-	Key []byte
-	// Hide selects further values that are hashed with the key, because the user's
-	// rules mask them. It may be nil.
-	Hide func(body map[string]any) []MaskRule
-	// Secrets are values that are hashed with the key wherever they occur.
-	Secrets *Secrets
-	// onlyRules computes the hash as in the oldest records. Secret sources and copies
-	// of hidden values in annotations then enter the hash in clear.
-	onlyRules bool
-}
-
-// Plain returns the hash as the original tool computes it, with nulls and unchanged
+// Hash returns the SHA-256 of an object's JSON in lower-case hex, without status and the
+// server's metadata. It is the hash as the original tool computes it, with nulls and unchanged
 // values. An attacker could guess the values of a Secret from this hash, so it is only
 // used for comparisons and never stored.
-func (h Hasher) Plain(body map[string]any) (string, error) {
+func Hash(body map[string]any) (string, error) {
 	content := StripServerFields(body)
 	if content == nil {
 		content = map[string]any{}
@@ -49,52 +29,6 @@ func (h Hasher) Plain(body map[string]any) (string, error) {
 	}
 	sum := sha256.Sum256(data)
 	return hex.EncodeToString(sum[:]), nil
-}
-
-// Content returns the hash for the record. It differs from Plain in three ways: nulls
-// of built-in kinds are left out, base64 fields are on one line, and secret values are
-// replaced by their keyed hash (see Keyed). If there are secret values and no key, it
-// returns ErrNoHashKey.
-func (h Hasher) Content(body map[string]any) (string, error) {
-	keyed, err := h.Keyed(withoutNulls(body))
-	if err != nil {
-		return "", err
-	}
-	return h.Plain(keyed)
-}
-
-// Matches reports whether stored is a hash of this content. stored may be the result of
-// Content, or of Plain with or without nulls. "" is stored before an apply and never
-// matches. The function returns ErrNoHashKey if the comparison needs the key.
-func (h Hasher) Matches(body map[string]any, stored string) (bool, error) {
-	if stored == "" {
-		return false, nil
-	}
-	bare := withoutNulls(body)
-	for _, candidate := range []map[string]any{body, bare} {
-		sum, err := h.Plain(candidate)
-		if err != nil || sum == stored {
-			return err == nil, err
-		}
-	}
-	if len(h.hidden(body)) > 0 { // the record may be older than the rule that hides the value
-		for _, before := range []Hasher{{Key: h.Key, onlyRules: true}, {Key: h.Key, Hide: h.Hide, onlyRules: true}} {
-			if sum, err := before.Content(body); err == nil && sum == stored {
-				return true, nil
-			}
-		}
-	}
-	sum, err := h.Content(body)
-	return err == nil && sum == stored, err
-}
-
-// withoutNulls removes nulls from built-in kinds. In a custom resource, a null may have
-// a meaning, so it stays.
-func withoutNulls(body map[string]any) map[string]any {
-	if !BuiltIn(gvkOf(body).Group) {
-		return body
-	}
-	return DropNulls(body, nil)
 }
 
 // apimachineryNumbers copies a value and converts its numbers as apimachinery's decoder

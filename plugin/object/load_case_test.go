@@ -56,7 +56,6 @@ func TestEquivalentFilesHaveTheSameContent(t *testing.T) {
 		"nulls":                    {"Y11/nulls.yaml", "Y11/without.yaml"},
 		"wrapped base64":           {"Y17/wrapped.yaml", "Y17/single.yaml"},
 	}
-	h := Hasher{Key: make([]byte, 32)}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			a, b := loadCase(t, test.a), loadCase(t, test.b)
@@ -64,9 +63,9 @@ func TestEquivalentFilesHaveTheSameContent(t *testing.T) {
 			for i := range a.Objects {
 				x, y := a.Objects[i].Body, b.Objects[i].Body
 				assert.True(t, Equal(Normalise(DropNulls(x, nil)), Normalise(DropNulls(y, nil))))
-				hashX, err := h.Content(x)
+				hashX, err := Hash(Normalise(DropNulls(x, nil)))
 				require.NoError(t, err)
-				hashY, err := h.Content(y)
+				hashY, err := Hash(Normalise(DropNulls(y, nil)))
 				require.NoError(t, err)
 				assert.Equal(t, hashX, hashY)
 			}
@@ -76,12 +75,12 @@ func TestEquivalentFilesHaveTheSameContent(t *testing.T) {
 
 func TestWindowsLineEndsInsideText(t *testing.T) {
 	set := loadCase(t, "Y03/crlf-bom.yaml")
-	assert.Equal(t, "one\ntwo\n", field(set.Objects[0].Body, "data", "text"))
+	assert.Equal(t, "one\ntwo\n", Field(set.Objects[0].Body, "data", "text"))
 }
 
 func TestMergeKeys(t *testing.T) {
 	set := loadCase(t, "Y05/anchors.yaml")
-	containers := field(set.Objects[0].Body, "spec", "template", "spec", "containers")
+	containers := Field(set.Objects[0].Body, "spec", "template", "spec", "containers")
 	assert.Equal(t, []any{
 		map[string]any{"name": "one", "image": "registry.example/demo:1", "env": []any{
 			map[string]any{"name": "MODE", "value": "a"}, map[string]any{"name": "EXTRA", "value": "x"},
@@ -105,9 +104,9 @@ func TestBigIntegersKeepTheirDigits(t *testing.T) {
 	assert.Equal(t, map[string]any{"id": int64(9007199254740993), "other": int64(9123456789012345678)}, b.Body["spec"])
 	assert.False(t, Equal(a.Body, b.Body))
 
-	hashA, err := Hasher{}.Content(a.Body)
+	hashA, err := Hash(a.Body)
 	require.NoError(t, err)
-	hashB, err := Hasher{}.Content(b.Body)
+	hashB, err := Hash(b.Body)
 	require.NoError(t, err)
 	assert.NotEqual(t, hashA, hashB, "the hashes differ, since the last digits do")
 
@@ -125,7 +124,7 @@ func TestOneLongLine(t *testing.T) {
 	require.NoError(t, err)
 	set := load(t, string(text))
 	require.Len(t, set.Objects, 1)
-	assert.Len(t, field(set.Objects[0].Body, "data", "json"), 300000)
+	assert.Len(t, Field(set.Objects[0].Body, "data", "json"), 300000)
 
 	written, err := EncodeYAML(set.Objects[0].Body)
 	require.NoError(t, err)
@@ -143,12 +142,12 @@ func TestKeysLikeNumbersAndDatesStayText(t *testing.T) {
 
 func TestBase64OverSeveralLines(t *testing.T) {
 	set := loadCase(t, "Y17/wrapped.yaml")
-	blob := field(Normalise(set.Objects[0].Body), "binaryData", "blob").(string)
-	raw, ok := decodeBase64(blob)
+	blob := Field(Normalise(set.Objects[0].Body), "binaryData", "blob").(string)
+	raw, ok := DecodeBase64(blob)
 	require.True(t, ok)
 	assert.Equal(t, []byte{0xff, 0xfe, 0x00, 0x01}, raw[:4])
 	assert.NotContains(t, blob, "\n")
-	assert.Contains(t, field(set.Objects[0].Body, "binaryData", "blob"), "\n", "the sent value keeps its line breaks")
+	assert.Contains(t, Field(set.Objects[0].Body, "binaryData", "blob"), "\n", "the sent value keeps its line breaks")
 }
 
 func TestRenamedKeyInStringData(t *testing.T) {

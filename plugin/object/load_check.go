@@ -2,6 +2,7 @@ package object
 
 import (
 	"errors"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -84,7 +85,7 @@ func (r *reading) checkMerge(key, value *yaml.Node, earlier map[string]*yaml.Nod
 		}
 	}
 	if len(lost) > 0 {
-		r.warn(key, "the merge key << overrides %s, which is defined before it; put << first", strings.Join(sortedSet(lost), ", "))
+		r.warn(key, "the merge key << overrides %s, which is defined before it; put << first", strings.Join(slices.Compact(slices.Sorted(slices.Values(lost))), ", "))
 	}
 }
 

@@ -56,10 +56,9 @@ func requireReadsBack(t *testing.T, o Object) {
 	require.NoError(t, err, "%s", written)
 	require.Len(t, again.Objects, 1, "%s", written)
 	require.True(t, Equal(o.Body, again.Objects[0].Body), "%s", written)
-	h := Hasher{Key: make([]byte, 32)}
-	before, err := h.Content(o.Body)
+	before, err := Hash(o.Body)
 	require.NoError(t, err)
-	after, err := h.Content(again.Objects[0].Body)
+	after, err := Hash(again.Objects[0].Body)
 	require.NoError(t, err)
 	require.Equal(t, before, after)
 }

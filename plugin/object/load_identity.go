@@ -41,7 +41,7 @@ func (c identityCheck) refuse(path []string, text string, args ...any) {
 
 // text reads a field that must be a non-empty string.
 func (c identityCheck) text(path ...string) (string, bool) {
-	value := field(c.body, path...)
+	value := Field(c.body, path...)
 	text, ok := value.(string)
 	switch {
 	case value == nil || ok && text == "":

@@ -38,7 +38,7 @@ func TestClassifyAgreesWithKubectl(t *testing.T) {
 			continue
 		}
 		decided++
-		assert.Equal(t, field(want, "x"), got, text)
+		assert.Equal(t, Field(want, "x"), got, text)
 	}
 	assert.Greater(t, decided, 60, "most scalars don't need the second parser")
 }
@@ -139,7 +139,7 @@ func TestEntriesFollowKubectl(t *testing.T) {
 				require.True(t, ok)
 				got[key] = value
 			}
-			assert.Equal(t, field(want, "m"), any(got))
+			assert.Equal(t, Field(want, "m"), any(got))
 		})
 	}
 }

@@ -75,7 +75,7 @@ func TestLoadValues(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			set := load(t, configMap(test.data))
 			require.Len(t, set.Objects, 1)
-			assert.Equal(t, test.want, field(set.Objects[0].Body, "data", "x"))
+			assert.Equal(t, test.want, Field(set.Objects[0].Body, "data", "x"))
 		})
 	}
 }
@@ -265,4 +265,10 @@ func TestLoadManyDocuments(t *testing.T) {
 func jsonInt(i int) string {
 	text, _ := json.Marshal(i)
 	return string(text)
+}
+
+func TestTheLastLineOfAFileEndsAsInKubectl(t *testing.T) {
+	set, err := Load(strings.NewReader("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n  text: |\n    two"), "a.yaml")
+	require.NoError(t, err)
+	assert.Equal(t, "two\n", Path{"data", "text"}.In(set.Objects[0].Body))
 }

@@ -1,6 +1,9 @@
 package object
 
-import "encoding/base64"
+import (
+	"encoding/base64"
+	"slices"
+)
 
 // Normalise returns a copy for comparisons. It converts fields that contain bytes to
 // the form that the server stores, which is base64 on one line. These fields are data
@@ -8,7 +11,7 @@ import "encoding/base64"
 // CertificateSigningRequest. Values that aren't base64 stay unchanged. Only use the
 // result for comparisons, not for sending.
 func Normalise(body map[string]any) map[string]any {
-	gvk := gvkOf(body)
+	gvk := GVKOf(body)
 	paths := byteFields(gvk.Group, gvk.Kind)
 	if len(paths) == 0 {
 		return body
@@ -47,9 +50,37 @@ func oneLine(value any) any {
 	if !ok {
 		return value
 	}
-	raw, ok := decodeBase64(text)
+	raw, ok := DecodeBase64(text)
 	if !ok {
 		return value
 	}
 	return base64.StdEncoding.EncodeToString(raw)
+}
+
+// rewrite returns a copy in which change was applied to the selected values. The copy
+// shares all other data with value.
+func rewrite(value any, path Path, change func(any) any) any {
+	if len(path) == 0 {
+		return change(value)
+	}
+	switch v := value.(type) {
+	case map[string]any:
+		out := shallow(v)
+		for key, item := range v {
+			if path[0] == "*" || path[0] == key {
+				out[key] = rewrite(item, path[1:], change)
+			}
+		}
+		return out
+	case []any:
+		out := slices.Clone(v)
+		for i, item := range v {
+			if path[0] == "*" {
+				out[i] = rewrite(item, path[1:], change)
+			}
+		}
+		return out
+	default:
+		return value
+	}
 }

@@ -84,8 +84,8 @@ func mustDecimal(i int64) decimal {
 	return d
 }
 
-// numberText returns the decimal text of any Go number. ok is false for other values.
-func numberText(value any) (string, bool) {
+// NumberText returns the decimal text of any Go number. ok is false for other values.
+func NumberText(value any) (string, bool) {
 	switch n := value.(type) {
 	case int64:
 		return strconv.FormatInt(n, 10), true
@@ -111,7 +111,7 @@ func numberText(value any) (string, bool) {
 // canonicalNumber formats a number as API servers do, so that 1.10 from a file and 1.1
 // from a server have the same text. It keeps digits that a float64 can't represent.
 func canonicalNumber(value any) (string, error) {
-	text, ok := numberText(value)
+	text, ok := NumberText(value)
 	if !ok {
 		return "", fmt.Errorf("a value of type %T", value)
 	}

@@ -116,7 +116,7 @@ func TestExactNumberKeepsTheValue(t *testing.T) {
 		value := exactNumber(json.Number(text))
 		want, ok := parseDecimal(text)
 		require.True(t, ok)
-		written, ok := numberText(value)
+		written, ok := NumberText(value)
 		require.True(t, ok)
 		got, ok := parseDecimal(written)
 		require.True(t, ok)

@@ -79,7 +79,7 @@ type Set struct {
 func (o Object) Ref() Ref { return RefOf(o.Body) }
 
 // GVK returns group, version and kind.
-func (o Object) GVK() schema.GroupVersionKind { return gvkOf(o.Body) }
+func (o Object) GVK() schema.GroupVersionKind { return GVKOf(o.Body) }
 
 // Namespace returns metadata.namespace, or "".
 func (o Object) Namespace() string { return metadataText(o.Body, "namespace") }
@@ -89,14 +89,14 @@ func (o Object) Name() string { return metadataText(o.Body, "name") }
 
 // Annotation returns the value of an annotation, or "".
 func (o Object) Annotation(key string) string {
-	annotations, _ := field(o.Body, "metadata", "annotations").(map[string]any)
+	annotations, _ := Field(o.Body, "metadata", "annotations").(map[string]any)
 	value, _ := annotations[key].(string)
 	return value
 }
 
 // DeepCopy returns a copy that shares no data with o.
 func (o Object) DeepCopy() Object {
-	o.Body = copyMap(o.Body)
+	o.Body = Copy(o.Body)
 	return o
 }
 
@@ -107,7 +107,7 @@ func (o Object) Unstructured() *unstructured.Unstructured {
 
 // RefOf returns the identity of a body. Missing parts are empty.
 func RefOf(body map[string]any) Ref {
-	gvk := gvkOf(body)
+	gvk := GVKOf(body)
 	return Ref{
 		Group:     gvk.Group,
 		Kind:      gvk.Kind,
@@ -116,7 +116,8 @@ func RefOf(body map[string]any) Ref {
 	}
 }
 
-func gvkOf(body map[string]any) schema.GroupVersionKind {
+// GVKOf returns group, version and kind of a body. Missing parts are empty.
+func GVKOf(body map[string]any) schema.GroupVersionKind {
 	apiVersion, _ := body["apiVersion"].(string)
 	kind, _ := body["kind"].(string)
 	group, version, found := strings.Cut(apiVersion, "/")
@@ -127,6 +128,6 @@ func gvkOf(body map[string]any) schema.GroupVersionKind {
 }
 
 func metadataText(body map[string]any, key string) string {
-	text, _ := field(body, "metadata", key).(string)
+	text, _ := Field(body, "metadata", key).(string)
 	return text
 }

@@ -60,7 +60,7 @@ func TestDeepCopySharesNothing(t *testing.T) {
 	o := Object{Body: decode(t, `{"a":{"b":[{"c":1}]}}`), Origin: Origin{File: "f", Document: 1, Line: 1}}
 	c := o.DeepCopy()
 	assert.Equal(t, o, c)
-	field(c.Body, "a").(map[string]any)["b"].([]any)[0].(map[string]any)["c"] = int64(2)
+	Field(c.Body, "a").(map[string]any)["b"].([]any)[0].(map[string]any)["c"] = int64(2)
 	assert.Equal(t, decode(t, `{"a":{"b":[{"c":1}]}}`), o.Body)
 	assert.Nil(t, Object{}.DeepCopy().Body)
 }

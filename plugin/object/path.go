@@ -13,43 +13,6 @@ import (
 // list. So {"containers", "env"} means {"containers", "*", "env"}.
 type Path []string
 
-// matches reports whether a path element matches a key.
-func matches(element, key string) bool {
-	if prefix, ok := strings.CutSuffix(element, "*"); ok {
-		return strings.HasPrefix(key, prefix)
-	}
-	return element == key
-}
-
-// rewrite returns a copy in which change was applied to the selected values. The copy
-// shares all other data with value.
-func rewrite(value any, path Path, change func(any) any) any {
-	if len(path) == 0 {
-		return change(value)
-	}
-	switch v := value.(type) {
-	case map[string]any:
-		out := shallow(v)
-		for key, item := range v {
-			if matches(path[0], key) {
-				out[key] = rewrite(item, path[1:], change)
-			}
-		}
-		return out
-	case []any:
-		out := make([]any, len(v))
-		for i, item := range v {
-			out[i] = item
-			if rest, selected := listStep(path, i, item); selected {
-				out[i] = rewrite(item, rest, change)
-			}
-		}
-		return out
-	default:
-		return value
-	}
-}
-
 // ParsePath reads the path of a field as the API server writes it, such as
 // spec.containers[0].env or data[a.b].
 func ParsePath(text string) Path {
@@ -66,12 +29,13 @@ var pathStep = regexp.MustCompile(`\[([^\]]*)\]|([^.\[]+)`)
 func (p Path) In(body map[string]any) any {
 	var value any = body
 	for _, step := range p {
-		value = below(value, step)
+		value = Child(value, step)
 	}
 	return value
 }
 
-func below(value any, step string) any {
+// Child returns a field of a mapping or an item of a list, or nil if the value has none.
+func Child(value any, step string) any {
 	switch v := value.(type) {
 	case map[string]any:
 		return v[step]
@@ -90,8 +54,8 @@ func (p Path) Describe(body map[string]any) string {
 	var value any = body
 	for _, step := range p {
 		_, inList := value.([]any)
-		value = below(value, step)
-		name, _ := field(value, "name").(string)
+		value = Child(value, step)
+		name, _ := Field(value, "name").(string)
 		switch {
 		case inList:
 			out.WriteString("[" + cmp.Or(name, step) + "]")

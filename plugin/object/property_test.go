@@ -4,7 +4,6 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -62,7 +61,7 @@ func forRandomBodies(t *testing.T, property func(t *testing.T, body map[string]a
 	t.Helper()
 	for seed := range uint64(300) {
 		body := randomBody(seed)
-		before := copyMap(body)
+		before := Copy(body)
 		property(t, body)
 		require.Equal(t, before, body, "seed %d: the argument was changed", seed)
 	}
@@ -70,7 +69,7 @@ func forRandomBodies(t *testing.T, property func(t *testing.T, body map[string]a
 
 func TestPropertyEqual(t *testing.T) {
 	forRandomBodies(t, func(t *testing.T, body map[string]any) {
-		other := copyMap(body)
+		other := Copy(body)
 		require.True(t, Equal(body, other))
 		other["extra"] = nil
 		require.False(t, Equal(body, other))
@@ -112,52 +111,4 @@ func TestPropertyIdempotence(t *testing.T) {
 			})
 		})
 	}
-}
-
-func TestPropertyFoldingKeepsTheHashOfEachValue(t *testing.T) {
-	h := Hasher{Key: make([]byte, 32)}
-	text := map[string]any{"apiVersion": "v1", "kind": "Secret", "stringData": map[string]any{"p": "secret"}}
-	built, err := h.Keyed(text)
-	require.NoError(t, err)
-	folded, err := h.Keyed(FoldStringData(text))
-	require.NoError(t, err)
-	assert.Equal(t, field(built, "stringData", "p"), field(folded, "data", "p"))
-}
-
-// TestPropertyMaskKeepsKeys checks that masking is stable, keeps all keys of a masked
-// mapping, and uses equal marks for two equal versions.
-func TestPropertyMaskKeepsKeys(t *testing.T) {
-	m := DefaultMasker()
-	forRandomBodies(t, func(t *testing.T, body map[string]any) {
-		b, a := m.Pair(body, copyMap(body))
-		require.Equal(t, b, a, "equal objects have equal masked forms")
-		again, _ := m.Pair(body, body)
-		require.Equal(t, b, again)
-		data, ok := body["data"].(map[string]any)
-		if !ok {
-			return
-		}
-		masked, ok := b["data"].(map[string]any)
-		require.True(t, ok)
-		require.Equal(t, sortedKeys(data), sortedKeys(masked))
-	})
-}
-
-func TestPropertyHashesAreStable(t *testing.T) {
-	h := Hasher{Key: make([]byte, 32)}
-	forRandomBodies(t, func(t *testing.T, body map[string]any) {
-		sum, err := h.Content(body)
-		require.NoError(t, err)
-		again, err := h.Content(copyMap(body))
-		require.NoError(t, err)
-		require.Equal(t, sum, again)
-		require.Regexp(t, `^[0-9a-f]{64}$`, sum)
-
-		withServerFields := copyMap(body)
-		withServerFields["metadata"].(map[string]any)["resourceVersion"] = "7"
-		withServerFields["status"] = map[string]any{"ready": true}
-		again, err = h.Content(withServerFields)
-		require.NoError(t, err)
-		require.Equal(t, sum, again, "server fields don't affect the hash")
-	})
 }

@@ -26,7 +26,7 @@ func EqualQuantity(a, b any) bool {
 func parseQuantity(value any) (resource.Quantity, bool) {
 	text, ok := value.(string)
 	if !ok {
-		text, ok = numberText(value)
+		text, ok = NumberText(value)
 	}
 	if !ok || len(text) > maxQuantityText || longExponent(text) {
 		return resource.Quantity{}, false

@@ -7,7 +7,7 @@ import (
 
 // isSecret reports whether the object is a Secret of the core group.
 func isSecret(body map[string]any) bool {
-	gvk := gvkOf(body)
+	gvk := GVKOf(body)
 	return gvk.Group == "" && gvk.Kind == "Secret"
 }
 
@@ -52,8 +52,8 @@ func foldInto(data, given map[string]any) (folded, left map[string]any) {
 	return data, left
 }
 
-// decodeBase64 decodes base64 and ignores line breaks, as the server does.
-func decodeBase64(text string) ([]byte, bool) {
+// DecodeBase64 decodes base64 and ignores line breaks, as the server does.
+func DecodeBase64(text string) ([]byte, bool) {
 	raw, err := base64.StdEncoding.DecodeString(strings.NewReplacer("\r", "", "\n", "").Replace(text))
 	return raw, err == nil
 }

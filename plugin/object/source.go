@@ -98,7 +98,7 @@ func child(n *yaml.Node, step string) (key, value *yaml.Node) {
 func writes(n *yaml.Node, value any) bool {
 	text, isText := value.(string)
 	if !isText {
-		text, isText = numberText(value)
+		text, isText = NumberText(value)
 	}
 	return !isText || resolveAlias(n).Value == text
 }

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
@@ -10,7 +11,7 @@ import (
 // Against compares two sets of built objects without a cluster. base replaces the live and
 // last-applied objects. Lists are compared by position, and fields have no owners. Only the mask
 // rules are used, and rules may be nil. The values in secrets are masked too.
-func Against(desired, base []object.Object, rules *rules.Config, secrets *object.Secrets) *Plan {
+func Against(desired, base []object.Object, rules *rules.Config, secrets *mask.Secrets) *Plan {
 	out := &Plan{rules: rules, secrets: secrets}
 	old := make(map[object.Ref]object.Object, len(base))
 	for _, o := range base {

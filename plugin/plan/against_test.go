@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
@@ -58,5 +58,5 @@ status: {a: 2}
 	}
 	require.Equal(t, map[string]Op{"same": OpNone, "changed": OpUpdate, "new": OpCreate, "gone": OpDelete, "status": OpUpdate}, ops)
 	require.ElementsMatch(t, []string{"change .data.a", "remove .data.old"}, lines(p.Objects[1].Differences))
-	require.NotContains(t, p.Report(object.DefaultMasker()).Objects[4].Before["data"], "b", "secrets are masked here too")
+	require.NotContains(t, p.Report(mask.Default()).Objects[4].Before["data"], "b", "secrets are masked here too")
 }

@@ -7,6 +7,7 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -19,7 +20,7 @@ const lastAppliedAnnotation = "kubectl.kubernetes.io/last-applied-configuration"
 const kappOriginal = "kapp.k14s.io/original"
 
 // applied returns the last-applied object, or nil if only the owned fields are known.
-func applied(want prepared, o *Object, entry state.Entry, recorded bool, h object.Hasher) (body map[string]any, basis Basis) {
+func applied(want prepared, o *Object, entry state.Entry, recorded bool, h mask.Hasher) (body map[string]any, basis Basis) {
 	live := o.Live
 	if recorded && entry.ContentHash != "" {
 		last := withoutIgnoredStatus(entry.LastApplied())
@@ -92,7 +93,7 @@ func annotated(live map[string]any, annotation string) (map[string]any, bool) {
 
 // reveal makes the secret values of an entry comparable. It replaces each keyed hash with the
 // desired or live value that has this hash. A hash without a match stays and equals no value.
-func reveal(h object.Hasher, entry state.Entry, a, desired, live map[string]any) map[string]any {
+func reveal(h mask.Hasher, entry state.Entry, a, desired, live map[string]any) map[string]any {
 	if rules := entry.HiddenPaths(); len(rules) > 0 {
 		a = h.Reveal(a, rules, desired, live)
 	}
@@ -112,7 +113,7 @@ func reveal(h object.Hasher, entry state.Entry, a, desired, live map[string]any)
 	return out
 }
 
-func revealValue(h object.Hasher, key string, hashed any, candidates ...map[string]any) any {
+func revealValue(h mask.Hasher, key string, hashed any, candidates ...map[string]any) any {
 	for _, c := range candidates {
 		keyed, err := h.Keyed(c)
 		if err != nil {

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -88,7 +88,7 @@ func (p Planner) keyLost(in Input, list []*candidate) bool {
 			return false
 		}
 		_, err := p.Hasher.Matches(w.out.Desired.Body, w.entry.ContentHash)
-		return errors.Is(err, object.ErrNoHashKey)
+		return errors.Is(err, mask.ErrNoHashKey)
 	})
 }
 
@@ -111,7 +111,7 @@ func (p Planner) staleEntry(w *candidate) bool {
 }
 
 // hasContent is Hasher.Matches for the desired object. It tries the already computed hash first.
-func (o *Object) hasContent(h object.Hasher, stored string) (bool, error) {
+func (o *Object) hasContent(h mask.Hasher, stored string) (bool, error) {
 	if stored != "" && stored == o.ContentHash {
 		return true, nil
 	}

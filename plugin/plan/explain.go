@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 )
 
@@ -45,8 +45,8 @@ type ExplainedPath struct {
 // Explain explains one object of the plan, which was made with Planner.Refresh and
 // Planner.KeepEvidence.
 // Values are masked.
-func (p *Plan) Explain(o *Object, mask object.Masker) Explanation {
-	how := p.reporting(mask)
+func (p *Plan) Explain(o *Object, masker mask.Masker) Explanation {
+	how := p.reporting(masker)
 	out := Explanation{ObjectReport: how.object(o), Paths: []ExplainedPath{}}
 	if o.evidence == nil {
 		return out
@@ -165,7 +165,7 @@ func (e Explanation) Under(path string) Explanation {
 
 // Select lists the planned objects that match a selection.
 func (p *Plan) Select(s Selection) []*Object {
-	how := p.reporting(object.DefaultMasker())
+	how := p.reporting(mask.Default())
 	return slices.DeleteFunc(slices.Clone(p.Objects), func(o *Object) bool {
 		return !s.selects(how.object(o))
 	})

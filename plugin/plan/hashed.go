@@ -14,7 +14,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -23,7 +23,7 @@ import (
 // writes such records.
 type Hashed struct {
 	Reader Reader
-	Hasher object.Hasher
+	Hasher mask.Hasher
 	// Manager is the field manager that the objects were applied with.
 	Manager string
 }

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
@@ -46,7 +47,7 @@ func yamlMap(t *testing.T, text string) map[string]any {
 }
 
 func TestHashed(t *testing.T) {
-	h := object.Hasher{Key: make([]byte, 32)}
+	h := mask.Hasher{Key: make([]byte, 32)}
 	changed := fixture.Body(t, hashedLive)
 	fields := changed["metadata"].(map[string]any)["managedFields"].([]any)
 	fields[0] = yamlMap(t, `{manager: tazuna, operation: Apply, time: "2026-01-02T00:00:00Z", fieldsV1: {"f:metadata": {"f:labels": {"f:ours": {}}}}}`)

@@ -6,18 +6,19 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // recordRules returns the mask rules that the record has for an object. If the record doesn't tell
 // which values are secret, they hide every live value that has left the files. Nothing else would
 // recognise a secret among these values.
-func (o *Object) recordRules() []object.MaskRule {
+func (o *Object) recordRules() []mask.Rule {
 	switch {
 	case !o.hiddenUnknown:
 		return o.hidden
 	case o.Desired.Body == nil:
-		return object.HideValues(o.Ref)
+		return mask.HideValues(o.Ref)
 	}
 	var left []object.Path
 	for _, d := range o.Differences {
@@ -27,12 +28,12 @@ func (o *Object) recordRules() []object.MaskRule {
 		}
 		desired := fields.Lookup(o.Desired.Body, at)
 		if items, isList := desired.V.([]any); isList {
-			left = append(left, append(maskPath(at), object.ItemsExcept(items)))
+			left = append(left, append(maskPath(at), mask.ItemsExcept(items)))
 		} else if !desired.OK && len(at) > 0 {
 			left = append(left, maskPath(at))
 		}
 	}
-	return append(object.HidePaths(o.Ref, left), o.hidden...)
+	return append(mask.HidePaths(o.Ref, left), o.hidden...)
 }
 
 func isUnkeyedItem(e fieldpath.PathElement) bool { return e.Index != nil || e.Value != nil }
@@ -50,7 +51,7 @@ func maskPath(at fieldpath.Path) object.Path {
 		}
 		for _, key := range *element.Key {
 			if key.Name == "name" && key.Value.IsString() {
-				path[i] = object.ItemNamed(key.Value.AsString())
+				path[i] = mask.ItemNamed(key.Value.AsString())
 			}
 		}
 	}

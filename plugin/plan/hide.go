@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -22,7 +23,7 @@ func (p *Plan) Hide(secret func(text string) bool) {
 				}
 			}
 		}
-		o.hidden = append(o.hidden, object.HidePaths(o.Ref, paths)...)
+		o.hidden = append(o.hidden, mask.HidePaths(o.Ref, paths)...)
 	}
 }
 

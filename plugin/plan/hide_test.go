@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -27,7 +28,7 @@ func TestHide(t *testing.T) {
 	}
 	p := &Plan{Objects: []*Object{o}}
 	p.Hide(func(text string) bool { return strings.Contains(text, "hunter") })
-	r := p.Report(object.DefaultMasker())
+	r := p.Report(mask.Default())
 	data, err := json.Marshal(r)
 	require.NoError(t, err)
 	assert.NotContains(t, string(data), "hunter")

@@ -11,6 +11,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/check"
 )
@@ -27,7 +28,7 @@ func (e *InvalidError) Error() string { return strings.Join(e.Lines, "\n") }
 
 // invalidFields describes fields that don't match the schema.
 func (p Planner) invalidFields(o *Object, faults []check.Fault) error {
-	masked := reporting{mask: o.masker(), rules: p.Policy.Rules}.maskFor(o).One(o.Send)
+	masked := reporting{masker: o.masker(), rules: p.Policy.Rules}.maskFor(o).One(o.Send)
 	e := &InvalidError{}
 	for _, f := range faults {
 		text := f.Text
@@ -120,7 +121,7 @@ func shownValue(path object.Path, masked map[string]any) string {
 	case []any:
 		return "a list"
 	}
-	if object.IsMark(value) || object.SoundsSecret(last) || object.SoundsSecret(fields.TextAt(item, "name")) {
+	if mask.IsMark(value) || mask.SoundsSecret(last) || mask.SoundsSecret(fields.TextAt(item, "name")) {
 		return "another value (hidden)"
 	}
 	if text, ok := value.(string); ok {

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -23,7 +24,7 @@ func (p Planner) omit(out *Plan, all items, found liveSet) (items, error) {
 			whole.Objects = append(whole.Objects, p.asSelectable(left, found[left.ref]))
 		}
 	}
-	report, only := whole.Report(object.DefaultMasker()), p.Only
+	report, only := whole.Report(mask.Default()), p.Only
 	only.Kinds = singular(report, only.Kinds)
 	if err := checkSelection(report, only); err != nil {
 		return all, err

@@ -8,6 +8,7 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
@@ -34,7 +35,7 @@ type Plan struct {
 	// rules are the rules used for planning.
 	rules *rules.Config
 	// secrets are the values of the run that came from secret sources.
-	secrets *object.Secrets
+	secrets *mask.Secrets
 }
 
 // Manifest is one manifest of the run with the record it was compared with.
@@ -139,11 +140,11 @@ type Object struct {
 	// available.
 	live, result map[string]any
 	// hidden selects the values that the record lists as masked. The current rules may not cover them.
-	hidden []object.MaskRule
+	hidden []mask.Rule
 	// hiddenUnknown says that the record doesn't tell which values were masked.
 	hiddenUnknown bool
 	// secrets is shared with the plan.
-	secrets *object.Secrets
+	secrets *mask.Secrets
 	// left has the paths that are left to the cluster, even if the files have the same value.
 	left []fieldpath.Path
 	// evidence is the input of the decision about an existing object. Explain uses it.

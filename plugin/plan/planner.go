@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -64,7 +65,7 @@ type Input struct {
 type Planner struct {
 	Cluster Reader
 	Policy  Policy
-	Hasher  object.Hasher
+	Hasher  mask.Hasher
 	// Concurrency bounds the requests in flight; 0 means 16.
 	Concurrency int
 	// ToolVersion is part of the key of cached verdicts.
@@ -323,7 +324,7 @@ func (p Planner) finishUpdate(ctx context.Context, w *candidate, ready prepared)
 func (p Planner) hashAll(list []*candidate) error {
 	for _, w := range list {
 		hash, err := p.Hasher.Content(w.out.Desired.Body)
-		if err != nil && !errors.Is(err, object.ErrNoHashKey) {
+		if err != nil && !errors.Is(err, mask.ErrNoHashKey) {
 			return fmt.Errorf("hash %s: %w", w.out.Ref, err)
 		}
 		w.out.ContentHash = hash
@@ -373,7 +374,7 @@ func (p *Plan) NeedsHashKey() bool {
 }
 
 // Rehash recomputes the content hashes with a newly created key.
-func (p *Plan) Rehash(h object.Hasher) error {
+func (p *Plan) Rehash(h mask.Hasher) error {
 	for _, o := range p.Objects {
 		if o.Desired.Body == nil {
 			continue

@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
@@ -12,7 +13,7 @@ import (
 
 // Lost parts of a record are written again, even if all objects are unchanged.
 func TestRepairRestoresLostPartsOfTheRecord(t *testing.T) {
-	hash, err := object.Hasher{Key: []byte("the old one")}.Content(fixture.Body(t, shopSecret+"\ndata: {k: b3Vycw==}"))
+	hash, err := mask.Hasher{Key: []byte("the old one")}.Content(fixture.Body(t, shopSecret+"\ndata: {k: b3Vycw==}"))
 	require.NoError(t, err)
 	tests := map[string]struct {
 		key  []byte
@@ -27,7 +28,7 @@ func TestRepairRestoresLostPartsOfTheRecord(t *testing.T) {
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			o := object.Object{Body: fixture.Body(t, shopSecret+"\ndata: {k: b3Vycw==}")}
-			p := Planner{Hasher: object.Hasher{Key: tt.key}}
+			p := Planner{Hasher: mask.Hasher{Key: tt.key}}
 			w := &candidate{recorded: true, out: &Object{Manifest: "m", Desired: o, Key: state.KeyOf("m", o), Op: OpNone}}
 			w.entry = state.Entry{Key: w.out.Key, ContentHash: hash}
 			require.NoError(t, p.hashAll([]*candidate{w}))

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
@@ -50,7 +51,7 @@ func TestPlanFollowsStrategies(t *testing.T) {
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			got, reader := planOne(t, tt.annotation, tt.exists)
-			report := got.Report(object.DefaultMasker())
+			report := got.Report(mask.Default())
 			assert.Equal(t, tt.op, got.Objects[0].Op)
 			assert.Equal(t, tt.words, report.Objects[0].OpStrategy)
 			assert.Equal(t, tt.asked, reader.attempts)

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
@@ -17,36 +18,36 @@ import (
 
 // Report returns the masked form of the plan. All output of a plan must use this form. The mask
 // rules of kapp's configuration are added for each object that they match.
-func (p *Plan) Report(mask object.Masker) *Report {
-	return p.report(p.reporting(mask))
+func (p *Plan) Report(masker mask.Masker) *Report {
+	return p.report(p.reporting(masker))
 }
 
 // FullReport is like Report, but compares the complete live object with the dry-run result, if
 // there is one.
-func (p *Plan) FullReport(mask object.Masker) *Report {
-	how := p.reporting(mask)
+func (p *Plan) FullReport(masker mask.Masker) *Report {
+	how := p.reporting(masker)
 	how.full = true
 	return p.report(how)
 }
 
 // reporting adds the secrets of the run to a masker.
-func (p *Plan) reporting(mask object.Masker) reporting {
-	mask.Secrets = mask.Secrets.With(p.secrets)
-	return reporting{mask: mask, rules: p.rules}
+func (p *Plan) reporting(masker mask.Masker) reporting {
+	masker.Secrets = masker.Secrets.With(p.secrets)
+	return reporting{masker: masker, rules: p.rules}
 }
 
 // reporting holds the settings for masking objects.
 type reporting struct {
-	mask  object.Masker
-	rules *rules.Config
+	masker mask.Masker
+	rules  *rules.Config
 	// full is set by FullReport.
 	full bool
 }
 
 // maskFor adds the configured rules that match the object to the masker.
-func (r reporting) maskFor(o *Object) object.Masker {
-	out := r.mask
-	out.Rules = slices.Concat(r.mask.Rules, rules.MaskRulesFor(r.rules, o.Desired.Body, o.Live, o.before), o.recordRules())
+func (r reporting) maskFor(o *Object) mask.Masker {
+	out := r.masker
+	out.Rules = slices.Concat(r.masker.Rules, rules.MaskRulesFor(r.rules, o.Desired.Body, o.Live, o.before), o.recordRules())
 	return out
 }
 
@@ -70,7 +71,7 @@ func (p *Plan) report(how reporting) *Report {
 }
 
 func (r reporting) object(o *Object) ObjectReport {
-	mask := r.maskFor(o)
+	masker := r.maskFor(o)
 	out := ObjectReport{
 		Manifest: o.Manifest, Kind: o.Ref.Kind, Namespace: o.Ref.Namespace, Name: o.Ref.Name,
 		APIVersion: apiVersion(o.Key.Group, o.Key.Version), Op: o.Op, Created: o.Created,
@@ -90,9 +91,9 @@ func (r reporting) object(o *Object) ObjectReport {
 	if r.full && o.result != nil {
 		before, after = o.live, o.result
 	}
-	out.Before, out.After = mask.Pair(before, after)
-	out.Differences = maskDifferences(o.Differences, out.Before, out.After, mask, o)
-	out.Hidden = maskDifferences(o.Hidden, nil, nil, mask, o)
+	out.Before, out.After = masker.Pair(before, after)
+	out.Differences = maskDifferences(o.Differences, out.Before, out.After, masker, o)
+	out.Hidden = maskDifferences(o.Hidden, nil, nil, masker, o)
 	return out
 }
 
@@ -104,7 +105,7 @@ func labelsOf(body map[string]any) map[string]string {
 // labels returns the labels of an object, except labels that contain a secret.
 func (r reporting) labels(body map[string]any) map[string]string {
 	all := labelsOf(body)
-	maps.DeleteFunc(all, func(_, value string) bool { return !r.mask.Show && r.mask.Secrets.In(value) })
+	maps.DeleteFunc(all, func(_, value string) bool { return !r.masker.Show && r.masker.Secrets.In(value) })
 	return all
 }
 
@@ -244,12 +245,12 @@ func onlyMetadata(body map[string]any) bool {
 
 // maskDifferences takes the values of a path from the masked bodies, so that masking happens
 // in one place. It omits values that it can't find there.
-func maskDifferences(list []Difference, before, after map[string]any, mask object.Masker, o *Object) []Difference {
+func maskDifferences(list []Difference, before, after map[string]any, masker mask.Masker, o *Object) []Difference {
 	if len(list) == 0 {
 		return nil // the common case, which needs no masking
 	}
 	if before == nil && after == nil {
-		before, after = mask.Pair(o.Live, o.Desired.Body)
+		before, after = masker.Pair(o.Live, o.Desired.Body)
 	}
 	out := make([]Difference, 0, len(list))
 	for _, d := range list {

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
@@ -89,7 +90,7 @@ func TestPlanWithoutPermissionToReadOneKind(t *testing.T) {
 	require.Contains(t, got.Leftover[0].Reason, "forbidden")
 	require.Empty(t, got.Manifests[0].Gone, "the object may still exist")
 
-	report := got.Report(object.DefaultMasker())
+	report := got.Report(mask.Default())
 	rest, unread := report.Compared()
 	require.Equal(t, 2, unread, "the desired Secret and the one to prune")
 	require.Error(t, Unchecked(report.Leftover))

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
@@ -217,10 +218,10 @@ func (o *Object) scrubText(text string) string {
 }
 
 // masker hides the values of the object that are secret.
-func (o *Object) masker() object.Masker {
-	mask := object.DefaultMasker()
-	mask.Rules, mask.Secrets = append(mask.Rules, o.recordRules()...), o.secrets
-	return mask
+func (o *Object) masker() mask.Masker {
+	masker := mask.Default()
+	masker.Rules, masker.Secrets = append(masker.Rules, o.recordRules()...), o.secrets
+	return masker
 }
 
 func (p Planner) policyFor(o *Object) Policy {

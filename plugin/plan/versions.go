@@ -9,6 +9,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
@@ -131,7 +132,7 @@ func (p Planner) sameVersion(ctx context.Context, in Input, want object.Object, 
 	if in.Record != nil {
 		if entry, ok := in.Record.Find(ref); ok && entry.ContentHash != "" {
 			same, err := p.Hasher.Matches(want.Body, entry.ContentHash)
-			if err == nil || !errors.Is(err, object.ErrNoHashKey) {
+			if err == nil || !errors.Is(err, mask.ErrNoHashKey) {
 				return same, err
 			}
 		}

@@ -4,21 +4,22 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // MaskRules converts the diffMaskRules to rules for a masker of any objects, which are added to
-// object.DefaultRules. A masker selects objects only by group and kind. So if a matcher has more
+// mask.DefaultRules. A masker selects objects only by group and kind. So if a matcher has more
 // criteria, such as a namespace, an annotation or a negation, the result hides more than the rule
 // asks for, but never less.
-func MaskRules(c *Config) []object.MaskRule {
+func MaskRules(c *Config) []mask.Rule {
 	if c == nil {
 		return nil
 	}
-	var out []object.MaskRule
+	var out []mask.Rule
 	for _, rule := range c.MaskRules {
 		for _, k := range kindsOf(MatchAny, rule.Matchers) {
-			out = append(out, object.MaskRule{Group: k.group, Kind: k.kind, Paths: []object.Path{maskPath(rule.Path)}})
+			out = append(out, mask.Rule{Group: k.group, Kind: k.kind, Paths: []object.Path{maskPath(rule.Path)}})
 		}
 	}
 	return out
@@ -26,16 +27,16 @@ func MaskRules(c *Config) []object.MaskRule {
 
 // MaskRulesFor returns the mask rules that match one of an object's bodies, as rules for the
 // object's kind. They are exact, and meant for the diff of this object.
-func MaskRulesFor(c *Config, bodies ...map[string]any) []object.MaskRule {
+func MaskRulesFor(c *Config, bodies ...map[string]any) []mask.Rule {
 	if c == nil {
 		return nil
 	}
 	ref := object.RefOf(firstBody(bodies))
-	var out []object.MaskRule
+	var out []mask.Rule
 	for _, rule := range c.MaskRules {
 		chosen := func(body map[string]any) bool { return selectsAny(rule.Matchers, body) }
 		if slices.ContainsFunc(bodies, chosen) {
-			out = append(out, object.MaskRule{Group: ref.Group, Kind: ref.Kind, Paths: []object.Path{maskPath(rule.Path)}})
+			out = append(out, mask.Rule{Group: ref.Group, Kind: ref.Kind, Paths: []object.Path{maskPath(rule.Path)}})
 		}
 	}
 	return out
@@ -43,14 +44,14 @@ func MaskRulesFor(c *Config, bodies ...map[string]any) []object.MaskRule {
 
 // HiddenBy returns a function for a hasher. It returns the mask rules that match a built object.
 // The hasher replaces the values that they hide by keyed hashes, like the values of Secrets.
-func HiddenBy(c *Config) func(body map[string]any) []object.MaskRule {
+func HiddenBy(c *Config) func(body map[string]any) []mask.Rule {
 	if c == nil || len(c.MaskRules) == 0 {
 		return nil
 	}
-	return func(body map[string]any) []object.MaskRule { return MaskRulesFor(c, body) }
+	return func(body map[string]any) []mask.Rule { return MaskRulesFor(c, body) }
 }
 
-// kindName selects objects like object.MaskRule. An empty kind selects every object.
+// kindName selects objects like mask.Rule. An empty kind selects every object.
 type kindName struct{ group, kind string }
 
 // kindsOf returns kinds that include every object which the matchers can select. joined is

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
@@ -59,7 +60,7 @@ func TestMaskRulesOfOneObject(t *testing.T) {
 		return fixture.Body(t, "{apiVersion: example.org/v1, kind: Widget, metadata: {name: "+name+", annotations: "+annotations+"}, spec: {size: 1, token: "+token+", list: [{a: b}]}}")
 	}
 	masked := func(before, after map[string]any) (string, string) {
-		m := object.Masker{Rules: append(object.DefaultRules(), MaskRulesFor(c, before, after)...)}
+		m := mask.Masker{Rules: append(mask.DefaultRules(), MaskRulesFor(c, before, after)...)}
 		b, a := m.Pair(before, after)
 		return fields.TextAt(b, "spec", "token"), fields.TextAt(a, "spec", "token")
 	}

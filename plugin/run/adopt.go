@@ -12,6 +12,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
@@ -65,7 +66,7 @@ func (r *writingRun) planAdoption(ctx context.Context, a Adoption) (*Planned, er
 	if err != nil && !errors.Is(err, state.ErrNoHashKey) {
 		return nil, err
 	}
-	p.hasher = object.Hasher{Key: key}
+	p.hasher = mask.Hasher{Key: key}
 	rec, err := p.store.Read(ctx, a.Manifest)
 	if err != nil {
 		return nil, err

@@ -10,7 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -30,7 +30,7 @@ type foundCause struct {
 
 // findCauses updates the causes of the objects that aren't ready.
 func (r *Records) findCauses(ctx context.Context, objects []*ObjectStatus, live map[state.Key]inventory.Found) {
-	finder, now := cause.Finder{Client: r.Client, Masker: object.DefaultMasker()}, r.host.Clock.Now()
+	finder, now := cause.Finder{Client: r.Client, Masker: mask.Default()}, r.host.Clock.Now()
 	if r.Logs {
 		finder.Logs = r.Client.Logs
 	}
@@ -63,7 +63,7 @@ func (r *Records) findCauses(ctx context.Context, objects []*ObjectStatus, live 
 
 // scrubber hides the secret values of all recorded objects that the user may read.
 func (r *Records) scrubber(ctx context.Context) (func(string) string, error) {
-	masker := object.DefaultMasker()
+	masker := mask.Default()
 	var entries []state.Entry
 	for _, ofManifest := range r.secretEntries {
 		entries = append(entries, ofManifest...)

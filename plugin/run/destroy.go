@@ -10,6 +10,7 @@ import (
 
 	"k8s.io/klog/v2"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
@@ -106,7 +107,7 @@ func (p *Prepared) readRecordsToDestroy(ctx context.Context, names []string) err
 	if err != nil { // a deletion compares no values
 		klog.V(2).InfoS("the hash key for Secrets is unknown", "error", err)
 	}
-	p.hasher, p.claimOwners = object.Hasher{Key: key}, map[object.Ref]object.Ref{}
+	p.hasher, p.claimOwners = mask.Hasher{Key: key}, map[object.Ref]object.Ref{}
 	for _, name := range slices.Backward(names) {
 		rec, err := p.store.Read(ctx, name)
 		if err != nil {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -21,7 +21,7 @@ type Host struct {
 	// Notify receives messages for the user.
 	Notify func(Notice)
 	// Hide receives secret values before any message about their objects; may be nil.
-	Hide  func(*object.Secrets)
+	Hide  func(*mask.Secrets)
 	Clock clock.WithTicker
 	// Version is the version of this program. Program is its name on the command line, for commands
 	// in messages.

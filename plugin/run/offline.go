@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
@@ -117,10 +118,10 @@ func (h *Host) Print(ctx context.Context, s *Source, client *cluster.Client, sho
 	var out []map[string]any
 	for _, r := range results {
 		for _, o := range r.Objects {
-			mask := object.DefaultMasker()
-			mask.Secrets = secrets
-			mask.Rules, mask.Show = append(mask.Rules, rules.MaskRulesFor(&built.Rules, o.Body)...), showSecrets
-			out = append(out, mask.One(o.Body))
+			masker := mask.Default()
+			masker.Secrets = secrets
+			masker.Rules, masker.Show = append(masker.Rules, rules.MaskRulesFor(&built.Rules, o.Body)...), showSecrets
+			out = append(out, masker.One(o.Body))
 		}
 	}
 	return out, nil
@@ -145,7 +146,7 @@ func (h *Host) CompareFiles(ctx context.Context, from, to *Source) (*plan.Plan, 
 type compared struct {
 	objects []object.Object
 	rules   rules.Config
-	secrets *object.Secrets
+	secrets *mask.Secrets
 }
 
 func (h *Host) buildForComparison(ctx context.Context, s *Source) (compared, error) {

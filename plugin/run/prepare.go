@@ -9,6 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
@@ -26,7 +27,7 @@ type Prepared struct {
 	results []build.Result
 	records map[string]*state.Record
 	rules   *rules.Config
-	hasher  object.Hasher
+	hasher  mask.Hasher
 	inputs  []plan.Input
 	// recordOnly has the manifests that are planned only from their records, without files.
 	recordOnly []string
@@ -241,7 +242,7 @@ func (p *Prepared) dropUndeclared(ctx context.Context) {
 // values. A cluster without a key isn't an error.
 func (p *Prepared) readHashKey(ctx context.Context) error {
 	key, err := p.store.HashKey(ctx, false)
-	p.hasher = object.Hasher{Key: key, Hide: rules.HiddenBy(p.rules), Secrets: build.SecretsOf(p.results)}
+	p.hasher = mask.Hasher{Key: key, Hide: rules.HiddenBy(p.rules), Secrets: build.SecretsOf(p.results)}
 	if errors.Is(err, state.ErrNoHashKey) || !p.hasHashedValues() {
 		return nil
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
@@ -208,8 +209,8 @@ func (r *writingRun) confirm(ctx context.Context) (except map[object.Ref]bool, e
 }
 
 // masker hides secret values in messages, including those that the rules in the files select.
-func (r *writingRun) masker() object.Masker {
-	m := object.DefaultMasker()
+func (r *writingRun) masker() mask.Masker {
+	m := mask.Default()
 	m.Show = r.ShowSecrets
 	m.Rules = append(m.Rules, rules.MaskRules(r.planned.rules)...)
 	return m

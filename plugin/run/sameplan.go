@@ -3,7 +3,7 @@ package run
 import (
 	"reflect"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
@@ -17,7 +17,7 @@ func sameAsShown(shown, next *plan.Plan) bool {
 // comparableReport is the report of a plan without the fields that are left to the cluster:
 // they may change at any time.
 func comparableReport(p *plan.Plan) *plan.Report {
-	r := p.Report(object.Masker{Show: true})
+	r := p.Report(mask.Masker{Show: true})
 	for i, o := range p.Objects {
 		r.Objects[i].Before, r.Objects[i].After = o.WithoutLeft(r.Objects[i].Before), o.WithoutLeft(r.Objects[i].After)
 		r.Objects[i].Hidden = nil

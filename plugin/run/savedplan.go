@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
@@ -58,10 +58,10 @@ func (p *Planned) savedForm(ctx context.Context, flags map[string][]string, keyF
 	if err != nil {
 		return nil, err
 	}
-	mask := object.DefaultMasker()
-	mask.Secrets = p.hasher.Secrets
-	mask.Rules = append(mask.Rules, rules.MaskRules(p.rules)...)
-	f, err := saved.Make(p.Plan, saved.Digester{Key: key, Masker: mask}, saved.About{
+	masker := mask.Default()
+	masker.Secrets = p.hasher.Secrets
+	masker.Rules = append(masker.Rules, rules.MaskRules(p.rules)...)
+	f, err := saved.Make(p.Plan, saved.Digester{Key: key, Masker: masker}, saved.About{
 		Created: p.host.Clock.Now(), ToolVersion: p.host.Version, ClusterUID: uid, Flags: flags, KeyedBy: from, Hooks: p.hookObjects(), Releases: p.releases(),
 	})
 	if errors.Is(err, saved.ErrNoKey) {
@@ -72,7 +72,7 @@ func (p *Planned) savedForm(ctx context.Context, flags map[string][]string, keyF
 
 // planKey returns the hash key for a saved plan and its source. required is the source to use. If
 // it is nil, the environment is preferred to the cluster.
-func (h *Host) planKey(hasher object.Hasher, required *saved.KeySource) ([]byte, saved.KeySource, error) {
+func (h *Host) planKey(hasher mask.Hasher, required *saved.KeySource) ([]byte, saved.KeySource, error) {
 	secret := h.Getenv(PlanKeyVariable)
 	from := saved.KeyNone
 	switch {

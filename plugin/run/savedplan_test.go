@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 )
 
@@ -30,7 +30,7 @@ func TestPlanKey(t *testing.T) {
 		"the environment's key is missing":      {"", []byte("k"), &environment, environment, PlanKeyVariable},
 	} {
 		h := &Host{Getenv: func(string) string { return c.variable }}
-		key, from, err := h.planKey(object.Hasher{Key: c.hashKey}, c.source)
+		key, from, err := h.planKey(mask.Hasher{Key: c.hashKey}, c.source)
 		if c.fails != "" {
 			require.ErrorContains(t, err, c.fails, name)
 			continue

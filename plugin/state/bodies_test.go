@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -370,7 +371,7 @@ func TestSecretValuesAreNotRecorded(t *testing.T) {
 		"apiVersion": "v1", "kind": "Secret", "metadata": map[string]any{"name": "a", "namespace": "n"},
 		"data": map[string]any{"k": "czNjcmV0"}, "stringData": map[string]any{"l": "s3cret"},
 	}
-	keyed, err := object.Hasher{Key: make([]byte, 32)}.Keyed(plain)
+	keyed, err := mask.Hasher{Key: make([]byte, 32)}.Keyed(plain)
 	require.NoError(t, err)
 	assert.True(t, storable(keyed, nil))
 
@@ -393,8 +394,8 @@ func TestHiddenValuesAreNotRecorded(t *testing.T) {
 		"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": "a", "namespace": "n"},
 		"data": map[string]any{"password": "hunter22", "mode": "fast"},
 	}
-	h := object.Hasher{Key: make([]byte, 32), Hide: func(map[string]any) []object.MaskRule {
-		return []object.MaskRule{{Kind: "ConfigMap", Paths: []object.Path{{"data", "pass*"}}}}
+	h := mask.Hasher{Key: make([]byte, 32), Hide: func(map[string]any) []mask.Rule {
+		return []mask.Rule{{Kind: "ConfigMap", Paths: []object.Path{{"data", "pass*"}}}}
 	}}
 	keyed, err := h.Keyed(plain)
 	require.NoError(t, err)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -45,17 +46,17 @@ type Change struct {
 // key, and leaves out unchanged objects. The objects must have their final namespaces. Damaged
 // entries are never reported as removed. h has the key that HashKey returned, even if it also
 // returned an error. An error of Diff names an object whose hash can't be computed.
-func Diff(rec *Record, built []object.Object, h object.Hasher) ([]Change, error) {
+func Diff(rec *Record, built []object.Object, h mask.Hasher) ([]Change, error) {
 	return diff(rec, built, h, false)
 }
 
 // DiffAlwaysSync is Diff for a manifest whose source is synced on every run. Every built object is
 // AlwaysSync.
-func DiffAlwaysSync(rec *Record, built []object.Object, h object.Hasher) ([]Change, error) {
+func DiffAlwaysSync(rec *Record, built []object.Object, h mask.Hasher) ([]Change, error) {
 	return diff(rec, built, h, true)
 }
 
-func diff(rec *Record, built []object.Object, h object.Hasher, always bool) ([]Change, error) {
+func diff(rec *Record, built []object.Object, h mask.Hasher, always bool) ([]Change, error) {
 	var changes []Change
 	claimed := make([]bool, len(rec.Entries))
 	for _, o := range built {
@@ -84,9 +85,9 @@ func diff(rec *Record, built []object.Object, h object.Hasher, always bool) ([]C
 }
 
 // compare compares one object with its entries.
-func compare(rec *Record, found []int, o object.Object, h object.Hasher) (c Change, differs bool, err error) {
+func compare(rec *Record, found []int, o object.Object, h mask.Hasher) (c Change, differs bool, err error) {
 	c = Change{Key: KeyOf(rec.Manifest, o), Type: Added}
-	if c.Hash, err = h.Content(o.Body); err != nil && !errors.Is(err, object.ErrNoHashKey) {
+	if c.Hash, err = h.Content(o.Body); err != nil && !errors.Is(err, mask.ErrNoHashKey) {
 		return Change{}, false, err
 	}
 	if len(found) == 0 {
@@ -101,7 +102,7 @@ func compare(rec *Record, found []int, o object.Object, h object.Hasher) (c Chan
 		return c, true, nil
 	}
 	same, err := e.Has(o, h)
-	if errors.Is(err, object.ErrNoHashKey) {
+	if errors.Is(err, mask.ErrNoHashKey) {
 		if h.Key == nil { // nil: the key can't be read; empty: the key is known to be lost
 			c.Type = Unknown
 		}
@@ -126,7 +127,7 @@ func nearest(rec *Record, found []int, k Key) int {
 }
 
 // Has reports whether an entry has the content of a built object.
-func (e Entry) Has(o object.Object, h object.Hasher) (bool, error) {
+func (e Entry) Has(o object.Object, h mask.Hasher) (bool, error) {
 	same, err := h.Matches(o.Body, e.ContentHash)
 	if same || err != nil || e.Key.Namespace == o.Namespace() {
 		return same, err

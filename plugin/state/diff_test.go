@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -30,7 +31,7 @@ func build(t *testing.T, text, value string) object.Object {
 }
 
 // recordWith returns a record with the content hash of each object.
-func recordWith(t *testing.T, h object.Hasher, objects ...object.Object) *Record {
+func recordWith(t *testing.T, h mask.Hasher, objects ...object.Object) *Record {
 	t.Helper()
 	var entries []Entry
 	for _, o := range objects {
@@ -55,7 +56,7 @@ func lines(t *testing.T, changes []Change, err error) []string {
 
 func TestDiffTypesAndOrder(t *testing.T) {
 	t.Parallel()
-	h := object.Hasher{Key: testKey}
+	h := mask.Hasher{Key: testKey}
 	same := build(t, "v1 ConfigMap default/same", "1")
 	rec := recordWith(t, h, same,
 		build(t, "v1 ConfigMap default/b-changed", "1"), build(t, "v1 ConfigMap default/a-changed", "1"),
@@ -99,7 +100,7 @@ func TestDiffOrderIsByStateKey(t *testing.T) {
 	t.Parallel()
 	changes, err := Diff(recordOf(), []object.Object{
 		build(t, "v1 ConfigMap a/z", "1"), build(t, "v1 ConfigMap a-b/a", "1"), build(t, "v1 ConfigMap a0/a", "1"),
-	}, object.Hasher{})
+	}, mask.Hasher{})
 	assert.Equal(t, []string{
 		"added m//v1/ConfigMap/a-b/a", "added m//v1/ConfigMap/a/z", "added m//v1/ConfigMap/a0/a",
 	}, lines(t, changes, err))
@@ -107,7 +108,7 @@ func TestDiffOrderIsByStateKey(t *testing.T) {
 
 func TestDiffOfEmptyAndEqual(t *testing.T) {
 	t.Parallel()
-	h := object.Hasher{Key: testKey}
+	h := mask.Hasher{Key: testKey}
 	changes, err := Diff(recordOf(), nil, h)
 	assert.Empty(t, lines(t, changes, err))
 	o := build(t, "v1 Secret default/a", "djE=")
@@ -117,7 +118,7 @@ func TestDiffOfEmptyAndEqual(t *testing.T) {
 
 func TestDiffVersionBumpIsModified(t *testing.T) {
 	t.Parallel()
-	h := object.Hasher{}
+	h := mask.Hasher{}
 	rec := recordWith(t, h, build(t, "policy/v1beta1 PodDisruptionBudget default/a", "1"))
 	changes, err := Diff(rec, []object.Object{build(t, "policy/v1 PodDisruptionBudget default/a", "1")}, h)
 	assert.Equal(t, []string{"modified m/policy/v1/PodDisruptionBudget/default/a"}, lines(t, changes, err))
@@ -128,7 +129,7 @@ func TestDiffVersionBumpIsModified(t *testing.T) {
 // files contain the object, and both are removed otherwise.
 func TestDiffTwoVersionsOfOneObject(t *testing.T) {
 	t.Parallel()
-	h := object.Hasher{}
+	h := mask.Hasher{}
 	old := build(t, "policy/v1beta1 PodDisruptionBudget default/a", "1")
 	now := build(t, "policy/v1 PodDisruptionBudget default/a", "1")
 	rec := recordWith(t, h, old, now)
@@ -144,9 +145,9 @@ func TestDiffUnfinished(t *testing.T) {
 	t.Parallel()
 	o := build(t, "v1 ConfigMap default/a", "1")
 	rec := recordOf(Entry{Key: KeyOf("m", o)})
-	changes, err := Diff(rec, []object.Object{o}, object.Hasher{})
+	changes, err := Diff(rec, []object.Object{o}, mask.Hasher{})
 	assert.Equal(t, []string{"modified m//v1/ConfigMap/default/a"}, lines(t, changes, err))
-	changes, err = Diff(rec, nil, object.Hasher{})
+	changes, err = Diff(rec, nil, mask.Hasher{})
 	assert.Equal(t, []string{"removed m//v1/ConfigMap/default/a"}, lines(t, changes, err))
 }
 
@@ -154,7 +155,7 @@ func TestDiffUnfinished(t *testing.T) {
 // hashes it with them.
 func TestDiffNamespaceOnClusterScoped(t *testing.T) {
 	t.Parallel()
-	h := object.Hasher{}
+	h := mask.Hasher{}
 	stamped := build(t, "rbac.authorization.k8s.io/v1 ClusterRole default/admin", "1")
 	rec := recordWith(t, h, stamped)
 	changes, err := Diff(rec, []object.Object{build(t, "rbac.authorization.k8s.io/v1 ClusterRole admin", "1")}, h)
@@ -171,7 +172,7 @@ func TestDiffNamespaceOnClusterScoped(t *testing.T) {
 // are about the same object, so neither is removed while the files contain it.
 func TestDiffNamespaceOnClusterScopedTwice(t *testing.T) {
 	t.Parallel()
-	h := object.Hasher{}
+	h := mask.Hasher{}
 	bare := build(t, "rbac.authorization.k8s.io/v1 ClusterRole admin", "1")
 	rec := recordWith(t, h, bare, build(t, "rbac.authorization.k8s.io/v1 ClusterRole default/admin", "1"),
 		build(t, "rbac.authorization.k8s.io/v1 ClusterRole other/admin", "1"))
@@ -181,9 +182,9 @@ func TestDiffNamespaceOnClusterScopedTwice(t *testing.T) {
 
 func TestDiffSecretsByKey(t *testing.T) {
 	t.Parallel()
-	known := object.Hasher{Key: testKey}
+	known := mask.Hasher{Key: testKey}
 	o := build(t, "v1 Secret default/a", "djE=")
-	plain, err := known.Plain(o.Body)
+	plain, err := object.Hash(o.Body)
 	require.NoError(t, err)
 	ours := recordWith(t, known, o)
 	originals := recordOf(Entry{Key: KeyOf("m", o), ContentHash: plain})
@@ -204,11 +205,11 @@ func TestDiffSecretsByKey(t *testing.T) {
 		"original tool, key known": {originals, o, testKey, nil},
 		"original tool, key lost":  {originals, o, []byte{}, nil},
 	} {
-		changes, err := Diff(c.rec, []object.Object{c.built}, object.Hasher{Key: c.key})
+		changes, err := Diff(c.rec, []object.Object{c.built}, mask.Hasher{Key: c.key})
 		assert.Equal(t, c.want, lines(t, changes, err), name)
 	}
 
-	changes, err := Diff(recordOf(), []object.Object{o}, object.Hasher{})
+	changes, err := Diff(recordOf(), []object.Object{o}, mask.Hasher{})
 	assert.Equal(t, []string{"added m//v1/Secret/default/a"}, lines(t, changes, err))
 	assert.Empty(t, changes[0].Hash, "without the key there is no hash, so values can't be guessed")
 }
@@ -216,8 +217,8 @@ func TestDiffSecretsByKey(t *testing.T) {
 func TestDiffUnknownComesLast(t *testing.T) {
 	t.Parallel()
 	secret := build(t, "v1 Secret default/a", "djE=")
-	rec := recordWith(t, object.Hasher{Key: testKey}, secret, build(t, "v1 ConfigMap default/z", "1"))
-	changes, err := Diff(rec, []object.Object{secret}, object.Hasher{})
+	rec := recordWith(t, mask.Hasher{Key: testKey}, secret, build(t, "v1 ConfigMap default/z", "1"))
+	changes, err := Diff(rec, []object.Object{secret}, mask.Hasher{})
 	assert.Equal(t, []string{"removed m//v1/ConfigMap/default/z", "unknown m//v1/Secret/default/a"}, lines(t, changes, err))
 }
 
@@ -230,7 +231,7 @@ func TestDiffDamaged(t *testing.T) {
 	}
 	rec, err := newStore(f).Read(t.Context(), "m")
 	require.NoError(t, err)
-	changes, err := Diff(rec, []object.Object{build(t, "v1 ConfigMap default/ghost", "1")}, object.Hasher{})
+	changes, err := Diff(rec, []object.Object{build(t, "v1 ConfigMap default/ghost", "1")}, mask.Hasher{})
 	assert.Equal(t, []string{
 		"modified m//v1/ConfigMap/default/ghost", "removed m//v1/ConfigMap/default/good", "removed m//v1/ConfigMap/default/unfinished",
 	}, lines(t, changes, err))
@@ -240,7 +241,7 @@ func TestDiffFailsIfAnObjectCannotBeHashed(t *testing.T) {
 	t.Parallel()
 	o := build(t, "v1 ConfigMap default/a", "1")
 	o.Body["number"] = json.Number("1e999")
-	_, err := Diff(recordOf(), []object.Object{o}, object.Hasher{})
+	_, err := Diff(recordOf(), []object.Object{o}, mask.Hasher{})
 	require.ErrorContains(t, err, "ConfigMap default/a")
 	assert.NotContains(t, err.Error(), "1e999")
 }
@@ -248,7 +249,7 @@ func TestDiffFailsIfAnObjectCannotBeHashed(t *testing.T) {
 // After the changes of a diff are applied in any order, the next diff is empty.
 func TestDiffConverges(t *testing.T) {
 	t.Parallel()
-	h := object.Hasher{Key: testKey}
+	h := mask.Hasher{Key: testKey}
 	for seed := range uint64(30) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		some := func(version string) []object.Object {

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 )
 
 // AnnotationHiddenValues lists the entries with hidden values, as short hashes of their state keys.
@@ -25,17 +25,17 @@ const (
 )
 
 // HiddenPaths returns the rules that select the values of Hidden in any version of the object.
-func (e Entry) HiddenPaths() []object.MaskRule {
+func (e Entry) HiddenPaths() []mask.Rule {
 	if len(e.Hidden) == 0 {
 		return nil // the common case, which needs no body
 	}
-	return object.HidePaths(e.Key.Ref(), object.AnchorPaths(e.LastApplied(), e.Hidden))
+	return mask.HidePaths(e.Key.Ref(), mask.AnchorPaths(e.LastApplied(), e.Hidden))
 }
 
 // MaskRules returns the rules for showing the live object of an entry.
-func (e Entry) MaskRules() []object.MaskRule {
+func (e Entry) MaskRules() []mask.Rule {
 	if e.Secrecy == HiddenUnread {
-		return object.HideValues(e.Key.Ref())
+		return mask.HideValues(e.Key.Ref())
 	}
 	return e.HiddenPaths()
 }

@@ -19,6 +19,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -333,7 +334,7 @@ func TestLiveStaleVersionInTheRecord(t *testing.T) {
 	assert.Empty(t, rec.Damaged)
 	_, ok := rec.Find(object.Ref{Group: "policy", Kind: "PodDisruptionBudget", Namespace: "default", Name: "ancient"})
 	assert.True(t, ok)
-	changes, err := Diff(rec, []object.Object{build(t, "policy/v1 PodDisruptionBudget default/ancient", "1")}, object.Hasher{})
+	changes, err := Diff(rec, []object.Object{build(t, "policy/v1 PodDisruptionBudget default/ancient", "1")}, mask.Hasher{})
 	require.NoError(t, err)
 	assert.Equal(t, Modified, changes[0].Type)
 }

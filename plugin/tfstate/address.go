@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -45,7 +46,7 @@ func find(state map[string]any, address string) (value any, sensitive bool, err 
 			value = append(object.Path{"attributes"}, path...).In(instance)
 			// Older states don't mark the attributes that a provider declares as sensitive.
 			sensitive = strings.Contains(JSON(instance["sensitive_attributes"]), `"value":`+JSON(path[0])) ||
-				object.SoundsSecret(strings.Join(path, ".")) || isSecretAttribute(resource["type"], path[0])
+				mask.SoundsSecret(strings.Join(path, ".")) || isSecretAttribute(resource["type"], path[0])
 		}
 	}
 	if value == nil {

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -69,13 +70,13 @@ func (s *States) Lookup(ctx context.Context, name, address string) (any, error) 
 }
 
 // Secrets returns the sensitive values that have been looked up.
-func (s *States) Secrets() *object.Secrets {
+func (s *States) Secrets() *mask.Secrets {
 	if s == nil {
 		return nil
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return object.NewSecrets(s.sensitive...)
+	return mask.NewSecrets(s.sensitive...)
 }
 
 func (s *States) load(ctx context.Context, from Source) (state map[string]any, err error) {

@@ -41,7 +41,7 @@
 //     pass an int64.
 //   - An error names the chart, the template and the line. Errors of this package never
 //     contain values of the release, but a template may put values into its own
-//     messages (fail, required). Callers that pass secrets use object.Scrub on errors.
+//     messages (fail, required). Callers that pass secrets use mask.Scrub on errors.
 //   - Keys of values such as y and off stay text. Helm's parser makes booleans of them.
 //   - Faults that Helm ignores silently are an [object.Warning]: an unknown hook, a
 //     weight that isn't a number, a value that can't replace a map, and a duplicate

@@ -27,7 +27,7 @@ type File struct {
 	// CreateNamespace says whether helmfile creates the namespaces of releases.
 	CreateNamespace bool
 	Warnings        []strictyaml.Finding
-	// Secrets is the body of a Secret with the secret values, for object.Scrub.
+	// Secrets is the body of a Secret with the secret values, for mask.Scrub.
 	// Messages about this file must not contain them.
 	Secrets map[string]any
 	// Hidden are values that must be masked in every object that contains them.

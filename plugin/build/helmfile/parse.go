@@ -8,6 +8,7 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
 )
@@ -44,7 +45,7 @@ func Parse(text []byte, path string, o Options) (*File, error) {
 		func(r config.Reader, root *yaml.Node) { parser{r, f}.root(root) })
 	if err != nil {
 		// A template can put any value into its own error message.
-		return nil, &UnreadableError{object.Scrub(err.Error(), f.Secrets)}
+		return nil, &UnreadableError{mask.Scrub(err.Error(), f.Secrets)}
 	}
 	f.Warnings = warnings
 	return f, nil

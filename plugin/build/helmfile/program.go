@@ -15,7 +15,7 @@ import (
 	"github.com/Masterminds/semver/v3"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 )
 
 // firstWithPostRenderer is the first helmfile that runs a post-renderer when Helm 3 writes files.
@@ -117,7 +117,7 @@ func (p Program) runOnFile(ctx context.Context, in *inputs, command string, flag
 		return nil, fmt.Errorf("helmfile failed, and its message is hidden because it may quote fetched secrets. To read it, run: helmfile %s",
 			strings.Join(args[:3], " "))
 	case err != nil:
-		return nil, errors.New(object.Scrub(err.Error(), p.Vars.secrets()))
+		return nil, errors.New(mask.Scrub(err.Error(), p.Vars.secrets()))
 	}
 	return out, nil
 }

@@ -8,7 +8,7 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
 )
 
@@ -38,7 +38,7 @@ func (v Var) Secret() bool { return v.Static == nil }
 // This applies to all values from 1Password, and to environment variables whose name
 // suggests a secret.
 func (v Var) Hidden() bool {
-	return v.OnePassword != nil || v.Env != "" && (object.SoundsSecret(v.Env) || object.SoundsSecret(v.Name))
+	return v.OnePassword != nil || v.Env != "" && (mask.SoundsSecret(v.Env) || mask.SoundsSecret(v.Name))
 }
 
 // Placeholder replaces the value when 1Password isn't read. It is a word that is valid
@@ -78,7 +78,7 @@ func (v Values) Get(name string) (any, bool) {
 	return value, ok
 }
 
-// secrets returns the secret values as the body of a Secret, the form that object.Scrub
+// secrets returns the secret values as the body of a Secret, the form that mask.Scrub
 // expects.
 func (v Values) secrets() map[string]any {
 	return map[string]any{"apiVersion": "v1", "kind": "Secret", "stringData": v.secret}

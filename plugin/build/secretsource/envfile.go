@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -40,7 +41,7 @@ func (e envFile) Fetch(ctx context.Context, _ Source) (Fields, error) {
 		fields.Doubtful[m[1]] = fmt.Sprintf("%s: the text after # is part of the value of %s: move the comment to its own line, or quote the value", e.path, m[1])
 	}
 	for name := range values {
-		if !object.SoundsSecret(name) && !slices.Contains(encrypted, values[name]) {
+		if !mask.SoundsSecret(name) && !slices.Contains(encrypted, values[name]) {
 			fields.Open = append(fields.Open, name)
 		}
 	}

@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/sync/singleflight"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 )
 
 // onePassword reads items with 1Password's command op. It is safe for concurrent use
@@ -41,7 +41,7 @@ type opField struct {
 // open reports whether 1Password displays the field's value without concealing it.
 func (f opField) open() bool {
 	concealed := f.Type == "" || f.Type == "CONCEALED" || f.Type == "OTP" || f.Type == "CREDIT_CARD_NUMBER" || f.Type == "SSHKEY"
-	return !concealed && !object.SoundsSecret(f.ID) && !object.SoundsSecret(f.Label)
+	return !concealed && !mask.SoundsSecret(f.ID) && !mask.SoundsSecret(f.Label)
 }
 
 // Check implements Provider.

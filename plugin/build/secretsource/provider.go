@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 )
 
 // Provider reads the fields of items.
@@ -114,7 +114,7 @@ func (p *Providers) Resolve(ctx context.Context, s *Secret) (values Values, conc
 			if text := fields.Doubtful[item.Field]; text != "" && p.Warn != nil {
 				p.Warn(text)
 			}
-			if !slices.Contains(fields.Open, item.Field) || object.SoundsSecret(item.MapTo) {
+			if !slices.Contains(fields.Open, item.Field) || mask.SoundsSecret(item.MapTo) {
 				concealed = append(concealed, fields.Values[item.Field])
 			}
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
 )
@@ -51,7 +52,7 @@ func (o *platformOptions) request(env *Env, of *packageOptions) (render.Request,
 }
 
 // shownObjects returns masked copies of the objects.
-func shownObjects(objects []object.Object, m object.Masker, secrets []map[string]any) []object.Object {
+func shownObjects(objects []object.Object, m mask.Masker, secrets []map[string]any) []object.Object {
 	shown := make([]object.Object, len(objects))
 	for i, o := range objects {
 		shown[i] = object.Object{Body: m.ScrubBody(m.One(o.Body), secrets...), Origin: o.Origin}

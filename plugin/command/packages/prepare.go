@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
@@ -45,8 +45,8 @@ func (o *inputOptions) addSettingsFlag(cmd *cobra.Command) {
 	_ = cmd.MarkFlagFilename("settings", "yaml", "yml", "json") // only fails if the flag doesn't exist
 }
 
-func (o *inputOptions) masker() object.Masker {
-	m := object.DefaultMasker()
+func (o *inputOptions) masker() mask.Masker {
+	m := mask.Default()
 	m.Show = o.showSecrets
 	return m
 }

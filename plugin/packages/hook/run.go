@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/process"
@@ -81,7 +81,7 @@ type Result struct {
 	// Stdout and Stderr are the output of the hook, without values of Secrets.
 	Stdout, Stderr string
 	Took           time.Duration
-	// Secrets are all secrets that the hook received or wrote, as bodies for object.Scrub.
+	// Secrets are all secrets that the hook received or wrote, as bodies for mask.Scrub.
 	Secrets []map[string]any
 	// Dir was the directory with the files of the run.
 	Dir string
@@ -117,8 +117,8 @@ func (r *Runner) Run(ctx context.Context, q Request) (result Result, err error) 
 	secrets := q.secrets(input, got)
 	q.emit(lines, secrets, false)
 	result.Took, result.Secrets, result.Dir, result.input = ran.Took, secrets, f.dir, input
-	result.Stdout = object.Scrub(string(ran.Stdout.Bytes()), secrets...)
-	result.Stderr = object.Scrub(string(ran.Stderr.Bytes()), secrets...)
+	result.Stdout = mask.Scrub(string(ran.Stdout.Bytes()), secrets...)
+	result.Stderr = mask.Scrub(string(ran.Stderr.Bytes()), secrets...)
 	var exit *process.ExitError
 	switch {
 	case errors.As(runErr, &exit):
@@ -176,7 +176,7 @@ func (q Request) emit(lines *stream, secrets []map[string]any, early bool) {
 	if q.Output == nil {
 		return
 	}
-	for _, line := range lines.take(object.DefaultMasker().Scrubber(secrets...), early) {
+	for _, line := range lines.take(mask.Default().Scrubber(secrets...), early) {
 		q.Output(line)
 	}
 }
@@ -239,7 +239,7 @@ func (r *Runner) programFailure(q Request, err error, ran process.Result, secret
 	if q.Hook.Kind == Batch {
 		text = cmp.Or(sdkMessage(ran.Stderr.Last(1, len(ran.Stderr.Head)+len(ran.Stderr.Tail))), text)
 	}
-	failure.Stderr = object.Scrub(text, secrets...)
+	failure.Stderr = mask.Scrub(text, secrets...)
 	return failure
 }
 

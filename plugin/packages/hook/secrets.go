@@ -1,12 +1,12 @@
 package hook
 
 import (
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/snapshot"
 )
 
-// secrets lists the content of Secrets that the hook received, as bodies for object.Scrub. It
+// secrets lists the content of Secrets that the hook received, as bodies for mask.Scrub. It
 // is needed because hooks may log their input.
 func (c *contexts) secrets() []map[string]any {
 	var bodies []map[string]any
@@ -32,7 +32,7 @@ func (c *contexts) ofSecrets(name string) bool {
 // appendSecrets adds the secret content of an entry. The whole result of a filter on a Secret
 // counts as secret.
 func appendSecrets(bodies []map[string]any, e snapshot.Entry, secret bool) []map[string]any {
-	masked := e.Object != nil && object.DefaultMasker().Masked(e.Object)
+	masked := e.Object != nil && mask.Default().Masked(e.Object)
 	if masked {
 		bodies = append(bodies, e.Object)
 	}

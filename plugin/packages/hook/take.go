@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
 )
@@ -93,7 +94,7 @@ type OperationError struct {
 // Error names the operation, the object and the cause. It removes the values of Secrets in the
 // operation, because servers quote requests in their answers.
 func (e *OperationError) Error() string {
-	return e.Operation.String() + ": " + object.ScrubAnswer(e.Err.Error(), output.Bodies([]output.Operation{e.Operation})...)
+	return e.Operation.String() + ": " + mask.ScrubAnswer(e.Err.Error(), output.Bodies([]output.Operation{e.Operation})...)
 }
 
 func (e *OperationError) Unwrap() error { return e.Err }

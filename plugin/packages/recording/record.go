@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
@@ -30,8 +30,8 @@ type Run struct {
 
 // Record returns the run without its secrets.
 func (r Run) Record() report.RecordedRun {
-	scrub := object.DefaultMasker().Scrubber(r.Result.Secrets...)
-	mask := func(values map[string]any) map[string]any { return object.MapTexts(r.Schemas.Mask(values), scrub) }
+	scrub := mask.Default().Scrubber(r.Result.Secrets...)
+	masker := func(values map[string]any) map[string]any { return mask.MapTexts(r.Schemas.Mask(values), scrub) }
 	result := report.RunResult{ExitCode: exitCode(r.Err), Stdout: r.tail(r.Result.Stdout), Stderr: r.tail(r.Result.Stderr)}
 	var failed *hook.Error
 	if errors.As(r.Err, &failed) {
@@ -40,37 +40,37 @@ func (r Run) Record() report.RecordedRun {
 		result.Error = scrub(r.Err.Error())
 	}
 	if after, err := r.Result.Patch.Apply(r.Request.Values); err == nil && !r.Result.Patch.Empty() { // r.Err has the error
-		result.Values = report.ValueChanges(r.Request.Values, after, mask)
+		result.Values = report.ValueChanges(r.Request.Values, after, masker)
 	}
 	for _, o := range r.Result.Operations {
-		result.Operations = append(result.Operations, object.MapTexts(operation(o), scrub))
+		result.Operations = append(result.Operations, mask.MapTexts(operation(o), scrub))
 	}
 	return report.RecordedRun{
 		Hook: r.Request.Hook.ID, Binding: hook.Doing(r.Request.Triggers), Took: r.Result.Took.Round(time.Millisecond).String(),
-		Input: r.input(scrub, mask), Result: result,
+		Input: r.input(scrub, masker), Result: result,
 	}
 }
 
-func (r Run) input(scrub func(string) string, mask func(map[string]any) map[string]any) *report.RunInput {
+func (r Run) input(scrub func(string) string, masker func(map[string]any) map[string]any) *report.RunInput {
 	s, in := &standIns{}, &report.RunInput{}
 	in.Contexts = r.Result.Contexts(mostInput, func(binding string, fields map[string]any, ofSecret bool) map[string]any {
 		masked := map[string]any{}
 		if body, ok := fields["object"].(map[string]any); ok {
-			masked["object"] = object.DefaultMasker().One(body)
+			masked["object"] = mask.Default().One(body)
 		}
 		if result, ok := fields["filterResult"]; ok && ofSecret {
 			masked["filterResult"] = hideAll(result)
 		} else if ok {
 			masked["filterResult"] = result
 		}
-		out, _ := s.replace(fields, object.MapTexts(masked, scrub), "snapshots."+binding+"[]", ofSecret).(map[string]any)
+		out, _ := s.replace(fields, mask.MapTexts(masked, scrub), "snapshots."+binding+"[]", ofSecret).(map[string]any)
 		return out
 	})
 	if in.Contexts == nil {
 		return nil
 	}
-	in.Settings, _ = s.replace(r.Request.Settings, mask(r.Request.Settings), "settings", false).(map[string]any)
-	in.Values, _ = s.replace(r.Request.Values, mask(r.Request.Values), "values", false).(map[string]any)
+	in.Settings, _ = s.replace(r.Request.Settings, masker(r.Request.Settings), "settings", false).(map[string]any)
+	in.Values, _ = s.replace(r.Request.Values, masker(r.Request.Values), "values", false).(map[string]any)
 	slices.Sort(s.paths)
 	in.StandIns = slices.Compact(s.paths)
 	return in
@@ -81,7 +81,7 @@ func operation(o output.Operation) map[string]any {
 	fields := map[string]any{"operation": string(o.Verb) + " " + o.Ref().String()}
 	switch {
 	case o.Object != nil:
-		fields["object"] = object.DefaultMasker().One(o.Object)
+		fields["object"] = mask.Default().One(o.Object)
 	case output.IsSecret(o.Kind):
 	case o.MergePatch != nil:
 		fields["mergePatch"] = o.MergePatch

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -44,7 +45,7 @@ func (s *Service) entries(ctx context.Context, id identity, revisions []*Revisio
 				e.Order = len(order)
 			} else {
 				e.Order = before.Order
-				if same, err := (object.Hasher{}).Matches(o.Body, before.ContentHash); err == nil && same {
+				if same, err := (mask.Hasher{}).Matches(o.Body, before.ContentHash); err == nil && same {
 					continue // a later revision has the same content
 				}
 			}
@@ -67,7 +68,7 @@ func entryOf(id identity, o object.Object, confirmed bool) (known, string) {
 	}
 	e := known{Entry: state.Entry{Key: state.KeyOf(id.name, o)}, protected: rules.Protected()}
 	if confirmed {
-		if hash, err := (object.Hasher{}).Plain(o.Body); err == nil {
+		if hash, err := object.Hash(o.Body); err == nil {
 			e.ContentHash, e.Body = hash, object.FoldStringData(o.Body)
 		}
 	}

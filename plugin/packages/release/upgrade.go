@@ -10,6 +10,7 @@ import (
 
 	"helm.sh/helm/v4/pkg/release/common"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/drift"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
@@ -254,7 +255,7 @@ func (u *upgrade) perform(ctx context.Context, stages []*stage) error {
 	err = errors.Join(failed, u.conclude(after, revision, failed))
 	u.outcome.Tracking = run.tracking.end(err == nil)
 	if run.tracking.panicked != nil {
-		u.outcome.Warnings = append(u.outcome.Warnings, fmt.Sprintf("the progress listener panicked and got no further reports: %s", object.PanicText(run.tracking.panicked)))
+		u.outcome.Warnings = append(u.outcome.Warnings, fmt.Sprintf("the progress listener panicked and got no further reports: %s", mask.PanicText(run.tracking.panicked)))
 	}
 	return err
 }

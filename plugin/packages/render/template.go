@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 )
 
@@ -139,17 +139,17 @@ func scrubbed(err error, r Request) error {
 	case errors.As(err, &template):
 		return &chart.TemplateError{
 			File: template.File, Line: template.Line, Column: template.Column,
-			Text: object.Scrub(r.Registry.withoutConfig(template.Text), secret), Callers: template.Callers,
+			Text: mask.Scrub(r.Registry.withoutConfig(template.Text), secret), Callers: template.Callers,
 		}
 	}
-	text := object.Scrub(r.Registry.withoutConfig(err.Error()), secret)
+	text := mask.Scrub(r.Registry.withoutConfig(err.Error()), secret)
 	if text == err.Error() {
 		return err
 	}
 	return errors.New(text)
 }
 
-// secretBody wraps values in a Secret, because object.Scrub takes Secrets.
+// secretBody wraps values in a Secret, because mask.Scrub takes Secrets.
 func secretBody(values []any) map[string]any {
 	data := map[string]any{}
 	var add func(any)

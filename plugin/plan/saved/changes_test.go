@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -126,7 +126,7 @@ func TestChangedHooksInvalidateThePlan(t *testing.T) {
 	with := func(text string, key []byte) (*File, error) {
 		a := about()
 		a.Hooks = []map[string]any{load(t, text)[0].Body}
-		return Make(p, Digester{Key: key, Masker: object.DefaultMasker()}, a)
+		return Make(p, Digester{Key: key, Masker: mask.Default()}, a)
 	}
 	one, err := with(settings, nil)
 	require.NoError(t, err)

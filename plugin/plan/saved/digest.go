@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -19,7 +20,7 @@ type Digester struct {
 	// Key is the key of the digests, see NewKey. If it is empty, they are plain hashes.
 	Key []byte
 	// Masker defines which values are secret. It hides them even if its Show is set.
-	Masker object.Masker
+	Masker mask.Masker
 }
 
 // NewKey derives a key from a secret. Other hashes with this secret use another key, so a saved
@@ -57,7 +58,7 @@ func (d Digester) secret(body map[string]any) bool {
 	if len(body) == 0 {
 		return false
 	}
-	mask := d.Masker
-	mask.Show = false
-	return mask.Masked(body) || !object.Equal(mask.One(body), body)
+	masker := d.Masker
+	masker.Show = false
+	return masker.Masked(body) || !object.Equal(masker.One(body), body)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -52,7 +53,7 @@ func planned(t *testing.T, files, live []string) *plan.Plan {
 
 func made(t *testing.T, p *plan.Plan, key []byte) *File {
 	t.Helper()
-	f, err := Make(p, Digester{Key: key, Masker: object.DefaultMasker()}, about())
+	f, err := Make(p, Digester{Key: key, Masker: mask.Default()}, about())
 	require.NoError(t, err)
 	return f
 }

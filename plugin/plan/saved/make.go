@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
@@ -26,14 +26,14 @@ type About struct {
 // Make returns a saved plan. It returns ErrNoKey with the name of the object if there is no key for
 // secret values.
 func Make(p *plan.Plan, d Digester, about About) (*File, error) {
-	mask := d.Masker
-	mask.Show = false
+	masker := d.Masker
+	masker.Show = false
 	f := &File{
 		APIVersion: plan.APIVersion, Kind: Kind, Created: about.Created.UTC().Truncate(time.Second),
 		ToolVersion: about.ToolVersion, Flags: about.Flags, KeyedBy: about.KeyedBy, Releases: about.Releases,
 		Cluster:   ClusterOf(p, about.ClusterUID),
 		Manifests: []Manifest{}, Objects: []Object{},
-		Report: p.Report(mask),
+		Report: p.Report(masker),
 	}
 	if len(about.Hooks) > 0 {
 		parts := make([]any, len(about.Hooks))
@@ -49,7 +49,7 @@ func Make(p *plan.Plan, d Digester, about About) (*File, error) {
 		f.Manifests = append(f.Manifests, manifest(m))
 	}
 	// This report has secret values. It is only used for the digests.
-	open := p.Report(object.Masker{Show: true})
+	open := p.Report(mask.Masker{Show: true})
 	for i, o := range p.Objects {
 		bound, err := bind(o, open.Objects[i], d)
 		if err != nil {

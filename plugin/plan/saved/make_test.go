@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
@@ -26,9 +26,9 @@ func TestNoSecretIsInTheFile(t *testing.T) {
 
 // --show-secrets only affects the terminal. The file is always masked.
 func TestShowSecretsDoesNotReachTheFile(t *testing.T) {
-	mask := object.DefaultMasker()
-	mask.Show = true
-	f, err := Make(planned(t, []string{login}, nil), Digester{Key: []byte("k"), Masker: mask}, about())
+	masker := mask.Default()
+	masker.Show = true
+	f, err := Make(planned(t, []string{login}, nil), Digester{Key: []byte("k"), Masker: masker}, about())
 	require.NoError(t, err)
 	data, err := json.Marshal(f)
 	require.NoError(t, err)
@@ -43,7 +43,7 @@ func TestWithoutAKeySecretsCannotBeSaved(t *testing.T) {
 			annotations: {kubectl.kubernetes.io/last-applied-configuration: "{}"}}}`,
 		"an object that declares itself sensitive": "{apiVersion: v1, kind: ConfigMap, metadata: {name: s, namespace: x, annotations: {werf.io/sensitive: \"true\"}}, data: {a: b}}",
 	} {
-		_, err := Make(planned(t, []string{settings, text}, nil), Digester{Masker: object.DefaultMasker()}, about())
+		_, err := Make(planned(t, []string{settings, text}, nil), Digester{Masker: mask.Default()}, about())
 		require.ErrorIs(t, err, ErrNoKey, name)
 		assert.Contains(t, err.Error(), "x/s", name)
 	}
@@ -53,7 +53,7 @@ func TestWithoutAKeySecretsCannotBeSaved(t *testing.T) {
 
 // A key is also necessary if only the live object is secret, since the file has a digest of it.
 func TestWithoutAKeyLiveSecretsCannotBeSaved(t *testing.T) {
-	_, err := Make(planned(t, []string{settings}, []string{settings, login}), Digester{Masker: object.DefaultMasker()}, about())
+	_, err := Make(planned(t, []string{settings}, []string{settings, login}), Digester{Masker: mask.Default()}, about())
 	require.ErrorIs(t, err, ErrNoKey)
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -142,7 +143,7 @@ func (h *hook) discard(ctx context.Context, policy chart.DeletePolicy) error {
 
 // explain names the hook in an error, and hides the values of a Secret.
 func (h *hook) explain(err error) error {
-	if text := object.ScrubAnswer(err.Error(), h.Object.Body); text != err.Error() {
+	if text := mask.ScrubAnswer(err.Error(), h.Object.Body); text != err.Error() {
 		err = errors.New(text)
 	}
 	return fmt.Errorf("hook %s of release %s: %s %s: %w", h.event, h.release, h.Object.GVK().Kind, h.Object.Name(), err)

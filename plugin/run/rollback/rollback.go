@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -19,7 +20,7 @@ type Run struct {
 	// Before has the records from before the run, by manifest.
 	Before map[string]*state.Record
 	// Hasher has the key for the hashes in the records.
-	Hasher object.Hasher
+	Hasher mask.Hasher
 }
 
 // Lost is a change that can't be rolled back.

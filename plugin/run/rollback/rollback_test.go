@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"sigs.k8s.io/yaml"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
@@ -23,13 +24,13 @@ func body(t *testing.T, text string) map[string]any {
 // world is a run with one manifest, and its record from before the run.
 type world struct {
 	t   *testing.T
-	h   object.Hasher
+	h   mask.Hasher
 	run Run
 }
 
 func newWorld(t *testing.T) *world {
 	t.Helper()
-	h := object.Hasher{Key: make([]byte, 32)}
+	h := mask.Hasher{Key: make([]byte, 32)}
 	return &world{t: t, h: h, run: Run{
 		Plan:    &plan.Plan{Manifests: []plan.Manifest{{Name: "m"}}},
 		Written: map[object.Ref]bool{}, Hasher: h,

@@ -4,13 +4,14 @@ import (
 	"encoding/base64"
 	"unicode/utf8"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // revealSecret replaces the hashes in a recorded Secret by values from other versions of it with
 // the same hash. It keeps data and stringData separate, so that the content hash of the object
 // doesn't change.
-func revealSecret(h object.Hasher, recorded map[string]any, from ...map[string]any) map[string]any {
+func revealSecret(h mask.Hasher, recorded map[string]any, from ...map[string]any) map[string]any {
 	if recorded["kind"] != "Secret" || recorded["apiVersion"] != "v1" {
 		return recorded
 	}
@@ -63,5 +64,5 @@ func holdsHash(value any) bool {
 			}
 		}
 	}
-	return object.IsKeyed(value)
+	return mask.IsKeyed(value)
 }

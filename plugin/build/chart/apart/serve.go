@@ -7,7 +7,7 @@ import (
 	"io"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 )
 
 // Serve reads orders from in, renders them, and writes the results to out. It returns
@@ -66,7 +66,7 @@ func (s *server) work() error {
 func (s *server) render(frame []byte) (said reply) {
 	defer func() {
 		if cause := recover(); cause != nil {
-			said = reply{Failure: &failure{Text: "the template engine panicked: " + object.PanicText(cause)}}
+			said = reply{Failure: &failure{Text: "the template engine panicked: " + mask.PanicText(cause)}}
 		}
 	}()
 	var o order

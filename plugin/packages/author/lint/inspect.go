@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
@@ -47,7 +48,7 @@ func Inspect(ctx context.Context, b *bundle.Bundle, in Inspection) (*report.Find
 	}
 	i.found = append(i.found, Check(i.looked)...)
 	for n := range i.found {
-		i.found[n].Text = object.DefaultMasker().Scrub(i.found[n].Text, i.secrets...)
+		i.found[n].Text = mask.Default().Scrub(i.found[n].Text, i.secrets...)
 	}
 	return report.NewFindings(b.Definition.Name, i.found), nil
 }

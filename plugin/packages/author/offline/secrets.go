@@ -1,15 +1,15 @@
 package offline
 
 import (
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
 )
 
 // Secrets lists the secret content of the current objects and of recorded snapshots, as bodies
-// for object.Scrub.
+// for mask.Scrub.
 func (c *Cluster) Secrets() []map[string]any {
 	var bodies []map[string]any
-	masker := object.DefaultMasker()
+	masker := mask.Default()
 	for _, body := range c.Objects() {
 		if masker.Masked(body) {
 			bodies = append(bodies, body)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/offline"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
@@ -33,7 +34,7 @@ type Hooks struct {
 	// CheckValues validates values after a patch. Nil accepts all values.
 	CheckValues func(values map[string]any) error
 	// Masker masks secrets in the result.
-	Masker object.Masker
+	Masker mask.Masker
 	// Output receives the lines of hooks while they run. It may be nil.
 	Output func(hook string) func(hook.Line)
 
@@ -125,7 +126,7 @@ func (t *Hooks) one(ctx context.Context, call hook.Pending) report.HookRun {
 		run.Error = t.Masker.Scrub(text(err), secrets...)
 	}
 	if !object.Equal(before, t.Values) {
-		run.ValuesBefore, run.ValuesAfter = object.MaskChange(before, t.Values, func(values map[string]any) map[string]any {
+		run.ValuesBefore, run.ValuesAfter = mask.Change(before, t.Values, func(values map[string]any) map[string]any {
 			return t.shown(values, secrets)
 		})
 	}
@@ -153,7 +154,7 @@ func (t *Hooks) changes(steps []offline.Step, secrets []map[string]any) []report
 		}
 		if s.Before == nil || s.After == nil || !object.Equal(s.Before, s.After) {
 			before, after := t.Masker.Pair(s.Before, s.After)
-			c.Before, c.After = object.MaskChange(before, after, func(body map[string]any) map[string]any {
+			c.Before, c.After = mask.Change(before, after, func(body map[string]any) map[string]any {
 				return t.Masker.ScrubBody(body, secrets...)
 			})
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/offline"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
@@ -26,7 +27,7 @@ func hooks(t *testing.T, set *hook.Set, objects string, values map[string]any) *
 	t.Helper()
 	cluster, err := offline.Load(t.Context(), set, []byte(objects), "objects.yaml", "default")
 	require.NoError(t, err)
-	return &Hooks{Package: "x", Runner: runner(t), Cluster: cluster, Values: values, Masker: object.DefaultMasker()}
+	return &Hooks{Package: "x", Runner: runner(t), Cluster: cluster, Values: values, Masker: mask.Default()}
 }
 
 // bundleOf creates and loads a bundle of shell hooks. hooks maps names to configurations and

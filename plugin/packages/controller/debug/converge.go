@@ -3,6 +3,7 @@ package debug
 import (
 	"context"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/schedule"
@@ -50,7 +51,7 @@ func maskByName(value any) {
 	switch v := value.(type) {
 	case map[string]any:
 		for key, item := range v {
-			if maskByName(item); object.SoundsSecret(key) {
+			if maskByName(item); mask.SoundsSecret(key) {
 				v[key] = schema.Masked
 			}
 		}

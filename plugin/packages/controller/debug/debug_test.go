@@ -20,6 +20,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/journal"
@@ -232,7 +233,7 @@ func TestResponsesMatchDeckhouseFormat(t *testing.T) {
   demo.shop/main:
     length: 0
     tasks: []
-`, strings.ReplaceAll(get(t, "queues/dump?name=demo.shop", "yaml", ""), object.Scrub(secret, output.SecretOf([]any{secret})), "<value not shown>"))
+`, strings.ReplaceAll(get(t, "queues/dump?name=demo.shop", "yaml", ""), mask.Scrub(secret, output.SecretOf([]any{secret})), "<value not shown>"))
 	assert.JSONEq(t, `{"requirements":{"demo.shop":{"kind":"forbid","reason":"DependencyNotEnabled","message":"dependency 'ingress' not enabled"}}}`,
 		get(t, "requirements/dump", "json", ""))
 }

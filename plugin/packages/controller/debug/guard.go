@@ -22,7 +22,7 @@ type Guard struct {
 	Strict bool
 }
 
-func (g Guard) mask() mask {
+func (g Guard) mask() masking {
 	if g.Show {
 		return newMask(true, Hide{})
 	}
@@ -57,7 +57,7 @@ func (g Guard) Snapshots(all report.Snapshots) report.Snapshots {
 	return shown
 }
 
-func (g Guard) snapshot(m mask, s report.Snapshot) report.Snapshot {
+func (g Guard) snapshot(m masking, s report.Snapshot) report.Snapshot {
 	entries := make([]report.SnapshotEntry, len(s.Snapshot))
 	for i, e := range s.Snapshot {
 		kind, _ := e.Object["kind"].(string)

@@ -72,7 +72,7 @@ func Masked(p Provider, name string, page journal.Page) *report.Logs {
 
 // lines masks log lines again, because a secret may have become known after a line was
 // written.
-func (m mask) lines(page journal.Page) *report.Logs {
+func (m masking) lines(page journal.Page) *report.Logs {
 	logs := &report.Logs{Items: []report.LogLine{}, Next: page.Next, Missed: page.Missed}
 	for _, l := range page.Lines {
 		shown := report.LogLine{

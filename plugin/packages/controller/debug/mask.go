@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/queue"
@@ -15,20 +16,20 @@ import (
 )
 
 // mask hides the secrets of one application.
-type mask struct {
-	masker object.Masker
+type masking struct {
+	masker mask.Masker
 	hide   Hide
 	scrub  func(text string) string
 }
 
-func newMask(show bool, hide Hide) mask {
-	m := object.DefaultMasker()
+func newMask(show bool, hide Hide) masking {
+	m := mask.Default()
 	m.Show = show
-	return mask{masker: m, hide: hide, scrub: m.Scrubber(hide.Secrets...)}
+	return masking{masker: m, hide: hide, scrub: m.Scrubber(hide.Secrets...)}
 }
 
 // maskOf returns the mask of an application. show turns off masking.
-func maskOf(p Provider, name string, show bool) mask {
+func maskOf(p Provider, name string, show bool) masking {
 	if show {
 		return newMask(true, Hide{})
 	}
@@ -36,23 +37,23 @@ func maskOf(p Provider, name string, show bool) mask {
 }
 
 // with adds secrets to the mask.
-func (m mask) with(secrets []map[string]any) mask {
+func (m masking) with(secrets []map[string]any) masking {
 	m.hide.Secrets = slices.Concat(m.hide.Secrets, secrets)
 	return newMask(m.masker.Show, m.hide)
 }
 
-func (m mask) text(s string) string { return m.scrub(s) }
+func (m masking) text(s string) string { return m.scrub(s) }
 
-func (m mask) body(b map[string]any) map[string]any { return object.MapTexts(b, m.scrub) }
+func (m masking) body(b map[string]any) map[string]any { return mask.MapTexts(b, m.scrub) }
 
-func (m mask) values(v map[string]any) map[string]any {
+func (m masking) values(v map[string]any) map[string]any {
 	if !m.masker.Show && m.hide.Values != nil && v != nil {
 		v = m.hide.Values(v)
 	}
 	return m.body(v)
 }
 
-func (m mask) instance(i report.Instance) report.Instance {
+func (m masking) instance(i report.Instance) report.Instance {
 	i.Values, i.Status.Settings = m.values(i.Values), m.values(i.Status.Settings)
 	conditions := make([]report.Condition, len(i.Status.Conditions))
 	for n, c := range i.Status.Conditions {
@@ -90,7 +91,7 @@ func (m mask) instance(i report.Instance) report.Instance {
 
 // report returns the masked report of a plan. With full, the report contains complete
 // objects.
-func (m mask) report(p *plan.Plan, full bool) (any, error) {
+func (m masking) report(p *plan.Plan, full bool) (any, error) {
 	if p.Disorder != nil {
 		p.Warnings = append(p.Warnings, "these changes can't be applied: "+p.Disorder.Error())
 	}
@@ -106,14 +107,14 @@ func (m mask) report(p *plan.Plan, full bool) (any, error) {
 	return m.body(body), err // errors and notes may quote secrets
 }
 
-func reportOf(p *plan.Plan, m object.Masker, full bool) *plan.Report {
+func reportOf(p *plan.Plan, m mask.Masker, full bool) *plan.Report {
 	if full {
 		return p.FullReport(m)
 	}
 	return p.Report(m)
 }
 
-func (m mask) objects(all []object.Object) []object.Object {
+func (m masking) objects(all []object.Object) []object.Object {
 	shown := make([]object.Object, len(all))
 	for i, o := range all {
 		shown[i] = object.Object{Body: m.body(m.masker.One(o.Body)), Origin: o.Origin}
@@ -121,7 +122,7 @@ func (m mask) objects(all []object.Object) []object.Object {
 	return shown
 }
 
-func (m mask) snapshots(all map[string]map[string]live.State) map[string]map[string]live.State {
+func (m masking) snapshots(all map[string]map[string]live.State) map[string]map[string]live.State {
 	shown := make(map[string]map[string]live.State, len(all))
 	for hook, bindings := range all {
 		if bindings == nil {
@@ -136,7 +137,7 @@ func (m mask) snapshots(all map[string]map[string]live.State) map[string]map[str
 	return shown
 }
 
-func (m mask) snapshot(s live.State) live.State {
+func (m masking) snapshot(s live.State) live.State {
 	s.Error = m.text(s.Error)
 	entries := make([]live.Shown, len(s.Snapshot))
 	for i, e := range s.Snapshot {
@@ -152,7 +153,7 @@ func (m mask) snapshot(s live.State) live.State {
 
 // filtered masks the result of a hook's filter. A result taken from a Secret no longer
 // shows which parts are secret, so all its values are masked and only its structure stays.
-func (m mask) filtered(value any, secret bool) any {
+func (m masking) filtered(value any, secret bool) any {
 	switch v := value.(type) {
 	case map[string]any:
 		copied := make(map[string]any, len(v))
@@ -180,7 +181,7 @@ func (m mask) filtered(value any, secret bool) any {
 	return value
 }
 
-func (m mask) queue(d queue.QueueDump) queue.QueueDump {
+func (m masking) queue(d queue.QueueDump) queue.QueueDump {
 	tasks := make([]queue.TaskDump, len(d.Tasks))
 	for i, t := range d.Tasks {
 		t.Error = m.text(t.Error)

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
@@ -56,7 +56,7 @@ func scrub(text string, secrets []any) string {
 	for n, s := range secrets {
 		bodies[n] = output.SecretOf(s)
 	}
-	return object.Scrub(text, bodies...)
+	return mask.Scrub(text, bodies...)
 }
 
 // Masked returns a copy of settings or values with secrets masked.

@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
@@ -111,7 +111,7 @@ func (e *entry) run(queue context.Context, payload any) (err error) {
 	}
 	defer func() {
 		if caught := recover(); caught != nil {
-			err = &PanicError{Text: object.PanicText(caught), Stack: debug.Stack()}
+			err = &PanicError{Text: mask.PanicText(caught), Stack: debug.Stack()}
 		}
 	}()
 	return e.Do(context.WithValue(ctx, entryKey{}, e), payload)

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/instance"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/queue"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
@@ -141,7 +141,7 @@ func (r *Runtime) scrub(a *app, text string) string {
 	}
 	for _, secret := range []string{v.desired.Registry.Password, v.desired.Registry.DockerCfg} {
 		if strings.TrimSpace(secret) != "" {
-			text = object.Scrub(text, output.SecretOf(secret))
+			text = mask.Scrub(text, output.SecretOf(secret))
 		}
 	}
 	return text

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/instance"
@@ -42,7 +42,7 @@ func (r *Runtime) observed(ctx context.Context, a *app, loaded *instance.Instanc
 		queue.Doing(ctx, doing)
 	})
 	if early {
-		r.Lines.Scrub(a.name, doing.Since, object.DefaultMasker().Scrubber(ran.Result.Secrets...))
+		r.Lines.Scrub(a.name, doing.Since, mask.Default().Scrubber(ran.Result.Secrets...))
 	}
 	if err != nil && ctx.Err() != nil {
 		r.note(a, "hook %s was stopped: %v", id, context.Cause(ctx))

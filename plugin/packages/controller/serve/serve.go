@@ -12,7 +12,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart/apart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/catalog"
@@ -123,7 +123,7 @@ func newWorker(o Options, changed func(name string)) *worker {
 	w := &worker{options: o, room: &controller.Room{Limit: o.SettingsLimit}}
 	w.store = status.NewStore(clock.RealClock{}, changed)
 	w.pool = &follow.Pool{Client: o.Client, Panicked: func(cause any, stack []byte) {
-		o.Log.Error("an event was lost because its handler panicked", "cause", object.PanicText(cause), "stack", string(stack))
+		o.Log.Error("an event was lost because its handler panicked", "cause", mask.PanicText(cause), "stack", string(stack))
 	}}
 	w.health = &health.Monitor{Pool: w.pool, Namespaces: o.Namespaces, Report: func(name string, c status.Condition) { w.store.Set(name, c) }}
 	return w

@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 )
 
 func operations(t testing.TB, text string) []Operation {
@@ -235,7 +235,7 @@ func TestBodiesContainSecrets(t *testing.T) {
 {"operation":"JQPatch","kind":"Secret","name":"a","jqFilter":".stringData.p = \"four-secret\""}
 {"operation":"MergePatch","kind":"ConfigMap","name":"a","mergePatch":{"data":{"p":"no-matter"}}}
 `)
-	scrubbed := object.Scrub("[one-secret] [two-secret] [three-secret] [four-secret] [no-matter]", Bodies(all)...)
+	scrubbed := mask.Scrub("[one-secret] [two-secret] [three-secret] [four-secret] [no-matter]", Bodies(all)...)
 	for _, secret := range []string{"one-secret", "two-secret", "three-secret", "four-secret"} {
 		assert.NotContains(t, scrubbed, secret)
 	}

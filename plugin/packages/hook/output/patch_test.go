@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -298,7 +299,7 @@ func TestJoinProducesSameValues(t *testing.T) {
 
 func TestSecretOf(t *testing.T) {
 	body := SecretOf(map[string]any{"a": []any{"x", json.Number("1"), map[string]any{"b": "y"}}})
-	assert.True(t, object.DefaultMasker().Masked(body))
+	assert.True(t, mask.Default().Masked(body))
 	assert.Len(t, body["stringData"], 2)
 	assert.True(t, IsSecret("secrets"))
 	assert.False(t, IsSecret("SecretStore"))

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Bodies lists the objects in operations, so that object.Scrub can remove their secrets from
+// Bodies lists the objects in operations, so that mask.Scrub can remove their secrets from
 // texts. Texts in patches of a Secret are returned as Secrets.
 func Bodies(operations []Operation) []map[string]any {
 	var bodies []map[string]any

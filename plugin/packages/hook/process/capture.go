@@ -33,7 +33,7 @@ func (c Captured) Bytes() []byte {
 }
 
 // between has the bytes at which text can be cut. A word must not be cut: it could be a secret,
-// and object.Scrub can't find a part of a secret.
+// and mask.Scrub can't find a part of a secret.
 const between = " \t\r\n\"'`,;"
 
 func fromNextWord(text []byte) []byte {

@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/overview"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
@@ -135,7 +135,7 @@ func (a *Applications) Events(ctx context.Context, app *api.Application) ([]repo
 		return nil, fmt.Errorf("find the secrets to mask in events: %w", err)
 	}
 	for i := range lines {
-		lines[i].Message = object.Scrub(lines[i].Message, secrets...)
+		lines[i].Message = mask.Scrub(lines[i].Message, secrets...)
 	}
 	return lines, nil
 }

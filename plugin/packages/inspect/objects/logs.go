@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
@@ -67,7 +67,7 @@ func (a *Applications) Logs(ctx context.Context, name string, tail int, warn fun
 				continue
 			}
 			for _, line := range lines {
-				logs.Items = append(logs.Items, report.LogLine{Source: pod.GetName() + "/" + container, Message: object.Scrub(line, secrets...)})
+				logs.Items = append(logs.Items, report.LogLine{Source: pod.GetName() + "/" + container, Message: mask.Scrub(line, secrets...)})
 			}
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
@@ -135,7 +136,7 @@ func clean[T any](value T, held *holdings) (*T, error) {
 	if err != nil {
 		return nil, fmt.Errorf("hide secrets: %w", err)
 	}
-	scrub, names := object.DefaultMasker().Scrubber(held.secrets...), held.names()
+	scrub, names := mask.Default().Scrubber(held.secrets...), held.names()
 	return decode[T](cleanValue(body, func(text string) string {
 		for _, name := range names {
 			if rest, found := strings.CutPrefix(text, name); found && (rest == "" || rest[0] == '/') {

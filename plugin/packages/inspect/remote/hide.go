@@ -5,7 +5,7 @@ import (
 	"net/url"
 	"regexp"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
@@ -63,7 +63,7 @@ func soundSecret(value any, found []any) []any {
 	switch v := value.(type) {
 	case map[string]any:
 		for key, inner := range v {
-			if object.SoundsSecret(key) {
+			if mask.SoundsSecret(key) {
 				found = append(found, passwordOf(inner))
 				continue
 			}
@@ -107,7 +107,7 @@ func hideText(value any) any {
 	case map[string]any:
 		copied := make(map[string]any, len(v))
 		for key, inner := range v {
-			if _, text := inner.(string); !text && inner != nil && object.SoundsSecret(key) {
+			if _, text := inner.(string); !text && inner != nil && mask.SoundsSecret(key) {
 				inner = schema.Masked
 			}
 			copied[key] = hideText(inner)

@@ -12,7 +12,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
@@ -144,7 +144,7 @@ func (p Platform) newer(ctx context.Context, q question, unknown *shapeError) er
 
 // failed converts a failure of the command to an answer or an error.
 func (p Platform) failed(ctx context.Context, q question, out Output) (answer, error) {
-	masker := object.DefaultMasker()
+	masker := mask.Default()
 	masker.Show = q.show
 	held, hidden := &holdings{}, error(nil)
 	if !q.show {

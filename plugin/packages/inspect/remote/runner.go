@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 )
 
 // Container identifies the container that runs a command.
@@ -47,7 +47,7 @@ func (e *MissingError) Error() string {
 const mostWords = 2000
 
 // words returns the error message of a program on one line, with secrets masked.
-func (o Output) words(m object.Masker, secrets ...map[string]any) string {
+func (o Output) words(m mask.Masker, secrets ...map[string]any) string {
 	var lines []string
 	for line := range strings.Lines(string(o.Stderr)) {
 		if line = strings.TrimSpace(line); line != "" && !isAdvice(line) {

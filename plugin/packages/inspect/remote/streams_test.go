@@ -16,7 +16,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/exec"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 )
 
 func TestEnded(t *testing.T) {
@@ -101,8 +101,8 @@ func TestStreamsReportTimeoutAndForbidden(t *testing.T) {
 func TestFailureMessageIsOneMaskedLine(t *testing.T) {
 	o := Output{Code: 1, Stderr: []byte("Error: it failed\n\n  password hunter2-hunter2 refused\nRun 'x --help' for usage.\n")}
 	secret := map[string]any{"apiVersion": "v1", "kind": "Secret", "stringData": map[string]any{"p": "hunter2-hunter2"}}
-	assert.Equal(t, "Error: it failed password <hidden> refused", o.words(object.DefaultMasker(), secret))
+	assert.Equal(t, "Error: it failed password <hidden> refused", o.words(mask.Default(), secret))
 	o.Stderr = []byte(strings.Repeat("ä", mostWords))
-	assert.LessOrEqual(t, len(o.words(object.DefaultMasker())), mostWords+len(" …"))
-	assert.Equal(t, "exit code 7", Output{Code: 7}.words(object.DefaultMasker()))
+	assert.LessOrEqual(t, len(o.words(mask.Default())), mostWords+len(" …"))
+	assert.Equal(t, "exit code 7", Output{Code: 7}.words(mask.Default()))
 }

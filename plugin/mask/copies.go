@@ -1,0 +1,128 @@
+package mask
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+// longestKnown is the maximum length of values that are searched in annotations. All
+// annotations of an object together have at most 256 KiB.
+const longestKnown = 256 << 10
+
+// known returns the values that were masked outside of annotations. It leaves out the
+// names of the objects, which aren't secret.
+func (w *walk) known(bodies ...map[string]any) *Secrets {
+	public := map[string]bool{}
+	for _, body := range bodies {
+		ref := object.RefOf(body)
+		public[ref.Name], public[ref.Namespace] = true, true
+	}
+	var values []string
+	for _, v := range w.found {
+		texts := leafTexts(v.value)
+		if data, ok := v.bytes(); ok && readable(data) {
+			texts = append(texts, string(data))
+		}
+		for _, text := range texts {
+			if len(text) <= longestKnown && !public[text] {
+				values = append(values, text)
+			}
+		}
+	}
+	return lookFor(values)
+}
+
+// disclosing returns the paths of annotations and labels that reveal values hidden by
+// the rules or by the rules for Secrets. It finds them in the same way as a Masker.
+func disclosing(body map[string]any, rules []Rule) []object.Path {
+	if len(rules) == 0 && !holdsSecrets(body) {
+		return nil
+	}
+	var all []object.Path
+	copied, keep := object.Copy(body), func(v maskedValue) any { return v.value }
+	w := walk{rules: append(secretRules(), rules...), replace: keep, seen: map[string]bool{}}
+	w.selected(copied, kindOr(copied, kindName{}), nil)
+	if len(w.found) == 0 {
+		return nil
+	}
+	w.replace = func(v maskedValue) any {
+		all = append(all, v.path)
+		return v.value
+	}
+	w.copies(copied, nil, w.known(body))
+	return all
+}
+
+// copies hides annotations and labels that reveal masked values, in the object and in
+// embedded objects. It hides labels and annotations that contain a known value. It also
+// hides annotations that may contain a previous version of the object or encoded data.
+// Other annotations stay visible.
+func (w *walk) copies(value any, at object.Path, known *Secrets) {
+	switch v := value.(type) {
+	case map[string]any:
+		for _, key := range sortedKeys(v) {
+			if key == "metadata" {
+				w.copiesIn(v[key], extend(at, key), known)
+				continue
+			}
+			w.copies(v[key], extend(at, key), known)
+		}
+	case []any:
+		for i, item := range v {
+			w.copies(item, extend(at, strconv.Itoa(i)), known)
+		}
+	}
+}
+
+func (w *walk) copiesIn(metadata any, at object.Path, known *Secrets) {
+	of, _ := metadata.(map[string]any)
+	for _, field := range []string{"annotations", "labels"} {
+		texts, _ := of[field].(map[string]any)
+		for _, key := range sortedKeys(texts) {
+			text, ok := texts[key].(string)
+			if !ok || IsMark(text) || IsKeyed(text) {
+				continue
+			}
+			if known.In(text) || field == "annotations" && (structured(text) || packed(text)) {
+				w.hideValue(text, extend(extend(at, field), key), func(n any) { texts[key] = n })
+			}
+		}
+	}
+}
+
+// structured reports whether a text may contain an object or its values: a JSON object,
+// a field of an object in YAML, or several lines of KEY: VALUE or KEY=VALUE.
+func structured(text string) bool {
+	return strings.HasPrefix(strings.TrimLeft(text, " \t\r\n["), "{") ||
+		objectField.MatchString(text) || len(entryLine.FindAllStringIndex(text, 2)) > 1
+}
+
+var (
+	objectField = regexp.MustCompile(`(?m)^[ \t-]*["']?(apiVersion|kind|data|stringData)["']?:(\s|$)`)
+	entryLine   = regexp.MustCompile(`(?m)^[ \t-]*["']?[\w./-]+["']?(:(\s|$)|=)`)
+)
+
+// longestWord is the length from which a word with upper case, lower case and digits
+// counts as encoded data instead of a name.
+const longestWord = 40
+
+// packed reports whether a text contains encoded or compressed data, possibly next to
+// other words.
+func packed(text string) bool {
+	if _, ok := decodeText(text); ok {
+		return true
+	}
+	for _, word := range strings.FieldsFunc(text, notInCode) {
+		if _, ok := decodeText(word); ok && len(word) > shortestCode {
+			return true
+		}
+		if len(word) >= longestWord && strings.ContainsAny(word, "0123456789") &&
+			strings.ToLower(word) != word && strings.ToUpper(word) != word {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,18 @@
+// Package mask decides which values are secret, and hides them. No other package does.
+//
+// # Responsibility
+//
+//   - [Masker] hides values in objects, in texts of programs ([Masker.Scrub]) and in messages of
+//     API servers ([Masker.ScrubAnswer]).
+//   - [Rule] selects secret values by their place. [Secrets] finds them by their content.
+//   - [Hasher] replaces secret values with keyed hashes, so that a record can store an object.
+//
+// # Invariants
+//
+//   - If a value can't be parsed, it is masked completely.
+//   - Only one walk applies the rules. Marks, keyed hashes and scrubbed texts all use it.
+//   - Scrubbing hides complete secrets, or values that the form of a message reveals as
+//     quotes. It never reacts to a part of a secret, because an attacker could then
+//     guess the secret piece by piece.
+//   - No function changes its arguments, or uses the network or the disk.
+package mask

@@ -1,0 +1,161 @@
+package mask
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+// Masker hides secret values before an object is printed, logged or added to an error.
+// Values that can't be parsed are hidden completely. The zero value only hides values
+// that an object marks as sensitive itself. Use [Default] instead.
+type Masker struct {
+	// Rules select the values to hide. A user's rules are appended to DefaultRules and
+	// never replace them.
+	Rules []Rule
+	// Secrets are values that are hidden wherever they occur.
+	Secrets *Secrets
+	// Show disables masking. It must only be set if the user requests it.
+	Show bool
+}
+
+// Default returns a Masker with the rules of DefaultRules.
+func Default() Masker { return Masker{Rules: DefaultRules()} }
+
+// Pair returns masked copies of two versions of an object. Either may be nil. Keys stay
+// visible.
+//
+// Each hidden value is replaced by a numbered mark, such as "<-- value not shown (#1)".
+// If both versions have the same value in a place, the marks have the same number.
+// Numbers are assigned in each call, in the order of the places. They reveal neither
+// the content nor the length of a value, nor whether values in different places are
+// equal.
+//
+// If one version has no kind, Pair uses the kind of the other. If neither has one, both
+// are masked as a Secret.
+func (m Masker) Pair(before, after map[string]any) (b, a map[string]any) {
+	both := m.All(before, after)
+	return both[0], both[1]
+}
+
+// All does the same as Pair for any number of versions. A nil version stays nil.
+func (m Masker) All(sides ...map[string]any) []map[string]any {
+	if m.Show {
+		out := make([]map[string]any, len(sides))
+		for i, side := range sides {
+			out[i] = object.Copy(side)
+		}
+		return out
+	}
+	var rules []Rule
+	for _, side := range sides {
+		rules = append(rules, sensitiveRules(side)...)
+	}
+	return m.replace(rules, marks{}.labelOf, sides...)
+}
+
+// One returns a masked copy of one object.
+func (m Masker) One(body map[string]any) map[string]any {
+	masked, _ := m.Pair(body, nil)
+	return masked
+}
+
+// Masked reports whether a rule names the object's kind, or the object marks itself as
+// sensitive. The result doesn't depend on Show.
+func (m Masker) Masked(body map[string]any) bool {
+	gvk := object.GVKOf(body)
+	for _, rule := range m.Rules {
+		if rule.Kind != "" && rule.selects(gvk.Group, gvk.Kind) {
+			return true
+		}
+	}
+	return len(sensitiveRules(body)) > 0
+}
+
+// replace returns masked copies of versions of one object. If a value is hidden in one
+// version because it contains a secret, it is hidden in all versions.
+func (m Masker) replace(extra []Rule, replace func(maskedValue) any, sides ...map[string]any) []map[string]any {
+	for _, side := range sides {
+		if paths := m.Secrets.paths(side); len(paths) > 0 {
+			extra = append(extra, Rule{Paths: AnchorPaths(side, paths)})
+		}
+	}
+	out, hint := make([]map[string]any, len(sides)), kindHint(sides...)
+	w := walk{rules: m.Rules, replace: replace}
+	seen := make([]map[string]bool, len(sides))
+	for i, side := range sides {
+		if side != nil {
+			out[i], seen[i] = object.Copy(side), map[string]bool{}
+			w.seen = seen[i]
+			w.object(out[i], kindOr(out[i], hint), nil, extra)
+		}
+	}
+	if len(w.found) == 0 {
+		return out
+	}
+	known := w.known(sides...)
+	for i := range out {
+		w.seen = seen[i]
+		w.copies(out[i], nil, known)
+	}
+	return out
+}
+
+// marks maps the hidden values of one call to their numbers.
+type marks map[string]int
+
+func (n marks) labelOf(v maskedValue) any {
+	key := v.slot()
+	if data, ok := v.bytes(); ok {
+		key += "\x00=" + string(data)
+	} else {
+		key += fmt.Sprintf("\x00?%d", len(n)) // equals no other value
+	}
+	number, ok := n[key]
+	if !ok {
+		number = len(n) + 1
+		n[key] = number
+	}
+	return fmt.Sprintf("<-- %s (#%d)", notShown, number)
+}
+
+// notShown is the common part of all marks.
+const notShown = "value not shown"
+
+// IsMark reports whether a value is a mark. Equal marks from different calls of Pair
+// may replace different values, because each call starts a new numbering.
+func IsMark(value any) bool {
+	text, ok := value.(string)
+	return ok && strings.Contains(text, notShown)
+}
+
+// kindName is the group and kind that rules use to select objects.
+type kindName struct{ group, kind string }
+
+// kindHint returns the first kind that one of the versions has. If none has a kind, it
+// returns Secret.
+func kindHint(sides ...map[string]any) kindName {
+	for _, side := range sides {
+		if gvk := object.GVKOf(side); gvk.Kind != "" {
+			return kindName{gvk.Group, gvk.Kind}
+		}
+	}
+	return kindName{"", "Secret"}
+}
+
+func kindOr(body map[string]any, hint kindName) kindName {
+	if gvk := object.GVKOf(body); gvk.Kind != "" {
+		return kindName{gvk.Group, gvk.Kind}
+	}
+	return hint
+}
+
+// itemKind returns the kind for items of a list that have no kind themselves.
+func (k kindName) itemKind() kindName {
+	kind := strings.TrimSuffix(k.kind, "List")
+	if kind == "" {
+		return kindName{"", "Secret"}
+	}
+	return kindName{k.group, kind}
+}

@@ -1,0 +1,150 @@
+package mask
+
+import (
+	"encoding/base64"
+	"errors"
+	"io"
+	"regexp"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"sigs.k8s.io/kustomize/kyaml/yaml"
+)
+
+// piecesOf returns the parts of a value that are secrets themselves. These are the
+// values of a document (JSON, YAML, dotenv, docker configuration), passwords in URLs,
+// and lines, because programs quote lines of a file. The value's own structure
+// determines the parts, so hiding them reveals no more than hiding whole values. Common
+// words stay visible.
+func piecesOf(value string, common map[string]bool) []string {
+	p := pieces{common: common}
+	p.document(value, 3)
+	return p.found
+}
+
+type pieces struct {
+	common map[string]bool // words that aren't secret
+	found  []string
+}
+
+// shortestPiece is the minimum length of a part that is secret regardless of its key.
+const shortestPiece = 8
+
+// add adds a part if its key or its length shows that it isn't a common word.
+func (p *pieces) add(key, value string) {
+	value = strings.TrimSpace(value)
+	named := (SoundsSecret(key) || strings.EqualFold(key, "pwd")) && len(value) >= shortestRun
+	if named || len(value) >= shortestPiece && !p.isCommon(value) {
+		p.found = append(p.found, value)
+	}
+}
+
+func (p *pieces) document(value string, depth int) {
+	p.passwords(value)
+	if depth == 0 || !utf8.ValidString(value) {
+		return
+	}
+	trimmed := strings.TrimSpace(value)
+	flow := strings.HasPrefix(trimmed, "{") || strings.HasPrefix(trimmed, "[")
+	if !flow && !strings.Contains(trimmed, "\n") {
+		return
+	}
+	p.nodes(trimmed, depth)
+	if strings.Contains(trimmed, "\n") {
+		p.lines(trimmed)
+	}
+}
+
+// nodes adds the scalars of a YAML or JSON document.
+func (p *pieces) nodes(text string, depth int) {
+	decoder := yaml.NewDecoder(strings.NewReader(text))
+	for {
+		var node yaml.Node
+		err := decoder.Decode(&node)
+		if errors.Is(err, io.EOF) || err != nil {
+			return // lines are processed separately
+		}
+		p.node("", &node, depth)
+	}
+}
+
+func (p *pieces) node(key string, node *yaml.Node, depth int) {
+	switch node.Kind {
+	case yaml.MappingNode:
+		for i := 0; i+1 < len(node.Content); i += 2 {
+			p.node(node.Content[i].Value, node.Content[i+1], depth)
+		}
+	case yaml.ScalarNode:
+		p.scalar(key, node.Value, depth)
+	case yaml.DocumentNode, yaml.SequenceNode:
+		for _, inner := range node.Content {
+			p.node(key, inner, depth)
+		}
+	case yaml.AliasNode: // its anchor is processed
+	}
+}
+
+// scalar adds one value of a document. The value may itself be a document, or base64 of
+// USER:PASSWORD as in a docker configuration.
+func (p *pieces) scalar(key, value string, depth int) {
+	p.add(key, value)
+	p.document(value, depth-1)
+	decoded, err := base64.StdEncoding.DecodeString(value)
+	if err != nil || !isPrintable(string(decoded)) {
+		return
+	}
+	p.add(key, string(decoded))
+	if _, password, found := strings.Cut(string(decoded), ":"); found {
+		p.add("password", password)
+	}
+	p.document(string(decoded), depth-1)
+}
+
+func isPrintable(text string) bool {
+	return utf8.ValidString(text) && !strings.ContainsFunc(text, func(r rune) bool { return !unicode.IsPrint(r) && !unicode.IsSpace(r) })
+}
+
+// assignment matches a line of a dotenv, properties, INI or YAML file.
+var assignment = regexp.MustCompile(`^(?:export\s+|-\s+)?["']?([\w.-]+)["']?\s*[:=]\s*(.+?),?$`)
+
+func (p *pieces) lines(text string) {
+	for line := range strings.Lines(text) {
+		line = strings.TrimSpace(line)
+		if strings.HasPrefix(line, "-----") { // begin or end of a PEM block
+			continue
+		}
+		p.add("", strings.TrimPrefix(line, "- "))
+		if found := assignment.FindStringSubmatch(line); found != nil {
+			p.add(found[1], strings.Trim(found[2], `"'`))
+		}
+	}
+}
+
+// passwordWords match passwords in URLs and connection strings.
+var passwordWords = []*regexp.Regexp{
+	regexp.MustCompile(`://[^/\s:@]*:([^@\s]+)@`),
+	regexp.MustCompile(`(?i)\b(?:password|passwd|pwd)["']?\s*[:=]\s*["']?([^\s;,"'&]+)`),
+}
+
+func (p *pieces) passwords(text string) {
+	for _, words := range passwordWords {
+		for _, found := range words.FindAllStringSubmatch(text, -1) {
+			p.add("password", found[1])
+			if unescaped, changed := (view{text: found[1]}).unescaped(percent); changed {
+				p.add("password", unescaped.text)
+			}
+		}
+	}
+}
+
+// isCommon reports whether a part only consists of common words, short numbers and
+// punctuation.
+func (p *pieces) isCommon(piece string) bool {
+	for word := range strings.FieldsFuncSeq(piece, func(r rune) bool { return r < utf8.RuneSelf && !isLetter(byte(r)) && (r < '0' || r > '9') }) {
+		if len(word) >= shortestRun && !p.common[strings.ToLower(word)] {
+			return false
+		}
+	}
+	return true
+}

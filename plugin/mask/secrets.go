@@ -1,0 +1,228 @@
+package mask
+
+import (
+	"encoding/base64"
+	"encoding/hex"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+// Secrets contains values from a secret source, such as a password manager. It finds
+// them in objects and texts: as a whole value, as a number, in a longer text, and
+// escaped, encoded or compressed. It doesn't find results that a template computes,
+// such as a hash or upper case. A nil *Secrets is empty. It is safe for concurrent use.
+//
+// Short values occur in many texts by chance, so the length of a value decides where it
+// is found:
+//
+//	8 bytes or more   anywhere in a text or number
+//	4 to 7 bytes      as a word: without a letter, digit or one of -_./ next to it
+//	1 to 3 bytes      only if it is the whole text
+type Secrets struct {
+	values  []string
+	whole   map[string]bool
+	matcher matcher
+}
+
+const (
+	// longSecret is the minimum length of values that are found inside of words.
+	longSecret = 8
+	// secretLine is the minimum length of a line that counts as a secret by itself.
+	// Templates indent the lines of keys and certificates, so the whole value may not
+	// match.
+	secretLine = 16
+)
+
+// NewSecrets returns the values of secret sources, or nil if there is nothing to hide. If a value
+// is a mapping or a list in JSON or YAML, its inner values count too. The lines of a long text also
+// count.
+func NewSecrets(values ...string) *Secrets {
+	var all []string
+	for _, value := range values {
+		all = append(all, partsOf(value)...)
+	}
+	return lookFor(all)
+}
+
+// SoundsSecret reports whether the name of a variable or key suggests a secret value.
+func SoundsSecret(name string) bool { return secretName.MatchString(name) }
+
+var secretName = regexp.MustCompile(`(?i)pass|secret|token|credential|private|api[_-]?key|access[_-]?key|encryption[_-]?key|connection[_-]?string|dockercfg|auth|dsn`)
+
+// lookFor does the same as NewSecrets, but doesn't split values into parts.
+func lookFor(values []string) *Secrets {
+	s := &Secrets{whole: map[string]bool{}}
+	for _, value := range sortedSet(values) {
+		if bare := strings.TrimSpace(value); isDistinctive(bare) {
+			s.values = append(s.values, value)
+			s.add(bare, value, bare+"\n") // with a trailing newline, as shells often encode it
+		}
+	}
+	if len(s.values) == 0 {
+		return nil
+	}
+	return s
+}
+
+// isDistinctive reports whether a value isn't one of the few words that occur in every file.
+func isDistinctive(value string) bool {
+	switch strings.ToLower(value) {
+	case "", "true", "false", "null", "none", "yes", "no", "on", "off":
+		return false
+	}
+	return true
+}
+
+// With returns the union of both sets of secrets.
+func (s *Secrets) With(more *Secrets) *Secrets {
+	switch {
+	case s == nil:
+		return more
+	case more == nil || more == s:
+		return s
+	}
+	return lookFor(slices.Concat(s.values, more.values))
+}
+
+// add adds a value in all its notations. spellings are variants that are only searched
+// in base64.
+func (s *Secrets) add(value string, spellings ...string) {
+	if len(value) < shortestRun {
+		s.whole[value] = true
+		return
+	}
+	word := len(value) < longSecret
+	s.matcher.addSecret(value, word)
+	// Decoding every word of every object would be slow, so these forms are searched as they are.
+	forms := append(numberForms(value), hex.EncodeToString([]byte(value)), base64.RawURLEncoding.EncodeToString([]byte(value)))
+	for _, spelling := range append(spellings, value) {
+		forms = append(forms, base64.RawStdEncoding.EncodeToString([]byte(spelling)))
+	}
+	if !word {
+		forms = append(forms, insideBase64(value)...)
+	}
+	for _, form := range forms {
+		s.matcher.add(form, word)
+	}
+}
+
+// numberForms returns the notations that YAML and Helm's templates use for a number.
+func numberForms(value string) []string {
+	number, err := strconv.ParseFloat(value, 64)
+	if err != nil {
+		return nil
+	}
+	return []string{strconv.FormatFloat(number, 'f', -1, 64), strconv.FormatFloat(number, 'g', -1, 64)}
+}
+
+// insideBase64 returns the characters of a value in the base64 of a longer text. Base64
+// encodes groups of three bytes, so there is one result for each position in a group.
+func insideBase64(value string) []string {
+	var forms []string
+	for skipped, first := range []int{0, 2, 3} {
+		data := append(make([]byte, skipped), value...)
+		last := len(data) * 8 / 6
+		for _, encoding := range []*base64.Encoding{base64.RawStdEncoding, base64.RawURLEncoding} {
+			forms = append(forms, encoding.EncodeToString(data)[first:last])
+		}
+	}
+	return forms
+}
+
+// partsOf returns a value with its inner values and lines.
+func partsOf(value string) []string {
+	all := []string{value}
+	var inner any
+	if yaml.Unmarshal([]byte(value), &inner) == nil {
+		switch inner.(type) {
+		case map[string]any, []any:
+			all = append(all, leafTexts(inner)...)
+		}
+	}
+	if strings.Contains(value, "\n") {
+		for line := range strings.Lines(value) {
+			if line = strings.TrimSpace(line); len(line) >= secretLine && !strings.HasPrefix(line, "-----") {
+				all = append(all, line)
+			}
+		}
+	}
+	return all
+}
+
+// In reports whether a scalar contains one of the values. It also returns true for
+// compressed data that can't be unpacked.
+func (s *Secrets) In(value any) bool {
+	if s == nil {
+		return false
+	}
+	text, isText := value.(string)
+	if !isText {
+		number, ok := object.NumberText(value)
+		return ok && s.matcher.isIn(number)
+	}
+	if s.whole[strings.TrimSpace(text)] || s.matcher.isIn(text) {
+		return true
+	}
+	layers, complete := unpack(text)
+	return !complete || slices.ContainsFunc(layers, s.matcher.isIn)
+}
+
+// replaceIn replaces the values in a text.
+func (s *Secrets) replaceIn(text string) string {
+	if s == nil {
+		return text
+	}
+	hidden := make([]bool, len(text))
+	for layer := range (view{text: text}).layers() {
+		s.matcher.mark(layer, hidden)
+	}
+	return replaceHidden(text, hidden)
+}
+
+// paths returns the paths of all values in the bodies. The fields that identify an
+// object stay visible.
+func (s *Secrets) paths(bodies ...map[string]any) []object.Path {
+	if s == nil {
+		return nil
+	}
+	var all []object.Path
+	for _, body := range bodies {
+		for _, key := range sortedKeys(body) {
+			switch key {
+			case "apiVersion", "kind":
+			case "metadata":
+				metadata, _ := body[key].(map[string]any)
+				for _, inner := range []string{"annotations", "labels", "finalizers"} {
+					all = s.find(metadata[inner], object.Path{key, inner}, all)
+				}
+			default:
+				all = s.find(body[key], object.Path{key}, all)
+			}
+		}
+	}
+	return all
+}
+
+func (s *Secrets) find(value any, at object.Path, all []object.Path) []object.Path {
+	switch v := value.(type) {
+	case map[string]any:
+		for _, key := range sortedKeys(v) {
+			all = s.find(v[key], extend(at, key), all)
+		}
+	case []any:
+		for i, item := range v {
+			all = s.find(item, extend(at, strconv.Itoa(i)), all)
+		}
+	default:
+		if s.In(value) {
+			all = append(all, at)
+		}
+	}
+	return all
+}

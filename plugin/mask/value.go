@@ -1,0 +1,61 @@
+package mask
+
+import (
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+// maskedValue is one hidden value.
+type maskedValue struct {
+	path  object.Path
+	value any
+}
+
+// slot identifies the place of the value when two versions are compared. A key of a
+// Secret has the same slot in data and in stringData.
+func (v maskedValue) slot() string {
+	if n := len(v.path); n >= 2 && v.path[n-2] == "stringData" {
+		path := slices.Clone(v.path)
+		path[n-2] = "data"
+		return placeOf(path)
+	}
+	return placeOf(v.path)
+}
+
+// bytes returns the content of the value: decoded base64 in data, otherwise the text
+// itself. Values that aren't text are encoded as JSON. ok is false if that isn't
+// possible. Such a value equals no other.
+func (v maskedValue) bytes() (data []byte, ok bool) {
+	text, ok := v.value.(string)
+	if !ok {
+		data, err := json.Marshal(v.value)
+		return data, err == nil
+	}
+	if n := len(v.path); n >= 2 && v.path[n-2] == "data" {
+		if raw, ok := object.DecodeBase64(text); ok {
+			return raw, true
+		}
+	}
+	return []byte(text), true
+}
+
+// placeOf returns the path as one string for comparisons. Keys contain no NUL.
+func placeOf(p object.Path) string { return strings.Join(p, "\x00") }
+
+// extend appends an element to a copy, because several paths may share the array of p.
+func extend(p object.Path, element string) object.Path {
+	return append(slices.Clip(p), element)
+}
+
+func sortedKeys(m map[string]any) []string {
+	return slices.Sorted(maps.Keys(m))
+}
+
+func sortedSet(texts []string) []string {
+	slices.Sort(texts)
+	return slices.Compact(texts)
+}
