@@ -6,7 +6,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // encoded is an object as text, for the comparison.
@@ -32,7 +32,7 @@ func encodeBody(body map[string]any, encode func(map[string]any) (string, error)
 
 // yamlText encodes a body as YAML with sorted keys. This is the normal form.
 func yamlText(body map[string]any) (string, error) {
-	data, err := object.EncodeYAML(body)
+	data, err := yamlio.Encode(body)
 	return string(data), err
 }
 

@@ -5,7 +5,7 @@
 //
 // # Flow of a text diff
 //
-//	Before, After ─ object.EncodeYAML ─→ lines ─ diffLines ─→ edits ─ rows
+//	Before, After ─ yamlio.Encode ─→ lines ─ diffLines ─→ edits ─ rows
 //	Differences ─ locate (YAML positions) ────────────────────────────┘ comments
 //
 // # Flow of a review

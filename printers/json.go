@@ -13,13 +13,17 @@ import (
 // output unless indent is empty. Unlike encoding/json, it doesn't escape <, > and &,
 // but it escapes all characters that could control a terminal or hide text.
 func encodeJSON(w io.Writer, value any, indent string) error {
-	var buffer bytes.Buffer
-	encoder := json.NewEncoder(&buffer)
-	encoder.SetEscapeHTML(false)
-	encoder.SetIndent("", indent)
-	if err := encoder.Encode(value); err != nil {
-		return fmt.Errorf("encode JSON: %w", err)
+	data, err := object.EncodeJSON(value)
+	if err != nil {
+		return err
 	}
-	_, err := w.Write(object.EscapeJSON(buffer.Bytes()))
+	if indent != "" {
+		var indented bytes.Buffer
+		if err := json.Indent(&indented, data, "", indent); err != nil {
+			return fmt.Errorf("indent JSON: %w", err)
+		}
+		data = indented.Bytes()
+	}
+	_, err = w.Write(append(object.EscapeJSON(data), '\n'))
 	return err
 }

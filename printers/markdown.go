@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 const (
@@ -38,7 +39,7 @@ func Markdown(r *plan.Report, o Options) error {
 	}
 	var folds []fold
 	if notes := documentNotes(r, o); len(notes) > 0 {
-		folds = append(folds, fold{count(len(notes), "note"), notes})
+		folds = append(folds, fold{wording.Count(len(notes), "note"), notes})
 	}
 	for _, e := range urgentFirst(share(o.entries(r))) {
 		f := fold{summary: "<b>" + codeElement(e.title.String()) + "</b> " + codeElement(e.facts.String())}
@@ -97,7 +98,7 @@ func (f fold) markdown(most int) (text string, whole bool) {
 	lines := f.lines
 	over := slices.IndexFunc(lines, func(line string) bool { most -= len(line) + 1; return most < 0 })
 	if over >= 0 {
-		lines = append(slices.Clip(lines[:over]), "… "+count(len(lines)-over, "more line"))
+		lines = append(slices.Clip(lines[:over]), "… "+wording.Count(len(lines)-over, "more line"))
 	}
 	body, fence := strings.Join(lines, "\n"), "```"
 	for _, run := range backticks.FindAllString(body, -1) {

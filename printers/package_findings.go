@@ -2,12 +2,12 @@ package printers
 
 import (
 	"cmp"
-	"fmt"
 	"strings"
 
 	"github.com/fatih/color"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // PackageFindings prints the findings about a package as FILE:LINE: SEVERITY: TEXT
@@ -33,7 +33,7 @@ func PackageFindings(f *report.Findings, o Options) error {
 	if len(f.Items) == 0 {
 		p.line(cleanCell(f.Package), ": no findings")
 	} else {
-		p.line(cleanCell(f.Package), ": ", counted(f.Errors, "error"), ", ", counted(f.Warnings, "warning"))
+		p.line(cleanCell(f.Package), ": ", wording.Count(f.Errors, "error"), ", ", wording.Count(f.Warnings, "warning"))
 	}
 	return p.flush()
 }
@@ -43,12 +43,4 @@ func (p *printer) severity(s report.Severity) *color.Color {
 		return p.paint.bad
 	}
 	return p.paint.warn
-}
-
-// counted formats a number with its noun: "1 error", "2 errors".
-func counted(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
 }

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // PackageInstances prints the applications of a controller as a table.
@@ -129,7 +129,7 @@ func (p *printer) yamlPart(title string, value any) error {
 	if !ok || len(body) == 0 {
 		return nil
 	}
-	text, err := object.EncodeYAML(body)
+	text, err := yamlio.Encode(body)
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // PackageRecordedRuns prints the recorded runs of hooks as a table.
@@ -16,7 +17,7 @@ func PackageRecordedRuns(all *report.RecordedRuns, o Options) error {
 	p := newPrinter(o)
 	t := &table{header: []string{"RUN", "STARTED", "HOOK", "BINDING", "VERSION", "TOOK", "RESULT"}}
 	for _, r := range all.Items {
-		result := cell{text: counted(len(r.Result.Values), "changed value") + ", " + counted(len(r.Result.Operations), "operation")}
+		result := cell{text: wording.Count(len(r.Result.Values), "changed value") + ", " + wording.Count(len(r.Result.Operations), "operation")}
 		if r.Result.Error != "" {
 			result = cell{text: cleanCell(headline(r.Result.Error)), color: p.paint.bad}
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // PackageSnapshots prints the objects that the bindings of hooks have selected.
@@ -56,7 +57,7 @@ func (p *printer) snapshotEntry(index int, e report.SnapshotEntry) error {
 	case nil:
 		p.line(title)
 	case map[string]any:
-		text, err := object.EncodeYAML(result)
+		text, err := yamlio.Encode(result)
 		if err != nil {
 			return err
 		}

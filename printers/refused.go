@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // refused prints an object that can't be written because of a conflict with another
@@ -89,7 +90,7 @@ func (p *printer) reason(text string) {
 
 func (p *printer) noteUnapplied(n int) {
 	if n > 0 {
-		p.note("the object isn't applied, so this view omits " + count(n, "other difference"))
+		p.note("the object isn't applied, so this view omits " + wording.Count(n, "other difference"))
 	}
 }
 
@@ -106,12 +107,4 @@ func (p *printer) ignored(o plan.ObjectReport) {
 		p.line("  ", clean(d.Path), ": the server keeps ", oneLine(d.HasLive, d.Live),
 			", the files have ", oneLine(d.HasDesired, d.Desired))
 	}
-}
-
-// count formats a number with its noun.
-func count(n int, thing string) string {
-	if n == 1 {
-		return "1 " + thing
-	}
-	return fmt.Sprintf("%d %ss", n, thing)
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 const definitionKind = "CustomResourceDefinition"
@@ -62,7 +63,7 @@ func (o Options) entryOf(r plan.ObjectReport) entry {
 		e.items = append(e.items, o.itemOf(r, c))
 	}
 	if descriptions > 0 {
-		e.remark(styleNote, count(descriptions, "description")+" changed (--view text shows them)")
+		e.remark(styleNote, wording.Count(descriptions, "description")+" changed (--view text shows them)")
 	}
 	for _, d := range r.Hidden {
 		if o.ShowIgnored {
@@ -152,13 +153,13 @@ func (e *entry) head(changes []fieldChange, destroys bool) {
 			e.attention, e.facts = attentionDrift, as(styleDrift, missingNote)
 		}
 	case plan.OpUpdate:
-		set("~", styleUpdate, attentionChange, unstyled(count(len(changes), "change")))
+		set("~", styleUpdate, attentionChange, unstyled(wording.Count(len(changes), "change")))
 		e.countDrift(" (%d drifted)")
 		if slices.ContainsFunc(changes, func(c fieldChange) bool { return c.restartsPods(r) }) {
 			e.facts = append(e.facts, piece{Text: ", restarts Pods"})
 		}
 		if n := conflicts(r); n > 0 {
-			e.attention, e.facts = attentionDrift, append(e.facts, piece{", overwrites " + count(n, "conflict"), styleBad})
+			e.attention, e.facts = attentionDrift, append(e.facts, piece{", overwrites " + wording.Count(n, "conflict"), styleBad})
 		}
 	case plan.OpAdopt:
 		set("=", styleNote, attentionNew, unstyled("adopted, no value changes"))
@@ -170,7 +171,7 @@ func (e *entry) head(changes []fieldChange, destroys bool) {
 		}
 	case plan.OpRefuse, plan.OpBlocked:
 		if set("!", styleBad, attentionRefusal, as(styleBad, "refused")); conflicts(r) > 0 {
-			e.facts[0].Text += ": " + count(conflicts(r), "conflict")
+			e.facts[0].Text += ": " + wording.Count(conflicts(r), "conflict")
 		}
 	case plan.OpError:
 		set("!", styleBad, attentionRefusal, as(styleBad, "failed"))

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // mainFacts describes a new object in a few words.
@@ -25,7 +26,7 @@ func mainFacts(r plan.ObjectReport) string {
 	}
 	number := func(n int, noun string) {
 		if n > 0 {
-			facts = append(facts, count(n, noun))
+			facts = append(facts, wording.Count(n, noun))
 		}
 	}
 	body, spec := r.After, r.After["spec"]

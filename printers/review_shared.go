@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 const (
@@ -87,7 +88,7 @@ func joinSharing(groups []sharing, who []int, it item) []sharing {
 func (g sharing) entry(all []entry) entry {
 	what := "Note on"
 	if n := fieldsIn(g.items); n > 0 {
-		what = "The same " + strings.TrimPrefix(count(n, "change"), "1 ") + " in"
+		what = "The same " + strings.TrimPrefix(wording.Count(n, "change"), "1 ") + " in"
 	}
 	var objects []plan.ObjectReport
 	restarted := 0
@@ -125,7 +126,7 @@ func describeSharers(objects []plan.ObjectReport) string {
 		parts, rest = append(parts, fmt.Sprintf("%d %s", len(names[kind]), kind)), rest-len(names[kind])
 	}
 	if rest > 0 {
-		parts = append(parts, count(rest, "other"))
+		parts = append(parts, wording.Count(rest, "other"))
 	}
 	return strings.Join(parts, ", ") + "; --view text lists them"
 }

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // StateShowKind is the kind of the result of state show.
@@ -82,7 +82,7 @@ func (p *printer) shownEntry(e ShownEntry) error {
 		p.line()
 		return nil
 	}
-	data, err := object.EncodeYAML(e.LastApplied)
+	data, err := yamlio.Encode(e.LastApplied)
 	if err != nil {
 		return fmt.Errorf("print %s: %w", e.label(), err)
 	}

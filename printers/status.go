@@ -12,6 +12,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // StatusKind is the kind of the result of status.
@@ -168,9 +169,9 @@ func (s *Status) Screen(o Options, height int) ([]string, error) {
 			}
 		}
 	}
-	last := fmt.Sprintf("%d of %s ready", s.Ready, count(s.Total, "object"))
+	last := fmt.Sprintf("%d of %s ready", s.Ready, wording.Count(s.Total, "object"))
 	if room := max(height-2, 0); len(lines) > room {
-		last, lines = last+", "+count(len(lines)-room, "more line"), lines[:room]
+		last, lines = last+", "+wording.Count(len(lines)-room, "more line"), lines[:room]
 	}
 	return append(lines, last), nil
 }

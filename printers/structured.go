@@ -1,8 +1,6 @@
 package printers
 
 import (
-	"bytes"
-	"encoding/json"
 	"fmt"
 	"io"
 	"os"
@@ -15,6 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Formats lists the values of -o, in addition to the default text.
@@ -65,7 +64,7 @@ func printWhole(w io.Writer, format string, result any) error {
 	}
 	// The YAML printer of cli-runtime would round numbers that don't fit into a
 	// float64.
-	data, err := object.EncodeYAML(body.Object)
+	data, err := yamlio.Encode(body.Object)
 	if err != nil {
 		return fmt.Errorf("encode YAML: %w", err)
 	}
@@ -168,13 +167,11 @@ func jsonPathPrinter(name, text string) (kubeprinters.ResourcePrinter, error) {
 // toObject converts a result to the type that kubectl's printers expect. Numbers are
 // int64 if they fit. Otherwise they keep their text.
 func toObject(result any) (*unstructured.Unstructured, error) {
-	var buffer bytes.Buffer
-	encoder := json.NewEncoder(&buffer)
-	encoder.SetEscapeHTML(false)
-	if err := encoder.Encode(result); err != nil {
+	data, err := object.EncodeJSON(result)
+	if err != nil {
 		return nil, fmt.Errorf("encode %T: %w", result, err)
 	}
-	body, err := object.DecodeJSON(buffer.Bytes())
+	body, err := object.DecodeJSON(data)
 	if err != nil {
 		return nil, fmt.Errorf("encode %T: %w", result, err)
 	}

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/duration"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // infoWidth is the width of the column with reconcile information, as in kapp.
@@ -129,14 +130,14 @@ func noteLines(r *plan.Report, showIgnored bool) []string {
 		who string
 	}{{r.Summary.Hidden - byRules, "the server undoes"}, {byRules, "rules leave to the cluster"}} {
 		if hidden.n > 0 && !showIgnored {
-			lines = append(lines, fmt.Sprintf("%s that %s %s hidden (--show-ignored)", count(hidden.n, "difference"), hidden.who, verbFor(hidden.n)))
+			lines = append(lines, fmt.Sprintf("%s that %s %s hidden (--show-ignored)", wording.Count(hidden.n, "difference"), hidden.who, verbFor(hidden.n)))
 		}
 	}
 	if unverified(r.Objects) > 0 {
 		lines = append(lines, unverifiedLine(r))
 	}
 	if n := r.Summary.Omitted; n > 0 {
-		lines = append(lines, "not selected: "+count(n, "changed object"))
+		lines = append(lines, "not selected: "+wording.Count(n, "changed object"))
 	}
 	for _, only := range r.RecordOnly {
 		lines = append(lines, fmt.Sprintf("record only: manifest %s: %s", cleanCell(only.Manifest), cleanParagraph(only.Reason, "    ")))
@@ -148,7 +149,7 @@ func noteLines(r *plan.Report, showIgnored bool) []string {
 }
 
 func unverifiedLine(r *plan.Report) string {
-	return "not verified by the server: " + count(unverified(r.Objects), "object")
+	return "not verified by the server: " + wording.Count(unverified(r.Objects), "object")
 }
 
 func verbFor(n int) string {

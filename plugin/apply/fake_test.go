@@ -26,6 +26,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // fakeCluster keeps objects in memory and returns scripted responses. It supports preconditions,
@@ -427,7 +428,7 @@ func mappingOf(gvk schema.GroupVersionKind) cluster.Mapping {
 
 func load(t testing.TB, text string) object.Object {
 	t.Helper()
-	set, err := object.Load(strings.NewReader(text), "test.yaml")
+	set, err := yamlio.Load(strings.NewReader(text), "test.yaml")
 	require.NoError(t, err)
 	require.Len(t, set.Objects, 1)
 	return set.Objects[0]
@@ -436,7 +437,7 @@ func load(t testing.TB, text string) object.Object {
 // creates plans documents as new objects of manifest m.
 func creates(t testing.TB, text string) []*plan.Object {
 	t.Helper()
-	set, err := object.Load(strings.NewReader(text), "test.yaml")
+	set, err := yamlio.Load(strings.NewReader(text), "test.yaml")
 	require.NoError(t, err)
 	var out []*plan.Object
 	for _, o := range set.Objects {

@@ -16,9 +16,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // The live tests of this package need a real control plane with controllers and nodes, since they
@@ -92,7 +92,7 @@ func (w *world) namespace() string {
 // make creates an object as another user would.
 func (w *world) make(text, manager string) *unstructured.Unstructured {
 	w.t.Helper()
-	set, err := object.Load(strings.NewReader(w.docs(text)), "test.yaml")
+	set, err := yamlio.Load(strings.NewReader(w.docs(text)), "test.yaml")
 	require.NoError(w.t, err)
 	var last *unstructured.Unstructured
 	for _, o := range set.Objects {
@@ -124,7 +124,7 @@ func (w *world) patch(apiVersion, kind, name, subresource, patch string) {
 // plan compares documents with the cluster and the record.
 func (w *world) plan(text string) (*plan.Plan, plan.Planner) {
 	w.t.Helper()
-	set, err := object.Load(strings.NewReader(w.docs(text)), "test.yaml")
+	set, err := yamlio.Load(strings.NewReader(w.docs(text)), "test.yaml")
 	require.NoError(w.t, err)
 	record, err := w.store.Read(w.t.Context(), w.manifest)
 	require.NoError(w.t, err)

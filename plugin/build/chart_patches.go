@@ -14,7 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // chartPatches is the block kustomize of a manifest of type helm.
@@ -28,9 +28,9 @@ const renderedFile = "objects of the chart"
 
 func readChartPatches(r config.Reader, block *yaml.Node, at string, m *config.Manifest) {
 	text := "resources: [" + renderedFile + "]\n"
-	var fields []strictyaml.Field
+	var fields []yamlio.Field
 	for _, key := range []string{"patches", "images", "replicas", "labels", "commonAnnotations"} {
-		fields = append(fields, strictyaml.Field{Key: key, Read: func(v *yaml.Node, at string) {
+		fields = append(fields, yamlio.Field{Key: key, Read: func(v *yaml.Node, at string) {
 			text += key + ":" + strings.ReplaceAll("\n"+string(r.Source(v, at)), "\n", "\n  ") + "\n"
 		}})
 	}

@@ -16,7 +16,7 @@
 //
 // # Invariants
 //
-//   - object.Load reads every object of a file or template, so the same strict rules
+//   - yamlio.Load reads every object of a file or template, so the same strict rules
 //     apply to all sources.
 //   - Every object has an Origin with file, document and line. kustomize doesn't report
 //     lines, so an object whose source is ambiguous only has the path of the

@@ -14,8 +14,8 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // example is a code block of a document, or a whole file.
@@ -109,7 +109,7 @@ func (e example) check(t *testing.T) string {
 	if kind == "Config" { // the rules reader expects an object with a name
 		e.text += "metadata: {name: rules}\n"
 	}
-	set, err := object.Load(strings.NewReader(e.text), e.name)
+	set, err := yamlio.Load(strings.NewReader(e.text), e.name)
 	require.NoError(t, err, "%s:\n%s", e.name, e.text)
 	require.NotEmpty(t, set.Objects, e.name)
 	_, rest, err := rules.Extract(set.Objects)

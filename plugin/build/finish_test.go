@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // results returns one result for each text. The manifests and the files of their
@@ -19,7 +20,7 @@ func results(t *testing.T, texts ...string) []Result {
 	var all []Result
 	for i, text := range texts {
 		name := "m" + string(rune('0'+i))
-		set, err := object.Load(strings.NewReader(text), name+".yaml")
+		set, err := yamlio.Load(strings.NewReader(text), name+".yaml")
 		require.NoError(t, err)
 		all = append(all, Result{Manifest: name, Objects: set.Objects})
 	}

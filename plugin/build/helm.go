@@ -10,7 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chartsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // TypeHelm is the type for one release of a Helm chart.
@@ -48,7 +48,7 @@ func readHelmOptions(r config.Reader, block *yaml.Node, at string, m *config.Man
 	text := func(into *string) func(*yaml.Node, string) {
 		return func(v *yaml.Node, at string) { *into = r.Text(v, at) }
 	}
-	fields := []strictyaml.Field{
+	fields := []yamlio.Field{
 		{Key: "chart", Read: text(&o.chart)},
 		{Key: "repository", Read: text(&o.repository)},
 		{Key: "version", Read: text(&o.version)},

@@ -18,7 +18,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // TypeHelmfile is the type for helmfiles.
@@ -50,15 +50,15 @@ func readHelmfileOptions(r config.Reader, block *yaml.Node, at string, m *config
 		return
 	}
 	r.Mapping(block, at,
-		strictyaml.Field{Key: "vars", Read: func(v *yaml.Node, at string) { o.vars = helmfile.ReadVars(r, v, at) }},
-		strictyaml.Field{Key: "allowProgram", Read: func(v *yaml.Node, at string) { o.allowProgram = r.Bool(v, at) }},
-		strictyaml.Field{Key: "templates", Read: func(v *yaml.Node, at string) { o.onlyGotmpl = r.OneOf(v, at, "all", "gotmpl") == "gotmpl" }},
-		strictyaml.Field{Key: "includeCRDs", Read: func(v *yaml.Node, at string) { o.includeCRDs = r.Bool(v, at) }},
-		strictyaml.Field{Key: "defaultNamespace", Read: func(v *yaml.Node, at string) { m.DefaultNamespace = r.Namespace(v, at) }},
-		strictyaml.Field{Key: "extraValueFiles", Read: func(v *yaml.Node, at string) { o.extraValueFiles = r.Texts(v, at) }},
-		strictyaml.Field{Key: "wait", Read: func(v *yaml.Node, at string) { m.Wait = r.Bool(v, at) }},
-		strictyaml.Field{Key: "timeoutSeconds", Read: func(v *yaml.Node, at string) { m.Timeout = r.Seconds(v, at) }},
-		strictyaml.Field{Key: "kubeVersion", Read: func(v *yaml.Node, at string) { o.kubeVersion = r.Text(v, at) }},
+		yamlio.Field{Key: "vars", Read: func(v *yaml.Node, at string) { o.vars = helmfile.ReadVars(r, v, at) }},
+		yamlio.Field{Key: "allowProgram", Read: func(v *yaml.Node, at string) { o.allowProgram = r.Bool(v, at) }},
+		yamlio.Field{Key: "templates", Read: func(v *yaml.Node, at string) { o.onlyGotmpl = r.OneOf(v, at, "all", "gotmpl") == "gotmpl" }},
+		yamlio.Field{Key: "includeCRDs", Read: func(v *yaml.Node, at string) { o.includeCRDs = r.Bool(v, at) }},
+		yamlio.Field{Key: "defaultNamespace", Read: func(v *yaml.Node, at string) { m.DefaultNamespace = r.Namespace(v, at) }},
+		yamlio.Field{Key: "extraValueFiles", Read: func(v *yaml.Node, at string) { o.extraValueFiles = r.Texts(v, at) }},
+		yamlio.Field{Key: "wait", Read: func(v *yaml.Node, at string) { m.Wait = r.Bool(v, at) }},
+		yamlio.Field{Key: "timeoutSeconds", Read: func(v *yaml.Node, at string) { m.Timeout = r.Seconds(v, at) }},
+		yamlio.Field{Key: "kubeVersion", Read: func(v *yaml.Node, at string) { o.kubeVersion = r.Text(v, at) }},
 	)
 }
 

@@ -16,8 +16,7 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // TypeKustomize is the type for directories with a kustomization file.
@@ -32,7 +31,7 @@ func readKustomizeOptions(r config.Reader, block *yaml.Node, at string, m *confi
 		return
 	}
 	r.Mapping(block, at,
-		strictyaml.Field{Key: "defaultNamespace", Read: func(v *yaml.Node, at string) { m.DefaultNamespace = r.Namespace(v, at) }},
+		yamlio.Field{Key: "defaultNamespace", Read: func(v *yaml.Node, at string) { m.DefaultNamespace = r.Namespace(v, at) }},
 	)
 }
 
@@ -52,7 +51,7 @@ func buildKustomize(ctx context.Context, b Builder, m Manifest) (content, error)
 	disk.convert = func(path string, data []byte) ([]byte, error) {
 		switch {
 		case isKustomization(filepath.Base(path)) && (fetched || read.texts[path]):
-			return b.inflate(ctx, m, disk, path, object.Text(data))
+			return b.inflate(ctx, m, disk, path, yamlio.Text(data))
 		case read.texts[path]:
 			return b.plain(ctx, m, data, path)
 		}

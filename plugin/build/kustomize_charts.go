@@ -17,6 +17,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chartsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // inflate returns a kustomization with rendered files in the place of its helmCharts.
@@ -131,7 +132,7 @@ func below(dir, path string) string {
 func streamOf(objects []object.Object) ([]byte, error) {
 	all := []byte{}
 	for _, o := range objects {
-		text, err := object.EncodeYAML(o.Body)
+		text, err := yamlio.Encode(o.Body)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", o.Ref(), err)
 		}

@@ -9,7 +9,7 @@ import (
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // sizeError means that a document is too large or too deep with expanded aliases. kustomize
@@ -35,7 +35,7 @@ func (r *reading) documents(file string, data []byte) []*yaml.Node {
 }
 
 func documentRoots(data []byte) ([]*yaml.Node, error) {
-	if line, problem := object.Mistyped(data); line > 0 {
+	if line, problem := yamlio.Mistyped(data); line > 0 {
 		return nil, fmt.Errorf("not YAML: line %d: %s", line, problem)
 	}
 	var roots []*yaml.Node
@@ -49,7 +49,7 @@ func documentRoots(data []byte) ([]*yaml.Node, error) {
 		case err != nil:
 			return nil, errors.New("not YAML: " + strings.TrimPrefix(err.Error(), "yaml: "))
 		case len(doc.Content) > 0:
-			if at, problem := object.Exceeds(doc.Content[0], len(data)); at != nil {
+			if at, problem := yamlio.Exceeds(doc.Content[0], len(data)); at != nil {
 				return nil, &sizeError{line: at.Line, problem: problem}
 			}
 			roots = append(roots, doc.Content[0])

@@ -7,6 +7,7 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // source is an object in a resource file, before kustomize has changed it.
@@ -14,7 +15,7 @@ type source struct {
 	kind   schema.GroupKind
 	name   string
 	origin object.Origin
-	text   *object.Source
+	text   object.Source
 }
 
 // source records the object of a document, or the items of a List. file is the text of the
@@ -41,7 +42,7 @@ func (r *reading) source(root *yaml.Node, at object.Origin, file []byte) {
 		}
 	})
 	at.Line = root.Line
-	s.origin, s.text = at, object.NewSource(file, at.Line)
+	s.origin, s.text = at, yamlio.NewSource(file, at.Line)
 	if s.name != "" && s.kind.Kind != "" {
 		r.sources = append(r.sources, s)
 	}

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // objects loads kustomize's output. It loads one resource at a time, so that each
@@ -38,7 +39,7 @@ func (r *reading) load(res *resource.Resource) (object.Set, error) {
 	if err != nil {
 		return object.Set{}, r.scrubError(err)
 	}
-	set, err := object.Load(strings.NewReader(text), "output of kustomize in "+r.file)
+	set, err := yamlio.Load(strings.NewReader(text), "output of kustomize in "+r.file)
 	if err != nil {
 		return object.Set{}, err
 	}

@@ -7,7 +7,7 @@ import (
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // keep records the body of a Secret and ignores other objects.
@@ -74,7 +74,7 @@ func (k kustomization) secretFile(entry string, values words) {
 		return
 	}
 	values.add(string(data))
-	for line := range strings.Lines(string(object.Text(data))) {
+	for line := range strings.Lines(string(yamlio.Text(data))) {
 		values.pair(strings.TrimSpace(line))
 	}
 }

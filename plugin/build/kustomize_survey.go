@@ -6,7 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // reading is the information about a kustomization's input files, collected before
@@ -111,5 +111,5 @@ func readInput(path string) ([]byte, error) {
 		return nil, err
 	}
 	data, err := os.ReadFile(path)
-	return object.Text(data), err
+	return yamlio.Text(data), err
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry/archive"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // TypeORAS is the type for artifacts in an OCI registry that contain a manifest of
@@ -46,7 +46,7 @@ func readORASOptions(r config.Reader, block *yaml.Node, at string, m *config.Man
 	}
 	hasDelegate := false
 	before := r.Findings()
-	fields := []strictyaml.Field{
+	fields := []yamlio.Field{
 		{Key: "reference", Read: func(v *yaml.Node, at string) {
 			o.reference = r.Text(v, at)
 			if _, err := registry.ParseReference(o.reference); o.reference != "" && err != nil {
@@ -82,12 +82,12 @@ func readDelegate(r config.Reader, n *yaml.Node, at string, o *orasOptions) {
 	o.delegate.Path = "." // relative to the unpacked artifact
 	blocks := map[string]*yaml.Node{}
 	var names []string
-	var fields []strictyaml.Field
+	var fields []yamlio.Field
 	for _, t := range delegateTypes() {
 		names = append(names, t.Name)
-		fields = append(fields, strictyaml.Field{Key: t.Block, Read: func(v *yaml.Node, _ string) { blocks[t.Block] = v }})
+		fields = append(fields, yamlio.Field{Key: t.Block, Read: func(v *yaml.Node, _ string) { blocks[t.Block] = v }})
 	}
-	fields = append(fields, strictyaml.Field{Key: "type", Read: func(v *yaml.Node, at string) { o.delegate.Type = r.OneOf(v, at, names...) }})
+	fields = append(fields, yamlio.Field{Key: "type", Read: func(v *yaml.Node, at string) { o.delegate.Type = r.OneOf(v, at, names...) }})
 	before := r.Findings()
 	r.Mapping(n, at, fields...)
 	if r.Findings() > before {

@@ -6,7 +6,7 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // serverOptions are the connection settings for a registry or a chart repository.
@@ -20,23 +20,23 @@ type serverOptions struct {
 }
 
 // serverFields returns the YAML fields of serverOptions.
-func serverFields(r config.Reader, o *serverOptions) []strictyaml.Field {
+func serverFields(r config.Reader, o *serverOptions) []yamlio.Field {
 	text := func(into *string) func(*yaml.Node, string) {
 		return func(v *yaml.Node, at string) { *into = r.Text(v, at) }
 	}
-	return []strictyaml.Field{
+	return []yamlio.Field{
 		{Key: "plainHTTP", Read: func(v *yaml.Node, at string) { o.plainHTTP = r.Bool(v, at) }},
 		{Key: "insecureSkipVerify", Read: func(v *yaml.Node, at string) { o.insecure = r.Bool(v, at) }},
 		{Key: "caFile", Read: func(v *yaml.Node, at string) { o.caFile = r.Path(v, at) }},
 		{Key: "auth", Read: func(v *yaml.Node, at string) {
 			r.Mapping(v, at,
-				strictyaml.Field{Key: "username", Read: text(&o.username)},
-				strictyaml.Field{Key: "password", Read: func(v *yaml.Node, at string) {
+				yamlio.Field{Key: "username", Read: text(&o.username)},
+				yamlio.Field{Key: "password", Read: func(v *yaml.Node, at string) {
 					o.password = r.Text(v, at)
 					r.Warn(v, at, "anyone who can read this file can read the password: use passwordEnv to name an environment variable")
 				}},
-				strictyaml.Field{Key: "usernameEnv", Read: text(&o.usernameEnv)},
-				strictyaml.Field{Key: "passwordEnv", Read: text(&o.passwordEnv)},
+				yamlio.Field{Key: "usernameEnv", Read: text(&o.usernameEnv)},
+				yamlio.Field{Key: "passwordEnv", Read: text(&o.passwordEnv)},
 			)
 		}},
 	}

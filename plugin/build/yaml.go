@@ -16,9 +16,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chartsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // TypeYAML is the type for files with objects and for directories of such files.
@@ -33,8 +32,8 @@ func readYAMLOptions(r config.Reader, block *yaml.Node, at string, m *config.Man
 		return
 	}
 	r.Mapping(block, at,
-		strictyaml.Field{Key: "defaultNamespace", Read: func(v *yaml.Node, at string) { m.DefaultNamespace = r.Namespace(v, at) }},
-		strictyaml.Field{Key: "recursive", Read: func(v *yaml.Node, at string) { m.Recursive = r.Bool(v, at) }},
+		yamlio.Field{Key: "defaultNamespace", Read: func(v *yaml.Node, at string) { m.DefaultNamespace = r.Namespace(v, at) }},
+		yamlio.Field{Key: "recursive", Read: func(v *yaml.Node, at string) { m.Recursive = r.Bool(v, at) }},
 	)
 }
 
@@ -52,7 +51,7 @@ func buildYAML(ctx context.Context, b Builder, m Manifest) (content, error) {
 		if err != nil {
 			return content{}, err
 		}
-		if secretsource.SOPSFormat(object.Text(data)) != "" {
+		if secretsource.SOPSFormat(yamlio.Text(data)) != "" {
 			return content{}, errors.New("it is encrypted with SOPS: downloaded files aren't decrypted with your keys")
 		}
 		return b.load(ctx, m, bytes.NewReader(data), ShownPath(m.Path))
@@ -115,7 +114,7 @@ func (b Builder) load(ctx context.Context, m Manifest, r io.Reader, file string)
 	if err != nil {
 		return content{}, err
 	}
-	set, err := object.Load(bytes.NewReader(rest), file)
+	set, err := yamlio.Load(bytes.NewReader(rest), file)
 	return content{Set: set, rules: rules}, err
 }
 

@@ -5,6 +5,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // Right is the permission for a request. An empty namespace or name stands for all.
@@ -34,7 +36,7 @@ func (c *Client) Allowed(ctx context.Context, right Right) (bool, error) {
 		"verb": right.Verb, "group": right.Resource.Group, "resource": right.Resource.Resource, "namespace": right.Namespace, "name": right.Name,
 	}}}
 	r := c.newRequest(verbCreate, m, "", "", "")
-	data, err := encode(body)
+	data, err := object.EncodeJSON(body)
 	if err != nil {
 		return false, r.fail(err)
 	}

@@ -2,27 +2,16 @@ package cluster
 
 import (
 	"bytes"
-	"encoding/json"
 	"fmt"
 	"unicode/utf8"
-)
 
-// encode marshals a body. A json.Number keeps its digits, because no number is
-// converted to a float.
-func encode(body map[string]any) ([]byte, error) {
-	var out bytes.Buffer
-	enc := json.NewEncoder(&out)
-	enc.SetEscapeHTML(false)
-	if err := enc.Encode(body); err != nil {
-		return nil, fmt.Errorf("encode the object: %w", err)
-	}
-	return bytes.TrimRight(out.Bytes(), "\n"), nil
-}
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
 
 // encodeYAML marshals a body for a server-side apply. The server parses the JSON of an
 // apply as YAML, and YAML forbids some characters that JSON allows.
 func encodeYAML(body map[string]any) ([]byte, error) {
-	data, err := encode(body)
+	data, err := object.EncodeJSON(body)
 	if err != nil {
 		return nil, err
 	}

@@ -10,6 +10,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"sigs.k8s.io/yaml"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 func TestNumbersAreSentAsGiven(t *testing.T) {
@@ -62,7 +64,7 @@ func TestEveryCharacterSurvivesYAML(t *testing.T) {
 }
 
 func TestEncodeRefusesNonJSONValues(t *testing.T) {
-	_, err := encode(map[string]any{"f": func() {}})
+	_, err := object.EncodeJSON(map[string]any{"f": func() {}})
 	require.ErrorContains(t, err, "encode the object")
 }
 

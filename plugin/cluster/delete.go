@@ -38,7 +38,7 @@ func (c *Client) Remove(ctx context.Context, m Mapping, namespace, name string, 
 	if err := validTarget(m, namespace, name); err != nil {
 		return false, r.fail(err)
 	}
-	data, err := encode(o.body())
+	data, err := object.EncodeJSON(o.body())
 	if err != nil {
 		return false, r.fail(err)
 	}

@@ -4,6 +4,8 @@ import (
 	"context"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // WriteOptions are the options of a create, update or patch.
@@ -42,7 +44,7 @@ func (c *Client) writeBody(ctx context.Context, v verb, m Mapping, body map[stri
 	if v == verbCreate {
 		r.path = resourcePath(m, r.namespace, "", "")
 	}
-	data, err := encode(body)
+	data, err := object.EncodeJSON(body)
 	if err != nil {
 		return nil, r.fail(err)
 	}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // noArgs refuses arguments, and names the flags that the user may have meant. Its error has the
@@ -36,7 +36,7 @@ func noArgs(cmd *cobra.Command, args []string) error {
 func wantArgs(check cobra.PositionalArgs) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		if check(cmd, args) != nil {
-			return fmt.Errorf("wanted \"%s %s\", found %s", cmd.Parent().CommandPath(), cmd.Use, run.Counted(len(args), "argument"))
+			return fmt.Errorf("wanted \"%s %s\", found %s", cmd.Parent().CommandPath(), cmd.Use, wording.Count(len(args), "argument"))
 		}
 		return nil
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 type buildOptions struct {
@@ -50,7 +51,7 @@ func (o *buildOptions) run(ctx context.Context, env *Env) error {
 	}
 	var out bytes.Buffer
 	for _, body := range objects {
-		text, err := object.EncodeYAML(body)
+		text, err := yamlio.Encode(body)
 		if err != nil {
 			return fmt.Errorf("print %s: %w", object.RefOf(body), err)
 		}

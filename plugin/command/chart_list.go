@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
@@ -84,7 +85,7 @@ func (o *chartListOptions) run(ctx context.Context, env *Env) error {
 		return printers.IgnoreClosed(err)
 	}
 	if failed > 0 {
-		return fmt.Errorf("the latest version of %s could not be looked up", run.Counted(failed, "chart"))
+		return fmt.Errorf("the latest version of %s could not be looked up", wording.Count(failed, "chart"))
 	}
 	return ctx.Err()
 }

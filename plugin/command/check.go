@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 type checkOptions struct {
@@ -68,7 +69,7 @@ func (o *checkOptions) run(ctx context.Context, env *Env) error {
 	for _, m := range manifests {
 		objects += len(m.Objects)
 	}
-	fmt.Fprintf(env.Out, "%s, %s: built without errors\n", run.Counted(len(manifests), "manifest"), run.Counted(objects, "object"))
+	fmt.Fprintf(env.Out, "%s, %s: built without errors\n", wording.Count(len(manifests), "manifest"), wording.Count(objects, "object"))
 	return nil
 }
 

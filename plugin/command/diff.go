@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 type diffOptions struct {
@@ -145,7 +146,7 @@ func (o *diffOptions) verdict(env *Env, r *plan.Report) error {
 		env.warn(fmt.Sprintf("Secrets that could not be read and were not compared: %d", unread))
 	}
 	if n := len(r.Failed()); n > 0 && o.view.showsReasons(env) {
-		return exit(ExitDiffFailed, fmt.Errorf("%s failed: see above", run.Counted(n, "object")))
+		return exit(ExitDiffFailed, fmt.Errorf("%s failed: see above", wording.Count(n, "object")))
 	}
 	if err := errors.Join(append(r.Failed(), plan.Unchecked(r.Leftover))...); err != nil {
 		return exit(ExitDiffFailed, err)

@@ -10,8 +10,8 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // externalDiff runs the program in KUBECTL_EXTERNAL_DIFF on two directories with one
@@ -70,7 +70,7 @@ func writeSide(dir string, o plan.ObjectReport, body map[string]any) error {
 	if body == nil {
 		return nil
 	}
-	text, err := object.EncodeYAML(body)
+	text, err := yamlio.Encode(body)
 	if err != nil {
 		return err
 	}

@@ -11,8 +11,8 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
@@ -98,7 +98,7 @@ func addDrift(ctx context.Context, m *printers.StateDriftManifest, c inventory.C
 		return cmp.Or(cmp.Compare(a.Status, b.Status), cmp.Compare(a.StateResource.String(), b.StateResource.String()))
 	})
 	if drift.HashOnly > 0 {
-		m.Notes = append(rec.Notes, fmt.Sprintf("the record has only the last applied hash for %s: unlisted objects match their hash", run.Counted(drift.HashOnly, "object")))
+		m.Notes = append(rec.Notes, fmt.Sprintf("the record has only the last applied hash for %s: unlisted objects match their hash", wording.Count(drift.HashOnly, "object")))
 	}
 	return err
 }

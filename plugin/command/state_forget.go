@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 type forgetOptions struct {
@@ -75,19 +76,11 @@ func (o *forgetOptions) run(ctx context.Context, env *Env, manifest string, word
 	if err := o.mayForget(env, entries, live); err != nil {
 		return err
 	}
-	question := fmt.Sprintf("Forget %s of manifest %s", entriesCounted(len(entries)), manifest)
+	question := fmt.Sprintf("Forget %s of manifest %s", wording.Count(len(entries), "entry"), manifest)
 	if err := env.confirm(ctx, o.yes, question, client.Context().Context); err != nil {
 		return err
 	}
 	return env.host().Forget(ctx, client, rec, entries, live, o.heir)
-}
-
-// entriesCounted formats a number of entries for a question.
-func entriesCounted(n int) string {
-	if n == 1 {
-		return "1 entry"
-	}
-	return fmt.Sprintf("%d entries", n)
 }
 
 // mayForget prints the entries that will be removed from the record. It refuses if an

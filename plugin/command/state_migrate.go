@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 func newStateMigrate(env *Env) *cobra.Command {
@@ -82,7 +83,7 @@ func (o *migrateOptions) one(ctx context.Context, env *Env, client *cluster.Clie
 	if moves {
 		env.note("The record of manifest %s will be assigned to project %s.", rec.Manifest, o.project)
 	}
-	question := fmt.Sprintf("Rewrite %s of the record of manifest %s", entriesCounted(len(old)), rec.Manifest)
+	question := fmt.Sprintf("Rewrite %s of the record of manifest %s", wording.Count(len(old), "entry"), rec.Manifest)
 	if err := env.confirm(ctx, o.yes, question, client.Context().Context); err != nil {
 		return err
 	}

@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 type rebuildOptions struct {
@@ -62,7 +62,7 @@ func (o *rebuildOptions) run(ctx context.Context, env *Env, manifest string) err
 		env.note("The record of manifest %s lists every object that has its label: nothing to do.", manifest)
 		return nil
 	}
-	question := fmt.Sprintf("Add %s to the record of manifest %s", run.Counted(len(added), "object"), manifest)
+	question := fmt.Sprintf("Add %s to the record of manifest %s", wording.Count(len(added), "object"), manifest)
 	if err := env.confirm(ctx, o.yes, question, client.Context().Context); err != nil {
 		return err
 	}

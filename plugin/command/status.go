@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
@@ -122,7 +123,7 @@ func (o *statusOptions) follow(ctx context.Context, env *Env, records *run.Recor
 		})
 	}
 	if err == nil && screen == nil {
-		env.note("%d of %s ready", last.Ready, run.Counted(last.Total, "object"))
+		env.note("%d of %s ready", last.Ready, wording.Count(last.Total, "object"))
 	}
 	return last, printers.IgnoreClosed(err)
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // otherCommands maps commands of kapp, Helm and kubectl to this tool's commands. The first one that
@@ -79,7 +79,7 @@ func unknownCommand(cmd *cobra.Command, args []string) error {
 			known = append(known, sub.Name())
 		}
 	}
-	hint := strictyaml.DidYouMean(args[0], known)
+	hint := wording.DidYouMean(args[0], known)
 	for _, equivalent := range otherCommands()[args[0]] {
 		if _, rest, err := cmd.Find(strings.Fields(equivalent)); err == nil && len(rest) == 0 {
 			hint = fmt.Sprintf("; did you mean %q?", equivalent)
@@ -111,5 +111,5 @@ func suggestFlag(cmd *cobra.Command, err error) error {
 			known = append(known, "--"+f.Name)
 		}
 	})
-	return fmt.Errorf("%w%s", err, strictyaml.Near("--"+name, known))
+	return fmt.Errorf("%w%s", err, wording.Near("--"+name, known))
 }

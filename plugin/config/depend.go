@@ -5,7 +5,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // dependencies validates the names in dependsOn and refuses circular dependencies.
@@ -40,7 +41,7 @@ func (l *loader) depend(m *entry, need needed, known map[string]*entry, names []
 	case isParallel && need.name != "" && known[need.name] == nil:
 		m.DependsOn = append(m.DependsOn, children...)
 	case known[need.name] == nil:
-		fault("no manifest named " + strconv.Quote(need.name) + strictyaml.DidYouMean(need.name, names))
+		fault("no manifest named " + strconv.Quote(need.name) + wording.DidYouMean(need.name, names))
 	case !slices.Contains(m.DependsOn, need.name):
 		m.DependsOn = append(m.DependsOn, need.name)
 	}
@@ -73,7 +74,7 @@ func (l *loader) refuseCycle(known map[string]*entry) {
 	for _, m := range l.manifests {
 		if circle := visit(m.Name); circle != nil {
 			first := known[circle[0]]
-			l.findings = append(l.findings, strictyaml.Finding{
+			l.findings = append(l.findings, yamlio.Finding{
 				File: first.File, Line: first.Line, Field: first.at + ".dependsOn",
 				Text: "these manifests form a dependency cycle: " + strings.Join(circle, " -> "),
 			})

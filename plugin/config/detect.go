@@ -8,8 +8,7 @@ import (
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // IsTazunaFile reports whether data is a tazuna.yaml and not plain Kubernetes objects.
@@ -17,7 +16,7 @@ import (
 // Only the first document with content counts. If data is a template that isn't valid
 // YAML, the function only checks the keys at the beginning of lines.
 func IsTazunaFile(data []byte) bool {
-	data = object.Text(data)
+	data = yamlio.Text(data)
 	root, err := firstDocument(data)
 	if err != nil && bytes.Contains(data, []byte("{{")) {
 		return looksLikeTazunaFile(data)
@@ -46,7 +45,7 @@ func IsTazunaFile(data []byte) bool {
 func firstDocument(data []byte) (*yaml.Node, error) {
 	documents := yaml.NewDecoder(bytes.NewReader(data))
 	for {
-		root, err := strictyaml.NextDocument(documents)
+		root, err := yamlio.NextDocument(documents)
 		if errors.Is(err, io.EOF) {
 			return nil, nil
 		}

@@ -15,7 +15,7 @@
 //     and line, even if a template produced them. No part of a file is silently
 //     ignored. With LoadOptions.Lenient, errors that old files may contain are only
 //     warnings.
-//   - One *strictyaml.Error contains all errors of a file and its included files.
+//   - One *yamlio.Error contains all errors of a file and its included files.
 //   - Error texts contain keys, names and patterns, but no other values.
 //   - The package accesses neither a cluster nor environment variables. It doesn't read
 //     the manifests. Their paths in a File are already joined with the directory of the

@@ -8,7 +8,8 @@ import (
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // guard is one context_matches with its patterns.
@@ -102,12 +103,12 @@ func (g guard) check(selected string) error {
 
 // Unanchored lists the patterns in context_matches that match any part of a name. For
 // example, prod also matches nonprod.
-func (f *File) Unanchored() []strictyaml.Finding {
-	var all []strictyaml.Finding
+func (f *File) Unanchored() []yamlio.Finding {
+	var all []yamlio.Finding
 	for _, g := range f.guards {
 		for _, p := range g.Patterns {
 			if !strings.ContainsAny(p, "^$") && !strings.Contains(p, `\b`) && !strings.Contains(p, `\A`) {
-				all = append(all, strictyaml.Finding{
+				all = append(all, yamlio.Finding{
 					File: g.File, Line: g.Line, Field: "context_matches",
 					Text: fmt.Sprintf("the pattern %s matches any part of a name, as in %q: add ^ and $ to match the whole name", p, "non"+p),
 				})
@@ -150,8 +151,8 @@ func (d *document) environments(n *yaml.Node, at string) []guardOf {
 			d.Found(key, at, "the name of an environment is empty")
 		}
 		g := guardOf{name: key.Value, guard: guard{File: d.File, Line: d.Line(key), Environment: key.Value}}
-		if !strictyaml.IsNull(value) {
-			d.Mapping(value, at, []strictyaml.Field{
+		if !yamlio.IsNull(value) {
+			d.Mapping(value, at, []yamlio.Field{
 				{Key: "context_matches", Read: func(v *yaml.Node, at string) { g.Line = d.Line(v); g.Patterns = d.patterns(v, at) }},
 				{Key: "context_match_mode", Read: func(v *yaml.Node, at string) { g.Mode, g.hasMode = d.matchMode(v, at), d.Text(v, at) != "" }},
 			}...)
@@ -191,5 +192,5 @@ func (d *document) guard(n *yaml.Node, at string, g guard, environments []guardO
 	if len(names) > 0 {
 		report = d.Found // a misspelt environment would disable its context_matches
 	}
-	report(n, strictyaml.Join(at, "environments"), "-e names the unknown environment %s%s", strconv.Quote(asked), strictyaml.DidYouMean(asked, names))
+	report(n, yamlio.Join(at, "environments"), "-e names the unknown environment %s%s", strconv.Quote(asked), wording.DidYouMean(asked, names))
 }

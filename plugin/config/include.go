@@ -6,7 +6,7 @@ import (
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // include is one included file.
@@ -21,7 +21,7 @@ func (d *document) includes(n *yaml.Node, at string) []include {
 	d.List(n, at, func(v *yaml.Node, at string) {
 		i := include{node: v, at: at}
 		before := d.Findings()
-		d.Mapping(v, at, []strictyaml.Field{{Key: "path", Read: func(v *yaml.Node, at string) { i.path = d.Path(v, at) }}}...)
+		d.Mapping(v, at, []yamlio.Field{{Key: "path", Read: func(v *yaml.Node, at string) { i.path = d.Path(v, at) }}}...)
 		if i.path == "" && d.Findings() == before {
 			d.Missing(v, at, "path")
 		}
@@ -37,7 +37,7 @@ func (d *document) includeAll(n *yaml.Node, at string, p *parts) {
 		switch {
 		case i.path == "":
 		case d.within != nil:
-			d.Found(i.node, strictyaml.Join(i.at, "path"), "%s is included by an included file: include it from %s", i.path, d.within.File)
+			d.Found(i.node, yamlio.Join(i.at, "path"), "%s is included by an included file: include it from %s", i.path, d.within.File)
 		default:
 			d.include(i)
 		}
@@ -49,9 +49,9 @@ func (d *document) include(i include) {
 	var system *fs.PathError
 	switch {
 	case errors.As(err, &system):
-		d.Found(i.node, strictyaml.Join(i.at, "path"), "%s can't be read: %v", i.path, system.Err)
+		d.Found(i.node, yamlio.Join(i.at, "path"), "%s can't be read: %v", i.path, system.Err)
 	case err != nil:
-		d.Found(i.node, strictyaml.Join(i.at, "path"), "%s can't be read: %v", i.path, err)
+		d.Found(i.node, yamlio.Join(i.at, "path"), "%s can't be read: %v", i.path, err)
 	default:
 		d.loader.document(data, i.path, d)
 	}

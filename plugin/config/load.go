@@ -14,12 +14,11 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Load reads the tazuna.yaml at path and its included files. It returns all errors in
-// their content as one *strictyaml.Error.
+// their content as one *yamlio.Error.
 func Load(path string, o LoadOptions) (*File, error) {
 	data, err := o.withDefaults().ReadFile(path)
 	if err != nil {
@@ -35,7 +34,7 @@ func Parse(data []byte, path string, o LoadOptions) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
-	strictyaml.SortFindings(l.warnings)
+	yamlio.SortFindings(l.warnings)
 	l.file.Warnings = l.warnings
 	for _, m := range l.manifests {
 		l.file.Tazuna.Spec.Manifests = append(l.file.Tazuna.Spec.Manifests, m.Manifest)
@@ -52,14 +51,14 @@ func load(data []byte, path string, o LoadOptions) (*loader, error) {
 	l.names()
 	l.dependencies()
 	l.hideSensitive()
-	return l, strictyaml.NewError(l.findings)
+	return l, yamlio.NewError(l.findings)
 }
 
 func (o LoadOptions) withDefaults() LoadOptions {
 	if o.ReadFile == nil {
 		o.ReadFile = func(path string) ([]byte, error) {
 			data, err := os.ReadFile(path)
-			return object.Text(data), err
+			return yamlio.Text(data), err
 		}
 	}
 	if o.Exists == nil {
@@ -76,7 +75,7 @@ type loader struct {
 	options            LoadOptions
 	file               *File
 	manifests          []*entry
-	findings, warnings []strictyaml.Finding
+	findings, warnings []yamlio.Finding
 	// parallel maps the name of an entry of type parallel to the names of its children.
 	// Other manifests may depend on the entry.
 	parallel map[string][]string
@@ -85,7 +84,7 @@ type loader struct {
 // document reads one file. within is the including file, or nil for the root.
 func (l *loader) document(data []byte, path string, within *document) {
 	d := &document{
-		Reader: Reader{Reader: &strictyaml.Reader{File: path, Lenient: l.options.Lenient}, Dir: filepath.Dir(path)},
+		Reader: Reader{Reader: &yamlio.Reader{File: path, Lenient: l.options.Lenient}, Dir: filepath.Dir(path)},
 		loader: l, within: within,
 	}
 	if root := d.expanded(data); root != nil {
@@ -119,7 +118,7 @@ func (d *document) expanded(data []byte) *yaml.Node {
 
 // expanded executes the text as a template. ok is false if there is a finding.
 func (r Reader) expanded(data []byte, base *template.Template, variables any) (text string, ok bool) {
-	text, lines, err := expand(string(object.Text(data)), base, variables)
+	text, lines, err := expand(string(yamlio.Text(data)), base, variables)
 	if err != nil {
 		line, text := templateError(err)
 		r.FoundAt(line, "", "%s", text)
@@ -132,15 +131,15 @@ func (r Reader) expanded(data []byte, base *template.Template, variables any) (t
 // document parses the text and returns the root of its only document. It returns nil if
 // there is a finding. expected describes the content for messages.
 func (r Reader) document(data []byte, expected string) *yaml.Node {
-	data = object.Text(data)
-	if line, problem := object.Mistyped(data); line > 0 {
+	data = yamlio.Text(data)
+	if line, problem := yamlio.Mistyped(data); line > 0 {
 		r.FoundAt(line, "", "%s", problem)
 		return nil
 	}
 	var only *yaml.Node
 	documents := yaml.NewDecoder(bytes.NewReader(data))
 	for {
-		root, err := strictyaml.NextDocument(documents)
+		root, err := yamlio.NextDocument(documents)
 		switch {
 		case errors.Is(err, io.EOF):
 			if only == nil {
@@ -148,7 +147,7 @@ func (r Reader) document(data []byte, expected string) *yaml.Node {
 			}
 			return only
 		case err != nil:
-			r.FoundAt(strictyaml.SyntaxError(err))
+			r.FoundAt(yamlio.SyntaxError(err))
 			return nil
 		case root != nil && only != nil:
 			r.Found(root, "", "found a second document: a tazuna file must have exactly one")
@@ -165,7 +164,7 @@ func (d *document) root(n *yaml.Node) {
 		t = &d.loader.file.Tazuna
 	}
 	before := d.Findings()
-	d.Mapping(n, "", []strictyaml.Field{
+	d.Mapping(n, "", []yamlio.Field{
 		{Key: "apiVersion", Read: func(v *yaml.Node, at string) { t.APIVersion = d.constant(v, at, APIVersion) }},
 		{Key: "kind", Read: func(v *yaml.Node, at string) { t.Kind = d.constant(v, at, Kind) }},
 		{Key: "spec", Read: func(v *yaml.Node, at string) { hasSpec = true; d.spec(v, at) }},
@@ -190,7 +189,7 @@ func (d *document) spec(n *yaml.Node, at string) {
 	s := &d.loader.file.Tazuna.Spec
 	g := guard{File: d.File, Mode: MatchOr}
 	var environments []guardOf
-	d.Mapping(n, at, []strictyaml.Field{
+	d.Mapping(n, at, []yamlio.Field{
 		{Key: "minimumSupportedTazunaVersion", Read: d.minimumVersion},
 		{Key: "project", Read: d.project},
 		{Key: "context_matches", Read: func(v *yaml.Node, at string) { g.Line = d.Line(v); g.Patterns = d.patterns(v, at) }},

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // complete contains every field of the format.
@@ -183,7 +183,7 @@ func TestParseRefusesInvalidFiles(t *testing.T) {
 			_, err := Parse([]byte(test.text), "tazuna.yaml", ofVersion(test.version))
 			require.Error(t, err)
 			assert.Equal(t, strings.Join(test.want, "\n"), err.Error())
-			var all *strictyaml.Error
+			var all *yamlio.Error
 			require.ErrorAs(t, err, &all)
 			assert.Len(t, all.Findings, len(test.want))
 		})
@@ -242,7 +242,7 @@ func TestTypesArePassedIn(t *testing.T) {
 	demo := Type{Name: "demo", Block: "demo", Read: func(r Reader, block *yaml.Node, at string, m *Manifest) {
 		o := &settings{}
 		m.Options = o
-		r.Mapping(block, at, strictyaml.Field{Key: "depth", Read: func(v *yaml.Node, at string) { o.Depth = r.Text(v, at) }})
+		r.Mapping(block, at, yamlio.Field{Key: "depth", Read: func(v *yaml.Node, at string) { o.Depth = r.Text(v, at) }})
 	}}
 	text := "spec:\n  manifests:\n  - {name: a, type: demo, path: b, demo: {depth: full}}\n"
 

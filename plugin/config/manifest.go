@@ -7,7 +7,8 @@ import (
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // entry is a manifest during reading.
@@ -63,7 +64,7 @@ func (d *document) entry(n *yaml.Node, at string) {
 		d.parallel(n, at, p)
 	default:
 		if p.path != nil {
-			p.Path = d.manifestPath(p.path, strictyaml.Join(at, "path"))
+			p.Path = d.manifestPath(p.path, yamlio.Join(at, "path"))
 		}
 		if p.faulty = d.Findings() > before; !p.faulty {
 			d.required(n, at, p)
@@ -74,9 +75,9 @@ func (d *document) entry(n *yaml.Node, at string) {
 }
 
 // fields returns the valid keys of an entry.
-func (d *document) fields(p *parts) []strictyaml.Field {
+func (d *document) fields(p *parts) []yamlio.Field {
 	m := &p.Manifest
-	fields := []strictyaml.Field{
+	fields := []yamlio.Field{
 		{Key: "name", Read: func(v *yaml.Node, at string) { m.Name = d.name(v, at) }},
 		{Key: "description", Read: func(v *yaml.Node, at string) { m.Description = d.Text(v, at) }},
 		{Key: "type", Read: func(v *yaml.Node, at string) { m.Type = d.Text(v, at) }},
@@ -92,7 +93,7 @@ func (d *document) fields(p *parts) []strictyaml.Field {
 		{Key: typeParallel, Read: func(v *yaml.Node, at string) { p.isParallel = true; p.children = d.children(v, at) }},
 	}
 	for _, t := range d.loader.options.Types {
-		fields = append(fields, strictyaml.Field{Key: t.Block, Read: func(v *yaml.Node, at string) {
+		fields = append(fields, yamlio.Field{Key: t.Block, Read: func(v *yaml.Node, at string) {
 			p.blocks = append(p.blocks, block{t, v, at})
 		}})
 	}
@@ -134,14 +135,14 @@ func (d *document) typeOptions(at string, p *parts) {
 	t, known := d.typeNamed(p.Type)
 	if !known {
 		names := typeNames(d.loader.options.Types)
-		d.Reader.Faults = append(d.Reader.Faults, strictyaml.Finding{
-			File: d.File, Line: p.Line, Field: strictyaml.Join(at, "type"),
+		d.Reader.Faults = append(d.Reader.Faults, yamlio.Finding{
+			File: d.File, Line: p.Line, Field: yamlio.Join(at, "type"),
 			Text: "type " + p.Type + " of manifest " + strconv.Quote(p.Name) + " is unknown" +
-				strictyaml.Near(p.Type, names) + "; supported: " + strings.Join(names, ", "),
+				wording.Near(p.Type, names) + "; supported: " + strings.Join(names, ", "),
 		})
 		return
 	}
-	own := block{of: t, at: strictyaml.Join(at, t.Block)}
+	own := block{of: t, at: yamlio.Join(at, t.Block)}
 	for _, b := range p.blocks {
 		if b.of.Name == p.Type {
 			own = b
@@ -194,7 +195,7 @@ func isURL(path string) bool { return strings.Contains(path, "://") }
 func (d *document) withoutEffect(n *yaml.Node, at string, p *parts, kind string, allowed ...string) {
 	for _, key := range p.keys {
 		if !slices.Contains(allowed, key) {
-			d.Loose(n, strictyaml.Join(at, key), "has no effect in an entry %s", kind)
+			d.Loose(n, yamlio.Join(at, key), "has no effect in an entry %s", kind)
 		}
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // MaxNameLength is the maximum length of a manifest's name in bytes. Together with the
@@ -72,8 +72,8 @@ func (l *loader) names() {
 			if before.File != m.File {
 				place = fmt.Sprintf("in %s, line %d", before.File, before.Line)
 			}
-			l.findings = append(l.findings, strictyaml.Finding{
-				File: m.File, Line: m.Line, Field: strictyaml.Join(m.at, "name"),
+			l.findings = append(l.findings, yamlio.Finding{
+				File: m.File, Line: m.Line, Field: yamlio.Join(m.at, "name"),
 				Text: fmt.Sprintf("manifest %q is defined twice, first %s", m.Name, place),
 			})
 			continue
@@ -88,7 +88,7 @@ func (l *loader) names() {
 }
 
 func (l *loader) nameless(m *entry, taken map[string]*entry) {
-	f := strictyaml.Finding{File: m.File, Line: m.Line, Field: strictyaml.Join(m.at, "name"), Text: "missing"}
+	f := yamlio.Finding{File: m.File, Line: m.Line, Field: yamlio.Join(m.at, "name"), Text: "missing"}
 	if !l.options.Lenient {
 		f.Lenient = true
 		l.findings = append(l.findings, f)

@@ -5,7 +5,7 @@ import (
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // typeParallel is an obsolete type for an entry that contains other entries. It is also
@@ -14,7 +14,7 @@ const typeParallel = "parallel"
 
 // children reads the options block of an entry of type parallel.
 func (d *document) children(n *yaml.Node, at string) (list *yaml.Node) {
-	d.Mapping(n, at, []strictyaml.Field{{Key: "children", Read: func(v *yaml.Node, _ string) { list = v }}}...)
+	d.Mapping(n, at, []yamlio.Field{{Key: "children", Read: func(v *yaml.Node, _ string) { list = v }}}...)
 	return list
 }
 
@@ -29,7 +29,7 @@ func (d *document) parallel(n *yaml.Node, at string, p *parts) {
 		return
 	}
 	first := len(d.loader.manifests)
-	d.List(p.children, strictyaml.Join(at, "parallel.children"), d.entry)
+	d.List(p.children, yamlio.Join(at, "parallel.children"), d.entry)
 	children := d.loader.manifests[first:]
 	var names []string
 	for i, child := range children {

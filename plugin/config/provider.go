@@ -5,7 +5,7 @@ import (
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // providers reads the list of providers for secret values.
@@ -19,7 +19,7 @@ func (d *document) providers(n *yaml.Node, at string) {
 		s := &d.loader.file.Tazuna.Spec
 		for _, other := range s.Providers {
 			if other.Name == p.Name {
-				d.Found(v, strictyaml.Join(at, "name"), "provider %s is defined twice", strconv.Quote(p.Name))
+				d.Found(v, yamlio.Join(at, "name"), "provider %s is defined twice", strconv.Quote(p.Name))
 				return
 			}
 		}
@@ -31,7 +31,7 @@ func (d *document) provider(n *yaml.Node, at string) Provider {
 	var p Provider
 	before := d.Findings()
 	blocks := map[ProviderType]*yaml.Node{}
-	d.Mapping(n, at, []strictyaml.Field{
+	d.Mapping(n, at, []yamlio.Field{
 		{Key: "name", Read: func(v *yaml.Node, at string) { p.Name = d.Text(v, at) }},
 		{Key: "type", Read: func(v *yaml.Node, at string) {
 			p.Type = ProviderType(d.OneOf(v, at, string(ProviderEnvFile), string(ProviderOnePassword), string(ProviderTFState)))
@@ -46,7 +46,7 @@ func (d *document) provider(n *yaml.Node, at string) Provider {
 		}},
 		{Key: "envfile", Read: func(v *yaml.Node, at string) {
 			blocks[ProviderEnvFile] = v
-			d.Mapping(v, at, []strictyaml.Field{{Key: "path", Read: func(v *yaml.Node, at string) { p.Path = d.Path(v, at) }}}...)
+			d.Mapping(v, at, []yamlio.Field{{Key: "path", Read: func(v *yaml.Node, at string) { p.Path = d.Path(v, at) }}}...)
 		}},
 	}...)
 	if d.Findings() == before {
@@ -61,7 +61,7 @@ func (d *document) checkProvider(n *yaml.Node, at string, p Provider, blocks map
 	case "":
 		d.Missing(n, at, "name")
 	case DefaultProvider:
-		d.Found(n, strictyaml.Join(at, "name"), "%s is reserved for the built-in provider", DefaultProvider)
+		d.Found(n, yamlio.Join(at, "name"), "%s is reserved for the built-in provider", DefaultProvider)
 	}
 	if p.Type == "" {
 		d.Missing(n, at, "type")
@@ -69,11 +69,11 @@ func (d *document) checkProvider(n *yaml.Node, at string, p Provider, blocks map
 	}
 	for of, block := range blocks {
 		if of != p.Type {
-			d.Found(block, strictyaml.Join(at, string(of)), "these options belong to type %s, but the provider has type %s", of, p.Type)
+			d.Found(block, yamlio.Join(at, string(of)), "these options belong to type %s, but the provider has type %s", of, p.Type)
 		}
 	}
 	if err := p.States.Check(p.State, "output.any"); p.Type == ProviderTFState && err != nil {
-		d.Found(n, strictyaml.Join(at, "tfstate.source"), "%v", err)
+		d.Found(n, yamlio.Join(at, "tfstate.source"), "%v", err)
 	}
 	if p.Type == ProviderEnvFile && p.Path == "" {
 		d.Missing(n, at, "envfile.path")

@@ -7,7 +7,7 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // rules reads the files with kapp configuration that a tazuna.yaml names. Their rules
@@ -31,7 +31,7 @@ func (d *document) rules(n *yaml.Node, at string) {
 			return
 		}
 		found, err := rules.Parse(data, path)
-		var wrong *strictyaml.Error
+		var wrong *yamlio.Error
 		if errors.As(err, &wrong) {
 			d.loader.findings = append(d.loader.findings, wrong.Findings...)
 			return

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // Tag is a tag with its manifests.
@@ -70,7 +70,7 @@ func (f *File) allKnown(what string, words, known []string) error {
 	var all []error
 	for _, w := range words {
 		if !slices.Contains(known, w) {
-			all = append(all, fmt.Errorf("%s: no %s %s%s", f.Path, what, strconv.Quote(w), strictyaml.DidYouMean(w, known)))
+			all = append(all, fmt.Errorf("%s: no %s %s%s", f.Path, what, strconv.Quote(w), wording.DidYouMean(w, known)))
 		}
 	}
 	return errors.Join(all...)

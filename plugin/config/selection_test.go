@@ -5,8 +5,6 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
 )
 
 func three(t *testing.T) *File {
@@ -59,26 +57,6 @@ func TestSelect(t *testing.T) {
 				names = append(names, m.Name)
 			}
 			assert.Equal(t, test.want, names)
-		})
-	}
-}
-
-func TestDidYouMean(t *testing.T) {
-	tests := map[string]struct {
-		word  string
-		known []string
-		want  string
-	}{
-		"swapped letters": {"nmae", []string{"path", "name"}, `; did you mean "name"?`},
-		"case":            {"Name", []string{"path", "name"}, `; did you mean "name"?`},
-		"far":             {"color", []string{"path", "name"}, "; known: path, name"},
-		"nothing known":   {"color", nil, ""},
-		"nearest wins":    {"tags", []string{"tag", "tags2", "rags"}, `; did you mean "tag"?`},
-		"very long":       {string(make([]byte, 500)), []string{"name"}, "; known: name"},
-	}
-	for name, test := range tests {
-		t.Run(name, func(t *testing.T) {
-			assert.Equal(t, test.want, strictyaml.DidYouMean(test.word, test.known))
 		})
 	}
 }

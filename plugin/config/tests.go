@@ -5,7 +5,7 @@ import (
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // defaultInterval is the default time between two checks of a test.
@@ -22,7 +22,7 @@ func (r Reader) test(n *yaml.Node, at string) Test {
 	t := Test{File: r.File, Line: r.Line(n)}
 	before := r.Findings()
 	blocks := map[TestType]*yaml.Node{}
-	r.Mapping(n, at, []strictyaml.Field{
+	r.Mapping(n, at, []yamlio.Field{
 		{Key: "type", Read: func(v *yaml.Node, at string) {
 			t.Type = TestType(r.OneOf(v, at, string(WaitUntil), string(ExistNonExist)))
 		}},
@@ -52,7 +52,7 @@ func (r Reader) arguments(n *yaml.Node, at string, t *Test, blocks map[TestType]
 	}
 	for of, block := range blocks {
 		if of != t.Type {
-			r.Loose(block, strictyaml.Join(at, keys[of]), "these arguments belong to type %s, but the test has type %s", of, t.Type)
+			r.Loose(block, yamlio.Join(at, keys[of]), "these arguments belong to type %s, but the test has type %s", of, t.Type)
 		}
 	}
 	block := blocks[t.Type]
@@ -60,11 +60,11 @@ func (r Reader) arguments(n *yaml.Node, at string, t *Test, blocks map[TestType]
 		r.Missing(n, at, keys[t.Type])
 		return
 	}
-	at = strictyaml.Join(at, keys[t.Type])
+	at = yamlio.Join(at, keys[t.Type])
 	before := r.Findings()
-	fields := []strictyaml.Field{
+	fields := []yamlio.Field{
 		{Key: "resource", Read: func(v *yaml.Node, at string) {
-			r.Mapping(v, at, []strictyaml.Field{
+			r.Mapping(v, at, []yamlio.Field{
 				{Key: "apiVersion", Read: func(v *yaml.Node, at string) { t.APIVersion = r.Text(v, at) }},
 				{Key: "kind", Read: func(v *yaml.Node, at string) { t.Kind = r.Text(v, at) }},
 			}...)
@@ -73,9 +73,9 @@ func (r Reader) arguments(n *yaml.Node, at string, t *Test, blocks map[TestType]
 		{Key: "name", Read: func(v *yaml.Node, at string) { t.Name = r.Text(v, at) }},
 	}
 	if t.Type == WaitUntil {
-		fields = append(fields, strictyaml.Field{Key: "condition", Read: func(v *yaml.Node, at string) { t.Condition = r.Text(v, at) }})
+		fields = append(fields, yamlio.Field{Key: "condition", Read: func(v *yaml.Node, at string) { t.Condition = r.Text(v, at) }})
 	} else {
-		fields = append(fields, strictyaml.Field{Key: "shouldExist", Read: func(v *yaml.Node, at string) { t.ShouldExist = r.Bool(v, at) }})
+		fields = append(fields, yamlio.Field{Key: "shouldExist", Read: func(v *yaml.Node, at string) { t.ShouldExist = r.Bool(v, at) }})
 	}
 	r.Mapping(block, at, fields...)
 	if r.Findings() == before {

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 func TestParseReadsTests(t *testing.T) {
@@ -97,7 +97,7 @@ spec:
   - {type: yaml, path: other/my-dir, speed: fast}
 `
 	_, err := Parse([]byte(text), "tazuna.yaml", withTypes())
-	var all *strictyaml.Error
+	var all *yamlio.Error
 	require.ErrorAs(t, err, &all)
 	assert.True(t, all.Lenient(), "a lenient load would accept everything")
 

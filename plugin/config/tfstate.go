@@ -11,8 +11,8 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/tfstate"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // stateTime limits the download of a state for a template.
@@ -47,7 +47,7 @@ func (l *loader) readStates(data []byte, path string) {
 	if !bytes.Contains(data, []byte("tfstates")) {
 		return
 	}
-	d := &document{Reader: Reader{Reader: &strictyaml.Reader{File: path, Lenient: l.options.Lenient}, Dir: filepath.Dir(path)}}
+	d := &document{Reader: Reader{Reader: &yamlio.Reader{File: path, Lenient: l.options.Lenient}, Dir: filepath.Dir(path)}}
 	empty := stateFunctions(func(string, string) (any, error) { return "", nil }, func(string, string) {})
 	text, _ := d.Reader.expanded(data, plainTemplate().Funcs(empty), variables{Environment: l.options.Environment})
 	if spec := yaml.NewRNode(d.document([]byte(text), "")).Field("spec"); spec != nil && spec.Value.Field("tfstates") != nil {
@@ -58,7 +58,7 @@ func (l *loader) readStates(data []byte, path string) {
 // hideSensitive masks sensitive values of states in all findings.
 func (l *loader) hideSensitive() {
 	scrub := mask.Masker{Secrets: l.file.States.Secrets()}.Scrubber()
-	for _, list := range [][]strictyaml.Finding{l.findings, l.warnings} {
+	for _, list := range [][]yamlio.Finding{l.findings, l.warnings} {
 		for i := range list {
 			list[i].Text = scrub(list[i].Text)
 		}
@@ -72,13 +72,13 @@ func (d *document) states(n *yaml.Node, at string) []tfstate.Source {
 	var all []tfstate.Source
 	d.List(n, at, func(n *yaml.Node, at string) {
 		s, of := tfstate.Source{}, ""
-		d.Mapping(n, at, d.TextField("name", &s.Name), strictyaml.Field{Key: "backend", Read: func(v *yaml.Node, at string) { of = d.backend(v, at, &s) }})
+		d.Mapping(n, at, d.TextField("name", &s.Name), yamlio.Field{Key: "backend", Read: func(v *yaml.Node, at string) { of = d.backend(v, at, &s) }})
 		switch {
 		case s.Name == "" || slices.ContainsFunc(all, func(other tfstate.Source) bool { return other.Name == s.Name }):
 			d.Found(n, at, "wanted a unique name")
 		case of == "local" && s.Path != "" && s.Bucket == "", of == "s3" && s.Bucket != "" && s.Key != "" && s.Path == "":
 		default:
-			d.Found(n, strictyaml.Join(at, "backend"), "wanted type local with local.path, or type s3 with s3.bucket and s3.key")
+			d.Found(n, yamlio.Join(at, "backend"), "wanted type local with local.path, or type s3 with s3.bucket and s3.key")
 		}
 		all = append(all, s)
 	})
@@ -87,14 +87,14 @@ func (d *document) states(n *yaml.Node, at string) []tfstate.Source {
 
 // backend reads the location of a state and returns its type.
 func (d *document) backend(n *yaml.Node, at string, s *tfstate.Source) (of string) {
-	d.Mapping(n, at, []strictyaml.Field{
+	d.Mapping(n, at, []yamlio.Field{
 		{Key: "type", Read: func(v *yaml.Node, at string) { of = d.OneOf(v, at, "local", "s3") }},
 		{Key: "local", Read: func(v *yaml.Node, at string) { d.Mapping(v, at, d.TextField("path", &s.Path)) }},
 		{Key: "s3", Read: func(v *yaml.Node, at string) {
 			d.Mapping(v, at, d.TextField("bucket", &s.Bucket), d.TextField("key", &s.Key), d.TextField("region", &s.Region),
 				d.TextField("profile", &s.Profile), d.TextField("endpoint", &s.Endpoint),
 				d.TextField("workspace", &s.Workspace), d.TextField("workspaceKeyPrefix", &s.WorkspacePrefix),
-				strictyaml.Field{Key: "usePathStyle", Read: func(v *yaml.Node, at string) {
+				yamlio.Field{Key: "usePathStyle", Read: func(v *yaml.Node, at string) {
 					if d.Bool(v, at) {
 						d.Warn(v, at, "has no effect: the aws program uses its own setting s3.addressing_style")
 					}

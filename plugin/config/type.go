@@ -7,7 +7,7 @@ import (
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Type describes a manifest type for the reader of tazuna.yaml. Package build lists all
@@ -39,19 +39,19 @@ func typeNames(types []Type) []string {
 // file and line. After an error, a read function returns the zero value, so that one
 // pass finds all errors.
 type Reader struct {
-	*strictyaml.Reader
+	*yamlio.Reader
 	// Dir is the directory of the file. Relative paths are joined with it.
 	Dir string
 }
 
 // MissingFrom reports a required block that the manifest doesn't have.
 func (r Reader) MissingFrom(m *Manifest, at, key string) {
-	r.Reader.Faults = append(r.Reader.Faults, strictyaml.Finding{File: m.File, Line: m.Line, Field: strictyaml.Join(at, key), Text: "missing"})
+	r.Reader.Faults = append(r.Reader.Faults, yamlio.Finding{File: m.File, Line: m.Line, Field: yamlio.Join(at, key), Text: "missing"})
 }
 
 // TextField returns a field that stores its text.
-func (r Reader) TextField(key string, into *string) strictyaml.Field {
-	return strictyaml.Field{Key: key, Read: func(v *yaml.Node, at string) { *into = r.Text(v, at) }}
+func (r Reader) TextField(key string, into *string) yamlio.Field {
+	return yamlio.Field{Key: key, Read: func(v *yaml.Node, at string) { *into = r.Text(v, at) }}
 }
 
 // Namespace reads and validates the name of a namespace.
@@ -69,9 +69,9 @@ func (r Reader) join(path string) string {
 
 // ReadDocument reads another YAML file than tazuna.yaml with the same strict rules.
 // read receives the root of its only document. expected describes the content
-// for messages. The error is a *strictyaml.Error.
-func ReadDocument(data []byte, path, expected string, lenient bool, read func(r Reader, root *yaml.Node)) ([]strictyaml.Finding, error) {
-	r := Reader{Reader: &strictyaml.Reader{File: path, Lenient: lenient}, Dir: filepath.Dir(path)}
+// for messages. The error is a *yamlio.Error.
+func ReadDocument(data []byte, path, expected string, lenient bool, read func(r Reader, root *yaml.Node)) ([]yamlio.Finding, error) {
+	r := Reader{Reader: &yamlio.Reader{File: path, Lenient: lenient}, Dir: filepath.Dir(path)}
 	if root := r.document(data, expected); root != nil {
 		read(r, root)
 	}
@@ -82,8 +82,8 @@ func ReadDocument(data []byte, path, expected string, lenient bool, read func(r 
 // first. base provides the functions and options, and variables the data.
 func ReadTemplate(data []byte, path, expected string, lenient bool, base *template.Template, variables any,
 	read func(r Reader, root *yaml.Node),
-) ([]strictyaml.Finding, error) {
-	r := Reader{Reader: &strictyaml.Reader{File: path, Lenient: lenient}, Dir: filepath.Dir(path)}
+) ([]yamlio.Finding, error) {
+	r := Reader{Reader: &yamlio.Reader{File: path, Lenient: lenient}, Dir: filepath.Dir(path)}
 	if text, ok := r.expanded(data, base, variables); ok {
 		if root := r.document([]byte(text), expected); root != nil {
 			read(r, root)

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/tfstate"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // These are the values of apiVersion and kind in a tazuna.yaml. Both keys are optional.
@@ -24,7 +24,7 @@ type File struct {
 	Environment string
 	// Warnings report content that is valid but probably a mistake, and content that
 	// some versions of the tool don't support. They are in the order of the file.
-	Warnings []strictyaml.Finding
+	Warnings []yamlio.Finding
 	// States are those of spec.tfstates, or nil.
 	States *tfstate.States
 

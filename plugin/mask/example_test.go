@@ -5,6 +5,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 func ExampleMasker_Pair() {
@@ -12,7 +13,7 @@ func ExampleMasker_Pair() {
 	after := map[string]any{"apiVersion": "v1", "kind": "Secret", "stringData": map[string]any{"password": "new", "user": "me"}}
 	b, a := mask.Default().Pair(object.FoldStringData(before), object.FoldStringData(after))
 	for _, body := range []map[string]any{b, a} {
-		text, _ := object.EncodeYAML(body)
+		text, _ := yamlio.Encode(body)
 		fmt.Printf("%s\n", text)
 	}
 	// Output:

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 func decode(t testing.TB, text string) map[string]any {
@@ -23,7 +24,7 @@ func loadCase(t *testing.T, name string) object.Set {
 	t.Helper()
 	data, err := os.ReadFile(filepath.Join("testdata", name))
 	require.NoError(t, err)
-	set, err := object.Load(bytes.NewReader(data), name)
+	set, err := yamlio.Load(bytes.NewReader(data), name)
 	require.NoError(t, err)
 	return set
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 func mark(n int) string { return "<-- value not shown (#" + strconv.Itoa(n) + ")" }
@@ -342,7 +343,7 @@ func encoded(t *testing.T, body map[string]any) string {
 	if body == nil {
 		return ""
 	}
-	asYAML, err := object.EncodeYAML(body)
+	asYAML, err := yamlio.Encode(body)
 	require.NoError(t, err)
 	asJSON, err := object.EncodeJSON(body)
 	require.NoError(t, err)

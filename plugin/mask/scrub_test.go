@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 func TestScrub(t *testing.T) {
@@ -119,7 +120,7 @@ func TestScrubPreventsGuessingPieceByPiece(t *testing.T) {
 // encodings returns the notations that programs and servers use for a value.
 func encodings(value string) []string {
 	asJSON, _ := json.Marshal(value)
-	asYAML, _ := object.EncodeYAML(map[string]any{"v": value})
+	asYAML, _ := yamlio.Encode(map[string]any{"v": value})
 	all := []string{
 		value, string(asJSON), strconv.Quote(value), strconv.QuoteToASCII(value), strconv.Quote(strconv.Quote(value)), string(asYAML),
 		"'" + strings.ReplaceAll(value, "'", `'\''`) + "'", "'" + strings.ReplaceAll(value, "'", "''") + "'",

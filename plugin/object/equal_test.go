@@ -151,7 +151,7 @@ func FuzzNumber(f *testing.F) {
 		if okX && okY && dx == dy {
 			require.Equal(t, x, y, "equal decimals are equal floats")
 		}
-		if i, isInt := exactNumber(json.Number(a)).(int64); isInt && math.Abs(x) < 1<<53 {
+		if i, isInt := ExactNumber(json.Number(a)).(int64); isInt && math.Abs(x) < 1<<53 {
 			require.Equal(t, x, float64(i))
 		}
 		require.True(t, Equal(json.Number(a), json.Number(a)))

@@ -1,9 +1,6 @@
 package object
 
 import (
-	"bytes"
-	"os"
-	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -14,27 +11,4 @@ func decode(t *testing.T, text string) map[string]any {
 	body, err := DecodeJSON([]byte(text))
 	require.NoError(t, err)
 	return body
-}
-
-// loadCase loads a valid file from testdata/cases.
-func loadCase(t *testing.T, name string) Set {
-	t.Helper()
-	set, err := loadCaseFile(t, name)
-	require.NoError(t, err)
-	return set
-}
-
-func loadCaseFile(t *testing.T, name string) (Set, error) {
-	t.Helper()
-	data, err := os.ReadFile(filepath.Join("testdata", "cases", filepath.FromSlash(name)))
-	require.NoError(t, err)
-	return Load(bytes.NewReader(data), name)
-}
-
-func refs(set Set) []string {
-	var names []string
-	for _, o := range set.Objects {
-		names = append(names, o.Ref().String())
-	}
-	return names
 }

@@ -11,18 +11,19 @@ import (
 // DecodeJSON parses one JSON object and keeps exact numbers (see [Object.Body]). Only
 // white space may follow the object.
 func DecodeJSON(data []byte) (map[string]any, error) {
-	value, err := decodeValue(data)
+	value, err := DecodeValue(data)
 	if err != nil {
 		return nil, err
 	}
 	body, ok := value.(map[string]any)
 	if !ok {
-		return nil, fmt.Errorf("decode JSON: wanted an object, found %s", typeName(value))
+		return nil, fmt.Errorf("decode JSON: wanted an object, found %s", TypeName(value))
 	}
 	return body, nil
 }
 
-func decodeValue(data []byte) (any, error) {
+// DecodeValue is DecodeJSON for a value of any type.
+func DecodeValue(data []byte) (any, error) {
 	decoder := json.NewDecoder(bytes.NewReader(data))
 	decoder.UseNumber()
 	var value any
@@ -48,7 +49,7 @@ func convertIntegers(value any) any {
 			v[i] = convertIntegers(item)
 		}
 	case json.Number:
-		return exactNumber(v)
+		return ExactNumber(v)
 	}
 	return value
 }
@@ -65,8 +66,8 @@ func EncodeJSON(body any) ([]byte, error) {
 	return bytes.TrimSuffix(out.Bytes(), []byte("\n")), nil
 }
 
-// typeName describes the type of a JSON value for messages.
-func typeName(value any) string {
+// TypeName describes the type of a JSON value for messages.
+func TypeName(value any) string {
 	switch value.(type) {
 	case nil:
 		return "null"

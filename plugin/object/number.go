@@ -9,10 +9,10 @@ import (
 	"strings"
 )
 
-// exactNumber returns an int64 if the number is an integer that fits. This includes
+// ExactNumber returns an int64 if the number is an integer that fits. This includes
 // "1.0" and "1e3", which kubectl and API servers convert to 1 and 1000. Otherwise it
 // returns the text.
-func exactNumber(text json.Number) any {
+func ExactNumber(text json.Number) any {
 	s := text.String()
 	if i, err := strconv.ParseInt(s, 10, 64); err == nil {
 		return i
@@ -108,9 +108,9 @@ func NumberText(value any) (string, bool) {
 	}
 }
 
-// canonicalNumber formats a number as API servers do, so that 1.10 from a file and 1.1
+// FormatNumber formats a number as API servers do, so that 1.10 from a file and 1.1
 // from a server have the same text. It keeps digits that a float64 can't represent.
-func canonicalNumber(value any) (string, error) {
+func FormatNumber(value any) (string, error) {
 	text, ok := NumberText(value)
 	if !ok {
 		return "", fmt.Errorf("a value of type %T", value)

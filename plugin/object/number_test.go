@@ -85,13 +85,13 @@ func TestCanonicalNumber(t *testing.T) {
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			got, err := canonicalNumber(test.value)
+			got, err := FormatNumber(test.value)
 			require.NoError(t, err)
 			assert.Equal(t, test.want, got)
 		})
 	}
 	for name, value := range map[string]any{"no number": "1", "infinite": math.Inf(1), "not a number": math.NaN(), "bad text": json.Number("x")} {
-		_, err := canonicalNumber(value)
+		_, err := FormatNumber(value)
 		assert.Error(t, err, name)
 	}
 }
@@ -102,7 +102,7 @@ func TestCanonicalNumberIsLikeEncodingJSON(t *testing.T) {
 	for _, f := range []float64{0, 1, -1, 0.1, 1.5, 1e-6, 1e-7, 1e20, 1e21, 123456.789, math.MaxFloat64, math.SmallestNonzeroFloat64, math.Pi} {
 		want, err := json.Marshal(f)
 		require.NoError(t, err)
-		got, err := canonicalNumber(f)
+		got, err := FormatNumber(f)
 		require.NoError(t, err)
 		assert.Equal(t, string(want), got)
 	}
@@ -113,7 +113,7 @@ func TestExactNumberKeepsTheValue(t *testing.T) {
 		"0", "-1", "1.0", "1e3", "1.5", "9007199254740992.0", "9007199254740993.0", "9223372036854775807", "9223372036854775808",
 		"-9223372036854775808", "-9223372036854775809", "1e18", "1e19", "0.1e1", "100e-2", "1e-400", "1e400",
 	} {
-		value := exactNumber(json.Number(text))
+		value := ExactNumber(json.Number(text))
 		want, ok := parseDecimal(text)
 		require.True(t, ok)
 		written, ok := NumberText(value)

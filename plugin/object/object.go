@@ -18,7 +18,7 @@ type Object struct {
 	Origin Origin
 	// Source is the text in which the object is written. It is nil if that text isn't a
 	// file, for example if it is the output of a template.
-	Source *Source
+	Source Source
 	// Home is the default namespace of this object. It is used if the kind is
 	// namespaced and the object has no namespace. For example, it is the release's
 	// namespace for objects of a chart. If it is empty, the run decides.
@@ -26,6 +26,22 @@ type Object struct {
 	// IfMissing is set for an object that must exist and may belong to others, such as
 	// the Namespace of a helmfile's release. Any other object of that name replaces it.
 	IfMissing bool
+}
+
+// Source is the text in which an object is written.
+type Source interface {
+	// Line returns the line of a field with a value in the file.
+	Line(path Path, value any) int
+}
+
+// Position returns the position of a field as FILE:LINE, or FILE if no line is known. If
+// the object is written without the field, or with another value, the line is that of the
+// closest mapping or list around it.
+func (o Object) Position(path Path) string {
+	if o.Source == nil {
+		return o.Origin.File
+	}
+	return o.Origin.File + ":" + strconv.Itoa(o.Source.Line(path, path.In(o.Body)))
 }
 
 // Origin is a position in an input.

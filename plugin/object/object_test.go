@@ -50,12 +50,6 @@ func TestObjectMetadataAccessors(t *testing.T) {
 	assert.Zero(t, Object{Body: decode(t, `{"apiVersion":1,"kind":[],"metadata":"x"}`)}.Ref(), "an object with invalid metadata has no name")
 }
 
-func TestObjectIdentityIgnoresTheVersion(t *testing.T) {
-	set := loadCase(t, "I01/two-versions.yaml")
-	assert.Equal(t, set.Objects[0].Ref(), set.Objects[1].Ref())
-	assert.NotEqual(t, set.Objects[0].GVK(), set.Objects[1].GVK())
-}
-
 func TestDeepCopySharesNothing(t *testing.T) {
 	o := Object{Body: decode(t, `{"a":{"b":[{"c":1}]}}`), Origin: Origin{File: "f", Document: 1, Line: 1}}
 	c := o.DeepCopy()
@@ -73,15 +67,4 @@ func TestOriginAndWarningStrings(t *testing.T) {
 	ref := Ref{Kind: "ConfigMap", Name: "a"}
 	assert.Equal(t, "a.yaml: document 1: ConfigMap a: odd", Warning{Origin: Origin{File: "a.yaml", Document: 1}, Ref: &ref, Text: "odd"}.String())
 	assert.Equal(t, "odd", Warning{Text: "odd"}.String())
-}
-
-func TestLoadErrorIsBounded(t *testing.T) {
-	e := &LoadError{}
-	for i := range 25 {
-		e.Findings = append(e.Findings, Finding{Origin: Origin{File: "f", Line: i + 1}, Key: "a.b", Text: "odd"})
-	}
-	assert.Contains(t, e.Error(), "25 problems:\n  f: line 1: odd (a.b)\n")
-	assert.Contains(t, e.Error(), "f: line 20: odd (a.b)\n  and 5 more")
-	assert.NotContains(t, e.Error(), "line 21")
-	assert.Equal(t, "text", Finding{Text: "text"}.String())
 }

@@ -21,7 +21,7 @@ func randomValue(r *rand.Rand, depth int) any {
 	case 2:
 		return int64(r.Uint64())
 	case 3, 4:
-		words := scalars()
+		words := []string{"", "text", "1", "1.0", "true", "null", "a\nb", "é"}
 		return words[r.IntN(len(words))]
 	case 5:
 		return "line one\n  line two\n"[:r.IntN(21)]
@@ -35,7 +35,7 @@ func randomValue(r *rand.Rand, depth int) any {
 		return list
 	default:
 		m := map[string]any{}
-		words := scalars()
+		words := []string{"", "text", "1", "1.0", "true", "null", "a\nb", "é"}
 		for range r.IntN(5) {
 			m[words[r.IntN(len(words))]] = randomValue(r, depth-1)
 		}
@@ -74,14 +74,6 @@ func TestPropertyEqual(t *testing.T) {
 		other["extra"] = nil
 		require.False(t, Equal(body, other))
 		require.False(t, Equal(other, body))
-	})
-}
-
-func TestPropertyYAMLReadsBack(t *testing.T) {
-	forRandomBodies(t, func(t *testing.T, body map[string]any) {
-		written, err := EncodeYAML(body)
-		require.NoError(t, err)
-		assertReadsBack(t, body, written)
 	})
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // conclude adds leftovers, deletions and record repairs to the plan.
@@ -61,11 +62,11 @@ func (p Planner) repair(in Input, list []*candidate, gone []state.Key) string {
 	case p.keyLost(in, list):
 		return "the key for the record's Secret hashes is lost"
 	case stale > 0 && !in.Record.Exists:
-		return fmt.Sprintf("apply will add %s to the record, which counts as a difference", countObjects(stale))
+		return fmt.Sprintf("apply will add %s to the record, which counts as a difference", wording.Count(stale, "object"))
 	case stale > 0:
-		return fmt.Sprintf("the record is out of date for %s", countObjects(stale))
+		return fmt.Sprintf("the record is out of date for %s", wording.Count(stale, "object"))
 	case open > 0:
-		return fmt.Sprintf("the record has unmasked values of %s that mask rules now hide", countObjects(open))
+		return fmt.Sprintf("the record has unmasked values of %s that mask rules now hide", wording.Count(open, "object"))
 	case len(gone) == 1:
 		return fmt.Sprintf("apply drops %s from the record, because it is missing or no longer tracked", gone[0].Ref())
 	case len(gone) > 1:
@@ -116,11 +117,4 @@ func (o *Object) hasContent(h mask.Hasher, stored string) (bool, error) {
 		return true, nil
 	}
 	return h.Matches(o.Desired.Body, stored)
-}
-
-func countObjects(n int) string {
-	if n == 1 {
-		return "1 object"
-	}
-	return fmt.Sprintf("%d objects", n)
 }

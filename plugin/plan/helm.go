@@ -20,6 +20,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Helm stores the last-applied manifest in a Secret in the release's namespace, as gzipped JSON in
@@ -180,6 +181,6 @@ func unpackRelease(data, kind string) (HelmRelease, error) {
 		}
 		return HelmRelease{}, errors.New("its Secret does not contain a release in JSON")
 	}
-	set, err := object.Load(strings.NewReader(release.Manifest), "the manifest of the release")
+	set, err := yamlio.Load(strings.NewReader(release.Manifest), "the manifest of the release")
 	return HelmRelease{Objects: set.Objects, ServerSide: release.ApplyMethod == "ssa"}, err
 }

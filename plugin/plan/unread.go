@@ -12,6 +12,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // unreadable handles an error of reading one kind. The other kinds can be compared without it.
@@ -123,5 +124,5 @@ func Unchecked(leftover []Leftover) error {
 	if len(all) == 0 {
 		return nil
 	}
-	return fmt.Errorf("--prune couldn't check %s, which the record keeps. %s %s: %s", countObjects(len(all)), all[0].Kind, all[0].Name, all[0].Reason)
+	return fmt.Errorf("--prune couldn't check %s, which the record keeps. %s %s: %s", wording.Count(len(all), "object"), all[0].Kind, all[0].Name, all[0].Reason)
 }

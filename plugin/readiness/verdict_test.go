@@ -8,13 +8,13 @@ import (
 	"github.com/stretchr/testify/require"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // live reads an object as the server would return it.
 func live(t *testing.T, text string) *unstructured.Unstructured {
 	t.Helper()
-	set, err := object.Load(strings.NewReader(text), "test.yaml")
+	set, err := yamlio.Load(strings.NewReader(text), "test.yaml")
 	require.NoError(t, err)
 	require.Len(t, set.Objects, 1)
 	return set.Objects[0].Unstructured()

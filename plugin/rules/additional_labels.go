@@ -10,7 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // WithAdditionalLabels returns the objects with the labels of additionalLabels. These labels count
@@ -44,9 +44,9 @@ func (r *reader) labels(n *yaml.Node, at string) map[string]string {
 		if problems := validation.IsQualifiedName(p.Key.Value); len(problems) > 0 {
 			r.Found(p.Key, at, "%q is not a valid label key: %s", p.Key.Value, strings.Join(problems, "; "))
 		}
-		value := r.Text(p.Value, strictyaml.Join(at, p.Key.Value))
+		value := r.Text(p.Value, yamlio.Join(at, p.Key.Value))
 		if problems := validation.IsValidLabelValue(value); len(problems) > 0 {
-			r.Found(p.Value, strictyaml.Join(at, p.Key.Value), "invalid label value: %s", strings.Join(problems, "; "))
+			r.Found(p.Value, yamlio.Join(at, p.Key.Value), "invalid label value: %s", strings.Join(problems, "; "))
 		}
 		labels[p.Key.Value] = value
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // Annotations of kapp. The value of an annotation only matters where a comment describes it.
@@ -88,5 +88,5 @@ func MisspeltAnnotation(key string) string {
 	if slices.Contains(known, key) || slices.Contains([]string{KappChangeGroup, KappChangeRule, KappExplicitRef}, base) {
 		return ""
 	}
-	return "unknown annotation " + key + strictyaml.Near(key, known)
+	return "unknown annotation " + key + wording.Near(key, known)
 }

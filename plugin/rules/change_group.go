@@ -10,7 +10,8 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // ChangeGroupBinding adds the matching objects to a group.
@@ -23,7 +24,7 @@ type ChangeGroupBinding struct {
 
 func (r *reader) changeGroupBinding(n *yaml.Node, at string) ChangeGroupBinding {
 	binding := ChangeGroupBinding{At: r.place(n, at)}
-	r.strict(n, at, []strictyaml.Field{
+	r.strict(n, at, []yamlio.Field{
 		{Key: "name", Read: func(v *yaml.Node, at string) { binding.Name = r.groupName(v, at) }},
 		r.matchersField(&binding.Matchers),
 	}, func() []string {
@@ -56,7 +57,7 @@ func CheckGroupName(name string) error {
 		return p
 	})
 	if unknown := placeholder.FindString(bare); unknown != "" {
-		return fmt.Errorf("unknown placeholder %s%s", unknown, strictyaml.DidYouMean(unknown, Placeholders()))
+		return fmt.Errorf("unknown placeholder %s%s", unknown, wording.DidYouMean(unknown, Placeholders()))
 	}
 	if !groupName.MatchString(bare) {
 		return fmt.Errorf("%q is not a valid group name: wanted NAME or PREFIX/NAME of letters, digits, '-', '_' and '.'", name)

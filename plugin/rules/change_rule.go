@@ -6,7 +6,8 @@ import (
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // ChangeRule orders the changes of an object relative to a group, such as "upsert after upserting
@@ -44,7 +45,7 @@ func ParseChangeRule(text string) (ChangeRule, error) {
 			*choice.is = true
 		default:
 			return ChangeRule{}, fmt.Errorf("wanted %s or %s as word %d, found %q%s",
-				choice.usual, choice.other, i+1, words[i], strictyaml.Near(words[i], []string{choice.usual, choice.other}))
+				choice.usual, choice.other, i+1, words[i], wording.Near(words[i], []string{choice.usual, choice.other}))
 		}
 	}
 	rule.Group = words[3]
@@ -78,7 +79,7 @@ type ChangeRuleBinding struct {
 
 func (r *reader) changeRuleBinding(n *yaml.Node, at string) ChangeRuleBinding {
 	binding := ChangeRuleBinding{At: r.place(n, at)}
-	r.strict(n, at, []strictyaml.Field{
+	r.strict(n, at, []yamlio.Field{
 		{Key: "rules", Read: each(r, &binding.Rules, r.changeRule)},
 		{Key: "ignoreIfCyclical", Read: func(v *yaml.Node, at string) { binding.IgnoreIfCyclical = r.Bool(v, at) }},
 		r.matchersField(&binding.Matchers),

@@ -10,7 +10,7 @@ import (
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Encode writes the configuration as one document, which Parse reads back to the same rules. The
@@ -74,7 +74,7 @@ func plainNode(value, tag string) node {
 // textNode quotes a text that YAML could read as another type.
 func textNode(value string) node {
 	n := plainNode(value, yaml.NodeTagString)
-	if _, odd := strictyaml.BoolWord(value); odd || !plainText.MatchString(value) || value == "null" {
+	if _, odd := yamlio.BoolWord(value); odd || !plainText.MatchString(value) || value == "null" {
 		n.Style = yaml.DoubleQuotedStyle
 	}
 	return n

@@ -7,14 +7,14 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // faults parses text and returns its errors, a line each, without the file name.
 func faults(t *testing.T, text string) []string {
 	t.Helper()
 	_, err := Parse([]byte(text), "a.yaml")
-	var all *strictyaml.Error
+	var all *yamlio.Error
 	require.ErrorAs(t, err, &all)
 	var out []string
 	for _, f := range all.Findings {

@@ -7,7 +7,7 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // kappGroup is the API group of kapp configuration.
@@ -15,12 +15,12 @@ const kappGroup = "kapp.k14s.io"
 
 // Extract separates kapp configuration from built objects. rest has the objects to apply, in order.
 // It excludes documents of kind Config, but includes ConfigMaps that contain configuration. All
-// invalid rules are reported in one *strictyaml.Error.
+// invalid rules are reported in one *yamlio.Error.
 //
 // An object only knows its first line, so errors and places have that line. Take reads the text and
 // knows the exact lines.
 func Extract(objects []object.Object) (c Config, rest []object.Object, err error) {
-	var findings []strictyaml.Finding
+	var findings []yamlio.Finding
 	for _, o := range objects {
 		var r *reader
 		switch {
@@ -37,7 +37,7 @@ func Extract(objects []object.Object) (c Config, rest []object.Object, err error
 		findings = append(findings, r.Faults...)
 	}
 	if len(findings) > 0 {
-		return Config{}, nil, &strictyaml.Error{Findings: findings}
+		return Config{}, nil, &yamlio.Error{Findings: findings}
 	}
 	return c, rest, nil
 }

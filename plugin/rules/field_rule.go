@@ -3,7 +3,7 @@ package rules
 import (
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // FieldRule is a rule about one field.
@@ -18,9 +18,9 @@ func (r *reader) fieldRule(n *yaml.Node, at string) FieldRule {
 	return r.ruleAbout(n, at, pathUse{})
 }
 
-func (r *reader) ruleAbout(n *yaml.Node, at string, use pathUse, more ...strictyaml.Field) FieldRule {
+func (r *reader) ruleAbout(n *yaml.Node, at string, use pathUse, more ...yamlio.Field) FieldRule {
 	rule := FieldRule{At: r.place(n, at)}
-	r.strict(n, at, append([]strictyaml.Field{
+	r.strict(n, at, append([]yamlio.Field{
 		r.matchersField(&rule.Matchers),
 		{Key: "path", Read: func(v *yaml.Node, at string) { rule.Path = r.path(v, at, use) }},
 	}, more...), func() []string {

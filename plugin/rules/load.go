@@ -8,12 +8,12 @@ import (
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Parse reads a text that contains only kapp configuration. All invalid rules are reported in one
-// *strictyaml.Error. file is the name in messages and in the places of rules.
+// *yamlio.Error. file is the name in messages and in the places of rules.
 func Parse(data []byte, file string) (Config, error) {
 	r := newReader(file)
 	r.documents(data)
@@ -23,14 +23,14 @@ func Parse(data []byte, file string) (Config, error) {
 // reader reads kapp configuration from YAML nodes. It collects the rules of several documents in
 // config, in order.
 type reader struct {
-	*strictyaml.Reader
+	*yamlio.Reader
 	config Config
 	// depth is the nesting of the current matcher.
 	depth int
 }
 
 func newReader(file string) *reader {
-	return &reader{Reader: &strictyaml.Reader{File: file}}
+	return &reader{Reader: &yamlio.Reader{File: file}}
 }
 
 // result returns the configuration, or an error with everything that is invalid.
@@ -43,13 +43,13 @@ func (r *reader) result() (Config, error) {
 
 // documents reads all documents that aren't empty. It reports an error if it finds no such document.
 func (r *reader) documents(data []byte) {
-	if line, problem := object.Mistyped(data); line > 0 {
+	if line, problem := yamlio.Mistyped(data); line > 0 {
 		r.FoundAt(line, "", "%s", problem)
 		return
 	}
 	documents := yaml.NewDecoder(bytes.NewReader(data))
 	for count := 0; ; {
-		root, err := strictyaml.NextDocument(documents)
+		root, err := yamlio.NextDocument(documents)
 		switch {
 		case errors.Is(err, io.EOF):
 			if count == 0 {
@@ -57,7 +57,7 @@ func (r *reader) documents(data []byte) {
 			}
 			return
 		case err != nil:
-			r.FoundAt(strictyaml.SyntaxError(err))
+			r.FoundAt(yamlio.SyntaxError(err))
 			return
 		case root != nil:
 			count++
@@ -71,7 +71,7 @@ func (r *reader) documents(data []byte) {
 func (r *reader) root(n *yaml.Node) {
 	var c Config
 	var version, kind string
-	r.strict(n, "", append([]strictyaml.Field{
+	r.strict(n, "", append([]yamlio.Field{
 		{Key: "apiVersion", Read: func(v *yaml.Node, at string) { version = r.only(v, at, APIVersion) }},
 		{Key: "kind", Read: func(v *yaml.Node, at string) { kind = r.only(v, at, Kind) }},
 		{Key: "metadata", Read: func(*yaml.Node, string) {}},
@@ -91,8 +91,8 @@ func (r *reader) only(n *yaml.Node, at, want string) string {
 }
 
 // sections lists the top-level keys with rules.
-func (r *reader) sections(c *Config) []strictyaml.Field {
-	return []strictyaml.Field{
+func (r *reader) sections(c *Config) []yamlio.Field {
+	return []yamlio.Field{
 		{Key: "minimumRequiredVersion", Read: func(v *yaml.Node, at string) { c.MinimumRequiredVersion = r.minimumVersion(v, at) }},
 		{Key: "rebaseRules", Read: each(r, &c.RebaseRules, r.rebaseRule)},
 		{Key: "diffAgainstLastAppliedFieldExclusionRules", Read: each(r, &c.LastAppliedExclusions, r.exclusionRule)},
@@ -118,14 +118,14 @@ func each[T any](r *reader, into *[]T, read func(n *yaml.Node, at string) T) fun
 
 // strict reads a mapping and reports missing keys. It doesn't report them if there are other
 // errors: a misspelt "knid" needs only one message.
-func (r *reader) strict(n *yaml.Node, at string, fields []strictyaml.Field, missing func() []string) {
+func (r *reader) strict(n *yaml.Node, at string, fields []yamlio.Field, missing func() []string) {
 	before := r.Findings()
 	r.Mapping(n, at, fields...)
 	if r.Findings() > before {
 		return
 	}
 	for _, key := range missing() {
-		r.Found(n, strictyaml.Join(at, key), "missing")
+		r.Found(n, yamlio.Join(at, key), "missing")
 	}
 }
 
@@ -151,7 +151,7 @@ func (r *reader) word(n *yaml.Node, at string, known ...string) string {
 		}
 	}
 	if value != "" {
-		r.Found(n, at, "wanted %s, found %q%s", strings.Join(known, " or "), value, strictyaml.Near(value, known))
+		r.Found(n, at, "wanted %s, found %q%s", strings.Join(known, " or "), value, wording.Near(value, known))
 	}
 	return ""
 }

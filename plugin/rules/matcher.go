@@ -6,7 +6,7 @@ import (
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // MatcherType is the criterion of a ResourceMatcher.
@@ -91,9 +91,9 @@ func (r *reader) matcher(n *yaml.Node, at string) ResourceMatcher {
 	var m ResourceMatcher
 	var met []string
 	kinds := matcherKinds()
-	fields := make([]strictyaml.Field, 0, len(kinds))
+	fields := make([]yamlio.Field, 0, len(kinds))
 	for _, k := range kinds {
-		fields = append(fields, strictyaml.Field{Key: string(k.name), Read: func(v *yaml.Node, at string) {
+		fields = append(fields, yamlio.Field{Key: string(k.name), Read: func(v *yaml.Node, at string) {
 			met = append(met, string(k.name))
 			m = ResourceMatcher{Type: k.name}
 			k.read(r, v, at, &m)
@@ -106,7 +106,7 @@ func (r *reader) matcher(n *yaml.Node, at string) ResourceMatcher {
 	}
 	switch len(met) {
 	case 0:
-		r.Found(n, at, "no matcher; known: %s", strings.Join(strictyaml.Keys(fields), ", "))
+		r.Found(n, at, "no matcher; known: %s", strings.Join(yamlio.Keys(fields), ", "))
 	case 1:
 	default:
 		r.Found(n, at, "wanted one matcher, found %s; to have several, put them into an anyMatcher or andMatcher",
@@ -116,8 +116,8 @@ func (r *reader) matcher(n *yaml.Node, at string) ResourceMatcher {
 }
 
 // oldName reports a matcher that has been renamed.
-func (r *reader) oldName(name string, now MatcherType) strictyaml.Field {
-	return strictyaml.Field{Key: name, Read: func(v *yaml.Node, at string) { r.Found(v, at, "this matcher is called %s now", now) }}
+func (r *reader) oldName(name string, now MatcherType) yamlio.Field {
+	return yamlio.Field{Key: name, Read: func(v *yaml.Node, at string) { r.Found(v, at, "this matcher is called %s now", now) }}
 }
 
 func (r *reader) nothingInside(n *yaml.Node, at string, _ *ResourceMatcher) {
@@ -125,26 +125,26 @@ func (r *reader) nothingInside(n *yaml.Node, at string, _ *ResourceMatcher) {
 }
 
 func (r *reader) innerMatchers(n *yaml.Node, at string, m *ResourceMatcher) {
-	r.strict(n, at, []strictyaml.Field{
+	r.strict(n, at, []yamlio.Field{
 		{Key: "matchers", Read: func(v *yaml.Node, at string) { m.Matchers = r.matchers(v, at) }},
 	}, func() []string { return absent("matchers", len(m.Matchers) == 0) })
 }
 
 func (r *reader) innerMatcher(n *yaml.Node, at string, m *ResourceMatcher) {
-	r.strict(n, at, []strictyaml.Field{
+	r.strict(n, at, []yamlio.Field{
 		{Key: "matcher", Read: func(v *yaml.Node, at string) { m.Matchers = []ResourceMatcher{r.matcher(v, at)} }},
 	}, func() []string { return absent("matcher", len(m.Matchers) == 0) })
 }
 
 func (r *reader) apiGroupKind(n *yaml.Node, at string, m *ResourceMatcher) {
-	r.strict(n, at, []strictyaml.Field{
+	r.strict(n, at, []yamlio.Field{
 		{Key: "apiGroup", Read: func(v *yaml.Node, at string) { m.APIGroup = r.Text(v, at) }},
 		{Key: "kind", Read: func(v *yaml.Node, at string) { m.Kind = r.Text(v, at) }},
 	}, func() []string { return absent("kind", m.Kind == "") })
 }
 
 func (r *reader) apiVersionKind(n *yaml.Node, at string, m *ResourceMatcher) {
-	r.strict(n, at, []strictyaml.Field{
+	r.strict(n, at, []yamlio.Field{
 		{Key: "apiVersion", Read: func(v *yaml.Node, at string) { m.APIVersion = r.Text(v, at) }},
 		{Key: "kind", Read: func(v *yaml.Node, at string) { m.Kind = r.Text(v, at) }},
 	}, func() []string {
@@ -153,7 +153,7 @@ func (r *reader) apiVersionKind(n *yaml.Node, at string, m *ResourceMatcher) {
 }
 
 func (r *reader) kindNamespaceName(n *yaml.Node, at string, m *ResourceMatcher) {
-	r.strict(n, at, []strictyaml.Field{
+	r.strict(n, at, []yamlio.Field{
 		{Key: "kind", Read: func(v *yaml.Node, at string) { m.Kind = r.Text(v, at) }},
 		{Key: "namespace", Read: func(v *yaml.Node, at string) { m.Namespace = r.Text(v, at) }},
 		{Key: "name", Read: func(v *yaml.Node, at string) { m.Name = r.Text(v, at) }},
@@ -163,19 +163,19 @@ func (r *reader) kindNamespaceName(n *yaml.Node, at string, m *ResourceMatcher) 
 }
 
 func (r *reader) annotationKeys(n *yaml.Node, at string, m *ResourceMatcher) {
-	r.strict(n, at, []strictyaml.Field{
+	r.strict(n, at, []yamlio.Field{
 		{Key: "keys", Read: func(v *yaml.Node, at string) { m.Keys = r.Texts(v, at) }},
 	}, func() []string { return absent("keys", len(m.Keys) == 0) })
 }
 
 func (r *reader) namespaceNames(n *yaml.Node, at string, m *ResourceMatcher) {
-	r.Mapping(n, at, []strictyaml.Field{
+	r.Mapping(n, at, []yamlio.Field{
 		{Key: "names", Read: func(v *yaml.Node, at string) { m.Names = r.Texts(v, at) }},
 	}...)
 }
 
 func (r *reader) emptyField(n *yaml.Node, at string, m *ResourceMatcher) {
-	r.strict(n, at, []strictyaml.Field{
+	r.strict(n, at, []yamlio.Field{
 		{Key: "path", Read: func(v *yaml.Node, at string) { m.Path = r.path(v, at, pathUse{}) }},
 	}, func() []string { return absent("path", len(m.Path) == 0) })
 }
@@ -212,6 +212,6 @@ func matcherNode(m ResourceMatcher) node {
 }
 
 // matchersField reads the key resourceMatchers, which nearly every rule has.
-func (r *reader) matchersField(into *[]ResourceMatcher) strictyaml.Field {
-	return strictyaml.Field{Key: "resourceMatchers", Read: func(v *yaml.Node, at string) { *into = r.matchers(v, at) }}
+func (r *reader) matchersField(into *[]ResourceMatcher) yamlio.Field {
+	return yamlio.Field{Key: "resourceMatchers", Read: func(v *yaml.Node, at string) { *into = r.matchers(v, at) }}
 }

@@ -8,7 +8,7 @@ import (
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // RulePath is the path of one or several fields of an object. It has at least one part.
@@ -91,22 +91,22 @@ func (r *reader) part(n *yaml.Node, at string, use pathUse) PathPart {
 	case n.Kind == yaml.ScalarNode && n.ShortTag() == yaml.NodeTagString:
 		return PathPart{Key: r.Text(n, at)}
 	case n.Kind != yaml.MappingNode:
-		r.Found(n, at, "wanted a key, {allIndexes: true}, {index: N} or {regex: TEXT}, found %s", strictyaml.KindOf(n))
+		r.Found(n, at, "wanted a key, {allIndexes: true}, {index: N} or {regex: TEXT}, found %s", yamlio.KindOf(n))
 		return PathPart{}
 	}
 	var part PathPart
 	forms := 0
 	before := r.Findings()
-	fields := []strictyaml.Field{
+	fields := []yamlio.Field{
 		{Key: "allIndexes", Read: func(v *yaml.Node, at string) { forms++; part.All = r.onlyTrue(v, at) }},
 		{Key: "index", Read: func(v *yaml.Node, at string) { forms++; part.Index = r.listIndex(v, at) }},
 	}
 	if use.regex {
-		fields = append(fields, strictyaml.Field{Key: "regex", Read: func(v *yaml.Node, at string) { forms++; part.Regex = r.regex(v, at) }})
+		fields = append(fields, yamlio.Field{Key: "regex", Read: func(v *yaml.Node, at string) { forms++; part.Regex = r.regex(v, at) }})
 	}
 	r.Mapping(n, at, fields...)
 	if forms != 1 && r.Findings() == before {
-		r.Found(n, at, "wanted exactly one of %s", strings.Join(strictyaml.Keys(fields), ", "))
+		r.Found(n, at, "wanted exactly one of %s", strings.Join(yamlio.Keys(fields), ", "))
 	}
 	return part
 }
@@ -123,7 +123,7 @@ func (r *reader) onlyTrue(n *yaml.Node, at string) bool {
 func (r *reader) listIndex(n *yaml.Node, at string) *int {
 	index, err := strconv.Atoi(n.Value)
 	if n.Kind != yaml.ScalarNode || n.ShortTag() != yaml.NodeTagInt || err != nil || index < 0 {
-		r.Found(n, at, "wanted the index of an element, 0 or more, found %s", strictyaml.KindOf(n))
+		r.Found(n, at, "wanted the index of an element, 0 or more, found %s", yamlio.KindOf(n))
 		return nil
 	}
 	return &index

@@ -3,7 +3,7 @@ package rules
 import (
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // PreflightRule names a check before the first write.
@@ -20,7 +20,7 @@ func PreflightChecks() []string { return []string{"CRDUpgradeSafety", "Permissio
 
 func (r *reader) preflightRule(n *yaml.Node, at string) PreflightRule {
 	rule := PreflightRule{At: r.place(n, at)}
-	r.strict(n, at, []strictyaml.Field{
+	r.strict(n, at, []yamlio.Field{
 		{Key: "name", Read: func(v *yaml.Node, at string) { rule.Name = r.word(v, at, PreflightChecks()...) }},
 		{Key: "config", Read: func(v *yaml.Node, at string) { rule.Config = r.values(v, at) }},
 	}, func() []string { return absent("name", rule.Name == "") })

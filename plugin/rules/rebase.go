@@ -9,7 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Rebased is the result of the rules for an existing object.
@@ -265,7 +265,7 @@ func (r *reader) rebaseRule(n *yaml.Node, at string) RebaseRule {
 	use := pathUse{regex: true, keyLast: true}
 	single, several := false, false
 	before := r.Findings()
-	r.Mapping(n, at, []strictyaml.Field{
+	r.Mapping(n, at, []yamlio.Field{
 		r.matchersField(&rule.Matchers),
 		{Key: "path", Read: func(v *yaml.Node, at string) { single = true; rule.Paths = append(rule.Paths, r.path(v, at, use)) }},
 		{Key: "paths", Read: func(v *yaml.Node, at string) {
@@ -299,7 +299,7 @@ func (r *reader) rebaseRule(n *yaml.Node, at string) RebaseRule {
 		absent("type", rule.Type == ""),
 		absent("sources", rule.Type == RebaseCopy && len(rule.Sources) == 0),
 	) {
-		r.Found(n, strictyaml.Join(at, key), "missing")
+		r.Found(n, yamlio.Join(at, key), "missing")
 	}
 	return rule
 }

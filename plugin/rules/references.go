@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // target is a versioned object that other objects refer to by its plain name.
@@ -164,7 +165,7 @@ func (r referrer) explicitRef(value any, namespace string) (string, error) {
 		if next["name"] == ref["name"] {
 			continue
 		}
-		out, err := object.EncodeYAML(next)
+		out, err := yamlio.Encode(next)
 		return string(out), err
 	}
 	return text, nil

@@ -7,7 +7,7 @@ import (
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Take separates kapp configuration from a stream of YAML documents, before the stream is read as
@@ -90,7 +90,7 @@ func kappDocument(data []byte, part textPart) *yaml.Node {
 		return nil
 	}
 	padded := append(bytes.Repeat([]byte("\n"), part.line-1), bytes.TrimPrefix(text, []byte(byteOrderMark))...)
-	root, err := strictyaml.NextDocument(yaml.NewDecoder(bytes.NewReader(padded)))
+	root, err := yamlio.NextDocument(yaml.NewDecoder(bytes.NewReader(padded)))
 	if err != nil || root == nil || root.Kind != yaml.MappingNode {
 		return nil
 	}

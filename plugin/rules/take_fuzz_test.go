@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // FuzzTakeKappConfig adds configuration before, between and after random documents. The other
@@ -25,10 +26,10 @@ func FuzzTakeKappConfig(f *testing.F) {
 		if strings.Contains(a+b, "kapp.k14s.io/") || strings.Contains(a+b, "conf-4711") {
 			return
 		}
-		want, wantErr := object.Load(strings.NewReader(join(ordinary)), "a.yaml")
+		want, wantErr := yamlio.Load(strings.NewReader(join(ordinary)), "a.yaml")
 		c, rest, err := Take([]byte(join(rules)), "a.yaml")
 		assert.NoError(t, err)
-		got, gotErr := object.Load(strings.NewReader(string(rest)), "a.yaml")
+		got, gotErr := yamlio.Load(strings.NewReader(string(rest)), "a.yaml")
 		if wantErr != nil || gotErr != nil {
 			assert.Equal(t, wantErr, gotErr)
 			return

@@ -9,12 +9,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // origins returns the objects of a stream with their positions.
 func origins(t *testing.T, data []byte) []string {
 	t.Helper()
-	set, err := object.Load(strings.NewReader(string(data)), "a.yaml")
+	set, err := yamlio.Load(strings.NewReader(string(data)), "a.yaml")
 	require.NoError(t, err)
 	var out []string
 	for _, o := range set.Objects {
@@ -111,7 +112,7 @@ dir/a.yaml:12: apiVersion: wanted kapp.k14s.io/v1alpha1, found "kapp.k14s.io/v2"
 // loaded returns the objects of a stream.
 func loaded(t *testing.T, text string) []object.Object {
 	t.Helper()
-	set, err := object.Load(strings.NewReader(text), "a.yaml")
+	set, err := yamlio.Load(strings.NewReader(text), "a.yaml")
 	require.NoError(t, err)
 	return set.Objects
 }

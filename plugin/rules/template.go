@@ -3,7 +3,7 @@ package rules
 import (
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // TemplateRule defines which objects refer to the matching versioned objects.
@@ -25,10 +25,10 @@ type ObjectReference struct {
 
 func (r *reader) templateRule(n *yaml.Node, at string) TemplateRule {
 	rule := TemplateRule{At: r.place(n, at)}
-	r.strict(n, at, []strictyaml.Field{
+	r.strict(n, at, []yamlio.Field{
 		r.matchersField(&rule.Matchers),
 		{Key: "affectedResources", Read: func(v *yaml.Node, at string) {
-			r.Mapping(v, at, []strictyaml.Field{{Key: "objectReferences", Read: each(r, &rule.References, r.objectReference)}}...)
+			r.Mapping(v, at, []yamlio.Field{{Key: "objectReferences", Read: each(r, &rule.References, r.objectReference)}}...)
 		}},
 	}, func() []string {
 		return append(absent("resourceMatchers", len(rule.Matchers) == 0),
@@ -39,7 +39,7 @@ func (r *reader) templateRule(n *yaml.Node, at string) TemplateRule {
 
 func (r *reader) objectReference(n *yaml.Node, at string) ObjectReference {
 	var ref ObjectReference
-	r.strict(n, at, []strictyaml.Field{
+	r.strict(n, at, []yamlio.Field{
 		r.matchersField(&ref.Matchers),
 		{Key: "path", Read: func(v *yaml.Node, at string) { ref.Path = r.path(v, at, pathUse{}) }},
 		{Key: "nameKey", Read: func(v *yaml.Node, at string) { ref.NameKey = r.Text(v, at) }},

@@ -6,7 +6,7 @@ import (
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // values reads a map of arbitrary JSON values. A number is an int64 if possible, and otherwise a
@@ -15,7 +15,7 @@ func (r *reader) values(n *yaml.Node, at string) map[string]any {
 	out := map[string]any{}
 	pairs, _ := r.Pairs(n, at)
 	for _, p := range pairs {
-		out[p.Key.Value] = r.value(p.Value, strictyaml.Join(at, p.Key.Value))
+		out[p.Key.Value] = r.value(p.Value, yamlio.Join(at, p.Key.Value))
 	}
 	return out
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // WaitRule defines when an object is ready.
@@ -44,7 +44,7 @@ type WaitCondition struct {
 
 func (r *reader) waitRule(n *yaml.Node, at string) WaitRule {
 	rule := WaitRule{At: r.place(n, at)}
-	r.strict(n, at, []strictyaml.Field{
+	r.strict(n, at, []yamlio.Field{
 		r.matchersField(&rule.Matchers),
 		{Key: "conditionMatchers", Read: each(r, &rule.Conditions, r.waitCondition)},
 		{Key: "supportsObservedGeneration", Read: func(v *yaml.Node, at string) { rule.ObservedGeneration = r.Bool(v, at) }},
@@ -61,7 +61,7 @@ func (r *reader) waitRule(n *yaml.Node, at string) WaitRule {
 
 // waitExpressions reads the CEL expressions of a rule.
 func (r *reader) waitExpressions(n *yaml.Node, at string, rule *WaitRule) {
-	r.strict(n, at, []strictyaml.Field{
+	r.strict(n, at, []yamlio.Field{
 		{Key: "ready", Read: func(v *yaml.Node, at string) { rule.Ready = r.expression(v, at) }},
 		{Key: "failed", Read: func(v *yaml.Node, at string) { rule.Failed = r.expression(v, at) }},
 	}, func() []string { return absent("ready", rule.Ready == nil && rule.Failed == nil) })
@@ -82,7 +82,7 @@ func (r *reader) expression(n *yaml.Node, at string) *expression.Condition {
 func (r *reader) waitCondition(n *yaml.Node, at string) WaitCondition {
 	var c WaitCondition
 	before := r.Findings()
-	r.strict(n, at, []strictyaml.Field{
+	r.strict(n, at, []yamlio.Field{
 		{Key: "type", Read: func(v *yaml.Node, at string) { c.Type = r.Text(v, at) }},
 		{Key: "status", Read: func(v *yaml.Node, at string) { c.Status = r.conditionStatus(v, at) }},
 		{Key: "failure", Read: func(v *yaml.Node, at string) { c.Failure = r.Bool(v, at) }},
@@ -102,7 +102,7 @@ func (r *reader) waitCondition(n *yaml.Node, at string) WaitCondition {
 	case !c.Failure && !c.Success && !c.Unblock:
 		r.Found(n, at, "the condition has no meaning: wanted failure, success or unblockChanges")
 	case c.Timeout > 0 && !c.Failure:
-		r.Found(n, strictyaml.Join(at, "timeout"), "timeout needs failure: true, because it sets how long the failure must last")
+		r.Found(n, yamlio.Join(at, "timeout"), "timeout needs failure: true, because it sets how long the failure must last")
 	}
 	return c
 }
@@ -110,7 +110,7 @@ func (r *reader) waitCondition(n *yaml.Node, at string) WaitCondition {
 // conditionStatus reads the status of a condition. It must be text, but an unquoted True is a
 // boolean in YAML.
 func (r *reader) conditionStatus(n *yaml.Node, at string) string {
-	if value, ok := strictyaml.BoolWord(n.Value); ok && n.Kind == yaml.ScalarNode {
+	if value, ok := yamlio.BoolWord(n.Value); ok && n.Kind == yaml.ScalarNode {
 		if n.Style&(yaml.SingleQuotedStyle|yaml.DoubleQuotedStyle) != 0 {
 			return n.Value
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/trace"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // heartbeat is the longest time without output. CI systems stop jobs that print nothing for
@@ -108,7 +109,7 @@ func (l *Loaded) gitCommit(ctx context.Context) string {
 // reportOutcome prints the result. It returns an error unless all objects have succeeded.
 func (r *writingRun) reportOutcome(result apply.Result) error {
 	r.host.reportCounts(result.Counts, r.planned.Plan)
-	left := Counted(len(result.Left), "object")
+	left := wording.Count(len(result.Left), "object")
 	switch result.Verdict {
 	case apply.VerdictDone:
 		return nil
@@ -139,7 +140,7 @@ func (r *writingRun) explainUnsaved(result apply.Result, err error) error {
 	}
 	r.host.reportCounts(result.Counts, r.planned.Plan)
 	if result.Interrupted {
-		err = errors.Join(err, fmt.Errorf("interrupted: %s not started", Counted(len(result.Left), "object")))
+		err = errors.Join(err, fmt.Errorf("interrupted: %s not started", wording.Count(len(result.Left), "object")))
 	}
 	return errors.Join(err, fmt.Errorf("the changes of this run are not yet recorded for manifest %s. %s", strings.Join(result.Unsaved, ", "), unsavedAdvice(err)))
 }

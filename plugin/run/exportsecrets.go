@@ -19,6 +19,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // SecretExport selects Secrets and their destination. Their values are written to 1Password items,
@@ -66,7 +67,7 @@ func (h *Host) ExportSecrets(ctx context.Context, client *cluster.Client, o Secr
 	if len(list) == 0 || o.DryRun {
 		return errors.Join(failed...)
 	}
-	if err := o.Confirm(fmt.Sprintf("Write items to vault %s and %s for Secrets", o.Vault, Counted(len(list), "file"))); err != nil {
+	if err := o.Confirm(fmt.Sprintf("Write items to vault %s and %s for Secrets", o.Vault, wording.Count(len(list), "file"))); err != nil {
 		return err
 	}
 	for _, x := range list {

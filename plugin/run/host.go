@@ -83,11 +83,3 @@ func (h *Host) Store(c *cluster.Client) *state.Store {
 		},
 	}
 }
-
-// Counted returns a number with its noun, such as "1 object" or "2 objects".
-func Counted(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
-}

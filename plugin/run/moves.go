@@ -8,6 +8,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // warnAboutMove warns if -n names another namespace than the record. A manifest with a
@@ -35,7 +36,7 @@ func (p *Planned) refuseMoves() error {
 		if moved := countMoved(slices.Concat(p.Plan.Objects, p.Plan.Omitted), m, from); moved > 0 {
 			texts = append(texts, fmt.Sprintf("manifest %s is recorded in namespace %s, and -n %s would move %s and delete the old ones. "+
 				"Use another --manifest for a copy in another namespace, or --change-namespace to move them",
-				m.Name, from, m.DefaultNamespace, Counted(moved, "object")))
+				m.Name, from, m.DefaultNamespace, wording.Count(moved, "object")))
 		}
 	}
 	if len(texts) == 0 {

@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // mustEnd reports whether the run ends after the plan was shown, and returns the reason. A dry run
@@ -80,7 +81,7 @@ func (r *writingRun) reportUnchanged() error {
 		return errors.Join(append(failed, errors.New("nothing to apply, but objects applied earlier have failed"))...)
 	}
 	if left := r.planned.Plan.Leftover; len(left) > 0 && r.Plan.Policy.Prune {
-		r.host.say("Nothing was written. %s left over and not pruned: see above.", Counted(len(left), "object"))
+		r.host.say("Nothing was written. %s left over and not pruned: see above.", wording.Count(len(left), "object"))
 		return plan.Unchecked(left)
 	}
 	switch left := len(r.planned.Plan.Leftover); {
@@ -89,7 +90,7 @@ func (r *writingRun) reportUnchanged() error {
 	case r.destroys:
 		r.host.say("Nothing to do: no object was deleted.")
 	case left > 0:
-		r.host.say("Nothing to do: the objects of the files are up to date. %s left over: see above.", Counted(left, "object"))
+		r.host.say("Nothing to do: the objects of the files are up to date. %s left over: see above.", wording.Count(left, "object"))
 	default:
 		r.host.say("Nothing to do: everything is up to date.")
 	}
@@ -130,7 +131,7 @@ func refusals(p *plan.Plan, shown bool) error {
 	if len(refused) == 0 {
 		return nil
 	}
-	text := fmt.Sprintf("refused: %d of %s", len(refused), Counted(len(p.Objects), "object"))
+	text := fmt.Sprintf("refused: %d of %s", len(refused), wording.Count(len(p.Objects), "object"))
 	for i, line := range refused {
 		if i == mostRefusals {
 			text += fmt.Sprintf("\n  and %d more", len(refused)-i)
@@ -146,7 +147,7 @@ const SeeAbove = "see the diff above"
 
 func joinFailures(failures []error, shown bool) error {
 	if shown {
-		return fmt.Errorf("%s can't be applied: %s", Counted(len(failures), "object"), SeeAbove)
+		return fmt.Errorf("%s can't be applied: %s", wording.Count(len(failures), "object"), SeeAbove)
 	}
 	return errors.Join(failures...)
 }
@@ -180,7 +181,7 @@ func (p *Planned) reportUnfinishedRuns() {
 				begun++
 			}
 		}
-		objects := Counted(begun, "object") + " were"
+		objects := wording.Count(begun, "object") + " were"
 		if begun == 1 {
 			objects = "1 object was"
 		}

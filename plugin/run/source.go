@@ -16,7 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // DefaultFile is the file for a Source without files.
@@ -191,9 +191,9 @@ func (h *Host) tazunaFile(s *Source, path string) (*Loaded, error) {
 // suggestLenient adds the flag that accepts the file, if there is one. It doesn't for a typo, since
 // the flag would ignore the mistyped field.
 func suggestLenient(err error) error {
-	var faulty *strictyaml.Error
-	if errors.As(err, &faulty) && slices.ContainsFunc(faulty.Findings, func(f strictyaml.Finding) bool { return f.Lenient }) && faulty.Lenient() &&
-		!slices.ContainsFunc(faulty.Findings, strictyaml.Finding.IsTypo) {
+	var faulty *yamlio.Error
+	if errors.As(err, &faulty) && slices.ContainsFunc(faulty.Findings, func(f yamlio.Finding) bool { return f.Lenient }) && faulty.Lenient() &&
+		!slices.ContainsFunc(faulty.Findings, yamlio.Finding.IsTypo) {
 		return fmt.Errorf("%w\nuse --lenient to turn these errors into warnings", err)
 	}
 	return err

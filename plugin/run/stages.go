@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/hooks"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // stages orders the selected manifests of the tazuna.yaml by their dependencies. releases are
@@ -173,7 +174,7 @@ func (p *Planned) printTexts(showSecrets bool) {
 		case showSecrets:
 			p.host.print(r.Text)
 		default:
-			p.host.note("manifest %s prints %s, with --show-secrets", r.Manifest, Counted(strings.Count(r.Text, "\n"), "secret value"))
+			p.host.note("manifest %s prints %s, with --show-secrets", r.Manifest, wording.Count(strings.Count(r.Text, "\n"), "secret value"))
 		}
 	}
 }

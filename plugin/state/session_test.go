@@ -21,6 +21,7 @@ import (
 	testingclock "k8s.io/utils/clock/testing"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 var testTime = time.Date(2026, 11, 29, 12, 0, 0, 0, time.UTC)
@@ -66,7 +67,7 @@ func dump(t *testing.T, f *fakeCluster, kinds ...string) string {
 	var docs []string
 	for _, kind := range kinds {
 		for _, name := range f.names(kind) {
-			text, err := object.EncodeYAML(object.StripServerFields(f.get(kind, name).Object))
+			text, err := yamlio.Encode(object.StripServerFields(f.get(kind, name).Object))
 			require.NoError(t, err)
 			docs = append(docs, string(text))
 		}

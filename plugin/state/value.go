@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // Fields of the values in ConfigMap.data.
@@ -188,8 +190,6 @@ func encodeValue(fields []field, replaced string) string {
 
 // writeJSON writes a string as JSON. It doesn't escape for HTML, so that a text search finds names.
 func writeJSON(b *bytes.Buffer, s string) {
-	enc := json.NewEncoder(b)
-	enc.SetEscapeHTML(false)
-	_ = enc.Encode(s) // a string always encodes
-	b.Truncate(b.Len() - 1)
+	text, _ := object.EncodeJSON(s) // a string always encodes
+	b.Write(text)
 }

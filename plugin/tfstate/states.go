@@ -12,6 +12,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Source is a named state: a file, or else an object in S3.
@@ -92,7 +93,7 @@ func (s *States) load(ctx context.Context, from Source) (state map[string]any, e
 	if err != nil {
 		return nil, err
 	}
-	if state, err = object.DecodeJSON(object.Text(data)); err != nil || state["version"] != int64(4) {
+	if state, err = object.DecodeJSON(yamlio.Text(data)); err != nil || state["version"] != int64(4) {
 		return nil, errors.New("wanted the JSON of a state with version 4") // err may quote a value
 	}
 	return state, nil

@@ -24,22 +24,23 @@ var mayImport = map[string][]string{
 	"plugin/expression": {},
 	"plugin/readiness":  {"plugin/object"},
 	"plugin/trace":      {},
-	"plugin/strictyaml": {},
+	"plugin/yamlio":     {},
+	"plugin/wording":    {},
 	// Access to the cluster, and the records in it.
 	"plugin/cluster": {"plugin/object", "plugin/mask"},
 	"plugin/cause":   {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/readiness"},
 	"plugin/state":   {"plugin/object", "plugin/mask", "plugin/cluster"},
 	// Fields of an object and the user's rules for them. They use schemas, but send no requests.
 	"plugin/fields": {"plugin/object", "plugin/mask", "plugin/cluster"},
-	"plugin/rules":  {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/fields", "plugin/strictyaml", "plugin/expression", "plugin/readiness"},
+	"plugin/rules":  {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/fields", "plugin/expression", "plugin/readiness"},
 	// From files to objects: manifests, charts, sources of Secrets and registries.
 	"plugin/tfstate": {"plugin/object", "plugin/mask"},
-	"plugin/config":  {"plugin/object", "plugin/mask", "plugin/tfstate", "plugin/strictyaml", "plugin/rules"},
-	"plugin/build":   {"plugin/object", "plugin/mask", "plugin/strictyaml", "plugin/rules", "plugin/config", "plugin/tfstate"},
+	"plugin/config":  {"plugin/object", "plugin/mask", "plugin/tfstate", "plugin/rules"},
+	"plugin/build":   {"plugin/object", "plugin/mask", "plugin/rules", "plugin/config", "plugin/tfstate"},
 	// Plans and their execution.
 	"plugin/plan":         {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/fields", "plugin/rules", "plugin/readiness"},
 	"plugin/plan/compare": {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/fields"},
-	"plugin/plan/check":   {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/strictyaml"},
+	"plugin/plan/check":   {"plugin/object", "plugin/mask", "plugin/cluster"},
 	"plugin/plan/order":   {"plugin/object", "plugin/mask", "plugin/fields", "plugin/rules"},
 	"plugin/plan/prune":   {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/state"},
 	"plugin/apply":        {"plugin/cause", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
@@ -47,7 +48,7 @@ var mayImport = map[string][]string{
 	"plugin/inventory": {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
 	// A run from files to record. The packages below it don't depend on it.
 	"plugin/run": {
-		"plugin/object", "plugin/mask", "plugin/strictyaml", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state",
+		"plugin/object", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state",
 		"plugin/plan", "plugin/apply", "plugin/inventory", "plugin/trace", "plugin/cause", "plugin/fields",
 	},
 	"plugin/run/unchanged": {},
@@ -81,7 +82,7 @@ var mayImport = map[string][]string{
 	// The command line: flags, one call, and the output. Only main imports it.
 	"plugin/command": {
 		"plugin/run", "plugin/packages", "plugin/inventory", "plugin/plan", "plugin/apply", "plugin/state", "plugin/cluster", "plugin/object", "plugin/mask",
-		"plugin/strictyaml", "plugin/rules", "plugin/config", "plugin/build", "plugin/readiness", "plugin/trace", "printers",
+		"plugin/rules", "plugin/config", "plugin/build", "plugin/readiness", "plugin/trace", "printers",
 	},
 	"cmd":                {"plugin/command"},
 	"test/tools/gendocs": {"plugin/command"},
@@ -94,6 +95,9 @@ var mayImport = map[string][]string{
 	"test/chaos":         {},
 	"test/bench":         {},
 }
+
+// shared lists the packages that every package may import. They only work on values.
+var shared = []string{"plugin/object", "plugin/wording", "plugin/yamlio"}
 
 // goPackage has the output of `go list -json` for one package.
 type goPackage struct {
@@ -110,7 +114,7 @@ func TestImports(t *testing.T) {
 		}
 		for _, imported := range p.Imports {
 			other, ours := strings.CutPrefix(imported, module)
-			if !ours || within(other, line) {
+			if !ours || within(other, line) || slices.Contains(shared, other) {
 				continue
 			}
 			allowed := slices.ContainsFunc(mayImport[line], func(a string) bool { return within(other, a) })

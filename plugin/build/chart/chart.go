@@ -16,6 +16,7 @@ import (
 	"helm.sh/helm/v4/pkg/chart/v2/loader"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // File is one file of a chart.
@@ -105,7 +106,7 @@ func (c *Chart) Files() []File { return slices.Clone(c.files) }
 // Defaults returns a copy of the chart's own values.yaml, without the values of
 // sub-charts.
 func (c *Chart) Defaults() map[string]any {
-	return copyMap(c.defaults)
+	return MergeValues(nil, c.defaults)
 }
 
 // load creates Helm's representation of the chart. Each render needs a new one, because
@@ -176,8 +177,8 @@ func (c *Chart) Digest(values map[string]any) (string, error) {
 // later documents win, and numbers are float64. Unlike with Helm, keys such as y and off
 // stay text.
 func ReadValues(data []byte, file string) (map[string]any, error) {
-	data = object.Text(data)
-	if line, problem := object.Mistyped(data); line > 0 {
+	data = yamlio.Text(data)
+	if line, problem := yamlio.Mistyped(data); line > 0 {
 		return nil, fmt.Errorf("read values %s:%d: %s", file, line, problem)
 	}
 	data, err := quoteKeys(data, file)
@@ -205,29 +206,5 @@ func valuesError(file string, err error) error {
 // and replaces everything else. null stays in the result, and removes a default of the
 // chart when the chart is rendered.
 func MergeValues(base, over map[string]any) map[string]any {
-	return loader.MergeMaps(copyMap(base), copyMap(over))
-}
-
-func copyMap(m map[string]any) map[string]any {
-	out := make(map[string]any, len(m))
-	for k, v := range m {
-		out[k] = copyValue(v)
-	}
-	return out
-}
-
-// copyValue copies maps and lists. All other values are immutable.
-func copyValue(v any) any {
-	switch v := v.(type) {
-	case map[string]any:
-		return copyMap(v)
-	case []any:
-		out := make([]any, len(v))
-		for i := range v {
-			out[i] = copyValue(v[i])
-		}
-		return out
-	default:
-		return v
-	}
+	return loader.MergeMaps(object.Copy(base), object.Copy(over))
 }

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // document is one document of a template's output.
@@ -43,7 +44,7 @@ func documents(file, text string) []document {
 // loadRendered reads a document of a template's output with the line break that Helm
 // adds to it. The break is part of a value if the document ends with a text block (|+).
 // Helm adds none to a hook.
-func (d document) loadRendered(strictKeys bool) (object.Set, []object.Finding) {
+func (d document) loadRendered(strictKeys bool) (object.Set, []yamlio.LoadFinding) {
 	ended := d
 	ended.text += "\n"
 	set, faults := ended.load(strictKeys)
@@ -57,13 +58,13 @@ func isHook(o object.Object) bool { return o.Annotation(HookAnnotation) != "" }
 
 // load reads the objects of the document. The positions of objects, warnings and
 // findings refer to the whole output.
-func (d document) load(strictKeys bool) (object.Set, []object.Finding) {
-	set, err := object.Load(strings.NewReader(d.text), d.file)
-	var fault *object.LoadError
+func (d document) load(strictKeys bool) (object.Set, []yamlio.LoadFinding) {
+	set, err := yamlio.Load(strings.NewReader(d.text), d.file)
+	var fault *yamlio.LoadError
 	switch {
 	case err == nil:
 	case !errors.As(err, &fault):
-		return object.Set{}, []object.Finding{{Origin: d.place(object.Origin{File: d.file}), Text: err.Error()}}
+		return object.Set{}, []yamlio.LoadFinding{{Origin: d.place(object.Origin{File: d.file}), Text: err.Error()}}
 	case !strictKeys && onlyRepeated(fault.Findings):
 		return d.loadLastWins(fault.Findings)
 	default:
@@ -80,7 +81,7 @@ func (d document) load(strictKeys bool) (object.Set, []object.Finding) {
 
 // loadLastWins reads a document with duplicate keys as Helm and kubectl do: the last
 // value counts. Many charts rely on this by accident.
-func (d document) loadLastWins(repeated []object.Finding) (object.Set, []object.Finding) {
+func (d document) loadLastWins(repeated []yamlio.LoadFinding) (object.Set, []yamlio.LoadFinding) {
 	json, err := yaml.YAMLToJSON([]byte(d.text))
 	if err != nil {
 		return object.Set{}, d.placed(repeated)
@@ -97,7 +98,7 @@ func (d document) loadLastWins(repeated []object.Finding) (object.Set, []object.
 	return set, findings
 }
 
-func onlyRepeated(findings []object.Finding) bool {
+func onlyRepeated(findings []yamlio.LoadFinding) bool {
 	for _, f := range findings {
 		if !f.Repeated {
 			return false
@@ -113,7 +114,7 @@ func (d document) place(o object.Origin) object.Origin {
 	return o
 }
 
-func (d document) placed(findings []object.Finding) []object.Finding {
+func (d document) placed(findings []yamlio.LoadFinding) []yamlio.LoadFinding {
 	lines := strings.Split(d.text, "\n")
 	for i, f := range findings {
 		if shown := shownLine(lines, f.Origin.Line); shown != "" {

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // TemplateError reports a template that can't be parsed or that failed.
@@ -48,11 +48,11 @@ func (e *TemplateError) place() string {
 // OutputError reports template output that isn't a valid object. It names the template,
 // the document and the line of the output, but no value.
 type OutputError struct {
-	Findings []object.Finding // at least one
+	Findings []yamlio.LoadFinding // at least one
 }
 
 func (e *OutputError) Error() string {
-	return "output of templates: " + (&object.LoadError{Findings: e.Findings}).Error()
+	return "output of templates: " + (&yamlio.LoadError{Findings: e.Findings}).Error()
 }
 
 // inParentheses matches one-line errors of the engine, which put the position in

@@ -35,7 +35,7 @@ func (c *Chart) prepare(r Request) (*prepared, error) {
 		return nil, err
 	}
 	dropEmptySections(loaded)
-	given := copyMap(r.Values)
+	given := MergeValues(nil, r.Values)
 	if findings := misplaced(loaded, given, ""); len(findings) > 0 {
 		return nil, &ValuesError{Findings: findings}
 	}

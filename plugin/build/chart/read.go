@@ -9,6 +9,7 @@ import (
 	helm "helm.sh/helm/v4/pkg/chart/v2"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 const notesFile = "NOTES.txt"
@@ -16,7 +17,7 @@ const notesFile = "NOTES.txt"
 // read turns the output of the templates into objects and hooks. texts maps each
 // template to its output.
 func (r *Result) read(texts map[string]string, strictKeys bool) error {
-	var findings []object.Finding
+	var findings []yamlio.LoadFinding
 	var objects []object.Object
 	for _, file := range slices.Sorted(maps.Keys(texts)) {
 		if isRoots(file) || path.Base(file) == notesFile {
@@ -51,7 +52,7 @@ func (r *Result) read(texts map[string]string, strictKeys bool) error {
 func (r *Result) readCRDs(c *helm.Chart) error {
 	files := c.CRDObjects()
 	slices.SortFunc(files, func(a, b helm.CRD) int { return cmp.Compare(a.Filename, b.Filename) })
-	var findings []object.Finding
+	var findings []yamlio.LoadFinding
 	for _, f := range files {
 		for _, d := range documents(f.Filename, string(f.File.Data)) {
 			set, faults := d.load(false)

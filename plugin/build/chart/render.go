@@ -8,6 +8,8 @@ import (
 	"helm.sh/helm/v4/pkg/chart/common"
 	helm "helm.sh/helm/v4/pkg/chart/v2"
 	"helm.sh/helm/v4/pkg/engine"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // Render renders the chart. It passes ctx to Request.Lookup only, because a template
@@ -35,7 +37,7 @@ func (c *Chart) render(ctx context.Context, r Request) (*Result, error) {
 	files := prepared.files() // before addRoots adds a template
 	addRoots(prepared.chart)
 	top, _ := prepared.values["Values"].(common.Values)
-	seen := copyMap(top) // templates may change their values
+	seen := object.Copy(map[string]any(top)) // templates may change their values
 	asked := &lookups{ctx: ctx, answer: r.Lookup}
 	e := engine.Engine{
 		Strict: r.Strict,

@@ -7,6 +7,8 @@ import (
 
 	"helm.sh/helm/v4/pkg/chart/common"
 	helm "helm.sh/helm/v4/pkg/chart/v2"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // The engine gives each chart one map of top-level names (.Values, .Release, …). All
@@ -23,7 +25,7 @@ const (
 // rootsFrom returns the template function. It copies the roots, so that changes by a
 // template don't outlive the render.
 func rootsFrom(roots map[string]any) func(common.Values) string {
-	added := copyMap(roots)
+	added := object.Copy(roots)
 	return func(of common.Values) string {
 		maps.Copy(of, added)
 		return ""

@@ -13,6 +13,7 @@ import (
 	helm "helm.sh/helm/v4/pkg/chart/v2"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 const schemaFile = "values.schema.json"
@@ -20,8 +21,8 @@ const schemaFile = "values.schema.json"
 // checkSchemas validates the values of a chart and its sub-charts against their
 // values.schema.json. Unlike Helm, it accesses neither the network nor files. A schema
 // that refers to another location isn't used and causes a warning.
-func checkSchemas(c *helm.Chart, values map[string]any) ([]object.Finding, []object.Warning) {
-	var findings []object.Finding
+func checkSchemas(c *helm.Chart, values map[string]any) ([]yamlio.LoadFinding, []object.Warning) {
+	var findings []yamlio.LoadFinding
 	var warnings []object.Warning
 	if c.Schema != nil {
 		origin := object.Origin{File: c.ChartFullPath() + "/" + schemaFile}
@@ -41,7 +42,7 @@ func checkSchemas(c *helm.Chart, values map[string]any) ([]object.Finding, []obj
 	return findings, warnings
 }
 
-func checkSchema(schema []byte, values map[string]any, origin object.Origin) ([]object.Finding, []object.Warning) {
+func checkSchema(schema []byte, values map[string]any, origin object.Origin) ([]yamlio.LoadFinding, []object.Warning) {
 	compiled, err := compileSchema(schema)
 	var reference *jsonschema.LoadURLError
 	switch {
@@ -51,7 +52,7 @@ func checkSchema(schema []byte, values map[string]any, origin object.Origin) ([]
 			Text:   "the schema refers to " + reference.URL + ", which isn't fetched, so the values aren't checked",
 		}}
 	case err != nil:
-		return []object.Finding{{Origin: origin, Text: "invalid JSON schema: " + err.Error()}}, nil
+		return []yamlio.LoadFinding{{Origin: origin, Text: "invalid JSON schema: " + err.Error()}}, nil
 	}
 	var invalid *jsonschema.ValidationError
 	err = compiled.Validate(values)
@@ -59,7 +60,7 @@ func checkSchema(schema []byte, values map[string]any, origin object.Origin) ([]
 	case err == nil:
 		return nil, nil
 	case !errors.As(err, &invalid):
-		return []object.Finding{{Origin: origin, Text: "the values can't be checked"}}, nil
+		return []yamlio.LoadFinding{{Origin: origin, Text: "the values can't be checked"}}, nil
 	}
 	return leaves(invalid, origin), nil
 }
@@ -79,15 +80,15 @@ func compileSchema(schema []byte) (*jsonschema.Schema, error) {
 }
 
 // leaves returns the innermost faults, sorted by path.
-func leaves(e *jsonschema.ValidationError, origin object.Origin) []object.Finding {
+func leaves(e *jsonschema.ValidationError, origin object.Origin) []yamlio.LoadFinding {
 	if len(e.Causes) == 0 {
-		return []object.Finding{{Origin: origin, Key: keyPath(e.InstanceLocation), Text: schemaText(e.ErrorKind)}}
+		return []yamlio.LoadFinding{{Origin: origin, Key: keyPath(e.InstanceLocation), Text: schemaText(e.ErrorKind)}}
 	}
-	var findings []object.Finding
+	var findings []yamlio.LoadFinding
 	for _, cause := range e.Causes {
 		findings = append(findings, leaves(cause, origin)...)
 	}
-	slices.SortStableFunc(findings, func(a, b object.Finding) int { return strings.Compare(a.Key+a.Text, b.Key+b.Text) })
+	slices.SortStableFunc(findings, func(a, b yamlio.LoadFinding) int { return strings.Compare(a.Key+a.Text, b.Key+b.Text) })
 	return slices.Compact(findings)
 }
 

@@ -8,23 +8,24 @@ import (
 	"helm.sh/helm/v4/pkg/chart/v2/loader"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // ValuesError reports invalid values of a release. Its text contains paths and the
 // requirements of the schema, but never a value.
 type ValuesError struct {
-	Findings []object.Finding // at least one; Origin is the chart's schema or values file
+	Findings []yamlio.LoadFinding // at least one; Origin is the chart's schema or values file
 }
 
 func (e *ValuesError) Error() string {
-	return "values: " + (&object.LoadError{Findings: e.Findings}).Error()
+	return "values: " + (&yamlio.LoadError{Findings: e.Findings}).Error()
 }
 
 // misplaced finds values of sub-charts that aren't maps. Helm's own error for them
 // would print the value.
-func misplaced(c *helm.Chart, given map[string]any, prefix string) []object.Finding {
+func misplaced(c *helm.Chart, given map[string]any, prefix string) []yamlio.LoadFinding {
 	all := loader.MergeMaps(c.Values, given)
-	var findings []object.Finding
+	var findings []yamlio.LoadFinding
 	for _, name := range subNames(c) {
 		value, present := all[name]
 		if _, own := c.Values[name]; !present || value == nil && own { // Helm drops such a null
@@ -32,7 +33,7 @@ func misplaced(c *helm.Chart, given map[string]any, prefix string) []object.Find
 		}
 		sub, isMap := value.(map[string]any)
 		if !isMap {
-			findings = append(findings, object.Finding{
+			findings = append(findings, yamlio.LoadFinding{
 				Origin: object.Origin{File: c.ChartFullPath() + "/values.yaml"},
 				Key:    prefix + name,
 				Text:   "values of the sub-chart " + name + ": wanted a map, found " + typeName(value),

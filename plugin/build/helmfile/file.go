@@ -10,7 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chartsource"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Names lists the file names of a helmfile. If a directory has several, the first name
@@ -26,7 +26,7 @@ type File struct {
 	Releases     []Release
 	// CreateNamespace says whether helmfile creates the namespaces of releases.
 	CreateNamespace bool
-	Warnings        []strictyaml.Finding
+	Warnings        []yamlio.Finding
 	// Secrets is the body of a Secret with the secret values, for mask.Scrub.
 	// Messages about this file must not contain them.
 	Secrets map[string]any

@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // HintFile is the name of the file that describes the variables of a helmfile. It is in
@@ -173,14 +173,14 @@ func (r hintReader) root(n *yaml.Node) {
 	ignore := func(*yaml.Node, string) {}
 	var rules []*yaml.Node
 	r.Mapping(n, "",
-		strictyaml.Field{Key: "apiVersion", Read: ignore},
-		strictyaml.Field{Key: "kind", Read: ignore},
-		strictyaml.Field{Key: "vars", Read: func(v *yaml.Node, at string) {
+		yamlio.Field{Key: "apiVersion", Read: ignore},
+		yamlio.Field{Key: "kind", Read: ignore},
+		yamlio.Field{Key: "vars", Read: func(v *yaml.Node, at string) {
 			r.Entries(v, at, func(key, value *yaml.Node, at string) {
 				r.hint.Vars = append(r.hint.Vars, r.variable(key.Value, value, at))
 			})
 		}},
-		strictyaml.Field{Key: "rules", Read: func(v *yaml.Node, at string) {
+		yamlio.Field{Key: "rules", Read: func(v *yaml.Node, at string) {
 			r.List(v, at, func(v *yaml.Node, at string) {
 				rules = append(rules, v)
 				r.hint.Rules = append(r.hint.Rules, r.rule(v, at))
@@ -194,15 +194,15 @@ func (r hintReader) variable(name string, n *yaml.Node, at string) HintVar {
 	v := HintVar{Name: name, Line: r.Line(n)}
 	before := r.Findings()
 	r.Mapping(n, at,
-		strictyaml.Field{Key: "type", Read: func(n *yaml.Node, at string) { v.Type = r.OneOf(n, at, "string", "slice", "map") }},
-		strictyaml.Field{Key: "required", Read: func(n *yaml.Node, at string) { v.Required = r.Bool(n, at) }},
-		strictyaml.Field{Key: "default", Read: func(n *yaml.Node, at string) { v.Default = r.anything(n, at) }},
-		strictyaml.Field{Key: "description", Read: func(n *yaml.Node, at string) { r.Text(n, at) }},
-		strictyaml.Field{Key: "format", Read: func(n *yaml.Node, at string) {
+		yamlio.Field{Key: "type", Read: func(n *yaml.Node, at string) { v.Type = r.OneOf(n, at, "string", "slice", "map") }},
+		yamlio.Field{Key: "required", Read: func(n *yaml.Node, at string) { v.Required = r.Bool(n, at) }},
+		yamlio.Field{Key: "default", Read: func(n *yaml.Node, at string) { v.Default = r.anything(n, at) }},
+		yamlio.Field{Key: "description", Read: func(n *yaml.Node, at string) { r.Text(n, at) }},
+		yamlio.Field{Key: "format", Read: func(n *yaml.Node, at string) {
 			v.Format = r.OneOf(n, at, slices.Sorted(maps.Keys(formats()))...)
 		}},
-		strictyaml.Field{Key: "required_with", Read: func(n *yaml.Node, at string) { v.RequiredWith = r.Texts(n, at) }},
-		strictyaml.Field{Key: "required_without", Read: func(n *yaml.Node, at string) { v.RequiredWithout = r.Texts(n, at) }},
+		yamlio.Field{Key: "required_with", Read: func(n *yaml.Node, at string) { v.RequiredWith = r.Texts(n, at) }},
+		yamlio.Field{Key: "required_without", Read: func(n *yaml.Node, at string) { v.RequiredWithout = r.Texts(n, at) }},
 	)
 	if r.Findings() == before {
 		r.checkConsistency(n, at, v)
@@ -241,9 +241,9 @@ func (r hintReader) rule(n *yaml.Node, at string) HintRule {
 	rule, kind := HintRule{}, ""
 	before := r.Findings()
 	r.Mapping(n, at,
-		strictyaml.Field{Key: "type", Read: func(v *yaml.Node, at string) { kind = r.OneOf(v, at, "oneof_required") }},
-		strictyaml.Field{Key: "vars", Read: func(v *yaml.Node, at string) { rule.Vars = r.Texts(v, at) }},
-		strictyaml.Field{Key: "message", Read: func(v *yaml.Node, at string) { rule.Message = r.Text(v, at) }},
+		yamlio.Field{Key: "type", Read: func(v *yaml.Node, at string) { kind = r.OneOf(v, at, "oneof_required") }},
+		yamlio.Field{Key: "vars", Read: func(v *yaml.Node, at string) { rule.Vars = r.Texts(v, at) }},
+		yamlio.Field{Key: "message", Read: func(v *yaml.Node, at string) { rule.Message = r.Text(v, at) }},
 	)
 	switch {
 	case r.Findings() > before:

@@ -8,7 +8,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // addressMark begins an address that helmfile resolves with the library vals.
@@ -70,7 +70,7 @@ func (in *inputs) addFile(path, dir string, public bool) {
 	if err != nil {
 		return // helmfile can't read the file either
 	}
-	text := string(object.Text(data))
+	text := string(yamlio.Text(data))
 	if public {
 		in.addPublic(text)
 	} else {

@@ -9,8 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Options are the options of Parse.
@@ -39,7 +38,7 @@ func harmless() []string {
 func Parse(text []byte, path string, o Options) (*File, error) {
 	f := &File{Path: path, CreateNamespace: true, Secrets: o.Vars.secrets(), Hidden: o.Vars.hidden}
 	if o.OnlyGotmpl && !strings.HasSuffix(path, ".gotmpl") {
-		text = bytes.ReplaceAll(object.Text(text), []byte("{{"), []byte(`{{"{{"}}`))
+		text = bytes.ReplaceAll(yamlio.Text(text), []byte("{{"), []byte(`{{"{{"}}`))
 	}
 	warnings, err := config.ReadTemplate(text, path, "a helmfile with releases", o.Lenient, base(), variables(o),
 		func(r config.Reader, root *yaml.Node) { parser{r, f}.root(root) })
@@ -65,11 +64,11 @@ type parser struct {
 
 func (p parser) root(n *yaml.Node) {
 	p.known(n, "",
-		strictyaml.Field{Key: "helmDefaults", Read: p.defaults},
-		strictyaml.Field{Key: "repositories", Read: func(v *yaml.Node, at string) {
+		yamlio.Field{Key: "helmDefaults", Read: p.defaults},
+		yamlio.Field{Key: "repositories", Read: func(v *yaml.Node, at string) {
 			p.List(v, at, func(v *yaml.Node, at string) { p.repository(v, at) })
 		}},
-		strictyaml.Field{Key: "releases", Read: func(v *yaml.Node, at string) {
+		yamlio.Field{Key: "releases", Read: func(v *yaml.Node, at string) {
 			p.List(v, at, func(v *yaml.Node, at string) { p.release(v, at) })
 		}},
 	)
@@ -91,9 +90,9 @@ const withoutEffect = "has no effect here: it doesn't change the rendered object
 
 // known reads the given fields of a mapping. Other keys cause a warning if they are
 // harmless, and otherwise an error.
-func (p parser) known(n *yaml.Node, at string, fields ...strictyaml.Field) {
+func (p parser) known(n *yaml.Node, at string, fields ...yamlio.Field) {
 	for _, key := range harmless() {
-		fields = append(fields, strictyaml.Field{Key: key, Read: func(v *yaml.Node, at string) {
+		fields = append(fields, yamlio.Field{Key: key, Read: func(v *yaml.Node, at string) {
 			p.Warn(v, at, withoutEffect)
 		}})
 	}
@@ -114,11 +113,11 @@ func (p parser) repository(n *yaml.Node, at string) {
 	var r Repository
 	before := p.Findings()
 	p.Mapping(n, at,
-		strictyaml.Field{Key: "name", Read: func(v *yaml.Node, at string) { r.Name = p.Text(v, at) }},
-		strictyaml.Field{Key: "url", Read: func(v *yaml.Node, at string) { r.URL = p.Text(v, at) }},
-		strictyaml.Field{Key: "username", Read: func(v *yaml.Node, at string) { r.Username = p.Text(v, at) }},
-		strictyaml.Field{Key: "password", Read: func(v *yaml.Node, at string) { r.Password = p.Text(v, at) }},
-		strictyaml.Field{Key: "oci", Read: func(v *yaml.Node, at string) { r.OCI = p.Bool(v, at) }},
+		yamlio.Field{Key: "name", Read: func(v *yaml.Node, at string) { r.Name = p.Text(v, at) }},
+		yamlio.Field{Key: "url", Read: func(v *yaml.Node, at string) { r.URL = p.Text(v, at) }},
+		yamlio.Field{Key: "username", Read: func(v *yaml.Node, at string) { r.Username = p.Text(v, at) }},
+		yamlio.Field{Key: "password", Read: func(v *yaml.Node, at string) { r.Password = p.Text(v, at) }},
+		yamlio.Field{Key: "oci", Read: func(v *yaml.Node, at string) { r.OCI = p.Bool(v, at) }},
 	)
 	if p.Findings() > before {
 		return
@@ -135,15 +134,15 @@ func (p parser) release(n *yaml.Node, at string) {
 	r := Release{Line: p.Line(n)}
 	before := p.Findings()
 	p.known(n, at,
-		strictyaml.Field{Key: "name", Read: func(v *yaml.Node, at string) { r.Name = p.Text(v, at) }},
-		strictyaml.Field{Key: "namespace", Read: func(v *yaml.Node, at string) { r.Namespace = p.Namespace(v, at) }},
-		strictyaml.Field{Key: "createNamespace", Read: func(v *yaml.Node, at string) {
+		yamlio.Field{Key: "name", Read: func(v *yaml.Node, at string) { r.Name = p.Text(v, at) }},
+		yamlio.Field{Key: "namespace", Read: func(v *yaml.Node, at string) { r.Namespace = p.Namespace(v, at) }},
+		yamlio.Field{Key: "createNamespace", Read: func(v *yaml.Node, at string) {
 			create := p.Bool(v, at)
 			r.CreateNamespace = &create
 		}},
-		strictyaml.Field{Key: "chart", Read: func(v *yaml.Node, at string) { r.Chart = p.Text(v, at) }},
-		strictyaml.Field{Key: "version", Read: func(v *yaml.Node, at string) { r.Version = p.Text(v, at) }},
-		strictyaml.Field{Key: "values", Read: func(v *yaml.Node, at string) {
+		yamlio.Field{Key: "chart", Read: func(v *yaml.Node, at string) { r.Chart = p.Text(v, at) }},
+		yamlio.Field{Key: "version", Read: func(v *yaml.Node, at string) { r.Version = p.Text(v, at) }},
+		yamlio.Field{Key: "values", Read: func(v *yaml.Node, at string) {
 			p.List(v, at, func(v *yaml.Node, at string) { r.Values = append(r.Values, p.values(v, at)) })
 		}},
 	)

@@ -9,7 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Var describes the source of a variable's value. Exactly one source is set.
@@ -110,18 +110,18 @@ func (r varReader) read() Var {
 	}
 	before := r.Findings()
 	r.Mapping(r.node, r.at,
-		strictyaml.Field{Key: "from", Read: func(v *yaml.Node, at string) { from = r.OneOf(v, at, "env", "op", "static", "tfstate") }},
-		strictyaml.Field{Key: "tfstate", Read: func(v *yaml.Node, at string) {
+		yamlio.Field{Key: "from", Read: func(v *yaml.Node, at string) { from = r.OneOf(v, at, "env", "op", "static", "tfstate") }},
+		yamlio.Field{Key: "tfstate", Read: func(v *yaml.Node, at string) {
 			given["tfstate"]++
 			if r.Mapping(v, at, r.TextField("source", &r.of.State), r.TextField("address", &r.of.Address)); r.of.State == "" || r.of.Address == "" {
 				r.Found(v, at, "wanted source and address")
 			}
 		}},
-		strictyaml.Field{Key: "env", Read: func(v *yaml.Node, at string) { given["env"]++; r.of.Env = r.Text(v, at) }},
-		strictyaml.Field{Key: "static", Read: func(v *yaml.Node, at string) { static(r.Text(v, at)) }},
-		strictyaml.Field{Key: "staticSlice", Read: func(v *yaml.Node, at string) { static(r.slice(v, at)) }},
-		strictyaml.Field{Key: "staticMap", Read: func(v *yaml.Node, at string) { static(r.stringMap(v, at)) }},
-		strictyaml.Field{Key: "op", Read: func(v *yaml.Node, at string) { given["op"]++; r.of.OnePassword = r.onePassword(v, at) }},
+		yamlio.Field{Key: "env", Read: func(v *yaml.Node, at string) { given["env"]++; r.of.Env = r.Text(v, at) }},
+		yamlio.Field{Key: "static", Read: func(v *yaml.Node, at string) { static(r.Text(v, at)) }},
+		yamlio.Field{Key: "staticSlice", Read: func(v *yaml.Node, at string) { static(r.slice(v, at)) }},
+		yamlio.Field{Key: "staticMap", Read: func(v *yaml.Node, at string) { static(r.stringMap(v, at)) }},
+		yamlio.Field{Key: "op", Read: func(v *yaml.Node, at string) { given["op"]++; r.of.OnePassword = r.onePassword(v, at) }},
 	)
 	if r.Findings() > before {
 		return r.of
@@ -175,10 +175,10 @@ func (r varReader) onePassword(n *yaml.Node, at string) *OnePassword {
 	op, key := &OnePassword{}, ""
 	before := r.Findings()
 	r.Mapping(n, at,
-		strictyaml.Field{Key: "key", Read: func(v *yaml.Node, at string) { key = r.OneOf(v, at, "id", "label") }},
-		strictyaml.Field{Key: "vault", Read: func(v *yaml.Node, at string) { op.Vault = r.Text(v, at) }},
-		strictyaml.Field{Key: "item", Read: func(v *yaml.Node, at string) { op.Item = r.Text(v, at) }},
-		strictyaml.Field{Key: "field", Read: func(v *yaml.Node, at string) { op.Field = r.Text(v, at) }},
+		yamlio.Field{Key: "key", Read: func(v *yaml.Node, at string) { key = r.OneOf(v, at, "id", "label") }},
+		yamlio.Field{Key: "vault", Read: func(v *yaml.Node, at string) { op.Vault = r.Text(v, at) }},
+		yamlio.Field{Key: "item", Read: func(v *yaml.Node, at string) { op.Item = r.Text(v, at) }},
+		yamlio.Field{Key: "field", Read: func(v *yaml.Node, at string) { op.Field = r.Text(v, at) }},
 	)
 	op.Label = key == "label"
 	if r.Findings() > before {

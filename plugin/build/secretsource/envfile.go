@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // envFile reads KEY=VALUE lines. Each Fetch reads the file again.
@@ -31,7 +31,7 @@ func (e envFile) Fetch(ctx context.Context, _ Source) (Fields, error) {
 	if err != nil {
 		return Fields{}, err
 	}
-	data, encrypted, err := Decrypt(ctx, e.run, object.Text(data), e.path)
+	data, encrypted, err := Decrypt(ctx, e.run, yamlio.Text(data), e.path)
 	if err != nil {
 		return Fields{}, err
 	}

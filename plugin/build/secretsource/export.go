@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // managedLabel is the label that the original tool sets on the outputs of exported
@@ -87,7 +88,7 @@ func (e *Exporter) describe(o object.Object, out Export) ([]byte, error) {
 		}
 	}
 	labels[managedLabel] = "tazuna"
-	text, err := object.EncodeYAML(map[string]any{
+	text, err := yamlio.Encode(map[string]any{
 		"apiVersion": config.APIVersion, "kind": "GenesisSecret",
 		"spec": map[string]any{
 			"provider": config.DefaultProvider,

@@ -10,15 +10,15 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // opaque is the default type of a Secret.
 const opaque = "Opaque"
 
 // Load reads a GenesisSecret file. Faults in its content are returned as one
-// *strictyaml.Error.
-func Load(path string, lenient bool) (*Secret, []strictyaml.Finding, error) {
+// *yamlio.Error.
+func Load(path string, lenient bool) (*Secret, []yamlio.Finding, error) {
 	data, err := os.ReadFile(path)
 	if err != nil {
 		return nil, nil, fmt.Errorf("read GenesisSecret: %w", err)
@@ -28,7 +28,7 @@ func Load(path string, lenient bool) (*Secret, []strictyaml.Finding, error) {
 
 // Parse parses the content of a GenesisSecret file. A lenient parse returns unknown
 // fields as warnings.
-func Parse(data []byte, path string, lenient bool) (*Secret, []strictyaml.Finding, error) {
+func Parse(data []byte, path string, lenient bool) (*Secret, []yamlio.Finding, error) {
 	s := &Secret{Path: path, Provider: config.DefaultProvider, Static: map[string]string{}}
 	warnings, err := config.ReadDocument(data, path, "a GenesisSecret with a spec", lenient, func(r config.Reader, root *yaml.Node) {
 		parser{r, s}.root(root)
@@ -49,10 +49,10 @@ func (p parser) root(n *yaml.Node) {
 	hasSpec := false
 	before := p.Findings()
 	p.Mapping(n, "",
-		strictyaml.Field{Key: "apiVersion", Read: ignore},
-		strictyaml.Field{Key: "kind", Read: ignore},
-		strictyaml.Field{Key: "metadata", Read: ignore},
-		strictyaml.Field{Key: "spec", Read: func(v *yaml.Node, at string) { hasSpec = true; p.spec(v, at) }},
+		yamlio.Field{Key: "apiVersion", Read: ignore},
+		yamlio.Field{Key: "kind", Read: ignore},
+		yamlio.Field{Key: "metadata", Read: ignore},
+		yamlio.Field{Key: "spec", Read: func(v *yaml.Node, at string) { hasSpec = true; p.spec(v, at) }},
 	)
 	if !hasSpec && p.Findings() == before {
 		p.Missing(n, "", "spec")
@@ -63,16 +63,16 @@ func (p parser) spec(n *yaml.Node, at string) {
 	s := p.secret
 	before := p.Findings()
 	p.Mapping(n, at,
-		strictyaml.Field{Key: "provider", Read: func(v *yaml.Node, at string) {
+		yamlio.Field{Key: "provider", Read: func(v *yaml.Node, at string) {
 			if name := p.Text(v, at); name != "" {
 				s.Provider = name
 			}
 		}},
-		strictyaml.Field{Key: "secrets", Read: func(v *yaml.Node, at string) {
+		yamlio.Field{Key: "secrets", Read: func(v *yaml.Node, at string) {
 			p.List(v, at, func(v *yaml.Node, at string) { s.Sources = append(s.Sources, p.source(v, at)) })
 		}},
-		strictyaml.Field{Key: "static", Read: func(v *yaml.Node, at string) { s.Static = p.static(v, at) }},
-		strictyaml.Field{Key: "outputs", Read: func(v *yaml.Node, at string) {
+		yamlio.Field{Key: "static", Read: func(v *yaml.Node, at string) { s.Static = p.static(v, at) }},
+		yamlio.Field{Key: "outputs", Read: func(v *yaml.Node, at string) {
 			p.List(v, at, func(v *yaml.Node, at string) { s.Outputs = append(s.Outputs, p.output(v, at)) })
 		}},
 	)
@@ -84,9 +84,9 @@ func (p parser) spec(n *yaml.Node, at string) {
 func (p parser) source(n *yaml.Node, at string) Source {
 	s := Source{Line: p.Line(n)}
 	p.Mapping(n, at,
-		strictyaml.Field{Key: "uri", Read: func(v *yaml.Node, at string) { s.URI = p.Text(v, at) }},
-		strictyaml.Field{Key: "preferLabel", Read: func(v *yaml.Node, at string) { s.PreferLabel = p.Bool(v, at) }},
-		strictyaml.Field{Key: "items", Read: func(v *yaml.Node, at string) {
+		yamlio.Field{Key: "uri", Read: func(v *yaml.Node, at string) { s.URI = p.Text(v, at) }},
+		yamlio.Field{Key: "preferLabel", Read: func(v *yaml.Node, at string) { s.PreferLabel = p.Bool(v, at) }},
+		yamlio.Field{Key: "items", Read: func(v *yaml.Node, at string) {
 			p.Entries(v, at, func(key, value *yaml.Node, at string) {
 				s.Items = append(s.Items, p.item(key, value, at))
 			})
@@ -98,7 +98,7 @@ func (p parser) source(n *yaml.Node, at string) Source {
 func (p parser) item(key, value *yaml.Node, at string) Item {
 	i := Item{Field: key.Value, Line: p.Line(key)}
 	before := p.Findings()
-	p.Mapping(value, at, strictyaml.Field{Key: "mapTo", Read: func(v *yaml.Node, at string) {
+	p.Mapping(value, at, yamlio.Field{Key: "mapTo", Read: func(v *yaml.Node, at string) {
 		i.MapTo = p.Text(v, at)
 		p.dataKey(v, at, i.MapTo)
 	}})
@@ -128,8 +128,8 @@ func (p parser) output(n *yaml.Node, at string) Output {
 	hasSecret := false
 	before := p.Findings()
 	p.Mapping(n, at,
-		strictyaml.Field{Key: "stdout", Read: func(v *yaml.Node, at string) { o.Stdout = true; p.Mapping(v, at) }},
-		strictyaml.Field{Key: "kubernetesSecret", Read: func(v *yaml.Node, at string) { hasSecret = true; p.kubernetes(v, at, &o) }},
+		yamlio.Field{Key: "stdout", Read: func(v *yaml.Node, at string) { o.Stdout = true; p.Mapping(v, at) }},
+		yamlio.Field{Key: "kubernetesSecret", Read: func(v *yaml.Node, at string) { hasSecret = true; p.kubernetes(v, at, &o) }},
 	)
 	if p.Findings() == before && o.Stdout == hasSecret {
 		p.Found(n, at, "wanted either kubernetesSecret or stdout: {}")
@@ -141,16 +141,16 @@ func (p parser) kubernetes(n *yaml.Node, at string, o *Output) {
 	o.Type = opaque
 	before := p.Findings()
 	p.Mapping(n, at,
-		strictyaml.Field{Key: "namespace", Read: func(v *yaml.Node, at string) { o.Namespace = p.Namespace(v, at) }},
-		strictyaml.Field{Key: "name", Read: func(v *yaml.Node, at string) { o.Name = p.Text(v, at) }},
-		strictyaml.Field{Key: "labels", Read: func(v *yaml.Node, at string) { o.Labels = p.TextMap(v, at) }},
-		strictyaml.Field{Key: "annotations", Read: func(v *yaml.Node, at string) { o.Annotations = p.TextMap(v, at) }},
-		strictyaml.Field{Key: "type", Read: func(v *yaml.Node, at string) {
+		yamlio.Field{Key: "namespace", Read: func(v *yaml.Node, at string) { o.Namespace = p.Namespace(v, at) }},
+		yamlio.Field{Key: "name", Read: func(v *yaml.Node, at string) { o.Name = p.Text(v, at) }},
+		yamlio.Field{Key: "labels", Read: func(v *yaml.Node, at string) { o.Labels = p.TextMap(v, at) }},
+		yamlio.Field{Key: "annotations", Read: func(v *yaml.Node, at string) { o.Annotations = p.TextMap(v, at) }},
+		yamlio.Field{Key: "type", Read: func(v *yaml.Node, at string) {
 			if kind := p.Text(v, at); kind != "" {
 				o.Type = kind
 			}
 		}},
-		strictyaml.Field{Key: "context", Read: func(v *yaml.Node, at string) {
+		yamlio.Field{Key: "context", Read: func(v *yaml.Node, at string) {
 			if p.Text(v, at) != "" {
 				p.Warn(v, at, "has no effect: a run always uses its own context. Use context_matches to restrict the context")
 			}

@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/remote"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
@@ -89,7 +90,7 @@ func (o *renderOptions) running(cmd *cobra.Command, env *Env, text string) error
 		_, writeErr := io.WriteString(env.Out, stream)
 		return errors.Join(explainNotLoaded(cmd.Context(), env, name, err), writeErr)
 	}
-	loaded, err := object.Load(strings.NewReader(stream), name)
+	loaded, err := yamlio.Load(strings.NewReader(stream), name)
 	if err != nil {
 		return err
 	}

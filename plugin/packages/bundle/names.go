@@ -5,26 +5,18 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // topNames returns the known files and directories at the top of a package.
-func topNames() []document.Field {
-	return fieldsOf(DefinitionFile, DigestsFile, ChangelogFile, VersionFile, chartFile, TemplatesDir, crdsDir,
-		"charts", "hooks", "openapi", "docs", "images", "values.yaml", "oss.yaml", "examples")
+func topNames() []string {
+	return []string{DefinitionFile, DigestsFile, ChangelogFile, VersionFile, chartFile, TemplatesDir, crdsDir,
+		"charts", "hooks", "openapi", "docs", "images", "values.yaml", "oss.yaml", "examples"}
 }
 
 // schemaNames returns the known files in openapi/.
-func schemaNames() []document.Field {
-	return fieldsOf("settings.yaml", "values.yaml", "config-values.yaml", "conversions")
-}
-
-func fieldsOf(names ...string) []document.Field {
-	fields := make([]document.Field, len(names))
-	for i, name := range names {
-		fields[i].Key = name
-	}
-	return fields
+func schemaNames() []string {
+	return []string{"settings.yaml", "values.yaml", "config-values.yaml", "conversions"}
 }
 
 // names warns about files whose names look like misspelt known names.
@@ -42,14 +34,13 @@ func (r *bundleReader) names() error {
 	return nil
 }
 
-func (r *bundleReader) almost(dir string, entries []fs.DirEntry, known []document.Field) {
+func (r *bundleReader) almost(dir string, entries []fs.DirEntry, known []string) {
 	for _, e := range entries {
 		name := e.Name()
-		isKnown := slices.ContainsFunc(known, func(f document.Field) bool { return f.Key == name })
-		if isKnown || strings.HasPrefix(name, ".") {
+		if slices.Contains(known, name) || strings.HasPrefix(name, ".") {
 			continue
 		}
-		if meant := nearest(name, known); meant != "" {
+		if meant := wording.Correct(name, known); meant != "" {
 			r.add(Warning, dir+name, "is unused; did you mean %s?", dir+meant)
 		}
 	}

@@ -165,7 +165,7 @@ func (p *parser) rule(value any, at string) (r VersionRule) {
 }
 
 func (p *parser) step(value any, at string) map[string]int64 {
-	limits, fields := map[string]int64{}, fieldsOf("patches", "minor", "major")
+	limits, fields := map[string]int64{}, []document.Field{{Key: "patches"}, {Key: "minor"}, {Key: "major"}}
 	for i, f := range fields {
 		fields[i].Read = func(v any, at string) { limits[f.Key] = p.Integer(v, at, -1, math.MaxInt32) }
 	}

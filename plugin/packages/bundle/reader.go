@@ -2,12 +2,15 @@ package bundle
 
 import (
 	"errors"
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // reader parses the document of one file. It extends document.Reader with line numbers, and
@@ -77,7 +80,11 @@ func (r *reader) mapping(value any, at string, strict bool, fields []document.Fi
 	defer func() { r.Unknown = before }()
 	r.Unknown = func(key, at string) {
 		here := document.Join(at, key)
-		if meant := nearest(key, fields); meant != "" {
+		known := make([]string, len(fields))
+		for i, f := range fields {
+			known[i] = f.Key
+		}
+		if meant := wording.Correct(key, known); meant != "" {
 			r.Found(here, "unknown key; did you mean %s?", meant)
 			return
 		}
@@ -175,3 +182,5 @@ func cutIndex(at string) (index int, rest string, ok bool) {
 	index, err := strconv.Atoi(number)
 	return index, strings.TrimPrefix(rest, "."), ok && err == nil && index >= 0
 }
+
+func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }

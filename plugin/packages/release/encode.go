@@ -24,6 +24,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Labels that Helm doesn't set.
@@ -144,7 +145,7 @@ func packed(release any) ([]byte, error) {
 func manifestOf(objects []object.Object) (string, error) {
 	var out strings.Builder
 	for _, o := range objects {
-		text, err := object.EncodeYAML(o.Body)
+		text, err := yamlio.Encode(o.Body)
 		if err != nil {
 			return "", fmt.Errorf("write %s: %w", o.Ref(), err)
 		}
@@ -157,7 +158,7 @@ func manifestOf(objects []object.Object) (string, error) {
 func helmHooks(hooks []chart.Hook) ([]*helm.Hook, error) {
 	out := make([]*helm.Hook, 0, len(hooks))
 	for _, h := range hooks {
-		text, err := object.EncodeYAML(h.Object.Body)
+		text, err := yamlio.Encode(h.Object.Body)
 		if err != nil {
 			return nil, fmt.Errorf("write %s: %w", h.Object.Ref(), err)
 		}
@@ -226,7 +227,7 @@ func decode(secret *unstructured.Unstructured, r *Revision) error {
 // program requires of files. Then each document is read as kubectl does, and documents that
 // aren't objects are reported. An unreadable document must not block the whole release.
 func objectsOf(manifest, name string) (objects []object.Object, unread string) {
-	set, err := object.Load(strings.NewReader(manifest), name)
+	set, err := yamlio.Load(strings.NewReader(manifest), name)
 	if err == nil {
 		return set.Objects, ""
 	}

@@ -23,6 +23,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // The live tests need a real control plane with controllers and nodes, see
@@ -105,7 +106,7 @@ func (w *world) delete(apiVersion, kind, name string) {
 
 func load(t *testing.T, text string) []object.Object {
 	t.Helper()
-	set, err := object.Load(strings.NewReader(text), "templates/test.yaml")
+	set, err := yamlio.Load(strings.NewReader(text), "templates/test.yaml")
 	require.NoError(t, err)
 	return set.Objects
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/drift"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Request is the rendered application to install or upgrade.
@@ -47,7 +48,7 @@ func (r Request) Checksum() (string, error) {
 	sum := sha256.New224() // in hex it fits into a label, unlike SHA-256
 	sum.Write([]byte(manifest))
 	for _, h := range r.Hooks {
-		text, err := object.EncodeYAML(h.Object.Body)
+		text, err := yamlio.Encode(h.Object.Body)
 		if err != nil {
 			return "", fmt.Errorf("write %s: %w", h.Object.Ref(), err)
 		}

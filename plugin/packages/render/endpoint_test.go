@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 func TestEndpoints(t *testing.T) {
@@ -32,7 +32,7 @@ func TestEndpoints(t *testing.T) {
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			set, err := object.Load(strings.NewReader(test.object), "a.yaml")
+			set, err := yamlio.Load(strings.NewReader(test.object), "a.yaml")
 			require.NoError(t, err)
 			assert.Equal(t, test.want, Endpoints(set.Objects))
 		})

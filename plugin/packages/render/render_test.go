@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 const roots = `
@@ -313,7 +313,7 @@ func TestSamplePackagesRenderReproducibly(t *testing.T) {
 					first = manifest
 				}
 				assert.Equal(t, string(first), string(manifest))
-				_, err = object.Load(strings.NewReader(string(manifest)), "manifest")
+				_, err = yamlio.Load(strings.NewReader(string(manifest)), "manifest")
 				assert.NoError(t, err, "the output can be parsed")
 			}
 		})

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Result is the output of rendering a package.
@@ -73,7 +74,7 @@ func (r *Result) distinct() error {
 func (r *Result) Manifest() ([]byte, error) {
 	var out strings.Builder
 	for _, o := range r.All() {
-		text, err := object.EncodeYAML(o.Body)
+		text, err := yamlio.Encode(o.Body)
 		if err != nil {
 			return nil, fmt.Errorf("write %s: %w", o.Ref(), err)
 		}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Stream returns objects as a stream of YAML documents, each below a comment with its template.
@@ -12,7 +13,7 @@ import (
 func Stream(objects []object.Object) (string, error) {
 	var b strings.Builder
 	for _, o := range objects {
-		text, err := object.EncodeYAML(o.Body)
+		text, err := yamlio.Encode(o.Body)
 		if err != nil {
 			return "", fmt.Errorf("print %s: %w", o.Ref(), err)
 		}

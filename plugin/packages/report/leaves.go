@@ -2,12 +2,13 @@ package report
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // Leaf is a value that isn't a mapping with keys. A list is one leaf.
@@ -65,13 +66,11 @@ func (l Leaf) Text(values map[string]any) string {
 
 // ValueText returns a value as JSON on one line.
 func ValueText(value any) string {
-	var b strings.Builder
-	encoder := json.NewEncoder(&b)
-	encoder.SetEscapeHTML(false)
-	if err := encoder.Encode(value); err != nil {
+	text, err := object.EncodeJSON(value)
+	if err != nil {
 		return fmt.Sprint(value) // a number that JSON doesn't have
 	}
-	return strings.TrimSpace(b.String())
+	return string(text)
 }
 
 // ValueChanges lists the changed values as "PATH: OLD → NEW". It prints the result of mask, so a

@@ -15,7 +15,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/strictyaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // Fault is one field that doesn't match the schema.
@@ -180,7 +180,7 @@ func (p place) add(err *errors.Validation) {
 	case errors.UnallowedPropertyCode:
 		name, _ := err.Value.(string)
 		p.faults = append(p.faults, Fault{
-			Path: p.step(name), Text: "field not declared in schema" + strictyaml.Near(name, p.schema.Fields()), Certain: true, Undeclared: true,
+			Path: p.step(name), Text: "field not declared in schema" + wording.Near(name, p.schema.Fields()), Certain: true, Undeclared: true,
 		})
 	case errors.RequiredFailCode:
 		p.faults = append(p.faults, Fault{Path: p.step(strings.TrimPrefix(err.Name, ".")), Text: "must be set"})

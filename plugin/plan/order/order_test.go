@@ -12,13 +12,14 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 // orderInput reads documents as objects to be applied, in their order.
 func orderInput(t testing.TB, text string) []*Object {
 	t.Helper()
-	set, err := object.Load(strings.NewReader(text), "test.yaml")
+	set, err := yamlio.Load(strings.NewReader(text), "test.yaml")
 	require.NoError(t, err)
 	var out []*Object
 	for _, o := range set.Objects {

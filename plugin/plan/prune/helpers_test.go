@@ -6,13 +6,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // candidate reads one live object.
 func candidate(t *testing.T, text string) Candidate {
 	t.Helper()
-	set, err := object.Load(strings.NewReader(text), "test.yaml")
+	set, err := yamlio.Load(strings.NewReader(text), "test.yaml")
 	require.NoError(t, err)
 	require.Len(t, set.Objects, 1)
 	o := set.Objects[0]

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 const (
@@ -23,7 +24,7 @@ const (
 
 func load(t *testing.T, texts ...string) []object.Object {
 	t.Helper()
-	set, err := object.Load(strings.NewReader(strings.Join(texts, "\n---\n")), "test.yaml")
+	set, err := yamlio.Load(strings.NewReader(strings.Join(texts, "\n---\n")), "test.yaml")
 	require.NoError(t, err)
 	return set.Objects
 }

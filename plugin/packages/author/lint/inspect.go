@@ -17,6 +17,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Inspection has the inputs for Inspect, except the package.
@@ -191,7 +192,7 @@ func (i *inspector) failed(rule string, err error) {
 
 // outputText adds the document and the line to the text, because they refer to the rendered
 // output and not to the template.
-func outputText(f object.Finding) string {
+func outputText(f yamlio.LoadFinding) string {
 	origin := f.Origin
 	origin.File = "its output"
 	f.Origin = origin

@@ -15,6 +15,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 const digest = "sha256:3f1c0a9d6b1f1f2e0a7c4b8d5e6f708192a3b4c5d6e7f8091a2b3c4d5e6f7081"
@@ -42,7 +43,7 @@ spec:
 func with(t *testing.T, text string) *Package {
 	t.Helper()
 	p := sound()
-	set, err := object.Load(strings.NewReader(deployment+"---\n"+text), "shop/templates/x.yaml")
+	set, err := yamlio.Load(strings.NewReader(deployment+"---\n"+text), "shop/templates/x.yaml")
 	require.NoError(t, err)
 	p.Objects = set.Objects
 	return p

@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/snapshot"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Event is a change of one object.
@@ -21,7 +22,7 @@ type Event struct {
 
 // ReadEvents returns an event for each object of a file. Objects without a namespace get one.
 func ReadEvents(of binding.Event, data []byte, file, namespace string) ([]Event, error) {
-	loaded, err := object.Load(bytes.NewReader(data), file)
+	loaded, err := yamlio.Load(bytes.NewReader(data), file)
 	if err != nil {
 		return nil, err
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/snapshot"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Load creates a cluster from a file, for the hooks of a set. The file is YAML or JSON, and has
@@ -29,14 +30,14 @@ import (
 func Load(ctx context.Context, set *hook.Set, data []byte, file, namespace string) (*Cluster, error) {
 	documents, err := document.Stream(data)
 	if err != nil {
-		// object.Load returns a more detailed error.
-		_, loadErr := object.Load(bytes.NewReader(data), file)
+		// yamlio.Load returns a more detailed error.
+		_, loadErr := yamlio.Load(bytes.NewReader(data), file)
 		return nil, errors.Join(loadErr, otherwise(loadErr, fmt.Errorf("%s: %w", file, err)))
 	}
 	if len(documents) == 1 && isRecording(documents[0].Value) {
 		return loadRecording(ctx, set, documents[0].Value, file)
 	}
-	loaded, err := object.Load(bytes.NewReader(data), file)
+	loaded, err := yamlio.Load(bytes.NewReader(data), file)
 	if err != nil {
 		return nil, err
 	}

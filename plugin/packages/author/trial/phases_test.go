@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 func toJSON(t *testing.T, value any) map[string]any {
@@ -62,7 +63,7 @@ func TestSelect(t *testing.T) {
 
 func TestList(t *testing.T) {
 	for _, name := range []string{"store", "web"} {
-		data, err := object.EncodeYAML(toJSON(t, List(name, loaded(t, directory(t, name)))))
+		data, err := yamlio.Encode(toJSON(t, List(name, loaded(t, directory(t, name)))))
 		require.NoError(t, err)
 		golden(t, name+"-hooks.yaml", data)
 	}

@@ -1,6 +1,11 @@
 package schema
 
-import "slices"
+import (
+	"maps"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+)
 
 // Undeclared returns the index of the first key of a path that the schema doesn't allow, or -1.
 // "*" stands for any element. similar is a declared key that the author may have meant.
@@ -21,7 +26,7 @@ func (s *Schema) Undeclared(path []string) (index int, similar string) {
 			}
 		}
 		if nodes = below; len(below) == 0 && closed {
-			return i, nearest(key, declared)
+			return i, wording.Correct(key, slices.Sorted(maps.Keys(declared)))
 		}
 	}
 	return -1, ""

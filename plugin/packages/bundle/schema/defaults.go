@@ -11,9 +11,9 @@ import (
 // Default returns a copy of the values with the defaults of the schema. It keeps existing
 // values. Nil values count as empty.
 func (s *Schema) Default(values map[string]any) map[string]any {
-	out, _ := copyOf(values).(map[string]any)
+	out := object.Copy(values)
 	if out == nil {
-		out, _ = copyOf(s.root.fallback).(map[string]any)
+		out, _ = object.Copy(s.root.fallback).(map[string]any)
 	}
 	if out == nil {
 		out = map[string]any{}
@@ -91,7 +91,7 @@ func (f *filler) absent(p *node, made []*node, set func(any)) {
 		return
 	}
 	f.left--
-	filled := copyOf(p.fallback)
+	filled := object.Copy(p.fallback)
 	set(filled)
 	f.fill(p, filled, append(made[:len(made):len(made)], p))
 }
@@ -100,7 +100,7 @@ func (f *filler) absent(p *node, made []*node, set func(any)) {
 func (s *Schema) checkDefaults(nodes []*node) []bundle.Finding {
 	f := filler{left: maxDefaults}
 	for _, n := range nodes {
-		start := copyOf(n.fallback)
+		start := object.Copy(n.fallback)
 		if start == nil {
 			start = map[string]any{}
 		}
@@ -117,9 +117,4 @@ func (s *Schema) checkDefaults(nodes []*node) []bundle.Finding {
 
 func (n *node) allowsNull() bool {
 	return n.nullable || len(n.types) == 0 || slices.Contains(n.types, "null")
-}
-
-func copyOf(value any) any {
-	body := object.Object{Body: map[string]any{"v": value}}.DeepCopy().Body
-	return body["v"]
 }

@@ -3,7 +3,6 @@ package schema
 import (
 	"errors"
 	"net/url"
-	"slices"
 	"strings"
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
@@ -109,40 +108,4 @@ func unescape(fragment string) string {
 		return plain
 	}
 	return fragment
-}
-
-// nearest returns the declared name that a word is probably a misspelling of, or "". The two
-// may differ in up to two letters.
-func nearest(word string, declared map[string]any) string {
-	best, least := "", 3
-	for name := range declared {
-		d := distance(strings.ToLower(word), strings.ToLower(name))
-		if d < least && 2*d < len(name) || d == least && best != "" && name < best {
-			best, least = name, d
-		}
-	}
-	return best
-}
-
-// distance returns the number of letters to insert, delete or change to get from a to b.
-func distance(a, b string) int {
-	if max(len(a), len(b)) > 64 {
-		return 64
-	}
-	row := make([]int, len(b)+1)
-	for j := range row {
-		row[j] = j
-	}
-	for i := range len(a) {
-		before := slices.Clone(row)
-		row[0] = i + 1
-		for j := range len(b) {
-			change := before[j]
-			if a[i] != b[j] {
-				change++
-			}
-			row[j+1] = min(change, before[j+1]+1, row[j]+1)
-		}
-	}
-	return row[len(b)]
 }

@@ -3,6 +3,8 @@ package schema
 import (
 	"maps"
 	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // Example returns example settings that the schema probably accepts. For each value it uses, in
@@ -32,11 +34,11 @@ func (e *exampleBuilder) value(n *node, within []*node) any {
 	within = append(within[:len(within):len(within)], n)
 	switch {
 	case len(n.examples) > 0:
-		return e.completed(n, copyOf(n.examples[0]), within)
+		return e.completed(n, object.Copy(n.examples[0]), within)
 	case len(n.enum) > 0 && n.fallback == nil:
-		return copyOf(n.enum[0])
+		return object.Copy(n.enum[0])
 	case n.fallback != nil:
-		return e.completed(n, copyOf(n.fallback), within)
+		return e.completed(n, object.Copy(n.fallback), within)
 	case len(n.types) == 0 && len(n.properties) == 0:
 		for _, b := range n.branches {
 			if b.keyword != "not" {

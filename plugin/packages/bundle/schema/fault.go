@@ -3,6 +3,7 @@ package schema
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math/big"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6/kind"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // faults converts the library's tree of errors to a list of faults.
@@ -63,7 +65,7 @@ func (s *Schema) forbidden(e *jsonschema.ValidationError, names []string) []Faul
 		f.Path = keyOf(append(e.InstanceLocation[:len(e.InstanceLocation):len(e.InstanceLocation)], name))
 		if _, isSetting := s.besides[name]; isSetting && len(e.InstanceLocation) == 0 {
 			f.Text += ", which doesn't extend the settings schema (x-extend)"
-		} else if meant := nearest(name, properties); meant != "" {
+		} else if meant := wording.Correct(name, slices.Sorted(maps.Keys(properties))); meant != "" {
 			f.Text += "; did you mean " + meant + "?"
 		}
 		all = append(all, f)

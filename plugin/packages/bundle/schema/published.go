@@ -1,6 +1,10 @@
 package schema
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
 
 // Published returns the schema for catalogues. It has the standard keywords and the
 // x-deckhouse-… extensions. x-extend is resolved, and closed objects have additionalProperties:
@@ -64,5 +68,5 @@ func publishKeyword(key string, value any, branch bool) any {
 		}
 		return out
 	}
-	return copyOf(value)
+	return object.Copy(value)
 }

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/live"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Guard masks answers on the receiving side. It masks secrets that the server should have
@@ -80,12 +80,12 @@ func (g Guard) Render(stream string) (string, error) {
 	m := g.mask()
 	var b strings.Builder
 	for i, document := range documents(stream) {
-		set, err := object.Load(strings.NewReader(document), fmt.Sprintf("document %d", i+1))
+		set, err := yamlio.Load(strings.NewReader(document), fmt.Sprintf("document %d", i+1))
 		if err != nil {
 			return "", fmt.Errorf("the controller's response is hidden because its objects can't be parsed: %w", err)
 		}
 		for _, o := range set.Objects {
-			text, err := object.EncodeYAML(m.body(m.masker.One(o.Body)))
+			text, err := yamlio.Encode(m.body(m.masker.One(o.Body)))
 			if err != nil {
 				return "", fmt.Errorf("print %s: %w", o.Ref(), err)
 			}

@@ -23,7 +23,6 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/health"
@@ -36,6 +35,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/drift"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/orphans"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // The live tests need a real control plane with controllers and nodes, see
@@ -248,7 +248,7 @@ func (w *world) mapping(apiVersion, kind string) cluster.Mapping {
 // create creates objects as another user.
 func (w *world) create(text string) {
 	w.t.Helper()
-	set, err := object.Load(strings.NewReader(text), "test.yaml")
+	set, err := yamlio.Load(strings.NewReader(text), "test.yaml")
 	require.NoError(w.t, err)
 	for _, o := range set.Objects {
 		m := w.mapping(o.GVK().GroupVersion().String(), o.GVK().Kind)

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 )
 
@@ -66,7 +66,7 @@ func (i Internal) clone() Internal {
 }
 
 func (a Applied) clone() *Applied {
-	a.Settings = runtime.DeepCopyJSON(a.Settings)
+	a.Settings = object.Copy(a.Settings)
 	a.URLs = slices.Clone(a.URLs)
 	return &a
 }

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // kinds knows only kinds of the core group.
@@ -24,7 +25,7 @@ var teamA = Space{Namespace: "team-a", Kinds: kinds}
 
 func objects(t *testing.T, text string) []object.Object {
 	t.Helper()
-	set, err := object.Load(strings.NewReader(text), "lib/templates/a.yaml")
+	set, err := yamlio.Load(strings.NewReader(text), "lib/templates/a.yaml")
 	require.NoError(t, err)
 	return set.Objects
 }

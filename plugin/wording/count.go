@@ -1,0 +1,17 @@
+package wording
+
+import (
+	"strconv"
+	"strings"
+)
+
+// Count returns a number with its noun: "1 object", "2 objects", "2 entries", "2 keys".
+func Count(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	if stem, ok := strings.CutSuffix(noun, "y"); ok && strings.TrimRight(stem, "aeou") == stem {
+		noun = stem + "ie"
+	}
+	return strconv.Itoa(n) + " " + noun + "s"
+}

@@ -1,0 +1,3 @@
+// Package wording has the parts of messages that all commands share: a number with its noun, and
+// suggestions for a misspelt word.
+package wording

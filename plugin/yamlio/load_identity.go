@@ -1,0 +1,130 @@
+package yamlio
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"sigs.k8s.io/kustomize/kyaml/yaml"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+// add validates the identity of an object and adds the object.
+func (r *reading) add(body map[string]any, n *yaml.Node) {
+	before := len(r.findings)
+	c := identityCheck{reading: r, body: body, node: n}
+	c.apiVersion()
+	c.text("kind")
+	c.metadata()
+	if len(r.findings) == before {
+		origin := r.origin(n)
+		r.objects = append(r.objects, object.Object{Body: body, Origin: origin, Source: &source{text: r.text, first: r.line, begin: origin.Line}})
+	}
+}
+
+// identityCheck validates the fields that identify an object.
+type identityCheck struct {
+	*reading
+	body map[string]any
+	node *yaml.Node
+}
+
+// refuse reports a finding at the position of the field. If the field is missing, it
+// uses the position of the object.
+func (c identityCheck) refuse(path []string, text string, args ...any) {
+	n := nodeAt(c.node, path...)
+	if n == nil {
+		n = c.node
+	}
+	if kind, ok := c.body["kind"].(string); ok && kind != "" {
+		text = strings.ReplaceAll(kind, "%", "%%") + ": " + text
+	}
+	c.fault(n, keyPath(path), text, args...)
+}
+
+// text reads a field that must be a non-empty string.
+func (c identityCheck) text(path ...string) (string, bool) {
+	value := object.Field(c.body, path...)
+	text, ok := value.(string)
+	switch {
+	case value == nil || ok && text == "":
+		c.refuse(path, "%s is missing%s", keyPath(path), otherCase(c.body, path))
+		return "", false
+	case !ok:
+		c.refuse(path, "%s must be text, found %s; quote it", keyPath(path), object.TypeName(value))
+		return "", false
+	}
+	return text, true
+}
+
+func (c identityCheck) apiVersion() {
+	text, ok := c.text("apiVersion")
+	if !ok {
+		return
+	}
+	group, version, found := strings.Cut(text, "/")
+	if found && (group == "" || version == "" || strings.Contains(version, "/")) {
+		c.refuse([]string{"apiVersion"}, "apiVersion must be VERSION or GROUP/VERSION")
+	}
+}
+
+func (c identityCheck) metadata() {
+	value := c.body["metadata"]
+	metadata, ok := value.(map[string]any)
+	if !ok && value != nil {
+		c.refuse([]string{"metadata"}, "metadata must be a mapping, found %s", object.TypeName(value))
+		return
+	}
+	c.name(metadata)
+	if namespace := metadata["namespace"]; namespace != nil {
+		if _, ok := namespace.(string); !ok {
+			c.refuse([]string{"metadata", "namespace"}, "metadata.namespace must be text, found %s; quote it", object.TypeName(namespace))
+		}
+	}
+	c.texts(metadata, "labels")
+	c.texts(metadata, "annotations")
+}
+
+func (c identityCheck) name(metadata map[string]any) {
+	name := metadata["name"]
+	if metadata["generateName"] != nil && (name == nil || name == "") {
+		c.refuse([]string{"metadata", "generateName"},
+			"an object with generateName can't be applied or tracked, because each run would create another one; set metadata.name")
+		return
+	}
+	c.text("metadata", "name")
+}
+
+// texts validates labels and annotations. The server only accepts strings, and its
+// message about a number contains neither file nor key.
+func (c identityCheck) texts(metadata map[string]any, key string) {
+	value := metadata[key]
+	if value == nil {
+		return
+	}
+	path := []string{"metadata", key}
+	m, ok := value.(map[string]any)
+	if !ok {
+		c.refuse(path, "metadata.%s must be a mapping, found %s", key, object.TypeName(value))
+		return
+	}
+	for _, name := range slices.Sorted(maps.Keys(m)) {
+		if _, ok := m[name].(string); !ok && m[name] != nil {
+			c.refuse(append(path, name), "the value must be text, found %s; quote it", object.TypeName(m[name]))
+		}
+	}
+}
+
+// otherCase returns a hint if a key of the path exists with another letter case.
+func otherCase(body map[string]any, path []string) string {
+	for _, expected := range path {
+		for _, key := range slices.Sorted(maps.Keys(body)) {
+			if key != expected && strings.EqualFold(key, expected) {
+				return ": keys are case-sensitive, write " + expected + " instead of " + key
+			}
+		}
+		body, _ = body[expected].(map[string]any)
+	}
+	return ""
+}
