@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"strings"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/version"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 )
@@ -142,7 +141,7 @@ func (c *Client) ClusterUID(ctx context.Context) (string, error) {
 	}
 	obj, err := c.getMetadata(ctx, namespaceMapping, "", "kube-system")
 	switch {
-	case apierrors.IsForbidden(err), apierrors.IsNotFound(err):
+	case isWithheld(ctx, err):
 	case err != nil:
 		return "", err
 	default:

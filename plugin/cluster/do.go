@@ -81,3 +81,10 @@ func decodeObject(body []byte) (*unstructured.Unstructured, error) {
 	}
 	return &unstructured.Unstructured{Object: content}, nil
 }
+
+// isWithheld reports whether the server answered a read with 403 or 404, so that the client may
+// remember the answer. A cancelled request returns the cause of its context instead of an answer.
+// In a group of requests, that cause is the answer to another request.
+func isWithheld(ctx context.Context, err error) bool {
+	return ctx.Err() == nil && (apierrors.IsForbidden(err) || apierrors.IsNotFound(err))
+}

@@ -14,7 +14,6 @@ import (
 	"strings"
 	"sync"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
@@ -136,7 +135,7 @@ func (c *Client) openAPIPaths(ctx context.Context) error {
 	}
 	data, err := c.openAPI(ctx, "/openapi/v3")
 	var proxy *proxyError
-	if apierrors.IsNotFound(err) || apierrors.IsForbidden(err) || errors.As(err, &proxy) && proxy.code == http.StatusNotFound {
+	if isWithheld(ctx, err) || ctx.Err() == nil && errors.As(err, &proxy) && proxy.code == http.StatusNotFound {
 		c.schemas.paths = map[string]string{}
 		return nil
 	}

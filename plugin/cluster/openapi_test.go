@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"os"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
@@ -125,6 +127,16 @@ func TestMissingSchema(t *testing.T) {
 		require.NoError(t, err, name)
 		assert.Nil(t, s, name)
 	}
+}
+
+// A group of requests is cancelled with the first error, such as a list that the user may not read.
+func TestRefusalOfAnotherRequestDoesNotHideSchemas(t *testing.T) {
+	c := connectTo(t, newSchemaServer(t))
+	group, cancel := context.WithCancelCause(t.Context())
+	cancel(apierrors.NewForbidden(schema.GroupResource{Resource: "mutatingwebhookconfigurations"}, "", nil))
+	_, err := c.Schema(group, deploymentKind)
+	require.Error(t, err)
+	wantSchema(t, c)
 }
 
 func TestSchemaErrors(t *testing.T) {
