@@ -92,7 +92,7 @@ func (b Builder) Build(ctx context.Context, m Manifest) (Result, error) {
 
 // named returns the name of a manifest for messages.
 func named(name, path string) string {
-	switch path = ShownPath(path); {
+	switch path = mask.BareURL(path); {
 	case name == "":
 		return path
 	case path == "" || path == name:
@@ -107,12 +107,4 @@ func typeNames() []string {
 		names = append(names, t.Name)
 	}
 	return names
-}
-
-// ShownPath removes the login and the query from a URL, because both may be secret.
-func ShownPath(path string) string {
-	if strings.Contains(path, "://") {
-		path, _, _ = strings.Cut(withoutPassword(path), "?")
-	}
-	return path
 }

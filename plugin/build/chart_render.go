@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chartsource"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -46,15 +47,20 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 		Capabilities: capabilities,
 		SkipCRDs:     !r.includeCRDs,
 	}
-	found := &finds{answers: map[chart.Lookup]map[string]any{}}
+	var answers chart.Answers
 	if b.Cluster != nil {
-		request.Lookup = found.remember(b.Cluster.Lookup)
+		request.Lookup = answers.Record(b.Cluster.Lookup)
 	}
 	all, err := modes{Builder: b, release: r, chart: c, request: request}.render(ctx)
 	if err != nil {
-		return content{}, scrubError(err, found.bodies...)
+		return content{}, mask.Default().ScrubError(err, answers.Objects()...)
 	}
 	of := &all.releases[0]
+	rendered := slices.Clone(all.Objects)
+	for _, hook := range of.Hooks {
+		rendered = append(rendered, hook.Object)
+	}
+	all.secrets = mask.NewSecrets(answers.Secrets(rendered)...)
 	of.Unanswered = slices.Concat(of.Unanswered, unanswered, unread(c, r, capabilities.Unread))
 	return all, nil
 }
@@ -148,7 +154,7 @@ func mergedValues(files []string, read func(string) ([]byte, error), inline []by
 		data, err := read(file)
 		// Decrypting the file may fail because another file is missing, such as a key.
 		if missing, ok := errors.AsType[*fs.PathError](err); ok && errors.Is(err, fs.ErrNotExist) && filepath.Base(missing.Path) == filepath.Base(file) {
-			return nil, fmt.Errorf("values file %s not found. Its path is relative to the file that lists it", ShownPath(file))
+			return nil, fmt.Errorf("values file %s not found. Its path is relative to the file that lists it", mask.BareURL(file))
 		}
 		if err != nil {
 			return nil, fmt.Errorf("read values: %w", err)

@@ -54,10 +54,7 @@ func (b Builder) secrets() *mask.Secrets {
 
 // withoutSecrets masks these values in an error.
 func (b Builder) withoutSecrets(err error) error {
-	if text := (mask.Masker{Secrets: b.secrets()}).Scrub(err.Error()); text != err.Error() {
-		return errors.New(text)
-	}
-	return err
+	return mask.Masker{Secrets: b.secrets()}.ScrubError(err)
 }
 
 func (b Builder) run(ctx context.Context, name string, args ...string) ([]byte, error) {

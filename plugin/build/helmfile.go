@@ -188,7 +188,7 @@ func (b Builder) releases(ctx context.Context, o *helmfileOptions, m Manifest, f
 		group.Go(func() error {
 			parts[i], errs[i] = b.helmfileRelease(ctx, o, m, file, r)
 			if errs[i] != nil {
-				errs[i] = fmt.Errorf("%s:%d: release %s: %w", file.Path, r.Line, r.Name, scrubError(errs[i], file.Secrets))
+				errs[i] = fmt.Errorf("%s:%d: release %s: %w", file.Path, r.Line, r.Name, mask.Default().ScrubError(errs[i], file.Secrets))
 			}
 			return nil
 		})

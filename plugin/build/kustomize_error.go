@@ -24,9 +24,6 @@ func (r *reading) scrubError(err error) error {
 	text := regexp.MustCompile("(?s)with config: `.*`").ReplaceAllString(err.Error(), "(config not shown)")
 	// kustomize prints such a line as a list of numbers, which no mask recognises.
 	text = regexp.MustCompile(`(?s)line \[[0-9 ]*\] has invalid utf8 bytes.*`).ReplaceAllString(text, "a line isn't valid UTF-8: save the file as UTF-8")
-	for _, c := range r.credentials {
-		text = strings.ReplaceAll(text, c, "")
-	}
 	return errors.New(mask.Scrub(text, r.secrets...))
 }
 

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 )
 
 // remote reports whether kustomize might fetch path from a network or run git for it.
@@ -45,32 +47,11 @@ func (k kustomization) local(n *yaml.Node, path string) bool {
 		return true
 	}
 	if k.fetched {
-		k.credentials = append(k.credentials, credentials(path)...)
+		k.keep(mask.AsSecret(mask.URLSecrets(path)))
 		return false
 	}
-	k.refuse(n, withoutPassword(path)+": remote files and bases are not fetched without --remote-bases. Copy the files next to the kustomization, or use the flag to fetch them on every run")
+	k.refuse(n, mask.BareURL(path)+": remote files and bases are not fetched without --remote-bases. Copy the files next to the kustomization, or use the flag to fetch them on every run")
 	return false
-}
-
-// credentials returns the user part of a URL, including the @. It returns nil if the
-// URL has no password.
-func credentials(url string) []string {
-	_, rest, _ := strings.Cut(url, "://")
-	host, _, _ := strings.Cut(rest, "/")
-	if at := strings.LastIndex(host, "@"); at >= 0 && strings.Contains(host[:at], ":") {
-		return []string{host[:at+1]}
-	}
-	return nil
-}
-
-// withoutPassword removes the credentials from a URL.
-func withoutPassword(url string) string {
-	scheme, rest, found := strings.Cut(url, "://")
-	host, path, _ := strings.Cut(rest, "/")
-	if at := strings.LastIndex(host, "@"); found && at >= 0 {
-		return scheme + "://" + host[at+1:] + "/" + path
-	}
-	return url
 }
 
 // paths checks the values of all keys that refer to files, at any depth.

@@ -2,11 +2,11 @@ package build
 
 import (
 	"errors"
-	"strconv"
 	"strings"
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
@@ -47,25 +47,23 @@ func (k kustomization) patchSecrets(patch *yaml.Node) {
 
 // secret records the values of a secretGenerator.
 func (k kustomization) secret(n *yaml.Node) {
-	values := words{}
 	entries(n, func(key, value *yaml.Node) {
 		read := func(c *yaml.Node) {
 			switch folded(key.Value) {
 			case "literals":
-				values.pair(c.Value)
+				k.keep(mask.AsSecret(withValue(c.Value)))
 			case "env", "envs", "files":
-				k.secretFile(c.Value, values)
+				k.secretFile(c.Value)
 			}
 		}
 		read(value)
 		each(value, read)
 	})
-	k.keep(map[string]any{"apiVersion": "v1", "kind": "Secret", "stringData": map[string]any(values)})
 }
 
 // secretFile adds the content of a generator's file. It also adds every single line,
 // because an error about an env file quotes the line.
-func (k kustomization) secretFile(entry string, values words) {
+func (k kustomization) secretFile(entry string) {
 	if _, path, keyed := strings.Cut(entry, "="); keyed {
 		entry = path
 	}
@@ -73,24 +71,15 @@ func (k kustomization) secretFile(entry string, values words) {
 	if entry == "" || err != nil {
 		return
 	}
-	values.add(string(data))
+	values := []string{string(data)}
 	for line := range strings.Lines(string(yamlio.Text(data))) {
-		values.pair(strings.TrimSpace(line))
+		values = append(values, withValue(strings.TrimSpace(line))...)
 	}
+	k.keep(mask.AsSecret(values))
 }
 
-// words is a set of secret values. The keys have no meaning.
-type words map[string]any
-
-func (w words) add(text string) {
-	if text != "" {
-		w[strconv.Itoa(len(w))] = text
-	}
-}
-
-// pair adds KEY=VALUE and also VALUE alone, because messages may quote either.
-func (w words) pair(text string) {
-	w.add(text)
-	_, value, _ := strings.Cut(text, "=")
-	w.add(value)
+// withValue returns KEY=VALUE and also VALUE alone, because messages may quote either.
+func withValue(pair string) []string {
+	_, value, _ := strings.Cut(pair, "=")
+	return []string{pair, value}
 }

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
@@ -21,9 +22,6 @@ type reading struct {
 	// secrets are the bodies of all Secrets in the input. Their values must not appear
 	// in messages.
 	secrets []map[string]any
-	// credentials are user and password from URLs, including the @. They must not
-	// appear in messages either.
-	credentials []string
 
 	// emptyFiles are resource files without any content. kustomize accepts them.
 	emptyFiles []string
@@ -44,7 +42,8 @@ type reading struct {
 func survey(dir string, fetched bool) (*reading, error) {
 	r := &reading{seen: map[string]bool{}, texts: map[string]bool{}, fetched: fetched}
 	if remote(dir) {
-		r.file, r.credentials = ShownPath(dir), credentials(dir)
+		r.file = mask.BareURL(dir)
+		r.keep(mask.AsSecret(mask.URLSecrets(dir)))
 		return r, nil
 	}
 	r.file = r.directory(dir, false)

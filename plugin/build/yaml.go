@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chartsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
@@ -54,7 +55,7 @@ func buildYAML(ctx context.Context, b Builder, m Manifest) (content, error) {
 		if secretsource.SOPSFormat(yamlio.Text(data)) != "" {
 			return content{}, errors.New("it is encrypted with SOPS: downloaded files aren't decrypted with your keys")
 		}
-		return b.load(ctx, m, bytes.NewReader(data), ShownPath(m.Path))
+		return b.load(ctx, m, bytes.NewReader(data), mask.BareURL(m.Path))
 	}
 	info, err := os.Stat(m.Path)
 	if err != nil {

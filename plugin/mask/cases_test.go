@@ -71,19 +71,16 @@ func TestAnchoredPathsFollowShiftedLists(t *testing.T) {
 }
 
 func TestAChangedSecretIsMarked(t *testing.T) {
-	mask := func(body map[string]any) map[string]any {
-		return MapTexts(body, func(string) string { return "?" })
-	}
 	before, after := Change(
 		map[string]any{"same": "a", "token": "old", "list": []any{"a", "b"}},
-		map[string]any{"same": "a", "token": "new", "list": []any{"a", "c"}, "added": "x"}, mask)
-	assert.Equal(t, map[string]any{"same": "?", "token": "?", "list": []any{"?", "?"}}, before)
-	assert.Equal(t, map[string]any{"same": "?", "token": "? (changed)", "list": []any{"?", "? (changed)"}, "added": "?"}, after)
+		map[string]any{"same": "a", "token": "new", "list": []any{"a", "c"}, "added": "x"}, Texts)
+	assert.Equal(t, map[string]any{"same": Value, "token": Value, "list": []any{Value, Value}}, before)
+	assert.Equal(t, map[string]any{"same": Value, "token": Value + " (changed)", "list": []any{Value, Value + " (changed)"}, "added": Value}, after)
 }
 
 func TestMaskURL(t *testing.T) {
 	for text, want := range map[string]string{
-		"https://shop:p@ss@host/a.yaml?token=t&x": "https://<hidden>@host/a.yaml?<hidden>&<hidden>",
+		"https://shop:p@ss@host/a.yaml?token=t&x": "https://<hidden>@host/a.yaml?<hidden>",
 		"https://t0ken@host/repo?ref=v1&depth=1":  "https://<hidden>@host/repo?ref=v1&depth=1",
 		"ssh://git@host/repo//base?ref=v1":        "ssh://git@host/repo//base?ref=v1",
 		"https://host/a@b.yaml":                   "https://host/a@b.yaml",

@@ -32,7 +32,7 @@ func (w *walk) known(bodies ...map[string]any) *Secrets {
 			}
 		}
 	}
-	return lookFor(values)
+	return lookFor(values, nil)
 }
 
 // disclosing returns the paths of annotations and labels that reveal values hidden by

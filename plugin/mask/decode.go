@@ -30,26 +30,22 @@ func (v view) span(i int) (from, to int) {
 // base64, in an object's JSON, escaped for a log.
 const deepest = 4
 
-// findWhole marks all secrets in a text. It finds them in plain form, escaped (see unescape), in
+// markDecoded marks all secrets in a view. It finds them in plain form, escaped (see unescape), in
 // hexadecimal, and in base64 with either alphabet. They may be part of a longer encoded text.
-func (n *needles) findWhole(text string, hidden []bool) {
-	n.look(view{text: text}, hidden, deepest)
-}
-
-func (n *needles) look(v view, hidden []bool, depth int) {
+func (m *matcher) markDecoded(v view, hidden []bool, depth int) {
 	for layer := range v.layers() {
-		n.mark(layer, hidden)
+		m.mark(layer, hidden)
 		if depth == 0 {
 			return
 		}
 		depth--
 		for _, code := range []code{base64Code, hexCode} {
 			layer.decoded(code, func(next view) {
-				if isPrintable(next.text) { // every word is valid base64, but few decode to text
-					n.look(next, hidden, depth)
+				if readable([]byte(next.text)) { // every word is valid base64, but few decode to text
+					m.markDecoded(next, hidden, depth)
 					return
 				}
-				n.mark(next, hidden)
+				m.mark(next, hidden)
 			})
 		}
 	}

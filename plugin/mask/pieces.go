@@ -6,7 +6,6 @@ import (
 	"io"
 	"regexp"
 	"strings"
-	"unicode"
 	"unicode/utf8"
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
@@ -17,16 +16,13 @@ import (
 // and lines, because programs quote lines of a file. The value's own structure
 // determines the parts, so hiding them reveals no more than hiding whole values. Common
 // words stay visible.
-func piecesOf(value string, common map[string]bool) []string {
-	p := pieces{common: common}
+func piecesOf(value string) []string {
+	var p pieces
 	p.document(value, 3)
 	return p.found
 }
 
-type pieces struct {
-	common map[string]bool // words that aren't secret
-	found  []string
-}
+type pieces struct{ found []string }
 
 // shortestPiece is the minimum length of a part that is secret regardless of its key.
 const shortestPiece = 8
@@ -34,8 +30,8 @@ const shortestPiece = 8
 // add adds a part if its key or its length shows that it isn't a common word.
 func (p *pieces) add(key, value string) {
 	value = strings.TrimSpace(value)
-	named := (SoundsSecret(key) || strings.EqualFold(key, "pwd")) && len(value) >= shortestRun
-	if named || len(value) >= shortestPiece && !p.isCommon(value) {
+	named := SoundsSecret(key) && len(value) >= shortestRun
+	if named || len(value) >= shortestPiece && !isCommon(value) {
 		p.found = append(p.found, value)
 	}
 }
@@ -91,7 +87,7 @@ func (p *pieces) scalar(key, value string, depth int) {
 	p.add(key, value)
 	p.document(value, depth-1)
 	decoded, err := base64.StdEncoding.DecodeString(value)
-	if err != nil || !isPrintable(string(decoded)) {
+	if err != nil || !readable(decoded) {
 		return
 	}
 	p.add(key, string(decoded))
@@ -99,10 +95,6 @@ func (p *pieces) scalar(key, value string, depth int) {
 		p.add("password", password)
 	}
 	p.document(string(decoded), depth-1)
-}
-
-func isPrintable(text string) bool {
-	return utf8.ValidString(text) && !strings.ContainsFunc(text, func(r rune) bool { return !unicode.IsPrint(r) && !unicode.IsSpace(r) })
 }
 
 // assignment matches a line of a dotenv, properties, INI or YAML file.
@@ -136,15 +128,4 @@ func (p *pieces) passwords(text string) {
 			}
 		}
 	}
-}
-
-// isCommon reports whether a part only consists of common words, short numbers and
-// punctuation.
-func (p *pieces) isCommon(piece string) bool {
-	for word := range strings.FieldsFuncSeq(piece, func(r rune) bool { return r < utf8.RuneSelf && !isLetter(byte(r)) && (r < '0' || r > '9') }) {
-		if len(word) >= shortestRun && !p.common[strings.ToLower(word)] {
-			return false
-		}
-	}
-	return true
 }

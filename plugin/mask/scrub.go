@@ -1,8 +1,8 @@
 package mask
 
 import (
-	"encoding/base64"
-	"slices"
+	"errors"
+	"regexp"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -13,42 +13,67 @@ func Scrub(text string, secrets ...map[string]any) string {
 	return Default().Scrub(text, secrets...)
 }
 
-// hiddenRun replaces a secret in a text.
-const hiddenRun = "<hidden>"
-
 // Scrub hides all masked values of the bodies in a text, in plain, escaped and encoded
-// form (see findWhole). If a value is a document, its lines and inner values count as
-// secrets too (see piecesOf).
+// form (see markDecoded). If a value is a document, its lines and inner values count as
+// secrets too (see piecesOf). It also hides the logins of URLs.
 //
 // Parts of a secret stay visible. Otherwise an attacker who can influence the text
 // could try parts, see which ones are hidden, and so find the secret step by step. For
 // texts that an API server quotes, use [Masker.ScrubAnswer].
 func (m Masker) Scrub(text string, bodies ...map[string]any) string {
-	return m.Scrubber(bodies...)(text)
+	if m.Show {
+		return text
+	}
+	return hideLogins(m.With(bodies...).Secrets.hideIn(text))
 }
 
 // Scrubber returns a function that does the same as Scrub for many texts.
 func (m Masker) Scrubber(bodies ...map[string]any) func(text string) string {
-	if m.Show {
-		return func(text string) string { return text }
-	}
-	values := m.secretValues(bodies)
-	if len(values) == 0 { // every printed line is scrubbed, and needles are costly to create
-		return m.Secrets.replaceIn
-	}
-	secrets := newNeedles(values)
-	return func(text string) string { return secrets.hide(m.Secrets.replaceIn(text)) }
+	m = m.With(bodies...)
+	return func(text string) string { return m.Scrub(text) }
 }
 
-// hide replaces all secrets in a text.
-func (n *needles) hide(text string) string {
-	if n.empty() || text == "" {
+// ScrubError scrubs the text of an error. An error with a secret isn't wrapped, because callers
+// could unwrap it. Other errors are returned unchanged.
+func (m Masker) ScrubError(err error, bodies ...map[string]any) error {
+	if err == nil {
+		return nil
+	}
+	if text := m.Scrub(err.Error(), bodies...); text != err.Error() {
+		return errors.New(text)
+	}
+	return err
+}
+
+// With returns a Masker that hides the masked values of the bodies wherever they occur.
+func (m Masker) With(bodies ...map[string]any) Masker {
+	if m.Show {
+		return m
+	}
+	var contents []string
+	for _, value := range m.secretValues(bodies) {
+		text := string(value)
+		contents = append(append(contents, text, strings.TrimSpace(text)), piecesOf(text)...)
+	}
+	if len(contents) > 0 { // every printed line is scrubbed, and a matcher is costly to create
+		m.Secrets = m.Secrets.With(lookFor(nil, contents))
+	}
+	return m
+}
+
+// hideIn replaces all secrets in a text.
+func (s *Secrets) hideIn(text string) string {
+	if s == nil || text == "" {
 		return text
 	}
-	text = n.hideShort(text)
+	for secret := range s.short {
+		for _, quote := range []string{`"`, `'`, "`"} {
+			text = strings.ReplaceAll(text, quote+secret+quote, quote+Hidden+quote)
+		}
+	}
 	hidden := make([]bool, len(text))
-	n.findWhole(text, hidden)
-	showSigns(text, hidden)
+	s.matcher.markDecoded(view{text: text}, hidden, deepest)
+	keepPlaceholders(text, hidden)
 	return replaceHidden(text, hidden)
 }
 
@@ -98,6 +123,8 @@ func leafTexts(value any) []string {
 		for _, item := range v {
 			texts = append(texts, leafTexts(item)...)
 		}
+	case []string:
+		texts = v
 	case string:
 		texts = []string{v}
 	default:
@@ -108,58 +135,17 @@ func leafTexts(value any) []string {
 	return texts
 }
 
-// needles contains the secrets of objects, to search for in the texts of servers and programs.
-type needles struct {
-	matcher
-	// short secrets are only hidden if they are a complete quoted value.
-	short []string
-}
-
-func newNeedles(values [][]byte) *needles {
-	n := &needles{}
-	seen, common := map[string]bool{}, commonWords()
-	for _, value := range values {
-		if string(value) == "<value not shown>" { // from output that was masked before
-			continue
-		}
-		for _, secret := range append(piecesOf(string(value), common), string(value), strings.TrimSpace(string(value))) {
-			if secret == "" || seen[secret] {
-				continue
-			}
-			seen[secret] = true
-			if len(secret) < shortestRun {
-				n.short = append(n.short, secret, base64.StdEncoding.EncodeToString([]byte(secret)))
-				continue
-			}
-			n.addSecret(secret, false)
-		}
-	}
-	return n
-}
-
-func (n *needles) empty() bool { return len(n.runs) == 0 && len(n.short) == 0 }
-
-// hideShort hides short secrets between quotes.
-func (n *needles) hideShort(text string) string {
-	for _, secret := range slices.Compact(n.short) {
-		for _, quote := range []string{`"`, `'`, "`"} {
-			text = strings.ReplaceAll(text, quote+secret+quote, quote+hiddenRun+quote)
-		}
-	}
-	return text
-}
-
-// showSigns keeps existing replacements visible, because a text may be scrubbed twice.
-func showSigns(text string, hidden []bool) {
+// keepPlaceholders keeps existing replacements visible, because a text may be scrubbed twice.
+func keepPlaceholders(text string, hidden []bool) {
 	for from := 0; ; {
-		i := strings.Index(text[from:], hiddenRun)
+		i := strings.Index(text[from:], Hidden)
 		if i < 0 {
 			return
 		}
-		for at := from + i; at < from+i+len(hiddenRun); at++ {
+		for at := from + i; at < from+i+len(Hidden); at++ {
 			hidden[at] = false
 		}
-		from += i + len(hiddenRun)
+		from += i + len(Hidden)
 	}
 }
 
@@ -177,8 +163,21 @@ func replaceHidden(text string, hidden []bool) string {
 		case !hidden[i]:
 			out.WriteByte(text[i])
 		case i == 0 || !hidden[i-1]:
-			out.WriteString(hiddenRun)
+			out.WriteString(Hidden)
 		}
 	}
 	return out.String()
+}
+
+var longWord = regexp.MustCompile(`[A-Za-z0-9+]{12,}`)
+
+// GeneratedWords hides the words of a text that look like generated passwords. Use it while the
+// secrets aren't known yet.
+func GeneratedWords(text string) string {
+	return longWord.ReplaceAllStringFunc(text, func(word string) string {
+		if hasLettersAndDigits(word) {
+			return Hidden
+		}
+		return word
+	})
 }

@@ -21,7 +21,7 @@ func (m Masker) ScrubAnswer(text string, bodies ...map[string]any) string {
 	if m.Show || text == "" { // most objects have no message, and their bodies are large
 		return text
 	}
-	if !slices.ContainsFunc(bodies, m.hides) {
+	if !slices.ContainsFunc(bodies, m.Hides) {
 		return m.Scrub(text)
 	}
 	open := map[string]bool{}
@@ -31,8 +31,8 @@ func (m Masker) ScrubAnswer(text string, bodies ...map[string]any) string {
 	return hideQuotes(m.Scrub(text, bodies...), open)
 }
 
-// hides reports whether a body has masked values.
-func (m Masker) hides(body map[string]any) bool {
+// Hides reports whether a body has masked values.
+func (m Masker) Hides(body map[string]any) bool {
 	if body == nil {
 		return false
 	}
@@ -100,10 +100,10 @@ func hiddenQuote(quoted string, open map[string]bool) string {
 		mark = quoted[:1]
 		inner = strings.TrimSuffix(quoted[1:], mark)
 	}
-	if open[inner] || inner == "" || inner == hiddenRun {
+	if open[inner] || inner == "" || inner == Hidden {
 		return quoted
 	}
-	return mark + hiddenRun + mark
+	return mark + Hidden + mark
 }
 
 // quoteEnd returns the position where a quoted value ends.
@@ -174,5 +174,5 @@ func quotedEnd(text string, from int) int {
 var cutShort = regexp.MustCompile(`"[^"\n]*(?:\.\.\.|…)"|"[^"\n]*"(?:\.\.\.|…)|(?:\.\.\.|…)"[^"\n]*"`)
 
 func hideCutShort(text string) string {
-	return cutShort.ReplaceAllString(text, `"`+hiddenRun+`"`)
+	return cutShort.ReplaceAllString(text, `"`+Hidden+`"`)
 }

@@ -146,7 +146,7 @@ func TestScrubHidesEveryEncoding(t *testing.T) {
 				continue // the form is lower case, so it is another value
 			}
 			got := Scrub("it was "+form+" indeed", body)
-			assert.Contains(t, got, hiddenRun, "%s of %s", form, secret)
+			assert.Contains(t, got, Hidden, "%s of %s", form, secret)
 			assert.NotContains(t, got, form)
 			assert.True(t, strings.HasPrefix(got, "it was ") && strings.HasSuffix(got, " indeed"), got)
 		}

@@ -3,7 +3,6 @@ package mask
 import (
 	"encoding/base64"
 	"encoding/hex"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -23,11 +22,14 @@ import (
 //
 //	8 bytes or more   anywhere in a text or number
 //	4 to 7 bytes      as a word: without a letter, digit or one of -_./ next to it
-//	1 to 3 bytes      only if it is the whole text
+//	1 to 3 bytes      only if it is the whole text, or quoted in a message
+//
+// The values that [Masker.With] takes from objects are found anywhere from 4 bytes on.
 type Secrets struct {
-	values  []string
-	whole   map[string]bool
-	matcher matcher
+	// values come from secret sources, and contents from the masked places of objects.
+	values, contents []string
+	short            map[string]bool
+	matcher          matcher
 }
 
 const (
@@ -37,6 +39,8 @@ const (
 	// Templates indent the lines of keys and certificates, so the whole value may not
 	// match.
 	secretLine = 16
+	// maxEncodedBytes limits the part of a value whose encodings are kept. It is too long to be guessed.
+	maxEncodedBytes = 256
 )
 
 // NewSecrets returns the values of secret sources, or nil if there is nothing to hide. If a value
@@ -47,24 +51,26 @@ func NewSecrets(values ...string) *Secrets {
 	for _, value := range values {
 		all = append(all, partsOf(value)...)
 	}
-	return lookFor(all)
+	return lookFor(all, nil)
 }
 
-// SoundsSecret reports whether the name of a variable or key suggests a secret value.
-func SoundsSecret(name string) bool { return secretName.MatchString(name) }
-
-var secretName = regexp.MustCompile(`(?i)pass|secret|token|credential|private|api[_-]?key|access[_-]?key|encryption[_-]?key|connection[_-]?string|dockercfg|auth|dsn`)
-
-// lookFor does the same as NewSecrets, but doesn't split values into parts.
-func lookFor(values []string) *Secrets {
-	s := &Secrets{whole: map[string]bool{}}
+// lookFor returns the secrets with these values, or nil if there is nothing to hide.
+func lookFor(values, contents []string) *Secrets {
+	s := &Secrets{short: map[string]bool{}}
 	for _, value := range sortedSet(values) {
 		if bare := strings.TrimSpace(value); isDistinctive(bare) {
 			s.values = append(s.values, value)
-			s.add(bare, value, bare+"\n") // with a trailing newline, as shells often encode it
+			s.add(bare, len(bare) < longSecret)
+			s.addEncodings(bare, value, bare+"\n") // with a trailing newline, as shells often encode it
 		}
 	}
-	if len(s.values) == 0 {
+	for _, content := range sortedSet(contents) {
+		if content != "" && content != Value { // from output that was masked before
+			s.contents = append(s.contents, content)
+			s.add(content, false)
+		}
+	}
+	if len(s.values)+len(s.contents) == 0 {
 		return nil
 	}
 	return s
@@ -87,19 +93,27 @@ func (s *Secrets) With(more *Secrets) *Secrets {
 	case more == nil || more == s:
 		return s
 	}
-	return lookFor(slices.Concat(s.values, more.values))
+	return lookFor(slices.Concat(s.values, more.values), slices.Concat(s.contents, more.contents))
 }
 
-// add adds a value in all its notations. spellings are variants that are only searched
-// in base64.
-func (s *Secrets) add(value string, spellings ...string) {
+func (s *Secrets) add(value string, word bool) {
 	if len(value) < shortestRun {
-		s.whole[value] = true
+		s.short[value], s.short[base64.StdEncoding.EncodeToString([]byte(value))] = true, true
 		return
 	}
-	word := len(value) < longSecret
 	s.matcher.addSecret(value, word)
-	// Decoding every word of every object would be slow, so these forms are searched as they are.
+}
+
+// addEncodings adds the encoded forms of a value, because decoding every word of every object would
+// be slow. spellings are variants that are only searched in base64.
+func (s *Secrets) addEncodings(value string, spellings ...string) {
+	if len(value) < shortestRun {
+		return
+	}
+	if len(value) > maxEncodedBytes {
+		value, spellings = value[:maxEncodedBytes], nil
+	}
+	word := len(value) < longSecret
 	forms := append(numberForms(value), hex.EncodeToString([]byte(value)), base64.RawURLEncoding.EncodeToString([]byte(value)))
 	for _, spelling := range append(spellings, value) {
 		forms = append(forms, base64.RawStdEncoding.EncodeToString([]byte(spelling)))
@@ -166,23 +180,11 @@ func (s *Secrets) In(value any) bool {
 		number, ok := object.NumberText(value)
 		return ok && s.matcher.isIn(number)
 	}
-	if s.whole[strings.TrimSpace(text)] || s.matcher.isIn(text) {
+	if s.short[strings.TrimSpace(text)] || s.matcher.isIn(text) || len(s.contents) > 0 && s.hideIn(text) != text {
 		return true
 	}
 	layers, complete := unpack(text)
 	return !complete || slices.ContainsFunc(layers, s.matcher.isIn)
-}
-
-// replaceIn replaces the values in a text.
-func (s *Secrets) replaceIn(text string) string {
-	if s == nil {
-		return text
-	}
-	hidden := make([]bool, len(text))
-	for layer := range (view{text: text}).layers() {
-		s.matcher.mark(layer, hidden)
-	}
-	return replaceHidden(text, hidden)
 }
 
 // paths returns the paths of all values in the bodies. The fields that identify an

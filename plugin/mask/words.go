@@ -1,18 +1,31 @@
 package mask
 
-import "strings"
+import (
+	"slices"
+	"strings"
+	"sync"
+	"unicode/utf8"
+)
 
 func isLetter(c byte) bool {
 	return 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z'
 }
 
-func commonWords() map[string]bool {
-	words := map[string]bool{}
-	for _, word := range strings.Fields(vocabulary) {
-		words[word] = true
-	}
-	return words
+func hasLettersAndDigits(word string) bool {
+	return strings.ContainsAny(word, "0123456789") && strings.ToLower(word) != strings.ToUpper(word)
 }
+
+// isCommon reports whether a text only consists of common words, short numbers and punctuation.
+func isCommon(text string) bool {
+	for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return r < utf8.RuneSelf && !isLetter(byte(r)) && (r < '0' || r > '9') }) {
+		if len(word) >= shortestRun && !slices.Contains(commonWords(), strings.ToLower(word)) {
+			return false
+		}
+	}
+	return true
+}
+
+var commonWords = sync.OnceValue(func() []string { return strings.Fields(vocabulary) })
 
 // vocabulary lists common words of messages and configuration files. Without these
 // words, a message would be unreadable. Their presence in a configuration reveals

@@ -127,6 +127,6 @@ func (f ResourceFilter) matchesLabels(o ObjectReport) bool {
 	}
 	return slices.ContainsFunc(f.Labels, func(text string) bool {
 		selector, err := labels.Parse(text)
-		return err == nil && selector.Matches(labels.Set(o.Labels))
+		return err == nil && selector.Matches(o.labelSet())
 	})
 }

@@ -2,11 +2,11 @@ package plan
 
 import (
 	"encoding/json"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -27,8 +27,7 @@ func TestHide(t *testing.T) {
 		Ref: object.RefOf(before), Op: OpUpdate, Live: before, Desired: object.Object{Body: after}, before: before, after: after,
 	}
 	p := &Plan{Objects: []*Object{o}}
-	p.Hide(func(text string) bool { return strings.Contains(text, "hunter") })
-	r := p.Report(mask.Default())
+	r := p.Report(mask.Default().With(mask.AsSecret("hunter-1", "hunter-2")))
 	data, err := json.Marshal(r)
 	require.NoError(t, err)
 	assert.NotContains(t, string(data), "hunter")
@@ -36,4 +35,17 @@ func TestHide(t *testing.T) {
 	assert.Equal(t, "a", b["open"])
 	assert.Equal(t, b["same"], a["same"], "equal values have equal marks")
 	assert.NotEqual(t, b["dsn"], a["dsn"])
+}
+
+func TestSecretLabelOfADeletedObjectIsSelectedButNotShown(t *testing.T) {
+	live := map[string]any{
+		"apiVersion": "v1", "kind": "ConfigMap",
+		"metadata": map[string]any{"name": "c", "labels": map[string]any{"app": "shop", "key": "hunter-1"}},
+	}
+	ref := object.RefOf(live)
+	o := &Object{Ref: ref, Op: OpDelete, Live: live, before: live, hidden: mask.HidePaths(ref, []object.Path{{"metadata", "labels", "key"}})}
+	r := (&Plan{Objects: []*Object{o}}).Report(mask.Default())
+	assert.Equal(t, map[string]string{"app": "shop"}, r.Objects[0].Labels)
+	assert.Empty(t, r.Select(Selection{Labels: labels.SelectorFromSet(labels.Set{"key": "other"})}).Objects)
+	assert.Len(t, r.Select(Selection{Labels: labels.SelectorFromSet(labels.Set{"key": "hunter-1"})}).Objects, 1)
 }

@@ -104,6 +104,8 @@ type ObjectReport struct {
 	// last apply. Before is nil for a creation, and After is nil for a deletion.
 	Before map[string]any `json:"before,omitempty"`
 	After  map[string]any `json:"after,omitempty"`
+	// allLabels includes the masked labels, which selections need. It is nil in a report from a file.
+	allLabels map[string]string
 	// names are the cluster's other names for the kind.
 	names []string
 	// failure is set if the object couldn't be planned. It has the object's name.

@@ -42,8 +42,15 @@ func (s Selection) selects(o ObjectReport) bool {
 	return (len(s.Ops) == 0 || slices.Contains(s.Ops, o.Op)) &&
 		(len(s.Kinds) == 0 || slices.ContainsFunc(s.Kinds, o.isKind)) &&
 		(len(s.Names) == 0 || slices.ContainsFunc(s.Names, func(n string) bool { return glob(n, o.Name) })) &&
-		(s.Labels == nil || s.Labels.Matches(labels.Set(o.Labels))) &&
+		(s.Labels == nil || s.Labels.Matches(o.labelSet())) &&
 		(s.Filter == nil || s.Filter.matches(o))
+}
+
+func (o ObjectReport) labelSet() labels.Set {
+	if o.allLabels != nil {
+		return o.allLabels
+	}
+	return o.Labels
 }
 
 // isKind matches kubectl's forms Kind and kind.group, and resource names such as deployments or

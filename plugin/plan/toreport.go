@@ -77,10 +77,11 @@ func (r reporting) object(o *Object) ObjectReport {
 		APIVersion: apiVersion(o.Key.Group, o.Key.Version), Op: o.Op, Created: o.Created,
 		Missing: o.Missing, Unverified: o.Unverified, Reason: o.Reason, Notes: o.Notes,
 	}
-	out.Labels, out.names = r.labels(o.Live), o.Mapping.Names
+	labelled := o.Live
 	if o.Desired.Body != nil {
-		out.Origin, out.Labels = o.Desired.Origin.String(), r.labels(o.Desired.Body)
+		out.Origin, labelled = o.Desired.Origin.String(), o.Desired.Body
 	}
+	out.names, out.allLabels, out.Labels = o.Mapping.Names, labelsOf(labelled), visibleLabels(labelled, masker)
 	if o.Err != nil {
 		out.Reason, out.failure = o.Err.Error(), o.failure()
 		out.ScopeUnknown = o.Ref.Namespace == "" && Unserved(o.Err)
@@ -102,10 +103,14 @@ func labelsOf(body map[string]any) map[string]string {
 	return all
 }
 
-// labels returns the labels of an object, except labels that contain a secret.
-func (r reporting) labels(body map[string]any) map[string]string {
+// visibleLabels returns the labels of an object that aren't masked.
+func visibleLabels(body map[string]any, masker mask.Masker) map[string]string {
 	all := labelsOf(body)
-	maps.DeleteFunc(all, func(_, value string) bool { return !r.masker.Show && r.masker.Secrets.In(value) })
+	if len(all) == 0 || !masker.Hides(body) {
+		return all
+	}
+	masked := labelsOf(masker.One(body))
+	maps.DeleteFunc(all, func(key, value string) bool { return masked[key] != value })
 	return all
 }
 

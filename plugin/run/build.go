@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/trace"
 )
@@ -190,7 +191,7 @@ func buildTraced(ctx context.Context, b build.Builder, m build.Manifest) (build.
 	ctx, span := trace.Start(ctx, cmp.Or(names[m.Type], capitalised(m.Type))+".Build",
 		trace.Attribute{Key: "manifest.name", Value: m.Name},
 		trace.Attribute{Key: "manifest.type", Value: m.Type},
-		trace.Attribute{Key: "manifest.path", Value: build.ShownPath(m.Path)},
+		trace.Attribute{Key: "manifest.path", Value: mask.BareURL(m.Path)},
 	)
 	r, err := b.Build(ctx, m)
 	span.Set(trace.Attribute{Key: "manifest.objects", Value: len(r.Objects)})

@@ -46,24 +46,13 @@ func find(state map[string]any, address string) (value any, sensitive bool, err 
 			value = append(object.Path{"attributes"}, path...).In(instance)
 			// Older states don't mark the attributes that a provider declares as sensitive.
 			sensitive = strings.Contains(JSON(instance["sensitive_attributes"]), `"value":`+JSON(path[0])) ||
-				mask.SoundsSecret(strings.Join(path, ".")) || isSecretAttribute(resource["type"], path[0])
+				mask.IsSecretAttribute(fmt.Sprint(resource["type"]), path)
 		}
 	}
 	if value == nil {
 		return nil, false, fmt.Errorf("%s is missing or null", address)
 	}
 	return value, sensitive, nil
-}
-
-// isSecretAttribute recognises attributes that hold secrets although their names don't suggest it.
-func isSecretAttribute(resourceType any, attribute string) bool {
-	switch resourceType {
-	case "random_password":
-		return true
-	case "aws_ssm_parameter", "azurerm_key_vault_secret":
-		return attribute == "value"
-	}
-	return false
 }
 
 // nameOf returns the steps of the address of a resource's instance.

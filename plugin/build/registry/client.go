@@ -7,6 +7,8 @@ import (
 
 	"oras.land/oras-go/v2/registry/remote"
 	"oras.land/oras-go/v2/registry/remote/auth"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 )
 
 // Client reads from and writes to registries and layouts. It is safe for concurrent
@@ -21,8 +23,8 @@ type Client struct {
 	pruned sync.Once
 
 	mu            sync.Mutex
-	authenticated bool     // whether credentials were found for a host
-	secrets       []string // must not appear in error texts
+	authenticated bool        // whether credentials were found for a host
+	masker        mask.Masker // knows the credentials
 }
 
 // New creates a client without contacting a server. It only fails if the CA
@@ -38,6 +40,7 @@ func New(o Options) (*Client, error) {
 	c := &Client{options: o}
 	c.stores = sync.OnceValues(func() ([]credentialStore, error) { return openStores(o.DockerConfig, o.CredentialFiles) })
 	c.cache = sync.OnceValue(c.openCache)
+	c.masker = mask.Default()
 	c.remember(o.Credentials.Password, o.Credentials.Token)
 	c.auth = &auth.Client{
 		Client:     &http.Client{Transport: transport},

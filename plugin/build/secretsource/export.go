@@ -12,6 +12,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
@@ -208,18 +209,7 @@ func (e *Exporter) create(ctx context.Context, x Export) error {
 		return errors.New("can't encode the values as JSON")
 	}
 	if _, err := e.Run(ctx, item, "op", "--format", "json", "item", "create", "--vault", e.Vault, "-"); err != nil {
-		return errors.New(scrubbed(err.Error(), values))
+		return mask.Default().ScrubError(err, mask.AsSecret(values))
 	}
 	return nil
-}
-
-// scrubbed replaces values in a text, the longest first.
-func scrubbed(text string, values []string) string {
-	slices.SortFunc(values, func(a, b string) int { return len(b) - len(a) })
-	for _, value := range values {
-		if value = strings.TrimSpace(value); value != "" {
-			text = strings.ReplaceAll(text, value, "***")
-		}
-	}
-	return text
 }

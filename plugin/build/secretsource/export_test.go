@@ -118,6 +118,6 @@ func TestExportErrorsQuoteNoValue(t *testing.T) {
 	x, err := e.Prepare(liveSecret(map[string]any{"a": "aHVudGVy", "b": "aHVudGVyMjI="}), nil)
 	require.NoError(t, err)
 	err = e.Store(t.Context(), x)
-	require.ErrorContains(t, err, "op said: *** and *** are no good")
+	require.ErrorContains(t, err, "op said: <hidden> and <hidden> are no good")
 	assert.NotContains(t, err.Error(), "hunter")
 }

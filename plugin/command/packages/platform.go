@@ -53,9 +53,10 @@ func (o *platformOptions) request(env *Env, of *packageOptions) (render.Request,
 
 // shownObjects returns masked copies of the objects.
 func shownObjects(objects []object.Object, m mask.Masker, secrets []map[string]any) []object.Object {
+	m = m.With(secrets...)
 	shown := make([]object.Object, len(objects))
 	for i, o := range objects {
-		shown[i] = object.Object{Body: m.ScrubBody(m.One(o.Body), secrets...), Origin: o.Origin}
+		shown[i] = object.Object{Body: m.Object(o.Body), Origin: o.Origin}
 	}
 	return shown
 }

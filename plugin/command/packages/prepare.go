@@ -15,7 +15,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
 )
 
@@ -74,7 +73,7 @@ func (e *Env) readInput(flag, path string) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", flag, err)
 	}
-	if bytes.Contains(data, []byte(strings.Trim(schema.Masked, "<>"))) { // JSON escapes the brackets
+	if bytes.Contains(data, []byte(strings.Trim(mask.Value, "<>"))) { // JSON escapes the brackets
 		e.warn(fmt.Sprintf(`%s has masked values, which are used as text. Save it with --show-secrets, or use "packages hooks replay"`, path))
 	}
 	return data, nil
@@ -142,5 +141,5 @@ func secrets(p *render.Prepared) []map[string]any {
 	if p.Guessed || len(marked) == 0 {
 		return nil
 	}
-	return []map[string]any{output.SecretOf(marked)}
+	return []map[string]any{mask.AsSecret(marked)}
 }

@@ -26,7 +26,7 @@ func (c *contexts) secrets() []map[string]any {
 
 func (c *contexts) ofSecrets(name string) bool {
 	k := c.hook.Config.FindKubernetes(name)
-	return k != nil && output.IsSecret(k.Kind)
+	return k != nil && mask.IsSecretKind(k.Kind)
 }
 
 // appendSecrets adds the secret content of an entry. The whole result of a filter on a Secret
@@ -36,8 +36,8 @@ func appendSecrets(bodies []map[string]any, e snapshot.Entry, secret bool) []map
 	if masked {
 		bodies = append(bodies, e.Object)
 	}
-	if e.Filtered && (secret || masked || output.IsSecret(e.Ref.Kind)) {
-		bodies = append(bodies, output.SecretOf(e.Result))
+	if e.Filtered && (secret || masked || mask.IsSecretKind(e.Ref.Kind)) {
+		bodies = append(bodies, mask.AsSecret(e.Result))
 	}
 	return bodies
 }
@@ -52,13 +52,13 @@ func (q Request) secrets(input *contexts, written Result) []map[string]any {
 	if patched, _, err := written.Patch.Replay(q.Values); err == nil { // Take reports the error
 		marked = append(marked, q.Secrets(patched)...)
 	}
-	return append(all, output.SecretOf(marked))
+	return append(all, mask.AsSecret(marked))
 }
 
-// Contexts returns the binding contexts of the run, as the hook read them. mask replaces the
+// Contexts returns the binding contexts of the run, as the hook read them. hide replaces the
 // fields of each object. The result is nil if the hook didn't start, or if its snapshots
 // have more than most bytes.
-func (r Result) Contexts(most int, mask func(binding string, fields map[string]any, ofSecret bool) map[string]any) []any {
+func (r Result) Contexts(most int, hide func(binding string, fields map[string]any, ofSecret bool) map[string]any) []any {
 	c := r.input
 	if c == nil {
 		return nil
@@ -69,7 +69,7 @@ func (r Result) Contexts(most int, mask func(binding string, fields map[string]a
 		}
 	}
 	entry := func(name string, e snapshot.Entry) map[string]any {
-		return mask(name, e.Fields(), c.ofSecrets(name) || output.IsSecret(e.Ref.Kind))
+		return hide(name, e.Fields(), c.ofSecrets(name) || mask.IsSecretKind(e.Ref.Kind))
 	}
 	list := func(name string) any {
 		all := []any{}

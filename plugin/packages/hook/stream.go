@@ -3,11 +3,12 @@ package hook
 import (
 	"bytes"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 )
 
 // Line is a masked line of a hook's output.
@@ -88,7 +89,7 @@ func maskLines(lines []Line, name string, scrub func(string) string, early bool)
 	}
 	text := scrub(all.String())
 	if early {
-		text = hideTokens(text)
+		text = mask.GeneratedWords(text) // a hook may print a new password long before it writes the Secret
 	}
 	for i := range lines {
 		if lines[i].Stream == name {
@@ -96,19 +97,6 @@ func maskLines(lines []Line, name string, scrub func(string) string, early bool)
 			lines[i].Early = early
 		}
 	}
-}
-
-var longWord = regexp.MustCompile(`[A-Za-z0-9+]{12,}`)
-
-// hideTokens hides words that look generated. A running hook may print a new password long
-// before it writes the Secret.
-func hideTokens(text string) string {
-	return longWord.ReplaceAllStringFunc(text, func(word string) string {
-		if strings.ContainsAny(word, "0123456789") && strings.ToLower(word) != strings.ToUpper(word) {
-			return "<hidden>"
-		}
-		return word
-	})
 }
 
 // lineWriter splits one output of a program into lines.

@@ -30,28 +30,28 @@ type Run struct {
 
 // Record returns the run without its secrets.
 func (r Run) Record() report.RecordedRun {
-	scrub := mask.Default().Scrubber(r.Result.Secrets...)
-	masker := func(values map[string]any) map[string]any { return mask.MapTexts(r.Schemas.Mask(values), scrub) }
+	m := mask.Default().With(r.Result.Secrets...)
+	hideValues := func(values map[string]any) map[string]any { return mask.ScrubValue(m, r.Schemas.Mask(values)) }
 	result := report.RunResult{ExitCode: exitCode(r.Err), Stdout: r.tail(r.Result.Stdout), Stderr: r.tail(r.Result.Stderr)}
 	var failed *hook.Error
 	if errors.As(r.Err, &failed) {
-		result.Error = scrub(failed.Err.Error())
+		result.Error = m.Scrub(failed.Err.Error())
 	} else if r.Err != nil {
-		result.Error = scrub(r.Err.Error())
+		result.Error = m.Scrub(r.Err.Error())
 	}
 	if after, err := r.Result.Patch.Apply(r.Request.Values); err == nil && !r.Result.Patch.Empty() { // r.Err has the error
-		result.Values = report.ValueChanges(r.Request.Values, after, masker)
+		result.Values = report.ValueChanges(r.Request.Values, after, hideValues)
 	}
 	for _, o := range r.Result.Operations {
-		result.Operations = append(result.Operations, mask.MapTexts(operation(o), scrub))
+		result.Operations = append(result.Operations, mask.ScrubValue(m, operation(o)))
 	}
 	return report.RecordedRun{
 		Hook: r.Request.Hook.ID, Binding: hook.Doing(r.Request.Triggers), Took: r.Result.Took.Round(time.Millisecond).String(),
-		Input: r.input(scrub, masker), Result: result,
+		Input: r.input(m, hideValues), Result: result,
 	}
 }
 
-func (r Run) input(scrub func(string) string, masker func(map[string]any) map[string]any) *report.RunInput {
+func (r Run) input(m mask.Masker, hideValues func(map[string]any) map[string]any) *report.RunInput {
 	s, in := &standIns{}, &report.RunInput{}
 	in.Contexts = r.Result.Contexts(mostInput, func(binding string, fields map[string]any, ofSecret bool) map[string]any {
 		masked := map[string]any{}
@@ -59,18 +59,18 @@ func (r Run) input(scrub func(string) string, masker func(map[string]any) map[st
 			masked["object"] = mask.Default().One(body)
 		}
 		if result, ok := fields["filterResult"]; ok && ofSecret {
-			masked["filterResult"] = hideAll(result)
+			masked["filterResult"] = mask.Scalars(result)
 		} else if ok {
 			masked["filterResult"] = result
 		}
-		out, _ := s.replace(fields, mask.MapTexts(masked, scrub), "snapshots."+binding+"[]", ofSecret).(map[string]any)
+		out, _ := s.replace(fields, mask.ScrubValue(m, masked), "snapshots."+binding+"[]", ofSecret).(map[string]any)
 		return out
 	})
 	if in.Contexts == nil {
 		return nil
 	}
-	in.Settings, _ = s.replace(r.Request.Settings, masker(r.Request.Settings), "settings", false).(map[string]any)
-	in.Values, _ = s.replace(r.Request.Values, masker(r.Request.Values), "values", false).(map[string]any)
+	in.Settings, _ = s.replace(r.Request.Settings, hideValues(r.Request.Settings), "settings", false).(map[string]any)
+	in.Values, _ = s.replace(r.Request.Values, hideValues(r.Request.Values), "values", false).(map[string]any)
 	slices.Sort(s.paths)
 	in.StandIns = slices.Compact(s.paths)
 	return in
@@ -82,7 +82,7 @@ func operation(o output.Operation) map[string]any {
 	switch {
 	case o.Object != nil:
 		fields["object"] = mask.Default().One(o.Object)
-	case output.IsSecret(o.Kind):
+	case mask.IsSecretKind(o.Kind):
 	case o.MergePatch != nil:
 		fields["mergePatch"] = o.MergePatch
 	case o.JSONPatch != nil:

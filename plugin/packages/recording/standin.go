@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
@@ -37,8 +38,8 @@ func (s *standIns) replace(original, masked any, path string, encoded bool) any 
 		return masked
 	}
 	s.paths = append(s.paths, path)
-	if text, _ := masked.(string); strings.Contains(text, "<hidden>") {
-		return strings.ReplaceAll(text, "<hidden>", standIn)
+	if text, _ := masked.(string); strings.Contains(text, mask.Hidden) {
+		return strings.ReplaceAll(text, mask.Hidden, standIn)
 	}
 	return ofType(original, encoded)
 }
@@ -61,25 +62,4 @@ func ofType(secret any, encoded bool) any {
 		return nil
 	}
 	return int64(1)
-}
-
-// hideAll masks every scalar of a value.
-func hideAll(value any) any {
-	switch v := value.(type) {
-	case map[string]any:
-		out := make(map[string]any, len(v))
-		for key, item := range v {
-			out[key] = hideAll(item)
-		}
-		return out
-	case []any:
-		out := make([]any, len(v))
-		for i, item := range v {
-			out[i] = hideAll(item)
-		}
-		return out
-	case nil:
-		return nil
-	}
-	return "<value not shown>"
 }

@@ -85,19 +85,8 @@ func (p *Prepared) compute(ctx context.Context, in Inputs) error {
 	if in.Complete {
 		p.Values = p.Sources.Complete(p.Values)
 	}
-	p.Secrets = p.secrets()
+	p.Secrets = append(p.Sources.Schemas.Secrets(p.Settings), p.Sources.Schemas.Secrets(p.Values)...)
 	return nil
-}
-
-func (p *Prepared) secrets() []any {
-	var all []any
-	if s := p.Sources.Schemas.Settings; s != nil {
-		all = append(all, s.Secrets(p.Settings)...)
-	}
-	if s := p.Sources.Schemas.Values; s != nil {
-		all = append(all, s.Secrets(p.Values)...)
-	}
-	return all
 }
 
 // Render renders the prepared package. It sets Settings, Values and Secrets of the request. It

@@ -103,13 +103,3 @@ func (r Registry) secrets() []any {
 	}
 	return secrets
 }
-
-// withoutConfig removes the encoded configuration from a text. Scrubbing wouldn't find a
-// password inside it.
-func (r Registry) withoutConfig(text string) string {
-	config, err := r.dockerConfig()
-	if err != nil || config == "" {
-		return text
-	}
-	return strings.ReplaceAll(text, config, "<hidden>")
-}

@@ -20,6 +20,8 @@ type Result struct {
 	Endpoints []Endpoint
 	Warnings  []object.Warning
 	Lookups   []chart.Lookup // lookups of the templates
+	// Secrets are the values that the templates have read from Secrets.
+	Secrets []string
 }
 
 func newResult(rendered *chart.Result, labels map[string]string) (*Result, error) {

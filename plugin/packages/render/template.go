@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
@@ -79,15 +78,21 @@ func (t *Template) chart(i Instance) (*chart.Chart, error) {
 // If objects are outside the space of the instance, Render returns both the result and an
 // error. That result is for lint only, and must never be applied.
 func (t *Template) Render(ctx context.Context, r Request) (*Result, error) {
+	var answers chart.Answers
+	if r.Lookup != nil {
+		r.Lookup = answers.Record(r.Lookup)
+	}
 	result, err := t.render(ctx, r)
 	if err == nil {
+		result.Secrets = answers.Secrets(result.All())
 		err = result.resize(r.Sizes)
 	}
 	if err == nil {
 		err = r.space().Check(result.All())
 	}
 	if err != nil {
-		return result, fmt.Errorf("render package %s: %w", t.name, scrubbed(err, r))
+		masker := mask.Default().With(append(answers.Objects(), mask.AsSecret(r.Registry.secrets(), r.Secrets))...)
+		return result, fmt.Errorf("render package %s: %w", t.name, scrubbed(err, masker))
 	}
 	return result, nil
 }
@@ -129,8 +134,7 @@ func (t *Template) render(ctx context.Context, r Request) (*Result, error) {
 
 // scrubbed removes secrets from the text of an error. It drops the original error if that
 // contains secrets.
-func scrubbed(err error, r Request) error {
-	secret := secretBody(append(r.Registry.secrets(), r.Secrets...))
+func scrubbed(err error, masker mask.Masker) error {
 	var template *chart.TemplateError
 	var output *chart.OutputError
 	switch {
@@ -139,37 +143,8 @@ func scrubbed(err error, r Request) error {
 	case errors.As(err, &template):
 		return &chart.TemplateError{
 			File: template.File, Line: template.Line, Column: template.Column,
-			Text: mask.Scrub(r.Registry.withoutConfig(template.Text), secret), Callers: template.Callers,
+			Text: masker.Scrub(template.Text), Callers: template.Callers,
 		}
 	}
-	text := mask.Scrub(r.Registry.withoutConfig(err.Error()), secret)
-	if text == err.Error() {
-		return err
-	}
-	return errors.New(text)
-}
-
-// secretBody wraps values in a Secret, because mask.Scrub takes Secrets.
-func secretBody(values []any) map[string]any {
-	data := map[string]any{}
-	var add func(any)
-	add = func(value any) {
-		switch v := value.(type) {
-		case map[string]any:
-			for _, item := range v {
-				add(item)
-			}
-		case []any:
-			for _, item := range v {
-				add(item)
-			}
-		case nil, bool:
-		default:
-			if text := strings.TrimSpace(fmt.Sprint(v)); text != "" {
-				data[fmt.Sprint(len(data))] = text
-			}
-		}
-	}
-	add(values)
-	return map[string]any{"apiVersion": "v1", "kind": "Secret", "metadata": map[string]any{"name": "x"}, "stringData": data}
+	return masker.ScrubError(err)
 }

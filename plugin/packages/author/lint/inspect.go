@@ -14,7 +14,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
@@ -159,14 +158,7 @@ func (i *inspector) linksOut(files fs.FS, err error) {
 
 // secretsOf stores the user's settings that the schemas mark as secret.
 func (i *inspector) secretsOf(p *render.Prepared) {
-	for _, s := range []*schema.Schema{p.Sources.Schemas.Settings, p.Sources.Schemas.Values} {
-		if s == nil {
-			continue
-		}
-		for _, value := range s.Secrets(p.Settings) {
-			i.secrets = append(i.secrets, output.SecretOf(value))
-		}
-	}
+	i.secrets = append(i.secrets, mask.AsSecret(p.Sources.Schemas.Secrets(p.Settings)))
 }
 
 // failed converts an error to findings, one for each position that the error names.

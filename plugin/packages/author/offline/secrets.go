@@ -2,7 +2,6 @@ package offline
 
 import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
 )
 
 // Secrets lists the secret content of the current objects and of recorded snapshots, as bodies
@@ -18,13 +17,13 @@ func (c *Cluster) Secrets() []map[string]any {
 	for id, bindings := range c.recorded {
 		for name, taken := range bindings {
 			k, err := c.binding(id, name)
-			ofSecrets := err != nil || output.IsSecret(k.Kind)
+			ofSecrets := err != nil || mask.IsSecretKind(k.Kind)
 			for _, e := range taken {
 				if e.Object != nil && masker.Masked(e.Object) {
 					bodies = append(bodies, e.Object)
 				}
 				if ofSecrets && e.Filtered {
-					bodies = append(bodies, output.SecretOf(e.Result))
+					bodies = append(bodies, mask.AsSecret(e.Result))
 				}
 			}
 		}

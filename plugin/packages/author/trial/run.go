@@ -155,7 +155,7 @@ func (t *Hooks) changes(steps []offline.Step, secrets []map[string]any) []report
 		if s.Before == nil || s.After == nil || !object.Equal(s.Before, s.After) {
 			before, after := t.Masker.Pair(s.Before, s.After)
 			c.Before, c.After = mask.Change(before, after, func(body map[string]any) map[string]any {
-				return t.Masker.ScrubBody(body, secrets...)
+				return mask.ScrubValue(t.Masker.With(secrets...), body)
 			})
 		}
 		changes = append(changes, c)
@@ -193,7 +193,7 @@ func (t *Hooks) notes(all []string, secrets []map[string]any) []string {
 // secrets lists the content that reports must not contain: data of Secrets, and settings and
 // values that the schemas mark as secret.
 func (t *Hooks) secrets() []map[string]any {
-	return append(t.Cluster.Secrets(), output.SecretOf(append(t.marked(t.Values), t.marked(t.Settings)...)))
+	return append(t.Cluster.Secrets(), mask.AsSecret(t.marked(t.Values), t.marked(t.Settings)))
 }
 
 // marked returns the secrets among values, except for examples.
@@ -208,5 +208,5 @@ func (t *Hooks) shown(values map[string]any, secrets []map[string]any) map[strin
 	if !t.Masker.Show {
 		values = t.Schemas.Mask(values)
 	}
-	return t.Masker.ScrubBody(values, secrets...)
+	return mask.ScrubValue(t.Masker.With(secrets...), values)
 }

@@ -281,8 +281,8 @@ echo '{"operation":"Create","object":{"apiVersion":"v1","kind":"ConfigMap","meta
 		h.Settings, h.Schemas, h.Guessed = map[string]any{"password": "correct-horse"}, marked(t), guessed
 		all := runs(t, h, Reconciliation(set))
 		require.False(t, all.Failed(), all.Runs)
-		assert.Equal(t, schema.Masked, all.Values["password"])
-		assert.Equal(t, schema.Masked, all.Values["token"])
+		assert.Equal(t, mask.Value, all.Values["password"])
+		assert.Equal(t, mask.Value, all.Values["token"])
 		data, err := object.EncodeJSON(toJSON(t, all))
 		require.NoError(t, err)
 		assert.NotContains(t, string(data), "made-by-hook")

@@ -3,15 +3,14 @@ package schema
 import (
 	"maps"
 	"slices"
-)
 
-// Masked replaces secrets in masked values.
-const Masked = "<value not shown>"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+)
 
 // Mask returns a copy of the values with all secrets masked. A field marked as secret is masked
 // together with everything below it.
 func (s *Schema) Mask(values map[string]any) map[string]any {
-	masked, _ := s.root.mask(values).(map[string]any)
+	masked, _ := s.root.hide(values).(map[string]any)
 	return masked
 }
 
@@ -21,18 +20,18 @@ func (s *Schema) Secrets(values map[string]any) []any {
 	return s.root.secrets(values, nil)
 }
 
-// mask recurses along the value, which is finite, and not along the schema, which may be
+// hide recurses along the value, which is finite, and not along the schema, which may be
 // recursive.
-func (n *node) mask(value any) any {
+func (n *node) hide(value any) any {
 	if value == nil {
 		return nil
 	}
 	if n.secret {
-		return Masked
+		return mask.Value
 	}
 	for _, b := range n.branches {
-		if value = b.node.mask(value); value == Masked {
-			return Masked
+		if value = b.node.hide(value); value == mask.Value {
+			return mask.Value
 		}
 	}
 	switch v := value.(type) {
@@ -40,7 +39,7 @@ func (n *node) mask(value any) any {
 		out := make(map[string]any, len(v))
 		for key, item := range v {
 			for _, p := range n.of(key) {
-				item = p.mask(item)
+				item = p.hide(item)
 			}
 			out[key] = item
 		}
@@ -49,7 +48,7 @@ func (n *node) mask(value any) any {
 		out := make([]any, len(v))
 		for i, item := range v {
 			if p := n.ofItem(i); p != nil {
-				item = p.mask(item)
+				item = p.hide(item)
 			}
 			out[i] = item
 		}
@@ -58,7 +57,7 @@ func (n *node) mask(value any) any {
 	return value
 }
 
-// secrets collects the values that mask replaces.
+// secrets collects the values that hide replaces.
 func (n *node) secrets(value any, found []any) []any {
 	if value == nil {
 		return found

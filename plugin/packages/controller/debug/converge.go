@@ -4,8 +4,6 @@ import (
 	"context"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/schedule"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
@@ -39,25 +37,8 @@ func (s server) converge(_ context.Context, q question) (any, error) {
 
 func (s server) global(ctx context.Context, q question) (any, error) {
 	values, err := s.Platform(ctx)
-	values = object.Object{Body: values}.DeepCopy().Body
 	if !q.show {
-		maskByName(values)
+		values = mask.ByName(values) // the platform's values have no schema
 	}
 	return report.Global{Values: values}, err
-}
-
-// maskByName masks the values whose keys sound secret. The platform's values have no schema.
-func maskByName(value any) {
-	switch v := value.(type) {
-	case map[string]any:
-		for key, item := range v {
-			if maskByName(item); mask.SoundsSecret(key) {
-				v[key] = schema.Masked
-			}
-		}
-	case []any:
-		for _, item := range v {
-			maskByName(item)
-		}
-	}
 }

@@ -27,7 +27,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/queue"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/schedule"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/live"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -67,17 +66,18 @@ func (shop) Snapshots(string) map[string]map[string]live.State {
 	}
 }
 
-func (s shop) Render(context.Context, string) ([]object.Object, error) {
-	return []object.Object{
+func (s shop) Render(context.Context, string) (*render.Result, error) {
+	return &render.Result{Secrets: []string{"looked-up-9"}, Objects: []object.Object{
 		{Body: map[string]any{"apiVersion": "v1", "kind": "Secret", "metadata": map[string]any{"name": "s"}, "stringData": map[string]any{"p": "other-secret"}}},
 		{Body: map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": "c"}, "data": map[string]any{"dsn": "db://" + secret}}},
-	}, s.renderErr
+		{Body: map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": "d"}, "data": map[string]any{"copy": "looked-up-9"}}},
+	}}, s.renderErr
 }
 
 func (s shop) Diff(_ context.Context, _ string, w Wanted) (Comparison, error) {
 	c := Comparison{
 		Plan:    &plan.Plan{Notes: []string{"version " + w.Version, "a note with " + secret}, Disorder: errors.New("no order, because of other-secret")},
-		Secrets: []map[string]any{output.SecretOf(w.Settings), output.SecretOf("other-secret")},
+		Secrets: []map[string]any{mask.AsSecret(w.Settings), mask.AsSecret("other-secret")},
 	}
 	return c, s.renderErr
 }
@@ -103,7 +103,7 @@ func (shop) Hide(string) Hide {
 			}
 			return copied
 		},
-		Secrets: []map[string]any{output.SecretOf([]any{secret})},
+		Secrets: []map[string]any{mask.AsSecret([]any{secret})},
 	}
 }
 
@@ -192,7 +192,7 @@ func TestAllQueriesReturnMaskedResults(t *testing.T) {
 	} {
 		for _, format := range []string{"json", "yaml"} {
 			answer := get(t, path, format, "")
-			for _, hidden := range []string{secret, "aHVudGVyMi1odW50ZXIy", "other-secret", "something of the Secret"} {
+			for _, hidden := range []string{secret, "aHVudGVyMi1odW50ZXIy", "other-secret", "looked-up-9", "something of the Secret"} {
 				assert.NotContains(t, answer, hidden, path)
 			}
 		}
@@ -233,7 +233,7 @@ func TestResponsesMatchDeckhouseFormat(t *testing.T) {
   demo.shop/main:
     length: 0
     tasks: []
-`, strings.ReplaceAll(get(t, "queues/dump?name=demo.shop", "yaml", ""), mask.Scrub(secret, output.SecretOf([]any{secret})), "<value not shown>"))
+`, strings.ReplaceAll(get(t, "queues/dump?name=demo.shop", "yaml", ""), mask.Scrub(secret, mask.AsSecret([]any{secret})), "<value not shown>"))
 	assert.JSONEq(t, `{"requirements":{"demo.shop":{"kind":"forbid","reason":"DependencyNotEnabled","message":"dependency 'ingress' not enabled"}}}`,
 		get(t, "requirements/dump", "json", ""))
 }

@@ -85,7 +85,7 @@ func (g Guard) Render(stream string) (string, error) {
 			return "", fmt.Errorf("the controller's response is hidden because its objects can't be parsed: %w", err)
 		}
 		for _, o := range set.Objects {
-			text, err := yamlio.Encode(m.body(m.masker.One(o.Body)))
+			text, err := yamlio.Encode(m.masker.Object(o.Body))
 			if err != nil {
 				return "", fmt.Errorf("print %s: %w", o.Ref(), err)
 			}

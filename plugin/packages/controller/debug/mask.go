@@ -7,25 +7,23 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/queue"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/live"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
-// mask hides the secrets of one application.
+// masking hides the secrets of one application in the parts of an answer.
 type masking struct {
 	masker mask.Masker
-	hide   Hide
-	scrub  func(text string) string
+	// schemas masks settings and values. It may be nil.
+	schemas func(values map[string]any) map[string]any
 }
 
 func newMask(show bool, hide Hide) masking {
 	m := mask.Default()
 	m.Show = show
-	return masking{masker: m, hide: hide, scrub: m.Scrubber(hide.Secrets...)}
+	return masking{masker: m.With(hide.Secrets...), schemas: hide.Values}
 }
 
 // maskOf returns the mask of an application. show turns off masking.
@@ -37,18 +35,18 @@ func maskOf(p Provider, name string, show bool) masking {
 }
 
 // with adds secrets to the mask.
-func (m masking) with(secrets []map[string]any) masking {
-	m.hide.Secrets = slices.Concat(m.hide.Secrets, secrets)
-	return newMask(m.masker.Show, m.hide)
+func (m masking) with(secrets ...map[string]any) masking {
+	m.masker = m.masker.With(secrets...)
+	return m
 }
 
-func (m masking) text(s string) string { return m.scrub(s) }
+func (m masking) text(s string) string { return m.masker.Scrub(s) }
 
-func (m masking) body(b map[string]any) map[string]any { return mask.MapTexts(b, m.scrub) }
+func (m masking) body(b map[string]any) map[string]any { return mask.ScrubValue(m.masker, b) }
 
 func (m masking) values(v map[string]any) map[string]any {
-	if !m.masker.Show && m.hide.Values != nil && v != nil {
-		v = m.hide.Values(v)
+	if !m.masker.Show && m.schemas != nil && v != nil {
+		v = m.schemas(v)
 	}
 	return m.body(v)
 }
@@ -82,7 +80,7 @@ func (m masking) instance(i report.Instance) report.Instance {
 	if !m.masker.Show {
 		for _, field := range []*string{&i.Repository.DockerConfig, &i.Repository.Login, &i.Repository.Password} {
 			if *field != "" {
-				*field = schema.Masked
+				*field = mask.Value
 			}
 		}
 	}
@@ -98,7 +96,6 @@ func (m masking) report(p *plan.Plan, full bool) (any, error) {
 	if m.masker.Show {
 		return reportOf(p, m.masker, full), nil
 	}
-	p.Hide(func(text string) bool { return m.text(text) != text })
 	data, err := json.Marshal(reportOf(p, m.masker, full))
 	if err != nil {
 		return nil, fmt.Errorf("encode the plan: %w", err)
@@ -117,7 +114,7 @@ func reportOf(p *plan.Plan, m mask.Masker, full bool) *plan.Report {
 func (m masking) objects(all []object.Object) []object.Object {
 	shown := make([]object.Object, len(all))
 	for i, o := range all {
-		shown[i] = object.Object{Body: m.body(m.masker.One(o.Body)), Origin: o.Origin}
+		shown[i] = object.Object{Body: m.masker.Object(o.Body), Origin: o.Origin}
 	}
 	return shown
 }
@@ -142,43 +139,35 @@ func (m masking) snapshot(s live.State) live.State {
 	entries := make([]live.Shown, len(s.Snapshot))
 	for i, e := range s.Snapshot {
 		if e.Object != nil {
-			e.Object = m.body(m.masker.One(e.Object))
+			e.Object = m.masker.Object(e.Object)
 		}
-		e.FilterResult = m.filtered(e.FilterResult, output.IsSecret(s.Kind))
+		if mask.IsSecretKind(s.Kind) && !m.masker.Show { // the result no longer shows which parts are secret
+			e.FilterResult = mask.Scalars(e.FilterResult)
+		}
+		e.FilterResult = m.filtered(e.FilterResult)
 		entries[i] = e
 	}
 	s.Snapshot = entries
 	return s
 }
 
-// filtered masks the result of a hook's filter. A result taken from a Secret no longer
-// shows which parts are secret, so all its values are masked and only its structure stays.
-func (m masking) filtered(value any, secret bool) any {
+// filtered masks the result of a hook's filter. A filter may turn values into keys.
+func (m masking) filtered(value any) any {
 	switch v := value.(type) {
 	case map[string]any:
 		copied := make(map[string]any, len(v))
 		for key, inner := range v {
-			copied[m.text(key)] = m.filtered(inner, secret)
+			copied[m.text(key)] = m.filtered(inner)
 		}
 		return copied
 	case []any:
 		copied := make([]any, len(v))
 		for i, inner := range v {
-			copied[i] = m.filtered(inner, secret)
+			copied[i] = m.filtered(inner)
 		}
 		return copied
-	case nil:
-		return nil
-	case string:
-		if secret && !m.masker.Show {
-			return schema.Masked
-		}
-		return m.text(v)
 	}
-	if secret && !m.masker.Show {
-		return schema.Masked
-	}
-	return value
+	return mask.ScrubValue(m.masker, value)
 }
 
 func (m masking) queue(d queue.QueueDump) queue.QueueDump {

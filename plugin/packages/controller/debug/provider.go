@@ -5,11 +5,11 @@ import (
 	"encoding/json"
 	"errors"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/journal"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/queue"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/schedule"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/live"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
@@ -30,7 +30,7 @@ type Provider interface {
 	Snapshots(name string) map[string]map[string]live.State
 	// Render renders its templates with the current values. It returns ErrNotLoaded,
 	// render.ErrNoChart or an error of the templates.
-	Render(ctx context.Context, name string) ([]object.Object, error)
+	Render(ctx context.Context, name string) (*render.Result, error)
 	// Diff compares the rendered objects with the cluster. It returns ErrNotLoaded,
 	// render.ErrNoChart, or an error of the settings, bundle or templates. Even with an
 	// error, the Comparison may hold Secrets.
@@ -72,6 +72,6 @@ type Hide struct {
 	// nothing is masked, as for a package without schemas.
 	Values func(values map[string]any) map[string]any
 	// Secrets hold values that must not appear in any text, such as those that the schemas
-	// mark. They have the form of a Secret's data (output.SecretOf).
+	// mark. They have the form of a Secret's data (mask.AsSecret).
 	Secrets []map[string]any
 }

@@ -12,6 +12,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/schedule"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
@@ -148,7 +149,7 @@ func (s server) render(ctx context.Context, q question) (any, error) {
 	ctx, cancel := context.WithTimeout(ctx, renderTime)
 	defer cancel()
 	m := maskOf(s, q.name, q.show)
-	objects, err := s.Render(ctx, q.name)
+	result, err := s.Render(ctx, q.name)
 	switch {
 	case errors.Is(err, render.ErrNoChart):
 		return nil, &statusError{http.StatusBadRequest, "package has no Helm chart"}
@@ -157,7 +158,7 @@ func (s server) render(ctx context.Context, q question) (any, error) {
 	case err != nil:
 		return nil, &statusError{http.StatusInternalServerError, m.text("render failed: " + err.Error())}
 	}
-	text, err := render.Stream(m.objects(objects))
+	text, err := render.Stream(m.with(mask.AsSecret(result.Secrets)).objects(result.All()))
 	return yamlText(text), err
 }
 
@@ -181,7 +182,7 @@ func (s server) diff(ctx context.Context, q question) (any, error) {
 	defer cancel()
 	m := maskOf(s, q.name, q.show)
 	c, err := s.Diff(ctx, q.name, wanted)
-	m = m.with(c.Secrets)
+	m = m.with(c.Secrets...)
 	switch {
 	case errors.Is(err, render.ErrNoChart):
 		return nil, &statusError{http.StatusBadRequest, "package has no Helm chart"}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
@@ -121,20 +122,17 @@ func (i *Instance) Judge(ctx context.Context, given map[string]any, change value
 // check runs every check program of the package. It scrubs their output of secrets in the
 // given settings, which the instance doesn't know yet.
 func (i *Instance) check(ctx context.Context, settings map[string]any) (warnings []string, err error) {
-	secrets := i.shared.Schemas.Secrets(settings)
+	masker := mask.Default().With(mask.AsSecret(i.shared.Schemas.Secrets(settings)))
 	for _, c := range i.set.Checks {
 		verdict, err := i.runner.CheckSettings(ctx, c, settings)
 		if err != nil {
-			if text := scrub(err.Error(), secrets); text != err.Error() {
-				return nil, errors.New(text)
-			}
-			return nil, err
+			return nil, masker.ScrubError(err)
 		}
 		if !verdict.Valid {
-			return nil, &RefusedError{File: c.File, Message: scrub(verdict.Message, secrets)}
+			return nil, &RefusedError{File: c.File, Message: masker.Scrub(verdict.Message)}
 		}
 		for _, w := range verdict.Warnings {
-			warnings = append(warnings, fmt.Sprintf("settings: %s: %s", c.File, scrub(w, secrets)))
+			warnings = append(warnings, fmt.Sprintf("settings: %s: %s", c.File, masker.Scrub(w)))
 		}
 	}
 	return warnings, nil

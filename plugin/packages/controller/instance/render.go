@@ -7,7 +7,6 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render/values"
 )
@@ -46,18 +45,7 @@ func (i *Instance) Secrets() []any {
 }
 
 // Scrub masks secret settings and values in a text.
-func (i *Instance) Scrub(text string) string { return scrub(text, i.Secrets()) }
-
-func scrub(text string, secrets []any) string {
-	if len(secrets) == 0 {
-		return text
-	}
-	bodies := make([]map[string]any, len(secrets))
-	for n, s := range secrets {
-		bodies[n] = output.SecretOf(s)
-	}
-	return mask.Scrub(text, bodies...)
-}
+func (i *Instance) Scrub(text string) string { return mask.Scrub(text, mask.AsSecret(i.Secrets())) }
 
 // Masked returns a copy of settings or values with secrets masked.
 func (i *Instance) Masked(of map[string]any) map[string]any { return i.shared.Schemas.Mask(of) }

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/instance"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -52,7 +52,10 @@ func (r *Runtime) Diff(ctx context.Context, name string, w debug.Wanted) (debug.
 func compared(seen *instance.Preview, p *plan.Plan) debug.Comparison {
 	c := debug.Comparison{Plan: p}
 	if seen != nil {
-		c.Secrets = append(c.Secrets, output.SecretOf(seen.Secrets))
+		c.Secrets = append(c.Secrets, mask.AsSecret(seen.Secrets))
+	}
+	if p != nil {
+		c.Secrets = append(c.Secrets, mask.AsSecret(seen.Result.Secrets))
 	}
 	return c
 }

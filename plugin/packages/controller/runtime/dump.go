@@ -9,14 +9,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/journal"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/queue"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/schedule"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/live"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
@@ -147,16 +147,12 @@ func (r *Runtime) Snapshots(name string) map[string]map[string]live.State {
 }
 
 // Render renders the templates of an application with its current values.
-func (r *Runtime) Render(ctx context.Context, name string) ([]object.Object, error) {
+func (r *Runtime) Render(ctx context.Context, name string) (*render.Result, error) {
 	v, ok := r.find(name)
 	if !ok || v.loaded == nil {
 		return nil, debug.ErrNotLoaded
 	}
-	result, err := r.rendered(ctx, v)
-	if err != nil {
-		return nil, err
-	}
-	return result.All(), nil
+	return r.rendered(ctx, v)
 }
 
 // Hide returns the secrets to mask for an application.
@@ -165,17 +161,13 @@ func (r *Runtime) Hide(name string) debug.Hide {
 	if !ok {
 		return debug.Hide{}
 	}
-	hide := debug.Hide{}
-	for _, secret := range []string{v.desired.Registry.Password, v.desired.Registry.DockerCfg} {
-		if secret != "" {
-			hide.Secrets = append(hide.Secrets, output.SecretOf(secret))
-		}
-	}
+	return v.hide()
+}
+
+func (v view) hide() debug.Hide {
+	hide := debug.Hide{Secrets: []map[string]any{mask.AsSecret(v.desired.Registry.Password, v.desired.Registry.DockerCfg)}}
 	if v.loaded != nil {
-		hide.Values = v.loaded.Masked
-		for _, secret := range v.loaded.Secrets() {
-			hide.Secrets = append(hide.Secrets, output.SecretOf(secret))
-		}
+		hide.Values, hide.Secrets = v.loaded.Masked, append(hide.Secrets, mask.AsSecret(v.loaded.Secrets()))
 	}
 	return hide
 }

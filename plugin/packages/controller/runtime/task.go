@@ -4,14 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/instance"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/queue"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
@@ -135,14 +133,5 @@ func (r *Runtime) scrubError(a *app, err error) string {
 
 // scrub removes secrets of the package and credentials of the repository from a text.
 func (r *Runtime) scrub(a *app, text string) string {
-	v := r.view(a)
-	if v.loaded != nil {
-		text = v.loaded.Scrub(text)
-	}
-	for _, secret := range []string{v.desired.Registry.Password, v.desired.Registry.DockerCfg} {
-		if strings.TrimSpace(secret) != "" {
-			text = mask.Scrub(text, output.SecretOf(secret))
-		}
-	}
-	return text
+	return mask.Scrub(text, r.view(a).hide().Secrets...)
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
 )
@@ -86,7 +87,7 @@ func (o Operation) patch(ctx context.Context, live map[string]any) (map[string]a
 	case JSONPatchVerb:
 		next, err = o.JSONPatch.Apply(live)
 	case JQPatchVerb:
-		if next, err = o.JQ.Apply(ctx, live); err != nil && isSecret(o) {
+		if next, err = o.JQ.Apply(ctx, live); err != nil && mask.IsSecretKind(o.Kind) {
 			err = errors.New("the filter fails on the object") // the message may quote the secret
 		}
 	}

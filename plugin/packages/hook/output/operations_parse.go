@@ -7,6 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/filter"
 )
@@ -248,7 +249,7 @@ func (r *reading) jq(value any, at string) *filter.Filter {
 	}
 	f, err := filter.Compile(text)
 	switch {
-	case err != nil && isSecret(r.o):
+	case err != nil && mask.IsSecretKind(r.o.Kind):
 		r.Found(at, "the filter can't be compiled")
 	case err != nil:
 		r.Found(at, "%v", err)

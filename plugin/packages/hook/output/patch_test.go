@@ -1,14 +1,12 @@
 package output
 
 import (
-	"encoding/json"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -295,12 +293,4 @@ func TestJoinProducesSameValues(t *testing.T) {
 			assertJoinKeepsMeaning(t, steps, base)
 		}
 	}
-}
-
-func TestSecretOf(t *testing.T) {
-	body := SecretOf(map[string]any{"a": []any{"x", json.Number("1"), map[string]any{"b": "y"}}})
-	assert.True(t, mask.Default().Masked(body))
-	assert.Len(t, body["stringData"], 2)
-	assert.True(t, IsSecret("secrets"))
-	assert.False(t, IsSecret("SecretStore"))
 }

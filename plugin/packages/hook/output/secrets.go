@@ -3,7 +3,8 @@ package output
 import (
 	"regexp"
 	"strconv"
-	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 )
 
 // Bodies lists the objects in operations, so that mask.Scrub can remove their secrets from
@@ -14,8 +15,8 @@ func Bodies(operations []Operation) []map[string]any {
 		switch {
 		case o.Object != nil:
 			bodies = append(bodies, o.Object)
-		case isSecret(o):
-			bodies = append(bodies, SecretOf(carried(o)))
+		case mask.IsSecretKind(o.Kind):
+			bodies = append(bodies, mask.AsSecret(carried(o)))
 		}
 	}
 	return bodies
@@ -40,37 +41,4 @@ func carried(o Operation) any {
 		}
 	}
 	return all
-}
-
-// SecretOf returns a Secret with every string of a value.
-func SecretOf(value any) map[string]any {
-	data := map[string]any{}
-	texts(value, data)
-	return map[string]any{"apiVersion": "v1", "kind": "Secret", "stringData": data}
-}
-
-func texts(value any, into map[string]any) {
-	switch v := value.(type) {
-	case string:
-		into[strconv.Itoa(len(into))] = v
-	case []any:
-		for _, item := range v {
-			texts(item, into)
-		}
-	case map[string]any:
-		for _, item := range v {
-			texts(item, into)
-		}
-	}
-}
-
-func isSecret(o Operation) bool { return IsSecret(o.Kind) }
-
-// IsSecret reports whether a kind means Secret, in any spelling that hooks use.
-func IsSecret(kind string) bool {
-	switch strings.ToLower(kind) {
-	case "secret", "secrets":
-		return true
-	}
-	return false
 }

@@ -9,10 +9,10 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/admission"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
 )
 
 // secrets returns the values that must be masked in texts about an application: its Secrets, and
@@ -58,7 +58,7 @@ func (a *Applications) secretSettings(ctx context.Context, app *api.Application)
 			continue
 		}
 		if settings, err := object.DecodeJSON(raw.Raw); err == nil { // invalid settings have no secret fields
-			all = append(all, output.SecretOf(schemas.Secrets(settings)))
+			all = append(all, mask.AsSecret(schemas.Secrets(settings)))
 		}
 	}
 	return all, nil

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
@@ -48,6 +49,6 @@ func globalOf(q question, data []byte) (*report.Global, error) {
 	if err != nil || q.show {
 		return out, err
 	}
-	out.Values = hideTexts(out.Values)
+	out.Values = mask.Texts(out.Values)
 	return clean(*out, &holdings{secrets: secretsIn(found)})
 }

@@ -2,13 +2,10 @@ package remote
 
 import (
 	"fmt"
-	"net/url"
 	"regexp"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
 )
 
 // withheld replaces a text whose secrets aren't known.
@@ -18,7 +15,7 @@ const withheld = "the message is hidden because it may contain secrets (use --sh
 // are secret, so all texts in values are hidden. Values whose keys look like secrets are also
 // removed from all other texts.
 func guardOf(secrets []map[string]any) debug.Guard {
-	return debug.Guard{Strict: true, Hide: debug.Hide{Values: hideTexts, Secrets: secrets}}
+	return debug.Guard{Strict: true, Hide: debug.Hide{Values: mask.Texts, Secrets: secrets}}
 }
 
 // hiddenError explains that an answer isn't shown because its secrets aren't known.
@@ -40,7 +37,7 @@ func secretsIn(answer any) []map[string]any {
 		case map[string]any:
 			for key, inner := range v {
 				if valuesKey.MatchString(key) {
-					found = soundSecret(inner, found)
+					found = append(found, mask.FindByName(inner)...)
 					continue
 				}
 				look(inner)
@@ -52,78 +49,5 @@ func secretsIn(answer any) []map[string]any {
 		}
 	}
 	look(answer)
-	all := make([]map[string]any, len(found))
-	for i, one := range found {
-		all[i] = output.SecretOf(one)
-	}
-	return all
-}
-
-func soundSecret(value any, found []any) []any {
-	switch v := value.(type) {
-	case map[string]any:
-		for key, inner := range v {
-			if mask.SoundsSecret(key) {
-				found = append(found, passwordOf(inner))
-				continue
-			}
-			found = soundSecret(inner, found)
-		}
-	case []any:
-		for _, inner := range v {
-			found = soundSecret(inner, found)
-		}
-	case string:
-		if password := passwordOf(v); password != v {
-			found = append(found, password)
-		}
-	}
-	return found
-}
-
-// passwordOf returns the password if the value is a URL with one, and otherwise the whole
-// value. The other parts of a URL occur in many harmless texts.
-func passwordOf(value any) any {
-	text, _ := value.(string)
-	where, err := url.Parse(text)
-	if err != nil || where.User == nil {
-		return value
-	}
-	if password, has := where.User.Password(); has {
-		return password
-	}
-	return value
-}
-
-// hideTexts returns a copy of values in which all texts are masked, and all values whose keys
-// look like secrets.
-func hideTexts(values map[string]any) map[string]any {
-	hidden, _ := hideText(values).(map[string]any)
-	return hidden
-}
-
-func hideText(value any) any {
-	switch v := value.(type) {
-	case map[string]any:
-		copied := make(map[string]any, len(v))
-		for key, inner := range v {
-			if _, text := inner.(string); !text && inner != nil && mask.SoundsSecret(key) {
-				inner = schema.Masked
-			}
-			copied[key] = hideText(inner)
-		}
-		return copied
-	case []any:
-		copied := make([]any, len(v))
-		for i, inner := range v {
-			copied[i] = hideText(inner)
-		}
-		return copied
-	case string:
-		if v == "" {
-			return v
-		}
-		return schema.Masked
-	}
-	return value
+	return []map[string]any{mask.AsSecret(found...)}
 }

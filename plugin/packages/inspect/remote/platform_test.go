@@ -23,6 +23,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/queue"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/schedule"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/live"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
@@ -179,9 +180,9 @@ func (ownController) Snapshots(string) map[string]map[string]live.State {
 	}
 }
 
-func (ownController) Render(context.Context, string) ([]object.Object, error) {
+func (ownController) Render(context.Context, string) (*render.Result, error) {
 	origin := func(file string) object.Origin { return object.Origin{File: "chart/store/templates/" + file} }
-	return []object.Object{
+	return &render.Result{Objects: []object.Object{
 		{Origin: origin("secret.yaml"), Body: map[string]any{
 			"apiVersion": "v1", "kind": "Secret", "metadata": map[string]any{"name": "d8a-shop-key"},
 			"stringData": map[string]any{"password": "hunter2-hunter2"},
@@ -190,7 +191,7 @@ func (ownController) Render(context.Context, string) ([]object.Object, error) {
 			"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": "d8a-shop-config"},
 			"data": map[string]any{"dsn": "db://shop:hunter2-hunter2@db"},
 		}},
-	}, nil
+	}}, nil
 }
 
 // This project's controller and Deckhouse return the same answers for the same data.

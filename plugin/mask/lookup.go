@@ -1,0 +1,40 @@
+package mask
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+// LookedUp returns the values of the Secrets among bodies that must be hidden wherever a chart has
+// put them. Pass them to [NewSecrets]. A Secret also holds users, ports and names of databases, which
+// occur all over a release. So it leaves out common words, parts of the visible names, and short
+// values that don't look like passwords. It skips Helm's releases, which contain whole charts.
+func LookedUp(bodies []map[string]any, visibleNames []string) (values []string) {
+	for _, body := range bodies {
+		if !holdsSecrets(body) || body["type"] == "helm.sh/release.v1" {
+			continue
+		}
+		data, _ := object.FoldStringData(body)["data"].(map[string]any)
+		for key, encoded := range data {
+			content, _ := maskedValue{path: object.Path{"data", key}, value: encoded}.bytes()
+			value := strings.TrimSpace(string(content))
+			if isPasswordLike(key, value) {
+				values = append(values, value)
+			}
+			values = append(values, piecesOf(value)...)
+		}
+	}
+	return sortedSet(slices.DeleteFunc(values, func(value string) bool {
+		return isCommon(value) && len(value) < longCommonText ||
+			slices.ContainsFunc(visibleNames, func(name string) bool { return strings.Contains(name, value) })
+	}))
+}
+
+// longCommonText is the length from which a text is a secret even if it only has common or short words.
+const longCommonText = 12
+
+func isPasswordLike(key, value string) bool {
+	return len(value) >= shortestPiece || len(value) >= shortestRun && (SoundsSecret(key) || hasLettersAndDigits(value))
+}

@@ -1,0 +1,58 @@
+package mask
+
+import (
+	"net/url"
+	"regexp"
+	"strings"
+)
+
+// secretName is the only list of names that suggest a secret value.
+var secretName = regexp.MustCompile(`(?i)pass|^pwd$|secret|token|credential|private|api[_-]?key|access[_-]?key|encryption[_-]?key|connection[_-]?string|dockercfg|auth|dsn`)
+
+// SoundsSecret reports whether the name of a variable or key suggests a secret value.
+func SoundsSecret(name string) bool { return secretName.MatchString(name) }
+
+// IsSecretAttribute reports whether an attribute of a Terraform resource holds a secret. path has
+// at least one step.
+func IsSecretAttribute(resourceType string, path []string) bool {
+	switch resourceType {
+	case "random_password":
+		return true
+	case "aws_ssm_parameter", "azurerm_key_vault_secret":
+		if path[0] == "value" {
+			return true
+		}
+	}
+	return SoundsSecret(strings.Join(path, "."))
+}
+
+// IsSecretKind reports whether a kind means Secret, in any spelling that kubectl accepts.
+func IsSecretKind(kind string) bool {
+	return strings.EqualFold(kind, "secret") || strings.EqualFold(kind, "secrets")
+}
+
+// ByName returns a copy of values without a schema, in which the values of secret names are hidden.
+func ByName(values map[string]any) map[string]any {
+	return rewrite(values, func(key string, value any) (any, bool) {
+		return Value, value != nil && SoundsSecret(key)
+	})
+}
+
+// FindByName returns the values of secret names, and the passwords of URLs. The other parts of a
+// URL with a password are left out, because they occur in many harmless texts.
+func FindByName(value any) (found []any) {
+	rewrite(value, func(key string, inner any) (any, bool) {
+		text, _ := inner.(string)
+		if address, err := url.Parse(text); err == nil {
+			if password, ok := address.User.Password(); ok {
+				found = append(found, password)
+				return nil, true
+			}
+		}
+		if SoundsSecret(key) {
+			found = append(found, inner)
+		}
+		return nil, SoundsSecret(key)
+	})
+	return found
+}

@@ -1,0 +1,90 @@
+package mask
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+)
+
+// Placeholders. Objects have numbered marks instead, see [Masker.Pair].
+const (
+	// Hidden replaces a secret inside a text.
+	Hidden = "<hidden>"
+	// Value replaces a whole value of settings.
+	Value = "<" + notShown + ">"
+)
+
+// AsSecret returns a Secret with all texts and numbers of the values. Pass it to [Masker.With] or
+// [Masker.Scrub].
+func AsSecret(values ...any) map[string]any {
+	data := map[string]any{}
+	for i, text := range leafTexts(values) {
+		data[strconv.Itoa(i)] = text
+	}
+	return map[string]any{"apiVersion": "v1", "kind": "Secret", "stringData": data}
+}
+
+// ScrubValue returns a copy of a JSON value in which the secrets of m are hidden in all strings
+// except keys.
+func ScrubValue[T any](m Masker, value T) T {
+	return rewrite(value, func(_ string, inner any) (any, bool) {
+		text, ok := inner.(string)
+		if m.Show {
+			return text, ok
+		}
+		return m.Secrets.hideIn(text), ok
+	})
+}
+
+// Object returns a copy of one object for reading. Places that a rule selects are marked. In all
+// other strings, only the secrets themselves are hidden.
+func (m Masker) Object(body map[string]any) map[string]any {
+	return ScrubValue(m, Masker{Rules: m.Rules, Show: m.Show}.One(body))
+}
+
+// Scalars returns a copy of a JSON value in which all scalars are hidden. Its structure stays.
+func Scalars(value any) any {
+	return rewrite(value, func(_ string, inner any) (any, bool) {
+		switch inner.(type) {
+		case map[string]any, []any, nil:
+			return nil, false
+		}
+		return Value, true
+	})
+}
+
+// Texts does the same as [ByName], and also hides all texts that aren't empty.
+func Texts(values map[string]any) map[string]any {
+	return rewrite(values, func(key string, value any) (any, bool) {
+		text, isText := value.(string)
+		return Value, text != "" || !isText && value != nil && SoundsSecret(key)
+	})
+}
+
+// rewrite copies a JSON value. It offers every value to replace, outer values first. The key of a
+// list item is empty.
+func rewrite[T any](value T, replace func(key string, value any) (any, bool)) T {
+	var visit func(key string, value any) any
+	visit = func(key string, value any) any {
+		if replacement, ok := replace(key, value); ok {
+			return replacement
+		}
+		switch v := value.(type) {
+		case map[string]any:
+			out := maps.Clone(v)
+			for key, item := range v {
+				out[key] = visit(key, item)
+			}
+			return out
+		case []any:
+			out := slices.Clone(v)
+			for i, item := range v {
+				out[i] = visit("", item)
+			}
+			return out
+		}
+		return value
+	}
+	out, _ := visit("", value).(T) // only fails for nil, which is the zero value
+	return out
+}
