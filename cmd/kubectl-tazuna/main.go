@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 )
 
 // version is set by the linker.
@@ -17,7 +18,8 @@ func main() {
 	if info, ok := debug.ReadBuildInfo(); ok && version == "dev" && strings.HasPrefix(info.Main.Version, "v") {
 		version = info.Main.Version // go install
 	}
-	code, message := command.Execute(command.SystemEnv(version, os.Exit), os.Args[1:])
+	env := cli.SystemEnv(version, os.Exit)
+	code, message := env.Execute(command.NewRoot(env), os.Args[1:])
 	if message != "" {
 		fmt.Fprintln(os.Stderr, "error: "+message)
 	}

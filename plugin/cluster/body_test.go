@@ -65,7 +65,7 @@ func TestEveryCharacterSurvivesYAML(t *testing.T) {
 
 func TestEncodeRefusesNonJSONValues(t *testing.T) {
 	_, err := object.EncodeJSON(map[string]any{"f": func() {}})
-	require.ErrorContains(t, err, "encode the object")
+	require.ErrorContains(t, err, "encode JSON")
 }
 
 func FuzzTextSurvivesYAML(f *testing.F) {

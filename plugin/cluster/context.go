@@ -8,13 +8,15 @@ import (
 
 	"k8s.io/apimachinery/pkg/version"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 )
 
 // ContextInfo describes the context that the kubeconfig and the flags select.
 type ContextInfo struct {
 	// Context, Cluster and User are names in the kubeconfig. They are empty in a Pod.
 	Context, Cluster, User string
-	// Server is the address of the API server.
+	// Server is the address of the API server, without a login.
 	Server string
 }
 
@@ -33,7 +35,7 @@ func (c *Client) Namespace() (namespace string, explicit bool) {
 
 // Context returns the selected context, including the effect of flags.
 func (c *Client) Context() ContextInfo {
-	info := ContextInfo{Server: c.base.String()}
+	info := ContextInfo{Server: mask.BareURL(c.base.String())}
 	raw, err := c.getter.ToRawKubeConfigLoader().RawConfig()
 	if err != nil {
 		return info

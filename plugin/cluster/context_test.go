@@ -43,6 +43,16 @@ func TestElsewhere(t *testing.T) {
 	}
 }
 
+func TestTheServerIsReportedWithoutItsLogin(t *testing.T) {
+	file, server := filepath.Join(t.TempDir(), "kubeconfig"), "https://ci:hunter22@one.example:6443"
+	require.NoError(t, os.WriteFile(file, []byte(twoContexts), 0o600))
+	flags := Flags()
+	flags.KubeConfig, flags.APIServer = &file, &server
+	c, err := Connect(Options{Getter: flags})
+	require.NoError(t, err)
+	assert.Equal(t, "https://one.example:6443", c.Context().Server)
+}
+
 func TestContextAndNamespace(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "kubeconfig")
 	require.NoError(t, os.WriteFile(file, []byte(twoContexts), 0o600))

@@ -5,9 +5,11 @@ import (
 	"fmt"
 
 	"github.com/spf13/cobra"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 )
 
-func newApply(env *Env) *cobra.Command {
+func newApply(env *cli.Env) *cobra.Command {
 	o := newWriteOptions("apply")
 	var planFile string
 	cmd := &cobra.Command{

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
@@ -18,7 +19,7 @@ type buildOptions struct {
 	showSecrets bool
 }
 
-func newBuild(env *Env) *cobra.Command {
+func newBuild(env *cli.Env) *cobra.Command {
 	o := &buildOptions{}
 	cmd := &cobra.Command{
 		Use:   "build [-f FILE|DIR|-] [-k DIR]",
@@ -40,12 +41,12 @@ looks up. With --offline, or without a context, charts see Helm's defaults.`,
 	return cmd
 }
 
-func (o *buildOptions) run(ctx context.Context, env *Env) error {
-	client, err := env.clusterForCharts(o.source.Offline)
+func (o *buildOptions) run(ctx context.Context, env *cli.Env) error {
+	client, err := clusterForCharts(env, o.source.Offline)
 	if err != nil {
 		return err
 	}
-	objects, err := env.host().Print(ctx, &o.source, client, o.showSecrets)
+	objects, err := env.Host().Print(ctx, &o.source, client, o.showSecrets)
 	if err != nil {
 		return err
 	}
@@ -64,18 +65,18 @@ func (o *buildOptions) run(ctx context.Context, env *Env) error {
 
 // clusterForCharts returns the client for the selected context. It returns nil if there
 // is no context or the command is offline.
-func (e *Env) clusterForCharts(offline bool) (*cluster.Client, error) {
+func clusterForCharts(env *cli.Env, offline bool) (*cluster.Client, error) {
 	if offline {
 		return nil, nil
 	}
-	loader := e.flags.ToRawKubeConfigLoader()
+	loader := env.Flags.ToRawKubeConfigLoader()
 	raw, err := loader.RawConfig()
 	if err != nil {
 		return nil, fmt.Errorf("read the kubeconfig: %w", err)
 	}
 	named := func(flag *string) bool { return flag != nil && *flag != "" }
-	if raw.CurrentContext == "" && !named(e.flags.Context) && !named(e.flags.APIServer) {
+	if raw.CurrentContext == "" && !named(env.Flags.Context) && !named(env.Flags.APIServer) {
 		return nil, nil
 	}
-	return e.connect()
+	return env.Connect()
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -17,7 +18,7 @@ type chartListOptions struct {
 	checkLatest bool
 }
 
-func newChart(env *Env) *cobra.Command {
+func newChart(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "chart",
 		Short: "Inspect the charts of a tazuna.yaml",
@@ -28,7 +29,7 @@ func newChart(env *Env) *cobra.Command {
 	return cmd
 }
 
-func newChartList(env *Env) *cobra.Command {
+func newChartList(env *cli.Env) *cobra.Command {
 	o := &chartListOptions{}
 	cmd := &cobra.Command{
 		Use:   "list [-f FILE]",
@@ -58,8 +59,8 @@ Exit codes: 0 even if a chart is outdated, 1 if a version could not be looked up
 	return cmd
 }
 
-func (o *chartListOptions) run(ctx context.Context, env *Env) error {
-	uses, builder, err := env.host().Charts(ctx, &o.source)
+func (o *chartListOptions) run(ctx context.Context, env *cli.Env) error {
+	uses, builder, err := env.Host().Charts(ctx, &o.source)
 	if err != nil {
 		return err
 	}
@@ -76,12 +77,12 @@ func (o *chartListOptions) run(ctx context.Context, env *Env) error {
 			items[i].Latest, items[i].Outdated = latest.Version, latest.Outdated
 			if latest.Err != nil {
 				items[i].Error = latest.Err.Error()
-				env.warn(items[i].Error)
+				env.Warn(items[i].Error)
 				failed++
 			}
 		}
 	}
-	if err := env.printResult(o.output, printers.NewChartList(items, o.checkLatest)); err != nil {
+	if err := printResult(env, o.output, printers.NewChartList(items, o.checkLatest)); err != nil {
 		return printers.IgnoreClosed(err)
 	}
 	if failed > 0 {

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
@@ -22,7 +23,7 @@ type checkOptions struct {
 	dryRun string
 }
 
-func newCheck(env *Env) *cobra.Command {
+func newCheck(env *cli.Env) *cobra.Command {
 	o := &checkOptions{}
 	cmd := &cobra.Command{
 		Use:   "check [-f FILE|DIR|-] [-k DIR]",
@@ -46,7 +47,7 @@ unchanged.`,
 	return cmd
 }
 
-func (o *checkOptions) run(ctx context.Context, env *Env) error {
+func (o *checkOptions) run(ctx context.Context, env *cli.Env) error {
 	if !slices.Contains([]string{"none", "client", "server"}, o.dryRun) {
 		return fmt.Errorf("--dry-run: wanted none, client or server, found %q", o.dryRun)
 	}
@@ -55,13 +56,13 @@ func (o *checkOptions) run(ctx context.Context, env *Env) error {
 			return err
 		}
 	}
-	manifests, err := env.host().Check(ctx, &o.source)
+	manifests, err := env.Host().Check(ctx, &o.source)
 	if err != nil {
 		return err
 	}
 	if o.dryRun != "none" {
 		options := run.PlanOptions{Policy: plan.ManifestPolicy(), DryRunCreates: o.dryRun == "server"}
-		if err := env.host().CheckObjects(ctx, &o.source, options); err != nil {
+		if err := env.Host().CheckObjects(ctx, &o.source, options); err != nil {
 			return err
 		}
 	}
@@ -74,7 +75,7 @@ func (o *checkOptions) run(ctx context.Context, env *Env) error {
 }
 
 // fixNames adds missing names to the manifests in the file and its included files.
-func (o *checkOptions) fixNames(env *Env) error {
+func (o *checkOptions) fixNames(env *cli.Env) error {
 	path := run.DefaultFile
 	switch {
 	case o.source.Kustomize != "" || len(o.source.Files) > 1:
@@ -100,7 +101,7 @@ func (o *checkOptions) fixNames(env *Env) error {
 			return fmt.Errorf("write the fixed file: %w", err)
 		}
 		for _, name := range f.Names {
-			env.note("%s: added the manifest name %s", f.Path, name)
+			env.Note("%s: added the manifest name %s", f.Path, name)
 		}
 		fmt.Fprintf(env.Out, "fixed: %s\n", f.Path)
 	}

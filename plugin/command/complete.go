@@ -12,6 +12,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 )
@@ -24,10 +25,10 @@ const completionTime = 2 * time.Second
 // tazuna.yaml. It only asks a cluster for namespaces and the names of records. If it
 // can't find values, it returns none, without an error. The command itself reports the
 // error when it runs.
-type completer struct{ env *Env }
+type completer struct{ env *cli.Env }
 
 // addCompletions adds completions for the flags of all commands.
-func addCompletions(root *cobra.Command, env *Env) {
+func addCompletions(root *cobra.Command, env *cli.Env) {
 	c := completer{env}
 	flags := map[string]cobra.CompletionFunc{
 		"context": c.contexts, "namespace": c.namespaces,
@@ -35,7 +36,7 @@ func addCompletions(root *cobra.Command, env *Env) {
 	}
 	for flag, words := range map[string][]cobra.Completion{
 		"color":    {"auto", "always", "never"},
-		"profile":  profileKinds,
+		"profile":  cli.ProfileKinds,
 		"pager":    {"auto", "never"},
 		"progress": {progressAuto, "table", "lines", "none"},
 		"validate": {"strict", "warn", "ignore"},
@@ -88,7 +89,7 @@ func (c completer) firstRecord(cmd *cobra.Command, args []string, _ string) ([]c
 }
 
 func (c completer) contexts(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {
-	raw, err := c.env.flags.ToRawKubeConfigLoader().RawConfig()
+	raw, err := c.env.Flags.ToRawKubeConfigLoader().RawConfig()
 	if err != nil {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
@@ -96,7 +97,7 @@ func (c completer) contexts(*cobra.Command, []string, string) ([]cobra.Completio
 }
 
 func (c completer) namespaces(cmd *cobra.Command, _ []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
-	client, err := c.env.connect()
+	client, err := c.env.Connect()
 	if err != nil {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
@@ -165,10 +166,10 @@ func (c completer) file(cmd *cobra.Command) *config.File {
 
 // records returns the names of all records in the cluster.
 func (c completer) records(ctx context.Context) []cobra.Completion {
-	client, err := c.env.connect()
+	client, err := c.env.Connect()
 	if err != nil {
 		return nil
 	}
-	names, _ := c.env.host().Store(client).Manifests(ctx) // empty after an error
+	names, _ := c.env.Host().Store(client).Manifests(ctx) // empty after an error
 	return names
 }

@@ -13,6 +13,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 )
 
 const completionFile = `
@@ -140,7 +142,7 @@ func TestCompletionForKubectl(t *testing.T) {
 	require.NoError(t, os.Symlink(program, filepath.Join(dir, pluginName)))
 	install := func(path string, args ...string) (string, error) {
 		var out bytes.Buffer
-		root := NewRoot(&Env{
+		root := NewRoot(&cli.Env{
 			Name: "kubectl tazuna", IOStreams: genericiooptions.IOStreams{In: strings.NewReader(""), Out: &out, ErrOut: io.Discard},
 			Getenv: func(string) string { return path },
 		})

@@ -9,6 +9,8 @@ import (
 	"runtime"
 
 	"github.com/spf13/cobra"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 )
 
 const (
@@ -20,7 +22,7 @@ const (
 )
 
 // addCompletionForKubectl adds the subcommand kubectl to cobra's command completion.
-func addCompletionForKubectl(root *cobra.Command, env *Env) {
+func addCompletionForKubectl(root *cobra.Command, env *cli.Env) {
 	root.InitDefaultCompletionCmd()
 	for _, cmd := range root.Commands() {
 		if cmd.Name() == "completion" {
@@ -31,7 +33,7 @@ func addCompletionForKubectl(root *cobra.Command, env *Env) {
 
 type completionOptions struct{ install, force bool }
 
-func newCompletionForKubectl(env *Env) *cobra.Command {
+func newCompletionForKubectl(env *cli.Env) *cobra.Command {
 	o := &completionOptions{}
 	cmd := &cobra.Command{
 		Use:   "kubectl",
@@ -57,7 +59,7 @@ For kubectl itself, see "kubectl completion --help".`,
 	return cmd
 }
 
-func (o *completionOptions) run(env *Env) error {
+func (o *completionOptions) run(env *cli.Env) error {
 	if runtime.GOOS == "windows" {
 		return errors.New("--install isn't supported on Windows, where kubectl can't run shell scripts")
 	}

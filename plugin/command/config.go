@@ -8,13 +8,14 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-func newConfig(env *Env) *cobra.Command {
+func newConfig(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "config",
 		Short: "Inspect the diff rules and their effects",
@@ -25,7 +26,7 @@ func newConfig(env *Env) *cobra.Command {
 	return cmd
 }
 
-func newConfigDefaults(env *Env) *cobra.Command {
+func newConfigDefaults(env *cli.Env) *cobra.Command {
 	return &cobra.Command{
 		Use:   "defaults",
 		Short: "Print the built-in rules as a kapp Config document",
@@ -44,7 +45,7 @@ type explainOptions struct {
 	show   bool
 }
 
-func newConfigExplain(env *Env) *cobra.Command {
+func newConfigExplain(env *cli.Env) *cobra.Command {
 	o := &explainOptions{plan: run.PlanOptions{Policy: plan.ManifestPolicy()}}
 	cmd := &cobra.Command{
 		Use:   "explain KIND/NAME [PATH]",
@@ -61,7 +62,7 @@ func newConfigExplain(env *Env) *cobra.Command {
 	return cmd
 }
 
-func (o *explainOptions) run(ctx context.Context, env *Env, args []string) error {
+func (o *explainOptions) run(ctx context.Context, env *cli.Env, args []string) error {
 	kind, name, ok := strings.Cut(args[0], "/")
 	if !ok || kind == "" || name == "" {
 		return fmt.Errorf("wanted KIND/NAME, found %q", args[0])
@@ -71,7 +72,7 @@ func (o *explainOptions) run(ctx context.Context, env *Env, args []string) error
 		path = args[1]
 	}
 	o.plan.Refresh, o.plan.Explain = true, true
-	planned, err := env.host().Plan(ctx, &o.source, o.plan)
+	planned, err := env.Host().Plan(ctx, &o.source, o.plan)
 	if err != nil {
 		return err
 	}
@@ -87,7 +88,7 @@ func (o *explainOptions) run(ctx context.Context, env *Env, args []string) error
 		return printers.IgnoreClosed(printers.Structured(env.Out, o.output, list))
 	}
 	opts := printers.DefaultOptions(env.Out)
-	if opts.Color, err = env.colors(env.Out); err != nil {
+	if opts.Color, err = env.Colors(env.Out); err != nil {
 		return err
 	}
 	return list.Print(opts)

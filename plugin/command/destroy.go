@@ -5,10 +5,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 )
 
-func newDestroy(env *Env) *cobra.Command {
+func newDestroy(env *cli.Env) *cobra.Command {
 	o := newWriteOptions("destroy")
 	var force, noHooks bool
 	cmd := &cobra.Command{
@@ -36,7 +37,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 refused.`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if force {
-				env.note("note: --force is the original tool's name for --yes")
+				env.Note("note: --force is the original tool's name for --yes")
 				o.run.Agreed = true
 			}
 			o.view.table = !cmd.Flags().Changed("summary") // the content of deleted objects isn't useful

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
@@ -26,7 +27,7 @@ type diffOptions struct {
 	flags func() map[string][]string
 }
 
-func newDiff(env *Env) *cobra.Command {
+func newDiff(env *cli.Env) *cobra.Command {
 	o := &diffOptions{}
 	cmd := &cobra.Command{
 		Use:   "diff [-f FILE|DIR|-] [-k DIR]",
@@ -47,7 +48,7 @@ Exit codes: 0 no difference, 1 differences, 2 an error.`,
 	return cmd
 }
 
-func newPlan(env *Env) *cobra.Command {
+func newPlan(env *cli.Env) *cobra.Command {
 	o := &diffOptions{}
 	cmd := &cobra.Command{
 		Use:   "plan [-f FILE|DIR|-] [-k DIR]",
@@ -83,19 +84,19 @@ func (o *diffOptions) addFlags(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&o.dryRun, "dry-run", "server", "Validation of new objects: client (against the server's schemas), server (also with a server-side dry run)")
 }
 
-func (o *diffOptions) run(ctx context.Context, env *Env) error {
+func (o *diffOptions) run(ctx context.Context, env *cli.Env) error {
 	report, err := o.compare(ctx, env)
 	if err != nil {
-		return &ExitError{Code: ExitDiffFailed, Err: err}
+		return &cli.ExitError{Code: cli.ExitDiffFailed, Err: err}
 	}
 	if err := o.view.print(ctx, env, report); err != nil {
-		return exit(ExitDiffFailed, err)
+		return cli.Exit(cli.ExitDiffFailed, err)
 	}
 	return o.verdict(env, report)
 }
 
 // compare creates the report for the selected flags.
-func (o *diffOptions) compare(ctx context.Context, env *Env) (*plan.Report, error) {
+func (o *diffOptions) compare(ctx context.Context, env *cli.Env) (*plan.Report, error) {
 	if o.dryRun != "client" && o.dryRun != "server" && o.dryRun != "" {
 		return nil, fmt.Errorf("--dry-run: wanted client or server, found %q", o.dryRun)
 	}
@@ -118,14 +119,14 @@ func (o *diffOptions) compare(ctx context.Context, env *Env) (*plan.Report, erro
 }
 
 // makePlan compares the files with the cluster or with other files.
-func (o *diffOptions) makePlan(ctx context.Context, env *Env) (*plan.Plan, error) {
+func (o *diffOptions) makePlan(ctx context.Context, env *cli.Env) (*plan.Plan, error) {
 	if len(o.against) > 0 {
 		other := run.Source{Files: o.against, Recursive: o.source.Recursive, AllowEmpty: o.source.AllowEmpty}
-		return env.host().CompareFiles(ctx, &other, &o.source)
+		return env.Host().CompareFiles(ctx, &other, &o.source)
 	}
 	o.plan.DryRunCreates = o.dryRun != "client"
 	o.plan.Refresh = o.plan.Refresh || o.view.showIgnored // only compared objects have ignored differences
-	planned, err := env.host().Plan(ctx, &o.source, o.plan)
+	planned, err := env.Host().Plan(ctx, &o.source, o.plan)
 	if err != nil {
 		return nil, err
 	}
@@ -140,19 +141,19 @@ func (o *diffOptions) makePlan(ctx context.Context, env *Env) (*plan.Plan, error
 // verdict returns an error with the exit code. An object that couldn't be compared is
 // an error, not a difference. Secrets that the user may not read are ignored, with a
 // warning.
-func (o *diffOptions) verdict(env *Env, r *plan.Report) error {
+func (o *diffOptions) verdict(env *cli.Env, r *plan.Report) error {
 	r, unread := r.Compared()
 	if unread > 0 {
-		env.warn(fmt.Sprintf("Secrets that could not be read and were not compared: %d", unread))
+		env.Warn(fmt.Sprintf("Secrets that could not be read and were not compared: %d", unread))
 	}
 	if n := len(r.Failed()); n > 0 && o.view.showsReasons(env) {
-		return exit(ExitDiffFailed, fmt.Errorf("%s failed: see above", wording.Count(n, "object")))
+		return cli.Exit(cli.ExitDiffFailed, fmt.Errorf("%s failed: see above", wording.Count(n, "object")))
 	}
 	if err := errors.Join(append(r.Failed(), plan.Unchecked(r.Leftover))...); err != nil {
-		return exit(ExitDiffFailed, err)
+		return cli.Exit(cli.ExitDiffFailed, err)
 	}
 	if r.Differs() && o.exitCode {
-		return &ExitError{Code: ExitFailed}
+		return &cli.ExitError{Code: cli.ExitFailed}
 	}
 	return nil
 }

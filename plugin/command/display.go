@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -12,7 +13,7 @@ import (
 // display implements run.Display with the streams of the process. With -o events, it
 // prints everything as events on stdout.
 type display struct {
-	env      *Env
+	env      *cli.Env
 	view     *viewOptions
 	progress *progressOptions
 	// selects offers the answer "select". except has the objects that the user has switched off.
@@ -39,7 +40,7 @@ func (d *display) ShowPlan(ctx context.Context, p *plan.Plan) error {
 
 func (d *display) streamPlan(p *plan.Plan, report *plan.Report) error {
 	for _, w := range report.Warnings {
-		d.env.warn(w)
+		d.env.Warn(w)
 	}
 	w, err := d.progress.writer(d.env, d.view.output)
 	if err != nil {
@@ -64,7 +65,7 @@ func (d *display) noteDeletions(p *plan.Plan) {
 			continue
 		}
 		for _, text := range o.Notes {
-			d.env.note("note: %s: %s", o.Ref, text)
+			d.env.Note("note: %s: %s", o.Ref, text)
 		}
 	}
 }

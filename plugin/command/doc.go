@@ -7,14 +7,14 @@
 //	                             │
 //	                             └─ display: shows the plan and the progress, and asks
 //
-// Package packages below has the commands for application packages. Package startup has
+// Package cli below has the process that the commands run in, and package packages has the
+// commands for application packages. Package startup has
 // settings that must apply before other packages are initialized.
 //
 // # Invariants
 //
-//   - Data goes to stdout, everything else to stderr.
 //   - Nothing is written to a cluster without a confirmation or --yes.
-//   - A command returns an *ExitError or a *run.Error if the exit code isn't 0
+//   - A command returns a *cli.ExitError or a *run.Error if the exit code isn't 0
 //     (success) or 1 (failure). See docs/ci.md#exit-codes.
 //   - Only cmd imports this package.
 package command

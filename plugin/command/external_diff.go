@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
@@ -17,7 +18,7 @@ import (
 // externalDiff runs the program in KUBECTL_EXTERNAL_DIFF on two directories with one
 // file for each object, as kubectl diff does. The files are masked, only the user can
 // read them, and they are removed afterwards.
-func (e *Env) externalDiff(ctx context.Context, tool string, r *plan.Report) error {
+func externalDiff(ctx context.Context, env *cli.Env, tool string, r *plan.Report) error {
 	dir, err := os.MkdirTemp("", "kubectl-tazuna-diff-")
 	if err != nil {
 		return fmt.Errorf("external diff: %w", err)
@@ -37,13 +38,13 @@ func (e *Env) externalDiff(ctx context.Context, tool string, r *plan.Report) err
 			return fmt.Errorf("external diff: %w", err)
 		}
 	}
-	return e.runExternal(ctx, tool, live, merged)
+	return runExternal(ctx, env, tool, live, merged)
 }
 
 // runExternal splits the arguments at spaces, and puts them after the directories, as kubectl does.
 // It drops arguments with characters other than letters, digits, - and =. Exit code 1 of the
 // program means that there are differences.
-func (e *Env) runExternal(ctx context.Context, tool, live, merged string) error {
+func runExternal(ctx context.Context, env *cli.Env, tool, live, merged string) error {
 	words := strings.Fields(tool)
 	args := words[:1]
 	allowed := regexp.MustCompile(`^[a-zA-Z0-9-=]+$`)
@@ -53,7 +54,7 @@ func (e *Env) runExternal(ctx context.Context, tool, live, merged string) error 
 		}
 	}
 	cmd := exec.CommandContext(ctx, args[0], append([]string{live, merged}, args[1:]...)...)
-	cmd.Stdout, cmd.Stderr = e.Out, e.ErrOut
+	cmd.Stdout, cmd.Stderr = env.Out, env.ErrOut
 	err := cmd.Run()
 	var exited *exec.ExitError
 	if errors.As(err, &exited) && exited.ExitCode() == 1 {

@@ -11,10 +11,12 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 )
 
 func commandTree() *cobra.Command {
-	return NewRoot(&Env{
+	return NewRoot(&cli.Env{
 		Name: "kubectl tazuna", Getenv: func(string) string { return "" },
 		IOStreams: genericiooptions.IOStreams{In: &bytes.Buffer{}, Out: &bytes.Buffer{}, ErrOut: &bytes.Buffer{}},
 	})

@@ -11,6 +11,7 @@ import (
 	"github.com/Masterminds/semver/v3"
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 )
 
@@ -72,7 +73,7 @@ type initOptions struct {
 	force bool
 }
 
-func newInit(env *Env) *cobra.Command {
+func newInit(env *cli.Env) *cobra.Command {
 	o := &initOptions{}
 	cmd := &cobra.Command{
 		Use:   "init [-f FILE]",
@@ -85,7 +86,7 @@ func newInit(env *Env) *cobra.Command {
 	return cmd
 }
 
-func (o *initOptions) run(env *Env) error {
+func (o *initOptions) run(env *cli.Env) error {
 	flags := os.O_WRONLY | os.O_CREATE | os.O_EXCL
 	if o.force {
 		flags = os.O_WRONLY | os.O_CREATE | os.O_TRUNC

@@ -13,6 +13,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 	"k8s.io/utils/clock"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 )
 
 const credentialProgram = `#!/bin/sh
@@ -72,7 +74,7 @@ func TestCredentialPlugins(t *testing.T) {
 			kubeconfig := write("kubeconfig", pluginKubeconfig, 0o600)
 			t.Setenv("KUBERC", write("kuberc", test.kuberc, 0o600))
 			var out, errOut bytes.Buffer
-			root := NewRoot(&Env{
+			root := NewRoot(&cli.Env{
 				Name: "kubectl tazuna", Version: "v0.1.0", IOStreams: genericiooptions.IOStreams{Out: &out, ErrOut: &errOut},
 				Getenv: func(name string) string { return test.env[name] }, Clock: clock.RealClock{},
 			})

@@ -6,6 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 )
 
 // These are flags of the original tool that scripts may still use. They are hidden from
@@ -22,7 +24,7 @@ const debugVerbosity = 6
 
 // addOldFlags adds the old flags to all commands. --file-path is an alias for
 // --filename, and --log-level an alias for -v.
-func addOldFlags(root *cobra.Command, env *Env) {
+func addOldFlags(root *cobra.Command, env *cli.Env) {
 	root.SetGlobalNormalizationFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
 		if name == oldFilePath {
 			name = "filename"
@@ -34,7 +36,7 @@ func addOldFlags(root *cobra.Command, env *Env) {
 	_ = f.MarkHidden(oldLogLevel)
 	then := root.PersistentPreRunE
 	root.PersistentPreRunE = func(cmd *cobra.Command, args []string) error {
-		env.readOldFlags(cmd)
+		readOldFlags(env, cmd)
 		return then(cmd, args)
 	}
 }
@@ -89,34 +91,34 @@ func isOldLevel(word string) bool {
 
 // readOldFlags applies the old flags and prints the current flags to use instead. If a
 // command defines its own --log-level, that flag is ignored here.
-func (e *Env) readOldFlags(cmd *cobra.Command) {
+func readOldFlags(env *cli.Env, cmd *cobra.Command) {
 	if f := cmd.Flag(oldLogLevel); f.Changed && f == cmd.Root().PersistentFlags().Lookup(oldLogLevel) {
-		e.takeOldLevel("--"+oldLogLevel, f.Value.String())
+		takeOldLevel(env, "--"+oldLogLevel, f.Value.String())
 	}
 	if f := cmd.Flag(oldLevelLetter); f != nil && f.Changed {
-		e.takeOldLevel("-"+oldLevelLetter, f.Value.String())
+		takeOldLevel(env, "-"+oldLevelLetter, f.Value.String())
 	}
 	if cmd.Flags().Changed("cluster-name") {
-		e.note("note: --cluster-name has no effect, as in the original tool")
+		env.Note("note: --cluster-name has no effect, as in the original tool")
 	}
 	if f := cmd.Flag("selector"); f != nil {
 		if s, ok := f.Value.(*selectorOrLevel); ok && s.level != "" {
-			e.takeOldLevel("-"+oldLevelLetter, s.level)
+			takeOldLevel(env, "-"+oldLevelLetter, s.level)
 		}
 	}
 }
 
-func (e *Env) takeOldLevel(flag, level string) {
-	e.note("note: %s is the original tool's flag for -v, so %s is read as -v %d", flag, level, e.oldVerbosity(level))
+func takeOldLevel(env *cli.Env, flag, level string) {
+	env.Note("note: %s is the original tool's flag for -v, so %s is read as -v %d", flag, level, oldVerbosity(env, level))
 }
 
 // oldVerbosity applies an old log level, unless -v is set. It returns the resulting
 // verbosity.
-func (e *Env) oldVerbosity(level string) int {
-	if e.verbosity == 0 && level == "debug" {
-		e.verbosity = debugVerbosity
+func oldVerbosity(env *cli.Env, level string) int {
+	if env.Verbosity == 0 && level == "debug" {
+		env.Verbosity = debugVerbosity
 	}
-	return e.verbosity
+	return env.Verbosity
 }
 
 // isOldFlag reports whether a flag is hidden in all commands.

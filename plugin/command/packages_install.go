@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/packages"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
@@ -14,10 +15,10 @@ import (
 // only an earlier version had, but never a CustomResourceDefinition.
 type packagesApplier struct {
 	*writeOptions
-	env *Env
+	env *cli.Env
 }
 
-func newPackagesApplier(env *Env) *packagesApplier {
+func newPackagesApplier(env *cli.Env) *packagesApplier {
 	a := &packagesApplier{writeOptions: newWriteOptions("packages install"), env: env}
 	a.run.Plan.Policy.Prune = true
 	return a
@@ -48,10 +49,10 @@ func (a *packagesApplier) Apply(ctx context.Context, manifests []packages.Manife
 // packagesRemover deletes the objects and records of "packages install".
 type packagesRemover struct {
 	*writeOptions
-	env *Env
+	env *cli.Env
 }
 
-func newPackagesRemover(env *Env) *packagesRemover {
+func newPackagesRemover(env *cli.Env) *packagesRemover {
 	r := &packagesRemover{writeOptions: newWriteOptions("packages uninstall"), env: env}
 	r.run.Source.Generated = []run.Generated{} // no files are read
 	r.run.Plan.Policy.PruneProtected = true
@@ -83,11 +84,11 @@ func (r *packagesRemover) DryRun() string { return r.dryRun }
 // Recorded returns the objects in the record of a manifest, and whether the record
 // exists.
 func (r *packagesRemover) Recorded(ctx context.Context, manifest string) ([]object.Ref, bool, error) {
-	client, err := r.env.connect()
+	client, err := r.env.Connect()
 	if err != nil {
 		return nil, false, err
 	}
-	record, err := r.env.host().Store(client).Read(ctx, manifest)
+	record, err := r.env.Host().Store(client).Read(ctx, manifest)
 	if err != nil {
 		return nil, false, err
 	}

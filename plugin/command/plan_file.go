@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
@@ -66,11 +67,11 @@ func readPlan(cmd *cobra.Command, path string) (*run.SavedPlan, error) {
 	given := planFlagsOf(cmd)
 	for name, value := range given {
 		if _, was := f.Flags[name]; !was {
-			return nil, exit(ExitRefused, fmt.Errorf("the plan was saved without --%s: omit the flag, or save a new plan", name))
+			return nil, cli.Exit(cli.ExitRefused, fmt.Errorf("the plan was saved without --%s: omit the flag, or save a new plan", name))
 		}
 		// Plans of older versions have complete URLs.
 		if was := maskURLs(f.Flags[name]); !slices.Equal(value, was) {
-			return nil, exit(ExitRefused, fmt.Errorf("--%s is set to %q, but the plan was saved with %q: omit the flag, or save a new plan", name, value, was))
+			return nil, cli.Exit(cli.ExitRefused, fmt.Errorf("--%s is set to %q, but the plan was saved with %q: omit the flag, or save a new plan", name, value, was))
 		}
 	}
 	known := planFlagNames()

@@ -5,12 +5,13 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
 // planView prints a plan of the packages controller as diff does.
 type planView struct {
-	env  *Env
+	env  *cli.Env
 	diff diffOptions
 }
 
@@ -32,7 +33,7 @@ func (v *planView) Unmasked() bool { return v.diff.view.showSecrets }
 // Show prints a plan. Its error has the exit code of diff.
 func (v *planView) Show(ctx context.Context, r *plan.Report) error {
 	if err := v.diff.view.print(ctx, v.env, r); err != nil {
-		return exit(ExitDiffFailed, err)
+		return cli.Exit(cli.ExitDiffFailed, err)
 	}
 	return v.diff.verdict(v.env, r)
 }
@@ -42,5 +43,5 @@ func (v *planView) Fail(err error) error {
 	if err == nil {
 		return nil
 	}
-	return &ExitError{Code: ExitDiffFailed, Err: err}
+	return &cli.ExitError{Code: cli.ExitDiffFailed, Err: err}
 }

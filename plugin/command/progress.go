@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
@@ -56,7 +57,7 @@ type progressWriter struct {
 	print func(printers.Event) error
 	// close ends the display. Other code must not write to the terminal before that.
 	close func()
-	env   *Env
+	env   *cli.Env
 	// stream is set for the JSON stream, which contains every event.
 	stream bool
 	// reasonsShown is set if the user has seen why the plan refuses objects.
@@ -64,27 +65,20 @@ type progressWriter struct {
 }
 
 // writer creates the progressWriter for the options.
-func (o *progressOptions) writer(env *Env, output string) (*progressWriter, error) {
+func (o *progressOptions) writer(env *cli.Env, output string) (*progressWriter, error) {
 	w := &progressWriter{env: env, close: func() {}}
 	if output == outputEvents {
 		w.print, w.stream = printers.NewEventLines(env.Out).Print, true
 		return w, nil
 	}
-	colors, err := env.colors(env.ErrOut)
+	colors, err := env.Colors(env.ErrOut)
 	if err != nil {
 		return nil, err
 	}
 	switch {
 	case o.progress == progressNone:
 	case o.drawsTable(env):
-		live := env.newTable(colors)
-		env.live.Store(live)
-		w.print = live.print
-		w.close = func() {
-			live.releaseKeys()
-			live.Close()
-			env.live.Store(nil)
-		}
+		w.print, w.close = env.ShowTable(colors)
 	default:
 		w.print = printers.NewProgress(env.ErrOut, colors).Print
 	}
@@ -93,11 +87,11 @@ func (o *progressOptions) writer(env *Env, output string) (*progressWriter, erro
 
 // drawsTable reports whether to draw a table. The default is a table on a terminal,
 // unless the log of the libraries is printed there too.
-func (o *progressOptions) drawsTable(env *Env) bool {
+func (o *progressOptions) drawsTable(env *cli.Env) bool {
 	if o.progress == progressTable {
 		return true
 	}
-	return o.progress == progressAuto && env.redraws(env.ErrOut)
+	return o.progress == progressAuto && env.Redraws(env.ErrOut)
 }
 
 // receive displays an event of package apply.
@@ -116,8 +110,12 @@ func (w *progressWriter) write(e printers.Event) {
 	if w.print == nil {
 		return
 	}
-	if err := printers.IgnoreClosed(w.print(e)); err != nil && w.stream && w.env.lostEvents == nil {
-		w.env.lostEvents = fmt.Errorf("some events could not be written: %w", err)
+	e.Reason, e.Details = w.env.Scrub(e.Reason), slices.Clone(e.Details)
+	for i, line := range e.Details {
+		e.Details[i] = w.env.Scrub(line)
+	}
+	if err := printers.IgnoreClosed(w.print(e)); err != nil && w.stream && w.env.LostEvents == nil {
+		w.env.LostEvents = fmt.Errorf("some events could not be written: %w", err)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -79,7 +80,7 @@ func TestProgressUsesSelectedStream(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var out, errOut bytes.Buffer
-			env := &Env{IOStreams: genericiooptions.IOStreams{Out: &out, ErrOut: &errOut}, Getenv: func(string) string { return "" }}
+			env := &cli.Env{IOStreams: genericiooptions.IOStreams{Out: &out, ErrOut: &errOut}, Getenv: func(string) string { return "" }}
 			w, err := (&progressOptions{progress: c.progress}).writer(env, c.output)
 			require.NoError(t, err)
 			w.receive(apply.Event{Type: apply.EventReady, Kind: "A", Name: "b"})

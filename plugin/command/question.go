@@ -6,6 +6,7 @@ import (
 	"os"
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -13,12 +14,12 @@ import (
 
 // Confirm implements run.Display. It repeats the question after "view" and a cancelled "select".
 func (d *display) Confirm(ctx context.Context, question string, p *plan.Plan) (map[object.Ref]bool, error) {
-	more, selects := "or v(iew): ", d.selects && d.env.redraws(d.env.ErrOut)
+	more, selects := "or v(iew): ", d.selects && d.env.Redraws(d.env.ErrOut)
 	if selects {
 		more = "or v(iew), s(elect): "
 	}
 	for {
-		switch answer, err := d.env.ask(ctx, question, p.Context.Context, more); {
+		switch answer, err := d.env.Ask(ctx, question, p.Context.Context, more); {
 		case err != nil:
 			return nil, err
 		case answer == "v" || answer == "view":
@@ -31,7 +32,7 @@ func (d *display) Confirm(ctx context.Context, question string, p *plan.Plan) (m
 				return except, err
 			}
 		default:
-			return nil, checkAnswer(answer)
+			return nil, cli.CheckAnswer(answer)
 		}
 	}
 }
@@ -42,10 +43,10 @@ func (d *display) viewAll(ctx context.Context, p *plan.Plan) error {
 	if err != nil {
 		return err
 	}
-	if o.Color, err = d.env.colors(d.env.ErrOut); err != nil {
+	if o.Color, err = d.env.Colors(d.env.ErrOut); err != nil {
 		return err
 	}
-	out, wait, err := d.env.page(ctx, d.env.ErrOut, d.env.pagerCommand(d.env.ErrOut, d.view.pager, installedPager()))
+	out, wait, err := d.env.Page(ctx, d.env.ErrOut, d.env.PagerCommand(d.env.ErrOut, d.view.pager, cli.InstalledPager()))
 	if err != nil {
 		return err
 	}
@@ -68,7 +69,7 @@ func (d *display) choose(ctx context.Context, p *plan.Plan) (map[object.Ref]bool
 	if err != nil {
 		return nil, err
 	}
-	in, done, err := d.env.answerSource()
+	in, done, err := d.env.AnswerSource()
 	if err != nil {
 		return nil, err
 	}
@@ -76,7 +77,7 @@ func (d *display) choose(ctx context.Context, p *plan.Plan) (map[object.Ref]bool
 	o.Out = d.env.ErrOut
 	switch choices, err = printers.Choose(ctx, in, choices, o, os.Environ()); {
 	case errors.Is(err, context.Canceled):
-		return nil, errQuestionInterrupted
+		return nil, cli.ErrQuestionInterrupted
 	case err != nil || choices == nil:
 		return nil, err
 	}

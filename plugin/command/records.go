@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 )
 
@@ -25,8 +26,8 @@ func addAllNamespaces(cmd *cobra.Command, all *bool) {
 	cmd.Flags().BoolVarP(all, "all-namespaces", "A", false, "Show the objects of all namespaces, even with -n. This is the default without -n")
 }
 
-func (o *recordOptions) find(ctx context.Context, env *Env) (*run.Records, error) {
-	records, err := env.host().Records(ctx, &o.source)
+func (o *recordOptions) find(ctx context.Context, env *cli.Env) (*run.Records, error) {
+	records, err := env.Host().Records(ctx, &o.source)
 	if err == nil && !o.allNamespaces {
 		records.Filter.Namespace = namespaceOf(records.Client.Namespace())
 	}
@@ -35,10 +36,10 @@ func (o *recordOptions) find(ctx context.Context, env *Env) (*run.Records, error
 
 // warnAboutUnrecorded warns about each name of --manifest that has no record, and reports whether
 // there is one. Such a name is often mistyped, so it must not pass as ready or free of drift.
-func (o *recordOptions) warnAboutUnrecorded(env *Env, records *run.Records) (found bool) {
+func (o *recordOptions) warnAboutUnrecorded(env *cli.Env, records *run.Records) (found bool) {
 	for _, name := range records.Unrecorded {
 		if slices.Contains(o.source.Manifests, name) {
-			env.warn(fmt.Sprintf("manifest %s has no record. `%s state list` shows the recorded manifests.", name, env.Name))
+			env.Warn(fmt.Sprintf("manifest %s has no record. `%s state list` shows the recorded manifests.", name, env.Name))
 			found = true
 		}
 	}
@@ -46,10 +47,10 @@ func (o *recordOptions) warnAboutUnrecorded(env *Env, records *run.Records) (fou
 }
 
 // noteNoRecords explains an empty result.
-func (e *Env) noteNoRecords(records *run.Records) {
+func noteNoRecords(env *cli.Env, records *run.Records) {
 	if namespace := records.Filter.Namespace; namespace != "" && len(records.Manifests) > 0 {
-		e.note("No recorded objects in namespace %s. Use -A for all namespaces.", namespace)
+		env.Note("No recorded objects in namespace %s. Use -A for all namespaces.", namespace)
 		return
 	}
-	e.note("No records in context %q. `%s apply` creates one.", records.Client.Context().Context, e.Name)
+	env.Note("No records in context %q. `%s apply` creates one.", records.Client.Context().Context, env.Name)
 }

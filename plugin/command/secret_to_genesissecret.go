@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 )
 
@@ -16,7 +17,7 @@ type exportOptions struct {
 	yes bool
 }
 
-func newSecretToGenesisSecret(env *Env) *cobra.Command {
+func newSecretToGenesisSecret(env *cli.Env) *cobra.Command {
 	o := &exportOptions{}
 	cmd := &cobra.Command{
 		Use:   "secret-to-genesissecret --op-host HOST [--vault VAULT]",
@@ -50,11 +51,11 @@ Exit codes: 0 done, 1 if a Secret could not be exported.`,
 	return cmd
 }
 
-func (o *exportOptions) run(ctx context.Context, env *Env) error {
+func (o *exportOptions) run(ctx context.Context, env *cli.Env) error {
 	if o.Host == "" {
 		return errors.New("--op-host is required, for example --op-host example.1password.com")
 	}
-	client, err := env.connect()
+	client, err := env.Connect()
 	if err != nil {
 		return err
 	}
@@ -62,10 +63,10 @@ func (o *exportOptions) run(ctx context.Context, env *Env) error {
 		if o.Vault, err = secretsource.OnlyVault(ctx, secretsource.RunCommand); err != nil {
 			return err
 		}
-		env.note("note: using %s, the only vault that op lists", o.Vault)
+		env.Note("note: using %s, the only vault that op lists", o.Vault)
 	}
 	o.Confirm = func(question string) error {
-		return env.confirm(ctx, o.yes, question, client.Context().Context)
+		return env.Confirm(ctx, o.yes, question, client.Context().Context)
 	}
-	return env.host().ExportSecrets(ctx, client, o.SecretExport)
+	return env.Host().ExportSecrets(ctx, client, o.SecretExport)
 }

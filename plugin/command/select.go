@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
@@ -31,9 +32,9 @@ func (o *selectOptions) addFlags(cmd *cobra.Command) {
 // narrow returns the selected part of a report. If the value of -l matches no object
 // and is a log level of the original tool, it is read as a log level: old scripts may
 // use plan -l debug.
-func (o *selectOptions) narrow(env *Env, r *plan.Report, s plan.Selection) (*plan.Report, error) {
+func (o *selectOptions) narrow(env *cli.Env, r *plan.Report, s plan.Selection) (*plan.Report, error) {
 	if isOldLevel(o.selector) && len(r.Objects) > 0 && len(r.Select(plan.Selection{Labels: s.Labels}).Objects) == 0 {
-		env.note("note: no object has the label %s, so -l is read as the original tool's log level (now -v)", o.selector)
+		env.Note("note: no object has the label %s, so -l is read as the original tool's log level (now -v)", o.selector)
 		s.Labels = nil
 	}
 	return r.Narrow(s)

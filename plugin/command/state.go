@@ -10,12 +10,13 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-func newState(env *Env) *cobra.Command {
+func newState(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "state",
 		Short: "Inspect the records of applied objects",
@@ -29,7 +30,7 @@ func newState(env *Env) *cobra.Command {
 	return cmd
 }
 
-func newStateList(env *Env) *cobra.Command {
+func newStateList(env *cli.Env) *cobra.Command {
 	s := &recordOptions{}
 	var output string
 	cmd := &cobra.Command{
@@ -45,7 +46,7 @@ Without a file, it lists every record in the cluster. It writes nothing.`,
 	return cmd
 }
 
-func stateList(ctx context.Context, env *Env, s *recordOptions, output string) error {
+func stateList(ctx context.Context, env *cli.Env, s *recordOptions, output string) error {
 	records, err := s.find(ctx, env)
 	if err != nil {
 		return err
@@ -55,7 +56,7 @@ func stateList(ctx context.Context, env *Env, s *recordOptions, output string) e
 		orphan := i >= len(records.Manifests)
 		rec, err := records.Read(ctx, name)
 		if err != nil && orphan { // another program may have created it
-			env.warn(err.Error())
+			env.Warn(err.Error())
 			continue
 		}
 		if err != nil {
@@ -69,9 +70,9 @@ func stateList(ctx context.Context, env *Env, s *recordOptions, output string) e
 		list = append(list, m)
 	}
 	if len(list) == 0 {
-		env.noteNoRecords(records)
+		noteNoRecords(env, records)
 	}
-	return env.printResult(output, printers.NewStateList(list))
+	return printResult(env, output, printers.NewStateList(list))
 }
 
 func listed(rec *state.Record) printers.StateManifest {
@@ -89,7 +90,7 @@ func resourceOf(k state.Key) printers.StateResource {
 	return printers.StateResource{Group: k.Group, Version: k.Version, Kind: k.Kind, Namespace: k.Namespace, Name: k.Name}
 }
 
-func newStateDiff(env *Env) *cobra.Command {
+func newStateDiff(env *cli.Env) *cobra.Command {
 	s := &run.Source{}
 	var output string
 	var exitCode bool
@@ -102,7 +103,7 @@ manifest. It writes nothing. Use diff to compare with the live objects too.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			differs, err := stateDiff(cmd.Context(), env, s, output)
 			if err == nil && differs && exitCode {
-				return &ExitError{Code: ExitFailed}
+				return &cli.ExitError{Code: cli.ExitFailed}
 			}
 			return err
 		},
@@ -115,8 +116,8 @@ manifest. It writes nothing. Use diff to compare with the live objects too.`,
 	return cmd
 }
 
-func stateDiff(ctx context.Context, env *Env, s *run.Source, output string) (differs bool, err error) {
-	manifests, orphans, err := env.host().CompareWithRecords(ctx, s)
+func stateDiff(ctx context.Context, env *cli.Env, s *run.Source, output string) (differs bool, err error) {
+	manifests, orphans, err := env.Host().CompareWithRecords(ctx, s)
 	if err != nil {
 		return false, err
 	}
@@ -131,18 +132,18 @@ func stateDiff(ctx context.Context, env *Env, s *run.Source, output string) (dif
 		differs = differs || len(m.Changes) > 0
 		list = append(list, m)
 	}
-	env.noteOrphans(orphans)
-	return differs, env.printResult(output, printers.NewStateDiff(list))
+	noteOrphans(env, orphans)
+	return differs, printResult(env, output, printers.NewStateDiff(list))
 }
 
 // noteOrphans prints the records whose manifests aren't in the file.
-func (e *Env) noteOrphans(names []string) {
+func noteOrphans(env *cli.Env, names []string) {
 	if len(names) > 0 {
-		e.note("note: the cluster has records of manifests that aren't in this file: %s. `state list` shows their objects", strings.Join(names, ", "))
+		env.Note("note: the cluster has records of manifests that aren't in this file: %s. `state list` shows their objects", strings.Join(names, ", "))
 	}
 }
 
-func newStateSync(env *Env) *cobra.Command {
+func newStateSync(env *cli.Env) *cobra.Command {
 	o := newWriteOptions("state sync")
 	cmd := &cobra.Command{
 		Use:   "sync",
@@ -159,7 +160,7 @@ func newStateSync(env *Env) *cobra.Command {
 	return cmd
 }
 
-func newStateUnlock(env *Env) *cobra.Command {
+func newStateUnlock(env *cli.Env) *cobra.Command {
 	var yes, force bool
 	cmd := &cobra.Command{
 		Use:   "unlock MANIFEST",
@@ -177,26 +178,26 @@ lock that its run still renews.`,
 	return cmd
 }
 
-func unlock(ctx context.Context, env *Env, manifest string, yes, force bool) error {
-	client, err := env.connect()
+func unlock(ctx context.Context, env *cli.Env, manifest string, yes, force bool) error {
+	client, err := env.Connect()
 	if err != nil {
 		return err
 	}
-	store := env.host().Store(client)
+	store := env.Host().Store(client)
 	lock, held, err := store.Holder(ctx, manifest)
 	if err != nil {
 		return err
 	}
 	if !held {
-		env.note("Manifest %s isn't locked: nothing to do.", manifest)
+		env.Note("Manifest %s isn't locked: nothing to do.", manifest)
 		return nil
 	}
-	env.note("%s", lock)
-	if err := env.confirm(ctx, yes, fmt.Sprintf("Remove the lock of manifest %s", manifest), client.Context().Context); err != nil {
+	env.Note("%s", lock)
+	if err := env.Confirm(ctx, yes, fmt.Sprintf("Remove the lock of manifest %s", manifest), client.Context().Context); err != nil {
 		return err
 	}
 	if !force {
-		env.note("Checking whether the run still renews its lock …")
+		env.Note("Checking whether the run still renews its lock …")
 	}
 	err = store.Unlock(ctx, manifest, force)
 	if _, alive := errors.AsType[*state.LockedError](err); alive {
@@ -205,6 +206,6 @@ func unlock(ctx context.Context, env *Env, manifest string, yes, force bool) err
 	if err != nil {
 		return err
 	}
-	env.note("Removed the lock of manifest %s.", manifest)
+	env.Note("Removed the lock of manifest %s.", manifest)
 	return nil
 }

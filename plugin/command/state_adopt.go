@@ -6,11 +6,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 )
 
-func newStateAdopt(env *Env) *cobra.Command {
+func newStateAdopt(env *cli.Env) *cobra.Command {
 	o := newWriteOptions("state adopt")
 	o.wait = false // an adoption changes no values, so all objects stay ready
 	o.run.Plan.Policy.AdoptApplied = true

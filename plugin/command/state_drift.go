@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -16,7 +17,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-func newStateDrift(env *Env) *cobra.Command {
+func newStateDrift(env *cli.Env) *cobra.Command {
 	s := &recordOptions{}
 	var output string
 	var exitCode bool
@@ -35,7 +36,7 @@ Other objects are reported as "unknown", with the managers that wrote them since
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			drifts, err := stateDrift(cmd.Context(), env, s, output)
 			if err == nil && drifts && exitCode {
-				return &ExitError{Code: ExitFailed}
+				return &cli.ExitError{Code: cli.ExitFailed}
 			}
 			return err
 		},
@@ -46,7 +47,7 @@ Other objects are reported as "unknown", with the managers that wrote them since
 	return cmd
 }
 
-func stateDrift(ctx context.Context, env *Env, s *recordOptions, output string) (drifts bool, err error) {
+func stateDrift(ctx context.Context, env *cli.Env, s *recordOptions, output string) (drifts bool, err error) {
 	records, err := s.find(ctx, env)
 	if err != nil {
 		return false, err
@@ -66,7 +67,7 @@ func stateDrift(ctx context.Context, env *Env, s *recordOptions, output string) 
 		}
 		if err == nil {
 			if keyErr != nil && slices.ContainsFunc(rec.Entries, inventory.HasHashedValues) {
-				env.note("note: manifest %s: values of Secrets can't be compared: %v", name, keyErr)
+				env.Note("note: manifest %s: values of Secrets can't be compared: %v", name, keyErr)
 			}
 			err = addDrift(ctx, &m, comparison, rec)
 		}
@@ -78,11 +79,11 @@ func stateDrift(ctx context.Context, env *Env, s *recordOptions, output string) 
 		list = append(list, m)
 	}
 	if len(list) == 0 {
-		env.noteNoRecords(records)
+		noteNoRecords(env, records)
 	}
-	env.noteOrphans(records.Orphans)
+	noteOrphans(env, records.Orphans)
 	drifts = s.warnAboutUnrecorded(env, records) || drifts
-	return drifts, errors.Join(append(failed, env.printResult(output, printers.NewStateDrift(list)))...)
+	return drifts, errors.Join(append(failed, printResult(env, output, printers.NewStateDrift(list)))...)
 }
 
 // addDrift adds the drift of one record to the output for its manifest.

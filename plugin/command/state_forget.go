@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
@@ -19,7 +20,7 @@ type forgetOptions struct {
 	keepObjects, damaged, yes bool
 }
 
-func newStateForget(env *Env) *cobra.Command {
+func newStateForget(env *cli.Env) *cobra.Command {
 	o := &forgetOptions{}
 	cmd := &cobra.Command{
 		Use:   "forget MANIFEST [KIND/NAME...]",
@@ -53,12 +54,12 @@ may have written them.`,
 	return cmd
 }
 
-func (o *forgetOptions) run(ctx context.Context, env *Env, manifest string, words []string) error {
-	client, err := env.connect()
+func (o *forgetOptions) run(ctx context.Context, env *cli.Env, manifest string, words []string) error {
+	client, err := env.Connect()
 	if err != nil {
 		return err
 	}
-	rec, err := readExistingRecord(ctx, env.host().Store(client), manifest)
+	rec, err := readExistingRecord(ctx, env.Host().Store(client), manifest)
 	if err != nil {
 		return err
 	}
@@ -77,15 +78,15 @@ func (o *forgetOptions) run(ctx context.Context, env *Env, manifest string, word
 		return err
 	}
 	question := fmt.Sprintf("Forget %s of manifest %s", wording.Count(len(entries), "entry"), manifest)
-	if err := env.confirm(ctx, o.yes, question, client.Context().Context); err != nil {
+	if err := env.Confirm(ctx, o.yes, question, client.Context().Context); err != nil {
 		return err
 	}
-	return env.host().Forget(ctx, client, rec, entries, live, o.heir)
+	return env.Host().Forget(ctx, client, rec, entries, live, o.heir)
 }
 
 // mayForget prints the entries that will be removed from the record. It refuses if an
 // object still exists, unless --keep-objects is set.
-func (o *forgetOptions) mayForget(env *Env, entries []state.Entry, live map[state.Key]inventory.Found) error {
+func (o *forgetOptions) mayForget(env *cli.Env, entries []state.Entry, live map[state.Key]inventory.Found) error {
 	var there []string
 	why := "still in the cluster"
 	for _, e := range entries {
@@ -99,7 +100,7 @@ func (o *forgetOptions) mayForget(env *Env, entries []state.Entry, live map[stat
 		case f.Object != nil:
 			word = "exists"
 		}
-		env.note("%s: %s", e.Key.Ref(), word)
+		env.Note("%s: %s", e.Key.Ref(), word)
 		if f.Object != nil || f.Err != nil {
 			there = append(there, e.Key.Ref().String())
 		}
@@ -107,24 +108,24 @@ func (o *forgetOptions) mayForget(env *Env, entries []state.Entry, live map[stat
 	if len(there) == 0 || o.keepObjects {
 		return nil
 	}
-	return exit(ExitRefused, fmt.Errorf("%s: %s: use --keep-objects to keep and stop tracking them, or destroy to delete them; nothing was written", strings.Join(there, ", "), why))
+	return cli.Exit(cli.ExitRefused, fmt.Errorf("%s: %s: use --keep-objects to keep and stop tracking them, or destroy to delete them; nothing was written", strings.Join(there, ", "), why))
 }
 
-func (o *forgetOptions) forgetDamaged(ctx context.Context, env *Env, client *cluster.Client, rec *state.Record, words []string) error {
+func (o *forgetOptions) forgetDamaged(ctx context.Context, env *cli.Env, client *cluster.Client, rec *state.Record, words []string) error {
 	if len(words) > 0 {
 		return errors.New("--damaged removes all unreadable entries, so it can't be used with names")
 	}
 	if len(rec.Damaged) == 0 {
-		env.note("The record of manifest %s has no unreadable entries: nothing to do.", rec.Manifest)
+		env.Note("The record of manifest %s has no unreadable entries: nothing to do.", rec.Manifest)
 		return nil
 	}
 	for _, d := range rec.Damaged {
-		env.note("%s", d)
+		env.Note("%s", d)
 	}
-	if err := env.confirm(ctx, o.yes, fmt.Sprintf("Remove these entries from the record of manifest %s", rec.Manifest), client.Context().Context); err != nil {
+	if err := env.Confirm(ctx, o.yes, fmt.Sprintf("Remove these entries from the record of manifest %s", rec.Manifest), client.Context().Context); err != nil {
 		return err
 	}
-	return env.host().RewriteRecord(ctx, env.host().Store(client), rec, "state forget", func(s *state.Session) error {
+	return env.Host().RewriteRecord(ctx, env.Host().Store(client), rec, "state forget", func(s *state.Session) error {
 		for _, d := range rec.Damaged {
 			if err := s.Forget(d); err != nil {
 				return err

@@ -10,11 +10,12 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
-func newStateMigrate(env *Env) *cobra.Command {
+func newStateMigrate(env *cli.Env) *cobra.Command {
 	o := &migrateOptions{}
 	cmd := &cobra.Command{
 		Use:   "migrate [MANIFEST...]",
@@ -39,18 +40,18 @@ type migrateOptions struct {
 	yes     bool
 }
 
-func (o *migrateOptions) run(ctx context.Context, env *Env, names []string) error {
+func (o *migrateOptions) run(ctx context.Context, env *cli.Env, names []string) error {
 	if problems := validation.IsValidLabelValue(o.project); len(problems) > 0 {
 		return fmt.Errorf("--project: %q isn't a valid label value: %s", o.project, strings.Join(problems, "; "))
 	}
 	if o.project != "" && len(names) == 0 {
 		return errors.New("--project needs the names of the manifests to assign")
 	}
-	client, err := env.connect()
+	client, err := env.Connect()
 	if err != nil {
 		return err
 	}
-	store := env.host().Store(client)
+	store := env.Host().Store(client)
 	if len(names) == 0 {
 		if names, err = store.Manifests(ctx); err != nil {
 			return err
@@ -67,27 +68,27 @@ func (o *migrateOptions) run(ctx context.Context, env *Env, names []string) erro
 	return errors.Join(failed...)
 }
 
-func (o *migrateOptions) one(ctx context.Context, env *Env, client *cluster.Client, store *state.Store, rec *state.Record) error {
+func (o *migrateOptions) one(ctx context.Context, env *cli.Env, client *cluster.Client, store *state.Store, rec *state.Record) error {
 	for _, d := range rec.Damaged {
-		env.warn(fmt.Sprintf("left unchanged: %s", d))
+		env.Warn(fmt.Sprintf("left unchanged: %s", d))
 	}
 	old := rec.Legacy()
 	moves := o.project != "" && rec.Project != o.project
 	if len(old) == 0 && !moves {
-		env.note("The record of manifest %s already has the current format: nothing to do.", rec.Manifest)
+		env.Note("The record of manifest %s already has the current format: nothing to do.", rec.Manifest)
 		return nil
 	}
 	for _, k := range old {
-		env.note("%s: data key changes to %s", k.Ref(), k.DataKey())
+		env.Note("%s: data key changes to %s", k.Ref(), k.DataKey())
 	}
 	if moves {
-		env.note("The record of manifest %s will be assigned to project %s.", rec.Manifest, o.project)
+		env.Note("The record of manifest %s will be assigned to project %s.", rec.Manifest, o.project)
 	}
 	question := fmt.Sprintf("Rewrite %s of the record of manifest %s", wording.Count(len(old), "entry"), rec.Manifest)
-	if err := env.confirm(ctx, o.yes, question, client.Context().Context); err != nil {
+	if err := env.Confirm(ctx, o.yes, question, client.Context().Context); err != nil {
 		return err
 	}
-	return env.host().RewriteRecord(ctx, store, rec, "state migrate", func(s *state.Session) error {
+	return env.Host().RewriteRecord(ctx, store, rec, "state migrate", func(s *state.Session) error {
 		s.Migrate()
 		s.Describe(state.RunInfo{Project: o.project})
 		return nil

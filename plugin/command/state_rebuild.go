@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
@@ -16,7 +17,7 @@ type rebuildOptions struct {
 	yes     bool
 }
 
-func newStateRebuild(env *Env) *cobra.Command {
+func newStateRebuild(env *cli.Env) *cobra.Command {
 	o := &rebuildOptions{}
 	cmd := &cobra.Command{
 		Use:   "rebuild MANIFEST",
@@ -36,12 +37,12 @@ apply finds them in the files and completes their entries.`,
 	return cmd
 }
 
-func (o *rebuildOptions) run(ctx context.Context, env *Env, manifest string) error {
-	client, err := env.connect()
+func (o *rebuildOptions) run(ctx context.Context, env *cli.Env, manifest string) error {
+	client, err := env.Connect()
 	if err != nil {
 		return err
 	}
-	host := env.host()
+	host := env.Host()
 	store := host.Store(client)
 	rec, err := store.Read(ctx, manifest)
 	if err != nil {
@@ -53,17 +54,17 @@ func (o *rebuildOptions) run(ctx context.Context, env *Env, manifest string) err
 	}
 	lost := slices.DeleteFunc(slices.Clone(rec.Damaged), func(d state.DamagedEntry) bool { return d.DataKey != "" })
 	for _, f := range added {
-		env.note("%s: not in the record", f.Key.Ref())
+		env.Note("%s: not in the record", f.Key.Ref())
 	}
 	for _, d := range lost {
-		env.note("%s", d)
+		env.Note("%s", d)
 	}
 	if len(added) == 0 && len(lost) == 0 {
-		env.note("The record of manifest %s lists every object that has its label: nothing to do.", manifest)
+		env.Note("The record of manifest %s lists every object that has its label: nothing to do.", manifest)
 		return nil
 	}
 	question := fmt.Sprintf("Add %s to the record of manifest %s", wording.Count(len(added), "object"), manifest)
-	if err := env.confirm(ctx, o.yes, question, client.Context().Context); err != nil {
+	if err := env.Confirm(ctx, o.yes, question, client.Context().Context); err != nil {
 		return err
 	}
 	return host.RewriteRecord(ctx, store, rec, "state rebuild", func(s *state.Session) error {
@@ -75,7 +76,7 @@ func (o *rebuildOptions) run(ctx context.Context, env *Env, manifest string) err
 		s.Describe(state.RunInfo{FieldManager: o.manager})
 		unconfirmed, err := s.Restore(ctx, added)
 		for _, k := range unconfirmed {
-			env.note("%s: found only by its label, so it won't be deleted until an apply confirms it", k.Ref())
+			env.Note("%s: found only by its label, so it won't be deleted until an apply confirms it", k.Ref())
 		}
 		return err
 	})

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
@@ -15,7 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-func newStateShow(env *Env) *cobra.Command {
+func newStateShow(env *cli.Env) *cobra.Command {
 	var output string
 	var all bool
 	cmd := &cobra.Command{
@@ -44,17 +45,17 @@ func readExistingRecord(ctx context.Context, store *state.Store, manifest string
 	return rec, err
 }
 
-func stateShow(ctx context.Context, env *Env, manifest string, words []string, output string, allNamespaces bool) error {
-	client, err := env.connect()
+func stateShow(ctx context.Context, env *cli.Env, manifest string, words []string, output string, allNamespaces bool) error {
+	client, err := env.Connect()
 	if err != nil {
 		return err
 	}
-	rec, err := readExistingRecord(ctx, env.host().Store(client), manifest)
+	rec, err := readExistingRecord(ctx, env.Host().Store(client), manifest)
 	if err != nil {
 		return err
 	}
 	for _, n := range rec.Notes {
-		env.note("note: %s", n)
+		env.Note("note: %s", n)
 	}
 	namespace, explicit := client.Namespace()
 	entries, err := inventory.Pick(ctx, client, rec, words, namespaceOf(namespace, explicit && !allNamespaces))
@@ -69,7 +70,7 @@ func stateShow(ctx context.Context, env *Env, manifest string, words []string, o
 	for _, e := range entries {
 		shown = append(shown, showEntry(e, live[e.Key]))
 	}
-	return env.printResult(output, printers.NewStateShow(shown))
+	return printResult(env, output, printers.NewStateShow(shown))
 }
 
 // namespaceOf returns the namespace from -n. It ignores the namespace of the
@@ -124,11 +125,11 @@ type printable interface {
 }
 
 // printResult prints a result in the selected format.
-func (e *Env) printResult(output string, result printable) error {
+func printResult(env *cli.Env, output string, result printable) error {
 	if output != "" {
-		return printers.IgnoreClosed(printers.Structured(e.Out, output, result))
+		return printers.IgnoreClosed(printers.Structured(env.Out, output, result))
 	}
-	p, err := e.printOptions()
+	p, err := env.PrintOptions()
 	if err != nil {
 		return err
 	}

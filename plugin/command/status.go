@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
@@ -26,7 +27,7 @@ type statusOptions struct {
 	timeout  time.Duration
 }
 
-func newStatus(env *Env) *cobra.Command {
+func newStatus(env *cli.Env) *cobra.Command {
 	o := &statusOptions{}
 	cmd := &cobra.Command{
 		Use:   "status [KIND/NAME] [-f FILE]",
@@ -65,7 +66,7 @@ Exit codes: 0, or 1 with --exit-code if an object isn't ready or --manifest has 
 	return cmd
 }
 
-func (o *statusOptions) run(ctx context.Context, env *Env) error {
+func (o *statusOptions) run(ctx context.Context, env *cli.Env) error {
 	switch {
 	case o.watch && o.output != "":
 		return errors.New("--watch can't be used with -o")
@@ -93,44 +94,44 @@ func (o *statusOptions) run(ctx context.Context, env *Env) error {
 		return fmt.Errorf("no record lists %q: use KIND/NAME of an object that `%s status` shows", o.object, env.Name)
 	}
 	if len(found) == 0 {
-		env.noteNoRecords(records)
+		noteNoRecords(env, records)
 	}
 	unrecorded := o.records.warnAboutUnrecorded(env, records)
 	result := o.statusOf(found)
 	if o.watch {
 		result, err = o.follow(ctx, env, records, result)
 	} else {
-		err = env.printResult(o.output, result)
+		err = printResult(env, o.output, result)
 	}
 	if err == nil && o.exitCode && (result.Ready < result.Total || unrecorded) {
-		return &ExitError{Code: ExitFailed}
+		return &cli.ExitError{Code: cli.ExitFailed}
 	}
 	return err
 }
 
 // follow shows the status until all objects are ready. It returns the last status.
-func (o *statusOptions) follow(ctx context.Context, env *Env, records *run.Records, last *printers.Status) (*printers.Status, error) {
+func (o *statusOptions) follow(ctx context.Context, env *cli.Env, records *run.Records, last *printers.Status) (*printers.Status, error) {
 	var screen *printers.Redrawn
-	if _, height := env.size(); env.redraws(env.Out) && height > 0 {
+	if _, height := env.Size(); env.Redraws(env.Out) && height > 0 {
 		screen = &printers.Redrawn{Out: env.Out}
 	}
-	err := env.showStatus(screen, last, nil)
+	err := showStatus(env, screen, last, nil)
 	if err == nil && last.Ready < last.Total {
 		err = records.FollowStatus(ctx, o.timeout, func(found []run.ManifestStatus) (bool, error) {
 			before := last
 			last = o.statusOf(found)
-			return last.Ready == last.Total, env.showStatus(screen, last, before)
+			return last.Ready == last.Total, showStatus(env, screen, last, before)
 		})
 	}
 	if err == nil && screen == nil {
-		env.note("%d of %s ready", last.Ready, wording.Count(last.Total, "object"))
+		env.Note("%d of %s ready", last.Ready, wording.Count(last.Total, "object"))
 	}
 	return last, printers.IgnoreClosed(err)
 }
 
 // showStatus redraws the screen. Without one, it prints the changes since before, which may be nil.
-func (e *Env) showStatus(screen *printers.Redrawn, s, before *printers.Status) error {
-	options, err := e.printOptions()
+func showStatus(env *cli.Env, screen *printers.Redrawn, s, before *printers.Status) error {
+	options, err := env.PrintOptions()
 	switch {
 	case err != nil:
 		return err
@@ -140,7 +141,7 @@ func (e *Env) showStatus(screen *printers.Redrawn, s, before *printers.Status) e
 		return s.PrintChanged(options, before)
 	}
 	var height int
-	options.Columns, height = e.size()
+	options.Columns, height = env.Size()
 	lines, err := s.Screen(options, height)
 	if err != nil {
 		return err

@@ -7,10 +7,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 )
 
-func newTags(env *Env) *cobra.Command {
+func newTags(env *cli.Env) *cobra.Command {
 	s := &run.Source{}
 	cmd := &cobra.Command{
 		Use:   "tags [-f FILE]",
@@ -25,8 +26,8 @@ func newTags(env *Env) *cobra.Command {
 }
 
 // listTags prints each tag with its manifests.
-func listTags(env *Env, s *run.Source) error {
-	loaded, err := env.host().Load(s)
+func listTags(env *cli.Env, s *run.Source) error {
+	loaded, err := env.Host().Load(s)
 	if err != nil {
 		return err
 	}

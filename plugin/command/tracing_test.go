@@ -11,6 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 	"k8s.io/utils/clock"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 )
 
 func TestTracing(t *testing.T) {
@@ -25,11 +27,11 @@ func TestTracing(t *testing.T) {
 	defer server.Close()
 	run := func(args ...string) (code int, message, warned string) {
 		var out, errOut bytes.Buffer
-		env := &Env{
+		env := &cli.Env{
 			IOStreams: genericiooptions.IOStreams{In: strings.NewReader(""), Out: &out, ErrOut: &errOut},
 			Getenv:    func(string) string { return "" }, Clock: clock.RealClock{}, Version: "1.2.3", Name: "kubectl tazuna", Exit: func(int) {},
 		}
-		code, message = Execute(env, args)
+		code, message = env.Execute(NewRoot(env), args)
 		return code, message, errOut.String()
 	}
 	endpoint := strings.TrimPrefix(server.URL, "http://")
@@ -41,10 +43,13 @@ func TestTracing(t *testing.T) {
 	require.Empty(t, warned)
 	require.Contains(t, string(sent), "tazuna.ConfigDefaults")
 	code, message, _ = run("check", "-f", "absent.yaml", "--otlp-endpoint="+endpoint)
-	require.Equal(t, ExitFailed, code)
+	require.Equal(t, cli.ExitFailed, code)
 	require.Contains(t, message, "absent.yaml")
 	require.Contains(t, string(sent), "tazuna.Check")
 	require.Contains(t, string(sent), message, "the failure is reported")
+	_, message, _ = run("check", "-f", "db://ci:hunter22@host/a.yaml", "--otlp-endpoint="+endpoint)
+	require.Contains(t, string(sent), message)
+	require.NotContains(t, string(sent), "hunter22")
 	code, _, warned = run("config", "defaults", "--otlp-endpoint", "127.0.0.1:1")
 	require.Zero(t, code)
 	require.Contains(t, warned, "Warning: send the trace to 127.0.0.1:1: ")

@@ -10,13 +10,15 @@ import (
 	"github.com/stretchr/testify/require"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 	"k8s.io/utils/clock"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 )
 
 // output runs a command that needs no cluster and returns its output.
 func output(t *testing.T, args ...string) string {
 	t.Helper()
 	var out bytes.Buffer
-	root := NewRoot(&Env{
+	root := NewRoot(&cli.Env{
 		Name: "kubectl tazuna", IOStreams: genericiooptions.IOStreams{In: strings.NewReader(""), Out: &out, ErrOut: io.Discard},
 		Getenv: func(string) string { return "" }, Clock: clock.RealClock{},
 	})

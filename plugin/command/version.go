@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
@@ -27,7 +28,7 @@ type versionOptions struct {
 	linked func(module string) string
 }
 
-func newVersion(env *Env) *cobra.Command {
+func newVersion(env *cli.Env) *cobra.Command {
 	o := &versionOptions{linked: linkedVersion}
 	return o.command(env)
 }
@@ -43,7 +44,7 @@ func linkedVersion(module string) string {
 
 // addVersionFlag adds --version to the root command. It does the same as version
 // --client, as in the original tool.
-func addVersionFlag(root *cobra.Command, env *Env) {
+func addVersionFlag(root *cobra.Command, env *cli.Env) {
 	var asked bool
 	root.Flags().BoolVar(&asked, "version", false, "Print the version of this program")
 	help := root.RunE
@@ -56,7 +57,7 @@ func addVersionFlag(root *cobra.Command, env *Env) {
 	}
 }
 
-func (o *versionOptions) command(env *Env) *cobra.Command {
+func (o *versionOptions) command(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "version",
 		Short: "Print the versions of this program and of the server",
@@ -82,7 +83,7 @@ its own version and fails. Without a configured cluster, it contacts no server.`
 	return cmd
 }
 
-func (o *versionOptions) run(ctx context.Context, env *Env) error {
+func (o *versionOptions) run(ctx context.Context, env *cli.Env) error {
 	result := printers.NewVersions(printers.ClientVersion{
 		Version: env.Version, Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH,
 		Kubernetes: cluster.ReleaseOfLibrary(o.linked("k8s.io/client-go")),
@@ -91,11 +92,11 @@ func (o *versionOptions) run(ctx context.Context, env *Env) error {
 	if !o.client {
 		unanswered = addServerVersions(ctx, env, result)
 	}
-	if err := env.printResult(o.output, result); err != nil {
+	if err := printResult(env, o.output, result); err != nil {
 		return err
 	}
 	if result.Skew != "" {
-		env.warn(result.Skew)
+		env.Warn(result.Skew)
 	}
 	return unanswered
 }
@@ -116,16 +117,16 @@ func moduleVersion(info *debug.BuildInfo, path string) string {
 
 // addServerVersions adds the versions of the server and of the controller. It has a time
 // limit.
-func addServerVersions(ctx context.Context, env *Env, result *printers.Versions) error {
-	client, err := env.connect()
+func addServerVersions(ctx context.Context, env *cli.Env, result *printers.Versions) error {
+	client, err := env.Connect()
 	if err != nil {
 		return err
 	}
 	if !client.Configured() {
-		env.note("note: no kubeconfig names a cluster, so the server version is unknown")
+		env.Note("note: no kubeconfig names a cluster, so the server version is unknown")
 		return nil
 	}
-	timeout := env.requestTimeout(versionTimeout)
+	timeout := requestTimeout(env, versionTimeout)
 	bounded, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	server, err := client.ServerVersion(bounded)
@@ -138,7 +139,7 @@ func addServerVersions(ctx context.Context, env *Env, result *printers.Versions)
 		return err
 	}
 	if err := addControllerVersion(bounded, env, client, result); err != nil {
-		env.warn(err.Error())
+		env.Warn(err.Error())
 	}
 	result.Server = &printers.ServerVersion{Version: server.GitVersion, Platform: server.Platform}
 	if result.Client.Kubernetes == "" {
@@ -146,14 +147,14 @@ func addServerVersions(ctx context.Context, env *Env, result *printers.Versions)
 	}
 	// If the version can't be parsed, it doesn't count as too old.
 	if result.Skew, err = cluster.Skew(result.Client.Kubernetes, server.GitVersion); err != nil {
-		env.warn(err.Error())
+		env.Warn(err.Error())
 	}
 	return nil
 }
 
 // addControllerVersion adds the version of the packages controller if a Lease names a leader.
 // It warns if there are several leaders.
-func addControllerVersion(ctx context.Context, env *Env, client *cluster.Client, result *printers.Versions) error {
+func addControllerVersion(ctx context.Context, env *cli.Env, client *cluster.Client, result *printers.Versions) error {
 	leaders, err := controller.FindLeaders(ctx, client)
 	if err != nil || len(leaders) == 0 {
 		return err
@@ -164,7 +165,7 @@ func addControllerVersion(ctx context.Context, env *Env, client *cluster.Client,
 		result.Controller.Renewed = leader.Renewed.UTC().Format(time.RFC3339)
 	}
 	for _, other := range leaders[1:] {
-		env.warn(fmt.Sprintf("a Lease in namespace %s claims that another packages controller runs there (%s %s). "+
+		env.Warn(fmt.Sprintf("a Lease in namespace %s claims that another packages controller runs there (%s %s). "+
 			"Any user who can write Leases there can claim this. If it is true, stop one of the two controllers, because both change the same objects",
 			other.Namespace, other.Holder, other.Version))
 	}
@@ -172,15 +173,15 @@ func addControllerVersion(ctx context.Context, env *Env, client *cluster.Client,
 }
 
 // requestTimeout returns the value of --request-timeout, or the default.
-func (e *Env) requestTimeout(otherwise time.Duration) time.Duration {
+func requestTimeout(env *cli.Env, otherwise time.Duration) time.Duration {
 	// An invalid duration has already caused an error when the client was created.
-	if given, err := time.ParseDuration(*e.flags.Timeout); err == nil && given > 0 {
+	if given, err := time.ParseDuration(*env.Flags.Timeout); err == nil && given > 0 {
 		return given
 	}
 	return otherwise
 }
 
-func newOptions(env *Env) *cobra.Command {
+func newOptions(env *cli.Env) *cobra.Command {
 	return &cobra.Command{
 		Use:   "options",
 		Short: "List the flags that every command accepts",

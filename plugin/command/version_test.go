@@ -16,6 +16,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 	"k8s.io/utils/clock"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 )
 
 // versions runs the command version and returns both outputs and the error.
@@ -24,7 +26,7 @@ func versions(t *testing.T, args ...string) (stdout, stderr string, err error) {
 	t.Setenv("HOME", t.TempDir())
 	t.Setenv("KUBECONFIG", filepath.Join(t.TempDir(), "none"))
 	var out, errOut bytes.Buffer
-	env := &Env{
+	env := &cli.Env{
 		Name: "kubectl tazuna", Version: "v0.1.0", IOStreams: genericiooptions.IOStreams{Out: &out, ErrOut: &errOut},
 		Getenv: func(string) string { return "" }, Clock: clock.RealClock{},
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -99,16 +100,16 @@ func (o *viewOptions) report(p *plan.Plan) *plan.Report {
 
 // print prints the plan to stdout and its warnings to stderr. If the reader closes the
 // output early, that isn't an error.
-func (o *viewOptions) print(ctx context.Context, env *Env, r *plan.Report) error {
+func (o *viewOptions) print(ctx context.Context, env *cli.Env, r *plan.Report) error {
 	return printers.IgnoreClosed(o.write(ctx, env, r))
 }
 
-func (o *viewOptions) write(ctx context.Context, env *Env, r *plan.Report) error {
+func (o *viewOptions) write(ctx context.Context, env *cli.Env, r *plan.Report) error {
 	for _, w := range r.Warnings {
-		env.warn(w)
+		env.Warn(w)
 	}
 	for _, n := range r.Notes {
-		env.note("note: %s", n)
+		env.Note("note: %s", n)
 	}
 	p, err := o.options(env)
 	if err != nil {
@@ -122,9 +123,9 @@ func (o *viewOptions) write(ctx context.Context, env *Env, r *plan.Report) error
 	case o.output != "":
 		return printers.Structured(env.Out, o.output, r)
 	case tool != "" && !o.summary && !o.table:
-		return env.externalDiff(ctx, tool, r)
+		return externalDiff(ctx, env, tool, r)
 	}
-	out, wait, err := env.page(ctx, env.Out, env.pagerCommand(env.Out, o.pager, ""))
+	out, wait, err := env.Page(ctx, env.Out, env.PagerCommand(env.Out, o.pager, ""))
 	if err != nil {
 		return err
 	}
@@ -133,21 +134,21 @@ func (o *viewOptions) write(ctx context.Context, env *Env, r *plan.Report) error
 }
 
 // reviews reports whether the output has the content of the view "changes".
-func (o *viewOptions) reviews(env *Env) bool {
-	return o.view == viewChanges || o.view == "" && isTerminal(env.Out) || o.output == outputMarkdown || o.output == outputHTML
+func (o *viewOptions) reviews(env *cli.Env) bool {
+	return o.view == viewChanges || o.view == "" && cli.IsTerminal(env.Out) || o.output == outputMarkdown || o.output == outputHTML
 }
 
 // brief reports whether the output only lists the objects.
-func (o *viewOptions) brief(env *Env) bool { return o.summary || o.table && !o.reviews(env) }
+func (o *viewOptions) brief(env *cli.Env) bool { return o.summary || o.table && !o.reviews(env) }
 
 // showsReasons reports whether a reader of stderr has seen the reasons of refusals in the diff.
-func (o *viewOptions) showsReasons(env *Env) bool {
+func (o *viewOptions) showsReasons(env *cli.Env) bool {
 	return o.output == "" && o.view != viewFields && !o.brief(env) && env.Getenv("KUBECTL_EXTERNAL_DIFF") == "" &&
-		env.pagerCommand(env.Out, o.pager, "") == "" && sameFile(env.Out, env.ErrOut)
+		env.PagerCommand(env.Out, o.pager, "") == "" && cli.SameFile(env.Out, env.ErrOut)
 }
 
-func (o *viewOptions) options(env *Env) (printers.Options, error) {
-	p, err := env.printOptions()
+func (o *viewOptions) options(env *cli.Env) (printers.Options, error) {
+	p, err := env.PrintOptions()
 	p.Explain, p.Destroys, p.Concludes = o.explain, o.destroys, o.concludes
 	p.Context, p.LineNumbers, p.ShowIgnored = o.context, o.lineNumbers, o.showIgnored
 	if o.reviews(env) && !o.given("context-lines") {
@@ -156,7 +157,7 @@ func (o *viewOptions) options(env *Env) (printers.Options, error) {
 	return p, err
 }
 
-func (o *viewOptions) printer(env *Env) func(*plan.Report, printers.Options) error {
+func (o *viewOptions) printer(env *cli.Env) func(*plan.Report, printers.Options) error {
 	switch {
 	case o.reviews(env) && o.summary:
 		return printers.ReviewSummary

@@ -6,11 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
@@ -67,7 +69,7 @@ func (o *writeOptions) complete() error {
 	validate := cmp.Or(r.Source.Validate, "strict")
 	r.Plan.IgnoreSchema = validate != "strict"
 	r.Plan.Refresh = r.Plan.Refresh || o.view.showIgnored || r.Plan.WriteUnchanged
-	r.Apply.FieldManager, r.Apply.Validation = r.Plan.Policy.FieldManager, upperFirst(validate)
+	r.Apply.FieldManager, r.Apply.Validation = r.Plan.Policy.FieldManager, strings.ToUpper(validate[:1])+validate[1:]
 	r.Apply.Guards = append(prune.DefaultFilters(r.Plan.Policy.PruneProtected), prune.TakenOver{Manager: r.Plan.Policy.FieldManager})
 	r.Apply.MaxPrune = limit
 	r.Apply.NoWait, r.ShowSecrets = !o.wait, o.view.showSecrets
@@ -114,7 +116,7 @@ func (o *writeOptions) readSelection() (err error) {
 
 // start completes the options and starts a run. It also returns an error if events are
 // missing in the stream on stdout.
-func (o *writeOptions) start(env *Env, begin func(h *run.Host, r run.Options, d run.Display) error) error {
+func (o *writeOptions) start(env *cli.Env, begin func(h *run.Host, r run.Options, d run.Display) error) error {
 	if err := o.complete(); err != nil {
 		return err
 	}
@@ -125,16 +127,16 @@ func (o *writeOptions) start(env *Env, begin func(h *run.Host, r run.Options, d 
 	// touched, and only move the point at which it starts.
 	defer runtime.KeepAlive(make([]byte, 48<<20))
 	o.run.ReasonsShown = o.view.showsReasons(env)
-	err := begin(env.host(), o.run, &display{env: env, view: &o.view, progress: &o.progress, selects: o.selected != nil && o.run.Saved == nil})
-	return errors.Join(err, env.lostEvents)
+	err := begin(env.Host(), o.run, &display{env: env, view: &o.view, progress: &o.progress, selects: o.selected != nil && o.run.Saved == nil})
+	return errors.Join(err, env.LostEvents)
 }
 
-func (o *writeOptions) apply(ctx context.Context, env *Env) error {
+func (o *writeOptions) apply(ctx context.Context, env *cli.Env) error {
 	return o.start(env, func(h *run.Host, r run.Options, d run.Display) error { return h.Apply(ctx, r, d) })
 }
 
 // destroy deletes the objects in the records.
-func (o *writeOptions) destroy(ctx context.Context, env *Env, noHooks bool) error {
+func (o *writeOptions) destroy(ctx context.Context, env *cli.Env, noHooks bool) error {
 	o.view.destroys = true
 	return o.start(env, func(h *run.Host, r run.Options, d run.Display) error { return h.Destroy(ctx, r, noHooks, d) })
 }

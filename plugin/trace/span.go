@@ -19,6 +19,7 @@ const maxSpans = 2000
 // Recorder stores the spans of a run. It is safe for concurrent use.
 type Recorder struct {
 	now   func() time.Time
+	scrub func(string) string
 	trace [16]byte
 
 	mu      sync.Mutex
@@ -26,9 +27,10 @@ type Recorder struct {
 	dropped int
 }
 
-// NewRecorder starts a trace. now returns the time for its spans.
-func NewRecorder(now func() time.Time) *Recorder {
-	r := &Recorder{now: now}
+// NewRecorder starts a trace. now returns the time for its spans. scrub hides the secrets in the
+// texts of failures.
+func NewRecorder(now func() time.Time, scrub func(string) string) *Recorder {
+	r := &Recorder{now: now, scrub: scrub}
 	_, _ = rand.Read(r.trace[:]) // never fails
 	return r
 }
@@ -100,7 +102,7 @@ func (s *Span) End(err error) {
 	}
 	s.end = s.recorder.now()
 	if err != nil {
-		s.failure = err.Error()
+		s.failure = s.recorder.scrub(err.Error())
 	}
 	s.recorder.keep(s)
 }

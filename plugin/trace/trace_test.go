@@ -118,7 +118,7 @@ func pairs(t *testing.T, attributes [][]byte) map[string]string {
 // opentelemetry/proto. They are repeated here on purpose.
 func TestExport(t *testing.T) {
 	now := time.Unix(100, 5)
-	r := NewRecorder(func() time.Time { now = now.Add(time.Second); return now })
+	r := NewRecorder(func() time.Time { now = now.Add(time.Second); return now }, strings.Clone)
 	ctx, run := Start(With(t.Context(), r), "tazuna.Apply", Attribute{"apply.sync", true})
 	_, build := Start(ctx, "Kustomize.Build", Attribute{"manifest.name", "web"})
 	build.Set(Attribute{"manifest.objects", 3})
@@ -163,7 +163,7 @@ func TestExportThatFails(t *testing.T) {
 	refusing, _ := collector(t, "16")
 	plain := httptest.NewServer(http.NotFoundHandler())
 	defer plain.Close()
-	r := NewRecorder(time.Now)
+	r := NewRecorder(time.Now, strings.Clone)
 	for name, test := range map[string]struct {
 		c    Collector
 		want string
@@ -185,7 +185,7 @@ func TestExportTimesOut(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	endpoint, got := collector(t, "0")
-	require.ErrorIs(t, NewRecorder(time.Now).Export(ctx, Collector{Endpoint: endpoint, Insecure: true}), context.Canceled)
+	require.ErrorIs(t, NewRecorder(time.Now, strings.Clone).Export(ctx, Collector{Endpoint: endpoint, Insecure: true}), context.Canceled)
 	require.Empty(t, got.message)
 }
 
@@ -199,7 +199,7 @@ func TestNothingIsKeptWithoutARecorder(t *testing.T) {
 }
 
 func TestSpansAreBounded(t *testing.T) {
-	r := NewRecorder(time.Now)
+	r := NewRecorder(time.Now, strings.Clone)
 	ctx, run := Start(With(t.Context(), r), "run")
 	for range maxSpans + 3 {
 		_, s := Start(ctx, "part")

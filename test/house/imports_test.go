@@ -31,7 +31,7 @@ var mayImport = map[string][]string{
 	"plugin/cause":   {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/readiness"},
 	"plugin/state":   {"plugin/object", "plugin/mask", "plugin/cluster"},
 	// Fields of an object and the user's rules for them. They use schemas, but send no requests.
-	"plugin/fields": {"plugin/object", "plugin/mask", "plugin/cluster"},
+	"plugin/fields": {"plugin/object", "plugin/cluster"},
 	"plugin/rules":  {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/fields", "plugin/expression", "plugin/readiness"},
 	// From files to objects: manifests, charts, sources of Secrets and registries.
 	"plugin/tfstate": {"plugin/object", "plugin/mask"},
@@ -39,10 +39,10 @@ var mayImport = map[string][]string{
 	"plugin/build":   {"plugin/object", "plugin/mask", "plugin/rules", "plugin/config", "plugin/tfstate"},
 	// Plans and their execution.
 	"plugin/plan":         {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/fields", "plugin/rules", "plugin/readiness"},
-	"plugin/plan/compare": {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/fields"},
-	"plugin/plan/check":   {"plugin/object", "plugin/mask", "plugin/cluster"},
-	"plugin/plan/order":   {"plugin/object", "plugin/mask", "plugin/fields", "plugin/rules"},
-	"plugin/plan/prune":   {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/state"},
+	"plugin/plan/compare": {"plugin/object", "plugin/cluster", "plugin/fields"},
+	"plugin/plan/check":   {"plugin/object", "plugin/cluster"},
+	"plugin/plan/order":   {"plugin/object", "plugin/fields", "plugin/rules"},
+	"plugin/plan/prune":   {"plugin/object", "plugin/cluster", "plugin/state"},
 	"plugin/apply":        {"plugin/cause", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
 	// The live objects of records, and objects that could be recorded.
 	"plugin/inventory": {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
@@ -75,7 +75,7 @@ var mayImport = map[string][]string{
 		"plugin/object", "plugin/mask", "plugin/cluster", "plugin/readiness", "plugin/packages/api", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/controller",
 	},
 	"plugin/packages/install": {
-		"plugin/object", "plugin/mask", "plugin/cluster", "plugin/packages/api", "plugin/packages/bundle", "plugin/packages/release", "plugin/packages/controller",
+		"plugin/object", "plugin/cluster", "plugin/packages/api", "plugin/packages/bundle", "plugin/packages/release", "plugin/packages/controller",
 	},
 	// Output. It depends on reports, not on a cluster.
 	"printers": {"plugin/object", "plugin/mask", "plugin/state", "plugin/plan", "plugin/packages/report"},
@@ -90,7 +90,7 @@ var mayImport = map[string][]string{
 	"test/tools/image":   {},
 	"test/tools/summary": {},
 	"test/e2e":           {},
-	"test/fixture":       {"plugin/object", "plugin/mask", "plugin/cluster"},
+	"test/fixture":       {"plugin/object", "plugin/cluster"},
 	"test/house":         {},
 	"test/chaos":         {},
 	"test/bench":         {},

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
@@ -50,13 +51,13 @@ func (o *askOptions) addSocketFlag(cmd *cobra.Command) {
 func (o *askOptions) given() bool { return o.socket != "" || o.via != "" }
 
 // client returns a client for the selected controller.
-func (o *askOptions) client(ctx context.Context, env *Env) (debug.Client, error) {
+func (o *askOptions) client(ctx context.Context, env *cli.Env) (debug.Client, error) {
 	transport, err := o.transport(ctx, env)
 	return debug.Client{Transport: transport, Secrets: o.secrets}, err
 }
 
 // resolve returns the full name of an application, and a client for its controller.
-func (o *askOptions) resolve(ctx context.Context, env *Env, text string) (string, debug.Client, error) {
+func (o *askOptions) resolve(ctx context.Context, env *cli.Env, text string) (string, debug.Client, error) {
 	name, err := instanceName(env, text)
 	if err != nil {
 		return "", debug.Client{}, err
@@ -66,7 +67,7 @@ func (o *askOptions) resolve(ctx context.Context, env *Env, text string) (string
 }
 
 // transport finds a reachable controller.
-func (o *askOptions) transport(ctx context.Context, env *Env) (debug.Transport, error) {
+func (o *askOptions) transport(ctx context.Context, env *cli.Env) (debug.Transport, error) {
 	way, err := remote.ParseWay(o.via)
 	switch {
 	case err != nil:
@@ -92,7 +93,7 @@ func (o *askOptions) transport(ctx context.Context, env *Env) (debug.Transport, 
 }
 
 // socketPath returns the socket of this cluster's controller on this machine.
-func socketPath(ctx context.Context, env *Env) (string, error) {
+func socketPath(ctx context.Context, env *cli.Env) (string, error) {
 	uid, err := clusterUID(ctx, env)
 	if err != nil {
 		return "", err
@@ -101,7 +102,7 @@ func socketPath(ctx context.Context, env *Env) (string, error) {
 }
 
 // clusterUID returns the UID that identifies the cluster.
-func clusterUID(ctx context.Context, env *Env) (string, error) {
+func clusterUID(ctx context.Context, env *cli.Env) (string, error) {
 	client, err := env.Connect()
 	if err != nil {
 		return "", err
@@ -119,7 +120,7 @@ func clusterUID(ctx context.Context, env *Env) (string, error) {
 // explainNotLoaded improves the error for an application that exists in the cluster but isn't
 // loaded by the controller. It adds the state of the application. It returns other
 // errors unchanged, and also if the cluster can't be read.
-func explainNotLoaded(ctx context.Context, env *Env, name string, err error) error {
+func explainNotLoaded(ctx context.Context, env *cli.Env, name string, err error) error {
 	var none *debug.NotHeldError
 	if !errors.As(err, &none) {
 		return err
@@ -132,24 +133,24 @@ func explainNotLoaded(ctx context.Context, env *Env, name string, err error) err
 	if lookupErr != nil {
 		return err
 	}
-	line := report.LineOf(app, env.Now())
+	line := report.LineOf(app, env.Clock.Now())
 	return fmt.Errorf("the controller has not loaded the application %s yet (%s): %s", name, line.State, line.Message)
 }
 
 // print prints an answer in the selected format.
-func (o *askOptions) print(env *Env, answer any, text func(printers.Options) error) error {
+func (o *askOptions) print(env *cli.Env, answer any, text func(printers.Options) error) error {
 	format := o.output
 	if format == "text" {
 		format = ""
 	}
-	return env.print(format, answer, text)
+	return printAs(env, format, answer, text)
 }
 
 const nameUsage = "NAMESPACE.INSTANCE, NAMESPACE/INSTANCE, or INSTANCE with -n"
 
 // instanceName parses the name of an application in any of its notations. Without a
 // namespace, it uses the namespace of -n or of the context.
-func instanceName(env *Env, text string) (string, error) {
+func instanceName(env *cli.Env, text string) (string, error) {
 	namespace, name, both := strings.Cut(text, "/")
 	if !both {
 		if namespace, name, both = api.SplitInstanceName(text); !both {
@@ -179,7 +180,7 @@ func isLabel(text string) bool { return len(validation.IsDNS1123Label(text)) == 
 
 // namedArg returns the name from the only argument or from --name. The flag exists for
 // compatibility with Deckhouse's commands. It returns "" if there is no name.
-func namedArg(env *Env, args []string, flag string) (string, error) {
+func namedArg(env *cli.Env, args []string, flag string) (string, error) {
 	switch {
 	case len(args) > 0 && flag != "":
 		return "", fmt.Errorf("the name is given twice: %q and --name %s", args[0], flag)
@@ -201,7 +202,7 @@ func atMostName(_ *cobra.Command, args []string) error {
 
 // completeInstances completes the names of applications from the cluster. If a socket
 // is given, it completes the applications of that controller.
-func completeInstances(env *Env, o *askOptions) cobra.CompletionFunc {
+func completeInstances(env *cli.Env, o *askOptions) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, text string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		if len(args) > 0 {
 			return nil, cobra.ShellCompDirectiveNoFileComp

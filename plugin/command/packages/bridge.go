@@ -5,13 +5,14 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/remote"
 )
 
 // newAsk creates the command that other commands run in the container of a controller
 // (remote.AskCommand). It is hidden, because users don't call it.
-func newAsk(env *Env) *cobra.Command {
+func newAsk(env *cli.Env) *cobra.Command {
 	o := &askOptions{}
 	cmd := &cobra.Command{
 		Use:    "ask",
@@ -27,7 +28,7 @@ func newAsk(env *Env) *cobra.Command {
 // bridge forwards a request to the socket and prints the response. It only fails if the
 // controller can't be reached. An error in the controller's response is part of the
 // output.
-func (o *askOptions) bridge(ctx context.Context, env *Env) error {
+func (o *askOptions) bridge(ctx context.Context, env *cli.Env) error {
 	path, query, err := remote.ReadQuestion(env.In)
 	if err != nil {
 		return err

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/klog/v2"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
@@ -48,7 +49,7 @@ type controllerOptions struct {
 	logLevel        string
 }
 
-func newController(env *Env) *cobra.Command {
+func newController(env *cli.Env) *cobra.Command {
 	o := &controllerOptions{resources: newLimitOptions()}
 	cmd := &cobra.Command{
 		Use:   "controller",
@@ -95,7 +96,7 @@ func (o *controllerOptions) addFlags(cmd *cobra.Command) {
 	completeFlag(cmd, "log-level", cobra.FixedCompletions([]string{"debug", "info", "warn", "error"}, cobra.ShellCompDirectiveNoFileComp))
 }
 
-func (o *controllerOptions) run(ctx context.Context, env *Env) error {
+func (o *controllerOptions) run(ctx context.Context, env *cli.Env) error {
 	if goruntime.GOOS == "windows" {
 		return errors.New("packages controller: Windows lacks process groups for hooks and file modes for the socket: use Linux or macOS")
 	}
@@ -116,7 +117,7 @@ func (o *controllerOptions) run(ctx context.Context, env *Env) error {
 
 // logger returns a logger that writes to stderr. It also stores lines about
 // applications in the journal.
-func (o *controllerOptions) logger(env *Env, lines *journal.Journal) (*slog.Logger, error) {
+func (o *controllerOptions) logger(env *cli.Env, lines *journal.Journal) (*slog.Logger, error) {
 	var level slog.Level
 	if err := level.UnmarshalText([]byte(o.logLevel)); err != nil {
 		return nil, fmt.Errorf("--log-level: wanted debug, info, warn or error, found %q", o.logLevel)
@@ -170,7 +171,7 @@ func (o *controllerOptions) checkElection() error {
 }
 
 // options combines flags, environment and cluster into the options of the controller.
-func (o *controllerOptions) options(ctx context.Context, env *Env, log *slog.Logger) (serve.Options, error) {
+func (o *controllerOptions) options(ctx context.Context, env *cli.Env, log *slog.Logger) (serve.Options, error) {
 	if err := o.check(); err != nil {
 		return serve.Options{}, err
 	}
@@ -219,7 +220,7 @@ func (o *controllerOptions) options(ctx context.Context, env *Env, log *slog.Log
 
 // setDefaultPaths sets the default paths for packages and the socket. It returns the directory
 // for the registry cache.
-func (o *controllerOptions) setDefaultPaths(ctx context.Context, env *Env) (cache string, err error) {
+func (o *controllerOptions) setDefaultPaths(ctx context.Context, env *cli.Env) (cache string, err error) {
 	if dir, err := os.UserCacheDir(); err == nil {
 		cache = filepath.Join(dir, "kubectl-tazuna", "registry")
 	}

@@ -5,10 +5,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-func newConverge(env *Env) *cobra.Command {
+func newConverge(env *cli.Env) *cobra.Command {
 	o := &askOptions{}
 	cmd := &cobra.Command{
 		Use:   "converge",

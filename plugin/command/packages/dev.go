@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/edits"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
@@ -39,7 +40,7 @@ type devOptions struct {
 	copies   []string         // of the sources, the newest last
 }
 
-func newDev(env *Env) *cobra.Command {
+func newDev(env *cli.Env) *cobra.Command {
 	o := &devOptions{}
 	cmd := &cobra.Command{
 		Use:   "dev DIR -n NAMESPACE",
@@ -64,7 +65,7 @@ The command needs no controller. Ctrl-C removes the instance.`,
 	return cmd
 }
 
-func (o *devOptions) run(ctx context.Context, env *Env) (err error) {
+func (o *devOptions) run(ctx context.Context, env *cli.Env) (err error) {
 	if env.Namespace() == "" {
 		return errors.New("dev applies without confirmation: use -n to set the namespace of the test instance")
 	}
@@ -95,7 +96,7 @@ func (o *devOptions) run(ctx context.Context, env *Env) (err error) {
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	lines, limits := journal.New(journal.Limits{}), newLimitOptions()
-	env.note("Watching %s for the instance %s in context %s. Press Ctrl-C to stop.", o.sources, o.instance, client.Context().Context)
+	env.Note("Watching %s for the instance %s in context %s. Press Ctrl-C to stop.", o.sources, o.instance, client.Context().Context)
 	return serve.RunGuest(ctx, serve.Options{
 		Client: client, Dir: dir, Namespaces: []string{o.instance.Namespace}, Render: limits.renderer(),
 		Log: slog.New(lines.Handler(slog.DiscardHandler)), Lines: lines,
@@ -104,7 +105,7 @@ func (o *devOptions) run(ctx context.Context, env *Env) (err error) {
 }
 
 // watch applies every save until ctx ends, and then removes the instance.
-func (o *devOptions) watch(ctx context.Context, env *Env, g *serve.Guest) error {
+func (o *devOptions) watch(ctx context.Context, env *cli.Env, g *serve.Guest) error {
 	var printing sync.WaitGroup
 	defer printing.Wait()
 	after, stop := context.WithCancel(context.WithoutCancel(ctx))
@@ -113,13 +114,13 @@ func (o *devOptions) watch(ctx context.Context, env *Env, g *serve.Guest) error 
 		for page, name := (journal.Page{}), o.instance.String(); after.Err() == nil; {
 			page = g.Lines.Follow(after, name, journal.Query{After: page.Next})
 			if err := printTimeline(env, debug.Masked(g, name, page)); err != nil {
-				env.warn(err.Error())
+				env.Warn(err.Error())
 			}
 		}
 	})
 	edits.Watch(ctx, func() {
 		if err := o.apply(ctx, env, g); err != nil && ctx.Err() == nil {
-			env.note("Not applied: %v", err)
+			env.Note("Not applied: %v", err)
 		}
 	}, slices.DeleteFunc([]string{o.sources, o.lint.in.settings, o.lint.platform.file}, func(path string) bool { return path == "" })...)
 	if o.keep {
@@ -134,7 +135,7 @@ func (o *devOptions) watch(ctx context.Context, env *Env, g *serve.Guest) error 
 }
 
 // apply installs a copy of the sources, so that running hooks don't see later edits.
-func (o *devOptions) apply(ctx context.Context, env *Env, g *serve.Guest) (err error) {
+func (o *devOptions) apply(ctx context.Context, env *cli.Env, g *serve.Guest) (err error) {
 	if o.lint.of.bundle, err = os.MkdirTemp(g.Dir, "sources-"); err != nil {
 		return err
 	}
@@ -155,13 +156,13 @@ func (o *devOptions) apply(ctx context.Context, env *Env, g *serve.Guest) (err e
 }
 
 // check lints the package. It doesn't repeat unchanged warnings.
-func (o *devOptions) check(ctx context.Context, env *Env) error {
+func (o *devOptions) check(ctx context.Context, env *cli.Env) error {
 	found, err := o.lint.inspect(ctx, env)
 	if err != nil {
 		return err
 	}
 	if found.Errors > 0 || !slices.Equal(found.Items, o.findings) {
-		err = env.print("", found, func(to printers.Options) error { return printers.PackageFindings(found, to) })
+		err = printAs(env, "", found, func(to printers.Options) error { return printers.PackageFindings(found, to) })
 	}
 	if o.findings = found.Items; found.Errors > 0 {
 		return errors.New("the package has lint errors")
@@ -169,12 +170,12 @@ func (o *devOptions) check(ctx context.Context, env *Env) error {
 	return err
 }
 
-func (o *devOptions) install(ctx context.Context, env *Env, g *serve.Guest) error {
+func (o *devOptions) install(ctx context.Context, env *cli.Env, g *serve.Guest) error {
 	p, _, err := o.lint.open(ctx, env)
 	if err != nil {
 		return err
 	}
-	defer env.close(p)
+	defer closePackage(env, p)
 	prepared, err := o.lint.in.prepare(ctx, env, p)
 	if err != nil {
 		return err

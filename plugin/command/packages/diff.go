@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 )
@@ -20,8 +21,8 @@ type diffOptions struct {
 	view    PlanView
 }
 
-func newDiff(env *Env) *cobra.Command {
-	o := &diffOptions{view: env.PlanView()}
+func newDiff(env *cli.Env, engine Engine) *cobra.Command {
+	o := &diffOptions{view: engine.PlanView}
 	cmd := &cobra.Command{
 		Use:   "diff NAME [--version V] [--settings FILE]",
 		Short: "Show what an apply or an upgrade of an application would change",
@@ -58,7 +59,7 @@ Exit codes: 0 no difference, 1 differences, 2 an error.`,
 	return cmd
 }
 
-func (o *diffOptions) run(ctx context.Context, env *Env, text string) error {
+func (o *diffOptions) run(ctx context.Context, env *cli.Env, text string) error {
 	if err := o.view.Validate(); err != nil {
 		return o.view.Fail(err)
 	}
@@ -84,7 +85,7 @@ func (o *diffOptions) run(ctx context.Context, env *Env, text string) error {
 }
 
 // completeVersions completes the versions of the application's package.
-func completeVersions(env *Env) cobra.CompletionFunc {
+func completeVersions(env *cli.Env) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		if len(args) == 0 {
 			return nil, cobra.ShellCompDirectiveNoFileComp
@@ -98,7 +99,7 @@ func completeVersions(env *Env) cobra.CompletionFunc {
 }
 
 // versionsOf lists the versions of an application's package in its repository.
-func versionsOf(ctx context.Context, env *Env, text string) ([]string, error) {
+func versionsOf(ctx context.Context, env *cli.Env, text string) ([]string, error) {
 	name, err := instanceName(env, text)
 	if err != nil {
 		return nil, err

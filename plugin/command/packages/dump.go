@@ -6,10 +6,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-func newDump(env *Env) *cobra.Command {
+func newDump(env *cli.Env) *cobra.Command {
 	o, name := &askOptions{}, ""
 	cmd := &cobra.Command{
 		Use:   "dump [NAME]",
@@ -40,7 +41,7 @@ NAME is ` + nameUsage + `.`,
 	return cmd
 }
 
-func dump(ctx context.Context, env *Env, o *askOptions, name string) error {
+func dump(ctx context.Context, env *cli.Env, o *askOptions, name string) error {
 	client, err := o.client(ctx, env)
 	if err != nil {
 		return err

@@ -5,11 +5,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-func newEvents(env *Env) *cobra.Command {
+func newEvents(env *cli.Env) *cobra.Command {
 	output := ""
 	cmd := &cobra.Command{
 		Use:   "events NAME",
@@ -38,7 +39,7 @@ NAME is ` + nameUsage + `.`,
 				return err
 			}
 			all := &report.Events{Items: events}
-			return env.print(output, all, func(p printers.Options) error { return printers.PackageEvents(events, p) })
+			return printAs(env, output, all, func(p printers.Options) error { return printers.PackageEvents(events, p) })
 		},
 		ValidArgsFunction: completeApplications(env),
 	}

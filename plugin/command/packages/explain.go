@@ -5,11 +5,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/overview"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-func newExplain(env *Env) *cobra.Command {
+func newExplain(env *cli.Env) *cobra.Command {
 	o := &askOptions{}
 	cmd := &cobra.Command{
 		Use:   "explain NAME",

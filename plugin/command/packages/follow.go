@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/journal"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/overview"
@@ -20,7 +21,7 @@ type followOptions struct {
 	since time.Duration
 }
 
-func newFollow(env *Env) *cobra.Command {
+func newFollow(env *cli.Env) *cobra.Command {
 	o := &followOptions{}
 	cmd := &cobra.Command{
 		Use:   "follow NAME",
@@ -38,7 +39,7 @@ NAME is ` + nameUsage + `.`,
 	return cmd
 }
 
-func (o *followOptions) run(ctx context.Context, env *Env, text string) error {
+func (o *followOptions) run(ctx context.Context, env *cli.Env, text string) error {
 	if o.since < 0 {
 		return fmt.Errorf("--since: wanted 0 or more, found %s", o.since)
 	}
@@ -49,12 +50,12 @@ func (o *followOptions) run(ctx context.Context, env *Env, text string) error {
 	if _, deckhouse := client.Transport.(remote.Platform); deckhouse {
 		return followDumps(ctx, env, client, name)
 	}
-	logs, err := client.Logs(ctx, name, journal.Query{Since: env.Now().Add(-o.since)}, 0)
+	logs, err := client.Logs(ctx, name, journal.Query{Since: env.Clock.Now().Add(-o.since)}, 0)
 	if err != nil {
 		return explainNotLoaded(ctx, env, name, err)
 	}
 	if len(logs.Items) == 0 {
-		env.note("Nothing has happened in the last %s. Waiting.", o.since)
+		env.Note("Nothing has happened in the last %s. Waiting.", o.since)
 	}
 	if err := printTimeline(env, logs); err != nil {
 		return err
@@ -62,13 +63,13 @@ func (o *followOptions) run(ctx context.Context, env *Env, text string) error {
 	return followLines(ctx, env, client, name, logs.Next, printTimeline)
 }
 
-func printTimeline(env *Env, logs *report.Logs) error {
-	return env.print("", logs, func(p printers.Options) error { return printers.PackageTimeline(logs.Items, p) })
+func printTimeline(env *cli.Env, logs *report.Logs) error {
+	return printAs(env, "", logs, func(p printers.Options) error { return printers.PackageTimeline(logs.Items, p) })
 }
 
 // followDumps builds a timeline from repeated dumps.
-func followDumps(ctx context.Context, env *Env, client debug.Client, name string) error {
-	env.note("Deckhouse keeps no timeline: showing changes of conditions, tasks and values from now on.")
+func followDumps(ctx context.Context, env *cli.Env, client debug.Client, name string) error {
+	env.Note("Deckhouse keeps no timeline: showing changes of conditions, tasks and values from now on.")
 	for before := (overview.Facts{}); ; {
 		var now overview.Facts
 		if err := askController(ctx, client, name, &now); err != nil && ctx.Err() == nil {
@@ -76,7 +77,7 @@ func followDumps(ctx context.Context, env *Env, client debug.Client, name string
 		} else if err == nil {
 			logs := &report.Logs{}
 			for _, change := range overview.Changes(before, now) {
-				logs.Items = append(logs.Items, report.LogLine{Time: env.Now().UTC().Format(time.RFC3339), Source: "controller", Message: change})
+				logs.Items = append(logs.Items, report.LogLine{Time: env.Clock.Now().UTC().Format(time.RFC3339), Source: "controller", Message: change})
 			}
 			if err := printTimeline(env, logs); err != nil {
 				return err

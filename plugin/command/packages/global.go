@@ -5,10 +5,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-func newGlobal(env *Env) *cobra.Command {
+func newGlobal(env *cli.Env) *cobra.Command {
 	o := &askOptions{}
 	dump := &cobra.Command{
 		Use:     "dump",

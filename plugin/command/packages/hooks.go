@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/offline"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/trial"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
@@ -24,7 +25,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-func newHooks(env *Env) *cobra.Command {
+func newHooks(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "hooks",
 		Short: "List the hooks of a package, or try them out",
@@ -70,7 +71,7 @@ func (o *hookOptions) limits() (hook.Limits, error) {
 	return l, nil
 }
 
-func (o *hookOptions) loader(env *Env, of *packageOptions) (hook.Loader, error) {
+func (o *hookOptions) loader(env *cli.Env, of *packageOptions) (hook.Loader, error) {
 	instance, err := of.identity(env)
 	if err != nil {
 		return hook.Loader{}, err
@@ -85,7 +86,7 @@ func (o *hookOptions) loader(env *Env, of *packageOptions) (hook.Loader, error) 
 
 // load loads the hooks of a package and prints warnings. If some hooks can't be loaded,
 // it returns an error and a set with the others.
-func (o *hookOptions) load(ctx context.Context, env *Env, of *packageOptions, p *source.Package) (*hook.Set, hook.Loader, error) {
+func (o *hookOptions) load(ctx context.Context, env *cli.Env, of *packageOptions, p *source.Package) (*hook.Set, hook.Loader, error) {
 	loader, err := o.loader(env, of)
 	if err != nil {
 		return nil, loader, err
@@ -93,7 +94,7 @@ func (o *hookOptions) load(ctx context.Context, env *Env, of *packageOptions, p 
 	set, err := loader.Load(ctx, p.Dir)
 	if set != nil {
 		for _, w := range set.Warnings {
-			env.warn(w)
+			env.Warn(w)
 		}
 	}
 	return set, loader, err
@@ -105,7 +106,7 @@ type hooksListOptions struct {
 	output string
 }
 
-func newHooksList(env *Env) *cobra.Command {
+func newHooksList(env *cli.Env) *cobra.Command {
 	o := &hooksListOptions{}
 	cmd := &cobra.Command{
 		Use:   "list [--bundle PACKAGE]",
@@ -122,18 +123,18 @@ the command lists the others and fails.`,
 	return cmd
 }
 
-func (o *hooksListOptions) run(ctx context.Context, env *Env) error {
+func (o *hooksListOptions) run(ctx context.Context, env *cli.Env) error {
 	p, err := o.of.open(ctx, env)
 	if err != nil {
 		return err
 	}
-	defer env.close(p)
+	defer closePackage(env, p)
 	set, _, loadErr := o.hooks.load(ctx, env, &o.of, p)
 	if set == nil {
 		return loadErr
 	}
 	list := trial.List(p.Definition.Name, set)
-	err = env.print(o.output, list, func(to printers.Options) error { return printers.PackageHooks(list, to) })
+	err = printAs(env, o.output, list, func(to printers.Options) error { return printers.PackageHooks(list, to) })
 	return errors.Join(err, loadErr)
 }
 
@@ -148,7 +149,7 @@ type hooksRunOptions struct {
 	output    string
 }
 
-func newHooksRun(env *Env) *cobra.Command {
+func newHooksRun(env *cli.Env) *cobra.Command {
 	o := &hooksRunOptions{}
 	cmd := &cobra.Command{
 		Use:   "run [HOOK...] [--bundle PACKAGE] [--snapshots FILE] [--binding NAME]",
@@ -189,7 +190,7 @@ The command ignores settings.executionMinInterval.`,
 	return cmd
 }
 
-func (o *hooksRunOptions) run(ctx context.Context, env *Env, ids []string) error {
+func (o *hooksRunOptions) run(ctx context.Context, env *cli.Env, ids []string) error {
 	if i := slices.IndexFunc(ids, hasDefinition); i >= 0 {
 		return directoryError(ids[i])
 	}
@@ -201,7 +202,7 @@ func (o *hooksRunOptions) run(ctx context.Context, env *Env, ids []string) error
 	if err != nil {
 		return err
 	}
-	defer env.close(p)
+	defer closePackage(env, p)
 	prepared, err := o.in.prepare(ctx, env, p)
 	if err != nil {
 		return err
@@ -220,7 +221,7 @@ func (o *hooksRunOptions) run(ctx context.Context, env *Env, ids []string) error
 	}
 	warnings, err := trial.CheckSettings(ctx, hooks.Runner, set, prepared.Settings)
 	for _, w := range warnings {
-		env.warn(w)
+		env.Warn(w)
 	}
 	if err != nil {
 		return err
@@ -238,14 +239,14 @@ func (o *hooksRunOptions) run(ctx context.Context, env *Env, ids []string) error
 	return o.print(env, runs)
 }
 
-func (o *hooksRunOptions) readEvents(env *Env) ([]offline.Event, error) {
+func (o *hooksRunOptions) readEvents(env *cli.Env) ([]offline.Event, error) {
 	var all []offline.Event
 	for _, text := range o.events {
 		of, file, _ := strings.Cut(text, "=")
 		if file == "" || !slices.Contains([]binding.Event{binding.Added, binding.Modified, binding.Deleted}, binding.Event(of)) {
 			return nil, fmt.Errorf("--event: wanted Added=FILE, Modified=FILE or Deleted=FILE, found %q", text)
 		}
-		data, err := env.readInput("--event", file)
+		data, err := readInput(env, "--event", file)
 		if err != nil {
 			return nil, err
 		}
@@ -260,21 +261,21 @@ func (o *hooksRunOptions) readEvents(env *Env) ([]offline.Event, error) {
 
 // progressOf returns a function that prints the lines of a slow hook to stderr. A fast hook
 // prints nothing there, because its report follows at once.
-func (e *Env) progressOf(id string) func(hook.Line) {
+func progressOf(env *cli.Env, id string) func(hook.Line) {
 	slow := false
 	return func(l hook.Line) {
 		if slow = slow || l.Early; slow {
-			e.note("%s   %s| %s", l.Time.UTC().Format(time.TimeOnly), id, l.Text)
+			env.Note("%s   %s| %s", l.Time.UTC().Format(time.TimeOnly), id, l.Text)
 		}
 	}
 }
 
 // trial creates the simulated environment in which the hooks run.
-func (o *hooksRunOptions) trial(ctx context.Context, env *Env, p *render.Prepared, set *hook.Set, l hook.Loader) (*trial.Hooks, error) {
+func (o *hooksRunOptions) trial(ctx context.Context, env *cli.Env, p *render.Prepared, set *hook.Set, l hook.Loader) (*trial.Hooks, error) {
 	var data []byte
 	if o.snapshots != "" {
 		var err error
-		if data, err = env.readInput("--snapshots", o.snapshots); err != nil {
+		if data, err = readInput(env, "--snapshots", o.snapshots); err != nil {
 			return nil, err
 		}
 	}
@@ -282,12 +283,12 @@ func (o *hooksRunOptions) trial(ctx context.Context, env *Env, p *render.Prepare
 	if err != nil {
 		return nil, err
 	}
-	given, err := env.readMapping("--values", o.values)
+	given, err := readMapping(env, "--values", o.values)
 	if err != nil {
 		return nil, err
 	}
 	hooks := &trial.Hooks{
-		Output: env.progressOf, Given: given,
+		Output: func(id string) func(hook.Line) { return progressOf(env, id) }, Given: given,
 		Package: p.Bundle.Definition.Name,
 		Runner:  &hook.Runner{Instance: l.Instance, Namespaces: l.Namespaces, Env: l.Env, Limits: l.Limits},
 		Cluster: cluster, Settings: p.Settings, Values: p.Values, Schemas: p.Sources.Schemas, Guessed: p.Guessed, Masker: o.in.masker(),
@@ -303,8 +304,8 @@ func (o *hooksRunOptions) trial(ctx context.Context, env *Env, p *render.Prepare
 	return hooks, nil
 }
 
-func (o *hooksRunOptions) print(env *Env, runs *report.HookRuns) error {
-	err := env.print(o.output, runs, func(to printers.Options) error { return printers.PackageHookRuns(runs, to) })
+func (o *hooksRunOptions) print(env *cli.Env, runs *report.HookRuns) error {
+	err := printAs(env, o.output, runs, func(to printers.Options) error { return printers.PackageHookRuns(runs, to) })
 	if err != nil || !runs.Failed() {
 		return err
 	}
@@ -314,5 +315,5 @@ func (o *hooksRunOptions) print(env *Env, runs *report.HookRuns) error {
 			failed++
 		}
 	}
-	return env.Exit(Failed, fmt.Errorf("%d of %d runs failed, %d were skipped", failed, len(runs.Runs)+len(runs.NotRun), len(runs.NotRun)))
+	return cli.Exit(cli.ExitFailed, fmt.Errorf("%d of %d runs failed, %d were skipped", failed, len(runs.Runs)+len(runs.NotRun), len(runs.NotRun)))
 }

@@ -6,10 +6,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/skeleton"
 )
 
-func newInit(env *Env) *cobra.Command {
+func newInit(env *cli.Env) *cobra.Command {
 	var dir string
 	cmd := &cobra.Command{
 		Use:   "init NAME",
@@ -26,7 +27,7 @@ endpoint, a hook, and example objects. It never overwrites existing files.`,
 	return cmd
 }
 
-func initialise(env *Env, name, dir string) error {
+func initialise(env *cli.Env, name, dir string) error {
 	if dir == "" {
 		dir = name
 	}
@@ -37,7 +38,7 @@ func initialise(env *Env, name, dir string) error {
 	for _, file := range files {
 		fmt.Fprintln(env.Out, filepath.Join(dir, filepath.FromSlash(file)))
 	}
-	env.note(`
+	env.Note(`
 Next:
   %[1]s packages lint %[2]s
   %[1]s packages render --bundle %[2]s

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/admission"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/install"
@@ -41,8 +42,8 @@ type installOptions struct {
 	monitors string
 }
 
-func newInstall(env *Env) *cobra.Command {
-	o := &installOptions{install: install.DefaultOptions(env.Version), applier: env.Applier()}
+func newInstall(env *cli.Env, engine Engine) *cobra.Command {
+	o := &installOptions{install: install.DefaultOptions(env.Version), applier: engine.Applier}
 	cmd := &cobra.Command{
 		Use:   "install [-- FLAG...]",
 		Short: "Install the packages controller into the cluster",
@@ -121,7 +122,7 @@ func addSystemNamespace(cmd *cobra.Command) {
 
 // systemNamespace returns the value of --system-namespace. If that flag isn't set, it
 // returns the value of -n.
-func systemNamespace(cmd *cobra.Command, env *Env) string {
+func systemNamespace(cmd *cobra.Command, env *cli.Env) string {
 	f := cmd.Flags().Lookup(systemNamespaceFlag)
 	if given := env.Namespace(); given != "" && !f.Changed {
 		return given
@@ -129,7 +130,7 @@ func systemNamespace(cmd *cobra.Command, env *Env) string {
 	return f.Value.String()
 }
 
-func (o *installOptions) run(ctx context.Context, env *Env) error {
+func (o *installOptions) run(ctx context.Context, env *cli.Env) error {
 	if err := o.validate(); err != nil {
 		return err
 	}
@@ -141,7 +142,7 @@ func (o *installOptions) run(ctx context.Context, env *Env) error {
 		return err
 	}
 	if err := controller.RefuseDeckhouse(ctx, client); err != nil {
-		return env.Exit(Refused, fmt.Errorf("packages install: %w", err))
+		return cli.Exit(cli.ExitRefused, fmt.Errorf("packages install: %w", err))
 	}
 	if o.install.Protect {
 		if err := admission.CheckPolicies(ctx, client); err != nil {
@@ -160,16 +161,16 @@ func (o *installOptions) run(ctx context.Context, env *Env) error {
 		return err
 	}
 	if o.install.Rights == install.RightsNone {
-		env.note("No roles are created (--rbac=none). The controller can't work until you bind roles to the user %s", o.install.User())
+		env.Note("No roles are created (--rbac=none). The controller can't work until you bind roles to the user %s", o.install.User())
 	}
 	if text := o.install.Reach(); text != "" {
-		env.warn(text)
+		env.Warn(text)
 	}
 	if err := o.applier.Apply(ctx, manifests); err != nil {
 		return err
 	}
 	if o.applier.DryRun() == "none" {
-		env.note("The controller runs in namespace %s. Next, create a PackageRepository and then Applications. See docs/packages-controller.md", o.install.Namespace)
+		env.Note("The controller runs in namespace %s. Next, create a PackageRepository and then Applications. See docs/packages-controller.md", o.install.Namespace)
 	}
 	return nil
 }
@@ -195,7 +196,7 @@ func (o *installOptions) validate() error {
 }
 
 // print prints the objects without accessing a cluster.
-func (o *installOptions) print(env *Env) error {
+func (o *installOptions) print(env *cli.Env) error {
 	objects, err := install.Objects(o.install)
 	if err != nil {
 		return err

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/lint"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
@@ -22,7 +23,7 @@ type lintOptions struct {
 	output   string
 }
 
-func newLint(env *Env) *cobra.Command {
+func newLint(env *cli.Env) *cobra.Command {
 	o := &lintOptions{}
 	cmd := &cobra.Command{
 		Use:   "lint [PACKAGE]",
@@ -56,12 +57,12 @@ See docs/packages.md for the rules.`,
 	return cmd
 }
 
-func (o *lintOptions) inspect(ctx context.Context, env *Env) (*report.Findings, error) {
+func (o *lintOptions) inspect(ctx context.Context, env *cli.Env) (*report.Findings, error) {
 	p, findings, err := o.open(ctx, env)
 	if err != nil {
 		return nil, err
 	}
-	defer env.close(p)
+	defer closePackage(env, p)
 	settings, err := o.in.read(env)
 	if err != nil {
 		return nil, err
@@ -86,24 +87,24 @@ func (o *lintOptions) inspect(ctx context.Context, env *Env) (*report.Findings, 
 	return result, nil
 }
 
-func (o *lintOptions) run(ctx context.Context, env *Env) error {
+func (o *lintOptions) run(ctx context.Context, env *cli.Env) error {
 	result, err := o.inspect(ctx, env)
 	if err != nil {
 		return err
 	}
-	err = env.print(o.output, result, func(to printers.Options) error { return printers.PackageFindings(result, to) })
+	err = printAs(env, o.output, result, func(to printers.Options) error { return printers.PackageFindings(result, to) })
 	if err != nil {
 		return err
 	}
 	if result.Errors > 0 || o.strict && result.Warnings > 0 {
-		return env.Exit(Failed, nil)
+		return &cli.ExitError{Code: cli.ExitFailed}
 	}
 	return nil
 }
 
 // open opens the package. A directory can be opened despite faults, but an image must
 // be valid.
-func (o *lintOptions) open(ctx context.Context, env *Env) (*source.Package, []bundle.Finding, error) {
+func (o *lintOptions) open(ctx context.Context, env *cli.Env) (*source.Package, []bundle.Finding, error) {
 	client, err := o.of.registry.client(env)
 	if err != nil {
 		return nil, nil, err

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/objects"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/overview"
@@ -15,7 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-func newList(env *Env) *cobra.Command {
+func newList(env *cli.Env) *cobra.Command {
 	all, o := false, &askOptions{}
 	cmd := &cobra.Command{
 		Use:     "list",
@@ -33,7 +34,7 @@ answers, it also lists running hooks and warnings.`,
 	return cmd
 }
 
-func (o *askOptions) list(ctx context.Context, env *Env, all bool) error {
+func (o *askOptions) list(ctx context.Context, env *cli.Env, all bool) error {
 	apps, err := findApplications(ctx, env)
 	if err != nil {
 		return err
@@ -49,17 +50,17 @@ func (o *askOptions) list(ctx context.Context, env *Env, all bool) error {
 	lines := &report.Applications{Items: []report.ApplicationLine{}}
 	instances, queues, err := o.instancesAndQueues(ctx, env)
 	if err != nil && len(found) > 0 {
-		if why := (remote.Finder{Client: apps.Client, SystemNamespace: o.systemNamespace}).Unattended(ctx, err, env.Now()); why != "" {
-			env.warn(why)
+		if why := (remote.Finder{Client: apps.Client, SystemNamespace: o.systemNamespace}).Unattended(ctx, err, env.Clock.Now()); why != "" {
+			env.Warn(why)
 		} else if o.given() {
-			env.warn("running hooks aren't shown: " + err.Error())
+			env.Warn("running hooks aren't shown: " + err.Error())
 		}
 	}
 	for _, a := range found {
 		f := overview.Facts{Application: a, Queues: queues, Instance: new(instances[api.InstanceName(a.Namespace, a.Name)])}
-		lines.Items = append(lines.Items, overview.Line(f, env.Now()))
+		lines.Items = append(lines.Items, overview.Line(f, env.Clock.Now()))
 	}
-	return env.print(o.output, lines, func(p printers.Options) error { return printers.Applications(lines, p) })
+	return printAs(env, o.output, lines, func(p printers.Options) error { return printers.Applications(lines, p) })
 }
 
 // optionalTimeout is the timeout for requests whose responses only add detail to the output.
@@ -67,7 +68,7 @@ const optionalTimeout = 5 * time.Second
 
 // instancesAndQueues returns the applications and queues of the controller. It doesn't ask
 // Deckhouse, which reports neither running hooks nor warnings.
-func (o *askOptions) instancesAndQueues(ctx context.Context, env *Env) (map[string]report.Instance, *report.Queues, error) {
+func (o *askOptions) instancesAndQueues(ctx context.Context, env *cli.Env) (map[string]report.Instance, *report.Queues, error) {
 	ctx, cancel := context.WithTimeout(ctx, optionalTimeout)
 	defer cancel()
 	client, err := o.client(ctx, env)
@@ -83,7 +84,7 @@ func (o *askOptions) instancesAndQueues(ctx context.Context, env *Env) (map[stri
 }
 
 // findApplications connects to the cluster and finds its Applications.
-func findApplications(ctx context.Context, env *Env) (*objects.Applications, error) {
+func findApplications(ctx context.Context, env *cli.Env) (*objects.Applications, error) {
 	client, err := env.Connect()
 	if err != nil {
 		return nil, err

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/journal"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
@@ -26,7 +27,7 @@ type logsOptions struct {
 	output    string
 }
 
-func newLogs(env *Env) *cobra.Command {
+func newLogs(env *cli.Env) *cobra.Command {
 	o := &logsOptions{}
 	cmd := &cobra.Command{
 		Use:   "logs NAME",
@@ -70,7 +71,7 @@ func (o *logsOptions) check() error {
 	return nil
 }
 
-func (o *logsOptions) run(ctx context.Context, env *Env, text string) error {
+func (o *logsOptions) run(ctx context.Context, env *cli.Env, text string) error {
 	if err := o.check(); err != nil {
 		return err
 	}
@@ -87,7 +88,7 @@ func (o *logsOptions) run(ctx context.Context, env *Env, text string) error {
 	}
 	query := journal.Query{Last: max(o.tail, 0)}
 	if o.since > 0 {
-		query.Since = env.Now().Add(-o.since)
+		query.Since = env.Clock.Now().Add(-o.since)
 	}
 	logs, err := client.Logs(ctx, name, query, 0)
 	if err != nil {
@@ -103,23 +104,23 @@ func (o *logsOptions) run(ctx context.Context, env *Env, text string) error {
 }
 
 // printWorkloads prints the logs of the application's Pods.
-func (o *logsOptions) printWorkloads(ctx context.Context, env *Env, name string) error {
+func (o *logsOptions) printWorkloads(ctx context.Context, env *cli.Env, name string) error {
 	apps, err := findApplications(ctx, env)
 	if err != nil {
 		return err
 	}
-	lines, pods, err := apps.Logs(ctx, name, o.tail, env.warn)
+	lines, pods, err := apps.Logs(ctx, name, o.tail, env.Warn)
 	if err != nil {
 		return err
 	}
 	if pods == 0 {
-		env.note("application %s has no Pods", name)
+		env.Note("application %s has no Pods", name)
 	}
 	return o.print(env, lines)
 }
 
 // followLines prints new lines until the context ends.
-func followLines(ctx context.Context, env *Env, client debug.Client, name string, after uint64, show func(*Env, *report.Logs) error) error {
+func followLines(ctx context.Context, env *cli.Env, client debug.Client, name string, after uint64, show func(*cli.Env, *report.Logs) error) error {
 	for {
 		logs, err := client.Logs(ctx, name, journal.Query{After: after}, followWait)
 		switch {
@@ -131,7 +132,7 @@ func followLines(ctx context.Context, env *Env, client debug.Client, name string
 			return errors.New("the controller restarted or the leader changed, so the log can't be continued: run the command again")
 		}
 		if logs.Missed {
-			env.warn("some lines were dropped because they arrived too fast")
+			env.Warn("some lines were dropped because they arrived too fast")
 		}
 		if err := show(env, logs); err != nil {
 			return err
@@ -140,6 +141,6 @@ func followLines(ctx context.Context, env *Env, client debug.Client, name string
 	}
 }
 
-func (o *logsOptions) print(env *Env, logs *report.Logs) error {
-	return env.print(o.output, logs, func(p printers.Options) error { return printers.PackageLogs(logs.Items, p) })
+func (o *logsOptions) print(env *cli.Env, logs *report.Logs) error {
+	return printAs(env, o.output, logs, func(p printers.Options) error { return printers.PackageLogs(logs.Items, p) })
 }

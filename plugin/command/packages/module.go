@@ -6,11 +6,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/install/module"
 )
 
-func newModule(env *Env) *cobra.Command {
+func newModule(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "module",
 		Short: "Declare modules that packages can use",
@@ -24,7 +25,7 @@ you disable it. "kubectl get modules.deckhouse.io" lists the modules.`,
 	return cmd
 }
 
-func newModuleEnable(env *Env) *cobra.Command {
+func newModuleEnable(env *cli.Env) *cobra.Command {
 	version := ""
 	cmd := &cobra.Command{
 		Use:   "enable NAME",
@@ -47,7 +48,7 @@ func newModuleEnable(env *Env) *cobra.Command {
 	return cmd
 }
 
-func newModuleDisable(env *Env) *cobra.Command {
+func newModuleDisable(env *cli.Env) *cobra.Command {
 	return &cobra.Command{
 		Use:   "disable NAME",
 		Short: "Mark a module unavailable",
@@ -71,7 +72,7 @@ Suspended. Their volumes are deleted too, unless helm.sh/resource-policy keeps t
 	}
 }
 
-func withModules(ctx context.Context, env *Env, do func(context.Context, *module.Modules) error) error {
+func withModules(ctx context.Context, env *cli.Env, do func(context.Context, *module.Modules) error) error {
 	client, err := env.Connect()
 	if err != nil {
 		return err

@@ -11,19 +11,21 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"k8s.io/cli-runtime/pkg/genericclioptions"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
 )
 
 // testEnv returns an environment with the given standard input and namespace.
-func testEnv(input, namespace string) (env *Env, errOut *bytes.Buffer) {
+func testEnv(input, namespace string) (env *cli.Env, errOut *bytes.Buffer) {
 	errOut = &bytes.Buffer{}
-	return &Env{
+	return &cli.Env{
 		IOStreams: genericiooptions.IOStreams{In: strings.NewReader(input), Out: &bytes.Buffer{}, ErrOut: errOut},
 		Getenv:    func(string) string { return "" }, Environ: func() []string { return nil },
-		Name: "kubectl tazuna", UserAgent: func() string { return "test" }, Namespace: func() string { return namespace },
+		Name: "kubectl tazuna", Flags: &genericclioptions.ConfigFlags{Namespace: &namespace},
 	}, errOut
 }
 
@@ -67,7 +69,7 @@ func TestHookOptions(t *testing.T) {
 
 // A wrong number of arguments causes an error that describes the expected ones.
 func TestArguments(t *testing.T) {
-	env := &Env{Name: "tazuna"}
+	env := &cli.Env{Name: "tazuna"}
 	for _, c := range []struct {
 		cmd  *cobra.Command
 		args []string
@@ -90,7 +92,7 @@ func TestArguments(t *testing.T) {
 // time limit for runs, and a command that doesn't depend on the instance has no flag
 // for it.
 func TestCommandsHaveNoUnusedFlags(t *testing.T) {
-	env := &Env{Name: "tazuna"}
+	env := &cli.Env{Name: "tazuna"}
 	assert.Nil(t, newValues(env).Flags().Lookup("instance"))
 	assert.NotNil(t, newHooksRun(env).Flags().Lookup("hook-timeout"))
 	assert.Nil(t, newHooksList(env).Flags().Lookup("hook-timeout"))
@@ -165,9 +167,7 @@ func (flaglessRemover) AddFlags(*cobra.Command) {}
 // Every command has a description, and a flag has the same meaning in all commands.
 func TestCommandsHaveHelpAndConsistentFlags(t *testing.T) {
 	env, _ := testEnv("", "")
-	env.PlanView = func() PlanView { return flaglessView{} }
-	env.Applier = func() Applier { return flaglessApplier{} }
-	env.Remover = func() Remover { return flaglessRemover{} }
+	engine := Engine{PlanView: flaglessView{}, Applier: flaglessApplier{}, Remover: flaglessRemover{}}
 	usage := map[string]string{}
 	var visit func(*cobra.Command)
 	visit = func(cmd *cobra.Command) {
@@ -190,6 +190,6 @@ func TestCommandsHaveHelpAndConsistentFlags(t *testing.T) {
 			visit(child)
 		}
 	}
-	visit(New(env))
+	visit(New(env, engine))
 	assert.Len(t, usage, 6)
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
@@ -29,7 +30,7 @@ func (o *platformOptions) addFlags(cmd *cobra.Command) {
 }
 
 // request returns the render request for the selected instance.
-func (o *platformOptions) request(env *Env, of *packageOptions) (render.Request, error) {
+func (o *platformOptions) request(env *cli.Env, of *packageOptions) (render.Request, error) {
 	instance, err := of.identity(env)
 	if err != nil {
 		return render.Request{}, err
@@ -43,7 +44,7 @@ func (o *platformOptions) request(env *Env, of *packageOptions) (render.Request,
 	if o.file == "" {
 		return r, nil
 	}
-	data, err := env.readFile(o.file)
+	data, err := readFile(env, o.file)
 	if err != nil {
 		return r, fmt.Errorf("--platform: %w", err)
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
@@ -51,16 +52,16 @@ func (o *inputOptions) masker() mask.Masker {
 }
 
 // read returns the settings from the file, or nil without a file.
-func (o *inputOptions) read(env *Env) (map[string]any, error) {
-	return env.readMapping("--settings", o.settings)
+func (o *inputOptions) read(env *cli.Env) (map[string]any, error) {
+	return readMapping(env, "--settings", o.settings)
 }
 
 // readMapping returns the mapping in the file of a flag, or nil if the flag isn't set.
-func (e *Env) readMapping(flag, path string) (map[string]any, error) {
+func readMapping(env *cli.Env, flag, path string) (map[string]any, error) {
 	if path == "" {
 		return nil, nil
 	}
-	data, err := e.readInput(flag, path)
+	data, err := readInput(env, flag, path)
 	if err != nil {
 		return nil, err
 	}
@@ -68,21 +69,21 @@ func (e *Env) readMapping(flag, path string) (map[string]any, error) {
 }
 
 // readInput reads the file of a flag. It warns if the file is masked output of another command.
-func (e *Env) readInput(flag, path string) ([]byte, error) {
-	data, err := e.readFile(path)
+func readInput(env *cli.Env, flag, path string) ([]byte, error) {
+	data, err := readFile(env, path)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", flag, err)
 	}
 	if bytes.Contains(data, []byte(strings.Trim(mask.Value, "<>"))) { // JSON escapes the brackets
-		e.warn(fmt.Sprintf(`%s has masked values, which are used as text. Save it with --show-secrets, or use "packages hooks replay"`, path))
+		env.Warn(fmt.Sprintf(`%s has masked values, which are used as text. Save it with --show-secrets, or use "packages hooks replay"`, path))
 	}
 	return data, nil
 }
 
 // readFile reads a file, or standard input for "-".
-func (e *Env) readFile(path string) ([]byte, error) {
+func readFile(env *cli.Env, path string) ([]byte, error) {
 	if path == "-" {
-		return io.ReadAll(e.In)
+		return io.ReadAll(env.In)
 	}
 	return os.ReadFile(path)
 }
@@ -108,25 +109,25 @@ func parseMapping(data []byte, what string) (map[string]any, error) {
 
 // prepare returns the settings and values of a package and validates the settings.
 // Values that hooks set may still be missing.
-func (o *inputOptions) prepare(ctx context.Context, env *Env, p *source.Package) (*render.Prepared, error) {
+func (o *inputOptions) prepare(ctx context.Context, env *cli.Env, p *source.Package) (*render.Prepared, error) {
 	settings, err := o.read(env)
 	if err != nil {
 		return nil, err
 	}
 	prepared, findings, err := render.Prepare(ctx, p.Bundle, render.Inputs{Settings: settings, Format: o.format, Complete: o.complete})
-	env.warnFindings(bundle.Warnings(findings))
+	warnFindings(env, bundle.Warnings(findings))
 	if err != nil {
 		return nil, err
 	}
 	if prepared.Guessed && prepared.Sources.Schemas.Settings != nil {
-		env.note("no --settings: using the schema's examples and defaults")
+		env.Note("no --settings: using the schema's examples and defaults")
 	}
 	return prepared, nil
 }
 
 // prepareAndValidate does the same as prepare and also validates the values. It is for values that
 // include the results of hooks.
-func (o *inputOptions) prepareAndValidate(ctx context.Context, env *Env, p *source.Package) (*render.Prepared, error) {
+func (o *inputOptions) prepareAndValidate(ctx context.Context, env *cli.Env, p *source.Package) (*render.Prepared, error) {
 	prepared, err := o.prepare(ctx, env, p)
 	if err != nil {
 		return nil, err

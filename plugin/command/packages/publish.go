@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/pack"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/repository"
@@ -27,7 +28,7 @@ type publishOptions struct {
 	output    string
 }
 
-func newBuild(env *Env) *cobra.Command {
+func newBuild(env *cli.Env) *cobra.Command {
 	o := &publishOptions{form: "oci:LAYOUT[:VERSION]"}
 	cmd := &cobra.Command{
 		Use:   "build DIR -t " + o.form,
@@ -50,7 +51,7 @@ version in package.yaml. To send the images to a registry, use "packages push".`
 	return cmd
 }
 
-func newPush(env *Env) *cobra.Command {
+func newPush(env *cli.Env) *cobra.Command {
 	o := &publishOptions{form: "HOST/REPOSITORY/NAME[:VERSION]"}
 	cmd := &cobra.Command{
 		Use:   "push DIR|LAYOUT -t " + o.form,
@@ -84,7 +85,7 @@ func (o *publishOptions) addFlags(cmd *cobra.Command) {
 	_ = cmd.MarkFlagRequired("tag") // only fails if the flag doesn't exist
 }
 
-func (o *publishOptions) run(ctx context.Context, env *Env, from string, judge func(registry.Reference) error) error {
+func (o *publishOptions) run(ctx context.Context, env *cli.Env, from string, judge func(registry.Reference) error) error {
 	to, err := registry.ParseReference(o.tag)
 	if err != nil && strings.HasPrefix(o.form, registry.LayoutPrefix) && !strings.HasPrefix(o.tag, registry.LayoutPrefix) {
 		return fmt.Errorf("-t: wanted %s, such as oci:store:v1.0.0", o.form) // err describes the form for registries
@@ -112,7 +113,7 @@ func (o *publishOptions) run(ctx context.Context, env *Env, from string, judge f
 	}
 	published, err := images.Push(ctx, repository.Repository{Client: client, Root: root}, o.overwrite)
 	if errors.Is(err, registry.ErrExists) {
-		return env.Exit(Refused, fmt.Errorf("%w (--overwrite)", err))
+		return cli.Exit(cli.ExitRefused, fmt.Errorf("%w (--overwrite)", err))
 	}
 	if err != nil {
 		return err
@@ -121,19 +122,19 @@ func (o *publishOptions) run(ctx context.Context, env *Env, from string, judge f
 }
 
 // build creates the images of a directory or layout. It prints the skipped files.
-func (o *publishOptions) build(ctx context.Context, env *Env, client *registry.Client, from, version string) (*pack.Images, error) {
+func (o *publishOptions) build(ctx context.Context, env *cli.Env, client *registry.Client, from, version string) (*pack.Images, error) {
 	p, err := source.Opener{Client: client}.Open(ctx, from)
 	if err != nil {
 		return nil, err
 	}
-	defer env.close(p)
+	defer closePackage(env, p)
 	images, findings, err := pack.Build(p.FS, pack.Options{Version: version})
-	env.warnFindings(bundle.Warnings(findings))
+	warnFindings(env, bundle.Warnings(findings))
 	if err != nil {
 		return nil, err
 	}
 	for _, left := range images.Left {
-		env.note("skipped: %s (%s)", left.Path, left.Reason)
+		env.Note("skipped: %s (%s)", left.Path, left.Reason)
 	}
 	return images, nil
 }
@@ -152,7 +153,7 @@ func rootOf(to registry.Reference, name string) (registry.Reference, error) {
 	return registry.Reference{Host: to.Host, Repository: root}, nil
 }
 
-func (o *publishOptions) print(env *Env, images *pack.Images, published []pack.Published) error {
+func (o *publishOptions) print(env *cli.Env, images *pack.Images, published []pack.Published) error {
 	result := report.NewPublished(images.Name, images.Version)
 	for _, p := range published {
 		result.Images = append(result.Images, report.Image{Reference: p.Reference.String(), Digest: p.Digest, Unchanged: p.Unchanged})

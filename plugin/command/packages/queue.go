@@ -8,13 +8,14 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/overview"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/remote"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-func newQueue(env *Env) *cobra.Command {
+func newQueue(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "queue",
 		Short: "Inspect the task queues of the controller",
@@ -31,7 +32,7 @@ type queueOptions struct {
 	watch watchOptions
 }
 
-func newQueueDump(env *Env) *cobra.Command {
+func newQueueDump(env *cli.Env) *cobra.Command {
 	o := &queueOptions{}
 	cmd := &cobra.Command{
 		Use:     "dump [NAME]",
@@ -56,7 +57,7 @@ NAME is ` + nameUsage + `.`,
 	return cmd
 }
 
-func (o *queueOptions) run(ctx context.Context, env *Env, args []string) error {
+func (o *queueOptions) run(ctx context.Context, env *cli.Env, args []string) error {
 	name, err := namedArg(env, args, o.name)
 	if err != nil {
 		return err
@@ -79,7 +80,7 @@ func (o *queueOptions) run(ctx context.Context, env *Env, args []string) error {
 
 // warnings returns the warnings of one application, as far as they are available. The
 // queues are useful without them, for example while the API server is down.
-func (o *queueOptions) warnings(ctx context.Context, env *Env, client debug.Client, name string) []string {
+func (o *queueOptions) warnings(ctx context.Context, env *cli.Env, client debug.Client, name string) []string {
 	if _, deckhouse := client.Transport.(remote.Platform); deckhouse || name == "" {
 		return nil
 	}
@@ -94,7 +95,7 @@ func (o *queueOptions) warnings(ctx context.Context, env *Env, client debug.Clie
 	}
 	if apps, err := findApplications(ctx, env); err == nil {
 		if app, err := apps.Get(ctx, name); err == nil {
-			return overview.Line(overview.Facts{Application: app, Instance: i}, env.Now()).Warnings
+			return overview.Line(overview.Facts{Application: app, Instance: i}, env.Clock.Now()).Warnings
 		}
 	}
 	return i.Warnings

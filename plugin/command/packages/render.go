@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/remote"
@@ -29,7 +30,7 @@ type renderOptions struct {
 	output      string
 }
 
-func newRender(env *Env) *cobra.Command {
+func newRender(env *cli.Env) *cobra.Command {
 	o := &renderOptions{}
 	cmd := &cobra.Command{
 		Use:   "render [NAME | --bundle PACKAGE [--settings FILE]]",
@@ -75,7 +76,7 @@ Secret values are masked in both cases.`,
 }
 
 // running asks the controller for the objects of an application.
-func (o *renderOptions) running(cmd *cobra.Command, env *Env, text string) error {
+func (o *renderOptions) running(cmd *cobra.Command, env *cli.Env, text string) error {
 	name, err := runningName(cmd, env, text)
 	if err != nil {
 		return err
@@ -97,12 +98,12 @@ func (o *renderOptions) running(cmd *cobra.Command, env *Env, text string) error
 	return o.print(env, loaded.Objects)
 }
 
-func (o *renderOptions) run(ctx context.Context, env *Env) error {
+func (o *renderOptions) run(ctx context.Context, env *cli.Env) error {
 	p, err := o.of.open(ctx, env)
 	if err != nil {
 		return err
 	}
-	defer env.close(p)
+	defer closePackage(env, p)
 	prepared, err := o.in.prepareAndValidate(ctx, env, p)
 	if err != nil {
 		return err
@@ -121,18 +122,18 @@ func (o *renderOptions) run(ctx context.Context, env *Env) error {
 		return err
 	}
 	for _, w := range result.Warnings {
-		env.warn(w.String())
+		env.Warn(w.String())
 	}
 	for _, l := range result.Lookups {
-		env.warn(fmt.Sprintf("lookup of %s %s %s/%s: returns nothing, because rendering uses no cluster", l.APIVersion, l.Kind, l.Namespace, l.Name))
+		env.Warn(fmt.Sprintf("lookup of %s %s %s/%s: returns nothing, because rendering uses no cluster", l.APIVersion, l.Kind, l.Namespace, l.Name))
 	}
 	for _, e := range result.Endpoints {
-		env.note("endpoint: %s  %s", e.URL, e.Description)
+		env.Note("endpoint: %s  %s", e.URL, e.Description)
 	}
 	return o.print(env, shownObjects(result.All(), o.in.masker(), secrets(prepared)))
 }
 
-func (o *renderOptions) print(env *Env, objects []object.Object) error {
+func (o *renderOptions) print(env *cli.Env, objects []object.Object) error {
 	if o.output != "" {
 		list := report.NewObjects()
 		for _, obj := range objects {
@@ -144,7 +145,7 @@ func (o *renderOptions) print(env *Env, objects []object.Object) error {
 }
 
 // runningName returns the application that an argument names. It refuses flags for packages.
-func runningName(cmd *cobra.Command, env *Env, text string) (string, error) {
+func runningName(cmd *cobra.Command, env *cli.Env, text string) (string, error) {
 	asked := []string{"socket", "via", "system-namespace", "show-secrets", "settings-only", "output"}
 	var other error
 	cmd.Flags().Visit(func(f *pflag.Flag) {

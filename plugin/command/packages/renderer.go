@@ -7,13 +7,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart/apart"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 )
 
 const rendererCommand = "renderer"
 
 // newRenderer creates the command that the controller starts to render templates. It is
 // hidden, because users don't call it.
-func newRenderer(env *Env) *cobra.Command {
+func newRenderer(env *cli.Env) *cobra.Command {
 	return &cobra.Command{
 		Use:    rendererCommand + " BYTES",
 		Short:  "Render the charts requested on standard input, within a memory limit",

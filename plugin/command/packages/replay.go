@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
@@ -18,7 +19,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-func newHooksRuns(env *Env) *cobra.Command {
+func newHooksRuns(env *cli.Env) *cobra.Command {
 	o := &askOptions{}
 	cmd := &cobra.Command{
 		Use:   "runs NAME [RUN]",
@@ -34,7 +35,7 @@ NAME is ` + nameUsage + `.`,
 				return err
 			}
 			if len(args) == 2 {
-				return env.print(cmp.Or(o.output, "yaml"), runs.Items[0], nil)
+				return printAs(env, cmp.Or(o.output, "yaml"), runs.Items[0], nil)
 			}
 			return o.print(env, runs, func(p printers.Options) error { return printers.PackageRecordedRuns(runs, p) })
 		},
@@ -45,7 +46,7 @@ NAME is ` + nameUsage + `.`,
 }
 
 // runs returns the recorded runs that the arguments NAME [RUN] select.
-func (o *askOptions) runs(ctx context.Context, env *Env, args []string) (string, *report.RecordedRuns, error) {
+func (o *askOptions) runs(ctx context.Context, env *cli.Env, args []string) (string, *report.RecordedRuns, error) {
 	number := 0
 	if len(args) == 2 {
 		var err error
@@ -71,7 +72,7 @@ type replayOptions struct {
 	values string
 }
 
-func newHooksReplay(env *Env) *cobra.Command {
+func newHooksReplay(env *cli.Env) *cobra.Command {
 	o := &replayOptions{}
 	cmd := &cobra.Command{
 		Use:   "replay NAME [RUN] [--bundle PACKAGE]",
@@ -93,7 +94,7 @@ NAME is ` + nameUsage + `.`,
 	return cmd
 }
 
-func (o *replayOptions) run(ctx context.Context, env *Env, args []string) error {
+func (o *replayOptions) run(ctx context.Context, env *cli.Env, args []string) error {
 	name, runs, err := o.ask.runs(ctx, env, args)
 	if err != nil {
 		return err
@@ -110,13 +111,13 @@ func (o *replayOptions) run(ctx context.Context, env *Env, args []string) error 
 	}
 	err = o.ask.print(env, replay, func(p printers.Options) error { return printers.PackageReplay(replay, p) })
 	if err == nil && replay.Replayed.Error != "" {
-		return env.Exit(Failed, nil)
+		return &cli.ExitError{Code: cli.ExitFailed}
 	}
 	return err
 }
 
-func (o *replayOptions) replay(ctx context.Context, env *Env, run report.RecordedRun) (*report.Replay, error) {
-	values, err := env.readMapping("--values", o.values)
+func (o *replayOptions) replay(ctx context.Context, env *cli.Env, run report.RecordedRun) (*report.Replay, error) {
+	values, err := readMapping(env, "--values", o.values)
 	if err != nil {
 		return nil, err
 	}
@@ -124,7 +125,7 @@ func (o *replayOptions) replay(ctx context.Context, env *Env, run report.Recorde
 	if err != nil {
 		return nil, err
 	}
-	defer env.close(p)
+	defer closePackage(env, p)
 	schemas, findings := schema.Load(p.SettingsSchema, p.ValuesSchema)
 	if err := bundle.AsError(findings); err != nil {
 		return nil, err
@@ -135,6 +136,6 @@ func (o *replayOptions) replay(ctx context.Context, env *Env, run report.Recorde
 	}
 	return recording.Replayer{
 		Runner: &hook.Runner{Instance: l.Instance, Namespaces: l.Namespaces, Env: l.Env, Limits: l.Limits},
-		Hooks:  set, Schemas: schemas, Values: values, Output: env.progressOf(run.Hook),
+		Hooks:  set, Schemas: schemas, Values: values, Output: progressOf(env, run.Hook),
 	}.Replay(ctx, run)
 }

@@ -8,11 +8,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/remote"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
-func newRetry(env *Env) *cobra.Command {
+func newRetry(env *cli.Env) *cobra.Command {
 	o := &askOptions{}
 	cmd := &cobra.Command{
 		Use:   "retry NAME",
@@ -28,7 +29,7 @@ NAME is ` + nameUsage + `.`,
 	return cmd
 }
 
-func (o *askOptions) retry(ctx context.Context, env *Env, text string) error {
+func (o *askOptions) retry(ctx context.Context, env *cli.Env, text string) error {
 	name, client, lookupErr := o.resolve(ctx, env, text)
 	if name == "" {
 		return lookupErr
@@ -52,7 +53,7 @@ func (o *askOptions) retry(ctx context.Context, env *Env, text string) error {
 	}
 	apps, err := findApplications(ctx, env)
 	if err == nil {
-		err = apps.Retry(ctx, v.Namespace, v.Name, env.Now())
+		err = apps.Retry(ctx, v.Namespace, v.Name, env.Clock.Now())
 	}
 	if err == nil {
 		_, err = fmt.Fprintf(env.Out, "Retry requested. Watch it with \"%s packages follow %s\".\n", env.Name, name)

@@ -12,13 +12,14 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 )
 
 // New creates the command "packages" with all its subcommands.
-func New(env *Env) *cobra.Command {
+func New(env *cli.Env, engine Engine) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "packages",
 		Aliases: []string{"package"},
@@ -33,7 +34,7 @@ See docs/packages.md.`,
 	cmd.AddCommand(
 		newInit(env), newLint(env), newRender(env), newValues(env), newHooks(env),
 		newBuild(env), newPush(env), newDev(env), newFollow(env), newRetry(env), newScan(env),
-		newController(env), newInstall(env), newUninstall(env), newModule(env), newList(env), newStatus(env), newExplain(env), newEvents(env), newLogs(env), newDiff(env),
+		newController(env), newInstall(env, engine), newUninstall(env, engine), newModule(env), newList(env), newStatus(env), newExplain(env), newEvents(env), newLogs(env), newDiff(env, engine),
 		newDump(env), newSnapshots(env), newQueue(env), newScheduler(env), newConverge(env), newGlobal(env), newAsk(env), newRenderer(env),
 	)
 	return cmd
@@ -61,7 +62,7 @@ func (o *registryOptions) addOfflineFlag(cmd *cobra.Command) {
 }
 
 // client creates a client without sending a request.
-func (o *registryOptions) client(env *Env) (*registry.Client, error) {
+func (o *registryOptions) client(env *cli.Env) (*registry.Client, error) {
 	home, err := os.UserHomeDir()
 	if err != nil {
 		home = "" // without a home directory, no credential files are read
@@ -78,7 +79,7 @@ func (o *registryOptions) client(env *Env) (*registry.Client, error) {
 		options.CAFile = o.caFile
 	}
 	options.PlainHTTP, options.Insecure, options.Offline = o.plainHTTP, o.insecure, o.offline
-	options.UserAgent, options.Warn = env.UserAgent(), env.warn
+	options.UserAgent, options.Warn = env.UserAgent(), env.Warn
 	return registry.New(options)
 }
 
@@ -148,7 +149,7 @@ func noArg(_ *cobra.Command, args []string) error {
 
 // identity returns the selected instance. It doesn't read the kubeconfig, because these
 // commands need no cluster.
-func (o *packageOptions) identity(env *Env) (hook.Instance, error) {
+func (o *packageOptions) identity(env *cli.Env) (hook.Instance, error) {
 	if len(o.instance) > maxInstanceName || o.instance == "" {
 		return hook.Instance{}, fmt.Errorf("--instance: wanted 1 to %d characters, found %d in %q", maxInstanceName, len(o.instance), o.instance)
 	}
@@ -163,7 +164,7 @@ func (o *packageOptions) identity(env *Env) (hook.Instance, error) {
 }
 
 // open opens the package and prints warnings. The caller closes the package.
-func (o *packageOptions) open(ctx context.Context, env *Env) (*source.Package, error) {
+func (o *packageOptions) open(ctx context.Context, env *cli.Env) (*source.Package, error) {
 	if o.bundle == "." && source.IsDirectory(".") && !hasDefinition(".") {
 		return nil, errors.New("the current directory has no package.yaml: use --bundle to select a package")
 	}
@@ -175,6 +176,6 @@ func (o *packageOptions) open(ctx context.Context, env *Env) (*source.Package, e
 	if err != nil {
 		return nil, err
 	}
-	env.warnFindings(p.Warnings)
+	warnFindings(env, p.Warnings)
 	return p, nil
 }

@@ -10,11 +10,12 @@ import (
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-func newScan(env *Env) *cobra.Command {
+func newScan(env *cli.Env) *cobra.Command {
 	var timeout time.Duration
 	cmd := &cobra.Command{
 		Use:     "scan REPOSITORY",
@@ -36,7 +37,7 @@ func newScan(env *Env) *cobra.Command {
 	return cmd
 }
 
-func scan(ctx context.Context, env *Env, repository string) error {
+func scan(ctx context.Context, env *cli.Env, repository string) error {
 	apps, err := findApplications(ctx, env)
 	if err != nil {
 		return err

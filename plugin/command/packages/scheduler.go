@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/schedule"
@@ -21,7 +22,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-func newScheduler(env *Env) *cobra.Command {
+func newScheduler(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "scheduler",
 		Short: "Inspect the scheduling of applications",
@@ -42,7 +43,7 @@ type schedulerOptions struct {
 	version string
 }
 
-func newSchedulerDump(env *Env) *cobra.Command {
+func newSchedulerDump(env *cli.Env) *cobra.Command {
 	o := &schedulerOptions{}
 	cmd := &cobra.Command{
 		Use:   "dump [NAME]",
@@ -78,7 +79,7 @@ NAME is ` + nameUsage + `.`,
 	return cmd
 }
 
-func (o *schedulerOptions) run(cmd *cobra.Command, env *Env, args []string) error {
+func (o *schedulerOptions) run(cmd *cobra.Command, env *cli.Env, args []string) error {
 	if o.of.bundle != "" || o.graph != "" {
 		return o.offline(cmd.Context(), env, args)
 	}
@@ -110,12 +111,12 @@ func (o *schedulerOptions) run(cmd *cobra.Command, env *Env, args []string) erro
 }
 
 // print prints data in machine formats, and table as text.
-func (o *schedulerOptions) print(env *Env, data any, table *report.Scheduler) error {
+func (o *schedulerOptions) print(env *cli.Env, data any, table *report.Scheduler) error {
 	return o.ask.print(env, data, func(p printers.Options) error { return printers.PackageScheduler(table, p) })
 }
 
 // offline schedules a package in a simulated cluster.
-func (o *schedulerOptions) offline(ctx context.Context, env *Env, args []string) error {
+func (o *schedulerOptions) offline(ctx context.Context, env *cli.Env, args []string) error {
 	if len(args) > 0 || o.name != "" || o.ask.given() {
 		return errors.New("--bundle and --graph work without a controller, so they can't be used with a name, --socket or --via")
 	}
@@ -140,12 +141,12 @@ func (o *schedulerOptions) offline(ctx context.Context, env *Env, args []string)
 }
 
 // put adds the package to the scheduler.
-func (o *schedulerOptions) put(ctx context.Context, env *Env, s *schedule.Scheduler) error {
+func (o *schedulerOptions) put(ctx context.Context, env *cli.Env, s *schedule.Scheduler) error {
 	p, err := o.of.open(ctx, env)
 	if err != nil {
 		return err
 	}
-	defer env.close(p)
+	defer closePackage(env, p)
 	namespace := env.Namespace()
 	if namespace == "" {
 		namespace = "default"

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/overview"
@@ -26,7 +27,7 @@ type statusOptions struct {
 	watch watchOptions
 }
 
-func newStatus(env *Env) *cobra.Command {
+func newStatus(env *cli.Env) *cobra.Command {
 	o := &statusOptions{}
 	cmd := &cobra.Command{
 		Use:   "status NAME",
@@ -47,7 +48,7 @@ NAME is ` + nameUsage + `.`,
 	return cmd
 }
 
-func (o *statusOptions) run(ctx context.Context, env *Env, text string) error {
+func (o *statusOptions) run(ctx context.Context, env *cli.Env, text string) error {
 	name, err := instanceName(env, text)
 	if err != nil {
 		return err
@@ -88,7 +89,7 @@ func shapeOf(v *report.Overview) (string, error) {
 }
 
 // overview collects all information about an application.
-func (o *askOptions) overview(ctx context.Context, env *Env, name string) (*report.Overview, error) {
+func (o *askOptions) overview(ctx context.Context, env *cli.Env, name string) (*report.Overview, error) {
 	apps, err := findApplications(ctx, env)
 	if err != nil {
 		return nil, err
@@ -107,9 +108,9 @@ func (o *askOptions) overview(ctx context.Context, env *Env, name string) (*repo
 	}
 	if err != nil {
 		f.Without = append(f.Without, err.Error())
-		f.Unattended = remote.Finder{Client: apps.Client, SystemNamespace: o.systemNamespace}.Unattended(ctx, err, env.Now())
+		f.Unattended = remote.Finder{Client: apps.Client, SystemNamespace: o.systemNamespace}.Unattended(ctx, err, env.Clock.Now())
 	}
-	return overview.Of(f, env.Now()), nil
+	return overview.Of(f, env.Clock.Now()), nil
 }
 
 // askController adds the information that only the controller has.
@@ -132,7 +133,7 @@ func askController(ctx context.Context, client debug.Client, name string, f *ove
 }
 
 // completeApplications completes the names of the Applications in the cluster.
-func completeApplications(env *Env) cobra.CompletionFunc {
+func completeApplications(env *cli.Env) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		if len(args) > 0 {
 			return nil, cobra.ShellCompDirectiveNoFileComp

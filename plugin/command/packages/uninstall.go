@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/install"
 )
@@ -37,8 +38,8 @@ type uninstallOptions struct {
 	crds    string
 }
 
-func newUninstall(env *Env) *cobra.Command {
-	o := &uninstallOptions{remover: env.Remover()}
+func newUninstall(env *cli.Env, engine Engine) *cobra.Command {
+	o := &uninstallOptions{remover: engine.Remover}
 	cmd := &cobra.Command{
 		Use:   "uninstall",
 		Short: "Remove the packages controller from the cluster",
@@ -62,7 +63,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 refused.`,
 	return cmd
 }
 
-func (o *uninstallOptions) run(ctx context.Context, env *Env) error {
+func (o *uninstallOptions) run(ctx context.Context, env *cli.Env) error {
 	if o.crds != crdsDelete && o.crds != crdsKeep {
 		return fmt.Errorf("--crds: wanted %s or %s, found %q", crdsDelete, crdsKeep, o.crds)
 	}
@@ -91,15 +92,15 @@ func (o *uninstallOptions) run(ctx context.Context, env *Env) error {
 
 // checkRemaining refuses to uninstall if Applications would be lost. It prints which other
 // objects are deleted or kept.
-func (o *uninstallOptions) checkRemaining(env *Env, left install.Remaining) error {
+func (o *uninstallOptions) checkRemaining(env *cli.Env, left install.Remaining) error {
 	if o.crds == crdsKeep {
 		if n := len(left.Applications); n > 0 {
-			env.note("%d Application(s) are kept: %s. Their workloads keep running unmanaged, and deleting an Application waits for a controller.", n, shortList(left.Applications))
+			env.Note("%d Application(s) are kept: %s. Their workloads keep running unmanaged, and deleting an Application waits for a controller.", n, shortList(left.Applications))
 		}
 		return nil
 	}
 	if n := len(left.Applications); n > 0 {
-		return env.Exit(Refused, fmt.Errorf("%d Application(s) still exist: %s. Deleting the CRDs would delete them and orphan their objects. "+
+		return cli.Exit(cli.ExitRefused, fmt.Errorf("%d Application(s) still exist: %s. Deleting the CRDs would delete them and orphan their objects. "+
 			"Delete them first (kubectl delete applications.deckhouse.io NAME -n NAMESPACE), or use --crds=keep to keep the CRDs and Applications. Nothing was deleted", n, shortList(left.Applications)))
 	}
 	var deleted []string
@@ -107,7 +108,7 @@ func (o *uninstallOptions) checkRemaining(env *Env, left install.Remaining) erro
 		deleted = append(deleted, fmt.Sprintf("%d %s(s)", len(objects), kind))
 	}
 	if slices.Sort(deleted); len(deleted) > 0 {
-		env.note("Deleting the CRDs also deletes %s.", strings.Join(deleted, ", "))
+		env.Note("Deleting the CRDs also deletes %s.", strings.Join(deleted, ", "))
 	}
 	return nil
 }
@@ -125,7 +126,7 @@ func shortList(names []string) string {
 // finish deletes the objects that aren't in the controller's record. namespace is the
 // namespace of the controller. agreed is set if the user has already confirmed the
 // deletion.
-func (o *uninstallOptions) finish(ctx context.Context, env *Env, client *cluster.Client, namespace string, agreed bool) error {
+func (o *uninstallOptions) finish(ctx context.Context, env *cli.Env, client *cluster.Client, namespace string, agreed bool) error {
 	_, defined, err := o.remover.Recorded(ctx, install.DefinitionsManifest)
 	if err != nil {
 		return err
@@ -134,7 +135,7 @@ func (o *uninstallOptions) finish(ctx context.Context, env *Env, client *cluster
 		defined = false
 	}
 	if !agreed && !defined {
-		env.note("Nothing to do: no installation is recorded. If another tool applied the output of \"packages install\", use that tool to delete the objects.")
+		env.Note("Nothing to do: no installation is recorded. If another tool applied the output of \"packages install\", use that tool to delete the objects.")
 		return nil
 	}
 	if o.remover.DryRun() == "none" {

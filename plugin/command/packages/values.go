@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
@@ -18,7 +19,7 @@ type valuesOptions struct {
 	output       string
 }
 
-func newValues(env *Env) *cobra.Command {
+func newValues(env *cli.Env) *cobra.Command {
 	o := &valuesOptions{}
 	cmd := &cobra.Command{
 		Use:   "values [NAME | --bundle PACKAGE [--settings FILE]]",
@@ -49,12 +50,12 @@ default, settings or a hook.`,
 	return cmd
 }
 
-func (o *valuesOptions) run(ctx context.Context, env *Env) error {
+func (o *valuesOptions) run(ctx context.Context, env *cli.Env) error {
 	p, err := o.of.open(ctx, env)
 	if err != nil {
 		return err
 	}
-	defer env.close(p)
+	defer closePackage(env, p)
 	prepared, err := o.in.prepareAndValidate(ctx, env, p)
 	if err != nil {
 		return err
@@ -70,7 +71,7 @@ func (o *valuesOptions) run(ctx context.Context, env *Env) error {
 }
 
 // running prints the values of an application with their origins.
-func (o *valuesOptions) running(cmd *cobra.Command, env *Env, text string) error {
+func (o *valuesOptions) running(cmd *cobra.Command, env *cli.Env, text string) error {
 	name, err := runningName(cmd, env, text)
 	if err != nil {
 		return err
@@ -87,7 +88,7 @@ func (o *valuesOptions) running(cmd *cobra.Command, env *Env, text string) error
 		return explainNotLoaded(cmd.Context(), env, name, err)
 	}
 	if o.settingsOnly {
-		return env.print(o.output, i.Status.Settings, nil)
+		return printAs(env, o.output, i.Status.Settings, nil)
 	}
 	all := report.ValuesOf(i)
 	return o.ask.print(env, all, func(p printers.Options) error { return printers.PackageValues(all, p) })

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/objects"
 )
@@ -35,7 +36,7 @@ type answer struct {
 // changed answer. If ask fails, it prints a warning once and tries again, because the
 // controller may be restarting. It returns without an error if the application is
 // deleted or the user interrupts it.
-func (w *watchOptions) run(ctx context.Context, env *Env, format string, ask func(context.Context) (answer, error)) error {
+func (w *watchOptions) run(ctx context.Context, env *cli.Env, format string, ask func(context.Context) (answer, error)) error {
 	if w.on && w.interval <= 0 {
 		return fmt.Errorf("--interval: wanted more than 0, found %s", w.interval)
 	}
@@ -58,11 +59,11 @@ func (w *watchOptions) run(ctx context.Context, env *Env, format string, ask fun
 		case !w.on || !seen:
 			return err
 		case isNotFound(err):
-			env.note("The application was deleted.")
+			env.Note("The application was deleted.")
 			return nil
 		case err.Error() != trouble:
 			trouble = err.Error()
-			env.warn(trouble)
+			env.Warn(trouble)
 		}
 		if !w.on {
 			return nil
@@ -77,10 +78,10 @@ func (w *watchOptions) run(ctx context.Context, env *Env, format string, ask fun
 
 // separate prints a separator between two answers: a line with the time for text, and
 // "---" for YAML. Other formats have no separator.
-func separate(env *Env, format string) {
+func separate(env *cli.Env, format string) {
 	switch format {
 	case "", "text":
-		fmt.Fprintf(env.Out, "\n--- %s\n", env.Now().UTC().Format(time.RFC3339))
+		fmt.Fprintf(env.Out, "\n--- %s\n", env.Clock.Now().UTC().Format(time.RFC3339))
 	case "yaml", "kyaml":
 		fmt.Fprintln(env.Out, "---")
 	}

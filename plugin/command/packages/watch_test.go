@@ -10,7 +10,9 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	clocktesting "k8s.io/utils/clock/testing"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/objects"
 )
@@ -20,7 +22,7 @@ import (
 func watched(t *testing.T, on bool, format string, answers ...any) (out, errOut string, err error) {
 	t.Helper()
 	var stdout, stderr bytes.Buffer
-	env := &Env{Now: func() time.Time { return time.Date(2026, 11, 29, 12, 0, 0, 0, time.UTC) }}
+	env := &cli.Env{Clock: clocktesting.NewFakeClock(time.Date(2026, 11, 29, 12, 0, 0, 0, time.UTC))}
 	env.Out, env.ErrOut = &stdout, &stderr
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
@@ -76,5 +78,5 @@ func TestWatchStopConditions(t *testing.T) {
 	assert.Equal(t, "a\n", out, "without --watch there is one output")
 	_, _, err = watched(t, false, "text", refused)
 	require.ErrorIs(t, err, refused)
-	require.ErrorContains(t, (&watchOptions{on: true}).run(t.Context(), &Env{}, "", nil), "--interval: wanted more than 0")
+	require.ErrorContains(t, (&watchOptions{on: true}).run(t.Context(), &cli.Env{}, "", nil), "--interval: wanted more than 0")
 }

@@ -14,6 +14,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 )
 
 // indexName is the page that lists all commands.
@@ -21,7 +22,7 @@ const indexName = "README.md"
 
 // newRoot returns the commands of the plugin, independent of the environment of this machine.
 func newRoot() *cobra.Command {
-	root := command.NewRoot(&command.Env{
+	root := command.NewRoot(&cli.Env{
 		IOStreams: genericiooptions.IOStreams{In: strings.NewReader(""), Out: io.Discard, ErrOut: io.Discard},
 		Getenv:    func(string) string { return "" },
 		Clock:     clock.RealClock{},

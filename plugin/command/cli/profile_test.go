@@ -1,4 +1,4 @@
-package command
+package cli
 
 import (
 	"bytes"
@@ -15,7 +15,7 @@ import (
 // Each kind of profile is a file that Go's tools can read. Profiles for pprof are
 // compressed, and a trace begins with its version.
 func TestProfile(t *testing.T) {
-	for _, kind := range profileKinds[1:] {
+	for _, kind := range ProfileKinds[1:] {
 		t.Run(kind, func(t *testing.T) {
 			p := profile{kind: kind, output: filepath.Join(t.TempDir(), "out")}
 			require.NoError(t, p.start())

@@ -1,4 +1,4 @@
-package command
+package cli
 
 import (
 	"os"
@@ -16,12 +16,18 @@ type table struct {
 	stopKeys func()
 }
 
-func (e *Env) newTable(colors bool) *table {
+// ShowTable starts the progress table on stderr. Until end is called, messages are printed above it.
+func (e *Env) ShowTable(colors bool) (show func(printers.Event) error, end func()) {
 	t := &table{Live: printers.NewLive(e.ErrOut, colors, os.Environ()), stopKeys: func() {}}
-	if f, ok := e.In.(*os.File); ok && isTerminal(f) && isTerminal(e.Out) { // a pager behind a pipe needs the keys
+	if f, ok := e.In.(*os.File); ok && IsTerminal(f) && IsTerminal(e.Out) { // a pager behind a pipe needs the keys
 		t.terminal = f
 	}
-	return t
+	e.live.Store(t)
+	return t.print, func() {
+		t.releaseKeys()
+		t.Close()
+		e.live.Store(nil)
+	}
 }
 
 // print shows an event. Keys are only read once the run waits, so that the shell gets the input

@@ -1,4 +1,4 @@
-package command
+package cli
 
 import (
 	"bytes"
@@ -29,7 +29,7 @@ func (e *Env) credentialPlugins() (clientcmdapi.PluginPolicy, error) {
 	var warnings bytes.Buffer
 	preferences, err := kuberc.DefaultGetPreferences("", &warnings)
 	if text := strings.TrimSpace(warnings.String()); text != "" {
-		e.warn(text)
+		e.Warn(text)
 	}
 	if err != nil || preferences == nil {
 		return clientcmdapi.PluginPolicy{}, err
@@ -44,14 +44,14 @@ func (e *Env) credentialPlugins() (clientcmdapi.PluginPolicy, error) {
 	return policy, nil
 }
 
-// restConfig returns the configuration of the selected context, for libraries that
+// RESTConfig returns the configuration of the selected context, for libraries that
 // create their own client.
-func (e *Env) restConfig() (*rest.Config, error) {
+func (e *Env) RESTConfig() (*rest.Config, error) {
 	policy, err := e.credentialPlugins()
 	if err != nil {
 		return nil, err
 	}
-	cfg, err := e.flags.ToRESTConfig()
+	cfg, err := e.Flags.ToRESTConfig()
 	if err != nil {
 		return nil, err
 	}

@@ -1,7 +1,6 @@
-package command
+package cli
 
 import (
-	"context"
 	"fmt"
 	"os"
 	"os/user"
@@ -27,6 +26,8 @@ import (
 type Env struct {
 	genericiooptions.IOStreams
 	Getenv func(string) string
+	// Environ returns the whole environment. Hooks receive a part of it.
+	Environ func() []string
 	// LookupEnv distinguishes an empty variable from a missing one. It may be nil.
 	LookupEnv func(string) (string, bool)
 	// Exit ends the process immediately. It is called on the second signal.
@@ -35,11 +36,11 @@ type Env struct {
 	Version string
 	// Name is the command that the user typed: "kubectl tazuna" or "kubectl-tazuna".
 	Name string
-	// flags are kubectl's connection flags, which all commands share.
-	flags *genericclioptions.ConfigFlags
+	// Flags are kubectl's connection flags, which all commands share.
+	Flags *genericclioptions.ConfigFlags
 	color string
-	// verbosity is the log level of the libraries.
-	verbosity int
+	// Verbosity is the log level of the libraries.
+	Verbosity int
 	// profile has the value of --profile.
 	profile profile
 	// tracing has the value of --otlp-endpoint.
@@ -50,8 +51,8 @@ type Env struct {
 	secrets atomic.Pointer[mask.Secrets]
 	// unconfigured is set if no kubeconfig or flag names a server.
 	unconfigured atomic.Bool
-	// lostEvents is the first error from writing events to stdout.
-	lostEvents error
+	// LostEvents is the first error from writing events to stdout.
+	LostEvents error
 }
 
 // SystemEnv returns the environment of the running process. exit ends the process.
@@ -59,7 +60,7 @@ func SystemEnv(version string, exit func(code int)) *Env {
 	return &Env{
 		IOStreams: genericiooptions.IOStreams{In: os.Stdin, Out: os.Stdout, ErrOut: os.Stderr},
 		Exit:      exit,
-		Getenv:    os.Getenv, LookupEnv: os.LookupEnv, Clock: clock.RealClock{}, Version: version, Name: invokedAs(os.Args[0], os.Getenv),
+		Getenv:    os.Getenv, Environ: os.Environ, LookupEnv: os.LookupEnv, Clock: clock.RealClock{}, Version: version, Name: invokedAs(os.Args[0], os.Getenv),
 	}
 }
 
@@ -73,21 +74,24 @@ func invokedAs(arg0 string, getenv func(string) string) string {
 	return "kubectl-tazuna"
 }
 
-// host returns the external dependencies for package run.
-func (e *Env) host() *run.Host {
+// Host returns the external dependencies for package run.
+func (e *Env) Host() *run.Host {
 	return &run.Host{
 		In: e.In, Out: e.Out, Notify: e.notify, Hide: e.hide, Clock: e.Clock, Version: e.Version, Program: e.Name,
 		Getenv: e.Getenv, LookupEnv: e.lookupEnv, Identity: e.identity(), CacheDir: cacheDir(),
 		Connect: e.connectLimited, Registries: e.registries,
 		Namespace: func() (string, error) {
-			namespace, _, err := e.flags.ToRawKubeConfigLoader().Namespace()
+			namespace, _, err := e.Flags.ToRawKubeConfigLoader().Namespace()
 			return namespace, err
 		},
 	}
 }
 
-// connect creates a client for the selected context without sending a request.
-func (e *Env) connect() (*cluster.Client, error) { return e.connectLimited(0) }
+// Connect creates a client for the selected context without sending a request.
+func (e *Env) Connect() (*cluster.Client, error) { return e.connectLimited(0) }
+
+// Namespace returns the value of -n, or "".
+func (e *Env) Namespace() string { return *e.Flags.Namespace }
 
 // connectLimited limits the number of concurrent requests. 0 means no limit.
 func (e *Env) connectLimited(requests int) (*cluster.Client, error) {
@@ -96,8 +100,8 @@ func (e *Env) connectLimited(requests int) (*cluster.Client, error) {
 		return nil, err
 	}
 	client, err := cluster.Connect(cluster.Options{
-		Getter: e.flags, Plugins: plugins, UserAgent: e.userAgent(), FieldManager: "tazuna", CacheDir: cacheDir(),
-		Warn: e.warn, Clock: e.Clock, MaxRequests: requests, Scrub: e.scrubAnswer,
+		Getter: e.Flags, Plugins: plugins, UserAgent: e.UserAgent(), FieldManager: "tazuna", CacheDir: cacheDir(),
+		Warn: e.Warn, Clock: e.Clock, MaxRequests: requests, Scrub: e.scrubAnswer,
 	})
 	e.unconfigured.Store(err == nil && !client.Configured())
 	return client, err
@@ -113,8 +117,8 @@ func (e *Env) mask() mask.Masker {
 	return m
 }
 
-// scrub masks the run's secrets in a text.
-func (e *Env) scrub(text string) string { return e.mask().Scrub(text) }
+// Scrub masks the run's secrets in a text.
+func (e *Env) Scrub(text string) string { return e.mask().Scrub(text) }
 
 // scrubAnswer masks secrets in a message of the API server: the masked values of the
 // bodies in the request, and the run's secrets.
@@ -122,7 +126,8 @@ func (e *Env) scrubAnswer(text string, bodies ...map[string]any) string {
 	return e.mask().ScrubAnswer(text, bodies...)
 }
 
-func (e *Env) userAgent() string {
+// UserAgent is sent to registries and API servers.
+func (e *Env) UserAgent() string {
 	if ua := e.Getenv("TAZUNA_TEST_USER_AGENT"); ua != "" {
 		return ua
 	}
@@ -147,7 +152,7 @@ func (e *Env) registries(offline, noCache bool) (registry.Options, error) {
 		cache = ""
 	}
 	r, err := registry.FromEnvironment(e.Getenv, home, cache)
-	r.UserAgent, r.Offline, r.Warn = e.userAgent(), offline, e.warn
+	r.UserAgent, r.Offline, r.Warn = e.UserAgent(), offline, e.Warn
 	return r, err
 }
 
@@ -173,40 +178,27 @@ func (e *Env) identity() state.Identity {
 	return id
 }
 
-// warn prints a warning to stderr, because stdout is for data.
-func (e *Env) warn(text string) { e.note("Warning: %s", text) }
+// Warn prints a warning to stderr, because stdout is for data.
+func (e *Env) Warn(text string) { e.Note("Warning: %s", text) }
 
 // notify prints a message of a run.
 func (e *Env) notify(n run.Notice) {
 	switch n.Severity {
 	case run.Warning:
-		e.warn(n.Text)
+		e.Warn(n.Text)
 	case run.Note:
-		e.note("note: %s", n.Text)
+		e.Note("note: %s", n.Text)
 	case run.Message:
-		e.note("%s", n.Text)
+		e.Note("%s", n.Text)
 	}
 }
 
-func (e *Env) note(format string, args ...any) {
-	text := printers.Message(e.scrub(fmt.Sprintf(format, args...)))
+// Note prints a masked message to stderr.
+func (e *Env) Note(format string, args ...any) {
+	text := printers.Message(e.Scrub(fmt.Sprintf(format, args...)))
 	if live := e.live.Load(); live != nil {
 		live.Println(text)
 		return
 	}
 	fmt.Fprintln(e.ErrOut, text)
-}
-
-// interruptible returns a context that the first signal cancels. Its cause is
-// errInterrupted, which ExitCode recognises.
-func interruptible(ctx context.Context, signals <-chan os.Signal) (context.Context, context.CancelFunc) {
-	ctx, cancel := context.WithCancelCause(ctx)
-	go func() {
-		select {
-		case <-signals:
-			cancel(errInterrupted)
-		case <-ctx.Done():
-		}
-	}()
-	return ctx, func() { cancel(nil) }
 }

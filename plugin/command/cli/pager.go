@@ -1,4 +1,4 @@
-package command
+package cli
 
 import (
 	"context"
@@ -12,10 +12,10 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-// page returns the writer for a long text. It starts the pager command. Without one,
+// Page returns the writer for a long text. It starts the pager command. Without one,
 // it returns the stream. The caller passes the result of writing to wait. wait returns when
 // the pager has ended. If the user quits the pager early, that isn't an error.
-func (e *Env) page(ctx context.Context, stream io.Writer, command string) (out io.Writer, wait func(error) error, err error) {
+func (e *Env) Page(ctx context.Context, stream io.Writer, command string) (out io.Writer, wait func(error) error, err error) {
 	if command == "" {
 		return stream, func(err error) error { return err }, nil
 	}
@@ -40,9 +40,9 @@ func (e *Env) page(ctx context.Context, stream io.Writer, command string) (out i
 	}, nil
 }
 
-// pagerCommand returns the command of the pager, or "" if no pager is used.
-func (e *Env) pagerCommand(stream io.Writer, mode, fallback string) string {
-	if mode == "never" || !isTerminal(stream) {
+// PagerCommand returns the command of the pager, or "" if no pager is used.
+func (e *Env) PagerCommand(stream io.Writer, mode, fallback string) string {
+	if mode == "never" || !IsTerminal(stream) {
 		return ""
 	}
 	for _, name := range []string{"TAZUNA_PAGER", "PAGER"} {
@@ -56,8 +56,8 @@ func (e *Env) pagerCommand(stream io.Writer, mode, fallback string) string {
 	return fallback
 }
 
-// installedPager returns the pager for users who ask for one and haven't configured any.
-func installedPager() string {
+// InstalledPager returns the pager for users who ask for one and haven't configured any.
+func InstalledPager() string {
 	for _, program := range []string{"sh", "less"} {
 		if _, err := exec.LookPath(program); err != nil {
 			return ""

@@ -1,4 +1,4 @@
-package command
+package cli
 
 import (
 	"fmt"
@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// profileKinds are kubectl's profiles and Go's execution trace.
-var profileKinds = []string{"none", "cpu", "heap", "goroutine", "threadcreate", "block", "mutex", "trace"}
+// ProfileKinds are kubectl's profiles and Go's execution trace.
+var ProfileKinds = []string{"none", "cpu", "heap", "goroutine", "threadcreate", "block", "mutex", "trace"}
 
 // profile configures and writes a profile of this program, for `go tool pprof` or `go
 // tool trace`. A profile contains stack traces and counts, but no values.
@@ -24,7 +24,7 @@ type profile struct {
 
 // addFlags adds the flags with the same names as in kubectl.
 func (p *profile) addFlags(f *pflag.FlagSet) {
-	f.StringVar(&p.kind, "profile", "none", "Write a profile of this run: "+strings.Join(profileKinds[1:], ", ")+" or none")
+	f.StringVar(&p.kind, "profile", "none", "Write a profile of this run: "+strings.Join(ProfileKinds[1:], ", ")+" or none")
 	f.StringVar(&p.output, "profile-output", "profile.pprof", "Output file of --profile, for go tool pprof or go tool trace")
 }
 
@@ -43,7 +43,7 @@ func (p *profile) start() error {
 	case p.kind == "none":
 		return nil
 	case !ok:
-		return fmt.Errorf("--profile: wanted one of %s, found %q", strings.Join(profileKinds, ", "), p.kind)
+		return fmt.Errorf("--profile: wanted one of %s, found %q", strings.Join(ProfileKinds, ", "), p.kind)
 	}
 	file, err := os.OpenFile(p.output, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {

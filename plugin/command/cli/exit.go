@@ -1,4 +1,4 @@
-package command
+package cli
 
 import (
 	"context"
@@ -32,8 +32,8 @@ func (e *ExitError) Error() string {
 
 func (e *ExitError) Unwrap() error { return e.Err }
 
-// exit adds an exit code to an error. An existing ExitError keeps its code.
-func exit(code int, err error) error {
+// Exit adds an exit code to an error. An existing ExitError keeps its code.
+func Exit(code int, err error) error {
 	var inner *ExitError
 	if err == nil || errors.As(err, &inner) {
 		return err

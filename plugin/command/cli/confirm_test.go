@@ -1,4 +1,4 @@
-package command
+package cli
 
 import (
 	"context"
@@ -54,9 +54,9 @@ func TestConfirmationStopsOnInterrupt(t *testing.T) {
 }
 
 func confirmed(ctx context.Context, in io.Reader) error {
-	answer, err := readAnswer(ctx, in)
+	answer, err := ReadAnswer(ctx, in)
 	if err != nil {
 		return err
 	}
-	return checkAnswer(answer)
+	return CheckAnswer(answer)
 }

@@ -1,4 +1,4 @@
-package command
+package cli
 
 import (
 	"cmp"
@@ -10,7 +10,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/trace"
-	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
 // tracing records how long the steps of a run take, and sends the result to a collector
@@ -33,7 +32,7 @@ func (t *tracing) start(env *Env, cmd *cobra.Command) {
 	if t.endpoint == "" {
 		return
 	}
-	t.recorder = trace.NewRecorder(env.Clock.Now)
+	t.recorder = trace.NewRecorder(env.Clock.Now, env.Scrub)
 	ctx, span := trace.Start(trace.With(cmd.Context(), t.recorder), spanName(cmd), runFacts(cmd)...)
 	t.run = span
 	cmd.SetContext(ctx)
@@ -71,7 +70,7 @@ func (t *tracing) finish(env *Env, code int, message string) error {
 	}
 	var failure error
 	if message != "" {
-		failure = errors.New(printers.Message(message))
+		failure = errors.New(message)
 	}
 	t.run.Set(trace.Attribute{Key: "exit.code", Value: code})
 	t.run.End(failure)

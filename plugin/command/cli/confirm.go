@@ -1,0 +1,90 @@
+package cli
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+)
+
+// ErrQuestionInterrupted reports a signal while the run waits for an answer.
+var ErrQuestionInterrupted = Exit(ExitInterrupted, errors.New("interrupted: nothing was written"))
+
+// Confirm asks the user before a write. If there is no terminal and yes isn't set, it
+// refuses.
+func (e *Env) Confirm(ctx context.Context, yes bool, question, contextName string) error {
+	if yes {
+		return nil
+	}
+	answer, err := e.Ask(ctx, question, contextName, "")
+	if err != nil {
+		return err
+	}
+	return CheckAnswer(answer)
+}
+
+// Ask prints a question and returns the answer. more lists answers other than yes and no.
+func (e *Env) Ask(ctx context.Context, question, contextName, more string) (string, error) {
+	in, done, err := e.AnswerSource()
+	if err != nil {
+		return "", err
+	}
+	defer done()
+	fmt.Fprintf(e.ErrOut, "%s in context %q? [y/N] %s", question, contextName, more)
+	return ReadAnswer(ctx, in)
+}
+
+// ReadAnswer reads one line, in lower case. Reading from a terminal can't be cancelled, so the
+// goroutine remains after an interrupt. The process exits soon afterwards.
+func ReadAnswer(ctx context.Context, in io.Reader) (string, error) {
+	type reply struct {
+		text string
+		err  error
+	}
+	replies := make(chan reply, 1)
+	go func() {
+		text, err := bufio.NewReader(in).ReadString('\n')
+		replies <- reply{text, err}
+	}()
+	select {
+	case <-ctx.Done():
+		return "", ErrQuestionInterrupted
+	case r := <-replies:
+		if r.err != nil && r.text == "" {
+			return "", Exit(ExitRefused, errors.New("no answer: nothing was written"))
+		}
+		return strings.ToLower(strings.TrimSpace(r.text)), nil
+	}
+}
+
+// CheckAnswer returns an error unless the answer is yes.
+func CheckAnswer(answer string) error {
+	switch answer {
+	case "y", "yes":
+		return nil
+	default:
+		return Exit(ExitRefused, errors.New("not confirmed: nothing was written"))
+	}
+}
+
+// AnswerSource returns the file from which to read an answer. It is standard input if that is
+// a terminal. Otherwise it is the terminal of the process, because manifests may be
+// piped to standard input.
+func (e *Env) AnswerSource() (*os.File, func(), error) {
+	if f, ok := e.In.(*os.File); ok && IsTerminal(f) {
+		return f, func() {}, nil
+	}
+	if IsTerminal(e.ErrOut) {
+		if tty, err := os.Open("/dev/tty"); err == nil {
+			return tty, func() { closeSoon(tty) }, nil
+		}
+	}
+	return nil, nil, Exit(ExitRefused, errors.New("can't ask for confirmation without a terminal: use --yes; nothing was written"))
+}
+
+// closeSoon closes a terminal without waiting, because the close may block as long as a
+// read.
+func closeSoon(f *os.File) { go func() { _ = f.Close() }() }

@@ -1,0 +1,92 @@
+package cli
+
+import (
+	"context"
+	"os"
+	"os/signal"
+	"syscall"
+
+	"github.com/spf13/cobra"
+	"k8s.io/klog/v2"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+)
+
+// Execute runs the command line in args and returns the exit code and a message. The
+// first SIGINT, SIGTERM or SIGHUP cancels the context. A run then starts nothing new,
+// saves its record and reports what remains. The second signal ends the process.
+func (e *Env) Execute(root *cobra.Command, args []string) (int, string) {
+	signals := make(chan os.Signal, 1)
+	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
+	if !signal.Ignored(syscall.SIGHUP) { // nohup ignores it
+		signal.Notify(signals, syscall.SIGHUP)
+	}
+	handleSIGPIPE()
+	ctx, cancel := interruptible(context.Background(), signals)
+	defer cancel()
+	// Resetting the signal handler would not be sufficient. A shell starts background
+	// processes with SIGINT ignored, so the second signal would have no effect.
+	context.AfterFunc(ctx, func() {
+		<-signals
+		if live := e.live.Load(); live != nil {
+			live.Kill()
+			live.releaseKeys()
+		}
+		e.Exit(ExitInterrupted)
+	})
+	root.SetArgs(args)
+	err := root.ExecuteContext(ctx)
+	if failed := e.profile.finish(); failed != nil {
+		e.Warn(failed.Error())
+	}
+	code, message := ExitCode(ctx, err)
+	if e.unconfigured.Load() && cluster.IsDefaultServerDown(message) {
+		message = "no cluster is configured: set KUBECONFIG or use --kubeconfig, and select a context"
+	}
+	message = printers.Message(e.Scrub(message))
+	if failed := e.tracing.finish(e, code, message); failed != nil {
+		e.Warn(failed.Error())
+	}
+	return code, message
+}
+
+// handleSIGPIPE turns a write to a closed pipe into an error. By default, SIGPIPE
+// would end the process, but a run has to save its record and release its lock first.
+// The signal is handled instead of ignored, because child processes would inherit an
+// ignored signal.
+func handleSIGPIPE() { signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) }
+
+// AddFlags adds kubectl's connection flags to every command, because kubectl
+// doesn't pass its own flags to a plugin.
+func (e *Env) AddFlags(root *cobra.Command) {
+	e.Flags = cluster.Flags()
+	e.Flags.AddFlags(root.PersistentFlags())
+	root.PersistentFlags().StringVar(&e.color, "color", "auto", "Colour the output: auto, always or never")
+	root.PersistentFlags().IntVarP(&e.Verbosity, "v", "v", 0, "Log level: 6 (requests and durations), 7 and 8 (headers), 9 (curl commands). Bodies that may hold secrets are never logged")
+	e.profile.addFlags(root.PersistentFlags())
+	e.tracing.addFlags(root.PersistentFlags())
+	root.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error {
+		klog.SetOutput(logWriter{e})
+		setVerbosity(e.Verbosity)
+		if err := e.profile.start(); err != nil {
+			return root.FlagErrorFunc()(cmd, err)
+		}
+		e.tracing.start(e, cmd)
+		return nil
+	}
+}
+
+// interruptible returns a context that the first signal cancels. Its cause is
+// errInterrupted, which ExitCode recognises.
+func interruptible(ctx context.Context, signals <-chan os.Signal) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	go func() {
+		select {
+		case <-signals:
+			cancel(errInterrupted)
+		case <-ctx.Done():
+		}
+	}()
+	return ctx, func() { cancel(nil) }
+}
