@@ -4,6 +4,7 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -29,6 +30,12 @@ const maskingTime = 15 * time.Second
 func TestMasking(t *testing.T) {
 	t.Parallel()
 	s := newSlowSite(t)
+	repeatMasking(t, func(seed uint64) { newMasking(t, s, seed).run(t) })
+}
+
+// repeatMasking runs rounds with other seeds for maskingTime.
+func repeatMasking(t *testing.T, run func(seed uint64)) {
+	t.Helper()
 	limit := maskingTime
 	if text := os.Getenv("TAZUNA_TEST_MASKING"); text != "" {
 		var err error
@@ -37,7 +44,7 @@ func TestMasking(t *testing.T) {
 	}
 	start := time.Now()
 	for round := 0; round == 0 || time.Since(start) < limit; round++ {
-		newMasking(t, s, uint64(seed(t)+round)).run(t)
+		run(uint64(seed(t) + round))
 		if t.Failed() {
 			t.Fatalf("seed %d", seed(t)+round)
 		}
@@ -115,7 +122,7 @@ func (w *masking) sayOf(t *testing.T, file string, args ...string) {
 	w.exec(t, nil, args...)
 }
 
-func (w *masking) exec(t *testing.T, env []string, args ...string) {
+func (w *masking) exec(t *testing.T, env []string, args ...string) result {
 	t.Helper()
 	env = append(append(w.env(), "TMPDIR="+filepath.Join(w.home, "tmp")), env...)
 	result := w.site.run(t, env, "kubectl-tazuna", args...)
@@ -123,6 +130,7 @@ func (w *masking) exec(t *testing.T, env []string, args ...string) {
 	assert.NotContains(t, result.stderr, "unknown flag", "%q", args)
 	w.clean(t, fmt.Sprintf("standard output of %q", args), result.stdout)
 	w.clean(t, fmt.Sprintf("standard error of %q", args), result.stderr)
+	return result
 }
 
 // encoded matches base64 texts without secrets: hashes and the continue tokens of lists.
@@ -402,10 +410,9 @@ func (w *masking) kept(t *testing.T) {
 	}
 	var secret struct{ Data map[string][]byte }
 	require.NoError(t, json.Unmarshal([]byte(record), &secret))
-	require.NotEmpty(t, secret.Data)
-	for _, packed := range secret.Data {
-		w.clean(t, "the record, unpacked", gunzip(t, packed))
-	}
+	require.Subset(t, []string{"record", "releases"}, slices.Collect(maps.Keys(secret.Data)))
+	w.clean(t, "the record, unpacked", gunzip(t, secret.Data["record"]))
+	w.clean(t, "the releases of the record", string(secret.Data["releases"]))
 }
 
 // files checks the files on the disk, and those that the external diff tool has received.
