@@ -56,7 +56,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 
 // addApplyFlags adds the flags that apply and state sync have in common.
 func (o *writeOptions) addApplyFlags(cmd *cobra.Command) {
-	addSourceFlags(cmd, o.run.Source)
+	addSourceFlags(cmd, &o.run.Source)
 	o.view.addFlags(cmd)
 	addPlanFlags(cmd, &o.run.Plan)
 	o.addFlags(cmd)
@@ -65,7 +65,7 @@ func (o *writeOptions) addApplyFlags(cmd *cobra.Command) {
 	f.StringVar(&o.dryRun, "dry-run", "none", "Dry run: none, client (only show the diff), server (also validate new objects)")
 	f.BoolVar(&o.wait, "wait", true, "Wait for applied objects to be ready")
 	f.BoolVar(&o.run.Apply.Replan, "replan", false, "Use a new plan for objects that changed since the diff")
-	addValidateFlag(cmd, o.run.Source)
+	addValidateFlag(cmd, &o.run.Source)
 	f.StringVar(&o.maxPrune, "max-prune", "", "Refuse to delete more objects than this number or percentage (10, 20%)")
 	f.BoolVar(&o.run.ChangeNamespace, "change-namespace", false, "Let --prune delete objects from their recorded namespace when -n moves them to another")
 	f.BoolVar(&o.run.Atomic, "atomic", false, "Refuse a plan that can't be applied completely, and roll back a failed run")

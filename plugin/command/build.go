@@ -46,7 +46,7 @@ func (o *buildOptions) run(ctx context.Context, env *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	objects, err := env.Host().Print(ctx, &o.source, client, o.showSecrets)
+	objects, err := env.Host().Print(ctx, o.source, client, o.showSecrets)
 	if err != nil {
 		return err
 	}

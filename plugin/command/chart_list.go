@@ -60,7 +60,7 @@ Exit codes: 0 even if a chart is outdated, 1 if a version could not be looked up
 }
 
 func (o *chartListOptions) run(ctx context.Context, env *cli.Env) error {
-	uses, builder, err := env.Host().Charts(ctx, &o.source)
+	uses, builder, err := env.Host().Charts(ctx, o.source)
 	if err != nil {
 		return err
 	}

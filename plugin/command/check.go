@@ -56,13 +56,14 @@ func (o *checkOptions) run(ctx context.Context, env *cli.Env) error {
 			return err
 		}
 	}
-	manifests, err := env.Host().Check(ctx, &o.source)
+	host := env.Host() // it keeps standard input for the second build
+	manifests, err := host.Check(ctx, o.source)
 	if err != nil {
 		return err
 	}
 	if o.dryRun != "none" {
 		options := run.PlanOptions{Policy: plan.ManifestPolicy(), DryRunCreates: o.dryRun == "server"}
-		if err := env.Host().CheckObjects(ctx, &o.source, options); err != nil {
+		if err := host.CheckObjects(ctx, o.source, options); err != nil {
 			return err
 		}
 	}

@@ -72,7 +72,7 @@ func (o *explainOptions) run(ctx context.Context, env *cli.Env, args []string) e
 		path = args[1]
 	}
 	o.plan.Refresh, o.plan.Explain = true, true
-	planned, err := env.Host().Plan(ctx, &o.source, o.plan)
+	planned, err := env.Host().Plan(ctx, o.source, o.plan)
 	if err != nil {
 		return err
 	}

@@ -44,7 +44,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 refused.`,
 			return o.destroy(cmd.Context(), env, noHooks)
 		},
 	}
-	addSourceFlags(cmd, o.run.Source)
+	addSourceFlags(cmd, &o.run.Source)
 	cmd.Flag("filename").Usage = "Path of the tazuna.yaml (default ./tazuna.yaml)"
 	cmd.Flag("manifest").Usage = "Manifests to destroy"
 	hideFlags(cmd, "kustomize", "recursive", "allow-empty", "allow-empty-files") // accepted, so that scripts can use the same flags as for apply

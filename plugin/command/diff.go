@@ -122,11 +122,11 @@ func (o *diffOptions) compare(ctx context.Context, env *cli.Env) (*plan.Report, 
 func (o *diffOptions) makePlan(ctx context.Context, env *cli.Env) (*plan.Plan, error) {
 	if len(o.against) > 0 {
 		other := run.Source{Files: o.against, Recursive: o.source.Recursive, AllowEmpty: o.source.AllowEmpty}
-		return env.Host().CompareFiles(ctx, &other, &o.source)
+		return env.Host().CompareFiles(ctx, other, o.source)
 	}
 	o.plan.DryRunCreates = o.dryRun != "client"
 	o.plan.Refresh = o.plan.Refresh || o.view.showIgnored // only compared objects have ignored differences
-	planned, err := env.Host().Plan(ctx, &o.source, o.plan)
+	planned, err := env.Host().Plan(ctx, o.source, o.plan)
 	if err != nil {
 		return nil, err
 	}

@@ -3,9 +3,8 @@
 //
 // # Flow
 //
-//	flags ─→ run.Options ─→ run.Host.Apply, Destroy, Plan, … ─→ printers
-//	                             │
-//	                             └─ display: shows the plan and the progress, and asks
+//	flags ─→ run.Options ─→ run.Host.PlanApply, PlanDestroy, … ─→ question ─→ run.Run.Execute
+//	                                       └─ display: shows the plan and the progress ─┘
 //
 // Package cli below has the process that the commands run in, and package packages has the
 // commands for application packages. Package startup has

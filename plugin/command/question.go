@@ -12,8 +12,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-// Confirm implements run.Display. It repeats the question after "view" and a cancelled "select".
-func (d *display) Confirm(ctx context.Context, question string, p *plan.Plan) (map[object.Ref]bool, error) {
+// confirm asks the user to confirm a plan. It repeats the question after "view" and a cancelled
+// "select". If the result isn't nil, the user wants to see a new plan without these objects.
+func (d *display) confirm(ctx context.Context, question string, p *plan.Plan) (map[object.Ref]bool, error) {
 	more, selects := "or v(iew): ", d.selects && d.env.Redraws(d.env.ErrOut)
 	if selects {
 		more = "or v(iew), s(elect): "

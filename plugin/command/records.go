@@ -27,7 +27,7 @@ func addAllNamespaces(cmd *cobra.Command, all *bool) {
 }
 
 func (o *recordOptions) find(ctx context.Context, env *cli.Env) (*run.Records, error) {
-	records, err := env.Host().Records(ctx, &o.source)
+	records, err := env.Host().Records(ctx, o.source)
 	if err == nil && !o.allNamespaces {
 		records.Filter.Namespace = namespaceOf(records.Client.Namespace())
 	}

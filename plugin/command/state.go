@@ -117,7 +117,7 @@ manifest. It writes nothing. Use diff to compare with the live objects too.`,
 }
 
 func stateDiff(ctx context.Context, env *cli.Env, s *run.Source, output string) (differs bool, err error) {
-	manifests, orphans, err := env.Host().CompareWithRecords(ctx, s)
+	manifests, orphans, err := env.Host().CompareWithRecords(ctx, *s)
 	if err != nil {
 		return false, err
 	}

@@ -38,7 +38,7 @@ apps, releases and kubectl's objects in the namespace of -n or the kubeconfig.`,
 			if err := checkAdoption(from); err != nil {
 				return err
 			}
-			return o.start(env, func(h *run.Host, r run.Options, d run.Display) error { return h.Adopt(cmd.Context(), r, from, d) })
+			return o.start(cmd.Context(), env, func(h *run.Host) (*run.Run, error) { return h.PlanAdoption(cmd.Context(), o.run, from) })
 		},
 	}
 	o.view.addFlags(cmd)

@@ -27,7 +27,7 @@ func newTags(env *cli.Env) *cobra.Command {
 
 // listTags prints each tag with its manifests.
 func listTags(env *cli.Env, s *run.Source) error {
-	loaded, err := env.Host().Load(s)
+	loaded, err := env.Host().Load(*s)
 	if err != nil {
 		return err
 	}

@@ -34,8 +34,8 @@ type writeOptions struct {
 func newWriteOptions(operation string) *writeOptions {
 	return &writeOptions{
 		run: run.Options{
-			Source: &run.Source{}, Operation: operation,
-			Plan: run.PlanOptions{Policy: plan.ManifestPolicy()}, Apply: apply.DefaultPolicy(false),
+			Operation: operation,
+			Plan:      run.PlanOptions{Policy: plan.ManifestPolicy()}, Apply: apply.DefaultPolicy(false),
 		},
 		wait: true, dryRun: "none",
 	}
@@ -116,7 +116,7 @@ func (o *writeOptions) readSelection() (err error) {
 
 // start completes the options and starts a run. It also returns an error if events are
 // missing in the stream on stdout.
-func (o *writeOptions) start(env *cli.Env, begin func(h *run.Host, r run.Options, d run.Display) error) error {
+func (o *writeOptions) start(ctx context.Context, env *cli.Env, plan func(*run.Host) (*run.Run, error)) error {
 	if err := o.complete(); err != nil {
 		return err
 	}
@@ -127,16 +127,40 @@ func (o *writeOptions) start(env *cli.Env, begin func(h *run.Host, r run.Options
 	// touched, and only move the point at which it starts.
 	defer runtime.KeepAlive(make([]byte, 48<<20))
 	o.run.ReasonsShown = o.view.showsReasons(env)
-	err := begin(env.Host(), o.run, &display{env: env, view: &o.view, progress: &o.progress, selects: o.selected != nil && o.run.Saved == nil})
+	r, err := plan(env.Host())
+	if err != nil {
+		return err
+	}
+	d := &display{env: env, view: &o.view, progress: &o.progress, selects: o.selected != nil && o.run.Saved == nil}
+	if r, err = o.review(ctx, r, d); err == nil {
+		err = r.Execute(ctx, d)
+	}
 	return errors.Join(err, env.LostEvents)
 }
 
+// review shows a run and asks for confirmation. It returns the run that the user has confirmed,
+// which may leave objects out.
+func (o *writeOptions) review(ctx context.Context, r *run.Run, d *display) (*run.Run, error) {
+	for {
+		if err := r.Show(ctx, d); err != nil || o.run.Agreed || r.Question() == "" {
+			return r, err
+		}
+		except, err := d.confirm(ctx, r.Question(), r.Plan())
+		if err != nil || except == nil {
+			return r, err
+		}
+		if r, err = r.Without(ctx, except); err != nil {
+			return nil, err
+		}
+	}
+}
+
 func (o *writeOptions) apply(ctx context.Context, env *cli.Env) error {
-	return o.start(env, func(h *run.Host, r run.Options, d run.Display) error { return h.Apply(ctx, r, d) })
+	return o.start(ctx, env, func(h *run.Host) (*run.Run, error) { return h.PlanApply(ctx, o.run) })
 }
 
 // destroy deletes the objects in the records.
 func (o *writeOptions) destroy(ctx context.Context, env *cli.Env, noHooks bool) error {
 	o.view.destroys = true
-	return o.start(env, func(h *run.Host, r run.Options, d run.Display) error { return h.Destroy(ctx, r, noHooks, d) })
+	return o.start(ctx, env, func(h *run.Host) (*run.Run, error) { return h.PlanDestroy(ctx, o.run, noHooks) })
 }

@@ -43,16 +43,16 @@ type Adoption struct {
 // source returns the tool and the name, for messages.
 func (a Adoption) source() string { return strings.TrimSpace(string(a.Tool) + " " + a.Name) }
 
-// Adopt records the objects of another tool and takes over their fields. It changes no values.
-func (h *Host) Adopt(ctx context.Context, o Options, a Adoption, d Display) error {
-	r := &writingRun{Options: o, host: h, display: d}
-	r.plan = func(ctx context.Context) (*Planned, error) { return r.planAdoption(ctx, a) }
-	return r.run(ctx)
+// PlanAdoption plans to record the objects of another tool and to take over their fields. The run
+// changes no values.
+func (h *Host) PlanAdoption(ctx context.Context, o Options, a Adoption) (*Run, error) {
+	plan := func(ctx context.Context, r *Run) (*Planned, error) { return r.planAdoption(ctx, a) }
+	return Run{options: o, host: h, plan: plan}.start(ctx)
 }
 
 // planAdoption plans a run in which the desired objects equal the live ones.
-func (r *writingRun) planAdoption(ctx context.Context, a Adoption) (*Planned, error) {
-	client, err := r.host.Connect(r.Requests)
+func (r *Run) planAdoption(ctx context.Context, a Adoption) (*Planned, error) {
+	client, err := r.host.Connect(r.options.Requests)
 	if err != nil {
 		return nil, err
 	}
@@ -61,7 +61,7 @@ func (r *writingRun) planAdoption(ctx context.Context, a Adoption) (*Planned, er
 		return nil, err
 	}
 	p := &Prepared{host: r.host, loaded: &Loaded{}, client: client, store: r.host.Store(client), rules: &rules, records: map[string]*state.Record{}}
-	p.store.Wait = r.LockTimeout
+	p.store.Wait = r.options.LockTimeout
 	key, err := p.store.HashKey(ctx, false)
 	if err != nil && !errors.Is(err, state.ErrNoHashKey) {
 		return nil, err
@@ -78,7 +78,7 @@ func (r *writingRun) planAdoption(ctx context.Context, a Adoption) (*Planned, er
 	namespace, _ := client.Namespace()
 	input := plan.Input{Objects: objects, DefaultNamespace: cmp.Or(rec.DefaultNamespace, adoptedNamespace(objects, namespace))}
 	p.addRecorded(rec.Without(otherEntries(rec, objects)), input)
-	planned, err := p.Plan(ctx, PlanOptions{Policy: r.Plan.Policy, Refresh: true})
+	planned, err := p.Plan(ctx, PlanOptions{Policy: r.options.Plan.Policy, Refresh: true})
 	if err != nil {
 		return nil, err
 	}

@@ -24,7 +24,7 @@ import (
 const heartbeat = 30 * time.Second
 
 // apply applies the plan in its order and records the result.
-func (r *writingRun) apply(ctx context.Context, held locks) (apply.Result, error) {
+func (r *Run) apply(ctx context.Context, held locks) (apply.Result, error) {
 	if err := r.planned.makeHashKey(ctx); err != nil {
 		return apply.Result{}, err
 	}
@@ -49,7 +49,7 @@ func (r *writingRun) apply(ctx context.Context, held locks) (apply.Result, error
 }
 
 // execute runs an executor and shows its progress.
-func (r *writingRun) execute(ctx context.Context, executor *apply.Executor, p *plan.Plan, graph order.Graph) (apply.Result, error) {
+func (r *Run) execute(ctx context.Context, executor *apply.Executor, p *plan.Plan, graph order.Graph) (apply.Result, error) {
 	receive, end, err := r.display.ShowProgress()
 	if err != nil {
 		return apply.Result{}, err
@@ -59,13 +59,13 @@ func (r *writingRun) execute(ctx context.Context, executor *apply.Executor, p *p
 	return executor.Run(ctx, p, graph)
 }
 
-func (r *writingRun) executor(ctx context.Context, p *Planned, held locks) *apply.Executor {
-	policy := r.Apply
+func (r *Run) executor(ctx context.Context, p *Planned, held locks) *apply.Executor {
+	policy := r.options.Apply
 	policy.WaitRules = p.rules.WaitRules
 	mask := r.masker()
 	return &apply.Executor{
 		Client: p.client, Sessions: held.sessions(), Policy: policy,
-		Concurrency: r.Requests, Window: p.client.Limiter().Window, Clock: r.host.Clock,
+		Concurrency: r.options.Requests, Window: p.client.Limiter().Window, Clock: r.host.Clock,
 		Logs: p.client.Logs, Replan: p.replan, Holders: p.owners().readAll, Hasher: p.planner.Hasher, Proof: p.planner.Proof, Masker: &mask,
 		Metadata: state.Metadata{GitCommitHash: p.loaded.gitCommit(ctx)},
 	}
@@ -107,7 +107,7 @@ func (l *Loaded) gitCommit(ctx context.Context) string {
 }
 
 // reportOutcome prints the result. It returns an error unless all objects have succeeded.
-func (r *writingRun) reportOutcome(result apply.Result) error {
+func (r *Run) reportOutcome(result apply.Result) error {
 	r.host.reportCounts(result.Counts, r.planned.Plan)
 	left := wording.Count(len(result.Left), "object")
 	switch result.Verdict {
@@ -134,7 +134,7 @@ func (r *writingRun) reportOutcome(result apply.Result) error {
 
 // explainUnsaved describes the result of a run that couldn't write its record at the end, and how
 // to continue.
-func (r *writingRun) explainUnsaved(result apply.Result, err error) error {
+func (r *Run) explainUnsaved(result apply.Result, err error) error {
 	if len(result.Unsaved) == 0 {
 		return err
 	}

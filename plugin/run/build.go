@@ -154,7 +154,7 @@ func (h *Host) warnFailedLookups(r build.Result) bool {
 // newBuilder creates the builder for the manifests.
 func (h *Host) newBuilder(l *Loaded, o BuildOptions) (build.Builder, error) {
 	b := build.Builder{
-		Stdin: h.In, Environment: l.source.Environment, Lenient: l.source.Lenient, LookupEnv: h.LookupEnv,
+		Stdin: &standardInput{host: h}, Environment: l.source.Environment, Lenient: l.source.Lenient, LookupEnv: h.LookupEnv,
 		Unresolved: o.Unresolved, Remote: l.source.RemoteBases, Run: secretsource.RunCommand, HelmfileProgram: l.source.HelmfileProgram,
 	}
 	var declared []config.Provider

@@ -9,7 +9,7 @@ import (
 
 // Charts returns the charts of the selected manifests without rendering them. The builder can find
 // their latest versions.
-func (h *Host) Charts(ctx context.Context, s *Source) ([]build.ChartUse, build.Builder, error) {
+func (h *Host) Charts(ctx context.Context, s Source) ([]build.ChartUse, build.Builder, error) {
 	l, err := h.Load(s)
 	if err != nil {
 		return nil, build.Builder{}, err

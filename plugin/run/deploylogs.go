@@ -17,11 +17,11 @@ import (
 const deployLogLines = 200
 
 // podsWithLogs lists the Pods of the plan's objects that ask for kapp's deploy-logs.
-func (r *writingRun) podsWithLogs(ctx context.Context) []*unstructured.Unstructured {
+func (r *Run) podsWithLogs(ctx context.Context) []*unstructured.Unstructured {
 	var all []*unstructured.Unstructured
 	annotation := object.Path{"spec", "template", "metadata", "annotations", rules.KappDeployLogs}
 	for _, o := range r.planned.Plan.Objects {
-		if !r.Apply.CollectLogs || ctx.Err() != nil || annotation.In(o.Desired.Body) == nil && annotation[2:].In(o.Desired.Body) == nil {
+		if !r.options.Apply.CollectLogs || ctx.Err() != nil || annotation.In(o.Desired.Body) == nil && annotation[2:].In(o.Desired.Body) == nil {
 			continue
 		}
 		gvk := o.Desired.GVK()
@@ -39,7 +39,7 @@ func (r *writingRun) podsWithLogs(ctx context.Context) []*unstructured.Unstructu
 }
 
 // printLogs prints the logs of these Pods after an apply. before are the Pods that existed.
-func (r *writingRun) printLogs(ctx context.Context, before []*unstructured.Unstructured) {
+func (r *Run) printLogs(ctx context.Context, before []*unstructured.Unstructured) {
 	finder := cause.Finder{Client: r.planned.client, Logs: r.planned.client.Logs, Masker: r.masker()}
 	for _, pod := range r.podsWithLogs(ctx) {
 		modes := []string{"", "for-new", "for-new-or-existing"}

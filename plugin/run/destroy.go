@@ -21,21 +21,20 @@ import (
 // tazuna.yaml, as in the original tool.
 const DestroyVariable = "TAZUNA_DESTROY_EXECUTABLE"
 
-// Destroy deletes the objects in the records of a source, and then the records. With noHooks it
-// renders no charts and skips their deletion hooks.
-func (h *Host) Destroy(ctx context.Context, o Options, noHooks bool, d Display) error {
-	r := &writingRun{Options: o, host: h, display: d, destroys: true}
-	r.plan = func(ctx context.Context) (*Planned, error) { return r.planDeletion(ctx, noHooks) }
-	return r.run(ctx)
+// PlanDestroy plans to delete the objects in the records of a source, and then the records. With
+// noHooks it renders no charts and skips their deletion hooks.
+func (h *Host) PlanDestroy(ctx context.Context, o Options, noHooks bool) (*Run, error) {
+	plan := func(ctx context.Context, r *Run) (*Planned, error) { return r.planDeletion(ctx, noHooks) }
+	return Run{options: o, host: h, plan: plan, destroys: true}.start(ctx)
 }
 
 // planDeletion plans the deletion of all recorded objects.
-func (r *writingRun) planDeletion(ctx context.Context, noHooks bool) (*Planned, error) {
-	client, err := r.host.Connect(r.Requests)
+func (r *Run) planDeletion(ctx context.Context, noHooks bool) (*Planned, error) {
+	client, err := r.host.Connect(r.options.Requests)
 	if err != nil {
 		return nil, err
 	}
-	names, l, err := r.host.recordsToDestroy(r.Source)
+	names, l, err := r.host.recordsToDestroy(r.options.Source)
 	if err != nil {
 		return nil, err
 	}
@@ -47,7 +46,7 @@ func (r *writingRun) planDeletion(ctx context.Context, noHooks bool) (*Planned, 
 		return nil, err
 	}
 	p := &Prepared{host: r.host, loaded: l, client: client, store: r.host.Store(client), rules: &rules, records: map[string]*state.Record{}}
-	p.store.Wait = r.LockTimeout
+	p.store.Wait = r.options.LockTimeout
 	if err := p.readRecordsToDestroy(ctx, names); err != nil {
 		return nil, err
 	}
@@ -62,7 +61,7 @@ func (r *writingRun) planDeletion(ctx context.Context, noHooks bool) (*Planned, 
 	if err := p.refuseLostHooks(noHooks); err != nil {
 		return nil, err
 	}
-	options := PlanOptions{Policy: r.Plan.Policy, Refresh: true, Only: r.Plan.Only, Except: r.Plan.Except}
+	options := PlanOptions{Policy: r.options.Plan.Policy, Refresh: true, Only: r.options.Plan.Only, Except: r.options.Plan.Except}
 	options.Policy.Prune = true
 	planned, err := p.Plan(ctx, options)
 	if err == nil && p.dropKeptClaims(planned.Plan) {
@@ -80,7 +79,7 @@ func (r *writingRun) planDeletion(ctx context.Context, noHooks bool) (*Planned, 
 
 // recordsToDestroy returns the manifests to destroy. Without a file the user must name them, since
 // deleting all records of a cluster is never intended.
-func (h *Host) recordsToDestroy(s *Source) ([]string, *Loaded, error) {
+func (h *Host) recordsToDestroy(s Source) ([]string, *Loaded, error) {
 	names, l, err := h.findRecorded(s)
 	if err == nil && len(names) == 0 && l.File == nil {
 		err = errors.New("destroy needs a record: use --manifest NAME, or -f with a tazuna.yaml. \"state list\" shows the names")

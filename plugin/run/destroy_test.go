@@ -43,7 +43,7 @@ func TestDestroySelectsRecords(t *testing.T) {
 				require.NoError(t, os.WriteFile(DefaultFile, []byte(c.file), 0o600))
 			}
 			h := &Host{Version: "v1.0.0", Notify: func(n Notice) { t.Log(n.Text) }}
-			got, _, err := h.recordsToDestroy(&c.from)
+			got, _, err := h.recordsToDestroy(c.from)
 			if c.fails != "" {
 				require.ErrorContains(t, err, c.fails)
 				return

@@ -4,22 +4,18 @@
 // # Flow
 //
 //	Source ─ Load ─► Loaded ─ Build ─► Built             source.go, build.go
-//	                    └──── Prepare ─► Prepared        adds the cluster and the records; prepare.go
+//	                    └──── prepare ─► Prepared        adds the cluster and the records; prepare.go
 //	                              └ Plan ─► Planned      plan.go
 //
-//	Apply, Destroy, Adopt: plan ─► review ─► lock ─► apply and record ─► roll back
-//	                       run.go  review.go locks.go apply.go           rollback.go
+//	PlanApply, PlanDestroy, PlanAdoption ─► Run          adds the reasons not to write; review.go
+//	Run.Show, and the caller asks Run.Question
+//	Run.Execute: lock ─► apply and record ─► roll back   locks.go, apply.go, rollback.go
 //
-// Each step of the first part returns a value and writes nothing. The second part is one method,
-// writingRun.run. Apply, Destroy and Adopt only differ in their plan.
-//
-// Host provides streams, clock, environment and cluster. Display shows the plan and the progress,
-// and asks for confirmation.
+// Host provides streams, clock, environment and cluster. Display shows the plan and the progress.
 //
 // # Invariants
 //
-//   - Nothing is written before Display has shown the plan and the user has confirmed it, or
-//     Options.Agreed is set.
+//   - Only Run.Execute writes. No step changes its Source.
 //   - A run writes only while it holds the locks of its records. If another run has changed a record
 //     since the plan was shown, the run plans again under the locks. It continues if the changes are
 //     the same.

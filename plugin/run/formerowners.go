@@ -14,7 +14,7 @@ import (
 // updateFormerOwners removes objects from the records of other manifests after this run has taken
 // them over with --force-conflicts. A record that can't be written keeps them. Its manifest still
 // can't change or delete them, since the label of an object names the new owner.
-func (r *writingRun) updateFormerOwners(ctx context.Context, result apply.Result) {
+func (r *Run) updateFormerOwners(ctx context.Context, result apply.Result) {
 	written, taken := writtenObjects(result), map[string][]object.Ref{}
 	for _, o := range r.planned.Plan.Objects {
 		if o.TakenFrom != "" && written[o.Ref] {
@@ -36,13 +36,13 @@ func (r *writingRun) updateFormerOwners(ctx context.Context, result apply.Result
 }
 
 // removeEntries removes objects from the record of a manifest that isn't part of the run.
-func (r *writingRun) removeEntries(ctx context.Context, manifest string, refs []object.Ref) error {
+func (r *Run) removeEntries(ctx context.Context, manifest string, refs []object.Ref) error {
 	store := r.host.Store(r.planned.client)
 	rec, err := store.Read(ctx, manifest)
 	if err != nil {
 		return err
 	}
-	return r.host.RewriteRecord(ctx, store, rec, r.Operation, func(s *state.Session) error {
+	return r.host.RewriteRecord(ctx, store, rec, r.options.Operation, func(s *state.Session) error {
 		for _, ref := range refs {
 			if e, listed := rec.Find(ref); listed {
 				s.Removed(e.Key)

@@ -44,7 +44,7 @@ func (h history) Exists(ctx context.Context, r build.Release) bool {
 }
 
 func (h history) saved(r build.Release) (saved.Release, bool) {
-	for _, s := range h.prepared.loaded.source.Releases {
+	for _, s := range h.prepared.saved {
 		if s.Manifest == h.manifest && s.Name == r.Name && s.Namespace == r.Namespace {
 			return s, true
 		}

@@ -3,6 +3,7 @@ package run
 import (
 	"fmt"
 	"io"
+	"time"
 
 	"k8s.io/utils/clock"
 
@@ -40,6 +41,11 @@ type Host struct {
 	Namespace func() (string, error)
 	// Registries returns the options for registries and chart repositories.
 	Registries func(offline, noCache bool) (registry.Options, error)
+
+	// started is the time of the first plan, so that a second plan renews the same objects.
+	started time.Time
+	// streams has the content of files that can only be read once.
+	streams map[string][]byte
 }
 
 // Severity is how important a Notice is.

@@ -18,7 +18,7 @@ type locks map[string]*state.Session
 // lock locks the records that the run writes. If another run has changed one of them since the plan
 // was made, it plans again and keeps the locks that it already has. So no other run can interfere
 // twice. It returns the locks even with an error.
-func (r *writingRun) lock(ctx context.Context) (locks, error) {
+func (r *Run) lock(ctx context.Context) (locks, error) {
 	held := locks{}
 	for tries := 0; ; tries++ {
 		err := r.lockAll(ctx, held)
@@ -34,7 +34,7 @@ func (r *writingRun) lock(ctx context.Context) (locks, error) {
 
 // lockAll locks the records in the order of their names, so that two runs can't block each other.
 // It returns a *changedRecordError if a record has changed since the plan was made.
-func (r *writingRun) lockAll(ctx context.Context, held locks) error {
+func (r *Run) lockAll(ctx context.Context, held locks) error {
 	manifests := r.manifestsToLock()
 	names := make([]string, 0, len(manifests))
 	for _, m := range manifests {
@@ -44,7 +44,7 @@ func (r *writingRun) lockAll(ctx context.Context, held locks) error {
 	store.Expect(names...)
 	for _, m := range manifests {
 		if held[m.Name] == nil {
-			s, err := store.Begin(ctx, m.Name, r.Operation)
+			s, err := store.Begin(ctx, m.Name, r.options.Operation)
 			if err != nil {
 				return err
 			}
@@ -59,7 +59,7 @@ func (r *writingRun) lockAll(ctx context.Context, held locks) error {
 
 // manifestsToLock returns the manifests with a changed object or record, sorted by name. Destroy
 // locks all manifests, since it deletes their records.
-func (r *writingRun) manifestsToLock() []plan.Manifest {
+func (r *Run) manifestsToLock() []plan.Manifest {
 	written := map[string]bool{}
 	for _, o := range r.planned.Plan.Objects {
 		written[o.Manifest] = written[o.Manifest] || o.Op.Writes()
@@ -72,10 +72,10 @@ func (r *writingRun) manifestsToLock() []plan.Manifest {
 
 // planAgain replaces an outdated plan. If the changes differ, the user must confirm them, so the
 // run ends. Only runs without confirmation show the new plan and continue.
-func (r *writingRun) planAgain(ctx context.Context, changed *changedRecordError) error {
+func (r *Run) planAgain(ctx context.Context, changed *changedRecordError) error {
 	r.host.say("Another run has changed the record of manifest %s: comparing again.", changed.manifest)
 	shown := r.planned.Plan
-	next, err := r.plan(ctx)
+	next, err := r.plan(ctx, r)
 	if err != nil {
 		return err
 	}
@@ -85,9 +85,9 @@ func (r *writingRun) planAgain(ctx context.Context, changed *changedRecordError)
 		return reason
 	case !hasWork(next.Plan), sameAsShown(shown, next.Plan):
 		return nil
-	case r.Saved != nil:
-		return r.Saved.outdated([]string{"another run changed the record, so the planned changes differ"})
-	case !r.Agreed:
+	case r.options.Saved != nil:
+		return r.options.Saved.outdated([]string{"another run changed the record, so the planned changes differ"})
+	case !r.options.Agreed:
 		return changed
 	}
 	return r.display.ShowPlan(ctx, next.Plan)

@@ -22,7 +22,7 @@ import (
 
 // Check loads and builds all manifests without a cluster, compiles their tests, and checks
 // that their objects have an order. It returns the built manifests.
-func (h *Host) Check(ctx context.Context, s *Source) ([]build.Result, error) {
+func (h *Host) Check(ctx context.Context, s Source) ([]build.Result, error) {
 	l, err := h.Load(s)
 	if err != nil {
 		return nil, err
@@ -94,7 +94,7 @@ func (h *Host) checkFile(file *config.File) error {
 
 // Print builds the selected manifests and returns their objects. It masks values of Secrets unless
 // showSecrets is set. Only charts use the client.
-func (h *Host) Print(ctx context.Context, s *Source, client *cluster.Client, showSecrets bool) ([]map[string]any, error) {
+func (h *Host) Print(ctx context.Context, s Source, client *cluster.Client, showSecrets bool) ([]map[string]any, error) {
 	l, err := h.Load(s)
 	if err != nil {
 		return nil, err
@@ -128,7 +128,7 @@ func (h *Host) Print(ctx context.Context, s *Source, client *cluster.Client, sho
 }
 
 // CompareFiles plans the changes between two sets of files without a cluster.
-func (h *Host) CompareFiles(ctx context.Context, from, to *Source) (*plan.Plan, error) {
+func (h *Host) CompareFiles(ctx context.Context, from, to Source) (*plan.Plan, error) {
 	desired, err := h.buildForComparison(ctx, to)
 	if err != nil {
 		return nil, err
@@ -149,7 +149,7 @@ type compared struct {
 	secrets *mask.Secrets
 }
 
-func (h *Host) buildForComparison(ctx context.Context, s *Source) (compared, error) {
+func (h *Host) buildForComparison(ctx context.Context, s Source) (compared, error) {
 	l, err := h.Load(s)
 	if err != nil {
 		return compared{}, err

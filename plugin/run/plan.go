@@ -44,8 +44,8 @@ type Planned struct {
 }
 
 // Plan prepares a source and compares it with the cluster. It writes nothing.
-func (h *Host) Plan(ctx context.Context, s *Source, o PlanOptions) (*Planned, error) {
-	p, err := h.Prepare(ctx, s, 0)
+func (h *Host) Plan(ctx context.Context, s Source, o PlanOptions) (*Planned, error) {
+	p, err := h.prepare(ctx, s, 0, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -59,7 +59,7 @@ func (h *Host) Plan(ctx context.Context, s *Source, o PlanOptions) (*Planned, er
 func isRefusedObject(o *plan.Object) bool { return o.Op == plan.OpRefuse }
 
 // CheckObjects returns an error with all objects of a source that the cluster would refuse.
-func (h *Host) CheckObjects(ctx context.Context, s *Source, o PlanOptions) error {
+func (h *Host) CheckObjects(ctx context.Context, s Source, o PlanOptions) error {
 	p, err := h.Plan(ctx, s, o)
 	if err != nil {
 		return err

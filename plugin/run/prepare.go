@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -29,6 +30,8 @@ type Prepared struct {
 	rules   *rules.Config
 	hasher  mask.Hasher
 	inputs  []plan.Input
+	// saved are the releases of a saved plan.
+	saved []saved.Release
 	// recordOnly has the manifests that are planned only from their records, without files.
 	recordOnly []string
 	// failed has the manifests with objects that aren't known, so nothing is deleted.
@@ -47,11 +50,12 @@ type Prepared struct {
 	useProofs bool
 }
 
-// Prepare loads and builds the manifests of a source for the cluster, and reads their records. It
-// writes nothing. requests limits the number of concurrent requests, see Host.Connect.
-func (h *Host) Prepare(ctx context.Context, s *Source, requests int) (*Prepared, error) {
-	if s.loaded.IsZero() {
-		s.loaded = h.Clock.Now()
+// prepare loads and builds the manifests of a source for the cluster, and reads their records. It
+// writes nothing. requests limits the number of concurrent requests, see Host.Connect. The charts
+// of the saved releases are rendered as for their plan.
+func (h *Host) prepare(ctx context.Context, s Source, requests int, releases []saved.Release) (*Prepared, error) {
+	if h.started.IsZero() {
+		h.started = h.Clock.Now()
 	}
 	l, err := h.Load(s)
 	if err != nil {
@@ -64,7 +68,7 @@ func (h *Host) Prepare(ctx context.Context, s *Source, requests int) (*Prepared,
 	if err := l.checkContext(client); err != nil {
 		return nil, err
 	}
-	p := &Prepared{host: h, loaded: l, client: client, store: h.Store(client), useProofs: l.recorded}
+	p := &Prepared{host: h, loaded: l, client: client, store: h.Store(client), useProofs: l.recorded, saved: releases}
 	if err := p.readRecords(ctx); err != nil {
 		return nil, err
 	}
@@ -275,7 +279,7 @@ func (p *Prepared) nameVersions(ctx context.Context) error {
 	policy.Rules = p.rules
 	planner := plan.Planner{Cluster: p.client, Policy: policy, Hasher: p.hasher}
 	for i := range p.inputs {
-		in, err := planner.WithRenewals(ctx, p.inputs[i], p.loaded.source.loaded)
+		in, err := planner.WithRenewals(ctx, p.inputs[i], p.host.started)
 		if err == nil {
 			in, err = planner.WithVersions(ctx, in)
 		}

@@ -39,7 +39,7 @@ type Records struct {
 
 // Records finds the records of a source. Without a file or a manifest, it returns all records of
 // the cluster.
-func (h *Host) Records(ctx context.Context, s *Source) (*Records, error) {
+func (h *Host) Records(ctx context.Context, s Source) (*Records, error) {
 	client, err := h.Connect(0)
 	if err != nil {
 		return nil, err
@@ -92,16 +92,16 @@ func (r *Records) Hides(rec *state.Record) bool {
 // findRecorded returns the manifests for a command that only reads records: those of the file, or
 // those of --manifest, which may be missing in the file. The result is empty if the source has
 // neither. The Loaded is for the guards of the file.
-func (h *Host) findRecorded(s *Source) ([]string, *Loaded, error) {
+func (h *Host) findRecorded(s Source) ([]string, *Loaded, error) {
 	if s.isEmpty() {
 		return s.namedRecords()
 	}
-	file := *s
+	file := s
 	byName := len(s.Manifests) > 0 && len(s.Tags) == 0 && s.Kustomize == ""
 	if byName {
 		file.Manifests = nil // they may have been removed from the file
 	}
-	l, err := h.Load(&file)
+	l, err := h.Load(file)
 	switch {
 	case err != nil:
 		return nil, nil, err
@@ -109,7 +109,7 @@ func (h *Host) findRecorded(s *Source) ([]string, *Loaded, error) {
 		return s.namedRecords()
 	case byName:
 		names, _, err := s.namedRecords()
-		l.source = *s
+		l.source = s
 		return names, l, err
 	}
 	var names []string
@@ -122,7 +122,7 @@ func (h *Host) findRecorded(s *Source) ([]string, *Loaded, error) {
 }
 
 // isEmpty reports whether the source has no file and there is no default file.
-func (s *Source) isEmpty() bool {
+func (s Source) isEmpty() bool {
 	if len(s.Files) > 0 || s.Kustomize != "" {
 		return false
 	}
@@ -134,7 +134,7 @@ func (s *Source) isEmpty() bool {
 }
 
 // namedRecords returns the manifests of --manifest.
-func (s *Source) namedRecords() ([]string, *Loaded, error) {
+func (s Source) namedRecords() ([]string, *Loaded, error) {
 	if len(s.Tags) > 0 {
 		return nil, nil, errors.New("--tags selects manifests of a tazuna.yaml, but no such file is given")
 	}
@@ -143,7 +143,7 @@ func (s *Source) namedRecords() ([]string, *Loaded, error) {
 			return nil, nil, fmt.Errorf("--manifest: %w", err)
 		}
 	}
-	return s.Manifests, &Loaded{source: *s}, nil
+	return s.Manifests, &Loaded{source: s}, nil
 }
 
 // orphans returns the recorded manifests of the file's project that aren't in the file. For a file

@@ -14,30 +14,29 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
-// mustEnd reports whether the run ends after the plan was shown, and returns the reason. A dry run
-// may end without an error.
-func (r *writingRun) mustEnd() (end bool, reason error) {
+// findObstacle returns the reason why a run must end after the plan was shown, or nil.
+func (r *Run) findObstacle() error {
 	p := r.planned.Plan
-	refused, unwritable := cmp.Or(refusals(p, r.ReasonsShown), plan.Unchecked(p.Leftover)), unwritable(p, r.ReasonsShown)
+	refused, unwritable := cmp.Or(refusals(p, r.options.ReasonsShown), plan.Unchecked(p.Leftover)), unwritable(p, r.options.ReasonsShown)
 	moves := r.planned.refuseMoves()
 	switch {
-	case moves != nil && !r.ChangeNamespace:
-		return true, moves
-	case r.Atomic && refused != nil:
-		return true, refusal("%w\n--atomic needs a plan that can be applied completely: nothing was written", refused)
-	case r.DryRun:
-		return true, refused
+	case moves != nil && !r.options.ChangeNamespace:
+		return moves
+	case r.options.Atomic && refused != nil:
+		return refusal("%w\n--atomic needs a plan that can be applied completely: nothing was written", refused)
+	case r.options.DryRun:
+		return refused
 	case unwritable != nil:
-		return true, unwritable
+		return unwritable
 	case p.Disorder != nil && r.hasWork():
-		return true, p.Disorder
+		return p.Disorder
 	}
-	return false, nil
+	return nil
 }
 
 // endUnwritten ends a run that writes nothing. The display receives the last events. It returns the
 // reason.
-func (r *writingRun) endUnwritten(ctx context.Context, reason error) error {
+func (r *Run) endUnwritten(ctx context.Context, reason error) error {
 	events := apply.Unwritten(r.planned.Plan, r.host.Clock.Now())
 	for i := range events {
 		if e := &events[i]; e.Type == apply.EventEnded && reason != nil {
@@ -55,23 +54,23 @@ func (r *writingRun) endUnwritten(ctx context.Context, reason error) error {
 
 // finishUnchanged ends a run that has nothing to write. It still runs the tests of the tazuna.yaml,
 // and refused or failed objects are errors.
-func (r *writingRun) finishUnchanged(ctx context.Context) error {
+func (r *Run) finishUnchanged(ctx context.Context) error {
 	if err := r.reportUnchanged(); err != nil || r.destroys {
 		return err
 	}
-	r.planned.printTexts(r.ShowSecrets)
+	r.planned.printTexts(r.options.ShowSecrets)
 	return r.planned.runTests(ctx, r.planned.loaded.allTests())
 }
 
 // reportUnchanged reports objects that aren't ready. If an object has failed since it was applied,
 // this is an error, as if the run had waited for it.
-func (r *writingRun) reportUnchanged() error {
-	if err := refusals(r.planned.Plan, r.ReasonsShown); err != nil {
+func (r *Run) reportUnchanged() error {
+	if err := refusals(r.planned.Plan, r.options.ReasonsShown); err != nil {
 		return fmt.Errorf("%w\nnothing was written", err)
 	}
 	var failed []error
 	for _, u := range r.planned.Plan.NotReady() {
-		if u.Failed && !r.Apply.NoWait {
+		if u.Failed && !r.options.Apply.NoWait {
 			failed = append(failed, fmt.Errorf("not ready: %s", u))
 			continue
 		}
@@ -80,7 +79,7 @@ func (r *writingRun) reportUnchanged() error {
 	if len(failed) > 0 {
 		return errors.Join(append(failed, errors.New("nothing to apply, but objects applied earlier have failed"))...)
 	}
-	if left := r.planned.Plan.Leftover; len(left) > 0 && r.Plan.Policy.Prune {
+	if left := r.planned.Plan.Leftover; len(left) > 0 && r.options.Plan.Policy.Prune {
 		r.host.say("Nothing was written. %s left over and not pruned: see above.", wording.Count(len(left), "object"))
 		return plan.Unchecked(left)
 	}
@@ -100,8 +99,8 @@ func (r *writingRun) reportUnchanged() error {
 // resumesWaiting reports whether an earlier run ended while it waited for an object that still
 // isn't ready. Then this run waits for it too, although it writes nothing. Otherwise a repeated job
 // would succeed just because it was repeated. If an object has failed, waiting is useless.
-func (r *writingRun) resumesWaiting(p *plan.Plan) bool {
-	if r.Apply.NoWait || r.destroys {
+func (r *Run) resumesWaiting(p *plan.Plan) bool {
+	if r.options.Apply.NoWait || r.destroys {
 		return false
 	}
 	unready := p.NotReady()

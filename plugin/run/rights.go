@@ -15,7 +15,7 @@ import (
 
 // checkRights returns an error if the user lacks a right for the planned writes. It only warns in
 // a dry run, or if the run itself may grant the rights.
-func (r *writingRun) checkRights(ctx context.Context) error {
+func (r *Run) checkRights(ctx context.Context) error {
 	objects := r.planned.Plan.Objects
 	missing, err := missingRights(ctx, r.planned.client.Allowed, append(recordRights(r.manifestsToLock()), objectRights(objects)...))
 	if err != nil && ctx.Err() == nil {
@@ -26,7 +26,7 @@ func (r *writingRun) checkRights(ctx context.Context) error {
 		return err
 	}
 	text := "forbidden: this run needs rights that you don't have (see docs/rbac.md):\n  cannot " + strings.Join(missing, "\n  cannot ")
-	if r.DryRun || r.grantsRights(ctx) {
+	if r.options.DryRun || r.grantsRights(ctx) {
 		r.host.warn("%s", text)
 		return nil
 	}
@@ -35,7 +35,7 @@ func (r *writingRun) checkRights(ctx context.Context) error {
 
 // grantsRights reports whether the user can write an object of the run that may add rights. Some
 // clusters make the creator of a Namespace its administrator.
-func (r *writingRun) grantsRights(ctx context.Context) bool {
+func (r *Run) grantsRights(ctx context.Context) bool {
 	granting := slices.DeleteFunc(slices.Clone(r.planned.Plan.Objects), func(o *plan.Object) bool {
 		return !o.Op.Writes() || o.Leaves() || o.Ref.Group != "rbac.authorization.k8s.io" && o.Ref.Kind != "Namespace"
 	})

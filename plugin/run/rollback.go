@@ -16,10 +16,10 @@ import (
 )
 
 // rollBack rolls back a failed atomic run. It returns the failure with the result of the rollback.
-func (r *writingRun) rollBack(ctx context.Context, held locks, result apply.Result, failure error) error {
+func (r *Run) rollBack(ctx context.Context, held locks, result apply.Result, failure error) error {
 	written := writtenObjects(result)
 	switch {
-	case !r.Atomic:
+	case !r.options.Atomic:
 		return failure
 	case result.Verdict == apply.VerdictInterrupted || ctx.Err() != nil:
 		return fmt.Errorf("%w\nthe changes were kept, because --atomic doesn't roll back an interrupted run", failure)
@@ -64,7 +64,7 @@ func writtenObjects(r apply.Result) map[object.Ref]bool {
 }
 
 // applyRollback plans and applies a rollback, and deletes the records that the run has created.
-func (r *writingRun) applyRollback(ctx context.Context, held locks, back rollback.Rollback) error {
+func (r *Run) applyRollback(ctx context.Context, held locks, back rollback.Rollback) error {
 	planned, err := r.planRollback(ctx, held, back)
 	if err != nil {
 		return err
@@ -92,7 +92,7 @@ func (r *writingRun) applyRollback(ctx context.Context, held locks, back rollbac
 
 // planRollback compares the recorded objects from before the run with the live ones. The plan only
 // contains objects that the run has written.
-func (r *writingRun) planRollback(ctx context.Context, held locks, back rollback.Rollback) (*Planned, error) {
+func (r *Run) planRollback(ctx context.Context, held locks, back rollback.Rollback) (*Planned, error) {
 	p := *r.planned.Prepared
 	p.results, p.inputs, p.failed, p.records = nil, nil, nil, maps.Clone(p.records)
 	for _, m := range r.planned.Plan.Manifests {
@@ -105,7 +105,7 @@ func (r *writingRun) planRollback(ctx context.Context, held locks, back rollback
 		}
 		p.addRecorded(rec, plan.Input{Objects: back.Objects[m.Name], DefaultNamespace: m.DefaultNamespace})
 	}
-	options := PlanOptions{Policy: r.Plan.Policy, Refresh: true}
+	options := PlanOptions{Policy: r.options.Plan.Policy, Refresh: true}
 	options.Policy.Prune = true
 	planned, err := p.Plan(ctx, options)
 	if err != nil {
@@ -125,7 +125,7 @@ func (p *Prepared) addRecorded(rec *state.Record, in plan.Input) {
 
 // restoreMetadata restores the options of the previous run in the records. It returns the other
 // metadata, which the executor writes at the end.
-func (r *writingRun) restoreMetadata(held locks) map[string]state.Metadata {
+func (r *Run) restoreMetadata(held locks) map[string]state.Metadata {
 	out := map[string]state.Metadata{}
 	for name, session := range held {
 		before := r.planned.records[name]
@@ -169,7 +169,7 @@ func ignoreUnready(result apply.Result, failure error) error {
 }
 
 // deleteNewRecords deletes the records that the run has created, if they are empty.
-func (r *writingRun) deleteNewRecords(ctx context.Context, held locks) error {
+func (r *Run) deleteNewRecords(ctx context.Context, held locks) error {
 	for name, session := range held {
 		if r.planned.records[name].Exists {
 			continue

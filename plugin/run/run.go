@@ -1,10 +1,9 @@
 package run
 
 import (
-	"bytes"
+	"cmp"
 	"context"
 	"errors"
-	"io"
 	"maps"
 	"slices"
 	"time"
@@ -19,7 +18,7 @@ import (
 
 // Options are the options of a run that writes.
 type Options struct {
-	Source *Source
+	Source Source
 	// Operation is the name of the run in locks and records.
 	Operation string
 	Plan      PlanOptions
@@ -31,7 +30,7 @@ type Options struct {
 	LockTimeout time.Duration
 	// DryRun ends the run after the plan was shown.
 	DryRun bool
-	// Agreed writes without confirmation.
+	// Agreed says that the user accepts every plan, also a new one that replaces an outdated plan.
 	Agreed bool
 	// ChangeNamespace lets --prune delete objects that -n moves to another namespace.
 	ChangeNamespace bool
@@ -45,13 +44,10 @@ type Options struct {
 	Saved *SavedPlan
 }
 
-// Display shows a run to the user and asks for confirmation.
+// Display shows a run to the user.
 type Display interface {
 	// ShowPlan shows the planned changes.
 	ShowPlan(ctx context.Context, p *plan.Plan) error
-	// Confirm asks the user to confirm a plan. An error ends the run before it writes. If except
-	// isn't nil, the user wants to see a new plan without these objects.
-	Confirm(ctx context.Context, question string, p *plan.Plan) (except map[object.Ref]bool, err error)
 	// ShowProgress returns a function that receives the events of a run, and a function that ends
 	// the display.
 	ShowProgress() (receive func(apply.Event), end func(), err error)
@@ -59,82 +55,109 @@ type Display interface {
 	ShowUnwritten(events []apply.Event) error
 }
 
-// Apply builds the manifests of a source, shows the changes, asks for confirmation, and applies and
-// records these changes.
-func (h *Host) Apply(ctx context.Context, o Options, d Display) error {
-	if o.Saved != nil {
-		o.Source.Releases = o.Saved.File.Releases
-	}
-	r := &writingRun{Options: o, host: h, display: d}
-	var input bytes.Buffer // standard input can only be read once
-	r.plan = func(ctx context.Context) (*Planned, error) {
-		replaying := *h
-		replaying.In = io.MultiReader(bytes.NewReader(input.Bytes()), io.TeeReader(h.In, &input))
-		p, err := replaying.Prepare(ctx, o.Source, o.Requests)
-		if err != nil {
-			return nil, err
-		}
-		if err := p.loaded.NeedRecord(); err != nil && !o.DryRun {
-			return nil, err
-		}
-		if o.Plan.Policy.Prune {
-			if err := p.checkMayPrune(); err != nil {
-				return nil, err
-			}
-		}
-		p.store.Wait = o.LockTimeout
-		return p.Plan(ctx, r.Plan)
-	}
-	return r.run(ctx)
-}
-
-// writingRun is a run that writes. Apply, Destroy and Adopt only differ in their plan.
-type writingRun struct {
-	Options
+// Run is a planned run that writes. The caller shows it, asks the user, and executes it. Applying,
+// destroying and adopting only differ in their plan.
+type Run struct {
+	options Options
 	host    *Host
-	display Display
 	// plan returns a new plan. It is called again if another run has changed a record in the
 	// meantime.
-	plan func(ctx context.Context) (*Planned, error)
+	plan func(ctx context.Context, r *Run) (*Planned, error)
 	// planned is the latest plan.
 	planned *Planned
 	// destroys marks a run that deletes all objects in its records, and then the records.
 	destroys bool
+	// forbidden lists the rights that the user lacks. obstacle is any other reason not to write.
+	forbidden, obstacle error
+	// display is set by Execute.
+	display Display
 }
 
-func (r *writingRun) run(ctx context.Context) error {
+// PlanApply builds the manifests of a source and plans to apply them. It writes nothing.
+func (h *Host) PlanApply(ctx context.Context, o Options) (*Run, error) {
+	return Run{options: o, host: h, plan: planApply}.start(ctx)
+}
+
+func planApply(ctx context.Context, r *Run) (*Planned, error) {
+	o := r.options
+	p, err := r.host.prepare(ctx, o.Source, o.Requests, o.Saved.releases())
+	if err != nil {
+		return nil, err
+	}
+	if err := p.loaded.NeedRecord(); err != nil && !o.DryRun {
+		return nil, err
+	}
+	if o.Plan.Policy.Prune {
+		if err := p.checkMayPrune(); err != nil {
+			return nil, err
+		}
+	}
+	p.store.Wait = o.LockTimeout
+	return p.Plan(ctx, o.Plan)
+}
+
+// start returns a copy of the run with a new plan, and with the reasons not to execute it.
+func (r Run) start(ctx context.Context) (*Run, error) {
 	var err error
-	if r.planned, err = r.plan(ctx); err != nil {
-		return err
+	if r.planned, err = r.plan(ctx, &r); err != nil {
+		return nil, err
 	}
-	if err := r.checkRights(ctx); err != nil {
-		return r.endUnwritten(ctx, err)
+	if r.forbidden = r.checkRights(ctx); r.forbidden == nil {
+		r.obstacle = cmp.Or(r.checkSavedPlan(ctx), r.findObstacle())
 	}
-	if err := r.display.ShowPlan(ctx, r.planned.Plan); err != nil {
+	return &r, nil
+}
+
+// Without plans the run again and leaves these objects out.
+func (r *Run) Without(ctx context.Context, except map[object.Ref]bool) (*Run, error) {
+	next := *r
+	next.options.Plan.Except = except
+	return next.start(ctx)
+}
+
+// Plan returns the planned changes.
+func (r *Run) Plan() *plan.Plan { return r.planned.Plan }
+
+// Show shows the plan, unless the user lacks the rights for it.
+func (r *Run) Show(ctx context.Context, d Display) error {
+	if r.forbidden != nil {
+		return nil
+	}
+	if err := d.ShowPlan(ctx, r.planned.Plan); err != nil {
 		return err
 	}
 	r.planned.reportUnfinishedRuns()
-	if err := r.checkSavedPlan(ctx); err != nil {
-		return err
+	return nil
+}
+
+// Question returns the question that the user must confirm before Execute. It is empty if Execute
+// writes nothing.
+func (r *Run) Question() string {
+	switch {
+	case r.forbidden != nil || r.obstacle != nil || r.options.DryRun || !r.hasWork():
+		return ""
+	case r.destroys:
+		return "Destroy these objects"
+	case writes(r.planned.Plan):
+		return "Apply these changes"
 	}
-	if end, err := r.mustEnd(); end {
-		return r.endUnwritten(ctx, err)
+	return "" // the run only waits
+}
+
+// Execute applies and records the plan, or returns the reason why it can't.
+func (r *Run) Execute(ctx context.Context, d Display) error {
+	r.display = d
+	if reason := cmp.Or(r.forbidden, r.obstacle); reason != nil || r.options.DryRun {
+		return r.endUnwritten(ctx, reason)
 	}
 	if !r.hasWork() {
 		return r.endUnwritten(ctx, r.finishUnchanged(ctx))
-	}
-	switch except, err := r.confirm(ctx); {
-	case err != nil:
-		return err
-	case except != nil:
-		r.Plan.Except = except
-		return r.run(ctx)
 	}
 	return r.write(ctx)
 }
 
 // write locks the records and applies the plan. If this fails, it rolls back.
-func (r *writingRun) write(ctx context.Context) error {
+func (r *Run) write(ctx context.Context) error {
 	held, err := r.lock(ctx)
 	defer held.release(ctx, r.host)
 	if err != nil {
@@ -143,14 +166,14 @@ func (r *writingRun) write(ctx context.Context) error {
 	if !r.hasWork() { // another run has already made the changes
 		return r.endUnwritten(ctx, r.finishUnchanged(ctx))
 	}
-	held.describe(r.planned, r.Saved.digest())
+	held.describe(r.planned, r.options.Saved.digest())
 	pods := r.podsWithLogs(ctx)
 	result, err := r.apply(ctx, held)
 	r.printLogs(ctx, pods)
 	if err != nil {
 		return r.explainUnsaved(result, err)
 	}
-	if !r.Atomic {
+	if !r.options.Atomic {
 		r.updateFormerOwners(ctx, result)
 	}
 	if err := r.reportOutcome(result); err != nil {
@@ -161,23 +184,23 @@ func (r *writingRun) write(ctx context.Context) error {
 		maps.DeleteFunc(whole, func(name string, _ *state.Session) bool { return r.planned.Plan.Partial(name) })
 		return r.host.deleteRecords(ctx, whole)
 	}
-	if r.Atomic {
+	if r.options.Atomic {
 		r.updateFormerOwners(ctx, result)
 	}
 	r.planned.finishTakeovers(ctx)
-	r.planned.printTexts(r.ShowSecrets)
+	r.planned.printTexts(r.options.ShowSecrets)
 	return errors.Join(r.planned.runTests(ctx, r.planned.loaded.fileTests()), plan.Unchecked(r.planned.Plan.Leftover))
 }
 
 // hasWork reports whether the run has anything to do. Destroy also deletes a record whose objects
 // are all missing.
-func (r *writingRun) hasWork() bool {
+func (r *Run) hasWork() bool {
 	p := r.planned.Plan
 	return hasWork(p) || slices.ContainsFunc(p.Manifests, r.removesRecord) || r.resumesWaiting(p)
 }
 
 // removesRecord reports whether the run deletes the record of a manifest.
-func (r *writingRun) removesRecord(m plan.Manifest) bool {
+func (r *Run) removesRecord(m plan.Manifest) bool {
 	return r.destroys && m.Record != nil && m.Record.Exists && !r.planned.Plan.Partial(m.Name)
 }
 
@@ -193,25 +216,10 @@ func writes(p *plan.Plan) bool {
 		slices.ContainsFunc(p.Manifests, func(m plan.Manifest) bool { return m.Repair != "" })
 }
 
-// confirm asks for confirmation, unless the run only waits.
-func (r *writingRun) confirm(ctx context.Context) (except map[object.Ref]bool, err error) {
-	question := "Apply these changes"
-	switch {
-	case r.destroys:
-		question = "Destroy these objects"
-	case !writes(r.planned.Plan):
-		return nil, nil
-	}
-	if r.Agreed {
-		return nil, nil
-	}
-	return r.display.Confirm(ctx, question, r.planned.Plan)
-}
-
 // masker hides secret values in messages, including those that the rules in the files select.
-func (r *writingRun) masker() mask.Masker {
+func (r *Run) masker() mask.Masker {
 	m := mask.Default()
-	m.Show = r.ShowSecrets
+	m.Show = r.options.ShowSecrets
 	m.Rules = append(m.Rules, rules.MaskRules(r.planned.rules)...)
 	return m
 }

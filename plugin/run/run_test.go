@@ -3,6 +3,8 @@ package run
 import (
 	"context"
 	"errors"
+	"io"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -15,20 +17,12 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
-var errDeclined = errors.New("declined")
-
-// observer is a Display that records its calls and declines every question.
+// observer is a Display that keeps the last event.
 type observer struct {
-	question string
-	ended    *apply.Event
+	ended *apply.Event
 }
 
 func (*observer) ShowPlan(context.Context, *plan.Plan) error { return nil }
-
-func (o *observer) Confirm(_ context.Context, question string, _ *plan.Plan) (map[object.Ref]bool, error) {
-	o.question = question
-	return nil, errDeclined
-}
 
 func (*observer) ShowProgress() (func(apply.Event), func(), error) {
 	return nil, nil, errors.New("nothing is written")
@@ -39,9 +33,9 @@ func (o *observer) ShowUnwritten(events []apply.Event) error {
 	return nil
 }
 
-// A run writes only after confirmation. Other runs end with a reason, or because nothing has
+// A run that writes has a question. Other runs end with a reason, or because nothing has
 // changed.
-func TestRunWritesNothingWithoutConfirmation(t *testing.T) {
+func TestARunWithoutAQuestionWritesNothing(t *testing.T) {
 	object := func(op plan.Op, err error) *plan.Object {
 		return &plan.Object{Ref: object.Ref{Kind: "ConfigMap", Namespace: "x", Name: string(op)}, Op: op, Err: err, Reason: "because"}
 	}
@@ -70,17 +64,15 @@ func TestRunWritesNothingWithoutConfirmation(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			h := &Host{Clock: clock.RealClock{}, Notify: func(n Notice) { t.Log(n.Text) }}
 			seen := &observer{}
-			r := &writingRun{Options: c.options, host: h, display: seen, destroys: c.destroys}
-			r.plan = func(context.Context) (*Planned, error) {
+			r, err := Run{options: c.options, host: h, destroys: c.destroys, plan: func(context.Context, *Run) (*Planned, error) {
 				return &Planned{Prepared: &Prepared{host: h, loaded: &Loaded{}}, Plan: &c.plan}, nil
-			}
-			err := r.run(t.Context())
-			assert.Equal(t, c.question, seen.question)
+			}}.start(t.Context())
+			require.NoError(t, err)
+			require.Equal(t, c.question, r.Question())
 			if c.question != "" {
-				require.ErrorIs(t, err, errDeclined)
-				assert.Nil(t, seen.ended)
 				return
 			}
+			err = r.Execute(t.Context(), seen)
 			if c.fails == "" {
 				require.NoError(t, err)
 			} else {
@@ -89,5 +81,16 @@ func TestRunWritesNothingWithoutConfirmation(t *testing.T) {
 			require.NotNil(t, seen.ended)
 			assert.Equal(t, c.verdict, seen.ended.Verdict)
 		})
+	}
+}
+
+func TestStandardInputCanBeLoadedTwice(t *testing.T) {
+	h := &Host{In: strings.NewReader("kind: A")}
+	for range 2 {
+		l, err := h.Load(Source{Files: []string{"-"}})
+		require.NoError(t, err)
+		data, err := io.ReadAll(io.MultiReader(l.Manifests[0].Inline, &standardInput{host: h}))
+		require.NoError(t, err)
+		assert.Equal(t, "kind: Akind: A", string(data))
 	}
 }

@@ -117,8 +117,8 @@ func (p *Prepared) hookObjects() []map[string]any {
 }
 
 // checkSavedPlan ends the run if its plan differs from the saved one.
-func (r *writingRun) checkSavedPlan(ctx context.Context) error {
-	if r.Saved == nil {
+func (r *Run) checkSavedPlan(ctx context.Context) error {
+	if r.options.Saved == nil {
 		return nil
 	}
 	uid, err := r.planned.client.ClusterUID(ctx)
@@ -126,15 +126,15 @@ func (r *writingRun) checkSavedPlan(ctx context.Context) error {
 		return err
 	}
 	// Compare the clusters first, since another cluster has another hash key.
-	if other := r.Saved.File.Cluster.Other(saved.ClusterOf(r.planned.Plan, uid)); other != "" {
-		return r.Saved.outdated([]string{other})
+	if other := r.options.Saved.File.Cluster.Other(saved.ClusterOf(r.planned.Plan, uid)); other != "" {
+		return r.options.Saved.outdated([]string{other})
 	}
-	current, err := r.planned.savedForm(ctx, r.Saved.File.Flags, &r.Saved.File.KeyedBy)
+	current, err := r.planned.savedForm(ctx, r.options.Saved.File.Flags, &r.options.Saved.File.KeyedBy)
 	if err != nil {
 		return err
 	}
-	if changes := saved.Changes(r.Saved.File, current); len(changes) > 0 {
-		return r.Saved.outdated(changes)
+	if changes := saved.Changes(r.options.Saved.File, current); len(changes) > 0 {
+		return r.options.Saved.outdated(changes)
 	}
 	return nil
 }
@@ -153,4 +153,12 @@ func (s *SavedPlan) digest() string {
 		fmt.Fprintf(hash, "%q\n", []string{object.Input, object.Seen, object.Intent})
 	}
 	return hex.EncodeToString(hash.Sum(nil))
+}
+
+// releases returns how the charts were rendered for the saved plan; nil without a saved plan.
+func (s *SavedPlan) releases() []saved.Release {
+	if s == nil {
+		return nil
+	}
+	return s.File.Releases
 }

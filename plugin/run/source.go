@@ -10,12 +10,10 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
@@ -48,16 +46,9 @@ type Source struct {
 	HelmfileProgram bool
 	// Validate is "warn" or "ignore" if undeclared fields are dropped.
 	Validate string
-	// Releases are those of a saved plan. Their charts are rendered as for that plan.
-	Releases []saved.Release
 	// Generated replaces all files, even if it is empty. Commands that only read records then
 	// select them with Manifests.
 	Generated []Generated
-
-	// streams has the content of files that can only be read once, since a run may plan twice.
-	streams map[string][]byte
-	// loaded is the time of the first Prepare, so that a second plan renews the same objects.
-	loaded time.Time
 }
 
 // Generated is a manifest with objects that the caller has generated.
@@ -83,7 +74,7 @@ type Loaded struct {
 }
 
 // Load finds the manifests of a source. It reads a tazuna.yaml, but builds nothing.
-func (h *Host) Load(s *Source) (*Loaded, error) {
+func (h *Host) Load(s Source) (*Loaded, error) {
 	if s.Offline && s.NoCache {
 		return nil, errors.New("--offline and --no-cache can't be used together: --offline reads only from the cache")
 	}
@@ -94,14 +85,14 @@ func (h *Host) Load(s *Source) (*Loaded, error) {
 	if err != nil {
 		return nil, err
 	}
-	l.source = *s
+	l.source = s
 	return l, nil
 }
 
 // ErrNoInput means that neither flags nor the directory name any files.
 var ErrNoInput = errors.New("no input files: use -f or -k, or create ./" + DefaultFile)
 
-func (h *Host) find(s *Source) (*Loaded, error) {
+func (h *Host) find(s Source) (*Loaded, error) {
 	switch {
 	case s.Generated != nil:
 		return s.generated(), nil
@@ -128,7 +119,7 @@ func (h *Host) find(s *Source) (*Loaded, error) {
 }
 
 // generated returns the manifests that the caller has generated.
-func (s *Source) generated() *Loaded {
+func (s Source) generated() *Loaded {
 	l := &Loaded{Selected: map[string]bool{}, recorded: true}
 	for _, m := range s.Generated {
 		l.Selected[m.Name] = true
@@ -160,7 +151,7 @@ func IsTazunaFile(path string) (bool, error) {
 	return config.IsTazunaFile(data), nil
 }
 
-func (h *Host) tazunaFile(s *Source, path string) (*Loaded, error) {
+func (h *Host) tazunaFile(s Source, path string) (*Loaded, error) {
 	options := config.LoadOptions{Version: h.Version, Environment: s.Environment, Lenient: s.Lenient, Types: build.ConfigTypes()}
 	if !s.Offline {
 		options.Run = secretsource.RunCommand
@@ -200,12 +191,12 @@ func suggestLenient(err error) error {
 }
 
 // plainFiles joins all files of the command line in one manifest.
-func (h *Host) plainFiles(s *Source) (*Loaded, error) {
+func (h *Host) plainFiles(s Source) (*Loaded, error) {
 	var parts []build.Manifest
 	for _, path := range s.Files {
 		m := build.Manifest{Type: "yaml", Path: path, Recursive: s.Recursive}
 		if isStream(path) {
-			data, err := s.readStream(path, h.In)
+			data, err := h.readStream(path)
 			if err != nil {
 				return nil, err
 			}
@@ -219,7 +210,7 @@ func (h *Host) plainFiles(s *Source) (*Loaded, error) {
 }
 
 // plain joins several parts in one manifest.
-func (s *Source) plain(parts ...build.Manifest) (*Loaded, error) {
+func (s Source) plain(parts ...build.Manifest) (*Loaded, error) {
 	if len(s.Tags) > 0 {
 		return nil, errors.New("--tags selects manifests of a tazuna.yaml and can't be used with plain objects")
 	}
@@ -251,25 +242,43 @@ func isStream(path string) bool {
 	return err == nil && !info.IsDir() && !info.Mode().IsRegular()
 }
 
-func (s *Source) readStream(path string, stdin io.Reader) ([]byte, error) {
-	if data, ok := s.streams[path]; ok {
+// readStream keeps the content, because a run may plan twice.
+func (h *Host) readStream(path string) ([]byte, error) {
+	if data, ok := h.streams[path]; ok {
 		return data, nil
 	}
 	var data []byte
 	var err error
 	if path == "-" {
-		data, err = io.ReadAll(stdin)
+		data, err = io.ReadAll(h.In)
 	} else {
 		data, err = os.ReadFile(path)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", streamName(path), err)
 	}
-	if s.streams == nil {
-		s.streams = map[string][]byte{}
+	if h.streams == nil {
+		h.streams = map[string][]byte{}
 	}
-	s.streams[path] = data
+	h.streams[path] = data
 	return data, nil
+}
+
+// standardInput is a reader for a manifest with the path "-". It reads nothing before it is used.
+type standardInput struct {
+	host *Host
+	rest io.Reader
+}
+
+func (in *standardInput) Read(p []byte) (int, error) {
+	if in.rest == nil {
+		data, err := in.host.readStream("-")
+		if err != nil {
+			return 0, err
+		}
+		in.rest = bytes.NewReader(data)
+	}
+	return in.rest.Read(p)
 }
 
 func streamName(path string) string {

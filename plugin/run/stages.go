@@ -40,7 +40,7 @@ func (l *Loaded) stages(releases []hookedRelease) []order.Stage {
 
 // stages orders the manifests of the run. gates is the work between their objects: hooks of
 // charts, and tests.
-func (r *writingRun) stages(held locks) (stages []order.Stage, gates map[string]apply.Gate, err error) {
+func (r *Run) stages(held locks) (stages []order.Stage, gates map[string]apply.Gate, err error) {
 	loaded := r.planned.loaded
 	releases := r.planned.releasesToHook(r.planned.Plan)
 	stages, gates = loaded.stages(releases), map[string]apply.Gate{}
@@ -59,7 +59,7 @@ func (r *writingRun) stages(held locks) (stages []order.Stage, gates map[string]
 
 // gates is the work around the objects of one manifest. releases are those of all
 // manifests.
-func (r *writingRun) gates(held locks, m config.Manifest, releases []hookedRelease) (map[string]apply.Gate, error) {
+func (r *Run) gates(held locks, m config.Manifest, releases []hookedRelease) (map[string]apply.Gate, error) {
 	if r.destroys {
 		return r.deletionGates(held, m), nil
 	}
@@ -89,7 +89,7 @@ func (r *writingRun) gates(held locks, m config.Manifest, releases []hookedRelea
 }
 
 // deletionGates is the work around the deletion of a manifest's objects. Tests don't run.
-func (r *writingRun) deletionGates(held locks, m config.Manifest) map[string]apply.Gate {
+func (r *Run) deletionGates(held locks, m config.Manifest) map[string]apply.Gate {
 	before, after := hooksAround(m.Name, r.planned.releasesToDestroy(r.planned.Plan, m.Name))
 	if len(before)+len(after) == 0 {
 		return nil
@@ -106,7 +106,7 @@ func (r *writingRun) deletionGates(held locks, m config.Manifest) map[string]app
 }
 
 // hookNamespaces are the namespaces in which the hooks around a deletion run.
-func (r *writingRun) hookNamespaces(manifest string) []string {
+func (r *Run) hookNamespaces(manifest string) []string {
 	if !r.destroys {
 		return nil
 	}
@@ -146,13 +146,13 @@ func hooksAround(manifest string, releases []hookedRelease) (before, after []rel
 
 // runHooks runs hooks one after the other. Hooks need the lock of their manifest. A manifest that
 // isn't locked has no objects to write, and so no hooks either.
-func (r *writingRun) runHooks(ctx context.Context, held locks, manifest string, list []releaseHooks, report func(apply.Event)) error {
+func (r *Run) runHooks(ctx context.Context, held locks, manifest string, list []releaseHooks, report func(apply.Event)) error {
 	session := held[manifest]
 	if session == nil {
 		return nil
 	}
 	namespace, _ := r.planned.client.Namespace()
-	policy := r.Apply
+	policy := r.options.Apply
 	policy.WaitRules = r.planned.rules.WaitRules
 	runner := hooks.Runner{
 		Cluster: r.planned.client, Clock: r.host.Clock, Manifest: manifest, Record: r.planned.records[manifest], Namespace: namespace, Policy: policy, Logs: r.planned.client.Logs,
