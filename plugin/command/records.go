@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 )
 
@@ -26,18 +27,18 @@ func addAllNamespaces(cmd *cobra.Command, all *bool) {
 	cmd.Flags().BoolVarP(all, "all-namespaces", "A", false, "Show the objects of all namespaces, even with -n. This is the default without -n")
 }
 
-func (o *recordOptions) find(ctx context.Context, env *cli.Env) (*run.Records, error) {
-	records, err := env.Host().Records(ctx, o.source)
+func (o *recordOptions) find(ctx context.Context, env *cli.Env) (*records.Set, error) {
+	set, err := records.Find(ctx, env.Host(), o.source)
 	if err == nil && !o.allNamespaces {
-		records.Filter.Namespace = namespaceOf(records.Client.Namespace())
+		set.Filter.Namespace = namespaceOf(set.Client.Namespace())
 	}
-	return records, err
+	return set, err
 }
 
 // warnAboutUnrecorded warns about each name of --manifest that has no record, and reports whether
 // there is one. Such a name is often mistyped, so it must not pass as ready or free of drift.
-func (o *recordOptions) warnAboutUnrecorded(env *cli.Env, records *run.Records) (found bool) {
-	for _, name := range records.Unrecorded {
+func (o *recordOptions) warnAboutUnrecorded(env *cli.Env, set *records.Set) (found bool) {
+	for _, name := range set.Unrecorded {
 		if slices.Contains(o.source.Manifests, name) {
 			env.Warn(fmt.Sprintf("manifest %s has no record. `%s state list` shows the recorded manifests.", name, env.Name))
 			found = true
@@ -47,10 +48,10 @@ func (o *recordOptions) warnAboutUnrecorded(env *cli.Env, records *run.Records) 
 }
 
 // noteNoRecords explains an empty result.
-func noteNoRecords(env *cli.Env, records *run.Records) {
-	if namespace := records.Filter.Namespace; namespace != "" && len(records.Manifests) > 0 {
+func noteNoRecords(env *cli.Env, set *records.Set) {
+	if namespace := set.Filter.Namespace; namespace != "" && len(set.Manifests) > 0 {
 		env.Note("No recorded objects in namespace %s. Use -A for all namespaces.", namespace)
 		return
 	}
-	env.Note("No records in context %q. `%s apply` creates one.", records.Client.Context().Context, env.Name)
+	env.Note("No records in context %q. `%s apply` creates one.", set.Client.Context().Context, env.Name)
 }

@@ -9,11 +9,11 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/secretexport"
 )
 
 type exportOptions struct {
-	run.SecretExport
+	secretexport.Options
 	yes bool
 }
 
@@ -68,5 +68,5 @@ func (o *exportOptions) run(ctx context.Context, env *cli.Env) error {
 	o.Confirm = func(question string) error {
 		return env.Confirm(ctx, o.yes, question, client.Context().Context)
 	}
-	return env.Host().ExportSecrets(ctx, client, o.SecretExport)
+	return secretexport.Run(ctx, env.Host(), client, o.Options)
 }

@@ -47,14 +47,14 @@ Without a file, it lists every record in the cluster. It writes nothing.`,
 }
 
 func stateList(ctx context.Context, env *cli.Env, s *recordOptions, output string) error {
-	records, err := s.find(ctx, env)
+	set, err := s.find(ctx, env)
 	if err != nil {
 		return err
 	}
 	var list []printers.StateManifest
-	for i, name := range slices.Concat(records.Manifests, records.Orphans) {
-		orphan := i >= len(records.Manifests)
-		rec, err := records.Read(ctx, name)
+	for i, name := range slices.Concat(set.Manifests, set.Orphans) {
+		orphan := i >= len(set.Manifests)
+		rec, err := set.Read(ctx, name)
 		if err != nil && orphan { // another program may have created it
 			env.Warn(err.Error())
 			continue
@@ -62,7 +62,7 @@ func stateList(ctx context.Context, env *cli.Env, s *recordOptions, output strin
 		if err != nil {
 			return err
 		}
-		if records.Hides(rec) {
+		if set.Hides(rec) {
 			continue
 		}
 		m := listed(rec)
@@ -70,7 +70,7 @@ func stateList(ctx context.Context, env *cli.Env, s *recordOptions, output strin
 		list = append(list, m)
 	}
 	if len(list) == 0 {
-		noteNoRecords(env, records)
+		noteNoRecords(env, set)
 	}
 	return printResult(env, output, printers.NewStateList(list))
 }

@@ -48,21 +48,21 @@ Other objects are reported as "unknown", with the managers that wrote them since
 }
 
 func stateDrift(ctx context.Context, env *cli.Env, s *recordOptions, output string) (drifts bool, err error) {
-	records, err := s.find(ctx, env)
+	set, err := s.find(ctx, env)
 	if err != nil {
 		return false, err
 	}
-	key, keyErr := records.Store.HashKey(ctx, false)
+	key, keyErr := set.Store.HashKey(ctx, false)
 	if errors.Is(keyErr, state.ErrNoHashKey) {
 		keyErr = nil
 	}
-	comparison := inventory.Comparison{Client: records.Client, Rules: &records.Rules, Hasher: mask.Hasher{Key: key}, ToolVersion: env.Version}
+	comparison := inventory.Comparison{Client: set.Client, Rules: &set.Rules, Hasher: mask.Hasher{Key: key}, ToolVersion: env.Version}
 	var list []printers.StateDriftManifest
 	var failed []error
-	for _, name := range records.Manifests {
+	for _, name := range set.Manifests {
 		m := printers.StateDriftManifest{Manifest: name}
-		rec, err := records.Read(ctx, name)
-		if err == nil && records.Hides(rec) {
+		rec, err := set.Read(ctx, name)
+		if err == nil && set.Hides(rec) {
 			continue
 		}
 		if err == nil {
@@ -79,10 +79,10 @@ func stateDrift(ctx context.Context, env *cli.Env, s *recordOptions, output stri
 		list = append(list, m)
 	}
 	if len(list) == 0 {
-		noteNoRecords(env, records)
+		noteNoRecords(env, set)
 	}
-	noteOrphans(env, records.Orphans)
-	drifts = s.warnAboutUnrecorded(env, records) || drifts
+	noteOrphans(env, set.Orphans)
+	drifts = s.warnAboutUnrecorded(env, set) || drifts
 	return drifts, errors.Join(append(failed, printResult(env, output, printers.NewStateDrift(list)))...)
 }
 

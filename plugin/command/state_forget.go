@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
@@ -81,7 +82,7 @@ func (o *forgetOptions) run(ctx context.Context, env *cli.Env, manifest string, 
 	if err := env.Confirm(ctx, o.yes, question, client.Context().Context); err != nil {
 		return err
 	}
-	return env.Host().Forget(ctx, client, rec, entries, live, o.heir)
+	return records.Forget(ctx, env.Host(), client, rec, entries, live, o.heir)
 }
 
 // mayForget prints the entries that will be removed from the record. It refuses if an

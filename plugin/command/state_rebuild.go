@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
@@ -48,7 +49,7 @@ func (o *rebuildOptions) run(ctx context.Context, env *cli.Env, manifest string)
 	if err != nil {
 		return err
 	}
-	added, err := host.FindUnlisted(ctx, client, rec, o.manager)
+	added, err := records.FindUnlisted(ctx, host, client, rec, o.manager)
 	if err != nil {
 		return err
 	}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
@@ -75,14 +75,14 @@ func (o *statusOptions) run(ctx context.Context, env *cli.Env) error {
 	case o.timeout != 0 && !o.watch:
 		return errors.New("--timeout needs --watch")
 	}
-	records, err := o.records.find(ctx, env)
+	set, err := o.records.find(ctx, env)
 	if err != nil {
 		return err
 	}
-	records.Filter.Object, records.Logs = o.object, o.logs
-	found, err := records.Status(ctx)
+	set.Filter.Object, set.Logs = o.object, o.logs
+	found, err := set.Status(ctx)
 	if err == nil && o.tree {
-		err = records.AddDependents(ctx, found)
+		err = set.AddDependents(ctx, found)
 	}
 	if err != nil {
 		return err
@@ -94,12 +94,12 @@ func (o *statusOptions) run(ctx context.Context, env *cli.Env) error {
 		return fmt.Errorf("no record lists %q: use KIND/NAME of an object that `%s status` shows", o.object, env.Name)
 	}
 	if len(found) == 0 {
-		noteNoRecords(env, records)
+		noteNoRecords(env, set)
 	}
-	unrecorded := o.records.warnAboutUnrecorded(env, records)
+	unrecorded := o.records.warnAboutUnrecorded(env, set)
 	result := o.statusOf(found)
 	if o.watch {
-		result, err = o.follow(ctx, env, records, result)
+		result, err = o.follow(ctx, env, set, result)
 	} else {
 		err = printResult(env, o.output, result)
 	}
@@ -110,14 +110,14 @@ func (o *statusOptions) run(ctx context.Context, env *cli.Env) error {
 }
 
 // follow shows the status until all objects are ready. It returns the last status.
-func (o *statusOptions) follow(ctx context.Context, env *cli.Env, records *run.Records, last *printers.Status) (*printers.Status, error) {
+func (o *statusOptions) follow(ctx context.Context, env *cli.Env, set *records.Set, last *printers.Status) (*printers.Status, error) {
 	var screen *printers.Redrawn
 	if _, height := env.Size(); env.Redraws(env.Out) && height > 0 {
 		screen = &printers.Redrawn{Out: env.Out}
 	}
 	err := showStatus(env, screen, last, nil)
 	if err == nil && last.Ready < last.Total {
-		err = records.FollowStatus(ctx, o.timeout, func(found []run.ManifestStatus) (bool, error) {
+		err = set.FollowStatus(ctx, o.timeout, func(found []records.ManifestStatus) (bool, error) {
 			before := last
 			last = o.statusOf(found)
 			return last.Ready == last.Total, showStatus(env, screen, last, before)
@@ -149,7 +149,7 @@ func showStatus(env *cli.Env, screen *printers.Redrawn, s, before *printers.Stat
 	return screen.Draw(lines, options.Columns)
 }
 
-func (o *statusOptions) statusOf(found []run.ManifestStatus) *printers.Status {
+func (o *statusOptions) statusOf(found []records.ManifestStatus) *printers.Status {
 	var list []printers.StatusManifest
 	for _, m := range found {
 		out := printers.StatusManifest{Manifest: m.Manifest}

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
@@ -159,7 +158,7 @@ func (h *Host) objectsToAdopt(ctx context.Context, client *cluster.Client, a Ado
 		case found.Err != nil:
 			return nil, fmt.Errorf("read %s: %w", k.Ref(), found.Err)
 		case found.Object == nil:
-			h.warn("%s is missing and won't be recorded", k.Ref())
+			h.Warn("%s is missing and won't be recorded", k.Ref())
 			continue
 		}
 		body, err := adoptables.Of(ctx, found.Mapping, found.Object)
@@ -190,7 +189,7 @@ func (h *Host) findAdoptable(ctx context.Context, client *cluster.Client, a Adop
 		return nil, err
 	}
 	s.Manifest = a.Manifest
-	return h.search(ctx, client, s)
+	return h.Search(ctx, client, s)
 }
 
 func findHelmObjects(ctx context.Context, client *cluster.Client, namespace string, a Adoption) ([]state.Key, error) {
@@ -208,39 +207,19 @@ func findHelmObjects(ctx context.Context, client *cluster.Client, namespace stri
 	return keys, nil
 }
 
-// FindUnlisted finds objects that have the label of a record and were applied by the field manager,
-// but aren't in the record.
-func (h *Host) FindUnlisted(ctx context.Context, client *cluster.Client, rec *state.Record, manager string) ([]state.Found, error) {
-	uids := map[object.Ref]string{}
-	keys, err := h.search(ctx, client, inventory.Search{
-		Manifest: rec.Manifest, Selector: state.PartOfLabel + "=" + rec.ApplySetID(),
-		Belongs: func(m cluster.Mapping, u *unstructured.Unstructured) bool {
-			uids[object.Ref{Group: m.GVK.Group, Kind: m.GVK.Kind, Namespace: u.GetNamespace(), Name: u.GetName()}] = string(u.GetUID())
-			return inventory.AppliedBy(manager, m, u)
-		},
-	})
-	var out []state.Found
-	for _, k := range keys {
-		if _, listed := rec.Find(k.Ref()); !listed {
-			out = append(out, state.Found{Key: k, UID: uids[k.Ref()]})
-		}
-	}
-	return out, err
-}
-
-// search searches all kinds that the cluster serves. It warns about kinds that it can't read.
-func (h *Host) search(ctx context.Context, client *cluster.Client, s inventory.Search) ([]state.Key, error) {
+// Search searches all kinds that the cluster serves. It warns about kinds that it can't read.
+func (h *Host) Search(ctx context.Context, client *cluster.Client, s inventory.Search) ([]state.Key, error) {
 	kinds, complete, err := client.Kinds(ctx)
 	if err != nil {
 		return nil, err
 	}
 	if !complete {
-		h.warn("some API groups can't be read, so their objects are not searched")
+		h.Warn("some API groups can't be read, so their objects are not searched")
 	}
 	s.Kinds = kinds
 	found, err := inventory.Find(ctx, client, s)
 	for _, u := range found.Unread {
-		h.warn("not searched: %s", u)
+		h.Warn("not searched: %s", u)
 	}
 	return found.Keys, err
 }

@@ -167,7 +167,7 @@ func (h *Host) reportCounts(c apply.Counts, p *plan.Plan) {
 		}
 		return fmt.Sprintf(", %d %s", n, words)
 	}
-	h.say("%d created, %d updated, %d replaced, %d deleted, %d unchanged, %d refused, %d failed, %d skipped%s",
+	h.Say("%d created, %d updated, %d replaced, %d deleted, %d unchanged, %d refused, %d failed, %d skipped%s",
 		c.Created, c.Updated-c.Adopted, c.Replaced, c.Deleted, c.Unchanged, c.Refused, c.Failed, c.Skipped,
 		rare(c.Adopted, "adopted")+rare(c.Kept, "kept")+rare(c.Left, "left")+rare(len(p.Leftover), "left over")+rare(p.OmittedChanges(), "not selected"))
 }

@@ -77,7 +77,7 @@ func (h *Host) Build(ctx context.Context, l *Loaded, o BuildOptions) (*Built, er
 
 func (h *Host) addRules(b *Built, rules rules.Config) {
 	for _, n := range rules.Notes() {
-		h.note("%s", n)
+		h.Note("%s", n)
 	}
 	b.Rules = b.Rules.With(rules)
 }
@@ -108,7 +108,7 @@ func (h *Host) buildEach(ctx context.Context, l *Loaded, o BuildOptions) (*Built
 		switch {
 		case err != nil && !l.Selected[m.Name] && ctx.Err() == nil:
 			out.failed = append(out.failed, m.Name)
-			h.warn("unselected manifest %s can't be built, so nothing is deleted in this run: %v", m.Name, err)
+			h.Warn("unselected manifest %s can't be built, so nothing is deleted in this run: %v", m.Name, err)
 		case err != nil:
 			failed = append(failed, err)
 		case last >= 0 && out.Results[last].Manifest == m.Name:
@@ -127,10 +127,10 @@ func (h *Host) buildEach(ctx context.Context, l *Loaded, o BuildOptions) (*Built
 func (h *Host) warnEmptyFiles(files []string, allowed bool) []string {
 	for _, file := range files {
 		if allowed {
-			h.warn("%s is empty", file)
+			h.Warn("%s is empty", file)
 			continue
 		}
-		h.warn("%s is empty: nothing is deleted in this run, because the file may be incomplete; delete the file, or use --allow-empty-files", file)
+		h.Warn("%s is empty: nothing is deleted in this run, because the file may be incomplete; delete the file, or use --allow-empty-files", file)
 	}
 	if allowed {
 		return nil
@@ -144,7 +144,7 @@ func (h *Host) warnFailedLookups(r build.Result) bool {
 	found := false
 	for _, release := range r.Releases {
 		for _, text := range release.Unanswered {
-			h.warn("manifest %s: release %s: %s: nothing is deleted in this run", r.Manifest, release.Name, text)
+			h.Warn("manifest %s: release %s: %s: nothing is deleted in this run", r.Manifest, release.Name, text)
 			found = true
 		}
 	}
@@ -162,7 +162,7 @@ func (h *Host) newBuilder(l *Loaded, o BuildOptions) (build.Builder, error) {
 		declared, b.States = l.File.Tazuna.Spec.Providers, l.File.States
 	}
 	b.Providers = secretsource.NewProviders(declared, secretsource.RunCommand)
-	b.Providers.Warn = func(text string) { h.warn("%s", text) }
+	b.Providers.Warn = func(text string) { h.Warn("%s", text) }
 	var err error
 	if b.Registry, err = h.Registries(l.source.Offline, l.source.NoCache); err != nil {
 		return b, err

@@ -154,7 +154,7 @@ func (p *Prepared) refuseLostHooks(noHooks bool) error {
 		for _, lost := range state.Missing(p.records[name].DeleteHooks, known) {
 			text := fmt.Sprintf("manifest %s: release %s has deletion hooks (%s)", name, lost.Release, strings.Join(lost.Hooks, ", "))
 			if noHooks {
-				p.host.note("%s: they don't run", text)
+				p.host.Note("%s: they don't run", text)
 				continue
 			}
 			return refusal("%s, but no file of this run has its chart: use the tazuna.yaml that has the chart, or --no-hooks to delete without them; nothing was deleted", text)

@@ -31,7 +31,7 @@ func (r *Run) podsWithLogs(ctx context.Context) []*unstructured.Unstructured {
 			pods, err = r.planned.client.List(ctx, cause.PodMapping(), cluster.ListOptions{Namespace: o.Ref.Namespace, LabelSelector: selector.String()})
 		}
 		if err != nil {
-			r.host.warn("the logs of %s aren't shown: %v", o.Ref, err)
+			r.host.Warn("the logs of %s aren't shown: %v", o.Ref, err)
 		}
 		all = append(all, pods...)
 	}
@@ -56,7 +56,7 @@ func (r *Run) printLogs(ctx context.Context, before []*unstructured.Unstructured
 		scrub := finder.Masker.Scrubber(bodies...)
 		only := strings.Fields(strings.ReplaceAll(pod.GetAnnotations()[rules.KappLogContainers], ",", " "))
 		for _, line := range finder.Log(ctx, pod, only, deployLogLines) {
-			r.host.say("log %s", scrub(line))
+			r.host.Say("log %s", scrub(line))
 		}
 	}
 }

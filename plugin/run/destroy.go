@@ -38,7 +38,7 @@ func (r *Run) planDeletion(ctx context.Context, noHooks bool) (*Planned, error) 
 	if err != nil {
 		return nil, err
 	}
-	if err := l.checkContext(client); err != nil {
+	if err := l.CheckContext(client); err != nil {
 		return nil, err
 	}
 	rules, err := rules.Defaults()
@@ -80,7 +80,7 @@ func (r *Run) planDeletion(ctx context.Context, noHooks bool) (*Planned, error) 
 // recordsToDestroy returns the manifests to destroy. Without a file the user must name them, since
 // deleting all records of a cluster is never intended.
 func (h *Host) recordsToDestroy(s Source) ([]string, *Loaded, error) {
-	names, l, err := h.findRecorded(s)
+	names, l, err := h.FindRecorded(s)
 	if err == nil && len(names) == 0 && l.File == nil {
 		err = errors.New("destroy needs a record: use --manifest NAME, or -f with a tazuna.yaml. \"state list\" shows the names")
 	}
@@ -117,7 +117,7 @@ func (p *Prepared) readRecordsToDestroy(ctx context.Context, names []string) err
 		}
 		p.warnAboutDamage(rec)
 		if !rec.Exists {
-			p.host.say("Manifest %s has no record: nothing to destroy.", name)
+			p.host.Say("Manifest %s has no record: nothing to destroy.", name)
 			continue
 		}
 		if err := p.loaded.checkOwnsRecord(rec); err != nil {
@@ -144,7 +144,7 @@ func (h *Host) deleteRecords(ctx context.Context, held locks) error {
 		case err != nil:
 			return err
 		default:
-			h.say("Removed the record of manifest %s.", name)
+			h.Say("Removed the record of manifest %s.", name)
 		}
 	}
 	if len(left) == 0 {

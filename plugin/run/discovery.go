@@ -41,7 +41,7 @@ func (c *chartCluster) readCapabilities(ctx context.Context) (chart.Capabilities
 		return chart.Capabilities{}, err
 	}
 	if len(missing) > 0 {
-		c.host.warn("API discovery failed for %s, which charts treat as not served", strings.Join(missing, ", "))
+		c.host.Warn("API discovery failed for %s, which charts treat as not served", strings.Join(missing, ", "))
 	}
 	return chart.Capabilities{KubeVersion: version.GitVersion, APIVersions: served, Unread: missing}, nil
 }

@@ -28,10 +28,10 @@ func (r *Run) updateFormerOwners(ctx context.Context, result apply.Result) {
 		}
 		list := strings.Join(names, ", ")
 		if err := r.removeEntries(ctx, manifest, taken[manifest]); err != nil {
-			r.host.warn("%s: taken over, but the record of manifest %s still lists it: %v", list, manifest, err)
+			r.host.Warn("%s: taken over, but the record of manifest %s still lists it: %v", list, manifest, err)
 			continue
 		}
-		r.host.say("Taken over from manifest %s: %s.", manifest, list)
+		r.host.Say("Taken over from manifest %s: %s.", manifest, list)
 	}
 }
 

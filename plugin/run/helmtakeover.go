@@ -77,7 +77,7 @@ func (p *Prepared) noteUnknownReleases(manifest string) {
 	built, _ := p.resultOf(manifest)
 	for _, r := range built.Releases {
 		if key := p.keyOf(r); !p.helmReleases[key] && p.loaded.Selected[manifest] {
-			p.host.note("manifest %s: found no Helm release %s in namespace %s. To take one over, check the release's name and namespace", manifest, key.name, key.namespace)
+			p.host.Note("manifest %s: found no Helm release %s in namespace %s. To take one over, check the release's name and namespace", manifest, key.name, key.namespace)
 		}
 	}
 }
@@ -90,17 +90,17 @@ func (p *Prepared) planTakeover(ctx context.Context, manifest string, key releas
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
 	case err != nil:
-		p.host.warn("%s, but the release can't be read: %v. Objects that were removed from the chart can't be found.", found, err)
+		p.host.Warn("%s, but the release can't be read: %v. Objects that were removed from the chart can't be found.", found, err)
 		return nil, nil
 	case stored.ServerSide && !adopt:
-		p.host.note("%s and owns the fields of its objects: use --adopt to take them over. Without it, the release stays with Helm", found)
+		p.host.Note("%s and owns the fields of its objects: use --adopt to take them over. Without it, the release stays with Helm", found)
 		return nil, nil
 	}
 	command := "An apply"
 	if stored.ServerSide {
 		command = "With --adopt, apply"
 	}
-	p.host.note("%s. %s takes over the release's objects, and removes their meta.helm.sh annotations. Helm will then no longer list the release", found, command)
+	p.host.Note("%s. %s takes over the release's objects, and removes their meta.helm.sh annotations. Helm will then no longer list the release", found, command)
 	former, err := p.formerObjects(ctx, manifest, key, stored.Objects)
 	return &helmTakeover{releaseKey: key, manifest: manifest, former: former}, err
 }
@@ -126,7 +126,7 @@ func (p *Prepared) formerObjects(ctx context.Context, manifest string, key relea
 	for _, e := range entries {
 		found := live[e.Key]
 		if found.Err != nil {
-			p.host.warn("%s was removed from the chart of release %s and can't be read: %v", e.Key.Ref(), key.name, found.Err)
+			p.host.Warn("%s was removed from the chart of release %s and can't be read: %v", e.Key.Ref(), key.name, found.Err)
 		}
 		if found.Object == nil || !plan.IsOfRelease(found.Object.GetAnnotations(), key.name, key.namespace) {
 			continue
@@ -136,7 +136,7 @@ func (p *Prepared) formerObjects(ctx context.Context, manifest string, key relea
 			return nil, err
 		}
 		if owner.Manifest != "" {
-			p.host.note("%s was removed from the chart of release %s and stays with manifest %s", e.Key.Ref(), key.name, owner.Manifest)
+			p.host.Note("%s was removed from the chart of release %s and stays with manifest %s", e.Key.Ref(), key.name, owner.Manifest)
 			continue
 		}
 		e.UID = string(found.Object.GetUID())
@@ -264,11 +264,11 @@ func (t helmTakeover) hasFormer(ref object.Ref) bool {
 func (p *Planned) finishTakeovers(ctx context.Context) {
 	for _, t := range p.takeovers {
 		if err := p.hideRelease(ctx, t.releaseKey); err != nil {
-			p.host.warn("Helm still lists release %s: %v. To fix this, run `kubectl label secret -n %s -l owner=helm,name=%s owner=tazuna --overwrite`.",
+			p.host.Warn("Helm still lists release %s: %v. To fix this, run `kubectl label secret -n %s -l owner=helm,name=%s owner=tazuna --overwrite`.",
 				t.name, err, t.namespace, t.name)
 			continue
 		}
-		p.host.say("Took over release %s in namespace %s from Helm.\n"+
+		p.host.Say("Took over release %s in namespace %s from Helm.\n"+
 			"Helm's stored revisions stay, and block \"helm install %[1]s\". If you don't need that history, delete the revisions:\n"+
 			"  kubectl delete secret,configmap -n %[2]s -l owner=tazuna,name=%[1]s\n"+
 			"To return to Helm, see \"Back to Helm\" in docs/coming-from.md.", t.name, t.namespace)

@@ -64,15 +64,18 @@ type Notice struct {
 	Text     string
 }
 
-func (h *Host) say(format string, args ...any) {
+// Say reports what the run does.
+func (h *Host) Say(format string, args ...any) {
 	h.Notify(Notice{Message, fmt.Sprintf(format, args...)})
 }
 
-func (h *Host) note(format string, args ...any) {
+// Note explains something that may surprise the user.
+func (h *Host) Note(format string, args ...any) {
 	h.Notify(Notice{Note, fmt.Sprintf(format, args...)})
 }
 
-func (h *Host) warn(format string, args ...any) {
+// Warn prints a warning.
+func (h *Host) Warn(format string, args ...any) {
 	h.Notify(Notice{Warning, fmt.Sprintf(format, args...)})
 }
 
@@ -85,7 +88,7 @@ func (h *Host) Store(c *cluster.Client) *state.Store {
 	return &state.Store{
 		Client: c, Clock: h.Clock, Identity: h.Identity, LazyBodies: true,
 		OnWait: func(l state.Lock) {
-			h.say("waiting for another run: %s. If that run has died, its lock expires soon, or `%s state unlock %s` removes it", l, h.Program, l.Manifest)
+			h.Say("waiting for another run: %s. If that run has died, its lock expires soon, or `%s state unlock %s` removes it", l, h.Program, l.Manifest)
 		},
 	}
 }

@@ -73,7 +73,7 @@ func (r *Run) manifestsToLock() []plan.Manifest {
 // planAgain replaces an outdated plan. If the changes differ, the user must confirm them, so the
 // run ends. Only runs without confirmation show the new plan and continue.
 func (r *Run) planAgain(ctx context.Context, changed *changedRecordError) error {
-	r.host.say("Another run has changed the record of manifest %s: comparing again.", changed.manifest)
+	r.host.Say("Another run has changed the record of manifest %s: comparing again.", changed.manifest)
 	shown := r.planned.Plan
 	next, err := r.plan(ctx, r)
 	if err != nil {
@@ -139,10 +139,40 @@ func (l locks) release(ctx context.Context, h *Host) {
 	defer cancel()
 	for name, session := range l {
 		for _, n := range session.Notes() {
-			h.note("manifest %s: %s", name, n)
+			h.Note("manifest %s: %s", name, n)
 		}
 		if err := session.End(ctx); err != nil {
-			h.warn("%s", err)
+			h.Warn("%s", err)
 		}
 	}
+}
+
+// RewriteRecord changes a record under its lock, without a run. It saves the record even if change
+// returns an error, since a part of the change may have succeeded. It deletes a record without
+// entries.
+func (h *Host) RewriteRecord(ctx context.Context, store *state.Store, rec *state.Record, operation string, change func(s *state.Session) error) error {
+	s, err := store.Begin(ctx, rec.Manifest, operation)
+	if err != nil {
+		return err
+	}
+	defer locks{rec.Manifest: s}.release(ctx, h)
+	if s.Record().Revision() != rec.Revision() {
+		return &changedRecordError{manifest: rec.Manifest}
+	}
+	changeErr := change(s)
+	if err := s.Save(context.WithoutCancel(ctx), true, rec.Metadata); err != nil {
+		return errors.Join(changeErr, err)
+	}
+	if changeErr != nil {
+		return changeErr
+	}
+	err = s.Delete(ctx)
+	switch {
+	case errors.Is(err, state.ErrRecordNotEmpty):
+		h.Say("Saved the record of manifest %s.", rec.Manifest)
+		return nil
+	case err == nil:
+		h.Say("Removed the record of manifest %s, because it lists no more objects.", rec.Manifest)
+	}
+	return err
 }

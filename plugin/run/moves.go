@@ -18,7 +18,7 @@ func (p *Prepared) warnAboutMove(r *build.Result, namespace string) {
 	case r.DefaultNamespace != "":
 		delete(p.recordedIn, r.Manifest)
 	case recorded != "" && recorded != namespace:
-		p.host.warn("manifest %s: its record has objects in namespace %s, but -n is %s", r.Manifest, recorded, namespace)
+		p.host.Warn("manifest %s: its record has objects in namespace %s, but -n is %s", r.Manifest, recorded, namespace)
 	}
 }
 

@@ -59,7 +59,7 @@ func (h *Host) checkOrder(l *Loaded, results []build.Result, changes *rules.Conf
 		return err
 	}
 	for _, w := range graph.Warnings {
-		h.warn("%s", w)
+		h.Warn("%s", w)
 	}
 	_, err = graph.Staged(l.stages(releases))
 	return err
@@ -82,7 +82,7 @@ func (h *Host) checkFile(file *config.File) error {
 		return nil
 	}
 	for _, f := range file.Unanchored() {
-		h.warn("%s", f)
+		h.Warn("%s", f)
 	}
 	tests := slices.Clone(file.Tazuna.Spec.Tests)
 	for _, m := range file.Tazuna.Spec.Manifests {
@@ -100,10 +100,10 @@ func (h *Host) Print(ctx context.Context, s Source, client *cluster.Client, show
 		return nil, err
 	}
 	l.Manifests = slices.DeleteFunc(l.Manifests, func(m build.Manifest) bool { return !l.Selected[m.Name] })
-	if client != nil && l.checkContext(client) != nil {
+	if client != nil && l.CheckContext(client) != nil {
 		client = nil // printing is harmless, but charts must not read the wrong cluster
 		if slices.ContainsFunc(l.Manifests, func(m build.Manifest) bool { return build.HasReleases(m.Type) }) {
-			h.note("the file doesn't allow this context, so charts are rendered without a cluster")
+			h.Note("the file doesn't allow this context, so charts are rendered without a cluster")
 		}
 	}
 	built, err := h.Build(ctx, l, BuildOptions{Client: client, Unresolved: !showSecrets})
@@ -191,7 +191,7 @@ func (h *Host) finishOffline(ctx context.Context, results []build.Result, namesp
 	}
 	for _, r := range results {
 		for _, w := range r.Warnings {
-			h.warn("%s", w)
+			h.Warn("%s", w)
 		}
 	}
 	return results, nil

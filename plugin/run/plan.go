@@ -51,7 +51,7 @@ func (h *Host) Plan(ctx context.Context, s Source, o PlanOptions) (*Planned, err
 	}
 	planned, err := p.Plan(ctx, o)
 	if err == nil && !p.loaded.recorded && slices.ContainsFunc(planned.Plan.Objects, isRefusedObject) {
-		h.note("without --manifest, drift may be shown as a conflict: use --manifest NAME to compare with the record")
+		h.Note("without --manifest, drift may be shown as a conflict: use --manifest NAME to compare with the record")
 	}
 	return planned, err
 }

@@ -65,7 +65,7 @@ func (h *Host) prepare(ctx context.Context, s Source, requests int, releases []s
 	if err != nil {
 		return nil, err
 	}
-	if err := l.checkContext(client); err != nil {
+	if err := l.CheckContext(client); err != nil {
 		return nil, err
 	}
 	p := &Prepared{host: h, loaded: l, client: client, store: h.Store(client), useProofs: l.recorded, saved: releases}
@@ -85,9 +85,9 @@ func (h *Host) prepare(ctx context.Context, s Source, requests int, releases []s
 	return p, nil
 }
 
-// checkContext refuses a context that the tazuna.yaml doesn't allow. It checks the context that the
+// CheckContext refuses a context that the tazuna.yaml doesn't allow. It checks the context that the
 // client really uses.
-func (l *Loaded) checkContext(client *cluster.Client) error {
+func (l *Loaded) CheckContext(client *cluster.Client) error {
 	if l.File == nil {
 		return nil
 	}
@@ -119,7 +119,7 @@ func (p *Prepared) readRecords(ctx context.Context) error {
 			return err
 		}
 		for _, n := range relevantNotes(rec) {
-			p.host.note("manifest %s: %s", m.Name, n)
+			p.host.Note("manifest %s: %s", m.Name, n)
 		}
 		p.warnAboutDamage(rec)
 		p.records[m.Name] = rec
@@ -129,7 +129,7 @@ func (p *Prepared) readRecords(ctx context.Context) error {
 
 func (p *Prepared) warnAboutDamage(rec *state.Record) {
 	for _, d := range rec.Damaged {
-		p.host.warn("record of manifest %s: %s; nothing is deleted until this is fixed", rec.Manifest, d)
+		p.host.Warn("record of manifest %s: %s; nothing is deleted until this is fixed", rec.Manifest, d)
 	}
 }
 
@@ -164,7 +164,7 @@ func (p *Prepared) build(ctx context.Context) error {
 			continue
 		}
 		if recorded != current && slices.ContainsFunc(r.Objects, func(o object.Object) bool { return o.Namespace() == "" }) {
-			p.host.warn("manifest %s: objects without a namespace stay in their recorded namespace %q, although the context's namespace is %q (use -n to choose a namespace)",
+			p.host.Warn("manifest %s: objects without a namespace stay in their recorded namespace %q, although the context's namespace is %q (use -n to choose a namespace)",
 				r.Manifest, recorded, current)
 		}
 		r.DefaultNamespace = recorded
@@ -202,11 +202,11 @@ func (p *Prepared) place(ctx context.Context) error {
 func (p *Prepared) makeInputs(ctx context.Context) error {
 	p.warnAboutRules()
 	if err := p.readHashKey(ctx); err != nil {
-		p.host.note("Secrets are compared without their record: %v", err)
+		p.host.Note("Secrets are compared without their record: %v", err)
 	}
 	for _, r := range p.results {
 		for _, w := range r.Warnings {
-			p.host.warn("%s", w)
+			p.host.Warn("%s", w)
 		}
 		p.inputs = append(p.inputs, plan.Input{
 			Manifest: r.Manifest, Objects: r.Objects, Record: p.records[r.Manifest],
@@ -237,7 +237,7 @@ func (p *Prepared) dropUndeclared(ctx context.Context) {
 	}
 	for _, text := range plan.DropUndeclared(ctx, p.client, p.inputs, all) {
 		if level == "warn" {
-			p.host.warn("%s", text)
+			p.host.Warn("%s", text)
 		}
 	}
 }
@@ -298,6 +298,6 @@ func (p *Prepared) warnAboutRules() {
 		all = append(all, r.Objects...)
 	}
 	for _, text := range rules.Warnings(p.rules, all) {
-		p.host.warn("%s", text)
+		p.host.Warn("%s", text)
 	}
 }

@@ -44,7 +44,7 @@ func (h *Host) CompareWithRecords(ctx context.Context, s Source) (changes []Reco
 		changes = append(changes, m)
 	}
 	if p.loaded.File != nil {
-		orphans = h.orphans(ctx, p.store, p.loaded)
+		orphans = h.Orphans(ctx, p.store, p.loaded)
 	}
 	return changes, orphans, nil
 }

@@ -74,24 +74,24 @@ func (r *Run) reportUnchanged() error {
 			failed = append(failed, fmt.Errorf("not ready: %s", u))
 			continue
 		}
-		r.host.warn("not ready: %s", u)
+		r.host.Warn("not ready: %s", u)
 	}
 	if len(failed) > 0 {
 		return errors.Join(append(failed, errors.New("nothing to apply, but objects applied earlier have failed"))...)
 	}
 	if left := r.planned.Plan.Leftover; len(left) > 0 && r.options.Plan.Policy.Prune {
-		r.host.say("Nothing was written. %s left over and not pruned: see above.", wording.Count(len(left), "object"))
+		r.host.Say("Nothing was written. %s left over and not pruned: see above.", wording.Count(len(left), "object"))
 		return plan.Unchecked(left)
 	}
 	switch left := len(r.planned.Plan.Leftover); {
 	case len(r.planned.Plan.Omitted) > 0:
-		r.host.say("Nothing to do for the selected objects.")
+		r.host.Say("Nothing to do for the selected objects.")
 	case r.destroys:
-		r.host.say("Nothing to do: no object was deleted.")
+		r.host.Say("Nothing to do: no object was deleted.")
 	case left > 0:
-		r.host.say("Nothing to do: the objects of the files are up to date. %s left over: see above.", wording.Count(left, "object"))
+		r.host.Say("Nothing to do: the objects of the files are up to date. %s left over: see above.", wording.Count(left, "object"))
 	default:
-		r.host.say("Nothing to do: everything is up to date.")
+		r.host.Say("Nothing to do: everything is up to date.")
 	}
 	return nil
 }
@@ -185,7 +185,7 @@ func (p *Planned) reportUnfinishedRuns() {
 			objects = "1 object was"
 		}
 		last := m.Record.LastRun
-		p.host.say("Manifest %s: the last run (%s by %s@%s, %s) was killed or is still running. %s started but not confirmed. This run continues from there.",
+		p.host.Say("Manifest %s: the last run (%s by %s@%s, %s) was killed or is still running. %s started but not confirmed. This run continues from there.",
 			m.Name, last.Operation, last.User, last.Host, last.Time.UTC().Format("2006-01-02 15:04:05Z"), objects)
 	}
 }

@@ -19,7 +19,7 @@ func (r *Run) checkRights(ctx context.Context) error {
 	objects := r.planned.Plan.Objects
 	missing, err := missingRights(ctx, r.planned.client.Allowed, append(recordRights(r.manifestsToLock()), objectRights(objects)...))
 	if err != nil && ctx.Err() == nil {
-		r.host.note("the rights for this run can't be checked: %v", err)
+		r.host.Note("the rights for this run can't be checked: %v", err)
 		return nil
 	}
 	if err != nil || len(missing) == 0 {
@@ -27,7 +27,7 @@ func (r *Run) checkRights(ctx context.Context) error {
 	}
 	text := "forbidden: this run needs rights that you don't have (see docs/rbac.md):\n  cannot " + strings.Join(missing, "\n  cannot ")
 	if r.options.DryRun || r.grantsRights(ctx) {
-		r.host.warn("%s", text)
+		r.host.Warn("%s", text)
 		return nil
 	}
 	return fmt.Errorf("%s\nnothing was written", text)

@@ -26,14 +26,14 @@ func (r *Run) rollBack(ctx context.Context, held locks, result apply.Result, fai
 	case len(written) == 0:
 		return fmt.Errorf("%w\nnothing was written, so there is nothing to roll back", failure)
 	}
-	r.host.say("The run failed: rolling back its changes (--atomic).")
+	r.host.Say("The run failed: rolling back its changes (--atomic).")
 	back := rollback.Run{Plan: r.planned.Plan, Written: written, Before: r.planned.records, Hasher: r.planned.hasher}.Rollback()
 	for _, ref := range back.Unready {
-		r.host.note("%s was not ready before the run either, so the rollback doesn't wait for it", ref)
+		r.host.Note("%s was not ready before the run either, so the rollback doesn't wait for it", ref)
 	}
 	err := r.applyRollback(ctx, held, back)
 	for _, l := range back.Lost {
-		r.host.warn("not rolled back: %s", l)
+		r.host.Warn("not rolled back: %s", l)
 	}
 	return describeRollback(failure, err, len(back.Lost) == 0)
 }

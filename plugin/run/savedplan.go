@@ -43,7 +43,7 @@ func (p *Planned) Save(ctx context.Context, path string, flags map[string][]stri
 	if err := saved.Write(path, f); err != nil {
 		return err
 	}
-	p.host.say("Saved the plan. To apply it, run: %s apply --plan %s", p.host.Program, path)
+	p.host.Say("Saved the plan. To apply it, run: %s apply --plan %s", p.host.Program, path)
 	return nil
 }
 

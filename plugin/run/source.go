@@ -161,7 +161,7 @@ func (h *Host) tazunaFile(s Source, path string) (*Loaded, error) {
 		return nil, suggestLenient(err)
 	}
 	for _, w := range file.Warnings {
-		h.warn("%s", w)
+		h.Warn("%s", w)
 	}
 	picked, err := file.Select(s.Manifests, s.Tags)
 	if err != nil {

@@ -156,7 +156,7 @@ func (r *Run) runHooks(ctx context.Context, held locks, manifest string, list []
 	policy.WaitRules = r.planned.rules.WaitRules
 	runner := hooks.Runner{
 		Cluster: r.planned.client, Clock: r.host.Clock, Manifest: manifest, Record: r.planned.records[manifest], Namespace: namespace, Policy: policy, Logs: r.planned.client.Logs,
-		Lock: session, Report: report, Tell: func(text string) { r.host.say("%s", text) },
+		Lock: session, Report: report, Tell: func(text string) { r.host.Say("%s", text) },
 	}
 	for _, h := range list {
 		if err := runner.Run(ctx, h.release, h.hooks, h.event); err != nil {
@@ -174,7 +174,7 @@ func (p *Planned) printTexts(showSecrets bool) {
 		case showSecrets:
 			p.host.print(r.Text)
 		default:
-			p.host.note("manifest %s prints %s, with --show-secrets", r.Manifest, wording.Count(strings.Count(r.Text, "\n"), "secret value"))
+			p.host.Note("manifest %s prints %s, with --show-secrets", r.Manifest, wording.Count(strings.Count(r.Text, "\n"), "secret value"))
 		}
 	}
 }

@@ -40,7 +40,7 @@ func compileTests(tests []config.Test) ([]*filetest.Test, error) {
 
 func (p *Planned) runTests(ctx context.Context, tests []config.Test) error {
 	if p.Plan.OmittedChanges() > 0 && len(p.loaded.allTests()) > 0 {
-		p.host.note("tests don't run, because they may need the objects that aren't selected")
+		p.host.Note("tests don't run, because they may need the objects that aren't selected")
 		return nil
 	}
 	compiled, err := compileTests(tests)
@@ -56,7 +56,7 @@ func (p *Planned) runCompiled(ctx context.Context, tests []*filetest.Test) error
 		if err := t.Run(ctx, p.client, p.host.Clock); err != nil {
 			return err
 		}
-		p.host.say("test passed: %s", t)
+		p.host.Say("test passed: %s", t)
 	}
 	return nil
 }

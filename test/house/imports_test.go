@@ -55,6 +55,9 @@ var mayImport = map[string][]string{
 	"plugin/run/filetest":  {"plugin/cluster", "plugin/config", "plugin/expression"},
 	"plugin/run/hooks":     {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply"},
 	"plugin/run/rollback":  {"plugin/object", "plugin/mask", "plugin/state", "plugin/plan"},
+	// Commands that use the environment of a run, but plan nothing.
+	"plugin/records":      {"plugin/run", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/inventory", "plugin/cause", "plugin/fields", "plugin/readiness"},
+	"plugin/secretexport": {"plugin/run", "plugin/cluster", "plugin/state", "plugin/build/secretsource", "plugin/wording"},
 	// Application packages. Each package only uses those in its list.
 	"plugin/packages/api":       {},
 	"plugin/packages/report":    {"plugin/packages/api"},
@@ -81,7 +84,7 @@ var mayImport = map[string][]string{
 	"printers": {"plugin/object", "plugin/mask", "plugin/state", "plugin/plan", "plugin/packages/report"},
 	// The command line: flags, one call, and the output. Only main imports it.
 	"plugin/command": {
-		"plugin/run", "plugin/packages", "plugin/inventory", "plugin/plan", "plugin/apply", "plugin/state", "plugin/cluster", "plugin/object", "plugin/mask",
+		"plugin/run", "plugin/records", "plugin/secretexport", "plugin/packages", "plugin/inventory", "plugin/plan", "plugin/apply", "plugin/state", "plugin/cluster", "plugin/object", "plugin/mask",
 		"plugin/rules", "plugin/config", "plugin/build", "plugin/readiness", "plugin/trace", "printers",
 	},
 	"cmd":                {"plugin/command"},

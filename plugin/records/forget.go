@@ -1,4 +1,4 @@
-package run
+package records
 
 import (
 	"cmp"
@@ -14,43 +14,14 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
-
-// RewriteRecord changes a record under its lock, without a run. It saves the record even if change
-// returns an error, since a part of the change may have succeeded. It deletes a record without
-// entries.
-func (h *Host) RewriteRecord(ctx context.Context, store *state.Store, rec *state.Record, operation string, change func(s *state.Session) error) error {
-	s, err := store.Begin(ctx, rec.Manifest, operation)
-	if err != nil {
-		return err
-	}
-	defer locks{rec.Manifest: s}.release(ctx, h)
-	if s.Record().Revision() != rec.Revision() {
-		return &changedRecordError{manifest: rec.Manifest}
-	}
-	changeErr := change(s)
-	if err := s.Save(context.WithoutCancel(ctx), true, rec.Metadata); err != nil {
-		return errors.Join(changeErr, err)
-	}
-	if changeErr != nil {
-		return changeErr
-	}
-	err = s.Delete(ctx)
-	switch {
-	case errors.Is(err, state.ErrRecordNotEmpty):
-		h.say("Saved the record of manifest %s.", rec.Manifest)
-		return nil
-	case err == nil:
-		h.say("Removed the record of manifest %s, because it lists no more objects.", rec.Manifest)
-	}
-	return err
-}
 
 // Forget removes entries from a record, and the label of the record from their live objects. It
 // deletes no object. If heir isn't empty, that field manager gets the applied fields. If an object
 // can't be written, its entry is kept.
-func (h *Host) Forget(ctx context.Context, client *cluster.Client, rec *state.Record, entries []state.Entry, live map[state.Key]inventory.Found, heir string) error {
+func Forget(ctx context.Context, h *run.Host, client *cluster.Client, rec *state.Record, entries []state.Entry, live map[state.Key]inventory.Found, heir string) error {
 	return h.RewriteRecord(ctx, h.Store(client), rec, "state forget", func(s *state.Session) error {
 		u := untracking{label: rec.ApplySetID(), manager: cmp.Or(rec.FieldManager, "tazuna"), heir: heir}
 		var failed []error

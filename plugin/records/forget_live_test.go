@@ -1,4 +1,4 @@
-package run
+package records
 
 import (
 	"context"

@@ -1,4 +1,4 @@
-package run
+package records
 
 import (
 	"context"
@@ -37,7 +37,7 @@ type ObjectStatus struct {
 }
 
 // Status returns the status of the live objects in the records.
-func (r *Records) Status(ctx context.Context) ([]ManifestStatus, error) {
+func (r *Set) Status(ctx context.Context) ([]ManifestStatus, error) {
 	var records []*state.Record
 	live := map[state.Key]inventory.Found{}
 	for _, name := range r.Manifests {
@@ -55,7 +55,7 @@ func (r *Records) Status(ctx context.Context) ([]ManifestStatus, error) {
 	return r.judge(ctx, records, live), nil
 }
 
-func (r *Records) judge(ctx context.Context, records []*state.Record, live map[state.Key]inventory.Found) []ManifestStatus {
+func (r *Set) judge(ctx context.Context, records []*state.Record, live map[state.Key]inventory.Found) []ManifestStatus {
 	var out []ManifestStatus
 	var all []*ObjectStatus
 	for _, rec := range slices.DeleteFunc(slices.Clone(records), r.Hides) {
@@ -74,7 +74,7 @@ func (r *Records) judge(ctx context.Context, records []*state.Record, live map[s
 }
 
 // AddDependents adds the objects that the cluster has created for each object.
-func (r *Records) AddDependents(ctx context.Context, manifests []ManifestStatus) error {
+func (r *Set) AddDependents(ctx context.Context, manifests []ManifestStatus) error {
 	var all []*ObjectStatus
 	namespaces := map[string]bool{}
 	for _, m := range manifests {
@@ -87,7 +87,7 @@ func (r *Records) AddDependents(ctx context.Context, manifests []ManifestStatus)
 	delete(namespaces, "")
 	tree, unread, err := inventory.ReadTree(ctx, r.Client, slices.Sorted(maps.Keys(namespaces)))
 	if len(unread) > 0 {
-		r.host.warn("the tree omits objects that can't be listed: %s", strings.Join(unread, ", "))
+		r.host.Warn("the tree omits objects that can't be listed: %s", strings.Join(unread, ", "))
 	}
 	for _, o := range all {
 		o.Dependents = tree.Below(o.live.GetUID())
@@ -102,7 +102,7 @@ const debounceTime = 200 * time.Millisecond
 // FollowStatus calls show with the current status, and again after each change of an object or a
 // record. It ends when show returns done or an error, or after the timeout. A timeout of 0 means no
 // limit.
-func (r *Records) FollowStatus(ctx context.Context, timeout time.Duration, show func([]ManifestStatus) (done bool, err error)) error {
+func (r *Set) FollowStatus(ctx context.Context, timeout time.Duration, show func([]ManifestStatus) (done bool, err error)) error {
 	timedOut := make(<-chan time.Time)
 	if timeout > 0 {
 		timer := r.host.Clock.NewTimer(timeout)
@@ -131,7 +131,7 @@ func (r *Records) FollowStatus(ctx context.Context, timeout time.Duration, show 
 	}
 }
 
-func (r *Records) pause(ctx context.Context) {
+func (r *Set) pause(ctx context.Context) {
 	timer := r.host.Clock.NewTimer(debounceTime)
 	defer timer.Stop()
 	select {
@@ -152,7 +152,7 @@ type followedRecords struct {
 
 // follow watches the objects of the records. It starts a new watch if a record has changed, since
 // it may have other objects.
-func (r *Records) follow(ctx context.Context, current *followedRecords) (*followedRecords, error) {
+func (r *Set) follow(ctx context.Context, current *followedRecords) (*followedRecords, error) {
 	if current.follower != nil && maps.Equal(current.versions, versionsOf(current.follower.Live(), current.versions)) {
 		return current, nil
 	}

@@ -1,4 +1,4 @@
-package run
+package records
 
 import (
 	"context"
@@ -29,7 +29,7 @@ type foundCause struct {
 }
 
 // findCauses updates the causes of the objects that aren't ready.
-func (r *Records) findCauses(ctx context.Context, objects []*ObjectStatus, live map[state.Key]inventory.Found) {
+func (r *Set) findCauses(ctx context.Context, objects []*ObjectStatus, live map[state.Key]inventory.Found) {
 	finder, now := cause.Finder{Client: r.Client, Masker: mask.Default()}, r.host.Clock.Now()
 	if r.Logs {
 		finder.Logs = r.Client.Logs
@@ -62,7 +62,7 @@ func (r *Records) findCauses(ctx context.Context, objects []*ObjectStatus, live 
 }
 
 // scrubber hides the secret values of all recorded objects that the user may read.
-func (r *Records) scrubber(ctx context.Context) (func(string) string, error) {
+func (r *Set) scrubber(ctx context.Context) (func(string) string, error) {
 	masker := mask.Default()
 	var entries []state.Entry
 	for _, ofManifest := range r.secretEntries {

@@ -1,4 +1,4 @@
-package run
+package secretexport
 
 import (
 	"bytes"
@@ -18,13 +18,14 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
-// SecretExport selects Secrets and their destination. Their values are written to 1Password items,
+// Options selects Secrets and their destination. Their values are written to 1Password items,
 // and each item gets a GenesisSecret file.
-type SecretExport struct {
+type Options struct {
 	// Host and Vault are the location of the items. Note is the note for new items.
 	Host, Vault, Note string
 	// Selector and NameRegex select Secrets by labels and by name.
@@ -46,8 +47,8 @@ type exportedSecret struct {
 	path string
 }
 
-// ExportSecrets copies live Secrets into 1Password and writes their GenesisSecret files.
-func (h *Host) ExportSecrets(ctx context.Context, client *cluster.Client, o SecretExport) error {
+// Run copies live Secrets into 1Password and writes their GenesisSecret files.
+func Run(ctx context.Context, h *run.Host, client *cluster.Client, o Options) error {
 	found, err := o.secrets(ctx, client)
 	if err != nil {
 		return err
@@ -55,14 +56,14 @@ func (h *Host) ExportSecrets(ctx context.Context, client *cluster.Client, o Secr
 	e := &secretsource.Exporter{Run: secretsource.RunCommandInput, Host: o.Host, Vault: o.Vault, Note: o.Note}
 	var titles map[string]int
 	if o.Vault == "" {
-		h.note("without --vault, existing 1Password items are not checked")
+		h.Note("without --vault, existing 1Password items are not checked")
 		e.Vault = "VAULT"
 	} else if titles, err = e.Titles(ctx); err != nil {
 		return err
 	}
-	list, failed := h.prepareExports(o, e, titles, found)
+	list, failed := prepareExports(h, o, e, titles, found)
 	if len(list) == 0 {
-		h.say("No Secrets to export.")
+		h.Say("No Secrets to export.")
 	}
 	if len(list) == 0 || o.DryRun {
 		return errors.Join(failed...)
@@ -71,7 +72,7 @@ func (h *Host) ExportSecrets(ctx context.Context, client *cluster.Client, o Secr
 		return err
 	}
 	for _, x := range list {
-		if err := h.writeExport(ctx, x, e); err != nil {
+		if err := writeExport(ctx, h, x, e); err != nil {
 			failed = append(failed, err)
 		}
 	}
@@ -79,7 +80,7 @@ func (h *Host) ExportSecrets(ctx context.Context, client *cluster.Client, o Secr
 }
 
 // secrets lists the selected Secrets, without those that can't be exported usefully.
-func (o SecretExport) secrets(ctx context.Context, client *cluster.Client) ([]*unstructured.Unstructured, error) {
+func (o Options) secrets(ctx context.Context, client *cluster.Client) ([]*unstructured.Unstructured, error) {
 	regex, err := regexp.Compile(o.NameRegex)
 	if err != nil {
 		return nil, fmt.Errorf("--name-regex: %w", err)
@@ -114,7 +115,7 @@ func isGeneratedSecret(u *unstructured.Unstructured) bool {
 }
 
 // prepareExports creates the export of each Secret and reports the planned steps.
-func (h *Host) prepareExports(o SecretExport, e *secretsource.Exporter, titles map[string]int, found []*unstructured.Unstructured) (list []exportedSecret, failed []error) {
+func prepareExports(h *run.Host, o Options, e *secretsource.Exporter, titles map[string]int, found []*unstructured.Unstructured) (list []exportedSecret, failed []error) {
 	for _, u := range found {
 		x, err := e.Prepare(u.Object, titles)
 		if err != nil {
@@ -130,14 +131,14 @@ func (h *Host) prepareExports(o SecretExport, e *secretsource.Exporter, titles m
 		if x.Exists {
 			word = "the existing item (if its values are equal)"
 		}
-		h.say("Secret %s/%s: %s %q, and %s", u.GetNamespace(), u.GetName(), word, x.Title, next.path)
+		h.Say("Secret %s/%s: %s %q, and %s", u.GetNamespace(), u.GetName(), word, x.Title, next.path)
 		list = append(list, next)
 	}
 	return list, failed
 }
 
 // writeExport creates the item and the file. It never overwrites a file with different content.
-func (h *Host) writeExport(ctx context.Context, x exportedSecret, e *secretsource.Exporter) error {
+func writeExport(ctx context.Context, h *run.Host, x exportedSecret, e *secretsource.Exporter) error {
 	have, err := os.ReadFile(x.path)
 	switch {
 	case err == nil && !bytes.Equal(have, x.File):
@@ -149,7 +150,7 @@ func (h *Host) writeExport(ctx context.Context, x exportedSecret, e *secretsourc
 		return err
 	}
 	if have != nil {
-		h.print("unchanged: " + x.path + "\n")
+		fmt.Fprint(h.Out, "unchanged: " + x.path + "\n")
 		return nil
 	}
 	if err := os.MkdirAll(filepath.Dir(x.path), 0o755); err != nil {
@@ -158,6 +159,6 @@ func (h *Host) writeExport(ctx context.Context, x exportedSecret, e *secretsourc
 	if err := os.WriteFile(x.path, x.File, 0o600); err != nil {
 		return fmt.Errorf("write %s: %w", x.path, err)
 	}
-	h.print("created: " + x.path + "\n")
+	fmt.Fprint(h.Out, "created: " + x.path + "\n")
 	return nil
 }

@@ -1,0 +1,86 @@
+package records
+
+import (
+	"context"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// Set gives commands access to records without building manifests.
+type Set struct {
+	Client *cluster.Client
+	Store  *state.Store
+	// Manifests has the names of the records.
+	Manifests []string
+	// Orphans has recorded manifests of the file's project that aren't in the file.
+	Orphans []string
+	Rules   rules.Config
+	// Filter selects the entries that Read returns.
+	Filter inventory.Filter
+	// Logs adds the logs of Pods to a status.
+	Logs bool
+	// Unrecorded has the manifests for which Read has found no record.
+	Unrecorded []string
+
+	host   *run.Host
+	causes map[state.Key]*foundCause
+	// secretEntries are the entries with secret values by manifest, also outside the Filter.
+	secretEntries map[string][]state.Entry
+}
+
+// Find finds the records of a source. Without a file or a manifest, it returns all records of
+// the cluster.
+func Find(ctx context.Context, h *run.Host, s run.Source) (*Set, error) {
+	client, err := h.Connect(0)
+	if err != nil {
+		return nil, err
+	}
+	r := &Set{Client: client, Store: h.Store(client), host: h, secretEntries: map[string][]state.Entry{}}
+	if r.Rules, err = rules.Defaults(); err != nil {
+		return nil, err
+	}
+	names, l, err := h.FindRecorded(s)
+	if err != nil {
+		return nil, err
+	}
+	if err := l.CheckContext(client); err != nil {
+		return nil, err
+	}
+	switch r.Manifests = names; {
+	case l.File != nil:
+		r.Rules = r.Rules.With(l.File.Tazuna.Spec.Rules)
+		r.Orphans = h.Orphans(ctx, r.Store, l)
+	case len(names) > 0:
+	case s.IsEmpty():
+		r.Manifests, err = r.Store.Manifests(ctx)
+	default:
+		err = l.NeedRecord()
+	}
+	return r, err
+}
+
+// Read reads a record and warns about its unreadable parts.
+func (r *Set) Read(ctx context.Context, manifest string) (*state.Record, error) {
+	rec, err := r.Store.Read(ctx, manifest)
+	if err != nil {
+		return nil, err
+	}
+	for _, d := range rec.Damaged {
+		r.host.Warn("%s", d)
+	}
+	if !rec.Exists && !slices.Contains(r.Unrecorded, manifest) {
+		r.Unrecorded = append(r.Unrecorded, manifest)
+	}
+	r.secretEntries[manifest] = slices.DeleteFunc(slices.Clone(rec.Entries), func(e state.Entry) bool { return !inventory.HasHashedValues(e) })
+	return r.Filter.Of(ctx, r.Client, rec), nil
+}
+
+// Hides reports whether the Filter excludes all entries of a record.
+func (r *Set) Hides(rec *state.Record) bool {
+	return r.Filter != (inventory.Filter{}) && len(rec.Entries) == 0
+}

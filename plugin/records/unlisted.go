@@ -1,0 +1,33 @@
+package records
+
+import (
+	"context"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// FindUnlisted finds objects that have the label of a record and were applied by the field manager,
+// but aren't in the record.
+func FindUnlisted(ctx context.Context, h *run.Host, client *cluster.Client, rec *state.Record, manager string) ([]state.Found, error) {
+	uids := map[object.Ref]string{}
+	keys, err := h.Search(ctx, client, inventory.Search{
+		Manifest: rec.Manifest, Selector: state.PartOfLabel + "=" + rec.ApplySetID(),
+		Belongs: func(m cluster.Mapping, u *unstructured.Unstructured) bool {
+			uids[object.Ref{Group: m.GVK.Group, Kind: m.GVK.Kind, Namespace: u.GetNamespace(), Name: u.GetName()}] = string(u.GetUID())
+			return inventory.AppliedBy(manager, m, u)
+		},
+	})
+	var out []state.Found
+	for _, k := range keys {
+		if _, listed := rec.Find(k.Ref()); !listed {
+			out = append(out, state.Found{Key: k, UID: uids[k.Ref()]})
+		}
+	}
+	return out, err
+}
