@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 func TestComment(t *testing.T) {
@@ -76,7 +77,7 @@ func annotated(t *testing.T, before, after string, differences ...plan.Differenc
 	var out bytes.Buffer
 	o := testOptions(&out)
 	o.LineNumbers, o.Context = false, 0
-	require.NoError(t, printBlocks(&plan.Report{Objects: []plan.ObjectReport{{
+	require.NoError(t, printBlocks(&report.Plan{Objects: []report.Object{{
 		APIVersion: "v1", Kind: "X", Name: "x", Op: plan.OpUpdate,
 		Before: body(t, before), After: body(t, after), Differences: differences,
 	}}}, o))

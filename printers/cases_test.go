@@ -12,6 +12,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 // caseBody reads a file from testdata/cases.
@@ -23,8 +24,8 @@ func caseBody(t *testing.T, file string) map[string]any {
 }
 
 // maskedUpdate returns the report of an update, which is masked as in a plan.
-func maskedUpdate(before, after map[string]any, differences ...plan.Difference) *plan.Report {
-	o := plan.ObjectReport{
+func maskedUpdate(before, after map[string]any, differences ...plan.Difference) *report.Plan {
+	o := report.Object{
 		APIVersion: "v1", Kind: "Secret", Namespace: "default", Name: "keys", Op: plan.OpUpdate, Differences: differences,
 	}
 	switch {
@@ -34,14 +35,14 @@ func maskedUpdate(before, after map[string]any, differences ...plan.Difference) 
 		o.Op = plan.OpDelete
 	}
 	o.Before, o.After = mask.Default().Pair(before, after)
-	return &plan.Report{APIVersion: plan.APIVersion, Kind: plan.ReportKind, Objects: []plan.ObjectReport{o}}
+	return &report.Plan{APIVersion: plan.APIVersion, Kind: report.Kind, Objects: []report.Object{o}}
 }
 
 // The output shows for each key whether it is added, changed, removed or unchanged. It
 // never contains a value.
 func TestSecretValuesAreNotShown(t *testing.T) {
 	before, after := caseBody(t, "S01-1.yaml"), caseBody(t, "S01-2.yaml")
-	for name, r := range map[string]*plan.Report{
+	for name, r := range map[string]*report.Plan{
 		"update": maskedUpdate(before, after), "create": maskedUpdate(nil, after), "delete": maskedUpdate(before, nil),
 	} {
 		var out bytes.Buffer

@@ -7,10 +7,11 @@ import (
 	"github.com/fatih/color"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 // changes prints one block for each object with an operation, in the order of the plan.
-func (p *printer) changes(r *plan.Report) error {
+func (p *printer) changes(r *report.Plan) error {
 	for _, o := range r.Objects {
 		if err := p.block(o); err != nil {
 			return fmt.Errorf("print %s: %w", objectTitle(o), err)
@@ -22,7 +23,7 @@ func (p *printer) changes(r *plan.Report) error {
 	return nil
 }
 
-func (p *printer) block(o plan.ObjectReport) error {
+func (p *printer) block(o report.Object) error {
 	switch o.Op {
 	case plan.OpNone:
 		return nil
@@ -52,7 +53,7 @@ func (p *printer) block(o plan.ObjectReport) error {
 }
 
 // explained prints the reason for the verdict on each path of an object.
-func (p *printer) explained(o plan.ObjectReport) {
+func (p *printer) explained(o report.Object) {
 	if !p.o.Explain {
 		return
 	}
@@ -63,7 +64,7 @@ func (p *printer) explained(o plan.ObjectReport) {
 	}
 }
 
-func (p *printer) heading(word string, o plan.ObjectReport) {
+func (p *printer) heading(word string, o report.Object) {
 	p.line(painted(p.paint.header, fmt.Sprintf("@@ %s %s @@", cleanCell(word), objectTitle(o))))
 }
 
@@ -75,7 +76,7 @@ func (p *printer) note(text string) {
 
 // diff prints the text diff of an object. If both texts are equal, it prints the
 // heading and a note that explains the operation.
-func (p *printer) diff(o plan.ObjectReport) error {
+func (p *printer) diff(o report.Object) error {
 	before, after, err := encodePair(o)
 	if err != nil {
 		return err
@@ -100,7 +101,7 @@ func (p *printer) diff(o plan.ObjectReport) error {
 // encodePair returns both versions of an object as text. If both exist, each text keeps
 // an empty last line, as in kapp. A created or deleted object has no such line, so that
 // all its lines have the same colour.
-func encodePair(o plan.ObjectReport) (before, after encoded, err error) {
+func encodePair(o report.Object) (before, after encoded, err error) {
 	if before, after, err = encodeWith(yamlText, o); err != nil {
 		// A character that YAML can't represent must not hide a change.
 		before, after, err = encodeWith(jsonText, o)
@@ -108,7 +109,7 @@ func encodePair(o plan.ObjectReport) (before, after encoded, err error) {
 	return before, after, err
 }
 
-func encodeWith(encode func(map[string]any) (string, error), o plan.ObjectReport) (before, after encoded, err error) {
+func encodeWith(encode func(map[string]any) (string, error), o report.Object) (before, after encoded, err error) {
 	if before, err = encodeBody(o.Before, encode); err != nil {
 		return before, after, err
 	}
@@ -116,7 +117,7 @@ func encodeWith(encode func(map[string]any) (string, error), o plan.ObjectReport
 	return before, after, err
 }
 
-func unchangedNote(o plan.ObjectReport) string {
+func unchangedNote(o report.Object) string {
 	if o.Op == plan.OpAdopt {
 		return "apply will adopt the object, and change only its ownership metadata"
 	}

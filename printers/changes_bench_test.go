@@ -11,11 +11,12 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 // largeUpdate returns an object with 20,000 lines and some drift. every sets how many
 // lines have changed.
-func largeUpdate(every int) plan.ObjectReport {
+func largeUpdate(every int) report.Object {
 	side := func(changed bool) map[string]any {
 		data := map[string]any{}
 		for i := range 20000 {
@@ -27,7 +28,7 @@ func largeUpdate(every int) plan.ObjectReport {
 		}
 		return map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "data": data}
 	}
-	o := plan.ObjectReport{APIVersion: "v1", Kind: "ConfigMap", Name: "large", Op: plan.OpUpdate, Before: side(false), After: side(true)}
+	o := report.Object{APIVersion: "v1", Kind: "ConfigMap", Name: "large", Op: plan.OpUpdate, Before: side(false), After: side(true)}
 	for i := 0; i < 20000; i += 1000 {
 		o.Differences = append(o.Differences, plan.Difference{
 			Path: fmt.Sprintf(".data.key%05d", i), Verdict: plan.VerdictDrift, HasLive: true, HasDesired: true,
@@ -41,7 +42,7 @@ func largeUpdate(every int) plan.ObjectReport {
 // MiB.
 func BenchmarkChanges(b *testing.B) {
 	for name, every := range map[string]int{"20000 changed lines": 1, "2000 changed of 20000 lines": 10} {
-		r := &plan.Report{Objects: []plan.ObjectReport{largeUpdate(every)}}
+		r := &report.Plan{Objects: []report.Object{largeUpdate(every)}}
 		b.Run(name, func(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
@@ -55,7 +56,7 @@ func BenchmarkChanges(b *testing.B) {
 
 func TestLargeUpdateIsAnnotated(t *testing.T) {
 	var out bytes.Buffer
-	require.NoError(t, printBlocks(&plan.Report{Objects: []plan.ObjectReport{largeUpdate(10)}}, testOptions(&out)))
+	require.NoError(t, printBlocks(&report.Plan{Objects: []report.Object{largeUpdate(10)}}, testOptions(&out)))
 	require.Equal(t, 20, strings.Count(out.String(), "# drift: changed by kubectl-edit"))
 	require.Equal(t, 2000, strings.Count(out.String(), " changed\n"))
 	require.NotContains(t, out.String(), "\n  #", "every comment found its line")

@@ -6,10 +6,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 func TestHeadings(t *testing.T) {
-	tests := map[string]plan.ObjectReport{
+	tests := map[string]report.Object{
 		"@@ update service/simple-app (v1) namespace: default @@": {
 			Op: plan.OpUpdate, APIVersion: "v1", Kind: "Service", Namespace: "default", Name: "simple-app",
 		},
@@ -40,7 +41,7 @@ func TestUpdateLines(t *testing.T) {
 
 // No empty line follows the last line of an object.
 func TestAddedStatusLines(t *testing.T) {
-	got := printedBlock(t, plan.ObjectReport{
+	got := printedBlock(t, report.Object{
 		APIVersion: "apps/v1", Kind: "Deployment", Namespace: "default", Name: "simple-app", Op: plan.OpUpdate,
 		Before: body(t, "spec: {a: 1, name: simple-app}"),
 		After:  body(t, "spec: {a: 1, name: simple-app}\nstatus: {key: value}"),
@@ -81,7 +82,7 @@ func TestCreateAndDeleteShowEveryLine(t *testing.T) {
 }
 
 func TestBlockPrintsNotes(t *testing.T) {
-	got := printedBlock(t, plan.ObjectReport{
+	got := printedBlock(t, report.Object{
 		APIVersion: "v1", Kind: "X", Name: "x", Op: plan.OpUpdate,
 		Before: body(t, "a: 1"), After: body(t, "a: 2"),
 		Notes: []string{"first\nsecond line", "other"}, Unverified: "webhook w has no dry-run",
@@ -92,7 +93,7 @@ func TestBlockPrintsNotes(t *testing.T) {
 
 // An adoption may include changes. Without changes, a note explains it.
 func TestAdoption(t *testing.T) {
-	o := plan.ObjectReport{
+	o := report.Object{
 		APIVersion: "v1", Kind: "X", Name: "x", Op: plan.OpAdopt, Before: body(t, "a: 1"), After: body(t, "a: 1"),
 	}
 	require.Equal(t, "@@ adopt x/x (v1) cluster @@\n  # apply will adopt the object, and change only its ownership metadata\n", printedBlock(t, o))
@@ -102,7 +103,7 @@ func TestAdoption(t *testing.T) {
 
 func TestBodiesThatCannotBeEncodedAreAnError(t *testing.T) {
 	o := testOptions(nil)
-	err := printBlocks(&plan.Report{Objects: []plan.ObjectReport{{
+	err := printBlocks(&report.Plan{Objects: []report.Object{{
 		APIVersion: "v1", Kind: "X", Name: "x", Op: plan.OpUpdate,
 		Before: map[string]any{"a": func() {}}, After: map[string]any{"a": int64(1)},
 	}}}, o)

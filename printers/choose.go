@@ -11,12 +11,12 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/x/ansi"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 // Choice is an object that the user can switch off.
 type Choice struct {
-	Object plan.ObjectReport
+	Object report.Object
 	Off    bool
 }
 

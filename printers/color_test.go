@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 func TestColorEnabled(t *testing.T) {
@@ -57,7 +58,7 @@ func TestColorEnabledRefusesOtherModes(t *testing.T) {
 func TestColorIgnoresGlobalState(t *testing.T) {
 	t.Setenv("NO_COLOR", "1")
 	before := color.NoColor
-	r := &plan.Report{Objects: []plan.ObjectReport{simpleService(t)}}
+	r := &report.Plan{Objects: []report.Object{simpleService(t)}}
 	var plain, colored bytes.Buffer
 	on, off := testOptions(&colored), testOptions(&plain)
 	on.Color = true

@@ -1,6 +1,6 @@
 // Package printers formats results for users and scripts: text diffs, tables, records,
 // progress, JSON, YAML, names, jsonpath and templates. It doesn't access a cluster and
-// makes no decisions. Verdicts and text come from the same plan.Report, so they can't
+// makes no decisions. Verdicts and text come from the same report.Plan, so they can't
 // contradict each other.
 //
 // # Flow of a text diff

@@ -4,22 +4,23 @@ import (
 	"fmt"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 // ExplanationList is the result of config explain.
 type ExplanationList struct {
-	APIVersion string             `json:"apiVersion"`
-	Kind       string             `json:"kind"`
-	Items      []plan.Explanation `json:"items"`
+	APIVersion string               `json:"apiVersion"`
+	Kind       string               `json:"kind"`
+	Items      []report.Explanation `json:"items"`
 }
 
 // NewExplanationList creates a result from explanations.
-func NewExplanationList(items []plan.Explanation) *ExplanationList {
+func NewExplanationList(items []report.Explanation) *ExplanationList {
 	return &ExplanationList{APIVersion: plan.APIVersion, Kind: "ExplanationList", Items: items}
 }
 
 // appliedLast returns the last applied value as text, or "" if it is unknown.
-func appliedLast(e plan.Explanation, d plan.ExplainedPath) string {
+func appliedLast(e report.Explanation, d plan.ExplainedPath) string {
 	if e.Basis == "" || e.Basis == plan.BasisFields {
 		return ""
 	}
@@ -31,7 +32,7 @@ func (l *ExplanationList) Print(o Options) error {
 	p := newPrinter(o)
 	for _, e := range l.Items {
 		p.part()
-		p.heading(headingWord(e.ObjectReport), e.ObjectReport)
+		p.heading(headingWord(e.Object), e.Object)
 		if e.Basis != "" {
 			p.note("last applied values come from " + string(e.Basis))
 		}

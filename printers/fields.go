@@ -6,11 +6,12 @@ import (
 	"github.com/fatih/color"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 // Fields prints a plan with one line for each path: verdict, path, live value, desired
 // value and authors. The table and the notes follow, as in Report.
-func Fields(r *plan.Report, o Options) error {
+func Fields(r *report.Plan, o Options) error {
 	p := newPrinter(o)
 	for _, obj := range r.Objects {
 		hidden := o.ShowIgnored && len(obj.Hidden) > 0
@@ -36,7 +37,7 @@ func Fields(r *plan.Report, o Options) error {
 	return p.flush()
 }
 
-func headingWord(o plan.ObjectReport) string {
+func headingWord(o report.Object) string {
 	if o.Op == plan.OpNone {
 		return "unchanged"
 	}

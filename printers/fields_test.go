@@ -7,13 +7,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 func TestFieldsPrintsOneLinePerPath(t *testing.T) {
 	var out bytes.Buffer
 	o := DefaultOptions(&out)
 	o.Summary, o.ShowIgnored = false, true
-	r := &plan.Report{Objects: []plan.ObjectReport{{
+	r := &report.Plan{Objects: []report.Object{{
 		APIVersion: "apps/v1", Kind: "Deployment", Namespace: "shop", Name: "web", Op: plan.OpUpdate,
 		Differences: []plan.Difference{
 			{Path: ".spec.replicas", Verdict: plan.VerdictDrift, Live: int64(5), Desired: int64(2), HasLive: true, HasDesired: true, AuthorUnknown: true},

@@ -9,19 +9,20 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 // hostile returns a report with the text in every field that may come from a file or a
 // cluster.
-func hostile(s string) *plan.Report {
+func hostile(s string) *report.Plan {
 	difference := func(v plan.Verdict) plan.Difference {
 		return plan.Difference{
 			Path: ".data." + s, Verdict: v, Live: s, HasLive: true, Desired: s + "x", HasDesired: true,
 			Authors: []compare.Author{{Manager: s, Operation: s, Subresource: s}},
 		}
 	}
-	object := func(op plan.Op, verdicts ...plan.Verdict) plan.ObjectReport {
-		o := plan.ObjectReport{
+	object := func(op plan.Op, verdicts ...plan.Verdict) report.Object {
+		o := report.Object{
 			Manifest: s, APIVersion: s, Kind: s, Namespace: s, Name: s, Op: op, OpStrategy: s, WaitTo: s,
 			State: s, Info: s, Reason: s, Unverified: s, Notes: []string{s},
 			Before: map[string]any{"data": map[string]any{s: s, "k": s, "n": int64(1)}},
@@ -33,15 +34,15 @@ func hostile(s string) *plan.Report {
 		o.Hidden = []plan.Difference{difference(plan.VerdictIneffective)}
 		return o
 	}
-	return &plan.Report{
-		Objects: []plan.ObjectReport{
+	return &report.Plan{
+		Objects: []report.Object{
 			object(plan.OpUpdate, plan.VerdictDrift, plan.VerdictChange, plan.VerdictRelease),
 			object(plan.OpRefuse, plan.VerdictConflict), object(plan.OpBlocked, plan.VerdictImmutable),
 			object(plan.OpError), object(plan.OpDelete), object(plan.Op(s)),
 		},
 		Leftover:   []plan.Leftover{{Manifest: s, APIVersion: s, Kind: s, Namespace: s, Name: s, Reason: s}},
-		RecordOnly: []plan.RecordOnly{{Manifest: s, Reason: s}},
-		Summary:    plan.Summary{Hidden: 1},
+		RecordOnly: []report.RecordOnly{{Manifest: s, Reason: s}},
+		Summary:    report.Summary{Hidden: 1},
 	}
 }
 
@@ -127,7 +128,7 @@ func TestAManifestCannotForgeALine(t *testing.T) {
 
 func TestBodyFallsBackToJSON(t *testing.T) {
 	side := func(n int64) map[string]any { return map[string]any{"a": "\u0080", "n": n} }
-	o := plan.ObjectReport{Before: side(1), After: side(2)}
+	o := report.Object{Before: side(1), After: side(2)}
 	before, after, err := encodeWith(jsonText, o)
 	require.NoError(t, err)
 	require.Equal(t, []string{"{", `  "a": "\u0080",`, `  "n": 1`, "}"}, before.lines)

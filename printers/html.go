@@ -3,7 +3,7 @@ package printers
 import (
 	"cmp"
 	"crypto/sha256"
-	_ "embed" // the parts of the page
+	_ "embed"
 	"encoding/base64"
 	"fmt"
 	"html/template"
@@ -11,7 +11,7 @@ import (
 	"path"
 	"slices"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 var (
@@ -47,7 +47,7 @@ type pageEntry struct {
 
 // HTML prints a plan as one page that makes no requests. Every object has all its changes there,
 // and the lines of the text view.
-func HTML(r *plan.Report, o Options) error {
+func HTML(r *report.Plan, o Options) error {
 	t, err := template.New("page").Parse(pageTemplate)
 	if err != nil {
 		return err
@@ -72,7 +72,7 @@ func HTML(r *plan.Report, o Options) error {
 }
 
 // pageEntries unfolds the objects that have changes of their own.
-func (o Options) pageEntries(r *plan.Report) ([]pageEntry, error) {
+func (o Options) pageEntries(r *report.Plan) ([]pageEntry, error) {
 	entries, open := o.entries(r), map[string]bool{}
 	for _, e := range share(entries) {
 		if open[anchor(e.object)] = len(e.items) > 0; e.attention == attentionShared {
@@ -96,12 +96,12 @@ func (o Options) pageEntries(r *plan.Report) ([]pageEntry, error) {
 }
 
 // anchor identifies an object in links.
-func anchor(r plan.ObjectReport) string {
+func anchor(r report.Object) string {
 	return cleanCell(path.Join(r.APIVersion, r.Kind, r.Namespace, r.Name))
 }
 
 // yamlLines returns the changed lines of an object's YAML with their context.
-func yamlLines(r plan.ObjectReport) ([]styled, error) {
+func yamlLines(r report.Object) ([]styled, error) {
 	before, after, err := encodePair(r)
 	styles := map[rowKind]style{rowRemoved: styleOld, rowAdded: styleNew}
 	var out []styled

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 func samplePage(t *testing.T) string {
@@ -27,7 +28,7 @@ func TestUserTextStaysTextInHTML(t *testing.T) {
 }
 
 func TestDriftFilterOfHTMLKeepsDeletedObjects(t *testing.T) {
-	o := plan.ObjectReport{APIVersion: "v1", Kind: "ConfigMap", Name: "settings", Op: plan.OpCreate}
+	o := report.Object{APIVersion: "v1", Kind: "ConfigMap", Name: "settings", Op: plan.OpCreate}
 	assert.Contains(t, shownBy(t, HTML, 0, o), `data-drift="false"`)
 	o.Missing = true
 	assert.Contains(t, shownBy(t, HTML, 0, o), `data-drift="true"`)

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 // longJSON returns a minified value of 300,000 characters on one line.
@@ -36,7 +37,7 @@ func printedUpdate(t *testing.T, before, after map[string]any, change func(*Opti
 	if change != nil {
 		change(&o)
 	}
-	require.NoError(t, printBlocks(&plan.Report{Objects: []plan.ObjectReport{{
+	require.NoError(t, printBlocks(&report.Plan{Objects: []report.Object{{
 		APIVersion: "v1", Kind: "ConfigMap", Name: "long-line", Op: plan.OpUpdate, Before: before, After: after,
 	}}}, o))
 	return out.String()

@@ -8,7 +8,7 @@ import (
 	"sort"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
@@ -31,7 +31,7 @@ type fold struct {
 
 // Markdown prints a plan as a comment for a pull request, with the most urgent objects first. Text
 // of users only appears in code blocks and in escaped HTML.
-func Markdown(r *plan.Report, o Options) error {
+func Markdown(r *report.Plan, o Options) error {
 	o.Columns = markdownColumns
 	head := "**" + closing(r).String() + "**\n\n"
 	if r.Context != "" {

@@ -11,13 +11,13 @@ import (
 	"github.com/yuin/goldmark"
 	"github.com/yuin/goldmark/renderer/html"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 // markup is a text that tries to leave its element and its code block.
 const markup = "\"></code></pre></details><img src=x>\n```\n````\n\n# title [link](x)\n<script>1</script>"
 
-func withMarkup() plan.ObjectReport {
+func withMarkup() report.Object {
 	o := updateOf(markup, "a\nb", markup)
 	o.Kind, o.Namespace, o.Notes = markup, markup, []string{markup}
 	return o
@@ -31,7 +31,7 @@ func TestMarkdownGolden(t *testing.T) {
 
 func TestUserTextStaysTextInMarkdown(t *testing.T) {
 	var source, page bytes.Buffer
-	r := &plan.Report{Context: markup, Warnings: []string{markup}, Objects: []plan.ObjectReport{withMarkup()}}
+	r := &report.Plan{Context: markup, Warnings: []string{markup}, Objects: []report.Object{withMarkup()}}
 	require.NoError(t, Markdown(r, testOptions(&source)))
 	require.NoError(t, goldmark.New(goldmark.WithRendererOptions(html.WithUnsafe())).Convert(source.Bytes(), &page))
 	assert.NotRegexp(t, `<(img|script|h1|a)\b`, page.String())
@@ -40,7 +40,7 @@ func TestUserTextStaysTextInMarkdown(t *testing.T) {
 }
 
 func TestLongCommentKeepsDeletions(t *testing.T) {
-	var all []plan.ObjectReport
+	var all []report.Object
 	for i := range 1000 {
 		all = append(all, updateOf(fmt.Sprint("o", i), "", strings.Repeat(fmt.Sprintln("line", i), 50)))
 	}

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	planreport "github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 // PackageHooks prints a table with a row for each binding of a hook. It also lists the
@@ -140,7 +140,7 @@ func (p *printer) written(stream, text string) {
 // bodies prints a heading and the diff of two objects.
 func (p *printer) bodies(heading string, before, after map[string]any) error {
 	p.line(painted(p.paint.header, heading))
-	was, is, err := encodePair(plan.ObjectReport{Before: before, After: after})
+	was, is, err := encodePair(planreport.Object{Before: before, After: after})
 	if err != nil {
 		return err
 	}

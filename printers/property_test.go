@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 // printedRow parses a line of a diff: kapp's two columns with line numbers, the sign
@@ -176,7 +177,7 @@ func TestEveryDifferenceIsPrinted(t *testing.T) {
 			})
 		}
 		var out bytes.Buffer
-		r := &plan.Report{Objects: []plan.ObjectReport{{Op: plan.OpUpdate, Before: before, After: after, Differences: differences}}}
+		r := &report.Plan{Objects: []report.Object{{Op: plan.OpUpdate, Before: before, After: after, Differences: differences}}}
 		require.NoError(t, printBlocks(r, testOptions(&out)))
 		for key := range before {
 			require.Equal(t, 1, strings.Count(out.String(), "author-of-"+key), out.String())

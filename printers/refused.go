@@ -8,13 +8,14 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // refused prints an object that can't be written because of a conflict with another
 // manager. It prints each field with a conflict and the possible solutions. It only
 // counts the other differences, because nothing of the object is written.
-func (p *printer) refused(o plan.ObjectReport) {
+func (p *printer) refused(o report.Object) {
 	p.heading(string(o.Op), o)
 	p.reason(o.Reason)
 	contested := 0
@@ -52,7 +53,7 @@ func ownersHave(authors []compare.Author) string {
 }
 
 // blocked prints an object with changes to immutable fields.
-func (p *printer) blocked(o plan.ObjectReport) {
+func (p *printer) blocked(o report.Object) {
 	p.heading(string(o.Op), o)
 	p.reason(o.Reason)
 	immutable := 0
@@ -96,7 +97,7 @@ func (p *printer) noteUnapplied(n int) {
 
 // ignored lists the differences of an object that the server undoes or that a rule
 // ignores.
-func (p *printer) ignored(o plan.ObjectReport) {
+func (p *printer) ignored(o report.Object) {
 	p.heading("ignored", o)
 	for _, d := range o.Hidden {
 		if d.Verdict == plan.VerdictLeft {

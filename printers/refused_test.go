@@ -9,13 +9,14 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 // printedBlock returns the printed block of one object.
-func printedBlock(t *testing.T, o plan.ObjectReport) string {
+func printedBlock(t *testing.T, o report.Object) string {
 	t.Helper()
 	var out bytes.Buffer
-	require.NoError(t, printBlocks(&plan.Report{Objects: []plan.ObjectReport{o}}, testOptions(&out)))
+	require.NoError(t, printBlocks(&report.Plan{Objects: []report.Object{o}}, testOptions(&out)))
 	return out.String()
 }
 
@@ -27,7 +28,7 @@ func conflict(path string, live, desired any, authors ...compare.Author) plan.Di
 }
 
 func TestRefusedNamesFieldManagerAndBothValues(t *testing.T) {
-	got := printedBlock(t, plan.ObjectReport{
+	got := printedBlock(t, report.Object{
 		APIVersion: "v1", Kind: "Service", Namespace: "a", Name: "b", Op: plan.OpRefuse,
 		Before: map[string]any{"a": int64(1)}, After: map[string]any{"a": int64(2)},
 		Differences: []plan.Difference{
@@ -49,7 +50,7 @@ func TestRefusedNamesFieldManagerAndBothValues(t *testing.T) {
 func TestRefusedSuggestsAdoptForServerSideOwners(t *testing.T) {
 	const hint = "  # to take over the fields that helm applied server-side, and overwrite their values: use --adopt\n"
 	refused := func(by compare.Author) string {
-		return printedBlock(t, plan.ObjectReport{Op: plan.OpRefuse, Differences: []plan.Difference{conflict(".b", int64(1), int64(2), by)}})
+		return printedBlock(t, report.Object{Op: plan.OpRefuse, Differences: []plan.Difference{conflict(".b", int64(1), int64(2), by)}})
 	}
 	require.Contains(t, refused(compare.Author{Manager: "helm", Operation: "Apply"}), hint)
 	require.NotContains(t, refused(compare.Author{Manager: "operator", Operation: "Apply"}), "--adopt")
@@ -59,7 +60,7 @@ func TestRefusedSuggestsAdoptForServerSideOwners(t *testing.T) {
 // manifests contain it. Then only the reason is printed.
 func TestRefusedForAnotherReason(t *testing.T) {
 	require.Equal(t, "@@ refuse configmap/a (v1) cluster @@\n  manifest other wants it with another content\n",
-		printedBlock(t, plan.ObjectReport{
+		printedBlock(t, report.Object{
 			APIVersion: "v1", Kind: "ConfigMap", Name: "a", Op: plan.OpRefuse,
 			Reason: "manifest other wants it with another content",
 		}))
@@ -67,7 +68,7 @@ func TestRefusedForAnotherReason(t *testing.T) {
 
 func TestRefusedCountsOtherDifferences(t *testing.T) {
 	other := plan.Difference{Path: ".a", Verdict: plan.VerdictChange}
-	got := printedBlock(t, plan.ObjectReport{
+	got := printedBlock(t, report.Object{
 		Op: plan.OpRefuse, Differences: []plan.Difference{conflict(".b", int64(1), int64(2)), other, other},
 	})
 	require.Contains(t, got, "  # the object isn't applied, so this view omits 2 other differences\n")
@@ -75,7 +76,7 @@ func TestRefusedCountsOtherDifferences(t *testing.T) {
 
 func TestBlockedSuggestsFixForEachKind(t *testing.T) {
 	block := func(kind string) string {
-		return printedBlock(t, plan.ObjectReport{
+		return printedBlock(t, report.Object{
 			APIVersion: "v1", Kind: kind, Name: "x", Op: plan.OpBlocked, Reason: "field is immutable",
 			Differences: []plan.Difference{{
 				Path: ".spec.a", Verdict: plan.VerdictImmutable, HasLive: true, Live: int64(1), HasDesired: true, Desired: int64(2),
@@ -96,25 +97,25 @@ func TestBlockedSuggestsFixForEachKind(t *testing.T) {
 }
 
 func TestBlockedWithoutAnImmutableField(t *testing.T) {
-	require.Equal(t, "@@ blocked job/x (batch/v1) cluster @@\n  why\n", printedBlock(t, plan.ObjectReport{
+	require.Equal(t, "@@ blocked job/x (batch/v1) cluster @@\n  why\n", printedBlock(t, report.Object{
 		APIVersion: "batch/v1", Kind: "Job", Name: "x", Op: plan.OpBlocked, Reason: "why",
 	}))
 }
 
 func TestErrorBlock(t *testing.T) {
-	require.Equal(t, "@@ error job/x (batch/v1) cluster @@\n  one\n    two\n", printedBlock(t, plan.ObjectReport{
+	require.Equal(t, "@@ error job/x (batch/v1) cluster @@\n  one\n    two\n", printedBlock(t, report.Object{
 		APIVersion: "batch/v1", Kind: "Job", Name: "x", Op: plan.OpError, Reason: "one\ntwo\n",
 	}))
 }
 
 func TestIgnoredIsPrintedOnlyOnRequest(t *testing.T) {
-	o := plan.ObjectReport{APIVersion: "v1", Kind: "Service", Name: "x", Hidden: []plan.Difference{
+	o := report.Object{APIVersion: "v1", Kind: "Service", Name: "x", Hidden: []plan.Difference{
 		{Path: ".spec.a", HasLive: true, Live: true, HasDesired: true, Desired: "no"},
 	}}
 	require.Empty(t, printedBlock(t, o))
 	var out bytes.Buffer
 	options := testOptions(&out)
 	options.ShowIgnored = true
-	require.NoError(t, printBlocks(&plan.Report{Objects: []plan.ObjectReport{o}}, options))
+	require.NoError(t, printBlocks(&report.Plan{Objects: []report.Object{o}}, options))
 	require.Equal(t, "@@ ignored service/x (v1) cluster @@\n  .spec.a: the server keeps true, the files have \"no\"\n", out.String())
 }

@@ -6,12 +6,12 @@ import (
 	"io"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 // Report prints a plan as text. It prints one block for each change, the table of
 // operations if Summary is set, and notes. It returns the first write error.
-func Report(r *plan.Report, o Options) error {
+func Report(r *report.Plan, o Options) error {
 	p := newPrinter(o)
 	if err := p.changes(r); err != nil {
 		return err
@@ -24,7 +24,7 @@ func Report(r *plan.Report, o Options) error {
 }
 
 // Summary prints the table of operations and the notes, without blocks.
-func Summary(r *plan.Report, o Options) error {
+func Summary(r *report.Plan, o Options) error {
 	p := newPrinter(o)
 	p.summary(r)
 	p.notes(r)
@@ -89,7 +89,7 @@ func named(kind, name, apiVersion string) string {
 	return fmt.Sprintf("%s/%s (%s)", strings.ToLower(cleanCell(kind)), cleanCell(name), cleanCell(apiVersion))
 }
 
-func objectTitle(o plan.ObjectReport) string {
+func objectTitle(o report.Object) string {
 	if o.ScopeUnknown {
 		return named(o.Kind, o.Name, o.APIVersion)
 	}

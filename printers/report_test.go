@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 var colorSequence = regexp.MustCompile("\x1b\\[[0-9;]*m")
@@ -26,7 +26,7 @@ func TestReportGolden(t *testing.T) {
 }
 
 func TestReportWithoutChanges(t *testing.T) {
-	r := &plan.Report{Objects: []plan.ObjectReport{{
+	r := &report.Plan{Objects: []report.Object{{
 		APIVersion: "v1", Kind: "ConfigMap", Name: "same",
 		Before: body(t, "a: 1"), After: body(t, "a: 1"),
 	}}}
@@ -70,13 +70,13 @@ func TestReportReturnsWriteError(t *testing.T) {
 
 func TestZeroOptions(t *testing.T) {
 	var out bytes.Buffer
-	require.NoError(t, Report(&plan.Report{Objects: []plan.ObjectReport{simpleService(t)}}, Options{Out: &out}))
+	require.NoError(t, Report(&report.Plan{Objects: []report.Object{simpleService(t)}}, Options{Out: &out}))
 	require.Equal(t, "@@ update service/simple-app (v1) namespace: default @@\n"+
 		"  ...\n-     targetPort: 80\n+     targetPort: 81\n", out.String())
 }
 
 // printBlocks prints the blocks of a plan, without the table and the notes.
-func printBlocks(r *plan.Report, o Options) error {
+func printBlocks(r *report.Plan, o Options) error {
 	p := newPrinter(o)
 	if err := p.changes(r); err != nil {
 		return err

@@ -7,18 +7,19 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 // Review prints a plan for a reviewer: the changed fields of each object, changes of many objects
 // once, and a closing sentence. Drift, deletions and refusals come last, next to the question.
-func Review(r *plan.Report, o Options) error {
+func Review(r *report.Plan, o Options) error {
 	// The entries already name the objects that the server didn't verify.
 	notes := slices.DeleteFunc(noteLines(r, o.ShowIgnored), func(line string) bool { return line == unverifiedLine(r) })
 	return printReview(r, share(o.entries(r)), notes, o)
 }
 
 // ReviewSummary is Review with one line for each object.
-func ReviewSummary(r *plan.Report, o Options) error {
+func ReviewSummary(r *report.Plan, o Options) error {
 	entries := o.entries(r)
 	for i := range entries {
 		entries[i].items = nil
@@ -27,7 +28,7 @@ func ReviewSummary(r *plan.Report, o Options) error {
 }
 
 // entries describes the objects that change, have failed or are waited for.
-func (o Options) entries(r *plan.Report) []entry {
+func (o Options) entries(r *report.Plan) []entry {
 	var out []entry
 	for _, object := range r.Objects {
 		if object.Op != plan.OpNone || object.State != "" || o.ShowIgnored && len(object.Hidden) > 0 {
@@ -37,7 +38,7 @@ func (o Options) entries(r *plan.Report) []entry {
 	return out
 }
 
-func printReview(r *plan.Report, entries []entry, notes []string, o Options) error {
+func printReview(r *report.Plan, entries []entry, notes []string, o Options) error {
 	slices.SortStableFunc(entries, func(a, b entry) int { return cmp.Compare(a.attention, b.attention) })
 	p, column := newPrinter(o), 0
 	for _, e := range entries {
@@ -67,7 +68,7 @@ func printReview(r *plan.Report, entries []entry, notes []string, o Options) err
 }
 
 // closing sums up a plan in one sentence. It contains no text of the user.
-func closing(r *plan.Report) styled {
+func closing(r *report.Plan) styled {
 	var out styled
 	add := func(n int, words string, s style) {
 		if n > 0 {
@@ -75,7 +76,7 @@ func closing(r *plan.Report) styled {
 		}
 	}
 	among := func(op plan.Op, v plan.Verdict, words string, s style) {
-		others := func(o plan.ObjectReport) bool { return o.Op != op || verdicts(o, v) == 0 && !o.Missing }
+		others := func(o report.Object) bool { return o.Op != op || verdicts(o, v) == 0 && !o.Missing }
 		if n := len(slices.DeleteFunc(slices.Clone(r.Objects), others)); n > 0 {
 			out = append(out, piece{fmt.Sprintf(" (%d %s)", n, words), s})
 		}
@@ -107,7 +108,7 @@ func urgentFirst(entries []entry) []entry {
 }
 
 // documentNotes returns all notes of a plan, also those that a terminal gets on stderr.
-func documentNotes(r *plan.Report, o Options) []string {
+func documentNotes(r *report.Plan, o Options) []string {
 	var out []string
 	for _, w := range r.Warnings {
 		out = append(out, "warning: "+cleanParagraph(w, "    "))

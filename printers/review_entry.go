@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
@@ -30,7 +31,7 @@ const (
 // entry is one object of a review, or the changes that several objects share.
 type entry struct {
 	// object is empty for shared changes.
-	object       plan.ObjectReport
+	object       report.Object
 	title, facts styled
 	attention    attention
 	items        []item
@@ -49,7 +50,7 @@ type item struct {
 }
 
 // entryOf describes one object.
-func (o Options) entryOf(r plan.ObjectReport) entry {
+func (o Options) entryOf(r report.Object) entry {
 	e := entry{object: r}
 	changes, descriptions := fieldChanges(r), 0
 	for _, c := range changes {
@@ -90,7 +91,7 @@ func (c fieldChange) deprecates() bool {
 	return says(c.after) && !says(c.before)
 }
 
-func (o Options) itemOf(r plan.ObjectReport, c fieldChange) item {
+func (o Options) itemOf(r report.Object, c fieldChange) item {
 	it := item{label: c.path.short(r.Kind), change: c, remark: o.remarkOn(c.why), shareable: r.Op == plan.OpUpdate && c.routine()}
 	if n := len(c.path); n > 2 && c.path[n-3].name == "env" {
 		it.label = strings.TrimSuffix(it.label, ".value")
@@ -228,9 +229,9 @@ func (e *entry) remark(s style, text string) {
 	}
 }
 
-func conflicts(r plan.ObjectReport) int { return verdicts(r, plan.VerdictConflict) }
+func conflicts(r report.Object) int { return verdicts(r, plan.VerdictConflict) }
 
-func verdicts(r plan.ObjectReport, v plan.Verdict) int {
+func verdicts(r report.Object, v plan.Verdict) int {
 	n := 0
 	for _, d := range r.Differences {
 		if d.Verdict == v {

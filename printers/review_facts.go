@@ -7,11 +7,12 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // mainFacts describes a new object in a few words.
-func mainFacts(r plan.ObjectReport) string {
+func mainFacts(r report.Object) string {
 	var facts []string
 	add := func(label string, values ...any) {
 		var texts []string
@@ -74,7 +75,7 @@ func podSpec(body map[string]any) any {
 }
 
 // deletedFirst says what a replacement deletes.
-func deletedFirst(r plan.ObjectReport) string {
+func deletedFirst(r report.Object) string {
 	switch {
 	case r.Kind == "Namespace" || r.Kind == definitionKind:
 		return "the object and everything in it are deleted first"
@@ -87,14 +88,14 @@ func deletedFirst(r plan.ObjectReport) string {
 }
 
 // restartsPods reports whether a change starts a rollout.
-func (c fieldChange) restartsPods(r plan.ObjectReport) bool {
+func (c fieldChange) restartsPods(r report.Object) bool {
 	spec := r.After["spec"]
 	return r.APIVersion == "apps/v1" && r.Kind != "ReplicaSet" && strings.HasPrefix(c.path.String(), "spec.template.") &&
 		c.why.Verdict != plan.VerdictRelease && dig(spec, "paused") != true && dig(spec, "updateStrategy", "type") != "OnDelete"
 }
 
 // noiseHints returns a hint if a chart changes the value of a Secret.
-func noiseHints(r *plan.Report) []string {
+func noiseHints(r *report.Plan) []string {
 	changed := func(d plan.Difference) bool {
 		return d.Verdict == plan.VerdictChange && mask.IsMark(d.Live) && mask.IsMark(d.Desired)
 	}

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
@@ -90,7 +90,7 @@ func (g sharing) entry(all []entry) entry {
 	if n := fieldsIn(g.items); n > 0 {
 		what = "The same " + strings.TrimPrefix(wording.Count(n, "change"), "1 ") + " in"
 	}
-	var objects []plan.ObjectReport
+	var objects []report.Object
 	restarted := 0
 	for _, i := range g.who {
 		o := all[i].object
@@ -108,7 +108,7 @@ func (g sharing) entry(all []entry) entry {
 }
 
 // describeSharers names a few objects, and counts the most frequent kinds of many.
-func describeSharers(objects []plan.ObjectReport) string {
+func describeSharers(objects []report.Object) string {
 	names := map[string][]string{}
 	for _, o := range objects {
 		names[o.Kind] = append(names[o.Kind], strings.TrimPrefix(o.Namespace+"/"+o.Name, "/"))

@@ -11,21 +11,22 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
-func updateOf(name string, before, after any) plan.ObjectReport {
-	return plan.ObjectReport{
+func updateOf(name string, before, after any) report.Object {
+	return report.Object{
 		APIVersion: "v1", Kind: "ConfigMap", Namespace: "shop", Name: name, Op: plan.OpUpdate,
 		Before: map[string]any{"v": before}, After: map[string]any{"v": after},
 	}
 }
 
-func shownBy(t testing.TB, view func(*plan.Report, Options) error, columns int, objects ...plan.ObjectReport) string {
+func shownBy(t testing.TB, view func(*report.Plan, Options) error, columns int, objects ...report.Object) string {
 	t.Helper()
 	var out bytes.Buffer
 	o := testOptions(&out)
 	o.Columns, o.Context = columns, 1
-	require.NoError(t, view(&plan.Report{Objects: objects}, o))
+	require.NoError(t, view(&report.Plan{Objects: objects}, o))
 	return out.String()
 }
 
@@ -61,7 +62,7 @@ func TestReviewShowsValues(t *testing.T) {
 }
 
 func TestSharedChangesNeverHideDrift(t *testing.T) {
-	var all []plan.ObjectReport
+	var all []report.Object
 	for i := range 1000 {
 		all = append(all, updateOf(fmt.Sprint("o", i), "1.0", "2.0"))
 	}
@@ -101,7 +102,7 @@ func TestReviewShowsDeprecationsAndPolicies(t *testing.T) {
 		return body(t, "spec: {versions: [{name: v1, schema: {openAPIV3Schema: {description: "+text+"}}}]}")
 	}
 	var out strings.Builder
-	require.NoError(t, Review(&plan.Report{Objects: []plan.ObjectReport{
+	require.NoError(t, Review(&report.Plan{Objects: []report.Object{
 		{Kind: definitionKind, Op: plan.OpUpdate, Before: definition("Keys"), After: definition("Deprecated")},
 		{Kind: "NetworkPolicy", Op: plan.OpCreate, After: body(t, "spec: {podSelector: {}, ingress: [{}]}")},
 	}}, DefaultOptions(&out)))

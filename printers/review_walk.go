@@ -7,6 +7,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 // side is one version of a field.
@@ -32,7 +33,7 @@ type fieldChange struct {
 
 // fieldChanges compares the two versions of an object, and adds the plan's verdicts. A difference
 // of the plan that the versions don't show is a change of its own.
-func fieldChanges(o plan.ObjectReport) []fieldChange {
+func fieldChanges(o report.Object) []fieldChange {
 	var out []fieldChange
 	if o.Before != nil && o.After != nil {
 		out = walkMaps(nil, o.Before, o.After)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 const deploymentLive = `
@@ -66,8 +67,8 @@ spec:
 `
 
 // driftedDeployment has one difference of every kind that a block shows.
-func driftedDeployment(t testing.TB) plan.ObjectReport {
-	return plan.ObjectReport{
+func driftedDeployment(t testing.TB) report.Object {
+	return report.Object{
 		APIVersion: "apps/v1", Kind: "Deployment", Namespace: "shop", Name: "web",
 		Op: plan.OpUpdate, WaitTo: "reconcile", State: "ongoing",
 		Info:    "1 of 5 replicas are ready since the last rollout started",
@@ -107,12 +108,12 @@ func driftedDeployment(t testing.TB) plan.ObjectReport {
 	}
 }
 
-func simpleService(t testing.TB) plan.ObjectReport {
+func simpleService(t testing.TB) report.Object {
 	text := func(port string) string {
 		return "apiVersion: v1\nkind: Service\nmetadata: {name: simple-app, namespace: default}\n" +
 			"spec:\n  ports:\n  - port: 80\n    targetPort: " + port + "\n  selector:\n    simple-app: \"\"\n"
 	}
-	return plan.ObjectReport{
+	return report.Object{
 		APIVersion: "v1", Kind: "Service", Namespace: "default", Name: "simple-app",
 		Op: plan.OpUpdate, OpStrategy: "fallback on replace", WaitTo: "reconcile", State: "ok",
 		Created: minutesAgo(3),
@@ -120,24 +121,24 @@ func simpleService(t testing.TB) plan.ObjectReport {
 	}
 }
 
-func createdConfigMap(t testing.TB) plan.ObjectReport {
-	return plan.ObjectReport{
+func createdConfigMap(t testing.TB) report.Object {
+	return report.Object{
 		APIVersion: "v1", Kind: "ConfigMap", Namespace: "default", Name: "simple-app",
 		Op: plan.OpCreate, WaitTo: "reconcile",
 		After: body(t, "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: simple-app, namespace: default}\ndata: {a: \"1\"}\n"),
 	}
 }
 
-func deletedRole(t testing.TB) plan.ObjectReport {
-	return plan.ObjectReport{
+func deletedRole(t testing.TB) report.Object {
+	return report.Object{
 		APIVersion: "rbac.authorization.k8s.io/v1", Kind: "ClusterRole", Name: "old",
 		Op: plan.OpDelete, WaitTo: "delete", State: "ok", Created: minutesAgo(60 * 24 * 400),
 		Before: body(t, "apiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRole\nmetadata: {name: old}\nrules: []\n"),
 	}
 }
 
-func refusedDeployment() plan.ObjectReport {
-	return plan.ObjectReport{
+func refusedDeployment() report.Object {
+	return report.Object{
 		APIVersion: "apps/v1", Kind: "Deployment", Namespace: "shop", Name: "scaled",
 		Op: plan.OpRefuse, Reason: "other managers own fields with other values", Created: minutesAgo(60 * 5),
 		Differences: []plan.Difference{
@@ -151,8 +152,8 @@ func refusedDeployment() plan.ObjectReport {
 	}
 }
 
-func blockedObjects() []plan.ObjectReport {
-	return []plan.ObjectReport{
+func blockedObjects() []report.Object {
+	return []report.Object{
 		{
 			APIVersion: "batch/v1", Kind: "Job", Namespace: "shop", Name: "migrate", Op: plan.OpBlocked,
 			Reason: "Job.batch \"migrate\" is invalid:\nspec.template: field is immutable",
@@ -176,14 +177,14 @@ func blockedObjects() []plan.ObjectReport {
 }
 
 // sampleReport contains every operation once.
-func sampleReport(t testing.TB) *plan.Report {
+func sampleReport(t testing.TB) *report.Plan {
 	hidden := plan.Difference{
 		Path: ".spec.clusterIP", Verdict: plan.VerdictIneffective,
 		Live: "10.0.0.1", HasLive: true, Desired: "None", HasDesired: true,
 	}
-	r := &plan.Report{
-		APIVersion: plan.APIVersion, Kind: plan.ReportKind, Context: "kind", Server: "https://127.0.0.1:6443",
-		Objects: []plan.ObjectReport{
+	r := &report.Plan{
+		APIVersion: plan.APIVersion, Kind: report.Kind, Context: "kind", Server: "https://127.0.0.1:6443",
+		Objects: []report.Object{
 			simpleService(t), createdConfigMap(t), driftedDeployment(t), deletedRole(t), refusedDeployment(),
 			{
 				APIVersion: "v1", Kind: "ConfigMap", Namespace: "shop", Name: "adopted", Op: plan.OpAdopt,
@@ -203,8 +204,8 @@ func sampleReport(t testing.TB) *plan.Report {
 			{Manifest: "shop", APIVersion: "v1", Kind: "ConfigMap", Namespace: "shop", Name: "gone"},
 			{Manifest: "shop", APIVersion: "v1", Kind: "Namespace", Name: "old", Reason: "a Namespace needs --prune-protected"},
 		},
-		RecordOnly: []plan.RecordOnly{{Manifest: "base", Reason: "the bodies of the record were lost"}},
-		Summary: plan.Summary{
+		RecordOnly: []report.RecordOnly{{Manifest: "base", Reason: "the bodies of the record were lost"}},
+		Summary: report.Summary{
 			Create: 1, Delete: 1, Update: 2, Adopt: 1, Replace: 1, Refused: 1, Blocked: 2, Failed: 1,
 			Hidden: 1, Leftover: 2, Reconcile: 3, WaitGone: 1, RecordOnly: 1,
 		},

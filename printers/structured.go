@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
@@ -86,7 +87,7 @@ func printKYAML(w io.Writer, body map[string]any) error {
 func printNames(w io.Writer, result any) error {
 	var names []string
 	switch r := result.(type) {
-	case *plan.Report:
+	case *report.Plan:
 		names = reportNames(r)
 	case Named:
 		names = r.Names()
@@ -102,7 +103,7 @@ func printNames(w io.Writer, result any) error {
 }
 
 // reportNames returns the names of the objects that have an operation.
-func reportNames(r *plan.Report) []string {
+func reportNames(r *report.Plan) []string {
 	var names []string
 	for _, o := range r.Objects {
 		if o.Op != plan.OpNone {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 func structured(t *testing.T, format string, result any) string {
@@ -24,10 +25,10 @@ func structured(t *testing.T, format string, result any) string {
 }
 
 func TestStructuredGolden(t *testing.T) {
-	r := &plan.Report{
-		APIVersion: plan.APIVersion, Kind: plan.ReportKind, Context: "kind",
-		Objects: []plan.ObjectReport{simpleService(t), refusedDeployment()},
-		Summary: plan.Summary{Update: 1, Refused: 1},
+	r := &report.Plan{
+		APIVersion: plan.APIVersion, Kind: report.Kind, Context: "kind",
+		Objects: []report.Object{simpleService(t), refusedDeployment()},
+		Summary: report.Summary{Update: 1, Refused: 1},
 	}
 	for _, format := range []string{"json", "yaml", "kyaml"} {
 		golden(t, "structured-"+format, []byte(structured(t, format, r)))
@@ -42,7 +43,7 @@ func TestStructuredReadsBack(t *testing.T) {
 		"json": json.Unmarshal,
 		"yaml": func(data []byte, v any) error { return yaml.Unmarshal(data, v) },
 	} {
-		var back plan.Report
+		var back report.Plan
 		require.NoError(t, decode([]byte(structured(t, format, r)), &back), format)
 		want, err := json.Marshal(r)
 		require.NoError(t, err)
@@ -65,7 +66,7 @@ func TestStructuredIsStable(t *testing.T) {
 func TestStructuredKeepsNumbers(t *testing.T) {
 	data, err := object.DecodeJSON([]byte(`{"big":9007199254740993,"huge":123456789012345678901234567890,"price":1.10}`))
 	require.NoError(t, err)
-	r := &plan.Report{APIVersion: plan.APIVersion, Kind: plan.ReportKind, Objects: []plan.ObjectReport{{
+	r := &report.Plan{APIVersion: plan.APIVersion, Kind: report.Kind, Objects: []report.Object{{
 		APIVersion: "v1", Kind: "X", Name: "x", Op: plan.OpCreate, After: data,
 	}}}
 	for _, format := range []string{"json", "jsonpath={.objects[0].after}"} {
@@ -77,7 +78,7 @@ func TestStructuredKeepsNumbers(t *testing.T) {
 }
 
 func TestStructuredReportWithoutObjects(t *testing.T) {
-	got := structured(t, "json", &plan.Report{APIVersion: plan.APIVersion, Kind: plan.ReportKind})
+	got := structured(t, "json", &report.Plan{APIVersion: plan.APIVersion, Kind: report.Kind})
 	require.Contains(t, got, `"objects": [],`, "a list is never null")
 }
 
@@ -87,7 +88,7 @@ func TestStructuredNames(t *testing.T) {
 		"clusterrole.rbac.authorization.k8s.io/old", "deployment.apps/scaled", "configmap/adopted", "job.batch/once",
 		"job.batch/migrate", "persistentvolumeclaim/data", "configmap/broken",
 	}, "\n")+"\n", structured(t, "name", sampleReport(t)), "only objects with an operation")
-	require.Empty(t, structured(t, "name", &plan.Report{}))
+	require.Empty(t, structured(t, "name", &report.Plan{}))
 }
 
 func TestStructuredTemplates(t *testing.T) {

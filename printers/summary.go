@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/duration"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
@@ -18,7 +19,7 @@ const infoWidth = 35
 // summary prints kapp's table and the number of operations. The table contains objects
 // with an operation or a wait, and failed objects. It is sorted by namespace, name and
 // kind.
-func (p *printer) summary(r *plan.Report) {
+func (p *printer) summary(r *report.Plan) {
 	t := &table{
 		header: []string{"Namespace", "Name", "Kind", "Age", "Op", "Op st.", "Wait to", "Rs", "Ri"},
 		wrap:   map[int]int{8: infoWidth},
@@ -41,21 +42,21 @@ func (p *printer) summary(r *plan.Report) {
 
 // listed returns the sorted objects for the table. An unchanged object only has a state
 // if it has failed.
-func listed(objects []plan.ObjectReport) []plan.ObjectReport {
-	var out []plan.ObjectReport
+func listed(objects []report.Object) []report.Object {
+	var out []report.Object
 	for _, o := range objects {
 		if o.Op != plan.OpNone || o.WaitTo != "" || o.State != "" {
 			out = append(out, o)
 		}
 	}
-	slices.SortStableFunc(out, func(a, b plan.ObjectReport) int {
+	slices.SortStableFunc(out, func(a, b report.Object) int {
 		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name),
 			cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.APIVersion, b.APIVersion))
 	})
 	return out
 }
 
-func (p *printer) summaryCells(o plan.ObjectReport) []cell {
+func (p *printer) summaryCells(o report.Object) []cell {
 	namespace := cleanCell(o.Namespace)
 	if namespace == "" && !o.ScopeUnknown {
 		namespace = "(cluster)"
@@ -83,7 +84,7 @@ func (p *printer) summaryCells(o plan.ObjectReport) []cell {
 
 // opCounts formats the numbers of operations as in kapp. Operations that kapp doesn't
 // have are only added if their number isn't zero.
-func opCounts(s plan.Summary) string {
+func opCounts(s report.Summary) string {
 	text := fmt.Sprintf("%d create, %d delete, %d update, %d noop, %d exists",
 		s.Create, s.Delete, s.Update, s.Noop, s.Exists)
 	for _, more := range []struct {
@@ -104,13 +105,13 @@ func opCounts(s plan.Summary) string {
 	return text
 }
 
-func waitCounts(s plan.Summary) string {
+func waitCounts(s report.Summary) string {
 	return fmt.Sprintf("%d reconcile, %d delete, %d noop", s.Reconcile, s.WaitGone, s.WaitNoop)
 }
 
 // notes prints information that is neither in the blocks nor in the table: hidden
 // differences, changes that only affect records, and leftover objects.
-func (p *printer) notes(r *plan.Report) {
+func (p *printer) notes(r *report.Plan) {
 	lines := noteLines(r, p.o.ShowIgnored)
 	if len(lines) == 0 && p.o.Concludes && !r.Differs() {
 		lines = []string{"No differences."}
@@ -122,7 +123,7 @@ func (p *printer) notes(r *plan.Report) {
 	p.line(strings.Join(lines, "\n"))
 }
 
-func noteLines(r *plan.Report, showIgnored bool) []string {
+func noteLines(r *report.Plan, showIgnored bool) []string {
 	var lines []string
 	byRules := hiddenByRules(r.Objects)
 	for _, hidden := range []struct {
@@ -148,7 +149,7 @@ func noteLines(r *plan.Report, showIgnored bool) []string {
 	return append(lines, noiseHints(r)...)
 }
 
-func unverifiedLine(r *plan.Report) string {
+func unverifiedLine(r *report.Plan) string {
 	return "not verified by the server: " + wording.Count(unverified(r.Objects), "object")
 }
 
@@ -160,7 +161,7 @@ func verbFor(n int) string {
 }
 
 // hiddenByRules counts the differences that are hidden because of a rule.
-func hiddenByRules(objects []plan.ObjectReport) int {
+func hiddenByRules(objects []report.Object) int {
 	n := 0
 	for _, o := range objects {
 		for _, d := range o.Hidden {
@@ -172,7 +173,7 @@ func hiddenByRules(objects []plan.ObjectReport) int {
 	return n
 }
 
-func unverified(objects []plan.ObjectReport) int {
+func unverified(objects []report.Object) int {
 	n := 0
 	for _, o := range objects {
 		if o.Unverified != "" {

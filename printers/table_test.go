@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 func printedTable(t *testing.T, table *table, color bool) string {
@@ -62,7 +63,7 @@ func TestWrapText(t *testing.T) {
 }
 
 func TestSummaryRows(t *testing.T) {
-	objects := []plan.ObjectReport{
+	objects := []report.Object{
 		{Namespace: "b", Name: "x", Kind: "B", Op: plan.OpUpdate},
 		{Namespace: "b", Name: "x", Kind: "A", APIVersion: "v2", Op: plan.OpUpdate},
 		{Namespace: "b", Name: "x", Kind: "A", APIVersion: "v1", Op: plan.OpUpdate},
@@ -86,26 +87,26 @@ func TestSummaryCells(t *testing.T) {
 	}
 	for ago, want := range ages {
 		at := testNow.Add(-ago)
-		require.Equal(t, want, p.summaryCells(plan.ObjectReport{Created: &at})[3].text)
+		require.Equal(t, want, p.summaryCells(report.Object{Created: &at})[3].text)
 	}
-	cells := p.summaryCells(plan.ObjectReport{})
+	cells := p.summaryCells(report.Object{})
 	require.Equal(t, "(cluster)", cells[0].text)
 	require.Empty(t, cells[3].text, "a missing object has no age")
-	require.Nil(t, p.summaryCells(plan.ObjectReport{State: "ok"})[7].color)
-	require.NotNil(t, p.summaryCells(plan.ObjectReport{State: "fail"})[7].color)
+	require.Nil(t, p.summaryCells(report.Object{State: "ok"})[7].color)
+	require.NotNil(t, p.summaryCells(report.Object{State: "fail"})[7].color)
 }
 
 func TestCounts(t *testing.T) {
 	require.Equal(t, "1 create, 2 delete, 3 update, 4 noop, 5 exists",
-		opCounts(plan.Summary{Create: 1, Delete: 2, Update: 3, Noop: 4, Exists: 5}))
+		opCounts(report.Summary{Create: 1, Delete: 2, Update: 3, Noop: 4, Exists: 5}))
 	require.Equal(t, "0 create, 0 delete, 0 update, 0 noop, 0 exists, 1 adopt, 2 replace, 3 refused, 4 blocked, 5 failed",
-		opCounts(plan.Summary{Adopt: 1, Replace: 2, Refused: 3, Blocked: 4, Failed: 5}))
-	require.Equal(t, "1 reconcile, 2 delete, 3 noop", waitCounts(plan.Summary{Reconcile: 1, WaitGone: 2, WaitNoop: 3}))
+		opCounts(report.Summary{Adopt: 1, Replace: 2, Refused: 3, Blocked: 4, Failed: 5}))
+	require.Equal(t, "1 reconcile, 2 delete, 3 noop", waitCounts(report.Summary{Reconcile: 1, WaitGone: 2, WaitNoop: 3}))
 }
 
 func TestNotes(t *testing.T) {
-	require.Empty(t, noteLines(&plan.Report{}, false))
-	r := &plan.Report{Summary: plan.Summary{Hidden: 2}}
+	require.Empty(t, noteLines(&report.Plan{}, false))
+	r := &report.Plan{Summary: report.Summary{Hidden: 2}}
 	require.Equal(t, []string{"2 differences that the server undoes are hidden (--show-ignored)"}, noteLines(r, false))
 	require.Empty(t, noteLines(r, true))
 	require.Equal(t, "left over: configmap/a (v1) cluster (removed from the files; --prune deletes)",

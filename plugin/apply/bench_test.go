@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 )
 
 // BenchmarkRun3150 measures the cost of a run without its requests. The objects are of mixed kinds
@@ -21,7 +22,7 @@ func BenchmarkRun3150(b *testing.B) {
 		cluster := newFakeCluster()
 		cluster.touch = rollOut
 		e := &Executor{Client: cluster, Sessions: map[string]Session{"m": newFakeSession()}, Policy: DefaultPolicy(false)}
-		g, err := plan.Order(objects, nil)
+		g, err := order.ForPlan(objects, nil)
 		require.NoError(b, err)
 		b.StartTimer()
 		r, err := e.Run(context.Background(), &plan.Plan{Objects: objects, Manifests: []plan.Manifest{{Name: "m"}}}, g)

@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/apierror"
 )
 
 // explainReport explains the outcome of an attempt.
@@ -27,7 +28,7 @@ func (r *run) explainError(n *node, prefix string, err error) explanation {
 
 // text describes an error about an object, without the object's name and without secret values.
 func (r *run) text(o *plan.Object, err error) string {
-	return r.clean(o, errorText(err)) + plan.Advice(err, o.Send)
+	return r.clean(o, errorText(err)) + apierror.Advice(err, o.Send)
 }
 
 // clean hides the secret values of one object in a text.
@@ -97,11 +98,11 @@ func managerOf(message string) string {
 func invalidText(causes []metav1.StatusCause) string {
 	var lines []string
 	for _, c := range causes {
-		line := plan.WithoutValue(c.Message)
-		if !plan.WholeObject(c.Field) {
+		line := apierror.WithoutValue(c.Message)
+		if !apierror.IsWholeObject(c.Field) {
 			line = c.Field + ": " + line
 		}
-		lines = append(lines, plan.Shorten(line))
+		lines = append(lines, apierror.Shorten(line))
 	}
 	return strings.Join(lines, "\n")
 }

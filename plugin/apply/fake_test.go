@@ -25,6 +25,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
@@ -564,7 +565,7 @@ func (h *harness) runIn(ctx context.Context, objects ...*plan.Object) Result {
 
 func (h *harness) try(ctx context.Context, objects ...*plan.Object) (Result, error) {
 	h.t.Helper()
-	g, err := plan.Order(objects, nil)
+	g, err := order.ForPlan(objects, nil)
 	require.NoError(h.t, err)
 	return h.exec.Run(ctx, &plan.Plan{Objects: objects, Manifests: []plan.Manifest{{Name: "m"}}}, g)
 }

@@ -21,7 +21,7 @@ func (h *harness) runStaged(ctx context.Context, stages []order.Stage, objects .
 	for _, o := range objects {
 		o.Manifest = o.Ref.Name
 	}
-	g, err := plan.Order(objects, nil)
+	g, err := order.ForPlan(objects, nil)
 	require.NoError(h.t, err)
 	g, err = g.Staged(stages)
 	require.NoError(h.t, err)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -106,7 +107,7 @@ func TestObjectThatTwoManifestsDropAtTheSameTime(t *testing.T) {
 					return listedBy(c.holder, old.Ref)(ctx)
 				}
 				shared := plan.Shared{Object: old, Entry: state.Entry{Key: old.Key, UID: "u"}, Kept: c.kept}
-				g, err := plan.Order(nil, nil)
+				g, err := order.ForPlan(nil, nil)
 				require.NoError(t, err)
 				r, err := h.exec.Run(t.Context(), &plan.Plan{Manifests: []plan.Manifest{{Name: "m", Shared: []plan.Shared{shared}}}}, g)
 				require.NoError(t, err)

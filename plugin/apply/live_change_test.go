@@ -21,13 +21,13 @@ func TestLiveFieldConflict(t *testing.T) {
 	w.make(w.namespace()+"\n---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: owned, namespace: NS}, data: {a: theirs, b: same}}", "operator")
 	ours := "{apiVersion: v1, kind: ConfigMap, metadata: {name: owned, namespace: NS}, data: {a: ours}}\n---\n" +
 		"{apiVersion: v1, kind: ConfigMap, metadata: {name: free, namespace: NS}}"
-	p, planner := w.plan(ours)
+	p := w.plan(ours)
 	for _, o := range p.Objects {
 		if o.Op == plan.OpRefuse { // the plan has found the conflict; this checks the server's response
 			o.Op, o.Force = plan.OpUpdate, false
 		}
 	}
-	r := w.run(t.Context(), p, planner)
+	r := w.run(t.Context(), p)
 	assert.Equal(t, VerdictRefused, r.Verdict)
 	assert.Equal(t, OutcomeApplied, of(r, "free").Outcome)
 	assert.Equal(t, `changed since the diff: it would now be refused (data.a is owned by "operator")`, of(r, "owned").Reason)
@@ -51,13 +51,13 @@ func TestLiveChangedSinceTheDiff(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t)
 			require.Equal(t, VerdictDone, w.apply(w.namespace()+"\n---\n"+was).Verdict)
-			p, planner := w.plan(w.namespace() + "\n---\n" + now)
+			p := w.plan(w.namespace() + "\n---\n" + now)
 			if c.patch == "" {
 				require.NoError(t, w.client.Delete(t.Context(), w.mapping("v1", "ConfigMap"), w.ns, "c", cluster.DeleteOptions{}))
 			} else {
 				w.patch("v1", "ConfigMap", "c", "", c.patch)
 			}
-			r := w.run(t.Context(), p, planner)
+			r := w.run(t.Context(), p)
 			if name == "the same change" {
 				assert.Contains(t, []Outcome{OutcomeApplied, OutcomeUnchanged}, of(r, "c").Outcome)
 				return
@@ -90,10 +90,10 @@ func TestLivePruneSkipsARecreatedObject(t *testing.T) {
 	w := newWorld(t)
 	text := w.namespace() + "\n---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: swap, namespace: NS}}"
 	require.Equal(t, VerdictDone, w.apply(text).Verdict)
-	p, planner := w.plan(w.namespace())
+	p := w.plan(w.namespace())
 	require.NoError(t, w.client.Delete(t.Context(), w.mapping("v1", "ConfigMap"), w.ns, "swap", cluster.DeleteOptions{}))
 	w.make("{apiVersion: v1, kind: ConfigMap, metadata: {name: swap, namespace: NS}, data: {mine: \"1\"}}", "other-tool")
-	r := w.run(t.Context(), p, planner)
+	r := w.run(t.Context(), p)
 	assert.Equal(t, VerdictDone, r.Verdict)
 	assert.NotNil(t, w.get("v1", "ConfigMap", "swap"))
 	w.requireEmpty(w.namespace())
@@ -210,7 +210,7 @@ func TestLiveInterruptAndResume(t *testing.T) {
 	for i := range 200 {
 		text += fmt.Sprintf("\n---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: c%d, namespace: NS}}", i)
 	}
-	p, planner := w.plan(text)
+	p := w.plan(text)
 	ctx, cancel := context.WithCancel(t.Context())
 	w.executor = func(e *Executor) {
 		inner, applied := e.Events, 0
@@ -224,7 +224,7 @@ func TestLiveInterruptAndResume(t *testing.T) {
 			inner(ev)
 		}
 	}
-	r := w.run(ctx, p, planner)
+	r := w.run(ctx, p)
 	require.True(t, r.Interrupted)
 	assert.GreaterOrEqual(t, r.Counts.Created, 40)
 	assert.LessOrEqual(t, r.Counts.Created, 50)

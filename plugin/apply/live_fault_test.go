@@ -38,7 +38,7 @@ func TestLiveBusyServer(t *testing.T) {
 	for i := range 40 {
 		text += fmt.Sprintf("\n---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: c%d, namespace: NS}, data: {a: b}}", i)
 	}
-	p, planner := w.plan(text)
+	p := w.plan(text)
 	// Every rule counts the requests that match and fires on one of them.
 	var rules [][]string
 	for i := range 6 {
@@ -49,7 +49,7 @@ func TestLiveBusyServer(t *testing.T) {
 			[]string{fmt.Sprintf("writes=true,nth=%d", 8+7*i), "--cut"})
 	}
 	disturb(t, rules...)
-	r := w.run(t.Context(), p, planner)
+	r := w.run(t.Context(), p)
 	assert.Equal(t, VerdictDone, r.Verdict, "%+v", r.Objects)
 	assert.Equal(t, 41, r.Counts.Created+r.Counts.Unchanged)
 	w.requireEmpty(text)
@@ -62,10 +62,10 @@ func TestLiveServerStaysUnreachable(t *testing.T) {
 	for i := range 100 {
 		text += fmt.Sprintf("\n---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: c%d, namespace: NS}, data: {a: b}}", i)
 	}
-	p, planner := w.plan(text)
+	p := w.plan(text)
 	disturb(t, []string{"resource=configmaps,namespace=" + w.ns + ",nth=20", "--cut", "--times", "10000"}, []string{"verb=patch,namespace=" + w.ns, "--cut"})
 	begun := time.Now()
-	r := w.run(t.Context(), p, planner)
+	r := w.run(t.Context(), p)
 	assert.Equal(t, VerdictFailed, r.Verdict)
 	assert.Less(t, time.Since(begun), 2*time.Minute)
 }

@@ -17,6 +17,8 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
@@ -33,7 +35,7 @@ type world struct {
 	manifest string
 	ns       string
 	policy   Policy
-	planned  plan.Policy
+	planned  planner.Policy
 	executor func(*Executor)
 
 	mu     sync.Mutex
@@ -56,7 +58,7 @@ func newWorld(t *testing.T) *world {
 	w := &world{
 		t: t, client: client, ns: fmt.Sprintf("apply-%x", rand.Uint32()),
 		store:  &state.Store{Client: client, Identity: state.Identity{User: "alice", Host: "laptop", PID: os.Getpid()}, Wait: time.Minute},
-		policy: DefaultPolicy(true), planned: plan.ManifestPolicy(),
+		policy: DefaultPolicy(true), planned: planner.ManifestPolicy(),
 	}
 	w.manifest = w.ns
 	w.policy.ObjectTimeout = 2 * time.Minute
@@ -122,28 +124,28 @@ func (w *world) patch(apiVersion, kind, name, subresource, patch string) {
 }
 
 // plan compares documents with the cluster and the record.
-func (w *world) plan(text string) (*plan.Plan, plan.Planner) {
+func (w *world) plan(text string) *planner.Result {
 	w.t.Helper()
 	set, err := yamlio.Load(strings.NewReader(w.docs(text)), "test.yaml")
 	require.NoError(w.t, err)
 	record, err := w.store.Read(w.t.Context(), w.manifest)
 	require.NoError(w.t, err)
-	planner := plan.Planner{Cluster: w.client, Policy: w.planned}
-	p, err := planner.Plan(w.t.Context(), []plan.Input{{Manifest: w.manifest, Objects: set.Objects, Record: record}})
+	p, err := planner.Planner{Cluster: w.client, Policy: w.planned}.Plan(w.t.Context(), []planner.Input{{Manifest: w.manifest, Objects: set.Objects, Record: record}})
 	require.NoError(w.t, err)
-	return p, planner
+	return p
 }
 
 // apply plans and runs.
 func (w *world) apply(text string) Result {
 	w.t.Helper()
-	p, planner := w.plan(text)
-	return w.run(w.t.Context(), p, planner)
+	p := w.plan(text)
+	return w.run(w.t.Context(), p)
 }
 
-func (w *world) run(ctx context.Context, p *plan.Plan, planner plan.Planner) Result {
+func (w *world) run(ctx context.Context, planned *planner.Result) Result {
 	w.t.Helper()
-	graph, err := plan.Order(p.Objects, nil)
+	p := planned.Plan
+	graph, err := order.ForPlan(p.Objects, nil)
 	require.NoError(w.t, err)
 	session, err := w.store.Begin(w.t.Context(), w.manifest, "apply")
 	require.NoError(w.t, err)
@@ -151,7 +153,7 @@ func (w *world) run(ctx context.Context, p *plan.Plan, planner plan.Planner) Res
 	w.events = nil
 	e := &Executor{
 		Client: w.client, Sessions: map[string]Session{w.manifest: session}, Policy: w.policy,
-		Replan: planner.Replan, Proof: planner.Proof,
+		Replan: planned.Replan, Proof: planned.Proof,
 		Events: func(e Event) {
 			w.mu.Lock()
 			defer w.mu.Unlock()
@@ -169,7 +171,7 @@ func (w *world) run(ctx context.Context, p *plan.Plan, planner plan.Planner) Res
 // requireEmpty checks that nothing is left to do.
 func (w *world) requireEmpty(text string) {
 	w.t.Helper()
-	p, _ := w.plan(text)
+	p := w.plan(text)
 	for _, o := range p.Objects {
 		require.Equal(w.t, plan.OpNone, o.Op, "%s: %v %s", o.Ref, o.Differences, o.Reason)
 	}

@@ -131,7 +131,7 @@ spec:
 
 	unhook()
 	w.policy.Timeout = 0
-	p, planner := w.plan(text)
+	p := w.plan(text)
 	var rest []*plan.Object
 	for _, o := range p.Objects {
 		if o.Ref.Kind != "ValidatingWebhookConfiguration" {
@@ -139,7 +139,7 @@ spec:
 		}
 	}
 	p.Objects = rest
-	r = w.run(t.Context(), p, planner)
+	r = w.run(t.Context(), p)
 	assert.Equal(t, VerdictDone, r.Verdict, "%+v", r.Objects)
 	assert.Equal(t, 1, r.Counts.Created)
 }

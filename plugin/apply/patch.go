@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
 )
 
 // patch writes an object that a server-side apply can't write, see plan.Patch. The first request
@@ -17,7 +18,7 @@ import (
 func (a attempt) patch(o *plan.Object) (*unstructured.Unstructured, error) {
 	written, err := a.sendPatch(o, o.Patch.Data)
 	for again := 0; err == nil; again++ {
-		ownership, failed := o.Patch.OwnershipPatch(written)
+		ownership, failed := takeover.OwnershipPatch(o.Patch, written)
 		if failed != nil || ownership == nil {
 			return written, failed
 		}
@@ -36,7 +37,7 @@ func (a attempt) patch(o *plan.Object) (*unstructured.Unstructured, error) {
 
 func (a attempt) sendPatch(o *plan.Object, data []byte) (*unstructured.Unstructured, error) {
 	return a.exec.Client.Patch(a.requests, o.Mapping, o.Ref.Namespace, o.Ref.Name, types.JSONPatchType, data,
-		cluster.WriteOptions{Manager: plan.PatchManager, Validation: a.exec.Policy.Validation})
+		cluster.WriteOptions{Manager: takeover.PatchManager, Validation: a.exec.Policy.Validation})
 }
 
 // ownershipError is the refusal of the second request of a patch.

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
 )
 
 const patched = "patch  ConfigMap x/a application/json-patch+json"
@@ -28,7 +29,7 @@ func patching(t *testing.T) (*harness, *plan.Object) {
 // for a patch.
 func (f *fakeCluster) recordUpdate() {
 	f.touch = func(u *unstructured.Unstructured) {
-		u.SetManagedFields([]metav1.ManagedFieldsEntry{{Manager: plan.PatchManager, Operation: "Update"}})
+		u.SetManagedFields([]metav1.ManagedFieldsEntry{{Manager: takeover.PatchManager, Operation: "Update"}})
 		f.touch = func(u *unstructured.Unstructured) { u.SetManagedFields(nil) }
 	}
 }

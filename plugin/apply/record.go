@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -245,7 +246,7 @@ func (r *run) entryOf(o *plan.Object, live map[string]any) *state.Entry {
 	if e.ContentHash == "" {
 		e.ContentHash, _ = r.exec.Hasher.Content(o.Desired.Body)
 	}
-	if body, err := r.exec.Hasher.Keyed(plan.Recordable(o.Desired.Body)); err == nil {
+	if body, err := r.exec.Hasher.Keyed(compare.WithoutHistory(o.Desired.Body)); err == nil {
 		e.Body, e.Hidden = body, r.exec.Hasher.Hidden(o.Desired.Body)
 	}
 	return e

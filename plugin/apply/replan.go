@@ -3,14 +3,11 @@ package apply
 import (
 	"errors"
 	"fmt"
-	"reflect"
 	"strconv"
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
@@ -73,7 +70,7 @@ func (a attempt) accept(rep *report, next *plan.Object) bool {
 		rep.planned, rep.done = next, doneUnchanged
 		rep.notes = append(rep.notes, "another user or a controller made the same change in the meantime")
 		return true
-	case sameChange(before, next), before.Patch != nil && next.Op == plan.OpAdopt:
+	case plan.SameChange(before, next), before.Patch != nil && next.Op == plan.OpAdopt:
 		// If a patch's response was lost, the content is written and only the ownership is missing.
 		rep.planned = next
 		return false
@@ -181,43 +178,4 @@ func opWord(op plan.Op) string {
 	default:
 		return "left alone"
 	}
-}
-
-// sameChange reports whether two plans of an object have the same write and the same diff. Fields
-// that are left to the cluster don't count.
-func sameChange(a, b *plan.Object) bool {
-	// A PUT sends the complete object, with the fields of other managers.
-	whole := a.Mapping.OnlyPut() && b.Mapping.OnlyPut()
-	return a.Op == b.Op && a.Force == b.Force &&
-		(whole || object.Equal(a.WithoutLeft(a.Send), b.WithoutLeft(b.Send))) && object.Equal(a.Status, b.Status) &&
-		sameDifferences(a, b)
-}
-
-func sameDifferences(a, b *plan.Object) bool {
-	if len(a.Differences) != len(b.Differences) {
-		return false
-	}
-	for i := range a.Differences {
-		x, y := a.Differences[i], b.Differences[i]
-		if x.Path != y.Path || x.Verdict != y.Verdict || x.HasLive != y.HasLive || x.HasDesired != y.HasDesired ||
-			!sameShown(x.Live, y.Live) || !sameShown(x.Desired, y.Desired) {
-			return false
-		}
-		if mask.IsMark(x.Live) && !sameRoot(a, b, x.Path) {
-			return false
-		}
-	}
-	return true
-}
-
-func sameShown(x, y any) bool { return object.Equal(x, y) || reflect.DeepEqual(x, y) }
-
-// sameRoot compares the top-level field of a hidden difference.
-func sameRoot(a, b *plan.Object, path string) bool {
-	root, _, _ := strings.Cut(strings.TrimPrefix(path, "."), ".")
-	root, _, _ = strings.Cut(root, "[")
-	if root == "stringData" {
-		root = "data"
-	}
-	return object.Equal(a.Live[root], b.Live[root])
 }

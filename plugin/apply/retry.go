@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/apierror"
 )
 
 // maxInternalErrors limits the attempts at an object after internal errors of the server.
@@ -38,7 +39,7 @@ func (a attempt) classify(o *plan.Object, err error) failure {
 		return failureTemporary
 	case a.namespaces[o.Ref.Namespace] && isFreshNamespace(err):
 		return failureTemporary
-	case plan.IsTooLarge(err):
+	case apierror.IsTooLarge(err):
 		return failureFinal
 	case statusOf(err).Code >= 500 && a.tries < maxInternalErrors:
 		return failureTemporary
@@ -77,7 +78,7 @@ func isUnserved(err error) bool {
 // admission plugins don't have it yet, or its default ServiceAccount is missing.
 func isFreshNamespace(err error) bool {
 	if apierrors.IsNotFound(err) {
-		return plan.MissingNamespace(err)
+		return apierror.IsNamespaceMissing(err)
 	}
 	if !apierrors.IsForbidden(err) || apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) {
 		return false

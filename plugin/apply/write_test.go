@@ -212,15 +212,6 @@ func TestUpdateOfADeletedObjectFails(t *testing.T) {
 	})
 }
 
-func TestHiddenDifferencesAreComparedByValue(t *testing.T) {
-	hidden := []plan.Difference{{Path: ".data.k", Live: "<-- value not shown (#1)", Desired: "<-- value not shown (#2)", HasLive: true, HasDesired: true}}
-	before := &plan.Object{Op: plan.OpUpdate, Differences: hidden, Live: map[string]any{"data": map[string]any{"k": "one"}}}
-	same := &plan.Object{Op: plan.OpUpdate, Differences: hidden, Live: map[string]any{"data": map[string]any{"k": "one"}}}
-	other := &plan.Object{Op: plan.OpUpdate, Differences: hidden, Live: map[string]any{"data": map[string]any{"k": "two"}}}
-	assert.True(t, sameChange(before, same))
-	assert.False(t, sameChange(before, other), "the same placeholders may stand for different values")
-}
-
 func TestFieldConflictIsRefusedWithOwnerAndField(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t)

@@ -12,7 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
@@ -62,7 +62,7 @@ func (o *checkOptions) run(ctx context.Context, env *cli.Env) error {
 		return err
 	}
 	if o.dryRun != "none" {
-		options := run.PlanOptions{Policy: plan.ManifestPolicy(), DryRunCreates: o.dryRun == "server"}
+		options := run.PlanOptions{Policy: planner.ManifestPolicy(), DryRunCreates: o.dryRun == "server"}
 		if err := host.CheckObjects(ctx, o.source, options); err != nil {
 			return err
 		}

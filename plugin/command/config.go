@@ -9,7 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -46,7 +47,7 @@ type explainOptions struct {
 }
 
 func newConfigExplain(env *cli.Env) *cobra.Command {
-	o := &explainOptions{plan: run.PlanOptions{Policy: plan.ManifestPolicy()}}
+	o := &explainOptions{plan: run.PlanOptions{Policy: planner.ManifestPolicy()}}
 	cmd := &cobra.Command{
 		Use:   "explain KIND/NAME [PATH]",
 		Short: "Explain why each field of an object does or doesn't differ",
@@ -78,8 +79,8 @@ func (o *explainOptions) run(ctx context.Context, env *cli.Env, args []string) e
 	}
 	result, view := planned.Plan, viewOptions{showSecrets: o.show}
 	list := printers.NewExplanationList(nil)
-	for _, obj := range result.Select(plan.Selection{Kinds: []string{kind}, Names: []string{name}}) {
-		list.Items = append(list.Items, result.Explain(obj, view.masker()).Under(path))
+	for _, e := range report.Explain(result, report.Selection{Kinds: []string{kind}, Names: []string{name}}, view.masker()) {
+		list.Items = append(list.Items, e.Under(path))
 	}
 	if len(list.Items) == 0 {
 		return fmt.Errorf("%s not found in the files: use a kind and name that the build command prints", args[0])

@@ -9,6 +9,8 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
@@ -73,7 +75,7 @@ Exit codes: 0 nothing to do, 1 something to do, 2 an error.`,
 }
 
 func (o *diffOptions) addFlags(cmd *cobra.Command) {
-	o.plan.Policy = plan.ManifestPolicy()
+	o.plan.Policy = planner.ManifestPolicy()
 	addSourceFlags(cmd, &o.source)
 	addValidateFlag(cmd, &o.source)
 	o.view.addFlags(cmd)
@@ -96,7 +98,7 @@ func (o *diffOptions) run(ctx context.Context, env *cli.Env) error {
 }
 
 // compare creates the report for the selected flags.
-func (o *diffOptions) compare(ctx context.Context, env *cli.Env) (*plan.Report, error) {
+func (o *diffOptions) compare(ctx context.Context, env *cli.Env) (*report.Plan, error) {
 	if o.dryRun != "client" && o.dryRun != "server" && o.dryRun != "" {
 		return nil, fmt.Errorf("--dry-run: wanted client or server, found %q", o.dryRun)
 	}
@@ -141,7 +143,7 @@ func (o *diffOptions) makePlan(ctx context.Context, env *cli.Env) (*plan.Plan, e
 // verdict returns an error with the exit code. An object that couldn't be compared is
 // an error, not a difference. Secrets that the user may not read are ignored, with a
 // warning.
-func (o *diffOptions) verdict(env *cli.Env, r *plan.Report) error {
+func (o *diffOptions) verdict(env *cli.Env, r *report.Plan) error {
 	r, unread := r.Compared()
 	if unread > 0 {
 		env.Warn(fmt.Sprintf("Secrets that could not be read and were not compared: %d", unread))
@@ -149,7 +151,7 @@ func (o *diffOptions) verdict(env *cli.Env, r *plan.Report) error {
 	if n := len(r.Failed()); n > 0 && o.view.showsReasons(env) {
 		return cli.Exit(cli.ExitDiffFailed, fmt.Errorf("%s failed: see above", wording.Count(n, "object")))
 	}
-	if err := errors.Join(append(r.Failed(), plan.Unchecked(r.Leftover))...); err != nil {
+	if err := errors.Join(append(r.Failed(), plan.UncheckedError(r.Leftover))...); err != nil {
 		return cli.Exit(cli.ExitDiffFailed, err)
 	}
 	if r.Differs() && o.exitCode {

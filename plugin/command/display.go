@@ -7,6 +7,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
@@ -38,7 +39,7 @@ func (d *display) ShowPlan(ctx context.Context, p *plan.Plan) error {
 	return nil
 }
 
-func (d *display) streamPlan(p *plan.Plan, report *plan.Report) error {
+func (d *display) streamPlan(p *plan.Plan, report *report.Plan) error {
 	for _, w := range report.Warnings {
 		d.env.Warn(w)
 	}

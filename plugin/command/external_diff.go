@@ -12,13 +12,14 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // externalDiff runs the program in KUBECTL_EXTERNAL_DIFF on two directories with one
 // file for each object, as kubectl diff does. The files are masked, only the user can
 // read them, and they are removed afterwards.
-func externalDiff(ctx context.Context, env *cli.Env, tool string, r *plan.Report) error {
+func externalDiff(ctx context.Context, env *cli.Env, tool string, r *report.Plan) error {
 	dir, err := os.MkdirTemp("", "kubectl-tazuna-diff-")
 	if err != nil {
 		return fmt.Errorf("external diff: %w", err)
@@ -67,7 +68,7 @@ func runExternal(ctx context.Context, env *cli.Env, tool, live, merged string) e
 }
 
 // writeSide writes one object. If body is nil, it writes no file.
-func writeSide(dir string, o plan.ObjectReport, body map[string]any) error {
+func writeSide(dir string, o report.Object, body map[string]any) error {
 	if body == nil {
 		return nil
 	}

@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 // planView prints a plan of the packages controller as diff does.
@@ -31,7 +31,7 @@ func (v *planView) Whole() bool { return v.diff.view.view == viewServer }
 func (v *planView) Unmasked() bool { return v.diff.view.showSecrets }
 
 // Show prints a plan. Its error has the exit code of diff.
-func (v *planView) Show(ctx context.Context, r *plan.Report) error {
+func (v *planView) Show(ctx context.Context, r *report.Plan) error {
 	if err := v.diff.view.print(ctx, v.env, r); err != nil {
 		return cli.Exit(cli.ExitDiffFailed, err)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 // selectOptions select the objects to show or to write.
@@ -32,16 +33,16 @@ func (o *selectOptions) addFlags(cmd *cobra.Command) {
 // narrow returns the selected part of a report. If the value of -l matches no object
 // and is a log level of the original tool, it is read as a log level: old scripts may
 // use plan -l debug.
-func (o *selectOptions) narrow(env *cli.Env, r *plan.Report, s plan.Selection) (*plan.Report, error) {
-	if isOldLevel(o.selector) && len(r.Objects) > 0 && len(r.Select(plan.Selection{Labels: s.Labels}).Objects) == 0 {
+func (o *selectOptions) narrow(env *cli.Env, r *report.Plan, s report.Selection) (*report.Plan, error) {
+	if isOldLevel(o.selector) && len(r.Objects) > 0 && len(r.Select(report.Selection{Labels: s.Labels}).Objects) == 0 {
 		env.Note("note: no object has the label %s, so -l is read as the original tool's log level (now -v)", o.selector)
 		s.Labels = nil
 	}
 	return r.Narrow(s)
 }
 
-func (o *selectOptions) selection() (plan.Selection, error) {
-	s := plan.Selection{Kinds: o.kinds, Names: o.names}
+func (o *selectOptions) selection() (report.Selection, error) {
+	s := report.Selection{Kinds: o.kinds, Names: o.names}
 	for _, word := range o.only {
 		op := plan.Op(strings.ToLower(word))
 		if !op.Known() {
@@ -56,7 +57,7 @@ func (o *selectOptions) selection() (plan.Selection, error) {
 		}
 	}
 	if o.filter != "" {
-		if s.Filter, err = plan.ParseDiffFilter(o.filter); err != nil {
+		if s.Filter, err = report.ParseDiffFilter(o.filter); err != nil {
 			return s, fmt.Errorf("--diff-filter: %w", err)
 		}
 	}

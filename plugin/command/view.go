@@ -9,6 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
@@ -91,20 +92,20 @@ func (o *viewOptions) masker() mask.Masker {
 }
 
 // report returns the masked report for the selected view.
-func (o *viewOptions) report(p *plan.Plan) *plan.Report {
+func (o *viewOptions) report(p *plan.Plan) *report.Plan {
 	if o.view == viewServer {
-		return p.FullReport(o.masker())
+		return report.NewFull(p, o.masker())
 	}
-	return p.Report(o.masker())
+	return report.New(p, o.masker())
 }
 
 // print prints the plan to stdout and its warnings to stderr. If the reader closes the
 // output early, that isn't an error.
-func (o *viewOptions) print(ctx context.Context, env *cli.Env, r *plan.Report) error {
+func (o *viewOptions) print(ctx context.Context, env *cli.Env, r *report.Plan) error {
 	return printers.IgnoreClosed(o.write(ctx, env, r))
 }
 
-func (o *viewOptions) write(ctx context.Context, env *cli.Env, r *plan.Report) error {
+func (o *viewOptions) write(ctx context.Context, env *cli.Env, r *report.Plan) error {
 	for _, w := range r.Warnings {
 		env.Warn(w)
 	}
@@ -157,7 +158,7 @@ func (o *viewOptions) options(env *cli.Env) (printers.Options, error) {
 	return p, err
 }
 
-func (o *viewOptions) printer(env *cli.Env) func(*plan.Report, printers.Options) error {
+func (o *viewOptions) printer(env *cli.Env) func(*report.Plan, printers.Options) error {
 	switch {
 	case o.reviews(env) && o.summary:
 		return printers.ReviewSummary

@@ -13,7 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 )
@@ -35,7 +35,7 @@ func newWriteOptions(operation string) *writeOptions {
 	return &writeOptions{
 		run: run.Options{
 			Operation: operation,
-			Plan:      run.PlanOptions{Policy: plan.ManifestPolicy()}, Apply: apply.DefaultPolicy(false),
+			Plan:      run.PlanOptions{Policy: planner.ManifestPolicy()}, Apply: apply.DefaultPolicy(false),
 		},
 		wait: true, dryRun: "none",
 	}

@@ -9,6 +9,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -90,24 +93,24 @@ func HasHashedValues(e state.Entry) bool {
 // compareBodies plans an apply of the last applied objects. An object has drifted if
 // the plan would change it. The error lists objects that couldn't be compared.
 func (c Comparison) compareBodies(ctx context.Context, rec *state.Record, desired []object.Object) ([]DriftedObject, error) {
-	policy := plan.ManifestPolicy()
+	policy := planner.ManifestPolicy()
 	policy.Rules = c.Rules
 	policy.FieldManager = cmp.Or(rec.FieldManager, policy.FieldManager)
-	planner := plan.Planner{Cluster: c.Client, Policy: policy, Hasher: c.Hasher, ToolVersion: c.ToolVersion, Refresh: true}
-	current, err := planner.Plan(ctx, []plan.Input{{Manifest: rec.Manifest, Objects: desired, Record: c.asApplied(rec, desired), DefaultNamespace: rec.DefaultNamespace}})
+	settings := planner.Planner{Cluster: c.Client, Policy: policy, Hasher: c.Hasher, ToolVersion: c.ToolVersion, Refresh: true}
+	current, err := settings.Plan(ctx, []planner.Input{{Manifest: rec.Manifest, Objects: desired, Record: c.asApplied(rec, desired), DefaultNamespace: rec.DefaultNamespace}})
 	if err != nil {
 		return nil, err
 	}
 	var out []DriftedObject
-	for i, report := range current.Report(mask.Default()).Objects {
+	for i, shown := range report.New(current.Plan, mask.Default()).Objects {
 		o := current.Objects[i]
-		status := DriftOf(report)
+		status := DriftOf(shown)
 		if status == "" || o.Leaves() || o.Op == plan.OpError {
 			continue
 		}
 		entry, _ := rec.Find(o.Ref)
 		out = append(out, DriftedObject{
-			Key: o.Key, Status: status, StoredHash: entry.ContentHash, Differences: report.Differences, LiveHash: c.liveHash(entry, o.Live),
+			Key: o.Key, Status: status, StoredHash: entry.ContentHash, Differences: shown.Differences, LiveHash: c.liveHash(entry, o.Live),
 		})
 	}
 	return out, errors.Join(current.Failed()...)
@@ -133,7 +136,7 @@ func (c Comparison) asApplied(rec *state.Record, desired []object.Object) *state
 
 // compareHashes compares the objects for which the record only has a hash.
 func (c Comparison) compareHashes(ctx context.Context, rec *state.Record, entries []state.Entry, live map[state.Key]Found) ([]DriftedObject, error) {
-	hashed := plan.Hashed{Reader: c.Client, Hasher: c.Hasher, Manager: cmp.Or(rec.FieldManager, plan.ManifestPolicy().FieldManager)}
+	hashed := takeover.Hashed{Reader: c.Client, Hasher: c.Hasher, Manager: cmp.Or(rec.FieldManager, planner.ManifestPolicy().FieldManager)}
 	var out []DriftedObject
 	for _, e := range entries {
 		found := live[e.Key]
@@ -147,7 +150,7 @@ func (c Comparison) compareHashes(ctx context.Context, rec *state.Record, entrie
 		case found.Object == nil:
 			o.Status = Gone
 		default:
-			same, reason, err := hashed.AsApplied(ctx, found.Mapping, found.Object, e)
+			same, reason, err := hashed.IsUnchanged(ctx, found.Mapping, found.Object, e)
 			if err != nil && ctx.Err() != nil {
 				return nil, err
 			}

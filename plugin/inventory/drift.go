@@ -7,6 +7,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -140,7 +141,7 @@ const (
 // DriftOf returns the drift status of a planned object, or "" if it equals its last
 // applied state. An object that the user may not write, or that is only missing from
 // the record, hasn't drifted.
-func DriftOf(o plan.ObjectReport) string {
+func DriftOf(o report.Object) string {
 	switch {
 	case o.Op == plan.OpCreate || o.Op == plan.OpExists:
 		return Gone

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -38,7 +38,7 @@ func Untouched(ctx context.Context, c Client, rec *state.Record) (map[object.Ref
 	}
 	out := map[object.Ref]bool{}
 	for key, found := range live {
-		if plan.Untouched(best[key], found.Object) {
+		if planner.IsUntouched(best[key], found.Object) {
 			out[key.Ref()] = true
 		}
 	}

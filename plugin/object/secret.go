@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// isSecret reports whether the object is a Secret of the core group.
-func isSecret(body map[string]any) bool {
+// IsSecret reports whether the object is a Secret of the core group.
+func IsSecret(body map[string]any) bool {
 	gvk := GVKOf(body)
 	return gvk.Group == "" && gvk.Kind == "Secret"
 }
@@ -17,7 +17,7 @@ func isSecret(body map[string]any) bool {
 // unchanged. The copy shares all other data with body.
 func FoldStringData(body map[string]any) map[string]any {
 	given, ok := body["stringData"].(map[string]any)
-	if !ok || !isSecret(body) {
+	if !ok || !IsSecret(body) {
 		return body
 	}
 	data, ok := body["data"].(map[string]any)

@@ -5,15 +5,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -71,7 +70,7 @@ func (u untracking) write(ctx context.Context, client *cluster.Client, f invento
 
 // patch returns the JSON patch for a live object, or nil if there is nothing to write.
 func (u untracking) patch(live *unstructured.Unstructured) ([]byte, error) {
-	var ops []any
+	var ops fields.Patch
 	if u.heir != "" {
 		var err error
 		if ops, err = handOver(live.GetManagedFields(), u.manager, u.heir); err != nil {
@@ -79,11 +78,11 @@ func (u untracking) patch(live *unstructured.Unstructured) ([]byte, error) {
 		}
 	}
 	if label := live.GetLabels()[state.PartOfLabel]; label != "" {
-		path := "/metadata/labels/" + strings.ReplaceAll(state.PartOfLabel, "/", "~1")
-		ops = append(ops, patchOp("test", path, label), patchOp("remove", path, nil))
+		path := fields.Pointer("metadata", "labels", state.PartOfLabel)
+		ops = ops.Test(path, label).Remove(path)
 	}
 	if len(ops) == 0 {
 		return nil, nil
 	}
-	return object.EncodeJSON(append([]any{patchOp("test", "/metadata/uid", string(live.GetUID()))}, ops...))
+	return fields.Patch{}.Test("/metadata/uid", string(live.GetUID())).Concat(ops).Encode()
 }

@@ -7,12 +7,14 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 )
 
 // handOver returns the operations of a JSON patch that give the applied fields of one manager to
 // another. Otherwise the other manager would only share them: its changes would conflict, and it
 // couldn't remove a field.
-func handOver(entries []metav1.ManagedFieldsEntry, from, to string) ([]any, error) {
+func handOver(entries []metav1.ManagedFieldsEntry, from, to string) (fields.Patch, error) {
 	find := func(manager string) int {
 		return slices.IndexFunc(entries, func(e metav1.ManagedFieldsEntry) bool {
 			return e.Manager == manager && e.Operation == metav1.ManagedFieldsOperationApply && e.Subresource == "" && e.FieldsV1 != nil
@@ -23,9 +25,9 @@ func handOver(entries []metav1.ManagedFieldsEntry, from, to string) ([]any, erro
 	if own < 0 || own == other {
 		return nil, nil
 	}
-	ops := []any{patchOp("test", at(own), entries[own])}
+	ops := fields.Patch{}.Test(at(own), entries[own])
 	if other < 0 {
-		return append(ops, patchOp("replace", at(own)+"/manager", to)), nil
+		return ops.Replace(at(own)+"/manager", to), nil
 	}
 	if a, b := entries[own].APIVersion, entries[other].APIVersion; a != b {
 		return nil, fmt.Errorf("%s applied it as %s, but %s as %s: apply both with the same version first", from, a, to, b)
@@ -34,27 +36,18 @@ func handOver(entries []metav1.ManagedFieldsEntry, from, to string) ([]any, erro
 	if err != nil {
 		return nil, err
 	}
-	return append(ops, patchOp("test", at(other), entries[other]), patchOp("replace", at(other)+"/fieldsV1", both), patchOp("remove", at(own), nil)), nil
+	return ops.Test(at(other), entries[other]).Replace(at(other)+"/fieldsV1", both).Remove(at(own)), nil
 }
 
 func unionOf(all ...*metav1.FieldsV1) (*metav1.FieldsV1, error) {
 	union := fieldpath.NewSet()
-	for _, fields := range all {
+	for _, owned := range all {
 		set := fieldpath.NewSet()
-		if err := set.FromJSON(bytes.NewReader(fields.GetRawBytes())); err != nil {
+		if err := set.FromJSON(bytes.NewReader(owned.GetRawBytes())); err != nil {
 			return nil, fmt.Errorf("read managedFields: %w", err)
 		}
 		union = union.Union(set)
 	}
 	data, err := union.ToJSON()
 	return metav1.NewFieldsV1(string(data)), err
-}
-
-// patchOp returns an operation of a JSON patch. value is nil for a removal.
-func patchOp(op, path string, value any) map[string]any {
-	out := map[string]any{"op": op, "path": path}
-	if value != nil {
-		out["value"] = value
-	}
-	return out
 }

@@ -23,7 +23,7 @@ type Strategy struct {
 	// Noop: a run doesn't touch the object, even if it doesn't exist.
 	Noop bool
 	// Authoritative: the files win on every run. Values of other managers are overwritten, and the
-	// object is replaced if the server refuses the update. See plan.Input.
+	// object is replaced if the server refuses the update. See planner.Input.
 	Authoritative bool
 	Create        CreateStrategy
 	Update        UpdateStrategy

@@ -14,6 +14,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -75,7 +77,7 @@ func (r *Run) planAdoption(ctx context.Context, a Adoption) (*Planned, error) {
 		return nil, err
 	}
 	namespace, _ := client.Namespace()
-	input := plan.Input{Objects: objects, DefaultNamespace: cmp.Or(rec.DefaultNamespace, adoptedNamespace(objects, namespace))}
+	input := planner.Input{Objects: objects, DefaultNamespace: cmp.Or(rec.DefaultNamespace, adoptedNamespace(objects, namespace))}
 	p.addRecorded(rec.Without(otherEntries(rec, objects)), input)
 	planned, err := p.Plan(ctx, PlanOptions{Policy: r.options.Plan.Policy, Refresh: true})
 	if err != nil {
@@ -124,7 +126,7 @@ func otherEntries(rec *state.Record, adopted []object.Object) map[object.Ref]boo
 func refuseChangedValues(p *plan.Plan) {
 	for _, o := range p.Objects {
 		if o.Op.Writes() && o.Op != plan.OpAdopt {
-			o.Op, o.Patch, o.Reason = plan.OpRefuse, nil, "adopting the object would change its values: apply it from files instead"
+			o.SetOp(plan.OpRefuse, "adopting the object would change its values: apply it from files instead")
 		}
 	}
 }
@@ -150,7 +152,7 @@ func (h *Host) objectsToAdopt(ctx context.Context, client *cluster.Client, a Ado
 	if err != nil {
 		return nil, err
 	}
-	adoptables := plan.Adoptables{Reader: client}
+	adoptables := takeover.Adoptables{Reader: client}
 	var out []object.Object
 	for _, k := range keys {
 		found := live[k]
@@ -161,7 +163,7 @@ func (h *Host) objectsToAdopt(ctx context.Context, client *cluster.Client, a Ado
 			h.Warn("%s is missing and won't be recorded", k.Ref())
 			continue
 		}
-		body, err := adoptables.Of(ctx, found.Mapping, found.Object)
+		body, err := adoptables.AppliedFields(ctx, found.Mapping, found.Object)
 		if err != nil {
 			return nil, err
 		}
@@ -193,7 +195,7 @@ func (h *Host) findAdoptable(ctx context.Context, client *cluster.Client, a Adop
 }
 
 func findHelmObjects(ctx context.Context, client *cluster.Client, namespace string, a Adoption) ([]state.Key, error) {
-	release, err := plan.ReadHelmRelease(ctx, client, namespace, a.Name)
+	release, err := takeover.ReadHelmRelease(ctx, client, namespace, a.Name)
 	if err != nil {
 		return nil, fmt.Errorf("read the Helm release %s in namespace %s: %w", a.Name, namespace, err)
 	}

@@ -33,7 +33,7 @@ func (r *Run) apply(ctx context.Context, held locks) (apply.Result, error) {
 		return apply.Result{}, err
 	}
 	objects := r.planned.Plan.Objects
-	graph, err := plan.Order(objects, r.planned.rules)
+	graph, err := order.ForPlan(objects, r.planned.rules)
 	if err != nil {
 		return apply.Result{}, err
 	}
@@ -66,7 +66,7 @@ func (r *Run) executor(ctx context.Context, p *Planned, held locks) *apply.Execu
 	return &apply.Executor{
 		Client: p.client, Sessions: held.sessions(), Policy: policy,
 		Concurrency: r.options.Requests, Window: p.client.Limiter().Window, Clock: r.host.Clock,
-		Logs: p.client.Logs, Replan: p.replan, Holders: p.owners().readAll, Hasher: p.planner.Hasher, Proof: p.planner.Proof, Masker: &mask,
+		Logs: p.client.Logs, Replan: p.replan, Holders: p.owners().readAll, Hasher: p.result.Planner.Hasher, Proof: p.result.Proof, Masker: &mask,
 		Metadata: state.Metadata{GitCommitHash: p.loaded.gitCommit(ctx)},
 	}
 }
@@ -74,9 +74,9 @@ func (r *Run) executor(ctx context.Context, p *Planned, held locks) *apply.Execu
 // replan plans an object again that has changed since the plan. Another manifest may have taken
 // it over, so the records are read again.
 func (p *Planned) replan(ctx context.Context, o *plan.Object) (*plan.Object, error) {
-	planner := p.planner
-	planner.Claims = p.owners().find
-	return planner.Replan(ctx, o)
+	result := p.result
+	result.Planner.Claims = p.owners().find
+	return result.Replan(ctx, o)
 }
 
 // makeHashKey creates the cluster's key for hashes of Secrets, if the plan needs one.
@@ -89,7 +89,7 @@ func (p *Planned) makeHashKey(ctx context.Context) error {
 		return err
 	}
 	p.hasher.Key = key
-	p.planner.Hasher = p.hasher
+	p.result.Planner.Hasher = p.hasher
 	return p.Plan.Rehash(p.hasher)
 }
 

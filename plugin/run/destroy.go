@@ -12,7 +12,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -127,7 +127,7 @@ func (p *Prepared) readRecordsToDestroy(ctx context.Context, names []string) err
 		if err != nil {
 			return err
 		}
-		p.addRecorded(rec, plan.Input{DefaultNamespace: rec.DefaultNamespace, Former: claims})
+		p.addRecorded(rec, planner.Input{DefaultNamespace: rec.DefaultNamespace, Former: claims})
 	}
 	return nil
 }

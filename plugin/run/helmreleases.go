@@ -13,7 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
 )
 
 // releaseKey identifies a release in a cluster.
@@ -50,7 +50,7 @@ func (p *Prepared) isHelmRelease(ctx context.Context, key releaseKey) bool {
 }
 
 func isListed(revisions []*unstructured.Unstructured) bool {
-	newest := plan.NewestRevision(revisions)
+	newest := takeover.NewestRevision(revisions)
 	return newest == nil || !strings.HasPrefix(newest.GetLabels()["status"], "uninstall")
 }
 

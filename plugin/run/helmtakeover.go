@@ -12,6 +12,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -36,7 +38,7 @@ type formerObject struct {
 
 // takeOverReleases adds the objects that were removed from the charts of Helm's releases to the
 // inputs.
-func (p *Prepared) takeOverReleases(ctx context.Context, policy plan.Policy) ([]plan.Input, []helmTakeover, error) {
+func (p *Prepared) takeOverReleases(ctx context.Context, policy planner.Policy) ([]planner.Input, []helmTakeover, error) {
 	inputs := slices.Clone(p.inputs)
 	var out []helmTakeover
 	for i := range inputs {
@@ -85,7 +87,7 @@ func (p *Prepared) noteUnknownReleases(manifest string) {
 // planTakeover reads a release. It returns nil if the release stays with Helm, and prints why.
 func (p *Prepared) planTakeover(ctx context.Context, manifest string, key releaseKey, adopt bool) (*helmTakeover, error) {
 	found := fmt.Sprintf("manifest %s: Helm has installed release %s in namespace %s", manifest, key.name, key.namespace)
-	stored, err := plan.ReadHelmRelease(ctx, p.client, key.namespace, key.name)
+	stored, err := takeover.ReadHelmRelease(ctx, p.client, key.namespace, key.name)
 	switch {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
@@ -128,7 +130,7 @@ func (p *Prepared) formerObjects(ctx context.Context, manifest string, key relea
 		if found.Err != nil {
 			p.host.Warn("%s was removed from the chart of release %s and can't be read: %v", e.Key.Ref(), key.name, found.Err)
 		}
-		if found.Object == nil || !plan.IsOfRelease(found.Object.GetAnnotations(), key.name, key.namespace) {
+		if found.Object == nil || !takeover.IsOfRelease(found.Object.GetAnnotations(), key.name, key.namespace) {
 			continue
 		}
 		owner, err := others.find(ctx, "", e.Key.Ref())
@@ -151,7 +153,7 @@ func (p *Prepared) missingObjects(ctx context.Context, manifest string, key rele
 	desired, out := p.desiredRefs(), map[state.Key]object.Object{}
 	for _, o := range rendered {
 		keys, err := inventory.OfRelease(ctx, p.client, manifest, key.namespace, []object.Object{o})
-		if plan.Unserved(err) {
+		if plan.IsUnserved(err) {
 			continue
 		}
 		if err != nil {
@@ -194,14 +196,14 @@ func (p *Prepared) desiredRefs() map[object.Ref]bool {
 
 // addFormer adds the former objects of a release to a manifest: as entries that can be deleted, or
 // as objects that are recorded as they are.
-func (p *Prepared) addFormer(ctx context.Context, in *plan.Input, t helmTakeover, prune bool) error {
-	adoptables := plan.Adoptables{Reader: p.client}
+func (p *Prepared) addFormer(ctx context.Context, in *planner.Input, t helmTakeover, prune bool) error {
+	adoptables := takeover.Adoptables{Reader: p.client}
 	for _, f := range t.former {
 		if prune {
-			in.Former = append(in.Former, plan.Former{Entry: f.entry, Marks: plan.HelmMarks(t.name, t.namespace)})
+			in.Former = append(in.Former, planner.Former{Entry: f.entry, Marks: takeover.HelmMarks(t.name, t.namespace)})
 			continue
 		}
-		body, err := adoptables.OfRelease(ctx, f.Mapping, f.Object, f.rendered)
+		body, err := adoptables.AppliedFieldsWithoutHelmLabel(ctx, f.Mapping, f.Object, f.rendered)
 		if err != nil {
 			return err
 		}
@@ -220,7 +222,7 @@ func announceTakeovers(current *plan.Plan, takeovers []helmTakeover, prune bool)
 			writes = writes || o.Manifest == t.manifest && o.Op.Writes()
 			if !prune && o.Manifest == t.manifest && t.hasFormer(o.Ref) {
 				o.Strategy.NoWait = true // the object may no longer be needed
-				current.Leftover = append(current.Leftover, o.AsLeftover())
+				current.Leftover = append(current.Leftover, plan.NewLeftover(o.Manifest, o.Key))
 			}
 		}
 		for i := range current.Manifests {
@@ -242,7 +244,7 @@ func (p *Prepared) warnAboutOtherReleases(current *plan.Plan) {
 	}
 	for _, o := range current.Objects {
 		var key releaseKey
-		key.name, key.namespace = o.HelmRelease()
+		key.name, key.namespace = takeover.ReleaseName(o.Live)
 		if seen[key] || !o.Op.Writes() || o.Leaves() {
 			continue
 		}

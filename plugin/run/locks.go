@@ -83,7 +83,7 @@ func (r *Run) planAgain(ctx context.Context, changed *changedRecordError) error 
 	switch reason := unwritable(next.Plan, false); {
 	case reason != nil:
 		return reason
-	case !hasWork(next.Plan), sameAsShown(shown, next.Plan):
+	case !hasWork(next.Plan), plan.Same(shown, next.Plan):
 		return nil
 	case r.options.Saved != nil:
 		return r.options.Saved.outdated([]string{"another run changed the record, so the planned changes differ"})

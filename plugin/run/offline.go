@@ -17,6 +17,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
 
@@ -139,7 +140,7 @@ func (h *Host) CompareFiles(ctx context.Context, from, to Source) (*plan.Plan, e
 	}
 	// If one side masks a value, the other side masks it too.
 	rules := desired.rules.With(base.rules)
-	return plan.Against(desired.objects, base.objects, &rules, desired.secrets.With(base.secrets)), nil
+	return planner.Against(desired.objects, base.objects, &rules, desired.secrets.With(base.secrets)), nil
 }
 
 // compared is one side of a comparison without a cluster.

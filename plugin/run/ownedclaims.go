@@ -15,13 +15,14 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // ownedClaims finds the claims of a record's StatefulSets that have kapp's annotation
 // owned-for-deletion. Destroy plans them like recorded objects, so all guards apply.
-func (p *Prepared) ownedClaims(ctx context.Context, rec *state.Record) ([]plan.Former, error) {
+func (p *Prepared) ownedClaims(ctx context.Context, rec *state.Record) ([]planner.Former, error) {
 	var sets []state.Entry
 	for _, e := range rec.Entries {
 		if e.Key.Group == "apps" && e.Key.Kind == "StatefulSet" {
@@ -32,7 +33,7 @@ func (p *Prepared) ownedClaims(ctx context.Context, rec *state.Record) ([]plan.F
 	if err != nil {
 		return nil, err
 	}
-	var all []plan.Former
+	var all []planner.Former
 	for _, e := range sets {
 		set := live[e.Key].Object
 		if set == nil || string(set.GetUID()) != e.UID {
@@ -46,7 +47,7 @@ func (p *Prepared) ownedClaims(ctx context.Context, rec *state.Record) ([]plan.F
 			key := state.Key{Manifest: rec.Manifest, Version: "v1", Kind: "PersistentVolumeClaim", Namespace: claim.GetNamespace(), Name: claim.GetName()}
 			mark, owned := claim.GetAnnotations()[rules.KappOwnedForDeletion]
 			if _, recorded := rec.Find(key.Ref()); owned && !recorded {
-				all = append(all, plan.Former{Entry: state.Entry{Key: key, UID: string(claim.GetUID())}, Marks: map[string]string{rules.KappOwnedForDeletion: mark}})
+				all = append(all, planner.Former{Entry: state.Entry{Key: key, UID: string(claim.GetUID())}, Marks: map[string]string{rules.KappOwnedForDeletion: mark}})
 				p.claimOwners[key.Ref()] = e.Key.Ref()
 			}
 		}
@@ -80,7 +81,7 @@ func (p *Prepared) claimsOf(ctx context.Context, set *unstructured.Unstructured)
 // reports whether there were any.
 func (p *Prepared) dropKeptClaims(planned *plan.Plan) (dropped bool) {
 	for i := range p.inputs {
-		p.inputs[i].Former = slices.DeleteFunc(p.inputs[i].Former, func(f plan.Former) bool {
+		p.inputs[i].Former = slices.DeleteFunc(p.inputs[i].Former, func(f planner.Former) bool {
 			owner := p.claimOwners[f.Entry.Key.Ref()]
 			kept := !slices.ContainsFunc(planned.Objects, func(o *plan.Object) bool { return o.Ref == owner && o.Op == plan.OpDelete })
 			dropped = dropped || kept

@@ -6,7 +6,7 @@ import (
 	"sync"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -27,45 +27,45 @@ type owners struct {
 // owners returns a new reader of the records outside the run.
 func (p *Prepared) owners() *owners { return &owners{store: p.store, ignore: p.manifests()} }
 
-// find implements plan.Claims. label is empty for an object that will be deleted.
-func (c *owners) find(ctx context.Context, label string, ref object.Ref) (plan.Claim, error) {
+// find implements planner.Claims. label is empty for an object that will be deleted.
+func (c *owners) find(ctx context.Context, label string, ref object.Ref) (planner.Claim, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if label == "" {
 		return c.findInAll(ctx, ref)
 	}
 	if err := c.readNames(ctx); err != nil {
-		return plan.Claim{}, err
+		return planner.Claim{}, err
 	}
 	name, ok := c.names[label]
 	if !ok {
-		return plan.Claim{}, nil
+		return planner.Claim{}, nil
 	}
 	if c.records[name] == nil {
 		rec, err := c.store.Read(ctx, name)
 		if err != nil {
-			return plan.Claim{}, err
+			return planner.Claim{}, err
 		}
 		c.records[name] = rec
 	}
 	entry, listed := c.records[name].Find(ref)
 	if !listed {
-		return plan.Claim{}, nil
+		return planner.Claim{}, nil
 	}
-	return plan.Claim{Manifest: name, ContentHash: entry.ContentHash}, nil
+	return planner.Claim{Manifest: name, ContentHash: entry.ContentHash}, nil
 }
 
 // findInAll searches all records. The label of an object refers to one record at most, but two
 // records may have the object.
-func (c *owners) findInAll(ctx context.Context, ref object.Ref) (plan.Claim, error) {
+func (c *owners) findInAll(ctx context.Context, ref object.Ref) (planner.Claim, error) {
 	if c.holders == nil {
 		holders, err := c.readAll(ctx)
 		if err != nil {
-			return plan.Claim{}, err
+			return planner.Claim{}, err
 		}
 		c.holders = holders
 	}
-	return plan.Claim{Manifest: c.holders[ref]}, nil
+	return planner.Claim{Manifest: c.holders[ref]}, nil
 }
 
 // readAll reads which objects the manifests outside the run list now.

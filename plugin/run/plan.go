@@ -13,12 +13,15 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/unchanged"
 )
 
 // PlanOptions are the options for a plan.
 type PlanOptions struct {
-	Policy plan.Policy
+	Policy planner.Policy
 	// DryRunCreates also sends new objects to the server as a dry run.
 	DryRunCreates bool
 	// IgnoreSchema doesn't compare new objects with the schema of their kind.
@@ -30,15 +33,16 @@ type PlanOptions struct {
 	// WriteUnchanged also writes unchanged objects.
 	WriteUnchanged bool
 	// Only selects the objects of the plan, and Except omits some of them.
-	Only   plan.Selection
+	Only   report.Selection
 	Except map[object.Ref]bool
 }
 
 // Planned is a plan with everything that it depends on.
 type Planned struct {
 	*Prepared
-	Plan    *plan.Plan
-	planner plan.Planner
+	Plan *plan.Plan
+	// result plans single objects of Plan again.
+	result planner.Result
 	// takeovers are the releases that the run takes over from Helm.
 	takeovers []helmTakeover
 }
@@ -77,36 +81,35 @@ func (p *Prepared) Plan(ctx context.Context, o PlanOptions) (*Planned, error) {
 	if err != nil {
 		return nil, err
 	}
-	planner := plan.Planner{
+	settings := planner.Planner{
 		Claims: p.owners().find, Only: o.Only, Except: o.Except,
 		Cluster: p.client, Policy: o.Policy, Hasher: p.hasher, ToolVersion: p.host.Version,
-		DryRunCreates: o.DryRunCreates, IgnoreSchema: o.IgnoreSchema, Refresh: o.Refresh, KeepEvidence: o.Explain || o.WriteUnchanged, Circumstances: p.circumstances(ctx),
+		DryRunCreates: o.DryRunCreates, IgnoreSchema: o.IgnoreSchema, Refresh: o.Refresh,
+		Explain: o.Explain, WriteUnchanged: o.WriteUnchanged, ClusterFingerprint: p.circumstances(ctx),
 	}
-	cache := p.openCache(planner.Circumstances, o.Refresh)
+	cache := p.openCache(settings.ClusterFingerprint, o.Refresh)
 	if cache != nil {
-		planner.Verdicts = cache
+		settings.Verdicts = cache
 	}
-	result, err := planner.Plan(ctx, inputs)
+	made, err := settings.Plan(ctx, inputs)
 	if failed := cache.Close(); failed != nil {
 		klog.V(2).InfoS("unchanged objects are not cached", "error", failed)
 	}
 	if err != nil {
 		return nil, err
 	}
-	if o.WriteUnchanged {
-		result.WriteUnchanged()
-	}
+	result := made.Plan
 	if incomplete {
 		explainUnpruned(result.Leftover)
 	}
 	p.announceHooks(result)
 	p.updateDeletionHooks(result)
-	result.CheckStages(p.loaded.stages(p.releasesToHook(result)))
+	order.CheckStages(result, p.loaded.stages(p.releasesToHook(result)))
 	p.setTimeouts(result)
 	takeovers = slices.DeleteFunc(takeovers, func(t helmTakeover) bool { return result.Partial(t.manifest) })
 	announceTakeovers(result, takeovers, o.Policy.Prune)
 	p.warnAboutOtherReleases(result)
-	return &Planned{Prepared: p, Plan: result, planner: planner, takeovers: takeovers}, nil
+	return &Planned{Prepared: p, Plan: result, result: *made, takeovers: takeovers}, nil
 }
 
 // explainUnpruned gives a reason to the objects that --prune would delete if the input were complete.
@@ -154,7 +157,7 @@ func (p *Prepared) circumstances(ctx context.Context) string {
 	if !p.useProofs {
 		return ""
 	}
-	found, err := plan.Circumstances(ctx, p.client)
+	found, err := planner.ClusterFingerprint(ctx, p.client)
 	if err != nil {
 		klog.V(2).InfoS("every object is compared", "error", err)
 		return ""
@@ -174,6 +177,6 @@ func (p *Prepared) openCache(circumstances string, refresh bool) *unchanged.Cach
 	if refresh || len(records) == 0 || circumstances == "" || p.host.CacheDir == "" {
 		return nil
 	}
-	scope := plan.VerdictScope(records, p.client.Identity(), circumstances)
+	scope := planner.VerdictScope(records, p.client.Identity(), circumstances)
 	return unchanged.Open(filepath.Join(p.host.CacheDir, "memo"), scope, p.host.Clock.Now())
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -29,7 +29,7 @@ type Prepared struct {
 	records map[string]*state.Record
 	rules   *rules.Config
 	hasher  mask.Hasher
-	inputs  []plan.Input
+	inputs  []planner.Input
 	// saved are the releases of a saved plan.
 	saved []saved.Release
 	// recordOnly has the manifests that are planned only from their records, without files.
@@ -208,7 +208,7 @@ func (p *Prepared) makeInputs(ctx context.Context) error {
 		for _, w := range r.Warnings {
 			p.host.Warn("%s", w)
 		}
-		p.inputs = append(p.inputs, plan.Input{
+		p.inputs = append(p.inputs, planner.Input{
 			Manifest: r.Manifest, Objects: r.Objects, Record: p.records[r.Manifest],
 			DefaultNamespace: r.DefaultNamespace, Unselected: !p.loaded.Selected[r.Manifest],
 			Authoritative: r.AlwaysSync, Project: p.loaded.project(), Refused: duplicateObjects(r), Hooks: p.hooksOf(r),
@@ -235,7 +235,7 @@ func (p *Prepared) dropUndeclared(ctx context.Context) {
 			}
 		}
 	}
-	for _, text := range plan.DropUndeclared(ctx, p.client, p.inputs, all) {
+	for _, text := range planner.DropUndeclared(ctx, p.client, p.inputs, all) {
 		if level == "warn" {
 			p.host.Warn("%s", text)
 		}
@@ -275,13 +275,13 @@ func (p *Prepared) hasHashedValues() bool {
 // nameVersions renames versioned objects to their current version, in the inputs and in the
 // results.
 func (p *Prepared) nameVersions(ctx context.Context) error {
-	policy := plan.ManifestPolicy()
+	policy := planner.ManifestPolicy()
 	policy.Rules = p.rules
-	planner := plan.Planner{Cluster: p.client, Policy: policy, Hasher: p.hasher}
+	versions := planner.Planner{Cluster: p.client, Policy: policy, Hasher: p.hasher}
 	for i := range p.inputs {
-		in, err := planner.WithRenewals(ctx, p.inputs[i], p.host.started)
+		in, err := versions.WithRenewals(ctx, p.inputs[i], p.host.started)
 		if err == nil {
-			in, err = planner.WithVersions(ctx, in)
+			in, err = versions.WithVersions(ctx, in)
 		}
 		if err != nil {
 			return err

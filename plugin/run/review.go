@@ -17,7 +17,7 @@ import (
 // findObstacle returns the reason why a run must end after the plan was shown, or nil.
 func (r *Run) findObstacle() error {
 	p := r.planned.Plan
-	refused, unwritable := cmp.Or(refusals(p, r.options.ReasonsShown), plan.Unchecked(p.Leftover)), unwritable(p, r.options.ReasonsShown)
+	refused, unwritable := cmp.Or(refusals(p, r.options.ReasonsShown), plan.UncheckedError(p.Leftover)), unwritable(p, r.options.ReasonsShown)
 	moves := r.planned.refuseMoves()
 	switch {
 	case moves != nil && !r.options.ChangeNamespace:
@@ -28,8 +28,8 @@ func (r *Run) findObstacle() error {
 		return refused
 	case unwritable != nil:
 		return unwritable
-	case p.Disorder != nil && r.hasWork():
-		return p.Disorder
+	case p.OrderErr != nil && r.hasWork():
+		return p.OrderErr
 	}
 	return nil
 }
@@ -81,7 +81,7 @@ func (r *Run) reportUnchanged() error {
 	}
 	if left := r.planned.Plan.Leftover; len(left) > 0 && r.options.Plan.Policy.Prune {
 		r.host.Say("Nothing was written. %s left over and not pruned: see above.", wording.Count(len(left), "object"))
-		return plan.Unchecked(left)
+		return plan.UncheckedError(left)
 	}
 	switch left := len(r.planned.Plan.Leftover); {
 	case len(r.planned.Plan.Omitted) > 0:
@@ -158,7 +158,7 @@ func unwritable(p *plan.Plan, shown bool) error {
 	var all []error
 	for _, o := range p.Objects {
 		var invalid *plan.InvalidError
-		if plan.Unserved(o.Err) || errors.As(o.Err, &invalid) {
+		if plan.IsUnserved(o.Err) || errors.As(o.Err, &invalid) {
 			all = append(all, o.Err)
 		}
 	}

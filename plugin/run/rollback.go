@@ -9,7 +9,8 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -69,7 +70,7 @@ func (r *Run) applyRollback(ctx context.Context, held locks, back rollback.Rollb
 	if err != nil {
 		return err
 	}
-	graph, err := plan.Order(planned.Plan.Objects, planned.rules)
+	graph, err := order.ForPlan(planned.Plan.Objects, planned.rules)
 	if err != nil {
 		return err
 	}
@@ -103,7 +104,7 @@ func (r *Run) planRollback(ctx context.Context, held locks, back rollback.Rollba
 		if err != nil {
 			return nil, err
 		}
-		p.addRecorded(rec, plan.Input{Objects: back.Objects[m.Name], DefaultNamespace: m.DefaultNamespace})
+		p.addRecorded(rec, planner.Input{Objects: back.Objects[m.Name], DefaultNamespace: m.DefaultNamespace})
 	}
 	options := PlanOptions{Policy: r.options.Plan.Policy, Refresh: true}
 	options.Policy.Prune = true
@@ -116,7 +117,7 @@ func (r *Run) planRollback(ctx context.Context, held locks, back rollback.Rollba
 }
 
 // addRecorded adds a manifest that is planned only from its record, without files.
-func (p *Prepared) addRecorded(rec *state.Record, in plan.Input) {
+func (p *Prepared) addRecorded(rec *state.Record, in planner.Input) {
 	in.Manifest, in.Record = rec.Manifest, rec
 	p.records[rec.Manifest] = rec
 	p.recordOnly = append(p.recordOnly, rec.Manifest)

@@ -189,7 +189,7 @@ func (r *Run) write(ctx context.Context) error {
 	}
 	r.planned.finishTakeovers(ctx)
 	r.planned.printTexts(r.options.ShowSecrets)
-	return errors.Join(r.planned.runTests(ctx, r.planned.loaded.fileTests()), plan.Unchecked(r.planned.Plan.Leftover))
+	return errors.Join(r.planned.runTests(ctx, r.planned.loaded.fileTests()), plan.UncheckedError(r.planned.Plan.Leftover))
 }
 
 // hasWork reports whether the run has anything to do. Destroy also deletes a record whose objects

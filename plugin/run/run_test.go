@@ -59,7 +59,7 @@ func TestARunWithoutAQuestionWritesNothing(t *testing.T) {
 		"atomic, with a refused object": {plan: plan.Plan{Objects: []*plan.Object{update, refused}}, options: Options{Atomic: true}, fails: "--atomic needs a plan that can be applied completely", verdict: apply.VerdictRefused},
 		"a dry run":                     {plan: plan.Plan{Objects: []*plan.Object{update}}, options: Options{DryRun: true}, verdict: apply.VerdictDone},
 		"a kind that isn't served":      {plan: plan.Plan{Objects: []*plan.Object{update, unserved}}, fails: "nothing was written", verdict: apply.VerdictFailed},
-		"no possible order":             {plan: plan.Plan{Objects: []*plan.Object{update}, Disorder: circle}, fails: "a cycle", verdict: apply.VerdictFailed},
+		"no possible order":             {plan: plan.Plan{Objects: []*plan.Object{update}, OrderErr: circle}, fails: "a cycle", verdict: apply.VerdictFailed},
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := &Host{Clock: clock.RealClock{}, Notify: func(n Notice) { t.Log(n.Text) }}

@@ -38,12 +38,13 @@ var mayImport = map[string][]string{
 	"plugin/config":  {"plugin/object", "plugin/mask", "plugin/tfstate", "plugin/rules"},
 	"plugin/build":   {"plugin/object", "plugin/mask", "plugin/rules", "plugin/config", "plugin/tfstate"},
 	// Plans and their execution.
-	"plugin/plan":         {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/fields", "plugin/rules", "plugin/readiness"},
-	"plugin/plan/compare": {"plugin/object", "plugin/cluster", "plugin/fields"},
-	"plugin/plan/check":   {"plugin/object", "plugin/cluster"},
-	"plugin/plan/order":   {"plugin/object", "plugin/fields", "plugin/rules"},
-	"plugin/plan/prune":   {"plugin/object", "plugin/cluster", "plugin/state"},
-	"plugin/apply":        {"plugin/cause", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
+	"plugin/plan":          {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/fields", "plugin/rules", "plugin/readiness"},
+	"plugin/plan/compare":  {"plugin/object", "plugin/cluster", "plugin/state", "plugin/fields"},
+	"plugin/plan/apierror": {},
+	"plugin/plan/check":    {"plugin/object", "plugin/cluster"},
+	"plugin/plan/order":    {"plugin/object", "plugin/fields", "plugin/rules", "plugin/plan"},
+	"plugin/plan/prune":    {"plugin/object", "plugin/cluster", "plugin/state"},
+	"plugin/apply":         {"plugin/cause", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
 	// The live objects of records, and objects that could be recorded.
 	"plugin/inventory": {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
 	// A run from files to record. The packages below it don't depend on it.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 // Engine gives the commands for packages the views and runs of the commands for manifests.
@@ -26,7 +26,7 @@ type PlanView interface {
 	Whole() bool
 	Unmasked() bool
 	// Show prints a plan. Its error has exit code 1 for differences and 2 for failures.
-	Show(ctx context.Context, r *plan.Report) error
+	Show(ctx context.Context, r *report.Plan) error
 	// Fail adds the exit code for a failed comparison to an error.
 	Fail(err error) error
 }

@@ -9,7 +9,7 @@
 //	    │   without objects that it must not change       confine.go
 //	    ├ Decide: is an upgrade necessary?                decide.go
 //	    ├ arrange: assign objects to stages               arrange.go
-//	    ├ one plan per stage (plan.Planner)               stage.go, order.go
+//	    ├ one plan per stage (planner.Planner)               stage.go, order.go
 //	    ├ write revision N+1 as pending
 //	    ├ one run per stage (apply.Executor)  ──events──→ api.Tracking ──→ Request.Progress
 //	    └ mark revision N+1 as deployed or failed, older ones as superseded;
@@ -22,7 +22,7 @@
 //
 // A release changes the objects of the request, objects that an earlier revision lists and
 // this one doesn't, and its own Secrets. All changes go through packages plan and apply,
-// with the policy for packages (plan.PackagePolicy).
+// with the policy for packages (planner.PackagePolicy).
 //
 // Users of the namespace can write the Secrets of the release. So the controller signs each
 // revision. Its own namespace holds the key, and the number of the newest revision of every

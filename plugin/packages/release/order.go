@@ -36,7 +36,7 @@ type orderer struct {
 // orderOf orders the objects of a stage: by weight, then by their dependencies, then by the
 // default order of kinds. Dependencies that form a cycle are ignored with a warning.
 func orderOf(p *plan.Plan, rules map[object.Ref]nelm.Rules, answerable bool) (stageOrder, error) {
-	base, err := plan.Order(p.Objects, nil)
+	base, err := order.ForPlan(p.Objects, nil)
 	if err != nil {
 		return stageOrder{}, err
 	}

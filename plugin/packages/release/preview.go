@@ -16,7 +16,7 @@ import (
 
 // Preview returns what an upgrade would change, even if no upgrade is necessary. It writes
 // nothing. A problem that would make Upgrade fail is shown as the operation of its object
-// (blocked, refuse, error) or in Plan.Disorder. Notes say whether an upgrade is necessary
+// (blocked, refuse, error) or in Plan.OrderErr. Notes say whether an upgrade is necessary
 // and which hooks would run. Hooks aren't listed as objects.
 func (s *Service) Preview(ctx context.Context, r Request) (*plan.Plan, error) {
 	r = r.withDeletionHooks()
@@ -55,7 +55,7 @@ func (u *upgrade) preview(ctx context.Context) (*plan.Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	merged := &plan.Plan{Context: u.Cluster.Context(), Warnings: slices.Clone(u.outcome.Warnings), Disorder: faults}
+	merged := &plan.Plan{Context: u.Cluster.Context(), Warnings: slices.Clone(u.outcome.Warnings), OrderErr: faults}
 	merged.Notes = append(merged.Notes, u.whyPreview(due))
 	for _, st := range stages {
 		u.merge(merged, st, due)
@@ -103,7 +103,7 @@ func (u *upgrade) merge(into *plan.Plan, st *stage, due bool) {
 			continue
 		}
 		if !due && o.Op == plan.OpReplace && len(o.Differences) == 0 && st.rules[o.Ref].Deletes(nelm.BeforeCreation) {
-			o.Op = plan.OpNone // only an upgrade recreates it
+			o.SetOp(plan.OpNone, "") // only an upgrade recreates it
 		}
 		into.Objects = append(into.Objects, o)
 	}

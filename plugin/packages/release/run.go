@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 )
 
 // runner runs the stages of an action one after the other.
@@ -81,7 +82,7 @@ func (r *runner) executor(st *stage) *apply.Executor {
 		heartbeat = DefaultProgressEvery
 	}
 	return &apply.Executor{
-		Client: r.Cluster, Clock: r.clock(), Concurrency: r.Concurrency, Replan: st.planner.Replan, Heartbeat: heartbeat,
+		Client: r.Cluster, Clock: r.clock(), Concurrency: r.Concurrency, Replan: st.replan, Heartbeat: heartbeat,
 		Policy: apply.Policy{
 			FieldManager: fieldManager, Timeout: left, ObjectTimeout: r.limit(), Replan: true, Answerable: st.answerable, IgnoreUnchanged: true,
 			Propagation: "Foreground", Guards: guardsOf(r.id),
@@ -195,7 +196,7 @@ func (r *runner) sweep(ctx context.Context) error {
 			UID: live.GetUID(), ResourceVersion: live.GetResourceVersion(), Op: plan.OpDelete, Strategy: o.Strategy, Marks: r.id.marks(),
 		})
 	}
-	graph, err := plan.Order(p.Objects, nil)
+	graph, err := order.ForPlan(p.Objects, nil)
 	if err != nil {
 		return err
 	}

@@ -11,25 +11,26 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // stage is a planned stage of an action.
 type stage struct {
-	name    nelm.Stage
-	plan    *plan.Plan
-	planner plan.Planner
-	rules   map[object.Ref]nelm.Rules
-	order   stageOrder
+	name   nelm.Stage
+	plan   *plan.Plan
+	replan func(context.Context, *plan.Object) (*plan.Object, error)
+	rules  map[object.Ref]nelm.Rules
+	order  stageOrder
 	// answerable means that the last revision isn't deployed. Then unchanged objects have
 	// to become ready too.
 	answerable bool
 }
 
 // policyOf returns the policy for planning a release.
-func policyOf(id identity, rules map[object.Ref]nelm.Rules) plan.Policy {
-	p := plan.PackagePolicy()
+func policyOf(id identity, rules map[object.Ref]nelm.Rules) planner.Policy {
+	p := planner.PackagePolicy()
 	p.FieldManager = fieldManager
 	p.Guards = guardsOf(id)
 	p.Strategies = nelm.Strategies(rules)
@@ -65,15 +66,16 @@ func (s *Service) planStage(ctx context.Context, id identity, name nelm.Stage, p
 // created or changed as desired.
 func (s *Service) compareStage(ctx context.Context, id identity, name nelm.Stage, parts []part, entries []state.Entry, answerable bool) (st *stage, faults, err error) {
 	st = &stage{name: name, rules: map[object.Ref]nelm.Rules{}, answerable: answerable}
-	input := plan.Input{Manifest: id.name, DefaultNamespace: id.namespace, Marks: id.marks(), Record: state.RecordOf(id.name, entries)}
+	input := planner.Input{Manifest: id.name, DefaultNamespace: id.namespace, Marks: id.marks(), Record: state.RecordOf(id.name, entries)}
 	for _, p := range parts {
 		st.rules[p.object.Ref()] = p.rules
 		input.Objects = append(input.Objects, p.object)
 	}
-	st.planner = plan.Planner{Cluster: s.Cluster, Policy: policyOf(id, st.rules), Concurrency: s.Concurrency}
-	if st.plan, err = st.planner.Plan(ctx, []plan.Input{input}); err != nil {
+	result, err := planner.Planner{Cluster: s.Cluster, Policy: policyOf(id, st.rules), Concurrency: s.Concurrency}.Plan(ctx, []planner.Input{input})
+	if err != nil {
 		return nil, nil, err
 	}
+	st.plan, st.replan = result.Plan, result.Replan
 	return st, adjust(st.plan, st.rules, id), nil
 }
 
@@ -119,10 +121,11 @@ func adjust(p *plan.Plan, rules map[object.Ref]nelm.Rules, id identity) error {
 // adjustObject changes the operation of an object according to its rules.
 func adjustObject(o *plan.Object, r nelm.Rules, id identity) {
 	if o.Live != nil && r.Deletes(nelm.BeforeCreation) && o.Op != plan.OpError && id.foreign(o, r) == "" {
-		o.Op, o.Patch, o.Status, o.Reason = plan.OpReplace, nil, nil, ""
+		o.SetOp(plan.OpReplace, "")
+		o.Status = nil
 	}
 	if o.Op == plan.OpReplace && r.Has(nelm.SkipRecreate) {
-		o.Op, o.Reason = plan.OpNone, ""
+		o.SetOp(plan.OpNone, "")
 	}
 }
 

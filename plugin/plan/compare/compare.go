@@ -29,7 +29,7 @@ type Finding struct {
 	Order bool
 	// Guessed findings count only if the server's dry-run changes something. One reason is that an
 	// empty mapping, an empty text, false or 0 equals a missing value in some fields of built-in
-	// kinds, but not in others. Package plan also guesses if only the fields of an adopted manager
+	// kinds, but not in others. The planner also guesses if only the fields of an adopted manager
 	// show that a value was applied, since they include defaults.
 	Guessed bool
 	schema  *cluster.Schema

@@ -200,3 +200,10 @@ type Author struct {
 	Subresource string     `json:"subresource,omitempty"`
 	Time        *time.Time `json:"time,omitempty"`
 }
+
+// IsServerSideTool reports whether the author is a server-side apply of kubectl or Helm. Only
+// --adopt takes its fields over.
+func (a Author) IsServerSideTool() bool {
+	return a.Operation == string(metav1.ManagedFieldsOperationApply) && a.Subresource == "" &&
+		(a.Manager == "kubectl" || a.Manager == "helm")
+}

@@ -4,9 +4,10 @@ import (
 	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
-// Kind is the kind of a saved plan. Its API version is that of plan.Report.
+// Kind is the kind of a saved plan. Its API version is that of report.Plan.
 const Kind = "SavedPlan"
 
 // File is a saved plan.
@@ -30,7 +31,7 @@ type File struct {
 	Hooks string `json:"hooks,omitempty"`
 	// Report is the masked output for people and other tools. Apply only reads it to name the fields
 	// of an outdated plan.
-	Report *plan.Report `json:"report"`
+	Report *report.Plan `json:"report"`
 }
 
 // Cluster identifies a cluster. UID is the uid of namespace kube-system. If the user can't read it,

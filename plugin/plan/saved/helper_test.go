@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
@@ -37,7 +38,7 @@ func planned(t *testing.T, files, live []string) *plan.Plan {
 	if len(live) > 0 {
 		base = load(t, live...)
 	}
-	p := plan.Against(load(t, files...), base, nil, nil)
+	p := planner.Against(load(t, files...), base, nil, nil)
 	p.Context = cluster.ContextInfo{Context: "dev", Server: "https://one.example"}
 	p.Manifests = []plan.Manifest{{Name: "m"}}
 	for _, o := range p.Objects {

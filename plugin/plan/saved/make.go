@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 // About has the facts about a saved plan that aren't in the plan itself.
@@ -33,7 +33,7 @@ func Make(p *plan.Plan, d Digester, about About) (*File, error) {
 		ToolVersion: about.ToolVersion, Flags: about.Flags, KeyedBy: about.KeyedBy, Releases: about.Releases,
 		Cluster:   ClusterOf(p, about.ClusterUID),
 		Manifests: []Manifest{}, Objects: []Object{},
-		Report: p.Report(masker),
+		Report: report.New(p, masker),
 	}
 	if len(about.Hooks) > 0 {
 		parts := make([]any, len(about.Hooks))
@@ -48,10 +48,8 @@ func Make(p *plan.Plan, d Digester, about About) (*File, error) {
 	for _, m := range p.Manifests {
 		f.Manifests = append(f.Manifests, manifest(m))
 	}
-	// This report has secret values. It is only used for the digests.
-	open := p.Report(mask.Masker{Show: true})
-	for i, o := range p.Objects {
-		bound, err := bind(o, open.Objects[i], d)
+	for _, o := range p.Objects {
+		bound, err := bind(o, d)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", o.Ref, err)
 		}
@@ -75,7 +73,7 @@ func manifest(m plan.Manifest) Manifest {
 }
 
 // bind computes the digests of one object.
-func bind(o *plan.Object, shown plan.ObjectReport, d Digester) (Object, error) {
+func bind(o *plan.Object, d Digester) (Object, error) {
 	out := Object{
 		Manifest: o.Manifest, Group: o.Ref.Group, Kind: o.Ref.Kind, Namespace: o.Ref.Namespace, Name: o.Ref.Name, Op: o.Op,
 	}
@@ -88,30 +86,29 @@ func bind(o *plan.Object, shown plan.ObjectReport, d Digester) (Object, error) {
 	if o.Op == plan.OpNone {
 		return out, nil
 	}
-	whole := func(body map[string]any) map[string]any { return body }
-	if out.Effect, err = effect(o, shown, d, whole); err != nil || !o.LeavesToCluster() {
+	if out.Effect, err = digestChange(o, o.FullChange(), d); err != nil || len(o.Diff.LeftToCluster) == 0 {
 		return out, err
 	}
-	fixed, err := effect(o, shown, d, o.WithoutLeft)
+	fixed, err := digestChange(o, o.Change(), d)
 	out.Fixed = &fixed
 	return out, err
 }
 
-// effect returns the digests of the live object and of the request. part removes the fields that
-// don't count from a body.
-func effect(o *plan.Object, shown plan.ObjectReport, d Digester, part func(map[string]any) map[string]any) (Effect, error) {
+// digestChange returns the digests of the live object and of the request. Released versions compute
+// the same digests, so the values and their order must stay.
+func digestChange(o *plan.Object, c plan.Change, d Digester) (Effect, error) {
 	var out Effect
 	var err error
 	if o.Live != nil {
 		// The uid stands for everything that isn't compared. A recreated object has another one.
-		if out.Seen, err = d.digest(string(o.UID), withKind(part(shown.Before), o), paths(shown.Differences)); err != nil {
+		if out.Seen, err = d.digest(string(o.UID), withKind(c.Before, o), c.Differences); err != nil {
 			return out, err
 		}
 	}
-	if o.Op.Writes() {
-		intent := []any{string(o.Op), o.Force, o.Patch != nil && o.Patch.TakesOver, withKind(part(o.Send), o), withKind(o.Status, o)}
-		if o.Patch != nil && len(o.Patch.Removed) > 0 {
-			intent = append(intent, o.Patch.Removed)
+	if c.Op.Writes() {
+		intent := []any{string(c.Op), c.Force, c.TakesOver, withKind(c.Send, o), withKind(c.Status, o)}
+		if len(c.Removed) > 0 {
+			intent = append(intent, c.Removed)
 		}
 		out.Intent, err = d.digest(intent...)
 	}
@@ -131,15 +128,6 @@ func withKind(body map[string]any, o *plan.Object) map[string]any {
 	out["apiVersion"] = o.Key.Version
 	if o.Ref.Group != "" {
 		out["apiVersion"] = o.Ref.Group + "/" + o.Key.Version
-	}
-	return out
-}
-
-// paths returns the differences without their values.
-func paths(list []plan.Difference) []string {
-	out := make([]string, 0, len(list))
-	for _, d := range list {
-		out = append(out, string(d.Verdict)+" "+d.Path)
 	}
 	return out
 }

@@ -10,21 +10,22 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // apply writes the object and waits until it is done.
 func (h *hook) apply(ctx context.Context) error {
-	policy := plan.ManifestPolicy()
+	policy := planner.ManifestPolicy()
 	policy.FieldManager, policy.ForceConflicts = h.Policy.FieldManager, true
 	policy.Strategies = strategyOf
-	planner := plan.Planner{Cluster: h.Cluster, Policy: policy}
-	planned, err := planner.Plan(ctx, []plan.Input{{Manifest: h.Manifest, Objects: []object.Object{h.marked()}}})
+	planned, err := planner.Planner{Cluster: h.Cluster, Policy: policy}.Plan(ctx, []planner.Input{{Manifest: h.Manifest, Objects: []object.Object{h.marked()}}})
 	if err != nil {
 		return err
 	}
-	return h.execute(ctx, planned)
+	return h.execute(ctx, planned.Plan)
 }
 
 // strategyOf adds to the user's annotations that Jobs and Pods must succeed. The run also waits for
@@ -42,7 +43,7 @@ func strategyOf(body map[string]any) (rules.Strategy, error) {
 
 // execute applies a plan of one object.
 func (h *hook) execute(ctx context.Context, p *plan.Plan) error {
-	graph, err := plan.Order(p.Objects, nil)
+	graph, err := order.ForPlan(p.Objects, nil)
 	if err != nil {
 		return err
 	}

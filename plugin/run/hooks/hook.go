@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -91,7 +92,7 @@ func (h *hook) belongsToRelease(live *unstructured.Unstructured) bool {
 		return a[MarkAnnotation] == h.mark()
 	case a[chart.HookAnnotation] != "":
 		return true
-	case plan.IsOfRelease(a, h.release, h.Object.Home):
+	case takeover.IsOfRelease(a, h.release, h.Object.Home):
 		return true
 	default:
 		return h.isRecorded(live)

@@ -10,7 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -20,7 +20,7 @@ const MarkAnnotation = "tazuna.pepabo.com/hook-of"
 
 // Cluster reads and writes the objects of hooks; *cluster.Client implements it.
 type Cluster interface {
-	plan.Reader
+	planner.Reader
 	apply.Writer
 }
 

@@ -12,7 +12,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -39,8 +39,8 @@ func TestOnlyHooksAndObjectsOfTheReleaseAreReplaced(t *testing.T) {
 		"a hook that Helm created":              {map[string]string{chart.HookAnnotation: "pre-install"}, "", true},
 		"an object of this manifest":            {nil, "recorded", true},
 		"an object with its name":               {nil, "another", false},
-		"an object of Helm's release":           {plan.HelmMarks("web", "shop"), "", true},
-		"an object of Helm's release elsewhere": {plan.HelmMarks("web", "other"), "", false},
+		"an object of Helm's release":           {takeover.HelmMarks("web", "shop"), "", true},
+		"an object of Helm's release elsewhere": {takeover.HelmMarks("web", "other"), "", false},
 		"an object of another user":             {nil, "", false},
 	} {
 		live := &unstructured.Unstructured{Object: map[string]any{}}

@@ -3,7 +3,7 @@
 // # Flow
 //
 //	plan of the run ─────┐
-//	written objects ─────┼─ Run.Rollback ─► Rollback: desired objects for plan.Planner, and losses
+//	written objects ─────┼─ Run.Rollback ─► Rollback: desired objects for planner.Planner, and losses
 //	records from before ─┘                     │
 //	                                           └ Rollback.Restrict: removes other objects from the new plan
 //

@@ -87,9 +87,9 @@ func (b *Rollback) reportLosses(o *plan.Object) {
 	switch {
 	case o.Op == plan.OpDelete && o.Live != nil, o.Op == plan.OpReplace:
 		b.lose(o.Ref, "the object was deleted, so it is recreated from the record as a new object")
-	case len(o.Overridden) > 0:
+	case len(o.OverriddenOwners()) > 0:
 		var names []string
-		for _, a := range o.Overridden {
+		for _, a := range o.OverriddenOwners() {
 			names = append(names, a.Manager)
 		}
 		slices.Sort(names)

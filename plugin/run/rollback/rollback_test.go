@@ -172,7 +172,7 @@ func TestRollbackReportsLosses(t *testing.T) {
 		"fields of other managers": {
 			did: func(w *world) *plan.Object {
 				o := w.did(plan.OpUpdate, slow, fast)
-				o.Overridden = []compare.Author{{Manager: "b"}, {Manager: "a"}, {Manager: "b"}}
+				o.Differences = []plan.Difference{{Verdict: plan.VerdictConflict, Authors: []compare.Author{{Manager: "b"}, {Manager: "a"}, {Manager: "b"}}}}
 				return o
 			},
 			entry:  func(w *world) []state.Entry { return []state.Entry{w.recorded(fast)} },

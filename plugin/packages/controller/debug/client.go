@@ -18,7 +18,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	planreport "github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 // Transport sends a query to a controller and returns the HTTP status and body. Socket is
@@ -197,7 +197,7 @@ const (
 
 // Diff returns what an apply would change in an application. With full, the report contains
 // complete objects.
-func (c Client) Diff(ctx context.Context, name string, w Wanted, full bool) (*plan.Report, error) {
+func (c Client) Diff(ctx context.Context, name string, w Wanted, full bool) (*planreport.Plan, error) {
 	query := url.Values{}
 	if w.Version != "" {
 		query.Set(versionParameter, w.Version)
@@ -212,7 +212,7 @@ func (c Client) Diff(ctx context.Context, name string, w Wanted, full bool) (*pl
 	if full {
 		query.Set(viewParameter, "server")
 	}
-	return decoded[plan.Report](c.send(ctx, "packages/diff/"+url.PathEscape(name), query))
+	return decoded[planreport.Plan](c.send(ctx, "packages/diff/"+url.PathEscape(name), query))
 }
 
 func ask[T any](ctx context.Context, c Client, path, name string) (*T, error) {

@@ -12,7 +12,7 @@
 //	GET /api/v1/packages/dump[?name=N]     all applications, or one
 //	GET /api/v1/packages/render/N          objects, a stream of YAML documents
 //	GET /api/v1/packages/snapshots/N       hook → binding → objects
-//	GET /api/v1/packages/diff/N            what an apply would change: a plan.Report;
+//	GET /api/v1/packages/diff/N            what an apply would change: a report.Plan;
 //	                                       ?version=V, ?settings=JSON, ?view=server
 //	GET /api/v1/packages/logs/N            lines of the controller's log: report.Logs;
 //	                                       ?after=N, ?since=TIME, ?last=N, ?wait=DURATION

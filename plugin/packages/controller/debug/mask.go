@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/live"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	planreport "github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 // masking hides the secrets of one application in the parts of an answer.
@@ -90,8 +91,8 @@ func (m masking) instance(i report.Instance) report.Instance {
 // report returns the masked report of a plan. With full, the report contains complete
 // objects.
 func (m masking) report(p *plan.Plan, full bool) (any, error) {
-	if p.Disorder != nil {
-		p.Warnings = append(p.Warnings, "these changes can't be applied: "+p.Disorder.Error())
+	if p.OrderErr != nil {
+		p.Warnings = append(p.Warnings, "these changes can't be applied: "+p.OrderErr.Error())
 	}
 	if m.masker.Show {
 		return reportOf(p, m.masker, full), nil
@@ -104,11 +105,11 @@ func (m masking) report(p *plan.Plan, full bool) (any, error) {
 	return m.body(body), err // errors and notes may quote secrets
 }
 
-func reportOf(p *plan.Plan, m mask.Masker, full bool) *plan.Report {
+func reportOf(p *plan.Plan, m mask.Masker, full bool) *planreport.Plan {
 	if full {
-		return p.FullReport(m)
+		return planreport.NewFull(p, m)
 	}
-	return p.Report(m)
+	return planreport.New(p, m)
 }
 
 func (m masking) objects(all []object.Object) []object.Object {

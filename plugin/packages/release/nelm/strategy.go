@@ -26,7 +26,7 @@ func (r Rules) Strategy() rules.Strategy {
 	return s
 }
 
-// Strategies returns a function for plan.Policy with the strategies of a release's objects.
+// Strategies returns a function for planner.Policy with the strategies of a release's objects.
 // Objects without known rules are read as objects that aren't hooks.
 func Strategies(known map[object.Ref]Rules) func(body map[string]any) (rules.Strategy, error) {
 	return func(body map[string]any) (rules.Strategy, error) {

@@ -1,0 +1,81 @@
+package plan
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+// Change identifies what a plan does to one object. Two plans of an object are the same if their
+// changes are equal. A saved plan stores digests of these values. The values are unmasked.
+type Change struct {
+	// Before and Differences describe the live object as the user saw it. A difference is its
+	// verdict and its path.
+	Before      map[string]any
+	Differences []string
+	// Overwritten has the live value of each difference. A saved plan relies on Before instead.
+	Overwritten []any
+	// The other fields describe the request.
+	Op               Op
+	Force, TakesOver bool
+	Send, Status     map[string]any
+	Removed          []string
+}
+
+// FullChange is Change with the fields that are left to the cluster.
+func (o *Object) FullChange() Change {
+	c := Change{Before: o.Diff.Before, Differences: make([]string, 0, len(o.Differences)), Op: o.Op, Force: o.Force, Send: o.Send, Status: o.Status}
+	for _, d := range o.Differences {
+		c.Differences = append(c.Differences, string(d.Verdict)+" "+d.Path)
+		c.Overwritten = append(c.Overwritten, d.Live)
+	}
+	if o.Patch != nil {
+		c.TakesOver, c.Removed = o.Patch.TakesOver, o.Patch.Removed
+	}
+	return c
+}
+
+// Change omits the fields that are left to the cluster. Their live values may be sent, but they are
+// neither shown nor changed, so another value doesn't make another plan.
+func (o *Object) Change() Change {
+	c := o.FullChange()
+	for _, p := range o.Diff.LeftToCluster {
+		c.Before, c.Send = fields.Remove(c.Before, p), fields.Remove(c.Send, p)
+	}
+	return c
+}
+
+// SameChange reports whether two plans of an object have the same files, diff and request.
+func SameChange(a, b *Object) bool {
+	x, y := a.Change(), b.Change()
+	// A PUT sends the complete object, with the fields of other managers.
+	isPut := a.Mapping.OnlyPut() && b.Mapping.OnlyPut()
+	return object.Equal(a.Desired.Body, b.Desired.Body) &&
+		object.Equal(x.Before, y.Before) && slices.Equal(x.Differences, y.Differences) && object.Equal(x.Overwritten, y.Overwritten) &&
+		x.Op == y.Op && x.Force == y.Force && x.TakesOver == y.TakesOver && slices.Equal(x.Removed, y.Removed) &&
+		(isPut || object.Equal(x.Send, y.Send)) && object.Equal(x.Status, y.Status)
+}
+
+// Same reports whether two plans make the same changes to the same objects and records.
+func Same(a, b *Plan) bool {
+	sameObject := func(x, y *Object) bool {
+		return x.Manifest == y.Manifest && x.Ref == y.Ref && x.UID == y.UID && SameChange(x, y)
+	}
+	return slices.EqualFunc(a.changedObjects(), b.changedObjects(), sameObject) && maps.Equal(a.repairs(), b.repairs())
+}
+
+func (p *Plan) changedObjects() []*Object {
+	return slices.DeleteFunc(slices.Clone(p.Objects), func(o *Object) bool { return o.Op == OpNone })
+}
+
+func (p *Plan) repairs() map[string]string {
+	out := map[string]string{}
+	for _, m := range p.Manifests {
+		if m.Repair != "" {
+			out[m.Name] = m.Repair
+		}
+	}
+	return out
+}

@@ -1,0 +1,73 @@
+package plan
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+)
+
+// ErrUnmarshalable is returned by every attempt to serialise a Plan.
+var ErrUnmarshalable = errors.New("a plan holds secret values and can't be serialised: use its report")
+
+// MarshalJSON always returns ErrUnmarshalable.
+func (*Plan) MarshalJSON() ([]byte, error) { return nil, ErrUnmarshalable }
+
+// MarshalJSON always returns ErrUnmarshalable.
+func (*Object) MarshalJSON() ([]byte, error) { return nil, ErrUnmarshalable }
+
+// InvalidError means that the server refuses a new object. A run with such an object writes
+// nothing.
+type InvalidError struct {
+	// Lines name file, line, object, field and fault.
+	Lines []string
+}
+
+// Error returns one line for each fault.
+func (e *InvalidError) Error() string { return strings.Join(e.Lines, "\n") }
+
+// LocatedError has lines that name their file and object. Unlike an InvalidError, it doesn't stop
+// the other objects of the run.
+type LocatedError string
+
+// Error returns the lines.
+func (e LocatedError) Error() string { return string(e) }
+
+// IsUnserved reports whether an object failed because its kind or version doesn't
+// exist in the cluster.
+func IsUnserved(err error) bool {
+	var none *cluster.ErrNoKind
+	return errors.As(err, &none)
+}
+
+// Failed returns an error for each object that couldn't be planned.
+func (p *Plan) Failed() []error {
+	var out []error
+	for _, o := range p.Objects {
+		if o.Err != nil {
+			out = append(out, o.Failure())
+		}
+	}
+	return out
+}
+
+// Failure returns Err with the name of the object. Err must be set.
+func (o *Object) Failure() error {
+	var invalid *InvalidError
+	if errors.As(o.Err, &invalid) || errors.As(o.Err, new(LocatedError)) {
+		return o.Err // its lines have the name
+	}
+	return fmt.Errorf("%s: %w", o.Ref, o.Err)
+}
+
+// UncheckedError returns an error if objects are left over because --prune couldn't check them.
+func UncheckedError(leftover []Leftover) error {
+	all := slices.DeleteFunc(slices.Clone(leftover), func(l Leftover) bool { return !l.Unchecked })
+	if len(all) == 0 {
+		return nil
+	}
+	return fmt.Errorf("--prune couldn't check %s, which the record keeps. %s %s: %s", wording.Count(len(all), "object"), all[0].Kind, all[0].Name, all[0].Reason)
+}

@@ -1,0 +1,128 @@
+package plan
+
+import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// Object is one planned object.
+type Object struct {
+	Manifest string
+	Ref      object.Ref
+	// Key is the entry of the record: the old one for deletions.
+	Key state.Key
+	// Mapping is the object's API resource. MappingKnown is false for a kind whose
+	// CustomResourceDefinition is created by the same run.
+	Mapping      cluster.Mapping
+	MappingKnown bool
+	// Strategy comes from the annotations of the desired object, or of the live object for
+	// deletions.
+	Strategy rules.Strategy
+
+	// Desired is the built object. Its Body is nil for deletions.
+	Desired object.Object
+	// ContentHash is the hash that the record will hold.
+	ContentHash string
+	// Live is the unmodified live object, or nil if it doesn't exist.
+	Live map[string]any
+	// UID and ResourceVersion of Live are the preconditions of the write.
+	UID             types.UID
+	ResourceVersion string
+
+	// Op and Reason are changed by SetOp. Err is set for OpError, see Fail.
+	Op     Op
+	Reason string
+	Err    error
+	// Unverified is the reason why no dry-run confirmed the operation.
+	Unverified string
+	Notes      []string
+
+	// Send is the body of the server-side apply. It is the built object without server-owned
+	// metadata, nulls and status. It has the ApplySet label, and stringData is folded into data. It
+	// has no uid or resourceVersion, see UID. For an update with Mapping.OnlyPut, it is the live
+	// object with the changes merged in.
+	Send map[string]any
+	// Force is set for drift, and for an owner that is taken over on purpose.
+	Force bool
+	// Patch is sent instead of Send if a server-side apply can't make the change. Otherwise it is
+	// nil.
+	Patch *Patch
+	// Status is written to the status subresource afterwards, unless it is nil.
+	Status map[string]any
+
+	// Differences have unmasked values. Hidden has the differences that aren't shown by default.
+	Differences, Hidden []Difference
+	Diff                Diff
+	Masking             Masking
+
+	// Marks are the annotations that link a deleted object to the record.
+	Marks map[string]string
+	// TakenFrom is the manifest that tracked the object with other content before
+	// --force-conflicts; empty for none.
+	TakenFrom string
+	// Disputed is set if the object is refused because another manifest in the file has it.
+	Disputed bool
+	// Joins is set for an unchanged object that its record lists for the first time.
+	Joins bool
+	// Missing is set for an object to create that was applied before and then deleted.
+	Missing bool
+	// Finished is set for a Job that was deleted after it finished. It isn't recreated.
+	Finished bool
+	// Awaited is set if the run that last wrote the object ended before it was ready. Later runs
+	// keep waiting for it.
+	Awaited bool
+}
+
+// Diff has the unmasked values that the views of a plan compare.
+type Diff struct {
+	// Before and After are the live and desired object, reduced to the fields in the files and the
+	// last apply. Before is nil for a creation, and After is nil for a deletion.
+	Before, After map[string]any
+	// FullBefore and FullAfter are the complete live object and dry-run result. FullAfter is nil
+	// without a dry-run.
+	FullBefore, FullAfter map[string]any
+	// LeftToCluster has the paths that the cluster decides, even if the files have the same value.
+	LeftToCluster []fieldpath.Path
+	// Explanation is nil unless the planner was asked for it and compared the object.
+	Explanation *Explanation
+}
+
+// Patch makes a change that a server-side apply can't make. It takes over fields of another tool,
+// or removes a value that blocks the change. It has the complete new content, so a takeover never
+// sends the old content.
+type Patch struct {
+	// Data is a JSON patch. It sets the content and the managedFields, and is only valid
+	// for the resourceVersion that was planned.
+	Data []byte
+	// TakesOver is set if the patch takes over fields of other tools, or renames owned fields to
+	// match the server.
+	TakesOver bool
+	// Removed lists the fields that are removed because the server refuses them with the new
+	// values. They are in neither the files nor the last apply.
+	Removed []string
+	// Owner is this tool's entry of managedFields after the change.
+	Owner metav1.ManagedFieldsEntry
+}
+
+// Leaves reports whether the object was removed from the files. A filter may still refuse its
+// deletion.
+func (o *Object) Leaves() bool { return o.Desired.Body == nil }
+
+// OverriddenOwners returns the managers that --force-conflicts takes fields from. A manager may
+// appear more than once.
+func (o *Object) OverriddenOwners() []compare.Author {
+	var out []compare.Author
+	for _, d := range o.Differences {
+		if d.Verdict == VerdictConflict && o.Op != OpRefuse {
+			out = append(out, d.Authors...)
+		}
+	}
+	return out
+}

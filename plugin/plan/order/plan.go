@@ -1,0 +1,53 @@
+package order
+
+import (
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+)
+
+// ForPlan finds the order in which the objects of a plan are written and deleted. config has the
+// user's groups and rules, and may be nil.
+func ForPlan(objects []*plan.Object, config *rules.Config) (Graph, error) {
+	in := make([]*Object, len(objects))
+	for i, o := range objects {
+		in[i] = &Object{
+			Ref: o.Ref, Manifest: o.Manifest, Body: o.Desired.Body,
+			Leaves: o.Leaves(), Deleted: o.Op == plan.OpDelete, Disputed: o.Disputed,
+		}
+		if o.Leaves() {
+			in[i].Body = o.Live
+		}
+	}
+	return Of(in, config)
+}
+
+// Check sets the plan's OrderErr if its objects can't be ordered, and warns about change rules
+// without an effect. A plan without changes needs no order.
+func Check(p *plan.Plan) {
+	if p.Writes() {
+		graph, err := ForPlan(p.Objects, p.Rules)
+		p.Warnings = append(p.Warnings, graph.Warnings...)
+		setOrderErr(p, err)
+	}
+}
+
+// CheckStages sets the plan's OrderErr if it can't also keep the order of its manifests.
+func CheckStages(p *plan.Plan, stages []Stage) {
+	ordered := slices.ContainsFunc(stages, func(s Stage) bool { return len(s.After) > 0 || s.Before || s.Behind })
+	if p.OrderErr != nil || !ordered || !p.Writes() {
+		return
+	}
+	graph, err := ForPlan(p.Objects, p.Rules)
+	if err == nil {
+		_, err = graph.Staged(stages)
+	}
+	setOrderErr(p, err)
+}
+
+func setOrderErr(p *plan.Plan, err error) {
+	if p.OrderErr = err; err != nil {
+		p.Warnings = append(p.Warnings, "the plan can't be applied: "+err.Error())
+	}
+}

@@ -1,0 +1,22 @@
+package planner
+
+import "context"
+
+// adjustSteps returns the steps that may change the operation that decide chose, in order. Each
+// step is in a file adjust_*.go.
+//
+// An existing object is refused by a conflict (decide.go) or by one of these steps. For new and
+// removed objects, see complete.go.
+func adjustSteps() []step {
+	return []step{
+		markUnverified,      // the server can't judge the dry-run, so the local decision stands
+		blockRejected,       // blocked or failed: the server refuses the update
+		recreateBlocked,     // replaced: it is blocked, and the user allows a replacement
+		refuseClaimed,       // refused: it is new to the record, and another manifest tracks it
+		applyUpdateStrategy, // skipped or replaced: its annotation asks for that
+		refuseForeign,       // refused: the policy finds another owner, such as an application
+		refuseTakenOver,     // refused: it is recorded, but another manifest took it over
+	}
+}
+
+func adjustOp(ctx context.Context, t *target) error { return runSteps(ctx, t, adjustSteps()) }

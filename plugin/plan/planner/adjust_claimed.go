@@ -1,0 +1,31 @@
+package planner
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+)
+
+// refuseClaimed refuses to change an object that another manifest tracks with different content,
+// unless the user forces it. Both may track the object while their content is equal.
+func refuseClaimed(_ context.Context, t *target) error {
+	respectClaim(t, t.claim)
+	return nil
+}
+
+func respectClaim(t *target, claim Claim) {
+	changes := func(d plan.Difference) bool { return d.Verdict != plan.VerdictRelease }
+	onlyLabel := (t.Op == plan.OpAdopt || t.Op == plan.OpUpdate && len(t.Differences) > 0) && t.Patch == nil && !slices.ContainsFunc(t.Differences, changes)
+	switch {
+	case claim.Manifest == "":
+	case t.Op == plan.OpNone || onlyLabel || t.planner.Policy.ForceConflicts:
+		t.note("it is also in the record of manifest " + claim.Manifest)
+		if t.Op == plan.OpUpdate && !onlyLabel || t.Op == plan.OpReplace {
+			t.TakenFrom = claim.Manifest
+		}
+	case t.Op.Writes():
+		t.SetOp(plan.OpRefuse, fmt.Sprintf("manifest %s tracks the object with different content: remove the object from one of the two manifests, or take it over with --force-conflicts", claim.Manifest))
+	}
+}

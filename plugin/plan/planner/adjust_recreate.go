@@ -1,0 +1,64 @@
+package planner
+
+import (
+	"cmp"
+	"context"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+)
+
+// recreateBlocked replaces a blocked object if the user allows that.
+func recreateBlocked(ctx context.Context, t *target) error {
+	if t.Op != plan.OpBlocked || !mayReplace(t.Object, t.planner.Policy) {
+		return nil
+	}
+	if refusal := tryReplace(ctx, t); refusal != "" {
+		t.Reason += "; not replaced, because the server also refuses the new object: " + refusal
+	}
+	return nil
+}
+
+// tryReplace plans a replacement. A replacement deletes first, so the server must accept the new
+// object. Otherwise tryReplace changes nothing and returns the server's reason.
+func tryReplace(ctx context.Context, t *target) (refusal string) {
+	if _, err := dryRunAsNew(ctx, t); err != nil {
+		return cmp.Or(describeRefusal(t, err), "no reason")
+	}
+	t.SetOp(plan.OpReplace, t.Reason)
+	t.Diff.After, t.Status = t.comparison.desired, t.comparison.status
+	return ""
+}
+
+func mayReplace(o *plan.Object, p Policy) bool {
+	if o.Desired.Annotation(plan.RecreateAnnotation) == "true" {
+		return true
+	}
+	if o.Strategy.Authoritative || o.Strategy.Update == rules.UpdateReplace || o.Strategy.Update == rules.AlwaysReplace {
+		return true
+	}
+	gk := o.Ref.GroupKind()
+	return p.Recreate && !holdsData(gk) || p.RecreateRuns && runsOnce(gk)
+}
+
+// runsOnce reports whether objects of a kind run to completion. Such an object must be replaced to
+// run its new version.
+func runsOnce(gk schema.GroupKind) bool {
+	return gk == schema.GroupKind{Group: "batch", Kind: "Job"} || gk == schema.GroupKind{Kind: "Pod"}
+}
+
+// holdsData reports whether replacing an object of a kind loses data or contained objects.
+// Policy.Recreate doesn't cover these kinds. They need an annotation on the object.
+func holdsData(gk schema.GroupKind) bool {
+	switch gk {
+	case object.CustomResourceDefinition, schema.GroupKind{Group: "apps", Kind: "StatefulSet"}:
+		return true
+	case schema.GroupKind{Kind: "PersistentVolumeClaim"}, schema.GroupKind{Kind: "PersistentVolume"}, schema.GroupKind{Kind: "Namespace"}:
+		return true
+	default:
+		return false
+	}
+}

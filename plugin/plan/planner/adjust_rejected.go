@@ -1,0 +1,131 @@
+package planner
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/apierror"
+)
+
+// updateRefusedNote explains a refusal that names no changed field. Another manager may have set a field
+// that is incompatible with the new values. Such a field isn't removed.
+const updateRefusedNote = "the server accepts the desired object as a new object, but not as an update. Either a changed field can never be updated, " +
+	"or a field set by another manager blocks the change. In that case, remove the field with kubectl edit and apply again"
+
+// blockRejected handles the server's refusal of an update. The object is blocked if a replacement
+// would help. Otherwise it fails.
+func blockRejected(ctx context.Context, t *target) error {
+	switch err := t.comparison.dryRunErr; {
+	case err == nil:
+	case apierrors.IsInvalid(err) && isOnlyRefusedAsUpdate(ctx, t, err):
+		t.SetOp(plan.OpBlocked, describeRefusal(t, err))
+		if !markImmutable(t.Differences, apierror.Causes(err), apierror.MentionsImmutable(err)) {
+			t.note(updateRefusedNote)
+		}
+	default:
+		t.Fail(newUpdateError(t, err))
+	}
+	return nil
+}
+
+// isOnlyRefusedAsUpdate reports whether the server refuses the body only as an update. A CEL rule
+// may return any message. For an unknown message it therefore dry-runs the body under another name.
+func isOnlyRefusedAsUpdate(ctx context.Context, t *target, err error) bool {
+	if apierror.IsAdmissionDenied(err) {
+		return false // a replacement would bypass the rule
+	}
+	if apierror.MentionsImmutable(err) {
+		return true
+	}
+	_, err = dryRunAsNew(ctx, t)
+	return err == nil
+}
+
+// newUpdateError prefers the file lines that don't match the schema to the server's text.
+func newUpdateError(t *target, err error) error {
+	switch faults := findFaults(t); {
+	case len(faults) > 0 && faults[0].Certain:
+		return plan.LocatedError(newSchemaError(t, faults).Error())
+	case apierrors.IsInvalid(err):
+		return fmt.Errorf("%s: the object is invalid: %s", t.Desired.Origin, describeRefusal(t, err))
+	default:
+		return fmt.Errorf("%s: %s%s", t.Desired.Origin, t.Scrub(err.Error()), apierror.SizeSuffix(err, t.Send))
+	}
+}
+
+// markImmutable marks the refused differences as immutable and reports whether there are any.
+// Unless the error mentions immutability (said), a cause must point at the difference itself. A
+// refusal of the whole spec may have any reason.
+func markImmutable(differences []plan.Difference, causes []metav1.StatusCause, said bool) bool {
+	var refused, exempt []int
+	for i, d := range differences {
+		path := strings.TrimPrefix(d.Path, ".")
+		switch {
+		case d.Verdict == plan.VerdictIneffective || d.Verdict == plan.VerdictRelease:
+		case isPointedAt(path, causes):
+			refused = append(refused, i)
+		case !said || !overlapsCause(path, causes):
+		case isExempt(path, causes):
+			exempt = append(exempt, i)
+		default:
+			refused = append(refused, i)
+		}
+	}
+	if len(refused) == 0 {
+		refused = exempt // an exception can have conditions, such as a bound claim
+	}
+	for _, i := range refused {
+		differences[i].Verdict = plan.VerdictImmutable
+	}
+	return len(refused) > 0
+}
+
+// overlapsCause reports whether a cause overlaps the path. A refusal without causes matches every
+// path.
+func overlapsCause(path string, causes []metav1.StatusCause) bool {
+	return len(causes) == 0 || slices.ContainsFunc(causes, func(c metav1.StatusCause) bool {
+		return c.Field != "" && (strings.HasPrefix(path, c.Field) || strings.HasPrefix(c.Field, path))
+	})
+}
+
+// isPointedAt reports whether a cause names the path or a field below it.
+func isPointedAt(path string, causes []metav1.StatusCause) bool {
+	return slices.ContainsFunc(causes, func(c metav1.StatusCause) bool { return isAtOrBelow(c.Field, path) })
+}
+
+func isAtOrBelow(path, parent string) bool {
+	rest, ok := strings.CutPrefix(path, parent)
+	return ok && (rest == "" || rest[0] == '.' || rest[0] == '[')
+}
+
+var (
+	// exceptions finds the mutable fields in a refusal of a whole spec. The server words it this way
+	// for Pods and claims, and older servers also for StatefulSets.
+	exceptions = regexp.MustCompile(`(?:fields other than|after creation except) (.*)`)
+	fieldName  = regexp.MustCompile(`[\w.\[\]*]+`)
+	listItem   = regexp.MustCompile(`\[[^]]*\]`)
+)
+
+// isExempt reports whether a cause lists the path among the fields that may change.
+func isExempt(path string, causes []metav1.StatusCause) bool {
+	path = listItem.ReplaceAllString(path, "[*]")
+	for _, c := range causes {
+		list := exceptions.FindStringSubmatch(c.Message)
+		if list == nil {
+			continue
+		}
+		for _, name := range fieldName.FindAllString(list[1], -1) {
+			if isAtOrBelow(path, name) || isAtOrBelow(path, c.Field+"."+name) {
+				return true
+			}
+		}
+	}
+	return false
+}

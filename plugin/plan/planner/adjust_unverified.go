@@ -1,0 +1,50 @@
+package planner
+
+import (
+	"context"
+	"errors"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/apierror"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/check"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+)
+
+// markUnverified handles a dry-run that says nothing about the object.
+func markUnverified(_ context.Context, t *target) error {
+	switch c := t.comparison; {
+	case c.dryRunErr == nil:
+	case needsNewDefinition(t, c.dryRunErr):
+		t.Unverified = "the server can't check it before this run has updated its CustomResourceDefinition"
+		t.Status, c.dryRunErr = c.changedStatus(), nil
+	default:
+		if t.Unverified = whyUnanswered(t, c.dryRunErr); t.Unverified != "" {
+			c.dryRunErr = nil
+		}
+	}
+	return nil
+}
+
+// needsNewDefinition reports whether the object fits only the definition of its kind that the run
+// applies before it, and not the present one. refusal is the answer to its dry run, which also
+// shows this if the server hasn't published the present schema yet.
+func needsNewDefinition(t *target, refusal error) bool {
+	fits := func(s *cluster.Schema) bool { return len(check.Fields(compare.WithoutStatus(t.Send), s, false)) == 0 }
+	undeclared := strings.Contains(refusal.Error(), "field not declared in schema")
+	return t.definition != nil && (undeclared || !fits(t.schema)) && fits(t.schemaAtWrite())
+}
+
+// whyUnanswered returns the reason why the server can't judge a dry-run, or "" if it can.
+func whyUnanswered(t *target, err error) string {
+	switch {
+	case errors.Is(err, errDryRunSkipped):
+		return err.Error()
+	case apierror.IsDryRunUnsupported(err):
+		return "a webhook of the kind doesn't support dry-run"
+	case apierror.IsPermissionDenied(err):
+		return "no permission for a dry-run: " + t.Scrub(err.Error())
+	default:
+		return ""
+	}
+}

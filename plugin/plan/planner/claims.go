@@ -1,0 +1,58 @@
+package planner
+
+import (
+	"context"
+	"fmt"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// Claims checks whether another record lists an object. label is the ApplySet
+// label that the object carries. An empty label asks for any record outside the run.
+// The answer is empty if there is no such record, or if it doesn't list the object.
+type Claims func(ctx context.Context, label string, ref object.Ref) (Claim, error)
+
+// Claim is the entry that another record has for an object. ContentHash is only known if
+// the claim was found by the object's label.
+type Claim struct{ Manifest, ContentHash string }
+
+func applySetLabel(body map[string]any) string {
+	return fields.TextAt(body, "metadata", "labels", state.PartOfLabel)
+}
+
+// findByLabel finds the claim of the record that the live object's label names. It skips our label
+// and the labels in run.
+func (c Claims) findByLabel(ctx context.Context, ref object.Ref, live map[string]any, ours string, run map[string]bool) (Claim, error) {
+	label := applySetLabel(live)
+	if c == nil || ours == "" || label == "" || label == ours || run[label] {
+		return Claim{}, nil
+	}
+	claim, err := c(ctx, label, ref)
+	if err != nil {
+		return Claim{}, fmt.Errorf("%s: look up the record that lists the object: %w", ref, err)
+	}
+	return claim, nil
+}
+
+// findClaim finds the claim on an object that the record doesn't list yet. The label isn't enough.
+// It may be missing, or name a record that dropped the object while another record still lists it.
+// If the user can't read all records, only the label is used.
+func findClaim(ctx context.Context, t *target) (Claim, error) {
+	claims, label := t.planner.Claims, applySetLabel(t.Live)
+	claim, err := claims.findByLabel(ctx, t.Ref, t.Live, t.label, t.run.labels)
+	moves := label != t.label && t.run.labels[label]
+	if claim.Manifest != "" || err != nil || claims == nil || t.label == "" || moves {
+		return claim, err
+	}
+	switch claim, err = claims(ctx, "", t.Ref); {
+	case apierrors.IsForbidden(err):
+		return Claim{}, nil
+	case err != nil:
+		return Claim{}, fmt.Errorf("%s: look up the record that lists the object: %w", t.Ref, err)
+	}
+	return claim, nil
+}

@@ -1,0 +1,137 @@
+package planner
+
+import (
+	"context"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+)
+
+// comparison is the input for the decision about one existing object.
+type comparison struct {
+	policy    Policy
+	schema    *cluster.Schema
+	custom    bool
+	ownership compare.Ownership
+
+	// desired, applied and live are the compared bodies. basis is the source of applied.
+	desired, applied, live map[string]any
+	basis                  plan.Basis
+	// files and last are desired and applied before rules changed them.
+	files, last map[string]any
+	// status is the desired status if the kind has a status subresource.
+	status map[string]any
+	// marks are the marks of other tools that the user's files set.
+	marks []takeover.Mark
+	// left has the paths that are left to the cluster.
+	left []fieldpath.Path
+	// byRules has the paths that rebase rules matched, with their rules.
+	byRules rules.Rebased
+	// excluded paths are only compared between the files and the last apply. ignored has the fields
+	// below them that keep their live value.
+	excluded, ignored []fieldpath.Path
+
+	// local is the result of the comparison without the server.
+	local compare.Result
+	// takesOver is set if writing the object takes over fields of another tool. adopts is set if
+	// the plan writes the object even if no value differs.
+	takesOver, adopts bool
+
+	// result is the normalised result of a forced dry-run, or nil. dryRunErr is the server's
+	// refusal, until an adjustment has handled it.
+	result    map[string]any
+	dryRunErr error
+	// obstacles are removed together with the change.
+	obstacles []obstacle
+}
+
+// compareWithLive finds the fields in which the desired, last-applied and live object differ.
+func compareWithLive(_ context.Context, t *target) error {
+	c := t.comparison
+	// Without a last-applied object, a desired status is compared with the live one.
+	if c.applied != nil || c.desired["status"] == nil {
+		c.excluded = append(rules.ExcludedPaths(c.policy.Rules, c.schema, c.desired, c.applied, c.live), c.policy.Excluded...)
+	}
+	c.local = compare.Bodies(c.desired, c.applied, c.live, c.schema, c.custom, c.excluded)
+	if c.basis == plan.BasisFields {
+		c.local.Findings = append(c.local.Findings, findOwnedFields(c.desired, c.live, c.ownership)...)
+	} else {
+		c.local.Findings = append(c.local.Findings, findAppliedByOthers(c.desired, c.live, c.ownership, c.local.Findings)...)
+	}
+	return nil
+}
+
+// mayDiffer reports whether the object needs a dry-run.
+func (c *comparison) mayDiffer() bool {
+	return len(c.local.Findings) > 0 || c.local.Suspect || c.adopts
+}
+
+// findOwnedFields lists the fields that this tool or an adopted manager owns and that aren't in the
+// files. It is used if the last-applied object is unknown. An element of a keyed list is one
+// finding.
+func findOwnedFields(desired, live map[string]any, own compare.Ownership) []compare.Finding {
+	var out []compare.Finding
+	ours, all := own.Owned(), own.Wanted()
+	for p := range all.Leaves().All() {
+		if len(p) == 0 || fields.Lookup(desired, p).OK {
+			continue
+		}
+		p = findMissingElement(desired, all, p).Copy()
+		if l := fields.Lookup(live, p); l.OK && !isCovered(out, p) {
+			out = append(out, compare.Finding{Path: p, Live: l, Guessed: !compare.Holds(ours, p)})
+		}
+	}
+	return out
+}
+
+// findAppliedByOthers lists the fields that adopted server-side applies still own and that aren't in
+// the files. The last-applied object lacks them if an earlier run didn't adopt their manager. known
+// has the findings from the last-applied object.
+func findAppliedByOthers(desired, live map[string]any, own compare.Ownership, known []compare.Finding) []compare.Finding {
+	var applied []compare.Owner
+	for _, e := range own.Entries {
+		if !own.Ours(e.Author) && own.Adopted(e.Author) && e.Author.Operation == string(metav1.ManagedFieldsOperationApply) {
+			applied = append(applied, e)
+		}
+	}
+	if len(applied) == 0 {
+		return nil
+	}
+	own.Entries = applied
+	var out []compare.Finding
+	for _, f := range findOwnedFields(desired, live, own) {
+		if !overlapsAny(f, known) {
+			f.Guessed = false
+			out = append(out, f)
+		}
+	}
+	return out
+}
+
+// findMissingElement returns the outermost owned list element along p that is missing from the files.
+// Without such an element it returns p.
+func findMissingElement(desired map[string]any, owned *fieldpath.Set, p fieldpath.Path) fieldpath.Path {
+	for i := range p {
+		if at := p[:i+1]; compare.IsItem(at) && owned.Has(at) && !fields.Lookup(desired, at).OK {
+			return at
+		}
+	}
+	return p
+}
+
+// isCovered reports whether the list has a finding at or above the path.
+func isCovered(list []compare.Finding, p fieldpath.Path) bool {
+	for _, f := range list {
+		if len(f.Path) <= len(p) && fields.Related(f.Path, p) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,32 @@
+package planner
+
+import (
+	"context"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
+)
+
+// complete adds what depends on all objects of a plan, in order. Each step is in a file
+// complete_*.go.
+//
+// These steps refuse objects:
+//   - omitUnselected: a new object needs a Namespace or a definition that isn't selected.
+//   - planDeletions: a guard of package prune needs the user's permission.
+//   - refuseCascades: a deletion or replacement would also delete objects that must stay.
+func complete(ctx context.Context, d *draft) error {
+	guards := newGuards(ctx, d) // they must know the omitted objects too
+	if err := omitUnselected(d); err != nil {
+		return err
+	}
+	listManifests(d)
+	planDeletions(d, guards)
+	dropForeignEntries(d)
+	planRepairs(d)
+	refuseCascades(ctx, d)
+	warnAboutMistypedManifests(d)
+	order.Check(d.plan)
+	if d.planner.WriteUnchanged {
+		writeUnchanged(d)
+	}
+	return nil
+}

@@ -1,0 +1,97 @@
+package planner
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
+)
+
+// newGuards returns the filters that a removed entry must pass before its object is deleted.
+func newGuards(ctx context.Context, d *draft) []prune.Filter {
+	claims, policy := d.planner.Claims, d.planner.Policy
+	claimed := func(c prune.Candidate) (string, error) {
+		claim, err := claims.findByLabel(ctx, c.Ref, c.Live, c.Entry.Label, nil)
+		if claim.Manifest == "" && err == nil && policy.Prune && claims != nil {
+			// Another record may list the object even if it has our label.
+			claim, err = claims(ctx, "", c.Ref)
+		}
+		return claim.Manifest, err
+	}
+	var hooks prune.Hook
+	for _, in := range d.inputs {
+		hooks.Refs = append(hooks.Refs, in.Hooks...)
+	}
+	desired := map[types.UID]object.Ref{}
+	for _, t := range d.targets {
+		if t.UID != "" {
+			desired[t.UID] = t.Ref
+		}
+	}
+	guards := append([]prune.Filter{hooks}, prune.EntryFilters(desired, policy.FieldManager, claimed, policy.Prune)...)
+	if policy.Guards != nil {
+		return append(guards, policy.Guards...)
+	}
+	return append(guards, prune.DefaultFilters(policy.PruneProtected)...)
+}
+
+// planDeletions deletes, refuses, forgets or keeps each entry that was removed from the files.
+func planDeletions(d *draft, guards []prune.Filter) {
+	for _, e := range d.removed {
+		m, live := d.manifest(e.manifest), d.live[e.ref]
+		if live == nil && e.isDeletedIfMissing() {
+			m.Gone = append(m.Gone, e.entry.Key)
+			continue
+		}
+		switch kept := prune.First(guards, e.candidate(live)); {
+		case kept == nil:
+			d.plan.Objects = append(d.plan.Objects, newDeletion(d, e))
+		case kept.Refused:
+			o := newDeletion(d, e)
+			o.SetOp(plan.OpRefuse, kept.Reason)
+			d.plan.Objects = append(d.plan.Objects, o)
+		case kept.Forget:
+			d.plan.Warnings = append(d.plan.Warnings, describeKept(e.ref, kept.Reason))
+			m.Gone = append(m.Gone, e.entry.Key)
+			if live != nil && kept.Filter == (prune.OtherRecord{}).Name() {
+				m.Shared = append(m.Shared, newShared(d, e, guards))
+			}
+		default:
+			stays := plan.NewLeftover(e.manifest, e.entry.Key)
+			stays.Reason, stays.Unchecked = kept.Reason, kept.Unchecked && d.planner.Policy.Prune
+			d.plan.Leftover = append(d.plan.Leftover, stays)
+		}
+	}
+}
+
+// newShared describes an object that is left to another record, and whether the other guards keep
+// it too.
+func newShared(d *draft, e *removedEntry, guards []prune.Filter) plan.Shared {
+	others := slices.DeleteFunc(slices.Clone(guards), func(f prune.Filter) bool { return f.Name() == (prune.OtherRecord{}).Name() })
+	return plan.Shared{Object: newDeletion(d, e), Entry: e.entry, Kept: prune.First(others, e.candidate(d.live[e.ref]))}
+}
+
+func newDeletion(d *draft, e *removedEntry) *plan.Object {
+	o := &plan.Object{
+		Manifest: e.manifest, Ref: e.ref, Key: e.entry.Key, Mapping: e.mapping, MappingKnown: true,
+		Masking: newMasking(d.planner, e.entry), Marks: e.marks,
+	}
+	o.SetOp(plan.OpDelete, "")
+	setLive(o, d.live[e.ref])
+	o.Diff.Before = object.StripServerFields(compare.WithoutStatus(o.Live))
+	return o
+}
+
+// describeKept joins the name of an object and the reason of a filter.
+func describeKept(ref object.Ref, reason string) string {
+	if rest, ok := strings.CutPrefix(reason, "it "); ok {
+		return ref.String() + " " + rest
+	}
+	return ref.String() + " is not deleted: " + reason
+}

@@ -1,0 +1,81 @@
+package planner
+
+import (
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+)
+
+// omitUnselected moves the objects that the user didn't select to Plan.Omitted.
+func omitUnselected(d *draft) error {
+	p := d.planner
+	if !p.selectsPart() {
+		return nil
+	}
+	whole := *d.plan
+	whole.Objects = slices.Clone(d.plan.Objects)
+	for _, e := range d.removed {
+		if e.movedTo == "" { // otherwise the entry follows the desired object
+			whole.Objects = append(whole.Objects, newSelectable(d, e))
+		}
+	}
+	selected, err := report.New(&whole, mask.Default()).Matches(p.Only)
+	if err != nil {
+		return err
+	}
+	omitted := map[object.Ref]bool{}
+	for i, o := range whole.Objects {
+		if p.Except[o.Ref] || !selected[i] {
+			omitted[o.Ref], d.plan.Omitted = true, append(d.plan.Omitted, o)
+		}
+	}
+	d.plan.Objects = slices.DeleteFunc(d.plan.Objects, func(o *plan.Object) bool { return omitted[o.Ref] })
+	d.targets = slices.DeleteFunc(d.targets, func(t *target) bool { return omitted[t.Ref] })
+	d.removed = slices.DeleteFunc(d.removed, func(e *removedEntry) bool { return omitted[e.ref] })
+	refuseWithoutParent(d.plan)
+	return nil
+}
+
+func (p Planner) selectsPart() bool { return !p.Only.Empty() || len(p.Except) > 0 }
+
+// newSelectable converts a removed entry to an object for the selection. The guards haven't run
+// yet.
+func newSelectable(d *draft, e *removedEntry) *plan.Object {
+	if d.live[e.ref] == nil {
+		return &plan.Object{Manifest: e.manifest, Ref: e.ref, Key: e.entry.Key, Mapping: e.mapping}
+	}
+	o := newDeletion(d, e)
+	if !d.planner.Policy.Prune {
+		o.SetOp(plan.OpNone, "")
+	}
+	return o
+}
+
+// refuseWithoutParent refuses new objects whose new Namespace or definition is omitted.
+func refuseWithoutParent(p *plan.Plan) {
+	for _, home := range p.Omitted {
+		for _, o := range p.Objects {
+			if home.Op == plan.OpCreate && o.Op == plan.OpCreate && contains(home.Ref, home.Desired.Body, o.Ref) {
+				o.SetOp(plan.OpRefuse, fmt.Sprintf("it needs %s, which doesn't exist and isn't selected", home.Ref))
+			}
+		}
+	}
+}
+
+// contains reports whether home is the Namespace or the definition of an object.
+func contains(home object.Ref, body map[string]any, ref object.Ref) bool {
+	switch home.GroupKind() {
+	case schema.GroupKind{Kind: "Namespace"}:
+		return ref.Namespace == home.Name
+	case object.CustomResourceDefinition:
+		return ref.Group == fields.TextAt(body, "spec", "group") && ref.Kind == fields.TextAt(body, "spec", "names", "kind")
+	}
+	return false
+}

@@ -1,0 +1,33 @@
+// Package planner decides what a run would change. It compares the desired, last-applied and live
+// state of each object. It only reads: lists, gets, schemas and server-side dry-runs.
+//
+// [Planner.Plan] reads the live objects with one list for each kind (read.go), plans each object
+// (object.go), and then completes the plan with its deletions and records (complete.go).
+//
+// An existing object passes these stages:
+//
+//	prepare   rewrite the desired object            the list in prepare.go, prepare_*.go
+//	compare   find the fields that differ           compare.go, dryrun.go
+//	decide    a verdict for each field, one         verdict.go, decide.go
+//	          operation for the object
+//	adjust    refuse, block, replace or skip it     the list in adjust.go, adjust_*.go
+//
+// A new object is checked against its schema or by the server instead (create.go).
+//
+// An existing object is written with one server-side apply. In two cases that isn't enough, and the
+// plan has a patch instead:
+//
+//   - The run takes over fields of kubectl, Helm or kapp, see package takeover.
+//   - The server refuses the apply because of a field that isn't in the files. obstacles.go checks
+//     whether that field is a default or drift, which can be removed.
+//
+// Invariants:
+//
+//   - An object only counts as removed if a record lists it.
+//   - An unchanged object needs no request of its own.
+//   - Operation, differences and text come from the same values, so they can't
+//     contradict each other.
+//   - Fields outside the files and the last apply are never compared, shown or changed. The
+//     exceptions are fields that the dry-run changes, and fields that make the server refuse the
+//     desired values.
+package planner

@@ -1,0 +1,210 @@
+package planner
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// draft is a plan that is being made.
+type draft struct {
+	planner *Planner
+	inputs  []Input
+	plan    *plan.Plan
+	// targets are the desired objects, and removed the entries that left the files.
+	targets []*target
+	removed []*removedEntry
+	// live has the existing objects of both.
+	live map[object.Ref]*unstructured.Unstructured
+}
+
+// target is a desired object that is being planned.
+type target struct {
+	*plan.Object
+	planner *Planner
+	run     *runFacts
+	// entry is the object's entry if recorded is set.
+	entry    state.Entry
+	recorded bool
+	// tracked is set if a record lists or will list the object. label is its ApplySet label.
+	tracked bool
+	label   string
+	// recordExists is set if the record is already in the cluster.
+	recordExists bool
+	// claim is the entry that another record has for an object that isn't recorded.
+	claim Claim
+	// proven is set if the metadata alone showed that the object is unchanged.
+	proven bool
+	// scaled is set if an autoscaler in the input targets the object.
+	scaled bool
+	// newNamespace is set if the same run creates the object's namespace.
+	newNamespace bool
+	schema       *cluster.Schema
+	// definition is nil unless the kind's CustomResourceDefinition is in the input.
+	definition *definedKind
+	// schemaVersion identifies the schema that the server uses to read a stored custom resource.
+	// schemaUnknown is set if the lookup failed.
+	schemaVersion string
+	schemaUnknown bool
+	// previous is the version that the diff of a new versioned object is based on.
+	previous previousVersion
+	// comparison is set while an existing object is planned.
+	comparison *comparison
+}
+
+// runFacts are shared by the targets of one plan.
+type runFacts struct {
+	// labels has the ApplySet labels of all manifests.
+	labels      map[string]bool
+	definitions map[schema.GroupKind]*definedKind
+	releases    takeover.Releases
+}
+
+// newDraft finds the resource of every desired object, and of every record entry whose object was
+// removed from the files.
+func newDraft(ctx context.Context, p *Planner, inputs []Input) (*draft, error) {
+	d := &draft{
+		planner: p, inputs: inputs,
+		plan:    &plan.Plan{Context: p.Cluster.Context(), Rules: p.Policy.Rules, Secrets: p.Hasher.Secrets},
+		targets: collectTargets(ctx, p, inputs), removed: collectRemoved(ctx, p, inputs),
+	}
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	return d, hashTargets(d.targets)
+}
+
+// collectTargets lists the objects of the manifests that are part of the run.
+func collectTargets(ctx context.Context, p *Planner, inputs []Input) []*target {
+	var out []*target
+	run := &runFacts{labels: map[string]bool{}, definitions: findDefinedKinds(inputs)}
+	scaled, namespaces := findScaled(inputs), findNamespaces(inputs)
+	for _, in := range inputs {
+		label := in.applySetID()
+		run.labels[label] = true
+		if in.Unselected {
+			continue
+		}
+		for _, o := range in.Objects {
+			t := newTarget(ctx, p, run, in, o)
+			t.label, t.scaled, t.newNamespace = label, scaled[t.Ref], namespaces[t.Ref.Namespace]
+			out = append(out, t)
+		}
+	}
+	return out
+}
+
+// newTarget finds the record entries and the resource of an object. It fails or refuses an object
+// that can't be compared.
+func newTarget(ctx context.Context, p *Planner, run *runFacts, in Input, o object.Object) *target {
+	ref := o.Ref()
+	t := &target{
+		Object:  &plan.Object{Manifest: in.Manifest, Ref: ref, Desired: o, Key: state.KeyOf(in.Manifest, o)},
+		planner: p, run: run, definition: run.definitions[ref.GroupKind()],
+		tracked: in.Record != nil, recordExists: in.Record != nil && in.Record.Exists,
+	}
+	t.entry, t.recorded = in.findEntry(ref)
+	if t.previous.ref = in.Versions.previous[ref]; t.previous.ref != (object.Ref{}) {
+		t.previous.entry, _ = in.findEntry(t.previous.ref)
+	}
+	t.Awaited, t.Masking = t.entry.Awaited, newMasking(p, t.entry, t.previous.entry)
+	var err error
+	t.Strategy, err = p.Policy.readStrategy(o.Body)
+	t.Strategy.Authoritative = in.Authoritative
+	if err == nil {
+		err = findMapping(ctx, t)
+	}
+	if err = cmp.Or(err, checkSize(o.Body)); err != nil {
+		t.failAtOrigin(err)
+	} else if reason, refused := in.Refused[ref]; refused {
+		t.SetOp(plan.OpRefuse, reason)
+		t.Disputed = true
+	}
+	return t
+}
+
+func findMapping(ctx context.Context, t *target) error {
+	gvk := t.Desired.GVK()
+	switch m, err := t.planner.Cluster.Mapping(ctx, gvk.GroupKind(), gvk.Version); {
+	case err == nil && len(m.Verbs) > 0 && !m.Can("get"):
+		return fmt.Errorf("the server doesn't store objects of kind %s, so they can't be applied", gvk.Kind)
+	case err == nil:
+		t.Mapping, t.MappingKnown = m, true
+		readSchemaVersion(ctx, t)
+	case t.definition != nil:
+		t.markNotServedYet()
+	default:
+		return err
+	}
+	return nil
+}
+
+// newMasking collects what the record knows about the secrets of an object.
+func newMasking(p *Planner, entries ...state.Entry) plan.Masking {
+	m := plan.Masking{Secrets: p.Hasher.Secrets}
+	for _, e := range entries {
+		m.Recorded, m.Unknown = append(m.Recorded, e.MaskRules()...), m.Unknown || e.Secrecy == state.HiddenUnknown
+	}
+	return m
+}
+
+// hashTargets computes the content hashes. An object with masked values has no hash while the key
+// is unknown.
+func hashTargets(targets []*target) error {
+	for _, t := range targets {
+		hash, err := t.planner.Hasher.Content(t.Desired.Body)
+		if err != nil && !errors.Is(err, mask.ErrNoHashKey) {
+			return fmt.Errorf("hash %s: %w", t.Ref, err)
+		}
+		t.ContentHash = hash
+	}
+	return nil
+}
+
+// failAtOrigin fails the object with an error that names its file.
+func (t *target) failAtOrigin(err error) { t.Fail(fmt.Errorf("%s: %w", t.Desired.Origin, err)) }
+
+// markNotServedYet plans an object as on a cluster that never had its kind.
+func (t *target) markNotServedYet() {
+	t.Mapping, t.MappingKnown = cluster.Mapping{}, false
+	t.note("its CustomResourceDefinition is created by the same run")
+}
+
+func (t *target) note(text string) { t.Notes = append(slices.Clip(t.Notes), text) }
+
+// hasRecordedContent reports whether the desired object has the hash of its entry.
+func (t *target) hasRecordedContent() bool {
+	if t.entry.ContentHash != "" && t.entry.ContentHash == t.ContentHash {
+		return true
+	}
+	same, err := t.planner.Hasher.Matches(t.Desired.Body, t.entry.ContentHash)
+	return err == nil && same
+}
+
+// findNamespaces returns the names of the Namespace objects in the selected manifests.
+func findNamespaces(inputs []Input) map[string]bool {
+	out := map[string]bool{}
+	for _, in := range inputs {
+		if in.Unselected {
+			continue
+		}
+		for _, o := range in.Objects {
+			if o.Ref().GroupKind() == (schema.GroupKind{Kind: "Namespace"}) {
+				out[o.Name()] = true
+			}
+		}
+	}
+	return out
+}

@@ -1,0 +1,120 @@
+package planner
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/apierror"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/check"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+)
+
+// findFaults checks the object against the schema of its kind. If some faults are certain, it
+// returns only those. It skips kinds without patch support, because their third-party servers often
+// have incomplete schemas. It also skips the status, which is written separately and only causes
+// warnings.
+func findFaults(t *target) []check.Fault {
+	if t.planner.IgnoreSchema || t.MappingKnown && t.Mapping.OnlyPut() {
+		return nil
+	}
+	all := check.Fields(compare.WithoutStatus(t.Send), t.schemaAtWrite(), object.BuiltIn(t.Ref.Group))
+	if certain := slices.DeleteFunc(slices.Clone(all), func(f check.Fault) bool { return !f.Certain }); len(certain) > 0 {
+		return certain
+	}
+	return all
+}
+
+// newSchemaError describes fields that don't match the schema.
+func newSchemaError(t *target, faults []check.Fault) error {
+	masked := t.Masker(t.planner.Policy.Rules).One(t.Send)
+	e := &plan.InvalidError{}
+	for _, f := range faults {
+		text := f.Text
+		if f.Wrong {
+			text += ", found " + formatValue(f.Path, masked)
+		}
+		e.Lines = append(e.Lines, locate(t.Object, f.Path, text))
+	}
+	return e
+}
+
+// newCreateError describes the fields that the server's refusal of a new object names.
+func newCreateError(t *target, err error) error {
+	e, causes := &plan.InvalidError{}, apierror.Causes(err)
+	for _, c := range causes {
+		var path object.Path
+		if !apierror.IsWholeObject(c.Field) {
+			path = object.ParsePath(c.Field)
+		}
+		e.Lines = append(e.Lines, locate(t.Object, path, quoteServer(t, apierror.WithoutValue(c.Message))))
+	}
+	if len(causes) == 0 {
+		e.Lines = []string{locate(t.Object, nil, quoteServer(t, apierror.Message(err)))}
+	}
+	e.Lines[len(e.Lines)-1] += apierror.Advice(err, t.Send)
+	return e
+}
+
+// describeRefusal summarises the refused fields and their causes, without the values that the
+// server quotes.
+func describeRefusal(t *target, err error) string {
+	causes := apierror.Causes(err)
+	if len(causes) == 0 {
+		return quoteServer(t, err.Error())
+	}
+	var parts []string
+	for _, c := range causes {
+		text := quoteServer(t, apierror.WithoutValue(c.Message))
+		if !apierror.IsWholeObject(c.Field) {
+			text = c.Field + ": " + text
+		}
+		parts = append(parts, text)
+	}
+	return strings.Join(parts, "; ") + apierror.SizeSuffix(err, t.Send)
+}
+
+// quoteServer returns a text of the server without the object's secrets, and shortened.
+func quoteServer(t *target, text string) string { return apierror.Shorten(t.Scrub(text)) }
+
+// locate puts position, object and field in front of a text:
+// "deploy.yaml:14: Deployment shop/web: spec.replicas: must be a whole number".
+func locate(o *plan.Object, path object.Path, text string) string {
+	ref := o.Ref
+	if object.BuiltIn(ref.Group) {
+		ref.Group = ""
+	}
+	parts := []string{ref.String(), text}
+	if field := path.Describe(o.Desired.Body); field != "" {
+		parts = []string{ref.String(), field, text}
+	}
+	if position := o.Desired.Position(path); position != "" {
+		parts = append([]string{position}, parts...)
+	}
+	return strings.Join(parts, ": ")
+}
+
+// formatValue formats the value of a field for a message. It hides values that may be secret.
+func formatValue(path object.Path, masked map[string]any) string {
+	value := path.In(masked)
+	last := path[len(path)-1]
+	item, _ := path[:len(path)-1].In(masked).(map[string]any)
+	switch value.(type) {
+	case map[string]any:
+		return "a mapping"
+	case []any:
+		return "a list"
+	}
+	if mask.IsMark(value) || mask.SoundsSecret(last) || mask.SoundsSecret(fields.TextAt(item, "name")) {
+		return "another value (hidden)"
+	}
+	if text, ok := value.(string); ok {
+		return strconv.Quote(apierror.Shorten(text))
+	}
+	return fmt.Sprint(value)
+}

@@ -1,0 +1,123 @@
+package planner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+)
+
+// maxRereads limits the retries for an object that changes between the read and the dry-run, usually
+// because of a controller.
+const maxRereads = 5
+
+// errChangedMeanwhile means that the object changed after it was read.
+var errChangedMeanwhile = errors.New("the object kept changing during the comparison")
+
+// planObject fills in the plan of one object. live is nil if it doesn't exist. An object that
+// changes meanwhile is read and planned again.
+func planObject(ctx context.Context, t *target, live *unstructured.Unstructured) error {
+	if t.Op != plan.OpNone {
+		return nil // it failed or was refused before the comparison
+	}
+	start := *t.Object
+	for tries := 0; ; tries++ {
+		err := planAgainstLive(ctx, t, live)
+		if !errors.Is(err, errChangedMeanwhile) {
+			return err
+		}
+		if tries == maxRereads {
+			t.failAtOrigin(err)
+			return nil
+		}
+		if live, err = getOne(ctx, t.planner.Cluster, t.Mapping, t.Ref); err != nil {
+			return fmt.Errorf("read %s again: %w", t.Ref, err)
+		}
+		*t.Object = start
+	}
+}
+
+func planAgainstLive(ctx context.Context, t *target, live *unstructured.Unstructured) error {
+	if live != nil {
+		setLive(t.Object, live)
+	}
+	switch {
+	case t.proven:
+	case t.Strategy.LeftAlone():
+		if live == nil && !t.Strategy.Noop {
+			t.SetOp(plan.OpExists, "it doesn't exist yet: another user or a controller must create it (kapp.k14s.io/exists)")
+		}
+	case live == nil && hasFinished(t):
+		t.Finished = true
+		t.note("the Job finished and was deleted (ttlSecondsAfterFinished); change it to run it again")
+	case live == nil:
+		return planNew(ctx, t)
+	case live.GetDeletionTimestamp() != nil:
+		t.SetOp(plan.OpBlocked, describeTerminating(live))
+	default:
+		return planExisting(ctx, t)
+	}
+	return nil
+}
+
+// planExisting runs the stages for an object that exists.
+func planExisting(ctx context.Context, t *target) error {
+	stages := []step{prepareDesired, compareWithLive, planTakeover, dryRunUpdate, decideOp, adjustOp}
+	if err := runSteps(ctx, t, stages); err != nil {
+		return err
+	}
+	rememberUnchanged(t)
+	if t.planner.Explain {
+		t.Diff.Explanation = explain(t.comparison)
+	}
+	if !t.planner.WriteUnchanged {
+		t.comparison = nil // it would take most of a large plan's memory
+	}
+	return nil
+}
+
+// step is one part of planning an existing object. An error ends the whole plan. A problem of the
+// object is its operation instead.
+type step func(ctx context.Context, t *target) error
+
+func runSteps(ctx context.Context, t *target, steps []step) error {
+	for _, run := range steps {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		if err := run(ctx, t); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func setLive(o *plan.Object, live *unstructured.Unstructured) {
+	o.Live, o.UID, o.ResourceVersion = live.Object, live.GetUID(), live.GetResourceVersion()
+}
+
+// hasFinished reports whether a missing Job was applied with the desired content and has
+// ttlSecondsAfterFinished. Recreating such a Job would run it again.
+func hasFinished(t *target) bool {
+	return t.recorded && readiness.CleansUp(t.Desired.Unstructured()) && t.hasRecordedContent()
+}
+
+// describeTerminating returns the reason why a terminating object is blocked. A write wouldn't stop its
+// deletion.
+func describeTerminating(live *unstructured.Unstructured) string {
+	held := ""
+	f := live.GetFinalizers()
+	if live.GetKind() == "Namespace" { // a Namespace also has spec.finalizers
+		own, _, _ := unstructured.NestedStringSlice(live.Object, "spec", "finalizers")
+		f = append(f, own...)
+	}
+	if len(f) > 0 {
+		held = " (held by finalizers " + strings.Join(f, ", ") + ")"
+	}
+	return "it is being deleted" + held + ": apply again after its deletion"
+}

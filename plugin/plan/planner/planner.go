@@ -1,0 +1,143 @@
+package planner
+
+import (
+	"context"
+	"fmt"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+)
+
+// Reader is the cluster access that planning needs. Apply, Create, Update and Patch are only called
+// as dry-runs.
+type Reader interface {
+	Mapping(ctx context.Context, gk schema.GroupKind, version string) (cluster.Mapping, error)
+	List(ctx context.Context, m cluster.Mapping, o cluster.ListOptions) ([]*unstructured.Unstructured, error)
+	Get(ctx context.Context, m cluster.Mapping, namespace, name string) (*unstructured.Unstructured, error)
+	Schema(ctx context.Context, gvk schema.GroupVersionKind) (*cluster.Schema, error)
+	SchemaVersion(ctx context.Context, gv schema.GroupVersion) (string, error)
+	Apply(ctx context.Context, m cluster.Mapping, body map[string]any, o cluster.ApplyOptions) (*unstructured.Unstructured, error)
+	Patch(ctx context.Context, m cluster.Mapping, namespace, name string, kind types.PatchType, data []byte, o cluster.WriteOptions) (*unstructured.Unstructured, error)
+	Create(ctx context.Context, m cluster.Mapping, body map[string]any, o cluster.WriteOptions) (*unstructured.Unstructured, error)
+	Update(ctx context.Context, m cluster.Mapping, body map[string]any, o cluster.WriteOptions) (*unstructured.Unstructured, error)
+	Rehearses(ctx context.Context, gvk schema.GroupVersionKind) (bool, error)
+	Context() cluster.ContextInfo
+}
+
+// Planner makes plans. It never writes.
+type Planner struct {
+	Cluster Reader
+	Policy  Policy
+	Hasher  mask.Hasher
+	// Concurrency bounds the requests in flight; 0 means 16.
+	Concurrency int
+	// ToolVersion is part of the key of cached verdicts.
+	ToolVersion string
+	// ClusterFingerprint is the result of the function ClusterFingerprint. If it is empty, every
+	// object is compared and no proof is stored.
+	ClusterFingerprint string
+	// Verdicts caches verdicts between runs. It may be nil.
+	Verdicts VerdictCache
+	// Claims finds other records that list an object. If it is nil, the check is skipped.
+	Claims Claims
+	// Refresh compares every object, even if the record or the cache shows that it is unchanged.
+	Refresh bool
+	// Explain keeps a verdict for every path of the compared objects. It takes most of a large
+	// plan's memory.
+	Explain bool
+	// WriteUnchanged also writes the compared objects that are unchanged.
+	WriteUnchanged bool
+	// DryRunCreates also asks the server about objects that don't exist yet. Without it,
+	// they are only compared with the schema of their kind.
+	DryRunCreates bool
+	// IgnoreSchema skips the schema check.
+	IgnoreSchema bool
+	// Only selects the objects of the plan, and Except omits some of them.
+	Only   report.Selection
+	Except map[object.Ref]bool
+}
+
+// Plan compares the inputs with their records and the cluster.
+func (p Planner) Plan(ctx context.Context, inputs []Input) (*Result, error) {
+	d, err := newDraft(ctx, &p, inputs)
+	if err != nil {
+		return nil, err
+	}
+	if err := readLive(ctx, d); err != nil {
+		return nil, err
+	}
+	if err := forEach(ctx, p.Concurrency, len(d.targets), func(i int) error {
+		return planObject(ctx, d.targets[i], d.live[d.targets[i].Ref])
+	}); err != nil {
+		return nil, err
+	}
+	result := &Result{Plan: d.plan, Planner: p, targets: map[targetKey]*target{}}
+	for _, t := range d.targets {
+		d.plan.Objects = append(d.plan.Objects, t.Object)
+		result.targets[targetKey{t.Manifest, t.Ref}] = t
+	}
+	if err := complete(ctx, d); err != nil {
+		return nil, err
+	}
+	return result, nil
+}
+
+// Result is a plan, and the facts that Replan and Proof need while it is applied.
+type Result struct {
+	*plan.Plan
+	// Planner has the settings for Replan.
+	Planner Planner
+	targets map[targetKey]*target
+}
+
+type targetKey struct {
+	manifest string
+	ref      object.Ref
+}
+
+// Replan reads and plans one object again. Call it when a write finds a newer version of the
+// object.
+func (r Result) Replan(ctx context.Context, old *plan.Object) (*plan.Object, error) {
+	first := r.targets[targetKey{old.Manifest, old.Ref}]
+	switch {
+	case !old.MappingKnown:
+		return nil, fmt.Errorf("plan %s again: its kind is not served yet", old.Ref)
+	case first == nil:
+		return nil, fmt.Errorf("plan %s again: it was not planned from files", old.Ref)
+	}
+	live, err := getOne(ctx, r.Planner.Cluster, old.Mapping, old.Ref)
+	if err != nil {
+		return nil, fmt.Errorf("plan %s again: %w", old.Ref, err)
+	}
+	r.Planner.DryRunCreates = false // the object is written next
+	t := *first
+	t.planner, t.proven = &r.Planner, false
+	t.Object = &plan.Object{
+		Manifest: old.Manifest, Ref: old.Ref, Key: old.Key, Mapping: old.Mapping, MappingKnown: true,
+		Desired: old.Desired, ContentHash: old.ContentHash, Strategy: old.Strategy, Masking: old.Masking, Awaited: old.Awaited,
+	}
+	if err := planObject(ctx, &t, live); err != nil {
+		return nil, err
+	}
+	return t.Object, nil
+}
+
+// Proof returns a fingerprint of an up-to-date object. The record stores it so that later runs can
+// skip the comparison. It is empty if the object differs, isn't ready, needs a dry-run, or has
+// hidden differences, which every run must count.
+func (r Result) Proof(o *plan.Object, live map[string]any) string {
+	first := r.targets[targetKey{o.Manifest, o.Ref}]
+	if first == nil {
+		return ""
+	}
+	t := *first
+	t.Object = o
+	return newProof(&t, live)
+}

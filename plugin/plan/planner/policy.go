@@ -1,0 +1,112 @@
+package planner
+
+import (
+	"fmt"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+)
+
+// Policy defines the allowed changes. Manifests and packages share one planner and differ in their
+// policies.
+type Policy struct {
+	// FieldManager is the manager of our server-side applies.
+	FieldManager string
+	// ForceConflicts overwrites conflicting fields of other managers.
+	ForceConflicts bool
+	// Recreate replaces objects whose update the server refuses, except kinds that hold data or
+	// other objects.
+	Recreate bool
+	// RecreateRuns is like Recreate, but only for Jobs and bare Pods.
+	RecreateRuns bool
+	// Prune deletes objects that were removed from the files. Otherwise they are listed as left
+	// over.
+	Prune bool
+	// PruneProtected lets prune delete Namespaces, CRDs, PVs and PVCs.
+	PruneProtected bool
+	// PruneDependents allows deleting an owner, a Namespace or a CRD even if that also deletes
+	// objects that are desired or that an annotation keeps.
+	PruneDependents bool
+	// DropKappLabels removes kapp's labels from selectors, Pod templates and claim templates. By
+	// default they are kept.
+	DropKappLabels bool
+	// Adopted reports whether a manager is a tool that applied the same files earlier. Its fields
+	// count as ours.
+	Adopted func(compare.Author) bool
+	// AdoptApplied also adopts the server-side applies of kubectl and Helm.
+	AdoptApplied bool
+	// Rules has the default and user rules of kapp's configuration. It may be nil.
+	Rules *rules.Config
+	// Guards protect objects from pruning. If it is nil, prune.DefaultFilters is used.
+	Guards []prune.Filter
+	// Strategies reads the strategy from an object's annotations. If it is nil, rules.StrategyOf is
+	// used. An error fails only that object.
+	Strategies func(body map[string]any) (rules.Strategy, error)
+	// Foreign returns why a compared object must not be written because it has another owner,
+	// or "". It may be nil.
+	Foreign func(o *plan.Object) string
+	// Excluded paths are only compared between the desired and last-applied object.
+	Excluded []fieldpath.Path
+}
+
+// ManifestPolicy is the policy of diff, apply and state sync (docs/concepts.md).
+func ManifestPolicy() Policy {
+	return Policy{
+		FieldManager: plan.DefaultFieldManager,
+		Adopted:      takeover.IsEarlierTool,
+		Excluded:     []fieldpath.Path{fieldpath.MakePathOrDie("status")},
+	}
+}
+
+// PackagePolicy is the policy of application packages. An upgrade overwrites changes by other
+// managers, and prunes removed objects of any kind. The caller adds Guards and Strategies.
+func PackagePolicy() Policy {
+	return Policy{
+		FieldManager:   "tazuna-packages",
+		ForceConflicts: true,
+		RecreateRuns:   true,
+		Prune:          true,
+		PruneProtected: true, PruneDependents: true,
+		Adopted:  isAdoptedByPackages,
+		Excluded: []fieldpath.Path{fieldpath.MakePathOrDie("status")},
+	}
+}
+
+// isAdoptedByPackages extends takeover.IsEarlierTool with Helm's server-side applies and kubectl edit.
+// Their fields count as the release's own.
+func isAdoptedByPackages(a compare.Author) bool {
+	if takeover.IsEarlierTool(a) || a.Subresource != "" {
+		return a.Subresource == ""
+	}
+	return a.Manager == "kubectl-edit" || a.Manager == "helm" && a.Operation == string(metav1.ManagedFieldsOperationApply)
+}
+
+func (p Policy) readStrategy(body map[string]any) (rules.Strategy, error) {
+	if p.Strategies != nil {
+		return p.Strategies(body)
+	}
+	return rules.StrategyOf(body)
+}
+
+// adopts reports whether a manager's fields count as ours.
+func (p Policy) adopts(a compare.Author) bool {
+	if p.Adopted != nil && p.Adopted(a) {
+		return true
+	}
+	return p.AdoptApplied && a.IsServerSideTool()
+}
+
+// digest changes whenever the policy may judge an object differently.
+func (p Policy) digest() string {
+	rules := ""
+	if p.Rules != nil {
+		rules = p.Rules.Digest()
+	}
+	return fmt.Sprintf("%s %t %t %t %v %s", p.FieldManager, p.ForceConflicts, p.AdoptApplied, p.DropKappLabels, p.Excluded, rules)
+}

@@ -1,0 +1,46 @@
+package planner
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+)
+
+// prepareSteps returns the steps that rewrite an existing object before it is compared, in order.
+// Each step is in a file prepare_*.go.
+func prepareSteps() []step {
+	return []step{
+		keepKappLabels,    // selectors and templates keep kapp's labels
+		findLastApplied,   // from the record, kapp, kubectl or Helm
+		ignoreMarks,       // the labels and annotations of other tools aren't compared
+		applyRebaseRules,  // rules remove fields, or leave them to the cluster
+		leaveReplicas,     // an autoscaler decides spec.replicas
+		leaveStatus,       // controllers decide a status without a subresource
+		findIgnoredFields, // rules exclude fields from the comparison
+		keepLiveValues,    // the fields that the steps above left to the cluster keep their values
+	}
+}
+
+// prepareDesired starts the comparison of an existing object.
+func prepareDesired(ctx context.Context, t *target) error {
+	entries, err := compare.Owners(t.Live)
+	if err != nil {
+		return fmt.Errorf("%s: %w", t.Ref, err)
+	}
+	readSchema(ctx, t, true)
+	policy := t.planner.Policy
+	policy.ForceConflicts = policy.ForceConflicts || t.Strategy.Authoritative
+	t.comparison = &comparison{
+		policy: policy, schema: t.schema, custom: !object.BuiltIn(t.Ref.Group), live: compare.Normalize(t.Live),
+		ownership: compare.Ownership{Manager: policy.FieldManager, Adopted: policy.adopts, Entries: entries, Puts: t.Mapping.OnlyPut()},
+	}
+	t.comparison.desired, t.comparison.status = buildRequest(t)
+	return runSteps(ctx, t, prepareSteps())
+}
+
+// rewrite changes the compared body and the body to send in the same way.
+func (t *target) rewrite(change func(body map[string]any) map[string]any) {
+	t.comparison.desired, t.Send = change(t.comparison.desired), change(t.Send)
+}

@@ -1,0 +1,36 @@
+package planner
+
+import (
+	"context"
+
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+)
+
+// findIgnoredFields finds the fields that a rule excludes from the comparison and that are
+// unchanged in the files since the last apply. An update keeps their live values, because the diff
+// doesn't show them. The status is written separately.
+func findIgnoredFields(_ context.Context, t *target) error {
+	c := t.comparison
+	var unchanged []fieldpath.Path
+	for _, path := range rules.ExcludedPaths(c.policy.Rules, c.schema, c.desired, c.applied, c.live) {
+		d, a := fields.Lookup(c.desired, path), fields.Lookup(c.applied, path)
+		if d.OK && a.OK && object.Equal(d.V, a.V) && !fields.Related(path, statusPath()) {
+			unchanged = append(unchanged, path)
+		}
+	}
+	if len(unchanged) == 0 {
+		return nil
+	}
+	t.Diff.LeftToCluster = append(t.Diff.LeftToCluster, unchanged...)
+	for _, f := range compare.Bodies(c.desired, c.applied, c.live, c.schema, c.custom, nil).Findings {
+		if f.Live.OK && fields.Within(f.Path, unchanged) {
+			c.ignored = append(c.ignored, f.Path)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,106 @@
+package planner
+
+import (
+	"context"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// findLastApplied finds the last-applied object. It stays nil if only the owned fields are known.
+func findLastApplied(ctx context.Context, t *target) error {
+	c := t.comparison
+	if t.recorded {
+		c.applied, c.basis = appliedByRecord(t)
+	} else {
+		c.applied, c.basis = appliedByOtherTool(ctx, t)
+	}
+	return nil
+}
+
+func appliedByRecord(t *target) (map[string]any, plan.Basis) {
+	if t.entry.ContentHash == "" {
+		return nil, plan.BasisFields
+	}
+	switch c, last := t.comparison, compare.WithoutIgnoredStatus(t.entry.LastApplied()); {
+	case t.hasRecordedContent():
+		return withStatus(c.desired, last), plan.BasisUnchanged
+	case last != nil:
+		return reveal(t.planner.Hasher, t.entry, last, c.desired, c.live), plan.BasisRecord
+	default:
+		return nil, plan.BasisFields
+	}
+}
+
+// appliedByOtherTool adds a note if the object's Helm release can't be read.
+func appliedByOtherTool(ctx context.Context, t *target) (map[string]any, plan.Basis) {
+	if body, ok := compare.LastApplied(t.Live, compare.KappOriginal); ok {
+		return body, plan.BasisKapp
+	}
+	if body, ok := compare.LastApplied(t.Live, compare.KubectlLastApplied); ok {
+		return body, plan.BasisAnnotation
+	}
+	body, err := t.run.releases.LastApplied(ctx, t.planner.Cluster, t.Ref, t.Live)
+	if err != nil {
+		t.note(err.Error())
+	}
+	if body == nil {
+		return nil, plan.BasisFields
+	}
+	return body, plan.BasisHelm
+}
+
+// withStatus returns body with the status of from. The content hash omits the status, so bodies
+// with the same hash may differ in it.
+func withStatus(body, from map[string]any) map[string]any {
+	if from == nil || object.Equal(body["status"], from["status"]) {
+		return body
+	}
+	out := compare.WithoutStatus(body)
+	copyStatus(out, from)
+	return out
+}
+
+// reveal makes the secret values of an entry comparable. It replaces each keyed hash with the
+// desired or live value that has this hash. A hash without a match stays and equals no value.
+func reveal(h mask.Hasher, entry state.Entry, a, desired, live map[string]any) map[string]any {
+	if rules := entry.HiddenPaths(); len(rules) > 0 {
+		a = h.Reveal(a, rules, desired, live)
+	}
+	if !object.IsSecret(a) {
+		return compare.Normalize(a)
+	}
+	known := map[string]any{}
+	for _, field := range []string{"data", "stringData"} {
+		values, _ := a[field].(map[string]any)
+		for k, v := range values {
+			known[k] = revealValue(h, k, v, desired, live)
+		}
+	}
+	out := fields.Copy(object.StripServerFields(a))
+	delete(out, "stringData")
+	out["data"] = known
+	return out
+}
+
+func revealValue(h mask.Hasher, key string, hashed any, candidates ...map[string]any) any {
+	for _, c := range candidates {
+		keyed, err := h.Keyed(c)
+		if err != nil {
+			continue
+		}
+		if have := lookupData(keyed, key); have.OK && have.V == hashed {
+			return lookupData(c, key).V
+		}
+	}
+	return hashed
+}
+
+func lookupData(body map[string]any, key string) fields.Value {
+	data, _ := body["data"].(map[string]any)
+	return fields.Get(data, key)
+}

@@ -1,0 +1,45 @@
+package planner
+
+import (
+	"context"
+	"slices"
+
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+)
+
+// keepLiveValues makes an update keep the fields that are left to the cluster or ignored. They
+// don't count as differences (docs/concepts.md).
+func keepLiveValues(_ context.Context, t *target) error {
+	c := t.comparison
+	t.Diff.LeftToCluster = slices.Concat(c.left, c.byRules.Copied, t.Diff.LeftToCluster)
+	kept := slices.Concat(c.left, c.ignored)
+	if len(kept) == 0 {
+		return nil
+	}
+	keep := func(body map[string]any) map[string]any { return withLiveValues(body, c.live, c.ownership, kept) }
+	t.rewrite(keep)
+	if c.applied != nil {
+		c.applied = keep(c.applied)
+	}
+	return nil
+}
+
+// withLiveValues sets the live value at each path that this tool owns, because omitting the field
+// would reset it. It omits the other paths.
+func withLiveValues(body, live map[string]any, own compare.Ownership, paths []fieldpath.Path) map[string]any {
+	ours := own.Owned()
+	for _, p := range paths {
+		l := fields.Lookup(live, p)
+		switch {
+		case !l.OK:
+		case compare.Holds(ours, p):
+			body = fields.Set(body, p, l.V)
+		default:
+			body = fields.Remove(body, p)
+		}
+	}
+	return body
+}

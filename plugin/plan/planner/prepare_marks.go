@@ -1,0 +1,23 @@
+package planner
+
+import (
+	"context"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+)
+
+// ignoreMarks removes the marks of other tools from the live and the last-applied object, unless
+// the user's files set them. kapp stores its own labels in its last-applied object.
+func ignoreMarks(_ context.Context, t *target) error {
+	c := t.comparison
+	if c.marks = takeover.MarksIn(c.desired); c.basis != plan.BasisKapp {
+		c.marks = takeover.MarksIn(c.desired, c.applied)
+	}
+	c.live = takeover.WithoutMarks(c.live, c.marks)
+	if c.applied != nil {
+		c.applied = rules.WithInjected(c.policy.Rules, c.schema, takeover.WithoutMarks(c.applied, c.marks), c.live)
+	}
+	return nil
+}

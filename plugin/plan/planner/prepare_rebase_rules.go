@@ -1,0 +1,21 @@
+package planner
+
+import (
+	"context"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+)
+
+// applyRebaseRules removes the fields that rules remove, and leaves others to the cluster. It first
+// keeps the bodies as the user wrote them, for explanations.
+func applyRebaseRules(_ context.Context, t *target) error {
+	c := t.comparison
+	c.files, c.last = c.desired, c.applied
+	c.byRules = rules.Rebase(c.policy.Rules, c.schema, c.desired, c.live)
+	for _, path := range c.byRules.Removed {
+		t.rewrite(func(body map[string]any) map[string]any { return fields.Remove(body, path) })
+	}
+	c.left = append(c.left, c.byRules.Left...)
+	return nil
+}

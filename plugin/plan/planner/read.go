@@ -1,0 +1,158 @@
+package planner
+
+import (
+	"context"
+	"slices"
+
+	"golang.org/x/sync/errgroup"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+// defaultConcurrency is used if Planner.Concurrency is 0.
+const defaultConcurrency = 16
+
+// forEach runs work for 0..n-1 with bounded concurrency. The first error ends it.
+func forEach(ctx context.Context, concurrency, n int, work func(i int) error) error {
+	g, ctx := errgroup.WithContext(ctx)
+	if concurrency <= 0 {
+		concurrency = defaultConcurrency
+	}
+	g.SetLimit(concurrency)
+	for i := range n {
+		g.Go(func() error {
+			if err := ctx.Err(); err != nil {
+				return err
+			}
+			return work(i)
+		})
+	}
+	return g.Wait()
+}
+
+// kindRead describes the objects to read with one LIST.
+type kindRead struct {
+	cluster    Reader
+	mapping    cluster.Mapping
+	refs       map[object.Ref]bool
+	namespaces map[string]bool
+	targets    []*target
+	// removed has the entries of this kind that were removed from the files. They need a full read.
+	removed []*removedEntry
+	// labels are the ApplySet labels of the records that list objects of this kind. They aren't
+	// used if unlabelled is set, which means that an object may have no label yet.
+	labels     map[string]bool
+	unlabelled bool
+}
+
+func newKindRead(c Reader, m cluster.Mapping) *kindRead {
+	return &kindRead{cluster: c, mapping: m, refs: map[object.Ref]bool{}, namespaces: map[string]bool{}, labels: map[string]bool{}}
+}
+
+// add asks for an object. label is its ApplySet label, which it has if it was applied.
+func (r *kindRead) add(ref object.Ref, label string, applied bool) {
+	r.refs[ref], r.namespaces[ref.Namespace] = true, true
+	if label == "" || !applied {
+		r.unlabelled = true
+		return
+	}
+	r.labels[label] = true
+}
+
+// readLive reads the live objects of a draft, grouped by kind.
+func readLive(ctx context.Context, d *draft) error {
+	reads := groupByKind(d)
+	lists := make([][]*unstructured.Unstructured, len(reads))
+	if err := forEach(ctx, d.planner.Concurrency, len(reads), func(i int) (err error) {
+		if lists[i], err = reads[i].read(ctx); err != nil {
+			lists[i], err = reads[i].handleError(ctx, err)
+		}
+		return err
+	}); err != nil {
+		return err
+	}
+	d.live = map[object.Ref]*unstructured.Unstructured{}
+	for i, r := range reads {
+		for _, u := range lists[i] {
+			if ref := newRef(u, r.mapping); r.refs[ref] {
+				d.live[ref] = u
+			}
+		}
+	}
+	for _, t := range d.targets {
+		t.newNamespace = t.newNamespace && d.live[object.Ref{Kind: "Namespace", Name: t.Ref.Namespace}] == nil
+		t.previous.live = d.live[t.previous.ref]
+	}
+	return nil
+}
+
+func groupByKind(d *draft) []*kindRead {
+	byKind := map[schema.GroupVersionResource]*kindRead{}
+	var reads []*kindRead
+	find := func(m cluster.Mapping) *kindRead {
+		if byKind[m.GVR] == nil {
+			byKind[m.GVR] = newKindRead(d.planner.Cluster, m)
+			reads = append(reads, byKind[m.GVR])
+		}
+		return byKind[m.GVR]
+	}
+	for _, t := range d.targets {
+		if t.MappingKnown {
+			r := find(t.Mapping)
+			r.targets = append(r.targets, t)
+			r.add(t.Ref, t.label, t.entry.ContentHash != "")
+			if t.previous.ref != (object.Ref{}) {
+				r.refs[t.previous.ref] = true
+			}
+		}
+	}
+	for _, e := range d.removed {
+		if e.mappingKnown {
+			r := find(e.mapping)
+			r.removed = append(r.removed, e)
+			r.add(e.ref, e.label, e.entry.ContentHash != "")
+		}
+	}
+	return reads
+}
+
+// read lists only metadata if that proves every object unchanged. Otherwise it lists the full
+// objects.
+func (r *kindRead) read(ctx context.Context) ([]*unstructured.Unstructured, error) {
+	if len(r.removed) > 0 || slices.ContainsFunc(r.targets, func(t *target) bool { return !isProvable(t) }) {
+		return r.list(ctx, false)
+	}
+	list, err := r.list(ctx, true)
+	if err != nil || r.proveAll(list) {
+		return list, err
+	}
+	return r.list(ctx, false)
+}
+
+// proveAll marks the objects of a kind as proven, or none of them.
+func (r *kindRead) proveAll(list []*unstructured.Unstructured) bool {
+	found := r.index(list)
+	if slices.ContainsFunc(r.targets, func(t *target) bool { return !isProven(t, found[t.Ref]) }) {
+		return false
+	}
+	for _, t := range r.targets {
+		t.proven = true
+	}
+	return true
+}
+
+func (r *kindRead) index(list []*unstructured.Unstructured) map[object.Ref]*unstructured.Unstructured {
+	found := make(map[object.Ref]*unstructured.Unstructured, len(list))
+	for _, u := range list {
+		found[newRef(u, r.mapping)] = u
+	}
+	return found
+}
+
+// newRef names a listed object. An item of a list of metadata doesn't have its kind.
+func newRef(o *unstructured.Unstructured, m cluster.Mapping) object.Ref {
+	return object.Ref{Group: m.GVK.Group, Kind: m.GVK.Kind, Namespace: o.GetNamespace(), Name: o.GetName()}
+}

@@ -1,0 +1,110 @@
+package planner
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// maxLookUps limits the single gets for objects that a list with a selector didn't return.
+const maxLookUps = 3
+
+// list lists the kind with a selector, and looks up the objects that the selector missed.
+func (r *kindRead) list(ctx context.Context, metadataOnly bool) ([]*unstructured.Unstructured, error) {
+	o := cluster.ListOptions{MetadataOnly: metadataOnly, LabelSelector: r.selector()}
+	list, err := r.listNamespaces(ctx, o)
+	if err != nil || o.LabelSelector == "" {
+		return list, r.wrap(err)
+	}
+	found := r.index(list)
+	missing := r.refsWhere(func(ref object.Ref) bool { return found[ref] == nil })
+	if len(missing) > maxLookUps {
+		o.LabelSelector = "" // many labels are missing, so one list is cheaper
+		list, err = r.listNamespaces(ctx, o)
+		return list, r.wrap(err)
+	}
+	more, err := r.getEach(ctx, missing)
+	return append(list, more...), r.wrap(err)
+}
+
+// selector narrows a LIST to the members of our ApplySets. It is only an optimisation, because list
+// looks up missing objects. It is empty if an object isn't recorded yet and so has no label.
+func (r *kindRead) selector() string {
+	if r.unlabelled || len(r.labels) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%s in (%s)", state.PartOfLabel, strings.Join(fields.SortedKeys(r.labels), ","))
+}
+
+// listNamespaces lists across all namespaces if it needs more than one. Without permission it falls
+// back to one list per namespace, then to single gets.
+func (r *kindRead) listNamespaces(ctx context.Context, o cluster.ListOptions) ([]*unstructured.Unstructured, error) {
+	if len(r.namespaces) > 1 {
+		if list, err := r.cluster.List(ctx, r.mapping, o); !isListRefused(err) {
+			return list, err
+		}
+	}
+	var out []*unstructured.Unstructured
+	for _, ns := range fields.SortedKeys(r.namespaces) {
+		o.Namespace = ns
+		list, err := r.cluster.List(ctx, r.mapping, o)
+		if isListRefused(err) {
+			list, err = r.getEach(ctx, r.refsWhere(func(ref object.Ref) bool { return ref.Namespace == ns }))
+		}
+		if err != nil {
+			return nil, err
+		}
+		out = append(out, list...)
+	}
+	return out, nil
+}
+
+// isListRefused reports whether listing is forbidden or unsupported.
+func isListRefused(err error) bool {
+	return apierrors.IsForbidden(err) || apierrors.IsMethodNotSupported(err)
+}
+
+func (r *kindRead) refsWhere(keep func(object.Ref) bool) []object.Ref {
+	return slices.DeleteFunc(slices.Collect(maps.Keys(r.refs)), func(ref object.Ref) bool { return !keep(ref) })
+}
+
+func (r *kindRead) wrap(err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("read the live objects of kind %s: %w", r.mapping.GVK.Kind, err)
+}
+
+// getEach reads objects one by one, and omits missing objects.
+func (r *kindRead) getEach(ctx context.Context, refs []object.Ref) ([]*unstructured.Unstructured, error) {
+	var out []*unstructured.Unstructured
+	for _, ref := range refs {
+		u, err := getOne(ctx, r.cluster, r.mapping, ref)
+		if err != nil {
+			return nil, err
+		}
+		if u != nil {
+			out = append(out, u)
+		}
+	}
+	return out, nil
+}
+
+// getOne returns nil if the object is not found.
+func getOne(ctx context.Context, c Reader, m cluster.Mapping, ref object.Ref) (*unstructured.Unstructured, error) {
+	u, err := c.Get(ctx, m, ref.Namespace, ref.Name)
+	if apierrors.IsNotFound(err) {
+		return nil, nil
+	}
+	return u, err
+}

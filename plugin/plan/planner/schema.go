@@ -1,0 +1,105 @@
+package planner
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/check"
+)
+
+// readSchema fetches the schema for comparing an existing object or checking a new one.
+func readSchema(ctx context.Context, t *target, exists bool) {
+	if t.schema != nil || !t.MappingKnown {
+		return
+	}
+	var err error
+	if t.schema, err = t.planner.Cluster.Schema(ctx, t.Mapping.GVK); err != nil {
+		effect := "lists are compared by position"
+		if !exists {
+			effect = "its fields aren't checked"
+		}
+		t.note(effect + ": the schema of the kind can't be read: " + err.Error())
+	}
+}
+
+// schemaAtWrite returns the schema that the server will use for the write. If the run applies the
+// kind's definition, this is the new schema. A second apply then finds the object unchanged.
+func (t *target) schemaAtWrite() *cluster.Schema {
+	if t.definition != nil {
+		return t.definition.schema(t.Desired.GVK().Version)
+	}
+	return t.schema
+}
+
+// definedKind is a kind whose CustomResourceDefinition is in the input.
+type definedKind struct {
+	definition map[string]any
+
+	mu      sync.Mutex
+	schemas map[string]*cluster.Schema // by version
+}
+
+// schema returns the schema that a version will have after the run, or nil if it has none.
+func (k *definedKind) schema(version string) *cluster.Schema {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	s, known := k.schemas[version]
+	if !known {
+		s = cluster.DefinedSchema(k.definition, version)
+		k.schemas[version] = s
+	}
+	return s
+}
+
+// findDefinedKinds finds the kinds whose CustomResourceDefinition is in the input. The first
+// definition of a kind counts, as in the order of the run.
+func findDefinedKinds(inputs []Input) map[schema.GroupKind]*definedKind {
+	out := map[schema.GroupKind]*definedKind{}
+	for _, in := range inputs {
+		for _, o := range in.Objects {
+			if o.Ref().GroupKind() != object.CustomResourceDefinition {
+				continue
+			}
+			group, _, _ := unstructured.NestedString(o.Body, "spec", "group")
+			kind, _, _ := unstructured.NestedString(o.Body, "spec", "names", "kind")
+			gk := schema.GroupKind{Group: group, Kind: kind}
+			if out[gk] == nil {
+				out[gk] = &definedKind{definition: o.Body, schemas: map[string]*cluster.Schema{}}
+			}
+		}
+	}
+	return out
+}
+
+// DropUndeclared removes the fields that their kind doesn't declare from the objects, and
+// describes them. Server-side apply refuses such fields at every level of validation. inputs
+// provide the CustomResourceDefinitions of the run.
+func DropUndeclared(ctx context.Context, c Reader, inputs []Input, objects []*object.Object) (dropped []string) {
+	defined := findDefinedKinds(inputs)
+	for _, o := range objects {
+		var s *cluster.Schema
+		var err error
+		if kind := defined[o.Ref().GroupKind()]; kind != nil {
+			s = kind.schema(o.GVK().Version)
+		} else if s, err = c.Schema(ctx, o.GVK()); err != nil {
+			continue // the server decides
+		}
+		faults := slices.DeleteFunc(check.Fields(o.Body, s, object.BuiltIn(o.Ref().Group)), func(f check.Fault) bool { return !f.Undeclared })
+		if len(faults) > 0 {
+			o.Body = o.DeepCopy().Body
+		}
+		for _, f := range faults {
+			dropped = append(dropped, fmt.Sprintf("%s: %s: dropped %s: %s", o.Position(f.Path), o.Ref(), f.Path.Describe(o.Body), f.Text))
+			parent, _ := f.Path[:len(f.Path)-1].In(o.Body).(map[string]any)
+			delete(parent, f.Path[len(f.Path)-1])
+		}
+	}
+	return dropped
+}

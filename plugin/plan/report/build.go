@@ -1,0 +1,142 @@
+package report
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+)
+
+// New returns the masked form of a plan. The mask rules of kapp's configuration are added for each
+// object that they match.
+func New(p *plan.Plan, masker mask.Masker) *Plan {
+	return newBuilder(p, masker).build(p)
+}
+
+// NewFull is like New, but compares the complete live object with the dry-run result, if there is
+// one.
+func NewFull(p *plan.Plan, masker mask.Masker) *Plan {
+	b := newBuilder(p, masker)
+	b.full = true
+	return b.build(p)
+}
+
+// builder holds the settings for masking objects.
+type builder struct {
+	masker mask.Masker
+	rules  *rules.Config
+	// full is set by NewFull.
+	full bool
+}
+
+// newBuilder adds the secrets of the run to a masker.
+func newBuilder(p *plan.Plan, masker mask.Masker) builder {
+	masker.Secrets = masker.Secrets.With(p.Secrets)
+	return builder{masker: masker, rules: p.Rules}
+}
+
+// maskerFor adds the rules of an object to the masker.
+func (b builder) maskerFor(o *plan.Object) mask.Masker {
+	out := b.masker
+	out.Rules = slices.Concat(b.masker.Rules, o.MaskRules(b.rules))
+	return out
+}
+
+func (b builder) build(p *plan.Plan) *Plan {
+	r := &Plan{
+		APIVersion: plan.APIVersion, Kind: Kind,
+		Context: p.Context.Context, Server: p.Context.Server,
+		Objects: []Object{}, Leftover: p.Leftover, Warnings: p.Warnings, Notes: p.Notes,
+	}
+	for _, o := range p.Objects {
+		r.Objects = append(r.Objects, b.object(o))
+	}
+	for _, m := range p.Manifests {
+		if m.Repair != "" {
+			r.RecordOnly = append(r.RecordOnly, RecordOnly{Manifest: m.Name, Reason: m.Repair})
+		}
+	}
+	r.Summary = summarise(r)
+	r.Summary.Omitted = p.OmittedChanges()
+	return r
+}
+
+func (b builder) object(o *plan.Object) Object {
+	masker := b.maskerFor(o)
+	out := Object{
+		Manifest: o.Manifest, Kind: o.Ref.Kind, Namespace: o.Ref.Namespace, Name: o.Ref.Name,
+		APIVersion: o.Key.APIVersion(), Op: o.Op, Created: creationTime(o),
+		Missing: o.Missing, Unverified: o.Unverified, Reason: o.Reason, Notes: o.Notes,
+	}
+	labelled := o.Live
+	if o.Desired.Body != nil {
+		out.Origin, labelled = o.Desired.Origin.String(), o.Desired.Body
+	}
+	out.names, out.allLabels, out.Labels = o.Mapping.Names, readLabels(labelled), visibleLabels(labelled, masker)
+	if o.Err != nil {
+		out.Reason, out.failure = o.Err.Error(), o.Failure()
+		out.ScopeUnknown = o.Ref.Namespace == "" && plan.IsUnserved(o.Err)
+	}
+	out.OpStrategy, out.WaitTo = strategyName(o), waitTarget(o, b.rules)
+	out.State, out.Info = reconcileState(o, b.rules)
+	before, after := o.Diff.Before, o.Diff.After
+	if b.full && o.Diff.FullAfter != nil {
+		before, after = o.Diff.FullBefore, o.Diff.FullAfter
+	}
+	out.Before, out.After = masker.Pair(before, after)
+	out.Differences = maskDifferences(o.Differences, out.Before, out.After, masker, o)
+	out.Hidden = maskDifferences(o.Hidden, nil, nil, masker, o)
+	return out
+}
+
+// creationTime is nil unless the live object is from a cluster.
+func creationTime(o *plan.Object) *time.Time {
+	if o.UID == "" {
+		return nil
+	}
+	at := (&unstructured.Unstructured{Object: o.Live}).GetCreationTimestamp()
+	if at.IsZero() {
+		return nil
+	}
+	return &at.Time
+}
+
+func readLabels(body map[string]any) map[string]string {
+	all, _, _ := unstructured.NestedStringMap(body, "metadata", "labels")
+	return all
+}
+
+// visibleLabels returns the labels of an object that aren't masked.
+func visibleLabels(body map[string]any, masker mask.Masker) map[string]string {
+	all := readLabels(body)
+	if len(all) == 0 || !masker.Hides(body) {
+		return all
+	}
+	masked := readLabels(masker.One(body))
+	maps.DeleteFunc(all, func(key, value string) bool { return masked[key] != value })
+	return all
+}
+
+// maskDifferences takes the values of a path from the masked bodies, so that masking happens
+// in one place. It omits values that it can't find there.
+func maskDifferences(list []plan.Difference, before, after map[string]any, masker mask.Masker, o *plan.Object) []plan.Difference {
+	if len(list) == 0 {
+		return nil // the common case, which needs no masking
+	}
+	if before == nil && after == nil {
+		before, after = masker.Pair(o.Live, o.Desired.Body)
+	}
+	out := make([]plan.Difference, 0, len(list))
+	for _, d := range list {
+		live, want := fields.Lookup(before, d.At), fields.Lookup(after, d.At)
+		d.Live, d.Desired = live.V, want.V
+		out = append(out, d)
+	}
+	return out
+}

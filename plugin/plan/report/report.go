@@ -1,0 +1,114 @@
+package report
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+)
+
+// Kind is the kind of a serialised Plan. Its API version is plan.APIVersion.
+const Kind = "Plan"
+
+// Plan is the masked, serialisable form of a Plan.
+type Plan struct {
+	APIVersion string `json:"apiVersion"`
+	Kind       string `json:"kind"`
+	// Context and Server name the cluster that was compared with.
+	Context  string          `json:"context,omitempty"`
+	Server   string          `json:"server,omitempty"`
+	Objects  []Object        `json:"objects"`
+	Leftover []plan.Leftover `json:"leftover,omitempty"`
+	Warnings []string        `json:"warnings,omitempty"`
+	// Notes describe other actions of the run, such as chart hooks.
+	Notes []string `json:"notes,omitempty"`
+	// RecordOnly lists the manifests where only the record would be written, with the reason.
+	RecordOnly []RecordOnly `json:"recordOnly,omitempty"`
+	Summary    Summary      `json:"summary"`
+}
+
+// Object is the masked form of one planned object.
+type Object struct {
+	Manifest   string `json:"manifest,omitempty"`
+	APIVersion string `json:"apiVersion"`
+	Kind       string `json:"kind"`
+	Namespace  string `json:"namespace,omitempty"`
+	Name       string `json:"name"`
+	// ScopeUnknown is set if the kind isn't served. An empty Namespace then doesn't imply cluster
+	// scope.
+	ScopeUnknown bool              `json:"scopeUnknown,omitempty"`
+	Labels       map[string]string `json:"labels,omitempty"`
+	Origin       string            `json:"origin,omitempty"`
+	Op           plan.Op           `json:"op,omitempty"`
+	OpStrategy   string            `json:"opStrategy,omitempty"`
+	WaitTo       string            `json:"waitTo,omitempty"` // reconcile, delete or empty
+	State        string            `json:"reconcileState,omitempty"`
+	Info         string            `json:"reconcileInfo,omitempty"`
+	Created      *time.Time        `json:"created,omitempty"`
+	Differences  []plan.Difference `json:"differences,omitempty"`
+	// Hidden has the differences that aren't shown by default. The server reverts them
+	// (ineffective), or a rule leaves them to the cluster (left).
+	Hidden []plan.Difference `json:"hidden,omitempty"`
+	// Missing is set for an object to create that was applied before and then deleted.
+	Missing bool `json:"missing,omitempty"`
+	// Unverified explains why no dry-run confirmed the verdict.
+	Unverified string `json:"unverified,omitempty"`
+	// Reason explains why an object is refused, blocked or failed.
+	Reason string   `json:"reason,omitempty"`
+	Notes  []string `json:"notes,omitempty"`
+	// Before and After are the live and desired object, reduced to the fields in the files and the
+	// last apply. Before is nil for a creation, and After is nil for a deletion.
+	Before map[string]any `json:"before,omitempty"`
+	After  map[string]any `json:"after,omitempty"`
+	// allLabels includes the masked labels, which selections need. It is nil in a report from a file.
+	allLabels map[string]string
+	// names are the cluster's other names for the kind.
+	names []string
+	// failure is set if the object couldn't be planned. It has the object's name.
+	failure error
+}
+
+// RecordOnly is a manifest whose objects are unchanged but whose record must be written.
+type RecordOnly struct {
+	Manifest string `json:"manifest"`
+	Reason   string `json:"reason"`
+}
+
+// Differs reports whether a run would change anything. It decides the exit code of diff and plan.
+// Leftover objects don't count (docs/ci.md#exit-codes).
+func (r *Plan) Differs() bool {
+	for _, o := range r.Objects {
+		if o.Op != plan.OpNone {
+			return true
+		}
+	}
+	return len(r.RecordOnly) > 0
+}
+
+// Failed reports the objects that could not be planned.
+func (r *Plan) Failed() []error {
+	var out []error
+	for _, o := range r.Objects {
+		if o.failure != nil {
+			out = append(out, o.failure)
+		}
+	}
+	return out
+}
+
+// Compared returns the report without the Secrets that the user can't read, and their number.
+func (r *Plan) Compared() (rest *Plan, unread int) {
+	out := *r
+	out.Objects = slices.DeleteFunc(slices.Clone(r.Objects), func(o Object) bool {
+		// Many users can't read Secrets. Any other unreadable kind remains an error.
+		return o.Op == plan.OpError && o.Unverified != "" && o.Kind == "Secret" && o.APIVersion == "v1"
+	})
+	out.Leftover = slices.DeleteFunc(slices.Clone(r.Leftover), func(l plan.Leftover) bool {
+		return l.Unchecked && l.Kind == "Secret" && l.APIVersion == "v1"
+	})
+	if unread = len(r.Objects) - len(out.Objects) + len(r.Leftover) - len(out.Leftover); unread == 0 {
+		return r, 0
+	}
+	out.Summary = summarise(&out)
+	return &out, unread
+}

@@ -1,0 +1,76 @@
+package takeover
+
+import (
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+)
+
+// extract reduces a value to the fields of a set. A leaf of the set is kept completely, unless it
+// is a map whose keys may have other owners.
+func extract(s *cluster.Schema, v any, set *fieldpath.Set) any {
+	switch t := v.(type) {
+	case map[string]any:
+		out := map[string]any{}
+		for k, sub := range t {
+			if kept, ok := extractAt(s.Field(k), sub, set, fields.Name(k)); ok {
+				out[k] = kept
+			}
+		}
+		return out
+	case []any:
+		return extractElements(s, t, set)
+	}
+	return v
+}
+
+// extractAt reduces one field or element. It returns false if the set has no path at or below it.
+func extractAt(s *cluster.Schema, v any, set *fieldpath.Set, e fieldpath.PathElement) (any, bool) {
+	below, member := set.WithPrefix(e), set.Members.Has(e)
+	switch {
+	case !below.Empty():
+		return extract(s, v, below), true
+	case !member:
+		return nil, false
+	}
+	if _, isMap := v.(map[string]any); isMap && s.Known() && !s.MapAtomic() {
+		return map[string]any{}, true
+	}
+	return v, true
+}
+
+// extractElements reduces a list and keeps its order. If the set has an element but none of its
+// fields, only the element's keys are kept.
+func extractElements(s *cluster.Schema, list []any, set *fieldpath.Set) []any {
+	named := map[int]fieldpath.PathElement{}
+	note := func(e fieldpath.PathElement) {
+		if i := fields.IndexOf(list, e); i >= 0 {
+			named[i] = e
+		}
+	}
+	set.Members.Iterate(note)
+	set.Children.Iterate(note)
+	out := []any{}
+	for i, v := range list {
+		e, ok := named[i]
+		if !ok {
+			continue
+		}
+		kept, _ := extractAt(s.Item(), v, set, e)
+		if m, isMap := kept.(map[string]any); isMap && len(m) == 0 {
+			for _, key := range s.ListMapKeys() {
+				if have := fields.Lookup(asMap(v), fieldpath.MakePathOrDie(key)); have.OK {
+					m[key] = have.V
+				}
+			}
+		}
+		out = append(out, kept)
+	}
+	return out
+}
+
+func asMap(v any) map[string]any {
+	m, _ := v.(map[string]any)
+	return m
+}
