@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // span is a range of lines. Lines are counted from zero, and to is exclusive.
@@ -23,10 +25,7 @@ type locator struct {
 // can't be parsed, comments are printed as notes instead.
 func (l *locator) parse() {
 	l.parsed = true
-	var document yaml.Node
-	if err := yaml.Unmarshal([]byte(l.body.text), &document); err == nil && len(document.Content) == 1 {
-		l.root = document.Content[0]
-	}
+	l.root = new(yamlio.Reader).Document([]byte(l.body.text))
 }
 
 // find returns the lines of a path in the format of structured-merge-diff

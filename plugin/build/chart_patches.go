@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"sigs.k8s.io/kustomize/api/konfig"
-	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
@@ -26,11 +25,11 @@ type chartPatches struct {
 // renderedFile is the name under which kustomize reads the objects of the chart.
 const renderedFile = "objects of the chart"
 
-func readChartPatches(r config.Reader, block *yaml.Node, at string, m *config.Manifest) {
+func readChartPatches(r config.Reader, block *yamlio.Node, at string, m *config.Manifest) {
 	text := "resources: [" + renderedFile + "]\n"
 	var fields []yamlio.Field
 	for _, key := range []string{"patches", "images", "replicas", "labels", "commonAnnotations"} {
-		fields = append(fields, yamlio.Field{Key: key, Read: func(v *yaml.Node, at string) {
+		fields = append(fields, yamlio.Field{Key: key, Read: func(v *yamlio.Node, at string) {
 			text += key + ":" + strings.ReplaceAll("\n"+string(r.Source(v, at)), "\n", "\n  ") + "\n"
 		}})
 	}
@@ -75,8 +74,8 @@ func (p *chartPatches) run(ctx context.Context, objects []object.Object) ([]obje
 	for _, o := range objects {
 		read.keep(o.Body)
 	}
-	for _, root := range read.documents(p.file, p.text) {
-		if patches := valueOf(root, "patches"); patches != nil {
+	for _, d := range read.documents(p.file, p.text) {
+		if patches := valueOf(d.Root, "patches"); patches != nil {
 			each(patches, kustomization{reading: read, dir: dir, file: p.file}.patch)
 		}
 	}

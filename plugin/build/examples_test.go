@@ -112,7 +112,7 @@ func (e example) check(t *testing.T) string {
 	set, err := yamlio.Load(strings.NewReader(e.text), e.name)
 	require.NoError(t, err, "%s:\n%s", e.name, e.text)
 	require.NotEmpty(t, set.Objects, e.name)
-	_, rest, err := rules.Extract(set.Objects)
+	_, rest, err := new(rules.Loader).Extract(set.Objects)
 	require.NoError(t, err, "%s:\n%s", e.name, e.text)
 	if len(rest) < len(set.Objects) {
 		return "rules"

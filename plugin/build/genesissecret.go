@@ -4,12 +4,10 @@ import (
 	"context"
 	"maps"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // TypeGenesisSecret is the type for GenesisSecret files, which describe Secrets with
@@ -21,7 +19,7 @@ func genesisType() Type {
 }
 
 // readGenesisOptions reads the genesisSecret block, which has no keys yet.
-func readGenesisOptions(r config.Reader, block *yaml.Node, at string, _ *config.Manifest) {
+func readGenesisOptions(r config.Reader, block *yamlio.Node, at string, _ *config.Manifest) {
 	if block != nil {
 		r.Mapping(block, at)
 	}
@@ -36,9 +34,7 @@ func buildGenesis(ctx context.Context, b Builder, m Manifest) (content, error) {
 	}
 	all := content{alwaysSync: true}
 	for _, w := range warnings {
-		all.Warnings = append(all.Warnings, object.Warning{
-			Origin: object.Origin{File: w.File, Line: w.Line}, Text: w.Field + ": " + w.Text,
-		})
+		all.Warnings = append(all.Warnings, w.Warning())
 	}
 	values, concealed := placeholders(secret), []string(nil)
 	if b.Unresolved {

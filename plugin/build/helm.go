@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chartsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -32,11 +30,11 @@ type helmOptions struct {
 }
 
 func helmType() Type {
-	also := map[string]func(config.Reader, *yaml.Node, string, *config.Manifest){"kustomize": readChartPatches}
+	also := map[string]func(config.Reader, *yamlio.Node, string, *config.Manifest){"kustomize": readChartPatches}
 	return Type{Type: config.Type{Name: TypeHelm, Block: "helm", PathOptional: true, Read: readHelmOptions, Also: also}, build: buildHelm, charts: chartOfHelm}
 }
 
-func readHelmOptions(r config.Reader, block *yaml.Node, at string, m *config.Manifest) {
+func readHelmOptions(r config.Reader, block *yamlio.Node, at string, m *config.Manifest) {
 	o := &helmOptions{}
 	m.Options = o
 	if block == nil {
@@ -45,31 +43,31 @@ func readHelmOptions(r config.Reader, block *yaml.Node, at string, m *config.Man
 		}
 		return
 	}
-	text := func(into *string) func(*yaml.Node, string) {
-		return func(v *yaml.Node, at string) { *into = r.Text(v, at) }
+	text := func(into *string) func(*yamlio.Node, string) {
+		return func(v *yamlio.Node, at string) { *into = r.Text(v, at) }
 	}
 	fields := []yamlio.Field{
 		{Key: "chart", Read: text(&o.chart)},
 		{Key: "repository", Read: text(&o.repository)},
 		{Key: "version", Read: text(&o.version)},
 		{Key: "release", Read: text(&o.release)},
-		{Key: "namespace", Read: func(v *yaml.Node, at string) {
+		{Key: "namespace", Read: func(v *yamlio.Node, at string) {
 			o.namespace = r.Namespace(v, at)
 			m.DefaultNamespace = o.namespace
 		}},
-		{Key: "valueFiles", Read: func(v *yaml.Node, at string) {
-			r.List(v, at, func(v *yaml.Node, at string) { o.valueFiles = append(o.valueFiles, r.Path(v, at)) })
+		{Key: "valueFiles", Read: func(v *yamlio.Node, at string) {
+			r.List(v, at, func(v *yamlio.Node, at string) { o.valueFiles = append(o.valueFiles, r.Path(v, at)) })
 		}},
-		{Key: "values", Read: func(v *yaml.Node, at string) {
-			r.Entries(v, at, func(*yaml.Node, *yaml.Node, string) {}) // a mapping with unique keys
+		{Key: "values", Read: func(v *yamlio.Node, at string) {
+			r.Entries(v, at, func(*yamlio.Node, *yamlio.Node, string) {}) // a mapping with unique keys
 			o.values, o.valuesAt = r.Source(v, at), fmt.Sprintf("%s:%d", m.File, r.Line(v))
 		}},
-		{Key: "includeCRDs", Read: func(v *yaml.Node, at string) { o.skipCRDs = !r.Bool(v, at) }},
-		{Key: "createNamespace", Read: func(v *yaml.Node, at string) { o.makesHome = r.Bool(v, at) }},
+		{Key: "includeCRDs", Read: func(v *yamlio.Node, at string) { o.skipCRDs = !r.Bool(v, at) }},
+		{Key: "createNamespace", Read: func(v *yamlio.Node, at string) { o.makesHome = r.Bool(v, at) }},
 		{Key: "kubeVersion", Read: text(&o.kubeVersion)},
-		{Key: "apiVersions", Read: func(v *yaml.Node, at string) { o.apiVersions = r.Texts(v, at) }},
-		{Key: "wait", Read: func(v *yaml.Node, at string) { m.Wait = r.Bool(v, at) }},
-		{Key: "timeoutSeconds", Read: func(v *yaml.Node, at string) { m.Timeout = r.Seconds(v, at) }},
+		{Key: "apiVersions", Read: func(v *yamlio.Node, at string) { o.apiVersions = r.Texts(v, at) }},
+		{Key: "wait", Read: func(v *yamlio.Node, at string) { m.Wait = r.Bool(v, at) }},
+		{Key: "timeoutSeconds", Read: func(v *yamlio.Node, at string) { m.Timeout = r.Seconds(v, at) }},
 	}
 	before := r.Findings()
 	r.Mapping(block, at, append(fields, serverFields(r, &o.server)...)...)

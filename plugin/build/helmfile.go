@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"golang.org/x/sync/errgroup"
-	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/helmfile"
@@ -43,22 +42,22 @@ func helmfileType() Type {
 	return Type{Type: config.Type{Name: TypeHelmfile, Block: "helmfile", Read: readHelmfileOptions}, build: buildHelmfile, charts: chartsOfHelmfile}
 }
 
-func readHelmfileOptions(r config.Reader, block *yaml.Node, at string, m *config.Manifest) {
+func readHelmfileOptions(r config.Reader, block *yamlio.Node, at string, m *config.Manifest) {
 	o := &helmfileOptions{}
 	m.Options = o
 	if block == nil {
 		return
 	}
 	r.Mapping(block, at,
-		yamlio.Field{Key: "vars", Read: func(v *yaml.Node, at string) { o.vars = helmfile.ReadVars(r, v, at) }},
-		yamlio.Field{Key: "allowProgram", Read: func(v *yaml.Node, at string) { o.allowProgram = r.Bool(v, at) }},
-		yamlio.Field{Key: "templates", Read: func(v *yaml.Node, at string) { o.onlyGotmpl = r.OneOf(v, at, "all", "gotmpl") == "gotmpl" }},
-		yamlio.Field{Key: "includeCRDs", Read: func(v *yaml.Node, at string) { o.includeCRDs = r.Bool(v, at) }},
-		yamlio.Field{Key: "defaultNamespace", Read: func(v *yaml.Node, at string) { m.DefaultNamespace = r.Namespace(v, at) }},
-		yamlio.Field{Key: "extraValueFiles", Read: func(v *yaml.Node, at string) { o.extraValueFiles = r.Texts(v, at) }},
-		yamlio.Field{Key: "wait", Read: func(v *yaml.Node, at string) { m.Wait = r.Bool(v, at) }},
-		yamlio.Field{Key: "timeoutSeconds", Read: func(v *yaml.Node, at string) { m.Timeout = r.Seconds(v, at) }},
-		yamlio.Field{Key: "kubeVersion", Read: func(v *yaml.Node, at string) { o.kubeVersion = r.Text(v, at) }},
+		yamlio.Field{Key: "vars", Read: func(v *yamlio.Node, at string) { o.vars = helmfile.ReadVars(r, v, at) }},
+		yamlio.Field{Key: "allowProgram", Read: func(v *yamlio.Node, at string) { o.allowProgram = r.Bool(v, at) }},
+		yamlio.Field{Key: "templates", Read: func(v *yamlio.Node, at string) { o.onlyGotmpl = r.OneOf(v, at, "all", "gotmpl") == "gotmpl" }},
+		yamlio.Field{Key: "includeCRDs", Read: func(v *yamlio.Node, at string) { o.includeCRDs = r.Bool(v, at) }},
+		yamlio.Field{Key: "defaultNamespace", Read: func(v *yamlio.Node, at string) { m.DefaultNamespace = r.Namespace(v, at) }},
+		yamlio.Field{Key: "extraValueFiles", Read: func(v *yamlio.Node, at string) { o.extraValueFiles = r.Texts(v, at) }},
+		yamlio.Field{Key: "wait", Read: func(v *yamlio.Node, at string) { m.Wait = r.Bool(v, at) }},
+		yamlio.Field{Key: "timeoutSeconds", Read: func(v *yamlio.Node, at string) { m.Timeout = r.Seconds(v, at) }},
+		yamlio.Field{Key: "kubeVersion", Read: func(v *yamlio.Node, at string) { o.kubeVersion = r.Text(v, at) }},
 	)
 }
 
@@ -74,9 +73,7 @@ func buildHelmfile(ctx context.Context, b Builder, m Manifest) (content, error) 
 	all, err := b.releases(ctx, o, m, file)
 	all.secrets = all.secrets.With(mask.NewSecrets(file.Hidden...))
 	for _, w := range file.Warnings {
-		all.Warnings = append(all.Warnings, object.Warning{
-			Origin: object.Origin{File: w.File, Line: w.Line}, Text: w.Field + ": " + w.Text,
-		})
+		all.Warnings = append(all.Warnings, w.Warning())
 	}
 	return all, err
 }

@@ -13,7 +13,6 @@ import (
 	"sigs.k8s.io/kustomize/api/krusty"
 	"sigs.k8s.io/kustomize/api/resmap"
 	"sigs.k8s.io/kustomize/kyaml/filesys"
-	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
@@ -26,12 +25,12 @@ func kustomizeType() Type {
 	return Type{Type: config.Type{Name: TypeKustomize, Block: "kustomize", Read: readKustomizeOptions}, build: buildKustomize}
 }
 
-func readKustomizeOptions(r config.Reader, block *yaml.Node, at string, m *config.Manifest) {
+func readKustomizeOptions(r config.Reader, block *yamlio.Node, at string, m *config.Manifest) {
 	if block == nil {
 		return
 	}
 	r.Mapping(block, at,
-		yamlio.Field{Key: "defaultNamespace", Read: func(v *yaml.Node, at string) { m.DefaultNamespace = r.Namespace(v, at) }},
+		yamlio.Field{Key: "defaultNamespace", Read: func(v *yamlio.Node, at string) { m.DefaultNamespace = r.Namespace(v, at) }},
 	)
 }
 

@@ -1,14 +1,12 @@
 package build
 
 import (
-	"errors"
 	"fmt"
 	"os"
 	"strings"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // kustomization reads the fields of one kustomization file.
@@ -22,8 +20,8 @@ type kustomization struct {
 
 // fields reads every field that refers to files. It leaves unknown fields to kustomize,
 // which refuses them. kustomize ignores the case of keys.
-func (k kustomization) fields(root *yaml.Node) {
-	entries(root, func(key, value *yaml.Node) {
+func (k kustomization) fields(root *yamlio.Node) {
+	entries(root, func(key, value *yamlio.Node) {
 		switch folded(key.Value) {
 		case "nameprefix":
 			k.prefixes = append(k.prefixes, value.Value)
@@ -42,7 +40,7 @@ func (k kustomization) fields(root *yaml.Node) {
 			k.paths(value)
 		case "replacements", "openapi":
 			k.paths(value)
-			each(value, func(c *yaml.Node) { k.sizes(valueOf(c, "path")) })
+			each(value, func(c *yamlio.Node) { k.sizes(valueOf(c, "path")) })
 			k.sizes(valueOf(value, "path"))
 		case "crds", "configurations":
 			k.path(value)
@@ -51,7 +49,7 @@ func (k kustomization) fields(root *yaml.Node) {
 	})
 }
 
-func (k kustomization) refuse(n *yaml.Node, text string) {
+func (k kustomization) refuse(n *yamlio.Node, text string) {
 	k.errs = append(k.errs, fmt.Errorf("%s:%d: %s", k.file, n.Line, text))
 }
 
@@ -59,7 +57,7 @@ func (k kustomization) refuse(n *yaml.Node, text string) {
 func (k kustomization) join(path string) string { return below(k.dir, path) }
 
 // resource reads a resource file, or the kustomization in a directory.
-func (k kustomization) resource(n *yaml.Node) {
+func (k kustomization) resource(n *yamlio.Node) {
 	path, info, ok := k.find(n)
 	switch {
 	case !ok:
@@ -73,23 +71,21 @@ func (k kustomization) resource(n *yaml.Node) {
 }
 
 // sizes refuses a file that is too large for kustomize. kustomize reports other errors.
-func (k kustomization) sizes(n *yaml.Node) {
-	if n == nil || n.Kind != yaml.ScalarNode || remote(n.Value) {
+func (k kustomization) sizes(n *yamlio.Node) {
+	if n == nil || n.Kind != yamlio.ScalarNode || remote(n.Value) {
 		return
 	}
 	data, err := readInput(k.join(n.Value))
 	if err != nil {
 		return
 	}
-	var size *sizeError
-	if _, err := documentRoots(data); errors.As(err, &size) {
-		k.errs = append(k.errs, fmt.Errorf("%s: %w", k.join(n.Value), size))
-	}
+	_, large := parseWithinLimits(k.join(n.Value), data)
+	k.failed(yamlio.NewError(large))
 }
 
 // find returns the path of a resource entry. ok is false if the entry was refused.
-func (k kustomization) find(n *yaml.Node) (path string, info os.FileInfo, ok bool) {
-	if n.Kind != yaml.ScalarNode || !k.local(n, n.Value) {
+func (k kustomization) find(n *yamlio.Node) (path string, info os.FileInfo, ok bool) {
+	if n.Kind != yamlio.ScalarNode || !k.local(n, n.Value) {
 		return "", nil, false
 	}
 	path = k.join(n.Value)
@@ -108,16 +104,16 @@ func (k kustomization) objects(path string) {
 	if err == nil && blank(data) {
 		k.emptyFiles = append(k.emptyFiles, path)
 	}
-	for i, root := range k.documents(path, data) {
-		k.source(root, object.Origin{File: path, Document: i + 1}, data)
-		k.keepSecrets(root)
+	for _, d := range k.documents(path, data) {
+		k.source(d.Root, object.Origin{File: path, Document: d.Number}, data)
+		k.keepSecrets(d.Root)
 	}
 }
 
 // plugin reads the configuration of a built-in plugin. The configuration may be inline,
 // in a file, or the output of another kustomization. kustomize refuses all other
 // plugins.
-func (k kustomization) plugin(n *yaml.Node) {
+func (k kustomization) plugin(n *yamlio.Node) {
 	if isInline(n) {
 		k.configuration(k.file, []byte(n.Value))
 		return
@@ -141,15 +137,15 @@ func (k kustomization) pluginFile(path string) {
 // configuration checks the paths in a plugin's configuration.
 func (k kustomization) configuration(file string, data []byte) {
 	k.file = file
-	for _, root := range k.documents(file, data) {
-		k.paths(root)
+	for _, d := range k.documents(file, data) {
+		k.paths(d.Root)
 	}
 }
 
 // patch reads the Secrets of a patch. The patch is inline text, a path, or a mapping
 // with one of them.
-func (k kustomization) patch(n *yaml.Node) {
-	entries(n, func(key, value *yaml.Node) {
+func (k kustomization) patch(n *yamlio.Node) {
+	entries(n, func(key, value *yamlio.Node) {
 		switch folded(key.Value) {
 		case "patch":
 			k.patchSecrets(value)
@@ -158,7 +154,7 @@ func (k kustomization) patch(n *yaml.Node) {
 		}
 	})
 	switch {
-	case n.Kind != yaml.ScalarNode:
+	case n.Kind != yamlio.ScalarNode:
 	case isInline(n):
 		k.patchSecrets(n)
 	default:
@@ -166,7 +162,7 @@ func (k kustomization) patch(n *yaml.Node) {
 	}
 }
 
-func (k kustomization) patchFile(n *yaml.Node) {
+func (k kustomization) patchFile(n *yamlio.Node) {
 	if !k.local(n, n.Value) {
 		return
 	}
@@ -176,8 +172,8 @@ func (k kustomization) patchFile(n *yaml.Node) {
 	if err != nil {
 		return // kustomize reports the error more clearly
 	}
-	for _, root := range k.documents(path, data) {
-		k.keepSecrets(root)
+	for _, d := range k.documents(path, data) {
+		k.keepSecrets(d.Root)
 	}
 }
 
@@ -188,4 +184,4 @@ func folded(key string) string { return strings.ToLower(strings.ToUpper(key)) }
 
 // isInline reports whether the value is inline text. kustomize accepts inline text and
 // a path in the same field.
-func isInline(n *yaml.Node) bool { return strings.Contains(n.Value, "\n") }
+func isInline(n *yamlio.Node) bool { return strings.Contains(n.Value, "\n") }

@@ -1,104 +1,50 @@
 package build
 
 import (
-	"bytes"
-	"errors"
-	"fmt"
-	"io"
-	"strings"
-
-	"sigs.k8s.io/kustomize/kyaml/yaml"
+	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
-// sizeError means that a document is too large or too deep with expanded aliases. kustomize
-// must not read such a document, because it has no limit for them.
-type sizeError struct {
-	line    int
-	problem string
-}
-
-func (e *sizeError) Error() string { return fmt.Sprintf("line %d: %s", e.line, e.problem) }
-
 // documents parses YAML text and reports duplicate keys. kustomize would silently use
 // one of them.
-func (r *reading) documents(file string, data []byte) []*yaml.Node {
-	roots, err := documentRoots(data)
-	if err != nil {
-		r.errs = append(r.errs, fmt.Errorf("%s: %w", file, err))
+func (r *reading) documents(file string, data []byte) []yamlio.Document {
+	reader := &yamlio.Reader{File: file}
+	documents := reader.Documents(data)
+	for _, d := range documents {
+		reader.Value(d.Root, "")
 	}
-	for _, root := range roots {
-		r.twice(file, root)
-	}
-	return roots
+	r.failed(reader.Err())
+	return documents
 }
 
-func documentRoots(data []byte) ([]*yaml.Node, error) {
-	if line, problem := yamlio.Mistyped(data); line > 0 {
-		return nil, fmt.Errorf("not YAML: line %d: %s", line, problem)
-	}
-	var roots []*yaml.Node
-	documents := yaml.NewDecoder(bytes.NewReader(data))
-	for {
-		var doc yaml.Node
-		err := documents.Decode(&doc)
-		switch {
-		case errors.Is(err, io.EOF):
-			return roots, nil
-		case err != nil:
-			return nil, errors.New("not YAML: " + strings.TrimPrefix(err.Error(), "yaml: "))
-		case len(doc.Content) > 0:
-			if at, problem := yamlio.Exceeds(doc.Content[0], len(data)); at != nil {
-				return nil, &sizeError{line: at.Line, problem: problem}
-			}
-			roots = append(roots, doc.Content[0])
-		}
-	}
-}
-
-func (r *reading) twice(file string, n *yaml.Node) {
-	lines := map[string]int{}
-	for i, c := range n.Content {
-		r.twice(file, c)
-		if n.Kind != yaml.MappingNode || i%2 == 1 || c.Kind != yaml.ScalarNode {
-			continue
-		}
-		if first, again := lines[c.Value]; again {
-			r.errs = append(r.errs, fmt.Errorf("%s:%d: duplicate key %q, first on line %d", file, c.Line, c.Value, first))
-			continue
-		}
-		lines[c.Value] = c.Line
-	}
-}
-
-// target returns the node that an alias refers to, or the node itself.
-func target(n *yaml.Node) *yaml.Node {
-	if n.Kind == yaml.AliasNode {
-		return n.Alias
-	}
-	return n
+// parseWithinLimits parses YAML text, and only reports the documents that exceed a limit. kustomize
+// must not read them, because it has no limits. It reports the other mistakes itself.
+func parseWithinLimits(file string, data []byte) ([]yamlio.Document, []yamlio.Finding) {
+	reader := &yamlio.Reader{File: file}
+	documents := reader.Documents(data)
+	return documents, slices.DeleteFunc(reader.Faults, func(f yamlio.Finding) bool { return !f.TooLarge })
 }
 
 // entries calls read for every entry of a mapping, including the entries from merge
-// keys. It does nothing for other nodes.
-func entries(n *yaml.Node, read func(key, value *yaml.Node)) {
-	merged(n, map[*yaml.Node]bool{}, read)
+// keys that another entry overrides: kustomize may use either. It does nothing for other nodes.
+func entries(n *yamlio.Node, read func(key, value *yamlio.Node)) {
+	merged(n, map[*yamlio.Node]bool{}, read)
 }
 
 // merged implements entries. seen prevents endless loops through merge keys.
-func merged(n *yaml.Node, seen map[*yaml.Node]bool, read func(key, value *yaml.Node)) {
-	if n.Kind != yaml.MappingNode || seen[n] {
+func merged(n *yamlio.Node, seen map[*yamlio.Node]bool, read func(key, value *yamlio.Node)) {
+	if n.Kind != yamlio.MappingNode || seen[n] {
 		return
 	}
 	seen[n] = true
 	for i := 0; i+1 < len(n.Content); i += 2 {
-		key, value := n.Content[i], target(n.Content[i+1])
+		key, value := n.Content[i], yamlio.Resolve(n.Content[i+1])
 		switch {
-		case key.Tag != yaml.MergeTag:
+		case key.Tag != "!!merge":
 			read(key, value)
-		case value.Kind == yaml.SequenceNode:
-			each(value, func(c *yaml.Node) { merged(c, seen, read) })
+		case value.Kind == yamlio.SequenceNode:
+			each(value, func(c *yamlio.Node) { merged(c, seen, read) })
 		default:
 			merged(value, seen, read)
 		}
@@ -106,8 +52,8 @@ func merged(n *yaml.Node, seen map[*yaml.Node]bool, read func(key, value *yaml.N
 }
 
 // valueOf returns the value of a key in a mapping, or nil.
-func valueOf(n *yaml.Node, name string) (found *yaml.Node) {
-	entries(n, func(key, value *yaml.Node) {
+func valueOf(n *yamlio.Node, name string) (found *yamlio.Node) {
+	entries(n, func(key, value *yamlio.Node) {
 		if folded(key.Value) == name {
 			found = value
 		}
@@ -116,11 +62,11 @@ func valueOf(n *yaml.Node, name string) (found *yaml.Node) {
 }
 
 // each calls read for every element of a list. It does nothing for other nodes.
-func each(n *yaml.Node, read func(*yaml.Node)) {
-	if n.Kind != yaml.SequenceNode {
+func each(n *yamlio.Node, read func(*yamlio.Node)) {
+	if n.Kind != yamlio.SequenceNode {
 		return
 	}
 	for _, c := range n.Content {
-		read(target(c))
+		read(yamlio.Resolve(c))
 	}
 }

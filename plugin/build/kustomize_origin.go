@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
@@ -20,9 +19,9 @@ type source struct {
 
 // source records the object of a document, or the items of a List. file is the text of the
 // whole file.
-func (r *reading) source(root *yaml.Node, at object.Origin, file []byte) {
+func (r *reading) source(root *yamlio.Node, at object.Origin, file []byte) {
 	var s source
-	entries(root, func(key, value *yaml.Node) {
+	entries(root, func(key, value *yamlio.Node) {
 		switch key.Value {
 		case "apiVersion":
 			version, err := schema.ParseGroupVersion(value.Value)
@@ -32,13 +31,13 @@ func (r *reading) source(root *yaml.Node, at object.Origin, file []byte) {
 		case "kind":
 			s.kind.Kind = value.Value
 		case "metadata":
-			entries(value, func(key, value *yaml.Node) {
+			entries(value, func(key, value *yamlio.Node) {
 				if key.Value == "name" {
 					s.name = value.Value
 				}
 			})
 		case "items":
-			each(value, func(item *yaml.Node) { r.source(item, at, file) })
+			each(value, func(item *yamlio.Node) { r.source(item, at, file) })
 		}
 	})
 	at.Line = root.Line

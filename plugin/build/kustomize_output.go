@@ -61,18 +61,7 @@ func quoteWords(n *yaml.Node) {
 	for _, c := range n.Content {
 		quoteWords(c)
 	}
-	if n.Kind == yaml.ScalarNode && n.Style == 0 && isWord(n.Value) {
+	if _, isWord := yamlio.BoolWord(n.Value); isWord && len(n.Value) <= len("off") && n.Kind == yaml.ScalarNode && n.Style == 0 {
 		n.Style = yaml.DoubleQuotedStyle
 	}
-}
-
-func isWord(text string) bool {
-	if len(text) == 0 || len(text) > len("off") {
-		return false
-	}
-	switch strings.ToLower(text) {
-	case "y", "n", "yes", "no", "on", "off":
-		return true
-	}
-	return false
 }

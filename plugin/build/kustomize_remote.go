@@ -6,9 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // remote reports whether kustomize might fetch path from a network or run git for it.
@@ -42,7 +41,7 @@ func isRepository(path string) bool {
 
 // local reports whether kustomize reads the path from disk. If the path is remote,
 // local refuses it, unless kustomize may fetch it.
-func (k kustomization) local(n *yaml.Node, path string) bool {
+func (k kustomization) local(n *yamlio.Node, path string) bool {
 	if !remote(path) {
 		return true
 	}
@@ -55,35 +54,35 @@ func (k kustomization) local(n *yaml.Node, path string) bool {
 }
 
 // paths checks the values of all keys that refer to files, at any depth.
-func (k kustomization) paths(n *yaml.Node) {
-	k.pathsBelow(n, map[*yaml.Node]bool{})
+func (k kustomization) paths(n *yamlio.Node) {
+	k.pathsBelow(n, map[*yamlio.Node]bool{})
 }
 
-func (k kustomization) pathsBelow(n *yaml.Node, seen map[*yaml.Node]bool) {
-	n = target(n)
+func (k kustomization) pathsBelow(n *yamlio.Node, seen map[*yamlio.Node]bool) {
+	n = yamlio.Resolve(n)
 	if seen[n] {
 		return
 	}
 	seen[n] = true
 	for i, c := range n.Content {
 		k.pathsBelow(c, seen)
-		if n.Kind != yaml.MappingNode || i%2 == 0 {
+		if n.Kind != yamlio.MappingNode || i%2 == 0 {
 			continue
 		}
 		key := folded(n.Content[i-1].Value)
 		if slices.Contains(pathKeys(), key) {
-			k.path(target(c))
+			k.path(yamlio.Resolve(c))
 		}
 		if key == "env" || key == "envs" {
-			k.envFile(target(c))
+			k.envFile(yamlio.Resolve(c))
 		}
 	}
 }
 
 // envFile marks an env file of a generator, or a list of them, as text that kustomize parses.
-func (k kustomization) envFile(n *yaml.Node) {
+func (k kustomization) envFile(n *yamlio.Node) {
 	each(n, k.envFile)
-	if n.Kind == yaml.ScalarNode {
+	if n.Kind == yamlio.ScalarNode {
 		k.texts[canonical(k.join(n.Value))] = true
 	}
 }
@@ -96,9 +95,9 @@ func pathKeys() []string {
 
 // path checks a path or a list of paths. In generators, a path may have the form
 // KEY=PATH.
-func (k kustomization) path(n *yaml.Node) {
+func (k kustomization) path(n *yamlio.Node) {
 	each(n, k.path)
-	if n.Kind != yaml.ScalarNode {
+	if n.Kind != yamlio.ScalarNode {
 		return
 	}
 	path := n.Value

@@ -1,10 +1,7 @@
 package build
 
 import (
-	"errors"
 	"strings"
-
-	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
@@ -18,7 +15,7 @@ func (r *reading) keep(body map[string]any) {
 }
 
 // keepSecrets records the Secret in a document, or the Secrets in a List.
-func (r *reading) keepSecrets(root *yaml.Node) {
+func (r *reading) keepSecrets(root *yamlio.Node) {
 	var body map[string]any
 	if root.Decode(&body) != nil {
 		return
@@ -34,21 +31,20 @@ func (r *reading) keepSecrets(root *yaml.Node) {
 
 // patchSecrets records the Secrets in an inline patch. It refuses a patch that is too large
 // for kustomize.
-func (k kustomization) patchSecrets(patch *yaml.Node) {
-	roots, err := documentRoots([]byte(patch.Value))
-	var size *sizeError
-	if errors.As(err, &size) {
-		k.refuse(patch, size.problem)
+func (k kustomization) patchSecrets(patch *yamlio.Node) {
+	documents, large := parseWithinLimits(k.file, []byte(patch.Value))
+	for _, f := range large {
+		k.refuse(patch, f.Text)
 	}
-	for _, root := range roots { // kustomize reports other errors
-		k.keepSecrets(root)
+	for _, d := range documents {
+		k.keepSecrets(d.Root)
 	}
 }
 
 // secret records the values of a secretGenerator.
-func (k kustomization) secret(n *yaml.Node) {
-	entries(n, func(key, value *yaml.Node) {
-		read := func(c *yaml.Node) {
+func (k kustomization) secret(n *yamlio.Node) {
+	entries(n, func(key, value *yamlio.Node) {
+		read := func(c *yamlio.Node) {
 			switch folded(key.Value) {
 			case "literals":
 				k.keep(mask.AsSecret(withValue(c.Value)))

@@ -67,8 +67,8 @@ func (r *reading) directory(dir string, plugins bool) string {
 	r.seen[key], r.texts[canonical(file)] = true, true
 	data, err := readInput(file)
 	r.failed(err)
-	for _, root := range r.documents(file, data) {
-		kustomization{reading: r, dir: dir, file: file, plugins: plugins}.fields(root)
+	for _, d := range r.documents(file, data) {
+		kustomization{reading: r, dir: dir, file: file, plugins: plugins}.fields(d.Root)
 	}
 	return file
 }

@@ -193,7 +193,7 @@ func TestKustomizeRefuses(t *testing.T) {
 		},
 		"no YAML": {
 			archive: "-- kustomization.yaml --\nresources: [\n",
-			want:    []string{"kustomization.yaml: not YAML: line 1: did not find expected node content"},
+			want:    []string{"kustomization.yaml:1: not YAML: did not find expected node content"},
 		},
 		"unknown field": {
 			archive: "-- kustomization.yaml --\nresourcez: [d.yaml]\n" + deployment,
@@ -201,15 +201,15 @@ func TestKustomizeRefuses(t *testing.T) {
 		},
 		"key twice in a kustomization": {
 			archive: "-- kustomization.yaml --\nresources: [d.yaml]\nnamePrefix: a-\nnamePrefix: b-\n" + deployment,
-			want:    []string{`kustomization.yaml:3: duplicate key "namePrefix", first on line 2`},
+			want:    []string{`kustomization.yaml:3: key "namePrefix" is defined twice, first on line 2`},
 		},
 		"key twice in a resource": {
 			archive: "-- kustomization.yaml --\nresources: [c.yaml]\n-- c.yaml --\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n  k: a\n  k: b\n",
-			want:    []string{`c.yaml:6: duplicate key "k", first on line 5`},
+			want:    []string{`c.yaml:6: data: key "k" is defined twice, first on line 5`},
 		},
 		"key twice in a patch": {
 			archive: "-- kustomization.yaml --\nresources: [d.yaml]\npatches: [{path: p.yaml}]\n-- p.yaml --\napiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec:\n  replicas: 1\n  replicas: 2\n" + deployment,
-			want:    []string{`p.yaml:6: duplicate key "replicas", first on line 5`},
+			want:    []string{`p.yaml:6: spec: key "replicas" is defined twice, first on line 5`},
 		},
 		"missing resource": {
 			archive: "-- kustomization.yaml --\nresources:\n- absent.yaml\n- d.yaml\n" + deployment,
@@ -245,11 +245,11 @@ func TestKustomizeRefuses(t *testing.T) {
 		},
 		"alias bomb in a resource": {
 			archive: "-- kustomization.yaml --\nresources: [c.yaml]\n-- c.yaml --\n" + laughs,
-			want:    []string{"c.yaml: line 1: aliases expand this document to more than"},
+			want:    []string{"c.yaml:1: aliases expand this document to more than"},
 		},
 		"in a patch": {
 			archive: "-- kustomization.yaml --\nresources: [d.yaml]\npatches: [{path: p.yaml}]\n-- p.yaml --\n" + laughs + deployment,
-			want:    []string{"p.yaml: line 1: aliases expand this document to more than"},
+			want:    []string{"p.yaml:1: aliases expand this document to more than"},
 		},
 		"in an inline patch": {
 			archive: "-- kustomization.yaml --\nresources: [d.yaml]\npatches:\n- patch: |-\n    " + strings.ReplaceAll(strings.TrimSpace(laughs), "\n", "\n    ") + "\n" + deployment,
@@ -257,11 +257,11 @@ func TestKustomizeRefuses(t *testing.T) {
 		},
 		"in a transformer's configuration": {
 			archive: "-- kustomization.yaml --\nresources: [d.yaml]\nconfigurations: [c.yaml]\n-- c.yaml --\n" + laughs + deployment,
-			want:    []string{"c.yaml: line 1: aliases expand this document to more than"},
+			want:    []string{"c.yaml:1: aliases expand this document to more than"},
 		},
 		"in a replacement": {
 			archive: "-- kustomization.yaml --\nresources: [d.yaml]\nreplacements: [{path: c.yaml}]\n-- c.yaml --\n" + laughs + deployment,
-			want:    []string{"c.yaml: line 1: aliases expand this document to more than"},
+			want:    []string{"c.yaml:1: aliases expand this document to more than"},
 		},
 		"a device as a resource": {
 			archive: "-- kustomization.yaml --\nresources: [/dev/zero]\n",

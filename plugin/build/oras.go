@@ -8,8 +8,6 @@ import (
 	"path/filepath"
 	"strings"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry/archive"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
@@ -37,7 +35,7 @@ func orasType() Type {
 	return Type{Type: config.Type{Name: TypeORAS, Block: "oras", PathOptional: true, Read: readORASOptions}, build: buildORAS, charts: chartsOfORAS}
 }
 
-func readORASOptions(r config.Reader, block *yaml.Node, at string, m *config.Manifest) {
+func readORASOptions(r config.Reader, block *yamlio.Node, at string, m *config.Manifest) {
 	o := &orasOptions{delegate: config.Manifest{File: m.File, Line: m.Line}}
 	m.Options = o
 	if block == nil {
@@ -47,19 +45,19 @@ func readORASOptions(r config.Reader, block *yaml.Node, at string, m *config.Man
 	hasDelegate := false
 	before := r.Findings()
 	fields := []yamlio.Field{
-		{Key: "reference", Read: func(v *yaml.Node, at string) {
+		{Key: "reference", Read: func(v *yamlio.Node, at string) {
 			o.reference = r.Text(v, at)
 			if _, err := registry.ParseReference(o.reference); o.reference != "" && err != nil {
 				r.Found(v, at, "%v", err)
 			}
 		}},
-		{Key: "target", Read: func(v *yaml.Node, at string) {
+		{Key: "target", Read: func(v *yamlio.Node, at string) {
 			o.target = r.Text(v, at)
 			if o.target != "" && !filepath.IsLocal(o.target) {
 				r.Found(v, at, "wanted a path in the artifact, found %q", o.target)
 			}
 		}},
-		{Key: "delegate", Read: func(v *yaml.Node, at string) { hasDelegate = true; readDelegate(r, v, at, o) }},
+		{Key: "delegate", Read: func(v *yamlio.Node, at string) { hasDelegate = true; readDelegate(r, v, at, o) }},
 	}
 	r.Mapping(block, at, append(fields, serverFields(r, &o.server)...)...)
 	m.Wait, m.Timeout, m.DefaultNamespace = o.delegate.Wait, o.delegate.Timeout, o.delegate.DefaultNamespace
@@ -76,18 +74,18 @@ func readORASOptions(r config.Reader, block *yaml.Node, at string, m *config.Man
 
 // readDelegate reads the type and options of the manifest in the artifact. File paths
 // in the options stay relative, because the artifact isn't unpacked yet.
-func readDelegate(r config.Reader, n *yaml.Node, at string, o *orasOptions) {
+func readDelegate(r config.Reader, n *yamlio.Node, at string, o *orasOptions) {
 	inside := r
 	inside.Dir = "."
 	o.delegate.Path = "." // relative to the unpacked artifact
-	blocks := map[string]*yaml.Node{}
+	blocks := map[string]*yamlio.Node{}
 	var names []string
 	var fields []yamlio.Field
 	for _, t := range delegateTypes() {
 		names = append(names, t.Name)
-		fields = append(fields, yamlio.Field{Key: t.Block, Read: func(v *yaml.Node, _ string) { blocks[t.Block] = v }})
+		fields = append(fields, yamlio.Field{Key: t.Block, Read: func(v *yamlio.Node, _ string) { blocks[t.Block] = v }})
 	}
-	fields = append(fields, yamlio.Field{Key: "type", Read: func(v *yaml.Node, at string) { o.delegate.Type = r.OneOf(v, at, names...) }})
+	fields = append(fields, yamlio.Field{Key: "type", Read: func(v *yamlio.Node, at string) { o.delegate.Type = r.OneOf(v, at, names...) }})
 	before := r.Findings()
 	r.Mapping(n, at, fields...)
 	if r.Findings() > before {

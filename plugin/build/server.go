@@ -3,8 +3,6 @@ package build
 import (
 	"fmt"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
@@ -21,17 +19,17 @@ type serverOptions struct {
 
 // serverFields returns the YAML fields of serverOptions.
 func serverFields(r config.Reader, o *serverOptions) []yamlio.Field {
-	text := func(into *string) func(*yaml.Node, string) {
-		return func(v *yaml.Node, at string) { *into = r.Text(v, at) }
+	text := func(into *string) func(*yamlio.Node, string) {
+		return func(v *yamlio.Node, at string) { *into = r.Text(v, at) }
 	}
 	return []yamlio.Field{
-		{Key: "plainHTTP", Read: func(v *yaml.Node, at string) { o.plainHTTP = r.Bool(v, at) }},
-		{Key: "insecureSkipVerify", Read: func(v *yaml.Node, at string) { o.insecure = r.Bool(v, at) }},
-		{Key: "caFile", Read: func(v *yaml.Node, at string) { o.caFile = r.Path(v, at) }},
-		{Key: "auth", Read: func(v *yaml.Node, at string) {
+		{Key: "plainHTTP", Read: func(v *yamlio.Node, at string) { o.plainHTTP = r.Bool(v, at) }},
+		{Key: "insecureSkipVerify", Read: func(v *yamlio.Node, at string) { o.insecure = r.Bool(v, at) }},
+		{Key: "caFile", Read: func(v *yamlio.Node, at string) { o.caFile = r.Path(v, at) }},
+		{Key: "auth", Read: func(v *yamlio.Node, at string) {
 			r.Mapping(v, at,
 				yamlio.Field{Key: "username", Read: text(&o.username)},
-				yamlio.Field{Key: "password", Read: func(v *yaml.Node, at string) {
+				yamlio.Field{Key: "password", Read: func(v *yamlio.Node, at string) {
 					o.password = r.Text(v, at)
 					r.Warn(v, at, "anyone who can read this file can read the password: use passwordEnv to name an environment variable")
 				}},

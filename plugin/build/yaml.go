@@ -11,8 +11,6 @@ import (
 	"slices"
 	"strings"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chartsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
@@ -28,13 +26,13 @@ func yamlType() Type {
 	return Type{Type: config.Type{Name: TypeYAML, Block: "yaml", Read: readYAMLOptions}, build: buildYAML}
 }
 
-func readYAMLOptions(r config.Reader, block *yaml.Node, at string, m *config.Manifest) {
+func readYAMLOptions(r config.Reader, block *yamlio.Node, at string, m *config.Manifest) {
 	if block == nil {
 		return
 	}
 	r.Mapping(block, at,
-		yamlio.Field{Key: "defaultNamespace", Read: func(v *yaml.Node, at string) { m.DefaultNamespace = r.Namespace(v, at) }},
-		yamlio.Field{Key: "recursive", Read: func(v *yaml.Node, at string) { m.Recursive = r.Bool(v, at) }},
+		yamlio.Field{Key: "defaultNamespace", Read: func(v *yamlio.Node, at string) { m.DefaultNamespace = r.Namespace(v, at) }},
+		yamlio.Field{Key: "recursive", Read: func(v *yamlio.Node, at string) { m.Recursive = r.Bool(v, at) }},
 	)
 }
 
@@ -98,8 +96,7 @@ func (b Builder) loadFile(ctx context.Context, m Manifest, file string) (content
 	return b.load(ctx, m, f, file)
 }
 
-// load reads a stream of documents. It takes out kapp configuration first, which isn't
-// a Kubernetes object and has no name.
+// load reads a stream of documents. They may include kapp configuration.
 func (b Builder) load(ctx context.Context, m Manifest, r io.Reader, file string) (content, error) {
 	data, err := io.ReadAll(r)
 	if err != nil {
@@ -111,12 +108,12 @@ func (b Builder) load(ctx context.Context, m Manifest, r io.Reader, file string)
 	if blank(data) {
 		return content{emptyFiles: []string{file}}, nil
 	}
-	rules, rest, err := rules.Take(data, file)
-	if err != nil {
-		return content{}, err
+	loader := &rules.Loader{Lenient: b.Lenient}
+	found, set, err := loader.Load(data, file)
+	for _, w := range loader.Warnings {
+		set.Warnings = append(set.Warnings, w.Warning())
 	}
-	set, err := yamlio.Load(bytes.NewReader(rest), file)
-	return content{Set: set, rules: rules}, err
+	return content{Set: set, rules: found}, err
 }
 
 // blank reports whether a file has no content at all. A file that only has comments was
@@ -218,7 +215,7 @@ func isChartFile(path string) bool {
 	}
 	var head struct{ Kind, Name string }
 	data, err := os.ReadFile(path)
-	return err == nil && yaml.Unmarshal(data, &head) == nil && head.Kind == "" && head.Name != ""
+	return err == nil && yamlio.Unmarshal(data, path, &head) == nil && head.Kind == "" && head.Name != ""
 }
 
 // emptyReason describes where Build looked for objects.

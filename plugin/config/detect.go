@@ -2,11 +2,7 @@ package config
 
 import (
 	"bytes"
-	"errors"
-	"io"
 	"regexp"
-
-	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
@@ -17,42 +13,15 @@ import (
 // YAML, the function only checks the keys at the beginning of lines.
 func IsTazunaFile(data []byte) bool {
 	data = yamlio.Text(data)
-	root, err := firstDocument(data)
-	if err != nil && bytes.Contains(data, []byte("{{")) {
-		return looksLikeTazunaFile(data)
+	r := &yamlio.Reader{}
+	root := r.First(data)
+	if root == nil {
+		return r.Findings() > 0 && bytes.Contains(data, []byte("{{")) && looksLikeTazunaFile(data)
 	}
-	if err != nil || root == nil || root.Kind != yaml.MappingNode {
-		return false
+	if kind := r.Lookup(root, "kind"); kind != nil {
+		return kind.Value == Kind
 	}
-	var kind, version, spec *yaml.Node
-	for i := 0; i+1 < len(root.Content); i += 2 {
-		switch root.Content[i].Value {
-		case "kind":
-			kind = root.Content[i+1]
-		case "apiVersion":
-			version = root.Content[i+1]
-		case "spec":
-			spec = root.Content[i+1]
-		}
-	}
-	if kind != nil {
-		return kind.Kind == yaml.ScalarNode && kind.Value == Kind
-	}
-	return version == nil && spec != nil
-}
-
-// firstDocument returns the root of the first document that isn't empty, or nil.
-func firstDocument(data []byte) (*yaml.Node, error) {
-	documents := yaml.NewDecoder(bytes.NewReader(data))
-	for {
-		root, err := yamlio.NextDocument(documents)
-		if errors.Is(err, io.EOF) {
-			return nil, nil
-		}
-		if err != nil || root != nil {
-			return root, err
-		}
-	}
+	return r.Lookup(root, "apiVersion") == nil && r.Lookup(root, "spec") != nil
 }
 
 // looksLikeTazunaFile checks the keys at the beginning of lines.

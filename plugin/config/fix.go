@@ -5,7 +5,7 @@ import (
 	"os"
 	"strings"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Fixed is a file in which the manifests without a name have received one.
@@ -81,7 +81,7 @@ func (l *loader) fix(texts map[string]string) ([]Fixed, error) {
 // insertion returns the position for the name of an entry.
 func (m *entry) insertion() insertion {
 	i := insertion{name: m.Name, line: m.from.Line(m.node), column: m.node.Column}
-	if m.node.Style&yaml.FlowStyle != 0 {
+	if yamlio.IsFlow(m.node) {
 		i.flow, i.key = true, "{"
 		return i
 	}

@@ -6,8 +6,6 @@ import (
 	"strconv"
 	"strings"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
@@ -109,7 +107,7 @@ func (f *File) Unanchored() []yamlio.Finding {
 		for _, p := range g.Patterns {
 			if !strings.ContainsAny(p, "^$") && !strings.Contains(p, `\b`) && !strings.Contains(p, `\A`) {
 				all = append(all, yamlio.Finding{
-					File: g.File, Line: g.Line, Field: "context_matches",
+					File: g.File, Line: g.Line, Key: "context_matches",
 					Text: fmt.Sprintf("the pattern %s matches any part of a name, as in %q: add ^ and $ to match the whole name", p, "non"+p),
 				})
 			}
@@ -119,9 +117,9 @@ func (f *File) Unanchored() []yamlio.Finding {
 }
 
 // patterns reads a list of regular expressions.
-func (r Reader) patterns(n *yaml.Node, at string) []string {
+func (r Reader) patterns(n *yamlio.Node, at string) []string {
 	var all []string
-	r.List(n, at, func(v *yaml.Node, at string) {
+	r.List(n, at, func(v *yamlio.Node, at string) {
 		pattern := r.Text(v, at)
 		if _, err := regexp.Compile(pattern); err != nil {
 			r.Found(v, at, "%v", err)
@@ -131,7 +129,7 @@ func (r Reader) patterns(n *yaml.Node, at string) []string {
 	return all
 }
 
-func (r Reader) matchMode(n *yaml.Node, at string) MatchMode {
+func (r Reader) matchMode(n *yamlio.Node, at string) MatchMode {
 	mode := MatchMode(r.Text(n, at))
 	switch mode {
 	case "":
@@ -144,17 +142,17 @@ func (r Reader) matchMode(n *yaml.Node, at string) MatchMode {
 }
 
 // environments reads the entries of environments in the order of the file.
-func (d *document) environments(n *yaml.Node, at string) []guardOf {
+func (d *document) environments(n *yamlio.Node, at string) []guardOf {
 	var all []guardOf
-	d.Entries(n, at, func(key, value *yaml.Node, at string) {
+	d.Entries(n, at, func(key, value *yamlio.Node, at string) {
 		if strings.TrimSpace(key.Value) == "" {
 			d.Found(key, at, "the name of an environment is empty")
 		}
 		g := guardOf{name: key.Value, guard: guard{File: d.File, Line: d.Line(key), Environment: key.Value}}
 		if !yamlio.IsNull(value) {
 			d.Mapping(value, at, []yamlio.Field{
-				{Key: "context_matches", Read: func(v *yaml.Node, at string) { g.Line = d.Line(v); g.Patterns = d.patterns(v, at) }},
-				{Key: "context_match_mode", Read: func(v *yaml.Node, at string) { g.Mode, g.hasMode = d.matchMode(v, at), d.Text(v, at) != "" }},
+				{Key: "context_matches", Read: func(v *yamlio.Node, at string) { g.Line = d.Line(v); g.Patterns = d.patterns(v, at) }},
+				{Key: "context_match_mode", Read: func(v *yamlio.Node, at string) { g.Mode, g.hasMode = d.matchMode(v, at), d.Text(v, at) != "" }},
 			}...)
 		}
 		all = append(all, g)
@@ -164,7 +162,7 @@ func (d *document) environments(n *yaml.Node, at string) []guardOf {
 
 // guard selects the patterns for the run. The patterns of the selected environment
 // replace the patterns of the file.
-func (d *document) guard(n *yaml.Node, at string, g guard, environments []guardOf) {
+func (d *document) guard(n *yamlio.Node, at string, g guard, environments []guardOf) {
 	asked := d.loader.options.Environment
 	var names []string
 	for _, e := range environments {

@@ -4,24 +4,22 @@ import (
 	"errors"
 	"io/fs"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // include is one included file.
 type include struct {
-	node     *yaml.Node
+	node     *yamlio.Node
 	path, at string
 }
 
 // includes reads the list of included files of an entry.
-func (d *document) includes(n *yaml.Node, at string) []include {
+func (d *document) includes(n *yamlio.Node, at string) []include {
 	var all []include
-	d.List(n, at, func(v *yaml.Node, at string) {
+	d.List(n, at, func(v *yamlio.Node, at string) {
 		i := include{node: v, at: at}
 		before := d.Findings()
-		d.Mapping(v, at, []yamlio.Field{{Key: "path", Read: func(v *yaml.Node, at string) { i.path = d.Path(v, at) }}}...)
+		d.Mapping(v, at, []yamlio.Field{{Key: "path", Read: func(v *yamlio.Node, at string) { i.path = d.Path(v, at) }}}...)
 		if i.path == "" && d.Findings() == before {
 			d.Missing(v, at, "path")
 		}
@@ -31,7 +29,7 @@ func (d *document) includes(n *yaml.Node, at string) []include {
 }
 
 // includeAll replaces an entry with the content of its included files.
-func (d *document) includeAll(n *yaml.Node, at string, p *parts) {
+func (d *document) includeAll(n *yamlio.Node, at string, p *parts) {
 	d.withoutEffect(n, at, p, "with includes", "includes", "name", "description")
 	for _, i := range p.includes {
 		switch {

@@ -1,10 +1,7 @@
 package config
 
 import (
-	"bytes"
-	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -12,7 +9,6 @@ import (
 	"text/template"
 
 	"k8s.io/apimachinery/pkg/util/validation"
-	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
@@ -105,7 +101,7 @@ type document struct {
 
 // expanded executes the file as a template and returns the root of its document. It
 // returns nil if there is a finding.
-func (d *document) expanded(data []byte) *yaml.Node {
+func (d *document) expanded(data []byte) *yamlio.Node {
 	inserted := map[string]string{}
 	functions := stateFunctions(d.loader.lookUp, func(address, text string) { inserted[text] = address })
 	text, ok := d.Reader.expanded(data, plainTemplate().Funcs(functions), variables{Environment: d.loader.options.Environment})
@@ -130,44 +126,25 @@ func (r Reader) expanded(data []byte, base *template.Template, variables any) (t
 
 // document parses the text and returns the root of its only document. It returns nil if
 // there is a finding. expected describes the content for messages.
-func (r Reader) document(data []byte, expected string) *yaml.Node {
-	data = yamlio.Text(data)
-	if line, problem := yamlio.Mistyped(data); line > 0 {
-		r.FoundAt(line, "", "%s", problem)
-		return nil
+func (r Reader) document(data []byte, expected string) *yamlio.Node {
+	before := r.Findings()
+	root := r.Document(data)
+	if root == nil && r.Findings() == before {
+		r.FoundAt(0, "", "the file is empty: wanted %s", expected)
 	}
-	var only *yaml.Node
-	documents := yaml.NewDecoder(bytes.NewReader(data))
-	for {
-		root, err := yamlio.NextDocument(documents)
-		switch {
-		case errors.Is(err, io.EOF):
-			if only == nil {
-				r.FoundAt(0, "", "the file is empty: wanted %s", expected)
-			}
-			return only
-		case err != nil:
-			r.FoundAt(yamlio.SyntaxError(err))
-			return nil
-		case root != nil && only != nil:
-			r.Found(root, "", "found a second document: a tazuna file must have exactly one")
-			return nil
-		case root != nil:
-			only = root
-		}
-	}
+	return root
 }
 
-func (d *document) root(n *yaml.Node) {
+func (d *document) root(n *yamlio.Node) {
 	t, hasSpec := &Tazuna{}, false
 	if d.within == nil {
 		t = &d.loader.file.Tazuna
 	}
 	before := d.Findings()
 	d.Mapping(n, "", []yamlio.Field{
-		{Key: "apiVersion", Read: func(v *yaml.Node, at string) { t.APIVersion = d.constant(v, at, APIVersion) }},
-		{Key: "kind", Read: func(v *yaml.Node, at string) { t.Kind = d.constant(v, at, Kind) }},
-		{Key: "spec", Read: func(v *yaml.Node, at string) { hasSpec = true; d.spec(v, at) }},
+		{Key: "apiVersion", Read: func(v *yamlio.Node, at string) { t.APIVersion = d.constant(v, at, APIVersion) }},
+		{Key: "kind", Read: func(v *yamlio.Node, at string) { t.Kind = d.constant(v, at, Kind) }},
+		{Key: "spec", Read: func(v *yamlio.Node, at string) { hasSpec = true; d.spec(v, at) }},
 	}...)
 	if !hasSpec && d.Findings() == before {
 		d.Missing(n, "", "spec")
@@ -175,7 +152,7 @@ func (d *document) root(n *yaml.Node) {
 }
 
 // constant reads a text that only has one valid value.
-func (r Reader) constant(n *yaml.Node, at, want string) string {
+func (r Reader) constant(n *yamlio.Node, at, want string) string {
 	value := r.Text(n, at)
 	if value != "" && value != want {
 		r.Found(n, at, "wanted %s, found %s", want, strconv.Quote(value))
@@ -185,28 +162,28 @@ func (r Reader) constant(n *yaml.Node, at, want string) string {
 
 // spec reads the spec of a file. The manifests of an included file replace the entry
 // that includes it. All its other content is added to the root's.
-func (d *document) spec(n *yaml.Node, at string) {
+func (d *document) spec(n *yamlio.Node, at string) {
 	s := &d.loader.file.Tazuna.Spec
 	g := guard{File: d.File, Mode: MatchOr}
 	var environments []guardOf
 	d.Mapping(n, at, []yamlio.Field{
 		{Key: "minimumSupportedTazunaVersion", Read: d.minimumVersion},
 		{Key: "project", Read: d.project},
-		{Key: "context_matches", Read: func(v *yaml.Node, at string) { g.Line = d.Line(v); g.Patterns = d.patterns(v, at) }},
-		{Key: "context_match_mode", Read: func(v *yaml.Node, at string) { g.Mode = d.matchMode(v, at) }},
-		{Key: "environments", Read: func(v *yaml.Node, at string) { environments = d.environments(v, at) }},
-		{Key: "manifests", Read: func(v *yaml.Node, at string) { d.List(v, at, d.entry) }},
-		{Key: "tfstates", Read: func(v *yaml.Node, at string) { d.states(v, at) }},
+		{Key: "context_matches", Read: func(v *yamlio.Node, at string) { g.Line = d.Line(v); g.Patterns = d.patterns(v, at) }},
+		{Key: "context_match_mode", Read: func(v *yamlio.Node, at string) { g.Mode = d.matchMode(v, at) }},
+		{Key: "environments", Read: func(v *yamlio.Node, at string) { environments = d.environments(v, at) }},
+		{Key: "manifests", Read: func(v *yamlio.Node, at string) { d.List(v, at, d.entry) }},
+		{Key: "tfstates", Read: func(v *yamlio.Node, at string) { d.states(v, at) }},
 		{Key: "rules", Read: d.rules},
-		{Key: "tests", Read: func(v *yaml.Node, at string) { s.Tests = append(s.Tests, d.Tests(v, at)...) }},
-		{Key: "providers", Read: func(v *yaml.Node, at string) { d.providers(v, at) }},
+		{Key: "tests", Read: func(v *yamlio.Node, at string) { s.Tests = append(s.Tests, d.Tests(v, at)...) }},
+		{Key: "providers", Read: func(v *yamlio.Node, at string) { d.providers(v, at) }},
 	}...)
 	d.guard(n, at, g, environments)
 }
 
 // project reads the project name, which distinguishes this file from other files for
 // the same cluster.
-func (d *document) project(n *yaml.Node, at string) {
+func (d *document) project(n *yamlio.Node, at string) {
 	name := d.Text(n, at)
 	if problems := validation.IsValidLabelValue(name); len(problems) > 0 {
 		d.Found(n, at, "%s isn't a valid label value: %s", strconv.Quote(name), strings.Join(problems, "; "))
@@ -219,7 +196,7 @@ func (d *document) project(n *yaml.Node, at string) {
 	d.loader.file.Tazuna.Spec.Project = name
 }
 
-func (d *document) minimumVersion(n *yaml.Node, at string) {
+func (d *document) minimumVersion(n *yamlio.Node, at string) {
 	version := d.Text(n, at)
 	if version == "" {
 		return

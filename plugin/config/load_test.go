@@ -119,7 +119,7 @@ func TestParseRefusesInvalidFiles(t *testing.T) {
 		"no YAML":           {text: "spec:\n  a: [\n", want: []string{"tazuna.yaml:2: not YAML: did not find expected node content"}},
 		"tab":               {text: "spec:\n\ta: 1\n", want: []string{"tazuna.yaml:2: a tab is used for indentation; YAML only allows spaces"}},
 		"text":              {text: "hello\n", want: []string{"tazuna.yaml:1: wanted a mapping, found text"}},
-		"two documents":     {text: "spec: {}\n---\nspec: {}\n", want: []string{"tazuna.yaml:3: found a second document: a tazuna file must have exactly one"}},
+		"two documents":     {text: "spec: {}\n---\nspec: {}\n", want: []string{"tazuna.yaml:3: wanted one document, found another one"}},
 		"no spec":           {text: "kind: Tazuna\n", want: []string{"tazuna.yaml:1: spec: missing"}},
 		"other kind":        {text: "kind: tazuna\nspec: {}\n", want: []string{`tazuna.yaml:1: kind: wanted Tazuna, found "tazuna"`}},
 		"other apiVersion":  {text: "apiVersion: v1\nspec: {}\n", want: []string{`tazuna.yaml:1: apiVersion: wanted tazuna.pepabo.com/v1, found "v1"`}},
@@ -175,7 +175,7 @@ func TestParseRefusesInvalidFiles(t *testing.T) {
 		},
 		"a mapping that contains itself": {
 			text: "spec: &a\n  <<: *a\n",
-			want: []string{"tazuna.yaml:2: more than 10000 aliases"},
+			want: []string{`tazuna.yaml:2: the anchor "a" contains itself`},
 		},
 	}
 	for name, test := range tests {
@@ -201,7 +201,7 @@ func TestParseBoundsAliases(t *testing.T) {
 		last = next
 	}
 	_, err := Parse([]byte(b.String()), "tazuna.yaml", withTypes())
-	require.ErrorContains(t, err, "more than 10000 aliases")
+	require.ErrorContains(t, err, "aliases expand this document")
 }
 
 func TestLoad(t *testing.T) {

@@ -5,8 +5,6 @@ import (
 	"strconv"
 	"strings"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
@@ -20,7 +18,7 @@ type entry struct {
 	// needs are the names in dependsOn with their positions.
 	needs []needed
 	// node is the YAML mapping of the entry. nameless is set if Name was derived.
-	node     *yaml.Node
+	node     *yamlio.Node
 	nameless bool
 	// faulty is set if the entry has findings. Messages about missing fields are then
 	// suppressed.
@@ -36,24 +34,24 @@ type needed struct {
 // block is an options block in a manifest.
 type block struct {
 	of    Type
-	value *yaml.Node
+	value *yamlio.Node
 	at    string
 }
 
 // parts holds the content of an entry until its kind is known.
 type parts struct {
 	entry
-	path     *yaml.Node
+	path     *yamlio.Node
 	blocks   []block
 	includes []include
-	children *yaml.Node
+	children *yamlio.Node
 	// These are set if the entry has the key includes or parallel.
 	including, isParallel bool
 	keys                  []string
 }
 
 // entry reads one element of spec.manifests.
-func (d *document) entry(n *yaml.Node, at string) {
+func (d *document) entry(n *yamlio.Node, at string) {
 	p := &parts{entry: entry{from: d, at: at, node: n, Manifest: Manifest{File: d.File, Line: d.Line(n)}}}
 	before := d.Findings()
 	d.Mapping(n, at, d.fields(p)...)
@@ -78,27 +76,27 @@ func (d *document) entry(n *yaml.Node, at string) {
 func (d *document) fields(p *parts) []yamlio.Field {
 	m := &p.Manifest
 	fields := []yamlio.Field{
-		{Key: "name", Read: func(v *yaml.Node, at string) { m.Name = d.name(v, at) }},
-		{Key: "description", Read: func(v *yaml.Node, at string) { m.Description = d.Text(v, at) }},
-		{Key: "type", Read: func(v *yaml.Node, at string) { m.Type = d.Text(v, at) }},
-		{Key: "path", Read: func(v *yaml.Node, _ string) { p.path = v }},
-		{Key: "tags", Read: func(v *yaml.Node, at string) { m.Tags = d.Texts(v, at) }},
-		{Key: "dependsOn", Read: func(v *yaml.Node, at string) {
-			d.List(v, at, func(v *yaml.Node, at string) {
+		{Key: "name", Read: func(v *yamlio.Node, at string) { m.Name = d.name(v, at) }},
+		{Key: "description", Read: func(v *yamlio.Node, at string) { m.Description = d.Text(v, at) }},
+		{Key: "type", Read: func(v *yamlio.Node, at string) { m.Type = d.Text(v, at) }},
+		{Key: "path", Read: func(v *yamlio.Node, _ string) { p.path = v }},
+		{Key: "tags", Read: func(v *yamlio.Node, at string) { m.Tags = d.Texts(v, at) }},
+		{Key: "dependsOn", Read: func(v *yamlio.Node, at string) {
+			d.List(v, at, func(v *yamlio.Node, at string) {
 				p.needs = append(p.needs, needed{name: d.Text(v, at), at: at, line: v.Line})
 			})
 		}},
-		{Key: "tests", Read: func(v *yaml.Node, at string) { m.Tests = d.Tests(v, at) }},
-		{Key: "includes", Read: func(v *yaml.Node, at string) { p.including = true; p.includes = d.includes(v, at) }},
-		{Key: typeParallel, Read: func(v *yaml.Node, at string) { p.isParallel = true; p.children = d.children(v, at) }},
+		{Key: "tests", Read: func(v *yamlio.Node, at string) { m.Tests = d.Tests(v, at) }},
+		{Key: "includes", Read: func(v *yamlio.Node, at string) { p.including = true; p.includes = d.includes(v, at) }},
+		{Key: typeParallel, Read: func(v *yamlio.Node, at string) { p.isParallel = true; p.children = d.children(v, at) }},
 	}
 	for _, t := range d.loader.options.Types {
-		fields = append(fields, yamlio.Field{Key: t.Block, Read: func(v *yaml.Node, at string) {
+		fields = append(fields, yamlio.Field{Key: t.Block, Read: func(v *yamlio.Node, at string) {
 			p.blocks = append(p.blocks, block{t, v, at})
 		}})
 	}
 	for i, f := range fields {
-		fields[i].Read = func(v *yaml.Node, at string) {
+		fields[i].Read = func(v *yamlio.Node, at string) {
 			p.keys = append(p.keys, f.Key)
 			f.Read(v, at)
 		}
@@ -108,7 +106,7 @@ func (d *document) fields(p *parts) []yamlio.Field {
 
 // required reports missing fields. It is only called for an entry without other errors:
 // a misspelt "nmae" should not cause a second message.
-func (d *document) required(n *yaml.Node, at string, p *parts) {
+func (d *document) required(n *yamlio.Node, at string, p *parts) {
 	if p.Type == "" {
 		d.Missing(n, at, "type")
 	}
@@ -136,7 +134,7 @@ func (d *document) typeOptions(at string, p *parts) {
 	if !known {
 		names := typeNames(d.loader.options.Types)
 		d.Reader.Faults = append(d.Reader.Faults, yamlio.Finding{
-			File: d.File, Line: p.Line, Field: yamlio.Join(at, "type"),
+			File: d.File, Line: p.Line, Key: yamlio.Join(at, "type"),
 			Text: "type " + p.Type + " of manifest " + strconv.Quote(p.Name) + " is unknown" +
 				wording.Near(p.Type, names) + "; supported: " + strings.Join(names, ", "),
 		})
@@ -159,7 +157,7 @@ func (d *document) typeOptions(at string, p *parts) {
 }
 
 // name reads and validates the name of a manifest.
-func (r Reader) name(n *yaml.Node, at string) string {
+func (r Reader) name(n *yamlio.Node, at string) string {
 	name := r.Text(n, at)
 	if err := CheckName(name); name != "" && err != nil {
 		r.Found(n, at, "%v", err)
@@ -170,7 +168,7 @@ func (r Reader) name(n *yaml.Node, at string) string {
 // manifestPath reads the path of a manifest. In an included file, the path is relative
 // to that file. Older versions joined it with the directory of the including file, so
 // that path is used with a warning if only it exists.
-func (d *document) manifestPath(n *yaml.Node, at string) string {
+func (d *document) manifestPath(n *yamlio.Node, at string) string {
 	written := d.Text(n, at)
 	path := d.join(written)
 	if d.within == nil || path == written {
@@ -192,7 +190,7 @@ func (d *document) manifestPath(n *yaml.Node, at string) string {
 func isURL(path string) bool { return strings.Contains(path, "://") }
 
 // withoutEffect reports keys that have no effect in an entry of this kind.
-func (d *document) withoutEffect(n *yaml.Node, at string, p *parts, kind string, allowed ...string) {
+func (d *document) withoutEffect(n *yamlio.Node, at string, p *parts, kind string, allowed ...string) {
 	for _, key := range p.keys {
 		if !slices.Contains(allowed, key) {
 			d.Loose(n, yamlio.Join(at, key), "has no effect in an entry %s", kind)

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation"
-	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
@@ -51,7 +50,7 @@ func suggestName(name string) string {
 	return fmt.Sprintf("; try %q", near)
 }
 
-func (r Reader) namespace(n *yaml.Node, at string) string {
+func (r Reader) namespace(n *yamlio.Node, at string) string {
 	name := r.Text(n, at)
 	if problems := validation.IsDNS1123Label(name); name != "" && len(problems) > 0 {
 		r.Found(n, at, "%q isn't a valid namespace name: %s", name, strings.Join(problems, "; "))
@@ -73,7 +72,7 @@ func (l *loader) names() {
 				place = fmt.Sprintf("in %s, line %d", before.File, before.Line)
 			}
 			l.findings = append(l.findings, yamlio.Finding{
-				File: m.File, Line: m.Line, Field: yamlio.Join(m.at, "name"),
+				File: m.File, Line: m.Line, Key: yamlio.Join(m.at, "name"),
 				Text: fmt.Sprintf("manifest %q is defined twice, first %s", m.Name, place),
 			})
 			continue
@@ -88,7 +87,7 @@ func (l *loader) names() {
 }
 
 func (l *loader) nameless(m *entry, taken map[string]*entry) {
-	f := yamlio.Finding{File: m.File, Line: m.Line, Field: yamlio.Join(m.at, "name"), Text: "missing"}
+	f := yamlio.Finding{File: m.File, Line: m.Line, Key: yamlio.Join(m.at, "name"), Text: "missing"}
 	if !l.options.Lenient {
 		f.Lenient = true
 		l.findings = append(l.findings, f)

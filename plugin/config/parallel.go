@@ -3,8 +3,6 @@ package config
 import (
 	"strconv"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
@@ -13,14 +11,14 @@ import (
 const typeParallel = "parallel"
 
 // children reads the options block of an entry of type parallel.
-func (d *document) children(n *yaml.Node, at string) (list *yaml.Node) {
-	d.Mapping(n, at, []yamlio.Field{{Key: "children", Read: func(v *yaml.Node, _ string) { list = v }}}...)
+func (d *document) children(n *yamlio.Node, at string) (list *yamlio.Node) {
+	d.Mapping(n, at, []yamlio.Field{{Key: "children", Read: func(v *yamlio.Node, _ string) { list = v }}}...)
 	return list
 }
 
 // parallel replaces the entry with its children. Manifests without dependencies run
 // concurrently anyway.
-func (d *document) parallel(n *yaml.Node, at string, p *parts) {
+func (d *document) parallel(n *yamlio.Node, at string, p *parts) {
 	d.Warn(n, at, "type parallel is obsolete: its children are ordinary manifests. Use dependsOn to order manifests")
 	// Versions with this type required a path and ignored it.
 	d.withoutEffect(n, at, p, "of type parallel", "type", typeParallel, "name", "description", "dependsOn", "tags", "tests", "path")

@@ -3,14 +3,12 @@ package config
 import (
 	"strconv"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // providers reads the list of providers for secret values.
-func (d *document) providers(n *yaml.Node, at string) {
-	d.List(n, at, func(v *yaml.Node, at string) {
+func (d *document) providers(n *yamlio.Node, at string) {
+	d.List(n, at, func(v *yamlio.Node, at string) {
 		before := d.Findings()
 		p := d.provider(v, at)
 		if d.Findings() > before {
@@ -27,26 +25,26 @@ func (d *document) providers(n *yaml.Node, at string) {
 	})
 }
 
-func (d *document) provider(n *yaml.Node, at string) Provider {
+func (d *document) provider(n *yamlio.Node, at string) Provider {
 	var p Provider
 	before := d.Findings()
-	blocks := map[ProviderType]*yaml.Node{}
+	blocks := map[ProviderType]*yamlio.Node{}
 	d.Mapping(n, at, []yamlio.Field{
-		{Key: "name", Read: func(v *yaml.Node, at string) { p.Name = d.Text(v, at) }},
-		{Key: "type", Read: func(v *yaml.Node, at string) {
+		{Key: "name", Read: func(v *yamlio.Node, at string) { p.Name = d.Text(v, at) }},
+		{Key: "type", Read: func(v *yamlio.Node, at string) {
 			p.Type = ProviderType(d.OneOf(v, at, string(ProviderEnvFile), string(ProviderOnePassword), string(ProviderTFState)))
 		}},
-		{Key: "onepassword", Read: func(v *yaml.Node, at string) {
+		{Key: "onepassword", Read: func(v *yamlio.Node, at string) {
 			blocks[ProviderOnePassword] = v
 			d.Mapping(v, at)
 		}},
-		{Key: "tfstate", Read: func(v *yaml.Node, at string) {
+		{Key: "tfstate", Read: func(v *yamlio.Node, at string) {
 			blocks[ProviderTFState], p.States = v, d.loader.file.States
 			d.Mapping(v, at, d.TextField("source", &p.State))
 		}},
-		{Key: "envfile", Read: func(v *yaml.Node, at string) {
+		{Key: "envfile", Read: func(v *yamlio.Node, at string) {
 			blocks[ProviderEnvFile] = v
-			d.Mapping(v, at, []yamlio.Field{{Key: "path", Read: func(v *yaml.Node, at string) { p.Path = d.Path(v, at) }}}...)
+			d.Mapping(v, at, []yamlio.Field{{Key: "path", Read: func(v *yamlio.Node, at string) { p.Path = d.Path(v, at) }}}...)
 		}},
 	}...)
 	if d.Findings() == before {
@@ -56,7 +54,7 @@ func (d *document) provider(n *yaml.Node, at string) Provider {
 }
 
 // checkProvider reports missing fields and options that belong to another type.
-func (d *document) checkProvider(n *yaml.Node, at string, p Provider, blocks map[ProviderType]*yaml.Node) {
+func (d *document) checkProvider(n *yamlio.Node, at string, p Provider, blocks map[ProviderType]*yamlio.Node) {
 	switch p.Name {
 	case "":
 		d.Missing(n, at, "name")

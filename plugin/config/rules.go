@@ -4,8 +4,6 @@ import (
 	"errors"
 	"io/fs"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
@@ -13,8 +11,8 @@ import (
 // rules reads the files with kapp configuration that a tazuna.yaml names. Their rules
 // apply to all manifests, even if an included file names them. Errors in these files
 // are reported together with the errors in tazuna.yaml.
-func (d *document) rules(n *yaml.Node, at string) {
-	d.List(n, at, func(v *yaml.Node, at string) {
+func (d *document) rules(n *yamlio.Node, at string) {
+	d.List(n, at, func(v *yamlio.Node, at string) {
 		before := d.Findings()
 		path := d.Path(v, at)
 		if path == "" || d.Findings() > before {
@@ -30,7 +28,9 @@ func (d *document) rules(n *yaml.Node, at string) {
 			d.Found(v, at, "%s can't be read: %v", path, err)
 			return
 		}
-		found, err := rules.Parse(data, path)
+		l := &rules.Loader{Lenient: d.Lenient}
+		found, err := l.Parse(data, path)
+		d.loader.warnings = append(d.loader.warnings, l.Warnings...)
 		var wrong *yamlio.Error
 		if errors.As(err, &wrong) {
 			d.loader.findings = append(d.loader.findings, wrong.Findings...)

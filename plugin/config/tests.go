@@ -3,8 +3,6 @@ package config
 import (
 	"time"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
@@ -12,26 +10,26 @@ import (
 const defaultInterval = 2 * time.Second
 
 // Tests reads the tests of a file or a manifest.
-func (r Reader) Tests(n *yaml.Node, at string) []Test {
+func (r Reader) Tests(n *yamlio.Node, at string) []Test {
 	var all []Test
-	r.List(n, at, func(v *yaml.Node, at string) { all = append(all, r.test(v, at)) })
+	r.List(n, at, func(v *yamlio.Node, at string) { all = append(all, r.test(v, at)) })
 	return all
 }
 
-func (r Reader) test(n *yaml.Node, at string) Test {
+func (r Reader) test(n *yamlio.Node, at string) Test {
 	t := Test{File: r.File, Line: r.Line(n)}
 	before := r.Findings()
-	blocks := map[TestType]*yaml.Node{}
+	blocks := map[TestType]*yamlio.Node{}
 	r.Mapping(n, at, []yamlio.Field{
-		{Key: "type", Read: func(v *yaml.Node, at string) {
+		{Key: "type", Read: func(v *yamlio.Node, at string) {
 			t.Type = TestType(r.OneOf(v, at, string(WaitUntil), string(ExistNonExist)))
 		}},
-		{Key: "minConsecutiveSuccessCount", Read: func(v *yaml.Node, at string) { t.Successes = r.Count(v, at) }},
-		{Key: "minConsecutiveFailureCount", Read: func(v *yaml.Node, at string) { t.Failures = r.Count(v, at) }},
-		{Key: "timeoutSeconds", Read: func(v *yaml.Node, at string) { t.Timeout = r.Seconds(v, at) }},
-		{Key: "intervalSeconds", Read: func(v *yaml.Node, at string) { t.Interval = r.Seconds(v, at) }},
-		{Key: "waitUntil", Read: func(v *yaml.Node, _ string) { blocks[WaitUntil] = v }},
-		{Key: "existNonExist", Read: func(v *yaml.Node, _ string) { blocks[ExistNonExist] = v }},
+		{Key: "minConsecutiveSuccessCount", Read: func(v *yamlio.Node, at string) { t.Successes = r.Count(v, at) }},
+		{Key: "minConsecutiveFailureCount", Read: func(v *yamlio.Node, at string) { t.Failures = r.Count(v, at) }},
+		{Key: "timeoutSeconds", Read: func(v *yamlio.Node, at string) { t.Timeout = r.Seconds(v, at) }},
+		{Key: "intervalSeconds", Read: func(v *yamlio.Node, at string) { t.Interval = r.Seconds(v, at) }},
+		{Key: "waitUntil", Read: func(v *yamlio.Node, _ string) { blocks[WaitUntil] = v }},
+		{Key: "existNonExist", Read: func(v *yamlio.Node, _ string) { blocks[ExistNonExist] = v }},
 	}...)
 	t.Successes = max(1, t.Successes)
 	if t.Interval == 0 {
@@ -44,7 +42,7 @@ func (r Reader) test(n *yaml.Node, at string) Test {
 }
 
 // arguments reads the options block for the test's type.
-func (r Reader) arguments(n *yaml.Node, at string, t *Test, blocks map[TestType]*yaml.Node) {
+func (r Reader) arguments(n *yamlio.Node, at string, t *Test, blocks map[TestType]*yamlio.Node) {
 	keys := map[TestType]string{WaitUntil: "waitUntil", ExistNonExist: "existNonExist"}
 	if t.Type == "" {
 		r.Missing(n, at, "type")
@@ -63,19 +61,19 @@ func (r Reader) arguments(n *yaml.Node, at string, t *Test, blocks map[TestType]
 	at = yamlio.Join(at, keys[t.Type])
 	before := r.Findings()
 	fields := []yamlio.Field{
-		{Key: "resource", Read: func(v *yaml.Node, at string) {
+		{Key: "resource", Read: func(v *yamlio.Node, at string) {
 			r.Mapping(v, at, []yamlio.Field{
-				{Key: "apiVersion", Read: func(v *yaml.Node, at string) { t.APIVersion = r.Text(v, at) }},
-				{Key: "kind", Read: func(v *yaml.Node, at string) { t.Kind = r.Text(v, at) }},
+				{Key: "apiVersion", Read: func(v *yamlio.Node, at string) { t.APIVersion = r.Text(v, at) }},
+				{Key: "kind", Read: func(v *yamlio.Node, at string) { t.Kind = r.Text(v, at) }},
 			}...)
 		}},
-		{Key: "namespace", Read: func(v *yaml.Node, at string) { t.Namespace = r.namespace(v, at) }},
-		{Key: "name", Read: func(v *yaml.Node, at string) { t.Name = r.Text(v, at) }},
+		{Key: "namespace", Read: func(v *yamlio.Node, at string) { t.Namespace = r.namespace(v, at) }},
+		{Key: "name", Read: func(v *yamlio.Node, at string) { t.Name = r.Text(v, at) }},
 	}
 	if t.Type == WaitUntil {
-		fields = append(fields, yamlio.Field{Key: "condition", Read: func(v *yaml.Node, at string) { t.Condition = r.Text(v, at) }})
+		fields = append(fields, yamlio.Field{Key: "condition", Read: func(v *yamlio.Node, at string) { t.Condition = r.Text(v, at) }})
 	} else {
-		fields = append(fields, yamlio.Field{Key: "shouldExist", Read: func(v *yaml.Node, at string) { t.ShouldExist = r.Bool(v, at) }})
+		fields = append(fields, yamlio.Field{Key: "shouldExist", Read: func(v *yamlio.Node, at string) { t.ShouldExist = r.Bool(v, at) }})
 	}
 	r.Mapping(block, at, fields...)
 	if r.Findings() == before {
@@ -84,7 +82,7 @@ func (r Reader) arguments(n *yaml.Node, at string, t *Test, blocks map[TestType]
 }
 
 // complete reports missing fields of a test.
-func (r Reader) complete(n *yaml.Node, at string, t *Test) {
+func (r Reader) complete(n *yamlio.Node, at string, t *Test) {
 	needs := []struct{ key, value string }{
 		{"resource.apiVersion", t.APIVersion}, {"resource.kind", t.Kind}, {"name", t.Name},
 	}

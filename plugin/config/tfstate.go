@@ -8,8 +8,6 @@ import (
 	"text/template"
 	"time"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/tfstate"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
@@ -50,8 +48,8 @@ func (l *loader) readStates(data []byte, path string) {
 	d := &document{Reader: Reader{Reader: &yamlio.Reader{File: path, Lenient: l.options.Lenient}, Dir: filepath.Dir(path)}}
 	empty := stateFunctions(func(string, string) (any, error) { return "", nil }, func(string, string) {})
 	text, _ := d.Reader.expanded(data, plainTemplate().Funcs(empty), variables{Environment: l.options.Environment})
-	if spec := yaml.NewRNode(d.document([]byte(text), "")).Field("spec"); spec != nil && spec.Value.Field("tfstates") != nil {
-		l.file.States = &tfstate.States{Run: l.options.Run, Sources: d.states(spec.Value.Field("tfstates").Value.YNode(), "")}
+	if states := d.Lookup(d.document([]byte(text), ""), "spec", "tfstates"); states != nil {
+		l.file.States = &tfstate.States{Run: l.options.Run, Sources: d.states(states, "")}
 	} // the second pass reports all mistakes
 }
 
@@ -65,14 +63,14 @@ func (l *loader) hideSensitive() {
 	}
 }
 
-func (d *document) states(n *yaml.Node, at string) []tfstate.Source {
+func (d *document) states(n *yamlio.Node, at string) []tfstate.Source {
 	if d.within != nil {
 		d.Loose(n, at, "has no effect in an included file: declare states in %s", d.within.File)
 	}
 	var all []tfstate.Source
-	d.List(n, at, func(n *yaml.Node, at string) {
+	d.List(n, at, func(n *yamlio.Node, at string) {
 		s, of := tfstate.Source{}, ""
-		d.Mapping(n, at, d.TextField("name", &s.Name), yamlio.Field{Key: "backend", Read: func(v *yaml.Node, at string) { of = d.backend(v, at, &s) }})
+		d.Mapping(n, at, d.TextField("name", &s.Name), yamlio.Field{Key: "backend", Read: func(v *yamlio.Node, at string) { of = d.backend(v, at, &s) }})
 		switch {
 		case s.Name == "" || slices.ContainsFunc(all, func(other tfstate.Source) bool { return other.Name == s.Name }):
 			d.Found(n, at, "wanted a unique name")
@@ -86,15 +84,15 @@ func (d *document) states(n *yaml.Node, at string) []tfstate.Source {
 }
 
 // backend reads the location of a state and returns its type.
-func (d *document) backend(n *yaml.Node, at string, s *tfstate.Source) (of string) {
+func (d *document) backend(n *yamlio.Node, at string, s *tfstate.Source) (of string) {
 	d.Mapping(n, at, []yamlio.Field{
-		{Key: "type", Read: func(v *yaml.Node, at string) { of = d.OneOf(v, at, "local", "s3") }},
-		{Key: "local", Read: func(v *yaml.Node, at string) { d.Mapping(v, at, d.TextField("path", &s.Path)) }},
-		{Key: "s3", Read: func(v *yaml.Node, at string) {
+		{Key: "type", Read: func(v *yamlio.Node, at string) { of = d.OneOf(v, at, "local", "s3") }},
+		{Key: "local", Read: func(v *yamlio.Node, at string) { d.Mapping(v, at, d.TextField("path", &s.Path)) }},
+		{Key: "s3", Read: func(v *yamlio.Node, at string) {
 			d.Mapping(v, at, d.TextField("bucket", &s.Bucket), d.TextField("key", &s.Key), d.TextField("region", &s.Region),
 				d.TextField("profile", &s.Profile), d.TextField("endpoint", &s.Endpoint),
 				d.TextField("workspace", &s.Workspace), d.TextField("workspaceKeyPrefix", &s.WorkspacePrefix),
-				yamlio.Field{Key: "usePathStyle", Read: func(v *yaml.Node, at string) {
+				yamlio.Field{Key: "usePathStyle", Read: func(v *yamlio.Node, at string) {
 					if d.Bool(v, at) {
 						d.Warn(v, at, "has no effect: the aws program uses its own setting s3.addressing_style")
 					}

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"text/template"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
@@ -21,9 +19,9 @@ type Type struct {
 	PathOptional bool
 	// Read reads the options block into the manifest, after the common fields. block is
 	// nil if the manifest has no such block.
-	Read func(r Reader, block *yaml.Node, at string, m *Manifest)
+	Read func(r Reader, block *yamlio.Node, at string, m *Manifest)
 	// Also reads blocks of other types that this type accepts, by their key. It runs after Read.
-	Also map[string]func(r Reader, block *yaml.Node, at string, m *Manifest)
+	Also map[string]func(r Reader, block *yamlio.Node, at string, m *Manifest)
 }
 
 func typeNames(types []Type) []string {
@@ -46,19 +44,19 @@ type Reader struct {
 
 // MissingFrom reports a required block that the manifest doesn't have.
 func (r Reader) MissingFrom(m *Manifest, at, key string) {
-	r.Reader.Faults = append(r.Reader.Faults, yamlio.Finding{File: m.File, Line: m.Line, Field: yamlio.Join(at, key), Text: "missing"})
+	r.Reader.Faults = append(r.Reader.Faults, yamlio.Finding{File: m.File, Line: m.Line, Key: yamlio.Join(at, key), Text: "missing"})
 }
 
 // TextField returns a field that stores its text.
 func (r Reader) TextField(key string, into *string) yamlio.Field {
-	return yamlio.Field{Key: key, Read: func(v *yaml.Node, at string) { *into = r.Text(v, at) }}
+	return yamlio.Field{Key: key, Read: func(v *yamlio.Node, at string) { *into = r.Text(v, at) }}
 }
 
 // Namespace reads and validates the name of a namespace.
-func (r Reader) Namespace(n *yaml.Node, at string) string { return r.namespace(n, at) }
+func (r Reader) Namespace(n *yamlio.Node, at string) string { return r.namespace(n, at) }
 
 // Path reads a path and joins it with the directory of the file. URLs stay unchanged.
-func (r Reader) Path(n *yaml.Node, at string) string { return r.join(r.Text(n, at)) }
+func (r Reader) Path(n *yamlio.Node, at string) string { return r.join(r.Text(n, at)) }
 
 func (r Reader) join(path string) string {
 	if path == "" || filepath.IsAbs(path) || isURL(path) {
@@ -70,7 +68,7 @@ func (r Reader) join(path string) string {
 // ReadDocument reads another YAML file than tazuna.yaml with the same strict rules.
 // read receives the root of its only document. expected describes the content
 // for messages. The error is a *yamlio.Error.
-func ReadDocument(data []byte, path, expected string, lenient bool, read func(r Reader, root *yaml.Node)) ([]yamlio.Finding, error) {
+func ReadDocument(data []byte, path, expected string, lenient bool, read func(r Reader, root *yamlio.Node)) ([]yamlio.Finding, error) {
 	r := Reader{Reader: &yamlio.Reader{File: path, Lenient: lenient}, Dir: filepath.Dir(path)}
 	if root := r.document(data, expected); root != nil {
 		read(r, root)
@@ -81,7 +79,7 @@ func ReadDocument(data []byte, path, expected string, lenient bool, read func(r 
 // ReadTemplate does the same as ReadDocument, but executes the file as a template
 // first. base provides the functions and options, and variables the data.
 func ReadTemplate(data []byte, path, expected string, lenient bool, base *template.Template, variables any,
-	read func(r Reader, root *yaml.Node),
+	read func(r Reader, root *yamlio.Node),
 ) ([]yamlio.Finding, error) {
 	r := Reader{Reader: &yamlio.Reader{File: path, Lenient: lenient}, Dir: filepath.Dir(path)}
 	if text, ok := r.expanded(data, base, variables); ok {

@@ -118,7 +118,7 @@ func TestDecodeJSONNumbers(t *testing.T) {
 
 func TestDecodeJSONRefusals(t *testing.T) {
 	for text, want := range map[string]string{
-		``: "EOF", `[]`: "wanted an object, found a list", `null`: "found null", `"a"`: "found text", `1`: "found a number",
+		``: "EOF", `[]`: "wanted an object, found a list", `null`: "found nothing", `"a"`: "found text", `1`: "found a number",
 		`true`: "found a boolean", `{} {}`: "more than one value", `{"a":}`: "invalid character", `{} x`: "more than one value",
 	} {
 		_, err := DecodeJSON([]byte(text))

@@ -70,7 +70,7 @@ func EncodeJSON(body any) ([]byte, error) {
 func TypeName(value any) string {
 	switch value.(type) {
 	case nil:
-		return "null"
+		return "nothing"
 	case map[string]any:
 		return "a mapping"
 	case []any:

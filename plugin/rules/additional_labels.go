@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation"
-	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -37,7 +36,7 @@ func withAdditionalLabels(c *Config, body map[string]any) map[string]any {
 }
 
 // labels reads additionalLabels.
-func (r *reader) labels(n *yaml.Node, at string) map[string]string {
+func (r *reader) labels(n *yamlio.Node, at string) map[string]string {
 	labels := map[string]string{}
 	pairs, _ := r.Pairs(n, at)
 	for _, p := range pairs {

@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
@@ -22,10 +20,10 @@ type ChangeGroupBinding struct {
 	Name string
 }
 
-func (r *reader) changeGroupBinding(n *yaml.Node, at string) ChangeGroupBinding {
+func (r *reader) changeGroupBinding(n *yamlio.Node, at string) ChangeGroupBinding {
 	binding := ChangeGroupBinding{At: r.place(n, at)}
 	r.strict(n, at, []yamlio.Field{
-		{Key: "name", Read: func(v *yaml.Node, at string) { binding.Name = r.groupName(v, at) }},
+		{Key: "name", Read: func(v *yamlio.Node, at string) { binding.Name = r.groupName(v, at) }},
 		r.matchersField(&binding.Matchers),
 	}, func() []string {
 		return append(absent("name", binding.Name == ""), absent("resourceMatchers", len(binding.Matchers) == 0)...)
@@ -33,7 +31,7 @@ func (r *reader) changeGroupBinding(n *yaml.Node, at string) ChangeGroupBinding 
 	return binding
 }
 
-func (r *reader) groupName(n *yaml.Node, at string) string {
+func (r *reader) groupName(n *yamlio.Node, at string) string {
 	name := r.Text(n, at)
 	if err := CheckGroupName(name); name != "" && err != nil {
 		r.Found(n, at, "%v", err)

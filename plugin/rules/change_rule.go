@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"strings"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
@@ -77,11 +75,11 @@ type ChangeRuleBinding struct {
 	IgnoreIfCyclical bool
 }
 
-func (r *reader) changeRuleBinding(n *yaml.Node, at string) ChangeRuleBinding {
+func (r *reader) changeRuleBinding(n *yamlio.Node, at string) ChangeRuleBinding {
 	binding := ChangeRuleBinding{At: r.place(n, at)}
 	r.strict(n, at, []yamlio.Field{
 		{Key: "rules", Read: each(r, &binding.Rules, r.changeRule)},
-		{Key: "ignoreIfCyclical", Read: func(v *yaml.Node, at string) { binding.IgnoreIfCyclical = r.Bool(v, at) }},
+		{Key: "ignoreIfCyclical", Read: func(v *yamlio.Node, at string) { binding.IgnoreIfCyclical = r.Bool(v, at) }},
 		r.matchersField(&binding.Matchers),
 	}, func() []string {
 		return append(absent("rules", len(binding.Rules) == 0), absent("resourceMatchers", len(binding.Matchers) == 0)...)
@@ -89,7 +87,7 @@ func (r *reader) changeRuleBinding(n *yaml.Node, at string) ChangeRuleBinding {
 	return binding
 }
 
-func (r *reader) changeRule(n *yaml.Node, at string) ChangeRule {
+func (r *reader) changeRule(n *yamlio.Node, at string) ChangeRule {
 	before := r.Findings()
 	text := r.Text(n, at)
 	rule, err := ParseChangeRule(text)

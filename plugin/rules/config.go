@@ -9,7 +9,8 @@ import (
 	"sync"
 
 	"github.com/Masterminds/semver/v3"
-	"sigs.k8s.io/kustomize/kyaml/yaml"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // These fields identify kapp configuration in a document or a ConfigMap.
@@ -164,7 +165,7 @@ func (c Config) fingerprint() string {
 }
 
 // minimumVersion reads the version of kapp that the rules need.
-func (r *reader) minimumVersion(n *yaml.Node, at string) string {
+func (r *reader) minimumVersion(n *yamlio.Node, at string) string {
 	text := r.Text(n, at)
 	if text == "" {
 		return ""

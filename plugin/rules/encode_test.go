@@ -93,9 +93,7 @@ func FuzzKappConfig(f *testing.F) {
 	f.Add([]byte(kappText("additionalLabels: {a: \"true\", b: ''}\n")))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		c, err := Parse(data, "a.yaml")
-		taken, rest, takeErr := Take(data, "a.yaml")
-		if takeErr == nil {
-			assert.Equal(t, strings.Count(string(data), "\n"), strings.Count(string(rest), "\n"), "the number of lines doesn't change")
+		if taken, _, err := new(Loader).Load(data, "a.yaml"); err == nil {
 			assert.NotNil(t, taken.Encode())
 		}
 		if err != nil {

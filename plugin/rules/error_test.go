@@ -95,7 +95,7 @@ func TestKappConfigFaults(t *testing.T) {
 		"label value is a number": {"additionalLabels: {a: 1}", []string{"3: additionalLabels.a: wanted text, found a number"}},
 		"unknown check":           {"preflightRules: [{name: PermissionValidator}]", []string{`3: preflightRules[0].name: wanted CRDUpgradeSafety or PermissionValidation, found "PermissionValidator"; did you mean "PermissionValidation"?`}},
 		"check without a name":    {"preflightRules: [{config: {}}]", []string{"3: preflightRules[0].name: missing"}},
-		"invalid number":          {"preflightRules: [{name: PermissionValidation, config: {a: .inf}}]", []string{"3: preflightRules[0].config.a: wanted a valid JSON number"}},
+		"invalid number":          {"preflightRules: [{name: PermissionValidation, config: {a: .inf}}]", []string{"3: preflightRules[0].config.a: the value can't be read: json: unsupported value: +Inf"}},
 
 		"several errors in order": {"waitRules: 1\nrebaseRules: 2\nx: 3", []string{
 			"3: waitRules: wanted a list, found a number", "4: rebaseRules: wanted a list, found a number",

@@ -1,11 +1,11 @@
 package rules
 
 import (
-	"sigs.k8s.io/kustomize/kyaml/yaml"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // ExcludedPaths returns the paths of an object that are compared with the last-applied object
@@ -64,6 +64,6 @@ func firstBody(bodies []map[string]any) map[string]any {
 }
 
 // exclusionRule reads a rule that excludes a field from a diff.
-func (r *reader) exclusionRule(n *yaml.Node, at string) FieldRule {
+func (r *reader) exclusionRule(n *yamlio.Node, at string) FieldRule {
 	return r.ruleAbout(n, at, pathUse{regex: true, keyLast: true})
 }

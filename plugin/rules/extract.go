@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"strings"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
@@ -14,27 +12,26 @@ import (
 const kappGroup = "kapp.k14s.io"
 
 // Extract separates kapp configuration from built objects. rest has the objects to apply, in order.
-// It excludes documents of kind Config, but includes ConfigMaps that contain configuration. All
-// invalid rules are reported in one *yamlio.Error.
+// It excludes documents of kind Config, but includes ConfigMaps that contain configuration.
 //
-// An object only knows its first line, so errors and places have that line. Take reads the text and
+// An object only knows its first line, so errors and places have that line. Load reads the text and
 // knows the exact lines.
-func Extract(objects []object.Object) (c Config, rest []object.Object, err error) {
+func (l *Loader) Extract(objects []object.Object) (c Config, rest []object.Object, err error) {
 	var findings []yamlio.Finding
 	for _, o := range objects {
 		var r *reader
 		switch {
 		case o.Ref().Group == kappGroup:
-			r = readKappObject(o)
+			r = l.readKappObject(o)
 		case isKappConfigMap(o):
-			r = readKappConfigMap(o)
+			r = l.readKappConfigMap(o)
 			rest = append(rest, o)
 		default:
 			rest = append(rest, o)
 			continue
 		}
 		c = c.With(r.config)
-		findings = append(findings, r.Faults...)
+		findings, l.Warnings = append(findings, r.Faults...), append(l.Warnings, r.Warnings...)
 	}
 	if len(findings) > 0 {
 		return Config{}, nil, &yamlio.Error{Findings: findings}
@@ -43,20 +40,14 @@ func Extract(objects []object.Object) (c Config, rest []object.Object, err error
 }
 
 // readKappObject reads a Config that was loaded as an object.
-func readKappObject(o object.Object) *reader {
-	r := newReader(originFile(o))
-	root := valueNode(o.Body).Node
-	setLine(root, o.Origin.Line)
-	r.root(root)
-	return r
-}
-
-// setLine sets the line of all nodes.
-func setLine(n *yaml.Node, line int) {
-	n.Line = line
-	for _, c := range n.Content {
-		setLine(c, line)
+func (l *Loader) readKappObject(o object.Object) *reader {
+	r := l.newReader(originFile(o))
+	if root, err := yamlio.NewNode(o.Body, o.Origin.Line); err != nil {
+		r.FoundAt(o.Origin.Line, "", "%v", err)
+	} else {
+		r.root(root)
 	}
+	return r
 }
 
 func originFile(o object.Object) string {
@@ -78,7 +69,7 @@ func isKappConfigMap(o object.Object) bool {
 
 // readKappConfigMap reads the configuration in a ConfigMap. Lines are counted in the text of its
 // data key.
-func readKappConfigMap(o object.Object) *reader {
+func (l *Loader) readKappConfigMap(o object.Object) *reader {
 	place := originFile(o)
 	if o.Origin.Line > 0 {
 		place = fmt.Sprintf("%s:%d", place, o.Origin.Line)
@@ -86,11 +77,11 @@ func readKappConfigMap(o object.Object) *reader {
 	data, _ := o.Body["data"].(map[string]any)
 	text, ok := data[ConfigKey].(string)
 	if !ok || strings.TrimSpace(text) == "" {
-		r := newReader(place)
+		r := l.newReader(place)
 		r.FoundAt(0, "data", "the ConfigMap %s/%s has label %s but no %s", o.Namespace(), o.Name(), ConfigLabel, ConfigKey)
 		return r
 	}
-	r := newReader(fmt.Sprintf("%s: %s of ConfigMap %s", place, ConfigKey, o.Name()))
+	r := l.newReader(fmt.Sprintf("%s: %s of ConfigMap %s", place, ConfigKey, o.Name()))
 	r.documents([]byte(text))
 	return r
 }

@@ -1,8 +1,6 @@
 package rules
 
 import (
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
@@ -14,15 +12,15 @@ type FieldRule struct {
 }
 
 // fieldRule reads a FieldRule.
-func (r *reader) fieldRule(n *yaml.Node, at string) FieldRule {
+func (r *reader) fieldRule(n *yamlio.Node, at string) FieldRule {
 	return r.ruleAbout(n, at, pathUse{})
 }
 
-func (r *reader) ruleAbout(n *yaml.Node, at string, use pathUse, more ...yamlio.Field) FieldRule {
+func (r *reader) ruleAbout(n *yamlio.Node, at string, use pathUse, more ...yamlio.Field) FieldRule {
 	rule := FieldRule{At: r.place(n, at)}
 	r.strict(n, at, append([]yamlio.Field{
 		r.matchersField(&rule.Matchers),
-		{Key: "path", Read: func(v *yaml.Node, at string) { rule.Path = r.path(v, at, use) }},
+		{Key: "path", Read: func(v *yamlio.Node, at string) { rule.Path = r.path(v, at, use) }},
 	}, more...), func() []string {
 		return append(absent("resourceMatchers", len(rule.Matchers) == 0), absent("path", len(rule.Path) == 0)...)
 	})

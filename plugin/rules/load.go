@@ -1,23 +1,62 @@
 package rules
 
 import (
-	"bytes"
-	"errors"
-	"io"
 	"strings"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
-// Parse reads a text that contains only kapp configuration. All invalid rules are reported in one
-// *yamlio.Error. file is the name in messages and in the places of rules.
-func Parse(data []byte, file string) (Config, error) {
-	r := newReader(file)
+// Loader reads kapp configuration. Its methods report all invalid rules in one *yamlio.Error.
+type Loader struct {
+	// Lenient turns unknown keys into warnings. kapp ignores them.
+	Lenient bool
+	// Warnings collects the warnings of all calls.
+	Warnings []yamlio.Finding
+}
+
+// Parse is Loader.Parse without leniency.
+func Parse(data []byte, file string) (Config, error) { return new(Loader).Parse(data, file) }
+
+// Parse reads a text that contains only kapp configuration. file is the name in messages and in the
+// places of rules.
+func (l *Loader) Parse(data []byte, file string) (Config, error) {
+	r := l.newReader(file)
 	r.documents(data)
-	return r.result()
+	return l.result(r)
+}
+
+// Load reads a file with objects and kapp configuration. The configuration can't be read as an
+// object, since it has no name.
+func (l *Loader) Load(data []byte, file string) (Config, object.Set, error) {
+	objects := &yamlio.Reader{File: file, Dialect: yamlio.Objects}
+	r := l.newReader(file)
+	set, configs := objects.Objects(data, func(root *yamlio.Node) bool {
+		version := r.Lookup(root, "apiVersion")
+		return version != nil && strings.HasPrefix(version.Value, kappGroup+"/")
+	})
+	for _, root := range configs {
+		r.root(root)
+	}
+	r.Faults = append(r.Faults, objects.Faults...)
+	c, err := l.result(r)
+	if err != nil {
+		return Config{}, object.Set{}, err
+	}
+	return c, set, nil
+}
+
+func (l *Loader) newReader(file string) *reader {
+	return &reader{Reader: &yamlio.Reader{File: file, Lenient: l.Lenient}}
+}
+
+func (l *Loader) result(r *reader) (Config, error) {
+	l.Warnings = append(l.Warnings, r.Warnings...)
+	if err := r.Err(); err != nil {
+		return Config{}, err
+	}
+	return r.config, nil
 }
 
 // reader reads kapp configuration from YAML nodes. It collects the rules of several documents in
@@ -29,52 +68,26 @@ type reader struct {
 	depth int
 }
 
-func newReader(file string) *reader {
-	return &reader{Reader: &yamlio.Reader{File: file}}
-}
-
-// result returns the configuration, or an error with everything that is invalid.
-func (r *reader) result() (Config, error) {
-	if err := r.Err(); err != nil {
-		return Config{}, err
-	}
-	return r.config, nil
-}
-
 // documents reads all documents that aren't empty. It reports an error if it finds no such document.
 func (r *reader) documents(data []byte) {
-	if line, problem := yamlio.Mistyped(data); line > 0 {
-		r.FoundAt(line, "", "%s", problem)
-		return
+	documents := r.Documents(data)
+	if len(documents) == 0 && r.Findings() == 0 {
+		r.FoundAt(0, "", "no kapp configuration: wanted a document with apiVersion: %s and kind: %s", APIVersion, Kind)
 	}
-	documents := yaml.NewDecoder(bytes.NewReader(data))
-	for count := 0; ; {
-		root, err := yamlio.NextDocument(documents)
-		switch {
-		case errors.Is(err, io.EOF):
-			if count == 0 {
-				r.FoundAt(0, "", "no kapp configuration: wanted a document with apiVersion: %s and kind: %s", APIVersion, Kind)
-			}
-			return
-		case err != nil:
-			r.FoundAt(yamlio.SyntaxError(err))
-			return
-		case root != nil:
-			count++
-			r.root(root)
-		}
+	for _, d := range documents {
+		r.root(d.Root)
 	}
 }
 
 // root reads one document. It ignores metadata, which is allowed since kapp reads the document as
 // an object.
-func (r *reader) root(n *yaml.Node) {
+func (r *reader) root(n *yamlio.Node) {
 	var c Config
 	var version, kind string
 	r.strict(n, "", append([]yamlio.Field{
-		{Key: "apiVersion", Read: func(v *yaml.Node, at string) { version = r.only(v, at, APIVersion) }},
-		{Key: "kind", Read: func(v *yaml.Node, at string) { kind = r.only(v, at, Kind) }},
-		{Key: "metadata", Read: func(*yaml.Node, string) {}},
+		{Key: "apiVersion", Read: func(v *yamlio.Node, at string) { version = r.only(v, at, APIVersion) }},
+		{Key: "kind", Read: func(v *yamlio.Node, at string) { kind = r.only(v, at, Kind) }},
+		{Key: "metadata", Read: func(*yamlio.Node, string) {}},
 	}, r.sections(&c)...), func() []string {
 		return append(absent("apiVersion", version == ""), absent("kind", kind == "")...)
 	})
@@ -82,7 +95,7 @@ func (r *reader) root(n *yaml.Node) {
 }
 
 // only reads a text with exactly one allowed value.
-func (r *reader) only(n *yaml.Node, at, want string) string {
+func (r *reader) only(n *yamlio.Node, at, want string) string {
 	value := r.Text(n, at)
 	if value != "" && value != want {
 		r.Found(n, at, "wanted %s, found %q", want, value)
@@ -93,7 +106,7 @@ func (r *reader) only(n *yaml.Node, at, want string) string {
 // sections lists the top-level keys with rules.
 func (r *reader) sections(c *Config) []yamlio.Field {
 	return []yamlio.Field{
-		{Key: "minimumRequiredVersion", Read: func(v *yaml.Node, at string) { c.MinimumRequiredVersion = r.minimumVersion(v, at) }},
+		{Key: "minimumRequiredVersion", Read: func(v *yamlio.Node, at string) { c.MinimumRequiredVersion = r.minimumVersion(v, at) }},
 		{Key: "rebaseRules", Read: each(r, &c.RebaseRules, r.rebaseRule)},
 		{Key: "diffAgainstLastAppliedFieldExclusionRules", Read: each(r, &c.LastAppliedExclusions, r.exclusionRule)},
 		{Key: "diffAgainstExistingFieldExclusionRules", Read: each(r, &c.ExistingExclusions, r.exclusionRule)},
@@ -104,21 +117,21 @@ func (r *reader) sections(c *Config) []yamlio.Field {
 		{Key: "waitRules", Read: each(r, &c.WaitRules, r.waitRule)},
 		{Key: "changeGroupBindings", Read: each(r, &c.ChangeGroupBindings, r.changeGroupBinding)},
 		{Key: "changeRuleBindings", Read: each(r, &c.ChangeRuleBindings, r.changeRuleBinding)},
-		{Key: "additionalLabels", Read: func(v *yaml.Node, at string) { c.AdditionalLabels = r.labels(v, at) }},
+		{Key: "additionalLabels", Read: func(v *yamlio.Node, at string) { c.AdditionalLabels = r.labels(v, at) }},
 		{Key: "preflightRules", Read: each(r, &c.PreflightRules, r.preflightRule)},
 	}
 }
 
 // each reads a list of rules.
-func each[T any](r *reader, into *[]T, read func(n *yaml.Node, at string) T) func(*yaml.Node, string) {
-	return func(n *yaml.Node, at string) {
-		r.List(n, at, func(v *yaml.Node, at string) { *into = append(*into, read(v, at)) })
+func each[T any](r *reader, into *[]T, read func(n *yamlio.Node, at string) T) func(*yamlio.Node, string) {
+	return func(n *yamlio.Node, at string) {
+		r.List(n, at, func(v *yamlio.Node, at string) { *into = append(*into, read(v, at)) })
 	}
 }
 
 // strict reads a mapping and reports missing keys. It doesn't report them if there are other
 // errors: a misspelt "knid" needs only one message.
-func (r *reader) strict(n *yaml.Node, at string, fields []yamlio.Field, missing func() []string) {
+func (r *reader) strict(n *yamlio.Node, at string, fields []yamlio.Field, missing func() []string) {
 	before := r.Findings()
 	r.Mapping(n, at, fields...)
 	if r.Findings() > before {
@@ -138,12 +151,12 @@ func absent(key string, is bool) []string {
 }
 
 // place returns the position of a rule.
-func (r *reader) place(n *yaml.Node, at string) Place {
+func (r *reader) place(n *yamlio.Node, at string) Place {
 	return Place{File: r.File, Line: n.Line, Rule: at}
 }
 
 // word reads a text that must be one of the known words.
-func (r *reader) word(n *yaml.Node, at string, known ...string) string {
+func (r *reader) word(n *yamlio.Node, at string, known ...string) string {
 	value := r.Text(n, at)
 	for _, k := range known {
 		if value == k {

@@ -4,8 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
@@ -50,7 +48,7 @@ type ResourceMatcher struct {
 // matcherKind defines how a type of matcher is read.
 type matcherKind struct {
 	name MatcherType
-	read func(r *reader, n *yaml.Node, at string, m *ResourceMatcher)
+	read func(r *reader, n *yamlio.Node, at string, m *ResourceMatcher)
 }
 
 // matcherKinds lists all matchers, in the order for messages.
@@ -71,9 +69,9 @@ func matcherKinds() []matcherKind {
 }
 
 // matchers reads a list of matchers.
-func (r *reader) matchers(n *yaml.Node, at string) []ResourceMatcher {
+func (r *reader) matchers(n *yamlio.Node, at string) []ResourceMatcher {
 	var all []ResourceMatcher
-	r.List(n, at, func(v *yaml.Node, at string) { all = append(all, r.matcher(v, at)) })
+	r.List(n, at, func(v *yamlio.Node, at string) { all = append(all, r.matcher(v, at)) })
 	return all
 }
 
@@ -81,7 +79,7 @@ func (r *reader) matchers(n *yaml.Node, at string) []ResourceMatcher {
 const deepestMatcher = 30
 
 // matcher reads one matcher: a mapping with exactly one key.
-func (r *reader) matcher(n *yaml.Node, at string) ResourceMatcher {
+func (r *reader) matcher(n *yamlio.Node, at string) ResourceMatcher {
 	r.depth++
 	defer func() { r.depth-- }()
 	if r.depth > deepestMatcher {
@@ -93,7 +91,7 @@ func (r *reader) matcher(n *yaml.Node, at string) ResourceMatcher {
 	kinds := matcherKinds()
 	fields := make([]yamlio.Field, 0, len(kinds))
 	for _, k := range kinds {
-		fields = append(fields, yamlio.Field{Key: string(k.name), Read: func(v *yaml.Node, at string) {
+		fields = append(fields, yamlio.Field{Key: string(k.name), Read: func(v *yamlio.Node, at string) {
 			met = append(met, string(k.name))
 			m = ResourceMatcher{Type: k.name}
 			k.read(r, v, at, &m)
@@ -117,66 +115,66 @@ func (r *reader) matcher(n *yaml.Node, at string) ResourceMatcher {
 
 // oldName reports a matcher that has been renamed.
 func (r *reader) oldName(name string, now MatcherType) yamlio.Field {
-	return yamlio.Field{Key: name, Read: func(v *yaml.Node, at string) { r.Found(v, at, "this matcher is called %s now", now) }}
+	return yamlio.Field{Key: name, Read: func(v *yamlio.Node, at string) { r.Found(v, at, "this matcher is called %s now", now) }}
 }
 
-func (r *reader) nothingInside(n *yaml.Node, at string, _ *ResourceMatcher) {
+func (r *reader) nothingInside(n *yamlio.Node, at string, _ *ResourceMatcher) {
 	r.Mapping(n, at)
 }
 
-func (r *reader) innerMatchers(n *yaml.Node, at string, m *ResourceMatcher) {
+func (r *reader) innerMatchers(n *yamlio.Node, at string, m *ResourceMatcher) {
 	r.strict(n, at, []yamlio.Field{
-		{Key: "matchers", Read: func(v *yaml.Node, at string) { m.Matchers = r.matchers(v, at) }},
+		{Key: "matchers", Read: func(v *yamlio.Node, at string) { m.Matchers = r.matchers(v, at) }},
 	}, func() []string { return absent("matchers", len(m.Matchers) == 0) })
 }
 
-func (r *reader) innerMatcher(n *yaml.Node, at string, m *ResourceMatcher) {
+func (r *reader) innerMatcher(n *yamlio.Node, at string, m *ResourceMatcher) {
 	r.strict(n, at, []yamlio.Field{
-		{Key: "matcher", Read: func(v *yaml.Node, at string) { m.Matchers = []ResourceMatcher{r.matcher(v, at)} }},
+		{Key: "matcher", Read: func(v *yamlio.Node, at string) { m.Matchers = []ResourceMatcher{r.matcher(v, at)} }},
 	}, func() []string { return absent("matcher", len(m.Matchers) == 0) })
 }
 
-func (r *reader) apiGroupKind(n *yaml.Node, at string, m *ResourceMatcher) {
+func (r *reader) apiGroupKind(n *yamlio.Node, at string, m *ResourceMatcher) {
 	r.strict(n, at, []yamlio.Field{
-		{Key: "apiGroup", Read: func(v *yaml.Node, at string) { m.APIGroup = r.Text(v, at) }},
-		{Key: "kind", Read: func(v *yaml.Node, at string) { m.Kind = r.Text(v, at) }},
+		{Key: "apiGroup", Read: func(v *yamlio.Node, at string) { m.APIGroup = r.Text(v, at) }},
+		{Key: "kind", Read: func(v *yamlio.Node, at string) { m.Kind = r.Text(v, at) }},
 	}, func() []string { return absent("kind", m.Kind == "") })
 }
 
-func (r *reader) apiVersionKind(n *yaml.Node, at string, m *ResourceMatcher) {
+func (r *reader) apiVersionKind(n *yamlio.Node, at string, m *ResourceMatcher) {
 	r.strict(n, at, []yamlio.Field{
-		{Key: "apiVersion", Read: func(v *yaml.Node, at string) { m.APIVersion = r.Text(v, at) }},
-		{Key: "kind", Read: func(v *yaml.Node, at string) { m.Kind = r.Text(v, at) }},
+		{Key: "apiVersion", Read: func(v *yamlio.Node, at string) { m.APIVersion = r.Text(v, at) }},
+		{Key: "kind", Read: func(v *yamlio.Node, at string) { m.Kind = r.Text(v, at) }},
 	}, func() []string {
 		return slices.Concat(absent("apiVersion", m.APIVersion == ""), absent("kind", m.Kind == ""))
 	})
 }
 
-func (r *reader) kindNamespaceName(n *yaml.Node, at string, m *ResourceMatcher) {
+func (r *reader) kindNamespaceName(n *yamlio.Node, at string, m *ResourceMatcher) {
 	r.strict(n, at, []yamlio.Field{
-		{Key: "kind", Read: func(v *yaml.Node, at string) { m.Kind = r.Text(v, at) }},
-		{Key: "namespace", Read: func(v *yaml.Node, at string) { m.Namespace = r.Text(v, at) }},
-		{Key: "name", Read: func(v *yaml.Node, at string) { m.Name = r.Text(v, at) }},
+		{Key: "kind", Read: func(v *yamlio.Node, at string) { m.Kind = r.Text(v, at) }},
+		{Key: "namespace", Read: func(v *yamlio.Node, at string) { m.Namespace = r.Text(v, at) }},
+		{Key: "name", Read: func(v *yamlio.Node, at string) { m.Name = r.Text(v, at) }},
 	}, func() []string {
 		return slices.Concat(absent("kind", m.Kind == ""), absent("name", m.Name == ""))
 	})
 }
 
-func (r *reader) annotationKeys(n *yaml.Node, at string, m *ResourceMatcher) {
+func (r *reader) annotationKeys(n *yamlio.Node, at string, m *ResourceMatcher) {
 	r.strict(n, at, []yamlio.Field{
-		{Key: "keys", Read: func(v *yaml.Node, at string) { m.Keys = r.Texts(v, at) }},
+		{Key: "keys", Read: func(v *yamlio.Node, at string) { m.Keys = r.Texts(v, at) }},
 	}, func() []string { return absent("keys", len(m.Keys) == 0) })
 }
 
-func (r *reader) namespaceNames(n *yaml.Node, at string, m *ResourceMatcher) {
+func (r *reader) namespaceNames(n *yamlio.Node, at string, m *ResourceMatcher) {
 	r.Mapping(n, at, []yamlio.Field{
-		{Key: "names", Read: func(v *yaml.Node, at string) { m.Names = r.Texts(v, at) }},
+		{Key: "names", Read: func(v *yamlio.Node, at string) { m.Names = r.Texts(v, at) }},
 	}...)
 }
 
-func (r *reader) emptyField(n *yaml.Node, at string, m *ResourceMatcher) {
+func (r *reader) emptyField(n *yamlio.Node, at string, m *ResourceMatcher) {
 	r.strict(n, at, []yamlio.Field{
-		{Key: "path", Read: func(v *yaml.Node, at string) { m.Path = r.path(v, at, pathUse{}) }},
+		{Key: "path", Read: func(v *yamlio.Node, at string) { m.Path = r.path(v, at, pathUse{}) }},
 	}, func() []string { return absent("path", len(m.Path) == 0) })
 }
 
@@ -213,5 +211,5 @@ func matcherNode(m ResourceMatcher) node {
 
 // matchersField reads the key resourceMatchers, which nearly every rule has.
 func (r *reader) matchersField(into *[]ResourceMatcher) yamlio.Field {
-	return yamlio.Field{Key: "resourceMatchers", Read: func(v *yaml.Node, at string) { *into = r.matchers(v, at) }}
+	return yamlio.Field{Key: "resourceMatchers", Read: func(v *yamlio.Node, at string) { *into = r.matchers(v, at) }}
 }

@@ -1,8 +1,6 @@
 package rules
 
 import (
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
@@ -12,10 +10,10 @@ type LabelScopingRule struct {
 	IsDefault bool
 }
 
-func (r *reader) labelScopingRule(n *yaml.Node, at string) LabelScopingRule {
+func (r *reader) labelScopingRule(n *yamlio.Node, at string) LabelScopingRule {
 	var rule LabelScopingRule
 	rule.FieldRule = r.ruleAbout(n, at, pathUse{}, yamlio.Field{
-		Key: "isDefault", Read: func(v *yaml.Node, at string) { rule.IsDefault = r.Bool(v, at) },
+		Key: "isDefault", Read: func(v *yamlio.Node, at string) { rule.IsDefault = r.Bool(v, at) },
 	})
 	return rule
 }

@@ -6,8 +6,6 @@ import (
 	"strconv"
 	"strings"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
@@ -70,10 +68,10 @@ type pathUse struct {
 }
 
 // path reads a path.
-func (r *reader) path(n *yaml.Node, at string, use pathUse) RulePath {
+func (r *reader) path(n *yamlio.Node, at string, use pathUse) RulePath {
 	var path RulePath
 	before := r.Findings()
-	r.List(n, at, func(v *yaml.Node, at string) { path = append(path, r.part(v, at, use)) })
+	r.List(n, at, func(v *yamlio.Node, at string) { path = append(path, r.part(v, at, use)) })
 	if r.Findings() > before {
 		return path
 	}
@@ -86,11 +84,11 @@ func (r *reader) path(n *yaml.Node, at string, use pathUse) RulePath {
 }
 
 // part reads one part of a path.
-func (r *reader) part(n *yaml.Node, at string, use pathUse) PathPart {
+func (r *reader) part(n *yamlio.Node, at string, use pathUse) PathPart {
 	switch {
-	case n.Kind == yaml.ScalarNode && n.ShortTag() == yaml.NodeTagString:
+	case n.Kind == yamlio.ScalarNode && n.ShortTag() == "!!str":
 		return PathPart{Key: r.Text(n, at)}
-	case n.Kind != yaml.MappingNode:
+	case n.Kind != yamlio.MappingNode:
 		r.Found(n, at, "wanted a key, {allIndexes: true}, {index: N} or {regex: TEXT}, found %s", yamlio.KindOf(n))
 		return PathPart{}
 	}
@@ -98,11 +96,11 @@ func (r *reader) part(n *yaml.Node, at string, use pathUse) PathPart {
 	forms := 0
 	before := r.Findings()
 	fields := []yamlio.Field{
-		{Key: "allIndexes", Read: func(v *yaml.Node, at string) { forms++; part.All = r.onlyTrue(v, at) }},
-		{Key: "index", Read: func(v *yaml.Node, at string) { forms++; part.Index = r.listIndex(v, at) }},
+		{Key: "allIndexes", Read: func(v *yamlio.Node, at string) { forms++; part.All = r.onlyTrue(v, at) }},
+		{Key: "index", Read: func(v *yamlio.Node, at string) { forms++; part.Index = r.listIndex(v, at) }},
 	}
 	if use.regex {
-		fields = append(fields, yamlio.Field{Key: "regex", Read: func(v *yaml.Node, at string) { forms++; part.Regex = r.regex(v, at) }})
+		fields = append(fields, yamlio.Field{Key: "regex", Read: func(v *yamlio.Node, at string) { forms++; part.Regex = r.regex(v, at) }})
 	}
 	r.Mapping(n, at, fields...)
 	if forms != 1 && r.Findings() == before {
@@ -111,7 +109,7 @@ func (r *reader) part(n *yaml.Node, at string, use pathUse) PathPart {
 	return part
 }
 
-func (r *reader) onlyTrue(n *yaml.Node, at string) bool {
+func (r *reader) onlyTrue(n *yamlio.Node, at string) bool {
 	before := r.Findings()
 	value := r.Bool(n, at)
 	if !value && r.Findings() == before {
@@ -120,16 +118,16 @@ func (r *reader) onlyTrue(n *yaml.Node, at string) bool {
 	return value
 }
 
-func (r *reader) listIndex(n *yaml.Node, at string) *int {
+func (r *reader) listIndex(n *yamlio.Node, at string) *int {
 	index, err := strconv.Atoi(n.Value)
-	if n.Kind != yaml.ScalarNode || n.ShortTag() != yaml.NodeTagInt || err != nil || index < 0 {
+	if n.Kind != yamlio.ScalarNode || n.ShortTag() != "!!int" || err != nil || index < 0 {
 		r.Found(n, at, "wanted the index of an element, 0 or more, found %s", yamlio.KindOf(n))
 		return nil
 	}
 	return &index
 }
 
-func (r *reader) regex(n *yaml.Node, at string) *regexp.Regexp {
+func (r *reader) regex(n *yamlio.Node, at string) *regexp.Regexp {
 	text := r.Text(n, at)
 	pattern, err := regexp.Compile(text)
 	if err != nil {
@@ -145,7 +143,7 @@ func pathNode(path RulePath) node {
 		case p.All:
 			return mappingNode().truth("allIndexes", true)
 		case p.Index != nil:
-			return mappingNode().add("index", plainNode(strconv.Itoa(*p.Index), yaml.NodeTagInt))
+			return mappingNode().add("index", valueNode(int64(*p.Index)))
 		case p.Regex != nil:
 			return mappingNode().add("regex", textNode(p.Regex.String()))
 		}

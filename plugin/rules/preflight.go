@@ -1,8 +1,6 @@
 package rules
 
 import (
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
@@ -18,11 +16,11 @@ type PreflightRule struct {
 // PreflightChecks returns the names of the checks in kapp.
 func PreflightChecks() []string { return []string{"CRDUpgradeSafety", "PermissionValidation"} }
 
-func (r *reader) preflightRule(n *yaml.Node, at string) PreflightRule {
+func (r *reader) preflightRule(n *yamlio.Node, at string) PreflightRule {
 	rule := PreflightRule{At: r.place(n, at)}
 	r.strict(n, at, []yamlio.Field{
-		{Key: "name", Read: func(v *yaml.Node, at string) { rule.Name = r.word(v, at, PreflightChecks()...) }},
-		{Key: "config", Read: func(v *yaml.Node, at string) { rule.Config = r.values(v, at) }},
+		{Key: "name", Read: func(v *yamlio.Node, at string) { rule.Name = r.word(v, at, PreflightChecks()...) }},
+		{Key: "config", Read: func(v *yamlio.Node, at string) { rule.Config = r.Map(v, at) }},
 	}, func() []string { return absent("name", rule.Name == "") })
 	return rule
 }

@@ -3,7 +3,6 @@ package rules
 import (
 	"slices"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
@@ -260,27 +259,27 @@ type RebaseRule struct {
 }
 
 // rebaseRule reads a rebase rule, which has either path or paths.
-func (r *reader) rebaseRule(n *yaml.Node, at string) RebaseRule {
+func (r *reader) rebaseRule(n *yamlio.Node, at string) RebaseRule {
 	rule := RebaseRule{At: r.place(n, at)}
 	use := pathUse{regex: true, keyLast: true}
 	single, several := false, false
 	before := r.Findings()
 	r.Mapping(n, at, []yamlio.Field{
 		r.matchersField(&rule.Matchers),
-		{Key: "path", Read: func(v *yaml.Node, at string) { single = true; rule.Paths = append(rule.Paths, r.path(v, at, use)) }},
-		{Key: "paths", Read: func(v *yaml.Node, at string) {
+		{Key: "path", Read: func(v *yamlio.Node, at string) { single = true; rule.Paths = append(rule.Paths, r.path(v, at, use)) }},
+		{Key: "paths", Read: func(v *yamlio.Node, at string) {
 			several = true
-			r.List(v, at, func(v *yaml.Node, at string) { rule.Paths = append(rule.Paths, r.path(v, at, use)) })
+			r.List(v, at, func(v *yamlio.Node, at string) { rule.Paths = append(rule.Paths, r.path(v, at, use)) })
 		}},
-		{Key: "type", Read: func(v *yaml.Node, at string) {
+		{Key: "type", Read: func(v *yamlio.Node, at string) {
 			rule.Type = RebaseType(r.word(v, at, string(RebaseCopy), string(RebaseRemove)))
 		}},
-		{Key: "sources", Read: func(v *yaml.Node, at string) {
-			r.List(v, at, func(v *yaml.Node, at string) {
+		{Key: "sources", Read: func(v *yamlio.Node, at string) {
+			r.List(v, at, func(v *yamlio.Node, at string) {
 				rule.Sources = append(rule.Sources, RebaseSource(r.word(v, at, string(SourceNew), string(SourceExisting))))
 			})
 		}},
-		{Key: "ytt", Read: func(v *yaml.Node, at string) {
+		{Key: "ytt", Read: func(v *yamlio.Node, at string) {
 			r.Found(v, at, "ytt overlays are not supported: name the fields with path and type: copy or remove")
 		}},
 	}...)

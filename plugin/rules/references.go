@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"sigs.k8s.io/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
@@ -174,8 +172,8 @@ func (r referrer) explicitRef(value any, namespace string) (string, error) {
 // explicitBody parses the YAML of an annotation.
 func explicitBody(text string) (map[string]any, error) {
 	const want = "wanted YAML with apiVersion, kind and name"
-	var ref map[string]any
-	if err := yaml.UnmarshalStrict([]byte(text), &ref); err != nil {
+	ref, err := yamlio.DecodeMap([]byte(text), "", yamlio.Data)
+	if err != nil {
 		return nil, fmt.Errorf("%s: %w", want, err)
 	}
 	for _, key := range []string{"apiVersion", "kind", "name"} {

@@ -1,8 +1,6 @@
 package rules
 
 import (
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
@@ -23,11 +21,11 @@ type ObjectReference struct {
 	NameKey string
 }
 
-func (r *reader) templateRule(n *yaml.Node, at string) TemplateRule {
+func (r *reader) templateRule(n *yamlio.Node, at string) TemplateRule {
 	rule := TemplateRule{At: r.place(n, at)}
 	r.strict(n, at, []yamlio.Field{
 		r.matchersField(&rule.Matchers),
-		{Key: "affectedResources", Read: func(v *yaml.Node, at string) {
+		{Key: "affectedResources", Read: func(v *yamlio.Node, at string) {
 			r.Mapping(v, at, []yamlio.Field{{Key: "objectReferences", Read: each(r, &rule.References, r.objectReference)}}...)
 		}},
 	}, func() []string {
@@ -37,12 +35,12 @@ func (r *reader) templateRule(n *yaml.Node, at string) TemplateRule {
 	return rule
 }
 
-func (r *reader) objectReference(n *yaml.Node, at string) ObjectReference {
+func (r *reader) objectReference(n *yamlio.Node, at string) ObjectReference {
 	var ref ObjectReference
 	r.strict(n, at, []yamlio.Field{
 		r.matchersField(&ref.Matchers),
-		{Key: "path", Read: func(v *yaml.Node, at string) { ref.Path = r.path(v, at, pathUse{}) }},
-		{Key: "nameKey", Read: func(v *yaml.Node, at string) { ref.NameKey = r.Text(v, at) }},
+		{Key: "path", Read: func(v *yamlio.Node, at string) { ref.Path = r.path(v, at, pathUse{}) }},
+		{Key: "nameKey", Read: func(v *yamlio.Node, at string) { ref.NameKey = r.Text(v, at) }},
 	}, func() []string {
 		return append(absent("resourceMatchers", len(ref.Matchers) == 0), absent("path", len(ref.Path) == 0)...)
 	})

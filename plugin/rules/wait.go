@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"time"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/expression"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -42,14 +40,14 @@ type WaitCondition struct {
 	Timeout time.Duration
 }
 
-func (r *reader) waitRule(n *yaml.Node, at string) WaitRule {
+func (r *reader) waitRule(n *yamlio.Node, at string) WaitRule {
 	rule := WaitRule{At: r.place(n, at)}
 	r.strict(n, at, []yamlio.Field{
 		r.matchersField(&rule.Matchers),
 		{Key: "conditionMatchers", Read: each(r, &rule.Conditions, r.waitCondition)},
-		{Key: "supportsObservedGeneration", Read: func(v *yaml.Node, at string) { rule.ObservedGeneration = r.Bool(v, at) }},
-		{Key: "cel", Read: func(v *yaml.Node, at string) { r.waitExpressions(v, at, &rule) }},
-		{Key: "ytt", Read: func(v *yaml.Node, at string) {
+		{Key: "supportsObservedGeneration", Read: func(v *yamlio.Node, at string) { rule.ObservedGeneration = r.Bool(v, at) }},
+		{Key: "cel", Read: func(v *yamlio.Node, at string) { r.waitExpressions(v, at, &rule) }},
+		{Key: "ytt", Read: func(v *yamlio.Node, at string) {
 			r.Found(v, at, "ytt functions are not supported: name conditions with conditionMatchers, or write an expression under cel")
 		}},
 	}, func() []string {
@@ -60,14 +58,14 @@ func (r *reader) waitRule(n *yaml.Node, at string) WaitRule {
 }
 
 // waitExpressions reads the CEL expressions of a rule.
-func (r *reader) waitExpressions(n *yaml.Node, at string, rule *WaitRule) {
+func (r *reader) waitExpressions(n *yamlio.Node, at string, rule *WaitRule) {
 	r.strict(n, at, []yamlio.Field{
-		{Key: "ready", Read: func(v *yaml.Node, at string) { rule.Ready = r.expression(v, at) }},
-		{Key: "failed", Read: func(v *yaml.Node, at string) { rule.Failed = r.expression(v, at) }},
+		{Key: "ready", Read: func(v *yamlio.Node, at string) { rule.Ready = r.expression(v, at) }},
+		{Key: "failed", Read: func(v *yamlio.Node, at string) { rule.Failed = r.expression(v, at) }},
 	}, func() []string { return absent("ready", rule.Ready == nil && rule.Failed == nil) })
 }
 
-func (r *reader) expression(n *yaml.Node, at string) *expression.Condition {
+func (r *reader) expression(n *yamlio.Node, at string) *expression.Condition {
 	text := r.Text(n, at)
 	if text == "" {
 		return nil
@@ -79,17 +77,17 @@ func (r *reader) expression(n *yaml.Node, at string) *expression.Condition {
 	return c
 }
 
-func (r *reader) waitCondition(n *yaml.Node, at string) WaitCondition {
+func (r *reader) waitCondition(n *yamlio.Node, at string) WaitCondition {
 	var c WaitCondition
 	before := r.Findings()
 	r.strict(n, at, []yamlio.Field{
-		{Key: "type", Read: func(v *yaml.Node, at string) { c.Type = r.Text(v, at) }},
-		{Key: "status", Read: func(v *yaml.Node, at string) { c.Status = r.conditionStatus(v, at) }},
-		{Key: "failure", Read: func(v *yaml.Node, at string) { c.Failure = r.Bool(v, at) }},
-		{Key: "success", Read: func(v *yaml.Node, at string) { c.Success = r.Bool(v, at) }},
-		{Key: "unblockChanges", Read: func(v *yaml.Node, at string) { c.Unblock = r.Bool(v, at) }},
-		{Key: "supportsObservedGeneration", Read: func(v *yaml.Node, at string) { c.ObservedGeneration = r.Bool(v, at) }},
-		{Key: "timeout", Read: func(v *yaml.Node, at string) { c.Timeout = r.duration(v, at) }},
+		{Key: "type", Read: func(v *yamlio.Node, at string) { c.Type = r.Text(v, at) }},
+		{Key: "status", Read: func(v *yamlio.Node, at string) { c.Status = r.conditionStatus(v, at) }},
+		{Key: "failure", Read: func(v *yamlio.Node, at string) { c.Failure = r.Bool(v, at) }},
+		{Key: "success", Read: func(v *yamlio.Node, at string) { c.Success = r.Bool(v, at) }},
+		{Key: "unblockChanges", Read: func(v *yamlio.Node, at string) { c.Unblock = r.Bool(v, at) }},
+		{Key: "supportsObservedGeneration", Read: func(v *yamlio.Node, at string) { c.ObservedGeneration = r.Bool(v, at) }},
+		{Key: "timeout", Read: func(v *yamlio.Node, at string) { c.Timeout = r.duration(v, at) }},
 	}, func() []string {
 		return append(absent("type", c.Type == ""), absent("status", c.Status == "")...)
 	})
@@ -109,9 +107,9 @@ func (r *reader) waitCondition(n *yaml.Node, at string) WaitCondition {
 
 // conditionStatus reads the status of a condition. It must be text, but an unquoted True is a
 // boolean in YAML.
-func (r *reader) conditionStatus(n *yaml.Node, at string) string {
-	if value, ok := yamlio.BoolWord(n.Value); ok && n.Kind == yaml.ScalarNode {
-		if n.Style&(yaml.SingleQuotedStyle|yaml.DoubleQuotedStyle) != 0 {
+func (r *reader) conditionStatus(n *yamlio.Node, at string) string {
+	if value, ok := yamlio.BoolWord(n.Value); ok && n.Kind == yamlio.ScalarNode {
+		if yamlio.IsText(n) {
 			return n.Value
 		}
 		text := "False"
@@ -124,7 +122,7 @@ func (r *reader) conditionStatus(n *yaml.Node, at string) string {
 	return r.Text(n, at)
 }
 
-func (r *reader) duration(n *yaml.Node, at string) time.Duration {
+func (r *reader) duration(n *yamlio.Node, at string) time.Duration {
 	text := r.Text(n, at)
 	d, err := time.ParseDuration(text)
 	if text != "" && (err != nil || d <= 0) {

@@ -62,7 +62,11 @@ func (h *Host) Build(ctx context.Context, l *Loaded, o BuildOptions) (*Built, er
 	}
 	for i := range out.Results {
 		r := &out.Results[i]
-		found, objects, err := rules.Extract(r.Objects)
+		loader := &rules.Loader{Lenient: l.source.Lenient}
+		found, objects, err := loader.Extract(r.Objects)
+		for _, w := range loader.Warnings {
+			h.Warn("%s", w)
+		}
 		if err != nil {
 			return nil, err
 		}

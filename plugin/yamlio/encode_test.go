@@ -73,17 +73,15 @@ turned: "a\u202eb\u2066c\u061c"
 // the same value.
 func assertReadsBack(t *testing.T, body map[string]any, written []byte) {
 	t.Helper()
-	node, err := parseYAML(written)
-	require.NoError(t, err)
-	r := &reading{document: document{text: written, line: 1}, node: node}
-	r.checkKeys()
-	require.Empty(t, r.findings, "%s", written)
-	require.Empty(t, r.warnings, "%s", written)
-	value, ok := r.value()
-	require.True(t, ok, "%v", r.findings)
+	r := &Reader{Dialect: Objects}
+	root := r.Document(written)
+	require.NoError(t, r.Err(), "%s", written)
+	value := r.Value(root, "")
+	require.NoError(t, r.Err(), "%s", written)
+	require.Empty(t, r.Warnings, "%s", written)
 	require.True(t, object.Equal(body, value), "ours:\n%s\nwanted %#v\nfound %#v", written, body, value)
 
-	kubectl, err := kubectlValue(written)
+	kubectl, err := askKubectl("%s", written)
 	require.NoError(t, err)
 	require.True(t, object.Equal(floats(body), floats(kubectl)), "kubectl's:\n%s\nwanted %#v\nfound %#v", written, body, kubectl)
 
@@ -111,6 +109,8 @@ func floats(value any) any {
 			out = append(out, floats(item))
 		}
 		return out
+	case int64:
+		return float64(v)
 	case json.Number:
 		f, _ := v.Float64()
 		return f

@@ -41,5 +41,5 @@ func ExampleLoad_fault() {
 	_, err := yamlio.Load(strings.NewReader("kind: ConfigMap\nmetadata:\n  name: a\n  name: b\n"), "app.yaml")
 	fmt.Println(err)
 	// Output:
-	// app.yaml: document 1, line 4: the key "name" is defined twice, first on line 3 (metadata.name)
+	// app.yaml:4: metadata: key "name" is defined twice, first on line 3
 }

@@ -5,125 +5,97 @@ import (
 	"io"
 	"runtime"
 	"sync"
-
-	"sigs.k8s.io/kustomize/kyaml/yaml"
+	"sync/atomic"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// Load reads a stream of YAML or JSON documents strictly. It returns their objects in
-// order and expands lists. file is the name of the stream in findings and origins.
-// Values are parsed as in kubectl (YAML 1.1 by sigs.k8s.io/yaml), but numbers keep
-// their exact text.
-//
-// All faults are returned as one *LoadError: syntax errors, duplicate keys, keys that
-// the parser would silently change, documents that aren't objects, and objects without
-// apiVersion, kind or name. Empty documents are ignored, and an input without objects
-// is valid.
-func Load(r io.Reader, file string) (object.Set, error) {
-	data, err := io.ReadAll(r)
+// Load reads a file with objects. file is its name in findings and origins. If the file has a
+// mistake, Load returns an *Error and no objects.
+func Load(in io.Reader, file string) (object.Set, error) {
+	data, err := io.ReadAll(in)
 	if err != nil {
 		return object.Set{}, fmt.Errorf("read %s: %w", file, err)
 	}
-	documents, finding := split(Text(data), file)
-	if finding != nil {
-		return object.Set{}, &LoadError{Findings: []LoadFinding{*finding}}
-	}
-	var set object.Set
-	var findings []LoadFinding
-	for _, d := range readAll(documents) {
-		set.Objects = append(set.Objects, d.objects...)
-		set.Warnings = append(set.Warnings, d.warnings...)
-		findings = append(findings, d.findings...)
-	}
-	if len(findings) > 0 {
-		sortFindings(findings)
-		return object.Set{}, &LoadError{Findings: findings}
+	r := &Reader{File: file, Dialect: Objects}
+	set, _ := r.Objects(data, nil)
+	if err := r.Err(); err != nil {
+		return object.Set{}, err
 	}
 	return set, nil
 }
 
-// readAll reads documents concurrently. For a plan with thousands of unchanged objects,
-// parsing takes most of the time.
-func readAll(documents []document) []*reading {
-	readings := make([]*reading, len(documents))
-	next := make(chan int)
+// Objects returns the objects of all valid documents in order, and expands lists. An object needs
+// apiVersion, kind and name. Objects returns the documents that isOther selects without reading
+// them. isOther may be nil, and is called concurrently.
+func (r *Reader) Objects(data []byte, isOther func(root *Node) bool) (set object.Set, others []*Node) {
+	parts := r.split(data)
+	loaders := make([]*loader, len(parts))
+	// For a plan with thousands of unchanged objects, parsing takes most of the time.
+	var next atomic.Int64
 	var workers sync.WaitGroup
-	for range min(runtime.GOMAXPROCS(0), len(documents)) {
+	for range min(runtime.GOMAXPROCS(0), len(parts)) {
 		workers.Go(func() {
-			for i := range next {
-				readings[i] = read(documents[i])
+			for i := int(next.Add(1)) - 1; i < len(parts); i = int(next.Add(1)) - 1 {
+				loaders[i] = &loader{Reader: Reader{File: r.File, Dialect: r.Dialect}, part: parts[i], number: i + 1}
+				loaders[i].load(isOther)
 			}
 		})
 	}
-	for i := range documents {
-		next <- i
-	}
-	close(next)
 	workers.Wait()
-	return readings
-}
-
-// reading is the state of reading one document.
-type reading struct {
-	document
-	node *yaml.Node // for positions and the text of numbers
-
-	objects  []object.Object
-	warnings []object.Warning
-	findings []LoadFinding
-}
-
-// read processes one document step by step. It stops after the first step that finds a
-// fault, because later steps would only report consequences of it.
-func read(d document) *reading {
-	r := &reading{document: d, node: d.json}
-	if r.node == nil {
-		r.parse()
-	}
-	if r.node == nil || len(r.findings) > 0 {
-		return r
-	}
-	steps := []func(){r.boundSize, r.checkKeys}
-	for _, step := range steps {
-		if step(); len(r.findings) > 0 {
-			return r
+	for _, l := range loaders {
+		switch {
+		case l.other != nil:
+			others = append(others, l.other)
+		case l.Findings() == 0:
+			set.Objects, set.Warnings = append(set.Objects, l.objects...), append(set.Warnings, l.warnings()...)
+		}
+		for _, f := range l.Faults {
+			if r.Dialect == Released {
+				f.Document = l.number
+			}
+			r.Faults = append(r.Faults, f)
 		}
 	}
-	value, ok := r.value()
-	if !ok || value == nil {
-		return r
+	return set, others
+}
+
+// loader reads the objects of one document.
+type loader struct {
+	Reader
+	part    part
+	number  int
+	objects []object.Object
+	other   *Node
+}
+
+// load stops after the first step that finds a mistake, because later steps would only report
+// consequences of it.
+func (l *loader) load(isOther func(*Node) bool) {
+	root := l.parse(l.part)
+	switch {
+	case root == nil:
+	case isOther != nil && isOther(root):
+		l.other = root
+	default:
+		if value := l.value(root, nil); l.Findings() == 0 {
+			l.expand(value, root)
+		}
 	}
-	r.expand(value, r.node)
-	r.nameWarnings()
-	return r
+	l.reported = nil // it would keep the nodes in memory
 }
 
-// origin returns the position of a node in the file.
-func (r *reading) origin(n *yaml.Node) object.Origin {
-	line := r.line
-	if n != nil && n.Line > 0 {
-		line += n.Line - 1
-	}
-	return object.Origin{File: r.file, Document: r.number, Line: line}
-}
-
-func (r *reading) fault(n *yaml.Node, key, text string, args ...any) {
-	r.findings = append(r.findings, LoadFinding{Origin: r.origin(n), Key: key, Text: fmt.Sprintf(text, args...)})
-}
-
-func (r *reading) warn(n *yaml.Node, text string, args ...any) {
-	r.warnings = append(r.warnings, object.Warning{Origin: r.origin(n), Text: fmt.Sprintf(text, args...)})
-}
-
-// nameWarnings assigns each warning to the last object that begins before it.
-func (r *reading) nameWarnings() {
-	for i := range r.warnings {
-		for _, o := range r.objects {
-			if o.Origin.Line <= r.warnings[i].Origin.Line {
-				ref := o.Ref()
-				r.warnings[i].Ref = &ref
+// warnings assigns each warning to the last object that begins before it.
+func (l *loader) warnings() []object.Warning {
+	all := make([]object.Warning, len(l.Warnings))
+	for i, f := range l.Warnings {
+		f.Document = l.number
+		all[i] = f.Warning()
+		for _, o := range l.objects {
+			if o.Origin.Line <= f.Line {
+				all[i].Ref = new(o.Ref())
 			}
 		}
 	}
+	return all
 }

@@ -39,8 +39,8 @@ func TestLoadReadsSampleFiles(t *testing.T) {
 
 func TestLoadRefusesInvalidSampleFiles(t *testing.T) {
 	tests := map[string]string{
-		"Y01/dup-key.yaml":  `Y01/dup-key.yaml: document 1, line 17: the key "env" is defined twice, first on line 15 (spec.template.spec.containers[0].env)`,
-		"I05/generate.yaml": `I05/generate.yaml: document 2, line 8: Job: an object with generateName can't be applied or tracked, because each run would create another one; set metadata.name (metadata.generateName)`,
+		"Y01/dup-key.yaml":  `Y01/dup-key.yaml:17: spec.template.spec.containers[0]: key "env" is defined twice, first on line 15`,
+		"I05/generate.yaml": `I05/generate.yaml:8: Job: metadata.generateName: an object with generateName can't be applied or tracked, because each run would create another one; set metadata.name`,
 	}
 	for name, want := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -166,13 +166,10 @@ func TestObjectIdentityIgnoresTheVersion(t *testing.T) {
 	assert.NotEqual(t, set.Objects[0].GVK(), set.Objects[1].GVK())
 }
 
-func TestLoadErrorIsBounded(t *testing.T) {
-	e := &LoadError{}
+func TestErrorIsBounded(t *testing.T) {
+	e := &Error{}
 	for i := range 25 {
-		e.Findings = append(e.Findings, LoadFinding{Origin: object.Origin{File: "f", Line: i + 1}, Key: "a.b", Text: "odd"})
+		e.Findings = append(e.Findings, Finding{File: "f", Line: i + 1, Key: "a.b", Text: "odd"})
 	}
-	assert.Contains(t, e.Error(), "25 problems:\n  f: line 1: odd (a.b)\n")
-	assert.Contains(t, e.Error(), "f: line 20: odd (a.b)\n  and 5 more")
-	assert.NotContains(t, e.Error(), "line 21")
-	assert.Equal(t, "text", LoadFinding{Text: "text"}.String())
+	assert.True(t, strings.HasSuffix(e.Error(), "f:19: a.b: odd\nf:20: a.b: odd\nand 5 more"), e.Error())
 }

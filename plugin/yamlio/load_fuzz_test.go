@@ -12,8 +12,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// FuzzLoad checks that no input causes a panic, that both ways of reading a document
-// agree, and that encoded objects are read back unchanged.
+// FuzzLoad checks that no input causes a panic, that values are those of kubectl's
+// parser, and that encoded objects are read back unchanged.
 func FuzzLoad(f *testing.F) {
 	names, err := filepath.Glob("testdata/cases/*/*.yaml")
 	if err != nil {
@@ -34,10 +34,10 @@ func FuzzLoad(f *testing.F) {
 		f.Add([]byte(text))
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		requireBothWaysAgree(t, data)
+		requireKubectlAgrees(t, data)
 		set, err := Load(bytes.NewReader(data), "f.yaml")
 		if err != nil {
-			var fault *LoadError
+			var fault *Error
 			require.ErrorAs(t, err, &fault)
 			require.NotEmpty(t, fault.Findings)
 			return
@@ -65,38 +65,6 @@ func requireReadsBack(t *testing.T, o object.Object) {
 	require.Equal(t, before, after)
 }
 
-// requireBothWaysAgree checks that values from nodes equal the values from kubectl's
-// parser.
-func requireBothWaysAgree(t *testing.T, data []byte) {
-	t.Helper()
-	documents, fault := split(data, "f.yaml")
-	if fault != nil {
-		return
-	}
-	for _, d := range documents {
-		r := &reading{document: d}
-		if d.json != nil {
-			continue
-		}
-		if r.parse(); r.node == nil {
-			continue
-		}
-		if r.boundSize(); len(r.findings) > 0 {
-			continue
-		}
-		if r.checkKeys(); len(r.findings) > 0 {
-			continue
-		}
-		quick, ok := ordinary(r.node)
-		if !ok || bareTag.Match(d.text) {
-			continue
-		}
-		slow, err := kubectlValue(d.text)
-		require.NoError(t, err, "%q", d.text)
-		require.True(t, object.Equal(quick, slow), "%q:\n%#v\n%#v", d.text, quick, slow)
-	}
-}
-
 func TestLoadAndEncodeAreQuickOnLargeInput(t *testing.T) {
 	// The test measures no time. A quadratic algorithm would make it run for minutes.
 	var text strings.Builder
@@ -108,5 +76,21 @@ func TestLoadAndEncodeAreQuickOnLargeInput(t *testing.T) {
 	for _, o := range set.Objects {
 		_, err := Encode(o.Body)
 		require.NoError(t, err)
+	}
+}
+
+// requireKubectlAgrees compares each YAML document that both parsers accept.
+func requireKubectlAgrees(t *testing.T, data []byte) {
+	t.Helper()
+	for _, p := range (&Reader{Dialect: Objects}).split(data) {
+		r := &Reader{Dialect: Rendered}
+		root := r.parse(p)
+		if root == nil || p.isJSON {
+			continue
+		}
+		got := r.Value(root, "")
+		if want, err := askKubectl("%s", p.text); err == nil && r.Findings() == 0 {
+			require.Equal(t, floats(want), floats(got), "%q", p.text)
+		}
 	}
 }

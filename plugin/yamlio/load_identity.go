@@ -5,42 +5,40 @@ import (
 	"slices"
 	"strings"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // add validates the identity of an object and adds the object.
-func (r *reading) add(body map[string]any, n *yaml.Node) {
-	before := len(r.findings)
-	c := identityCheck{reading: r, body: body, node: n}
+func (l *loader) add(body map[string]any, n *Node) {
+	before := l.Findings()
+	c := identityCheck{loader: l, body: body, node: n}
 	c.apiVersion()
 	c.text("kind")
 	c.metadata()
-	if len(r.findings) == before {
-		origin := r.origin(n)
-		r.objects = append(r.objects, object.Object{Body: body, Origin: origin, Source: &source{text: r.text, first: r.line, begin: origin.Line}})
+	if l.Findings() == before {
+		l.objects = append(l.objects, object.Object{
+			Body: body, Origin: object.Origin{File: l.File, Document: l.number, Line: n.Line},
+			Source: &source{text: l.part.text, first: l.part.line, begin: n.Line},
+		})
 	}
 }
 
 // identityCheck validates the fields that identify an object.
 type identityCheck struct {
-	*reading
+	*loader
 	body map[string]any
-	node *yaml.Node
+	node *Node
 }
 
 // refuse reports a finding at the position of the field. If the field is missing, it
 // uses the position of the object.
 func (c identityCheck) refuse(path []string, text string, args ...any) {
-	n := nodeAt(c.node, path...)
+	n := c.Lookup(c.node, path...)
 	if n == nil {
 		n = c.node
 	}
-	if kind, ok := c.body["kind"].(string); ok && kind != "" {
-		text = strings.ReplaceAll(kind, "%", "%%") + ": " + text
-	}
-	c.fault(n, keyPath(path), text, args...)
+	kind, _ := c.body["kind"].(string)
+	c.Found(n, joinParts(kind, strings.Join(path, ".")), text, args...)
 }
 
 // text reads a field that must be a non-empty string.
@@ -49,10 +47,10 @@ func (c identityCheck) text(path ...string) (string, bool) {
 	text, ok := value.(string)
 	switch {
 	case value == nil || ok && text == "":
-		c.refuse(path, "%s is missing%s", keyPath(path), otherCase(c.body, path))
+		c.refuse(path, "missing%s", otherCase(c.body, path))
 		return "", false
 	case !ok:
-		c.refuse(path, "%s must be text, found %s; quote it", keyPath(path), object.TypeName(value))
+		c.refuse(path, "wanted text, found %s; quote it", object.TypeName(value))
 		return "", false
 	}
 	return text, true
@@ -65,7 +63,7 @@ func (c identityCheck) apiVersion() {
 	}
 	group, version, found := strings.Cut(text, "/")
 	if found && (group == "" || version == "" || strings.Contains(version, "/")) {
-		c.refuse([]string{"apiVersion"}, "apiVersion must be VERSION or GROUP/VERSION")
+		c.refuse([]string{"apiVersion"}, "wanted VERSION or GROUP/VERSION")
 	}
 }
 
@@ -73,13 +71,13 @@ func (c identityCheck) metadata() {
 	value := c.body["metadata"]
 	metadata, ok := value.(map[string]any)
 	if !ok && value != nil {
-		c.refuse([]string{"metadata"}, "metadata must be a mapping, found %s", object.TypeName(value))
+		c.refuse([]string{"metadata"}, "wanted a mapping, found %s", object.TypeName(value))
 		return
 	}
 	c.name(metadata)
 	if namespace := metadata["namespace"]; namespace != nil {
 		if _, ok := namespace.(string); !ok {
-			c.refuse([]string{"metadata", "namespace"}, "metadata.namespace must be text, found %s; quote it", object.TypeName(namespace))
+			c.refuse([]string{"metadata", "namespace"}, "wanted text, found %s; quote it", object.TypeName(namespace))
 		}
 	}
 	c.texts(metadata, "labels")
@@ -100,18 +98,18 @@ func (c identityCheck) name(metadata map[string]any) {
 // message about a number contains neither file nor key.
 func (c identityCheck) texts(metadata map[string]any, key string) {
 	value := metadata[key]
-	if value == nil {
+	if value == nil || c.Dialect == Released {
 		return
 	}
 	path := []string{"metadata", key}
 	m, ok := value.(map[string]any)
 	if !ok {
-		c.refuse(path, "metadata.%s must be a mapping, found %s", key, object.TypeName(value))
+		c.refuse(path, "wanted a mapping, found %s", object.TypeName(value))
 		return
 	}
 	for _, name := range slices.Sorted(maps.Keys(m)) {
 		if _, ok := m[name].(string); !ok && m[name] != nil {
-			c.refuse(append(path, name), "the value must be text, found %s; quote it", object.TypeName(m[name]))
+			c.refuse(append(path, name), "wanted text, found %s; quote it", object.TypeName(m[name]))
 		}
 	}
 }

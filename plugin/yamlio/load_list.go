@@ -4,24 +4,22 @@ import (
 	"fmt"
 	"strings"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // expand adds an object, or all objects of a list. n is the node of value and provides
 // the position.
-func (r *reading) expand(value any, n *yaml.Node) {
+func (l *loader) expand(value any, n *Node) {
 	body, ok := value.(map[string]any)
 	if !ok {
-		r.fault(n, "", "the document is %s; wanted a mapping with apiVersion, kind and metadata", object.TypeName(value))
+		l.Found(n, "", "the document is %s; wanted a mapping with apiVersion, kind and metadata", object.TypeName(value))
 		return
 	}
 	if isList(body) {
-		r.expandList(body, n)
+		l.expandList(body, n)
 		return
 	}
-	r.add(body, n)
+	l.add(body, n)
 }
 
 // isList reports whether body is a list of objects. A typed list (RoleList) has items
@@ -36,11 +34,11 @@ func isList(body map[string]any) bool {
 	return hasItems && strings.HasSuffix(kind, "List") && object.RefOf(body).Name == ""
 }
 
-func (r *reading) expandList(list map[string]any, n *yaml.Node) {
+func (l *loader) expandList(list map[string]any, n *Node) {
 	kind, _ := list["kind"].(string)
 	value, given := list["items"]
 	if !given {
-		r.fault(n, "items", "%s: items is missing", kind)
+		l.Found(n, joinParts(kind, "items"), "missing")
 		return
 	}
 	if value == nil {
@@ -48,26 +46,22 @@ func (r *reading) expandList(list map[string]any, n *yaml.Node) {
 	}
 	items, ok := value.([]any)
 	if !ok {
-		r.fault(nodeAt(n, "items"), "items", "%s: items must be a list, found %s", kind, object.TypeName(value))
+		l.Found(l.Lookup(n, "items"), joinParts(kind, "items"), "wanted a list, found %s", object.TypeName(value))
 		return
 	}
-	node := resolveAlias(nodeAt(n, "items"))
+	node := l.Lookup(n, "items")
 	for i, item := range items {
-		place := n
-		if node != nil && node.Kind == yaml.SequenceNode && i < len(node.Content) {
-			place = resolveAlias(node.Content[i])
-		}
-		r.expandItem(list, item, place, i)
+		l.expandItem(list, item, Resolve(node.Content[i]), i)
 	}
 }
 
-func (r *reading) expandItem(list map[string]any, item any, n *yaml.Node, i int) {
+func (l *loader) expandItem(list map[string]any, item any, n *Node, i int) {
 	body, ok := item.(map[string]any)
 	if !ok {
-		r.fault(n, fmt.Sprintf("items[%d]", i), "an item of a list must be a mapping, found %s", object.TypeName(item))
+		l.Found(n, fmt.Sprintf("items[%d]", i), "wanted a mapping, found %s", object.TypeName(item))
 		return
 	}
-	r.expand(typed(body, list), n)
+	l.expand(typed(body, list), n)
 }
 
 // typed sets the kind of an item in a typed list (RoleList) if the item doesn't have

@@ -5,9 +5,6 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // scalars returns common scalars, and scalars that parsers read differently.
@@ -25,43 +22,6 @@ func scalars() []string {
 	}
 }
 
-// TestClassifyAgreesWithKubectl checks that classify agrees with kubectl's parser
-// whenever it decides the type.
-func TestClassifyAgreesWithKubectl(t *testing.T) {
-	decided := 0
-	for _, text := range scalars() {
-		want, err := kubectlValue([]byte("x: " + text + "\n"))
-		if err != nil {
-			assert.Equal(t, unusual, classify(text), "%s: an invalid scalar is left to the parser", text)
-			continue
-		}
-		got, ok := scalar(&yaml.Node{Kind: yaml.ScalarNode, Value: text})
-		if !ok {
-			continue
-		}
-		decided++
-		assert.Equal(t, object.Field(want, "x"), got, text)
-	}
-	assert.Greater(t, decided, 60, "most scalars don't need the second parser")
-}
-
-// TestKeyTextAgreesWithKubectl checks the same for keys.
-func TestKeyTextAgreesWithKubectl(t *testing.T) {
-	for _, text := range scalars() {
-		want, err := kubectlValue([]byte(text + ": x\n"))
-		got, ok := keyText(&yaml.Node{Kind: yaml.ScalarNode, Value: text})
-		if text == "<<" {
-			continue // merge key
-		}
-		if err != nil {
-			assert.False(t, ok, text)
-			continue
-		}
-		require.True(t, ok, text)
-		assert.Contains(t, want, got, text)
-	}
-}
-
 // TestAmbiguousIsQuoted checks that each of these scalars, written as text, is still
 // text for YAML 1.1 and 1.2 parsers.
 func TestAmbiguousIsQuoted(t *testing.T) {
@@ -73,30 +33,10 @@ func TestAmbiguousIsQuoted(t *testing.T) {
 	}
 }
 
-func TestScalarStyles(t *testing.T) {
-	for _, style := range []yaml.Style{yaml.SingleQuotedStyle, yaml.DoubleQuotedStyle, yaml.LiteralStyle, yaml.FoldedStyle} {
-		got, ok := scalar(&yaml.Node{Kind: yaml.ScalarNode, Style: style, Value: "no"})
-		assert.True(t, ok)
-		assert.Equal(t, "no", got, "a quoted scalar is text")
-	}
-	_, ok := scalar(&yaml.Node{Kind: yaml.ScalarNode, Style: yaml.TaggedStyle, Value: "no"})
-	assert.False(t, ok, "a scalar with an explicit tag is left to the parser")
-	assert.False(t, isPlain(&yaml.Node{Kind: yaml.MappingNode}))
-}
-
-func TestKeyTextOfOddNodes(t *testing.T) {
-	_, ok := keyText(nil)
-	assert.False(t, ok)
-	_, ok = keyText(&yaml.Node{Kind: yaml.SequenceNode})
-	assert.False(t, ok)
-	text, ok := keyText(&yaml.Node{Kind: yaml.AliasNode, Alias: &yaml.Node{Kind: yaml.ScalarNode, Value: "a"}})
-	assert.True(t, ok)
-	assert.Equal(t, "a", text)
-}
-
-func TestNodeAt(t *testing.T) {
-	root, err := parseYAML([]byte("base: &base\n  deep:\n    x: 1\nown:\n  <<: *base\nalias: *base\nlist: [a]\n"))
-	require.NoError(t, err)
+func TestLookup(t *testing.T) {
+	r := &Reader{}
+	root := r.Document([]byte("base: &base\n  deep:\n    x: 1\nown:\n  <<: *base\nalias: *base\nlist: [a]\n"))
+	require.NoError(t, r.Err())
 	for name, test := range map[string]struct {
 		path []string
 		line int // 0 if missing
@@ -110,38 +50,13 @@ func TestNodeAt(t *testing.T) {
 		"no path":          {nil, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
-			n := nodeAt(root, test.path...)
+			n := r.Lookup(root, test.path...)
 			if test.line == 0 {
 				assert.Nil(t, n)
 				return
 			}
 			require.NotNil(t, n)
 			assert.Equal(t, test.line, n.Line)
-		})
-	}
-}
-
-func TestEntriesFollowKubectl(t *testing.T) {
-	for _, text := range []string{
-		"b: &b {x: 1, z: 2}\nm: {<<: *b, x: 3}\n",
-		"b: &b {x: 1, z: 2}\nm: {x: 3, <<: *b}\n",
-		"b: &b {x: 1}\nc: &c {x: 2, z: 4}\nm: {<<: [*b, *c], w: 5}\n",
-		"b: &b {x: 1}\nc: &c {<<: *b, z: 4}\nm: {<<: *c}\n",
-		"m: {<<: {x: 1}, <<: {x: 2}}\n",
-		"m: {\"<<\": 1}\n",
-	} {
-		t.Run(text, func(t *testing.T) {
-			root, err := parseYAML([]byte(text))
-			require.NoError(t, err)
-			want, err := kubectlValue([]byte(text))
-			require.NoError(t, err)
-			got := map[string]any{}
-			for key, n := range entries(nodeAt(root, "m")) {
-				value, ok := scalar(n)
-				require.True(t, ok)
-				got[key] = value
-			}
-			assert.Equal(t, object.Field(want, "m"), any(got))
 		})
 	}
 }

@@ -41,49 +41,10 @@ func TestChunks(t *testing.T) {
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			var got []chunk
-			for _, c := range chunks([]byte(test.text)) {
+			for _, c := range chunks([]byte(test.text), Objects) {
 				got = append(got, chunk{c.line, string(c.text)})
 			}
 			assert.Equal(t, test.want, got)
-		})
-	}
-}
-
-func TestSplitNumbersDocuments(t *testing.T) {
-	documents, fault := split([]byte("{\"a\":1}{\"b\":2}\n---\nc: 3\n---\n{\"d\":4}\n"), "f")
-	require.Nil(t, fault)
-	var numbers []int
-	var asJSON []bool
-	for _, d := range documents {
-		numbers = append(numbers, d.number)
-		asJSON = append(asJSON, d.json != nil)
-		assert.Equal(t, "f", d.file)
-	}
-	assert.Equal(t, []int{1, 2, 3, 4}, numbers)
-	assert.Equal(t, []bool{true, true, false, true}, asJSON)
-}
-
-func TestJSONDocuments(t *testing.T) {
-	for name, test := range map[string]struct {
-		text string
-		want int // number of documents; 0 if it isn't JSON
-	}{
-		"one":                {`{"a":1}`, 1},
-		"two":                {`{"a":1} {"b":2}`, 2},
-		"after a marker":     {"---\n{\"a\":1}", 1},
-		"nested":             {`{"a":[{"b":[]},[[]],null,true,1.5,"x"]}`, 1},
-		"YAML flow":          {`{a: 1}`, 0},
-		"trailing comma":     {`{"a":1,}`, 0},
-		"unfinished":         {`{"a":1`, 0},
-		"unfinished, inside": {`{"a":`, 0},
-		"text after it":      {`{"a":1} x`, 0},
-		"a list":             {`[1]`, 0},
-		"a scalar":           {`1`, 0},
-		"nothing":            {``, 0},
-		"too deep":           {strings.Repeat(`{"a":`, maxDepth+2) + "1" + strings.Repeat("}", maxDepth+2), 0},
-	} {
-		t.Run(name, func(t *testing.T) {
-			assert.Len(t, jsonDocuments(document{line: 1, text: []byte(test.text)}), test.want)
 		})
 	}
 }
@@ -109,7 +70,7 @@ func TestSyntaxErrorLines(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, err := Load(strings.NewReader(text), "f.yaml")
-			var fault *LoadError
+			var fault *Error
 			if name == "stray bracket" || name == "template left over" {
 				// The parser may accept parts of these inputs, so only the error
 				// matters.
@@ -119,7 +80,7 @@ func TestSyntaxErrorLines(t *testing.T) {
 			require.ErrorAs(t, err, &fault)
 			require.Len(t, fault.Findings, 1)
 			want := strings.Count(text[:strings.Index(text, "HERE")], "\n") + 1
-			assert.Equal(t, want, fault.Findings[0].Origin.Line, err)
+			assert.Equal(t, want, fault.Findings[0].Line, err)
 			assert.NotContains(t, err.Error(), "HERE", "the text of the file is not repeated")
 		})
 	}

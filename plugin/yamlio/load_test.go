@@ -89,7 +89,7 @@ func TestLoadKeys(t *testing.T) {
 		"8080": "web", "on": "a", "-": "b", "true": "c", "8": "d", "2026-01-02": "e",
 	}, set.Objects[0].Body["data"])
 	require.Len(t, set.Warnings, 1)
-	assert.Equal(t, `f.yaml: document 1, line 9: ConfigMap a: the plain key data.010 is read as "8"; quote it to keep it`,
+	assert.Equal(t, `f.yaml: document 1, line 9: ConfigMap a: data: the plain key 010 is read as "8"; quote it to keep it`,
 		set.Warnings[0].String())
 }
 
@@ -112,7 +112,7 @@ func TestLoadWarnings(t *testing.T) {
 		},
 		"merge key after a key": {
 			configMap("  base: &y {a: 1, b: 2}\n  x: {a: 3, <<: *y}\n"),
-			[]string{`f.yaml: document 1, line 6: ConfigMap a: the merge key << overrides a, which is defined before it; put << first`},
+			[]string{`f.yaml: document 1, line 6: ConfigMap a: data.x: the merge key << overrides a, which is defined before it; put << first`},
 		},
 		"once for an anchor": {
 			configMap("  base: &y {a: yes}\n  x: *y\n  z: *y\n"),
@@ -243,7 +243,7 @@ func TestLoadReadsAllOrNothing(t *testing.T) {
 	assert.ErrorContains(t, err, "read -")
 
 	set, err := Load(strings.NewReader("apiVersion: v1\nkind: A\nmetadata: {name: a}\n---\n- x\n"), "f.yaml")
-	var fault *LoadError
+	var fault *Error
 	require.ErrorAs(t, err, &fault)
 	assert.Empty(t, set.Objects)
 }

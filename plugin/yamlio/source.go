@@ -1,10 +1,7 @@
 package yamlio
 
 import (
-	"bytes"
 	"strconv"
-
-	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
@@ -37,29 +34,25 @@ func (s *source) Line(path object.Path, value any) int {
 		}
 		found, n = key.Line, next
 	}
-	return s.first + found - 1
+	return found
 }
 
 // object returns the node of the object, or nil if the text can't be parsed.
-func (s *source) object() *yaml.Node {
-	decoder := yaml.NewDecoder(bytes.NewReader(s.text))
-	for {
-		var doc yaml.Node
-		if decoder.Decode(&doc) != nil || len(doc.Content) == 0 {
-			return nil
-		}
-		if found := beginsAt(doc.Content[0], s.begin-s.first+1); found != nil {
+func (s *source) object() *Node {
+	for _, d := range (&Reader{Dialect: Objects, Offset: s.first - 1}).Documents(s.text) {
+		if found := beginsAt(d.Root, s.begin); found != nil {
 			return found
 		}
 	}
+	return nil
 }
 
 // beginsAt returns the object that begins at a line: n itself or an item of the list n.
-func beginsAt(n *yaml.Node, line int) *yaml.Node {
-	items := resolveAlias(nodeAt(n, "items"))
-	if items != nil && items.Kind == yaml.SequenceNode {
+func beginsAt(n *Node, line int) *Node {
+	items := Objects.findPair(n, "items").Value
+	if items != nil && items.Kind == SequenceNode {
 		for _, item := range items.Content {
-			if found := beginsAt(resolveAlias(item), line); found != nil {
+			if found := beginsAt(Resolve(item), line); found != nil {
 				return found
 			}
 		}
@@ -71,28 +64,19 @@ func beginsAt(n *yaml.Node, line int) *yaml.Node {
 }
 
 // child returns a field of a mapping with its key, or an item of a list.
-func child(n *yaml.Node, step string) (key, value *yaml.Node) {
-	switch n = resolveAlias(n); n.Kind {
-	case yaml.MappingNode:
-		for i := 0; i+1 < len(n.Content); i += 2 {
-			if text, ok := keyText(n.Content[i]); ok && text == step {
-				return n.Content[i], n.Content[i+1]
-			}
-		}
-		value = entries(n)[step] // from a merge key
-	case yaml.SequenceNode:
-		if i, err := strconv.Atoi(step); err == nil && i >= 0 && i < len(n.Content) {
-			value = n.Content[i]
-		}
+func child(n *Node, step string) (key, value *Node) {
+	if i, err := strconv.Atoi(step); err == nil && n.Kind == SequenceNode && i >= 0 && i < len(n.Content) {
+		return n.Content[i], Resolve(n.Content[i])
 	}
-	return value, value
+	p := Objects.findPair(n, step)
+	return p.Key, p.Value
 }
 
 // writes reports whether a node may stand for a value.
-func writes(n *yaml.Node, value any) bool {
+func writes(n *Node, value any) bool {
 	text, isText := value.(string)
 	if !isText {
 		text, isText = object.NumberText(value)
 	}
-	return !isText || resolveAlias(n).Value == text
+	return !isText || Resolve(n).Value == text
 }

@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -16,7 +15,6 @@ import (
 	"helm.sh/helm/v4/pkg/chart/v2/loader"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // File is one file of a chart.
@@ -171,35 +169,6 @@ func (c *Chart) Digest(values map[string]any) (string, error) {
 	}
 	hash.Write(text)
 	return hex.EncodeToString(hash.Sum(nil)), nil
-}
-
-// ReadValues reads a values file as Helm does: it merges the documents of a stream,
-// later documents win, and numbers are float64. Unlike with Helm, keys such as y and off
-// stay text.
-func ReadValues(data []byte, file string) (map[string]any, error) {
-	data = yamlio.Text(data)
-	if line, problem := yamlio.Mistyped(data); line > 0 {
-		return nil, fmt.Errorf("read values %s:%d: %s", file, line, problem)
-	}
-	data, err := quoteKeys(data, file)
-	if err != nil {
-		return nil, fmt.Errorf("read values %w", err)
-	}
-	values, err := loader.LoadValues(bytes.NewReader(data))
-	if err != nil {
-		return nil, valuesError(file, err)
-	}
-	return values, nil
-}
-
-var parserProblem = regexp.MustCompile(`: yaml: line (\d+): (.*)$`)
-
-// valuesError puts the line of a syntax error next to the file, and drops Helm's wrapping.
-func valuesError(file string, err error) error {
-	if m := parserProblem.FindStringSubmatch(err.Error()); m != nil {
-		return fmt.Errorf("%s:%s: not YAML: %s", file, m[1], m[2])
-	}
-	return fmt.Errorf("read values %s: %w", file, err)
 }
 
 // MergeValues merges over into base, as Helm merges two values files. It merges maps

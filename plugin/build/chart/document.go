@@ -1,13 +1,11 @@
 package chart
 
 import (
-	"errors"
 	"slices"
 	"strconv"
 	"strings"
 
 	"helm.sh/helm/v4/pkg/release/v1/util"
-	"sigs.k8s.io/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
@@ -44,7 +42,7 @@ func documents(file, text string) []document {
 // loadRendered reads a document of a template's output with the line break that Helm
 // adds to it. The break is part of a value if the document ends with a text block (|+).
 // Helm adds none to a hook.
-func (d document) loadRendered(strictKeys bool) (object.Set, []yamlio.LoadFinding) {
+func (d document) loadRendered(strictKeys bool) (object.Set, []yamlio.Finding) {
 	ended := d
 	ended.text += "\n"
 	set, faults := ended.load(strictKeys)
@@ -58,71 +56,30 @@ func isHook(o object.Object) bool { return o.Annotation(HookAnnotation) != "" }
 
 // load reads the objects of the document. The positions of objects, warnings and
 // findings refer to the whole output.
-func (d document) load(strictKeys bool) (object.Set, []yamlio.LoadFinding) {
-	set, err := yamlio.Load(strings.NewReader(d.text), d.file)
-	var fault *yamlio.LoadError
-	switch {
-	case err == nil:
-	case !errors.As(err, &fault):
-		return object.Set{}, []yamlio.LoadFinding{{Origin: d.place(object.Origin{File: d.file}), Text: err.Error()}}
-	case !strictKeys && onlyRepeated(fault.Findings):
-		return d.loadLastWins(fault.Findings)
-	default:
-		return object.Set{}, d.placed(fault.Findings)
+func (d document) load(strictKeys bool) (object.Set, []yamlio.Finding) {
+	r := &yamlio.Reader{File: d.file, Dialect: yamlio.Rendered, Offset: d.line - 1}
+	if strictKeys {
+		r.Dialect = yamlio.Objects
 	}
+	set, _ := r.Objects([]byte(d.text), nil)
 	for i := range set.Objects {
-		set.Objects[i].Origin, set.Objects[i].Source = d.place(set.Objects[i].Origin), nil
+		set.Objects[i].Origin.Document, set.Objects[i].Source = d.number, nil
 	}
 	for i := range set.Warnings {
-		set.Warnings[i].Origin = d.place(set.Warnings[i].Origin)
+		set.Warnings[i].Origin.Document = d.number
 	}
-	return set, nil
-}
-
-// loadLastWins reads a document with duplicate keys as Helm and kubectl do: the last
-// value counts. Many charts rely on this by accident.
-func (d document) loadLastWins(repeated []yamlio.LoadFinding) (object.Set, []yamlio.LoadFinding) {
-	json, err := yaml.YAMLToJSON([]byte(d.text))
-	if err != nil {
-		return object.Set{}, d.placed(repeated)
+	if len(r.Faults) == 0 {
+		return set, nil
 	}
-	once := d
-	once.text = string(json)
-	set, findings := once.load(true)
-	for i := range set.Objects {
-		set.Objects[i].Origin.Line = d.line
-	}
-	for _, f := range d.placed(repeated) {
-		set.Warnings = append(set.Warnings, object.Warning{Origin: f.Origin, Text: f.Text + "; the last one is used"})
-	}
-	return set, findings
-}
-
-func onlyRepeated(findings []yamlio.LoadFinding) bool {
-	for _, f := range findings {
-		if !f.Repeated {
-			return false
-		}
-	}
-	return len(findings) > 0
-}
-
-// place converts a position in the document to a position in the whole output.
-func (d document) place(o object.Origin) object.Origin {
-	o.Document = d.number
-	o.Line = d.line + max(o.Line, 1) - 1
-	return o
-}
-
-func (d document) placed(findings []yamlio.LoadFinding) []yamlio.LoadFinding {
+	yamlio.SortFindings(r.Faults)
 	lines := strings.Split(d.text, "\n")
-	for i, f := range findings {
-		if shown := shownLine(lines, f.Origin.Line); shown != "" {
-			findings[i].Text += ", at " + strconv.Quote(shown)
+	for i, f := range r.Faults {
+		r.Faults[i].Document = d.number
+		if shown := shownLine(lines, f.Line-r.Offset); shown != "" {
+			r.Faults[i].Text += ", at " + strconv.Quote(shown)
 		}
-		findings[i].Origin = d.place(f.Origin)
 	}
-	return findings
+	return set, r.Faults
 }
 
 // shownLine returns the key of a rendered line without its value. Rendered text may

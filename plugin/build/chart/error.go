@@ -48,11 +48,11 @@ func (e *TemplateError) place() string {
 // OutputError reports template output that isn't a valid object. It names the template,
 // the document and the line of the output, but no value.
 type OutputError struct {
-	Findings []yamlio.LoadFinding // at least one
+	Findings []yamlio.Finding // at least one
 }
 
 func (e *OutputError) Error() string {
-	return "output of templates: " + (&yamlio.LoadError{Findings: e.Findings}).Error()
+	return "output of templates: " + (&yamlio.Error{Findings: e.Findings}).Error()
 }
 
 // inParentheses matches one-line errors of the engine, which put the position in

@@ -38,9 +38,10 @@ func TestInlineKeysLikeBooleansStayText(t *testing.T) {
 	assert.Equal(t, map[string]any{"grid": map[string]any{"x": 1.0, "y": 2.0}}, values)
 }
 
-func TestKeyThatCannotBeQuotedIsAnError(t *testing.T) {
-	_, err := ReadValues([]byte("a: &word y\nb:\n  *word : 1\n"), "values.yaml")
-	assert.EqualError(t, err, "read values values.yaml:3: the plain key y is read as a boolean; quote it")
+func TestAliasOfAWordStaysTextAsAKey(t *testing.T) {
+	values, err := ReadValues([]byte("a: &word y\nb:\n  *word : 1\n"), "values.yaml")
+	require.NoError(t, err)
+	assert.Equal(t, map[string]any{"a": true, "b": map[string]any{"y": 1.0}}, values)
 }
 
 func TestKeysOfChartsStayText(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	chartutil "helm.sh/helm/v4/pkg/chart/v2/util"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // prepared is a chart with its enabled sub-charts and the values for its templates.
@@ -37,7 +38,7 @@ func (c *Chart) prepare(r Request) (*prepared, error) {
 	dropEmptySections(loaded)
 	given := MergeValues(nil, r.Values)
 	if findings := misplaced(loaded, given, ""); len(findings) > 0 {
-		return nil, &ValuesError{Findings: findings}
+		return nil, fmt.Errorf("values: %w", &yamlio.Error{Findings: findings})
 	}
 	if err := chartutil.ProcessDependencies(loaded, given); err != nil {
 		return nil, fmt.Errorf("choose sub-charts: %w", err)
@@ -66,7 +67,7 @@ func (c *Chart) prepare(r Request) (*prepared, error) {
 	findings, warnings := checkSchemas(loaded, top)
 	p.warnings = append(p.warnings, warnings...)
 	if len(findings) > 0 {
-		return nil, &ValuesError{Findings: findings}
+		return nil, fmt.Errorf("values: %w", &yamlio.Error{Findings: findings})
 	}
 	return p, nil
 }

@@ -17,7 +17,7 @@ const notesFile = "NOTES.txt"
 // read turns the output of the templates into objects and hooks. texts maps each
 // template to its output.
 func (r *Result) read(texts map[string]string, strictKeys bool) error {
-	var findings []yamlio.LoadFinding
+	var findings []yamlio.Finding
 	var objects []object.Object
 	for _, file := range slices.Sorted(maps.Keys(texts)) {
 		if isRoots(file) || path.Base(file) == notesFile {
@@ -52,7 +52,7 @@ func (r *Result) read(texts map[string]string, strictKeys bool) error {
 func (r *Result) readCRDs(c *helm.Chart) error {
 	files := c.CRDObjects()
 	slices.SortFunc(files, func(a, b helm.CRD) int { return cmp.Compare(a.Filename, b.Filename) })
-	var findings []yamlio.LoadFinding
+	var findings []yamlio.Finding
 	for _, f := range files {
 		for _, d := range documents(f.Filename, string(f.File.Data)) {
 			set, faults := d.load(false)

@@ -63,12 +63,12 @@ func TestRepeatedKeys(t *testing.T) {
 	c := chartOf(t, "-- templates/a.yaml --\n# first\n---\n"+configMap+"data:\n  a: one\n  b: x\n  a: two\n")
 	result := render(t, c, request())
 	assert.Equal(t, map[string]any{"a": "two", "b": "x"}, data(t, result.Objects[0]))
-	assert.Equal(t, `demo/templates/a.yaml: document 2, line 9: the key "a" is defined twice, first on line 5, at "  a:"; the last one is used`, warnings(result))
+	assert.Equal(t, `demo/templates/a.yaml: document 2, line 9: ConfigMap a: data: key "a" is defined twice, first on line 7; the last one is used`, warnings(result))
 
 	r := request()
 	r.StrictKeys = true
 	_, err := c.Render(t.Context(), r)
-	assert.ErrorContains(t, err, `demo/templates/a.yaml: document 2, line 9: the key "a" is defined twice`)
+	assert.ErrorContains(t, err, `demo/templates/a.yaml: document 2, line 9: data: key "a" is defined twice`)
 }
 
 func TestOutputErrors(t *testing.T) {
@@ -76,11 +76,11 @@ func TestOutputErrors(t *testing.T) {
 		"no kind": {"apiVersion: v1\nmetadata: {name: a}\n", "document 1, line 1: "},
 		"syntax":  {configMap + "data:\n  password: " + secret + "\n  broken: [a\n", "document 1, line "},
 		"all of them": {
-			"a: 1\n---\n" + configMap + "---\nb: 2\n", "6 problems:\n",
+			"a: 1\n---\n" + configMap + "---\nb: 2\n", "kind: missing, at \"b:\"\n",
 		},
 		"number as weight": {
 			"apiVersion: v1\nkind: Pod\nmetadata: {name: a, annotations: {helm.sh/hook: test, helm.sh/hook-weight: 5}}\n",
-			"demo/templates/a.yaml: document 1, line 3: Pod: the value must be text, found a number; quote it",
+			"demo/templates/a.yaml: document 1, line 3: Pod: metadata.annotations.helm.sh/hook-weight: wanted text, found a number; quote it",
 		},
 	}
 	for name, test := range tests {

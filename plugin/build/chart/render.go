@@ -14,7 +14,7 @@ import (
 
 // Render renders the chart. It passes ctx to Request.Lookup only, because a template
 // can't be interrupted. It returns a *[TemplateError] for a failed template, an
-// *[OutputError] for invalid output, and a *[ValuesError] for invalid values.
+// *[OutputError] for invalid output, and a *[yamlio.Error] for invalid values.
 func (c *Chart) Render(ctx context.Context, r Request) (*Result, error) {
 	result, err := c.render(ctx, r)
 	if err != nil {

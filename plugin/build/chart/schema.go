@@ -21,8 +21,8 @@ const schemaFile = "values.schema.json"
 // checkSchemas validates the values of a chart and its sub-charts against their
 // values.schema.json. Unlike Helm, it accesses neither the network nor files. A schema
 // that refers to another location isn't used and causes a warning.
-func checkSchemas(c *helm.Chart, values map[string]any) ([]yamlio.LoadFinding, []object.Warning) {
-	var findings []yamlio.LoadFinding
+func checkSchemas(c *helm.Chart, values map[string]any) ([]yamlio.Finding, []object.Warning) {
+	var findings []yamlio.Finding
 	var warnings []object.Warning
 	if c.Schema != nil {
 		origin := object.Origin{File: c.ChartFullPath() + "/" + schemaFile}
@@ -42,7 +42,7 @@ func checkSchemas(c *helm.Chart, values map[string]any) ([]yamlio.LoadFinding, [
 	return findings, warnings
 }
 
-func checkSchema(schema []byte, values map[string]any, origin object.Origin) ([]yamlio.LoadFinding, []object.Warning) {
+func checkSchema(schema []byte, values map[string]any, origin object.Origin) ([]yamlio.Finding, []object.Warning) {
 	compiled, err := compileSchema(schema)
 	var reference *jsonschema.LoadURLError
 	switch {
@@ -52,7 +52,7 @@ func checkSchema(schema []byte, values map[string]any, origin object.Origin) ([]
 			Text:   "the schema refers to " + reference.URL + ", which isn't fetched, so the values aren't checked",
 		}}
 	case err != nil:
-		return []yamlio.LoadFinding{{Origin: origin, Text: "invalid JSON schema: " + err.Error()}}, nil
+		return []yamlio.Finding{{File: origin.File, Text: "invalid JSON schema: " + err.Error()}}, nil
 	}
 	var invalid *jsonschema.ValidationError
 	err = compiled.Validate(values)
@@ -60,7 +60,7 @@ func checkSchema(schema []byte, values map[string]any, origin object.Origin) ([]
 	case err == nil:
 		return nil, nil
 	case !errors.As(err, &invalid):
-		return []yamlio.LoadFinding{{Origin: origin, Text: "the values can't be checked"}}, nil
+		return []yamlio.Finding{{File: origin.File, Text: "the values can't be checked"}}, nil
 	}
 	return leaves(invalid, origin), nil
 }
@@ -80,15 +80,15 @@ func compileSchema(schema []byte) (*jsonschema.Schema, error) {
 }
 
 // leaves returns the innermost faults, sorted by path.
-func leaves(e *jsonschema.ValidationError, origin object.Origin) []yamlio.LoadFinding {
+func leaves(e *jsonschema.ValidationError, origin object.Origin) []yamlio.Finding {
 	if len(e.Causes) == 0 {
-		return []yamlio.LoadFinding{{Origin: origin, Key: keyPath(e.InstanceLocation), Text: schemaText(e.ErrorKind)}}
+		return []yamlio.Finding{{File: origin.File, Key: keyPath(e.InstanceLocation), Text: schemaText(e.ErrorKind)}}
 	}
-	var findings []yamlio.LoadFinding
+	var findings []yamlio.Finding
 	for _, cause := range e.Causes {
 		findings = append(findings, leaves(cause, origin)...)
 	}
-	slices.SortStableFunc(findings, func(a, b yamlio.LoadFinding) int { return strings.Compare(a.Key+a.Text, b.Key+b.Text) })
+	slices.SortStableFunc(findings, func(a, b yamlio.Finding) int { return strings.Compare(a.Key+a.Text, b.Key+b.Text) })
 	return slices.Compact(findings)
 }
 

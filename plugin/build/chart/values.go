@@ -11,21 +11,11 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
-// ValuesError reports invalid values of a release. Its text contains paths and the
-// requirements of the schema, but never a value.
-type ValuesError struct {
-	Findings []yamlio.LoadFinding // at least one; Origin is the chart's schema or values file
-}
-
-func (e *ValuesError) Error() string {
-	return "values: " + (&yamlio.LoadError{Findings: e.Findings}).Error()
-}
-
 // misplaced finds values of sub-charts that aren't maps. Helm's own error for them
 // would print the value.
-func misplaced(c *helm.Chart, given map[string]any, prefix string) []yamlio.LoadFinding {
+func misplaced(c *helm.Chart, given map[string]any, prefix string) []yamlio.Finding {
 	all := loader.MergeMaps(c.Values, given)
-	var findings []yamlio.LoadFinding
+	var findings []yamlio.Finding
 	for _, name := range subNames(c) {
 		value, present := all[name]
 		if _, own := c.Values[name]; !present || value == nil && own { // Helm drops such a null
@@ -33,10 +23,10 @@ func misplaced(c *helm.Chart, given map[string]any, prefix string) []yamlio.Load
 		}
 		sub, isMap := value.(map[string]any)
 		if !isMap {
-			findings = append(findings, yamlio.LoadFinding{
-				Origin: object.Origin{File: c.ChartFullPath() + "/values.yaml"},
-				Key:    prefix + name,
-				Text:   "values of the sub-chart " + name + ": wanted a map, found " + typeName(value),
+			findings = append(findings, yamlio.Finding{
+				File: c.ChartFullPath() + "/values.yaml",
+				Key:  prefix + name,
+				Text: "wanted a mapping with the values of the sub-chart, found " + object.TypeName(value),
 			})
 			continue
 		}
@@ -110,27 +100,10 @@ func shapes(file string, own, given map[string]any, prefix string) []object.Warn
 		case mineIsMap != givenIsMap:
 			warnings = append(warnings, object.Warning{
 				Origin: object.Origin{File: file},
-				Text: prefix + key + ": the chart has " + typeName(mine) + " here, the values have " +
-					typeName(given[key]) + ", which is used",
+				Text: prefix + key + ": the chart has " + object.TypeName(mine) + " here, the values have " +
+					object.TypeName(given[key]) + ", which is used",
 			})
 		}
 	}
 	return warnings
-}
-
-func typeName(v any) string {
-	switch v.(type) {
-	case nil:
-		return "null"
-	case map[string]any:
-		return "a map"
-	case []any:
-		return "a list"
-	case string:
-		return "text"
-	case bool:
-		return "a boolean"
-	default:
-		return "a number"
-	}
 }

@@ -5,6 +5,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // secret must not appear in error texts.
@@ -20,15 +22,15 @@ func TestSchemaFindings(t *testing.T) {
 		want   string
 	}{
 		"missing":  {map[string]any{}, "demo/values.schema.json: missing: host"},
-		"type":     {map[string]any{"host": true}, "demo/values.schema.json: wanted string, found boolean (host)"},
-		"maximum":  {map[string]any{"host": "h", "port": 11}, "demo/values.schema.json: wanted at most 10 (port)"},
-		"enum":     {map[string]any{"host": "h", "mode": secret}, "demo/values.schema.json: wanted one of [a b] (mode)"},
+		"type":     {map[string]any{"host": true}, "demo/values.schema.json: host: wanted string, found boolean"},
+		"maximum":  {map[string]any{"host": "h", "port": 11}, "demo/values.schema.json: port: wanted at most 10"},
+		"enum":     {map[string]any{"host": "h", "mode": secret}, "demo/values.schema.json: mode: wanted one of [a b]"},
 		"unknown":  {map[string]any{"host": "h", "prot": 1}, "demo/values.schema.json: not known to the schema: prot"},
-		"in lists": {map[string]any{"host": "h", "list": []any{map[string]any{}}}, "demo/values.schema.json: missing: x (list[0])"},
+		"in lists": {map[string]any{"host": "h", "list": []any{map[string]any{}}}, "demo/values.schema.json: list[0]: missing: x"},
 		"two": {
 			map[string]any{"host": "h", "password": secret},
-			"2 problems:\n  demo/values.schema.json: wanted at most 3 characters (password)\n" +
-				"  demo/values.schema.json: wanted text that matches ^[0-9]+$ (password)",
+			"demo/values.schema.json: password: wanted at most 3 characters\n" +
+				"demo/values.schema.json: password: wanted text that matches ^[0-9]+$",
 		},
 	}
 	c := chartOf(t, "-- values.schema.json --\n"+schema+"\n-- templates/a.yaml --\n"+configMap)
@@ -39,7 +41,7 @@ func TestSchemaFindings(t *testing.T) {
 			_, err := c.Render(t.Context(), r)
 			require.EqualError(t, err, "chart demo: values: "+test.want)
 			assert.NotContains(t, err.Error(), secret)
-			var invalid *ValuesError
+			var invalid *yamlio.Error
 			assert.ErrorAs(t, err, &invalid)
 
 			r.SkipSchema = true
@@ -58,7 +60,7 @@ size: small
 {"properties": {"size": {"type": "integer"}}}
 `)
 	_, err := c.Render(t.Context(), request())
-	assert.EqualError(t, err, "chart demo: values: demo/charts/sub/values.schema.json: wanted integer, found string (size)")
+	assert.EqualError(t, err, "chart demo: values: demo/charts/sub/values.schema.json: size: wanted integer, found string")
 }
 
 func TestRemoteSchemaIsNotFetched(t *testing.T) {
@@ -98,16 +100,16 @@ e: {f: 1}
 	}
 	result := render(t, c, r)
 	assert.Equal(t, map[string]any{"a": "flat", "d": "deep", "gone": "false"}, data(t, result.Objects[0]))
-	assert.Equal(t, "demo/values.yaml: a.b: the chart has a map here, the values have text, which is used\n"+
-		"demo/values.yaml: d: the chart has text here, the values have a map, which is used\n"+
-		"demo/charts/sub/values.yaml: sub.e: the chart has a map here, the values have a list, which is used", warnings(result))
+	assert.Equal(t, "demo/values.yaml: a.b: the chart has a mapping here, the values have text, which is used\n"+
+		"demo/values.yaml: d: the chart has text here, the values have a mapping, which is used\n"+
+		"demo/charts/sub/values.yaml: sub.e: the chart has a mapping here, the values have a list, which is used", warnings(result))
 }
 
 func TestValuesOfSubChartMustBeAMap(t *testing.T) {
 	c := chartOf(t, subCharts)
 	tests := map[string]map[string]any{
-		"demo/values.yaml: values of the sub-chart db: wanted a map, found text (db)":   {"db": secret},
-		"demo/values.yaml: values of the sub-chart hot: wanted a map, found null (hot)": {"hot": nil},
+		"demo/values.yaml: db: wanted a mapping with the values of the sub-chart, found text":     {"db": secret},
+		"demo/values.yaml: hot: wanted a mapping with the values of the sub-chart, found nothing": {"hot": nil},
 	}
 	for want, values := range tests {
 		r := request()
@@ -129,7 +131,7 @@ func TestReadInline(t *testing.T) {
 	assert.Empty(t, values)
 	for _, text := range []string{"a: [", "- a"} {
 		_, err = ReadInline([]byte(text), "tazuna.yaml")
-		assert.ErrorContains(t, err, "read values tazuna.yaml: ")
+		assert.ErrorContains(t, err, "tazuna.yaml:1: ")
 	}
 }
 

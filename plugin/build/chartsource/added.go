@@ -8,7 +8,7 @@ import (
 	"os"
 	"strings"
 
-	"sigs.k8s.io/yaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // added completes a source from the repositories of "helm repo add": the address for the name
@@ -24,7 +24,7 @@ func (f Fetcher) added(s Source) (Source, error) {
 		}
 	}
 	data, err := os.ReadFile(f.Registry.HelmRepositories)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) || yaml.Unmarshal(data, &file) != nil { // its error may quote a password
+	if err != nil && !errors.Is(err, fs.ErrNotExist) || yamlio.Unmarshal(data, "", &file) != nil { // its error may quote a password
 		return s, fmt.Errorf("can't read Helm's repository list %s", f.Registry.HelmRepositories)
 	}
 	alias, name, _ := strings.Cut(s.Name, "/")

@@ -8,9 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"sigs.k8s.io/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // deepest ends a circle of dependencies.
@@ -82,8 +81,8 @@ func locked(d chart.Dependency, c *chart.Chart) (string, error) {
 		var lock struct {
 			Dependencies []struct{ Name, Version string }
 		}
-		if err := yaml.Unmarshal(file.Data, &lock); err != nil {
-			return "", fmt.Errorf("%s: %w", file.Name, err)
+		if err := yamlio.Unmarshal(file.Data, file.Name, &lock); err != nil {
+			return "", err
 		}
 		for _, l := range lock.Dependencies {
 			if _, err := best(d.Version, []string{l.Version}); l.Name == d.Name && err == nil {

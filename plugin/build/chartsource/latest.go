@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/Masterminds/semver/v3"
-	"sigs.k8s.io/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Latest returns the highest version of a chart on its server, ignoring pre-releases
@@ -95,7 +95,7 @@ func (w *web) entries(ctx context.Context, name string) ([]indexEntry, error) {
 		return nil, fmt.Errorf("read index.yaml: %w", err)
 	}
 	var all index
-	if err := yaml.Unmarshal(data, &all); err != nil {
+	if err := yamlio.Unmarshal(data, "", &all); err != nil {
 		return nil, fmt.Errorf("index.yaml isn't a valid chart repository index: %w", err)
 	}
 	entries := all.Entries[name]

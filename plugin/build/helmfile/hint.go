@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
@@ -155,7 +153,7 @@ func typeOf(value any) string {
 // ParseHint parses a hint file.
 func ParseHint(text []byte, path string, lenient bool) (*Hint, error) {
 	h := &Hint{Path: path}
-	_, err := config.ReadDocument(text, path, "a hint file with vars", lenient, func(r config.Reader, root *yaml.Node) {
+	_, err := config.ReadDocument(text, path, "a hint file with vars", lenient, func(r config.Reader, root *yamlio.Node) {
 		hintReader{r, h}.root(root)
 	})
 	if err != nil {
@@ -169,19 +167,19 @@ type hintReader struct {
 	hint *Hint
 }
 
-func (r hintReader) root(n *yaml.Node) {
-	ignore := func(*yaml.Node, string) {}
-	var rules []*yaml.Node
+func (r hintReader) root(n *yamlio.Node) {
+	ignore := func(*yamlio.Node, string) {}
+	var rules []*yamlio.Node
 	r.Mapping(n, "",
 		yamlio.Field{Key: "apiVersion", Read: ignore},
 		yamlio.Field{Key: "kind", Read: ignore},
-		yamlio.Field{Key: "vars", Read: func(v *yaml.Node, at string) {
-			r.Entries(v, at, func(key, value *yaml.Node, at string) {
+		yamlio.Field{Key: "vars", Read: func(v *yamlio.Node, at string) {
+			r.Entries(v, at, func(key, value *yamlio.Node, at string) {
 				r.hint.Vars = append(r.hint.Vars, r.variable(key.Value, value, at))
 			})
 		}},
-		yamlio.Field{Key: "rules", Read: func(v *yaml.Node, at string) {
-			r.List(v, at, func(v *yaml.Node, at string) {
+		yamlio.Field{Key: "rules", Read: func(v *yamlio.Node, at string) {
+			r.List(v, at, func(v *yamlio.Node, at string) {
 				rules = append(rules, v)
 				r.hint.Rules = append(r.hint.Rules, r.rule(v, at))
 			})
@@ -190,19 +188,19 @@ func (r hintReader) root(n *yaml.Node) {
 	r.references(rules)
 }
 
-func (r hintReader) variable(name string, n *yaml.Node, at string) HintVar {
+func (r hintReader) variable(name string, n *yamlio.Node, at string) HintVar {
 	v := HintVar{Name: name, Line: r.Line(n)}
 	before := r.Findings()
 	r.Mapping(n, at,
-		yamlio.Field{Key: "type", Read: func(n *yaml.Node, at string) { v.Type = r.OneOf(n, at, "string", "slice", "map") }},
-		yamlio.Field{Key: "required", Read: func(n *yaml.Node, at string) { v.Required = r.Bool(n, at) }},
-		yamlio.Field{Key: "default", Read: func(n *yaml.Node, at string) { v.Default = r.anything(n, at) }},
-		yamlio.Field{Key: "description", Read: func(n *yaml.Node, at string) { r.Text(n, at) }},
-		yamlio.Field{Key: "format", Read: func(n *yaml.Node, at string) {
+		yamlio.Field{Key: "type", Read: func(n *yamlio.Node, at string) { v.Type = r.OneOf(n, at, "string", "slice", "map") }},
+		yamlio.Field{Key: "required", Read: func(n *yamlio.Node, at string) { v.Required = r.Bool(n, at) }},
+		yamlio.Field{Key: "default", Read: func(n *yamlio.Node, at string) { v.Default = r.anything(n, at) }},
+		yamlio.Field{Key: "description", Read: func(n *yamlio.Node, at string) { r.Text(n, at) }},
+		yamlio.Field{Key: "format", Read: func(n *yamlio.Node, at string) {
 			v.Format = r.OneOf(n, at, slices.Sorted(maps.Keys(formats()))...)
 		}},
-		yamlio.Field{Key: "required_with", Read: func(n *yaml.Node, at string) { v.RequiredWith = r.Texts(n, at) }},
-		yamlio.Field{Key: "required_without", Read: func(n *yaml.Node, at string) { v.RequiredWithout = r.Texts(n, at) }},
+		yamlio.Field{Key: "required_with", Read: func(n *yamlio.Node, at string) { v.RequiredWith = r.Texts(n, at) }},
+		yamlio.Field{Key: "required_without", Read: func(n *yamlio.Node, at string) { v.RequiredWithout = r.Texts(n, at) }},
 	)
 	if r.Findings() == before {
 		r.checkConsistency(n, at, v)
@@ -211,7 +209,7 @@ func (r hintReader) variable(name string, n *yaml.Node, at string) HintVar {
 }
 
 // checkConsistency reports contradictions in the description of a variable.
-func (r hintReader) checkConsistency(n *yaml.Node, at string, v HintVar) {
+func (r hintReader) checkConsistency(n *yamlio.Node, at string, v HintVar) {
 	conditional := len(v.RequiredWith)+len(v.RequiredWithout) > 0
 	switch {
 	case v.Type == "":
@@ -229,21 +227,21 @@ func (r hintReader) checkConsistency(n *yaml.Node, at string, v HintVar) {
 	}
 }
 
-func (r hintReader) anything(n *yaml.Node, at string) any {
+func (r hintReader) anything(n *yamlio.Node, at string) any {
 	var value any
-	if err := yaml.Unmarshal(r.Source(n, at), &value); err != nil {
+	if err := n.Decode(&value); err != nil {
 		r.Found(n, at, "%v", err)
 	}
 	return value
 }
 
-func (r hintReader) rule(n *yaml.Node, at string) HintRule {
+func (r hintReader) rule(n *yamlio.Node, at string) HintRule {
 	rule, kind := HintRule{}, ""
 	before := r.Findings()
 	r.Mapping(n, at,
-		yamlio.Field{Key: "type", Read: func(v *yaml.Node, at string) { kind = r.OneOf(v, at, "oneof_required") }},
-		yamlio.Field{Key: "vars", Read: func(v *yaml.Node, at string) { rule.Vars = r.Texts(v, at) }},
-		yamlio.Field{Key: "message", Read: func(v *yaml.Node, at string) { rule.Message = r.Text(v, at) }},
+		yamlio.Field{Key: "type", Read: func(v *yamlio.Node, at string) { kind = r.OneOf(v, at, "oneof_required") }},
+		yamlio.Field{Key: "vars", Read: func(v *yamlio.Node, at string) { rule.Vars = r.Texts(v, at) }},
+		yamlio.Field{Key: "message", Read: func(v *yamlio.Node, at string) { rule.Message = r.Text(v, at) }},
 	)
 	switch {
 	case r.Findings() > before:
@@ -256,14 +254,14 @@ func (r hintReader) rule(n *yaml.Node, at string) HintRule {
 }
 
 // references reports references to undeclared variables.
-func (r hintReader) references(rules []*yaml.Node) {
+func (r hintReader) references(rules []*yamlio.Node) {
 	declared := func(name string) bool {
 		return slices.ContainsFunc(r.hint.Vars, func(v HintVar) bool { return v.Name == name })
 	}
 	for _, v := range r.hint.Vars {
 		for _, other := range slices.Concat(v.RequiredWith, v.RequiredWithout) {
 			if !declared(other) {
-				r.Found(&yaml.Node{Line: v.Line}, "vars."+v.Name, "no variable is named %q", other)
+				r.Found(&yamlio.Node{Line: v.Line}, "vars."+v.Name, "no variable is named %q", other)
 			}
 		}
 	}

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"strings"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
@@ -41,7 +39,7 @@ func Parse(text []byte, path string, o Options) (*File, error) {
 		text = bytes.ReplaceAll(yamlio.Text(text), []byte("{{"), []byte(`{{"{{"}}`))
 	}
 	warnings, err := config.ReadTemplate(text, path, "a helmfile with releases", o.Lenient, base(), variables(o),
-		func(r config.Reader, root *yaml.Node) { parser{r, f}.root(root) })
+		func(r config.Reader, root *yamlio.Node) { parser{r, f}.root(root) })
 	if err != nil {
 		// A template can put any value into its own error message.
 		return nil, &UnreadableError{mask.Scrub(err.Error(), f.Secrets)}
@@ -62,21 +60,21 @@ type parser struct {
 	file *File
 }
 
-func (p parser) root(n *yaml.Node) {
+func (p parser) root(n *yamlio.Node) {
 	p.known(n, "",
 		yamlio.Field{Key: "helmDefaults", Read: p.defaults},
-		yamlio.Field{Key: "repositories", Read: func(v *yaml.Node, at string) {
-			p.List(v, at, func(v *yaml.Node, at string) { p.repository(v, at) })
+		yamlio.Field{Key: "repositories", Read: func(v *yamlio.Node, at string) {
+			p.List(v, at, func(v *yamlio.Node, at string) { p.repository(v, at) })
 		}},
-		yamlio.Field{Key: "releases", Read: func(v *yaml.Node, at string) {
-			p.List(v, at, func(v *yaml.Node, at string) { p.release(v, at) })
+		yamlio.Field{Key: "releases", Read: func(v *yamlio.Node, at string) {
+			p.List(v, at, func(v *yamlio.Node, at string) { p.release(v, at) })
 		}},
 	)
 }
 
 // defaults reads the only default for Helm that matters here.
-func (p parser) defaults(n *yaml.Node, at string) {
-	p.Entries(n, at, func(key, value *yaml.Node, at string) {
+func (p parser) defaults(n *yamlio.Node, at string) {
+	p.Entries(n, at, func(key, value *yamlio.Node, at string) {
 		if key.Value == "createNamespace" {
 			p.file.CreateNamespace = p.Bool(value, at)
 			return
@@ -90,16 +88,16 @@ const withoutEffect = "has no effect here: it doesn't change the rendered object
 
 // known reads the given fields of a mapping. Other keys cause a warning if they are
 // harmless, and otherwise an error.
-func (p parser) known(n *yaml.Node, at string, fields ...yamlio.Field) {
+func (p parser) known(n *yamlio.Node, at string, fields ...yamlio.Field) {
 	for _, key := range harmless() {
-		fields = append(fields, yamlio.Field{Key: key, Read: func(v *yaml.Node, at string) {
+		fields = append(fields, yamlio.Field{Key: key, Read: func(v *yamlio.Node, at string) {
 			p.Warn(v, at, withoutEffect)
 		}})
 	}
-	p.Entries(n, at, func(key, value *yaml.Node, at string) {
+	p.Entries(n, at, func(key, value *yamlio.Node, at string) {
 		for _, f := range fields {
 			if f.Key == key.Value {
-				if value.Tag != yaml.NodeTagNull {
+				if !yamlio.IsNull(value) {
 					f.Read(value, at)
 				}
 				return
@@ -109,15 +107,15 @@ func (p parser) known(n *yaml.Node, at string, fields ...yamlio.Field) {
 	})
 }
 
-func (p parser) repository(n *yaml.Node, at string) {
+func (p parser) repository(n *yamlio.Node, at string) {
 	var r Repository
 	before := p.Findings()
 	p.Mapping(n, at,
-		yamlio.Field{Key: "name", Read: func(v *yaml.Node, at string) { r.Name = p.Text(v, at) }},
-		yamlio.Field{Key: "url", Read: func(v *yaml.Node, at string) { r.URL = p.Text(v, at) }},
-		yamlio.Field{Key: "username", Read: func(v *yaml.Node, at string) { r.Username = p.Text(v, at) }},
-		yamlio.Field{Key: "password", Read: func(v *yaml.Node, at string) { r.Password = p.Text(v, at) }},
-		yamlio.Field{Key: "oci", Read: func(v *yaml.Node, at string) { r.OCI = p.Bool(v, at) }},
+		yamlio.Field{Key: "name", Read: func(v *yamlio.Node, at string) { r.Name = p.Text(v, at) }},
+		yamlio.Field{Key: "url", Read: func(v *yamlio.Node, at string) { r.URL = p.Text(v, at) }},
+		yamlio.Field{Key: "username", Read: func(v *yamlio.Node, at string) { r.Username = p.Text(v, at) }},
+		yamlio.Field{Key: "password", Read: func(v *yamlio.Node, at string) { r.Password = p.Text(v, at) }},
+		yamlio.Field{Key: "oci", Read: func(v *yamlio.Node, at string) { r.OCI = p.Bool(v, at) }},
 	)
 	if p.Findings() > before {
 		return
@@ -130,20 +128,20 @@ func (p parser) repository(n *yaml.Node, at string) {
 	p.file.Repositories = append(p.file.Repositories, r)
 }
 
-func (p parser) release(n *yaml.Node, at string) {
+func (p parser) release(n *yamlio.Node, at string) {
 	r := Release{Line: p.Line(n)}
 	before := p.Findings()
 	p.known(n, at,
-		yamlio.Field{Key: "name", Read: func(v *yaml.Node, at string) { r.Name = p.Text(v, at) }},
-		yamlio.Field{Key: "namespace", Read: func(v *yaml.Node, at string) { r.Namespace = p.Namespace(v, at) }},
-		yamlio.Field{Key: "createNamespace", Read: func(v *yaml.Node, at string) {
+		yamlio.Field{Key: "name", Read: func(v *yamlio.Node, at string) { r.Name = p.Text(v, at) }},
+		yamlio.Field{Key: "namespace", Read: func(v *yamlio.Node, at string) { r.Namespace = p.Namespace(v, at) }},
+		yamlio.Field{Key: "createNamespace", Read: func(v *yamlio.Node, at string) {
 			create := p.Bool(v, at)
 			r.CreateNamespace = &create
 		}},
-		yamlio.Field{Key: "chart", Read: func(v *yaml.Node, at string) { r.Chart = p.Text(v, at) }},
-		yamlio.Field{Key: "version", Read: func(v *yaml.Node, at string) { r.Version = p.Text(v, at) }},
-		yamlio.Field{Key: "values", Read: func(v *yaml.Node, at string) {
-			p.List(v, at, func(v *yaml.Node, at string) { r.Values = append(r.Values, p.values(v, at)) })
+		yamlio.Field{Key: "chart", Read: func(v *yamlio.Node, at string) { r.Chart = p.Text(v, at) }},
+		yamlio.Field{Key: "version", Read: func(v *yamlio.Node, at string) { r.Version = p.Text(v, at) }},
+		yamlio.Field{Key: "values", Read: func(v *yamlio.Node, at string) {
+			p.List(v, at, func(v *yamlio.Node, at string) { r.Values = append(r.Values, p.values(v, at)) })
 		}},
 	)
 	if p.Findings() > before {
@@ -158,9 +156,9 @@ func (p parser) release(n *yaml.Node, at string) {
 }
 
 // values reads one element of the values list: a file path or inline values.
-func (p parser) values(n *yaml.Node, at string) ValuesOf {
-	if n.Kind == yaml.MappingNode {
-		p.Entries(n, at, func(*yaml.Node, *yaml.Node, string) {}) // reports duplicate keys
+func (p parser) values(n *yamlio.Node, at string) ValuesOf {
+	if n.Kind == yamlio.MappingNode {
+		p.Entries(n, at, func(*yamlio.Node, *yamlio.Node, string) {}) // reports duplicate keys
 		return ValuesOf{Inline: p.Source(n, at), Where: fmt.Sprintf("%s:%d", p.file.Path, p.Line(n))}
 	}
 	file := p.Text(n, at)

@@ -6,6 +6,8 @@ import (
 
 	"github.com/Masterminds/sprig/v3"
 	"sigs.k8s.io/yaml"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // variables returns the top-level names for the template of a helmfile.
@@ -30,7 +32,7 @@ func base() *template.Template {
 	}
 	functions["toYaml"] = toYAML
 	functions["fromYaml"] = func(text string) (out map[string]any, err error) {
-		err = yaml.Unmarshal([]byte(text), &out)
+		err = yamlio.Unmarshal([]byte(text), "", &out)
 		return out, err
 	}
 	functions["toJson"] = func(value any) (string, error) {

@@ -5,8 +5,6 @@ import (
 	"hash/crc32"
 	"strconv"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
@@ -85,9 +83,9 @@ func (v Values) secrets() map[string]any {
 }
 
 // ReadVars reads the variables of a manifest of type helmfile.
-func ReadVars(r config.Reader, n *yaml.Node, at string) []Var {
+func ReadVars(r config.Reader, n *yamlio.Node, at string) []Var {
 	var all []Var
-	r.Entries(n, at, func(key, value *yaml.Node, at string) {
+	r.Entries(n, at, func(key, value *yamlio.Node, at string) {
 		all = append(all, varReader{r, value, at, Var{Name: key.Value}}.read())
 	})
 	return all
@@ -95,7 +93,7 @@ func ReadVars(r config.Reader, n *yaml.Node, at string) []Var {
 
 type varReader struct {
 	config.Reader
-	node *yaml.Node
+	node *yamlio.Node
 	at   string
 	of   Var
 }
@@ -110,18 +108,18 @@ func (r varReader) read() Var {
 	}
 	before := r.Findings()
 	r.Mapping(r.node, r.at,
-		yamlio.Field{Key: "from", Read: func(v *yaml.Node, at string) { from = r.OneOf(v, at, "env", "op", "static", "tfstate") }},
-		yamlio.Field{Key: "tfstate", Read: func(v *yaml.Node, at string) {
+		yamlio.Field{Key: "from", Read: func(v *yamlio.Node, at string) { from = r.OneOf(v, at, "env", "op", "static", "tfstate") }},
+		yamlio.Field{Key: "tfstate", Read: func(v *yamlio.Node, at string) {
 			given["tfstate"]++
 			if r.Mapping(v, at, r.TextField("source", &r.of.State), r.TextField("address", &r.of.Address)); r.of.State == "" || r.of.Address == "" {
 				r.Found(v, at, "wanted source and address")
 			}
 		}},
-		yamlio.Field{Key: "env", Read: func(v *yaml.Node, at string) { given["env"]++; r.of.Env = r.Text(v, at) }},
-		yamlio.Field{Key: "static", Read: func(v *yaml.Node, at string) { static(r.Text(v, at)) }},
-		yamlio.Field{Key: "staticSlice", Read: func(v *yaml.Node, at string) { static(r.slice(v, at)) }},
-		yamlio.Field{Key: "staticMap", Read: func(v *yaml.Node, at string) { static(r.stringMap(v, at)) }},
-		yamlio.Field{Key: "op", Read: func(v *yaml.Node, at string) { given["op"]++; r.of.OnePassword = r.onePassword(v, at) }},
+		yamlio.Field{Key: "env", Read: func(v *yamlio.Node, at string) { given["env"]++; r.of.Env = r.Text(v, at) }},
+		yamlio.Field{Key: "static", Read: func(v *yamlio.Node, at string) { static(r.Text(v, at)) }},
+		yamlio.Field{Key: "staticSlice", Read: func(v *yamlio.Node, at string) { static(r.slice(v, at)) }},
+		yamlio.Field{Key: "staticMap", Read: func(v *yamlio.Node, at string) { static(r.stringMap(v, at)) }},
+		yamlio.Field{Key: "op", Read: func(v *yamlio.Node, at string) { given["op"]++; r.of.OnePassword = r.onePassword(v, at) }},
 	)
 	if r.Findings() > before {
 		return r.of
@@ -155,7 +153,7 @@ func (r varReader) only(from string, given map[string]int) {
 	}
 }
 
-func (r varReader) slice(n *yaml.Node, at string) []any {
+func (r varReader) slice(n *yamlio.Node, at string) []any {
 	all := []any{}
 	for _, text := range r.Texts(n, at) {
 		all = append(all, text)
@@ -163,7 +161,7 @@ func (r varReader) slice(n *yaml.Node, at string) []any {
 	return all
 }
 
-func (r varReader) stringMap(n *yaml.Node, at string) map[string]any {
+func (r varReader) stringMap(n *yamlio.Node, at string) map[string]any {
 	all := map[string]any{}
 	for key, text := range r.TextMap(n, at) {
 		all[key] = text
@@ -171,14 +169,14 @@ func (r varReader) stringMap(n *yaml.Node, at string) map[string]any {
 	return all
 }
 
-func (r varReader) onePassword(n *yaml.Node, at string) *OnePassword {
+func (r varReader) onePassword(n *yamlio.Node, at string) *OnePassword {
 	op, key := &OnePassword{}, ""
 	before := r.Findings()
 	r.Mapping(n, at,
-		yamlio.Field{Key: "key", Read: func(v *yaml.Node, at string) { key = r.OneOf(v, at, "id", "label") }},
-		yamlio.Field{Key: "vault", Read: func(v *yaml.Node, at string) { op.Vault = r.Text(v, at) }},
-		yamlio.Field{Key: "item", Read: func(v *yaml.Node, at string) { op.Item = r.Text(v, at) }},
-		yamlio.Field{Key: "field", Read: func(v *yaml.Node, at string) { op.Field = r.Text(v, at) }},
+		yamlio.Field{Key: "key", Read: func(v *yamlio.Node, at string) { key = r.OneOf(v, at, "id", "label") }},
+		yamlio.Field{Key: "vault", Read: func(v *yamlio.Node, at string) { op.Vault = r.Text(v, at) }},
+		yamlio.Field{Key: "item", Read: func(v *yamlio.Node, at string) { op.Item = r.Text(v, at) }},
+		yamlio.Field{Key: "field", Read: func(v *yamlio.Node, at string) { op.Field = r.Text(v, at) }},
 	)
 	op.Label = key == "label"
 	if r.Findings() > before {

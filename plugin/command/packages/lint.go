@@ -8,9 +8,9 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/lint"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
@@ -104,7 +104,7 @@ func (o *lintOptions) run(ctx context.Context, env *cli.Env) error {
 
 // open opens the package. A directory can be opened despite faults, but an image must
 // be valid.
-func (o *lintOptions) open(ctx context.Context, env *cli.Env) (*source.Package, []bundle.Finding, error) {
+func (o *lintOptions) open(ctx context.Context, env *cli.Env) (*source.Package, []yamlio.Finding, error) {
 	client, err := o.of.registry.client(env)
 	if err != nil {
 		return nil, nil, err

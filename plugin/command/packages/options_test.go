@@ -17,6 +17,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // testEnv returns an environment with the given standard input and namespace.
@@ -105,13 +106,13 @@ func TestParseMapping(t *testing.T) {
 		"# nothing\n":      "",
 		"a: 1":             "",
 		`{"a": [1]}`:       "",
-		"- a":              "--settings x: wanted a mapping, found a list",
+		"- a":              "--settings x:1: wanted a mapping, found a list",
 		"a: 1\n---\nb: 2":  "--settings x: wanted one document, found 2",
-		"a: 1\na: 2\n":     "--settings x: ",
-		"a: [":             "--settings x: ",
-		"password: \tx: y": "--settings x: ",
+		"a: 1\na: 2\n":     "--settings x:",
+		"a: [":             "--settings x:",
+		"password: \tx: y": "--settings x:",
 	} {
-		mapping, err := parseMapping([]byte(text), "--settings x")
+		mapping, err := yamlio.DecodeMap([]byte(text), "--settings x", yamlio.Data)
 		if want == "" {
 			require.NoError(t, err, text)
 			assert.NotNil(t, mapping, text)

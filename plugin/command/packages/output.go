@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
@@ -17,7 +17,7 @@ func closePackage(env *cli.Env, p *source.Package) {
 }
 
 // warnFindings prints findings about the files of a package as warnings.
-func warnFindings(env *cli.Env, findings []bundle.Finding) {
+func warnFindings(env *cli.Env, findings []yamlio.Finding) {
 	for _, f := range findings {
 		place, text := f.File, f.Text
 		if f.Line > 0 {

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // platformOptions configure the data that templates read besides their values.
@@ -48,7 +49,7 @@ func (o *platformOptions) request(env *cli.Env, of *packageOptions) (render.Requ
 	if err != nil {
 		return r, fmt.Errorf("--platform: %w", err)
 	}
-	r.Platform, err = parseMapping(data, "--platform "+o.file)
+	r.Platform, err = yamlio.DecodeMap(data, "--platform "+o.file, yamlio.Data)
 	return r, err
 }
 

@@ -13,10 +13,10 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // inputOptions configure the settings and values of a package.
@@ -65,7 +65,7 @@ func readMapping(env *cli.Env, flag, path string) (map[string]any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return parseMapping(data, flag+" "+path)
+	return yamlio.DecodeMap(data, flag+" "+path, yamlio.Data)
 }
 
 // readInput reads the file of a flag. It warns if the file is masked output of another command.
@@ -86,25 +86,6 @@ func readFile(env *cli.Env, path string) ([]byte, error) {
 		return io.ReadAll(env.In)
 	}
 	return os.ReadFile(path)
-}
-
-// parseMapping parses one document, which must be a mapping. An empty document is an
-// empty mapping.
-func parseMapping(data []byte, what string) (map[string]any, error) {
-	documents, err := document.Stream(data)
-	switch {
-	case err != nil:
-		return nil, fmt.Errorf("%s: %w", what, err)
-	case len(documents) == 0:
-		return map[string]any{}, nil
-	case len(documents) > 1:
-		return nil, fmt.Errorf("%s: wanted one document, found %d", what, len(documents))
-	}
-	mapping, ok := documents[0].Value.(map[string]any)
-	if !ok {
-		return nil, fmt.Errorf("%s: wanted a mapping, found %s", what, document.KindOf(documents[0].Value))
-	}
-	return mapping, nil
 }
 
 // prepare returns the settings and values of a package and validates the settings.

@@ -1,17 +1,14 @@
 package packages
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
-	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
@@ -19,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/schedule"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
@@ -182,25 +180,37 @@ func (o *schedulerOptions) enabled() ([]schedule.Node, error) {
 	if err != nil {
 		return nil, fmt.Errorf("--graph: %w", err)
 	}
-	var graph []struct {
-		Name    string   `yaml:"name"`
-		Version string   `yaml:"version"`
-		Needs   []string `yaml:"needs"`
+	r := &yamlio.Reader{File: o.graph}
+	if root := r.Document(data); root != nil {
+		r.List(root, "", func(n *yamlio.Node, at string) { modules = append(modules, readModule(r, n, at)) })
 	}
-	decoder := yaml.NewDecoder(bytes.NewReader(data)) // it doesn't convert a module named y to a boolean
-	decoder.KnownFields(true)
-	if err := decoder.Decode(&graph); err != nil && !errors.Is(err, io.EOF) {
-		return nil, fmt.Errorf("--graph %s: wanted a list of {name, version, needs}: %w", o.graph, err)
-	}
-	for i, m := range graph {
-		if m.Name == "" {
-			return nil, fmt.Errorf("--graph %s: item %d has no name", o.graph, i+1)
-		}
-		node := schedule.Node{Kind: schedule.Module, Name: m.Name, Version: m.Version}
-		for _, name := range m.Needs {
-			node.Requirements.Mandatory = append(node.Requirements.Mandatory, bundle.ModuleRequirement{Name: name})
-		}
-		modules = append(modules, node)
+	if err := r.Err(); err != nil {
+		return nil, fmt.Errorf("--graph: wanted a list of {name, version, needs}: %w", err)
 	}
 	return modules, nil
+}
+
+// readModule reads an item of --graph.
+func readModule(r *yamlio.Reader, n *yamlio.Node, at string) schedule.Node {
+	// A module may be named y, and 1.2 is a version.
+	word := func(v *yamlio.Node, at string) string {
+		if v.Kind != yamlio.ScalarNode {
+			return r.Text(v, at)
+		}
+		return v.Value
+	}
+	m := schedule.Node{Kind: schedule.Module}
+	ok := r.Mapping(n, at,
+		yamlio.Field{Key: "name", Read: func(v *yamlio.Node, at string) { m.Name = word(v, at) }},
+		yamlio.Field{Key: "version", Read: func(v *yamlio.Node, at string) { m.Version = word(v, at) }},
+		yamlio.Field{Key: "needs", Read: func(v *yamlio.Node, at string) {
+			r.List(v, at, func(v *yamlio.Node, at string) {
+				m.Requirements.Mandatory = append(m.Requirements.Mandatory, bundle.ModuleRequirement{Name: word(v, at)})
+			})
+		}},
+	)
+	if ok && m.Name == "" {
+		r.Missing(n, at, "name")
+	}
+	return m
 }

@@ -6,7 +6,8 @@ import (
 	"io/fs"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"sigs.k8s.io/yaml"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 //go:embed crds/*.yaml
@@ -26,7 +27,7 @@ func CRDs() ([]*unstructured.Unstructured, error) {
 			return nil, fmt.Errorf("read the definition %s: %w", file, err)
 		}
 		crd := &unstructured.Unstructured{}
-		if err := yaml.UnmarshalStrict(data, &crd.Object); err != nil {
+		if err := yamlio.Unmarshal(data, file, &crd.Object); err != nil {
 			return nil, fmt.Errorf("read the definition %s: %w", file, err)
 		}
 		all = append(all, crd)

@@ -8,6 +8,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Paths in a bundle.
@@ -59,7 +61,7 @@ type Changelog struct {
 // Read reads a bundle. It returns mistakes in the contents as findings, and an error only if a
 // file can't be read. The Bundle has everything that could be parsed. AsError converts findings
 // to an error.
-func Read(fsys fs.FS) (*Bundle, []Finding, error) {
+func Read(fsys fs.FS) (*Bundle, []yamlio.Finding, error) {
 	r := &bundleReader{fsys: fsys, bundle: &Bundle{FS: fsys}}
 	for _, step := range []func() error{r.definition, r.digests, r.schemas, r.conversions, r.chart, r.changelog, r.names} {
 		if err := step(); err != nil {
@@ -74,11 +76,11 @@ func Read(fsys fs.FS) (*Bundle, []Finding, error) {
 type bundleReader struct {
 	fsys     fs.FS
 	bundle   *Bundle
-	findings []Finding
+	findings []yamlio.Finding
 }
 
-func (r *bundleReader) add(s Severity, file, format string, args ...any) {
-	r.findings = append(r.findings, Finding{Severity: s, File: file, Text: fmt.Sprintf(format, args...)})
+func (r *bundleReader) add(s yamlio.Severity, file, format string, args ...any) {
+	r.findings = append(r.findings, yamlio.Finding{Severity: s, File: file, Text: fmt.Sprintf(format, args...)})
 }
 
 // file reads a file. It returns nil if the file doesn't exist. It also returns nil, and adds a

@@ -10,6 +10,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // definition is a valid package.yaml without findings.
@@ -77,17 +79,17 @@ func TestReadReportsIgnoredParts(t *testing.T) {
 		},
 		"digests that are YAML": {
 			map[string]string{"images_digests.json": "a: b", "templates/a.yaml": ""},
-			[]string{"images_digests.json:1: error: not JSON: invalid character 'a' looking for beginning of value"},
+			[]string{"images_digests.json:1: error: not JSON in column 1: invalid character looking for beginning of value"},
 		},
 		"a duplicate digest": {
 			map[string]string{"images_digests.json": `{"a":"","a":""}`, "templates/a.yaml": ""},
-			[]string{`images_digests.json:1: error: key "a" appears twice`},
+			[]string{`images_digests.json:1: error: key "a" is defined twice, first on line 1`, `images_digests.json:1: error: a: wanted sha256: followed by 64 lowercase hex digits, found ""`},
 		},
 		"changelog": {
 			map[string]string{"changelog.yaml": "feature: x\nnews: [a]\nfixes: 1", "templates/a.yaml": ""},
 			[]string{
-				"changelog.yaml:1: warning: feature: unknown key; did you mean features?",
-				"changelog.yaml:2: warning: news: unknown key, which the platform ignores",
+				`changelog.yaml:1: warning: unknown field "feature"; did you mean "features"?`,
+				`changelog.yaml:2: warning: unknown field "news", which the platform ignores`,
 				"changelog.yaml:3: warning: fixes: wanted a list, found a number",
 			},
 		},
@@ -126,7 +128,7 @@ func TestReadReportsIgnoredParts(t *testing.T) {
 	}
 }
 
-func texts(findings []Finding) []string {
+func texts(findings []yamlio.Finding) []string {
 	var all []string
 	for _, f := range findings {
 		all = append(all, f.String())
@@ -252,7 +254,7 @@ func TestReadMetadata(t *testing.T) {
 		`{"version":"main"}`: `version.json:1: error: version: wanted vMAJOR.MINOR.PATCH, found "main"`,
 		`{}`:                 "version.json:1: error: version is missing",
 		`{"version":5}`:      "version.json:1: error: version: wanted text, found a number",
-		`{`:                  "version.json:1: error: not JSON: unexpected EOF",
+		`{`:                  "version.json:1: error: not JSON in column 2: unexpected EOF",
 	} {
 		_, findings, err := ReadMetadata(filesOf(map[string]string{"package.yaml": definition, "version.json": content}))
 		require.NoError(t, err)

@@ -8,7 +8,7 @@ import (
 
 	"github.com/itchyny/gojq"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 const (
@@ -58,24 +58,25 @@ func (r *bundleReader) conversions() error {
 	return nil
 }
 
-func parseConversion(f *File) (c Conversion, findings []Finding) {
-	p, value, findings := openDocument(f.Data, f.Name, document.One)
-	if p == nil {
-		return c, findings
+func parseConversion(f *File) (c Conversion, findings []yamlio.Finding) {
+	p, value := openDocument(f.Data, f.Name, yamlio.Data)
+	if value == nil {
+		return c, p.findings()
 	}
-	p.mapping(value, "", false, []document.Field{
-		{Key: "version", Read: func(v any, at string) { c.Version = int(p.Integer(v, at, 2, maxSettingsVersion)) }},
-		{Key: "conversions", Read: func(v any, at string) { c.Expr = p.Texts(v, at) }},
-		{Key: "description", Read: func(v any, at string) { c.Descriptions = p.textMap(v, at) }},
+	p.mapping(value, "", false, []yamlio.Field{
+		{Key: "version", Read: func(v *yamlio.Node, at string) { c.Version = int(p.Integer(v, at, 2, maxSettingsVersion)) }},
+		{Key: "conversions", Read: func(v *yamlio.Node, at string) { c.Expr = p.FilledTexts(v, at) }},
+		{Key: "description", Read: func(v *yamlio.Node, at string) { c.Descriptions = p.TextMap(v, at) }},
 	})
 	query, err := gojq.Parse(c.Program())
 	if err == nil {
 		_, err = gojq.Compile(query)
 	}
+	programs := cmp.Or(p.Lookup(value, "conversions"), value)
 	if len(c.Expr) == 0 {
-		p.Found("conversions", "wanted at least one jq program")
+		p.Found(programs, "conversions", "wanted at least one jq program")
 	} else if err != nil {
-		p.Found("conversions", "invalid jq program: %s", err)
+		p.Found(programs, "conversions", "invalid jq program: %s", err)
 	}
 	return c, p.findings()
 }

@@ -10,6 +10,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 var update = flag.Bool("update", false, "write the golden files")
@@ -120,9 +122,9 @@ func TestIsVersion(t *testing.T) {
 }
 
 func TestFindingText(t *testing.T) {
-	assert.Equal(t, "a.yaml: error: is empty", Finding{Severity: Error, File: "a.yaml", Text: "is empty"}.String())
-	assert.Equal(t, "a.yaml:3: warning: b.c: odd", Finding{Severity: Warning, File: "a.yaml", Line: 3, Key: "b.c", Text: "odd"}.String())
-	require.NoError(t, AsError([]Finding{{Severity: Warning}}))
-	err := AsError([]Finding{{Severity: Error, File: "a", Text: "1"}, {Severity: Warning}, {Severity: Error, File: "b", Text: "2"}})
+	assert.Equal(t, "a.yaml: error: is empty", yamlio.Finding{Severity: Error, File: "a.yaml", Text: "is empty"}.String())
+	assert.Equal(t, "a.yaml:3: warning: b.c: odd", yamlio.Finding{Severity: Warning, File: "a.yaml", Line: 3, Key: "b.c", Text: "odd"}.String())
+	require.NoError(t, AsError([]yamlio.Finding{{Severity: Warning}}))
+	err := AsError([]yamlio.Finding{{Severity: Error, File: "a", Text: "1"}, {Severity: Warning}, {Severity: Error, File: "b", Text: "2"}})
 	assert.EqualError(t, err, "a: error: 1\nb: error: 2")
 }

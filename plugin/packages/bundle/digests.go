@@ -3,7 +3,7 @@ package bundle
 import (
 	"regexp"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 var (
@@ -12,26 +12,20 @@ var (
 )
 
 // ParseDigests parses images_digests.json, a JSON object that maps names to digests.
-func ParseDigests(data []byte, file string) (map[string]string, []Finding) {
-	r, value, findings := openDocument(data, file, document.OneJSON)
-	if r == nil {
-		return nil, findings
-	}
-	mapping, ok := value.(map[string]any)
-	if !ok {
-		r.Found("", "wanted a mapping, found %s", document.KindOf(value))
+func ParseDigests(data []byte, file string) (map[string]string, []yamlio.Finding) {
+	r, value := openDocument(data, file, yamlio.JSON)
+	if value == nil {
 		return nil, r.findings()
 	}
-	digests := make(map[string]string, len(mapping))
-	for _, name := range sortedKeys(mapping) {
-		digest := r.Text(mapping[name], name)
-		if _, isText := mapping[name].(string); isText && !imageDigest.MatchString(digest) {
-			r.Found(name, "wanted sha256: followed by 64 lowercase hex digits, found %q", digest)
+	digests := map[string]string{}
+	r.Entries(value, "", func(key, value *yamlio.Node, name string) {
+		digests[name] = r.Text(value, name)
+		if yamlio.IsText(value) && !imageDigest.MatchString(digests[name]) {
+			r.Found(value, name, "wanted sha256: followed by 64 lowercase hex digits, found %q", digests[name])
 		}
 		if !imageName.MatchString(name) {
-			r.warn(name, "isn't a camelCase name, so templates can't use .Images.NAME")
+			r.Warn(key, name, "isn't a camelCase name, so templates can't use .Images.NAME")
 		}
-		digests[name] = digest
-	}
+	})
 	return digests, r.findings()
 }

@@ -30,7 +30,7 @@
 //
 // # Invariants
 //
-//   - Everything that the platform would ignore is reported as a Finding with file, line and
+//   - Everything that the platform would ignore is reported as a yamlio.Finding with file, line and
 //     key. It is an Error if the package wouldn't work as its author intends, for example
 //     because of a misspelt key or an invalid requirement. Otherwise it is a Warning.
 //   - Read returns all findings of a bundle at once, sorted by file and line.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // VersionFile is the file with the version in a metadata image.
@@ -23,7 +23,7 @@ type Metadata struct {
 }
 
 // ReadMetadata reads a metadata image. It returns findings and errors like Read.
-func ReadMetadata(fsys fs.FS) (*Metadata, []Finding, error) {
+func ReadMetadata(fsys fs.FS) (*Metadata, []yamlio.Finding, error) {
 	m := &Metadata{}
 	r := &bundleReader{fsys: fsys, bundle: &Bundle{FS: fsys}}
 	version := func() error { return r.version(&m.Version) }
@@ -48,19 +48,19 @@ func (r *bundleReader) version(into *string) error {
 		r.add(Error, VersionFile, "is missing")
 		return nil
 	}
-	p, value, findings := openDocument(f.Data, f.Name, document.OneJSON)
-	if p == nil {
-		r.findings = append(r.findings, findings...)
+	p, value := openDocument(f.Data, f.Name, yamlio.JSON)
+	if value == nil {
+		r.findings = append(r.findings, p.findings()...)
 		return nil
 	}
-	p.mapping(value, "", false, []document.Field{
-		{Key: "version", Read: func(v any, at string) { *into = p.Filled(v, at) }},
+	p.mapping(value, "", false, []yamlio.Field{
+		{Key: "version", Read: func(v *yamlio.Node, at string) { *into = p.Filled(v, at) }},
 	})
-	if *into == "" && len(p.Findings) == 0 {
-		p.Found("", "version is missing")
+	if *into == "" && p.Findings() == 0 {
+		p.Found(value, "", "version is missing")
 	}
 	if *into != "" && !IsVersion(*into) {
-		p.Found("version", "wanted vMAJOR.MINOR.PATCH, found %q", *into)
+		p.Found(value, "version", "wanted vMAJOR.MINOR.PATCH, found %q", *into)
 	}
 	r.findings = append(r.findings, p.findings()...)
 	return nil

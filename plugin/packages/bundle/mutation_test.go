@@ -3,7 +3,9 @@ package bundle
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -46,7 +48,7 @@ func TestEveryFieldIsChecked(t *testing.T) {
 func eachPlace(value any, at string, visit func(at string, get any, set func(any))) {
 	switch v := value.(type) {
 	case map[string]any:
-		for _, key := range sortedKeys(v) {
+		for _, key := range slices.Sorted(maps.Keys(v)) {
 			here := strings.TrimPrefix(at+"."+key, ".")
 			visit(here, v[key], func(n any) { v[key] = n })
 			eachPlace(v[key], here, visit)
@@ -84,7 +86,7 @@ func TestOnlyRequiredKeysAreReportedMissing(t *testing.T) {
 	require.NoError(t, err)
 	var document map[string]any
 	require.NoError(t, yaml.Unmarshal(data, &document))
-	for _, key := range sortedKeys(document) {
+	for _, key := range slices.Sorted(maps.Keys(document)) {
 		kept := document[key]
 		delete(document, key)
 		text, err := json.Marshal(document)

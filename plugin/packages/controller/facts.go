@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 const (
@@ -122,28 +122,11 @@ func (r *facts) values(ctx context.Context) (map[string]any, error) {
 	if err != nil {
 		return nil, fmt.Errorf("get ConfigMap %s: %w", name, err)
 	}
-	values, err := parsePlatform(m.Data[PlatformKey])
+	values, err := yamlio.DecodeMap([]byte(m.Data[PlatformKey]), "", yamlio.Data)
 	if err != nil {
 		r.log.Error("ignoring the invalid platform ConfigMap",
 			"configmap", name.String(), "key", PlatformKey, "error", err)
 		return map[string]any{}, nil
-	}
-	return values, nil
-}
-
-func parsePlatform(text string) (map[string]any, error) {
-	documents, err := document.Stream([]byte(text))
-	switch {
-	case err != nil:
-		return nil, err
-	case len(documents) == 0:
-		return map[string]any{}, nil
-	case len(documents) > 1:
-		return nil, fmt.Errorf("wanted one document, found %d", len(documents))
-	}
-	values, ok := documents[0].Value.(map[string]any)
-	if !ok {
-		return nil, fmt.Errorf("wanted a mapping, found %s", document.KindOf(documents[0].Value))
 	}
 	return values, nil
 }

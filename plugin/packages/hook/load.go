@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/confine"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/process"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Loader finds the hooks of a bundle and reads their configuration.
@@ -42,7 +43,7 @@ type LoadError struct {
 type LoadFailure struct { //nolint:errname // an element of LoadError, which is the error type
 	// File is the path within the bundle.
 	File string
-	// Err is a *binding.Error with all mistakes of a configuration, or an *Error with the end
+	// Err is a *yamlio.Error with all mistakes of a configuration, or an *Error with the end
 	// of standard error if the program failed.
 	Err error
 }
@@ -69,7 +70,7 @@ func (f LoadFailure) Error() string {
 	if failure, ok := f.Err.(*Error); ok { //nolint:errorlint // a wrapped *Error doesn't begin the message
 		return failure.Error() // the message already names the file
 	}
-	var config *binding.Error
+	var config *yamlio.Error
 	if !errors.As(f.Err, &config) {
 		return f.File + ": " + f.Err.Error()
 	}
@@ -232,7 +233,7 @@ func (l Loader) options() binding.Options {
 	return binding.Options{Rule: l.Namespaces, Namespace: l.Instance.Namespace, Kinds: l.Kinds}
 }
 
-func (s *Set) warn(file string, warnings []binding.Finding) {
+func (s *Set) warn(file string, warnings []yamlio.Finding) {
 	for _, o := range warnings {
 		s.Warnings = append(s.Warnings, file+": "+o.String())
 	}

@@ -18,6 +18,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/process"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 func hookIDs(hooks []*Hook) []string {
@@ -140,7 +141,7 @@ func TestLoadFailures(t *testing.T) {
 		"c-words.sh":   "hooks/c-words.sh: the output isn't a valid configuration: line 1: not YAML: did not find expected ',' or ']'",
 		"e-long.sh":    "hook hooks/e-long.sh (--config): printed more than 65536 bytes",
 		"g-stdout.sh":  "hook hooks/g-stdout.sh (--config): exit code 3\n  the reason is on standard output",
-		"f-config.sh":  "hooks/f-config.sh: binding \"cms\": kubernetes[0].jqFilter: filter \"(\": unexpected EOF\nhooks/f-config.sh: unknown key \"foo\"",
+		"f-config.sh":  "hooks/f-config.sh: binding \"cms\": kubernetes[0].jqFilter: filter \"(\": unexpected EOF\nhooks/f-config.sh: unknown field \"foo\"",
 		"i-namespaces": `hooks/i-namespaces: binding "a": kubernetes[0].namespace.nameSelector: hooks can only watch the namespace of their instance (--hook-namespaces=instance): wanted "default", found "kube-system"`,
 	} {
 		assert.Equal(t, want, texts[file], file)
@@ -151,7 +152,7 @@ func TestLoadFailures(t *testing.T) {
 	assert.Equal(t, strings.Count(err.Error(), "hooks/0-good"), 0)
 	var exit *process.ExitError
 	assert.ErrorAs(t, err, &exit, "the error wraps its cause")
-	var config *binding.Error
+	var config *yamlio.Error
 	assert.ErrorAs(t, err, &config)
 }
 

@@ -86,11 +86,11 @@ func TestRunFails(t *testing.T) {
 		"killed by another process": {"kill -KILL $$", "hook hooks/one.sh (onStartup): was killed by signal: killed"},
 		"broken values patch": {
 			`printf '[{"op":"add","path":"/a","value":1},{"op":"ad' > "$VALUES_JSON_PATCH_PATH"`,
-			"hook hooks/one.sh (onStartup): VALUES_JSON_PATCH_PATH: line 1, column 46: not JSON: unexpected EOF",
+			"hook hooks/one.sh (onStartup): VALUES_JSON_PATCH_PATH:1: not JSON in column 46: unexpected EOF",
 		},
 		"unknown step": {
 			`echo '[{"op":"set","path":"/a","value":1}]' > "$VALUES_JSON_PATCH_PATH"`,
-			`hook hooks/one.sh (onStartup): VALUES_JSON_PATCH_PATH: patch 1[0].op: wanted one of add, remove, replace, found "set"`,
+			`hook hooks/one.sh (onStartup): VALUES_JSON_PATCH_PATH: patch 1[0].op: wanted add, remove, replace; found "set"`,
 		},
 		"a patch of undeclared settings": {
 			`echo '[{"op":"add","path":"/a","value":1}]' > "$CONFIG_VALUES_JSON_PATCH_PATH"`,
@@ -99,9 +99,9 @@ func TestRunFails(t *testing.T) {
 		},
 		"several files": {
 			`echo x > "$METRICS_PATH"; echo 'operation: Destroy' > "$KUBERNETES_PATCH_PATH"`,
-			"hook hooks/one.sh (onStartup): KUBERNETES_PATCH_PATH: document 1.operation: wanted one of Create, CreateOrUpdate, CreateIfNotExists, " +
-				"Delete, DeleteInBackground, DeleteNonCascading, JQPatch, MergePatch, JSONPatch, found \"Destroy\"\n" +
-				"METRICS_PATH: line 1, column 1: not JSON: invalid character 'x' looking for beginning of value",
+			"hook hooks/one.sh (onStartup): KUBERNETES_PATCH_PATH: document 1.operation: wanted Create, CreateOrUpdate, CreateIfNotExists, " +
+				"Delete, DeleteInBackground, DeleteNonCascading, JQPatch, MergePatch, JSONPatch; found \"Destroy\"\n" +
+				"METRICS_PATH:1: not JSON in column 1: invalid character looking for beginning of value",
 		},
 		"a link instead of a file": {
 			`ln -sf /etc/passwd "$METRICS_PATH"`, "hook hooks/one.sh (onStartup): METRICS_PATH: is no longer a regular file",

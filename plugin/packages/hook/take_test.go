@@ -141,7 +141,7 @@ func TestInvalidPatchChangesNothing(t *testing.T) {
 	})
 	t.Run("broken", func(t *testing.T) {
 		result, err := run(t, "broken.sh")
-		assert.EqualError(t, err, "hook hooks/broken.sh (onStartup): VALUES_JSON_PATCH_PATH: line 1, column 62: not JSON: unexpected EOF")
+		assert.EqualError(t, err, "hook hooks/broken.sh (onStartup): VALUES_JSON_PATCH_PATH:1: not JSON in column 62: unexpected EOF")
 		assert.Empty(t, result.Operations, "no patch of the hook is used")
 	})
 	t.Run("outside", func(t *testing.T) {

@@ -276,6 +276,6 @@ func TestManifestsOfOthers(t *testing.T) {
 	require.Len(t, objects, 2)
 	assert.Equal(t, "a", objects[0].Name())
 	assert.Equal(t, "b", objects[1].Name())
-	assert.Equal(t, "m, document 3 isn't an object; m, document 4 isn't an object; ", unread)
+	assert.Equal(t, "m, document 2 isn't an object; m, document 3 isn't an object; ", unread)
 	assert.Len(t, readable(load(t, configMap("a", "werf.io/weight: heavy")+configMap("b", ""))), 1)
 }

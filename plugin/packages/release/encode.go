@@ -1,7 +1,6 @@
 package release
 
 import (
-	"bufio"
 	"bytes"
 	"compress/gzip"
 	"crypto/sha256"
@@ -11,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -18,8 +18,6 @@ import (
 	"helm.sh/helm/v4/pkg/release/common"
 	helm "helm.sh/helm/v4/pkg/release/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	yamlutil "k8s.io/apimachinery/pkg/util/yaml"
-	"sigs.k8s.io/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -223,68 +221,23 @@ func decode(secret *unstructured.Unstructured, r *Revision) error {
 	return nil
 }
 
-// objectsOf reads a manifest. A manifest from Helm or others may be less strict than this
-// program requires of files. Then each document is read as kubectl does, and documents that
-// aren't objects are reported. An unreadable document must not block the whole release.
+// objectsOf reads a manifest, and names the documents that aren't objects. An unreadable document
+// must not block the whole release.
 func objectsOf(manifest, name string) (objects []object.Object, unread string) {
-	set, err := yamlio.Load(strings.NewReader(manifest), name)
-	if err == nil {
-		return set.Objects, ""
-	}
-	var faults []string
-	documents := yamlutil.NewYAMLReader(bufio.NewReader(strings.NewReader(manifest)))
-	for n := 1; ; n++ {
-		text, err := documents.Read()
-		if errors.Is(err, io.EOF) {
-			return objects, unreadOf(faults)
-		}
-		if len(faults) == mostFaults {
-			return objects, fmt.Sprintf("%s isn't read from document %d on, because too many earlier documents aren't objects; ", name, n)
-		}
-		if err != nil {
-			return objects, unreadOf(append(faults, fmt.Sprintf("%s ends at document %d", name, n)))
-		}
-		body, err := decodeDocument(text)
-		switch {
-		case err != nil:
-			faults = append(faults, fmt.Sprintf("%s, document %d isn't an object", name, n))
-		case body != nil:
-			objects = append(objects, object.Object{Body: body, Origin: object.Origin{File: name, Document: n}})
-		}
-	}
-}
-
-// mostUnread limits how many unreadable documents a message names. mostFaults limits how
-// many a manifest may have.
-const (
-	mostUnread = 5
-	mostFaults = 1000
-)
-
-func unreadOf(faults []string) string {
-	var text strings.Builder
-	for i, fault := range faults {
+	r := &yamlio.Reader{File: name, Dialect: yamlio.Released}
+	set, _ := r.Objects([]byte(manifest), nil)
+	faults := slices.CompactFunc(r.Faults, func(a, b yamlio.Finding) bool { return a.Document == b.Document })
+	for i, f := range faults {
 		if i == mostUnread {
-			fmt.Fprintf(&text, "and %d more; ", len(faults)-i)
-			break
+			return set.Objects, unread + fmt.Sprintf("and %d more; ", len(faults)-i)
 		}
-		text.WriteString(fault + "; ")
+		unread += fmt.Sprintf("%s, document %d isn't an object; ", name, max(f.Document, 1))
 	}
-	return text.String()
+	return set.Objects, unread
 }
 
-// decodeDocument reads one document. It returns nil for an empty document.
-func decodeDocument(text []byte) (map[string]any, error) {
-	data, err := yaml.YAMLToJSON(text)
-	if err != nil || string(data) == "null" {
-		return nil, err
-	}
-	body, err := object.DecodeJSON(data)
-	if err == nil && object.RefOf(body).Name == "" {
-		err = errors.New("it has no name")
-	}
-	return body, err
-}
+// mostUnread limits how many unreadable documents a message names.
+const mostUnread = 5
 
 // remark changes the status and description of a stored revision and nothing else.
 // Revisions by Helm also have a chart and values, which Helm needs for a rollback.

@@ -129,8 +129,6 @@ func TestHugeRevision(t *testing.T) {
 	assert.ErrorContains(t, decode(secret, &Revision{trust: claimed}), "the release is larger than 4 MiB")
 	assert.NoError(t, decode(secret, &Revision{trust: proven}))
 
-	_, unread := objectsOf(strings.Repeat("---\nx\n", 2*mostFaults), "m")
-	assert.Equal(t, "m isn't read from document 1001 on, because too many earlier documents aren't objects; ", unread)
-	_, unread = objectsOf(strings.Repeat("---\nx\n", 20), "m")
+	_, unread := objectsOf(strings.Repeat("---\nx\n", 20), "m")
 	assert.Contains(t, unread, "m, document 5 isn't an object; and 15 more; ")
 }

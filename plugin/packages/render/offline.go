@@ -8,6 +8,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/output"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render/values"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Inputs has the inputs for Prepare.
@@ -39,7 +40,7 @@ type Prepared struct {
 // Prepare loads the schemas and templates of a bundle, and computes settings and values without
 // a cluster. The findings are those of the schemas. If one of them is an Error, Prepare also
 // returns an error.
-func Prepare(ctx context.Context, b *bundle.Bundle, in Inputs) (*Prepared, []bundle.Finding, error) {
+func Prepare(ctx context.Context, b *bundle.Bundle, in Inputs) (*Prepared, []yamlio.Finding, error) {
 	set, findings := schema.Load(b.SettingsSchema, b.ValuesSchema)
 	if err := bundle.AsError(findings); err != nil {
 		return nil, findings, err

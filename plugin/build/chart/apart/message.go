@@ -11,6 +11,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // order is the message that requests a rendering.
@@ -41,7 +42,7 @@ type failure struct {
 	Text     string
 	Template *chart.TemplateError
 	Output   *chart.OutputError
-	Values   *chart.ValuesError
+	Values   *yamlio.Error
 }
 
 func failureOf(err error) *failure {

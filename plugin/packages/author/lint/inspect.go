@@ -13,7 +13,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
@@ -24,7 +23,7 @@ type Inspection struct {
 	// Dir is the directory with the files of the package.
 	Dir string
 	// Findings are the findings from reading the bundle.
-	Findings []bundle.Finding
+	Findings []yamlio.Finding
 	// Settings are the user's settings. If they are nil, example settings are used.
 	Settings map[string]any
 	// Loader reads the configuration of the hooks.
@@ -67,7 +66,7 @@ func (i *inspector) add(severity report.Severity, rule, file string, line int, t
 }
 
 // ofFiles adds findings about files.
-func (i *inspector) ofFiles(findings []bundle.Finding, rule string) {
+func (i *inspector) ofFiles(findings []yamlio.Finding, rule string) {
 	for _, f := range findings {
 		text := f.Text
 		if f.Key != "" {
@@ -123,7 +122,7 @@ func (i *inspector) render(ctx context.Context, b *bundle.Bundle) {
 
 // lacksFile reports whether a file other than package.yaml couldn't be read at all.
 func (i *inspector) lacksFile() bool {
-	return slices.ContainsFunc(i.in.Findings, func(f bundle.Finding) bool {
+	return slices.ContainsFunc(i.in.Findings, func(f yamlio.Finding) bool {
 		return f.Severity == bundle.Error && f.Line == 0 && f.Key == "" && f.File != bundle.DefinitionFile
 	})
 }
@@ -175,7 +174,7 @@ func (i *inspector) failed(rule string, err error) {
 		i.add(report.Error, rule, inPackage(template.File), template.Line, template.Text)
 	case errors.As(err, &objects):
 		for _, f := range objects.Findings {
-			i.add(report.Error, rule, inPackage(f.Origin.File), 0, outputText(f))
+			i.add(report.Error, rule, inPackage(f.File), 0, outputText(f))
 		}
 	default:
 		i.add(report.Error, rule, "templates", 0, err.Error())
@@ -184,10 +183,8 @@ func (i *inspector) failed(rule string, err error) {
 
 // outputText adds the document and the line to the text, because they refer to the rendered
 // output and not to the template.
-func outputText(f yamlio.LoadFinding) string {
-	origin := f.Origin
-	origin.File = "its output"
-	f.Origin = origin
+func outputText(f yamlio.Finding) string {
+	f.File = "its output"
 	return f.String()
 }
 
@@ -232,7 +229,7 @@ func (i *inspector) hooks(ctx context.Context) {
 }
 
 func (i *inspector) hookFailed(f hook.LoadFailure) {
-	var config *binding.Error
+	var config *yamlio.Error
 	var failed *hook.Error
 	switch {
 	case errors.As(f.Err, &config):

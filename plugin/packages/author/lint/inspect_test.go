@@ -84,7 +84,7 @@ func TestInspect(t *testing.T) {
 		"nothing": {},
 		"package.yaml": {
 			files: map[string]string{"package.yaml": definition + "stages: x\n"},
-			want:  []string{"package.yaml:4: error: stages: unknown key; did you mean stage? (package)"},
+			want:  []string{`package.yaml:4: error: unknown field "stages"; did you mean "stage"? (package)`},
 		},
 		"an invalid package.yaml": {
 			files: map[string]string{

@@ -2,15 +2,11 @@ package offline
 
 import (
 	"bytes"
+	"cmp"
 	"context"
-	"errors"
-	"fmt"
-	"maps"
-	"slices"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/snapshot"
@@ -28,14 +24,11 @@ import (
 //
 // An empty file creates a cluster without objects.
 func Load(ctx context.Context, set *hook.Set, data []byte, file, namespace string) (*Cluster, error) {
-	documents, err := document.Stream(data)
-	if err != nil {
-		// yamlio.Load returns a more detailed error.
-		_, loadErr := yamlio.Load(bytes.NewReader(data), file)
-		return nil, errors.Join(loadErr, otherwise(loadErr, fmt.Errorf("%s: %w", file, err)))
-	}
-	if len(documents) == 1 && isRecording(documents[0].Value) {
-		return loadRecording(ctx, set, documents[0].Value, file)
+	r := &recording{Reader: yamlio.Reader{File: file, Dialect: yamlio.Data}, set: set, all: map[string]map[string]snapshot.Snapshot{}}
+	// Unlike an object, a recording has neither apiVersion nor kind.
+	root := r.Document(data)
+	if root != nil && root.Kind == yamlio.MappingNode && yamlio.IsNull(r.Lookup(root, "apiVersion")) && yamlio.IsNull(r.Lookup(root, "kind")) {
+		return r.load(ctx, root)
 	}
 	loaded, err := yamlio.Load(bytes.NewReader(data), file)
 	if err != nil {
@@ -46,21 +39,6 @@ func Load(ctx context.Context, set *hook.Set, data []byte, file, namespace strin
 		bodies[i] = inNamespace(o.Body, namespace)
 	}
 	return New(set, bodies), nil
-}
-
-// otherwise returns err if there is no first error.
-func otherwise(first, err error) error {
-	if first != nil {
-		return nil
-	}
-	return err
-}
-
-// isRecording reports whether a document is a recording. Unlike an object, it has neither
-// apiVersion nor kind.
-func isRecording(value any) bool {
-	mapping, ok := value.(map[string]any)
-	return ok && mapping["apiVersion"] == nil && mapping["kind"] == nil
 }
 
 func inNamespace(body map[string]any, namespace string) map[string]any {
@@ -77,76 +55,57 @@ func inNamespace(body map[string]any, namespace string) map[string]any {
 
 // recording parses recorded snapshots.
 type recording struct {
-	document.Reader
+	yamlio.Reader
 	set *hook.Set
 	all map[string]map[string]snapshot.Snapshot
 }
 
-func loadRecording(ctx context.Context, set *hook.Set, value any, file string) (*Cluster, error) {
-	r := &recording{set: set, all: map[string]map[string]snapshot.Snapshot{}}
-	hooks, _ := value.(map[string]any)
-	for _, id := range slices.Sorted(maps.Keys(hooks)) {
-		h := set.Find(id)
-		if h == nil {
-			r.Found(id, "the package has no such hook; it has %s", listed(ids(set)))
-			continue
+func (r *recording) load(ctx context.Context, root *yamlio.Node) (*Cluster, error) {
+	r.Entries(root, "", func(key, value *yamlio.Node, id string) {
+		if h := r.set.Find(id); h == nil {
+			r.Found(key, id, "the package has no such hook; it has %s", listed(ids(r.set)))
+		} else if !yamlio.IsNull(value) {
+			r.hook(ctx, h, value)
 		}
-		if hooks[id] != nil {
-			r.hook(ctx, h, hooks[id])
-		}
+	})
+	if err := r.Err(); err != nil {
+		return nil, err
 	}
-	if len(r.Findings) > 0 {
-		lines := make([]string, len(r.Findings))
-		for i, f := range r.Findings {
-			lines[i] = file + ": " + f.String()
-		}
-		return nil, errors.New(strings.Join(lines, "\n"))
-	}
-	c := New(set, nil)
+	c := New(r.set, nil)
 	c.recorded = r.all
 	return c, nil
 }
 
-func (r *recording) hook(ctx context.Context, h *hook.Hook, value any) {
-	bindings, ok := value.(map[string]any)
-	if !ok {
-		r.Found(h.ID, "wanted a mapping of bindings, found %s", document.KindOf(value))
-		return
-	}
+func (r *recording) hook(ctx context.Context, h *hook.Hook, value *yamlio.Node) {
 	r.all[h.ID] = map[string]snapshot.Snapshot{}
-	for _, name := range slices.Sorted(maps.Keys(bindings)) {
-		at := h.ID + " " + name
-		k := h.Config.FindKubernetes(name)
+	r.Entries(value, h.ID, func(key, entries *yamlio.Node, _ string) {
+		at := h.ID + " " + key.Value
+		k := h.Config.FindKubernetes(key.Value)
 		if k == nil {
-			r.Found(at, "the hook has no such binding; it has %s", listed(h.Config.SnapshotNames()))
-			continue
-		}
-		entries := bindings[name]
-		if mapping, ok := entries.(map[string]any); ok {
-			entries = mapping["snapshot"]
+			r.Found(key, at, "the hook has no such binding; it has %s", listed(h.Config.SnapshotNames()))
+			return
 		}
 		taken := snapshot.Snapshot{}
-		r.List(entries, at, func(value any, at string) { taken = append(taken, r.entry(ctx, k, value, at)) })
-		r.all[h.ID][name] = taken
-	}
+		r.List(cmp.Or(r.Lookup(entries, "snapshot"), entries), at, func(value *yamlio.Node, at string) {
+			taken = append(taken, r.entry(ctx, k, value, at))
+		})
+		r.all[h.ID][key.Value] = taken
+	})
 }
 
-func (r *recording) entry(ctx context.Context, k *binding.Kubernetes, value any, at string) snapshot.Entry {
+func (r *recording) entry(ctx context.Context, k *binding.Kubernetes, value *yamlio.Node, at string) snapshot.Entry {
 	var e snapshot.Entry
-	r.Mapping(value, at, []document.Field{
-		{Key: "object", Read: func(v any, at string) {
-			body, ok := v.(map[string]any)
-			if !ok {
-				r.Found(at, "wanted an object, found %s", document.KindOf(v))
-			}
-			e.Object, e.Ref = body, object.RefOf(body)
+	r.Mapping(value, at, []yamlio.Field{
+		{Key: "object", Read: func(v *yamlio.Node, at string) {
+			e.Object = r.Map(v, at)
+			e.Ref = object.RefOf(e.Object)
 		}},
-		{Key: "filterResult", Null: true, Read: func(v any, _ string) { e.Result, e.Filtered = v, true }},
-	})
+		{Key: "filterResult", Null: true, Read: func(v *yamlio.Node, at string) { e.Result, e.Filtered = r.Value(v, at), true }},
+	}...)
 	if k.Filter != nil && !e.Filtered && e.Object != nil {
 		result, err := k.Filter.Apply(ctx, e.Object)
 		if err != nil {
-			r.Found(at, "%v", err)
+			r.Found(value, at, "%v", err)
 		}
 		e.Result, e.Filtered = result, true
 	}

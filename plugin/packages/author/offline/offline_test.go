@@ -165,14 +165,14 @@ hooks/b.sh: null
 func TestLoadRefuses(t *testing.T) {
 	set := load(t, binding.Instance, map[string]string{"a.sh": `{"configVersion":"v1","kubernetes":[{"name":"cms","kind":"ConfigMap","jqFilter":".data.num | tonumber"}]}`})
 	for text, want := range map[string]string{
-		"hooks/x.sh: {}":                            "f: hooks/x.sh: the package has no such hook; it has hooks/a.sh",
-		"hooks/a.sh: {pods: []}":                    "f: hooks/a.sh pods: the hook has no such binding; it has cms",
-		"hooks/a.sh: []":                            "f: hooks/a.sh: wanted a mapping of bindings, found a list",
-		"hooks/a.sh: {cms: 1}":                      "f: hooks/a.sh cms: wanted a list, found a number",
-		"hooks/a.sh: {cms: [1]}":                    "f: hooks/a.sh cms[0]: wanted a mapping, found a number",
-		"hooks/a.sh: {cms: [{objekt: 1}]}":          `f: hooks/a.sh cms[0]: unknown key "objekt"`,
-		"hooks/a.sh: {cms: [{object: 1}]}":          "f: hooks/a.sh cms[0].object: wanted an object, found a number",
-		"hooks/a.sh: {cms: [{object: {data: {}}}]}": "f: hooks/a.sh cms[0]: filter \".data.num | tonumber\": ",
+		"hooks/x.sh: {}":                            "f:1: hooks/x.sh: the package has no such hook; it has hooks/a.sh",
+		"hooks/a.sh: {pods: []}":                    "f:1: hooks/a.sh pods: the hook has no such binding; it has cms",
+		"hooks/a.sh: []":                            "f:1: hooks/a.sh: wanted a mapping, found a list",
+		"hooks/a.sh: {cms: 1}":                      "f:1: hooks/a.sh cms: wanted a list, found a number",
+		"hooks/a.sh: {cms: [1]}":                    "f:1: hooks/a.sh cms[0]: wanted a mapping, found a number",
+		"hooks/a.sh: {cms: [{objekt: 1}]}":          `f:1: hooks/a.sh cms[0]: unknown field "objekt"`,
+		"hooks/a.sh: {cms: [{object: 1}]}":          "f:1: hooks/a.sh cms[0].object: wanted a mapping, found a number",
+		"hooks/a.sh: {cms: [{object: {data: {}}}]}": "f:1: hooks/a.sh cms[0]: filter \".data.num | tonumber\": ",
 		"kind: Pod":                                 "apiVersion",
 		"a: [":                                      "f",
 		"{\"a\": 1}{":                               "f",

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Options are the options for Build.
@@ -36,7 +37,7 @@ type Left struct{ Path, Reason string }
 // Build builds the images of the package in fsys. It returns the findings of bundle.Read, and a
 // Warning if the version differs from that in package.yaml. It returns an error if a finding is
 // an Error.
-func Build(fsys fs.FS, o Options) (*Images, []bundle.Finding, error) {
+func Build(fsys fs.FS, o Options) (*Images, []yamlio.Finding, error) {
 	b, findings, err := bundle.Read(fsys)
 	if err != nil {
 		return nil, nil, err
@@ -49,7 +50,7 @@ func Build(fsys fs.FS, o Options) (*Images, []bundle.Finding, error) {
 		return nil, findings, fmt.Errorf("build package %s: %w", b.Definition.Name, err)
 	}
 	if own := b.Definition.Version; own != "" && own != "dev" && own != version {
-		findings = append(findings, bundle.Finding{
+		findings = append(findings, yamlio.Finding{
 			Severity: bundle.Warning, File: bundle.DefinitionFile, Key: "version",
 			Text: fmt.Sprintf("%s is replaced by %s, the version of this build", own, version),
 		})

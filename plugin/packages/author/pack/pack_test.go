@@ -23,6 +23,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 const definition = `# A package.
@@ -201,7 +202,7 @@ func TestBuildRefuses(t *testing.T) {
 	broken := sources()
 	broken["package.yaml"].Data = []byte("name: web")
 	_, findings, err := Build(broken, Options{Version: "v1.0.0"})
-	var wrong *bundle.FindingsError
+	var wrong *yamlio.Error
 	require.ErrorAs(t, err, &wrong)
 	assert.NotEmpty(t, findings)
 

@@ -9,6 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry/archive"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // metadataLimits limits the size of a metadata image, which has texts and pictures for
@@ -19,7 +20,7 @@ func metadataLimits() archive.Limits {
 
 // ReadMetadata downloads the metadata of a version or a release channel. It returns an error if
 // the metadata belongs to another package or version.
-func (r Repository) ReadMetadata(ctx context.Context, name, versionOrChannel string) (*bundle.Metadata, []bundle.Finding, error) {
+func (r Repository) ReadMetadata(ctx context.Context, name, versionOrChannel string) (*bundle.Metadata, []yamlio.Finding, error) {
 	ref := r.Metadata(name, versionOrChannel)
 	if IsChannel(versionOrChannel) {
 		ref = r.Channel(name, versionOrChannel)
@@ -42,7 +43,7 @@ func (r Repository) ReadMetadata(ctx context.Context, name, versionOrChannel str
 
 // Peek downloads the metadata of a version without checking the name of the package. It is for
 // layout directories, where only the metadata has the name.
-func (r Repository) Peek(ctx context.Context, version string) (*bundle.Metadata, []bundle.Finding, error) {
+func (r Repository) Peek(ctx context.Context, version string) (*bundle.Metadata, []yamlio.Finding, error) {
 	ref := r.Metadata("", version)
 	m, findings, err := r.readMetadata(ctx, ref)
 	if err != nil {
@@ -54,7 +55,7 @@ func (r Repository) Peek(ctx context.Context, version string) (*bundle.Metadata,
 	return m, findings, nil
 }
 
-func (r Repository) readMetadata(ctx context.Context, ref registry.Reference) (m *bundle.Metadata, findings []bundle.Finding, err error) {
+func (r Repository) readMetadata(ctx context.Context, ref registry.Reference) (m *bundle.Metadata, findings []yamlio.Finding, err error) {
 	artifact, err := r.Client.Pull(ctx, ref)
 	if err != nil {
 		return nil, nil, err

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Default returns a copy of the values with the defaults of the schema. It keeps existing
@@ -97,7 +98,7 @@ func (f *filler) absent(p *node, made []*node, set func(any)) {
 }
 
 // checkDefaults reports defaults that contain themselves or expand to too many values.
-func (s *Schema) checkDefaults(nodes []*node) []bundle.Finding {
+func (s *Schema) checkDefaults(nodes []*node) []yamlio.Finding {
 	f := filler{left: maxDefaults}
 	for _, n := range nodes {
 		start := object.Copy(n.fallback)
@@ -107,9 +108,9 @@ func (s *Schema) checkDefaults(nodes []*node) []bundle.Finding {
 		f.fill(n, start, []*node{n})
 		switch {
 		case f.endless != nil:
-			return []bundle.Finding{s.source.finding(bundle.Error, f.endless.at, "the default contains itself, so it expands endlessly")}
+			return []yamlio.Finding{s.source.finding(bundle.Error, f.endless.at, "the default contains itself, so it expands endlessly")}
 		case f.left <= 0:
-			return []bundle.Finding{s.source.finding(bundle.Error, n.at, "the defaults expand to more than %d values", maxDefaults)}
+			return []yamlio.Finding{s.source.finding(bundle.Error, n.at, "the defaults expand to more than %d values", maxDefaults)}
 		}
 	}
 	return nil

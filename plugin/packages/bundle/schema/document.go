@@ -10,14 +10,15 @@ import (
 	"k8s.io/kube-openapi/pkg/validation/strfmt"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // documentURL is the name of the schema for the library. Nothing is downloaded.
 const documentURL = "schema:///schema.json"
 
 // compileDocuments compiles the schema with the JSON schema library.
-func (s *Schema) compileDocuments(helm bool) []bundle.Finding {
-	var findings []bundle.Finding
+func (s *Schema) compileDocuments(helm bool) []yamlio.Finding {
+	var findings []yamlio.Finding
 	s.always, findings = s.compileDocument(closer{})
 	if helm && len(findings) == 0 {
 		s.rendering, findings = s.compileDocument(closer{rendering: true})
@@ -25,7 +26,7 @@ func (s *Schema) compileDocuments(helm bool) []bundle.Finding {
 	return findings
 }
 
-func (s *Schema) compileDocument(c closer) (*jsonschema.Schema, []bundle.Finding) {
+func (s *Schema) compileDocument(c closer) (*jsonschema.Schema, []yamlio.Finding) {
 	compiler := jsonschema.NewCompiler()
 	compiler.DefaultDraft(jsonschema.Draft4)
 	compiler.UseLoader(jsonschema.SchemeURLLoader{})
@@ -33,7 +34,7 @@ func (s *Schema) compileDocument(c closer) (*jsonschema.Schema, []bundle.Finding
 		compiler.RegisterFormat(format(name))
 	}
 	if err := compiler.AddResource(documentURL, c.whole(s.source.raw)); err != nil {
-		return nil, []bundle.Finding{s.source.finding(bundle.Error, nil, "%v", err)}
+		return nil, []yamlio.Finding{s.source.finding(bundle.Error, nil, "%v", err)}
 	}
 	compiled, err := compiler.Compile(documentURL)
 	if err == nil {
@@ -43,15 +44,15 @@ func (s *Schema) compileDocument(c closer) (*jsonschema.Schema, []bundle.Finding
 }
 
 // schemaFaults returns the mistakes in an invalid schema.
-func (s *Schema) schemaFaults(err error) []bundle.Finding {
+func (s *Schema) schemaFaults(err error) []yamlio.Finding {
 	var invalid *jsonschema.SchemaValidationError
 	var tree *jsonschema.ValidationError
 	if !errors.As(err, &invalid) || !errors.As(invalid.Err, &tree) {
-		return []bundle.Finding{s.source.finding(bundle.Error, nil, "%s", strings.ReplaceAll(err.Error(), documentURL, ""))}
+		return []yamlio.Finding{s.source.finding(bundle.Error, nil, "%s", strings.ReplaceAll(err.Error(), documentURL, ""))}
 	}
 	_, fragment, _ := strings.Cut(invalid.URL, "#")
 	base := parsePointer(unescape(fragment))
-	var findings []bundle.Finding
+	var findings []yamlio.Finding
 	var leaves func(*jsonschema.ValidationError)
 	leaves = func(e *jsonschema.ValidationError) {
 		if _, isEither := e.ErrorKind.(*kind.AnyOf); isEither && len(e.Causes) > 0 {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // extendKey is the keyword that names the schema to extend.
@@ -17,7 +18,7 @@ var mergedMaps = []string{"definitions", "properties", "patternProperties"}
 
 // extend merges the schema with that of the settings if it has x-extend. given is false if the
 // package has no settings schema. parent is nil if that schema is invalid.
-func (s *source) extend(parent *source, given bool) (*source, []bundle.Finding) {
+func (s *source) extend(parent *source, given bool) (*source, []yamlio.Finding) {
 	value, asked := s.raw[extendKey]
 	if !asked {
 		return s, nil
@@ -26,14 +27,14 @@ func (s *source) extend(parent *source, given bool) (*source, []bundle.Finding) 
 	name, _ := by["schema"].(string)
 	switch {
 	case len(by) != 1 || name == "":
-		return s, []bundle.Finding{s.finding(bundle.Error, pointer{extendKey}, "wanted {schema: settings.yaml}")}
+		return s, []yamlio.Finding{s.finding(bundle.Error, pointer{extendKey}, "wanted {schema: settings.yaml}")}
 	case name != "settings.yaml" && name != "config-values.yaml":
-		return s, []bundle.Finding{s.finding(bundle.Error, pointer{extendKey, "schema"},
+		return s, []yamlio.Finding{s.finding(bundle.Error, pointer{extendKey, "schema"},
 			"wanted settings.yaml, found %q: no other schema can be extended", name)}
 	case !given:
-		return s, []bundle.Finding{s.finding(bundle.Error, pointer{extendKey, "schema"}, "the package has no settings schema")}
+		return s, []yamlio.Finding{s.finding(bundle.Error, pointer{extendKey, "schema"}, "the package has no settings schema")}
 	case parent == nil: // parent's findings have the reason
-		return s, []bundle.Finding{s.finding(bundle.Error, pointer{extendKey, "schema"}, "the settings schema is invalid")}
+		return s, []yamlio.Finding{s.finding(bundle.Error, pointer{extendKey, "schema"}, "the settings schema is invalid")}
 	}
 	return s.over(parent), nil
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // knownExtensions lists the known extensions with the prefixes x-deckhouse- and x-kubernetes-.
@@ -37,7 +37,7 @@ func (b *builder) checkExtensions(n *node) {
 		}
 		if check, known := uiTypes[key]; known {
 			if want, fits := check(n.raw[key]); !fits {
-				b.warn(n.at.to(key), "wanted %s, found %s: forms ignore it", want, document.KindOf(n.raw[key]))
+				b.warn(n.at.to(key), "wanted %s, found %s: forms ignore it", want, object.TypeName(n.raw[key]))
 			}
 		}
 	}

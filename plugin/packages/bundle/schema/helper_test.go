@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // secret must not occur in any text.
@@ -44,7 +45,7 @@ func value(t testing.TB, text string) map[string]any {
 }
 
 // lines formats findings, one on each line.
-func lines(findings []bundle.Finding) string {
+func lines(findings []yamlio.Finding) string {
 	var all []string
 	for _, f := range findings {
 		all = append(all, f.String())

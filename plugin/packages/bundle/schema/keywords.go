@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // standard lists the supported keywords of OpenAPI v3. Other keywords would silently check
@@ -83,7 +83,7 @@ func (b *builder) extensions(n *node) {
 	if list, isList := n.raw[examplesKey].([]any); isList {
 		n.examples = append(slices.Clone(list), n.examples...)
 	} else if value, given := n.raw[examplesKey]; given {
-		b.warn(n.at.to(examplesKey), "wanted a list of examples, found %s", document.KindOf(value))
+		b.warn(n.at.to(examplesKey), "wanted a list of examples, found %s", object.TypeName(value))
 	}
 	if example, given := n.raw[exampleKey]; given {
 		n.examples = append([]any{example}, n.examples...)
@@ -110,7 +110,7 @@ func (b *builder) grantOf(n *node) {
 	case string:
 		n.grant = value
 	default:
-		b.fault(n.at.to(grantKey), "wanted the name of a resource, found %s", document.KindOf(value))
+		b.fault(n.at.to(grantKey), "wanted the name of a resource, found %s", object.TypeName(value))
 	}
 	if n.grant != "" && !slices.Equal(n.types, []string{"string"}) {
 		b.fault(n.at, "a field with %s must have the type string", grantKey)

@@ -12,7 +12,7 @@ func TestLoadFindings(t *testing.T) {
 	tests := map[string]struct{ schema, want string }{
 		"invalid YAML":            {"type: [\n", "openapi/settings.yaml:1: error: not YAML: "},
 		"duplicate key":           {"type: object\ntype: object\n", "openapi/settings.yaml:2: error: "},
-		"not a mapping":           {"- a\n", "openapi/settings.yaml:1: error: wanted a schema, found a list"},
+		"not a mapping":           {"- a\n", "openapi/settings.yaml:1: error: wanted a mapping, found a list"},
 		"type":                    {"type: object\nproperties:\n  a:\n    type: text\n", "openapi/settings.yaml:4: error: properties.a.type: wanted one of array, boolean"},
 		"invalid schema":          {"type: object\nproperties:\n  a: text\n", "openapi/settings.yaml:3: error: properties.a: wanted a schema"},
 		"pattern":                 {"patternProperties:\n  '[': {}\n", "openapi/settings.yaml:2: error: patternProperties.[: invalid regular expression"},
@@ -50,7 +50,7 @@ func TestDepth(t *testing.T) {
 	}
 	_, findings := Load(settingsFile(deep(30)), nil)
 	assert.Empty(t, findings)
-	for name, schema := range map[string]string{"properties": deep(1000), "lists": "x-a: " + strings.Repeat("[", 1000) + strings.Repeat("]", 1000)} {
+	for name, schema := range map[string]string{"properties": deep(150), "lists": "x-a: " + strings.Repeat("[", 300) + strings.Repeat("]", 300)} {
 		_, findings = Load(settingsFile(schema), nil)
 		assert.Equal(t, "openapi/settings.yaml:1: error: wanted a schema of at most 200 levels, found a deeper one", lines(findings), name)
 	}

@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // node is a schema with the keywords that this package itself needs. Recursive definitions make
@@ -52,7 +53,7 @@ type builder struct {
 	source          *source
 	made            map[string]*node
 	all             []*node // in the order of creation
-	findings        []bundle.Finding
+	findings        []yamlio.Finding
 	requiredForHelm bool     // whether any schema uses x-required-for-helm
 	following       []string // references that are being resolved, by pointer
 }

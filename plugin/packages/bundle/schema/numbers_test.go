@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // TestNumbersHave64Bits checks that a number that would silently change is rejected, even in
@@ -50,7 +50,7 @@ properties:
 		`{"ratio": 1e-999999999}`:        "ratio: wanted a finite number, found " + none + " (openapi/settings.yaml:6)",
 		`{"any": {"a": [-1e999999999]}}`: "any.a[0]: wanted a finite number, found " + none + " (openapi/settings.yaml:7)",
 	} {
-		read, err := document.One([]byte(given))
+		read, err := yamlio.Decode([]byte(given), "", yamlio.Data)
 		require.NoError(t, err)
 		values, isMap := read.(map[string]any)
 		require.True(t, isMap)

@@ -7,14 +7,15 @@ import (
 	celconfig "k8s.io/apiserver/pkg/apis/cel"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // checkPortable warns about rules that work here but fail on the platform. The platform
 // compiles rules without types and without the libraries of Kubernetes, and converts all
 // numbers to doubles. So 3 % 2 and 3 - 1 fail there. checkPortable evaluates the rules with
 // example values.
-func (s *Schema) checkPortable(nodes []*node) []bundle.Finding {
-	var findings []bundle.Finding
+func (s *Schema) checkPortable(nodes []*node) []yamlio.Finding {
+	var findings []yamlio.Finding
 	for _, n := range nodes {
 		if len(n.rules) == 0 {
 			continue

@@ -17,6 +17,7 @@ import (
 	"k8s.io/apiserver/pkg/cel/environment"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // program is a compiled rule.
@@ -29,9 +30,9 @@ type program struct {
 }
 
 // compileRules compiles all rules.
-func (s *Schema) compileRules(nodes []*node) []bundle.Finding {
+func (s *Schema) compileRules(nodes []*node) []yamlio.Finding {
 	base := environment.MustBaseEnvSet(environment.DefaultCompatibilityVersion())
-	var findings []bundle.Finding
+	var findings []yamlio.Finding
 	for _, n := range nodes {
 		if len(n.rules) == 0 {
 			continue

@@ -3,7 +3,7 @@ package schema
 import (
 	"slices"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // rule is a CEL rule at one position of the schema.
@@ -41,24 +41,28 @@ type ruleReader struct {
 	node *node
 }
 
-func (r *ruleReader) list(key string, read func(map[string]any, *document.Reader) *rule) {
+func (r *ruleReader) list(key string, read func(*yamlio.Node, *yamlio.Reader) *rule) {
 	value, given := r.node.raw[key]
 	if !given {
 		return
 	}
-	reader := &document.Reader{}
-	reader.List(value, "", func(item any, at string) {
+	list, err := yamlio.NewNode(value, 0)
+	if err != nil {
+		r.fault(r.node.at.to(key), "%v", err)
+		return
+	}
+	reader := &yamlio.Reader{}
+	reader.List(list, "", func(entry *yamlio.Node, at string) {
 		here := r.node.at.to(key, indexOf(at))
-		entry, isMap := item.(map[string]any)
-		if !isMap {
-			reader.Found(at, "wanted a rule, found %s", document.KindOf(item))
+		if entry.Kind != yamlio.MappingNode {
+			reader.Found(entry, at, "wanted a rule, found %s", yamlio.KindOf(entry))
 			return
 		}
 		made := read(entry, reader)
 		made.at = here
 		r.node.rules = append(r.node.rules, made)
 	})
-	for _, f := range reader.Findings {
+	for _, f := range reader.Faults {
 		r.fault(r.node.at.to(key), "%s", f)
 	}
 }
@@ -66,32 +70,32 @@ func (r *ruleReader) list(key string, read func(map[string]any, *document.Reader
 // indexOf returns the number in "[3]".
 func indexOf(at string) string { return at[1 : len(at)-1] }
 
-func (r *ruleReader) platformRule(entry map[string]any, reader *document.Reader) *rule {
+func (r *ruleReader) platformRule(entry *yamlio.Node, reader *yamlio.Reader) *rule {
 	made := &rule{platform: true}
-	reader.Mapping(entry, "", []document.Field{
-		{Key: "expression", Read: func(v any, at string) { made.expression = reader.Filled(v, at) }},
-		{Key: "message", Read: func(v any, at string) { made.message = reader.Filled(v, at) }},
-	})
+	reader.Mapping(entry, "", []yamlio.Field{
+		{Key: "expression", Read: func(v *yamlio.Node, at string) { made.expression = reader.Filled(v, at) }},
+		{Key: "message", Read: func(v *yamlio.Node, at string) { made.message = reader.Filled(v, at) }},
+	}...)
 	for _, key := range []string{"expression", "message"} {
-		if entry[key] == nil {
-			reader.Found("", "%s is missing", key)
+		if yamlio.IsNull(reader.Lookup(entry, key)) {
+			reader.Found(entry, "", "%s is missing", key)
 		}
 	}
 	return made
 }
 
-func (r *ruleReader) kubeRule(entry map[string]any, reader *document.Reader) *rule {
+func (r *ruleReader) kubeRule(entry *yamlio.Node, reader *yamlio.Reader) *rule {
 	made := &rule{}
-	reader.Mapping(entry, "", []document.Field{
-		{Key: "rule", Read: func(v any, at string) { made.expression = reader.Filled(v, at) }},
-		{Key: "message", Read: func(v any, at string) { made.message = reader.Filled(v, at) }},
-		{Key: "messageExpression", Read: func(v any, at string) { made.computed = reader.Filled(v, at) }},
-		{Key: "reason", Read: func(v any, at string) { reader.Filled(v, at) }},
-		{Key: "fieldPath", Read: func(v any, at string) { made.fieldPath = reader.Filled(v, at) }},
-		{Key: "optionalOldSelf", Read: func(v any, at string) { made.optionalOld = reader.Truth(v, at) }},
-	})
-	if entry["rule"] == nil {
-		reader.Found("", "rule is missing")
+	reader.Mapping(entry, "", []yamlio.Field{
+		{Key: "rule", Read: func(v *yamlio.Node, at string) { made.expression = reader.Filled(v, at) }},
+		{Key: "message", Read: func(v *yamlio.Node, at string) { made.message = reader.Filled(v, at) }},
+		{Key: "messageExpression", Read: func(v *yamlio.Node, at string) { made.computed = reader.Filled(v, at) }},
+		{Key: "reason", Read: func(v *yamlio.Node, at string) { reader.Filled(v, at) }},
+		{Key: "fieldPath", Read: func(v *yamlio.Node, at string) { made.fieldPath = reader.Filled(v, at) }},
+		{Key: "optionalOldSelf", Read: func(v *yamlio.Node, at string) { made.optionalOld = reader.Bool(v, at) }},
+	}...)
+	if yamlio.IsNull(reader.Lookup(entry, "rule")) {
+		reader.Found(entry, "", "rule is missing")
 	}
 	if made.message == "" {
 		made.message = "failed rule: " + made.expression

@@ -8,6 +8,7 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Kind names the schema in messages.
@@ -39,16 +40,16 @@ type Set struct {
 
 // Load loads the schemas of a bundle. Either file may be nil. If a finding is an Error, the
 // schema of that file is nil.
-func Load(settings, values *bundle.File) (Set, []bundle.Finding) {
+func Load(settings, values *bundle.File) (Set, []yamlio.Finding) {
 	var set Set
-	var findings []bundle.Finding
+	var findings []yamlio.Finding
 	var parent *source
 	if settings != nil {
 		parent, findings = readSource(*settings)
 		if parent != nil && parent.raw[extendKey] != nil {
 			findings = append(findings, parent.finding(bundle.Error, pointer{extendKey}, "only the values schema can extend another schema"))
 		} else if parent != nil {
-			var more []bundle.Finding
+			var more []yamlio.Finding
 			set.Settings, more = compile(Settings, parent)
 			findings = append(findings, more...)
 		}
@@ -73,7 +74,7 @@ func Load(settings, values *bundle.File) (Set, []bundle.Finding) {
 
 // undeclaredSettings warns about settings that the values schema doesn't allow. Settings are part of
 // the values, so every patch of a hook would fail the validation.
-func (s Set) undeclaredSettings() []bundle.Finding {
+func (s Set) undeclaredSettings() []yamlio.Finding {
 	if s.Settings == nil || s.Values == nil || s.Values.root.open {
 		return nil
 	}
@@ -87,13 +88,13 @@ func (s Set) undeclaredSettings() []bundle.Finding {
 		return nil
 	}
 	s.Values.besides = s.Settings.root.properties
-	return []bundle.Finding{s.Values.source.finding(bundle.Warning, nil,
+	return []yamlio.Finding{s.Values.source.finding(bundle.Warning, nil,
 		"values include the settings, but this schema doesn't allow %s: add x-extend: {schema: settings.yaml}",
 		strings.Join(names, ", "))}
 }
 
 // compile creates a Schema and checks it completely.
-func compile(kind Kind, src *source) (*Schema, []bundle.Finding) {
+func compile(kind Kind, src *source) (*Schema, []yamlio.Finding) {
 	b := &builder{source: src, made: map[string]*node{}}
 	s := &Schema{kind: kind, source: src, root: b.node(pointer{}, src.raw)}
 	findings := b.findings
@@ -117,9 +118,9 @@ func compile(kind Kind, src *source) (*Schema, []bundle.Finding) {
 
 // unique drops duplicate findings. They occur because the values schema includes that of the
 // settings.
-func unique(findings []bundle.Finding) []bundle.Finding {
-	seen := map[bundle.Finding]bool{}
-	var once []bundle.Finding
+func unique(findings []yamlio.Finding) []yamlio.Finding {
+	seen := map[yamlio.Finding]bool{}
+	var once []yamlio.Finding
 	for _, f := range findings {
 		if !seen[f] {
 			seen[f] = true

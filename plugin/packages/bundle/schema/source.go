@@ -1,15 +1,12 @@
 package schema
 
 import (
-	"errors"
 	"fmt"
 	"strconv"
 	"strings"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // pointer is a position in a schema: the keys and indexes from its root.
@@ -58,38 +55,22 @@ type source struct {
 const maxDepth = 200
 
 // readSource parses a schema file. It returns nil if the file is invalid.
-func readSource(f bundle.File) (*source, []bundle.Finding) {
-	s := &source{file: f.Name, places: map[string]place{}}
-	value, err := document.One(f.Data)
-	switch {
-	case errors.Is(err, document.ErrEmpty):
-		s.raw = map[string]any{}
-		return s, nil
-	case err != nil:
-		finding := bundle.Finding{Severity: bundle.Error, File: f.Name, Text: err.Error()}
-		var syntax *document.SyntaxError
-		if errors.As(err, &syntax) {
-			finding.Line, finding.Text = syntax.Line, syntax.Text
-		}
-		return nil, []bundle.Finding{finding}
+func readSource(f bundle.File) (*source, []yamlio.Finding) {
+	s := &source{file: f.Name, raw: map[string]any{}, places: map[string]place{}}
+	r := &yamlio.Reader{File: f.Name, Dialect: yamlio.Data}
+	root := r.Document(f.Data)
+	if root != nil {
+		s.raw = r.Map(root, "")
 	}
-	raw, isMap := value.(map[string]any)
-	if !isMap {
-		return nil, []bundle.Finding{{
-			Severity: bundle.Error, File: f.Name, Line: 1,
-			Text: "wanted a schema, found " + document.KindOf(value),
-		}}
+	if deeper(s.raw, maxDepth) {
+		r.Found(root, "", "wanted a schema of at most %d levels, found a deeper one", maxDepth)
 	}
-	if deeper(raw, maxDepth) {
-		return nil, []bundle.Finding{{
-			Severity: bundle.Error, File: f.Name, Line: 1,
-			Text: fmt.Sprintf("wanted a schema of at most %d levels, found a deeper one", maxDepth),
-		}}
+	if r.Findings() > 0 {
+		return nil, bundle.WithSeverity(r.Faults, bundle.Error)
 	}
-	s.raw = raw
-	if root, err := yaml.Parse(string(f.Data)); err == nil && !f.Generated {
-		s.note(pointer{}, root.YNode(), 0)
-	} // JSON that isn't valid YAML: there are no lines
+	if root != nil && !f.Generated {
+		s.note(r, pointer{}, root, root.Line)
+	}
 	return s, nil
 }
 
@@ -112,37 +93,15 @@ func deeper(value any, levels int) bool {
 	return false
 }
 
-// maxAliases limits the depth to which note follows aliases.
-const maxAliases = 100
-
-// note stores the line of every key and item below a node.
-func (s *source) note(at pointer, n *yaml.Node, depth int) {
-	if _, known := s.places[at.String()]; !known {
-		s.places[at.String()] = place{file: s.file, line: n.Line}
-	}
-	for n.Kind == yaml.AliasNode {
-		n = n.Alias
-	}
-	if depth > maxAliases {
-		return
-	}
+// note stores the line of a node, and of every key and item below it.
+func (s *source) note(r *yamlio.Reader, at pointer, n *yamlio.Node, line int) {
+	s.places[at.String()] = place{file: s.file, line: line}
 	switch n.Kind {
-	case yaml.DocumentNode:
-		s.note(at, n.Content[0], depth+1)
-	case yaml.MappingNode:
-		for i := 0; i+1 < len(n.Content); i += 2 {
-			key, value := n.Content[i], n.Content[i+1]
-			if key.Value == "<<" {
-				s.note(at, value, depth+1)
-				continue
-			}
-			here := at.to(key.Value)
-			s.places[here.String()] = place{file: s.file, line: key.Line}
-			s.note(here, value, depth+1)
-		}
-	case yaml.SequenceNode:
+	case yamlio.MappingNode:
+		r.Entries(n, "", func(key, value *yamlio.Node, _ string) { s.note(r, at.to(key.Value), value, key.Line) })
+	case yamlio.SequenceNode:
 		for i, item := range n.Content {
-			s.note(at.to(strconv.Itoa(i)), item, depth+1)
+			s.note(r, at.to(strconv.Itoa(i)), yamlio.Resolve(item), item.Line)
 		}
 	}
 }
@@ -161,9 +120,9 @@ func (s *source) placeOf(p pointer) place {
 }
 
 // finding returns a finding for a position in the schema.
-func (s *source) finding(severity bundle.Severity, at pointer, format string, args ...any) bundle.Finding {
+func (s *source) finding(severity yamlio.Severity, at pointer, format string, args ...any) yamlio.Finding {
 	found := s.placeOf(at)
-	return bundle.Finding{
+	return yamlio.Finding{
 		Severity: severity, File: found.file, Line: found.line,
 		Key: keyOf(at), Text: fmt.Sprintf(format, args...),
 	}

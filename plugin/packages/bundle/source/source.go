@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry/archive"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Opener opens packages.
@@ -50,7 +51,7 @@ type Package struct {
 	// Dir is the absolute path of the directory with the files.
 	Dir      string
 	Origin   Origin
-	Warnings []bundle.Finding
+	Warnings []yamlio.Finding
 
 	root *os.Root
 	temp string
@@ -112,7 +113,7 @@ func (o Opener) directory(dir string) (*Package, error) {
 
 // Inspect reads the package in a directory even if it has mistakes, and returns all findings.
 // It returns an error only if the files can't be read.
-func (o Opener) Inspect(dir string) (*Package, []bundle.Finding, error) {
+func (o Opener) Inspect(dir string) (*Package, []yamlio.Finding, error) {
 	p, findings, err := o.open(dir)
 	if err == nil {
 		p.Origin = Origin{Directory: p.Dir}
@@ -122,7 +123,7 @@ func (o Opener) Inspect(dir string) (*Package, []bundle.Finding, error) {
 }
 
 // open reads a directory without checking the findings.
-func (o Opener) open(dir string) (*Package, []bundle.Finding, error) {
+func (o Opener) open(dir string) (*Package, []yamlio.Finding, error) {
 	full, err := filepath.Abs(dir)
 	if err != nil {
 		return nil, nil, fmt.Errorf("package %s: %w", dir, err)
@@ -139,7 +140,7 @@ func (o Opener) open(dir string) (*Package, []bundle.Finding, error) {
 }
 
 // withWarnings returns the package, or an error if there are Error findings.
-func (p *Package) withWarnings(findings []bundle.Finding) (*Package, error) {
+func (p *Package) withWarnings(findings []yamlio.Finding) (*Package, error) {
 	if err := bundle.AsError(findings); err != nil {
 		return nil, errors.Join(fmt.Errorf("package %s: %w", p.Origin, err), p.Close())
 	}
@@ -215,8 +216,8 @@ func (o Opener) unpack(ctx context.Context, a *registry.Artifact) (string, error
 
 // version warns if the tag of an image differs from the version in package.yaml. The tag
 // overrides the version, as on the platform.
-func (p *Package) version(tag string) []bundle.Finding {
-	finding := bundle.Finding{Severity: bundle.Warning, File: bundle.DefinitionFile, Key: "version"}
+func (p *Package) version(tag string) []yamlio.Finding {
+	finding := yamlio.Finding{Severity: bundle.Warning, File: bundle.DefinitionFile, Key: "version"}
 	d := &p.Definition
 	switch {
 	case tag == "" || strings.TrimPrefix(tag, "v") == strings.TrimPrefix(d.Version, "v"):
@@ -231,5 +232,5 @@ func (p *Package) version(tag string) []bundle.Finding {
 	if bundle.IsVersion(tag) {
 		d.Version = tag
 	}
-	return []bundle.Finding{finding}
+	return []yamlio.Finding{finding}
 }

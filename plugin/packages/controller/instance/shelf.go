@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Shared is the part of a bundle that all its instances share. It is immutable.
@@ -21,7 +22,7 @@ type Shared struct {
 	// Static holds the content of values.yaml, or nil if the file is missing.
 	Static map[string]any
 	// Warnings are about the bundle.
-	Warnings []bundle.Finding
+	Warnings []yamlio.Finding
 }
 
 // Shelf keeps shared bundles open. It is safe for concurrent use. The zero value is ready

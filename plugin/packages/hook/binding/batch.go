@@ -3,7 +3,7 @@ package binding
 import (
 	"bytes"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Batch is the configuration of a batch binary.
@@ -26,15 +26,15 @@ type BatchHook struct {
 
 // ParseBatch parses the output of "hook config". If other text precedes the JSON, it returns a
 // warning.
-func ParseBatch(data []byte, o Options) (Batch, []Finding, error) {
+func ParseBatch(data []byte, o Options) (Batch, []yamlio.Finding, error) {
 	text, skipped := jsonStart(data)
-	value, err := document.OneJSON(text)
+	p := &parser{Reader: yamlio.Reader{Dialect: yamlio.JSON}, options: o, batch: true}
+	value, err := p.open(text)
 	if err != nil {
-		return Batch{}, nil, syntaxError(err)
+		return Batch{}, nil, err
 	}
-	p := &parser{options: o, batch: true}
-	p.Unknown = func(key, at string) {
-		p.warn(document.Join(at, key), "unknown key, which this version ignores")
+	p.Unknown = func(key *yamlio.Node, at string, _ []string) {
+		p.warn(yamlio.Join(at, key.Value), "unknown key, which this version ignores")
 	}
 	if skipped > 0 {
 		p.warn("", "%d bytes of other text precede the configuration on standard output", skipped)
@@ -64,61 +64,55 @@ func jsonStart(data []byte) (text []byte, skipped int) {
 }
 
 // envelope parses the whole document. Older binaries print only the list of hooks.
-func (p *parser) envelope(value any) Batch {
+func (p *parser) envelope(value *yamlio.Node) Batch {
 	var batch Batch
-	hooks := func(v any, at string) {
-		p.List(v, at, func(v any, at string) { batch.Hooks = append(batch.Hooks, p.batchHook(v, at)) })
+	hooks := func(v *yamlio.Node, at string) {
+		p.List(v, at, func(v *yamlio.Node, at string) { batch.Hooks = append(batch.Hooks, p.batchHook(v, at)) })
 	}
-	if _, bare := value.([]any); bare {
+	if value.Kind == yamlio.SequenceNode {
 		hooks(value, "hooks")
 		return batch
 	}
-	ok := p.Mapping(value, "", []document.Field{
-		{Key: "version", Read: func(v any, at string) { p.Word(v, at, "v1") }},
+	ok := p.Mapping(value, "", []yamlio.Field{
+		{Key: "version", Read: func(v *yamlio.Node, at string) { p.Word(v, at, "v1") }},
 		{Key: "hooks", Read: hooks},
-		{Key: readinessKey, Read: func(v any, at string) {
+		{Key: readinessKey, Read: func(v *yamlio.Node, at string) {
 			hook := p.batchHook(v, at)
 			batch.Readiness = &hook
 		}},
-		{Key: "has_settings_check", Read: func(v any, at string) { batch.SettingsCheck = p.Truth(v, at) }},
-	})
-	mapping, _ := value.(map[string]any)
-	if _, there := mapping["hooks"]; ok && !there && !batch.SettingsCheck && batch.Readiness == nil {
-		p.Found("hooks", "is missing")
+		{Key: "has_settings_check", Read: func(v *yamlio.Node, at string) { batch.SettingsCheck = p.Bool(v, at) }},
+	}...)
+	if ok && p.Lookup(value, "hooks") == nil && !batch.SettingsCheck && batch.Readiness == nil {
+		p.fail("hooks", "is missing")
 	}
 	return batch
 }
 
 // batchHook reads one hook and its metadata.
-func (p *parser) batchHook(value any, at string) BatchHook {
+func (p *parser) batchHook(value *yamlio.Node, at string) BatchHook {
 	p.file() // findings so far belong to the envelope, not to this hook
-	hook := BatchHook{}
-	if mapping, ok := value.(map[string]any); ok {
-		metadata, _ := mapping["metadata"].(map[string]any)
-		hook.Name, _ = metadata["name"].(string)
-		hook.Path, _ = metadata["path"].(string)
-	}
+	hook := BatchHook{Name: p.textAt(value, "metadata", "name"), Path: p.textAt(value, "metadata", "path")}
 	hook.Config = p.hook(value, at, orDefault(hook.Name, at))
 	p.hookName = ""
 	return hook
 }
 
 // batchFields returns the fields that only hooks of a batch binary have.
-func (p *parser) batchFields() []document.Field {
-	return []document.Field{
-		{Key: "metadata", Read: func(v any, at string) {
-			p.Mapping(v, at, []document.Field{
-				{Key: "name", Read: func(v any, at string) { p.Text(v, at) }},
-				{Key: "path", Read: func(v any, at string) { p.Text(v, at) }},
-			})
+func (p *parser) batchFields() []yamlio.Field {
+	return []yamlio.Field{
+		{Key: "metadata", Read: func(v *yamlio.Node, at string) {
+			p.Mapping(v, at, []yamlio.Field{
+				{Key: "name", Read: func(v *yamlio.Node, at string) { p.Text(v, at) }},
+				{Key: "path", Read: func(v *yamlio.Node, at string) { p.Text(v, at) }},
+			}...)
 		}},
-		{Key: "allowFailure", Read: func(v any, at string) {
-			if p.Truth(v, at) {
+		{Key: "allowFailure", Read: func(v *yamlio.Node, at string) {
+			if p.Bool(v, at) {
 				p.warn(at, "has no effect on a whole hook in an application package: set it on the binding")
 			}
 		}},
-		{Key: "logLevel", Read: func(v any, at string) { p.Text(v, at) }},
+		{Key: "logLevel", Read: func(v *yamlio.Node, at string) { p.Text(v, at) }},
 		// Bindings repeat the queue of their hook.
-		{Key: "queue", Read: func(v any, at string) { p.Text(v, at) }},
+		{Key: "queue", Read: func(v *yamlio.Node, at string) { p.Text(v, at) }},
 	}
 }

@@ -86,10 +86,10 @@ func TestParseBatchWarns(t *testing.T) {
 func TestParseBatchRefuses(t *testing.T) {
 	for name, tt := range map[string]struct{ text, want string }{
 		"nothing":                      {"", "wanted a configuration on standard output, found no output"},
-		"only a usage text":            {"Usage: x\nFlags:\n", "the output isn't a valid configuration: line 1, column 1: not JSON: invalid character 'U' looking for beginning of value"},
-		"no JSON after the first line": {"{\"version\":\"v1\"}\nUsage: x\n", "the output isn't a valid configuration: line 2, column 1: not JSON: invalid character 'U' looking for beginning of value"},
+		"only a usage text":            {"Usage: x\nFlags:\n", "the output isn't a valid configuration: line 1: not JSON in column 1: invalid character looking for beginning of value"},
+		"no JSON after the first line": {"{\"version\":\"v1\"}\nUsage: x\n", "the output isn't a valid configuration: line 2: not JSON in column 1: invalid character looking for beginning of value"},
 		"no hooks":                     {`{"version":"v1"}`, "hooks: is missing"},
-		"another version":              {`{"version":"v2","hooks":[]}`, `version: wanted one of v1, found "v2"`},
+		"another version":              {`{"version":"v2","hooks":[]}`, `version: wanted v1; found "v2"; did you mean "v1"?`},
 		"startup and kubernetes": {
 			`{"version":"v1","hooks":[{"configVersion":"v1","metadata":{"name":"a"},"onStartup":1,"kubernetes":[{"name":"k","kind":"Pod"}]}]}`,
 			`hook "a": hooks[0].onStartup: can't be combined with kubernetes bindings: a batch hook would run without its snapshots`,

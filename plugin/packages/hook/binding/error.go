@@ -1,65 +1,62 @@
 package binding
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
-// Finding is one error or warning about a configuration.
-type Finding struct {
-	// Hook is the metadata name of a hook in a batch binary, or "" for a shell hook.
-	Hook string
-	// Binding is the name of the schedule or kubernetes binding, or "" elsewhere.
-	Binding string
-	// At is the path in the configuration: "kubernetes[0].jqFilter".
-	At   string
-	Text string
+// open parses the output of a hook. It returns an error for output without a document.
+func (p *parser) open(data []byte) (*yamlio.Node, error) {
+	root := p.Document(data)
+	switch {
+	case p.Findings() > 0:
+		p.FoundAt(0, "", "the output isn't a valid configuration: %v", p.Faults[0])
+	case root == nil:
+		p.FoundAt(0, "", "wanted a configuration on standard output, found no output")
+	default:
+		return root, nil
+	}
+	return nil, yamlio.NewError(p.Faults[len(p.Faults)-1:])
 }
 
-// String returns one line with the hook, the binding, the path and the text.
-func (f Finding) String() string {
-	var b strings.Builder
-	if f.Hook != "" {
-		fmt.Fprintf(&b, "hook %q: ", f.Hook)
-	}
-	if f.Binding != "" {
-		fmt.Fprintf(&b, "binding %q: ", f.Binding)
-	}
-	if f.At != "" {
-		b.WriteString(f.At + ": ")
-	}
-	return b.String() + f.Text
+// fail records a mistake at a path of the configuration.
+func (p *parser) fail(at, format string, args ...any) { p.FoundAt(0, at, format, args...) }
+
+func (p *parser) warn(at, format string, args ...any) {
+	p.warnings = append(p.warnings, p.located(yamlio.Finding{Key: at, Text: fmt.Sprintf(format, args...)}))
 }
 
-// Error lists all mistakes in one configuration.
-type Error struct {
-	Findings []Finding // at least one
-}
-
-// Error returns one line for each finding.
-func (e *Error) Error() string {
-	lines := make([]string, len(e.Findings))
-	for i, f := range e.Findings {
-		lines[i] = f.String()
+// file moves the findings of the current hook to the findings of the whole document.
+func (p *parser) file() {
+	for _, f := range p.Faults {
+		p.findings = append(p.findings, p.located(f))
 	}
-	return strings.Join(lines, "\n")
+	p.Faults = nil
 }
 
-// single returns an error with one mistake that concerns the whole configuration.
-func single(format string, args ...any) error {
-	return &Error{Findings: []Finding{{Text: fmt.Sprintf(format, args...)}}}
-}
-
-// syntaxError explains output that can't be parsed as a configuration.
-func syntaxError(err error) error {
-	if errors.Is(err, document.ErrEmpty) {
-		return single("wanted a configuration on standard output, found no output")
+// located names the hook of a batch binary and the binding instead of a file. It drops the line,
+// because the configuration is the output of a program.
+func (p *parser) located(f yamlio.Finding) yamlio.Finding {
+	var place []string
+	if p.hookName != "" {
+		place = append(place, fmt.Sprintf("hook %q", p.hookName))
 	}
-	return single("the output isn't a valid configuration: %v", err)
+	for at, name := range p.names {
+		if name != "" && (f.Key == at || strings.HasPrefix(f.Key, at+".")) {
+			place = append(place, fmt.Sprintf("binding %q", name))
+		}
+	}
+	return yamlio.Finding{File: strings.Join(place, ": "), Key: f.Key, Text: f.Text}
+}
+
+func (p *parser) err() error {
+	if len(p.findings) == 0 {
+		return nil
+	}
+	return &yamlio.Error{Findings: p.findings}
 }
 
 func sortedSet(names []string) []string {

@@ -1,7 +1,6 @@
 package binding
 
 import (
-	"maps"
 	"slices"
 	"strings"
 
@@ -9,9 +8,9 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/confine"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/filter"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // kubernetesReading is a kubernetes binding that is being parsed.
@@ -25,48 +24,48 @@ type kubernetesReading struct {
 	full   *bool
 }
 
-func (p *parser) kubernetes(value any, at string) Kubernetes {
-	p.named(value, at)
+func (p *parser) kubernetes(value *yamlio.Node, at string) Kubernetes {
+	p.names[at] = p.textAt(value, "name")
 	r := &kubernetesReading{parser: p, at: at, k: Kubernetes{
 		Name: string(OnKubernetes), OnSynchronization: true, WaitForSynchronization: true,
 		Events: []Event{Added, Modified, Deleted}, Labels: labels.Everything(), KeepFullObjects: true,
 	}}
-	before := len(p.Findings)
-	if p.Mapping(value, at, slices.Concat(r.behaviour(), r.selection())) {
-		r.check(len(p.Findings) == before)
+	before := p.Findings()
+	if p.Mapping(value, at, slices.Concat(r.behaviour(), r.selection())...) {
+		r.check(p.Findings() == before)
 	}
 	return r.k
 }
 
 // behaviour returns the fields that define when the hook runs and what it gets.
-func (r *kubernetesReading) behaviour() []document.Field {
+func (r *kubernetesReading) behaviour() []yamlio.Field {
 	k := &r.k
-	events := func(v any, at string) { r.events++; k.Events = r.eventList(v, at) }
-	return []document.Field{
-		{Key: "name", Read: func(v any, at string) { k.Name = orDefault(r.Text(v, at), k.Name) }},
+	events := func(v *yamlio.Node, at string) { r.events++; k.Events = r.eventList(v, at) }
+	return []yamlio.Field{
+		{Key: "name", Read: func(v *yamlio.Node, at string) { k.Name = orDefault(r.Text(v, at), k.Name) }},
 		{Key: "executeHookOnEvent", Read: events},
 		{Key: "watchEvent", Read: events}, // former name of executeHookOnEvent
-		{Key: "executeHookOnSynchronization", Read: func(v any, at string) { k.OnSynchronization = r.Truth(v, at) }},
-		{Key: "waitForSynchronization", Read: func(v any, at string) { r.noWait = !r.Truth(v, at) }},
-		{Key: "keepFullObjectsInMemory", Read: func(v any, at string) { full := r.Truth(v, at); r.full = &full }},
-		{Key: "resynchronizationPeriod", Read: func(v any, at string) { k.Resynchronization = r.duration(v, at) }},
-		{Key: "jqFilter", Read: func(v any, at string) { k.Filter = r.filter(v, at) }},
-		{Key: "allowFailure", Read: func(v any, at string) { k.AllowFailure = r.Truth(v, at) }},
-		{Key: "includeSnapshotsFrom", Read: func(v any, at string) { k.IncludeSnapshotsFrom = r.Texts(v, at) }},
-		{Key: "queue", Read: func(v any, at string) { r.queue = r.Text(v, at) }},
-		{Key: "group", Read: func(v any, at string) { k.Group = r.Text(v, at) }},
+		{Key: "executeHookOnSynchronization", Read: func(v *yamlio.Node, at string) { k.OnSynchronization = r.Bool(v, at) }},
+		{Key: "waitForSynchronization", Read: func(v *yamlio.Node, at string) { r.noWait = !r.Bool(v, at) }},
+		{Key: "keepFullObjectsInMemory", Read: func(v *yamlio.Node, at string) { full := r.Bool(v, at); r.full = &full }},
+		{Key: "resynchronizationPeriod", Read: func(v *yamlio.Node, at string) { k.Resynchronization = r.duration(v, at) }},
+		{Key: "jqFilter", Read: func(v *yamlio.Node, at string) { k.Filter = r.filter(v, at) }},
+		{Key: "allowFailure", Read: func(v *yamlio.Node, at string) { k.AllowFailure = r.Bool(v, at) }},
+		{Key: "includeSnapshotsFrom", Read: func(v *yamlio.Node, at string) { k.IncludeSnapshotsFrom = r.FilledTexts(v, at) }},
+		{Key: "queue", Read: func(v *yamlio.Node, at string) { r.queue = r.Text(v, at) }},
+		{Key: "group", Read: func(v *yamlio.Node, at string) { k.Group = r.Text(v, at) }},
 	}
 }
 
 // selection returns the fields that select objects.
-func (r *kubernetesReading) selection() []document.Field {
+func (r *kubernetesReading) selection() []yamlio.Field {
 	k := &r.k
-	return []document.Field{
-		{Key: "apiVersion", Read: func(v any, at string) { k.APIVersion = r.apiVersion(v, at) }},
-		{Key: "kind", Read: func(v any, at string) { k.Kind = r.Filled(v, at) }},
-		{Key: "nameSelector", Read: func(v any, at string) { k.Names = r.names(v, at) }},
-		{Key: "labelSelector", Read: func(v any, at string) { k.Labels = r.labels(v, at) }},
-		{Key: "fieldSelector", Read: func(v any, at string) { k.Fields = r.fields(v, at) }},
+	return []yamlio.Field{
+		{Key: "apiVersion", Read: func(v *yamlio.Node, at string) { k.APIVersion = r.apiVersion(v, at) }},
+		{Key: "kind", Read: func(v *yamlio.Node, at string) { k.Kind = r.Filled(v, at) }},
+		{Key: "nameSelector", Read: func(v *yamlio.Node, at string) { k.Names = r.names(v, at) }},
+		{Key: "labelSelector", Read: func(v *yamlio.Node, at string) { k.Labels = r.labels(v, at) }},
+		{Key: "fieldSelector", Read: func(v *yamlio.Node, at string) { k.Fields = r.fields(v, at) }},
 		{Key: "namespace", Read: r.namespace},
 	}
 }
@@ -77,15 +76,15 @@ func (r *kubernetesReading) check(sound bool) {
 	k := &r.k
 	k.Queue = orDefault(r.queue, MainQueue)
 	if k.Kind == "" && sound {
-		r.Found(document.Join(r.at, "kind"), "is missing")
+		r.fail(yamlio.Join(r.at, "kind"), "is missing")
 	}
 	if r.events > 1 {
-		r.Found(document.Join(r.at, "watchEvent"), "is the former name of executeHookOnEvent: set only one of them")
+		r.fail(yamlio.Join(r.at, "watchEvent"), "is the former name of executeHookOnEvent: set only one of them")
 	}
 	r.checkWaiting()
 	r.checkFull()
 	if len(k.Names) > 0 && slices.ContainsFunc(k.Fields, func(f FieldRequirement) bool { return f.Field == "metadata.name" }) {
-		r.Found(document.Join(r.at, "fieldSelector"), "metadata.name and nameSelector can't be used together")
+		r.fail(yamlio.Join(r.at, "fieldSelector"), "metadata.name and nameSelector can't be used together")
 	}
 	if r.batch && k.Group == "" {
 		// One run handles any number of changes, because batch hooks read only the current
@@ -98,7 +97,7 @@ func (r *kubernetesReading) check(sound bool) {
 // checkWaiting reports waitForSynchronization: false for a binding in the main queue. Such a
 // binding can't run in parallel with the package run that would otherwise wait for it.
 func (r *kubernetesReading) checkWaiting() {
-	at := document.Join(r.at, "waitForSynchronization")
+	at := yamlio.Join(r.at, "waitForSynchronization")
 	switch {
 	case !r.noWait:
 	case r.queue != "":
@@ -106,7 +105,7 @@ func (r *kubernetesReading) checkWaiting() {
 	case r.batch:
 		r.warn(at, "false has no effect, because the hook has no queue of its own")
 	default:
-		r.Found(at, "false needs a separate queue: set queue on the binding")
+		r.fail(at, "false needs a separate queue: set queue on the binding")
 	}
 }
 
@@ -116,7 +115,7 @@ func (r *kubernetesReading) checkFull() {
 	}
 	r.k.KeepFullObjects = *r.full
 	if !*r.full && r.k.Filter == nil {
-		at := document.Join(r.at, "keepFullObjectsInMemory")
+		at := yamlio.Join(r.at, "keepFullObjectsInMemory")
 		if r.batch {
 			r.k.KeepFullObjects = true
 			return
@@ -127,153 +126,140 @@ func (r *kubernetesReading) checkFull() {
 
 // eventList parses a list of events. In a batch binary, true means all events and false means
 // none.
-func (r *kubernetesReading) eventList(value any, at string) []Event {
+func (r *kubernetesReading) eventList(value *yamlio.Node, at string) []Event {
 	all := []Event{Added, Modified, Deleted}
-	if on, ok := value.(bool); ok && r.batch {
-		if on {
+	if r.batch && value.Kind == yamlio.ScalarNode {
+		if r.Bool(value, at) {
 			return all
 		}
 		return []Event{}
 	}
 	events := []Event{}
-	r.List(value, at, func(v any, at string) {
+	r.List(value, at, func(v *yamlio.Node, at string) {
 		event := Event(r.Word(v, at, string(Added), string(Modified), string(Deleted)))
 		if slices.Contains(events, event) {
-			r.Found(at, "%s appears twice", event)
+			r.fail(at, "%s appears twice", event)
 		}
 		events = append(events, event)
 	})
 	return events
 }
 
-func (r *kubernetesReading) filter(value any, at string) *filter.Filter {
+func (r *kubernetesReading) filter(value *yamlio.Node, at string) *filter.Filter {
 	text := r.Text(value, at)
 	if text == "" {
 		return nil
 	}
 	f, err := filter.Compile(text)
 	if err != nil {
-		r.Found(at, "%v", err)
+		r.fail(at, "%v", err)
 	}
 	return f
 }
 
-func (r *kubernetesReading) apiVersion(value any, at string) string {
+func (r *kubernetesReading) apiVersion(value *yamlio.Node, at string) string {
 	text := r.Text(value, at)
 	if _, err := schema.ParseGroupVersion(text); err != nil {
-		r.Found(at, "wanted GROUP/VERSION or VERSION, found %q", text)
+		r.fail(at, "wanted GROUP/VERSION or VERSION, found %q", text)
 	}
 	return text
 }
 
-func (r *kubernetesReading) names(value any, at string) []string {
+func (r *kubernetesReading) names(value *yamlio.Node, at string) []string {
 	var names []string
 	given := false
-	fields := []document.Field{{Key: "matchNames", Read: func(v any, at string) { given = true; names = r.Texts(v, at) }}}
-	if r.Mapping(value, at, fields) && !given && !r.batch { // the SDK writes null if there are no names
-		r.Found(document.Join(at, "matchNames"), "is missing")
+	fields := []yamlio.Field{{Key: "matchNames", Read: func(v *yamlio.Node, at string) { given = true; names = r.FilledTexts(v, at) }}}
+	if r.Mapping(value, at, fields...) && !given && !r.batch { // the SDK writes null if there are no names
+		r.fail(yamlio.Join(at, "matchNames"), "is missing")
 	}
 	if given && len(names) == 0 && !r.batch {
-		r.Found(document.Join(at, "matchNames"), "is empty: omit nameSelector to select all objects")
+		r.fail(yamlio.Join(at, "matchNames"), "is empty: omit nameSelector to select all objects")
 	}
 	return sortedSet(names)
 }
 
-func (r *kubernetesReading) labels(value any, at string) labels.Selector {
+func (r *kubernetesReading) labels(value *yamlio.Node, at string) labels.Selector {
 	var s metav1.LabelSelector
-	fields := []document.Field{
-		{Key: "matchLabels", Read: func(v any, at string) { s.MatchLabels = r.textMap(v, at) }},
-		{Key: "matchExpressions", Read: func(v any, at string) {
-			r.List(v, at, func(v any, at string) { s.MatchExpressions = append(s.MatchExpressions, r.expression(v, at)) })
+	fields := []yamlio.Field{
+		{Key: "matchLabels", Read: func(v *yamlio.Node, at string) { s.MatchLabels = r.TextMap(v, at) }},
+		{Key: "matchExpressions", Read: func(v *yamlio.Node, at string) {
+			r.List(v, at, func(v *yamlio.Node, at string) { s.MatchExpressions = append(s.MatchExpressions, r.expression(v, at)) })
 		}},
 	}
-	before := len(r.Findings)
-	if !r.Mapping(value, at, fields) || len(r.Findings) > before {
+	before := r.Findings()
+	if !r.Mapping(value, at, fields...) || r.Findings() > before {
 		return labels.Everything()
 	}
 	if s.MatchLabels == nil && s.MatchExpressions == nil && !r.batch {
-		r.Found(at, "is empty: omit it to select all")
+		r.fail(at, "is empty: omit it to select all")
 	}
 	selector, err := metav1.LabelSelectorAsSelector(&s)
 	if err != nil {
-		r.Found(at, "%v", err)
+		r.fail(at, "%v", err)
 		return labels.Everything()
 	}
 	return selector
 }
 
-func (r *kubernetesReading) textMap(value any, at string) map[string]string {
-	mapping, ok := value.(map[string]any)
-	if !ok {
-		r.Found(at, "wanted a mapping, found %s", document.KindOf(value))
-		return nil
-	}
-	out := make(map[string]string, len(mapping))
-	for _, key := range slices.Sorted(maps.Keys(mapping)) {
-		out[key] = r.Text(mapping[key], document.Join(at, key))
-	}
-	return out
-}
-
-func (r *kubernetesReading) expression(value any, at string) metav1.LabelSelectorRequirement {
+func (r *kubernetesReading) expression(value *yamlio.Node, at string) metav1.LabelSelectorRequirement {
 	var e metav1.LabelSelectorRequirement
-	r.Mapping(value, at, []document.Field{
-		{Key: "key", Read: func(v any, at string) { e.Key = r.Filled(v, at) }},
-		{Key: "operator", Read: func(v any, at string) {
+	r.Mapping(value, at, []yamlio.Field{
+		{Key: "key", Read: func(v *yamlio.Node, at string) { e.Key = r.Filled(v, at) }},
+		{Key: "operator", Read: func(v *yamlio.Node, at string) {
 			e.Operator = metav1.LabelSelectorOperator(r.Word(v, at, "In", "NotIn", "Exists", "DoesNotExist"))
 		}},
-		{Key: "values", Read: func(v any, at string) {
-			r.List(v, at, func(v any, at string) { e.Values = append(e.Values, r.Text(v, at)) })
+		{Key: "values", Read: func(v *yamlio.Node, at string) {
+			r.List(v, at, func(v *yamlio.Node, at string) { e.Values = append(e.Values, r.Text(v, at)) })
 		}},
-	})
+	}...)
 	return e
 }
 
-func (r *kubernetesReading) fields(value any, at string) []FieldRequirement {
+func (r *kubernetesReading) fields(value *yamlio.Node, at string) []FieldRequirement {
 	var all []FieldRequirement
 	given := false
-	fields := []document.Field{{Key: "matchExpressions", Read: func(v any, at string) {
+	fields := []yamlio.Field{{Key: "matchExpressions", Read: func(v *yamlio.Node, at string) {
 		given = true
-		r.List(v, at, func(v any, at string) { all = append(all, r.field(v, at)) })
+		r.List(v, at, func(v *yamlio.Node, at string) { all = append(all, r.field(v, at)) })
 	}}}
-	if r.Mapping(value, at, fields) && !given {
-		r.Found(document.Join(at, "matchExpressions"), "is missing")
+	if r.Mapping(value, at, fields...) && !given {
+		r.fail(yamlio.Join(at, "matchExpressions"), "is missing")
 	}
 	return all
 }
 
-func (r *kubernetesReading) field(value any, at string) FieldRequirement {
+func (r *kubernetesReading) field(value *yamlio.Node, at string) FieldRequirement {
 	var f FieldRequirement
 	var missing []string
 	has := map[string]bool{"value": r.batch} // the SDK omits an empty value
-	r.Mapping(value, at, []document.Field{
-		{Key: "field", Read: func(v any, at string) { has["field"] = true; f.Field = r.Filled(v, at) }},
-		{Key: "operator", Read: func(v any, at string) {
+	r.Mapping(value, at, []yamlio.Field{
+		{Key: "field", Read: func(v *yamlio.Node, at string) { has["field"] = true; f.Field = r.Filled(v, at) }},
+		{Key: "operator", Read: func(v *yamlio.Node, at string) {
 			has["operator"] = true
 			word := r.Word(v, at, "=", "==", "Equals", "!=", "NotEquals")
 			f.Equal = !strings.HasPrefix(word, "!") && word != "NotEquals"
 		}},
-		{Key: "value", Read: func(v any, at string) { has["value"] = true; f.Value = r.Text(v, at) }},
-	})
+		{Key: "value", Read: func(v *yamlio.Node, at string) { has["value"] = true; f.Value = r.Text(v, at) }},
+	}...)
 	for _, key := range []string{"field", "operator", "value"} {
 		if !has[key] {
 			missing = append(missing, key)
 		}
 	}
-	if _, ok := value.(map[string]any); ok && len(missing) > 0 {
-		r.Found(at, "%s is missing", strings.Join(missing, " and "))
+	if value.Kind == yamlio.MappingNode && len(missing) > 0 {
+		r.fail(at, "%s is missing", strings.Join(missing, " and "))
 	}
 	return f
 }
 
-func (r *kubernetesReading) namespace(value any, at string) {
+func (r *kubernetesReading) namespace(value *yamlio.Node, at string) {
 	k := &r.k
-	r.Mapping(value, at, []document.Field{
-		{Key: "nameSelector", Read: func(v any, at string) { k.Namespaces = r.names(v, at) }},
-		{Key: "labelSelector", Read: func(v any, at string) { k.NamespaceLabels = r.labels(v, at) }},
-	})
-	if mapping, ok := value.(map[string]any); ok && len(mapping) == 0 {
-		r.Found(at, "is empty: omit it or list the namespaces")
+	r.Mapping(value, at, []yamlio.Field{
+		{Key: "nameSelector", Read: func(v *yamlio.Node, at string) { k.Namespaces = r.names(v, at) }},
+		{Key: "labelSelector", Read: func(v *yamlio.Node, at string) { k.NamespaceLabels = r.labels(v, at) }},
+	}...)
+	if value.Kind == yamlio.MappingNode && len(value.Content) == 0 {
+		r.fail(at, "is empty: omit it or list the namespaces")
 	}
 }
 
@@ -284,15 +270,15 @@ func (r *kubernetesReading) instanceNamespace() {
 		return
 	}
 	k := &r.k
-	at := document.Join(r.at, "namespace")
+	at := yamlio.Join(r.at, "namespace")
 	const hint = "hooks can only watch the namespace of their instance (--hook-namespaces=instance)"
 	if k.NamespaceLabels != nil {
-		r.Found(document.Join(at, "labelSelector"), "%s, not namespaces selected by labels", hint)
+		r.fail(yamlio.Join(at, "labelSelector"), "%s, not namespaces selected by labels", hint)
 	}
 	space := confine.Space{Namespace: r.options.Namespace, Kinds: r.options.Kinds}
 	for _, name := range k.Namespaces {
 		if !space.Contains(name) {
-			r.Found(document.Join(at, "nameSelector"), "%s: wanted %q, found %q", hint, r.options.Namespace, name)
+			r.fail(yamlio.Join(at, "nameSelector"), "%s: wanted %q, found %q", hint, r.options.Namespace, name)
 		}
 	}
 	k.Namespaces, k.NamespaceLabels = []string{r.options.Namespace}, nil
@@ -304,9 +290,9 @@ func (r *kubernetesReading) instanceNamespace() {
 	// watch the binding.
 	ofCluster, err := space.ClusterScoped(gv.WithKind(k.Kind).GroupKind(), gv.Version)
 	if err != nil {
-		r.Found(document.Join(r.at, "kind"), "%v", err)
+		r.fail(yamlio.Join(r.at, "kind"), "%v", err)
 	}
 	if ofCluster {
-		r.Found(document.Join(r.at, "kind"), "%v", confine.HookError{})
+		r.fail(yamlio.Join(r.at, "kind"), "%v", confine.HookError{})
 	}
 }

@@ -5,8 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/confine"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Rule limits the namespaces in which hooks can read and change objects.
@@ -31,35 +32,38 @@ type Options struct {
 }
 
 // Parse parses the output of a shell hook for --config. It returns the warnings, and reports
-// all mistakes in one *Error.
-func Parse(data []byte, o Options) (Config, []Finding, error) {
-	value, err := document.One(data)
+// all mistakes in one *yamlio.Error.
+func Parse(data []byte, o Options) (Config, []yamlio.Finding, error) {
+	p := &parser{Reader: yamlio.Reader{Dialect: yamlio.Data}, options: o}
+	value, err := p.open(data)
 	if err != nil {
-		return Config{}, nil, syntaxError(err)
+		return Config{}, nil, err
 	}
-	p := &parser{options: o}
+	p.Unknown = func(key *yamlio.Node, at string, known []string) { // some known keys are refused, so it lists none
+		p.fail(at, "unknown field %q%s", key.Value, wording.Near(key.Value, known))
+	}
 	config := p.hook(value, "", "")
 	return config, p.warnings, p.err()
 }
 
 // parser parses one hook after another.
 type parser struct {
-	document.Reader
+	yamlio.Reader
 	options  Options
 	batch    bool
 	at       string // path of the current hook
 	hookName string // name of the current hook in a batch binary
 	names    map[string]string
-	warnings []Finding
-	findings []Finding
+	warnings []yamlio.Finding
+	findings []yamlio.Finding
 }
 
 // hook parses the configuration at a path, and records its findings. name is the name of the hook
 // in a batch binary.
-func (p *parser) hook(value any, at, name string) Config {
+func (p *parser) hook(value *yamlio.Node, at, name string) Config {
 	p.at, p.hookName, p.names = at, name, map[string]string{}
 	config := Config{Orders: map[Type]int64{}, AllSnapshots: p.batch}
-	if p.Mapping(value, at, p.hookFields(&config, value)) && len(p.Findings) == 0 {
+	if p.Mapping(value, at, p.hookFields(&config, value)...) && p.Findings() == 0 {
 		p.checkConfig(&config, at)
 	}
 	p.file()
@@ -67,27 +71,27 @@ func (p *parser) hook(value any, at, name string) Config {
 }
 
 // hookFields returns the fields of a configuration.
-func (p *parser) hookFields(config *Config, value any) []document.Field {
-	fields := []document.Field{{Key: "configVersion", Read: func(v any, at string) { p.Word(v, at, "v1") }}}
-	if mapping, ok := value.(map[string]any); ok && mapping["configVersion"] == nil {
-		p.Found(document.Join(p.at, "configVersion"), "is missing: wanted v1")
+func (p *parser) hookFields(config *Config, value *yamlio.Node) []yamlio.Field {
+	fields := []yamlio.Field{{Key: "configVersion", Read: func(v *yamlio.Node, at string) { p.Word(v, at, "v1") }}}
+	if value.Kind == yamlio.MappingNode && yamlio.IsNull(p.Lookup(value, "configVersion")) {
+		p.fail(yamlio.Join(p.at, "configVersion"), "is missing: wanted v1")
 	}
 	if p.batch {
 		fields = append(fields, p.batchFields()...)
 	}
 	for _, stage := range Stages() {
-		fields = append(fields, document.Field{Key: string(stage), Read: func(v any, at string) {
+		fields = append(fields, yamlio.Field{Key: string(stage), Read: func(v *yamlio.Node, at string) {
 			config.Orders[stage] = p.order(v, at)
 		}})
 	}
 	fields = append(fields,
-		document.Field{Key: "kubernetes", Read: func(v any, at string) {
-			p.List(v, at, func(v any, at string) { config.Kubernetes = append(config.Kubernetes, p.kubernetes(v, at)) })
+		yamlio.Field{Key: "kubernetes", Read: func(v *yamlio.Node, at string) {
+			p.List(v, at, func(v *yamlio.Node, at string) { config.Kubernetes = append(config.Kubernetes, p.kubernetes(v, at)) })
 		}},
-		document.Field{Key: "schedule", Read: func(v any, at string) {
-			p.List(v, at, func(v any, at string) { config.Schedules = append(config.Schedules, p.schedule(v, at)) })
+		yamlio.Field{Key: "schedule", Read: func(v *yamlio.Node, at string) {
+			p.List(v, at, func(v *yamlio.Node, at string) { config.Schedules = append(config.Schedules, p.schedule(v, at)) })
 		}},
-		document.Field{Key: "settings", Read: func(v any, at string) { config.Settings = p.settings(v, at) }},
+		yamlio.Field{Key: "settings", Read: func(v *yamlio.Node, at string) { config.Settings = p.settings(v, at) }},
 	)
 	for _, key := range []string{"kubernetesValidating", "kubernetesMutating", "kubernetesCustomResourceConversion"} {
 		fields = append(fields, p.refused(key, "hooks of application packages can't be webhooks"))
@@ -99,34 +103,36 @@ func (p *parser) hookFields(config *Config, value any) []document.Field {
 }
 
 // refused returns a field that is valid for shell-operator or addon-operator, but not here.
-func (p *parser) refused(key, why string) document.Field {
-	return document.Field{Key: key, Read: func(_ any, at string) { p.Found(at, "%s", why) }}
+func (p *parser) refused(key, why string) yamlio.Field {
+	return yamlio.Field{Key: key, Read: func(_ *yamlio.Node, at string) { p.fail(at, "%s", why) }}
 }
 
 // maxOrder is the largest order that a float64 represents exactly. Other programs read orders
 // as floats.
 const maxOrder = 1 << 53
 
-func (p *parser) order(value any, at string) int64 { return p.Integer(value, at, -maxOrder, maxOrder) }
+func (p *parser) order(value *yamlio.Node, at string) int64 {
+	return p.Integer(value, at, -maxOrder, maxOrder)
+}
 
 // checkConfig runs the checks that need the whole configuration of a hook.
 func (p *parser) checkConfig(config *Config, at string) {
 	bindings := len(config.Orders) + len(config.Schedules) + len(config.Kubernetes)
 	if bindings == 0 && !p.batch { // Deckhouse accepts a hook of a batch binary without bindings
-		p.Found(at, "the configuration has no bindings, so the hook would never run")
+		p.fail(at, "the configuration has no bindings, so the hook would never run")
 	}
 	p.uniqueKubernetes(config, at)
 	p.uniqueSchedules(config, at)
 	known := config.SnapshotNames()
 	for i, k := range config.Kubernetes {
-		p.included(k.IncludeSnapshotsFrom, known, document.Join(at, fmt.Sprintf("kubernetes[%d]", i)))
+		p.included(k.IncludeSnapshotsFrom, known, yamlio.Join(at, fmt.Sprintf("kubernetes[%d]", i)))
 	}
 	for i, s := range config.Schedules {
-		p.included(s.IncludeSnapshotsFrom, known, document.Join(at, fmt.Sprintf("schedule[%d]", i)))
+		p.included(s.IncludeSnapshotsFrom, known, yamlio.Join(at, fmt.Sprintf("schedule[%d]", i)))
 	}
 	_, startup := config.Orders[OnStartup]
 	if p.batch && startup && len(config.Kubernetes) > 0 {
-		p.Found(document.Join(at, string(OnStartup)),
+		p.fail(yamlio.Join(at, string(OnStartup)),
 			"can't be combined with kubernetes bindings: a batch hook would run without its snapshots")
 	}
 }
@@ -136,15 +142,15 @@ func (p *parser) checkConfig(config *Config, at string) {
 func (p *parser) uniqueKubernetes(config *Config, at string) {
 	first := map[string]int{}
 	for i, k := range config.Kubernetes {
-		here := document.Join(at, fmt.Sprintf("kubernetes[%d]", i))
+		here := yamlio.Join(at, fmt.Sprintf("kubernetes[%d]", i))
 		j, twice := first[k.Name]
 		switch {
 		case !twice:
 			first[k.Name] = i
 		case p.names[here] == "":
-			p.Found(here, "has no name, and neither has kubernetes[%d]: name them, or they would share one snapshot", j)
+			p.fail(here, "has no name, and neither has kubernetes[%d]: name them, or they would share one snapshot", j)
 		default:
-			p.Found(document.Join(here, "name"), "%q is already the name of kubernetes[%d]", k.Name, j)
+			p.fail(yamlio.Join(here, "name"), "%q is already the name of kubernetes[%d]", k.Name, j)
 		}
 	}
 }
@@ -155,15 +161,15 @@ func (p *parser) uniqueKubernetes(config *Config, at string) {
 func (p *parser) uniqueSchedules(config *Config, at string) {
 	first := map[string]int{}
 	for i, s := range config.Schedules {
-		here := document.Join(at, fmt.Sprintf("schedule[%d]", i))
+		here := yamlio.Join(at, fmt.Sprintf("schedule[%d]", i))
 		j, twice := first[s.Name]
 		switch {
 		case !twice:
 			first[s.Name] = i
 		case p.names[here] != "":
-			p.Found(document.Join(here, "name"), "%q is already the name of schedule[%d]", s.Name, j)
+			p.fail(yamlio.Join(here, "name"), "%q is already the name of schedule[%d]", s.Name, j)
 		case !alike(s, config.Schedules[j]):
-			p.Found(here, "has no name and differs from schedule[%d] in more than its crontab: give it a name", j)
+			p.fail(here, "has no name and differs from schedule[%d] in more than its crontab: give it a name", j)
 		}
 	}
 }
@@ -182,36 +188,6 @@ func (p *parser) included(names, known []string, at string) {
 		if len(known) > 0 {
 			have = "the hook has " + strings.Join(known, ", ")
 		}
-		p.Found(fmt.Sprintf("%s.includeSnapshotsFrom[%d]", at, i), "%q isn't a kubernetes binding; %s", name, have)
+		p.fail(fmt.Sprintf("%s.includeSnapshotsFrom[%d]", at, i), "%q isn't a kubernetes binding; %s", name, have)
 	}
-}
-
-func (p *parser) warn(at, format string, args ...any) {
-	p.warnings = append(p.warnings, p.located(document.Finding{At: at, Text: fmt.Sprintf(format, args...)}))
-}
-
-// file moves the findings of the current hook to the findings of the whole document.
-func (p *parser) file() {
-	for _, f := range p.Findings {
-		p.findings = append(p.findings, p.located(f))
-	}
-	p.Findings = nil
-}
-
-// located adds the hook and the binding to a finding.
-func (p *parser) located(f document.Finding) Finding {
-	out := Finding{Hook: p.hookName, At: f.At, Text: f.Text}
-	for at, name := range p.names {
-		if f.At == at || strings.HasPrefix(f.At, at+".") {
-			out.Binding = name
-		}
-	}
-	return out
-}
-
-func (p *parser) err() error {
-	if len(p.findings) == 0 {
-		return nil
-	}
-	return &Error{Findings: p.findings}
 }

@@ -9,6 +9,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // shop returns options for an instance in the namespace shop.
@@ -144,7 +146,7 @@ func TestInvalidHookConfigurations(t *testing.T) {
 		"minute-61.yaml":        `binding "s": schedule[0].crontab: crontab "61 * * * *": end of range (61) above maximum (59): 61`,
 		"unknown-snapshot.yaml": `binding "a": kubernetes[0].includeSnapshotsFrom[0]: "unknown" isn't a kubernetes binding; the hook has a`,
 		"same-name.yaml":        `binding "a": kubernetes[1].name: "a" is already the name of kubernetes[0]`,
-		"unknown-key.yaml":      `binding "a": kubernetes[0]: unknown key "nameSpace"; did you mean namespace?`,
+		"unknown-key.yaml":      `binding "a": kubernetes[0]: unknown field "nameSpace"; did you mean "namespace"?`,
 		"not-yaml.txt":          `the output isn't a valid configuration: line 1: not YAML: did not find expected ',' or ']'`,
 		"seconds.yaml":          "",
 	} {
@@ -170,7 +172,7 @@ func TestParseRefuses(t *testing.T) {
 		{`onStartup: 1.5`, `onStartup: wanted a whole number, found a number`},
 		{`onStartup: "1"`, `onStartup: wanted a whole number, found text`},
 		{`onStartup: 9223372036854775807`, `onStartup: wanted a whole number from -9007199254740992 to 9007199254740992, found 9223372036854775807`},
-		{`beforehelm: 1`, `unknown key "beforehelm"; did you mean beforeHelm?`},
+		{`beforehelm: 1`, `unknown field "beforehelm"; did you mean "beforeHelm"?`},
 		{`beforeAll: 1`, `beforeAll: is a binding of global hooks; an application package has beforeHelm and afterHelm`},
 		{`kubernetesValidating: []`, `kubernetesValidating: hooks of application packages can't be webhooks`},
 		{`onKubernetesEvent: []`, `onKubernetesEvent: belongs to configVersion v0: use kubernetes`},
@@ -205,7 +207,7 @@ func TestParseRefuses(t *testing.T) {
 		{`kubernetes: [{kind: ""}]`, `kubernetes[0].kind: is empty`},
 		{`kubernetes: [{kind: Pod}, {kind: Secret}]`, `kubernetes[1]: has no name, and neither has kubernetes[0]: name them, or they would share one snapshot`},
 		{`kubernetes: [{kind: Pod, apiVersion: a/b/c}]`, `kubernetes[0].apiVersion: wanted GROUP/VERSION or VERSION, found "a/b/c"`},
-		{`kubernetes: [{kind: Pod, executeHookOnEvent: [Created]}]`, `kubernetes[0].executeHookOnEvent[0]: wanted one of Added, Modified, Deleted, found "Created"`},
+		{`kubernetes: [{kind: Pod, executeHookOnEvent: [Created]}]`, `kubernetes[0].executeHookOnEvent[0]: wanted Added, Modified, Deleted; found "Created"`},
 		{`kubernetes: [{kind: Pod, executeHookOnEvent: [Added, Added]}]`, `kubernetes[0].executeHookOnEvent[1]: Added appears twice`},
 		{`kubernetes: [{kind: Pod, executeHookOnEvent: true}]`, `kubernetes[0].executeHookOnEvent: wanted a list, found a boolean`},
 		{`kubernetes: [{kind: Pod, executeHookOnEvent: [], watchEvent: []}]`, `kubernetes[0].watchEvent: is the former name of executeHookOnEvent: set only one of them`},
@@ -218,10 +220,10 @@ func TestParseRefuses(t *testing.T) {
 		{`kubernetes: [{kind: Pod, nameSelector: {matchNames: [""]}}]`, `kubernetes[0].nameSelector.matchNames[0]: is empty`},
 		{`kubernetes: [{kind: Pod, labelSelector: {}}]`, `kubernetes[0].labelSelector: is empty: omit it to select all`},
 		{`kubernetes: [{kind: Pod, labelSelector: {matchLabels: {a: 1}}}]`, `kubernetes[0].labelSelector.matchLabels.a: wanted text, found a number`},
-		{`kubernetes: [{kind: Pod, labelSelector: {matchLabel: {a: b}}}]`, `kubernetes[0].labelSelector: unknown key "matchLabel"; did you mean matchLabels?`},
+		{`kubernetes: [{kind: Pod, labelSelector: {matchLabel: {a: b}}}]`, `kubernetes[0].labelSelector: unknown field "matchLabel"; did you mean "matchLabels"?`},
 		{
 			`kubernetes: [{kind: Pod, labelSelector: {matchExpressions: [{key: a, operator: Is, values: [b]}]}}]`,
-			`kubernetes[0].labelSelector.matchExpressions[0].operator: wanted one of In, NotIn, Exists, DoesNotExist, found "Is"`,
+			`kubernetes[0].labelSelector.matchExpressions[0].operator: wanted In, NotIn, Exists, DoesNotExist; found "Is"; did you mean "In"?`,
 		},
 		{`kubernetes: [{kind: Pod, fieldSelector: {}}]`, `kubernetes[0].fieldSelector.matchExpressions: is missing`},
 		{
@@ -230,21 +232,21 @@ func TestParseRefuses(t *testing.T) {
 		},
 		{
 			`kubernetes: [{kind: Pod, fieldSelector: {matchExpressions: [{field: a, operator: In, value: b}]}}]`,
-			`kubernetes[0].fieldSelector.matchExpressions[0].operator: wanted one of =, ==, Equals, !=, NotEquals, found "In"`,
+			`kubernetes[0].fieldSelector.matchExpressions[0].operator: wanted =, ==, Equals, !=, NotEquals; found "In"`,
 		},
 		{
 			`kubernetes: [{kind: Pod, nameSelector: {matchNames: [a]}, fieldSelector: {matchExpressions: [{field: metadata.name, operator: "=", value: a}]}}]`,
 			`kubernetes[0].fieldSelector: metadata.name and nameSelector can't be used together`,
 		},
 		{`kubernetes: [{kind: Pod, namespace: {}}]`, `kubernetes[0].namespace: is empty: omit it or list the namespaces`},
-		{`kubernetes: [{kind: Pod, namespace: {matchNames: [a]}}]`, `kubernetes[0].namespace: unknown key "matchNames"`},
+		{`kubernetes: [{kind: Pod, namespace: {matchNames: [a]}}]`, `kubernetes[0].namespace: unknown field "matchNames"`},
 		{
 			`kubernetes: [{name: cms, kind: ConfigMap, jqFilter: "{n: .data.n"}]`,
 			`binding "cms": kubernetes[0].jqFilter: filter "{n: .data.n": unexpected EOF`,
 		},
 		{`settings: {executionMinInterval: 3}`, `settings.executionMinInterval: wanted text, found a number`},
 		{`settings: {executionBurst: 0}`, `settings.executionBurst: wanted a whole number from 1 to 2147483648, found 0`},
-		{`settings: {burst: 0}`, `settings: unknown key "burst"`},
+		{`settings: {burst: 0}`, `settings: unknown field "burst"`},
 	} {
 		t.Run(tt.config, func(t *testing.T) {
 			_, _, err := Parse([]byte("configVersion: v1\n"+tt.config+"\n"), shop())
@@ -259,15 +261,15 @@ func TestParseRefusesInvalidDocuments(t *testing.T) {
 		"blank":                     {" \n# only a comment\n", "wanted a configuration on standard output, found no output"},
 		"text instead of a mapping": {"hello", "wanted a mapping, found text"},
 		"no version":                {"onStartup: 1", "configVersion: is missing: wanted v1"},
-		"another version":           {"configVersion: v2\nonStartup: 1", `configVersion: wanted one of v1, found "v2"`},
-		"a duplicate key":           {"configVersion: v1\nonStartup: 1\nonStartup: 2", `the output isn't a valid configuration: line 3: not YAML: key "onStartup" already set in map`},
+		"another version":           {"configVersion: v2\nonStartup: 1", `configVersion: wanted v1; found "v2"; did you mean "v1"?`},
+		"a duplicate key":           {"configVersion: v1\nonStartup: 1\nonStartup: 2", `key "onStartup" is defined twice, first on line 2`},
 		"a duplicate key in JSON": {
 			`{"configVersion":"v1","onStartup":1,"onStartup":2}`,
-			`the output isn't a valid configuration: line 1, column 37: key "onStartup" appears twice`,
+			`key "onStartup" is defined twice, first on line 1`,
 		},
-		"two documents":   {"configVersion: v1\nonStartup: 1\n---\nonStartup: 2", "the output isn't a valid configuration: line 3: wanted one document, found another one"},
-		"incomplete JSON": {`{"configVersion":"v1",`, "the output isn't a valid configuration: line 1, column 23: not JSON: unexpected EOF"},
-		"not UTF-8":       {"configVersion: v1\n# \xff", "the output isn't a valid configuration: line 2, column 3: not UTF-8"},
+		"two documents":   {"configVersion: v1\nonStartup: 1\n---\nonStartup: 2", "the output isn't a valid configuration: line 4: wanted one document, found another one"},
+		"incomplete JSON": {`{"configVersion":"v1",`, "the output isn't a valid configuration: line 1: not JSON in column 23: unexpected EOF"},
+		"not UTF-8":       {"configVersion: v1\n# \xff", "the output isn't a valid configuration: line 2: invalid UTF-8 byte"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, _, err := Parse([]byte(tt.text), shop())
@@ -283,7 +285,7 @@ foo: 1
 schedule: [{name: s, crontab: "61 * * * *"}]
 kubernetes: [{name: a, kind: Pod, jqFilter: "("}, {name: b}]
 `), shop())
-	var failure *Error
+	var failure *yamlio.Error
 	require.ErrorAs(t, err, &failure)
 	assert.Len(t, failure.Findings, 4)
 	assert.Len(t, strings.Split(err.Error(), "\n"), 4)

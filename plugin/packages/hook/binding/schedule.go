@@ -8,35 +8,36 @@ import (
 
 	"github.com/robfig/cron/v3"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
-func (p *parser) schedule(value any, at string) Schedule {
+func (p *parser) schedule(value *yamlio.Node, at string) Schedule {
 	s := Schedule{Name: string(OnSchedule), Queue: MainQueue}
-	p.named(value, at)
+	p.names[at] = p.textAt(value, "name")
 	given := false
-	fields := []document.Field{
-		{Key: "name", Read: func(v any, at string) { s.Name = orDefault(p.Text(v, at), s.Name) }},
-		{Key: "crontab", Null: true, Read: func(v any, at string) {
+	fields := []yamlio.Field{
+		{Key: "name", Read: func(v *yamlio.Node, at string) { s.Name = orDefault(p.Text(v, at), s.Name) }},
+		{Key: "crontab", Null: true, Read: func(v *yamlio.Node, at string) {
 			given = true
 			s.Crontab, s.Times = p.crontab(v, at)
 		}},
-		{Key: "allowFailure", Read: func(v any, at string) { s.AllowFailure = p.Truth(v, at) }},
-		{Key: "queue", Read: func(v any, at string) { s.Queue = orDefault(p.Text(v, at), s.Queue) }},
-		{Key: "group", Read: func(v any, at string) { s.Group = p.Text(v, at) }},
-		{Key: "includeSnapshotsFrom", Read: func(v any, at string) { s.IncludeSnapshotsFrom = p.Texts(v, at) }},
+		{Key: "allowFailure", Read: func(v *yamlio.Node, at string) { s.AllowFailure = p.Bool(v, at) }},
+		{Key: "queue", Read: func(v *yamlio.Node, at string) { s.Queue = orDefault(p.Text(v, at), s.Queue) }},
+		{Key: "group", Read: func(v *yamlio.Node, at string) { s.Group = p.Text(v, at) }},
+		{Key: "includeSnapshotsFrom", Read: func(v *yamlio.Node, at string) { s.IncludeSnapshotsFrom = p.FilledTexts(v, at) }},
 	}
-	if p.Mapping(value, at, fields) && !given {
-		p.Found(document.Join(at, "crontab"), "is missing")
+	if p.Mapping(value, at, fields...) && !given {
+		p.fail(yamlio.Join(at, "crontab"), "is missing")
 	}
 	return s
 }
 
-// named stores the name of a binding for its findings.
-func (p *parser) named(value any, at string) {
-	if mapping, ok := value.(map[string]any); ok {
-		p.names[at], _ = mapping["name"].(string)
+// textAt returns the text below nested mappings, or "" for other values.
+func (p *parser) textAt(n *yamlio.Node, keys ...string) string {
+	if n = p.Lookup(n, keys...); n == nil || !yamlio.IsText(n) {
+		return ""
 	}
+	return n.Value
 }
 
 func orDefault(text, otherwise string) string {
@@ -46,14 +47,14 @@ func orDefault(text, otherwise string) string {
 	return text
 }
 
-func (p *parser) crontab(value any, at string) (string, cron.Schedule) {
+func (p *parser) crontab(value *yamlio.Node, at string) (string, cron.Schedule) {
 	text := p.Filled(value, at)
 	if text == "" {
 		return "", nil
 	}
 	times, err := ParseCrontab(text)
 	if err != nil {
-		p.Found(at, "%v", err)
+		p.fail(at, "%v", err)
 	}
 	return text, times
 }
@@ -116,24 +117,24 @@ func checkEvery(text string) error {
 	return nil
 }
 
-func (p *parser) settings(value any, at string) Settings {
+func (p *parser) settings(value *yamlio.Node, at string) Settings {
 	s := Settings{Burst: 1}
-	fields := []document.Field{
-		{Key: "executionMinInterval", Read: func(v any, at string) { s.MinInterval = p.duration(v, at) }},
-		{Key: "executionBurst", Read: func(v any, at string) { s.Burst = p.burst(v, at) }},
+	fields := []yamlio.Field{
+		{Key: "executionMinInterval", Read: func(v *yamlio.Node, at string) { s.MinInterval = p.duration(v, at) }},
+		{Key: "executionBurst", Read: func(v *yamlio.Node, at string) { s.Burst = p.burst(v, at) }},
 	}
 	if p.batch {
-		fields = append(fields, document.Field{Key: "EnableSchedulesOnStartup", Read: func(_ any, at string) {
+		fields = append(fields, yamlio.Field{Key: "EnableSchedulesOnStartup", Read: func(_ *yamlio.Node, at string) {
 			p.warn(at, "has no effect in an application package")
 		}})
 	}
-	p.Mapping(value, at, fields)
+	p.Mapping(value, at, fields...)
 	return s
 }
 
 // burst parses a number of runs. The SDK writes 0 if the number isn't set.
-func (p *parser) burst(value any, at string) int64 {
-	if number, ok := value.(int64); p.batch && ok && number == 0 {
+func (p *parser) burst(value *yamlio.Node, at string) int64 {
+	if p.batch && p.Value(value, at) == int64(0) {
 		return 1
 	}
 	return p.Integer(value, at, 1, 1<<31)
@@ -141,9 +142,9 @@ func (p *parser) burst(value any, at string) int64 {
 
 // duration parses a duration such as "30s". Batch binaries may also print nanoseconds, as Go
 // encodes a time.Duration.
-func (p *parser) duration(value any, at string) time.Duration {
-	if number, ok := value.(int64); ok && p.batch {
-		return time.Duration(p.Integer(number, at, 0, 1<<62))
+func (p *parser) duration(value *yamlio.Node, at string) time.Duration {
+	if _, isInteger := p.Value(value, at).(int64); isInteger && p.batch {
+		return time.Duration(p.Integer(value, at, 0, 1<<62))
 	}
 	text := p.Filled(value, at)
 	if text == "" {
@@ -151,7 +152,7 @@ func (p *parser) duration(value any, at string) time.Duration {
 	}
 	d, err := time.ParseDuration(text)
 	if err != nil || d < 0 {
-		p.Found(at, "wanted a duration such as 30s or 5m, found %q", text)
+		p.fail(at, "wanted a duration such as 30s or 5m, found %q", text)
 		return 0
 	}
 	return d

@@ -7,7 +7,6 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
 )
 
 // Effect returns the object as it is after the operation, or nil if it doesn't exist then. live
@@ -96,7 +95,7 @@ func (o Operation) patch(ctx context.Context, live map[string]any) (map[string]a
 	}
 	body, ok := next.(map[string]any)
 	if !ok {
-		return nil, fmt.Errorf("the patch turns the object into %s", document.KindOf(next))
+		return nil, fmt.Errorf("the patch turns the object into %s", object.TypeName(next))
 	}
 	return body, nil
 }

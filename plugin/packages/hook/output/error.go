@@ -2,48 +2,41 @@ package output
 
 import (
 	"errors"
-	"fmt"
-	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
-// Error lists all mistakes in one file of a hook.
-type Error struct {
-	// File is the environment variable with the path of the file, such as
-	// KUBERNETES_PATCH_PATH.
-	File     string
-	Findings []document.Finding // at least one
-}
-
-// Error returns one line for each finding.
-func (e *Error) Error() string {
-	lines := make([]string, len(e.Findings))
-	for i, f := range e.Findings {
-		lines[i] = f.String()
-	}
-	if len(lines) == 1 {
-		return e.File + ": " + lines[0]
-	}
-	return fmt.Sprintf("%s: %d errors:\n  %s", e.File, len(lines), strings.Join(lines, "\n  "))
-}
-
-// faults collects the findings of one file.
+// faults collects the mistakes in one file of a hook.
 type faults struct {
-	document.Reader
-	file string
+	yamlio.Reader
+	// syntax is the number of findings about the text itself.
+	syntax int
 }
 
-func (f *faults) err() error {
-	if len(f.Findings) == 0 {
+// newFaults takes the environment variable with the path of the file, such as KUBERNETES_PATCH_PATH.
+func newFaults(file string, d yamlio.Dialect) *faults {
+	return &faults{Reader: yamlio.Reader{File: file, Dialect: d}}
+}
+
+// documents parses the file. It returns nothing if any document is invalid.
+func (f *faults) documents(data []byte) []yamlio.Document {
+	documents := f.Documents(data)
+	if f.syntax = f.Findings(); f.syntax > 0 {
 		return nil
 	}
-	return &Error{File: f.file, Findings: f.Findings}
+	return documents
 }
 
-// unreadable returns an *Error for a text that isn't valid JSON or YAML.
-func unreadable(file string, err error) error {
-	return &Error{File: file, Findings: []document.Finding{{Text: err.Error()}}}
+// fail records a mistake at a path.
+func (f *faults) fail(at, format string, args ...any) { f.FoundAt(0, at, format, args...) }
+
+// err returns a *yamlio.Error with all mistakes, or nil. Only syntax errors keep their line. The
+// others name their document, because hooks often write all documents in one line.
+func (f *faults) err() error {
+	for i := f.syntax; i < len(f.Faults); i++ {
+		f.Faults[i].Line = 0
+	}
+	return f.Err()
 }
 
 // Errors for an object that unexpectedly exists or doesn't exist.

@@ -9,7 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // MetricAction is the kind of an operation on a metric.
@@ -45,16 +46,12 @@ type Metric struct {
 // action is in the field "action", with the number in "value", or it is a field itself:
 // {"name":"n","add":1}.
 func ParseMetrics(data []byte) ([]Metric, error) {
-	documents, err := document.JSONStream(data)
-	if err != nil {
-		return nil, unreadable(MetricsFile, err)
-	}
-	f := &faults{file: MetricsFile}
+	f := newFaults(MetricsFile, yamlio.JSON)
 	var metrics []Metric
-	for _, d := range documents {
-		metrics = append(metrics, f.metric(d.Value, fmt.Sprintf("metric %d", d.Number)))
+	for i, d := range f.documents(data) {
+		metrics = append(metrics, f.metric(d.Root, fmt.Sprintf("metric %d", i+1)))
 	}
-	if len(f.Findings) == 0 {
+	if f.Findings() == 0 {
 		f.oneActionEach(metrics)
 	}
 	if err := f.err(); err != nil {
@@ -63,40 +60,40 @@ func ParseMetrics(data []byte) ([]Metric, error) {
 	return metrics, nil
 }
 
-func (f *faults) metric(value any, at string) Metric {
+func (f *faults) metric(value *yamlio.Node, at string) Metric {
 	m := Metric{Labels: map[string]string{}}
 	hasValue, actions := false, 0
-	short := func(action MetricAction) document.Field {
-		return document.Field{Key: string(action), Read: func(v any, at string) {
+	short := func(action MetricAction) yamlio.Field {
+		return yamlio.Field{Key: string(action), Read: func(v *yamlio.Node, at string) {
 			actions++
 			hasValue = true
 			m.Action, m.Value = action, f.number(v, at)
 		}}
 	}
-	before := len(f.Findings)
-	ok := f.Mapping(value, at, []document.Field{
-		{Key: "name", Read: func(v any, at string) { m.Name = f.Text(v, at) }},
-		{Key: "group", Read: func(v any, at string) { m.Group = f.Text(v, at) }},
-		{Key: "action", Read: func(v any, at string) {
+	before := f.Findings()
+	ok := f.Mapping(value, at, []yamlio.Field{
+		{Key: "name", Read: func(v *yamlio.Node, at string) { m.Name = f.Text(v, at) }},
+		{Key: "group", Read: func(v *yamlio.Node, at string) { m.Group = f.Text(v, at) }},
+		{Key: "action", Read: func(v *yamlio.Node, at string) {
 			actions++
 			m.Action = MetricAction(f.Word(v, at, string(MetricAdd), string(MetricSet), string(MetricObserve), string(MetricExpire)))
 		}},
-		{Key: "value", Read: func(v any, at string) { hasValue = true; m.Value = f.number(v, at) }},
-		{Key: "buckets", Read: func(v any, at string) {
-			f.List(v, at, func(v any, at string) { m.Buckets = append(m.Buckets, f.number(v, at)) })
+		{Key: "value", Read: func(v *yamlio.Node, at string) { hasValue = true; m.Value = f.number(v, at) }},
+		{Key: "buckets", Read: func(v *yamlio.Node, at string) {
+			f.List(v, at, func(v *yamlio.Node, at string) { m.Buckets = append(m.Buckets, f.number(v, at)) })
 		}},
-		{Key: "labels", Read: func(v any, at string) { m.Labels = f.metricLabels(v, at) }},
+		{Key: "labels", Read: func(v *yamlio.Node, at string) { m.Labels = f.metricLabels(v, at) }},
 		short(MetricAdd), short(MetricSet),
-	})
-	if ok && len(f.Findings) == before {
+	}...)
+	if ok && f.Findings() == before {
 		f.checkMetric(m, at, hasValue, actions)
 	}
 	return m
 }
 
 // number parses a finite number.
-func (f *faults) number(value any, at string) float64 {
-	switch v := value.(type) {
+func (f *faults) number(value *yamlio.Node, at string) float64 {
+	switch v := f.Value(value, at).(type) {
 	case int64:
 		return float64(v)
 	case json.Number:
@@ -104,10 +101,10 @@ func (f *faults) number(value any, at string) float64 {
 			return number
 		}
 	default:
-		f.Found(at, "wanted a number, found %s", document.KindOf(value))
+		f.fail(at, "wanted a number, found %s", object.TypeName(v))
 		return 0
 	}
-	f.Found(at, "the number is too large")
+	f.fail(at, "the number is too large")
 	return 0
 }
 
@@ -116,66 +113,60 @@ var (
 	labelName  = regexp.MustCompile(`^[a-zA-Z_][a-zA-Z0-9_]*$`)
 )
 
-func (f *faults) metricLabels(value any, at string) map[string]string {
-	mapping, ok := value.(map[string]any)
-	if !ok {
-		f.Found(at, "wanted a mapping, found %s", document.KindOf(value))
-		return nil
-	}
-	out := make(map[string]string, len(mapping))
-	for _, key := range slices.Sorted(maps.Keys(mapping)) {
+func (f *faults) metricLabels(value *yamlio.Node, at string) map[string]string {
+	labels := f.TextMap(value, at)
+	for _, key := range slices.Sorted(maps.Keys(labels)) {
 		if !labelName.MatchString(key) || strings.HasPrefix(key, "__") {
-			f.Found(at, "%q isn't a valid label name", key)
+			f.fail(at, "%q isn't a valid label name", key)
 		}
-		out[key] = f.Text(mapping[key], document.Join(at, key))
 	}
-	return out
+	return labels
 }
 
 // checkMetric checks fields that depend on each other.
 func (f *faults) checkMetric(m Metric, at string, hasValue bool, actions int) {
 	switch {
 	case actions == 0:
-		f.Found(at, "wanted one of action, add, set; found none")
+		f.fail(at, "wanted one of action, add, set; found none")
 		return
 	case actions > 1:
-		f.Found(at, "action, add and set can't be used together")
+		f.fail(at, "action, add and set can't be used together")
 		return
 	}
 	if m.Action == MetricExpire {
 		if m.Group == "" {
-			f.Found(document.Join(at, "group"), "is missing: expire needs it")
+			f.fail(yamlio.Join(at, "group"), "is missing: expire needs it")
 		}
 		return
 	}
 	if !metricName.MatchString(m.Name) {
-		f.Found(document.Join(at, "name"), "wanted the name of a metric, found %q", m.Name)
+		f.fail(yamlio.Join(at, "name"), "wanted the name of a metric, found %q", m.Name)
 	}
 	if !hasValue {
-		f.Found(document.Join(at, "value"), "is missing: %s needs it", m.Action)
+		f.fail(yamlio.Join(at, "value"), "is missing: %s needs it", m.Action)
 	}
 	if m.Action == MetricAdd && m.Value < 0 {
-		f.Found(document.Join(at, "value"), "a counter can't decrease")
+		f.fail(yamlio.Join(at, "value"), "a counter can't decrease")
 	}
 	f.checkBuckets(m, at)
 }
 
 func (f *faults) checkBuckets(m Metric, at string) {
-	at = document.Join(at, "buckets")
+	at = yamlio.Join(at, "buckets")
 	switch {
 	case m.Action != MetricObserve && m.Buckets != nil:
-		f.Found(at, "only applies to observe")
+		f.fail(at, "only applies to observe")
 	case m.Action != MetricObserve:
 	case m.Group != "":
-		f.Found(document.Join(strings.TrimSuffix(at, ".buckets"), "group"),
+		f.fail(yamlio.Join(strings.TrimSuffix(at, ".buckets"), "group"),
 			"a histogram can't belong to a group: its counts would restart with each run")
 	case len(m.Buckets) == 0:
-		f.Found(at, "is missing: observe needs it")
+		f.fail(at, "is missing: observe needs it")
 	}
 	last := math.Inf(-1)
 	for i, bound := range m.Buckets {
 		if bound <= last {
-			f.Found(fmt.Sprintf("%s[%d]", at, i), "must be greater than the previous bucket")
+			f.fail(fmt.Sprintf("%s[%d]", at, i), "must be greater than the previous bucket")
 			return
 		}
 		last = bound
@@ -192,7 +183,7 @@ func (f *faults) oneActionEach(metrics []Metric) {
 		case !twice:
 			first[m.Name] = i
 		case metrics[j].Action != m.Action:
-			f.Found(fmt.Sprintf("metric %d", i+1), "%q is used with %s here and with %s in metric %d",
+			f.fail(fmt.Sprintf("metric %d", i+1), "%q is used with %s here and with %s in metric %d",
 				m.Name, m.Action, metrics[j].Action, j+1)
 		}
 	}

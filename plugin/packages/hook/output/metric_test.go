@@ -1,6 +1,7 @@
 package output
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 
@@ -35,19 +36,19 @@ func TestParseMetrics(t *testing.T) {
 
 func TestParseMetricsRefuses(t *testing.T) {
 	for text, want := range map[string]string{
-		`{"name":"a","add":1}` + "\n" + `{"name":"b"`: "line 2, column 12: not JSON: unexpected EOF",
-		`metric 1`:                                                  "line 1, column 1: not JSON: invalid character 'm' looking for beginning of value",
+		`{"name":"a","add":1}` + "\n" + `{"name":"b"`: "2: not JSON in column 12: unexpected EOF",
+		`metric 1`:                                                  "1: not JSON in column 1: invalid character looking for beginning of value",
 		`[{"name":"a","add":1}]`:                                    "metric 1: wanted a mapping, found a list",
 		`{"name":"a"}`:                                              "metric 1: wanted one of action, add, set; found none",
 		`{"name":"a","add":1,"set":2}`:                              "metric 1: action, add and set can't be used together",
-		`{"name":"a","action":"inc"}`:                               `metric 1.action: wanted one of add, set, observe, expire, found "inc"`,
+		`{"name":"a","action":"inc"}`:                               `metric 1.action: wanted add, set, observe, expire; found "inc"`,
 		`{"name":"a","action":"set"}`:                               "metric 1.value: is missing: set needs it",
 		`{"name":"a b","add":1}`:                                    `metric 1.name: wanted the name of a metric, found "a b"`,
 		`{"add":1}`:                                                 `metric 1.name: wanted the name of a metric, found ""`,
 		`{"name":"a","add":-1}`:                                     "metric 1.value: a counter can't decrease",
 		`{"name":"a","set":"1"}`:                                    "metric 1.set: wanted a number, found text",
 		`{"name":"a","set":1e999}`:                                  "metric 1.set: the number is too large",
-		`{"name":"a","set":1,"label":1}`:                            `metric 1: unknown key "label"; did you mean labels?`,
+		`{"name":"a","set":1,"label":1}`:                            `metric 1: unknown field "label"; did you mean "labels"?`,
 		`{"name":"a","set":1,"labels":{"a-b":"x"}}`:                 `metric 1.labels: "a-b" isn't a valid label name`,
 		`{"name":"a","set":1,"labels":{"__a":"x"}}`:                 `metric 1.labels: "__a" isn't a valid label name`,
 		`{"name":"a","set":1,"labels":{"a":1}}`:                     "metric 1.labels.a: wanted text, found a number",
@@ -58,10 +59,10 @@ func TestParseMetricsRefuses(t *testing.T) {
 		`{"name":"a","set":1,"buckets":[1]}`:                                  "metric 1.buckets: only applies to observe",
 		`{"action":"expire"}`:                                                 "metric 1.group: is missing: expire needs it",
 		`{"name":"a","add":1}{"name":"b","set":1}{"name":"a","set":1}`:        `metric 3: "a" is used with set here and with add in metric 1`,
-		`{"name":"a b","add":1}{"name":"c","add":-1}`:                         "2 errors:\n  metric 1.name: wanted the name of a metric, found \"a b\"\n  metric 2.value: a counter can't decrease",
+		`{"name":"a b","add":1}{"name":"c","add":-1}`:                         "metric 1.name: wanted the name of a metric, found \"a b\"\nMETRICS_PATH: metric 2.value: a counter can't decrease",
 	} {
 		_, err := ParseMetrics([]byte(text))
-		assert.EqualError(t, err, "METRICS_PATH: "+want, text)
+		assert.Regexp(t, "^METRICS_PATH: ?"+regexp.QuoteMeta(want)+"$", err, text)
 	}
 }
 

@@ -1,12 +1,14 @@
 package output
 
 import (
+	"regexp"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 func operations(t testing.TB, text string) []Operation {
@@ -100,12 +102,12 @@ jqFilter: .spec.replicas = 1
 
 func TestParseOperationsRefuses(t *testing.T) {
 	for text, want := range map[string]string{
-		`{"operation":"Create"`: "line 1, column 22: not JSON: unexpected EOF",
-		`a list: [`:             "line 1: not YAML: did not find expected node content",
+		`{"operation":"Create"`: "1: not JSON in column 22: unexpected EOF",
+		`a list: [`:             "1: not YAML: did not find expected node content",
 		`[]`:                    "document 1: wanted a mapping, found a list",
 		`{}`:                    "document 1.operation: is missing",
-		`operation: Destroy`: "document 1.operation: wanted one of Create, CreateOrUpdate, CreateIfNotExists, Delete, DeleteInBackground, " +
-			`DeleteNonCascading, JQPatch, MergePatch, JSONPatch, found "Destroy"`,
+		`operation: Destroy`: "document 1.operation: wanted Create, CreateOrUpdate, CreateIfNotExists, Delete, DeleteInBackground, " +
+			`DeleteNonCascading, JQPatch, MergePatch, JSONPatch; found "Destroy"`,
 		`operation: Create`:                                                                             "document 1.object: is missing: Create needs it",
 		`{operation: Create, object: null}`:                                                             "document 1.object: is missing: Create needs it",
 		`{operation: Create, object: [1]}`:                                                              "document 1.object: wanted a mapping, found a list",
@@ -122,22 +124,22 @@ func TestParseOperationsRefuses(t *testing.T) {
 		`{operation: Delete, kind: "", name: a}`:                                                        "document 1.kind: is empty",
 		`{operation: Delete, kind: Pod, name: " "}`:                                                     "document 1.name: is empty",
 		`{operation: Delete, kind: Pod, name: a, jqFilter: .}`:                                          "document 1.jqFilter: is not a key of Delete",
-		`{operation: Delete, kind: Pod, name: a, Namespace: b}`:                                         `document 1: unknown key "Namespace"; did you mean namespace?`,
+		`{operation: Delete, kind: Pod, name: a, Namespace: b}`:                                         `document 1: unknown field "Namespace"; did you mean "namespace"?`,
 		`{operation: MergePatch, kind: Pod, name: a}`:                                                   "document 1.mergePatch: is missing: MergePatch needs it",
 		`{operation: MergePatch, kind: Pod, name: a, mergePatch: []}`:                                   "document 1.mergePatch: wanted a mapping, found a list",
-		`{operation: MergePatch, kind: Pod, name: a, jsonPatch: []}`:                                    "2 errors:\n  document 1.mergePatch: is missing: MergePatch needs it\n  document 1.jsonPatch: is not a key of MergePatch",
+		`{operation: MergePatch, kind: Pod, name: a, jsonPatch: []}`:                                    "document 1.mergePatch: is missing: MergePatch needs it\nKUBERNETES_PATCH_PATH: document 1.jsonPatch: is not a key of MergePatch",
 		`{operation: JSONPatch, kind: Pod, name: a, jsonPatch: {}}`:                                     "document 1.jsonPatch: wanted a list, found a mapping",
-		`{operation: JSONPatch, kind: Pod, name: a, jsonPatch: [{op: add}]}`:                            "2 errors:\n  document 1.jsonPatch[0].path: is missing\n  document 1.jsonPatch[0].value: is missing",
+		`{operation: JSONPatch, kind: Pod, name: a, jsonPatch: [{op: add}]}`:                            "document 1.jsonPatch[0].path: is missing\nKUBERNETES_PATCH_PATH: document 1.jsonPatch[0].value: is missing",
 		`{operation: JQPatch, kind: Pod, name: a, jqFilter: "("}`:                                       `document 1.jqFilter: filter "(": unexpected EOF`,
 		`{operation: JQPatch, kind: Secret, name: a, jqFilter: ".x = \"s3cret"}`:                        "document 1.jqFilter: the filter can't be compiled",
 		`{operation: JQPatch, kind: Pod, name: a, jqFilter: ""}`:                                        "document 1.jqFilter: is empty",
 		`{operation: JQPatch, kind: Pod, name: a, jqFilter: 1}`:                                         "document 1.jqFilter: wanted text, found a number",
 		`{operation: Delete, kind: Pod, name: a, ignoreMissingObject: "yes"}`:                           "document 1.ignoreMissingObject: wanted true or false, found text",
-		"{operation: Delete, kind: Pod, name: a}\n---\n{operation: Delete, x: 1}":                       `document 2: unknown key "x"`,
+		"{operation: Delete, kind: Pod, name: a}\n---\n{operation: Delete, x: 1}":                       `document 2: unknown field "x"; known: operation, apiVersion, kind, namespace, name, subresource, object, jqFilter, mergePatch, jsonPatch, ignoreMissingObject, ignoreMissingObjects, ignoreHookError`,
 	} {
 		t.Run(text, func(t *testing.T) {
 			_, err := ParseOperations([]byte(text))
-			assert.EqualError(t, err, "KUBERNETES_PATCH_PATH: "+want)
+			assert.Regexp(t, "^KUBERNETES_PATCH_PATH: ?"+regexp.QuoteMeta(want)+"$", err)
 		})
 	}
 }
@@ -244,7 +246,7 @@ func TestBodiesContainSecrets(t *testing.T) {
 
 func TestParseErrorNamesTheFile(t *testing.T) {
 	_, err := ParseOperations([]byte("{}"))
-	var failure *Error
+	var failure *yamlio.Error
 	require.ErrorAs(t, err, &failure)
-	assert.Equal(t, OperationsFile, failure.File)
+	assert.Equal(t, OperationsFile, failure.Findings[0].File)
 }

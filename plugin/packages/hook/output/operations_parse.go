@@ -1,6 +1,8 @@
 package output
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -8,22 +10,19 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/filter"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // ParseOperations parses the operations of a hook. The data is a stream of JSON or YAML
 // documents, one for each operation.
 func ParseOperations(data []byte) ([]Operation, error) {
-	documents, err := document.Stream(data)
-	if err != nil {
-		return nil, unreadable(OperationsFile, err)
-	}
-	f := &faults{file: OperationsFile}
+	f := newFaults(OperationsFile, yamlio.Data)
 	var operations []Operation
-	for _, d := range documents {
-		o := f.operation(d.Value, fmt.Sprintf("document %d", d.Number))
-		o.Number = d.Number
+	for i, d := range f.documents(data) {
+		o := f.operation(d.Root, fmt.Sprintf("document %d", i+1))
+		o.Number = i + 1
 		operations = append(operations, o)
 	}
 	if err := f.err(); err != nil {
@@ -47,85 +46,82 @@ type reading struct {
 	at    string
 	o     Operation
 	has   map[string]bool // keys in the document
-	patch any             // value of the patch's key
+	patch *yamlio.Node    // value of the patch's key
 }
 
-func (f *faults) operation(value any, at string) Operation {
+func (f *faults) operation(value *yamlio.Node, at string) Operation {
 	r := &reading{faults: f, at: at, has: map[string]bool{}}
-	before := len(f.Findings)
-	if r.Mapping(value, at, r.fields()) && len(f.Findings) == before {
+	before := f.Findings()
+	if r.Mapping(value, at, r.fields()...) && f.Findings() == before {
 		r.finish()
 	}
 	return r.o
 }
 
-func (r *reading) fields() []document.Field {
+func (r *reading) fields() []yamlio.Field {
 	o := &r.o
-	key := func(name string, read func(v any, at string)) document.Field {
-		return document.Field{Key: name, Read: func(v any, at string) { r.has[name] = true; read(v, at) }}
+	key := func(name string, read func(v *yamlio.Node, at string)) yamlio.Field {
+		return yamlio.Field{Key: name, Read: func(v *yamlio.Node, at string) { r.has[name] = true; read(v, at) }}
 	}
-	text := func(name string, to *string) document.Field {
-		return key(name, func(v any, at string) { *to = r.Text(v, at) })
+	text := func(name string, to *string) yamlio.Field {
+		return key(name, func(v *yamlio.Node, at string) { *to = r.Text(v, at) })
 	}
-	return []document.Field{
-		key("operation", func(v any, at string) { o.Verb = Verb(r.Word(v, at, verbs()...)) }),
+	return []yamlio.Field{
+		key("operation", func(v *yamlio.Node, at string) { o.Verb = Verb(r.Word(v, at, verbs()...)) }),
 		text("apiVersion", &o.APIVersion),
 		text("kind", &o.Kind),
 		text("namespace", &o.Namespace),
 		text("name", &o.Name),
 		text("subresource", &o.Subresource),
-		key("object", func(v any, at string) { o.Object = r.embedded(v, at) }),
-		key("jqFilter", func(v any, _ string) { r.patch = v }),
-		key("mergePatch", func(v any, _ string) { r.patch = v }),
-		key("jsonPatch", func(v any, _ string) { r.patch = v }),
-		key("ignoreMissingObject", func(v any, at string) { o.IgnoreMissing = r.Truth(v, at) }),
+		key("object", func(v *yamlio.Node, at string) { o.Object = r.embedded(v, at) }),
+		key("jqFilter", func(v *yamlio.Node, _ string) { r.patch = v }),
+		key("mergePatch", func(v *yamlio.Node, _ string) { r.patch = v }),
+		key("jsonPatch", func(v *yamlio.Node, _ string) { r.patch = v }),
+		key("ignoreMissingObject", func(v *yamlio.Node, at string) { o.IgnoreMissing = r.Bool(v, at) }),
 		// The spelling of module-sdk. Deckhouse's own operator rejects it.
-		key("ignoreMissingObjects", func(v any, at string) { o.IgnoreMissing = r.Truth(v, at) || o.IgnoreMissing }),
-		key("ignoreHookError", func(v any, at string) { o.IgnoreHookError = r.Truth(v, at) }),
+		key("ignoreMissingObjects", func(v *yamlio.Node, at string) { o.IgnoreMissing = r.Bool(v, at) || o.IgnoreMissing }),
+		key("ignoreHookError", func(v *yamlio.Node, at string) { o.IgnoreHookError = r.Bool(v, at) }),
 	}
 }
 
 // embedded parses a mapping, or a string that contains one as JSON or YAML.
-func (r *reading) embedded(value any, at string) map[string]any {
-	value = r.unpacked(value, at)
-	mapping, ok := value.(map[string]any)
-	if !ok && value != nil {
-		r.Found(at, "wanted a mapping, found %s", document.KindOf(value))
+func (r *reading) embedded(value *yamlio.Node, at string) map[string]any {
+	if value = r.unpacked(value, at); value == nil {
+		return nil
 	}
-	return mapping
+	return r.Map(value, at)
 }
 
 // unpacked parses a string as a document. It returns other values unchanged, and nil after a
 // finding.
-func (r *reading) unpacked(value any, at string) any {
-	text, ok := value.(string)
-	if !ok {
+func (r *reading) unpacked(value *yamlio.Node, at string) *yamlio.Node {
+	if !yamlio.IsText(value) {
 		return value
 	}
-	inner, err := document.One([]byte(text))
-	if err != nil {
-		r.Found(at, "parse the string: %v", err)
-		return nil
+	inner := &yamlio.Reader{Dialect: yamlio.Data}
+	root := inner.Document([]byte(r.Text(value, at)))
+	if root == nil {
+		r.fail(at, "parse the string: %v", cmp.Or(inner.Err(), errors.New("the document is empty")))
 	}
-	return inner
+	return root
 }
 
 // finish checks the keys for the verb, and parses the patch.
 func (r *reading) finish() {
-	before := len(r.Findings)
+	before := r.Findings()
 	needs, may := r.keysOf(r.o.Verb)
 	if r.o.Verb == "" {
-		r.Found(document.Join(r.at, "operation"), "is missing")
+		r.fail(yamlio.Join(r.at, "operation"), "is missing")
 		return
 	}
 	for _, key := range needs {
 		if !r.has[key] {
-			r.Found(document.Join(r.at, key), "is missing: %s needs it", r.o.Verb)
+			r.fail(yamlio.Join(r.at, key), "is missing: %s needs it", r.o.Verb)
 		}
 	}
 	for _, key := range allKeys() {
 		if r.has[key] && !slices.Contains(needs, key) && !slices.Contains(may, key) {
-			r.Found(document.Join(r.at, key), "is not a key of %s", r.o.Verb)
+			r.fail(yamlio.Join(r.at, key), "is not a key of %s", r.o.Verb)
 		}
 	}
 	if r.o.Creates() {
@@ -133,7 +129,7 @@ func (r *reading) finish() {
 		return
 	}
 	r.checkName()
-	if len(r.Findings) == before {
+	if r.Findings() == before {
 		r.readPatch()
 	}
 }
@@ -165,7 +161,7 @@ func (r *reading) keysOf(verb Verb) (needs, may []string) {
 // identify takes the identity from the object to create.
 func (r *reading) identify() {
 	o := &r.o
-	at := document.Join(r.at, "object")
+	at := yamlio.Join(r.at, "object")
 	if o.Object == nil {
 		return
 	}
@@ -185,11 +181,11 @@ func (r *reading) identify() {
 		text, isText := part.in[part.field].(string)
 		switch {
 		case part.in[part.field] != nil && !isText:
-			r.Found(document.Join(at, part.key), "wanted text, found %s", document.KindOf(part.in[part.field]))
+			r.fail(yamlio.Join(at, part.key), "wanted text, found %s", object.TypeName(part.in[part.field]))
 		case text == "" && part.needed:
-			r.Found(document.Join(at, part.key), "is missing")
+			r.fail(yamlio.Join(at, part.key), "is missing")
 		case *part.to != "" && text != "" && *part.to != text:
-			r.Found(document.Join(r.at, part.field), "%q, but the object has %q", *part.to, text)
+			r.fail(yamlio.Join(r.at, part.field), "%q, but the object has %q", *part.to, text)
 		case text != "":
 			*part.to = text
 		}
@@ -197,28 +193,28 @@ func (r *reading) identify() {
 	if o.Namespace != "" && metadata != nil && metadata["namespace"] == nil {
 		o.Object = with(o.Object, "metadata", with(metadata, "namespace", o.Namespace))
 	}
-	r.checkVersion(document.Join(at, "apiVersion"))
+	r.checkVersion(yamlio.Join(at, "apiVersion"))
 }
 
 func (r *reading) checkName() {
 	if r.has["kind"] && strings.TrimSpace(r.o.Kind) == "" {
-		r.Found(document.Join(r.at, "kind"), "is empty")
+		r.fail(yamlio.Join(r.at, "kind"), "is empty")
 	}
 	if r.has["name"] && strings.TrimSpace(r.o.Name) == "" {
-		r.Found(document.Join(r.at, "name"), "is empty")
+		r.fail(yamlio.Join(r.at, "name"), "is empty")
 	}
-	r.checkVersion(document.Join(r.at, "apiVersion"))
+	r.checkVersion(yamlio.Join(r.at, "apiVersion"))
 }
 
 func (r *reading) checkVersion(at string) {
 	if _, err := schema.ParseGroupVersion(r.o.APIVersion); err != nil {
-		r.Found(at, "wanted GROUP/VERSION or VERSION, found %q", r.o.APIVersion)
+		r.fail(at, "wanted GROUP/VERSION or VERSION, found %q", r.o.APIVersion)
 	}
 }
 
 // readPatch parses the patch of the operation.
 func (r *reading) readPatch() {
-	at := document.Join(r.at, r.patchKey())
+	at := yamlio.Join(r.at, r.patchKey())
 	switch {
 	case r.patch == nil: // already reported as missing
 	case r.o.Verb == JQPatchVerb:
@@ -242,7 +238,7 @@ func (r *reading) patchKey() string {
 	return "jsonPatch"
 }
 
-func (r *reading) jq(value any, at string) *filter.Filter {
+func (r *reading) jq(value *yamlio.Node, at string) *filter.Filter {
 	text := r.Filled(value, at)
 	if text == "" {
 		return nil
@@ -250,9 +246,9 @@ func (r *reading) jq(value any, at string) *filter.Filter {
 	f, err := filter.Compile(text)
 	switch {
 	case err != nil && mask.IsSecretKind(r.o.Kind):
-		r.Found(at, "the filter can't be compiled")
+		r.fail(at, "the filter can't be compiled")
 	case err != nil:
-		r.Found(at, "%v", err)
+		r.fail(at, "%v", err)
 	}
 	return f
 }

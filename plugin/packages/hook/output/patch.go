@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // PatchOp is the operation of a step of a JSON patch (RFC 6902).
@@ -177,28 +177,28 @@ func replace(value any, p pointer, item any) (any, error) {
 }
 
 // patchSteps parses a list of steps. Only the given operations are allowed.
-func (f *faults) patchSteps(value any, at string, kinds ...PatchOp) JSONPatch {
+func (f *faults) patchSteps(value *yamlio.Node, at string, kinds ...PatchOp) JSONPatch {
 	patch := JSONPatch{}
-	f.List(value, at, func(value any, at string) { patch = append(patch, f.patchStep(value, at, kinds...)) })
+	f.List(value, at, func(value *yamlio.Node, at string) { patch = append(patch, f.patchStep(value, at, kinds...)) })
 	return patch
 }
 
-func (f *faults) patchStep(value any, at string, kinds ...PatchOp) PatchStep {
+func (f *faults) patchStep(value *yamlio.Node, at string, kinds ...PatchOp) PatchStep {
 	words := make([]string, len(kinds))
 	for i, kind := range kinds {
 		words[i] = string(kind)
 	}
 	var s PatchStep
 	has := map[string]bool{}
-	read := func(key string, to func(v any, at string)) document.Field {
-		return document.Field{Key: key, Null: true, Read: func(v any, at string) { has[key] = true; to(v, at) }}
+	read := func(key string, to func(v *yamlio.Node, at string)) yamlio.Field {
+		return yamlio.Field{Key: key, Null: true, Read: func(v *yamlio.Node, at string) { has[key] = true; to(v, at) }}
 	}
-	ok := f.Mapping(value, at, []document.Field{
-		read("op", func(v any, at string) { s.Op = PatchOp(f.Word(v, at, words...)) }),
-		read("path", func(v any, at string) { s.Path = f.pointer(v, at) }),
-		read("value", func(v any, _ string) { s.Value = v }),
-		read("from", func(v any, at string) { s.From = f.pointer(v, at) }),
-	})
+	ok := f.Mapping(value, at, []yamlio.Field{
+		read("op", func(v *yamlio.Node, at string) { s.Op = PatchOp(f.Word(v, at, words...)) }),
+		read("path", func(v *yamlio.Node, at string) { s.Path = f.pointer(v, at) }),
+		read("value", func(v *yamlio.Node, at string) { s.Value = f.Value(v, at) }),
+		read("from", func(v *yamlio.Node, at string) { s.From = f.pointer(v, at) }),
+	}...)
 	if !ok {
 		return s
 	}
@@ -211,16 +211,16 @@ func (f *faults) patchStep(value any, at string, kinds ...PatchOp) PatchStep {
 	}
 	for _, key := range needs {
 		if !has[key] {
-			f.Found(document.Join(at, key), "is missing")
+			f.fail(yamlio.Join(at, key), "is missing")
 		}
 	}
 	return s
 }
 
-func (f *faults) pointer(value any, at string) string {
+func (f *faults) pointer(value *yamlio.Node, at string) string {
 	text := f.Text(value, at)
 	if _, err := parsePointer(text); err != nil {
-		f.Found(at, "%v: %q", err, text)
+		f.fail(at, "%v: %q", err, text)
 	}
 	return text
 }

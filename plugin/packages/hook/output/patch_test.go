@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // value decodes JSON with exact numbers.
@@ -28,8 +29,8 @@ func encoded(t testing.TB, v any) string {
 // steps parses a JSON patch with any operations.
 func steps(t testing.TB, text string) (JSONPatch, error) {
 	t.Helper()
-	f := &faults{file: "FILE"}
-	patch := f.patchSteps(value(t, text), "", OpAdd, OpRemove, OpReplace, OpMove, OpCopy, OpTest)
+	f := newFaults("FILE", yamlio.JSON)
+	patch := f.patchSteps(f.documents([]byte(text))[0].Root, "", OpAdd, OpRemove, OpReplace, OpMove, OpCopy, OpTest)
 	return patch, f.err()
 }
 
@@ -112,13 +113,13 @@ func TestPatchStepsAreStrict(t *testing.T) {
 		`[{"op":"add","value":1}]`:                          "FILE: [0].path: is missing",
 		`[{"op":"add","path":"/"}]`:                         "FILE: [0].value: is missing",
 		`[{"op":"move","path":"/a"}]`:                       "FILE: [0].from: is missing",
-		`[{"op":"set","path":"/a"}]`:                        `FILE: [0].op: wanted one of add, remove, replace, move, copy, test, found "set"`,
+		`[{"op":"set","path":"/a"}]`:                        `FILE: [0].op: wanted add, remove, replace, move, copy, test; found "set"; did you mean "test"?`,
 		`[{"op":"add","path":"a","value":1}]`:               `FILE: [0].path: wanted a path that begins with /: "a"`,
 		`[{"op":"add","path":"/a~2","value":1}]`:            `FILE: [0].path: invalid escape (write ~0 for ~, and ~1 for / in a key): "/a~2"`,
 		`[{"op":"add","path":"/a~","value":1}]`:             `FILE: [0].path: invalid escape (write ~0 for ~, and ~1 for / in a key): "/a~"`,
 		`[{"op":"add","path":null,"value":1}]`:              "FILE: [0].path: wanted text, found nothing",
-		`[{"op":"add","path":"/a","value":1,"values":2}]`:   `FILE: [0]: unknown key "values"; did you mean value?`,
-		`[{"op":"add"},{"op":"remove","path":"b"}]`:         "FILE: 3 errors:\n  [0].path: is missing\n  [0].value: is missing\n  [1].path: wanted a path that begins with /: \"b\"",
+		`[{"op":"add","path":"/a","value":1,"values":2}]`:   `FILE: [0]: unknown field "values"; did you mean "value"?`,
+		`[{"op":"add"},{"op":"remove","path":"b"}]`:         "FILE: [0].path: is missing\nFILE: [0].value: is missing\nFILE: [1].path: wanted a path that begins with /: \"b\"",
 		`[{"op":"remove","path":"/a/b","value":"ignored"}]`: "",
 	} {
 		_, err := steps(t, patch)
@@ -189,12 +190,12 @@ func TestParseValuesPatch(t *testing.T) {
 		})
 	}
 	for text, want := range map[string]string{
-		`[{"op":"add","path":"/a","value":1},{"op":"ad`: "VALUES_JSON_PATCH_PATH: line 1, column 46: not JSON: unexpected EOF",
-		`{"op":"move","path":"/a","from":"/b"}`:         `VALUES_JSON_PATCH_PATH: patch 1.op: wanted one of add, remove, replace, found "move"`,
+		`[{"op":"add","path":"/a","value":1},{"op":"ad`: "VALUES_JSON_PATCH_PATH:1: not JSON in column 46: unexpected EOF",
+		`{"op":"move","path":"/a","from":"/b"}`:         `VALUES_JSON_PATCH_PATH: patch 1.op: wanted add, remove, replace; found "move"; did you mean "remove"?`,
 		`{"op":"add","path":"","value":{}}`:             "VALUES_JSON_PATCH_PATH: step 1: the path is empty: it would add all values",
 		`"text"`:                                        "VALUES_JSON_PATCH_PATH: patch 1: wanted a list, found text",
-		"op: add\npath: /a\nvalue: 1":                   "VALUES_JSON_PATCH_PATH: line 1, column 1: not JSON: invalid character 'o' looking for beginning of value",
-		`{"op":"add","path":"/a","value":1,"value":2}`:  `VALUES_JSON_PATCH_PATH: line 1, column 35: key "value" appears twice`,
+		"op: add\npath: /a\nvalue: 1":                   "VALUES_JSON_PATCH_PATH:1: not JSON in column 1: invalid character looking for beginning of value",
+		`{"op":"add","path":"/a","value":1,"value":2}`:  `VALUES_JSON_PATCH_PATH: patch 1: key "value" is defined twice, first on line 1`,
 	} {
 		_, err := ParseValuesPatch([]byte(text))
 		assert.EqualError(t, err, want)

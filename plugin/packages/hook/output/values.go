@@ -5,7 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // The environment variables with the paths of the files that hooks write.
@@ -23,23 +24,19 @@ type ValuesPatch struct{ Steps JSONPatch }
 // ParseValuesPatch parses the values patch of a hook. The data is a sequence of lists of steps
 // and single steps.
 func ParseValuesPatch(data []byte) (ValuesPatch, error) {
-	documents, err := document.JSONStream(data)
-	if err != nil {
-		return ValuesPatch{}, unreadable(ValuesPatchFile, err)
-	}
-	f := &faults{file: ValuesPatchFile}
+	f := newFaults(ValuesPatchFile, yamlio.JSON)
 	var patch ValuesPatch
-	for _, d := range documents {
-		at := fmt.Sprintf("patch %d", d.Number)
-		if _, single := d.Value.(map[string]any); single {
-			patch.Steps = append(patch.Steps, f.patchStep(d.Value, at, OpAdd, OpRemove, OpReplace))
+	for i, d := range f.documents(data) {
+		at := fmt.Sprintf("patch %d", i+1)
+		if d.Root.Kind == yamlio.MappingNode {
+			patch.Steps = append(patch.Steps, f.patchStep(d.Root, at, OpAdd, OpRemove, OpReplace))
 			continue
 		}
-		patch.Steps = append(patch.Steps, f.patchSteps(d.Value, at, OpAdd, OpRemove, OpReplace)...)
+		patch.Steps = append(patch.Steps, f.patchSteps(d.Root, at, OpAdd, OpRemove, OpReplace)...)
 	}
 	for i, step := range patch.Steps {
-		if step.Path == "" && len(f.Findings) == 0 {
-			f.Found(fmt.Sprintf("step %d", i+1), "the path is empty: it would %s all values", step.Op)
+		if step.Path == "" && f.Findings() == 0 {
+			f.fail(fmt.Sprintf("step %d", i+1), "the path is empty: it would %s all values", step.Op)
 		}
 	}
 	if err := f.err(); err != nil {
@@ -51,20 +48,15 @@ func ParseValuesPatch(data []byte) (ValuesPatch, error) {
 // CheckSettingsPatch returns an error if a hook changes settings, because only the user changes
 // them. Patches without steps are valid, because hooks write them if they change nothing.
 func CheckSettingsPatch(data []byte) error {
-	documents, err := document.JSONStream(data)
-	if err == nil {
-		empty := true
-		for _, d := range documents {
-			list, ok := d.Value.([]any)
-			empty = empty && ok && len(list) == 0
-		}
-		if empty {
-			return nil
-		}
+	documents, err := yamlio.Parse(data, SettingsPatchFile, yamlio.JSON)
+	hasSteps := func(d yamlio.Document) bool { return d.Root.Kind != yamlio.SequenceNode || len(d.Root.Content) > 0 }
+	if err == nil && !slices.ContainsFunc(documents, hasSteps) {
+		return nil
 	}
-	return &Error{File: SettingsPatchFile, Findings: []document.Finding{{
+	return yamlio.NewError([]yamlio.Finding{{
+		File: SettingsPatchFile,
 		Text: "settings are read-only for the hooks of an application: leave this file empty, and change values through " + ValuesPatchFile,
-	}}}
+	}})
 }
 
 // Empty reports whether the patch has no steps.
@@ -106,7 +98,7 @@ func (p ValuesPatch) Replay(values map[string]any) (map[string]any, int, error) 
 func asValues(value any) (map[string]any, error) {
 	values, ok := value.(map[string]any)
 	if !ok {
-		return nil, fmt.Errorf("values patch: values became %s", document.KindOf(value))
+		return nil, fmt.Errorf("values patch: values became %s", object.TypeName(value))
 	}
 	return values, nil
 }

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Verdict is the answer of a hook to settings.
@@ -44,22 +44,18 @@ func verdictAt(text []byte) (Verdict, bool) {
 	if err := json.NewDecoder(bytes.NewReader(text)).Decode(&raw); err != nil {
 		return Verdict{}, false
 	}
-	value, err := document.OneJSON(raw)
-	if err != nil {
-		return Verdict{}, false
-	}
-	mapping, _ := value.(map[string]any)
-	if _, is := mapping["valid"]; !is {
+	r := yamlio.Reader{Dialect: yamlio.JSON}
+	value := r.Document(raw)
+	if r.Lookup(value, "valid") == nil {
 		return Verdict{}, false
 	}
 	var v Verdict
-	r := document.Reader{}
-	r.Mapping(value, "", []document.Field{
-		{Key: "valid", Null: true, Read: func(value any, at string) { v.Valid = r.Truth(value, at) }},
-		{Key: "message", Read: func(value any, at string) { v.Message = r.Text(value, at) }},
-		{Key: "warnings", Read: func(value any, at string) {
-			r.List(value, at, func(value any, at string) { v.Warnings = append(v.Warnings, r.Text(value, at)) })
+	r.Mapping(value, "", []yamlio.Field{
+		{Key: "valid", Null: true, Read: func(value *yamlio.Node, at string) { v.Valid = r.Bool(value, at) }},
+		{Key: "message", Read: func(value *yamlio.Node, at string) { v.Message = r.Text(value, at) }},
+		{Key: "warnings", Read: func(value *yamlio.Node, at string) {
+			r.List(value, at, func(value *yamlio.Node, at string) { v.Warnings = append(v.Warnings, r.Text(value, at)) })
 		}},
-	})
-	return v, len(r.Findings) == 0
+	}...)
+	return v, r.Findings() == 0
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
@@ -63,7 +62,7 @@ var knownKeys = []string{"report", "observed", "info", "status", "definition", "
 func instanceOf(name string, value any) (*report.Instance, error) {
 	of, ok := value.(map[string]any)
 	if !ok {
-		return nil, fmt.Errorf("wanted a map, found %s", document.KindOf(value))
+		return nil, fmt.Errorf("wanted a map, found %s", object.TypeName(value))
 	}
 	if !slices.ContainsFunc(knownKeys, func(key string) bool { _, there := of[key]; return there }) {
 		return nil, &shapeError{wanted: strings.Join(knownKeys, " or ")}

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
@@ -46,7 +46,7 @@ func fromReport(name string, of map[string]any) (map[string]any, error) {
 	}
 	info, ok := of["info"].(map[string]any)
 	if !ok && of["info"] != nil {
-		return nil, &shapeError{wanted: "info with a map, not " + document.KindOf(of["info"])}
+		return nil, &shapeError{wanted: "info with a map, not " + object.TypeName(of["info"])}
 	}
 	namespace, instance, _ := strings.Cut(name, ".")
 	moved := map[string]any{"namespace": namespace, "name": instance}

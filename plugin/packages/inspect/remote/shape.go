@@ -9,8 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/document"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // This file converts the output of all versions of Deckhouse to the types of package report.
@@ -20,8 +21,8 @@ import (
 // read parses the output of a command, which is one document. It returns nil if the application
 // doesn't exist.
 func read(data []byte) (map[string]any, error) {
-	value, err := document.One(data)
-	if errors.Is(err, document.ErrEmpty) {
+	value, err := yamlio.Decode(data, "", yamlio.Data)
+	if err == nil && value == nil {
 		return nil, nil //nolint:nilnil // older versions print nothing, newer ones print null
 	}
 	if err != nil {
@@ -29,7 +30,7 @@ func read(data []byte) (map[string]any, error) {
 	}
 	found, ok := value.(map[string]any)
 	if !ok {
-		return nil, fmt.Errorf("invalid response: wanted a map, found %s", document.KindOf(value))
+		return nil, fmt.Errorf("invalid response: wanted a map, found %s", object.TypeName(value))
 	}
 	return found, nil
 }
@@ -56,7 +57,7 @@ func decode[T any](value any) (*T, error) {
 func under(of map[string]any, key string) (map[string]any, error) {
 	inner, ok := of[key].(map[string]any)
 	if !ok && of[key] != nil || of == nil {
-		return nil, fmt.Errorf("invalid response: wanted a map at %s, found %s", key, document.KindOf(of[key]))
+		return nil, fmt.Errorf("invalid response: wanted a map at %s, found %s", key, object.TypeName(of[key]))
 	}
 	if _, there := of[key]; !there {
 		return nil, &shapeError{wanted: key}
@@ -223,7 +224,7 @@ type olderNode struct {
 func node(value any) (*report.Node, error) {
 	of, ok := value.(map[string]any)
 	if !ok {
-		return nil, fmt.Errorf("wanted a map, found %s", document.KindOf(value))
+		return nil, fmt.Errorf("wanted a map, found %s", object.TypeName(value))
 	}
 	older, err := decode[olderNode](map[string]any{"status": of["status"], "followees": of["followees"], "followers": of["followers"]})
 	if err != nil {

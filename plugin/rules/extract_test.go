@@ -12,20 +12,17 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
-// origins returns the objects of a stream with their positions.
-func origins(t *testing.T, data []byte) []string {
-	t.Helper()
-	set, err := yamlio.Load(strings.NewReader(string(data)), "a.yaml")
-	require.NoError(t, err)
+// origins returns the names and positions of objects.
+func origins(objects []object.Object) []string {
 	var out []string
-	for _, o := range set.Objects {
+	for _, o := range objects {
 		out = append(out, o.Name()+" "+o.Origin.String())
 	}
 	return out
 }
 
 // The remaining objects have the same positions as if the configuration was an ordinary object.
-func TestTakeKappConfig(t *testing.T) {
+func TestLoadKappConfig(t *testing.T) {
 	cm := func(name string) string { return "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: " + name + "}\n" }
 	const config, ordinary = "apiVersion: kapp.k14s.io/v1alpha1\nkind: Config\nadditionalLabels: {a: b}", "apiVersion: v1\nkind: Conf\nmetadata: {name: conf}"
 	tests := map[string]struct {
@@ -51,59 +48,38 @@ func TestTakeKappConfig(t *testing.T) {
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			text := strings.ReplaceAll(test.text, "CONFIG", config)
-			c, rest, err := Take([]byte(text), "a.yaml")
+			c, rest, err := new(Loader).Load([]byte(text), "a.yaml")
 			require.NoError(t, err)
 			assert.Equal(t, map[string]string{"a": "b"}, c.AdditionalLabels)
 			want := slices.DeleteFunc(
-				origins(t, []byte(strings.ReplaceAll(test.text, "CONFIG", ordinary))),
+				origins(loaded(t, strings.ReplaceAll(test.text, "CONFIG", ordinary))),
 				func(o string) bool { return strings.HasPrefix(o, "conf ") },
 			)
 			assert.Len(t, want, test.want)
-			assert.ElementsMatch(t, want, origins(t, rest))
-			assert.Equal(t, strings.Count(text, "\n"), strings.Count(string(rest), "\n"))
+			assert.ElementsMatch(t, want, origins(rest.Objects))
 		})
 	}
 }
 
-func TestTakeKappConfigFromJSON(t *testing.T) {
+func TestLoadKappConfigFromJSON(t *testing.T) {
 	text := "# x\n---\n" + `{"apiVersion": "kapp.k14s.io/v1alpha1", "kind": "Config", "additionalLabels": {"a": "b"}}` + "\n"
-	c, rest, err := Take([]byte(text), "a.yaml")
+	c, rest, err := new(Loader).Load([]byte(text), "a.yaml")
 	require.NoError(t, err)
 	assert.Equal(t, map[string]string{"a": "b"}, c.AdditionalLabels)
-	assert.Empty(t, origins(t, rest))
+	assert.Empty(t, origins(rest.Objects))
 }
 
-func TestTakeKappConfigKeepsLineNumbers(t *testing.T) {
-	text := "apiVersion: v1\nkind: A\n---\n" + kappText("rebaseRules:\n- {path: [a], type: remove, resourceMatchers: [allMatcher: {}]}\n")
-	c, _, err := Take([]byte(text), "a.yaml")
+func TestLoadKappConfigKeepsLineNumbers(t *testing.T) {
+	text := "{apiVersion: v1, kind: A,\n metadata: {name: a}}\n---\n" + kappText("rebaseRules:\n- {path: [a], type: remove, resourceMatchers: [allMatcher: {}]}\n")
+	c, _, err := new(Loader).Load([]byte(text), "a.yaml")
 	require.NoError(t, err)
 	assert.Equal(t, "a.yaml:7: rebaseRules[0]", c.RebaseRules[0].At.String())
 }
 
-func TestTakeKappConfigLeavesTheRest(t *testing.T) {
-	for name, text := range map[string]string{
-		"no configuration":                 "apiVersion: v1\nkind: ConfigMap\n",
-		"annotations":                      "apiVersion: v1\nkind: A\nmetadata: {name: x, annotations: {kapp.k14s.io/versioned: \"\"}}\n",
-		"mentioned":                        "apiVersion: v1\nkind: A\ndata: {a: kapp.k14s.io/v1alpha1}\n",
-		"inside a text":                    "apiVersion: v1\nkind: A\ndata:\n  config.yml: |\n    apiVersion: kapp.k14s.io/v1alpha1\n    kind: Config\n",
-		"an API group with a similar name": "apiVersion: kappctrl.k14s.io/v1alpha1\nkind: App\n",
-		"invalid YAML":                     "apiVersion: kapp.k14s.io/v1alpha1\nkind: [\n",
-		"empty":                            "",
-		"a list":                           "- kapp.k14s.io/v1alpha1\n",
-	} {
-		t.Run(name, func(t *testing.T) {
-			c, rest, err := Take([]byte(text), "a.yaml")
-			require.NoError(t, err)
-			assert.Equal(t, Config{}, c)
-			assert.Equal(t, text, string(rest))
-		})
-	}
-}
-
-func TestTakeKappConfigFaultsKeepTheirLines(t *testing.T) {
-	text := "apiVersion: v1\nkind: A\n---\n" + kappText("rebaseRulez: []\n") + "---\n" + kappText("waitRules: x\n") +
+func TestLoadKappConfigFaultsKeepTheirLines(t *testing.T) {
+	text := "{apiVersion: v1, kind: A,\n metadata: {name: a}}\n---\n" + kappText("rebaseRulez: []\n") + "---\n" + kappText("waitRules: x\n") +
 		"---\napiVersion: kapp.k14s.io/v2\nkind: Config\n"
-	_, _, err := Take([]byte(text), "dir/a.yaml")
+	_, _, err := new(Loader).Load([]byte(text), "dir/a.yaml")
 	require.EqualError(t, err, `dir/a.yaml:6: unknown field "rebaseRulez"; did you mean "rebaseRules"?
 dir/a.yaml:10: waitRules: wanted a list, found text
 dir/a.yaml:12: apiVersion: wanted kapp.k14s.io/v1alpha1, found "kapp.k14s.io/v2"`)
@@ -150,7 +126,7 @@ apiVersion: example.org/v1
 kind: ConfigMap
 metadata: {name: other, labels: {kapp.k14s.io/config: ""}}
 `)
-	c, rest, err := Extract(objects)
+	c, rest, err := new(Loader).Extract(objects)
 	require.NoError(t, err)
 	assert.Equal(t, map[string]string{"a": "one", "b": "two"}, c.AdditionalLabels)
 	require.Len(t, c.MaskRules, 2)
@@ -188,22 +164,60 @@ apiVersion: kapp.k14s.io/v1alpha1
 kind: Confg
 metadata: {name: rules}
 `)
-	_, rest, err := Extract(objects)
+	_, rest, err := new(Loader).Extract(objects)
 	require.EqualError(t, err, `a.yaml:1: unknown field "rebaseRulez"; did you mean "rebaseRules"?
 a.yaml:6: config.yml of ConfigMap carrier:3: unknown field "waitRulez"; did you mean "waitRules"?
 a.yaml:15: data: the ConfigMap ns/empty has label kapp.k14s.io/config but no config.yml
 a.yaml:20: kind: wanted Config, found "Confg"`)
 	assert.Nil(t, rest)
 
-	c, rest, err := Extract(nil)
+	c, rest, err := new(Loader).Extract(nil)
 	require.NoError(t, err)
 	assert.Equal(t, Config{}, c)
 	assert.Empty(t, rest)
 }
 
 func TestExtractKappConfigWithoutOrigin(t *testing.T) {
-	_, _, err := Extract([]object.Object{{Body: map[string]any{
+	_, _, err := new(Loader).Extract([]object.Object{{Body: map[string]any{
 		"apiVersion": "kapp.k14s.io/v1alpha1", "kind": "Config", "metadata": map[string]any{"name": "x"}, "a": int64(1),
 	}}})
 	require.ErrorContains(t, err, `Config.kapp.k14s.io x: unknown field "a"`)
+}
+
+func TestLoadKeepsObjectsThatOnlyMentionKapp(t *testing.T) {
+	c, set, err := new(Loader).Load([]byte(`{apiVersion: v1, kind: A, metadata: {name: a}, data: {apiVersion: kapp.k14s.io/v1alpha1}}
+---
+{apiVersion: kappctrl.k14s.io/v1alpha1, kind: App, metadata: {name: b}}
+`), "a.yaml")
+	require.NoError(t, err)
+	assert.Equal(t, Config{}, c)
+	assert.Len(t, set.Objects, 2)
+}
+
+func TestLenientLoaderWarnsAboutUnknownKeys(t *testing.T) {
+	text := kappText(`metadata: {name: rules}
+rebaseRules:
+- {path: [data], type: remove, resourceMatchers: [apiVersionKindMatcher: {apiVersion: v1, kind: ConfigMap, color: red}]}
+`)
+	for name, read := range map[string]func(*Loader) (Config, error){
+		"a file with rules": func(l *Loader) (Config, error) { return l.Parse([]byte(text), "a.yaml") },
+		"a file with objects": func(l *Loader) (Config, error) {
+			c, _, err := l.Load([]byte(text), "a.yaml")
+			return c, err
+		},
+		"a built object": func(l *Loader) (Config, error) {
+			c, _, err := l.Extract(loaded(t, text))
+			return c, err
+		},
+	} {
+		_, err := read(&Loader{})
+		require.ErrorContains(t, err, `unknown field "color"`, name)
+
+		lenient := &Loader{Lenient: true}
+		c, err := read(lenient)
+		require.NoError(t, err, name)
+		assert.Len(t, c.RebaseRules, 1, name)
+		require.Len(t, lenient.Warnings, 1, name)
+		assert.Contains(t, lenient.Warnings[0].Text, `unknown field "color"`, name)
+	}
 }

@@ -1,4 +1,4 @@
-package document
+package yamlio
 
 import (
 	"testing"
@@ -18,25 +18,21 @@ func FuzzStream(f *testing.F) {
 		f.Add([]byte(seed))
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		documents, err := Stream(data)
+		documents, _, err := decodeAll(data, Data)
 		if err != nil {
-			var syntax *SyntaxError
+			var syntax *Error
 			require.ErrorAs(t, err, &syntax)
 			return
 		}
 		var written []byte
-		for i, d := range documents {
-			require.NotNil(t, d.Value)
-			require.Equal(t, i+1, d.Number)
-			text, err := object.EncodeJSON(d.Value)
+		for _, value := range documents {
+			require.NotNil(t, value)
+			text, err := object.EncodeJSON(value)
 			require.NoError(t, err)
 			written = append(written, append(text, '\n')...)
 		}
-		again, err := JSONStream(written)
+		again, _, err := decodeAll(written, JSON)
 		require.NoError(t, err)
-		require.Len(t, again, len(documents))
-		for i := range again {
-			require.Equal(t, documents[i].Value, again[i].Value)
-		}
+		require.Equal(t, documents, again)
 	})
 }

@@ -1,0 +1,117 @@
+package yamlio
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	kubeyaml "sigs.k8s.io/yaml"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+// Decode returns the only document of an input as a JSON value, or nil if the input is empty.
+func Decode(data []byte, file string, d Dialect) (any, error) {
+	r := &Reader{File: file, Dialect: d}
+	var value any
+	if root := r.Document(data); root != nil {
+		value = r.Value(root, "")
+	}
+	return value, r.Err()
+}
+
+// DecodeMap is Decode for a document that must be a mapping. Without a document, the map is empty.
+func DecodeMap(data []byte, file string, d Dialect) (map[string]any, error) {
+	r := &Reader{File: file, Dialect: d}
+	values := map[string]any{}
+	if root := r.Document(data); root != nil {
+		values = r.Map(root, "")
+	}
+	return values, r.Err()
+}
+
+// Unmarshal fills a struct with JSON tags from a file that Helm or kapp owns, such as index.yaml.
+// It uses the parser of these programs, and ignores unknown keys as they do.
+func Unmarshal(data []byte, file string, into any) error {
+	err := guard(func() error { return kubeyaml.Unmarshal(Text(data), into) })
+	if err == nil {
+		return nil
+	}
+	r := &Reader{File: file, Dialect: Values}
+	if r.Documents(data); r.Findings() == 0 {
+		r.FoundAt(0, "", "%s", withoutValues(err))
+	}
+	return r.Err()
+}
+
+// Value converts a node to a JSON value.
+func (r *Reader) Value(n *Node, at string) any { return r.value(n, &path{key: at}) }
+
+// Map converts a mapping to a JSON value.
+func (r *Reader) Map(n *Node, at string) map[string]any {
+	if pairs, ok := r.Pairs(n, at); ok {
+		return r.values(pairs, &path{key: at})
+	}
+	return nil
+}
+
+func (r *Reader) value(n *Node, at *path) any {
+	switch n = Resolve(n); n.Kind {
+	case MappingNode:
+		return r.values(r.pairs(n, at), at)
+	case SequenceNode:
+		list, here := make([]any, len(n.Content)), &path{parent: at, isIndex: true}
+		for i, item := range n.Content {
+			here.index = i
+			list[i] = r.value(item, here)
+		}
+		return list
+	}
+	return r.scalar(n, at)
+}
+
+func (r *Reader) values(pairs []Pair, at *path) map[string]any {
+	m, here := make(map[string]any, len(pairs)), &path{parent: at}
+	for _, p := range pairs {
+		here.key = p.Key.Value
+		m[here.key] = r.value(p.Value, here)
+	}
+	return m
+}
+
+func (r *Reader) scalar(n *Node, at *path) any {
+	value, err := scalarValue(n)
+	if err != nil {
+		r.refuse(n, at, "the value can't be read: %s", withoutValues(err))
+	}
+	if _, isWord := boolWord(n); isWord {
+		// The warning doesn't contain the word, because it may be part of a secret.
+		r.doubt(n, at, "a plain y, n, yes, no, on or off is read as a boolean; quote it if it is a string")
+	}
+	number, isNumber := value.(json.Number)
+	if !isNumber || !r.Dialect.hasObjects() {
+		return value
+	}
+	read, err := number.Float64()
+	if err != nil { // no server can store it
+		r.refuse(n, at, "the number is out of the range of a 64-bit float")
+	}
+	// kubectl's parser rounds to 64 bits. The text is exact.
+	text := json.Number(strings.TrimPrefix(strings.ReplaceAll(n.Value, "_", ""), "+"))
+	if written, err := text.Float64(); err == nil && written == read && isPlain(n) && json.Valid([]byte(text)) {
+		return object.ExactNumber(text)
+	}
+	return number
+}
+
+// askKubectl converts a short text with kubectl's parser.
+func askKubectl(format string, args ...any) (value any, err error) {
+	err = guard(func() error {
+		encoded, err := kubeyaml.YAMLToJSON(fmt.Appendf(nil, format, args...))
+		if err == nil {
+			value, err = object.DecodeValue(encoded)
+		}
+		return err
+	})
+	return value, err
+}
