@@ -28,6 +28,7 @@ type Set struct {
 	Unrecorded []string
 
 	host   *run.Host
+	reader *state.Reader
 	causes map[state.Key]*foundCause
 	// secretEntries are the entries with secret values by manifest, also outside the Filter.
 	secretEntries map[string][]state.Entry
@@ -66,7 +67,10 @@ func Find(ctx context.Context, h *run.Host, s run.Source) (*Set, error) {
 
 // Read reads a record and warns about its unreadable parts.
 func (r *Set) Read(ctx context.Context, manifest string) (*state.Record, error) {
-	rec, err := r.Store.Read(ctx, manifest)
+	if r.reader == nil {
+		r.reader = r.Store.ReadAhead(ctx, r.Manifests)
+	}
+	rec, err := r.reader.Read(ctx, manifest)
 	if err != nil {
 		return nil, err
 	}

@@ -107,8 +107,9 @@ func (p *Prepared) readRecordsToDestroy(ctx context.Context, names []string) err
 		klog.V(2).InfoS("the hash key for Secrets is unknown", "error", err)
 	}
 	p.hasher, p.claimOwners = mask.Hasher{Key: key}, map[object.Ref]object.Ref{}
+	reader := p.store.ReadAhead(ctx, names)
 	for _, name := range slices.Backward(names) {
-		rec, err := p.store.Read(ctx, name)
+		rec, err := reader.Read(ctx, name)
 		if err != nil {
 			return err
 		}

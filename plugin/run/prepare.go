@@ -107,11 +107,16 @@ func (p *Prepared) readRecords(ctx context.Context) error {
 	if !p.loaded.recorded {
 		return nil
 	}
+	var names []string
+	for _, m := range p.loaded.Manifests {
+		names = append(names, m.Name)
+	}
+	reader := p.store.ReadAhead(ctx, names)
 	for _, m := range p.loaded.Manifests {
 		if p.records[m.Name] != nil {
 			continue
 		}
-		rec, err := p.store.Read(ctx, m.Name)
+		rec, err := reader.Read(ctx, m.Name)
 		if err != nil {
 			return err
 		}

@@ -15,6 +15,7 @@ import (
 type options struct {
 	bin         string
 	least, most int
+	rounds      int
 	// othersFar is the maximum number of objects for other programs on the slow network. Each of
 	// their commands needs a minute for 1,000 objects there.
 	othersFar int
@@ -28,7 +29,7 @@ type options struct {
 var sizes = []int{100, 1000, 10000}
 
 // allGroups has the names of the groups in their order.
-var allGroups = []string{"life", "far", "state", "text", "controller", "start"}
+var allGroups = []string{"life", "median", "far", "many", "state", "text", "controller", "start"}
 
 func main() {
 	var o options
@@ -36,8 +37,9 @@ func main() {
 	flag.IntVar(&o.most, "most", 1000, "Largest number of objects: 100, 1000 or 10000")
 	flag.IntVar(&o.least, "least", 100, "Smallest number of objects")
 	flag.IntVar(&o.othersFar, "others-far", 1000, "Largest number of objects for kubectl and helm with added latency")
+	flag.IntVar(&o.rounds, "rounds", 5, "Number of runs of each program in the group median")
 	flag.BoolVar(&o.counts, "counts", false, "Check only request budgets, not time and memory; use on a busy machine")
-	groups := flag.String("groups", strings.Join(allGroups, ","), "Groups to measure: life (install to destroy), far (the same with 20 ms a request), state (its commands), text, controller, start")
+	groups := flag.String("groups", strings.Join(allGroups, ","), "Groups to measure: life (install to destroy), median (install and diff in turns with kubectl), far (life with 20 ms a request), many (300 manifests), state (its commands), text, controller, start")
 	flag.DurationVar(&o.idle, "idle", 30*time.Second, "Time to watch an idle controller")
 	flag.Parse()
 	o.groups = strings.Split(*groups, ",")
@@ -53,6 +55,9 @@ func (o options) check() error {
 		if !slices.Contains(allGroups, g) {
 			return fmt.Errorf("-groups: wanted some of %s, found %q", strings.Join(allGroups, ","), g)
 		}
+	}
+	if o.rounds < 1 {
+		return fmt.Errorf("-rounds: wanted 1 or more, found %d", o.rounds)
 	}
 	if len(o.sizes()) == 0 {
 		return fmt.Errorf("-least %d, -most %d: the range must include one of %v", o.least, o.most, sizes)
@@ -95,6 +100,8 @@ func run(o options) (err error) {
 // measure runs the selected groups.
 func (w *world) measure(o options, t *table) error {
 	groups := map[string]func() error{
+		"median": func() error { return w.median(t, o.rounds) },
+		"many":   func() error { return w.many(t) },
 		"life": func() error {
 			return forEach(o.sizes(), func(n int) error { return w.life(t, n, 0, true) })
 		},
