@@ -47,6 +47,7 @@
 //     weight that isn't a number, a value that can't replace a map, and a duplicate
 //     key.
 //
-// The time and memory of a template have no limit, because the engine can't be
+// Recursion through include or tpl ends with an error. The time and memory of a
+// template have no other limit, because the engine can't be
 // interrupted. Package apart renders in a process that can be killed.
 package chart

@@ -2,6 +2,7 @@ package chart
 
 import (
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -63,9 +64,9 @@ var inParentheses = regexp.MustCompile(`(?s)^(?:parse|execution) error (?:at|in)
 // text is built from values and may hold secrets.
 var tplText = regexp.MustCompile(`((?:cannot parse template|error during tpl function execution for)) "(?:[^"\\]|\\.)*"`)
 
-// templateError parses the engine's error. files are the paths of the known templates.
-func templateError(err error, files map[string]bool) error {
-	text := tplText.ReplaceAllString(err.Error(), "$1 a text")
+// templateError parses the engine's error. files are the known templates by their paths.
+func templateError(err error, files map[string][]byte) error {
+	text := withoutGuards(tplText.ReplaceAllString(err.Error(), "$1 a text"), files)
 	if m := inParentheses.FindStringSubmatch(text); m != nil {
 		e := &TemplateError{Text: strings.TrimSpace(m[2]), cause: err}
 		e.File, e.Line, e.Column = splitPlace(m[1])
@@ -83,10 +84,10 @@ type frame struct{ place, expression, text string }
 
 // fromFrames uses the innermost position that is in a file. Deeper positions are in
 // text that was passed to tpl.
-func fromFrames(frames []frame, text string, files map[string]bool, cause error) error {
+func fromFrames(frames []frame, text string, files map[string][]byte, cause error) error {
 	innermost := len(frames) - 1
 	for innermost > 0 {
-		if file, _, _ := splitPlace(frames[innermost].place); files[file] {
+		if file, _, _ := splitPlace(frames[innermost].place); files[file] != nil {
 			break
 		}
 		innermost--
@@ -106,6 +107,7 @@ func fromFrames(frames []frame, text string, files map[string]bool, cause error)
 	for i := innermost - 1; i >= 0; i-- {
 		e.Callers = append(e.Callers, frames[i].place)
 	}
+	e.Callers = slices.Compact(e.Callers) // a recursion repeats its place
 	return e
 }
 

@@ -35,6 +35,7 @@ func (c *Chart) render(ctx context.Context, r Request) (*Result, error) {
 		return nil, err
 	}
 	files := prepared.files() // before addRoots adds a template
+	guardTemplates(prepared.chart)
 	addRoots(prepared.chart)
 	top, _ := prepared.values["Values"].(common.Values)
 	seen := object.Copy(map[string]any(top)) // templates may change their values
@@ -43,6 +44,7 @@ func (c *Chart) render(ctx context.Context, r Request) (*Result, error) {
 		Strict: r.Strict,
 		CustomTemplateFuncs: map[string]any{
 			"lookup":  asked.lookup,
+			guardFunc: guardText,
 			rootsFunc: rootsFrom(r.Roots),
 		},
 	}
@@ -82,13 +84,13 @@ func (l *lookups) lookup(apiVersion, kind, namespace, name string) (map[string]a
 	return found, nil
 }
 
-// files returns the paths of all templates as the engine's errors name them.
-func (p *prepared) files() map[string]bool {
-	files := map[string]bool{}
+// files returns all templates by the paths that the engine's errors use.
+func (p *prepared) files() map[string][]byte {
+	files := map[string][]byte{}
 	var add func(*helm.Chart)
 	add = func(c *helm.Chart) {
 		for _, t := range c.Templates {
-			files[c.ChartFullPath()+"/"+t.Name] = true
+			files[c.ChartFullPath()+"/"+t.Name] = t.Data
 		}
 		for _, child := range c.Dependencies() {
 			add(child)
