@@ -32,7 +32,7 @@
 //   - Every object has the labels of Labels, including hooks. Pod templates don't get these
 //     labels.
 //   - Rendering doesn't install the crds/ of a package and doesn't read its hooks/.
-//   - A Result has no duplicate objects.
+//   - A Result has no duplicate objects. Equal copies count once.
 //   - Errors don't contain secret settings and values, or credentials of the registry.
 //   - Only Request.Lookup accesses a cluster.
 //   - Templates can only create and read objects in the namespace of the instance. Package

@@ -177,9 +177,9 @@ func TestRenderRefuses(t *testing.T) {
 		"long namespace": {labelled, Request{Instance: Instance{long, "shop"}}, "label health.deckhouse.io/package: "},
 		"scheme":         {labelled, Request{Instance: shop, Registry: Registry{Scheme: "ftp"}}, "scheme of the registry"},
 		"duplicate object": {
-			"-- templates/a.yaml --\n{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}\n-- templates/b.yaml --\n{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}\n",
+			"-- templates/a.yaml --\n{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}\n-- templates/b.yaml --\n{apiVersion: v1, kind: ConfigMap, metadata: {name: a}, data: {a: b}}\n",
 			Request{Instance: shop},
-			"ConfigMap a is rendered twice: demo.shop/templates/a.yaml: document 1, line 1; demo.shop/templates/b.yaml",
+			"ConfigMap a is rendered twice with different content: demo.shop/templates/a.yaml: document 1, line 1; demo.shop/templates/b.yaml",
 		},
 		"labels":       {"-- templates/a.yaml --\n{apiVersion: v1, kind: ConfigMap, metadata: {name: a, labels: text}}\n", Request{Instance: shop}, "labels"},
 		"no templates": {"", Request{Instance: shop}, "render package store: the package has no templates"},
@@ -381,4 +381,15 @@ func TestRegistrySecrets(t *testing.T) {
 	)}.secrets())
 	assert.Contains(t, Registry{DockerConfig: "no base64"}.secrets(), "no base64", "an invalid configuration is hidden completely")
 	assert.Contains(t, Registry{DockerConfig: encode("no JSON")}.secrets(), "no JSON")
+}
+
+func TestEqualCopiesCountOnce(t *testing.T) {
+	const both = "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}\n---\n" +
+		"{apiVersion: v1, kind: Pod, metadata: {name: a, annotations: {helm.sh/hook: pre-install}}}\n"
+	p, _, err := Prepare(t.Context(), packageOf(t, "-- templates/a.yaml --\n"+both+"-- templates/b.yaml --\n"+both), Inputs{})
+	require.NoError(t, err)
+	result, err := p.Render(t.Context(), Request{Instance: shop})
+	require.NoError(t, err)
+	assert.Len(t, result.Objects, 1)
+	assert.Len(t, result.Hooks, 1)
 }

@@ -3,7 +3,9 @@ package render
 import (
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
@@ -28,7 +30,7 @@ func newResult(rendered *chart.Result, labels map[string]string) (*Result, error
 	r := &Result{
 		Objects: rendered.Objects, Hooks: rendered.Hooks, Warnings: rendered.Warnings, Lookups: rendered.Lookups,
 	}
-	if err := r.distinct(); err != nil {
+	if err := r.dropCopies(); err != nil {
 		return nil, err
 	}
 	for _, o := range r.All() {
@@ -54,21 +56,22 @@ func (r *Result) HooksAt(e chart.Event) []chart.Hook {
 	return (&chart.Result{Hooks: r.Hooks}).HooksAt(e)
 }
 
-// distinct returns an error if an object occurs twice.
-func (r *Result) distinct() error {
-	seen := map[object.Ref]object.Origin{}
-	var twice []string
-	for _, o := range r.All() {
-		if first, there := seen[o.Ref()]; there {
-			twice = append(twice, fmt.Sprintf("%s is rendered twice: %s; %s", o.Ref(), first, o.Origin))
-			continue
+// dropCopies keeps the first of equal objects. Different objects with one name are an error.
+func (r *Result) dropCopies() error {
+	seen := map[object.Ref]object.Object{}
+	var errs []error
+	isCopy := func(o object.Object) bool {
+		first, exists := seen[o.Ref()]
+		if !exists {
+			seen[o.Ref()] = o
+		} else if !object.Equal(first.Body, o.Body) {
+			errs = append(errs, fmt.Errorf("%s is rendered twice with different content: %s; %s", o.Ref(), first.Origin, o.Origin))
 		}
-		seen[o.Ref()] = o.Origin
+		return exists
 	}
-	if len(twice) > 0 {
-		return fmt.Errorf("%s", strings.Join(twice, "\n"))
-	}
-	return nil
+	r.Objects = slices.DeleteFunc(r.Objects, isCopy)
+	r.Hooks = slices.DeleteFunc(r.Hooks, func(h chart.Hook) bool { return isCopy(h.Object) })
+	return errors.Join(errs...)
 }
 
 // Manifest returns the objects and hooks as a stream of YAML documents, each with the name of

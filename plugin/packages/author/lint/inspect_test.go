@@ -127,7 +127,7 @@ spec: {selector: {matchLabels: {app: {{ .Application.Package.Name }}}}}
 			want:  []string{"templates/b.yaml: error: its output"},
 		},
 		"a duplicate object": {
-			files: map[string]string{"templates/b.yaml": server},
+			files: map[string]string{"templates/b.yaml": server + "other: 1\n"},
 			want:  []string{"templates: error: render package shop: Deployment.apps d8a-test-web is rendered twice"},
 		},
 		"a duplicate key": {
