@@ -5,8 +5,6 @@ import (
 	"strconv"
 	"strings"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
@@ -18,7 +16,7 @@ type span struct{ from, to int }
 type locator struct {
 	body   encoded
 	parsed bool
-	root   *yaml.Node
+	root   *yamlio.Node
 }
 
 // parse parses the text on first use, because most diffs don't need it. If the text
@@ -42,20 +40,20 @@ func (l *locator) find(path string) (span, bool) {
 	return descend(l.root, path, span{0, len(l.body.lines)})
 }
 
-func descend(n *yaml.Node, path string, at span) (span, bool) {
+func descend(n *yamlio.Node, path string, at span) (span, bool) {
 	if path == "" {
 		return at, true
 	}
 	switch {
-	case n.Kind == yaml.MappingNode && path[0] == '.':
+	case n.Kind == yamlio.MappingNode && path[0] == '.':
 		return descendMap(n, path[1:], at)
-	case n.Kind == yaml.SequenceNode && path[0] == '[':
+	case n.Kind == yamlio.SequenceNode && path[0] == '[':
 		return descendList(n, path, at)
 	}
 	return span{}, false
 }
 
-func descendMap(n *yaml.Node, path string, at span) (span, bool) {
+func descendMap(n *yamlio.Node, path string, at span) (span, bool) {
 	var fitting []int
 	for i := 0; i+1 < len(n.Content); i += 2 {
 		key := n.Content[i].Value
@@ -79,7 +77,7 @@ func endsElement(rest string) bool {
 	return rest == "" || rest[0] == '.' || rest[0] == '['
 }
 
-func descendList(n *yaml.Node, path string, at span) (span, bool) {
+func descendList(n *yamlio.Node, path string, at span) (span, bool) {
 	element, rest, ok := cutElement(path)
 	if !ok {
 		return span{}, false
@@ -99,7 +97,7 @@ func descendList(n *yaml.Node, path string, at span) (span, bool) {
 // childSpan returns the lines of a child: from its first node to the beginning of the
 // next child. i is the index of the child's node, and step the number of nodes for each
 // child.
-func childSpan(n *yaml.Node, i, step int, at span) span {
+func childSpan(n *yamlio.Node, i, step int, at span) span {
 	out := span{n.Content[i].Line - 1, at.to}
 	if i+step < len(n.Content) {
 		// In flow style, several children may be on one line.
@@ -175,13 +173,13 @@ func cutValue(s string) (value, rest string, ok bool) {
 }
 
 // fits rates how well an item matches the element. 0 means that it doesn't match.
-func (e listElement) fits(i int, item *yaml.Node) int {
+func (e listElement) fits(i int, item *yamlio.Node) int {
 	switch {
 	case e.index >= 0:
 		return oneIf(i == e.index)
 	case e.value != nil:
-		return oneIf(item.Kind == yaml.ScalarNode && item.Value == *e.value)
-	case item.Kind == yaml.MappingNode:
+		return oneIf(item.Kind == yamlio.ScalarNode && item.Value == *e.value)
+	case item.Kind == yamlio.MappingNode:
 		return e.fittingKeys(item)
 	}
 	return 0
@@ -197,7 +195,7 @@ func oneIf(ok bool) int {
 // fittingKeys returns the number of matching keys. Some keys may be missing, because
 // the server has defaults for them (protocol of a port). If any key differs, it returns
 // 0.
-func (e listElement) fittingKeys(item *yaml.Node) int {
+func (e listElement) fittingKeys(item *yamlio.Node) int {
 	found := 0
 	for i := 0; i+1 < len(item.Content); i += 2 {
 		want, ok := e.keys[item.Content[i].Value]

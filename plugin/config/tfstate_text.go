@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // plainText matches strings that YAML keeps in any place of a scalar.
@@ -36,19 +36,20 @@ func survivesYAML(text, inserted string) bool {
 	if inserted == "" || plainText.MatchString(inserted) && !isNull || !strings.Contains(text, inserted) {
 		return true
 	}
-	var written, parsed yaml.Node
-	if yaml.Unmarshal([]byte(strings.ReplaceAll(text, inserted, standIn)), &written) != nil {
+	written := new(yamlio.Reader).Document([]byte(strings.ReplaceAll(text, inserted, standIn)))
+	if written == nil {
 		return true // the file has another mistake, which the reader reports
 	}
-	return yaml.Unmarshal([]byte(text), &parsed) == nil && isSameTree(&written, &parsed, inserted)
+	parsed := new(yamlio.Reader).Document([]byte(text))
+	return parsed != nil && isSameTree(written, parsed, inserted)
 }
 
-func isSameTree(written, parsed *yaml.Node, inserted string) bool {
+func isSameTree(written, parsed *yamlio.Node, inserted string) bool {
 	if written.Kind != parsed.Kind || len(written.Content) != len(parsed.Content) {
 		return false
 	}
 	if strings.Contains(written.Value, standIn) {
-		return parsed.ShortTag() != yaml.NodeTagNull && parsed.Value == strings.ReplaceAll(written.Value, standIn, inserted)
+		return !yamlio.IsNull(parsed) && parsed.Value == strings.ReplaceAll(written.Value, standIn, inserted)
 	}
 	for i, child := range written.Content {
 		if !isSameTree(child, parsed.Content[i], inserted) {

@@ -2,13 +2,11 @@ package mask
 
 import (
 	"encoding/base64"
-	"errors"
-	"io"
 	"regexp"
 	"strings"
 	"unicode/utf8"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // piecesOf returns the parts of a value that are secrets themselves. These are the
@@ -54,30 +52,25 @@ func (p *pieces) document(value string, depth int) {
 
 // nodes adds the scalars of a YAML or JSON document.
 func (p *pieces) nodes(text string, depth int) {
-	decoder := yaml.NewDecoder(strings.NewReader(text))
-	for {
-		var node yaml.Node
-		err := decoder.Decode(&node)
-		if errors.Is(err, io.EOF) || err != nil {
-			return // lines are processed separately
-		}
-		p.node("", &node, depth)
+	roots, _ := yamlio.Scan([]byte(text)) // the lines of an invalid text are processed separately
+	for _, root := range roots {
+		p.node("", root, depth)
 	}
 }
 
-func (p *pieces) node(key string, node *yaml.Node, depth int) {
+func (p *pieces) node(key string, node *yamlio.Node, depth int) {
 	switch node.Kind {
-	case yaml.MappingNode:
+	case yamlio.MappingNode:
 		for i := 0; i+1 < len(node.Content); i += 2 {
 			p.node(node.Content[i].Value, node.Content[i+1], depth)
 		}
-	case yaml.ScalarNode:
+	case yamlio.ScalarNode:
 		p.scalar(key, node.Value, depth)
-	case yaml.DocumentNode, yaml.SequenceNode:
+	case yamlio.SequenceNode:
 		for _, inner := range node.Content {
 			p.node(key, inner, depth)
 		}
-	case yaml.AliasNode: // its anchor is processed
+	case yamlio.AliasNode: // its anchor is processed
 	}
 }
 

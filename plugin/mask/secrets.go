@@ -7,9 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"sigs.k8s.io/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Secrets contains values from a secret source, such as a password manager. It finds
@@ -153,7 +152,7 @@ func insideBase64(value string) []string {
 func partsOf(value string) []string {
 	all := []string{value}
 	var inner any
-	if yaml.Unmarshal([]byte(value), &inner) == nil {
+	if yamlio.Unmarshal([]byte(value), "", &inner) == nil {
 		switch inner.(type) {
 		case map[string]any, []any:
 			all = append(all, leafTexts(inner)...)

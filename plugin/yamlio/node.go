@@ -18,6 +18,7 @@ const (
 	MappingNode  = yaml.MappingNode
 	SequenceNode = yaml.SequenceNode
 	ScalarNode   = yaml.ScalarNode
+	AliasNode    = yaml.AliasNode
 )
 
 // Resolve returns the target of an alias, or the node itself.

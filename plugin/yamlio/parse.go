@@ -24,6 +24,25 @@ func Parse(data []byte, file string, d Dialect) ([]Document, error) {
 	return documents, r.Err()
 }
 
+// Scan returns the documents of a text up to the first syntax error, for a search for secrets. It
+// refuses nothing else, so that the search misses nothing. The caller must not follow aliases,
+// because no limit applies.
+func Scan(data []byte) (roots []*Node, err error) {
+	err = guard(func() error {
+		for decoder := yaml.NewDecoder(bytes.NewReader(data)); ; {
+			var document Node
+			if err := decoder.Decode(&document); err != nil {
+				return err
+			}
+			roots = append(roots, document.Content...)
+		}
+	})
+	if errors.Is(err, io.EOF) {
+		err = nil
+	}
+	return roots, err
+}
+
 // Documents parses a stream of YAML documents, JSON values or both. It omits documents that are
 // invalid or exceed a limit.
 func (r *Reader) Documents(data []byte) []Document {

@@ -31,14 +31,18 @@ func DecodeMap(data []byte, file string, d Dialect) (map[string]any, error) {
 }
 
 // Unmarshal fills a struct with JSON tags from a file that Helm or kapp owns, such as index.yaml.
-// It uses the parser of these programs, and ignores unknown keys as they do.
+// It uses the parser of these programs, and ignores unknown keys as they do. Only for a file with a
+// name, it searches for the exact line of a syntax error.
 func Unmarshal(data []byte, file string, into any) error {
 	err := guard(func() error { return kubeyaml.Unmarshal(Text(data), into) })
 	if err == nil {
 		return nil
 	}
 	r := &Reader{File: file, Dialect: Values}
-	if r.Documents(data); r.Findings() == 0 {
+	if file != "" {
+		r.Documents(data)
+	}
+	if r.Findings() == 0 {
 		r.FoundAt(0, "", "%s", withoutValues(err))
 	}
 	return r.Err()

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"io"
 	"os/exec"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -160,4 +161,28 @@ func goPackages(t *testing.T) []goPackage {
 	}
 	require.NotEmpty(t, packages)
 	return packages
+}
+
+// writesYAML lists the only files outside plugin/yamlio that import a YAML library. Each needs the
+// layout of another program, and none reads the input of a user for its values.
+var writesYAML = []string{
+	"plugin/build/helmfile/template.go",          // toYaml, as in helmfile
+	"plugin/build/kustomize_output.go",           // the nodes of kustomize
+	"plugin/packages/author/pack/version.go",     // sets one key and keeps all comments
+	"plugin/packages/controller/debug/server.go", // answers as Deckhouse does
+	"plugin/packages/install/print.go",           // as kubectl prints objects
+	"plugin/rules/encode.go",                     // each path on one line
+}
+
+func TestOnlyYamlioParsesYAML(t *testing.T) {
+	library := regexp.MustCompile(`(?m)^(import|\t)[\w ]*"[\w.-]+\.\w+/([\w./-]*/)?(go-)?yaml([./]v\d)?"$`)
+	var importers []string
+	for name, text := range textFiles(t) {
+		isProduct := within(name, "plugin") || within(name, "printers") || within(name, "cmd")
+		isSource := strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go")
+		if isProduct && isSource && !within(name, "plugin/yamlio") && library.MatchString(text) {
+			importers = append(importers, name)
+		}
+	}
+	assert.ElementsMatch(t, writesYAML, importers, "read files with plugin/yamlio")
 }

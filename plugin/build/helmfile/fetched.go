@@ -1,22 +1,19 @@
 package helmfile
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // fetchedValues returns the values that helmfile may have fetched from a secret store. helmfile
@@ -124,8 +121,11 @@ func (p Program) resolve(ctx context.Context, source string, addresses []string)
 func (p Program) embed(ctx context.Context, dir, file string) (values []string, ok bool) {
 	input := fmt.Appendf(nil, "releases: [{name: addresses, chart: none/none, values: [%q]}]\n", file)
 	out, err := p.run(ctx, secretsource.Process{Dir: dir, Input: input}, "build", "--embed-values", "--file=-", "--environment=default", "--quiet")
-	var built struct{ Releases []struct{ Values yaml.Node } }
-	if err != nil || yaml.Unmarshal(out, &built) != nil || len(built.Releases) != 1 {
+	var built struct {
+		Releases []struct{ Values yamlio.Node }
+	}
+	roots, scanErr := yamlio.Scan(out)
+	if err != nil || scanErr != nil || len(roots) == 0 || roots[0].Decode(&built) != nil || len(built.Releases) != 1 {
 		return nil, false
 	}
 	for _, s := range appendScalars(nil, "", &built.Releases[0].Values) {
@@ -149,25 +149,18 @@ func addressesIn(values ...any) []string {
 type scalar struct{ key, value string }
 
 func scalarsIn(values ...any) []scalar {
-	var n yaml.Node
+	var n yamlio.Node
 	_ = n.Encode(values) // the values were read from YAML
 	return appendScalars(nil, "", &n)
 }
 
-func scalarsOf(data []byte) (all []scalar, err error) {
-	for decoder := yaml.NewDecoder(bytes.NewReader(data)); err == nil; {
-		var document yaml.Node
-		err = decoder.Decode(&document)
-		all = appendScalars(all, "", &document)
-	}
-	if errors.Is(err, io.EOF) {
-		err = nil
-	}
-	return all, err
+func scalarsOf(data []byte) ([]scalar, error) {
+	roots, err := yamlio.Scan(data)
+	return appendScalars(nil, "", &yamlio.Node{Content: roots}), err
 }
 
-func appendScalars(all []scalar, key string, n *yaml.Node) []scalar {
-	if n.Kind == yaml.ScalarNode {
+func appendScalars(all []scalar, key string, n *yamlio.Node) []scalar {
+	if n.Kind == yamlio.ScalarNode {
 		if raw, err := base64.StdEncoding.DecodeString(n.Value); err == nil && n.Tag == "!!binary" {
 			return append(all, scalar{key, string(raw)})
 		}
@@ -175,7 +168,7 @@ func appendScalars(all []scalar, key string, n *yaml.Node) []scalar {
 	}
 	for i, child := range n.Content {
 		switch {
-		case n.Kind != yaml.MappingNode:
+		case n.Kind != yamlio.MappingNode:
 			all = appendScalars(all, key, child)
 		case i%2 == 1:
 			all = appendScalars(all, n.Content[i-1].Value, child)

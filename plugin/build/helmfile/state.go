@@ -11,9 +11,8 @@ import (
 	"slices"
 	"strings"
 
-	"sigs.k8s.io/yaml"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // state is one helmfile as "helmfile build" prints it: templates are executed, and addresses of
@@ -52,7 +51,7 @@ func (p Program) states(ctx context.Context, in *inputs) ([]state, error) {
 	for _, document := range bytes.Split(out, []byte("---\n#  Source: "))[1:] {
 		source, text, _ := bytes.Cut(document, []byte("\n"))
 		s := state{source: string(source), text: string(text)}
-		if yaml.Unmarshal(text, &s) != nil { // the error may quote a value
+		if yamlio.Unmarshal(text, "", &s) != nil { // the error may quote a value
 			return nil, fmt.Errorf(`can't parse the output of "helmfile build" for %s`, source)
 		}
 		if err := p.addFiles(in, s); err != nil {

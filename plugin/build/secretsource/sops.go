@@ -6,13 +6,12 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"regexp"
 	"slices"
 	"strings"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // encryptedMark begins every value that SOPS has encrypted.
@@ -29,9 +28,9 @@ func SOPSFormat(data []byte) string {
 	if envChecksum.Match(data) {
 		return "dotenv"
 	}
-	all, _ := documents(data) // the reader of the file reports a syntax error
+	all, _ := yamlio.Scan(data) // the reader of the file reports a syntax error
 	switch {
-	case !slices.ContainsFunc(all, func(n *yaml.Node) bool {
+	case !slices.ContainsFunc(all, func(n *yamlio.Node) bool {
 		return child(child(n, "sops"), "mac").Value != "" && child(n, "kind").Value != "SopsSecret"
 	}):
 		return ""
@@ -63,8 +62,8 @@ func Decrypt(ctx context.Context, run Command, data []byte, name string) (plain 
 	if format == "dotenv" {
 		return plain, decryptedLines(string(data), string(plain)), nil
 	}
-	before, _ := documents(data)
-	after, err := documents(plain)
+	before, _ := yamlio.Scan(data)
+	after, err := yamlio.Scan(plain)
 	if err != nil || len(before) != len(after) {
 		return nil, nil, fmt.Errorf("decrypt %s: the output of sops doesn't match the documents of the file", name)
 	}
@@ -89,18 +88,18 @@ var identity = regexp.MustCompile(`^(\w+\.(apiVersion|kind|metadata\.name(space)
 
 // decrypted lists the scalars that differ from those in the encrypted file. path begins with the
 // kind of the object, if the file has one.
-func decrypted(before, after *yaml.Node, path string) []string {
+func decrypted(before, after *yamlio.Node, path string) []string {
 	var all []string
 	for i, c := range after.Content {
 		switch {
-		case after.Kind == yaml.MappingNode && i%2 == 1:
+		case after.Kind == yamlio.MappingNode && i%2 == 1:
 			key := after.Content[i-1].Value
 			all = append(all, decrypted(child(before, key), c, path+"."+key)...)
-		case after.Kind == yaml.MappingNode:
+		case after.Kind == yamlio.MappingNode:
 		case len(before.Content) == len(after.Content):
 			all = append(all, decrypted(before.Content[i], c, path)...)
 		default: // an encrypted comment is an item of its list
-			all = append(all, decrypted(&yaml.Node{}, c, path)...)
+			all = append(all, decrypted(&yamlio.Node{}, c, path)...)
 		}
 	}
 	if after.Value == before.Value || identity.MatchString(path) {
@@ -113,23 +112,11 @@ func decrypted(before, after *yaml.Node, path string) []string {
 }
 
 // child returns the value of a key, or an empty node.
-func child(n *yaml.Node, key string) *yaml.Node {
-	for i := 0; n.Kind == yaml.MappingNode && i+1 < len(n.Content); i += 2 {
+func child(n *yamlio.Node, key string) *yamlio.Node {
+	for i := 0; n.Kind == yamlio.MappingNode && i+1 < len(n.Content); i += 2 {
 		if n.Content[i].Value == key {
 			return n.Content[i+1]
 		}
 	}
-	return &yaml.Node{}
-}
-
-func documents(data []byte) (all []*yaml.Node, err error) {
-	for decoder := yaml.NewDecoder(bytes.NewReader(data)); err == nil; {
-		var doc yaml.Node
-		err = decoder.Decode(&doc)
-		all = append(all, doc.Content...)
-	}
-	if errors.Is(err, io.EOF) {
-		err = nil
-	}
-	return all, err
+	return &yamlio.Node{}
 }

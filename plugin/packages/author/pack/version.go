@@ -6,6 +6,7 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // putVersion writes the version into package.yaml. It keeps comments and the order of keys. If
@@ -29,7 +30,7 @@ func (fs files) putVersion(version string) error {
 }
 
 func withVersion(data []byte, version string) ([]byte, error) {
-	document, err := yaml.Parse(string(data))
+	document, err := yaml.Parse(string(yamlio.Text(data)))
 	if err != nil {
 		return nil, err
 	}
