@@ -113,6 +113,7 @@ func (o *diffOptions) compare(ctx context.Context, env *cli.Env) (*report.Plan, 
 		return nil, errors.New("--save needs a complete plan for a cluster, so it can't be used with --against, --only, --kind, --name, --selector or --diff-filter")
 	}
 	o.view.concludes = selection.Empty() && o.view.view != viewFields
+	defer delayGC()()
 	result, err := o.makePlan(ctx, env)
 	if err != nil {
 		return nil, err

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"runtime"
 	"strings"
 	"time"
 
@@ -123,9 +122,7 @@ func (o *writeOptions) start(ctx context.Context, env *cli.Env, plan func(*run.H
 	if err := o.readSelection(); err != nil {
 		return err
 	}
-	// With a small heap, a quarter of the time would go to garbage collection. These bytes are never
-	// touched, and only move the point at which it starts.
-	defer runtime.KeepAlive(make([]byte, 48<<20))
+	defer delayGC()()
 	o.run.ReasonsShown = o.view.showsReasons(env)
 	r, err := plan(env.Host())
 	if err != nil {

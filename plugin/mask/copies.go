@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
@@ -13,15 +14,21 @@ import (
 const longestKnown = 256 << 10
 
 // known returns the values that were masked outside of annotations. It leaves out the
-// names of the objects, which aren't secret.
-func (w *walk) known(bodies ...map[string]any) *Secrets {
+// names of the objects, which aren't secret. Many objects have no text to search, so the matcher is
+// only created on demand.
+func (w *walk) known(bodies ...map[string]any) func() *Secrets {
+	found := w.found
+	return sync.OnceValue(func() *Secrets { return secretsAmong(found, bodies) })
+}
+
+func secretsAmong(found []maskedValue, bodies []map[string]any) *Secrets {
 	public := map[string]bool{}
 	for _, body := range bodies {
 		ref := object.RefOf(body)
 		public[ref.Name], public[ref.Namespace] = true, true
 	}
 	var values []string
-	for _, v := range w.found {
+	for _, v := range found {
 		texts := leafTexts(v.value)
 		if data, ok := v.bytes(); ok && readable(data) {
 			texts = append(texts, string(data))
@@ -60,7 +67,7 @@ func disclosing(body map[string]any, rules []Rule) []object.Path {
 // embedded objects. It hides labels and annotations that contain a known value. It also
 // hides annotations that may contain a previous version of the object or encoded data.
 // Other annotations stay visible.
-func (w *walk) copies(value any, at object.Path, known *Secrets) {
+func (w *walk) copies(value any, at object.Path, known func() *Secrets) {
 	switch v := value.(type) {
 	case map[string]any:
 		for _, key := range sortedKeys(v) {
@@ -77,7 +84,7 @@ func (w *walk) copies(value any, at object.Path, known *Secrets) {
 	}
 }
 
-func (w *walk) copiesIn(metadata any, at object.Path, known *Secrets) {
+func (w *walk) copiesIn(metadata any, at object.Path, known func() *Secrets) {
 	of, _ := metadata.(map[string]any)
 	for _, field := range []string{"annotations", "labels"} {
 		texts, _ := of[field].(map[string]any)
@@ -86,7 +93,7 @@ func (w *walk) copiesIn(metadata any, at object.Path, known *Secrets) {
 			if !ok || IsMark(text) || IsKeyed(text) {
 				continue
 			}
-			if known.In(text) || field == "annotations" && (structured(text) || packed(text)) {
+			if field == "annotations" && (structured(text) || packed(text)) || known().In(text) {
 				w.hideValue(text, extend(extend(at, field), key), func(n any) { texts[key] = n })
 			}
 		}

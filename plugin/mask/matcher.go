@@ -12,7 +12,7 @@ const shortestRun = 4
 // matcher finds whole secrets in texts. It groups them by their first bytes. This is fast
 // because a text is short, but a Secret may have a megabyte.
 type matcher struct {
-	begins [1 << 16]bool // the first two bytes, which exclude nearly all positions
+	begins [1 << 16 / 8]byte // a bit for the first two bytes, which exclude nearly all positions
 	runs   map[string][]secretRun
 }
 
@@ -31,7 +31,7 @@ func (m *matcher) add(text string, word bool) {
 	if m.runs == nil {
 		m.runs = map[string][]secretRun{}
 	}
-	m.begins[int(text[0])<<8|int(text[1])] = true
+	m.begins[int(text[0])<<5|int(text[1]>>3)] |= 1 << (text[1] & 7)
 	if key, run := text[:shortestRun], (secretRun{text, word}); !slices.Contains(m.runs[key], run) {
 		m.runs[key] = append(m.runs[key], run)
 	}
@@ -51,7 +51,7 @@ func (m *matcher) addSecret(secret string, word bool) {
 
 // at returns the length of the longest run at position i, or 0.
 func (m *matcher) at(text string, i int) int {
-	if i+shortestRun > len(text) || !m.begins[int(text[i])<<8|int(text[i+1])] {
+	if i+shortestRun > len(text) || m.begins[int(text[i])<<5|int(text[i+1]>>3)]&(1<<(text[i+1]&7)) == 0 {
 		return 0
 	}
 	longest := 0

@@ -33,10 +33,10 @@ func (m Masker) ScrubAnswer(text string, bodies ...map[string]any) string {
 
 // Hides reports whether a body has masked values.
 func (m Masker) Hides(body map[string]any) bool {
-	if body == nil {
-		return false
+	if body == nil || m.Masked(body) {
+		return body != nil
 	}
-	found := m.Masked(body)
+	found := false
 	m.replace(nil, func(maskedValue) any { found = true; return nil }, body)
 	return found
 }

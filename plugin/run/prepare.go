@@ -75,6 +75,7 @@ func (h *Host) prepare(ctx context.Context, s Source, requests int, releases []s
 	if err := p.build(ctx); err != nil {
 		return nil, err
 	}
+	go p.rules.Digest() // the planner needs it later
 	if err := p.place(ctx); err != nil {
 		return nil, err
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -83,7 +84,7 @@ func newDraft(ctx context.Context, p *Planner, inputs []Input) (*draft, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	return d, hashTargets(d.targets)
+	return d, forEach(ctx, runtime.GOMAXPROCS(0), len(d.targets), func(i int) error { return hashTarget(d.targets[i]) })
 }
 
 // collectTargets lists the objects of the manifests that are part of the run.
@@ -160,19 +161,6 @@ func newMasking(p *Planner, entries ...state.Entry) plan.Masking {
 	return m
 }
 
-// hashTargets computes the content hashes. An object with masked values has no hash while the key
-// is unknown.
-func hashTargets(targets []*target) error {
-	for _, t := range targets {
-		hash, err := t.planner.Hasher.Content(t.Desired.Body)
-		if err != nil && !errors.Is(err, mask.ErrNoHashKey) {
-			return fmt.Errorf("hash %s: %w", t.Ref, err)
-		}
-		t.ContentHash = hash
-	}
-	return nil
-}
-
 // failAtOrigin fails the object with an error that names its file.
 func (t *target) failAtOrigin(err error) { t.Fail(fmt.Errorf("%s: %w", t.Desired.Origin, err)) }
 
@@ -207,4 +195,15 @@ func findNamespaces(inputs []Input) map[string]bool {
 		}
 	}
 	return out
+}
+
+// hashTarget computes the content hash. An object with masked values has no hash while the key is
+// unknown.
+func hashTarget(t *target) error {
+	hash, err := t.planner.Hasher.Content(t.Desired.Body)
+	if err != nil && !errors.Is(err, mask.ErrNoHashKey) {
+		return fmt.Errorf("hash %s: %w", t.Ref, err)
+	}
+	t.ContentHash = hash
+	return nil
 }

@@ -1,0 +1,11 @@
+package command
+
+import "runtime"
+
+// delayGC lets the heap grow before garbage collection starts. With a small heap, collections take
+// half the CPU time of a diff. The bytes are never touched, and only move the starting point. Call
+// end when the run has ended.
+func delayGC() (end func()) {
+	ballast := make([]byte, 48<<20)
+	return func() { runtime.KeepAlive(ballast) }
+}
