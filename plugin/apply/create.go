@@ -3,6 +3,8 @@ package apply
 import (
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -36,7 +38,7 @@ func (a attempt) create(o *plan.Object, options cluster.ApplyOptions) (*unstruct
 // hasOtherOwner reports whether a live object belongs to another record or release than a body.
 func hasOtherOwner(live, body map[string]any) bool {
 	release := func(o map[string]any) string {
-		return (&unstructured.Unstructured{Object: o}).GetAnnotations()["meta.helm.sh/release-name"]
+		return (&unstructured.Unstructured{Object: o}).GetAnnotations()[helm.ReleaseNameAnnotation]
 	}
 	return labelOf(live) != "" && labelOf(live) != labelOf(body) || release(live) != release(body)
 }

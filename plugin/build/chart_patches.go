@@ -12,6 +12,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
@@ -64,7 +65,7 @@ func (p *chartPatches) apply(ctx context.Context, result *chart.Result) error {
 	for i, h := range result.Hooks {
 		result.Hooks[i].Object.Body = after[h.Object.Ref()]
 	}
-	result.Hooks = slices.DeleteFunc(result.Hooks, func(h chart.Hook) bool { return h.Object.Body == nil })
+	result.Hooks = slices.DeleteFunc(result.Hooks, func(h helm.Hook) bool { return h.Object.Body == nil })
 	return nil
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
@@ -166,7 +167,7 @@ type Release struct {
 	// namespace of the run.
 	Name, Namespace string
 	// Hooks are objects that only exist for an event.
-	Hooks []chart.Hook
+	Hooks []helm.Hook
 	// Objects identifies the other objects of the release. Namespace is empty if
 	// neither the chart nor the release sets one.
 	Objects []object.Ref

@@ -157,7 +157,7 @@ func (c *Client) ClusterUID(ctx context.Context) (string, error) {
 // permissions.
 func (c *Client) ServerVersion(ctx context.Context) (*version.Info, error) {
 	var info *version.Info
-	err := c.retry(ctx, verbDiscover, func(ctx context.Context) error {
+	err := c.discover(ctx, func(ctx context.Context) error {
 		var err error
 		info, err = c.catalogue.client.ServerVersionWithContext(ctx)
 		return err

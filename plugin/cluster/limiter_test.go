@@ -132,10 +132,11 @@ func TestMaxRequestsLimitsEverythingButLeases(t *testing.T) {
 	get(configMaps, "first")
 	require.Equal(t, "first", <-arrived)
 	get(configMaps, "second")
+	wg.Go(func() { assert.NoError(t, c.discover(t.Context(), func(context.Context) error { return nil })) })
 	require.Eventually(t, func() bool {
 		c.limiter.mu.Lock()
 		defer c.limiter.mu.Unlock()
-		return len(c.limiter.waiting) == 1
+		return len(c.limiter.waiting) == 2
 	}, 30*time.Second, time.Millisecond)
 	leases := configMaps
 	leases.GVK = leaseKind.WithVersion("v1")

@@ -281,8 +281,22 @@ func sortPreferred(g *metav1.APIGroup) {
 	})
 }
 
+// discover sends a request of the discovery client, which has its own transport. Each attempt holds
+// a slot of the limiter, as other requests do.
+func (c *Client) discover(ctx context.Context, attempt func(ctx context.Context) error) error {
+	return c.retry(ctx, verbDiscover, func(ctx context.Context) error {
+		if c.limited {
+			if c.limiter.Acquire(ctx) != nil {
+				return context.Cause(ctx)
+			}
+			defer c.limiter.Release()
+		}
+		return attempt(ctx)
+	})
+}
+
 func (c *Client) fetchGroups(ctx context.Context) (list *metav1.APIGroupList, err error) {
-	err = c.retry(ctx, verbDiscover, func(ctx context.Context) error {
+	err = c.discover(ctx, func(ctx context.Context) error {
 		list, err = c.catalogue.client.ServerGroupsWithContext(silent(ctx))
 		return err
 	})
@@ -301,7 +315,7 @@ func (c *Client) resources(ctx context.Context, gv schema.GroupVersion) (*metav1
 		return list, nil
 	}
 	var list *metav1.APIResourceList
-	err := c.retry(ctx, verbDiscover, func(ctx context.Context) error {
+	err := c.discover(ctx, func(ctx context.Context) error {
 		var err error
 		list, err = k.client.ServerResourcesForGroupVersionWithContext(silent(ctx), gv.String())
 		return err

@@ -10,6 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -17,6 +19,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -85,8 +88,8 @@ func (r *Run) planAdoption(ctx context.Context, a Adoption) (*Planned, error) {
 	}
 	refuseChangedValues(planned.Plan)
 	if a.Tool == Helm {
-		planned.takeovers = []helmTakeover{{releaseKey: releaseKey{a.Name, namespace}, manifest: a.Manifest}}
-		announceTakeovers(planned.Plan, planned.takeovers, false)
+		planned.takeovers = []releases.Takeover{{Key: helm.Key{Name: a.Name, Namespace: namespace}, Manifest: a.Manifest}}
+		releases.AnnounceTakeovers(planned.Plan, planned.takeovers, false)
 	}
 	return planned, nil
 }
@@ -195,7 +198,7 @@ func (h *Host) findAdoptable(ctx context.Context, client *cluster.Client, a Adop
 }
 
 func findHelmObjects(ctx context.Context, client *cluster.Client, namespace string, a Adoption) ([]state.Key, error) {
-	release, err := takeover.ReadHelmRelease(ctx, client, namespace, a.Name)
+	release, err := storage.Read(ctx, client, helm.Key{Name: a.Name, Namespace: namespace})
 	if err != nil {
 		return nil, fmt.Errorf("read the Helm release %s in namespace %s: %w", a.Name, namespace, err)
 	}

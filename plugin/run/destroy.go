@@ -3,6 +3,7 @@ package run
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -10,6 +11,7 @@ import (
 
 	"k8s.io/klog/v2"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
@@ -58,8 +60,8 @@ func (r *Run) planDeletion(ctx context.Context, noHooks bool) (*Planned, error) 
 			return nil, err
 		}
 	}
-	if err := p.refuseLostHooks(noHooks); err != nil {
-		return nil, err
+	if err := p.releases().CheckLostHooks(noHooks); err != nil {
+		return nil, &Error{Refused, err}
 	}
 	options := PlanOptions{Policy: r.options.Plan.Policy, Refresh: true, Only: r.options.Plan.Only, Except: r.options.Plan.Except}
 	options.Policy.Prune = true
@@ -73,7 +75,7 @@ func (r *Run) planDeletion(ctx context.Context, noHooks bool) (*Planned, error) 
 	for i := range planned.Plan.Leftover {
 		planned.Plan.Leftover[i].Destroy = true
 	}
-	p.announceDeletionHooks(planned.Plan)
+	p.releases().AnnounceDeletionHooks(planned.Plan)
 	return planned, nil
 }
 
@@ -152,4 +154,21 @@ func (h *Host) deleteRecords(ctx context.Context, held locks) error {
 		return nil
 	}
 	return refusal("some objects could not be deleted and remain in the records of %s: see above", strings.Join(left, ", "))
+}
+
+// renderDeletionHooks renders the charts of the destroyed manifests to get their hooks. The objects
+// to delete come from the records.
+func (p *Prepared) renderDeletionHooks(ctx context.Context, names []string) error {
+	charts := *p.loaded
+	charts.Manifests = slices.DeleteFunc(slices.Clone(p.loaded.Manifests), func(m build.Manifest) bool {
+		return !slices.Contains(names, m.Name) || p.records[m.Name] == nil || !build.HasReleases(m.Type)
+	})
+	built, err := p.host.buildEach(ctx, &charts, BuildOptions{Client: p.client, namespaces: p.recordedNamespaces(), history: p.releases().History})
+	if err != nil {
+		return fmt.Errorf("%w\nthe deletion hooks are unknown: use --no-hooks to delete without them", err)
+	}
+	for _, r := range built.Results {
+		p.results = append(p.results, build.Result{Manifest: r.Manifest, Releases: r.Releases})
+	}
+	return nil
 }

@@ -102,12 +102,12 @@ func (l locks) describe(p *Planned, planDigest string) {
 		}
 		info := state.RunInfo{
 			DefaultNamespace: p.namespaceToRecord(m), FieldManager: p.client.FieldManager(), PlanDigest: planDigest,
-			Project: p.loaded.project(), DeleteHooks: p.hooksToRecord(p.Plan, m.Name),
+			Project: p.loaded.project(), DeleteHooks: p.releases().HooksToRecord(p.Plan, m.Name),
 		}
 		if p.Plan.Partial(m.Name) {
 			info.Result = state.ResultPartial
 		} else {
-			info.Renderings = p.renderings(m.Name)
+			info.Renderings = p.releases().Renderings(m.Name)
 		}
 		session.Describe(info)
 	}

@@ -9,7 +9,6 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
@@ -19,6 +18,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 )
 
 // Check loads and builds all manifests without a cluster, compiles their tests, and checks
@@ -43,7 +43,7 @@ func (h *Host) Check(ctx context.Context, s Source) ([]build.Result, error) {
 // selected manifests would. It warns about change rules without an effect.
 func (h *Host) checkOrder(l *Loaded, results []build.Result, changes *rules.Config) error {
 	var objects []*order.Object
-	var releases []hookedRelease
+	var hooked []releases.Hooked
 	for _, r := range results {
 		if !l.Selected[r.Manifest] {
 			continue
@@ -52,7 +52,7 @@ func (h *Host) checkOrder(l *Loaded, results []build.Result, changes *rules.Conf
 			objects = append(objects, &order.Object{Ref: o.Ref(), Manifest: r.Manifest, Body: bodyInAnyNamespace(o)})
 		}
 		for _, release := range r.Releases {
-			releases = append(releases, hookedRelease{release, r.Manifest, chart.PreInstall, chart.PostInstall})
+			hooked = append(hooked, releases.Installed(r.Manifest, release))
 		}
 	}
 	graph, err := order.Of(objects, changes)
@@ -62,7 +62,7 @@ func (h *Host) checkOrder(l *Loaded, results []build.Result, changes *rules.Conf
 	for _, w := range graph.Warnings {
 		h.Warn("%s", w)
 	}
-	_, err = graph.Staged(l.stages(releases))
+	_, err = graph.Staged(l.stages(hooked))
 	return err
 }
 

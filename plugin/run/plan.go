@@ -10,12 +10,12 @@ import (
 
 	"k8s.io/klog/v2"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/unchanged"
 )
 
@@ -44,7 +44,7 @@ type Planned struct {
 	// result plans single objects of Plan again.
 	result planner.Result
 	// takeovers are the releases that the run takes over from Helm.
-	takeovers []helmTakeover
+	takeovers []releases.Takeover
 }
 
 // Plan prepares a source and compares it with the cluster. It writes nothing.
@@ -77,7 +77,7 @@ func (p *Prepared) Plan(ctx context.Context, o PlanOptions) (*Planned, error) {
 	incomplete := o.Policy.Prune && len(p.failed)+len(p.emptyFiles) > 0
 	o.Policy.Prune = o.Policy.Prune && !incomplete
 	o.Policy.Rules = p.rules
-	inputs, takeovers, err := p.takeOverReleases(ctx, o.Policy)
+	inputs, takeovers, err := p.releases().PlanTakeovers(ctx, p.inputs, o.Policy, p.owners().find)
 	if err != nil {
 		return nil, err
 	}
@@ -102,13 +102,13 @@ func (p *Prepared) Plan(ctx context.Context, o PlanOptions) (*Planned, error) {
 	if incomplete {
 		explainUnpruned(result.Leftover)
 	}
-	p.announceHooks(result)
-	p.updateDeletionHooks(result)
-	order.CheckStages(result, p.loaded.stages(p.releasesToHook(result)))
+	p.releases().AnnounceHooks(result)
+	p.releases().UpdateDeletionHooks(result)
+	order.CheckStages(result, p.loaded.stages(p.releases().ToHook(result)))
 	p.setTimeouts(result)
-	takeovers = slices.DeleteFunc(takeovers, func(t helmTakeover) bool { return result.Partial(t.manifest) })
-	announceTakeovers(result, takeovers, o.Policy.Prune)
-	p.warnAboutOtherReleases(result)
+	takeovers = slices.DeleteFunc(takeovers, func(t releases.Takeover) bool { return result.Partial(t.Manifest) })
+	releases.AnnounceTakeovers(result, takeovers, o.Policy.Prune)
+	p.releases().WarnAboutOthers(result)
 	return &Planned{Prepared: p, Plan: result, result: *made, takeovers: takeovers}, nil
 }
 
@@ -140,15 +140,6 @@ func (p *Prepared) manifests() map[string]bool {
 		out[name] = true
 	}
 	return out
-}
-
-// resultOf returns the built manifest with this name.
-func (p *Prepared) resultOf(manifest string) (build.Result, bool) {
-	i := slices.IndexFunc(p.results, func(r build.Result) bool { return r.Manifest == manifest })
-	if i < 0 {
-		return build.Result{}, false
-	}
-	return p.results[i], true
 }
 
 // circumstances returns a hash of everything in the cluster that a proof of an unchanged object

@@ -8,12 +8,14 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -40,7 +42,7 @@ type Prepared struct {
 	// deleted.
 	emptyFiles []string
 	// helmReleases has the releases of the run that Helm has installed and still lists.
-	helmReleases map[releaseKey]bool
+	helmReleases map[helm.Key]bool
 	// claimOwners maps the claims that a destroy deletes to their StatefulSets.
 	claimOwners map[object.Ref]object.Ref
 	// recordedIn are the default namespaces of the records, by manifest, if -n gives another one.
@@ -51,9 +53,9 @@ type Prepared struct {
 }
 
 // prepare loads and builds the manifests of a source for the cluster, and reads their records. It
-// writes nothing. requests limits the number of concurrent requests, see Host.Connect. The charts
-// of the saved releases are rendered as for their plan.
-func (h *Host) prepare(ctx context.Context, s Source, requests int, releases []saved.Release) (*Prepared, error) {
+// writes nothing. requests limits the number of concurrent requests, see Host.Connect. planned are
+// the releases of a saved plan.
+func (h *Host) prepare(ctx context.Context, s Source, requests int, planned []saved.Release) (*Prepared, error) {
 	if h.started.IsZero() {
 		h.started = h.Clock.Now()
 	}
@@ -68,7 +70,7 @@ func (h *Host) prepare(ctx context.Context, s Source, requests int, releases []s
 	if err := l.CheckContext(client); err != nil {
 		return nil, err
 	}
-	p := &Prepared{host: h, loaded: l, client: client, store: h.Store(client), useProofs: l.recorded, saved: releases}
+	p := &Prepared{host: h, loaded: l, client: client, store: h.Store(client), useProofs: l.recorded, saved: planned}
 	if err := p.readRecords(ctx); err != nil {
 		return nil, err
 	}
@@ -79,11 +81,22 @@ func (h *Host) prepare(ctx context.Context, s Source, requests int, releases []s
 	if err := p.place(ctx); err != nil {
 		return nil, err
 	}
-	p.leaveInstallOnly()
+	var more rules.Config
+	if p.records, more = p.releases().KeepInstallOnly(); len(more.RebaseRules) > 0 {
+		p.rules = new(p.rules.With(more))
+	}
 	if err := p.makeInputs(ctx); err != nil {
 		return nil, err
 	}
 	return p, nil
+}
+
+// releases returns the releases of the run's charts.
+func (p *Prepared) releases() releases.Set {
+	return releases.Set{
+		Client: p.client, Results: p.results, Records: p.records, Selected: p.loaded.Selected, RecordOnly: p.recordOnly,
+		Saved: p.saved, Listed: p.helmReleases, Log: p.host,
+	}
 }
 
 // CheckContext refuses a context that the tazuna.yaml doesn't allow. It checks the context that the
@@ -156,12 +169,12 @@ func (p *Prepared) build(ctx context.Context) error {
 	if explicit {
 		p.recordedIn, namespaces = namespaces, nil
 	}
-	built, err := p.host.Build(ctx, p.loaded, BuildOptions{Client: p.client, namespaces: namespaces, history: p.history})
+	built, err := p.host.Build(ctx, p.loaded, BuildOptions{Client: p.client, namespaces: namespaces, history: p.releases().History})
 	if err != nil {
 		return err
 	}
 	p.results, p.rules, p.failed, p.emptyFiles = built.Results, &built.Rules, built.failed, built.emptyFiles
-	p.findHelmReleases(ctx)
+	p.helmReleases = p.releases().FindListed(ctx)
 	for i := range p.results {
 		r := &p.results[i]
 		p.warnAboutMove(r, current)
@@ -217,7 +230,7 @@ func (p *Prepared) makeInputs(ctx context.Context) error {
 		p.inputs = append(p.inputs, planner.Input{
 			Manifest: r.Manifest, Objects: r.Objects, Record: p.records[r.Manifest],
 			DefaultNamespace: r.DefaultNamespace, Unselected: !p.loaded.Selected[r.Manifest],
-			Authoritative: r.AlwaysSync, Project: p.loaded.project(), Refused: duplicateObjects(r), Hooks: p.hooksOf(r),
+			Authoritative: r.AlwaysSync, Project: p.loaded.project(), Refused: duplicateObjects(r), Hooks: p.releases().HookRefs(r),
 		})
 	}
 	p.dropUndeclared(ctx)

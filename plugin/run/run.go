@@ -187,7 +187,7 @@ func (r *Run) write(ctx context.Context) error {
 	if r.options.Atomic {
 		r.updateFormerOwners(ctx, result)
 	}
-	r.planned.finishTakeovers(ctx)
+	r.planned.releases().FinishTakeovers(ctx, r.planned.takeovers)
 	r.planned.printTexts(r.options.ShowSecrets)
 	return errors.Join(r.planned.runTests(ctx, r.planned.loaded.fileTests()), plan.UncheckedError(r.planned.Plan.Leftover))
 }

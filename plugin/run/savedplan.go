@@ -62,7 +62,7 @@ func (p *Planned) savedForm(ctx context.Context, flags map[string][]string, keyF
 	masker.Secrets = p.hasher.Secrets
 	masker.Rules = append(masker.Rules, rules.MaskRules(p.rules)...)
 	f, err := saved.Make(p.Plan, saved.Digester{Key: key, Masker: masker}, saved.About{
-		Created: p.host.Clock.Now(), ToolVersion: p.host.Version, ClusterUID: uid, Flags: flags, KeyedBy: from, Hooks: p.hookObjects(), Releases: p.releases(),
+		Created: p.host.Clock.Now(), ToolVersion: p.host.Version, ClusterUID: uid, Flags: flags, KeyedBy: from, Hooks: p.releases().HookObjects(), Releases: p.releases().ToSave(),
 	})
 	if errors.Is(err, saved.ErrNoKey) {
 		return nil, fmt.Errorf("the plan can't be saved: %w. The cluster has no hash key until the first apply of a Secret: set %s to a secret of at least %d bytes, both here and for apply", err, PlanKeyVariable, minPlanKey)
@@ -95,25 +95,6 @@ func (h *Host) planKey(hasher mask.Hasher, required *saved.KeySource) ([]byte, s
 	default:
 		return nil, from, nil
 	}
-}
-
-// hookObjects returns the hooks of the selected charts. Before each hook is an object that
-// describes when the hook runs.
-func (p *Prepared) hookObjects() []map[string]any {
-	var out []map[string]any
-	for _, r := range p.results {
-		if !p.loaded.Selected[r.Manifest] {
-			continue
-		}
-		for _, release := range r.Releases {
-			for _, h := range release.Hooks {
-				when := fmt.Sprint(r.Manifest, " ", release.Name, " ", h.Events, " ", h.Weight, " ", h.DeletePolicies)
-				// Without a kind it would be hashed like a part of a Secret.
-				out = append(out, map[string]any{"apiVersion": "v1", "kind": "Hook", "when": when}, h.Object.Body)
-			}
-		}
-	}
-	return out
 }
 
 // checkSavedPlan ends the run if its plan differs from the saved one.

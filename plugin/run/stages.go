@@ -9,16 +9,16 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/hooks"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
-// stages orders the selected manifests of the tazuna.yaml by their dependencies. releases are
+// stages orders the selected manifests of the tazuna.yaml by their dependencies. hooked are
 // those whose hooks run around the objects.
-func (l *Loaded) stages(releases []hookedRelease) []order.Stage {
+func (l *Loaded) stages(hooked []releases.Hooked) []order.Stage {
 	if l.File == nil {
 		return nil
 	}
@@ -29,7 +29,7 @@ func (l *Loaded) stages(releases []hookedRelease) []order.Stage {
 		if len(m.DependsOn) > 0 {
 			why = fmt.Sprintf("its dependsOn, %s:%d", filepath.Base(m.File), m.Line)
 		}
-		before, after := hooksAround(m.Name, releases)
+		before, after := releases.HooksAround(m.Name, hooked)
 		out = append(out, order.Stage{
 			Manifest: m.Name, After: dependencies[m.Name], Why: why,
 			Before: len(before) > 0, Behind: len(after)+len(m.Tests) > 0,
@@ -42,10 +42,10 @@ func (l *Loaded) stages(releases []hookedRelease) []order.Stage {
 // charts, and tests.
 func (r *Run) stages(held locks) (stages []order.Stage, gates map[string]apply.Gate, err error) {
 	loaded := r.planned.loaded
-	releases := r.planned.releasesToHook(r.planned.Plan)
-	stages, gates = loaded.stages(releases), map[string]apply.Gate{}
+	hooked := r.planned.releases().ToHook(r.planned.Plan)
+	stages, gates = loaded.stages(hooked), map[string]apply.Gate{}
 	for i, m := range loaded.selectedManifests() {
-		work, err := r.gates(held, m, releases)
+		work, err := r.gates(held, m, hooked)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -57,9 +57,9 @@ func (r *Run) stages(held locks) (stages []order.Stage, gates map[string]apply.G
 	return stages, gates, nil
 }
 
-// gates is the work around the objects of one manifest. releases are those of all
+// gates is the work around the objects of one manifest. hooked are those of all
 // manifests.
-func (r *Run) gates(held locks, m config.Manifest, releases []hookedRelease) (map[string]apply.Gate, error) {
+func (r *Run) gates(held locks, m config.Manifest, hooked []releases.Hooked) (map[string]apply.Gate, error) {
 	if r.destroys {
 		return r.deletionGates(held, m), nil
 	}
@@ -70,7 +70,7 @@ func (r *Run) gates(held locks, m config.Manifest, releases []hookedRelease) (ma
 	if err != nil {
 		return nil, err
 	}
-	before, after := hooksAround(m.Name, releases)
+	before, after := releases.HooksAround(m.Name, hooked)
 	out := map[string]apply.Gate{}
 	if len(before) > 0 {
 		out[order.GateBefore(m.Name)] = func(ctx context.Context, report func(apply.Event)) error {
@@ -90,11 +90,11 @@ func (r *Run) gates(held locks, m config.Manifest, releases []hookedRelease) (ma
 
 // deletionGates is the work around the deletion of a manifest's objects. Tests don't run.
 func (r *Run) deletionGates(held locks, m config.Manifest) map[string]apply.Gate {
-	before, after := hooksAround(m.Name, r.planned.releasesToDestroy(r.planned.Plan, m.Name))
+	before, after := releases.HooksAround(m.Name, r.planned.releases().ToDestroy(r.planned.Plan, m.Name))
 	if len(before)+len(after) == 0 {
 		return nil
 	}
-	gate := func(list []releaseHooks) apply.Gate {
+	gate := func(list []releases.EventHooks) apply.Gate {
 		return func(ctx context.Context, report func(apply.Event)) error {
 			if err := r.runHooks(ctx, held, m.Name, list, report); err != nil {
 				return fmt.Errorf("%w\ndestroy --no-hooks deletes the rest without hooks", err)
@@ -112,41 +112,16 @@ func (r *Run) hookNamespaces(manifest string) []string {
 	}
 	current, _ := r.planned.client.Namespace()
 	var out []string
-	for _, release := range r.planned.releasesToDestroy(r.planned.Plan, manifest) {
-		for _, h := range slices.Concat(release.hooksAt(release.before), release.hooksAt(release.after)) {
-			out = append(out, hookRef(h, current).Namespace)
-		}
+	for _, release := range r.planned.releases().ToDestroy(r.planned.Plan, manifest) {
+		out = append(out, release.Namespaces(current)...)
 	}
 	slices.Sort(out)
 	return slices.Compact(out)
 }
 
-// releaseHooks are the hooks of one release at one event.
-type releaseHooks struct {
-	release string
-	hooks   []chart.Hook
-	event   chart.Event
-}
-
-// hooksAround are the hooks before and after the objects of one manifest.
-func hooksAround(manifest string, releases []hookedRelease) (before, after []releaseHooks) {
-	for _, r := range releases {
-		if r.manifest != manifest {
-			continue
-		}
-		if len(r.hooksAt(r.before)) > 0 {
-			before = append(before, releaseHooks{r.Name, r.Hooks, r.before})
-		}
-		if len(r.hooksAt(r.after)) > 0 {
-			after = append(after, releaseHooks{r.Name, r.Hooks, r.after})
-		}
-	}
-	return before, after
-}
-
 // runHooks runs hooks one after the other. Hooks need the lock of their manifest. A manifest that
 // isn't locked has no objects to write, and so no hooks either.
-func (r *Run) runHooks(ctx context.Context, held locks, manifest string, list []releaseHooks, report func(apply.Event)) error {
+func (r *Run) runHooks(ctx context.Context, held locks, manifest string, list []releases.EventHooks, report func(apply.Event)) error {
 	session := held[manifest]
 	if session == nil {
 		return nil
@@ -159,7 +134,7 @@ func (r *Run) runHooks(ctx context.Context, held locks, manifest string, list []
 		Lock: session, Report: report, Tell: func(text string) { r.host.Say("%s", text) },
 	}
 	for _, h := range list {
-		if err := runner.Run(ctx, h.release, h.hooks, h.event); err != nil {
+		if err := runner.Run(ctx, h.Release, h.Hooks, h.Event); err != nil {
 			return err
 		}
 	}

@@ -31,31 +31,35 @@ var mayImport = map[string][]string{
 	"plugin/cluster": {"plugin/object", "plugin/mask"},
 	"plugin/cause":   {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/readiness"},
 	"plugin/state":   {"plugin/object", "plugin/mask", "plugin/cluster"},
+	// Helm's conventions, and its releases in a cluster.
+	"plugin/helm":         {"plugin/object", "plugin/yamlio"},
+	"plugin/helm/storage": {"plugin/helm", "plugin/object", "plugin/cluster"},
 	// Fields of an object and the user's rules for them. They use schemas, but send no requests.
 	"plugin/fields": {"plugin/object", "plugin/cluster"},
 	"plugin/rules":  {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/fields", "plugin/expression", "plugin/readiness"},
 	// From files to objects: manifests, charts, sources of Secrets and registries.
 	"plugin/tfstate": {"plugin/object", "plugin/mask"},
 	"plugin/config":  {"plugin/object", "plugin/mask", "plugin/tfstate", "plugin/rules"},
-	"plugin/build":   {"plugin/object", "plugin/mask", "plugin/rules", "plugin/config", "plugin/tfstate"},
+	"plugin/build":   {"plugin/helm", "plugin/object", "plugin/mask", "plugin/rules", "plugin/config", "plugin/tfstate"},
 	// Plans and their execution.
-	"plugin/plan":          {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/fields", "plugin/rules", "plugin/readiness"},
+	"plugin/plan":          {"plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/fields", "plugin/rules", "plugin/readiness"},
 	"plugin/plan/compare":  {"plugin/object", "plugin/cluster", "plugin/state", "plugin/fields"},
 	"plugin/plan/apierror": {},
 	"plugin/plan/check":    {"plugin/object", "plugin/cluster"},
 	"plugin/plan/order":    {"plugin/object", "plugin/fields", "plugin/rules", "plugin/plan"},
-	"plugin/plan/prune":    {"plugin/object", "plugin/cluster", "plugin/state"},
-	"plugin/apply":         {"plugin/cause", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
+	"plugin/plan/prune":    {"plugin/helm", "plugin/object", "plugin/cluster", "plugin/state"},
+	"plugin/apply":         {"plugin/helm", "plugin/cause", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
 	// The live objects of records, and objects that could be recorded.
 	"plugin/inventory": {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
 	// A run from files to record. The packages below it don't depend on it.
 	"plugin/run": {
-		"plugin/object", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state",
+		"plugin/helm", "plugin/object", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state",
 		"plugin/plan", "plugin/apply", "plugin/inventory", "plugin/trace", "plugin/cause", "plugin/fields",
 	},
+	"plugin/run/releases":  {"plugin/helm", "plugin/object", "plugin/cluster", "plugin/state", "plugin/build", "plugin/rules", "plugin/plan", "plugin/inventory"},
 	"plugin/run/unchanged": {},
 	"plugin/run/filetest":  {"plugin/cluster", "plugin/config", "plugin/expression"},
-	"plugin/run/hooks":     {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply"},
+	"plugin/run/hooks":     {"plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply"},
 	"plugin/run/rollback":  {"plugin/object", "plugin/mask", "plugin/state", "plugin/plan"},
 	// Commands that use the environment of a run, but plan nothing.
 	"plugin/records":      {"plugin/run", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/inventory", "plugin/cause", "plugin/fields", "plugin/readiness"},
@@ -65,13 +69,13 @@ var mayImport = map[string][]string{
 	"plugin/packages/report":    {"plugin/packages/api"},
 	"plugin/packages/bundle":    {"plugin/object", "plugin/mask", "plugin/build/registry"},
 	"plugin/packages/hook":      {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/packages/bundle"},
-	"plugin/packages/render":    {"plugin/object", "plugin/mask", "plugin/build/chart", "plugin/packages/api", "plugin/packages/bundle", "plugin/packages/hook"},
+	"plugin/packages/render":    {"plugin/helm", "plugin/object", "plugin/mask", "plugin/build/chart", "plugin/packages/api", "plugin/packages/bundle", "plugin/packages/hook"},
 	"plugin/packages/recording": {"plugin/object", "plugin/mask", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/render"},
 	"plugin/packages/release": {
-		"plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply", "plugin/readiness", "plugin/expression", "plugin/packages/api", "plugin/packages/hook",
+		"plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply", "plugin/readiness", "plugin/expression", "plugin/packages/api", "plugin/packages/hook",
 	},
 	"plugin/packages/author": {
-		"plugin/object", "plugin/mask", "plugin/build", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/render", "plugin/packages/release",
+		"plugin/helm", "plugin/object", "plugin/mask", "plugin/build", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/render", "plugin/packages/release",
 	},
 	"plugin/packages/controller": {
 		"plugin/object", "plugin/mask", "plugin/cluster", "plugin/plan", "plugin/readiness", "plugin/build", "plugin/packages/recording", "plugin/packages/api", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/render", "plugin/packages/release",

@@ -7,6 +7,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 )
 
 // The charts below testdata/cases reproduce problems that users of similar tools have
@@ -15,10 +17,10 @@ import (
 func TestHooksAreNotObjects(t *testing.T) {
 	result := render(t, caseChart(t, "H03"), request())
 	assert.Equal(t, []string{"ConfigMap plain"}, refs(result.Objects))
-	assert.Equal(t, []string{"after"}, names(result.HooksAt(PostInstall)))
-	assert.Equal(t, []string{"goodbye"}, names(result.HooksAt(PreDelete)))
-	assert.Equal(t, []string{"back"}, names(result.HooksAt(PostRollback)))
-	assert.Equal(t, []string{"trial"}, names(result.HooksAt(TestEvent)))
+	assert.Equal(t, []string{"after"}, names(helm.HooksAt(result.Hooks, helm.PostInstall)))
+	assert.Equal(t, []string{"goodbye"}, names(helm.HooksAt(result.Hooks, helm.PreDelete)))
+	assert.Equal(t, []string{"back"}, names(helm.HooksAt(result.Hooks, helm.PostRollback)))
+	assert.Equal(t, []string{"trial"}, names(helm.HooksAt(result.Hooks, helm.TestEvent)))
 }
 
 // TestNumbersPrintAsWithHelm checks that numbers of a values file print as with Helm.

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"helm.sh/helm/v4/pkg/chart/loader/archive"
-	helm "helm.sh/helm/v4/pkg/chart/v2"
+	helmchart "helm.sh/helm/v4/pkg/chart/v2"
 	"helm.sh/helm/v4/pkg/chart/v2/loader"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -71,7 +71,7 @@ func New(files []File) (*Chart, error) {
 
 // textsOf returns all files of a chart and its sub-charts that can have templates.
 // Charts also use text from values and from other files as templates.
-func textsOf(c *helm.Chart) [][]byte {
+func textsOf(c *helmchart.Chart) [][]byte {
 	var texts [][]byte
 	for _, f := range c.Raw {
 		if !strings.HasPrefix(f.Name, "charts/") && !strings.HasPrefix(f.Name, "crds/") && path.Ext(f.Name) != ".md" {
@@ -109,7 +109,7 @@ func (c *Chart) Defaults() map[string]any {
 
 // load creates Helm's representation of the chart. Each render needs a new one, because
 // Helm removes disabled sub-charts from it and moves values between sub-charts.
-func (c *Chart) load() (*helm.Chart, error) {
+func (c *Chart) load() (*helmchart.Chart, error) {
 	files := make([]*archive.BufferedFile, len(c.files))
 	for i, f := range c.files {
 		files[i] = &archive.BufferedFile{Name: f.Name, Data: f.Data}
@@ -124,9 +124,9 @@ func (c *Chart) load() (*helm.Chart, error) {
 
 // sortDependencies gives sub-charts a stable order. Helm's loader returns them in
 // random order.
-func sortDependencies(c *helm.Chart) {
+func sortDependencies(c *helmchart.Chart) {
 	children := slices.Clone(c.Dependencies())
-	slices.SortStableFunc(children, func(a, b *helm.Chart) int {
+	slices.SortStableFunc(children, func(a, b *helmchart.Chart) int {
 		return strings.Compare(a.Name()+"@"+a.Metadata.Version, b.Name()+"@"+b.Metadata.Version)
 	})
 	for _, child := range children {
@@ -135,7 +135,7 @@ func sortDependencies(c *helm.Chart) {
 	c.SetDependencies(children...)
 }
 
-func metadataOf(c *helm.Chart) Metadata {
+func metadataOf(c *helmchart.Chart) Metadata {
 	m := Metadata{
 		Name:        c.Metadata.Name,
 		Version:     c.Metadata.Version,
@@ -148,7 +148,7 @@ func metadataOf(c *helm.Chart) Metadata {
 	for _, d := range c.Metadata.Dependencies {
 		m.Dependencies = append(m.Dependencies, Dependency{
 			Name: d.Name, Alias: d.Alias, Version: d.Version, Repository: d.Repository,
-			Vendored: slices.ContainsFunc(c.Dependencies(), func(child *helm.Chart) bool {
+			Vendored: slices.ContainsFunc(c.Dependencies(), func(child *helmchart.Chart) bool {
 				return child.Name() == d.Name
 			}),
 		})

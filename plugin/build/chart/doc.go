@@ -29,7 +29,7 @@
 //     goroutine and no open file.
 //   - The order of a Result only depends on the input. CRDs are sorted by file. Objects
 //     are sorted by Helm's installation order of kinds, then by file and document.
-//     Hooks are sorted by file and document, and [Result.HooksAt] returns them in
+//     Hooks are sorted by file and document, and helm.HooksAt returns them in
 //     Helm's order of execution. The content only depends on the input too, unless a
 //     template uses the time or random values.
 //   - An [object.Origin] names the template by its path, as Helm does

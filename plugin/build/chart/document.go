@@ -7,6 +7,7 @@ import (
 
 	"helm.sh/helm/v4/pkg/release/v1/util"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
@@ -52,7 +53,7 @@ func (d document) loadRendered(strictKeys bool) (object.Set, []yamlio.Finding) {
 	return set, faults
 }
 
-func isHook(o object.Object) bool { return o.Annotation(HookAnnotation) != "" }
+func isHook(o object.Object) bool { return o.Annotation(helm.HookAnnotation) != "" }
 
 // load reads the objects of the document. The positions of objects, warnings and
 // findings refer to the whole output.

@@ -5,6 +5,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 )
 
 const hooks = `
@@ -48,11 +50,11 @@ metadata: {name: plain}
 func TestHooks(t *testing.T) {
 	result := render(t, chartOf(t, hooks), request())
 	assert.Equal(t, []string{"ConfigMap plain"}, refs(result.Objects))
-	assert.Equal(t, []string{"early", "z", "a", "b", "late"}, names(result.HooksAt(PreInstall)),
+	assert.Equal(t, []string{"early", "z", "a", "b", "late"}, names(helm.HooksAt(result.Hooks, helm.PreInstall)),
 		"by weight, kind, name")
-	assert.Equal(t, []string{"b"}, names(result.HooksAt(PostUpgrade)))
-	assert.Equal(t, []string{"old-test"}, names(result.HooksAt(TestEvent)))
-	assert.Empty(t, result.HooksAt(PreDelete))
+	assert.Equal(t, []string{"b"}, names(helm.HooksAt(result.Hooks, helm.PostUpgrade)))
+	assert.Equal(t, []string{"old-test"}, names(helm.HooksAt(result.Hooks, helm.TestEvent)))
+	assert.Empty(t, helm.HooksAt(result.Hooks, helm.PreDelete))
 	assert.Equal(t, `demo/templates/hooks.yaml: document 4, line 26: Job.batch early: helm.sh/hook-delete-policy: "sometimes" isn't a delete policy and is ignored
 demo/templates/hooks.yaml: document 6, line 42: Job.batch never: helm.sh/hook: "crd-install" isn't a hook event, so this hook never runs
 demo/templates/hooks.yaml: document 7, line 49: Job.batch odd: helm.sh/hook-weight: wanted a whole number, found "heavy"; 0 is used`, warnings(result))
@@ -63,17 +65,17 @@ func TestHookPolicies(t *testing.T) {
 	for _, h := range result.Hooks {
 		switch h.Object.Name() {
 		case "b":
-			assert.Equal(t, []DeletePolicy{OnSuccess, OnFailure}, h.DeletePolicies)
-			assert.True(t, h.Deletes(OnFailure))
-			assert.False(t, h.Deletes(BeforeCreation))
+			assert.Equal(t, []helm.DeletePolicy{helm.OnSuccess, helm.OnFailure}, h.DeletePolicies)
+			assert.True(t, h.Deletes(helm.OnFailure))
+			assert.False(t, h.Deletes(helm.BeforeCreation))
 		default:
-			assert.Equal(t, []DeletePolicy{BeforeCreation}, h.DeletePolicies, h.Object.Name())
+			assert.Equal(t, []helm.DeletePolicy{helm.BeforeCreation}, h.DeletePolicies, h.Object.Name())
 		}
 	}
 	require.Len(t, result.Hooks, 7)
 }
 
-func names(hooks []Hook) []string {
+func names(hooks []helm.Hook) []string {
 	var all []string
 	for _, h := range hooks {
 		all = append(all, h.Object.Name())

@@ -9,7 +9,7 @@ import (
 	"github.com/Masterminds/semver/v3"
 	"helm.sh/helm/v4/pkg/chart/common"
 	values "helm.sh/helm/v4/pkg/chart/common/util"
-	helm "helm.sh/helm/v4/pkg/chart/v2"
+	helmchart "helm.sh/helm/v4/pkg/chart/v2"
 	chartutil "helm.sh/helm/v4/pkg/chart/v2/util"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -18,7 +18,7 @@ import (
 
 // prepared is a chart with its enabled sub-charts and the values for its templates.
 type prepared struct {
-	chart    *helm.Chart
+	chart    *helmchart.Chart
 	values   common.Values // the top-level names of the chart's templates, such as .Values
 	warnings []object.Warning
 }
@@ -93,7 +93,7 @@ func (c Capabilities) helm() (*common.Capabilities, error) {
 
 // fit checks the requirements in Chart.yaml: chart type, Kubernetes version and
 // dependencies.
-func fit(c *helm.Chart, capabilities *common.Capabilities) error {
+func fit(c *helmchart.Chart, capabilities *common.Capabilities) error {
 	if strings.EqualFold(c.Metadata.Type, "library") {
 		return errors.New("a library chart (type in Chart.yaml) can't be installed")
 	}
@@ -143,7 +143,7 @@ func fitKubeVersion(wanted string, found common.KubeVersion) error {
 
 // distinct refuses two sub-charts with the same name. One would hide the other at
 // random.
-func distinct(c *helm.Chart) error {
+func distinct(c *helmchart.Chart) error {
 	seen := map[string]string{}
 	for _, child := range c.Dependencies() {
 		if other, found := seen[child.Name()]; found {

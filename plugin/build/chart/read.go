@@ -6,7 +6,9 @@ import (
 	"path"
 	"slices"
 
-	helm "helm.sh/helm/v4/pkg/chart/v2"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+
+	helmchart "helm.sh/helm/v4/pkg/chart/v2"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
@@ -31,7 +33,7 @@ func (r *Result) read(texts map[string]string, strictKeys bool) error {
 		}
 	}
 	for _, o := range objects {
-		hook, isHook, warnings := hookOf(o)
+		hook, isHook, warnings := helm.ReadHook(o)
 		r.Warnings = append(r.Warnings, warnings...)
 		switch {
 		case !isHook:
@@ -43,15 +45,15 @@ func (r *Result) read(texts map[string]string, strictKeys bool) error {
 	if len(findings) > 0 {
 		return &OutputError{Findings: findings}
 	}
-	slices.SortStableFunc(r.Objects, compareKinds)
+	slices.SortStableFunc(r.Objects, helm.CompareKinds)
 	return nil
 }
 
 // readCRDs reads the crds/ directories of the chart and its sub-charts. Their files
 // aren't templates.
-func (r *Result) readCRDs(c *helm.Chart) error {
+func (r *Result) readCRDs(c *helmchart.Chart) error {
 	files := c.CRDObjects()
-	slices.SortFunc(files, func(a, b helm.CRD) int { return cmp.Compare(a.Filename, b.Filename) })
+	slices.SortFunc(files, func(a, b helmchart.CRD) int { return cmp.Compare(a.Filename, b.Filename) })
 	var findings []yamlio.Finding
 	for _, f := range files {
 		for _, d := range documents(f.Filename, string(f.File.Data)) {

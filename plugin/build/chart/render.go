@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"helm.sh/helm/v4/pkg/chart/common"
-	helm "helm.sh/helm/v4/pkg/chart/v2"
+	helmchart "helm.sh/helm/v4/pkg/chart/v2"
 	"helm.sh/helm/v4/pkg/engine"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -87,8 +87,8 @@ func (l *lookups) lookup(apiVersion, kind, namespace, name string) (map[string]a
 // files returns all templates by the paths that the engine's errors use.
 func (p *prepared) files() map[string][]byte {
 	files := map[string][]byte{}
-	var add func(*helm.Chart)
-	add = func(c *helm.Chart) {
+	var add func(*helmchart.Chart)
+	add = func(c *helmchart.Chart) {
 		for _, t := range c.Templates {
 			files[c.ChartFullPath()+"/"+t.Name] = t.Data
 		}

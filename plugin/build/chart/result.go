@@ -1,12 +1,7 @@
 package chart
 
 import (
-	"cmp"
-	"slices"
-
-	release "helm.sh/helm/v4/pkg/release/v1"
-	"helm.sh/helm/v4/pkg/release/v1/util"
-
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -14,113 +9,10 @@ import (
 type Result struct {
 	CRDs     []object.Object // from crds/ of the chart and its enabled sub-charts
 	Objects  []object.Object // all rendered objects except hooks
-	Hooks    []Hook
+	Hooks    []helm.Hook
 	Warnings []object.Warning
 	Lookups  []Lookup // the lookups of the templates in order, without duplicates
 	// Values are the merged values of the chart and its sub-charts, as templates saw
 	// them.
 	Values map[string]any
 }
-
-// Event is a point in the life cycle of a release at which hooks run.
-type Event string
-
-// These are Helm's events. Templates may also write "test-success" for TestEvent.
-const (
-	PreInstall   Event = "pre-install"
-	PostInstall  Event = "post-install"
-	PreUpgrade   Event = "pre-upgrade"
-	PostUpgrade  Event = "post-upgrade"
-	PreDelete    Event = "pre-delete"
-	PostDelete   Event = "post-delete"
-	PreRollback  Event = "pre-rollback"
-	PostRollback Event = "post-rollback"
-	TestEvent    Event = "test"
-)
-
-// DeletePolicy decides when the object of a hook is deleted.
-type DeletePolicy string
-
-// These are Helm's policies.
-const (
-	BeforeCreation DeletePolicy = "before-hook-creation"
-	OnSuccess      DeletePolicy = "hook-succeeded"
-	OnFailure      DeletePolicy = "hook-failed"
-)
-
-// Hook is an object that only exists for an event. It isn't one of the objects that a
-// release keeps in the cluster.
-type Hook struct {
-	Object object.Object
-	Events []Event // at least one, in the order of the annotation
-	Weight int     // hooks with a lower weight run first
-	// DeletePolicies are the policies from the annotation. The default is
-	// BeforeCreation.
-	DeletePolicies []DeletePolicy
-}
-
-// On reports whether the hook runs at event e.
-func (h Hook) On(e Event) bool { return slices.Contains(h.Events, e) }
-
-// Deletes reports whether policy p deletes the hook's object. A CustomResourceDefinition is
-// never deleted, since all objects of its kind would be deleted with it.
-func (h Hook) Deletes(p DeletePolicy) bool {
-	return slices.Contains(h.DeletePolicies, p) && h.Object.Ref().GroupKind() != object.CustomResourceDefinition
-}
-
-// HooksAt returns the hooks of an event in the order in which Helm runs them: by
-// weight, then by Helm's order of kinds, then by name.
-func (r *Result) HooksAt(e Event) []Hook {
-	var hooks []Hook
-	for _, h := range r.Hooks {
-		if h.On(e) {
-			hooks = append(hooks, h)
-		}
-	}
-	slices.SortStableFunc(hooks, func(a, b Hook) int {
-		return cmp.Or(
-			cmp.Compare(a.Weight, b.Weight),
-			compareKinds(a.Object, b.Object),
-			cmp.Compare(a.Object.Name(), b.Object.Name()),
-		)
-	})
-	return hooks
-}
-
-// compareKinds sorts by Helm's installation order. Unknown kinds come last, sorted by
-// name.
-func compareKinds(a, b object.Object) int {
-	kindA, kindB := a.GVK().Kind, b.GVK().Kind
-	placeA, placeB := installPlace(kindA), installPlace(kindB)
-	if placeA != placeB {
-		return cmp.Compare(placeA, placeB)
-	}
-	return cmp.Compare(kindA, kindB)
-}
-
-func installPlace(kind string) int {
-	if i := slices.Index(util.InstallOrder, kind); i >= 0 {
-		return i
-	}
-	return len(util.InstallOrder)
-}
-
-// eventOf parses one word of the hook annotation.
-func eventOf(word string) (Event, bool) {
-	switch e := Event(word); e {
-	case PreInstall, PostInstall, PreUpgrade, PostUpgrade, PreDelete, PostDelete,
-		PreRollback, PostRollback, TestEvent:
-		return e, true
-	case "test-success": // Helm 2
-		return TestEvent, true
-	default:
-		return "", false
-	}
-}
-
-// These annotations make an object a hook.
-const (
-	HookAnnotation         = release.HookAnnotation
-	HookWeightAnnotation   = release.HookWeightAnnotation
-	DeletePolicyAnnotation = release.HookDeleteAnnotation
-)

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"helm.sh/helm/v4/pkg/chart/common"
-	helm "helm.sh/helm/v4/pkg/chart/v2"
+	helmchart "helm.sh/helm/v4/pkg/chart/v2"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
@@ -33,11 +33,11 @@ func rootsFrom(roots map[string]any) func(common.Values) string {
 }
 
 // addRoots adds the template to the chart and its sub-charts.
-func addRoots(c *helm.Chart) {
+func addRoots(c *helmchart.Chart) {
 	depth := maxTemplateDepth(c) + 1
 	name := "templates/" + strings.Repeat("~/", depth) + rootsBase
-	var add func(*helm.Chart)
-	add = func(c *helm.Chart) {
+	var add func(*helmchart.Chart)
+	add = func(c *helmchart.Chart) {
 		c.Templates = append(slices.Clip(c.Templates), &common.File{Name: name, Data: []byte(rootsText)})
 		for _, child := range c.Dependencies() {
 			add(child)
@@ -46,7 +46,7 @@ func addRoots(c *helm.Chart) {
 	add(c)
 }
 
-func maxTemplateDepth(c *helm.Chart) int {
+func maxTemplateDepth(c *helmchart.Chart) int {
 	depth := 0
 	for _, t := range c.Templates {
 		depth = max(depth, strings.Count(c.ChartFullPath()+"/"+t.Name, "/"))

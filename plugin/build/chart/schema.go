@@ -10,7 +10,7 @@ import (
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
 	"github.com/santhosh-tekuri/jsonschema/v6/kind"
-	helm "helm.sh/helm/v4/pkg/chart/v2"
+	helmchart "helm.sh/helm/v4/pkg/chart/v2"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
@@ -21,7 +21,7 @@ const schemaFile = "values.schema.json"
 // checkSchemas validates the values of a chart and its sub-charts against their
 // values.schema.json. Unlike Helm, it accesses neither the network nor files. A schema
 // that refers to another location isn't used and causes a warning.
-func checkSchemas(c *helm.Chart, values map[string]any) ([]yamlio.Finding, []object.Warning) {
+func checkSchemas(c *helmchart.Chart, values map[string]any) ([]yamlio.Finding, []object.Warning) {
 	var findings []yamlio.Finding
 	var warnings []object.Warning
 	if c.Schema != nil {

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"helm.sh/helm/v4/pkg/chart/common"
-	helm "helm.sh/helm/v4/pkg/chart/v2"
+	helmchart "helm.sh/helm/v4/pkg/chart/v2"
 )
 
 // The engine limits the recursion of include, but not of tpl. It also replaces a custom tpl in
@@ -22,7 +22,7 @@ const (
 )
 
 // guardTemplates rewrites the templates of a chart and its sub-charts.
-func guardTemplates(c *helm.Chart) {
+func guardTemplates(c *helmchart.Chart) {
 	c.Templates = slices.Clone(c.Templates)
 	for i, t := range c.Templates {
 		c.Templates[i] = &common.File{Name: t.Name, Data: []byte(guardCalls(string(t.Data)))}

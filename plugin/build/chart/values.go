@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	helm "helm.sh/helm/v4/pkg/chart/v2"
+	helmchart "helm.sh/helm/v4/pkg/chart/v2"
 	"helm.sh/helm/v4/pkg/chart/v2/loader"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -13,7 +13,7 @@ import (
 
 // misplaced finds values of sub-charts that aren't maps. Helm's own error for them
 // would print the value.
-func misplaced(c *helm.Chart, given map[string]any, prefix string) []yamlio.Finding {
+func misplaced(c *helmchart.Chart, given map[string]any, prefix string) []yamlio.Finding {
 	all := loader.MergeMaps(c.Values, given)
 	var findings []yamlio.Finding
 	for _, name := range subNames(c) {
@@ -41,7 +41,7 @@ func misplaced(c *helm.Chart, given map[string]any, prefix string) []yamlio.Find
 
 // dropEmptySections removes a null that a chart has for the values of a sub-chart. It is what
 // remains when all lines below the key are commented out.
-func dropEmptySections(c *helm.Chart) {
+func dropEmptySections(c *helmchart.Chart) {
 	for _, name := range subNames(c) {
 		if c.Values[name] == nil {
 			delete(c.Values, name)
@@ -53,7 +53,7 @@ func dropEmptySections(c *helm.Chart) {
 }
 
 // subNames returns the keys under which sub-charts read their values.
-func subNames(c *helm.Chart) []string {
+func subNames(c *helmchart.Chart) []string {
 	names := map[string]bool{}
 	for _, child := range c.Dependencies() {
 		names[child.Name()] = true
@@ -75,7 +75,7 @@ func subNames(c *helm.Chart) []string {
 
 // replaced warns about values whose type differs from the chart's default, such as text
 // instead of a map. Helm uses such values too, but templates rarely expect them.
-func replaced(c *helm.Chart, given map[string]any, prefix string) []object.Warning {
+func replaced(c *helmchart.Chart, given map[string]any, prefix string) []object.Warning {
 	warnings := shapes(c.ChartFullPath()+"/values.yaml", c.Values, given, prefix)
 	all := loader.MergeMaps(c.Values, given)
 	for _, child := range c.Dependencies() {

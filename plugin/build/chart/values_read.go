@@ -3,7 +3,7 @@ package chart
 import (
 	"regexp"
 
-	helm "helm.sh/helm/v4/pkg/chart/v2"
+	helmchart "helm.sh/helm/v4/pkg/chart/v2"
 	"helm.sh/helm/v4/pkg/chart/v2/loader"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
@@ -39,7 +39,7 @@ var boolKeys = regexp.MustCompile(`(\b(?i:y|n|yes|no|on|off)|\*\S+)\s*:`)
 
 // keepKeys reads the values of a chart and its sub-charts again if Helm's loader has
 // read keys in them as booleans.
-func keepKeys(c *helm.Chart) error {
+func keepKeys(c *helmchart.Chart) error {
 	for _, f := range c.Raw {
 		if f.Name != "values.yaml" || !boolKeys.Match(f.Data) {
 			continue

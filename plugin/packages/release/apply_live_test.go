@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 )
 
@@ -175,8 +176,8 @@ func TestPolicies(t *testing.T) {
 	w.upgrade(kept + rest)
 	assert.Nil(t, w.get("v1", "ConfigMap", "d8a-shop-never"))
 	annotations := w.get("v1", "ConfigMap", "d8a-shop-config").GetAnnotations()
-	assert.Equal(t, w.ns+".shop", annotations[releaseNameAnnotation])
-	assert.Empty(t, w.get("v1", "ConfigMap", "d8a-shop-anyone").GetAnnotations()[releaseNameAnnotation])
+	assert.Equal(t, w.ns+".shop", annotations[helm.ReleaseNameAnnotation])
+	assert.Empty(t, w.get("v1", "ConfigMap", "d8a-shop-anyone").GetAnnotations()[helm.ReleaseNameAnnotation])
 
 	out := w.upgrade(strings.ReplaceAll(rest, "a: b", "a: c"))
 	assert.True(t, out.Upgraded)

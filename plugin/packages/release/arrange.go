@@ -7,19 +7,11 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/drift"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
-)
-
-// Annotations and labels that Helm sets on the objects of a release.
-const (
-	releaseNameAnnotation      = "meta.helm.sh/release-name"
-	releaseNamespaceAnnotation = "meta.helm.sh/release-namespace"
-	managedByLabel             = "app.kubernetes.io/managed-by"
-	managedByHelm              = "Helm"
 )
 
 // identity identifies a release.
@@ -27,14 +19,14 @@ type identity struct{ namespace, instance, name string }
 
 // marks returns the annotations that identify the objects of the release.
 func (id identity) marks() map[string]string {
-	return map[string]string{releaseNameAnnotation: id.name, releaseNamespaceAnnotation: id.namespace}
+	return map[string]string{helm.ReleaseNameAnnotation: id.name, helm.ReleaseNamespaceAnnotation: id.namespace}
 }
 
 // part is an object of a release with the rules from its annotations.
 type part struct {
 	object object.Object
 	rules  nelm.Rules
-	hook   *chart.Hook // the rendered hook; nil for other objects
+	hook   *helm.Hook // the rendered hook; nil for other objects
 }
 
 // arranged is a request whose objects are ready for planning.
@@ -45,10 +37,10 @@ type arranged struct {
 
 // arrange reads the annotations of all objects and sets their namespaces. Objects that
 // belong to the release get its annotations. The error lists all faults at once.
-func (s *Service) arrange(ctx context.Context, id identity, objects []object.Object, hooks []chart.Hook) (arranged, error) {
+func (s *Service) arrange(ctx context.Context, id identity, objects []object.Object, hooks []helm.Hook) (arranged, error) {
 	var out arranged
 	var faults []error
-	add := func(o object.Object, rules nelm.Rules, hook *chart.Hook, err error) {
+	add := func(o object.Object, rules nelm.Rules, hook *helm.Hook, err error) {
 		if err == nil {
 			o, err = s.place(ctx, id, o)
 		}
@@ -107,7 +99,7 @@ func marked(body map[string]any, id identity) {
 	for key, value := range id.marks() {
 		annotations[key] = value
 	}
-	labels[managedByLabel] = managedByHelm
+	labels[helm.ManagedByLabel] = helm.ManagedBy
 	u.SetAnnotations(annotations)
 	u.SetLabels(labels)
 }
@@ -180,19 +172,19 @@ func (r Request) withDeletionHooks() Request {
 		case err != nil || !rules.During(nelm.Uninstall) || rules.During(nelm.Install) || rules.During(nelm.Upgrade):
 			r.Objects = append(r.Objects, o)
 		case rules.At(nelm.Uninstall, nelm.After):
-			r.Hooks = append(r.Hooks, asHook(o, chart.PostDelete))
+			r.Hooks = append(r.Hooks, asHook(o, helm.PostDelete))
 		default:
-			r.Hooks = append(r.Hooks, asHook(o, chart.PreDelete))
+			r.Hooks = append(r.Hooks, asHook(o, helm.PreDelete))
 		}
 	}
 	return r
 }
 
-func asHook(o object.Object, e chart.Event) chart.Hook {
+func asHook(o object.Object, e helm.Event) helm.Hook {
 	o = o.DeepCopy()
 	annotations := map[string]string{}
 	maps.Copy(annotations, o.Unstructured().GetAnnotations())
-	annotations["helm.sh/hook"] = string(e)
+	annotations[helm.HookAnnotation] = string(e)
 	o.Unstructured().SetAnnotations(annotations)
-	return chart.Hook{Object: o, Events: []chart.Event{e}, DeletePolicies: []chart.DeletePolicy{chart.BeforeCreation}}
+	return helm.Hook{Object: o, Events: []helm.Event{e}, DeletePolicies: []helm.DeletePolicy{helm.BeforeCreation}}
 }

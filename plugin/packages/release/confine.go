@@ -8,11 +8,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/confine"
@@ -61,7 +62,7 @@ func (r *record) inside(ctx context.Context, one *Revision) error {
 		return len(faults) > 0
 	}
 	one.Objects = slices.DeleteFunc(one.Objects, leaves)
-	one.Hooks = slices.DeleteFunc(one.Hooks, func(h chart.Hook) bool { return leaves(h.Object) })
+	one.Hooks = slices.DeleteFunc(one.Hooks, func(h helm.Hook) bool { return leaves(h.Object) })
 	if len(outside) > 0 {
 		r.warnings = append(r.warnings, fmt.Sprintf("revision %d lists objects outside of namespace %s, which are left alone: %s", one.Number, r.id.namespace, names(outside, mostLeft)))
 	}

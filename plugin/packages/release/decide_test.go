@@ -2,7 +2,6 @@ package release
 
 import (
 	"context"
-	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -16,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
@@ -85,9 +84,9 @@ func TestRecordRoundTrip(t *testing.T) {
 		Namespace: "x", Name: "x.shop", Number: 4, Status: common.StatusDeployed, Description: "d", Package: "store", Version: "v1.0.0",
 		Checksum: "abc", Maintenance: true, First: at, Last: at,
 		Objects: load(t, configMap("a", "")+"---\n{apiVersion: v1, kind: Secret, metadata: {name: s}, data: {a: MQ==}}"),
-		Hooks: []chart.Hook{{
-			Object: load(t, configMap("h", "helm.sh/hook: pre-install"))[0], Events: []chart.Event{chart.PreInstall, chart.PostUpgrade},
-			Weight: -3, DeletePolicies: []chart.DeletePolicy{chart.OnSuccess},
+		Hooks: []helm.Hook{{
+			Object: load(t, configMap("h", "helm.sh/hook: pre-install"))[0], Events: []helm.Event{helm.PreInstall, helm.PostUpgrade},
+			Weight: -3, DeletePolicies: []helm.DeletePolicy{helm.OnSuccess},
 		}},
 	}
 	body, err := encode(r, 1)
@@ -110,22 +109,21 @@ func TestRecordRoundTrip(t *testing.T) {
 
 // TestStatusChangeKeepsOtherData: all other data of a record by another tool stays unchanged.
 func TestStatusChangeKeepsOtherData(t *testing.T) {
-	data, err := packed(map[string]any{
+	data, err := helm.Encode(map[string]any{
 		"name": "a", "version": 1, "config": map[string]any{"n": json.Number("9007199254740993")}, "info": map[string]any{"status": "deployed", "notes": "x"},
 		"chart": map[string]any{"templates": []any{"t"}},
 	})
 	require.NoError(t, err)
 	secret := &unstructured.Unstructured{Object: map[string]any{
 		"metadata": map[string]any{"name": "s", "resourceVersion": "5", "labels": map[string]any{"status": "deployed", "own": "x"}},
-		"data":     map[string]any{"release": base64.StdEncoding.EncodeToString(data)},
+		"data":     map[string]any{"release": data},
 	}}
 	got, err := remark(secret, common.StatusSuperseded, "d", 7)
 	require.NoError(t, err)
 	assert.Equal(t, map[string]string{"status": "superseded", "own": "x", "modifiedAt": "7"}, got.GetLabels())
 	assert.Equal(t, "5", got.GetResourceVersion())
 	stored := map[string]any{}
-	text, _, _ := unstructured.NestedString(got.Object, "data", "release")
-	require.NoError(t, unpackTo(text, &stored, maxUnpacked))
+	require.NoError(t, helm.Decode(got.Object, &stored, helm.MaxReleaseBytes))
 	assert.Equal(t, map[string]any{
 		"name": "a", "version": json.Number("1"), "config": map[string]any{"n": json.Number("9007199254740993")},
 		"info": map[string]any{"status": "superseded", "notes": "x", "description": "d"}, "chart": map[string]any{"templates": []any{"t"}},
@@ -148,10 +146,10 @@ func TestSecretNames(t *testing.T) {
 // TestChecksum: the checksum changes with any change of the rendered objects and with
 // nothing else.
 func TestChecksum(t *testing.T) {
-	base := Request{Objects: load(t, configMap("a", "")), Hooks: []chart.Hook{{Object: load(t, configMap("h", ""))[0], Events: []chart.Event{chart.PreInstall}}}}
+	base := Request{Objects: load(t, configMap("a", "")), Hooks: []helm.Hook{{Object: load(t, configMap("h", ""))[0], Events: []helm.Event{helm.PreInstall}}}}
 	sum := func(change func(*Request)) string {
 		r := base
-		r.Objects, r.Hooks = append([]object.Object{}, base.Objects...), append([]chart.Hook{}, base.Hooks...)
+		r.Objects, r.Hooks = append([]object.Object{}, base.Objects...), append([]helm.Hook{}, base.Hooks...)
 		change(&r)
 		got, err := r.Checksum()
 		require.NoError(t, err)
@@ -272,7 +270,7 @@ func TestProgressListenerThatPanics(t *testing.T) {
 // TestManifestsOfOthers: manifests by other tools may be less strict than files. Documents
 // that aren't objects are reported and block nothing.
 func TestManifestsOfOthers(t *testing.T) {
-	objects, unread := objectsOf("# a comment\n---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, annotations: {x: yes}}\ndata: {n: '1'}\n---\nkind: [\n---\nkind: Nameless\n---\napiVersion: v1\nkind: Secret\nmetadata: {name: b}\n", "m")
+	objects, unread := helm.ReadManifest("# a comment\n---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, annotations: {x: yes}}\ndata: {n: '1'}\n---\nkind: [\n---\nkind: Nameless\n---\napiVersion: v1\nkind: Secret\nmetadata: {name: b}\n", "m")
 	require.Len(t, objects, 2)
 	assert.Equal(t, "a", objects[0].Name())
 	assert.Equal(t, "b", objects[1].Name())

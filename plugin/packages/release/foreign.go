@@ -4,9 +4,10 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
@@ -22,7 +23,7 @@ func (id identity) foreign(o *plan.Object, r nelm.Rules) string {
 		return "" // the package declares it as shared
 	}
 	live := object.Object{Body: o.Live}
-	release, namespace := live.Annotation(releaseNameAnnotation), live.Annotation(releaseNamespaceAnnotation)
+	release, namespace := live.Annotation(helm.ReleaseNameAnnotation), live.Annotation(helm.ReleaseNamespaceAnnotation)
 	ours := release == id.name && namespace == id.namespace
 	tool, mark := prune.TakenOver{Manager: fieldManager}.Owner(prune.Candidate{Live: o.Live, Entry: prune.Entry{Marks: id.marks()}})
 	switch {
@@ -30,11 +31,11 @@ func (id identity) foreign(o *plan.Object, r nelm.Rules) string {
 		return fmt.Sprintf("it exists and belongs to release %s: give one of the two objects another name", release)
 	case tool != "" && (!ours || o.Op.Writes() || deletes):
 		return fmt.Sprintf("it exists and belongs to %s (%s): remove it there, or give it another name", tool, mark)
-	case ours, id.applied(live), r.Hook && live.Annotation(chart.HookAnnotation) != "":
+	case ours, id.applied(live), r.Hook && live.Annotation(helm.HookAnnotation) != "":
 		return ""
 	}
 	return fmt.Sprintf("it exists and doesn't belong to the application: delete it, or hand it over with the annotations %s=%s and %s=%s",
-		releaseNameAnnotation, id.name, releaseNamespaceAnnotation, id.namespace)
+		helm.ReleaseNameAnnotation, id.name, helm.ReleaseNamespaceAnnotation, id.namespace)
 }
 
 // applied reports whether the application has applied an object that lacks the annotations of its

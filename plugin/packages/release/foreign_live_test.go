@@ -7,11 +7,13 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 )
 
 // marks returns the annotations of the release as YAML.
 func (w *world) marks() string {
-	return fmt.Sprintf("%s: %s.shop, %s: %[2]s", releaseNameAnnotation, w.ns, releaseNamespaceAnnotation)
+	return fmt.Sprintf("%s: %s.shop, %s: %[2]s", helm.ReleaseNameAnnotation, w.ns, helm.ReleaseNamespaceAnnotation)
 }
 
 func TestObjectsOfOthersAreRefusedAndKept(t *testing.T) {

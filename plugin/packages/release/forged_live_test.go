@@ -9,11 +9,13 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"helm.sh/helm/v4/pkg/release/common"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
@@ -136,9 +138,9 @@ func TestForgedRevisionTouchesNothing(t *testing.T) {
 			forged := w.request(config + other("ConfigMap", "victim", target, marks) +
 				"---\n{apiVersion: v1, kind: Namespace, metadata: {name: " + target + marks + "}}\n" +
 				"---\n{apiVersion: example.com/v1, kind: Unserved, metadata: {name: x}}\n")
-			for i, event := range []chart.Event{chart.PreDelete, chart.PostDelete, chart.PreUpgrade, chart.PostUpgrade} {
+			for i, event := range []helm.Event{helm.PreDelete, helm.PostDelete, helm.PreUpgrade, helm.PostUpgrade} {
 				hook := load(t, other("ConfigMap", "made-"+string(rune('a'+i)), target, ""))[0]
-				forged.Hooks = append(forged.Hooks, chart.Hook{Object: hook, Events: []chart.Event{event}})
+				forged.Hooks = append(forged.Hooks, helm.Hook{Object: hook, Events: []helm.Event{event}})
 			}
 			untouched := func() {
 				t.Helper()
@@ -185,8 +187,8 @@ func TestProvenRevisionStaysInItsNamespace(t *testing.T) {
 	last := *latest(r.revisions)
 	last.Number, last.Hooks = 2, nil
 	last.Objects = append(last.Objects, load(t, "{apiVersion: v1, kind: Namespace, metadata: {name: "+w.ns+"}}")...)
-	last.Hooks = append(last.Hooks, chart.Hook{
-		Object: load(t, "{apiVersion: v1, kind: Pod, metadata: {name: made, namespace: kube-system}}")[0], Events: []chart.Event{chart.PreDelete},
+	last.Hooks = append(last.Hooks, helm.Hook{
+		Object: load(t, "{apiVersion: v1, kind: Pod, metadata: {name: made, namespace: kube-system}}")[0], Events: []helm.Event{helm.PreDelete},
 	})
 	require.NoError(t, r.add(t.Context(), &last))
 	var warnings []string

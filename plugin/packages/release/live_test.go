@@ -15,11 +15,13 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"helm.sh/helm/v4/pkg/release/common"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
@@ -120,20 +122,20 @@ func (w *world) request(text string) Request {
 		w.reports = append(w.reports, t)
 	}
 	for _, o := range load(w.t, text) {
-		events := o.Annotation(chart.HookAnnotation)
+		events := o.Annotation(helm.HookAnnotation)
 		if events == "" {
 			r.Objects = append(r.Objects, o)
 			continue
 		}
-		h := chart.Hook{Object: o, DeletePolicies: []chart.DeletePolicy{chart.BeforeCreation}}
-		_, _ = fmt.Sscan(o.Annotation(chart.HookWeightAnnotation), &h.Weight)
+		h := helm.Hook{Object: o, DeletePolicies: []helm.DeletePolicy{helm.BeforeCreation}}
+		_, _ = fmt.Sscan(o.Annotation(helm.HookWeightAnnotation), &h.Weight)
 		for _, e := range strings.Split(events, ",") {
-			h.Events = append(h.Events, chart.Event(e))
+			h.Events = append(h.Events, helm.Event(e))
 		}
-		if p := o.Annotation(chart.DeletePolicyAnnotation); p != "" {
+		if p := o.Annotation(helm.DeletePolicyAnnotation); p != "" {
 			h.DeletePolicies = nil
 			for _, one := range strings.Split(p, ",") {
-				h.DeletePolicies = append(h.DeletePolicies, chart.DeletePolicy(one))
+				h.DeletePolicies = append(h.DeletePolicies, helm.DeletePolicy(one))
 			}
 		}
 		r.Hooks = append(r.Hooks, h)

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/drift"
@@ -23,7 +23,7 @@ type Request struct {
 	Package, Version string
 	// Objects and Hooks are the rendered objects with their labels. They aren't modified.
 	Objects []object.Object
-	Hooks   []chart.Hook
+	Hooks   []helm.Hook
 	// Maintenance reports whether they were rendered for maintenance.
 	Maintenance bool
 	// Progress receives reports about the apply: one at the start, then at most one per

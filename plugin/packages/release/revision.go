@@ -6,7 +6,7 @@ import (
 	"helm.sh/helm/v4/pkg/release/common"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -30,7 +30,7 @@ type Revision struct {
 	// Objects and Hooks are the rendered ones. Objects has only those that the revision's
 	// action deploys.
 	Objects []object.Object
-	Hooks   []chart.Hook
+	Hooks   []helm.Hook
 
 	// Unread describes the parts of the manifest that can't be read, or is "". Objects in
 	// these parts don't count as part of the release.

@@ -11,6 +11,8 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 )
 
 // signatureAnnotation is on the Secret of a revision and has the form
@@ -97,7 +99,7 @@ func (s seal) mac(secret *unstructured.Unstructured, origin trust, digest string
 	mac := hmac.New(sha256.New, s.key)
 	for _, part := range []string{
 		signatureFormat, s.epoch, secret.GetNamespace(), secret.GetName(), string(origin), digest,
-		labels[statusLabel], labels[checksumLabel], labels[maintenanceLabel],
+		labels[helm.StatusLabel], labels[checksumLabel], labels[maintenanceLabel],
 	} {
 		_ = binary.Write(mac, binary.BigEndian, uint64(len(part))) // writing to a hash never fails
 		mac.Write([]byte(part))

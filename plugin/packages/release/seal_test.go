@@ -9,6 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"helm.sh/helm/v4/pkg/release/common"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 )
 
 // signed returns the signed Secret of a revision.
@@ -45,7 +47,7 @@ func TestSignatureCoversLabelsNameAndPayload(t *testing.T) {
 	}{
 		"unchanged":             {func(*unstructured.Unstructured) {}, true, true},
 		"another tool's label":  {label("backup", "yes"), true, true},
-		"status":                {label(statusLabel, "failed"), false, false},
+		"status":                {label(helm.StatusLabel, "failed"), false, false},
 		"checksum":              {label(checksumLabel, "abd"), false, false},
 		"maintenance":           {label(maintenanceLabel, "true"), false, false},
 		"another number":        {func(u *unstructured.Unstructured) { u.SetName("sh.helm.release.v1.x.shop.v4") }, false, false},
@@ -122,13 +124,13 @@ func TestOnlyOwnNamesAreRevisions(t *testing.T) {
 func TestHugeRevision(t *testing.T) {
 	body, err := encode(&Revision{Namespace: "x", Name: "x.shop", Number: 1}, 1)
 	require.NoError(t, err)
-	huge, err := packed(map[string]any{"manifest": strings.Repeat("a", maxClaimed)})
+	huge, err := helm.Encode(map[string]any{"manifest": strings.Repeat("a", maxUnsignedBytes)})
 	require.NoError(t, err)
-	body["data"] = map[string]any{"release": base64.StdEncoding.EncodeToString(huge)}
+	body["data"] = map[string]any{"release": huge}
 	secret := &unstructured.Unstructured{Object: body}
 	assert.ErrorContains(t, decode(secret, &Revision{trust: claimed}), "the release is larger than 4 MiB")
 	assert.NoError(t, decode(secret, &Revision{trust: proven}))
 
-	_, unread := objectsOf(strings.Repeat("---\nx\n", 20), "m")
+	_, unread := helm.ReadManifest(strings.Repeat("---\nx\n", 20), "m")
 	assert.Contains(t, unread, "m, document 5 isn't an object; and 15 more; ")
 }

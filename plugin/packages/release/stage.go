@@ -7,6 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -44,9 +45,9 @@ func policyOf(id identity, rules map[object.Ref]nelm.Rules) planner.Policy {
 func guardsOf(id identity) []prune.Filter {
 	return append([]prune.Filter{
 		prune.Annotations{Values: map[string][]string{
-			nelm.HelmResourcePolicyAnnotation: {string(nelm.Keep)},
-			nelm.ResourcePolicyAnnotation:     {string(nelm.Keep), string(nelm.SkipDelete)},
-			nelm.OwnershipAnnotation:          {string(nelm.Anyone)},
+			helm.ResourcePolicyAnnotation: {string(nelm.Keep)},
+			nelm.ResourcePolicyAnnotation: {string(nelm.Keep), string(nelm.SkipDelete)},
+			nelm.OwnershipAnnotation:      {string(nelm.Anyone)},
 		}},
 		prune.SystemNamespaces{},
 	}, id.ownerGuards()...)

@@ -8,7 +8,11 @@ import (
 	"slices"
 
 	"helm.sh/helm/v4/pkg/release/common"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
@@ -39,7 +43,7 @@ func secrets() cluster.Mapping {
 // describes them. That costs a tenth of reading the complete Secrets.
 func (s store) list(ctx context.Context, id identity) ([]*Revision, error) {
 	list, err := s.cluster.List(ctx, secrets(), cluster.ListOptions{
-		Namespace: id.namespace, LabelSelector: labels.Set{ownerLabel: ownerHelm, nameLabel: nameLabelOf(id.name)}.String(), MetadataOnly: true,
+		Namespace: id.namespace, LabelSelector: labels.Set{helm.OwnerLabel: helm.Owner, helm.NameLabel: nameLabelOf(id.name)}.String(), MetadataOnly: true,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("read the history of release %s: %w", id.name, err)
@@ -143,7 +147,7 @@ func (s store) write(ctx context.Context, secret *unstructured.Unstructured) (*u
 		return nil, err
 	}
 	again := &unstructured.Unstructured{Object: map[string]any{
-		"apiVersion": "v1", "kind": "Secret", "type": secretType, "data": secret.Object["data"],
+		"apiVersion": "v1", "kind": "Secret", "type": helm.SecretType, "data": secret.Object["data"],
 	}}
 	again.SetNamespace(secret.GetNamespace())
 	again.SetName(secret.GetName())
@@ -184,7 +188,7 @@ func (s store) installed(ctx context.Context, namespaces []string) ([]Found, err
 	for _, namespace := range namespaces {
 		some, err := s.cluster.List(ctx, secrets(), cluster.ListOptions{
 			Namespace: namespace, MetadataOnly: true,
-			LabelSelector: labels.Set{ownerLabel: ownerHelm, api.AnnotationManagedBy: api.ManagedByDeckhouse}.String(),
+			LabelSelector: labels.Set{helm.OwnerLabel: helm.Owner, api.AnnotationManagedBy: api.ManagedByDeckhouse}.String(),
 		})
 		if err != nil {
 			return nil, fmt.Errorf("list the releases of applications: %w", err)
@@ -208,7 +212,7 @@ func (s store) installed(ctx context.Context, namespaces []string) ([]Found, err
 			continue
 		}
 		newest[name] = Found{
-			Namespace: namespace, Name: name, Instance: instance, Revision: number, Status: common.Status(u.GetLabels()[statusLabel]),
+			Namespace: namespace, Name: name, Instance: instance, Revision: number, Status: common.Status(u.GetLabels()[helm.StatusLabel]),
 		}
 	}
 	out := make([]Found, 0, len(newest))

@@ -10,7 +10,7 @@ import (
 	"helm.sh/helm/v4/pkg/release/common"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
@@ -93,8 +93,8 @@ func readable(objects []object.Object) []object.Object {
 	})
 }
 
-func readableHooks(hooks []chart.Hook) []chart.Hook {
-	return slices.DeleteFunc(slices.Clone(hooks), func(h chart.Hook) bool {
+func readableHooks(hooks []helm.Hook) []helm.Hook {
+	return slices.DeleteFunc(slices.Clone(hooks), func(h helm.Hook) bool {
 		_, err := nelm.ReadHook(h)
 		return err != nil
 	})

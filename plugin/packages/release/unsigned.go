@@ -4,8 +4,9 @@ import (
 	"context"
 	"encoding/json"
 
-	helm "helm.sh/helm/v4/pkg/release/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+
+	helmrelease "helm.sh/helm/v4/pkg/release/v1"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
 )
@@ -41,9 +42,8 @@ func (u *upgrade) unsigned(ctx context.Context) (due bool, err error) {
 // lists reports whether a revision has exactly the objects and hooks that this program
 // would record for the request.
 func (u *upgrade) lists(r *Revision) (bool, error) {
-	data, _, _ := unstructured.NestedString(r.stored.Object, "data", "release")
-	stored := &helm.Release{}
-	if err := unpackTo(data, stored, maxClaimed); err != nil {
+	stored := &helmrelease.Release{}
+	if err := helm.Decode(r.stored.Object, stored, maxUnsignedBytes); err != nil {
 		return false, err
 	}
 	desired, err := helmHooks(u.Hooks)

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
@@ -144,7 +145,7 @@ func TestLabels(t *testing.T) {
 		}
 	}
 	assert.Equal(t, "web", at(t, result.Objects[1], "metadata", "labels", "app"))
-	require.Len(t, result.HooksAt(chart.PreUpgrade), 1)
+	require.Len(t, helm.HooksAt(result.Hooks, helm.PreUpgrade), 1)
 
 	result = rendered(t, labelled, Request{Maintenance: true})
 	for _, o := range result.All() {

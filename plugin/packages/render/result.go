@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
@@ -18,7 +19,7 @@ type Result struct {
 	// Ignored names the parts of Request.Sizes that have no effect.
 	Ignored   []string
 	Objects   []object.Object // in Helm's installation order of kinds
-	Hooks     []chart.Hook    // sorted by template; HooksAt sorts them by execution
+	Hooks     []helm.Hook     // sorted by template; helm.HooksAt sorts them by execution
 	Endpoints []Endpoint
 	Warnings  []object.Warning
 	Lookups   []chart.Lookup // lookups of the templates
@@ -51,11 +52,6 @@ func (r *Result) All() []object.Object {
 	return all
 }
 
-// HooksAt returns the hooks for an event, in the order of their execution.
-func (r *Result) HooksAt(e chart.Event) []chart.Hook {
-	return (&chart.Result{Hooks: r.Hooks}).HooksAt(e)
-}
-
 // dropCopies keeps the first of equal objects. Different objects with one name are an error.
 func (r *Result) dropCopies() error {
 	seen := map[object.Ref]object.Object{}
@@ -70,7 +66,7 @@ func (r *Result) dropCopies() error {
 		return exists
 	}
 	r.Objects = slices.DeleteFunc(r.Objects, isCopy)
-	r.Hooks = slices.DeleteFunc(r.Hooks, func(h chart.Hook) bool { return isCopy(h.Object) })
+	r.Hooks = slices.DeleteFunc(r.Hooks, func(h helm.Hook) bool { return isCopy(h.Object) })
 	return errors.Join(errs...)
 }
 

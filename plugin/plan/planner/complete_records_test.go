@@ -32,7 +32,7 @@ func TestRepairRestoresLostPartsOfTheRecord(t *testing.T) {
 			p := Planner{Hasher: mask.Hasher{Key: tt.key}}
 			w := &target{recorded: true, planner: &p, Object: &plan.Object{Manifest: "m", Desired: o, Key: state.KeyOf("m", o), Op: plan.OpNone}}
 			w.entry = state.Entry{Key: w.Key, ContentHash: hash}
-			require.NoError(t, hashTargets([]*target{w}))
+			require.NoError(t, hashTarget(w))
 			require.Equal(t, tt.want, findRepair(Input{Manifest: "m", Record: &state.Record{BodiesLost: tt.lost}}, []*target{w}, nil))
 		})
 	}

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 )
 
 // Annotations keeps objects that an annotation protects. Like Helm and kapp, the tool stops
@@ -17,7 +19,7 @@ type Annotations struct {
 // DefaultAnnotations returns the filter for the annotations of Helm and kapp.
 func DefaultAnnotations() Annotations {
 	return Annotations{Values: map[string][]string{
-		"helm.sh/resource-policy":      {"keep"},
+		helm.ResourcePolicyAnnotation:  {"keep"},
 		"kapp.k14s.io/delete-strategy": {"orphan"},
 	}}
 }

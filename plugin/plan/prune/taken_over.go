@@ -5,6 +5,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -22,7 +23,7 @@ type ownerMark struct{ field, key, tool string }
 func ownerMarks() []ownerMark {
 	return []ownerMark{
 		{"labels", state.PartOfLabel, "another ApplySet"},
-		{"annotations", "meta.helm.sh/release-name", "Helm"},
+		{"annotations", helm.ReleaseNameAnnotation, "Helm"},
 		{"labels", "kapp.k14s.io/app", "kapp"},
 		{"annotations", "argocd.argoproj.io/tracking-id", "Argo CD"},
 		{"labels", "kustomize.toolkit.fluxcd.io/name", "Flux"},

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
@@ -51,10 +52,10 @@ func (a *Adoptables) AppliedFields(ctx context.Context, m cluster.Mapping, live 
 // label that Helm adds to the rendered object.
 func (a *Adoptables) AppliedFieldsWithoutHelmLabel(ctx context.Context, m cluster.Mapping, live *unstructured.Unstructured, rendered object.Object) (map[string]any, error) {
 	body, err := a.AppliedFields(ctx, m, live)
-	if err != nil || fields.TextAt(rendered.Body, "metadata", "labels", managedByLabel) != "" {
+	if err != nil || fields.TextAt(rendered.Body, "metadata", "labels", helm.ManagedByLabel) != "" {
 		return body, err
 	}
-	return compare.WithoutMetadata(body, "labels", managedByLabel), nil
+	return compare.WithoutMetadata(body, "labels", helm.ManagedByLabel), nil
 }
 
 // withKindAndName copies apiVersion, kind, name and namespace from the live object. Objects

@@ -86,8 +86,8 @@ func TestHelmReleaseProvidesTheLastAppliedObject(t *testing.T) {
 			live: helmMade, err: apierrors.NewForbidden(schema.GroupResource{Resource: "secrets"}, "", nil),
 			wantErr: "the manifest of Helm release shop/web can't be read: no permission to read its Secret",
 		},
-		"no base64":   {live: helmMade, secrets: []*unstructured.Unstructured{packedSecret(1, "hunter2!")}, wantErr: "is not valid base64"},
-		"no release":  {live: helmMade, secrets: []*unstructured.Unstructured{packedSecret(1, "YUhWdWRHVnlNZz09")}, wantErr: "does not contain a release in JSON"},
+		"no base64":   {live: helmMade, secrets: []*unstructured.Unstructured{packedSecret(1, "hunter2!")}, wantErr: "found invalid base64"},
+		"no release":  {live: helmMade, secrets: []*unstructured.Unstructured{packedSecret(1, "YUhWdWRHVnlNZz09")}, wantErr: "found other content"},
 		"a bad label": {live: helmMade, secrets: []*unstructured.Unstructured{{Object: map[string]any{}}}},
 	}
 	for name, tt := range tests {

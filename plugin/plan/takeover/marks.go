@@ -3,6 +3,8 @@ package takeover
 import (
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
@@ -20,8 +22,8 @@ func marks() []Mark {
 	return []Mark{
 		{"labels", rules.KappApp},
 		{"labels", rules.KappAssociation},
-		{"annotations", helmReleaseName},
-		{"annotations", helmReleaseNamespace},
+		{"annotations", helm.ReleaseNameAnnotation},
+		{"annotations", helm.ReleaseNamespaceAnnotation},
 	}
 }
 

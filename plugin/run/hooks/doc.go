@@ -3,7 +3,7 @@
 //
 // # Flow
 //
-//	chart.Hook, an event ─ Runner.Run ─→ for each hook, ordered by weight:
+//	helm.Hook, an event ─ Runner.Run ─→ for each hook, ordered by weight:
 //	    create it, replace it or update it → a Job or a Pod: wait until it has succeeded
 //	  └ after the last one: delete those whose policy requires it, in reverse order
 //

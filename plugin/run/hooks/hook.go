@@ -5,24 +5,24 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // hook is one run of a hook.
 type hook struct {
 	Runner
-	chart.Hook
+	helm.Hook
 	release   string
-	event     chart.Event
+	event     helm.Event
 	mapping   cluster.Mapping
 	namespace string
 	// replaces is set while an object of an earlier run is replaced.
@@ -45,7 +45,7 @@ func (h *hook) run(ctx context.Context) error {
 	if old != nil && !h.belongsToRelease(old) {
 		return errors.New("an object of this name already exists and is kept, because it is neither a hook nor part of the release")
 	}
-	if h.replaces = old != nil && h.Deletes(chart.BeforeCreation); h.replaces {
+	if h.replaces = old != nil && h.Deletes(helm.BeforeCreation); h.replaces {
 		if err := h.delete(ctx, old); err != nil {
 			return fmt.Errorf("delete the object of an earlier run: %w", err)
 		}
@@ -90,9 +90,9 @@ func (h *hook) belongsToRelease(live *unstructured.Unstructured) bool {
 	switch {
 	case a[MarkAnnotation] != "":
 		return a[MarkAnnotation] == h.mark()
-	case a[chart.HookAnnotation] != "":
+	case a[helm.HookAnnotation] != "":
 		return true
-	case takeover.IsOfRelease(a, h.release, h.Object.Home):
+	case a[helm.ReleaseNameAnnotation] == h.release && a[helm.ReleaseNamespaceAnnotation] == h.Object.Home:
 		return true
 	default:
 		return h.isRecorded(live)
@@ -128,7 +128,7 @@ func (h *hook) marked() object.Object {
 
 // discard deletes the object if its delete policy requires it. A run that was stopped writes
 // nothing more.
-func (h *hook) discard(ctx context.Context, policy chart.DeletePolicy) error {
+func (h *hook) discard(ctx context.Context, policy helm.DeletePolicy) error {
 	if !h.Deletes(policy) || ctx.Err() != nil {
 		return nil
 	}

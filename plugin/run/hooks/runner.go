@@ -9,7 +9,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -48,12 +48,12 @@ type Runner struct {
 
 // Run runs the hooks of a release at an event. The error names the hook. Hooks are deleted
 // after the last one, since a hook may need an earlier one, such as its ServiceAccount.
-func (r Runner) Run(ctx context.Context, release string, hooks []chart.Hook, event chart.Event) error {
+func (r Runner) Run(ctx context.Context, release string, hooks []helm.Hook, event helm.Event) error {
 	var done []*hook
-	for _, h := range (&chart.Result{Hooks: hooks}).HooksAt(event) {
+	for _, h := range helm.HooksAt(hooks, event) {
 		one := &hook{Runner: r, Hook: h, release: release, event: event}
 		if err := one.run(ctx); err != nil {
-			return errors.Join(one.explain(err), one.discard(ctx, chart.OnFailure), discardAll(ctx, done))
+			return errors.Join(one.explain(err), one.discard(ctx, helm.OnFailure), discardAll(ctx, done))
 		}
 		done = append(done, one)
 		r.tell(fmt.Sprintf("hook %s of release %s: %s is done", event, release, one.ref()))
@@ -65,7 +65,7 @@ func (r Runner) Run(ctx context.Context, release string, hooks []chart.Hook, eve
 func discardAll(ctx context.Context, done []*hook) error {
 	var failed []error
 	for _, h := range slices.Backward(done) {
-		failed = append(failed, h.discard(ctx, chart.OnSuccess))
+		failed = append(failed, h.discard(ctx, helm.OnSuccess))
 	}
 	return errors.Join(failed...)
 }

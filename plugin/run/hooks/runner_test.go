@@ -10,9 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -25,7 +24,7 @@ func TestOnlyHooksAndObjectsOfTheReleaseAreReplaced(t *testing.T) {
 			Key: state.Key{Manifest: "m", Version: "v1", Kind: "ConfigMap", Namespace: "shop", Name: "a"}, UID: "recorded",
 		}})},
 		release: "web", namespace: "shop",
-		Hook: chart.Hook{Object: object.Object{Home: "shop", Body: map[string]any{
+		Hook: helm.Hook{Object: object.Object{Home: "shop", Body: map[string]any{
 			"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": "a"},
 		}}},
 	}
@@ -35,12 +34,12 @@ func TestOnlyHooksAndObjectsOfTheReleaseAreReplaced(t *testing.T) {
 		want        bool
 	}{
 		"a hook of this release":                {map[string]string{MarkAnnotation: "m/web"}, "", true},
-		"a hook of another release":             {map[string]string{MarkAnnotation: "m/other", chart.HookAnnotation: "pre-install"}, "", false},
-		"a hook that Helm created":              {map[string]string{chart.HookAnnotation: "pre-install"}, "", true},
+		"a hook of another release":             {map[string]string{MarkAnnotation: "m/other", helm.HookAnnotation: "pre-install"}, "", false},
+		"a hook that Helm created":              {map[string]string{helm.HookAnnotation: "pre-install"}, "", true},
 		"an object of this manifest":            {nil, "recorded", true},
 		"an object with its name":               {nil, "another", false},
-		"an object of Helm's release":           {takeover.HelmMarks("web", "shop"), "", true},
-		"an object of Helm's release elsewhere": {takeover.HelmMarks("web", "other"), "", false},
+		"an object of Helm's release":           {helm.Key{Name: "web", Namespace: "shop"}.Annotations(), "", true},
+		"an object of Helm's release elsewhere": {helm.Key{Name: "web", Namespace: "other"}.Annotations(), "", false},
 		"an object of another user":             {nil, "", false},
 	} {
 		live := &unstructured.Unstructured{Object: map[string]any{}}
@@ -64,7 +63,7 @@ func TestOnlyJobsAndPodsAreWaitedFor(t *testing.T) {
 }
 
 func TestErrorsOfHooksHideSecrets(t *testing.T) {
-	h := &hook{release: "web", event: chart.PreInstall, Hook: chart.Hook{Object: object.Object{Body: map[string]any{
+	h := &hook{release: "web", event: helm.PreInstall, Hook: helm.Hook{Object: object.Object{Body: map[string]any{
 		"apiVersion": "v1", "kind": "Secret", "metadata": map[string]any{"name": "s"}, "stringData": map[string]any{"a": "hunter22"},
 	}}}}
 	err := h.explain(errors.New(`Secret "s" is invalid: data[a]: Invalid value: "hunter22"`))

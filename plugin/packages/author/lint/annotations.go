@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
@@ -26,18 +27,16 @@ func annotations(p *Package, found func(report.Severity, string, string)) {
 
 // Annotations that keep an object after its release is uninstalled.
 const (
-	helmHook   = "helm.sh/hook"
-	helmPolicy = "helm.sh/resource-policy"
 	ownership  = "werf.io/ownership"
 	werfPolicy = "werf.io/resource-policy"
 )
 
-func isKept(o object.Object) bool { return o.Annotation(helmPolicy) == "keep" }
+func isKept(o object.Object) bool { return o.Annotation(helm.ResourcePolicyAnnotation) == "keep" }
 
 // staysBehind reports whether an object survives the uninstallation of its release without
 // being marked as kept.
 func staysBehind(o object.Object) bool {
-	return !isKept(o) && (o.Annotation(helmHook) != "" || o.Annotation(ownership) == "anyone" ||
+	return !isKept(o) && (o.Annotation(helm.HookAnnotation) != "" || o.Annotation(ownership) == "anyone" ||
 		strings.Contains(o.Annotation(werfPolicy), "keep") || strings.Contains(o.Annotation(werfPolicy), "skip-delete"))
 }
 

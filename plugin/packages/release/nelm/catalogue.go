@@ -1,6 +1,10 @@
 package nelm
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+)
 
 // The supported annotations.
 const (
@@ -17,8 +21,6 @@ const (
 	ReplicasAnnotation        = "werf.io/replicas-on-creation"
 	SensitiveAnnotation       = "werf.io/sensitive"
 	SensitivePathsAnnotation  = "werf.io/sensitive-paths"
-	// HelmResourcePolicyAnnotation has one valid value, "keep".
-	HelmResourcePolicyAnnotation = "helm.sh/resource-policy"
 
 	deployDependencyPrefix = "werf.io/deploy-dependency-"
 	deleteDependencyPrefix = "werf.io/delete-dependency-"
@@ -55,7 +57,7 @@ func Catalogue() []Entry {
 		{Name: DeployOnAnnotation, Values: "list of [pre-|post-]install, upgrade, rollback, delete or uninstall (install,upgrade,rollback)", Effect: "the actions and stages that apply the object"},
 		{Name: DeletePolicyAnnotation, Values: "list of before-creation, before-creation-if-immutable (of Jobs), succeeded, failed", Effect: "when to delete the object; overrides helm.sh/hook-delete-policy"},
 		{Name: ResourcePolicyAnnotation, Values: "list of skip-create, skip-update, skip-recreate, skip-delete, keep", Effect: "the operations to skip for the object"},
-		{Name: HelmResourcePolicyAnnotation, Values: "keep", Effect: "never deletes the object, not even as an orphan"},
+		{Name: helm.ResourcePolicyAnnotation, Values: "keep", Effect: "never deletes the object, not even as an orphan"},
 		{Name: PropagationAnnotation, Values: "Foreground, Background, Orphan (Foreground)", Effect: "the propagation policy for its deletion"},
 		{Name: TerminationModeAnnotation, Values: "WaitUntilResourceReady, NonBlocking (WaitUntilResourceReady)", Effect: "whether the apply waits for the object"},
 		{Name: FailModeAnnotation, Values: "FailWholeDeployProcessImmediately, IgnoreAndContinueDeployProcess, HopeUntilEndOfDeployProcess (FailWholeDeployProcessImmediately)", Effect: "whether the apply continues after the object has failed"},
@@ -65,9 +67,9 @@ func Catalogue() []Entry {
 		{Name: ReplicasAnnotation, Values: "whole number", Effect: "sets spec.replicas at creation, and never changes it later"},
 		{Name: SensitiveAnnotation, Values: "true, false", Effect: "hides the values of the object in all output"},
 		{Name: SensitivePathsAnnotation, Values: "list of JSONPaths", Effect: "hides the values at these paths in all output"},
-		{Name: "helm.sh/hook", Values: "list of events", Effect: "applies the object at these events, in a separate stage, with the ownership anyone"},
-		{Name: "helm.sh/hook-weight", Values: "whole number (0)", Effect: "same as " + WeightAnnotation},
-		{Name: "helm.sh/hook-delete-policy", Values: "list of before-hook-creation, hook-succeeded, hook-failed (before-hook-creation)", Effect: "same as " + DeletePolicyAnnotation},
+		{Name: helm.HookAnnotation, Values: "list of events", Effect: "applies the object at these events, in a separate stage, with the ownership anyone"},
+		{Name: helm.HookWeightAnnotation, Values: "whole number (0)", Effect: "same as " + WeightAnnotation},
+		{Name: helm.DeletePolicyAnnotation, Values: "list of before-hook-creation, hook-succeeded, hook-failed (before-hook-creation)", Effect: "same as " + DeletePolicyAnnotation},
 		{Name: "werf.io/show-service-messages", Values: "true, false", Without: "failure messages always include events"},
 		{Name: "werf.io/log-regex", Values: "regular expression", Without: noLogs},
 		{Name: "werf.io/log-regex-for-*", Values: "regular expression", Without: noLogs},

@@ -9,10 +9,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 )
@@ -36,7 +37,7 @@ func Read(o object.Object) (Rules, error) {
 }
 
 // ReadHook reads the annotations of a hook. Nelm's annotations take precedence over Helm's.
-func ReadHook(h chart.Hook) (Rules, error) {
+func ReadHook(h helm.Hook) (Rules, error) {
 	a := read(h.Object)
 	r := a.rules()
 	r.Hook = true
@@ -58,8 +59,8 @@ func ReadHook(h chart.Hook) (Rules, error) {
 			if !h.Deletes(p) {
 				continue
 			}
-			r.DeletePolicies = append(r.DeletePolicies, map[chart.DeletePolicy]DeletePolicy{
-				chart.BeforeCreation: BeforeCreation, chart.OnSuccess: Succeeded, chart.OnFailure: Failed,
+			r.DeletePolicies = append(r.DeletePolicies, map[helm.DeletePolicy]DeletePolicy{
+				helm.BeforeCreation: BeforeCreation, helm.OnSuccess: Succeeded, helm.OnFailure: Failed,
 			}[p])
 		}
 	}
@@ -89,12 +90,12 @@ func (r *Rules) completeFor(o object.Object) {
 }
 
 // momentOf maps a Helm event to a stage of an action. Test hooks never run.
-func momentOf(e chart.Event) (Moment, bool) {
-	m, ok := map[chart.Event]Moment{
-		chart.PreInstall: {Install, Before}, chart.PostInstall: {Install, After},
-		chart.PreUpgrade: {Upgrade, Before}, chart.PostUpgrade: {Upgrade, After},
-		chart.PreRollback: {Rollback, Before}, chart.PostRollback: {Rollback, After},
-		chart.PreDelete: {Uninstall, Before}, chart.PostDelete: {Uninstall, After},
+func momentOf(e helm.Event) (Moment, bool) {
+	m, ok := map[helm.Event]Moment{
+		helm.PreInstall: {Install, Before}, helm.PostInstall: {Install, After},
+		helm.PreUpgrade: {Upgrade, Before}, helm.PostUpgrade: {Upgrade, After},
+		helm.PreRollback: {Rollback, Before}, helm.PostRollback: {Rollback, After},
+		helm.PreDelete: {Uninstall, Before}, helm.PostDelete: {Uninstall, After},
 	}[e]
 	return m, ok
 }
@@ -134,7 +135,7 @@ func (a *annotations) rules() Rules {
 	if r.FailMode == "" {
 		r.FailMode = FailAtOnce
 	}
-	if a.word(HelmResourcePolicyAnnotation, string(Keep)) != "" && !r.Has(Keep) {
+	if a.word(helm.ResourcePolicyAnnotation, string(Keep)) != "" && !r.Has(Keep) {
 		r.ResourcePolicies = append(r.ResourcePolicies, Keep)
 	}
 	if a.has(FailuresAllowedAnnotation) {

@@ -10,10 +10,12 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
@@ -79,15 +81,15 @@ func TestEffects(t *testing.T) {
 		DeployOnAnnotation: {"pre-install, upgrade", func(r Rules, _ rules.Strategy) bool {
 			return r.At(Install, Before) && r.At(Upgrade, Main) && !r.At(Install, Main) && r.During(Upgrade) && !r.During(Rollback)
 		}},
-		DeletePolicyAnnotation:       {"succeeded,before-creation-if-immutable", func(r Rules, s rules.Strategy) bool { return r.Passing() && s.Update == rules.UpdateReplace }},
-		ResourcePolicyAnnotation:     {"skip-update,skip-delete", func(r Rules, s rules.Strategy) bool { return s.Update == rules.UpdateSkip && r.Protected() != "" }},
-		HelmResourcePolicyAnnotation: {"keep", func(r Rules, _ rules.Strategy) bool { return r.Has(Keep) && r.Protected() != "" }},
-		PropagationAnnotation:        {"Orphan", func(_ Rules, s rules.Strategy) bool { return s.Propagation == metav1.DeletePropagationOrphan }},
-		TerminationModeAnnotation:    {"NonBlocking", func(_ Rules, s rules.Strategy) bool { return s.NoWait }},
-		FailModeAnnotation:           {"IgnoreAndContinueDeployProcess", func(_ Rules, s rules.Strategy) bool { return s.FailureIgnored }},
-		FailuresAllowedAnnotation:    {"3", func(_ Rules, s rules.Strategy) bool { return *s.FailuresAllowed == 3 }},
-		NoActivityAnnotation:         {"90s", func(_ Rules, s rules.Strategy) bool { return s.Idle == 90*time.Second }},
-		ReplicasAnnotation:           {"2", func(_ Rules, s rules.Strategy) bool { return *s.ReplicasOnCreation == 2 }},
+		DeletePolicyAnnotation:        {"succeeded,before-creation-if-immutable", func(r Rules, s rules.Strategy) bool { return r.Passing() && s.Update == rules.UpdateReplace }},
+		ResourcePolicyAnnotation:      {"skip-update,skip-delete", func(r Rules, s rules.Strategy) bool { return s.Update == rules.UpdateSkip && r.Protected() != "" }},
+		helm.ResourcePolicyAnnotation: {"keep", func(r Rules, _ rules.Strategy) bool { return r.Has(Keep) && r.Protected() != "" }},
+		PropagationAnnotation:         {"Orphan", func(_ Rules, s rules.Strategy) bool { return s.Propagation == metav1.DeletePropagationOrphan }},
+		TerminationModeAnnotation:     {"NonBlocking", func(_ Rules, s rules.Strategy) bool { return s.NoWait }},
+		FailModeAnnotation:            {"IgnoreAndContinueDeployProcess", func(_ Rules, s rules.Strategy) bool { return s.FailureIgnored }},
+		FailuresAllowedAnnotation:     {"3", func(_ Rules, s rules.Strategy) bool { return *s.FailuresAllowed == 3 }},
+		NoActivityAnnotation:          {"90s", func(_ Rules, s rules.Strategy) bool { return s.Idle == 90*time.Second }},
+		ReplicasAnnotation:            {"2", func(_ Rules, s rules.Strategy) bool { return *s.ReplicasOnCreation == 2 }},
 	} {
 		a := map[string]string{key: test.value}
 		if strings.HasPrefix(key, "*") && strings.Contains(key, "/name") {
@@ -127,7 +129,7 @@ var unshown = func() map[string]string {
 func TestFaultsNameAnnotationAndValue(t *testing.T) {
 	for key, value := range map[string]string{
 		WeightAnnotation: "heavy", OwnershipAnnotation: "everyone", DeployOnAnnotation: "pre-everything", DeletePolicyAnnotation: "never",
-		ResourcePolicyAnnotation: "skip-all", HelmResourcePolicyAnnotation: "delete", PropagationAnnotation: "Wide", TerminationModeAnnotation: "Never",
+		ResourcePolicyAnnotation: "skip-all", helm.ResourcePolicyAnnotation: "delete", PropagationAnnotation: "Wide", TerminationModeAnnotation: "Never",
 		FailModeAnnotation: "Panic", FailuresAllowedAnnotation: "-1", NoActivityAnnotation: "4", ReplicasAnnotation: "many", SensitiveAnnotation: "perhaps",
 		probesPrefix + "c": "soon", deployDependencyPrefix + "d": "state=gone,name=x", deleteDependencyPrefix + "d": "state=ready,name=x",
 		"d" + externalSuffix + "/resource": "deployments",
@@ -189,9 +191,9 @@ func TestCatalogueIsDocumented(t *testing.T) {
 }
 
 func TestHooks(t *testing.T) {
-	h := chart.Hook{
-		Object: annotated("Job", nil), Weight: 3, Events: []chart.Event{chart.PreInstall, chart.PostUpgrade, chart.PreDelete, chart.TestEvent},
-		DeletePolicies: []chart.DeletePolicy{chart.BeforeCreation, chart.OnSuccess, chart.OnFailure},
+	h := helm.Hook{
+		Object: annotated("Job", nil), Weight: 3, Events: []helm.Event{helm.PreInstall, helm.PostUpgrade, helm.PreDelete, helm.TestEvent},
+		DeletePolicies: []helm.DeletePolicy{helm.BeforeCreation, helm.OnSuccess, helm.OnFailure},
 	}
 	r, err := ReadHook(h)
 	require.NoError(t, err)

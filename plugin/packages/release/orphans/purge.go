@@ -7,7 +7,10 @@ import (
 	"log/slog"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
@@ -146,7 +149,7 @@ func (p *purge) purgeKind(ctx context.Context, m cluster.Mapping) []error {
 		log := p.log.With("kind", m.GVK.Kind, "group", m.GVK.Group, "name", u.GetName())
 		switch Judge(u, p.instance) {
 		case Kept:
-			log.Info("orphan kept: it is annotated " + nelm.HelmResourcePolicyAnnotation + ": keep")
+			log.Info("orphan kept: it is annotated " + helm.ResourcePolicyAnnotation + ": keep")
 		case Tracked:
 			log.Info("orphan kept: it belongs to a manifest or another release")
 		case Delete:
@@ -190,11 +193,11 @@ const (
 
 // Judge decides what to do with an object of a listed kind in the application's namespace.
 func Judge(u *unstructured.Unstructured, instance string) Verdict {
-	release := u.GetAnnotations()["meta.helm.sh/release-name"]
+	release := u.GetAnnotations()[helm.ReleaseNameAnnotation]
 	switch {
 	case u.GetLabels()[api.LabelInstance] != instance, u.GetDeletionTimestamp() != nil:
 		return Other
-	case strings.TrimSpace(u.GetAnnotations()[nelm.HelmResourcePolicyAnnotation]) == string(nelm.Keep):
+	case strings.TrimSpace(u.GetAnnotations()[helm.ResourcePolicyAnnotation]) == string(nelm.Keep):
 		return Kept
 	case u.GetLabels()[state.PartOfLabel] != "", release != "" && release != api.InstanceName(u.GetNamespace(), instance):
 		return Tracked

@@ -1,4 +1,4 @@
-package chart
+package helm
 
 import (
 	"fmt"
@@ -8,9 +8,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// hookOf reads the annotations that make an object a hook. Helm ignores a hook without
+// ReadHook reads the annotations that make an object a hook. Helm ignores a hook without
 // events.
-func hookOf(o object.Object) (h Hook, isHook bool, warnings []object.Warning) {
+func ReadHook(o object.Object) (h Hook, isHook bool, warnings []object.Warning) {
 	read := annotationReader{of: o}
 	words := o.Annotation(HookAnnotation)
 	if words == "" {
@@ -19,7 +19,7 @@ func hookOf(o object.Object) (h Hook, isHook bool, warnings []object.Warning) {
 	h = Hook{Object: o, DeletePolicies: read.policies(), Weight: read.weight()}
 	for word := range strings.SplitSeq(words, ",") {
 		word = strings.ToLower(strings.TrimSpace(word))
-		event, known := eventOf(word)
+		event, known := parseEvent(word)
 		if !known {
 			read.warn("%s: %q isn't a hook event, so this hook never runs", HookAnnotation, word)
 			h.Events = nil

@@ -1,14 +1,13 @@
-package run
+package releases
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
@@ -19,15 +18,15 @@ import (
 // then check whether it still has the charts of these hooks.
 
 // releasesWithDeletionHooks are the releases of a manifest that have hooks around their deletion.
-func (p *Prepared) releasesWithDeletionHooks(manifest string) []hookedRelease {
-	r, _ := p.resultOf(manifest)
+func (s Set) releasesWithDeletionHooks(manifest string) []Hooked {
+	r, _ := s.findResult(manifest)
 	return withDeletionHooks(manifest, r.Releases)
 }
 
-func withDeletionHooks(manifest string, releases []build.Release) []hookedRelease {
-	var out []hookedRelease
+func withDeletionHooks(manifest string, releases []build.Release) []Hooked {
+	var out []Hooked
 	for _, r := range releases {
-		if hooked := (hookedRelease{r, manifest, chart.PreDelete, chart.PostDelete}); hooked.hasHooks() {
+		if hooked := (Hooked{r, manifest, helm.PreDelete, helm.PostDelete}); hooked.hasHooks() {
 			out = append(out, hooked)
 		}
 	}
@@ -35,7 +34,7 @@ func withDeletionHooks(manifest string, releases []build.Release) []hookedReleas
 }
 
 // recordedForm returns the deletion hooks as a record stores them, in a fixed order.
-func recordedForm(releases []hookedRelease) []state.ReleaseHooks {
+func recordedForm(releases []Hooked) []state.ReleaseHooks {
 	out := []state.ReleaseHooks{}
 	for _, r := range releases {
 		out = append(out, state.ReleaseHooks{Release: r.Name, Namespace: r.Namespace, Hooks: r.describeHooks("%s %s")})
@@ -46,27 +45,27 @@ func recordedForm(releases []hookedRelease) []state.ReleaseHooks {
 	return out
 }
 
-// hooksToRecord returns the deletion hooks for the record of a manifest. They include the hooks of
+// HooksToRecord returns the deletion hooks for the record of a manifest. They include the hooks of
 // removed charts while objects of these charts remain. The result is nil for a manifest that wasn't
 // built.
-func (p *Prepared) hooksToRecord(current *plan.Plan, manifest string) []state.ReleaseHooks {
-	if _, built := p.resultOf(manifest); !built || slices.Contains(p.recordOnly, manifest) {
+func (s Set) HooksToRecord(current *plan.Plan, manifest string) []state.ReleaseHooks {
+	if _, built := s.findResult(manifest); !built || slices.Contains(s.RecordOnly, manifest) {
 		return nil
 	}
-	out := recordedForm(p.releasesWithDeletionHooks(manifest))
+	out := recordedForm(s.releasesWithDeletionHooks(manifest))
 	isOfManifest := func(l plan.Leftover) bool { return l.Manifest == manifest }
-	if rec := p.records[manifest]; rec != nil && (current.Partial(manifest) || slices.ContainsFunc(current.Leftover, isOfManifest)) {
+	if rec := s.Records[manifest]; rec != nil && (current.Partial(manifest) || slices.ContainsFunc(current.Leftover, isOfManifest)) {
 		out = append(out, state.Missing(rec.DeleteHooks, out)...)
 	}
 	return out
 }
 
-// updateDeletionHooks plans to write records whose hooks differ from the hooks of the charts. It
+// UpdateDeletionHooks plans to write records whose hooks differ from the hooks of the charts. It
 // warns about hooks that don't run because their chart was removed from the file.
-func (p *Prepared) updateDeletionHooks(current *plan.Plan) {
+func (s Set) UpdateDeletionHooks(current *plan.Plan) {
 	for i := range current.Manifests {
 		m := &current.Manifests[i]
-		hooks := p.hooksToRecord(current, m.Name)
+		hooks := s.HooksToRecord(current, m.Name)
 		if hooks == nil || m.Record == nil || !m.Record.Exists {
 			continue
 		}
@@ -84,26 +83,9 @@ func (p *Prepared) updateDeletionHooks(current *plan.Plan) {
 	}
 }
 
-// renderDeletionHooks renders the charts of the destroyed manifests to get their hooks. The objects
-// to delete come from the records.
-func (p *Prepared) renderDeletionHooks(ctx context.Context, names []string) error {
-	charts := *p.loaded
-	charts.Manifests = slices.DeleteFunc(slices.Clone(p.loaded.Manifests), func(m build.Manifest) bool {
-		return !slices.Contains(names, m.Name) || p.records[m.Name] == nil || !build.HasReleases(m.Type)
-	})
-	built, err := p.host.buildEach(ctx, &charts, BuildOptions{Client: p.client, namespaces: p.recordedNamespaces(), history: p.history})
-	if err != nil {
-		return fmt.Errorf("%w\nthe deletion hooks are unknown: use --no-hooks to delete without them", err)
-	}
-	for _, r := range built.Results {
-		p.results = append(p.results, build.Result{Manifest: r.Manifest, Releases: r.Releases})
-	}
-	return nil
-}
-
-// releasesToDestroy returns the releases of a manifest that have objects to delete. Only their
+// ToDestroy returns the releases of a manifest that have objects to delete. Only their
 // hooks run, because an earlier run may have deleted objects that the other hooks need.
-func (p *Prepared) releasesToDestroy(current *plan.Plan, manifest string) []hookedRelease {
+func (s Set) ToDestroy(current *plan.Plan, manifest string) []Hooked {
 	if current.Partial(manifest) {
 		return nil
 	}
@@ -113,8 +95,8 @@ func (p *Prepared) releasesToDestroy(current *plan.Plan, manifest string) []hook
 			deleted = append(deleted, o.Ref)
 		}
 	}
-	built, _ := p.resultOf(manifest)
-	return slices.DeleteFunc(p.releasesWithDeletionHooks(manifest), func(r hookedRelease) bool {
+	built, _ := s.findResult(manifest)
+	return slices.DeleteFunc(s.releasesWithDeletionHooks(manifest), func(r Hooked) bool {
 		return !slices.ContainsFunc(deleted, func(ref object.Ref) bool { return isPartOf(ref, r.Release, built.Releases) })
 	})
 }
@@ -132,13 +114,13 @@ func isPartOf(ref object.Ref, release build.Release, all []build.Release) bool {
 	return contains(release, ref) || !slices.ContainsFunc(all, func(r build.Release) bool { return contains(r, ref) })
 }
 
-// announceDeletionHooks adds the hooks that destroy would run to the plan.
-func (p *Prepared) announceDeletionHooks(current *plan.Plan) {
-	for _, built := range p.results {
-		if current.Partial(built.Manifest) && len(p.releasesWithDeletionHooks(built.Manifest)) > 0 {
+// AnnounceDeletionHooks adds the hooks that destroy would run to the plan.
+func (s Set) AnnounceDeletionHooks(current *plan.Plan) {
+	for _, built := range s.Results {
+		if current.Partial(built.Manifest) && len(s.releasesWithDeletionHooks(built.Manifest)) > 0 {
 			current.Notes = append(current.Notes, fmt.Sprintf("manifest %s: its deletion hooks don't run, because only some objects are selected", built.Manifest))
 		}
-		for _, r := range p.releasesToDestroy(current, built.Manifest) {
+		for _, r := range s.ToDestroy(current, built.Manifest) {
 			for _, text := range r.describeHooks("destroy runs the %s hook %s") {
 				current.Notes = append(current.Notes, fmt.Sprintf("manifest %s: %s of release %s", r.manifest, text, r.Name))
 			}
@@ -146,18 +128,18 @@ func (p *Prepared) announceDeletionHooks(current *plan.Plan) {
 	}
 }
 
-// refuseLostHooks refuses to destroy a manifest whose record names hooks that no chart of
+// CheckLostHooks returns an error for a destroyed manifest whose record names hooks that no chart of
 // this run has. With noHooks it only reports them.
-func (p *Prepared) refuseLostHooks(noHooks bool) error {
-	for _, name := range p.recordOnly {
-		known := recordedForm(p.releasesWithDeletionHooks(name))
-		for _, lost := range state.Missing(p.records[name].DeleteHooks, known) {
+func (s Set) CheckLostHooks(noHooks bool) error {
+	for _, name := range s.RecordOnly {
+		known := recordedForm(s.releasesWithDeletionHooks(name))
+		for _, lost := range state.Missing(s.Records[name].DeleteHooks, known) {
 			text := fmt.Sprintf("manifest %s: release %s has deletion hooks (%s)", name, lost.Release, strings.Join(lost.Hooks, ", "))
 			if noHooks {
-				p.host.Note("%s: they don't run", text)
+				s.Log.Note("%s: they don't run", text)
 				continue
 			}
-			return refusal("%s, but no file of this run has its chart: use the tazuna.yaml that has the chart, or --no-hooks to delete without them; nothing was deleted", text)
+			return fmt.Errorf("%s, but no file of this run has its chart: use the tazuna.yaml that has the chart, or --no-hooks to delete without them; nothing was deleted", text)
 		}
 	}
 	return nil

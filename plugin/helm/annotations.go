@@ -1,0 +1,34 @@
+package helm
+
+import "github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+
+// Helm sets these annotations, and the label with this value, on every object of a release.
+const (
+	ReleaseNameAnnotation      = "meta.helm.sh/release-name"
+	ReleaseNamespaceAnnotation = "meta.helm.sh/release-namespace"
+	ManagedByLabel             = "app.kubernetes.io/managed-by"
+	ManagedBy                  = "Helm"
+)
+
+// Charts set these annotations.
+const (
+	// ResourcePolicyAnnotation has one valid value, "keep".
+	ResourcePolicyAnnotation = "helm.sh/resource-policy"
+	HookAnnotation           = "helm.sh/hook"
+	HookWeightAnnotation     = "helm.sh/hook-weight"
+	DeletePolicyAnnotation   = "helm.sh/hook-delete-policy"
+)
+
+// Key identifies a release in a cluster.
+type Key struct{ Name, Namespace string }
+
+// FindRelease returns the release that has installed a live object. It is empty for other objects.
+func FindRelease(live map[string]any) Key {
+	o := object.Object{Body: live}
+	return Key{o.Annotation(ReleaseNameAnnotation), o.Annotation(ReleaseNamespaceAnnotation)}
+}
+
+// Annotations returns the annotations of the release's objects.
+func (k Key) Annotations() map[string]string {
+	return map[string]string{ReleaseNameAnnotation: k.Name, ReleaseNamespaceAnnotation: k.Namespace}
+}

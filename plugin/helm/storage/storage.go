@@ -1,0 +1,144 @@
+package storage
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strconv"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+// Reader is the part of *cluster.Client that reads releases.
+type Reader interface {
+	Mapping(ctx context.Context, gk schema.GroupKind, version string) (cluster.Mapping, error)
+	List(ctx context.Context, m cluster.Mapping, o cluster.ListOptions) ([]*unstructured.Unstructured, error)
+}
+
+// Release is the last deployed revision of a release.
+type Release struct {
+	// Objects are the rendered objects. They have no namespace if the chart doesn't set one. It is
+	// empty if there is no such release.
+	Objects []object.Object
+	// ServerSide reports whether Helm applied them server-side. Helm then owns their fields.
+	ServerSide bool
+}
+
+// Read reads a release. If no revision was ever deployed completely, it is the newest one that
+// failed.
+func Read(ctx context.Context, c Reader, key helm.Key) (Release, error) {
+	release, err := readFrom(ctx, c, "Secret", key)
+	if len(release.Objects) == 0 {
+		if other, failed := readFrom(ctx, c, "ConfigMap", key); failed == nil && len(other.Objects) > 0 {
+			return other, nil // HELM_DRIVER=configmap
+		}
+	}
+	return release, err
+}
+
+func readFrom(ctx context.Context, c Reader, kind string, key helm.Key) (Release, error) {
+	m, err := c.Mapping(ctx, schema.GroupKind{Kind: kind}, "v1")
+	if err != nil {
+		return Release{}, err
+	}
+	for _, status := range []string{"deployed", "failed"} {
+		list, err := c.List(ctx, m, cluster.ListOptions{
+			Namespace:     key.Namespace,
+			LabelSelector: labels.Set{helm.OwnerLabel: helm.Owner, helm.NameLabel: key.Name, helm.StatusLabel: status}.String(),
+		})
+		if apierrors.IsForbidden(err) {
+			return Release{}, errors.New("no permission to read its Secret")
+		}
+		if err != nil {
+			return Release{}, err
+		}
+		if newest := findNewest(list); newest != nil {
+			return decode(newest.Object)
+		}
+	}
+	return Release{}, nil
+}
+
+func decode(stored map[string]any) (Release, error) {
+	var release struct {
+		Manifest    string `json:"manifest"`
+		ApplyMethod string `json:"apply_method"` // only Helm 4 has it
+	}
+	if err := helm.Decode(stored, &release, helm.MaxReleaseBytes); err != nil {
+		return Release{}, err
+	}
+	objects, unread := helm.ReadManifest(release.Manifest, "the manifest of the release")
+	if unread != "" {
+		return Release{}, errors.New(strings.TrimSuffix(unread, "; "))
+	}
+	return Release{Objects: objects, ServerSide: release.ApplyMethod == "ssa"}, nil
+}
+
+// findNewest returns the revision with the highest number, or nil.
+func findNewest(revisions []*unstructured.Unstructured) (newest *unstructured.Unstructured) {
+	last := -1
+	for _, u := range revisions {
+		if number, err := strconv.Atoi(u.GetLabels()[helm.VersionLabel]); err == nil && number > last {
+			newest, last = u, number
+		}
+	}
+	return newest
+}
+
+// FindListed returns those of the named releases in a namespace that Helm lists. It sends up to two
+// requests.
+func FindListed(ctx context.Context, c Reader, namespace string, names ...string) (map[helm.Key]bool, error) {
+	_, found, err := listRevisions(ctx, c, namespace, names)
+	revisions := map[helm.Key][]*unstructured.Unstructured{}
+	for _, u := range found {
+		key := helm.Key{Name: u.GetLabels()[helm.NameLabel], Namespace: namespace}
+		revisions[key] = append(revisions[key], u)
+	}
+	listed := map[helm.Key]bool{}
+	for key, list := range revisions {
+		newest := findNewest(list)
+		listed[key] = newest == nil || !strings.HasPrefix(newest.GetLabels()[helm.StatusLabel], "uninstall")
+	}
+	return listed, err
+}
+
+// Unlist makes Helm no longer list a release. Its revisions stay, with another owner, so that this
+// can be undone.
+func Unlist(ctx context.Context, c *cluster.Client, key helm.Key) error {
+	m, revisions, err := listRevisions(ctx, c, key.Namespace, []string{key.Name})
+	if err != nil {
+		return err
+	}
+	for _, u := range revisions {
+		patch := []byte(`{"metadata":{"labels":{"owner":"tazuna"}}}`)
+		if _, err := c.Patch(ctx, m, key.Namespace, u.GetName(), types.MergePatchType, patch, cluster.WriteOptions{}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// listRevisions lists the metadata of the releases' Secrets, or of their ConfigMaps if there are no
+// such Secrets.
+func listRevisions(ctx context.Context, c Reader, namespace string, names []string) (m cluster.Mapping, found []*unstructured.Unstructured, err error) {
+	selector := "owner=helm,name in (" + strings.Join(slices.Compact(slices.Sorted(slices.Values(names))), ",") + ")"
+	var failures []error
+	for _, kind := range []string{"Secret", "ConfigMap"} {
+		if m, err = c.Mapping(ctx, schema.GroupKind{Kind: kind}, "v1"); err == nil {
+			found, err = c.List(ctx, m, cluster.ListOptions{Namespace: namespace, LabelSelector: selector, MetadataOnly: true})
+		}
+		if failures = append(failures, err); len(found) > 0 {
+			return m, found, nil
+		}
+	}
+	return m, nil, errors.Join(failures...)
+}

@@ -1,0 +1,11 @@
+// Package releases has the steps of a run that concern the releases of charts.
+//
+//	history.go          whether a chart is installed or upgraded, and its revision
+//	install_only.go     objects and values that a chart renders only for an installation
+//	hooks.go            which hooks run around the objects of a plan
+//	deletion_hooks.go   the same for destroy, and the hooks that a record names
+//	takeover.go         releases that Helm has installed
+//
+// A [Set] is a view of the run. Only [Set.FinishTakeovers] writes to the cluster. Package hooks runs
+// the hooks.
+package releases

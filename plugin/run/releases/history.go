@@ -1,0 +1,79 @@
+package releases
+
+import (
+	"context"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// history tells charts whether they are installed or upgraded. It implements build.History for one
+// manifest. A saved plan takes precedence over the record.
+type history struct {
+	set      Set
+	manifest string
+}
+
+// History returns how the releases of a manifest were rendered before.
+func (s Set) History(manifest string) build.History { return history{s, manifest} }
+
+// Revision implements build.History.
+func (h history) Revision(r build.Release) (revision int, known bool) {
+	if s, ok := h.saved(r); ok {
+		return s.Revision, s.Exists
+	}
+	rec := h.set.Records[h.manifest]
+	if rec == nil || rec.LastSyncedAt.IsZero() {
+		return 1, false
+	}
+	last, recorded := rec.Rendering(r.Name, r.Namespace)
+	if recorded && last.Inputs == r.Inputs {
+		return last.Revision, true
+	}
+	return last.Revision + 1, recorded
+}
+
+// Exists implements build.History. A release that Helm has installed exists too.
+func (h history) Exists(ctx context.Context, r build.Release) bool {
+	if s, ok := h.saved(r); ok {
+		return s.Exists
+	}
+	key := h.set.key(r)
+	return isInstalled(h.set.Records[h.manifest], r) || h.set.findListedIn(ctx, key.Namespace, key.Name)[key]
+}
+
+func (h history) saved(r build.Release) (saved.Release, bool) {
+	for _, s := range h.set.Saved {
+		if s.Manifest == h.manifest && s.Name == r.Name && s.Namespace == r.Namespace {
+			return s, true
+		}
+	}
+	return saved.Release{}, false
+}
+
+// ToSave returns the releases for a saved plan.
+func (s Set) ToSave() []saved.Release {
+	var out []saved.Release
+	for _, result := range s.Results {
+		for _, r := range result.Releases {
+			if s.Selected[result.Manifest] && r.Revision > 0 {
+				out = append(out, saved.Release{Manifest: result.Manifest, Name: r.Name, Namespace: r.Namespace, Revision: r.Revision, Exists: r.Exists})
+			}
+		}
+	}
+	return out
+}
+
+// Renderings returns the release data to store in the record of a manifest. It is nil for a
+// manifest that wasn't built.
+func (s Set) Renderings(manifest string) []state.Rendering {
+	result, _ := s.findResult(manifest)
+	var out []state.Rendering
+	for _, r := range result.Releases {
+		if r.Revision > 0 {
+			out = append(out, state.Rendering{Release: r.Name, Namespace: r.Namespace, Revision: r.Revision, Inputs: r.Inputs})
+		}
+	}
+	return out
+}

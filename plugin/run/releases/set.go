@@ -1,0 +1,81 @@
+package releases
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+
+	"k8s.io/klog/v2"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// Set has the releases of the charts of one run.
+type Set struct {
+	Client *cluster.Client
+	// Results are the built manifests, and Records their records.
+	Results []build.Result
+	Records map[string]*state.Record
+	// Selected has the manifests of the run. RecordOnly has those that are planned without files.
+	Selected   map[string]bool
+	RecordOnly []string
+	// Saved are the releases of a saved plan.
+	Saved []saved.Release
+	// Listed has the releases that Helm has installed and still lists, see FindListed.
+	Listed map[helm.Key]bool
+	Log    Log
+}
+
+// Log receives messages for the user.
+type Log interface {
+	Say(format string, args ...any)
+	Note(format string, args ...any)
+	Warn(format string, args ...any)
+}
+
+func (s Set) key(r build.Release) helm.Key {
+	current, _ := s.Client.Namespace()
+	return helm.Key{Name: r.Name, Namespace: cmp.Or(r.Namespace, current)}
+}
+
+// findResult returns the built manifest with this name.
+func (s Set) findResult(manifest string) (build.Result, bool) {
+	i := slices.IndexFunc(s.Results, func(r build.Result) bool { return r.Manifest == manifest })
+	if i < 0 {
+		return build.Result{}, false
+	}
+	return s.Results[i], true
+}
+
+// FindListed finds the releases of the selected manifests that Helm has installed and still lists.
+// It sends up to two requests for each namespace.
+func (s Set) FindListed(ctx context.Context) map[helm.Key]bool {
+	names := map[string][]string{}
+	for _, r := range s.Results {
+		for _, release := range r.Releases {
+			if key := s.key(release); s.Selected[r.Manifest] {
+				names[key.Namespace] = append(names[key.Namespace], key.Name)
+			}
+		}
+	}
+	all := map[helm.Key]bool{}
+	for namespace, list := range names {
+		maps.Copy(all, s.findListedIn(ctx, namespace, list...))
+	}
+	return all
+}
+
+// findListedIn finds nothing if the user can't read Helm's releases.
+func (s Set) findListedIn(ctx context.Context, namespace string, names ...string) map[helm.Key]bool {
+	listed, err := storage.FindListed(ctx, s.Client, namespace, names...)
+	if err != nil {
+		klog.V(2).InfoS("Helm's releases can't be read", "namespace", namespace, "error", err)
+	}
+	return listed
+}

@@ -1,0 +1,282 @@
+package releases
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// A manifest with charts takes over the whole release that Helm has installed: also the objects
+// that the chart no longer has. They are recorded and left over, or deleted with --prune. In the
+// end Helm no longer lists the release.
+
+// Takeover takes over one release.
+type Takeover struct {
+	helm.Key
+	Manifest string
+	// former are the objects that the chart no longer has.
+	former []formerObject
+}
+
+// formerObject is a live object of a release. rendered is the object in Helm's manifest.
+type formerObject struct {
+	inventory.Found
+	entry    state.Entry
+	rendered object.Object
+}
+
+// takeoverPlanner finds the objects of releases that no input has.
+type takeoverPlanner struct {
+	Set
+	inputs []planner.Input
+	claims planner.Claims
+}
+
+// PlanTakeovers adds the objects that were removed from the charts of Helm's releases to the
+// inputs.
+func (s Set) PlanTakeovers(ctx context.Context, inputs []planner.Input, policy planner.Policy, claims planner.Claims) ([]planner.Input, []Takeover, error) {
+	t := takeoverPlanner{Set: s, inputs: inputs, claims: claims}
+	inputs = slices.Clone(inputs)
+	var out []Takeover
+	for i := range inputs {
+		if policy.AdoptApplied && !inputs[i].Record.Exists {
+			s.noteUnknownReleases(inputs[i].Manifest)
+		}
+		for _, key := range s.helmReleasesOf(inputs[i].Manifest) {
+			planned, err := t.planTakeover(ctx, inputs[i].Manifest, key, policy.AdoptApplied)
+			if err != nil {
+				return nil, nil, err
+			}
+			if planned == nil {
+				continue
+			}
+			out = append(out, *planned)
+			if err := s.addFormer(ctx, &inputs[i], *planned, policy.Prune); err != nil {
+				return nil, nil, err
+			}
+		}
+	}
+	return inputs, out, nil
+}
+
+// helmReleasesOf returns the releases of a selected manifest that Helm still lists.
+func (s Set) helmReleasesOf(manifest string) []helm.Key {
+	var out []helm.Key
+	built, _ := s.findResult(manifest)
+	for _, r := range built.Releases {
+		if key := s.key(r); s.Listed[key] {
+			out = append(out, key)
+		}
+	}
+	return out
+}
+
+// noteUnknownReleases names the releases of a manifest that --adopt can't take over from Helm.
+func (s Set) noteUnknownReleases(manifest string) {
+	built, _ := s.findResult(manifest)
+	for _, r := range built.Releases {
+		if key := s.key(r); !s.Listed[key] && s.Selected[manifest] {
+			s.Log.Note("manifest %s: found no Helm release %s in namespace %s. To take one over, check the release's name and namespace", manifest, key.Name, key.Namespace)
+		}
+	}
+}
+
+// planTakeover reads a release. It returns nil if the release stays with Helm, and prints why.
+func (s takeoverPlanner) planTakeover(ctx context.Context, manifest string, key helm.Key, adopt bool) (*Takeover, error) {
+	found := fmt.Sprintf("manifest %s: Helm has installed release %s in namespace %s", manifest, key.Name, key.Namespace)
+	stored, err := storage.Read(ctx, s.Client, key)
+	switch {
+	case ctx.Err() != nil:
+		return nil, ctx.Err()
+	case err != nil:
+		s.Log.Warn("%s, but the release can't be read: %v. Objects that were removed from the chart can't be found.", found, err)
+		return nil, nil
+	case stored.ServerSide && !adopt:
+		s.Log.Note("%s and owns the fields of its objects: use --adopt to take them over. Without it, the release stays with Helm", found)
+		return nil, nil
+	}
+	command := "An apply"
+	if stored.ServerSide {
+		command = "With --adopt, apply"
+	}
+	s.Log.Note("%s. %s takes over the release's objects, and removes their meta.helm.sh annotations. Helm will then no longer list the release", found, command)
+	former, err := s.formerObjects(ctx, manifest, key, stored.Objects)
+	return &Takeover{Key: key, Manifest: manifest, former: former}, err
+}
+
+// formerObjects finds the live objects of a release that no manifest of the run has. Objects that
+// belong to another release or to another record by now are left alone.
+func (s takeoverPlanner) formerObjects(ctx context.Context, manifest string, key helm.Key, rendered []object.Object) ([]formerObject, error) {
+	missing, err := s.missingObjects(ctx, manifest, key, rendered)
+	if err != nil || len(missing) == 0 {
+		return nil, err
+	}
+	entries := make([]state.Entry, 0, len(missing))
+	for k := range missing {
+		entries = append(entries, state.Entry{Key: k})
+	}
+	slices.SortFunc(entries, func(a, b state.Entry) int { return strings.Compare(a.Key.String(), b.Key.String()) })
+	live, err := inventory.Live(ctx, s.Client, entries)
+	if err != nil {
+		return nil, err
+	}
+	var out []formerObject
+	for _, e := range entries {
+		found := live[e.Key]
+		if found.Err != nil {
+			s.Log.Warn("%s was removed from the chart of release %s and can't be read: %v", e.Key.Ref(), key.Name, found.Err)
+		}
+		if found.Object == nil || helm.FindRelease(found.Object.Object) != key {
+			continue
+		}
+		owner, err := s.claims(ctx, "", e.Key.Ref())
+		if err != nil {
+			return nil, err
+		}
+		if owner.Manifest != "" {
+			s.Log.Note("%s was removed from the chart of release %s and stays with manifest %s", e.Key.Ref(), key.Name, owner.Manifest)
+			continue
+		}
+		e.UID = string(found.Object.GetUID())
+		out = append(out, formerObject{found, e, missing[e.Key]})
+	}
+	return out, nil
+}
+
+// missingObjects returns the objects of a release that no manifest of the run has. It ignores kinds
+// that the cluster doesn't serve, since their objects can't exist.
+func (s takeoverPlanner) missingObjects(ctx context.Context, manifest string, key helm.Key, rendered []object.Object) (map[state.Key]object.Object, error) {
+	desired, out := s.desiredRefs(), map[state.Key]object.Object{}
+	for _, o := range rendered {
+		keys, err := inventory.OfRelease(ctx, s.Client, manifest, key.Namespace, []object.Object{o})
+		if plan.IsUnserved(err) {
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		if !desired[keys[0].Ref()] {
+			out[keys[0]] = o
+		}
+	}
+	return out, nil
+}
+
+// desiredRefs returns the objects of all manifests of the run, the hooks of their charts, and the
+// objects that charts render only for an installation.
+func (s takeoverPlanner) desiredRefs() map[object.Ref]bool {
+	out := map[object.Ref]bool{}
+	for _, in := range s.inputs {
+		for _, o := range in.Objects {
+			out[o.Ref()] = true
+		}
+	}
+	for _, r := range s.Results {
+		for _, release := range r.Releases {
+			var refs []object.Ref
+			for _, h := range release.Hooks {
+				refs = append(refs, h.Object.Ref())
+			}
+			for _, only := range release.InstallOnly {
+				refs = append(refs, only.Ref)
+			}
+			for _, ref := range refs {
+				out[ref] = true
+				ref.Namespace = s.key(release).Namespace
+				out[ref] = true
+			}
+		}
+	}
+	return out
+}
+
+// addFormer adds the former objects of a release to a manifest: as entries that can be deleted, or
+// as objects that are recorded as they are.
+func (s Set) addFormer(ctx context.Context, in *planner.Input, t Takeover, prune bool) error {
+	adoptables := takeover.Adoptables{Reader: s.Client}
+	for _, f := range t.former {
+		if prune {
+			in.Former = append(in.Former, planner.Former{Entry: f.entry, Marks: t.Annotations()})
+			continue
+		}
+		body, err := adoptables.AppliedFieldsWithoutHelmLabel(ctx, f.Mapping, f.Object, f.rendered)
+		if err != nil {
+			return err
+		}
+		origin := object.Origin{File: "Helm release " + t.Name}
+		in.Objects = append(slices.Clip(in.Objects), object.Object{Body: body, Origin: origin})
+	}
+	return nil
+}
+
+// AnnounceTakeovers lists the former objects of releases as left over, and gives a reason for the
+// run if it writes no object.
+func AnnounceTakeovers(current *plan.Plan, takeovers []Takeover, prune bool) {
+	for _, t := range takeovers {
+		writes := false
+		for _, o := range current.Objects {
+			writes = writes || o.Manifest == t.Manifest && o.Op.Writes()
+			if !prune && o.Manifest == t.Manifest && t.hasFormer(o.Ref) {
+				o.Strategy.NoWait = true // the object may no longer be needed
+				current.Leftover = append(current.Leftover, plan.NewLeftover(o.Manifest, o.Key))
+			}
+		}
+		for i := range current.Manifests {
+			if m := &current.Manifests[i]; m.Name == t.Manifest && !writes {
+				m.Repair = fmt.Sprintf("Helm still lists release %s", t.Name)
+			}
+		}
+	}
+}
+
+// WarnAboutOthers warns if a chart writes objects of a Helm release with another name. That
+// release isn't taken over.
+func (s Set) WarnAboutOthers(current *plan.Plan) {
+	seen := map[helm.Key]bool{{}: true}
+	for _, r := range s.Results {
+		for _, release := range r.Releases {
+			seen[s.key(release)] = true
+		}
+	}
+	for _, o := range current.Objects {
+		key := helm.FindRelease(o.Live)
+		if seen[key] || !o.Op.Writes() || o.Leaves() {
+			continue
+		}
+		if built, _ := s.findResult(o.Manifest); len(built.Releases) > 0 {
+			seen[key] = true
+			current.Warnings = append(current.Warnings, fmt.Sprintf("manifest %s: it applies objects of Helm release %s in namespace %s, "+
+				"which stays with Helm and can still delete them. To take the release over, use its name and namespace for the chart",
+				o.Manifest, key.Name, key.Namespace))
+		}
+	}
+}
+
+func (t Takeover) hasFormer(ref object.Ref) bool {
+	return slices.ContainsFunc(t.former, func(f formerObject) bool { return f.entry.Key.Ref() == ref })
+}
+
+// FinishTakeovers makes Helm no longer list the releases that were taken over.
+func (s Set) FinishTakeovers(ctx context.Context, takeovers []Takeover) {
+	for _, t := range takeovers {
+		if err := storage.Unlist(ctx, s.Client, t.Key); err != nil {
+			s.Log.Warn("Helm still lists release %s: %v. To fix this, run `kubectl label secret -n %s -l owner=helm,name=%s owner=tazuna --overwrite`.",
+				t.Name, err, t.Namespace, t.Name)
+			continue
+		}
+		s.Log.Say("Took over release %s in namespace %s from Helm.\n"+
+			"Helm's stored revisions stay, and block \"helm install %[1]s\". If you don't need that history, delete the revisions:\n"+
+			"  kubectl delete secret,configmap -n %[2]s -l owner=tazuna,name=%[1]s\n"+
+			"To return to Helm, see \"Back to Helm\" in docs/coming-from.md.", t.Name, t.Namespace)
+	}
+}
