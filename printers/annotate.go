@@ -5,6 +5,8 @@ import (
 	"strings"
 	"time"
 
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 )
@@ -70,8 +72,8 @@ func newLineIndex(rs []row, before, after encoded) *lineIndex {
 // it uses that version, because a similar element in the other one could match by
 // mistake.
 func (x *lineIndex) row(d plan.Difference) *row {
-	old := func() *row { return firstIn(x.before, d.Path, x.removed) }
-	next := func() *row { return firstIn(x.after, d.Path, x.added) }
+	old := func() *row { return firstIn(x.before, d.At, x.removed) }
+	next := func() *row { return firstIn(x.after, d.At, x.added) }
 	if d.Verdict == plan.VerdictServer || !d.HasLive {
 		old, next = next, old
 	}
@@ -81,7 +83,7 @@ func (x *lineIndex) row(d plan.Difference) *row {
 	return next()
 }
 
-func firstIn(l *locator, path string, changed map[int]*row) *row {
+func firstIn(l *locator, path fieldpath.Path, changed map[int]*row) *row {
 	at, ok := l.find(path)
 	if !ok {
 		return nil

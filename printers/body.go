@@ -11,6 +11,7 @@ import (
 
 // encoded is an object as text, for the comparison.
 type encoded struct {
+	value map[string]any
 	text  string
 	lines []string
 }
@@ -27,7 +28,7 @@ func encodeBody(body map[string]any, encode func(map[string]any) (string, error)
 	if err != nil {
 		return encoded{}, err
 	}
-	return encoded{text: text, lines: strings.Split(strings.TrimSuffix(text, "\n"), "\n")}, nil
+	return encoded{value: body, text: text, lines: strings.Split(strings.TrimSuffix(text, "\n"), "\n")}, nil
 }
 
 // yamlText encodes a body as YAML with sorted keys. This is the normal form.

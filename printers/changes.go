@@ -6,6 +6,7 @@ import (
 
 	"github.com/fatih/color"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/linediff"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
@@ -81,7 +82,7 @@ func (p *printer) diff(o report.Object) error {
 	if err != nil {
 		return err
 	}
-	rs := rows(before.lines, after.lines, diffLines(before.lines, after.lines), p.o.Context)
+	rs := rows(before.lines, after.lines, linediff.Compare(before.lines, after.lines), p.o.Context)
 	notes := annotate(rs, before, after, o.Differences, p.o)
 	markChanges(rs)
 

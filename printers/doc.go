@@ -5,13 +5,13 @@
 //
 // # Flow of a text diff
 //
-//	Before, After ─ yamlio.Encode ─→ lines ─ diffLines ─→ edits ─ rows
+//	Before, After ─ yamlio.Encode ─→ lines ─ linediff ─→ edits ─ rows
 //	Differences ─ locate (YAML positions) ────────────────────────────┘ comments
 //
 // # Flow of a review
 //
-//	Before, After, Differences ─ fieldChanges ─→ entries ─ share ─→ styled lines
-//	                                                 ─→ Review, Markdown or HTML
+//	report.Object.Changes ─→ entries ─ share ─→ styled lines
+//	                                                  ─→ Review, Markdown or HTML
 //
 // # Invariants
 //

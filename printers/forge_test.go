@@ -6,11 +6,13 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
+
 
 // hostile returns a report with the text in every field that may come from a file or a
 // cluster.
@@ -132,7 +134,7 @@ func TestBodyFallsBackToJSON(t *testing.T) {
 	before, after, err := encodeWith(jsonText, o)
 	require.NoError(t, err)
 	require.Equal(t, []string{"{", `  "a": "\u0080",`, `  "n": 1`, "}"}, before.lines)
-	at, ok := (&locator{body: after}).find(".n")
+	at, ok := (&locator{body: after}).find(fieldpath.MakePathOrDie("n"))
 	require.True(t, ok, "paths are also found in JSON")
 	require.Equal(t, span{2, 4}, at)
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")
@@ -82,4 +83,10 @@ func minutesAgo(n int) *time.Time {
 
 func author(manager string) compare.Author {
 	return compare.Author{Manager: manager, Operation: "Update", Time: minutesAgo(90)}
+}
+
+// restored completes a report whose paths are written as text.
+func restored(r *report.Plan) *report.Plan {
+	r.Restore()
+	return r
 }

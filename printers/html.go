@@ -11,6 +11,7 @@ import (
 	"path"
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/linediff"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
@@ -105,7 +106,7 @@ func yamlLines(r report.Object) ([]styled, error) {
 	before, after, err := encodePair(r)
 	styles := map[rowKind]style{rowRemoved: styleOld, rowAdded: styleNew}
 	var out []styled
-	for _, line := range rows(before.lines, after.lines, diffLines(before.lines, after.lines), defaultContext) {
+	for _, line := range rows(before.lines, after.lines, linediff.Compare(before.lines, after.lines), defaultContext) {
 		text := string(rune(line.kind)) + " " + clean(line.text)
 		if line.kind == rowGap {
 			text = "  …"

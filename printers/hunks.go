@@ -1,5 +1,7 @@
 package printers
 
+import "github.com/kubectl-tazuna/kubectl-tazuna/plugin/linediff"
+
 // rowKind is the type of a row in a diff.
 type rowKind byte
 
@@ -25,7 +27,7 @@ type row struct {
 // rows returns the printed lines of a diff. Removed lines precede added lines. context
 // is the number of unchanged lines around a change. A gap row replaces unchanged lines
 // that are hidden before a visible line.
-func rows(a, b []string, edits []edit, context int) []row {
+func rows(a, b []string, edits []linediff.Edit, context int) []row {
 	var out []row
 	x, y := 0, 0 // the next lines to process
 	common := func(from, to int) {
@@ -38,16 +40,16 @@ func rows(a, b []string, edits []edit, context int) []row {
 		x, y = to, y+to-x
 	}
 	for i, e := range edits {
-		common(max(x, first(e.a0, context)), e.a0)
-		for ; x < e.a1; x++ {
+		common(max(x, first(e.A0, context)), e.A0)
+		for ; x < e.A1; x++ {
 			out = append(out, row{kind: rowRemoved, left: x, text: a[x]})
 		}
-		for ; y < e.b1; y++ {
+		for ; y < e.B1; y++ {
 			out = append(out, row{kind: rowAdded, right: y, text: b[y]})
 		}
 		end := len(a)
 		if i+1 < len(edits) {
-			end = edits[i+1].a0
+			end = edits[i+1].A0
 		}
 		if context >= 0 {
 			end = min(end, x+context)

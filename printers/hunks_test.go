@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/linediff"
 )
 
 // drawn formats rows compactly, with the kind and text of each.
@@ -42,15 +44,15 @@ func TestRows(t *testing.T) {
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			a, b := letters(test.a), letters(test.b)
-			require.Equal(t, test.want, drawn(rows(a, b, diffLines(a, b), test.context)))
+			a, b := strings.Split(test.a, ""), strings.Split(test.b, "")
+			require.Equal(t, test.want, drawn(rows(a, b, linediff.Compare(a, b), test.context)))
 		})
 	}
 }
 
 func TestRowsNumberBothSides(t *testing.T) {
-	a, b := letters("abcd"), letters("aXYcd")
-	rs := rows(a, b, diffLines(a, b), 1)
+	a, b := strings.Split("abcd", ""), strings.Split("aXYcd", "")
+	rs := rows(a, b, linediff.Compare(a, b), 1)
 	var got []string
 	for _, r := range rs {
 		got = append(got, fmt.Sprintf("%c%d,%d", r.kind, r.left, r.right))
@@ -71,11 +73,11 @@ func TestRowsRandom(t *testing.T) {
 	}
 	for range 2000 {
 		a, b := text(), text()
-		edits := diffLines(a, b)
+		edits := linediff.Compare(a, b)
 		rebuild(t, a, b, rows(a, b, edits, -1))
 		context := random.Intn(4)
 		checkContext(t, a, b, edits, rows(a, b, edits, context), context)
-		require.Empty(t, rows(a, a, diffLines(a, a), context), "equal texts have no rows")
+		require.Empty(t, rows(a, a, linediff.Compare(a, a), context), "equal texts have no rows")
 	}
 }
 
@@ -91,13 +93,13 @@ func rebuild(t *testing.T, a, b []string, rs []row) {
 			right = append(right, r.text)
 		}
 	}
-	if len(diffLines(a, b)) > 0 {
+	if len(linediff.Compare(a, b)) > 0 {
 		require.Equal(t, strings.Join(a, ""), strings.Join(left, ""))
 		require.Equal(t, strings.Join(b, ""), strings.Join(right, ""))
 	}
 }
 
-func checkContext(t *testing.T, a, b []string, edits []edit, rs []row, context int) {
+func checkContext(t *testing.T, a, b []string, edits []linediff.Edit, rs []row, context int) {
 	t.Helper()
 	shown := map[int]bool{}
 	for _, r := range rs {
@@ -111,15 +113,15 @@ func checkContext(t *testing.T, a, b []string, edits []edit, rs []row, context i
 	want := map[int]bool{}
 	end := 0
 	for i, e := range edits {
-		for n := max(end, e.a0-context); n < e.a0; n++ {
+		for n := max(end, e.A0-context); n < e.A0; n++ {
 			want[n] = true
 		}
-		end = e.a1
+		end = e.A1
 		next := len(a)
 		if i+1 < len(edits) {
-			next = edits[i+1].a0
+			next = edits[i+1].A0
 		}
-		for n := e.a1; n < min(next, e.a1+context); n++ {
+		for n := e.A1; n < min(next, e.A1+context); n++ {
 			want[n] = true
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/linediff"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	planreport "github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
@@ -144,7 +145,7 @@ func (p *printer) bodies(heading string, before, after map[string]any) error {
 	if err != nil {
 		return err
 	}
-	rs := rows(was.lines, is.lines, diffLines(was.lines, is.lines), p.o.Context)
+	rs := rows(was.lines, is.lines, linediff.Compare(was.lines, is.lines), p.o.Context)
 	markChanges(rs)
 	for _, r := range rs {
 		p.row(r)

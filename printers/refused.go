@@ -67,18 +67,15 @@ func (p *printer) blocked(o report.Object) {
 	}
 	p.noteUnapplied(len(o.Differences) - immutable)
 	if immutable > 0 {
-		p.note(recreateNote(o.Kind))
+		p.note(recreateNote(o))
 	}
 }
 
-// recreateNote explains how to recreate an object. For some kinds, no flag recreates
-// objects, because deleting them loses data or deletes other objects
-// (docs/concepts.md).
-func recreateNote(kind string) string {
-	switch kind {
-	case "PersistentVolumeClaim", "PersistentVolume", "StatefulSet", "Namespace", "CustomResourceDefinition":
+// recreateNote explains how to recreate an object.
+func recreateNote(o report.Object) string {
+	if o.NeedsRecreateAnnotation() {
 		return `to resolve: restore the live value in the files, or delete and recreate the object ` +
-			`with the annotation tazuna.pepabo.com/recreate: "true" (no flag does this for a ` + kind + `)`
+			`with the annotation ` + plan.RecreateAnnotation + `: "true" (no flag does this for a ` + o.Kind + `)`
 	}
 	return "to resolve: restore the live value in the files, or delete and recreate the object with --recreate"
 }

@@ -2,6 +2,7 @@ package printers
 
 import (
 	"bytes"
+	"cmp"
 	"strings"
 	"testing"
 
@@ -75,9 +76,10 @@ func TestRefusedCountsOtherDifferences(t *testing.T) {
 }
 
 func TestBlockedSuggestsFixForEachKind(t *testing.T) {
+	versions := map[string]string{"StatefulSet": "apps/v1", "CustomResourceDefinition": "apiextensions.k8s.io/v1"}
 	block := func(kind string) string {
 		return printedBlock(t, report.Object{
-			APIVersion: "v1", Kind: kind, Name: "x", Op: plan.OpBlocked, Reason: "field is immutable",
+			APIVersion: cmp.Or(versions[kind], "v1"), Kind: kind, Name: "x", Op: plan.OpBlocked, Reason: "field is immutable",
 			Differences: []plan.Difference{{
 				Path: ".spec.a", Verdict: plan.VerdictImmutable, HasLive: true, Live: int64(1), HasDesired: true, Desired: int64(2),
 			}},

@@ -78,7 +78,7 @@ func TestZeroOptions(t *testing.T) {
 // printBlocks prints the blocks of a plan, without the table and the notes.
 func printBlocks(r *report.Plan, o Options) error {
 	p := newPrinter(o)
-	if err := p.changes(r); err != nil {
+	if err := p.changes(restored(r)); err != nil {
 		return err
 	}
 	return p.flush()

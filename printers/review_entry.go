@@ -8,6 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/duration"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
@@ -41,7 +42,7 @@ type entry struct {
 // item is a changed field of an entry. Without a label, it is only a remark.
 type item struct {
 	label  string
-	change fieldChange
+	change report.Change
 	// brief replaces the values.
 	brief  styled
 	remark piece
@@ -52,12 +53,12 @@ type item struct {
 // entryOf describes one object.
 func (o Options) entryOf(r report.Object) entry {
 	e := entry{object: r}
-	changes, descriptions := fieldChanges(r), 0
+	changes, descriptions := r.Changes(), 0
 	for _, c := range changes {
-		if c.why.Verdict == plan.VerdictDrift {
+		if c.Difference.Verdict == plan.VerdictDrift {
 			e.drift++
 		}
-		if r.Kind == definitionKind && c.isDescription() && c.routine() && !c.deprecates() {
+		if r.Kind == definitionKind && isDescription(c) && c.IsRoutine() && !deprecates(c) {
 			descriptions++
 			continue
 		}
@@ -79,32 +80,34 @@ func (o Options) entryOf(r report.Object) entry {
 	return e
 }
 
-func (c fieldChange) isDescription() bool {
-	path := c.path.String()
+func isDescription(c report.Change) bool {
+	path := formatPath(c.Path)
 	return strings.HasSuffix(path, ".description") && strings.Contains(path, ".openAPIV3Schema.") &&
 		!strings.HasSuffix(path, ".properties.description") && !strings.Contains(path, ".default.")
 }
 
 // deprecates reports whether a text newly calls its field deprecated.
-func (c fieldChange) deprecates() bool {
-	says := func(side any) bool { return strings.Contains(strings.ToLower(fmt.Sprint(side)), "deprecated") }
-	return says(c.after) && !says(c.before)
+func deprecates(c report.Change) bool {
+	says := func(side fields.Value) bool {
+		return strings.Contains(strings.ToLower(fmt.Sprint(side.V)), "deprecated")
+	}
+	return says(c.After) && !says(c.Before)
 }
 
-func (o Options) itemOf(r report.Object, c fieldChange) item {
-	it := item{label: c.path.short(r.Kind), change: c, remark: o.remarkOn(c.why), shareable: r.Op == plan.OpUpdate && c.routine()}
-	if n := len(c.path); n > 2 && c.path[n-3].name == "env" {
+func (o Options) itemOf(r report.Object, c report.Change) item {
+	it := item{label: shortenPath(c.Path, r.Kind), change: c, remark: o.remarkOn(c.Difference), shareable: r.Op == plan.OpUpdate && c.IsRoutine()}
+	if n := len(c.Path); n > 2 && c.Path[n-3].Name == "env" {
 		it.label = strings.TrimSuffix(it.label, ".value")
 	}
-	if c.reordered {
+	if c.Reordered {
 		it.label += ", order"
 	}
-	if o.Explain && c.why.Because != "" {
-		it.remark = piece{strings.TrimPrefix(it.remark.Text+"; "+cleanCell(c.why.Because), "; "), cmp.Or(it.remark.Style, styleNote)}
+	if o.Explain && c.Difference.Because != "" {
+		it.remark = piece{strings.TrimPrefix(it.remark.Text+"; "+cleanCell(c.Difference.Because), "; "), cmp.Or(it.remark.Style, styleNote)}
 	}
-	if n := len(c.path); r.Kind == definitionKind && c.before.has != c.after.has && n > 1 && c.path[n-2].name == "properties" {
+	if n := len(c.Path); r.Kind == definitionKind && c.Before.OK != c.After.OK && n > 1 && c.Path[n-2].Name == "properties" {
 		it.brief = as(styleNew, "+ field")
-		if c.before.has {
+		if c.Before.OK {
 			it.brief = as(styleOld, "- field")
 		}
 	}
@@ -142,7 +145,7 @@ func (o Options) authors(all []compare.Author) string {
 }
 
 // head sets the first line of an entry.
-func (e *entry) head(changes []fieldChange, destroys bool) {
+func (e *entry) head(changes []report.Change, destroys bool) {
 	r := e.object
 	set := func(symbol string, s style, a attention, facts styled) {
 		name := cleanCell(r.Kind + " " + strings.TrimPrefix(r.Namespace+"/"+r.Name, "/"))
@@ -150,13 +153,13 @@ func (e *entry) head(changes []fieldChange, destroys bool) {
 	}
 	switch r.Op {
 	case plan.OpCreate:
-		if set("+", styleNew, attentionNew, unstyled(mainFacts(r))); r.Missing {
+		if set("+", styleNew, attentionNew, unstyled(describeNew(r))); r.Missing {
 			e.attention, e.facts = attentionDrift, as(styleDrift, missingNote)
 		}
 	case plan.OpUpdate:
 		set("~", styleUpdate, attentionChange, unstyled(wording.Count(len(changes), "change")))
 		e.countDrift(" (%d drifted)")
-		if slices.ContainsFunc(changes, func(c fieldChange) bool { return c.restartsPods(r) }) {
+		if slices.ContainsFunc(changes, func(c report.Change) bool { return c.Difference.RestartsPods }) {
 			e.facts = append(e.facts, piece{Text: ", restarts Pods"})
 		}
 		if n := conflicts(r); n > 0 {
@@ -165,7 +168,7 @@ func (e *entry) head(changes []fieldChange, destroys bool) {
 	case plan.OpAdopt:
 		set("=", styleNote, attentionNew, unstyled("adopted, no value changes"))
 	case plan.OpReplace:
-		set("±", styleReplace, attentionLoss, as(styleReplace, "replaced: "+deletedFirst(r)))
+		set("±", styleReplace, attentionLoss, as(styleReplace, "replaced: "+describeLoss(r)))
 	case plan.OpDelete:
 		if set("-", styleOld, attentionLoss, as(styleOld, "no longer in the files")); destroys {
 			e.facts = nil
@@ -205,8 +208,8 @@ func (e *entry) advise() {
 			e.remark(styleNote, "Take over the fields of "+strings.Join(tools, " and ")+": --adopt.")
 		}
 	}
-	if r.Op == plan.OpBlocked && verdicts(r, plan.VerdictImmutable) > 0 {
-		e.remark(styleNote, recreateNote(r.Kind))
+	if r.Op == plan.OpBlocked && r.CountVerdict(plan.VerdictImmutable) > 0 {
+		e.remark(styleNote, recreateNote(r))
 	}
 	if r.State != "" && r.State != "ok" {
 		e.remark(styleUpdate, strings.TrimSuffix("not ready now: "+r.Info, ": "))
@@ -229,14 +232,4 @@ func (e *entry) remark(s style, text string) {
 	}
 }
 
-func conflicts(r report.Object) int { return verdicts(r, plan.VerdictConflict) }
-
-func verdicts(r report.Object, v plan.Verdict) int {
-	n := 0
-	for _, d := range r.Differences {
-		if d.Verdict == v {
-			n++
-		}
-	}
-	return n
-}
+func conflicts(r report.Object) int { return r.CountVerdict(plan.VerdictConflict) }

@@ -94,7 +94,7 @@ func (it item) marker() styled {
 func (o Options) fieldLines(it item, label styled, column int) []styled {
 	value, remark := it.brief, styled{it.remark}
 	if value == nil {
-		value = it.change.inline(o.columns() - valueIndent)
+		value = formatInline(it.change, o.columns()-valueIndent)
 	}
 	if value != nil {
 		out := o.stacked(label, value, column, valueIndent)
@@ -102,9 +102,9 @@ func (o Options) fieldLines(it item, label styled, column int) []styled {
 		return append(out[:last], o.stacked(out[last], remark, 0, valueIndent)...)
 	}
 	var out []styled
-	for _, h := range it.change.hunks(o.columns()-valueIndent-gap, o.Context) {
+	for _, h := range formatHunks(it.change, o.columns()-valueIndent-gap, o.Context) {
 		head := label
-		if o.LineNumbers && it.change.before.multiline() && it.change.after.has {
+		if o.LineNumbers && isMultiline(it.change.Before) && it.change.After.OK {
 			head = slices.Concat(label, unstyled(fmt.Sprintf(", line %d", h.line)))
 		}
 		out = append(out, o.stacked(head, remark, 0, valueIndent)...)

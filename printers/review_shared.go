@@ -24,7 +24,7 @@ func (it item) signature() string {
 		return ""
 	}
 	c := it.change
-	return compactJSON([]any{c.path.String(), it.label, it.remark.Text, c.before.has, c.before.value, c.after.has, c.after.value})
+	return compactJSON([]any{formatPath(c.Path), it.label, it.remark.Text, c.Before.OK, c.Before.V, c.After.OK, c.After.V})
 }
 
 // share moves the items that many objects have into entries of their own. An update without other
@@ -33,21 +33,20 @@ func share(all []entry) []entry {
 	sharers := map[string][]int{}
 	for i, e := range all {
 		for _, it := range e.items {
-			if s := it.signature(); s != "" && !slices.Contains(sharers[s], i) {
+			if s := it.signature(); s != "" && (sharers[s] == nil || sharers[s][len(sharers[s])-1] != i) {
 				sharers[s] = append(sharers[s], i)
 			}
 		}
 	}
 	var out []entry
-	var groups []sharing
+	groups := sharings{bySignature: map[string]*sharing{}}
 	for i, e := range all {
 		var own []item
 		for _, it := range e.items {
-			switch who := sharers[it.signature()]; {
-			case len(who) < leastSharing:
+			if signature := it.signature(); len(sharers[signature]) < leastSharing {
 				own = append(own, it)
-			case who[0] == i:
-				groups = joinSharing(groups, who, it)
+			} else {
+				groups.add(i, it, signature, sharers[signature])
 			}
 		}
 		if moved := fieldsIn(e.items) - fieldsIn(own); moved > 0 {
@@ -59,7 +58,7 @@ func share(all []entry) []entry {
 		e.items = own
 		out = append(out, e)
 	}
-	for _, g := range groups {
+	for _, g := range groups.all {
 		out = append(out, g.entry(all))
 	}
 	return out
@@ -74,15 +73,28 @@ func fieldsIn(items []item) int {
 type sharing struct {
 	who   []int
 	items []item
+	// restarted has the objects whose Pods one of the items restarts.
+	restarted map[int]bool
 }
 
-func joinSharing(groups []sharing, who []int, it item) []sharing {
-	i := slices.IndexFunc(groups, func(g sharing) bool { return slices.Equal(g.who, who) })
-	if i < 0 {
-		return append(groups, sharing{who, []item{it}})
+// sharings has the shared items, grouped by the objects that share them.
+type sharings struct {
+	all         []*sharing
+	bySignature map[string]*sharing
+}
+
+// add adds an item of the entry i. who are all entries that have it. The first one is shown.
+func (s *sharings) add(i int, it item, signature string, who []int) {
+	if who[0] == i {
+		at := slices.IndexFunc(s.all, func(g *sharing) bool { return slices.Equal(g.who, who) })
+		if at < 0 {
+			at, s.all = len(s.all), append(s.all, &sharing{who: who, restarted: map[int]bool{}})
+		}
+		s.bySignature[signature], s.all[at].items = s.all[at], append(s.all[at].items, it)
 	}
-	groups[i].items = append(groups[i].items, it)
-	return groups
+	if it.change.Difference.RestartsPods {
+		s.bySignature[signature].restarted[i] = true
+	}
 }
 
 func (g sharing) entry(all []entry) entry {
@@ -91,17 +103,12 @@ func (g sharing) entry(all []entry) entry {
 		what = "The same " + strings.TrimPrefix(wording.Count(n, "change"), "1 ") + " in"
 	}
 	var objects []report.Object
-	restarted := 0
 	for _, i := range g.who {
-		o := all[i].object
-		objects = append(objects, o)
-		if slices.ContainsFunc(g.items, func(it item) bool { return it.change.restartsPods(o) }) {
-			restarted++
-		}
+		objects = append(objects, all[i].object)
 	}
 	facts := describeSharers(objects)
-	if restarted > 0 {
-		facts = fmt.Sprintf("restarts the Pods of %d; %s", restarted, facts)
+	if len(g.restarted) > 0 {
+		facts = fmt.Sprintf("restarts the Pods of %d; %s", len(g.restarted), facts)
 	}
 	title := fmt.Sprintf("%s %d objects", what, len(objects))
 	return entry{title: as(styleName, title), facts: unstyled(cleanCell(facts)), attention: attentionShared, items: g.items}

@@ -3,16 +3,19 @@ package printers
 import (
 	"bytes"
 	"fmt"
+	"io"
 	"strings"
 	"testing"
 
 	"github.com/charmbracelet/x/ansi"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
+
 
 func updateOf(name string, before, after any) report.Object {
 	return report.Object{
@@ -26,7 +29,7 @@ func shownBy(t testing.TB, view func(*report.Plan, Options) error, columns int, 
 	var out bytes.Buffer
 	o := testOptions(&out)
 	o.Columns, o.Context = columns, 1
-	require.NoError(t, view(&report.Plan{Objects: objects}, o))
+	require.NoError(t, view(restored(&report.Plan{Objects: objects}), o))
 	return out.String()
 }
 
@@ -108,4 +111,26 @@ func TestReviewShowsDeprecationsAndPolicies(t *testing.T) {
 	}}, DefaultOptions(&out)))
 	require.Contains(t, out.String(), "Deprecated")
 	require.Contains(t, out.String(), "restricts Pods {}, 1 ingress rule")
+}
+
+// Allocations stand in for time, which a test can't measure reliably.
+func TestWorkOfEveryViewGrowsLinearlyWithAList(t *testing.T) {
+	changedList := func(n int) *report.Plan {
+		var before, after []any
+		o := updateOf("a", nil, nil)
+		for i := range n {
+			name := fmt.Sprint("item-", i)
+			before, after = append(before, map[string]any{"name": name, "x": "old"}), append(after, map[string]any{"name": name, "x": "new"})
+			at := fieldpath.MakePathOrDie("v", fieldpath.KeyByFields("name", name), "x")
+			o.Differences = append(o.Differences, plan.Difference{At: at, Path: at.String(), Verdict: plan.VerdictDrift})
+		}
+		o.Before["v"], o.After["v"] = before, after
+		return &report.Plan{Objects: []report.Object{o}}
+	}
+	for name, view := range map[string]func(*report.Plan, Options) error{"changes": Review, "text": Report, "html": HTML} {
+		allocations := func(r *report.Plan) float64 {
+			return testing.AllocsPerRun(1, func() { require.NoError(t, view(r, DefaultOptions(io.Discard))) })
+		}
+		assert.Less(t, allocations(changedList(800)), 5*allocations(changedList(200)), name)
+	}
 }

@@ -9,9 +9,12 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/linediff"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 const (
@@ -59,68 +62,70 @@ func quoteUnclear(text, marks string) string {
 	return text
 }
 
-// text returns a value on one line.
-func (s side) text() string {
-	if text, ok := s.value.(string); ok {
+// formatValue returns a value on one line.
+func formatValue(s fields.Value) string {
+	if text, ok := s.V.(string); ok {
 		return quoteUnclear(text, "")
 	}
-	return flow(s.value)
+	return flow(s.V)
 }
 
-// texts returns both values on one line each. Values of different types never look equal.
-func (c fieldChange) texts() (before, after string) {
-	if before, after = c.before.text(), c.after.text(); before == after && before != hiddenValue {
-		return compactJSON(c.before.value), compactJSON(c.after.value)
+// formatValues returns both values on one line each. Values of different types never look equal.
+func formatValues(c report.Change) (before, after string) {
+	if before, after = formatValue(c.Before), formatValue(c.After); before == after && before != hiddenValue {
+		return compactJSON(c.Before.V), compactJSON(c.After.V)
 	}
 	return before, after
 }
 
-func (s side) multiline() bool {
-	text, _ := s.value.(string)
+func isMultiline(s fields.Value) bool {
+	text, _ := s.V.(string)
 	return strings.Contains(strings.TrimSuffix(text, "\n"), "\n")
 }
 
-// lines returns a text as it is, and a mapping or a list as YAML.
-func (s side) lines() []string {
-	switch text, _ := s.value.(string); {
-	case !s.has:
+// valueLines returns a text as it is, and a mapping or a list as YAML.
+func valueLines(s fields.Value) []string {
+	mapping, _ := s.V.(map[string]any)
+	list, _ := s.V.([]any)
+	switch text, _ := s.V.(string); {
+	case !s.OK:
 		return nil
-	case s.multiline():
+	case isMultiline(s):
 		return strings.Split(summariseString(text), "\n")
-	case len(asMap(s.value)) > 0:
-		if e, err := encodeBody(asMap(s.value), yamlText); err == nil {
+	case len(mapping) > 0:
+		if e, err := encodeBody(mapping, yamlText); err == nil {
 			return e.lines
 		}
-	case len(asList(s.value)) > 0:
-		if e, err := encodeBody(map[string]any{"list": s.value}, yamlText); err == nil {
+	case len(list) > 0:
+		if e, err := encodeBody(map[string]any{"list": s.V}, yamlText); err == nil {
 			return e.lines[1:]
 		}
 	}
-	return []string{s.text()}
+	return []string{formatValue(s)}
 }
 
-// inline returns a change in at most the given number of columns, or nil.
-func (c fieldChange) inline(columns int) styled {
-	before, after := c.texts()
+// formatInline returns a change in at most the given number of columns, or nil.
+func formatInline(c report.Change, columns int) styled {
+	before, after := formatValues(c)
 	var forms []styled
 	switch {
-	case c.before.has == c.after.has && object.Equal(c.before.value, c.after.value):
-		if c.before.value == nil {
+	case c.Before.OK == c.After.OK && object.Equal(c.Before.V, c.After.V):
+		if c.Before.V == nil {
 			return unstyled("(value not shown)")
 		}
-		forms = []styled{unstyled(c.before.text()), unstyled("same value")}
-	case c.before.multiline() || c.after.multiline():
-	case !c.before.has && isNumber(after):
+		forms = []styled{unstyled(formatValue(c.Before)), unstyled("same value")}
+	case isMultiline(c.Before) || isMultiline(c.After):
+	case !c.Before.OK && isNumber(after):
 		forms = []styled{{{notSet + arrow, ""}, {after, styleNew}}}
-	case !c.after.has && isNumber(before):
+	case !c.After.OK && isNumber(before):
 		forms = []styled{{{before, styleOld}, {arrow + notSet, ""}}}
-	case !c.before.has:
+	case !c.Before.OK:
 		forms = []styled{as(styleNew, "+ "+after)}
-	case !c.after.has:
+	case !c.After.OK:
 		forms = []styled{as(styleOld, "- "+before)}
 	case before == hiddenValue && after == hiddenValue:
 		return as(styleUpdate, "changed "+hiddenValue)
-	case c.why.Verdict == plan.VerdictConflict:
+	case c.Difference.Verdict == plan.VerdictConflict:
 		forms = []styled{{{"files: ", ""}, {after, styleNew}, {", live: ", ""}, {before, styleOld}}}
 	default:
 		forms = []styled{{{before, styleOld}, {arrow, ""}, {after, styleNew}}}
@@ -146,20 +151,20 @@ func isNumber(text string) bool {
 // image. It returns nil for other texts.
 func changedWord(before, after string) styled {
 	a, b := token.FindAllString(before, -1), token.FindAllString(after, -1)
-	edits := diffLines(a, b)
+	edits := linediff.Compare(a, b)
 	if len(edits) != 1 {
 		return nil
 	}
 	e := edits[0]
-	if e.a1-e.a0 != 1 || e.b1-e.b0 != 1 || e.a1 < len(a) && a[e.a1] != " " || a[e.a0] == " " || b[e.b0] == " " {
+	if e.A1-e.A0 != 1 || e.B1-e.B0 != 1 || e.A1 < len(a) && a[e.A1] != " " || a[e.A0] == " " || b[e.B0] == " " {
 		return nil
 	}
-	head := strings.Join(a[:e.a0], "")
+	head := strings.Join(a[:e.A0], "")
 	if i := strings.LastIndex(strings.TrimRight(head, " "), " "); i >= 0 {
 		head = "…" + head[i:]
 	}
-	out := styled{{head, ""}, {a[e.a0], styleOld}, {arrow, ""}, {b[e.b0], styleNew}}
-	if e.a1 < len(a) {
+	out := styled{{head, ""}, {a[e.A0], styleOld}, {arrow, ""}, {b[e.B0], styleNew}}
+	if e.A1 < len(a) {
 		out = append(out, piece{Text: " …"})
 	}
 	return out
@@ -178,11 +183,11 @@ func changedTokens(before, after string, columns int) (removed, added styled) {
 		}
 		removed, added = append(removed, piece{text, styleOld}), append(added, piece{text, styleNew})
 	}
-	for i, e := range diffLines(a, b) {
-		common(e.a0, i == 0, false)
-		removed = append(removed, piece{limited(strings.Join(a[e.a0:e.a1], "")), styleOldWord})
-		added = append(added, piece{limited(strings.Join(b[e.b0:e.b1], "")), styleNewWord})
-		at = e.a1
+	for i, e := range linediff.Compare(a, b) {
+		common(e.A0, i == 0, false)
+		removed = append(removed, piece{limited(strings.Join(a[e.A0:e.A1], "")), styleOldWord})
+		added = append(added, piece{limited(strings.Join(b[e.B0:e.B1], "")), styleNewWord})
+		at = e.A1
 	}
 	common(len(a), false, true)
 	if 4*same < min(len(before), len(after)) && limited(before) != limited(after) { // they have little in common
@@ -219,17 +224,17 @@ type hunk struct {
 	lines []styled
 }
 
-// hunks shows a change as removed and added lines.
-func (c fieldChange) hunks(columns, context int) []hunk {
-	a, b := c.before.lines(), c.after.lines()
-	if c.reordered || slices.Equal(a, b) {
-		before, after := c.texts()
+// formatHunks shows a change as removed and added lines.
+func formatHunks(c report.Change, columns, context int) []hunk {
+	a, b := valueLines(c.Before), valueLines(c.After)
+	if c.Reordered || slices.Equal(a, b) {
+		before, after := formatValues(c)
 		a, b = []string{before}, []string{after}
 	}
 	if (a == nil || a[len(a)-1] == "") && (b == nil || b[len(b)-1] == "") {
 		a, b = a[:max(len(a)-1, 0)], b[:max(len(b)-1, 0)] // the last line break is unchanged
 	}
-	all := rows(a, b, diffLines(a, b), context)
+	all := rows(a, b, linediff.Compare(a, b), context)
 	var out []hunk
 	for i := 0; i < len(all); {
 		if all[i].kind == rowGap || out == nil {

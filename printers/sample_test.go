@@ -211,5 +211,5 @@ func sampleReport(t testing.TB) *report.Plan {
 		},
 	}
 	r.Objects = append(r.Objects, blockedObjects()...)
-	return r
+	return restored(r)
 }

@@ -146,7 +146,11 @@ func noteLines(r *report.Plan, showIgnored bool) []string {
 	for _, l := range r.Leftover {
 		lines = append(lines, leftoverLine(l))
 	}
-	return append(lines, noiseHints(r)...)
+	if i := slices.IndexFunc(r.Objects, report.Object.IsChartSecretChanged); i >= 0 {
+		lines = append(lines, "hint: a chart changes Secret "+cleanCell(r.Objects[i].Name)+
+			". If you didn't change it, the chart may generate random values on every run: set them in the chart's values")
+	}
+	return lines
 }
 
 func unverifiedLine(r *report.Plan) string {

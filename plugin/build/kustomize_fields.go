@@ -104,8 +104,9 @@ func (k kustomization) objects(path string) {
 	if err == nil && blank(data) {
 		k.emptyFiles = append(k.emptyFiles, path)
 	}
+	text := yamlio.NewSourceText(data)
 	for _, d := range k.documents(path, data) {
-		k.source(d.Root, object.Origin{File: path, Document: d.Number}, data)
+		k.source(d.Root, object.Origin{File: path, Document: d.Number}, text)
 		k.keepSecrets(d.Root)
 	}
 }

@@ -19,7 +19,7 @@ type source struct {
 
 // source records the object of a document, or the items of a List. file is the text of the
 // whole file.
-func (r *reading) source(root *yamlio.Node, at object.Origin, file []byte) {
+func (r *reading) source(root *yamlio.Node, at object.Origin, file *yamlio.SourceText) {
 	var s source
 	entries(root, func(key, value *yamlio.Node) {
 		switch key.Value {
@@ -41,7 +41,7 @@ func (r *reading) source(root *yamlio.Node, at object.Origin, file []byte) {
 		}
 	})
 	at.Line = root.Line
-	s.origin, s.text = at, yamlio.NewSource(file, at.Line)
+	s.origin, s.text = at, file.Source(at.Line)
 	if s.name != "" && s.kind.Kind != "" {
 		r.sources = append(r.sources, s)
 	}

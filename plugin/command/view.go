@@ -3,6 +3,7 @@ package command
 import (
 	"context"
 	"fmt"
+	"io"
 
 	"github.com/spf13/cobra"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
+
 
 // These are the values of --view.
 const (
@@ -116,11 +118,17 @@ func (o *viewOptions) write(ctx context.Context, env *cli.Env, r *report.Plan) e
 	if err != nil {
 		return err
 	}
+	printTo := func(out io.Writer, printer func(*report.Plan, printers.Options) error) error {
+		return cli.PrintUntilCancelled(ctx, out, func(w io.Writer) error {
+			p.Out = w
+			return printer(r, p)
+		})
+	}
 	switch tool := env.Getenv("KUBECTL_EXTERNAL_DIFF"); {
 	case o.output == outputMarkdown:
-		return printers.Markdown(r, p)
+		return printTo(env.Out, printers.Markdown)
 	case o.output == outputHTML:
-		return printers.HTML(r, p)
+		return printTo(env.Out, printers.HTML)
 	case o.output != "":
 		return printers.Structured(env.Out, o.output, r)
 	case tool != "" && !o.summary && !o.table:
@@ -130,8 +138,7 @@ func (o *viewOptions) write(ctx context.Context, env *cli.Env, r *report.Plan) e
 	if err != nil {
 		return err
 	}
-	p.Out = out
-	return wait(o.printer(env)(r, p))
+	return wait(printTo(out, o.printer(env)))
 }
 
 // reviews reports whether the output has the content of the view "changes".

@@ -8,7 +8,6 @@ import (
 	smdvalue "sigs.k8s.io/structured-merge-diff/v6/value"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // KeyedItem identifies an element of a list of maps by the values of its keys.
@@ -28,6 +27,9 @@ func (k KeyIndex) Get(id string) Value {
 	v, ok := k.at[id]
 	return Value{V: v, OK: ok}
 }
+
+// Find returns the element of a set that equals v.
+func (k KeyIndex) Find(v any) Value { return k.Get(elementID(v)) }
 
 // Ids returns the keys in the order of the list.
 func (k KeyIndex) Ids() []string {
@@ -142,16 +144,6 @@ func Distinct(lists ...[]any) []any {
 		}
 	}
 	return out
-}
-
-// Find returns the element of a list that equals v.
-func Find(list []any, v any) Value {
-	for _, have := range list {
-		if object.Equal(have, v) {
-			return Some(have)
-		}
-	}
-	return Value{}
 }
 
 // PathValue converts a value to the type in paths.

@@ -42,9 +42,15 @@ func element(list []any, e fieldpath.PathElement) Value {
 // may lack a key with a default, which the server adds. Such an element is only returned if no
 // other has all keys.
 func IndexOf(list []any, e fieldpath.PathElement) int {
+	if e.Index != nil && *e.Index >= 0 && *e.Index < len(list) {
+		return *e.Index
+	}
+	if e.Key == nil && e.Value == nil {
+		return -1
+	}
 	lacking := -1
 	for i, v := range list {
-		found, exact := isElement(v, i, e)
+		found, exact := isElement(v, e)
 		if exact {
 			return i
 		}
@@ -55,12 +61,10 @@ func IndexOf(list []any, e fieldpath.PathElement) int {
 	return lacking
 }
 
-// isElement reports whether a path element may refer to the i-th element of a list, and whether it
+// isElement reports whether a path element may refer to an element of a list, and whether it
 // does so without assuming a default.
-func isElement(v any, i int, e fieldpath.PathElement) (found, exact bool) {
+func isElement(v any, e fieldpath.PathElement) (found, exact bool) {
 	switch {
-	case e.Index != nil:
-		found = *e.Index == i
 	case e.Value != nil:
 		found = object.Equal(v, (*e.Value).Unstructured())
 	case e.Key != nil:

@@ -44,6 +44,11 @@ type Difference struct {
 	AuthorUnknown bool `json:"authorUnknown,omitempty"`
 	// Because is the reason for the verdict.
 	Because string `json:"because,omitempty"`
+	// Origin is the position of the field as FILE:LINE, or FILE if the line is unknown. For a field
+	// that the file lacks, the line is that of the mapping or list around it.
+	Origin string `json:"origin,omitempty"`
+	// RestartsPods is set if writing the difference starts a rollout.
+	RestartsPods bool `json:"-"`
 }
 
 // Under reports whether a path lies at or below a prefix, as users write it:

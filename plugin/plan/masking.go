@@ -52,12 +52,18 @@ func (o *Object) recordRules() []mask.Rule {
 		return mask.HideValues(o.Ref)
 	}
 	var left []object.Path
+	var finder fields.Finder
+	seen := map[string]bool{}
 	for _, d := range o.Differences {
 		at := d.At
 		if i := slices.IndexFunc(at, isUnkeyedItem); i >= 0 {
 			at = at[:i] // any item of that list may have left
 		}
-		desired := fields.Lookup(o.Desired.Body, at)
+		if seen[at.String()] {
+			continue
+		}
+		seen[at.String()] = true
+		desired := finder.Lookup(o.Desired.Body, at)
 		if items, isList := desired.V.([]any); isList {
 			left = append(left, append(maskPath(at), mask.ItemsExcept(items)))
 		} else if !desired.OK && len(at) > 0 {

@@ -59,5 +59,3 @@ func (o *Object) Fail(err error) {
 	o.Err = err
 }
 
-// RecreateAnnotation allows replacing an object if the server refuses to update it.
-const RecreateAnnotation = "tazuna.pepabo.com/recreate"

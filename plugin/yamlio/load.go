@@ -64,6 +64,7 @@ func (r *Reader) Objects(data []byte, isOther func(root *Node) bool) (set object
 type loader struct {
 	Reader
 	part    part
+	text    *SourceText
 	number  int
 	objects []object.Object
 	other   *Node
@@ -72,6 +73,7 @@ type loader struct {
 // load stops after the first step that finds a mistake, because later steps would only report
 // consequences of it.
 func (l *loader) load(isOther func(*Node) bool) {
+	l.text = &SourceText{data: l.part.text, first: l.part.line}
 	root := l.parse(l.part)
 	switch {
 	case root == nil:

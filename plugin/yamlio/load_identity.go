@@ -18,7 +18,7 @@ func (l *loader) add(body map[string]any, n *Node) {
 	if l.Findings() == before {
 		l.objects = append(l.objects, object.Object{
 			Body: body, Origin: object.Origin{File: l.File, Document: l.number, Line: n.Line},
-			Source: &source{text: l.part.text, first: l.part.line, begin: n.Line},
+			Source: l.text.Source(n.Line),
 		})
 	}
 }

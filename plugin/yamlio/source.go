@@ -2,33 +2,47 @@ package yamlio
 
 import (
 	"strconv"
+	"sync"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// source is the text in which an object is written. It is kept to find the line of a
-// field for a message.
-type source struct {
-	text  []byte
+// SourceText is a text in which objects are written. It is kept to find the lines of their fields, and
+// only parsed for the first line that is needed.
+type SourceText struct {
+	data  []byte
 	first int // line of the text's first line in the file, counted from 1
-	begin int // line of the object in the file
+
+	mu sync.Mutex
+	// objects has the documents and the items of lists by their first line.
+	objects map[int]*Node
+	// pairs has the entries of each mapping that was visited.
+	pairs map[*Node]map[string]Pair
 }
 
-// NewSource returns the source of the object that begins at a line of a file.
-func NewSource(file []byte, line int) object.Source {
-	return &source{text: file, first: 1, begin: line}
+// NewSourceText returns the text of a whole file.
+func NewSourceText(file []byte) *SourceText { return &SourceText{data: file, first: 1} }
+
+// Source returns the source of the object that begins at a line of the file.
+func (t *SourceText) Source(line int) object.Source { return source{t, line} }
+
+type source struct {
+	text  *SourceText
+	begin int // line of the object in the file
 }
 
 // Line returns the line of a field in the file. A field with another value was changed
 // after the text was read, for example by a patch of a kustomization.
-func (s *source) Line(path object.Path, value any) int {
-	root := s.object()
+func (s source) Line(path object.Path, value any) int {
+	s.text.mu.Lock()
+	defer s.text.mu.Unlock()
+	root := s.text.object(s.begin)
 	if root == nil {
 		return s.begin
 	}
 	found, n := root.Line, root
 	for i, step := range path {
-		key, next := child(n, step)
+		key, next := s.text.child(n, step)
 		if next == nil || i == len(path)-1 && !writes(next, value) {
 			break
 		}
@@ -37,39 +51,41 @@ func (s *source) Line(path object.Path, value any) int {
 	return found
 }
 
-// object returns the node of the object, or nil if the text can't be parsed.
-func (s *source) object() *Node {
-	for _, d := range (&Reader{Dialect: Objects, Offset: s.first - 1}).Documents(s.text) {
-		if found := beginsAt(d.Root, s.begin); found != nil {
-			return found
+// object returns the object that begins at a line, or nil if the text can't be parsed.
+func (t *SourceText) object(line int) *Node {
+	if t.objects == nil {
+		t.objects, t.pairs = map[int]*Node{}, map[*Node]map[string]Pair{}
+		for _, d := range (&Reader{Dialect: Objects, Offset: t.first - 1}).Documents(t.data) {
+			t.addObjects(d.Root)
 		}
 	}
-	return nil
+	return t.objects[line]
 }
 
-// beginsAt returns the object that begins at a line: n itself or an item of the list n.
-func beginsAt(n *Node, line int) *Node {
-	items := Objects.findPair(n, "items").Value
-	if items != nil && items.Kind == SequenceNode {
+// addObjects adds the items of a list, and then n itself. The first object of a line counts.
+func (t *SourceText) addObjects(n *Node) {
+	if _, items := t.child(n, "items"); items != nil && items.Kind == SequenceNode {
 		for _, item := range items.Content {
-			if found := beginsAt(Resolve(item), line); found != nil {
-				return found
-			}
+			t.addObjects(Resolve(item))
 		}
 	}
-	if n.Line == line {
-		return n
+	if t.objects[n.Line] == nil {
+		t.objects[n.Line] = n
 	}
-	return nil
 }
 
 // child returns a field of a mapping with its key, or an item of a list.
-func child(n *Node, step string) (key, value *Node) {
+func (t *SourceText) child(n *Node, step string) (key, value *Node) {
 	if i, err := strconv.Atoi(step); err == nil && n.Kind == SequenceNode && i >= 0 && i < len(n.Content) {
 		return n.Content[i], Resolve(n.Content[i])
 	}
-	p := Objects.findPair(n, step)
-	return p.Key, p.Value
+	if t.pairs[n] == nil && n.Kind == MappingNode {
+		t.pairs[n] = map[string]Pair{}
+		for _, p := range (&Reader{Dialect: Objects}).pairs(n, nil) {
+			t.pairs[n][p.Key.Value] = p
+		}
+	}
+	return t.pairs[n][step].Key, t.pairs[n][step].Value
 }
 
 // writes reports whether a node may stand for a value.

@@ -26,6 +26,7 @@ var mayImport = map[string][]string{
 	"plugin/readiness":  {"plugin/object"},
 	"plugin/trace":      {},
 	"plugin/yamlio":     {},
+	"plugin/linediff":   {},
 	"plugin/wording":    {},
 	// Access to the cluster, and the records in it.
 	"plugin/cluster": {"plugin/object", "plugin/mask"},
@@ -42,7 +43,7 @@ var mayImport = map[string][]string{
 	"plugin/config":  {"plugin/object", "plugin/mask", "plugin/tfstate", "plugin/rules"},
 	"plugin/build":   {"plugin/helm", "plugin/object", "plugin/mask", "plugin/rules", "plugin/config", "plugin/tfstate"},
 	// Plans and their execution.
-	"plugin/plan":          {"plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/fields", "plugin/rules", "plugin/readiness"},
+	"plugin/plan":          {"plugin/linediff", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/fields", "plugin/rules", "plugin/readiness"},
 	"plugin/plan/compare":  {"plugin/object", "plugin/cluster", "plugin/state", "plugin/fields"},
 	"plugin/plan/apierror": {},
 	"plugin/plan/check":    {"plugin/object", "plugin/cluster"},
@@ -87,7 +88,7 @@ var mayImport = map[string][]string{
 		"plugin/object", "plugin/cluster", "plugin/packages/api", "plugin/packages/bundle", "plugin/packages/release", "plugin/packages/controller",
 	},
 	// Output. It depends on reports, not on a cluster.
-	"printers": {"plugin/object", "plugin/mask", "plugin/state", "plugin/plan", "plugin/packages/report"},
+	"printers": {"plugin/fields", "plugin/linediff", "plugin/object", "plugin/mask", "plugin/state", "plugin/plan", "plugin/packages/report"},
 	// The command line: flags, one call, and the output. Only main imports it.
 	"plugin/command": {
 		"plugin/run", "plugin/records", "plugin/secretexport", "plugin/packages", "plugin/inventory", "plugin/plan", "plugin/apply", "plugin/state", "plugin/cluster", "plugin/object", "plugin/mask",

@@ -18,8 +18,8 @@ type Finding struct {
 	// Atomic is the outermost parent that the server replaces as a whole, or nil. managedFields has
 	// its owner and no owners below it.
 	Atomic fieldpath.Path
-	// WholeDesired and WholeApplied are the values of this parent.
-	WholeDesired, WholeApplied fields.Value
+	// AtomicUnchanged is set if this parent is the same in the files and the last apply.
+	AtomicUnchanged bool
 	// An excluded path counts as different only if the desired value differs from the last-applied
 	// one.
 	Excluded bool
@@ -95,11 +95,11 @@ func Same(s *cluster.Schema, want, have fields.Value, custom bool) bool {
 
 // scope is the current position of the comparison.
 type scope struct {
-	path           fieldpath.Path
-	schema         *cluster.Schema
-	atomic         fieldpath.Path
-	wholeD, wholeA fields.Value
-	excluded       bool
+	path            fieldpath.Path
+	schema          *cluster.Schema
+	atomic          fieldpath.Path
+	atomicUnchanged bool
+	excluded        bool
 }
 
 func (s scope) child(e fieldpath.PathElement, schema *cluster.Schema) scope {
@@ -112,14 +112,14 @@ func (s scope) child(e fieldpath.PathElement, schema *cluster.Schema) scope {
 // enterAtomic notes that the server replaces the current value as a whole.
 func (s scope) enterAtomic(d, a fields.Value) scope {
 	if s.atomic == nil {
-		s.atomic, s.wholeD, s.wholeA = s.path, d, a
+		s.atomic, s.atomicUnchanged = s.path, a.OK && object.Equal(d.V, a.V)
 	}
 	return s
 }
 
 func (c *comparer) report(s scope, d, a, l fields.Value) {
 	c.out.Findings = append(c.out.Findings, Finding{
-		Path: s.path, Desired: d, Applied: a, Live: l, Atomic: s.atomic, WholeDesired: s.wholeD, WholeApplied: s.wholeA,
+		Path: s.path, Desired: d, Applied: a, Live: l, Atomic: s.atomic, AtomicUnchanged: s.atomicUnchanged,
 		Excluded: s.excluded, custom: c.custom, schema: s.schema,
 	})
 }
@@ -370,9 +370,10 @@ func (c *comparer) byPosition(s scope, d, a, l []any) {
 
 // bySet compares lists of unique values. Their order doesn't matter.
 func (c *comparer) bySet(s scope, d, a, l []any) {
+	di, ai, li := fields.IndexByValue(d), fields.IndexByValue(a), fields.IndexByValue(l)
 	for _, v := range fields.Distinct(d, a, l) {
 		at := s.child(fieldpath.PathElement{Value: fields.PathValue(v)}, s.schema.Item())
-		c.walk(at, fields.Find(d, v), fields.Find(a, v), fields.Find(l, v))
+		c.walk(at, di.Find(v), ai.Find(v), li.Find(v))
 	}
 }
 

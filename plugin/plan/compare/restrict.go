@@ -1,6 +1,8 @@
 package compare
 
 import (
+	"slices"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -83,11 +85,17 @@ func namedOnly(s *cluster.Schema, w, d fields.Value) fields.Value {
 // namedElements applies namedOnly to the elements of a list. It finds them by key if the list has
 // keys.
 func namedElements(s *cluster.Schema, got, desired []any) []any {
-	out := make([]any, 0, len(got))
+	out, byKey := make([]any, 0, len(got)), map[string]any{}
+	for _, v := range slices.Backward(desired) { // the first element with a key counts
+		if key, ok := fields.KeyOf(s, v); ok {
+			byKey[key.ID] = v
+		}
+	}
 	for i, v := range got {
 		d := fields.Index(desired, i)
 		if s.ListType() == cluster.ListMap {
-			d = sameKey(s, desired, v)
+			key, _ := fields.KeyOf(s, v)
+			d = fields.Get(byKey, key.ID)
 		}
 		if !d.OK {
 			out = append(out, v) // the server adds this element, so the diff shows it
@@ -96,20 +104,6 @@ func namedElements(s *cluster.Schema, got, desired []any) []any {
 		out = append(out, namedOnly(s.Item(), fields.Some(v), d).V)
 	}
 	return out
-}
-
-// sameKey returns the list element with the same keys as v.
-func sameKey(s *cluster.Schema, list []any, v any) fields.Value {
-	key, ok := fields.KeyOf(s, v)
-	if !ok {
-		return fields.Value{}
-	}
-	for _, have := range list {
-		if k, ok := fields.KeyOf(s, have); ok && k.ID == key.ID {
-			return fields.Some(have)
-		}
-	}
-	return fields.Value{}
 }
 
 type sideMap struct {
@@ -206,9 +200,9 @@ func (r restrictor) keyed(s *cluster.Schema, b, w, d, a []any) ([]any, []any, bo
 // sameOrder sorts the elements of a set like another set. Their order doesn't matter, but would
 // show as changed lines.
 func sameOrder(like, set []any) []any {
-	out := make([]any, 0, len(set))
+	out, index := make([]any, 0, len(set)), fields.IndexByValue(set)
 	for _, v := range fields.Distinct(like, set) {
-		if have := fields.Find(set, v); have.OK {
+		if have := index.Find(v); have.OK {
 			out = append(out, have.V)
 		}
 	}
@@ -217,9 +211,9 @@ func sameOrder(like, set []any) []any {
 
 // set returns the elements of one side that are in the files, were applied, or differ.
 func (r restrictor) set(side, other, d, a []any) []any {
-	out := []any{}
+	out, di, ai, others := []any{}, fields.IndexByValue(d), fields.IndexByValue(a), fields.IndexByValue(other)
 	for _, v := range side {
-		if fields.Find(d, v).OK || fields.Find(a, v).OK || (r.verified && !fields.Find(other, v).OK) {
+		if di.Find(v).OK || ai.Find(v).OK || (r.verified && !others.Find(v).OK) {
 			out = append(out, v)
 		}
 	}

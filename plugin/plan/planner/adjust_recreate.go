@@ -6,7 +6,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
@@ -41,24 +40,11 @@ func mayReplace(o *plan.Object, p Policy) bool {
 		return true
 	}
 	gk := o.Ref.GroupKind()
-	return p.Recreate && !holdsData(gk) || p.RecreateRuns && runsOnce(gk)
+	return p.Recreate && !plan.HoldsData(gk) || p.RecreateRuns && runsOnce(gk)
 }
 
 // runsOnce reports whether objects of a kind run to completion. Such an object must be replaced to
 // run its new version.
 func runsOnce(gk schema.GroupKind) bool {
 	return gk == schema.GroupKind{Group: "batch", Kind: "Job"} || gk == schema.GroupKind{Kind: "Pod"}
-}
-
-// holdsData reports whether replacing an object of a kind loses data or contained objects.
-// Policy.Recreate doesn't cover these kinds. They need an annotation on the object.
-func holdsData(gk schema.GroupKind) bool {
-	switch gk {
-	case object.CustomResourceDefinition, schema.GroupKind{Group: "apps", Kind: "StatefulSet"}:
-		return true
-	case schema.GroupKind{Kind: "PersistentVolumeClaim"}, schema.GroupKind{Kind: "PersistentVolume"}, schema.GroupKind{Kind: "Namespace"}:
-		return true
-	default:
-		return false
-	}
 }

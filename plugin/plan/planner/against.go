@@ -44,6 +44,7 @@ func planAgainstFile(o object.Object, base map[string]any) *plan.Object {
 	// Both sides are files, so a null or an empty list is intentional.
 	if out.Differences = judgeWithoutOwners(compare.Files(out.Diff.After, out.Diff.Before)); len(out.Differences) > 0 {
 		out.SetOp(plan.OpUpdate, "")
+		addFacts(out)
 	}
 	return out
 }

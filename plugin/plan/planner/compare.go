@@ -50,6 +50,10 @@ type comparison struct {
 	dryRunErr error
 	// obstacles are removed together with the change.
 	obstacles []obstacle
+
+	// finder and unchangedInFiles keep the time linear in the length of a list.
+	finder           fields.Finder
+	unchangedInFiles map[string]bool
 }
 
 // compareWithLive finds the fields in which the desired, last-applied and live object differ.
@@ -78,14 +82,16 @@ func (c *comparison) mayDiffer() bool {
 // finding.
 func findOwnedFields(desired, live map[string]any, own compare.Ownership) []compare.Finding {
 	var out []compare.Finding
-	ours, all := own.Owned(), own.Wanted()
+	var finder fields.Finder
+	ours, all, found := own.Owned(), own.Wanted(), compare.NewIndex(nil)
 	for p := range all.Leaves().All() {
-		if len(p) == 0 || fields.Lookup(desired, p).OK {
+		if len(p) == 0 || finder.Lookup(desired, p).OK {
 			continue
 		}
-		p = findMissingElement(desired, all, p).Copy()
-		if l := fields.Lookup(live, p); l.OK && !isCovered(out, p) {
+		p = findMissingElement(&finder, desired, all, p).Copy()
+		if l := finder.Lookup(live, p); l.OK && !found.Covers(p) {
 			out = append(out, compare.Finding{Path: p, Live: l, Guessed: !compare.Holds(ours, p)})
+			found.Add(out[len(out)-1])
 		}
 	}
 	return out
@@ -105,9 +111,10 @@ func findAppliedByOthers(desired, live map[string]any, own compare.Ownership, kn
 		return nil
 	}
 	own.Entries = applied
+	index := compare.NewIndex(known)
 	var out []compare.Finding
 	for _, f := range findOwnedFields(desired, live, own) {
-		if !overlapsAny(f, known) {
+		if !index.Overlaps(f) {
 			f.Guessed = false
 			out = append(out, f)
 		}
@@ -117,21 +124,11 @@ func findAppliedByOthers(desired, live map[string]any, own compare.Ownership, kn
 
 // findMissingElement returns the outermost owned list element along p that is missing from the files.
 // Without such an element it returns p.
-func findMissingElement(desired map[string]any, owned *fieldpath.Set, p fieldpath.Path) fieldpath.Path {
+func findMissingElement(finder *fields.Finder, desired map[string]any, owned *fieldpath.Set, p fieldpath.Path) fieldpath.Path {
 	for i := range p {
-		if at := p[:i+1]; compare.IsItem(at) && owned.Has(at) && !fields.Lookup(desired, at).OK {
+		if at := p[:i+1]; compare.IsItem(at) && owned.Has(at) && !finder.Lookup(desired, at).OK {
 			return at
 		}
 	}
 	return p
-}
-
-// isCovered reports whether the list has a finding at or above the path.
-func isCovered(list []compare.Finding, p fieldpath.Path) bool {
-	for _, f := range list {
-		if len(f.Path) <= len(p) && fields.Related(f.Path, p) {
-			return true
-		}
-	}
-	return false
 }

@@ -5,7 +5,6 @@ import (
 
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
@@ -79,7 +78,7 @@ func isOwnedWithOtherSpelling(c *comparison) bool {
 		}
 		found := false
 		entry.Fields.Leaves().Iterate(func(p fieldpath.Path) {
-			d, l := fields.Lookup(c.desired, p), fields.Lookup(c.live, p)
+			d, l := c.finder.Lookup(c.desired, p), c.finder.Lookup(c.live, p)
 			found = found || d.OK && l.OK && !object.Equal(d.V, l.V)
 		})
 		if found {

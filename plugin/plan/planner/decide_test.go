@@ -146,11 +146,13 @@ func TestLocalVerdictIsUsedWithoutDryRun(t *testing.T) {
 func TestConfirmUsesTheDryRunForReleasedFields(t *testing.T) {
 	at := func(parts ...any) fieldpath.Path { return fieldpath.MakePathOrDie(parts...) }
 	f := compare.Finding{Path: at("data", "a"), Applied: fields.Some("1"), Live: fields.Some("1")}
-	removed := func(p fieldpath.Path) []compare.Finding { return []compare.Finding{{Path: p, Live: fields.Some("1")}} }
-	require.Equal(t, plan.VerdictRelease, confirm(plan.VerdictRelease, f, nil))
+	removed := func(p fieldpath.Path) *compare.Index {
+		return compare.NewIndex([]compare.Finding{{Path: p, Live: fields.Some("1")}})
+	}
+	require.Equal(t, plan.VerdictRelease, confirm(plan.VerdictRelease, f, compare.NewIndex(nil)))
 	require.Equal(t, plan.VerdictRelease, confirm(plan.VerdictRelease, f, removed(at("data", "b"))))
 	require.Equal(t, plan.VerdictRelease, confirm(plan.VerdictRelease, f, removed(at("data", "a", "deeper"))))
-	require.Equal(t, plan.VerdictRelease, confirm(plan.VerdictRelease, f, []compare.Finding{{Path: at("data", "a"), Desired: fields.Some("2"), Live: fields.Some("1")}}))
+	require.Equal(t, plan.VerdictRelease, confirm(plan.VerdictRelease, f, compare.NewIndex([]compare.Finding{{Path: at("data", "a"), Desired: fields.Some("2"), Live: fields.Some("1")}})))
 	require.Equal(t, plan.VerdictRemove, confirm(plan.VerdictRelease, f, removed(at("data", "a"))))
 	require.Equal(t, plan.VerdictRemove, confirm(plan.VerdictRelease, f, removed(at("data"))))
 }
@@ -160,10 +162,10 @@ func TestConfirmUsesTheDryRunForReleasedFields(t *testing.T) {
 func TestReorderingDoesNotChangeValues(t *testing.T) {
 	list := fieldpath.MakePathOrDie("spec", "env")
 	value := fieldpath.MakePathOrDie("spec", "env", fieldpath.KeyByFields("name", "a"), "value")
-	assert.False(t, overlapsAny(compare.Finding{Path: value}, []compare.Finding{{Path: list, Order: true}}))
-	assert.False(t, overlapsAny(compare.Finding{Path: list, Order: true}, []compare.Finding{{Path: value}}))
-	assert.True(t, overlapsAny(compare.Finding{Path: list, Order: true}, []compare.Finding{{Path: list, Order: true}}))
-	assert.True(t, overlapsAny(compare.Finding{Path: value}, []compare.Finding{{Path: list}}))
+	assert.False(t, compare.NewIndex([]compare.Finding{{Path: list, Order: true}}).Overlaps(compare.Finding{Path: value}))
+	assert.False(t, compare.NewIndex([]compare.Finding{{Path: value}}).Overlaps(compare.Finding{Path: list, Order: true}))
+	assert.True(t, compare.NewIndex([]compare.Finding{{Path: list, Order: true}}).Overlaps(compare.Finding{Path: list, Order: true}))
+	assert.True(t, compare.NewIndex([]compare.Finding{{Path: list}}).Overlaps(compare.Finding{Path: value}))
 }
 
 // The server stores stringData in data, but records the owner under stringData. So the server

@@ -152,11 +152,9 @@ func withPreconditions(t *target) map[string]any {
 // records its defaults as fields of the tool that created the object, so managedFields alone can't
 // distinguish them from applied fields.
 func withoutGuesses(c *comparison) []compare.Finding {
-	var server []compare.Finding
-	if c.result != nil {
-		server = compare.Exact(c.result, c.live, c.schema, c.custom).Findings
+	server := compare.NewIndex(nil)
+	if c.result != nil && slices.ContainsFunc(c.local.Findings, func(f compare.Finding) bool { return f.Guessed }) {
+		server = compare.NewIndex(compare.Exact(c.result, c.live, c.schema, c.custom).Findings)
 	}
-	return slices.DeleteFunc(slices.Clone(c.local.Findings), func(f compare.Finding) bool {
-		return f.Guessed && !overlapsAny(f, server)
-	})
+	return slices.DeleteFunc(slices.Clone(c.local.Findings), func(f compare.Finding) bool { return f.Guessed && !server.Overlaps(f) })
 }

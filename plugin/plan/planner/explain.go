@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 )
@@ -13,14 +12,15 @@ import (
 func explain(c *comparison) *plan.Explanation {
 	out := &plan.Explanation{Basis: c.basis, Files: c.files, Applied: c.last}
 	differing := judgeAll(c)
+	index := indexJudged(differing)
 	var all []judged
 	for _, f := range compare.All(c.desired, c.applied, c.live, c.schema, c.custom, c.excluded) {
-		if !isCoveredByJudged(f, differing) {
+		if !index.Covers(f.Path) {
 			all = append(all, judged{Finding: f, verdict: plan.VerdictSame})
 		}
 	}
 	all = append(all, differing...)
-	for _, j := range append(all, c.judgeRuledPaths(all)...) {
+	for _, j := range append(all, c.judgeRuledPaths(indexJudged(all))...) {
 		d := c.newDifference(j)
 		d.Live, d.Desired = nil, nil
 		out.Paths = append(out.Paths, plan.ExplainedPath{
@@ -30,13 +30,12 @@ func explain(c *comparison) *plan.Explanation {
 	return out
 }
 
-func isCoveredByJudged(f compare.Finding, list []judged) bool {
+func indexJudged(list []judged) *compare.Index {
+	index := compare.NewIndex(nil)
 	for _, j := range list {
-		if len(j.Path) <= len(f.Path) && fields.Related(j.Path, f.Path) {
-			return true
-		}
+		index.Add(j.Finding)
 	}
-	return false
+	return index
 }
 
 // newDifference converts a judged path to a Difference with the reason for its verdict.

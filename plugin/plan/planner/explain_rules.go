@@ -17,7 +17,7 @@ import (
 func (c *comparison) hiddenByRules() []plan.Difference {
 	var out []plan.Difference
 	add := func(p fieldpath.Path, because string) {
-		d, l := fields.Lookup(c.files, p), fields.Lookup(c.live, p)
+		d, l := c.finder.Lookup(c.files, p), c.finder.Lookup(c.live, p)
 		if !d.OK || compare.HoldsNothing(d.V) || compare.Same(fields.SchemaAt(c.schema, p), d, l, c.custom) {
 			return
 		}
@@ -38,13 +38,14 @@ func (c *comparison) hiddenByRules() []plan.Difference {
 // excludedDifferences returns the excluded paths that differ in the live object but are unchanged
 // in the files since the last apply.
 func (c *comparison) excludedDifferences() []fieldpath.Path {
-	named := func(p fieldpath.Path) bool { return fields.Lookup(c.desired, p).OK }
+	named := func(p fieldpath.Path) bool { return c.finder.Lookup(c.desired, p).OK }
 	if !slices.ContainsFunc(c.excluded, named) {
 		return nil
 	}
 	var out []fieldpath.Path
+	shown := compare.NewIndex(c.local.Findings)
 	for _, f := range compare.Bodies(c.desired, nil, c.live, c.schema, c.custom, nil).Findings {
-		if fields.Within(f.Path, c.excluded) && !overlapsAny(f, c.local.Findings) {
+		if fields.Within(f.Path, c.excluded) && !shown.Overlaps(f) {
 			out = append(out, f.Path)
 		}
 	}
@@ -78,11 +79,11 @@ func (c *comparison) decidedBy(p fieldpath.Path) string {
 
 // judgeRuledPaths judges the paths of the files that rules exclude from the comparison, so
 // that they can be explained too.
-func (c *comparison) judgeRuledPaths(explained []judged) []judged {
+func (c *comparison) judgeRuledPaths(explained *compare.Index) []judged {
 	var out []judged
 	for _, p := range slices.Concat(c.left, c.byRules.Removed) {
-		f := compare.Finding{Path: p, Desired: fields.Lookup(c.files, p), Applied: fields.Lookup(c.applied, p), Live: fields.Lookup(c.live, p)}
-		if f.Desired.OK && !slices.ContainsFunc(explained, func(j judged) bool { return fields.Related(j.Path, p) }) {
+		f := compare.Finding{Path: p, Desired: c.finder.Lookup(c.files, p), Applied: c.finder.Lookup(c.applied, p), Live: c.finder.Lookup(c.live, p)}
+		if f.Desired.OK && !explained.Touches(p) {
 			out = append(out, judged{Finding: f, verdict: c.judgeRuled(f)})
 		}
 	}

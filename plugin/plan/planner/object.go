@@ -29,6 +29,7 @@ func planObject(ctx context.Context, t *target, live *unstructured.Unstructured)
 	for tries := 0; ; tries++ {
 		err := planAgainstLive(ctx, t, live)
 		if !errors.Is(err, errChangedMeanwhile) {
+			addFacts(t.Object)
 			return err
 		}
 		if tries == maxRereads {

@@ -1,9 +1,8 @@
 package planner
 
 import (
-	"slices"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
@@ -28,14 +27,15 @@ func judgeAll(c *comparison) []judged {
 		return out
 	}
 	server := compare.Exact(c.result, c.live, c.schema, c.custom).Findings
+	inServer, inLocal := compare.NewIndex(server), compare.NewIndex(c.local.Findings)
 	changes := c.adopts
 	for _, f := range c.local.Findings {
-		v := confirm(judge(f, c.ownership), f, server)
+		v := confirm(judge(f, c.ownership), f, inServer)
 		changes = changes || v != plan.VerdictIneffective
 		out = append(out, judged{Finding: f, verdict: v, asked: true})
 	}
 	for _, f := range server {
-		if overlapsAny(f, c.local.Findings) {
+		if inLocal.Overlaps(f) {
 			continue
 		}
 		v := judgeServerChange(f, c)
@@ -52,16 +52,12 @@ func judgeAll(c *comparison) []judged {
 // judge implements the table in docs/concepts.md for one path whose desired, last-applied and live
 // values differ.
 func judge(f compare.Finding, o compare.Ownership) plan.Verdict {
-	d, a := f.Desired, f.Applied
-	if f.Atomic != nil {
-		d, a = f.WholeDesired, f.WholeApplied
-	}
 	switch {
 	case f.Excluded:
 		return plan.VerdictChange
 	case !f.Desired.OK && f.Atomic == nil:
 		return judgeRemoval(f, o)
-	case d.OK && a.OK && object.Equal(d.V, a.V):
+	case f.AtomicUnchanged, f.Atomic == nil && f.Applied.OK && object.Equal(f.Desired.V, f.Applied.V):
 		return plan.VerdictDrift
 	case len(o.Others(f)) > 0:
 		return plan.VerdictConflict
@@ -80,24 +76,17 @@ func judgeRemoval(f compare.Finding, o compare.Ownership) plan.Verdict {
 }
 
 // confirm corrects a local verdict with the result of the dry-run.
-func confirm(v plan.Verdict, f compare.Finding, server []compare.Finding) plan.Verdict {
-	if v == plan.VerdictRelease && wouldRemove(f, server) {
+func confirm(v plan.Verdict, f compare.Finding, server *compare.Index) plan.Verdict {
+	if v == plan.VerdictRelease && server.Removes(f.Path) {
 		return plan.VerdictRemove // the server removes it despite its other owners
 	}
-	if f.Excluded || v == plan.VerdictRelease || overlapsAny(f, server) {
+	if f.Excluded || v == plan.VerdictRelease || server.Overlaps(f) {
 		return v
 	}
 	if v == plan.VerdictRemove {
 		return plan.VerdictRelease // the value stays: it is the server's default
 	}
 	return plan.VerdictIneffective
-}
-
-// wouldRemove reports whether the server would remove the value of a finding completely.
-func wouldRemove(f compare.Finding, server []compare.Finding) bool {
-	return slices.ContainsFunc(server, func(g compare.Finding) bool {
-		return g.Live.OK && !g.Desired.OK && len(g.Path) <= len(f.Path) && fields.Related(g.Path, f.Path)
-	})
 }
 
 // judgeServerChange judges a change that only the dry-run found. Inside a desired atomic value,
@@ -112,17 +101,32 @@ func judgeServerChange(f compare.Finding, c *comparison) plan.Verdict {
 	if f.Atomic == nil {
 		return judgeEmptied(f, c)
 	}
-	f.WholeDesired, f.WholeApplied = fields.Lookup(c.desired, f.Atomic), fields.Lookup(c.applied, f.Atomic)
-	if !f.WholeDesired.OK {
+	if !c.finder.Lookup(c.desired, f.Atomic).OK {
 		return plan.VerdictServer
 	}
+	f.AtomicUnchanged = c.isUnchangedInFiles(f.Atomic)
 	return judge(f, c.ownership)
+}
+
+// isUnchangedInFiles reports whether the files and the last apply have the same value at a path. It
+// remembers the answer, because all findings in an atomic list ask for the same path.
+func (c *comparison) isUnchangedInFiles(p fieldpath.Path) bool {
+	same, known := c.unchangedInFiles[p.String()]
+	if !known {
+		d, a := c.finder.Lookup(c.desired, p), c.finder.Lookup(c.applied, p)
+		same = d.OK && a.OK && object.Equal(d.V, a.V)
+		if c.unchangedInFiles == nil {
+			c.unchangedInFiles = map[string]bool{}
+		}
+		c.unchangedInFiles[p.String()] = same
+	}
+	return same
 }
 
 // judgeEmptied judges a value that the server removes because it is empty in the files.
 func judgeEmptied(f compare.Finding, c *comparison) plan.Verdict {
 	result := f.Desired
-	f.Desired, f.Applied = fields.Lookup(c.desired, f.Path), fields.Lookup(c.applied, f.Path)
+	f.Desired, f.Applied = c.finder.Lookup(c.desired, f.Path), c.finder.Lookup(c.applied, f.Path)
 	if result.OK || !f.Desired.OK || !compare.HoldsNothing(f.Desired.V) || compare.HoldsNothing(f.Live.V) {
 		return plan.VerdictServer
 	}
@@ -132,29 +136,14 @@ func judgeEmptied(f compare.Finding, c *comparison) plan.Verdict {
 // judgeOrder judges a list that the apply would reorder. If the files have the list, they define
 // the order.
 func judgeOrder(f compare.Finding, c *comparison) plan.Verdict {
-	d, a := fields.Lookup(c.desired, f.Path), fields.Lookup(c.applied, f.Path)
 	switch {
-	case !d.OK:
+	case !c.finder.Lookup(c.desired, f.Path).OK:
 		return plan.VerdictServer
-	case a.OK && object.Equal(d.V, a.V):
+	case c.isUnchangedInFiles(f.Path):
 		return plan.VerdictDrift
 	default:
 		return plan.VerdictChange
 	}
-}
-
-// overlapsAny reports whether a finding overlaps one in the list. A finding about the order of
-// elements doesn't overlap findings inside the elements.
-func overlapsAny(f compare.Finding, list []compare.Finding) bool {
-	for _, g := range list {
-		if f.Order && len(g.Path) > len(f.Path) || g.Order && len(f.Path) > len(g.Path) {
-			continue
-		}
-		if fields.Related(f.Path, g.Path) || (f.Atomic != nil && g.Atomic != nil && fields.Related(f.Atomic, g.Atomic)) {
-			return true
-		}
-	}
-	return false
 }
 
 // newDifference converts a finding and its verdict to a Difference.

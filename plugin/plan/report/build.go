@@ -132,9 +132,10 @@ func maskDifferences(list []plan.Difference, before, after map[string]any, maske
 	if before == nil && after == nil {
 		before, after = masker.Pair(o.Live, o.Desired.Body)
 	}
+	var finder fields.Finder
 	out := make([]plan.Difference, 0, len(list))
 	for _, d := range list {
-		live, want := fields.Lookup(before, d.At), fields.Lookup(after, d.At)
+		live, want := finder.Lookup(before, d.At), finder.Lookup(after, d.At)
 		d.Live, d.Desired = live.V, want.V
 		out = append(out, d)
 	}

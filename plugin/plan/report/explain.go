@@ -36,10 +36,11 @@ func explain(o *plan.Object, shown Object, masker mask.Masker) Explanation {
 		return out
 	}
 	out.Basis = e.Basis
+	var finder fields.Finder
 	bodies := masker.All(o.Live, e.Files, e.Applied)
 	for _, p := range e.Paths {
-		last := fields.Lookup(bodies[2], p.At)
-		p.Live, p.Desired, p.Applied, p.HasApplied = fields.Lookup(bodies[0], p.At).V, fields.Lookup(bodies[1], p.At).V, last.V, last.OK
+		last := finder.Lookup(bodies[2], p.At)
+		p.Live, p.Desired, p.Applied, p.HasApplied = finder.Lookup(bodies[0], p.At).V, finder.Lookup(bodies[1], p.At).V, last.V, last.OK
 		out.Paths = append(out.Paths, p)
 	}
 	return out

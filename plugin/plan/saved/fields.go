@@ -28,8 +28,12 @@ func (f *File) differences() map[object.Ref][]plan.Difference {
 // managers that wrote them. The text is in parentheses, or empty. It has no values.
 func changedFields(was, now []plan.Difference) string {
 	var fields []string
+	byPath := map[string][]plan.Difference{}
+	for _, d := range was {
+		byPath[d.Path] = append(byPath[d.Path], d)
+	}
 	for _, d := range now {
-		if !slices.ContainsFunc(was, func(old plan.Difference) bool { return sameDifference(old, d) }) {
+		if !slices.ContainsFunc(byPath[d.Path], func(old plan.Difference) bool { return sameDifference(old, d) }) {
 			fields = append(fields, strings.TrimPrefix(d.Path, ".")+writtenBy(d))
 		}
 	}
@@ -43,7 +47,7 @@ func changedFields(was, now []plan.Difference) string {
 }
 
 func sameDifference(a, b plan.Difference) bool {
-	return a.Path == b.Path && a.Verdict == b.Verdict && object.Equal(a.Live, b.Live) && object.Equal(a.Desired, b.Desired)
+	return a.Verdict == b.Verdict && object.Equal(a.Live, b.Live) && object.Equal(a.Desired, b.Desired)
 }
 
 func writtenBy(d plan.Difference) string {

@@ -43,9 +43,10 @@ func extractAt(s *cluster.Schema, v any, set *fieldpath.Set, e fieldpath.PathEle
 // extractElements reduces a list and keeps its order. If the set has an element but none of its
 // fields, only the element's keys are kept.
 func extractElements(s *cluster.Schema, list []any, set *fieldpath.Set) []any {
+	var finder fields.Finder
 	named := map[int]fieldpath.PathElement{}
 	note := func(e fieldpath.PathElement) {
-		if i := fields.IndexOf(list, e); i >= 0 {
+		if i := finder.IndexOf(list, e); i >= 0 {
 			named[i] = e
 		}
 	}

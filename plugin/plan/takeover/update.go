@@ -30,8 +30,9 @@ func (u Update) TakesOver() bool {
 	if len(removed) > 0 && u.Ownership.Renamed() {
 		return true
 	}
+	var finder fields.Finder
 	moves := func(p fieldpath.Path) bool {
-		return fields.Lookup(u.Send, p).OK || isHistory(p) && fields.Lookup(u.Live, p).OK
+		return finder.Lookup(u.Send, p).OK || isHistory(p) && fields.Lookup(u.Live, p).OK
 	}
 	for _, entry := range u.Ownership.Entries {
 		if u.Ownership.Ours(entry.Author) || !u.Ownership.Adopted(entry.Author) {
@@ -76,9 +77,10 @@ func (u Update) Merge() map[string]any {
 // inside that field would otherwise keep it.
 func (u Update) outermostRemoved() []fieldpath.Path {
 	var out []fieldpath.Path
+	var finder fields.Finder
 	seen := fieldpath.NewSet()
 	for _, p := range u.Removed {
-		if p = outermost(u.Schema, u.Desired, p); !seen.Has(p) {
+		if p = outermost(&finder, u.Schema, u.Desired, p); !seen.Has(p) {
 			seen.Insert(p)
 			out = append(out, p)
 		}
@@ -88,7 +90,7 @@ func (u Update) outermostRemoved() []fieldpath.Path {
 
 // outermost returns the first field along a path that the body lacks. It skips metadata, maps with
 // arbitrary keys and keyed lists. Other users may have added entries to them that have no owner.
-func outermost(s *cluster.Schema, body map[string]any, p fieldpath.Path) fieldpath.Path {
+func outermost(finder *fields.Finder, s *cluster.Schema, body map[string]any, p fieldpath.Path) fieldpath.Path {
 	if len(p) == 0 || p[0].FieldName == nil || *p[0].FieldName == "metadata" {
 		return p
 	}
@@ -96,7 +98,7 @@ func outermost(s *cluster.Schema, body map[string]any, p fieldpath.Path) fieldpa
 		at := p[:i+1]
 		s = fields.SchemaAt(s, p[i:i+1])
 		shared := !s.Known() || s.AnyKeys() || s.ListType() != cluster.ListAtomic
-		if !shared && !fields.Lookup(body, at).OK {
+		if !shared && !finder.Lookup(body, at).OK {
 			return at
 		}
 	}

@@ -212,7 +212,12 @@ func (c Client) Diff(ctx context.Context, name string, w Wanted, full bool) (*pl
 	if full {
 		query.Set(viewParameter, "server")
 	}
-	return decoded[planreport.Plan](c.send(ctx, "packages/diff/"+url.PathEscape(name), query))
+	r, err := decoded[planreport.Plan](c.send(ctx, "packages/diff/"+url.PathEscape(name), query))
+	if err != nil {
+		return nil, err
+	}
+	r.Restore()
+	return r, nil
 }
 
 func ask[T any](ctx context.Context, c Client, path, name string) (*T, error) {

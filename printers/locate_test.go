@@ -6,7 +6,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
-	"sigs.k8s.io/structured-merge-diff/v6/value"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 const located = `metadata:
@@ -35,6 +37,10 @@ spec:
     - b
 `
 
+func parsePath(body map[string]any, path string) fieldpath.Path {
+	return restored(&report.Plan{Objects: []report.Object{{Before: body, Differences: []plan.Difference{{Path: path}}}}}).Objects[0].Differences[0].At
+}
+
 func TestLocate(t *testing.T) {
 	tests := map[string]span{
 		"":                                   {0, 23},
@@ -61,10 +67,10 @@ func TestLocate(t *testing.T) {
 	lines := strings.Split(strings.TrimSuffix(located, "\n"), "\n")
 	tests[".spec.zones[0][1]"] = span{len(lines) - 1, len(lines)}
 	tests[""] = span{0, len(lines)}
-	l := &locator{body: encoded{text: located, lines: lines}}
+	l := &locator{body: encoded{value: body(t, located), text: located, lines: lines}}
 	for path, want := range tests {
 		t.Run(path, func(t *testing.T) {
-			got, ok := l.find(path)
+			got, ok := l.find(parsePath(l.body.value, path))
 			require.True(t, ok)
 			require.Equal(t, want, got, strings.Join(lines[got.from:min(got.to, len(lines))], "\n"))
 		})
@@ -72,56 +78,22 @@ func TestLocate(t *testing.T) {
 }
 
 func TestLocateFindsNothing(t *testing.T) {
-	l := &locator{body: encoded{text: located, lines: strings.Split(located, "\n")}}
+	l := &locator{body: encoded{value: body(t, located), text: located, lines: strings.Split(located, "\n")}}
 	for _, path := range []string{
 		".status", ".metadata.annotations.b", ".metadata.annotations.a.x", ".spec.ports.name", ".spec.ports[7]",
-		`.spec.ports[name="none"]`, ".spec.script[0]", ".spec.script.first", ".metadata[0]", "garbage",
+		`.spec.ports[containerPort=81]`, ".spec.script[0]", ".spec.script.first", ".metadata[0]", "garbage",
 		".spec.ports[", ".spec.ports[]", ".spec.ports[name", `.spec.ports[name="web`, `.spec.ports[name="web"`,
-		`.spec.ports[name="web";x=1]`, ".spec.ports[name=web", ".spec.ports[99999999999999999999]", ".spec.ports[other=1]",
+		`.spec.ports[name="web";x=1]`, ".spec.ports[name=web", ".spec.ports[99999999999999999999]",
 		`.metadata.finalizers[="none"]`,
 	} {
-		_, ok := l.find(path)
+		_, ok := l.find(parsePath(l.body.value, path))
 		require.False(t, ok, path)
 	}
 }
 
 func TestLocateInInvalidYAML(t *testing.T) {
 	for _, text := range []string{"", "{", "a: b: c", "\x1b"} {
-		_, ok := (&locator{body: encoded{text: text}}).find(".a")
+		_, ok := (&locator{body: encoded{value: map[string]any{"a": 1}, text: text}}).find(fieldpath.MakePathOrDie("a"))
 		require.False(t, ok, text)
 	}
-}
-
-// locator finds paths in the format that structured-merge-diff prints.
-func TestLocateReadsPrintedPaths(t *testing.T) {
-	key := value.FieldList{
-		{Name: "containerPort", Value: value.NewValueInterface(int64(80))},
-		{Name: "protocol", Value: value.NewValueInterface("UDP")},
-	}
-	paths := map[string]fieldpath.Path{
-		"protocol: UDP":       fieldpath.MakePathOrDie("spec", "ports", &key, "protocol"),
-		`- 'two, "quoted"]'`:  fieldpath.MakePathOrDie("metadata", "finalizers", value.NewValueInterface(`two, "quoted"]`)),
-		`a.b.c/d: "3"`:        fieldpath.MakePathOrDie("metadata", "annotations", "a.b.c/d"),
-		"- containerPort: 80": fieldpath.MakePathOrDie("spec", "ports", 0),
-	}
-	lines := strings.Split(located, "\n")
-	l := &locator{body: encoded{text: located, lines: lines}}
-	for want, path := range paths {
-		at, ok := l.find(path.String())
-		require.True(t, ok, path.String())
-		require.Equal(t, want, strings.TrimSpace(lines[at.from]))
-	}
-}
-
-func FuzzLocate(f *testing.F) {
-	f.Add(".spec.ports[name=\"web\",protocol=\"TCP\"].containerPort")
-	f.Add("[=\"x\"][0].a")
-	lines := strings.Split(located, "\n")
-	f.Fuzz(func(t *testing.T, path string) {
-		l := &locator{body: encoded{text: located, lines: lines}}
-		at, ok := l.find(path)
-		if ok && (at.from < 0 || at.to > len(lines) || at.from >= at.to) {
-			t.Fatalf("%q: lines %v", path, at)
-		}
-	})
 }

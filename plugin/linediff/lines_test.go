@@ -1,4 +1,4 @@
-package printers
+package linediff
 
 import (
 	"fmt"
@@ -11,68 +11,68 @@ import (
 )
 
 // applyEdits applies the edits to the old text. It takes inserted lines from b.
-func applyEdits(a, b []string, edits []edit) []string {
+func applyEdits(a, b []string, edits []Edit) []string {
 	var out []string
 	x := 0
 	for _, e := range edits {
-		out = append(out, a[x:e.a0]...)
-		out = append(out, b[e.b0:e.b1]...)
-		x = e.a1
+		out = append(out, a[x:e.A0]...)
+		out = append(out, b[e.B0:e.B1]...)
+		x = e.A1
 	}
 	return append(out, a[x:]...)
 }
 
 // checkEdits checks the properties that every diff must have.
-func checkEdits(t *testing.T, a, b []string, edits []edit) {
+func checkEdits(t *testing.T, a, b []string, edits []Edit) {
 	t.Helper()
 	got := applyEdits(a, b, edits)
 	require.Equal(t, strings.Join(b, "\n"), strings.Join(got, "\n"), "the edits convert a to b")
 	x, y := 0, 0
 	for i, e := range edits {
-		require.Equal(t, e.a0-x, e.b0-y, "edit %d: both sides have the same number of common lines before it", i)
-		require.True(t, i == 0 || e.a0 > x, "edit %d isn't separate from the previous one", i)
-		require.True(t, e.a0 < e.a1 || e.b0 < e.b1, "edit %d is empty", i)
-		require.True(t, slices.Equal(a[x:e.a0], b[y:e.b0]), "edit %d: the lines before it are equal", i)
-		x, y = e.a1, e.b1
+		require.Equal(t, e.A0-x, e.B0-y, "edit %d: both sides have the same number of common lines before it", i)
+		require.True(t, i == 0 || e.A0 > x, "edit %d isn't separate from the previous one", i)
+		require.True(t, e.A0 < e.A1 || e.B0 < e.B1, "edit %d is empty", i)
+		require.True(t, slices.Equal(a[x:e.A0], b[y:e.B0]), "edit %d: the lines before it are equal", i)
+		x, y = e.A1, e.B1
 	}
 	require.Equal(t, len(a)-x, len(b)-y)
 }
 
 func letters(s string) []string { return strings.Split(s, "") }
 
-func TestDiffLines(t *testing.T) {
+func TestCompare(t *testing.T) {
 	tests := map[string]struct {
 		a, b []string
-		want []edit
+		want []Edit
 	}{
 		"equal":             {letters("abc"), letters("abc"), nil},
 		"both empty":        {nil, nil, nil},
-		"all lines added":   {nil, letters("ab"), []edit{{0, 0, 0, 2}}},
-		"all lines removed": {letters("ab"), nil, []edit{{0, 2, 0, 0}}},
-		"changed line":      {letters("abc"), letters("axc"), []edit{{1, 2, 1, 2}}},
-		"two changes":       {letters("abcde"), letters("xbcdy"), []edit{{0, 1, 0, 1}, {4, 5, 4, 5}}},
-		"repeated lines":    {letters("xxaxx"), letters("xxbxx"), []edit{{2, 3, 2, 3}}},
-		"nothing in common": {letters("abc"), letters("xy"), []edit{{0, 3, 0, 2}}},
+		"all lines added":   {nil, letters("ab"), []Edit{{0, 0, 0, 2}}},
+		"all lines removed": {letters("ab"), nil, []Edit{{0, 2, 0, 0}}},
+		"changed line":      {letters("abc"), letters("axc"), []Edit{{1, 2, 1, 2}}},
+		"two changes":       {letters("abcde"), letters("xbcdy"), []Edit{{0, 1, 0, 1}, {4, 5, 4, 5}}},
+		"repeated lines":    {letters("xxaxx"), letters("xxbxx"), []Edit{{2, 3, 2, 3}}},
+		"nothing in common": {letters("abc"), letters("xy"), []Edit{{0, 3, 0, 2}}},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			got := diffLines(test.a, test.b)
+			got := Compare(test.a, test.b)
 			require.Equal(t, test.want, got)
 			checkEdits(t, test.a, test.b, got)
 		})
 	}
 }
 
-func TestDiffLinesAlignsBlocks(t *testing.T) {
+func TestCompareAlignsBlocks(t *testing.T) {
 	a := strings.Split("ports:\n- name: a\n  port: 80\n- name: b\n  port: 80\nx: 1", "\n")
 	b := strings.Split("ports:\n- name: a\n  port: 80\n- name: n\n  port: 80\n- name: b\n  port: 80\nx: 1", "\n")
-	require.Equal(t, []edit{{3, 3, 3, 5}}, diffLines(a, b), "an added item starts with its dash")
-	require.Equal(t, []edit{{3, 5, 3, 3}}, diffLines(b, a), "a removed item also starts with its dash")
+	require.Equal(t, []Edit{{3, 3, 3, 5}}, Compare(a, b), "an added item starts with its dash")
+	require.Equal(t, []Edit{{3, 5, 3, 3}}, Compare(b, a), "a removed item also starts with its dash")
 }
 
 // Equal lines between two large changes must not appear as changed. The library alone
 // gives up after a hundred edits.
-func TestDiffLinesFindsTheMiddleBetweenLargeChanges(t *testing.T) {
+func TestCompareFindsTheMiddleBetweenLargeChanges(t *testing.T) {
 	var a, b []string
 	add := func(n int, format string, both bool) {
 		for i := range n {
@@ -88,12 +88,12 @@ func TestDiffLinesFindsTheMiddleBetweenLargeChanges(t *testing.T) {
 	add(80, "head %d", false)
 	add(300, "middle %d", true)
 	add(80, "tail %d", false)
-	edits := diffLines(a, b)
+	edits := Compare(a, b)
 	checkEdits(t, a, b, edits)
-	require.Equal(t, []edit{{0, 80, 0, 80}, {380, 460, 380, 460}}, edits)
+	require.Equal(t, []Edit{{0, 80, 0, 80}, {380, 460, 380, 460}}, edits)
 }
 
-func TestDiffLinesRandom(t *testing.T) {
+func TestCompareRandom(t *testing.T) {
 	random := rand.New(rand.NewSource(1))
 	for range 3000 {
 		alphabet := 1 + random.Intn(20)
@@ -114,7 +114,7 @@ func TestDiffLinesRandom(t *testing.T) {
 				}
 			}
 		}
-		checkEdits(t, a, b, diffLines(a, b))
+		checkEdits(t, a, b, Compare(a, b))
 	}
 }
 
@@ -126,7 +126,7 @@ func FuzzDiffLines(f *testing.F) {
 	f.Add("a\nb\na\nb\ny", "b\ny\na\nb\na")
 	f.Fuzz(func(t *testing.T, left, right string) {
 		a, b := strings.Split(left, "\n"), strings.Split(right, "\n")
-		checkEdits(t, a, b, diffLines(a, b))
+		checkEdits(t, a, b, Compare(a, b))
 	})
 }
 
@@ -171,7 +171,7 @@ func BenchmarkDiffLines(b *testing.B) {
 		b.Run(name, func(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
-				diffLines(texts[0], texts[1])
+				Compare(texts[0], texts[1])
 			}
 		})
 	}

@@ -1,4 +1,4 @@
-package printers
+package linediff
 
 import (
 	"math"
@@ -9,22 +9,22 @@ import (
 	"github.com/aymanbagabas/go-udiff/lcs"
 )
 
-// edit replaces the lines [a0,a1) of the old text with the lines [b0,b1) of the new
+// Edit replaces the lines [A0,A1) of the old text with the lines [B0,B1) of the new
 // text.
-type edit struct{ a0, a1, b0, b1 int }
+type Edit struct{ A0, A1, B0, B1 int }
 
 // maxAnchorDepth limits how often the text between two anchors is searched for more
 // anchors. Without it, texts with many repeated lines would take quadratic time.
 const maxAnchorDepth = 8
 
-// diffLines compares two texts by lines. The edits are sorted, and there is at least
+// Compare compares two texts by lines. The edits are sorted, and there is at least
 // one unchanged line between two edits. The first and last lines of an edit differ.
 //
 // Lines that occur exactly once in both texts are anchors. The library's bidirectional
 // search compares the text between the anchors. By itself, the library stops after a
 // hundred edits and reports the whole remaining text as changed, so equal lines of a
 // large file would appear as changes. Memory grows linearly.
-func diffLines(a, b []string) []edit {
+func Compare(a, b []string) []Edit {
 	d := newDiffer(a, b)
 	d.search(0, len(a), 0, len(b), 0)
 	d.alignBlocks(a, b)
@@ -37,7 +37,7 @@ type differ struct {
 	// position.
 	seenA, seenB []int32
 	lastB        []int32
-	edits        []edit
+	edits        []Edit
 }
 
 // match pairs line x of the old text with line y of the new text.
@@ -222,11 +222,11 @@ func (d *differ) emit(a0, a1, b0, b1 int) {
 	if a0 == a1 && b0 == b1 {
 		return
 	}
-	if n := len(d.edits); n > 0 && d.edits[n-1].a1 == a0 && d.edits[n-1].b1 == b0 {
-		d.edits[n-1].a1, d.edits[n-1].b1 = a1, b1
+	if n := len(d.edits); n > 0 && d.edits[n-1].A1 == a0 && d.edits[n-1].B1 == b0 {
+		d.edits[n-1].A1, d.edits[n-1].B1 = a1, b1
 		return
 	}
-	d.edits = append(d.edits, edit{a0, a1, b0, b1})
+	d.edits = append(d.edits, Edit{a0, a1, b0, b1})
 }
 
 // alignBlocks moves added or removed blocks that fit in several places to the most readable
@@ -234,7 +234,7 @@ func (d *differ) emit(a0, a1, b0, b1 int) {
 func (d *differ) alignBlocks(a, b []string) {
 	for i := range d.edits {
 		e := &d.edits[i]
-		low, high := edit{}, edit{a0: len(a), b0: len(b)}
+		low, high := Edit{}, Edit{A0: len(a), B0: len(b)}
 		if i > 0 {
 			low = d.edits[i-1]
 		}
@@ -243,8 +243,8 @@ func (d *differ) alignBlocks(a, b []string) {
 		}
 		// At least one line must remain between two edits. Otherwise they would become
 		// one edit.
-		room := min(e.a0-low.a1, e.b0-low.b1)
-		after := min(high.a0-e.a1, high.b0-e.b1)
+		room := min(e.A0-low.A1, e.B0-low.B1)
+		after := min(high.A0-e.A1, high.B0-e.B1)
 		if i > 0 {
 			room--
 		}
@@ -253,12 +253,12 @@ func (d *differ) alignBlocks(a, b []string) {
 		}
 		shift := 0
 		switch {
-		case e.a0 == e.a1:
-			shift = bestShift(b, e.b0, e.b1, room, after)
-		case e.b0 == e.b1:
-			shift = bestShift(a, e.a0, e.a1, room, after)
+		case e.A0 == e.A1:
+			shift = bestShift(b, e.B0, e.B1, room, after)
+		case e.B0 == e.B1:
+			shift = bestShift(a, e.A0, e.A1, room, after)
 		}
-		*e = edit{e.a0 + shift, e.a1 + shift, e.b0 + shift, e.b1 + shift}
+		*e = Edit{e.A0 + shift, e.A1 + shift, e.B0 + shift, e.B1 + shift}
 	}
 }
 

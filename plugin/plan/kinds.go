@@ -1,0 +1,34 @@
+package plan
+
+import (
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+// RestartsPods reports whether writing a difference starts a rollout. after is the object with the
+// change, or the part of it that the diff shows.
+func RestartsPods(after map[string]any, d Difference) bool {
+	template := fieldpath.MakePathOrDie("spec", "template")
+	return after["apiVersion"] == "apps/v1" && after["kind"] != "ReplicaSet" &&
+		len(d.At) > len(template) && fields.Related(d.At, template) && d.Verdict != VerdictRelease &&
+		object.Field(after, "spec", "paused") != true && object.Field(after, "spec", "updateStrategy", "type") != "OnDelete"
+}
+
+// HoldsData reports whether replacing an object of a kind loses data or contained objects.
+// --recreate doesn't cover these kinds. They need an annotation on the object.
+func HoldsData(gk schema.GroupKind) bool {
+	switch gk {
+	case object.CustomResourceDefinition, schema.GroupKind{Group: "apps", Kind: "StatefulSet"}:
+		return true
+	case schema.GroupKind{Kind: "PersistentVolumeClaim"}, schema.GroupKind{Kind: "PersistentVolume"}, schema.GroupKind{Kind: "Namespace"}:
+		return true
+	default:
+		return false
+	}
+}
+
+// RecreateAnnotation allows replacing an object if the server refuses to update it.
+const RecreateAnnotation = "tazuna.pepabo.com/recreate"

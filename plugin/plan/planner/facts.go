@@ -1,0 +1,15 @@
+package planner
+
+import (
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+)
+
+// addFacts completes the differences of a planned object.
+func addFacts(o *plan.Object) {
+	var finder fields.Finder
+	for i, d := range o.Differences {
+		o.Differences[i].Origin = o.Desired.Position(finder.Locate(o.Desired.Body, d.At))
+		o.Differences[i].RestartsPods = plan.RestartsPods(o.Diff.After, d)
+	}
+}

@@ -1,0 +1,123 @@
+package report
+
+import (
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+)
+
+const definitionKind = "CustomResourceDefinition"
+
+// Fact is a main property of an object. It has either values, such as its images, or a count. Label
+// may be empty for values, and is the counted noun otherwise.
+type Fact struct {
+	Label  string
+	Values []any
+	Count  int
+}
+
+// MainFacts returns the properties that describe a new object best.
+func (o Object) MainFacts() []Fact {
+	var facts []Fact
+	add := func(label string, values ...any) {
+		if values = slices.DeleteFunc(values, func(v any) bool { return v == nil }); len(values) > 0 {
+			facts = append(facts, Fact{Label: label, Values: values})
+		}
+	}
+	count := func(noun string, n int) {
+		if n > 0 {
+			facts = append(facts, Fact{Label: noun, Count: n})
+		}
+	}
+	body, spec := o.After, asMap(o.After["spec"])
+	add("", collectField(findContainers(body), "image")...)
+	add("replicas", spec["replicas"])
+	add("schedule", spec["schedule"])
+	add("", spec["type"])
+	add("port", collectField(spec["ports"], "port")...)
+	add("", collectField(spec["rules"], "host")...)
+	add("", collectField(spec["versions"], "name")...)
+	add("", object.Field(spec, "resources", "requests", "storage"))
+	if o.Kind == "NetworkPolicy" {
+		add("restricts Pods", spec["podSelector"])
+		count("ingress rule", len(asList(spec["ingress"])))
+		count("egress rule", len(asList(spec["egress"])))
+	}
+	add("grants", object.Field(body, "roleRef", "name"))
+	count("key", len(asMap(body["data"]))+len(asMap(body["stringData"]))+len(asMap(body["binaryData"])))
+	count("rule", len(asList(body["rules"])))
+	count("webhook", len(asList(body["webhooks"])))
+	return facts
+}
+
+// collectField returns one field of every item of a list.
+func collectField(list any, key string) []any {
+	var out []any
+	for _, item := range asList(list) {
+		out = append(out, asMap(item)[key])
+	}
+	return out
+}
+
+// findContainers returns the containers of a Pod or of an object's Pod template, or nil.
+func findContainers(body map[string]any) any {
+	spec := asMap(body["spec"])
+	for _, template := range []string{"jobTemplate", "template"} {
+		if inner := object.Field(spec, template, "spec"); inner != nil {
+			spec = asMap(inner)
+		}
+	}
+	return spec["containers"]
+}
+
+// Loss is what a replacement deletes besides the object.
+type Loss int
+
+// The losses of a replacement.
+const (
+	NoLoss Loss = iota
+	LossOfContents
+	LossOfData
+	LossOfPods
+)
+
+// LossByReplacement returns what replacing the object deletes with it.
+func (o Object) LossByReplacement() Loss {
+	switch {
+	case o.Kind == "Namespace" || o.Kind == definitionKind:
+		return LossOfContents
+	case o.Kind == "PersistentVolumeClaim":
+		return LossOfData
+	case o.Kind != "Pod" && findContainers(o.After) != nil:
+		return LossOfPods
+	}
+	return NoLoss
+}
+
+// NeedsRecreateAnnotation reports whether only an annotation can allow replacing the object.
+func (o Object) NeedsRecreateAnnotation() bool {
+	return plan.HoldsData(schema.FromAPIVersionAndKind(o.APIVersion, o.Kind).GroupKind())
+}
+
+// IsChartSecretChanged reports whether a chart changes a value of a Secret.
+func (o Object) IsChartSecretChanged() bool {
+	return o.Kind == "Secret" && strings.Contains(o.Origin, "templates/") && slices.ContainsFunc(o.Differences, func(d plan.Difference) bool {
+		return d.Verdict == plan.VerdictChange && mask.IsMark(d.Live) && mask.IsMark(d.Desired)
+	})
+}
+
+// CountVerdict returns the number of differences with a verdict.
+func (o Object) CountVerdict(v plan.Verdict) int {
+	n := 0
+	for _, d := range o.Differences {
+		if d.Verdict == v {
+			n++
+		}
+	}
+	return n
+}

@@ -1,0 +1,102 @@
+package report
+
+import (
+	"encoding/json"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+	smdvalue "sigs.k8s.io/structured-merge-diff/v6/value"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+)
+
+// Restore completes a report that was decoded from JSON, which has its paths only as text.
+func (r *Plan) Restore() {
+	for _, o := range r.Objects {
+		var finder fields.Finder
+		for _, list := range [][]plan.Difference{o.Differences, o.Hidden} {
+			for i := range list {
+				list[i].At = parsePath(&finder, list[i].Path, o.Before, o.After)
+				list[i].RestartsPods = plan.RestartsPods(o.After, list[i])
+			}
+		}
+	}
+}
+
+// parsePath reads a path such as .spec.containers[name="app"].image. Field names aren't quoted, so
+// only the two versions of the object show where a name with dots ends. An invalid rest becomes a
+// field name.
+func parsePath(finder *fields.Finder, text string, a, b any) fieldpath.Path {
+	var out fieldpath.Path
+	for text != "" {
+		if text[0] != '[' {
+			name := findLeadingKey(text[1:], asMap(a), asMap(b))
+			out, text, a, b = append(out, fields.Name(name)), text[1+len(name):], asMap(a)[name], asMap(b)[name]
+			continue
+		}
+		e, rest, ok := cutElement(text)
+		if !ok {
+			return append(out, fields.Name(text))
+		}
+		item := func(list any) any {
+			if i := finder.IndexOf(asList(list), e); i >= 0 {
+				return asList(list)[i]
+			}
+			return nil
+		}
+		out, text, a, b = append(out, e), rest, item(a), item(b)
+	}
+	return out
+}
+
+// findLeadingKey returns the longest key of the mappings that begins a path, or its first word.
+func findLeadingKey(path string, a, b map[string]any) string {
+	key := path
+	for end := len(path); end > 0; end = strings.LastIndexAny(path[:end], ".[") {
+		if key = path[:end]; fields.Get(a, key).OK || fields.Get(b, key).OK {
+			break
+		}
+	}
+	return key
+}
+
+var (
+	indexElement = regexp.MustCompile(`^\[(\d{1,9})\]`)
+	// keyValue matches a key, or the value of a set, with the comma or the bracket after it.
+	keyValue = regexp.MustCompile(`^([^=\]]*)=("(?:[^"\\]|\\.)*"|[^",\]]*)([,\]])`)
+)
+
+// cutElement parses [0], [="v"] or [name="a",port=80] at the beginning of a path.
+func cutElement(text string) (e fieldpath.PathElement, rest string, ok bool) {
+	if m := indexElement.FindStringSubmatch(text); m != nil {
+		index, err := strconv.Atoi(m[1])
+		return fieldpath.PathElement{Index: &index}, text[len(m[0]):], err == nil
+	}
+	var keys smdvalue.FieldList
+	for rest = text[1:]; ; {
+		m := keyValue.FindStringSubmatch(rest)
+		if m == nil {
+			return e, "", false
+		}
+		value := fields.PathValue(parseScalar(m[2]))
+		if rest = rest[len(m[0]):]; m[1] == "" {
+			return fieldpath.PathElement{Value: value}, rest, m[3] == "]"
+		}
+		if keys = append(keys, smdvalue.Field{Name: m[1], Value: *value}); m[3] == "]" {
+			return fieldpath.PathElement{Key: &keys}, rest, true
+		}
+	}
+}
+
+func parseScalar(text string) any {
+	if unquoted, err := strconv.Unquote(text); err == nil {
+		return unquoted
+	}
+	if text == "true" || text == "false" {
+		return text == "true"
+	}
+	return json.Number(text)
+}
