@@ -30,7 +30,7 @@ func addSourceFlags(cmd *cobra.Command, s *run.Source) {
 func addFileFlags(cmd *cobra.Command, s *run.Source) {
 	f := cmd.Flags()
 	f.StringVarP(&s.Environment, "environment", "e", "", "Environment of the tazuna.yaml. Sets the template variable and the allowed contexts")
-	f.BoolVar(&s.Lenient, "lenient", false, "Only warn about tazuna.yaml mistakes that older versions accepted, such as unknown fields")
+	f.BoolVar(&s.Lenient, "lenient", false, "Only warn about mistakes that the original tazuna or kapp accept, such as unknown fields")
 }
 
 // addRecordFlags adds the flags that select records. Flags that only affect a build are

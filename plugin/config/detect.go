@@ -12,6 +12,9 @@ import (
 // Only the first document with content counts. If data is a template that isn't valid
 // YAML, the function only checks the keys at the beginning of lines.
 func IsTazunaFile(data []byte) bool {
+	if len(data) > yamlio.MaxDocumentBytes {
+		return false
+	}
 	data = yamlio.Text(data)
 	r := &yamlio.Reader{}
 	root := r.First(data)

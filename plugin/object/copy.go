@@ -52,7 +52,3 @@ func Field(value any, keys ...string) any {
 	}
 	return value
 }
-
-func sortedKeys(m map[string]any) []string {
-	return slices.Sorted(maps.Keys(m))
-}

@@ -10,13 +10,13 @@ import (
 
 // The limits for one document. docs/files.md lists them.
 const (
-	// maxDocumentBytes is five times the largest request that an API server accepts.
-	maxDocumentBytes = 16 << 20
+	// MaxDocumentBytes is five times the largest request that an API server accepts.
+	MaxDocumentBytes = 16 << 20
 	// maxListBytes applies to a list of objects, as "kubectl get" prints it.
 	maxListBytes = 128 << 20
 	// maxJSONValues limits the memory for JSON, which needs only two bytes for a value.
 	maxJSONValues = 4_000_000
-	// Aliases may expand a document to maxDocumentBytes, or to maxExpansion times its size. A
+	// Aliases may expand a document to MaxDocumentBytes, or to maxExpansion times its size. A
 	// "billion laughs" document of a few hundred bytes far exceeds that.
 	maxExpansion = 8
 	// maxDepth also counts through aliases. Some steps store the path of each level, so their
@@ -31,7 +31,7 @@ func (r *Reader) refuseSize(line int, format string, args ...any) {
 
 // checkBytes refuses a large document before it is parsed, because nodes take 50 times its size.
 func (r *Reader) checkBytes(p part) bool {
-	limit := maxDocumentBytes
+	limit := MaxDocumentBytes
 	if len(p.text) > limit && (r.Dialect.allowsLargeDocuments() || looksLikeList(p)) {
 		limit = maxListBytes
 	}
@@ -52,7 +52,7 @@ func looksLikeList(p part) bool {
 // checkExpansion refuses a document of a number of bytes that is too large or too deep with
 // expanded aliases. It also finds anchors that contain themselves.
 func (r *Reader) checkExpansion(root *Node, size int) bool {
-	w := weigher{anchors: map[*Node]extent{}, limit: max(maxDocumentBytes, maxExpansion*size)}
+	w := weigher{anchors: map[*Node]extent{}, limit: max(MaxDocumentBytes, maxExpansion*size)}
 	switch total := w.weigh(root, 1); {
 	case w.cycle != nil:
 		r.refuseSize(w.cycle.Line, "the anchor %q contains itself", w.cycle.Value)
@@ -107,8 +107,10 @@ func (w *weigher) weigh(n *Node, level int) extent {
 // alias returns the size of the alias's target. An anchor precedes its aliases, so its
 // size is already known, or is being computed right now.
 func (w *weigher) alias(n *Node, level int) extent {
-	target := w.anchors[n.Alias]
+	target, isKnown := w.anchors[n.Alias]
 	switch {
+	case !isKnown: // it is in an earlier document
+		return w.weigh(n.Alias, level)
 	case target == extent{}:
 		w.cycle = n
 	case level+target.levels-1 > maxDepth:

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"regexp"
+	"slices"
 
 	"go.yaml.in/yaml/v3"
 )
@@ -24,8 +25,8 @@ func Parse(data []byte, file string, d Dialect) ([]Document, error) {
 	return documents, r.Err()
 }
 
-// Scan returns the documents of a text up to the first syntax error, for a search for secrets. It
-// refuses nothing else, so that the search misses nothing. The caller must not follow aliases,
+// Scan returns the documents of a text up to the first syntax error, and refuses nothing else. So
+// a search for secrets misses nothing. The caller must not follow aliases,
 // because no limit applies.
 func Scan(data []byte) (roots []*Node, err error) {
 	err = guard(func() error {
@@ -47,8 +48,23 @@ func Scan(data []byte) (roots []*Node, err error) {
 // invalid or exceed a limit.
 func (r *Reader) Documents(data []byte) []Document {
 	var documents []Document
+	before := r.Findings()
 	for i, p := range r.split(data) {
 		if root := r.parse(p); root != nil {
+			documents = append(documents, Document{Root: root, Number: i + 1})
+		}
+	}
+	lacksAnchor := slices.ContainsFunc(r.Faults[before:], func(f Finding) bool { return f.Text == noAnchor })
+	if !lacksAnchor || !r.Dialect.sharesAnchors() || len(data) > MaxDocumentBytes {
+		return documents
+	}
+	roots, err := Scan(Text(data))
+	if err != nil {
+		return documents
+	}
+	documents, r.Faults = nil, r.Faults[:before]
+	for i, root := range roots {
+		if !IsNull(root) && r.checkExpansion(root, len(data)) {
 			documents = append(documents, Document{Root: root, Number: i + 1})
 		}
 	}

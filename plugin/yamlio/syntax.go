@@ -11,6 +11,9 @@ import (
 	"strings"
 )
 
+// noAnchor doesn't name the anchor, because it may be a password that begins with a star.
+const noAnchor = "an alias (a plain value that begins with *) has no anchor; quote it if it is a string"
+
 // maxSearchBytes is the size up to which a document is parsed again to find the line of a mistake.
 const maxSearchBytes = 1 << 20
 
@@ -23,9 +26,7 @@ func (r *Reader) explain(p part, err error) (line int, message string) {
 	}
 	switch {
 	case strings.Contains(message, "unknown anchor"):
-		// The message doesn't contain the name, because it may be a password that
-		// begins with a star.
-		return noticed, "an alias (a plain value that begins with *) has no anchor; quote it if it is a string"
+		return noticed, noAnchor
 	case strings.Contains(message, "unexpected end of stream"):
 		return opened, message // the construct isn't closed, so the line where it begins is more useful
 	case hasTabIndent(p.text, noticed):

@@ -107,7 +107,7 @@ func TestParseMapping(t *testing.T) {
 		"a: 1":             "",
 		`{"a": [1]}`:       "",
 		"- a":              "--settings x:1: wanted a mapping, found a list",
-		"a: 1\n---\nb: 2":  "--settings x: wanted one document, found 2",
+		"a: 1\n---\nb: 2":  "--settings x:3: wanted one document",
 		"a: 1\na: 2\n":     "--settings x:",
 		"a: [":             "--settings x:",
 		"password: \tx: y": "--settings x:",

@@ -10,7 +10,6 @@
 // The package reads files only through an fs.FS. It doesn't download, unpack or run anything.
 // Subpackages have the other tasks:
 //
-//	bundle/document      parses JSON and YAML strictly
 //	bundle/repository    lists the packages and versions of a registry
 //	bundle/schema        validates settings and values
 //	bundle/source        opens a bundle from a directory, an OCI layout or a registry

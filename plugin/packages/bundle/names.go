@@ -10,8 +10,10 @@ import (
 
 // topNames returns the known files and directories at the top of a package.
 func topNames() []string {
-	return []string{DefinitionFile, DigestsFile, ChangelogFile, VersionFile, chartFile, TemplatesDir, crdsDir,
-		"charts", "hooks", "openapi", "docs", "images", "values.yaml", "oss.yaml", "examples"}
+	return []string{
+		DefinitionFile, DigestsFile, ChangelogFile, VersionFile, chartFile, TemplatesDir, crdsDir,
+		"charts", "hooks", "openapi", "docs", "images", "values.yaml", "oss.yaml", "examples",
+	}
 }
 
 // schemaNames returns the known files in openapi/.

@@ -36,7 +36,7 @@
 //	process    one process group: limits, cancellation, bounded output
 //	snapshot   objects that a binding selects, and changes that trigger the hook
 //
-// Package bundle/document parses the JSON and YAML that hooks print.
+// Package yamlio parses the JSON and YAML that hooks print.
 //
 // # Environment of a hook
 //

@@ -7,8 +7,8 @@
 //
 // Invariants:
 //
-//   - If a file has a mistake, the parser returns no values of that file. The *Error lists
-//     every mistake.
+//   - If a file has a mistake, the parser returns no values of that file. The *yamlio.Error
+//     lists every mistake.
 //   - The package never accesses a cluster. Functions don't change their arguments.
 //   - Errors name the operation, the object and the path, but never a value, because hooks may
 //     write Secrets.
