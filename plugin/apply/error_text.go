@@ -43,7 +43,7 @@ func (r *run) cleanForeign(o *plan.Object, text string) string {
 	bodies := []map[string]any{o.Desired.Body, o.Send, o.Live}
 	for _, other := range r.plan.Objects {
 		for _, body := range []map[string]any{other.Desired.Body, other.Live} {
-			if body != nil && masker.Masked(body) {
+			if body != nil && masker.HasRuleFor(body) {
 				bodies = append(bodies, body)
 			}
 		}

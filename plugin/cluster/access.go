@@ -28,8 +28,8 @@ func (r Right) String() string {
 	return text
 }
 
-// Allowed asks the server whether the user has a right, as `kubectl auth can-i` does.
-func (c *Client) Allowed(ctx context.Context, right Right) (bool, error) {
+// IsAllowed asks the server whether the user has a right, as `kubectl auth can-i` does.
+func (c *Client) IsAllowed(ctx context.Context, right Right) (bool, error) {
 	gv := schema.GroupVersion{Group: "authorization.k8s.io", Version: "v1"}
 	m := Mapping{GVR: gv.WithResource("selfsubjectaccessreviews"), GVK: gv.WithKind("SelfSubjectAccessReview")}
 	body := map[string]any{"apiVersion": gv.String(), "kind": m.GVK.Kind, "spec": map[string]any{"resourceAttributes": map[string]any{

@@ -15,13 +15,13 @@ func encodeYAML(body map[string]any) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !bytes.ContainsFunc(data, unprintable) {
+	if !bytes.ContainsFunc(data, needsEscape) {
 		return data, nil
 	}
 	out := make([]byte, 0, len(data)+64)
 	for len(data) > 0 {
 		r, size := utf8.DecodeRune(data)
-		if unprintable(r) {
+		if needsEscape(r) {
 			out = fmt.Appendf(out, `\u%04x`, r)
 		} else {
 			out = append(out, data[:size]...)
@@ -31,9 +31,9 @@ func encodeYAML(body map[string]any) ([]byte, error) {
 	return out, nil
 }
 
-// unprintable reports whether YAML requires an escape for a character that JSON allows
+// needsEscape reports whether YAML requires an escape for a character that JSON allows
 // unescaped: delete, the C1 controls, the byte order mark and two noncharacters. In
 // JSON they only occur in strings.
-func unprintable(r rune) bool {
+func needsEscape(r rune) bool {
 	return r == 0x7f || 0x80 <= r && r <= 0x9f || r == 0xfeff || r == 0xfffe || r == 0xffff
 }

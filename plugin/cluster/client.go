@@ -66,7 +66,7 @@ type Client struct {
 	jitter       func() float64
 	scrub        func(text string, bodies ...map[string]any) string
 
-	catalogue *catalogue
+	discovery *discoveryCache
 	schemas   *schemaStore
 
 	once struct {
@@ -101,7 +101,7 @@ func Connect(o Options) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.catalogue = newCatalogue(discovery.ToCachedDiscoveryInterfaceWithContext(cached))
+	c.discovery = newDiscoveryCache(discovery.ToCachedDiscoveryInterfaceWithContext(cached))
 	return c, nil
 }
 

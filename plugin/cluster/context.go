@@ -59,9 +59,9 @@ func (c *Client) Context() ContextInfo {
 	return info
 }
 
-// Elsewhere returns the flag that makes requests go to another server than the
+// OverridingFlag returns the flag that makes requests go to another server than the
 // context's server, or "".
-func (c *Client) Elsewhere() string {
+func (c *Client) OverridingFlag() string {
 	flags, _ := c.getter.(*genericclioptions.ConfigFlags)
 	raw, err := c.getter.ToRawKubeConfigLoader().RawConfig()
 	if flags == nil || err != nil {
@@ -91,9 +91,9 @@ func IsDefaultServerDown(message string) bool {
 	return strings.Contains(message, "dial tcp") && strings.Contains(message, ":8080: ")
 }
 
-// Configured reports whether a kubeconfig, a flag or the environment of a Pod names a
+// IsConfigured reports whether a kubeconfig, a flag or the environment of a Pod names a
 // server. Otherwise requests go to port 8080 of this machine, as with kubectl.
-func (c *Client) Configured() bool {
+func (c *Client) IsConfigured() bool {
 	if flags, _ := c.getter.(*genericclioptions.ConfigFlags); flags != nil && text(flags.APIServer) != "" {
 		return true
 	}
@@ -109,7 +109,7 @@ func (c *Client) Identity() string {
 	if raw, err := c.getter.ToRawKubeConfigLoader().RawConfig(); err == nil {
 		if a := raw.AuthInfos[info.User]; a != nil {
 			who = append(who, a.Username, a.ClientCertificate, string(a.ClientCertificateData), a.TokenFile)
-			who = append(who, impersonated(a.Impersonate, a.ImpersonateUID, a.ImpersonateGroups)...)
+			who = append(who, impersonationParts(a.Impersonate, a.ImpersonateUID, a.ImpersonateGroups)...)
 		}
 	}
 	if flags, _ := c.getter.(*genericclioptions.ConfigFlags); flags != nil {
@@ -117,12 +117,12 @@ func (c *Client) Identity() string {
 		if flags.ImpersonateGroup != nil {
 			groups = *flags.ImpersonateGroup
 		}
-		who = append(who, impersonated(text(flags.Impersonate), text(flags.ImpersonateUID), groups)...)
+		who = append(who, impersonationParts(text(flags.Impersonate), text(flags.ImpersonateUID), groups)...)
 	}
 	return fmt.Sprintf("%q", who)
 }
 
-func impersonated(user, uid string, groups []string) []string {
+func impersonationParts(user, uid string, groups []string) []string {
 	return append([]string{user, uid, fmt.Sprint(len(groups))}, groups...)
 }
 
@@ -159,7 +159,7 @@ func (c *Client) ServerVersion(ctx context.Context) (*version.Info, error) {
 	var info *version.Info
 	err := c.discover(ctx, func(ctx context.Context) error {
 		var err error
-		info, err = c.catalogue.client.ServerVersionWithContext(ctx)
+		info, err = c.discovery.client.ServerVersionWithContext(ctx)
 		return err
 	})
 	if err != nil {

@@ -39,7 +39,7 @@ func TestElsewhere(t *testing.T) {
 		flags.KubeConfig, flags.APIServer, flags.ClusterName = &file, &tt.server, &tt.cluster
 		c, err := Connect(Options{Getter: flags})
 		require.NoError(t, err)
-		assert.Equal(t, tt.want, c.Elsewhere(), "%+v", tt)
+		assert.Equal(t, tt.want, c.OverridingFlag(), "%+v", tt)
 	}
 }
 
@@ -105,14 +105,14 @@ func TestConfigured(t *testing.T) {
 		flags.KubeConfig = &name
 		c, err := Connect(Options{Getter: flags})
 		require.NoError(t, err)
-		assert.Equal(t, want, c.Configured(), name)
+		assert.Equal(t, want, c.IsConfigured(), name)
 	}
 	flags := Flags()
 	flags.KubeConfig, flags.APIServer = &empty, &local
 	t.Setenv("KUBECONFIG", os.DevNull)
 	c, err := Connect(Options{Getter: flags})
 	require.NoError(t, err)
-	assert.True(t, c.Configured(), "the default server counts if a flag sets it")
+	assert.True(t, c.IsConfigured(), "the default server counts if a flag sets it")
 }
 
 func TestConnectWithoutAKubeconfig(t *testing.T) {

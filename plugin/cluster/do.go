@@ -21,7 +21,7 @@ func (c *Client) do(ctx context.Context, r *request, settle func(context.Context
 		if err == nil {
 			return body, nil
 		}
-		if doubt && settle != nil && refusedRepetition(err) {
+		if doubt && settle != nil && isRefusedRepetition(err) {
 			if body, done := settle(ctx, err); done {
 				return body, nil
 			}
@@ -30,7 +30,7 @@ func (c *Client) do(ctx context.Context, r *request, settle func(context.Context
 			doubt = true
 		}
 		if err := t.pause(ctx, err); err != nil {
-			return nil, r.fail(c.final(ctx, r, err, doubt && !refusedRepetition(err)))
+			return nil, r.fail(c.final(ctx, r, err, doubt && !isRefusedRepetition(err)))
 		}
 	}
 }
@@ -40,7 +40,7 @@ func (c *Client) do(ctx context.Context, r *request, settle func(context.Context
 func (c *Client) final(ctx context.Context, r *request, err error, open bool) error {
 	switch {
 	case r.gk != noGroupKind && isNotServed(err):
-		c.catalogue.forget(ctx)
+		c.discovery.forget(ctx)
 		return &ErrNoKind{GroupKind: r.gk, Version: r.version}
 	case r.gk != noGroupKind && isAggregatorRefusal(err):
 		return &ErrUnavailable{GroupVersion: r.gk.WithVersion(r.version).GroupVersion(), Reason: "service unavailable"}
@@ -50,9 +50,9 @@ func (c *Client) final(ctx context.Context, r *request, err error, open bool) er
 	return err
 }
 
-// refusedRepetition reports whether the error is typical for repeating a successful
+// isRefusedRepetition reports whether the error is typical for repeating a successful
 // write: the object already exists, has changed, or doesn't exist any more.
-func refusedRepetition(err error) bool {
+func isRefusedRepetition(err error) bool {
 	return apierrors.IsAlreadyExists(err) || apierrors.IsConflict(err) || apierrors.IsNotFound(err)
 }
 

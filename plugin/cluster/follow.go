@@ -15,10 +15,10 @@ const (
 	// PollEvery is the time between two lists if the user may list objects but not
 	// watch them.
 	PollEvery = 2 * time.Second
-	// firstReopen and longestReopen are the first and the longest pause before a broken
+	// firstReopen and maxReopenDelay are the first and the longest pause before a broken
 	// watch is opened again. The pause doubles until an event arrives.
-	firstReopen   = 100 * time.Millisecond
-	longestReopen = 10 * time.Second
+	firstReopen    = 100 * time.Millisecond
+	maxReopenDelay = 10 * time.Second
 	// A proxy may stop forwarding a watch and keep it open. So a watch without events is opened
 	// again: soon if a user waits for it, and otherwise after the server's bookmark is overdue. The
 	// server sends one every minute.
@@ -171,7 +171,7 @@ func (f *follower) repeat(ctx context.Context, attempt func() (received bool)) {
 			timer.Stop()
 			return
 		}
-		pause = min(2*pause, longestReopen)
+		pause = min(2*pause, maxReopenDelay)
 	}
 }
 

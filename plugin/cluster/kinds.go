@@ -20,13 +20,13 @@ func (c *Client) NamespacedKinds(ctx context.Context) (kinds []Mapping, complete
 
 // Kinds does the same as NamespacedKinds, but includes cluster-scoped kinds.
 func (c *Client) Kinds(ctx context.Context) (kinds []Mapping, complete bool, err error) {
-	c.catalogue.mu.Lock()
-	defer c.catalogue.mu.Unlock()
+	c.discovery.mu.Lock()
+	defer c.discovery.mu.Unlock()
 	if _, err := c.group(ctx, ""); err != nil { // reads all groups
 		return nil, false, err
 	}
 	complete = true
-	for _, g := range c.catalogue.groups {
+	for _, g := range c.discovery.groups {
 		if len(g.Versions) == 0 {
 			complete = false
 			continue
@@ -38,7 +38,7 @@ func (c *Client) Kinds(ctx context.Context) (kinds []Mapping, complete bool, err
 			continue
 		}
 		for _, r := range list.APIResources {
-			if m, ok := findKind(list, gv.WithKind(r.Kind)); ok && countable(r) {
+			if m, ok := findKind(list, gv.WithKind(r.Kind)); ok && isListable(r) {
 				kinds = append(kinds, m)
 			}
 		}
@@ -47,7 +47,7 @@ func (c *Client) Kinds(ctx context.Context) (kinds []Mapping, complete bool, err
 	return kinds, complete, nil
 }
 
-func countable(r metav1.APIResource) bool {
+func isListable(r metav1.APIResource) bool {
 	return !strings.Contains(r.Name, "/") && r.Kind != "Event" && r.Kind != "Endpoints" &&
 		slices.Contains(r.Verbs, "list") && slices.Contains(r.Verbs, "delete")
 }

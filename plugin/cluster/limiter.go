@@ -93,8 +93,8 @@ func (l *Limiter) Release() {
 	l.admit()
 }
 
-// Throttled reports that the server has throttled a request (429 or Retry-After).
-func (l *Limiter) Throttled() {
+// ReportThrottling reports that the server has throttled a request (429 or Retry-After).
+func (l *Limiter) ReportThrottling() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	now := l.clock.Now()

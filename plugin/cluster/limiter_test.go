@@ -20,12 +20,12 @@ func TestLimiterHalvesAndRestores(t *testing.T) {
 	assert.Equal(t, 16, l.Window())
 
 	for range 16 {
-		l.Throttled()
+		l.ReportThrottling()
 	}
 	assert.Equal(t, 8, l.Window(), "several 429 responses at the same time halve the window once")
 	for _, want := range []int{4, 2, 1, 1} {
 		clk.Step(time.Second)
-		l.Throttled()
+		l.ReportThrottling()
 		assert.Equal(t, want, l.Window())
 	}
 	clk.Step(9 * time.Second)
@@ -78,7 +78,7 @@ func TestLimiterWindowChangesWithRequestsInFlight(t *testing.T) {
 	}
 	waiters := func(n int) bool { l.mu.Lock(); defer l.mu.Unlock(); return len(l.waiting) == n }
 	require.Eventually(t, func() bool { return waiters(4) }, time.Second, time.Millisecond)
-	l.Throttled() // window 2, 4 requests in flight
+	l.ReportThrottling() // window 2, 4 requests in flight
 	l.Release()
 	l.Release()
 	assert.True(t, waiters(4), "two requests in flight fill the window")

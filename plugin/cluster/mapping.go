@@ -50,9 +50,9 @@ var namespaceMapping = Mapping{
 	GVK: schema.GroupVersionKind{Version: "v1", Kind: "Namespace"},
 }
 
-// catalogue caches what this run has learned about the kinds that the cluster serves.
+// discoveryCache caches what this run has learned about the kinds that the cluster serves.
 // It reads kubectl's discovery cache on disk.
-type catalogue struct {
+type discoveryCache struct {
 	client discovery.CachedDiscoveryInterfaceWithContext
 
 	mu        sync.Mutex
@@ -64,8 +64,8 @@ type catalogue struct {
 	refreshes int
 }
 
-func newCatalogue(client discovery.CachedDiscoveryInterfaceWithContext) *catalogue {
-	return &catalogue{
+func newDiscoveryCache(client discovery.CachedDiscoveryInterfaceWithContext) *discoveryCache {
+	return &discoveryCache{
 		client:    client,
 		refreshes: 1,
 		resources: map[schema.GroupVersion]*metav1.APIResourceList{},
@@ -78,15 +78,15 @@ func newCatalogue(client discovery.CachedDiscoveryInterfaceWithContext) *catalog
 // served, an *ErrUnavailable if its group can't be reached, and otherwise the error of
 // the discovery request.
 func (c *Client) Mapping(ctx context.Context, gk schema.GroupKind, version string) (Mapping, error) {
-	c.catalogue.mu.Lock()
-	defer c.catalogue.mu.Unlock()
-	if m, ok := c.catalogue.found[gk.WithVersion(version)]; ok {
+	c.discovery.mu.Lock()
+	defer c.discovery.mu.Unlock()
+	if m, ok := c.discovery.found[gk.WithVersion(version)]; ok {
 		return m, nil
 	}
 	for {
 		m, err := c.lookUp(ctx, gk, version)
 		if err == nil {
-			c.catalogue.found[gk.WithVersion(version)] = m
+			c.discovery.found[gk.WithVersion(version)] = m
 			return m, nil
 		}
 		var miss *ErrNoKind
@@ -95,7 +95,7 @@ func (c *Client) Mapping(ctx context.Context, gk schema.GroupKind, version strin
 			return Mapping{}, err
 		}
 		// The cache may be hours old, and the kind may be new.
-		if !c.catalogue.refresh(ctx) {
+		if !c.discovery.refresh(ctx) {
 			return Mapping{}, err
 		}
 	}
@@ -104,9 +104,9 @@ func (c *Client) Mapping(ctx context.Context, gk schema.GroupKind, version strin
 // OptionalMapping does the same as Mapping for a built-in kind that many servers lack. It downloads
 // discovery again only if the server's current schemas have the kind.
 func (c *Client) OptionalMapping(ctx context.Context, gk schema.GroupKind) (Mapping, error) {
-	c.catalogue.mu.Lock()
+	c.discovery.mu.Lock()
 	m, err := c.lookUp(ctx, gk, "")
-	c.catalogue.mu.Unlock()
+	c.discovery.mu.Unlock()
 	if !isMiss(err) {
 		return m, err
 	}
@@ -121,9 +121,9 @@ func (c *Client) OptionalMapping(ctx context.Context, gk schema.GroupKind) (Mapp
 // applying CRDs. Known kinds stay in the cache. The next miss downloads discovery
 // again, and schemas are looked up again.
 func (c *Client) InvalidateDiscovery() {
-	c.catalogue.mu.Lock()
-	c.catalogue.refreshes = 1
-	c.catalogue.mu.Unlock()
+	c.discovery.mu.Lock()
+	c.discovery.refreshes = 1
+	c.discovery.mu.Unlock()
 	c.schemas.invalidate()
 }
 
@@ -131,13 +131,13 @@ func (c *Client) InvalidateDiscovery() {
 // are added and removed over time.
 func (c *Client) ForgetKinds(ctx context.Context) {
 	c.InvalidateDiscovery()
-	c.catalogue.forget(ctx)
+	c.discovery.forget(ctx)
 	c.InvalidateDiscovery() // allows the next miss to download discovery
 }
 
 // forget clears the discovery data after the server has refused a known kind, if
 // refreshes allows it.
-func (k *catalogue) forget(ctx context.Context) {
+func (k *discoveryCache) forget(ctx context.Context) {
 	if k == nil {
 		return
 	}
@@ -147,7 +147,7 @@ func (k *catalogue) forget(ctx context.Context) {
 }
 
 // refresh clears the discovery data, if refreshes allows it.
-func (k *catalogue) refresh(ctx context.Context) bool {
+func (k *discoveryCache) refresh(ctx context.Context) bool {
 	if k.refreshes == 0 {
 		return false
 	}
@@ -159,7 +159,7 @@ func (k *catalogue) refresh(ctx context.Context) bool {
 	return true
 }
 
-// lookUp searches the catalogue without refreshing it.
+// lookUp searches the cache without refreshing it.
 func (c *Client) lookUp(ctx context.Context, gk schema.GroupKind, version string) (Mapping, error) {
 	group, err := c.group(ctx, gk.Group)
 	if err != nil {
@@ -171,14 +171,14 @@ func (c *Client) lookUp(ctx context.Context, gk schema.GroupKind, version string
 			return m, err
 		}
 		served, _, _ := c.firstServed(ctx, gk, group)
-		return Mapping{}, &ErrNoKind{GroupKind: gk, Version: version, Served: served, Spelling: c.catalogue.spelling(gk.WithVersion(version))}
+		return Mapping{}, &ErrNoKind{GroupKind: gk, Version: version, Served: served, Spelling: c.discovery.findOtherSpelling(gk.WithVersion(version))}
 	}
 	_, m, err := c.firstServed(ctx, gk, group)
 	return m, err
 }
 
-// spelling returns a known kind that differs only in its letter case, or "".
-func (k *catalogue) spelling(gvk schema.GroupVersionKind) string {
+// findOtherSpelling returns a known kind that differs only in its letter case, or "".
+func (k *discoveryCache) findOtherSpelling(gvk schema.GroupVersionKind) string {
 	if list := k.resources[gvk.GroupVersion()]; list != nil {
 		for _, r := range list.APIResources {
 			if r.Kind != gvk.Kind && strings.EqualFold(r.Kind, gvk.Kind) {
@@ -227,7 +227,7 @@ func isMiss(err error) bool {
 
 // lookUpVersion searches one group version for a kind.
 func (c *Client) lookUpVersion(ctx context.Context, gvk schema.GroupVersionKind, group metav1.APIGroup) (Mapping, error) {
-	if !c.catalogue.shouldRequest(gvk.GroupVersion(), group) {
+	if !c.discovery.shouldRequest(gvk.GroupVersion(), group) {
 		return Mapping{}, &ErrNoKind{GroupKind: gvk.GroupKind(), Version: gvk.Version}
 	}
 	list, err := c.resources(ctx, gvk.GroupVersion())
@@ -244,7 +244,7 @@ func (c *Client) lookUpVersion(ctx context.Context, gvk schema.GroupVersionKind,
 // discovery leaves out broken versions, but a request for their resources returns the
 // reason. An unlisted version is therefore requested too, but only if discovery was
 // just downloaded.
-func (k *catalogue) shouldRequest(gv schema.GroupVersion, group metav1.APIGroup) bool {
+func (k *discoveryCache) shouldRequest(gv schema.GroupVersion, group metav1.APIGroup) bool {
 	listed := slices.ContainsFunc(group.Versions, func(v metav1.GroupVersionForDiscovery) bool {
 		return v.Version == gv.Version
 	})
@@ -253,7 +253,7 @@ func (k *catalogue) shouldRequest(gv schema.GroupVersion, group metav1.APIGroup)
 
 // group returns an API group by name, or a zero APIGroup if it isn't served.
 func (c *Client) group(ctx context.Context, name string) (metav1.APIGroup, error) {
-	k := c.catalogue
+	k := c.discovery
 	if k.groups == nil {
 		list, err := c.fetchGroups(ctx)
 		if err != nil {
@@ -297,7 +297,7 @@ func (c *Client) discover(ctx context.Context, attempt func(ctx context.Context)
 
 func (c *Client) fetchGroups(ctx context.Context) (list *metav1.APIGroupList, err error) {
 	err = c.discover(ctx, func(ctx context.Context) error {
-		list, err = c.catalogue.client.ServerGroupsWithContext(silent(ctx))
+		list, err = c.discovery.client.ServerGroupsWithContext(silent(ctx))
 		return err
 	})
 	if err != nil {
@@ -310,7 +310,7 @@ func (c *Client) fetchGroups(ctx context.Context) (list *metav1.APIGroupList, er
 // version doesn't exist. If the group can't be reached, the error is an
 // *ErrUnavailable.
 func (c *Client) resources(ctx context.Context, gv schema.GroupVersion) (*metav1.APIResourceList, error) {
-	k := c.catalogue
+	k := c.discovery
 	if list, ok := k.resources[gv]; ok {
 		return list, nil
 	}
@@ -330,7 +330,7 @@ func (c *Client) resources(ctx context.Context, gv schema.GroupVersion) (*metav1
 	case isConnection(err), ctx.Err() != nil:
 		return nil, &Error{Verb: "discover", GroupKind: schema.GroupKind{Kind: gv.String()}, Err: err}
 	default:
-		return nil, &ErrUnavailable{GroupVersion: gv, Reason: reasonOf(err)}
+		return nil, &ErrUnavailable{GroupVersion: gv, Reason: explainUnavailable(err)}
 	}
 }
 
@@ -339,8 +339,8 @@ func silent(ctx context.Context) context.Context {
 	return klog.NewContext(ctx, klog.Logger{})
 }
 
-// reasonOf explains why a group version can't be read.
-func reasonOf(err error) string {
+// explainUnavailable explains why a group version can't be read.
+func explainUnavailable(err error) string {
 	var stale discovery.StaleGroupVersionError
 	if errors.As(err, &stale) {
 		return "the Service of its APIService does not respond"

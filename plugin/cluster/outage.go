@@ -14,17 +14,17 @@ type outage struct {
 	last  time.Time
 }
 
-// over records a successful response.
-func (o *outage) over() {
+// recordSuccess records a successful response.
+func (o *outage) recordSuccess() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.met, o.since = true, time.Time{}
 }
 
-// lasting records a failure. It returns the time since which all requests have failed,
+// recordFailure records a failure. It returns the time since which all requests have failed,
 // and whether the server has ever answered. If the last failure was at least quiet ago,
 // a new outage begins, because no request was sent in between.
-func (o *outage) lasting(now time.Time, quiet time.Duration) (since time.Time, met bool) {
+func (o *outage) recordFailure(now time.Time, quiet time.Duration) (since time.Time, met bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.since.IsZero() || now.Sub(o.last) >= quiet {

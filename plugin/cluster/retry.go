@@ -21,8 +21,8 @@ const (
 	throttledFactor = 4
 	// These are the first and the longest pause if the server names no delay. Each
 	// pause is twice as long as the one before.
-	firstPause   = 100 * time.Millisecond
-	longestPause = 5 * time.Second
+	firstPause = 100 * time.Millisecond
+	maxPause   = 5 * time.Second
 )
 
 // retryable decides whether a request may be sent again after an error. delay is the
@@ -39,7 +39,7 @@ func retryable(err error, v verb) (delay time.Duration, again bool) {
 	switch {
 	case apierrors.IsTooManyRequests(err), apierrors.IsServerTimeout(err):
 		return delay, true // the server refused the request before it changed anything
-	case v == verbPatchOnce, calledWebhook(err):
+	case v == verbPatchOnce, isWebhookFailure(err):
 		return 0, false
 	}
 	switch code(err) {
@@ -82,7 +82,7 @@ func mayHaveSucceeded(err error) bool {
 	case http.StatusBadGateway, http.StatusGatewayTimeout:
 		return true
 	case http.StatusInternalServerError:
-		return isTemporaryEtcdError(err) && !calledWebhook(err)
+		return isTemporaryEtcdError(err) && !isWebhookFailure(err)
 	}
 	return false
 }
@@ -114,10 +114,10 @@ func isTemporaryEtcdError(err error) bool {
 	return false
 }
 
-// calledWebhook reports whether a webhook has failed. It may work again when its Pods
+// isWebhookFailure reports whether a webhook has failed. It may work again when its Pods
 // are ready, and the same run may start these Pods. Only the caller knows how long to
 // wait for them.
-func calledWebhook(err error) bool {
+func isWebhookFailure(err error) bool {
 	text := err.Error()
 	return strings.Contains(text, "failed calling webhook") || strings.Contains(text, "conversion webhook")
 }
@@ -226,8 +226,8 @@ func (c *Client) retry(ctx context.Context, v verb, step func(context.Context) e
 	}
 }
 
-// tries counts the attempts of one request.
-type tries struct {
+// attempts counts the attempts of one request.
+type attempts struct {
 	c       *Client
 	verb    verb
 	count   int
@@ -237,16 +237,16 @@ type tries struct {
 	clean func(error) error
 }
 
-func (c *Client) newTries(v verb) *tries {
-	return &tries{c: c, verb: v, started: c.clock.Now(), clean: func(err error) error { return err }}
+func (c *Client) newTries(v verb) *attempts {
+	return &attempts{c: c, verb: v, started: c.clock.Now(), clean: func(err error) error { return err }}
 }
 
 // pause waits before the next attempt. If there is no further attempt, it returns the
 // error for the caller.
-func (t *tries) pause(ctx context.Context, err error) error {
+func (t *attempts) pause(ctx context.Context, err error) error {
 	t.count++
 	if ctx.Err() != nil {
-		return interrupted(ctx, t.clean(err))
+		return interruptionError(ctx, t.clean(err))
 	}
 	if t.renewCredentials(err) {
 		return nil
@@ -267,13 +267,13 @@ func (t *tries) pause(ctx context.Context, err error) error {
 	case <-t.c.clock.After(wait):
 		return nil
 	case <-ctx.Done():
-		return interrupted(ctx, err)
+		return interruptionError(ctx, err)
 	}
 }
 
 // renewCredentials allows one repetition after a 401, because a credential plugin
 // replaces an expired token when it sees that status, and so does freshToken.
-func (t *tries) renewCredentials(err error) bool {
+func (t *attempts) renewCredentials(err error) bool {
 	if t.renewed || !apierrors.IsUnauthorized(err) {
 		return false
 	}
@@ -284,21 +284,21 @@ func (t *tries) renewCredentials(err error) bool {
 // length returns the pause before the next attempt. If the server requested a delay,
 // the pause is slightly longer. Otherwise it doubles with each attempt. Both vary
 // randomly, so that requests that failed together aren't repeated together.
-func (t *tries) length(asked time.Duration) time.Duration {
+func (t *attempts) length(asked time.Duration) time.Duration {
 	if asked > 0 {
 		return asked + time.Duration(t.c.jitter()*float64(asked)/4)
 	}
-	pause := min(firstPause<<min(t.count-1, 10), longestPause)
+	pause := min(firstPause<<min(t.count-1, 10), maxPause)
 	return pause/2 + time.Duration(t.c.jitter()*float64(pause)/2)
 }
 
 // timeLeft returns how much time remains for repeating the request.
-func (t *tries) timeLeft(err error) time.Duration {
+func (t *attempts) timeLeft(err error) time.Duration {
 	now, bound := t.c.clock.Now(), t.c.retryFor
 	if apierrors.IsTooManyRequests(err) {
 		bound *= throttledFactor
 	}
-	since, met := t.c.outage.lasting(now, t.c.retryFor)
+	since, met := t.c.outage.recordFailure(now, t.c.retryFor)
 	if !met && isDial(err) {
 		// The server has never answered, so its address is probably wrong.
 		return 0
@@ -310,7 +310,7 @@ func (t *tries) timeLeft(err error) time.Duration {
 }
 
 // giveUp returns the final error with the reason why there is no further attempt.
-func (t *tries) giveUp(err error, asked time.Duration) error {
+func (t *attempts) giveUp(err error, asked time.Duration) error {
 	if asked > t.c.retryFor {
 		return fmt.Errorf("%w (the server asked to wait %s)", err, asked)
 	}
@@ -320,8 +320,8 @@ func (t *tries) giveUp(err error, asked time.Duration) error {
 	return fmt.Errorf("%w (gave up after %d attempts in %s)", err, t.count, t.c.clock.Now().Sub(t.started).Round(time.Second))
 }
 
-// interrupted returns an error that contains the context's cause and the last failure.
-func interrupted(ctx context.Context, err error) error {
+// interruptionError returns an error that contains the context's cause and the last failure.
+func interruptionError(ctx context.Context, err error) error {
 	cause := context.Cause(ctx)
 	if errors.Is(err, cause) {
 		return err

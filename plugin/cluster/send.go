@@ -59,12 +59,12 @@ func (c *Client) send(ctx context.Context, r *request) ([]byte, error) {
 	defer done()
 	resp, err := c.open(attempt, r)
 	if err != nil {
-		return nil, ended(ctx, attempt, err)
+		return nil, preferContextCause(ctx, attempt, err)
 	}
 	defer drop(resp.Body)
 	body, err := io.ReadAll(resp.Body)
 	if err != nil {
-		return nil, ended(ctx, attempt, &connectionError{sent: true, err: fmt.Errorf("read the response: %w", err)})
+		return nil, preferContextCause(ctx, attempt, &connectionError{sent: true, err: fmt.Errorf("read the response: %w", err)})
 	}
 	return body, nil
 }
@@ -102,11 +102,11 @@ func drop(body io.Closer) { _ = body.Close() }
 // and the warnings.
 func (c *Client) observe(ctx context.Context, r *request, resp *http.Response) {
 	if resp.StatusCode < http.StatusInternalServerError && resp.StatusCode != http.StatusTooManyRequests {
-		c.outage.over()
+		c.outage.recordSuccess()
 	}
 	c.throttle.observe(resp.Header)
 	if resp.StatusCode == http.StatusTooManyRequests || resp.Header.Get("Retry-After") != "" {
-		c.limiter.Throttled()
+		c.limiter.ReportThrottling()
 	}
 	c.warnings.header(ctx, resp.Header, r.scrub)
 }
@@ -141,9 +141,9 @@ func outlive(ctx context.Context) (context.Context, context.CancelFunc) {
 	return child, func() { unhook(); cancel(nil) }
 }
 
-// ended replaces the transport's error with the context's cause if a context ended the
+// preferContextCause replaces the transport's error with the context's cause if a context ended the
 // attempt.
-func ended(ctx, attempt context.Context, err error) error {
+func preferContextCause(ctx, attempt context.Context, err error) error {
 	var conn *connectionError
 	if attempt.Err() == nil || !errors.As(err, &conn) {
 		return err

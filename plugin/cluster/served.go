@@ -8,16 +8,16 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// Served returns a sorted list of the group versions and kinds that the cluster serves,
+// ListServed returns a sorted list of the group versions and kinds that the cluster serves,
 // such as "apps/v1" and "apps/v1/Deployment". missing lists groups that can't be read.
 // The function needs the discovery of all versions, which is usually cached on disk.
-func (c *Client) Served(ctx context.Context) (served, missing []string, err error) {
-	c.catalogue.mu.Lock()
-	defer c.catalogue.mu.Unlock()
+func (c *Client) ListServed(ctx context.Context) (served, missing []string, err error) {
+	c.discovery.mu.Lock()
+	defer c.discovery.mu.Unlock()
 	if _, err := c.group(ctx, ""); err != nil { // reads all groups
 		return nil, nil, err
 	}
-	for _, g := range c.catalogue.groups {
+	for _, g := range c.discovery.groups {
 		if len(g.Versions) == 0 {
 			missing = append(missing, g.Name)
 		}

@@ -56,7 +56,7 @@ func (c *Client) openWatch(ctx context.Context, m Mapping, r *request) (*watchSt
 	}
 	resp, err := c.open(ctx, r) //nolint:bodyclose // the watch closes it, see Close
 	if err != nil {
-		err = ended(ctx, ctx, err)
+		err = preferContextCause(ctx, ctx, err)
 		cancel(nil)
 		return nil, err
 	}

@@ -62,7 +62,7 @@ func stateList(ctx context.Context, env *cli.Env, s *recordOptions, output strin
 		if err != nil {
 			return err
 		}
-		if set.Hides(rec) {
+		if set.IsFilteredOut(rec) {
 			continue
 		}
 		m := listed(rec)

@@ -62,7 +62,7 @@ func stateDrift(ctx context.Context, env *cli.Env, s *recordOptions, output stri
 	for _, name := range set.Manifests {
 		m := printers.StateDriftManifest{Manifest: name}
 		rec, err := set.Read(ctx, name)
-		if err == nil && set.Hides(rec) {
+		if err == nil && set.IsFilteredOut(rec) {
 			continue
 		}
 		if err == nil {

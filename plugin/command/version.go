@@ -122,7 +122,7 @@ func addServerVersions(ctx context.Context, env *cli.Env, result *printers.Versi
 	if err != nil {
 		return err
 	}
-	if !client.Configured() {
+	if !client.IsConfigured() {
 		env.Note("note: no kubeconfig names a cluster, so the server version is unknown")
 		return nil
 	}

@@ -9,9 +9,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// longestKnown is the maximum length of values that are searched in annotations. All
+// maxKnownBytes is the maximum length of values that are searched in annotations. All
 // annotations of an object together have at most 256 KiB.
-const longestKnown = 256 << 10
+const maxKnownBytes = 256 << 10
 
 // known returns the values that were masked outside of annotations. It leaves out the
 // names of the objects, which aren't secret. Many objects have no text to search, so the matcher is
@@ -30,28 +30,28 @@ func secretsAmong(found []maskedValue, bodies []map[string]any) *Secrets {
 	var values []string
 	for _, v := range found {
 		texts := leafTexts(v.value)
-		if data, ok := v.bytes(); ok && readable(data) {
+		if data, ok := v.bytes(); ok && isReadable(data) {
 			texts = append(texts, string(data))
 		}
 		for _, text := range texts {
-			if len(text) <= longestKnown && !public[text] {
+			if len(text) <= maxKnownBytes && !public[text] {
 				values = append(values, text)
 			}
 		}
 	}
-	return lookFor(values, nil)
+	return newSecrets(values, nil)
 }
 
-// disclosing returns the paths of annotations and labels that reveal values hidden by
+// findDisclosingPaths returns the paths of annotations and labels that reveal values hidden by
 // the rules or by the rules for Secrets. It finds them in the same way as a Masker.
-func disclosing(body map[string]any, rules []Rule) []object.Path {
-	if len(rules) == 0 && !holdsSecrets(body) {
+func findDisclosingPaths(body map[string]any, rules []Rule) []object.Path {
+	if len(rules) == 0 && !isSecretObject(body) {
 		return nil
 	}
 	var all []object.Path
 	copied, keep := object.Copy(body), func(v maskedValue) any { return v.value }
 	w := walk{rules: append(secretRules(), rules...), replace: keep, seen: map[string]bool{}}
-	w.selected(copied, kindOr(copied, kindName{}), nil)
+	w.applyKindRules(copied, kindOr(copied, kindName{}), nil)
 	if len(w.found) == 0 {
 		return nil
 	}
@@ -93,16 +93,16 @@ func (w *walk) copiesIn(metadata any, at object.Path, known func() *Secrets) {
 			if !ok || IsMark(text) || IsKeyed(text) {
 				continue
 			}
-			if field == "annotations" && (structured(text) || packed(text)) || known().In(text) {
+			if field == "annotations" && (isStructured(text) || isPacked(text)) || known().In(text) {
 				w.hideValue(text, extend(extend(at, field), key), func(n any) { texts[key] = n })
 			}
 		}
 	}
 }
 
-// structured reports whether a text may contain an object or its values: a JSON object,
+// isStructured reports whether a text may contain an object or its values: a JSON object,
 // a field of an object in YAML, or several lines of KEY: VALUE or KEY=VALUE.
-func structured(text string) bool {
+func isStructured(text string) bool {
 	return strings.HasPrefix(strings.TrimLeft(text, " \t\r\n["), "{") ||
 		objectField.MatchString(text) || len(entryLine.FindAllStringIndex(text, 2)) > 1
 }
@@ -112,21 +112,21 @@ var (
 	entryLine   = regexp.MustCompile(`(?m)^[ \t-]*["']?[\w./-]+["']?(:(\s|$)|=)`)
 )
 
-// longestWord is the length from which a word with upper case, lower case and digits
+// minEncodedWordBytes is the length from which a word with upper case, lower case and digits
 // counts as encoded data instead of a name.
-const longestWord = 40
+const minEncodedWordBytes = 40
 
-// packed reports whether a text contains encoded or compressed data, possibly next to
+// isPacked reports whether a text contains encoded or compressed data, possibly next to
 // other words.
-func packed(text string) bool {
+func isPacked(text string) bool {
 	if _, ok := decodeText(text); ok {
 		return true
 	}
 	for _, word := range strings.FieldsFunc(text, notInCode) {
-		if _, ok := decodeText(word); ok && len(word) > shortestCode {
+		if _, ok := decodeText(word); ok && len(word) > minCodeBytes {
 			return true
 		}
-		if len(word) >= longestWord && strings.ContainsAny(word, "0123456789") &&
+		if len(word) >= minEncodedWordBytes && strings.ContainsAny(word, "0123456789") &&
 			strings.ToLower(word) != word && strings.ToUpper(word) != word {
 			return true
 		}

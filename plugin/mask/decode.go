@@ -26,9 +26,9 @@ func (v view) span(i int) (from, to int) {
 	return v.from[i], v.to[i]
 }
 
-// deepest limits nested encodings. An example is a password in a JSON document, in
+// maxDepth limits nested encodings. An example is a password in a JSON document, in
 // base64, in an object's JSON, escaped for a log.
-const deepest = 4
+const maxDepth = 4
 
 // markDecoded marks all secrets in a view. It finds them in plain form, escaped (see unescape), in
 // hexadecimal, and in base64 with either alphabet. They may be part of a longer encoded text.
@@ -40,8 +40,8 @@ func (m *matcher) markDecoded(v view, hidden []bool, depth int) {
 		}
 		depth--
 		for _, code := range []code{base64Code, hexCode} {
-			layer.decoded(code, func(next view) {
-				if readable([]byte(next.text)) { // every word is valid base64, but few decode to text
+			layer.decode(code, func(next view) {
+				if isReadable([]byte(next.text)) { // every word is valid base64, but few decode to text
 					m.markDecoded(next, hidden, depth)
 					return
 				}
@@ -54,11 +54,11 @@ func (m *matcher) markDecoded(v view, hidden []bool, depth int) {
 // layers yields the view itself, and then the result of each round of unescaping.
 func (v view) layers() iter.Seq[view] {
 	return func(yield func(view) bool) {
-		for round, changed := 0, true; changed && yield(v) && round < deepest; round++ {
+		for round, changed := 0, true; changed && yield(v) && round < maxDepth; round++ {
 			if !strings.ContainsAny(v.text, "\\%&'\n\r\t") && !strings.Contains(v.text, "  ") {
 				return
 			}
-			v, changed = v.unescaped(unescape)
+			v, changed = v.unescape(unescape)
 		}
 	}
 }
@@ -84,9 +84,9 @@ func unescape(rest string) (string, int) {
 
 func countSpace(text string) int { return len(text) - len(strings.TrimLeft(text, " \t\r\n")) }
 
-// unescaped applies one kind of unescaping. by receives the rest of the text. It returns the
+// unescape applies one kind of unescaping. by receives the rest of the text. It returns the
 // unescaped text and the length of the escape sequence, or 0 if no sequence starts there.
-func (v view) unescaped(by func(rest string) (string, int)) (next view, changed bool) {
+func (v view) unescape(by func(rest string) (string, int)) (next view, changed bool) {
 	var out strings.Builder
 	for i := 0; i < len(v.text); {
 		plain, size := by(v.text[i:])
@@ -216,7 +216,7 @@ type code struct {
 
 var (
 	base64Code = code{digit: base64Digit, bits: 6, shortest: 6}
-	hexCode    = code{digit: hexDigit, bits: 4, shortest: 2 * shortestRun}
+	hexCode    = code{digit: hexDigit, bits: 4, shortest: 2 * minSecretBytes}
 )
 
 func base64Digit(c byte) (byte, bool) {
@@ -247,15 +247,15 @@ func hexDigit(c byte) (byte, bool) {
 	return 0, false
 }
 
-// decoded calls visit with the content of each run of digits. The start of the encoded
+// decode calls visit with the content of each run of digits. The start of the encoded
 // text is unknown, so it decodes the run from each position where a byte can begin.
 // Line breaks in a run are ignored.
-func (v view) decoded(by code, visit func(view)) {
+func (v view) decode(by code, visit func(view)) {
 	var run []int // positions of digits
 	flush := func() {
 		if len(run) >= by.shortest {
 			for first := range 8 / gcd(by.bits) {
-				visit(v.decodedRun(by, run[min(first, len(run)):]))
+				visit(v.decodeRun(by, run[min(first, len(run)):]))
 			}
 		}
 		run = run[:0]
@@ -279,7 +279,7 @@ func gcd(bits int) int {
 	return 4
 }
 
-func (v view) decodedRun(by code, run []int) view {
+func (v view) decodeRun(by code, run []int) view {
 	size := len(run) * by.bits / 8
 	next := view{from: make([]int, size), to: make([]int, size)}
 	out := make([]byte, size)

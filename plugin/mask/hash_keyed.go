@@ -29,23 +29,23 @@ const keyedPrefix = "hmac:"
 //
 // A record may store the result. Two objects can also be compared by their results.
 func (h Hasher) Keyed(body map[string]any) (map[string]any, error) {
-	secret, hidden := holdsSecrets(body), h.hidden(body)
+	secret, hidden := isSecretObject(body), h.hidden(body)
 	if !secret && len(hidden) == 0 {
 		return object.Normalise(body), nil
 	}
 	out, seen, hashed := object.Copy(body), map[string]bool{}, secret
 	if secret && len(h.Key) > 0 {
-		w := walk{rules: secretRules(), replace: h.keyed, seen: seen}
-		w.selected(out, kindOr(out, kindName{}), nil)
+		w := walk{rules: secretRules(), replace: h.hashBytes, seen: seen}
+		w.applyKindRules(out, kindOr(out, kindName{}), nil)
 	} else if !secret {
 		out = object.Normalise(out)
 	}
 	exactly := func(v maskedValue) any {
 		hashed = true
-		return h.exactly(v.value)
+		return h.hashJSON(v.value)
 	}
 	w := walk{rules: hidden, replace: exactly, seen: seen}
-	w.selected(out, kindOr(out, kindName{}), nil)
+	w.applyKindRules(out, kindOr(out, kindName{}), nil)
 	if hashed && len(h.Key) == 0 {
 		return nil, fmt.Errorf("%s: %w", object.RefOf(body), ErrNoHashKey)
 	}
@@ -62,9 +62,9 @@ func (h Hasher) hidden(body map[string]any) []Rule {
 	}
 	if !h.onlyRules {
 		rules = append(rules, HidePaths(object.RefOf(body), h.Secrets.paths(body))...)
-		rules = append(rules, HidePaths(object.RefOf(body), disclosing(body, rules))...)
+		rules = append(rules, HidePaths(object.RefOf(body), findDisclosingPaths(body, rules))...)
 	}
-	if !holdsSecrets(body) {
+	if !isSecretObject(body) {
 		return rules
 	}
 	var out []Rule
@@ -109,11 +109,11 @@ func (h Hasher) Reveal(recorded map[string]any, rules []Rule, from ...map[string
 			continue
 		}
 		w := walk{rules: rules, seen: map[string]bool{}, replace: func(v maskedValue) any {
-			known[h.exactly(v.value)] = v.value
+			known[h.hashJSON(v.value)] = v.value
 			return nil
 		}}
 		body = object.Normalise(object.Copy(body)) // the walk changes the body
-		w.selected(body, kindOr(body, kindName{}), nil)
+		w.applyKindRules(body, kindOr(body, kindName{}), nil)
 	}
 	return revealAll(recorded, func(hash string) (any, bool) {
 		v, ok := known[hash]
@@ -159,9 +159,9 @@ func IsKeyed(value any) bool {
 	return strings.Trim(digits, "0123456789abcdef") == ""
 }
 
-// exactly returns the keyed hash of a value's JSON. Values with a different notation or
+// hashJSON returns the keyed hash of a value's JSON. Values with a different notation or
 // type have different hashes.
-func (h Hasher) exactly(value any) string {
+func (h Hasher) hashJSON(value any) string {
 	data, err := json.Marshal(value)
 	if err != nil {
 		data = nil // not JSON: hashing the whole body fails too
@@ -172,11 +172,11 @@ func (h Hasher) exactly(value any) string {
 	return keyedPrefix + hex.EncodeToString(sum.Sum(nil))
 }
 
-// holdsSecrets reports whether the values of an object are hashed like those of a
+// isSecretObject reports whether the values of an object are hashed like those of a
 // Secret. This applies to Secret, and to kinds named Secret in other groups if they
 // have data or stringData. It doesn't depend on mask rules, because a stored hash must
 // have the same meaning for all users.
-func holdsSecrets(body map[string]any) bool {
+func isSecretObject(body map[string]any) bool {
 	gvk := object.GVKOf(body)
 	if !strings.EqualFold(gvk.Kind, "Secret") {
 		return false
@@ -184,7 +184,7 @@ func holdsSecrets(body map[string]any) bool {
 	return gvk.Group == "" || body["data"] != nil || body["stringData"] != nil
 }
 
-func (h Hasher) keyed(v maskedValue) any {
+func (h Hasher) hashBytes(v maskedValue) any {
 	data, ok := v.bytes()
 	if !ok {
 		data = nil // not JSON: hashing the whole body fails too

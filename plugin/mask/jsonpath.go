@@ -50,7 +50,7 @@ func nextElement(text string) (element, rest string, ok bool) {
 		if end < 0 {
 			end = len(name)
 		}
-		return name[:end], name[end:], end > 0 && plainName(name[:end])
+		return name[:end], name[end:], end > 0 && isPlainName(name[:end])
 	}
 	if inner, found := strings.CutPrefix(text, "["); found {
 		return bracketElement(inner)
@@ -63,7 +63,7 @@ func bracketElement(inner string) (element, rest string, ok bool) {
 		quote := inner[:1]
 		key, after, found := strings.Cut(inner[1:], quote)
 		rest, closed := strings.CutPrefix(after, "]")
-		return key, rest, found && closed && key != "" && plainName(key)
+		return key, rest, found && closed && key != "" && isPlainName(key)
 	}
 	element, rest, found := strings.Cut(inner, "]")
 	if element != "*" {
@@ -74,7 +74,7 @@ func bracketElement(inner string) (element, rest string, ok bool) {
 	return element, rest, found
 }
 
-// plainName refuses filters and names that have another meaning in a Path.
-func plainName(name string) bool {
+// isPlainName refuses filters and names that have another meaning in a Path.
+func isPlainName(name string) bool {
 	return name == "*" || !strings.ContainsAny(name, `*?@()'"\`)
 }

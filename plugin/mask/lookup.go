@@ -7,13 +7,13 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// LookedUp returns the values of the Secrets among bodies that must be hidden wherever a chart has
+// FindInLookups returns the values of the Secrets among bodies that must be hidden wherever a chart has
 // put them. Pass them to [NewSecrets]. A Secret also holds users, ports and names of databases, which
 // occur all over a release. So it leaves out common words, parts of the visible names, and short
 // values that don't look like passwords. It skips Helm's releases, which contain whole charts.
-func LookedUp(bodies []map[string]any, visibleNames []string) (values []string) {
+func FindInLookups(bodies []map[string]any, visibleNames []string) (values []string) {
 	for _, body := range bodies {
-		if !holdsSecrets(body) || body["type"] == "helm.sh/release.v1" {
+		if !isSecretObject(body) || body["type"] == "helm.sh/release.v1" {
 			continue
 		}
 		data, _ := object.FoldStringData(body)["data"].(map[string]any)
@@ -23,18 +23,18 @@ func LookedUp(bodies []map[string]any, visibleNames []string) (values []string) 
 			if isPasswordLike(key, value) {
 				values = append(values, value)
 			}
-			values = append(values, piecesOf(value)...)
+			values = append(values, splitIntoPieces(value)...)
 		}
 	}
 	return sortedSet(slices.DeleteFunc(values, func(value string) bool {
-		return isCommon(value) && len(value) < longCommonText ||
+		return isCommon(value) && len(value) < minUncommonBytes ||
 			slices.ContainsFunc(visibleNames, func(name string) bool { return strings.Contains(name, value) })
 	}))
 }
 
-// longCommonText is the length from which a text is a secret even if it only has common or short words.
-const longCommonText = 12
+// minUncommonBytes is the length from which a text is a secret even if it only has common or short words.
+const minUncommonBytes = 12
 
 func isPasswordLike(key, value string) bool {
-	return len(value) >= shortestPiece || len(value) >= shortestRun && (SoundsSecret(key) || hasLettersAndDigits(value))
+	return len(value) >= minPieceBytes || len(value) >= minSecretBytes && (SoundsSecret(key) || hasLettersAndDigits(value))
 }

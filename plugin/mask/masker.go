@@ -52,7 +52,7 @@ func (m Masker) All(sides ...map[string]any) []map[string]any {
 	for _, side := range sides {
 		rules = append(rules, sensitiveRules(side)...)
 	}
-	return m.replace(rules, marks{}.labelOf, sides...)
+	return m.replace(rules, marks{}.markFor, sides...)
 }
 
 // One returns a masked copy of one object.
@@ -61,9 +61,9 @@ func (m Masker) One(body map[string]any) map[string]any {
 	return masked
 }
 
-// Masked reports whether a rule names the object's kind, or the object marks itself as
+// HasRuleFor reports whether a rule names the object's kind, or the object marks itself as
 // sensitive. The result doesn't depend on Show.
-func (m Masker) Masked(body map[string]any) bool {
+func (m Masker) HasRuleFor(body map[string]any) bool {
 	gvk := object.GVKOf(body)
 	for _, rule := range m.Rules {
 		if rule.Kind != "" && rule.selects(gvk.Group, gvk.Kind) {
@@ -105,7 +105,7 @@ func (m Masker) replace(extra []Rule, replace func(maskedValue) any, sides ...ma
 // marks maps the hidden values of one call to their numbers.
 type marks map[string]int
 
-func (n marks) labelOf(v maskedValue) any {
+func (n marks) markFor(v maskedValue) any {
 	key := v.slot()
 	if data, ok := v.bytes(); ok {
 		key += "\x00=" + string(data)

@@ -300,7 +300,7 @@ func TestMaskerMasked(t *testing.T) {
 		`{"apiVersion":"v1","kind":"ConfigMap","metadata":{"annotations":{"werf.io/sensitive":"true"}}}`:         true,
 		`{"apiVersion":"v1","kind":"ConfigMap","metadata":{"annotations":{"werf.io/sensitive-paths":"$.data"}}}`: true,
 	} {
-		assert.Equal(t, want, Default().Masked(decode(t, body)), body)
+		assert.Equal(t, want, Default().HasRuleFor(decode(t, body)), body)
 	}
 }
 

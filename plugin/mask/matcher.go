@@ -5,9 +5,9 @@ import (
 	"strings"
 )
 
-// shortestRun is the minimum length of secrets that are hidden everywhere. A shorter
+// minSecretBytes is the minimum length of secrets that are hidden everywhere. A shorter
 // secret would match parts of many words.
-const shortestRun = 4
+const minSecretBytes = 4
 
 // matcher finds whole secrets in texts. It groups them by their first bytes. This is fast
 // because a text is short, but a Secret may have a megabyte.
@@ -25,14 +25,14 @@ type secretRun struct {
 
 // add adds a run exactly as it is.
 func (m *matcher) add(text string, word bool) {
-	if len(text) < shortestRun {
+	if len(text) < minSecretBytes {
 		return
 	}
 	if m.runs == nil {
 		m.runs = map[string][]secretRun{}
 	}
 	m.begins[int(text[0])<<5|int(text[1]>>3)] |= 1 << (text[1] & 7)
-	if key, run := text[:shortestRun], (secretRun{text, word}); !slices.Contains(m.runs[key], run) {
+	if key, run := text[:minSecretBytes], (secretRun{text, word}); !slices.Contains(m.runs[key], run) {
 		m.runs[key] = append(m.runs[key], run)
 	}
 }
@@ -51,21 +51,21 @@ func (m *matcher) addSecret(secret string, word bool) {
 
 // at returns the length of the longest run at position i, or 0.
 func (m *matcher) at(text string, i int) int {
-	if i+shortestRun > len(text) || m.begins[int(text[i])<<5|int(text[i+1]>>3)]&(1<<(text[i+1]&7)) == 0 {
+	if i+minSecretBytes > len(text) || m.begins[int(text[i])<<5|int(text[i+1]>>3)]&(1<<(text[i+1]&7)) == 0 {
 		return 0
 	}
 	longest := 0
-	for _, run := range m.runs[text[i:i+shortestRun]] {
+	for _, run := range m.runs[text[i:i+minSecretBytes]] {
 		end := i + len(run.text)
-		if strings.HasPrefix(text[i:], run.text) && (!run.word || !joined(text, i-1) && !joined(text, end)) {
+		if strings.HasPrefix(text[i:], run.text) && (!run.word || !isWordByte(text, i-1) && !isWordByte(text, end)) {
 			longest = max(longest, len(run.text))
 		}
 	}
 	return longest
 }
 
-// joined reports whether the byte at i is part of a word.
-func joined(text string, i int) bool {
+// isWordByte reports whether the byte at i is part of a word.
+func isWordByte(text string, i int) bool {
 	return i >= 0 && i < len(text) && (isLetter(text[i]) || '0' <= text[i] && text[i] <= '9' || strings.IndexByte("-_./", text[i]) >= 0)
 }
 

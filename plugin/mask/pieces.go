@@ -9,12 +9,12 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
-// piecesOf returns the parts of a value that are secrets themselves. These are the
+// splitIntoPieces returns the parts of a value that are secrets themselves. These are the
 // values of a document (JSON, YAML, dotenv, docker configuration), passwords in URLs,
 // and lines, because programs quote lines of a file. The value's own structure
 // determines the parts, so hiding them reveals no more than hiding whole values. Common
 // words stay visible.
-func piecesOf(value string) []string {
+func splitIntoPieces(value string) []string {
 	var p pieces
 	p.document(value, 3)
 	return p.found
@@ -22,14 +22,14 @@ func piecesOf(value string) []string {
 
 type pieces struct{ found []string }
 
-// shortestPiece is the minimum length of a part that is secret regardless of its key.
-const shortestPiece = 8
+// minPieceBytes is the minimum length of a part that is secret regardless of its key.
+const minPieceBytes = 8
 
 // add adds a part if its key or its length shows that it isn't a common word.
 func (p *pieces) add(key, value string) {
 	value = strings.TrimSpace(value)
-	named := SoundsSecret(key) && len(value) >= shortestRun
-	if named || len(value) >= shortestPiece && !isCommon(value) {
+	named := SoundsSecret(key) && len(value) >= minSecretBytes
+	if named || len(value) >= minPieceBytes && !isCommon(value) {
 		p.found = append(p.found, value)
 	}
 }
@@ -80,7 +80,7 @@ func (p *pieces) scalar(key, value string, depth int) {
 	p.add(key, value)
 	p.document(value, depth-1)
 	decoded, err := base64.StdEncoding.DecodeString(value)
-	if err != nil || !readable(decoded) {
+	if err != nil || !isReadable(decoded) {
 		return
 	}
 	p.add(key, string(decoded))
@@ -116,7 +116,7 @@ func (p *pieces) passwords(text string) {
 	for _, words := range passwordWords {
 		for _, found := range words.FindAllStringSubmatch(text, -1) {
 			p.add("password", found[1])
-			if unescaped, changed := (view{text: found[1]}).unescaped(percent); changed {
+			if unescaped, changed := (view{text: found[1]}).unescape(percent); changed {
 				p.add("password", unescaped.text)
 			}
 		}

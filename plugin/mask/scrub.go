@@ -15,7 +15,7 @@ func Scrub(text string, secrets ...map[string]any) string {
 
 // Scrub hides all masked values of the bodies in a text, in plain, escaped and encoded
 // form (see markDecoded). If a value is a document, its lines and inner values count as
-// secrets too (see piecesOf). It also hides the logins of URLs.
+// secrets too (see splitIntoPieces). It also hides the logins of URLs.
 //
 // Parts of a secret stay visible. Otherwise an attacker who can influence the text
 // could try parts, see which ones are hidden, and so find the secret step by step. For
@@ -53,10 +53,10 @@ func (m Masker) With(bodies ...map[string]any) Masker {
 	var contents []string
 	for _, value := range m.secretValues(bodies) {
 		text := string(value)
-		contents = append(append(contents, text, strings.TrimSpace(text)), piecesOf(text)...)
+		contents = append(append(contents, text, strings.TrimSpace(text)), splitIntoPieces(text)...)
 	}
 	if len(contents) > 0 { // every printed line is scrubbed, and a matcher is costly to create
-		m.Secrets = m.Secrets.With(lookFor(nil, contents))
+		m.Secrets = m.Secrets.With(newSecrets(nil, contents))
 	}
 	return m
 }
@@ -72,7 +72,7 @@ func (s *Secrets) hideIn(text string) string {
 		}
 	}
 	hidden := make([]bool, len(text))
-	s.matcher.markDecoded(view{text: text}, hidden, deepest)
+	s.matcher.markDecoded(view{text: text}, hidden, maxDepth)
 	keepPlaceholders(text, hidden)
 	return replaceHidden(text, hidden)
 }
@@ -82,16 +82,16 @@ func (m Masker) secretValues(bodies []map[string]any) [][]byte {
 	var values [][]byte
 	for _, body := range bodies {
 		m.replace(nil, func(v maskedValue) any {
-			values = append(values, m.valuesOf(v)...)
+			values = append(values, m.secretParts(v)...)
 			return nil
 		}, body)
 	}
 	return values
 }
 
-// valuesOf returns the secret parts of a masked value. If an annotation contains a
+// secretParts returns the secret parts of a masked value. If an annotation contains a
 // previous version of an object, only the masked values of that object are secret.
-func (m Masker) valuesOf(v maskedValue) (values [][]byte) {
+func (m Masker) secretParts(v maskedValue) (values [][]byte) {
 	text, isText := v.value.(string)
 	if n := len(v.path); isText && n >= 2 && v.path[n-2] == "annotations" {
 		if former, err := object.DecodeJSON([]byte(text)); err == nil {
@@ -171,9 +171,9 @@ func replaceHidden(text string, hidden []bool) string {
 
 var longWord = regexp.MustCompile(`[A-Za-z0-9+]{12,}`)
 
-// GeneratedWords hides the words of a text that look like generated passwords. Use it while the
+// HideGeneratedWords hides the words of a text that look like generated passwords. Use it while the
 // secrets aren't known yet.
-func GeneratedWords(text string) string {
+func HideGeneratedWords(text string) string {
 	return longWord.ReplaceAllStringFunc(text, func(word string) string {
 		if hasLettersAndDigits(word) {
 			return Hidden

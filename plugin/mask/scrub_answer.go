@@ -33,7 +33,7 @@ func (m Masker) ScrubAnswer(text string, bodies ...map[string]any) string {
 
 // Hides reports whether a body has masked values.
 func (m Masker) Hides(body map[string]any) bool {
-	if body == nil || m.Masked(body) {
+	if body == nil || m.HasRuleFor(body) {
 		return body != nil
 	}
 	found := false

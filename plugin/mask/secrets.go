@@ -32,12 +32,12 @@ type Secrets struct {
 }
 
 const (
-	// longSecret is the minimum length of values that are found inside of words.
-	longSecret = 8
-	// secretLine is the minimum length of a line that counts as a secret by itself.
+	// minSubstringBytes is the minimum length of values that are found inside of words.
+	minSubstringBytes = 8
+	// minLineBytes is the minimum length of a line that counts as a secret by itself.
 	// Templates indent the lines of keys and certificates, so the whole value may not
 	// match.
-	secretLine = 16
+	minLineBytes = 16
 	// maxEncodedBytes limits the part of a value whose encodings are kept. It is too long to be guessed.
 	maxEncodedBytes = 256
 )
@@ -48,18 +48,18 @@ const (
 func NewSecrets(values ...string) *Secrets {
 	var all []string
 	for _, value := range values {
-		all = append(all, partsOf(value)...)
+		all = append(all, splitSourceValue(value)...)
 	}
-	return lookFor(all, nil)
+	return newSecrets(all, nil)
 }
 
-// lookFor returns the secrets with these values, or nil if there is nothing to hide.
-func lookFor(values, contents []string) *Secrets {
+// newSecrets returns the secrets with these values, or nil if there is nothing to hide.
+func newSecrets(values, contents []string) *Secrets {
 	s := &Secrets{short: map[string]bool{}}
 	for _, value := range sortedSet(values) {
 		if bare := strings.TrimSpace(value); isDistinctive(bare) {
 			s.values = append(s.values, value)
-			s.add(bare, len(bare) < longSecret)
+			s.add(bare, len(bare) < minSubstringBytes)
 			s.addEncodings(bare, value, bare+"\n") // with a trailing newline, as shells often encode it
 		}
 	}
@@ -92,11 +92,11 @@ func (s *Secrets) With(more *Secrets) *Secrets {
 	case more == nil || more == s:
 		return s
 	}
-	return lookFor(slices.Concat(s.values, more.values), slices.Concat(s.contents, more.contents))
+	return newSecrets(slices.Concat(s.values, more.values), slices.Concat(s.contents, more.contents))
 }
 
 func (s *Secrets) add(value string, word bool) {
-	if len(value) < shortestRun {
+	if len(value) < minSecretBytes {
 		s.short[value], s.short[base64.StdEncoding.EncodeToString([]byte(value))] = true, true
 		return
 	}
@@ -106,13 +106,13 @@ func (s *Secrets) add(value string, word bool) {
 // addEncodings adds the encoded forms of a value, because decoding every word of every object would
 // be slow. spellings are variants that are only searched in base64.
 func (s *Secrets) addEncodings(value string, spellings ...string) {
-	if len(value) < shortestRun {
+	if len(value) < minSecretBytes {
 		return
 	}
 	if len(value) > maxEncodedBytes {
 		value, spellings = value[:maxEncodedBytes], nil
 	}
-	word := len(value) < longSecret
+	word := len(value) < minSubstringBytes
 	forms := append(numberForms(value), hex.EncodeToString([]byte(value)), base64.RawURLEncoding.EncodeToString([]byte(value)))
 	for _, spelling := range append(spellings, value) {
 		forms = append(forms, base64.RawStdEncoding.EncodeToString([]byte(spelling)))
@@ -148,8 +148,8 @@ func insideBase64(value string) []string {
 	return forms
 }
 
-// partsOf returns a value with its inner values and lines.
-func partsOf(value string) []string {
+// splitSourceValue returns a value with its inner values and lines.
+func splitSourceValue(value string) []string {
 	all := []string{value}
 	var inner any
 	if yamlio.Unmarshal([]byte(value), "", &inner) == nil {
@@ -160,7 +160,7 @@ func partsOf(value string) []string {
 	}
 	if strings.Contains(value, "\n") {
 		for line := range strings.Lines(value) {
-			if line = strings.TrimSpace(line); len(line) >= secretLine && !strings.HasPrefix(line, "-----") {
+			if line = strings.TrimSpace(line); len(line) >= minLineBytes && !strings.HasPrefix(line, "-----") {
 				all = append(all, line)
 			}
 		}

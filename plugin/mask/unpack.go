@@ -44,7 +44,7 @@ func unpack(text string) (layers []string, complete bool) {
 // unpackOnce reverses one encoding or compression. ok is false if it fails or the
 // result has more than most bytes.
 func unpackOnce(text string, most int) (inner []byte, packed, ok bool) {
-	if !compressed(text) {
+	if !isCompressed(text) {
 		inner, packed = decodeText(text)
 		return inner, packed, true
 	}
@@ -67,11 +67,11 @@ func unpackOnce(text string, most int) (inner []byte, packed, ok bool) {
 	return inner, true, err == nil && len(inner) <= most
 }
 
-// compressed recognises compression formats by their first bytes.
-func compressed(text string) bool {
+// isCompressed recognises compression formats by their first bytes.
+func isCompressed(text string) bool {
 	for _, begin := range []string{"\x1f\x8b\x08", "BZh", "PK\x03\x04", "x\x01", "x\x5e", "x\x9c", "x\xda"} {
 		if strings.HasPrefix(text, begin) {
-			return !readable([]byte(text))
+			return !isReadable([]byte(text))
 		}
 	}
 	return false
@@ -94,16 +94,16 @@ func unzip(text string) (io.Reader, error) {
 	return io.MultiReader(parts...), nil
 }
 
-// shortestCode is the minimum length of a text that may be encoded. Shorter words often
+// minCodeBytes is the minimum length of a text that may be encoded. Shorter words often
 // decode to readable text by chance.
-const shortestCode = 12
+const minCodeBytes = 12
 
 // decodeText decodes base64, base32 or hexadecimal text and ignores line breaks. It
 // only succeeds if the result is readable or compressed, because most words are also
 // valid base64.
 func decodeText(text string) ([]byte, bool) {
 	code := strings.TrimRight(strings.TrimSpace(text), "=")
-	if len(code) < shortestCode || strings.IndexFunc(code, notInCode) >= 0 {
+	if len(code) < minCodeBytes || strings.IndexFunc(code, notInCode) >= 0 {
 		return nil, false
 	}
 	code = strings.NewReplacer("\r", "", "\n", "").Replace(code)
@@ -113,7 +113,7 @@ func decodeText(text string) ([]byte, bool) {
 		base64.RawStdEncoding.DecodeString,
 		base64.RawURLEncoding.DecodeString,
 	} {
-		if data, err := decode(code); err == nil && (readable(data) || compressed(string(data))) {
+		if data, err := decode(code); err == nil && (isReadable(data) || isCompressed(string(data))) {
 			return data, true
 		}
 	}
@@ -124,8 +124,8 @@ func notInCode(c rune) bool {
 	return c > unicode.MaxASCII || !isLetter(byte(c)) && !strings.ContainsRune("0123456789+/-_\r\n", c)
 }
 
-// readable reports whether data is printable text.
-func readable(data []byte) bool {
+// isReadable reports whether data is printable text.
+func isReadable(data []byte) bool {
 	return utf8.Valid(data) && bytes.IndexFunc(data, func(c rune) bool {
 		return !unicode.IsPrint(c) && !unicode.IsSpace(c)
 	}) < 0

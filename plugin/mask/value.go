@@ -21,9 +21,9 @@ func (v maskedValue) slot() string {
 	if n := len(v.path); n >= 2 && v.path[n-2] == "stringData" {
 		path := slices.Clone(v.path)
 		path[n-2] = "data"
-		return placeOf(path)
+		return pathKey(path)
 	}
-	return placeOf(v.path)
+	return pathKey(v.path)
 }
 
 // bytes returns the content of the value: decoded base64 in data, otherwise the text
@@ -43,8 +43,8 @@ func (v maskedValue) bytes() (data []byte, ok bool) {
 	return []byte(text), true
 }
 
-// placeOf returns the path as one string for comparisons. Keys contain no NUL.
-func placeOf(p object.Path) string { return strings.Join(p, "\x00") }
+// pathKey returns the path as one string for comparisons. Keys contain no NUL.
+func pathKey(p object.Path) string { return strings.Join(p, "\x00") }
 
 // extend appends an element to a copy, because several paths may share the array of p.
 func extend(p object.Path, element string) object.Path {

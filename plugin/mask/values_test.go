@@ -74,7 +74,7 @@ func TestLookedUpValues(t *testing.T) {
 		{"database", "wordpress", nil},
 	} {
 		secret := map[string]any{"apiVersion": "v1", "kind": "Secret", "stringData": map[string]any{test.key: test.value}}
-		assert.ElementsMatch(t, test.want, LookedUp([]map[string]any{secret}, []string{"my-wordpress"}), "%s: %s", test.key, test.value)
+		assert.ElementsMatch(t, test.want, FindInLookups([]map[string]any{secret}, []string{"my-wordpress"}), "%s: %s", test.key, test.value)
 	}
-	assert.Empty(t, LookedUp([]map[string]any{{"apiVersion": "v1", "kind": "ConfigMap", "data": map[string]any{"password": "Kq7vXw2L"}}}, nil))
+	assert.Empty(t, FindInLookups([]map[string]any{{"apiVersion": "v1", "kind": "ConfigMap", "data": map[string]any{"password": "Kq7vXw2L"}}}, nil))
 }

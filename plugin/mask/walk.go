@@ -23,15 +23,15 @@ func (w *walk) object(body map[string]any, name kindName, at object.Path, extra 
 	for _, rule := range append(sensitiveRules(body), extra...) {
 		w.rule(body, rule, at)
 	}
-	w.selected(body, name, at)
+	w.applyKindRules(body, name, at)
 	if strings.HasSuffix(name.kind, "List") {
 		w.items(body, name, at)
 	}
-	w.embedded(body, at)
+	w.hideEmbedded(body, at)
 }
 
-// selected applies the rules for the given kind.
-func (w *walk) selected(body map[string]any, name kindName, at object.Path) {
+// applyKindRules applies the rules for the given kind.
+func (w *walk) applyKindRules(body map[string]any, name kindName, at object.Path) {
 	for _, rule := range w.rules {
 		if rule.selects(name.group, name.kind) {
 			w.rule(body, rule, at)
@@ -58,30 +58,30 @@ func (w *walk) items(list map[string]any, name kindName, at object.Path) {
 	}
 }
 
-// embedded masks Secrets inside of other objects, such as templates. A mapping that
+// hideEmbedded masks Secrets inside of other objects, such as templates. A mapping that
 // only refers to a Secret has neither data nor stringData and isn't masked.
-func (w *walk) embedded(value any, at object.Path) {
+func (w *walk) hideEmbedded(value any, at object.Path) {
 	switch v := value.(type) {
 	case map[string]any:
 		for _, key := range sortedKeys(v) {
 			here := extend(at, key)
 			if inner, ok := v[key].(map[string]any); ok {
-				w.embeddedSecret(inner, here)
+				w.hideEmbeddedSecret(inner, here)
 			}
-			w.embedded(v[key], here)
+			w.hideEmbedded(v[key], here)
 		}
 	case []any:
 		for i, item := range v {
 			here := extend(at, strconv.Itoa(i))
 			if inner, ok := item.(map[string]any); ok {
-				w.embeddedSecret(inner, here)
+				w.hideEmbeddedSecret(inner, here)
 			}
-			w.embedded(item, here)
+			w.hideEmbedded(item, here)
 		}
 	}
 }
 
-func (w *walk) embeddedSecret(body map[string]any, at object.Path) {
+func (w *walk) hideEmbeddedSecret(body map[string]any, at object.Path) {
 	gvk := object.GVKOf(body)
 	if !strings.EqualFold(gvk.Kind, "Secret") || body["data"] == nil && body["stringData"] == nil {
 		return
@@ -160,7 +160,7 @@ func (w *walk) hide(value any, at object.Path, set func(any)) {
 }
 
 func (w *walk) hideValue(value any, at object.Path, set func(any)) {
-	place := placeOf(at)
+	place := pathKey(at)
 	if w.seen[place] {
 		return
 	}

@@ -74,11 +74,11 @@ func equalNumbers(a, b any) bool {
 	if !okX || !okY {
 		return false
 	}
-	return dx == dy || !dx.whole() && !dy.whole() && equalFloats(x, y)
+	return dx == dy || !dx.isInteger() && !dy.isInteger() && equalFloats(x, y)
 }
 
-// whole reports whether the number is an integer.
-func (d decimal) whole() bool { return int64(len(d.digits)) <= d.exponent || d.digits == "" }
+// isInteger reports whether the number is an integer.
+func (d decimal) isInteger() bool { return int64(len(d.digits)) <= d.exponent || d.digits == "" }
 
 func equalFloats(x, y string) bool {
 	fx, errX := strconv.ParseFloat(x, 64)

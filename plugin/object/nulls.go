@@ -42,7 +42,7 @@ func (d *nullDropper) dropMap(m map[string]any) map[string]any {
 	out := make(map[string]any, len(m))
 	for key, value := range m {
 		d.steps = append(d.steps, step{key: key})
-		if value != nil || d.keeps() {
+		if value != nil || d.keepsNull() {
 			out[key] = d.drop(value)
 		}
 		d.steps = d.steps[:len(d.steps)-1]
@@ -60,7 +60,7 @@ func (d *nullDropper) dropList(list []any) []any {
 	return out
 }
 
-func (d *nullDropper) keeps() bool {
+func (d *nullDropper) keepsNull() bool {
 	if d.nullable == nil {
 		return false
 	}

@@ -57,7 +57,7 @@ func TestDecimalWhole(t *testing.T) {
 	} {
 		d, ok := parseDecimal(text)
 		require.True(t, ok, text)
-		assert.Equal(t, want, d.whole(), text)
+		assert.Equal(t, want, d.isInteger(), text)
 	}
 }
 

@@ -28,16 +28,16 @@ func parseQuantity(value any) (resource.Quantity, bool) {
 	if !ok {
 		text, ok = NumberText(value)
 	}
-	if !ok || len(text) > maxQuantityText || longExponent(text) {
+	if !ok || len(text) > maxQuantityText || hasLongExponent(text) {
 		return resource.Quantity{}, false
 	}
 	q, err := resource.ParseQuantity(text)
 	return q, err == nil
 }
 
-// longExponent reports exponents of more than two digits, because a quantity is limited
+// hasLongExponent reports exponents of more than two digits, because a quantity is limited
 // to 2^63.
-func longExponent(text string) bool {
+func hasLongExponent(text string) bool {
 	i := strings.LastIndexAny(text, "eE")
 	return i >= 0 && len(strings.TrimLeft(text[i+1:], "+-0")) > 2
 }

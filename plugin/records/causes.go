@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	// mostCauses limits the number of objects for which a status searches the cause.
-	mostCauses = 50
+	// maxCauses limits the number of objects for which a status searches the cause.
+	maxCauses = 50
 	// causeAge is how long a cause is reused. Pods and events change without their workload.
 	causeAge = 5 * time.Second
 )
@@ -43,7 +43,7 @@ func (r *Set) findCauses(ctx context.Context, objects []*ObjectStatus, live map[
 		switch {
 		case o.Status != inventory.NotReady:
 			continue
-		case len(r.causes) >= mostCauses:
+		case len(r.causes) >= maxCauses:
 			c = &foundCause{Cause: cause.Cause{Brief: []string{"status KIND/NAME shows the cause"}}}
 		case c == nil || c.version != u.GetResourceVersion() || now.Sub(c.at) >= causeAge:
 			c = &foundCause{version: u.GetResourceVersion(), at: now}

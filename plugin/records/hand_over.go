@@ -32,14 +32,14 @@ func handOver(entries []metav1.ManagedFieldsEntry, from, to string) (fields.Patc
 	if a, b := entries[own].APIVersion, entries[other].APIVersion; a != b {
 		return nil, fmt.Errorf("%s applied it as %s, but %s as %s: apply both with the same version first", from, a, to, b)
 	}
-	both, err := unionOf(entries[own].FieldsV1, entries[other].FieldsV1)
+	both, err := mergeFields(entries[own].FieldsV1, entries[other].FieldsV1)
 	if err != nil {
 		return nil, err
 	}
 	return ops.Test(at(other), entries[other]).Replace(at(other)+"/fieldsV1", both).Remove(at(own)), nil
 }
 
-func unionOf(all ...*metav1.FieldsV1) (*metav1.FieldsV1, error) {
+func mergeFields(all ...*metav1.FieldsV1) (*metav1.FieldsV1, error) {
 	union := fieldpath.NewSet()
 	for _, owned := range all {
 		set := fieldpath.NewSet()

@@ -84,7 +84,7 @@ func (r *Set) Read(ctx context.Context, manifest string) (*state.Record, error) 
 	return r.Filter.Of(ctx, r.Client, rec), nil
 }
 
-// Hides reports whether the Filter excludes all entries of a record.
-func (r *Set) Hides(rec *state.Record) bool {
+// IsFilteredOut reports whether the Filter excludes all entries of a record.
+func (r *Set) IsFilteredOut(rec *state.Record) bool {
 	return r.Filter != (inventory.Filter{}) && len(rec.Entries) == 0
 }

@@ -58,7 +58,7 @@ func (r *Set) Status(ctx context.Context) ([]ManifestStatus, error) {
 func (r *Set) judge(ctx context.Context, records []*state.Record, live map[state.Key]inventory.Found) []ManifestStatus {
 	var out []ManifestStatus
 	var all []*ObjectStatus
-	for _, rec := range slices.DeleteFunc(slices.Clone(records), r.Hides) {
+	for _, rec := range slices.DeleteFunc(slices.Clone(records), r.IsFilteredOut) {
 		m := ManifestStatus{Manifest: rec.Manifest}
 		for _, e := range rec.Entries {
 			status, reason := inventory.Judge(e, live[e.Key], r.Rules.WaitRules)
@@ -153,7 +153,7 @@ type followedRecords struct {
 // follow watches the objects of the records. It starts a new watch if a record has changed, since
 // it may have other objects.
 func (r *Set) follow(ctx context.Context, current *followedRecords) (*followedRecords, error) {
-	if current.follower != nil && maps.Equal(current.versions, versionsOf(current.follower.Live(), current.versions)) {
+	if current.follower != nil && maps.Equal(current.versions, readVersions(current.follower.Live(), current.versions)) {
 		return current, nil
 	}
 	current.stop()
@@ -170,7 +170,7 @@ func (r *Set) follow(ctx context.Context, current *followedRecords) (*followedRe
 	if err != nil {
 		return next, err
 	}
-	next.versions = versionsOf(first, next.versions)
+	next.versions = readVersions(first, next.versions)
 	for _, name := range r.Manifests {
 		rec, err := r.Read(ctx, name)
 		if err != nil {
@@ -188,8 +188,8 @@ func (r *Set) follow(ctx context.Context, current *followedRecords) (*followedRe
 	return next, nil
 }
 
-// versionsOf returns the versions of these objects. The version of a missing object is empty.
-func versionsOf(live map[state.Key]inventory.Found, keys map[state.Key]string) map[state.Key]string {
+// readVersions returns the versions of these objects. The version of a missing object is empty.
+func readVersions(live map[state.Key]inventory.Found, keys map[state.Key]string) map[state.Key]string {
 	out := map[state.Key]string{}
 	for key := range keys {
 		out[key] = ""

@@ -80,7 +80,7 @@ func (r *Run) planAdoption(ctx context.Context, a Adoption) (*Planned, error) {
 		return nil, err
 	}
 	namespace, _ := client.Namespace()
-	input := planner.Input{Objects: objects, DefaultNamespace: cmp.Or(rec.DefaultNamespace, adoptedNamespace(objects, namespace))}
+	input := planner.Input{Objects: objects, DefaultNamespace: cmp.Or(rec.DefaultNamespace, chooseAdoptionNamespace(objects, namespace))}
 	p.addRecorded(rec.Without(otherEntries(rec, objects)), input)
 	planned, err := p.Plan(ctx, PlanOptions{Policy: r.options.Plan.Policy, Refresh: true})
 	if err != nil {
@@ -94,10 +94,10 @@ func (r *Run) planAdoption(ctx context.Context, a Adoption) (*Planned, error) {
 	return planned, nil
 }
 
-// adoptedNamespace returns the default namespace for the record of an adoption. Without one, files
+// chooseAdoptionNamespace returns the default namespace for the record of an adoption. Without one, files
 // that name no namespace would move the objects to the namespace of the context. It prefers the
 // namespace of the run, and is empty if the objects are in several others.
-func adoptedNamespace(objects []object.Object, ofRun string) string {
+func chooseAdoptionNamespace(objects []object.Object, ofRun string) string {
 	used := sets.New[string]()
 	for _, o := range objects {
 		used.Insert(o.Namespace())

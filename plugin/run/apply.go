@@ -142,11 +142,11 @@ func (r *Run) explainUnsaved(result apply.Result, err error) error {
 	if result.Interrupted {
 		err = errors.Join(err, fmt.Errorf("interrupted: %s not started", wording.Count(len(result.Left), "object")))
 	}
-	return errors.Join(err, fmt.Errorf("the changes of this run are not yet recorded for manifest %s. %s", strings.Join(result.Unsaved, ", "), unsavedAdvice(err)))
+	return errors.Join(err, fmt.Errorf("the changes of this run are not yet recorded for manifest %s. %s", strings.Join(result.Unsaved, ", "), adviseOnUnsavedRecord(err)))
 }
 
-// unsavedAdvice describes the state of a record that couldn't be saved, and what to do.
-func unsavedAdvice(err error) string {
+// adviseOnUnsavedRecord describes the state of a record that couldn't be saved, and what to do.
+func adviseOnUnsavedRecord(err error) string {
 	var moved *state.MovedError
 	var lost *state.LostError
 	switch {

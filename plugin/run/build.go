@@ -94,7 +94,7 @@ func (h *Host) buildEach(ctx context.Context, l *Loaded, o BuildOptions) (*Built
 	if err != nil {
 		return nil, err
 	}
-	l.describe(ctx)
+	l.traceManifests(ctx)
 	out := &Built{}
 	var failed []error
 	for _, m := range l.Manifests {
@@ -180,8 +180,8 @@ func (h *Host) newBuilder(l *Loaded, o BuildOptions) (build.Builder, error) {
 	return b, nil
 }
 
-// describe adds facts about the manifests to the trace of the run.
-func (l *Loaded) describe(ctx context.Context) {
+// traceManifests adds facts about the manifests to the trace of the run.
+func (l *Loaded) traceManifests(ctx context.Context) {
 	facts := []trace.Attribute{{Key: "manifests.count", Value: len(l.Manifests)}}
 	if l.File != nil {
 		facts = append(facts, trace.Attribute{Key: "tazuna.yaml.path", Value: l.File.Path})
@@ -192,7 +192,7 @@ func (l *Loaded) describe(ctx context.Context) {
 // buildTraced builds a manifest in a span, which has a name such as Kustomize.Build.
 func buildTraced(ctx context.Context, b build.Builder, m build.Manifest) (build.Result, error) {
 	names := map[string]string{"genesissecret": "GenesisSecret", "oras": "ORAS"}
-	ctx, span := trace.Start(ctx, cmp.Or(names[m.Type], capitalised(m.Type))+".Build",
+	ctx, span := trace.Start(ctx, cmp.Or(names[m.Type], upperFirst(m.Type))+".Build",
 		trace.Attribute{Key: "manifest.name", Value: m.Name},
 		trace.Attribute{Key: "manifest.type", Value: m.Type},
 		trace.Attribute{Key: "manifest.path", Value: mask.BareURL(m.Path)},
@@ -203,7 +203,7 @@ func buildTraced(ctx context.Context, b build.Builder, m build.Manifest) (build.
 	return r, err
 }
 
-func capitalised(word string) string {
+func upperFirst(word string) string {
 	if word == "" {
 		return ""
 	}

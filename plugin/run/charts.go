@@ -30,7 +30,7 @@ func (h *Host) Charts(ctx context.Context, s Source) ([]build.ChartUse, build.Bu
 		if err != nil {
 			return nil, builder, err
 		}
-		place := l.configured()[i]
+		place := l.fileManifests()[i]
 		for _, u := range uses {
 			if u.File == "" {
 				u.File, u.Line = place.File, place.Line

@@ -126,7 +126,7 @@ func (p *Prepared) readRecordsToDestroy(ctx context.Context, names []string) err
 		if err := p.loaded.checkOwnsRecord(rec); err != nil {
 			return err
 		}
-		claims, err := p.ownedClaims(ctx, rec)
+		claims, err := p.findOwnedClaims(ctx, rec)
 		if err != nil {
 			return err
 		}
@@ -163,7 +163,7 @@ func (p *Prepared) renderDeletionHooks(ctx context.Context, names []string) erro
 	charts.Manifests = slices.DeleteFunc(slices.Clone(p.loaded.Manifests), func(m build.Manifest) bool {
 		return !slices.Contains(names, m.Name) || p.records[m.Name] == nil || !build.HasReleases(m.Type)
 	})
-	built, err := p.host.buildEach(ctx, &charts, BuildOptions{Client: p.client, namespaces: p.recordedNamespaces(), history: p.releases().History})
+	built, err := p.host.buildEach(ctx, &charts, BuildOptions{Client: p.client, namespaces: p.defaultNamespaces(), history: p.releases().History})
 	if err != nil {
 		return fmt.Errorf("%w\nthe deletion hooks are unknown: use --no-hooks to delete without them", err)
 	}

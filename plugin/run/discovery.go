@@ -36,7 +36,7 @@ func (c *chartCluster) readCapabilities(ctx context.Context) (chart.Capabilities
 		return chart.Capabilities{}, err
 	}
 	c.client.ForgetKinds(ctx)
-	served, missing, err := c.client.Served(ctx)
+	served, missing, err := c.client.ListServed(ctx)
 	if err != nil {
 		return chart.Capabilities{}, err
 	}

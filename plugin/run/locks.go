@@ -80,13 +80,13 @@ func (r *Run) planAgain(ctx context.Context, changed *changedRecordError) error 
 		return err
 	}
 	r.planned = next
-	switch reason := unwritable(next.Plan, false); {
+	switch reason := unwritableError(next.Plan, false); {
 	case reason != nil:
 		return reason
 	case !hasWork(next.Plan), plan.Same(shown, next.Plan):
 		return nil
 	case r.options.Saved != nil:
-		return r.options.Saved.outdated([]string{"another run changed the record, so the planned changes differ"})
+		return r.options.Saved.outdatedError([]string{"another run changed the record, so the planned changes differ"})
 	case !r.options.Agreed:
 		return changed
 	}

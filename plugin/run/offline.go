@@ -52,7 +52,7 @@ func (h *Host) checkOrder(l *Loaded, results []build.Result, changes *rules.Conf
 			objects = append(objects, &order.Object{Ref: o.Ref(), Manifest: r.Manifest, Body: bodyInAnyNamespace(o)})
 		}
 		for _, release := range r.Releases {
-			hooked = append(hooked, releases.Installed(r.Manifest, release))
+			hooked = append(hooked, releases.ForInstallation(r.Manifest, release))
 		}
 	}
 	graph, err := order.Of(objects, changes)
@@ -143,31 +143,31 @@ func (h *Host) CompareFiles(ctx context.Context, from, to Source) (*plan.Plan, e
 	return planner.Against(desired.objects, base.objects, &rules, desired.secrets.With(base.secrets)), nil
 }
 
-// compared is one side of a comparison without a cluster.
-type compared struct {
+// comparisonSide is one side of a comparison without a cluster.
+type comparisonSide struct {
 	objects []object.Object
 	rules   rules.Config
 	secrets *mask.Secrets
 }
 
-func (h *Host) buildForComparison(ctx context.Context, s Source) (compared, error) {
+func (h *Host) buildForComparison(ctx context.Context, s Source) (comparisonSide, error) {
 	l, err := h.Load(s)
 	if err != nil {
-		return compared{}, err
+		return comparisonSide{}, err
 	}
 	built, err := h.Build(ctx, l, BuildOptions{})
 	if err != nil {
-		return compared{}, err
+		return comparisonSide{}, err
 	}
 	namespace, err := h.Namespace()
 	if err != nil {
-		return compared{}, fmt.Errorf("read the namespace of the kubeconfig: %w", err)
+		return comparisonSide{}, fmt.Errorf("read the namespace of the kubeconfig: %w", err)
 	}
 	results, err := h.finishOffline(ctx, built.Results, namespace)
 	if err != nil {
-		return compared{}, err
+		return comparisonSide{}, err
 	}
-	out := compared{rules: built.Rules, secrets: build.SecretsOf(results)}
+	out := comparisonSide{rules: built.Rules, secrets: build.SecretsOf(results)}
 	for _, r := range results {
 		if l.Selected[r.Manifest] {
 			out.objects = append(out.objects, r.Objects...)

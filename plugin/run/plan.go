@@ -85,7 +85,7 @@ func (p *Prepared) Plan(ctx context.Context, o PlanOptions) (*Planned, error) {
 		Claims: p.owners().find, Only: o.Only, Except: o.Except,
 		Cluster: p.client, Policy: o.Policy, Hasher: p.hasher, ToolVersion: p.host.Version,
 		DryRunCreates: o.DryRunCreates, IgnoreSchema: o.IgnoreSchema, Refresh: o.Refresh,
-		Explain: o.Explain, WriteUnchanged: o.WriteUnchanged, ClusterFingerprint: p.circumstances(ctx),
+		Explain: o.Explain, WriteUnchanged: o.WriteUnchanged, ClusterFingerprint: p.clusterFingerprint(ctx),
 	}
 	cache := p.openCache(settings.ClusterFingerprint, o.Refresh)
 	if cache != nil {
@@ -122,7 +122,7 @@ func explainUnpruned(all []plan.Leftover) {
 // setTimeouts sets the timeout of the manifest for objects without their own.
 func (p *Prepared) setTimeouts(current *plan.Plan) {
 	timeouts := map[string]time.Duration{}
-	for _, m := range p.loaded.configured() {
+	for _, m := range p.loaded.fileManifests() {
 		timeouts[m.Name] = m.Timeout
 	}
 	for _, o := range current.Objects {
@@ -142,9 +142,9 @@ func (p *Prepared) manifests() map[string]bool {
 	return out
 }
 
-// circumstances returns a hash of everything in the cluster that a proof of an unchanged object
+// clusterFingerprint returns a hash of everything in the cluster that a proof of an unchanged object
 // depends on. It is empty if the user may not read this. Then every object is compared.
-func (p *Prepared) circumstances(ctx context.Context) string {
+func (p *Prepared) clusterFingerprint(ctx context.Context) string {
 	if !p.useProofs {
 		return ""
 	}

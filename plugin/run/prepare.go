@@ -78,7 +78,7 @@ func (h *Host) prepare(ctx context.Context, s Source, requests int, planned []sa
 		return nil, err
 	}
 	go p.rules.Digest() // the planner needs it later
-	if err := p.place(ctx); err != nil {
+	if err := p.setNamespaces(ctx); err != nil {
 		return nil, err
 	}
 	var more rules.Config
@@ -108,7 +108,7 @@ func (l *Loaded) CheckContext(client *cluster.Client) error {
 	if err := l.File.CheckContext(client.Context().Context); err != nil {
 		return &Error{Refused, err}
 	}
-	if flag := client.Elsewhere(); flag != "" && l.File.Guarded() {
+	if flag := client.OverridingFlag(); flag != "" && l.File.Guarded() {
 		return refusal("%s: %s overrides the cluster of context %q, "+
 			"so context_matches can't check it: use --context to select a context for that cluster", l.File.Path, flag, client.Context().Context)
 	}
@@ -165,7 +165,7 @@ func relevantNotes(rec *state.Record) []string {
 // If the kubeconfig has another one now, they must not be created twice.
 func (p *Prepared) build(ctx context.Context) error {
 	current, explicit := p.client.Namespace()
-	namespaces := p.recordedNamespaces()
+	namespaces := p.defaultNamespaces()
 	if explicit {
 		p.recordedIn, namespaces = namespaces, nil
 	}
@@ -191,8 +191,8 @@ func (p *Prepared) build(ctx context.Context) error {
 	return nil
 }
 
-// recordedNamespaces returns the recorded default namespaces by manifest.
-func (p *Prepared) recordedNamespaces() map[string]string {
+// defaultNamespaces returns the recorded default namespaces by manifest.
+func (p *Prepared) defaultNamespaces() map[string]string {
 	out := map[string]string{}
 	for name, rec := range p.records {
 		out[name] = rec.DefaultNamespace
@@ -200,8 +200,8 @@ func (p *Prepared) recordedNamespaces() map[string]string {
 	return out
 }
 
-// place sets the namespaces of the objects.
-func (p *Prepared) place(ctx context.Context) error {
+// setNamespaces sets the namespaces of the objects.
+func (p *Prepared) setNamespaces(ctx context.Context) error {
 	namespace, _ := p.client.Namespace()
 	kinds := &scopes{ctx: ctx, client: p.client}
 	results, err := build.Finish(ctx, p.results, kinds, namespace)

@@ -16,9 +16,9 @@ func (l *Loaded) project() string {
 	return l.File.Tazuna.Spec.Project
 }
 
-// names reports whether the tazuna.yaml has a manifest of this name.
-func (l *Loaded) names(manifest string) bool {
-	return slices.ContainsFunc(l.configured(), func(m config.Manifest) bool { return m.Name == manifest })
+// hasManifest reports whether the tazuna.yaml has a manifest of this name.
+func (l *Loaded) hasManifest(manifest string) bool {
+	return slices.ContainsFunc(l.fileManifests(), func(m config.Manifest) bool { return m.Name == manifest })
 }
 
 // checkProject refuses the record of another project. Otherwise the run would delete its objects,
@@ -50,7 +50,7 @@ func (p *Prepared) checkMayPrune() error {
 // the manifest, or the record must have the same project.
 func (l *Loaded) checkOwnsRecord(rec *state.Record) error {
 	sameProject := l.project() != "" && l.project() == rec.Project
-	if l.File == nil || sameProject || l.names(rec.Manifest) {
+	if l.File == nil || sameProject || l.hasManifest(rec.Manifest) {
 		return nil
 	}
 	whose := "and its record belongs to no project"

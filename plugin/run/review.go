@@ -17,7 +17,7 @@ import (
 // findObstacle returns the reason why a run must end after the plan was shown, or nil.
 func (r *Run) findObstacle() error {
 	p := r.planned.Plan
-	refused, unwritable := cmp.Or(refusals(p, r.options.ReasonsShown), plan.UncheckedError(p.Leftover)), unwritable(p, r.options.ReasonsShown)
+	refused, unwritable := cmp.Or(refusalError(p, r.options.ReasonsShown), plan.UncheckedError(p.Leftover)), unwritableError(p, r.options.ReasonsShown)
 	moves := r.planned.refuseMoves()
 	switch {
 	case moves != nil && !r.options.ChangeNamespace:
@@ -65,7 +65,7 @@ func (r *Run) finishUnchanged(ctx context.Context) error {
 // reportUnchanged reports objects that aren't ready. If an object has failed since it was applied,
 // this is an error, as if the run had waited for it.
 func (r *Run) reportUnchanged() error {
-	if err := refusals(r.planned.Plan, r.options.ReasonsShown); err != nil {
+	if err := refusalError(r.planned.Plan, r.options.ReasonsShown); err != nil {
 		return fmt.Errorf("%w\nnothing was written", err)
 	}
 	var failed []error
@@ -108,12 +108,12 @@ func (r *Run) resumesWaiting(p *plan.Plan) bool {
 		slices.ContainsFunc(unready, func(u plan.Unready) bool { return u.Awaited })
 }
 
-// mostRefusals limits the number of refused objects in an error.
-const mostRefusals = 5
+// maxRefusals limits the number of refused objects in an error.
+const maxRefusals = 5
 
-// refusals returns an error with all objects that can't be compared or that the plan refuses to
+// refusalError returns an error with all objects that can't be compared or that the plan refuses to
 // write. Without such objects it returns nil. shown says that the user has seen the reasons.
-func refusals(p *plan.Plan, shown bool) error {
+func refusalError(p *plan.Plan, shown bool) error {
 	if failed := p.Failed(); len(failed) > 0 {
 		return joinFailures(failed, shown)
 	}
@@ -132,7 +132,7 @@ func refusals(p *plan.Plan, shown bool) error {
 	}
 	text := fmt.Sprintf("refused: %d of %s", len(refused), wording.Count(len(p.Objects), "object"))
 	for i, line := range refused {
-		if i == mostRefusals {
+		if i == maxRefusals {
 			text += fmt.Sprintf("\n  and %d more", len(refused)-i)
 			break
 		}
@@ -151,10 +151,10 @@ func joinFailures(failures []error, shown bool) error {
 	return errors.Join(failures...)
 }
 
-// unwritable returns an error with all objects that the cluster would refuse in any case, or nil. The
+// unwritableError returns an error with all objects that the cluster would refuse in any case, or nil. The
 // cluster doesn't serve their kind or version, or a new object is invalid. The run ends before its
 // first write, so that it doesn't stop half-way.
-func unwritable(p *plan.Plan, shown bool) error {
+func unwritableError(p *plan.Plan, shown bool) error {
 	var all []error
 	for _, o := range p.Objects {
 		var invalid *plan.InvalidError

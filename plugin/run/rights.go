@@ -17,7 +17,7 @@ import (
 // a dry run, or if the run itself may grant the rights.
 func (r *Run) checkRights(ctx context.Context) error {
 	objects := r.planned.Plan.Objects
-	missing, err := missingRights(ctx, r.planned.client.Allowed, append(recordRights(r.manifestsToLock()), objectRights(objects)...))
+	missing, err := findMissingRights(ctx, r.planned.client.IsAllowed, append(recordRights(r.manifestsToLock()), objectRights(objects)...))
 	if err != nil && ctx.Err() == nil {
 		r.host.Note("the rights for this run can't be checked: %v", err)
 		return nil
@@ -26,23 +26,23 @@ func (r *Run) checkRights(ctx context.Context) error {
 		return err
 	}
 	text := "forbidden: this run needs rights that you don't have (see docs/rbac.md):\n  cannot " + strings.Join(missing, "\n  cannot ")
-	if r.options.DryRun || r.grantsRights(ctx) {
+	if r.options.DryRun || r.mayGrantRights(ctx) {
 		r.host.Warn("%s", text)
 		return nil
 	}
 	return fmt.Errorf("%s\nnothing was written", text)
 }
 
-// grantsRights reports whether the user can write an object of the run that may add rights. Some
+// mayGrantRights reports whether the user can write an object of the run that may add rights. Some
 // clusters make the creator of a Namespace its administrator.
-func (r *Run) grantsRights(ctx context.Context) bool {
+func (r *Run) mayGrantRights(ctx context.Context) bool {
 	granting := slices.DeleteFunc(slices.Clone(r.planned.Plan.Objects), func(o *plan.Object) bool {
 		return !o.Op.Writes() || o.Leaves() || o.Ref.Group != "rbac.authorization.k8s.io" && o.Ref.Kind != "Namespace"
 	})
 	if i := slices.IndexFunc(granting, func(o *plan.Object) bool { return o.Ref.Kind == "Namespace" }); i >= 0 {
 		granting = granting[i : i+1]
 	}
-	missing, err := missingRights(ctx, r.planned.client.Allowed, objectRights(granting))
+	missing, err := findMissingRights(ctx, r.planned.client.IsAllowed, objectRights(granting))
 	return err == nil && len(granting) > 0 && len(missing) == 0
 }
 
@@ -94,9 +94,9 @@ func objectRights(objects []*plan.Object) []cluster.Right {
 	return out
 }
 
-// missingRights describes the rights that the user lacks, one for each verb, resource and
+// findMissingRights describes the rights that the user lacks, one for each verb, resource and
 // namespace. It asks for wide rights first, so an administrator needs one request.
-func missingRights(ctx context.Context, allowed func(context.Context, cluster.Right) (bool, error), needed []cluster.Right) ([]string, error) {
+func findMissingRights(ctx context.Context, allowed func(context.Context, cluster.Right) (bool, error), needed []cluster.Right) ([]string, error) {
 	var out []string
 	answers, reported := map[cluster.Right]bool{}, map[cluster.Right]bool{}
 	everything := cluster.Right{Verb: "*", Resource: schema.GroupResource{Group: "*", Resource: "*"}}

@@ -18,7 +18,7 @@ import (
 
 // rollBack rolls back a failed atomic run. It returns the failure with the result of the rollback.
 func (r *Run) rollBack(ctx context.Context, held locks, result apply.Result, failure error) error {
-	written := writtenObjects(result)
+	written := findWrittenObjects(result)
 	switch {
 	case !r.options.Atomic:
 		return failure
@@ -53,8 +53,8 @@ func describeRollback(failure, err error, complete bool) error {
 	return fmt.Errorf("%w\nall changes of the run were rolled back", failure)
 }
 
-// writtenObjects returns the objects that a run has changed in the cluster.
-func writtenObjects(r apply.Result) map[object.Ref]bool {
+// findWrittenObjects returns the objects that a run has changed in the cluster.
+func findWrittenObjects(r apply.Result) map[object.Ref]bool {
 	out := map[object.Ref]bool{}
 	for _, o := range r.Objects {
 		if o.Written {
@@ -82,7 +82,7 @@ func (r *Run) applyRollback(ctx context.Context, held locks, back rollback.Rollb
 		return err
 	}
 	failure := r.reportOutcome(result)
-	if refused := refusals(planned.Plan, false); refused != nil {
+	if refused := refusalError(planned.Plan, false); refused != nil {
 		return errors.Join(failure, refused)
 	}
 	if err := ignoreUnready(result, failure); err != nil {

@@ -138,7 +138,7 @@ func (r *Run) Question() string {
 		return ""
 	case r.destroys:
 		return "Destroy these objects"
-	case writes(r.planned.Plan):
+	case hasWrites(r.planned.Plan):
 		return "Apply these changes"
 	}
 	return "" // the run only waits
@@ -207,11 +207,11 @@ func (r *Run) removesRecord(m plan.Manifest) bool {
 // hasWork reports whether a plan writes, or waits for objects that another user or a controller
 // creates.
 func hasWork(p *plan.Plan) bool {
-	return writes(p) || slices.ContainsFunc(p.Objects, func(o *plan.Object) bool { return o.Op == plan.OpExists })
+	return hasWrites(p) || slices.ContainsFunc(p.Objects, func(o *plan.Object) bool { return o.Op == plan.OpExists })
 }
 
-// writes reports whether a plan writes an object or a record.
-func writes(p *plan.Plan) bool {
+// hasWrites reports whether a plan writes an object or a record.
+func hasWrites(p *plan.Plan) bool {
 	return slices.ContainsFunc(p.Objects, func(o *plan.Object) bool { return o.Op.Writes() }) ||
 		slices.ContainsFunc(p.Manifests, func(m plan.Manifest) bool { return m.Repair != "" })
 }

@@ -95,16 +95,16 @@ var ErrNoInput = errors.New("no input files: use -f or -k, or create ./" + Defau
 func (h *Host) find(s Source) (*Loaded, error) {
 	switch {
 	case s.Generated != nil:
-		return s.generated(), nil
+		return s.loadGenerated(), nil
 	case len(s.Files) > 0 && s.Kustomize != "":
 		return nil, errors.New("-f and -k can't be used together")
 	case s.Kustomize != "":
-		return s.plain(build.Manifest{Type: "kustomize", Path: s.Kustomize})
+		return s.loadPlain(build.Manifest{Type: "kustomize", Path: s.Kustomize})
 	case len(s.Files) == 0:
 		if _, err := os.Stat(DefaultFile); err != nil {
 			return nil, ErrNoInput
 		}
-		return h.tazunaFile(s, DefaultFile)
+		return h.loadTazunaFile(s, DefaultFile)
 	}
 	if len(s.Files) == 1 && !isStream(s.Files[0]) {
 		is, err := IsTazunaFile(s.Files[0])
@@ -112,14 +112,14 @@ func (h *Host) find(s Source) (*Loaded, error) {
 			return nil, err
 		}
 		if is {
-			return h.tazunaFile(s, s.Files[0])
+			return h.loadTazunaFile(s, s.Files[0])
 		}
 	}
-	return h.plainFiles(s)
+	return h.loadPlainFiles(s)
 }
 
-// generated returns the manifests that the caller has generated.
-func (s Source) generated() *Loaded {
+// loadGenerated returns the manifests that the caller has generated.
+func (s Source) loadGenerated() *Loaded {
 	l := &Loaded{Selected: map[string]bool{}, recorded: true}
 	for _, m := range s.Generated {
 		l.Selected[m.Name] = true
@@ -151,7 +151,7 @@ func IsTazunaFile(path string) (bool, error) {
 	return config.IsTazunaFile(data), nil
 }
 
-func (h *Host) tazunaFile(s Source, path string) (*Loaded, error) {
+func (h *Host) loadTazunaFile(s Source, path string) (*Loaded, error) {
 	options := config.LoadOptions{Version: h.Version, Environment: s.Environment, Lenient: s.Lenient, Types: build.ConfigTypes()}
 	if !s.Offline {
 		options.Run = secretsource.RunCommand
@@ -190,8 +190,8 @@ func suggestLenient(err error) error {
 	return err
 }
 
-// plainFiles joins all files of the command line in one manifest.
-func (h *Host) plainFiles(s Source) (*Loaded, error) {
+// loadPlainFiles joins all files of the command line in one manifest.
+func (h *Host) loadPlainFiles(s Source) (*Loaded, error) {
 	var parts []build.Manifest
 	for _, path := range s.Files {
 		m := build.Manifest{Type: "yaml", Path: path, Recursive: s.Recursive}
@@ -206,11 +206,11 @@ func (h *Host) plainFiles(s Source) (*Loaded, error) {
 		}
 		parts = append(parts, m)
 	}
-	return s.plain(parts...)
+	return s.loadPlain(parts...)
 }
 
-// plain joins several parts in one manifest.
-func (s Source) plain(parts ...build.Manifest) (*Loaded, error) {
+// loadPlain joins several parts in one manifest.
+func (s Source) loadPlain(parts ...build.Manifest) (*Loaded, error) {
 	if len(s.Tags) > 0 {
 		return nil, errors.New("--tags selects manifests of a tazuna.yaml and can't be used with plain objects")
 	}
@@ -288,8 +288,8 @@ func streamName(path string) string {
 	return path
 }
 
-// configured returns the manifests of the tazuna.yaml.
-func (l *Loaded) configured() []config.Manifest {
+// fileManifests returns the manifests of the tazuna.yaml.
+func (l *Loaded) fileManifests() []config.Manifest {
 	if l.File == nil {
 		return nil
 	}
@@ -298,7 +298,7 @@ func (l *Loaded) configured() []config.Manifest {
 
 // selectedManifests returns the selected manifests of the tazuna.yaml.
 func (l *Loaded) selectedManifests() []config.Manifest {
-	return slices.DeleteFunc(slices.Clone(l.configured()), func(m config.Manifest) bool { return !l.Selected[m.Name] })
+	return slices.DeleteFunc(slices.Clone(l.fileManifests()), func(m config.Manifest) bool { return !l.Selected[m.Name] })
 }
 
 // NeedRecord refuses plain objects without --manifest.

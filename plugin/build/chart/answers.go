@@ -53,7 +53,7 @@ func (a *Answers) Objects() (bodies []map[string]any) {
 	return bodies
 }
 
-// Secrets returns the secret values that templates have read, see [mask.LookedUp]. A rendered
+// Secrets returns the secret values that templates have read, see [mask.FindInLookups]. A rendered
 // Secret counts too if the templates have looked for it. The next run reads its values, so a
 // generated password is a secret from the first run on.
 func (a *Answers) Secrets(rendered []object.Object) []string {
@@ -66,7 +66,7 @@ func (a *Answers) Secrets(rendered []object.Object) []string {
 		names = append(names, o.Name(), o.Namespace(), o.Home)
 	}
 	slices.Sort(names)
-	return mask.LookedUp(bodies, slices.Compact(names))
+	return mask.FindInLookups(bodies, slices.Compact(names))
 }
 
 func (a *Answers) isAskedFor(ref object.Ref) bool {

@@ -103,7 +103,7 @@ func (e *Env) connectLimited(requests int) (*cluster.Client, error) {
 		Getter: e.Flags, Plugins: plugins, UserAgent: e.UserAgent(), FieldManager: "tazuna", CacheDir: cacheDir(),
 		Warn: e.Warn, Clock: e.Clock, MaxRequests: requests, Scrub: e.scrubAnswer,
 	})
-	e.unconfigured.Store(err == nil && !client.Configured())
+	e.unconfigured.Store(err == nil && !client.IsConfigured())
 	return client, err
 }
 

@@ -113,7 +113,7 @@ func (o *devOptions) watch(ctx context.Context, env *cli.Env, g *serve.Guest) er
 	printing.Go(func() {
 		for page, name := (journal.Page{}), o.instance.String(); after.Err() == nil; {
 			page = g.Lines.Follow(after, name, journal.Query{After: page.Next})
-			if err := printTimeline(env, debug.Masked(g, name, page)); err != nil {
+			if err := printTimeline(env, debug.MaskLogs(g, name, page)); err != nil {
 				env.Warn(err.Error())
 			}
 		}

@@ -28,7 +28,7 @@ type applications struct {
 	runtime Runtime
 	store   *status.Store
 	gauge   *maintenanceGauge
-	room    *Room
+	quota   *SettingsQuota
 	clock   clock.PassiveClock
 	log     *slog.Logger
 }
@@ -73,20 +73,20 @@ func (r *applications) submit(ctx context.Context, app *api.Application) (reconc
 	if err := r.planUpdate(ctx, app); err != nil {
 		return reconcile.Result{}, ignoreStale(err)
 	}
-	desired, missing, err := r.desired(ctx, app)
+	desired, missing, err := r.desiredState(ctx, app)
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	if missing != nil && !r.runs(app) {
+	if missing != nil && !r.isLoaded(app) {
 		r.store.Set(name, *missing)
 		return reconcile.Result{}, r.writeStatus(ctx, app)
 	}
 	if missing != nil && missing.Reason == status.ReasonRepositoryUnknown {
 		return reconcile.Result{}, r.writeStatus(ctx, app) // keep the installed version as it is: the registry settings are unknown
 	}
-	var full *RoomError
+	var full *QuotaError
 	if err := r.takeSettings(ctx, app, desired); errors.As(err, &full) {
-		return reconcile.Result{RequeueAfter: roomPause}, r.refuse(ctx, app, desired, full)
+		return reconcile.Result{RequeueAfter: quotaPause}, r.refuse(ctx, app, desired, full)
 	} else if err != nil {
 		return reconcile.Result{}, err
 	}
@@ -102,17 +102,17 @@ func (r *applications) submit(ctx context.Context, app *api.Application) (reconc
 	return reconcile.Result{RequeueAfter: heldPause}, nil
 }
 
-// runs reports whether the desired version is already loaded. In that case, the state of the
+// isLoaded reports whether the desired version is already loaded. In that case, the state of the
 // repository doesn't matter.
-func (r *applications) runs(app *api.Application) bool {
+func (r *applications) isLoaded(app *api.Application) bool {
 	known, ok := r.store.Get(api.InstanceName(app.Namespace, app.Name))
 	return ok && known.Version == r.versionToRun(app) && known.Is(status.Loaded)
 }
 
-// desired returns the desired state of an Application. The condition says which package,
+// desiredState returns the desired state of an Application. The condition says which package,
 // version or repository is missing, and is nil if all exist.
-func (r *applications) desired(ctx context.Context, app *api.Application) (Desired, *status.Condition, error) {
-	published, err := r.published(ctx, app)
+func (r *applications) desiredState(ctx context.Context, app *api.Application) (Desired, *status.Condition, error) {
+	published, err := r.listVersions(ctx, app)
 	if err != nil {
 		return Desired{}, nil, err
 	}
@@ -140,34 +140,34 @@ func (r *applications) desired(ctx context.Context, app *api.Application) (Desir
 	err = r.client.Get(ctx, types.NamespacedName{Name: d.Repository}, repository)
 	switch {
 	case apierrors.IsNotFound(err):
-		return d, pending(status.ReasonRepositoryUnknown, "PackageRepository %s not found", d.Repository), nil
+		return d, pendingCondition(status.ReasonRepositoryUnknown, "PackageRepository %s not found", d.Repository), nil
 	case err != nil:
 		return d, nil, fmt.Errorf("get PackageRepository %s: %w", d.Repository, err)
 	}
 	d.Registry = repository.Spec.Registry
-	missing, err := r.missing(ctx, d)
-	if missing != nil && scanFailed(repository) {
+	missing, err := r.checkAvailable(ctx, d)
+	if missing != nil && hasScanFailed(repository) {
 		missing.Message = fmt.Sprintf(`%s (see "kubectl describe packagerepository %s"): %s`, status.ScanFailed, d.Repository, missing.Message)
 	}
 	return d, missing, err
 }
 
-func scanFailed(p *api.PackageRepository) bool {
+func hasScanFailed(p *api.PackageRepository) bool {
 	return meta.IsStatusConditionFalse(p.Status.Conditions, api.ConditionLastScanSucceeded)
 }
 
-// missing returns a condition if the package or version doesn't exist or its metadata isn't
+// checkAvailable returns a condition if the package or version doesn't exist or its metadata isn't
 // loaded. Admission refuses such an Application too.
-func (r *applications) missing(ctx context.Context, d Desired) (*status.Condition, error) {
+func (r *applications) checkAvailable(ctx context.Context, d Desired) (*status.Condition, error) {
 	name := api.VersionName(d.Repository, d.Package, d.Version)
 	version := &api.ApplicationPackageVersion{}
 	err := r.client.Get(ctx, types.NamespacedName{Name: name}, version)
 	if err == nil {
 		if s := version.Spec; s.PackageRepositoryName != d.Repository || s.PackageName != d.Package || s.PackageVersion != d.Version {
-			return pending(status.ReasonVersionNotFound, "%s", (&takenError{name: name, by: s}).Error()), nil
+			return pendingCondition(status.ReasonVersionNotFound, "%s", (&takenError{name: name, by: s}).Error()), nil
 		}
-		if c, ok := loaded(version); !ok {
-			return pending(status.ReasonVersionDraft, "the metadata of ApplicationPackageVersion %s is not loaded%s", name, c), nil
+		if c, ok := isUsable(version); !ok {
+			return pendingCondition(status.ReasonVersionDraft, "the metadata of ApplicationPackageVersion %s is not loaded%s", name, c), nil
 		}
 		return nil, nil //nolint:nilnil // nothing is missing
 	}
@@ -177,7 +177,7 @@ func (r *applications) missing(ctx context.Context, d Desired) (*status.Conditio
 	err = r.client.Get(ctx, types.NamespacedName{Name: d.Package}, &api.ApplicationPackage{})
 	switch {
 	case apierrors.IsNotFound(err):
-		return pending(status.ReasonPackageNotFound, "ApplicationPackage %s not found", d.Package), nil
+		return pendingCondition(status.ReasonPackageNotFound, "ApplicationPackage %s not found", d.Package), nil
 	case err != nil:
 		return nil, fmt.Errorf("get ApplicationPackage %s: %w", d.Package, err)
 	}
@@ -185,7 +185,7 @@ func (r *applications) missing(ctx context.Context, d Desired) (*status.Conditio
 	if err != nil {
 		return nil, err
 	}
-	return pending(status.ReasonVersionNotFound, "repository %s has no version %s of package %s%s", d.Repository, d.Version, d.Package, hint), nil
+	return pendingCondition(status.ReasonVersionNotFound, "repository %s has no version %s of package %s%s", d.Repository, d.Version, d.Package, hint), nil
 }
 
 // otherVersions returns the end of a message about a missing version. It suggests the same version
@@ -203,13 +203,13 @@ func (r *applications) otherVersions(ctx context.Context, d Desired) (string, er
 	return "", nil
 }
 
-func pending(reason, format string, args ...any) *status.Condition {
+func pendingCondition(reason, format string, args ...any) *status.Condition {
 	c := status.TrueBecause(status.Pending, reason, fmt.Sprintf(format, args...))
 	return &c
 }
 
-// loaded reports whether a version can be used. If not, why is a suffix for a message.
-func loaded(v *api.ApplicationPackageVersion) (why string, ok bool) {
+// isUsable reports whether a version can be used. If not, why is a suffix for a message.
+func isUsable(v *api.ApplicationPackageVersion) (why string, ok bool) {
 	c := meta.FindStatusCondition(v.Status.Conditions, api.ConditionMetadataLoaded)
 	if _, draft := v.Labels[api.LabelDraft]; !draft && c != nil && c.Status == metav1.ConditionTrue {
 		return "", true
@@ -225,7 +225,7 @@ func (r *applications) remove(ctx context.Context, app *api.Application) error {
 	if !controllerutil.ContainsFinalizer(app, api.FinalizerApplication) {
 		return nil
 	}
-	desired, _, err := r.desired(ctx, app)
+	desired, _, err := r.desiredState(ctx, app)
 	if err != nil {
 		return err
 	}

@@ -351,6 +351,6 @@ func TestRunRejectsMissingOptions(t *testing.T) {
 	d := DefaultTiming()
 	assert.Equal(t, []time.Duration{15 * time.Second, 2 * time.Hour}, []time.Duration{d.RetryMin, d.RetryMax})
 	assert.Equal(t, d, Timing{}.withDefaults())
-	assert.Equal(t, 6*time.Hour, intervalOf(&api.PackageRepository{}))
+	assert.Equal(t, 6*time.Hour, scanInterval(&api.PackageRepository{}))
 	require.ErrorIs(t, errors.Join(ErrDeckhouse), ErrDeckhouse)
 }

@@ -9,14 +9,14 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
 )
 
-// roomPause is the time until settings that were refused for lack of room are tried again.
-const roomPause = 10 * time.Second
+// quotaPause is the time until settings that were refused for lack of room are tried again.
+const quotaPause = 10 * time.Second
 
 // takeSettings checks whether there is room for the settings of an Application. It returns
-// a *RoomError if there isn't. Settings that are already applied are always accepted.
+// a *QuotaError if there isn't. Settings that are already applied are always accepted.
 func (r *applications) takeSettings(ctx context.Context, app *api.Application, d Desired) error {
 	if d.AppliedVersion == "" || !isPart(d.Settings, d.Applied) {
-		if err := r.room.admit(ctx, app); err != nil {
+		if err := r.quota.admit(ctx, app); err != nil {
 			return err
 		}
 	}
@@ -35,7 +35,7 @@ func (r *applications) takeSettings(ctx context.Context, app *api.Application, d
 
 // refuse reports why the settings are refused. A running application keeps its current
 // settings. After a restart of the controller, these are the settings of the last apply.
-func (r *applications) refuse(ctx context.Context, app *api.Application, d Desired, why *RoomError) error {
+func (r *applications) refuse(ctx context.Context, app *api.Application, d Desired, why *QuotaError) error {
 	name := d.InstanceName()
 	if known, _ := r.store.Get(name); known.Version == "" && d.AppliedVersion != "" {
 		d.Settings, d.Version, d.Format = d.Applied, d.AppliedVersion, d.AppliedFormat

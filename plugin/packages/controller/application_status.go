@@ -75,7 +75,7 @@ func isTooLarge(err error) bool {
 // status. Without new data, as after a restart, the existing values stay.
 func describe(app *api.Application, known status.Internal) error {
 	if known.Tracking != nil {
-		app.Status.Tracking = shortened(*known.Tracking)
+		app.Status.Tracking = truncateReport(*known.Tracking)
 		normalize(app.Status.Tracking)
 	}
 	a := known.Applied
@@ -111,17 +111,17 @@ func describe(app *api.Application, known status.Internal) error {
 	return nil
 }
 
-// mostOperations limits the operations in a status. The counts always cover all of them.
-const mostOperations = 500
+// maxOperations limits the operations in a status. The counts always cover all of them.
+const maxOperations = 500
 
-// shortened returns a copy of a report with at most mostOperations operations. It prefers
+// truncateReport returns a copy of a report with at most maxOperations operations. It prefers
 // operations that aren't completed, and keeps the order.
-func shortened(t api.Tracking) *api.Tracking {
+func truncateReport(t api.Tracking) *api.Tracking {
 	all := t.Report.Operations
-	if len(all) <= mostOperations {
+	if len(all) <= maxOperations {
 		return t.DeepCopy()
 	}
-	room := mostOperations
+	room := maxOperations
 	kept := make([]bool, len(all))
 	for _, completed := range []bool{false, true} {
 		for i := range all {

@@ -102,8 +102,8 @@ func TestLongTrackingIsShortened(t *testing.T) {
 		}
 		all.Report.Operations = append(all.Report.Operations, op)
 	}
-	short := shortened(all)
-	assert.Len(t, short.Report.Operations, mostOperations)
+	short := truncateReport(all)
+	assert.Len(t, short.Report.Operations, maxOperations)
 	failed := 0
 	for _, op := range short.Report.Operations {
 		if op.Status == api.OperationFailed {
@@ -111,11 +111,11 @@ func TestLongTrackingIsShortened(t *testing.T) {
 		}
 	}
 	assert.Equal(t, 10, failed)
-	assert.Equal(t, "1999", short.Report.Operations[mostOperations-1].ID, "the operations are in order")
+	assert.Equal(t, "1999", short.Report.Operations[maxOperations-1].ID, "the operations are in order")
 	assert.Equal(t, 1990, short.Completed)
 	assert.Len(t, all.Report.Operations, 2000)
 	few := api.Tracking{Report: api.TrackingReport{Operations: all.Report.Operations[:3]}}
-	assert.Equal(t, &few, shortened(few))
+	assert.Equal(t, &few, truncateReport(few))
 }
 
 // TestFinalizersTolerateStaleCache: an outdated cache is not an error and changes

@@ -18,8 +18,8 @@ import (
 // heldPause is the time between two checks of an update that is held back.
 const heldPause = 15 * time.Second
 
-// published returns the versions of an Application's package by name. Don't change them.
-func (r *applications) published(ctx context.Context, app *api.Application) (map[string]*api.ApplicationPackageVersion, error) {
+// listVersions returns the versions of an Application's package by name. Don't change them.
+func (r *applications) listVersions(ctx context.Context, app *api.Application) (map[string]*api.ApplicationPackageVersion, error) {
 	list, out := &api.ApplicationPackageVersionList{}, map[string]*api.ApplicationPackageVersion{}
 	err := r.client.List(ctx, list, client.MatchingFields{packageIndex: app.Spec.PackageName}, client.UnsafeDisableDeepCopy)
 	if err != nil {
@@ -35,13 +35,13 @@ func (r *applications) published(ctx context.Context, app *api.Application) (map
 
 // planUpdate writes status.update, and notes in the store whether the update is held back.
 func (r *applications) planUpdate(ctx context.Context, app *api.Application) error {
-	published, err := r.published(ctx, app)
+	published, err := r.listVersions(ctx, app)
 	if err != nil {
 		return err
 	}
 	versions, base, conditions := update.Versions{}, app.DeepCopy(), app.Status.Conditions
 	for name, v := range published {
-		versions[name] = update.VersionOf(v)
+		versions[name] = update.ReadVersion(v)
 	}
 	settled := meta.IsStatusConditionTrue(conditions, status.ExternalReady) && !meta.IsStatusConditionFalse(conditions, status.ExternalUpdateInstalled)
 	app.Status.Update = versions.Status(app, settled && app.Spec.Maintenance == "")
@@ -66,13 +66,13 @@ func (r *applications) obstacle(app *api.Application, from, to *api.ApplicationP
 	if from == nil || to == nil || from == to || known.Version == to.Spec.PackageVersion {
 		return "", ""
 	}
-	if refusal := update.Check(update.VersionOf(from), update.VersionOf(to)); refusal.Declared {
+	if refusal := update.Check(update.ReadVersion(from), update.ReadVersion(to)); refusal.Declared {
 		return status.ReasonIncompatibleVersion, refusal.Text
 	}
 	if !app.Spec.Update.Automatic() || known.Version == "" && status.UpdateHasStarted(app.Status.Conditions) {
 		return "", ""
 	}
-	if d := r.runtime.Requirements(name, admission.RequirementsOf(to)); !d.Enabled() {
+	if d := r.runtime.Requirements(name, admission.ReadRequirements(to)); !d.Enabled() {
 		return status.ExternalRequirementsUnmet, d.Message
 	}
 	now := r.clock.Now()

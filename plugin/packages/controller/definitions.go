@@ -32,7 +32,7 @@ func refuse(ctx context.Context, c client.Client) error {
 	deployment := &unstructured.Unstructured{}
 	deployment.SetAPIVersion("apps/v1")
 	deployment.SetKind("Deployment")
-	return besideDeckhouse(c.Get(ctx, types.NamespacedName{Namespace: deckhouseNamespace, Name: deckhouseDeployment}, deployment))
+	return checkNoDeckhouse(c.Get(ctx, types.NamespacedName{Namespace: deckhouseNamespace, Name: deckhouseDeployment}, deployment))
 }
 
 // establishTimeout limits how long the server may take to serve the
@@ -57,7 +57,7 @@ func establish(ctx context.Context, c client.Client, write bool) error {
 	}
 	for _, crd := range crds {
 		err := wait.PollUntilContextTimeout(ctx, 100*time.Millisecond, establishTimeout, true, func(ctx context.Context) (bool, error) {
-			return established(ctx, c, crd.GetName())
+			return readEstablished(ctx, c, crd.GetName())
 		})
 		if err != nil {
 			return fmt.Errorf("wait for CustomResourceDefinition %s to be served: %w", crd.GetName(), err)
@@ -66,9 +66,9 @@ func establish(ctx context.Context, c client.Client, write bool) error {
 	return nil
 }
 
-// discovered waits until discovery lists all kinds. That happens a moment after the
+// waitForDiscovery waits until discovery lists all kinds. That happens a moment after the
 // definitions are established. A REST mapper may not ask a second time.
-func discovered(ctx context.Context, of discovery.ServerResourcesInterface) error {
+func waitForDiscovery(ctx context.Context, of discovery.ServerResourcesInterface) error {
 	crds, err := api.CRDs()
 	if err != nil {
 		return err
@@ -79,7 +79,7 @@ func discovered(ctx context.Context, of discovery.ServerResourcesInterface) erro
 		if err != nil && !apierrors.IsNotFound(err) {
 			return false, err
 		}
-		missing = unlisted(crds, list)
+		missing = findUndiscovered(crds, list)
 		return missing == "", nil
 	})
 	if err != nil {
@@ -88,8 +88,8 @@ func discovered(ctx context.Context, of discovery.ServerResourcesInterface) erro
 	return nil
 }
 
-// unlisted returns the first definition whose kind is missing in a discovery list.
-func unlisted(crds []*unstructured.Unstructured, list *metav1.APIResourceList) string {
+// findUndiscovered returns the first definition whose kind is missing in a discovery list.
+func findUndiscovered(crds []*unstructured.Unstructured, list *metav1.APIResourceList) string {
 	for _, crd := range crds {
 		kind, _, _ := unstructured.NestedString(crd.Object, "spec", "names", "kind")
 		if list == nil || !slices.ContainsFunc(list.APIResources, func(r metav1.APIResource) bool { return r.Kind == kind }) {
@@ -99,7 +99,7 @@ func unlisted(crds []*unstructured.Unstructured, list *metav1.APIResourceList) s
 	return ""
 }
 
-func established(ctx context.Context, c client.Client, name string) (bool, error) {
+func readEstablished(ctx context.Context, c client.Client, name string) (bool, error) {
 	crd := &unstructured.Unstructured{}
 	crd.SetAPIVersion("apiextensions.k8s.io/v1")
 	crd.SetKind("CustomResourceDefinition")

@@ -36,12 +36,12 @@ func TestIsEstablished(t *testing.T) {
 func TestUnlisted(t *testing.T) {
 	crds, err := api.CRDs()
 	require.NoError(t, err)
-	assert.Equal(t, crds[0].GetName(), unlisted(crds, nil), "the group isn't served")
+	assert.Equal(t, crds[0].GetName(), findUndiscovered(crds, nil), "the group isn't served")
 	list := &metav1.APIResourceList{}
 	for i, crd := range crds {
-		assert.Equal(t, crd.GetName(), unlisted(crds, list), "%d of the kinds are served", i)
+		assert.Equal(t, crd.GetName(), findUndiscovered(crds, list), "%d of the kinds are served", i)
 		names := crd.Object["spec"].(map[string]any)["names"].(map[string]any)
 		list.APIResources = append(list.APIResources, metav1.APIResource{Name: names["plural"].(string), Kind: names["kind"].(string)})
 	}
-	assert.Empty(t, unlisted(crds, list))
+	assert.Empty(t, findUndiscovered(crds, list))
 }

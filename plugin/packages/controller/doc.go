@@ -20,8 +20,8 @@
 //
 // Other files:
 //
-//	gate.go                  limits the workers per repository
-//	keeper.go                restores deleted CustomResourceDefinitions
+//	worker_limit.go          limits the workers per repository
+//	definitions_restore.go   restores deleted CustomResourceDefinitions
 //	metrics.go               exports which Applications are in maintenance
 //	metrics_tasks.go         exports the pending tasks of each Application
 //

@@ -74,7 +74,7 @@ func FindLeaders(ctx context.Context, c *cluster.Client) ([]Leader, error) {
 	case err != nil:
 		return nil, fmt.Errorf("find the packages controller: %w", err)
 	}
-	return leadersOf(found)
+	return findHolders(found)
 }
 
 // ReadLeader returns the leader recorded in the Lease of one namespace, or nil if no controller
@@ -87,7 +87,7 @@ func ReadLeader(ctx context.Context, c *cluster.Client, namespace string) (*Lead
 	if err != nil {
 		return nil, fmt.Errorf("find the packages controller: %w", err)
 	}
-	leader, held, err := leaderOf(lease)
+	leader, held, err := findHolder(lease)
 	if err != nil || !held {
 		return nil, err
 	}
@@ -112,14 +112,14 @@ func findLeases(ctx context.Context, c *cluster.Client) ([]*unstructured.Unstruc
 	return []*unstructured.Unstructured{lease}, nil
 }
 
-// leadersOf returns the holders of the Leases, ordered as FindLeaders documents.
-func leadersOf(all []*unstructured.Unstructured) ([]Leader, error) {
+// findHolders returns the holders of the Leases, ordered as FindLeaders documents.
+func findHolders(all []*unstructured.Unstructured) ([]Leader, error) {
 	var found []Leader
 	for _, lease := range all {
 		if lease.GetName() != LeaseName {
 			continue // another Lease of this program
 		}
-		leader, held, err := leaderOf(lease)
+		leader, held, err := findHolder(lease)
 		if err != nil {
 			return nil, err
 		}
@@ -142,8 +142,8 @@ func place(l Leader) int {
 	return 1
 }
 
-// leaderOf returns the holder of a Lease, and false if the Lease was released.
-func leaderOf(live *unstructured.Unstructured) (Leader, bool, error) {
+// findHolder returns the holder of a Lease, and false if the Lease was released.
+func findHolder(live *unstructured.Unstructured) (Leader, bool, error) {
 	var lease coordinationv1.Lease
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(live.Object, &lease); err != nil {
 		return Leader{}, false, fmt.Errorf("read Lease %s/%s: %w", live.GetNamespace(), live.GetName(), err)
@@ -157,3 +157,10 @@ func leaderOf(live *unstructured.Unstructured) (Leader, bool, error) {
 	}
 	return l, true, nil
 }
+
+// PodVariable is the environment variable with the Pod name of a controller that runs in
+// the cluster.
+const PodVariable = "POD_NAME"
+
+// LeaderLabel is "true" on the Pod of the leader, so that a Service can select it.
+const LeaderLabel = "packages.tazuna.pepabo.com/leader"

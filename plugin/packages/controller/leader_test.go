@@ -57,7 +57,7 @@ func TestLeadersOf(t *testing.T) {
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			got, err := leadersOf(test.leases)
+			got, err := findHolders(test.leases)
 			require.NoError(t, err)
 			for i := range got {
 				if !got[i].Renewed.IsZero() {
@@ -67,6 +67,6 @@ func TestLeadersOf(t *testing.T) {
 			assert.Equal(t, test.want, got)
 		})
 	}
-	_, err := leadersOf([]*unstructured.Unstructured{aLease("a", []any{}, "")})
+	_, err := findHolders([]*unstructured.Unstructured{aLease("a", []any{}, "")})
 	require.ErrorContains(t, err, "read Lease a/packages-controller")
 }

@@ -11,11 +11,11 @@ import (
 // libraryLog returns the logger for controller-runtime. Its info messages are about its own
 // internals, so they become debug messages.
 func libraryLog(l *slog.Logger) logr.Logger {
-	return logr.FromSlogHandler(demoted{l.Handler()})
+	return logr.FromSlogHandler(quietHandler{l.Handler()})
 }
 
-// demoted turns info messages, and errors caused by a graceful stop, into debug messages.
-type demoted struct{ slog.Handler }
+// quietHandler turns info messages, and errors caused by a graceful stop, into debug messages.
+type quietHandler struct{ slog.Handler }
 
 func demote(level slog.Level) slog.Level {
 	if level == slog.LevelInfo {
@@ -25,14 +25,14 @@ func demote(level slog.Level) slog.Level {
 }
 
 // Enabled implements slog.Handler.
-func (d demoted) Enabled(ctx context.Context, level slog.Level) bool {
+func (d quietHandler) Enabled(ctx context.Context, level slog.Level) bool {
 	return d.Handler.Enabled(ctx, demote(level))
 }
 
 // Handle implements slog.Handler.
-func (d demoted) Handle(ctx context.Context, r slog.Record) error {
+func (d quietHandler) Handle(ctx context.Context, r slog.Record) error {
 	r.Level = demote(r.Level)
-	if causedByStop(r) {
+	if isCausedByStop(r) {
 		r.Level = slog.LevelDebug
 	}
 	if !d.Handler.Enabled(ctx, r.Level) {
@@ -41,9 +41,9 @@ func (d demoted) Handle(ctx context.Context, r slog.Record) error {
 	return d.Handler.Handle(ctx, r)
 }
 
-// causedByStop recognizes the errors that controller-runtime logs during a graceful stop: a canceled
+// isCausedByStop recognizes the errors that controller-runtime logs during a graceful stop: a canceled
 // request, and the released Lease. If a running manager loses the Lease, Start returns that error.
-func causedByStop(r slog.Record) bool {
+func isCausedByStop(r slog.Record) bool {
 	stopping, found := r.Message == "error received after stop sequence was engaged", false
 	r.Attrs(func(a slog.Attr) bool {
 		if err, ok := a.Value.Any().(error); ok {
@@ -55,9 +55,11 @@ func causedByStop(r slog.Record) bool {
 }
 
 // WithAttrs implements slog.Handler.
-func (d demoted) WithAttrs(attrs []slog.Attr) slog.Handler {
-	return demoted{d.Handler.WithAttrs(attrs)}
+func (d quietHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
+	return quietHandler{d.Handler.WithAttrs(attrs)}
 }
 
 // WithGroup implements slog.Handler.
-func (d demoted) WithGroup(name string) slog.Handler { return demoted{d.Handler.WithGroup(name)} }
+func (d quietHandler) WithGroup(name string) slog.Handler {
+	return quietHandler{d.Handler.WithGroup(name)}
+}

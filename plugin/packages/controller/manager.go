@@ -46,7 +46,7 @@ func Run(ctx context.Context, o Options, ready func()) error {
 	}
 	// Parts of the library use the global logger and print a warning if it isn't set.
 	crlog.SetLogger(libraryLog(o.Log))
-	k := &keeper{client: direct, write: o.InstallDefinitions, log: o.Log, wake: make(chan struct{}, 1)}
+	k := &definitionRestorer{client: direct, write: o.InstallDefinitions, log: o.Log, wake: make(chan struct{}, 1)}
 	m, err := newManager(o, scheme, k)
 	if err != nil {
 		return fmt.Errorf("create the controller: %w", err)
@@ -91,7 +91,7 @@ func prepare(ctx context.Context, o Options, scheme *runtime.Scheme) (client.Cli
 	if err != nil {
 		return nil, err
 	}
-	if err := discovered(ctx, kinds); err != nil {
+	if err := waitForDiscovery(ctx, kinds); err != nil {
 		return nil, err
 	}
 	if !o.LeaderElection {
@@ -100,7 +100,7 @@ func prepare(ctx context.Context, o Options, scheme *runtime.Scheme) (client.Cli
 	return c, ensureNamespace(ctx, c, o.SystemNamespace)
 }
 
-func newManager(o Options, scheme *runtime.Scheme, k *keeper) (manager.Manager, error) {
+func newManager(o Options, scheme *runtime.Scheme, k *definitionRestorer) (manager.Manager, error) {
 	off := func(address string) string {
 		if address == "" {
 			return "0"
@@ -133,7 +133,7 @@ func newManager(o Options, scheme *runtime.Scheme, k *keeper) (manager.Manager, 
 }
 
 // newCache configures the watches. The cache keeps only the fields that the controller reads.
-func newCache(o Options, k *keeper) cache.Options {
+func newCache(o Options, k *definitionRestorer) cache.Options {
 	named := func(namespace, name string) cache.ByObject {
 		return cache.ByObject{Namespaces: map[string]cache.Config{
 			namespace: {FieldSelector: fields.OneTermEqualSelector("metadata.name", name)},
@@ -178,10 +178,10 @@ func index(ctx context.Context, m manager.Manager) error {
 		})
 	}
 	err := errors.Join(
-		application(versionIndex, versionsOf),
+		application(versionIndex, indexByVersions),
 		application(packageIndex, func(a *api.Application) []string { return []string{a.Spec.PackageName} }),
 		application(repositoryIndex, func(a *api.Application) []string { return []string{a.Spec.Repository()} }),
-		indexer.IndexField(ctx, &api.ApplicationPackageVersion{}, packageIndex, func(o client.Object) []string { return []string{packageOf(o)} }),
+		indexer.IndexField(ctx, &api.ApplicationPackageVersion{}, packageIndex, func(o client.Object) []string { return []string{indexByPackage(o)} }),
 		indexer.IndexField(ctx, &api.PackageRepositoryOperation{}, repositoryIndex, func(o client.Object) []string {
 			if operation, ok := o.(*api.PackageRepositoryOperation); ok {
 				return []string{operation.Spec.PackageRepositoryName}
@@ -195,17 +195,17 @@ func index(ctx context.Context, m manager.Manager) error {
 	return nil
 }
 
-// packageOf returns the package of an ApplicationPackageVersion.
-func packageOf(o client.Object) string {
+// indexByPackage returns the package of an ApplicationPackageVersion.
+func indexByPackage(o client.Object) string {
 	if v, ok := o.(*api.ApplicationPackageVersion); ok {
 		return v.Spec.PackageName
 	}
 	return ""
 }
 
-// versionsOf returns the versions that an Application uses: the desired one and the
+// indexByVersions returns the versions that an Application uses: the desired one and the
 // installed one.
-func versionsOf(a *api.Application) []string {
+func indexByVersions(a *api.Application) []string {
 	s := a.Spec
 	names := []string{api.VersionName(s.Repository(), s.PackageName, a.TargetVersion())}
 	if c := a.Status.CurrentVersion; c != nil && c.Version != a.TargetVersion() {
@@ -237,7 +237,7 @@ func (l *leader) Start(ctx context.Context) error {
 	}
 	all := make([]Desired, 0, len(list.Items))
 	for i := range list.Items {
-		d, _, err := l.apps.desired(ctx, &list.Items[i])
+		d, _, err := l.apps.desiredState(ctx, &list.Items[i])
 		if err != nil {
 			l.options.Log.Error("can't submit an Application", "application", d.InstanceName(), "error", err)
 		}

@@ -28,7 +28,7 @@ type operations struct {
 	// completed, and each operation runs only once.
 	reader client.Reader
 	open   func(api.RegistrySpec) (catalog.Catalog, error)
-	gate   *gate
+	gate   *workerLimit
 	clock  clock.PassiveClock
 	timing Timing
 	log    *slog.Logger
@@ -49,7 +49,7 @@ func (r *operations) Reconcile(ctx context.Context, request reconcile.Request) (
 	if err := r.reader.Get(ctx, request.NamespacedName, o); err != nil {
 		return reconcile.Result{}, client.IgnoreNotFound(err)
 	}
-	if completed(o) || !o.DeletionTimestamp.IsZero() {
+	if isCompleted(o) || !o.DeletionTimestamp.IsZero() {
 		return reconcile.Result{}, nil
 	}
 	leave, ok := r.gate.enter(o.Spec.PackageRepositoryName, request)
@@ -88,7 +88,7 @@ func (r *operations) Reconcile(ctx context.Context, request reconcile.Request) (
 	return reconcile.Result{}, r.end(ctx, o, scanned)
 }
 
-func completed(o *api.PackageRepositoryOperation) bool {
+func isCompleted(o *api.PackageRepositoryOperation) bool {
 	return meta.IsStatusConditionTrue(o.Status.Conditions, api.ConditionCompleted)
 }
 
@@ -98,7 +98,7 @@ func (r *operations) adopt(ctx context.Context, o *api.PackageRepositoryOperatio
 		return nil
 	}
 	base := o.DeepCopy()
-	o.OwnerReferences = []metav1.OwnerReference{ownerOf(p)}
+	o.OwnerReferences = []metav1.OwnerReference{ownerReference(p)}
 	metav1.SetMetaDataLabel(&o.ObjectMeta, api.LabelRepository, p.Name)
 	metav1.SetMetaDataLabel(&o.ObjectMeta, api.LabelOperationType, strings.ToLower(o.Spec.Type))
 	metav1.SetMetaDataLabel(&o.ObjectMeta, api.LabelOperationTrigger, api.TriggerManual)
@@ -255,7 +255,7 @@ func (r *operations) report(ctx context.Context, p *api.PackageRepository, optio
 
 // recordChecksum records the registry settings of a full scan as a checksum.
 func (r *operations) recordChecksum(ctx context.Context, p *api.PackageRepository) error {
-	sum := checksumOf(p.Spec.Registry)
+	sum := hashRegistry(p.Spec.Registry)
 	if p.Annotations[api.AnnotationRegistryChecksum] == sum {
 		return nil
 	}

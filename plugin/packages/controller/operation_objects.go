@@ -54,7 +54,7 @@ func (r *operations) makeVersion(ctx context.Context, p *api.PackageRepository, 
 			},
 			// Garbage collection deletes a version that is created while its repository is
 			// deleted.
-			OwnerReferences: []metav1.OwnerReference{ownerOf(p)},
+			OwnerReferences: []metav1.OwnerReference{ownerReference(p)},
 		},
 		Spec: api.ApplicationPackageVersionSpec{PackageName: v.Package, PackageRepositoryName: p.Name, PackageVersion: v.Version},
 	})

@@ -31,8 +31,8 @@ type Options struct {
 	// ForgetKinds drops cached discovery data. It is called at regular intervals, since
 	// kinds may have changed. It may be nil.
 	ForgetKinds func(context.Context)
-	// Room limits the size of the settings per namespace. If nil, there is no limit.
-	Room *Room
+	// Quota limits the size of the settings per namespace. If nil, there is no limit.
+	Quota *SettingsQuota
 	// Namespaces are the namespaces whose Applications are reconciled. If empty, all are.
 	Namespaces []string
 	// PlatformVersion is checked against requirements on the platform. If empty, no such
@@ -100,8 +100,8 @@ func (o Options) withDefaults() (Options, error) {
 	if o.Clock == nil {
 		o.Clock = clock.RealClock{}
 	}
-	if o.Room == nil {
-		o.Room = &Room{}
+	if o.Quota == nil {
+		o.Quota = &SettingsQuota{}
 	}
 	if o.SystemNamespace == "" {
 		o.SystemNamespace = DefaultSystemNamespace

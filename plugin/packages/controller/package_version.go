@@ -27,7 +27,7 @@ import (
 type versions struct {
 	client client.Client
 	open   func(api.RegistrySpec) (catalog.Catalog, error)
-	gate   *gate
+	gate   *workerLimit
 	// limit is the timeout for the metadata of one version.
 	limit time.Duration
 	log   *slog.Logger
@@ -39,7 +39,7 @@ func (r *versions) Reconcile(ctx context.Context, request reconcile.Request) (re
 	if err := r.client.Get(ctx, request.NamespacedName, v); err != nil {
 		return reconcile.Result{}, client.IgnoreNotFound(err)
 	}
-	users, err := usersOf(ctx, r.client, versionIndex, v.Name)
+	users, err := findUsers(ctx, r.client, versionIndex, v.Name)
 	if err != nil {
 		return reconcile.Result{}, err
 	}
@@ -72,7 +72,7 @@ func (r *versions) load(ctx context.Context, request reconcile.Request, v *api.A
 	base := v.DeepCopy()
 	v.Status.UsedBy, v.Status.UsedByCount = users, len(users)
 	v.Status.ObservedGeneration = v.Generation
-	_, done := loaded(v)
+	_, done := isUsable(v)
 	var fault error
 	if !done {
 		leave, ok := r.gate.enter(v.Spec.PackageRepositoryName, request)
@@ -154,8 +154,8 @@ func (r *versions) metadata(ctx context.Context, v *api.ApplicationPackageVersio
 	return "", nil
 }
 
-// usersOf returns the Applications that an index has for a name, sorted.
-func usersOf(ctx context.Context, c client.Client, index, name string) ([]api.InstanceRef, error) {
+// findUsers returns the Applications that an index has for a name, sorted.
+func findUsers(ctx context.Context, c client.Client, index, name string) ([]api.InstanceRef, error) {
 	list := &api.ApplicationList{}
 	// Only names are read. Copying a thousand Applications for each change would take most
 	// of the time.

@@ -59,7 +59,7 @@ func (r *repositories) Reconcile(ctx context.Context, request reconcile.Request)
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	if slices.ContainsFunc(operations, func(o api.PackageRepositoryOperation) bool { return !completed(&o) }) {
+	if slices.ContainsFunc(operations, func(o api.PackageRepositoryOperation) bool { return !isCompleted(&o) }) {
 		return reconcile.Result{}, nil // the end of the operation triggers the next reconcile
 	}
 	if err := r.prune(ctx, operations); err != nil {
@@ -84,12 +84,12 @@ func nextScan(p *api.PackageRepository, now time.Time, timing Timing) next {
 	c := meta.FindStatusCondition(p.Status.Conditions, api.ConditionLastScanSucceeded)
 	failed := c != nil && c.Status == metav1.ConditionFalse
 	// A failed scan records no checksum, so only the generation shows that it had the current settings.
-	changed := p.Annotations[api.AnnotationRegistryChecksum] != checksumOf(p.Spec.Registry)
+	changed := p.Annotations[api.AnnotationRegistryChecksum] != hashRegistry(p.Spec.Registry)
 	tried := failed && c.ObservedGeneration == p.Generation
 	if changed && !tried || p.Status.LastScanTime == nil {
 		return next{full: true}
 	}
-	wait := intervalOf(p)
+	wait := scanInterval(p)
 	if failed {
 		failing := p.Status.LastScanTime.Sub(c.LastTransitionTime.Time)
 		wait = min(wait, max(failing, timing.RetryMin), timing.RetryMax)
@@ -97,7 +97,7 @@ func nextScan(p *api.PackageRepository, now time.Time, timing Timing) next {
 	return next{in: max(0, p.Status.LastScanTime.Add(wait).Sub(now)), full: changed || !p.Status.PartialScanAvailable}
 }
 
-func intervalOf(p *api.PackageRepository) time.Duration {
+func scanInterval(p *api.PackageRepository) time.Duration {
 	if p.Spec.ScanInterval != nil && p.Spec.ScanInterval.Duration > 0 {
 		return p.Spec.ScanInterval.Duration
 	}
@@ -108,8 +108,8 @@ func intervalOf(p *api.PackageRepository) time.Duration {
 	return interval
 }
 
-// checksumOf identifies registry settings without revealing credentials.
-func checksumOf(r api.RegistrySpec) string {
+// hashRegistry identifies registry settings without revealing credentials.
+func hashRegistry(r api.RegistrySpec) string {
 	data, err := json.Marshal(r)
 	if err != nil {
 		return "" // can't happen: the struct has only strings
@@ -130,7 +130,7 @@ func (r *repositories) scan(ctx context.Context, name string) (reconcile.Result,
 		return reconcile.Result{}, fmt.Errorf("list the operations of PackageRepository %s: %w", name, err)
 	}
 	for i := range list.Items {
-		if o := &list.Items[i]; o.Spec.PackageRepositoryName == name && !completed(o) {
+		if o := &list.Items[i]; o.Spec.PackageRepositoryName == name && !isCompleted(o) {
 			return reconcile.Result{}, nil
 		}
 	}
@@ -148,7 +148,7 @@ func (r *repositories) begin(ctx context.Context, p *api.PackageRepository, full
 			Labels: map[string]string{
 				api.LabelRepository: p.Name, api.LabelOperationType: strings.ToLower(api.OperationUpdate), api.LabelOperationTrigger: api.TriggerAuto,
 			},
-			OwnerReferences: []metav1.OwnerReference{ownerOf(p)},
+			OwnerReferences: []metav1.OwnerReference{ownerReference(p)},
 		},
 		Spec: api.PackageRepositoryOperationSpec{
 			PackageRepositoryName: p.Name, Type: api.OperationUpdate, Update: &api.OperationOptions{FullScan: full},
@@ -160,7 +160,7 @@ func (r *repositories) begin(ctx context.Context, p *api.PackageRepository, full
 	return nil
 }
 
-func ownerOf(p *api.PackageRepository) metav1.OwnerReference {
+func ownerReference(p *api.PackageRepository) metav1.OwnerReference {
 	return metav1.OwnerReference{APIVersion: api.GroupVersion().String(), Kind: api.KindPackageRepository, Name: p.Name, UID: p.UID}
 }
 
@@ -231,13 +231,13 @@ func (r *repositories) remove(ctx context.Context, p *api.PackageRepository) err
 	message := fmt.Sprintf("deleting %d versions", len(list.Items))
 	if len(used) > 0 {
 		slices.Sort(used)
-		message = fmt.Sprintf("Applications still use versions from this repository: %s", listed(slices.Compact(used)))
+		message = fmt.Sprintf("Applications still use versions from this repository: %s", joinFirstNames(slices.Compact(used)))
 	}
 	return r.phase(ctx, p, api.PhaseTerminating, message)
 }
 
-// listed joins the first few names and counts the rest.
-func listed(names []string) string {
+// joinFirstNames joins the first few names and counts the rest.
+func joinFirstNames(names []string) string {
 	const most = 5
 	if len(names) <= most {
 		return strings.Join(names, ", ")

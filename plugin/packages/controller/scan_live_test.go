@@ -22,7 +22,7 @@ func version(w *world, name, version string) *api.ApplicationPackageVersion {
 }
 
 func isLoaded(v *api.ApplicationPackageVersion) string {
-	if why, ok := loaded(v); !ok {
+	if why, ok := isUsable(v); !ok {
 		return "not loaded" + why
 	}
 	return ""
@@ -78,8 +78,8 @@ func manual(w *world, name string, full bool) *api.PackageRepositoryOperation {
 	}
 }
 
-func isCompleted(o *api.PackageRepositoryOperation) string {
-	if !completed(o) {
+func hasCompleted(o *api.PackageRepositoryOperation) string {
+	if !isCompleted(o) {
 		return "not completed"
 	}
 	return ""
@@ -94,7 +94,7 @@ func TestOperations(t *testing.T) {
 	w.push(web, "v1.2.0", "")
 	o := manual(w, "incremental", false)
 	w.create(o)
-	o = eventually(w, o, isCompleted)
+	o = eventually(w, o, hasCompleted)
 	assert.Empty(t, wantCondition(o.Status.Conditions, "Processed=True"))
 	assert.Equal(t, 1, o.Status.Packages.NewVersionsOverall)
 	assert.Equal(t, api.TriggerManual, o.Labels[api.LabelOperationTrigger])
@@ -106,7 +106,7 @@ func TestOperations(t *testing.T) {
 	w.tag(w.root().WithTag(broken))
 	o = manual(w, "full", true)
 	w.create(o)
-	o = eventually(w, o, isCompleted)
+	o = eventually(w, o, hasCompleted)
 	assert.Empty(t, wantCondition(o.Status.Conditions, "Processed=False(PackagesFailed: "+broken+": versions of package"))
 	p := eventually(w, &api.PackageRepository{ObjectMeta: metav1.ObjectMeta{Name: w.id}}, func(p *api.PackageRepository) string {
 		return wantCondition(p.Status.Conditions, "LastScanSucceeded=False(PackagesFailed")
@@ -117,7 +117,7 @@ func TestOperations(t *testing.T) {
 	none := manual(w, "none", true)
 	none.Spec.PackageRepositoryName = w.id + "-other"
 	w.create(none)
-	none = eventually(w, none, isCompleted)
+	none = eventually(w, none, hasCompleted)
 	assert.Empty(t, wantCondition(none.Status.Conditions, "Processed=False(PackageRepositoryNotFound: PackageRepository "+w.id+"-other not found"))
 }
 
@@ -143,7 +143,7 @@ func TestVersionNameCollisionIsReported(t *testing.T) {
 	operations := &api.PackageRepositoryOperationList{}
 	w.waitFor("a scan has ended", func() bool {
 		require.NoError(t, w.client.List(t.Context(), operations, labelled(w.id)))
-		return len(operations.Items) > 0 && completed(&operations.Items[0])
+		return len(operations.Items) > 0 && isCompleted(&operations.Items[0])
 	})
 	failed := operations.Items[0].Status.Packages.Failed
 	require.Len(t, failed, 1)
@@ -250,7 +250,7 @@ func TestVersionsInUseAreNotDeleted(t *testing.T) {
 	assert.NotNil(t, meta.FindStatusCondition(p.Status.Conditions, api.ConditionLastScanSucceeded))
 	assert.Equal(t, p.UID, v.OwnerReferences[0].UID, "an object that is created while its repository is being deleted has it as owner")
 	w.push(web, "v1.2.0", "")
-	late := eventually(w, manualCreated(w, "late"), isCompleted)
+	late := eventually(w, manualCreated(w, "late"), hasCompleted)
 	assert.Empty(t, wantCondition(late.Status.Conditions, "Processed=False(PackageRepositoryNotFound: PackageRepository "+w.id+" is being deleted"))
 	assert.True(t, apierrors.IsNotFound(w.client.Get(t.Context(), client.ObjectKeyFromObject(version(w, web, "v1.2.0")), version(w, web, "v1.2.0"))))
 	w.runtime.locked(func() { w.runtime.removed[w.id+".shop"] = true })

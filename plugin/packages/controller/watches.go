@@ -44,19 +44,19 @@ func addReconcilers(m manager.Manager, o Options, l *leader) error {
 	}
 	c := m.GetClient()
 	o.Changes.pause = o.Timing.StatusPause
-	o.Room.reader = c
-	l.apps = &applications{client: c, runtime: o.Runtime, store: o.Store, gauge: gauge, room: o.Room, clock: o.Clock, log: o.Log}
+	o.Quota.reader = c
+	l.apps = &applications{client: c, runtime: o.Runtime, store: o.Store, gauge: gauge, quota: o.Quota, clock: o.Clock, log: o.Log}
 	l.facts = &facts{
 		client: c, discovery: asked, runtime: o.Runtime, platform: o.PlatformVersion, namespace: o.SystemNamespace,
 		every: o.Timing.Look, forgetKinds: o.ForgetKinds, log: o.Log,
 	}
 	return errors.Join(
 		watchApplications(m, o, l.apps),
-		watchVersions(m, o, &versions{client: c, open: o.Open, gate: newGate(workersOfOne), limit: o.Timing.ScanTimeout, log: o.Log}),
+		watchVersions(m, o, &versions{client: c, open: o.Open, gate: newWorkerLimit(workersOfOne), limit: o.Timing.ScanTimeout, log: o.Log}),
 		watchPackages(m, &packages{client: c, clock: o.Clock, timing: o.Timing}),
 		watchRepositories(m, &repositories{client: c, reader: m.GetAPIReader(), clock: o.Clock, timing: o.Timing}),
 		watchOperations(m, o, &operations{
-			client: c, reader: m.GetAPIReader(), open: o.Open, gate: newGate(1), clock: o.Clock, timing: o.Timing, log: o.Log,
+			client: c, reader: m.GetAPIReader(), open: o.Open, gate: newWorkerLimit(1), clock: o.Clock, timing: o.Timing, log: o.Log,
 		}),
 		watchFacts(m, l.facts),
 	)
@@ -83,9 +83,9 @@ func watchApplications(m manager.Manager, o Options, r reconcile.Reconciler) err
 	return builder.ControllerManagedBy(m).Named("application").
 		For(&api.Application{}).
 		WatchesRawSource(o.Changes).
-		Watches(&api.ApplicationPackageVersion{}, applicationsBy(c, versionIndex, client.Object.GetName), builder.WithPredicates(updates(loadedChanged))).
-		Watches(&api.ApplicationPackageVersion{}, applicationsBy(c, packageIndex, packageOf), builder.WithPredicates(predicate.LabelChangedPredicate{})).
-		Watches(&api.PackageRepository{}, applicationsBy(c, repositoryIndex, client.Object.GetName), builder.WithPredicates(updates(repositoryChanged))).
+		Watches(&api.ApplicationPackageVersion{}, applicationsBy(c, versionIndex, client.Object.GetName), builder.WithPredicates(updates(hasLoadedChanged))).
+		Watches(&api.ApplicationPackageVersion{}, applicationsBy(c, packageIndex, indexByPackage), builder.WithPredicates(predicate.LabelChangedPredicate{})).
+		Watches(&api.PackageRepository{}, applicationsBy(c, repositoryIndex, client.Object.GetName), builder.WithPredicates(updates(hasRepositoryChanged))).
 		WithOptions(quick(4)).Complete(r)
 }
 
@@ -94,11 +94,11 @@ func watchVersions(m manager.Manager, o Options, r *versions) error {
 		For(&api.ApplicationPackageVersion{}).
 		Watches(&api.Application{}, toNames(func(o client.Object) []string {
 			if a, ok := o.(*api.Application); ok {
-				return versionsOf(a)
+				return indexByVersions(a)
 			}
 			return nil
-		}), builder.WithPredicates(updates(usageChanged))).
-		Watches(&api.PackageRepository{}, draftsOf(m.GetClient()), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
+		}), builder.WithPredicates(updates(hasUsageChanged))).
+		Watches(&api.PackageRepository{}, enqueueDrafts(m.GetClient()), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		WatchesRawSource(r.gate).
 		WithOptions(o.settings(workers)).Complete(r)
 }
@@ -111,13 +111,13 @@ func watchPackages(m manager.Manager, r reconcile.Reconciler) error {
 				return []string{v.Spec.PackageName}
 			}
 			return nil
-		}), builder.WithPredicates(updates(labelsChanged))).
+		}), builder.WithPredicates(updates(haveLabelsChanged))).
 		Watches(&api.Application{}, toNames(func(o client.Object) []string {
 			if a, ok := o.(*api.Application); ok {
 				return []string{a.Spec.PackageName}
 			}
 			return nil
-		}), builder.WithPredicates(updates(usageChanged))).
+		}), builder.WithPredicates(updates(hasUsageChanged))).
 		WithOptions(quick(2)).Complete(r)
 }
 
@@ -135,7 +135,7 @@ func watchRepositories(m manager.Manager, r reconcile.Reconciler) error {
 				return []string{v.Spec.PackageRepositoryName}
 			}
 			return nil
-		}), builder.WithPredicates(updates(usersChanged))).
+		}), builder.WithPredicates(updates(haveUsersChanged))).
 		WithOptions(quick(2)).Complete(r)
 }
 
@@ -165,39 +165,39 @@ func updates(matter func(before, after client.Object) bool) predicate.Predicate 
 	}}
 }
 
-func loadedChanged(before, after client.Object) bool {
+func hasLoadedChanged(before, after client.Object) bool {
 	a, isVersion := before.(*api.ApplicationPackageVersion)
 	b, isToo := after.(*api.ApplicationPackageVersion)
 	if !isVersion || !isToo {
 		return true
 	}
-	whyA, okA := loaded(a)
-	whyB, okB := loaded(b)
+	whyA, okA := isUsable(a)
+	whyB, okB := isUsable(b)
 	return okA != okB || whyA != whyB
 }
 
-// repositoryChanged reports whether the spec changed, or whether scans began or ceased to fail.
-func repositoryChanged(before, after client.Object) bool {
+// hasRepositoryChanged reports whether the spec changed, or whether scans began or ceased to fail.
+func hasRepositoryChanged(before, after client.Object) bool {
 	a, isRepository := before.(*api.PackageRepository)
 	b, isToo := after.(*api.PackageRepository)
-	return !isRepository || !isToo || a.Generation != b.Generation || scanFailed(a) != scanFailed(b)
+	return !isRepository || !isToo || a.Generation != b.Generation || hasScanFailed(a) != hasScanFailed(b)
 }
 
-func usersChanged(before, after client.Object) bool {
+func haveUsersChanged(before, after client.Object) bool {
 	a, isVersion := before.(*api.ApplicationPackageVersion)
 	b, isToo := after.(*api.ApplicationPackageVersion)
 	return !isVersion || !isToo || !slices.Equal(a.Status.UsedBy, b.Status.UsedBy)
 }
 
-func labelsChanged(before, after client.Object) bool {
+func haveLabelsChanged(before, after client.Object) bool {
 	a, b := before.GetLabels(), after.GetLabels()
 	return a[api.LabelExistInRegistry] != b[api.LabelExistInRegistry] || before.GetDeletionTimestamp().IsZero() != after.GetDeletionTimestamp().IsZero()
 }
 
-func usageChanged(before, after client.Object) bool {
+func hasUsageChanged(before, after client.Object) bool {
 	a, isApplication := before.(*api.Application)
 	b, isToo := after.(*api.Application)
-	return !isApplication || !isToo || a.Spec.PackageName != b.Spec.PackageName || !slices.Equal(versionsOf(a), versionsOf(b))
+	return !isApplication || !isToo || a.Spec.PackageName != b.Spec.PackageName || !slices.Equal(indexByVersions(a), indexByVersions(b))
 }
 
 // toNames enqueues cluster-scoped objects by name.
@@ -214,7 +214,7 @@ func toNames(of func(client.Object) []string) handler.EventHandler {
 // applicationsBy enqueues the Applications that an index has for an object.
 func applicationsBy(c client.Client, field string, key func(client.Object) string) handler.EventHandler {
 	return handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, o client.Object) []reconcile.Request {
-		users, err := usersOf(ctx, c, field, key(o))
+		users, err := findUsers(ctx, c, field, key(o))
 		if err != nil {
 			return nil // can't happen unless the index is missing, which tests would catch
 		}
@@ -226,8 +226,8 @@ func applicationsBy(c client.Client, field string, key func(client.Object) strin
 	})
 }
 
-// draftsOf enqueues the versions of a repository whose metadata isn't loaded yet.
-func draftsOf(c client.Client) handler.EventHandler {
+// enqueueDrafts enqueues the versions of a repository whose metadata isn't loaded yet.
+func enqueueDrafts(c client.Client) handler.EventHandler {
 	return handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, o client.Object) []reconcile.Request {
 		list := &api.ApplicationPackageVersionList{}
 		if err := c.List(ctx, list, client.MatchingLabels{api.LabelRepository: o.GetName()}, client.HasLabels{api.LabelDraft}); err != nil {

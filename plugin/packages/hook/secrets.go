@@ -32,7 +32,7 @@ func (c *contexts) ofSecrets(name string) bool {
 // appendSecrets adds the secret content of an entry. The whole result of a filter on a Secret
 // counts as secret.
 func appendSecrets(bodies []map[string]any, e snapshot.Entry, secret bool) []map[string]any {
-	masked := e.Object != nil && mask.Default().Masked(e.Object)
+	masked := e.Object != nil && mask.Default().HasRuleFor(e.Object)
 	if masked {
 		bodies = append(bodies, e.Object)
 	}

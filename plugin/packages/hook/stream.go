@@ -89,7 +89,7 @@ func maskLines(lines []Line, name string, scrub func(string) string, early bool)
 	}
 	text := scrub(all.String())
 	if early {
-		text = mask.GeneratedWords(text) // a hook may print a new password long before it writes the Secret
+		text = mask.HideGeneratedWords(text) // a hook may print a new password long before it writes the Secret
 	}
 	for i := range lines {
 		if lines[i].Stream == name {

@@ -47,7 +47,7 @@ func Objects(o Options) ([]Object, error) {
 	}
 	if o.Webhook {
 		out = append(out, Object{
-			Body: admission.Unregistered(),
+			Body: admission.WithoutWebhooks(),
 			Why:  "The controller adds the webhooks and their CA bundle when it starts. Until\nthen no webhook is called.",
 		})
 	}

@@ -174,7 +174,7 @@ func ForgetReleases(ctx context.Context, c *cluster.Client, namespace string) er
 	m := cluster.Mapping{
 		GVK: schema.GroupVersionKind{Version: "v1", Kind: "Secret"}, GVR: schema.GroupVersionResource{Version: "v1", Resource: "secrets"}, Namespaced: true,
 	}
-	err := c.Delete(ctx, m, namespace, release.BookName, cluster.DeleteOptions{})
+	err := c.Delete(ctx, m, namespace, release.IndexName, cluster.DeleteOptions{})
 	if apierrors.IsNotFound(err) {
 		return nil
 	}

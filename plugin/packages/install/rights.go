@@ -96,7 +96,7 @@ func ownRules() []rule {
 		right("Create the Lease. RBAC can't limit create to a name.",
 			"coordination.k8s.io", "leases", "create"),
 		right("Keep the signing key and the list of signed releases, out of reach of users in the namespaces of applications.",
-			"", "secrets", "get,patch", release.BookName),
+			"", "secrets", "get,patch", release.IndexName),
 		right("Create that Secret. RBAC can't limit create to a name.",
 			"", "secrets", "create"),
 		right("Label the leader's Pod, so that the Service selects it.",

@@ -5,7 +5,7 @@
 //
 //	Request (objects, hooks) ─ Service.Upgrade
 //	    │ record: Secrets sh.helm.release.v1.NAME.vN      store.go, encode.go
-//	    │   checked against the controller's own Secret   record.go, book.go, seal.go
+//	    │   checked against the controller's own Secret   record.go, signed_index.go, seal.go
 //	    │   without objects that it must not change       confine.go
 //	    ├ Decide: is an upgrade necessary?                decide.go
 //	    ├ arrange: assign objects to stages               arrange.go

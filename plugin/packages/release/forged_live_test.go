@@ -48,12 +48,12 @@ func (w *world) old(text string) {
 	}
 }
 
-// entered reports whether the book has an entry for the release.
+// entered reports whether the index has an entry for the release.
 func (w *world) entered() bool {
 	w.t.Helper()
-	book, err := w.client.Get(w.t.Context(), secrets(), w.ns, BookName)
+	index, err := w.client.Get(w.t.Context(), secrets(), w.ns, IndexName)
 	require.NoError(w.t, err)
-	_, ok, err := unstructured.NestedString(book.Object, "data", w.ns+".shop")
+	_, ok, err := unstructured.NestedString(index.Object, "data", w.ns+".shop")
 	require.NoError(w.t, err)
 	return ok
 }

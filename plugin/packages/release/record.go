@@ -35,7 +35,7 @@ const mostClaimed = 1 << 40
 func (s *Service) record(ctx context.Context, id identity) (*record, error) {
 	r := &record{store: s.store(), id: id}
 	var err error
-	if r.seal, err = r.book.open(ctx, id.name); err != nil {
+	if r.seal, err = r.index.open(ctx, id.name); err != nil {
 		return nil, err
 	}
 	all, err := r.list(ctx, id)
@@ -106,7 +106,7 @@ func (r *record) load(ctx context.Context) error {
 // claim records a revision as the newest one before it is written. After the first claim,
 // only signed revisions are accepted.
 func (r *record) claim(ctx context.Context, number int) error {
-	next, err := r.book.begin(ctx, r.seal)
+	next, err := r.index.begin(ctx, r.seal)
 	if err != nil {
 		return err
 	}
@@ -121,7 +121,7 @@ func (r *record) claim(ctx context.Context, number int) error {
 			}
 		}
 	}
-	if err := r.book.enter(ctx, r.id.name, next); err != nil {
+	if err := r.index.enter(ctx, r.id.name, next); err != nil {
 		return err
 	}
 	r.seal = next
@@ -212,5 +212,5 @@ func (r *record) end(ctx context.Context) error {
 			return err
 		}
 	}
-	return r.book.strike(ctx, r.id.name, r.seal)
+	return r.index.strike(ctx, r.id.name, r.seal)
 }

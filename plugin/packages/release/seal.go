@@ -117,7 +117,7 @@ func payloadDigest(secret *unstructured.Unstructured) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// entry returns the release's entry in the book: "NUMBER EPOCH".
+// entry returns the release's entry in the index: "NUMBER EPOCH".
 func (s seal) entry() string { return strconv.Itoa(s.number) + " " + s.epoch }
 
 // parseSeal reverses entry.

@@ -54,7 +54,7 @@ type Service struct {
 	// Namespaces are searched for releases one by one, for a user without access to the
 	// whole cluster. If empty, the whole cluster is searched.
 	Namespaces []string
-	// KeyNamespace is the controller's own namespace, with the Secret BookName. Users with
+	// KeyNamespace is the controller's own namespace, with the Secret IndexName. Users with
 	// write access to namespaces of applications must not have write access to it. If
 	// empty, revisions aren't signed. Then a revision counts only for live objects that
 	// have the annotations of the release.
@@ -99,7 +99,7 @@ func (s *Service) limit() time.Duration {
 }
 
 func (s *Service) store() store {
-	return store{cluster: s.Cluster, clock: s.clock(), book: book{s.Cluster, s.KeyNamespace}}
+	return store{cluster: s.Cluster, clock: s.clock(), index: signedIndex{s.Cluster, s.KeyNamespace}}
 }
 
 func (s *Service) warn(id identity, warnings []string) {

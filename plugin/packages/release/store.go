@@ -27,7 +27,7 @@ import (
 type store struct {
 	cluster Cluster
 	clock   clock.PassiveClock
-	book    book
+	index   signedIndex
 }
 
 // secrets returns the mapping of Secrets without discovery requests.
@@ -196,7 +196,7 @@ func (s store) installed(ctx context.Context, namespaces []string) ([]Found, err
 		list = append(list, some...)
 	}
 	newest := map[string]Found{}
-	entered, err := s.book.releases(ctx) // includes releases whose revisions were deleted
+	entered, err := s.index.releases(ctx) // includes releases whose revisions were deleted
 	if err != nil {
 		return nil, err
 	}

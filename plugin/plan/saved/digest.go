@@ -60,5 +60,5 @@ func (d Digester) secret(body map[string]any) bool {
 	}
 	masker := d.Masker
 	masker.Show = false
-	return masker.Masked(body) || !object.Equal(masker.One(body), body)
+	return masker.HasRuleFor(body) || !object.Equal(masker.One(body), body)
 }

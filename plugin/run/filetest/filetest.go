@@ -69,7 +69,7 @@ func (p *Test) String() string {
 // timeout, or when ctx ends.
 func (p *Test) Run(ctx context.Context, c Cluster, k clock.WithTicker) error {
 	r := &run{Test: p, cluster: c, clock: k}
-	limited, cancel := r.limited(ctx)
+	limited, cancel := r.withTimeout(ctx)
 	defer cancel()
 	err := r.follow(limited)
 	switch {
@@ -92,8 +92,8 @@ type run struct {
 	reason    string // the reason of the last failed check
 }
 
-// limited returns a context that ends after the timeout of the test.
-func (r *run) limited(ctx context.Context) (context.Context, context.CancelFunc) {
+// withTimeout returns a context that ends after the timeout of the test.
+func (r *run) withTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(ctx)
 	if r.settings.Timeout == 0 {
 		return ctx, cancel
@@ -145,7 +145,7 @@ func (r *run) follow(ctx context.Context) error {
 func (r *run) round(ctx context.Context) error {
 	m, err := r.cluster.Mapping(ctx, r.gk, r.version)
 	if err != nil {
-		return r.unanswered(ctx, err)
+		return r.countError(ctx, err)
 	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
@@ -161,7 +161,7 @@ func (r *run) round(ctx context.Context) error {
 		case <-again:
 		case next := <-sightings:
 			if next.err != nil {
-				return r.unanswered(ctx, next.err)
+				return r.countError(ctx, next.err)
 			}
 			now = next.live
 			if good, _ := r.judge(now); again != nil && good == (r.good > 0) {
@@ -202,9 +202,9 @@ func (r *run) sightings(ctx context.Context, m cluster.Mapping) <-chan sighting 
 	return out
 }
 
-// unanswered counts an error as a failed check, since the kind may not be served yet, or the
+// countError counts an error as a failed check, since the kind may not be served yet, or the
 // server may be busy.
-func (r *run) unanswered(ctx context.Context, err error) error {
+func (r *run) countError(ctx context.Context, err error) error {
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}

@@ -20,17 +20,17 @@ import (
 func (h *hook) apply(ctx context.Context) error {
 	policy := planner.ManifestPolicy()
 	policy.FieldManager, policy.ForceConflicts = h.Policy.FieldManager, true
-	policy.Strategies = strategyOf
-	planned, err := planner.Planner{Cluster: h.Cluster, Policy: policy}.Plan(ctx, []planner.Input{{Manifest: h.Manifest, Objects: []object.Object{h.marked()}}})
+	policy.Strategies = readStrategy
+	planned, err := planner.Planner{Cluster: h.Cluster, Policy: policy}.Plan(ctx, []planner.Input{{Manifest: h.Manifest, Objects: []object.Object{h.withMark()}}})
 	if err != nil {
 		return err
 	}
 	return h.execute(ctx, planned.Plan)
 }
 
-// strategyOf adds to the user's annotations that Jobs and Pods must succeed. The run also waits for
+// readStrategy adds to the user's annotations that Jobs and Pods must succeed. The run also waits for
 // CustomResourceDefinitions, since the next hook may be of their kind, and they are ready quickly.
-func strategyOf(body map[string]any) (rules.Strategy, error) {
+func readStrategy(body map[string]any) (rules.Strategy, error) {
 	s, err := rules.StrategyOf(body)
 	s.RunsOnce = true
 	switch (object.Object{Body: body}).Ref().GroupKind() {

@@ -112,8 +112,8 @@ func (h *hook) isRecorded(live *unstructured.Unstructured) bool {
 
 func (h *hook) mark() string { return h.Manifest + "/" + h.release }
 
-// marked returns the chart's object with its namespace and MarkAnnotation.
-func (h *hook) marked() object.Object {
+// withMark returns the chart's object with its namespace and MarkAnnotation.
+func (h *hook) withMark() object.Object {
 	o := h.Object.DeepCopy()
 	u := o.Unstructured()
 	u.SetNamespace(h.namespace)

@@ -55,7 +55,7 @@ func TestOnlyJobsAndPodsAreWaitedFor(t *testing.T) {
 		"apps/v1 Deployment": false, "v1 PersistentVolumeClaim": false, "example.com/v1 Job": false,
 	} {
 		version, name, _ := strings.Cut(kind, " ")
-		s, err := strategyOf(map[string]any{"apiVersion": version, "kind": name})
+		s, err := readStrategy(map[string]any{"apiVersion": version, "kind": name})
 		require.NoError(t, err)
 		assert.Equal(t, waits, !s.NoWait, kind)
 		assert.True(t, s.RunsOnce, kind)

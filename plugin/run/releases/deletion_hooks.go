@@ -33,8 +33,8 @@ func withDeletionHooks(manifest string, releases []build.Release) []Hooked {
 	return out
 }
 
-// recordedForm returns the deletion hooks as a record stores them, in a fixed order.
-func recordedForm(releases []Hooked) []state.ReleaseHooks {
+// toRecordedHooks returns the deletion hooks as a record stores them, in a fixed order.
+func toRecordedHooks(releases []Hooked) []state.ReleaseHooks {
 	out := []state.ReleaseHooks{}
 	for _, r := range releases {
 		out = append(out, state.ReleaseHooks{Release: r.Name, Namespace: r.Namespace, Hooks: r.describeHooks("%s %s")})
@@ -52,7 +52,7 @@ func (s Set) HooksToRecord(current *plan.Plan, manifest string) []state.ReleaseH
 	if _, built := s.findResult(manifest); !built || slices.Contains(s.RecordOnly, manifest) {
 		return nil
 	}
-	out := recordedForm(s.releasesWithDeletionHooks(manifest))
+	out := toRecordedHooks(s.releasesWithDeletionHooks(manifest))
 	isOfManifest := func(l plan.Leftover) bool { return l.Manifest == manifest }
 	if rec := s.Records[manifest]; rec != nil && (current.Partial(manifest) || slices.ContainsFunc(current.Leftover, isOfManifest)) {
 		out = append(out, state.Missing(rec.DeleteHooks, out)...)
@@ -97,15 +97,15 @@ func (s Set) ToDestroy(current *plan.Plan, manifest string) []Hooked {
 	}
 	built, _ := s.findResult(manifest)
 	return slices.DeleteFunc(s.releasesWithDeletionHooks(manifest), func(r Hooked) bool {
-		return !slices.ContainsFunc(deleted, func(ref object.Ref) bool { return isPartOf(ref, r.Release, built.Releases) })
+		return !slices.ContainsFunc(deleted, func(ref object.Ref) bool { return belongsToRelease(ref, r.Release, built.Releases) })
 	})
 }
 
-// isPartOf reports whether a deleted object shows that a release still exists. An object that no
+// belongsToRelease reports whether a deleted object shows that a release still exists. An object that no
 // release of the manifest has is part of each: the chart has changed since the last apply.
 // Objects of protected kinds, such as Namespaces, often outlive their release. So they count only
 // for a release that has no others.
-func isPartOf(ref object.Ref, release build.Release, all []build.Release) bool {
+func belongsToRelease(ref object.Ref, release build.Release, all []build.Release) bool {
 	isProtected := func(ref object.Ref) bool { return slices.Contains(prune.DefaultProtectedKinds(), ref.GroupKind()) }
 	if isProtected(ref) {
 		others := slices.ContainsFunc(release.Objects, func(own object.Ref) bool { return !isProtected(own) })
@@ -132,7 +132,7 @@ func (s Set) AnnounceDeletionHooks(current *plan.Plan) {
 // this run has. With noHooks it only reports them.
 func (s Set) CheckLostHooks(noHooks bool) error {
 	for _, name := range s.RecordOnly {
-		known := recordedForm(s.releasesWithDeletionHooks(name))
+		known := toRecordedHooks(s.releasesWithDeletionHooks(name))
 		for _, lost := range state.Missing(s.Records[name].DeleteHooks, known) {
 			text := fmt.Sprintf("manifest %s: release %s has deletion hooks (%s)", name, lost.Release, strings.Join(lost.Hooks, ", "))
 			if noHooks {

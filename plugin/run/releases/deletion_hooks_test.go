@@ -16,10 +16,10 @@ func TestDeletedObjectIsPartOfRelease(t *testing.T) {
 	volumes := build.Release{Name: "volumes", Objects: []object.Ref{claim}}
 	all := []build.Release{release, volumes, {Name: "other", Objects: []object.Ref{other}}}
 
-	assert.True(t, isPartOf(web, release, all))
-	assert.True(t, isPartOf(unknown, release, all), "an object of an older chart version")
-	assert.False(t, isPartOf(other, release, all))
-	assert.False(t, isPartOf(space, release, all), "a Namespace from createNamespace")
-	assert.False(t, isPartOf(claim, release, all), "an object left by destroy without --prune-protected")
-	assert.True(t, isPartOf(claim, volumes, all), "the only object of the release")
+	assert.True(t, belongsToRelease(web, release, all))
+	assert.True(t, belongsToRelease(unknown, release, all), "an object of an older chart version")
+	assert.False(t, belongsToRelease(other, release, all))
+	assert.False(t, belongsToRelease(space, release, all), "a Namespace from createNamespace")
+	assert.False(t, belongsToRelease(claim, release, all), "an object left by destroy without --prune-protected")
+	assert.True(t, belongsToRelease(claim, volumes, all), "the only object of the release")
 }

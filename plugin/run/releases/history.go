@@ -20,7 +20,7 @@ func (s Set) History(manifest string) build.History { return history{s, manifest
 
 // Revision implements build.History.
 func (h history) Revision(r build.Release) (revision int, known bool) {
-	if s, ok := h.saved(r); ok {
+	if s, ok := h.findSaved(r); ok {
 		return s.Revision, s.Exists
 	}
 	rec := h.set.Records[h.manifest]
@@ -36,14 +36,14 @@ func (h history) Revision(r build.Release) (revision int, known bool) {
 
 // Exists implements build.History. A release that Helm has installed exists too.
 func (h history) Exists(ctx context.Context, r build.Release) bool {
-	if s, ok := h.saved(r); ok {
+	if s, ok := h.findSaved(r); ok {
 		return s.Exists
 	}
 	key := h.set.key(r)
 	return isInstalled(h.set.Records[h.manifest], r) || h.set.findListedIn(ctx, key.Namespace, key.Name)[key]
 }
 
-func (h history) saved(r build.Release) (saved.Release, bool) {
+func (h history) findSaved(r build.Release) (saved.Release, bool) {
 	for _, s := range h.set.Saved {
 		if s.Manifest == h.manifest && s.Name == r.Name && s.Namespace == r.Namespace {
 			return s, true

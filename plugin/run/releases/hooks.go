@@ -20,8 +20,8 @@ type Hooked struct {
 	before, after helm.Event
 }
 
-// Installed returns a release with the hooks of an installation.
-func Installed(manifest string, r build.Release) Hooked {
+// ForInstallation returns a release with the hooks of an installation.
+func ForInstallation(manifest string, r build.Release) Hooked {
 	return Hooked{r, manifest, helm.PreInstall, helm.PostInstall}
 }
 

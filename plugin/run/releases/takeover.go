@@ -52,7 +52,7 @@ func (s Set) PlanTakeovers(ctx context.Context, inputs []planner.Input, policy p
 		if policy.AdoptApplied && !inputs[i].Record.Exists {
 			s.noteUnknownReleases(inputs[i].Manifest)
 		}
-		for _, key := range s.helmReleasesOf(inputs[i].Manifest) {
+		for _, key := range s.findListedReleases(inputs[i].Manifest) {
 			planned, err := t.planTakeover(ctx, inputs[i].Manifest, key, policy.AdoptApplied)
 			if err != nil {
 				return nil, nil, err
@@ -69,8 +69,8 @@ func (s Set) PlanTakeovers(ctx context.Context, inputs []planner.Input, policy p
 	return inputs, out, nil
 }
 
-// helmReleasesOf returns the releases of a selected manifest that Helm still lists.
-func (s Set) helmReleasesOf(manifest string) []helm.Key {
+// findListedReleases returns the releases of a selected manifest that Helm still lists.
+func (s Set) findListedReleases(manifest string) []helm.Key {
 	var out []helm.Key
 	built, _ := s.findResult(manifest)
 	for _, r := range built.Releases {
@@ -110,14 +110,14 @@ func (s takeoverPlanner) planTakeover(ctx context.Context, manifest string, key 
 		command = "With --adopt, apply"
 	}
 	s.Log.Note("%s. %s takes over the release's objects, and removes their meta.helm.sh annotations. Helm will then no longer list the release", found, command)
-	former, err := s.formerObjects(ctx, manifest, key, stored.Objects)
+	former, err := s.findFormerObjects(ctx, manifest, key, stored.Objects)
 	return &Takeover{Key: key, Manifest: manifest, former: former}, err
 }
 
-// formerObjects finds the live objects of a release that no manifest of the run has. Objects that
+// findFormerObjects finds the live objects of a release that no manifest of the run has. Objects that
 // belong to another release or to another record by now are left alone.
-func (s takeoverPlanner) formerObjects(ctx context.Context, manifest string, key helm.Key, rendered []object.Object) ([]formerObject, error) {
-	missing, err := s.missingObjects(ctx, manifest, key, rendered)
+func (s takeoverPlanner) findFormerObjects(ctx context.Context, manifest string, key helm.Key, rendered []object.Object) ([]formerObject, error) {
+	missing, err := s.findMissingObjects(ctx, manifest, key, rendered)
 	if err != nil || len(missing) == 0 {
 		return nil, err
 	}
@@ -153,10 +153,10 @@ func (s takeoverPlanner) formerObjects(ctx context.Context, manifest string, key
 	return out, nil
 }
 
-// missingObjects returns the objects of a release that no manifest of the run has. It ignores kinds
+// findMissingObjects returns the objects of a release that no manifest of the run has. It ignores kinds
 // that the cluster doesn't serve, since their objects can't exist.
-func (s takeoverPlanner) missingObjects(ctx context.Context, manifest string, key helm.Key, rendered []object.Object) (map[state.Key]object.Object, error) {
-	desired, out := s.desiredRefs(), map[state.Key]object.Object{}
+func (s takeoverPlanner) findMissingObjects(ctx context.Context, manifest string, key helm.Key, rendered []object.Object) (map[state.Key]object.Object, error) {
+	desired, out := s.collectDesiredRefs(), map[state.Key]object.Object{}
 	for _, o := range rendered {
 		keys, err := inventory.OfRelease(ctx, s.Client, manifest, key.Namespace, []object.Object{o})
 		if plan.IsUnserved(err) {
@@ -172,9 +172,9 @@ func (s takeoverPlanner) missingObjects(ctx context.Context, manifest string, ke
 	return out, nil
 }
 
-// desiredRefs returns the objects of all manifests of the run, the hooks of their charts, and the
+// collectDesiredRefs returns the objects of all manifests of the run, the hooks of their charts, and the
 // objects that charts render only for an installation.
-func (s takeoverPlanner) desiredRefs() map[object.Ref]bool {
+func (s takeoverPlanner) collectDesiredRefs() map[object.Ref]bool {
 	out := map[object.Ref]bool{}
 	for _, in := range s.inputs {
 		for _, o := range in.Objects {

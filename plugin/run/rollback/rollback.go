@@ -118,7 +118,7 @@ func (r Run) bodyBefore(e state.Entry, o *plan.Object) (body map[string]any, rea
 	}
 	body = r.Hasher.Reveal(body, e.HiddenPaths(), o.Live, o.Desired.Body)
 	body = revealSecret(r.Hasher, body, o.Live, o.Desired.Body)
-	if holdsHash(body) {
+	if containsHash(body) {
 		return nil, "the record has only hashes of some values, and the live object no longer had these values"
 	}
 	return body, ""

@@ -48,18 +48,18 @@ func encodeForField(field string, value any) (any, bool) {
 	return string(raw), err == nil && utf8.Valid(raw)
 }
 
-// holdsHash reports whether any value is still a hash.
-func holdsHash(value any) bool {
+// containsHash reports whether any value is still a hash.
+func containsHash(value any) bool {
 	switch v := value.(type) {
 	case map[string]any:
 		for _, item := range v {
-			if holdsHash(item) {
+			if containsHash(item) {
 				return true
 			}
 		}
 	case []any:
 		for _, item := range v {
-			if holdsHash(item) {
+			if containsHash(item) {
 				return true
 			}
 		}

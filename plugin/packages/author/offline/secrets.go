@@ -10,7 +10,7 @@ func (c *Cluster) Secrets() []map[string]any {
 	var bodies []map[string]any
 	masker := mask.Default()
 	for _, body := range c.Objects() {
-		if masker.Masked(body) {
+		if masker.HasRuleFor(body) {
 			bodies = append(bodies, body)
 		}
 	}
@@ -19,7 +19,7 @@ func (c *Cluster) Secrets() []map[string]any {
 			k, err := c.binding(id, name)
 			ofSecrets := err != nil || mask.IsSecretKind(k.Kind)
 			for _, e := range taken {
-				if e.Object != nil && masker.Masked(e.Object) {
+				if e.Object != nil && masker.HasRuleFor(e.Object) {
 					bodies = append(bodies, e.Object)
 				}
 				if ofSecrets && e.Filtered {

@@ -21,9 +21,9 @@ const (
 	Path = "/admission/applications"
 	// Timeout limits one answer. The API server waits a second longer.
 	Timeout = 9 * time.Second
-	// mostReview limits the size of a review in bytes. A review holds up to two objects,
+	// maxReviewBytes limits the size of a review in bytes. A review holds up to two objects,
 	// and etcd limits the size of each.
-	mostReview = 7 << 20
+	maxReviewBytes = 7 << 20
 )
 
 // Handler answers admission reviews.
@@ -46,12 +46,12 @@ func Handler(f Facts) http.Handler {
 }
 
 func read(body io.Reader) (*admissionv1.AdmissionReview, error) {
-	data, err := io.ReadAll(io.LimitReader(body, mostReview+1))
+	data, err := io.ReadAll(io.LimitReader(body, maxReviewBytes+1))
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("read the review: %w", err)
-	case len(data) > mostReview:
-		return nil, fmt.Errorf("review: wanted at most %d bytes", mostReview)
+	case len(data) > maxReviewBytes:
+		return nil, fmt.Errorf("review: wanted at most %d bytes", maxReviewBytes)
 	}
 	review := &admissionv1.AdmissionReview{}
 	if err := json.Unmarshal(data, review); err != nil {

@@ -38,8 +38,8 @@ type Facts interface {
 	// Requirements checks the requirements of a version against the cluster, as if the
 	// application were added now.
 	Requirements(name string, r bundle.Requirements) schedule.Decision
-	// Room returns an error if the settings would exceed the limit of the namespace.
-	Room(ctx context.Context, app *api.Application) error
+	// CheckQuota returns an error if the settings would exceed the limit of the namespace.
+	CheckQuota(ctx context.Context, app *api.Application) error
 	// Live lets the loaded package check the settings. asked is false if this version isn't
 	// loaded.
 	Live(ctx context.Context, name, version string, settings map[string]any, change values.Change) (warnings []string, asked bool, err error)
@@ -48,17 +48,17 @@ type Facts interface {
 // Judge runs the checks. It returns an error if a fact can't be determined.
 func Judge(ctx context.Context, f Facts, r Request) (Verdict, error) {
 	j := judge{Facts: f, Request: r, name: api.InstanceName(r.New.Namespace, r.New.Name)}
-	if j.untouched() {
+	if j.isUntouched() {
 		return Verdict{}, nil
 	}
 	if n := len(r.New.Name); r.Old == nil && n > api.MaxInstanceName {
-		return refused("metadata.name: wanted at most %d characters, found %d", api.MaxInstanceName, n), nil
+		return refuse("metadata.name: wanted at most %d characters, found %d", api.MaxInstanceName, n), nil
 	}
 	version, verdict, err := j.version(ctx)
 	if err != nil || verdict.Refused != "" {
 		return verdict, err
 	}
-	if j.installed, err = j.installedVersion(ctx); err != nil {
+	if j.installed, err = j.findInstalledVersion(ctx); err != nil {
 		return Verdict{}, err
 	}
 	remarks := j.compatible(version)
@@ -75,7 +75,7 @@ func Judge(ctx context.Context, f Facts, r Request) (Verdict, error) {
 	return verdict, nil
 }
 
-func refused(format string, args ...any) Verdict {
+func refuse(format string, args ...any) Verdict {
 	return Verdict{Refused: fmt.Sprintf(format, args...)}
 }
 
@@ -87,13 +87,13 @@ type judge struct {
 	installed *api.ApplicationPackageVersion
 }
 
-// untouched reports whether the spec is unchanged or the Application is being deleted.
-func (j *judge) untouched() bool {
+// isUntouched reports whether the spec is unchanged or the Application is being deleted.
+func (j *judge) isUntouched() bool {
 	return j.New.DeletionTimestamp != nil || j.Old != nil && apiequality.Semantic.DeepEqual(j.Old.Spec, j.New.Spec)
 }
 
-// newVersion reports whether the repository, package or version changes.
-func (j *judge) newVersion() bool {
+// changesVersion reports whether the repository, package or version changes.
+func (j *judge) changesVersion() bool {
 	return j.Old == nil || j.Old.Spec.PackageName != j.New.Spec.PackageName ||
 		j.Old.Spec.PackageVersion != j.New.Spec.PackageVersion || j.Old.Spec.Repository() != j.New.Spec.Repository()
 }
@@ -102,14 +102,14 @@ func (j *judge) newVersion() bool {
 func (j *judge) version(ctx context.Context) (*api.ApplicationPackageVersion, Verdict, error) {
 	s := &j.New.Spec
 	if s.PackageName == "" || s.PackageVersion == "" {
-		return nil, refused("spec: packageName and packageVersion are required, found %q and %q", s.PackageName, s.PackageVersion), nil
+		return nil, refuse("spec: packageName and packageVersion are required, found %q and %q", s.PackageName, s.PackageVersion), nil
 	}
 	there, err := j.HasPackage(ctx, s.PackageName)
 	if err != nil {
 		return nil, Verdict{}, err
 	}
 	if !there {
-		return nil, refused("spec.packageName: ApplicationPackage %q not found", s.PackageName), nil
+		return nil, refuse("spec.packageName: ApplicationPackage %q not found", s.PackageName), nil
 	}
 	name := api.VersionName(s.Repository(), s.PackageName, j.versionName())
 	version, err := j.Version(ctx, name)
@@ -117,13 +117,13 @@ func (j *judge) version(ctx context.Context) (*api.ApplicationPackageVersion, Ve
 		return nil, Verdict{}, err
 	}
 	if version == nil {
-		return nil, refused("spec.packageVersion: package %q has no such version in repository %q: ApplicationPackageVersion %q not found", s.PackageName, s.Repository(), name), nil
+		return nil, refuse("spec.packageVersion: package %q has no such version in repository %q: ApplicationPackageVersion %q not found", s.PackageName, s.Repository(), name), nil
 	}
 	if _, draft := version.Labels[api.LabelDraft]; draft {
-		return nil, refused("spec.packageVersion: ApplicationPackageVersion %q is a draft, so its metadata is not loaded%s", name, whyDraft(version)), nil
+		return nil, refuse("spec.packageVersion: ApplicationPackageVersion %q is a draft, so its metadata is not loaded%s", name, whyDraft(version)), nil
 	}
 	if !meta.IsStatusConditionTrue(version.Status.Conditions, api.ConditionMetadataLoaded) {
-		return nil, refused("spec.packageVersion: the metadata of ApplicationPackageVersion %q is not loaded%s", name, whyDraft(version)), nil
+		return nil, refuse("spec.packageVersion: the metadata of ApplicationPackageVersion %q is not loaded%s", name, whyDraft(version)), nil
 	}
 	return version, Verdict{}, nil
 }
@@ -146,38 +146,38 @@ func (j *judge) settings(ctx context.Context, version *api.ApplicationPackageVer
 	if err != nil {
 		return Verdict{}, err
 	}
-	schemas, err := Published(version)
+	schemas, err := ReadSchemas(version)
 	if err != nil {
 		return Verdict{}, err
 	}
 	if j.Old != nil && j.Old.Status.LastAppliedConfiguration == nil && schemas.Settings != nil {
 		change.Applied = schemas.Settings.Effective(change.Applied, nil) // as an apply would add the defaults
 	}
-	sources := values.Sources{Schemas: schemas, Conversions: conversionsOf(version)}
+	sources := values.Sources{Schemas: schemas, Conversions: toConversions(version)}
 	change.Format = max(j.New.Spec.SettingsVersion, 1)
 	published := change
 	published.NewVersion = true
 	if _, err := sources.Settings(ctx, given, published); err != nil {
-		return judged(err)
+		return toVerdict(err)
 	}
-	if j.growing() {
-		if err := j.Room(ctx, j.New); err != nil {
-			return judged(err)
+	if j.isGrowing() {
+		if err := j.CheckQuota(ctx, j.New); err != nil {
+			return toVerdict(err)
 		}
 	}
-	if j.Old == nil || j.newVersion() {
+	if j.Old == nil || j.changesVersion() {
 		return Verdict{}, nil // the loaded package has another version, or none
 	}
 	warnings, _, err := j.Live(ctx, j.name, j.versionName(), given, change)
 	if err != nil {
-		return judged(err)
+		return toVerdict(err)
 	}
 	return Verdict{Warnings: warnings}, nil
 }
 
-// growing reports whether the settings get larger. Smaller settings are never refused for
+// isGrowing reports whether the settings get larger. Smaller settings are never refused for
 // their size.
-func (j *judge) growing() bool { return j.Old == nil || size(j.New) > size(j.Old) }
+func (j *judge) isGrowing() bool { return j.Old == nil || size(j.New) > size(j.Old) }
 
 func size(a *api.Application) int {
 	if a.Spec.Settings == nil {
@@ -186,13 +186,13 @@ func size(a *api.Application) int {
 	return len(a.Spec.Settings.Raw)
 }
 
-// judged turns an error about the settings into a refusal. A timeout or cancellation stays
+// toVerdict turns an error about the settings into a refusal. A timeout or cancellation stays
 // an error.
-func judged(err error) (Verdict, error) {
+func toVerdict(err error) (Verdict, error) {
 	if errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded) {
 		return Verdict{}, err
 	}
-	return refused("spec.settings: %s", err), nil
+	return refuse("spec.settings: %s", err), nil
 }
 
 // change returns the settings that are replaced: those of the last apply, or else the old
@@ -201,7 +201,7 @@ func (j *judge) change() (values.Change, error) {
 	if j.Old == nil {
 		return values.Change{}, nil
 	}
-	c := values.Change{NewVersion: j.newVersion(), AppliedFormat: j.installed.SettingsVersion()}
+	c := values.Change{NewVersion: j.changesVersion(), AppliedFormat: j.installed.SettingsVersion()}
 	before := j.Old.Status.LastAppliedConfiguration
 	if before == nil {
 		before, c.AppliedFormat = j.Old.Spec.Settings, max(j.Old.Spec.SettingsVersion, 1)
@@ -214,18 +214,18 @@ func (j *judge) change() (values.Change, error) {
 // requirements names an unmet requirement. It is skipped if the version stays the same, so that a
 // suspended application can still be changed.
 func (j *judge) requirements(version *api.ApplicationPackageVersion) string {
-	if !j.newVersion() {
+	if !j.changesVersion() {
 		return ""
 	}
-	d := j.Requirements(j.name, RequirementsOf(version))
+	d := j.Requirements(j.name, ReadRequirements(version))
 	if d.Enabled() {
 		return ""
 	}
 	return "requirements of " + version.Name + " are not met: " + d.Message
 }
 
-// Published returns the schemas that the repository published for a version.
-func Published(v *api.ApplicationPackageVersion) (schema.Set, error) {
+// ReadSchemas returns the schemas that the repository published for a version.
+func ReadSchemas(v *api.ApplicationPackageVersion) (schema.Set, error) {
 	var files [2]*bundle.File
 	if s := v.Status.PackageSchemas; s != nil {
 		for i, part := range []*api.PackageSchema{s.SettingsSchema, s.ValuesSchema} {

@@ -33,10 +33,10 @@ type known struct {
 	refused  error
 	asked    bool // whether the loaded package was asked
 	broken   error
-	full     error // result of Room
+	full     error // result of Quota
 }
 
-func (k *known) Room(context.Context, *api.Application) error { return k.full }
+func (k *known) CheckQuota(context.Context, *api.Application) error { return k.full }
 
 func (k *known) HasPackage(_ context.Context, name string) (bool, error) {
 	for _, p := range k.packages {

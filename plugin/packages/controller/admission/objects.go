@@ -58,9 +58,9 @@ func Webhook(t Target, bundle []byte) map[string]any {
 	}
 }
 
-// Unregistered returns the configuration without webhooks. If it is installed in advance,
+// WithoutWebhooks returns the configuration without webhooks. If it is installed in advance,
 // the controller only needs permission to update it, not to create configurations.
-func Unregistered() map[string]any {
+func WithoutWebhooks() map[string]any {
 	return map[string]any{
 		"apiVersion": "admissionregistration.k8s.io/v1", "kind": "ValidatingWebhookConfiguration",
 		"metadata": map[string]any{"name": WebhookName, "labels": labels()},

@@ -9,28 +9,28 @@ import (
 
 type rawExtension = runtime.RawExtension
 
-// RequirementsOf reads the published requirements of a version. The build of a package
+// ReadRequirements reads the published requirements of a version. The build of a package
 // refuses invalid version ranges. If one gets here anyway, it matches no version.
-func RequirementsOf(v *api.ApplicationPackageVersion) bundle.Requirements {
+func ReadRequirements(v *api.ApplicationPackageVersion) bundle.Requirements {
 	var r bundle.Requirements
 	if v.Status.PackageMetadata == nil || v.Status.PackageMetadata.Requirements == nil {
 		return r
 	}
 	published := v.Status.PackageMetadata.Requirements
 	if published.Kubernetes != nil {
-		r.Kubernetes = constraintOf(published.Kubernetes.Constraint)
+		r.Kubernetes = toConstraint(published.Kubernetes.Constraint)
 	}
 	if published.Deckhouse != nil {
-		r.Deckhouse = constraintOf(published.Deckhouse.Constraint)
+		r.Deckhouse = toConstraint(published.Deckhouse.Constraint)
 	}
 	if m := published.Modules; m != nil {
-		r.Mandatory, r.Conditional = modulesOf(m.Mandatory), modulesOf(m.Conditional)
-		r.AnyOf, r.NoneOf = groupsOf(m.AnyOf), groupsOf(m.NoneOf)
+		r.Mandatory, r.Conditional = toModules(m.Mandatory), toModules(m.Conditional)
+		r.AnyOf, r.NoneOf = toGroups(m.AnyOf), toGroups(m.NoneOf)
 	}
 	return r
 }
 
-func constraintOf(text string) bundle.Constraint {
+func toConstraint(text string) bundle.Constraint {
 	if text == "" {
 		return bundle.Constraint{}
 	}
@@ -42,18 +42,18 @@ func constraintOf(text string) bundle.Constraint {
 	return c
 }
 
-func modulesOf(all []api.ModuleRequirement) []bundle.ModuleRequirement {
+func toModules(all []api.ModuleRequirement) []bundle.ModuleRequirement {
 	var modules []bundle.ModuleRequirement
 	for _, m := range all {
-		modules = append(modules, bundle.ModuleRequirement{Name: m.Name, Constraint: constraintOf(m.Constraint)})
+		modules = append(modules, bundle.ModuleRequirement{Name: m.Name, Constraint: toConstraint(m.Constraint)})
 	}
 	return modules
 }
 
-func groupsOf(all []api.ModuleGroup) []bundle.ModuleGroup {
+func toGroups(all []api.ModuleGroup) []bundle.ModuleGroup {
 	var groups []bundle.ModuleGroup
 	for _, g := range all {
-		groups = append(groups, bundle.ModuleGroup{Name: g.Name, Description: g.Description, Modules: modulesOf(g.Modules)})
+		groups = append(groups, bundle.ModuleGroup{Name: g.Name, Description: g.Description, Modules: toModules(g.Modules)})
 	}
 	return groups
 }

@@ -14,7 +14,7 @@ import (
 // versionName returns the version whose schema applies to the settings. After automatic updates, it
 // may be newer than spec.packageVersion.
 func (j *judge) versionName() string {
-	if j.newVersion() || !j.New.Spec.Update.Automatic() {
+	if j.changesVersion() || !j.New.Spec.Update.Automatic() {
 		return j.New.Spec.PackageVersion
 	}
 	if status.UpdateHasStarted(j.Old.Status.Conditions) {
@@ -23,7 +23,7 @@ func (j *judge) versionName() string {
 	return cmp.Or(j.Old.InstalledVersion(), j.New.Spec.PackageVersion)
 }
 
-func (j *judge) installedVersion(ctx context.Context) (*api.ApplicationPackageVersion, error) {
+func (j *judge) findInstalledVersion(ctx context.Context) (*api.ApplicationPackageVersion, error) {
 	if j.Old == nil || j.Old.InstalledVersion() == "" {
 		return nil, nil
 	}
@@ -36,23 +36,23 @@ func (j *judge) compatible(version *api.ApplicationPackageVersion) Verdict {
 	out := Verdict{Warnings: update.Warnings(s.Update)}
 	switch format := max(s.SettingsVersion, 1); {
 	case format > latest:
-		return refused("spec.settingsVersion: wanted at most %d, found %d", latest, format)
+		return refuse("spec.settingsVersion: wanted at most %d, found %d", latest, format)
 	case format < latest && s.Settings != nil:
 		out.Warnings = append(out.Warnings, fmt.Sprintf("spec.settings is read as settingsVersion %d and converted to %d", format, latest))
 	}
-	if j.installed == nil || j.installed.Spec.PackageName != s.PackageName || !j.newVersion() && j.Old.Spec.Update.Automatic() == s.Update.Automatic() {
+	if j.installed == nil || j.installed.Spec.PackageName != s.PackageName || !j.changesVersion() && j.Old.Spec.Update.Automatic() == s.Update.Automatic() {
 		return out
 	}
-	switch r := update.Check(update.VersionOf(j.installed), update.VersionOf(version)); {
+	switch r := update.Check(update.ReadVersion(j.installed), update.ReadVersion(version)); {
 	case r.Declared:
-		return refused("spec.packageVersion: %s", r.Text)
+		return refuse("spec.packageVersion: %s", r.Text)
 	case r.Text != "":
 		out.Warnings = append(out.Warnings, "Deckhouse's default rules would refuse this change: "+r.Text)
 	}
 	return out
 }
 
-func conversionsOf(v *api.ApplicationPackageVersion) []bundle.Conversion {
+func toConversions(v *api.ApplicationPackageVersion) []bundle.Conversion {
 	var out []bundle.Conversion
 	if s := v.Status.PackageSchemas; s != nil {
 		for _, c := range s.SettingsConversions {

@@ -27,8 +27,8 @@ type Transport interface {
 	Get(ctx context.Context, path string, query url.Values) (status int, body []byte, err error)
 }
 
-// MostAnswer limits the size of an answer, in bytes.
-const MostAnswer = 256 << 20
+// MaxAnswerBytes limits the size of an answer, in bytes.
+const MaxAnswerBytes = 256 << 20
 
 // Socket connects to a controller on this machine.
 type Socket struct{ Path string }
@@ -49,15 +49,15 @@ func (s Socket) Get(ctx context.Context, path string, query url.Values) (int, []
 	if err != nil {
 		return 0, nil, err
 	}
-	r.URL.Path, r.URL.RawPath = unescaped(path), path
+	r.URL.Path, r.URL.RawPath = unescapePath(path), path
 	resp, err := (&http.Client{Transport: transport}).Do(r)
 	if err != nil {
 		return 0, nil, s.explain(err)
 	}
 	defer resp.Body.Close()
-	body, err := io.ReadAll(io.LimitReader(resp.Body, MostAnswer+1))
-	if err == nil && len(body) > MostAnswer {
-		err = fmt.Errorf("the controller's response is larger than %d bytes", MostAnswer)
+	body, err := io.ReadAll(io.LimitReader(resp.Body, MaxAnswerBytes+1))
+	if err == nil && len(body) > MaxAnswerBytes {
+		err = fmt.Errorf("the controller's response is larger than %d bytes", MaxAnswerBytes)
 	}
 	return resp.StatusCode, body, err
 }
@@ -82,7 +82,7 @@ func (s Socket) dial(ctx context.Context) (net.Conn, error) {
 	return (&net.Dialer{Timeout: answerTime}).DialContext(ctx, "unix", s.Path)
 }
 
-func unescaped(path string) string {
+func unescapePath(path string) string {
 	plain, err := url.PathUnescape(path)
 	if err != nil {
 		return path
@@ -100,8 +100,8 @@ func (s Socket) explain(err error) error {
 		why = "the controller for this cluster exited and left a stale socket"
 	case errors.Is(err, fs.ErrPermission):
 		return fmt.Errorf("debug socket %s: permission denied: only the user who runs the controller can connect", s.Path)
-	case len(s.Path) > longestPath:
-		return fmt.Errorf("debug socket %s: the path is too long for a socket (at most %d bytes)", s.Path, longestPath)
+	case len(s.Path) > maxSocketPathBytes:
+		return fmt.Errorf("debug socket %s: the path is too long for a socket (at most %d bytes)", s.Path, maxSocketPathBytes)
 	default:
 		return fmt.Errorf("debug socket %s: %w", s.Path, err)
 	}
@@ -212,7 +212,7 @@ func (c Client) Diff(ctx context.Context, name string, w Wanted, full bool) (*pl
 	if full {
 		query.Set(viewParameter, "server")
 	}
-	r, err := decoded[planreport.Plan](c.send(ctx, "packages/diff/"+url.PathEscape(name), query))
+	r, err := decodeAnswer[planreport.Plan](c.send(ctx, "packages/diff/"+url.PathEscape(name), query))
 	if err != nil {
 		return nil, err
 	}
@@ -221,11 +221,11 @@ func (c Client) Diff(ctx context.Context, name string, w Wanted, full bool) (*pl
 }
 
 func ask[T any](ctx context.Context, c Client, path, name string) (*T, error) {
-	return decoded[T](c.get(ctx, path, name))
+	return decodeAnswer[T](c.get(ctx, path, name))
 }
 
-// decoded decodes a JSON answer.
-func decoded[T any](body []byte, err error) (*T, error) {
+// decodeAnswer decodes a JSON answer.
+func decodeAnswer[T any](body []byte, err error) (*T, error) {
 	if err != nil {
 		return nil, err
 	}

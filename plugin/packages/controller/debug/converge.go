@@ -24,7 +24,7 @@ func (s server) converge(_ context.Context, q question) (any, error) {
 		one := report.Unconverged{Order: schedule.ApplicationOrder}
 		switch node := nodes[name]; {
 		case len(queues[name].Tasks) > 0:
-			one.Error = maskOf(s, name, q.show).text(queues[name].Tasks[0].Error)
+			one.Error = maskFor(s, name, q.show).text(queues[name].Tasks[0].Error)
 		case node.Decision.Kind == schedule.Forbid:
 			one.WaitsFor = node.Decision.Message
 		default:

@@ -355,7 +355,7 @@ func TestServeCleansUpOnExit(t *testing.T) {
 
 func TestSocketPath(t *testing.T) {
 	long := strings.Repeat("x", 80)
-	assert.LessOrEqual(t, len(SocketPath(func(string) string { return "/run/" + long }, "c941420f-ac33-46c3-84ff-2fac3bf3bb1d")), longestPath)
+	assert.LessOrEqual(t, len(SocketPath(func(string) string { return "/run/" + long }, "c941420f-ac33-46c3-84ff-2fac3bf3bb1d")), maxSocketPathBytes)
 	assert.Equal(t, "/run/user/7/kubectl-tazuna/abc.sock", SocketPath(func(string) string { return "/run/user/7" }, "abc"))
 	assert.Equal(t, filepath.Join(os.TempDir(), fmt.Sprintf("kubectl-tazuna-%d", os.Getuid()), "abc.sock"), SocketPath(func(string) string { return "" }, "abc"))
 }
@@ -374,7 +374,7 @@ requirements:
     anyOf: [{name: storage, modules: [{name: ceph}]}]
 `), "package.yaml")
 	require.NoError(t, bundle.AsError(findings))
-	data, err := json.Marshal(DefinitionOf(d))
+	data, err := json.Marshal(DescribeDefinition(d))
 	require.NoError(t, err)
 	assert.JSONEq(t, `{"name":"store","version":"v1.4.0","stage":"Preview","requirements":{"kubernetes":">= 1.29","modules":
 		{"mandatory":{"ingress":">= 1.2.0","dns":null},"anyOf":[{"name":"storage","members":{"ceph":null}}]}}}`, string(data))

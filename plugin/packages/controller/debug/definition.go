@@ -5,13 +5,13 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
-// DefinitionOf converts the definition of a package for a dump.
-func DefinitionOf(d bundle.Definition) report.Definition {
+// DescribeDefinition converts the definition of a package for a dump.
+func DescribeDefinition(d bundle.Definition) report.Definition {
 	shown := report.Definition{
 		Name: d.Name, Version: d.Version, Stage: d.Stage,
 		Requirements: report.Requirements{
 			Kubernetes: d.Requirements.Kubernetes.String(), Deckhouse: d.Requirements.Deckhouse.String(),
-			Modules: modulesOf(d.Requirements),
+			Modules: describeModules(d.Requirements),
 		},
 	}
 	for name, e := range d.Editions {
@@ -26,17 +26,17 @@ func DefinitionOf(d bundle.Definition) report.Definition {
 	return shown
 }
 
-func modulesOf(r bundle.Requirements) *report.ModuleRequirements {
+func describeModules(r bundle.Requirements) *report.ModuleRequirements {
 	if len(r.Mandatory)+len(r.Conditional)+len(r.AnyOf)+len(r.NoneOf) == 0 {
 		return nil
 	}
 	return &report.ModuleRequirements{
-		Mandatory: constraintsOf(r.Mandatory), Conditional: constraintsOf(r.Conditional),
-		AnyOf: groupsOf(r.AnyOf), NoneOf: groupsOf(r.NoneOf),
+		Mandatory: describeConstraints(r.Mandatory), Conditional: describeConstraints(r.Conditional),
+		AnyOf: describeGroups(r.AnyOf), NoneOf: describeGroups(r.NoneOf),
 	}
 }
 
-func constraintsOf(modules []bundle.ModuleRequirement) map[string]*string {
+func describeConstraints(modules []bundle.ModuleRequirement) map[string]*string {
 	if len(modules) == 0 {
 		return nil
 	}
@@ -51,10 +51,10 @@ func constraintsOf(modules []bundle.ModuleRequirement) map[string]*string {
 	return all
 }
 
-func groupsOf(groups []bundle.ModuleGroup) []report.ModuleGroup {
+func describeGroups(groups []bundle.ModuleGroup) []report.ModuleGroup {
 	var all []report.ModuleGroup
 	for _, g := range groups {
-		all = append(all, report.ModuleGroup{Name: g.Name, Members: constraintsOf(g.Modules)})
+		all = append(all, report.ModuleGroup{Name: g.Name, Members: describeConstraints(g.Modules)})
 	}
 	return all
 }

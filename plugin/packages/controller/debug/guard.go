@@ -89,7 +89,7 @@ func (g Guard) Render(stream string) (string, error) {
 			if err != nil {
 				return "", fmt.Errorf("print %s: %w", o.Ref(), err)
 			}
-			b.WriteString("---\n" + sourceOf(document))
+			b.WriteString("---\n" + findSourceComment(document))
 			b.Write(text)
 		}
 	}
@@ -111,7 +111,7 @@ func documents(stream string) []string {
 	return append(all, b.String())
 }
 
-func sourceOf(document string) string {
+func findSourceComment(document string) string {
 	for line := range strings.Lines(document) {
 		if strings.HasPrefix(line, source) {
 			return strings.TrimRight(line, "\r\n") + "\n"

@@ -21,8 +21,8 @@ const (
 	waitParameter  = "wait"
 )
 
-// longestWait limits how long a query may wait for a new log line.
-const longestWait = 30 * time.Second
+// maxWait limits how long a query may wait for a new log line.
+const maxWait = 30 * time.Second
 
 // logs returns the log lines of one application, even after it was removed.
 func (s server) logs(ctx context.Context, q question) (any, error) {
@@ -43,7 +43,7 @@ func (s server) logs(ctx context.Context, q question) (any, error) {
 		defer cancel()
 		page = j.Follow(ctx, q.name, query)
 	}
-	return Masked(s, q.name, page), nil // the log is always masked
+	return MaskLogs(s, q.name, page), nil // the log is always masked
 }
 
 func readLogQuery(values url.Values) (q journal.Query, wait time.Duration, err error) {
@@ -62,12 +62,12 @@ func readLogQuery(values url.Values) (q journal.Query, wait time.Duration, err e
 			}
 		}
 	}
-	return q, min(wait, longestWait), nil
+	return q, min(wait, maxWait), nil
 }
 
-// Masked returns log lines of an application without its secrets.
-func Masked(p Provider, name string, page journal.Page) *report.Logs {
-	return maskOf(p, name, false).lines(page)
+// MaskLogs returns log lines of an application without its secrets.
+func MaskLogs(p Provider, name string, page journal.Page) *report.Logs {
+	return maskFor(p, name, false).lines(page)
 }
 
 // lines masks log lines again, because a secret may have become known after a line was
@@ -124,5 +124,5 @@ func (c Client) Logs(ctx context.Context, name string, q journal.Query, wait tim
 	if wait > 0 {
 		query.Set(waitParameter, wait.String())
 	}
-	return decoded[report.Logs](c.send(ctx, "packages/logs/"+url.PathEscape(name), query))
+	return decodeAnswer[report.Logs](c.send(ctx, "packages/logs/"+url.PathEscape(name), query))
 }

@@ -27,8 +27,8 @@ func newMask(show bool, hide Hide) masking {
 	return masking{masker: m.With(hide.Secrets...), schemas: hide.Values}
 }
 
-// maskOf returns the mask of an application. show turns off masking.
-func maskOf(p Provider, name string, show bool) masking {
+// maskFor returns the mask of an application. show turns off masking.
+func maskFor(p Provider, name string, show bool) masking {
 	if show {
 		return newMask(true, Hide{})
 	}
@@ -95,9 +95,9 @@ func (m masking) report(p *plan.Plan, full bool) (any, error) {
 		p.Warnings = append(p.Warnings, "these changes can't be applied: "+p.OrderErr.Error())
 	}
 	if m.masker.Show {
-		return reportOf(p, m.masker, full), nil
+		return newReport(p, m.masker, full), nil
 	}
-	data, err := json.Marshal(reportOf(p, m.masker, full))
+	data, err := json.Marshal(newReport(p, m.masker, full))
 	if err != nil {
 		return nil, fmt.Errorf("encode the plan: %w", err)
 	}
@@ -105,7 +105,7 @@ func (m masking) report(p *plan.Plan, full bool) (any, error) {
 	return m.body(body), err // errors and notes may quote secrets
 }
 
-func reportOf(p *plan.Plan, m mask.Masker, full bool) *planreport.Plan {
+func newReport(p *plan.Plan, m mask.Masker, full bool) *planreport.Plan {
 	if full {
 		return planreport.NewFull(p, m)
 	}
@@ -145,26 +145,26 @@ func (m masking) snapshot(s live.State) live.State {
 		if mask.IsSecretKind(s.Kind) && !m.masker.Show { // the result no longer shows which parts are secret
 			e.FilterResult = mask.Scalars(e.FilterResult)
 		}
-		e.FilterResult = m.filtered(e.FilterResult)
+		e.FilterResult = m.filterResult(e.FilterResult)
 		entries[i] = e
 	}
 	s.Snapshot = entries
 	return s
 }
 
-// filtered masks the result of a hook's filter. A filter may turn values into keys.
-func (m masking) filtered(value any) any {
+// filterResult masks the result of a hook's filter. A filter may turn values into keys.
+func (m masking) filterResult(value any) any {
 	switch v := value.(type) {
 	case map[string]any:
 		copied := make(map[string]any, len(v))
 		for key, inner := range v {
-			copied[m.text(key)] = m.filtered(inner)
+			copied[m.text(key)] = m.filterResult(inner)
 		}
 		return copied
 	case []any:
 		copied := make([]any, len(v))
 		for i, inner := range v {
-			copied[i] = m.filtered(inner)
+			copied[i] = m.filterResult(inner)
 		}
 		return copied
 	}

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// mostNames limits the number of suggested names.
-const mostNames = 5
+// maxNames limits the number of suggested names.
+const maxNames = 5
 
 // Unknown returns the error message for an unknown application, with similar names.
 func Unknown(name string, known []string) string {
@@ -19,8 +19,8 @@ func Unknown(name string, known []string) string {
 		near = slices.Sorted(slices.Values(known))
 	}
 	more := ""
-	if len(near) > mostNames {
-		near, more = near[:mostNames], ", …"
+	if len(near) > maxNames {
+		near, more = near[:maxNames], ", …"
 	}
 	return fmt.Sprintf("application %q not found; known applications include %s%s", name, strings.Join(near, ", "), more)
 }

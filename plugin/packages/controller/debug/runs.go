@@ -23,5 +23,5 @@ func (s server) runs(_ context.Context, q question) (any, error) {
 
 // Runs returns recorded runs of an application's hooks: one, or all if number is 0.
 func (c Client) Runs(ctx context.Context, name string, number int) (*report.RecordedRuns, error) {
-	return decoded[report.RecordedRuns](c.send(ctx, "packages/runs/"+url.PathEscape(name), url.Values{"run": {strconv.Itoa(number)}}))
+	return decodeAnswer[report.RecordedRuns](c.send(ctx, "packages/runs/"+url.PathEscape(name), url.Values{"run": {strconv.Itoa(number)}}))
 }

@@ -128,12 +128,12 @@ func (s server) dump(_ context.Context, q question) (any, error) {
 		if !ok {
 			return nil, s.notFound(q.name)
 		}
-		return maskOf(s, q.name, q.show).instance(i), nil
+		return maskFor(s, q.name, q.show).instance(i), nil
 	}
 	all := report.Instances{Apps: map[string]report.Instance{}}
 	for _, name := range s.Names() {
 		if i, ok := s.Instance(name); ok { // it may have been removed since
-			all.Apps[name] = maskOf(s, name, q.show).instance(i)
+			all.Apps[name] = maskFor(s, name, q.show).instance(i)
 		}
 	}
 	return all, nil
@@ -148,7 +148,7 @@ func (s server) render(ctx context.Context, q question) (any, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, renderTime)
 	defer cancel()
-	m := maskOf(s, q.name, q.show)
+	m := maskFor(s, q.name, q.show)
 	result, err := s.Render(ctx, q.name)
 	switch {
 	case errors.Is(err, render.ErrNoChart):
@@ -180,7 +180,7 @@ func (s server) diff(ctx context.Context, q question) (any, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, diffTime)
 	defer cancel()
-	m := maskOf(s, q.name, q.show)
+	m := maskFor(s, q.name, q.show)
 	c, err := s.Diff(ctx, q.name, wanted)
 	m = m.with(c.Secrets...)
 	switch {
@@ -202,7 +202,7 @@ func (s server) snapshots(_ context.Context, q question) (any, error) {
 	if all == nil {
 		return nil, &statusError{http.StatusConflict, "the package of " + q.name + " is not loaded: check its task queue"}
 	}
-	return maskOf(s, q.name, q.show).snapshots(all), nil
+	return maskFor(s, q.name, q.show).snapshots(all), nil
 }
 
 func (s server) queues(_ context.Context, q question) (any, error) {
@@ -212,7 +212,7 @@ func (s server) queues(_ context.Context, q question) (any, error) {
 	}
 	for name, one := range all.Queues {
 		instance, _, _ := strings.Cut(name, "/")
-		all.Queues[name] = maskOf(s, instance, q.show).queue(one)
+		all.Queues[name] = maskFor(s, instance, q.show).queue(one)
 	}
 	return all, nil
 }

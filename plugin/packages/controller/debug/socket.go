@@ -14,9 +14,9 @@ import (
 	"time"
 )
 
-// longestPath is the longest path that a socket can have on every system. The limit is 104
+// maxSocketPathBytes is the longest path that a socket can have on every system. The limit is 104
 // bytes with the final zero on macOS, and 108 on Linux.
-const longestPath = 103
+const maxSocketPathBytes = 103
 
 // SocketPath returns the socket path for the controller of a cluster. It is in the user's
 // runtime directory ($XDG_RUNTIME_DIR), or else in the user's own directory below the
@@ -24,7 +24,7 @@ const longestPath = 103
 func SocketPath(getenv func(string) string, clusterUID string) string {
 	own := "kubectl-tazuna-" + strconv.Itoa(os.Getuid())
 	for _, dir := range []string{runtimeDir(getenv), filepath.Join(os.TempDir(), own)} {
-		if path := filepath.Join(dir, clusterUID+".sock"); dir != "" && len(path) <= longestPath {
+		if path := filepath.Join(dir, clusterUID+".sock"); dir != "" && len(path) <= maxSocketPathBytes {
 			return path
 		}
 	}

@@ -189,7 +189,7 @@ func (m *Monitor) set(body map[string]any, changed map[string]bool) {
 	if m.workloads[name] == nil {
 		m.workloads[name] = map[object.Ref]readiness.Verdict{}
 	}
-	m.owner[ref], m.workloads[name][ref], changed[name] = name, Of(body), true
+	m.owner[ref], m.workloads[name][ref], changed[name] = name, Judge(body), true
 }
 
 func (m *Monitor) remove(ref object.Ref, changed map[string]bool) {

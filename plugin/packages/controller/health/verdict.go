@@ -11,13 +11,13 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 
-// Of judges a Deployment or StatefulSet by the rules of the condition Scaled. Any other object is
+// Judge judges a Deployment or StatefulSet by the rules of the condition Scaled. Any other object is
 // ready.
 //
 // These rules differ from readiness.Of on purpose: they are about the replicas that run now, not
 // about the success of an apply. A paused rollout isn't ready, and old Pods of a StatefulSet don't
 // matter if its update strategy keeps them.
-func Of(body map[string]any) readiness.Verdict {
+func Judge(body map[string]any) readiness.Verdict {
 	u := &unstructured.Unstructured{Object: body}
 	if u.GetDeletionTimestamp() != nil {
 		return readiness.Verdict{State: readiness.Waiting, Reason: "being deleted"}
@@ -30,9 +30,9 @@ func Of(body map[string]any) readiness.Verdict {
 				return readiness.Verdict{State: readiness.Failed, Reason: c.Text()}
 			}
 		}
-		reason = deployment(numbersOf(u))
+		reason = deployment(readNumbers(u))
 	case "StatefulSet":
-		reason = statefulSet(u, numbersOf(u))
+		reason = statefulSet(u, readNumbers(u))
 	}
 	if reason != "" {
 		return readiness.Verdict{State: readiness.Waiting, Reason: reason}
@@ -47,7 +47,7 @@ type numbers struct {
 	paused                                 bool
 }
 
-func numbersOf(u *unstructured.Unstructured) numbers {
+func readNumbers(u *unstructured.Unstructured) numbers {
 	at := func(fields ...string) int64 {
 		n, _, _ := unstructured.NestedInt64(u.Object, fields...)
 		return n
@@ -104,8 +104,8 @@ func statefulSet(u *unstructured.Unstructured, n numbers) string {
 // reasonNoWorkloads means that the application has no workloads.
 const reasonNoWorkloads = "NoWorkloads"
 
-// mostNamed limits how many workloads a message names.
-const mostNamed = 5
+// maxNames limits how many workloads a message names.
+const maxNames = 5
 
 // Sum derives the condition Scaled of an application from its workloads, by their names such as
 // "Deployment d8a-shop-web". The message names the failed workloads, or those that aren't ready if
@@ -114,17 +114,17 @@ func Sum(workloads map[string]readiness.Verdict) status.Condition {
 	if len(workloads) == 0 {
 		return status.Unknown(status.Scaled, reasonNoWorkloads, "the application has no Deployments or StatefulSets")
 	}
-	if failed := described(workloads, readiness.Failed); failed != "" {
+	if failed := describeWorkloads(workloads, readiness.Failed); failed != "" {
 		return status.False(status.Scaled, status.ReasonDegraded, failed)
 	}
-	if waiting := described(workloads, readiness.Waiting); waiting != "" {
+	if waiting := describeWorkloads(workloads, readiness.Waiting); waiting != "" {
 		return status.False(status.Scaled, status.ReasonReconciling, waiting)
 	}
 	return status.True(status.Scaled)
 }
 
-// described names the workloads in a state with their reasons. It returns "" if no workload matches.
-func described(workloads map[string]readiness.Verdict, state readiness.State) string {
+// describeWorkloads names the workloads in a state with their reasons. It returns "" if no workload matches.
+func describeWorkloads(workloads map[string]readiness.Verdict, state readiness.State) string {
 	var named []string
 	for name, v := range workloads {
 		if v.State == state {
@@ -132,8 +132,8 @@ func described(workloads map[string]readiness.Verdict, state readiness.State) st
 		}
 	}
 	slices.Sort(named)
-	if len(named) > mostNamed {
-		named = append(named[:mostNamed], fmt.Sprintf("and %d more", len(named)-mostNamed))
+	if len(named) > maxNames {
+		named = append(named[:maxNames], fmt.Sprintf("and %d more", len(named)-maxNames))
 	}
 	return strings.Join(named, "; ")
 }

@@ -59,11 +59,11 @@ func TestOf(t *testing.T) {
 		"another kind":      {"kind: ConfigMap\nmetadata: {name: a}", ready},
 	} {
 		workload := body(t, test.text)
-		assert.Equal(t, test.want, Of(workload), name)
+		assert.Equal(t, test.want, Judge(workload), name)
 		for _, path := range unread() {
 			unstructured.RemoveNestedField(workload, strings.Split(path, ".")...)
 		}
-		assert.Equal(t, test.want, Of(workload), "%s, with only the stored fields", name)
+		assert.Equal(t, test.want, Judge(workload), "%s, with only the stored fields", name)
 	}
 }
 

@@ -150,7 +150,7 @@ func (i *Instance) accepted() output.ValuesPatch {
 	return i.patches
 }
 
-func joined(first, second error) error {
+func joinErrors(first, second error) error {
 	if second == nil {
 		return first // keeps the type of the error
 	}

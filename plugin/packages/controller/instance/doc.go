@@ -3,7 +3,7 @@
 //
 // # Flow
 //
-//	directory of a bundle ──Shelf.Take──► Shared (files, schemas, templates)
+//	directory of a bundle ──BundleCache.Take──► Shared (files, schemas, templates)
 //	                                         │ Load: runs hooks to get their configuration
 //	                                         ▼
 //	settings ──Configure──► Instance ──Stage, Synchronizations, Run──► values changed by hooks

@@ -39,7 +39,7 @@ type HookOptions struct {
 // Instance is a loaded package. It is safe for concurrent use.
 type Instance struct {
 	shared  *Shared
-	shelf   *Shelf
+	bundles *BundleCache
 	set     *hook.Set
 	runner  *hook.Runner
 	pace    *hook.Pace
@@ -62,8 +62,8 @@ type Instance struct {
 // Load reads the bundle in a directory and runs its hooks to get their configuration. If a
 // hook can't be loaded, it returns a *hook.LoadError. version overrides the version in
 // package.yaml.
-func Load(ctx context.Context, shelf *Shelf, dir, version string, o Options) (*Instance, error) {
-	shared, err := shelf.Take(ctx, dir, version)
+func Load(ctx context.Context, bundles *BundleCache, dir, version string, o Options) (*Instance, error) {
+	shared, err := bundles.Take(ctx, dir, version)
 	if err != nil {
 		return nil, err
 	}
@@ -73,11 +73,11 @@ func Load(ctx context.Context, shelf *Shelf, dir, version string, o Options) (*I
 	}
 	set, err := loader.Load(ctx, shared.Package.Dir)
 	if err != nil {
-		return nil, joined(err, shelf.Give(shared))
+		return nil, joinErrors(err, bundles.Give(shared))
 	}
 	pace := &hook.Pace{} // counts the hooks of this load only
 	return &Instance{
-		shared: shared, shelf: shelf, set: set, pace: pace, id: id, effects: make(chan struct{}, 1),
+		shared: shared, bundles: bundles, set: set, pace: pace, id: id, effects: make(chan struct{}, 1),
 		runner: &hook.Runner{
 			Instance: id, Namespaces: o.Hooks.Namespaces, Env: o.Hooks.Env, LogLevel: o.Hooks.LogLevel,
 			TempDir: o.Hooks.TempDir, Limits: o.Hooks.Limits, Pace: pace,
@@ -87,7 +87,7 @@ func Load(ctx context.Context, shelf *Shelf, dir, version string, o Options) (*I
 }
 
 // Close releases the files. Nothing of the instance may run any more.
-func (i *Instance) Close() error { return i.shelf.Give(i.shared) }
+func (i *Instance) Close() error { return i.bundles.Give(i.shared) }
 
 // Definition returns the content of package.yaml.
 func (i *Instance) Definition() bundle.Definition { return i.shared.Package.Definition }
@@ -104,8 +104,8 @@ func (i *Instance) Hooks() *hook.Set { return i.set }
 // Pace returns the limits on how often hooks may run.
 func (i *Instance) Pace() *hook.Pace { return i.pace }
 
-// Renders reports whether the package has templates.
-func (i *Instance) Renders() bool { return i.shared.Template != nil }
+// HasTemplates reports whether the package has templates.
+func (i *Instance) HasTemplates() bool { return i.shared.Template != nil }
 
 // Warnings returns the warnings about the bundle and its hooks. Each begins with a file
 // name.
@@ -117,8 +117,8 @@ func (i *Instance) Warnings() []string {
 	return append(all, i.set.Warnings...)
 }
 
-// Configured reports whether Configure has succeeded.
-func (i *Instance) Configured() bool {
+// IsConfigured reports whether Configure has succeeded.
+func (i *Instance) IsConfigured() bool {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	return i.configured

@@ -95,9 +95,9 @@ func bundleDir(t *testing.T, files map[string]string) string {
 	return dir
 }
 
-func load(t *testing.T, shelf *Shelf, dir, name string) *Instance {
+func load(t *testing.T, bundles *BundleCache, dir, name string) *Instance {
 	t.Helper()
-	i, err := Load(t.Context(), shelf, dir, "v1.2.3", Options{
+	i, err := Load(t.Context(), bundles, dir, "v1.2.3", Options{
 		Namespace: "demo", Name: name, Hooks: HookOptions{Env: hook.BaseEnv(os.Environ()), TempDir: t.TempDir()},
 	})
 	require.NoError(t, err)
@@ -113,8 +113,8 @@ func configure(t *testing.T, i *Instance, given map[string]any) {
 
 func TestLoadedPackageIsShared(t *testing.T) {
 	dir := bundleDir(t, map[string]string{"images_digests.json": `{"server":"sha256:` + strings.Repeat("a", 64) + `"}`, "hooks/a.sh": shell("beforeHelm: 1", "true")})
-	shelf := &Shelf{}
-	a, b := load(t, shelf, dir, "a"), load(t, shelf, dir, "b")
+	bundles := &BundleCache{}
+	a, b := load(t, bundles, dir, "a"), load(t, bundles, dir, "b")
 	assert.Same(t, a.shared, b.shared)
 	assert.Equal(t, "v1.2.3", a.Definition().Version, "the definition has the requested version")
 	assert.Len(t, a.Digests(), 1)
@@ -127,45 +127,45 @@ func TestLoadedPackageIsShared(t *testing.T) {
 // TestSlowBundleDoesNotBlockOthers: a caller that needs another bundle doesn't wait. A
 // caller that needs the same one can give up.
 func TestSlowBundleDoesNotBlockOthers(t *testing.T) {
-	shelf, slow, quick := &Shelf{}, bundleDir(t, nil), bundleDir(t, nil)
-	at, first := shelf.enter(slow + "\x00v1.2.3")
+	bundles, slow, quick := &BundleCache{}, bundleDir(t, nil), bundleDir(t, nil)
+	at, first := bundles.enter(slow + "\x00v1.2.3")
 	require.True(t, first, "the first caller reads the bundle slowly")
-	load(t, shelf, quick, "a")
+	load(t, bundles, quick, "a")
 	ctx, cancel := context.WithCancelCause(t.Context())
 	waited := make(chan error, 1)
 	go func() {
-		_, err := shelf.Take(ctx, slow, "v1.2.3")
+		_, err := bundles.Take(ctx, slow, "v1.2.3")
 		waited <- err
 	}()
 	cancel(errors.New("superseded"))
 	require.EqualError(t, <-waited, "superseded")
 	at.err = errors.New("unreadable")
 	close(at.done)
-	_, err := shelf.Take(t.Context(), slow, "v1.2.3")
+	_, err := bundles.Take(t.Context(), slow, "v1.2.3")
 	require.EqualError(t, err, "unreadable", "all callers get the result of the same read")
-	require.NoError(t, shelf.leave(slow+"\x00v1.2.3", at))
-	load(t, shelf, slow, "b") // a failure isn't cached
+	require.NoError(t, bundles.leave(slow+"\x00v1.2.3", at))
+	load(t, bundles, slow, "b") // a failure isn't cached
 }
 
 func TestLoadErrors(t *testing.T) {
-	shelf := &Shelf{}
+	bundles := &BundleCache{}
 	for name, files := range map[string]map[string]string{
 		"hooks/a.sh":            {"hooks/a.sh": shell("befreHelm: 1", "true")},
 		"openapi/settings.yaml": {"openapi/settings.yaml": "type: objct\n"},
 		"package.yaml":          {"package.yaml": "apiVersion: v1\ntype: Module\nname: x\n"},
 	} {
-		_, err := Load(t.Context(), shelf, bundleDir(t, files), "v1.0.0", Options{Namespace: "demo", Name: "a", Hooks: HookOptions{Env: hook.BaseEnv(os.Environ())}})
+		_, err := Load(t.Context(), bundles, bundleDir(t, files), "v1.0.0", Options{Namespace: "demo", Name: "a", Hooks: HookOptions{Env: hook.BaseEnv(os.Environ())}})
 		require.ErrorContains(t, err, name)
 	}
-	assert.Empty(t, shelf.all, "no bundle is left open")
+	assert.Empty(t, bundles.all, "no bundle is left open")
 }
 
 func TestConfigure(t *testing.T) {
-	i := load(t, &Shelf{}, bundleDir(t, nil), "a")
+	i := load(t, &BundleCache{}, bundleDir(t, nil), "a")
 	_, err := i.Configure(t.Context(), map[string]any{"replica": int64(2)}, values.Change{})
 	require.ErrorContains(t, err, "replica")
 	assert.True(t, IsInvalid(err))
-	assert.False(t, i.Configured())
+	assert.False(t, i.IsConfigured())
 	configure(t, i, map[string]any{"class": "a"})
 	_, err = i.Configure(t.Context(), map[string]any{"class": "b"}, values.Change{Applied: i.Settings()})
 	require.ErrorContains(t, err, "class")
@@ -179,7 +179,7 @@ func TestConfigure(t *testing.T) {
 // TestOversizedSettingsAreRejected: the error names the instance, the limit and the actual
 // size. The previous settings stay.
 func TestOversizedSettingsAreRejected(t *testing.T) {
-	i := load(t, &Shelf{}, bundleDir(t, nil), "a")
+	i := load(t, &BundleCache{}, bundleDir(t, nil), "a")
 	configure(t, i, map[string]any{"class": strings.Repeat("x", MaxSettings-100)})
 	large := map[string]any{"class": strings.Repeat("x", 900<<10)}
 	for _, judge := range []func(context.Context, map[string]any, values.Change) ([]string, error){i.Configure, i.Judge} {
@@ -194,7 +194,7 @@ func TestOversizedSettingsAreRejected(t *testing.T) {
 // doesn't run again for equal settings.
 func TestCheckProgramValidatesSettings(t *testing.T) {
 	asked := filepath.Join(t.TempDir(), "asked")
-	i := load(t, &Shelf{}, bundleDir(t, map[string]string{"hooks/lib/batch": `#!/bin/sh
+	i := load(t, &BundleCache{}, bundleDir(t, map[string]string{"hooks/lib/batch": `#!/bin/sh
 echo x >> ` + asked + `
 grep -q '"replicas":7' $SETTINGS_PATH && { echo '{"valid":false,"message":"not seven"}' >&2; exit 1; }
 grep -q '"replicas":8' $SETTINGS_PATH && { echo '{"valid":true,"warnings":["even number"]}' >&2; exit 1; }
@@ -217,7 +217,7 @@ exit 0
 // TestHooksChangeValues: values set by a hook survive new settings, and templates see them.
 // A failed run changes nothing.
 func TestHooksChangeValues(t *testing.T) {
-	i := load(t, &Shelf{}, bundleDir(t, map[string]string{
+	i := load(t, &BundleCache{}, bundleDir(t, map[string]string{
 		"hooks/b.sh":      shell("beforeHelm: 2", patch("count", "5")),
 		"hooks/a.sh":      shell("beforeHelm: 1", patch("count", "4")),
 		"hooks/start.sh":  shell("onStartup: 1", "true"),
@@ -262,15 +262,15 @@ func TestHooksChangeValues(t *testing.T) {
 	result, err := i.Render(t.Context(), render.Request{})
 	require.NoError(t, err)
 	assert.Equal(t, map[string]any{"count": "5", "replicas": "3"}, result.Objects[0].Body["data"])
-	assert.True(t, i.Start())
-	i.Started()
-	assert.False(t, i.Start())
+	assert.True(t, i.NeedsStartup())
+	i.MarkStarted()
+	assert.False(t, i.NeedsStartup())
 }
 
 // TestConcurrentRunsLoseNothing: hooks that run at the same time don't overwrite each
 // other's values.
 func TestConcurrentRunsLoseNothing(t *testing.T) {
-	i := load(t, &Shelf{}, bundleDir(t, map[string]string{
+	i := load(t, &BundleCache{}, bundleDir(t, map[string]string{
 		"hooks/a.sh": shell("beforeHelm: 1", "sleep 0.1\n"+patch("count", "1")),
 		"hooks/b.sh": shell("beforeHelm: 1", "sleep 0.1\n"+patch("other", "2")),
 	}), "a")
@@ -289,7 +289,7 @@ func TestConcurrentRunsLoseNothing(t *testing.T) {
 // TestFailingOperationKeepsValues: if an operation on an object fails, the patch of the
 // values isn't applied.
 func TestFailingOperationKeepsValues(t *testing.T) {
-	i := load(t, &Shelf{}, bundleDir(t, map[string]string{"hooks/a.sh": shell("beforeHelm: 1", patch("count", "1")+`
+	i := load(t, &BundleCache{}, bundleDir(t, map[string]string{"hooks/a.sh": shell("beforeHelm: 1", patch("count", "1")+`
 echo '{"operation":"DeleteInBackground","apiVersion":"v1","kind":"ConfigMap","name":"x"}' > $KUBERNETES_PATCH_PATH`)}), "a")
 	configure(t, i, nil)
 	_, err := i.Run(t.Context(), i.Stage(binding.BeforeHelm)[0], &cluster{fails: errors.New("connection refused")}, nil)
@@ -301,7 +301,7 @@ func TestSynchronizations(t *testing.T) {
 	kube := func(name, more string) string {
 		return "{name: " + name + ", apiVersion: v1, kind: ConfigMap" + more + "}"
 	}
-	i := load(t, &Shelf{}, bundleDir(t, map[string]string{
+	i := load(t, &BundleCache{}, bundleDir(t, map[string]string{
 		"hooks/a.sh": shell("kubernetes: ["+kube("one", "")+", "+kube("two", "")+", "+kube("three", ", queue: side, waitForSynchronization: false")+"]", "true"),
 		"hooks/b.sh": shell("kubernetes: ["+kube("quiet", ", executeHookOnSynchronization: false")+"]", "true"),
 	}), "a")
@@ -312,16 +312,16 @@ func TestSynchronizations(t *testing.T) {
 }
 
 func TestSecretsAreScrubbed(t *testing.T) {
-	i := load(t, &Shelf{}, bundleDir(t, nil), "a")
+	i := load(t, &BundleCache{}, bundleDir(t, nil), "a")
 	assert.Equal(t, "x", i.Scrub("x"))
 	configure(t, i, map[string]any{"password": "hunter2-hunter2"})
 	assert.NotContains(t, i.Scrub("it was hunter2-hunter2"), "hunter2")
-	assert.Equal(t, "<value not shown>", i.Masked(i.Settings())["password"])
+	assert.Equal(t, "<value not shown>", i.MaskValues(i.Settings())["password"])
 }
 
 // A check program may quote the new settings, which the instance doesn't have yet.
 func TestCheckOutputMasksNewSettings(t *testing.T) {
-	i := load(t, &Shelf{}, bundleDir(t, map[string]string{"hooks/lib/batch": `#!/bin/sh
+	i := load(t, &BundleCache{}, bundleDir(t, map[string]string{"hooks/lib/batch": `#!/bin/sh
 grep -q '"replicas":7' $SETTINGS_PATH && { echo '{"valid":false,"message":"hunter2-hunter2 is weak"}' >&2; exit 1; }
 grep -q '"replicas":8' $SETTINGS_PATH && { echo '{"valid":true,"warnings":["hunter2-hunter2 is old"]}' >&2; exit 1; }
 echo "crashed at hunter2-hunter2" >&2
@@ -346,9 +346,9 @@ exit 2
 }
 
 func TestPackageWithoutTemplates(t *testing.T) {
-	i := load(t, &Shelf{}, bundleDir(t, map[string]string{"templates/c.yaml": ""}), "a")
+	i := load(t, &BundleCache{}, bundleDir(t, map[string]string{"templates/c.yaml": ""}), "a")
 	configure(t, i, nil)
 	_, err := i.Render(t.Context(), render.Request{})
 	require.ErrorIs(t, err, render.ErrNoChart)
-	assert.False(t, i.Renders())
+	assert.False(t, i.HasTemplates())
 }

@@ -15,7 +15,7 @@ func (i *Instance) Origins() (origins map[string]string, overwritten []string) {
 	i.mu.Lock()
 	given, settings, values, patches := i.given, i.settings, i.values, i.patches
 	i.mu.Unlock()
-	origins, shown := map[string]string{}, i.Masked(values)
+	origins, shown := map[string]string{}, i.MaskValues(values)
 	for path, leaf := range report.Leaves(shown) {
 		from := "default"
 		if _, set := leaf.In(given); set {
@@ -23,7 +23,7 @@ func (i *Instance) Origins() (origins map[string]string, overwritten []string) {
 		}
 		origins[path] = cmp.Or(patches.Author(leaf.Keys), from)
 	}
-	for path, leaf := range report.Leaves(i.Masked(given)) {
+	for path, leaf := range report.Leaves(i.MaskValues(given)) {
 		wanted, _ := leaf.In(settings)
 		found, _ := leaf.In(values)
 		_, empty := leaf.Value.(map[string]any)

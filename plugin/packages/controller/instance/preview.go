@@ -46,7 +46,7 @@ type Preview struct {
 // Look previews an application with an open package. It doesn't close the package and
 // doesn't affect loaded ones. A package without templates isn't an error.
 func Look(ctx context.Context, p *source.Package, w Wanted) (*Preview, error) {
-	s, err := shared(p, w.Version)
+	s, err := readShared(p, w.Version)
 	if err != nil {
 		return nil, err
 	}

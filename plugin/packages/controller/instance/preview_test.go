@@ -32,7 +32,7 @@ func openBundle(t *testing.T, files map[string]string) *source.Package {
 func TestLook(t *testing.T) {
 	marker := t.TempDir() + "/ran"
 	hooks := map[string]string{"hooks/a.sh": shell("beforeHelm: 1", patch("count", "4"))}
-	running := load(t, &Shelf{}, bundleDir(t, hooks), "shop")
+	running := load(t, &BundleCache{}, bundleDir(t, hooks), "shop")
 	_, err := running.Configure(t.Context(), map[string]any{"class": "a"}, values.Change{})
 	require.NoError(t, err)
 	for _, call := range running.Stage(binding.BeforeHelm) {

@@ -47,8 +47,8 @@ func (i *Instance) Secrets() []any {
 // Scrub masks secret settings and values in a text.
 func (i *Instance) Scrub(text string) string { return mask.Scrub(text, mask.AsSecret(i.Secrets())) }
 
-// Masked returns a copy of settings or values with secrets masked.
-func (i *Instance) Masked(of map[string]any) map[string]any { return i.shared.Schemas.Mask(of) }
+// MaskValues returns a copy of settings or values with secrets masked.
+func (i *Instance) MaskValues(of map[string]any) map[string]any { return i.shared.Schemas.Mask(of) }
 
 // IsInvalid reports whether an error is about the user's settings. Only a change of the
 // settings can fix it.

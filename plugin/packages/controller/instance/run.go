@@ -126,15 +126,15 @@ func Queue(call hook.Pending) string {
 	return binding.MainQueue
 }
 
-// Start reports whether the onStartup hooks still have to run.
-func (i *Instance) Start() bool {
+// NeedsStartup reports whether the onStartup hooks still have to run.
+func (i *Instance) NeedsStartup() bool {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	return !i.started
 }
 
-// Started records that the onStartup hooks have run. They run once after each load.
-func (i *Instance) Started() {
+// MarkStarted records that the onStartup hooks have run. They run once after each load.
+func (i *Instance) MarkStarted() {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	i.started = true

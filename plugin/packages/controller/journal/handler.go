@@ -16,9 +16,9 @@ const (
 	queueKey       = "queue"
 )
 
-// longestValue limits one value of a stored line, in bytes. Otherwise an error that quotes
+// maxValueBytes limits one value of a stored line, in bytes. Otherwise an error that quotes
 // a whole manifest could push out all earlier lines.
-const longestValue = 8 << 10
+const maxValueBytes = 8 << 10
 
 // Handler returns a handler that stores the records of applications and passes all records
 // to next.
@@ -39,7 +39,7 @@ func (h *handler) Enabled(ctx context.Context, level slog.Level) bool {
 
 // Handle stores a record and passes it on.
 func (h *handler) Handle(ctx context.Context, r slog.Record) error {
-	line := Line{Time: r.Time, Level: r.Level, Message: bounded(r.Message), Fields: slices.Clone(h.fields)}
+	line := Line{Time: r.Time, Level: r.Level, Message: truncate(r.Message), Fields: slices.Clone(h.fields)}
 	r.Attrs(func(a slog.Attr) bool {
 		line.Fields = appendAttr(line.Fields, h.prefix, a)
 		return true
@@ -78,7 +78,7 @@ func appendAttr(fields []Field, prefix string, a slog.Attr) []Field {
 		if a.Equal(slog.Attr{}) {
 			return fields
 		}
-		return append(fields, Field{prefix + a.Key, bounded(value.String())})
+		return append(fields, Field{prefix + a.Key, truncate(value.String())})
 	}
 	if a.Key != "" {
 		prefix += a.Key + "."
@@ -89,11 +89,11 @@ func appendAttr(fields []Field, prefix string, a slog.Attr) []Field {
 	return fields
 }
 
-func bounded(text string) string {
-	if len(text) <= longestValue {
+func truncate(text string) string {
+	if len(text) <= maxValueBytes {
 		return text
 	}
-	cut := longestValue
+	cut := maxValueBytes
 	for cut > 0 && !utf8.RuneStart(text[cut]) {
 		cut--
 	}
@@ -124,9 +124,9 @@ func (j *Journal) Note(name string, at time.Time, message string, pairs ...strin
 	if j == nil {
 		return
 	}
-	line := Line{Time: at, Message: bounded(message)}
+	line := Line{Time: at, Message: truncate(message)}
 	for pair := range slices.Chunk(pairs, 2) {
-		line.Fields = append(line.Fields, Field{pair[0], strings.Clone(bounded(pair[1]))})
+		line.Fields = append(line.Fields, Field{pair[0], strings.Clone(truncate(pair[1]))})
 	}
 	j.add(name, line)
 }

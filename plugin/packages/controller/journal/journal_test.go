@@ -83,7 +83,7 @@ func TestJournalEnforcesLimits(t *testing.T) {
 
 	say("a.a", strings.Repeat("ä", 20000))
 	page = j.Read("a.a", Query{})
-	assert.Len(t, page.Lines[len(page.Lines)-1].Message, longestValue+len("…"), "the text is cut between two characters")
+	assert.Len(t, page.Lines[len(page.Lines)-1].Message, maxValueBytes+len("…"), "the text is cut between two characters")
 	say("a.a", strings.Repeat("y", 9000))
 	assert.Len(t, j.Read("a.a", Query{}).Lines, 1, "the limit is in bytes")
 

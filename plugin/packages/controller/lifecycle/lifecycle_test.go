@@ -68,11 +68,11 @@ func TestCancellationsNameTheirCause(t *testing.T) {
 	ended(update, "update superseded")
 	ended(third, "update started")
 	fourth := start(o.Reconcile)
-	assert.False(t, o.Removing())
+	assert.False(t, o.IsRemoving())
 	removal := start(o.Remove)
 	ended(other, "removal started")
 	ended(fourth, "removal started")
-	assert.True(t, o.Removing())
+	assert.True(t, o.IsRemoving())
 	o.End(Stopped)
 	ended(removal, "controller stopped")
 }

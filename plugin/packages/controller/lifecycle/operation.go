@@ -107,8 +107,8 @@ func (o *Operations) Remove(parent context.Context) (context.Context, bool) {
 	return o.removal.ctx, true
 }
 
-// Removing reports whether the removal has started.
-func (o *Operations) Removing() bool {
+// IsRemoving reports whether the removal has started.
+func (o *Operations) IsRemoving() bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return o.removal != nil

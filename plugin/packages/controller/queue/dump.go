@@ -39,7 +39,7 @@ func (s *Set) Dump(instance string) Dump {
 	now := s.clock.Now()
 	all := Dump{Queues: map[string]QueueDump{}}
 	for name, q := range s.queues {
-		if instance != "" && !of(name, instance) {
+		if instance != "" && !belongsTo(name, instance) {
 			continue
 		}
 		d := QueueDump{Length: len(q.entries), Tasks: make([]TaskDump, len(q.entries))}
@@ -52,22 +52,22 @@ func (s *Set) Dump(instance string) Dump {
 }
 
 func (e *entry) dump(index int, now time.Time) TaskDump {
-	d := TaskDump{Index: index, Name: e.Name, Enqueued: rounded(now.Sub(e.enqueued)), NextRetry: "0s", Attempts: e.failures}
+	d := TaskDump{Index: index, Name: e.Name, Enqueued: formatDuration(now.Sub(e.enqueued)), NextRetry: "0s", Attempts: e.failures}
 	if a := e.activity.Load(); a != nil {
 		d.Running = new(*a)
-		d.Running.For = rounded(now.Sub(a.Since))
+		d.Running.For = formatDuration(now.Sub(a.Since))
 	}
 	if e.err != nil {
 		d.Error = e.err.Error()
 	}
 	if !e.next.IsZero() {
-		d.NextRetry = rounded(e.next.Sub(now))
+		d.NextRetry = formatDuration(e.next.Sub(now))
 	}
 	return d
 }
 
-// rounded formats a duration in seconds, or in milliseconds if it is shorter than a second.
-func rounded(d time.Duration) string {
+// formatDuration formats a duration in seconds, or in milliseconds if it is shorter than a second.
+func formatDuration(d time.Duration) string {
 	if d.Abs() < time.Second {
 		return d.Round(time.Millisecond).String()
 	}

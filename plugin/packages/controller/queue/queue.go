@@ -86,7 +86,7 @@ func (q *fifo) next() (head *entry, payload any, pause time.Duration, dropped []
 	q.set.mu.Lock()
 	defer q.set.mu.Unlock()
 	q.entries = slices.DeleteFunc(q.entries, func(e *entry) bool {
-		cause := e.ended()
+		cause := e.endReason()
 		if cause == nil && q.ctx.Err() != nil {
 			cause = context.Cause(q.ctx)
 		}
@@ -169,7 +169,7 @@ func (q *fifo) pause(d time.Duration) {
 func (q *fifo) done(head *entry, err error) {
 	q.set.mu.Lock()
 	q.active = false
-	cause := head.ended()
+	cause := head.endReason()
 	if cause == nil && q.ctx.Err() != nil {
 		cause = context.Cause(q.ctx)
 	}
@@ -179,7 +179,7 @@ func (q *fifo) done(head *entry, err error) {
 		delay := q.set.retry.After(head.failures)
 		head.next = q.set.clock.Now().Add(delay)
 		q.set.mu.Unlock()
-		q.set.failed(q.name, head.Name, err, delay)
+		q.set.reportFailure(q.name, head.Name, err, delay)
 		if head.Failed != nil {
 			head.Failed(err, head.next)
 		}

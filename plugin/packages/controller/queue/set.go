@@ -68,7 +68,7 @@ func (s *Set) Add(name string, t Task) bool {
 	q := s.queue(name)
 	for i, e := range q.entries {
 		runs := i == 0 && q.active
-		if t.Key != "" && e.Key == t.Key && !runs && e.ended() == nil {
+		if t.Key != "" && e.Key == t.Key && !runs && e.endReason() == nil {
 			return false
 		}
 	}
@@ -105,13 +105,13 @@ func (s *Set) Retry(name string) bool {
 // Remove removes a queue and its sub-queues. Waiting tasks are dropped and running ones
 // canceled. It doesn't wait for them, so a task may remove its own queue.
 func (s *Set) Remove(name string, cause error) {
-	s.remove(func(q string) bool { return of(q, name) }, cause)
+	s.remove(func(q string) bool { return belongsTo(q, name) }, cause)
 }
 
 // DropBelow removes the sub-queues of a queue. It waits until none of their tasks run or
 // ctx ends.
 func (s *Set) DropBelow(ctx context.Context, name string, cause error) error {
-	return await(ctx, s.remove(func(q string) bool { return q != name && of(q, name) }, cause))
+	return await(ctx, s.remove(func(q string) bool { return q != name && belongsTo(q, name) }, cause))
 }
 
 // Close removes all queues and refuses new tasks. It waits until no task runs or ctx ends.
@@ -154,12 +154,12 @@ func (s *Set) remove(which func(name string) bool, cause error) []<-chan struct{
 	return workers
 }
 
-// of reports whether a queue is the main queue of an instance or one of its sub-queues.
-func of(queue, instance string) bool {
+// belongsTo reports whether a queue is the main queue of an instance or one of its sub-queues.
+func belongsTo(queue, instance string) bool {
 	return queue == instance || strings.HasPrefix(queue, instance+"/")
 }
 
-func (s *Set) failed(queue, task string, err error, delay time.Duration) {
+func (s *Set) reportFailure(queue, task string, err error, delay time.Duration) {
 	application, _, _ := strings.Cut(queue, "/")
 	log := s.log.With("application", application)
 	var panicked *PanicError

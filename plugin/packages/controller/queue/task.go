@@ -83,8 +83,8 @@ type entry struct {
 	activity atomic.Pointer[report.Activity]
 }
 
-// ended returns the reason why the task's operation has ended, or nil.
-func (e *entry) ended() error {
+// endReason returns the reason why the task's operation has ended, or nil.
+func (e *entry) endReason() error {
 	if e.Context == nil || e.Context.Err() == nil {
 		return nil
 	}
@@ -119,9 +119,9 @@ func (e *entry) run(queue context.Context, payload any) (err error) {
 
 type entryKey struct{}
 
-// Doing sets what dumps show for the running task of a context. end restores the previous
+// SetActivity sets what dumps show for the running task of a context. end restores the previous
 // activity.
-func Doing(ctx context.Context, a report.Activity) (end func()) {
+func SetActivity(ctx context.Context, a report.Activity) (end func()) {
 	e, ok := ctx.Value(entryKey{}).(*entry)
 	if !ok {
 		return func() {}

@@ -44,8 +44,8 @@ type Desired struct {
 // InstanceName returns NAMESPACE.NAME.
 func (d Desired) InstanceName() string { return api.InstanceName(d.Namespace, d.Name) }
 
-// asked returns the fields that lifecycle.Decide compares.
-func (d Desired) asked() lifecycle.Desired {
+// lifecycleFields returns the fields that lifecycle.Decide compares.
+func (d Desired) lifecycleFields() lifecycle.Desired {
 	return lifecycle.Desired{
 		Repository: d.Repository, Package: d.Package, Version: d.Version, Source: d.source() + d.Edit,
 		Settings: d.Settings, Format: d.Format, Sizes: d.Sizes, Maintenance: d.Maintenance,

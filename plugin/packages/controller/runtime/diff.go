@@ -26,7 +26,7 @@ func (r *Runtime) Diff(ctx context.Context, name string, w debug.Wanted) (debug.
 	}
 	seen, notes, err := r.look(ctx, v, w)
 	if err != nil {
-		return compared(seen, nil), err
+		return newComparison(seen, nil), err
 	}
 	if seen.Result == nil {
 		return debug.Comparison{}, render.ErrNoChart
@@ -36,7 +36,7 @@ func (r *Runtime) Diff(ctx context.Context, name string, w debug.Wanted) (debug.
 		Objects: seen.Result.Objects, Hooks: seen.Result.Hooks, Maintenance: v.desired.Maintenance,
 	})
 	if err != nil {
-		return compared(seen, nil), err
+		return newComparison(seen, nil), err
 	}
 	for _, warning := range seen.Result.Warnings {
 		p.Warnings = append(p.Warnings, warning.String())
@@ -45,11 +45,11 @@ func (r *Runtime) Diff(ctx context.Context, name string, w debug.Wanted) (debug.
 		p.Warnings = append(p.Warnings, fmt.Sprintf("the requirements of %s are not met, so these changes won't be applied: %s", w.Version, d.Message))
 	}
 	p.Notes = append(p.Notes, notes...)
-	return compared(seen, p), nil
+	return newComparison(seen, p), nil
 }
 
-// compared adds the secrets to mask.
-func compared(seen *instance.Preview, p *plan.Plan) debug.Comparison {
+// newComparison adds the secrets to mask.
+func newComparison(seen *instance.Preview, p *plan.Plan) debug.Comparison {
 	c := debug.Comparison{Plan: p}
 	if seen != nil {
 		c.Secrets = append(c.Secrets, mask.AsSecret(seen.Secrets))
@@ -68,7 +68,7 @@ func (r *Runtime) look(ctx context.Context, v view, w debug.Wanted) (*instance.P
 	case same && v.loaded == nil:
 		return nil, nil, debug.ErrNotLoaded
 	case same && w.Settings == nil:
-		result, err := r.rendered(ctx, v)
+		result, err := r.renderCurrent(ctx, v)
 		if errors.Is(err, render.ErrNoChart) {
 			err = nil
 		}

@@ -33,7 +33,7 @@ func openDisk(root string, scratch *Scratch) (*disk, error) {
 		return nil, fmt.Errorf("package directory %s: %w", root, err)
 	}
 	d := &disk{root: full, scratch: scratch, owned: scratch == nil}
-	for _, dir := range []string{d.deployed(), d.versions()} {
+	for _, dir := range []string{d.deployedDir(), d.versions()} {
 		if err := os.MkdirAll(dir, dirMode); err != nil {
 			return nil, fmt.Errorf("package directory: %w", err)
 		}
@@ -53,20 +53,20 @@ func (d *disk) close() error {
 	return d.scratch.Close()
 }
 
-func (d *disk) deployed() string { return filepath.Join(d.root, "apps", "deployed") }
-func (d *disk) versions() string { return filepath.Join(d.root, "apps", "versions") }
-func (d *disk) temp() string     { return d.scratch.Dir() }
+func (d *disk) deployedDir() string { return filepath.Join(d.root, "apps", "deployed") }
+func (d *disk) versions() string    { return filepath.Join(d.root, "apps", "versions") }
+func (d *disk) temp() string        { return d.scratch.Dir() }
 
 // link returns the path of an application's link.
-func (d *disk) link(name string) string { return filepath.Join(d.deployed(), name) }
+func (d *disk) link(name string) string { return filepath.Join(d.deployedDir(), name) }
 
 // parent returns the directory for all versions of a package in a repository.
 func (d *disk) parent(of Desired) string {
-	return filepath.Join(d.versions(), escaped(of.Repository), escaped(of.Package))
+	return filepath.Join(d.versions(), escapeName(of.Repository), escapeName(of.Package))
 }
 
-// escaped turns a name into a single path element.
-func escaped(name string) string {
+// escapeName turns a name into a single path element.
+func escapeName(name string) string {
 	name = strings.NewReplacer("/", "_", string(filepath.Separator), "_").Replace(name)
 	if name == "" || name[0] == '.' {
 		return "_" + name
@@ -82,7 +82,7 @@ func (d *disk) put(of Desired, p *source.Package) (dir string, err error) {
 	dir = p.Origin.Directory
 	if dir == "" {
 		_, digest, _ := strings.Cut(p.Origin.Digest, ":")
-		dir = filepath.Join(d.parent(of), escaped(of.Version)+"@"+digest)
+		dir = filepath.Join(d.parent(of), escapeName(of.Version)+"@"+digest)
 		if err := os.MkdirAll(filepath.Dir(dir), dirMode); err != nil {
 			return "", err
 		}
@@ -114,7 +114,7 @@ func (d *disk) point(name, dir string) error {
 // package and version.
 func (d *disk) find(of Desired) (dir string, ok bool) {
 	dir, err := os.Readlink(d.link(of.InstanceName()))
-	if err != nil || filepath.Dir(dir) != d.parent(of) || !strings.HasPrefix(filepath.Base(dir), escaped(of.Version)+"@") {
+	if err != nil || filepath.Dir(dir) != d.parent(of) || !strings.HasPrefix(filepath.Base(dir), escapeName(of.Version)+"@") {
 		return "", false
 	}
 	info, err := os.Stat(dir)
@@ -131,7 +131,7 @@ func (d *disk) remove(name string) error {
 
 // names lists the applications that have a link.
 func (d *disk) names() ([]string, error) {
-	entries, err := os.ReadDir(d.deployed())
+	entries, err := os.ReadDir(d.deployedDir())
 	names := make([]string, len(entries))
 	for i, e := range entries {
 		names[i] = e.Name()
@@ -156,7 +156,7 @@ func (d *disk) sweep(inUse []string) error {
 			used[dir] = true
 		}
 	}
-	bundles, err := filepath.Glob(filepath.Join(globbed(d.versions()), "*", "*", "*"))
+	bundles, err := filepath.Glob(filepath.Join(escapeGlob(d.versions()), "*", "*", "*"))
 	if err != nil {
 		return err
 	}
@@ -169,7 +169,7 @@ func (d *disk) sweep(inUse []string) error {
 	return errors.Join(faults...)
 }
 
-// globbed escapes a path for filepath.Glob.
-func globbed(path string) string {
+// escapeGlob escapes a path for filepath.Glob.
+func escapeGlob(path string) string {
 	return strings.NewReplacer(`\`, `\\`, "*", `\*`, "?", `\?`, "[", `\[`).Replace(path)
 }

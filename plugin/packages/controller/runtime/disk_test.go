@@ -112,7 +112,7 @@ func TestUserDirectoryIsNeverDeleted(t *testing.T) {
 
 func TestEscaped(t *testing.T) {
 	for name, want := range map[string]string{"main": "main", "a/b": "a_b", "..": "_..", "": "_", ".x": "_.x"} {
-		assert.Equal(t, want, escaped(name))
+		assert.Equal(t, want, escapeName(name))
 	}
 }
 
@@ -133,13 +133,13 @@ func TestMerge(t *testing.T) {
 func TestDesired(t *testing.T) {
 	d := Desired{Namespace: "ns", Name: "a", Registry: api.RegistrySpec{Repo: "host/path", Password: "swordfish"}}
 	assert.Equal(t, "ns.a", d.InstanceName())
-	assert.NotContains(t, d.asked().Source, "swordfish")
+	assert.NotContains(t, d.lifecycleFields().Source, "swordfish")
 	other := d
 	other.Registry.Password = "x"
-	assert.NotEqual(t, d.asked().Source, other.asked().Source)
+	assert.NotEqual(t, d.lifecycleFields().Source, other.lifecycleFields().Source)
 	other = d
 	other.Applied, other.AppliedVersion = map[string]any{"a": int64(1)}, "v1.0.0"
-	assert.Equal(t, d.asked(), other.asked(), "the applied state isn't part of the desired one")
+	assert.Equal(t, d.lifecycleFields(), other.lifecycleFields(), "the applied state isn't part of the desired one")
 	assert.Equal(t, "host/path", d.registry().Repository)
 	_, err := New(Options{})
 	require.Error(t, err)

@@ -48,7 +48,7 @@ func (r *Runtime) Instance(name string) (i report.Instance, ok bool) {
 	d := v.desired
 	known, _ := r.Store.Get(name)
 	i = report.Instance{
-		Status: statusOf(known), Name: d.Name, Namespace: d.Namespace, Running: v.armed,
+		Status: describeStatus(known), Name: d.Name, Namespace: d.Namespace, Running: v.armed,
 		Repository: report.Repository{
 			Name: d.Repository, Repository: d.Registry.Repo, DockerConfig: d.Registry.DockerCfg, Login: d.Registry.Login,
 			Password: d.Registry.Password, Scheme: d.Registry.Scheme, CA: d.Registry.CA,
@@ -62,7 +62,7 @@ func (r *Runtime) Instance(name string) (i report.Instance, ok bool) {
 		i.Definition = report.Definition{Name: d.Package, Version: d.Version}
 		return i, true
 	}
-	i.Definition = debug.DefinitionOf(v.loaded.Definition())
+	i.Definition = debug.DescribeDefinition(v.loaded.Definition())
 	maps.Copy(i.Digests, v.loaded.Digests())
 	if values := v.loaded.Values(); values != nil {
 		i.Values = values
@@ -110,7 +110,7 @@ func (r *Runtime) lastRuns(name string) map[string]report.LastRun {
 	return nil
 }
 
-func statusOf(known status.Internal) report.InstanceStatus {
+func describeStatus(known status.Internal) report.InstanceStatus {
 	s := report.InstanceStatus{Version: known.Version, Conditions: []report.Condition{}, Settings: map[string]any{}, URLs: []report.URL{}}
 	for _, c := range known.Conditions {
 		s.Conditions = append(s.Conditions, report.Condition{
@@ -152,7 +152,7 @@ func (r *Runtime) Render(ctx context.Context, name string) (*render.Result, erro
 	if !ok || v.loaded == nil {
 		return nil, debug.ErrNotLoaded
 	}
-	return r.rendered(ctx, v)
+	return r.renderCurrent(ctx, v)
 }
 
 // Hide returns the secrets to mask for an application.
@@ -167,7 +167,7 @@ func (r *Runtime) Hide(name string) debug.Hide {
 func (v view) hide() debug.Hide {
 	hide := debug.Hide{Secrets: []map[string]any{mask.AsSecret(v.desired.Registry.Password, v.desired.Registry.DockerCfg)}}
 	if v.loaded != nil {
-		hide.Values, hide.Secrets = v.loaded.Masked, append(hide.Secrets, mask.AsSecret(v.loaded.Secrets()))
+		hide.Values, hide.Secrets = v.loaded.MaskValues, append(hide.Secrets, mask.AsSecret(v.loaded.Secrets()))
 	}
 	return hide
 }

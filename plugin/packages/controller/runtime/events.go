@@ -77,8 +77,8 @@ func (r *Runtime) Again(name string, trigger lifecycle.Trigger) {
 	}
 }
 
-// Missing reports missing objects of an application and starts a run that restores them.
-func (r *Runtime) Missing(name string, refs []object.Ref) {
+// ReportMissing reports missing objects of an application and starts a run that restores them.
+func (r *Runtime) ReportMissing(name string, refs []object.Ref) {
 	names := make([]string, len(refs))
 	for i, ref := range refs {
 		names[i] = ref.String()

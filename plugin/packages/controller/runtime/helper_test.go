@@ -164,7 +164,7 @@ func (w *world) begin(all ...Desired) {
 		},
 	})
 	require.NoError(w.t, err)
-	missing.Missing = r.Missing
+	missing.Missing = r.ReportMissing
 	require.NoError(w.t, workloads.Start(w.t.Context()))
 	w.Runtime = r
 	w.modules("ingress")

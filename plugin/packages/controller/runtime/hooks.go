@@ -67,11 +67,11 @@ func (r *Runtime) runHook(ctx context.Context, a *app, loaded *instance.Instance
 	defer r.Drift.Pause(a.name)()
 	log := r.Log.With("application", a.name, "hook", call.Hook.ID)
 	sees := clusterForHooks{monitor, r.Hooks}
-	if a.operations.Removing() {
+	if a.operations.IsRemoving() {
 		sees.Sink = removalSink{r.Hooks, log}
 	}
 	began := r.Clock.Now()
-	ran, err := r.observed(ctx, a, loaded, call, sees)
+	ran, err := r.runObserved(ctx, a, loaded, call, sees)
 	monitor.Ran(call.Hook.ID)
 	r.noteRun(a, call, began, ran.Result.Took, errors.Join(err, ran.Allowed))
 	for _, out := range []struct{ stream, text string }{{"stdout", ran.Result.Stdout}, {"stderr", ran.Result.Stderr}} {
@@ -84,7 +84,7 @@ func (r *Runtime) runHook(ctx context.Context, a *app, loaded *instance.Instance
 	for _, note := range ran.Result.Notes {
 		log.Info("hook operations", "note", loaded.Scrub(note))
 	}
-	if len(ran.Result.Metrics) > 0 && r.firstMetrics(a, call.Hook.ID) {
+	if len(ran.Result.Metrics) > 0 && r.isFirstMetrics(a, call.Hook.ID) {
 		log.Warn("metrics of application hooks are validated but not exported, as on Deckhouse", "metrics", len(ran.Result.Metrics))
 	}
 	if ran.Allowed != nil {
@@ -118,8 +118,8 @@ func (r *Runtime) noteRun(a *app, call hook.Pending, began time.Time, took time.
 	})
 }
 
-// firstMetrics reports whether this is the first time that a hook has written metrics.
-func (r *Runtime) firstMetrics(a *app, hook string) bool {
+// isFirstMetrics reports whether this is the first time that a hook has written metrics.
+func (r *Runtime) isFirstMetrics(a *app, hook string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if a.unserved[hook] {
@@ -182,8 +182,8 @@ func (r *Runtime) synchronization(ctx context.Context, a *app, loaded *instance.
 	}
 }
 
-// called returns the function that queues hooks triggered by events and schedules.
-func (r *Runtime) called(a *app, loaded *instance.Instance) func(hook.Pending) {
+// triggerFunc returns the function that queues hooks triggered by events and schedules.
+func (r *Runtime) triggerFunc(a *app, loaded *instance.Instance) func(hook.Pending) {
 	return func(call hook.Pending) {
 		if call.Hook.TellsReadiness() {
 			r.addReadiness(a, loaded, call)
@@ -248,7 +248,7 @@ func (r *Runtime) hookTask(ctx context.Context, a *app, loaded *instance.Instanc
 	case ctx.Err() != nil:
 		return false, context.Cause(ctx)
 	}
-	err = r.scrubbed(a, err)
+	err = r.withoutSecrets(a, err)
 	r.Store.Set(a.name, status.False(status.HooksProcessed, reason, err.Error()))
 	return false, err
 }

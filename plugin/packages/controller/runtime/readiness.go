@@ -54,7 +54,7 @@ func (r *Runtime) addReadiness(a *app, loaded *instance.Instance, call hook.Pend
 			if ctx.Err() != nil {
 				return context.Cause(ctx)
 			}
-			r.answered(a, loaded, p.Hook.ID, err)
+			r.storeReadiness(a, loaded, p.Hook.ID, err)
 			if changed && err == nil {
 				r.Again(a.name, lifecycle.HookValuesChanged)
 			}
@@ -64,12 +64,12 @@ func (r *Runtime) addReadiness(a *app, loaded *instance.Instance, call hook.Pend
 	r.queues.Add(a.name+"/"+readinessQueue, t)
 }
 
-// answered stores the answer of a readiness program, unless another package has been loaded
+// storeReadiness stores the answer of a readiness program, unless another package has been loaded
 // since.
-func (r *Runtime) answered(a *app, loaded *instance.Instance, id string, err error) {
+func (r *Runtime) storeReadiness(a *app, loaded *instance.Instance, id string, err error) {
 	text := ""
 	if err != nil {
-		text = r.scrubbed(a, err).Error()
+		text = r.withoutSecrets(a, err).Error()
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -72,7 +72,7 @@ const DefaultShutdown = 25 * time.Second
 type Runtime struct {
 	Options
 	queues   *queue.Set
-	shelf    instance.Shelf
+	bundles  instance.BundleCache
 	disk     *disk
 	recorded recording.Store
 	// ctx is the parent context of all operations.
@@ -196,17 +196,17 @@ func (r *Runtime) Update(d Desired) error {
 	a, known := r.apps[name]
 	var before *lifecycle.Desired
 	if known {
-		asked := a.desired.asked()
+		asked := a.desired.lifecycleFields()
 		before = &asked
 	} else {
 		a = newApp(d)
 		r.apps[name] = a
 		r.queues.Open(name)
 	}
-	if a.operations.Removing() {
+	if a.operations.IsRemoving() {
 		return nil // the removal continues; an Application created afterwards is a new one
 	}
-	decision := lifecycle.Decide(before, d.asked())
+	decision := lifecycle.Decide(before, d.lifecycleFields())
 	r.retry(a, d)
 	a.desired = d
 	r.reportMaintenance(a)

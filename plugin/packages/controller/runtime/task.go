@@ -33,8 +33,8 @@ func (r *Runtime) add(ctx context.Context, a *app, t task) {
 		Name: t.name, Context: ctx,
 		Do: func(ctx context.Context, _ any) error {
 			r.Log.Debug("task", "application", a.name, "task", t.name)
-			defer queue.Doing(ctx, report.Activity{What: "task " + t.name, Since: r.Clock.Now()})()
-			return r.scrubbed(a, t.do(ctx))
+			defer queue.SetActivity(ctx, report.Activity{What: "task " + t.name, Since: r.Clock.Now()})()
+			return r.withoutSecrets(a, t.do(ctx))
 		},
 		Failed: func(err error, next time.Time) { r.reportFailure(a, t, err, next) },
 		Done: func(err error) {
@@ -56,7 +56,7 @@ func (r *Runtime) add(ctx context.Context, a *app, t task) {
 func (r *Runtime) attempt(ctx context.Context, a *app, t task) {
 	do := t.do
 	t.do = func(ctx context.Context) error {
-		if err := r.scrubbed(a, do(ctx)); err != nil {
+		if err := r.withoutSecrets(a, do(ctx)); err != nil {
 			r.Log.Warn("removing the application without its package", "application", a.name, "task", t.name, "error", err.Error())
 		}
 		return nil
@@ -76,7 +76,7 @@ func (r *Runtime) reportFailure(a *app, t task, err error, next time.Time) {
 		return
 	}
 	message := err.Error()
-	if a.operations.Removing() {
+	if a.operations.IsRemoving() {
 		message = fmt.Sprintf("%s: %s; next retry at %s", t.name, message, next.UTC().Format(time.RFC3339))
 	}
 	r.Store.Set(a.name, status.False(of, reason, message))
@@ -101,8 +101,8 @@ func because(of status.Type, reason string, err error) error {
 	return &reasonError{of, reason, err}
 }
 
-// scrubbed removes secrets of the package and credentials of the repository from an error.
-func (r *Runtime) scrubbed(a *app, err error) error {
+// withoutSecrets removes secrets of the package and credentials of the repository from an error.
+func (r *Runtime) withoutSecrets(a *app, err error) error {
 	if err == nil {
 		return nil
 	}

@@ -16,7 +16,7 @@ var errNotLoaded = errors.New("the package is not loaded")
 func (r *Runtime) enable(a *app) task {
 	return task{name: "Enable", of: status.HooksProcessed, reason: status.ReasonHookInitializationFailed, do: func(ctx context.Context) error {
 		v := r.view(a)
-		if v.loaded == nil || !v.loaded.Configured() {
+		if v.loaded == nil || !v.loaded.IsConfigured() {
 			return errNotLoaded
 		}
 		r.set(func() { a.taken = nothingTaken })
@@ -27,11 +27,11 @@ func (r *Runtime) enable(a *app) task {
 		if err := r.synchronize(ctx, a, v.loaded); err != nil {
 			return because(status.HooksProcessed, status.ReasonSyncHookFailed, err)
 		}
-		if v.loaded.Start() {
+		if v.loaded.NeedsStartup() {
 			if err := r.stage(ctx, a, binding.OnStartup); err != nil {
 				return because(status.HooksProcessed, status.ReasonStartupHookFailed, err)
 			}
-			v.loaded.Started()
+			v.loaded.MarkStarted()
 		}
 		monitor.Arm()
 		r.set(func() { a.armed, a.stopped = a.monitor == monitor, "" })
@@ -43,7 +43,7 @@ func (r *Runtime) enable(a *app) task {
 func (r *Runtime) watch(ctx context.Context, a *app, v view) (Monitor, error) {
 	monitor := v.monitor
 	if monitor == nil {
-		monitor = r.Hooks.Monitor(v.loaded.Hooks(), r.called(a, v.loaded), func(err error) {
+		monitor = r.Hooks.Monitor(v.loaded.Hooks(), r.triggerFunc(a, v.loaded), func(err error) {
 			r.Log.Error("a hook has no snapshot", "application", a.name, "error", r.scrub(a, err.Error()))
 		})
 		r.set(func() { a.monitor = monitor })

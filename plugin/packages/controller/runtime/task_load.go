@@ -44,7 +44,7 @@ func (r *Runtime) load(a *app, register bool) task {
 
 func (r *Runtime) open(ctx context.Context, v view) (*instance.Instance, error) {
 	d := v.desired
-	loaded, err := instance.Load(ctx, &r.shelf, v.dir, d.Version, instance.Options{Namespace: d.Namespace, Name: d.Name, Hooks: r.Options.Run})
+	loaded, err := instance.Load(ctx, &r.bundles, v.dir, d.Version, instance.Options{Namespace: d.Namespace, Name: d.Name, Hooks: r.Options.Run})
 	if err != nil {
 		return nil, err
 	}
@@ -77,7 +77,7 @@ func (r *Runtime) register(a *app, loaded *instance.Instance) error {
 func (r *Runtime) schedule(a *app, loaded *instance.Instance) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if a.operations.Removing() {
+	if a.operations.IsRemoving() {
 		return
 	}
 	events, err := r.scheduler.Put(r.node(a, loaded))

@@ -51,8 +51,8 @@ func (r *Runtime) run(a *app) task {
 	}}
 }
 
-// rendered renders an application with the current values.
-func (r *Runtime) rendered(ctx context.Context, v view) (*render.Result, error) {
+// renderCurrent renders an application with the current values.
+func (r *Runtime) renderCurrent(ctx context.Context, v view) (*render.Result, error) {
 	request, err := r.renderRequest(ctx, v)
 	if err != nil {
 		return nil, err
@@ -84,7 +84,7 @@ func (r *Runtime) renderRequest(ctx context.Context, v view) (render.Request, er
 func (r *Runtime) apply(ctx context.Context, a *app, loaded *instance.Instance) error {
 	v := r.view(a)
 	settings := loaded.Settings()
-	if !loaded.Renders() {
+	if !loaded.HasTemplates() {
 		// An earlier version may have had templates, so a release may exist.
 		if err := r.Releases.Uninstall(ctx, a.namespace, a.instance, nil); err != nil {
 			return because(status.ManifestsApplied, status.ReasonApplyManifestsFailed, err)
@@ -96,7 +96,7 @@ func (r *Runtime) apply(ctx context.Context, a *app, loaded *instance.Instance) 
 	if err != nil {
 		return err
 	}
-	result, err := r.rendered(ctx, v)
+	result, err := r.renderCurrent(ctx, v)
 	if err != nil {
 		return because(status.ManifestsApplied, status.ReasonRenderFailed, err)
 	}
@@ -129,7 +129,7 @@ func (r *Runtime) apply(ctx context.Context, a *app, loaded *instance.Instance) 
 func (r *Runtime) progress(a *app) func(api.Tracking) {
 	begun, waits := false, ""
 	return func(t api.Tracking) {
-		if now := awaited(t); now != waits && now != "" {
+		if now := describeAwaited(t); now != waits && now != "" {
 			waits = now
 			r.note(a, "%s", r.scrub(a, waits))
 		}

@@ -17,29 +17,29 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
-// mostListed limits the values and objects in the timeline of one run.
-const mostListed = 30
+// maxListed limits the values and objects in the timeline of one run.
+const maxListed = 30
 
 // note adds a line to the timeline that "packages follow" prints.
 func (r *Runtime) note(a *app, format string, args ...any) {
 	r.Lines.Note(a.name, r.Clock.Now(), fmt.Sprintf(format, args...))
 }
 
-// observed runs a hook, shows its progress in the timeline and in the queue, and records it.
-func (r *Runtime) observed(ctx context.Context, a *app, loaded *instance.Instance, call hook.Pending, c instance.Cluster) (instance.Ran, error) {
+// runObserved runs a hook, shows its progress in the timeline and in the queue, and records it.
+func (r *Runtime) runObserved(ctx context.Context, a *app, loaded *instance.Instance, call hook.Pending, c instance.Cluster) (instance.Ran, error) {
 	id, quiet, early := call.Hook.ID, call.Hook.TellsReadiness(), false
 	doing := report.Activity{What: fmt.Sprintf("hook %s (%s)", id, hook.Doing(call.Triggers)), Hook: id, Since: r.Clock.Now()}
 	if limit := loaded.TimeLimit(); limit > 0 {
 		doing.Until = doing.Since.Add(limit)
 	}
-	defer queue.Doing(ctx, doing)()
+	defer queue.SetActivity(ctx, doing)()
 	if !quiet { // readiness hooks run every few seconds
-		r.note(a, "%s starts%s", doing.What, eventsOf(call))
+		r.note(a, "%s starts%s", doing.What, describeEvents(call))
 	}
 	ran, err := loaded.Run(ctx, call, c, func(l hook.Line) {
 		r.Lines.Note(a.name, l.Time, debug.HookOutput, "hook", id, "stream", l.Stream, "line", l.Text)
 		doing.LastLine, early = fmt.Sprintf("%.200s", l.Text), early || l.Early
-		queue.Doing(ctx, doing)
+		queue.SetActivity(ctx, doing)
 	})
 	if early {
 		r.Lines.Scrub(a.name, doing.Since, mask.Default().Scrubber(ran.Result.Secrets...))
@@ -54,7 +54,7 @@ func (r *Runtime) observed(ctx context.Context, a *app, loaded *instance.Instanc
 		r.Log.Warn("can't record a hook run", "application", a.name, "hook", id, "error", lost.Error())
 	}
 	if ran.Changed {
-		for _, change := range first(ran.Record.Result.Values, mostListed) {
+		for _, change := range first(ran.Record.Result.Values, maxListed) {
 			r.note(a, "hook %s sets %.300s", id, change)
 		}
 	}
@@ -66,21 +66,21 @@ func (r *Runtime) observed(ctx context.Context, a *app, loaded *instance.Instanc
 	return ran, err
 }
 
-// eventsOf names the changes of objects that trigger a run.
-func eventsOf(call hook.Pending) string {
+// describeEvents names the changes of objects that trigger a run.
+func describeEvents(call hook.Pending) string {
 	var all []string
 	for _, t := range call.Triggers {
 		if t.Change != nil {
 			all = append(all, fmt.Sprintf("%s %s", t.Change.Event, t.Change.Entry.Ref))
 		}
 	}
-	return listed(": ", all)
+	return joinFirst(": ", all)
 }
 
 // begun returns the function that shows the start of an apply with its changed objects.
 func (r *Runtime) begun(ctx context.Context, a *app) func(int, time.Time, []*plan.Object) {
 	return func(revision int, deadline time.Time, objects []*plan.Object) {
-		queue.Doing(ctx, report.Activity{What: fmt.Sprintf("the apply of revision %d", revision), Since: r.Clock.Now(), Until: deadline})
+		queue.SetActivity(ctx, report.Activity{What: fmt.Sprintf("the apply of revision %d", revision), Since: r.Clock.Now(), Until: deadline})
 		var changes []string
 		for _, o := range objects {
 			var fields []string
@@ -88,28 +88,28 @@ func (r *Runtime) begun(ctx context.Context, a *app) func(int, time.Time, []*pla
 				fields = append(fields, d.Path)
 			}
 			if o.Op != plan.OpNone {
-				changes = append(changes, fmt.Sprintf("%s %s %s%s", o.Op, o.Ref.Kind, o.Ref.Name, listed(": ", fields)))
+				changes = append(changes, fmt.Sprintf("%s %s %s%s", o.Op, o.Ref.Kind, o.Ref.Name, joinFirst(": ", fields)))
 			}
 		}
-		for _, change := range first(changes, mostListed) {
+		for _, change := range first(changes, maxListed) {
 			r.note(a, "revision %d: %s", revision, r.scrub(a, change))
 		}
 	}
 }
 
-// awaited names the objects that an apply waits for, or returns "".
-func awaited(t api.Tracking) string {
+// describeAwaited names the objects that an apply waits for, or returns "".
+func describeAwaited(t api.Tracking) string {
 	var all []string
 	for _, o := range t.Report.Operations {
 		if o.Status == api.OperationProgressing && o.Category == api.CategoryTrack {
 			all = append(all, o.Kind+" "+o.Name)
 		}
 	}
-	return listed("the apply is waiting for ", all)
+	return joinFirst("the apply is waiting for ", all)
 }
 
-// listed joins the first few texts after a prefix. It returns "" for no texts.
-func listed(prefix string, texts []string) string {
+// joinFirst joins the first few texts after a prefix. It returns "" for no texts.
+func joinFirst(prefix string, texts []string) string {
 	if len(texts) == 0 {
 		return ""
 	}

@@ -79,7 +79,7 @@ func (d *decision) of(p PackageFound) {
 	d.Report.ProcessedOverall++
 	known := d.known.Versions[p.Name]
 	if p.Err != nil && (d.full || len(known) == 0 || !errors.Is(p.Err, repository.ErrNoVersions)) {
-		d.fail(p.Name, append([]api.VersionError{{Message: p.Err.Error()}}, ignored(p.Versions)...)...)
+		d.fail(p.Name, append([]api.VersionError{{Message: p.Err.Error()}}, listIgnored(p.Versions)...)...)
 		return
 	}
 	fresh := 0
@@ -107,7 +107,7 @@ func (d *decision) of(p PackageFound) {
 // notes reports problems that don't keep a package from being processed: ignored tags and
 // unreadable channels.
 func (d *decision) notes(p PackageFound) {
-	faults := ignored(p.Versions)
+	faults := listIgnored(p.Versions)
 	if p.ChannelsErr != nil {
 		faults = append(faults, api.VersionError{Version: "release-channel", Message: p.ChannelsErr.Error()})
 	} else if len(p.Channels) > 0 {
@@ -123,8 +123,8 @@ func (d *decision) notes(p PackageFound) {
 const (
 	// mostFaults limits the errors per package, mostFailed the packages with errors.
 	mostFaults, mostFailed = 10, 50
-	// longestFault limits each text, in bytes.
-	longestFault = 512
+	// maxFaultBytes limits each text, in bytes.
+	maxFaultBytes = 512
 )
 
 func (d *decision) fail(name string, faults ...api.VersionError) {
@@ -142,8 +142,8 @@ func (d *decision) fail(name string, faults ...api.VersionError) {
 		faults = append(slices.Clone(faults[:mostFaults-1]), api.VersionError{Message: "more errors are not listed"})
 	}
 	for i := range faults {
-		if text := faults[i].Message; len(text) > longestFault {
-			faults[i].Message = strings.ToValidUTF8(text[:longestFault], "") + "…"
+		if text := faults[i].Message; len(text) > maxFaultBytes {
+			faults[i].Message = strings.ToValidUTF8(text[:maxFaultBytes], "") + "…"
 		}
 	}
 	d.Report.Failed[last].Errors = faults
@@ -183,7 +183,7 @@ func (d *decision) addRemovedVersions() {
 	}
 }
 
-func ignored(o repository.Offer) []api.VersionError {
+func listIgnored(o repository.Offer) []api.VersionError {
 	var all []api.VersionError
 	for _, i := range o.Ignored {
 		all = append(all, api.VersionError{Version: i.Tag, Message: "ignored: " + i.Reason})

@@ -17,15 +17,15 @@ import (
 // ApplicationPackageVersion. It returns an error if a schema is invalid, because such a
 // version can't be installed.
 func Metadata(m *bundle.Metadata) (*api.PackageMetadata, *api.PackageSchemas, error) {
-	schemas, err := schemasOf(m)
+	schemas, err := publishSchemas(m)
 	if err != nil {
 		return nil, nil, err
 	}
 	d := m.Definition
 	result := &api.PackageMetadata{
 		Description: maps.Clone(d.Descriptions), Category: d.Category, Stage: d.Stage,
-		Requirements: requirementsOf(d.Requirements), Licensing: licensingOf(d.Editions),
-		VersionCompatibilityRules: rulesOf(d),
+		Requirements: publishRequirements(d.Requirements), Licensing: publishLicensing(d.Editions),
+		VersionCompatibilityRules: publishRules(d),
 	}
 	if len(m.Changelog.Features)+len(m.Changelog.Fixes) > 0 {
 		result.Changelog = &api.PackageChangelog{Features: m.Changelog.Features, Fixes: m.Changelog.Fixes}
@@ -41,7 +41,7 @@ func Metadata(m *bundle.Metadata) (*api.PackageMetadata, *api.PackageSchemas, er
 // every field once more.
 const MaxSchemas = 512 << 10
 
-func schemasOf(m *bundle.Metadata) (*api.PackageSchemas, error) {
+func publishSchemas(m *bundle.Metadata) (*api.PackageSchemas, error) {
 	set, findings := schema.Load(m.SettingsSchema, m.ValuesSchema)
 	if err := bundle.AsError(findings); err != nil {
 		return nil, fmt.Errorf("schemas: %w", err)
@@ -51,26 +51,26 @@ func schemasOf(m *bundle.Metadata) (*api.PackageSchemas, error) {
 		result.SettingsConversions = append(result.SettingsConversions, api.SettingsConversion(c))
 	}
 	var err error
-	if result.SettingsSchema, err = published(set.Settings); err != nil {
+	if result.SettingsSchema, err = publishSchema(set.Settings); err != nil {
 		return nil, fmt.Errorf("settings schema: %w", err)
 	}
-	if result.ValuesSchema, err = published(set.Values); err != nil {
+	if result.ValuesSchema, err = publishSchema(set.Values); err != nil {
 		return nil, fmt.Errorf("values schema: %w", err)
 	}
-	if size := sizeOf(result.SettingsSchema) + sizeOf(result.ValuesSchema); size > MaxSchemas {
+	if size := schemaBytes(result.SettingsSchema) + schemaBytes(result.ValuesSchema); size > MaxSchemas {
 		return nil, fmt.Errorf("schemas: wanted at most %d KiB as JSON, found %d KiB", MaxSchemas>>10, (size+1<<10-1)>>10)
 	}
 	return result, nil
 }
 
-func sizeOf(s *api.PackageSchema) int {
+func schemaBytes(s *api.PackageSchema) int {
 	if s == nil {
 		return 0
 	}
 	return len(s.OpenAPIV3Schema.Raw)
 }
 
-func published(s *schema.Schema) (*api.PackageSchema, error) {
+func publishSchema(s *schema.Schema) (*api.PackageSchema, error) {
 	if s == nil {
 		return nil, nil //nolint:nilnil // a package may have no schema
 	}
@@ -81,12 +81,12 @@ func published(s *schema.Schema) (*api.PackageSchema, error) {
 	return &api.PackageSchema{OpenAPIV3Schema: &runtime.RawExtension{Raw: data}}, nil
 }
 
-func requirementsOf(r bundle.Requirements) *api.PackageRequirements {
-	result := &api.PackageRequirements{Kubernetes: constraintOf(r.Kubernetes), Deckhouse: constraintOf(r.Deckhouse)}
+func publishRequirements(r bundle.Requirements) *api.PackageRequirements {
+	result := &api.PackageRequirements{Kubernetes: publishConstraint(r.Kubernetes), Deckhouse: publishConstraint(r.Deckhouse)}
 	if len(r.Mandatory)+len(r.Conditional)+len(r.AnyOf)+len(r.NoneOf) > 0 {
 		result.Modules = &api.ModuleRequirements{
-			Mandatory: modulesOf(r.Mandatory), Conditional: modulesOf(r.Conditional),
-			AnyOf: groupsOf(r.AnyOf), NoneOf: groupsOf(r.NoneOf),
+			Mandatory: publishModules(r.Mandatory), Conditional: publishModules(r.Conditional),
+			AnyOf: publishGroups(r.AnyOf), NoneOf: publishGroups(r.NoneOf),
 		}
 	}
 	if *result == (api.PackageRequirements{}) {
@@ -95,14 +95,14 @@ func requirementsOf(r bundle.Requirements) *api.PackageRequirements {
 	return result
 }
 
-func constraintOf(c bundle.Constraint) *api.VersionConstraint {
+func publishConstraint(c bundle.Constraint) *api.VersionConstraint {
 	if c.IsZero() {
 		return nil
 	}
 	return &api.VersionConstraint{Constraint: c.String()}
 }
 
-func modulesOf(all []bundle.ModuleRequirement) []api.ModuleRequirement {
+func publishModules(all []bundle.ModuleRequirement) []api.ModuleRequirement {
 	var result []api.ModuleRequirement
 	for _, m := range all {
 		result = append(result, api.ModuleRequirement{Name: m.Name, Constraint: m.Constraint.String()})
@@ -110,15 +110,15 @@ func modulesOf(all []bundle.ModuleRequirement) []api.ModuleRequirement {
 	return result
 }
 
-func groupsOf(all []bundle.ModuleGroup) []api.ModuleGroup {
+func publishGroups(all []bundle.ModuleGroup) []api.ModuleGroup {
 	var result []api.ModuleGroup
 	for _, g := range all {
-		result = append(result, api.ModuleGroup{Name: g.Name, Description: g.Description, Modules: modulesOf(g.Modules)})
+		result = append(result, api.ModuleGroup{Name: g.Name, Description: g.Description, Modules: publishModules(g.Modules)})
 	}
 	return result
 }
 
-func licensingOf(editions map[string]bundle.Edition) *api.PackageLicensing {
+func publishLicensing(editions map[string]bundle.Edition) *api.PackageLicensing {
 	if len(editions) == 0 {
 		return nil
 	}
@@ -129,15 +129,15 @@ func licensingOf(editions map[string]bundle.Edition) *api.PackageLicensing {
 	return result
 }
 
-func rulesOf(d bundle.Definition) *api.VersionCompatibilityRules {
-	result := &api.VersionCompatibilityRules{Upgrade: ruleOf(d.Upgrade), Downgrade: ruleOf(d.Downgrade)}
+func publishRules(d bundle.Definition) *api.VersionCompatibilityRules {
+	result := &api.VersionCompatibilityRules{Upgrade: publishRule(d.Upgrade), Downgrade: publishRule(d.Downgrade)}
 	if *result == (api.VersionCompatibilityRules{}) {
 		return nil
 	}
 	return result
 }
 
-func ruleOf(r bundle.VersionRule) *api.VersionCompatibilityRule {
+func publishRule(r bundle.VersionRule) *api.VersionCompatibilityRule {
 	result := api.VersionCompatibilityRule{
 		From: r.From.String(), Step: r.Step, To: r.To.String(), MaxRollback: r.MaxRollback,
 		AllowSkipPatches: r.AllowSkipPatches, AllowSkipMinor: r.AllowSkipMinor, AllowSkipMajor: r.AllowSkipMajor,

@@ -154,7 +154,7 @@ func TestReportsAreBounded(t *testing.T) {
 	for _, p := range r.Report.Failed {
 		require.Len(t, p.Errors, mostFaults)
 		assert.Equal(t, "more errors are not listed", p.Errors[mostFaults-1].Message)
-		assert.Less(t, len(p.Errors[0].Message), longestFault+4)
+		assert.Less(t, len(p.Errors[0].Message), maxFaultBytes+4)
 		assert.True(t, utf8.ValidString(p.Errors[0].Message))
 	}
 }

@@ -19,7 +19,7 @@ func (s *Scheduler) evaluate() []Event {
 	modules := s.enabledModules()
 	for _, n := range s.nodes {
 		if n.Kind == Application {
-			n.decision = s.explained(n, Decide(n.Requirements, s.facts, modules))
+			n.decision = s.addModuleReason(n, Decide(n.Requirements, s.facts, modules))
 		}
 		n.effective = s.effective(n, nil)
 	}
@@ -28,7 +28,7 @@ func (s *Scheduler) evaluate() []Event {
 		return nil
 	}
 	var events []Event
-	for _, n := range s.sorted() {
+	for _, n := range s.nodesInOrder() {
 		if n.Kind == Application {
 			events = append(events, s.updateState(n)...)
 		}
@@ -36,8 +36,8 @@ func (s *Scheduler) evaluate() []Event {
 	return events
 }
 
-// explained adds the reason why a required module isn't enabled, if it is known.
-func (s *Scheduler) explained(n *node, d Decision) Decision {
+// addModuleReason adds the reason why a required module isn't enabled, if it is known.
+func (s *Scheduler) addModuleReason(n *node, d Decision) Decision {
 	if d.Reason != ReasonNotEnabled {
 		return d
 	}
@@ -99,7 +99,7 @@ func (d *moduleDecider) decide(n *node) {
 		rules[0] = Decision{Disable, ReasonModule, n.Disabled}
 	}
 	rules = append(rules, requirements(n.Requirements, d.facts, d.enabledFor(n))...)
-	n.decision = d.explained(n, Fold(rules...))
+	n.decision = d.addModuleReason(n, Fold(rules...))
 }
 
 // enabledFor returns the modules that count as enabled for a module: all declared modules, except
@@ -134,7 +134,7 @@ func (s *Scheduler) effective(n *node, above []string) int {
 // settleModules marks enabled modules as active, dependencies first. The controller doesn't
 // run modules itself.
 func (s *Scheduler) settleModules() {
-	for _, n := range s.sorted() {
+	for _, n := range s.nodesInOrder() {
 		if n.Kind == Module {
 			n.state = Idle
 		}
@@ -142,16 +142,16 @@ func (s *Scheduler) settleModules() {
 	for changed := true; changed; {
 		changed = false
 		for _, n := range s.nodes {
-			if n.Kind == Module && n.state == Idle && n.decision.Enabled() && s.dependenciesActive(n) {
+			if n.Kind == Module && n.state == Idle && n.decision.Enabled() && s.areDependenciesActive(n) {
 				n.state, changed = Active, true
 			}
 		}
 	}
 }
 
-// dependenciesActive reports whether all dependencies of a node are active. Conditional
+// areDependenciesActive reports whether all dependencies of a node are active. Conditional
 // modules that aren't enabled don't count.
-func (s *Scheduler) dependenciesActive(n *node) bool {
+func (s *Scheduler) areDependenciesActive(n *node) bool {
 	for _, e := range n.edges() {
 		d, ok := s.nodes[e.name]
 		if (!ok || d.Kind != Module || !d.decision.Enabled()) && e.optional {
@@ -166,7 +166,7 @@ func (s *Scheduler) dependenciesActive(n *node) bool {
 
 // mayRun reports whether an enabled application may be scheduled now.
 func (s *Scheduler) mayRun(n *node) bool {
-	if !n.decision.Enabled() || !s.dependenciesActive(n) {
+	if !n.decision.Enabled() || !s.areDependenciesActive(n) {
 		return false
 	}
 	for _, m := range s.nodes {

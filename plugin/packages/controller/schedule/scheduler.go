@@ -171,8 +171,8 @@ func (s *Scheduler) Again(name, reason string) ([]Event, bool) {
 	return []Event{{Kind: Run, Name: name, Reason: reason}}, true
 }
 
-// sorted returns the nodes by effective order, then by name.
-func (s *Scheduler) sorted() []*node {
+// nodesInOrder returns the nodes by effective order, then by name.
+func (s *Scheduler) nodesInOrder() []*node {
 	return slices.SortedFunc(maps.Values(s.nodes), func(a, b *node) int {
 		return cmp.Or(cmp.Compare(a.effective, b.effective), cmp.Compare(a.Name, b.Name))
 	})

@@ -56,7 +56,7 @@ func (w *worker) admit(ctx context.Context) error {
 	if o.Target == (admission.Target{}) {
 		o.Target.URL = "https://" + l.Addr().String() // the system may have chosen the port
 	}
-	certificates, err := certificatesOf(o.Target)
+	certificates, err := newCertificates(o.Target)
 	if err != nil {
 		return errors.Join(err, l.Close())
 	}
@@ -69,8 +69,8 @@ func (w *worker) admit(ctx context.Context) error {
 	return admission.Serve(ctx, l, &facts{worker: w}, certificates, register, failed)
 }
 
-// certificatesOf returns certificates for the host name that the API server uses.
-func certificatesOf(t admission.Target) (*admission.Certificates, error) {
+// newCertificates returns certificates for the host name that the API server uses.
+func newCertificates(t admission.Target) (*admission.Certificates, error) {
 	if t.URL == "" {
 		host := t.Service + "." + t.Namespace + ".svc"
 		return &admission.Certificates{Host: host, Names: []string{host, host + ".cluster.local"}}, nil
@@ -150,8 +150,10 @@ func (f *facts) Version(ctx context.Context, name string) (*api.ApplicationPacka
 	return v, nil
 }
 
-// Room implements admission.Facts. The controller knows the settings of all Applications.
-func (f *facts) Room(ctx context.Context, app *api.Application) error { return f.room.Admit(ctx, app) }
+// CheckQuota implements admission.Facts. The controller knows the settings of all Applications.
+func (f *facts) CheckQuota(ctx context.Context, app *api.Application) error {
+	return f.quota.Admit(ctx, app)
+}
 
 func (f *facts) get(ctx context.Context, kind, name string) (*unstructured.Unstructured, error) {
 	m, err := f.options.Client.Mapping(ctx, schema.GroupKind{Group: api.Group, Kind: kind}, api.GroupVersion().Version)

@@ -100,7 +100,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		Config: o.Config, Runtime: w, Store: w.store, Changes: changes, ForgetKinds: o.Client.ForgetKinds, Timing: o.Timing,
 		Queues: func() queue.Dump { return w.Queues("") },
 		Open:   func(spec api.RegistrySpec) (catalog.Catalog, error) { return catalog.Open(spec, catalogs) },
-		Room:   w.room, Namespaces: o.Namespaces, PlatformVersion: o.PlatformVersion, SystemNamespace: o.SystemNamespace, Version: o.Version, Pod: o.Pod,
+		Quota:  w.quota, Namespaces: o.Namespaces, PlatformVersion: o.PlatformVersion, SystemNamespace: o.SystemNamespace, Version: o.Version, Pod: o.Pod,
 		LeaderElection: o.LeaderElection, InstallDefinitions: o.InstallDefinitions,
 		MetricsAddress: o.MetricsAddress, HealthAddress: o.HealthAddress, Log: o.Log,
 	}, nil)
@@ -116,11 +116,11 @@ type worker struct {
 	scratch *runtime.Scratch
 	// releases gets its key when this process becomes the leader, before the first use.
 	releases *release.Service
-	room     *controller.Room
+	quota    *controller.SettingsQuota
 }
 
 func newWorker(o Options, changed func(name string)) *worker {
-	w := &worker{options: o, room: &controller.Room{Limit: o.SettingsLimit}}
+	w := &worker{options: o, quota: &controller.SettingsQuota{Limit: o.SettingsLimit}}
 	w.store = status.NewStore(clock.RealClock{}, changed)
 	w.pool = &follow.Pool{Client: o.Client, Panicked: func(cause any, stack []byte) {
 		o.Log.Error("an event was lost because its handler panicked", "cause", mask.PanicText(cause), "stack", string(stack))
@@ -160,7 +160,7 @@ func (w *worker) assemble(changed func(name string), bundles runtime.Bundles) er
 	if err != nil {
 		return err
 	}
-	monitor.Missing = made.Missing
+	monitor.Missing = made.ReportMissing
 	w.Runtime = made
 	return nil
 }

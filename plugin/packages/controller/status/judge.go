@@ -79,24 +79,24 @@ type Verdict struct {
 
 // Judge derives the status of an Application from the reports of the runtime.
 func Judge(in Internal, reported Reported) Verdict {
-	j := &judge{in: in, reported: reported, phase: phaseOf(in, reported)}
+	j := &judge{in: in, reported: reported, phase: findPhase(in, reported)}
 	switch j.phase {
 	case PhaseDeleting:
-		j.deleting()
+		j.reportDeleting()
 	case PhaseSuspended:
-		j.suspended()
+		j.reportSuspended()
 	case PhaseInstall:
 		j.install()
 	case PhaseUpdate, PhaseReconcile:
-		j.installed()
+		j.reportInstalled()
 	}
 	return Verdict{Phase: j.phase, Conditions: j.conditions(), Summary: j.summary()}
 }
 
-// phaseOf returns the phase of an instance. An instance was installed before if it has the
+// findPhase returns the phase of an instance. An instance was installed before if it has the
 // condition or a current version. The condition alone isn't enough, because it becomes
 // False when the instance is suspended.
-func phaseOf(in Internal, reported Reported) Phase {
+func findPhase(in Internal, reported Reported) Phase {
 	installed := reported.is(ExternalInstalled)
 	switch {
 	case reported.Deleting:

@@ -69,8 +69,8 @@ func (j *judge) conditions() []metav1.Condition {
 	return j.derived
 }
 
-// deleting sets all conditions to False.
-func (j *judge) deleting() {
+// reportDeleting sets all conditions to False.
+func (j *judge) reportDeleting() {
 	j.why = &finding{reason: ExternalDeleting, message: pendingDeletions(j.in)}
 	if f := blocker(j.in, installPipeline()); f != nil && f.failed {
 		j.why.message, j.why.failed = f.message, true
@@ -80,8 +80,8 @@ func (j *judge) deleting() {
 	}
 }
 
-// suspended reports an application that is uninstalled until its requirements are met.
-func (j *judge) suspended() {
+// reportSuspended reports an application that is uninstalled until its requirements are met.
+func (j *judge) reportSuspended() {
 	j.why = found(j.in.Get(RequirementsMet))
 	if waits := pendingDeletions(j.in); waits != "" {
 		j.why.message += "; " + waits
@@ -111,11 +111,11 @@ func (j *judge) install() {
 	j.ready()
 }
 
-// installed reports an installed application, which may be updating.
-func (j *judge) installed() {
+// reportInstalled reports an installed application, which may be updating.
+func (j *judge) reportInstalled() {
 	j.isTrue(ExternalInstalled)
 	j.why = j.obstacle()
-	if j.phase == PhaseReconcile && j.why != nil && !j.why.failed && j.silent() {
+	if j.phase == PhaseReconcile && j.why != nil && !j.why.failed && j.isSilent() {
 		j.hold()
 		return
 	}
@@ -126,8 +126,8 @@ func (j *judge) installed() {
 func (j *judge) ready() {
 	j.update()
 	j.configuration()
-	j.scaled()
-	j.managed()
+	j.reportScaled()
+	j.reportManaged()
 	if j.why == nil {
 		j.isTrue(ExternalReady)
 	} else {
@@ -157,9 +157,9 @@ func (j *judge) obstacle() *finding {
 	return readiness(j.in)
 }
 
-// silent reports whether the runtime hasn't reported on the manifests yet, as after a
+// isSilent reports whether the runtime hasn't reported on the manifests yet, as after a
 // restart of the controller. Then the existing conditions are the best information.
-func (j *judge) silent() bool {
+func (j *judge) isSilent() bool {
 	return j.in.Get(IsReady).Reason == ReasonNotAsked ||
 		j.in.Get(ManifestsApplied).Status == metav1.ConditionUnknown || j.in.Get(Scaled).Status == metav1.ConditionUnknown &&
 		j.in.Is(ManifestsApplied) && j.in.Get(Scaled).Reason == ""
@@ -212,7 +212,7 @@ func (j *judge) configuration() {
 	j.isFalse(ExternalConfigurationApplied, f)
 }
 
-func (j *judge) scaled() {
+func (j *judge) reportScaled() {
 	switch f := workloads(j.in); {
 	case f == nil:
 		j.isTrue(ExternalScaled)
@@ -223,7 +223,7 @@ func (j *judge) scaled() {
 	}
 }
 
-func (j *judge) managed() {
+func (j *judge) reportManaged() {
 	f := blocker(j.in, reconcileChain())
 	if f == nil {
 		f = progress(j.in, reconcileChain())

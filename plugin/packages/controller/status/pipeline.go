@@ -30,7 +30,7 @@ type finding struct {
 // all others. An apply in progress isn't a failure.
 func blocker(in Internal, pipeline []Type) *finding {
 	if c := in.Get(Pending); c.Status == metav1.ConditionTrue {
-		return &finding{reason: ExternalPending, message: messageOf(c), internal: Pending}
+		return &finding{reason: ExternalPending, message: findMessage(c), internal: Pending}
 	}
 	for _, t := range pipeline {
 		if in.Failed(t) {
@@ -42,7 +42,7 @@ func blocker(in Internal, pipeline []Type) *finding {
 
 // found returns the finding for a condition that is False.
 func found(c Condition) *finding {
-	return &finding{reason: externalReason(c), message: messageOf(c), internal: c.Type, failed: true}
+	return &finding{reason: externalReason(c), message: findMessage(c), internal: c.Type, failed: true}
 }
 
 // progress returns the first step that a pipeline hasn't completed, or nil.
@@ -68,10 +68,10 @@ func workloads(in Internal) *finding {
 	case metav1.ConditionTrue:
 		return nil
 	case metav1.ConditionFalse:
-		return &finding{reason: externalReason(c), message: messageOf(c), internal: Scaled, failed: c.Reason == ReasonDegraded}
+		return &finding{reason: externalReason(c), message: findMessage(c), internal: Scaled, failed: c.Reason == ReasonDegraded}
 	case metav1.ConditionUnknown:
 	}
-	message := messageOf(c)
+	message := findMessage(c)
 	if message == "" {
 		message = "the state of the Deployments and StatefulSets is not known yet"
 	}
@@ -132,8 +132,8 @@ func externalReason(c Condition) string {
 	return string(c.Type)
 }
 
-// messageOf returns the message. It adds the internal reason if that is more specific.
-func messageOf(c Condition) string {
+// findMessage returns the message. It adds the internal reason if that is more specific.
+func findMessage(c Condition) string {
 	switch {
 	case c.Message == "":
 		return c.Reason

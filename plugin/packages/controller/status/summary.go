@@ -19,12 +19,12 @@ func (j *judge) summary() api.Summary {
 	if why == nil {
 		why = &finding{reason: ExternalReconciling, message: "the state is not known yet"}
 	}
-	state := stateOf(j.phase, why)
-	return api.Summary{State: state, Message: j.message(state, why), Tip: tipOf(j.phase, why, j.reported.Name)}
+	state := toState(j.phase, why)
+	return api.Summary{State: state, Message: j.message(state, why), Tip: suggestNextStep(j.phase, why, j.reported.Name)}
 }
 
-// stateOf maps a phase and a reason to a state.
-func stateOf(phase Phase, f *finding) api.State {
+// toState maps a phase and a reason to a state.
+func toState(phase Phase, f *finding) api.State {
 	switch phase {
 	case PhaseDeleting:
 		return api.StateDeleting
@@ -56,7 +56,7 @@ func stateOf(phase Phase, f *finding) api.State {
 }
 
 func (j *judge) message(state api.State, f *finding) string {
-	head := headOf(j.phase, state, f)
+	head := truncateMessage(j.phase, state, f)
 	if j.phase == PhaseUpdate {
 		kept := ""
 		if state == api.StateUpdating && j.reported.CurrentVersion != "" {
@@ -68,7 +68,7 @@ func (j *judge) message(state api.State, f *finding) string {
 	if f.reason == ExternalSettingsInvalid {
 		text = strings.TrimPrefix(text, "settings: ") // the head names them
 	}
-	if text == "" && headOf("", "", f) == unknownHead {
+	if text == "" && truncateMessage("", "", f) == unknownHead {
 		text = f.reason
 	}
 	if text == "" {
@@ -77,8 +77,8 @@ func (j *judge) message(state api.State, f *finding) string {
 	return head + ": " + shorten(text)
 }
 
-// headOf returns the beginning of a message.
-func headOf(phase Phase, state api.State, f *finding) string {
+// truncateMessage returns the beginning of a message.
+func truncateMessage(phase Phase, state api.State, f *finding) string {
 	switch f.reason {
 	case ExternalPending, ReasonWaitingWindow:
 		return "Waiting"
@@ -127,8 +127,8 @@ const unknownHead = "The application is not ready"
 // ScanFailed is part of the message of an application that waits for a repository whose scan fails.
 const ScanFailed = "the last scan of the repository failed"
 
-// tipOf returns what the user can do about the named application.
-func tipOf(phase Phase, f *finding, name string) string {
+// suggestNextStep returns what the user can do about the named application.
+func suggestNextStep(phase Phase, f *finding, name string) string {
 	command := func(words string) string { return `"kubectl tazuna packages ` + words + " " + name + `"` }
 	switch f.reason {
 	case ExternalPending:

@@ -17,8 +17,8 @@ type Version struct {
 	Installable bool
 }
 
-// VersionOf reads an ApplicationPackageVersion.
-func VersionOf(v *api.ApplicationPackageVersion) Version {
+// ReadVersion reads an ApplicationPackageVersion.
+func ReadVersion(v *api.ApplicationPackageVersion) Version {
 	_, draft := v.Labels[api.LabelDraft]
 	m := v.Status.PackageMetadata
 	out := Version{Name: v.Spec.PackageVersion, Installable: m != nil && !draft && v.Labels[api.LabelExistInRegistry] != "false"}

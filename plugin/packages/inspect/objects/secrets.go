@@ -48,7 +48,7 @@ func (a *Applications) secretSettings(ctx context.Context, app *api.Application)
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, version); err != nil {
 		return nil, fmt.Errorf("ApplicationPackageVersion %s: %w", u.GetName(), err)
 	}
-	schemas, err := admission.Published(version)
+	schemas, err := admission.ReadSchemas(version)
 	if err != nil {
 		return nil, err
 	}

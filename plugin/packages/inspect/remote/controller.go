@@ -92,8 +92,8 @@ func readAnswer(data []byte) (status int, body []byte, err error) {
 	if answer.ContentLength < 0 {
 		return 0, nil, errors.New("invalid response: Content-Length is missing")
 	}
-	if answer.ContentLength > debug.MostAnswer {
-		return 0, nil, fmt.Errorf("the response is larger than %d bytes", debug.MostAnswer)
+	if answer.ContentLength > debug.MaxAnswerBytes {
+		return 0, nil, fmt.Errorf("the response is larger than %d bytes", debug.MaxAnswerBytes)
 	}
 	body, err = io.ReadAll(answer.Body)
 	if err != nil {

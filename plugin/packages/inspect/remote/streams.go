@@ -34,7 +34,7 @@ type Streams struct {
 	Config *rest.Config
 	// Limit is the time limit for a command. 0 means DefaultLimit.
 	Limit time.Duration
-	// Most is the maximum size of the output in bytes. 0 means debug.MostAnswer.
+	// Most is the maximum size of the output in bytes. 0 means debug.MaxAnswerBytes.
 	Most int
 }
 
@@ -51,7 +51,7 @@ func (s Streams) Run(ctx context.Context, c Container, command []string, input [
 		limit = DefaultLimit
 	}
 	if most == 0 {
-		most = debug.MostAnswer
+		most = debug.MaxAnswerBytes
 	}
 	var refusal *httpstream.UpgradeFailureError // why the WebSocket failed
 	executor, err := s.executor(c, command, len(input) > 0, &refusal)

@@ -25,7 +25,7 @@ import (
 
 // Cluster is the client that the package needs. *cluster.Client implements it.
 type Cluster interface {
-	Served(ctx context.Context) (served, missing []string, err error)
+	ListServed(ctx context.Context) (served, missing []string, err error)
 	Mapping(ctx context.Context, gk schema.GroupKind, version string) (cluster.Mapping, error)
 	InvalidateDiscovery()
 	List(ctx context.Context, m cluster.Mapping, o cluster.ListOptions) ([]*unstructured.Unstructured, error)
@@ -80,7 +80,7 @@ func (p *purge) run(ctx context.Context, kinds []Kind) error {
 // resolve returns the resources of the kinds without duplicates. It skips kinds that aren't
 // served or aren't namespaced. It returns an error for kinds whose discovery failed.
 func (p *purge) resolve(ctx context.Context, kinds []Kind) ([]cluster.Mapping, error) {
-	served, unread, err := p.Cluster.Served(ctx)
+	served, unread, err := p.Cluster.ListServed(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("discover the API resources: %w", err)
 	}
@@ -129,7 +129,7 @@ func (p *purge) again(ctx context.Context, k Kind) (served, unread []string, err
 	if _, err := p.Cluster.Mapping(ctx, schema.GroupKind{Group: k.Group, Kind: k.Kind}, k.Version); err != nil && ctx.Err() != nil {
 		return nil, nil, context.Cause(ctx)
 	}
-	return p.Cluster.Served(ctx)
+	return p.Cluster.ListServed(ctx)
 }
 
 // purgeKind deletes the orphans of one kind.

@@ -68,7 +68,7 @@ func (c *LiveCluster) Capabilities(ctx context.Context) (chart.Capabilities, err
 	if err != nil {
 		return chart.Capabilities{}, err
 	}
-	served, missing, err := c.Client.Served(ctx)
+	served, missing, err := c.Client.ListServed(ctx)
 	if err != nil {
 		return chart.Capabilities{}, err
 	}

@@ -25,15 +25,15 @@ type Shared struct {
 	Warnings []yamlio.Finding
 }
 
-// Shelf keeps shared bundles open. It is safe for concurrent use. The zero value is ready
+// BundleCache keeps shared bundles open. It is safe for concurrent use. The zero value is ready
 // to use.
-type Shelf struct {
+type BundleCache struct {
 	mu  sync.Mutex
-	all map[string]*place
+	all map[string]*cacheEntry
 }
 
-// place is the entry of a bundle that is open or being read.
-type place struct {
+// cacheEntry is the entry of a bundle that is open or being read.
+type cacheEntry struct {
 	// done is closed when the bundle has been read. Then shared or err is set.
 	done   chan struct{}
 	shared *Shared
@@ -46,7 +46,7 @@ type place struct {
 // Take returns the bundle in a directory, and opens it if necessary. The caller must return
 // it with Give. version overrides the version in package.yaml, unless it is "". A slow read
 // blocks only callers that need the same bundle.
-func (s *Shelf) Take(ctx context.Context, dir, version string) (*Shared, error) {
+func (s *BundleCache) Take(ctx context.Context, dir, version string) (*Shared, error) {
 	key := dir + "\x00" + version
 	at, first := s.enter(key)
 	if first {
@@ -64,11 +64,11 @@ func (s *Shelf) Take(ctx context.Context, dir, version string) (*Shared, error) 
 	case <-ctx.Done():
 		err = context.Cause(ctx)
 	}
-	return nil, joined(err, s.leave(key, at))
+	return nil, joinErrors(err, s.leave(key, at))
 }
 
 // enter finds or creates an entry. If first is true, the caller must read the bundle.
-func (s *Shelf) enter(key string) (at *place, first bool) {
+func (s *BundleCache) enter(key string) (at *cacheEntry, first bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if at, ok := s.all[key]; ok {
@@ -76,15 +76,15 @@ func (s *Shelf) enter(key string) (at *place, first bool) {
 		return at, false
 	}
 	if s.all == nil {
-		s.all = map[string]*place{}
+		s.all = map[string]*cacheEntry{}
 	}
-	at = &place{done: make(chan struct{}), users: 1}
+	at = &cacheEntry{done: make(chan struct{}), users: 1}
 	s.all[key] = at
 	return at, true
 }
 
 // leave releases an entry. After a failure, the next caller reads the bundle again.
-func (s *Shelf) leave(key string, at *place) error {
+func (s *BundleCache) leave(key string, at *cacheEntry) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if at.users--; at.users > 0 {
@@ -98,7 +98,7 @@ func (s *Shelf) leave(key string, at *place) error {
 }
 
 // Give releases a bundle that Take returned.
-func (s *Shelf) Give(shared *Shared) error {
+func (s *BundleCache) Give(shared *Shared) error {
 	s.mu.Lock()
 	for key, at := range s.all {
 		select {
@@ -119,15 +119,15 @@ func read(ctx context.Context, dir, version string) (_ *Shared, err error) {
 	if err != nil {
 		return nil, err
 	}
-	s, err := shared(p, version)
+	s, err := readShared(p, version)
 	if err != nil {
 		return nil, errors.Join(err, p.Close())
 	}
 	return s, nil
 }
 
-// shared reads the schemas and templates of an open bundle.
-func shared(p *source.Package, version string) (*Shared, error) {
+// readShared reads the schemas and templates of an open bundle.
+func readShared(p *source.Package, version string) (*Shared, error) {
 	if version != "" {
 		p.Definition.Version = version
 	}

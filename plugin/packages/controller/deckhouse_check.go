@@ -22,11 +22,11 @@ func RefuseDeckhouse(ctx context.Context, c *cluster.Client) error {
 	gvk := appsv1.SchemeGroupVersion.WithKind("Deployment")
 	m := cluster.Mapping{GVK: gvk, GVR: gvk.GroupVersion().WithResource("deployments"), Namespaced: true}
 	_, err := c.Get(ctx, m, deckhouseNamespace, deckhouseDeployment)
-	return besideDeckhouse(err)
+	return checkNoDeckhouse(err)
 }
 
-// besideDeckhouse interprets the result of getting the Deployment.
-func besideDeckhouse(err error) error {
+// checkNoDeckhouse interprets the result of getting the Deployment.
+func checkNoDeckhouse(err error) error {
 	switch {
 	case err == nil:
 		return fmt.Errorf("found Deployment %s/%s: %w", deckhouseNamespace, deckhouseDeployment, ErrDeckhouse)

@@ -18,18 +18,18 @@ import (
 // controller keeps several copies of them, and each needs more memory than its text.
 const DefaultSettingsLimit = 2 << 20
 
-// Room limits the total size of the settings of all Applications in a namespace. Otherwise
+// SettingsQuota limits the total size of the settings of all Applications in a namespace. Otherwise
 // a user with write access to one namespace could fill the memory of the controller, which
 // serves all namespaces.
-type Room struct {
+type SettingsQuota struct {
 	// Limit is the maximum total size of spec.settings as JSON, in bytes. 0 means no limit.
 	Limit int64
 
 	reader client.Reader // reads from the cache; set before the controller starts
 }
 
-// RoomError means that the settings of an Application exceed the limit of its namespace.
-type RoomError struct {
+// QuotaError means that the settings of an Application exceed the limit of its namespace.
+type QuotaError struct {
 	Namespace string
 	// Settings is the size of the Application's own settings. Others is the size of the
 	// settings that take precedence.
@@ -37,7 +37,7 @@ type RoomError struct {
 }
 
 // Error names the sizes and what to do.
-func (e *RoomError) Error() string {
+func (e *QuotaError) Error() string {
 	return fmt.Sprintf("settings of %s exceed the limit: other Applications in namespace %s use %s of %s. Reduce the settings, or raise the controller's --settings-limit",
 		kib(e.Settings), e.Namespace, kib(e.Others), kib(e.Limit))
 }
@@ -47,7 +47,7 @@ func kib(bytes int64) string { return fmt.Sprintf("%d KiB", (bytes+1<<10-1)>>10)
 
 // Admit checks whether an Application may be stored with its settings. All other
 // Applications of the namespace count.
-func (r *Room) Admit(ctx context.Context, app *api.Application) error {
+func (r *SettingsQuota) Admit(ctx context.Context, app *api.Application) error {
 	others, err := r.others(ctx, app)
 	if err != nil {
 		return err
@@ -61,7 +61,7 @@ func (r *Room) Admit(ctx context.Context, app *api.Application) error {
 
 // admit checks whether the controller may use the settings of a stored Application. Settings
 // in use take precedence, then those of older Applications.
-func (r *Room) admit(ctx context.Context, app *api.Application) error {
+func (r *SettingsQuota) admit(ctx context.Context, app *api.Application) error {
 	if isTaken(app) {
 		return nil
 	}
@@ -72,16 +72,16 @@ func (r *Room) admit(ctx context.Context, app *api.Application) error {
 	return r.judge(app, before(app, others, r.Limit))
 }
 
-func (r *Room) judge(app *api.Application, others int64) error {
+func (r *SettingsQuota) judge(app *api.Application, others int64) error {
 	if size := settingsSize(app); r.Limit > 0 && size > 0 && size+others > r.Limit {
-		return &RoomError{Namespace: app.Namespace, Settings: size, Others: others, Limit: r.Limit}
+		return &QuotaError{Namespace: app.Namespace, Settings: size, Others: others, Limit: r.Limit}
 	}
 	return nil
 }
 
 // others lists the other Applications of a namespace. The result points into the cache:
 // don't change it.
-func (r *Room) others(ctx context.Context, app *api.Application) ([]*api.Application, error) {
+func (r *SettingsQuota) others(ctx context.Context, app *api.Application) ([]*api.Application, error) {
 	if r.Limit <= 0 || r.reader == nil || settingsSize(app) == 0 {
 		return nil, nil
 	}

@@ -18,13 +18,13 @@ import (
 // may not restore it.
 var ErrDefinitionGone = errors.New("the controller can't run without it. Create it again, or start the controller with --install-crds")
 
-// keeper restores CustomResourceDefinitions that are deleted while the controller runs.
+// definitionRestorer restores CustomResourceDefinitions that are deleted while the controller runs.
 // Kubernetes deletes all objects of a kind together with its definition. Applications are
 // uninstalled in the normal way before that.
-type keeper struct {
+type definitionRestorer struct {
 	// client reads from the API server, not from the cache.
 	client client.Client
-	// write allows the keeper to write definitions.
+	// write allows the restorer to write definitions.
 	write bool
 	log   *slog.Logger
 	// wake holds at most one signal that a definition may be missing.
@@ -33,7 +33,7 @@ type keeper struct {
 
 // watchFailed handles every watch that can't be opened. If the kind isn't found, its
 // definition may have been deleted. The reflector retries the watch in any case.
-func (k *keeper) watchFailed(ctx context.Context, r *toolscache.Reflector, err error) {
+func (k *definitionRestorer) watchFailed(ctx context.Context, r *toolscache.Reflector, err error) {
 	if !apierrors.IsNotFound(err) {
 		toolscache.DefaultWatchErrorHandler(ctx, r, err)
 		return
@@ -45,10 +45,10 @@ func (k *keeper) watchFailed(ctx context.Context, r *toolscache.Reflector, err e
 }
 
 // NeedLeaderElection returns true: only the leader restores definitions.
-func (k *keeper) NeedLeaderElection() bool { return true }
+func (k *definitionRestorer) NeedLeaderElection() bool { return true }
 
 // Start runs until the context ends.
-func (k *keeper) Start(ctx context.Context) error {
+func (k *definitionRestorer) Start(ctx context.Context) error {
 	for {
 		select {
 		case <-ctx.Done():
@@ -62,8 +62,8 @@ func (k *keeper) Start(ctx context.Context) error {
 }
 
 // look checks the definitions once. It returns only errors that a retry can't fix.
-func (k *keeper) look(ctx context.Context) error {
-	missing, err := k.missingDefinition(ctx)
+func (k *definitionRestorer) look(ctx context.Context) error {
+	missing, err := k.findMissingDefinition(ctx)
 	switch {
 	case err != nil:
 		k.log.Error("can't check whether the CustomResourceDefinitions exist", "error", err.Error())
@@ -80,14 +80,14 @@ func (k *keeper) look(ctx context.Context) error {
 	return nil
 }
 
-// missingDefinition returns the name of a missing definition, or "".
-func (k *keeper) missingDefinition(ctx context.Context) (string, error) {
+// findMissingDefinition returns the name of a missing definition, or "".
+func (k *definitionRestorer) findMissingDefinition(ctx context.Context) (string, error) {
 	crds, err := api.CRDs()
 	if err != nil {
 		return "", err
 	}
 	for _, crd := range crds {
-		_, err := established(ctx, k.client, crd.GetName())
+		_, err := readEstablished(ctx, k.client, crd.GetName())
 		switch {
 		case apierrors.IsNotFound(err) && !apierrors.HasStatusCause(err, metav1.CauseTypeUnexpectedServerResponse):
 			return crd.GetName(), nil

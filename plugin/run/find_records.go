@@ -17,7 +17,7 @@ import (
 // neither. The Loaded is for the guards of the file.
 func (h *Host) FindRecorded(s Source) ([]string, *Loaded, error) {
 	if s.IsEmpty() {
-		return s.namedRecords()
+		return s.selectRecordsByName()
 	}
 	file := s
 	byName := len(s.Manifests) > 0 && len(s.Tags) == 0 && s.Kustomize == ""
@@ -29,9 +29,9 @@ func (h *Host) FindRecorded(s Source) ([]string, *Loaded, error) {
 	case err != nil:
 		return nil, nil, err
 	case l.File == nil:
-		return s.namedRecords()
+		return s.selectRecordsByName()
 	case byName:
-		names, _, err := s.namedRecords()
+		names, _, err := s.selectRecordsByName()
 		l.source = s
 		return names, l, err
 	}
@@ -56,8 +56,8 @@ func (s Source) IsEmpty() bool {
 	return errors.Is(err, os.ErrNotExist)
 }
 
-// namedRecords returns the manifests of --manifest.
-func (s Source) namedRecords() ([]string, *Loaded, error) {
+// selectRecordsByName returns the manifests of --manifest.
+func (s Source) selectRecordsByName() ([]string, *Loaded, error) {
 	if len(s.Tags) > 0 {
 		return nil, nil, errors.New("--tags selects manifests of a tazuna.yaml, but no such file is given")
 	}
@@ -82,6 +82,6 @@ func (h *Host) Orphans(ctx context.Context, store *state.Store, l *Loaded) []str
 		return nil
 	}
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(projects)), func(name string) bool {
-		return projects[name] != l.project() || l.names(name)
+		return projects[name] != l.project() || l.hasManifest(name)
 	})
 }

@@ -17,9 +17,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 )
 
-// BookName is the Secret in the controller's namespace that holds the signing key and a
+// IndexName is the Secret in the controller's namespace that holds the signing key and a
 // short entry for every signed release.
-const BookName = "packages-releases"
+const IndexName = "packages-releases"
 
 // The key is stored under keyData. No release has that name, because release names contain
 // a dot.
@@ -28,38 +28,38 @@ const (
 	keySize = 32
 )
 
-// book gives access to that Secret.
-type book struct {
+// signedIndex gives access to that Secret.
+type signedIndex struct {
 	cluster   Cluster
-	namespace string // if empty, there is no book and nothing is signed
+	namespace string // if empty, there is no index and nothing is signed
 }
 
 // PrepareKey creates the signing key if it is missing. It returns an error if the
 // controller lacks permissions that signing needs. Controllers that call it at the same
 // time all get the same key.
 func PrepareKey(ctx context.Context, c Cluster, namespace string) error {
-	b := book{c, namespace}
+	b := signedIndex{c, namespace}
 	_, err := b.read(ctx)
 	if apierrors.IsNotFound(err) {
 		err = b.make(ctx)
 	}
 	if err == nil {
-		_, err = c.Patch(ctx, secrets(), namespace, BookName, types.MergePatchType, []byte("{}"), cluster.WriteOptions{DryRun: true})
+		_, err = c.Patch(ctx, secrets(), namespace, IndexName, types.MergePatchType, []byte("{}"), cluster.WriteOptions{DryRun: true})
 	}
 	if err != nil {
-		return fmt.Errorf("signing key in Secret %s/%s: %w", namespace, BookName, err)
+		return fmt.Errorf("signing key in Secret %s/%s: %w", namespace, IndexName, err)
 	}
 	return nil
 }
 
 // make creates a key, unless another controller has just done so.
-func (b book) make(ctx context.Context) error {
+func (b signedIndex) make(ctx context.Context) error {
 	key := make([]byte, keySize)
 	if _, err := rand.Read(key); err != nil {
 		return err
 	}
 	_, err := b.cluster.Create(ctx, secrets(), map[string]any{
-		"apiVersion": "v1", "kind": "Secret", "metadata": map[string]any{"name": BookName, "namespace": b.namespace},
+		"apiVersion": "v1", "kind": "Secret", "metadata": map[string]any{"name": IndexName, "namespace": b.namespace},
 		"data": map[string]any{keyData: base64.StdEncoding.EncodeToString(key)},
 	}, cluster.WriteOptions{})
 	if apierrors.IsAlreadyExists(err) {
@@ -68,16 +68,16 @@ func (b book) make(ctx context.Context) error {
 	return err
 }
 
-// read returns the data of the book, including the key.
-func (b book) read(ctx context.Context) (map[string][]byte, error) {
-	secret, err := b.cluster.Get(ctx, secrets(), b.namespace, BookName)
+// read returns the data of the index, including the key.
+func (b signedIndex) read(ctx context.Context) (map[string][]byte, error) {
+	secret, err := b.cluster.Get(ctx, secrets(), b.namespace, IndexName)
 	if err != nil {
 		return nil, err
 	}
-	return readBook(secret)
+	return readSignedIndex(secret)
 }
 
-func readBook(secret *unstructured.Unstructured) (map[string][]byte, error) {
+func readSignedIndex(secret *unstructured.Unstructured) (map[string][]byte, error) {
 	texts, _, err := unstructured.NestedStringMap(secret.Object, "data")
 	data := map[string][]byte{}
 	for name, text := range texts {
@@ -92,7 +92,7 @@ func readBook(secret *unstructured.Unstructured) (map[string][]byte, error) {
 }
 
 // open returns the entry of a release. Without a key, it is empty.
-func (b book) open(ctx context.Context, release string) (seal, error) {
+func (b signedIndex) open(ctx context.Context, release string) (seal, error) {
 	if b.namespace == "" {
 		return seal{}, nil
 	}
@@ -108,24 +108,24 @@ func (b book) open(ctx context.Context, release string) (seal, error) {
 		known, err = parseSeal(data[keyData], string(data[release]))
 	}
 	if err != nil {
-		return seal{}, fmt.Errorf("read the entry of release %s in Secret %s/%s: %w", release, b.namespace, BookName, err)
+		return seal{}, fmt.Errorf("read the entry of release %s in Secret %s/%s: %w", release, b.namespace, IndexName, err)
 	}
 	return known, nil
 }
 
 // begin assigns an epoch to a release that was never signed. It takes effect when enter
 // stores it.
-func (b book) begin(ctx context.Context, s seal) (seal, error) {
+func (b signedIndex) begin(ctx context.Context, s seal) (seal, error) {
 	if b.namespace == "" || s.signs() {
 		return s, nil
 	}
 	if s.key == nil {
 		if err := b.make(ctx); err != nil {
-			return s, fmt.Errorf("create the signing key in Secret %s/%s: %w", b.namespace, BookName, err)
+			return s, fmt.Errorf("create the signing key in Secret %s/%s: %w", b.namespace, IndexName, err)
 		}
 		data, err := b.read(ctx)
 		if err != nil {
-			return s, fmt.Errorf("read the signing key in Secret %s/%s: %w", b.namespace, BookName, err)
+			return s, fmt.Errorf("read the signing key in Secret %s/%s: %w", b.namespace, IndexName, err)
 		}
 		s.key = data[keyData]
 	}
@@ -138,27 +138,27 @@ func (b book) begin(ctx context.Context, s seal) (seal, error) {
 }
 
 // enter stores the entry of a release.
-func (b book) enter(ctx context.Context, release string, s seal) error {
+func (b signedIndex) enter(ctx context.Context, release string, s seal) error {
 	if !s.signs() {
 		return nil
 	}
 	secret, err := b.patch(ctx, release, base64.StdEncoding.EncodeToString([]byte(s.entry())))
 	if err != nil {
-		return fmt.Errorf("add release %s to Secret %s/%s: %w", release, b.namespace, BookName, err)
+		return fmt.Errorf("add release %s to Secret %s/%s: %w", release, b.namespace, IndexName, err)
 	}
-	if data, err := readBook(secret); err != nil || string(data[keyData]) != string(s.key) {
+	if data, err := readSignedIndex(secret); err != nil || string(data[keyData]) != string(s.key) {
 		return errors.New("the signing key was replaced during the apply: the next attempt uses the new key")
 	}
 	return nil
 }
 
 // strike deletes the entry of a release.
-func (b book) strike(ctx context.Context, release string, s seal) error {
+func (b signedIndex) strike(ctx context.Context, release string, s seal) error {
 	if !s.signs() {
 		return nil
 	}
 	if _, err := b.patch(ctx, release, nil); err != nil && !apierrors.IsNotFound(err) {
-		return fmt.Errorf("remove release %s from Secret %s/%s: %w", release, b.namespace, BookName, err)
+		return fmt.Errorf("remove release %s from Secret %s/%s: %w", release, b.namespace, IndexName, err)
 	}
 	return nil
 }
@@ -167,7 +167,7 @@ func (b book) strike(ctx context.Context, release string, s seal) error {
 // whenever another one lands first, so hundreds at once all time out.
 var bookTurn = make(chan struct{}, 1)
 
-func (b book) patch(ctx context.Context, release string, entry any) (*unstructured.Unstructured, error) {
+func (b signedIndex) patch(ctx context.Context, release string, entry any) (*unstructured.Unstructured, error) {
 	patch, err := json.Marshal(map[string]any{"data": map[string]any{release: entry}})
 	if err != nil {
 		return nil, err
@@ -178,11 +178,11 @@ func (b book) patch(ctx context.Context, release string, entry any) (*unstructur
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
-	return b.cluster.Patch(ctx, secrets(), b.namespace, BookName, types.MergePatchType, patch, cluster.WriteOptions{})
+	return b.cluster.Patch(ctx, secrets(), b.namespace, IndexName, types.MergePatchType, patch, cluster.WriteOptions{})
 }
 
 // releases lists the releases that have an entry.
-func (b book) releases(ctx context.Context) ([]Found, error) {
+func (b signedIndex) releases(ctx context.Context) ([]Found, error) {
 	if b.namespace == "" {
 		return nil, nil
 	}
@@ -191,7 +191,7 @@ func (b book) releases(ctx context.Context) ([]Found, error) {
 		return nil, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("list the signed releases in Secret %s/%s: %w", b.namespace, BookName, err)
+		return nil, fmt.Errorf("list the signed releases in Secret %s/%s: %w", b.namespace, IndexName, err)
 	}
 	var out []Found
 	for name, entry := range data {

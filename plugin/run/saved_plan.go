@@ -36,7 +36,7 @@ func (p *Planned) Save(ctx context.Context, path string, flags map[string][]stri
 	if err := p.loaded.NeedRecord(); err != nil {
 		return err
 	}
-	f, err := p.savedForm(ctx, flags, nil)
+	f, err := p.makePlanFile(ctx, flags, nil)
 	if err != nil {
 		return err
 	}
@@ -47,9 +47,9 @@ func (p *Planned) Save(ctx context.Context, path string, flags map[string][]stri
 	return nil
 }
 
-// savedForm returns the content of a plan file. keyFrom is the required source of the hash key; nil
+// makePlanFile returns the content of a plan file. keyFrom is the required source of the hash key; nil
 // allows any source.
-func (p *Planned) savedForm(ctx context.Context, flags map[string][]string, keyFrom *saved.KeySource) (*saved.File, error) {
+func (p *Planned) makePlanFile(ctx context.Context, flags map[string][]string, keyFrom *saved.KeySource) (*saved.File, error) {
 	key, from, err := p.host.planKey(p.hasher, keyFrom)
 	if err != nil {
 		return nil, err
@@ -108,19 +108,19 @@ func (r *Run) checkSavedPlan(ctx context.Context) error {
 	}
 	// Compare the clusters first, since another cluster has another hash key.
 	if other := r.options.Saved.File.Cluster.Other(saved.ClusterOf(r.planned.Plan, uid)); other != "" {
-		return r.options.Saved.outdated([]string{other})
+		return r.options.Saved.outdatedError([]string{other})
 	}
-	current, err := r.planned.savedForm(ctx, r.options.Saved.File.Flags, &r.options.Saved.File.KeyedBy)
+	current, err := r.planned.makePlanFile(ctx, r.options.Saved.File.Flags, &r.options.Saved.File.KeyedBy)
 	if err != nil {
 		return err
 	}
 	if changes := saved.Changes(r.options.Saved.File, current); len(changes) > 0 {
-		return r.options.Saved.outdated(changes)
+		return r.options.Saved.outdatedError(changes)
 	}
 	return nil
 }
 
-func (s *SavedPlan) outdated(changes []string) error {
+func (s *SavedPlan) outdatedError(changes []string) error {
 	return refusal("the plan in %s is out of date, so nothing was written. Save a new plan:\n  %s", s.Path, strings.Join(changes, "\n  "))
 }
 

@@ -37,7 +37,7 @@ func (r *Runtime) Live(ctx context.Context, name, version string, settings map[s
 		a := r.apps[name]
 		r.mu.Unlock()
 		if a != nil {
-			err = r.scrubbed(a, err)
+			err = r.withoutSecrets(a, err)
 		}
 	}
 	return warnings, true, err

@@ -20,9 +20,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// ownedClaims finds the claims of a record's StatefulSets that have kapp's annotation
+// findOwnedClaims finds the claims of a record's StatefulSets that have kapp's annotation
 // owned-for-deletion. Destroy plans them like recorded objects, so all guards apply.
-func (p *Prepared) ownedClaims(ctx context.Context, rec *state.Record) ([]planner.Former, error) {
+func (p *Prepared) findOwnedClaims(ctx context.Context, rec *state.Record) ([]planner.Former, error) {
 	var sets []state.Entry
 	for _, e := range rec.Entries {
 		if e.Key.Group == "apps" && e.Key.Kind == "StatefulSet" {
@@ -39,7 +39,7 @@ func (p *Prepared) ownedClaims(ctx context.Context, rec *state.Record) ([]planne
 		if set == nil || string(set.GetUID()) != e.UID {
 			continue
 		}
-		claims, err := p.claimsOf(ctx, set)
+		claims, err := p.listClaims(ctx, set)
 		if err != nil {
 			return nil, fmt.Errorf("find the claims of %s: %w", e.Key.Ref(), err)
 		}
@@ -55,8 +55,8 @@ func (p *Prepared) ownedClaims(ctx context.Context, rec *state.Record) ([]planne
 	return all, nil
 }
 
-// claimsOf lists the claims that a StatefulSet has created from templates with the annotation.
-func (p *Prepared) claimsOf(ctx context.Context, set *unstructured.Unstructured) ([]*unstructured.Unstructured, error) {
+// listClaims lists the claims that a StatefulSet has created from templates with the annotation.
+func (p *Prepared) listClaims(ctx context.Context, set *unstructured.Unstructured) ([]*unstructured.Unstructured, error) {
 	var names []string
 	templates, _, _ := unstructured.NestedSlice(set.Object, "spec", "volumeClaimTemplates")
 	for _, item := range templates {

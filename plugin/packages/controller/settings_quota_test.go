@@ -63,25 +63,25 @@ func TestRoomForSettings(t *testing.T) {
 		"a single application may exceed the limit":     {[]api.Application{sized("a", 1, 101, 0)}, "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			room := &Room{Limit: limit, reader: crowd{all: test.all}}
+			quota := &SettingsQuota{Limit: limit, reader: crowd{all: test.all}}
 			var admitted, taken []string
 			for i := range test.all {
-				if room.Admit(t.Context(), &test.all[i]) == nil {
+				if quota.Admit(t.Context(), &test.all[i]) == nil {
 					admitted = append(admitted, test.all[i].Name)
 				}
-				if room.admit(t.Context(), &test.all[i]) == nil {
+				if quota.admit(t.Context(), &test.all[i]) == nil {
 					taken = append(taken, test.all[i].Name)
 				}
 			}
 			assert.ElementsMatch(t, strings.Fields(test.admitted), admitted, "webhook")
 			assert.ElementsMatch(t, strings.Fields(test.taken), taken, "controller")
-			require.NoError(t, (&Room{reader: room.reader}).Admit(t.Context(), &test.all[0]), "without a limit everything is admitted")
+			require.NoError(t, (&SettingsQuota{reader: quota.reader}).Admit(t.Context(), &test.all[0]), "without a limit everything is admitted")
 		})
 	}
 }
 
 func TestRoomErrorReportsAllSizes(t *testing.T) {
-	err := &RoomError{Namespace: "demo", Settings: 1025, Others: 2 << 20, Limit: 2 << 20}
+	err := &QuotaError{Namespace: "demo", Settings: 1025, Others: 2 << 20, Limit: 2 << 20}
 	assert.EqualError(t, err, "settings of 2 KiB exceed the limit: other Applications in namespace demo use 2048 KiB of 2048 KiB. Reduce the settings, or raise the controller's --settings-limit")
 }
 

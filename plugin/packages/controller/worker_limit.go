@@ -8,10 +8,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
-// gate limits how many workers of a reconciler query the same repository, so that a slow
+// workerLimit limits how many workers of a reconciler query the same repository, so that a slow
 // repository doesn't block the others. A refused request is queued again when another
 // worker leaves. The gate is a source of controller-runtime for one reconciler.
-type gate struct {
+type workerLimit struct {
 	// most is the maximum number of workers per repository.
 	most int
 
@@ -21,12 +21,12 @@ type gate struct {
 	queue   workqueue.TypedRateLimitingInterface[reconcile.Request]
 }
 
-func newGate(most int) *gate {
-	return &gate{most: most, inside: map[string]int{}, waiting: map[string][]reconcile.Request{}}
+func newWorkerLimit(most int) *workerLimit {
+	return &workerLimit{most: most, inside: map[string]int{}, waiting: map[string][]reconcile.Request{}}
 }
 
 // Start sets the queue of the reconciler.
-func (g *gate) Start(_ context.Context, queue workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
+func (g *workerLimit) Start(_ context.Context, queue workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.queue = queue
@@ -35,7 +35,7 @@ func (g *gate) Start(_ context.Context, queue workqueue.TypedRateLimitingInterfa
 
 // enter reports whether a request may query the repository now. If so, the caller must call
 // leave afterwards.
-func (g *gate) enter(repository string, request reconcile.Request) (leave func(), ok bool) {
+func (g *workerLimit) enter(repository string, request reconcile.Request) (leave func(), ok bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.inside[repository] >= g.most {
@@ -46,7 +46,7 @@ func (g *gate) enter(repository string, request reconcile.Request) (leave func()
 	return func() { g.leave(repository) }, true
 }
 
-func (g *gate) leave(repository string) {
+func (g *workerLimit) leave(repository string) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.inside[repository]--; g.inside[repository] == 0 {

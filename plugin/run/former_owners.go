@@ -15,7 +15,7 @@ import (
 // them over with --force-conflicts. A record that can't be written keeps them. Its manifest still
 // can't change or delete them, since the label of an object names the new owner.
 func (r *Run) updateFormerOwners(ctx context.Context, result apply.Result) {
-	written, taken := writtenObjects(result), map[string][]object.Ref{}
+	written, taken := findWrittenObjects(result), map[string][]object.Ref{}
 	for _, o := range r.planned.Plan.Objects {
 		if o.TakenFrom != "" && written[o.Ref] {
 			taken[o.TakenFrom] = append(taken[o.TakenFrom], o.Ref)

@@ -31,7 +31,7 @@ func (s *singlePatch) Patch(context.Context, cluster.Mapping, string, string, ty
 }
 
 func TestReleasesPatchTheBookOneAtATime(t *testing.T) {
-	b := book{&singlePatch{}, "system"}
+	b := signedIndex{&singlePatch{}, "system"}
 	var all errgroup.Group
 	for range 50 {
 		all.Go(func() error {

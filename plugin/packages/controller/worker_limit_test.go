@@ -24,7 +24,7 @@ func requestFor(name string) reconcile.Request {
 }
 
 func TestGate(t *testing.T) {
-	g := newGate(2)
+	g := newWorkerLimit(2)
 	queue := workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[reconcile.Request]())
 	defer queue.ShutDown()
 	require.NoError(t, g.Start(t.Context(), queue))
