@@ -6,33 +6,34 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
-// encoded is an object as text, for the comparison.
-type encoded struct {
-	value map[string]any
-	text  string
-	lines []string
+// Encoded is an object as text, for the comparison.
+type Encoded struct {
+	Value map[string]any
+	Text  string
+	Lines []string
 }
 
-// encodeBody encodes a body as text. The text of a nil body is empty.
-func encodeBody(body map[string]any, encode func(map[string]any) (string, error)) (encoded, error) {
+// EncodeBody encodes a body as text. The text of a nil body is empty.
+func EncodeBody(body map[string]any, encode func(map[string]any) (string, error)) (Encoded, error) {
 	if body == nil {
-		return encoded{}, nil
+		return Encoded{}, nil
 	}
 	if holdsBytes(body) {
 		body, _ = summariseBytes(body).(map[string]any)
 	}
 	text, err := encode(body)
 	if err != nil {
-		return encoded{}, err
+		return Encoded{}, err
 	}
-	return encoded{value: body, text: text, lines: strings.Split(strings.TrimSuffix(text, "\n"), "\n")}, nil
+	return Encoded{Value: body, Text: text, Lines: strings.Split(strings.TrimSuffix(text, "\n"), "\n")}, nil
 }
 
-// yamlText encodes a body as YAML with sorted keys. This is the normal form.
-func yamlText(body map[string]any) (string, error) {
+// YamlText encodes a body as YAML with sorted keys. This is the normal form.
+func YamlText(body map[string]any) (string, error) {
 	data, err := yamlio.Encode(body)
 	return string(data), err
 }
@@ -41,7 +42,7 @@ func yamlText(body map[string]any) (string, error) {
 // result too.
 func jsonText(body map[string]any) (string, error) {
 	var b strings.Builder
-	err := encodeJSON(&b, body, "  ")
+	err := EncodeJSON(&b, body, "  ")
 	return b.String(), err
 }
 
@@ -72,11 +73,11 @@ func holdsBytes(value any) bool {
 func summariseBytes(value any) any {
 	switch v := value.(type) {
 	case string:
-		return summariseString(v)
+		return SummariseString(v)
 	case map[string]any:
 		out := make(map[string]any, len(v))
 		for key, inner := range v {
-			out[summariseString(key)] = summariseBytes(inner)
+			out[SummariseString(key)] = summariseBytes(inner)
 		}
 		return out
 	case []any:
@@ -89,9 +90,28 @@ func summariseBytes(value any) any {
 	return value
 }
 
-func summariseString(s string) string {
+func SummariseString(s string) string {
 	if utf8.ValidString(s) {
 		return s
 	}
 	return fmt.Sprintf("<%d bytes of binary data, sha256 %.8x>", len(s), sha256.Sum256([]byte(s)))
+}
+
+// EncodePair returns both versions of an object as text. If both exist, each text keeps
+// an empty last line, as in kapp. A created or deleted object has no such line, so that
+// all its lines have the same colour.
+func EncodePair(o report.Object) (before, after Encoded, err error) {
+	if before, after, err = encodeWith(YamlText, o); err != nil {
+		// A character that YAML can't represent must not hide a change.
+		before, after, err = encodeWith(jsonText, o)
+	}
+	return before, after, err
+}
+
+func encodeWith(encode func(map[string]any) (string, error), o report.Object) (before, after Encoded, err error) {
+	if before, err = EncodeBody(o.Before, encode); err != nil {
+		return before, after, err
+	}
+	after, err = EncodeBody(o.After, encode)
+	return before, after, err
 }

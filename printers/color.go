@@ -50,14 +50,14 @@ func autoColor(env func(string) string, isTerminal bool) bool {
 
 func isOff(value string) bool { return value == "0" || value == "false" }
 
-// palette contains the colours of one printer. Each printer has its own, so that two
+// Palette contains the colours of one printer. Each printer has its own, so that two
 // printers in one process don't affect each other.
-type palette struct {
-	header, removed, added, comment, warn, bad, good, other *color.Color
-	removedStrong, addedStrong, replaced                    *color.Color
+type Palette struct {
+	Header, Removed, Added, Comment, Warn, Bad, Good, Other *color.Color
+	RemovedStrong, AddedStrong, Replaced                    *color.Color
 }
 
-func newPalette(on bool) palette {
+func NewPalette(on bool) Palette {
 	paint := func(attributes ...color.Attribute) *color.Color {
 		c := color.New(attributes...)
 		if on {
@@ -67,43 +67,43 @@ func newPalette(on bool) palette {
 		}
 		return c
 	}
-	return palette{
-		header:  paint(color.Bold),
-		removed: paint(color.FgRed),
-		added:   paint(color.FgGreen),
-		comment: paint(color.FgCyan),
-		warn:    paint(color.FgYellow),
-		bad:     paint(color.FgRed, color.Bold),
-		good:    paint(color.FgGreen),
-		other:   paint(color.FgMagenta),
+	return Palette{
+		Header:  paint(color.Bold),
+		Removed: paint(color.FgRed),
+		Added:   paint(color.FgGreen),
+		Comment: paint(color.FgCyan),
+		Warn:    paint(color.FgYellow),
+		Bad:     paint(color.FgRed, color.Bold),
+		Good:    paint(color.FgGreen),
+		Other:   paint(color.FgMagenta),
 
-		replaced:      paint(color.FgYellow, color.ReverseVideo),
-		removedStrong: paint(color.FgRed, color.ReverseVideo),
-		addedStrong:   paint(color.FgGreen, color.ReverseVideo),
+		Replaced:      paint(color.FgYellow, color.ReverseVideo),
+		RemovedStrong: paint(color.FgRed, color.ReverseVideo),
+		AddedStrong:   paint(color.FgGreen, color.ReverseVideo),
 	}
 }
 
-// op returns the colour of an operation, or nil.
-func (p palette) op(op plan.Op) *color.Color {
+// ForOp returns the colour of an operation, or nil.
+func (p Palette) ForOp(op plan.Op) *color.Color {
 	switch op {
 	case plan.OpCreate:
-		return p.added
+		return p.Added
 	case plan.OpDelete:
-		return p.removed
+		return p.Removed
 	case plan.OpUpdate:
-		return p.warn
+		return p.Warn
 	case plan.OpAdopt:
-		return p.comment
+		return p.Comment
 	case plan.OpReplace:
-		return p.other
+		return p.Other
 	case plan.OpRefuse, plan.OpBlocked, plan.OpError:
-		return p.bad
+		return p.Bad
 	}
 	return nil
 }
 
-// painted colours a text. A nil colour leaves it unchanged.
-func painted(c *color.Color, text string) string {
+// Paint colours a text. A nil colour leaves it unchanged.
+func Paint(c *color.Color, text string) string {
 	if c == nil || text == "" {
 		return text
 	}

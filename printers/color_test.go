@@ -1,14 +1,11 @@
 package printers
 
 import (
-	"bytes"
 	"testing"
 
-	"github.com/fatih/color"
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 func TestColorEnabled(t *testing.T) {
@@ -53,32 +50,14 @@ func TestColorEnabledRefusesOtherModes(t *testing.T) {
 	require.ErrorContains(t, err, `--color: wanted always, never or auto, found "on"`)
 }
 
-// Each printer has its own colours, regardless of the library's global switch and the
-// environment.
-func TestColorIgnoresGlobalState(t *testing.T) {
-	t.Setenv("NO_COLOR", "1")
-	before := color.NoColor
-	r := &report.Plan{Objects: []report.Object{simpleService(t)}}
-	var plain, colored bytes.Buffer
-	on, off := testOptions(&colored), testOptions(&plain)
-	on.Color = true
-	require.NoError(t, Report(r, on))
-	require.NoError(t, Report(r, off))
-	require.NoError(t, Report(r, on))
-	require.NotContains(t, plain.String(), "\x1b")
-	require.Contains(t, colored.String(), "\x1b[31m  8     -     targetPort: 8\x1b[0m\x1b[31;7m0")
-	require.Contains(t, colored.String(), "\x1b[32m      8 +     targetPort: 8\x1b[0m\x1b[32;7m1")
-	require.Equal(t, before, color.NoColor)
-}
-
 func TestEveryOperationHasAColor(t *testing.T) {
-	p := newPalette(true)
+	p := NewPalette(true)
 	for _, op := range []plan.Op{
 		plan.OpCreate, plan.OpUpdate, plan.OpAdopt, plan.OpReplace, plan.OpDelete,
 		plan.OpRefuse, plan.OpBlocked, plan.OpError,
 	} {
-		require.NotEqual(t, string(op), painted(p.op(op), string(op)), op)
+		require.NotEqual(t, string(op), Paint(p.ForOp(op), string(op)), op)
 	}
-	require.Nil(t, p.op(plan.OpNone))
-	require.Equal(t, "x", painted(nil, "x"))
+	require.Nil(t, p.ForOp(plan.OpNone))
+	require.Equal(t, "x", Paint(nil, "x"))
 }

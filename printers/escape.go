@@ -9,20 +9,20 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// clean makes untrusted text safe to print on one line. It replaces control and format
+// Clean makes untrusted text safe to print on one line. It replaces control and format
 // characters (terminal escapes, carriage returns, bidirectional overrides, zero-width
 // spaces) and invalid UTF-8 with escapes as in Go. Tabs stay, because values use them
 // for indentation. It also escapes the start of a command for a CI system.
-func clean(s string) string {
+func Clean(s string) string {
 	if isPlain(s) {
 		return s
 	}
 	return escape(s, true)
 }
 
-// cleanCell does the same as clean, but also escapes tabs. It is for table cells and
+// CleanCell does the same as clean, but also escapes tabs. It is for table cells and
 // messages, where a tab would break the columns.
-func cleanCell(s string) string {
+func CleanCell(s string) string {
 	if isPlain(s) && !strings.Contains(s, "\t") {
 		return s
 	}
@@ -92,17 +92,17 @@ func Message(text string) string {
 	}
 	lines := strings.Split(text, "\n")
 	for i, line := range lines {
-		lines[i] = clean(strings.TrimSuffix(line, "\r"))
+		lines[i] = Clean(strings.TrimSuffix(line, "\r"))
 	}
 	return strings.Join(lines, "\n")
 }
 
-// cleanParagraph escapes a text with several lines, such as a server's error. It
+// CleanParagraph escapes a text with several lines, such as a server's error. It
 // indents all lines except the first, so that none begins at the left edge.
-func cleanParagraph(s, indent string) string {
+func CleanParagraph(s, indent string) string {
 	lines := strings.Split(strings.TrimRight(s, "\n"), "\n")
 	for i, line := range lines {
-		lines[i] = clean(strings.TrimSuffix(line, "\r"))
+		lines[i] = Clean(strings.TrimSuffix(line, "\r"))
 	}
 	return strings.Join(lines, "\n"+indent)
 }

@@ -3,11 +3,10 @@ package printers
 import (
 	"strings"
 	"testing"
-	"unicode/utf8"
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 func TestClean(t *testing.T) {
@@ -29,19 +28,19 @@ func TestClean(t *testing.T) {
 		"invalid UTF-8":     {"a\xff\xfeb", `a\xff\xfeb`},
 	}
 	for name, test := range tests {
-		t.Run(name, func(t *testing.T) { require.Equal(t, test.want, clean(test.in)) })
+		t.Run(name, func(t *testing.T) { require.Equal(t, test.want, Clean(test.in)) })
 	}
 }
 
 func TestCleanCell(t *testing.T) {
-	require.Equal(t, `a\tb`, cleanCell("a\tb"), "a tab would misalign the columns")
-	require.Equal(t, "ab", cleanCell("ab"))
+	require.Equal(t, `a\tb`, CleanCell("a\tb"), "a tab would misalign the columns")
+	require.Equal(t, "ab", CleanCell("ab"))
 }
 
 func TestCleanParagraph(t *testing.T) {
-	require.Equal(t, "one", cleanParagraph("one\n", "  "))
-	require.Equal(t, "one\n  two\\x1b\n  ", cleanParagraph("one\r\ntwo\x1b\n\r", "  "))
-	require.Equal(t, "a\n  @@ update x @@", cleanParagraph("a\n@@ update x @@", "  "), "every line is indented")
+	require.Equal(t, "one", CleanParagraph("one\n", "  "))
+	require.Equal(t, "one\n  two\\x1b\n  ", CleanParagraph("one\r\ntwo\x1b\n\r", "  "))
+	require.Equal(t, "a\n  @@ update x @@", CleanParagraph("a\n@@ update x @@", "  "), "every line is indented")
 }
 
 func TestMessage(t *testing.T) {
@@ -49,28 +48,15 @@ func TestMessage(t *testing.T) {
 	require.Equal(t, "one:\n\ttwo\\x1b[2J\n値", Message("one:\r\n\ttwo\x1b[2J\n値"))
 }
 
-// harmless fails if a text contains characters that affect the terminal.
-func harmless(t *testing.T, text string) {
-	t.Helper()
-	if !utf8.ValidString(text) {
-		t.Fatal("not UTF-8")
-	}
-	for i, r := range text {
-		if r != '\n' && r != '\t' && !object.IsVisible(r) {
-			t.Fatalf("character %U in %q", r, text[max(0, i-60):min(len(text), i+20)])
-		}
-	}
-}
-
 func FuzzClean(f *testing.F) {
 	f.Add("a\x1b[2J\x9b")
 	f.Add("\xff\u202e")
 	f.Fuzz(func(t *testing.T, s string) {
-		harmless(t, clean(s))
-		harmless(t, cleanCell(s))
-		harmless(t, cleanParagraph(s, "  "))
-		require.False(t, strings.ContainsAny(clean(s), "\n"), "the result has one line")
-		require.Equal(t, clean(s), clean(clean(s)), "cleaning twice changes nothing")
+		fixture.RequireHarmless(t, Clean(s))
+		fixture.RequireHarmless(t, CleanCell(s))
+		fixture.RequireHarmless(t, CleanParagraph(s, "  "))
+		require.False(t, strings.ContainsAny(Clean(s), "\n"), "the result has one line")
+		require.Equal(t, Clean(s), Clean(Clean(s)), "cleaning twice changes nothing")
 	})
 }
 
@@ -83,16 +69,5 @@ func TestNoLineStartsWithACommandForCI(t *testing.T) {
 	} {
 		require.Equal(t, want, Message(text))
 	}
-	require.Equal(t, `\x3a:stop-commands::x`, cleanCell("::stop-commands::x"))
-}
-
-func TestEventsAndKYAMLEscapeControlCharacters(t *testing.T) {
-	const text = "it\u0092s \u202e"
-	var events, kyaml strings.Builder
-	require.NoError(t, NewEventLines(&events).Print(Event{Reason: text}))
-	require.Contains(t, events.String(), `it\u0092s \u202e"`)
-	require.Equal(t, 1, strings.Count(events.String(), "\n"))
-
-	require.NoError(t, Structured(&kyaml, "kyaml", map[string]any{"apiVersion": "v1", "kind": "K", "text": text}))
-	require.Contains(t, kyaml.String(), `it\u0092s \u202e"`)
+	require.Equal(t, `\x3a:stop-commands::x`, CleanCell("::stop-commands::x"))
 }

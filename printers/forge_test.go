@@ -1,4 +1,4 @@
-package printers
+package printers_test
 
 import (
 	"bytes"
@@ -6,13 +6,18 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/formats"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/printertest"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/progress"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/text"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
-
 
 // hostile returns a report with the text in every field that may come from a file or a
 // cluster.
@@ -48,19 +53,21 @@ func hostile(s string) *report.Plan {
 	}
 }
 
-func hostileState(s string) []interface{ Print(Options) error } {
-	r := StateResource{Group: s, Version: s, Kind: s, Namespace: s, Name: s}
-	drifted := StateDrifted{
+func hostileState(s string) []interface{ Print(printers.Options) error } {
+	r := record.StateResource{Group: s, Version: s, Kind: s, Namespace: s, Name: s}
+	drifted := record.StateDrifted{
 		StateResource: r, Status: s, LiveHash: s, StoredHash: s,
 		Differences: []plan.Difference{{Path: s, Verdict: plan.VerdictDrift, Live: s, HasLive: true, Authors: []compare.Author{{Manager: s}}}},
 	}
-	return []interface{ Print(Options) error }{
-		NewStateList([]StateManifest{{
+	return []interface{ Print(printers.Options) error }{
+		record.NewStateList([]record.StateManifest{{
 			Manifest: s, LastSyncedAt: s, GitCommitHash: s, Notes: []string{s},
-			Entries: []StateEntry{{StateResource: r, ContentHash: s}, {RawKey: s}},
+			Entries: []record.StateEntry{{StateResource: r, ContentHash: s}, {RawKey: s}},
 		}}),
-		NewStateDiff([]StateDiffManifest{{Manifest: s, Notes: []string{s}, Changes: []StateChange{{r, s, s, s}, {r, s, "", s}}}}),
-		NewStateDrift([]StateDriftManifest{{Manifest: s, Notes: []string{s}, Objects: []StateDrifted{drifted}}}),
+		record.NewStateDiff([]record.StateDiffManifest{{Manifest: s, Notes: []string{s}, Changes: []record.StateChange{
+			{StateResource: r, Status: s, ContentHash: s, Was: s}, {StateResource: r, Status: s, Was: s},
+		}}}),
+		record.NewStateDrift([]record.StateDriftManifest{{Manifest: s, Notes: []string{s}, Objects: []record.StateDrifted{drifted}}}),
 	}
 }
 
@@ -68,25 +75,24 @@ func hostileState(s string) []interface{ Print(Options) error } {
 func printAll(t *testing.T, s string, color bool) string {
 	t.Helper()
 	var out bytes.Buffer
-	o := testOptions(&out)
+	o := printertest.Options(&out)
 	o.Color = color
-	require.NoError(t, Report(hostile(s), o))
+	require.NoError(t, text.Report(hostile(s), o))
 	o.ShowIgnored = true
-	require.NoError(t, Report(hostile(s), o))
+	require.NoError(t, text.Report(hostile(s), o))
 	for _, state := range hostileState(s) {
 		require.NoError(t, state.Print(o))
 	}
-	object := EventObject{Group: s, Kind: s, Namespace: s, Name: s}
-	for _, e := range []Event{
+	object := progress.EventObject{Group: s, Kind: s, Namespace: s, Name: s}
+	for _, e := range []progress.Event{
 		{Type: s, Object: &object, Reason: s, Details: []string{s}, Total: 1},
-		{Type: EventWaiting, Object: &object, Reason: s, Total: 1},
-		{Type: EventProgress, Pending: []Pending{{Object: object, Reason: s}}, Total: 1},
+		{Type: progress.EventWaiting, Object: &object, Reason: s, Total: 1},
+		{Type: progress.EventProgress, Pending: []progress.Pending{{Object: object, Reason: s}}, Total: 1},
 	} {
-		require.NoError(t, NewProgress(&out, color).Print(e))
-		out.WriteString(newLiveModel(newPalette(color)).take(e).View().Content)
+		require.NoError(t, progress.NewProgress(&out, color).Print(e))
 	}
 	for _, format := range []string{"json", "name"} {
-		require.NoError(t, Structured(&out, format, hostile(s)))
+		require.NoError(t, formats.Write(&out, format, hostile(s)))
 	}
 	return out.String()
 }
@@ -99,8 +105,8 @@ func FuzzOutputIsHarmless(f *testing.F) {
 	f.Add("\u202e\u009b\u2028\r")
 	f.Add(strings.Repeat("long \x1b", 200))
 	f.Fuzz(func(t *testing.T, s string) {
-		harmless(t, printAll(t, s, false))
-		harmless(t, stripColor(printAll(t, s, true)))
+		fixture.RequireHarmless(t, printAll(t, s, false))
+		fixture.RequireHarmless(t, printertest.StripColor(printAll(t, s, true)))
 	})
 }
 
@@ -117,9 +123,9 @@ func TestAManifestCannotForgeALine(t *testing.T) {
 		}
 		for _, numbers := range []bool{true, false} {
 			var out bytes.Buffer
-			o := testOptions(&out)
+			o := printertest.Options(&out)
 			o.LineNumbers, o.ShowIgnored = numbers, true
-			require.NoError(t, Report(r, o))
+			require.NoError(t, text.Report(r, o))
 			for _, line := range strings.Split(out.String(), "\n") {
 				forged := strings.HasPrefix(line, "@@ update secret/forged") || strings.HasPrefix(line, "Op:      9")
 				require.False(t, forged, line)
@@ -128,13 +134,13 @@ func TestAManifestCannotForgeALine(t *testing.T) {
 	}
 }
 
-func TestBodyFallsBackToJSON(t *testing.T) {
-	side := func(n int64) map[string]any { return map[string]any{"a": "\u0080", "n": n} }
-	o := report.Object{Before: side(1), After: side(2)}
-	before, after, err := encodeWith(jsonText, o)
-	require.NoError(t, err)
-	require.Equal(t, []string{"{", `  "a": "\u0080",`, `  "n": 1`, "}"}, before.lines)
-	at, ok := (&locator{body: after}).find(fieldpath.MakePathOrDie("n"))
-	require.True(t, ok, "paths are also found in JSON")
-	require.Equal(t, span{2, 4}, at)
+func TestEventsAndKYAMLEscapeControlCharacters(t *testing.T) {
+	const text = "it\u0092s \u202e"
+	var events, kyaml strings.Builder
+	require.NoError(t, progress.NewEventLines(&events).Print(progress.Event{Reason: text}))
+	require.Contains(t, events.String(), `it\u0092s \u202e"`)
+	require.Equal(t, 1, strings.Count(events.String(), "\n"))
+
+	require.NoError(t, formats.Write(&kyaml, "kyaml", map[string]any{"apiVersion": "v1", "kind": "K", "text": text}))
+	require.Contains(t, kyaml.String(), `it\u0092s \u202e"`)
 }

@@ -1,6 +1,7 @@
 package printers
 
 import (
+	"fmt"
 	"strings"
 	"unicode/utf8"
 
@@ -8,35 +9,72 @@ import (
 )
 
 // strong returns the colour for the part of a line that differs from the opposite line.
-func (p *printer) strong(k rowKind) *color.Color {
+func (p *Printer) strong(k RowKind) *color.Color {
 	switch k {
-	case rowRemoved:
-		return p.paint.removedStrong
-	case rowAdded:
-		return p.paint.addedStrong
+	case RowRemoved:
+		return p.Paint.RemovedStrong
+	case RowAdded:
+		return p.Paint.AddedStrong
 	}
 	return nil
 }
 
 // rowText colours a line. If most of the line equals the opposite line, the part that
 // differs has a stronger colour.
-func (p *printer) rowText(r row) string {
-	width, plain := p.o.width(), p.rowColor(r.kind)
-	if !p.o.Color || !worthHighlighting(r) || utf8.RuneCountInString(r.text) > width {
-		return painted(plain, p.gutter(r)+shortened(r, width))
+func (p *Printer) rowText(r Row) string {
+	width, plain := p.Options.MaxLineLength(), p.rowColor(r.Kind)
+	if !p.Options.Color || !worthHighlighting(r) || utf8.RuneCountInString(r.Text) > width {
+		return Paint(plain, p.gutter(r)+shortened(r, width))
 	}
-	return painted(plain, p.gutter(r)+clean(r.text[:r.from])) +
-		painted(p.strong(r.kind), clean(r.text[r.from:r.to])) +
-		painted(plain, clean(r.text[r.to:]))
+	return Paint(plain, p.gutter(r)+Clean(r.Text[:r.from])) +
+		Paint(p.strong(r.Kind), Clean(r.Text[r.from:r.to])) +
+		Paint(plain, Clean(r.Text[r.to:]))
 }
 
 // worthHighlighting reports whether two opposite lines are versions of the same line.
 // This requires that they have the same key, so the difference must begin after the key
 // or after the dash of a list item.
-func worthHighlighting(r row) bool {
+func worthHighlighting(r Row) bool {
 	if r.from >= r.to {
 		return false
 	}
-	common := strings.TrimLeft(r.text[:r.from], " ")
-	return strings.Contains(common, ": ") || strings.HasPrefix(common, "- ") && !strings.Contains(r.text, ": ")
+	common := strings.TrimLeft(r.Text[:r.from], " ")
+	return strings.Contains(common, ": ") || strings.HasPrefix(common, "- ") && !strings.Contains(r.Text, ": ")
+}
+
+func (p *Printer) DiffRow(r Row) {
+	if r.Kind == RowGap {
+		p.Line("  ...")
+		return
+	}
+	var comment string
+	if len(r.Comments) > 0 {
+		comment = "  " + Paint(p.Paint.Comment, "# "+strings.Join(r.Comments, "; "))
+	}
+	p.Line(p.rowText(r), comment)
+}
+
+func (p *Printer) rowColor(kind RowKind) *color.Color {
+	switch kind {
+	case RowRemoved:
+		return p.Paint.Removed
+	case RowAdded:
+		return p.Paint.Added
+	}
+	return nil
+}
+
+// gutter returns the text in front of a line: two columns with line numbers and the
+// sign, ten characters wide as in kapp, or only the sign.
+func (p *Printer) gutter(r Row) string {
+	if !p.Options.LineNumbers {
+		return string(rune(r.Kind)) + " "
+	}
+	switch r.Kind {
+	case RowRemoved:
+		return fmt.Sprintf("%3d     - ", r.Left)
+	case RowAdded:
+		return fmt.Sprintf("    %3d + ", r.Right)
+	}
+	return fmt.Sprintf("%3d,%3d   ", r.Left, r.Right)
 }

@@ -2,50 +2,50 @@ package printers
 
 import "github.com/kubectl-tazuna/kubectl-tazuna/plugin/linediff"
 
-// rowKind is the type of a row in a diff.
-type rowKind byte
+// RowKind is the type of a row in a diff.
+type RowKind byte
 
 const (
-	rowCommon  rowKind = ' '
-	rowRemoved rowKind = '-'
-	rowAdded   rowKind = '+'
-	rowGap     rowKind = '.' // hidden common lines
+	RowCommon  RowKind = ' '
+	RowRemoved RowKind = '-'
+	RowAdded   RowKind = '+'
+	RowGap     RowKind = '.' // hidden common lines
 )
 
-// row is one printed line of a diff. left and right are line numbers, counted from
+// Row is one printed line of a diff. left and right are line numbers, counted from
 // zero. For an added or removed line, only one of them is valid.
-type row struct {
-	kind        rowKind
-	left, right int
-	text        string
-	comments    []string
+type Row struct {
+	Kind        RowKind
+	Left, Right int
+	Text        string
+	Comments    []string
 	// from and to are the range of bytes that differ from the opposite line. They are
 	// equal if the difference is unknown.
 	from, to int
 }
 
-// rows returns the printed lines of a diff. Removed lines precede added lines. context
+// NewRows returns the printed lines of a diff. Removed lines precede added lines. context
 // is the number of unchanged lines around a change. A gap row replaces unchanged lines
 // that are hidden before a visible line.
-func rows(a, b []string, edits []linediff.Edit, context int) []row {
-	var out []row
+func NewRows(a, b []string, edits []linediff.Edit, context int) []Row {
+	var out []Row
 	x, y := 0, 0 // the next lines to process
 	common := func(from, to int) {
 		if from > x {
-			out = append(out, row{kind: rowGap})
+			out = append(out, Row{Kind: RowGap})
 		}
 		for i := from; i < to; i++ {
-			out = append(out, row{kind: rowCommon, left: i, right: y + i - x, text: a[i]})
+			out = append(out, Row{Kind: RowCommon, Left: i, Right: y + i - x, Text: a[i]})
 		}
 		x, y = to, y+to-x
 	}
 	for i, e := range edits {
 		common(max(x, first(e.A0, context)), e.A0)
 		for ; x < e.A1; x++ {
-			out = append(out, row{kind: rowRemoved, left: x, text: a[x]})
+			out = append(out, Row{Kind: RowRemoved, Left: x, Text: a[x]})
 		}
 		for ; y < e.B1; y++ {
-			out = append(out, row{kind: rowAdded, right: y, text: b[y]})
+			out = append(out, Row{Kind: RowAdded, Right: y, Text: b[y]})
 		}
 		end := len(a)
 		if i+1 < len(edits) {
@@ -65,4 +65,13 @@ func first(n, context int) int {
 		return 0
 	}
 	return max(0, n-context)
+}
+
+func (r *Row) AddComment(text string) {
+	for _, c := range r.Comments {
+		if c == text {
+			return
+		}
+	}
+	r.Comments = append(r.Comments, text)
 }

@@ -12,10 +12,10 @@ import (
 )
 
 // drawn formats rows compactly, with the kind and text of each.
-func drawn(rs []row) string {
+func drawn(rs []Row) string {
 	parts := make([]string, len(rs))
 	for i, r := range rs {
-		parts[i] = string(rune(r.kind)) + r.text
+		parts[i] = string(rune(r.Kind)) + r.Text
 	}
 	return strings.Join(parts, "")
 }
@@ -45,17 +45,17 @@ func TestRows(t *testing.T) {
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			a, b := strings.Split(test.a, ""), strings.Split(test.b, "")
-			require.Equal(t, test.want, drawn(rows(a, b, linediff.Compare(a, b), test.context)))
+			require.Equal(t, test.want, drawn(NewRows(a, b, linediff.Compare(a, b), test.context)))
 		})
 	}
 }
 
 func TestRowsNumberBothSides(t *testing.T) {
 	a, b := strings.Split("abcd", ""), strings.Split("aXYcd", "")
-	rs := rows(a, b, linediff.Compare(a, b), 1)
+	rs := NewRows(a, b, linediff.Compare(a, b), 1)
 	var got []string
 	for _, r := range rs {
-		got = append(got, fmt.Sprintf("%c%d,%d", r.kind, r.left, r.right))
+		got = append(got, fmt.Sprintf("%c%d,%d", r.Kind, r.Left, r.Right))
 	}
 	require.Equal(t, []string{" 0,0", "-1,0", "+0,1", "+0,2", " 2,3"}, got)
 }
@@ -74,23 +74,23 @@ func TestRowsRandom(t *testing.T) {
 	for range 2000 {
 		a, b := text(), text()
 		edits := linediff.Compare(a, b)
-		rebuild(t, a, b, rows(a, b, edits, -1))
+		rebuild(t, a, b, NewRows(a, b, edits, -1))
 		context := random.Intn(4)
-		checkContext(t, a, b, edits, rows(a, b, edits, context), context)
-		require.Empty(t, rows(a, a, linediff.Compare(a, a), context), "equal texts have no rows")
+		checkContext(t, a, b, edits, NewRows(a, b, edits, context), context)
+		require.Empty(t, NewRows(a, a, linediff.Compare(a, a), context), "equal texts have no rows")
 	}
 }
 
-func rebuild(t *testing.T, a, b []string, rs []row) {
+func rebuild(t *testing.T, a, b []string, rs []Row) {
 	t.Helper()
 	var left, right []string
 	for _, r := range rs {
-		require.NotEqual(t, rowGap, r.kind)
-		if r.kind != rowAdded {
-			left = append(left, r.text)
+		require.NotEqual(t, RowGap, r.Kind)
+		if r.Kind != RowAdded {
+			left = append(left, r.Text)
 		}
-		if r.kind != rowRemoved {
-			right = append(right, r.text)
+		if r.Kind != RowRemoved {
+			right = append(right, r.Text)
 		}
 	}
 	if len(linediff.Compare(a, b)) > 0 {
@@ -99,15 +99,15 @@ func rebuild(t *testing.T, a, b []string, rs []row) {
 	}
 }
 
-func checkContext(t *testing.T, a, b []string, edits []linediff.Edit, rs []row, context int) {
+func checkContext(t *testing.T, a, b []string, edits []linediff.Edit, rs []Row, context int) {
 	t.Helper()
 	shown := map[int]bool{}
 	for _, r := range rs {
-		if r.kind == rowCommon {
-			require.Equal(t, a[r.left], r.text)
-			require.Equal(t, b[r.right], r.text)
-			require.False(t, shown[r.left], "line %d is shown twice", r.left)
-			shown[r.left] = true
+		if r.Kind == RowCommon {
+			require.Equal(t, a[r.Left], r.Text)
+			require.Equal(t, b[r.Right], r.Text)
+			require.False(t, shown[r.Left], "line %d is shown twice", r.Left)
+			shown[r.Left] = true
 		}
 	}
 	want := map[int]bool{}

@@ -2,7 +2,6 @@ package printers
 
 import (
 	"fmt"
-	"strings"
 	"unicode/utf8"
 )
 
@@ -13,12 +12,12 @@ const (
 	pieceAfter  = 20  // characters of context after it
 )
 
-// markChanges sets the range of removed and added rows that differs from the opposite
+// MarkChanges sets the range of removed and added rows that differs from the opposite
 // line.
-func markChanges(rows []row) {
+func MarkChanges(rows []Row) {
 	for i := 0; i < len(rows); {
-		removed := run(rows, i, rowRemoved)
-		added := run(rows, i+removed, rowAdded)
+		removed := CountRows(rows, i, RowRemoved)
+		added := CountRows(rows, i+removed, RowAdded)
 		for k := range min(removed, added) {
 			markPair(&rows[i+k], &rows[i+removed+k])
 		}
@@ -26,17 +25,17 @@ func markChanges(rows []row) {
 	}
 }
 
-// run returns the number of consecutive rows of one kind, starting at i.
-func run(rows []row, i int, kind rowKind) int {
+// CountRows returns the number of consecutive rows of one kind, starting at i.
+func CountRows(rows []Row, i int, kind RowKind) int {
 	n := 0
-	for i+n < len(rows) && rows[i+n].kind == kind {
+	for i+n < len(rows) && rows[i+n].Kind == kind {
 		n++
 	}
 	return n
 }
 
-func markPair(l, r *row) {
-	a, b := l.text, r.text
+func markPair(l, r *Row) {
+	a, b := l.Text, r.Text
 	from := 0
 	for from < len(a) && from < len(b) && a[from] == b[from] {
 		from++
@@ -68,26 +67,26 @@ func runeEnd(s string, i int) int {
 // shortened returns the printed text of a row. If the line has more than width
 // characters, it only returns the start and the part around the change. It then adds
 // the length of the line and the position of the change.
-func shortened(r row, width int) string {
-	if len(r.text) <= width || utf8.RuneCountInString(r.text) <= width {
-		return clean(r.text)
+func shortened(r Row, width int) string {
+	if len(r.Text) <= width || utf8.RuneCountInString(r.Text) <= width {
+		return Clean(r.Text)
 	}
-	s := r.text
+	s := r.Text
 	length := utf8.RuneCountInString(s)
 	if r.from == r.to && r.from == 0 {
-		end := forward(s, 0, pieceHead+pieceBefore+pieceChange)
-		return fmt.Sprintf("%s… (%d characters)", clean(s[:end]), length)
+		end := SkipForward(s, 0, pieceHead+pieceBefore+pieceChange)
+		return fmt.Sprintf("%s… (%d characters)", Clean(s[:end]), length)
 	}
-	head := min(forward(s, 0, pieceHead), r.from)
-	start := max(head, backward(s, r.from, pieceBefore))
-	middle := min(r.to, forward(s, r.from, pieceChange))
+	head := min(SkipForward(s, 0, pieceHead), r.from)
+	start := max(head, SkipBackward(s, r.from, pieceBefore))
+	middle := min(r.to, SkipForward(s, r.from, pieceChange))
 	end := middle
 	if middle == r.to {
-		end = forward(s, middle, pieceAfter)
+		end = SkipForward(s, middle, pieceAfter)
 	}
 	at := utf8.RuneCountInString(s[:r.from])
 	changed := utf8.RuneCountInString(s[r.from:r.to])
-	return clean(s[:head]) + ellipsis(start > head) + clean(s[start:end]) + ellipsis(end < len(s)) +
+	return Clean(s[:head]) + ellipsis(start > head) + Clean(s[start:end]) + ellipsis(end < len(s)) +
 		fmt.Sprintf(" (%d characters, %s)", length, place(at, changed))
 }
 
@@ -106,9 +105,9 @@ func place(at, changed int) string {
 	return fmt.Sprintf("differs at %d to %d", at+1, at+changed)
 }
 
-// forward returns the offset n characters after offset i. backward returns the offset n
+// SkipForward returns the offset n characters after offset i. backward returns the offset n
 // characters before it.
-func forward(s string, i, n int) int {
+func SkipForward(s string, i, n int) int {
 	for ; n > 0 && i < len(s); n-- {
 		_, size := utf8.DecodeRuneInString(s[i:])
 		i += size
@@ -116,32 +115,10 @@ func forward(s string, i, n int) int {
 	return i
 }
 
-func backward(s string, i, n int) int {
+func SkipBackward(s string, i, n int) int {
 	for ; n > 0 && i > 0; n-- {
 		_, size := utf8.DecodeLastRuneInString(s[:i])
 		i -= size
 	}
 	return i
-}
-
-// oneLine formats a field's value as compact JSON on one line and shortens a long
-// value.
-func oneLine(has bool, value any) string {
-	if !has {
-		return notSet
-	}
-	text := compactJSON(value)
-	const limit = 100
-	if utf8.RuneCountInString(text) <= limit {
-		return clean(text)
-	}
-	return clean(text[:forward(text, 0, limit)]) + fmt.Sprintf("… (%d characters)", utf8.RuneCountInString(text))
-}
-
-func compactJSON(value any) string {
-	var b strings.Builder
-	if err := encodeJSON(&b, value, ""); err != nil {
-		return fmt.Sprintf("<%v>", err)
-	}
-	return strings.TrimSuffix(b.String(), "\n")
 }

@@ -40,8 +40,8 @@ type Options struct {
 }
 
 const (
-	defaultContext      = 2
-	defaultColumns      = 120
+	DefaultContext      = 2
+	DefaultColumns      = 120
 	leastColumns        = 40
 	defaultWidth        = 400
 	defaultFieldManager = "tazuna"
@@ -52,7 +52,7 @@ const (
 func DefaultOptions(out io.Writer) Options {
 	return Options{
 		Out:          out,
-		Context:      defaultContext,
+		Context:      DefaultContext,
 		LineNumbers:  true,
 		Summary:      true,
 		Width:        defaultWidth,
@@ -61,16 +61,16 @@ func DefaultOptions(out io.Writer) Options {
 	}
 }
 
-func (o Options) width() int {
+func (o Options) MaxLineLength() int {
 	if o.Width <= 0 {
 		return defaultWidth
 	}
 	return o.Width
 }
 
-func (o Options) columns() int {
+func (o Options) TerminalColumns() int {
 	if o.Columns <= 0 {
-		return defaultColumns
+		return DefaultColumns
 	}
 	return max(o.Columns, leastColumns)
 }

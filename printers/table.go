@@ -7,94 +7,95 @@ import (
 	"github.com/fatih/color"
 )
 
-// cell is one cell of a table. Its text must already be escaped. Colours don't affect
+// Cell is one cell of a table. Its text must already be escaped. Colours don't affect
 // its width.
-type cell struct {
-	text  string
-	color *color.Color
+type Cell struct {
+	Text  string
+	Color *color.Color
 }
 
-// table is a table whose columns are separated by two blanks.
-type table struct {
-	header []string
-	rows   [][]cell
-	// wrap maps columns to the width at which their text is wrapped.
-	wrap map[int]int
+// Table is a table whose columns are separated by two blanks.
+type Table struct {
+	Header []string
+	Rows   [][]Cell
+	// Wrap maps columns to the width at which their text is wrapped.
+	Wrap map[int]int
 }
 
-// add appends a row. An empty cell is printed as a dash.
-func (t *table) add(cells ...cell) {
+// Add appends a row. An empty cell is printed as a dash.
+func (t *Table) Add(cells ...Cell) {
 	for i := range cells {
-		if cells[i].text == "" {
-			cells[i].text = "-"
+		if cells[i].Text == "" {
+			cells[i].Text = "-"
 		}
 	}
-	t.rows = append(t.rows, cells)
+	t.Rows = append(t.Rows, cells)
 }
 
-// ditto replaces repeated values in the first column with ^, as in kapp.
-func (t *table) ditto() {
+// Ditto replaces repeated values in the first column with ^, as in kapp.
+func (t *Table) Ditto() {
 	last := ""
-	for _, cells := range t.rows {
-		if text := cells[0].text; text == last {
-			cells[0].text = "^"
+	for _, cells := range t.Rows {
+		if text := cells[0].Text; text == last {
+			cells[0].Text = "^"
 		} else {
 			last = text
 		}
 	}
 }
 
-func (t *table) print(p *printer) {
-	lines := [][]cell{t.headerCells()}
-	for _, cells := range t.rows {
+// Table prints a table.
+func (p *Printer) Table(t *Table) {
+	lines := [][]Cell{t.headerCells()}
+	for _, cells := range t.Rows {
 		lines = append(lines, t.wrapped(cells)...)
 	}
-	widths := make([]int, len(t.header))
+	widths := make([]int, len(t.Header))
 	for _, cells := range lines {
 		for i, c := range cells {
-			widths[i] = max(widths[i], utf8.RuneCountInString(c.text))
+			widths[i] = max(widths[i], utf8.RuneCountInString(c.Text))
 		}
 	}
 	for _, cells := range lines {
-		p.line(tableLine(cells, widths))
+		p.Line(tableLine(cells, widths))
 	}
 }
 
-func (t *table) headerCells() []cell {
-	cells := make([]cell, len(t.header))
-	for i, text := range t.header {
-		cells[i].text = text
+func (t *Table) headerCells() []Cell {
+	cells := make([]Cell, len(t.Header))
+	for i, text := range t.Header {
+		cells[i].Text = text
 	}
 	return cells
 }
 
 // wrapped returns the lines of one row. A row has several lines if a cell is too long
 // for its column.
-func (t *table) wrapped(cells []cell) [][]cell {
-	out := [][]cell{make([]cell, len(cells))}
+func (t *Table) wrapped(cells []Cell) [][]Cell {
+	out := [][]Cell{make([]Cell, len(cells))}
 	copy(out[0], cells)
-	for i, width := range t.wrap {
-		for n, text := range wrapText(cells[i].text, width) {
+	for i, width := range t.Wrap {
+		for n, text := range wrapText(cells[i].Text, width) {
 			if n == len(out) {
-				out = append(out, make([]cell, len(cells)))
+				out = append(out, make([]Cell, len(cells)))
 			}
-			out[n][i] = cell{text, cells[i].color}
+			out[n][i] = Cell{text, cells[i].Color}
 		}
 	}
 	return out
 }
 
 // tableLine pads the cells of a line. It leaves no blanks at the end.
-func tableLine(cells []cell, widths []int) string {
+func tableLine(cells []Cell, widths []int) string {
 	var b strings.Builder
 	pending := 0
 	for i, c := range cells {
-		if c.text != "" {
+		if c.Text != "" {
 			b.WriteString(strings.Repeat(" ", pending))
-			b.WriteString(painted(c.color, c.text))
+			b.WriteString(Paint(c.Color, c.Text))
 			pending = 0
 		}
-		pending += widths[i] - utf8.RuneCountInString(c.text) + 2
+		pending += widths[i] - utf8.RuneCountInString(c.Text) + 2
 	}
 	return b.String()
 }
@@ -108,7 +109,7 @@ func wrapText(text string, width int) []string {
 			if line != "" {
 				lines, line = append(lines, line), ""
 			}
-			end := forward(word, 0, width)
+			end := SkipForward(word, 0, width)
 			lines, word = append(lines, word[:end]), word[end:]
 		}
 		switch {

@@ -10,11 +10,12 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/info"
 )
 
 type chartListOptions struct {
 	source      run.Source
-	output      string
+	output      cli.Output
 	checkLatest bool
 }
 
@@ -55,7 +56,7 @@ Exit codes: 0 even if a chart is outdated, 1 if a version could not be looked up
 	f.BoolVar(&o.source.Offline, "offline", false, "Use only cached indexes and artifacts")
 	f.BoolVar(&o.source.NoCache, "no-cache", false, "Fetch indexes and artifacts without using the cache")
 	f.BoolVar(&o.checkLatest, "check-latest", false, "Ask repositories and registries for the highest version")
-	f.StringVarP(&o.output, "output", "o", "", "Print as json, yaml, kyaml, name (with --check-latest, outdated charts), jsonpath=… or go-template=…")
+	o.output.AddFlag(cmd, &info.ChartList{}).Usage += "; name lists the outdated charts with --check-latest"
 	return cmd
 }
 
@@ -64,9 +65,9 @@ func (o *chartListOptions) run(ctx context.Context, env *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	items := make([]printers.ChartItem, len(uses))
+	items := make([]info.ChartItem, len(uses))
 	for i, u := range uses {
-		items[i] = printers.ChartItem{
+		items[i] = info.ChartItem{
 			Manifest: u.Manifest, Release: u.Release, Namespace: u.Namespace, Chart: u.Chart,
 			Repository: u.Repository, Version: u.Version, File: u.File, Line: u.Line,
 		}
@@ -82,7 +83,7 @@ func (o *chartListOptions) run(ctx context.Context, env *cli.Env) error {
 			}
 		}
 	}
-	if err := printResult(env, o.output, printers.NewChartList(items, o.checkLatest)); err != nil {
+	if err := printResult(env, o.output, info.NewChartList(items, o.checkLatest)); err != nil {
 		return printers.IgnoreClosed(err)
 	}
 	if failed > 0 {

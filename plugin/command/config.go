@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/text"
 )
 
 func newConfig(env *cli.Env) *cobra.Command {
@@ -42,7 +43,7 @@ func newConfigDefaults(env *cli.Env) *cobra.Command {
 type explainOptions struct {
 	source run.Source
 	plan   run.PlanOptions
-	output string
+	output cli.Output
 	show   bool
 }
 
@@ -58,7 +59,7 @@ func newConfigExplain(env *cli.Env) *cobra.Command {
 	}
 	addSourceFlags(cmd, &o.source)
 	addPlanFlags(cmd, &o.plan)
-	cmd.Flags().StringVarP(&o.output, "output", "o", "", "Print as json, yaml, kyaml, jsonpath=… or go-template=…")
+	o.output.AddFlag(cmd, &text.ExplanationList{})
 	cmd.Flags().BoolVar(&o.show, "show-secrets", false, "Don't mask the values of Secrets")
 	return cmd
 }
@@ -78,15 +79,15 @@ func (o *explainOptions) run(ctx context.Context, env *cli.Env, args []string) e
 		return err
 	}
 	result, view := planned.Plan, viewOptions{showSecrets: o.show}
-	list := printers.NewExplanationList(nil)
+	list := text.NewExplanationList(nil)
 	for _, e := range report.Explain(result, report.Selection{Kinds: []string{kind}, Names: []string{name}}, view.masker()) {
 		list.Items = append(list.Items, e.Under(path))
 	}
 	if len(list.Items) == 0 {
 		return fmt.Errorf("%s not found in the files: use a kind and name that the build command prints", args[0])
 	}
-	if o.output != "" {
-		return printers.IgnoreClosed(printers.Structured(env.Out, o.output, list))
+	if o.output.Value != "" {
+		return env.PrintResult(o.output, list, nil)
 	}
 	opts := printers.DefaultOptions(env.Out)
 	if opts.Color, err = env.Colors(env.Out); err != nil {

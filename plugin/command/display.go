@@ -8,7 +8,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
-	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/progress"
 )
 
 // display implements run.Display with the streams of the process. With -o events, it
@@ -22,7 +22,7 @@ type display struct {
 	except  map[object.Ref]bool
 }
 
-func (d *display) streamsEvents() bool { return d.view.output == outputEvents }
+func (d *display) streamsEvents() bool { return d.view.output.Value == outputEvents }
 
 // ShowPlan implements run.Display.
 func (d *display) ShowPlan(ctx context.Context, p *plan.Plan) error {
@@ -43,14 +43,14 @@ func (d *display) streamPlan(p *plan.Plan, report *report.Plan) error {
 	for _, w := range report.Warnings {
 		d.env.Warn(w)
 	}
-	w, err := d.progress.writer(d.env, d.view.output)
+	w, err := d.progress.writer(d.env, d.view.output.Value)
 	if err != nil {
 		return err
 	}
 	for i, r := range report.Objects {
 		if r.Op != plan.OpNone {
-			w.write(printers.Event{
-				Time: d.env.Clock.Now(), Type: printers.EventPlanned, Manifest: r.Manifest, Total: len(p.Objects),
+			w.write(progress.Event{
+				Time: d.env.Clock.Now(), Type: progress.EventPlanned, Manifest: r.Manifest, Total: len(p.Objects),
 				Object: eventObject(p.Objects[i].Ref), Op: r.Op, Reason: r.Reason,
 			})
 		}
@@ -73,7 +73,7 @@ func (d *display) noteDeletions(p *plan.Plan) {
 
 // ShowProgress implements run.Display.
 func (d *display) ShowProgress() (receive func(apply.Event), end func(), err error) {
-	w, err := d.progress.writer(d.env, d.view.output)
+	w, err := d.progress.writer(d.env, d.view.output.Value)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -87,7 +87,7 @@ func (d *display) ShowUnwritten(events []apply.Event) error {
 	if !d.streamsEvents() {
 		return nil
 	}
-	w, err := d.progress.writer(d.env, d.view.output)
+	w, err := d.progress.writer(d.env, d.view.output.Value)
 	if err != nil {
 		return err
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/progress"
 )
 
 // These are the values of --progress.
@@ -32,11 +33,12 @@ type progressOptions struct {
 	progress string
 }
 
-func (o *progressOptions) addFlags(cmd *cobra.Command) {
+func (o *progressOptions) addFlags(cmd *cobra.Command, output *cli.Output) {
 	cmd.Flags().StringVar(&o.progress, "progress", progressAuto,
 		"Progress display: table (redrawn), lines, none, auto (table on a terminal, otherwise lines)")
-	if output := cmd.Flags().Lookup("output"); output != nil {
-		output.Usage += "; events prints each step of the run as a line of JSON"
+	if flag := cmd.Flags().Lookup("output"); flag != nil {
+		output.Accept(outputEvents)
+		flag.Usage += "; events prints each step of the run as a line of JSON"
 	}
 }
 
@@ -54,7 +56,7 @@ func (o *progressOptions) validate(output string, asks bool) error {
 // JSON, or not at all.
 type progressWriter struct {
 	// print prints an event. If it is nil, events are ignored.
-	print func(printers.Event) error
+	print func(progress.Event) error
 	// close ends the display. Other code must not write to the terminal before that.
 	close func()
 	env   *cli.Env
@@ -68,7 +70,7 @@ type progressWriter struct {
 func (o *progressOptions) writer(env *cli.Env, output string) (*progressWriter, error) {
 	w := &progressWriter{env: env, close: func() {}}
 	if output == outputEvents {
-		w.print, w.stream = printers.NewEventLines(env.Out).Print, true
+		w.print, w.stream = progress.NewEventLines(env.Out).Print, true
 		return w, nil
 	}
 	colors, err := env.Colors(env.ErrOut)
@@ -80,7 +82,7 @@ func (o *progressOptions) writer(env *cli.Env, output string) (*progressWriter, 
 	case o.drawsTable(env):
 		w.print, w.close = env.ShowTable(colors)
 	default:
-		w.print = printers.NewProgress(env.ErrOut, colors).Print
+		w.print = progress.NewProgress(env.ErrOut, colors).Print
 	}
 	return w, nil
 }
@@ -106,7 +108,7 @@ func (w *progressWriter) receive(e apply.Event) {
 
 // write displays an event. If an event can't be written, the run continues. If the
 // events are a stream, the command then fails at its end.
-func (w *progressWriter) write(e printers.Event) {
+func (w *progressWriter) write(e progress.Event) {
 	if w.print == nil {
 		return
 	}
@@ -126,8 +128,8 @@ func isUncompared(e apply.Event) bool {
 }
 
 // eventOf converts an event of package apply for printers.
-func eventOf(ev apply.Event) printers.Event {
-	out := printers.Event{
+func eventOf(ev apply.Event) progress.Event {
+	out := progress.Event{
 		Time: ev.Time, Type: string(ev.Type), Manifest: ev.Manifest, Op: ev.Op, Reason: ev.Reason, Details: ev.Details, Inspect: ev.Inspect,
 		Seconds: seconds(ev.Elapsed), Settled: ev.Settled, Total: ev.Total, Verdict: string(ev.Verdict),
 	}
@@ -135,7 +137,7 @@ func eventOf(ev apply.Event) printers.Event {
 		out.Object = eventObject(ev.Ref())
 	}
 	for _, p := range ev.Pending {
-		out.Pending = append(out.Pending, printers.Pending{Object: *eventObject(p.Ref), Reason: p.Reason, Seconds: seconds(p.Elapsed)})
+		out.Pending = append(out.Pending, progress.Pending{Object: *eventObject(p.Ref), Reason: p.Reason, Seconds: seconds(p.Elapsed)})
 	}
 	if ev.Counts != nil {
 		out.Counts = countsOf(*ev.Counts)
@@ -148,8 +150,8 @@ func seconds(d time.Duration) float64 {
 	return float64(d.Round(time.Millisecond).Milliseconds()) / 1000
 }
 
-func eventObject(ref object.Ref) *printers.EventObject {
-	return &printers.EventObject{Group: ref.Group, Kind: ref.Kind, Namespace: ref.Namespace, Name: ref.Name}
+func eventObject(ref object.Ref) *progress.EventObject {
+	return &progress.EventObject{Group: ref.Group, Kind: ref.Kind, Namespace: ref.Namespace, Name: ref.Name}
 }
 
 func countsOf(c apply.Counts) map[string]int {

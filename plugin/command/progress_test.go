@@ -15,7 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/progress"
 )
 
 func TestProgressOptions(t *testing.T) {
@@ -62,10 +62,10 @@ func TestEventOf(t *testing.T) {
 		Op: plan.OpUpdate, Reason: "why", Details: []string{"more"}, Elapsed: 1234567 * time.Microsecond, Settled: 1, Total: 2,
 		Pending: []apply.PendingObject{{Ref: ref, Reason: "waits", Elapsed: time.Second}},
 	})
-	web := printers.EventObject{Group: "apps", Kind: "Deployment", Namespace: "x", Name: "web"}
-	assert.Equal(t, printers.Event{
+	web := progress.EventObject{Group: "apps", Kind: "Deployment", Namespace: "x", Name: "web"}
+	assert.Equal(t, progress.Event{
 		Time: time.Unix(5, 0), Type: "Failed", Manifest: "m", Object: &web, Op: plan.OpUpdate, Reason: "why", Details: []string{"more"},
-		Seconds: 1.235, Settled: 1, Total: 2, Pending: []printers.Pending{{Object: web, Reason: "waits", Seconds: 1}},
+		Seconds: 1.235, Settled: 1, Total: 2, Pending: []progress.Pending{{Object: web, Reason: "waits", Seconds: 1}},
 	}, got)
 }
 

@@ -9,7 +9,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/review"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/text"
 )
 
 // confirm asks the user to confirm a plan. It repeats the question after "view" and a cancelled
@@ -52,7 +53,7 @@ func (d *display) viewAll(ctx context.Context, p *plan.Plan) error {
 		return err
 	}
 	o.Out, o.Context = out, -1
-	return wait(printers.Report(d.view.report(p), o))
+	return wait(text.Report(d.view.report(p), o))
 }
 
 // choose lets the user switch objects on and off. It returns the objects that are off, or nil if
@@ -62,9 +63,9 @@ func (d *display) choose(ctx context.Context, p *plan.Plan) (map[object.Ref]bool
 	offered.Objects = slices.Concat(
 		slices.DeleteFunc(slices.Clone(p.Objects), func(o *plan.Object) bool { return o.Op == plan.OpNone }),
 		slices.DeleteFunc(slices.Clone(p.Omitted), func(o *plan.Object) bool { return !d.except[o.Ref] }))
-	var choices []printers.Choice
+	var choices []review.Choice
 	for i, report := range d.view.report(&offered).Objects {
-		choices = append(choices, printers.Choice{Object: report, Off: d.except[offered.Objects[i].Ref]})
+		choices = append(choices, review.Choice{Object: report, Off: d.except[offered.Objects[i].Ref]})
 	}
 	o, err := d.view.options(d.env)
 	if err != nil {
@@ -76,7 +77,7 @@ func (d *display) choose(ctx context.Context, p *plan.Plan) (map[object.Ref]bool
 	}
 	defer done()
 	o.Out = d.env.ErrOut
-	switch choices, err = printers.Choose(ctx, in, choices, o, os.Environ()); {
+	switch choices, err = review.Choose(ctx, in, choices, o, os.Environ()); {
 	case errors.Is(err, context.Canceled):
 		return nil, cli.ErrQuestionInterrupted
 	case err != nil || choices == nil:

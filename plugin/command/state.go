@@ -13,7 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
-	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
 )
 
 func newState(env *cli.Env) *cobra.Command {
@@ -32,7 +32,7 @@ func newState(env *cli.Env) *cobra.Command {
 
 func newStateList(env *cli.Env) *cobra.Command {
 	s := &recordOptions{}
-	var output string
+	var output cli.Output
 	cmd := &cobra.Command{
 		Use:   "list",
 		Short: "List applied objects by manifest",
@@ -42,16 +42,16 @@ Without a file, it lists every record in the cluster. It writes nothing.`,
 		RunE: func(cmd *cobra.Command, _ []string) error { return stateList(cmd.Context(), env, s, output) },
 	}
 	s.addFlags(cmd)
-	cmd.Flags().StringVarP(&output, "output", "o", "", "Print as json, yaml, kyaml, name, jsonpath=… or go-template=…")
+	output.AddFlag(cmd, &record.StateList{})
 	return cmd
 }
 
-func stateList(ctx context.Context, env *cli.Env, s *recordOptions, output string) error {
+func stateList(ctx context.Context, env *cli.Env, s *recordOptions, output cli.Output) error {
 	set, err := s.find(ctx, env)
 	if err != nil {
 		return err
 	}
-	var list []printers.StateManifest
+	var list []record.StateManifest
 	for i, name := range slices.Concat(set.Manifests, set.Orphans) {
 		orphan := i >= len(set.Manifests)
 		rec, err := set.Read(ctx, name)
@@ -72,27 +72,27 @@ func stateList(ctx context.Context, env *cli.Env, s *recordOptions, output strin
 	if len(list) == 0 {
 		noteNoRecords(env, set)
 	}
-	return printResult(env, output, printers.NewStateList(list))
+	return printResult(env, output, record.NewStateList(list))
 }
 
-func listed(rec *state.Record) printers.StateManifest {
-	m := printers.StateManifest{Manifest: rec.Manifest, Project: rec.Project, GitCommitHash: rec.GitCommitHash, Notes: rec.Notes}
+func listed(rec *state.Record) record.StateManifest {
+	m := record.StateManifest{Manifest: rec.Manifest, Project: rec.Project, GitCommitHash: rec.GitCommitHash, Notes: rec.Notes}
 	if !rec.LastSyncedAt.IsZero() {
 		m.LastSyncedAt = rec.LastSyncedAt.UTC().Format(time.RFC3339)
 	}
 	for _, e := range rec.Entries {
-		m.Entries = append(m.Entries, printers.StateEntry{StateResource: resourceOf(e.Key), ContentHash: e.ContentHash})
+		m.Entries = append(m.Entries, record.StateEntry{StateResource: resourceOf(e.Key), ContentHash: e.ContentHash})
 	}
 	return m
 }
 
-func resourceOf(k state.Key) printers.StateResource {
-	return printers.StateResource{Group: k.Group, Version: k.Version, Kind: k.Kind, Namespace: k.Namespace, Name: k.Name}
+func resourceOf(k state.Key) record.StateResource {
+	return record.StateResource{Group: k.Group, Version: k.Version, Kind: k.Kind, Namespace: k.Namespace, Name: k.Name}
 }
 
 func newStateDiff(env *cli.Env) *cobra.Command {
 	s := &run.Source{}
-	var output string
+	var output cli.Output
 	var exitCode bool
 	cmd := &cobra.Command{
 		Use:   "diff",
@@ -111,21 +111,21 @@ manifest. It writes nothing. Use diff to compare with the live objects too.`,
 	addSourceFlags(cmd, s)
 	addAllNamespaces(cmd, new(bool))
 	hideFlags(cmd, "all-namespaces") // the command always shows all objects: -n is the namespace for the build
-	cmd.Flags().StringVarP(&output, "output", "o", "", "Print as json, yaml, kyaml, name, jsonpath=… or go-template=…")
+	output.AddFlag(cmd, &record.StateDiff{})
 	cmd.Flags().BoolVar(&exitCode, "exit-code", false, "Exit with 1 when there are differences")
 	return cmd
 }
 
-func stateDiff(ctx context.Context, env *cli.Env, s *run.Source, output string) (differs bool, err error) {
+func stateDiff(ctx context.Context, env *cli.Env, s *run.Source, output cli.Output) (differs bool, err error) {
 	manifests, orphans, err := env.Host().CompareWithRecords(ctx, *s)
 	if err != nil {
 		return false, err
 	}
-	var list []printers.StateDiffManifest
+	var list []record.StateDiffManifest
 	for _, found := range manifests {
-		m := printers.StateDiffManifest{Manifest: found.Manifest}
+		m := record.StateDiffManifest{Manifest: found.Manifest}
 		for _, c := range found.Changes {
-			m.Changes = append(m.Changes, printers.StateChange{
+			m.Changes = append(m.Changes, record.StateChange{
 				StateResource: resourceOf(c.Key), Status: string(c.Type), ContentHash: c.Hash, Was: c.Was,
 			})
 		}
@@ -133,7 +133,7 @@ func stateDiff(ctx context.Context, env *cli.Env, s *run.Source, output string) 
 		list = append(list, m)
 	}
 	noteOrphans(env, orphans)
-	return differs, printResult(env, output, printers.NewStateDiff(list))
+	return differs, printResult(env, output, record.NewStateDiff(list))
 }
 
 // noteOrphans prints the records whose manifests aren't in the file.

@@ -14,12 +14,12 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
-	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
 )
 
 func newStateDrift(env *cli.Env) *cobra.Command {
 	s := &recordOptions{}
-	var output string
+	var output cli.Output
 	var exitCode bool
 	cmd := &cobra.Command{
 		Use:   "drift",
@@ -42,12 +42,12 @@ Other objects are reported as "unknown", with the managers that wrote them since
 		},
 	}
 	s.addFlags(cmd)
-	cmd.Flags().StringVarP(&output, "output", "o", "", "Print as json, yaml, kyaml, name, jsonpath=… or go-template=…")
+	output.AddFlag(cmd, &record.StateDrift{})
 	cmd.Flags().BoolVar(&exitCode, "exit-code", false, "Exit with 1 when there is drift, or --manifest has no record")
 	return cmd
 }
 
-func stateDrift(ctx context.Context, env *cli.Env, s *recordOptions, output string) (drifts bool, err error) {
+func stateDrift(ctx context.Context, env *cli.Env, s *recordOptions, output cli.Output) (drifts bool, err error) {
 	set, err := s.find(ctx, env)
 	if err != nil {
 		return false, err
@@ -57,10 +57,10 @@ func stateDrift(ctx context.Context, env *cli.Env, s *recordOptions, output stri
 		keyErr = nil
 	}
 	comparison := inventory.Comparison{Client: set.Client, Rules: &set.Rules, Hasher: mask.Hasher{Key: key}, ToolVersion: env.Version}
-	var list []printers.StateDriftManifest
+	var list []record.StateDriftManifest
 	var failed []error
 	for _, name := range set.Manifests {
-		m := printers.StateDriftManifest{Manifest: name}
+		m := record.StateDriftManifest{Manifest: name}
 		rec, err := set.Read(ctx, name)
 		if err == nil && set.IsFilteredOut(rec) {
 			continue
@@ -75,7 +75,7 @@ func stateDrift(ctx context.Context, env *cli.Env, s *recordOptions, output stri
 			m.Failed = true
 			failed = append(failed, err)
 		}
-		drifts = drifts || slices.ContainsFunc(m.Objects, printers.StateDrifted.Drifts)
+		drifts = drifts || slices.ContainsFunc(m.Objects, record.StateDrifted.Drifts)
 		list = append(list, m)
 	}
 	if len(list) == 0 {
@@ -83,19 +83,19 @@ func stateDrift(ctx context.Context, env *cli.Env, s *recordOptions, output stri
 	}
 	noteOrphans(env, set.Orphans)
 	drifts = s.warnAboutUnrecorded(env, set) || drifts
-	return drifts, errors.Join(append(failed, printResult(env, output, printers.NewStateDrift(list)))...)
+	return drifts, errors.Join(append(failed, printResult(env, output, record.NewStateDrift(list)))...)
 }
 
 // addDrift adds the drift of one record to the output for its manifest.
-func addDrift(ctx context.Context, m *printers.StateDriftManifest, c inventory.Comparison, rec *state.Record) error {
+func addDrift(ctx context.Context, m *record.StateDriftManifest, c inventory.Comparison, rec *state.Record) error {
 	drift, err := c.Drift(ctx, rec)
 	for _, o := range drift.Objects {
-		m.Objects = append(m.Objects, printers.StateDrifted{
+		m.Objects = append(m.Objects, record.StateDrifted{
 			StateResource: resourceOf(o.Key), Status: o.Status, Reason: o.Reason,
 			StoredHash: o.StoredHash, LiveHash: o.LiveHash, Differences: o.Differences,
 		})
 	}
-	slices.SortStableFunc(m.Objects, func(a, b printers.StateDrifted) int {
+	slices.SortStableFunc(m.Objects, func(a, b record.StateDrifted) int {
 		return cmp.Or(cmp.Compare(a.Status, b.Status), cmp.Compare(a.StateResource.String(), b.StateResource.String()))
 	})
 	if drift.HashOnly > 0 {

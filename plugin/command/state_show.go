@@ -13,11 +13,11 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
-	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
 )
 
 func newStateShow(env *cli.Env) *cobra.Command {
-	var output string
+	var output cli.Output
 	var all bool
 	cmd := &cobra.Command{
 		Use:   "show MANIFEST KIND/NAME...",
@@ -31,7 +31,7 @@ The command writes nothing.`,
 			return stateShow(cmd.Context(), env, args[0], args[1:], output, all)
 		},
 	}
-	cmd.Flags().StringVarP(&output, "output", "o", "", "Print as json, yaml, kyaml, name, jsonpath=… or go-template=…")
+	output.AddFlag(cmd, &record.StateShow{})
 	addAllNamespaces(cmd, &all)
 	return cmd
 }
@@ -45,7 +45,7 @@ func readExistingRecord(ctx context.Context, store *state.Store, manifest string
 	return rec, err
 }
 
-func stateShow(ctx context.Context, env *cli.Env, manifest string, words []string, output string, allNamespaces bool) error {
+func stateShow(ctx context.Context, env *cli.Env, manifest string, words []string, output cli.Output, allNamespaces bool) error {
 	client, err := env.Connect()
 	if err != nil {
 		return err
@@ -66,11 +66,11 @@ func stateShow(ctx context.Context, env *cli.Env, manifest string, words []strin
 	if err != nil {
 		return err
 	}
-	var shown []printers.ShownEntry
+	var shown []record.ShownEntry
 	for _, e := range entries {
 		shown = append(shown, showEntry(e, live[e.Key]))
 	}
-	return printResult(env, output, printers.NewStateShow(shown))
+	return printResult(env, output, record.NewStateShow(shown))
 }
 
 // namespaceOf returns the namespace from -n. It ignores the namespace of the
@@ -82,9 +82,9 @@ func namespaceOf(namespace string, explicit bool) string {
 	return ""
 }
 
-func showEntry(e state.Entry, f inventory.Found) printers.ShownEntry {
-	out := printers.ShownEntry{
-		Manifest: e.Key.Manifest, StateEntry: printers.StateEntry{StateResource: resourceOf(e.Key), ContentHash: e.ContentHash},
+func showEntry(e state.Entry, f inventory.Found) record.ShownEntry {
+	out := record.ShownEntry{
+		Manifest: e.Key.Manifest, StateEntry: record.StateEntry{StateResource: resourceOf(e.Key), ContentHash: e.ContentHash},
 		UID: e.UID, ResourceVersion: e.ResourceVersion, Order: e.Order, Live: "missing",
 	}
 	if body := e.LastApplied(); body != nil {
@@ -117,21 +117,4 @@ func authorsOf(entries []metav1.ManagedFieldsEntry) []compare.Author {
 		out = append(out, a)
 	}
 	return out
-}
-
-// printable is a result that can print itself as text.
-type printable interface {
-	Print(o printers.Options) error
-}
-
-// printResult prints a result in the selected format.
-func printResult(env *cli.Env, output string, result printable) error {
-	if output != "" {
-		return printers.IgnoreClosed(printers.Structured(env.Out, output, result))
-	}
-	p, err := env.PrintOptions()
-	if err != nil {
-		return err
-	}
-	return printers.IgnoreClosed(result.Print(p))
 }

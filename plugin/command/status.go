@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
 )
 
 type statusOptions struct {
@@ -21,7 +22,7 @@ type statusOptions struct {
 	object   string
 	tree     bool
 	logs     bool
-	output   string
+	output   cli.Output
 	exitCode bool
 	watch    bool
 	timeout  time.Duration
@@ -57,7 +58,7 @@ Exit codes: 0, or 1 with --exit-code if an object isn't ready or --manifest has 
 	}
 	o.records.addFlags(cmd)
 	f := cmd.Flags()
-	f.StringVarP(&o.output, "output", "o", "", "Print as json, yaml, kyaml, name (unready objects), jsonpath=… or go-template=…")
+	o.output.AddFlag(cmd, &record.Status{}).Usage += "; name lists the unready objects"
 	f.BoolVar(&o.exitCode, "exit-code", false, "Exit with 1 when an object isn't ready")
 	f.BoolVar(&o.logs, "logs", true, "Show the end of the log of a Pod that isn't ready")
 	f.BoolVar(&o.tree, "tree", false, "Also show the objects that each object owns, such as ReplicaSets and Pods")
@@ -68,7 +69,7 @@ Exit codes: 0, or 1 with --exit-code if an object isn't ready or --manifest has 
 
 func (o *statusOptions) run(ctx context.Context, env *cli.Env) error {
 	switch {
-	case o.watch && o.output != "":
+	case o.watch && o.output.Value != "":
 		return errors.New("--watch can't be used with -o")
 	case o.watch && o.tree:
 		return errors.New("--tree can't be used with --watch")
@@ -110,7 +111,7 @@ func (o *statusOptions) run(ctx context.Context, env *cli.Env) error {
 }
 
 // follow shows the status until all objects are ready. It returns the last status.
-func (o *statusOptions) follow(ctx context.Context, env *cli.Env, set *records.Set, last *printers.Status) (*printers.Status, error) {
+func (o *statusOptions) follow(ctx context.Context, env *cli.Env, set *records.Set, last *record.Status) (*record.Status, error) {
 	var screen *printers.Redrawn
 	if _, height := env.Size(); env.Redraws(env.Out) && height > 0 {
 		screen = &printers.Redrawn{Out: env.Out}
@@ -130,7 +131,7 @@ func (o *statusOptions) follow(ctx context.Context, env *cli.Env, set *records.S
 }
 
 // showStatus redraws the screen. Without one, it prints the changes since before, which may be nil.
-func showStatus(env *cli.Env, screen *printers.Redrawn, s, before *printers.Status) error {
+func showStatus(env *cli.Env, screen *printers.Redrawn, s, before *record.Status) error {
 	options, err := env.PrintOptions()
 	switch {
 	case err != nil:
@@ -149,14 +150,14 @@ func showStatus(env *cli.Env, screen *printers.Redrawn, s, before *printers.Stat
 	return screen.Draw(lines, options.Columns)
 }
 
-func (o *statusOptions) statusOf(found []records.ManifestStatus) *printers.Status {
-	var list []printers.StatusManifest
+func (o *statusOptions) statusOf(found []records.ManifestStatus) *record.Status {
+	var list []record.StatusManifest
 	for _, m := range found {
-		out := printers.StatusManifest{Manifest: m.Manifest}
+		out := record.StatusManifest{Manifest: m.Manifest}
 		for _, s := range m.Objects {
-			shown := printers.ObjectStatus{StateResource: resourceOf(s.Key), Status: s.Status, Reason: s.Reason, Cause: s.Cause}
+			shown := record.ObjectStatus{StateResource: resourceOf(s.Key), Status: s.Status, Reason: s.Reason, Cause: s.Cause}
 			for _, d := range s.Dependents {
-				shown.Dependents = append(shown.Dependents, printers.Dependent(d))
+				shown.Dependents = append(shown.Dependents, record.Dependent(d))
 			}
 			if o.object != "" {
 				shown.Since, shown.Details, shown.Next = s.Since, s.Details, s.Next
@@ -168,5 +169,5 @@ func (o *statusOptions) statusOf(found []records.ManifestStatus) *printers.Statu
 		}
 		list = append(list, out)
 	}
-	return printers.NewStatus(list)
+	return record.NewStatus(list)
 }

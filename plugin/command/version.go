@@ -14,7 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
-	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/info"
 )
 
 // versionTimeout is the default time limit for reading the server's version.
@@ -22,7 +22,7 @@ const versionTimeout = 5 * time.Second
 
 type versionOptions struct {
 	client bool
-	output string
+	output cli.Output
 	// linked returns the version of a Go module in this program. It returns "" if the
 	// build has no such information.
 	linked func(module string) string
@@ -79,12 +79,12 @@ its own version and fails. Without a configured cluster, it contacts no server.`
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
 	cmd.Flags().BoolVar(&o.client, "client", false, "Print only the client version, without contacting a server")
-	cmd.Flags().StringVarP(&o.output, "output", "o", "", "Print as json, yaml, kyaml, jsonpath=… or go-template=…")
+	o.output.AddFlag(cmd, &info.Versions{})
 	return cmd
 }
 
 func (o *versionOptions) run(ctx context.Context, env *cli.Env) error {
-	result := printers.NewVersions(printers.ClientVersion{
+	result := info.NewVersions(info.ClientVersion{
 		Version: env.Version, Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH,
 		Kubernetes: cluster.ReleaseOfLibrary(o.linked("k8s.io/client-go")),
 	})
@@ -117,7 +117,7 @@ func moduleVersion(info *debug.BuildInfo, path string) string {
 
 // addServerVersions adds the versions of the server and of the controller. It has a time
 // limit.
-func addServerVersions(ctx context.Context, env *cli.Env, result *printers.Versions) error {
+func addServerVersions(ctx context.Context, env *cli.Env, result *info.Versions) error {
 	client, err := env.Connect()
 	if err != nil {
 		return err
@@ -141,7 +141,7 @@ func addServerVersions(ctx context.Context, env *cli.Env, result *printers.Versi
 	if err := addControllerVersion(bounded, env, client, result); err != nil {
 		env.Warn(err.Error())
 	}
-	result.Server = &printers.ServerVersion{Version: server.GitVersion, Platform: server.Platform}
+	result.Server = &info.ServerVersion{Version: server.GitVersion, Platform: server.Platform}
 	if result.Client.Kubernetes == "" {
 		return nil
 	}
@@ -154,13 +154,13 @@ func addServerVersions(ctx context.Context, env *cli.Env, result *printers.Versi
 
 // addControllerVersion adds the version of the packages controller if a Lease names a leader.
 // It warns if there are several leaders.
-func addControllerVersion(ctx context.Context, env *cli.Env, client *cluster.Client, result *printers.Versions) error {
+func addControllerVersion(ctx context.Context, env *cli.Env, client *cluster.Client, result *info.Versions) error {
 	leaders, err := controller.FindLeaders(ctx, client)
 	if err != nil || len(leaders) == 0 {
 		return err
 	}
 	leader := leaders[0]
-	result.Controller = &printers.ControllerVersion{Version: leader.Version, Namespace: leader.Namespace, Holder: leader.Holder}
+	result.Controller = &info.ControllerVersion{Version: leader.Version, Namespace: leader.Namespace, Holder: leader.Holder}
 	if !leader.Renewed.IsZero() {
 		result.Controller.Renewed = leader.Renewed.UTC().Format(time.RFC3339)
 	}

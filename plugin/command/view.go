@@ -12,8 +12,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/review"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/text"
 )
-
 
 // These are the values of --view.
 const (
@@ -31,7 +32,7 @@ const (
 
 // viewOptions configure how a plan is printed.
 type viewOptions struct {
-	output      string
+	output      cli.Output
 	view        string
 	context     int
 	lineNumbers bool
@@ -52,7 +53,7 @@ type viewOptions struct {
 
 func (o *viewOptions) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringVarP(&o.output, "output", "o", "", "Print the plan as markdown, html, json, yaml, kyaml, name, jsonpath=… or go-template=…")
+	o.output.AddFlag(cmd, &report.Plan{})
 	f.BoolVar(&o.showSecrets, "show-secrets", false, "Don't mask the values of Secrets")
 	o.addTextFlags(cmd)
 }
@@ -76,8 +77,8 @@ func (o *viewOptions) validate() error {
 	default:
 		return fmt.Errorf("--view: wanted %s, %s, %s or %s, found %q", viewChanges, viewText, viewFields, viewServer, o.view)
 	}
-	if o.summary && (o.output == outputMarkdown || o.output == outputHTML) {
-		return fmt.Errorf("--summary can't be used with -o %s, which already collapses the objects", o.output)
+	if o.summary && (o.output.Value == outputMarkdown || o.output.Value == outputHTML) {
+		return fmt.Errorf("--summary can't be used with -o %s, which already collapses the objects", o.output.Value)
 	}
 	if o.pager != "auto" && o.pager != "never" {
 		return fmt.Errorf("--pager: wanted auto or never, found %q", o.pager)
@@ -125,12 +126,8 @@ func (o *viewOptions) write(ctx context.Context, env *cli.Env, r *report.Plan) e
 		})
 	}
 	switch tool := env.Getenv("KUBECTL_EXTERNAL_DIFF"); {
-	case o.output == outputMarkdown:
-		return printTo(env.Out, printers.Markdown)
-	case o.output == outputHTML:
-		return printTo(env.Out, printers.HTML)
-	case o.output != "":
-		return printers.Structured(env.Out, o.output, r)
+	case o.output.Format() != nil:
+		return printTo(env.Out, func(r *report.Plan, p printers.Options) error { return o.output.Format()(r, p) })
 	case tool != "" && !o.summary && !o.table:
 		return externalDiff(ctx, env, tool, r)
 	}
@@ -143,7 +140,7 @@ func (o *viewOptions) write(ctx context.Context, env *cli.Env, r *report.Plan) e
 
 // reviews reports whether the output has the content of the view "changes".
 func (o *viewOptions) reviews(env *cli.Env) bool {
-	return o.view == viewChanges || o.view == "" && cli.IsTerminal(env.Out) || o.output == outputMarkdown || o.output == outputHTML
+	return o.view == viewChanges || o.view == "" && cli.IsTerminal(env.Out) || o.output.Value == outputMarkdown || o.output.Value == outputHTML
 }
 
 // brief reports whether the output only lists the objects.
@@ -151,7 +148,7 @@ func (o *viewOptions) brief(env *cli.Env) bool { return o.summary || o.table && 
 
 // showsReasons reports whether a reader of stderr has seen the reasons of refusals in the diff.
 func (o *viewOptions) showsReasons(env *cli.Env) bool {
-	return o.output == "" && o.view != viewFields && !o.brief(env) && env.Getenv("KUBECTL_EXTERNAL_DIFF") == "" &&
+	return o.output.Value == "" && o.view != viewFields && !o.brief(env) && env.Getenv("KUBECTL_EXTERNAL_DIFF") == "" &&
 		env.PagerCommand(env.Out, o.pager, "") == "" && cli.SameFile(env.Out, env.ErrOut)
 }
 
@@ -168,14 +165,19 @@ func (o *viewOptions) options(env *cli.Env) (printers.Options, error) {
 func (o *viewOptions) printer(env *cli.Env) func(*report.Plan, printers.Options) error {
 	switch {
 	case o.reviews(env) && o.summary:
-		return printers.ReviewSummary
+		return review.ReviewSummary
 	case o.reviews(env):
-		return printers.Review
+		return review.Review
 	case o.brief(env):
-		return printers.Summary
+		return text.Summary
 	case o.view == viewFields:
-		return printers.Fields
+		return text.Fields
 	default:
-		return printers.Report
+		return text.Report
 	}
+}
+
+// printResult prints a result that has its own text.
+func printResult(env *cli.Env, output cli.Output, result interface{ Print(printers.Options) error }) error {
+	return env.PrintResult(output, result, result.Print)
 }

@@ -45,7 +45,7 @@ func (o *writeOptions) addFlags(cmd *cobra.Command) {
 	f.BoolVarP(&r.Agreed, "yes", "y", false, "Don't ask for confirmation")
 	f.DurationVar(&r.Apply.ObjectTimeout, "timeout", 15*time.Minute, "Time limit for each object to be accepted, and then to be ready or deleted")
 	f.IntVar(&r.Requests, "concurrency", 32, "Maximum number of parallel requests")
-	o.progress.addFlags(cmd)
+	o.progress.addFlags(cmd, &o.view.output)
 	f.DurationVar(&r.Apply.WaitTimeout, "wait-timeout", 0,
 		"Time limit for each object to be ready or deleted (default --timeout). The annotation tazuna.pepabo.com/wait-timeout overrides both")
 	f.DurationVar(&r.Apply.Timeout, "run-timeout", 0, "Time limit for the whole run; 0 is no limit")
@@ -89,7 +89,7 @@ func (o *writeOptions) validate() error {
 	case r.Apply.Timeout < 0:
 		return fmt.Errorf("--run-timeout: wanted a duration such as 1h, found %s", r.Apply.Timeout)
 	}
-	if err := o.progress.validate(o.view.output, !o.run.Agreed && o.dryRun == "none"); err != nil {
+	if err := o.progress.validate(o.view.output.Value, !o.run.Agreed && o.dryRun == "none"); err != nil {
 		return err
 	}
 	return o.view.validate()

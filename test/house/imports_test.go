@@ -88,7 +88,8 @@ var mayImport = map[string][]string{
 		"plugin/object", "plugin/cluster", "plugin/packages/api", "plugin/packages/bundle", "plugin/packages/release", "plugin/packages/controller",
 	},
 	// Output. It depends on reports, not on a cluster.
-	"printers": {"plugin/fields", "plugin/linediff", "plugin/object", "plugin/mask", "plugin/state", "plugin/plan", "plugin/packages/report"},
+	"printers":             {"plugin/fields", "plugin/linediff", "plugin/object", "plugin/mask", "plugin/state", "plugin/plan", "plugin/packages/report"},
+	"printers/printertest": {"printers", "plugin/plan"},
 	// The command line: flags, one call, and the output. Only main imports it.
 	"plugin/command": {
 		"plugin/run", "plugin/records", "plugin/secretexport", "plugin/packages", "plugin/inventory", "plugin/plan", "plugin/apply", "plugin/state", "plugin/cluster", "plugin/object", "plugin/mask",

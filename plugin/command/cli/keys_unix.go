@@ -11,12 +11,12 @@ import (
 	"github.com/charmbracelet/x/termios"
 	"golang.org/x/sys/unix"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/progress"
 )
 
 // readKeys passes the keys of a terminal to press until stop is called. Ctrl-C and Ctrl-Z remain
 // signals. A process in the background leaves the terminal alone, since it would be suspended.
-func readKeys(terminal *os.File, press func(printers.Key)) (stop func()) {
+func readKeys(terminal *os.File, press func(progress.Key)) (stop func()) {
 	fd := int(terminal.Fd())
 	var stopped atomic.Bool
 	var reader sync.WaitGroup
@@ -24,7 +24,7 @@ func readKeys(terminal *os.File, press func(printers.Key)) (stop func()) {
 		return func() {}
 	}
 	reader.Go(func() {
-		press(printers.KeysAvailable)
+		press(progress.KeysAvailable)
 		for buffer := make([]byte, 64); !stopped.Load(); {
 			var readable unix.FdSet
 			if setLineMode(fd, false) { // again, because a shell resets the mode after Ctrl-Z
@@ -62,11 +62,11 @@ func setLineMode(fd int, on bool) bool {
 
 var keyPattern = regexp.MustCompile("\x1b[\\[O][AB]|[jk\r\n]")
 
-func keysIn(input []byte) []printers.Key {
-	byLast := map[byte]printers.Key{
-		'A': printers.KeyUp, 'k': printers.KeyUp, 'B': printers.KeyDown, 'j': printers.KeyDown, '\r': printers.KeyEnter, '\n': printers.KeyEnter,
+func keysIn(input []byte) []progress.Key {
+	byLast := map[byte]progress.Key{
+		'A': progress.KeyUp, 'k': progress.KeyUp, 'B': progress.KeyDown, 'j': progress.KeyDown, '\r': progress.KeyEnter, '\n': progress.KeyEnter,
 	}
-	var out []printers.Key
+	var out []progress.Key
 	for _, found := range keyPattern.FindAll(input, -1) {
 		out = append(out, byLast[found[len(found)-1]])
 	}

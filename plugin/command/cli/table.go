@@ -4,12 +4,12 @@ import (
 	"os"
 	"sync"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/progress"
 )
 
 // table is the progress table with the reader of its keys.
 type table struct {
-	*printers.Live
+	*progress.Live
 	// terminal is nil if standard input isn't a terminal.
 	terminal *os.File
 	start    sync.Once
@@ -17,8 +17,8 @@ type table struct {
 }
 
 // ShowTable starts the progress table on stderr. Until end is called, messages are printed above it.
-func (e *Env) ShowTable(colors bool) (show func(printers.Event) error, end func()) {
-	t := &table{Live: printers.NewLive(e.ErrOut, colors, os.Environ()), stopKeys: func() {}}
+func (e *Env) ShowTable(colors bool) (show func(progress.Event) error, end func()) {
+	t := &table{Live: progress.NewLive(e.ErrOut, colors, os.Environ()), stopKeys: func() {}}
 	if f, ok := e.In.(*os.File); ok && IsTerminal(f) && IsTerminal(e.Out) { // a pager behind a pipe needs the keys
 		t.terminal = f
 	}
@@ -32,8 +32,8 @@ func (e *Env) ShowTable(colors bool) (show func(printers.Event) error, end func(
 
 // print shows an event. Keys are only read once the run waits, so that the shell gets the input
 // that the user types during a short run.
-func (t *table) print(e printers.Event) error {
-	if e.Type == printers.EventWaiting && t.terminal != nil {
+func (t *table) print(e progress.Event) error {
+	if e.Type == progress.EventWaiting && t.terminal != nil {
 		t.start.Do(func() { t.stopKeys = readKeys(t.terminal, t.Press) })
 	}
 	return t.Print(e)

@@ -24,13 +24,15 @@ type askOptions struct {
 	socket          string
 	systemNamespace string
 	secrets         bool
-	output          string
+	output          cli.Output
 }
 
-func (o *askOptions) addFlags(cmd *cobra.Command) {
+// addFlags adds the flags of a command whose answer has the type of sample.
+func (o *askOptions) addFlags(cmd *cobra.Command, sample any) {
 	o.addControllerFlags(cmd)
 	f := cmd.Flags()
-	f.StringVarP(&o.output, "output", "o", "text", "Print as text, json, yaml, kyaml, name, jsonpath=… or go-template=…")
+	o.output.Value = "text"
+	o.output.AddFlag(cmd, sample, "text")
 	f.BoolVar(&o.secrets, "show-secrets", false, "Don't mask secret values")
 }
 
@@ -139,11 +141,7 @@ func explainNotLoaded(ctx context.Context, env *cli.Env, name string, err error)
 
 // print prints an answer in the selected format.
 func (o *askOptions) print(env *cli.Env, answer any, text func(printers.Options) error) error {
-	format := o.output
-	if format == "text" {
-		format = ""
-	}
-	return printAs(env, format, answer, text)
+	return env.PrintResult(o.output, answer, text)
 }
 
 const nameUsage = "NAMESPACE.INSTANCE, NAMESPACE/INSTANCE, or INSTANCE with -n"

@@ -6,7 +6,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	packageprinters "github.com/kubectl-tazuna/kubectl-tazuna/printers/packages"
 )
 
 func newConverge(env *cli.Env) *cobra.Command {
@@ -27,9 +29,9 @@ On Deckhouse, it lists modules instead. The command only reads, and doesn't wait
 			if err != nil {
 				return err
 			}
-			return o.print(env, c, func(p printers.Options) error { return printers.PackageConvergence(c, p) })
+			return o.print(env, c, func(p printers.Options) error { return packageprinters.Convergence(c, p) })
 		},
 	}
-	o.addFlags(cmd)
+	o.addFlags(cmd, &report.Convergence{})
 	return cmd
 }

@@ -25,6 +25,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/objects"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	packageprinters "github.com/kubectl-tazuna/kubectl-tazuna/printers/packages"
 )
 
 // devRemoval is the timeout for removing the test instance.
@@ -162,7 +163,7 @@ func (o *devOptions) check(ctx context.Context, env *cli.Env) error {
 		return err
 	}
 	if found.Errors > 0 || !slices.Equal(found.Items, o.findings) {
-		err = printAs(env, "", found, func(to printers.Options) error { return printers.PackageFindings(found, to) })
+		err = env.PrintResult(cli.Output{}, found, func(to printers.Options) error { return packageprinters.Findings(found, to) })
 	}
 	if o.findings = found.Items; found.Errors > 0 {
 		return errors.New("the package has lint errors")

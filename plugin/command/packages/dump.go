@@ -7,7 +7,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	packageprinters "github.com/kubectl-tazuna/kubectl-tazuna/printers/packages"
 )
 
 func newDump(env *cli.Env) *cobra.Command {
@@ -35,7 +37,7 @@ NAME is ` + nameUsage + `.`,
 		},
 		ValidArgsFunction: completeInstances(env, o),
 	}
-	o.addFlags(cmd)
+	o.addFlags(cmd, &report.Instances{})
 	cmd.Flags().StringVar(&name, "name", "", "Application name, instead of the argument")
 	completeFlag(cmd, "name", completeInstances(env, o))
 	return cmd
@@ -51,11 +53,11 @@ func dump(ctx context.Context, env *cli.Env, o *askOptions, name string) error {
 		if err != nil {
 			return err
 		}
-		return o.print(env, all, func(p printers.Options) error { return printers.PackageInstances(all, p) })
+		return o.print(env, all, func(p printers.Options) error { return packageprinters.Instances(all, p) })
 	}
 	one, err := client.Instance(ctx, name)
 	if err != nil {
 		return explainNotLoaded(ctx, env, name, err)
 	}
-	return o.print(env, one, func(p printers.Options) error { return printers.PackageInstance(one, p) })
+	return o.print(env, one, func(p printers.Options) error { return packageprinters.Instance(one, p) })
 }

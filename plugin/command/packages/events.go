@@ -8,10 +8,11 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	packageprinters "github.com/kubectl-tazuna/kubectl-tazuna/printers/packages"
 )
 
 func newEvents(env *cli.Env) *cobra.Command {
-	output := ""
+	var output cli.Output
 	cmd := &cobra.Command{
 		Use:   "events NAME",
 		Short: "List the events about an application and its objects",
@@ -39,10 +40,10 @@ NAME is ` + nameUsage + `.`,
 				return err
 			}
 			all := &report.Events{Items: events}
-			return printAs(env, output, all, func(p printers.Options) error { return printers.PackageEvents(events, p) })
+			return env.PrintResult(output, all, func(p printers.Options) error { return packageprinters.Events(events, p) })
 		},
 		ValidArgsFunction: completeApplications(env),
 	}
-	cmd.Flags().StringVarP(&output, "output", "o", "", outputUsage)
+	output.AddFlag(cmd, &report.Events{})
 	return cmd
 }

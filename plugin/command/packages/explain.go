@@ -7,7 +7,9 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/overview"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	packageprinters "github.com/kubectl-tazuna/kubectl-tazuna/printers/packages"
 )
 
 func newExplain(env *cli.Env) *cobra.Command {
@@ -32,10 +34,10 @@ NAME is ` + nameUsage + `.`,
 				return err
 			}
 			e := overview.Explain(v, env.Name)
-			return o.print(env, e, func(p printers.Options) error { return printers.PackageExplanation(e, p) })
+			return o.print(env, e, func(p printers.Options) error { return packageprinters.Explanation(e, p) })
 		},
 		ValidArgsFunction: completeApplications(env),
 	}
-	o.addFlags(cmd)
+	o.addFlags(cmd, &report.Explanation{})
 	return cmd
 }

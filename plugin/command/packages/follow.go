@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/remote"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	packageprinters "github.com/kubectl-tazuna/kubectl-tazuna/printers/packages"
 )
 
 type followOptions struct {
@@ -64,7 +65,7 @@ func (o *followOptions) run(ctx context.Context, env *cli.Env, text string) erro
 }
 
 func printTimeline(env *cli.Env, logs *report.Logs) error {
-	return printAs(env, "", logs, func(p printers.Options) error { return printers.PackageTimeline(logs.Items, p) })
+	return env.PrintResult(cli.Output{}, logs, func(p printers.Options) error { return packageprinters.Timeline(logs.Items, p) })
 }
 
 // followDumps builds a timeline from repeated dumps.

@@ -6,7 +6,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
 func newGlobal(env *cli.Env) *cobra.Command {
@@ -26,10 +25,10 @@ func newGlobal(env *cli.Env) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return o.print(env, g, func(p printers.Options) error { return printers.Structured(p.Out, "yaml", g) })
+			return o.print(env, g, nil)
 		},
 	}
-	o.addFlags(dump)
+	o.addFlags(dump, map[string]any{})
 	cmd := &cobra.Command{
 		Use:   "global",
 		Short: "Inspect the values of the platform",

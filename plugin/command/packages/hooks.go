@@ -23,6 +23,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render/values"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	packageprinters "github.com/kubectl-tazuna/kubectl-tazuna/printers/packages"
 )
 
 func newHooks(env *cli.Env) *cobra.Command {
@@ -103,7 +104,7 @@ func (o *hookOptions) load(ctx context.Context, env *cli.Env, of *packageOptions
 type hooksListOptions struct {
 	of     packageOptions
 	hooks  hookOptions
-	output string
+	output cli.Output
 }
 
 func newHooksList(env *cli.Env) *cobra.Command {
@@ -119,7 +120,7 @@ the command lists the others and fails.`,
 	}
 	o.of.addFlags(cmd)
 	o.hooks.addFlags(cmd)
-	cmd.Flags().StringVarP(&o.output, "output", "o", "", outputUsage)
+	o.output.AddFlag(cmd, &report.HookList{})
 	return cmd
 }
 
@@ -134,7 +135,7 @@ func (o *hooksListOptions) run(ctx context.Context, env *cli.Env) error {
 		return loadErr
 	}
 	list := trial.List(p.Definition.Name, set)
-	err = printAs(env, o.output, list, func(to printers.Options) error { return printers.PackageHooks(list, to) })
+	err = env.PrintResult(o.output, list, func(to printers.Options) error { return packageprinters.Hooks(list, to) })
 	return errors.Join(err, loadErr)
 }
 
@@ -146,7 +147,7 @@ type hooksRunOptions struct {
 	binding   string
 	values    string
 	events    []string
-	output    string
+	output    cli.Output
 }
 
 func newHooksRun(env *cli.Env) *cobra.Command {
@@ -185,7 +186,7 @@ The command ignores settings.executionMinInterval.`,
 	f.StringVar(&o.values, "values", "", "File with values that earlier hooks have set")
 	f.StringArrayVar(&o.events, "event", nil, "Simulate an event after the other runs: Added=FILE, Modified=FILE or Deleted=FILE; can be repeated")
 	completeFlag(cmd, "binding", completeBinding)
-	f.StringVarP(&o.output, "output", "o", "", outputUsage)
+	o.output.AddFlag(cmd, &report.HookRuns{})
 	_ = cmd.MarkFlagFilename("snapshots", "yaml", "yml", "json") // only fails if the flag doesn't exist
 	return cmd
 }
@@ -305,7 +306,7 @@ func (o *hooksRunOptions) trial(ctx context.Context, env *cli.Env, p *render.Pre
 }
 
 func (o *hooksRunOptions) print(env *cli.Env, runs *report.HookRuns) error {
-	err := printAs(env, o.output, runs, func(to printers.Options) error { return printers.PackageHookRuns(runs, to) })
+	err := env.PrintResult(o.output, runs, func(to printers.Options) error { return packageprinters.HookRuns(runs, to) })
 	if err != nil || !runs.Failed() {
 		return err
 	}

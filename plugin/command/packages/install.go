@@ -38,7 +38,7 @@ type installOptions struct {
 	install  install.Options
 	applier  Applier
 	rights   string
-	output   string
+	output   cli.Output
 	monitors string
 }
 
@@ -94,7 +94,7 @@ See docs/packages-controller.md and docs/rbac.md.`,
 func (o *installOptions) addFlags(cmd *cobra.Command) {
 	f, i := cmd.Flags(), &o.install
 	o.applier.AddFlags(cmd)
-	f.StringVarP(&o.output, "output", "o", "", "With --dry-run=client, print the objects as yaml or json instead of the diff")
+	o.output.AddFlag(cmd, nil, "yaml", "json").Usage += " instead of the diff. It needs --dry-run=client"
 	f.StringVar(&i.Image, "image", i.Image, "Controller image (default: the image of this release)")
 	f.StringSliceVar(&i.PullSecrets, "image-pull-secret", nil, "Image pull Secret in the controller's namespace")
 	f.IntVar(&i.Replicas, "replicas", i.Replicas, "Number of controllers. One leads, the others stand by")
@@ -109,7 +109,6 @@ func (o *installOptions) addFlags(cmd *cobra.Command) {
 	f.BoolVar(&i.Webhook, "webhook", i.Webhook, "Install the admission webhook that validates Applications")
 	f.BoolVar(&i.Protect, "protect", i.Protect, "Install admission policies that let only the controller change objects of applications")
 	f.StringVar(&o.monitors, "prometheus", "auto", "Create a PrometheusRule and a ServiceMonitor: auto (if the cluster serves them, but not with -o), true or false")
-	completeFlag(cmd, "output", cobra.FixedCompletions([]string{"yaml", "json"}, cobra.ShellCompDirectiveNoFileComp))
 	completeFlag(cmd, "rbac", cobra.FixedCompletions(install.AllRights(), cobra.ShellCompDirectiveNoFileComp))
 	completeFlag(cmd, "prometheus", cobra.FixedCompletions([]string{"auto", "true", "false"}, cobra.ShellCompDirectiveNoFileComp))
 }
@@ -134,7 +133,7 @@ func (o *installOptions) run(ctx context.Context, env *cli.Env) error {
 	if err := o.validate(); err != nil {
 		return err
 	}
-	if o.output != "" {
+	if o.output.Value != "" {
 		return o.print(env)
 	}
 	client, err := env.Connect()
@@ -184,12 +183,7 @@ func (o *installOptions) validate() error {
 	default:
 		return fmt.Errorf("--prometheus: wanted auto, true or false, found %q", o.monitors)
 	}
-	switch o.output {
-	case "", "yaml", "json":
-	default:
-		return fmt.Errorf("--output: wanted yaml or json, found %q", o.output)
-	}
-	if o.output != "" && o.applier.DryRun() != "client" {
+	if o.output.Value != "" && o.applier.DryRun() != "client" {
 		return errors.New("--output only prints the objects: use it with --dry-run=client")
 	}
 	return o.install.Validate()
@@ -202,7 +196,7 @@ func (o *installOptions) print(env *cli.Env) error {
 		return err
 	}
 	format := install.YAML
-	if o.output == "json" {
+	if o.output.Value == "json" {
 		format = install.JSON
 	}
 	data, err := format(objects)

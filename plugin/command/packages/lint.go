@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	packageprinters "github.com/kubectl-tazuna/kubectl-tazuna/printers/packages"
 )
 
 type lintOptions struct {
@@ -20,7 +21,7 @@ type lintOptions struct {
 	platform platformOptions
 	hooks    hookOptions
 	strict   bool
-	output   string
+	output   cli.Output
 }
 
 func newLint(env *cli.Env) *cobra.Command {
@@ -53,7 +54,7 @@ See docs/packages.md for the rules.`,
 	o.platform.addFlags(cmd)
 	o.hooks.addFlags(cmd)
 	cmd.Flags().BoolVar(&o.strict, "strict", false, "Fail on warnings too")
-	cmd.Flags().StringVarP(&o.output, "output", "o", "", outputUsage)
+	o.output.AddFlag(cmd, &report.Findings{})
 	return cmd
 }
 
@@ -92,7 +93,7 @@ func (o *lintOptions) run(ctx context.Context, env *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	err = printAs(env, o.output, result, func(to printers.Options) error { return printers.PackageFindings(result, to) })
+	err = env.PrintResult(o.output, result, func(to printers.Options) error { return packageprinters.Findings(result, to) })
 	if err != nil {
 		return err
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/remote"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	packageprinters "github.com/kubectl-tazuna/kubectl-tazuna/printers/packages"
 )
 
 func newList(env *cli.Env) *cobra.Command {
@@ -29,7 +30,7 @@ answers, it also lists running hooks and warnings.`,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return o.list(cmd.Context(), env, all) },
 	}
 	cmd.Flags().BoolVarP(&all, "all-namespaces", "A", false, "List in all namespaces")
-	cmd.Flags().StringVarP(&o.output, "output", "o", "", outputUsage)
+	o.output.AddFlag(cmd, &report.Applications{})
 	o.addControllerFlags(cmd)
 	return cmd
 }
@@ -60,7 +61,7 @@ func (o *askOptions) list(ctx context.Context, env *cli.Env, all bool) error {
 		f := overview.Facts{Application: a, Queues: queues, Instance: new(instances[api.InstanceName(a.Namespace, a.Name)])}
 		lines.Items = append(lines.Items, overview.Line(f, env.Clock.Now()))
 	}
-	return printAs(env, o.output, lines, func(p printers.Options) error { return printers.Applications(lines, p) })
+	return env.PrintResult(o.output, lines, func(p printers.Options) error { return packageprinters.Applications(lines, p) })
 }
 
 // optionalTimeout is the timeout for requests whose responses only add detail to the output.

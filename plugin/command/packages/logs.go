@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/journal"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	packageprinters "github.com/kubectl-tazuna/kubectl-tazuna/printers/packages"
 )
 
 // followWait is how long one request waits for new lines.
@@ -24,7 +25,7 @@ type logsOptions struct {
 	since     time.Duration
 	tail      int
 	workloads bool
-	output    string
+	output    cli.Output
 }
 
 func newLogs(env *cli.Env) *cobra.Command {
@@ -53,7 +54,7 @@ NAME is ` + nameUsage + `.`,
 	f.DurationVar(&o.since, "since", 0, "Maximum age of lines, such as 10m (default all stored lines)")
 	f.IntVar(&o.tail, "tail", -1, "Maximum number of lines (default all, or 20 per container with --workloads)")
 	f.BoolVar(&o.workloads, "workloads", false, "Print Pod logs instead of controller logs")
-	f.StringVarP(&o.output, "output", "o", "", outputUsage)
+	o.output.AddFlag(cmd, &report.Logs{})
 	return cmd
 }
 
@@ -65,7 +66,7 @@ func (o *logsOptions) check() error {
 		return errors.New("--follow can't be used with --workloads: use kubectl logs -f to follow Pods")
 	case o.since > 0 && o.workloads:
 		return errors.New("--since can't be used with --workloads")
-	case o.follow && o.output != "":
+	case o.follow && o.output.Value != "":
 		return errors.New("--follow can't be used with -o")
 	}
 	return nil
@@ -142,5 +143,5 @@ func followLines(ctx context.Context, env *cli.Env, client debug.Client, name st
 }
 
 func (o *logsOptions) print(env *cli.Env, logs *report.Logs) error {
-	return printAs(env, o.output, logs, func(p printers.Options) error { return printers.PackageLogs(logs.Items, p) })
+	return env.PrintResult(o.output, logs, func(p printers.Options) error { return packageprinters.Logs(logs.Items, p) })
 }

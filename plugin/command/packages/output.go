@@ -6,7 +6,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
-	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
 // closePackage closes a package. A failure only causes a warning.
@@ -28,19 +27,4 @@ func warnFindings(env *cli.Env, findings []yamlio.Finding) {
 		}
 		env.Warn(place + ": " + text)
 	}
-}
-
-const outputUsage = "Print as json, yaml, kyaml, name, jsonpath=… or go-template=…"
-
-// printAs prints a result to stdout. If format is empty, it calls text.
-func printAs(env *cli.Env, format string, result any, text func(printers.Options) error) error {
-	if format != "" {
-		return printers.IgnoreClosed(printers.Structured(env.Out, format, result))
-	}
-	o := printers.DefaultOptions(env.Out)
-	var err error
-	if o.Color, err = env.Colors(env.Out); err != nil {
-		return err
-	}
-	return printers.IgnoreClosed(text(o))
 }

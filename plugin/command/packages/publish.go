@@ -16,7 +16,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/repository"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
-	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
 // publishOptions configure the target for the images of a package.
@@ -25,7 +24,7 @@ type publishOptions struct {
 	registry  registryOptions
 	tag       string
 	overwrite bool
-	output    string
+	output    cli.Output
 }
 
 func newBuild(env *cli.Env) *cobra.Command {
@@ -81,7 +80,7 @@ func (o *publishOptions) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.StringVarP(&o.tag, "tag", "t", "", "Where to write the images: "+o.form)
 	f.BoolVar(&o.overwrite, "overwrite", false, "Replace an existing version whose content differs")
-	f.StringVarP(&o.output, "output", "o", "", outputUsage)
+	o.output.AddFlag(cmd, &report.Published{})
 	_ = cmd.MarkFlagRequired("tag") // only fails if the flag doesn't exist
 }
 
@@ -158,8 +157,8 @@ func (o *publishOptions) print(env *cli.Env, images *pack.Images, published []pa
 	for _, p := range published {
 		result.Images = append(result.Images, report.Image{Reference: p.Reference.String(), Digest: p.Digest, Unchanged: p.Unchanged})
 	}
-	if o.output != "" {
-		return printers.IgnoreClosed(printers.Structured(env.Out, o.output, result))
+	if o.output.Value != "" {
+		return env.PrintResult(o.output, result, nil)
 	}
 	for _, image := range result.Images {
 		suffix := ""

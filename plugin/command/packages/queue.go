@@ -12,7 +12,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/overview"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/remote"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	packageprinters "github.com/kubectl-tazuna/kubectl-tazuna/printers/packages"
 )
 
 func newQueue(env *cli.Env) *cobra.Command {
@@ -49,7 +51,7 @@ NAME is ` + nameUsage + `.`,
 		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args) },
 		ValidArgsFunction: completeInstances(env, &o.ask),
 	}
-	o.ask.addFlags(cmd)
+	o.ask.addFlags(cmd, &report.Queues{})
 	f := cmd.Flags()
 	f.StringVar(&o.name, "name", "", "Application name, instead of the argument")
 	o.watch.addFlags(cmd, "the tasks change", time.Second)
@@ -62,7 +64,7 @@ func (o *queueOptions) run(ctx context.Context, env *cli.Env, args []string) err
 	if err != nil {
 		return err
 	}
-	return o.watch.run(ctx, env, o.ask.output, func(ctx context.Context) (answer, error) {
+	return o.watch.run(ctx, env, o.ask.output.Value, func(ctx context.Context) (answer, error) {
 		client, err := o.ask.client(ctx, env)
 		if err != nil {
 			return answer{}, err
@@ -73,7 +75,7 @@ func (o *queueOptions) run(ctx context.Context, env *cli.Env, args []string) err
 		}
 		all.Warnings = o.warnings(ctx, env, client, name)
 		return answer{all.Shape() + strings.Join(all.Warnings, "\n"), func() error {
-			return o.ask.print(env, all, func(p printers.Options) error { return printers.PackageQueues(all, p) })
+			return o.ask.print(env, all, func(p printers.Options) error { return packageprinters.Queues(all, p) })
 		}}, nil
 	})
 }

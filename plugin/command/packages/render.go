@@ -17,7 +17,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/remote"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
-	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
 type renderOptions struct {
@@ -27,7 +26,7 @@ type renderOptions struct {
 	platform    platformOptions
 	maintenance bool
 	upgrade     bool
-	output      string
+	output      cli.Output
 }
 
 func newRender(env *cli.Env) *cobra.Command {
@@ -71,7 +70,7 @@ Secret values are masked in both cases.`,
 	f := cmd.Flags()
 	f.BoolVar(&o.maintenance, "maintenance", false, "Add the maintenance mode label")
 	f.BoolVar(&o.upgrade, "upgrade", false, "Render as an upgrade (.Release.IsUpgrade), not an install")
-	f.StringVarP(&o.output, "output", "o", "", "Print as json, yaml, kyaml, name, jsonpath=… or go-template=… (default: a stream of YAML documents)")
+	o.output.AddFlag(cmd, &report.Objects{}).Usage += " (default: a stream of YAML documents)"
 	return cmd
 }
 
@@ -87,7 +86,7 @@ func (o *renderOptions) running(cmd *cobra.Command, env *cli.Env, text string) e
 		return err
 	}
 	stream, err := client.Render(cmd.Context(), name)
-	if err != nil || o.output == "" {
+	if err != nil || o.output.Value == "" {
 		_, writeErr := io.WriteString(env.Out, stream)
 		return errors.Join(explainNotLoaded(cmd.Context(), env, name, err), writeErr)
 	}
@@ -134,12 +133,12 @@ func (o *renderOptions) run(ctx context.Context, env *cli.Env) error {
 }
 
 func (o *renderOptions) print(env *cli.Env, objects []object.Object) error {
-	if o.output != "" {
+	if o.output.Value != "" {
 		list := report.NewObjects()
 		for _, obj := range objects {
 			list.Items = append(list.Items, obj.Body)
 		}
-		return printers.IgnoreClosed(printers.Structured(env.Out, o.output, list))
+		return env.PrintResult(o.output, list, nil)
 	}
 	return writeObjects(env.Out, objects)
 }

@@ -1,7 +1,6 @@
 package packages
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -17,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/recording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	packageprinters "github.com/kubectl-tazuna/kubectl-tazuna/printers/packages"
 )
 
 func newHooksRuns(env *cli.Env) *cobra.Command {
@@ -35,13 +35,13 @@ NAME is ` + nameUsage + `.`,
 				return err
 			}
 			if len(args) == 2 {
-				return printAs(env, cmp.Or(o.output, "yaml"), runs.Items[0], nil)
+				return env.PrintResult(o.output, runs.Items[0], nil)
 			}
-			return o.print(env, runs, func(p printers.Options) error { return printers.PackageRecordedRuns(runs, p) })
+			return o.print(env, runs, func(p printers.Options) error { return packageprinters.RecordedRuns(runs, p) })
 		},
 	}
 	o.addControllerFlags(cmd)
-	cmd.Flags().StringVarP(&o.output, "output", "o", "", outputUsage)
+	o.output.AddFlag(cmd, &report.RecordedRuns{}, "text")
 	return cmd
 }
 
@@ -90,7 +90,7 @@ NAME is ` + nameUsage + `.`,
 	o.hooks.addFlags(cmd)
 	o.hooks.addTimeout(cmd)
 	cmd.Flags().StringVar(&o.values, "values", "", "File with values that replace recorded values and stand-ins")
-	cmd.Flags().StringVarP(&o.ask.output, "output", "o", "", outputUsage)
+	o.ask.output.AddFlag(cmd, &report.Replay{}, "text")
 	return cmd
 }
 
@@ -109,7 +109,7 @@ func (o *replayOptions) run(ctx context.Context, env *cli.Env, args []string) er
 	if err != nil {
 		return err
 	}
-	err = o.ask.print(env, replay, func(p printers.Options) error { return printers.PackageReplay(replay, p) })
+	err = o.ask.print(env, replay, func(p printers.Options) error { return packageprinters.Replay(replay, p) })
 	if err == nil && replay.Replayed.Error != "" {
 		return &cli.ExitError{Code: cli.ExitFailed}
 	}

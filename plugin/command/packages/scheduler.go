@@ -18,6 +18,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	packageprinters "github.com/kubectl-tazuna/kubectl-tazuna/printers/packages"
 )
 
 func newScheduler(env *cli.Env) *cobra.Command {
@@ -64,7 +65,7 @@ NAME is ` + nameUsage + `.`,
 		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd, env, args) },
 		ValidArgsFunction: completeInstances(env, &o.ask),
 	}
-	o.ask.addFlags(cmd)
+	o.ask.addFlags(cmd, &report.Scheduler{})
 	f := cmd.Flags()
 	f.StringVar(&o.name, "name", "", "Application name, instead of the argument")
 	o.of.addPackageFlags(cmd)
@@ -110,7 +111,7 @@ func (o *schedulerOptions) run(cmd *cobra.Command, env *cli.Env, args []string) 
 
 // print prints data in machine formats, and table as text.
 func (o *schedulerOptions) print(env *cli.Env, data any, table *report.Scheduler) error {
-	return o.ask.print(env, data, func(p printers.Options) error { return printers.PackageScheduler(table, p) })
+	return o.ask.print(env, data, func(p printers.Options) error { return packageprinters.Scheduler(table, p) })
 }
 
 // offline schedules a package in a simulated cluster.

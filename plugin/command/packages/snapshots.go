@@ -6,7 +6,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	packageprinters "github.com/kubectl-tazuna/kubectl-tazuna/printers/packages"
 )
 
 func newSnapshots(env *cli.Env) *cobra.Command {
@@ -36,10 +38,10 @@ NAME is ` + nameUsage + `.`,
 			if err != nil {
 				return explainNotLoaded(cmd.Context(), env, name, err)
 			}
-			return o.print(env, all, func(p printers.Options) error { return printers.PackageSnapshots(*all, p) })
+			return o.print(env, all, func(p printers.Options) error { return packageprinters.Snapshots(*all, p) })
 		},
 		ValidArgsFunction: completeInstances(env, o),
 	}
-	o.addFlags(cmd)
+	o.addFlags(cmd, &report.Snapshots{})
 	return cmd
 }

@@ -16,6 +16,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/remote"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/formats"
+	packageprinters "github.com/kubectl-tazuna/kubectl-tazuna/printers/packages"
 )
 
 // maxEvents is the maximum number of events in a status. "packages events" lists all
@@ -43,7 +45,7 @@ NAME is ` + nameUsage + `.`,
 		RunE:              func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args[0]) },
 		ValidArgsFunction: completeApplications(env),
 	}
-	o.ask.addFlags(cmd)
+	o.ask.addFlags(cmd, &report.Overview{})
 	o.watch.addFlags(cmd, "something changes", 2*time.Second)
 	return cmd
 }
@@ -53,7 +55,7 @@ func (o *statusOptions) run(ctx context.Context, env *cli.Env, text string) erro
 	if err != nil {
 		return err
 	}
-	return o.watch.run(ctx, env, o.ask.output, func(ctx context.Context) (answer, error) {
+	return o.watch.run(ctx, env, o.ask.output.Value, func(ctx context.Context) (answer, error) {
 		v, err := o.ask.overview(ctx, env, name)
 		if err != nil {
 			return answer{}, err
@@ -61,7 +63,7 @@ func (o *statusOptions) run(ctx context.Context, env *cli.Env, text string) erro
 		v.Events = v.Events[max(0, len(v.Events)-maxEvents):]
 		shape, err := shapeOf(v)
 		return answer{shape, func() error {
-			return o.ask.print(env, v, func(p printers.Options) error { return printers.PackageOverview(v, p) })
+			return o.ask.print(env, v, func(p printers.Options) error { return packageprinters.Overview(v, p) })
 		}}, err
 	})
 }
@@ -84,7 +86,7 @@ func shapeOf(v *report.Overview) (string, error) {
 		stable.LastRuns[hook] = report.LastRun{Error: run.Error} // hooks may run every minute, so only errors count
 	}
 	var b bytes.Buffer
-	err := printers.Structured(&b, "json", &stable)
+	err := formats.Write(&b, "json", &stable)
 	return b.String(), err
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	packageprinters "github.com/kubectl-tazuna/kubectl-tazuna/printers/packages"
 )
 
 type valuesOptions struct {
@@ -16,7 +17,7 @@ type valuesOptions struct {
 	of           packageOptions
 	in           inputOptions
 	settingsOnly bool
-	output       string
+	output       cli.Output
 }
 
 func newValues(env *cli.Env) *cobra.Command {
@@ -46,7 +47,8 @@ default, settings or a hook.`,
 	o.in.addFlags(cmd)
 	f := cmd.Flags()
 	f.BoolVar(&o.settingsOnly, "settings-only", false, "Print the effective settings instead of all values")
-	f.StringVarP(&o.output, "output", "o", "yaml", "Print as json, yaml, kyaml, jsonpath=… or go-template=…")
+	o.output.Value = "yaml"
+	o.output.AddFlag(cmd, &report.Values{}, "text")
 	return cmd
 }
 
@@ -67,7 +69,7 @@ func (o *valuesOptions) run(ctx context.Context, env *cli.Env) error {
 	if !o.in.showSecrets {
 		shown = prepared.Sources.Schemas.Mask(shown)
 	}
-	return printers.IgnoreClosed(printers.Structured(env.Out, o.output, shown))
+	return env.PrintResult(o.output, shown, nil)
 }
 
 // running prints the values of an application with their origins.
@@ -88,8 +90,8 @@ func (o *valuesOptions) running(cmd *cobra.Command, env *cli.Env, text string) e
 		return explainNotLoaded(cmd.Context(), env, name, err)
 	}
 	if o.settingsOnly {
-		return printAs(env, o.output, i.Status.Settings, nil)
+		return env.PrintResult(o.output, i.Status.Settings, nil)
 	}
 	all := report.ValuesOf(i)
-	return o.ask.print(env, all, func(p printers.Options) error { return printers.PackageValues(all, p) })
+	return o.ask.print(env, all, func(p printers.Options) error { return packageprinters.PrintValues(all, p) })
 }

@@ -2,10 +2,14 @@ package report
 
 import (
 	"slices"
+	"strings"
 	"time"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
+
 
 // Kind is the kind of a serialised Plan. Its API version is plan.APIVersion.
 const Kind = "Plan"
@@ -111,4 +115,16 @@ func (r *Plan) Compared() (rest *Plan, unread int) {
 	}
 	out.Summary = summarise(&out)
 	return &out, unread
+}
+
+// Names returns the objects that have an operation, in kubectl's form kind.group/name.
+func (r *Plan) Names() []string {
+	var names []string
+	for _, o := range r.Objects {
+		if o.Op != plan.OpNone {
+			kind := schema.FromAPIVersionAndKind(o.APIVersion, strings.ToLower(o.Kind)).GroupKind()
+			names = append(names, kind.String()+"/"+o.Name)
+		}
+	}
+	return names
 }

@@ -1,0 +1,2 @@
+// Package info prints versions and the list of charts. Its types define their JSON.
+package info

@@ -1,0 +1,89 @@
+package printers
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+)
+
+func NoteLines(r *report.Plan, showIgnored bool) []string {
+	var lines []string
+	byRules := hiddenByRules(r.Objects)
+	for _, hidden := range []struct {
+		n   int
+		who string
+	}{{r.Summary.Hidden - byRules, "the server undoes"}, {byRules, "rules leave to the cluster"}} {
+		if hidden.n > 0 && !showIgnored {
+			lines = append(lines, fmt.Sprintf("%s that %s %s hidden (--show-ignored)", wording.Count(hidden.n, "difference"), hidden.who, verbFor(hidden.n)))
+		}
+	}
+	if unverified(r.Objects) > 0 {
+		lines = append(lines, UnverifiedLine(r))
+	}
+	if n := r.Summary.Omitted; n > 0 {
+		lines = append(lines, "not selected: "+wording.Count(n, "changed object"))
+	}
+	for _, only := range r.RecordOnly {
+		lines = append(lines, fmt.Sprintf("record only: manifest %s: %s", CleanCell(only.Manifest), CleanParagraph(only.Reason, "    ")))
+	}
+	for _, l := range r.Leftover {
+		lines = append(lines, leftoverLine(l))
+	}
+	if i := slices.IndexFunc(r.Objects, report.Object.IsChartSecretChanged); i >= 0 {
+		lines = append(lines, "hint: a chart changes Secret "+CleanCell(r.Objects[i].Name)+
+			". If you didn't change it, the chart may generate random values on every run: set them in the chart's values")
+	}
+	return lines
+}
+
+func UnverifiedLine(r *report.Plan) string {
+	return "not verified by the server: " + wording.Count(unverified(r.Objects), "object")
+}
+
+func verbFor(n int) string {
+	if n == 1 {
+		return "is"
+	}
+	return "are"
+}
+
+// hiddenByRules counts the differences that are hidden because of a rule.
+func hiddenByRules(objects []report.Object) int {
+	n := 0
+	for _, o := range objects {
+		for _, d := range o.Hidden {
+			if d.Verdict == plan.VerdictLeft {
+				n++
+			}
+		}
+	}
+	return n
+}
+
+func unverified(objects []report.Object) int {
+	n := 0
+	for _, o := range objects {
+		if o.Unverified != "" {
+			n++
+		}
+	}
+	return n
+}
+
+func leftoverLine(l plan.Leftover) string {
+	why := "removed from the files; --prune deletes"
+	if l.Reason != "" {
+		why = "removed from the files; " + CleanParagraph(l.Reason, "    ")
+	}
+	if l.Destroy {
+		why = CleanParagraph(l.Reason, "    ")
+	}
+	text := "left over: " + Title(l.Kind, l.Name, l.APIVersion, l.Namespace)
+	if l.Manifest != "" {
+		text += " manifest: " + CleanCell(l.Manifest)
+	}
+	return text + " (" + why + ")"
+}

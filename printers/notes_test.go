@@ -1,0 +1,21 @@
+package printers
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+)
+
+func TestNotes(t *testing.T) {
+	require.Empty(t, NoteLines(&report.Plan{}, false))
+	r := &report.Plan{Summary: report.Summary{Hidden: 2}}
+	require.Equal(t, []string{"2 differences that the server undoes are hidden (--show-ignored)"}, NoteLines(r, false))
+	require.Empty(t, NoteLines(r, true))
+	require.Equal(t, "left over: configmap/a (v1) cluster (removed from the files; --prune deletes)",
+		leftoverLine(plan.Leftover{APIVersion: "v1", Kind: "ConfigMap", Name: "a"}))
+	require.Equal(t, "left over: configmap/a (v1) cluster (it can't be read)",
+		leftoverLine(plan.Leftover{APIVersion: "v1", Kind: "ConfigMap", Name: "a", Reason: "it can't be read", Destroy: true}))
+}

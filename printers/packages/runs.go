@@ -1,0 +1,68 @@
+package packages
+
+import (
+	"cmp"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+)
+
+// RecordedRuns prints the recorded runs of hooks as a table.
+func RecordedRuns(all *report.RecordedRuns, o printers.Options) error {
+	p := newPrinter(o)
+	t := &printers.Table{Header: []string{"RUN", "STARTED", "HOOK", "BINDING", "VERSION", "TOOK", "RESULT"}}
+	for _, r := range all.Items {
+		result := printers.Cell{Text: wording.Count(len(r.Result.Values), "changed value") + ", " + wording.Count(len(r.Result.Operations), "operation")}
+		if r.Result.Error != "" {
+			result = printers.Cell{Text: printers.CleanCell(headline(r.Result.Error)), Color: p.Paint.Bad}
+		}
+		t.Add(printers.Cell{Text: strconv.Itoa(r.Number)}, printers.Cell{Text: r.Began.Format(time.RFC3339)}, printers.Cell{Text: printers.CleanCell(r.Hook)},
+			printers.Cell{Text: printers.CleanCell(r.Binding)}, printers.Cell{Text: printers.CleanCell(r.Version)}, printers.Cell{Text: printers.CleanCell(r.Took)}, result)
+	}
+	if p.below("", t); len(t.Rows) == 0 {
+		p.Line("No hook runs.")
+	}
+	return p.Flush()
+}
+
+// Replay prints how the result of a replay differs from the recorded result.
+func Replay(r *report.Replay, o printers.Options) error {
+	p, run := newPrinter(o), r.Recorded
+	p.Line(printers.Paint(p.Paint.Header, printers.CleanCell(fmt.Sprintf("Run %d: %s (%s), recorded at %s", run.Number, run.Hook, run.Binding, run.Began.Format(time.RFC3339)))))
+	if len(r.StandIns) > 0 {
+		p.Note(printers.CleanCell("placeholders replace these secrets: " + strings.Join(r.StandIns, ", ")))
+	}
+	if len(r.Given) > 0 {
+		p.Note(printers.CleanCell("from --values: " + strings.Join(r.Given, ", ")))
+	}
+	recorded, err := object.DecodeJSON([]byte(report.ValueText(run.Result)))
+	replayed, failed := object.DecodeJSON([]byte(report.ValueText(r.Replayed)))
+	if err = cmp.Or(err, failed); err != nil {
+		return err
+	}
+	if object.Equal(recorded, replayed) {
+		err = p.yamlPart("The result is the same as recorded", replayed)
+	} else {
+		err = p.bodies("@@ - recorded, + replayed @@", recorded, replayed)
+	}
+	return cmp.Or(err, p.Flush())
+}
+
+// PrintValues prints the values of an application with their origins.
+func PrintValues(all *report.Values, o printers.Options) error {
+	p := newPrinter(o)
+	t := &printers.Table{Header: []string{"PATH", "FROM", "VALUE"}}
+	for _, v := range all.Items {
+		t.Add(printers.Cell{Text: printers.CleanCell(v.Path)}, printers.Cell{Text: printers.CleanCell(v.From)}, printers.Cell{Text: printers.CleanCell(report.ValueText(v.Value))})
+	}
+	if p.below("", t); len(t.Rows) == 0 {
+		p.Line("No values.")
+	}
+	return p.Flush()
+}

@@ -1,0 +1,57 @@
+package printers
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+)
+
+// Printer collects the output of one call. Only flush returns write errors.
+type Printer struct {
+	Options Options
+	Paint   Palette
+	Out     *bufio.Writer
+	// wrote is set if there is any output. The next part is then separated by an empty
+	// line.
+	wrote bool
+}
+
+func NewPrinter(o Options) *Printer {
+	out := o.Out
+	if out == nil {
+		out = io.Discard
+	}
+	return &Printer{Options: o, Paint: NewPalette(o.Color), Out: bufio.NewWriter(out)}
+}
+
+// Flush writes the remaining output and returns the first write error.
+func (p *Printer) Flush() error {
+	if err := p.Out.Flush(); err != nil {
+		return fmt.Errorf("write output: %w", err)
+	}
+	return nil
+}
+
+func (p *Printer) Line(parts ...string) {
+	for _, part := range parts {
+		p.Write(part)
+	}
+	p.Write("\n")
+	p.wrote = true
+}
+
+// Part starts a new part of the output.
+func (p *Printer) Part() {
+	if p.wrote {
+		p.Write("\n")
+	}
+}
+
+// Write ignores errors. bufio.Writer keeps the first one, and flush returns it.
+func (p *Printer) Write(text string) { _, _ = p.Out.WriteString(text) }
+
+// Note prints a line below a block. It begins with two blanks and "#". Encoded YAML
+// never contains such a line.
+func (p *Printer) Note(text string) {
+	p.Line("  ", Paint(p.Paint.Comment, "# "+text))
+}

@@ -1,0 +1,107 @@
+package progress
+
+import (
+	"strings"
+	"time"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+)
+
+// These are the event types that printers handle specially. Other types are printed
+// with their name. docs/schemas/events.v1alpha1.json lists all types.
+const (
+	EventBegan     = "Began"
+	EventPlanned   = "Planned"
+	EventStarted   = "Started"
+	EventApplied   = "Applied"
+	EventUnchanged = "Unchanged"
+	EventWaiting   = "Waiting"
+	EventRetrying  = "Retrying"
+	EventProgress  = "Progress"
+	EventSaved     = "Saved"
+	EventEnded     = "Ended"
+)
+
+// Event is one step of a run. Its JSON form is a line of `-o events`. Its texts contain
+// no values of Secrets.
+type Event struct {
+	Time time.Time `json:"time"`
+	// Type is the kind of step: EventApplied, "Ready", "Failed" and so on.
+	Type string `json:"type"`
+	// Manifest is set for events about one manifest or its objects.
+	Manifest string `json:"manifest,omitempty"`
+	// Object is nil for events about a manifest or the whole run.
+	Object *EventObject `json:"object,omitempty"`
+	// Op is the planned operation for the object.
+	Op plan.Op `json:"op,omitempty"`
+	// Reason is a sentence without the name of the object. It may have several lines.
+	Reason string `json:"reason,omitempty"`
+	// Details are additional lines about a failure, such as conditions, events and the
+	// last lines of logs.
+	Details []string `json:"details,omitempty"`
+	// Inspect reads the current details of an object that the run waits for. It may be nil.
+	Inspect func() []string `json:"-"`
+	// Seconds is the time since the object was started. For EventProgress and
+	// EventEnded, it is the time since the run was started.
+	Seconds float64 `json:"seconds,omitempty"`
+	// Settled is the number of finished objects, and Total the number of all objects.
+	Settled int `json:"settled"`
+	Total   int `json:"total"`
+	// Pending lists the unfinished objects of an EventProgress, oldest first.
+	Pending []Pending `json:"pending,omitempty"`
+	// Counts is the number of objects for each result: created, updated and so on.
+	// Counts and Verdict are only set for EventEnded.
+	Counts  map[string]int `json:"counts,omitempty"`
+	Verdict string         `json:"verdict,omitempty"`
+}
+
+// EventObject identifies an object.
+type EventObject struct {
+	Group     string `json:"group,omitempty"`
+	Kind      string `json:"kind"`
+	Namespace string `json:"namespace,omitempty"`
+	Name      string `json:"name"`
+}
+
+// String returns a text such as "Deployment.apps shop/web".
+func (o EventObject) String() string {
+	return object.Ref{Group: o.Group, Kind: o.Kind, Namespace: o.Namespace, Name: o.Name}.String()
+}
+
+// Pending is an object that isn't finished yet.
+type Pending struct {
+	Object EventObject `json:"object"`
+	// Reason is what the run waits for. It is empty while the object is being written.
+	Reason string `json:"reason,omitempty"`
+	// Seconds is the time since the object was started.
+	Seconds float64 `json:"seconds"`
+}
+
+// ref returns the object of an event as text, or "" if the event is about the run.
+func (e Event) ref() string {
+	if e.Object == nil {
+		return ""
+	}
+	return e.Object.String()
+}
+
+// word returns the event's type for a line. For a write, it is the operation.
+func (e Event) word() string {
+	if e.Type == EventApplied && e.Op != plan.OpNone {
+		return string(e.Op)
+	}
+	return strings.ToLower(e.Type)
+}
+
+// text returns the text after the object's name.
+func (e Event) text() string {
+	lines := e.Details
+	if e.Reason != "" {
+		lines = append([]string{e.Reason}, lines...)
+	}
+	if e.Type == EventSaved {
+		lines = append([]string{"record of manifest " + e.Manifest}, lines...)
+	}
+	return strings.Join(lines, "\n")
+}

@@ -1,0 +1,236 @@
+package review
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/duration"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+)
+
+const definitionKind = "CustomResourceDefinition"
+
+// attention orders the entries of a review by how closely a reviewer should read them.
+type attention int
+
+const (
+	attentionNew attention = iota
+	attentionChange
+	attentionShared
+	attentionDrift
+	attentionLoss
+	attentionRefusal
+)
+
+// entry is one object of a review, or the changes that several objects share.
+type entry struct {
+	// object is empty for shared changes.
+	object       report.Object
+	title, facts styled
+	attention    attention
+	items        []item
+	drift        int
+}
+
+// item is a changed field of an entry. Without a label, it is only a remark.
+type item struct {
+	label  string
+	change report.Change
+	// brief replaces the values.
+	brief  styled
+	remark piece
+	// shareable says that it may be shown once for all objects that have it.
+	shareable bool
+}
+
+// entryOf describes one object.
+func (o layout) entryOf(r report.Object) entry {
+	e := entry{object: r}
+	changes, descriptions := r.Changes(), 0
+	for _, c := range changes {
+		if c.Difference.Verdict == plan.VerdictDrift {
+			e.drift++
+		}
+		if r.Kind == definitionKind && isDescription(c) && c.IsRoutine() && !deprecates(c) {
+			descriptions++
+			continue
+		}
+		e.items = append(e.items, o.itemOf(r, c))
+	}
+	if descriptions > 0 {
+		e.remark(styleNote, wording.Count(descriptions, "description")+" changed (--view text shows them)")
+	}
+	for _, d := range r.Hidden {
+		if o.ShowIgnored {
+			e.items = append(e.items, item{
+				label: printers.CleanCell(strings.TrimPrefix(d.Path, ".")), remark: piece{"ignored: " + printers.CleanCell(cmp.Or(d.Because, o.Comment(d))), styleNote},
+				brief: unstyled("files: " + printers.OneLine(d.HasDesired, d.Desired) + ", live: " + printers.OneLine(d.HasLive, d.Live)),
+			})
+		}
+	}
+	e.head(changes, o.Destroys)
+	e.advise()
+	return e
+}
+
+func isDescription(c report.Change) bool {
+	path := formatPath(c.Path)
+	return strings.HasSuffix(path, ".description") && strings.Contains(path, ".openAPIV3Schema.") &&
+		!strings.HasSuffix(path, ".properties.description") && !strings.Contains(path, ".default.")
+}
+
+// deprecates reports whether a text newly calls its field deprecated.
+func deprecates(c report.Change) bool {
+	says := func(side fields.Value) bool {
+		return strings.Contains(strings.ToLower(fmt.Sprint(side.V)), "deprecated")
+	}
+	return says(c.After) && !says(c.Before)
+}
+
+func (o layout) itemOf(r report.Object, c report.Change) item {
+	it := item{label: shortenPath(c.Path, r.Kind), change: c, remark: o.remarkOn(c.Difference), shareable: r.Op == plan.OpUpdate && c.IsRoutine()}
+	if n := len(c.Path); n > 2 && c.Path[n-3].Name == "env" {
+		it.label = strings.TrimSuffix(it.label, ".value")
+	}
+	if c.Reordered {
+		it.label += ", order"
+	}
+	if o.Explain && c.Difference.Because != "" {
+		it.remark = piece{strings.TrimPrefix(it.remark.Text+"; "+printers.CleanCell(c.Difference.Because), "; "), cmp.Or(it.remark.Style, styleNote)}
+	}
+	if n := len(c.Path); r.Kind == definitionKind && c.Before.OK != c.After.OK && n > 1 && c.Path[n-2].Name == "properties" {
+		it.brief = as(styleNew, "+ field")
+		if c.Before.OK {
+			it.brief = as(styleOld, "- field")
+		}
+	}
+	return it
+}
+
+// remarkOn returns a remark with the facts that the values of a change don't show.
+func (o layout) remarkOn(d plan.Difference) piece {
+	switch d.Verdict {
+	case plan.VerdictDrift:
+		return piece{"drift: " + cmp.Or(o.authors(d.Authors), printers.DescribeUnknownAuthor(d)), styleDrift}
+	case plan.VerdictConflict:
+		return piece{"conflict: owner " + cmp.Or(o.authors(d.Authors), "unknown"), styleBad}
+	case plan.VerdictImmutable:
+		return piece{"immutable", styleBad}
+	case plan.VerdictChange:
+		if o.DescribeForeignAuthors(d) != "" {
+			return piece{"live value set by " + printers.FormatManagers(d.Authors), styleNote}
+		}
+	}
+	return piece{o.Comment(d), styleNote}
+}
+
+// authors names managers with the age of their last write.
+func (o layout) authors(all []compare.Author) string {
+	var parts []string
+	for _, a := range all {
+		text := strings.TrimSpace(printers.QuoteManager(a.Manager) + " " + printers.CleanCell(a.Subresource))
+		if a.Time != nil {
+			text += ", " + duration.ShortHumanDuration(max(o.Now.Sub(*a.Time), 0)) + " ago"
+		}
+		parts = append(parts, text)
+	}
+	return strings.Join(parts, "; ")
+}
+
+// head sets the first line of an entry.
+func (e *entry) head(changes []report.Change, destroys bool) {
+	r := e.object
+	set := func(symbol string, s style, a attention, facts styled) {
+		name := printers.CleanCell(r.Kind + " " + strings.TrimPrefix(r.Namespace+"/"+r.Name, "/"))
+		e.title, e.attention, e.facts = styled{{symbol, s}, {" " + name, styleName}}, a, facts
+	}
+	switch r.Op {
+	case plan.OpCreate:
+		if set("+", styleNew, attentionNew, unstyled(describeNew(r))); r.Missing {
+			e.attention, e.facts = attentionDrift, as(styleDrift, printers.MissingNote)
+		}
+	case plan.OpUpdate:
+		set("~", styleUpdate, attentionChange, unstyled(wording.Count(len(changes), "change")))
+		e.countDrift(" (%d drifted)")
+		if slices.ContainsFunc(changes, func(c report.Change) bool { return c.Difference.RestartsPods }) {
+			e.facts = append(e.facts, piece{Text: ", restarts Pods"})
+		}
+		if n := conflicts(r); n > 0 {
+			e.attention, e.facts = attentionDrift, append(e.facts, piece{", overwrites " + wording.Count(n, "conflict"), styleBad})
+		}
+	case plan.OpAdopt:
+		set("=", styleNote, attentionNew, unstyled("adopted, no value changes"))
+	case plan.OpReplace:
+		set("±", styleReplace, attentionLoss, as(styleReplace, "replaced: "+describeLoss(r)))
+	case plan.OpDelete:
+		if set("-", styleOld, attentionLoss, as(styleOld, "no longer in the files")); destroys {
+			e.facts = nil
+		}
+	case plan.OpRefuse, plan.OpBlocked:
+		if set("!", styleBad, attentionRefusal, as(styleBad, "refused")); conflicts(r) > 0 {
+			e.facts[0].Text += ": " + wording.Count(conflicts(r), "conflict")
+		}
+	case plan.OpError:
+		set("!", styleBad, attentionRefusal, as(styleBad, "failed"))
+	case plan.OpExists:
+		set("?", styleNote, attentionNew, unstyled("missing: the run waits until it is created"))
+	case plan.OpSkip:
+		set("=", styleNote, attentionChange, unstyled("differs, but is never updated"))
+	default:
+		set("=", styleNote, attentionChange, unstyled("unchanged"))
+	}
+	if r.Op != plan.OpUpdate {
+		e.countDrift(", %d drifted")
+	}
+}
+
+// countDrift adds the number of drifted fields to the first line, if there are any.
+func (e *entry) countDrift(format string) {
+	if e.drift > 0 {
+		e.attention, e.facts = max(e.attention, attentionDrift), append(e.facts, piece{fmt.Sprintf(format, e.drift), styleDrift})
+	}
+}
+
+// advise adds the reason of a refusal with its solutions, and the notes of the plan.
+func (e *entry) advise() {
+	r := e.object
+	e.remark(styleBad, r.Reason)
+	if r.Op == plan.OpRefuse && conflicts(r) > 0 {
+		e.remark(styleNote, "Keep the live value: edit the files. Overwrite it: --force-conflicts.")
+		if tools := plan.OwnersToAdopt(r.Differences); len(tools) > 0 {
+			e.remark(styleNote, "Take over the fields of "+strings.Join(tools, " and ")+": --adopt.")
+		}
+	}
+	if r.Op == plan.OpBlocked && r.CountVerdict(plan.VerdictImmutable) > 0 {
+		e.remark(styleNote, printers.RecreateNote(r))
+	}
+	if r.State != "" && r.State != "ok" {
+		e.remark(styleUpdate, strings.TrimSuffix("not ready now: "+r.Info, ": "))
+	}
+	first := len(e.items)
+	for _, note := range r.Notes {
+		e.remark(styleNote, note)
+	}
+	if r.Unverified != "" && r.Op != plan.OpError {
+		e.remark(styleNote, "not verified by the server: "+r.Unverified)
+	}
+	for i := first; i < len(e.items); i++ {
+		e.items[i].shareable = e.attention < attentionLoss
+	}
+}
+
+func (e *entry) remark(s style, text string) {
+	for line := range strings.Lines(text) {
+		e.items = append(e.items, item{remark: piece{printers.CleanCell(strings.TrimRight(line, "\r\n")), s}})
+	}
+}
+
+func conflicts(r report.Object) int { return r.CountVerdict(plan.VerdictConflict) }

@@ -1,0 +1,127 @@
+package review
+
+import (
+	"cmp"
+	"crypto/sha256"
+	_ "embed"
+	"encoding/base64"
+	"fmt"
+	"html/template"
+	"maps"
+	"path"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/linediff"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+)
+
+var (
+	//go:embed html/page.html
+	pageTemplate string
+	//go:embed html/page.css
+	pageStyle string
+	//go:embed html/page.js
+	pageScript string
+)
+
+// page is the data of html/page.html.
+type page struct {
+	Context string
+	Closing styled
+	Notes   []string
+	Entries []pageEntry
+	// Ops, Kinds and Namespaces are the values of the filters.
+	Ops, Kinds, Namespaces []string
+	Style                  template.CSS
+	Script                 template.JS
+	// ScriptHash lets the browser run this script and no other.
+	ScriptHash string
+}
+
+// pageEntry is an object, or shared changes if it has no ID.
+type pageEntry struct {
+	ID, Op, Kind, Namespace string
+	Drift, Open             bool
+	Title, Facts            styled
+	Lines, Text             []styled
+}
+
+// HTML prints a plan as one page that makes no requests. Every object has all its changes there,
+// and the lines of the text view.
+func HTML(r *report.Plan, o printers.Options) error {
+	t, err := template.New("page").Parse(pageTemplate)
+	if err != nil {
+		return err
+	}
+	o.Columns = printers.DefaultColumns
+	hash := sha256.Sum256([]byte(pageScript))
+	data := page{
+		Context: printers.CleanCell(r.Context), Closing: closing(r), Notes: documentNotes(r, o),
+		Style: template.CSS(pageStyle), Script: template.JS(pageScript), ScriptHash: base64.StdEncoding.EncodeToString(hash[:]),
+	}
+	if data.Entries, err = (layout{o}).pageEntries(r); err != nil {
+		return err
+	}
+	data.Ops = distinct(data.Entries, func(e pageEntry) string { return e.Op })
+	data.Kinds = distinct(data.Entries, func(e pageEntry) string { return e.Kind })
+	data.Namespaces = distinct(data.Entries, func(e pageEntry) string { return e.Namespace })
+	p := printers.NewPrinter(o)
+	if err := t.Execute(p.Out, data); err != nil {
+		return fmt.Errorf("write output: %w", err)
+	}
+	return p.Flush()
+}
+
+// pageEntries unfolds the objects that have changes of their own.
+func (o layout) pageEntries(r *report.Plan) ([]pageEntry, error) {
+	entries, open := o.entries(r), map[string]bool{}
+	for _, e := range share(entries) {
+		if open[anchor(e.object)] = len(e.items) > 0; e.attention == attentionShared {
+			entries = append(entries, e)
+		}
+	}
+	var out []pageEntry
+	for _, e := range urgentFirst(entries) {
+		r := e.object
+		shown := pageEntry{ID: anchor(r), Open: open[anchor(r)], Drift: e.drift > 0 || r.Missing, Title: e.title, Facts: e.facts, Lines: o.itemLines(e)}
+		if shown.ID != "" {
+			shown.Op, shown.Kind, shown.Namespace = printers.HeadingWord(r), printers.CleanCell(r.Kind), cmp.Or(printers.CleanCell(r.Namespace), "(cluster)")
+		}
+		var err error
+		if shown.Text, err = yamlLines(r); err != nil {
+			return nil, fmt.Errorf("print %s: %w", printers.ObjectTitle(r), err)
+		}
+		out = append(out, shown)
+	}
+	return out, nil
+}
+
+// anchor identifies an object in links.
+func anchor(r report.Object) string {
+	return printers.CleanCell(path.Join(r.APIVersion, r.Kind, r.Namespace, r.Name))
+}
+
+// yamlLines returns the changed lines of an object's YAML with their context.
+func yamlLines(r report.Object) ([]styled, error) {
+	before, after, err := printers.EncodePair(r)
+	styles := map[printers.RowKind]style{printers.RowRemoved: styleOld, printers.RowAdded: styleNew}
+	var out []styled
+	for _, line := range printers.NewRows(before.Lines, after.Lines, linediff.Compare(before.Lines, after.Lines), printers.DefaultContext) {
+		text := string(rune(line.Kind)) + " " + printers.Clean(line.Text)
+		if line.Kind == printers.RowGap {
+			text = "  …"
+		}
+		out = append(out, as(styles[line.Kind], text))
+	}
+	return out, err
+}
+
+func distinct(entries []pageEntry, value func(pageEntry) string) []string {
+	found := map[string]bool{}
+	for _, e := range entries {
+		found[value(e)] = true
+	}
+	delete(found, "")
+	return slices.Sorted(maps.Keys(found))
+}

@@ -1,0 +1,138 @@
+package review
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"strings"
+	"testing"
+
+	"github.com/charmbracelet/x/ansi"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/printertest"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/text"
+)
+
+func updateOf(name string, before, after any) report.Object {
+	return report.Object{
+		APIVersion: "v1", Kind: "ConfigMap", Namespace: "shop", Name: name, Op: plan.OpUpdate,
+		Before: map[string]any{"v": before}, After: map[string]any{"v": after},
+	}
+}
+
+func shownBy(t testing.TB, view func(*report.Plan, printers.Options) error, columns int, objects ...report.Object) string {
+	t.Helper()
+	var out bytes.Buffer
+	o := printertest.Options(&out)
+	o.Columns, o.Context = columns, 1
+	require.NoError(t, view(printertest.Restored(&report.Plan{Objects: objects}), o))
+	return out.String()
+}
+
+func TestReviewGolden(t *testing.T) {
+	for _, columns := range []int{80, 120, 200} {
+		printertest.GoldenPlainAndColored(t, fmt.Sprint("review-", columns), func(o printers.Options) error {
+			o.Columns = columns
+			return Review(printertest.SampleReport(t), o)
+		})
+	}
+	printertest.GoldenPlainAndColored(t, "review-summary", func(o printers.Options) error { return ReviewSummary(printertest.SampleReport(t), o) })
+}
+
+func TestReviewShowsValues(t *testing.T) {
+	long := strings.Repeat("-Dpad=1 ", 30)
+	for name, c := range map[string]struct{ before, after, want string }{
+		"the tag of an image":   {"registry.example.com/checkout:1.14.2", "registry.example.com/checkout:1.15.0", "checkout:1.14.2 → 1.15.0\n"},
+		"a word of a long text": {long + "-Dretry=30 x", long + "-Dretry=45 x", "v  … -Dretry=30 → 45 …\n"},
+		"another type":          {"1", `"1"`, `1 → "1"`},
+		"a blank at the end":    {"a", `"a "`, `a → "a "`},
+		"one of many lines":     {`"a\nb\nc\nd\ne\n"`, `"a\nb\nC\nd\ne\n"`, "v, line 3\n        b\n      - c\n      + C\n        d\n\n"},
+		"an inserted item":      {"[a, b, c]", "[x, a, b, c]", "1 change\n    v[0]  + x\n"},
+		"an added number":       {"{a: 1}", "{a: 1, b: 2}", "v.b  <none> → 2\n"},
+		"a removed number":      {"{a: 1, b: 2}", "{a: 1}", "v.b  2 → <none>\n"},
+		"an item with a key":    {"[{name: a, x: 1}]", "[{name: a, x: 2}]", "v[a].x  1 → 2"},
+		"another order":         {"[{name: a}, {name: b}]", "[{name: b}, {name: a}]", "v, order  [a, b] → [b, a]"},
+		"a hidden value":        {`"<-- value not shown (#1)"`, `"<-- value not shown (#2)"`, "changed (hidden)"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			assert.Contains(t, shownBy(t, Review, 80, updateOf("a", printertest.Body(t, "v: "+c.before)["v"], printertest.Body(t, "v: "+c.after)["v"])), c.want)
+		})
+	}
+}
+
+func TestSharedChangesNeverHideDrift(t *testing.T) {
+	var all []report.Object
+	for i := range 1000 {
+		all = append(all, updateOf(fmt.Sprint("o", i), "1.0", "2.0"))
+	}
+	all[7].Differences = []plan.Difference{{Path: ".v", Verdict: plan.VerdictDrift}}
+	text := shownBy(t, Review, 120, all...)
+	assert.Contains(t, text, "The same change in 999 objects")
+	assert.Regexp(t, `shop/o7 +1 change \(1 drifted\)\n  \* v  1.0 → 2.0  drift: author unknown`, text)
+	assert.Less(t, strings.Count(text, "\n"), 10)
+}
+
+func TestChangedSecretOfAChartGetsAHint(t *testing.T) {
+	o := updateOf("login", "<-- value not shown (#1)", "<-- value not shown (#2)")
+	o.Kind, o.Differences = "Secret", []plan.Difference{{Path: ".v", Verdict: plan.VerdictChange, Live: o.Before["v"], Desired: o.After["v"]}}
+	assert.NotContains(t, shownBy(t, Review, 200, o), "hint:")
+	o.Origin = "db/templates/secret.yaml"
+	assert.Contains(t, shownBy(t, Review, 200, o), "the chart may generate random values on every run")
+}
+
+func FuzzReviewFitsTheTerminal(f *testing.F) {
+	f.Add(strings.Repeat("名前🚀", 60), strings.Repeat("名前🚀", 59)+"x", `.v[name="a"].b`)
+	f.Add("a\n\x1b[2Jb\n", "\xff\n\n", ".v[")
+	f.Add("", "\n\n", "..")
+	f.Fuzz(func(t *testing.T, before, after, path string) {
+		o := updateOf(before, before, after)
+		o.Differences = []plan.Difference{{Path: path, Verdict: plan.VerdictDrift}}
+		text := shownBy(t, Review, 80, o)
+		require.Contains(t, text, "author unknown")
+		require.NotContains(t, text, "\x1b")
+		for line := range strings.Lines(text) {
+			require.LessOrEqual(t, ansi.StringWidth(line), 80, line)
+		}
+	})
+}
+
+func TestReviewShowsDeprecationsAndPolicies(t *testing.T) {
+	definition := func(text string) map[string]any {
+		return printertest.Body(t, "spec: {versions: [{name: v1, schema: {openAPIV3Schema: {description: "+text+"}}}]}")
+	}
+	var out strings.Builder
+	require.NoError(t, Review(&report.Plan{Objects: []report.Object{
+		{Kind: definitionKind, Op: plan.OpUpdate, Before: definition("Keys"), After: definition("Deprecated")},
+		{Kind: "NetworkPolicy", Op: plan.OpCreate, After: printertest.Body(t, "spec: {podSelector: {}, ingress: [{}]}")},
+	}}, printers.DefaultOptions(&out)))
+	require.Contains(t, out.String(), "Deprecated")
+	require.Contains(t, out.String(), "restricts Pods {}, 1 ingress rule")
+}
+
+// Allocations stand in for time, which a test can't measure reliably.
+func TestWorkOfEveryViewGrowsLinearlyWithAList(t *testing.T) {
+	changedList := func(n int) *report.Plan {
+		var before, after []any
+		o := updateOf("a", nil, nil)
+		for i := range n {
+			name := fmt.Sprint("item-", i)
+			before, after = append(before, map[string]any{"name": name, "x": "old"}), append(after, map[string]any{"name": name, "x": "new"})
+			at := fieldpath.MakePathOrDie("v", fieldpath.KeyByFields("name", name), "x")
+			o.Differences = append(o.Differences, plan.Difference{At: at, Path: at.String(), Verdict: plan.VerdictDrift})
+		}
+		o.Before["v"], o.After["v"] = before, after
+		return &report.Plan{Objects: []report.Object{o}}
+	}
+	for name, view := range map[string]func(*report.Plan, printers.Options) error{"changes": Review, "text": text.Report, "html": HTML} {
+		allocations := func(r *report.Plan) float64 {
+			return testing.AllocsPerRun(1, func() { require.NoError(t, view(r, printers.DefaultOptions(io.Discard))) })
+		}
+		assert.Less(t, allocations(changedList(800)), 5*allocations(changedList(200)), name)
+	}
+}

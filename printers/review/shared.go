@@ -1,0 +1,140 @@
+package review
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+)
+
+const (
+	// leastSharing is the minimum number of objects for showing an equal change only once.
+	leastSharing = 3
+	// mostSharersNamed is the maximum number of objects that a shared change lists by name.
+	mostSharersNamed = 6
+)
+
+// signature is equal for equal items. It is empty if an item can't be shared.
+func (it item) signature() string {
+	if !it.shareable {
+		return ""
+	}
+	c := it.change
+	return printers.CompactJSON([]any{formatPath(c.Path), it.label, it.remark.Text, c.Before.OK, c.Before.V, c.After.OK, c.After.V})
+}
+
+// share moves the items that many objects have into entries of their own. An update without other
+// items has no entry then.
+func share(all []entry) []entry {
+	sharers := map[string][]int{}
+	for i, e := range all {
+		for _, it := range e.items {
+			if s := it.signature(); s != "" && (sharers[s] == nil || sharers[s][len(sharers[s])-1] != i) {
+				sharers[s] = append(sharers[s], i)
+			}
+		}
+	}
+	var out []entry
+	groups := sharings{bySignature: map[string]*sharing{}}
+	for i, e := range all {
+		var own []item
+		for _, it := range e.items {
+			if signature := it.signature(); len(sharers[signature]) < leastSharing {
+				own = append(own, it)
+			} else {
+				groups.add(i, it, signature, sharers[signature])
+			}
+		}
+		if moved := fieldsIn(e.items) - fieldsIn(own); moved > 0 {
+			if own == nil {
+				continue
+			}
+			e.facts = slices.Insert(slices.Clone(e.facts), 1, piece{Text: fmt.Sprintf(" (%d shared)", moved)})
+		}
+		e.items = own
+		out = append(out, e)
+	}
+	for _, g := range groups.all {
+		out = append(out, g.entry(all))
+	}
+	return out
+}
+
+// fieldsIn counts the items that aren't remarks.
+func fieldsIn(items []item) int {
+	return len(slices.DeleteFunc(slices.Clone(items), func(it item) bool { return it.label == "" }))
+}
+
+// sharing has the items that the same objects share.
+type sharing struct {
+	who   []int
+	items []item
+	// restarted has the objects whose Pods one of the items restarts.
+	restarted map[int]bool
+}
+
+// sharings has the shared items, grouped by the objects that share them.
+type sharings struct {
+	all         []*sharing
+	bySignature map[string]*sharing
+}
+
+// add adds an item of the entry i. who are all entries that have it. The first one is shown.
+func (s *sharings) add(i int, it item, signature string, who []int) {
+	if who[0] == i {
+		at := slices.IndexFunc(s.all, func(g *sharing) bool { return slices.Equal(g.who, who) })
+		if at < 0 {
+			at, s.all = len(s.all), append(s.all, &sharing{who: who, restarted: map[int]bool{}})
+		}
+		s.bySignature[signature], s.all[at].items = s.all[at], append(s.all[at].items, it)
+	}
+	if it.change.Difference.RestartsPods {
+		s.bySignature[signature].restarted[i] = true
+	}
+}
+
+func (g sharing) entry(all []entry) entry {
+	what := "Note on"
+	if n := fieldsIn(g.items); n > 0 {
+		what = "The same " + strings.TrimPrefix(wording.Count(n, "change"), "1 ") + " in"
+	}
+	var objects []report.Object
+	for _, i := range g.who {
+		objects = append(objects, all[i].object)
+	}
+	facts := describeSharers(objects)
+	if len(g.restarted) > 0 {
+		facts = fmt.Sprintf("restarts the Pods of %d; %s", len(g.restarted), facts)
+	}
+	title := fmt.Sprintf("%s %d objects", what, len(objects))
+	return entry{title: as(styleName, title), facts: unstyled(printers.CleanCell(facts)), attention: attentionShared, items: g.items}
+}
+
+// describeSharers names a few objects, and counts the most frequent kinds of many.
+func describeSharers(objects []report.Object) string {
+	names := map[string][]string{}
+	for _, o := range objects {
+		names[o.Kind] = append(names[o.Kind], strings.TrimPrefix(o.Namespace+"/"+o.Name, "/"))
+	}
+	kinds := slices.SortedFunc(maps.Keys(names), func(a, b string) int { return cmp.Or(len(names[b])-len(names[a]), cmp.Compare(a, b)) })
+	var parts []string
+	rest := len(objects)
+	if rest <= mostSharersNamed {
+		for _, kind := range kinds {
+			parts = append(parts, kind+" "+strings.Join(names[kind], ", "))
+		}
+		return strings.Join(parts, "; ")
+	}
+	for _, kind := range kinds[:min(len(kinds), 2)] {
+		parts, rest = append(parts, fmt.Sprintf("%d %s", len(names[kind]), kind)), rest-len(names[kind])
+	}
+	if rest > 0 {
+		parts = append(parts, wording.Count(rest, "other"))
+	}
+	return strings.Join(parts, ", ") + "; --view text lists them"
+}

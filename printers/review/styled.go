@@ -1,0 +1,117 @@
+package review
+
+import (
+	"strings"
+
+	"github.com/charmbracelet/x/ansi"
+	"github.com/fatih/color"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+)
+
+// style is the meaning of a text. It is a colour on a terminal, and a class in HTML.
+type style string
+
+const (
+	styleName    style = "name"
+	styleOld     style = "old"
+	styleNew     style = "new"
+	styleOldWord style = "old word"
+	styleNewWord style = "new word"
+	styleUpdate  style = "update"
+	styleDrift   style = "drift"
+	styleReplace style = "replace"
+	styleBad     style = "bad"
+	styleNote    style = "note"
+)
+
+// piece is an escaped text without line breaks.
+type piece struct {
+	Text  string
+	Style style
+}
+
+// styled is one line.
+type styled []piece
+
+func as(s style, text string) styled { return styled{{text, s}} }
+
+func unstyled(text string) styled { return as("", text) }
+
+func blanks(n int) styled { return unstyled(strings.Repeat(" ", max(n, 0))) }
+
+// String returns the text without styles.
+func (s styled) String() string {
+	var b strings.Builder
+	for _, p := range s {
+		b.WriteString(p.Text)
+	}
+	return b.String()
+}
+
+func (s styled) width() int { return ansi.StringWidth(s.String()) }
+
+// slice returns the bytes from one offset to another.
+func (s styled) slice(from, to int) styled {
+	var out styled
+	for _, p := range s {
+		if a, b := max(from, 0), min(to, len(p.Text)); a < b {
+			out = append(out, piece{p.Text[a:b], p.Style})
+		}
+		from, to = from-len(p.Text), to-len(p.Text)
+	}
+	return out
+}
+
+// wrap breaks a line, after a blank or a punctuation mark if one is near. It drops no character.
+// All lines but the first are indented.
+func (s styled) wrap(columns, indent int) []styled {
+	var out []styled
+	text, lead := s.String(), 0
+	for at := 0; at < len(text) || out == nil; lead = indent {
+		end := at + printers.BreakAt(text[at:], max(columns-lead, 2))
+		out = append(out, append(blanks(lead), s.slice(at, end)...))
+		at = end
+	}
+	return out
+}
+
+func styleColor(p printers.Palette, s style) *color.Color {
+	switch s {
+	case styleName:
+		return p.Header
+	case styleOld:
+		return p.Removed
+	case styleNew:
+		return p.Added
+	case styleOldWord:
+		return p.RemovedStrong
+	case styleNewWord:
+		return p.AddedStrong
+	case styleUpdate:
+		return p.Warn
+	case styleDrift:
+		return p.Other
+	case styleReplace:
+		return p.Replaced
+	case styleBad:
+		return p.Bad
+	case styleNote:
+		return p.Comment
+	}
+	return nil
+}
+
+func render(p printers.Palette, s styled) string {
+	var b strings.Builder
+	for _, piece := range s {
+		b.WriteString(printers.Paint(styleColor(p, piece.Style), piece.Text))
+	}
+	return b.String()
+}
+
+func printLines(p *printers.Printer, lines []styled) {
+	for _, line := range lines {
+		p.Line(render(p.Paint, line))
+	}
+}

@@ -1,0 +1,99 @@
+package text
+
+import (
+	"fmt"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/linediff"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+)
+
+// changes prints one block for each object with an operation, in the order of the plan.
+func (p *printer) changes(r *report.Plan) error {
+	for _, o := range r.Objects {
+		if err := p.block(o); err != nil {
+			return fmt.Errorf("print %s: %w", printers.ObjectTitle(o), err)
+		}
+		if p.Options.ShowIgnored && len(o.Hidden) > 0 {
+			p.ignored(o)
+		}
+	}
+	return nil
+}
+
+func (p *printer) block(o report.Object) error {
+	switch o.Op {
+	case plan.OpNone:
+		return nil
+	case plan.OpRefuse:
+		p.refused(o)
+	case plan.OpBlocked:
+		p.blocked(o)
+	case plan.OpError, plan.OpExists:
+		p.heading(string(o.Op), o)
+		p.reason(o.Reason)
+	default:
+		if err := p.diff(o); err != nil {
+			return err
+		}
+	}
+	p.explained(o)
+	if o.Missing {
+		p.Note(printers.MissingNote)
+	}
+	for _, note := range o.Notes {
+		p.Note(printers.CleanParagraph(note, "    "))
+	}
+	if o.Unverified != "" {
+		p.Note("not verified by the server: " + printers.CleanParagraph(o.Unverified, "    "))
+	}
+	return nil
+}
+
+// explained prints the reason for the verdict on each path of an object.
+func (p *printer) explained(o report.Object) {
+	if !p.Options.Explain {
+		return
+	}
+	for _, d := range o.Differences {
+		if d.Because != "" {
+			p.Note(printers.Clean(d.Path) + " (" + string(d.Verdict) + "): " + printers.CleanParagraph(d.Because, "    "))
+		}
+	}
+}
+
+func (p *printer) heading(word string, o report.Object) {
+	p.Line(printers.Paint(p.Paint.Header, fmt.Sprintf("@@ %s %s @@", printers.CleanCell(word), printers.ObjectTitle(o))))
+}
+
+// diff prints the text diff of an object. If both texts are equal, it prints the
+// heading and a note that explains the operation.
+func (p *printer) diff(o report.Object) error {
+	before, after, err := printers.EncodePair(o)
+	if err != nil {
+		return err
+	}
+	rs := printers.NewRows(before.Lines, after.Lines, linediff.Compare(before.Lines, after.Lines), p.Options.Context)
+	notes := annotate(rs, before, after, o.Differences, p.Options)
+	printers.MarkChanges(rs)
+
+	p.heading(string(o.Op), o)
+	for _, r := range rs {
+		p.DiffRow(r)
+	}
+	if len(rs) == 0 {
+		p.Note(unchangedNote(o))
+	}
+	for _, note := range notes {
+		p.Note(note)
+	}
+	return nil
+}
+
+func unchangedNote(o report.Object) string {
+	if o.Op == plan.OpAdopt {
+		return "apply will adopt the object, and change only its ownership metadata"
+	}
+	return "no line of the object changes"
+}

@@ -1,0 +1,37 @@
+package printers
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+)
+
+// Title formats the name of an object as in kapp: service/app (v1) namespace: default.
+func Title(kind, name, apiVersion, namespace string) string {
+	scope := "cluster"
+	if namespace != "" {
+		scope = "namespace: " + CleanCell(namespace)
+	}
+	return formatName(kind, name, apiVersion) + " " + scope
+}
+
+// formatName returns the title without the namespace.
+func formatName(kind, name, apiVersion string) string {
+	return fmt.Sprintf("%s/%s (%s)", strings.ToLower(CleanCell(kind)), CleanCell(name), CleanCell(apiVersion))
+}
+
+func ObjectTitle(o report.Object) string {
+	if o.ScopeUnknown {
+		return formatName(o.Kind, o.Name, o.APIVersion)
+	}
+	return Title(o.Kind, o.Name, o.APIVersion, o.Namespace)
+}
+
+func HeadingWord(o report.Object) string {
+	if o.Op == plan.OpNone {
+		return "unchanged"
+	}
+	return string(o.Op)
+}
