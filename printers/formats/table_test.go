@@ -126,7 +126,7 @@ func TestStructuredErrors(t *testing.T) {
 		require.Empty(t, out.String(), "%s: an error prints nothing", format)
 	}
 	var out bytes.Buffer
-	require.ErrorContains(t, Write(&out, "name", 1), "-o name can't print a int")
+	require.ErrorIs(t, Write(&out, "name", 1), ErrUnknown)
 	require.ErrorContains(t, Write(&out, "json", math.Inf(1)), "encode float64")
 	require.ErrorContains(t, Write(&out, "yaml", []int{1}), "encode []int")
 }
