@@ -54,6 +54,9 @@ type Event struct {
 	// Inspect reads the current details of an EventWaiting. The receiver of events must call it in
 	// another goroutine.
 	Inspect func() []string `json:"-"`
+	// Provisional is set for an EventWaiting about an object that was only read as metadata. If the
+	// run really has to wait, a later event explains why.
+	Provisional bool
 	// Elapsed is the time since the object, or the run, was started.
 	Elapsed time.Duration
 	// Settled is the number of objects with an outcome, Total the number of all objects.

@@ -83,7 +83,9 @@ func (r *run) wait(n *node, u *unstructured.Unstructured, reason string) {
 		r.timeOut(n, r.exec.Policy.Timeout)
 		return
 	}
-	r.event(n, EventWaiting, r.clean(n.planned, reason))
+	e := r.about(n, EventWaiting, explanation{reason: r.clean(n.planned, reason)})
+	e.Provisional = n.planned.Op == plan.OpNone && onlyMetadata(u.Object)
+	r.send(e)
 	begun := n.applied
 	r.after(limit, func() {
 		if n.phase == phaseWaiting && n.applied.Equal(begun) {

@@ -48,16 +48,26 @@ type Cause struct {
 	// Pod is the worst Pod, or nil. Trouble isn't masked.
 	Pod     *unstructured.Unstructured
 	Trouble readiness.Trouble
+	// PodsRefused is set if the server refuses to create the Pods of a workload.
+	PodsRefused bool
 }
+
+// failedCreate is the reason with which controllers report a refused Pod.
+const failedCreate = "FailedCreate"
 
 // Find looks for the cause. reported is the reason that the user has already seen.
 func (f Finder) Find(ctx context.Context, live *unstructured.Unstructured, reported string) Cause {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	events, _ := f.events(ctx, live)
-	c := Cause{Details: append(conditionLines(live.Object, reported), events...)}
+	events, newest := f.events(ctx, live)
+	conditions := findUnreported(live.Object, reported)
+	var c Cause
+	for _, condition := range conditions {
+		c.Details = append(c.Details, fmt.Sprintf("condition %s=%s: %s", condition.Type, condition.Status, condition.Text()))
+	}
+	c.Details = append(c.Details, events...)
+	failure := slices.IndexFunc(conditions, func(c readiness.Condition) bool { return c.Type == "ReplicaFailure" && c.Status == "True" })
 	var err error
-	failure := slices.IndexFunc(c.Details, func(line string) bool { return strings.HasPrefix(line, "condition ReplicaFailure=True") })
 	switch c.Pod, c.Trouble, err = f.worstPod(ctx, live); {
 	case err != nil:
 		c.Brief = []string{"its Pods can't be read: " + err.Error()}
@@ -65,9 +75,9 @@ func (f Finder) Find(ctx context.Context, live *unstructured.Unstructured, repor
 	case c.Pod != nil:
 		f.addPod(ctx, &c, c.Pod != live)
 	case failure >= 0:
-		c.Brief = []string{c.Details[failure]}
+		c.Brief, c.PodsRefused = []string{c.Details[failure]}, conditions[failure].Reason == failedCreate
 	case len(events) > 0:
-		c.Brief = events[:1]
+		c.Brief, c.PodsRefused = events[:1], newest.Reason == failedCreate
 	}
 	return c
 }
@@ -75,10 +85,10 @@ func (f Finder) Find(ctx context.Context, live *unstructured.Unstructured, repor
 // addPod adds the events and the log of the Pod. other says that the object isn't the Pod itself.
 func (f Finder) addPod(ctx context.Context, c *Cause, other bool) {
 	if other {
-		events, warnings := f.events(ctx, c.Pod)
+		events, newest := f.events(ctx, c.Pod)
 		c.Brief = []string{fmt.Sprintf("Pod %s: %s", c.Pod.GetName(), c.Trouble.Reason)}
 		c.Details = slices.Concat(c.Details, c.Brief, events)
-		if warnings && !c.Trouble.Broken() && c.Trouble.Container != "" { // a probe or a volume only leaves an event
+		if newest.Type == "Warning" && !c.Trouble.Broken() && c.Trouble.Container != "" { // a probe or a volume only leaves an event
 			c.Brief = append(c.Brief, events[0])
 		}
 	}
@@ -100,23 +110,24 @@ func (c *Cause) Mask(scrub func(string) string) {
 	}
 }
 
-// conditionLines describes the conditions that aren't part of the message yet.
-func conditionLines(body map[string]any, reported string) []string {
-	var lines []string
+// findUnreported returns the conditions that the user hasn't seen in a message yet.
+func findUnreported(body map[string]any, reported string) []readiness.Condition {
+	var out []readiness.Condition
 	for _, c := range readiness.Conditions(body) {
 		text := c.Text()
 		if text == "" || strings.Contains(reported, text) || c.Message != "" && strings.Contains(reported, c.Message) {
 			continue
 		}
-		if len(lines) < maxConditions {
-			lines = append(lines, fmt.Sprintf("condition %s=%s: %s", c.Type, c.Status, text))
+		if len(out) < maxConditions {
+			out = append(out, c)
 		}
 	}
-	return lines
+	return out
 }
 
 // events lists the last warnings about an object. Without warnings, it lists the last other events.
-func (f Finder) events(ctx context.Context, about *unstructured.Unstructured) (lines []string, warnings bool) {
+// newest is the event of the first line.
+func (f Finder) events(ctx context.Context, about *unstructured.Unstructured) (lines []string, newest readiness.Event) {
 	namespace := about.GetNamespace()
 	if namespace == "" {
 		namespace = "default" // where events about cluster-scoped objects are kept
@@ -125,30 +136,26 @@ func (f Finder) events(ctx context.Context, about *unstructured.Unstructured) (l
 		Namespace: namespace, FieldSelector: "involvedObject.uid=" + string(about.GetUID()),
 	})
 	if err != nil {
-		return []string{"events can't be read: " + err.Error()}, false
+		return []string{"events can't be read: " + err.Error()}, newest
 	}
 	slices.SortStableFunc(found, func(a, b *unstructured.Unstructured) int {
 		return readiness.EventOf(b.Object).Last.Compare(readiness.EventOf(a.Object).Last)
 	})
 	for _, kind := range []string{"Warning", "Normal"} {
 		for _, event := range found {
-			if text := eventText(event, kind); text != "" && len(lines) < maxEvents && !slices.Contains(lines, text) {
+			e := readiness.EventOf(event.Object)
+			if text := "event " + e.Text(); e.Type == kind && len(lines) < maxEvents && !slices.Contains(lines, text) {
+				if len(lines) == 0 {
+					newest = e
+				}
 				lines = append(lines, text)
 			}
 		}
 		if len(lines) > 0 {
-			return lines, kind == "Warning"
+			break
 		}
 	}
-	return nil, false
-}
-
-func eventText(event *unstructured.Unstructured, kind string) string {
-	e := readiness.EventOf(event.Object)
-	if e.Type != kind {
-		return ""
-	}
-	return "event " + e.Text()
+	return lines, newest
 }
 
 // log reads the last lines of the container in trouble.

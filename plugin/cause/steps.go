@@ -38,12 +38,12 @@ type Advice struct {
 // Advise returns the advice for a live object with this cause.
 func (c Cause) Advise(live *unstructured.Unstructured) Advice {
 	if c.Pod == nil {
-		if PodSelector(live) != nil && strings.Contains(strings.Join(c.Brief, " "), "FailedCreate") {
+		if PodSelector(live) != nil && c.PodsRefused {
 			return Advice{stepCreated, true, "fix the Pod template, or the quota or policy that refuses its Pods"}
 		}
 		return Advice{Next: kubectl("describe", live)}
 	}
-	reasonHas := func(word string) bool { return strings.Contains(c.Trouble.Reason, word) }
+	waitsFor := func(word string) bool { return strings.Contains(c.Trouble.Waiting, word) }
 	logs := kubectl("logs", c.Pod) + " -c " + c.Trouble.Container
 	if c.Trouble.Previous {
 		logs += " --previous"
@@ -51,13 +51,13 @@ func (c Cause) Advise(live *unstructured.Unstructured) Advice {
 	switch {
 	case c.Trouble.Container == "" && !c.Trouble.Broken():
 		return Advice{stepScheduled, true, "compare its requests, node selector, tolerations and volumes with the nodes: kubectl describe nodes"}
-	case reasonHas("ImagePull"), reasonHas("ErrImage"), reasonHas("InvalidImageName"):
+	case waitsFor("ImagePull"), waitsFor("ErrImage"), waitsFor("InvalidImageName"):
 		return Advice{stepPulled, true, "check the name and tag of the image, and the Pod's imagePullSecrets"}
-	case reasonHas("ContainerCreating"), reasonHas("PodInitializing"):
+	case waitsFor("ContainerCreating"), waitsFor("PodInitializing"):
 		return Advice{stepPulled, false, "wait, or check its volumes and init containers: " + kubectl("describe", c.Pod)}
-	case reasonHas("OOMKilled"):
+	case c.Trouble.OOMKilled:
 		return Advice{stepRunning, true, "raise the memory limit of container " + c.Trouble.Container}
-	case reasonHas("exit code"):
+	case c.Trouble.Exited:
 		return Advice{stepRunning, true, logs}
 	case c.Trouble.Broken():
 		return Advice{stepRunning, true, kubectl("describe", c.Pod)}

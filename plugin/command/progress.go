@@ -101,7 +101,7 @@ func (w *progressWriter) receive(e apply.Event) {
 	if w.reasonsShown && (e.Op == plan.OpRefuse || e.Op == plan.OpBlocked || e.Op == plan.OpError) {
 		e.Reason = run.SeeAbove
 	}
-	if w.stream || !isUncompared(e) {
+	if w.stream || !e.Provisional {
 		w.write(eventOf(e))
 	}
 }
@@ -119,12 +119,6 @@ func (w *progressWriter) write(e progress.Event) {
 	if err := printers.IgnoreClosed(w.print(e)); err != nil && w.stream && w.env.LostEvents == nil {
 		w.env.LostEvents = fmt.Errorf("some events could not be written: %w", err)
 	}
-}
-
-// isUncompared reports whether an event announces the wait for an unchanged object that was read
-// only as metadata. If the run really has to wait, a later event explains why.
-func isUncompared(e apply.Event) bool {
-	return e.Type == apply.EventWaiting && e.Op == plan.OpNone && e.Reason == "not looked at yet"
 }
 
 // eventOf converts an event of package apply for printers.

@@ -1,7 +1,6 @@
 package inventory
 
 import (
-	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -18,36 +17,38 @@ const (
 	Unknown  = "Error" // the object can't be read
 )
 
-// Judge returns the status of an entry's object and the reason. The user's wait rules
+// Verdict is the status of a recorded object.
+type Verdict struct {
+	Status, Reason string
+	// Failed is set if waiting won't make the object ready.
+	Failed bool
+}
+
+// Judge returns the status of an entry's object. The user's wait rules
 // take precedence over the rules that apply uses.
-func Judge(e state.Entry, f Found, wait []rules.WaitRule) (status, reason string) {
+func Judge(e state.Entry, f Found, wait []rules.WaitRule) Verdict {
 	switch {
 	case f.Err != nil:
-		return Unknown, f.Err.Error()
+		return Verdict{Status: Unknown, Reason: f.Err.Error()}
 	case (f.Object == nil || f.Object.GetDeletionTimestamp() != nil) && hasRun(e):
-		return Ready, "finished, and deleted after its TTL"
+		return Verdict{Status: Ready, Reason: "finished, and deleted after its TTL"}
 	case f.Object == nil:
-		return Missing, ""
+		return Verdict{Status: Missing}
 	}
 	strategy, err := rules.StrategyOf(f.Object.Object)
 	if err != nil {
-		return Unknown, err.Error()
+		return Verdict{Status: Unknown, Reason: err.Error()}
 	}
 	v := readiness.Of(f.Object, rules.ReadinessRules(strategy, wait)...)
 	switch v.State {
 	case readiness.Ready:
-		return Ready, v.Note
+		return Verdict{Status: Ready, Reason: v.Note}
 	case readiness.Failed:
-		return NotReady, failedPrefix + v.Reason
+		return Verdict{Status: NotReady, Reason: "failed: " + v.Reason, Failed: true}
 	case readiness.Waiting:
 	}
-	return NotReady, v.Reason
+	return Verdict{Status: NotReady, Reason: v.Reason}
 }
-
-const failedPrefix = "failed: "
-
-// HasFailed reports whether a reason of Judge says that waiting won't help.
-func HasFailed(reason string) bool { return strings.HasPrefix(reason, failedPrefix) }
 
 // hasRun reports whether a missing object was applied earlier and is of a kind that
 // deletes itself.

@@ -38,7 +38,10 @@ func TestJudge(t *testing.T) {
 		"was never applied":           {entry: state.Entry{Body: job}, want: Missing},
 		"a job that has just started": {entry: state.Entry{ContentHash: "x", Body: job}, found: Found{Object: &unstructured.Unstructured{Object: job}}, want: NotReady},
 	} {
-		status, _ := Judge(test.entry, test.found, nil)
-		require.Equal(t, test.want, status, name)
+		verdict := Judge(test.entry, test.found, nil)
+		require.Equal(t, test.want, verdict.Status, name)
+		require.Equal(t, name == "being deleted", verdict.Failed, name)
 	}
+	job["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Failed", "status": "True", "reason": "BackoffLimitExceeded"}}}
+	require.True(t, Judge(state.Entry{}, Found{Object: &unstructured.Unstructured{Object: job}}, nil).Failed)
 }

@@ -64,7 +64,7 @@ func (t Tree) Below(owner types.UID) []Dependent {
 		for _, u := range t[owner] {
 			if !seen[u.GetUID()] {
 				seen[u.GetUID()] = true
-				status, _ := Judge(state.Entry{}, Found{Object: u}, nil) // its reason isn't masked
+				status := Judge(state.Entry{}, Found{Object: u}, nil).Status // its reason isn't masked
 				all = append(all, Dependent{depth, u.GetKind(), u.GetName(), status})
 				walk(u.GetUID(), depth+1)
 			}

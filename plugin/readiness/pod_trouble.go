@@ -16,7 +16,11 @@ type Trouble struct {
 	// last run is the one to read.
 	Container string
 	Previous  bool
-	rank      int
+	// Waiting is the kubelet's reason why that container waits, such as ImagePullBackOff.
+	Waiting string
+	// Exited is set if that container has ended. OOMKilled is set if it ran out of memory.
+	Exited, OOMKilled bool
+	rank              int
 }
 
 // Ranks of trouble. A higher one hides the lower ones.
@@ -56,12 +60,12 @@ func containerTrouble(c corev1.ContainerStatus) Trouble {
 	case c.State.Waiting != nil:
 		return waitingTrouble(c, name)
 	case c.State.Terminated != nil && c.State.Terminated.ExitCode != 0:
-		return Trouble{Reason: name + exit(c.State.Terminated), Container: c.Name, rank: rankBroken}
+		return Trouble{Reason: name + exit(c.State.Terminated), Container: c.Name, rank: rankBroken}.withExit(c.State.Terminated)
 	case c.State.Running != nil && c.RestartCount > 0 && !c.Ready && c.LastTerminationState.Terminated != nil:
 		return Trouble{
 			Reason:    fmt.Sprintf("%srestarted %d times, last %s", name, c.RestartCount, exit(c.LastTerminationState.Terminated)),
 			Container: c.Name, Previous: true, rank: rankBroken,
-		}
+		}.withExit(c.LastTerminationState.Terminated)
 	default:
 		return Trouble{}
 	}
@@ -69,7 +73,7 @@ func containerTrouble(c corev1.ContainerStatus) Trouble {
 
 func waitingTrouble(c corev1.ContainerStatus, name string) Trouble {
 	w := c.State.Waiting
-	t := Trouble{Reason: name + Condition{Reason: w.Reason, Message: w.Message}.Text(), Container: c.Name, rank: rankBroken}
+	t := Trouble{Reason: name + Condition{Reason: w.Reason, Message: w.Message}.Text(), Container: c.Name, Waiting: w.Reason, rank: rankBroken}
 	switch w.Reason {
 	case "", "ContainerCreating", "PodInitializing":
 		t.rank = rankTemporary
@@ -77,7 +81,13 @@ func waitingTrouble(c corev1.ContainerStatus, name string) Trouble {
 	if last := c.LastTerminationState.Terminated; last != nil {
 		t.Reason = name + w.Reason + ", last " + exit(last)
 		t.Previous = true
+		return t.withExit(last)
 	}
+	return t
+}
+
+func (t Trouble) withExit(s *corev1.ContainerStateTerminated) Trouble {
+	t.Exited, t.OOMKilled = true, s.Reason == "OOMKilled"
 	return t
 }
 

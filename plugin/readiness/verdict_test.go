@@ -255,18 +255,18 @@ func TestTroubleOf(t *testing.T) {
 		want Trouble
 	}{
 		"none":                     {pod + "status: {phase: Running, containerStatuses: [{name: m, ready: true, state: {running: {}}}]}", Trouble{}},
-		"creating isn't a problem": {pod + "status: {containerStatuses: [{name: m, state: {waiting: {reason: ContainerCreating}}}]}", Trouble{Reason: "container m: ContainerCreating", Container: "m", rank: rankTemporary}},
+		"creating isn't a problem": {pod + "status: {containerStatuses: [{name: m, state: {waiting: {reason: ContainerCreating}}}]}", Trouble{Reason: "container m: ContainerCreating", Container: "m", Waiting: "ContainerCreating", rank: rankTemporary}},
 		"crash loop": {
 			pod + "status: {containerStatuses: [{name: ok, state: {running: {}}}, {name: m, state: {waiting: {reason: CrashLoopBackOff, message: back-off}}, lastState: {terminated: {exitCode: 137, reason: OOMKilled}}}]}",
-			Trouble{Reason: "container m: CrashLoopBackOff, last exit code 137 (OOMKilled)", Container: "m", Previous: true, rank: rankBroken},
+			Trouble{Reason: "container m: CrashLoopBackOff, last exit code 137 (OOMKilled)", Container: "m", Waiting: "CrashLoopBackOff", Exited: true, OOMKilled: true, Previous: true, rank: rankBroken},
 		},
 		"restarted and not ready": {
 			pod + "status: {containerStatuses: [{name: m, restartCount: 3, state: {running: {}}, lastState: {terminated: {exitCode: 2}}}]}",
-			Trouble{Reason: "container m: restarted 3 times, last exit code 2", Container: "m", Previous: true, rank: rankBroken},
+			Trouble{Reason: "container m: restarted 3 times, last exit code 2", Container: "m", Exited: true, Previous: true, rank: rankBroken},
 		},
 		"init container": {
 			pod + "status: {initContainerStatuses: [{name: i, state: {terminated: {exitCode: 1}}}], containerStatuses: [{name: m, state: {waiting: {reason: PodInitializing}}}]}",
-			Trouble{Reason: "container i: exit code 1", Container: "i", rank: rankBroken},
+			Trouble{Reason: "container i: exit code 1", Container: "i", Exited: true, rank: rankBroken},
 		},
 		"unschedulable": {
 			pod + "status: {conditions: [{type: PodScheduled, status: \"False\", reason: Unschedulable, message: no room}]}",

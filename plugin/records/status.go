@@ -21,8 +21,8 @@ type ManifestStatus struct {
 
 // ObjectStatus is the status of a recorded object, see inventory.Judge.
 type ObjectStatus struct {
-	Key            state.Key
-	Status, Reason string
+	Key state.Key
+	inventory.Verdict
 	// Cause and Details are the short and the long explanation, see cause.Cause.
 	Cause, Details []string
 	// Since is the time when the object stopped being ready. It may be zero.
@@ -61,8 +61,8 @@ func (r *Set) judge(ctx context.Context, records []*state.Record, live map[state
 	for _, rec := range slices.DeleteFunc(slices.Clone(records), r.IsFilteredOut) {
 		m := ManifestStatus{Manifest: rec.Manifest}
 		for _, e := range rec.Entries {
-			status, reason := inventory.Judge(e, live[e.Key], r.Rules.WaitRules)
-			m.Objects = append(m.Objects, &ObjectStatus{Key: e.Key, Status: status, Reason: reason, live: live[e.Key].Object})
+			verdict := inventory.Judge(e, live[e.Key], r.Rules.WaitRules)
+			m.Objects = append(m.Objects, &ObjectStatus{Key: e.Key, Verdict: verdict, live: live[e.Key].Object})
 		}
 		out, all = append(out, m), append(all, m.Objects...)
 	}

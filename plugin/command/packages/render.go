@@ -54,7 +54,7 @@ Secret values are masked in both cases.`,
 		Args: atMostName,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				return withBundleHint(o.running(cmd, env, args[0]), args[0])
+				return askAboutApplication(cmd, env, args[0], o.running)
 			}
 			if o.ask.given() {
 				return errors.New("--socket and --via need the name of an application")
@@ -75,11 +75,7 @@ Secret values are masked in both cases.`,
 }
 
 // running asks the controller for the objects of an application.
-func (o *renderOptions) running(cmd *cobra.Command, env *cli.Env, text string) error {
-	name, err := runningName(cmd, env, text)
-	if err != nil {
-		return err
-	}
+func (o *renderOptions) running(cmd *cobra.Command, env *cli.Env, name string) error {
 	o.ask.secrets = o.in.showSecrets
 	client, err := o.ask.client(cmd.Context(), env)
 	if err != nil {
@@ -166,14 +162,18 @@ func directoryError(arg string) error {
 	return fmt.Errorf("%q is a directory: use --bundle to select a package", arg)
 }
 
-// withBundleHint adds a hint to the error of a query if the application's name is also the
-// directory of a package.
-func withBundleHint(err error, name string) error {
-	if err == nil || !hasDefinition(name) || strings.Contains(err.Error(), "--bundle") {
+// askAboutApplication runs a query about the application that an argument names. If the argument is
+// also the directory of a package, an error of the query gets a hint.
+func askAboutApplication(cmd *cobra.Command, env *cli.Env, arg string, query func(cmd *cobra.Command, env *cli.Env, name string) error) error {
+	name, err := runningName(cmd, env, arg)
+	if err != nil {
+		return err
+	}
+	if err = query(cmd, env, name); err == nil || !hasDefinition(arg) {
 		return err
 	}
 	if _, none := errors.AsType[*remote.NoControllerError](err); none {
 		err = errors.New(`no controller is running. Start one with "packages controller"`)
 	}
-	return fmt.Errorf("%q is a package directory: use --bundle %[1]s\nIf you meant an application with this name: %w", name, err)
+	return fmt.Errorf("%q is a package directory: use --bundle %[1]s\nIf you meant an application with this name: %w", arg, err)
 }

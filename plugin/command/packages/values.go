@@ -34,7 +34,7 @@ default, settings or a hook.`,
 		Args: atMostName, ValidArgsFunction: completeInstances(env, &o.ask),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 1 {
-				return withBundleHint(o.running(cmd, env, args[0]), args[0])
+				return askAboutApplication(cmd, env, args[0], o.running)
 			}
 			if o.ask.given() {
 				return errors.New("--socket and --via need the name of an application")
@@ -73,11 +73,7 @@ func (o *valuesOptions) run(ctx context.Context, env *cli.Env) error {
 }
 
 // running prints the values of an application with their origins.
-func (o *valuesOptions) running(cmd *cobra.Command, env *cli.Env, text string) error {
-	name, err := runningName(cmd, env, text)
-	if err != nil {
-		return err
-	}
+func (o *valuesOptions) running(cmd *cobra.Command, env *cli.Env, name string) error {
 	if o.ask.secrets = o.in.showSecrets; cmd.Flags().Changed("output") {
 		o.ask.output = o.output
 	}
