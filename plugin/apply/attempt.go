@@ -26,25 +26,25 @@ type attempt struct {
 	work, requests context.Context
 }
 
-// done says how an attempt ended.
-type done int
+// attemptEnd says how an attempt ended.
+type attemptEnd int
 
 const (
-	doneFailed    done = iota // another attempt can't help
-	doneRefused               // a conflict that the user has to resolve
-	doneTemporary             // another attempt may help
-	doneWritten               // written; answer holds the object
-	doneUnchanged             // there was nothing left to write
-	doneMissing               // the object doesn't exist any more
-	doneDeleting              // the object still exists, but is being deleted
-	doneKept                  // a guard prevents the deletion
-	doneStopped               // the run was stopped between two requests
-	doneFound                 // another user or a controller created it; answer holds the object
+	doneFailed    attemptEnd = iota // another attempt can't help
+	doneRefused                     // a conflict that the user has to resolve
+	doneTemporary                   // another attempt may help
+	doneWritten                     // written; answer holds the object
+	doneUnchanged                   // there was nothing left to write
+	doneMissing                     // the object doesn't exist any more
+	doneDeleting                    // the object still exists, but is being deleted
+	doneKept                        // a guard prevents the deletion
+	doneStopped                     // the run was stopped between two requests
+	doneFound                       // another user or a controller created it; answer holds the object
 )
 
-// report is the result of an attempt, for the loop.
-type report struct {
-	done    done
+// attemptReport is the result of an attempt, for the loop.
+type attemptReport struct {
+	done    attemptEnd
 	planned *plan.Object // the plan that was sent, which may be newer than the original
 	step    step         // the next step
 	answer  *unstructured.Unstructured
@@ -57,13 +57,13 @@ type report struct {
 	warnings []string
 }
 
-// begin starts an attempt.
-func (r *run) begin(n *node) {
+// startAttempt starts an attempt.
+func (r *run) startAttempt(n *node) {
 	n.phase = phaseRunning
 	n.tries++
 	if n.started.IsZero() {
 		n.started = r.clock.Now()
-		r.event(n, EventStarted, "")
+		r.sendEvent(n, EventStarted, "")
 	}
 	r.inflight++
 	a := attempt{
@@ -71,7 +71,7 @@ func (r *run) begin(n *node) {
 		work: r.work, requests: r.requests,
 	}
 	go func() {
-		rep := a.make()
+		rep := a.perform()
 		r.post(func() {
 			r.inflight--
 			r.handleReport(n, rep)
@@ -79,14 +79,14 @@ func (r *run) begin(n *node) {
 	}()
 }
 
-// make performs the step.
-func (a attempt) make() report {
+// perform performs the step.
+func (a attempt) perform() attemptReport {
 	if a.session != nil {
 		switch err := a.session.Hold(a.requests); {
 		case errors.Is(err, errStopped):
-			return report{done: doneStopped, planned: a.planned, step: a.step}
+			return attemptReport{done: doneStopped, planned: a.planned, step: a.step}
 		case err != nil:
-			return report{done: doneFailed, planned: a.planned, step: a.step, err: err}
+			return attemptReport{done: doneFailed, planned: a.planned, step: a.step, err: err}
 		}
 	}
 	switch a.step {
@@ -102,7 +102,7 @@ func (a attempt) make() report {
 }
 
 // handleReport handles the report of an attempt.
-func (r *run) handleReport(n *node, rep report) {
+func (r *run) handleReport(n *node, rep attemptReport) {
 	n.planned, n.step = rep.planned, rep.step
 	n.notes = append(n.notes, rep.notes...)
 	for _, w := range rep.warnings {
@@ -134,12 +134,12 @@ func (r *run) handleReport(n *node, rep report) {
 
 // handleWritten continues after a write. It starts the dependants that need only the write, then waits
 // unless the server's answer already shows the object ready.
-func (r *run) handleWritten(n *node, rep report) {
+func (r *run) handleWritten(n *node, rep attemptReport) {
 	n.written, n.applied = true, r.clock.Now()
 	n.uid, n.version = rep.answer.GetUID(), rep.answer.GetResourceVersion()
 	r.uids[n.uid] = n.planned.Ref
-	r.record(n, rep.entry)
-	r.event(n, EventApplied, "")
+	r.setEntry(n, rep.entry)
+	r.sendEvent(n, EventApplied, "")
 	if dying := readiness.UnwantedDeletion(rep.answer.Object); dying != "" {
 		r.fail(n, explanation{reason: dying})
 		return
@@ -172,11 +172,11 @@ func (r *run) handleStopped(n *node) {
 		r.setOutcome(n, OutcomeLeft, explanation{reason: leftReason(n), err: n.lastErr})
 		return
 	}
-	r.outOfTime(n)
+	r.failByTimeout(n)
 }
 
 // tryLater schedules another attempt, unless the object's time limit is reached.
-func (r *run) tryLater(n *node, rep report) {
+func (r *run) tryLater(n *node, rep attemptReport) {
 	n.lastErr = rep.err
 	pause := backoff(n.tries)
 	switch limit := r.objectTimeout(); {
@@ -187,11 +187,11 @@ func (r *run) tryLater(n *node, rep report) {
 	default:
 		n.phase = phasePausing
 		r.openLooseEdges(n)
-		if reason := r.text(n.planned, rep.err); reason != n.waitReason {
+		if reason := r.describeError(n.planned, rep.err); reason != n.waitReason {
 			n.waitReason = reason
-			r.event(n, EventRetrying, reason)
+			r.sendEvent(n, EventRetrying, reason)
 		}
-		r.after(pause, func() {
+		r.schedule(pause, func() {
 			if n.phase == phasePausing {
 				r.enqueue(n)
 			}

@@ -29,7 +29,7 @@ func (a attempt) create(o *plan.Object, options cluster.ApplyOptions) (*unstruct
 		if unread != nil || hasOtherOwner(live.Object, o.Send) {
 			return nil, err
 		}
-	case !strings.Contains(strings.ToLower(statusOf(err).Message), "resourceversion"):
+	case !strings.Contains(strings.ToLower(serverStatus(err).Message), "resourceversion"):
 		return nil, err
 	} // otherwise an extension server accepts no version for a new object
 	return a.exec.Client.Apply(a.requests, o.Mapping, o.Send, options)
@@ -40,5 +40,5 @@ func hasOtherOwner(live, body map[string]any) bool {
 	release := func(o map[string]any) string {
 		return (&unstructured.Unstructured{Object: o}).GetAnnotations()[helm.ReleaseNameAnnotation]
 	}
-	return labelOf(live) != "" && labelOf(live) != labelOf(body) || release(live) != release(body)
+	return applySetID(live) != "" && applySetID(live) != applySetID(body) || release(live) != release(body)
 }

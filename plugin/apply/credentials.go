@@ -12,7 +12,7 @@ func (r *run) watchCredentials() {
 	if len(r.exec.Sessions) == 0 {
 		return
 	}
-	r.after(time.Second, r.watchCredentials)
+	r.schedule(time.Second, r.watchCredentials)
 	for _, session := range r.exec.Sessions {
 		if err := session.Alive(); apierrors.IsUnauthorized(err) {
 			r.failWaiting(err)

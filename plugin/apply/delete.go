@@ -26,8 +26,8 @@ const maxDeletes = 5
 // The request carries the uid and the version that the guards have seen. If the object has changed
 // since, the guards check it again. The other records are checked before each request. These checks
 // protect an object that has a new owner.
-func (a attempt) deleteObject() report {
-	rep := report{planned: a.planned, step: a.step}
+func (a attempt) deleteObject() attemptReport {
+	rep := attemptReport{planned: a.planned, step: a.step}
 	if !a.planned.MappingKnown {
 		rep.done = doneMissing // the cluster doesn't serve the kind, so the object can't exist
 		return rep
@@ -38,11 +38,11 @@ func (a attempt) deleteObject() report {
 			return rep
 		}
 		deleted, err := a.sendDelete(version)
-		if deleted || a.missing(a.work, a.planned, err) {
+		if deleted || a.isMissing(a.work, a.planned, err) {
 			return a.afterDeletion(rep)
 		}
 		if err != nil && !apierrors.IsConflict(err) {
-			return a.refusedDelete(rep, err)
+			return a.classifyDeleteError(rep, err)
 		}
 		live, over := a.checkDeleted(&rep, err == nil)
 		if over || !a.mayDeleteAgain(&rep, live, try) {
@@ -56,11 +56,11 @@ func (a attempt) deleteObject() report {
 
 // mustKeep checks the other records before a permanent deletion. It fills in rep if the attempt is
 // over.
-func (a attempt) mustKeep(rep *report, read time.Time) bool {
+func (a attempt) mustKeep(rep *attemptReport, read time.Time) bool {
 	if a.planned.Op != plan.OpDelete {
 		return false
 	}
-	kept, err := a.claimed(read)
+	kept, err := a.keepIfRecordedElsewhere(read)
 	switch {
 	case err != nil:
 		rep.done = doneStopped
@@ -78,27 +78,27 @@ func (a attempt) sendDelete(version string) (deleted bool, err error) {
 	})
 }
 
-// refusedDelete classifies the error of a request. A kind that is missing for the moment is
+// classifyDeleteError classifies the error of a request. A kind that is missing for the moment is
 // tried again later.
-func (a attempt) refusedDelete(rep report, err error) report {
+func (a attempt) classifyDeleteError(rep attemptReport, err error) attemptReport {
 	if isUnserved(err) {
 		return a.retryUnserved(rep, err)
 	}
-	return a.refusal(rep, err)
+	return a.reportFailure(rep, err)
 }
 
 // checkDeleted reads the object after a request. accepted says that the server accepted the
 // request. over is true, with rep filled in, unless the object has changed and still exists.
-func (a attempt) checkDeleted(rep *report, accepted bool) (live *unstructured.Unstructured, over bool) {
+func (a attempt) checkDeleted(rep *attemptReport, accepted bool) (live *unstructured.Unstructured, over bool) {
 	o := a.planned
 	live, err := a.exec.Client.Get(a.work, o.Mapping, o.Ref.Namespace, o.Ref.Name)
 	switch {
-	case a.missing(a.work, o, err):
+	case a.isMissing(a.work, o, err):
 		*rep = a.afterDeletion(*rep)
 	case isUnserved(err):
 		*rep = a.retryUnserved(*rep, err)
 	case err != nil:
-		*rep = a.refusal(*rep, fmt.Errorf("check whether it is deleted: %w", err))
+		*rep = a.reportFailure(*rep, fmt.Errorf("check whether it is deleted: %w", err))
 	case live.GetUID() != o.UID:
 		rep.notes = append(rep.notes, "already deleted; a new object with the same name was not changed")
 		*rep = a.afterDeletion(*rep)
@@ -112,7 +112,7 @@ func (a attempt) checkDeleted(rep *report, accepted bool) (live *unstructured.Un
 
 // mayDeleteAgain asks the guards about an object that has changed since they saw it. It
 // fills in rep if the attempt is over.
-func (a attempt) mayDeleteAgain(rep *report, live *unstructured.Unstructured, try int) bool {
+func (a attempt) mayDeleteAgain(rep *attemptReport, live *unstructured.Unstructured, try int) bool {
 	o := a.planned
 	switch {
 	case a.stopping.Load():
@@ -122,11 +122,11 @@ func (a attempt) mayDeleteAgain(rep *report, live *unstructured.Unstructured, tr
 		rep.done, rep.reason = doneFailed, "other users or controllers kept changing the object while it was being deleted"
 		return false
 	case o.Op == plan.OpDelete:
-		c := a.candidate(o)
+		c := a.newCandidate(o)
 		c.Live = live.Object
-		rep.done, rep.kept = doneKept, a.guards.ask(c)
+		rep.done, rep.kept = doneKept, a.guards.check(c)
 		return rep.kept == nil
-	case labelOf(live.Object) != labelOf(o.Live):
+	case applySetID(live.Object) != applySetID(o.Live):
 		rep.done, rep.reason = doneRefused, "changed since the diff: another manifest or another tool has taken over the object"
 		return false
 	default:
@@ -135,7 +135,7 @@ func (a attempt) mayDeleteAgain(rep *report, live *unstructured.Unstructured, tr
 }
 
 // afterDeletion continues after the object was deleted. A replacement then creates the new object.
-func (a attempt) afterDeletion(rep report) report {
+func (a attempt) afterDeletion(rep attemptReport) attemptReport {
 	rep.done = doneMissing
 	if a.planned.Op != plan.OpReplace {
 		return rep
@@ -160,10 +160,10 @@ func (a attempt) propagation() metav1.DeletionPropagation {
 	return metav1.DeletePropagationBackground
 }
 
-// missing reports whether an object doesn't exist, or its kind isn't served any more. A server
+// isMissing reports whether an object doesn't exist, or its kind isn't served any more. A server
 // that is starting, or a proxy, may answer 404 for any kind. The object would then leave the
 // record and stay in the cluster, so discovery has to confirm it.
-func (r *run) missing(ctx context.Context, o *plan.Object, err error) bool {
+func (r *run) isMissing(ctx context.Context, o *plan.Object, err error) bool {
 	switch {
 	case err == nil:
 		return false
@@ -177,7 +177,7 @@ func (r *run) missing(ctx context.Context, o *plan.Object, err error) bool {
 }
 
 // retryUnserved requests a retry after a 404 for a kind that discovery still lists.
-func (a attempt) retryUnserved(rep report, err error) report {
+func (a attempt) retryUnserved(rep attemptReport, err error) attemptReport {
 	rep.err, rep.done = err, doneFailed
 	if a.tries < maxInternalErrors {
 		rep.done = doneTemporary
@@ -186,7 +186,7 @@ func (a attempt) retryUnserved(rep report, err error) report {
 }
 
 // waitDeleted waits until the object is deleted.
-func (r *run) waitDeleted(n *node, rep report) {
+func (r *run) waitDeleted(n *node, rep attemptReport) {
 	n.written, n.applied = true, r.clock.Now()
 	n.uid, n.version = n.planned.UID, ""
 	r.wait(n, rep.answer, readiness.DeletionHolders(rep.answer.Object))
@@ -215,7 +215,7 @@ func (r *run) handleDeleted(n *node) {
 func (r *run) handleKept(n *node, kept *prune.Kept) {
 	if s := r.exec.Sessions[n.planned.Manifest]; s != nil && kept.Forget {
 		s.Removed(n.planned.Key)
-		r.share(n.planned, kept)
+		r.addShared(n.planned, kept)
 	}
 	outcome := OutcomeKept
 	switch {
@@ -227,12 +227,12 @@ func (r *run) handleKept(n *node, kept *prune.Kept) {
 	r.setOutcome(n, outcome, explanation{reason: kept.Reason})
 }
 
-// labelOf returns the ID of the ApplySet that an object belongs to.
-func labelOf(body map[string]any) string {
+// applySetID returns the ID of the ApplySet that an object belongs to.
+func applySetID(body map[string]any) string {
 	return (&unstructured.Unstructured{Object: body}).GetLabels()[state.PartOfLabel]
 }
 
-// uidOf returns the uid of a body.
-func uidOf(body map[string]any) types.UID {
+// readUID returns the uid of a body.
+func readUID(body map[string]any) types.UID {
 	return (&unstructured.Unstructured{Object: body}).GetUID()
 }

@@ -11,13 +11,13 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 )
 
-// settleShared rechecks the objects that left a record because another record lists them. If two
+// recheckShared rechecks the objects that left a record because another record lists them. If two
 // runs drop a shared object at the same time, each run leaves it to the other. The check follows
 // the save, so the run that saves last finds the object in no record and deletes it. A run that may
 // not delete the object restores the record's entry.
-func (r *run) settleShared(ctx context.Context, unsaved []string) []ObjectResult {
+func (r *run) recheckShared(ctx context.Context, unsaved []string) []ObjectResult {
 	var out []ObjectResult
-	ctx, cancel := savingContext(ctx)
+	ctx, cancel := newSaveContext(ctx)
 	defer cancel()
 	saved := r.clock.Now()
 	for _, m := range r.plan.Manifests {
@@ -27,7 +27,7 @@ func (r *run) settleShared(ctx context.Context, unsaved []string) []ObjectResult
 		}
 		restored := false
 		for _, s := range slices.Concat(m.Shared, r.shared[m.Name]) {
-			result, left := r.settleOne(ctx, s, saved)
+			result, left := r.deleteIfUnlisted(ctx, s, saved)
 			if left {
 				session.Applied(s.Entry)
 				restored = true
@@ -46,12 +46,12 @@ func (r *run) settleShared(ctx context.Context, unsaved []string) []ObjectResult
 	return out
 }
 
-// settleOne deletes a shared object unless another record lists it. left says that the object
+// deleteIfUnlisted deletes a shared object unless another record lists it. left says that the object
 // still exists, is in no record and has no other owner.
-func (r *run) settleOne(ctx context.Context, s plan.Shared, saved time.Time) (result ObjectResult, left bool) {
+func (r *run) deleteIfUnlisted(ctx context.Context, s plan.Shared, saved time.Time) (result ObjectResult, left bool) {
 	o := s.Object
 	a := attempt{run: r, planned: o, step: stepDelete, tries: maxInternalErrors, work: ctx, requests: ctx}
-	switch manifest, err := r.others.claim(ctx, o.Ref, saved); {
+	switch manifest, err := r.others.findManifest(ctx, o.Ref, saved); {
 	case err != nil:
 		r.warnAbout(o.Manifest, fmt.Sprintf("%s stays in the record, since the other records can't be read: %v", o.Ref, err))
 		return ObjectResult{}, true
@@ -61,7 +61,7 @@ func (r *run) settleOne(ctx context.Context, s plan.Shared, saved time.Time) (re
 	if r.guards == nil {
 		r.guards = r.buildGuards()
 	}
-	if kept := cmp.Or(s.Kept, r.guards.ask(a.candidate(o))); kept != nil || r.interrupted {
+	if kept := cmp.Or(s.Kept, r.guards.check(a.newCandidate(o))); kept != nil || r.interrupted {
 		return ObjectResult{}, kept == nil || !kept.Forget
 	}
 	rep := a.deleteObject()
@@ -78,18 +78,18 @@ func (r *run) settleOne(ctx context.Context, s plan.Shared, saved time.Time) (re
 	default:
 		result.Outcome, result.Written, result.Reason, result.Err = OutcomeFailed, false, rep.reason, rep.err
 		if rep.err != nil {
-			result.Reason = r.text(o, rep.err)
+			result.Reason = r.describeError(o, rep.err)
 		}
 		return result, true
 	}
 }
 
-// share notes an object that a guard has left to another record.
-func (r *run) share(o *plan.Object, kept *prune.Kept) {
+// addShared notes an object that a guard has left to another record.
+func (r *run) addShared(o *plan.Object, kept *prune.Kept) {
 	if kept.Filter != (prune.OtherRecord{}).Name() {
 		return
 	}
-	if e, ok := r.entryOfRecord(o.Manifest, o.Ref); ok {
+	if e, ok := r.findEntry(o.Manifest, o.Ref); ok {
 		r.shared[o.Manifest] = append(r.shared[o.Manifest], plan.Shared{Object: o, Entry: e})
 	}
 }

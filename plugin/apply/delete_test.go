@@ -394,12 +394,12 @@ func TestDeletionThatCanNotBeConfirmedFails(t *testing.T) {
 
 func TestRecordedCountsAllRecords(t *testing.T) {
 	r := &run{records: map[string]*state.Record{"a": {Entries: make([]state.Entry, 3)}, "b": nil, "c": {Entries: make([]state.Entry, 2)}}}
-	assert.Equal(t, 5, r.recorded())
+	assert.Equal(t, 5, r.countRecorded())
 }
 
 func TestUIDOf(t *testing.T) {
-	assert.Equal(t, types.UID("u"), uidOf(map[string]any{"metadata": map[string]any{"uid": "u"}}))
-	assert.Empty(t, uidOf(nil))
+	assert.Equal(t, types.UID("u"), readUID(map[string]any{"metadata": map[string]any{"uid": "u"}}))
+	assert.Empty(t, readUID(nil))
 }
 
 // A starting server answers 404 for paths that it will serve. The object must not count as deleted,

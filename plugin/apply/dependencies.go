@@ -32,7 +32,7 @@ func (r *run) openEdges(n *node, need order.Need) {
 func (r *run) openLooseEdges(n *node) {
 	for i := range n.dependants {
 		d := &n.dependants[i]
-		if !d.open && d.edge.Loose() {
+		if !d.open && d.edge.IsLoose() {
 			d.open = true
 			r.removeEdge(d.node, nil)
 		}
@@ -67,13 +67,13 @@ func dependencyReason(n *node, d *dependant) *explanation {
 		why = " (" + d.edge.Why + ")"
 	}
 	if n.planned.Leaves() && d.node.planned != nil && d.node.planned.Leaves() {
-		return &explanation{reason: fmt.Sprintf("%s %s and needs it%s", n.name(), verbOf(n), why)}
+		return &explanation{reason: fmt.Sprintf("%s %s and needs it%s", n.name(), describeOutcome(n), why)}
 	}
-	return &explanation{reason: fmt.Sprintf("it depends on %s%s, which %s", n.name(), why, verbOf(n))}
+	return &explanation{reason: fmt.Sprintf("it depends on %s%s, which %s", n.name(), why, describeOutcome(n))}
 }
 
-// verbOf describes an outcome in the reason of a dependant.
-func verbOf(n *node) string {
+// describeOutcome describes an outcome in the reason of a dependant.
+func describeOutcome(n *node) string {
 	switch n.outcome {
 	case OutcomeSkipped:
 		return "was skipped"
@@ -123,7 +123,7 @@ func (r *run) startNode(n *node) {
 		}
 		r.handleUnchanged(n)
 	case plan.OpRefuse, plan.OpBlocked:
-		r.setOutcome(n, OutcomeRefused, explanation{reason: Refusal(n.planned)})
+		r.setOutcome(n, OutcomeRefused, explanation{reason: DescribeRefusal(n.planned)})
 	case plan.OpError:
 		r.fail(n, r.explainError(n, "", n.planned.Err))
 	case plan.OpDelete:
@@ -160,12 +160,12 @@ func (r *run) setOutcome(n *node, o Outcome, why explanation) {
 	}
 	r.open--
 	r.tracker.drop(n)
-	r.eventSettled(n)
-	if !o.succeeded() {
+	r.sendOutcome(n)
+	if !o.isSuccess() {
 		r.endEdges(n)
 		return
 	}
-	if n.ready || o == OutcomeDeleted || o.succeeded() && n.planned.Strategy.NoWait {
+	if n.ready || o == OutcomeDeleted || o.isSuccess() && n.planned.Strategy.NoWait {
 		r.openEdges(n, order.NeedDone)
 		return
 	}

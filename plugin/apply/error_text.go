@@ -15,30 +15,30 @@ import (
 )
 
 // explainReport explains the outcome of an attempt.
-func (r *run) explainReport(n *node, rep report) explanation {
+func (r *run) explainReport(n *node, rep attemptReport) explanation {
 	if rep.reason != "" {
-		return explanation{reason: r.clean(n.planned, rep.reason), err: rep.err}
+		return explanation{reason: r.scrub(n.planned, rep.reason), err: rep.err}
 	}
 	return r.explainError(n, "", rep.err)
 }
 
 func (r *run) explainError(n *node, prefix string, err error) explanation {
-	return explanation{reason: prefix + r.text(n.planned, err), err: err}
+	return explanation{reason: prefix + r.describeError(n.planned, err), err: err}
 }
 
-// text describes an error about an object, without the object's name and without secret values.
-func (r *run) text(o *plan.Object, err error) string {
-	return r.clean(o, errorText(err)) + apierror.Advice(err, o.Send)
+// describeError describes an error about an object, without the object's name and without secret values.
+func (r *run) describeError(o *plan.Object, err error) string {
+	return r.scrub(o, errorText(err)) + apierror.Advice(err, o.Send)
 }
 
-// clean hides the secret values of one object in a text.
-func (r *run) clean(o *plan.Object, text string) string {
+// scrub hides the secret values of one object in a text.
+func (r *run) scrub(o *plan.Object, text string) string {
 	return r.masker().ScrubAnswer(text, o.Desired.Body, o.Send, o.Live)
 }
 
-// cleanForeign hides the secret values of all objects of the run. Events and logs may contain any
+// scrubAll hides the secret values of all objects of the run. Events and logs may contain any
 // of them.
-func (r *run) cleanForeign(o *plan.Object, text string) string {
+func (r *run) scrubAll(o *plan.Object, text string) string {
 	masker := r.masker()
 	bodies := []map[string]any{o.Desired.Body, o.Send, o.Live}
 	for _, other := range r.plan.Objects {
@@ -67,9 +67,9 @@ func errorText(err error) string {
 		return ""
 	}
 	if isFieldConflict(err) {
-		return conflictText(statusOf(err))
+		return conflictText(serverStatus(err))
 	}
-	if status := statusOf(err); apierrors.IsInvalid(err) && status.Details != nil && len(status.Details.Causes) > 0 {
+	if status := serverStatus(err); apierrors.IsInvalid(err) && status.Details != nil && len(status.Details.Causes) > 0 {
 		return invalidText(status.Details.Causes)
 	}
 	var request *cluster.Error
@@ -84,14 +84,14 @@ func conflictText(status metav1.Status) string {
 	var lines []string
 	for _, c := range status.Details.Causes {
 		if c.Type == metav1.CauseTypeFieldManagerConflict {
-			lines = append(lines, fmt.Sprintf("%s is owned by %s", strings.TrimPrefix(c.Field, "."), managerOf(c.Message)))
+			lines = append(lines, fmt.Sprintf("%s is owned by %s", strings.TrimPrefix(c.Field, "."), parseManager(c.Message)))
 		}
 	}
 	return "conflict: " + strings.Join(lines, "\n")
 }
 
-// managerOf extracts the manager from `conflict with "name" using v1`.
-func managerOf(message string) string {
+// parseManager extracts the manager from `conflict with "name" using v1`.
+func parseManager(message string) string {
 	return strings.TrimPrefix(message, "conflict with ")
 }
 

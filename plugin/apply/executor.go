@@ -64,19 +64,19 @@ func (e *Executor) Run(ctx context.Context, p *plan.Plan, g order.Graph) (Result
 	r := newRun(e, p, g)
 	r.send(Event{Type: EventBegan})
 	out, err := r.execute(ctx)
-	r.send(r.ended(out, err))
+	r.send(r.newEndEvent(out, err))
 	return out, err
 }
 
 // execute adds the objects to the records, runs the loop and saves the records.
 func (r *run) execute(ctx context.Context) (Result, error) {
 	if err := r.writeAhead(ctx); err != nil {
-		return r.unstarted(err), err
+		return r.newUnstartedResult(err), err
 	}
 	r.heartbeat()
 	r.loop(ctx)
 	unsaved, err := r.save(ctx)
-	shared := r.settleShared(ctx, unsaved)
+	shared := r.recheckShared(ctx, unsaved)
 	out := r.result(shared...)
 	out.Unsaved = unsaved
 	return out, err

@@ -38,8 +38,8 @@ func (r *run) countGates() {
 	}
 }
 
-// unfinished reports whether an object or a gate of the run is still open.
-func (r *run) unfinished() bool { return r.open > 0 || r.gates > 0 }
+// hasPending reports whether an object or a gate of the run is still open.
+func (r *run) hasPending() bool { return r.open > 0 || r.gates > 0 }
 
 // startGate runs a gate outside the loop.
 func (r *run) startGate(n *node) {

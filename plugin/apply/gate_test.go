@@ -23,7 +23,7 @@ func (h *harness) runStaged(ctx context.Context, stages []order.Stage, objects .
 	}
 	g, err := order.ForPlan(objects, nil)
 	require.NoError(h.t, err)
-	g, err = g.Staged(stages)
+	g, err = g.WithStages(stages)
 	require.NoError(h.t, err)
 	result, err := h.exec.Run(ctx, &plan.Plan{Objects: objects}, g)
 	require.NoError(h.t, err)

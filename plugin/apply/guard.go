@@ -11,21 +11,21 @@ import (
 // other object has its outcome. They don't change afterwards, since attempts use them concurrently.
 type guards struct{ filters []prune.Filter }
 
-func (g *guards) ask(c prune.Candidate) *prune.Kept { return prune.First(g.filters, c) }
+func (g *guards) check(c prune.Candidate) *prune.Kept { return prune.First(g.filters, c) }
 
 // startDeletion queues a deletion, unless a guard keeps the object.
 func (r *run) startDeletion(n *node) {
 	if r.guards == nil {
 		r.guards = r.buildGuards()
 	}
-	if kept := r.guards.ask(r.candidate(n.planned)); kept != nil {
+	if kept := r.guards.check(r.newCandidate(n.planned)); kept != nil {
 		r.handleKept(n, kept)
 		return
 	}
 	r.enqueue(n)
 }
 
-func (r *run) candidate(o *plan.Object) prune.Candidate {
+func (r *run) newCandidate(o *plan.Object) prune.Candidate {
 	c := prune.Candidate{Ref: o.Ref, UID: o.UID, Live: o.Live, Entry: prune.Entry{Manifest: o.Manifest, Marks: o.Marks}}
 	if rec := r.records[o.Manifest]; rec != nil {
 		c.Entry.Label = rec.ApplySetID()
@@ -35,21 +35,21 @@ func (r *run) candidate(o *plan.Object) prune.Candidate {
 
 // buildGuards adds the guards that depend on this run to the policy's guards.
 func (r *run) buildGuards() *guards {
-	filters := append([]prune.Filter{prune.Wanted{UIDs: r.uids}}, r.exec.Policy.Guards...)
+	filters := append([]prune.Filter{prune.StillDesired{UIDs: r.uids}}, r.exec.Policy.Guards...)
 	deletions := 0
 	for _, o := range r.plan.Objects {
-		if o.Op == plan.OpDelete && prune.First(filters, r.candidate(o)) == nil {
+		if o.Op == plan.OpDelete && prune.First(filters, r.newCandidate(o)) == nil {
 			deletions++
 		}
 	}
 	return &guards{filters: append(filters,
-		prune.Incomplete{Reason: r.incomplete()},
-		r.exec.Policy.MaxPrune.Over(deletions, r.recorded()),
+		prune.Incomplete{Reason: r.findIncomplete()},
+		r.exec.Policy.MaxPrune.Over(deletions, r.countRecorded()),
 	)}
 }
 
-// recorded counts the objects that the records list.
-func (r *run) recorded() int {
+// countRecorded counts the objects that the records list.
+func (r *run) countRecorded() int {
 	count := 0
 	for _, rec := range r.records {
 		if rec != nil {
@@ -59,23 +59,23 @@ func (r *run) recorded() int {
 	return count
 }
 
-// ignores reports whether deletions don't need this object ready.
-func (r *run) ignores(n *node) bool {
+// isIgnoredByDeletions reports whether deletions don't need this object ready.
+func (r *run) isIgnoredByDeletions(n *node) bool {
 	return r.exec.Policy.IgnoreUnchanged && !r.requiresReady(n) && n.outcome == OutcomeUnchanged
 }
 
-// incomplete names the first object that failed or isn't ready. Such an object blocks all
+// findIncomplete names the first object that failed or isn't ready. Such an object blocks all
 // deletions. The result is empty if no object blocks them.
-func (r *run) incomplete() string {
+func (r *run) findIncomplete() string {
 	for _, n := range r.nodes {
 		if n.planned == nil || n.planned.Leaves() {
 			continue
 		}
 		switch {
 		case n.planned.Strategy.FailureIgnored:
-		case !n.outcome.succeeded():
-			return fmt.Sprintf("%s %s", n.name(), verbOf(n))
-		case !n.ready && !r.exec.Policy.NoWait && !n.planned.Strategy.NoWait && !r.ignores(n):
+		case !n.outcome.isSuccess():
+			return fmt.Sprintf("%s %s", n.name(), describeOutcome(n))
+		case !n.ready && !r.exec.Policy.NoWait && !n.planned.Strategy.NoWait && !r.isIgnoredByDeletions(n):
 			return fmt.Sprintf("%s is not ready", n.name())
 		}
 	}

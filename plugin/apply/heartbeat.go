@@ -25,25 +25,25 @@ func (r *run) heartbeat() {
 	}
 	quiet := r.clock.Since(r.lastEvent)
 	if quiet >= every {
-		r.send(Event{Type: EventProgress, Elapsed: r.clock.Since(r.start), Pending: r.pending()})
+		r.send(Event{Type: EventProgress, Elapsed: r.clock.Since(r.start), Pending: r.listPending()})
 		quiet = 0
 	}
-	r.after(every-quiet, r.heartbeat)
+	r.schedule(every-quiet, r.heartbeat)
 }
 
-// pending lists the objects that the run is working on, the oldest first.
-func (r *run) pending() []PendingObject {
+// listPending lists the objects that the run is working on, the oldest first.
+func (r *run) listPending() []PendingObject {
 	out := []PendingObject{}
 	for _, n := range r.nodes {
 		if e := n.gated; e != nil {
 			out = append(out, PendingObject{Ref: e.Ref(), Reason: e.Reason, Elapsed: r.clock.Since(e.Time) + e.Elapsed})
 		}
-		if n.planned == nil || !n.busy() {
+		if n.planned == nil || !n.isBusy() {
 			continue
 		}
-		p := PendingObject{Ref: n.planned.Ref, Elapsed: r.clock.Since(n.begun())}
+		p := PendingObject{Ref: n.planned.Ref, Elapsed: r.clock.Since(n.startTime())}
 		if n.phase != phaseRunning {
-			p.Reason = r.clean(n.planned, n.reason())
+			p.Reason = r.scrub(n.planned, n.reason())
 		}
 		out = append(out, p)
 	}
@@ -51,7 +51,7 @@ func (r *run) pending() []PendingObject {
 	return out
 }
 
-func (n *node) busy() bool {
+func (n *node) isBusy() bool {
 	switch n.phase {
 	case phaseRunning, phasePausing, phaseWaiting, phaseExplaining:
 		return true
@@ -60,17 +60,17 @@ func (n *node) busy() bool {
 	}
 }
 
-// begun is the time of the object's first request. For an unchanged object it is the start of
+// startTime is the time of the object's first request. For an unchanged object it is the start of
 // the wait.
-func (n *node) begun() time.Time {
+func (n *node) startTime() time.Time {
 	if n.started.IsZero() {
 		return n.applied
 	}
 	return n.started
 }
 
-// ended is the last event of a run.
-func (r *run) ended(out Result, failed error) Event {
+// newEndEvent is the last event of a run.
+func (r *run) newEndEvent(out Result, failed error) Event {
 	e := Event{Type: EventEnded, Elapsed: out.Elapsed, Counts: &out.Counts, Verdict: out.Verdict}
 	if failed != nil {
 		e.Reason = failed.Error()
@@ -81,9 +81,9 @@ func (r *run) ended(out Result, failed error) Event {
 	return e
 }
 
-// Unwritten returns the events of a run that has nothing to write, or may write nothing: one for
+// EventsWithoutWrites returns the events of a run that has nothing to write, or may write nothing: one for
 // each object with a known outcome, and EventEnded.
-func Unwritten(p *plan.Plan, now time.Time) []Event {
+func EventsWithoutWrites(p *plan.Plan, now time.Time) []Event {
 	out := Result{}
 	var events []Event
 	for _, o := range p.Objects {
@@ -109,7 +109,7 @@ func Unwritten(p *plan.Plan, now time.Time) []Event {
 		e.Settled = len(out.Objects)
 		events = append(events, e)
 	}
-	out.tally()
+	out.count()
 	return append(events, Event{
 		Time: now, Type: EventEnded, Counts: &out.Counts, Verdict: out.Verdict, Settled: len(out.Objects), Total: len(p.Objects),
 	})

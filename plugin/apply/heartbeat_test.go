@@ -62,7 +62,7 @@ func TestUnwritten(t *testing.T) {
 	objects[0].Op, objects[1].Op, objects[2].Op = plan.OpNone, plan.OpRefuse, plan.OpError
 	objects[1].Reason, objects[2].Err = "owned by another", errors.New("cannot be read")
 	var got []string
-	events := Unwritten(&plan.Plan{Objects: objects}, time.Unix(0, 0))
+	events := EventsWithoutWrites(&plan.Plan{Objects: objects}, time.Unix(0, 0))
 	for _, e := range events {
 		got = append(got, string(e.Type)+" "+e.Name+" "+e.Reason)
 	}

@@ -16,18 +16,18 @@ var errReplan = errors.New("the object must be compared again")
 // join confirms an unchanged object that its record lists for the first time. The record names the
 // object by now, so other runs no longer decide to delete it. An earlier deletion may still be in
 // flight.
-func (a attempt) join() report {
-	rep := report{planned: a.planned, step: a.step, done: doneUnchanged}
+func (a attempt) join() attemptReport {
+	rep := attemptReport{planned: a.planned, step: a.step, done: doneUnchanged}
 	for again := 0; ; again++ {
-		err := a.label(&rep)
+		err := a.addLabel(&rep)
 		outdated := errors.Is(err, errReplan) || apierrors.IsConflict(err) && !isFieldConflict(err) || apierrors.IsNotFound(err)
 		switch {
 		case err == nil:
 			return rep
 		case errors.Is(err, errStopped):
-			return a.refusal(rep, err)
+			return a.reportFailure(rep, err)
 		case !outdated || again == maxReplans:
-			rep.warnings = append(rep.warnings, "the object is recorded, but the record's label can't be added: "+a.text(rep.planned, err))
+			rep.warnings = append(rep.warnings, "the object is recorded, but the record's label can't be added: "+a.describeError(rep.planned, err))
 			return rep
 		}
 		if over := a.replan(&rep, err); !over {
@@ -42,11 +42,11 @@ func (a attempt) join() report {
 	}
 }
 
-// label adds the record's label to the planned version of an object, so that a deletion in flight
+// addLabel adds the record's label to the planned version of an object, so that a deletion in flight
 // fails. If the object has a label, it only checks the version.
-func (a attempt) label(rep *report) error {
+func (a attempt) addLabel(rep *attemptReport) error {
 	o, manager := *rep.planned, a.exec.Policy.FieldManager
-	if labelOf(o.Live) != "" || o.Mapping.OnlyPut() {
+	if applySetID(o.Live) != "" || o.Mapping.OnlyPut() {
 		live, err := a.exec.Client.Get(a.requests, o.Mapping, o.Ref.Namespace, o.Ref.Name)
 		if err == nil && live.GetResourceVersion() != o.ResourceVersion {
 			return errReplan
@@ -77,6 +77,6 @@ func labelBody(o *plan.Object, manager string) map[string]any {
 	u.SetGroupVersionKind(o.Mapping.GVK)
 	u.SetNamespace(o.Ref.Namespace)
 	u.SetName(o.Ref.Name)
-	u.SetLabels(map[string]string{state.PartOfLabel: labelOf(o.Send)})
+	u.SetLabels(map[string]string{state.PartOfLabel: applySetID(o.Send)})
 	return u.Object
 }

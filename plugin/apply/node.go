@@ -63,7 +63,7 @@ type node struct {
 	waitReason string
 	podReason  string
 	failure    explanation
-	failing    failing
+	failing    failingCondition
 	// entry is the new entry of the record; nil if it doesn't change.
 	entry *state.Entry
 
@@ -132,8 +132,8 @@ func (n *node) name() string {
 	return n.planned.Ref.String()
 }
 
-// succeeded reports whether the outcome unblocks dependants that don't need the object ready.
-func (o Outcome) succeeded() bool {
+// isSuccess reports whether the outcome unblocks dependants that don't need the object ready.
+func (o Outcome) isSuccess() bool {
 	return o == OutcomeUnchanged || o == OutcomeApplied || o == OutcomeDeleted
 }
 

@@ -45,11 +45,11 @@ type ownershipError struct{ error }
 
 func (e *ownershipError) Unwrap() error { return e.error }
 
-// halfWritten explains an ownershipError; empty for any other error.
-func (a attempt) halfWritten(o *plan.Object, err error) string {
+// explainOwnershipError explains an ownershipError; empty for any other error.
+func (a attempt) explainOwnershipError(o *plan.Object, err error) string {
 	var half *ownershipError
 	if !errors.As(err, &half) {
 		return ""
 	}
-	return "the new content is written, but the field ownership isn't updated yet (apply again): " + a.text(o, half.error)
+	return "the new content is written, but the field ownership isn't updated yet (apply again): " + a.describeError(o, half.error)
 }

@@ -41,12 +41,12 @@ func (p *podWatch) add(n *node) {
 	p.pending[n] = selector
 	if !p.running {
 		p.running = true
-		p.run.after(podsAfter, p.look)
+		p.run.schedule(podsAfter, p.listAll)
 	}
 }
 
-// look lists the Pods of each namespace with pending workloads.
-func (p *podWatch) look() {
+// listAll lists the Pods of each namespace with pending workloads.
+func (p *podWatch) listAll() {
 	byNamespace := map[string]map[*node]labels.Selector{}
 	for n, selector := range p.pending {
 		if n.phase != phaseWaiting {
@@ -66,7 +66,7 @@ func (p *podWatch) look() {
 	for ns, nodes := range byNamespace {
 		go p.list(ns, nodes)
 	}
-	p.run.after(podsEvery, p.look)
+	p.run.schedule(podsEvery, p.listAll)
 }
 
 func (p *podWatch) list(namespace string, nodes map[*node]labels.Selector) {
@@ -83,22 +83,22 @@ func (p *podWatch) list(namespace string, nodes map[*node]labels.Selector) {
 			return
 		}
 		for n, selector := range nodes {
-			p.run.setPodReason(n, podsReason(pods, selector))
-			p.run.countFailures(n, matching(pods, selector))
+			p.run.setPodReason(n, describePods(pods, selector))
+			p.run.countFailures(n, selectPods(pods, selector))
 		}
 	})
 }
 
-// podsReason describes the worst problem among the selected Pods.
-func podsReason(pods []*unstructured.Unstructured, selector labels.Selector) string {
-	pod, t := readiness.WorstPod(matching(pods, selector))
+// describePods describes the worst problem among the selected Pods.
+func describePods(pods []*unstructured.Unstructured, selector labels.Selector) string {
+	pod, t := readiness.WorstPod(selectPods(pods, selector))
 	if pod == nil {
 		return ""
 	}
 	return "Pod " + pod.GetName() + ": " + t.Reason
 }
 
-func matching(pods []*unstructured.Unstructured, selector labels.Selector) []*unstructured.Unstructured {
+func selectPods(pods []*unstructured.Unstructured, selector labels.Selector) []*unstructured.Unstructured {
 	var out []*unstructured.Unstructured
 	for _, pod := range pods {
 		if selector.Matches(labels.Set(pod.GetLabels())) {

@@ -197,7 +197,7 @@ func (s *scenario) checkOrder() {
 			earlier := s.result.Objects[e.On]
 			assert.Less(s.t, reached[earlier.Ref.Name], at, "%s before %s", later.Ref, earlier.Ref)
 			if e.Hard {
-				assert.True(s.t, earlier.Outcome.succeeded() || earlier.Written, "%s was written although %s %s", later.Ref, earlier.Ref, earlier.Outcome)
+				assert.True(s.t, earlier.Outcome.isSuccess() || earlier.Written, "%s was written although %s %s", later.Ref, earlier.Ref, earlier.Outcome)
 			}
 			if e.Hard && e.Need == order.NeedReady {
 				assert.True(s.t, earlier.Ready, "%s was written although %s is not ready", later.Ref, earlier.Ref)
@@ -211,7 +211,7 @@ func (s *scenario) checkOrder() {
 func (s *scenario) checkDeletions() {
 	whole := true
 	for _, o := range s.result.Objects {
-		whole = whole && (o.Op == plan.OpDelete || o.Outcome.succeeded())
+		whole = whole && (o.Op == plan.OpDelete || o.Outcome.isSuccess())
 	}
 	for i, o := range s.result.Objects {
 		if o.Op == plan.OpDelete && o.Outcome == OutcomeDeleted {

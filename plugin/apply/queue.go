@@ -32,9 +32,9 @@ func (r *run) enqueue(n *node) {
 
 // startQueued starts attempts until the limit of concurrent ones is reached.
 func (r *run) startQueued() {
-	for len(r.queue) > 0 && r.inflight < r.bound() {
+	for len(r.queue) > 0 && r.inflight < r.maxAttempts() {
 		if n, ok := heap.Pop(&r.queue).(*node); ok && n.phase == phaseQueued {
-			r.begin(n)
+			r.startAttempt(n)
 		}
 	}
 }
@@ -65,8 +65,8 @@ func (q *timerQueue) Pop() any {
 	return last
 }
 
-// after makes the loop call do after the time d.
-func (r *run) after(d time.Duration, do func()) {
+// schedule makes the loop call do after the time d.
+func (r *run) schedule(d time.Duration, do func()) {
 	heap.Push(&r.timers, timer{at: r.clock.Now().Add(d), do: do})
 }
 

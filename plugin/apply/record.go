@@ -51,7 +51,7 @@ func (r *run) writeAhead(ctx context.Context) error {
 			}
 		}
 	}
-	stuck := r.stuck()
+	stuck := r.findUnwritable()
 	for _, m := range r.plan.Manifests {
 		if session := r.exec.Sessions[m.Name]; session != nil {
 			for _, key := range m.Gone {
@@ -64,9 +64,9 @@ func (r *run) writeAhead(ctx context.Context) error {
 	return nil
 }
 
-// stuck returns the objects that the run won't write. If such an object moves to another manifest,
+// findUnwritable returns the objects that the run won't write. If such an object moves to another manifest,
 // its old entry is its only one.
-func (r *run) stuck() map[object.Ref]bool {
+func (r *run) findUnwritable() map[object.Ref]bool {
 	out := map[object.Ref]bool{}
 	for _, o := range r.plan.Objects {
 		if o.Op != plan.OpNone && !o.Op.Writes() {
@@ -98,7 +98,7 @@ func (r *run) keysToWrite() map[string][]state.Key {
 // save writes the outcome into all records. It returns the manifests whose record couldn't be
 // written.
 func (r *run) save(ctx context.Context) (unsaved []string, err error) {
-	ctx, cancel := savingContext(ctx)
+	ctx, cancel := newSaveContext(ctx)
 	defer cancel()
 	var failed []error
 	for _, m := range r.plan.Manifests {
@@ -129,8 +129,8 @@ func (r *run) hasFailed(manifest string) bool {
 	})
 }
 
-// savingContext is the context of the last save. It ends some time after an interrupt.
-func savingContext(ctx context.Context) (context.Context, context.CancelFunc) {
+// newSaveContext is the context of the last save. It ends some time after an interrupt.
+func newSaveContext(ctx context.Context) (context.Context, context.CancelFunc) {
 	limit := saveTimeout
 	if ctx.Err() != nil {
 		limit = interruptedSaveTimeout
@@ -157,7 +157,7 @@ func saveTimeoutError(limit time.Duration) error {
 
 // metadata returns the sync metadata to record, and whether this run counts as a complete sync.
 func (r *run) metadata(manifest string) (state.Metadata, bool) {
-	m, complete := r.exec.Metadata, r.complete(manifest)
+	m, complete := r.exec.Metadata, r.isComplete(manifest)
 	if r.exec.Undoes != nil {
 		m = r.exec.Undoes[manifest]
 		return m, complete && !m.LastSyncedAt.IsZero()
@@ -168,8 +168,8 @@ func (r *run) metadata(manifest string) (state.Metadata, bool) {
 	return m, complete
 }
 
-// complete reports whether every object and gate of a manifest succeeded.
-func (r *run) complete(manifest string) bool {
+// isComplete reports whether every object and gate of a manifest succeeded.
+func (r *run) isComplete(manifest string) bool {
 	if slices.ContainsFunc(r.failedGates, func(f GateError) bool {
 		return f.Name == order.GateBefore(manifest) || f.Name == order.GateBehind(manifest)
 	}) {
@@ -179,12 +179,12 @@ func (r *run) complete(manifest string) bool {
 		if n.planned == nil || n.planned.Manifest != manifest {
 			return false
 		}
-		return !n.outcome.succeeded() && n.outcome != OutcomeKept
+		return !n.outcome.isSuccess() && n.outcome != OutcomeKept
 	}) && !r.interrupted && !r.plan.Partial(manifest)
 }
 
-// record sets an entry for the next save.
-func (r *run) record(n *node, e *state.Entry) {
+// setEntry sets an entry for the next save.
+func (r *run) setEntry(n *node, e *state.Entry) {
 	if s := r.exec.Sessions[n.planned.Manifest]; s != nil && e != nil {
 		e.Order = n.position
 		n.entry = e
@@ -216,9 +216,9 @@ func (r *run) recordUnchanged(n *node) {
 			return
 		}
 	}
-	e := r.entryOf(o, o.Live)
+	e := r.newEntry(o, o.Live)
 	e.Awaited = o.Awaited
-	r.record(n, e)
+	r.setEntry(n, e)
 }
 
 func (r *run) proof(o *plan.Object, live map[string]any) string {
@@ -228,14 +228,14 @@ func (r *run) proof(o *plan.Object, live map[string]any) string {
 	return r.exec.Proof(o, live)
 }
 
-// entry builds the record's entry for an object that was written.
-func (r *run) entry(o *plan.Object, answer *unstructured.Unstructured) *state.Entry {
-	return r.entryOf(o, answer.Object)
+// newWrittenEntry builds the record's entry for an object that was written.
+func (r *run) newWrittenEntry(o *plan.Object, answer *unstructured.Unstructured) *state.Entry {
+	return r.newEntry(o, answer.Object)
 }
 
-// entryOf builds the record's entry for a live object; nil if the manifest isn't recorded. An entry
+// newEntry builds the record's entry for a live object; nil if the manifest isn't recorded. An entry
 // without a hash counts as an apply with an unknown outcome.
-func (r *run) entryOf(o *plan.Object, live map[string]any) *state.Entry {
+func (r *run) newEntry(o *plan.Object, live map[string]any) *state.Entry {
 	if r.exec.Sessions[o.Manifest] == nil {
 		return nil
 	}

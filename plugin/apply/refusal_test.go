@@ -14,10 +14,10 @@ func TestRefusal(t *testing.T) {
 		{Path: ".data.a", Verdict: plan.VerdictConflict, Authors: []compare.Author{{Manager: "kubectl-patch"}}},
 		{Path: ".data.b", Verdict: plan.VerdictChange},
 	}}
-	assert.Equal(t, `conflict (data.a is owned by "kubectl-patch")`, Refusal(conflict))
+	assert.Equal(t, `conflict (data.a is owned by "kubectl-patch")`, DescribeRefusal(conflict))
 	conflict.Differences[0].Authors = []compare.Author{{Manager: "helm", Operation: "Apply"}}
-	assert.Equal(t, `conflict (data.a is owned by "helm"): use --adopt to take over the fields that helm applied server-side`, Refusal(conflict))
+	assert.Equal(t, `conflict (data.a is owned by "helm"): use --adopt to take over the fields that helm applied server-side`, DescribeRefusal(conflict))
 	conflict.Reason = "another record lists it"
-	assert.Equal(t, "another record lists it", Refusal(conflict))
-	assert.Empty(t, Refusal(&plan.Object{Op: plan.OpRefuse}))
+	assert.Equal(t, "another record lists it", DescribeRefusal(conflict))
+	assert.Empty(t, DescribeRefusal(&plan.Object{Op: plan.OpRefuse}))
 }

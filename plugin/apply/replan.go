@@ -12,19 +12,19 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
 
-// outdated reports whether an error means that the live object isn't the one that the plan saw:
+// isOutdated reports whether an error means that the live object isn't the one that the plan saw:
 // it was changed, deleted, recreated or created since.
-func (a attempt) outdated(o *plan.Object, err error) bool {
+func (a attempt) isOutdated(o *plan.Object, err error) bool {
 	switch {
 	case isQuotaConflict(err):
 		return false
 	case isFieldConflict(err):
 		// The plan saw no conflict, so the other manager wrote its field since.
-		return a.creates(o) || a.exec.Replan != nil
+		return a.mustCreate(o) || a.exec.Replan != nil
 	case apierrors.IsConflict(err), apierrors.IsAlreadyExists(err):
 		return true
 	default:
-		return !a.creates(o) && isObjectMissing(err, o)
+		return !a.mustCreate(o) && isObjectMissing(err, o)
 	}
 }
 
@@ -33,19 +33,19 @@ func isObjectMissing(err error, o *plan.Object) bool {
 	if !apierrors.IsNotFound(err) || isUnserved(err) {
 		return false
 	}
-	details := statusOf(err).Details
+	details := serverStatus(err).Details
 	return details == nil || details.Name == o.Ref.Name && details.Kind != "namespaces"
 }
 
 // replan plans an object again that another user or a controller has changed. It returns true,
 // with rep filled in, if the attempt is over.
-func (a attempt) replan(rep *report, conflict error) bool {
+func (a attempt) replan(rep *attemptReport, conflict error) bool {
 	if a.stopping.Load() {
 		rep.done = doneStopped
 		return true
 	}
 	if a.exec.Replan == nil || a.step == stepCreate {
-		rep.done, rep.err, rep.reason = doneFailed, conflict, "changed since the diff: "+a.text(rep.planned, conflict)
+		rep.done, rep.err, rep.reason = doneFailed, conflict, "changed since the diff: "+a.describeError(rep.planned, conflict)
 		return true
 	}
 	next, err := a.exec.Replan(a.requests, rep.planned)
@@ -57,13 +57,13 @@ func (a attempt) replan(rep *report, conflict error) bool {
 		rep.done, rep.err = doneFailed, fmt.Errorf("changed since the diff, and planning it again failed: %w", err)
 		return true
 	}
-	return a.accept(rep, next)
+	return a.acceptReplanned(rep, next)
 }
 
-// accept decides whether the new plan of an object may be applied. Only a change that the user has
+// acceptReplanned decides whether the new plan of an object may be applied. Only a change that the user has
 // seen is applied, unless --replan allows others. A newly planned replacement is never applied. It
 // returns true, with rep filled in, if the attempt is over.
-func (a attempt) accept(rep *report, next *plan.Object) bool {
+func (a attempt) acceptReplanned(rep *attemptReport, next *plan.Object) bool {
 	before := rep.planned
 	switch {
 	case next.Op == plan.OpNone:
@@ -84,10 +84,10 @@ func (a attempt) accept(rep *report, next *plan.Object) bool {
 	case a.exec.Policy.Replan && mayReplan(next.Op):
 		rep.planned = next
 		// The user hasn't seen this change.
-		rep.warnings = append(rep.warnings, "changed since the diff and planned again: "+difference(before, next))
+		rep.warnings = append(rep.warnings, "changed since the diff and planned again: "+describeReplanned(before, next))
 		return false
 	default:
-		rep.done, rep.reason = doneFailed, "changed since the diff: "+difference(before, next)
+		rep.done, rep.reason = doneFailed, "changed since the diff: "+describeReplanned(before, next)
 		if next.Op == plan.OpRefuse || next.Op == plan.OpBlocked {
 			rep.done = doneRefused
 		}
@@ -99,8 +99,8 @@ func mayReplan(op plan.Op) bool {
 	return op == plan.OpCreate || op == plan.OpUpdate || op == plan.OpAdopt
 }
 
-// difference describes how the new plan differs, without values.
-func difference(before, after *plan.Object) string {
+// describeReplanned describes how the new plan differs, without values.
+func describeReplanned(before, after *plan.Object) string {
 	switch {
 	case before.Op == plan.OpCreate:
 		return strings.TrimSuffix("the object already exists: "+after.Reason, ": ")
@@ -109,7 +109,7 @@ func difference(before, after *plan.Object) string {
 	case after.Op != before.Op && after.Reason != "":
 		return fmt.Sprintf("it would now be %s (%s)", opWord(after.Op), after.Reason)
 	case after.Op == plan.OpRefuse:
-		return "it would now be refused" + ownersOf(after)
+		return "it would now be refused" + describeConflicts(after)
 	case after.Op != before.Op:
 		return fmt.Sprintf("it would now be %s", opWord(after.Op))
 	default:
@@ -117,10 +117,10 @@ func difference(before, after *plan.Object) string {
 	}
 }
 
-// Refusal explains why a plan refuses an object. For a conflict it names the fields and their
+// DescribeRefusal explains why a plan refuses an object. For a conflict it names the fields and their
 // owners, and --adopt if that flag resolves the conflict. It contains no values.
-func Refusal(o *plan.Object) string {
-	owners := ownersOf(o)
+func DescribeRefusal(o *plan.Object) string {
+	owners := describeConflicts(o)
 	if o.Reason != "" || owners == "" {
 		return o.Reason
 	}
@@ -134,8 +134,8 @@ func Refusal(o *plan.Object) string {
 	return "conflict" + owners
 }
 
-// ownersOf names the conflicting fields with their managers, one on each line.
-func ownersOf(o *plan.Object) string {
+// describeConflicts names the conflicting fields with their managers, one on each line.
+func describeConflicts(o *plan.Object) string {
 	var fields []string
 	for _, d := range o.Differences {
 		if d.Verdict != plan.VerdictConflict {

@@ -93,8 +93,8 @@ type Result struct {
 	Elapsed  time.Duration `json:"elapsed"`
 }
 
-// tally derives Counts, Left and Verdict from the objects.
-func (r *Result) tally() {
+// count derives Counts, Left and Verdict from the objects.
+func (r *Result) count() {
 	for _, o := range r.Objects {
 		r.Counts.add(o)
 		if o.Outcome == OutcomeLeft {

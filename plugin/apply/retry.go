@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/apierror"
 )
@@ -41,7 +42,7 @@ func (a attempt) classify(o *plan.Object, err error) failure {
 		return failureTemporary
 	case apierror.IsTooLarge(err):
 		return failureFinal
-	case statusOf(err).Code >= 500 && a.tries < maxInternalErrors:
+	case serverStatus(err).Code >= 500 && a.tries < maxInternalErrors:
 		return failureTemporary
 	default:
 		return failureFinal
@@ -94,11 +95,24 @@ func isFieldConflict(err error) bool {
 	return apierrors.IsConflict(err) && apierrors.HasStatusCause(err, metav1.CauseTypeFieldManagerConflict)
 }
 
-// statusOf returns the server's answer; empty for any other error.
-func statusOf(err error) metav1.Status {
+// serverStatus returns the server's answer; empty for any other error.
+func serverStatus(err error) metav1.Status {
 	var status apierrors.APIStatus
 	if errors.As(err, &status) {
 		return status.Status()
 	}
 	return metav1.Status{}
+}
+
+// isNoKind reports whether the cluster doesn't serve a kind.
+func isNoKind(err error) bool {
+	var none *cluster.ErrNoKind
+	return errors.As(err, &none)
+}
+
+// isUnavailable reports whether a kind is registered, but its API server can't be reached. Then
+// nothing is known about its objects.
+func isUnavailable(err error) bool {
+	var broken *cluster.ErrUnavailable
+	return errors.As(err, &broken)
 }

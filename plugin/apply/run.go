@@ -35,7 +35,7 @@ type run struct {
 	timers   timerQueue
 	tracker  *tracker
 	pods     *podWatch
-	claims   *claims
+	claims   *volumeClaims
 	guards   *guards
 	// shared are objects that deletions have left to other records, by manifest.
 	shared map[string][]plan.Shared
@@ -88,7 +88,7 @@ func newRun(e *Executor, p *plan.Plan, g order.Graph) *run {
 	r.countGates()
 	r.tracker = newTracker(r)
 	r.pods = newPodWatch(r)
-	r.claims = newClaims(r)
+	r.claims = newVolumeClaims(r)
 	return r
 }
 
@@ -123,17 +123,17 @@ func (r *run) loop(ctx context.Context) {
 	defer r.stopWrites(nil)
 	defer close(r.done)
 	if limit := r.exec.Policy.Timeout; limit > 0 {
-		r.after(limit, r.expire)
+		r.schedule(limit, r.expire)
 	}
 	r.watchCredentials()
 	r.openRoots()
-	for r.unfinished() {
+	for r.hasPending() {
 		if ctx.Err() != nil && !r.interrupted {
 			r.interrupt()
 			continue
 		}
 		r.startQueued()
-		if r.unfinished() {
+		if r.hasPending() {
 			r.await(ctx)
 		}
 	}
@@ -164,8 +164,8 @@ func (r *run) post(f func()) {
 	}
 }
 
-// bound is the number of concurrent attempts that are allowed now.
-func (r *run) bound() int {
+// maxAttempts is the number of concurrent attempts that are allowed now.
+func (r *run) maxAttempts() int {
 	limit := r.exec.Concurrency
 	if limit < 1 {
 		limit = defaultConcurrency
@@ -229,13 +229,13 @@ func (r *run) expire() {
 		case phaseWaiting:
 			r.timeOut(n, limit)
 		default:
-			r.outOfTime(n)
+			r.failByTimeout(n)
 		}
 	})
 }
 
-// outOfTime ends an object that wasn't written before Policy.Timeout.
-func (r *run) outOfTime(n *node) {
+// failByTimeout ends an object that wasn't written before Policy.Timeout.
+func (r *run) failByTimeout(n *node) {
 	limit := r.exec.Policy.Timeout
 	switch {
 	case n.lastErr != nil:
@@ -255,7 +255,7 @@ var errStopped = errors.New("the run was stopped")
 func (r *run) stopAll(end func(*node)) {
 	r.stopping.Store(true)
 	r.stopWrites(errStopped)
-	r.after(grace, r.stopWork)
+	r.schedule(grace, r.stopWork)
 	r.queue = nil
 	r.leaveGates()
 	for _, n := range r.nodes {

@@ -16,15 +16,15 @@ import (
 
 // patchStatus writes the status that a manifest contains. Since status belongs to
 // controllers, a failure is only a warning, and so are fields that the server drops.
-func (a attempt) patchStatus(rep *report) {
+func (a attempt) patchStatus(rep *attemptReport) {
 	o := rep.planned
 	answer, err := a.writeStatus(o, rep.answer)
 	if err != nil {
-		rep.warnings = append(rep.warnings, fmt.Sprintf("its status could not be written: %s", a.text(o, err)))
+		rep.warnings = append(rep.warnings, fmt.Sprintf("its status could not be written: %s", a.describeError(o, err)))
 		return
 	}
 	rep.answer = answer
-	if lost := lostFields(o.Status, answer.Object["status"], "status"); len(lost) > 0 {
+	if lost := findLostFields(o.Status, answer.Object["status"], "status"); len(lost) > 0 {
 		rep.warnings = append(rep.warnings, "the server ignored "+strings.Join(lost, ", "))
 	}
 }
@@ -44,8 +44,8 @@ func (a attempt) writeStatus(o *plan.Object, written *unstructured.Unstructured)
 	return a.exec.Client.Patch(a.requests, o.Mapping, o.Ref.Namespace, o.Ref.Name, types.MergePatchType, data, options)
 }
 
-// lostFields lists the paths of fields that don't have the desired value.
-func lostFields(asked, have any, path string) []string {
+// findLostFields lists the paths of fields that don't have the desired value.
+func findLostFields(asked, have any, path string) []string {
 	if asked == nil && have == nil || object.Equal(asked, have) {
 		return nil
 	}
@@ -56,7 +56,7 @@ func lostFields(asked, have any, path string) []string {
 	found, _ := have.(map[string]any)
 	var lost []string
 	for key, value := range wanted {
-		lost = append(lost, lostFields(value, found[key], path+"."+key)...)
+		lost = append(lost, findLostFields(value, found[key], path+"."+key)...)
 	}
 	slices.Sort(lost)
 	return lost

@@ -75,32 +75,32 @@ func newTracker(r *run) *tracker {
 	return t
 }
 
-func (t *tracker) keyOf(n *node) scopeKey {
+func (t *tracker) findScopeKey(n *node) scopeKey {
 	o := n.planned
-	key := scopeKey{resource: o.Mapping.GVR, namespace: o.Ref.Namespace, selector: selectorOf(o.Send)}
+	key := scopeKey{resource: o.Mapping.GVR, namespace: o.Ref.Namespace, selector: newSelector(o.Send)}
 	if t.wide[key.resource] && !t.narrow[key.resource] {
 		key.namespace = ""
 	}
 	return key
 }
 
-// selectorOf limits a watch to the objects of this manifest, by the label that each of them
+// newSelector limits a watch to the objects of this manifest, by the label that each of them
 // was just given.
-func selectorOf(send map[string]any) string {
+func newSelector(send map[string]any) string {
 	if value := (&unstructured.Unstructured{Object: send}).GetLabels()[state.PartOfLabel]; send != nil && value != "" {
 		return state.PartOfLabel + "=" + value
 	}
 	return ""
 }
 
-func nameOf(n *node) types.NamespacedName {
+func trackedName(n *node) types.NamespacedName {
 	return types.NamespacedName{Namespace: n.planned.Ref.Namespace, Name: n.planned.Ref.Name}
 }
 
 // add starts following an object.
 func (t *tracker) add(n *node) {
 	t.markArrived(n)
-	key := t.keyOf(n)
+	key := t.findScopeKey(n)
 	s := t.scopes[key]
 	if s == nil {
 		s = &scope{
@@ -110,9 +110,9 @@ func (t *tracker) add(n *node) {
 		t.scopes[key] = s
 		t.open(s)
 	}
-	s.pending[nameOf(n)] = n
-	delete(s.seen, nameOf(n))
-	t.run.after(unseenAfter, func() { t.readUnseen(s, n) })
+	s.pending[trackedName(n)] = n
+	delete(s.seen, trackedName(n))
+	t.run.schedule(unseenAfter, func() { t.readUnseen(s, n) })
 }
 
 // drop stops following an object. The last one of a scope closes its watch.
@@ -121,12 +121,12 @@ func (t *tracker) drop(n *node) {
 		return
 	}
 	t.markArrived(n)
-	key := t.keyOf(n)
+	key := t.findScopeKey(n)
 	s := t.scopes[key]
-	if s == nil || s.pending[nameOf(n)] != n {
+	if s == nil || s.pending[trackedName(n)] != n {
 		return
 	}
-	delete(s.pending, nameOf(n))
+	delete(s.pending, trackedName(n))
 	if len(s.pending) == 0 && t.expected[key.resource] == 0 {
 		s.cancel()
 		delete(t.scopes, key)
@@ -142,8 +142,8 @@ func (t *tracker) markArrived(n *node) {
 	}
 }
 
-// see handles one event of a watch.
-func (t *tracker) see(s *scope, u *unstructured.Unstructured, deleted bool) {
+// handleEvent handles one event of a watch.
+func (t *tracker) handleEvent(s *scope, u *unstructured.Unstructured, deleted bool) {
 	name := types.NamespacedName{Namespace: u.GetNamespace(), Name: u.GetName()}
 	n := s.pending[name]
 	switch {
@@ -151,7 +151,7 @@ func (t *tracker) see(s *scope, u *unstructured.Unstructured, deleted bool) {
 	case deleted && n.uid != "" && u.GetUID() != n.uid:
 		// The watch lags behind: it reports an earlier object of the same name.
 	case deleted && s.key.selector != "":
-		t.ask(n) // the object may have lost only the label
+		t.readNow(n) // the object may have lost only the label
 	case deleted:
 		t.run.handleMissing(n)
 	default:
@@ -160,57 +160,57 @@ func (t *tracker) see(s *scope, u *unstructured.Unstructured, deleted bool) {
 	}
 }
 
-// reopened handles a restarted watch. The watch omits objects that were deleted while it was
+// handleRestart handles a restarted watch. The watch omits objects that were deleted while it was
 // closed, so the tracker reads unseen objects directly.
-func (t *tracker) reopened(s *scope) {
+func (t *tracker) handleRestart(s *scope) {
 	clear(s.seen)
 	for _, n := range s.pending {
-		t.run.after(unseenAfter, func() { t.readUnseen(s, n) })
+		t.run.schedule(unseenAfter, func() { t.readUnseen(s, n) })
 	}
 }
 
 func (t *tracker) readUnseen(s *scope, n *node) {
-	if s.pending[nameOf(n)] == n && !s.seen[nameOf(n)] && !s.polls {
-		t.ask(n)
-		t.run.after(10*unseenAfter, func() { t.readUnseen(s, n) })
+	if s.pending[trackedName(n)] == n && !s.seen[trackedName(n)] && !s.polls {
+		t.readNow(n)
+		t.run.schedule(10*unseenAfter, func() { t.readUnseen(s, n) })
 	}
 }
 
-// ask reads one object without waiting for the watch.
-func (t *tracker) ask(n *node) {
+// readNow reads one object without waiting for the watch.
+func (t *tracker) readNow(n *node) {
 	o := n.planned
-	go t.answer(n, o)
+	go t.readAndPost(n, o)
 }
 
-// answer reads an object outside the loop and posts the result.
-func (t *tracker) answer(n *node, o *plan.Object) {
+// readAndPost reads an object outside the loop and posts the result.
+func (t *tracker) readAndPost(n *node, o *plan.Object) {
 	r := t.run
 	u, err := r.exec.Client.Get(r.work, o.Mapping, o.Ref.Namespace, o.Ref.Name)
-	missing := r.missing(r.work, o, err)
-	r.post(func() { t.answered(n, u, err, missing) })
+	missing := r.isMissing(r.work, o, err)
+	r.post(func() { t.handleAnswer(n, u, err, missing) })
 }
 
-func (t *tracker) answered(n *node, u *unstructured.Unstructured, err error, missing bool) {
+func (t *tracker) handleAnswer(n *node, u *unstructured.Unstructured, err error, missing bool) {
 	switch {
 	case err == nil:
 		t.run.observe(n, u)
 	case missing:
 		t.run.handleMissing(n)
 	case apierrors.IsForbidden(err), apierrors.IsUnauthorized(err):
-		t.denied(n, err)
+		t.handleForbiddenRead(n, err)
 	}
 }
 
-// denied handles an object that the user may not read. The second denial fails the object, since a
+// handleForbiddenRead handles an object that the user may not read. The second denial fails the object, since a
 // timeout would hide the reason. The first denial may be caused by a renewal of the credentials.
-func (t *tracker) denied(n *node, err error) {
+func (t *tracker) handleForbiddenRead(n *node, err error) {
 	if n.phase != phaseWaiting {
 		return
 	}
 	if n.denials++; n.denials < maxDenials {
-		t.run.after(unseenAfter, func() {
+		t.run.schedule(unseenAfter, func() {
 			if n.phase == phaseWaiting {
-				t.ask(n)
+				t.readNow(n)
 			}
 		})
 		return
@@ -222,14 +222,14 @@ func (t *tracker) denied(n *node, err error) {
 func (t *tracker) readAll(s *scope) {
 	for _, n := range s.pending {
 		if n.denials == 0 {
-			t.ask(n)
+			t.readNow(n)
 		}
 	}
 }
 
-// deny handles a watch that the user may not open. A watch across namespaces falls back to one
+// handleForbiddenWatch handles a watch that the user may not open. A watch across namespaces falls back to one
 // watch per namespace. Any other watch falls back to polling.
-func (t *tracker) deny(s *scope) {
+func (t *tracker) handleForbiddenWatch(s *scope) {
 	if s.key.namespace == "" && s.mapping.Namespaced {
 		t.narrow[s.key.resource] = true
 		delete(t.scopes, s.key)
@@ -251,14 +251,40 @@ func (t *tracker) poll(s *scope) {
 	r := t.run
 	go func() {
 		for _, n := range nodes {
-			t.answer(n, n.planned)
+			t.readAndPost(n, n.planned)
 		}
 		r.post(func() {
 			if len(s.pending) > 0 || t.expected[s.key.resource] > 0 {
-				r.after(pollEvery, func() { t.poll(s) })
+				r.schedule(pollEvery, func() { t.poll(s) })
 				return
 			}
 			delete(t.scopes, s.key)
 		})
 	}()
+}
+
+// open starts the watch of a scope.
+func (t *tracker) open(s *scope) {
+	ctx, cancel := context.WithCancel(t.run.work)
+	s.cancel = cancel
+	go t.follow(ctx, s, s.mapping, s.key)
+}
+
+// follow posts the watch events of a scope to the loop until ctx ends.
+func (t *tracker) follow(ctx context.Context, s *scope, m cluster.Mapping, key scopeKey) {
+	options := cluster.ListOptions{Namespace: key.namespace, LabelSelector: key.selector}
+	for change, err := range cluster.Rewatch(ctx, t.run.exec.Client, t.run.clock, m, options) {
+		switch {
+		case apierrors.IsForbidden(err), apierrors.IsMethodNotSupported(err):
+			t.run.post(func() { t.handleForbiddenWatch(s) })
+			return
+		case apierrors.IsUnauthorized(err):
+			t.run.post(func() { t.readAll(s) })
+		case err != nil: // Rewatch retries
+		case change.Type == cluster.Restarted:
+			t.run.post(func() { t.handleRestart(s) })
+		default:
+			t.run.post(func() { t.handleEvent(s, change.Object, change.Type == cluster.Deleted) })
+		}
+	}
 }

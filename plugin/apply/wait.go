@@ -14,26 +14,26 @@ import (
 // waitReady ends an object's part of the run if it is ready, and waits for it otherwise. u is
 // the server's answer to a write, or the live object if nothing was written.
 func (r *run) waitReady(n *node, u *unstructured.Unstructured) {
-	verdict := r.readinessOf(n, u)
-	if onlyMetadata(u.Object) && (readiness.NeedsStatus(n.planned.Ref.GroupKind()) || r.isRuled(n, u)) {
+	verdict := r.judgeReadiness(n, u)
+	if hasOnlyMetadata(u.Object) && (readiness.NeedsStatus(n.planned.Ref.GroupKind()) || r.hasReadinessRule(n, u)) {
 		verdict = readiness.Verdict{State: readiness.Waiting, Reason: "not looked at yet"}
 	}
 	switch {
 	case verdict.State == readiness.Ready:
 		r.becomeReady(n, verdict)
 	case !r.mustWait(n):
-		r.setOutcome(n, n.goodOutcome(), explanation{})
+		r.setOutcome(n, n.successOutcome(), explanation{})
 	default:
 		r.wait(n, u, verdict.Reason)
 		if n.phase == phaseWaiting {
-			r.actOn(n, verdict)
+			r.handleVerdict(n, verdict)
 		}
 	}
 }
 
-// onlyMetadata reports whether only the metadata of an object was read. This applies to objects
+// hasOnlyMetadata reports whether only the metadata of an object was read. This applies to objects
 // that the record proves unchanged.
-func onlyMetadata(body map[string]any) bool {
+func hasOnlyMetadata(body map[string]any) bool {
 	for key := range body {
 		if key != "apiVersion" && key != "kind" && key != "metadata" {
 			return false
@@ -63,7 +63,7 @@ func (r *run) mustWait(n *node) bool {
 // Either the policy requires readiness, or an earlier run ended while it waited for the object.
 func (r *run) requiresReady(n *node) bool { return r.exec.Policy.Answerable || n.planned.Awaited }
 
-func (n *node) goodOutcome() Outcome {
+func (n *node) successOutcome() Outcome {
 	if n.planned.Op.Writes() {
 		return OutcomeApplied
 	}
@@ -83,11 +83,11 @@ func (r *run) wait(n *node, u *unstructured.Unstructured, reason string) {
 		r.timeOut(n, r.exec.Policy.Timeout)
 		return
 	}
-	e := r.about(n, EventWaiting, explanation{reason: r.clean(n.planned, reason)})
-	e.Provisional = n.planned.Op == plan.OpNone && onlyMetadata(u.Object)
+	e := r.newEvent(n, EventWaiting, explanation{reason: r.scrub(n.planned, reason)})
+	e.Provisional = n.planned.Op == plan.OpNone && hasOnlyMetadata(u.Object)
 	r.send(e)
 	begun := n.applied
-	r.after(limit, func() {
+	r.schedule(limit, func() {
 		if n.phase == phaseWaiting && n.applied.Equal(begun) {
 			r.timeOut(n, limit)
 		}
@@ -100,7 +100,7 @@ func (r *run) wait(n *node, u *unstructured.Unstructured, reason string) {
 	if n.planned.Op == plan.OpNone && isDefinition(n.planned.Ref) {
 		// Definitions can be very large, and most are ready. A single GET is likely faster
 		// than a watch that first shows all of them.
-		r.tracker.ask(n)
+		r.tracker.readNow(n)
 	}
 }
 
@@ -113,16 +113,16 @@ func (r *run) readBeforeLimit(n *node, limit time.Duration) {
 	if total := r.exec.Policy.Timeout; total > 0 {
 		limit = min(limit, total-r.clock.Since(r.start))
 	}
-	r.after(limit-min(lastReadLead, limit/4), func() {
+	r.schedule(limit-min(lastReadLead, limit/4), func() {
 		if n.phase == phaseWaiting {
-			r.tracker.ask(n)
+			r.tracker.readNow(n)
 		}
 	})
 }
 
 // observe handles a newer state of an object that the run waits for.
 func (r *run) observe(n *node, u *unstructured.Unstructured) {
-	if n.phase != phaseWaiting || older(u.GetResourceVersion(), n.version) {
+	if n.phase != phaseWaiting || isOlder(u.GetResourceVersion(), n.version) {
 		return
 	}
 	if n.uid != "" && u.GetUID() != n.uid {
@@ -130,18 +130,18 @@ func (r *run) observe(n *node, u *unstructured.Unstructured) {
 		return
 	}
 	if u.GetResourceVersion() != n.version { // a reopened watch repeats the last state
-		r.changed(n)
+		r.markActive(n)
 	}
 	n.latest, n.version = u, u.GetResourceVersion()
 	if n.step == stepGone {
 		r.setReason(n, readiness.DeletionHolders(u.Object))
 		return
 	}
-	r.actOn(n, r.readinessOf(n, u))
+	r.handleVerdict(n, r.judgeReadiness(n, u))
 }
 
-// actOn ends or continues the wait, depending on the verdict.
-func (r *run) actOn(n *node, verdict readiness.Verdict) {
+// handleVerdict ends or continues the wait, depending on the verdict.
+func (r *run) handleVerdict(n *node, verdict readiness.Verdict) {
 	switch verdict.State {
 	case readiness.Ready:
 		r.becomeReady(n, verdict)
@@ -156,20 +156,20 @@ func (r *run) actOn(n *node, verdict readiness.Verdict) {
 // judgeFailed decides whether a failed object is a failure of the run.
 func (r *run) judgeFailed(n *node, verdict readiness.Verdict) {
 	switch {
-	case !r.failedBefore(n, verdict.Reason):
-		r.explain(n, explanation{reason: r.clean(n.planned, verdict.Reason)})
-	case n.untouched() && !r.requiresReady(n):
+	case !r.hadFailedBefore(n, verdict.Reason):
+		r.failWithCause(n, explanation{reason: r.scrub(n.planned, verdict.Reason)})
+	case n.isUntouched() && !r.requiresReady(n):
 		r.acceptOldFailure(n, verdict.Reason)
 	case r.reviewTime(n) > 0:
 		r.judgeLater(n, verdict)
 	default:
-		r.explain(n, explanation{reason: r.clean(n.planned, verdict.Reason)})
+		r.failWithCause(n, explanation{reason: r.scrub(n.planned, verdict.Reason)})
 	}
 }
 
-// failedBefore reports whether the object had failed for the same reason before the run.
-func (r *run) failedBefore(n *node, reason string) bool {
-	before := r.before(n)
+// hadFailedBefore reports whether the object had failed for the same reason before the run.
+func (r *run) hadFailedBefore(n *node, reason string) bool {
+	before := r.plannedVerdict(n)
 	return before.State == readiness.Failed && before.Reason == reason
 }
 
@@ -186,26 +186,26 @@ func (r *run) reviewTime(n *node) time.Duration {
 func (r *run) judgeLater(n *node, verdict readiness.Verdict) {
 	r.setReason(n, verdict.Reason)
 	latest := n.latest
-	r.after(r.reviewTime(n), func() {
+	r.schedule(r.reviewTime(n), func() {
 		if n.phase == phaseWaiting && n.latest == latest {
 			r.judgeFailed(n, verdict)
 		}
 	})
 }
 
-// before is the verdict on the object as the plan found it. An object that didn't exist
+// plannedVerdict is the verdict on the object as the plan found it. An object that didn't exist
 // counts as ready.
-func (r *run) before(n *node) readiness.Verdict {
+func (r *run) plannedVerdict(n *node) readiness.Verdict {
 	o := n.planned
-	if o.Live == nil || o.Op == plan.OpReplace || uidOf(o.Live) != n.uid {
+	if o.Live == nil || o.Op == plan.OpReplace || readUID(o.Live) != n.uid {
 		return readiness.Verdict{State: readiness.Ready}
 	}
-	return r.readinessOf(n, &unstructured.Unstructured{Object: o.Live})
+	return r.judgeReadiness(n, &unstructured.Unstructured{Object: o.Live})
 }
 
-// untouched reports whether the run can't have changed the readiness of an object: it wrote
+// isUntouched reports whether the run can't have changed the readiness of an object: it wrote
 // nothing, or nothing that led to a new generation.
-func (n *node) untouched() bool {
+func (n *node) isUntouched() bool {
 	if !n.planned.Op.Writes() {
 		return true
 	}
@@ -216,22 +216,22 @@ func (n *node) untouched() bool {
 // acceptOldFailure ends the wait for an object that had failed before the run. The old failure
 // doesn't fail the run. Dependants that need the object ready are skipped.
 func (r *run) acceptOldFailure(n *node, reason string) {
-	text := "still not ready, as before this run: " + r.clean(n.planned, reason)
+	text := "still not ready, as before this run: " + r.scrub(n.planned, reason)
 	r.warn(n, text)
-	r.setOutcome(n, n.goodOutcome(), explanation{reason: text})
+	r.setOutcome(n, n.successOutcome(), explanation{reason: text})
 }
 
-// judgeHeld ends the wait for a paused object. The object doesn't fail if the files pause it, or if
+// judgePaused ends the wait for a paused object. The object doesn't fail if the files pause it, or if
 // the run neither changed it nor requires it ready. Dependants that need the object ready are
 // skipped.
-func (r *run) judgeHeld(n *node, reason string) {
-	if meant, _, _ := unstructured.NestedBool(n.planned.Desired.Body, "spec", "paused"); !meant && (!n.untouched() || r.requiresReady(n)) {
-		r.explain(n, explanation{reason: reason + ". The files don't pause it: resume it with kubectl rollout resume"})
+func (r *run) judgePaused(n *node, reason string) {
+	if meant, _, _ := unstructured.NestedBool(n.planned.Desired.Body, "spec", "paused"); !meant && (!n.isUntouched() || r.requiresReady(n)) {
+		r.failWithCause(n, explanation{reason: reason + ". The files don't pause it: resume it with kubectl rollout resume"})
 		return
 	}
 	r.recordAwaited(n, false)
 	r.warn(n, reason)
-	r.setOutcome(n, n.goodOutcome(), explanation{reason: reason})
+	r.setOutcome(n, n.successOutcome(), explanation{reason: reason})
 }
 
 func (r *run) becomeReady(n *node, verdict readiness.Verdict) {
@@ -243,7 +243,7 @@ func (r *run) becomeReady(n *node, verdict readiness.Verdict) {
 	if isDefinition(n.planned.Ref) && n.written {
 		r.exec.Client.InvalidateDiscovery()
 	}
-	r.setOutcome(n, n.goodOutcome(), explanation{reason: verdict.Note})
+	r.setOutcome(n, n.successOutcome(), explanation{reason: verdict.Note})
 }
 
 // handleMissing handles an object that was deleted, or replaced by one of the same name.
@@ -262,14 +262,14 @@ func (r *run) handleMissing(n *node) {
 
 // timeOut ends the wait for an object after its limit.
 func (r *run) timeOut(n *node, limit time.Duration) {
-	reason := r.clean(n.planned, n.reason())
+	reason := r.scrub(n.planned, n.reason())
 	switch {
 	case n.step == stepGone:
-		r.explain(n, explanation{reason: fmt.Sprintf("not deleted after %s: %s", limit, reason)})
-	case n.untouched() && !r.requiresReady(n) && r.before(n).State != readiness.Ready:
+		r.failWithCause(n, explanation{reason: fmt.Sprintf("not deleted after %s: %s", limit, reason)})
+	case n.isUntouched() && !r.requiresReady(n) && r.plannedVerdict(n).State != readiness.Ready:
 		r.acceptOldFailure(n, n.reason())
 	default:
-		r.explain(n, explanation{reason: fmt.Sprintf("not ready after %s: %s", limit, reason)})
+		r.failWithCause(n, explanation{reason: fmt.Sprintf("not ready after %s: %s", limit, reason)})
 	}
 }
 
@@ -285,20 +285,20 @@ func (n *node) reason() string {
 func (r *run) setReason(n *node, reason string) {
 	if n.waitReason != reason {
 		n.waitReason = reason
-		r.event(n, EventWaiting, r.clean(n.planned, n.reason()))
+		r.sendEvent(n, EventWaiting, r.scrub(n.planned, n.reason()))
 	}
 }
 
 func (r *run) setPodReason(n *node, reason string) {
 	if n.phase == phaseWaiting && n.podReason != reason {
 		n.podReason = reason
-		r.changed(n)
-		r.event(n, EventWaiting, r.clean(n.planned, n.reason()))
+		r.markActive(n)
+		r.sendEvent(n, EventWaiting, r.scrub(n.planned, n.reason()))
 	}
 }
 
-// older compares resource versions of one kind. Versions that can't be compared count as new.
-func older(version, than string) bool {
+// isOlder compares resource versions of one kind. Versions that can't be compared count as new.
+func isOlder(version, than string) bool {
 	if than == "" {
 		return false
 	}

@@ -15,22 +15,22 @@ import (
 )
 
 // write applies one object. If the object has changed since the plan, it is planned again first.
-func (a attempt) write() report {
-	rep := report{planned: a.planned, step: a.step}
+func (a attempt) write() attemptReport {
+	rep := attemptReport{planned: a.planned, step: a.step}
 	if dying := readiness.UnwantedDeletion(a.planned.Live); dying != "" && a.step == stepWrite {
 		rep.done, rep.reason = doneFailed, dying
 		return rep
 	}
-	if err := a.resolve(&rep); err != nil {
-		return a.refusal(rep, err)
+	if err := a.resolveMapping(&rep); err != nil {
+		return a.reportFailure(rep, err)
 	}
 	for again := 0; ; again++ {
 		answer, err := a.apply(rep.planned)
 		if err == nil {
-			return a.written(rep, answer)
+			return a.finishWrite(rep, answer)
 		}
-		if !a.outdated(rep.planned, err) {
-			return a.refusal(rep, err)
+		if !a.isOutdated(rep.planned, err) {
+			return a.reportFailure(rep, err)
 		}
 		if again == maxReplans {
 			rep.done, rep.err = doneFailed, err
@@ -42,20 +42,20 @@ func (a attempt) write() report {
 			return rep
 		}
 		if isFieldConflict(err) && seen != "" && rep.planned.ResourceVersion == seen {
-			return a.refusal(rep, err) // the object hasn't changed, so another attempt can't help
+			return a.reportFailure(rep, err) // the object hasn't changed, so another attempt can't help
 		}
 	}
 }
 
 // apply sends the planned request.
 func (a attempt) apply(o *plan.Object) (*unstructured.Unstructured, error) {
-	creates := a.creates(o)
+	creates := a.mustCreate(o)
 	if o.Patch != nil && !creates {
 		return a.patch(o)
 	}
 	body := o.Send
 	if !creates {
-		version, err := a.rejoin(o)
+		version, err := a.requiredVersion(o)
 		if err != nil {
 			return nil, err
 		}
@@ -80,8 +80,8 @@ func (a attempt) put(o *plan.Object, body map[string]any, creates bool) (*unstru
 	return a.exec.Client.Update(a.requests, o.Mapping, body, options)
 }
 
-// creates reports whether the request must create the object.
-func (a attempt) creates(o *plan.Object) bool {
+// mustCreate reports whether the request must create the object.
+func (a attempt) mustCreate(o *plan.Object) bool {
 	return o.Op == plan.OpCreate || a.step == stepCreate
 }
 
@@ -102,16 +102,16 @@ func withPreconditions(body map[string]any, uid, version string) map[string]any 
 	return body
 }
 
-// written completes a write: it writes the status if there is one, and builds the record's entry.
-func (a attempt) written(rep report, answer *unstructured.Unstructured) report {
+// finishWrite completes a write: it writes the status if there is one, and builds the record's entry.
+func (a attempt) finishWrite(rep attemptReport, answer *unstructured.Unstructured) attemptReport {
 	rep.done, rep.answer = doneWritten, answer
-	if a.creates(rep.planned) {
+	if a.mustCreate(rep.planned) {
 		rep.notes = append(rep.notes, foundNote(answer, a.exec.Policy.FieldManager)...)
 	}
 	if rep.planned.Status != nil {
 		a.patchStatus(&rep)
 	}
-	rep.entry = a.entry(rep.planned, rep.answer)
+	rep.entry = a.newWrittenEntry(rep.planned, rep.answer)
 	return rep
 }
 
@@ -137,11 +137,11 @@ func foundNote(answer *unstructured.Unstructured, ours string) []string {
 	return []string{"another user or a controller created the object after the plan was made (" + strings.Join(others, ", ") + "); the fields don't conflict and were merged"}
 }
 
-// refusal reports a failed request.
-func (a attempt) refusal(rep report, err error) report {
-	rep.err, rep.reason = err, a.halfWritten(rep.planned, err)
+// reportFailure reports a failed request.
+func (a attempt) reportFailure(rep attemptReport, err error) attemptReport {
+	rep.err, rep.reason = err, a.explainOwnershipError(rep.planned, err)
 	if errors.Is(err, errStopped) {
-		return unanswered(rep)
+		return reportCancelled(rep)
 	}
 	switch a.classify(rep.planned, err) {
 	case failureTemporary:
@@ -154,9 +154,9 @@ func (a attempt) refusal(rep report, err error) report {
 	return rep
 }
 
-// unanswered reports a request that was cancelled because the run stops. The server may have
+// reportCancelled reports a request that was cancelled because the run stops. The server may have
 // performed a write even though its answer is missing.
-func unanswered(rep report) report {
+func reportCancelled(rep attemptReport) attemptReport {
 	var unknown *cluster.ErrOutcomeUnknown
 	if !errors.As(rep.err, &unknown) {
 		rep.done = doneStopped

@@ -58,4 +58,3 @@ func (o *Object) Fail(err error) {
 	o.SetOp(OpError, "")
 	o.Err = err
 }
-

@@ -37,7 +37,7 @@ func (r *Run) apply(ctx context.Context, held locks) (apply.Result, error) {
 	if err != nil {
 		return apply.Result{}, err
 	}
-	if graph, err = graph.Staged(stages); err != nil {
+	if graph, err = graph.WithStages(stages); err != nil {
 		return apply.Result{}, err
 	}
 	executor := r.executor(ctx, r.planned, held)

@@ -55,14 +55,14 @@ func (h *Host) checkOrder(l *Loaded, results []build.Result, changes *rules.Conf
 			hooked = append(hooked, releases.ForInstallation(r.Manifest, release))
 		}
 	}
-	graph, err := order.Of(objects, changes)
+	graph, err := order.New(objects, changes)
 	if err != nil {
 		return err
 	}
 	for _, w := range graph.Warnings {
 		h.Warn("%s", w)
 	}
-	_, err = graph.Staged(l.stages(hooked))
+	_, err = graph.WithStages(l.stages(hooked))
 	return err
 }
 

@@ -37,7 +37,7 @@ func (r *Run) findObstacle() error {
 // endUnwritten ends a run that writes nothing. The display receives the last events. It returns the
 // reason.
 func (r *Run) endUnwritten(ctx context.Context, reason error) error {
-	events := apply.Unwritten(r.planned.Plan, r.host.Clock.Now())
+	events := apply.EventsWithoutWrites(r.planned.Plan, r.host.Clock.Now())
 	for i := range events {
 		if e := &events[i]; e.Type == apply.EventEnded && reason != nil {
 			e.Reason, e.Verdict = reason.Error(), apply.VerdictFailed
@@ -122,7 +122,7 @@ func refusalError(p *plan.Plan, shown bool) error {
 		if o.Op == plan.OpRefuse || o.Op == plan.OpBlocked {
 			reason := SeeAbove
 			if !shown {
-				reason = strings.ReplaceAll(apply.Refusal(o), "\n", "\n    ")
+				reason = strings.ReplaceAll(apply.DescribeRefusal(o), "\n", "\n    ")
 			}
 			refused = append(refused, fmt.Sprintf("%s: %s", o.Ref, reason))
 		}

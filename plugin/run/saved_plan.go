@@ -107,7 +107,7 @@ func (r *Run) checkSavedPlan(ctx context.Context) error {
 		return err
 	}
 	// Compare the clusters first, since another cluster has another hash key.
-	if other := r.options.Saved.File.Cluster.Other(saved.ClusterOf(r.planned.Plan, uid)); other != "" {
+	if other := r.options.Saved.File.Cluster.DescribeMismatch(saved.NewCluster(r.planned.Plan, uid)); other != "" {
 		return r.options.Saved.outdatedError([]string{other})
 	}
 	current, err := r.planned.makePlanFile(ctx, r.options.Saved.File.Flags, &r.options.Saved.File.KeyedBy)

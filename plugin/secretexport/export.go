@@ -150,7 +150,7 @@ func writeExport(ctx context.Context, h *run.Host, x exportedSecret, e *secretso
 		return err
 	}
 	if have != nil {
-		fmt.Fprint(h.Out, "unchanged: " + x.path + "\n")
+		fmt.Fprint(h.Out, "unchanged: "+x.path+"\n")
 		return nil
 	}
 	if err := os.MkdirAll(filepath.Dir(x.path), 0o755); err != nil {
@@ -159,6 +159,6 @@ func writeExport(ctx context.Context, h *run.Host, x exportedSecret, e *secretso
 	if err := os.WriteFile(x.path, x.File, 0o600); err != nil {
 		return fmt.Errorf("write %s: %w", x.path, err)
 	}
-	fmt.Fprint(h.Out, "created: " + x.path + "\n")
+	fmt.Fprint(h.Out, "created: "+x.path+"\n")
 	return nil
 }

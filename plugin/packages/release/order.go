@@ -47,11 +47,11 @@ func orderOf(p *plan.Plan, rules map[object.Ref]nelm.Rules, answerable bool) (st
 	sure := len(r.links)
 	r.dependencies()
 	r.deletions()
-	graph, err := base.Linked(r.groups, r.links)
+	graph, err := base.WithLinks(r.groups, r.links)
 	var circle *order.CycleError
 	if errors.As(err, &circle) {
 		r.warnings = append(r.warnings, "the dependency annotations are ignored: "+circle.Error())
-		graph, err = base.Linked(r.groups, r.links[:sure])
+		graph, err = base.WithLinks(r.groups, r.links[:sure])
 	}
 	r.graph = graph
 	return r.stageOrder, err

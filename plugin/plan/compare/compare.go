@@ -128,17 +128,17 @@ func (c *comparer) walk(s scope, d, a, l fields.Value) {
 	s.excluded = s.excluded || fields.Within(s.path, c.exclude)
 	switch {
 	case !d.OK && !a.OK:
-		c.foreign(s, l)
+		c.compareLiveOnly(s, l)
 	case !d.OK:
-		c.dropped(s, a, l)
-	case !c.all && c.same(s, d, a, l):
+		c.compareRemoved(s, a, l)
+	case !c.all && c.isSame(s, d, a, l):
 	default:
-		c.desired(s, d, a, l)
+		c.compareDesired(s, d, a, l)
 	}
 }
 
-// foreign handles a value that only the live object has.
-func (c *comparer) foreign(s scope, l fields.Value) {
+// compareLiveOnly handles a value that only the live object has.
+func (c *comparer) compareLiveOnly(s scope, l fields.Value) {
 	if !l.OK {
 		return
 	}
@@ -151,9 +151,9 @@ func (c *comparer) foreign(s scope, l fields.Value) {
 	}
 }
 
-// dropped handles a value that was applied, but is no longer in the files. Only the fields that
+// compareRemoved handles a value that was applied, but is no longer in the files. Only the fields that
 // this tool has applied may be removed.
-func (c *comparer) dropped(s scope, a, l fields.Value) {
+func (c *comparer) compareRemoved(s scope, a, l fields.Value) {
 	if !l.OK && !s.excluded || isKeyField(s.path) {
 		return
 	}
@@ -171,15 +171,15 @@ func (c *comparer) dropped(s scope, a, l fields.Value) {
 		}
 		return
 	}
-	if !c.droppedElements(s, a, l) {
+	if !c.compareRemovedElements(s, a, l) {
 		c.report(s, fields.Value{}, a, l)
 	}
 }
 
-// droppedElements handles a list that is no longer in the files and whose elements have their own
+// compareRemovedElements handles a list that is no longer in the files and whose elements have their own
 // owners. Each element is compared separately. It returns false if the server replaces the list as
 // a whole.
-func (c *comparer) droppedElements(s scope, a, l fields.Value) bool {
+func (c *comparer) compareRemovedElements(s scope, a, l fields.Value) bool {
 	al, aok := a.V.([]any)
 	ll, lok := l.V.([]any)
 	if !aok || !lok || s.atomic != nil || s.excluded {
@@ -208,41 +208,41 @@ func isKeyField(p fieldpath.Path) bool {
 	return slices.ContainsFunc(*p[len(p)-2].Key, func(f smdvalue.Field) bool { return f.Name == *p[len(p)-1].FieldName })
 }
 
-// same reports whether a subtree has no differences at all. This is faster than comparing its
+// isSame reports whether a subtree has no differences at all. This is faster than comparing its
 // fields.
-func (c *comparer) same(s scope, d, a, l fields.Value) bool {
+func (c *comparer) isSame(s scope, d, a, l fields.Value) bool {
 	if s.excluded {
 		return a.OK && object.Equal(d.V, a.V)
 	}
 	return l.OK && (a.OK || c.exact) && object.Equal(d.V, l.V) && (c.exact || object.Equal(d.V, a.V))
 }
 
-// desired compares a value in the files.
-func (c *comparer) desired(s scope, d, a, l fields.Value) {
+// compareDesired compares a value in the files.
+func (c *comparer) compareDesired(s scope, d, a, l fields.Value) {
 	if s.excluded {
-		if !c.same(s, d, a, l) || c.all {
+		if !c.isSame(s, d, a, l) || c.all {
 			c.report(s, d, a, l)
 		}
 		return
 	}
-	if !c.inside(s, d, a, l) {
-		c.leaf(s, d, a, l)
+	if !c.compareContents(s, d, a, l) {
+		c.compareLeaf(s, d, a, l)
 	}
 }
 
-// inside compares the contents of two maps or two lists. It returns false for other values.
-func (c *comparer) inside(s scope, d, a, l fields.Value) bool {
+// compareContents compares the contents of two maps or two lists. It returns false for other values.
+func (c *comparer) compareContents(s scope, d, a, l fields.Value) bool {
 	switch desired := d.V.(type) {
 	case map[string]any:
 		live, ok := l.V.(map[string]any)
 		if ok {
-			c.maps(s, desired, a, live)
+			c.compareMaps(s, desired, a, live)
 		}
 		return ok
 	case []any:
 		live, ok := l.V.([]any)
 		if ok {
-			c.lists(s, desired, a, live)
+			c.compareLists(s, desired, a, live)
 		}
 		return ok
 	default:
@@ -250,13 +250,13 @@ func (c *comparer) inside(s scope, d, a, l fields.Value) bool {
 	}
 }
 
-// leaf compares two values as a whole.
-func (c *comparer) leaf(s scope, d, a, l fields.Value) {
+// compareLeaf compares two values as a whole.
+func (c *comparer) compareLeaf(s scope, d, a, l fields.Value) {
 	equal := c.equal(s.schema, d, l) || !l.OK && !c.exact && HoldsNothing(d.V) && inMetadata(s.path)
 	switch {
 	case c.all:
 		c.report(s, d, a, l)
-	case !l.OK && zeroScalar(d.V) && !c.custom && !c.exact:
+	case !l.OK && isZeroScalar(d.V) && !c.custom && !c.exact:
 		c.guess(s, d, a, l)
 	case !equal:
 		c.report(s, d, a, l)
@@ -288,9 +288,9 @@ func (c *comparer) guess(s scope, d, a, l fields.Value) {
 	}
 }
 
-// zeroScalar reports whether a value is "", false or 0. For built-in kinds the server drops it from
+// isZeroScalar reports whether a value is "", false or 0. For built-in kinds the server drops it from
 // many fields, but keeps it in others.
-func zeroScalar(v any) bool {
+func isZeroScalar(v any) bool {
 	switch t := v.(type) {
 	case string:
 		return t == ""
@@ -322,7 +322,7 @@ func holdsStruct(s *cluster.Schema, v any) bool {
 	return false
 }
 
-func (c *comparer) maps(s scope, d map[string]any, a fields.Value, l map[string]any) {
+func (c *comparer) compareMaps(s scope, d map[string]any, a fields.Value, l map[string]any) {
 	am, _ := a.V.(map[string]any)
 	if s.schema.MapAtomic() {
 		s = s.enterAtomic(fields.Some(d), a)
@@ -332,14 +332,14 @@ func (c *comparer) maps(s scope, d map[string]any, a fields.Value, l map[string]
 		keys = fields.Keys(d, am, l)
 	}
 	for _, k := range keys {
-		if len(s.path) == 0 && serverOwnedRoot(k) && c.exact && !c.files {
+		if len(s.path) == 0 && isServerOwnedRoot(k) && c.exact && !c.files {
 			continue
 		}
 		c.walk(s.child(fields.Name(k), s.schema.Field(k)), fields.Get(d, k), fields.Get(am, k), fields.Get(l, k))
 	}
 }
 
-func (c *comparer) lists(s scope, d []any, a fields.Value, l []any) {
+func (c *comparer) compareLists(s scope, d []any, a fields.Value, l []any) {
 	al, _ := a.V.([]any)
 	switch s.schema.ListType() {
 	case cluster.ListMap:
@@ -387,7 +387,7 @@ func (c *comparer) byKey(s scope, d, a, l []any) bool {
 		return false
 	}
 	if fields.SortedOtherwise(di.Ids(), li.Ids()) {
-		c.reordered(s, d, a, l)
+		c.reportOrder(s, d, a, l)
 	}
 	for _, item := range fields.MergeKeys(di, ai, li) {
 		key := item.Fields
@@ -397,9 +397,9 @@ func (c *comparer) byKey(s scope, d, a, l []any) bool {
 	return true
 }
 
-// reordered handles a different order of the elements. It counts as a difference, since the order
+// reportOrder handles a different order of the elements. It counts as a difference, since the order
 // of containers or variables matters.
-func (c *comparer) reordered(s scope, d, a, l []any) {
+func (c *comparer) reportOrder(s scope, d, a, l []any) {
 	if !c.exact {
 		c.out.Suspect = true
 		return

@@ -92,8 +92,8 @@ type Ownership struct {
 	Puts bool
 }
 
-// Ours reports whether an entry belongs to this tool's own applies.
-func (o Ownership) Ours(a Author) bool {
+// IsOurs reports whether an entry belongs to this tool's own applies.
+func (o Ownership) IsOurs(a Author) bool {
 	operation := metav1.ManagedFieldsOperationApply
 	if o.Puts {
 		operation = metav1.ManagedFieldsOperationUpdate
@@ -103,18 +103,18 @@ func (o Ownership) Ours(a Author) bool {
 
 // Others returns the owners of the path that are neither this tool nor adopted.
 func (o Ownership) Others(f Finding) []Author {
-	return o.Filter(f, func(a Author) bool { return !o.Ours(a) && !o.Adopted(a) })
+	return o.Filter(f, func(a Author) bool { return !o.IsOurs(a) && !o.Adopted(a) })
 }
 
-// AdoptedAt reports whether an adopted manager owns the path.
-func (o Ownership) AdoptedAt(f Finding) bool {
-	return len(o.Filter(f, func(a Author) bool { return !o.Ours(a) && o.Adopted(a) })) > 0
+// HasAdoptedOwner reports whether an adopted manager owns the path.
+func (o Ownership) HasAdoptedOwner(f Finding) bool {
+	return len(o.Filter(f, func(a Author) bool { return !o.IsOurs(a) && o.Adopted(a) })) > 0
 }
 
-// Strangers returns all owners of the path except this tool. One of them may have written the live
+// AllButUs returns all owners of the path except this tool. One of them may have written the live
 // value.
-func (o Ownership) Strangers(f Finding) []Author {
-	return o.Filter(f, func(a Author) bool { return !o.Ours(a) })
+func (o Ownership) AllButUs(f Finding) []Author {
+	return o.Filter(f, func(a Author) bool { return !o.IsOurs(a) })
 }
 
 // Filter returns the owners of the path that keep accepts, sorted by name.
@@ -133,23 +133,23 @@ func (o Ownership) Filter(f Finding, keep func(Author) bool) []Author {
 func (o Ownership) Owned() *fieldpath.Set {
 	set := fieldpath.NewSet()
 	for _, e := range o.Entries {
-		if o.Ours(e.Author) {
+		if o.IsOurs(e.Author) {
 			set = set.Union(e.Fields)
 		}
 	}
 	return set
 }
 
-// Renamed reports whether our entry has fields with other names than on the server.
-func (o Ownership) Renamed() bool {
-	return slices.ContainsFunc(o.Entries, func(e Owner) bool { return o.Ours(e.Author) && e.renamed })
+// HasRenamedFields reports whether our entry has fields with other names than on the server.
+func (o Ownership) HasRenamedFields() bool {
+	return slices.ContainsFunc(o.Entries, func(e Owner) bool { return o.IsOurs(e.Author) && e.renamed })
 }
 
-// Wanted returns the fields of this tool's last apply and those of adopted managers.
-func (o Ownership) Wanted() *fieldpath.Set {
+// OwnedOrAdopted returns the fields of this tool's last apply and those of adopted managers.
+func (o Ownership) OwnedOrAdopted() *fieldpath.Set {
 	set := o.Owned()
 	for _, e := range o.Entries {
-		if !o.Ours(e.Author) && o.Adopted(e.Author) {
+		if !o.IsOurs(e.Author) && o.Adopted(e.Author) {
 			set = set.Union(e.Fields)
 		}
 	}
@@ -160,7 +160,7 @@ func (o Ownership) Wanted() *fieldpath.Set {
 func (o Ownership) Theirs() *fieldpath.Set {
 	set := fieldpath.NewSet()
 	for _, e := range o.Entries {
-		if !o.Ours(e.Author) && !o.Adopted(e.Author) {
+		if !o.IsOurs(e.Author) && !o.Adopted(e.Author) {
 			set = set.Union(e.Fields)
 		}
 	}

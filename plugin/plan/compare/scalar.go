@@ -35,6 +35,6 @@ func HoldsNothing(v any) bool {
 	}
 }
 
-// serverOwnedRoot reports whether a top-level field is ignored when two answers of the server are
+// isServerOwnedRoot reports whether a top-level field is ignored when two answers of the server are
 // compared. The caller has already removed irrelevant metadata.
-func serverOwnedRoot(k string) bool { return k == "status" }
+func isServerOwnedRoot(k string) bool { return k == "status" }

@@ -20,7 +20,7 @@ type backend struct{ namespace, name string }
 func afterBackends(s *orderSide) {
 	var callers []int
 	for _, i := range s.members {
-		if callsOut(s.objects[i].Ref, s.body(i)) {
+		if callsService(s.objects[i].Ref, s.body(i)) {
 			callers = append(callers, i)
 		}
 	}
@@ -38,16 +38,16 @@ func afterBackends(s *orderSide) {
 	pods := workloadsByNamespace(s)
 	for _, i := range callers {
 		s.link(i, Edge{On: s.group(name), Why: "workloads come before webhooks"})
-		for _, b := range backends(s.body(i)) {
+		for _, b := range findBackends(s.body(i)) {
 			linkBackend(s, pods, i, b)
 		}
 	}
 }
 
-// callsOut reports whether an object makes the API server call a Service or a URL.
+// callsService reports whether an object makes the API server call a Service or a URL.
 // CustomResourceDefinitions with a conversion webhook don't count: their backends mostly
 // need the kind to start, so the custom objects wait instead.
-func callsOut(ref object.Ref, body map[string]any) bool {
+func callsService(ref object.Ref, body map[string]any) bool {
 	return isWebhookConfiguration(ref) ||
 		ref.Group == groupRegistration && fields.MapAt(body, "spec", "service") != nil
 }
@@ -57,8 +57,8 @@ func isWebhookConfiguration(ref object.Ref) bool {
 		(ref.Kind == "ValidatingWebhookConfiguration" || ref.Kind == "MutatingWebhookConfiguration")
 }
 
-// backends lists the Services that a webhook configuration or an APIService names.
-func backends(body map[string]any) []backend {
+// findBackends lists the Services that a webhook configuration or an APIService names.
+func findBackends(body map[string]any) []backend {
 	sources := []map[string]any{fields.MapAt(body, "spec", "service")}
 	for _, hook := range fields.MapsAt(body, "webhooks") {
 		sources = append(sources, fields.MapAt(hook, "clientConfig", "service"))
@@ -81,9 +81,9 @@ func linkBackend(s *orderSide, pods map[string][]int, caller int, b backend) {
 	if !ok {
 		return
 	}
-	hard := !isWebhookConfiguration(s.objects[caller].Ref) || refuses(s.body(caller))
+	hard := !isWebhookConfiguration(s.objects[caller].Ref) || failsClosed(s.body(caller))
 	s.link(caller, Edge{On: at, Hard: hard, Origin: Preferred, Why: "the Service behind it"})
-	for _, i := range selected(s, pods[b.namespace], fields.MapAt(s.body(at), "spec", "selector")) {
+	for _, i := range selectWorkloads(s, pods[b.namespace], fields.MapAt(s.body(at), "spec", "selector")) {
 		s.link(caller, Edge{On: i, Need: NeedReady, Hard: hard, Origin: Preferred, Why: "the workload behind it"})
 	}
 }
@@ -99,7 +99,7 @@ func linkPatched(s *orderSide, callers []int, job int) bool {
 		if !isWebhookConfiguration(ref) {
 			kind = "apiservice"
 		}
-		if names(words, kind, ref.Name) {
+		if mentionsObject(words, kind, ref.Name) {
 			found = true
 			s.link(job, Edge{On: i, Hard: true, Origin: Preferred, Why: "the " + ref.Kind + " that it patches"})
 		}
@@ -113,8 +113,8 @@ func podWords(pod map[string]any) []string {
 	var parts []string
 	for _, list := range []string{"initContainers", "containers"} {
 		for _, container := range fields.MapsAt(pod, list) {
-			parts = append(parts, texts(container["command"])...)
-			parts = append(parts, texts(container["args"])...)
+			parts = append(parts, readStrings(container["command"])...)
+			parts = append(parts, readStrings(container["args"])...)
 			for _, variable := range fields.MapsAt(container, "env") {
 				parts = append(parts, fields.TextAt(variable, "name"), fields.TextAt(variable, "value"))
 			}
@@ -123,9 +123,9 @@ func podWords(pod map[string]any) []string {
 	return strings.FieldsFunc(strings.Join(parts, " "), func(r rune) bool { return strings.ContainsRune("=/,\"' \t\n", r) })
 }
 
-// names reports whether a command names an object after a word with its kind. The name
+// mentionsObject reports whether a command names an object after a word with its kind. The name
 // alone doesn't count, since Secrets and Services often have the same one.
-func names(words []string, kind, name string) bool {
+func mentionsObject(words []string, kind, name string) bool {
 	for i, word := range words {
 		if i > 0 && word == name && strings.Contains(strings.ToLower(words[i-1]), kind) {
 			return true
@@ -145,9 +145,9 @@ func workloadsByNamespace(s *orderSide) map[string][]int {
 	return out
 }
 
-// selected lists the workloads whose Pods have all labels of a selector. An empty selector
+// selectWorkloads lists the workloads whose Pods have all labels of a selector. An empty selector
 // selects nothing: the endpoints of such a Service are written by hand.
-func selected(s *orderSide, candidates []int, selector map[string]any) []int {
+func selectWorkloads(s *orderSide, candidates []int, selector map[string]any) []int {
 	var out []int
 	for _, i := range candidates {
 		labels := fields.MapAt(podTemplate(s.objects[i].Ref, s.body(i)), "metadata", "labels")

@@ -30,7 +30,7 @@ func TestJobsRunAfterTheObjectsTheyPatch(t *testing.T) {
 		`{args: [--webhook-name=gate-2]}`:                                            nil,
 	} {
 		objects := orderInput(t, fmt.Sprintf(patched, container))
-		g, err := Of(objects, nil)
+		g, err := New(objects, nil)
 		require.NoError(t, err, container)
 		var patches []string
 		for _, e := range edgesOf(g, objects, "Job j") {
@@ -62,7 +62,7 @@ webhooks:
 
 func TestOnlyObjectsThatAWebhookMatchesWaitForIt(t *testing.T) {
 	objects := orderInput(t, fmt.Sprintf(hooked, "Fail"))
-	g, err := Of(objects, nil)
+	g, err := New(objects, nil)
 	require.NoError(t, err)
 	assert.Equal(t, []string{"webhooks of pools.demo.example, hard"}, edgesOf(g, objects, "Pool p"))
 	assert.Empty(t, edgesOf(g, objects, "Lane l"))
@@ -70,7 +70,7 @@ func TestOnlyObjectsThatAWebhookMatchesWaitForIt(t *testing.T) {
 
 func TestWebhookWithIgnorePolicyHasOnlySoftEdges(t *testing.T) {
 	objects := orderInput(t, fmt.Sprintf(hooked, "Ignore"))
-	g, err := Of(objects, nil)
+	g, err := New(objects, nil)
 	require.NoError(t, err)
 	assert.Equal(t, []string{"workloads", "Service gate", "Deployment gate, ready"}, edgesOf(g, objects, "ValidatingWebhookConfiguration gate"))
 	assert.Equal(t, []string{"ValidatingWebhookConfiguration gate"}, groupEdges(g, objects, "webhooks of pools.demo.example"))
@@ -93,7 +93,7 @@ spec:
 ---
 {apiVersion: v1, kind: Service, metadata: {name: conv, namespace: x}, spec: {selector: {app: conv}}}
 `)
-	g, err := Of(objects, nil)
+	g, err := New(objects, nil)
 	require.NoError(t, err)
 	assert.Contains(t, edgesOf(g, objects, "Pool old"), "conversion of pools.demo.example")
 	assert.NotContains(t, edgesOf(g, objects, "Pool new"), "conversion of pools.demo.example")
@@ -113,7 +113,7 @@ changeRuleBindings:
 ---
 {apiVersion: batch/v1, kind: Job, metadata: {name: j, namespace: x}}
 `)
-	g, err := Of(objects, &c)
+	g, err := New(objects, &c)
 	require.NoError(t, err)
 	var got []string
 	for _, i := range g.Sequence {
@@ -134,7 +134,7 @@ func TestDefaultRulesWaitForNoReadiness(t *testing.T) {
 ---
 {apiVersion: apps/v1, kind: Deployment, metadata: {name: d, namespace: z}}
 `)
-	g, err := Of(objects, defaultRules(t))
+	g, err := New(objects, defaultRules(t))
 	require.NoError(t, err)
 	for _, n := range g.Nodes {
 		for _, e := range n.After {

@@ -25,12 +25,12 @@ func addChangeOrder(g *Graph, order rules.ChangeOrder) {
 			optional = append(optional, r)
 		}
 	}
-	if !g.acyclic() {
+	if !g.isAcyclic() {
 		return
 	}
 	a.addByWeight(optional)
 	g.restorePreferred(aside)
-	if !g.acyclic() {
+	if !g.isAcyclic() {
 		g.breakCycles()
 	}
 	a.addByWeight(defaults)
@@ -70,7 +70,7 @@ type gate struct {
 	origin              Origin
 }
 
-func gateOf(r rules.Relation) gate {
+func gateKey(r rules.Relation) gate {
 	origin := Asked
 	switch {
 	case r.Default && r.Optional:
@@ -120,16 +120,16 @@ func (a *changeAdder) add(r rules.Relation) {
 	case inside:
 		a.addInside(r, members)
 	case r.Before:
-		a.link(a.gate(r), r.Object, r.Why, gateOf(r), false)
+		a.link(a.gate(r), r.Object, r.Why, gateKey(r), false)
 	default:
-		a.link(r.Object, a.gate(r), r.Why, gateOf(r), false)
+		a.link(r.Object, a.gate(r), r.Why, gateKey(r), false)
 	}
 }
 
 // addInside relates an object to the other members of its group. Two objects that must both come
 // last already form a cycle, so large groups get no further edges.
 func (a *changeAdder) addInside(r rules.Relation, members []int) {
-	key := insider{gate: gateOf(r), weight: r.Weight}
+	key := insider{gate: gateKey(r), weight: r.Weight}
 	if a.insiders[key]++; a.insiders[key] > 2 && len(members) > maxTrials/10 {
 		return
 	}
@@ -150,12 +150,12 @@ func (a *changeAdder) direct(r rules.Relation, member int) {
 	if r.Before {
 		later, earlier = member, r.Object
 	}
-	a.link(later, earlier, r.Why, gateOf(r), false)
+	a.link(later, earlier, r.Why, gateKey(r), false)
 }
 
 // gate returns the gate of a relation. The first call adds it.
 func (a *changeAdder) gate(r rules.Relation) int {
-	key := gateOf(r)
+	key := gateKey(r)
 	at, ok := a.gates[key]
 	if ok {
 		return at
@@ -202,11 +202,11 @@ func (a *changeAdder) addOptional(relations []rules.Relation) {
 		trials += len(a.members[r.Group])
 	}
 	switch {
-	case a.graph.acyclic():
+	case a.graph.isAcyclic():
 	case trials > maxTrials:
-		a.leaveOut(true)
-		if !a.graph.acyclic() {
-			a.leaveOut(false)
+		a.removeCyclicEdges(true)
+		if !a.graph.isAcyclic() {
+			a.removeCyclicEdges(false)
 		}
 	default:
 		a.removeLast(gates)
@@ -214,10 +214,10 @@ func (a *changeAdder) addOptional(relations []rules.Relation) {
 	}
 }
 
-// leaveOut removes the edges of the current weight whose ends are both on cycles. With membersOnly
+// removeCyclicEdges removes the edges of the current weight whose ends are both on cycles. With membersOnly
 // it removes only edges between gates and members, so the rest of a group keeps its place.
-func (a *changeAdder) leaveOut(membersOnly bool) {
-	onCycles := a.graph.onCycles()
+func (a *changeAdder) removeCyclicEdges(membersOnly bool) {
+	onCycles := a.graph.markCycles()
 	for _, edge := range slices.Backward(a.undo) {
 		if onCycles[edge.later] && onCycles[edge.on] && (edge.member || !membersOnly) {
 			node := &a.graph.Nodes[edge.later]

@@ -26,7 +26,7 @@ func TestChangeOrderProperties(t *testing.T) {
 		}
 		objects := changes(t, docs...)
 		c := randomBindings(t, r, n)
-		order, err := rules.ChangeOrderOf(c, changesOf(objects))
+		order, err := rules.ChangeOrderOf(c, listChanges(objects))
 		require.NoError(t, err)
 		checkOrder(t, seed, order, objects)
 	}
@@ -70,7 +70,7 @@ func checkOrder(t *testing.T, seed uint64, order rules.ChangeOrder, objects []*O
 			require.True(t, g.reaches(later, earlier), "seed %d: %s", seed, r.Why)
 		})
 	}
-	if !g.acyclic() {
+	if !g.isAcyclic() {
 		return // the mandatory rules alone form a cycle, which the sort reports
 	}
 	for _, r := range optional {

@@ -34,7 +34,7 @@ func changes(t testing.TB, docs ...string) []*Object {
 // ordered adds the rules to a graph without any other edge and sorts it.
 func ordered(t testing.TB, c *rules.Config, objects []*Object) ([]string, error) {
 	t.Helper()
-	order, err := rules.ChangeOrderOf(c, changesOf(objects))
+	order, err := rules.ChangeOrderOf(c, listChanges(objects))
 	require.NoError(t, err)
 	g := &Graph{objects: objects}
 	for i := range objects {
@@ -119,25 +119,25 @@ func TestChangeOrderFaults(t *testing.T) {
 		"kapp.k14s.io/change-rule: upsert a":                                `annotation kapp.k14s.io/change-rule: wanted four words`,
 		"kapp.k14s.io/change-rule.1: 'upsert after upserting x-{crd-kind}'": `the object has no value for {crd-kind}`,
 	} {
-		_, err := rules.ChangeOrderOf(nil, changesOf(changes(t, cmap("x", annotations))))
+		_, err := rules.ChangeOrderOf(nil, listChanges(changes(t, cmap("x", annotations))))
 		require.ErrorContains(t, err, "order of changes: ConfigMap ns/x: ", annotations)
 		require.ErrorContains(t, err, want, annotations)
 	}
-	_, err := rules.ChangeOrderOf(nil, changesOf(changes(t, cmap("x", "kapp.k14s.io/change-group: a b"), cmap("z", "kapp.k14s.io/change-rule: x"))))
+	_, err := rules.ChangeOrderOf(nil, listChanges(changes(t, cmap("x", "kapp.k14s.io/change-group: a b"), cmap("z", "kapp.k14s.io/change-rule: x"))))
 	require.ErrorContains(t, err, "ConfigMap ns/x")
 	require.ErrorContains(t, err, "ConfigMap ns/z", "all faults at once")
 
 	c := ruleSet(t, "changeGroupBindings: [{name: 'x-{api-group}', resourceMatchers: [allMatcher: {}]}]\nchangeRuleBindings: [{rules: ['delete after deleting {crd-kind}'], resourceMatchers: [allMatcher: {}]}]\n")
-	_, err = rules.ChangeOrderOf(c, changesOf(changes(t, cmap("x", ""))))
+	_, err = rules.ChangeOrderOf(c, listChanges(changes(t, cmap("x", ""))))
 	require.ErrorContains(t, err, "rules.yaml:3: changeGroupBindings[0]: group x-{api-group}")
-	_, err = rules.ChangeOrderOf(c, changesOf(changes(t, "delete:"+cmap("x", ""))))
+	_, err = rules.ChangeOrderOf(c, listChanges(changes(t, "delete:"+cmap("x", ""))))
 	require.NoError(t, err, "a deleted object may have only a name")
 }
 
 func TestChangeOrderWarnings(t *testing.T) {
 	const rule = "kapp.k14s.io/change-rule: "
 	warnings := func(c *rules.Config, docs ...string) []string {
-		order, err := rules.ChangeOrderOf(c, changesOf(changes(t, docs...)))
+		order, err := rules.ChangeOrderOf(c, listChanges(changes(t, docs...)))
 		require.NoError(t, err)
 		return order.Warnings
 	}
@@ -172,7 +172,7 @@ func TestDefaultChangeRules(t *testing.T) {
 		"{apiVersion: v1, kind: Namespace, metadata: {name: ns}}",
 		"{apiVersion: apps/v1, kind: Deployment, metadata: {name: early, namespace: ns, annotations: {kapp.k14s.io/disable-default-change-group-and-rules: ''}}}",
 	)
-	order, err := rules.ChangeOrderOf(defaultRules(t), changesOf(objects))
+	order, err := rules.ChangeOrderOf(defaultRules(t), listChanges(objects))
 	require.NoError(t, err)
 	assert.Empty(t, order.Warnings)
 	got, err := ordered(t, defaultRules(t), objects)
@@ -204,14 +204,14 @@ func TestDefaultChangeRules(t *testing.T) {
 func TestChangeOrderIsLinear(t *testing.T) {
 	edges := func(n int) int {
 		objects := manyObjects(n)
-		order, err := rules.ChangeOrderOf(defaultRules(t), changesOf(objects))
+		order, err := rules.ChangeOrderOf(defaultRules(t), listChanges(objects))
 		require.NoError(t, err)
 		g := &Graph{objects: objects}
 		for i := range objects {
 			g.Nodes = append(g.Nodes, Node{Object: i})
 		}
 		addChangeOrder(g, order)
-		require.True(t, g.acyclic())
+		require.True(t, g.isAcyclic())
 		total := 0
 		for _, node := range g.Nodes {
 			total += len(node.After)
@@ -226,7 +226,7 @@ func BenchmarkChangeOrder3150(b *testing.B) {
 	objects, c := manyObjects(3150), defaultRules(b)
 	b.ReportAllocs()
 	for b.Loop() {
-		order, err := rules.ChangeOrderOf(c, changesOf(objects))
+		order, err := rules.ChangeOrderOf(c, listChanges(objects))
 		if err != nil {
 			b.Fatal(err)
 		}
@@ -235,7 +235,7 @@ func BenchmarkChangeOrder3150(b *testing.B) {
 			g.Nodes = append(g.Nodes, Node{Object: i})
 		}
 		addChangeOrder(g, order)
-		if !g.acyclic() {
+		if !g.isAcyclic() {
 			b.Fatal("a cycle")
 		}
 	}

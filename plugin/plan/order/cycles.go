@@ -12,22 +12,22 @@ func (g *Graph) breakCycles() {
 		func(_ Node, e Edge) bool { return e.Origin == Preferred },
 		func(_ Node, e Edge) bool { return !e.Hard },
 	} {
-		onCycles := g.onCycles()
+		onCycles := g.markCycles()
 		for i := range g.Nodes {
 			node := &g.Nodes[i]
 			if onCycles[i] {
 				node.After = slices.DeleteFunc(node.After, func(e Edge) bool { return onCycles[e.On] && gives(*node, e) })
 			}
 		}
-		if g.acyclic() {
+		if g.isAcyclic() {
 			return
 		}
 	}
 }
 
-// onCycles marks the nodes on cycles and between two cycles. They remain after repeatedly removing
+// markCycles marks the nodes on cycles and between two cycles. They remain after repeatedly removing
 // the nodes without incoming or outgoing edges.
-func (g *Graph) onCycles() []bool {
+func (g *Graph) markCycles() []bool {
 	later, open, waited := make([][]int, len(g.Nodes)), make([]int, len(g.Nodes)), make([]int, len(g.Nodes))
 	for i, n := range g.Nodes {
 		open[i] = len(n.After)
@@ -39,7 +39,7 @@ func (g *Graph) onCycles() []bool {
 	for i := range left {
 		left[i] = true
 	}
-	peel(left, open, func(i int) []int { return later[i] })
+	removeFreeNodes(left, open, func(i int) []int { return later[i] })
 	for i := range g.Nodes {
 		for _, next := range later[i] {
 			if left[next] {
@@ -47,7 +47,7 @@ func (g *Graph) onCycles() []bool {
 			}
 		}
 	}
-	peel(left, waited, func(i int) []int {
+	removeFreeNodes(left, waited, func(i int) []int {
 		var out []int
 		for _, e := range g.Nodes[i].After {
 			out = append(out, e.On)
@@ -57,8 +57,8 @@ func (g *Graph) onCycles() []bool {
 	return left
 }
 
-// peel repeatedly removes the nodes whose count in holds is zero.
-func peel(left []bool, holds []int, next func(int) []int) {
+// removeFreeNodes repeatedly removes the nodes whose count in holds is zero.
+func removeFreeNodes(left []bool, holds []int, next func(int) []int) {
 	var free []int
 	for i := range left {
 		if left[i] && holds[i] == 0 {
@@ -77,8 +77,8 @@ func peel(left []bool, holds []int, next func(int) []int) {
 	}
 }
 
-// acyclic reports whether the graph has no cycle.
-func (g *Graph) acyclic() bool {
+// isAcyclic reports whether the graph has no cycle.
+func (g *Graph) isAcyclic() bool {
 	later, open := make([][]int, len(g.Nodes)), make([]int, len(g.Nodes))
 	var free []int
 	for i, n := range g.Nodes {

@@ -1,9 +1,9 @@
 // Package order finds the order in which the objects of a run are written and deleted.
 //
-// [Of] returns a [Graph]: each node lists the nodes that it waits for. The edges come
+// [New] returns a [Graph]: each node lists the nodes that it waits for. The edges come
 // from the kinds of the objects (kinds.go, pods.go, webhooks.go) and from the user's
-// change rules (change_rules.go). [Graph.Staged] adds the order of manifests,
-// [Graph.Linked] the edges of a caller.
+// change rules (change_rules.go). [Graph.WithStages] adds the order of manifests,
+// [Graph.WithLinks] the edges of a caller.
 //
 // Invariants:
 //

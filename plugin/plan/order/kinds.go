@@ -35,7 +35,7 @@ func afterDefinition(s *orderSide) {
 	for _, i := range s.members {
 		o := s.objects[i]
 		if object.BuiltIn(o.Ref.Group) {
-			linkNamesake(s, kinds, i)
+			linkDuplicateDefinition(s, kinds, i)
 			continue
 		}
 		crd, ok := kinds[o.Ref.GroupKind()]
@@ -51,9 +51,9 @@ func afterDefinition(s *orderSide) {
 	}
 }
 
-// linkNamesake lets the second definition of a kind wait for the first one. Only one of them
+// linkDuplicateDefinition lets the second definition of a kind wait for the first one. Only one of them
 // can be established, and the order of the files decides which.
-func linkNamesake(s *orderSide, kinds map[schema.GroupKind]int, i int) {
+func linkDuplicateDefinition(s *orderSide, kinds map[schema.GroupKind]int, i int) {
 	if s.objects[i].Ref.GroupKind() != object.CustomResourceDefinition {
 		return
 	}

@@ -15,9 +15,9 @@ type Link struct {
 	Edge
 }
 
-// Linked adds groups and edges of the user's order. If the error
+// WithLinks adds groups and edges of the user's order. If the error
 // is a *CycleError, the returned graph is the unchanged one.
-func (g Graph) Linked(groups []string, links []Link) (Graph, error) {
+func (g Graph) WithLinks(groups []string, links []Link) (Graph, error) {
 	out := Graph{objects: g.objects, Warnings: g.Warnings, Nodes: make([]Node, len(g.Nodes), len(g.Nodes)+len(groups))}
 	for i, n := range g.Nodes {
 		out.Nodes[i] = n
@@ -31,10 +31,10 @@ func (g Graph) Linked(groups []string, links []Link) (Graph, error) {
 			out.Nodes[l.Later].After = append(out.Nodes[l.Later].After, l.Edge)
 		}
 	}
-	if !out.acyclic() {
+	if !out.isAcyclic() {
 		out.breakCycles()
 	}
-	out.keepApart()
+	out.separateManifests()
 	sequence, err := out.sort()
 	if err != nil {
 		var cycle *CycleError

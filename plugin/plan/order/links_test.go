@@ -16,10 +16,10 @@ const twoConfigMaps = "{apiVersion: v1, kind: ConfigMap, metadata: {name: a, nam
 
 func TestLinked(t *testing.T) {
 	objects := orderInput(t, twoConfigMaps)
-	base, err := Of(objects, nil)
+	base, err := New(objects, nil)
 	require.NoError(t, err)
 	gate := len(base.Nodes)
-	linked, err := base.Linked([]string{"a gate"}, []Link{
+	linked, err := base.WithLinks([]string{"a gate"}, []Link{
 		{Later: gate, Edge: Edge{On: 2, Need: NeedReady, Hard: true}},
 		{Later: 0, Edge: Edge{On: gate, Need: NeedReady, Hard: true}},
 		{Later: 0, Edge: Edge{On: 0}}, // a link to itself is ignored
@@ -29,7 +29,7 @@ func TestLinked(t *testing.T) {
 	assert.Equal(t, "a gate", linked.Nodes[gate].Group)
 	assert.Len(t, base.Nodes, gate, "the original graph is unchanged")
 
-	_, err = base.Linked(nil, []Link{
+	_, err = base.WithLinks(nil, []Link{
 		{Later: 0, Edge: Edge{On: 1, Hard: true, Why: "one"}}, {Later: 1, Edge: Edge{On: 0, Hard: true, Why: "two"}},
 	})
 	var cycle *CycleError

@@ -35,9 +35,9 @@ type Edge struct {
 	Why string
 }
 
-// Loose reports whether the edge is only a preference. The later object doesn't depend on the
+// IsLoose reports whether the edge is only a preference. The later object doesn't depend on the
 // earlier one.
-func (e Edge) Loose() bool { return e.Origin == Preferred && !e.Hard && e.Need == NeedApplied }
+func (e Edge) IsLoose() bool { return e.Origin == Preferred && !e.Hard && e.Need == NeedApplied }
 
 // Origin is the source of an edge.
 type Origin int
@@ -89,8 +89,8 @@ type Object struct {
 	Disputed bool
 }
 
-// changesOf returns the changes that change rules can match.
-func changesOf(objects []*Object) []rules.Change {
+// listChanges returns the changes that change rules can match.
+func listChanges(objects []*Object) []rules.Change {
 	var out []rules.Change
 	for i, o := range objects {
 		if !o.Disputed {
@@ -100,12 +100,12 @@ func changesOf(objects []*Object) []rules.Change {
 	return out
 }
 
-// Of finds the order of the objects of a run. It follows from their kinds, from their kapp
+// New finds the order of the objects of a run. It follows from their kinds, from their kapp
 // annotations for change groups and rules, and from the bindings in changes, which may be
 // nil. Deletions have the reverse order and come last. The error is a *CycleError, or names
 // an invalid annotation.
-func Of(objects []*Object, changes *rules.Config) (Graph, error) {
-	asked, err := rules.ChangeOrderOf(changes, changesOf(objects))
+func New(objects []*Object, changes *rules.Config) (Graph, error) {
+	asked, err := rules.ChangeOrderOf(changes, listChanges(objects))
 	if err != nil {
 		return Graph{}, err
 	}

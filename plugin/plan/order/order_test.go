@@ -48,7 +48,7 @@ func orderFile(t testing.TB, path string) string {
 // sequenceOf returns the names of the objects in the resulting order.
 func sequenceOf(t testing.TB, objects []*Object) []string {
 	t.Helper()
-	g, err := Of(objects, nil)
+	g, err := New(objects, nil)
 	require.NoError(t, err)
 	var names []string
 	for _, i := range g.Sequence {
@@ -96,7 +96,7 @@ func TestOrderOfReversedInput(t *testing.T) {
 		"Order first", "ServiceAccount shop", "Deployment shop",
 	}, sequenceOf(t, objects))
 
-	g, err := Of(objects, nil)
+	g, err := New(objects, nil)
 	require.NoError(t, err)
 	assert.Equal(t, []string{
 		"Namespace fresh, ready, hard", "CustomResourceDefinition orders.demo.example, ready, hard",
@@ -143,7 +143,7 @@ func TestOrderOfTiers(t *testing.T) {
 		"PersistentVolumeClaim data", "StatefulSet db",
 	}, sequenceOf(t, objects))
 
-	g, err := Of(objects, nil)
+	g, err := New(objects, nil)
 	require.NoError(t, err)
 	assert.Equal(t, []string{"Role read, hard"}, edgesOf(g, objects, "RoleBinding reads"))
 	assert.NotContains(t, edgesOf(g, objects, "StatefulSet db"), "configuration of namespace elsewhere",
@@ -194,7 +194,7 @@ spec:
 ---
 {apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: high}, value: 1}
 `)
-	g, err := Of(objects, nil)
+	g, err := New(objects, nil)
 	require.NoError(t, err)
 	edges := edgesOf(g, objects, "CronJob c")
 	assert.Contains(t, edges, "ServiceAccount sa, hard")
@@ -220,7 +220,7 @@ func TestOrderOfWebhooks(t *testing.T) {
 		"ValidatingWebhookConfiguration gate.demo.example", "Pool main",
 	}, sequenceOf(t, objects))
 
-	g, err := Of(objects, nil)
+	g, err := New(objects, nil)
 	require.NoError(t, err)
 	assert.Equal(t, []string{
 		"workloads", "Service gate, hard", "Deployment gate, ready, hard",
@@ -232,7 +232,7 @@ func TestOrderOfWebhooks(t *testing.T) {
 
 func TestOrderOfAWebhookBehindAURL(t *testing.T) {
 	objects := orderInput(t, orderFile(t, "testdata/order/loopback.yaml"))
-	g, err := Of(objects, nil)
+	g, err := New(objects, nil)
 	require.NoError(t, err)
 	assert.Equal(t, []string{"workloads"}, edgesOf(g, objects, "ValidatingWebhookConfiguration loop.demo.example"),
 		"after all workloads, without waiting for any")
@@ -249,7 +249,7 @@ kind: MutatingWebhookConfiguration
 metadata: {name: policy}
 webhooks: [{name: a, rules: [{apiGroups: ["*", apps, ""], resources: ["*"]}]}]
 `)
-	g, err := Of(objects, nil)
+	g, err := New(objects, nil)
 	require.NoError(t, err)
 	assert.Equal(t, []string{"webhooks of group *"}, edgesOf(g, objects, "Pool p"))
 	assert.Empty(t, edgesOf(g, objects, "ConfigMap c"), "built-in kinds don't wait for webhooks")
@@ -276,7 +276,7 @@ kind: Deployment
 metadata: {name: other, namespace: x}
 spec: {template: {metadata: {labels: {app: other}}}}
 `)
-	g, err := Of(objects, nil)
+	g, err := New(objects, nil)
 	require.NoError(t, err)
 	assert.Equal(t, []string{"workloads", "Service api, hard", "Deployment api, ready, hard"},
 		edgesOf(g, objects, "APIService v1.wide.example"))
@@ -301,7 +301,7 @@ spec:
 ---
 {apiVersion: apps/v1, kind: Deployment, metadata: {name: conv, namespace: x}, spec: {template: {metadata: {labels: {app: conv}}}}}
 `)
-	g, err := Of(objects, nil)
+	g, err := New(objects, nil)
 	require.NoError(t, err)
 	assert.Contains(t, edgesOf(g, objects, "Pool p"), "conversion of pools.demo.example")
 	assert.Equal(t, []string{"Service conv", "Deployment conv, ready"}, groupEdges(g, objects, "conversion of pools.demo.example"),
@@ -315,7 +315,7 @@ func TestOrderOfDeletions(t *testing.T) {
 		"Deployment d", "ServiceAccount worker", "ConfigMap c", "Namespace harbour",
 	}, sequenceOf(t, objects))
 
-	g, err := Of(objects, nil)
+	g, err := New(objects, nil)
 	require.NoError(t, err)
 	assert.Equal(t, []string{"Boat b, ready, hard"}, edgesOf(g, objects, "CustomResourceDefinition boats.demo.example"))
 	assert.Contains(t, edgesOf(g, objects, "Namespace harbour"), "Boat b, ready, hard")
@@ -336,7 +336,7 @@ func TestOrderDeletionsComeLast(t *testing.T) {
 	fresh := orderInput(t, `{apiVersion: apps/v1, kind: Deployment, metadata: {name: d, namespace: x}}`)
 	objects := append(old, fresh...)
 	assert.Equal(t, []string{"Deployment d", "Namespace old"}, sequenceOf(t, objects))
-	g, err := Of(objects, nil)
+	g, err := New(objects, nil)
 	require.NoError(t, err)
 	assert.Equal(t, []string{"Deployment d, ready"}, groupEdges(g, objects, "all applied objects"))
 }
@@ -351,7 +351,7 @@ spec: {group: demo.example, names: {kind: Clock, plural: %s}}
 `
 	objects := orderInput(t, fmt.Sprintf(crd, "watches", "watches")+"---"+fmt.Sprintf(crd, "clocks", "clocks")+
 		"---\n{apiVersion: demo.example/v1, kind: Clock, metadata: {name: c, namespace: x}}")
-	g, err := Of(objects, nil)
+	g, err := New(objects, nil)
 	require.NoError(t, err)
 	assert.Equal(t, []string{"CustomResourceDefinition watches.demo.example, ready"},
 		edgesOf(g, objects, "CustomResourceDefinition clocks.demo.example"))
@@ -359,7 +359,7 @@ spec: {group: demo.example, names: {kind: Clock, plural: %s}}
 }
 
 func TestOrderOfEmptyInput(t *testing.T) {
-	g, err := Of(nil, nil)
+	g, err := New(nil, nil)
 	require.NoError(t, err)
 	assert.Empty(t, g.Nodes)
 }
@@ -382,7 +382,7 @@ func TestOrderAcceptsMalformedBodies(t *testing.T) {
 				&Object{Ref: ref, Body: body},
 				&Object{Ref: ref, Body: body, Leaves: true, Deleted: true})
 		}
-		_, err := Of(objects, nil)
+		_, err := New(objects, nil)
 		assert.NoError(t, err)
 	}
 }
@@ -419,7 +419,7 @@ func TestOrderDefaultRulesMakeNoCycle(t *testing.T) {
 		o.Leaves, o.Deleted, o.Ref.Name = true, true, fmt.Sprint("gone", i)
 		objects = append(objects, o)
 	}
-	g, err := Of(objects, nil)
+	g, err := New(objects, nil)
 	require.NoError(t, err)
 	position := map[int]int{}
 	for at, i := range g.Sequence {
@@ -438,7 +438,7 @@ func TestOrderDefaultRulesMakeNoCycle(t *testing.T) {
 // Groups keep the number of edges at a small multiple of the number of objects.
 func TestOrderIsLinear(t *testing.T) {
 	edges := func(n int) int {
-		g, err := Of(manyObjects(n), nil)
+		g, err := New(manyObjects(n), nil)
 		require.NoError(t, err)
 		sum := 0
 		for _, node := range g.Nodes {
@@ -501,7 +501,7 @@ func BenchmarkOrder3150(b *testing.B) {
 	objects := manyObjects(3150)
 	b.ReportAllocs()
 	for b.Loop() {
-		if _, err := Of(objects, nil); err != nil {
+		if _, err := New(objects, nil); err != nil {
 			b.Fatal(err)
 		}
 	}
@@ -520,7 +520,7 @@ func TestOrderIgnoresTheRefusedDuplicate(t *testing.T) {
 	objects = append(objects, &Object{Ref: inside.Ref(), Body: inside.Body})
 	rules, err := rules.Defaults()
 	require.NoError(t, err)
-	g, err := Of(objects, &rules)
+	g, err := New(objects, &rules)
 	require.NoError(t, err)
 	for _, n := range g.Nodes {
 		for _, e := range n.After {

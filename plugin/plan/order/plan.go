@@ -20,7 +20,7 @@ func ForPlan(objects []*plan.Object, config *rules.Config) (Graph, error) {
 			in[i].Body = o.Live
 		}
 	}
-	return Of(in, config)
+	return New(in, config)
 }
 
 // Check sets the plan's OrderErr if its objects can't be ordered, and warns about change rules
@@ -41,7 +41,7 @@ func CheckStages(p *plan.Plan, stages []Stage) {
 	}
 	graph, err := ForPlan(p.Objects, p.Rules)
 	if err == nil {
-		_, err = graph.Staged(stages)
+		_, err = graph.WithStages(stages)
 	}
 	setOrderErr(p, err)
 }

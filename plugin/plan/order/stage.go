@@ -47,29 +47,29 @@ func GateDeleted(manifest string) string {
 	return "the deletions of manifest " + strconv.Quote(manifest)
 }
 
-// Staged adds the order of the manifests to a graph. An object starts when the dependencies of its
-// manifest are done. Deletions start when all manifests are done, in reverse order. Staged adds at
+// WithStages adds the order of the manifests to a graph. An object starts when the dependencies of its
+// manifest are done. Deletions start when all manifests are done, in reverse order. It adds at
 // most two edges per object. The error is a *CycleError.
-func (g Graph) Staged(stages []Stage) (Graph, error) {
+func (g Graph) WithStages(stages []Stage) (Graph, error) {
 	s := stager{
 		graph: &g, start: map[string]int{}, before: map[string]int{}, behind: map[string]int{},
 		deletion: map[string]int{}, deleted: map[string]int{}, ended: map[string]int{}, deletedObjects: map[string][]int{},
 	}
-	s.gates(stages)
+	s.addGates(stages)
 	for i, o := range g.objects {
 		if !o.Deleted {
-			s.object(i, o)
+			s.linkObject(i, o)
 		}
 	}
-	s.deletions(stages)
+	s.linkDeletions(stages)
 	for _, stage := range stages {
 		s.depend(stage)
 	}
-	s.deletionsBehind()
-	if !g.acyclic() {
+	s.linkDeletionsLast()
+	if !g.isAcyclic() {
 		g.breakCycles()
 	}
-	g.keepApart()
+	g.separateManifests()
 	sequence, err := g.sort()
 	if err != nil {
 		return Graph{}, fmt.Errorf("order the manifests: %w", err)
@@ -88,8 +88,8 @@ type stager struct {
 	deletedObjects map[string][]int
 }
 
-// gates adds the groups that something waits for.
-func (s *stager) gates(stages []Stage) {
+// addGates adds the groups that something waits for.
+func (s *stager) addGates(stages []Stage) {
 	known := map[string]bool{}
 	for _, stage := range stages {
 		known[stage.Manifest] = true
@@ -138,18 +138,18 @@ func (s *stager) link(later, earlier int, why string) {
 	s.graph.Nodes[later].After = append(s.graph.Nodes[later].After, Edge{On: earlier, Need: NeedReady, Hard: true, Origin: Asked, Why: why})
 }
 
-// order is link for a node that starts even if the earlier one fails.
-func (s *stager) order(later, earlier int, why string) {
+// linkSoftly is link for a node that starts even if the earlier one fails.
+func (s *stager) linkSoftly(later, earlier int, why string) {
 	s.graph.Nodes[later].After = append(s.graph.Nodes[later].After, Edge{On: earlier, Need: NeedReady, Why: why})
 }
 
-// object adds the edges between an object and the groups of its manifest.
-func (s *stager) object(i int, o *Object) {
+// linkObject adds the edges between an object and the groups of its manifest.
+func (s *stager) linkObject(i int, o *Object) {
 	if start, ok := s.start[o.Manifest]; ok {
 		s.link(i, start, "the start of its manifest")
 	}
 	if before, ok := s.before[o.Manifest]; ok {
-		if first(o) {
+		if precedesHooks(o) {
 			s.link(before, i, "objects that hooks may need")
 		} else {
 			s.link(i, before, "the hooks of its manifest")
@@ -160,8 +160,8 @@ func (s *stager) object(i int, o *Object) {
 	}
 }
 
-// first reports whether an object comes before the hooks of a chart.
-func first(o *Object) bool {
+// precedesHooks reports whether an object comes before the hooks of a chart.
+func precedesHooks(o *Object) bool {
 	gk := o.Ref.GroupKind()
 	return gk == schema.GroupKind{Kind: "Namespace"} ||
 		gk == schema.GroupKind{Group: "apiextensions.k8s.io", Kind: "CustomResourceDefinition"}
@@ -178,7 +178,7 @@ func (s *stager) depend(stage Stage) {
 			continue
 		}
 		for _, i := range s.deletedObjects[name] {
-			s.order(i, earlier, "dependent manifests are deleted first")
+			s.linkSoftly(i, earlier, "dependent manifests are deleted first")
 		}
 		if hooks, ok := s.deletion[name]; ok {
 			s.link(hooks, earlier, "dependent manifests are deleted first")

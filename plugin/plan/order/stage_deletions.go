@@ -7,10 +7,10 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// deletions puts the deletions of each manifest between their groups:
+// linkDeletions puts the deletions of each manifest between their groups:
 //
 //	GateDeletion → objects → GateDeleted → Namespaces that the work of these groups needs → ended
-func (s *stager) deletions(stages []Stage) {
+func (s *stager) linkDeletions(stages []Stage) {
 	needs := map[object.Ref][]string{} // manifests whose work needs a Namespace
 	for _, stage := range stages {
 		for _, name := range stage.Namespaces {
@@ -28,7 +28,7 @@ func (s *stager) deletions(stages []Stage) {
 			s.link(i, hooks, "the hooks before it")
 		}
 		if !slices.Contains(needs[o.Ref], o.Manifest) {
-			s.order(group, i, "its deletions")
+			s.linkSoftly(group, i, "its deletions")
 		}
 	}
 	for i, o := range s.graph.objects {
@@ -66,15 +66,15 @@ func (s *stager) afterWork(namespace int, manifests []string) {
 			s.link(namespace, group, "the hooks that run in it")
 			if s.ended[own] == group {
 				s.ended[own] = s.graph.addGroup("the Namespaces of manifest " + strconv.Quote(own))
-				s.order(s.ended[own], group, "its deletions")
+				s.linkSoftly(s.ended[own], group, "its deletions")
 			}
-			s.order(s.ended[own], namespace, "its deletions")
+			s.linkSoftly(s.ended[own], namespace, "its deletions")
 		}
 	}
 }
 
-// deletionsBehind makes deletions wait for the final group of every manifest.
-func (s *stager) deletionsBehind() {
+// linkDeletionsLast makes deletions wait for the final group of every manifest.
+func (s *stager) linkDeletionsLast() {
 	if len(s.behind) == 0 || len(s.deleted) == 0 {
 		return
 	}

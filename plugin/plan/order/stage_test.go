@@ -14,9 +14,9 @@ func staged(t *testing.T, objects []*Object, stages ...Stage) ([]string, error) 
 	for _, o := range objects {
 		o.Manifest = o.Ref.Name[:1]
 	}
-	g, err := Of(objects, nil)
+	g, err := New(objects, nil)
 	require.NoError(t, err)
-	g, err = g.Staged(stages)
+	g, err = g.WithStages(stages)
 	var names []string
 	for _, i := range g.Sequence {
 		names = append(names, objects[i].Ref.Name)
@@ -104,9 +104,9 @@ func TestStagedGates(t *testing.T) {
 	for _, o := range objects {
 		o.Manifest = o.Ref.Name[:1]
 	}
-	g, err := Of(objects, nil)
+	g, err := New(objects, nil)
 	require.NoError(t, err)
-	g, err = g.Staged([]Stage{{Manifest: "a", Before: true, Behind: true}, {Manifest: "b"}})
+	g, err = g.WithStages([]Stage{{Manifest: "a", Before: true, Behind: true}, {Manifest: "b"}})
 	require.NoError(t, err)
 	var groups []string
 	for _, n := range g.Nodes {
@@ -132,10 +132,10 @@ func TestNamespacesOutliveTheHooksThatNeedThem(t *testing.T) {
 	for _, o := range objects {
 		o.Manifest = o.Ref.Name[:1]
 	}
-	g, err := Of(objects, nil)
+	g, err := New(objects, nil)
 	require.NoError(t, err)
 	inA := []string{"a"}
-	g, err = g.Staged([]Stage{
+	g, err = g.WithStages([]Stage{
 		{Manifest: "a", Deletion: true, Namespaces: inA, After: []string{"c"}},
 		{Manifest: "b", Deletion: true, Namespaces: inA},
 		{Manifest: "c"},

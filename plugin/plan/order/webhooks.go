@@ -29,9 +29,9 @@ func afterWebhooks(s *orderSide) {
 		if !isWebhookConfiguration(s.objects[i].Ref) {
 			continue
 		}
-		for _, r := range hookedResources(s.body(i)) {
+		for _, r := range listHookedResources(s.body(i)) {
 			hooked[r] = true
-			s.link(s.group(hookGroup(r)), Edge{On: i, Hard: refuses(s.body(i)), Origin: Preferred, Why: "its webhooks"})
+			s.link(s.group(hookGroup(r)), Edge{On: i, Hard: failsClosed(s.body(i)), Origin: Preferred, Why: "its webhooks"})
 		}
 	}
 	kinds, _, _ := definitions(s)
@@ -40,7 +40,7 @@ func afterWebhooks(s *orderSide) {
 		if object.BuiltIn(ref.Group) {
 			continue
 		}
-		name := resourceOf(s, kinds, i)
+		name := findResource(s, kinds, i)
 		for _, r := range []resource{{ref.Group, "*"}, {ref.Group, name}, {"*", "*"}, {"*", name}} {
 			if hooked[r] {
 				s.link(i, Edge{On: s.group(hookGroup(r)), Hard: r.group != "*", Origin: Preferred, Why: "webhooks are called for it"})
@@ -52,9 +52,9 @@ func afterWebhooks(s *orderSide) {
 
 func hookGroup(r resource) string { return "webhooks of " + r.String() }
 
-// refuses reports whether the API server refuses requests while a webhook of the
+// failsClosed reports whether the API server refuses requests while a webhook of the
 // configuration doesn't answer.
-func refuses(configuration map[string]any) bool {
+func failsClosed(configuration map[string]any) bool {
 	for _, hook := range fields.MapsAt(configuration, "webhooks") {
 		if fields.TextAt(hook, "failurePolicy") != "Ignore" {
 			return true
@@ -63,9 +63,9 @@ func refuses(configuration map[string]any) bool {
 	return false
 }
 
-// resourceOf returns the plural name of an object's kind. It is guessed if the definition
+// findResource returns the plural name of an object's kind. It is guessed if the definition
 // isn't part of the run.
-func resourceOf(s *orderSide, kinds map[schema.GroupKind]int, i int) string {
+func findResource(s *orderSide, kinds map[schema.GroupKind]int, i int) string {
 	gk := s.objects[i].Ref.GroupKind()
 	if crd, ok := kinds[gk]; ok {
 		if plural := fields.TextAt(fields.MapAt(s.body(crd), "spec", "names"), "plural"); plural != "" {
@@ -76,15 +76,15 @@ func resourceOf(s *orderSide, kinds map[schema.GroupKind]int, i int) string {
 	return plural.Resource
 }
 
-// hookedResources lists the resources that a webhook configuration names, without those of
+// listHookedResources lists the resources that a webhook configuration names, without those of
 // the API server itself and without subresources.
-func hookedResources(configuration map[string]any) []resource {
+func listHookedResources(configuration map[string]any) []resource {
 	var out []resource
 	seen := map[resource]bool{}
 	for _, hook := range fields.MapsAt(configuration, "webhooks") {
 		for _, rule := range fields.MapsAt(hook, "rules") {
-			for _, group := range texts(rule["apiGroups"]) {
-				for _, name := range texts(rule["resources"]) {
+			for _, group := range readStrings(rule["apiGroups"]) {
+				for _, name := range readStrings(rule["resources"]) {
 					name, sub, _ := strings.Cut(name, "/")
 					r := resource{group, name}
 					if !seen[r] && !object.BuiltIn(group) && (sub == "" || sub == "*") {
@@ -98,7 +98,7 @@ func hookedResources(configuration map[string]any) []resource {
 	return out
 }
 
-func texts(value any) []string {
+func readStrings(value any) []string {
 	list, _ := value.([]any)
 	var out []string
 	for _, v := range list {
@@ -121,7 +121,7 @@ func afterConversion(s *orderSide, kinds map[schema.GroupKind]int) {
 		}
 		service := fields.MapAt(s.body(crd), "spec", "conversion", "webhook", "clientConfig", "service")
 		at, ok := s.byRef[object.Ref{Kind: "Service", Namespace: fields.TextAt(service, "namespace"), Name: fields.TextAt(service, "name")}]
-		if !ok || storedVersion(s.body(crd)) == versionOf(s.body(i)) {
+		if !ok || storedVersion(s.body(crd)) == readVersion(s.body(i)) {
 			continue
 		}
 		group := s.group("conversion of " + s.objects[crd].Ref.Name)
@@ -143,7 +143,7 @@ func storedVersion(crd map[string]any) string {
 	return ""
 }
 
-func versionOf(body map[string]any) string {
+func readVersion(body map[string]any) string {
 	_, version, _ := strings.Cut(fields.TextAt(body, "apiVersion"), "/")
 	return version
 }
@@ -151,7 +151,7 @@ func versionOf(body map[string]any) string {
 func linkConversion(s *orderSide, group, service int, pods map[string][]int) {
 	s.link(group, Edge{On: service})
 	candidates := pods[s.objects[service].Ref.Namespace]
-	for _, i := range selected(s, candidates, fields.MapAt(s.body(service), "spec", "selector")) {
+	for _, i := range selectWorkloads(s, candidates, fields.MapAt(s.body(service), "spec", "selector")) {
 		s.link(group, Edge{On: i, Need: NeedReady})
 	}
 }

@@ -19,7 +19,7 @@ const laterConfig = `
 // The user's rules override preferred edges. The rest of the built-in order stays.
 func TestChangeRulesOverridePreferredOrder(t *testing.T) {
 	objects := orderInput(t, fmt.Sprintf(laterConfig, ""))
-	g, err := Of(objects, nil)
+	g, err := New(objects, nil)
 	require.NoError(t, err)
 	var got []string
 	for _, i := range g.Sequence {
@@ -32,7 +32,7 @@ func TestChangeRulesOverridePreferredOrder(t *testing.T) {
 
 // Edges to objects that Pods need are required. A rule that contradicts them creates a cycle.
 func TestChangeRulesDoNotOverrideRequiredOrder(t *testing.T) {
-	_, err := Of(orderInput(t, fmt.Sprintf(laterConfig, ", envFrom: [{configMapRef: {name: late}}]")), nil)
+	_, err := New(orderInput(t, fmt.Sprintf(laterConfig, ", envFrom: [{configMapRef: {name: late}}]")), nil)
 	var cycle *CycleError
 	require.ErrorAs(t, err, &cycle)
 	assert.Equal(t, []string{
@@ -61,7 +61,7 @@ changeRuleBindings:
 
 func TestOrderOfContradictingRules(t *testing.T) {
 	c := defaultRules(t).With(*ruleSet(t, contradiction))
-	g, err := Of(contradicting(3000), &c)
+	g, err := New(contradicting(3000), &c)
 	require.NoError(t, err)
 	assert.Len(t, g.Sequence, 3000)
 }
@@ -72,7 +72,7 @@ func BenchmarkOrderWhole3150(b *testing.B) {
 	objects, c := manyObjects(3150), defaultRules(b)
 	b.ReportAllocs()
 	for b.Loop() {
-		if _, err := Of(objects, c); err != nil {
+		if _, err := New(objects, c); err != nil {
 			b.Fatal(err)
 		}
 	}
@@ -84,7 +84,7 @@ func BenchmarkOrderContradicting3150(b *testing.B) {
 	c := defaultRules(b).With(*ruleSet(b, contradiction))
 	b.ReportAllocs()
 	for b.Loop() {
-		if _, err := Of(objects, &c); err != nil {
+		if _, err := New(objects, &c); err != nil {
 			b.Fatal(err)
 		}
 	}

@@ -83,7 +83,7 @@ func (c *comparison) mayDiffer() bool {
 func findOwnedFields(desired, live map[string]any, own compare.Ownership) []compare.Finding {
 	var out []compare.Finding
 	var finder fields.Finder
-	ours, all, found := own.Owned(), own.Wanted(), compare.NewIndex(nil)
+	ours, all, found := own.Owned(), own.OwnedOrAdopted(), compare.NewIndex(nil)
 	for p := range all.Leaves().All() {
 		if len(p) == 0 || finder.Lookup(desired, p).OK {
 			continue
@@ -103,7 +103,7 @@ func findOwnedFields(desired, live map[string]any, own compare.Ownership) []comp
 func findAppliedByOthers(desired, live map[string]any, own compare.Ownership, known []compare.Finding) []compare.Finding {
 	var applied []compare.Owner
 	for _, e := range own.Entries {
-		if !own.Ours(e.Author) && own.Adopted(e.Author) && e.Author.Operation == string(metav1.ManagedFieldsOperationApply) {
+		if !own.IsOurs(e.Author) && own.Adopted(e.Author) && e.Author.Operation == string(metav1.ManagedFieldsOperationApply) {
 			applied = append(applied, e)
 		}
 	}

@@ -48,7 +48,7 @@ func decide(c *comparison) decision {
 			continue
 		}
 		out.shown = append(out.shown, c.newDifference(j))
-		out.force = out.force || j.verdict == plan.VerdictDrift || (j.verdict == plan.VerdictChange && c.ownership.AdoptedAt(j.Finding))
+		out.force = out.force || j.verdict == plan.VerdictDrift || (j.verdict == plan.VerdictChange && c.ownership.HasAdoptedOwner(j.Finding))
 		hasConflict = hasConflict || j.verdict == plan.VerdictConflict
 	}
 	switch {
@@ -73,7 +73,7 @@ func isOwnedWithOtherSpelling(c *comparison) bool {
 		return false
 	}
 	for _, entry := range c.ownership.Entries {
-		if c.ownership.Ours(entry.Author) {
+		if c.ownership.IsOurs(entry.Author) {
 			continue
 		}
 		found := false

@@ -52,7 +52,7 @@ func newUpdate(t *target) takeover.Update {
 func describeUntracked(manifest string, own compare.Ownership) string {
 	var managers []string
 	for _, e := range own.Entries {
-		if !own.Ours(e.Author) && own.Adopted(e.Author) {
+		if !own.IsOurs(e.Author) && own.Adopted(e.Author) {
 			managers = append(managers, e.Author.Manager)
 		}
 	}

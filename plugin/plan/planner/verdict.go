@@ -154,7 +154,7 @@ func newDifference(f compare.Finding, v plan.Verdict, o compare.Ownership) plan.
 	}
 	switch v {
 	case plan.VerdictDrift:
-		d.Authors = o.Strangers(f)
+		d.Authors = o.AllButUs(f)
 		d.AuthorUnknown = len(d.Authors) == 0
 	case plan.VerdictConflict, plan.VerdictRelease:
 		d.Authors = o.Others(f)
@@ -162,7 +162,7 @@ func newDifference(f compare.Finding, v plan.Verdict, o compare.Ownership) plan.
 		if !f.Applied.OK && f.Live.OK && !f.Excluded {
 			// Without a last-applied value, a change looks the same as drift. Report the owners of
 			// the live value.
-			d.Authors = o.Strangers(f)
+			d.Authors = o.AllButUs(f)
 		}
 	}
 	return d

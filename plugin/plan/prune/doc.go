@@ -10,7 +10,7 @@
 //     run once more if an object has changed meanwhile. OtherRecord runs right before each request.
 //
 // The order matters. Filters for objects that the record may still own come before filters that find
-// another owner. NotAsked comes before the filters that a flag can turn off, so those flags are
+// another owner. NotRequested comes before the filters that a flag can turn off, so those flags are
 // only suggested if the user requested pruning.
 //
 // Other packages add more safeguards. An empty manifest is refused, a failed build stops the run,

@@ -49,7 +49,7 @@ type Entry struct {
 type Kept struct {
 	// Filter is the name of the filter that decided.
 	Filter string
-	// Reason is a sentence about the object, without its name. It is only empty for NotAsked.
+	// Reason is a sentence about the object, without its name. It is only empty for NotRequested.
 	Reason string
 	// Forget removes the entry from the record. Otherwise the object stays listed as left over.
 	Forget bool
@@ -77,13 +77,13 @@ func EntryFilters(desired map[types.UID]object.Ref, manager string, claimedBy Cl
 		Unread{},
 		Moved{},
 		UnservedKind{Asked: asked},
-		Wanted{UIDs: desired},
-		MadeAgain{},
+		StillDesired{UIDs: desired},
+		Recreated{},
 		Unconfirmed{},
 		Unmarked{Manager: manager},
 		OtherRecord{ClaimedBy: claimedBy},
 		TakenOver{Manager: manager},
-		NotAsked{Asked: asked},
+		NotRequested{Asked: asked},
 		DamagedRecord{},
 	}
 }

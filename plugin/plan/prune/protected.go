@@ -28,11 +28,11 @@ func (f ProtectedKinds) Keep(c Candidate) *Kept {
 	if !slices.Contains(f.Kinds, c.Ref.GroupKind()) {
 		return nil
 	}
-	return &Kept{Reason: loss(c.Ref.Kind) + "; allow it with --prune-protected", Refused: true}
+	return &Kept{Reason: describeLoss(c.Ref.Kind) + "; allow it with --prune-protected", Refused: true}
 }
 
-// loss describes the consequence of deleting an object of the kind.
-func loss(kind string) string {
+// describeLoss describes the consequence of deleting an object of the kind.
+func describeLoss(kind string) string {
 	switch kind {
 	case "Namespace":
 		return "deleting a Namespace deletes all objects in it, including untracked ones"

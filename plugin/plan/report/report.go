@@ -10,7 +10,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
-
 // Kind is the kind of a serialised Plan. Its API version is plan.APIVersion.
 const Kind = "Plan"
 

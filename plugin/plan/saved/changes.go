@@ -16,7 +16,7 @@ import (
 // continue with the same plan.
 func Changes(was, now *File) []string {
 	var out []string
-	if text := was.Cluster.Other(now.Cluster); text != "" {
+	if text := was.Cluster.DescribeMismatch(now.Cluster); text != "" {
 		return []string{text} // all other differences follow from this one
 	}
 	found := map[object.Ref]Object{}
@@ -27,8 +27,8 @@ func Changes(was, now *File) []string {
 	for _, o := range was.Objects {
 		current, ok := found[o.ref()]
 		delete(found, o.ref())
-		if text := o.changed(current, ok); text != "" {
-			out = append(out, o.ref().String()+": "+text+changedFields(shown[o.ref()], differing[o.ref()]))
+		if text := o.describeChange(current, ok); text != "" {
+			out = append(out, o.ref().String()+": "+text+describeFields(shown[o.ref()], differing[o.ref()]))
 		}
 	}
 	for _, o := range now.Objects {
@@ -39,11 +39,11 @@ func Changes(was, now *File) []string {
 	if was.Hooks != now.Hooks {
 		out = append(out, "the chart hooks changed")
 	}
-	return append(out, records(was, now)...)
+	return append(out, compareRecords(was, now)...)
 }
 
-// Other returns a sentence if the clusters differ, and an empty text otherwise.
-func (c Cluster) Other(now Cluster) string {
+// DescribeMismatch returns a sentence if the clusters differ, and an empty text otherwise.
+func (c Cluster) DescribeMismatch(now Cluster) string {
 	switch {
 	case c.UID != "" && now.UID != "":
 		if c.UID != now.UID {
@@ -59,9 +59,9 @@ func (o Object) ref() object.Ref {
 	return object.Ref{Group: o.Group, Kind: o.Kind, Namespace: o.Namespace, Name: o.Name}
 }
 
-// changed returns a sentence if the object differs from the saved plan, and an empty text
+// describeChange returns a sentence if the object differs from the saved plan, and an empty text
 // otherwise.
-func (o Object) changed(now Object, found bool) string {
+func (o Object) describeChange(now Object, found bool) string {
 	was, is := o.Effect, now.Effect
 	if o.Fixed != nil && now.Fixed != nil {
 		was, is = *o.Fixed, *now.Fixed
@@ -70,7 +70,7 @@ func (o Object) changed(now Object, found bool) string {
 	case !found && o.Op == plan.OpDelete:
 		return "" // it is already deleted
 	case !found:
-		return "it was to be " + past(o.Op) + " and is no longer part of the plan"
+		return "it was to be " + participle(o.Op) + " and is no longer part of the plan"
 	case o.Input != now.Input:
 		return "its files changed"
 	case o.Manifest != now.Manifest:
@@ -78,7 +78,7 @@ func (o Object) changed(now Object, found bool) string {
 	case now.Op == plan.OpNone:
 		return "" // it is already up to date
 	case o.Op != now.Op:
-		return fmt.Sprintf("it was to be %s and would now be %s", past(o.Op), past(now.Op))
+		return fmt.Sprintf("it was to be %s and would now be %s", participle(o.Op), participle(now.Op))
 	case was.Seen != is.Seen:
 		return "it was changed in the cluster"
 	case was.Intent != is.Intent:
@@ -88,8 +88,8 @@ func (o Object) changed(now Object, found bool) string {
 	}
 }
 
-// past returns an operation as a participle.
-func past(op plan.Op) string {
+// participle returns an operation as a participle.
+func participle(op plan.Op) string {
 	switch op {
 	case plan.OpNone:
 		return "left unchanged"
@@ -102,9 +102,9 @@ func past(op plan.Op) string {
 	}
 }
 
-// records returns the manifests whose records would change in another way. It ignores entries that
+// compareRecords returns the manifests whose records would change in another way. It ignores entries that
 // are no longer in a record because a planned deletion has already happened.
-func records(was, now *File) []string {
+func compareRecords(was, now *File) []string {
 	var out []string
 	current, deleted := map[string]Manifest{}, map[object.Ref]bool{}
 	for _, m := range now.Manifests {

@@ -35,7 +35,7 @@ func NewKey(secret []byte) []byte {
 // them is an object with secret values and there is no key.
 func (d Digester) digest(values ...any) (string, error) {
 	for _, v := range values {
-		if body, ok := v.(map[string]any); ok && len(d.Key) == 0 && d.secret(body) {
+		if body, ok := v.(map[string]any); ok && len(d.Key) == 0 && d.hasSecrets(body) {
 			return "", ErrNoKey
 		}
 	}
@@ -52,9 +52,9 @@ func (d Digester) digest(values ...any) (string, error) {
 	return hex.EncodeToString(mac.Sum(nil)), nil
 }
 
-// secret reports whether an object has masked values. An object without a kind counts as secret,
+// hasSecrets reports whether an object has masked values. An object without a kind counts as secret,
 // since the masker treats it like a Secret.
-func (d Digester) secret(body map[string]any) bool {
+func (d Digester) hasSecrets(body map[string]any) bool {
 	if len(body) == 0 {
 		return false
 	}

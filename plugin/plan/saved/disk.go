@@ -13,8 +13,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
-// maxFile limits the size of a saved plan, in bytes.
-const maxFile = 256 << 20
+// maxFileBytes limits the size of a saved plan, in bytes.
+const maxFileBytes = 256 << 20
 
 // Write saves a plan in a file that only its owner can read. The file is either complete or
 // missing. It replaces an existing file. A symbolic link is replaced, not followed.
@@ -57,12 +57,12 @@ func Read(path string) (*File, error) {
 		return nil, fmt.Errorf("read the saved plan: %w", err)
 	}
 	defer file.Close()
-	data, err := io.ReadAll(io.LimitReader(file, maxFile+1))
+	data, err := io.ReadAll(io.LimitReader(file, maxFileBytes+1))
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("read the saved plan %s: %w", path, err)
-	case len(data) > maxFile:
-		return nil, fmt.Errorf("read the saved plan %s: wanted at most %d bytes", path, maxFile)
+	case len(data) > maxFileBytes:
+		return nil, fmt.Errorf("read the saved plan %s: wanted at most %d bytes", path, maxFileBytes)
 	}
 	f, err := parse(data)
 	if err != nil {

@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
-// mostFields limits the number of fields in a message.
-const mostFields = 3
+// maxNamedFields limits the number of fields in a message.
+const maxNamedFields = 3
 
 // differences returns the masked differences of each object, as the report shows them.
 func (f *File) differences() map[object.Ref][]plan.Difference {
@@ -24,9 +24,9 @@ func (f *File) differences() map[object.Ref][]plan.Difference {
 	return out
 }
 
-// changedFields names the fields whose difference is new or has other values, with the other
+// describeFields names the fields whose difference is new or has other values, with the other
 // managers that wrote them. The text is in parentheses, or empty. It has no values.
-func changedFields(was, now []plan.Difference) string {
+func describeFields(was, now []plan.Difference) string {
 	var fields []string
 	byPath := map[string][]plan.Difference{}
 	for _, d := range was {
@@ -34,14 +34,14 @@ func changedFields(was, now []plan.Difference) string {
 	}
 	for _, d := range now {
 		if !slices.ContainsFunc(byPath[d.Path], func(old plan.Difference) bool { return sameDifference(old, d) }) {
-			fields = append(fields, strings.TrimPrefix(d.Path, ".")+writtenBy(d))
+			fields = append(fields, strings.TrimPrefix(d.Path, ".")+describeAuthor(d))
 		}
 	}
 	if len(fields) == 0 {
 		return ""
 	}
-	if more := len(fields) - mostFields; more > 1 {
-		fields = append(fields[:mostFields], fmt.Sprintf("and %d more", more))
+	if more := len(fields) - maxNamedFields; more > 1 {
+		fields = append(fields[:maxNamedFields], fmt.Sprintf("and %d more", more))
 	}
 	return " (" + strings.Join(fields, "; ") + ")"
 }
@@ -50,7 +50,7 @@ func sameDifference(a, b plan.Difference) bool {
 	return a.Verdict == b.Verdict && object.Equal(a.Live, b.Live) && object.Equal(a.Desired, b.Desired)
 }
 
-func writtenBy(d plan.Difference) string {
+func describeAuthor(d plan.Difference) string {
 	if len(d.Authors) == 0 || d.Verdict != plan.VerdictDrift && d.Verdict != plan.VerdictConflict {
 		return ""
 	}

@@ -27,6 +27,6 @@ func TestAnOutdatedPlanNamesOnlyTheFieldsThatChangedSince(t *testing.T) {
 			" (b; c; d; and 2 more)",
 		},
 	} {
-		t.Run(name, func(t *testing.T) { assert.Equal(t, c.want, changedFields(was, c.now)) })
+		t.Run(name, func(t *testing.T) { assert.Equal(t, c.want, describeFields(was, c.now)) })
 	}
 }

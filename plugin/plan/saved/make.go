@@ -31,7 +31,7 @@ func Make(p *plan.Plan, d Digester, about About) (*File, error) {
 	f := &File{
 		APIVersion: plan.APIVersion, Kind: Kind, Created: about.Created.UTC().Truncate(time.Second),
 		ToolVersion: about.ToolVersion, Flags: about.Flags, KeyedBy: about.KeyedBy, Releases: about.Releases,
-		Cluster:   ClusterOf(p, about.ClusterUID),
+		Cluster:   NewCluster(p, about.ClusterUID),
 		Manifests: []Manifest{}, Objects: []Object{},
 		Report: report.New(p, masker),
 	}
@@ -46,10 +46,10 @@ func Make(p *plan.Plan, d Digester, about About) (*File, error) {
 		}
 	}
 	for _, m := range p.Manifests {
-		f.Manifests = append(f.Manifests, manifest(m))
+		f.Manifests = append(f.Manifests, newManifest(m))
 	}
 	for _, o := range p.Objects {
-		bound, err := bind(o, d)
+		bound, err := digestObject(o, d)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", o.Ref, err)
 		}
@@ -58,12 +58,12 @@ func Make(p *plan.Plan, d Digester, about About) (*File, error) {
 	return f, nil
 }
 
-// ClusterOf returns the cluster of a plan. uid may be empty.
-func ClusterOf(p *plan.Plan, uid string) Cluster {
+// NewCluster returns the cluster of a plan. uid may be empty.
+func NewCluster(p *plan.Plan, uid string) Cluster {
 	return Cluster{UID: uid, Server: p.Context.Server, Context: p.Context.Context}
 }
 
-func manifest(m plan.Manifest) Manifest {
+func newManifest(m plan.Manifest) Manifest {
 	out := Manifest{Name: m.Name, Repair: m.Repair}
 	for _, key := range m.Gone {
 		out.Gone = append(out.Gone, key.String())
@@ -72,8 +72,8 @@ func manifest(m plan.Manifest) Manifest {
 	return out
 }
 
-// bind computes the digests of one object.
-func bind(o *plan.Object, d Digester) (Object, error) {
+// digestObject computes the digests of one object.
+func digestObject(o *plan.Object, d Digester) (Object, error) {
 	out := Object{
 		Manifest: o.Manifest, Group: o.Ref.Group, Kind: o.Ref.Kind, Namespace: o.Ref.Namespace, Name: o.Ref.Name, Op: o.Op,
 	}

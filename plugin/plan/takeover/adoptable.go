@@ -79,7 +79,7 @@ func extractAdopted(whole, live map[string]any, s *cluster.Schema) (map[string]a
 		return nil, err
 	}
 	adopted := func(a compare.Author) bool { return IsEarlierTool(a) || a.IsServerSideTool() }
-	set := compare.Ownership{Manager: plan.DefaultFieldManager, Adopted: adopted, Entries: entries}.Wanted()
+	set := compare.Ownership{Manager: plan.DefaultFieldManager, Adopted: adopted, Entries: entries}.OwnedOrAdopted()
 	if set.Empty() {
 		return nil, fmt.Errorf("%s: the applied fields are unknown: found no last-applied annotation, Helm release or known field manager", object.RefOf(live))
 	}

@@ -56,7 +56,7 @@ func (h Hashed) IsUnchanged(ctx context.Context, m cluster.Mapping, live *unstru
 
 // rebuildObjects reconstructs the possible built objects from the owned fields.
 func rebuildObjects(s *cluster.Schema, live map[string]any, own compare.Ownership, k state.Key) []map[string]any {
-	set := own.Wanted()
+	set := own.OwnedOrAdopted()
 	if set.Empty() {
 		return nil
 	}
@@ -102,14 +102,14 @@ const maxPaths = 3
 func describeLaterWrites(o compare.Ownership) string {
 	var last time.Time
 	for _, e := range o.Entries {
-		if at := e.Author.Time; at != nil && (o.Ours(e.Author) || o.Adopted(e.Author)) && at.After(last) {
+		if at := e.Author.Time; at != nil && (o.IsOurs(e.Author) || o.Adopted(e.Author)) && at.After(last) {
 			last = *at
 		}
 	}
 	var parts []string
 	for _, e := range o.Entries {
 		at := e.Author.Time
-		if o.Ours(e.Author) || o.Adopted(e.Author) || e.Author.Subresource != "" || at == nil || at.Before(last) {
+		if o.IsOurs(e.Author) || o.Adopted(e.Author) || e.Author.Subresource != "" || at == nil || at.Before(last) {
 			continue
 		}
 		parts = append(parts, fmt.Sprintf("%s, last write %s: %s", e.Author.Manager, at.Format(time.RFC3339), listSomePaths(e.Fields)))

@@ -28,7 +28,7 @@ func (u Update) NewPatch(body map[string]any, apiVersion string) (*plan.Patch, e
 	}
 	entries := []metav1.ManagedFieldsEntry{owner}
 	for _, other := range u.Ownership.Entries {
-		if !u.Ownership.Ours(other.Author) && !u.Ownership.Adopted(other.Author) {
+		if !u.Ownership.IsOurs(other.Author) && !u.Ownership.Adopted(other.Author) {
 			entries = append(entries, other.Raw)
 		}
 	}
@@ -45,7 +45,7 @@ func (u Update) newOwner(apiVersion string) (metav1.ManagedFieldsEntry, error) {
 	}
 	for _, entry := range u.Ownership.Entries {
 		// The clock of this machine may be wrong, so the time is one that the server wrote.
-		if (u.Ownership.Ours(entry.Author) || u.Ownership.Adopted(entry.Author)) && out.Time.Before(entry.Raw.Time) {
+		if (u.Ownership.IsOurs(entry.Author) || u.Ownership.Adopted(entry.Author)) && out.Time.Before(entry.Raw.Time) {
 			out.Time = entry.Raw.Time
 		}
 	}

@@ -27,7 +27,7 @@ type Update struct {
 //   - A field is removed, and our managedFields entry uses other field names than the server.
 func (u Update) TakesOver() bool {
 	removed := u.outermostRemoved()
-	if len(removed) > 0 && u.Ownership.Renamed() {
+	if len(removed) > 0 && u.Ownership.HasRenamedFields() {
 		return true
 	}
 	var finder fields.Finder
@@ -35,7 +35,7 @@ func (u Update) TakesOver() bool {
 		return finder.Lookup(u.Send, p).OK || isHistory(p) && fields.Lookup(u.Live, p).OK
 	}
 	for _, entry := range u.Ownership.Entries {
-		if u.Ownership.Ours(entry.Author) || !u.Ownership.Adopted(entry.Author) {
+		if u.Ownership.IsOurs(entry.Author) || !u.Ownership.Adopted(entry.Author) {
 			continue
 		}
 		if containsPath(entry.Fields, moves) ||

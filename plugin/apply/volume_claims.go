@@ -14,24 +14,24 @@ import (
 // classPollInterval is the time between two reads of a storage class that doesn't exist yet.
 const classPollInterval = 5 * time.Second
 
-// claims finds the PersistentVolumeClaims that the run must not wait for: their storage class
+// volumeClaims finds the PersistentVolumeClaims that the run must not wait for: their storage class
 // binds a claim only when the first Pod uses it, and the run may have no such Pod. Each class
 // is read once. A class that doesn't exist is read again, since a provisioner of the same run
 // may create it.
-type claims struct {
+type volumeClaims struct {
 	run *run
 	// atFirstUse maps each class that was read to whether it waits for the first Pod.
 	atFirstUse map[string]bool
 	waiting    map[string]map[*node]bool
 }
 
-func newClaims(r *run) *claims {
-	return &claims{run: r, atFirstUse: map[string]bool{}, waiting: map[string]map[*node]bool{}}
+func newVolumeClaims(r *run) *volumeClaims {
+	return &volumeClaims{run: r, atFirstUse: map[string]bool{}, waiting: map[string]map[*node]bool{}}
 }
 
 // add registers a pending object. It ignores everything except claims with a storage class.
-func (c *claims) add(n *node) {
-	class := classOf(n)
+func (c *volumeClaims) add(n *node) {
+	class := storageClassName(n)
 	if class == "" || n.step == stepGone || c.waiting[class][n] {
 		return
 	}
@@ -40,13 +40,13 @@ func (c *claims) add(n *node) {
 	}
 	c.waiting[class][n] = true
 	if _, known := c.atFirstUse[class]; known {
-		c.decide(class)
+		c.endWaitsForConsumer(class)
 	} else if len(c.waiting[class]) == 1 {
 		c.readClass(class)
 	}
 }
 
-func classOf(n *node) string {
+func storageClassName(n *node) string {
 	if ref := n.planned.Ref; ref.Group != "" || ref.Kind != "PersistentVolumeClaim" || n.latest == nil {
 		return ""
 	}
@@ -56,23 +56,23 @@ func classOf(n *node) string {
 
 // readClass reads a class outside the loop. After any error other than not found, the run waits for
 // the claims.
-func (c *claims) readClass(class string) {
+func (c *volumeClaims) readClass(class string) {
 	r := c.run
 	go func() {
 		u, err := r.exec.Client.Get(r.work, classMapping(), "", class)
 		r.post(func() {
 			if apierrors.IsNotFound(err) {
-				r.after(classPollInterval, func() { c.readClassAgain(class) })
+				r.schedule(classPollInterval, func() { c.readClassAgain(class) })
 				return
 			}
 			c.atFirstUse[class] = err == nil && u.Object["volumeBindingMode"] == "WaitForFirstConsumer"
-			c.decide(class)
+			c.endWaitsForConsumer(class)
 		})
 	}()
 }
 
 // readClassAgain reads a class again if the run still waits for one of its claims.
-func (c *claims) readClassAgain(class string) {
+func (c *volumeClaims) readClassAgain(class string) {
 	for n := range c.waiting[class] {
 		if n.phase == phaseWaiting {
 			c.readClass(class)
@@ -82,8 +82,8 @@ func (c *claims) readClassAgain(class string) {
 	delete(c.waiting, class)
 }
 
-// decide ends the wait for the claims of a class that waits for the first Pod.
-func (c *claims) decide(class string) {
+// endWaitsForConsumer ends the wait for the claims of a class that waits for the first Pod.
+func (c *volumeClaims) endWaitsForConsumer(class string) {
 	for n := range c.waiting[class] {
 		if c.atFirstUse[class] && n.phase == phaseWaiting {
 			c.run.becomeReady(n, readiness.Verdict{Note: "the claim is bound when the first Pod uses it"})

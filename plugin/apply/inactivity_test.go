@@ -55,18 +55,18 @@ func TestFailuresOf(t *testing.T) {
 		"missing Secret":    {0, waiting("CreateContainerConfigError"), 0},
 	} {
 		pods := []*unstructured.Unstructured{pod("containerStatuses", c.restarts, c.state), pod("initContainerStatuses", c.restarts, c.state)}
-		assert.Equal(t, 2*c.failures, failuresOf(pods, begin), name)
-		assert.Zero(t, failuresOf(pods, begin.Add(time.Second)), "%s: older Pods don't count", name)
+		assert.Equal(t, 2*c.failures, countPodFailures(pods, begin), name)
+		assert.Zero(t, countPodFailures(pods, begin.Add(time.Second)), "%s: older Pods don't count", name)
 	}
 	failed, deleted := pod("containerStatuses", 2, exited(1)), pod("containerStatuses", 2, exited(1))
 	assert.NoError(t, unstructured.SetNestedField(failed.Object, "Failed", "status", "phase"))
 	assert.NoError(t, unstructured.SetNestedField(deleted.Object, begin.Format(time.RFC3339), "metadata", "deletionTimestamp"))
-	assert.Zero(t, failuresOf([]*unstructured.Unstructured{failed, deleted}, begin))
+	assert.Zero(t, countPodFailures([]*unstructured.Unstructured{failed, deleted}, begin))
 }
 
 func TestReplicasOf(t *testing.T) {
 	of := func(spec map[string]any) int {
-		return replicasOf(&unstructured.Unstructured{Object: map[string]any{"spec": spec}})
+		return readReplicas(&unstructured.Unstructured{Object: map[string]any{"spec": spec}})
 	}
 	assert.Equal(t, 3, of(map[string]any{"replicas": int64(3)}))
 	assert.Equal(t, 2, of(map[string]any{"parallelism": int64(2)}))

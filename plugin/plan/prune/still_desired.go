@@ -8,18 +8,18 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// Wanted keeps objects that the run applied under another key. Two API groups may serve the same
+// StillDesired keeps objects that the run applied under another key. Two API groups may serve the same
 // object, or it may have moved between manifests.
-type Wanted struct {
+type StillDesired struct {
 	// UIDs identifies all live objects that are in the files.
 	UIDs map[types.UID]object.Ref
 }
 
 // Name is "wanted".
-func (Wanted) Name() string { return "wanted" }
+func (StillDesired) Name() string { return "wanted" }
 
 // Keep compares the uid.
-func (f Wanted) Keep(c Candidate) *Kept {
+func (f StillDesired) Keep(c Candidate) *Kept {
 	ref, ok := f.UIDs[c.UID]
 	if !ok || c.UID == "" {
 		return nil

@@ -21,8 +21,8 @@ import (
 // isn't in the map is in no other record.
 type Holders func(ctx context.Context) (map[object.Ref]string, error)
 
-// holdersAge is how long the result of Holders is cached.
-const holdersAge = time.Second
+// maxHoldersAge is how long the result of Holders is cached.
+const maxHoldersAge = time.Second
 
 // otherRecords reads the other records right before each deletion, because another manifest may
 // have taken the object over since the plan was made. That manifest first records the object and
@@ -38,47 +38,47 @@ type otherRecords struct {
 	err   error
 }
 
-// claim finds the manifest that lists an object. The result is newer than read, the time when the
+// findManifest finds the manifest that lists an object. The result is newer than read, the time when the
 // object was read. Pass zero for an object that was read before the run.
-func (o *otherRecords) claim(ctx context.Context, ref object.Ref, read time.Time) (string, error) {
+func (o *otherRecords) findManifest(ctx context.Context, ref object.Ref, read time.Time) (string, error) {
 	if o.ask == nil {
 		return "", nil
 	}
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if now := o.clock.Now(); o.found == nil || !o.asked.After(read) || now.Sub(o.asked) > holdersAge {
+	if now := o.clock.Now(); o.found == nil || !o.asked.After(read) || now.Sub(o.asked) > maxHoldersAge {
 		o.asked = now
 		o.found, o.err = o.ask(ctx)
 	}
 	return o.found[ref], o.err
 }
 
-// claimed keeps an object that another record lists. read is when the version that the deletion
+// keepIfRecordedElsewhere keeps an object that another record lists. read is when the version that the deletion
 // requires was read.
-func (a attempt) claimed(read time.Time) (*prune.Kept, error) {
+func (a attempt) keepIfRecordedElsewhere(read time.Time) (*prune.Kept, error) {
 	filter := prune.OtherRecord{ClaimedBy: func(c prune.Candidate) (string, error) {
-		return a.others.claim(a.requests, c.Ref, read)
+		return a.others.findManifest(a.requests, c.Ref, read)
 	}}
-	kept := prune.First([]prune.Filter{filter}, a.candidate(a.planned))
+	kept := prune.First([]prune.Filter{filter}, a.newCandidate(a.planned))
 	if kept != nil && errors.Is(context.Cause(a.requests), errStopped) {
 		return nil, errStopped
 	}
 	return kept, nil
 }
 
-// entryOfRecord returns an object's entry in the record of a manifest.
-func (r *run) entryOfRecord(manifest string, ref object.Ref) (state.Entry, bool) {
+// findEntry returns an object's entry in the record of a manifest.
+func (r *run) findEntry(manifest string, ref object.Ref) (state.Entry, bool) {
 	if rec := r.records[manifest]; rec != nil {
 		return rec.Find(ref)
 	}
 	return state.Entry{}, false
 }
 
-// rejoin returns the version that a write requires. An object that returns to a record may still
+// requiredVersion returns the version that a write requires. An object that returns to a record may still
 // have its label. Its adoption would then keep the version, and a deletion in flight would
 // succeed. So rejoin first removes the label, and the write adds it again.
-func (a attempt) rejoin(o *plan.Object) (version string, err error) {
-	if label := labelOf(o.Live); o.Op != plan.OpAdopt || label == "" || label != labelOf(o.Send) {
+func (a attempt) requiredVersion(o *plan.Object) (version string, err error) {
+	if label := applySetID(o.Live); o.Op != plan.OpAdopt || label == "" || label != applySetID(o.Send) {
 		return o.ResourceVersion, nil
 	}
 	patch := fmt.Appendf(nil, `{"metadata":{"resourceVersion":%q,"labels":{%q:null}}}`, o.ResourceVersion, state.PartOfLabel)

@@ -10,13 +10,13 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
 
-// readinessOf judges a state of the node's object by the user's rules and the built-in ones.
-func (r *run) readinessOf(n *node, u *unstructured.Unstructured) readiness.Verdict {
+// judgeReadiness judges a state of the node's object by the user's rules and the built-in ones.
+func (r *run) judgeReadiness(n *node, u *unstructured.Unstructured) readiness.Verdict {
 	return readiness.Of(u, r.readinessRules(n)...)
 }
 
-// isRuled reports whether a rule of the user decides when the object is ready.
-func (r *run) isRuled(n *node, u *unstructured.Unstructured) bool {
+// hasReadinessRule reports whether a rule of the user decides when the object is ready.
+func (r *run) hasReadinessRule(n *node, u *unstructured.Unstructured) bool {
 	return readiness.IsRuled(u, r.readinessRules(n)...)
 }
 
@@ -24,8 +24,8 @@ func (r *run) readinessRules(n *node) []readiness.Rule {
 	return rules.ReadinessRules(n.planned.Strategy, r.exec.Policy.WaitRules)
 }
 
-// failing is a condition that counts as a failure after some time.
-type failing struct {
+// failingCondition is a condition that counts as a failure after some time.
+type failingCondition struct {
 	condition string
 	since     time.Time
 }
@@ -38,22 +38,22 @@ func (r *run) judgeWaiting(n *node, verdict readiness.Verdict) {
 		r.openEdges(n, order.NeedReady)
 		if !r.mustWait(n) { // the run waited only for the sake of the dependants
 			r.recordAwaited(n, false)
-			r.setOutcome(n, n.goodOutcome(), explanation{})
+			r.setOutcome(n, n.successOutcome(), explanation{})
 			return
 		}
 	}
 	if verdict.Held {
-		r.judgeHeld(n, verdict.Reason)
+		r.judgePaused(n, verdict.Reason)
 		return
 	}
 	r.claims.add(n) // the claim's class may be new
 	switch {
 	case verdict.FailsAfter == 0:
-		n.failing = failing{}
+		n.failing = failingCondition{}
 	case n.failing.condition != verdict.Condition:
-		n.failing = failing{condition: verdict.Condition, since: r.clock.Now()}
+		n.failing = failingCondition{condition: verdict.Condition, since: r.clock.Now()}
 		begun := n.failing
-		r.after(verdict.FailsAfter, func() {
+		r.schedule(verdict.FailsAfter, func() {
 			if n.phase == phaseWaiting && n.failing == begun {
 				reason := verdict.Reason + " (for " + verdict.FailsAfter.String() + ")"
 				r.judgeFailed(n, readiness.Verdict{State: readiness.Failed, Reason: reason})

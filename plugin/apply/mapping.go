@@ -12,9 +12,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
-// resolve finds the resource of a kind that the cluster didn't serve when the plan was made. If
+// resolveMapping finds the resource of a kind that the cluster didn't serve when the plan was made. If
 // the plan has the CustomResourceDefinition, that is enough: discovery lists the kind later.
-func (a attempt) resolve(rep *report) error {
+func (a attempt) resolveMapping(rep *attemptReport) error {
 	o := rep.planned
 	if o.MappingKnown {
 		return nil

@@ -1,14 +1,14 @@
 package prune
 
-// MadeAgain keeps objects with the recorded name but another UID. Another user or a controller
+// Recreated keeps objects with the recorded name but another UID. Another user or a controller
 // recreated them.
-type MadeAgain struct{}
+type Recreated struct{}
 
 // Name is "made-again".
-func (MadeAgain) Name() string { return "made-again" }
+func (Recreated) Name() string { return "made-again" }
 
 // Keep compares the recorded uid with the live one.
-func (MadeAgain) Keep(c Candidate) *Kept {
+func (Recreated) Keep(c Candidate) *Kept {
 	if c.Entry.UID == "" || c.Entry.UID == c.UID {
 		return nil
 	}

@@ -13,20 +13,20 @@ import (
 var errNotCreated = errors.New("the object doesn't exist yet: another user or a controller must create it (kapp.k14s.io/exists)")
 
 // find reads an object that another user or a controller creates. It writes nothing.
-func (a attempt) find() report {
-	rep := report{planned: a.planned, step: a.step}
-	if err := a.resolve(&rep); err != nil {
-		return a.refusal(rep, err)
+func (a attempt) find() attemptReport {
+	rep := attemptReport{planned: a.planned, step: a.step}
+	if err := a.resolveMapping(&rep); err != nil {
+		return a.reportFailure(rep, err)
 	}
 	o := rep.planned
 	live, err := a.exec.Client.Get(a.work, o.Mapping, o.Ref.Namespace, o.Ref.Name)
 	switch {
 	case err == nil:
 		rep.done, rep.answer = doneFound, live
-	case a.missing(a.work, o, err):
+	case a.isMissing(a.work, o, err):
 		rep.done, rep.err = doneTemporary, errNotCreated
 	default:
-		return a.refusal(rep, err)
+		return a.reportFailure(rep, err)
 	}
 	return rep
 }

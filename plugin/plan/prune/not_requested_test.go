@@ -6,14 +6,14 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-func TestNotAsked(t *testing.T) {
-	assert.Nil(t, NotAsked{Asked: true}.Keep(Candidate{}))
-	assert.Nil(t, NotAsked{}.Keep(Candidate{Entry: Entry{Surplus: true}}))
-	assert.Equal(t, &Kept{Filter: "not-asked"}, First([]Filter{NotAsked{}}, Candidate{}))
+func TestNotRequested(t *testing.T) {
+	assert.Nil(t, NotRequested{Asked: true}.Keep(Candidate{}))
+	assert.Nil(t, NotRequested{}.Keep(Candidate{Entry: Entry{Surplus: true}}))
+	assert.Equal(t, &Kept{Filter: "not-asked"}, First([]Filter{NotRequested{}}, Candidate{}))
 }
 
 // A flag that lifts a guard is suggested only after the user requests deletions.
-func TestNotAskedComesBeforeGuardsWithFlags(t *testing.T) {
+func TestNotRequestedComesBeforeGuardsWithFlags(t *testing.T) {
 	ns := candidate(t, `{apiVersion: v1, kind: Namespace, metadata: {name: a, uid: u-1}}`)
 	ns.Entry = Entry{UID: "u-1", Confirmed: true}
 	filters := func(asked bool) []Filter {

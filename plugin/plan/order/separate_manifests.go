@@ -5,17 +5,17 @@ import (
 	"slices"
 )
 
-// keepApart keeps an object from waiting for the user's order of other objects. Example: manifest
+// separateManifests keeps an object from waiting for the user's order of other objects. Example: manifest
 // B depends on A, and C is independent. Workloads are written after all ConfigMaps of their
 // namespace. If one of them is in B, the workloads of C would wait until A is ready.
 //
 // So a soft built-in edge is only kept if the later object already waits for everything that the
 // earlier object waits for. Groups are split accordingly.
-func (g *Graph) keepApart() {
-	if !slices.ContainsFunc(g.Nodes, func(n Node) bool { return slices.ContainsFunc(n.After, asks) }) {
+func (g *Graph) separateManifests() {
+	if !slices.ContainsFunc(g.Nodes, func(n Node) bool { return slices.ContainsFunc(n.After, isUserOrder) }) {
 		return
 	}
-	h := g.findHolds()
+	h := g.findBlockers()
 	if len(h.sets) > maxSets {
 		return
 	}
@@ -24,7 +24,7 @@ func (g *Graph) keepApart() {
 		node := &g.Nodes[i]
 		if node.Object >= 0 {
 			node.After = slices.DeleteFunc(node.After, func(e Edge) bool {
-				return e.Loose() && g.Nodes[e.On].Object >= 0 && !h.contains(h.of[i], h.of[e.On])
+				return e.IsLoose() && g.Nodes[e.On].Object >= 0 && !h.contains(h.of[i], h.of[e.On])
 			})
 		}
 		for at, e := range node.After {
@@ -44,17 +44,17 @@ const maxSets = 200
 // place is an edge: the node and the index in its list.
 type place struct{ node, at int }
 
-// asks reports whether an edge makes an object wait by the user's order.
-func asks(e Edge) bool { return e.Origin == Asked && e.Need >= NeedReady }
+// isUserOrder reports whether an edge makes an object wait by the user's order.
+func isUserOrder(e Edge) bool { return e.Origin == Asked && e.Need >= NeedReady }
 
 // isLooseGroup reports whether all edges of a group are loose.
 func (g *Graph) isLooseGroup(i int) bool {
 	n := g.Nodes[i]
-	return n.Object < 0 && !slices.ContainsFunc(n.After, func(e Edge) bool { return !e.Loose() })
+	return n.Object < 0 && !slices.ContainsFunc(n.After, func(e Edge) bool { return !e.IsLoose() })
 }
 
-// holds maps each node to the set of nodes that the user's order makes it wait for.
-type holds struct {
+// blockers maps each node to the set of nodes that the user's order makes it wait for.
+type blockers struct {
 	graph *Graph
 	// sets are the different sets, each sorted. The first one is empty.
 	sets [][]int
@@ -62,18 +62,18 @@ type holds struct {
 	of   []int          // index in sets by node
 }
 
-func (g *Graph) findHolds() *holds {
-	h := &holds{graph: g, ids: map[string]int{}, of: make([]int, len(g.Nodes))}
+func (g *Graph) findBlockers() *blockers {
+	h := &blockers{graph: g, ids: map[string]int{}, of: make([]int, len(g.Nodes))}
 	h.id(nil)
 	nodes, _ := g.topological()
 	for _, i := range nodes {
 		isObject := g.Nodes[i].Object >= 0
 		var set, others []int
 		for _, e := range g.Nodes[i].After {
-			if isObject && asks(e) {
+			if isObject && isUserOrder(e) {
 				set = append(set, e.On)
 			}
-			if !isObject || !e.Loose() {
+			if !isObject || !e.IsLoose() {
 				others = append(others, h.of[e.On])
 			}
 		}
@@ -87,7 +87,7 @@ func (g *Graph) findHolds() *holds {
 	return h
 }
 
-func (h *holds) id(set []int) int {
+func (h *blockers) id(set []int) int {
 	key := fmt.Sprint(set)
 	id, known := h.ids[key]
 	if !known {
@@ -98,7 +98,7 @@ func (h *holds) id(set []int) int {
 }
 
 // contains reports whether a set contains all nodes of another one.
-func (h *holds) contains(set, other int) bool {
+func (h *blockers) contains(set, other int) bool {
 	for _, n := range h.sets[other] {
 		if _, found := slices.BinarySearch(h.sets[set], n); !found {
 			return false
@@ -109,7 +109,7 @@ func (h *holds) contains(set, other int) bool {
 
 // split splits a group by the sets of its members. Each waiter then waits for the parts whose sets
 // its own set contains.
-func (h *holds) split(group int, waiters []place) {
+func (h *blockers) split(group int, waiters []place) {
 	members := h.graph.Nodes[group].After
 	if !slices.ContainsFunc(members, func(e Edge) bool { return h.of[e.On] != 0 }) {
 		return

@@ -8,9 +8,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// restrictor selects the fields for a text diff: those in the desired (d) or last-applied (a)
+// sideFilter selects the fields for a text diff: those in the desired (d) or last-applied (a)
 // object, and all other differences.
-type restrictor struct {
+type sideFilter struct {
 	// verified reports that the second side is the result of a dry-run. Then both sides have the
 	// same defaults in atomic parents, so these needn't be removed.
 	verified bool
@@ -18,7 +18,7 @@ type restrictor struct {
 
 // Sides returns both sides of the text diff.
 func Sides(before, after, d, a map[string]any, s *cluster.Schema, verified bool) (map[string]any, map[string]any) {
-	r := restrictor{verified: verified}
+	r := sideFilter{verified: verified}
 	b, w := r.visible(s, fields.Map(before), fields.Map(after), fields.Map(d), fields.Map(a))
 	bm, _ := b.V.(map[string]any)
 	wm, _ := w.V.(map[string]any)
@@ -27,14 +27,14 @@ func Sides(before, after, d, a map[string]any, s *cluster.Schema, verified bool)
 
 // visible returns the visible part of both values at a path, before (b) and after (w). A value is
 // missing if nothing of it is visible.
-func (r restrictor) visible(s *cluster.Schema, b, w, d, a fields.Value) (before, after fields.Value) {
+func (r sideFilter) visible(s *cluster.Schema, b, w, d, a fields.Value) (before, after fields.Value) {
 	named := d.OK || a.OK
 	differs := b.OK != w.OK || !object.Equal(b.V, w.V)
 	switch {
 	case !named && !(r.verified && differs):
 		return fields.Value{}, fields.Value{}
 	case r.verified && !b.OK && d.OK && w.OK:
-		return b, namedOnly(s, w, d)
+		return b, keepDesiredFields(s, w, d)
 	}
 	if bm, wm, ok := bothMaps(b, w); ok && !(r.verified && s.MapAtomic()) {
 		return r.maps(s, bm, wm, d, a)
@@ -55,9 +55,9 @@ func bothMaps(b, w fields.Value) (before, after sideMap, ok bool) {
 	return sideMap{b.OK, bm}, sideMap{w.OK, wm}, ok
 }
 
-// namedOnly reduces a new value to the fields in the files. The others are defaults of the server,
+// keepDesiredFields reduces a new value to the fields in the files. The others are defaults of the server,
 // which the diff doesn't show for new objects either.
-func namedOnly(s *cluster.Schema, w, d fields.Value) fields.Value {
+func keepDesiredFields(s *cluster.Schema, w, d fields.Value) fields.Value {
 	switch desired := d.V.(type) {
 	case map[string]any:
 		got, ok := w.V.(map[string]any)
@@ -67,13 +67,13 @@ func namedOnly(s *cluster.Schema, w, d fields.Value) fields.Value {
 		out := map[string]any{}
 		for k, v := range got {
 			if dv := fields.Get(desired, k); dv.OK {
-				out[k] = namedOnly(s.Field(k), fields.Some(v), dv).V
+				out[k] = keepDesiredFields(s.Field(k), fields.Some(v), dv).V
 			}
 		}
 		return fields.Some(out)
 	case []any:
 		if got, ok := w.V.([]any); ok {
-			return fields.Some(namedElements(s, got, desired))
+			return fields.Some(keepDesiredInElements(s, got, desired))
 		}
 	}
 	if object.Equal(d.V, "") || object.Equal(d.V, int64(0)) {
@@ -82,9 +82,9 @@ func namedOnly(s *cluster.Schema, w, d fields.Value) fields.Value {
 	return w
 }
 
-// namedElements applies namedOnly to the elements of a list. It finds them by key if the list has
+// keepDesiredInElements applies keepDesiredFields to the elements of a list. It finds them by key if the list has
 // keys.
-func namedElements(s *cluster.Schema, got, desired []any) []any {
+func keepDesiredInElements(s *cluster.Schema, got, desired []any) []any {
 	out, byKey := make([]any, 0, len(got)), map[string]any{}
 	for _, v := range slices.Backward(desired) { // the first element with a key counts
 		if key, ok := fields.KeyOf(s, v); ok {
@@ -101,7 +101,7 @@ func namedElements(s *cluster.Schema, got, desired []any) []any {
 			out = append(out, v) // the server adds this element, so the diff shows it
 			continue
 		}
-		out = append(out, namedOnly(s.Item(), fields.Some(v), d).V)
+		out = append(out, keepDesiredFields(s.Item(), fields.Some(v), d).V)
 	}
 	return out
 }
@@ -111,7 +111,7 @@ type sideMap struct {
 	m  map[string]any
 }
 
-func (r restrictor) maps(s *cluster.Schema, b, w sideMap, d, a fields.Value) (fields.Value, fields.Value) {
+func (r sideFilter) maps(s *cluster.Schema, b, w sideMap, d, a fields.Value) (fields.Value, fields.Value) {
 	dm, _ := d.V.(map[string]any)
 	am, _ := a.V.(map[string]any)
 	bo, wo := map[string]any{}, map[string]any{}
@@ -136,7 +136,7 @@ func (s sideMap) shown(left, other map[string]any) fields.Value {
 	return fields.Value{V: left, OK: s.ok}
 }
 
-func (r restrictor) lists(s *cluster.Schema, b, w []any, d, a fields.Value) (fields.Value, fields.Value) {
+func (r sideFilter) lists(s *cluster.Schema, b, w []any, d, a fields.Value) (fields.Value, fields.Value) {
 	dl, _ := d.V.([]any)
 	al, _ := a.V.([]any)
 	switch s.ListType() {
@@ -146,7 +146,7 @@ func (r restrictor) lists(s *cluster.Schema, b, w []any, d, a fields.Value) (fie
 		}
 	case cluster.ListSet:
 		before := r.set(b, w, dl, al)
-		return fields.Some(before), fields.Some(sameOrder(before, r.set(w, b, dl, al)))
+		return fields.Some(before), fields.Some(sortLike(before, r.set(w, b, dl, al)))
 	}
 	if r.verified {
 		return fields.Some(b), fields.Some(w)
@@ -155,7 +155,7 @@ func (r restrictor) lists(s *cluster.Schema, b, w []any, d, a fields.Value) (fie
 }
 
 // positions compares the elements by position, for lists without a dry-run.
-func (r restrictor) positions(s *cluster.Schema, b, w, d, a []any) (fields.Value, fields.Value) {
+func (r sideFilter) positions(s *cluster.Schema, b, w, d, a []any) (fields.Value, fields.Value) {
 	var bo, wo []any
 	for i := range max(len(b), len(w)) {
 		bv, wv := fields.Index(b, i), fields.Index(w, i)
@@ -172,7 +172,7 @@ func (r restrictor) positions(s *cluster.Schema, b, w, d, a []any) (fields.Value
 	return fields.Some(bo), fields.Some(wo)
 }
 
-func (r restrictor) keyed(s *cluster.Schema, b, w, d, a []any) ([]any, []any, bool) {
+func (r sideFilter) keyed(s *cluster.Schema, b, w, d, a []any) ([]any, []any, bool) {
 	var ix [4]fields.KeyIndex
 	for i, list := range [][]any{b, w, d, a} {
 		var ok bool
@@ -197,9 +197,9 @@ func (r restrictor) keyed(s *cluster.Schema, b, w, d, a []any) ([]any, []any, bo
 	return bo, wo, true
 }
 
-// sameOrder sorts the elements of a set like another set. Their order doesn't matter, but would
+// sortLike sorts the elements of a set like another set. Their order doesn't matter, but would
 // show as changed lines.
-func sameOrder(like, set []any) []any {
+func sortLike(like, set []any) []any {
 	out, index := make([]any, 0, len(set)), fields.IndexByValue(set)
 	for _, v := range fields.Distinct(like, set) {
 		if have := index.Find(v); have.OK {
@@ -210,7 +210,7 @@ func sameOrder(like, set []any) []any {
 }
 
 // set returns the elements of one side that are in the files, were applied, or differ.
-func (r restrictor) set(side, other, d, a []any) []any {
+func (r sideFilter) set(side, other, d, a []any) []any {
 	out, di, ai, others := []any{}, fields.IndexByValue(d), fields.IndexByValue(a), fields.IndexByValue(other)
 	for _, v := range side {
 		if di.Find(v).OK || ai.Find(v).OK || (r.verified && !others.Find(v).OK) {

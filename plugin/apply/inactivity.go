@@ -18,14 +18,14 @@ import (
 // containers may fail. Only packages set these limits. Manifests have no limits, because containers
 // often fail at first while another workload starts.
 
-// changed records activity of an object at the current time.
-func (r *run) changed(n *node) { n.moved = r.clock.Now() }
+// markActive records activity of an object at the current time.
+func (r *run) markActive(n *node) { n.moved = r.clock.Now() }
 
-// activeAt records activity at a time from the cluster's clock, which may be ahead of this one.
-func (r *run) activeAt(n *node, at time.Time) {
+// markActiveAt records activity at a time from the cluster's clock, which may be ahead of this one.
+func (r *run) markActiveAt(n *node, at time.Time) {
 	switch {
 	case at.After(r.clock.Now()):
-		r.changed(n)
+		r.markActive(n)
 	case at.After(n.moved):
 		n.moved = at
 	}
@@ -39,7 +39,7 @@ func (r *run) watchIdle(n *node) {
 	if limit <= 0 || n.step == stepGone {
 		return
 	}
-	r.changed(n)
+	r.markActive(n)
 	begun := n.applied
 	var check func()
 	isIdle := func() bool {
@@ -48,7 +48,7 @@ func (r *run) watchIdle(n *node) {
 		}
 		left := limit - r.clock.Since(n.moved)
 		if left > 0 {
-			r.after(left, check)
+			r.schedule(left, check)
 		}
 		return left <= 0
 	}
@@ -57,22 +57,22 @@ func (r *run) watchIdle(n *node) {
 			return
 		}
 		r.findLastEvent(n.latest, func(at time.Time, err error) {
-			r.activeAt(n, at)
+			r.markActiveAt(n, at)
 			if isIdle() {
 				r.failIdle(n, err)
 			}
 		})
 	}
-	r.after(limit, check)
+	r.schedule(limit, check)
 }
 
 // failIdle fails an object without activity. unread is the error of listing its events.
 func (r *run) failIdle(n *node, unread error) {
-	reason := fmt.Sprintf("no activity for %s: %s", n.planned.Strategy.Idle, r.clean(n.planned, n.reason()))
+	reason := fmt.Sprintf("no activity for %s: %s", n.planned.Strategy.Idle, r.scrub(n.planned, n.reason()))
 	if unread != nil {
-		reason += "; its events can't be read: " + r.text(n.planned, unread)
+		reason += "; its events can't be read: " + r.describeError(n.planned, unread)
 	}
-	r.explain(n, explanation{reason: reason})
+	r.failWithCause(n, explanation{reason: reason})
 }
 
 // findLastEvent lists the events about an object outside the loop, and then calls found in the
@@ -99,7 +99,7 @@ func (r *run) findLastEvent(about *unstructured.Unstructured, found func(at time
 // countOwnFailures applies the failure limit to an object that is a Pod itself.
 func (r *run) countOwnFailures(n *node) {
 	if n.planned.Ref.GroupKind() == (schema.GroupKind{Kind: "Pod"}) {
-		r.limitFailures(n, failuresOf([]*unstructured.Unstructured{n.latest}, time.Time{}))
+		r.limitFailures(n, countPodFailures([]*unstructured.Unstructured{n.latest}, time.Time{}))
 	}
 }
 
@@ -108,11 +108,11 @@ func (r *run) countFailures(n *node, pods []*unstructured.Unstructured) {
 	for _, pod := range pods {
 		for _, e := range pod.GetManagedFields() {
 			if e.Time != nil {
-				r.activeAt(n, e.Time.Time)
+				r.markActiveAt(n, e.Time.Time)
 			}
 		}
 	}
-	r.limitFailures(n, failuresOf(pods, r.writtenAt(n)))
+	r.limitFailures(n, countPodFailures(pods, r.lastWriteTime(n)))
 }
 
 // limitFailures fails an object whose containers have failed more often than it allows.
@@ -121,15 +121,15 @@ func (r *run) limitFailures(n *node, failures int) {
 	if perReplica == nil || n.phase != phaseWaiting {
 		return
 	}
-	if limit := *perReplica * max(1, replicasOf(n.latest)); failures > limit {
-		r.explain(n, explanation{reason: fmt.Sprintf("its containers have failed too often (failures: %d, allowed: %d): %s",
-			failures, limit, r.clean(n.planned, n.reason()))})
+	if limit := *perReplica * max(1, readReplicas(n.latest)); failures > limit {
+		r.failWithCause(n, explanation{reason: fmt.Sprintf("its containers have failed too often (failures: %d, allowed: %d): %s",
+			failures, limit, r.scrub(n.planned, n.reason()))})
 	}
 }
 
-// writtenAt is the time of this tool's last write by the server's clock. Older Pods don't count. It
+// lastWriteTime is the time of this tool's last write by the server's clock. Older Pods don't count. It
 // is zero for an object that is new or wasn't written.
-func (r *run) writtenAt(n *node) time.Time {
+func (r *run) lastWriteTime(n *node) time.Time {
 	var at time.Time
 	if n.latest == nil || n.planned.Live == nil {
 		return at
@@ -142,7 +142,7 @@ func (r *run) writtenAt(n *node) time.Time {
 	return at
 }
 
-func replicasOf(u *unstructured.Unstructured) int {
+func readReplicas(u *unstructured.Unstructured) int {
 	for _, field := range []string{"replicas", "parallelism"} {
 		if n, ok, _ := unstructured.NestedInt64(u.Object, "spec", field); ok {
 			return int(n)
@@ -151,9 +151,9 @@ func replicasOf(u *unstructured.Unstructured) int {
 	return 1
 }
 
-// failuresOf counts the failures of containers in Pods created since a time. Pods that have failed
+// countPodFailures counts the failures of containers in Pods created since a time. Pods that have failed
 // or are being deleted don't count: their controller decides whether to replace them.
-func failuresOf(pods []*unstructured.Unstructured, since time.Time) int {
+func countPodFailures(pods []*unstructured.Unstructured, since time.Time) int {
 	count := 0
 	for _, pod := range pods {
 		phase, _, _ := unstructured.NestedString(pod.Object, "status", "phase")
@@ -164,17 +164,17 @@ func failuresOf(pods []*unstructured.Unstructured, since time.Time) int {
 			list, _, _ := unstructured.NestedSlice(pod.Object, "status", field)
 			for _, item := range list {
 				status, _ := item.(map[string]any)
-				count += containerFailures(status)
+				count += countContainerFailures(status)
 			}
 		}
 	}
 	return count
 }
 
-// containerFailures counts the back-offs and failed pulls of a container. The kubelet restarts a
+// countContainerFailures counts the back-offs and failed pulls of a container. The kubelet restarts a
 // container at once after its first crash, so a crashed container has as many back-offs as
 // restarts. A container that runs again has no failures, so that a later run can wait for it.
-func containerFailures(status map[string]any) int {
+func countContainerFailures(status map[string]any) int {
 	restarts, _, _ := unstructured.NestedInt64(status, "restartCount")
 	if code, _, _ := unstructured.NestedInt64(status, "state", "terminated", "exitCode"); code != 0 {
 		return int(restarts)

@@ -29,9 +29,9 @@ func TestIndependentManifestsDoNotWaitForEachOther(t *testing.T) {
 	for _, o := range objects {
 		o.Manifest = o.Ref.Name[:1]
 	}
-	g, err := Of(objects, defaultRules(t))
+	g, err := New(objects, defaultRules(t))
 	require.NoError(t, err)
-	g, err = g.Staged([]Stage{{Manifest: "a"}, {Manifest: "b", After: []string{"a"}}, {Manifest: "c"}, {Manifest: "d", After: []string{"b"}}})
+	g, err = g.WithStages([]Stage{{Manifest: "a"}, {Manifest: "b", After: []string{"a"}}, {Manifest: "c"}, {Manifest: "d", After: []string{"b"}}})
 	require.NoError(t, err)
 	const a, b, b2, c, c2, d = 0, 1, 2, 3, 4, 5
 	assert.False(t, g.reaches(c, a), "c is independent")
@@ -53,9 +53,9 @@ func TestObjectsDoNotWaitForTheChangeRulesOfOthers(t *testing.T) {
 ---
 {apiVersion: apps/v1, kind: Deployment, metadata: {name: user, namespace: z}, spec: {template: {spec: {volumes: [{configMap: {name: late}}]}}}}
 `)
-	g, err := Of(objects, defaultRules(t))
+	g, err := New(objects, defaultRules(t))
 	require.NoError(t, err)
-	g, err = g.Staged(nil)
+	g, err = g.WithStages(nil)
 	require.NoError(t, err)
 	assert.True(t, g.reaches(0, 1))
 	assert.False(t, g.reaches(2, 1))
@@ -80,9 +80,9 @@ func TestKeepingApartIsCheap(t *testing.T) {
 	for _, o := range objects {
 		o.Manifest, _, _ = strings.Cut(o.Ref.Name, "-")
 	}
-	g, err := Of(objects, defaultRules(t))
+	g, err := New(objects, defaultRules(t))
 	require.NoError(t, err)
-	g, err = g.Staged(stages)
+	g, err = g.WithStages(stages)
 	require.NoError(t, err)
 	edges := 0
 	for _, n := range g.Nodes {

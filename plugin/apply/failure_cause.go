@@ -8,9 +8,9 @@ import (
 // one cause.
 const maxExplained = 20
 
-// explain looks up conditions, events and logs about a failure, then fails the object with
+// failWithCause looks up conditions, events and logs about a failure, then fails the object with
 // them.
-func (r *run) explain(n *node, why explanation) {
+func (r *run) failWithCause(n *node, why explanation) {
 	n.phase, n.failure, n.unready = phaseExplaining, why, n.step != stepGone
 	r.tracker.drop(n)
 	if r.explained++; r.explained > maxExplained || r.interrupted {
@@ -35,7 +35,7 @@ func (r *run) findDetails(n *node, told string, found func(details []string)) {
 			c = finder.Find(r.work, live, told)
 		}
 		r.post(func() {
-			c.Mask(func(text string) string { return r.cleanForeign(n.planned, text) })
+			c.Mask(func(text string) string { return r.scrubAll(n.planned, text) })
 			found(c.Details)
 		})
 	}()

@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-func TestMadeAgain(t *testing.T) {
+func TestRecreated(t *testing.T) {
 	for name, c := range map[string]struct {
 		recorded types.UID
 		kept     bool
@@ -16,7 +16,7 @@ func TestMadeAgain(t *testing.T) {
 		"another":      {"u-2", true},
 		"not recorded": {"", false},
 	} {
-		got := MadeAgain{}.Keep(Candidate{UID: "u-1", Entry: Entry{UID: c.recorded}})
+		got := Recreated{}.Keep(Candidate{UID: "u-1", Entry: Entry{UID: c.recorded}})
 		assert.Equal(t, c.kept, got != nil, name)
 		if got != nil {
 			assert.True(t, got.Forget, "the recreated object isn't tracked")

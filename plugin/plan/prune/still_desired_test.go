@@ -10,8 +10,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-func TestWanted(t *testing.T) {
-	f := Wanted{UIDs: map[types.UID]object.Ref{"1": {Group: "networking.k8s.io", Kind: "Ingress", Namespace: "x", Name: "a"}, "": {Kind: "A"}}}
+func TestStillDesired(t *testing.T) {
+	f := StillDesired{UIDs: map[types.UID]object.Ref{"1": {Group: "networking.k8s.io", Kind: "Ingress", Namespace: "x", Name: "a"}, "": {Kind: "A"}}}
 	got := f.Keep(Candidate{UID: "1", Ref: object.Ref{Group: "extensions", Kind: "Ingress", Namespace: "x", Name: "a"}})
 	require.NotNil(t, got)
 	assert.True(t, got.Forget)

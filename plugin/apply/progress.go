@@ -12,11 +12,11 @@ func (r *run) send(e Event) {
 	r.exec.Events(e)
 }
 
-func (r *run) event(n *node, t EventType, reason string) {
-	r.send(r.about(n, t, explanation{reason: reason}))
+func (r *run) sendEvent(n *node, t EventType, reason string) {
+	r.send(r.newEvent(n, t, explanation{reason: reason}))
 }
 
-func (r *run) about(n *node, t EventType, why explanation) Event {
+func (r *run) newEvent(n *node, t EventType, why explanation) Event {
 	o := n.planned
 	e := Event{
 		Type: t, Manifest: o.Manifest, Op: o.Op, Reason: why.reason, Details: why.details,
@@ -33,9 +33,9 @@ func (r *run) about(n *node, t EventType, why explanation) Event {
 
 // warn reports a problem that doesn't stop the object.
 func (r *run) warn(n *node, text string) {
-	text = r.clean(n.planned, text)
+	text = r.scrub(n.planned, text)
 	r.warnings = append(r.warnings, n.name()+": "+text)
-	r.event(n, EventWarning, text)
+	r.sendEvent(n, EventWarning, text)
 }
 
 // warnAbout reports a problem of a manifest.
@@ -44,18 +44,18 @@ func (r *run) warnAbout(manifest, text string) {
 	r.send(Event{Type: EventWarning, Manifest: manifest, Reason: text})
 }
 
-// eventSettled reports the outcome of an object, unless EventApplied was already its last event.
-func (r *run) eventSettled(n *node) {
-	t := settledType(n)
+// sendOutcome reports the outcome of an object, unless EventApplied was already its last event.
+func (r *run) sendOutcome(n *node) {
+	t := outcomeEventType(n)
 	if t == EventApplied {
 		return
 	}
-	e := r.about(n, t, n.explanation)
+	e := r.newEvent(n, t, n.explanation)
 	e.Op = r.plan.Objects[n.index].Op
 	r.send(e)
 }
 
-func settledType(n *node) EventType {
+func outcomeEventType(n *node) EventType {
 	switch n.outcome {
 	case OutcomeUnchanged:
 		return EventUnchanged
@@ -97,12 +97,12 @@ func (r *run) result(others ...ObjectResult) Result {
 		}
 	}
 	out.Objects = append(out.Objects, others...)
-	out.tally()
+	out.count()
 	return out
 }
 
-// unstarted is the result of a run that couldn't start.
-func (r *run) unstarted(err error) Result {
+// newUnstartedResult is the result of a run that couldn't start.
+func (r *run) newUnstartedResult(err error) Result {
 	for _, n := range r.nodes {
 		if n.planned == nil {
 			continue

@@ -1,14 +1,14 @@
 package prune
 
-// NotAsked keeps objects unless the user requested pruning. They are then listed as left over.
+// NotRequested keeps objects unless the user requested pruning. They are then listed as left over.
 // Surplus versions of a versioned object don't need that request.
-type NotAsked struct{ Asked bool }
+type NotRequested struct{ Asked bool }
 
 // Name is "not-asked".
-func (NotAsked) Name() string { return "not-asked" }
+func (NotRequested) Name() string { return "not-asked" }
 
 // Keep checks whether pruning was requested or the object is a surplus version.
-func (f NotAsked) Keep(c Candidate) *Kept {
+func (f NotRequested) Keep(c Candidate) *Kept {
 	if f.Asked || c.Entry.Surplus {
 		return nil
 	}
