@@ -90,6 +90,7 @@ func summariseBytes(value any) any {
 	return value
 }
 
+// SummariseString replaces invalid UTF-8 with its size and the start of a digest.
 func SummariseString(s string) string {
 	if utf8.ValidString(s) {
 		return s

@@ -57,6 +57,7 @@ type Palette struct {
 	RemovedStrong, AddedStrong, Replaced                    *color.Color
 }
 
+// NewPalette returns the colours. If on is false, they leave every text unchanged.
 func NewPalette(on bool) Palette {
 	paint := func(attributes ...color.Attribute) *color.Color {
 		c := color.New(attributes...)

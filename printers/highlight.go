@@ -42,6 +42,7 @@ func worthHighlighting(r Row) bool {
 	return strings.Contains(common, ": ") || strings.HasPrefix(common, "- ") && !strings.Contains(r.Text, ": ")
 }
 
+// DiffRow prints one row of a diff with its comments.
 func (p *Printer) DiffRow(r Row) {
 	if r.Kind == RowGap {
 		p.Line("  ...")

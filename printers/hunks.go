@@ -67,6 +67,7 @@ func first(n, context int) int {
 	return max(0, n-context)
 }
 
+// AddComment adds a comment, unless the row already has it.
 func (r *Row) AddComment(text string) {
 	for _, c := range r.Comments {
 		if c == text {

@@ -48,6 +48,7 @@ func OneLine(has bool, value any) string {
 	return Clean(text[:SkipForward(text, 0, limit)]) + fmt.Sprintf("… (%d characters)", utf8.RuneCountInString(text))
 }
 
+// CompactJSON returns a value as JSON on one line.
 func CompactJSON(value any) string {
 	var b strings.Builder
 	if err := EncodeJSON(&b, value, ""); err != nil {

@@ -115,6 +115,7 @@ func SkipForward(s string, i, n int) int {
 	return i
 }
 
+// SkipBackward returns the position n characters before position i, or 0.
 func SkipBackward(s string, i, n int) int {
 	for ; n > 0 && i > 0; n-- {
 		_, size := utf8.DecodeLastRuneInString(s[:i])

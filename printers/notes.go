@@ -9,6 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
+// NoteLines returns the escaped notes about hidden differences, records and left-over objects.
 func NoteLines(r *report.Plan, showIgnored bool) []string {
 	var lines []string
 	byRules := hiddenByRules(r.Objects)
@@ -39,6 +40,7 @@ func NoteLines(r *report.Plan, showIgnored bool) []string {
 	return lines
 }
 
+// UnverifiedLine is the note about objects without a dry-run.
 func UnverifiedLine(r *report.Plan) string {
 	return "not verified by the server: " + wording.Count(unverified(r.Objects), "object")
 }

@@ -61,6 +61,7 @@ func DefaultOptions(out io.Writer) Options {
 	}
 }
 
+// MaxLineLength is Width or its default.
 func (o Options) MaxLineLength() int {
 	if o.Width <= 0 {
 		return defaultWidth
@@ -68,6 +69,7 @@ func (o Options) MaxLineLength() int {
 	return o.Width
 }
 
+// TerminalColumns is Columns or its default, and at least 40.
 func (o Options) TerminalColumns() int {
 	if o.Columns <= 0 {
 		return DefaultColumns

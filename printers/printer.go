@@ -16,6 +16,7 @@ type Printer struct {
 	wrote bool
 }
 
+// NewPrinter returns a printer that writes to Options.Out. The caller must call Flush.
 func NewPrinter(o Options) *Printer {
 	out := o.Out
 	if out == nil {
@@ -32,6 +33,7 @@ func (p *Printer) Flush() error {
 	return nil
 }
 
+// Line prints escaped texts and a line break.
 func (p *Printer) Line(parts ...string) {
 	for _, part := range parts {
 		p.Write(part)

@@ -22,6 +22,7 @@ func formatName(kind, name, apiVersion string) string {
 	return fmt.Sprintf("%s/%s (%s)", strings.ToLower(CleanCell(kind)), CleanCell(name), CleanCell(apiVersion))
 }
 
+// ObjectTitle is Title for a planned object. It omits a scope that is unknown.
 func ObjectTitle(o report.Object) string {
 	if o.ScopeUnknown {
 		return formatName(o.Kind, o.Name, o.APIVersion)
@@ -29,6 +30,7 @@ func ObjectTitle(o report.Object) string {
 	return Title(o.Kind, o.Name, o.APIVersion, o.Namespace)
 }
 
+// HeadingWord returns the operation of an object, or "unchanged".
 func HeadingWord(o report.Object) string {
 	if o.Op == plan.OpNone {
 		return "unchanged"

@@ -97,6 +97,7 @@ func FormatOwners(authors []compare.Author) string {
 	return strings.Join(parts, ", ")
 }
 
+// FormatManagers lists the names of managers.
 func FormatManagers(authors []compare.Author) string {
 	if len(authors) == 0 {
 		return "another manager"

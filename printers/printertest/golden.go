@@ -79,6 +79,7 @@ func MinutesAgo(n int) *time.Time {
 	return &at
 }
 
+// Author returns a manager that wrote 90 minutes before Now.
 func Author(manager string) compare.Author {
 	return compare.Author{Manager: manager, Operation: "Update", Time: MinutesAgo(90)}
 }

@@ -108,6 +108,7 @@ func DriftedDeployment(t testing.TB) report.Object {
 	}
 }
 
+// SimpleService is an update of one line.
 func SimpleService(t testing.TB) report.Object {
 	text := func(port string) string {
 		return "apiVersion: v1\nkind: Service\nmetadata: {name: simple-app, namespace: default}\n" +
@@ -121,6 +122,7 @@ func SimpleService(t testing.TB) report.Object {
 	}
 }
 
+// CreatedConfigMap is a new object.
 func CreatedConfigMap(t testing.TB) report.Object {
 	return report.Object{
 		APIVersion: "v1", Kind: "ConfigMap", Namespace: "default", Name: "simple-app",
@@ -129,6 +131,7 @@ func CreatedConfigMap(t testing.TB) report.Object {
 	}
 }
 
+// DeletedRole is a deletion.
 func DeletedRole(t testing.TB) report.Object {
 	return report.Object{
 		APIVersion: "rbac.authorization.k8s.io/v1", Kind: "ClusterRole", Name: "old",
@@ -137,6 +140,7 @@ func DeletedRole(t testing.TB) report.Object {
 	}
 }
 
+// RefusedDeployment is an object with conflicts.
 func RefusedDeployment() report.Object {
 	return report.Object{
 		APIVersion: "apps/v1", Kind: "Deployment", Namespace: "shop", Name: "scaled",
