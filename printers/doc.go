@@ -14,7 +14,7 @@
 //   - Values are printed as they are in the report, which is already masked. Printers
 //     never read unmasked values.
 //   - Of a very long line, only the part around the change is printed. Time and memory
-//     grow linearly with the size of an object.
+//     of a view grow linearly with the size of an object.
 //   - Colours are a property of an Options value, not of the process.
 //   - Data is written to Options.Out. The caller sends warnings and progress to stderr.
 package printers

@@ -41,7 +41,7 @@ type Executor struct {
 	// Holders is called before deletions. If it is nil, the run doesn't check other records.
 	Holders Holders
 	// Proof returns the proof that a live object is unchanged, which is recorded with it. See
-	// planner.Planner.Proof. It may be nil.
+	// planner.Result.Proof. It may be nil.
 	Proof func(o *plan.Object, live map[string]any) string
 	// Masker hides secret values in texts. If it is nil, the run uses the default masker.
 	Masker *mask.Masker

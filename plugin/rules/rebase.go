@@ -43,7 +43,7 @@ func (r Rebased) RuleAt(p fieldpath.Path) (by Place, ok bool) {
 }
 
 // Rebase decides which fields belong to the cluster. It applies the rebaseRules in order, each to
-// the result of the previous one, and then the exclusions for existing objects. Package plan has
+// the result of the previous one, and then the exclusions for existing objects. The planner has
 // removed server fields from both bodies. Without a live object no rule applies, since objects are
 // created as in the files.
 func Rebase(c *Config, s *cluster.Schema, desired, live map[string]any) Rebased {

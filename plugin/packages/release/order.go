@@ -24,7 +24,7 @@ type stageOrder struct {
 	warnings []string
 }
 
-// orderer adds the rules from annotations to the default order of package plan.
+// orderer adds the rules from annotations to the default order of a plan.
 type orderer struct {
 	stageOrder
 	plan       *plan.Plan

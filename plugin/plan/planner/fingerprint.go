@@ -15,7 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
-// FingerprintReader is the cluster access that Circumstances needs.
+// FingerprintReader is the cluster access that ClusterFingerprint needs.
 type FingerprintReader interface {
 	Reader
 	OptionalMapping(ctx context.Context, gk schema.GroupKind) (cluster.Mapping, error)

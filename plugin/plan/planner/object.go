@@ -19,6 +19,23 @@ const maxRereads = 5
 // errChangedMeanwhile means that the object changed after it was read.
 var errChangedMeanwhile = errors.New("the object kept changing during the comparison")
 
+// planObjects plans the targets concurrently. It returns as soon as ctx ends, even during a long
+// step, such as a rule that matches every item of a large list. No step starts after that.
+func planObjects(ctx context.Context, d *draft) error {
+	done := make(chan error, 1)
+	go func() {
+		done <- forEach(ctx, d.planner.Concurrency, len(d.targets), func(i int) error {
+			return planObject(ctx, d.targets[i], d.live[d.targets[i].Ref])
+		})
+	}()
+	select {
+	case err := <-done:
+		return err
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
 // planObject fills in the plan of one object. live is nil if it doesn't exist. An object that
 // changes meanwhile is read and planned again.
 func planObject(ctx context.Context, t *target, live *unstructured.Unstructured) error {

@@ -132,3 +132,17 @@ func TestPlanBlocksTerminatingObjects(t *testing.T) {
 		})
 	}
 }
+
+func TestInterruptEndsPlanningDuringALongStep(t *testing.T) {
+	ctx, interrupt := context.WithCancel(t.Context())
+	resume := make(chan struct{})
+	defer close(resume)
+	longStep := func(*plan.Object) string {
+		interrupt()
+		<-resume
+		return ""
+	}
+	reader := &busyCluster{live: &unstructured.Unstructured{Object: fixture.Body(t, shopConfig)}}
+	_, err := Planner{Cluster: reader, Policy: Policy{Foreign: longStep}}.Plan(ctx, []Input{{Objects: fixture.Objects(t, shopConfig)}})
+	require.ErrorIs(t, err, context.Canceled)
+}

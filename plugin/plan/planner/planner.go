@@ -73,9 +73,7 @@ func (p Planner) Plan(ctx context.Context, inputs []Input) (*Result, error) {
 	if err := readLive(ctx, d); err != nil {
 		return nil, err
 	}
-	if err := forEach(ctx, p.Concurrency, len(d.targets), func(i int) error {
-		return planObject(ctx, d.targets[i], d.live[d.targets[i].Ref])
-	}); err != nil {
+	if err := planObjects(ctx, d); err != nil {
 		return nil, err
 	}
 	result := &Result{Plan: d.plan, Planner: p, targets: map[targetKey]*target{}}

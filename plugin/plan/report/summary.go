@@ -2,7 +2,7 @@ package report
 
 import "github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 
-// Summary counts the operations and waits of a Report.
+// Summary counts the operations and waits of a report.
 type Summary struct {
 	Create    int `json:"create"`
 	Delete    int `json:"delete"`
