@@ -54,13 +54,18 @@ func (a attempt) deleteObject() attemptReport {
 	}
 }
 
-// mustKeep checks the other records before a permanent deletion. It fills in rep if the attempt is
+// mustKeep checks the other records and the users of an object before a permanent deletion. It fills in rep if the attempt is
 // over.
 func (a attempt) mustKeep(rep *attemptReport, read time.Time) bool {
 	if a.planned.Op != plan.OpDelete {
 		return false
 	}
 	kept, err := a.keepIfRecordedElsewhere(read)
+	if kept == nil && err == nil && a.exec.FindUsers != nil {
+		if reason := a.exec.FindUsers(a.requests, a.planned); reason != "" {
+			kept = &prune.Kept{Filter: "in-use", Reason: reason}
+		}
+	}
 	switch {
 	case err != nil:
 		rep.done = doneStopped
@@ -148,6 +153,23 @@ func (a attempt) afterDeletion(rep attemptReport) attemptReport {
 	next := a.write()
 	next.notes = append(rep.notes, next.notes...)
 	return next
+}
+
+// deleteOrphans deletes the Pods that a replaced StatefulSet has left behind and the new one can't use.
+func (a attempt) deleteOrphans() error {
+	if a.step != stepCreate || a.propagation() != metav1.DeletePropagationOrphan {
+		return nil
+	}
+	for _, d := range a.planned.Dependents {
+		m, err := a.exec.Client.Mapping(a.work, d.Ref().GroupKind(), "")
+		if err == nil {
+			_, err = a.exec.Client.Remove(a.requests, m, d.Namespace, d.Name, cluster.DeleteOptions{UID: d.UID})
+		}
+		if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) { // a conflict means another uid
+			return fmt.Errorf("delete %s: %w", d.Ref(), err)
+		}
+	}
+	return nil
 }
 
 func (a attempt) propagation() metav1.DeletionPropagation {

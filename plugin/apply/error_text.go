@@ -28,7 +28,7 @@ func (r *run) explainError(n *node, prefix string, err error) explanation {
 
 // describeError describes an error about an object, without the object's name and without secret values.
 func (r *run) describeError(o *plan.Object, err error) string {
-	return r.scrub(o, errorText(err)) + apierror.Advice(err, o.Send)
+	return r.scrub(o, errorText(err)) + apierror.Advice(err, o.Send) + r.nameObstacles(o, err)
 }
 
 // scrub hides the secret values of one object in a text.

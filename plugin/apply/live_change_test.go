@@ -125,8 +125,10 @@ spec:
 	assert.Equal(t, OutcomeRefused, of(r, "conf-a").Outcome)
 	assert.NotNil(t, w.get("v1", "ConfigMap", "conf-a"))
 
-	r = w.apply(stuck)
-	assert.Equal(t, OutcomeRefused, of(r, "conf-a").Outcome, "still stuck, though nothing changes")
+	again := w.plan(stuck)
+	require.Len(t, again.Leftover, 1)
+	assert.True(t, again.Leftover[0].InUse, "the old Pod still runs")
+	w.run(t.Context(), again)
 	assert.NotNil(t, w.get("v1", "ConfigMap", "conf-a"))
 
 	w.policy.ObjectTimeout = 2 * time.Minute

@@ -54,6 +54,9 @@ func (r *run) writeAhead(ctx context.Context) error {
 	stuck := r.findUnwritable()
 	for _, m := range r.plan.Manifests {
 		if session := r.exec.Sessions[m.Name]; session != nil {
+			for _, e := range m.Released {
+				session.Applied(e)
+			}
 			for _, key := range m.Gone {
 				if !stuck[key.Ref()] {
 					session.Removed(key)
@@ -107,7 +110,7 @@ func (r *run) save(ctx context.Context) (unsaved []string, err error) {
 			continue
 		}
 		metadata, complete := r.metadata(m.Name)
-		if r.hasFailed(m.Name) {
+		if r.hasFailed(m.Name) || len(r.failedGates) > 0 && !complete {
 			session.Failed()
 		}
 		if !session.Pending(complete) {
@@ -171,7 +174,7 @@ func (r *run) metadata(manifest string) (state.Metadata, bool) {
 // isComplete reports whether every object and gate of a manifest succeeded.
 func (r *run) isComplete(manifest string) bool {
 	if slices.ContainsFunc(r.failedGates, func(f GateError) bool {
-		return f.Name == order.GateBefore(manifest) || f.Name == order.GateBehind(manifest)
+		return f.Name == order.GateBefore(manifest) || f.Name == order.GateBehind(manifest) || f.Name == order.GateTests || f.Name == order.GateLastTests
 	}) {
 		return false
 	}
@@ -211,7 +214,7 @@ func (r *run) recordUnchanged(n *node) {
 	if rec := r.records[o.Manifest]; rec != nil {
 		e, ok := rec.Find(o.Ref)
 		if ok && o.Key.Names(e.Key) && e.ContentHash == o.ContentHash && e.UID == string(o.UID) &&
-			e.ResourceVersion == o.ResourceVersion && e.InputKey == r.proof(o, o.Live) && !e.Awaited &&
+			e.ResourceVersion == o.ResourceVersion && e.InputKey == r.proof(o, o.Live) && !e.Awaited && slices.Equal(e.Environments, o.Environments) &&
 			slices.EqualFunc(e.Hidden, r.exec.Hasher.Hidden(o.Desired.Body), slices.Equal) {
 			return
 		}
@@ -242,6 +245,7 @@ func (r *run) newEntry(o *plan.Object, live map[string]any) *state.Entry {
 	u := unstructured.Unstructured{Object: live}
 	e := &state.Entry{
 		Key: o.Key, ContentHash: o.ContentHash, UID: string(u.GetUID()), ResourceVersion: u.GetResourceVersion(), InputKey: r.proof(o, live),
+		Environments: o.Environments,
 	}
 	if e.ContentHash == "" {
 		e.ContentHash, _ = r.exec.Hasher.Content(o.Desired.Body)

@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"slices"
@@ -21,7 +22,7 @@ func (a attempt) write() attemptReport {
 		rep.done, rep.reason = doneFailed, dying
 		return rep
 	}
-	if err := a.resolveMapping(&rep); err != nil {
+	if err := cmp.Or(a.deleteOrphans(), a.resolveMapping(&rep)); err != nil {
 		return a.reportFailure(rep, err)
 	}
 	for again := 0; ; again++ {

@@ -84,7 +84,7 @@ func (b Builder) Build(ctx context.Context, m Manifest) (Result, error) {
 		set.emptyFiles = nil
 	}
 	return Result{
-		Manifest: m.Name, DefaultNamespace: m.DefaultNamespace, EmptyFiles: set.emptyFiles,
+		Manifest: m.Name, DefaultNamespace: m.DefaultNamespace, EmptyFiles: set.emptyFiles, EmptyValues: b.decrypted.empty,
 		Objects: set.Objects, Warnings: set.Warnings, Rules: set.rules,
 		Releases: set.releases, Text: set.text, AlwaysSync: set.alwaysSync, Secrets: set.secrets.With(b.secrets()),
 	}, nil

@@ -61,6 +61,7 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 		rendered = append(rendered, hook.Object)
 	}
 	all.secrets = mask.NewSecrets(answers.Secrets(rendered)...)
+	of.InstallOnly = append(of.InstallOnly, modes{Builder: b, release: r, chart: c, request: request}.findOmittedSecrets(ctx, answers.FoundSecrets(), all.Objects)...)
 	of.Unanswered = slices.Concat(of.Unanswered, unanswered, unread(c, r, capabilities.Unread))
 	return all, nil
 }

@@ -1,6 +1,7 @@
 package build
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -11,10 +12,11 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
-// decrypted collects the secret values of one build.
+// decrypted collects the secret values of one build, and its values files without content.
 type decrypted struct {
 	mu      sync.Mutex
 	secrets *mask.Secrets
+	empty   []string
 }
 
 // plain returns the text of an input file. It decrypts a file of SOPS.
@@ -40,6 +42,11 @@ func (b Builder) reader(ctx context.Context, m Manifest) func(file string) ([]by
 		data, err := readWithin(m.Within, file)
 		if err != nil {
 			return nil, err
+		}
+		if len(bytes.TrimSpace(data)) == 0 {
+			b.decrypted.mu.Lock()
+			b.decrypted.empty = append(b.decrypted.empty, file)
+			b.decrypted.mu.Unlock()
 		}
 		return b.plain(ctx, m, data, file)
 	}

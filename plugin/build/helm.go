@@ -119,6 +119,6 @@ func buildHelm(ctx context.Context, b Builder, m Manifest) (content, error) {
 func home(namespace, path string) []object.Object {
 	return []object.Object{{
 		Body:   map[string]any{"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": namespace}},
-		Origin: object.Origin{File: path},
+		Origin: object.Origin{File: path}, IfMissing: true,
 	}}
 }

@@ -210,7 +210,7 @@ func namespacesOf(file *helmfile.File, m Manifest) []object.Object {
 			continue
 		}
 		made := home(name, file.Path)
-		made[0].Origin.Line, made[0].IfMissing = r.Line, true
+		made[0].Origin.Line = r.Line
 		all = append(all, made...)
 	}
 	return all

@@ -179,3 +179,28 @@ func missingFields(v, other any, at []any) [][]any {
 	}
 	return all
 }
+
+// findOmittedSecrets returns the Secrets that the chart leaves out only because lookup has found them.
+// It renders the chart again without these Secrets.
+func (m modes) findOmittedSecrets(ctx context.Context, found []object.Ref, rendered []object.Object) (omitted []InstallOnly) {
+	has := func(objects []object.Object, ref object.Ref) bool {
+		return slices.ContainsFunc(objects, func(o object.Object) bool { return o.GVK().Kind == ref.Kind && o.Name() == ref.Name })
+	}
+	if found = slices.DeleteFunc(found, func(ref object.Ref) bool { return has(rendered, ref) }); len(found) == 0 {
+		return nil
+	}
+	lookup := m.request.Lookup
+	m.request.Lookup = func(ctx context.Context, apiVersion, kind, namespace, name string) (map[string]any, error) {
+		if slices.Contains(found, object.Ref{Kind: kind, Namespace: namespace, Name: name}) {
+			return map[string]any{}, nil
+		}
+		return lookup(ctx, apiVersion, kind, namespace, name)
+	}
+	without, err := m.render(ctx)
+	for _, ref := range found {
+		if err == nil && has(without.Objects, ref) { // a chart that fails without the Secret doesn't create it
+			omitted = append(omitted, InstallOnly{Ref: ref})
+		}
+	}
+	return omitted
+}

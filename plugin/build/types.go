@@ -112,6 +112,8 @@ type Result struct {
 	// such a file, or that failed, may have left out objects. The list is empty for a
 	// manifest without objects.
 	EmptyFiles []string
+	// EmptyValues lists values files without any content.
+	EmptyValues []string
 	// Releases are the rendered charts with their hooks.
 	Releases []Release
 	// Text is printed after the manifest is applied. It is secret.

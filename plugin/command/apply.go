@@ -67,7 +67,7 @@ func (o *writeOptions) addApplyFlags(cmd *cobra.Command) {
 	f.BoolVar(&o.run.Apply.Replan, "replan", false, "Use a new plan for objects that changed since the diff")
 	addValidateFlag(cmd, &o.run.Source)
 	f.StringVar(&o.maxPrune, "max-prune", "", "Refuse to delete more objects than this number or percentage (10, 20%)")
-	f.BoolVar(&o.run.ChangeNamespace, "change-namespace", false, "Let --prune delete objects from their recorded namespace when -n moves them to another")
+	addChangeNamespaceFlag(cmd, &o.run.Plan)
 	f.BoolVar(&o.run.Atomic, "atomic", false, "Refuse a plan that can't be applied completely, and roll back a failed run")
 	f.BoolVar(&o.run.Plan.WriteUnchanged, "always-write", false, "Also write unchanged objects")
 	f.Bool("sync", false, "Accepted for old scripts: apply always writes only changes")

@@ -54,6 +54,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 refused.`,
 	f := cmd.Flags()
 	f.StringVar(&o.dryRun, "dry-run", "none", "Dry run: none, client (only show the deletions)")
 	f.BoolVar(&o.run.Plan.Policy.PruneProtected, "prune-protected", false, "Delete Namespaces, CustomResourceDefinitions, PersistentVolumes and their claims too")
+	addChangeNamespaceFlag(cmd, &o.run.Plan)
 	f.BoolVar(&o.run.Plan.Policy.PruneDependents, "prune-dependents", false, pruneDependentsHelp)
 	f.StringVar(&o.run.Plan.Policy.FieldManager, "field-manager", "tazuna", "Field manager for server-side apply")
 	f.BoolVar(&noHooks, "no-hooks", false, "Don't render charts or run their pre-delete and post-delete hooks")

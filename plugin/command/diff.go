@@ -76,6 +76,7 @@ Exit codes: 0 nothing to do, 1 something to do, 2 an error.`,
 
 func (o *diffOptions) addFlags(cmd *cobra.Command) {
 	o.plan.Policy = planner.ManifestPolicy()
+	addChangeNamespaceFlag(cmd, &o.plan)
 	addSourceFlags(cmd, &o.source)
 	addValidateFlag(cmd, &o.source)
 	o.view.addFlags(cmd)
@@ -175,4 +176,9 @@ func addPlanFlags(cmd *cobra.Command, o *run.PlanOptions) {
 	f.BoolVar(&p.AdoptApplied, "adopt", false, "Take over fields that kubectl or Helm applied server-side. Use it for objects that Helm 4 installed")
 	f.BoolVar(&p.DropKappLabels, "drop-kapp-labels", false, "Remove kapp's labels from selectors, Pod templates and claim templates instead of keeping them")
 	f.StringVar(&p.FieldManager, "field-manager", "tazuna", "Field manager for server-side apply")
+}
+
+func addChangeNamespaceFlag(cmd *cobra.Command, o *run.PlanOptions) {
+	cmd.Flags().BoolVar(&o.Policy.ChangeNamespace, "change-namespace", false,
+		"Also delete objects that -n moves to another namespace, or that may belong to another environment")
 }

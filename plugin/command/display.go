@@ -78,12 +78,16 @@ func (d *display) ShowProgress() (receive func(apply.Event), end func(), err err
 		return nil, nil, err
 	}
 	w.reasonsShown = d.view.showsReasons(d.env)
-	return w.receive, w.close, nil
+	return func(e apply.Event) {
+		if e.Type != apply.EventEnded || !w.stream { // a stream gets its only end from ShowEnd
+			w.receive(e)
+		}
+	}, w.close, nil
 }
 
-// ShowUnwritten implements run.Display. It only prints events for -o events, because
-// otherwise the plan already shows everything.
-func (d *display) ShowUnwritten(events []apply.Event) error {
+// ShowEnd implements run.Display. It only prints events for -o events, because
+// otherwise the plan and the progress have shown everything.
+func (d *display) ShowEnd(events []apply.Event) error {
 	if !d.streamsEvents() {
 		return nil
 	}

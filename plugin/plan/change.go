@@ -61,7 +61,7 @@ func SameChange(a, b *Object) bool {
 // Same reports whether two plans make the same changes to the same objects and records.
 func Same(a, b *Plan) bool {
 	sameObject := func(x, y *Object) bool {
-		return x.Manifest == y.Manifest && x.Ref == y.Ref && x.UID == y.UID && SameChange(x, y)
+		return x.Manifest == y.Manifest && x.Ref == y.Ref && x.UID == y.UID && slices.Equal(x.Dependents, y.Dependents) && SameChange(x, y)
 	}
 	return slices.EqualFunc(a.changedObjects(), b.changedObjects(), sameObject) && maps.Equal(a.repairs(), b.repairs())
 }

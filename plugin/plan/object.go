@@ -62,6 +62,11 @@ type Object struct {
 	Diff                Diff
 	Masking             Masking
 
+	// Dependents are claims and other users' objects that are deleted with the object. For a
+	// StatefulSet that is replaced by orphaning, they are the Pods that the run deletes afterwards.
+	Dependents []Dependent
+	// Environments are the environments that the record will list for the object.
+	Environments []string
 	// Marks are the annotations that link a deleted object to the record.
 	Marks map[string]string
 	// TakenFrom is the manifest that tracked the object with other content before
@@ -78,6 +83,20 @@ type Object struct {
 	// Awaited is set if the run that last wrote the object ended before it was ready. Later runs
 	// keep waiting for it.
 	Awaited bool
+}
+
+// Dependent is an object that is deleted together with another one.
+type Dependent struct {
+	Group     string    `json:"group,omitempty"`
+	Kind      string    `json:"kind"`
+	Namespace string    `json:"namespace,omitempty"`
+	Name      string    `json:"name"`
+	UID       types.UID `json:"uid"`
+}
+
+// Ref returns the object's identity.
+func (d Dependent) Ref() object.Ref {
+	return object.Ref{Group: d.Group, Kind: d.Kind, Namespace: d.Namespace, Name: d.Name}
 }
 
 // Diff has the unmasked values that the views of a plan compare.

@@ -51,6 +51,10 @@ type Manifest struct {
 	Gone []state.Key
 	// Shared has the entries of Gone that another record lists too.
 	Shared []Shared
+	// Released has entries that stay for other environments, without the environment of the run.
+	Released []state.Entry
+	// HasOtherEnvironments is set if the record lists objects that only other environments have now.
+	HasOtherEnvironments bool
 	// DefaultNamespace is used for objects without a namespace.
 	DefaultNamespace string
 }
@@ -76,6 +80,8 @@ type Leftover struct {
 	Reason     string `json:"reason,omitempty"`
 	// Destroy is set if the run deletes the recorded objects regardless of the files.
 	Destroy bool `json:"destroy,omitempty"`
+	// InUse is set if the object only stays because others refer to it.
+	InUse bool `json:"-"`
 	// Unchecked is set if the run should prune the object and couldn't check whether it may.
 	Unchecked bool `json:"-"`
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/trace"
@@ -37,7 +38,11 @@ func (r *Run) apply(ctx context.Context, held locks) (apply.Result, error) {
 	if err != nil {
 		return apply.Result{}, err
 	}
-	if graph, err = graph.WithStages(stages); err != nil {
+	testGates, err := r.addTestGates(gates)
+	if err != nil {
+		return apply.Result{}, err
+	}
+	if graph, err = graph.WithStages(stages, testGates...); err != nil {
 		return apply.Result{}, err
 	}
 	executor := r.executor(ctx, r.planned, held)
@@ -55,7 +60,13 @@ func (r *Run) execute(ctx context.Context, executor *apply.Executor, p *plan.Pla
 		return apply.Result{}, err
 	}
 	defer end()
-	executor.Events, executor.Heartbeat = receive, heartbeat
+	executor.Heartbeat = heartbeat
+	executor.Events = func(e apply.Event) {
+		if e.Type == apply.EventEnded && r.ended == nil { // a rollback may follow
+			r.ended = &e
+		}
+		receive(e)
+	}
 	return executor.Run(ctx, p, graph)
 }
 
@@ -67,7 +78,8 @@ func (r *Run) executor(ctx context.Context, p *Planned, held locks) *apply.Execu
 		Client: p.client, Sessions: held.sessions(), Policy: policy,
 		Concurrency: r.options.Requests, Window: p.client.Limiter().Window, Clock: r.host.Clock,
 		Logs: p.client.Logs, Replan: p.replan, Holders: p.owners().readAll, Hasher: p.result.Planner.Hasher, Proof: p.result.Proof, Masker: &mask,
-		Metadata: state.Metadata{GitCommitHash: p.loaded.gitCommit(ctx)},
+		FindUsers: deletion.Recheck(p.client, p.Plan, r.host.Clock.Now),
+		Metadata:  state.Metadata{GitCommitHash: p.loaded.gitCommit(ctx)},
 	}
 }
 

@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -52,7 +53,7 @@ func (r *Run) planDeletion(ctx context.Context, noHooks bool) (*Planned, error) 
 	if err := p.readRecordsToDestroy(ctx, names); err != nil {
 		return nil, err
 	}
-	if err := r.host.checkMayDestroy(l); err != nil {
+	if err := r.host.checkMayDestroy(l); err != nil && !r.options.DryRun {
 		return nil, err
 	}
 	if l.File != nil && !noHooks {
@@ -60,11 +61,12 @@ func (r *Run) planDeletion(ctx context.Context, noHooks bool) (*Planned, error) 
 			return nil, err
 		}
 	}
+	p.findNamespacesOfEnvironment(ctx)
 	if err := p.releases().CheckLostHooks(noHooks); err != nil {
 		return nil, &Error{Refused, err}
 	}
 	options := PlanOptions{Policy: r.options.Plan.Policy, Refresh: true, Only: r.options.Plan.Only, Except: r.options.Plan.Except}
-	options.Policy.Prune = true
+	options.Policy.Prune, options.Policy.Destroys = true, true
 	planned, err := p.Plan(ctx, options)
 	if err == nil && p.dropKeptClaims(planned.Plan) {
 		planned, err = p.Plan(ctx, options)
@@ -169,6 +171,33 @@ func (p *Prepared) renderDeletionHooks(ctx context.Context, names []string) erro
 	}
 	for _, r := range built.Results {
 		p.results = append(p.results, build.Result{Manifest: r.Manifest, Releases: r.Releases})
+		for _, o := range r.Objects {
+			if i := slices.IndexFunc(p.inputs, func(in planner.Input) bool { return in.Manifest == r.Manifest }); o.IfMissing && i >= 0 {
+				p.inputs[i].Implicit = append(p.inputs[i].Implicit, o.Ref())
+			}
+		}
 	}
 	return nil
+}
+
+// findNamespacesOfEnvironment builds the files if a record has entries without an environment. Only
+// those in the namespaces of the files are destroyed with -e. If the files can't be built, none is.
+func (p *Prepared) findNamespacesOfEnvironment(ctx context.Context) {
+	hasUnassigned := func(in planner.Input) bool {
+		return slices.ContainsFunc(in.Record.Entries, func(e state.Entry) bool { return len(e.Environments) == 0 })
+	}
+	if p.loaded.File == nil || p.loaded.source.Environment == "" || !slices.ContainsFunc(p.inputs, hasUnassigned) {
+		return
+	}
+	built, err := p.host.buildEach(ctx, p.loaded, BuildOptions{Client: p.client, Unresolved: true})
+	if err != nil {
+		p.host.Warn("the namespaces of the files are unknown: %v", err)
+		return
+	}
+	current, _ := p.client.Namespace()
+	for _, r := range built.Results {
+		for _, o := range r.Objects {
+			p.inputs[0].Namespaces = append(p.inputs[0].Namespaces, cmp.Or(o.Namespace(), o.Home, r.DefaultNamespace, current))
+		}
+	}
 }

@@ -74,7 +74,10 @@ func (h *Host) CheckObjects(ctx context.Context, s Source, o PlanOptions) error 
 // Plan compares the prepared manifests with the cluster.
 func (p *Prepared) Plan(ctx context.Context, o PlanOptions) (*Planned, error) {
 	o.Policy.RecreateRuns = p.loaded.File != nil
-	incomplete := o.Policy.Prune && len(p.failed)+len(p.emptyFiles) > 0
+	if p.loaded.File != nil {
+		o.Policy.Environment = p.loaded.source.Environment
+	}
+	incomplete := o.Policy.Prune && p.isIncomplete()
 	o.Policy.Prune = o.Policy.Prune && !incomplete
 	o.Policy.Rules = p.rules
 	inputs, takeovers, err := p.releases().PlanTakeovers(ctx, p.inputs, o.Policy, p.owners().find)
@@ -110,6 +113,15 @@ func (p *Prepared) Plan(ctx context.Context, o PlanOptions) (*Planned, error) {
 	releases.AnnounceTakeovers(result, takeovers, o.Policy.Prune)
 	p.releases().WarnAboutOthers(result)
 	return &Planned{Prepared: p, Plan: result, result: *made, takeovers: takeovers}, nil
+}
+
+// isIncomplete reports whether the files may lack objects by mistake. It warns about empty values files.
+func (p *Prepared) isIncomplete() bool {
+	var emptyValues []string
+	if len(p.recordOnly) == 0 {
+		emptyValues = p.host.warnEmptyFiles(p.releases().FindNewlyEmpty(), p.loaded.source.AllowEmptyFiles)
+	}
+	return len(p.failed)+len(p.emptyFiles)+len(emptyValues) > 0
 }
 
 // explainUnpruned gives a reason to the objects that --prune would delete if the input were complete.

@@ -195,7 +195,11 @@ func (p *Prepared) build(ctx context.Context) error {
 func (p *Prepared) defaultNamespaces() map[string]string {
 	out := map[string]string{}
 	for name, rec := range p.records {
-		out[name] = rec.DefaultNamespace
+		own := p.loaded.source.Environment
+		isOfOthers := func(e state.Entry) bool { return len(e.Environments) > 0 && !slices.Contains(e.Environments, own) }
+		if own == "" || !slices.ContainsFunc(rec.Entries, isOfOthers) { // otherwise it may be another environment's
+			out[name] = rec.DefaultNamespace
+		}
 	}
 	return out
 }

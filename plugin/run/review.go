@@ -20,7 +20,7 @@ func (r *Run) findObstacle() error {
 	refused, unwritable := cmp.Or(refusalError(p, r.options.ReasonsShown), plan.UncheckedError(p.Leftover)), unwritableError(p, r.options.ReasonsShown)
 	moves := r.planned.refuseMoves()
 	switch {
-	case moves != nil && !r.options.ChangeNamespace:
+	case moves != nil && !r.options.Plan.Policy.ChangeNamespace:
 		return moves
 	case r.options.Atomic && refused != nil:
 		return refusal("%w\n--atomic needs a plan that can be applied completely: nothing was written", refused)
@@ -34,22 +34,23 @@ func (r *Run) findObstacle() error {
 	return nil
 }
 
-// endUnwritten ends a run that writes nothing. The display receives the last events. It returns the
-// reason.
-func (r *Run) endUnwritten(ctx context.Context, reason error) error {
+// end shows the last events with the verdict of the whole run. It returns the reason, which may be nil.
+func (r *Run) end(ctx context.Context, reason error) error {
 	events := apply.EventsWithoutWrites(r.planned.Plan, r.host.Clock.Now())
-	for i := range events {
-		if e := &events[i]; e.Type == apply.EventEnded && reason != nil {
-			e.Reason, e.Verdict = reason.Error(), apply.VerdictFailed
-			if isRefused(ctx, reason) {
-				e.Verdict = apply.VerdictRefused
-			}
+	if r.ended != nil {
+		events = []apply.Event{*r.ended}
+	}
+	if last := &events[len(events)-1]; reason != nil {
+		var ended *Error
+		last.Time, last.Reason, last.Verdict = r.host.Clock.Now(), reason.Error(), apply.VerdictFailed
+		switch {
+		case ctx.Err() != nil || errors.As(reason, &ended) && ended.Ending == Interrupted:
+			last.Verdict = apply.VerdictInterrupted
+		case isRefused(ctx, reason):
+			last.Verdict = apply.VerdictRefused
 		}
 	}
-	if err := r.display.ShowUnwritten(events); err != nil {
-		return err
-	}
-	return reason
+	return errors.Join(reason, r.display.ShowEnd(events))
 }
 
 // finishUnchanged ends a run that has nothing to write. It still runs the tests of the tazuna.yaml,
@@ -171,6 +172,9 @@ func unwritableError(p *plan.Plan, shown bool) error {
 // reportUnfinishedRuns reports records whose last run didn't end. The current run continues it.
 func (p *Planned) reportUnfinishedRuns() {
 	for _, m := range p.Plan.Manifests {
+		if m.Record != nil && m.Record.LastRun.Result == state.ResultInterrupted {
+			p.reportInterruptedRollback(m.Name)
+		}
 		if m.Record == nil || m.Record.LastRun.Result != state.ResultRunning {
 			continue
 		}

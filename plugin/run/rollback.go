@@ -1,14 +1,17 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
@@ -32,9 +35,15 @@ func (r *Run) rollBack(ctx context.Context, held locks, result apply.Result, fai
 	for _, ref := range back.Unready {
 		r.host.Note("%s was not ready before the run either, so the rollback doesn't wait for it", ref)
 	}
-	err := r.applyRollback(ctx, held, back)
+	err := r.applyRollback(ctx, held, &back)
+	if ctx.Err() != nil {
+		return &Error{Interrupted, fmt.Errorf("%w\nthe rollback was interrupted, so some objects keep the changes of the run. diff shows the others", failure)}
+	}
 	for _, l := range back.Lost {
 		r.host.Warn("not rolled back: %s", l)
+	}
+	if err == nil && slices.ContainsFunc(r.planned.Plan.Manifests, wasInterrupted) {
+		return &Error{Failed, fmt.Errorf("%w\nthe objects are as before this run, but the rollback of an earlier run was interrupted: see above", failure)}
 	}
 	return describeRollback(failure, err, len(back.Lost) == 0)
 }
@@ -65,7 +74,11 @@ func findWrittenObjects(r apply.Result) map[object.Ref]bool {
 }
 
 // applyRollback plans and applies a rollback, and deletes the records that the run has created.
-func (r *Run) applyRollback(ctx context.Context, held locks, back rollback.Rollback) error {
+func (r *Run) applyRollback(ctx context.Context, held locks, back *rollback.Rollback) error {
+	before := r.restoreMetadata(held, state.ResultInterrupted) // until its end is saved
+	if err := r.saveResult(ctx, held); err != nil {
+		return err
+	}
 	planned, err := r.planRollback(ctx, held, back)
 	if err != nil {
 		return err
@@ -76,9 +89,17 @@ func (r *Run) applyRollback(ctx context.Context, held locks, back rollback.Rollb
 	}
 	executor := r.executor(ctx, planned, held)
 	executor.Policy.MaxPrune = prune.Limit{} // it only deletes objects that the run has created
-	executor.Undoes = r.restoreMetadata(held)
+	executor.Undoes = before
 	result, err := r.execute(ctx, executor, planned.Plan, graph)
 	if err != nil {
+		return err
+	}
+	for _, o := range result.Objects {
+		if o.Outcome == apply.OutcomeKept {
+			back.Lost = append(back.Lost, rollback.Lost{Ref: o.Ref, Reason: o.Reason})
+		}
+	}
+	if err := r.saveRollbackResult(ctx, held, result); err != nil {
 		return err
 	}
 	failure := r.reportOutcome(result)
@@ -93,7 +114,7 @@ func (r *Run) applyRollback(ctx context.Context, held locks, back rollback.Rollb
 
 // planRollback compares the recorded objects from before the run with the live ones. The plan only
 // contains objects that the run has written.
-func (r *Run) planRollback(ctx context.Context, held locks, back rollback.Rollback) (*Planned, error) {
+func (r *Run) planRollback(ctx context.Context, held locks, back *rollback.Rollback) (*Planned, error) {
 	p := *r.planned.Prepared
 	p.results, p.inputs, p.failed, p.records = nil, nil, nil, maps.Clone(p.records)
 	for _, m := range r.planned.Plan.Manifests {
@@ -107,7 +128,7 @@ func (r *Run) planRollback(ctx context.Context, held locks, back rollback.Rollba
 		p.addRecorded(rec, planner.Input{Objects: back.Objects[m.Name], DefaultNamespace: m.DefaultNamespace})
 	}
 	options := PlanOptions{Policy: r.options.Plan.Policy, Refresh: true}
-	options.Policy.Prune = true
+	options.Policy.Prune, options.Policy.ChangeNamespace = true, true
 	planned, err := p.Plan(ctx, options)
 	if err != nil {
 		return nil, err
@@ -126,18 +147,58 @@ func (p *Prepared) addRecorded(rec *state.Record, in planner.Input) {
 
 // restoreMetadata restores the options of the previous run in the records. It returns the other
 // metadata, which the executor writes at the end.
-func (r *Run) restoreMetadata(held locks) map[string]state.Metadata {
+func (r *Run) restoreMetadata(held locks, result string) map[string]state.Metadata {
 	out := map[string]state.Metadata{}
 	for name, session := range held {
 		before := r.planned.records[name]
 		session.Describe(state.RunInfo{
-			Result: state.ResultUndone, DefaultNamespace: before.DefaultNamespace, FieldManager: before.FieldManager,
+			Result: result, DefaultNamespace: before.DefaultNamespace, FieldManager: before.FieldManager,
 			DeleteHooks: append([]state.ReleaseHooks{}, before.DeleteHooks...),
 			Renderings:  append([]state.Rendering{}, before.Renderings...),
 		})
 		out[name] = before.Metadata
 	}
 	return out
+}
+
+// saveRollbackResult records the end of a rollback that wasn't interrupted.
+func (r *Run) saveRollbackResult(ctx context.Context, held locks, result apply.Result) error {
+	if ctx.Err() != nil {
+		return nil
+	}
+	text := state.ResultUndone
+	if ignoreUnready(result, nil) == nil && result.Verdict != apply.VerdictDone {
+		text = state.ResultFailed
+	}
+	r.restoreMetadata(held, text)
+	return r.saveResult(ctx, held)
+}
+
+// saveResult writes the result of the run into its records.
+func (r *Run) saveResult(ctx context.Context, held locks) error {
+	var failed []error
+	for _, m := range r.planned.Plan.Manifests {
+		if session := held[m.Name]; session != nil && !wasInterrupted(m) { // otherwise its objects still have two versions
+			failed = append(failed, session.Save(ctx, false, state.Metadata{}))
+		}
+	}
+	return errors.Join(failed...)
+}
+
+func wasInterrupted(m plan.Manifest) bool {
+	return m.Record != nil && m.Record.LastRun.Result == state.ResultInterrupted
+}
+
+// reportInterruptedRollback says which objects of a manifest have the version of the files.
+func (p *Planned) reportInterruptedRollback(manifest string) {
+	names := map[bool][]string{}
+	for _, o := range p.Plan.Objects {
+		if o.Manifest == manifest && o.Live != nil && !o.Leaves() {
+			names[o.Op == plan.OpNone] = append(names[o.Op == plan.OpNone], o.Ref.String())
+		}
+	}
+	list := func(all []string) string { return cmp.Or(strings.Join(all, ", "), "none") }
+	p.host.Say("Manifest %s: the rollback of an earlier run was interrupted.\n  With the version of the files: %s\n  With another version: %s", manifest, list(names[true]), list(names[false]))
 }
 
 // unreadyError lists objects that were rolled back, but aren't ready again.

@@ -3,7 +3,6 @@ package run
 import (
 	"cmp"
 	"context"
-	"errors"
 	"maps"
 	"slices"
 	"time"
@@ -32,8 +31,6 @@ type Options struct {
 	DryRun bool
 	// Agreed says that the user accepts every plan, also a new one that replaces an outdated plan.
 	Agreed bool
-	// ChangeNamespace lets --prune delete objects that -n moves to another namespace.
-	ChangeNamespace bool
 	// Atomic refuses a plan that can't be applied completely, and rolls back a failed run.
 	Atomic bool
 	// ShowSecrets shows values of Secrets in messages.
@@ -51,8 +48,9 @@ type Display interface {
 	// ShowProgress returns a function that receives the events of a run, and a function that ends
 	// the display.
 	ShowProgress() (receive func(apply.Event), end func(), err error)
-	// ShowUnwritten receives the events of a run that ends without writing.
-	ShowUnwritten(events []apply.Event) error
+	// ShowEnd receives the last events of a run. Its EventEnded has the verdict of the whole run,
+	// unlike those of ShowProgress.
+	ShowEnd(events []apply.Event) error
 }
 
 // Run is a planned run that writes. The caller shows it, asks the user, and executes it. Applying,
@@ -69,8 +67,9 @@ type Run struct {
 	destroys bool
 	// forbidden lists the rights that the user lacks. obstacle is any other reason not to write.
 	forbidden, obstacle error
-	// display is set by Execute.
+	// display is set by Execute. ended is the last event of the first executor.
 	display Display
+	ended   *apply.Event
 }
 
 // PlanApply builds the manifests of a source and plans to apply them. It writes nothing.
@@ -147,13 +146,16 @@ func (r *Run) Question() string {
 // Execute applies and records the plan, or returns the reason why it can't.
 func (r *Run) Execute(ctx context.Context, d Display) error {
 	r.display = d
-	if reason := cmp.Or(r.forbidden, r.obstacle); reason != nil || r.options.DryRun {
-		return r.endUnwritten(ctx, reason)
+	var err error
+	switch reason := cmp.Or(r.forbidden, r.obstacle); {
+	case reason != nil || r.options.DryRun:
+		err = reason
+	case !r.hasWork():
+		err = r.finishUnchanged(ctx)
+	default:
+		err = r.write(ctx)
 	}
-	if !r.hasWork() {
-		return r.endUnwritten(ctx, r.finishUnchanged(ctx))
-	}
-	return r.write(ctx)
+	return r.end(ctx, err)
 }
 
 // write locks the records and applies the plan. If this fails, it rolls back.
@@ -164,7 +166,7 @@ func (r *Run) write(ctx context.Context) error {
 		return err
 	}
 	if !r.hasWork() { // another run has already made the changes
-		return r.endUnwritten(ctx, r.finishUnchanged(ctx))
+		return r.finishUnchanged(ctx)
 	}
 	held.describe(r.planned, r.options.Saved.digest())
 	pods := r.podsWithLogs(ctx)
@@ -181,7 +183,9 @@ func (r *Run) write(ctx context.Context) error {
 	}
 	if r.destroys {
 		whole := maps.Clone(held)
-		maps.DeleteFunc(whole, func(name string, _ *state.Session) bool { return r.planned.Plan.Partial(name) })
+		maps.DeleteFunc(whole, func(name string, _ *state.Session) bool {
+			return !slices.ContainsFunc(r.planned.Plan.Manifests, func(m plan.Manifest) bool { return m.Name == name && r.removesRecord(m) })
+		})
 		return r.host.deleteRecords(ctx, whole)
 	}
 	if r.options.Atomic {
@@ -189,7 +193,7 @@ func (r *Run) write(ctx context.Context) error {
 	}
 	r.planned.releases().FinishTakeovers(ctx, r.planned.takeovers)
 	r.planned.printTexts(r.options.ShowSecrets)
-	return errors.Join(r.planned.runTests(ctx, r.planned.loaded.fileTests()), plan.UncheckedError(r.planned.Plan.Leftover))
+	return plan.UncheckedError(r.planned.Plan.Leftover)
 }
 
 // hasWork reports whether the run has anything to do. Destroy also deletes a record whose objects
@@ -201,7 +205,7 @@ func (r *Run) hasWork() bool {
 
 // removesRecord reports whether the run deletes the record of a manifest.
 func (r *Run) removesRecord(m plan.Manifest) bool {
-	return r.destroys && m.Record != nil && m.Record.Exists && !r.planned.Plan.Partial(m.Name)
+	return r.destroys && m.Record != nil && m.Record.Exists && !m.HasOtherEnvironments && !r.planned.Plan.Partial(m.Name)
 }
 
 // hasWork reports whether a plan writes, or waits for objects that another user or a controller

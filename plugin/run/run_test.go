@@ -28,7 +28,7 @@ func (*observer) ShowProgress() (func(apply.Event), func(), error) {
 	return nil, nil, errors.New("nothing is written")
 }
 
-func (o *observer) ShowUnwritten(events []apply.Event) error {
+func (o *observer) ShowEnd(events []apply.Event) error {
 	o.ended = &events[len(events)-1]
 	return nil
 }

@@ -5,7 +5,10 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/filetest"
 )
 
@@ -38,9 +41,17 @@ func compileTests(tests []config.Test) ([]*filetest.Test, error) {
 	return all, errors.Join(errs...)
 }
 
-func (p *Planned) runTests(ctx context.Context, tests []config.Test) error {
-	if p.Plan.OmittedChanges() > 0 && len(p.loaded.allTests()) > 0 {
+// skipsTests reports whether the user has left objects out, and prints a note then.
+func (p *Planned) skipsTests() bool {
+	skips := p.Plan.OmittedChanges() > 0 && len(p.loaded.allTests()) > 0
+	if skips {
 		p.host.Note("tests don't run, because they may need the objects that aren't selected")
+	}
+	return skips
+}
+
+func (p *Planned) runTests(ctx context.Context, tests []config.Test) error {
+	if p.skipsTests() {
 		return nil
 	}
 	compiled, err := compileTests(tests)
@@ -59,4 +70,37 @@ func (p *Planned) runCompiled(ctx context.Context, tests []*filetest.Test) error
 		p.host.Say("test passed: %s", t)
 	}
 	return nil
+}
+
+// addTestGates adds the tests of the file to the gates, and returns the names of their groups.
+// Deletions wait for the tests, except for a test that waits for a deletion.
+func (r *Run) addTestGates(gates map[string]apply.Gate) (names []string, err error) {
+	p := r.planned
+	if r.destroys || p.skipsTests() {
+		return nil, nil
+	}
+	byGate := map[string][]config.Test{}
+	for _, t := range p.loaded.fileTests() {
+		name := order.GateTests
+		if slices.ContainsFunc(p.Plan.Objects, func(o *plan.Object) bool { return isAwaitedDeletion(t, o) }) {
+			name = order.GateLastTests
+		}
+		byGate[name] = append(byGate[name], t)
+	}
+	for _, name := range []string{order.GateTests, order.GateLastTests} {
+		tests, err := compileTests(byGate[name])
+		if err != nil {
+			return nil, err
+		}
+		if len(tests) > 0 {
+			names = append(names, name)
+			gates[name] = func(ctx context.Context, _ func(apply.Event)) error { return p.runCompiled(ctx, tests) }
+		}
+	}
+	return names, nil
+}
+
+// isAwaitedDeletion reports whether a test checks that the object of a deletion is missing.
+func isAwaitedDeletion(t config.Test, o *plan.Object) bool {
+	return o.Op == plan.OpDelete && t.Type == config.ExistNonExist && !t.ShouldExist && t.Kind == o.Ref.Kind && t.Name == o.Ref.Name
 }

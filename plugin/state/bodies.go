@@ -33,6 +33,7 @@ type bodyEntry struct {
 	InputKey        string          `json:"inputKey,omitempty"`
 	Order           int             `json:"order,omitempty"`
 	Awaited         bool            `json:"awaited,omitempty"`
+	Environments    []string        `json:"environments,omitempty"`
 	Hidden          []object.Path   `json:"hidden,omitempty"`
 	Body            json.RawMessage `json:"body,omitempty"`
 }
@@ -93,7 +94,7 @@ func (r *Record) fill(found []bodyEntry, lazy bool) {
 func (b bodyEntry) entry(k Key) Entry {
 	return Entry{
 		Key: k, ContentHash: b.ContentHash, UID: b.UID, ResourceVersion: b.ResourceVersion, InputKey: b.InputKey,
-		Order: b.Order, Hidden: b.Hidden, Awaited: b.Awaited, packed: b.Body,
+		Order: b.Order, Hidden: b.Hidden, Awaited: b.Awaited, Environments: b.Environments, packed: b.Body,
 	}
 }
 
@@ -149,7 +150,7 @@ func encodeEach(entries []Entry) (texts [][]byte, notes []string, err error) {
 func encodeBody(e Entry) (text []byte, note string, err error) {
 	b := bodyEntry{
 		Key: e.Key.String(), ContentHash: e.ContentHash, UID: e.UID,
-		ResourceVersion: e.ResourceVersion, InputKey: e.InputKey, Order: e.Order, Hidden: e.Hidden, Awaited: e.Awaited,
+		ResourceVersion: e.ResourceVersion, InputKey: e.InputKey, Order: e.Order, Hidden: e.Hidden, Awaited: e.Awaited, Environments: e.Environments,
 	}
 	switch {
 	case e.Body == nil:

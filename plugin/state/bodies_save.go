@@ -71,7 +71,7 @@ func (s *Session) writeBodies(ctx context.Context, entries []Entry) error {
 		return nil
 	}
 	renderings := s.currentRenderings()
-	changed := len(packed) != len(s.parts) || !slices.Equal(renderings, s.record.Renderings)
+	changed := len(packed) != len(s.parts) || !slices.EqualFunc(renderings, s.record.Renderings, Rendering.equal)
 	for len(s.parts) < len(packed) {
 		s.parts = append(s.parts, bodyPart{})
 	}

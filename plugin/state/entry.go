@@ -38,6 +38,9 @@ type Entry struct {
 	InputKey string
 	// Order is the position of the object in that apply. Deletions go in the reverse order.
 	Order int
+	// Environments are the sorted environments that have the object. It is empty if none was given,
+	// and in entries of older versions.
+	Environments []string
 	// Awaited says that the run ended while it waited for the object to become ready.
 	Awaited bool
 }

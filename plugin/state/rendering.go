@@ -3,6 +3,7 @@ package state
 import (
 	"encoding/base64"
 	"encoding/json"
+	"reflect"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -20,6 +21,8 @@ type Rendering struct {
 	Revision int `json:"revision"`
 	// Inputs is a hash of the chart and its values.
 	Inputs string `json:"inputs"`
+	// EmptyFiles are the names of the manifest's values files that had no content.
+	EmptyFiles []string `json:"emptyFiles,omitempty"`
 }
 
 // Rendering returns how a release was rendered. ok is false if that isn't recorded.
@@ -60,3 +63,5 @@ func (s *Session) currentRenderings() []Rendering {
 	}
 	return s.record.Renderings
 }
+
+func (r Rendering) equal(other Rendering) bool { return reflect.DeepEqual(r, other) }

@@ -23,6 +23,9 @@ const ResultUndone = "undone"
 // ResultPartial is the Result of a run that applied only some of the changes.
 const ResultPartial = "partial"
 
+// ResultInterrupted is the Result of a failed run whose rollback didn't end.
+const ResultInterrupted = "interrupted"
+
 // ResultFailed is the Result of a run that didn't complete.
 const ResultFailed = "failed"
 

@@ -114,6 +114,8 @@ func (s *Session) Failed() {
 func (s *Session) Describe(info RunInfo) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	// The start and the end of a rollback are recorded even if no entry has changed.
+	s.failed = s.failed || (s.info.Result == ResultInterrupted) != (info.Result == ResultInterrupted)
 	s.info = info
 	s.touched = s.touched || s.record.Exists && (info.Project != "" && s.record.Project != info.Project ||
 		info.DeleteHooks != nil && !EqualHooks(s.record.DeleteHooks, info.DeleteHooks))

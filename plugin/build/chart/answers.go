@@ -79,3 +79,15 @@ func (a *Answers) isAskedFor(ref object.Ref) bool {
 	}
 	return false
 }
+
+// FoundSecrets returns the Secrets that templates have looked up by name, and that exist.
+func (a *Answers) FoundSecrets() (found []object.Ref) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	for question, answer := range a.given {
+		if question.Kind == "Secret" && question.Name != "" && len(answer) > 0 {
+			found = append(found, object.Ref{Kind: question.Kind, Namespace: question.Namespace, Name: question.Name})
+		}
+	}
+	return found
+}

@@ -47,10 +47,19 @@ func GateDeleted(manifest string) string {
 	return "the deletions of manifest " + strconv.Quote(manifest)
 }
 
+// Groups for the tests of a whole file.
+const (
+	// GateTests comes after all writes and before all deletions.
+	GateTests = "the tests of the file"
+	// GateLastTests comes after all deletions.
+	GateLastTests = "the tests of the deletions"
+)
+
 // WithStages adds the order of the manifests to a graph. An object starts when the dependencies of its
-// manifest are done. Deletions start when all manifests are done, in reverse order. It adds at
-// most two edges per object. The error is a *CycleError.
-func (g Graph) WithStages(stages []Stage) (Graph, error) {
+// manifest are done. Deletions start when all manifests are done, in reverse order. WithStages adds at
+// most two edges per object. testGates has GateTests, GateLastTests or both, in
+// this order. The error is a *CycleError.
+func (g Graph) WithStages(stages []Stage, testGates ...string) (Graph, error) {
 	s := stager{
 		graph: &g, start: map[string]int{}, before: map[string]int{}, behind: map[string]int{},
 		deletion: map[string]int{}, deleted: map[string]int{}, ended: map[string]int{}, deletedObjects: map[string][]int{},
@@ -66,6 +75,9 @@ func (g Graph) WithStages(stages []Stage) (Graph, error) {
 		s.depend(stage)
 	}
 	s.linkDeletionsLast()
+	for _, name := range testGates {
+		s.addTests(name)
+	}
 	if !g.isAcyclic() {
 		g.breakCycles()
 	}

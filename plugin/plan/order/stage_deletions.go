@@ -88,3 +88,18 @@ func (s *stager) linkDeletionsLast() {
 		}
 	}
 }
+
+// addTests adds the group GateTests or GateLastTests.
+func (s *stager) addTests(name string) {
+	group := s.graph.addGroup(name)
+	for _, behind := range s.behind {
+		s.link(group, behind, "all manifests")
+	}
+	for i, o := range s.graph.objects {
+		if o.Deleted && name == GateTests {
+			s.link(i, group, "deletions come after the tests")
+		} else {
+			s.link(group, i, "the tests come after it")
+		}
+	}
+}

@@ -13,6 +13,7 @@ func adjustSteps() []step {
 		blockRejected,       // blocked or failed: the server refuses the update
 		recreateBlocked,     // replaced: it is blocked, and the user allows a replacement
 		refuseClaimed,       // refused: it is new to the record, and another manifest tracks it
+		skipOlderDefinition, // skipped: it is a definition of others that would lose fields in use
 		applyUpdateStrategy, // skipped or replaced: its annotation asks for that
 		refuseForeign,       // refused: the policy finds another owner, such as an application
 		refuseTakenOver,     // refused: it is recorded, but another manifest took it over

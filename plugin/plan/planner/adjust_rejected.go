@@ -19,6 +19,10 @@ import (
 const updateRefusedNote = "the server accepts the desired object as a new object, but not as an update. Either a changed field can never be updated, " +
 	"or a field set by another manager blocks the change. In that case, remove the field with kubectl edit and apply again"
 
+// claimTemplateNote explains the limits of replacing a StatefulSet.
+const claimTemplateNote = "a new claim template only applies to new claims. A replacement keeps the existing claims with their size. " +
+	"To expand one, raise its spec.resources.requests.storage with kubectl edit pvc"
+
 // blockRejected handles the server's refusal of an update. The object is blocked if a replacement
 // would help. Otherwise it fails.
 func blockRejected(ctx context.Context, t *target) error {
@@ -28,6 +32,9 @@ func blockRejected(ctx context.Context, t *target) error {
 		t.SetOp(plan.OpBlocked, describeRefusal(t, err))
 		if !markImmutable(t.Differences, apierror.Causes(err), apierror.MentionsImmutable(err)) {
 			t.note(updateRefusedNote)
+		}
+		if slices.ContainsFunc(t.Differences, func(d plan.Difference) bool { return d.Under("spec.volumeClaimTemplates") }) {
+			t.note(claimTemplateNote)
 		}
 	default:
 		t.Fail(newUpdateError(t, err))

@@ -12,7 +12,7 @@ import (
 // These steps refuse objects:
 //   - omitUnselected: a new object needs a Namespace or a definition that isn't selected.
 //   - planDeletions: a guard of package prune needs the user's permission.
-//   - refuseCascades: a deletion or replacement would also delete objects that must stay.
+//   - checkDeletions: a deletion or replacement would also delete claims, or objects that must stay.
 func complete(ctx context.Context, d *draft) error {
 	guards := newGuards(ctx, d) // they must know the omitted objects too
 	if err := omitUnselected(d); err != nil {
@@ -21,8 +21,9 @@ func complete(ctx context.Context, d *draft) error {
 	listManifests(d)
 	planDeletions(d, guards)
 	dropForeignEntries(d)
+	checkDeletions(ctx, d)
 	planRepairs(d)
-	refuseCascades(ctx, d)
+	releaseEntries(d)
 	warnAboutMistypedManifests(d)
 	order.Check(d.plan)
 	if d.planner.WriteUnchanged {

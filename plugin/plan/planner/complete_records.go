@@ -116,6 +116,9 @@ func hasStaleEntry(t *target) bool {
 	if !t.recorded || t.entry.ContentHash == "" || !t.Key.Names(t.entry.Key) {
 		return true
 	}
+	if len(t.entry.Environments) > 0 && !slices.Equal(t.entry.Environments, t.Environments) {
+		return true // otherwise the other environments could delete it
+	}
 	if t.entry.ContentHash == t.ContentHash {
 		return false
 	}

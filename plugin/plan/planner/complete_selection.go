@@ -4,12 +4,10 @@ import (
 	"fmt"
 	"slices"
 
-	"k8s.io/apimachinery/pkg/runtime/schema"
-
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
@@ -62,20 +60,9 @@ func newSelectable(d *draft, e *removedEntry) *plan.Object {
 func refuseWithoutParent(p *plan.Plan) {
 	for _, home := range p.Omitted {
 		for _, o := range p.Objects {
-			if home.Op == plan.OpCreate && o.Op == plan.OpCreate && contains(home.Ref, home.Desired.Body, o.Ref) {
+			if home.Op == plan.OpCreate && o.Op == plan.OpCreate && deletion.Contains(home.Ref, home.Desired.Body, o.Ref) {
 				o.SetOp(plan.OpRefuse, fmt.Sprintf("it needs %s, which doesn't exist and isn't selected", home.Ref))
 			}
 		}
 	}
-}
-
-// contains reports whether home is the Namespace or the definition of an object.
-func contains(home object.Ref, body map[string]any, ref object.Ref) bool {
-	switch home.GroupKind() {
-	case schema.GroupKind{Kind: "Namespace"}:
-		return ref.Namespace == home.Name
-	case object.CustomResourceDefinition:
-		return ref.Group == fields.TextAt(body, "spec", "group") && ref.Kind == fields.TextAt(body, "spec", "names", "kind")
-	}
-	return false
 }

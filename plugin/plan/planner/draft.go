@@ -27,6 +27,8 @@ type draft struct {
 	// targets are the desired objects, and removed the entries that left the files.
 	targets []*target
 	removed []*removedEntry
+	// elsewhere has the entries that aren't in the files, but stay for other environments.
+	elsewhere []*removedEntry
 	// live has the existing objects of both.
 	live map[object.Ref]*unstructured.Unstructured
 }
@@ -81,6 +83,7 @@ func newDraft(ctx context.Context, p *Planner, inputs []Input) (*draft, error) {
 		plan:    &plan.Plan{Context: p.Cluster.Context(), Rules: p.Policy.Rules, Secrets: p.Hasher.Secrets},
 		targets: collectTargets(ctx, p, inputs), removed: collectRemoved(ctx, p, inputs),
 	}
+	leaveToOtherEnvironments(d)
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
@@ -121,6 +124,7 @@ func newTarget(ctx context.Context, p *Planner, run *runFacts, in Input, o objec
 		t.previous.entry, _ = in.findEntry(t.previous.ref)
 	}
 	t.Awaited, t.Masking = t.entry.Awaited, newMasking(p, t.entry, t.previous.entry)
+	t.Environments = p.Policy.environmentsAfter(t.entry)
 	var err error
 	t.Strategy, err = p.Policy.readStrategy(o.Body)
 	t.Strategy.Authoritative = in.Authoritative

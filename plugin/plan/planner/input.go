@@ -31,6 +31,10 @@ type Input struct {
 	// Refused has the objects that must not be written because another manifest has them, with the
 	// reason.
 	Refused map[object.Ref]string
+	// Implicit has the Namespaces that only exist for the objects of the charts.
+	Implicit []object.Ref
+	// Namespaces are those of the files, for a run that doesn't plan their objects.
+	Namespaces []string
 	// Former are objects of another tool that the manifest takes over without containing them.
 	Former []Former
 	// Versions is filled in by Planner.WithVersions.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
@@ -28,11 +29,12 @@ type Policy struct {
 	// Prune deletes objects that were removed from the files. Otherwise they are listed as left
 	// over.
 	Prune bool
-	// PruneProtected lets prune delete Namespaces, CRDs, PVs and PVCs.
-	PruneProtected bool
-	// PruneDependents allows deleting an owner, a Namespace or a CRD even if that also deletes
-	// objects that are desired or that an annotation keeps.
-	PruneDependents bool
+	// Policy has the further choices about deletions.
+	deletion.Policy
+	// Environment is the environment of the run, or "". ChangeNamespace also deletes objects that
+	// may belong to another one.
+	Environment     string
+	ChangeNamespace bool
 	// DropKappLabels removes kapp's labels from selectors, Pod templates and claim templates. By
 	// default they are kept.
 	DropKappLabels bool
@@ -60,6 +62,7 @@ func ManifestPolicy() Policy {
 	return Policy{
 		FieldManager: plan.DefaultFieldManager,
 		Adopted:      takeover.IsEarlierTool,
+		Policy:       deletion.Policy{KeepUsed: true},
 		Excluded:     []fieldpath.Path{fieldpath.MakePathOrDie("status")},
 	}
 }
@@ -72,9 +75,9 @@ func PackagePolicy() Policy {
 		ForceConflicts: true,
 		RecreateRuns:   true,
 		Prune:          true,
-		PruneProtected: true, PruneDependents: true,
-		Adopted:  isAdoptedByPackages,
-		Excluded: []fieldpath.Path{fieldpath.MakePathOrDie("status")},
+		Policy:         deletion.Policy{PruneProtected: true, PruneDependents: true},
+		Adopted:        isAdoptedByPackages,
+		Excluded:       []fieldpath.Path{fieldpath.MakePathOrDie("status")},
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // Annotations keeps objects that an annotation protects. Like Helm and kapp, the tool stops
@@ -16,11 +17,16 @@ type Annotations struct {
 	Values map[string][]string
 }
 
-// DefaultAnnotations returns the filter for the annotations of Helm and kapp.
+// fluxPrune may also be a label.
+const fluxPrune = "kustomize.toolkit.fluxcd.io/prune"
+
+// DefaultAnnotations returns the filter for the marks of Helm, kapp, Flux and Argo CD.
 func DefaultAnnotations() Annotations {
 	return Annotations{Values: map[string][]string{
-		helm.ResourcePolicyAnnotation:  {"keep"},
-		"kapp.k14s.io/delete-strategy": {"orphan"},
+		helm.ResourcePolicyAnnotation:     {"keep"},
+		"kapp.k14s.io/delete-strategy":    {"orphan"},
+		fluxPrune:                         {"disabled"},
+		"argocd.argoproj.io/sync-options": {"prune=false", "delete=false"},
 	}}
 }
 
@@ -32,6 +38,9 @@ func (f Annotations) Keep(c Candidate) *Kept {
 	annotations, _ := metadata(c)["annotations"].(map[string]any)
 	for key, keepValues := range f.Values {
 		text, _ := annotations[key].(string)
+		if key == fluxPrune && text == "" {
+			text, _ = object.Field(metadata(c), "labels", key).(string)
+		}
 		for _, value := range strings.Split(strings.ToLower(text), ",") {
 			if value = strings.TrimSpace(value); slices.Contains(keepValues, value) {
 				return &Kept{Reason: fmt.Sprintf("it has the annotation %s: %s, so it is kept and dropped from the record", key, value), Forget: true}

@@ -72,7 +72,7 @@ func (b builder) object(o *plan.Object) Object {
 	out := Object{
 		Manifest: o.Manifest, Kind: o.Ref.Kind, Namespace: o.Ref.Namespace, Name: o.Ref.Name,
 		APIVersion: o.Key.APIVersion(), Op: o.Op, Created: creationTime(o),
-		Missing: o.Missing, Unverified: o.Unverified, Reason: o.Reason, Notes: o.Notes,
+		Missing: o.Missing, Unverified: o.Unverified, Reason: o.Reason, Notes: o.Notes, Dependents: o.Dependents,
 	}
 	labelled := o.Live
 	if o.Desired.Body != nil {

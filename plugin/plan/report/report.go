@@ -52,6 +52,8 @@ type Object struct {
 	// Hidden has the differences that aren't shown by default. The server reverts them
 	// (ineffective), or a rule leaves them to the cluster (left).
 	Hidden []plan.Difference `json:"hidden,omitempty"`
+	// Dependents are claims and other users' objects that are deleted with the object.
+	Dependents []plan.Dependent `json:"dependents,omitempty"`
 	// Missing is set for an object to create that was applied before and then deleted.
 	Missing bool `json:"missing,omitempty"`
 	// Unverified explains why no dry-run confirmed the verdict.

@@ -2,6 +2,8 @@ package releases
 
 import (
 	"context"
+	"path/filepath"
+	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
@@ -72,8 +74,33 @@ func (s Set) Renderings(manifest string) []state.Rendering {
 	var out []state.Rendering
 	for _, r := range result.Releases {
 		if r.Revision > 0 {
-			out = append(out, state.Rendering{Release: r.Name, Namespace: r.Namespace, Revision: r.Revision, Inputs: r.Inputs})
+			out = append(out, state.Rendering{Release: r.Name, Namespace: r.Namespace, Revision: r.Revision, Inputs: r.Inputs, EmptyFiles: baseNames(result.EmptyValues)})
 		}
 	}
 	return out
+}
+
+// FindNewlyEmpty returns the values files without content that may have switched objects off. A file
+// doesn't count if it was empty at the last apply too, or if chart and values are unchanged.
+func (s Set) FindNewlyEmpty() (files []string) {
+	for _, result := range s.Results {
+		rec := s.Records[result.Manifest]
+		for _, file := range result.EmptyValues {
+			if rec != nil && rec.Exists && s.Selected[result.Manifest] && slices.ContainsFunc(result.Releases, func(r build.Release) bool {
+				last, _ := rec.Rendering(r.Name, r.Namespace)
+				return last.Inputs != r.Inputs && !slices.Contains(last.EmptyFiles, filepath.Base(file))
+			}) {
+				files = append(files, file)
+			}
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(files)))
+}
+
+// baseNames returns names that don't depend on the working directory.
+func baseNames(paths []string) (names []string) {
+	for _, path := range paths {
+		names = append(names, filepath.Base(path))
+	}
+	return slices.Compact(slices.Sorted(slices.Values(names)))
 }

@@ -145,7 +145,7 @@ func hasNewHook(rec *state.Record, release Hooked) bool {
 
 // isUnfinished reports whether the last run of a manifest was killed, failed or left changes out.
 func isUnfinished(rec *state.Record) bool {
-	return rec != nil && slices.Contains([]string{state.ResultRunning, state.ResultFailed, state.ResultPartial}, rec.LastRun.Result)
+	return rec != nil && slices.Contains([]string{state.ResultRunning, state.ResultFailed, state.ResultPartial, state.ResultInterrupted}, rec.LastRun.Result)
 }
 
 func containsAny(release build.Release, refs []object.Ref) bool {

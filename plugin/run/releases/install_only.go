@@ -17,6 +17,9 @@ func (s Set) KeepInstallOnly() (records map[string]*state.Record, more rules.Con
 	for _, result := range s.Results {
 		stay := map[object.Ref]bool{}
 		rec := s.Records[result.Manifest]
+		if rec == nil {
+			continue
+		}
 		for _, release := range result.Releases {
 			for _, only := range release.InstallOnly {
 				of := build.Release{Objects: []object.Ref{only.Ref}}

@@ -126,7 +126,12 @@ func (r Run) bodyBefore(e state.Entry, o *plan.Object) (body map[string]any, rea
 
 // Restrict removes objects that the run hasn't written from a plan. The plan won't wait for objects
 // that weren't ready before the run.
-func (b Rollback) Restrict(p *plan.Plan) {
+func (b *Rollback) Restrict(p *plan.Plan) {
+	for _, l := range p.Leftover {
+		if ref := (object.Ref{Kind: l.Kind, Namespace: l.Namespace, Name: l.Name}); l.InUse && b.allowed[ref] {
+			b.lose(ref, l.Reason)
+		}
+	}
 	p.Objects = slices.DeleteFunc(p.Objects, func(o *plan.Object) bool { return !b.allowed[o.Ref] })
 	p.Leftover, p.Notes = nil, nil
 	for _, o := range p.Objects {
@@ -134,6 +139,7 @@ func (b Rollback) Restrict(p *plan.Plan) {
 	}
 	for i := range p.Manifests {
 		m := &p.Manifests[i]
+		m.Released = slices.DeleteFunc(m.Released, func(e state.Entry) bool { return !b.allowed[e.Key.Ref()] })
 		m.Gone = slices.DeleteFunc(m.Gone, func(k state.Key) bool { return !b.allowed[k.Ref()] })
 	}
 }

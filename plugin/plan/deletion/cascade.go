@@ -1,0 +1,125 @@
+package deletion
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// checkCascades notes what is deleted with each definition and Namespace, even if the user hasn't
+// allowed that yet. It refuses deletions that would also delete objects that must stay.
+func checkCascades(ctx context.Context, c *check) {
+	desired := newDesiredDependents(c.plan, c.Desired)
+	for _, o := range slices.Clone(c.plan.Objects) {
+		if !isChecked(o) {
+			continue
+		}
+		inside := c.readContents(ctx, o)
+		if slices.Contains(c.Implicit, o.Ref) && len(inside.kept)+len(inside.dependents) > 0 {
+			c.forget(o, fmt.Sprintf("%s is kept and dropped from the record, because it still contains other objects", o.Ref))
+			continue
+		}
+		o.Notes, o.Dependents = append(o.Notes, inside.notes...), append(o.Dependents, inside.dependents...)
+		if text := describeCascade(desired.find(o), inside, len(c.plan.Omitted) > 0); text != "" {
+			refuseOrNote(o, text, c.Policy.PruneDependents, "--prune-dependents")
+		}
+	}
+}
+
+// forget drops an object from the plan and from its record.
+func (c *check) forget(o *plan.Object, warning string) {
+	c.plan.Objects = slices.DeleteFunc(c.plan.Objects, func(other *plan.Object) bool { return other == o })
+	c.plan.Warnings = append(c.plan.Warnings, warning)
+	for i := range c.plan.Manifests {
+		if m := &c.plan.Manifests[i]; m.Name == o.Manifest {
+			m.Gone = append(m.Gone, o.Key)
+		}
+	}
+}
+
+// describeCascade names the objects that must stay, or returns "". partial is set if the user has
+// left objects out.
+func describeCascade(desired []object.Ref, inside contents, partial bool) string {
+	var parts []string
+	if len(desired) > 0 && partial {
+		parts = append(parts, listSome(desired)+", which this run keeps")
+	} else if len(desired) > 0 {
+		parts = append(parts, listSome(desired)+", which the files still contain")
+	}
+	if len(inside.kept) > 0 {
+		parts = append(parts, listSome(inside.kept)+", which an annotation keeps")
+	}
+	for _, manifest := range slices.Sorted(maps.Keys(inside.recorded)) {
+		parts = append(parts, listSome(inside.recorded[manifest])+" of manifest "+manifest)
+	}
+	if len(parts) == 0 {
+		return ""
+	}
+	return "deleting it also deletes " + strings.Join(parts, ", and ")
+}
+
+// desiredDependents finds the desired objects that the cluster would delete together with one that
+// the run deletes.
+type desiredDependents struct {
+	// all has the objects in the files, in order, and the omitted deletions.
+	all []object.Ref
+	// owned has the desired objects whose owners are all deleted by the run, by owner.
+	owned map[types.UID][]object.Ref
+}
+
+func newDesiredDependents(p *plan.Plan, desired []object.Object) desiredDependents {
+	d := desiredDependents{owned: map[types.UID][]object.Ref{}}
+	for _, o := range desired {
+		d.all = append(d.all, o.Ref())
+	}
+	for _, o := range p.Omitted {
+		if o.Leaves() && o.Live != nil {
+			d.all = append(d.all, o.Ref)
+		}
+	}
+	deleted := findCascading(p)
+	for _, o := range append(slices.DeleteFunc(slices.Clone(p.Objects), (*plan.Object).Leaves), p.Omitted...) {
+		owners := (&unstructured.Unstructured{Object: o.Live}).GetOwnerReferences()
+		if slices.ContainsFunc(owners, func(r metav1.OwnerReference) bool { return deleted[r.UID] == nil }) {
+			continue
+		}
+		for _, owner := range owners {
+			d.owned[owner.UID] = append(d.owned[owner.UID], o.Ref)
+		}
+	}
+	return d
+}
+
+// find lists the desired objects that the cluster deletes with an object.
+func (d desiredDependents) find(o *plan.Object) []object.Ref {
+	out := slices.Clone(d.owned[o.UID])
+	for _, ref := range d.all {
+		if Contains(o.Ref, o.Live, ref) && !slices.Contains(out, ref) {
+			out = append(out, ref)
+		}
+	}
+	return out
+}
+
+// Contains reports whether home is the Namespace or the definition of an object.
+func Contains(home object.Ref, body map[string]any, ref object.Ref) bool {
+	switch home.GroupKind() {
+	case schema.GroupKind{Kind: "Namespace"}:
+		return ref.Namespace == home.Name
+	case object.CustomResourceDefinition:
+		return ref.Group == fields.TextAt(body, "spec", "group") && ref.Kind == fields.TextAt(body, "spec", "names", "kind")
+	}
+	return false
+}

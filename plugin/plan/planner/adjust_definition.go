@@ -1,0 +1,75 @@
+package planner
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/check"
+)
+
+// skipOlderDefinition leaves a CustomResourceDefinition alone that the record doesn't list yet, if the
+// desired one would drop a field or version that stored objects use. Charts often carry an old copy
+// of a definition that others have installed.
+func skipOlderDefinition(ctx context.Context, t *target) error {
+	isTakeover := t.Ref.GroupKind() == object.CustomResourceDefinition && !t.recorded && t.Op != plan.OpNone && t.Op != plan.OpAdopt
+	if !isTakeover || t.Op == plan.OpError || t.planner.Policy.ForceConflicts {
+		return nil
+	}
+	switch loss, err := findDefinitionLoss(ctx, t); {
+	case err != nil:
+		t.note("not checked: whether stored objects use fields that this definition drops, because they can't be listed")
+	case loss != "":
+		t.SetOp(plan.OpSkip, "")
+		t.note("it is left alone, because it would drop " + loss + ". --force-conflicts overwrites it")
+	}
+	return ctx.Err()
+}
+
+// findDefinitionLoss names a field or version that the desired definition lacks, or returns "".
+func findDefinitionLoss(ctx context.Context, t *target) (string, error) {
+	kind := schema.GroupKind{Group: fields.TextAt(t.Live, "spec", "group"), Kind: fields.TextAt(t.Live, "spec", "names", "kind")}
+	versions, _ := object.Field(t.Live, "status", "storedVersions").([]any)
+	for _, version := range versions {
+		name, _ := version.(string)
+		m, err := t.planner.Cluster.Mapping(ctx, kind, name)
+		if plan.IsUnserved(err) {
+			continue
+		}
+		var stored []*unstructured.Unstructured
+		if err == nil {
+			stored, err = t.planner.Cluster.List(ctx, m, cluster.ListOptions{})
+		}
+		if err != nil {
+			return "", err
+		}
+		if loss := findLoss(t.Desired.Body, name, stored); loss != "" {
+			return loss, nil
+		}
+	}
+	return "", nil
+}
+
+func findLoss(definition map[string]any, version string, stored []*unstructured.Unstructured) string {
+	isVersion := func(v map[string]any) bool { return v["name"] == version }
+	if len(stored) > 0 && !slices.ContainsFunc(fields.MapsAt(fields.MapAt(definition, "spec"), "versions"), isVersion) {
+		return "version " + version + ", in which objects are stored"
+	}
+	desired := cluster.DefinedSchema(definition, version)
+	for _, u := range stored {
+		for _, fault := range check.Fields(u.Object, desired, false) {
+			if fault.Undeclared && fault.Path[0] != "metadata" {
+				return fmt.Sprintf("the field %s, which %s uses", strings.Join(fault.Path, "."), object.RefOf(u.Object))
+			}
+		}
+	}
+	return ""
+}
