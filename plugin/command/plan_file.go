@@ -16,13 +16,16 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 )
 
+// namespaceFlag is missing in the plans of older versions, even if the user has set it.
+const namespaceFlag = "namespace"
+
 // planFlagNames returns the flags that a saved plan depends on. They decide what is
 // built and what may be changed.
 func planFlagNames() []string {
 	c := &cobra.Command{}
 	addSourceFlags(c, &run.Source{})
 	addPlanFlags(c, &run.PlanOptions{})
-	var names []string
+	names := []string{namespaceFlag}
 	c.Flags().VisitAll(func(f *pflag.Flag) {
 		if f.Name != "refresh" { // refresh doesn't change the resulting plan
 			names = append(names, f.Name)
@@ -66,7 +69,9 @@ func readPlan(cmd *cobra.Command, path string) (*run.SavedPlan, error) {
 	}
 	given := planFlagsOf(cmd)
 	for name, value := range given {
-		if _, was := f.Flags[name]; !was {
+		if _, was := f.Flags[name]; !was && name == namespaceFlag {
+			continue
+		} else if !was {
 			return nil, cli.Exit(cli.ExitRefused, fmt.Errorf("the plan was saved without --%s: omit the flag, or save a new plan", name))
 		}
 		// Plans of older versions have complete URLs.

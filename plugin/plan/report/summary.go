@@ -70,3 +70,9 @@ func (s *Summary) countOp(op plan.Op) {
 		s.Noop++
 	}
 }
+
+// SummarisesItsOps reports whether the summary counts the operations of the objects.
+func (r *Plan) SummarisesItsOps() bool {
+	s, want := r.Summary, summarise(r)
+	return s.Create == want.Create && s.Update == want.Update && s.Delete == want.Delete
+}

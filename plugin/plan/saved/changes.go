@@ -15,6 +15,13 @@ import (
 // A change that was already made doesn't count, no matter by whom. So an interrupted job can
 // continue with the same plan.
 func Changes(was, now *File) []string {
+	if out := compareDigests(was, now); len(out) > 0 {
+		return out
+	}
+	return reportChanges(was, now)
+}
+
+func compareDigests(was, now *File) []string {
 	var out []string
 	if text := was.Cluster.DescribeMismatch(now.Cluster); text != "" {
 		return []string{text} // all other differences follow from this one

@@ -115,10 +115,10 @@ func TestFieldsThatAreLeftToTheClusterMayChange(t *testing.T) {
 		return &File{Objects: []Object{{Kind: "Deployment", Name: "a", Op: plan.OpUpdate, Effect: Effect{Seen: seen, Intent: seen}, Fixed: fixed}}}
 	}
 	same := &Effect{Seen: "f", Intent: "f"}
-	assert.Empty(t, Changes(file("2 replicas", same), file("3 replicas", same)))
-	assert.Equal(t, []string{"Deployment a: it was changed in the cluster"}, Changes(file("2 replicas", same), file("3 replicas", &Effect{Seen: "g"})))
-	assert.Empty(t, Changes(file("2 replicas", nil), file("2 replicas", same)), "a plan of an older version")
-	assert.NotEmpty(t, Changes(file("2 replicas", nil), file("3 replicas", same)))
+	assert.Empty(t, compareDigests(file("2 replicas", same), file("3 replicas", same)))
+	assert.Equal(t, []string{"Deployment a: it was changed in the cluster"}, compareDigests(file("2 replicas", same), file("3 replicas", &Effect{Seen: "g"})))
+	assert.Empty(t, compareDigests(file("2 replicas", nil), file("2 replicas", same)), "a plan of an older version")
+	assert.NotEmpty(t, compareDigests(file("2 replicas", nil), file("3 replicas", same)))
 }
 
 func TestChangedHooksInvalidateThePlan(t *testing.T) {

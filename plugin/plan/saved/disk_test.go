@@ -82,6 +82,7 @@ func FuzzParse(f *testing.F) {
 		if err != nil {
 			return
 		}
-		assert.Empty(t, Changes(plan, plan))
+		assert.Empty(t, compareDigests(plan, plan))
+		assert.Equal(t, plan.reportsItsObjects(), len(Changes(plan, plan)) == 0)
 	})
 }

@@ -3,6 +3,9 @@ package saved
 import (
 	"time"
 
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
@@ -16,6 +19,9 @@ type File struct {
 	Kind        string    `json:"kind"`
 	Created     time.Time `json:"created"`
 	ToolVersion string    `json:"toolVersion"`
+	// Format is 1 if the report lists dependents, and has the values of this version. It is 0 in plans
+	// of older versions.
+	Format int `json:"format,omitempty"`
 	// Cluster is the cluster that the plan was made for.
 	Cluster Cluster `json:"cluster"`
 	// Flags are the flags that affect the plan, by name, with the user's values.
@@ -29,9 +35,11 @@ type File struct {
 	Releases []Release `json:"releases,omitempty"`
 	// Hooks is the digest of the chart hooks. It is empty without hooks.
 	Hooks string `json:"hooks,omitempty"`
-	// Report is the masked output for people and other tools. Apply only reads it to name the fields
-	// of an outdated plan.
+	// Report is the masked output for people and other tools. Apply checks that it shows the changes.
 	Report *report.Plan `json:"report"`
+
+	// leftToCluster has the fields of each object whose values don't count. Only Make sets it.
+	leftToCluster map[object.Ref][]fieldpath.Path
 }
 
 // Cluster identifies a cluster. UID is the uid of namespace kube-system. If the user can't read it,

@@ -5,6 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
@@ -33,7 +36,7 @@ func Make(p *plan.Plan, d Digester, about About) (*File, error) {
 		ToolVersion: about.ToolVersion, Flags: about.Flags, KeyedBy: about.KeyedBy, Releases: about.Releases,
 		Cluster:   NewCluster(p, about.ClusterUID),
 		Manifests: []Manifest{}, Objects: []Object{},
-		Report: report.New(p, masker),
+		Report: report.New(p, masker), Format: 1, leftToCluster: map[object.Ref][]fieldpath.Path{},
 	}
 	if len(about.Hooks) > 0 {
 		parts := make([]any, len(about.Hooks))
@@ -53,7 +56,7 @@ func Make(p *plan.Plan, d Digester, about About) (*File, error) {
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", o.Ref, err)
 		}
-		f.Objects = append(f.Objects, bound)
+		f.Objects, f.leftToCluster[o.Ref] = append(f.Objects, bound), o.Diff.LeftToCluster
 	}
 	return f, nil
 }

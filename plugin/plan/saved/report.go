@@ -1,0 +1,90 @@
+package saved
+
+import (
+	"encoding/json"
+	"fmt"
+	"regexp"
+	"slices"
+
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+)
+
+// reportChanges checks the part of a saved plan that people read against the new plan. States and
+// times aren't compared. A change that was already made doesn't count.
+func reportChanges(was, now *File) []string {
+	if !was.reportsItsObjects() {
+		return []string{"the report of the file doesn't match its objects"}
+	}
+	var out []string
+	shown := map[object.Ref]report.Object{}
+	for i, o := range was.Objects {
+		shown[o.ref()] = was.Report.Objects[i]
+	}
+	for i, o := range now.Objects {
+		old, found := shown[o.ref()]
+		current := now.Report.Objects[i]
+		switch added := findAdded(old.Dependents, current.Dependents); {
+		case !found || o.Op == plan.OpNone:
+		case was.Format > 0 && added != nil:
+			out = append(out, fmt.Sprintf("%s: deleting it now also deletes %s", o.ref(), added.Ref()))
+		case !samePaths(old, current) || was.Format > 0 && !sameValues(old, current, now.leftToCluster[o.ref()]):
+			out = append(out, fmt.Sprintf("%s: the report of the file shows another change", o.ref()))
+		}
+	}
+	return out
+}
+
+// reportsItsObjects reports whether the report has the objects and operations of the file, and a
+// summary of them.
+func (f *File) reportsItsObjects() bool {
+	return f.Report != nil && slices.EqualFunc(f.Objects, f.Report.Objects, func(o Object, r report.Object) bool {
+		return o.Kind == r.Kind && o.Namespace == r.Namespace && o.Name == r.Name && o.Op == r.Op
+	}) && f.Report.SummarisesItsOps()
+}
+
+// findAdded returns a dependent that the saved plan doesn't have. Pods are replaced all the time.
+func findAdded(was, now []plan.Dependent) *plan.Dependent {
+	for _, d := range now {
+		if d.Kind != "Pod" && !slices.Contains(was, d) {
+			return &d
+		}
+	}
+	return nil
+}
+
+func samePaths(a, b report.Object) bool {
+	return slices.EqualFunc(a.Differences, b.Differences, func(x, y plan.Difference) bool { return x.Path == y.Path && x.Verdict == y.Verdict })
+}
+
+// sameValues compares the values of the differences, and the written object without the fields that
+// are left to the cluster.
+func sameValues(a, b report.Object, left []fieldpath.Path) bool {
+	for _, p := range left {
+		a.After, b.After = fields.Remove(a.After, p), fields.Remove(b.After, p)
+	}
+	return sameMasked(a.After, b.After) && slices.EqualFunc(a.Differences, b.Differences, func(x, y plan.Difference) bool {
+		return sameMasked(x.Live, y.Live) && sameMasked(x.Desired, y.Desired)
+	})
+}
+
+// sameMasked compares values as their JSON, in which marks have no numbers. The numbers depend on
+// fields that aren't compared.
+func sameMasked(a, b any) bool {
+	encode := func(value any) string {
+		data, err := json.Marshal(value)
+		var rounded any // a file is read with float64
+		if err != nil || json.Unmarshal(data, &rounded) != nil {
+			return ""
+		}
+		data, _ = json.Marshal(rounded) // it was just decoded
+		return markNumber.ReplaceAllString(string(data), "")
+	}
+	return encode(a) == encode(b)
+}
+
+var markNumber = regexp.MustCompile(` \(#\d+\)`)
