@@ -12,6 +12,7 @@
 //	storm_test.go             one kind of fault at a time
 //	random_test.go            random faults for some time
 //	owners_test.go            several actors compete for objects; a [model] says who owns them
+//	deletions_test.go         environments prune objects with claims, owners and references
 //	controller_test.go        SIGKILL of the packages controller at random moments
 //	controller_hooks_test.go  SIGKILL of the packages controller while hooks run
 //
@@ -22,7 +23,7 @@
 // `make test-all` runs a sample of the kills, all storms and five rounds with the controller. `make
 // chaos` kills at every request, causes random faults for TAZUNA_TEST_CHAOS (a duration, 30m by
 // default), and runs 50 rounds with the controller. TAZUNA_TEST_ROUNDS changes the number of rounds,
-// TAZUNA_TEST_STEPS the steps of the model (100 in `make test-all`, 2,000 in `make chaos`),
+// TAZUNA_TEST_STEPS the steps of each model (at most 100 in `make test-all`, 2,000 in `make chaos`),
 // and TAZUNA_TEST_SEED the seed, which is printed. Without TAZUNA_TEST_BIN and
 // TAZUNA_TEST_KUBECONFIG, which `make test-all` sets, the tests are skipped.
 //
