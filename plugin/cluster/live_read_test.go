@@ -20,6 +20,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 )
 
 func fromYAML(t *testing.T, text string) map[string]any {
@@ -120,19 +122,19 @@ func TestLiveSchema(t *testing.T) {
 	c, g := viaGateway(t, nil)
 	deployment, err := c.Schema(t.Context(), deploymentKind)
 	require.NoError(t, err)
-	containers := at(deployment, "spec", "template", "spec", "containers")
+	containers := deployment.Field("spec").Field("template").Field("spec").Field("containers")
 	assert.Equal(t, []string{"name"}, containers.ListMapKeys())
-	assert.Equal(t, "TCP", at(containers, "[]", "ports").KeyDefault("protocol"))
-	assert.True(t, at(containers, "[]", "resources", "requests", "cpu").IsQuantity())
-	assert.True(t, at(deployment, "spec", "strategy", "rollingUpdate", "maxUnavailable").IsIntOrString())
-	assert.True(t, at(deployment, "spec", "selector").MapAtomic())
+	assert.Equal(t, "TCP", containers.Item().Field("ports").KeyDefault("protocol"))
+	assert.True(t, containers.Item().Field("resources").Field("requests").Field("cpu").IsQuantity())
+	assert.True(t, deployment.Field("spec").Field("strategy").Field("rollingUpdate").Field("maxUnavailable").IsIntOrString())
+	assert.True(t, deployment.Field("spec").Field("selector").MapAtomic())
 
 	service, err := c.Schema(t.Context(), schema.GroupVersionKind{Version: "v1", Kind: "Service"})
 	require.NoError(t, err)
-	assert.Equal(t, []string{"port", "protocol"}, at(service, "spec", "ports").ListMapKeys())
-	assert.Equal(t, "TCP", at(service, "spec", "ports").KeyDefault("protocol"))
-	assert.True(t, at(service, "spec", "selector").MapAtomic())
-	assert.True(t, at(service, "spec", "ports", "[]", "targetPort").IsIntOrString())
+	assert.Equal(t, []string{"port", "protocol"}, service.Field("spec").Field("ports").ListMapKeys())
+	assert.Equal(t, "TCP", service.Field("spec").Field("ports").KeyDefault("protocol"))
+	assert.True(t, service.Field("spec").Field("selector").MapAtomic())
+	assert.True(t, service.Field("spec").Field("ports").Item().Field("targetPort").IsIntOrString())
 	assert.Len(t, slices.Compact(g.take()), 3, "one request for the hashes and two for documents, without repetitions")
 
 	nothing, err := c.Schema(t.Context(), schema.GroupVersionKind{Group: "nope.example", Version: "v1", Kind: "X"})
@@ -145,7 +147,7 @@ func TestLiveSchemaOfCRD(t *testing.T) {
 	t.Parallel()
 	c := live(t)
 	gadgets := installGadgets(t, c)
-	var s *Schema
+	var s *openapi.Schema
 	require.Eventually(t, func() bool {
 		c.InvalidateDiscovery()
 		var err error
@@ -156,12 +158,12 @@ func TestLiveSchemaOfCRD(t *testing.T) {
 	spec := s.Field("spec")
 	assert.Equal(t, []string{"port", "protocol"}, spec.Field("endpoints").ListMapKeys())
 	assert.Equal(t, "TCP", spec.Field("endpoints").KeyDefault("protocol"))
-	assert.Equal(t, ListSet, spec.Field("tags").ListType())
+	assert.Equal(t, openapi.ListSet, spec.Field("tags").ListType())
 	assert.True(t, spec.Field("maybe").Nullable())
 	assert.True(t, spec.Field("whole").MapAtomic())
 	assert.True(t, spec.Field("free").PreserveUnknown())
 	assert.True(t, spec.Field("port").IsIntOrString())
-	assert.Equal(t, ListMap, at(s, "metadata", "ownerReferences").ListType())
+	assert.Equal(t, openapi.ListMap, s.Field("metadata").Field("ownerReferences").ListType())
 }
 
 // When a CRD is deleted, its kind disappears. This must not look like an empty list.

@@ -250,3 +250,21 @@ func TestAMissingOptionalKindDownloadsNoDiscovery(t *testing.T) {
 		assert.Equal(t, "widgets", m.GVR.Resource)
 	})
 }
+
+func TestOnlyPut(t *testing.T) {
+	tests := map[string]struct {
+		verbs []string
+		want  bool
+	}{
+		"all verbs": {[]string{"get", "list", "create", "update", "patch", "delete"}, false},
+		"no patch":  {[]string{"get", "list", "create", "update", "delete"}, true},
+		"no verbs":  {nil, false},
+		"read only": {[]string{"get", "list"}, false},
+	}
+	for name, tt := range tests {
+		t.Run(name, func(t *testing.T) {
+			m := Mapping{Verbs: sets.New(tt.verbs...)}
+			require.Equal(t, tt.want, m.OnlyPut())
+		})
+	}
+}

@@ -15,6 +15,8 @@ import (
 	"sync"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 )
 
 // schemaStore caches OpenAPI documents in memory, and in a reduced form on disk below
@@ -25,11 +27,11 @@ type schemaStore struct {
 
 	mu    sync.Mutex
 	paths map[string]string // group version path → server path with ?hash=
-	docs  map[string]*schemaDocument
+	docs  map[string]*openapi.Document
 }
 
 func newSchemaStore(cacheDir, host string) *schemaStore {
-	s := &schemaStore{docs: map[string]*schemaDocument{}}
+	s := &schemaStore{docs: map[string]*openapi.Document{}}
 	if cacheDir != "" {
 		// Each server has its own directory, because two servers could use the same
 		// hash for different content.
@@ -50,14 +52,14 @@ func (s *schemaStore) invalidate() {
 // without an error if the server has no schema for the kind. For a new CRD, the schema
 // may be missing for about a second. Schema needs one request in a run, and one more
 // for each group version whose schema has changed since it was cached.
-func (c *Client) Schema(ctx context.Context, gvk schema.GroupVersionKind) (*Schema, error) {
+func (c *Client) Schema(ctx context.Context, gvk schema.GroupVersionKind) (*openapi.Schema, error) {
 	c.schemas.mu.Lock()
 	defer c.schemas.mu.Unlock()
 	doc, err := c.document(ctx, gvk.GroupVersion())
 	if err != nil || doc == nil {
 		return nil, err
 	}
-	return doc.kind(gvk), nil
+	return doc.Kind(gvk), nil
 }
 
 // SchemaVersion returns a text that changes whenever a schema of the group version
@@ -86,7 +88,7 @@ func (c *Client) hasSchema(ctx context.Context, gk schema.GroupKind) (bool, erro
 		}
 		gvk := gk.WithVersion(version)
 		doc, err := c.document(ctx, gvk.GroupVersion())
-		if err != nil || doc.kind(gvk) != nil {
+		if err != nil || doc.Kind(gvk) != nil {
 			return err == nil, err
 		}
 	}
@@ -101,7 +103,7 @@ func pathKey(gv schema.GroupVersion) string {
 	return "apis/" + gv.String()
 }
 
-func (c *Client) document(ctx context.Context, gv schema.GroupVersion) (*schemaDocument, error) {
+func (c *Client) document(ctx context.Context, gv schema.GroupVersion) (*openapi.Document, error) {
 	if err := c.openAPIPaths(ctx); err != nil {
 		return nil, err
 	}
@@ -119,7 +121,7 @@ func (c *Client) document(ctx context.Context, gv schema.GroupVersion) (*schemaD
 		if err != nil {
 			return nil, fmt.Errorf("get the OpenAPI schema of %s: %w", gv, err)
 		}
-		if doc, err = parseDocument(data); err != nil {
+		if doc, err = openapi.Parse(data); err != nil {
 			return nil, fmt.Errorf("%s: %w", gv, err)
 		}
 		c.schemas.save(key, address, doc)
@@ -189,7 +191,7 @@ func (s *schemaStore) file(key, address string) string {
 const reducedForm = "-keyed"
 
 // load reads a cached document. It returns nil if the file is missing or damaged.
-func (s *schemaStore) load(key, address string) *schemaDocument {
+func (s *schemaStore) load(key, address string) *openapi.Document {
 	file := s.file(key, address)
 	if file == "" {
 		return nil
@@ -198,7 +200,7 @@ func (s *schemaStore) load(key, address string) *schemaDocument {
 	if err != nil {
 		return nil
 	}
-	doc, err := parseDocument(data)
+	doc, err := openapi.Parse(data)
 	if err != nil {
 		return nil
 	}
@@ -207,12 +209,12 @@ func (s *schemaStore) load(key, address string) *schemaDocument {
 
 // save caches a document and deletes older documents of the group version. It ignores
 // errors: without the cache, a run is slower but still correct.
-func (s *schemaStore) save(key, address string, doc *schemaDocument) {
+func (s *schemaStore) save(key, address string, doc *openapi.Document) {
 	file := s.file(key, address)
 	if file == "" {
 		return
 	}
-	data, err := doc.reduced()
+	data, err := doc.Reduce()
 	if err != nil || os.MkdirAll(filepath.Dir(file), 0o750) != nil {
 		return
 	}
@@ -241,4 +243,17 @@ func writeFile(file string, data []byte) error {
 		return err
 	}
 	return os.Rename(tmp.Name(), file)
+}
+
+// SupportsDryRun reports whether the server documents a dry-run for updates of a kind. A
+// server that ignores the parameter would perform the update, so callers must not send
+// a dry-run to other kinds. SupportsDryRun needs the same requests as [Client.Schema].
+func (c *Client) SupportsDryRun(ctx context.Context, gvk schema.GroupVersionKind) (bool, error) {
+	c.schemas.mu.Lock()
+	defer c.schemas.mu.Unlock()
+	doc, err := c.document(ctx, gvk.GroupVersion())
+	if err != nil || doc == nil {
+		return false, err
+	}
+	return doc.SupportsDryRun(gvk), nil
 }

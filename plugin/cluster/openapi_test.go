@@ -14,6 +14,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 )
 
 var deploymentKind = schema.GroupVersionKind{Group: "apps", Version: "v1", Kind: "Deployment"}
@@ -40,7 +42,7 @@ func (s *schemaServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case "/openapi/v3/apis/apps/v1":
 		s.documents.Add(1)
 		assert.Equal(s.t, s.hash.Load(), r.URL.Query().Get("hash"))
-		data, err := os.ReadFile("testdata/openapi-apps-v1.json")
+		data, err := os.ReadFile("../openapi/testdata/openapi-apps-v1.json")
 		assert.NoError(s.t, err)
 		answer(200, string(data))(w, r)
 	case "/openapi/v3/apis/empty.example/v1":
@@ -58,7 +60,7 @@ func wantSchema(t *testing.T, c *Client) {
 	t.Helper()
 	s, err := c.Schema(t.Context(), deploymentKind)
 	require.NoError(t, err)
-	assert.Equal(t, ListMap, at(s, "spec", "template", "spec", "containers").ListType())
+	assert.Equal(t, openapi.ListMap, s.Field("spec").Field("template").Field("spec").Field("containers").ListType())
 }
 
 func TestSchemaRequests(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 	smdvalue "sigs.k8s.io/structured-merge-diff/v6/value"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 )
 
 // KeyedItem identifies an element of a list of maps by the values of its keys.
@@ -64,7 +64,7 @@ func SortedOtherwise(a, b []string) bool {
 
 // IndexByKey returns an index of the list. It returns false if an element isn't a map, lacks a key
 // without a default, or has the same keys as another one.
-func IndexByKey(s *cluster.Schema, list []any) (KeyIndex, bool) {
+func IndexByKey(s *openapi.Schema, list []any) (KeyIndex, bool) {
 	out := KeyIndex{at: make(map[string]any, len(list))}
 	for _, v := range list {
 		item, ok := KeyOf(s, v)
@@ -94,7 +94,7 @@ func IndexByValue(list []any) KeyIndex {
 
 // KeyOf returns the keys of a list element. It returns false if the schema defines no keys or the
 // element has none.
-func KeyOf(s *cluster.Schema, v any) (KeyedItem, bool) {
+func KeyOf(s *openapi.Schema, v any) (KeyedItem, bool) {
 	m, ok := v.(map[string]any)
 	if !ok {
 		return KeyedItem{}, false

@@ -3,7 +3,7 @@ package fields
 import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 )
 
 // Name returns the path element of a field.
@@ -35,7 +35,7 @@ func Within(p fieldpath.Path, rules []fieldpath.Path) bool {
 }
 
 // SchemaAt returns the schema of the value at a path; nil if it is unknown.
-func SchemaAt(s *cluster.Schema, p fieldpath.Path) *cluster.Schema {
+func SchemaAt(s *openapi.Schema, p fieldpath.Path) *openapi.Schema {
 	for _, e := range p {
 		if e.FieldName != nil {
 			s = s.Field(*e.FieldName)

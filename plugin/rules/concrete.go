@@ -5,8 +5,8 @@ import (
 
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 )
 
 // concrete expands the path of a rule to concrete paths. Each of them exists in at least one
@@ -16,7 +16,7 @@ import (
 // {index: N} counts in the first body that has the list. In the other bodies the element is found
 // by its key. A part that doesn't fit the value, such as an index beyond the end, expands to
 // nothing.
-func concrete(path RulePath, s *cluster.Schema, bodies ...map[string]any) []fieldpath.Path {
+func concrete(path RulePath, s *openapi.Schema, bodies ...map[string]any) []fieldpath.Path {
 	nodes := make([]fields.Value, len(bodies))
 	for i, body := range bodies {
 		nodes[i] = fields.Map(body)
@@ -32,7 +32,7 @@ type pathWalk struct {
 }
 
 // walk expands the rest of a path. nodes are the values of the bodies at the path so far.
-func (w *pathWalk) walk(path RulePath, s *cluster.Schema, at fieldpath.Path, nodes []fields.Value) {
+func (w *pathWalk) walk(path RulePath, s *openapi.Schema, at fieldpath.Path, nodes []fields.Value) {
 	if !slices.ContainsFunc(nodes, func(v fields.Value) bool { return v.OK }) {
 		return
 	}
@@ -54,7 +54,7 @@ func (w *pathWalk) walk(path RulePath, s *cluster.Schema, at fieldpath.Path, nod
 }
 
 // steps expands one part of a path.
-func steps(part PathPart, s *cluster.Schema, nodes []fields.Value) []fieldpath.PathElement {
+func steps(part PathPart, s *openapi.Schema, nodes []fields.Value) []fieldpath.PathElement {
 	switch {
 	case part.IsKey():
 		return []fieldpath.PathElement{fields.Name(part.Key)}
@@ -84,13 +84,13 @@ func steps(part PathPart, s *cluster.Schema, nodes []fields.Value) []fieldpath.P
 
 // elements returns the elements of all lists without duplicates, those of the first list first.
 // Their names are the same as in package compare.
-func elements(s *cluster.Schema, lists ...[]any) []fieldpath.PathElement {
+func elements(s *openapi.Schema, lists ...[]any) []fieldpath.PathElement {
 	switch s.ListType() {
-	case cluster.ListMap:
+	case openapi.ListMap:
 		if keyed, ok := keyedElements(s, lists); ok {
 			return keyed
 		}
-	case cluster.ListSet:
+	case openapi.ListSet:
 		var out []fieldpath.PathElement
 		for _, v := range fields.Distinct(lists...) {
 			out = append(out, fieldpath.PathElement{Value: fields.PathValue(v)})
@@ -108,7 +108,7 @@ func elements(s *cluster.Schema, lists ...[]any) []fieldpath.PathElement {
 	return out
 }
 
-func keyedElements(s *cluster.Schema, lists [][]any) ([]fieldpath.PathElement, bool) {
+func keyedElements(s *openapi.Schema, lists [][]any) ([]fieldpath.PathElement, bool) {
 	indexes := make([]fields.KeyIndex, len(lists))
 	for i, list := range lists {
 		var ok bool

@@ -3,8 +3,8 @@ package rules
 import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
@@ -12,7 +12,7 @@ import (
 // instead of the live one. The first body that isn't nil decides which rules match, so pass the
 // desired object first. A path with only plain keys is returned even if no body has it, since the
 // answer of the server may.
-func ExcludedPaths(c *Config, s *cluster.Schema, bodies ...map[string]any) []fieldpath.Path {
+func ExcludedPaths(c *Config, s *openapi.Schema, bodies ...map[string]any) []fieldpath.Path {
 	if c == nil {
 		return nil
 	}
@@ -24,7 +24,7 @@ func ExcludedPaths(c *Config, s *cluster.Schema, bodies ...map[string]any) []fie
 }
 
 // ExcludedBy returns the rule that excludes a path.
-func ExcludedBy(c *Config, s *cluster.Schema, p fieldpath.Path, bodies ...map[string]any) (by Place, ok bool) {
+func ExcludedBy(c *Config, s *openapi.Schema, p fieldpath.Path, bodies ...map[string]any) (by Place, ok bool) {
 	if c == nil {
 		return Place{}, false
 	}
@@ -36,7 +36,7 @@ func ExcludedBy(c *Config, s *cluster.Schema, p fieldpath.Path, bodies ...map[st
 	return Place{}, false
 }
 
-func exclusions(c *Config, s *cluster.Schema, bodies []map[string]any) []ruling {
+func exclusions(c *Config, s *openapi.Schema, bodies []map[string]any) []ruling {
 	first := firstBody(bodies)
 	var out []ruling
 	for _, rule := range c.LastAppliedExclusions {

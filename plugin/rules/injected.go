@@ -6,9 +6,9 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 )
 
 // Labels that kapp sets on the objects that it applies.
@@ -22,7 +22,7 @@ const (
 // and claim templates, and only if the files don't set them.
 // Without these labels the update would have to change an immutable selector and replace every Pod.
 // Nothing depends on the labels in other places, such as the object's own metadata.
-func WithInjected(c *Config, s *cluster.Schema, desired, live map[string]any) map[string]any {
+func WithInjected(c *Config, s *openapi.Schema, desired, live map[string]any) map[string]any {
 	for _, place := range injectedPlaces(object.RefOf(live).GroupKind()) {
 		for _, label := range injectedLabels(c, s, place, live) {
 			path := append(slices.Clone(place), PathPart{Key: label})
@@ -40,7 +40,7 @@ func WithInjected(c *Config, s *cluster.Schema, desired, live map[string]any) ma
 
 // injectedLabels returns the labels that kapp may have put into a place. Labels of the
 // configuration count only beside kapp's own labels, since otherwise the files had them.
-func injectedLabels(c *Config, s *cluster.Schema, place RulePath, live map[string]any) []string {
+func injectedLabels(c *Config, s *openapi.Schema, place RulePath, live map[string]any) []string {
 	own := []string{KappApp, KappAssociation}
 	byKapp := slices.ContainsFunc(own, func(label string) bool {
 		return len(concrete(append(slices.Clone(place), PathPart{Key: label}), s, live)) > 0

@@ -9,9 +9,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
@@ -41,7 +41,7 @@ func randomRules(r *rand.Rand) string {
 }
 
 // literally applies the rules to the desired object step by step. It relies on concrete.
-func literally(c *Config, s *cluster.Schema, desired, live map[string]any) map[string]any {
+func literally(c *Config, s *openapi.Schema, desired, live map[string]any) map[string]any {
 	out := desired
 	for _, rule := range c.RebaseRules {
 		for _, p := range concrete(rule.Paths[0], s, out, desired, live) {

@@ -5,9 +5,9 @@ import (
 
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
@@ -46,7 +46,7 @@ func (r Rebased) RuleAt(p fieldpath.Path) (by Place, ok bool) {
 // the result of the previous one, and then the exclusions for existing objects. The planner has
 // removed server fields from both bodies. Without a live object no rule applies, since objects are
 // created as in the files.
-func Rebase(c *Config, s *cluster.Schema, desired, live map[string]any) Rebased {
+func Rebase(c *Config, s *openapi.Schema, desired, live map[string]any) Rebased {
 	if c == nil || desired == nil || live == nil {
 		return Rebased{}
 	}
@@ -72,7 +72,7 @@ func Rebase(c *Config, s *cluster.Schema, desired, live map[string]any) Rebased 
 
 // rebasing is the state while the rules are applied to one object.
 type rebasing struct {
-	schema        *cluster.Schema
+	schema        *openapi.Schema
 	desired, live map[string]any
 	// working is the desired object after the rules so far.
 	working map[string]any
@@ -177,7 +177,7 @@ func (r *rebasing) exclude(rules []FieldRule) {
 }
 
 // children returns the path elements of all direct children of the values.
-func children(s *cluster.Schema, values ...fields.Value) []fieldpath.PathElement {
+func children(s *openapi.Schema, values ...fields.Value) []fieldpath.PathElement {
 	if lists := listsOf(values); len(lists) > 0 {
 		return elements(s, lists...)
 	}

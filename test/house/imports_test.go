@@ -28,6 +28,7 @@ var mayImport = map[string][]string{
 	"plugin/yamlio":     {},
 	"plugin/linediff":   {},
 	"plugin/wording":    {},
+	"plugin/openapi":    {},
 	// Access to the cluster, and the records in it.
 	"plugin/cluster": {"plugin/object", "plugin/mask"},
 	"plugin/cause":   {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/readiness"},
@@ -36,7 +37,7 @@ var mayImport = map[string][]string{
 	"plugin/helm":         {"plugin/object", "plugin/yamlio"},
 	"plugin/helm/storage": {"plugin/helm", "plugin/object", "plugin/cluster"},
 	// Fields of an object and the user's rules for them. They use schemas, but send no requests.
-	"plugin/fields": {"plugin/object", "plugin/cluster"},
+	"plugin/fields": {"plugin/object"},
 	"plugin/rules":  {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/fields", "plugin/expression", "plugin/readiness"},
 	// From files to objects: manifests, charts, sources of Secrets and registries.
 	"plugin/tfstate": {"plugin/object", "plugin/mask"},
@@ -46,7 +47,7 @@ var mayImport = map[string][]string{
 	"plugin/plan":          {"plugin/linediff", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/fields", "plugin/rules", "plugin/readiness"},
 	"plugin/plan/compare":  {"plugin/object", "plugin/cluster", "plugin/state", "plugin/fields"},
 	"plugin/plan/apierror": {},
-	"plugin/plan/check":    {"plugin/object", "plugin/cluster"},
+	"plugin/plan/check":    {"plugin/object"},
 	"plugin/plan/deletion": {"plugin/object", "plugin/cluster", "plugin/fields", "plugin/plan", "plugin/wording"},
 	"plugin/plan/order":    {"plugin/object", "plugin/fields", "plugin/rules", "plugin/plan"},
 	"plugin/plan/prune":    {"plugin/helm", "plugin/object", "plugin/cluster", "plugin/state"},
@@ -109,7 +110,7 @@ var mayImport = map[string][]string{
 }
 
 // shared lists the packages that every package may import. They only work on values.
-var shared = []string{"plugin/object", "plugin/wording", "plugin/yamlio"}
+var shared = []string{"plugin/object", "plugin/openapi", "plugin/wording", "plugin/yamlio"}
 
 // goPackage has the output of `go list -json` for one package.
 type goPackage struct {

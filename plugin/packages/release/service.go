@@ -11,6 +11,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 )
 
@@ -29,9 +30,9 @@ type Cluster interface {
 	Update(ctx context.Context, m cluster.Mapping, body map[string]any, o cluster.WriteOptions) (*unstructured.Unstructured, error)
 	Delete(ctx context.Context, m cluster.Mapping, namespace, name string, o cluster.DeleteOptions) error
 	Remove(ctx context.Context, m cluster.Mapping, namespace, name string, o cluster.DeleteOptions) (deleted bool, err error)
-	Schema(ctx context.Context, gvk schema.GroupVersionKind) (*cluster.Schema, error)
+	Schema(ctx context.Context, gvk schema.GroupVersionKind) (*openapi.Schema, error)
 	SchemaVersion(ctx context.Context, gv schema.GroupVersion) (string, error)
-	Rehearses(ctx context.Context, gvk schema.GroupVersionKind) (bool, error)
+	SupportsDryRun(ctx context.Context, gvk schema.GroupVersionKind) (bool, error)
 	Context() cluster.ContextInfo
 }
 

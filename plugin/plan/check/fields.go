@@ -13,8 +13,8 @@ import (
 	"k8s.io/kube-openapi/pkg/validation/strfmt"
 	"k8s.io/kube-openapi/pkg/validation/validate"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
@@ -32,7 +32,7 @@ type Fault struct {
 
 // Fields compares an object with the schema of its kind. builtIn is set for kinds that
 // aren't defined by a CustomResourceDefinition.
-func Fields(body map[string]any, s *cluster.Schema, builtIn bool) []Fault {
+func Fields(body map[string]any, s *openapi.Schema, builtIn bool) []Fault {
 	c := &checker{builtIn: builtIn}
 	place{checker: c, schema: s}.Validate(body)
 	slices.SortFunc(c.faults, func(a, b Fault) int { return slices.Compare(a.Path, b.Path) })
@@ -49,7 +49,7 @@ type checker struct {
 // where the object has a value, because some schemas contain themselves.
 type place struct {
 	*checker
-	schema *cluster.Schema
+	schema *openapi.Schema
 	path   object.Path
 }
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
@@ -41,7 +41,7 @@ spec:
 `
 
 func TestFields(t *testing.T) {
-	schema := cluster.DefinedSchema(fixture.Body(t, machine), "v1")
+	schema := openapi.DefinedSchema(fixture.Body(t, machine), "v1")
 	for spec, want := range map[string][]string{
 		"{model: m, power: 'on', slots: 2, speed: 1, ready: true, limits: {a: 1}}": nil,
 		"{model: m, speed: 1.5}":                                        nil,
@@ -85,11 +85,11 @@ func TestFields(t *testing.T) {
 func TestFieldsAcceptsValuesWithoutSchema(t *testing.T) {
 	body := fixture.Body(t, "apiVersion: demo.example/v1\nkind: Machine\nmetadata: {name: a}\nspec: {a: 1}")
 	assert.Empty(t, Fields(body, nil, true))
-	assert.Empty(t, Fields(body, cluster.DefinedSchema(fixture.Body(t, machine), "v2"), false))
+	assert.Empty(t, Fields(body, openapi.DefinedSchema(fixture.Body(t, machine), "v2"), false))
 }
 
 func TestFieldsTreatsEmptyStringsOfBuiltInKindsAsMissing(t *testing.T) {
-	schema := cluster.DefinedSchema(fixture.Body(t, machine), "v1")
+	schema := openapi.DefinedSchema(fixture.Body(t, machine), "v1")
 	body := fixture.Body(t, "apiVersion: demo.example/v1\nkind: Machine\nmetadata: {name: a}\nspec: {model: m, power: ''}")
 	assert.Empty(t, Fields(body, schema, true))
 	assert.Len(t, Fields(body, schema, false), 1)

@@ -6,9 +6,9 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 	smdvalue "sigs.k8s.io/structured-merge-diff/v6/value"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 )
 
 // Finding is a path at which the desired, last-applied and live values aren't all equal.
@@ -32,7 +32,7 @@ type Finding struct {
 	// kinds, but not in others. The planner also guesses if only the fields of an adopted manager
 	// show that a value was applied, since they include defaults.
 	Guessed bool
-	schema  *cluster.Schema
+	schema  *openapi.Schema
 }
 
 // Result is the result of a comparison.
@@ -60,14 +60,14 @@ type comparer struct {
 
 // Bodies returns the differences between the desired, last-applied and live object. Without a
 // schema, lists are compared by position.
-func Bodies(d, a, l map[string]any, s *cluster.Schema, custom bool, exclude []fieldpath.Path) Result {
+func Bodies(d, a, l map[string]any, s *openapi.Schema, custom bool, exclude []fieldpath.Path) Result {
 	c := comparer{custom: custom, exclude: exclude}
 	c.walk(scope{schema: s}, fields.Map(d), fields.Map(a), fields.Map(l))
 	return c.out
 }
 
 // Exact returns all differences between two objects, including values that only one of them has.
-func Exact(want, have map[string]any, s *cluster.Schema, custom bool) Result {
+func Exact(want, have map[string]any, s *openapi.Schema, custom bool) Result {
 	c := comparer{custom: custom, exact: true}
 	c.walk(scope{schema: s}, fields.Some(want), fields.Value{}, fields.Some(have))
 	return c.out
@@ -82,27 +82,27 @@ func Files(want, have map[string]any) []Finding {
 }
 
 // All is like Bodies, but also returns paths without a difference.
-func All(d, a, l map[string]any, s *cluster.Schema, custom bool, exclude []fieldpath.Path) []Finding {
+func All(d, a, l map[string]any, s *openapi.Schema, custom bool, exclude []fieldpath.Path) []Finding {
 	c := comparer{custom: custom, exclude: exclude, all: true}
 	c.walk(scope{schema: s}, fields.Map(d), fields.Map(a), fields.Map(l))
 	return c.out.Findings
 }
 
 // Same reports whether two values are the same to the server.
-func Same(s *cluster.Schema, want, have fields.Value, custom bool) bool {
+func Same(s *openapi.Schema, want, have fields.Value, custom bool) bool {
 	return (&comparer{custom: custom}).equal(s, want, have)
 }
 
 // scope is the current position of the comparison.
 type scope struct {
 	path            fieldpath.Path
-	schema          *cluster.Schema
+	schema          *openapi.Schema
 	atomic          fieldpath.Path
 	atomicUnchanged bool
 	excluded        bool
 }
 
-func (s scope) child(e fieldpath.PathElement, schema *cluster.Schema) scope {
+func (s scope) child(e fieldpath.PathElement, schema *openapi.Schema) scope {
 	next := s
 	next.path = append(s.path[:len(s.path):len(s.path)], e)
 	next.schema = schema
@@ -186,9 +186,9 @@ func (c *comparer) compareRemovedElements(s scope, a, l fields.Value) bool {
 		return false
 	}
 	switch s.schema.ListType() {
-	case cluster.ListMap:
+	case openapi.ListMap:
 		return c.byKey(s, nil, al, ll)
-	case cluster.ListSet:
+	case openapi.ListSet:
 		c.bySet(s, nil, al, ll)
 		return true
 	}
@@ -273,7 +273,7 @@ func inMetadata(p fieldpath.Path) bool {
 
 // equal reports whether two values, which may be missing, are the same to the server. For some
 // built-in kinds the server returns null instead of nothing.
-func (c *comparer) equal(s *cluster.Schema, want, have fields.Value) bool {
+func (c *comparer) equal(s *openapi.Schema, want, have fields.Value) bool {
 	if !have.OK || have.V == nil && !c.custom && !c.exact {
 		return !want.OK || (!c.custom && !c.exact && HoldsNothing(want.V))
 	}
@@ -306,7 +306,7 @@ func isZeroScalar(v any) bool {
 // holdsStruct reports whether an empty value contains a mapping with defined fields. The server
 // keeps it and distinguishes it from a missing one: an empty selector selects everything. It drops
 // empty lists and empty mappings with arbitrary keys.
-func holdsStruct(s *cluster.Schema, v any) bool {
+func holdsStruct(s *openapi.Schema, v any) bool {
 	m, ok := v.(map[string]any)
 	if !ok {
 		return false
@@ -342,11 +342,11 @@ func (c *comparer) compareMaps(s scope, d map[string]any, a fields.Value, l map[
 func (c *comparer) compareLists(s scope, d []any, a fields.Value, l []any) {
 	al, _ := a.V.([]any)
 	switch s.schema.ListType() {
-	case cluster.ListMap:
+	case openapi.ListMap:
 		if c.byKey(s, d, al, l) {
 			return
 		}
-	case cluster.ListSet:
+	case openapi.ListSet:
 		c.bySet(s, d, al, l)
 		return
 	}

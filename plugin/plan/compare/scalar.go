@@ -1,14 +1,14 @@
 package compare
 
 import (
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 )
 
 // scalarEqual compares two values like the server. Quantities are equal if they have the same
 // value, but only if the schema defines the field as a Quantity. Other values must have the same
 // type: "8080" differs from 8080.
-func scalarEqual(s *cluster.Schema, a, b any) bool {
+func scalarEqual(s *openapi.Schema, a, b any) bool {
 	if object.Equal(a, b) {
 		return true
 	}

@@ -3,9 +3,9 @@ package compare
 import (
 	"slices"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 )
 
 // sideFilter selects the fields for a text diff: those in the desired (d) or last-applied (a)
@@ -17,7 +17,7 @@ type sideFilter struct {
 }
 
 // Sides returns both sides of the text diff.
-func Sides(before, after, d, a map[string]any, s *cluster.Schema, verified bool) (map[string]any, map[string]any) {
+func Sides(before, after, d, a map[string]any, s *openapi.Schema, verified bool) (map[string]any, map[string]any) {
 	r := sideFilter{verified: verified}
 	b, w := r.visible(s, fields.Map(before), fields.Map(after), fields.Map(d), fields.Map(a))
 	bm, _ := b.V.(map[string]any)
@@ -27,7 +27,7 @@ func Sides(before, after, d, a map[string]any, s *cluster.Schema, verified bool)
 
 // visible returns the visible part of both values at a path, before (b) and after (w). A value is
 // missing if nothing of it is visible.
-func (r sideFilter) visible(s *cluster.Schema, b, w, d, a fields.Value) (before, after fields.Value) {
+func (r sideFilter) visible(s *openapi.Schema, b, w, d, a fields.Value) (before, after fields.Value) {
 	named := d.OK || a.OK
 	differs := b.OK != w.OK || !object.Equal(b.V, w.V)
 	switch {
@@ -57,7 +57,7 @@ func bothMaps(b, w fields.Value) (before, after sideMap, ok bool) {
 
 // keepDesiredFields reduces a new value to the fields in the files. The others are defaults of the server,
 // which the diff doesn't show for new objects either.
-func keepDesiredFields(s *cluster.Schema, w, d fields.Value) fields.Value {
+func keepDesiredFields(s *openapi.Schema, w, d fields.Value) fields.Value {
 	switch desired := d.V.(type) {
 	case map[string]any:
 		got, ok := w.V.(map[string]any)
@@ -84,7 +84,7 @@ func keepDesiredFields(s *cluster.Schema, w, d fields.Value) fields.Value {
 
 // keepDesiredInElements applies keepDesiredFields to the elements of a list. It finds them by key if the list has
 // keys.
-func keepDesiredInElements(s *cluster.Schema, got, desired []any) []any {
+func keepDesiredInElements(s *openapi.Schema, got, desired []any) []any {
 	out, byKey := make([]any, 0, len(got)), map[string]any{}
 	for _, v := range slices.Backward(desired) { // the first element with a key counts
 		if key, ok := fields.KeyOf(s, v); ok {
@@ -93,7 +93,7 @@ func keepDesiredInElements(s *cluster.Schema, got, desired []any) []any {
 	}
 	for i, v := range got {
 		d := fields.Index(desired, i)
-		if s.ListType() == cluster.ListMap {
+		if s.ListType() == openapi.ListMap {
 			key, _ := fields.KeyOf(s, v)
 			d = fields.Get(byKey, key.ID)
 		}
@@ -111,7 +111,7 @@ type sideMap struct {
 	m  map[string]any
 }
 
-func (r sideFilter) maps(s *cluster.Schema, b, w sideMap, d, a fields.Value) (fields.Value, fields.Value) {
+func (r sideFilter) maps(s *openapi.Schema, b, w sideMap, d, a fields.Value) (fields.Value, fields.Value) {
 	dm, _ := d.V.(map[string]any)
 	am, _ := a.V.(map[string]any)
 	bo, wo := map[string]any{}, map[string]any{}
@@ -136,15 +136,15 @@ func (s sideMap) shown(left, other map[string]any) fields.Value {
 	return fields.Value{V: left, OK: s.ok}
 }
 
-func (r sideFilter) lists(s *cluster.Schema, b, w []any, d, a fields.Value) (fields.Value, fields.Value) {
+func (r sideFilter) lists(s *openapi.Schema, b, w []any, d, a fields.Value) (fields.Value, fields.Value) {
 	dl, _ := d.V.([]any)
 	al, _ := a.V.([]any)
 	switch s.ListType() {
-	case cluster.ListMap:
+	case openapi.ListMap:
 		if bo, wo, ok := r.keyed(s, b, w, dl, al); ok {
 			return fields.Some(bo), fields.Some(wo)
 		}
-	case cluster.ListSet:
+	case openapi.ListSet:
 		before := r.set(b, w, dl, al)
 		return fields.Some(before), fields.Some(sortLike(before, r.set(w, b, dl, al)))
 	}
@@ -155,7 +155,7 @@ func (r sideFilter) lists(s *cluster.Schema, b, w []any, d, a fields.Value) (fie
 }
 
 // positions compares the elements by position, for lists without a dry-run.
-func (r sideFilter) positions(s *cluster.Schema, b, w, d, a []any) (fields.Value, fields.Value) {
+func (r sideFilter) positions(s *openapi.Schema, b, w, d, a []any) (fields.Value, fields.Value) {
 	var bo, wo []any
 	for i := range max(len(b), len(w)) {
 		bv, wv := fields.Index(b, i), fields.Index(w, i)
@@ -172,7 +172,7 @@ func (r sideFilter) positions(s *cluster.Schema, b, w, d, a []any) (fields.Value
 	return fields.Some(bo), fields.Some(wo)
 }
 
-func (r sideFilter) keyed(s *cluster.Schema, b, w, d, a []any) ([]any, []any, bool) {
+func (r sideFilter) keyed(s *openapi.Schema, b, w, d, a []any) ([]any, []any, bool) {
 	var ix [4]fields.KeyIndex
 	for i, list := range [][]any{b, w, d, a} {
 		var ok bool

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/check"
 )
@@ -63,7 +64,7 @@ func findLoss(definition map[string]any, version string, stored []*unstructured.
 	if len(stored) > 0 && !slices.ContainsFunc(fields.MapsAt(fields.MapAt(definition, "spec"), "versions"), isVersion) {
 		return "version " + version + ", in which objects are stored"
 	}
-	desired := cluster.DefinedSchema(definition, version)
+	desired := openapi.DefinedSchema(definition, version)
 	for _, u := range stored {
 		for _, fault := range check.Fields(u.Object, desired, false) {
 			if fault.Undeclared && fault.Path[0] != "metadata" {

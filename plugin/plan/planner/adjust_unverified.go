@@ -5,7 +5,7 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/apierror"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/check"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
@@ -30,7 +30,7 @@ func markUnverified(_ context.Context, t *target) error {
 // applies before it, and not the present one. refusal is the answer to its dry run, which also
 // shows this if the server hasn't published the present schema yet.
 func needsNewDefinition(t *target, refusal error) bool {
-	fits := func(s *cluster.Schema) bool { return len(check.Fields(compare.WithoutStatus(t.Send), s, false)) == 0 }
+	fits := func(s *openapi.Schema) bool { return len(check.Fields(compare.WithoutStatus(t.Send), s, false)) == 0 }
 	undeclared := strings.Contains(refusal.Error(), "field not declared in schema")
 	return t.definition != nil && (undeclared || !fits(t.schema)) && fits(t.schemaAtWrite())
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -54,7 +55,7 @@ type target struct {
 	scaled bool
 	// newNamespace is set if the same run creates the object's namespace.
 	newNamespace bool
-	schema       *cluster.Schema
+	schema       *openapi.Schema
 	// definition is nil unless the kind's CustomResourceDefinition is in the input.
 	definition *definedKind
 	// schemaVersion identifies the schema that the server uses to read a stored custom resource.

@@ -118,7 +118,7 @@ func dryRunAsNew(ctx context.Context, t *target) (*unstructured.Unstructured, er
 }
 
 func checkDryRunSupport(ctx context.Context, t *target) error {
-	supported, err := t.planner.Cluster.Rehearses(ctx, t.Mapping.GVK)
+	supported, err := t.planner.Cluster.SupportsDryRun(ctx, t.Mapping.GVK)
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()

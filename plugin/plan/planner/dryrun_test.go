@@ -34,7 +34,7 @@ func (c *putCluster) Mapping(_ context.Context, gk schema.GroupKind, version str
 	}, nil
 }
 
-func (c *putCluster) Rehearses(context.Context, schema.GroupVersionKind) (bool, error) {
+func (c *putCluster) SupportsDryRun(context.Context, schema.GroupVersionKind) (bool, error) {
 	return c.rehearses, nil
 }
 

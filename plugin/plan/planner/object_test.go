@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
@@ -41,7 +42,7 @@ func (b *busyCluster) Get(context.Context, cluster.Mapping, string, string) (*un
 	return b.live.DeepCopy(), nil
 }
 
-func (b *busyCluster) Schema(context.Context, schema.GroupVersionKind) (*cluster.Schema, error) {
+func (b *busyCluster) Schema(context.Context, schema.GroupVersionKind) (*openapi.Schema, error) {
 	return nil, nil
 }
 
@@ -70,7 +71,7 @@ func (b *busyCluster) Update(context.Context, cluster.Mapping, map[string]any, c
 	return nil, errors.New("not expected")
 }
 
-func (b *busyCluster) Rehearses(context.Context, schema.GroupVersionKind) (bool, error) {
+func (b *busyCluster) SupportsDryRun(context.Context, schema.GroupVersionKind) (bool, error) {
 	return false, nil
 }
 

@@ -10,8 +10,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/apierror"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
@@ -156,14 +156,14 @@ func findDisplacedElements(c *comparison, body map[string]any, at blame) []obsta
 }
 
 // eachKeyedList visits the lists of a value whose elements have keys.
-func eachKeyedList(s *cluster.Schema, v any, at fieldpath.Path, visit func(list fieldpath.Path, elements []fieldpath.Path)) {
+func eachKeyedList(s *openapi.Schema, v any, at fieldpath.Path, visit func(list fieldpath.Path, elements []fieldpath.Path)) {
 	switch t := v.(type) {
 	case map[string]any:
 		for _, k := range fields.SortedKeys(t) {
 			eachKeyedList(s.Field(k), t[k], append(at[:len(at):len(at)], fields.Name(k)), visit)
 		}
 	case []any:
-		if s.ListType() != cluster.ListMap {
+		if s.ListType() != openapi.ListMap {
 			return
 		}
 		elements := elementPaths(s, t, at)
@@ -174,12 +174,12 @@ func eachKeyedList(s *cluster.Schema, v any, at fieldpath.Path, visit func(list 
 	}
 }
 
-func findElements(s *cluster.Schema, body map[string]any, list fieldpath.Path) []fieldpath.Path {
+func findElements(s *openapi.Schema, body map[string]any, list fieldpath.Path) []fieldpath.Path {
 	elements, _ := fields.Lookup(body, list).V.([]any)
 	return elementPaths(fields.SchemaAt(s, list), elements, list)
 }
 
-func elementPaths(s *cluster.Schema, list []any, at fieldpath.Path) []fieldpath.Path {
+func elementPaths(s *openapi.Schema, list []any, at fieldpath.Path) []fieldpath.Path {
 	index, ok := fields.IndexByKey(s, list)
 	if !ok {
 		return nil

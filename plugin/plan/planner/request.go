@@ -3,9 +3,9 @@ package planner
 import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -37,7 +37,7 @@ func buildRequest(t *target) (desired, status map[string]any) {
 }
 
 // allowsNull reports whether null is a value at a path of a custom resource.
-func allowsNull(s *cluster.Schema, p fieldpath.Path) bool {
+func allowsNull(s *openapi.Schema, p fieldpath.Path) bool {
 	if len(p) > 1 && p[0].FieldName != nil && *p[0].FieldName == "metadata" {
 		return false
 	}

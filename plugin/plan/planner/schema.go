@@ -9,8 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/check"
 )
 
@@ -31,7 +31,7 @@ func readSchema(ctx context.Context, t *target, exists bool) {
 
 // schemaAtWrite returns the schema that the server will use for the write. If the run applies the
 // kind's definition, this is the new schema. A second apply then finds the object unchanged.
-func (t *target) schemaAtWrite() *cluster.Schema {
+func (t *target) schemaAtWrite() *openapi.Schema {
 	if t.definition != nil {
 		return t.definition.schema(t.Desired.GVK().Version)
 	}
@@ -43,16 +43,16 @@ type definedKind struct {
 	definition map[string]any
 
 	mu      sync.Mutex
-	schemas map[string]*cluster.Schema // by version
+	schemas map[string]*openapi.Schema // by version
 }
 
 // schema returns the schema that a version will have after the run, or nil if it has none.
-func (k *definedKind) schema(version string) *cluster.Schema {
+func (k *definedKind) schema(version string) *openapi.Schema {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	s, known := k.schemas[version]
 	if !known {
-		s = cluster.DefinedSchema(k.definition, version)
+		s = openapi.DefinedSchema(k.definition, version)
 		k.schemas[version] = s
 	}
 	return s
@@ -71,7 +71,7 @@ func findDefinedKinds(inputs []Input) map[schema.GroupKind]*definedKind {
 			kind, _, _ := unstructured.NestedString(o.Body, "spec", "names", "kind")
 			gk := schema.GroupKind{Group: group, Kind: kind}
 			if out[gk] == nil {
-				out[gk] = &definedKind{definition: o.Body, schemas: map[string]*cluster.Schema{}}
+				out[gk] = &definedKind{definition: o.Body, schemas: map[string]*openapi.Schema{}}
 			}
 		}
 	}
@@ -84,7 +84,7 @@ func findDefinedKinds(inputs []Input) map[schema.GroupKind]*definedKind {
 func DropUndeclared(ctx context.Context, c Reader, inputs []Input, objects []*object.Object) (dropped []string) {
 	defined := findDefinedKinds(inputs)
 	for _, o := range objects {
-		var s *cluster.Schema
+		var s *openapi.Schema
 		var err error
 		if kind := defined[o.Ref().GroupKind()]; kind != nil {
 			s = kind.schema(o.GVK().Version)

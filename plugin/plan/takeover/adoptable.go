@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 )
@@ -73,7 +74,7 @@ func withKindAndName(body, live map[string]any) map[string]any {
 }
 
 // extractAdopted returns the part of an object that this tool and adopted managers own.
-func extractAdopted(whole, live map[string]any, s *cluster.Schema) (map[string]any, error) {
+func extractAdopted(whole, live map[string]any, s *openapi.Schema) (map[string]any, error) {
 	entries, err := compare.Owners(live)
 	if err != nil {
 		return nil, err

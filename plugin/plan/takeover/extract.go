@@ -3,13 +3,13 @@ package takeover
 import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 )
 
 // extract reduces a value to the fields of a set. A leaf of the set is kept completely, unless it
 // is a map whose keys may have other owners.
-func extract(s *cluster.Schema, v any, set *fieldpath.Set) any {
+func extract(s *openapi.Schema, v any, set *fieldpath.Set) any {
 	switch t := v.(type) {
 	case map[string]any:
 		out := map[string]any{}
@@ -26,7 +26,7 @@ func extract(s *cluster.Schema, v any, set *fieldpath.Set) any {
 }
 
 // extractAt reduces one field or element. It returns false if the set has no path at or below it.
-func extractAt(s *cluster.Schema, v any, set *fieldpath.Set, e fieldpath.PathElement) (any, bool) {
+func extractAt(s *openapi.Schema, v any, set *fieldpath.Set, e fieldpath.PathElement) (any, bool) {
 	below, member := set.WithPrefix(e), set.Members.Has(e)
 	switch {
 	case !below.Empty():
@@ -42,7 +42,7 @@ func extractAt(s *cluster.Schema, v any, set *fieldpath.Set, e fieldpath.PathEle
 
 // extractElements reduces a list and keeps its order. If the set has an element but none of its
 // fields, only the element's keys are kept.
-func extractElements(s *cluster.Schema, list []any, set *fieldpath.Set) []any {
+func extractElements(s *openapi.Schema, list []any, set *fieldpath.Set) []any {
 	var finder fields.Finder
 	named := map[int]fieldpath.PathElement{}
 	note := func(e fieldpath.PathElement) {

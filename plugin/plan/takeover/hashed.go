@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -55,7 +56,7 @@ func (h Hashed) IsUnchanged(ctx context.Context, m cluster.Mapping, live *unstru
 }
 
 // rebuildObjects reconstructs the possible built objects from the owned fields.
-func rebuildObjects(s *cluster.Schema, live map[string]any, own compare.Ownership, k state.Key) []map[string]any {
+func rebuildObjects(s *openapi.Schema, live map[string]any, own compare.Ownership, k state.Key) []map[string]any {
 	set := own.OwnedOrAdopted()
 	if set.Empty() {
 		return nil

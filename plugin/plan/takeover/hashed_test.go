@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
@@ -20,7 +21,7 @@ import (
 // schemaless is a cluster without schemas. It implements no other method.
 type schemaless struct{ Reader }
 
-func (schemaless) Schema(context.Context, schema.GroupVersionKind) (*cluster.Schema, error) {
+func (schemaless) Schema(context.Context, schema.GroupVersionKind) (*openapi.Schema, error) {
 	return nil, nil
 }
 

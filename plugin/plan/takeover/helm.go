@@ -7,18 +7,18 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 )
 
 // Reader is the cluster access of this package.
 type Reader interface {
 	storage.Reader
-	Schema(ctx context.Context, gvk schema.GroupVersionKind) (*cluster.Schema, error)
+	Schema(ctx context.Context, gvk schema.GroupVersionKind) (*openapi.Schema, error)
 }
 
 // Releases reads the releases that objects belong to, each once. It is safe for

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
@@ -47,9 +47,9 @@ func putBody(t *testing.T, spec string) map[string]any {
 	return fixture.Body(t, "apiVersion: example.com/v1\nkind: Parcel\nmetadata: {name: a}\nspec: "+spec)
 }
 
-func putSchema(t *testing.T) *cluster.Schema {
+func putSchema(t *testing.T) *openapi.Schema {
 	t.Helper()
-	s, err := cluster.ParseSchema([]byte(`{"components": {"schemas": {"Parcel": {"type": "object",
+	s, err := openapi.ParseSchema([]byte(`{"components": {"schemas": {"Parcel": {"type": "object",
 		"x-kubernetes-group-version-kind": [{"group": "example.com", "version": "v1", "kind": "Parcel"}],
 		"properties": {"spec": {"type": "object", "properties": {
 			"keyed": {"type": "array", "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["name"], "items": {"type": "object", "properties": {"name": {"type": "string"}, "v": {"type": "integer"}}}},

@@ -7,14 +7,14 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 )
 
 // findOwnedFields returns the fields that a server-side apply of the body would own. A patch that replaces
 // an apply must write them to managedFields itself.
-func findOwnedFields(s *cluster.Schema, body map[string]any) *fieldpath.Set {
+func findOwnedFields(s *openapi.Schema, body map[string]any) *fieldpath.Set {
 	set := fieldpath.NewSet()
 	w := fieldCollector{set: set}
 	for _, k := range fields.SortedKeys(body) {
@@ -46,7 +46,7 @@ type fieldCollector struct{ set *fieldpath.Set }
 
 // field adds a field of a map. A key that the schema doesn't declare is owned in addition to its
 // contents.
-func (w fieldCollector) field(s *cluster.Schema, in map[string]any, k string, at fieldpath.Path) {
+func (w fieldCollector) field(s *openapi.Schema, in map[string]any, k string, at fieldpath.Path) {
 	at = append(at[:len(at):len(at)], fields.Name(k))
 	below := s.Field(k)
 	w.value(below, in[k], at)
@@ -55,7 +55,7 @@ func (w fieldCollector) field(s *cluster.Schema, in map[string]any, k string, at
 	}
 }
 
-func (w fieldCollector) value(s *cluster.Schema, v any, at fieldpath.Path) {
+func (w fieldCollector) value(s *openapi.Schema, v any, at fieldpath.Path) {
 	switch t := v.(type) {
 	case map[string]any:
 		if s.MapAtomic() {
@@ -66,7 +66,7 @@ func (w fieldCollector) value(s *cluster.Schema, v any, at fieldpath.Path) {
 		}
 		return
 	case []any:
-		if s.ListType() == cluster.ListAtomic {
+		if s.ListType() == openapi.ListAtomic {
 			break
 		}
 		for _, item := range t {
@@ -77,9 +77,9 @@ func (w fieldCollector) value(s *cluster.Schema, v any, at fieldpath.Path) {
 	w.set.Insert(at)
 }
 
-func (w fieldCollector) element(s *cluster.Schema, item any, at fieldpath.Path) {
+func (w fieldCollector) element(s *openapi.Schema, item any, at fieldpath.Path) {
 	e := fieldpath.PathElement{Value: fields.PathValue(item)}
-	if s.ListType() == cluster.ListMap {
+	if s.ListType() == openapi.ListMap {
 		key, ok := fields.KeyOf(s, item)
 		if !ok {
 			return // the server refuses such an element

@@ -3,13 +3,13 @@ package takeover
 import (
 	"slices"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 )
 
 // overlay merges a desired value into a live value, like a server-side apply. It merges maps and
 // keyed lists, and replaces everything else.
-func overlay(s *cluster.Schema, live, want fields.Value) fields.Value {
+func overlay(s *openapi.Schema, live, want fields.Value) fields.Value {
 	switch wv := want.V.(type) {
 	case map[string]any:
 		lv, ok := live.V.(map[string]any)
@@ -32,11 +32,11 @@ func overlay(s *cluster.Schema, live, want fields.Value) fields.Value {
 	}
 }
 
-func overlayList(s *cluster.Schema, live, want []any) []any {
+func overlayList(s *openapi.Schema, live, want []any) []any {
 	switch {
-	case s.ListType() == cluster.ListSet:
+	case s.ListType() == openapi.ListSet:
 		return overlayKeyed(s, fields.IndexByValue(live), fields.IndexByValue(want))
-	case s.ListType() == cluster.ListMap:
+	case s.ListType() == openapi.ListMap:
 		l, lok := fields.IndexByKey(s, live)
 		w, wok := fields.IndexByKey(s, want)
 		if lok && wok {
@@ -48,7 +48,7 @@ func overlayList(s *cluster.Schema, live, want []any) []any {
 	return want
 }
 
-func overlayKeyed(s *cluster.Schema, live, want fields.KeyIndex) []any {
+func overlayKeyed(s *openapi.Schema, live, want fields.KeyIndex) []any {
 	out := []any{}
 	for _, id := range mergeOrder(live.Ids(), want.Ids()) {
 		v := live.Get(id)

@@ -5,14 +5,14 @@ import (
 
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 )
 
 // Update is the change of one live object.
 type Update struct {
-	Schema    *cluster.Schema
+	Schema    *openapi.Schema
 	Ownership compare.Ownership
 	// Live is the unmodified live object. Desired is the compared body, and Send is the body of
 	// the server-side apply.
@@ -90,14 +90,14 @@ func (u Update) outermostRemoved() []fieldpath.Path {
 
 // outermost returns the first field along a path that the body lacks. It skips metadata, maps with
 // arbitrary keys and keyed lists. Other users may have added entries to them that have no owner.
-func outermost(finder *fields.Finder, s *cluster.Schema, body map[string]any, p fieldpath.Path) fieldpath.Path {
+func outermost(finder *fields.Finder, s *openapi.Schema, body map[string]any, p fieldpath.Path) fieldpath.Path {
 	if len(p) == 0 || p[0].FieldName == nil || *p[0].FieldName == "metadata" {
 		return p
 	}
 	for i := range p {
 		at := p[:i+1]
 		s = fields.SchemaAt(s, p[i:i+1])
-		shared := !s.Known() || s.AnyKeys() || s.ListType() != cluster.ListAtomic
+		shared := !s.Known() || s.AnyKeys() || s.ListType() != openapi.ListAtomic
 		if !shared && !finder.Lookup(body, at).OK {
 			return at
 		}

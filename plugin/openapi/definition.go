@@ -1,4 +1,4 @@
-package cluster
+package openapi
 
 import (
 	"encoding/json"
@@ -22,11 +22,11 @@ func DefinedSchema(definition map[string]any, version string) *Schema {
 		if err != nil {
 			return nil
 		}
-		node := decodeNode(raw)
-		if node != nil {
-			node.Embedded = true // the server adds apiVersion, kind and metadata
+		n := decodeNode(raw)
+		if n != nil {
+			n.Embedded = true // the server adds apiVersion, kind and metadata
 		}
-		return newDocument(nil).resolve(node)
+		return newDocument(nil).resolve(n)
 	}
 	return nil
 }

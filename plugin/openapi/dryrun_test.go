@@ -1,10 +1,9 @@
-package cluster
+package openapi
 
 import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-	"k8s.io/apimachinery/pkg/util/sets"
 )
 
 // An update may only be sent as a dry-run if the server documents that. The reduced
@@ -23,30 +22,12 @@ func TestDryRunKinds(t *testing.T) {
 		"components": {"schemas": {}}
 	}`
 	want := []groupVersionKind{{"g", "v1", "A"}, {"g", "v1", "B"}}
-	doc, err := parseDocument([]byte(document))
+	doc, err := Parse([]byte(document))
 	require.NoError(t, err)
-	require.Equal(t, want, doc.rehearsed)
-	reduced, err := doc.reduced()
+	require.Equal(t, want, doc.dryRunKinds)
+	reduced, err := doc.Reduce()
 	require.NoError(t, err)
-	again, err := parseDocument(reduced)
+	again, err := Parse(reduced)
 	require.NoError(t, err)
-	require.Equal(t, want, again.rehearsed)
-}
-
-func TestOnlyPut(t *testing.T) {
-	tests := map[string]struct {
-		verbs []string
-		want  bool
-	}{
-		"all verbs": {[]string{"get", "list", "create", "update", "patch", "delete"}, false},
-		"no patch":  {[]string{"get", "list", "create", "update", "delete"}, true},
-		"no verbs":  {nil, false},
-		"read only": {[]string{"get", "list"}, false},
-	}
-	for name, tt := range tests {
-		t.Run(name, func(t *testing.T) {
-			m := Mapping{Verbs: sets.New(tt.verbs...)}
-			require.Equal(t, tt.want, m.OnlyPut())
-		})
-	}
+	require.Equal(t, want, again.dryRunKinds)
 }

@@ -1,4 +1,4 @@
-package cluster
+package openapi
 
 import (
 	"encoding/json"
@@ -17,31 +17,31 @@ const quantityName = "io.k8s.apimachinery.pkg.api.resource.Quantity"
 // maxReferences limits chains of references, which could otherwise be endless.
 const maxReferences = 32
 
-// schemaNode holds the parts of an OpenAPI v3 schema that are needed to diff objects and check new
+// node holds the parts of an OpenAPI v3 schema that are needed to diff objects and check new
 // ones. Its JSON form is a subset of the server's, so the same code can read the reduced copy on
-// disk. A new field needs another reducedForm.
-type schemaNode struct {
-	Ref             string                 `json:"$ref,omitempty"`
-	AllOf           []*schemaNode          `json:"allOf,omitempty"`
-	Type            string                 `json:"type,omitempty"`
-	Format          string                 `json:"format,omitempty"`
-	Nullable        bool                   `json:"nullable,omitempty"`
-	Default         any                    `json:"default,omitempty"`
-	Enum            []any                  `json:"enum,omitempty"`
-	Required        []string               `json:"required,omitempty"`
-	Properties      map[string]*schemaNode `json:"properties,omitempty"`
-	Values          *schemaNode            `json:"-"`
-	RawValues       json.RawMessage        `json:"additionalProperties,omitempty"`
-	Items           *schemaNode            `json:"items,omitempty"`
-	ListType        string                 `json:"x-kubernetes-list-type,omitempty"`
-	ListMapKeys     []string               `json:"x-kubernetes-list-map-keys,omitempty"`
-	PatchStrategy   string                 `json:"x-kubernetes-patch-strategy,omitempty"`
-	PatchMergeKey   string                 `json:"x-kubernetes-patch-merge-key,omitempty"`
-	MapType         string                 `json:"x-kubernetes-map-type,omitempty"`
-	IntOrString     bool                   `json:"x-kubernetes-int-or-string,omitempty"`
-	PreserveUnknown bool                   `json:"x-kubernetes-preserve-unknown-fields,omitempty"`
-	Embedded        bool                   `json:"x-kubernetes-embedded-resource,omitempty"`
-	Kinds           []groupVersionKind     `json:"x-kubernetes-group-version-kind,omitempty"`
+// disk. A new field needs another reducedForm in package cluster.
+type node struct {
+	Ref             string             `json:"$ref,omitempty"`
+	AllOf           []*node            `json:"allOf,omitempty"`
+	Type            string             `json:"type,omitempty"`
+	Format          string             `json:"format,omitempty"`
+	Nullable        bool               `json:"nullable,omitempty"`
+	Default         any                `json:"default,omitempty"`
+	Enum            []any              `json:"enum,omitempty"`
+	Required        []string           `json:"required,omitempty"`
+	Properties      map[string]*node   `json:"properties,omitempty"`
+	Values          *node              `json:"-"`
+	RawValues       json.RawMessage    `json:"additionalProperties,omitempty"`
+	Items           *node              `json:"items,omitempty"`
+	ListType        string             `json:"x-kubernetes-list-type,omitempty"`
+	ListMapKeys     []string           `json:"x-kubernetes-list-map-keys,omitempty"`
+	PatchStrategy   string             `json:"x-kubernetes-patch-strategy,omitempty"`
+	PatchMergeKey   string             `json:"x-kubernetes-patch-merge-key,omitempty"`
+	MapType         string             `json:"x-kubernetes-map-type,omitempty"`
+	IntOrString     bool               `json:"x-kubernetes-int-or-string,omitempty"`
+	PreserveUnknown bool               `json:"x-kubernetes-preserve-unknown-fields,omitempty"`
+	Embedded        bool               `json:"x-kubernetes-embedded-resource,omitempty"`
+	Kinds           []groupVersionKind `json:"x-kubernetes-group-version-kind,omitempty"`
 }
 
 // groupVersionKind is the form in which definitions name their kinds.
@@ -51,34 +51,34 @@ type groupVersionKind struct {
 	Kind    string `json:"kind"`
 }
 
-// schemaDocument is the OpenAPI v3 document of one group version. Definitions are
+// Document is the OpenAPI v3 document of one group version. Definitions are
 // decoded on first use, because a run needs only a few of several hundred.
-type schemaDocument struct {
+type Document struct {
 	kinds       map[schema.GroupVersionKind]string
 	definitions map[string]json.RawMessage
-	// rehearsed lists the kinds whose update supports the parameter dryRun.
-	rehearsed []groupVersionKind
+	// dryRunKinds lists the kinds whose update supports the parameter dryRun.
+	dryRunKinds []groupVersionKind
 
 	mu      sync.Mutex
-	decoded map[string]*schemaNode
+	decoded map[string]*node
 }
 
 // ParseSchema returns the schema of a kind from an OpenAPI v3 document, as the server
 // returns it below /openapi/v3. It returns nil without an error if the document doesn't
 // have the kind.
 func ParseSchema(openAPIv3JSON []byte, gvk schema.GroupVersionKind) (*Schema, error) {
-	doc, err := parseDocument(openAPIv3JSON)
+	doc, err := Parse(openAPIv3JSON)
 	if err != nil {
 		return nil, err
 	}
-	return doc.kind(gvk), nil
+	return doc.Kind(gvk), nil
 }
 
-// parseDocument splits a document into definitions and finds their kinds.
-func parseDocument(data []byte) (*schemaDocument, error) {
+// Parse splits a document into definitions and finds their kinds.
+func Parse(data []byte) (*Document, error) {
 	var raw struct {
 		Paths      map[string]pathItem `json:"paths"`
-		Rehearsed  []groupVersionKind  `json:"x-rehearsed"` // only in the reduced form
+		DryRun     []groupVersionKind  `json:"x-rehearsed"` // only in the reduced form
 		Components struct {
 			Schemas map[string]json.RawMessage `json:"schemas"`
 		} `json:"components"`
@@ -87,7 +87,7 @@ func parseDocument(data []byte) (*schemaDocument, error) {
 		return nil, fmt.Errorf("parse OpenAPI v3 document: %w", err)
 	}
 	doc := newDocument(raw.Components.Schemas)
-	doc.rehearsed = append(raw.Rehearsed, dryRunKinds(raw.Paths)...)
+	doc.dryRunKinds = append(raw.DryRun, findDryRunKinds(raw.Paths)...)
 	for name, definition := range doc.definitions {
 		var kinds struct {
 			GVKs []groupVersionKind `json:"x-kubernetes-group-version-kind"`
@@ -103,28 +103,28 @@ func parseDocument(data []byte) (*schemaDocument, error) {
 	return doc, nil
 }
 
-func newDocument(definitions map[string]json.RawMessage) *schemaDocument {
-	return &schemaDocument{
+func newDocument(definitions map[string]json.RawMessage) *Document {
+	return &Document{
 		kinds:       map[schema.GroupVersionKind]string{},
 		definitions: definitions,
-		decoded:     map[string]*schemaNode{},
+		decoded:     map[string]*node{},
 	}
 }
 
-// kind returns the schema of a kind, or nil if the document doesn't have it.
-func (d *schemaDocument) kind(gvk schema.GroupVersionKind) *Schema {
+// Kind returns the schema of a kind, or nil if the document doesn't have it.
+func (d *Document) Kind(gvk schema.GroupVersionKind) *Schema {
 	name, ok := d.kinds[gvk]
 	if !ok {
 		return nil
 	}
-	return d.resolve(&schemaNode{Ref: refPrefix + name})
+	return d.resolve(&node{Ref: refPrefix + name})
 }
 
 const refPrefix = "#/components/schemas/"
 
 // resolve follows the references and allOf of a node. It returns nil if the references
 // can't be resolved.
-func (d *schemaDocument) resolve(n *schemaNode) *Schema {
+func (d *Document) resolve(n *node) *Schema {
 	s := &Schema{doc: d}
 	d.collect(n, s, 0)
 	if len(s.layers) == 0 {
@@ -133,7 +133,7 @@ func (d *schemaDocument) resolve(n *schemaNode) *Schema {
 	return s
 }
 
-func (d *schemaDocument) collect(n *schemaNode, s *Schema, depth int) {
+func (d *Document) collect(n *node, s *Schema, depth int) {
 	if n == nil || depth > maxReferences {
 		return
 	}
@@ -151,13 +151,13 @@ func (d *schemaDocument) collect(n *schemaNode, s *Schema, depth int) {
 
 // definition returns a decoded definition. It returns nil if the definition can't be
 // decoded. The diff then compares lists by position.
-func (d *schemaDocument) definition(name string) *schemaNode {
+func (d *Document) definition(name string) *node {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if n, ok := d.decoded[name]; ok {
 		return n
 	}
-	var n *schemaNode
+	var n *node
 	if raw, ok := d.definitions[name]; ok {
 		n = decodeNode(raw)
 	}
@@ -165,8 +165,8 @@ func (d *schemaDocument) definition(name string) *schemaNode {
 	return n
 }
 
-func decodeNode(raw json.RawMessage) *schemaNode {
-	n := &schemaNode{}
+func decodeNode(raw json.RawMessage) *node {
+	n := &node{}
 	if err := utiljson.Unmarshal(raw, n); err != nil {
 		return nil
 	}
@@ -176,7 +176,7 @@ func decodeNode(raw json.RawMessage) *schemaNode {
 
 // expand decodes additionalProperties, which is either a schema or a boolean. It also completes the
 // types of lists.
-func (n *schemaNode) expand() {
+func (n *node) expand() {
 	if n == nil {
 		return
 	}
@@ -195,7 +195,7 @@ func (n *schemaNode) expand() {
 
 // deriveListType gives a list without a type the type that the server derives from its patch
 // strategy. Up to Kubernetes 1.29, containers and many other lists have only that strategy.
-func (n *schemaNode) deriveListType() {
+func (n *node) deriveListType() {
 	strategy, key := n.PatchStrategy, n.PatchMergeKey
 	n.PatchStrategy, n.PatchMergeKey = "", ""
 	switch {
@@ -207,10 +207,10 @@ func (n *schemaNode) deriveListType() {
 	}
 }
 
-// reduced encodes only the parts of the document that schemaNode reads, which is a
-// tenth of the size. parseDocument can read the result.
-func (d *schemaDocument) reduced() ([]byte, error) {
-	out := make(map[string]*schemaNode, len(d.definitions))
+// Reduce encodes only the parts of the document that node reads, which is a
+// tenth of the size. Parse can read the result.
+func (d *Document) Reduce() ([]byte, error) {
+	out := make(map[string]*node, len(d.definitions))
 	for name, raw := range d.definitions {
 		n := decodeNode(raw)
 		if n == nil {
@@ -221,18 +221,18 @@ func (d *schemaDocument) reduced() ([]byte, error) {
 		}
 		out[name] = n
 	}
-	return json.Marshal(map[string]any{"components": map[string]any{"schemas": out}, "x-rehearsed": d.rehearsed})
+	return json.Marshal(map[string]any{"components": map[string]any{"schemas": out}, "x-rehearsed": d.dryRunKinds})
 }
 
 // reduce replaces RawValues with the encoded Values, which hold only the needed parts.
-func (n *schemaNode) reduce() error {
+func (n *node) reduce() error {
 	if n == nil {
 		return nil
 	}
 	if len(n.Kinds) > 1 {
 		n.Kinds = nil
 	}
-	children := append([]*schemaNode{n.Items, n.Values}, n.AllOf...)
+	children := append([]*node{n.Items, n.Values}, n.AllOf...)
 	for _, p := range n.Properties {
 		children = append(children, p)
 	}

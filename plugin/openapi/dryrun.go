@@ -1,7 +1,6 @@
-package cluster
+package openapi
 
 import (
-	"context"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -21,9 +20,9 @@ type parameter struct {
 	Name string `json:"name"`
 }
 
-// dryRunKinds lists the kinds whose update supports the parameter dryRun on all of
+// findDryRunKinds lists the kinds whose update supports the parameter dryRun on all of
 // their paths.
-func dryRunKinds(paths map[string]pathItem) []groupVersionKind {
+func findDryRunKinds(paths map[string]pathItem) []groupVersionKind {
 	takes := map[groupVersionKind]bool{}
 	for _, item := range paths {
 		if item.Put == nil || item.Put.Kind.Kind == "" {
@@ -45,15 +44,7 @@ func dryRunKinds(paths map[string]pathItem) []groupVersionKind {
 	return out
 }
 
-// Rehearses reports whether the server documents a dry-run for updates of a kind. A
-// server that ignores the parameter would perform the update, so callers must not send
-// a dry-run to other kinds. Rehearses needs the same requests as [Client.Schema].
-func (c *Client) Rehearses(ctx context.Context, gvk schema.GroupVersionKind) (bool, error) {
-	c.schemas.mu.Lock()
-	defer c.schemas.mu.Unlock()
-	doc, err := c.document(ctx, gvk.GroupVersion())
-	if err != nil || doc == nil {
-		return false, err
-	}
-	return slices.Contains(doc.rehearsed, groupVersionKind(gvk)), nil
+// SupportsDryRun reports whether the document has a dry-run for updates of a kind.
+func (d *Document) SupportsDryRun(gvk schema.GroupVersionKind) bool {
+	return slices.Contains(d.dryRunKinds, groupVersionKind(gvk))
 }

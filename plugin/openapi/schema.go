@@ -1,4 +1,4 @@
-package cluster
+package openapi
 
 import (
 	"maps"
@@ -18,10 +18,10 @@ const (
 // Schema is one node of a kind's OpenAPI v3 schema. All methods work on a nil *Schema,
 // which means that the schema is unknown.
 type Schema struct {
-	doc *schemaDocument
+	doc *Document
 	// layers are the node itself and the nodes that it refers to ($ref and allOf),
 	// nearest first. For each property, the first layer that sets it is used.
-	layers []*schemaNode
+	layers []*node
 	// quantity is set if a reference to this node names Quantity.
 	quantity bool
 }
@@ -113,12 +113,12 @@ func (s *Schema) Default() any {
 // MapAtomic reports whether the server replaces the whole object instead of merging its
 // fields.
 func (s *Schema) MapAtomic() bool {
-	return s.any(func(n *schemaNode) bool { return n.MapType == "atomic" })
+	return s.any(func(n *node) bool { return n.MapType == "atomic" })
 }
 
 // AnyKeys reports whether the object is a map with arbitrary keys, such as labels.
 func (s *Schema) AnyKeys() bool {
-	return s.any(func(n *schemaNode) bool { return n.Values != nil })
+	return s.any(func(n *node) bool { return n.Values != nil })
 }
 
 // IsQuantity reports whether the value is a resource quantity, for which 1 and "1000m"
@@ -128,30 +128,30 @@ func (s *Schema) IsQuantity() bool { return s != nil && s.quantity }
 
 // IsIntOrString reports whether the field accepts both a number and a string.
 func (s *Schema) IsIntOrString() bool {
-	return s.any(func(n *schemaNode) bool { return n.IntOrString || n.Format == "int-or-string" })
+	return s.any(func(n *node) bool { return n.IntOrString || n.Format == "int-or-string" })
 }
 
 // Nullable reports whether null is a valid value, which must then be sent.
 func (s *Schema) Nullable() bool {
-	return s.any(func(n *schemaNode) bool { return n.Nullable })
+	return s.any(func(n *node) bool { return n.Nullable })
 }
 
 // PreserveUnknown reports whether the server keeps fields that aren't in the schema.
 func (s *Schema) PreserveUnknown() bool {
-	return s.any(func(n *schemaNode) bool { return n.PreserveUnknown })
+	return s.any(func(n *node) bool { return n.PreserveUnknown })
 }
 
 // Open reports whether an object may have fields that Field returns nothing for.
 func (s *Schema) Open() bool {
-	described := func(n *schemaNode) bool { return len(n.Properties) > 0 }
-	open := func(n *schemaNode) bool { return n.PreserveUnknown || string(n.RawValues) == "true" }
+	described := func(n *node) bool { return len(n.Properties) > 0 }
+	open := func(n *node) bool { return n.PreserveUnknown || string(n.RawValues) == "true" }
 	return !s.any(described) || s.any(open)
 }
 
 // Embedded reports whether the value is a complete object. It may then have the fields
 // apiVersion, kind and metadata, even if the schema doesn't name them.
 func (s *Schema) Embedded() bool {
-	return s.any(func(n *schemaNode) bool { return n.Embedded })
+	return s.any(func(n *node) bool { return n.Embedded })
 }
 
 // Fields returns the names of the properties, sorted.
@@ -209,7 +209,7 @@ func (s *Schema) Type() string {
 	return ""
 }
 
-func (s *Schema) any(has func(*schemaNode) bool) bool {
+func (s *Schema) any(has func(*node) bool) bool {
 	if s == nil {
 		return false
 	}

@@ -1,4 +1,4 @@
-package cluster
+package openapi
 
 import (
 	"encoding/json"
@@ -188,11 +188,11 @@ func TestReducedDocumentHasTheSameSchemas(t *testing.T) {
 		t.Run(file, func(t *testing.T) {
 			data, err := os.ReadFile(filepath.Join("testdata", file))
 			require.NoError(t, err)
-			full, err := parseDocument(data)
+			full, err := Parse(data)
 			require.NoError(t, err)
-			small, err := full.reduced()
+			small, err := full.Reduce()
 			require.NoError(t, err)
-			again, err := parseDocument(small)
+			again, err := Parse(small)
 			require.NoError(t, err)
 
 			assert.Equal(t, full.kinds, again.kinds)
@@ -206,7 +206,7 @@ func TestReducedDocumentHasTheSameSchemas(t *testing.T) {
 }
 
 // asJSON encodes a node with its decoded additionalProperties, without the raw copy.
-func asJSON(t *testing.T, n *schemaNode) string {
+func asJSON(t *testing.T, n *node) string {
 	t.Helper()
 	require.NoError(t, n.reduce())
 	data, err := json.Marshal(n)
@@ -222,16 +222,16 @@ func FuzzParseSchema(f *testing.F) {
 	}
 	f.Add([]byte(`{"components":{"schemas":{"K":{"x-kubernetes-group-version-kind":[{"kind":"K"}],"items":{"items":null}}}}}`))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		doc, err := parseDocument(data)
+		doc, err := Parse(data)
 		if err != nil {
 			return
 		}
 		for gvk := range doc.kinds {
-			s := doc.kind(gvk)
+			s := doc.Kind(gvk)
 			at(s, "spec", "a", "[]", "b").KeyDefault("c")
 			s.Item().ListMapKeys()
 		}
-		if _, err := doc.reduced(); err != nil {
+		if _, err := doc.Reduce(); err != nil {
 			t.Errorf("a document that was read can't be written: %v", err)
 		}
 	})
@@ -252,11 +252,11 @@ func TestListsWithoutATypeFollowTheirPatchStrategy(t *testing.T) {
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			doc, err := parseDocument([]byte(`{"components":{"schemas":{"K":{
+			doc, err := Parse([]byte(`{"components":{"schemas":{"K":{
 				"x-kubernetes-group-version-kind":[{"version":"v1","kind":"K"}],
 				"properties":{"list":{"type":"array",` + test.extensions + `}}}}}}`))
 			require.NoError(t, err)
-			cached, err := doc.reduced()
+			cached, err := doc.Reduce()
 			require.NoError(t, err)
 			s, err := ParseSchema(cached, schema.GroupVersionKind{Version: "v1", Kind: "K"})
 			require.NoError(t, err)
