@@ -46,7 +46,7 @@ func (a attempt) join() attemptReport {
 // fails. If the object has a label, it only checks the version.
 func (a attempt) addLabel(rep *attemptReport) error {
 	o, manager := *rep.planned, a.exec.Policy.FieldManager
-	if applySetID(o.Live) != "" || o.Mapping.OnlyPut() {
+	if applySetID(o.Live) != "" || o.Mapping.SupportsOnlyPut() {
 		live, err := a.exec.Client.Get(a.requests, o.Mapping, o.Ref.Namespace, o.Ref.Name)
 		if err == nil && live.GetResourceVersion() != o.ResourceVersion {
 			return errReplan

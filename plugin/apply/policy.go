@@ -21,9 +21,9 @@ type Policy struct {
 	NoWait bool
 	// IgnoreUnchanged starts deletions even if unchanged objects aren't ready.
 	IgnoreUnchanged bool
-	// Answerable waits for every object, including unchanged ones. An object that doesn't become ready
+	// RequireAllReady waits for every object, including unchanged ones. An object that doesn't become ready
 	// is a failure of the run, even if it wasn't ready before.
-	Answerable bool
+	RequireAllReady bool
 	// ObjectTimeout limits the attempts at one object, and then the wait for it; 0 means 15
 	// minutes for each.
 	ObjectTimeout time.Duration

@@ -61,7 +61,7 @@ func (r *run) mustWait(n *node) bool {
 
 // requiresReady reports whether an object must become ready even if the run doesn't change it.
 // Either the policy requires readiness, or an earlier run ended while it waited for the object.
-func (r *run) requiresReady(n *node) bool { return r.exec.Policy.Answerable || n.planned.Awaited }
+func (r *run) requiresReady(n *node) bool { return r.exec.Policy.RequireAllReady || n.planned.Awaited }
 
 func (n *node) successOutcome() Outcome {
 	if n.planned.Op.Writes() {

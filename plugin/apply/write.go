@@ -62,7 +62,7 @@ func (a attempt) apply(o *plan.Object) (*unstructured.Unstructured, error) {
 		}
 		body = withPreconditions(o.Send, string(o.UID), version)
 	}
-	if o.Mapping.OnlyPut() {
+	if o.Mapping.SupportsOnlyPut() {
 		return a.put(o, body, creates)
 	}
 	options := cluster.ApplyOptions{Force: o.Force && !creates, Manager: a.exec.Policy.FieldManager, Validation: a.exec.Policy.Validation}

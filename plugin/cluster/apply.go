@@ -56,7 +56,7 @@ func (c *Client) Apply(ctx context.Context, m Mapping, body map[string]any, o Ap
 	if manager == "" {
 		return nil, r.fail(errors.New("no field manager was given"))
 	}
-	if o.Validation != "" && object.BuiltIn(m.GVK.Group) {
+	if o.Validation != "" && object.IsBuiltIn(m.GVK.Group) {
 		// kube-apiserver refuses unknown fields of an apply at every level. The other levels only make
 		// it parse the body again to find duplicate keys, which a map can't have.
 		o.Validation = ValidateIgnore

@@ -70,7 +70,7 @@ func confirmsDeletion(answer []byte, m Mapping, uid types.UID) bool {
 	if said.Kind == "Status" {
 		return said.Status == metav1.StatusSuccess && said.Details.UID == uid
 	}
-	return object.BuiltIn(m.GVK.Group) && said.Kind == m.GVK.Kind && said.Metadata.UID == uid && said.Metadata.DeletionTimestamp == ""
+	return object.IsBuiltIn(m.GVK.Group) && said.Kind == m.GVK.Kind && said.Metadata.UID == uid && said.Metadata.DeletionTimestamp == ""
 }
 
 // body returns the DeleteOptions object of the API.

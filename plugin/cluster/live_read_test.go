@@ -127,13 +127,13 @@ func TestLiveSchema(t *testing.T) {
 	assert.Equal(t, "TCP", containers.Item().Field("ports").KeyDefault("protocol"))
 	assert.True(t, containers.Item().Field("resources").Field("requests").Field("cpu").IsQuantity())
 	assert.True(t, deployment.Field("spec").Field("strategy").Field("rollingUpdate").Field("maxUnavailable").IsIntOrString())
-	assert.True(t, deployment.Field("spec").Field("selector").MapAtomic())
+	assert.True(t, deployment.Field("spec").Field("selector").IsAtomicMap())
 
 	service, err := c.Schema(t.Context(), schema.GroupVersionKind{Version: "v1", Kind: "Service"})
 	require.NoError(t, err)
 	assert.Equal(t, []string{"port", "protocol"}, service.Field("spec").Field("ports").ListMapKeys())
 	assert.Equal(t, "TCP", service.Field("spec").Field("ports").KeyDefault("protocol"))
-	assert.True(t, service.Field("spec").Field("selector").MapAtomic())
+	assert.True(t, service.Field("spec").Field("selector").IsAtomicMap())
 	assert.True(t, service.Field("spec").Field("ports").Item().Field("targetPort").IsIntOrString())
 	assert.Len(t, slices.Compact(g.take()), 3, "one request for the hashes and two for documents, without repetitions")
 
@@ -159,9 +159,9 @@ func TestLiveSchemaOfCRD(t *testing.T) {
 	assert.Equal(t, []string{"port", "protocol"}, spec.Field("endpoints").ListMapKeys())
 	assert.Equal(t, "TCP", spec.Field("endpoints").KeyDefault("protocol"))
 	assert.Equal(t, openapi.ListSet, spec.Field("tags").ListType())
-	assert.True(t, spec.Field("maybe").Nullable())
-	assert.True(t, spec.Field("whole").MapAtomic())
-	assert.True(t, spec.Field("free").PreserveUnknown())
+	assert.True(t, spec.Field("maybe").IsNullable())
+	assert.True(t, spec.Field("whole").IsAtomicMap())
+	assert.True(t, spec.Field("free").PreservesUnknown())
 	assert.True(t, spec.Field("port").IsIntOrString())
 	assert.Equal(t, openapi.ListMap, s.Field("metadata").Field("ownerReferences").ListType())
 }

@@ -36,10 +36,10 @@ type Mapping struct {
 // Can reports whether the server allows a verb on the resource.
 func (m Mapping) Can(verb string) bool { return m.Verbs.Has(verb) }
 
-// OnlyPut reports whether the resource supports update but not patch. Some extension
+// SupportsOnlyPut reports whether the resource supports update but not patch. Some extension
 // servers have such resources. Server-side apply doesn't work for them, because it is a
 // patch.
-func (m Mapping) OnlyPut() bool { return m.Can("update") && !m.Can("patch") }
+func (m Mapping) SupportsOnlyPut() bool { return m.Can("update") && !m.Can("patch") }
 
 // HasStatus reports whether the resource has a status subresource.
 func (m Mapping) HasStatus() bool { return m.Subresources.Has("status") }

@@ -264,7 +264,7 @@ func TestOnlyPut(t *testing.T) {
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			m := Mapping{Verbs: sets.New(tt.verbs...)}
-			require.Equal(t, tt.want, m.OnlyPut())
+			require.Equal(t, tt.want, m.SupportsOnlyPut())
 		})
 	}
 }

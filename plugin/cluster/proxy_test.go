@@ -62,5 +62,5 @@ func TestAPageOfAProxyAboutAWriteIsNotQuoted(t *testing.T) {
 func TestAProxyMayHideTheSchemas(t *testing.T) {
 	s, err := connectTo(t, proxyPage(404, "text/html", "")).Schema(t.Context(), deploymentKind)
 	require.NoError(t, err)
-	assert.False(t, s.Known())
+	assert.False(t, s.IsKnown())
 }

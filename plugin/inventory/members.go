@@ -86,6 +86,6 @@ func keyOf(manifest string, m cluster.Mapping, u *unstructured.Unstructured) sta
 // without server-side apply, an update counts too.
 func AppliedBy(manager string, m cluster.Mapping, u *unstructured.Unstructured) bool {
 	return slices.ContainsFunc(u.GetManagedFields(), func(e metav1.ManagedFieldsEntry) bool {
-		return e.Manager == manager && e.Subresource == "" && (e.Operation == metav1.ManagedFieldsOperationApply || m.OnlyPut())
+		return e.Manager == manager && e.Subresource == "" && (e.Operation == metav1.ManagedFieldsOperationApply || m.SupportsOnlyPut())
 	})
 }

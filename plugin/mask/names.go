@@ -9,8 +9,8 @@ import (
 // secretName is the only list of names that suggest a secret value.
 var secretName = regexp.MustCompile(`(?i)pass|^pwd$|secret|token|credential|private|api[_-]?key|access[_-]?key|encryption[_-]?key|connection[_-]?string|dockercfg|auth|dsn`)
 
-// SoundsSecret reports whether the name of a variable or key suggests a secret value.
-func SoundsSecret(name string) bool { return secretName.MatchString(name) }
+// IsSecretName reports whether the name of a variable or key suggests a secret value.
+func IsSecretName(name string) bool { return secretName.MatchString(name) }
 
 // IsSecretAttribute reports whether an attribute of a Terraform resource holds a secret. path has
 // at least one step.
@@ -23,7 +23,7 @@ func IsSecretAttribute(resourceType string, path []string) bool {
 			return true
 		}
 	}
-	return SoundsSecret(strings.Join(path, "."))
+	return IsSecretName(strings.Join(path, "."))
 }
 
 // IsSecretKind reports whether a kind means Secret, in any spelling that kubectl accepts.
@@ -34,7 +34,7 @@ func IsSecretKind(kind string) bool {
 // ByName returns a copy of values without a schema, in which the values of secret names are hidden.
 func ByName(values map[string]any) map[string]any {
 	return rewrite(values, func(key string, value any) (any, bool) {
-		return Value, value != nil && SoundsSecret(key)
+		return Value, value != nil && IsSecretName(key)
 	})
 }
 
@@ -49,10 +49,10 @@ func FindByName(value any) (found []any) {
 				return nil, true
 			}
 		}
-		if SoundsSecret(key) {
+		if IsSecretName(key) {
 			found = append(found, inner)
 		}
-		return nil, SoundsSecret(key)
+		return nil, IsSecretName(key)
 	})
 	return found
 }

@@ -28,7 +28,7 @@ const minPieceBytes = 8
 // add adds a part if its key or its length shows that it isn't a common word.
 func (p *pieces) add(key, value string) {
 	value = strings.TrimSpace(value)
-	named := SoundsSecret(key) && len(value) >= minSecretBytes
+	named := IsSecretName(key) && len(value) >= minSecretBytes
 	if named || len(value) >= minPieceBytes && !isCommon(value) {
 		p.found = append(p.found, value)
 	}

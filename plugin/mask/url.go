@@ -98,7 +98,7 @@ func hideLogins(text string) string {
 	})
 	return urlInText.ReplaceAllStringFunc(text, func(address string) string {
 		return parameterInText.ReplaceAllStringFunc(address, func(parameter string) string {
-			if name, _, _ := strings.Cut(parameter, "="); SoundsSecret(name) || signature.MatchString(name) {
+			if name, _, _ := strings.Cut(parameter, "="); IsSecretName(name) || signature.MatchString(name) {
 				return name + "=" + Hidden
 			}
 			return parameter

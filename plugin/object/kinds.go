@@ -2,10 +2,10 @@ package object
 
 import "k8s.io/apimachinery/pkg/runtime/schema"
 
-// BuiltIn reports whether kube-apiserver itself defines the kinds of a group. All other
+// IsBuiltIn reports whether kube-apiserver itself defines the kinds of a group. All other
 // groups are served by a CustomResourceDefinition or an aggregated API server. The
 // suffix isn't sufficient to decide this: gateway.networking.k8s.io is a group of CRDs.
-func BuiltIn(group string) bool {
+func IsBuiltIn(group string) bool {
 	switch group {
 	case "", "apps", "autoscaling", "batch", "extensions", "policy",
 		"admissionregistration.k8s.io", "apiextensions.k8s.io", "apiregistration.k8s.io",

@@ -26,8 +26,8 @@ type Schema struct {
 	quantity bool
 }
 
-// Known reports whether the server describes this node.
-func (s *Schema) Known() bool { return s != nil && len(s.layers) > 0 }
+// IsKnown reports whether the server describes this node.
+func (s *Schema) IsKnown() bool { return s != nil && len(s.layers) > 0 }
 
 // Field returns the schema of a property. If the object is a map, it returns the schema
 // of the map's values. It returns nil if the server doesn't describe the field.
@@ -110,14 +110,14 @@ func (s *Schema) Default() any {
 	return nil
 }
 
-// MapAtomic reports whether the server replaces the whole object instead of merging its
+// IsAtomicMap reports whether the server replaces the whole object instead of merging its
 // fields.
-func (s *Schema) MapAtomic() bool {
+func (s *Schema) IsAtomicMap() bool {
 	return s.any(func(n *node) bool { return n.MapType == "atomic" })
 }
 
-// AnyKeys reports whether the object is a map with arbitrary keys, such as labels.
-func (s *Schema) AnyKeys() bool {
+// HasAnyKeys reports whether the object is a map with arbitrary keys, such as labels.
+func (s *Schema) HasAnyKeys() bool {
 	return s.any(func(n *node) bool { return n.Values != nil })
 }
 
@@ -131,26 +131,26 @@ func (s *Schema) IsIntOrString() bool {
 	return s.any(func(n *node) bool { return n.IntOrString || n.Format == "int-or-string" })
 }
 
-// Nullable reports whether null is a valid value, which must then be sent.
-func (s *Schema) Nullable() bool {
+// IsNullable reports whether null is a valid value, which must then be sent.
+func (s *Schema) IsNullable() bool {
 	return s.any(func(n *node) bool { return n.Nullable })
 }
 
-// PreserveUnknown reports whether the server keeps fields that aren't in the schema.
-func (s *Schema) PreserveUnknown() bool {
+// PreservesUnknown reports whether the server keeps fields that aren't in the schema.
+func (s *Schema) PreservesUnknown() bool {
 	return s.any(func(n *node) bool { return n.PreserveUnknown })
 }
 
-// Open reports whether an object may have fields that Field returns nothing for.
-func (s *Schema) Open() bool {
+// AllowsUnknown reports whether an object may have fields that Field returns nothing for.
+func (s *Schema) AllowsUnknown() bool {
 	described := func(n *node) bool { return len(n.Properties) > 0 }
 	open := func(n *node) bool { return n.PreserveUnknown || string(n.RawValues) == "true" }
 	return !s.any(described) || s.any(open)
 }
 
-// Embedded reports whether the value is a complete object. It may then have the fields
+// IsEmbedded reports whether the value is a complete object. It may then have the fields
 // apiVersion, kind and metadata, even if the schema doesn't name them.
-func (s *Schema) Embedded() bool {
+func (s *Schema) IsEmbedded() bool {
 	return s.any(func(n *node) bool { return n.Embedded })
 }
 

@@ -44,7 +44,7 @@ func at(s *Schema, path ...string) *Schema {
 func TestSchemaOfBuiltInKind(t *testing.T) {
 	s := deploymentSchema(t)
 	podSpec := at(s, "spec", "template", "spec")
-	require.True(t, podSpec.Known())
+	require.True(t, podSpec.IsKnown())
 
 	containers := podSpec.Field("containers")
 	assert.Equal(t, ListMap, containers.ListType())
@@ -69,21 +69,21 @@ func TestSchemaOfBuiltInKind(t *testing.T) {
 	assert.True(t, surge.IsIntOrString())
 	assert.False(t, at(s, "spec", "replicas").IsIntOrString())
 
-	assert.True(t, at(s, "spec", "selector").MapAtomic())
-	assert.True(t, podSpec.Field("nodeSelector").MapAtomic())
-	assert.False(t, at(s, "metadata", "labels").MapAtomic())
+	assert.True(t, at(s, "spec", "selector").IsAtomicMap())
+	assert.True(t, podSpec.Field("nodeSelector").IsAtomicMap())
+	assert.False(t, at(s, "metadata", "labels").IsAtomicMap())
 
 	assert.Equal(t, "string", at(s, "metadata", "labels", "any/key").Type(), "labels are a map of strings")
 	assert.Equal(t, "integer", at(s, "spec", "replicas").Type())
-	assert.False(t, at(s, "spec", "replicas").Nullable())
+	assert.False(t, at(s, "spec", "replicas").IsNullable())
 	assert.Nil(t, at(s, "spec", "nonsense"))
 	assert.Nil(t, at(s, "metadata", "labels", "a", "deeper"))
 }
 
 func TestSchemaOfCustomKind(t *testing.T) {
 	spec := gadgetSchema(t).Field("spec")
-	assert.True(t, spec.Field("maybe").Nullable())
-	assert.False(t, spec.Field("big").Nullable())
+	assert.True(t, spec.Field("maybe").IsNullable())
+	assert.False(t, spec.Field("big").IsNullable())
 	assert.True(t, spec.Field("port").IsIntOrString())
 	assert.Equal(t, ListSet, spec.Field("tags").ListType())
 	assert.Equal(t, ListAtomic, spec.Field("plain").ListType())
@@ -94,8 +94,8 @@ func TestSchemaOfCustomKind(t *testing.T) {
 	assert.Equal(t, "TCP", endpoints.KeyDefault("protocol"))
 	assert.Nil(t, endpoints.KeyDefault("port"))
 
-	assert.True(t, spec.Field("whole").MapAtomic())
-	assert.True(t, spec.Field("free").PreserveUnknown())
+	assert.True(t, spec.Field("whole").IsAtomicMap())
+	assert.True(t, spec.Field("free").PreservesUnknown())
 	assert.Nil(t, at(spec, "free", "anything"))
 	assert.Equal(t, "string", at(spec, "tree", "oak", "leaf").Type())
 	assert.Equal(t, ListSet, at(gadgetSchema(t), "metadata", "finalizers").ListType())
@@ -103,7 +103,7 @@ func TestSchemaOfCustomKind(t *testing.T) {
 
 func TestNilSchemaSupportsEveryMethod(t *testing.T) {
 	var s *Schema
-	assert.False(t, s.Known())
+	assert.False(t, s.IsKnown())
 	assert.Nil(t, s.Field("a"))
 	assert.Nil(t, s.Item())
 	assert.Equal(t, ListAtomic, s.ListType())
@@ -111,7 +111,7 @@ func TestNilSchemaSupportsEveryMethod(t *testing.T) {
 	assert.Nil(t, s.KeyDefault("a"))
 	assert.Nil(t, s.Default())
 	assert.Empty(t, s.Type())
-	for _, is := range []func() bool{s.MapAtomic, s.IsQuantity, s.IsIntOrString, s.Nullable, s.PreserveUnknown} {
+	for _, is := range []func() bool{s.IsAtomicMap, s.IsQuantity, s.IsIntOrString, s.IsNullable, s.PreservesUnknown} {
 		assert.False(t, is())
 	}
 }
@@ -145,7 +145,7 @@ func TestParseSchemaOfInvalidDocuments(t *testing.T) {
 	})
 	t.Run("a type that contains itself", func(t *testing.T) {
 		s := parse(t, `,"properties":{"a":{"$ref":"#/components/schemas/K"}}`, "")
-		assert.True(t, at(s, "a", "a", "a", "a").Known())
+		assert.True(t, at(s, "a", "a", "a", "a").IsKnown())
 	})
 	t.Run("a reference without a target", func(t *testing.T) {
 		s := parse(t, `,"properties":{"a":{"$ref":"#/components/schemas/Gone"}}`, "")
@@ -157,7 +157,7 @@ func TestParseSchemaOfInvalidDocuments(t *testing.T) {
 	})
 	t.Run("additionalProperties as a boolean", func(t *testing.T) {
 		s := parse(t, `,"properties":{"a":{"type":"object","additionalProperties":true}}`, "")
-		assert.True(t, s.Field("a").Known())
+		assert.True(t, s.Field("a").IsKnown())
 		assert.Nil(t, at(s, "a", "b"))
 	})
 	t.Run("several parts in allOf", func(t *testing.T) {

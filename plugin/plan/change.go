@@ -51,7 +51,7 @@ func (o *Object) Change() Change {
 func SameChange(a, b *Object) bool {
 	x, y := a.Change(), b.Change()
 	// A PUT sends the complete object, with the fields of other managers.
-	isPut := a.Mapping.OnlyPut() && b.Mapping.OnlyPut()
+	isPut := a.Mapping.SupportsOnlyPut() && b.Mapping.SupportsOnlyPut()
 	return object.Equal(a.Desired.Body, b.Desired.Body) &&
 		object.Equal(x.Before, y.Before) && slices.Equal(x.Differences, y.Differences) && object.Equal(x.Overwritten, y.Overwritten) &&
 		x.Op == y.Op && x.Force == y.Force && x.TakesOver == y.TakesOver && slices.Equal(x.Removed, y.Removed) &&

@@ -46,7 +46,7 @@ type Object struct {
 
 	// Send is the body of the server-side apply. It is the built object without server-owned
 	// metadata, nulls and status. It has the ApplySet label, and stringData is folded into data. It
-	// has no uid or resourceVersion, see UID. For an update with Mapping.OnlyPut, it is the live
+	// has no uid or resourceVersion, see UID. For an update with Mapping.SupportsOnlyPut, it is the live
 	// object with the changes merged in.
 	Send map[string]any
 	// Force is set for drift, and for an owner that is taken over on purpose.

@@ -40,5 +40,5 @@ func builtInRule(kind schema.GroupKind) func(*unstructured.Unstructured) Verdict
 // NeedsStatus reports whether the readiness of a kind is in its status. Objects of the
 // other kinds are ready as soon as they exist, so their metadata is enough.
 func NeedsStatus(kind schema.GroupKind) bool {
-	return !object.BuiltIn(kind.Group) || builtInRule(kind) != nil
+	return !object.IsBuiltIn(kind.Group) || builtInRule(kind) != nil
 }

@@ -65,7 +65,7 @@ func (s *subject) isChosen(m *ResourceMatcher) bool {
 	case MatchNamespace:
 		return s.ref.Namespace != "" && (len(m.Names) == 0 || slices.Contains(m.Names, s.ref.Namespace))
 	case MatchCustomResource:
-		return !object.BuiltIn(s.ref.Group)
+		return !object.IsBuiltIn(s.ref.Group)
 	case MatchEmptyField:
 		return emptyField(s.body, m.Path)
 	default:

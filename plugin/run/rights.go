@@ -81,7 +81,7 @@ func objectRights(objects []*plan.Object) []cluster.Right {
 			continue
 		}
 		verbs, right := applies[o.Op], cluster.Right{Resource: o.Mapping.GVR.GroupResource(), Namespace: o.Ref.Namespace, Name: o.Ref.Name}
-		if o.Mapping.OnlyPut() {
+		if o.Mapping.SupportsOnlyPut() {
 			verbs = puts[o.Op]
 		}
 		if right.Resource == (schema.GroupResource{Resource: "namespaces"}) {

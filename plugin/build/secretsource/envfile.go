@@ -41,7 +41,7 @@ func (e envFile) Fetch(ctx context.Context, _ Source) (Fields, error) {
 		fields.Doubtful[m[1]] = fmt.Sprintf("%s: the text after # is part of the value of %s: move the comment to its own line, or quote the value", e.path, m[1])
 	}
 	for name := range values {
-		if !mask.SoundsSecret(name) && !slices.Contains(encrypted, values[name]) {
+		if !mask.IsSecretName(name) && !slices.Contains(encrypted, values[name]) {
 			fields.Open = append(fields.Open, name)
 		}
 	}

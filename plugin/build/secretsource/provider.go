@@ -114,7 +114,7 @@ func (p *Providers) Resolve(ctx context.Context, s *Secret) (values Values, conc
 			if text := fields.Doubtful[item.Field]; text != "" && p.Warn != nil {
 				p.Warn(text)
 			}
-			if !slices.Contains(fields.Open, item.Field) || mask.SoundsSecret(item.MapTo) {
+			if !slices.Contains(fields.Open, item.Field) || mask.IsSecretName(item.MapTo) {
 				concealed = append(concealed, fields.Values[item.Field])
 			}
 		}

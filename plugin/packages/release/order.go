@@ -27,20 +27,20 @@ type stageOrder struct {
 // orderer adds the rules from annotations to the default order of a plan.
 type orderer struct {
 	stageOrder
-	plan       *plan.Plan
-	rules      map[object.Ref]nelm.Rules
-	answerable bool
-	links      []order.Link
+	plan            *plan.Plan
+	rules           map[object.Ref]nelm.Rules
+	requireAllReady bool
+	links           []order.Link
 }
 
 // orderOf orders the objects of a stage: by weight, then by their dependencies, then by the
 // default order of kinds. Dependencies that form a cycle are ignored with a warning.
-func orderOf(p *plan.Plan, rules map[object.Ref]nelm.Rules, answerable bool) (stageOrder, error) {
+func orderOf(p *plan.Plan, rules map[object.Ref]nelm.Rules, requireAllReady bool) (stageOrder, error) {
 	base, err := order.ForPlan(p.Objects, nil)
 	if err != nil {
 		return stageOrder{}, err
 	}
-	r := &orderer{plan: p, rules: rules, answerable: answerable}
+	r := &orderer{plan: p, rules: rules, requireAllReady: requireAllReady}
 	r.graph, r.first, r.external = base, len(base.Nodes), map[string]nelm.External{}
 	r.byWeight()
 	r.externals()
@@ -68,11 +68,11 @@ func (r *orderer) link(later int, e order.Edge) {
 }
 
 // behind returns an edge to an object that must be done first. An unchanged object needn't
-// be ready, unless the stage is answerable.
+// be ready, unless requireAllReady is set.
 func (r *orderer) behind(i int, why string) order.Edge {
 	o := r.plan.Objects[i]
 	e := order.Edge{On: i, Need: order.NeedDone, Hard: true, Why: why}
-	if !o.Op.Writes() && !r.answerable {
+	if !o.Op.Writes() && !r.requireAllReady {
 		e.Need, e.Hard = order.NeedApplied, false
 	}
 	if r.rules[o.Ref].FailMode != nelm.FailAtOnce {

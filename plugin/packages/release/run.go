@@ -84,7 +84,7 @@ func (r *runner) executor(st *stage) *apply.Executor {
 	return &apply.Executor{
 		Client: r.Cluster, Clock: r.clock(), Concurrency: r.Concurrency, Replan: st.replan, Heartbeat: heartbeat,
 		Policy: apply.Policy{
-			FieldManager: fieldManager, Timeout: left, ObjectTimeout: r.limit(), Replan: true, Answerable: st.answerable, IgnoreUnchanged: true,
+			FieldManager: fieldManager, Timeout: left, ObjectTimeout: r.limit(), Replan: true, RequireAllReady: st.requireAllReady, IgnoreUnchanged: true,
 			Propagation: "Foreground", Guards: guardsOf(r.id),
 		},
 	}
@@ -145,7 +145,7 @@ func (r *runner) conclude(ctx context.Context, st *stage, result apply.Result) e
 		case desired && rules.FailMode == nelm.Ignore:
 		case o.Outcome == apply.OutcomeFailed, o.Outcome == apply.OutcomeRefused, o.Outcome == apply.OutcomeSkipped && !result.Interrupted:
 			failed = append(failed, objectError(o))
-		case st.answerable && desired && !rules.NonBlocking && !o.Ready && !result.Interrupted:
+		case st.requireAllReady && desired && !rules.NonBlocking && !o.Ready && !result.Interrupted:
 			failed = append(failed, objectError(o))
 		}
 	}

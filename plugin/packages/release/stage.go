@@ -24,9 +24,9 @@ type stage struct {
 	replan func(context.Context, *plan.Object) (*plan.Object, error)
 	rules  map[object.Ref]nelm.Rules
 	order  stageOrder
-	// answerable means that the last revision isn't deployed. Then unchanged objects have
+	// requireAllReady means that the last revision isn't deployed. Then unchanged objects have
 	// to become ready too.
-	answerable bool
+	requireAllReady bool
 }
 
 // policyOf returns the policy for planning a release.
@@ -55,8 +55,8 @@ func guardsOf(id identity) []prune.Filter {
 
 // planStage compares the objects of a stage with the cluster and orders them. If entries is
 // nil, nothing is deleted. It writes nothing.
-func (s *Service) planStage(ctx context.Context, id identity, name nelm.Stage, parts []part, entries []state.Entry, answerable bool) (*stage, error) {
-	st, faults, err := s.compareStage(ctx, id, name, parts, entries, answerable)
+func (s *Service) planStage(ctx context.Context, id identity, name nelm.Stage, parts []part, entries []state.Entry, requireAllReady bool) (*stage, error) {
+	st, faults, err := s.compareStage(ctx, id, name, parts, entries, requireAllReady)
 	if err != nil {
 		return nil, err
 	}
@@ -65,8 +65,8 @@ func (s *Service) planStage(ctx context.Context, id identity, name nelm.Stage, p
 
 // compareStage is planStage without the order. faults name the objects that can't be
 // created or changed as desired.
-func (s *Service) compareStage(ctx context.Context, id identity, name nelm.Stage, parts []part, entries []state.Entry, answerable bool) (st *stage, faults, err error) {
-	st = &stage{name: name, rules: map[object.Ref]nelm.Rules{}, answerable: answerable}
+func (s *Service) compareStage(ctx context.Context, id identity, name nelm.Stage, parts []part, entries []state.Entry, requireAllReady bool) (st *stage, faults, err error) {
+	st = &stage{name: name, rules: map[object.Ref]nelm.Rules{}, requireAllReady: requireAllReady}
 	input := planner.Input{Manifest: id.name, DefaultNamespace: id.namespace, Marks: id.marks(), Record: state.RecordOf(id.name, entries)}
 	for _, p := range parts {
 		st.rules[p.object.Ref()] = p.rules
@@ -88,7 +88,7 @@ func (st *stage) conclude(faults error) (err error) {
 	if faults != nil {
 		return faults
 	}
-	st.order, err = orderOf(st.plan, st.rules, st.answerable)
+	st.order, err = orderOf(st.plan, st.rules, st.requireAllReady)
 	return err
 }
 

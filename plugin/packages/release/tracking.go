@@ -112,7 +112,7 @@ func (s *stageOperations) addObject(i int) {
 		node.applied = s.add(s.about(o, api.CategoryResource, change))
 		node.ready = node.applied
 	}
-	if !o.Strategy.NoWait && (change != "" || s.stage.answerable) {
+	if !o.Strategy.NoWait && (change != "" || s.stage.requireAllReady) {
 		wait := s.about(o, api.CategoryTrack, opTrackReadiness)
 		if o.Op == plan.OpDelete {
 			wait.Type = opTrackAbsence

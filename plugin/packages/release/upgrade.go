@@ -195,7 +195,7 @@ func (u *upgrade) eachStage(ctx context.Context, conclude func(st *stage, faults
 	}
 	u.warn(warnings)
 	last := u.last()
-	answerable := last != nil && !last.Deployed()
+	requireAllReady := last != nil && !last.Deployed()
 	var stages []*stage
 	for _, name := range nelm.Stages() {
 		parts := u.arranged.at(u.action(), name)
@@ -216,7 +216,7 @@ func (u *upgrade) eachStage(ctx context.Context, conclude func(st *stage, faults
 		if len(parts) == 0 && len(entries) == 0 {
 			continue
 		}
-		st, faults, err := u.compareStage(ctx, u.id, name, parts, entries, answerable)
+		st, faults, err := u.compareStage(ctx, u.id, name, parts, entries, requireAllReady)
 		if err == nil {
 			err = conclude(st, faults)
 		}

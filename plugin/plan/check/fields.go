@@ -56,7 +56,7 @@ type place struct {
 // Validate appends the faults of the value and of everything in it to the checker. The
 // result is always empty, so that the library doesn't collect them again.
 func (p place) Validate(value any) *validate.Result {
-	if value == nil || !p.schema.Known() || p.plain(value) {
+	if value == nil || !p.schema.IsKnown() || p.plain(value) {
 		return nil
 	}
 	if fields, ok := value.(map[string]any); ok && p.hasRightFields(fields) {
@@ -170,8 +170,8 @@ func (p place) required() []string {
 }
 
 func (p place) mayHave(name string) bool {
-	return p.schema.Open() || p.schema.Field(name) != nil ||
-		p.schema.Embedded() && slices.Contains([]string{"apiVersion", "kind", "metadata"}, name)
+	return p.schema.AllowsUnknown() || p.schema.Field(name) != nil ||
+		p.schema.IsEmbedded() && slices.Contains([]string{"apiVersion", "kind", "metadata"}, name)
 }
 
 // add converts an error of the library.

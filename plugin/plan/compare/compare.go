@@ -165,7 +165,7 @@ func (c *comparer) compareRemoved(s scope, a, l fields.Value) {
 		}
 		return // nothing was applied below this path
 	}
-	if aok && lok && !s.schema.MapAtomic() && !IsItem(s.path) {
+	if aok && lok && !s.schema.IsAtomicMap() && !IsItem(s.path) {
 		for _, k := range fields.SortedKeys(am) {
 			c.walk(s.child(fields.Name(k), s.schema.Field(k)), fields.Value{}, fields.Get(am, k), fields.Get(lm, k))
 		}
@@ -311,7 +311,7 @@ func holdsStruct(s *openapi.Schema, v any) bool {
 	if !ok {
 		return false
 	}
-	if !s.AnyKeys() {
+	if !s.HasAnyKeys() {
 		return true
 	}
 	for k, sub := range m {
@@ -324,7 +324,7 @@ func holdsStruct(s *openapi.Schema, v any) bool {
 
 func (c *comparer) compareMaps(s scope, d map[string]any, a fields.Value, l map[string]any) {
 	am, _ := a.V.(map[string]any)
-	if s.schema.MapAtomic() {
+	if s.schema.IsAtomicMap() {
 		s = s.enterAtomic(fields.Some(d), a)
 	}
 	keys := fields.Keys(d, am)

@@ -36,7 +36,7 @@ func (r sideFilter) visible(s *openapi.Schema, b, w, d, a fields.Value) (before,
 	case r.verified && !b.OK && d.OK && w.OK:
 		return b, keepDesiredFields(s, w, d)
 	}
-	if bm, wm, ok := bothMaps(b, w); ok && !(r.verified && s.MapAtomic()) {
+	if bm, wm, ok := bothMaps(b, w); ok && !(r.verified && s.IsAtomicMap()) {
 		return r.maps(s, bm, wm, d, a)
 	}
 	bl, bok := b.V.([]any)

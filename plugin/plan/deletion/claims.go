@@ -57,7 +57,7 @@ func (c *check) judgeClaims(o *plan.Object, claims []*unstructured.Unstructured,
 	case unread == nil:
 	case deletesItsClaims(o):
 		refuseOrNote(o, "deleting it also deletes its claims (whenDeleted: Delete), which can't be listed", allowed, "--prune-protected")
-	case !object.BuiltIn(o.Ref.Group): // operators own the claims of their resources
+	case !object.IsBuiltIn(o.Ref.Group): // operators own the claims of their resources
 		c.noteUnchecked("claims that are deleted with their owner in namespace "+o.Ref.Namespace, unread)
 	}
 }

@@ -34,7 +34,7 @@ func afterDefinition(s *orderSide) {
 	kinds, groups, services := definitions(s)
 	for _, i := range s.members {
 		o := s.objects[i]
-		if object.BuiltIn(o.Ref.Group) {
+		if object.IsBuiltIn(o.Ref.Group) {
 			linkDuplicateDefinition(s, kinds, i)
 			continue
 		}

@@ -37,7 +37,7 @@ func afterWebhooks(s *orderSide) {
 	kinds, _, _ := definitions(s)
 	for _, i := range s.members {
 		ref := s.objects[i].Ref
-		if object.BuiltIn(ref.Group) {
+		if object.IsBuiltIn(ref.Group) {
 			continue
 		}
 		name := findResource(s, kinds, i)
@@ -87,7 +87,7 @@ func listHookedResources(configuration map[string]any) []resource {
 				for _, name := range readStrings(rule["resources"]) {
 					name, sub, _ := strings.Cut(name, "/")
 					r := resource{group, name}
-					if !seen[r] && !object.BuiltIn(group) && (sub == "" || sub == "*") {
+					if !seen[r] && !object.IsBuiltIn(group) && (sub == "" || sub == "*") {
 						seen[r] = true
 						out = append(out, r)
 					}

@@ -13,7 +13,7 @@ func writeUnchanged(d *draft) {
 		if t.Op != plan.OpNone || t.Live == nil || t.comparison == nil || t.Strategy.Update == rules.UpdateSkip {
 			continue
 		}
-		if t.Mapping.OnlyPut() {
+		if t.Mapping.SupportsOnlyPut() {
 			t.Send = newUpdate(t).Merge()
 		}
 		t.SetOp(plan.OpUpdate, "")

@@ -28,7 +28,7 @@ func dryRunUpdate(ctx context.Context, t *target) error {
 	if !c.mayDiffer() {
 		return nil
 	}
-	if t.Mapping.OnlyPut() {
+	if t.Mapping.SupportsOnlyPut() {
 		t.Send = newUpdate(t).Merge()
 		t.note("its kind does not support patches: the whole object is sent")
 		c.result, c.dryRunErr = dryRunPut(ctx, t)
@@ -100,7 +100,7 @@ func dryRunPut(ctx context.Context, t *target) (map[string]any, error) {
 // dryRunCreate returns the result of a dry-run creation.
 func dryRunCreate(ctx context.Context, t *target, body map[string]any) (*unstructured.Unstructured, error) {
 	p := t.planner
-	if !t.Mapping.OnlyPut() {
+	if !t.Mapping.SupportsOnlyPut() {
 		return p.Cluster.Apply(ctx, t.Mapping, body, cluster.ApplyOptions{DryRun: true, Manager: p.Policy.FieldManager})
 	}
 	if err := checkDryRunSupport(ctx, t); err != nil {

@@ -20,10 +20,10 @@ import (
 // have incomplete schemas. It also skips the status, which is written separately and only causes
 // warnings.
 func findFaults(t *target) []check.Fault {
-	if t.planner.IgnoreSchema || t.MappingKnown && t.Mapping.OnlyPut() {
+	if t.planner.IgnoreSchema || t.MappingKnown && t.Mapping.SupportsOnlyPut() {
 		return nil
 	}
-	all := check.Fields(compare.WithoutStatus(t.Send), t.schemaAtWrite(), object.BuiltIn(t.Ref.Group))
+	all := check.Fields(compare.WithoutStatus(t.Send), t.schemaAtWrite(), object.IsBuiltIn(t.Ref.Group))
 	if certain := slices.DeleteFunc(slices.Clone(all), func(f check.Fault) bool { return !f.Certain }); len(certain) > 0 {
 		return certain
 	}
@@ -86,7 +86,7 @@ func quoteServer(t *target, text string) string { return apierror.Shorten(t.Scru
 // "deploy.yaml:14: Deployment shop/web: spec.replicas: must be a whole number".
 func locate(o *plan.Object, path object.Path, text string) string {
 	ref := o.Ref
-	if object.BuiltIn(ref.Group) {
+	if object.IsBuiltIn(ref.Group) {
 		ref.Group = ""
 	}
 	parts := []string{ref.String(), text}
@@ -110,7 +110,7 @@ func formatValue(path object.Path, masked map[string]any) string {
 	case []any:
 		return "a list"
 	}
-	if mask.IsMark(value) || mask.SoundsSecret(last) || mask.SoundsSecret(fields.TextAt(item, "name")) {
+	if mask.IsMark(value) || mask.IsSecretName(last) || mask.IsSecretName(fields.TextAt(item, "name")) {
 		return "another value (hidden)"
 	}
 	if text, ok := value.(string); ok {

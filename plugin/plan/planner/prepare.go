@@ -33,8 +33,8 @@ func prepareDesired(ctx context.Context, t *target) error {
 	policy := t.planner.Policy
 	policy.ForceConflicts = policy.ForceConflicts || t.Strategy.Authoritative
 	t.comparison = &comparison{
-		policy: policy, schema: t.schema, custom: !object.BuiltIn(t.Ref.Group), live: compare.Normalize(t.Live),
-		ownership: compare.Ownership{Manager: policy.FieldManager, Adopted: policy.adopts, Entries: entries, Puts: t.Mapping.OnlyPut()},
+		policy: policy, schema: t.schema, custom: !object.IsBuiltIn(t.Ref.Group), live: compare.Normalize(t.Live),
+		ownership: compare.Ownership{Manager: policy.FieldManager, Adopted: policy.adopts, Entries: entries, Puts: t.Mapping.SupportsOnlyPut()},
 	}
 	t.comparison.desired, t.comparison.status = buildRequest(t)
 	return runSteps(ctx, t, prepareSteps())

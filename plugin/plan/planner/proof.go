@@ -53,7 +53,7 @@ func isReady(t *target, live map[string]any) bool {
 // webhook changed a value, or if only a dry-run could show that.
 func hasSentValues(t *target, live map[string]any) bool {
 	sent := compare.Normalize(t.Send)
-	c := compare.Bodies(sent, sent, compare.Normalize(live), t.schema, !object.BuiltIn(t.Ref.Group), nil)
+	c := compare.Bodies(sent, sent, compare.Normalize(live), t.schema, !object.IsBuiltIn(t.Ref.Group), nil)
 	return len(c.Findings) == 0 && !c.Suspect
 }
 
@@ -91,7 +91,7 @@ func inputKey(t *target) string {
 // readSchemaVersion stores the schema version of a tracked custom resource, which affects its
 // verdict. Built-in schemas only change with the server version.
 func readSchemaVersion(ctx context.Context, t *target) {
-	if t.tracked && !object.BuiltIn(t.Ref.Group) {
+	if t.tracked && !object.IsBuiltIn(t.Ref.Group) {
 		version, err := t.planner.Cluster.SchemaVersion(ctx, t.Mapping.GVK.GroupVersion())
 		t.schemaVersion, t.schemaUnknown = version, err != nil
 	}
@@ -101,7 +101,7 @@ func readSchemaVersion(ctx context.Context, t *target) {
 // It ignores the current rules. It is false if the record has no proof. It is also false for custom
 // resources, because their schema may have changed.
 func IsUntouched(e state.Entry, meta *unstructured.Unstructured) bool {
-	if meta == nil || meta.GetDeletionTimestamp() != nil || !object.BuiltIn(e.Key.Group) {
+	if meta == nil || meta.GetDeletionTimestamp() != nil || !object.IsBuiltIn(e.Key.Group) {
 		return false
 	}
 	_, mark, proven := strings.Cut(e.InputKey, "-")

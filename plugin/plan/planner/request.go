@@ -15,7 +15,7 @@ import (
 // includes the status, and the status for the subresource.
 func buildRequest(t *target) (desired, status map[string]any) {
 	var isNullable func(fieldpath.Path) bool
-	if !object.BuiltIn(t.Ref.Group) {
+	if !object.IsBuiltIn(t.Ref.Group) {
 		isNullable = func(p fieldpath.Path) bool { return allowsNull(t.schemaAtWrite(), p) }
 	}
 	desired = object.DropNulls(compare.Normalize(t.Desired.Body), isNullable)
@@ -42,5 +42,5 @@ func allowsNull(s *openapi.Schema, p fieldpath.Path) bool {
 		return false
 	}
 	at := fields.SchemaAt(s, p)
-	return !at.Known() || at.Nullable()
+	return !at.IsKnown() || at.IsNullable()
 }

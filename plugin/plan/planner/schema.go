@@ -91,7 +91,7 @@ func DropUndeclared(ctx context.Context, c Reader, inputs []Input, objects []*ob
 		} else if s, err = c.Schema(ctx, o.GVK()); err != nil {
 			continue // the server decides
 		}
-		faults := slices.DeleteFunc(check.Fields(o.Body, s, object.BuiltIn(o.Ref().Group)), func(f check.Fault) bool { return !f.Undeclared })
+		faults := slices.DeleteFunc(check.Fields(o.Body, s, object.IsBuiltIn(o.Ref().Group)), func(f check.Fault) bool { return !f.Undeclared })
 		if len(faults) > 0 {
 			o.Body = o.DeepCopy().Body
 		}

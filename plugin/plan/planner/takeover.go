@@ -28,7 +28,7 @@ func planTakeover(ctx context.Context, t *target) (err error) {
 			t.note(describeUntracked(t.Manifest, c.ownership))
 		}
 	}
-	if !t.Mapping.OnlyPut() {
+	if !t.Mapping.SupportsOnlyPut() {
 		c.takesOver = newUpdate(t).TakesOver()
 		c.adopts = t.tracked && (c.takesOver || needsRecordLabel(t))
 	}
@@ -106,7 +106,7 @@ func moveUnservedOwners(ctx context.Context, t *target) error {
 // refuses every server-side apply of a custom resource with such an entry. It accepts that of
 // built-in kinds.
 func findUnservedOwners(ctx context.Context, t *target) []string {
-	if object.BuiltIn(t.Ref.Group) {
+	if object.IsBuiltIn(t.Ref.Group) {
 		return nil
 	}
 	var out []string

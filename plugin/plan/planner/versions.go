@@ -179,7 +179,7 @@ func diffPreviousVersion(ctx context.Context, t *target, desired map[string]any)
 	if known {
 		last = withName(last, t.Ref.Name)
 	}
-	t.Differences = judgeWithoutOwners(compare.Bodies(desired, last, live, t.schema, !object.BuiltIn(t.Ref.Group), t.planner.Policy.Excluded).Findings)
+	t.Differences = judgeWithoutOwners(compare.Bodies(desired, last, live, t.schema, !object.IsBuiltIn(t.Ref.Group), t.planner.Policy.Excluded).Findings)
 	t.Diff.Before, t.Diff.After = compare.Sides(compare.WithoutStatus(live), compare.WithoutStatus(desired), desired, last, t.schema, false)
 	t.note(fmt.Sprintf("a new version: the diff is against %s", t.previous.ref.Name))
 }

@@ -34,7 +34,7 @@ func extractAt(s *openapi.Schema, v any, set *fieldpath.Set, e fieldpath.PathEle
 	case !member:
 		return nil, false
 	}
-	if _, isMap := v.(map[string]any); isMap && s.Known() && !s.MapAtomic() {
+	if _, isMap := v.(map[string]any); isMap && s.IsKnown() && !s.IsAtomicMap() {
 		return map[string]any{}, true
 	}
 	return v, true

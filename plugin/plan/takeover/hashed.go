@@ -46,7 +46,7 @@ func (h Hashed) IsUnchanged(ctx context.Context, m cluster.Mapping, live *unstru
 	if err != nil {
 		return false, "", err
 	}
-	own := compare.Ownership{Manager: h.Manager, Adopted: IsEarlierTool, Entries: entries, Puts: m.OnlyPut()}
+	own := compare.Ownership{Manager: h.Manager, Adopted: IsEarlierTool, Entries: entries, Puts: m.SupportsOnlyPut()}
 	for _, candidate := range rebuildObjects(s, live.Object, own, e.Key) {
 		if same, err := h.Hasher.Matches(candidate, e.ContentHash); same && err == nil {
 			return true, "", nil

@@ -50,7 +50,7 @@ func (w fieldCollector) field(s *openapi.Schema, in map[string]any, k string, at
 	at = append(at[:len(at):len(at)], fields.Name(k))
 	below := s.Field(k)
 	w.value(below, in[k], at)
-	if m, isMap := in[k].(map[string]any); isMap && len(m) == 0 || !below.Known() || s.AnyKeys() {
+	if m, isMap := in[k].(map[string]any); isMap && len(m) == 0 || !below.IsKnown() || s.HasAnyKeys() {
 		w.set.Insert(at)
 	}
 }
@@ -58,7 +58,7 @@ func (w fieldCollector) field(s *openapi.Schema, in map[string]any, k string, at
 func (w fieldCollector) value(s *openapi.Schema, v any, at fieldpath.Path) {
 	switch t := v.(type) {
 	case map[string]any:
-		if s.MapAtomic() {
+		if s.IsAtomicMap() {
 			break
 		}
 		for _, k := range fields.SortedKeys(t) {

@@ -13,7 +13,7 @@ func overlay(s *openapi.Schema, live, want fields.Value) fields.Value {
 	switch wv := want.V.(type) {
 	case map[string]any:
 		lv, ok := live.V.(map[string]any)
-		if !ok || s.MapAtomic() {
+		if !ok || s.IsAtomicMap() {
 			return want
 		}
 		out := fields.Copy(lv)
@@ -42,7 +42,7 @@ func overlayList(s *openapi.Schema, live, want []any) []any {
 		if lok && wok {
 			return overlayKeyed(s, l, w)
 		}
-	case !s.Known():
+	case !s.IsKnown():
 		return overlayPositions(live, want)
 	}
 	return want

@@ -97,7 +97,7 @@ func outermost(finder *fields.Finder, s *openapi.Schema, body map[string]any, p 
 	for i := range p {
 		at := p[:i+1]
 		s = fields.SchemaAt(s, p[i:i+1])
-		shared := !s.Known() || s.AnyKeys() || s.ListType() != openapi.ListAtomic
+		shared := !s.IsKnown() || s.HasAnyKeys() || s.ListType() != openapi.ListAtomic
 		if !shared && !finder.Lookup(body, at).OK {
 			return at
 		}

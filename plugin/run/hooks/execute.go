@@ -49,7 +49,7 @@ func (h *hook) execute(ctx context.Context, p *plan.Plan) error {
 	}
 	policy := apply.Policy{
 		FieldManager: h.Policy.FieldManager, Validation: h.Policy.Validation, WaitRules: h.Policy.WaitRules, CollectLogs: h.Policy.CollectLogs,
-		ObjectTimeout: h.Policy.ObjectTimeout, WaitTimeout: h.Policy.WaitTimeout, Answerable: true,
+		ObjectTimeout: h.Policy.ObjectTimeout, WaitTimeout: h.Policy.WaitTimeout, RequireAllReady: true,
 	}
 	executor := apply.Executor{
 		Client: h.Cluster, Clock: h.Clock, Logs: h.Logs, Policy: policy, Events: h.report,
