@@ -1,92 +1,92 @@
 package fields
 
-import "sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+import (
+	"slices"
 
-// Set returns a copy of a body with this value at a path. It creates missing maps on the way. If a
-// list element on the way is missing, nothing changes.
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+)
+
+// Edit sets the value at a path. It removes the value if To isn't OK.
+type Edit struct {
+	Path fieldpath.Path
+	To   Value
+}
+
+// Set returns a copy of a body with this value at a path, see Apply.
 func Set(body map[string]any, p fieldpath.Path, v any) map[string]any {
-	out, _ := setAt(body, p, v).(map[string]any)
+	return Apply(body, []Edit{{p, Some(v)}})
+}
+
+// Remove returns a copy of a body without the values at these paths, see Apply.
+func Remove(body map[string]any, paths ...fieldpath.Path) map[string]any {
+	edits := make([]Edit, len(paths))
+	for i, p := range paths {
+		edits[i].Path = p
+	}
+	return Apply(body, edits)
+}
+
+// Apply returns a copy of a body with these edits, of which the later one wins. Each parent of an
+// edited value is copied once, and the rest is shared. Missing maps on the way are created, but
+// missing elements of lists aren't. Removing an element doesn't shift the paths of other edits.
+func Apply(body map[string]any, edits []Edit) map[string]any {
+	out, _ := editValue(Some(body), edits).V.(map[string]any)
 	return out
 }
 
-func setAt(at any, p fieldpath.Path, v any) any {
-	if len(p) == 0 {
-		return v
+func editValue(at Value, edits []Edit) Value {
+	for i, e := range slices.Backward(edits) {
+		if len(e.Path) == 0 {
+			at, edits = e.To, edits[i+1:]
+			break
+		}
 	}
-	switch t := at.(type) {
-	case []any:
-		return setElement(t, p, v)
-	case map[string]any:
-		return setField(t, p, v)
-	case nil:
-		return setField(map[string]any{}, p, v)
+	switch m, _ := at.V.(map[string]any); {
+	case len(edits) == 0:
+	case m != nil, isNil(at.V) && slices.ContainsFunc(edits, func(e Edit) bool { return e.To.OK }):
+		return Some(editMap(m, edits))
 	default:
-		return at
+		if list, ok := at.V.([]any); ok {
+			return Some(editList(list, edits))
+		}
 	}
+	return at
 }
 
-func setField(m map[string]any, p fieldpath.Path, v any) any {
-	if p[0].FieldName == nil {
-		return m
+func isNil(v any) bool {
+	m, isMap := v.(map[string]any)
+	return v == nil || isMap && m == nil
+}
+
+func editMap(m map[string]any, edits []Edit) map[string]any {
+	byName := map[string][]Edit{}
+	for _, e := range edits {
+		if name := e.Path[0].FieldName; name != nil {
+			byName[*name] = append(byName[*name], Edit{e.Path[1:], e.To})
+		}
 	}
 	out := Copy(m)
-	out[*p[0].FieldName] = setAt(m[*p[0].FieldName], p[1:], v)
-	return out
-}
-
-func setElement(list []any, p fieldpath.Path, v any) any {
-	out := append([]any{}, list...)
-	if i := IndexOf(list, p[0]); i >= 0 {
-		out[i] = setAt(list[i], p[1:], v)
+	for name, inside := range byName {
+		if edited := editValue(Get(m, name), inside); edited.OK {
+			out[name] = edited.V
+		} else {
+			delete(out, name)
+		}
 	}
 	return out
 }
 
-// Remove returns a copy of a body without the value at a path. Only the parents of the value are
-// copied, the rest is shared.
-func Remove(body map[string]any, p fieldpath.Path) map[string]any {
-	out, _ := cutAt(body, p).(map[string]any)
-	return out
-}
-
-func cutAt(v any, p fieldpath.Path) any {
-	switch t := v.(type) {
-	case map[string]any:
-		return cutField(t, p)
-	case []any:
-		return cutElement(t, p)
-	default:
-		return v
+func editList(list []any, edits []Edit) []any {
+	var finder Finder
+	byPosition := map[int][]Edit{}
+	for _, e := range edits {
+		i := finder.IndexOf(list, e.Path[0])
+		byPosition[i] = append(byPosition[i], Edit{e.Path[1:], e.To})
 	}
-}
-
-func cutField(m map[string]any, p fieldpath.Path) any {
-	if p[0].FieldName == nil {
-		return m
-	}
-	name := *p[0].FieldName
-	sub, ok := m[name]
-	if !ok {
-		return m
-	}
-	out := Copy(m)
-	if len(p) == 1 {
-		delete(out, name)
-	} else {
-		out[name] = cutAt(sub, p[1:])
-	}
-	return out
-}
-
-func cutElement(list []any, p fieldpath.Path) any {
 	out := make([]any, 0, len(list))
-	at := IndexOf(list, p[0])
 	for i, v := range list {
-		switch {
-		case i != at:
-			out = append(out, v)
-		case len(p) > 1:
-			out = append(out, cutAt(v, p[1:]))
+		if edited := editValue(Some(v), byPosition[i]); edited.OK {
+			out = append(out, edited.V)
 		}
 	}
 	return out

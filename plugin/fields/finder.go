@@ -62,6 +62,12 @@ func (f *Finder) Locate(body map[string]any, p fieldpath.Path) object.Path {
 	return out
 }
 
+// Step is like the function Step.
+func (f *Finder) Step(at Value, e fieldpath.PathElement) Value {
+	child, _ := f.step(at, e)
+	return child
+}
+
 func (f *Finder) step(at Value, e fieldpath.PathElement) (child Value, position int) {
 	list, isList := at.V.([]any)
 	if !isList {

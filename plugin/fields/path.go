@@ -24,14 +24,32 @@ func Related(a, b fieldpath.Path) bool {
 	return a[:n].Equals(b[:n])
 }
 
-// Within reports whether a path is in the list or below one of its paths.
-func Within(p fieldpath.Path, rules []fieldpath.Path) bool {
-	for _, r := range rules {
-		if len(p) >= len(r) && p[:len(r)].Equals(r) {
+// Paths is a set of paths that is fast to search.
+type Paths struct {
+	few  []fieldpath.Path
+	many *Tree[bool]
+}
+
+// NewPaths returns the set of these paths.
+func NewPaths(paths []fieldpath.Path) Paths {
+	if len(paths) <= maxScannedItems {
+		return Paths{few: paths}
+	}
+	tree := &Tree[bool]{}
+	for _, p := range paths {
+		tree.Add(p, true)
+	}
+	return Paths{many: tree}
+}
+
+// Covers reports whether the set has a path or one of its parents.
+func (s Paths) Covers(p fieldpath.Path) bool {
+	for _, q := range s.few {
+		if len(p) >= len(q) && p[:len(q)].Equals(q) {
 			return true
 		}
 	}
-	return false
+	return s.many.AnyAbove(p, func(bool) bool { return true })
 }
 
 // SchemaAt returns the schema of the value at a path; nil if it is unknown.

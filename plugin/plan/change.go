@@ -41,9 +41,7 @@ func (o *Object) FullChange() Change {
 // neither shown nor changed, so another value doesn't make another plan.
 func (o *Object) Change() Change {
 	c := o.FullChange()
-	for _, p := range o.Diff.LeftToCluster {
-		c.Before, c.Send = fields.Remove(c.Before, p), fields.Remove(c.Send, p)
-	}
+	c.Before, c.Send = fields.Remove(c.Before, o.Diff.LeftToCluster...), fields.Remove(c.Send, o.Diff.LeftToCluster...)
 	return c
 }
 

@@ -28,7 +28,8 @@ func concrete(path RulePath, s *openapi.Schema, bodies ...map[string]any) []fiel
 
 // pathWalk walks through several bodies at once.
 type pathWalk struct {
-	found []fieldpath.Path
+	found  []fieldpath.Path
+	finder fields.Finder
 }
 
 // walk expands the rest of a path. nodes are the values of the bodies at the path so far.
@@ -47,7 +48,7 @@ func (w *pathWalk) walk(path RulePath, s *openapi.Schema, at fieldpath.Path, nod
 		}
 		inside := make([]fields.Value, len(nodes))
 		for i, node := range nodes {
-			inside[i] = fields.Step(node, next)
+			inside[i] = w.finder.Step(node, next)
 		}
 		w.walk(path[1:], schema, append(at, next), inside)
 	}
@@ -145,10 +146,10 @@ func mapsOf(nodes []fields.Value) []map[string]any {
 
 // reaches reports whether a value can be set at a path. Missing maps on the way can be created,
 // missing elements of lists can't.
-func reaches(body map[string]any, p fieldpath.Path) bool {
+func reaches(finder *fields.Finder, body map[string]any, p fieldpath.Path) bool {
 	for i := len(p) - 1; i >= 0; i-- {
 		if p[i].FieldName == nil {
-			return fields.Lookup(body, p[:i+1]).OK
+			return finder.Lookup(body, p[:i+1]).OK
 		}
 	}
 	return true

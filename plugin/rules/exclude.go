@@ -13,42 +13,26 @@ import (
 // desired object first. A path with only plain keys is returned even if no body has it, since the
 // answer of the server may.
 func ExcludedPaths(c *Config, s *openapi.Schema, bodies ...map[string]any) []fieldpath.Path {
-	if c == nil {
-		return nil
-	}
-	var out []fieldpath.Path
-	for _, r := range exclusions(c, s, bodies) {
-		out = append(out, r.path)
-	}
-	return outermost(out)
+	all := Exclusions(c, s, bodies...)
+	return all.outermost()
 }
 
-// ExcludedBy returns the rule that excludes a path.
-func ExcludedBy(c *Config, s *openapi.Schema, p fieldpath.Path, bodies ...map[string]any) (by Place, ok bool) {
+// Exclusions returns the paths of ExcludedPaths with their rules.
+func Exclusions(c *Config, s *openapi.Schema, bodies ...map[string]any) (out Rulings) {
 	if c == nil {
-		return Place{}, false
+		return out
 	}
-	for _, r := range exclusions(c, s, bodies) {
-		if len(r.path) <= len(p) && fields.Related(r.path, p) {
-			return r.by, true
-		}
-	}
-	return Place{}, false
-}
-
-func exclusions(c *Config, s *openapi.Schema, bodies []map[string]any) []ruling {
 	first := firstBody(bodies)
-	var out []ruling
 	for _, rule := range c.LastAppliedExclusions {
 		if !selectsAny(rule.Matchers, first) {
 			continue
 		}
 		if keys, ok := rule.Path.Keys(); ok {
-			out = append(out, ruling{fields.Path(keys), rule.At})
+			out.add(fields.Path(keys), rule.At)
 			continue
 		}
 		for _, p := range concrete(rule.Path, s, bodies...) {
-			out = append(out, ruling{p, rule.At})
+			out.add(p, rule.At)
 		}
 	}
 	return out

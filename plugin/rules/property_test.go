@@ -51,7 +51,7 @@ func literally(c *Config, s *openapi.Schema, desired, live map[string]any) map[s
 			}
 			for _, source := range rule.Sources {
 				v := fields.Lookup(map[RebaseSource]map[string]any{SourceNew: desired, SourceExisting: live}[source], p)
-				if v.OK && reaches(out, p) {
+				if v.OK && reaches(&fields.Finder{}, out, p) {
 					out = fields.Set(out, p, v.V)
 				}
 				if v.OK {

@@ -21,25 +21,8 @@ type Rebased struct {
 	Removed []fieldpath.Path
 	// Copied are the paths that got their live value from a copy rule, also if the files have the
 	// same value. Another live value wouldn't be a difference.
-	Copied  []fieldpath.Path
-	rulings []ruling
-}
-
-// ruling is a rule that applied to a path.
-type ruling struct {
-	path fieldpath.Path
-	by   Place
-}
-
-// RuleAt returns the rule that decided about a path. This is the last one that changed the path, a
-// parent or a child of it.
-func (r Rebased) RuleAt(p fieldpath.Path) (by Place, ok bool) {
-	for _, ruling := range slices.Backward(r.rulings) {
-		if fields.Related(ruling.path, p) {
-			return ruling.by, true
-		}
-	}
-	return Place{}, false
+	Copied []fieldpath.Path
+	Rulings
 }
 
 // Rebase decides which fields belong to the cluster. It applies the rebaseRules in order, each to
@@ -59,11 +42,11 @@ func Rebase(c *Config, s *openapi.Schema, desired, live map[string]any) Rebased 
 			r.apply(rule, path)
 		}
 	}
-	for _, p := range outermost(r.touched()) {
-		r.classify(p, fields.Lookup(r.working, p), fields.Lookup(desired, p), fields.Lookup(live, p))
+	for _, p := range r.out.outermost() {
+		r.classify(p, r.finder.Lookup(r.working, p), r.finder.Lookup(desired, p), r.finder.Lookup(live, p))
 	}
 	r.out.Copied = slices.DeleteFunc(r.out.Copied, func(p fieldpath.Path) bool {
-		return !object.Equal(fields.Lookup(r.working, p).V, fields.Lookup(live, p).V) // a later rule decided
+		return !object.Equal(r.finder.Lookup(r.working, p).V, r.finder.Lookup(live, p).V) // a later rule decided
 	})
 	r.exclude(c.ExistingExclusions)
 	r.out.Left, r.out.Removed = outermost(r.out.Left), outermost(r.out.Removed)
@@ -76,45 +59,36 @@ type rebasing struct {
 	desired, live map[string]any
 	// working is the desired object after the rules so far.
 	working map[string]any
+	finder  fields.Finder
 	out     Rebased
 }
 
-// touched returns the paths that some rule has changed.
-func (r *rebasing) touched() []fieldpath.Path {
-	out := make([]fieldpath.Path, len(r.out.rulings))
-	for i, ruling := range r.out.rulings {
-		out[i] = ruling.path
-	}
-	return out
-}
-
 func (r *rebasing) apply(rule RebaseRule, path RulePath) {
+	var edits []fields.Edit
 	for _, p := range concrete(path, r.schema, r.working, r.desired, r.live) {
-		if !reaches(r.working, p) {
+		if !reaches(&r.finder, r.working, p) {
 			continue
 		}
-		switch rule.Type {
-		case RebaseRemove:
-			r.working = fields.Remove(r.working, p)
-		case RebaseCopy:
-			v, from := r.source(rule.Sources, p)
-			if !v.OK {
-				continue
-			}
-			r.working = fields.Set(r.working, p, v.V)
-			if from == SourceExisting && !identity(p) && !aboveIdentity(p) {
-				r.out.Copied = append(r.out.Copied, p)
-			}
+		v, from := r.source(rule.Sources, p)
+		if rule.Type == RebaseCopy && !v.OK {
+			continue
 		}
+		if from == SourceExisting && !identity(p) && !aboveIdentity(p) {
+			r.out.Copied = append(r.out.Copied, p)
+		}
+		edits = append(edits, fields.Edit{Path: p, To: v})
+		r.out.add(p, rule.At)
+	}
+	if len(edits) > 0 {
+		r.working = fields.Apply(r.working, edits)
 		r.keepIdentity()
-		r.out.rulings = append(r.out.rulings, ruling{p, rule.At})
 	}
 }
 
 // keepIdentity reverts changes of the fields that identify the object.
 func (r *rebasing) keepIdentity() {
 	for _, p := range identityPaths() {
-		have, want := fields.Lookup(r.working, p), fields.Lookup(r.desired, p)
+		have, want := r.finder.Lookup(r.working, p), r.finder.Lookup(r.desired, p)
 		switch {
 		case have.OK == want.OK && object.Equal(have.V, want.V):
 		case want.OK:
@@ -132,7 +106,7 @@ func (r *rebasing) source(sources []RebaseSource, p fieldpath.Path) (fields.Valu
 		if s == SourceExisting {
 			from = r.live
 		}
-		if v := fields.Lookup(from, p); v.OK {
+		if v := r.finder.Lookup(from, p); v.OK {
 			return v, s
 		}
 	}
@@ -151,7 +125,7 @@ func (r *rebasing) classify(p fieldpath.Path, working, desired, live fields.Valu
 		r.out.Left = append(r.out.Left, p)
 	default:
 		for _, e := range children(fields.SchemaAt(r.schema, p), working, desired, live) {
-			r.classify(append(p[:len(p):len(p)], e), fields.Step(working, e), fields.Step(desired, e), fields.Step(live, e))
+			r.classify(append(p[:len(p):len(p)], e), r.finder.Step(working, e), r.finder.Step(desired, e), r.finder.Step(live, e))
 		}
 	}
 }
@@ -164,10 +138,10 @@ func (r *rebasing) exclude(rules []FieldRule) {
 			continue
 		}
 		for _, p := range concrete(rule.Path, r.schema, r.desired, r.live) {
-			r.out.rulings = append(r.out.rulings, ruling{p, rule.At})
+			r.out.add(p, rule.At)
 			switch {
 			case identity(p) || aboveIdentity(p):
-			case fields.Lookup(r.live, p).OK:
+			case r.finder.Lookup(r.live, p).OK:
 				r.out.Left = append(r.out.Left, p)
 			default:
 				r.out.Removed = append(r.out.Removed, p)
@@ -204,27 +178,6 @@ func identity(p fieldpath.Path) bool {
 // aboveIdentity reports whether a path is a parent of one of the identityPaths.
 func aboveIdentity(p fieldpath.Path) bool {
 	return slices.ContainsFunc(identityPaths(), func(q fieldpath.Path) bool { return len(p) < len(q) && fields.Related(p, q) })
-}
-
-// outermost removes duplicates and every path that has a parent in the list.
-func outermost(paths []fieldpath.Path) []fieldpath.Path {
-	var out []fieldpath.Path
-	for i, p := range paths {
-		if !coveredBy(p, paths, i) {
-			out = append(out, p)
-		}
-	}
-	return out
-}
-
-// coveredBy reports whether the list has a parent of p, or p itself before index i.
-func coveredBy(p fieldpath.Path, paths []fieldpath.Path, i int) bool {
-	for j, q := range paths {
-		if len(q) < len(p) && fields.Related(q, p) || j < i && q.Equals(p) {
-			return true
-		}
-	}
-	return false
 }
 
 // RebaseType is the effect of a rebase rule on its fields.

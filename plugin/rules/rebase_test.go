@@ -1,6 +1,8 @@
 package rules
 
 import (
+	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
@@ -103,12 +105,12 @@ diffAgainstLastAppliedFieldExclusionRules:
 		".status": "diffAgainstLastAppliedFieldExclusionRules[0]", ".status.a.b": "diffAgainstLastAppliedFieldExclusionRules[0]",
 		".data.x": "diffAgainstLastAppliedFieldExclusionRules[1]", ".data.a": "", ".data": "",
 	} {
-		by, ok := ExcludedBy(c, fixture.Schema(t), fields.Path(strings.Split(path[1:], ".")), d, l)
+		exclusions := Exclusions(c, fixture.Schema(t), d, l)
+		by, ok := exclusions.FirstAbove(fields.Path(strings.Split(path[1:], ".")))
 		assert.Equal(t, want, by.Rule, path)
 		assert.Equal(t, want != "", ok)
 	}
-	_, ok := ExcludedBy(nil, nil, fields.Path([]string{"status"}), d)
-	assert.False(t, ok)
+	assert.Empty(t, ExcludedPaths(nil, nil, d))
 }
 
 func TestCopiedPaths(t *testing.T) {
@@ -234,4 +236,20 @@ func TestExcludedPaths(t *testing.T) {
 	assert.Empty(t, ExcludedPaths(c, nil))
 	assert.Empty(t, ExcludedPaths(nil, nil, d))
 	assert.Equal(t, []string{".status"}, texts(ExcludedPaths(defaultRules(t), nil, d)))
+}
+
+func TestWorkOfAWildcardRuleGrowsLinearlyWithAList(t *testing.T) {
+	c := ruleSet(t, `rebaseRules:
+- {path: [list, {allIndexes: true}, x], type: copy, sources: [existing], resourceMatchers: [allMatcher: {}]}`)
+	allocated := func(n int) uint64 {
+		thing := func(x string) map[string]any {
+			return map[string]any{"list": slices.Repeat([]any{map[string]any{"x": x}}, n)}
+		}
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		assert.Len(t, Rebase(c, nil, thing("desired"), thing("live")).Left, n)
+		runtime.ReadMemStats(&after)
+		return after.TotalAlloc - before.TotalAlloc
+	}
+	assert.Less(t, allocated(4000), 6*allocated(1000))
 }

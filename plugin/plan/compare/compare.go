@@ -47,7 +47,7 @@ type Result struct {
 // comparer walks through the desired (d), last-applied (a) and live (l) object at the same time.
 type comparer struct {
 	custom  bool
-	exclude []fieldpath.Path
+	exclude fields.Paths
 	// exact also reports values that only the live side has. It is used to compare the result of a
 	// dry-run with the live object, where every difference counts.
 	exact bool
@@ -61,7 +61,7 @@ type comparer struct {
 // Bodies returns the differences between the desired, last-applied and live object. Without a
 // schema, lists are compared by position.
 func Bodies(d, a, l map[string]any, s *openapi.Schema, custom bool, exclude []fieldpath.Path) Result {
-	c := comparer{custom: custom, exclude: exclude}
+	c := comparer{custom: custom, exclude: fields.NewPaths(exclude)}
 	c.walk(scope{schema: s}, fields.Map(d), fields.Map(a), fields.Map(l))
 	return c.out
 }
@@ -83,7 +83,7 @@ func Files(want, have map[string]any) []Finding {
 
 // All is like Bodies, but also returns paths without a difference.
 func All(d, a, l map[string]any, s *openapi.Schema, custom bool, exclude []fieldpath.Path) []Finding {
-	c := comparer{custom: custom, exclude: exclude, all: true}
+	c := comparer{custom: custom, exclude: fields.NewPaths(exclude), all: true}
 	c.walk(scope{schema: s}, fields.Map(d), fields.Map(a), fields.Map(l))
 	return c.out.Findings
 }
@@ -125,7 +125,7 @@ func (c *comparer) report(s scope, d, a, l fields.Value) {
 }
 
 func (c *comparer) walk(s scope, d, a, l fields.Value) {
-	s.excluded = s.excluded || fields.Within(s.path, c.exclude)
+	s.excluded = s.excluded || c.exclude.Covers(s.path)
 	switch {
 	case !d.OK && !a.OK:
 		c.compareLiveOnly(s, l)

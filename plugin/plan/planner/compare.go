@@ -51,8 +51,9 @@ type comparison struct {
 	// obstacles are removed together with the change.
 	obstacles []obstacle
 
-	// finder and unchangedInFiles keep the time linear in the length of a list.
+	// finder, exempt and unchangedInFiles keep the time linear in the length of a list.
 	finder           fields.Finder
+	exempt           *exemptPaths
 	unchangedInFiles map[string]bool
 }
 

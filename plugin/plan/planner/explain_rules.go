@@ -43,35 +43,45 @@ func (c *comparison) excludedDifferences() []fieldpath.Path {
 		return nil
 	}
 	var out []fieldpath.Path
-	shown := compare.NewIndex(c.local.Findings)
+	shown, excluded := compare.NewIndex(c.local.Findings), fields.NewPaths(c.excluded)
 	for _, f := range compare.Bodies(c.desired, nil, c.live, c.schema, c.custom, nil).Findings {
-		if fields.Within(f.Path, c.excluded) && !shown.Overlaps(f) {
+		if excluded.Covers(f.Path) && !shown.Overlaps(f) {
 			out = append(out, f.Path)
 		}
 	}
 	return out
 }
 
+// exemptPaths has the paths that aren't compared normally, by reason.
+type exemptPaths struct {
+	removed, leftByRules, left, excluded fields.Paths
+	exclusions                           rules.Rulings
+}
+
 // decidedBy describes the rule or other reason that exempts a path from the normal comparison, or
 // returns "".
 func (c *comparison) decidedBy(p fieldpath.Path) string {
-	within := func(list []fieldpath.Path) bool {
-		return slices.ContainsFunc(list, func(q fieldpath.Path) bool { return len(q) <= len(p) && fields.Related(q, p) })
+	if c.exempt == nil {
+		c.exempt = &exemptPaths{
+			removed: fields.NewPaths(c.byRules.Removed), leftByRules: fields.NewPaths(c.byRules.Left),
+			left: fields.NewPaths(c.left), excluded: fields.NewPaths(c.excluded),
+			exclusions: rules.Exclusions(c.policy.Rules, c.schema, c.desired, c.applied, c.live),
+		}
 	}
 	by, ruled := c.byRules.RuleAt(p)
 	switch {
-	case ruled && within(c.byRules.Removed):
+	case ruled && c.exempt.removed.Covers(p):
 		return "removed from the desired object by " + by.String()
-	case ruled && within(c.byRules.Left):
+	case ruled && c.exempt.leftByRules.Covers(p):
 		return "left to the cluster by " + by.String()
-	case within([]fieldpath.Path{replicasPath()}) && within(c.left):
+	case c.exempt.left.Covers(p) && p.Equals(replicasPath()):
 		return "left to the autoscaler"
-	case within(c.left):
+	case c.exempt.left.Covers(p):
 		return "left to the controllers that write it"
-	case !within(c.excluded):
+	case !c.exempt.excluded.Covers(p):
 		return ""
 	}
-	if by, ok := rules.ExcludedBy(c.policy.Rules, c.schema, p, c.desired, c.applied, c.live); ok {
+	if by, ok := c.exempt.exclusions.FirstAbove(p); ok {
 		return "only compared with the last apply, because of " + by.String()
 	}
 	return "only compared with the last apply, ignoring changes by controllers"

@@ -27,8 +27,9 @@ func findIgnoredFields(_ context.Context, t *target) error {
 		return nil
 	}
 	t.Diff.LeftToCluster = append(t.Diff.LeftToCluster, unchanged...)
+	ignored := fields.NewPaths(unchanged)
 	for _, f := range compare.Bodies(c.desired, c.applied, c.live, c.schema, c.custom, nil).Findings {
-		if f.Live.OK && fields.Within(f.Path, unchanged) {
+		if f.Live.OK && ignored.Covers(f.Path) {
 			c.ignored = append(c.ignored, f.Path)
 		}
 	}

@@ -31,15 +31,16 @@ func keepLiveValues(_ context.Context, t *target) error {
 // would reset it. It omits the other paths.
 func withLiveValues(body, live map[string]any, own compare.Ownership, paths []fieldpath.Path) map[string]any {
 	ours := own.Owned()
+	var finder fields.Finder
+	var edits []fields.Edit
 	for _, p := range paths {
-		l := fields.Lookup(live, p)
-		switch {
+		switch l := finder.Lookup(live, p); {
 		case !l.OK:
 		case compare.Holds(ours, p):
-			body = fields.Set(body, p, l.V)
+			edits = append(edits, fields.Edit{Path: p, To: l})
 		default:
-			body = fields.Remove(body, p)
+			edits = append(edits, fields.Edit{Path: p})
 		}
 	}
-	return body
+	return fields.Apply(body, edits)
 }

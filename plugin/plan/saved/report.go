@@ -64,9 +64,7 @@ func samePaths(a, b report.Object) bool {
 // sameValues compares the values of the differences, and the written object without the fields that
 // are left to the cluster.
 func sameValues(a, b report.Object, left []fieldpath.Path) bool {
-	for _, p := range left {
-		a.After, b.After = fields.Remove(a.After, p), fields.Remove(b.After, p)
-	}
+	a.After, b.After = fields.Remove(a.After, left...), fields.Remove(b.After, left...)
 	return sameMasked(a.After, b.After) && slices.EqualFunc(a.Differences, b.Differences, func(x, y plan.Difference) bool {
 		return sameMasked(x.Live, y.Live) && sameMasked(x.Desired, y.Desired)
 	})
