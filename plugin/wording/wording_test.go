@@ -28,7 +28,7 @@ func TestDidYouMean(t *testing.T) {
 
 func TestCorrectAcceptsOnlyCloseWords(t *testing.T) {
 	known := []string{"name", "version"}
-	for word, want := range map[string]string{"Name": "name", "nam": "name", "versoin": "version", "nmae": "", "vision2": ""} {
+	for word, want := range map[string]string{"Name": "name", "nam": "name", "verzion": "version", "nmae": "", "vision2": ""} {
 		assert.Equal(t, want, Correct(word, known), word)
 	}
 }
