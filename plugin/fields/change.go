@@ -26,7 +26,7 @@ func Remove(body map[string]any, paths ...fieldpath.Path) map[string]any {
 	return Apply(body, edits)
 }
 
-// Apply returns a copy of a body with these edits, of which the later one wins. Each parent of an
+// Apply returns a copy of a body with these edits. A later edit overrides earlier ones. Each parent of an
 // edited value is copied once, and the rest is shared. Missing maps on the way are created, but
 // missing elements of lists aren't. Removing an element doesn't shift the paths of other edits.
 func Apply(body map[string]any, edits []Edit) map[string]any {

@@ -51,7 +51,7 @@ var mayImport = map[string][]string{
 	"plugin/plan/deletion": {"plugin/object", "plugin/cluster", "plugin/fields", "plugin/plan", "plugin/wording"},
 	"plugin/plan/order":    {"plugin/object", "plugin/fields", "plugin/rules", "plugin/plan"},
 	"plugin/plan/prune":    {"plugin/helm", "plugin/object", "plugin/cluster", "plugin/state"},
-	"plugin/apply":         {"plugin/helm", "plugin/cause", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
+	"plugin/apply":         {"plugin/helm", "plugin/fields", "plugin/cause", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
 	// The live objects of records, and objects that could be recorded.
 	"plugin/inventory": {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
 	// A run from files to record. The packages below it don't depend on it.
