@@ -48,7 +48,7 @@ var mayImport = map[string][]string{
 	"plugin/plan/compare":  {"plugin/object", "plugin/cluster", "plugin/state", "plugin/fields"},
 	"plugin/plan/apierror": {},
 	"plugin/plan/check":    {"plugin/object"},
-	"plugin/plan/deletion": {"plugin/object", "plugin/cluster", "plugin/fields", "plugin/plan", "plugin/wording"},
+	"plugin/plan/deletion": {"plugin/helm", "plugin/object", "plugin/cluster", "plugin/fields", "plugin/plan", "plugin/wording"},
 	"plugin/plan/order":    {"plugin/object", "plugin/fields", "plugin/rules", "plugin/plan"},
 	"plugin/plan/prune":    {"plugin/helm", "plugin/object", "plugin/cluster", "plugin/state"},
 	"plugin/apply":         {"plugin/helm", "plugin/fields", "plugin/cause", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},

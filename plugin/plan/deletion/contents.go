@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
@@ -32,6 +33,8 @@ type contents struct {
 	dependents []plan.Dependent
 	// untracked counts the objects of users that no record lists.
 	untracked int
+	// hooks counts the dependents that chart hooks have left behind, except for claims.
+	hooks int
 }
 
 // kindLister lists the kinds of a cluster. cluster.Client implements it.
@@ -117,6 +120,9 @@ func (c *check) sort(ctx context.Context, inside *contents, kind schema.GroupKin
 		}
 		if kind != podKind {
 			inside.dependents = append(inside.dependents, newDependent(u, kind))
+		}
+		if kind != podKind && kind != claimKind && u.GetAnnotations()[helm.HookAnnotation] != "" {
+			inside.hooks++
 		}
 	}
 }
