@@ -27,7 +27,7 @@ func checkCascades(ctx context.Context, c *check) {
 			continue
 		}
 		inside := c.readContents(ctx, o)
-		if slices.Contains(c.Implicit, o.Ref) && len(inside.kept)+len(inside.dependents) > inside.hooks {
+		if slices.Contains(c.Implicit, o.Ref) && len(inside.kept)+inside.foreign > 0 {
 			c.forget(o, fmt.Sprintf("%s is kept and dropped from the record, because it still contains other objects", o.Ref))
 			continue
 		}

@@ -33,8 +33,8 @@ type contents struct {
 	dependents []plan.Dependent
 	// untracked counts the objects of users that no record lists.
 	untracked int
-	// hooks counts the dependents that chart hooks have left behind, except for claims.
-	hooks int
+	// foreign counts claims and the objects of others, including Pods, but not those of chart hooks.
+	foreign int
 }
 
 // kindLister lists the kinds of a cluster. cluster.Client implements it.
@@ -121,8 +121,8 @@ func (c *check) sort(ctx context.Context, inside *contents, kind schema.GroupKin
 		if kind != podKind {
 			inside.dependents = append(inside.dependents, newDependent(u, kind))
 		}
-		if kind != podKind && kind != claimKind && u.GetAnnotations()[helm.HookAnnotation] != "" {
-			inside.hooks++
+		if kind == claimKind || u.GetAnnotations()[helm.HookAnnotation] == "" {
+			inside.foreign++
 		}
 	}
 }
