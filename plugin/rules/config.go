@@ -63,12 +63,14 @@ type Config struct {
 	AdditionalLabels map[string]string
 	// PreflightRules name checks before the first write. They have no effect. Notes reports them.
 	PreflightRules []PreflightRule
+	// ByHandManagers adds (true) and removes (false) names of people's tools, see IsByHand.
+	ByHandManagers map[string]bool
 
 	// digest computes the Digest once for all copies; nil for a Config that wasn't read.
 	digest func() string
 }
 
-// With returns the rules of c followed by those of more. If both set a label, the value of more
+// With returns the rules of c followed by those of more. If both name a label or a manager, more
 // wins. The higher minimum version is kept.
 func (c Config) With(more Config) Config {
 	out := Config{
@@ -84,13 +86,21 @@ func (c Config) With(more Config) Config {
 		ChangeGroupBindings:    slices.Concat(c.ChangeGroupBindings, more.ChangeGroupBindings),
 		ChangeRuleBindings:     slices.Concat(c.ChangeRuleBindings, more.ChangeRuleBindings),
 		PreflightRules:         slices.Concat(c.PreflightRules, more.PreflightRules),
-	}
-	if len(c.AdditionalLabels)+len(more.AdditionalLabels) > 0 {
-		out.AdditionalLabels = map[string]string{}
-		maps.Copy(out.AdditionalLabels, c.AdditionalLabels)
-		maps.Copy(out.AdditionalLabels, more.AdditionalLabels)
+		AdditionalLabels:       joinMaps(c.AdditionalLabels, more.AdditionalLabels),
+		ByHandManagers:         joinMaps(c.ByHandManagers, more.ByHandManagers),
 	}
 	out.digest = sync.OnceValue(out.fingerprint)
+	return out
+}
+
+// joinMaps returns the entries of both maps, or nil. An entry of b wins.
+func joinMaps[V any](a, b map[string]V) map[string]V {
+	if len(a)+len(b) == 0 {
+		return nil
+	}
+	out := map[string]V{}
+	maps.Copy(out, a)
+	maps.Copy(out, b)
 	return out
 }
 

@@ -43,6 +43,9 @@ func (c Config) Encode() []byte {
 		doc.add("additionalLabels", labels)
 	}
 	addRules(doc, "preflightRules", c.PreflightRules, encodePreflightRule)
+	if len(c.ByHandManagers) > 0 {
+		doc.add("byHandManagers", encodeByHandManagers(c.ByHandManagers))
+	}
 	return doc.bytes()
 }
 

@@ -119,6 +119,7 @@ func (r *reader) sections(c *Config) []yamlio.Field {
 		{Key: "changeRuleBindings", Read: each(r, &c.ChangeRuleBindings, r.changeRuleBinding)},
 		{Key: "additionalLabels", Read: func(v *yamlio.Node, at string) { c.AdditionalLabels = r.labels(v, at) }},
 		{Key: "preflightRules", Read: each(r, &c.PreflightRules, r.preflightRule)},
+		{Key: "byHandManagers", Read: func(v *yamlio.Node, at string) { c.ByHandManagers = r.byHandManagers(v, at) }},
 	}
 }
 
