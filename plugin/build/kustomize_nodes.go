@@ -29,11 +29,11 @@ func parseWithinLimits(file string, data []byte) ([]yamlio.Document, []yamlio.Fi
 // entries calls read for every entry of a mapping, including the entries from merge
 // keys that another entry overrides: kustomize may use either. It does nothing for other nodes.
 func entries(n *yamlio.Node, read func(key, value *yamlio.Node)) {
-	merged(n, map[*yamlio.Node]bool{}, read)
+	walkEntries(n, map[*yamlio.Node]bool{}, read)
 }
 
-// merged implements entries. seen prevents endless loops through merge keys.
-func merged(n *yamlio.Node, seen map[*yamlio.Node]bool, read func(key, value *yamlio.Node)) {
+// walkEntries implements entries. seen prevents endless loops through merge keys.
+func walkEntries(n *yamlio.Node, seen map[*yamlio.Node]bool, read func(key, value *yamlio.Node)) {
 	if n.Kind != yamlio.MappingNode || seen[n] {
 		return
 	}
@@ -44,9 +44,9 @@ func merged(n *yamlio.Node, seen map[*yamlio.Node]bool, read func(key, value *ya
 		case key.Tag != "!!merge":
 			read(key, value)
 		case value.Kind == yamlio.SequenceNode:
-			each(value, func(c *yamlio.Node) { merged(c, seen, read) })
+			each(value, func(c *yamlio.Node) { walkEntries(c, seen, read) })
 		default:
-			merged(value, seen, read)
+			walkEntries(value, seen, read)
 		}
 	}
 }

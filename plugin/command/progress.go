@@ -102,7 +102,7 @@ func (w *progressWriter) receive(e apply.Event) {
 		e.Reason = run.SeeAbove
 	}
 	if w.stream || !e.Provisional {
-		w.write(eventOf(e))
+		w.write(toProgressEvent(e))
 	}
 }
 
@@ -121,8 +121,8 @@ func (w *progressWriter) write(e progress.Event) {
 	}
 }
 
-// eventOf converts an event of package apply for printers.
-func eventOf(ev apply.Event) progress.Event {
+// toProgressEvent converts an event of package apply for printers.
+func toProgressEvent(ev apply.Event) progress.Event {
 	out := progress.Event{
 		Time: ev.Time, Type: string(ev.Type), Manifest: ev.Manifest, Op: ev.Op, Reason: ev.Reason, Details: ev.Details, Inspect: ev.Inspect,
 		Seconds: seconds(ev.Elapsed), Settled: ev.Settled, Total: ev.Total, Verdict: string(ev.Verdict),

@@ -57,7 +57,7 @@ func TestCountsOf(t *testing.T) {
 
 func TestEventOf(t *testing.T) {
 	ref := object.Ref{Group: "apps", Kind: "Deployment", Namespace: "x", Name: "web"}
-	got := eventOf(apply.Event{
+	got := toProgressEvent(apply.Event{
 		Time: time.Unix(5, 0), Type: apply.EventFailed, Manifest: "m", Group: ref.Group, Kind: ref.Kind, Namespace: ref.Namespace, Name: ref.Name,
 		Op: plan.OpUpdate, Reason: "why", Details: []string{"more"}, Elapsed: 1234567 * time.Microsecond, Settled: 1, Total: 2,
 		Pending: []apply.PendingObject{{Ref: ref, Reason: "waits", Elapsed: time.Second}},

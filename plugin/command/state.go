@@ -65,7 +65,7 @@ func stateList(ctx context.Context, env *cli.Env, s *recordOptions, output cli.O
 		if set.IsFilteredOut(rec) {
 			continue
 		}
-		m := listed(rec)
+		m := toStateManifest(rec)
 		m.Orphan = orphan
 		list = append(list, m)
 	}
@@ -75,18 +75,18 @@ func stateList(ctx context.Context, env *cli.Env, s *recordOptions, output cli.O
 	return printResult(env, output, record.NewStateList(list))
 }
 
-func listed(rec *state.Record) record.StateManifest {
+func toStateManifest(rec *state.Record) record.StateManifest {
 	m := record.StateManifest{Manifest: rec.Manifest, Project: rec.Project, GitCommitHash: rec.GitCommitHash, Notes: rec.Notes}
 	if !rec.LastSyncedAt.IsZero() {
 		m.LastSyncedAt = rec.LastSyncedAt.UTC().Format(time.RFC3339)
 	}
 	for _, e := range rec.Entries {
-		m.Entries = append(m.Entries, record.StateEntry{StateResource: resourceOf(e.Key), ContentHash: e.ContentHash})
+		m.Entries = append(m.Entries, record.StateEntry{StateResource: toStateResource(e.Key), ContentHash: e.ContentHash})
 	}
 	return m
 }
 
-func resourceOf(k state.Key) record.StateResource {
+func toStateResource(k state.Key) record.StateResource {
 	return record.StateResource{Group: k.Group, Version: k.Version, Kind: k.Kind, Namespace: k.Namespace, Name: k.Name}
 }
 
@@ -126,7 +126,7 @@ func stateDiff(ctx context.Context, env *cli.Env, s *run.Source, output cli.Outp
 		m := record.StateDiffManifest{Manifest: found.Manifest}
 		for _, c := range found.Changes {
 			m.Changes = append(m.Changes, record.StateChange{
-				StateResource: resourceOf(c.Key), Status: string(c.Type), ContentHash: c.Hash, Was: c.Was,
+				StateResource: toStateResource(c.Key), Status: string(c.Type), ContentHash: c.Hash, Was: c.Was,
 			})
 		}
 		differs = differs || len(m.Changes) > 0

@@ -91,7 +91,7 @@ func addDrift(ctx context.Context, m *record.StateDriftManifest, c inventory.Com
 	drift, err := c.Drift(ctx, rec)
 	for _, o := range drift.Objects {
 		m.Objects = append(m.Objects, record.StateDrifted{
-			StateResource: resourceOf(o.Key), Status: o.Status, Reason: o.Reason,
+			StateResource: toStateResource(o.Key), Status: o.Status, Reason: o.Reason,
 			StoredHash: o.StoredHash, LiveHash: o.LiveHash, Differences: o.Differences,
 		})
 	}

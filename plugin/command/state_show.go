@@ -84,7 +84,7 @@ func namespaceOf(namespace string, explicit bool) string {
 
 func showEntry(e state.Entry, f inventory.Found) record.ShownEntry {
 	out := record.ShownEntry{
-		Manifest: e.Key.Manifest, StateEntry: record.StateEntry{StateResource: resourceOf(e.Key), ContentHash: e.ContentHash},
+		Manifest: e.Key.Manifest, StateEntry: record.StateEntry{StateResource: toStateResource(e.Key), ContentHash: e.ContentHash},
 		UID: e.UID, ResourceVersion: e.ResourceVersion, Order: e.Order, Live: "missing",
 	}
 	if body := e.LastApplied(); body != nil {

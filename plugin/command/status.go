@@ -155,7 +155,7 @@ func (o *statusOptions) statusOf(found []records.ManifestStatus) *record.Status 
 	for _, m := range found {
 		out := record.StatusManifest{Manifest: m.Manifest}
 		for _, s := range m.Objects {
-			shown := record.ObjectStatus{StateResource: resourceOf(s.Key), Status: s.Status, Reason: s.Reason, Cause: s.Cause}
+			shown := record.ObjectStatus{StateResource: toStateResource(s.Key), Status: s.Status, Reason: s.Reason, Cause: s.Cause}
 			for _, d := range s.Dependents {
 				shown.Dependents = append(shown.Dependents, record.Dependent(d))
 			}

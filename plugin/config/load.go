@@ -83,7 +83,7 @@ func (l *loader) document(data []byte, path string, within *document) {
 		Reader: Reader{Reader: &yamlio.Reader{File: path, Lenient: l.options.Lenient}, Dir: filepath.Dir(path)},
 		loader: l, within: within,
 	}
-	if root := d.expanded(data); root != nil {
+	if root := d.expand(data); root != nil {
 		d.root(root)
 	}
 	// The findings of included files are already in the lists. They follow the findings
@@ -99,12 +99,12 @@ type document struct {
 	within *document
 }
 
-// expanded executes the file as a template and returns the root of its document. It
+// expand executes the file as a template and returns the root of its document. It
 // returns nil if there is a finding.
-func (d *document) expanded(data []byte) *yamlio.Node {
+func (d *document) expand(data []byte) *yamlio.Node {
 	inserted := map[string]string{}
 	functions := stateFunctions(d.loader.lookUp, func(address, text string) { inserted[text] = address })
-	text, ok := d.Reader.expanded(data, plainTemplate().Funcs(functions), variables{Environment: d.loader.options.Environment})
+	text, ok := d.Reader.expand(data, plainTemplate().Funcs(functions), variables{Environment: d.loader.options.Environment})
 	ok = ok && d.checkInserted(text, inserted)
 	if !ok {
 		return nil
@@ -112,8 +112,8 @@ func (d *document) expanded(data []byte) *yamlio.Node {
 	return d.Reader.document([]byte(text), "a Tazuna document with a spec")
 }
 
-// expanded executes the text as a template. ok is false if there is a finding.
-func (r Reader) expanded(data []byte, base *template.Template, variables any) (text string, ok bool) {
+// expand executes the text as a template. ok is false if there is a finding.
+func (r Reader) expand(data []byte, base *template.Template, variables any) (text string, ok bool) {
 	text, lines, err := expand(string(yamlio.Text(data)), base, variables)
 	if err != nil {
 		line, text := templateError(err)

@@ -65,7 +65,7 @@ func (d *document) entry(n *yamlio.Node, at string) {
 			p.Path = d.manifestPath(p.path, yamlio.Join(at, "path"))
 		}
 		if p.faulty = d.Findings() > before; !p.faulty {
-			d.required(n, at, p)
+			d.checkRequired(n, at, p)
 		}
 		d.typeOptions(at, p)
 		d.loader.manifests = append(d.loader.manifests, &p.entry)
@@ -104,9 +104,9 @@ func (d *document) fields(p *parts) []yamlio.Field {
 	return fields
 }
 
-// required reports missing fields. It is only called for an entry without other errors:
+// checkRequired reports missing fields. It is only called for an entry without other errors:
 // a misspelt "nmae" should not cause a second message.
-func (d *document) required(n *yamlio.Node, at string, p *parts) {
+func (d *document) checkRequired(n *yamlio.Node, at string, p *parts) {
 	if p.Type == "" {
 		d.Missing(n, at, "type")
 	}

@@ -47,7 +47,7 @@ func (l *loader) readStates(data []byte, path string) {
 	}
 	d := &document{Reader: Reader{Reader: &yamlio.Reader{File: path, Lenient: l.options.Lenient}, Dir: filepath.Dir(path)}}
 	empty := stateFunctions(func(string, string) (any, error) { return "", nil }, func(string, string) {})
-	text, _ := d.Reader.expanded(data, plainTemplate().Funcs(empty), variables{Environment: l.options.Environment})
+	text, _ := d.Reader.expand(data, plainTemplate().Funcs(empty), variables{Environment: l.options.Environment})
 	if states := d.Lookup(d.document([]byte(text), ""), "spec", "tfstates"); states != nil {
 		l.file.States = &tfstate.States{Run: l.options.Run, Sources: d.states(states, "")}
 	} // the second pass reports all mistakes

@@ -82,7 +82,7 @@ func ReadTemplate(data []byte, path, expected string, lenient bool, base *templa
 	read func(r Reader, root *yamlio.Node),
 ) ([]yamlio.Finding, error) {
 	r := Reader{Reader: &yamlio.Reader{File: path, Lenient: lenient}, Dir: filepath.Dir(path)}
-	if text, ok := r.expanded(data, base, variables); ok {
+	if text, ok := r.expand(data, base, variables); ok {
 		if root := r.document([]byte(text), expected); root != nil {
 			read(r, root)
 		}

@@ -32,7 +32,7 @@ func Wanted(rec *state.Record, live map[state.Key]Found, h mask.Hasher) (wanted 
 			unknown = append(unknown, best)
 			continue
 		}
-		body = hiddenRevealed(best, revealed(body, live[e.Key], h), live[e.Key], h)
+		body = hiddenRevealed(best, revealHashes(body, live[e.Key], h), live[e.Key], h)
 		wanted = append(wanted, object.Object{Body: body, Origin: object.Origin{File: "the record of manifest " + rec.Manifest}})
 	}
 	return wanted, unknown
@@ -95,9 +95,9 @@ func another(live any) any {
 	}
 }
 
-// revealed replaces the hashes in a Secret with the live values that have the same
+// revealHashes replaces the hashes in a Secret with the live values that have the same
 // hash.
-func revealed(body map[string]any, f Found, h mask.Hasher) map[string]any {
+func revealHashes(body map[string]any, f Found, h mask.Hasher) map[string]any {
 	if body["kind"] != "Secret" || body["apiVersion"] != "v1" {
 		return body
 	}

@@ -92,7 +92,7 @@ func (p *jsonParser) value() *Node {
 	case '[':
 		p.collection(n, SequenceNode)
 	case '"':
-		n.Value, n.Style = p.quoted(), yaml.DoubleQuotedStyle
+		n.Value, n.Style = p.readString(), yaml.DoubleQuotedStyle
 	case 't', 'f', 'n':
 		n.Value = p.word()
 	default:
@@ -112,7 +112,7 @@ func (p *jsonParser) collection(n *Node, kind yaml.Kind) {
 	}
 }
 
-func (p *jsonParser) quoted() (text string) {
+func (p *jsonParser) readString() (text string) {
 	begin, hasEscapes := p.offset, false
 	for p.offset++; p.text[p.offset] != '"'; p.offset++ {
 		if p.text[p.offset] == '\\' {

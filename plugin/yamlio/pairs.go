@@ -27,7 +27,7 @@ func (r *Reader) pairs(n *Node, at *path) []Pair {
 		key, value := n.Content[i], Resolve(n.Content[i+1])
 		isMerge := isMergeKey(key)
 		if isMerge && r.Dialect.prefersOwnKeys() {
-			deferred = append(deferred, r.merged(value, at)...)
+			deferred = append(deferred, r.readMergeKey(value, at)...)
 			continue
 		}
 		named := r.key(key, at)
@@ -40,7 +40,7 @@ func (r *Reader) pairs(n *Node, at *path) []Pair {
 			continue
 		}
 		if isMerge {
-			r.override(&all, key, r.merged(value, at), written, at)
+			r.override(&all, key, r.readMergeKey(value, at), written, at)
 		} else {
 			all.set(Pair{named, value})
 		}
@@ -78,9 +78,9 @@ func isMergeKey(n *Node) bool {
 	return n.Value == "<<" && (isPlain(n) || n.Tag == "!!merge")
 }
 
-// merged returns the entries of a merge key. Its value is a mapping, or a list of mappings in which
+// readMergeKey returns the entries of a merge key. Its value is a mapping, or a list of mappings in which
 // earlier ones win.
-func (r *Reader) merged(n *Node, at *path) []Pair {
+func (r *Reader) readMergeKey(n *Node, at *path) []Pair {
 	sources := []*Node{n}
 	if n.Kind == SequenceNode {
 		sources = n.Content

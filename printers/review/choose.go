@@ -51,7 +51,7 @@ type chooser struct {
 func newChooser(choices []Choice, o printers.Options) *chooser {
 	m := &chooser{o: layout{o}, choices: slices.Clone(choices), height: 24}
 	for _, c := range choices {
-		m.entries = append(m.entries, m.o.entryOf(c.Object))
+		m.entries = append(m.entries, m.o.describeObject(c.Object))
 	}
 	return m
 }

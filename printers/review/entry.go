@@ -51,8 +51,8 @@ type item struct {
 	shareable bool
 }
 
-// entryOf describes one object.
-func (o layout) entryOf(r report.Object) entry {
+// describeObject describes one object.
+func (o layout) describeObject(r report.Object) entry {
 	e := entry{object: r}
 	changes, descriptions := r.Changes(), 0
 	for _, c := range changes {
@@ -63,7 +63,7 @@ func (o layout) entryOf(r report.Object) entry {
 			descriptions++
 			continue
 		}
-		e.items = append(e.items, o.itemOf(r, c))
+		e.items = append(e.items, o.describeChange(r, c))
 	}
 	if descriptions > 0 {
 		e.remark(styleNote, wording.Count(descriptions, "description")+" changed (--view text shows them)")
@@ -95,7 +95,7 @@ func deprecates(c report.Change) bool {
 	return says(c.After) && !says(c.Before)
 }
 
-func (o layout) itemOf(r report.Object, c report.Change) item {
+func (o layout) describeChange(r report.Object, c report.Change) item {
 	it := item{label: shortenPath(c.Path, r.Kind), change: c, remark: o.remarkOn(c.Difference), shareable: r.Op == plan.OpUpdate && c.IsRoutine()}
 	if n := len(c.Path); n > 2 && c.Path[n-3].Name == "env" {
 		it.label = strings.TrimSuffix(it.label, ".value")

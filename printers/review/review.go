@@ -33,7 +33,7 @@ func (o layout) entries(r *report.Plan) []entry {
 	var out []entry
 	for _, object := range r.Objects {
 		if object.Op != plan.OpNone || object.State != "" || o.ShowIgnored && len(object.Hidden) > 0 {
-			out = append(out, o.entryOf(object))
+			out = append(out, o.describeObject(object))
 		}
 	}
 	return out

@@ -16,7 +16,7 @@ func (p *printer) changes(r *report.Plan) error {
 			return fmt.Errorf("print %s: %w", printers.ObjectTitle(o), err)
 		}
 		if p.Options.ShowIgnored && len(o.Hidden) > 0 {
-			p.ignored(o)
+			p.printIgnored(o)
 		}
 	}
 	return nil
@@ -27,9 +27,9 @@ func (p *printer) block(o report.Object) error {
 	case plan.OpNone:
 		return nil
 	case plan.OpRefuse:
-		p.refused(o)
+		p.printConflicts(o)
 	case plan.OpBlocked:
-		p.blocked(o)
+		p.printImmutable(o)
 	case plan.OpError, plan.OpExists:
 		p.heading(string(o.Op), o)
 		p.reason(o.Reason)
@@ -38,7 +38,7 @@ func (p *printer) block(o report.Object) error {
 			return err
 		}
 	}
-	p.explained(o)
+	p.printExplanations(o)
 	if o.Missing {
 		p.Note(printers.MissingNote)
 	}
@@ -51,8 +51,8 @@ func (p *printer) block(o report.Object) error {
 	return nil
 }
 
-// explained prints the reason for the verdict on each path of an object.
-func (p *printer) explained(o report.Object) {
+// printExplanations prints the reason for the verdict on each path of an object.
+func (p *printer) printExplanations(o report.Object) {
 	if !p.Options.Explain {
 		return
 	}

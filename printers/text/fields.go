@@ -24,7 +24,7 @@ func Fields(r *report.Plan, o printers.Options) error {
 		for _, d := range obj.Differences {
 			p.fieldLine(d)
 		}
-		p.explained(obj)
+		p.printExplanations(obj)
 		if hidden {
 			for _, d := range obj.Hidden {
 				p.fieldLine(d)

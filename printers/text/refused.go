@@ -13,10 +13,10 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-// refused prints an object that can't be written because of a conflict with another
+// printConflicts prints an object that can't be written because of a conflict with another
 // manager. It prints each field with a conflict and the possible solutions. It only
 // counts the other differences, because nothing of the object is written.
-func (p *printer) refused(o report.Object) {
+func (p *printer) printConflicts(o report.Object) {
 	p.heading(string(o.Op), o)
 	p.reason(o.Reason)
 	contested := 0
@@ -53,8 +53,8 @@ func ownersHave(authors []compare.Author) string {
 	return "field managers " + strings.Join(names, ", ") + " have"
 }
 
-// blocked prints an object with changes to immutable fields.
-func (p *printer) blocked(o report.Object) {
+// printImmutable prints an object with changes to immutable fields.
+func (p *printer) printImmutable(o report.Object) {
 	p.heading(string(o.Op), o)
 	p.reason(o.Reason)
 	immutable := 0
@@ -84,9 +84,9 @@ func (p *printer) noteUnapplied(n int) {
 	}
 }
 
-// ignored lists the differences of an object that the server undoes or that a rule
+// printIgnored lists the differences of an object that the server undoes or that a rule
 // ignores.
-func (p *printer) ignored(o report.Object) {
+func (p *printer) printIgnored(o report.Object) {
 	p.heading("ignored", o)
 	for _, d := range o.Hidden {
 		if d.Verdict == plan.VerdictLeft {

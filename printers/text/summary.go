@@ -24,7 +24,7 @@ func (p *printer) summary(r *report.Plan) {
 		Header: []string{"Namespace", "Name", "Kind", "Age", "Op", "Op st.", "Wait to", "Rs", "Ri"},
 		Wrap:   map[int]int{8: infoWidth},
 	}
-	for _, o := range listed(r.Objects) {
+	for _, o := range selectTableRows(r.Objects) {
 		t.Add(p.summaryCells(o)...)
 	}
 	t.Ditto()
@@ -40,9 +40,9 @@ func (p *printer) summary(r *report.Plan) {
 	p.Line("Wait to: ", waitCounts(r.Summary))
 }
 
-// listed returns the sorted objects for the table. An unchanged object only has a state
+// selectTableRows returns the sorted objects for the table. An unchanged object only has a state
 // if it has failed.
-func listed(objects []report.Object) []report.Object {
+func selectTableRows(objects []report.Object) []report.Object {
 	var out []report.Object
 	for _, o := range objects {
 		if o.Op != plan.OpNone || o.WaitTo != "" || o.State != "" {

@@ -21,7 +21,7 @@ func TestSummaryRows(t *testing.T) {
 		{Name: "cluster", Kind: "C", Op: plan.OpDelete},
 	}
 	var got []string
-	for _, o := range listed(objects) {
+	for _, o := range selectTableRows(objects) {
 		got = append(got, o.Namespace+"/"+o.Name+"/"+o.Kind+"/"+o.APIVersion)
 	}
 	require.Equal(t, []string{"/cluster/C/", "b/w/Z/", "b/x/A/v1", "b/x/A/v2", "b/x/B/"}, got,

@@ -63,7 +63,7 @@ func New(files []File) (*Chart, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.metadata = metadataOf(loaded)
+	c.metadata = toMetadata(loaded)
 	c.defaults = loaded.Values
 	c.texts = textsOf(loaded)
 	return c, nil
@@ -135,7 +135,7 @@ func sortDependencies(c *helmchart.Chart) {
 	c.SetDependencies(children...)
 }
 
-func metadataOf(c *helmchart.Chart) Metadata {
+func toMetadata(c *helmchart.Chart) Metadata {
 	m := Metadata{
 		Name:        c.Metadata.Name,
 		Version:     c.Metadata.Version,

@@ -37,7 +37,7 @@ func (c *Chart) prepare(r Request) (*prepared, error) {
 	}
 	dropEmptySections(loaded)
 	given := MergeValues(nil, r.Values)
-	if findings := misplaced(loaded, given, ""); len(findings) > 0 {
+	if findings := findMisplacedValues(loaded, given, ""); len(findings) > 0 {
 		return nil, fmt.Errorf("values: %w", &yamlio.Error{Findings: findings})
 	}
 	if err := chartutil.ProcessDependencies(loaded, given); err != nil {
@@ -46,7 +46,7 @@ func (c *Chart) prepare(r Request) (*prepared, error) {
 	if err := distinct(loaded); err != nil {
 		return nil, err
 	}
-	p := &prepared{chart: loaded, warnings: replaced(loaded, given, "")}
+	p := &prepared{chart: loaded, warnings: warnOfChangedTypes(loaded, given, "")}
 	release := common.ReleaseOptions{
 		Name:      r.Release.Name,
 		Namespace: r.Release.Namespace,
@@ -101,7 +101,7 @@ func fit(c *helmchart.Chart, capabilities *common.Capabilities) error {
 		return err
 	}
 	var missing []string
-	for _, d := range metadataOf(c).Dependencies {
+	for _, d := range toMetadata(c).Dependencies {
 		if !d.Vendored {
 			missing = append(missing, d.Name)
 		}

@@ -11,9 +11,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
-// misplaced finds values of sub-charts that aren't maps. Helm's own error for them
+// findMisplacedValues finds values of sub-charts that aren't maps. Helm's own error for them
 // would print the value.
-func misplaced(c *helmchart.Chart, given map[string]any, prefix string) []yamlio.Finding {
+func findMisplacedValues(c *helmchart.Chart, given map[string]any, prefix string) []yamlio.Finding {
 	all := loader.MergeMaps(c.Values, given)
 	var findings []yamlio.Finding
 	for _, name := range subNames(c) {
@@ -32,7 +32,7 @@ func misplaced(c *helmchart.Chart, given map[string]any, prefix string) []yamlio
 		}
 		for _, child := range c.Dependencies() {
 			if child.Name() == name {
-				findings = append(findings, misplaced(child, sub, prefix+name+".")...)
+				findings = append(findings, findMisplacedValues(child, sub, prefix+name+".")...)
 			}
 		}
 	}
@@ -73,14 +73,14 @@ func subNames(c *helmchart.Chart) []string {
 	return slices.Sorted(maps.Keys(names))
 }
 
-// replaced warns about values whose type differs from the chart's default, such as text
+// warnOfChangedTypes warns about values whose type differs from the chart's default, such as text
 // instead of a map. Helm uses such values too, but templates rarely expect them.
-func replaced(c *helmchart.Chart, given map[string]any, prefix string) []object.Warning {
+func warnOfChangedTypes(c *helmchart.Chart, given map[string]any, prefix string) []object.Warning {
 	warnings := shapes(c.ChartFullPath()+"/values.yaml", c.Values, given, prefix)
 	all := loader.MergeMaps(c.Values, given)
 	for _, child := range c.Dependencies() {
 		sub, _ := all[child.Name()].(map[string]any)
-		warnings = append(warnings, replaced(child, sub, prefix+child.Name()+".")...)
+		warnings = append(warnings, warnOfChangedTypes(child, sub, prefix+child.Name()+".")...)
 	}
 	return warnings
 }

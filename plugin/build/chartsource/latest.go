@@ -29,7 +29,7 @@ func (f Fetcher) Latest(ctx context.Context, s Source) (string, error) {
 	case IsOCI(s.Name):
 		versions, err = f.tags(ctx, s)
 	default:
-		versions, err = f.listed(ctx, s)
+		versions, err = f.listIndexVersions(ctx, s)
 	}
 	if err != nil {
 		return "", fmt.Errorf("chart %s: %w", s, err)
@@ -75,8 +75,8 @@ func (f Fetcher) tags(ctx context.Context, s Source) ([]string, error) {
 	return tags, err
 }
 
-// listed returns the versions of a chart in a repository's index.
-func (f Fetcher) listed(ctx context.Context, s Source) ([]string, error) {
+// listIndexVersions returns the versions of a chart in a repository's index.
+func (f Fetcher) listIndexVersions(ctx context.Context, s Source) ([]string, error) {
 	w, err := f.repository(s)
 	if err != nil {
 		return nil, err

@@ -53,7 +53,7 @@ func RunCommandInput(ctx context.Context, input []byte, name string, args ...str
 	case ctx.Err() != nil:
 		return nil, fmt.Errorf("%s was stopped: %w", name, context.Cause(ctx))
 	case err != nil:
-		return nil, &ExitError{fmt.Errorf("%s %s: %w%s", name, strings.Join(args[:min(len(args), 4)], " "), err, quoted(stderr.String()))}
+		return nil, &ExitError{fmt.Errorf("%s %s: %w%s", name, strings.Join(args[:min(len(args), 4)], " "), err, formatStderr(stderr.String()))}
 	}
 	return out.Bytes(), nil
 }
@@ -82,7 +82,7 @@ func WithProcess(ctx context.Context, p Process) context.Context {
 	return context.WithValue(ctx, processKey{}, p)
 }
 
-func quoted(stderr string) string {
+func formatStderr(stderr string) string {
 	stderr = strings.TrimSpace(stderr)
 	if stderr == "" {
 		return ""

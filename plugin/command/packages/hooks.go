@@ -260,9 +260,9 @@ func (o *hooksRunOptions) readEvents(env *cli.Env) ([]offline.Event, error) {
 	return all, nil
 }
 
-// progressOf returns a function that prints the lines of a slow hook to stderr. A fast hook
+// newProgressPrinter returns a function that prints the lines of a slow hook to stderr. A fast hook
 // prints nothing there, because its report follows at once.
-func progressOf(env *cli.Env, id string) func(hook.Line) {
+func newProgressPrinter(env *cli.Env, id string) func(hook.Line) {
 	slow := false
 	return func(l hook.Line) {
 		if slow = slow || l.Early; slow {
@@ -289,7 +289,7 @@ func (o *hooksRunOptions) trial(ctx context.Context, env *cli.Env, p *render.Pre
 		return nil, err
 	}
 	hooks := &trial.Hooks{
-		Output: func(id string) func(hook.Line) { return progressOf(env, id) }, Given: given,
+		Output: func(id string) func(hook.Line) { return newProgressPrinter(env, id) }, Given: given,
 		Package: p.Bundle.Definition.Name,
 		Runner:  &hook.Runner{Instance: l.Instance, Namespaces: l.Namespaces, Env: l.Env, Limits: l.Limits},
 		Cluster: cluster, Settings: p.Settings, Values: p.Values, Schemas: p.Sources.Schemas, Guessed: p.Guessed, Masker: o.in.masker(),

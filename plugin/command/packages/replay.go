@@ -136,6 +136,6 @@ func (o *replayOptions) replay(ctx context.Context, env *cli.Env, run report.Rec
 	}
 	return recording.Replayer{
 		Runner: &hook.Runner{Instance: l.Instance, Namespaces: l.Namespaces, Env: l.Env, Limits: l.Limits},
-		Hooks:  set, Schemas: schemas, Values: values, Output: progressOf(env, run.Hook),
+		Hooks:  set, Schemas: schemas, Values: values, Output: newProgressPrinter(env, run.Hook),
 	}.Replay(ctx, run)
 }

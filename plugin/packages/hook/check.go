@@ -29,7 +29,7 @@ func (r *Runner) CheckSettings(ctx context.Context, c Check, settings map[string
 	}
 	ran, err := process.Run(ctx, process.Command{
 		Path: c.Path, Args: []string{"hook", "check"}, Dir: filepath.Dir(c.Path),
-		Env:       merged(r.Env, identityEnv(r.Instance, r.LogLevel), f.env(checkFile)),
+		Env:       mergeEnvironments(r.Env, identityEnv(r.Instance, r.LogLevel), f.env(checkFile)),
 		TimeLimit: limits.Load, Grace: limits.Grace, MaxOutput: limits.Output,
 		Memory: limits.Memory, Owner: r.Instance.Namespace,
 	})

@@ -105,5 +105,5 @@ func TestBaseEnv(t *testing.T) {
 		"KUBECONFIG=/k", "AWS_SECRET_ACCESS_KEY=s", "GITHUB_TOKEN=t", "VAULT_TOKEN=v", "odd", "TMPDIR=/x", "PATHS=1",
 	})
 	assert.Equal(t, []string{"PATH=/bin", "HOME=/h", "LC_ALL=C", "TZ=UTC", "HTTPS_PROXY=p", "KUBERNETES_SERVICE_HOST=10.0.0.1"}, got)
-	assert.Equal(t, []string{"B=1", "A=2"}, merged([]string{"A=1", "B=1"}, []string{"A=2"}))
+	assert.Equal(t, []string{"B=1", "A=2"}, mergeEnvironments([]string{"A=1", "B=1"}, []string{"A=2"}))
 }

@@ -45,8 +45,8 @@ func identityEnv(i Instance, logLevel string) []string {
 	}
 }
 
-// merged joins environments. If a key occurs more than once, the last value counts.
-func merged(environments ...[]string) []string {
+// mergeEnvironments joins environments. If a key occurs more than once, the last value counts.
+func mergeEnvironments(environments ...[]string) []string {
 	var all []string
 	for _, env := range environments {
 		for _, entry := range env {

@@ -244,7 +244,7 @@ func (l Loader) query(ctx context.Context, c candidate, args ...string) ([]byte,
 	doing, limits := strings.Join(args, " "), l.Limits.orDefault()
 	result, err := process.Run(ctx, process.Command{
 		Path: c.path, Args: args, Dir: filepath.Dir(c.path),
-		Env:       merged(l.Env, identityEnv(l.Instance, l.LogLevel)),
+		Env:       mergeEnvironments(l.Env, identityEnv(l.Instance, l.LogLevel)),
 		TimeLimit: limits.Load, Grace: limits.Grace, MaxOutput: limits.Config,
 		Memory: limits.Memory, Owner: l.Instance.Namespace,
 	})

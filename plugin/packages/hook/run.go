@@ -155,7 +155,7 @@ func (r *Runner) process(ctx context.Context, q Request, f *files, input *contex
 	defer func() { stdout.end(r.now()); stderr.end(r.now()) }()
 	return process.Run(ctx, process.Command{
 		Path: h.Path, Args: h.args, Dir: filepath.Dir(h.Path),
-		Env:       merged(r.Env, identityEnv(r.Instance, r.LogLevel), f.env(variables...)),
+		Env:       mergeEnvironments(r.Env, identityEnv(r.Instance, r.LogLevel), f.env(variables...)),
 		TimeLimit: limits.Run, Grace: limits.Grace, MaxOutput: limits.Output,
 		Memory: limits.Memory, Owner: r.Instance.Namespace,
 		Stdout: stdout, Stderr: stderr, WatchEvery: lineDelay / 2,

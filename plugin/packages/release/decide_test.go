@@ -173,7 +173,7 @@ func ordered(t *testing.T, text string) (stageOrder, *plan.Plan) {
 		rules[o.Ref()] = r
 		p.Objects = append(p.Objects, &plan.Object{Ref: o.Ref(), Key: state.KeyOf("m", o), Desired: o, Op: plan.OpCreate})
 	}
-	got, err := orderOf(p, rules, false)
+	got, err := orderStage(p, rules, false)
 	require.NoError(t, err)
 	return got, p
 }

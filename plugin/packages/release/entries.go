@@ -34,7 +34,7 @@ func (s *Service) entries(ctx context.Context, id identity, revisions []*Revisio
 				return nil, nil, err
 			}
 			marked(o.Body, id)
-			e, warning := entryOf(id, o, r.Deployed())
+			e, warning := newKnownEntry(id, o, r.Deployed())
 			if warning != "" {
 				warnings = append(warnings, warning)
 				continue
@@ -59,9 +59,9 @@ func (s *Service) entries(ctx context.Context, id identity, revisions []*Revisio
 	return out, warnings, nil
 }
 
-// entryOf converts an object of a revision. It returns a warning instead if the object's
+// newKnownEntry converts an object of a revision. It returns a warning instead if the object's
 // annotations are invalid, and the object is left alone.
-func entryOf(id identity, o object.Object, confirmed bool) (known, string) {
+func newKnownEntry(id identity, o object.Object, confirmed bool) (known, string) {
 	rules, err := nelm.Read(o)
 	if err != nil {
 		return known{}, fmt.Sprintf("an object of an earlier revision is left alone, because its annotations are invalid: %v", err)

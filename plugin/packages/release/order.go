@@ -33,9 +33,9 @@ type orderer struct {
 	links           []order.Link
 }
 
-// orderOf orders the objects of a stage: by weight, then by their dependencies, then by the
+// orderStage orders the objects of a stage: by weight, then by their dependencies, then by the
 // default order of kinds. Dependencies that form a cycle are ignored with a warning.
-func orderOf(p *plan.Plan, rules map[object.Ref]nelm.Rules, requireAllReady bool) (stageOrder, error) {
+func orderStage(p *plan.Plan, rules map[object.Ref]nelm.Rules, requireAllReady bool) (stageOrder, error) {
 	base, err := order.ForPlan(p.Objects, nil)
 	if err != nil {
 		return stageOrder{}, err

@@ -119,7 +119,7 @@ func (u *upgrade) compare(ctx context.Context) (stages []*stage, faults, err err
 		if slices.ContainsFunc(st.plan.Objects, func(o *plan.Object) bool { return o.Op == plan.OpError }) {
 			return nil // a plan with errors has no order
 		}
-		order, err := orderOf(st.plan, st.rules, st.requireAllReady)
+		order, err := orderStage(st.plan, st.rules, st.requireAllReady)
 		st.order = order
 		all = append(all, err)
 		return nil

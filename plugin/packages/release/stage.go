@@ -29,8 +29,8 @@ type stage struct {
 	requireAllReady bool
 }
 
-// policyOf returns the policy for planning a release.
-func policyOf(id identity, rules map[object.Ref]nelm.Rules) planner.Policy {
+// newPolicy returns the policy for planning a release.
+func newPolicy(id identity, rules map[object.Ref]nelm.Rules) planner.Policy {
 	p := planner.PackagePolicy()
 	p.FieldManager = fieldManager
 	p.Guards = guardsOf(id)
@@ -72,7 +72,7 @@ func (s *Service) compareStage(ctx context.Context, id identity, name nelm.Stage
 		st.rules[p.object.Ref()] = p.rules
 		input.Objects = append(input.Objects, p.object)
 	}
-	result, err := planner.Planner{Cluster: s.Cluster, Policy: policyOf(id, st.rules), Concurrency: s.Concurrency}.Plan(ctx, []planner.Input{input})
+	result, err := planner.Planner{Cluster: s.Cluster, Policy: newPolicy(id, st.rules), Concurrency: s.Concurrency}.Plan(ctx, []planner.Input{input})
 	if err != nil {
 		return nil, nil, err
 	}
@@ -88,7 +88,7 @@ func (st *stage) conclude(faults error) (err error) {
 	if faults != nil {
 		return faults
 	}
-	st.order, err = orderOf(st.plan, st.rules, st.requireAllReady)
+	st.order, err = orderStage(st.plan, st.rules, st.requireAllReady)
 	return err
 }
 

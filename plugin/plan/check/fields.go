@@ -128,7 +128,7 @@ func (p place) rules(value any) spec.Schema {
 	out := spec.Schema{SchemaProps: spec.SchemaProps{Type: p.types()}}
 	switch v := value.(type) {
 	case map[string]any:
-		out.Required = p.required()
+		out.Required = p.listRequiredFields()
 		out.Properties = make(map[string]spec.Schema, len(v))
 		out.AdditionalProperties = &spec.SchemaOrBool{}
 		for name := range v {
@@ -161,9 +161,9 @@ func (p place) types() spec.StringOrArray {
 	}
 }
 
-// required lists the fields that the value must have. The server sets a missing field that
+// listRequiredFields lists the fields that the value must have. The server sets a missing field that
 // has a default.
-func (p place) required() []string {
+func (p place) listRequiredFields() []string {
 	return slices.DeleteFunc(slices.Clone(p.schema.Required()), func(name string) bool {
 		return p.schema.Field(name).Default() != nil
 	})

@@ -141,7 +141,7 @@ func (r sideFilter) lists(s *openapi.Schema, b, w []any, d, a fields.Value) (fie
 	al, _ := a.V.([]any)
 	switch s.ListType() {
 	case openapi.ListMap:
-		if bo, wo, ok := r.keyed(s, b, w, dl, al); ok {
+		if bo, wo, ok := r.filterKeyedList(s, b, w, dl, al); ok {
 			return fields.Some(bo), fields.Some(wo)
 		}
 	case openapi.ListSet:
@@ -172,7 +172,7 @@ func (r sideFilter) positions(s *openapi.Schema, b, w, d, a []any) (fields.Value
 	return fields.Some(bo), fields.Some(wo)
 }
 
-func (r sideFilter) keyed(s *openapi.Schema, b, w, d, a []any) ([]any, []any, bool) {
+func (r sideFilter) filterKeyedList(s *openapi.Schema, b, w, d, a []any) ([]any, []any, bool) {
 	var ix [4]fields.KeyIndex
 	for i, list := range [][]any{b, w, d, a} {
 		var ok bool

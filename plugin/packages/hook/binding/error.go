@@ -26,20 +26,20 @@ func (p *parser) open(data []byte) (*yamlio.Node, error) {
 func (p *parser) fail(at, format string, args ...any) { p.FoundAt(0, at, format, args...) }
 
 func (p *parser) warn(at, format string, args ...any) {
-	p.warnings = append(p.warnings, p.located(yamlio.Finding{Key: at, Text: fmt.Sprintf(format, args...)}))
+	p.warnings = append(p.warnings, p.locate(yamlio.Finding{Key: at, Text: fmt.Sprintf(format, args...)}))
 }
 
 // file moves the findings of the current hook to the findings of the whole document.
 func (p *parser) file() {
 	for _, f := range p.Faults {
-		p.findings = append(p.findings, p.located(f))
+		p.findings = append(p.findings, p.locate(f))
 	}
 	p.Faults = nil
 }
 
-// located names the hook of a batch binary and the binding instead of a file. It drops the line,
+// locate names the hook of a batch binary and the binding instead of a file. It drops the line,
 // because the configuration is the output of a program.
-func (p *parser) located(f yamlio.Finding) yamlio.Finding {
+func (p *parser) locate(f yamlio.Finding) yamlio.Finding {
 	var place []string
 	if p.hookName != "" {
 		place = append(place, fmt.Sprintf("hook %q", p.hookName))

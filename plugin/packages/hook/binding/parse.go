@@ -94,16 +94,16 @@ func (p *parser) hookFields(config *Config, value *yamlio.Node) []yamlio.Field {
 		yamlio.Field{Key: "settings", Read: func(v *yamlio.Node, at string) { config.Settings = p.settings(v, at) }},
 	)
 	for _, key := range []string{"kubernetesValidating", "kubernetesMutating", "kubernetesCustomResourceConversion"} {
-		fields = append(fields, p.refused(key, "hooks of application packages can't be webhooks"))
+		fields = append(fields, p.refuseField(key, "hooks of application packages can't be webhooks"))
 	}
 	for _, key := range []string{"beforeAll", "afterAll"} {
-		fields = append(fields, p.refused(key, "is a binding of global hooks; an application package has beforeHelm and afterHelm"))
+		fields = append(fields, p.refuseField(key, "is a binding of global hooks; an application package has beforeHelm and afterHelm"))
 	}
-	return append(fields, p.refused("onKubernetesEvent", "belongs to configVersion v0: use kubernetes"))
+	return append(fields, p.refuseField("onKubernetesEvent", "belongs to configVersion v0: use kubernetes"))
 }
 
-// refused returns a field that is valid for shell-operator or addon-operator, but not here.
-func (p *parser) refused(key, why string) yamlio.Field {
+// refuseField returns a field that is valid for shell-operator or addon-operator, but not here.
+func (p *parser) refuseField(key, why string) yamlio.Field {
 	return yamlio.Field{Key: key, Read: func(_ *yamlio.Node, at string) { p.fail(at, "%s", why) }}
 }
 

@@ -73,7 +73,7 @@ func (r *reading) fields() []yamlio.Field {
 		text("namespace", &o.Namespace),
 		text("name", &o.Name),
 		text("subresource", &o.Subresource),
-		key("object", func(v *yamlio.Node, at string) { o.Object = r.embedded(v, at) }),
+		key("object", func(v *yamlio.Node, at string) { o.Object = r.parseEmbedded(v, at) }),
 		key("jqFilter", func(v *yamlio.Node, _ string) { r.patch = v }),
 		key("mergePatch", func(v *yamlio.Node, _ string) { r.patch = v }),
 		key("jsonPatch", func(v *yamlio.Node, _ string) { r.patch = v }),
@@ -84,8 +84,8 @@ func (r *reading) fields() []yamlio.Field {
 	}
 }
 
-// embedded parses a mapping, or a string that contains one as JSON or YAML.
-func (r *reading) embedded(value *yamlio.Node, at string) map[string]any {
+// parseEmbedded parses a mapping, or a string that contains one as JSON or YAML.
+func (r *reading) parseEmbedded(value *yamlio.Node, at string) map[string]any {
 	if value = r.unpacked(value, at); value == nil {
 		return nil
 	}
@@ -220,7 +220,7 @@ func (r *reading) readPatch() {
 	case r.o.Verb == JQPatchVerb:
 		r.o.JQ = r.jq(r.patch, at)
 	case r.o.Verb == MergePatchVerb:
-		r.o.MergePatch = r.embedded(r.patch, at)
+		r.o.MergePatch = r.parseEmbedded(r.patch, at)
 	case r.o.Verb == JSONPatchVerb:
 		if value := r.unpacked(r.patch, at); value != nil {
 			r.o.JSONPatch = r.patchSteps(value, at, OpAdd, OpRemove, OpReplace, OpMove, OpCopy, OpTest)

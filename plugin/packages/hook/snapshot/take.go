@@ -17,7 +17,7 @@ func Take(ctx context.Context, k *binding.Kubernetes, bodies []map[string]any) (
 		if !Selects(k, body) {
 			continue
 		}
-		entry, err := entryOf(ctx, k, object.RefOf(body), body)
+		entry, err := newEntry(ctx, k, object.RefOf(body), body)
 		if err != nil {
 			failures = append(failures, err)
 			continue

@@ -94,7 +94,7 @@ func (t *Tracker) set(ctx context.Context, body map[string]any) (*Change, error)
 
 // track returns the entry of an object with its checksum.
 func (t *Tracker) track(ctx context.Context, ref object.Ref, body map[string]any) (tracked, error) {
-	entry, err := entryOf(ctx, t.binding, ref, body)
+	entry, err := newEntry(ctx, t.binding, ref, body)
 	if err != nil {
 		return tracked{}, err
 	}
@@ -109,7 +109,7 @@ func (t *Tracker) track(ctx context.Context, ref object.Ref, body map[string]any
 	return tracked{entry: entry, checksum: sha256.Sum256(data)}, nil
 }
 
-func entryOf(ctx context.Context, k *binding.Kubernetes, ref object.Ref, body map[string]any) (Entry, error) {
+func newEntry(ctx context.Context, k *binding.Kubernetes, ref object.Ref, body map[string]any) (Entry, error) {
 	entry := Entry{Ref: ref}
 	if k.KeepFullObjects {
 		entry.Object = body

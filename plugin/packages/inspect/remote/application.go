@@ -82,7 +82,7 @@ func instanceOf(name string, value any) (*report.Instance, error) {
 	}
 	i.Status.Tracking = trackingOf(i.Status.Tracking)
 	i.Digests, i.Values, i.Status.Settings = filled(i.Digests), filled(i.Values), filled(i.Status.Settings)
-	i.Hooks, i.Status.Conditions, i.Status.URLs = listed(i.Hooks), listed(i.Status.Conditions), listed(i.Status.URLs)
+	i.Hooks, i.Status.Conditions, i.Status.URLs = emptyIfNil(i.Hooks), emptyIfNil(i.Status.Conditions), emptyIfNil(i.Status.URLs)
 	return i, nil
 }
 

@@ -35,7 +35,7 @@ type answer struct {
 	body   []byte
 }
 
-func refused(status int, text string) answer { return answer{status, []byte(text)} }
+func newRefusal(status int, text string) answer { return answer{status, []byte(text)} }
 
 // Get answers like the debug server of this project. It returns 404 for questions that
 // Deckhouse has no command for.
@@ -157,14 +157,14 @@ func (p Platform) failed(ctx context.Context, q question, out Output) (answer, e
 	case notHeldWords.MatchString(text):
 		return p.unknown(ctx, q)
 	case noChartWords.MatchString(text):
-		return refused(http.StatusBadRequest, "package has no Helm chart"), nil
+		return newRefusal(http.StatusBadRequest, "package has no Helm chart"), nil
 	case hidden != nil:
 		return answer{}, fmt.Errorf("the command failed with exit code %d; %s", out.Code, withheld)
 	}
 	if found := statusWords.FindStringSubmatch(text); found != nil {
 		status, err := strconv.Atoi(found[1])
 		if err == nil && status >= http.StatusBadRequest {
-			return refused(status, found[2]), nil
+			return newRefusal(status, found[2]), nil
 		}
 	}
 	return answer{}, fmt.Errorf("%s: %s", platformProgram, text)
@@ -176,7 +176,7 @@ func (p Platform) unknown(ctx context.Context, q question) (answer, error) {
 	if err != nil {
 		return answer{}, err
 	}
-	return refused(http.StatusNotFound, debug.Unknown(q.name, all.names())), nil
+	return newRefusal(http.StatusNotFound, debug.Unknown(q.name, all.names())), nil
 }
 
 // all returns all applications and modules in Deckhouse.

@@ -80,7 +80,7 @@ func filled[T any](m map[string]T) map[string]T {
 	return m
 }
 
-func listed[T any](l []T) []T {
+func emptyIfNil[T any](l []T) []T {
 	if l == nil {
 		return []T{}
 	}
@@ -155,7 +155,7 @@ func queuesOf(data []byte) (*report.Queues, error) {
 	}
 	shown := &report.Queues{Queues: map[string]report.Queue{}}
 	for name, q := range *all {
-		q.Tasks = listed(q.Tasks)
+		q.Tasks = emptyIfNil(q.Tasks)
 		q.Length = len(q.Tasks)
 		shown.Queues[name] = q
 	}
@@ -174,7 +174,7 @@ func snapshotsOf(data []byte) (*report.Snapshots, error) {
 	}
 	for _, bindings := range *all {
 		for name, s := range bindings {
-			s.Snapshot = listed(s.Snapshot)
+			s.Snapshot = emptyIfNil(s.Snapshot)
 			bindings[name] = s
 		}
 	}
@@ -265,7 +265,7 @@ func stateOf(converged, gate bool) string {
 }
 
 func sorted(newer, older []string) []string {
-	all := listed(slices.Concat(newer, older))
+	all := emptyIfNil(slices.Concat(newer, older))
 	slices.Sort(all)
 	return all
 }

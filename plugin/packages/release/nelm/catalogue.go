@@ -83,7 +83,7 @@ func Catalogue() []Entry {
 }
 
 // known reports whether an annotation is in the catalogue.
-func known(key string) bool { _, ok := entryOf(key); return ok }
+func known(key string) bool { _, ok := findEntry(key); return ok }
 
 // isNelms reports whether an annotation has a domain of Nelm.
 func isNelms(key string) bool {

@@ -28,7 +28,7 @@ func Notes(o object.Object) []Note {
 	a.rules()
 	out := a.faults
 	for _, key := range a.keys() {
-		entry, ok := entryOf(key)
+		entry, ok := findEntry(key)
 		switch {
 		case ok && entry.Without != "":
 			out = append(out, Note{Annotation: key, Text: "has no effect: " + entry.Without})
@@ -40,9 +40,9 @@ func Notes(o object.Object) []Note {
 	return out
 }
 
-// entryOf finds an annotation in the catalogue. An exact name takes precedence over a
+// findEntry finds an annotation in the catalogue. An exact name takes precedence over a
 // pattern.
-func entryOf(key string) (Entry, bool) {
+func findEntry(key string) (Entry, bool) {
 	all := Catalogue()
 	if i := slices.IndexFunc(all, func(e Entry) bool { return e.Name == key }); i >= 0 {
 		return all[i], true

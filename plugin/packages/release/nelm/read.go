@@ -43,7 +43,7 @@ func ReadHook(h helm.Hook) (Rules, error) {
 	r.Hook = true
 	if r.On == nil {
 		for _, e := range h.Events {
-			if m, ok := momentOf(e); ok {
+			if m, ok := toMoment(e); ok {
 				r.On = append(r.On, m)
 			}
 		}
@@ -89,8 +89,8 @@ func (r *Rules) completeFor(o object.Object) {
 	}
 }
 
-// momentOf maps a Helm event to a stage of an action. Test hooks never run.
-func momentOf(e helm.Event) (Moment, bool) {
+// toMoment maps a Helm event to a stage of an action. Test hooks never run.
+func toMoment(e helm.Event) (Moment, bool) {
 	m, ok := map[helm.Event]Moment{
 		helm.PreInstall: {Install, Before}, helm.PostInstall: {Install, After},
 		helm.PreUpgrade: {Upgrade, Before}, helm.PostUpgrade: {Upgrade, After},
