@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chartsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 )
 
 // ChartUse is a chart that a manifest renders.
@@ -107,14 +108,14 @@ func chartsOfHelmfile(ctx context.Context, b Builder, m Manifest) ([]ChartUse, e
 
 // describe sets the chart's name, repository and version from its source.
 func (b Builder) describe(ctx context.Context, use *ChartUse, s chartsource.Source) error {
-	use.source, use.Chart, use.Repository, use.Version = s, s.Name, s.Repository, s.Version
+	use.source, use.Chart, use.Repository, use.Version = s, mask.URL(s.Name), mask.URL(s.Repository), s.Version
 	if s.Path == "" {
 		if ref, err := registry.ParseReference(s.Name); err == nil && chartsource.IsOCI(s.Name) && ref.Tag != "" {
 			use.Chart, use.Version = strings.TrimSuffix(s.Name, ":"+ref.Tag), ref.Tag
 		}
 		return nil
 	}
-	c, err := chartsource.Fetcher{Registry: b.Registry}.Fetch(ctx, s)
+	c, err := b.fetcher().Fetch(ctx, s)
 	if err != nil {
 		return err
 	}
@@ -140,7 +141,7 @@ func (b Builder) LatestCharts(ctx context.Context, uses []ChartUse) []Latest {
 	g.SetLimit(atOnce)
 	for i, use := range uses {
 		g.Go(func() error {
-			version, err := chartsource.Fetcher{Registry: b.Registry}.Latest(ctx, use.source)
+			version, err := b.fetcher().Latest(ctx, use.source)
 			all[i] = Latest{Version: version, Outdated: chartsource.Outdated(use.Version, version), Err: err}
 			return nil
 		})

@@ -33,7 +33,7 @@ type release struct {
 
 // render fetches and renders a release.
 func (b Builder) render(ctx context.Context, r release) (content, error) {
-	c, err := chartsource.Fetcher{Registry: b.Registry}.FetchComplete(ctx, r.source)
+	c, err := b.fetcher().FetchComplete(ctx, r.source)
 	if err != nil {
 		return content{}, err
 	}

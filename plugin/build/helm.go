@@ -27,6 +27,8 @@ type helmOptions struct {
 	apiVersions []string
 	server      serverOptions
 	patches     *chartPatches
+	// passCredentials has the meaning of Helm's flag --pass-credentials.
+	passCredentials bool
 }
 
 func helmType() Type {
@@ -50,6 +52,7 @@ func readHelmOptions(r config.Reader, block *yamlio.Node, at string, m *config.M
 		{Key: "chart", Read: text(&o.chart)},
 		{Key: "repository", Read: text(&o.repository)},
 		{Key: "version", Read: text(&o.version)},
+		{Key: "passCredentials", Read: func(v *yamlio.Node, at string) { o.passCredentials = r.Bool(v, at) }},
 		{Key: "release", Read: text(&o.release)},
 		{Key: "namespace", Read: func(v *yamlio.Node, at string) {
 			o.namespace = r.Namespace(v, at)
@@ -85,7 +88,7 @@ func readHelmOptions(r config.Reader, block *yamlio.Node, at string, m *config.M
 func (o *helmOptions) source(m Manifest) chartsource.Source {
 	return chartsource.Source{
 		Path: m.Path, Within: m.Within, Name: o.chart, Repository: o.repository, Version: o.version,
-		CAFile: o.server.caFile, Insecure: o.server.insecure, PlainHTTP: o.server.plainHTTP,
+		CAFile: o.server.caFile, Insecure: o.server.insecure, PlainHTTP: o.server.plainHTTP, PassCredentials: o.passCredentials,
 	}
 }
 

@@ -112,7 +112,7 @@ func (b Builder) inflationValues(ctx context.Context, m Manifest, c types.HelmCh
 	case c.ValuesFile != "":
 		values = chart.MergeValues(c.ValuesInline, values)
 	default:
-		own, err := chartsource.Fetcher{Registry: b.Registry}.Fetch(ctx, s)
+		own, err := b.fetcher().Fetch(ctx, s)
 		if err != nil {
 			return nil, err
 		}

@@ -6,6 +6,7 @@ import (
 	"io"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chartsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
@@ -221,6 +222,8 @@ type Builder struct {
 	Unresolved bool
 	// Registry holds the connection settings for registries and chart repositories.
 	Registry registry.Options
+	// Repositories keeps the indexes of chart repositories between builds. It may be nil.
+	Repositories *chartsource.Repositories
 	// History decides whether charts are installed or upgraded. If it is nil, all are installed.
 	History History
 	// Cluster is the cluster for which charts are rendered. It may be nil.
@@ -247,4 +250,8 @@ func (b Builder) providers() *secretsource.Providers {
 		return b.Providers
 	}
 	return secretsource.NewProviders(nil, b.run)
+}
+
+func (b Builder) fetcher() chartsource.Fetcher {
+	return chartsource.Fetcher{Registry: b.Registry, Repositories: b.Repositories}
 }

@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chartsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
@@ -46,7 +45,7 @@ func buildYAML(ctx context.Context, b Builder, m Manifest) (content, error) {
 	case m.Path == "-":
 		return b.load(ctx, m, b.Stdin, "standard input")
 	case strings.Contains(m.Path, "://"):
-		data, err := chartsource.Fetcher{Registry: b.Registry}.Download(ctx, m.Path)
+		data, err := b.fetcher().Download(ctx, m.Path)
 		if err != nil {
 			return content{}, err
 		}

@@ -7,6 +7,7 @@ import (
 
 	"k8s.io/utils/clock"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chartsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
@@ -46,6 +47,8 @@ type Host struct {
 	started time.Time
 	// streams has the content of files that can only be read once.
 	streams map[string][]byte
+	// repositories has the indexes of the chart repositories that the run has read.
+	repositories chartsource.Repositories
 }
 
 // Severity is how important a Notice is.

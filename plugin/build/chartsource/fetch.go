@@ -17,6 +17,8 @@ type Fetcher struct {
 	// Registry holds the connection settings for both OCI registries and chart
 	// repositories. Its CacheDir and Offline apply to both.
 	Registry registry.Options
+	// Repositories keeps indexes for later calls. If it is nil, every call fetches its index.
+	Repositories *Repositories
 }
 
 // Fetch returns the chart of a source. The error names the source.
@@ -34,6 +36,8 @@ func (f Fetcher) Fetch(ctx context.Context, s Source) (*chart.Chart, error) {
 		c, err = local(s)
 	case IsOCI(s.Name):
 		c, err = f.fromRegistry(ctx, s)
+	case isWebURL(s.Name):
+		c, err = f.fromURL(ctx, s)
 	default:
 		c, err = f.fromRepository(ctx, s)
 	}
@@ -100,6 +104,7 @@ func (f Fetcher) options(s Source, host string) registry.Options {
 	if s.CAFile != "" {
 		o.CAFile = s.CAFile
 	}
+	o.CertFile, o.KeyFile = s.certFile, s.keyFile
 	o.Insecure = o.Insecure || s.Insecure
 	o.PlainHTTP = o.PlainHTTP || s.PlainHTTP
 	return o

@@ -163,10 +163,6 @@ func TestCredentialsStayWithTheirHost(t *testing.T) {
 	_, err = Fetcher{}.Fetch(t.Context(), s)
 	require.ErrorContains(t, err, "401")
 	assert.NotContains(t, err.Error(), "wrong-password")
-
-	s.Repository = strings.Replace(r.URL, "http://", "http://user:hunter22@", 1)
-	_, err = Fetcher{}.Fetch(t.Context(), s)
-	require.ErrorContains(t, err, "contains credentials")
 }
 
 func TestCacheAndOffline(t *testing.T) {

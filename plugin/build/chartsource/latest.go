@@ -8,11 +8,10 @@ import (
 	"github.com/Masterminds/semver/v3"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // Latest returns the highest version of a chart on its server, ignoring pre-releases
-// and the version in the source. For a chart on disk it returns "". An offline Latest
+// and the version in the source. For a chart on disk or at a URL it returns "". An offline Latest
 // uses the cached index of a repository, and fails for a registry.
 func (f Fetcher) Latest(ctx context.Context, s Source) (string, error) {
 	if err := s.Check(); err != nil {
@@ -24,7 +23,7 @@ func (f Fetcher) Latest(ctx context.Context, s Source) (string, error) {
 		return "", err
 	}
 	switch {
-	case s.Path != "":
+	case s.Path != "" || isWebURL(s.Name):
 		return "", nil
 	case IsOCI(s.Name):
 		versions, err = f.tags(ctx, s)
@@ -86,23 +85,6 @@ func (f Fetcher) listIndexVersions(ctx context.Context, s Source) ([]string, err
 		return nil, err
 	}
 	return versionsOf(entries), nil
-}
-
-// entries returns the index entries of a chart.
-func (w *web) entries(ctx context.Context, name string) ([]indexEntry, error) {
-	data, err := w.index(ctx)
-	if err != nil {
-		return nil, fmt.Errorf("read index.yaml: %w", err)
-	}
-	var all index
-	if err := yamlio.Unmarshal(data, "", &all); err != nil {
-		return nil, fmt.Errorf("index.yaml isn't a valid chart repository index: %w", err)
-	}
-	entries := all.Entries[name]
-	if len(entries) == 0 {
-		return nil, fmt.Errorf("the repository has no chart %q", name)
-	}
-	return entries, nil
 }
 
 func versionsOf(entries []indexEntry) []string {

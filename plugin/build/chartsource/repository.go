@@ -2,6 +2,7 @@ package chartsource
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -14,18 +15,6 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 )
-
-// index holds the fields of index.yaml that this package uses.
-type index struct {
-	Entries map[string][]indexEntry `json:"entries"`
-}
-
-// indexEntry is one version of a chart.
-type indexEntry struct {
-	Version string   `json:"version"`
-	URLs    []string `json:"urls"`
-	Digest  string   `json:"digest"`
-}
 
 // fromRepository reads the index of a repository and fetches the chart's archive.
 func (f Fetcher) fromRepository(ctx context.Context, s Source) (*chart.Chart, error) {
@@ -51,16 +40,32 @@ func (f Fetcher) fromRepository(ctx context.Context, s Source) (*chart.Chart, er
 	return c, matches(entry.Version, c)
 }
 
-// repository validates the address of a repository.
+// fromURL fetches the archive that the name of a source points to. It isn't cached.
+func (f Fetcher) fromURL(ctx context.Context, s Source) (*chart.Chart, error) {
+	w, address, err := f.openURL(s, s.Name)
+	if err != nil {
+		return nil, err
+	}
+	data, err := w.getArchive(ctx, address)
+	if err != nil {
+		return nil, err
+	}
+	c, err := chart.LoadArchive(bytes.NewReader(data))
+	if err != nil {
+		return nil, err
+	}
+	return c, matches(s.Version, c)
+}
+
+// repository returns the connection to the repository of a source.
 func (f Fetcher) repository(s Source) (*web, error) {
-	base, err := url.Parse(s.Repository)
-	if err != nil || base.Host == "" {
-		return nil, errors.New("the repository isn't a valid URL") // err may contain a password
-	}
-	if base.User != nil {
-		return nil, errors.New("the repository URL contains credentials: set the username and password separately")
-	}
-	return f.web(s, base)
+	return f.Repositories.share(s, func() (*web, error) {
+		base, err := url.Parse(s.Repository)
+		if err != nil || base.Host == "" {
+			return nil, errors.New("the repository isn't a valid URL") // err may contain a password
+		}
+		return f.web(s, base)
+	})
 }
 
 // find selects the version of the chart from the index.
@@ -84,24 +89,6 @@ func (w *web) find(ctx context.Context, s Source) (indexEntry, error) {
 	return indexEntry{}, fmt.Errorf("index.yaml has no URL for version %s", version)
 }
 
-// index fetches index.yaml. An offline run uses the cached copy.
-func (w *web) index(ctx context.Context) ([]byte, error) {
-	sum := sha256.Sum256([]byte(w.base.String()))
-	kept := w.kept("index-" + hex.EncodeToString(sum[:]) + ".yaml")
-	if w.offline {
-		data, err := os.ReadFile(kept)
-		if err != nil {
-			return nil, fmt.Errorf("offline, and the repository index isn't cached: %w", err)
-		}
-		return data, nil
-	}
-	data, err := w.get(ctx, w.base.JoinPath("index.yaml"), maxIndex)
-	if err != nil {
-		return nil, err
-	}
-	return data, w.keep(kept, data)
-}
-
 // archive fetches the archive of an index entry and verifies its digest.
 func (w *web) archive(ctx context.Context, e indexEntry) ([]byte, error) {
 	digest := strings.TrimPrefix(e.Digest, "sha256:")
@@ -119,7 +106,10 @@ func (w *web) archive(ctx context.Context, e indexEntry) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("index.yaml has an invalid URL for version %s", e.Version)
 	}
-	data, err := w.get(ctx, address, maxArchive)
+	if !isWebURL(e.URLs[0]) && w.isOwnServer(address) { // as in Helm, a signature also counts for relative URLs
+		address.RawQuery = cmp.Or(w.base.RawQuery, address.RawQuery)
+	}
+	data, err := w.getArchive(ctx, address)
 	if err != nil {
 		return nil, fmt.Errorf("get version %s: %w", e.Version, err)
 	}

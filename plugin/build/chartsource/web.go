@@ -4,11 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
+	"sync"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 )
@@ -20,17 +21,18 @@ const (
 	maxArchive = 64 << 20
 )
 
-// maxRedirects is the limit on redirects for one request.
-const maxRedirects = 10
-
 // web is a chart repository that is reached over HTTP.
 type web struct {
-	base               *url.URL
-	client             *http.Client
-	username, password string
-	userAgent          string
-	dir                string // the cache directory; may be empty
-	offline            bool
+	base      *url.URL
+	transport http.RoundTripper
+	logins    []login
+	userAgent string
+	dir       string // the cache directory; may be empty
+	offline   bool
+
+	indexOnce sync.Once
+	index     index
+	indexErr  error
 }
 
 func (f Fetcher) web(s Source, base *url.URL) (*web, error) {
@@ -39,75 +41,20 @@ func (f Fetcher) web(s Source, base *url.URL) (*web, error) {
 	if err != nil {
 		return nil, err
 	}
-	w := &web{
-		// index.yaml is below the address of the repository, so the address needs a
-		// trailing slash.
-		base:     base.JoinPath("/"),
-		username: s.Username, password: s.Password, userAgent: o.UserAgent, offline: o.Offline,
+	// index.yaml is below the address of the repository, so the address needs a trailing slash.
+	w := &web{base: base.JoinPath("/"), transport: transport, userAgent: o.UserAgent, offline: o.Offline}
+	password, _ := base.User.Password()
+	own := []login{{s.Username, s.Password, s.PassCredentials}, {base.User.Username(), password, s.PassCredentials}}
+	for _, l := range append(own, s.addedLogins...) {
+		if l.username+l.password != "" && !slices.Contains(w.logins, l) {
+			w.logins = append(w.logins, l)
+		}
 	}
+	w.base.User = nil
 	if o.CacheDir != "" {
 		w.dir = filepath.Join(o.CacheDir, "charts")
 	}
-	w.client = &http.Client{Transport: transport, CheckRedirect: w.redirect}
 	return w, nil
-}
-
-// redirect removes the credentials from a request to another host or scheme.
-func (w *web) redirect(r *http.Request, via []*http.Request) error {
-	if len(via) >= maxRedirects {
-		return fmt.Errorf("more than %d redirects", maxRedirects)
-	}
-	if !w.isOwnServer(r.URL) {
-		r.Header.Del("Authorization")
-	}
-	return nil
-}
-
-// isOwnServer reports whether u is on the repository's own server.
-func (w *web) isOwnServer(u *url.URL) bool { return u.Scheme == w.base.Scheme && u.Host == w.base.Host }
-
-// get fetches a file of at most limit bytes. Errors show the address without its query,
-// because the query may contain a signature.
-func (w *web) get(ctx context.Context, u *url.URL, limit int64) ([]byte, error) {
-	shown := u.Scheme + "://" + u.Host + u.Path
-	if u.Scheme != "http" && u.Scheme != "https" {
-		return nil, fmt.Errorf("%s: wanted http or https", shown)
-	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, u.String(), nil)
-	if err != nil {
-		return nil, fmt.Errorf("%s isn't a valid URL", shown)
-	}
-	if w.userAgent != "" {
-		request.Header.Set("User-Agent", w.userAgent)
-	}
-	if w.isOwnServer(u) && (w.username != "" || w.password != "") {
-		request.SetBasicAuth(w.username, w.password)
-	}
-	response, err := w.client.Do(request)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", shown, cause(err))
-	}
-	defer response.Body.Close()
-	if response.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("%s: the server returned %s", shown, response.Status)
-	}
-	data, err := io.ReadAll(io.LimitReader(response.Body, limit+1))
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", shown, err)
-	}
-	if int64(len(data)) > limit {
-		return nil, fmt.Errorf("%s: more than %d bytes", shown, limit)
-	}
-	return data, nil
-}
-
-// cause unwraps a *url.Error, whose text contains the address with its query.
-func cause(err error) error {
-	var of *url.Error
-	if errors.As(err, &of) {
-		return of.Err
-	}
-	return err
 }
 
 func (w *web) kept(name string) string {
@@ -142,16 +89,22 @@ func (w *web) keep(path string, data []byte) error {
 
 // Download fetches one file with the limits of a chart archive. It isn't cached.
 func (f Fetcher) Download(ctx context.Context, address string) ([]byte, error) {
-	u, err := url.Parse(address)
-	if err != nil {
-		return nil, errors.New("the URL is invalid") // err may contain a password
-	}
-	if f.Registry.Offline {
-		return nil, errors.New("a URL can't be read with --offline")
-	}
-	w, err := f.web(Source{}, u)
+	w, u, err := f.openURL(Source{}, address)
 	if err != nil {
 		return nil, err
 	}
-	return w.get(ctx, u, maxArchive)
+	return w.getText(ctx, u, maxArchive)
+}
+
+// openURL returns the connection for a single file, and the file's address.
+func (f Fetcher) openURL(s Source, address string) (*web, *url.URL, error) {
+	u, err := url.Parse(address)
+	if err != nil {
+		return nil, nil, errors.New("the URL is invalid") // err may contain a password
+	}
+	if f.Registry.Offline {
+		return nil, nil, errors.New("a URL can't be read with --offline")
+	}
+	w, err := f.web(s, u)
+	return w, u, err
 }

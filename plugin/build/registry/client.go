@@ -15,7 +15,7 @@ import (
 // use.
 type Client struct {
 	options Options
-	auth    *auth.Client
+	logins  *logins
 	// stores reads the credential files, and cache opens the cache. Both do so on first
 	// use, because reading a layout needs neither.
 	stores func() ([]credentialStore, error)
@@ -42,11 +42,9 @@ func New(o Options) (*Client, error) {
 	c.cache = sync.OnceValue(c.openCache)
 	c.masker = mask.Default()
 	c.remember(o.Credentials.Password, o.Credentials.Token)
-	c.auth = &auth.Client{
-		Client:     &http.Client{Transport: transport},
-		Header:     http.Header{"User-Agent": {o.UserAgent}},
-		Cache:      auth.NewCache(),
-		Credential: c.credential,
+	c.logins = &logins{
+		client: &http.Client{Transport: transport}, userAgent: o.UserAgent, find: c.credential,
+		clients: map[int]*auth.Client{}, accepted: map[string]int{},
 	}
 	return c, nil
 }
@@ -57,7 +55,7 @@ func (c *Client) repository(ref Reference) (*remote.Repository, error) {
 		return nil, fmt.Errorf("%w, and offline mode allows no requests", ErrOffline)
 	}
 	return &remote.Repository{
-		Client:           c.auth,
+		Client:           c.logins,
 		Reference:        ref.WithTag("").oras(),
 		PlainHTTP:        c.options.PlainHTTP,
 		TagListMaxPages:  c.options.Limits.Tags/100 + 1,

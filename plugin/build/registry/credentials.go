@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"slices"
 
 	"oras.land/oras-go/v2/registry/remote/auth"
 	"oras.land/oras-go/v2/registry/remote/credentials"
@@ -42,10 +43,10 @@ func openStores(config []byte, files []string) ([]credentialStore, error) {
 	return stores, nil
 }
 
-// credential returns the credentials for a host. Without credentials, requests are
-// anonymous.
-func (c *Client) credential(ctx context.Context, host string) (auth.Credential, error) {
-	found, err := c.findCredential(ctx, host)
+// credential returns the login of a host at a position, counted from 0. If the host has fewer
+// logins, it is empty, and requests are anonymous.
+func (c *Client) credential(ctx context.Context, host string, position int) (auth.Credential, error) {
+	found, err := c.findCredential(ctx, host, position)
 	if err != nil {
 		return auth.EmptyCredential, err
 	}
@@ -58,10 +59,15 @@ func (c *Client) credential(ctx context.Context, host string) (auth.Credential, 
 	return found, nil
 }
 
-func (c *Client) findCredential(ctx context.Context, host string) (auth.Credential, error) {
+// findCredential reads only as many sources as it needs, because a credential helper may ask the user.
+func (c *Client) findCredential(ctx context.Context, host string, position int) (auth.Credential, error) {
+	var all []auth.Credential
 	given := c.options.Credentials
 	if !given.empty() && (given.Host == "" || serverAddress(given.Host) == serverAddress(host)) {
-		return auth.Credential{Username: given.Username, Password: given.Password, RefreshToken: given.Token}, nil
+		all = append(all, auth.Credential{Username: given.Username, Password: given.Password, RefreshToken: given.Token})
+	}
+	if position < len(all) {
+		return all[position], nil
 	}
 	stores, err := c.stores()
 	if err != nil {
@@ -72,7 +78,10 @@ func (c *Client) findCredential(ctx context.Context, host string) (auth.Credenti
 		if err != nil {
 			return auth.EmptyCredential, fmt.Errorf("credentials for %s from %s: %w", host, s.file, err)
 		}
-		if found != auth.EmptyCredential {
+		if found != auth.EmptyCredential && !slices.Contains(all, found) {
+			all = append(all, found)
+		}
+		if position < len(all) {
 			return found, nil
 		}
 	}

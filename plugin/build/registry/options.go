@@ -14,8 +14,8 @@ import (
 type Options struct {
 	// Credentials take precedence over DockerConfig and CredentialFiles.
 	Credentials Credentials
-	// CredentialFiles are configuration files in docker's format. The first file with
-	// credentials for the host is used, and missing files are skipped. Credential
+	// CredentialFiles are configuration files in docker's format. Their logins are tried in
+	// order until the registry accepts one, and missing files are skipped. Credential
 	// helpers in these files are executed.
 	CredentialFiles []string
 	// DockerConfig is the content of such a file and takes precedence over
@@ -30,6 +30,8 @@ type Options struct {
 	CAFile string
 	// CA contains such certificates in PEM format.
 	CA []byte
+	// CertFile and KeyFile are the PEM files of a client certificate.
+	CertFile, KeyFile string
 	// Insecure disables the verification of the server's certificate.
 	Insecure bool
 	// PlainHTTP disables TLS for all registries.
@@ -59,8 +61,7 @@ type Options struct {
 
 	// UserAgent is sent to servers.
 	UserAgent string
-	// Transport replaces the standard transport. CAFile, CA and Insecure have no effect
-	// on it.
+	// Transport replaces the standard transport. The settings for TLS have no effect on it.
 	Transport http.RoundTripper
 	// Warn receives warnings about faults that don't stop the operation. It may be nil.
 	Warn func(text string)

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"slices"
 	"strings"
@@ -217,9 +216,7 @@ func (p *puller) fetch(ctx context.Context, d ocispec.Descriptor) error {
 		return nil
 	}
 	return p.client.repeat(ctx, func(ctx context.Context) error {
-		in, err := watch(ctx, p.client.options.Retry.Stall, func(ctx context.Context) (io.ReadCloser, error) {
-			return p.from.Fetch(ctx, d)
-		})
+		in, err := p.from.Fetch(ctx, d)
 		if err != nil {
 			return err
 		}

@@ -15,13 +15,14 @@ import (
 // answerTimeout is how long a server may take until it starts to answer.
 const answerTimeout = time.Minute
 
-// newTransport returns a transport that repeats requests after temporary failures.
-func newTransport(o Options) (http.RoundTripper, error) {
+// newTransport returns a transport that repeats requests after temporary failures, and cancels
+// responses that stall.
+func newTransport(o Options) (stallGuard, error) {
 	base := o.Transport
 	if base == nil {
 		var err error
 		if base, err = newBase(o); err != nil {
-			return nil, err
+			return stallGuard{}, err
 		}
 	}
 	policy := &retry.GenericPolicy{
@@ -31,7 +32,7 @@ func newTransport(o Options) (http.RoundTripper, error) {
 		MaxWait:   o.Retry.MaxWait,
 		MaxRetry:  o.Retry.Attempts - 1,
 	}
-	return &retry.Transport{Base: base, Policy: func() retry.Policy { return policy }}, nil
+	return stallGuard{base: &retry.Transport{Base: base, Policy: func() retry.Policy { return policy }}, limit: o.Retry.Stall}, nil
 }
 
 // newBase returns the standard transport with additional certificates and a timeout for
@@ -44,6 +45,13 @@ func newBase(o Options) (http.RoundTripper, error) {
 	base := standard.Clone()
 	base.ResponseHeaderTimeout = answerTimeout
 	base.TLSClientConfig = &tls.Config{MinVersion: tls.VersionTLS12, InsecureSkipVerify: o.Insecure}
+	if o.CertFile != "" {
+		pair, err := tls.LoadX509KeyPair(o.CertFile, o.KeyFile)
+		if err != nil {
+			return nil, fmt.Errorf("read client certificate %s: %w", o.CertFile, err)
+		}
+		base.TLSClientConfig.Certificates = []tls.Certificate{pair}
+	}
 	if o.CAFile == "" && len(o.CA) == 0 {
 		return base, nil
 	}

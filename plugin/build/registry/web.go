@@ -2,6 +2,10 @@ package registry
 
 import "net/http"
 
-// NewTransport returns the transport of this package, with its certificates, timeouts
-// and repetition. Chart repositories use it too.
-func NewTransport(o Options) (http.RoundTripper, error) { return newTransport(o.withDefaults()) }
+// NewTransport returns the transport of this package for chart repositories, with its certificates
+// and repetition. A request fails if no data arrives for the duration Retry.Stall.
+func NewTransport(o Options) (http.RoundTripper, error) {
+	transport, err := newTransport(o.withDefaults())
+	transport.fromStart = true
+	return transport, err
+}
