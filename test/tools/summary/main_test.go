@@ -26,6 +26,10 @@ func TestSummary(t *testing.T) {
 		"a crash fails the running test": {
 			[][]event{pass, crash}, "panic: boom\nFAIL x/a\n", "failed: a\nfailed: a TestC\n1 passed, 1 failed, 0 skipped\n", false,
 		},
+		"a failed script names its line": {
+			[][]event{{{"output", "x/a", "TestD", "  FAIL: d.txtar:7: no match\n"}, {"fail", "x/a", "TestD", ""}}},
+			"  FAIL: d.txtar:7: no match\n", "failed: a TestD d.txtar:7: no match\n0 passed, 1 failed, 0 skipped\n", false,
+		},
 		"a build fails": {
 			[][]event{pass, end, {{"build-output", "", "", "a.go:1: undefined\n"}, {"fail", "x/b", "", ""}}},
 			"ok x/a\na.go:1: undefined\n", "failed: b\n1 passed, 0 failed, 0 skipped\n", false,

@@ -43,6 +43,7 @@ type tally struct {
 	// running has the output of the tests and packages without a result.
 	running map[id][]string
 	ended   map[id]result
+	// reasons has the message of each skipped test, and the failed line of each failed script.
 	reasons map[id]string
 }
 
@@ -67,6 +68,9 @@ func (t *tally) add(e event) string {
 // logLine matches the first line of a message that a test has logged.
 var logLine = regexp.MustCompile(`(?m)^\s+\S+\.go:\d+: (.+)`)
 
+// scriptFailure matches the line at which a script has failed.
+var scriptFailure = regexp.MustCompile(`FAIL: (\S+\.txtar:\d+: .+)`)
+
 func (t *tally) end(key id, r result) string {
 	output := t.running[key]
 	delete(t.running, key)
@@ -75,6 +79,10 @@ func (t *tally) end(key id, r result) string {
 	case r == failed && key.test == "":
 		return t.failRunning(key.pkg) + shorten(output)
 	case r == failed:
+		// The logs of background programs follow that line, and can push it out of the output.
+		if match := scriptFailure.FindStringSubmatch(strings.Join(output, "")); match != nil {
+			t.reasons[key] = match[1]
+		}
 		return shorten(output)
 	case r == passed && key.test == "" && len(output) > 0:
 		return output[len(output)-1]
@@ -121,7 +129,7 @@ func (t *tally) format() string {
 		}
 		switch {
 		case r == failed:
-			lines = append(lines, fmt.Sprintf("failed: %s\n", key))
+			lines = append(lines, strings.TrimSpace(fmt.Sprintf("failed: %s %s", key, t.reasons[key]))+"\n")
 		case r == skipped && key.test != "":
 			byReason[t.reasons[key]] = append(byReason[t.reasons[key]], key.String())
 		}
