@@ -147,7 +147,8 @@ func (r *applications) desiredState(ctx context.Context, app *api.Application) (
 	d.Registry = repository.Spec.Registry
 	missing, err := r.checkAvailable(ctx, d)
 	if missing != nil && hasScanFailed(repository) {
-		missing.Message = fmt.Sprintf(`%s (see "kubectl describe packagerepository %s"): %s`, status.ScanFailed, d.Repository, missing.Message)
+		missing.Message = fmt.Sprintf(`the last scan of the repository failed (see "kubectl describe packagerepository %s"): %s`, d.Repository, missing.Message)
+		missing.Tip = "Fix the PackageRepository. Its status has the error of the last scan."
 	}
 	return d, missing, err
 }

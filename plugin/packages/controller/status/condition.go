@@ -106,6 +106,8 @@ type Condition struct {
 	Reason string                 `json:"reason,omitempty"`
 	// Message is for users. It contains no secrets.
 	Message string `json:"message,omitempty"`
+	// Tip replaces the usual advice for the condition Pending.
+	Tip string `json:"-"`
 	// LastTransitionTime is the time of the last change of Status. The Store sets it.
 	LastTransitionTime time.Time `json:"lastTransitionTime"`
 }

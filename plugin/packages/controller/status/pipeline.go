@@ -20,6 +20,8 @@ func reconcileChain() []Type {
 // finding is the reason why an external condition isn't True.
 type finding struct {
 	reason, message string
+	// tip replaces the usual advice for the reason.
+	tip string
 	// internal is the internal condition that caused it, or "".
 	internal Type
 	// failed distinguishes a failure from work in progress.
@@ -30,7 +32,7 @@ type finding struct {
 // all others. An apply in progress isn't a failure.
 func blocker(in Internal, pipeline []Type) *finding {
 	if c := in.Get(Pending); c.Status == metav1.ConditionTrue {
-		return &finding{reason: ExternalPending, message: findMessage(c), internal: Pending}
+		return &finding{reason: ExternalPending, message: findMessage(c), tip: c.Tip, internal: Pending}
 	}
 	for _, t := range pipeline {
 		if in.Failed(t) {

@@ -124,17 +124,14 @@ func truncateMessage(phase Phase, state api.State, f *finding) string {
 // unknownHead is for unknown reasons.
 const unknownHead = "The application is not ready"
 
-// ScanFailed is part of the message of an application that waits for a repository whose scan fails.
-const ScanFailed = "the last scan of the repository failed"
-
 // suggestNextStep returns what the user can do about the named application.
 func suggestNextStep(phase Phase, f *finding, name string) string {
+	if f.tip != "" {
+		return f.tip
+	}
 	command := func(words string) string { return `"kubectl tazuna packages ` + words + " " + name + `"` }
 	switch f.reason {
 	case ExternalPending:
-		if strings.Contains(f.message, ScanFailed) {
-			return `Fix the PackageRepository. Its status has the error of the last scan.`
-		}
 		return `Check spec.packageName, packageVersion and packageRepositoryName. "kubectl get applicationpackageversions" lists the available versions.`
 	case ExternalRequirementsUnmet:
 		if phase == PhaseSuspended {
