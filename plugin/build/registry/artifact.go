@@ -68,10 +68,10 @@ func (a *Artifact) FindLayer(mediaTypes ...string) (Layer, error) {
 		return found[0], nil
 	}
 	return Layer{}, fmt.Errorf("%s: wanted one layer of type %s, found %d (layer types: %s)",
-		a.Reference, strings.Join(mediaTypes, " or "), len(found), listed(all))
+		a.Reference, strings.Join(mediaTypes, " or "), len(found), listOrNothing(all))
 }
 
-func listed(words []string) string {
+func listOrNothing(words []string) string {
 	if len(words) == 0 {
 		return "nothing"
 	}

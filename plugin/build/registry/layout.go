@@ -105,7 +105,7 @@ func (l *layout) find(ref Reference) (ocispec.Descriptor, error) {
 	case len(found) == 1:
 		return found[0], nil
 	case len(found) == 0:
-		return ocispec.Descriptor{}, fmt.Errorf("%w; the layout has the tags %s", ErrNotFound, listed(l.tags()))
+		return ocispec.Descriptor{}, fmt.Errorf("%w; the layout has the tags %s", ErrNotFound, listOrNothing(l.tags()))
 	}
 	return ocispec.Descriptor{}, fmt.Errorf("the layout has %d matching artifacts; use one of the tags: %s",
 		len(found), strings.Join(l.tags(), ", "))

@@ -254,7 +254,7 @@ func choose(index ocispec.Index, platform string) (ocispec.Descriptor, error) {
 	if len(all) == 1 {
 		return all[0], nil
 	}
-	return ocispec.Descriptor{}, fmt.Errorf("%w: the index has no entry for %s; it has %s", ErrNotFound, platform, listed(names))
+	return ocispec.Descriptor{}, fmt.Errorf("%w: the index has no entry for %s; it has %s", ErrNotFound, platform, listOrNothing(names))
 }
 
 // baseline removes the variant that an architecture has by default.

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/install"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // Remover deletes the objects of a record and then the record, as "destroy" does.
@@ -95,13 +96,13 @@ func (o *uninstallOptions) run(ctx context.Context, env *cli.Env) error {
 func (o *uninstallOptions) checkRemaining(env *cli.Env, left install.Remaining) error {
 	if o.crds == crdsKeep {
 		if n := len(left.Applications); n > 0 {
-			env.Note("%d Application(s) are kept: %s. Their workloads keep running unmanaged, and deleting an Application waits for a controller.", n, shortList(left.Applications))
+			env.Note("%d Application(s) are kept: %s. Their workloads keep running unmanaged, and deleting an Application waits for a controller.", n, wording.List(left.Applications, maxNames))
 		}
 		return nil
 	}
 	if n := len(left.Applications); n > 0 {
 		return cli.Exit(cli.ExitRefused, fmt.Errorf("%d Application(s) still exist: %s. Deleting the CRDs would delete them and orphan their objects. "+
-			"Delete them first (kubectl delete applications.deckhouse.io NAME -n NAMESPACE), or use --crds=keep to keep the CRDs and Applications. Nothing was deleted", n, shortList(left.Applications)))
+			"Delete them first (kubectl delete applications.deckhouse.io NAME -n NAMESPACE), or use --crds=keep to keep the CRDs and Applications. Nothing was deleted", n, wording.List(left.Applications, maxNames)))
 	}
 	var deleted []string
 	for kind, objects := range left.Others {
@@ -115,13 +116,6 @@ func (o *uninstallOptions) checkRemaining(env *cli.Env, left install.Remaining) 
 
 // maxNames is the maximum number of names in a message.
 const maxNames = 5
-
-func shortList(names []string) string {
-	if len(names) <= maxNames {
-		return strings.Join(names, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:maxNames], ", "), len(names)-maxNames)
-}
 
 // finish deletes the objects that aren't in the controller's record. namespace is the
 // namespace of the controller. agreed is set if the user has already confirmed the
@@ -166,7 +160,7 @@ func (o *uninstallOptions) cleanUp(ctx context.Context, client *cluster.Client, 
 		return err
 	}
 	if n := len(left.Applications); n > 0 {
-		return fmt.Errorf("the controller is removed, but %d Application(s) were created in the meantime: %s. The CRDs are kept. To remove the Applications, install the controller again", n, shortList(left.Applications))
+		return fmt.Errorf("the controller is removed, but %d Application(s) were created in the meantime: %s. The CRDs are kept. To remove the Applications, install the controller again", n, wording.List(left.Applications, maxNames))
 	}
 	if err := install.ForgetReleases(ctx, client, namespace); err != nil {
 		return fmt.Errorf("remove the key of the release records: %w", err)

@@ -19,6 +19,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/catalog"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/scan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // operations reconciles PackageRepositoryOperations: it scans repositories.
@@ -192,11 +193,7 @@ func brokenText(broken []api.FailedPackage) string {
 			all = append(all, b.Name+": "+e.Message)
 		}
 	}
-	const most = 3
-	if len(all) > most {
-		return fmt.Sprintf("%s; and %d more", strings.Join(all[:most], "; "), len(all)-most)
-	}
-	return strings.Join(all, "; ")
+	return strings.Join(wording.Shorten(all, 3), "; ")
 }
 
 // known returns the packages and versions of a repository that the cluster already has.

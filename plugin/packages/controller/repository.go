@@ -23,6 +23,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // keptOperations is the number of completed operations that are kept per repository.
@@ -231,16 +232,7 @@ func (r *repositories) remove(ctx context.Context, p *api.PackageRepository) err
 	message := fmt.Sprintf("deleting %d versions", len(list.Items))
 	if len(used) > 0 {
 		slices.Sort(used)
-		message = fmt.Sprintf("Applications still use versions from this repository: %s", joinFirstNames(slices.Compact(used)))
+		message = fmt.Sprintf("Applications still use versions from this repository: %s", wording.List(slices.Compact(used), 5))
 	}
 	return r.phase(ctx, p, api.PhaseTerminating, message)
-}
-
-// joinFirstNames joins the first few names and counts the rest.
-func joinFirstNames(names []string) string {
-	const most = 5
-	if len(names) <= most {
-		return strings.Join(names, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // Decision says whether a release needs an upgrade, and why.
@@ -46,13 +47,5 @@ func (d Decision) Looked(missing []object.Ref) Decision {
 
 // names joins the first few objects and counts the rest.
 func names(refs []object.Ref, most int) string {
-	var out []string
-	for i, ref := range refs {
-		if i == most {
-			out = append(out, fmt.Sprintf("and %d more", len(refs)-most))
-			break
-		}
-		out = append(out, ref.String())
-	}
-	return strings.Join(out, ", ")
+	return strings.Join(wording.Shorten(refs, most), ", ")
 }

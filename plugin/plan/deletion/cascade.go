@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
@@ -54,15 +55,15 @@ func (c *check) forget(o *plan.Object, warning string) {
 func describeCascade(desired []object.Ref, inside contents, partial bool) string {
 	var parts []string
 	if len(desired) > 0 && partial {
-		parts = append(parts, listSome(desired)+", which this run keeps")
+		parts = append(parts, wording.List(desired, maxNames)+", which this run keeps")
 	} else if len(desired) > 0 {
-		parts = append(parts, listSome(desired)+", which the files still contain")
+		parts = append(parts, wording.List(desired, maxNames)+", which the files still contain")
 	}
 	if len(inside.kept) > 0 {
-		parts = append(parts, listSome(inside.kept)+", which an annotation keeps")
+		parts = append(parts, wording.List(inside.kept, maxNames)+", which an annotation keeps")
 	}
 	for _, manifest := range slices.Sorted(maps.Keys(inside.recorded)) {
-		parts = append(parts, listSome(inside.recorded[manifest])+" of manifest "+manifest)
+		parts = append(parts, wording.List(inside.recorded[manifest], maxNames)+" of manifest "+manifest)
 	}
 	if len(parts) == 0 {
 		return ""

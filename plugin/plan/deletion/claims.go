@@ -91,7 +91,7 @@ func describeClaims(claims []*unstructured.Unstructured) string {
 		size := cmp.Or(fields.TextAt(claim.Object, "status", "capacity", "storage"), fields.TextAt(claim.Object, "spec", "resources", "requests", "storage"))
 		names = append(names, claim.GetName()+" ("+size+")")
 	}
-	return wording.Count(len(claims), "claim") + ": " + listSome(names)
+	return wording.Count(len(claims), "claim") + ": " + wording.List(names, maxNames)
 }
 
 func newDependent(u *unstructured.Unstructured, kind schema.GroupKind) plan.Dependent {

@@ -2,9 +2,7 @@ package deletion
 
 import (
 	"context"
-	"fmt"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -119,14 +117,3 @@ func (c *check) noteUnchecked(question string, err error) {
 
 // maxNames limits the names in one message.
 const maxNames = 3
-
-func listSome[T any](all []T) string {
-	var names []string
-	for _, one := range all[:min(len(all), maxNames)] {
-		names = append(names, fmt.Sprint(one))
-	}
-	if more := len(all) - maxNames; more > 0 {
-		return fmt.Sprintf("%s and %d more", strings.Join(names, ", "), more)
-	}
-	return strings.Join(names, ", ")
-}

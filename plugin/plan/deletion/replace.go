@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
@@ -61,7 +62,7 @@ func noteLostFields(_ context.Context, c *check) {
 				continue
 			}
 			if lost := findLostFields(entry, o.Send); len(lost) > 0 {
-				o.Notes = append(o.Notes, fmt.Sprintf("the new object loses the fields of manager %s: %s", entry.Manager, listSome(lost)))
+				o.Notes = append(o.Notes, fmt.Sprintf("the new object loses the fields of manager %s: %s", entry.Manager, wording.List(lost, maxNames)))
 			}
 		}
 	}

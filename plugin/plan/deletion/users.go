@@ -8,6 +8,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // keepUsed turns deletions into leftovers if a desired object, an object that stays or a running
@@ -56,7 +57,7 @@ func mayBeUsed(p *plan.Plan, o *plan.Object) bool {
 }
 
 func describeUsers(users []object.Ref) string {
-	return "it is still used by " + listSome(users)
+	return "it is still used by " + wording.List(users, maxNames)
 }
 
 // findReferences maps objects to the desired objects that refer to them, and to the live objects

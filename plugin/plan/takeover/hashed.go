@@ -19,6 +19,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // Hashed checks objects whose record has only a hash of the applied content. The original tool
@@ -132,8 +133,5 @@ func listSomePaths(set *fieldpath.Set) string {
 		paths = append(paths, p.String())
 	}
 	slices.Sort(paths)
-	if more := len(paths) - maxPaths; more > 0 {
-		paths = append(paths[:maxPaths], fmt.Sprintf("and %d more", more))
-	}
-	return strings.Join(paths, ", ")
+	return strings.Join(wording.Shorten(paths, maxPaths), ", ")
 }

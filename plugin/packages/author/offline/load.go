@@ -4,12 +4,12 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/snapshot"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
@@ -63,7 +63,7 @@ type recording struct {
 func (r *recording) load(ctx context.Context, root *yamlio.Node) (*Cluster, error) {
 	r.Entries(root, "", func(key, value *yamlio.Node, id string) {
 		if h := r.set.Find(id); h == nil {
-			r.Found(key, id, "the package has no such hook; it has %s", listed(ids(r.set)))
+			r.Found(key, id, "the package has no such hook; it has %s", wording.ListOrNone(ids(r.set)))
 		} else if !yamlio.IsNull(value) {
 			r.hook(ctx, h, value)
 		}
@@ -82,7 +82,7 @@ func (r *recording) hook(ctx context.Context, h *hook.Hook, value *yamlio.Node) 
 		at := h.ID + " " + key.Value
 		k := h.Config.FindKubernetes(key.Value)
 		if k == nil {
-			r.Found(key, at, "the hook has no such binding; it has %s", listed(h.Config.SnapshotNames()))
+			r.Found(key, at, "the hook has no such binding; it has %s", wording.ListOrNone(h.Config.SnapshotNames()))
 			return
 		}
 		taken := snapshot.Snapshot{}
@@ -121,11 +121,4 @@ func ids(set *hook.Set) []string {
 		all[i] = h.ID
 	}
 	return all
-}
-
-func listed(names []string) string {
-	if len(names) == 0 {
-		return "none"
-	}
-	return strings.Join(names, ", ")
 }

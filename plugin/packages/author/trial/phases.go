@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // Phase is a list of independent runs. If one fails, the others still run.
@@ -59,7 +60,7 @@ func Select(set *hook.Set, ids []string, name string) ([]Phase, error) {
 		for _, id := range ids {
 			matching := slices.DeleteFunc(slices.Clone(set.Hooks), func(h *hook.Hook) bool { return h.ID != id && h.File != id })
 			if len(matching) == 0 {
-				return nil, fmt.Errorf("hook %q not found; the hooks are %s", id, listed(IDs(set)))
+				return nil, fmt.Errorf("hook %q not found; the hooks are %s", id, wording.ListOrNone(IDs(set)))
 			}
 			some.Hooks = append(some.Hooks, matching...)
 		}
@@ -102,7 +103,7 @@ func byName(set *hook.Set, name string, strict bool) ([]Phase, error) {
 	case len(phase) == 0 && len(set.Hooks) == 1:
 		return nil, missing
 	case len(phase) == 0:
-		return nil, fmt.Errorf("no hook has a binding %q; the bindings are %s", name, listed(bindings(set)))
+		return nil, fmt.Errorf("no hook has a binding %q; the bindings are %s", name, wording.ListOrNone(bindings(set)))
 	}
 	return []Phase{phase}, nil
 }
@@ -124,13 +125,6 @@ func IDs(set *hook.Set) []string {
 		ids[i] = h.ID
 	}
 	return ids
-}
-
-func listed(words []string) string {
-	if len(words) == 0 {
-		return "none"
-	}
-	return strings.Join(words, ", ")
 }
 
 // named returns the names of the bindings that trigger a run.

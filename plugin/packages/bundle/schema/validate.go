@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // Check holds the options for validation.
@@ -51,13 +53,7 @@ type InvalidError struct {
 const maxShown = 20
 
 func (e *InvalidError) Error() string {
-	var lines []string
-	for _, f := range e.Faults[:min(maxShown, len(e.Faults))] {
-		lines = append(lines, f.String())
-	}
-	if more := len(e.Faults) - len(lines); more > 0 {
-		lines = append(lines, fmt.Sprintf("and %d more", more))
-	}
+	lines := wording.Shorten(e.Faults, maxShown)
 	if len(lines) == 1 {
 		return string(e.Kind) + ": " + lines[0]
 	}

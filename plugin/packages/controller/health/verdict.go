@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // Judge judges a Deployment or StatefulSet by the rules of the condition Scaled. Any other object is
@@ -132,8 +133,5 @@ func describeWorkloads(workloads map[string]readiness.Verdict, state readiness.S
 		}
 	}
 	slices.Sort(named)
-	if len(named) > maxNames {
-		named = append(named[:maxNames], fmt.Sprintf("and %d more", len(named)-maxNames))
-	}
-	return strings.Join(named, "; ")
+	return strings.Join(wording.Shorten(named, maxNames), "; ")
 }
