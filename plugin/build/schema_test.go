@@ -68,6 +68,7 @@ spec:
       apiVersions: [a/v1]
       wait: true
       timeoutSeconds: 5
+      passCredentials: false
       plainHTTP: true
       insecureSkipVerify: true
       caFile: ca.pem
