@@ -45,6 +45,9 @@ type Executor struct {
 	// Proof returns the proof that a live object is unchanged, which is recorded with it. See
 	// planner.Result.Proof. It may be nil.
 	Proof func(o *plan.Object, live map[string]any) string
+	// Admitted returns the fields that admission rewrote in a written object, which are recorded with it.
+	// See planner.Result.Admitted. It may be nil.
+	Admitted func(o *plan.Object, answer map[string]any, created bool) []state.Admitted
 	// Masker hides secret values in texts. If it is nil, the run uses the default masker.
 	Masker *mask.Masker
 	// Logs reads logs of failed Pods. It may be nil.

@@ -232,8 +232,12 @@ func (r *run) proof(o *plan.Object, live map[string]any) string {
 }
 
 // newWrittenEntry builds the record's entry for an object that was written.
-func (r *run) newWrittenEntry(o *plan.Object, answer *unstructured.Unstructured) *state.Entry {
-	return r.newEntry(o, answer.Object)
+func (r *run) newWrittenEntry(o *plan.Object, answer *unstructured.Unstructured, created bool) *state.Entry {
+	e := r.newEntry(o, answer.Object)
+	if e != nil && r.exec.Admitted != nil {
+		e.Admitted = r.exec.Admitted(o, answer.Object, created)
+	}
+	return e
 }
 
 // newEntry builds the record's entry for a live object; nil if the manifest isn't recorded. An entry
@@ -245,7 +249,7 @@ func (r *run) newEntry(o *plan.Object, live map[string]any) *state.Entry {
 	u := unstructured.Unstructured{Object: live}
 	e := &state.Entry{
 		Key: o.Key, ContentHash: o.ContentHash, UID: string(u.GetUID()), ResourceVersion: u.GetResourceVersion(), InputKey: r.proof(o, live),
-		Environments: o.Environments,
+		Environments: o.Environments, Admitted: o.Admitted,
 	}
 	if e.ContentHash == "" {
 		e.ContentHash, _ = r.exec.Hasher.Content(o.Desired.Body)

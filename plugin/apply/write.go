@@ -112,7 +112,7 @@ func (a attempt) finishWrite(rep attemptReport, answer *unstructured.Unstructure
 	if rep.planned.Status != nil {
 		a.patchStatus(&rep)
 	}
-	rep.entry = a.newWrittenEntry(rep.planned, rep.answer)
+	rep.entry = a.newWrittenEntry(rep.planned, rep.answer, a.mustCreate(rep.planned))
 	return rep
 }
 

@@ -101,5 +101,6 @@ func addDrift(ctx context.Context, m *record.StateDriftManifest, c inventory.Com
 	if drift.HashOnly > 0 {
 		m.Notes = append(rec.Notes, fmt.Sprintf("the record has only the last applied hash for %s: unlisted objects match their hash", wording.Count(drift.HashOnly, "object")))
 	}
+	m.Notes = append(m.Notes, drift.Notes...)
 	return err
 }

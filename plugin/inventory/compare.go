@@ -32,6 +32,8 @@ type Drift struct {
 	Objects []DriftedObject
 	// HashOnly is the number of applied objects for which the record only has a hash.
 	HashOnly int
+	// Notes name the facts that couldn't be checked.
+	Notes []string
 }
 
 // DriftedObject is an object that differs from its last applied state.
@@ -58,12 +60,12 @@ func (c Comparison) Drift(ctx context.Context, rec *state.Record) (Drift, error)
 		return Drift{}, err
 	}
 	desired, hashed := Wanted(rec, live, c.Hasher)
-	drifted, failed := c.compareBodies(ctx, rec, desired)
+	out, failed := c.compareBodies(ctx, rec, desired)
 	others, err := c.compareHashes(ctx, rec, hashed, live)
 	if err != nil {
 		return Drift{}, err
 	}
-	out := Drift{Objects: append(drifted, others...)}
+	out.Objects = append(out.Objects, others...)
 	for _, e := range hashed {
 		if e.ContentHash != "" {
 			out.HashOnly++
@@ -92,16 +94,16 @@ func HasHashedValues(e state.Entry) bool {
 
 // compareBodies plans an apply of the last applied objects. An object has drifted if
 // the plan would change it. The error lists objects that couldn't be compared.
-func (c Comparison) compareBodies(ctx context.Context, rec *state.Record, desired []object.Object) ([]DriftedObject, error) {
+func (c Comparison) compareBodies(ctx context.Context, rec *state.Record, desired []object.Object) (Drift, error) {
 	policy := planner.ManifestPolicy()
 	policy.Rules = c.Rules
 	policy.FieldManager = cmp.Or(rec.FieldManager, policy.FieldManager)
 	settings := planner.Planner{Cluster: c.Client, Policy: policy, Hasher: c.Hasher, ToolVersion: c.ToolVersion, Refresh: true}
 	current, err := settings.Plan(ctx, []planner.Input{{Manifest: rec.Manifest, Objects: desired, Record: c.asApplied(rec, desired), DefaultNamespace: rec.DefaultNamespace}})
 	if err != nil {
-		return nil, err
+		return Drift{}, err
 	}
-	var out []DriftedObject
+	out := Drift{Notes: current.Notes}
 	for i, shown := range report.New(current.Plan, mask.Default()).Objects {
 		o := current.Objects[i]
 		status := DriftOf(shown)
@@ -109,7 +111,7 @@ func (c Comparison) compareBodies(ctx context.Context, rec *state.Record, desire
 			continue
 		}
 		entry, _ := rec.Find(o.Ref)
-		out = append(out, DriftedObject{
+		out.Objects = append(out.Objects, DriftedObject{
 			Key: o.Key, Status: status, StoredHash: entry.ContentHash, Differences: shown.Differences, LiveHash: c.liveHash(entry, o.Live),
 		})
 	}

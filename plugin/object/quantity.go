@@ -2,6 +2,7 @@ package object
 
 import (
 	"strings"
+	"time"
 
 	"k8s.io/apimachinery/pkg/api/resource"
 )
@@ -21,6 +22,24 @@ func EqualQuantity(a, b any) bool {
 	x, okA := parseQuantity(a)
 	y, okB := parseQuantity(b)
 	return okA && okB && x.Cmp(y) == 0
+}
+
+// IsLargerQuantity reports whether both values are quantities and a is larger than b.
+func IsLargerQuantity(a, b any) bool {
+	x, okA := parseQuantity(a)
+	y, okB := parseQuantity(b)
+	return okA && okB && x.Cmp(y) > 0
+}
+
+// IsCanonicalForm reports whether form is the text that a Go program writes after it has read value
+// as a quantity or a duration: "1k" for 1000, or "1h0m0s" for "1h".
+func IsCanonicalForm(form, value any) bool {
+	if q, ok := parseQuantity(value); ok && form == q.String() {
+		return true
+	}
+	text, _ := value.(string)
+	d, err := time.ParseDuration(text)
+	return err == nil && form == d.String()
 }
 
 func parseQuantity(value any) (resource.Quantity, bool) {

@@ -67,6 +67,8 @@ type Object struct {
 	Dependents []Dependent
 	// Environments are the environments that the record will list for the object.
 	Environments []string
+	// Admitted has the fields of the record that are still as admission rewrote them.
+	Admitted []state.Admitted
 	// Marks are the annotations that link a deleted object to the record.
 	Marks map[string]string
 	// TakenFrom is the manifest that tracked the object with other content before

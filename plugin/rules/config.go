@@ -45,6 +45,8 @@ type Config struct {
 	// ExistingExclusions (diffAgainstExistingFieldExclusionRules) select fields that the cluster
 	// decides once an object exists. New objects get them from the files.
 	ExistingExclusions []FieldRule
+	// InjectionRules select lists to which platforms add items, and placeholders that they replace.
+	InjectionRules []FieldRule
 	// MaskRules (diffMaskRules) hide the values at their path.
 	MaskRules []FieldRule
 	// OwnershipLabelRules and LabelScopingRules have no effect, since labels of Pods and selectors
@@ -78,6 +80,7 @@ func (c Config) With(more Config) Config {
 		RebaseRules:            slices.Concat(c.RebaseRules, more.RebaseRules),
 		LastAppliedExclusions:  slices.Concat(c.LastAppliedExclusions, more.LastAppliedExclusions),
 		ExistingExclusions:     slices.Concat(c.ExistingExclusions, more.ExistingExclusions),
+		InjectionRules:         slices.Concat(c.InjectionRules, more.InjectionRules),
 		MaskRules:              slices.Concat(c.MaskRules, more.MaskRules),
 		OwnershipLabelRules:    slices.Concat(c.OwnershipLabelRules, more.OwnershipLabelRules),
 		LabelScopingRules:      slices.Concat(c.LabelScopingRules, more.LabelScopingRules),
@@ -120,7 +123,7 @@ func (c Config) Rules() []Rule {
 	for _, r := range c.RebaseRules {
 		all = append(all, Rule{r.At, r.Matchers})
 	}
-	for _, list := range [][]FieldRule{c.LastAppliedExclusions, c.ExistingExclusions, c.MaskRules, c.OwnershipLabelRules} {
+	for _, list := range [][]FieldRule{c.LastAppliedExclusions, c.ExistingExclusions, c.InjectionRules, c.MaskRules, c.OwnershipLabelRules} {
 		for _, r := range list {
 			all = append(all, Rule{r.At, r.Matchers})
 		}

@@ -50,7 +50,7 @@ rebaseRules:
 - path: [webhooks, {allIndexes: true}, clientConfig, caBundle]
   type: copy
   sources: [new, existing]
-  resourceMatchers:
+  resourceMatchers: &webhookConfigurations
   - apiGroupKindMatcher: {apiGroup: admissionregistration.k8s.io, kind: MutatingWebhookConfiguration}
   - apiGroupKindMatcher: {apiGroup: admissionregistration.k8s.io, kind: ValidatingWebhookConfiguration}
 - path: [spec, caBundle]
@@ -102,6 +102,26 @@ diffAgainstLastAppliedFieldExclusionRules:
   - allMatcher: {}
 - path: [metadata, annotations, deployment.kubernetes.io/revision]
   resourceMatchers: *deployments
+
+# Platforms add items to these lists, and replace a placeholder in caBundle. Their
+# values stay. kapp has no such rules.
+injectionRules:
+- path: [webhooks, {allIndexes: true}, namespaceSelector, matchExpressions]
+  resourceMatchers: *webhookConfigurations
+- path: [imagePullSecrets]
+  resourceMatchers:
+  - apiVersionKindMatcher: {apiVersion: v1, kind: ServiceAccount}
+- path: [secrets]
+  resourceMatchers:
+  - apiVersionKindMatcher: {apiVersion: v1, kind: ServiceAccount}
+- path: [webhooks, {allIndexes: true}, clientConfig, caBundle]
+  resourceMatchers: *webhookConfigurations
+- path: [spec, caBundle]
+  resourceMatchers:
+  - apiGroupKindMatcher: {apiGroup: apiregistration.k8s.io, kind: APIService}
+- path: [spec, conversion, webhook, clientConfig, caBundle]
+  resourceMatchers:
+  - apiGroupKindMatcher: {apiGroup: apiextensions.k8s.io, kind: CustomResourceDefinition}
 
 # These values are masked in addition to the values that are always masked. See the
 # documentation of masking.

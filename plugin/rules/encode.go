@@ -24,6 +24,7 @@ func (c Config) Encode() []byte {
 	addRules(doc, "rebaseRules", c.RebaseRules, encodeRebaseRule)
 	addRules(doc, "diffAgainstLastAppliedFieldExclusionRules", c.LastAppliedExclusions, encodeFieldRule)
 	addRules(doc, "diffAgainstExistingFieldExclusionRules", c.ExistingExclusions, encodeFieldRule)
+	addRules(doc, "injectionRules", c.InjectionRules, encodeFieldRule)
 	addRules(doc, "diffMaskRules", c.MaskRules, encodeFieldRule)
 	addRules(doc, "ownershipLabelRules", c.OwnershipLabelRules, encodeFieldRule)
 	addRules(doc, "labelScopingRules", c.LabelScopingRules, func(r LabelScopingRule) node {

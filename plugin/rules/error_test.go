@@ -99,7 +99,7 @@ func TestKappConfigFaults(t *testing.T) {
 
 		"several errors in order": {"waitRules: 1\nrebaseRules: 2\nx: 3", []string{
 			"3: waitRules: wanted a list, found a number", "4: rebaseRules: wanted a list, found a number",
-			`5: unknown field "x"; known: apiVersion, kind, metadata, minimumRequiredVersion, rebaseRules, diffAgainstLastAppliedFieldExclusionRules, diffAgainstExistingFieldExclusionRules, diffMaskRules, ownershipLabelRules, labelScopingRules, templateRules, waitRules, changeGroupBindings, changeRuleBindings, additionalLabels, preflightRules, byHandManagers`,
+			`5: unknown field "x"; known: apiVersion, kind, metadata, minimumRequiredVersion, rebaseRules, diffAgainstLastAppliedFieldExclusionRules, diffAgainstExistingFieldExclusionRules, injectionRules, diffMaskRules, ownershipLabelRules, labelScopingRules, templateRules, waitRules, changeGroupBindings, changeRuleBindings, additionalLabels, preflightRules, byHandManagers`,
 		}},
 	}
 	for name, test := range tests {
@@ -167,7 +167,7 @@ func TestDocumentFaults(t *testing.T) {
 		"no kind":                      {"apiVersion: kapp.k14s.io/v1alpha1\n", []string{"1: kind: missing"}},
 		"not a mapping":                {"- a\n", []string{"1: wanted a mapping, found a list"}},
 		"invalid YAML":                 {kappText("a: [\n"), []string{"3: not YAML: did not find expected node content"}},
-		"error in the second document": {kappText("") + "---\n" + kappText("a: b\n"), []string{`6: unknown field "a"; known: apiVersion, kind, metadata, minimumRequiredVersion, rebaseRules, diffAgainstLastAppliedFieldExclusionRules, diffAgainstExistingFieldExclusionRules, diffMaskRules, ownershipLabelRules, labelScopingRules, templateRules, waitRules, changeGroupBindings, changeRuleBindings, additionalLabels, preflightRules, byHandManagers`}},
+		"error in the second document": {kappText("") + "---\n" + kappText("a: b\n"), []string{`6: unknown field "a"; known: apiVersion, kind, metadata, minimumRequiredVersion, rebaseRules, diffAgainstLastAppliedFieldExclusionRules, diffAgainstExistingFieldExclusionRules, injectionRules, diffMaskRules, ownershipLabelRules, labelScopingRules, templateRules, waitRules, changeGroupBindings, changeRuleBindings, additionalLabels, preflightRules, byHandManagers`}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			assert.Equal(t, test.want, faults(t, test.text))

@@ -110,6 +110,7 @@ func (r *reader) sections(c *Config) []yamlio.Field {
 		{Key: "rebaseRules", Read: each(r, &c.RebaseRules, r.rebaseRule)},
 		{Key: "diffAgainstLastAppliedFieldExclusionRules", Read: each(r, &c.LastAppliedExclusions, r.exclusionRule)},
 		{Key: "diffAgainstExistingFieldExclusionRules", Read: each(r, &c.ExistingExclusions, r.exclusionRule)},
+		{Key: "injectionRules", Read: each(r, &c.InjectionRules, r.fieldRule)},
 		{Key: "diffMaskRules", Read: each(r, &c.MaskRules, r.fieldRule)},
 		{Key: "ownershipLabelRules", Read: each(r, &c.OwnershipLabelRules, r.fieldRule)},
 		{Key: "labelScopingRules", Read: each(r, &c.LabelScopingRules, r.labelScopingRule)},

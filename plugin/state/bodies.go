@@ -34,6 +34,7 @@ type bodyEntry struct {
 	Order           int             `json:"order,omitempty"`
 	Awaited         bool            `json:"awaited,omitempty"`
 	Environments    []string        `json:"environments,omitempty"`
+	Admitted        []Admitted      `json:"admitted,omitempty"`
 	Hidden          []object.Path   `json:"hidden,omitempty"`
 	Body            json.RawMessage `json:"body,omitempty"`
 }
@@ -94,7 +95,7 @@ func (r *Record) fill(found []bodyEntry, lazy bool) {
 func (b bodyEntry) entry(k Key) Entry {
 	return Entry{
 		Key: k, ContentHash: b.ContentHash, UID: b.UID, ResourceVersion: b.ResourceVersion, InputKey: b.InputKey,
-		Order: b.Order, Hidden: b.Hidden, Awaited: b.Awaited, Environments: b.Environments, packed: b.Body,
+		Order: b.Order, Hidden: b.Hidden, Awaited: b.Awaited, Environments: b.Environments, Admitted: b.Admitted, packed: b.Body,
 	}
 }
 
@@ -151,6 +152,7 @@ func encodeBody(e Entry) (text []byte, note string, err error) {
 	b := bodyEntry{
 		Key: e.Key.String(), ContentHash: e.ContentHash, UID: e.UID,
 		ResourceVersion: e.ResourceVersion, InputKey: e.InputKey, Order: e.Order, Hidden: e.Hidden, Awaited: e.Awaited, Environments: e.Environments,
+		Admitted: e.Admitted,
 	}
 	switch {
 	case e.Body == nil:

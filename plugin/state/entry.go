@@ -43,6 +43,18 @@ type Entry struct {
 	Environments []string
 	// Awaited says that the run ended while it waited for the object to become ready.
 	Awaited bool
+	// Admitted has the fields that the server stored with another value than was sent. It is empty in
+	// entries of older versions.
+	Admitted []Admitted
+}
+
+// Admitted is a field that a webhook, a policy or the server itself rewrote during an apply. It has no
+// value, because that may be secret.
+type Admitted struct {
+	Path string `json:"path"`
+	// OnCreate is set if that apply created the object. Removed is set if the field wasn't stored.
+	OnCreate bool `json:"onCreate,omitempty"`
+	Removed  bool `json:"removed,omitempty"`
 }
 
 // LastApplied returns Body and decodes it if necessary; nil if it isn't known.

@@ -35,6 +35,14 @@ type Finding struct {
 	schema  *openapi.Schema
 }
 
+// Unit returns the path that has the owners of the finding: its atomic parent, or its own path.
+func (f Finding) Unit() fieldpath.Path {
+	if f.Atomic != nil {
+		return f.Atomic
+	}
+	return f.Path
+}
+
 // Result is the result of a comparison.
 type Result struct {
 	Findings []Finding

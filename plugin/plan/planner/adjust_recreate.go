@@ -24,6 +24,9 @@ func recreateBlocked(ctx context.Context, t *target) error {
 // tryReplace plans a replacement. A replacement deletes first, so the server must accept the new
 // object. Otherwise tryReplace changes nothing and returns the server's reason.
 func tryReplace(ctx context.Context, t *target) (refusal string) {
+	if asNew := t.comparison.sendAsNew; asNew != nil {
+		t.Send = asNew // admission would rewrite its own values again
+	}
 	if _, err := dryRunAsNew(ctx, t); err != nil {
 		return cmp.Or(describeRefusal(t, err), "no reason")
 	}

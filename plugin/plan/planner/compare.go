@@ -32,6 +32,16 @@ type comparison struct {
 	marks []takeover.Mark
 	// left has the paths that are left to the cluster.
 	left []fieldpath.Path
+	// leftBecause has the fields whose difference is ignored for a reason other than a rule.
+	leftBecause []leftField
+	// accepted has the paths at which another manager only respelled the applied value or added items.
+	accepted fields.Tree[bool]
+	// autoscalerDeparted is set if the autoscaler that owns spec.replicas no longer exists.
+	autoscalerDeparted bool
+	// sendsRepeats is set if the body to send repeats items, which only a patch can write.
+	sendsRepeats bool
+	// sendAsNew is the body for a replacement, if the body to send has values that admission made.
+	sendAsNew map[string]any
 	// byRules has the paths that rebase rules matched, with their rules.
 	byRules rules.Rebased
 	// excluded paths are only compared between the files and the last apply. ignored has the fields

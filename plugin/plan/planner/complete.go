@@ -19,6 +19,7 @@ func complete(ctx context.Context, d *draft) error {
 		return err
 	}
 	listManifests(d)
+	collectRemarks(d)
 	planDeletions(d, guards)
 	dropForeignEntries(d)
 	checkDeletions(ctx, d)

@@ -16,6 +16,9 @@ import (
 func planNew(ctx context.Context, t *target) error {
 	readSchema(ctx, t, false)
 	desired, status := buildRequest(t)
+	if t.repeats = findRepeats(t.Ref, desired); len(t.repeats) > 0 {
+		desired, t.Send = fields.Apply(desired, removals(t.repeats)), fields.Apply(t.Send, removals(t.repeats))
+	}
 	t.SetOp(plan.OpCreate, "")
 	t.Status, t.Diff.After = status, desired
 	t.Missing = t.entry.UID != "" && t.entry.ContentHash != ""

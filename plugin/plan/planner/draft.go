@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
+	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -64,6 +65,11 @@ type target struct {
 	schemaUnknown bool
 	// previous is the version that the diff of a new versioned object is based on.
 	previous previousVersion
+	// repeats were dropped from the desired object. warnings and unchecked are for the plan, see
+	// collectRemarks.
+	repeats   []repeat
+	warnings  []string
+	unchecked string
 	// comparison is set while an existing object is planned.
 	comparison *comparison
 }
@@ -74,6 +80,8 @@ type runFacts struct {
 	labels      map[string]bool
 	definitions map[schema.GroupKind]*definedKind
 	releases    takeover.Releases
+	// autoscalers has a *liveAutoscalers for each namespace that was asked for.
+	autoscalers sync.Map
 }
 
 // newDraft finds the resource of every desired object, and of every record entry whose object was

@@ -57,7 +57,7 @@ func isInterrupted(err error) bool {
 // owns. A refused request may be retried as a patch.
 func dryRunApply(ctx context.Context, t *target) (result map[string]any, err error) {
 	c := t.comparison
-	if c.takesOver {
+	if c.takesOver || c.sendsRepeats {
 		result, err = dryRunPatch(ctx, t, newUpdate(t).Merge())
 	} else {
 		result, err = c.normalizeAnswer(t.planner.Cluster.Apply(ctx, t.Mapping, withPreconditions(t), cluster.ApplyOptions{

@@ -29,6 +29,11 @@ func (c *comparison) hiddenByRules() []plan.Difference {
 	for _, p := range slices.Concat(c.byRules.Left, c.byRules.Removed, c.ignored) {
 		add(p, c.decidedBy(p))
 	}
+	for _, f := range c.leftBecause {
+		if !slices.ContainsFunc(out, func(d plan.Difference) bool { return d.At.Equals(f.path) }) {
+			add(f.path, f.because)
+		}
+	}
 	for _, p := range c.excludedDifferences() {
 		add(p, c.decidedBy(p))
 	}
@@ -67,6 +72,9 @@ func (c *comparison) decidedBy(p fieldpath.Path) string {
 			left: fields.NewPaths(c.left), excluded: fields.NewPaths(c.excluded),
 			exclusions: rules.Exclusions(c.policy.Rules, c.schema, c.desired, c.applied, c.live),
 		}
+	}
+	if i := slices.IndexFunc(c.leftBecause, func(f leftField) bool { return f.path.Equals(p) }); i >= 0 {
+		return c.leftBecause[i].because
 	}
 	by, ruled := c.byRules.RuleAt(p)
 	switch {

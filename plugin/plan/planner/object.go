@@ -66,6 +66,7 @@ func planAgainstLive(ctx context.Context, t *target, live *unstructured.Unstruct
 	}
 	switch {
 	case t.proven:
+		t.Admitted = t.entry.Admitted
 	case t.Strategy.LeftAlone():
 		if live == nil && !t.Strategy.Noop {
 			t.SetOp(plan.OpExists, "it doesn't exist yet: another user or a controller must create it (kapp.k14s.io/exists)")
@@ -85,7 +86,7 @@ func planAgainstLive(ctx context.Context, t *target, live *unstructured.Unstruct
 
 // planExisting runs the stages for an object that exists.
 func planExisting(ctx context.Context, t *target) error {
-	stages := []step{prepareDesired, compareWithLive, planTakeover, dryRunUpdate, decideOp, adjustOp}
+	stages := []step{prepareDesired, compareWithLive, planTakeover, dryRunUpdate, keepAdmitted, decideOp, adjustOp}
 	if err := runSteps(ctx, t, stages); err != nil {
 		return err
 	}

@@ -21,7 +21,7 @@ import (
 // The server may refuse a change because of a field outside the files and the last apply. For
 // example, the default strategy.rollingUpdate is invalid with type: Recreate. A new object wouldn't
 // have that field. The change removes such a field if the server names it as the cause and no other
-// manager owns it.
+// manager owns it. For fields of other managers, see obstacles_edited.go.
 
 // obstacle is a live field that the server refuses together with the desired values.
 type obstacle struct {
@@ -67,6 +67,11 @@ func retryWithoutObstacles(ctx context.Context, t *target, refusal error) (map[s
 		}
 		result, err := dryRunPatch(ctx, t, body)
 		if err == nil || apierrors.IsConflict(err) || ctx.Err() != nil {
+			return result, err
+		}
+	}
+	if found := findDisplacingFields(c, body, at); len(found) > 0 {
+		if result, err := removeFewest(ctx, t, body, found); !apierrors.IsInvalid(err) {
 			return result, err
 		}
 	}

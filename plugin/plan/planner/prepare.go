@@ -4,6 +4,9 @@ import (
 	"context"
 	"fmt"
 
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 )
@@ -15,8 +18,12 @@ func prepareSteps() []step {
 		keepKappLabels,    // selectors and templates keep kapp's labels
 		findLastApplied,   // from the record, kapp, kubectl or Helm
 		ignoreMarks,       // the labels and annotations of other tools aren't compared
+		dropRepeatedItems, // a container names a variable or a port twice
 		applyRebaseRules,  // rules remove fields, or leave them to the cluster
 		leaveReplicas,     // an autoscaler decides spec.replicas
+		leaveExpandedSize, // a claim can't shrink
+		keepInjected,      // platforms add items to lists, and replace placeholders
+		acceptRespelled,   // controllers write 1h back as 1h0m0s
 		leaveStatus,       // controllers decide a status without a subresource
 		findIgnoredFields, // rules exclude fields from the comparison
 		keepLiveValues,    // the fields that the steps above left to the cluster keep their values
@@ -43,4 +50,24 @@ func prepareDesired(ctx context.Context, t *target) error {
 // rewrite changes the compared body and the body to send in the same way.
 func (t *target) rewrite(change func(body map[string]any) map[string]any) {
 	t.comparison.desired, t.Send = change(t.comparison.desired), change(t.Send)
+}
+
+// edit changes the desired object, and the last-applied object if that is known.
+func (t *target) edit(inDesired, inApplied []fields.Edit) {
+	t.rewrite(func(body map[string]any) map[string]any { return fields.Apply(body, inDesired) })
+	if c := t.comparison; c.applied != nil {
+		c.applied = fields.Apply(c.applied, inApplied)
+	}
+}
+
+// leftField is a field that keeps its live value although the files have another one. The plan
+// counts it as an ignored difference, so the result is never cached.
+type leftField struct {
+	path    fieldpath.Path
+	because string
+}
+
+// leave leaves a field to the cluster.
+func (c *comparison) leave(p fieldpath.Path, because string) {
+	c.left, c.leftBecause = append(c.left, p), append(c.leftBecause, leftField{p, because})
 }

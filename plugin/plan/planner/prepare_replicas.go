@@ -4,8 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
@@ -13,46 +11,63 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 )
 
+const leftToAutoscaler = "spec.replicas is left to the autoscaler"
+
 // leaveReplicas leaves spec.replicas to an autoscaler. It also leaves a count that the strategy
 // only sets at creation.
-func leaveReplicas(_ context.Context, t *target) error {
-	c := t.comparison
-	autoscaled := fields.Lookup(c.desired, replicasPath()).OK && (t.scaled || isOwnedByAutoscaler(c.ownership))
-	if autoscaled {
-		t.note("spec.replicas is left to the autoscaler")
-	}
-	if autoscaled || t.Strategy.ReplicasOnCreation != nil {
-		c.left = append(c.left, replicasPath())
-	}
-	return nil
-}
-
-// isOwnedByAutoscaler reports whether kube-controller-manager owns spec.replicas through the scale
-// subresource.
-func isOwnedByAutoscaler(own compare.Ownership) bool {
-	return slices.ContainsFunc(own.Entries, func(e compare.Owner) bool {
-		return e.Author.Subresource == "scale" && e.Author.Manager == "kube-controller-manager" && compare.Holds(e.Fields, replicasPath())
-	})
-}
-
-var hpaKind = schema.GroupKind{Group: "autoscaling", Kind: "HorizontalPodAutoscaler"}
-
-// findScaled lists the targets of the autoscalers in the input.
-func findScaled(inputs []Input) map[object.Ref]bool {
-	out := map[object.Ref]bool{}
-	for _, in := range inputs {
-		for _, o := range in.Objects {
-			if o.Ref().GroupKind() != hpaKind {
-				continue
-			}
-			target, _, _ := unstructured.NestedStringMap(o.Body, "spec", "scaleTargetRef")
-			gv, err := schema.ParseGroupVersion(target["apiVersion"])
-			if err == nil {
-				out[object.Ref{Group: gv.Group, Kind: target["kind"], Namespace: o.Namespace(), Name: target["name"]}] = true
-			}
+func leaveReplicas(ctx context.Context, t *target) error {
+	c, p := t.comparison, replicasPath()
+	desired, live := fields.Lookup(c.desired, p), fields.Lookup(c.live, p)
+	switch {
+	case t.Strategy.ReplicasOnCreation != nil:
+		c.left = append(c.left, p)
+	case !desired.OK:
+		if live.OK && mustKeepCount(ctx, t, live.V) {
+			t.Diff.LeftToCluster = append(t.Diff.LeftToCluster, p)
+			edits := []fields.Edit{{Path: p, To: live}}
+			t.edit(edits, edits)
+		}
+	case !t.scaled && !isOwnedByAutoscaler(c.ownership):
+	case t.scaled || object.Equal(desired.V, live.V):
+		t.note(leftToAutoscaler)
+		c.left = append(c.left, p)
+	default:
+		exists, isKnown := findAutoscaler(ctx, t)
+		if c.autoscalerDeparted = isKnown && !exists; !c.autoscalerDeparted {
+			t.note(leftToAutoscaler)
+			c.leave(p, "left to the autoscaler")
 		}
 	}
-	return out
+	return ctx.Err()
+}
+
+// mustKeepCount reports whether an update must send the live count although the files have none. Until
+// an autoscaler first scales the workload, this tool owns the count, and omitting it would reset it to 1.
+func mustKeepCount(ctx context.Context, t *target, live any) bool {
+	c, count := t.comparison, compare.Finding{Path: replicasPath()}
+	if c.applied != nil && !fields.Lookup(c.applied, count.Path).OK {
+		return compare.Holds(c.ownership.Owned(), count.Path) // an earlier run kept it
+	}
+	if len(c.ownership.Others(count)) > 0 || !compare.Holds(c.ownership.OwnedOrAdopted(), count.Path) {
+		return false
+	}
+	exists := t.scaled
+	if !exists && !object.Equal(live, int64(1)) {
+		exists, _ = findAutoscaler(ctx, t)
+	}
+	if exists {
+		t.note(leftToAutoscaler)
+	}
+	return exists
+}
+
+func isOwnedByAutoscaler(own compare.Ownership) bool {
+	return slices.ContainsFunc(own.Entries, func(e compare.Owner) bool { return isAutoscaler(e.Author) && compare.Holds(e.Fields, replicasPath()) })
+}
+
+// isAutoscaler reports whether a manager is kube-controller-manager, through the scale subresource.
+func isAutoscaler(a compare.Author) bool {
+	return a.Subresource == "scale" && a.Manager == "kube-controller-manager"
 }
 
 func replicasPath() fieldpath.Path { return fieldpath.MakePathOrDie("spec", "replicas") }

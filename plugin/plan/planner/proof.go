@@ -9,6 +9,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
@@ -26,6 +27,9 @@ type VerdictCache interface {
 
 // newProof returns the input key and a stamp of the live metadata, see Result.Proof.
 func newProof(t *target, live map[string]any) string {
+	if t.scaled && fields.Lookup(t.Desired.Body, replicasPath()).OK {
+		return "" // IsUntouched wouldn't notice the removal of the autoscaler
+	}
 	key := inputKey(t)
 	if key == "" || len(t.Hidden) > 0 || !t.proven && !hasSentValues(t, live) || !isReady(t, live) {
 		return ""

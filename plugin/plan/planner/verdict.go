@@ -14,11 +14,20 @@ type judged struct {
 	compare.Finding
 	verdict plan.Verdict
 	asked   bool
+	// overrules is set for a change of a field that another manager owns, see overruleOwners.
+	overrules bool
 }
 
-// judgeAll gives every finding a verdict. A dry-run overrides the local verdicts, and its
-// additional changes get verdicts too.
+// judgeAll gives every finding a verdict.
 func judgeAll(c *comparison) []judged {
+	out := judgeValues(c)
+	overruleOwners(c, out)
+	return out
+}
+
+// judgeValues judges the findings by their values and owners. A dry-run overrides the local
+// verdicts, and its additional changes get verdicts too.
+func judgeValues(c *comparison) []judged {
 	var out []judged
 	if c.result == nil {
 		for _, f := range c.local.Findings {

@@ -1,0 +1,140 @@
+package planner
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// A webhook or a policy may rewrite a value while this tool writes it. The dry-run of an update usually
+// repeats that, and then nothing differs. It doesn't if the policy only matches creations, or if the
+// user may not send a dry-run. So the record lists the rewritten fields.
+
+// keepAdmitted keeps the live values that admission made of values that are unchanged in the files.
+// It then compares the object again.
+func keepAdmitted(ctx context.Context, t *target) error {
+	c := t.comparison
+	var edits []fields.Edit
+	for _, f := range findAdmitted(t) {
+		edits = append(edits, fields.Edit{Path: f.Unit(), To: c.finder.Lookup(c.live, f.Unit())})
+		if f.Desired.OK {
+			c.leftBecause = append(c.leftBecause, leftField{f.Path, "admission rewrote the value when it was applied"})
+		}
+	}
+	if len(edits) == 0 {
+		return nil
+	}
+	c.sendAsNew = t.Send
+	t.edit(edits, edits)
+	t.Patch, c.result, c.dryRunErr, c.obstacles = nil, nil, nil, nil
+	return runSteps(ctx, t, []step{compareWithLive, dryRunUpdate})
+}
+
+// findAdmitted returns the rewritten fields that an update would revert. It also notes which fields
+// of the record are still as admission left them.
+func findAdmitted(t *target) (out []compare.Finding) {
+	c := t.comparison
+	// The template of a Job is immutable. So it needs no record, which packages and older versions lack.
+	isFrozen := runsOnce(t.Ref.GroupKind()) && t.recorded && apierrors.IsInvalid(c.dryRunErr) && (t.entry.UID == "" || t.entry.UID == string(t.UID))
+	if len(t.entry.Admitted) == 0 && !isFrozen {
+		return nil
+	}
+	if !c.mayDiffer() || c.basis == plan.BasisUnchanged && object.Equal(c.result, c.live) {
+		t.Admitted = t.entry.Admitted
+		return nil
+	}
+	recorded := map[string]state.Admitted{}
+	for _, a := range t.entry.Admitted {
+		recorded[a.Path] = a
+	}
+	ours, byUpdate := c.ownership.Owned(), compare.NewIndex(compare.Bodies(c.desired, c.desired, c.result, c.schema, c.custom, nil).Findings)
+	for _, f := range findRewritten(t, c.desired, c.live) {
+		a, isKnown := recorded[f.Path.String()]
+		if !isKnown && isFrozen && compare.Holds(ours, f.Unit()) {
+			a, isKnown = newAdmitted(f, true), true
+		}
+		if !isKnown || a.Removed == f.Live.OK || len(c.ownership.AllButUs(f)) > 0 || !c.isUnchangedInFiles(f.Unit()) {
+			continue
+		}
+		t.Admitted = append(t.Admitted, a)
+		if mustKeepAdmitted(c, f, a, byUpdate.Overlaps(f)) {
+			out = append(out, f)
+		}
+	}
+	return out
+}
+
+// mustKeepAdmitted decides by the result of the dry-run. isRewritten reports that the result differs
+// from the files too.
+func mustKeepAdmitted(c *comparison, f compare.Finding, a state.Admitted, isRewritten bool) bool {
+	mayBeDefault := isAddedField(f)
+	switch result := c.finder.Lookup(c.result, f.Path); {
+	case c.result == nil:
+		return !mayBeDefault || apierrors.IsInvalid(c.dryRunErr)
+	case result.OK == f.Live.OK && object.Equal(result.V, f.Live.V):
+		return false // sending the live value could rewrite it twice
+	case isRewritten:
+		return !mayBeDefault
+	default:
+		return a.OnCreate // otherwise the policy was removed, and the files decide again
+	}
+}
+
+// findRewritten finds the sent values that the stored object lacks or has in another form, and the
+// additions to atomic values.
+func findRewritten(t *target, sent, stored map[string]any) []compare.Finding {
+	var finder fields.Finder
+	schema, custom := cmp.Or(t.schema, t.schemaAtWrite()), !object.IsBuiltIn(t.Ref.Group)
+	local := compare.Bodies(sent, sent, stored, schema, custom, nil)
+	out := slices.DeleteFunc(local.Findings, func(f compare.Finding) bool { return f.Guessed || fields.Related(f.Path, statusPath()) })
+	if !local.Suspect {
+		return out
+	}
+	for _, f := range compare.Exact(sent, stored, schema, custom).Findings {
+		if isAddedField(f) && f.Atomic != nil && finder.Lookup(sent, f.Atomic).OK {
+			out = append(out, f)
+		}
+	}
+	return out
+}
+
+// isAddedField reports whether only the live object has a field of a mapping.
+func isAddedField(f compare.Finding) bool {
+	return !f.Desired.OK && f.Path[len(f.Path)-1].FieldName != nil
+}
+
+func newAdmitted(f compare.Finding, onCreate bool) state.Admitted {
+	return state.Admitted{Path: f.Path.String(), OnCreate: onCreate, Removed: !f.Live.OK}
+}
+
+// Admitted returns the fields that admission rewrote in an object, for its record. answer is the
+// server's answer to the write.
+func (r Result) Admitted(o *plan.Object, answer map[string]any, created bool) []state.Admitted {
+	first := r.targets[targetKey{o.Manifest, o.Ref}]
+	if first == nil {
+		return nil
+	}
+	var out []state.Admitted
+	rewritten := findRewritten(first, compare.Normalize(o.Send), compare.Normalize(answer))
+	hasSecrets := len(rewritten) > 0 && len(r.Planner.Hasher.Hidden(o.Desired.Body)) > 0
+	for _, f := range rewritten {
+		// The key of a list item is part of a path, and may be secret.
+		if a := newAdmitted(f, created); !hasSecrets || o.Scrub(a.Path) == a.Path {
+			out = append(out, a)
+		}
+	}
+	for _, earlier := range o.Admitted {
+		if !created && !slices.ContainsFunc(out, func(a state.Admitted) bool { return a.Path == earlier.Path }) {
+			out = append(out, earlier)
+		}
+	}
+	return out
+}

@@ -1,0 +1,73 @@
+package planner
+
+import (
+	"context"
+	"sync"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+var hpaKind = schema.GroupKind{Group: "autoscaling", Kind: "HorizontalPodAutoscaler"}
+
+// findScaled lists the targets of the autoscalers in the input.
+func findScaled(inputs []Input) map[object.Ref]bool {
+	out := map[object.Ref]bool{}
+	for _, in := range inputs {
+		for _, o := range in.Objects {
+			if o.Ref().GroupKind() == hpaKind {
+				out[scaleTarget(o.Body)] = true
+			}
+		}
+	}
+	return out
+}
+
+// scaleTarget returns the workload of an autoscaler.
+func scaleTarget(autoscaler map[string]any) object.Ref {
+	to := fields.MapAt(autoscaler, "spec", "scaleTargetRef")
+	return object.Ref{
+		Group: object.GVKOf(to).Group, Kind: fields.TextAt(to, "kind"),
+		Namespace: fields.TextAt(autoscaler, "metadata", "namespace"), Name: fields.TextAt(to, "name"),
+	}
+}
+
+// liveAutoscalers has the workloads that the autoscalers of one namespace scale.
+type liveAutoscalers struct {
+	once   sync.Once
+	scaled map[object.Ref]bool
+	err    error
+}
+
+// findAutoscaler reports whether the cluster has an autoscaler for the object. It lists each namespace
+// once for a plan. If the list fails, the plan reports that.
+func findAutoscaler(ctx context.Context, t *target) (exists, isKnown bool) {
+	stored, _ := t.run.autoscalers.LoadOrStore(t.Ref.Namespace, &liveAutoscalers{})
+	found, _ := stored.(*liveAutoscalers)
+	found.once.Do(func() { found.scaled, found.err = listScaled(ctx, t.planner.Cluster, t.Ref.Namespace) })
+	if found.err != nil {
+		why := "they can't be listed: " + t.Scrub(found.err.Error())
+		if apierrors.IsForbidden(found.err) {
+			why = "you may not list them"
+		}
+		t.unchecked = "not checked: which workloads in namespace " + t.Ref.Namespace + " have an autoscaler, because " + why
+	}
+	return found.scaled[t.Ref], found.err == nil
+}
+
+func listScaled(ctx context.Context, c Reader, namespace string) (map[object.Ref]bool, error) {
+	m, err := c.Mapping(ctx, hpaKind, "v2")
+	if err != nil {
+		return nil, err
+	}
+	list, err := c.List(ctx, m, cluster.ListOptions{Namespace: namespace})
+	scaled := map[object.Ref]bool{}
+	for _, u := range list {
+		scaled[scaleTarget(u.Object)] = true
+	}
+	return scaled, err
+}

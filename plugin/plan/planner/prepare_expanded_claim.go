@@ -1,0 +1,30 @@
+package planner
+
+import (
+	"context"
+	"fmt"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+)
+
+// leaveExpandedSize leaves the size of a claim to the cluster, if another user expanded it beyond the
+// size in the files. A claim can't shrink, so the server would refuse every update of it.
+func leaveExpandedSize(_ context.Context, t *target) error {
+	if t.Ref.GroupKind() != (schema.GroupKind{Kind: "PersistentVolumeClaim"}) {
+		return nil
+	}
+	c, p := t.comparison, fieldpath.MakePathOrDie("spec", "resources", "requests", "storage")
+	desired, applied, live := c.finder.Lookup(c.desired, p), c.finder.Lookup(c.applied, p), c.finder.Lookup(c.live, p)
+	// The files may also ask for less than they applied. The server refuses that, as it should.
+	isExpanded := object.IsLargerQuantity(live.V, applied.V) ||
+		len(c.ownership.AllButUs(compare.Finding{Path: p})) > 0 && !compare.Holds(c.ownership.Owned(), p)
+	if isExpanded && object.IsLargerQuantity(live.V, desired.V) {
+		c.leave(p, "the claim was expanded in the cluster, and can't shrink")
+		t.warn(fmt.Sprintf("the claim was expanded to %v in the cluster, and the files have %v. It keeps its size: copy that size into the files", live.V, desired.V))
+	}
+	return nil
+}
