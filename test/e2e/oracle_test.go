@@ -308,12 +308,16 @@ func (o *oracle) editLive(t *testing.T) {
 // server would then refuse the files.
 func (o *oracle) editOne(t *testing.T, s *subject, edits int) {
 	t.Helper()
+	options := metav1.UpdateOptions{FieldManager: "other-user"}
+	if s.body["kind"] == "ServiceAccount" {
+		options.FieldManager = "kubectl-edit" // an injection rule keeps the items of any other manager
+	}
 	for tries := 0; edits > 0; tries++ {
 		live, err := o.resource(s).Get(t.Context(), s.name, metav1.GetOptions{})
 		require.NoError(t, err)
 		before := live.DeepCopy()
 		done := "live: " + s.kind.edit(s.random, live.Object)
-		_, err = o.resource(s).Update(t.Context(), live, metav1.UpdateOptions{FieldManager: "other-user"})
+		_, err = o.resource(s).Update(t.Context(), live, options)
 		// A controller may have written the object in the meantime.
 		if (apierrors.IsConflict(err) || apierrors.IsInvalid(err)) && tries < 20 {
 			continue
@@ -324,7 +328,7 @@ func (o *oracle) editOne(t *testing.T, s *subject, edits int) {
 			continue
 		}
 		before.SetResourceVersion("") // overwrite changes that a controller has made since
-		_, err = o.resource(s).Update(t.Context(), before, metav1.UpdateOptions{FieldManager: "other-user"})
+		_, err = o.resource(s).Update(t.Context(), before, options)
 		require.NoError(t, err, "%s: undo %v", s.name, done)
 	}
 }
