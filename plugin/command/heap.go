@@ -6,6 +6,6 @@ import "runtime"
 // half the CPU time of a diff. The bytes are never touched, and only move the starting point. Call
 // end when the run has ended.
 func delayGC() (end func()) {
-	ballast := make([]byte, 48<<20)
+	ballast := make([]byte, 24<<20)
 	return func() { runtime.KeepAlive(ballast) }
 }

@@ -7,6 +7,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
+// objectStart matches a text whose first key is apiVersion or kind.
+var objectStart = regexp.MustCompile(`\A((#.*|---)?\r?\n)*(apiVersion|kind):\s`)
+
 // IsTazunaFile reports whether data is a tazuna.yaml and not plain Kubernetes objects.
 // A tazuna.yaml has the kind Tazuna, or it has a spec but neither apiVersion nor kind.
 // Only the first document with content counts. If data is a template that isn't valid
@@ -16,6 +19,9 @@ func IsTazunaFile(data []byte) bool {
 		return false
 	}
 	data = yamlio.Text(data)
+	if objectStart.Match(data) && !bytes.Contains(data, []byte(Kind)) {
+		return false // a large object isn't parsed twice
+	}
 	r := &yamlio.Reader{}
 	root := r.First(data)
 	if root == nil {

@@ -22,6 +22,8 @@ func TestIsTazunaFile(t *testing.T) {
 		"spec and kind":              {"kind: Pod\nspec: {}\n", false},
 		"an object":                  {"apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n", false},
 		"second document":            {"apiVersion: v1\nkind: ConfigMap\n---\nkind: Tazuna\n", false},
+		"an object after a comment":  {"# x\n---\nkind: Pod\nspec: {}\n", false},
+		"spec before an object":      {"spec: {}\n---\nkind: Pod\n", true},
 		"a kustomization":            {"resources: []\n", false},
 		"nested spec":                {"a:\n  spec: {}\n", false},
 		"a list":                     {"- spec\n", false},

@@ -3,6 +3,7 @@ package planner
 import (
 	"context"
 	"slices"
+	"sync/atomic"
 
 	"golang.org/x/sync/errgroup"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -21,13 +22,19 @@ func forEach(ctx context.Context, concurrency, n int, work func(i int) error) er
 	if concurrency <= 0 {
 		concurrency = defaultConcurrency
 	}
-	g.SetLimit(concurrency)
-	for i := range n {
+	// A goroutine for each item would have to grow its stack each time.
+	var next atomic.Int64
+	for range min(concurrency, n) {
 		g.Go(func() error {
-			if err := ctx.Err(); err != nil {
-				return err
+			for i := int(next.Add(1)) - 1; i < n; i = int(next.Add(1)) - 1 {
+				if err := ctx.Err(); err != nil {
+					return err
+				}
+				if err := work(i); err != nil {
+					return err
+				}
 			}
-			return work(i)
+			return nil
 		})
 	}
 	return g.Wait()

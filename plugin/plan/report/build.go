@@ -2,7 +2,9 @@ package report
 
 import (
 	"maps"
+	"runtime"
 	"slices"
+	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -52,10 +54,7 @@ func (b builder) build(p *plan.Plan) *Plan {
 	r := &Plan{
 		APIVersion: plan.APIVersion, Kind: Kind,
 		Context: p.Context.Context, Server: p.Context.Server,
-		Objects: []Object{}, Leftover: p.Leftover, Warnings: p.Warnings, Notes: p.Notes,
-	}
-	for _, o := range p.Objects {
-		r.Objects = append(r.Objects, b.object(o))
+		Objects: b.objects(p.Objects), Leftover: p.Leftover, Warnings: p.Warnings, Notes: p.Notes,
 	}
 	for _, m := range p.Manifests {
 		if m.Repair != "" {
@@ -65,6 +64,21 @@ func (b builder) build(p *plan.Plan) *Plan {
 	r.Summary = summarise(r)
 	r.Summary.Omitted = p.OmittedChanges()
 	return r
+}
+
+// objects masks on all cores, since each object is searched for secrets, even an unchanged one.
+func (b builder) objects(planned []*plan.Object) []Object {
+	out, step := make([]Object, len(planned)), runtime.GOMAXPROCS(0)
+	var workers sync.WaitGroup
+	for first := range step {
+		workers.Go(func() {
+			for i := first; i < len(planned); i += step {
+				out[i] = b.object(planned[i])
+			}
+		})
+	}
+	workers.Wait()
+	return out
 }
 
 func (b builder) object(o *plan.Object) Object {
