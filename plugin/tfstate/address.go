@@ -42,17 +42,31 @@ func find(state map[string]any, address string) (value any, sensitive bool, err 
 			if len(steps) <= len(name) || !slices.Equal(steps[:len(name)], name) || instance["deposed"] != nil {
 				continue
 			}
-			path := steps[len(name):]
-			value = append(object.Path{"attributes"}, path...).In(instance)
-			// Older states don't mark the attributes that a provider declares as sensitive.
-			sensitive = strings.Contains(JSON(instance["sensitive_attributes"]), `"value":`+JSON(path[0])) ||
-				mask.IsSecretAttribute(fmt.Sprint(resource["type"]), path)
+			value, sensitive = findAttribute(fmt.Sprint(resource["type"]), instance, steps[len(name):])
 		}
 	}
 	if value == nil {
 		return nil, false, fmt.Errorf("%s is missing or null", address)
 	}
 	return value, sensitive, nil
+}
+
+// findAttribute returns the value at a path in the attributes of an instance.
+func findAttribute(resourceType string, instance map[string]any, path object.Path) (value any, sensitive bool) {
+	stored := object.Field(instance, "attributes", path[0])
+	attribute := unwrap(stored)
+	value = path.In(map[string]any{path[0]: attribute})
+	if value == nil && len(path) > 1 { // released versions needed the step "value"
+		value = path.In(map[string]any{path[0]: stored})
+	}
+	isMarked := func(name string) bool {
+		return strings.Contains(JSON(instance["sensitive_attributes"]), `"value":`+JSON(name))
+	}
+	kind, _ := object.Field(attribute, "kind").(string)
+	// Older states don't mark the attributes that a provider declares as sensitive.
+	return value, isMarked(path[0]) || mask.IsSecretAttribute(resourceType, path) ||
+		resourceType == "terraform_data" && path[0] == "output" && isMarked("input") ||
+		mask.IsSecretKind(kind) && (slices.Contains(path, "data") || slices.Contains(path, "stringData"))
 }
 
 // nameOf returns the steps of the address of a resource's instance.

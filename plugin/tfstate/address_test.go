@@ -49,3 +49,31 @@ func TestAttributesWithPlainNamesMayBeSecret(t *testing.T) {
 		assert.Equal(t, want, sensitive, address)
 	}
 }
+
+func TestAttributesOfDynamicTypeGiveTheirValues(t *testing.T) {
+	state, err := object.DecodeJSON([]byte(`{"resources": [
+		{"type": "terraform_data", "name": "a", "instances": [{"attributes": {
+			"output": {"value": "db", "type": "string"}, "input": {"value": null, "type": "string"},
+			"rule": {"value": "1", "type": "number"}, "blocks": [{"value": "v", "type": "string"}]}}]},
+		{"type": "terraform_data", "name": "hidden", "instances": [{"attributes": {"output": {"value": 7, "type": "number"}},
+			"sensitive_attributes": [[{"type": "get_attr", "value": "input"}]]}]},
+		{"mode": "data", "type": "terraform_remote_state", "name": "a", "instances": [{"attributes": {"outputs": {
+			"value": {"ids": ["x"], "password": "p", "pair": {"value": "v", "type": "string"}}, "type": ["object", {}]}}}]},
+		{"type": "kubernetes_manifest", "name": "a", "instances": [{"attributes": {"object": {
+			"value": {"kind": "Secret", "data": {"url": "dQ=="}}, "type": ["object", {}]}}}]}]}`))
+	require.NoError(t, err)
+	const remote = "data.terraform_remote_state.a.outputs."
+	for address, want := range map[string][]any{
+		"terraform_data.a.output": {"db", false}, "terraform_data.a.output.value": {"db", false},
+		"terraform_data.a.input": {"null", false}, "terraform_data.hidden.output": {"7", true},
+		"terraform_data.a.rule":      {`{"type":"number","value":"1"}`, false},
+		"terraform_data.a.blocks[0]": {`{"type":"string","value":"v"}`, false},
+		remote + "ids[0]":            {"x", false}, remote + "value.ids": {`["x"]`, false}, remote + "password": {"p", true},
+		remote + "pair":                         {`{"type":"string","value":"v"}`, false},
+		"kubernetes_manifest.a.object.data.url": {"dQ==", true}, "kubernetes_manifest.a.object.kind": {"Secret", false},
+	} {
+		value, sensitive, err := find(state, address)
+		assert.Equal(t, want, []any{Text(value), sensitive}, address)
+		assert.Equal(t, want[0] == "null", err != nil, address)
+	}
+}
