@@ -39,6 +39,10 @@ type content struct {
 	alwaysSync bool
 	secrets    *mask.Secrets
 	emptyFiles []string
+	// otherContexts has the meaning of the field in Result.
+	otherContexts []Release
+	// omitsCRDs is set for one release whose crds/ are left out.
+	omitsCRDs bool
 }
 
 // add appends the content of another source.
@@ -46,6 +50,7 @@ func (c *content) add(other content) {
 	c.Objects = append(c.Objects, other.Objects...)
 	c.Warnings = append(c.Warnings, other.Warnings...)
 	c.releases = append(c.releases, other.releases...)
+	c.otherContexts = append(c.otherContexts, other.otherContexts...)
 	c.rules = c.rules.With(other.rules)
 	c.text += other.text
 	c.secrets = c.secrets.With(other.secrets)
@@ -86,7 +91,7 @@ func (b Builder) Build(ctx context.Context, m Manifest) (Result, error) {
 	return Result{
 		Manifest: m.Name, DefaultNamespace: m.DefaultNamespace, EmptyFiles: set.emptyFiles, EmptyValues: b.decrypted.empty,
 		Objects: set.Objects, Warnings: set.Warnings, Rules: set.rules,
-		Releases: set.releases, Text: set.text, AlwaysSync: set.alwaysSync, Secrets: set.secrets.With(b.secrets()),
+		Releases: set.releases, OtherContexts: set.otherContexts, Text: set.text, AlwaysSync: set.alwaysSync, Secrets: set.secrets.With(b.secrets()),
 	}, nil
 }
 

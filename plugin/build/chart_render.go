@@ -83,7 +83,7 @@ func (b Builder) rendered(r release, result *chart.Result) content {
 	for i := range all.Objects {
 		all.Objects[i].Home = r.namespace
 	}
-	all.Warnings = result.Warnings
+	all.Warnings, all.omitsCRDs = result.Warnings, result.OmitsCRDs
 	if b.Cluster == nil && len(result.Lookups) > 0 {
 		all.Warnings = append(all.Warnings, object.Warning{Text: fmt.Sprintf(
 			"release %s: the chart looks up objects in the cluster (%s). Without a cluster it finds none, so its output may differ",

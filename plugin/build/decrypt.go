@@ -21,7 +21,7 @@ type decrypted struct {
 
 // plain returns the text of an input file. It decrypts a file of SOPS.
 func (b Builder) plain(ctx context.Context, m Manifest, data []byte, name string) ([]byte, error) {
-	if data = yamlio.Text(data); m.Within != "" && secretsource.SOPSFormat(data) != "" {
+	if data = yamlio.Text(data); m.Within != "" && secretsource.SOPSFormat(data, name) != "" {
 		return nil, fmt.Errorf("%s is encrypted with SOPS: files of an artifact aren't decrypted with your keys", name)
 	}
 	data, values, err := secretsource.Decrypt(ctx, b.run, data, name)

@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"golang.org/x/sync/errgroup"
 
@@ -32,11 +31,13 @@ const unresolvedAddress = ": a ref+ address in its values reaches the chart unre
 
 type helmfileOptions struct {
 	vars                     []helmfile.Var
-	includeCRDs              bool
+	includeCRDs              *bool // nil if the manifest doesn't say
 	extraValueFiles          []string
 	kubeVersion              string
 	allowProgram, onlyGotmpl bool
 }
+
+func (o *helmfileOptions) includesCRDs() bool { return o.includeCRDs != nil && *o.includeCRDs }
 
 func helmfileType() Type {
 	return Type{Type: config.Type{Name: TypeHelmfile, Block: "helmfile", Read: readHelmfileOptions}, build: buildHelmfile, charts: chartsOfHelmfile}
@@ -52,7 +53,7 @@ func readHelmfileOptions(r config.Reader, block *yamlio.Node, at string, m *conf
 		yamlio.Field{Key: "vars", Read: func(v *yamlio.Node, at string) { o.vars = helmfile.ReadVars(r, v, at) }},
 		yamlio.Field{Key: "allowProgram", Read: func(v *yamlio.Node, at string) { o.allowProgram = r.Bool(v, at) }},
 		yamlio.Field{Key: "templates", Read: func(v *yamlio.Node, at string) { o.onlyGotmpl = r.OneOf(v, at, "all", "gotmpl") == "gotmpl" }},
-		yamlio.Field{Key: "includeCRDs", Read: func(v *yamlio.Node, at string) { o.includeCRDs = r.Bool(v, at) }},
+		yamlio.Field{Key: "includeCRDs", Read: func(v *yamlio.Node, at string) { o.includeCRDs = new(r.Bool(v, at)) }},
 		yamlio.Field{Key: "defaultNamespace", Read: func(v *yamlio.Node, at string) { m.DefaultNamespace = r.Namespace(v, at) }},
 		yamlio.Field{Key: "extraValueFiles", Read: func(v *yamlio.Node, at string) { o.extraValueFiles = r.Texts(v, at) }},
 		yamlio.Field{Key: "wait", Read: func(v *yamlio.Node, at string) { m.Wait = r.Bool(v, at) }},
@@ -177,13 +178,14 @@ func helmfilePath(path string) (string, error) {
 // releases renders the releases concurrently. The objects keep the order of the
 // releases.
 func (b Builder) releases(ctx context.Context, o *helmfileOptions, m Manifest, file *helmfile.File) (content, error) {
-	parts := make([]content, len(file.Releases))
+	parts := make([]helmfilePart, len(file.Releases))
 	errs := make([]error, len(file.Releases))
 	var group errgroup.Group
 	group.SetLimit(releasesAtOnce)
 	for i, r := range file.Releases {
 		group.Go(func() error {
-			parts[i], errs[i] = b.helmfileRelease(ctx, o, m, file, r)
+			parts[i].Release = r
+			parts[i].content, errs[i] = b.helmfileRelease(ctx, o, m, file, r)
 			if errs[i] != nil {
 				errs[i] = fmt.Errorf("%s:%d: release %s: %w", file.Path, r.Line, r.Name, mask.Default().ScrubError(errs[i], file.Secrets))
 			}
@@ -191,45 +193,10 @@ func (b Builder) releases(ctx context.Context, o *helmfileOptions, m Manifest, f
 		})
 	}
 	_ = group.Wait() // errs has the errors
-	var all content
-	all.Objects = namespacesOf(file, m)
-	for _, part := range parts {
-		part.Objects = withoutKnownCRDs(all.Objects, part.Objects)
-		all.add(part)
+	if err := errors.Join(errs...); err != nil {
+		return content{}, err
 	}
-	return all, errors.Join(errs...)
-}
-
-// namespacesOf returns the Namespaces that helmfile creates for its releases.
-func namespacesOf(file *helmfile.File, m Manifest) []object.Object {
-	var all []object.Object
-	for _, r := range file.Releases {
-		name := cmp.Or(r.Namespace, m.DefaultNamespace)
-		isKnown := func(o object.Object) bool { return o.Name() == name }
-		if name == "" || !file.CreatesNamespace(r) || inEveryCluster(name) || slices.ContainsFunc(all, isKnown) {
-			continue
-		}
-		made := home(name, file.Path)
-		made[0].Origin.Line = r.Line
-		all = append(all, made...)
-	}
-	return all
-}
-
-// inEveryCluster reports whether Kubernetes itself creates the namespace.
-func inEveryCluster(namespace string) bool {
-	return namespace == "default" || strings.HasPrefix(namespace, "kube-")
-}
-
-// withoutKnownCRDs removes CustomResourceDefinitions that an earlier release contains
-// with equal content. Two releases of one chart have the same CRDs.
-func withoutKnownCRDs(known, objects []object.Object) []object.Object {
-	return slices.DeleteFunc(objects, func(o object.Object) bool {
-		_, _, isCRD := defines(o)
-		return isCRD && slices.ContainsFunc(known, func(k object.Object) bool {
-			return k.Ref() == o.Ref() && object.Equal(k.Body, o.Body)
-		})
-	})
+	return b.joinReleases(o, m, file, parts)
 }
 
 func (b Builder) helmfileRelease(ctx context.Context, o *helmfileOptions, m Manifest, file *helmfile.File, r helmfile.Release) (content, error) {
@@ -259,7 +226,7 @@ func (b Builder) helmfileRelease(ctx context.Context, o *helmfileOptions, m Mani
 	}
 	rendered, err := b.render(ctx, release{
 		name: r.Name, namespace: cmp.Or(r.Namespace, m.DefaultNamespace), source: source, values: all,
-		includeCRDs: o.includeCRDs, kubeVersion: o.kubeVersion,
+		includeCRDs: o.includesCRDs(), kubeVersion: o.kubeVersion,
 	})
 	rendered.Warnings = append(rendered.Warnings, slices.Compact(warnings)...)
 	return rendered, err

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/helmfile"
@@ -53,26 +54,63 @@ func (b Builder) runHelmfile(ctx context.Context, m Manifest) (content, error) {
 	if len(cluster.Unread) > 0 {
 		unanswered = append(unanswered, "the cluster can't list the kinds of "+strings.Join(cluster.Unread, ", "))
 	}
-	program.Flags = append(program.Flags, "--kube-version="+cmp.Or(cluster.KubeVersion, chart.DefaultKubeVersion),
-		"--args=--api-versions="+strings.Join(append([]string{"v1"}, cluster.APIVersions...), ","))
-	releases, fetched, err := program.Render(ctx)
+	program.Capabilities = helmfile.Capabilities{
+		KubeVersion: cmp.Or(cluster.KubeVersion, chart.DefaultKubeVersion), OverridesReleases: o.kubeVersion != "",
+		APIVersions: append([]string{"v1"}, cluster.APIVersions...),
+	}
+	parts, err := b.renderWithProgram(ctx, m, program)
 	if err != nil {
 		return content{}, err
 	}
+	findUnstable := b.unstableFinder(m, program)
+	for _, part := range parts {
+		values := part.listSecretValues()
+		part.releases[0].Unanswered = unanswered
+		part.releases[0].FindUnstable = func(ctx context.Context) ([]UnstableSecret, error) { return findUnstable(ctx, part.Release, values) }
+	}
+	return b.joinReleases(o, m, &helmfile.File{Path: m.Path, CreateNamespace: true}, parts)
+}
+
+func (b Builder) renderWithProgram(ctx context.Context, m Manifest, program helmfile.Program) ([]helmfilePart, error) {
+	releases, fetched, err := program.Render(ctx)
+	if err != nil {
+		return nil, err
+	}
 	b.hide(append(fetched, program.Vars.Hidden()...))
-	all, file := content{}, &helmfile.File{Path: m.Path, CreateNamespace: true}
+	var parts []helmfilePart
 	for _, r := range releases {
 		result, err := chart.ReadOutput(r.Files)
 		if err != nil {
-			return content{}, fmt.Errorf("release %s: %w", r.Name, err)
+			return nil, fmt.Errorf("release %s: %w", r.Name, err)
 		}
-		part := b.rendered(release{name: r.Name, namespace: cmp.Or(r.Namespace, m.DefaultNamespace)}, result)
-		part.Objects, part.releases[0].Unanswered = withoutKnownCRDs(all.Objects, part.Objects), unanswered
-		all.add(part)
-		file.Releases = append(file.Releases, r.Release)
+		result.OmitsCRDs = r.OmitsCRDs
+		parts = append(parts, helmfilePart{r.Release, b.rendered(release{name: r.Name, namespace: cmp.Or(r.Namespace, m.DefaultNamespace)}, result)})
 	}
-	all.Objects = append(namespacesOf(file, m), all.Objects...)
-	return all, nil
+	return parts, nil
+}
+
+// unstableFinder returns a function that compares the Secrets of a release with a second rendering.
+// Only its first call runs the program.
+func (b Builder) unstableFinder(m Manifest, program helmfile.Program) func(context.Context, helmfile.Release, secretValues) ([]UnstableSecret, error) {
+	var once sync.Once
+	var parts []helmfilePart
+	var err error
+	return func(ctx context.Context, r helmfile.Release, first secretValues) ([]UnstableSecret, error) {
+		once.Do(func() {
+			program.Read = b.reader(ctx, m)
+			parts, err = b.renderWithProgram(ctx, m, program)
+		})
+		if err != nil {
+			return nil, b.withoutSecrets(err)
+		}
+		at := slices.IndexFunc(parts, func(p helmfilePart) bool {
+			return p.Name == r.Name && p.Namespace == r.Namespace && p.Context == r.Context
+		})
+		if at < 0 {
+			return nil, errors.New("the release is missing in the second rendering")
+		}
+		return first.findUnstable(parts[at].listSecretValues()), nil
+	}
 }
 
 func (b Builder) helmfileProgram(ctx context.Context, m Manifest) (helmfile.Program, error) {
@@ -86,10 +124,7 @@ func (b Builder) helmfileProgram(ctx context.Context, m Manifest) (helmfile.Prog
 	}
 	p := helmfile.Program{
 		Path: canonical(path), Environment: b.Environment, Run: b.run, Read: b.reader(ctx, m),
-		Namespace: b.releaseNamespace(release{namespace: m.DefaultNamespace}),
-	}
-	if o.includeCRDs {
-		p.Flags = append(p.Flags, "--include-crds")
+		Namespace: b.releaseNamespace(release{namespace: m.DefaultNamespace}), IncludeCRDs: o.includesCRDs(),
 	}
 	for _, file := range o.extraValueFiles {
 		p.ValuesFiles = append(p.ValuesFiles, below(filepath.Dir(p.Path), file))

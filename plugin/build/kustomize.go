@@ -14,12 +14,18 @@ import (
 	"sigs.k8s.io/kustomize/api/resmap"
 	"sigs.k8s.io/kustomize/kyaml/filesys"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 // TypeKustomize is the type for directories with a kustomization file.
 const TypeKustomize = "kustomize"
+
+// staysEncrypted is only a warning, because a Pod may decrypt the file itself.
+const staysEncrypted = "this file is encrypted with SOPS, and reaches the cluster encrypted: " +
+	"the files of a generator aren't decrypted. To decrypt values, use envs, or an encrypted Secret in resources"
 
 func kustomizeType() Type {
 	return Type{Type: config.Type{Name: TypeKustomize, Block: "kustomize", Read: readKustomizeOptions}, build: buildKustomize}
@@ -47,12 +53,17 @@ func buildKustomize(ctx context.Context, b Builder, m Manifest) (content, error)
 		return content{}, err
 	}
 	disk := newOverlay()
+	charts := &inflater{Builder: b, manifest: m, disk: disk}
+	var encrypted []object.Warning
 	disk.convert = func(path string, data []byte) ([]byte, error) {
 		switch {
-		case isKustomization(filepath.Base(path)) && (fetched || read.texts[path]):
-			return b.inflate(ctx, m, disk, path, yamlio.Text(data))
+		case isKustomization(filepath.Base(path)) && (fetched || read.texts[path] && read.hasCharts):
+			return charts.inflate(ctx, path, yamlio.Text(data))
 		case read.texts[path]:
 			return b.plain(ctx, m, data, path)
+		}
+		if w := (object.Warning{Origin: object.Origin{File: path}, Text: staysEncrypted}); secretsource.SOPSFormat(data, path) != "" && !slices.Contains(encrypted, w) {
+			encrypted = append(encrypted, w)
 		}
 		return data, nil
 	}
@@ -64,6 +75,7 @@ func buildKustomize(ctx context.Context, b Builder, m Manifest) (content, error)
 		return content{}, read.explain(cmp.Or(disk.failed, err))
 	}
 	set, err := read.objects(built)
+	set.Warnings = slices.Concat(set.Warnings, charts.warnings, encrypted)
 	return content{Set: set, emptyFiles: read.emptyFiles}, err
 }
 

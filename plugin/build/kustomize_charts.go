@@ -1,10 +1,8 @@
 package build
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -20,37 +18,10 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
-// inflate returns a kustomization with rendered files in the place of its helmCharts.
-func (b Builder) inflate(ctx context.Context, m Manifest, disk *overlayFS, path string, data []byte) ([]byte, error) {
-	var k types.Kustomization
-	if !bytes.Contains(bytes.ToLower(data), []byte("helmchart")) {
-		return data, nil
-	}
-	if err := k.Unmarshal(data); err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
-	}
-	k.FixKustomization()
-	dir, home := filepath.Dir(path), cmp.Or(cmp.Or(k.HelmGlobals, &types.HelmGlobals{}).ChartHome, types.HelmDefaultHome)
-	b.Cluster, b.History, b.Namespace = nil, nil, k.Namespace // kustomize renders without a cluster
-	for i, c := range k.HelmCharts {
-		objects, err := b.inflated(ctx, m, c, dir, below(dir, home))
-		name := fmt.Sprintf("helmCharts[%d]", i)
-		if err == nil {
-			disk.files[filepath.Join(dir, name)], err = streamOf(objects)
-		}
-		if err != nil {
-			return nil, fmt.Errorf("%s: %s: %w", path, name, err)
-		}
-		k.Resources = append(k.Resources, name)
-	}
-	k.HelmCharts, k.HelmGlobals = nil, nil
-	return json.Marshal(k)
-}
-
 // inflated renders one chart. Its hooks are ordinary objects, as in kustomize.
-func (b Builder) inflated(ctx context.Context, m Manifest, c types.HelmChart, dir, home string) ([]object.Object, error) {
+func (b Builder) inflated(ctx context.Context, m Manifest, c types.HelmChart, dir, home string) (object.Set, error) {
 	if c.Name == "" || c.NameTemplate != "" {
-		return nil, errors.New("wanted name, and releaseName instead of nameTemplate")
+		return object.Set{}, errors.New("wanted name, and releaseName instead of nameTemplate")
 	}
 	r := release{
 		name: cmp.Or(c.ReleaseName, "release-name"), namespace: c.Namespace, source: sourceIn(home, c, m.Within),
@@ -58,18 +29,35 @@ func (b Builder) inflated(ctx context.Context, m Manifest, c types.HelmChart, di
 	}
 	var err error
 	if r.values, err = b.inflationValues(ctx, m, c, dir, r.source); err != nil {
-		return nil, err
+		return object.Set{}, err
 	}
-	all, err := b.render(ctx, r)
-	if err != nil {
-		return nil, err
-	}
-	for _, h := range all.releases[0].Hooks {
-		if !c.SkipHooks && (!c.SkipTests || !slices.Contains(h.Events, "test")) {
-			all.Objects = append(all.Objects, h.Object)
+	render := func() (content, error) {
+		all, err := b.render(ctx, r)
+		if err != nil {
+			return content{}, err
 		}
+		for _, h := range all.releases[0].Hooks {
+			if !c.SkipHooks && (!c.SkipTests || !slices.Contains(h.Events, "test")) {
+				all.Objects = append(all.Objects, h.Object)
+			}
+		}
+		return content{Set: object.Set{Objects: all.Objects}}, nil
 	}
-	return all.Objects, nil
+	first, err := render()
+	secrets := first.listSecretValues()
+	if err != nil || len(secrets) == 0 {
+		return first.Set, err
+	}
+	second, err := render()
+	if err != nil {
+		return object.Set{}, err
+	}
+	for _, secret := range secrets.findUnstable(second.listSecretValues()) {
+		first.Warnings = append(first.Warnings, object.Warning{Text: fmt.Sprintf(
+			"Secret %s gets a new value for %s on every build, so every apply replaces it. Set the value in the chart's values, "+
+				"or use the type helm, where lookup finds the live Secret", secret.Ref.Name, strings.Join(secret.Keys, ", "))})
+	}
+	return first.Set, nil
 }
 
 // sourceIn prefers a chart in the directory where kustomize keeps its charts.

@@ -12,6 +12,8 @@ type overlayFS struct {
 	filesys.FileSystem
 	// files replace or add files, by their canonical path. nil hides a file.
 	files map[string][]byte
+	// listeners are called when kustomize reads a file.
+	listeners map[string]func()
 	// convert changes a file of the disk. It may be nil.
 	convert func(path string, data []byte) ([]byte, error)
 	// failed is the error of convert. kustomize reports an unreadable kustomization as missing.
@@ -19,7 +21,12 @@ type overlayFS struct {
 }
 
 func newOverlay() *overlayFS {
-	return &overlayFS{FileSystem: filesys.MakeFsOnDisk(), files: map[string][]byte{}}
+	return &overlayFS{FileSystem: filesys.MakeFsOnDisk(), files: map[string][]byte{}, listeners: map[string]func(){}}
+}
+
+// notify adds an empty file, and calls a function when kustomize reads it.
+func (o *overlayFS) notify(path string, listener func()) {
+	o.files[path], o.listeners[path] = []byte{}, listener
 }
 
 func (o *overlayFS) CleanedAbs(path string) (filesys.ConfirmedDir, string, error) {
@@ -30,6 +37,9 @@ func (o *overlayFS) CleanedAbs(path string) (filesys.ConfirmedDir, string, error
 }
 
 func (o *overlayFS) ReadFile(path string) ([]byte, error) {
+	if listener := o.listeners[path]; listener != nil {
+		listener()
+	}
 	switch data, added := o.files[path]; {
 	case data != nil:
 		return data, nil

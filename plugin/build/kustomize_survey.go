@@ -29,6 +29,9 @@ type reading struct {
 	// fetched is set if kustomize may fetch remote files.
 	fetched bool
 
+	// hasCharts is set if a kustomization may have helmCharts.
+	hasCharts bool
+
 	// texts are the files that kustomize parses, by their canonical path. They may be encrypted.
 	// Other files become the data of objects, so they stay as they are.
 	texts map[string]bool
@@ -67,6 +70,7 @@ func (r *reading) directory(dir string, plugins bool) string {
 	r.seen[key], r.texts[canonical(file)] = true, true
 	data, err := readInput(file)
 	r.failed(err)
+	r.hasCharts = r.hasCharts || mentionsCharts(data)
 	for _, d := range r.documents(file, data) {
 		kustomization{reading: r, dir: dir, file: file, plugins: plugins}.fields(d.Root)
 	}

@@ -117,6 +117,8 @@ type Result struct {
 	EmptyValues []string
 	// Releases are the rendered charts with their hooks.
 	Releases []Release
+	// OtherContexts are the releases of a helmfile that are left out because of their kubeContext.
+	OtherContexts []Release
 	// Text is printed after the manifest is applied. It is secret.
 	Text string
 	// AlwaysSync is set if the manifest must be applied on every run, even if the
@@ -148,6 +150,7 @@ func (r *Result) Add(part Result) {
 	r.Warnings = append(r.Warnings, part.Warnings...)
 	r.Rules = r.Rules.With(part.Rules)
 	r.Releases = append(r.Releases, part.Releases...)
+	r.OtherContexts = append(r.OtherContexts, part.OtherContexts...)
 	r.Text += part.Text
 	r.AlwaysSync = r.AlwaysSync || part.AlwaysSync
 	r.Secrets = r.Secrets.With(part.Secrets)
@@ -178,6 +181,9 @@ type Release struct {
 	// answer. The chart may have left out objects that the cluster needs, so nothing must
 	// be deleted.
 	Unanswered []string
+	// FindUnstable renders the release again, and returns the Secrets that differ. It is only set if
+	// the chart's lookup can't see the cluster.
+	FindUnstable func(ctx context.Context) ([]UnstableSecret, error)
 	// Revision and Inputs describe the rendering: 1 for an installation and more for an upgrade, and
 	// a hash of the chart and its values. Exists is set if the release was installed before.
 	Revision int
@@ -228,6 +234,8 @@ type Builder struct {
 	History History
 	// Cluster is the cluster for which charts are rendered. It may be nil.
 	Cluster Cluster
+	// Context is the name of the cluster's context in the kubeconfig. It is empty without a cluster.
+	Context string
 	// Remote lets kustomize fetch remote files and bases over HTTP and with the program
 	// git.
 	Remote bool

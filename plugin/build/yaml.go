@@ -49,7 +49,7 @@ func buildYAML(ctx context.Context, b Builder, m Manifest) (content, error) {
 		if err != nil {
 			return content{}, err
 		}
-		if secretsource.SOPSFormat(yamlio.Text(data)) != "" {
+		if secretsource.SOPSFormat(yamlio.Text(data), m.Path) != "" {
 			return content{}, errors.New("it is encrypted with SOPS: downloaded files aren't decrypted with your keys")
 		}
 		return b.load(ctx, m, bytes.NewReader(data), mask.BareURL(m.Path))

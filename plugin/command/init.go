@@ -66,6 +66,12 @@ spec:
   #       version: ^1.2
   #       namespace: ingress
   #       createNamespace: true
+  #   - name: platform
+  #     type: helmfile
+  #     path: helmfile.yaml.gotmpl
+  #     helmfile:
+  #       allowProgram: true     # runs helmfile; without it, only a small subset is read
+  #       includeCRDs: true
 `
 
 type initOptions struct {

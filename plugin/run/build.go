@@ -155,6 +155,9 @@ func (h *Host) warnFailedLookups(r build.Result) bool {
 	return found
 }
 
+// unnamedContext stands for a cluster that has no context, such as that of a Pod.
+const unnamedContext = "(none)"
+
 // newBuilder creates the builder for the manifests.
 func (h *Host) newBuilder(l *Loaded, o BuildOptions) (build.Builder, error) {
 	b := build.Builder{
@@ -174,6 +177,7 @@ func (h *Host) newBuilder(l *Loaded, o BuildOptions) (build.Builder, error) {
 	}
 	if o.Client != nil {
 		b.Cluster = &chartCluster{client: o.Client, host: h}
+		b.Context = cmp.Or(o.Client.Context().Context, unnamedContext)
 	}
 	if b.Namespace, err = h.Namespace(); err != nil {
 		return b, fmt.Errorf("read the namespace of the kubeconfig: %w", err)

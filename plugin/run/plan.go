@@ -102,6 +102,9 @@ func (p *Prepared) Plan(ctx context.Context, o PlanOptions) (*Planned, error) {
 		return nil, err
 	}
 	result := made.Plan
+	if err := p.refuseUnstableSecrets(ctx, result); err != nil {
+		return nil, err
+	}
 	if incomplete {
 		explainUnpruned(result.Leftover)
 	}
@@ -115,19 +118,31 @@ func (p *Prepared) Plan(ctx context.Context, o PlanOptions) (*Planned, error) {
 	return &Planned{Prepared: p, Plan: result, result: *made, takeovers: takeovers}, nil
 }
 
+// refuseUnstableSecrets keeps the run from replacing generated passwords by mistake.
+func (p *Prepared) refuseUnstableSecrets(ctx context.Context, current *plan.Plan) error {
+	if err := p.releases().RefuseUnstableSecrets(ctx, current); err != nil {
+		return err
+	}
+	reason, err := p.releases().FindUnstableHook(ctx, current)
+	if reason != "" {
+		return refusal("%s", reason)
+	}
+	return err
+}
+
 // isIncomplete reports whether the files may lack objects by mistake. It warns about empty values files.
 func (p *Prepared) isIncomplete() bool {
 	var emptyValues []string
 	if len(p.recordOnly) == 0 {
 		emptyValues = p.host.warnEmptyFiles(p.releases().FindNewlyEmpty(), p.loaded.source.AllowEmptyFiles)
 	}
-	return len(p.failed)+len(p.emptyFiles)+len(emptyValues) > 0
+	return p.releases().WarnAboutOtherContexts() || len(p.failed)+len(p.emptyFiles)+len(emptyValues) > 0
 }
 
 // explainUnpruned gives a reason to the objects that --prune would delete if the input were complete.
 func explainUnpruned(all []plan.Leftover) {
 	for i := range all {
-		all[i].Reason = cmp.Or(all[i].Reason, "not pruned, because a file is empty or a manifest failed")
+		all[i].Reason = cmp.Or(all[i].Reason, "not pruned, because a file is empty, a manifest failed or a release is left out")
 	}
 }
 

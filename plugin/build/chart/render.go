@@ -57,6 +57,7 @@ func (c *Chart) render(ctx context.Context, r Request) (*Result, error) {
 		return nil, err
 	}
 	if r.SkipCRDs {
+		result.OmitsCRDs = len(prepared.chart.CRDObjects()) > 0
 		return result, nil
 	}
 	return result, result.readCRDs(prepared.chart)

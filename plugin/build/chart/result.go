@@ -7,11 +7,12 @@ import (
 
 // Result is the outcome of a render.
 type Result struct {
-	CRDs     []object.Object // from crds/ of the chart and its enabled sub-charts
-	Objects  []object.Object // all rendered objects except hooks
-	Hooks    []helm.Hook
-	Warnings []object.Warning
-	Lookups  []Lookup // the lookups of the templates in order, without duplicates
+	CRDs      []object.Object // from crds/ of the chart and its enabled sub-charts
+	OmitsCRDs bool            // whether Request.SkipCRDs has left out any
+	Objects   []object.Object // all rendered objects except hooks
+	Hooks     []helm.Hook
+	Warnings  []object.Warning
+	Lookups   []Lookup // the lookups of the templates in order, without duplicates
 	// Values are the merged values of the chart and its sub-charts, as templates saw
 	// them.
 	Values map[string]any

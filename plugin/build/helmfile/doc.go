@@ -15,6 +15,8 @@
 //     wait, labels …) is a warning.
 //   - For Parse, templates have no functions that read the environment, files or the network,
 //     because a helmfile may come from an untrusted source.
+//   - Parse stays a small subset. Within it, inline values mean what they mean to helmfile 1.
+//   - Each release has the context that helmfile would apply it to. The caller selects the releases.
 //   - Error texts never contain values of secret variables.
 //   - If the program may fetch secrets, each value that it passes to Helm is reported as secret,
 //     unless the value is written in an input file. The program's error messages are then hidden.

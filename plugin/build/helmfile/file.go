@@ -32,6 +32,9 @@ type File struct {
 	Secrets map[string]any
 	// Hidden are values that must be masked in every object that contains them.
 	Hidden []string
+
+	// defaultContext and argsContext are the contexts in helmDefaults.
+	defaultContext, argsContext string
 }
 
 // Repository is a chart repository with its name in this helmfile.
@@ -51,6 +54,13 @@ type Release struct {
 	// Values are merged in this order.
 	Values []ValuesOf
 	Line   int
+	// Context is the context of the kubeconfig that the release is for. If it is empty, it is for any.
+	Context string
+	// HasNeeds is set by Program if the release has the field needs. Parse warns itself.
+	HasNeeds bool
+
+	// ownContext and kubeVersion are the fields that the program helmfile has for the release.
+	ownContext, kubeVersion string
 }
 
 // CreatesNamespace reports whether helmfile creates the namespace of a release.

@@ -2,7 +2,7 @@ package helmfile
 
 import (
 	"bytes"
-	"fmt"
+	"cmp"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
@@ -26,7 +26,7 @@ type Options struct {
 // harmless lists the keys that don't change the rendered objects.
 func harmless() []string {
 	return []string{
-		"helmBinary", "commonLabels", "lockFilePath", "labels", "needs", "wait", "waitForJobs",
+		"helmBinary", "commonLabels", "lockFilePath", "labels", "wait", "waitForJobs",
 		"timeout", "atomic", "cleanupOnFail", "historyMax", "force", "recreatePods",
 		"verify", "keyring", "skipDeps", "devel", "disableValidation", "disableOpenAPIValidation", "missingFileHandler",
 	}
@@ -38,13 +38,17 @@ func Parse(text []byte, path string, o Options) (*File, error) {
 	if o.OnlyGotmpl && !strings.HasSuffix(path, ".gotmpl") {
 		text = bytes.ReplaceAll(yamlio.Text(text), []byte("{{"), []byte(`{{"{{"}}`))
 	}
+	missing := findMissingKeys(text, path, variables(o))
 	warnings, err := config.ReadTemplate(text, path, "a helmfile with releases", o.Lenient, base(), variables(o),
 		func(r config.Reader, root *yamlio.Node) { parser{r, f}.root(root) })
 	if err != nil {
 		// A template can put any value into its own error message.
 		return nil, &UnreadableError{mask.Scrub(err.Error(), f.Secrets)}
 	}
-	f.Warnings = warnings
+	f.Warnings = append(missing, warnings...)
+	for i := range f.Releases {
+		f.Releases[i].Context = cmp.Or(f.argsContext, f.Releases[i].Context, f.defaultContext)
+	}
 	return f, nil
 }
 
@@ -72,16 +76,31 @@ func (p parser) root(n *yamlio.Node) {
 	)
 }
 
-// defaults reads the only default for Helm that matters here.
+// defaults reads the defaults for Helm that matter here.
 func (p parser) defaults(n *yamlio.Node, at string) {
 	p.Entries(n, at, func(key, value *yamlio.Node, at string) {
-		if key.Value == "createNamespace" {
+		switch {
+		case key.Value == "createNamespace":
 			p.file.CreateNamespace = p.Bool(value, at)
-			return
+		case yamlio.IsNull(value):
+		case key.Value == "kubeContext":
+			p.file.defaultContext = p.Text(value, at)
+		case key.Value == "args":
+			p.file.argsContext = findContextFlag(scalarsIn(value))
+			p.Warn(value, at, "the built-in engine doesn't run Helm, so only --kube-context has an effect")
+		case key.Value == "postRenderer" && value.Value != "":
+			p.Loose(key, at, unsupported)
+		default:
+			p.Warn(value, at, withoutEffect)
 		}
-		p.Warn(value, at, withoutEffect)
 	})
 }
+
+// NeedsIgnored is the warning about the field needs of a release.
+const NeedsIgnored = "has no effect here: the releases of a helmfile are applied together. To order them, use several manifests with dependsOn"
+
+// unsupported is the error about a field that only the program reads.
+const unsupported = "the built-in engine doesn't support this field, which may change the rendered objects"
 
 // withoutEffect is the warning about a harmless key.
 const withoutEffect = "has no effect here: it doesn't change the rendered objects"
@@ -103,7 +122,7 @@ func (p parser) known(n *yamlio.Node, at string, fields ...yamlio.Field) {
 				return
 			}
 		}
-		p.Loose(key, at, "the built-in engine doesn't support this field, which may change the rendered objects")
+		p.Loose(key, at, unsupported)
 	})
 }
 
@@ -138,6 +157,11 @@ func (p parser) release(n *yamlio.Node, at string) {
 			create := p.Bool(v, at)
 			r.CreateNamespace = &create
 		}},
+		yamlio.Field{Key: "needs", Read: func(v *yamlio.Node, at string) { p.Warn(v, at, NeedsIgnored) }},
+		yamlio.Field{Key: "kubeContext", Read: func(v *yamlio.Node, at string) {
+			r.Context = p.Text(v, at) // a lenient run must not apply the release elsewhere
+			p.Loose(v, at, "the built-in engine doesn't support a context for each release")
+		}},
 		yamlio.Field{Key: "chart", Read: func(v *yamlio.Node, at string) { r.Chart = p.Text(v, at) }},
 		yamlio.Field{Key: "version", Read: func(v *yamlio.Node, at string) { r.Version = p.Text(v, at) }},
 		yamlio.Field{Key: "values", Read: func(v *yamlio.Node, at string) {
@@ -153,17 +177,4 @@ func (p parser) release(n *yamlio.Node, at string) {
 		}
 	}
 	p.file.Releases = append(p.file.Releases, r)
-}
-
-// values reads one element of the values list: a file path or inline values.
-func (p parser) values(n *yamlio.Node, at string) ValuesOf {
-	if n.Kind == yamlio.MappingNode {
-		p.Entries(n, at, func(*yamlio.Node, *yamlio.Node, string) {}) // reports duplicate keys
-		return ValuesOf{Inline: p.Source(n, at), Where: fmt.Sprintf("%s:%d", p.file.Path, p.Line(n))}
-	}
-	file := p.Text(n, at)
-	if strings.HasSuffix(file, ".gotmpl") {
-		p.Loose(n, at, "the built-in engine doesn't support templates in values files: %s would be read as plain YAML", file)
-	}
-	return ValuesOf{File: file}
 }

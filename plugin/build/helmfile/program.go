@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -27,10 +26,11 @@ type Program struct {
 	// Path is the absolute path of a helmfile, or of a directory of helmfiles.
 	Path, Environment string
 	// Namespace is the namespace of releases that name none.
-	Namespace string
-	Vars      Values
-	// Flags are further flags for "helmfile template".
-	Flags []string
+	Namespace    string
+	Vars         Values
+	Capabilities Capabilities
+	// IncludeCRDs keeps the files in crds/ of the charts.
+	IncludeCRDs bool
 	// ValuesFiles are merged over the values of every release.
 	ValuesFiles []string
 	// Read reads a file, and decrypts it if it is encrypted with SOPS.
@@ -38,13 +38,6 @@ type Program struct {
 
 	// dir is the private directory for all temporary files, including those of helmfile.
 	dir string
-}
-
-// Rendered is the output for one release.
-type Rendered struct {
-	Release
-	// Files maps templates to their output.
-	Files map[string]string
 }
 
 // Render renders all releases. secrets are the values that helmfile may have fetched from a secret
@@ -71,10 +64,20 @@ func (p Program) Render(ctx context.Context) (all []Rendered, secrets []string, 
 
 // template runs "helmfile template". It leaves the values files that helmfile generates in valuesDir.
 func (p Program) template(ctx context.Context, in *inputs, states []state) ([]Rendered, error) {
-	out := filepath.Join(p.dir, "out")
-	flags := slices.Concat(p.Flags, []string{
-		"--skip-cleanup", "--output-dir=" + out, "--output-dir-template={{.OutputDir}}/{{.Release.Namespace}}@{{.Release.Name}}",
+	out, releases := filepath.Join(p.dir, "out"), p.listReleases(states)
+	flags, err := p.capabilityFlags(states, releases)
+	if err != nil {
+		return nil, err
+	}
+	flags = append(flags, "--skip-cleanup", "--output-dir="+out, "--output-dir-template="+outputTemplate(releases))
+	// CRDs are rendered and then omitted, so that the caller can warn. A post-renderer would mix them
+	// with the other objects.
+	omitsCRDs := !p.IncludeCRDs && !slices.ContainsFunc(states, func(s state) bool {
+		return s.hasPostRenderer() || strings.Contains(fmt.Sprint(s.HelmDefaults.Args), "--include-crds")
 	})
+	if p.IncludeCRDs || omitsCRDs {
+		flags = append(flags, "--include-crds")
+	}
 	for i, file := range p.ValuesFiles {
 		plain := filepath.Join(p.dir, fmt.Sprintf("extra-%d.yaml", i))
 		data, err := p.Read(file)
@@ -86,13 +89,11 @@ func (p Program) template(ctx context.Context, in *inputs, states []state) ([]Re
 	if _, err := p.runOnFile(ctx, in, "template", flags...); err != nil {
 		return nil, err
 	}
-	var releases []Release
-	for _, s := range states {
-		for _, r := range s.Releases {
-			releases = append(releases, Release{Name: r.Name, Namespace: r.Namespace, CreateNamespace: cmp.Or(r.CreateNamespace, s.HelmDefaults.CreateNamespace)})
-		}
+	all, err := collect(os.DirFS(out), releases)
+	for i := 0; omitsCRDs && i < len(all); i++ {
+		all[i].omitCRDs()
 	}
-	return collect(os.DirFS(out), releases)
+	return all, err
 }
 
 func (p Program) valuesDir() string { return filepath.Join(p.dir, "values") }
@@ -132,9 +133,7 @@ func (p Program) run(ctx context.Context, process secretsource.Process, args ...
 
 // checkPostRenderer refuses a version of helmfile that may skip a post-renderer silently.
 func (p Program) checkPostRenderer(ctx context.Context, states []state) error {
-	at := slices.IndexFunc(states, func(s state) bool {
-		return slices.ContainsFunc(s.parts(), func(one part) bool { return one.PostRenderer != "" })
-	})
+	at := slices.IndexFunc(states, state.hasPostRenderer)
 	if at < 0 {
 		return nil
 	}
@@ -147,31 +146,4 @@ func (p Program) checkPostRenderer(ctx context.Context, states []state) error {
 		return fmt.Errorf("%s: postRenderer needs helmfile %s or newer, found %q", states[at].source, firstWithPostRenderer, strings.TrimSpace(string(out)))
 	}
 	return nil
-}
-
-// collect reads the files below NAMESPACE@RELEASE. A disabled release has none.
-func collect(out fs.FS, releases []Release) ([]Rendered, error) {
-	var all []Rendered
-	err := fs.WalkDir(out, ".", func(path string, entry fs.DirEntry, err error) error {
-		top, file, inside := strings.Cut(path, "/")
-		switch {
-		case path == ".":
-			return nil // missing if all releases are disabled
-		case err != nil:
-			return err
-		case !inside:
-			namespace, name, _ := strings.Cut(top, "@")
-			at := slices.IndexFunc(releases, func(r Release) bool { return r.Name == name && cmp.Or(r.Namespace, namespace) == namespace })
-			if at < 0 {
-				return fmt.Errorf(`"helmfile build" doesn't list the release %s: install helmfile 1.0 or newer`, name)
-			}
-			all = append(all, Rendered{Release{Name: name, Namespace: namespace, CreateNamespace: releases[at].CreateNamespace}, map[string]string{}})
-		case !entry.IsDir():
-			data, err := fs.ReadFile(out, path)
-			all[len(all)-1].Files[file] = string(data)
-			return err
-		}
-		return nil
-	})
-	return all, err
 }

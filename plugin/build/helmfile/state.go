@@ -2,6 +2,7 @@ package helmfile
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,16 +21,19 @@ import (
 type state struct {
 	source, text string
 
-	Bases, Values  []any
-	HelmDefaults   part
-	Releases       []part
-	Environments   map[string]part
-	RenderedValues any
+	HelmBinary, KubeContext string
+	Bases, Values           []any
+	HelmDefaults            part
+	Releases                []part
+	Environments            map[string]part
+	RenderedValues          any
 }
 
 // part has the fields that matter here of a release, of helmDefaults or of an environment.
 type part struct {
 	Name, Namespace, Chart, PostRenderer, ValuesPathPrefix string
+	KubeContext, KubeVersion                               string
+	Needs                                                  []any
 	CreateNamespace                                        *bool
 
 	// These lists have paths of files and inline values.
@@ -40,6 +44,42 @@ type part struct {
 
 // parts returns the releases and helmDefaults.
 func (s state) parts() []part { return append(slices.Clone(s.Releases), s.HelmDefaults) }
+
+func (s state) hasPostRenderer() bool {
+	return slices.ContainsFunc(s.parts(), func(one part) bool { return one.PostRenderer != "" })
+}
+
+// listReleases returns the releases of all helmfiles.
+func (p Program) listReleases(states []state) []Release {
+	var all []Release
+	for _, s := range states {
+		for _, r := range s.Releases {
+			own := cmp.Or(s.KubeContext, r.KubeContext)
+			all = append(all, Release{
+				Name: r.Name, Namespace: r.Namespace, CreateNamespace: cmp.Or(r.CreateNamespace, s.HelmDefaults.CreateNamespace),
+				Context:  cmp.Or(findContextFlag(scalarsIn(s.HelmDefaults.Args)), own, s.Environments[p.environment()].KubeContext, s.HelmDefaults.KubeContext),
+				HasNeeds: len(r.Needs) > 0, ownContext: own, kubeVersion: r.KubeVersion,
+			})
+		}
+	}
+	return all
+}
+
+// findContextFlag returns the value of --kube-context in arguments for Helm, or "".
+func findContextFlag(args []scalar) (context string) {
+	var words []string
+	for _, arg := range args {
+		words = append(words, strings.Fields(arg.value)...)
+	}
+	for i, word := range words {
+		if value, found := strings.CutPrefix(word, "--kube-context="); found {
+			context = value
+		} else if i > 0 && words[i-1] == "--kube-context" {
+			context = word
+		}
+	}
+	return context
+}
 
 // states runs "helmfile build" for the helmfile and those that it includes. It adds their files to in.
 func (p Program) states(ctx context.Context, in *inputs) ([]state, error) {
@@ -115,7 +155,7 @@ func (p Program) addSecrets(in *inputs, path string) error {
 	plain, err := p.Read(path)
 	raw, rawErr := readRegular(path)
 	in.scan(string(plain))
-	in.opaque = in.opaque || secretsource.SOPSFormat(raw) == ""
+	in.opaque = in.opaque || secretsource.SOPSFormat(raw, path) == ""
 	return errors.Join(err, rawErr)
 }
 

@@ -16,8 +16,12 @@ func variables(o Options) map[string]any {
 	if environment == "" {
 		environment = "default"
 	}
+	values := o.Vars.all
+	if values == nil {
+		values = map[string]any{}
+	}
 	return map[string]any{
-		"Values": o.Vars.all, "StateValues": o.Vars.all,
+		"Values": values, "StateValues": values,
 		"Environment": map[string]any{"Name": environment},
 	}
 }

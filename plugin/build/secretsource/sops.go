@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -17,16 +18,23 @@ import (
 // encryptedMark begins every value that SOPS has encrypted.
 const encryptedMark = "ENC[AES256_GCM,"
 
-var envChecksum = regexp.MustCompile(`(?m)^sops_mac=ENC\[`)
+var (
+	envChecksum = regexp.MustCompile(`(?m)^sops_mac=ENC\[`)
+	iniChecksum = regexp.MustCompile(`(?ms)^\[sops\]\r?$.*^mac\s*=\s*ENC\[`)
+	// assignment matches a line of an env file.
+	assignment = regexp.MustCompile(`(?m)^[ \t]*(?:export +)?[\w.-]+[ \t]*=(.*)$`)
+)
 
-// SOPSFormat returns the format of a file that SOPS has encrypted: yaml, json or dotenv. It
-// returns "" for other files, and for a SopsSecret, which an operator decrypts in the cluster.
-func SOPSFormat(data []byte) string {
-	if !bytes.Contains(data, []byte(encryptedMark)) {
+// SOPSFormat returns the format of a file that SOPS has encrypted: yaml, json, dotenv, ini or binary.
+// It returns "" for other files, and for a SopsSecret, which an operator decrypts in the cluster.
+func SOPSFormat(data []byte, name string) string {
+	switch {
+	case !bytes.Contains(data, []byte(encryptedMark)):
 		return ""
-	}
-	if envChecksum.Match(data) {
+	case envChecksum.Match(data):
 		return "dotenv"
+	case iniChecksum.Match(data):
+		return "ini"
 	}
 	all, _ := yamlio.Scan(data) // the reader of the file reports a syntax error
 	switch {
@@ -34,16 +42,20 @@ func SOPSFormat(data []byte) string {
 		return child(child(n, "sops"), "mac").Value != "" && child(n, "kind").Value != "SopsSecret"
 	}):
 		return ""
-	case bytes.HasPrefix(bytes.TrimSpace(data), []byte("{")):
-		return "json"
+	case !bytes.HasPrefix(bytes.TrimSpace(data), []byte("{")):
+		return "yaml"
+	// sops stores a file of an unknown format as JSON with the one value "data". As for sops, the name
+	// tells it from a JSON file with only that key.
+	case len(all[0].Content) == 4 && child(all[0], "data").Kind == yamlio.ScalarNode && filepath.Ext(name) != ".json":
+		return "binary"
 	}
-	return "yaml"
+	return "json"
 }
 
 // Decrypt decrypts a file with the program sops, and lists the values that were encrypted. It
 // returns other files unchanged. Plain text is never written to a disk.
 func Decrypt(ctx context.Context, run Command, data []byte, name string) (plain []byte, secrets []string, err error) {
-	format := SOPSFormat(data)
+	format := SOPSFormat(data, name)
 	if format == "" {
 		return data, nil, nil
 	}
@@ -59,8 +71,12 @@ func Decrypt(ctx context.Context, run Command, data []byte, name string) (plain 
 	if err != nil {
 		return nil, nil, fmt.Errorf("decrypt %s: %w", name, err)
 	}
-	if format == "dotenv" {
+	switch format {
+	case "dotenv", "ini":
 		return plain, decryptedLines(string(data), string(plain)), nil
+	case "binary":
+		plain = yamlio.Text(plain)
+		return plain, listAllValues(plain), nil
 	}
 	before, _ := yamlio.Scan(data)
 	after, err := yamlio.Scan(plain)
@@ -73,12 +89,33 @@ func Decrypt(ctx context.Context, run Command, data []byte, name string) (plain 
 	return plain, secrets, nil
 }
 
+// decryptedLines lists the values of the keys that are encrypted in before.
 func decryptedLines(before, after string) []string {
+	isEncrypted := map[string]bool{}
+	for line := range strings.Lines(before) {
+		if key, value, _ := strings.Cut(line, "="); strings.HasPrefix(strings.TrimSpace(value), encryptedMark) {
+			isEncrypted[strings.TrimSpace(key)] = true
+		}
+	}
 	var all []string
 	for line := range strings.Lines(after) {
-		if key, value, _ := strings.Cut(strings.TrimSpace(line), "="); strings.Contains("\n"+before, "\n"+key+"="+encryptedMark) {
-			all = append(all, unquoted(value))
+		if key, value, _ := strings.Cut(line, "="); isEncrypted[strings.TrimSpace(key)] {
+			all = append(all, unquoted(strings.TrimSpace(value)))
 		}
+	}
+	return all
+}
+
+// listAllValues lists the values of a file that was encrypted as a whole. It may be an env file, YAML
+// or JSON.
+func listAllValues(plain []byte) []string {
+	var all []string
+	for _, line := range assignment.FindAllSubmatch(plain, -1) {
+		all = append(all, unquoted(strings.TrimSpace(string(line[1]))))
+	}
+	documents, _ := yamlio.Scan(plain) // the reader of the file reports a syntax error
+	for _, root := range documents {
+		all = append(all, findDecryptedPaths(&yamlio.Node{}, root, child(root, "kind").Value)...)
 	}
 	return all
 }

@@ -4,6 +4,8 @@
 //	install_only.go     objects and values that a chart renders only for an installation
 //	hooks.go            which hooks run around the objects of a plan
 //	deletion_hooks.go   the same for destroy, and the hooks that a record names
+//	unstable_secrets.go generated values that the program helmfile would replace
+//	other_contexts.go   releases of a helmfile for another kubeContext
 //	takeover.go         releases that Helm has installed
 //
 // A [Set] is a view of the run. Only [Set.FinishTakeovers] writes to the cluster. Package hooks runs

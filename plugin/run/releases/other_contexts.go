@@ -1,0 +1,31 @@
+package releases
+
+import (
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// WarnAboutOtherContexts warns about recorded objects of releases that are left out because of their
+// kubeContext, and reports whether there are any. The kubeconfig may just have another name for that
+// context, so nothing must be deleted.
+func (s Set) WarnAboutOtherContexts() (found bool) {
+	for _, result := range s.Results {
+		rec := s.Records[result.Manifest]
+		if rec == nil || !s.Selected[result.Manifest] || slices.Contains(s.RecordOnly, result.Manifest) {
+			continue
+		}
+		for _, other := range result.OtherContexts {
+			if slices.ContainsFunc(rec.Entries, func(e state.Entry) bool {
+				has := func(r build.Release) bool { return contains(r, e.Key.Ref()) }
+				return has(other) && !slices.ContainsFunc(result.Releases, has)
+			}) {
+				s.Log.Warn("manifest %s: release %s is for another kubeContext, but was applied here: nothing is deleted in this run. "+
+					"To delete its objects, disable the release for one run", result.Manifest, other.Name)
+				found = true
+			}
+		}
+	}
+	return found
+}
