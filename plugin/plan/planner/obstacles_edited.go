@@ -40,7 +40,11 @@ func findDisplacingFields(c *comparison, body map[string]any, at blame) (out []o
 			case v == plan.VerdictRemove:
 				add(f.Path, v)
 			default:
-				eachForeignField(c, body, mapping, func(p fieldpath.Path) { add(p, v) })
+				eachForeignField(c, body, mapping, func(p fieldpath.Path) {
+					if !mayBlockOnlyAChange(c, p) {
+						add(p, v)
+					}
+				})
 			}
 		}
 	}
@@ -50,8 +54,9 @@ func findDisplacingFields(c *comparison, body map[string]any, at blame) (out []o
 // judgeDisplaced returns the verdict for the obstacles of a finding, or "" if it has no right to remove any.
 func judgeDisplaced(c *comparison, f compare.Finding) plan.Verdict {
 	isEdited := f.Applied.OK && !object.Equal(f.Applied.V, f.Live.V)
+	_, isMapping := f.Desired.V.(map[string]any) // such as emptyDir: {}
 	switch v := judge(f, c.ownership); {
-	case f.Excluded || f.Guessed:
+	case f.Excluded || f.Guessed && !isMapping:
 		return ""
 	case v == plan.VerdictDrift:
 		return v
@@ -62,6 +67,19 @@ func judgeDisplaced(c *comparison, f compare.Finding) plan.Verdict {
 	default:
 		return ""
 	}
+}
+
+// mayBlockOnlyAChange reports whether the files change a field beside a foreign one, and no applied
+// field there was edited. Drift elsewhere gives no right to remove such a field.
+func mayBlockOnlyAChange(c *comparison, foreign fieldpath.Path) bool {
+	isNew, isDisplaced := false, false
+	for _, f := range c.local.Findings {
+		if last := len(foreign) - 1; len(f.Path) == len(foreign) && f.Path[:last].Equals(foreign[:last]) && f.Desired.OK {
+			isNew = isNew || !object.Equal(f.Desired.V, f.Applied.V)
+			isDisplaced = isDisplaced || judgeDisplaced(c, f) != ""
+		}
+	}
+	return isNew && !isDisplaced
 }
 
 // eachForeignField visits the outermost fields in a mapping that another manager owns and the files
