@@ -56,7 +56,7 @@ func (h Hook) Deletes(p DeletePolicy) bool {
 }
 
 // HooksAt returns the hooks of an event in the order in which Helm runs them: by
-// weight, then by Helm's order of kinds, then by name.
+// weight, then by name, then by Helm's order of kinds.
 func HooksAt(all []Hook, e Event) []Hook {
 	var hooks []Hook
 	for _, h := range all {
@@ -67,8 +67,8 @@ func HooksAt(all []Hook, e Event) []Hook {
 	slices.SortStableFunc(hooks, func(a, b Hook) int {
 		return cmp.Or(
 			cmp.Compare(a.Weight, b.Weight),
-			CompareKinds(a.Object, b.Object),
 			cmp.Compare(a.Object.Name(), b.Object.Name()),
+			CompareKinds(a.Object, b.Object),
 		)
 	})
 	return hooks

@@ -50,8 +50,8 @@ metadata: {name: plain}
 func TestHooks(t *testing.T) {
 	result := render(t, chartOf(t, hooks), request())
 	assert.Equal(t, []string{"ConfigMap plain"}, refs(result.Objects))
-	assert.Equal(t, []string{"early", "z", "a", "b", "late"}, names(helm.HooksAt(result.Hooks, helm.PreInstall)),
-		"by weight, kind, name")
+	assert.Equal(t, []string{"early", "a", "b", "z", "late"}, names(helm.HooksAt(result.Hooks, helm.PreInstall)),
+		"by weight, name, kind")
 	assert.Equal(t, []string{"b"}, names(helm.HooksAt(result.Hooks, helm.PostUpgrade)))
 	assert.Equal(t, []string{"old-test"}, names(helm.HooksAt(result.Hooks, helm.TestEvent)))
 	assert.Empty(t, helm.HooksAt(result.Hooks, helm.PreDelete))
