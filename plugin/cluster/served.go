@@ -3,13 +3,13 @@ package cluster
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
 // ListServed returns a sorted list of the group versions and kinds that the cluster serves,
-// such as "apps/v1" and "apps/v1/Deployment". missing lists groups that can't be read.
+// such as "apps/v1" and "apps/v1/Deployment". As in Helm, it has the kinds of subresources too,
+// such as "apps/v1/Scale". missing lists groups that can't be read.
 // The function needs the discovery of all versions, which is usually cached on disk.
 func (c *Client) ListServed(ctx context.Context) (served, missing []string, err error) {
 	c.discovery.mu.Lock()
@@ -33,9 +33,7 @@ func (c *Client) ListServed(ctx context.Context) (served, missing []string, err 
 			}
 			served = append(served, gv.String())
 			for _, r := range list.APIResources {
-				if !strings.Contains(r.Name, "/") {
-					served = append(served, gv.String()+"/"+r.Kind)
-				}
+				served = append(served, gv.String()+"/"+r.Kind)
 			}
 		}
 	}

@@ -107,6 +107,8 @@ func (p *purge) resolve(ctx context.Context, kinds []Kind) ([]cluster.Mapping, e
 		for _, gvk := range found {
 			m, err := p.Cluster.Mapping(ctx, gvk.GroupKind(), gvk.Version)
 			switch {
+			case errors.As(err, new(*cluster.ErrNoKind)):
+				p.log.Warn("orphan resources: kind skipped, it only belongs to a subresource", "kind", gvk.String())
 			case err != nil:
 				faults = append(faults, fmt.Errorf("kind %s: %w", k, err))
 			case known[m.GVR]:
