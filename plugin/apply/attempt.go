@@ -40,6 +40,7 @@ const (
 	doneKept                        // a guard prevents the deletion
 	doneStopped                     // the run was stopped between two requests
 	doneFound                       // another user or a controller created it; answer holds the object
+	donePlanned                     // planned again; nothing was written yet
 )
 
 // attemptReport is the result of an attempt, for the loop.
@@ -96,6 +97,8 @@ func (a attempt) perform() attemptReport {
 		return a.find()
 	case stepJoin:
 		return a.join()
+	case stepFollowHook:
+		return a.followHook()
 	default:
 		return a.write()
 	}
@@ -113,6 +116,8 @@ func (r *run) handleReport(n *node, rep attemptReport) {
 		r.handleWritten(n, rep)
 	case doneUnchanged:
 		r.handleUnchanged(n)
+	case donePlanned:
+		r.startNode(n)
 	case doneFound:
 		r.handleFound(n, rep.answer)
 	case doneMissing:

@@ -114,6 +114,11 @@ func (r *run) startNode(n *node) {
 		r.startGroup(n)
 		return
 	}
+	if n.planned.FollowsHook {
+		n.step = stepFollowHook
+		r.enqueue(n)
+		return
+	}
 	switch n.planned.Op {
 	case plan.OpNone, plan.OpSkip:
 		if n.planned.Joins && r.exec.Sessions[n.planned.Manifest] != nil {

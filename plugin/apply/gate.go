@@ -84,6 +84,7 @@ func (r *run) passGate(n *node, err error) {
 func (r *run) skipGate(n *node) {
 	if r.isGate(n) {
 		r.gates--
+		r.skippedGates = append(r.skippedGates, n.group)
 	}
 }
 
@@ -92,7 +93,7 @@ func (r *run) leaveGates() {
 	for _, n := range r.nodes {
 		if r.isGate(n) && n.phase == phaseBlocked {
 			n.phase = phaseSettled
-			r.gates--
+			r.skipGate(n)
 		}
 	}
 }

@@ -28,12 +28,13 @@ const (
 type step int
 
 const (
-	stepWrite  step = iota
-	stepDelete      // a deletion, or the first half of a replacement
-	stepGone        // no request: wait for the end of the deletion
-	stepCreate      // the second half of a replacement
-	stepFind        // read an object that another user or a controller creates
-	stepJoin        // confirm an unchanged object that is new to its record
+	stepWrite      step = iota
+	stepDelete          // a deletion, or the first half of a replacement
+	stepGone            // no request: wait for the end of the deletion
+	stepCreate          // the second half of a replacement
+	stepFind            // read an object that another user or a controller creates
+	stepJoin            // confirm an unchanged object that is new to its record
+	stepFollowHook      // plan an object again after a hook has replaced it
 )
 
 // node is an object or a group of the graph, with its progress and outcome.

@@ -175,7 +175,7 @@ func (r *run) metadata(manifest string) (state.Metadata, bool) {
 func (r *run) isComplete(manifest string) bool {
 	if slices.ContainsFunc(r.failedGates, func(f GateError) bool {
 		return f.Name == order.GateBefore(manifest) || f.Name == order.GateBehind(manifest) || f.Name == order.GateTests || f.Name == order.GateLastTests
-	}) {
+	}) || slices.Contains(r.skippedGates, order.GateBefore(manifest)) || slices.Contains(r.skippedGates, order.GateBehind(manifest)) {
 		return false
 	}
 	return !slices.ContainsFunc(r.nodes, func(n *node) bool {

@@ -95,6 +95,20 @@ func (a attempt) acceptReplanned(rep *attemptReport, next *plan.Object) bool {
 	}
 }
 
+// followHook plans an object again that a hook has replaced or deleted. The plan has announced this,
+// and the desired object is the same, so any operation is accepted.
+func (a attempt) followHook() attemptReport {
+	next, err := new(*a.planned), error(nil)
+	next.FollowsHook = false
+	if next.MappingKnown { // otherwise the plan creates it, which also works after a hook
+		next, err = a.exec.Replan(a.requests, a.planned)
+	}
+	if err != nil {
+		return a.reportFailure(attemptReport{planned: a.planned, step: a.step}, err)
+	}
+	return attemptReport{done: donePlanned, planned: next, step: firstStep(next.Op)}
+}
+
 func mayReplan(op plan.Op) bool {
 	return op == plan.OpCreate || op == plan.OpUpdate || op == plan.OpAdopt
 }

@@ -44,10 +44,12 @@ type run struct {
 	uids        map[types.UID]object.Ref
 	warnings    []string
 	failedGates []GateError
-	explained   int // failures with details
-	interrupted bool
-	timedOut    bool
-	lastEvent   time.Time // time of the last event
+	// skippedGates are the names of the gates that never started.
+	skippedGates []string
+	explained    int // failures with details
+	interrupted  bool
+	timedOut     bool
+	lastEvent    time.Time // time of the last event
 
 	// Shared with attempts and watches, and not changed while they run.
 	inbox       chan func()

@@ -1,6 +1,7 @@
 package build
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -41,32 +42,70 @@ func readChartPatches(r config.Reader, block *yamlio.Node, at string, m *config.
 }
 
 // apply changes the objects and hooks of a chart. They keep their order and their origins.
+//
+// A chart can have an object more than once, for example also as a hook, and kustomize refuses that.
+// So each run of kustomize gets one version of every object, until all versions are patched.
 func (p *chartPatches) apply(ctx context.Context, result *chart.Result) error {
-	all := slices.Concat(result.CRDs, result.Objects)
-	for _, h := range result.Hooks {
-		all = append(all, h.Object)
+	all := listTemplated(result.Objects, result.Hooks)
+	for i := range result.CRDs {
+		all = append(all, &result.CRDs[i])
 	}
-	patched, err := p.run(ctx, all)
+	versions, runs := groupVersions(all)
+	original := map[*object.Object]object.Object{}
+	for _, o := range all {
+		original[o] = *o
+	}
+	for run := range runs {
+		var input []object.Object
+		for _, same := range versions {
+			input = append(input, original[same[min(run, len(same)-1)]])
+		}
+		patched, err := p.patch(ctx, input)
+		if err != nil {
+			return fmt.Errorf("kustomize: %w", err)
+		}
+		for _, same := range versions {
+			if run < len(same) {
+				same[run].Body = patched[same[run].Ref()]
+			}
+		}
+	}
+	isDeleted := func(o object.Object) bool { return o.Body == nil }
+	result.CRDs, result.Objects = slices.DeleteFunc(result.CRDs, isDeleted), slices.DeleteFunc(result.Objects, isDeleted)
+	result.Hooks = slices.DeleteFunc(result.Hooks, func(h helm.Hook) bool { return isDeleted(h.Object) })
+	return nil
+}
+
+// groupVersions groups the objects that kustomize takes for the same. It also returns the size of the
+// largest group, which is at least 1.
+func groupVersions(objects []*object.Object) (groups [][]*object.Object, largest int) {
+	index := map[object.Ref]int{}
+	for _, o := range objects {
+		ref := o.Ref()
+		ref.Namespace = cmp.Or(ref.Namespace, "default")
+		i, known := index[ref]
+		if !known {
+			i, index[ref], groups = len(groups), len(groups), append(groups, nil)
+		}
+		groups[i] = append(groups[i], o)
+		largest = max(largest, len(groups[i]))
+	}
+	return groups, max(largest, 1)
+}
+
+// patch returns the patched bodies of distinct objects. Deleted objects are missing.
+func (p *chartPatches) patch(ctx context.Context, objects []object.Object) (map[object.Ref]map[string]any, error) {
+	patched, err := p.run(ctx, objects)
 	if err != nil {
-		return fmt.Errorf("kustomize: %w", err)
+		return nil, err
 	}
-	before, after := byRef(all), byRef(patched)
+	before := byRef(objects)
 	for _, o := range patched {
 		if before[o.Ref()] == nil {
-			return fmt.Errorf("kustomize: a patch renames an object to %s: use a kustomization with helmCharts for that", o.Ref())
+			return nil, fmt.Errorf("a patch renames an object to %s: use a kustomization with helmCharts for that", o.Ref())
 		}
 	}
-	for _, list := range []*[]object.Object{&result.CRDs, &result.Objects} {
-		for i, o := range *list {
-			(*list)[i].Body = after[o.Ref()]
-		}
-		*list = slices.DeleteFunc(*list, func(o object.Object) bool { return o.Body == nil })
-	}
-	for i, h := range result.Hooks {
-		result.Hooks[i].Object.Body = after[h.Object.Ref()]
-	}
-	result.Hooks = slices.DeleteFunc(result.Hooks, func(h helm.Hook) bool { return h.Object.Body == nil })
-	return nil
+	return byRef(patched), nil
 }
 
 func (p *chartPatches) run(ctx context.Context, objects []object.Object) ([]object.Object, error) {

@@ -23,6 +23,7 @@ type release struct {
 	source          chartsource.Source
 	values          map[string]any
 	includeCRDs     bool
+	skipSchema      bool
 	// kubeVersion replaces the version of the cluster. apiVersions are served besides
 	// those of the cluster.
 	kubeVersion string
@@ -46,6 +47,7 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 		Values:       r.values,
 		Capabilities: capabilities,
 		SkipCRDs:     !r.includeCRDs,
+		SkipSchema:   r.skipSchema,
 	}
 	var answers chart.Answers
 	if b.Cluster != nil {
@@ -61,6 +63,7 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 		rendered = append(rendered, hook.Object)
 	}
 	all.secrets = mask.NewSecrets(answers.Secrets(rendered)...)
+	of.NotesSecrets = append(answers.Objects(), mask.AsSecret(mask.FindByName(r.values)...))
 	of.InstallOnly = append(of.InstallOnly, modes{Builder: b, release: r, chart: c, request: request}.findOmittedSecrets(ctx, answers.FoundSecrets(), all.Objects)...)
 	of.Unanswered = slices.Concat(of.Unanswered, unanswered, unread(c, r, capabilities.Unread))
 	return all, nil
@@ -93,7 +96,7 @@ func (b Builder) rendered(r release, result *chart.Result) content {
 	for i := range hooks {
 		hooks[i].Object.Home = r.namespace
 	}
-	of := Release{Name: r.name, Namespace: r.namespace, Hooks: hooks}
+	of := Release{Name: r.name, Namespace: r.namespace, Hooks: hooks, Notes: result.Notes}
 	for _, o := range all.Objects {
 		ref := o.Ref()
 		if ref.Namespace == "" {

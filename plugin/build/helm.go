@@ -22,6 +22,7 @@ type helmOptions struct {
 	values      []byte
 	valuesAt    string
 	skipCRDs    bool
+	skipSchema  bool
 	makesHome   bool
 	kubeVersion string
 	apiVersions []string
@@ -66,6 +67,7 @@ func readHelmOptions(r config.Reader, block *yamlio.Node, at string, m *config.M
 			o.values, o.valuesAt = r.Source(v, at), fmt.Sprintf("%s:%d", m.File, r.Line(v))
 		}},
 		{Key: "includeCRDs", Read: func(v *yamlio.Node, at string) { o.skipCRDs = !r.Bool(v, at) }},
+		{Key: "skipSchemaValidation", Read: func(v *yamlio.Node, at string) { o.skipSchema = r.Bool(v, at) }},
 		{Key: "createNamespace", Read: func(v *yamlio.Node, at string) { o.makesHome = r.Bool(v, at) }},
 		{Key: "kubeVersion", Read: text(&o.kubeVersion)},
 		{Key: "apiVersions", Read: func(v *yamlio.Node, at string) { o.apiVersions = r.Texts(v, at) }},
@@ -99,7 +101,7 @@ func buildHelm(ctx context.Context, b Builder, m Manifest) (content, error) {
 	}
 	r := release{
 		name: o.release, namespace: o.namespace, source: o.source(m), includeCRDs: !o.skipCRDs,
-		kubeVersion: o.kubeVersion, apiVersions: o.apiVersions, patches: o.patches,
+		kubeVersion: o.kubeVersion, apiVersions: o.apiVersions, patches: o.patches, skipSchema: o.skipSchema,
 	}
 	if r.name == "" {
 		r.name = m.Name

@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/helmfile"
@@ -62,11 +61,12 @@ func (b Builder) runHelmfile(ctx context.Context, m Manifest) (content, error) {
 	if err != nil {
 		return content{}, err
 	}
-	findUnstable := b.unstableFinder(m, program)
-	for _, part := range parts {
-		values := part.listSecretValues()
-		part.releases[0].Unanswered = unanswered
-		part.releases[0].FindUnstable = func(ctx context.Context) ([]UnstableSecret, error) { return findUnstable(ctx, part.Release, values) }
+	renderAgain := b.newSecondRenderer(m, program)
+	for i := range parts {
+		parts[i].releases[0].Unanswered = unanswered
+		if err := b.compareWithSecond(ctx, &parts[i], renderAgain); err != nil {
+			return content{}, err
+		}
 	}
 	return b.joinReleases(o, m, &helmfile.File{Path: m.Path, CreateNamespace: true}, parts)
 }
@@ -87,30 +87,6 @@ func (b Builder) renderWithProgram(ctx context.Context, m Manifest, program helm
 		parts = append(parts, helmfilePart{r.Release, b.rendered(release{name: r.Name, namespace: cmp.Or(r.Namespace, m.DefaultNamespace)}, result)})
 	}
 	return parts, nil
-}
-
-// unstableFinder returns a function that compares the Secrets of a release with a second rendering.
-// Only its first call runs the program.
-func (b Builder) unstableFinder(m Manifest, program helmfile.Program) func(context.Context, helmfile.Release, secretValues) ([]UnstableSecret, error) {
-	var once sync.Once
-	var parts []helmfilePart
-	var err error
-	return func(ctx context.Context, r helmfile.Release, first secretValues) ([]UnstableSecret, error) {
-		once.Do(func() {
-			program.Read = b.reader(ctx, m)
-			parts, err = b.renderWithProgram(ctx, m, program)
-		})
-		if err != nil {
-			return nil, b.withoutSecrets(err)
-		}
-		at := slices.IndexFunc(parts, func(p helmfilePart) bool {
-			return p.Name == r.Name && p.Namespace == r.Namespace && p.Context == r.Context
-		})
-		if at < 0 {
-			return nil, errors.New("the release is missing in the second rendering")
-		}
-		return first.findUnstable(parts[at].listSecretValues()), nil
-	}
 }
 
 func (b Builder) helmfileProgram(ctx context.Context, m Manifest) (helmfile.Program, error) {

@@ -18,6 +18,9 @@ type History interface {
 	Revision(r Release) (revision int, known bool)
 	// Exists reports whether a release is installed. r.Objects has its objects.
 	Exists(ctx context.Context, r Release) bool
+	// HelmRevision returns the last revision that Helm has stored, which the next one must follow. It
+	// is 0 without such a revision, or if Revision repeats an earlier rendering.
+	HelmRevision(ctx context.Context, r Release) int
 }
 
 // InstallOnly is a part of a release that its chart renders only for an installation. Once the
@@ -47,13 +50,13 @@ func (m modes) render(ctx context.Context) (content, error) {
 	if m.History == nil {
 		return m.as(ctx, 1, false, inputs)
 	}
-	revision, known := m.History.Revision(Release{Name: m.release.name, Namespace: m.release.namespace, Inputs: inputs})
+	of := Release{Name: m.release.name, Namespace: m.release.namespace, Inputs: inputs}
+	revision, known := m.History.Revision(of)
 	if !m.asksForMode() {
 		return m.as(ctx, revision, revision > 1, inputs)
 	}
 	if !known { // only live objects show whether the release exists
 		install, err := m.as(ctx, 1, false, inputs)
-		of := Release{Name: m.release.name, Namespace: m.release.namespace}
 		if err == nil {
 			of = install.releases[0]
 		}
@@ -62,7 +65,7 @@ func (m modes) render(ctx context.Context) (content, error) {
 		}
 		revision = max(revision, 2)
 	}
-	return m.existing(ctx, revision, inputs)
+	return m.existing(ctx, max(revision, m.History.HelmRevision(ctx, of)+1), inputs)
 }
 
 // asksForMode reports whether the chart can render something else for an upgrade.
@@ -101,15 +104,13 @@ func (m modes) existing(ctx context.Context, revision int, inputs string) (conte
 // as renders the release in one mode.
 func (m modes) as(ctx context.Context, revision int, upgrade bool, inputs string) (content, error) {
 	m.request.Release.Revision, m.request.Release.Upgrade = revision, upgrade
-	result, err := m.chart.Render(ctx, m.request)
-	if err == nil && m.release.patches != nil {
-		err = m.release.patches.apply(ctx, result)
-	}
+	result, err := m.renderSample(ctx, chart.NoSample)
 	if err != nil {
 		return content{}, err
 	}
+	hookSamples := m.compareSamples(ctx, result, inputs)
 	all := m.rendered(m.release, result)
-	all.releases[0].Revision, all.releases[0].Inputs = revision, inputs
+	all.releases[0].Revision, all.releases[0].Inputs, all.releases[0].HookSamples = revision, inputs, hookSamples
 	return all, nil
 }
 
@@ -196,6 +197,7 @@ func (m modes) findOmittedSecrets(ctx context.Context, found []object.Ref, rende
 		}
 		return lookup(ctx, apiVersion, kind, namespace, name)
 	}
+	m.FindGenerated = false
 	without, err := m.render(ctx)
 	for _, ref := range found {
 		if err == nil && has(without.Objects, ref) { // a chart that fails without the Secret doesn't create it

@@ -12,12 +12,14 @@ import (
 
 // past is a History of one release.
 type past struct {
-	revision      int
-	known, exists bool
+	revision, helm int
+	known, exists  bool
 }
 
 func (p past) Revision(Release) (int, bool)         { return p.revision, p.known }
 func (p past) Exists(context.Context, Release) bool { return p.exists }
+
+func (p past) HelmRevision(context.Context, Release) int { return p.helm }
 
 const modeChart = `
 -- web/Chart.yaml --
@@ -58,6 +60,7 @@ func TestChartsSeeAnUpgradeOfExistingReleases(t *testing.T) {
 		"a new release":                      {past{revision: 1}, "install-1", 2, nil, false},
 		"unchanged since its installation":   {past{revision: 1, known: true}, "install-1", 1, fields, true},
 		"unchanged since an upgrade":         {past{revision: 3, known: true}, "upgrade-3", 1, []InstallOnly{{Ref: secret}}, true},
+		"a release of Helm":                  {past{revision: 1, helm: 3, exists: true}, "upgrade-4", 1, []InstallOnly{{Ref: secret}}, true},
 		"a release without recorded renders": {past{revision: 1, exists: true}, "upgrade-2", 1, []InstallOnly{{Ref: secret}}, true},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -64,6 +64,7 @@ spec:
       values: {any: [1, {thing: true}]}
       valueFiles: [v.yaml]
       includeCRDs: true
+      skipSchemaValidation: true
       kubeVersion: v1.30.0
       apiVersions: [a/v1]
       wait: true

@@ -191,6 +191,16 @@ type Release struct {
 	Exists   bool
 	// InstallOnly are the parts that the chart renders only for an installation.
 	InstallOnly []InstallOnly
+	// HookSamples has each of Hooks with constants instead of generated values. It is nil if they are
+	// unknown, so that two renderings can't be compared.
+	HookSamples []helm.Hook
+	// FindHookSamples renders the release again to get HookSamples. It is only set if the program
+	// helmfile has rendered the release.
+	FindHookSamples func(ctx context.Context) ([]helm.Hook, error)
+	// Notes is the output of NOTES.txt. NotesSecrets has the secrets that the notes may contain
+	// besides those of the release's objects.
+	Notes        string
+	NotesSecrets []map[string]any
 }
 
 // Cluster gives charts information about the cluster.
@@ -232,6 +242,8 @@ type Builder struct {
 	Repositories *chartsource.Repositories
 	// History decides whether charts are installed or upgraded. If it is nil, all are installed.
 	History History
+	// FindGenerated sets Object.Generated for the objects and hooks of charts.
+	FindGenerated bool
 	// Cluster is the cluster for which charts are rendered. It may be nil.
 	Cluster Cluster
 	// Context is the name of the cluster's context in the kubeconfig. It is empty without a cluster.

@@ -130,6 +130,7 @@ func (o *diffOptions) makePlan(ctx context.Context, env *cli.Env) (*plan.Plan, e
 	}
 	o.plan.DryRunCreates = o.dryRun != "client"
 	o.plan.Refresh = o.plan.Refresh || o.view.showIgnored // only compared objects have ignored differences
+	o.source.FindGenerated = o.save != ""
 	planned, err := env.Host().Plan(ctx, o.source, o.plan)
 	if err != nil {
 		return nil, err

@@ -26,6 +26,21 @@ type Object struct {
 	// IfMissing is set for an object that must exist and may belong to others, such as
 	// the Namespace of a helmfile's release. Any other object of that name replaces it.
 	IfMissing bool
+	// Generated is set for an object of a chart that has other values in each rendering. It is nil
+	// unless the build was asked to find them.
+	Generated *Generated
+}
+
+// Generated describes the values of an object that come from random numbers or from the time.
+type Generated struct {
+	// Paths has the fields, by keys and by indexes of lists.
+	Paths [][]any
+	// Sample is the body with constants instead of random values and the time.
+	Sample map[string]any
+	// Inputs is a hash of the chart and its values, which could confirm a guessed secret. So could a
+	// hash of Sample if IsSampleSecret is set.
+	Inputs         string
+	IsSampleSecret bool
 }
 
 // Source is the text in which an object is written.

@@ -78,6 +78,9 @@ type Object struct {
 	Disputed bool
 	// Joins is set for an unchanged object that its record lists for the first time.
 	Joins bool
+	// FollowsHook is set if a hook replaces or deletes the object during the run. Apply plans the
+	// object again after the hook.
+	FollowsHook bool
 	// Missing is set for an object to create that was applied before and then deleted.
 	Missing bool
 	// Finished is set for a Job that was deleted after it finished. It isn't recreated.

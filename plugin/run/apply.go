@@ -26,9 +26,6 @@ const heartbeat = 30 * time.Second
 
 // apply applies the plan in its order and records the result.
 func (r *Run) apply(ctx context.Context, held locks) (apply.Result, error) {
-	if err := r.planned.makeHashKey(ctx); err != nil {
-		return apply.Result{}, err
-	}
 	stages, gates, err := r.stages(held)
 	if err != nil {
 		return apply.Result{}, err
@@ -92,12 +89,17 @@ func (p *Planned) replan(ctx context.Context, o *plan.Object) (*plan.Object, err
 	return result.Replan(ctx, o)
 }
 
-// makeHashKey creates the cluster's key for hashes of Secrets, if the plan needs one.
+// makeHashKey creates the cluster's key for hashes of Secrets and hooks, if the plan needs one.
 func (p *Planned) makeHashKey(ctx context.Context) error {
-	if len(p.hasher.Key) > 0 || !p.Plan.NeedsHashKey() {
+	needed := p.Plan.NeedsHashKey()
+	if len(p.hasher.Key) > 0 || !needed && !p.releases().HasHooksToHash() {
 		return nil
 	}
 	key, err := p.store.HashKey(ctx, true)
+	if err != nil && !needed && ctx.Err() == nil {
+		p.host.Note("the record gets no hashes of hooks, so any change of a chart or its values runs them: %v", err)
+		return nil
+	}
 	if err != nil {
 		return err
 	}

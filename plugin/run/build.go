@@ -163,7 +163,8 @@ func (h *Host) newBuilder(l *Loaded, o BuildOptions) (build.Builder, error) {
 	b := build.Builder{
 		Stdin: &standardInput{host: h}, Environment: l.source.Environment, Lenient: l.source.Lenient, LookupEnv: h.LookupEnv,
 		Unresolved: o.Unresolved, Remote: l.source.RemoteBases, Run: secretsource.RunCommand, HelmfileProgram: l.source.HelmfileProgram,
-		Repositories: &h.repositories,
+		Repositories:  &h.repositories,
+		FindGenerated: l.source.FindGenerated,
 	}
 	var declared []config.Provider
 	if l.File != nil {

@@ -42,7 +42,7 @@ type Prepared struct {
 	// deleted.
 	emptyFiles []string
 	// helmReleases has the releases of the run that Helm has installed and still lists.
-	helmReleases map[helm.Key]bool
+	helmReleases map[helm.Key]int
 	// claimOwners maps the claims that a destroy deletes to their StatefulSets.
 	claimOwners map[object.Ref]object.Ref
 	// recordedIn are the default namespaces of the records, by manifest, if -n gives another one.
@@ -88,6 +88,9 @@ func (h *Host) prepare(ctx context.Context, s Source, requests int, planned []sa
 	if err := p.makeInputs(ctx); err != nil {
 		return nil, err
 	}
+	if err := p.releases().AddHookSamples(ctx); err != nil {
+		return nil, err
+	}
 	return p, nil
 }
 
@@ -95,7 +98,7 @@ func (h *Host) prepare(ctx context.Context, s Source, requests int, planned []sa
 func (p *Prepared) releases() releases.Set {
 	return releases.Set{
 		Client: p.client, Results: p.results, Records: p.records, Selected: p.loaded.Selected, RecordOnly: p.recordOnly,
-		Saved: p.saved, Listed: p.helmReleases, Log: p.host,
+		Saved: p.saved, Listed: p.helmReleases, HashKey: p.hasher.Key, Log: p.host,
 	}
 }
 

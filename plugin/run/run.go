@@ -3,6 +3,7 @@ package run
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"time"
@@ -79,6 +80,7 @@ func (h *Host) PlanApply(ctx context.Context, o Options) (*Run, error) {
 
 func planApply(ctx context.Context, r *Run) (*Planned, error) {
 	o := r.options
+	o.Source.FindGenerated = o.Saved != nil && o.Saved.File.AllowsGenerated()
 	p, err := r.host.prepare(ctx, o.Source, o.Requests, o.Saved.releases())
 	if err != nil {
 		return nil, err
@@ -168,6 +170,9 @@ func (r *Run) write(ctx context.Context) error {
 	if !r.hasWork() { // another run has already made the changes
 		return r.finishUnchanged(ctx)
 	}
+	if err := r.planned.makeHashKey(ctx); err != nil {
+		return err
+	}
 	held.describe(r.planned, r.options.Saved.digest())
 	pods := r.podsWithLogs(ctx)
 	result, err := r.apply(ctx, held)
@@ -191,9 +196,10 @@ func (r *Run) write(ctx context.Context) error {
 	if r.options.Atomic {
 		r.updateFormerOwners(ctx, result)
 	}
-	r.planned.releases().FinishTakeovers(ctx, r.planned.takeovers)
+	incomplete := r.planned.releases().FinishTakeovers(ctx, r.planned.takeovers)
+	r.planned.releases().PrintNotes(r.planned.Plan, r.masker())
 	r.planned.printTexts(r.options.ShowSecrets)
-	return plan.UncheckedError(r.planned.Plan.Leftover)
+	return errors.Join(incomplete, plan.UncheckedError(r.planned.Plan.Leftover))
 }
 
 // hasWork reports whether the run has anything to do. Destroy also deletes a record whose objects

@@ -46,6 +46,8 @@ type Source struct {
 	HelmfileProgram bool
 	// Validate is "warn" or "ignore" if undeclared fields are dropped.
 	Validate string
+	// FindGenerated finds the fields that charts generate, which a saved plan can't bind.
+	FindGenerated bool
 	// Generated replaces all files, even if it is empty. Commands that only read records then
 	// select them with Manifests.
 	Generated []Generated

@@ -2,6 +2,7 @@ package run
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"path/filepath"
@@ -10,6 +11,8 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/hooks"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
@@ -134,11 +137,38 @@ func (r *Run) runHooks(ctx context.Context, held locks, manifest string, list []
 		Lock: session, Report: report, Tell: func(text string) { r.host.Say("%s", text) },
 	}
 	for _, h := range list {
-		if err := runner.Run(ctx, h.Release, h.Hooks, h.Event); err != nil {
+		err := runner.Run(ctx, h.Release, h.Hooks, h.Event)
+		if err := errors.Join(err, r.restoreShared(ctx, held, manifest, h, report)); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// restoreShared applies the objects again that were applied before hooks replaced them.
+func (r *Run) restoreShared(ctx context.Context, held locks, manifest string, h releases.EventHooks, report func(apply.Event)) error {
+	again := &plan.Plan{}
+	for _, o := range h.FindSharedObjects(r.planned.Plan, manifest) {
+		if h.Event == helm.PostInstall || h.Event == helm.PostUpgrade || order.PrecedesHooks(o.Ref) {
+			replaced := *o
+			replaced.FollowsHook = true
+			again.Objects = append(again.Objects, &replaced)
+		}
+	}
+	if len(again.Objects) == 0 || ctx.Err() != nil {
+		return nil
+	}
+	graph, err := order.ForPlan(again.Objects, nil)
+	if err != nil {
+		return err
+	}
+	executor := r.executor(ctx, r.planned, held)
+	executor.Events = report
+	result, err := executor.Run(ctx, again, graph)
+	if err == nil && result.Verdict != apply.VerdictDone {
+		err = fmt.Errorf("release %s: its objects that are also %s hooks can't be applied again", h.Release, h.Event)
+	}
+	return err
 }
 
 // printTexts prints the text that manifests show to the user after an apply. The text is secret.

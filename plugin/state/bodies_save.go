@@ -21,17 +21,18 @@ import (
 const bodiesType = "tazuna.pepabo.com/record"
 
 // saveBodies writes the bodies if they changed. They are a cache, so an error is only a note.
-func (s *Session) saveBodies(ctx context.Context) {
+func (s *Session) saveBodies(ctx context.Context, final bool) {
 	s.mu.Lock()
-	dirty, entries := s.bodiesDirty, s.bodyEntries()
+	renderings := s.renderingsToSave(final)
+	dirty, entries := s.bodiesDirty || !s.isSaved(renderings), s.bodyEntries()
 	s.bodiesDirty = false
 	s.mu.Unlock()
 	if !dirty {
 		return
 	}
-	err := s.writeBodies(ctx, entries)
+	err := s.writeBodies(ctx, entries, renderings)
 	for errors.Is(err, errShrunk) { // ends at minPartBytes
-		err = s.writeBodies(ctx, entries)
+		err = s.writeBodies(ctx, entries, renderings)
 	}
 	if err != nil {
 		why := err.Error()
@@ -61,17 +62,18 @@ func (s *Session) bodyEntries() []Entry {
 }
 
 // writeBodies writes the Secrets that differ from those in the cluster.
-func (s *Session) writeBodies(ctx context.Context, entries []Entry) error {
+func (s *Session) writeBodies(ctx context.Context, entries []Entry, renderings []Rendering) error {
 	packed, notes, err := encodeBodies(entries, s.draft.maxBodiesBytes())
 	if err != nil {
 		return err
 	}
 	s.addNotes(notes...)
-	if len(packed) == 0 && len(s.parts) == 0 {
-		return nil
+	if len(packed) == 0 && len(renderings) > 0 { // a chart of only hooks
+		packed = [][]byte{packNoEntries()}
 	}
-	renderings := s.currentRenderings()
-	changed := len(packed) != len(s.parts) || !slices.EqualFunc(renderings, s.record.Renderings, Rendering.equal)
+	s.mu.Lock()
+	changed := len(packed) != len(s.parts) || !s.isSaved(renderings)
+	s.mu.Unlock()
 	for len(s.parts) < len(packed) {
 		s.parts = append(s.parts, bodyPart{})
 	}
@@ -89,6 +91,9 @@ func (s *Session) writeBodies(ctx context.Context, entries []Entry) error {
 		}
 		s.parts[i] = bodyPart{live: u, packed: packed[i]}
 	}
+	s.mu.Lock()
+	s.savedRenderings = renderings
+	s.mu.Unlock()
 	return s.removeParts(ctx, len(packed))
 }
 

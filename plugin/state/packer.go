@@ -82,6 +82,13 @@ func gzippedSize(entry []byte) int {
 	return out.Len()
 }
 
+// packNoEntries returns a document without entries.
+func packNoEntries() []byte {
+	var p packer
+	_, _ = p.add(nil), p.end() // a write to a buffer can't fail
+	return p.packed[0]
+}
+
 // end completes the current document.
 func (p *packer) end() error {
 	if _, err := p.zip.Write([]byte("]}")); err != nil {

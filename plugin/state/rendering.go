@@ -23,6 +23,16 @@ type Rendering struct {
 	Inputs string `json:"inputs"`
 	// EmptyFiles are the names of the manifest's values files that had no content.
 	EmptyFiles []string `json:"emptyFiles,omitempty"`
+	// Hooks describes the hooks at the last successful apply. It is nil if they are unknown, as in the
+	// records of older versions.
+	Hooks *HookHashes `json:"hooks,omitempty"`
+}
+
+// HookHashes has keyed hashes of the hooks of a release. It is empty for a release without hooks.
+type HookHashes struct {
+	// KeyID identifies the key of the hashes.
+	KeyID  string   `json:"keyID,omitempty"`
+	Hashes []string `json:"hashes,omitempty"`
 }
 
 // Rendering returns how a release was rendered. ok is false if that isn't recorded.
@@ -54,14 +64,22 @@ func encodeRenderings(list []Rendering) string {
 	return base64.StdEncoding.EncodeToString(text)
 }
 
-// currentRenderings returns the renderings of this run, or the recorded ones.
-func (s *Session) currentRenderings() []Rendering {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.info.Renderings != nil {
-		return s.info.Renderings
+// renderingsToSave returns the renderings of this run, or the recorded ones. Only a final save has the
+// new hooks, since they may not have run before. The caller holds s.mu.
+func (s *Session) renderingsToSave(final bool) []Rendering {
+	if s.info.Renderings == nil {
+		return s.record.Renderings
 	}
-	return s.record.Renderings
+	list := slices.Clone(s.info.Renderings)
+	for i, r := range list {
+		if last, _ := s.record.Rendering(r.Release, r.Namespace); !final {
+			list[i].Hooks = last.Hooks
+		}
+	}
+	return list
 }
 
-func (r Rendering) equal(other Rendering) bool { return reflect.DeepEqual(r, other) }
+// isSaved reports whether the cluster has these renderings. The caller holds s.mu.
+func (s *Session) isSaved(list []Rendering) bool {
+	return slices.EqualFunc(list, s.savedRenderings, func(a, b Rendering) bool { return reflect.DeepEqual(a, b) })
+}

@@ -43,3 +43,23 @@ func TestRenderingsAreRecordedWithTheBodies(t *testing.T) {
 	assert.Empty(t, rec.Damaged)
 	assert.Empty(t, rec.Notes)
 }
+
+func TestHooksAreRecordedOnlyByASuccessfulRun(t *testing.T) {
+	store := newStore(newFakeCluster(t).withNamespace())
+	save := func(hash string, final bool) *HookHashes {
+		session := begin(t, store, "m")
+		session.Describe(RunInfo{Renderings: []Rendering{{Release: "web", Revision: 1, Hooks: &HookHashes{Hashes: []string{hash}}}}})
+		if !final {
+			session.Failed()
+		}
+		require.NoError(t, session.Save(t.Context(), final, Metadata{}))
+		require.NoError(t, session.End(t.Context()))
+		rec, err := store.Read(t.Context(), "m")
+		require.NoError(t, err)
+		require.Len(t, rec.Renderings, 1, "a record without entries has renderings too")
+		return rec.Renderings[0].Hooks
+	}
+	assert.Equal(t, []string{"a"}, save("a", true).Hashes)
+	assert.Equal(t, []string{"a"}, save("b", false).Hashes)
+	assert.Equal(t, []string{"b"}, save("b", true).Hashes)
+}

@@ -44,7 +44,7 @@ func (s *Session) Save(ctx context.Context, final bool, m Metadata) error {
 	if err := s.holdLock(ctx); err != nil {
 		return err
 	}
-	s.saveBodies(ctx)
+	s.saveBodies(ctx, final)
 	if final {
 		if m.LastSyncedAt.IsZero() {
 			m.LastSyncedAt = s.store.clock().Now()
@@ -70,7 +70,7 @@ func (s *Session) Save(ctx context.Context, final bool, m Metadata) error {
 func (s *Session) Pending(final bool) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.draft.dirty() || s.bodiesDirty || s.announced || s.failed || final && s.touched
+	return s.draft.dirty() || s.bodiesDirty || s.announced || s.failed || final && (s.touched || !s.isSaved(s.renderingsToSave(true)))
 }
 
 // holdLock checks the lock before a save. If the server was unavailable for longer than the TTL,

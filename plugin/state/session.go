@@ -35,6 +35,8 @@ type Session struct {
 	parts  []bodyPart
 	info   RunInfo
 	notes  []string
+	// savedRenderings are the renderings in the cluster.
+	savedRenderings []Rendering
 
 	// saving lets only one save run at a time.
 	saving sync.Mutex
@@ -73,6 +75,7 @@ func (s *Session) load(ctx context.Context, manifest string, fresh bool) error {
 	if err != nil {
 		return err
 	}
+	s.savedRenderings = rec.Renderings
 	if rec.Exists {
 		if err := checkTooling(rec.configMap, l.shards[0].annotation(ToolingAnnotation)); err != nil {
 			return err

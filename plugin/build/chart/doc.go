@@ -31,7 +31,8 @@
 //     are sorted by Helm's installation order of kinds, then by file and document.
 //     Hooks are sorted by file and document, and helm.HooksAt returns them in
 //     Helm's order of execution. The content only depends on the input too, unless a
-//     template uses the time or random values.
+//     template uses the time or random values. Result.Generators names such functions,
+//     and Request.Sample replaces them with constants.
 //   - An [object.Origin] names the template by its path, as Helm does
 //     (CHART/templates/x.yaml). Document and line refer to the template's output,
 //     because the engine doesn't report which line of a template produced a line of

@@ -3,8 +3,8 @@ package chart
 import (
 	"cmp"
 	"maps"
-	"path"
 	"slices"
+	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 
@@ -22,7 +22,7 @@ func (r *Result) read(texts map[string]string, strictKeys bool) error {
 	var findings []yamlio.Finding
 	var objects []object.Object
 	for _, file := range slices.Sorted(maps.Keys(texts)) {
-		if isRoots(file) || path.Base(file) == notesFile {
+		if isRoots(file) || strings.HasSuffix(file, notesFile) {
 			continue
 		}
 		for _, d := range documents(file, texts[file]) {

@@ -40,19 +40,18 @@ func (c *Chart) render(ctx context.Context, r Request) (*Result, error) {
 	top, _ := prepared.values["Values"].(common.Values)
 	seen := object.Copy(map[string]any(top)) // templates may change their values
 	asked := &lookups{ctx: ctx, answer: r.Lookup}
-	e := engine.Engine{
-		Strict: r.Strict,
-		CustomTemplateFuncs: map[string]any{
-			"lookup":  asked.lookup,
-			guardFunc: guardText,
-			rootsFunc: rootsFrom(r.Roots),
-		},
-	}
+	generating := &generators{sample: r.Sample}
+	funcs := generating.funcs()
+	funcs["lookup"], funcs[guardFunc], funcs[rootsFunc] = asked.lookup, guardText, rootsFrom(r.Roots)
+	e := engine.Engine{Strict: r.Strict, CustomTemplateFuncs: funcs}
 	texts, err := e.RenderWithContext(ctx, prepared.chart, prepared.values)
 	if err != nil {
 		return nil, templateError(err, files)
 	}
-	result := &Result{Warnings: prepared.warnings, Lookups: asked.asked, Values: seen}
+	result := &Result{
+		Warnings: prepared.warnings, Lookups: asked.asked, Values: seen,
+		Notes: texts[prepared.chart.Name()+"/templates/"+notesFile], Generators: generating.called,
+	}
 	if err := result.read(texts, r.StrictKeys); err != nil {
 		return nil, err
 	}

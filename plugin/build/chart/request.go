@@ -29,6 +29,8 @@ type Request struct {
 	// StrictKeys refuses output with duplicate keys. Otherwise the last value counts,
 	// as with Helm, and there is a warning.
 	StrictKeys bool
+	// Sample replaces random values and the time with constants. Never apply such a result.
+	Sample Sample
 	// LongNames accepts release names with dots and with more than 53 characters, which
 	// is Helm's limit.
 	LongNames bool

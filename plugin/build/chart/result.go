@@ -16,4 +16,8 @@ type Result struct {
 	// Values are the merged values of the chart and its sub-charts, as templates saw
 	// them.
 	Values map[string]any
+	// Notes is the output of the chart's own NOTES.txt. It may contain secrets.
+	Notes string
+	// Generators are the functions with random or time-dependent results that the templates called.
+	Generators []string
 }

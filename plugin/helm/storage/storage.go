@@ -61,7 +61,7 @@ func readFrom(ctx context.Context, c Reader, kind string, key helm.Key) (Release
 		if err != nil {
 			return Release{}, err
 		}
-		if newest := findNewest(list); newest != nil {
+		if newest, _ := findNewest(list); newest != nil {
 			return decode(newest.Object)
 		}
 	}
@@ -83,43 +83,54 @@ func decode(stored map[string]any) (Release, error) {
 	return Release{Objects: objects, ServerSide: release.ApplyMethod == "ssa"}, nil
 }
 
-// findNewest returns the revision with the highest number, or nil.
-func findNewest(revisions []*unstructured.Unstructured) (newest *unstructured.Unstructured) {
-	last := -1
+// findNewest returns the revision with the highest number, or nil and 0.
+func findNewest(revisions []*unstructured.Unstructured) (newest *unstructured.Unstructured, last int) {
 	for _, u := range revisions {
-		if number, err := strconv.Atoi(u.GetLabels()[helm.VersionLabel]); err == nil && number > last {
+		if number, err := strconv.Atoi(u.GetLabels()[helm.VersionLabel]); err == nil && (newest == nil || number > last) {
 			newest, last = u, number
 		}
 	}
-	return newest
+	return newest, last
 }
 
-// FindListed returns those of the named releases in a namespace that Helm lists. It sends up to two
-// requests.
-func FindListed(ctx context.Context, c Reader, namespace string, names ...string) (map[helm.Key]bool, error) {
-	_, found, err := listRevisions(ctx, c, namespace, names)
+// formerOwner replaces Helm in the label of a revision after a takeover.
+const formerOwner = "tazuna"
+
+// FindListed returns the last revision of those of the named releases in a namespace that Helm lists.
+// It sends up to two requests.
+func FindListed(ctx context.Context, c Reader, namespace string, names ...string) (map[helm.Key]int, error) {
+	_, found, err := listRevisions(ctx, c, namespace, names, helm.Owner)
 	revisions := map[helm.Key][]*unstructured.Unstructured{}
 	for _, u := range found {
 		key := helm.Key{Name: u.GetLabels()[helm.NameLabel], Namespace: namespace}
 		revisions[key] = append(revisions[key], u)
 	}
-	listed := map[helm.Key]bool{}
+	listed := map[helm.Key]int{}
 	for key, list := range revisions {
-		newest := findNewest(list)
-		listed[key] = newest == nil || !strings.HasPrefix(newest.GetLabels()[helm.StatusLabel], "uninstall")
+		if newest, number := findNewest(list); newest == nil || !strings.HasPrefix(newest.GetLabels()[helm.StatusLabel], "uninstall") {
+			listed[key] = max(number, 1)
+		}
 	}
 	return listed, err
+}
+
+// FindLastRevision returns the highest revision that Helm has stored for a release, or 0. The
+// revisions of a release that was taken over count too.
+func FindLastRevision(ctx context.Context, c Reader, key helm.Key) (int, error) {
+	_, found, err := listRevisions(ctx, c, key.Namespace, []string{key.Name}, helm.Owner, formerOwner)
+	_, number := findNewest(found)
+	return number, err
 }
 
 // Unlist makes Helm no longer list a release. Its revisions stay, with another owner, so that this
 // can be undone.
 func Unlist(ctx context.Context, c *cluster.Client, key helm.Key) error {
-	m, revisions, err := listRevisions(ctx, c, key.Namespace, []string{key.Name})
+	m, revisions, err := listRevisions(ctx, c, key.Namespace, []string{key.Name}, helm.Owner)
 	if err != nil {
 		return err
 	}
 	for _, u := range revisions {
-		patch := []byte(`{"metadata":{"labels":{"owner":"tazuna"}}}`)
+		patch := []byte(`{"metadata":{"labels":{"owner":"` + formerOwner + `"}}}`)
 		if _, err := c.Patch(ctx, m, key.Namespace, u.GetName(), types.MergePatchType, patch, cluster.WriteOptions{}); err != nil {
 			return err
 		}
@@ -129,8 +140,8 @@ func Unlist(ctx context.Context, c *cluster.Client, key helm.Key) error {
 
 // listRevisions lists the metadata of the releases' Secrets, or of their ConfigMaps if there are no
 // such Secrets.
-func listRevisions(ctx context.Context, c Reader, namespace string, names []string) (m cluster.Mapping, found []*unstructured.Unstructured, err error) {
-	selector := "owner=helm,name in (" + strings.Join(slices.Compact(slices.Sorted(slices.Values(names))), ",") + ")"
+func listRevisions(ctx context.Context, c Reader, namespace string, names []string, owners ...string) (m cluster.Mapping, found []*unstructured.Unstructured, err error) {
+	selector := "owner in (" + strings.Join(owners, ",") + "),name in (" + strings.Join(slices.Compact(slices.Sorted(slices.Values(names))), ",") + ")"
 	var failures []error
 	for _, kind := range []string{"Secret", "ConfigMap"} {
 		if m, err = c.Mapping(ctx, schema.GroupKind{Kind: kind}, "v1"); err == nil {

@@ -6,6 +6,8 @@ import (
 	"strconv"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // Stage is the place of one manifest in a run.
@@ -161,7 +163,7 @@ func (s *stager) linkObject(i int, o *Object) {
 		s.link(i, start, "the start of its manifest")
 	}
 	if before, ok := s.before[o.Manifest]; ok {
-		if precedesHooks(o) {
+		if PrecedesHooks(o.Ref) {
 			s.link(before, i, "objects that hooks may need")
 		} else {
 			s.link(i, before, "the hooks of its manifest")
@@ -172,9 +174,9 @@ func (s *stager) linkObject(i int, o *Object) {
 	}
 }
 
-// precedesHooks reports whether an object comes before the hooks of a chart.
-func precedesHooks(o *Object) bool {
-	gk := o.Ref.GroupKind()
+// PrecedesHooks reports whether an object comes before the hooks of a chart.
+func PrecedesHooks(ref object.Ref) bool {
+	gk := ref.GroupKind()
 	return gk == schema.GroupKind{Kind: "Namespace"} ||
 		gk == schema.GroupKind{Group: "apiextensions.k8s.io", Kind: "CustomResourceDefinition"}
 }

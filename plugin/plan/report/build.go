@@ -1,9 +1,11 @@
 package report
 
 import (
+	"fmt"
 	"maps"
 	"runtime"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -56,6 +58,11 @@ func (b builder) build(p *plan.Plan) *Plan {
 		Context: p.Context.Context, Server: p.Context.Server,
 		Objects: b.objects(p.Objects), Leftover: p.Leftover, Warnings: p.Warnings, Notes: p.Notes,
 	}
+	for _, o := range p.Objects {
+		if o.Op.Writes() && o.Desired.Generated != nil {
+			r.Notes = append(slices.Clip(r.Notes), describeGenerated(o))
+		}
+	}
 	for _, m := range p.Manifests {
 		if m.Repair != "" {
 			r.RecordOnly = append(r.RecordOnly, RecordOnly{Manifest: m.Name, Reason: m.Repair})
@@ -104,9 +111,26 @@ func (b builder) object(o *plan.Object) Object {
 		before, after = o.Diff.FullBefore, o.Diff.FullAfter
 	}
 	out.Before, out.After = masker.Pair(before, after)
+	out.After = o.WithoutGenerated(out.After)
+	if plan.HasGeneratedName(o.Desired) {
+		out.Name = plan.GeneratedValue
+	}
 	out.Differences = maskDifferences(o.Differences, out.Before, out.After, masker, o)
 	out.Hidden = maskDifferences(o.Hidden, nil, nil, masker, o)
 	return out
+}
+
+// describeGenerated names the generated fields of an object, for the views that show no values.
+func describeGenerated(o *plan.Object) string {
+	var paths []string
+	for _, path := range o.GeneratedPaths() {
+		paths = append(paths, strings.TrimPrefix(path.String(), "."))
+	}
+	ref := o.Ref
+	if plan.HasGeneratedName(o.Desired) {
+		ref.Name = plan.GeneratedValue
+	}
+	return fmt.Sprintf("%s: generated at apply: %s", ref, strings.Join(paths, ", "))
 }
 
 // creationTime is nil unless the live object is from a cluster.

@@ -63,6 +63,9 @@ func (c Cluster) DescribeMismatch(now Cluster) string {
 }
 
 func (o Object) ref() object.Ref {
+	if o.Ordinal > 0 {
+		o.Name = fmt.Sprintf("%s #%d", o.Name, o.Ordinal)
+	}
 	return object.Ref{Group: o.Group, Kind: o.Kind, Namespace: o.Namespace, Name: o.Name}
 }
 
@@ -78,6 +81,8 @@ func (o Object) describeChange(now Object, found bool) string {
 		return "" // it is already deleted
 	case !found:
 		return "it was to be " + participle(o.Op) + " and is no longer part of the plan"
+	case o.HasGenerated && now.Op == plan.OpNone && o.Manifest == now.Manifest:
+		return "" // it is already applied, and the chart now finds its values with lookup
 	case o.Input != now.Input:
 		return "its files changed"
 	case o.Manifest != now.Manifest:

@@ -125,7 +125,7 @@ func TestChangedHooksInvalidateThePlan(t *testing.T) {
 	p := planned(t, []string{settings}, nil)
 	with := func(text string, key []byte) (*File, error) {
 		a := about()
-		a.Hooks = []map[string]any{load(t, text)[0].Body}
+		a.Hooks = []Hook{{When: "pre-install", Object: load(t, text)[0]}}
 		return Make(p, Digester{Key: key, Masker: mask.Default()}, a)
 	}
 	one, err := with(settings, nil)

@@ -19,6 +19,8 @@
 //     hash. Without a key, such a plan can't be saved ([ErrNoKey]).
 //   - A manipulated file can only make apply refuse the plan, never do something else. Its objects
 //     are only compared, and other flags result in other digests.
+//   - Values that a chart generates aren't bound, but their chart and its values are. Which fields are
+//     generated never comes from the file.
 //   - Changes of resourceVersion, status and readiness are ignored. Changes by others in fields that
 //     the plan shows are not.
 //

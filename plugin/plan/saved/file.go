@@ -20,7 +20,7 @@ type File struct {
 	Created     time.Time `json:"created"`
 	ToolVersion string    `json:"toolVersion"`
 	// Format is 1 if the report lists dependents, and has the values of this version. It is 0 in plans
-	// of older versions.
+	// of older versions. From 2 on, the digests don't have the values that charts generate.
 	Format int `json:"format,omitempty"`
 	// Cluster is the cluster that the plan was made for.
 	Cluster Cluster `json:"cluster"`
@@ -41,6 +41,13 @@ type File struct {
 	// leftToCluster has the fields of each object whose values don't count. Only Make sets it.
 	leftToCluster map[object.Ref][]fieldpath.Path
 }
+
+// formatWithGenerated is the first Format that supports generated values.
+const formatWithGenerated = 2
+
+// AllowsGenerated reports whether the plan was made with the generated fields of charts marked, see
+// object.Generated. The plan to compare with must be made in the same way.
+func (f *File) AllowsGenerated() bool { return f.Format >= formatWithGenerated }
 
 // Cluster identifies a cluster. UID is the uid of namespace kube-system. If the user can't read it,
 // UID is empty and the server's address is compared instead.
@@ -80,6 +87,10 @@ type Object struct {
 	Op        plan.Op `json:"op,omitempty"`
 	// Input is the digest of the built object; empty for a deletion.
 	Input string `json:"input,omitempty"`
+	// HasGenerated is set if a chart generates fields of the object. Apply finds these fields itself.
+	HasGenerated bool `json:"hasGenerated,omitempty"`
+	// Ordinal tells objects with generated names apart. It counts them from 1.
+	Ordinal int `json:"ordinal,omitempty"`
 	Effect
 	// Fixed is the Effect without the fields that are left to the cluster. It is nil if the object
 	// has none, and in plans of older versions.

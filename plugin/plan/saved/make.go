@@ -19,11 +19,16 @@ type About struct {
 	ClusterUID  string
 	Flags       map[string][]string
 	KeyedBy     KeySource
-	// Hooks are the objects of charts' hooks in their order. Before each object is a map that
-	// describes when the hook runs. See Digester for secrets in them.
-	Hooks []map[string]any
+	// Hooks are the hooks of the charts in their order.
+	Hooks []Hook
 	// Releases are the releases of the charts.
 	Releases []Release
+}
+
+// Hook is a hook of a chart. When describes when it runs.
+type Hook struct {
+	When   string
+	Object object.Object
 }
 
 // Make returns a saved plan. It returns ErrNoKey with the name of the object if there is no key for
@@ -36,27 +41,26 @@ func Make(p *plan.Plan, d Digester, about About) (*File, error) {
 		ToolVersion: about.ToolVersion, Flags: about.Flags, KeyedBy: about.KeyedBy, Releases: about.Releases,
 		Cluster:   NewCluster(p, about.ClusterUID),
 		Manifests: []Manifest{}, Objects: []Object{},
-		Report: report.New(p, masker), Format: 1, leftToCluster: map[object.Ref][]fieldpath.Path{},
+		Report: report.New(p, masker), Format: formatWithGenerated, leftToCluster: map[object.Ref][]fieldpath.Path{},
 	}
-	if len(about.Hooks) > 0 {
-		parts := make([]any, len(about.Hooks))
-		for i, h := range about.Hooks {
-			parts[i] = h
-		}
-		var err error
-		if f.Hooks, err = d.digest(parts...); err != nil {
-			return nil, fmt.Errorf("a hook of a chart: %w", err)
-		}
+	var err error
+	if f.Hooks, err = digestHooks(about.Hooks, d); err != nil {
+		return nil, fmt.Errorf("a hook of a chart: %w", err)
 	}
 	for _, m := range p.Manifests {
 		f.Manifests = append(f.Manifests, newManifest(m))
 	}
+	generatedNames := 0
 	for _, o := range p.Objects {
 		bound, err := digestObject(o, d)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", o.Ref, err)
 		}
-		f.Objects, f.leftToCluster[o.Ref] = append(f.Objects, bound), o.Diff.LeftToCluster
+		if plan.HasGeneratedName(o.Desired) {
+			generatedNames++
+			bound.Name, bound.Ordinal = plan.GeneratedValue, generatedNames
+		}
+		f.Objects, f.leftToCluster[bound.ref()] = append(f.Objects, bound), o.Diff.LeftToCluster
 	}
 	return f, nil
 }
@@ -75,14 +79,51 @@ func newManifest(m plan.Manifest) Manifest {
 	return out
 }
 
+// digestHooks returns one digest of all hooks; empty without hooks.
+func digestHooks(hooks []Hook, d Digester) (string, error) {
+	if len(hooks) == 0 {
+		return "", nil
+	}
+	var parts []any
+	for _, h := range hooks {
+		input, err := d.listInputs(&plan.Object{Desired: h.Object})
+		if err != nil {
+			return "", err
+		}
+		// Without a kind it would be hashed like a part of a Secret.
+		parts = append(append(parts, map[string]any{"apiVersion": "v1", "kind": "Hook", "when": h.When}), input...)
+	}
+	return d.digest(parts...)
+}
+
+// listInputs returns the values that identify a desired object. Instead of generated values they have
+// the object's sample and, if the digest has a key, the inputs of its chart.
+func (d Digester) listInputs(o *plan.Object) ([]any, error) {
+	switch g := o.Desired.Generated; {
+	case g == nil:
+		return []any{o.Desired.Body}, nil
+	case len(d.Key) > 0:
+		return []any{o.WithoutGenerated(o.Desired.Body), g.Sample, g.Inputs}, nil
+	case g.IsSampleSecret || d.hasSecrets(o.Desired.Body):
+		return nil, ErrNoKey
+	default:
+		return []any{o.WithoutGenerated(o.Desired.Body), g.Sample}, nil
+	}
+}
+
 // digestObject computes the digests of one object.
 func digestObject(o *plan.Object, d Digester) (Object, error) {
 	out := Object{
 		Manifest: o.Manifest, Group: o.Ref.Group, Kind: o.Ref.Kind, Namespace: o.Ref.Namespace, Name: o.Ref.Name, Op: o.Op,
+		HasGenerated: o.Desired.Generated != nil,
 	}
 	var err error
 	if o.Desired.Body != nil {
-		if out.Input, err = d.digest(o.Desired.Body); err != nil {
+		var input []any
+		if input, err = d.listInputs(o); err == nil {
+			out.Input, err = d.digest(input...)
+		}
+		if err != nil {
 			return out, err
 		}
 	}
@@ -109,7 +150,7 @@ func digestChange(o *plan.Object, c plan.Change, d Digester) (Effect, error) {
 		}
 	}
 	if c.Op.Writes() {
-		intent := []any{string(c.Op), c.Force, c.TakesOver, withKind(c.Send, o), withKind(c.Status, o)}
+		intent := []any{string(c.Op), c.Force, c.TakesOver, withKind(o.WithoutGenerated(c.Send), o), withKind(c.Status, o)}
 		if len(c.Removed) > 0 {
 			intent = append(intent, c.Removed)
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
@@ -74,4 +75,21 @@ func TestDigestCoversRemovedObstacles(t *testing.T) {
 	assert.Equal(t, "13519a79d46f46989f97a376688ce5f506bb85bce3fd200bee5c603b00546c01", before.Objects[0].Intent)
 	p.Objects[0].Patch.Removed = []string{".data.other"}
 	assert.Equal(t, []string{"ConfigMap x/a: the request differs from the saved plan"}, Changes(before, made(t, p, nil)))
+}
+
+func TestGeneratedValuesNeedAKeyOnlyIfTheirSampleIsSecret(t *testing.T) {
+	save := func(text string, isSecret bool) (*File, error) {
+		p := planned(t, []string{text}, nil)
+		p.Objects[0].Desired.Generated = &object.Generated{
+			Paths: [][]any{{"data", "mode"}}, Sample: load(t, other)[0].Body, Inputs: text, IsSampleSecret: isSecret,
+		}
+		return Make(p, Digester{Masker: mask.Default()}, about())
+	}
+	was, err := save(settings, false)
+	require.NoError(t, err)
+	now, err := save(slow, false)
+	require.NoError(t, err)
+	assert.Empty(t, Changes(was, now), "the hash of the values must not be in a digest without a key")
+	_, err = save(settings, true)
+	require.ErrorIs(t, err, ErrNoKey)
 }

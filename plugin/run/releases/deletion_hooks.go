@@ -97,6 +97,9 @@ func (s Set) ToDestroy(current *plan.Plan, manifest string) []Hooked {
 	}
 	built, _ := s.findResult(manifest)
 	return slices.DeleteFunc(s.releasesWithDeletionHooks(manifest), func(r Hooked) bool {
+		if len(r.Objects) == 0 && isInstalled(s.Records[manifest], r.Release) {
+			return false // a chart of only hooks
+		}
 		return !slices.ContainsFunc(deleted, func(ref object.Ref) bool { return belongsToRelease(ref, r.Release, built.Releases) })
 	})
 }

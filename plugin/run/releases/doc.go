@@ -3,6 +3,9 @@
 //	history.go          whether a chart is installed or upgraded, and its revision
 //	install_only.go     objects and values that a chart renders only for an installation
 //	hooks.go            which hooks run around the objects of a plan
+//	hook_hashes.go      which hooks have changed since the last apply
+//	shared_objects.go   objects that are also hooks
+//	notes.go            NOTES.txt
 //	deletion_hooks.go   the same for destroy, and the hooks that a record names
 //	unstable_secrets.go generated values that the program helmfile would replace
 //	other_contexts.go   releases of a helmfile for another kubeContext

@@ -5,7 +5,10 @@ import (
 	"path/filepath"
 	"slices"
 
+	"k8s.io/klog/v2"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -33,7 +36,10 @@ func (h history) Revision(r build.Release) (revision int, known bool) {
 	if recorded && last.Inputs == r.Inputs {
 		return last.Revision, true
 	}
-	return last.Revision + 1, recorded
+	if recorded { // the revision is 0 if the program helmfile has rendered the release
+		return max(last.Revision, 1) + 1, true
+	}
+	return 1, false
 }
 
 // Exists implements build.History. A release that Helm has installed exists too.
@@ -42,7 +48,28 @@ func (h history) Exists(ctx context.Context, r build.Release) bool {
 		return s.Exists
 	}
 	key := h.set.key(r)
-	return isInstalled(h.set.Records[h.manifest], r) || h.set.findListedIn(ctx, key.Namespace, key.Name)[key]
+	return isInstalled(h.set.Records[h.manifest], r) || h.set.findListedIn(ctx, key.Namespace, key.Name)[key] > 0
+}
+
+// HelmRevision implements build.History. It is 0 if the user can't read Helm's releases.
+func (h history) HelmRevision(ctx context.Context, r build.Release) int {
+	last, recorded := findRendering(h.set.Records[h.manifest], r)
+	if _, isSaved := h.findSaved(r); isSaved || recorded && last.Inputs == r.Inputs {
+		return 0
+	}
+	revision, err := storage.FindLastRevision(ctx, h.set.Client, h.set.key(r))
+	if err != nil {
+		klog.V(2).InfoS("Helm's revisions can't be read", "release", r.Name, "error", err)
+	}
+	return revision
+}
+
+// findRendering returns the last rendering of a release. rec may be nil.
+func findRendering(rec *state.Record, r build.Release) (last state.Rendering, recorded bool) {
+	if rec == nil {
+		return state.Rendering{}, false
+	}
+	return rec.Rendering(r.Name, r.Namespace)
 }
 
 func (h history) findSaved(r build.Release) (saved.Release, bool) {
@@ -73,9 +100,14 @@ func (s Set) Renderings(manifest string) []state.Rendering {
 	result, _ := s.findResult(manifest)
 	var out []state.Rendering
 	for _, r := range result.Releases {
-		if r.Revision > 0 {
-			out = append(out, state.Rendering{Release: r.Name, Namespace: r.Namespace, Revision: r.Revision, Inputs: r.Inputs, EmptyFiles: baseNames(result.EmptyValues)})
+		next := state.Rendering{
+			Release: r.Name, Namespace: r.Namespace, Revision: r.Revision, Inputs: r.Inputs, EmptyFiles: baseNames(result.EmptyValues),
+			Hooks: s.hashHooks(r),
 		}
+		if !r.Exists && s.Listed[s.key(r)] > 0 { // this chart doesn't read the revision, but a later version may
+			next.Revision = max(next.Revision, s.Listed[s.key(r)]+1)
+		}
+		out = append(out, next)
 	}
 	return out
 }

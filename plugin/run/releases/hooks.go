@@ -9,7 +9,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // Hooked is a release of a chart with the events at which its hooks run: one
@@ -48,55 +50,96 @@ func (r Hooked) describeHooks(format string) []string {
 	var out []string
 	for _, e := range []helm.Event{r.before, r.after} {
 		for _, h := range r.hooksAt(e) {
-			out = append(out, fmt.Sprintf(format, e, h.Object.Ref()))
+			out = append(out, fmt.Sprintf(format, e, nameHook(h)))
 		}
 	}
 	return out
 }
 
-// ToHook are the releases whose hooks run around the objects of a plan: new
-// releases, releases with a written object, and those whose last run didn't finish.
-func (s Set) ToHook(current *plan.Plan) []Hooked {
-	written := map[string][]object.Ref{}
-	for _, o := range current.Objects {
-		if o.Op.Writes() {
-			written[o.Manifest] = append(written[o.Manifest], o.Ref)
-		}
+// nameHook identifies a hook in messages.
+func nameHook(h helm.Hook) object.Ref {
+	ref := h.Object.Ref()
+	if plan.HasGeneratedName(h.Object) {
+		ref.Name = plan.GeneratedValue
 	}
+	return ref
+}
+
+// listApplied returns the releases of the manifests that the run applies, each with the events of an
+// installation or an upgrade.
+func (s Set) listApplied() []Hooked {
 	var out []Hooked
 	for _, r := range s.Results {
 		if !s.Selected[r.Manifest] || slices.Contains(s.RecordOnly, r.Manifest) {
 			continue
 		}
-		rec := s.Records[r.Manifest]
 		for _, release := range r.Releases {
-			hooked := Hooked{release, r.Manifest, helm.PreUpgrade, helm.PostUpgrade}
-			isNew := !isInstalled(rec, release) && !s.Listed[s.key(release)]
-			if isNew {
-				hooked.before, hooked.after = helm.PreInstall, helm.PostInstall
-			}
-			due := (isNew || hasNewHook(rec, hooked) || isUnfinished(rec)) && !current.Partial(r.Manifest)
-			if hooked.hasHooks() && (due || containsAny(release, written[r.Manifest])) {
-				out = append(out, hooked)
+			if isInstalled(s.Records[r.Manifest], release) || s.Listed[s.key(release)] > 0 {
+				out = append(out, Hooked{release, r.Manifest, helm.PreUpgrade, helm.PostUpgrade})
+			} else {
+				out = append(out, ForInstallation(r.Manifest, release))
 			}
 		}
 	}
 	return out
 }
 
-// AnnounceHooks adds to the plan the hooks that would run. It also explains why a record is written
-// when its objects aren't.
+// toDeploy returns the releases that a plan installs or upgrades: new releases, releases with a changed
+// object or hook, and those whose last run didn't finish.
+func (s Set) toDeploy(current *plan.Plan) []Hooked {
+	return slices.DeleteFunc(s.listApplied(), func(r Hooked) bool {
+		rec := s.Records[r.manifest]
+		due := r.before == helm.PreInstall || isUnfinished(rec) || hasNewHook(rec, r) || len(s.describeChangedHooks(r)) > 0
+		return (!due || current.Partial(r.manifest)) && !s.writesObjects(current, r)
+	})
+}
+
+// writesObjects reports whether a plan writes an object of a release. A deleted object is in no
+// release any more, so it counts for those whose chart or values have changed.
+func (s Set) writesObjects(current *plan.Plan, r Hooked) bool {
+	last, recorded := findRendering(s.Records[r.manifest], r.Release)
+	return slices.ContainsFunc(current.Objects, func(o *plan.Object) bool {
+		return o.Manifest == r.manifest && o.Op.Writes() && (contains(r.Release, o.Ref) || o.Leaves() && recorded && last.Inputs != r.Inputs)
+	})
+}
+
+// ToHook returns the releases whose hooks run around the objects of a plan.
+func (s Set) ToHook(current *plan.Plan) []Hooked {
+	return slices.DeleteFunc(s.toDeploy(current), func(r Hooked) bool { return !r.hasHooks() })
+}
+
+// maxNamedHooks limits the hooks in the reason to write a record. The notes of the plan name all.
+const maxNamedHooks = 3
+
+// AnnounceHooks adds the changed hooks and the hooks that would run to the plan. They make the run
+// write a record even if no object changes.
 func (s Set) AnnounceHooks(current *plan.Plan) {
-	for _, r := range s.ToHook(current) {
-		for _, text := range r.describeHooks("apply runs the %s hook %s") {
-			current.Notes = append(current.Notes, fmt.Sprintf("manifest %s: %s of release %s", r.manifest, text, r.Name))
+	for _, r := range s.toDeploy(current) {
+		changes := s.describeChangedHooks(r)
+		for _, text := range slices.Concat(changes, r.describeHooks("apply runs the %s hook %s of release "+r.Name)) {
+			current.Notes = append(current.Notes, fmt.Sprintf("manifest %s: %s", r.manifest, text))
 		}
-		writes := slices.ContainsFunc(current.Objects, func(o *plan.Object) bool { return o.Manifest == r.manifest && o.Op.Writes() })
-		for i := range current.Manifests {
-			m := &current.Manifests[i]
-			if m.Name == r.manifest && m.Repair == "" && !writes {
-				m.Repair = fmt.Sprintf("the hooks of release %s have not finished", r.Name)
-			}
+		switch {
+		case len(changes) > 0:
+			setRepair(current, r.manifest, wording.List(changes, maxNamedHooks)+", so apply upgrades the release")
+		case r.hasHooks():
+			setRepair(current, r.manifest, fmt.Sprintf("the hooks of release %s have not finished", r.Name))
+		}
+		markSharedObjects(current, r)
+	}
+	for _, r := range s.listApplied() {
+		if s.lacksHookHashes(r) && !current.Partial(r.manifest) {
+			setRepair(current, r.manifest, fmt.Sprintf("the record has no hashes of the hooks of release %s yet", r.Name))
+		}
+	}
+}
+
+// setRepair gives the reason to write the record of a manifest, unless the plan already writes it.
+func setRepair(current *plan.Plan, manifest, reason string) {
+	writes := slices.ContainsFunc(current.Objects, func(o *plan.Object) bool { return o.Manifest == manifest && o.Op.Writes() })
+	for i := range current.Manifests {
+		if m := &current.Manifests[i]; m.Name == manifest && !writes {
+			m.Repair = cmp.Or(m.Repair, reason)
 		}
 	}
 }
@@ -110,7 +153,10 @@ func isInstalled(rec *state.Record, release build.Release) bool {
 	if _, rendered := rec.Rendering(release.Name, release.Namespace); rendered {
 		return true
 	}
-	return len(release.Objects) == 0 || slices.ContainsFunc(rec.Entries, func(e state.Entry) bool {
+	if len(release.Objects) == 0 { // a chart of only hooks is new if the record knows only other releases
+		return len(rec.Renderings) == 0
+	}
+	return slices.ContainsFunc(rec.Entries, func(e state.Entry) bool {
 		return e.ContentHash != "" && contains(release, e.Key.Ref())
 	})
 }
@@ -139,17 +185,13 @@ func (s Set) HookRefs(r build.Result) []object.Ref {
 func hasNewHook(rec *state.Record, release Hooked) bool {
 	return rec != nil && slices.ContainsFunc(slices.Concat(release.hooksAt(release.before), release.hooksAt(release.after)), func(h helm.Hook) bool {
 		hook := build.Release{Objects: []object.Ref{hookRef(h, "")}}
-		return slices.ContainsFunc(rec.Entries, func(e state.Entry) bool { return contains(hook, e.Key.Ref()) })
+		return !contains(release.Release, hook.Objects[0]) && slices.ContainsFunc(rec.Entries, func(e state.Entry) bool { return contains(hook, e.Key.Ref()) })
 	})
 }
 
 // isUnfinished reports whether the last run of a manifest was killed, failed or left changes out.
 func isUnfinished(rec *state.Record) bool {
 	return rec != nil && slices.Contains([]string{state.ResultRunning, state.ResultFailed, state.ResultPartial, state.ResultInterrupted}, rec.LastRun.Result)
-}
-
-func containsAny(release build.Release, refs []object.Ref) bool {
-	return slices.ContainsFunc(refs, func(ref object.Ref) bool { return contains(release, ref) })
 }
 
 // contains reports whether an object belongs to a release.
@@ -183,20 +225,12 @@ func HooksAround(manifest string, releases []Hooked) (before, after []EventHooks
 	return before, after
 }
 
-// HookObjects returns the hooks of the selected charts. Before each hook is an object that
-// describes when the hook runs.
-func (s Set) HookObjects() []map[string]any {
-	var out []map[string]any
-	for _, r := range s.Results {
-		if !s.Selected[r.Manifest] {
-			continue
-		}
-		for _, release := range r.Releases {
-			for _, h := range release.Hooks {
-				when := fmt.Sprint(r.Manifest, " ", release.Name, " ", h.Events, " ", h.Weight, " ", h.DeletePolicies)
-				// Without a kind it would be hashed like a part of a Secret.
-				out = append(out, map[string]any{"apiVersion": "v1", "kind": "Hook", "when": when}, h.Object.Body)
-			}
+// HooksToSave returns the hooks of the selected charts for a saved plan.
+func (s Set) HooksToSave() []saved.Hook {
+	var out []saved.Hook
+	for _, r := range s.listApplied() {
+		for _, h := range r.Hooks {
+			out = append(out, saved.Hook{When: fmt.Sprint(r.manifest, " ", r.Name, " ", h.Events, " ", h.Weight, " ", h.DeletePolicies), Object: h.Object})
 		}
 	}
 	return out

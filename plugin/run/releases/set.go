@@ -27,9 +27,11 @@ type Set struct {
 	RecordOnly []string
 	// Saved are the releases of a saved plan.
 	Saved []saved.Release
-	// Listed has the releases that Helm has installed and still lists, see FindListed.
-	Listed map[helm.Key]bool
-	Log    Log
+	// Listed has the last revision of each release that Helm has installed and still lists.
+	Listed map[helm.Key]int
+	// HashKey is the cluster's key for hashes. It is empty if it is missing or can't be read.
+	HashKey []byte
+	Log     Log
 }
 
 // Log receives messages for the user.
@@ -55,7 +57,7 @@ func (s Set) findResult(manifest string) (build.Result, bool) {
 
 // FindListed finds the releases of the selected manifests that Helm has installed and still lists.
 // It sends up to two requests for each namespace.
-func (s Set) FindListed(ctx context.Context) map[helm.Key]bool {
+func (s Set) FindListed(ctx context.Context) map[helm.Key]int {
 	names := map[string][]string{}
 	for _, r := range s.Results {
 		for _, release := range r.Releases {
@@ -64,7 +66,7 @@ func (s Set) FindListed(ctx context.Context) map[helm.Key]bool {
 			}
 		}
 	}
-	all := map[helm.Key]bool{}
+	all := map[helm.Key]int{}
 	for namespace, list := range names {
 		maps.Copy(all, s.findListedIn(ctx, namespace, list...))
 	}
@@ -72,7 +74,7 @@ func (s Set) FindListed(ctx context.Context) map[helm.Key]bool {
 }
 
 // findListedIn finds nothing if the user can't read Helm's releases.
-func (s Set) findListedIn(ctx context.Context, namespace string, names ...string) map[helm.Key]bool {
+func (s Set) findListedIn(ctx context.Context, namespace string, names ...string) map[helm.Key]int {
 	listed, err := storage.FindListed(ctx, s.Client, namespace, names...)
 	if err != nil {
 		klog.V(2).InfoS("Helm's releases can't be read", "namespace", namespace, "error", err)

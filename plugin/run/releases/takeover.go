@@ -2,6 +2,7 @@ package releases
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -26,6 +27,8 @@ type Takeover struct {
 	Manifest string
 	// former are the objects that the chart no longer has.
 	former []formerObject
+	// incomplete is the reason why some of these objects are unknown. Helm then keeps the release.
+	incomplete error
 }
 
 // formerObject is a live object of a release. rendered is the object in Helm's manifest.
@@ -74,7 +77,7 @@ func (s Set) findListedReleases(manifest string) []helm.Key {
 	var out []helm.Key
 	built, _ := s.findResult(manifest)
 	for _, r := range built.Releases {
-		if key := s.key(r); s.Listed[key] {
+		if key := s.key(r); s.Listed[key] > 0 {
 			out = append(out, key)
 		}
 	}
@@ -85,7 +88,7 @@ func (s Set) findListedReleases(manifest string) []helm.Key {
 func (s Set) noteUnknownReleases(manifest string) {
 	built, _ := s.findResult(manifest)
 	for _, r := range built.Releases {
-		if key := s.key(r); !s.Listed[key] && s.Selected[manifest] {
+		if key := s.key(r); s.Listed[key] == 0 && s.Selected[manifest] {
 			s.Log.Note("manifest %s: found no Helm release %s in namespace %s. To take one over, check the release's name and namespace", manifest, key.Name, key.Namespace)
 		}
 	}
@@ -100,7 +103,7 @@ func (s takeoverPlanner) planTakeover(ctx context.Context, manifest string, key 
 		return nil, ctx.Err()
 	case err != nil:
 		s.Log.Warn("%s, but the release can't be read: %v. Objects that were removed from the chart can't be found.", found, err)
-		return nil, nil
+		return &Takeover{Key: key, Manifest: manifest, incomplete: fmt.Errorf("the release can't be read: %w", err)}, nil
 	case stored.ServerSide && !adopt:
 		s.Log.Note("%s and owns the fields of its objects: use --adopt to take them over. Without it, the release stays with Helm", found)
 		return nil, nil
@@ -110,16 +113,16 @@ func (s takeoverPlanner) planTakeover(ctx context.Context, manifest string, key 
 		command = "With --adopt, apply"
 	}
 	s.Log.Note("%s. %s takes over the release's objects, and removes their meta.helm.sh annotations. Helm will then no longer list the release", found, command)
-	former, err := s.findFormerObjects(ctx, manifest, key, stored.Objects)
-	return &Takeover{Key: key, Manifest: manifest, former: former}, err
+	t := &Takeover{Key: key, Manifest: manifest}
+	return t, s.findFormerObjects(ctx, t, stored.Objects)
 }
 
 // findFormerObjects finds the live objects of a release that no manifest of the run has. Objects that
 // belong to another release or to another record by now are left alone.
-func (s takeoverPlanner) findFormerObjects(ctx context.Context, manifest string, key helm.Key, rendered []object.Object) ([]formerObject, error) {
-	missing, err := s.findMissingObjects(ctx, manifest, key, rendered)
+func (s takeoverPlanner) findFormerObjects(ctx context.Context, t *Takeover, rendered []object.Object) error {
+	missing, err := s.findMissingObjects(ctx, t.Manifest, t.Key, rendered)
 	if err != nil || len(missing) == 0 {
-		return nil, err
+		return err
 	}
 	entries := make([]state.Entry, 0, len(missing))
 	for k := range missing {
@@ -128,29 +131,29 @@ func (s takeoverPlanner) findFormerObjects(ctx context.Context, manifest string,
 	slices.SortFunc(entries, func(a, b state.Entry) int { return strings.Compare(a.Key.String(), b.Key.String()) })
 	live, err := inventory.Live(ctx, s.Client, entries)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	var out []formerObject
 	for _, e := range entries {
 		found := live[e.Key]
 		if found.Err != nil {
-			s.Log.Warn("%s was removed from the chart of release %s and can't be read: %v", e.Key.Ref(), key.Name, found.Err)
+			s.Log.Warn("%s was removed from the chart of release %s and can't be read: %v", e.Key.Ref(), t.Name, found.Err)
+			t.incomplete = fmt.Errorf("%s can't be read", e.Key.Ref())
 		}
-		if found.Object == nil || helm.FindRelease(found.Object.Object) != key {
+		if found.Object == nil || helm.FindRelease(found.Object.Object) != t.Key {
 			continue
 		}
 		owner, err := s.claims(ctx, "", e.Key.Ref())
 		if err != nil {
-			return nil, err
+			return err
 		}
 		if owner.Manifest != "" {
-			s.Log.Note("%s was removed from the chart of release %s and stays with manifest %s", e.Key.Ref(), key.Name, owner.Manifest)
+			s.Log.Note("%s was removed from the chart of release %s and stays with manifest %s", e.Key.Ref(), t.Name, owner.Manifest)
 			continue
 		}
 		e.UID = string(found.Object.GetUID())
-		out = append(out, formerObject{found, e, missing[e.Key]})
+		t.former = append(t.former, formerObject{found, e, missing[e.Key]})
 	}
-	return out, nil
+	return nil
 }
 
 // findMissingObjects returns the objects of a release that no manifest of the run has. It ignores kinds
@@ -266,12 +269,19 @@ func (t Takeover) hasFormer(ref object.Ref) bool {
 	return slices.ContainsFunc(t.former, func(f formerObject) bool { return f.entry.Key.Ref() == ref })
 }
 
-// FinishTakeovers makes Helm no longer list the releases that were taken over.
-func (s Set) FinishTakeovers(ctx context.Context, takeovers []Takeover) {
+// FinishTakeovers makes Helm no longer list the releases that were taken over. It returns an error for
+// each release that Helm still lists, since Helm can still delete its objects.
+func (s Set) FinishTakeovers(ctx context.Context, takeovers []Takeover) error {
+	var failed []error
 	for _, t := range takeovers {
-		if err := storage.Unlist(ctx, s.Client, t.Key); err != nil {
-			s.Log.Warn("Helm still lists release %s: %v. To fix this, run `kubectl label secret -n %s -l owner=helm,name=%s owner=tazuna --overwrite`.",
-				t.Name, err, t.Namespace, t.Name)
+		err := t.incomplete
+		if err == nil {
+			err = storage.Unlist(ctx, s.Client, t.Key)
+		}
+		if err != nil {
+			failed = append(failed, fmt.Errorf("the takeover of release %s is incomplete, and Helm still lists it: %w\n"+
+				"Fix the cause and apply again, or end the takeover yourself:\n"+
+				"  kubectl label secret,configmap -n %s -l owner=helm,name=%[1]s owner=tazuna --overwrite", t.Name, err, t.Namespace))
 			continue
 		}
 		s.Log.Say("Took over release %s in namespace %s from Helm.\n"+
@@ -279,4 +289,5 @@ func (s Set) FinishTakeovers(ctx context.Context, takeovers []Takeover) {
 			"  kubectl delete secret,configmap -n %[2]s -l owner=tazuna,name=%[1]s\n"+
 			"To return to Helm, see \"Back to Helm\" in docs/coming-from.md.", t.Name, t.Namespace)
 	}
+	return errors.Join(failed...)
 }

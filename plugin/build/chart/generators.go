@@ -1,0 +1,151 @@
+package chart
+
+import (
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/hex"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/Masterminds/sprig/v3"
+)
+
+// Sample selects constants that replace the results of generators, which are the template functions
+// that return something else each time. A sample only depends on the input of a render, so it shows
+// whether that input has changed. The two samples differ in every generated value.
+type Sample int
+
+// The samples. NoSample uses the real generators.
+const (
+	NoSample Sample = iota
+	FirstSample
+	SecondSample
+)
+
+// generators provides the generators of one render, and records which ones the templates call.
+type generators struct {
+	sample Sample
+	called []string
+}
+
+var sprigFuncs = sync.OnceValue(sprig.GenericFuncMap)
+
+// funcs returns the template functions by name.
+func (g *generators) funcs() map[string]any {
+	funcs := g.sample.constants()
+	for name, f := range funcs {
+		if g.sample == NoSample {
+			f = sprigFuncs()[name]
+		}
+		funcs[name] = g.recordCalls(name, reflect.ValueOf(f))
+	}
+	return funcs
+}
+
+func (g *generators) recordCalls(name string, f reflect.Value) any {
+	return reflect.MakeFunc(f.Type(), func(args []reflect.Value) []reflect.Value {
+		if !slices.Contains(g.called, name) {
+			g.called = append(g.called, name)
+		}
+		if f.Type().IsVariadic() {
+			return f.CallSlice(args)
+		}
+		return f.Call(args)
+	}).Interface()
+}
+
+// TakesSecret reports whether the arguments of a generator are usually secret. A hash of a sample
+// could then confirm a guessed secret.
+func TakesSecret(generator string) bool {
+	return slices.Contains([]string{"bcrypt", "htpasswd", "encryptAES"}, generator)
+}
+
+// constants returns the replacement of each generator. Records store hashes of the first sample, so
+// other results would make hooks run once more.
+func (s Sample) constants() map[string]any {
+	funcs := map[string]any{
+		"now":          s.now,
+		"ago":          func(date any) string { return fmt.Sprintf("%dh0m0s", s) },
+		"randAlpha":    s.repeat("ab"),
+		"randAlphaNum": s.repeat("cd"),
+		"randAscii":    s.repeat("ef"),
+		"randNumeric":  s.repeat("12"),
+		"randBytes":    func(n int) string { return base64.StdEncoding.EncodeToString([]byte(s.repeat("g~")(n))) },
+		"randInt":      func(low, high int) int { return pick(s, low, high-1) },
+		"uuidv4": func() string {
+			return strings.ReplaceAll("xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx", "x", s.repeat("ab")(1))
+		},
+		"shuffle":       func(text string) string { return string(arrange(s, []rune(text))) },
+		"keys":          s.keys,
+		"values":        s.values,
+		"encryptAES":    func(password, text string) string { return s.hash(password, text) },
+		"bcrypt":        func(password string) string { return s.hash(password) },
+		"htpasswd":      func(user, password string) string { return user + ":" + s.hash(password) },
+		"genPrivateKey": func(algorithm string) string { return s.pem("PRIVATE KEY", algorithm) },
+	}
+	for _, name := range []string{
+		"buildCustomCert", // it isn't random, but it refuses the certificates of a sample
+		"genCA", "genCAWithKey", "genSelfSignedCert", "genSelfSignedCertWithKey", "genSignedCert", "genSignedCertWithKey",
+	} {
+		funcs[name] = func(args ...any) struct{ Cert, Key string } {
+			return struct{ Cert, Key string }{s.pem("CERTIFICATE", name, args), s.pem("PRIVATE KEY", name, args)}
+		}
+	}
+	return funcs
+}
+
+func pick[T any](s Sample, first, second T) T {
+	if s == SecondSample {
+		return second
+	}
+	return first
+}
+
+// now returns times that differ in every part.
+func (s Sample) now() time.Time {
+	return pick(s, time.Date(2001, 2, 3, 4, 5, 6, 111111111, time.UTC), time.Date(2112, 11, 22, 21, 43, 54, 888888888, time.UTC))
+}
+
+// repeat returns a function that repeats one of two characters.
+func (s Sample) repeat(characters string) func(n int) string {
+	return func(n int) string { return strings.Repeat(pick(s, characters[:1], characters[1:]), max(n, 0)) }
+}
+
+func (s Sample) hash(args ...any) string {
+	sum := sha256.Sum256(fmt.Appendf(nil, "%d %q", s, fmt.Sprintln(args...)))
+	return hex.EncodeToString(sum[:])
+}
+
+func (s Sample) pem(kind string, args ...any) string {
+	return fmt.Sprintf("-----BEGIN %s-----\n%s\n-----END %[1]s-----\n", kind, s.hash(args...))
+}
+
+// keys replaces Sprig's function, which returns the keys in random order.
+func (s Sample) keys(dicts ...map[string]any) []string {
+	keys := []string{}
+	for _, dict := range dicts {
+		keys = append(keys, arrange(s, slices.Sorted(maps.Keys(dict)))...)
+	}
+	return keys
+}
+
+func (s Sample) values(dict map[string]any) []any {
+	values := []any{}
+	for _, key := range s.keys(dict) {
+		values = append(values, dict[key])
+	}
+	return values
+}
+
+// arrange reverses a list for the second sample.
+func arrange[T any](s Sample, list []T) []T {
+	if s == SecondSample {
+		slices.Reverse(list)
+	}
+	return list
+}

@@ -1,0 +1,35 @@
+package releases
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+)
+
+// A chart can have an object both as a hook and as an ordinary object, such as a ServiceAccount that
+// its first hook already needs. The hook replaces or deletes that object, so apply writes it again.
+
+// FindSharedObjects returns the desired objects of a manifest that the hooks replace.
+func (h EventHooks) FindSharedObjects(current *plan.Plan, manifest string) []*plan.Object {
+	var hooks build.Release
+	for _, hook := range helm.HooksAt(h.Hooks, h.Event) {
+		hooks.Objects = append(hooks.Objects, hookRef(hook, ""))
+	}
+	return slices.DeleteFunc(slices.Clone(current.Objects), func(o *plan.Object) bool {
+		return o.Manifest != manifest || o.Leaves() || o.Op != plan.OpNone && !o.Op.Writes() || !contains(hooks, o.Ref)
+	})
+}
+
+// markSharedObjects announces the objects that hooks replace, and marks those whose plan is out of
+// date after the first hooks.
+func markSharedObjects(current *plan.Plan, r Hooked) {
+	for _, event := range []helm.Event{r.before, r.after} {
+		for _, o := range (EventHooks{r.Name, r.Hooks, event}).FindSharedObjects(current, r.manifest) {
+			o.FollowsHook = o.FollowsHook || event == r.before
+			current.Notes = append(current.Notes, fmt.Sprintf("manifest %s: %s is also a %s hook, so apply writes it again after the hook", r.manifest, o.Ref, event))
+		}
+	}
+}
