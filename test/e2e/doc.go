@@ -12,7 +12,8 @@
 //
 // The oracle, TestMasking and TestCacheMatchesLiveAfterRandomEdits use random input from the seed TAZUNA_TEST_SEED.
 // TAZUNA_TEST_ORACLE (objects of each kind), TAZUNA_TEST_MASKING (a duration) and
-// TAZUNA_TEST_SEQUENCES (rounds) make them run longer.
+// TAZUNA_TEST_SEQUENCES (rounds) make them run longer. TestHelmOracle compares the hooks of random
+// charts with Helm's. It uses the same seed, and TAZUNA_TEST_CHARTS is its number of charts.
 //
 // Scripts run concurrently on one control plane. Each has its own name $ID, which consists of the
 // script's name and four random characters. Everything outside its namespace $NS must have a name
