@@ -185,7 +185,7 @@ func (o *devOptions) install(ctx context.Context, env *cli.Env, g *serve.Guest) 
 	if err != nil {
 		return err
 	}
-	g.SetPlatform(request.Platform)
+	g.SetPlatform(runtime.Platform{Values: request.Platform})
 	return g.Install(runtime.Desired{
 		Namespace: o.instance.Namespace, Name: o.instance.Name, Package: p.Definition.Name, Version: cmp.Or(p.Definition.Version, "dev"),
 		Registry: api.RegistrySpec{Repo: request.Registry.Repository}, Settings: prepared.Settings,

@@ -20,6 +20,8 @@ type Unmet struct {
 	Requirement string
 	// Wanted is the required value, and Found the actual one.
 	Wanted, Found string
+	// Unchecked means that a version is unknown, so the requirement may be met after all.
+	Unchecked bool
 }
 
 // String returns one line: "kubernetes: wanted >= 1.30, found 1.29.4".
@@ -54,13 +56,11 @@ func (r Requirements) Unmet(f Facts) []Unmet {
 }
 
 func versionUnmet(name string, c Constraint, version string) *Unmet {
-	if c.IsZero() {
+	ok, err := c.Allows(version)
+	if ok {
 		return nil
 	}
-	if ok, err := c.Allows(version); err == nil && ok {
-		return nil
-	}
-	return &Unmet{Requirement: name, Wanted: c.String(), Found: orUnknown(version)}
+	return &Unmet{Requirement: name, Wanted: c.String(), Found: orUnknown(version), Unchecked: err != nil}
 }
 
 func orUnknown(version string) string {
@@ -88,7 +88,7 @@ func (f Facts) missing(m ModuleRequirement, mandatory bool) *Unmet {
 	case !enabled:
 		return &Unmet{Requirement: "module " + m.Name, Wanted: wantedOf(m), Found: "no enabled module"}
 	}
-	return &Unmet{Requirement: "module " + m.Name, Wanted: m.Constraint.String(), Found: orUnknown(version)}
+	return versionUnmet("module "+m.Name, m.Constraint, version)
 }
 
 func wantedOf(m ModuleRequirement) string {
@@ -100,17 +100,19 @@ func wantedOf(m ModuleRequirement) string {
 
 func (f Facts) noneFits(g ModuleGroup) *Unmet {
 	var found []string
+	unchecked := false
 	for _, m := range g.Modules {
-		if f.fits(m) {
+		u := f.missing(m, true)
+		if u == nil {
 			return nil
 		}
-		if version, enabled := f.Modules[m.Name]; enabled {
-			found = append(found, m.Name+" "+orUnknown(version))
+		if _, enabled := f.Modules[m.Name]; enabled {
+			found, unchecked = append(found, m.Name+" "+u.Found), unchecked || u.Unchecked
 		}
 	}
 	return &Unmet{
 		Requirement: fmt.Sprintf("modules of the group %q", g.Name),
-		Wanted:      "one of " + membersOf(g), Found: orNothing(found),
+		Wanted:      "one of " + membersOf(g), Found: orNothing(found), Unchecked: unchecked,
 	}
 }
 

@@ -135,6 +135,7 @@ func (r *applications) desiredState(ctx context.Context, app *api.Application) (
 			return d, nil, fmt.Errorf("lastAppliedConfiguration of Application %s/%s: not a JSON object", app.Namespace, app.Name)
 		}
 		d.Applied, d.AppliedVersion = applied, c.Version
+		d.Installed = meta.IsStatusConditionTrue(app.Status.Conditions, status.ExternalInstalled)
 	}
 	repository := &api.PackageRepository{}
 	err = r.client.Get(ctx, types.NamespacedName{Name: d.Repository}, repository)

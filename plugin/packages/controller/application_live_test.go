@@ -243,14 +243,14 @@ func TestFacts(t *testing.T) {
 		Data:       map[string]string{PlatformKey: "applications: {ingressClass: traefik}\n"},
 	}
 	w.create(platform)
-	values := func() (v map[string]any) {
+	values := func() (v Platform) {
 		w.runtime.locked(func() { v = w.runtime.platform })
 		return v
 	}
-	w.waitFor("the values are available in templates", func() bool { return len(values()) == 1 })
-	assert.Equal(t, map[string]any{"applications": map[string]any{"ingressClass": "traefik"}}, values())
+	w.waitFor("the values are available in templates", func() bool { return len(values().Values) == 1 })
+	assert.Equal(t, map[string]any{"applications": map[string]any{"ingressClass": "traefik"}}, values().Values)
 	patch(w, platform, `{"data":{"platform.yaml":"a: ["}}`)
-	w.waitFor("an invalid document counts as empty", func() bool { return len(values()) == 0 })
+	w.waitFor("an invalid document is reported", func() bool { return values().Err != nil })
 	require.NoError(t, w.client.Delete(t.Context(), m))
 }
 

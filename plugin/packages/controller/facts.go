@@ -15,14 +15,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
-)
-
-const (
-	// PlatformConfigMap is a ConfigMap. Its key PlatformKey holds a YAML mapping that is
-	// merged over the defaults of .Platform in templates.
-	PlatformConfigMap = "platform"
-	PlatformKey       = "platform.yaml"
 )
 
 // kubernetesService exists once the cluster is bootstrapped.
@@ -63,17 +55,17 @@ func (r *facts) refresh(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	values, err := r.values(ctx)
+	platform, err := r.readPlatform(ctx)
 	if err != nil {
 		return err
 	}
-	r.runtime.SetPlatform(values)
+	r.runtime.SetPlatform(platform)
 	r.runtime.SetFacts(f)
 	return nil
 }
 
 func (r *facts) collect(ctx context.Context) (Facts, error) {
-	f := Facts{Platform: r.platform, Modules: map[string]string{}, Needs: map[string]map[string]string{}}
+	f := Facts{Platform: r.platform}
 	version, err := r.discovery.ServerVersion()
 	if err != nil {
 		return f, fmt.Errorf("get the server version: %w", err)
@@ -84,14 +76,7 @@ func (r *facts) collect(ctx context.Context) (Facts, error) {
 	if err := r.client.List(ctx, list); err != nil {
 		return f, fmt.Errorf("list modules: %w", err)
 	}
-	for i := range list.Items {
-		if m := &list.Items[i]; m.Enabled() {
-			f.Modules[m.Name] = m.Properties.Version
-			if needs := m.Properties.Requirements; needs != nil {
-				f.Needs[m.Name] = needs.Modules
-			}
-		}
-	}
+	f = f.WithModules(list.Items)
 	err = r.client.Get(ctx, kubernetesService(), &corev1.Service{})
 	if err != nil && !apierrors.IsNotFound(err) {
 		return f, fmt.Errorf("get Service %s: %w", kubernetesService(), err)
@@ -108,25 +93,4 @@ func (r *facts) note(version string) {
 		r.log.Info("the Kubernetes version changed", "before", r.lastVersion, "now", version)
 	}
 	r.lastVersion = version
-}
-
-// values reads the ConfigMap. If it is invalid, values logs the error and ignores the
-// ConfigMap completely, so that no objects are rendered from partial values.
-func (r *facts) values(ctx context.Context) (map[string]any, error) {
-	m := &corev1.ConfigMap{}
-	name := types.NamespacedName{Namespace: r.namespace, Name: PlatformConfigMap}
-	err := r.client.Get(ctx, name, m)
-	if apierrors.IsNotFound(err) {
-		return map[string]any{}, nil
-	}
-	if err != nil {
-		return nil, fmt.Errorf("get ConfigMap %s: %w", name, err)
-	}
-	values, err := yamlio.DecodeMap([]byte(m.Data[PlatformKey]), "", yamlio.Data)
-	if err != nil {
-		r.log.Error("ignoring the invalid platform ConfigMap",
-			"configmap", name.String(), "key", PlatformKey, "error", err)
-		return map[string]any{}, nil
-	}
-	return values, nil
 }

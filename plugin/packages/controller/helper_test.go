@@ -48,7 +48,7 @@ type stub struct {
 	removals map[string]int
 	removed  map[string]bool
 	facts    []Facts
-	platform map[string]any
+	platform Platform
 	running  bool
 }
 
@@ -75,7 +75,7 @@ func (s *stub) Remove(d Desired) (done bool, err error) {
 
 func (s *stub) SetFacts(f Facts) { s.locked(func() { s.facts = append(s.facts, f) }) }
 
-func (s *stub) SetPlatform(values map[string]any) { s.locked(func() { s.platform = values }) }
+func (s *stub) SetPlatform(p Platform) { s.locked(func() { s.platform = p }) }
 
 func (s *stub) locked(f func()) {
 	s.mu.Lock()

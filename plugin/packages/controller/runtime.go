@@ -14,11 +14,14 @@ type Desired = runtime.Desired
 // Facts are the properties of the cluster that requirements are checked against.
 type Facts = runtime.Facts
 
+// Platform has the values that templates see as .Platform.
+type Platform = runtime.Platform
+
 // Runtime runs applications. *runtime.Runtime implements it. It reports its findings to a
 // status.Store. Except for Run, its methods return without waiting for work to finish.
 type Runtime interface {
 	// Run runs until the context ends and all its work has stopped. applications is the
-	// complete list: anything installed for other Applications is uninstalled.
+	// complete list: other releases are uninstalled, unless they have volume claims.
 	Run(ctx context.Context, applications []Desired) error
 	// Update sets the desired state of an application. An unchanged state has no effect.
 	Update(d Desired) error
@@ -29,7 +32,6 @@ type Runtime interface {
 	Requirements(name string, wanted bundle.Requirements) schedule.Decision
 	// SetFacts sets the properties of the cluster.
 	SetFacts(f Facts)
-	// SetPlatform sets the values that templates see as .Platform in addition to its
-	// defaults.
-	SetPlatform(values map[string]any)
+	// SetPlatform sets the values for templates.
+	SetPlatform(p Platform)
 }

@@ -41,6 +41,7 @@ const (
 	SettingsChanged    Trigger = "SettingsChanged"
 	MaintenanceChanged Trigger = "MaintenanceChanged"
 	HookValuesChanged  Trigger = "HookValuesChanged"
+	PlatformChanged    Trigger = "PlatformChanged"
 	DriftDetected      Trigger = "DriftDetected"
 	DesiredChanged     Trigger = "DesiredStateChanged"
 )

@@ -39,6 +39,8 @@ type Desired struct {
 	// restart. They aren't part of the desired state.
 	Applied        map[string]any
 	AppliedVersion string
+	// Installed is false before the first apply has succeeded, and during a suspension.
+	Installed bool
 }
 
 // InstanceName returns NAMESPACE.NAME.
@@ -68,6 +70,14 @@ func (d Desired) registry() render.Registry {
 	return render.Registry{Name: d.Repository, Repository: r.Repo, DockerConfig: r.DockerCfg, Login: r.Login, Password: r.Password, Scheme: r.Scheme, CA: r.CA}
 }
 
+// Platform has the values that templates see as .Platform in addition to its defaults.
+type Platform struct {
+	Values map[string]any
+	// Err is set if the values are invalid. Then nothing is rendered, because the defaults would
+	// change hosts and other settings of running applications.
+	Err error
+}
+
 // Facts are the properties of the cluster that requirements are checked against.
 type Facts struct {
 	// Kubernetes and Platform are versions, or "" if unknown.
@@ -78,6 +88,39 @@ type Facts struct {
 	Modules map[string]string
 	// Needs maps modules to the modules they require, with version ranges.
 	Needs map[string]map[string]string
+}
+
+// WithModules returns the facts with these modules.
+func (f Facts) WithModules(all []api.Module) Facts {
+	f.Modules, f.Needs = map[string]string{}, map[string]map[string]string{}
+	for i := range all {
+		if m := &all[i]; m.Enabled() {
+			f.Modules[m.Name] = m.Properties.Version
+			if needs := m.Properties.Requirements; needs != nil {
+				f.Needs[m.Name] = needs.Modules
+			}
+		}
+	}
+	return f
+}
+
+// Suspends returns the reason why the controller would uninstall an application with these
+// requirements, or "".
+func (f Facts) Suspends(r bundle.Requirements) string {
+	s := schedule.New()
+	_, _ = f.set(s) // a module in a cycle counts as disabled
+	facts, modules := s.Facts()
+	if d := schedule.Decide(r, facts, modules); !d.Unchecked {
+		return d.Message
+	}
+	return ""
+}
+
+// set passes the facts to a scheduler. The error names modules that count as disabled.
+func (f Facts) set(s *schedule.Scheduler) ([]schedule.Event, error) {
+	events := s.SetFacts(schedule.Facts{Kubernetes: f.Kubernetes, Deckhouse: f.Platform, Bootstrapped: f.Bootstrapped})
+	more, err := s.SetModules(f.nodes())
+	return append(events, more...), err
 }
 
 func (f Facts) nodes() []schedule.Node {

@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/lifecycle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/schedule"
@@ -30,12 +32,17 @@ func (r *Runtime) dispatch(events []schedule.Event) {
 
 // reportDecision reports whether the requirements are met.
 func (r *Runtime) reportDecision(a *app, d schedule.Decision) {
-	if d.Enabled() {
-		r.Store.Set(a.name, status.True(status.RequirementsMet))
-		return
+	c := status.False(status.RequirementsMet, d.Reason, d.Message)
+	switch {
+	case d.Enabled():
+		c.Status = metav1.ConditionTrue
+	case d.Unchecked && a.desired.Installed: // the new version waits, which is no suspension
+		c.Status = metav1.ConditionUnknown
 	}
-	r.Log.Info("requirements are not met", "application", a.name, "reason", d.Reason, "message", d.Message)
-	r.Store.Set(a.name, status.False(status.RequirementsMet, d.Reason, d.Message))
+	if d.Message != "" {
+		r.Log.Info("requirements are not met", "application", a.name, "reason", d.Reason, "message", d.Message)
+	}
+	r.Store.Set(a.name, c)
 }
 
 // runConditions lists the conditions that a run reports.

@@ -28,6 +28,7 @@ type Releases interface {
 	Uninstall(ctx context.Context, namespace, instance string, waits func([]release.Waiting)) error
 	SavedValues(ctx context.Context, of release.Request) ([]byte, error)
 	Installed(ctx context.Context) ([]release.Found, error)
+	HasClaims(ctx context.Context, namespace, instance string) (bool, error)
 	Latest(ctx context.Context, namespace, instance string) (*release.Revision, error)
 }
 

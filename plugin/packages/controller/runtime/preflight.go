@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release"
 )
 
 // preflight cleans up after earlier processes before anything is scheduled. It uninstalls
@@ -31,12 +32,28 @@ func (r *Runtime) preflight(ctx context.Context, applications []Desired) error {
 		if wanted[name] || !r.manages(f.Namespace) {
 			continue
 		}
-		r.Log.Info("uninstalling a release that has no Application", "application", name)
-		if _, err := r.Remove(Desired{Namespace: f.Namespace, Name: f.Instance}); err != nil {
+		if err := r.removeAbandoned(ctx, f); err != nil {
 			return err
 		}
 	}
 	return r.tidy(wanted)
+}
+
+// removeAbandoned uninstalls a release without an Application, unless it has claims. After a restore
+// from a backup, the Application may still come, and needs the Secrets of the release too.
+func (r *Runtime) removeAbandoned(ctx context.Context, f release.Found) error {
+	name := api.InstanceName(f.Namespace, f.Instance)
+	switch hasClaims, err := r.Releases.HasClaims(ctx, f.Namespace, f.Instance); {
+	case err != nil:
+		r.Log.Warn("keeping a release that has no Application, because it can't be read", "application", name, "error", err.Error())
+	case hasClaims:
+		r.Log.Warn("keeping a release that has no Application, because it has volume claims: to uninstall it, create the Application and delete it", "application", name)
+	default:
+		r.Log.Info("uninstalling a release that has no Application", "application", name)
+		_, err := r.Remove(Desired{Namespace: f.Namespace, Name: f.Instance})
+		return err
+	}
+	return nil
 }
 
 // tidy deletes links of applications that no longer exist, and bundles without links.

@@ -10,6 +10,7 @@ import (
 
 	"k8s.io/utils/clock"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/instance"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/journal"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/lifecycle"
@@ -84,7 +85,7 @@ type Runtime struct {
 	apps      map[string]*app
 	removed   map[string]bool
 	scheduler *schedule.Scheduler
-	platform  map[string]any
+	platform  Platform
 }
 
 // New returns a Runtime without applications.
@@ -123,7 +124,7 @@ func New(o Options) (*Runtime, error) {
 }
 
 // Run runs until the context ends and all its work has stopped. applications is the
-// complete list: anything installed for other Applications is uninstalled.
+// complete list: other releases are uninstalled, unless they have volume claims.
 func (r *Runtime) Run(ctx context.Context, applications []Desired) error {
 	watching, unwatch := context.WithCancel(ctx)
 	var drifting sync.WaitGroup
@@ -171,20 +172,24 @@ func (r *Runtime) close() error {
 func (r *Runtime) SetFacts(f Facts) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	events := r.scheduler.SetFacts(schedule.Facts{Kubernetes: f.Kubernetes, Deckhouse: f.Platform, Bootstrapped: f.Bootstrapped})
-	more, err := r.scheduler.SetModules(f.nodes())
+	events, err := f.set(r.scheduler)
 	if err != nil {
 		r.Log.Error("some modules are treated as disabled", "error", err.Error())
 	}
-	r.dispatch(append(events, more...))
+	r.dispatch(events)
 }
 
-// SetPlatform sets the values that templates see as .Platform in addition to its defaults.
-// Applications use them from their next run on.
-func (r *Runtime) SetPlatform(values map[string]any) {
+// SetPlatform sets the values for templates. A valid change starts a run of every application.
+func (r *Runtime) SetPlatform(p Platform) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.platform = values
+	isNew := r.platform.Err != nil || !object.Equal(r.platform.Values, p.Values)
+	r.platform = p
+	if p.Err == nil && isNew {
+		for _, a := range r.apps {
+			r.again(a, lifecycle.PlatformChanged)
+		}
+	}
 }
 
 // Update sets the desired state of an application. An unchanged state has no effect.

@@ -62,7 +62,7 @@ func (r *Runtime) node(a *app, loaded *instance.Instance) schedule.Node {
 	}
 	return schedule.Node{
 		Kind: schedule.Application, Name: a.name, Version: definition.Version, Order: schedule.ApplicationOrder,
-		Requirements: definition.Requirements,
+		Requirements: definition.Requirements, Installed: a.desired.Installed && a.desired.AppliedVersion == a.desired.Version,
 	}
 }
 

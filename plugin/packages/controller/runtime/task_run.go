@@ -69,8 +69,11 @@ func (r *Runtime) renderRequest(ctx context.Context, v view) (render.Request, er
 	r.mu.Lock()
 	platform := r.platform
 	r.mu.Unlock()
+	if platform.Err != nil {
+		return render.Request{}, platform.Err
+	}
 	return render.Request{
-		Registry: v.desired.registry(), Platform: platform, Capabilities: capabilities, Lookup: r.Cluster.Lookup, Engine: r.Engine,
+		Registry: v.desired.registry(), Platform: platform.Values, Capabilities: capabilities, Lookup: r.Cluster.Lookup, Engine: r.Engine,
 		Kinds: func(gk schema.GroupKind, version string) (namespaced, known bool, err error) {
 			return r.Cluster.Namespaced(ctx, gk, version)
 		},

@@ -1,6 +1,7 @@
 package schedule
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
@@ -32,27 +33,43 @@ const (
 type Decision struct {
 	Kind Verdict `json:"kind"`
 	// Reason is a single word. Message names the requirement, the expected value and the
-	// actual one. Both are empty for Enable.
+	// actual one. Both are empty if all requirements are met.
 	Reason  string `json:"reason"`
 	Message string `json:"message"`
+	// Unchecked means that a fact is unknown. A new application then waits, and an installed one
+	// keeps running.
+	Unchecked bool `json:"unchecked,omitempty"`
 }
 
 // Enabled reports whether the node may run.
 func (d Decision) Enabled() bool { return d.Kind == Enable }
 
-// Fold combines the decisions of all rules. The first Forbid wins. Otherwise the last
-// decision with a verdict counts.
+// forInstalled returns the decision for a node that is installed. Only a known fact stops it.
+func (d Decision) forInstalled() Decision {
+	if d.Unchecked {
+		d.Kind, d.Message = Enable, "not checked: "+d.Message
+	}
+	return d
+}
+
+// Fold combines the decisions of all rules. The first Forbid wins, and one with known facts wins
+// over an unchecked one. Otherwise the last decision with a verdict counts.
 func Fold(all ...Decision) Decision {
-	var last Decision
+	var last, unchecked Decision
 	for _, d := range all {
-		switch d.Kind {
-		case Forbid:
+		switch {
+		case d.Unchecked:
+			unchecked = cmp.Or(unchecked, d)
+		case d.Kind == Forbid:
 			return d
-		case Enable, Disable:
+		case d.Kind != "":
 			last = d
 		}
 	}
-	return last
+	if last.Kind == Disable {
+		return last
+	}
+	return cmp.Or(unchecked, last)
 }
 
 // Decide checks the requirements of an application against the cluster and its enabled
@@ -65,7 +82,7 @@ func bootstrap(f Facts) Decision {
 	if f.Bootstrapped {
 		return Decision{}
 	}
-	return Decision{Forbid, ReasonBootstrap, "the cluster bootstrap is not complete yet"}
+	return Decision{Kind: Forbid, Reason: ReasonBootstrap, Message: "the cluster bootstrap is not complete yet", Unchecked: true}
 }
 
 // requirements returns the decisions of the rules for package.yaml.
@@ -96,12 +113,13 @@ func notEnabled(m bundle.ModuleRequirement) Decision {
 	if !m.Constraint.IsZero() {
 		message += fmt.Sprintf(" (wanted %s)", m.Constraint)
 	}
-	return Decision{Forbid, ReasonNotEnabled, message}
+	return Decision{Kind: Forbid, Reason: ReasonNotEnabled, Message: message}
 }
 
 func unmet(reason string, all []bundle.Unmet) Decision {
-	if len(all) == 0 {
-		return Decision{}
+	var each []Decision
+	for _, u := range all {
+		each = append(each, Decision{Kind: Forbid, Reason: reason, Message: u.String(), Unchecked: u.Unchecked})
 	}
-	return Decision{Forbid, reason, all[0].String()}
+	return Fold(each...)
 }

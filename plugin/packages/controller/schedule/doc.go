@@ -33,6 +33,8 @@
 //     the path. Nothing changes then.
 //   - There are no events before Resume. Resume returns the events for all changes until
 //     then.
-//   - An application whose first decision isn't Enable gets a TakeAway event, because an
+//   - Only a known fact causes a TakeAway event. With an unknown one, an installed application
+//     keeps running, and a new application or version waits.
+//   - An application whose first decision is a known Forbid gets a TakeAway event, because an
 //     earlier process may have installed it.
 package schedule

@@ -20,6 +20,9 @@ func (s *Scheduler) evaluate() []Event {
 	for _, n := range s.nodes {
 		if n.Kind == Application {
 			n.decision = s.addModuleReason(n, Decide(n.Requirements, s.facts, modules))
+			if n.Installed {
+				n.decision = n.decision.forInstalled()
+			}
 		}
 		n.effective = s.effective(n, nil)
 	}
@@ -96,10 +99,10 @@ func (d *moduleDecider) decide(n *node) {
 	d.decided[n.Name] = true
 	rules := []Decision{{Kind: Enable}}
 	if n.Disabled != "" {
-		rules[0] = Decision{Disable, ReasonModule, n.Disabled}
+		rules[0] = Decision{Kind: Disable, Reason: ReasonModule, Message: n.Disabled}
 	}
 	rules = append(rules, requirements(n.Requirements, d.facts, d.enabledFor(n))...)
-	n.decision = d.addModuleReason(n, Fold(rules...))
+	n.decision = d.addModuleReason(n, Fold(rules...)).forInstalled()
 }
 
 // enabledFor returns the modules that count as enabled for a module: all declared modules, except
@@ -180,18 +183,19 @@ func (s *Scheduler) mayRun(n *node) bool {
 // updateState updates the state of an application and returns the resulting events.
 func (s *Scheduler) updateState(n *node) []Event {
 	var events []Event
-	first := n.reported == nil
-	if first || *n.reported != n.decision {
+	wasTakenAway := n.reported != nil && !n.reported.Enabled() && !n.reported.Unchecked
+	if n.reported == nil || *n.reported != n.decision {
 		reported := n.decision
 		n.reported = &reported
 		events = append(events, Event{Kind: Decided, Name: n.Name, Decision: reported})
 	}
 	switch {
+	case !n.decision.Enabled() && n.decision.Unchecked: // it waits, and an earlier version keeps its objects
 	case !n.decision.Enabled():
-		if n.state != Idle || first {
+		if !wasTakenAway {
 			events = append(events, Event{Kind: TakeAway, Name: n.Name, Reason: n.decision.Reason, Decision: n.decision})
 		}
-		n.state, n.reason = Idle, ""
+		n.state, n.reason, n.Installed = Idle, "", false
 	case n.state == Idle && s.mayRun(n):
 		events = append(events, s.schedule(n, reasonRequirementsMet))
 	case n.state != Idle && n.seen != s.versions(n):
@@ -201,7 +205,7 @@ func (s *Scheduler) updateState(n *node) []Event {
 }
 
 func (s *Scheduler) schedule(n *node, reason string) Event {
-	n.state, n.reason, n.seen = Scheduled, reason, s.versions(n)
+	n.state, n.reason, n.seen, n.Installed = Scheduled, reason, s.versions(n), true
 	return Event{Kind: Run, Name: n.Name, Reason: reason, Decision: n.decision}
 }
 

@@ -28,22 +28,24 @@ const (
 type Node struct {
 	Kind Kind
 	Name string
-	// Version has the form vMAJOR.MINOR.PATCH. A module without a version meets no
-	// constraint.
+	// Version has the form vMAJOR.MINOR.PATCH. Constraints on a module without a version
+	// are unchecked.
 	Version string
 	Order   int
 	// Requirements come from package.yaml. Only modules can be required.
 	Requirements bundle.Requirements
 	// Disabled is the reason why a module isn't enabled, or "" if it is.
 	Disabled string
+	// Installed means that this version of an application runs already.
+	Installed bool
 }
 
 // Facts are properties of the cluster.
 type Facts struct {
-	// Kubernetes and Deckhouse are versions. If a version is "", no constraint on it is
-	// met.
+	// Kubernetes and Deckhouse are versions. If a version is "", constraints on it are
+	// unchecked.
 	Kubernetes, Deckhouse string
-	// Bootstrapped reports whether the cluster is up. Before that, no application is
+	// Bootstrapped reports whether the cluster is up. Before that, no new application is
 	// scheduled.
 	Bootstrapped bool
 }

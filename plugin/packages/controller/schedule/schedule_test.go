@@ -115,7 +115,7 @@ func TestSchedulingWaitsForRequirements(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			want := Decision{Kind: Enable}
 			if tt.reason != "" {
-				want = Decision{Forbid, tt.reason, tt.message}
+				want = Decision{Kind: Forbid, Reason: tt.reason, Message: tt.message, Unchecked: strings.HasSuffix(tt.message, "an unknown version")}
 			}
 			assert.Equal(t, want, Decide(tt.r, facts, modules))
 		})
@@ -127,8 +127,8 @@ func TestSchedulingWaitsForRequirements(t *testing.T) {
 }
 
 func TestFold(t *testing.T) {
-	enable, disable := Decision{Kind: Enable}, Decision{Disable, "d", ""}
-	one, two := Decision{Forbid, "1", ""}, Decision{Forbid, "2", ""}
+	enable, disable := Decision{Kind: Enable}, Decision{Kind: Disable, Reason: "d", Message: ""}
+	one, two := Decision{Kind: Forbid, Reason: "1", Message: ""}, Decision{Kind: Forbid, Reason: "2", Message: ""}
 	assert.Equal(t, one, Fold(enable, one, disable, two))
 	assert.Equal(t, disable, Fold(enable, disable, Decision{}))
 	assert.Equal(t, enable, Fold(disable, enable))
@@ -177,7 +177,7 @@ func TestNoEventsBeforeResume(t *testing.T) {
 func TestSchedulingWaitsForTheBootstrap(t *testing.T) {
 	s := New()
 	s.Resume()
-	assert.Equal(t, []string{"decided ns.a forbid", "disable ns.a RequirementsBootstrap"}, put(t, s, app("ns.a", bundle.Requirements{})))
+	assert.Equal(t, []string{"decided ns.a forbid"}, put(t, s, app("ns.a", bundle.Requirements{})))
 	assert.Equal(t, []string{"decided ns.a enable", "schedule ns.a RequirementsMet"}, texts(s.SetFacts(Facts{Bootstrapped: true})))
 }
 
@@ -215,11 +215,11 @@ func TestRequirementCycleIsRefusedWithItsPath(t *testing.T) {
 	require.EqualError(t, err, "modules: requirements form a cycle: b → a → b")
 	assert.Contains(t, s.Dump().Nodes, "d", "the other modules take effect")
 	const message = "requirements form a cycle: b → a → b"
-	assert.Equal(t, Decision{Disable, ReasonModule, message}, s.Dump().Nodes["b"].Decision, "the decision has the reason")
-	assert.Equal(t, Decision{Forbid, ReasonNotEnabled, "dependency 'b' not enabled: " + message}, s.Dump().Nodes["a"].Decision)
+	assert.Equal(t, Decision{Kind: Disable, Reason: ReasonModule, Message: message}, s.Dump().Nodes["b"].Decision, "the decision has the reason")
+	assert.Equal(t, Decision{Kind: Forbid, Reason: ReasonNotEnabled, Message: "dependency 'b' not enabled: " + message}, s.Dump().Nodes["a"].Decision)
 	_, err = s.Put(app("demo.shop", bundle.Requirements{Mandatory: required(t, "d", "a")}))
 	require.NoError(t, err)
-	assert.Equal(t, Decision{Forbid, ReasonNotEnabled, "dependency 'a' not enabled: dependency 'b' not enabled: " + message}, s.Dump().Nodes["demo.shop"].Decision)
+	assert.Equal(t, Decision{Kind: Forbid, Reason: ReasonNotEnabled, Message: "dependency 'a' not enabled: dependency 'b' not enabled: " + message}, s.Dump().Nodes["demo.shop"].Decision)
 	require.ErrorContains(t, s.Check(app("d", bundle.Requirements{})), "a module with that name already exists")
 }
 
@@ -241,7 +241,7 @@ func TestDecisionsDoNotDependOnTheOrder(t *testing.T) {
 		for _, name := range []string{"a", "b", "c", "d"} {
 			assert.Equal(t, Active, all[name].State, name)
 		}
-		assert.Equal(t, Decision{Forbid, ReasonNotEnabled, "dependency 'not-there' not enabled"}, all["lonely"].Decision)
+		assert.Equal(t, Decision{Kind: Forbid, Reason: ReasonNotEnabled, Message: "dependency 'not-there' not enabled"}, all["lonely"].Decision)
 		assert.Equal(t, Idle, all["x"].State, "the module depends on a refused one")
 		events := append(setLater(t, s, nodes), put(t, s, app("ns.top", bundle.Requirements{Mandatory: required(t, "a")}))...)
 		assert.Equal(t, []string{"decided ns.top enable", "schedule ns.top RequirementsMet"}, events)
@@ -270,7 +270,7 @@ func TestModulesCanRequireModules(t *testing.T) {
 	events, err = s.SetModules([]Node{a, b})
 	require.NoError(t, err)
 	assert.Equal(t, []string{"decided ns.x forbid", "disable ns.x DependencyNotEnabled"}, texts(events))
-	assert.Equal(t, Decision{Disable, ReasonModule, b.Disabled}, s.Dump().Nodes["b"].Decision)
+	assert.Equal(t, Decision{Kind: Disable, Reason: ReasonModule, Message: b.Disabled}, s.Dump().Nodes["b"].Decision)
 	assert.Equal(t, ReasonNotEnabled, s.Dump().Nodes["a"].Decision.Reason)
 }
 
@@ -335,5 +335,41 @@ func TestEventsMatchRequirementsAfterRandomChanges(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+func TestUnknownFactsNeverUninstall(t *testing.T) {
+	known := Facts{Kubernetes: "v1.37.2", Deckhouse: "v1.70.0", Bootstrapped: true}
+	r := bundle.Requirements{
+		Kubernetes: constraint(t, ">= 1.29"), Deckhouse: constraint(t, ">= 1.60"), Mandatory: required(t, "dns >= 1"),
+		AnyOf: []bundle.ModuleGroup{{Name: "net", Modules: required(t, "x", "ingress >= 1")}},
+	}
+	for name, tt := range map[string]struct {
+		facts   Facts
+		modules []string
+	}{
+		"platform":            {Facts{Kubernetes: "v1.37.2", Bootstrapped: true}, []string{"dns v1.0.0", "ingress v1.0.0"}},
+		"kubernetes":          {Facts{Deckhouse: "v1.70.0", Bootstrapped: true}, []string{"dns v1.0.0", "ingress v1.0.0"}},
+		"bootstrap":           {Facts{Kubernetes: "v1.37.2", Deckhouse: "v1.70.0"}, []string{"dns v1.0.0", "ingress v1.0.0"}},
+		"a module":            {known, []string{"dns", "ingress v1.0.0"}},
+		"a module of a group": {known, []string{"dns v1.0.0", "ingress latest"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := up(t, "dns v1.0.0", "ingress v1.0.0")
+			put(t, s, app("ns.running", r))
+			events := append(texts(s.SetFacts(tt.facts)), setModules(t, s, tt.modules...)...)
+			assert.NotContains(t, strings.Join(events, "\n"), string(TakeAway))
+			assert.Contains(t, s.Dump().Nodes["ns.running"].Decision.Message, "not checked: ")
+
+			restarted := app("ns.restarted", r)
+			restarted.Installed = true
+			assert.Equal(t, []string{"decided ns.restarted enable", "schedule ns.restarted RequirementsMet"}, put(t, s, restarted))
+			assert.Equal(t, []string{"decided ns.new forbid"}, put(t, s, app("ns.new", r)))
+
+			assert.Subset(t, setModules(t, s, tt.modules[1]), []string{
+				"disable ns.running DependencyNotEnabled", "disable ns.restarted DependencyNotEnabled", "disable ns.new DependencyNotEnabled",
+			}, "a known fact still counts")
+			assert.NotContains(t, strings.Join(setModules(t, s, tt.modules...), "\n"), string(Run), "a suspended application waits like a new one")
+		})
 	}
 }

@@ -49,6 +49,9 @@ func found(c Condition) *finding {
 
 // progress returns the first step that a pipeline hasn't completed, or nil.
 func progress(in Internal, pipeline []Type) *finding {
+	if c := in.Get(RequirementsMet); c.Status == metav1.ConditionUnknown && c.Message != "" {
+		return &finding{reason: ExternalRequirementsUnmet, message: findMessage(c), internal: RequirementsMet}
+	}
 	if in.Get(Configured).Reason == ReasonSettingsChanged {
 		return &finding{reason: ReasonSettingsChanged, internal: Configured}
 	}
