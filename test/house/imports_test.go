@@ -87,7 +87,7 @@ var mayImport = map[string][]string{
 		"plugin/object", "plugin/mask", "plugin/cluster", "plugin/readiness", "plugin/packages/api", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/controller",
 	},
 	"plugin/packages/install": {
-		"plugin/object", "plugin/cluster", "plugin/packages/api", "plugin/packages/bundle", "plugin/packages/release", "plugin/packages/controller",
+		"plugin/helm", "plugin/object", "plugin/cluster", "plugin/packages/api", "plugin/packages/bundle", "plugin/packages/release", "plugin/packages/controller",
 	},
 	// Output. It depends on reports, not on a cluster.
 	"printers":             {"plugin/fields", "plugin/linediff", "plugin/object", "plugin/mask", "plugin/state", "plugin/plan", "plugin/packages/report"},

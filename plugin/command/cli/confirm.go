@@ -26,6 +26,15 @@ func (e *Env) Confirm(ctx context.Context, yes bool, question, contextName strin
 	return CheckAnswer(answer)
 }
 
+// CanAsk reports whether there is a terminal for a question.
+func (e *Env) CanAsk() bool {
+	_, done, err := e.AnswerSource()
+	if err == nil {
+		done()
+	}
+	return err == nil
+}
+
 // Ask prints a question and returns the answer. more lists answers other than yes and no.
 func (e *Env) Ask(ctx context.Context, question, contextName, more string) (string, error) {
 	in, done, err := e.AnswerSource()

@@ -57,7 +57,8 @@ namespaces, and other users can do so through it. See docs/rbac.md.
 
 The command runs "apply" with the records packages-crds and packages-controller. It
 shows the diff, asks, and waits until the controller is ready. Run it again to change
-the version or flags. It writes only changed objects and prunes obsolete ones.
+the version or flags. Omitted flags return to their defaults, with a warning.
+It writes only changed objects and prunes obsolete ones.
 "packages uninstall" removes the installation.
 
 --dry-run=client -o yaml prints the objects without contacting a cluster, with the
@@ -84,7 +85,7 @@ See docs/packages-controller.md and docs/rbac.md.`,
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.install.Args, o.install.Namespace = args, systemNamespace(cmd, env)
-			return o.run(cmd.Context(), env)
+			return o.run(cmd.Context(), env, cmd.Flags().Changed)
 		},
 	}
 	o.addFlags(cmd)
@@ -105,7 +106,7 @@ func (o *installOptions) addFlags(cmd *cobra.Command) {
 	f.BoolVar(&i.CreateNamespace, "create-namespace", i.CreateNamespace, "Create the namespace. If false, it must exist, and uninstall keeps it")
 	f.StringSliceVar(&i.Namespaces, "namespaces", nil, "Limit the controller and its permissions to these namespaces (recommended; default all)")
 	f.StringVar(&o.rights, "rbac", string(i.Rights), "Controller permissions in application namespaces: common (kinds that packages usually contain), minimal (only what the controller itself needs), cluster-admin, none (create no roles). Your own roles can extend common and minimal")
-	f.StringVar(&i.PlatformVersion, "platform-version", "", "Version to check deckhouse requirements against. If unset, all of these requirements are unmet")
+	f.StringVar(&i.PlatformVersion, "platform-version", "", "Version to check deckhouse requirements against. If unset, new applications with such a requirement wait")
 	f.BoolVar(&i.Webhook, "webhook", i.Webhook, "Install the admission webhook that validates Applications")
 	f.BoolVar(&i.Protect, "protect", i.Protect, "Install admission policies that let only the controller change objects of applications")
 	f.StringVar(&o.monitors, "prometheus", "auto", "Create a PrometheusRule and a ServiceMonitor: auto (if the cluster serves them, but not with -o), true or false")
@@ -129,7 +130,7 @@ func systemNamespace(cmd *cobra.Command, env *cli.Env) string {
 	return f.Value.String()
 }
 
-func (o *installOptions) run(ctx context.Context, env *cli.Env) error {
+func (o *installOptions) run(ctx context.Context, env *cli.Env, isGiven func(flag string) bool) error {
 	if err := o.validate(); err != nil {
 		return err
 	}
@@ -159,12 +160,7 @@ func (o *installOptions) run(ctx context.Context, env *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	if o.install.Rights == install.RightsNone {
-		env.Note("No roles are created (--rbac=none). The controller can't work until you bind roles to the user %s", o.install.User())
-	}
-	if text := o.install.Reach(); text != "" {
-		env.Warn(text)
-	}
+	o.warn(ctx, env, client, isGiven)
 	if err := o.applier.Apply(ctx, manifests); err != nil {
 		return err
 	}
@@ -172,6 +168,27 @@ func (o *installOptions) run(ctx context.Context, env *cli.Env) error {
 		env.Note("The controller runs in namespace %s. Next, create a PackageRepository and then Applications. See docs/packages-controller.md", o.install.Namespace)
 	}
 	return nil
+}
+
+// warn names the risks of an installation before the question.
+func (o *installOptions) warn(ctx context.Context, env *cli.Env, client *cluster.Client, isGiven func(flag string) bool) {
+	if o.install.Rights == install.RightsNone {
+		env.Note("No roles are created (--rbac=none). The controller can't work until you bind roles to the user %s", o.install.User())
+	}
+	if text := o.install.Reach(); text != "" {
+		env.Warn(text)
+	}
+	switch current, err := install.ReadCurrent(ctx, client, o.install.Namespace); {
+	case err != nil:
+		env.Note("not checked: which settings return to their defaults: %v", err)
+	case current != nil:
+		for _, setting := range install.Resets(*current, o.install, isGiven) {
+			env.Warn("this run resets a setting of the installation: to keep it, repeat " + setting)
+		}
+	}
+	if o.install.PlatformVersion != "" {
+		warnOfSuspensions(ctx, env, client, func(f *controller.Facts) { f.Platform = o.install.PlatformVersion })
+	}
 }
 
 func (o *installOptions) validate() error {

@@ -3,12 +3,17 @@ package packages
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/install"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/install/module"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 func newModule(env *cli.Env) *cobra.Command {
@@ -26,56 +31,105 @@ you disable it. "kubectl get modules.deckhouse.io" lists the modules.`,
 }
 
 func newModuleEnable(env *cli.Env) *cobra.Command {
-	version := ""
+	o, version := &moduleOptions{}, ""
 	cmd := &cobra.Command{
 		Use:   "enable NAME",
 		Short: "Mark a module available",
-		Args:  oneArg("NAME"),
+		Long: `Marks a module available. Applications that need another version, or that exclude the
+module, are uninstalled. The command then names them and asks, as "disable" does.`,
+		Args: oneArg("NAME"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if version != "" && !bundle.IsVersion(version) {
 				return fmt.Errorf("--version: wanted a version such as v1.2.3, found %q", version)
 			}
-			return withModules(cmd.Context(), env, func(ctx context.Context, m *module.Modules) error {
-				if err := m.Enable(ctx, args[0], version); err != nil {
-					return err
-				}
-				fmt.Fprintf(env.Out, "module.deckhouse.io/%s enabled\n", args[0])
-				return nil
+			change := func(f *controller.Facts) { f.Modules[args[0]] = version }
+			return o.run(cmd.Context(), env, args[0], change, func(m *module.Modules) (string, error) {
+				return "enabled", m.Enable(cmd.Context(), args[0], version)
 			})
 		},
 	}
-	cmd.Flags().StringVar(&version, "version", "", "Module version, such as v1.2.3. Without it, no version constraint is met")
+	cmd.Flags().StringVar(&version, "version", "", "Module version, such as v1.2.3. Without it, new applications that need a version wait")
+	o.addFlags(cmd)
 	return cmd
 }
 
 func newModuleDisable(env *cli.Env) *cobra.Command {
-	return &cobra.Command{
+	o := &moduleOptions{}
+	cmd := &cobra.Command{
 		Use:   "disable NAME",
 		Short: "Mark a module unavailable",
 		Long: `Marks a module unavailable. Applications that require it are uninstalled and stay
-Suspended. Their volumes are deleted too, unless helm.sh/resource-policy keeps them.`,
+Suspended. Their volumes are deleted too, unless helm.sh/resource-policy keeps them.
+The command names these applications and claims first, and asks on a terminal.`,
 		Args: oneArg("NAME"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return withModules(cmd.Context(), env, func(ctx context.Context, m *module.Modules) error {
-				found, err := m.Disable(ctx, args[0])
-				if err != nil {
-					return err
-				}
-				text := "disabled"
+			change := func(f *controller.Facts) { delete(f.Modules, args[0]) }
+			return o.run(cmd.Context(), env, args[0], change, func(m *module.Modules) (string, error) {
+				found, err := m.Disable(cmd.Context(), args[0])
 				if !found {
-					text = "disabled (was not enabled)"
+					return "disabled (was not enabled)", err
 				}
-				fmt.Fprintf(env.Out, "module.deckhouse.io/%s %s\n", args[0], text)
-				return nil
+				return "disabled", err
 			})
 		},
 	}
+	o.addFlags(cmd)
+	return cmd
 }
 
-func withModules(ctx context.Context, env *cli.Env, do func(context.Context, *module.Modules) error) error {
+type moduleOptions struct {
+	yes    bool
+	dryRun string
+}
+
+func (o *moduleOptions) addFlags(cmd *cobra.Command) {
+	cmd.Flags().BoolVarP(&o.yes, "yes", "y", false, "Don't ask before applications are uninstalled")
+	cmd.Flags().StringVar(&o.dryRun, "dry-run", "none", "With client, only name the applications and claims that would be removed")
+	cmd.Flags().Lookup("dry-run").NoOptDefVal = "client"
+	completeFlag(cmd, "dry-run", cobra.FixedCompletions([]string{"none", "client"}, cobra.ShellCompDirectiveNoFileComp))
+}
+
+// run shows what a change of a module uninstalls, asks, and writes it. Scripts of released versions
+// have no --yes, so it only asks on a terminal.
+func (o *moduleOptions) run(ctx context.Context, env *cli.Env, name string, change func(*controller.Facts), write func(*module.Modules) (string, error)) error {
+	if o.dryRun != "none" && o.dryRun != "client" {
+		return fmt.Errorf("--dry-run: wanted none or client, found %q", o.dryRun)
+	}
 	client, err := env.Connect()
 	if err != nil {
 		return err
 	}
-	return do(ctx, &module.Modules{Cluster: client})
+	modules := &module.Modules{Cluster: client}
+	if _, err := modules.Check(ctx, name); err != nil {
+		return err
+	}
+	isRisky := warnOfSuspensions(ctx, env, client, change)
+	result := "not changed (dry run)"
+	if o.dryRun == "none" {
+		if err := env.Confirm(ctx, o.yes || !isRisky || !env.CanAsk(), "Change module "+name, client.Context().Context); err != nil {
+			return err
+		}
+		if result, err = write(modules); err != nil {
+			return err
+		}
+	}
+	fmt.Fprintf(env.Out, "module.deckhouse.io/%s %s\n", name, result)
+	return nil
+}
+
+// warnOfSuspensions names the applications and claims that a change of the facts removes. It reports
+// whether there may be any.
+func warnOfSuspensions(ctx context.Context, env *cli.Env, client *cluster.Client, change func(*controller.Facts)) bool {
+	found, err := install.FindSuspensions(ctx, client, change)
+	if err != nil {
+		env.Warn("not checked: which applications this uninstalls: " + err.Error())
+	}
+	for _, s := range found {
+		text := "application " + s.Application + " will be uninstalled: " + s.Reason
+		if len(s.Claims) > 0 {
+			text += ". That deletes the data of " + wording.Count(len(s.Claims), "claim") + ": " + strings.Join(s.Claims, ", ")
+		}
+		env.Warn(text)
+	}
+	return err != nil || len(found) > 0
 }

@@ -41,7 +41,7 @@ func otherKinds() []string {
 // FindRemaining finds the objects that are left. It skips kinds that the cluster doesn't serve.
 func FindRemaining(ctx context.Context, c *cluster.Client) (Remaining, error) {
 	left := Remaining{Others: map[string][]*unstructured.Unstructured{}}
-	_, apps, err := listKind(ctx, c, api.KindApplication)
+	_, apps, err := listKind(ctx, c, api.KindApplication, cluster.ListOptions{MetadataOnly: true})
 	if err != nil {
 		return left, err
 	}
@@ -50,7 +50,7 @@ func FindRemaining(ctx context.Context, c *cluster.Client) (Remaining, error) {
 	}
 	slices.Sort(left.Applications)
 	for _, kind := range otherKinds() {
-		_, found, err := listKind(ctx, c, kind)
+		_, found, err := listKind(ctx, c, kind, cluster.ListOptions{MetadataOnly: true})
 		if err != nil {
 			return left, err
 		}
@@ -61,7 +61,7 @@ func FindRemaining(ctx context.Context, c *cluster.Client) (Remaining, error) {
 	return left, nil
 }
 
-func listKind(ctx context.Context, c *cluster.Client, kind string) (cluster.Mapping, []*unstructured.Unstructured, error) {
+func listKind(ctx context.Context, c *cluster.Client, kind string, o cluster.ListOptions) (cluster.Mapping, []*unstructured.Unstructured, error) {
 	m, err := c.Mapping(ctx, schema.GroupKind{Group: api.Group, Kind: kind}, api.Version)
 	var none *cluster.ErrNoKind
 	if errors.As(err, &none) {
@@ -70,7 +70,7 @@ func listKind(ctx context.Context, c *cluster.Client, kind string) (cluster.Mapp
 	if err != nil {
 		return m, nil, fmt.Errorf("check whether the cluster serves %s: %w", kind, err)
 	}
-	found, err := c.List(ctx, m, cluster.ListOptions{MetadataOnly: true})
+	found, err := c.List(ctx, m, o)
 	if apierrors.IsNotFound(err) {
 		return m, nil, nil // the definition was deleted in the meantime
 	}
@@ -88,7 +88,7 @@ func ourFinalizers() []string { return []string{api.FinalizerRepository, api.Fin
 // stopped.
 func RemoveFinalizers(ctx context.Context, c *cluster.Client) error {
 	for _, kind := range otherKinds() {
-		m, found, err := listKind(ctx, c, kind)
+		m, found, err := listKind(ctx, c, kind, cluster.ListOptions{MetadataOnly: true})
 		if err != nil {
 			return err
 		}

@@ -31,14 +31,11 @@ var ErrDeckhouse = errors.New("Deckhouse itself runs in this cluster: use a Modu
 
 // Enable records that a module is enabled. version may be "".
 func (m *Modules) Enable(ctx context.Context, name, version string) error {
-	mapping, err := m.prepare(ctx, name)
+	mapping, err := m.Check(ctx, name)
 	if err != nil {
 		return err
 	}
-	properties := map[string]any{}
-	if version != "" {
-		properties["version"] = version
-	}
+	properties := map[string]any{"version": version} // an apply can't remove the last field of the mapping
 	body := map[string]any{
 		"apiVersion": api.GroupVersion().String(), "kind": api.KindModule, "metadata": map[string]any{"name": name},
 		"properties": properties, "status": map[string]any{"phase": api.ModuleReady},
@@ -51,7 +48,7 @@ func (m *Modules) Enable(ctx context.Context, name, version string) error {
 
 // Disable deletes the record of a module. found is false if there was none.
 func (m *Modules) Disable(ctx context.Context, name string) (found bool, err error) {
-	mapping, err := m.prepare(ctx, name)
+	mapping, err := m.Check(ctx, name)
 	if err != nil {
 		return false, err
 	}
@@ -62,9 +59,9 @@ func (m *Modules) Disable(ctx context.Context, name string) (found bool, err err
 	return err == nil, nil
 }
 
-// prepare checks the name of the module and that Deckhouse doesn't run. It returns the mapping
+// Check checks the name of the module and that Deckhouse doesn't run. It returns the mapping
 // of Module.
-func (m *Modules) prepare(ctx context.Context, name string) (cluster.Mapping, error) {
+func (m *Modules) Check(ctx context.Context, name string) (cluster.Mapping, error) {
 	if reasons := validation.IsDNS1123Subdomain(name); len(reasons) > 0 {
 		return cluster.Mapping{}, fmt.Errorf("module name %q: %s", name, strings.Join(reasons, "; "))
 	}

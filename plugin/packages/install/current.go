@@ -1,0 +1,140 @@
+package install
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/admission"
+)
+
+// ReadCurrent returns the options of the installation in a namespace, as far as its objects show them.
+// It returns nil if the controller isn't installed.
+func ReadCurrent(ctx context.Context, c *cluster.Client, namespace string) (*Options, error) {
+	live, err := get(ctx, c, schema.GroupKind{Group: "apps", Kind: "Deployment"}, namespace, name)
+	if live == nil {
+		return nil, err
+	}
+	var d appsv1.Deployment
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(live.Object, &d); err != nil {
+		return nil, fmt.Errorf("read Deployment %s/%s: %w", namespace, name, err)
+	}
+	o := readDeployment(&d)
+	guard := object.RefOf(admission.Policies(nil)[0])
+	policy, err := get(ctx, c, guard.GroupKind(), "", guard.Name)
+	if err != nil {
+		return nil, err
+	}
+	o.Protect = policy != nil
+	o.Rights, err = readRights(ctx, c)
+	return &o, err
+}
+
+func readDeployment(d *appsv1.Deployment) Options {
+	pod := d.Spec.Template
+	o := Options{Namespace: d.Namespace, Replicas: int(*d.Spec.Replicas), Annotations: maps.Clone(pod.Annotations)}
+	maps.DeleteFunc(o.Annotations, func(key, _ string) bool { return strings.HasPrefix(key, "kubectl.kubernetes.io/") })
+	for _, s := range pod.Spec.ImagePullSecrets {
+		o.PullSecrets = append(o.PullSecrets, s.Name)
+	}
+	at := max(slices.IndexFunc(pod.Spec.Containers, func(c corev1.Container) bool { return c.Name == containerName }), 0)
+	container := pod.Spec.Containers[at]
+	o.Image, o.Requests, o.Limits = container.Image, toTexts(container.Resources.Requests), toTexts(container.Resources.Limits)
+	always := args(o)
+	for _, arg := range container.Args {
+		switch flag, value, _ := strings.Cut(arg, "="); {
+		case flag == "--namespaces":
+			o.Namespaces = append(o.Namespaces, value)
+		case flag == "--platform-version":
+			o.PlatformVersion = value
+		case slices.Contains([]string{"--webhook-service", "--webhook-bind-address"}, flag):
+			o.Webhook = true
+		case !slices.Contains(always, any(arg)):
+			o.Args = append(o.Args, arg)
+		}
+	}
+	return o
+}
+
+func toTexts(resources corev1.ResourceList) map[string]string {
+	out := map[string]string{}
+	for key, amount := range resources {
+		out[string(key)] = amount.String()
+	}
+	return out
+}
+
+// readRights finds the value of --rbac by the objects that only it creates.
+func readRights(ctx context.Context, c *cluster.Client) (Rights, error) {
+	for _, sign := range []struct {
+		rights     Rights
+		kind, name string
+	}{{RightsCommon, "ClusterRole", nameCommon}, {RightsMinimal, "ClusterRole", nameMinimal}, {RightsAll, "ClusterRoleBinding", name}} {
+		if found, err := get(ctx, c, schema.GroupKind{Group: "rbac.authorization.k8s.io", Kind: sign.kind}, "", sign.name); found != nil || err != nil {
+			return sign.rights, err
+		}
+	}
+	return RightsNone, nil
+}
+
+// get returns nil if the object or its kind doesn't exist.
+func get(ctx context.Context, c *cluster.Client, kind schema.GroupKind, namespace, name string) (*unstructured.Unstructured, error) {
+	var live *unstructured.Unstructured
+	m, err := c.Mapping(ctx, kind, "v1")
+	if err == nil {
+		live, err = c.Get(ctx, m, namespace, name)
+	}
+	if none := (*cluster.ErrNoKind)(nil); err != nil && !apierrors.IsNotFound(err) && !errors.As(err, &none) {
+		return nil, fmt.Errorf("get %s %s: %w", kind.Kind, name, err)
+	}
+	return live, nil
+}
+
+// Resets returns the settings of the current installation that the next one loses because their flags
+// aren't given, as these flags. It shows no values of annotations and arguments, which may be secret.
+func Resets(current, next Options, isGiven func(flag string) bool) []string {
+	if strings.HasPrefix(current.Image, imageRepository+":") {
+		current.Image = next.Image // that is the upgrade
+	}
+	before, after := current.flags(), next.flags()
+	var out []string
+	for _, flag := range slices.Sorted(maps.Keys(before)) {
+		if before[flag] != after[flag] && !isGiven(flag) {
+			out = append(out, "--"+flag+"="+before[flag])
+		}
+	}
+	if len(current.Args) > 0 && len(next.Args) == 0 {
+		out = append(out, "the arguments after --")
+	}
+	return out
+}
+
+func (o Options) flags() map[string]string {
+	pairs := func(m map[string]string, show func(string) string) string {
+		var all []string
+		for _, key := range slices.Sorted(maps.Keys(m)) {
+			all = append(all, key+"="+show(m[key]))
+		}
+		return strings.Join(all, ",")
+	}
+	plain, hidden := func(v string) string { return v }, func(string) string { return "…" }
+	return map[string]string{
+		"image": o.Image, "image-pull-secret": strings.Join(o.PullSecrets, ","), "replicas": strconv.Itoa(o.Replicas),
+		"requests": pairs(o.Requests, plain), "limits": pairs(o.Limits, plain), "pod-annotation": pairs(o.Annotations, hidden),
+		"namespaces": strings.Join(o.Namespaces, ","), "rbac": string(o.Rights), "platform-version": o.PlatformVersion,
+		"webhook": strconv.FormatBool(o.Webhook), "protect": strconv.FormatBool(o.Protect),
+	}
+}

@@ -1,0 +1,126 @@
+package install
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/admission"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
+)
+
+// Suspension is an installed application that the controller would uninstall.
+type Suspension struct {
+	// Application is NAMESPACE.INSTANCE, and Reason its unmet requirement.
+	Application, Reason string
+	// Claims has the names of the volume claims that would be deleted.
+	Claims []string
+}
+
+// FindSuspensions returns the applications whose requirements are unmet after a change of the facts.
+// change gets the modules of the cluster. Versions that it doesn't set are unknown, and suspend nothing.
+func FindSuspensions(ctx context.Context, c *cluster.Client, change func(*controller.Facts)) ([]Suspension, error) {
+	apps, err := listTyped[api.Application](ctx, c, api.KindApplication)
+	if err != nil || len(apps) == 0 {
+		return nil, err
+	}
+	modules, err := listTyped[api.Module](ctx, c, api.KindModule)
+	if err != nil {
+		return nil, err
+	}
+	versions, err := listTyped[api.ApplicationPackageVersion](ctx, c, api.KindApplicationPackageVersion)
+	if err != nil {
+		return nil, err
+	}
+	facts := controller.Facts{Bootstrapped: true}.WithModules(modules)
+	change(&facts)
+	var out []Suspension
+	for i := range apps {
+		app := &apps[i]
+		s := Suspension{Application: api.InstanceName(app.Namespace, app.Name), Reason: findReason(app, versions, facts)}
+		if s.Reason == "" {
+			continue
+		}
+		if s.Claims, err = findDeletedClaims(ctx, c, app.Namespace, s.Application); err != nil {
+			return nil, err
+		}
+		out = append(out, s)
+	}
+	return out, nil
+}
+
+// findReason returns the requirement that would suspend an application, or "". During an upgrade the
+// controller checks the new version.
+func findReason(app *api.Application, versions []api.ApplicationPackageVersion, facts controller.Facts) string {
+	installed := meta.FindStatusCondition(app.Status.Conditions, status.ExternalInstalled)
+	if installed == nil || installed.Reason == status.ExternalRequirementsUnmet {
+		return "" // it has no objects
+	}
+	names := []string{api.VersionName(app.Spec.Repository(), app.Spec.PackageName, app.Spec.PackageVersion)}
+	if current := app.Status.CurrentVersion; current != nil {
+		names = append(names, api.VersionName(app.Spec.Repository(), app.Spec.PackageName, current.Version))
+	}
+	for _, name := range names {
+		if i := slices.IndexFunc(versions, func(v api.ApplicationPackageVersion) bool { return v.Name == name }); i >= 0 {
+			return facts.Suspends(admission.ReadRequirements(&versions[i]))
+		}
+	}
+	return ""
+}
+
+// findDeletedClaims returns the claims of a release that its uninstall deletes.
+func findDeletedClaims(ctx context.Context, c *cluster.Client, namespace, releaseName string) ([]string, error) {
+	m, err := c.Mapping(ctx, schema.GroupKind{Kind: "PersistentVolumeClaim"}, "v1")
+	if err != nil {
+		return nil, err
+	}
+	claims, err := c.List(ctx, m, cluster.ListOptions{Namespace: namespace})
+	if err != nil {
+		return nil, fmt.Errorf("list the claims of application %s: %w", releaseName, err)
+	}
+	var names []string
+	for _, u := range claims {
+		rules, invalid := nelm.Read(object.Object{Body: u.Object})
+		isOurs := u.GetAnnotations()[helm.ReleaseNameAnnotation] == releaseName
+		if isOurs && (invalid != nil || rules.Protected() == "") || isOwnedByStatefulSet(ctx, c, u, releaseName) {
+			names = append(names, u.GetName())
+		}
+	}
+	return names, nil
+}
+
+// isOwnedByStatefulSet reports whether a claim goes with a StatefulSet of the release. An owner that
+// can't be read counts as one.
+func isOwnedByStatefulSet(ctx context.Context, c *cluster.Client, claim *unstructured.Unstructured, releaseName string) bool {
+	for _, owner := range claim.GetOwnerReferences() {
+		if owner.Kind != "StatefulSet" {
+			continue
+		}
+		set, err := get(ctx, c, schema.GroupKind{Group: "apps", Kind: owner.Kind}, claim.GetNamespace(), owner.Name)
+		return err != nil || set != nil && set.GetAnnotations()[helm.ReleaseNameAnnotation] == releaseName
+	}
+	return false
+}
+
+// listTyped lists all objects of a kind of the packages API.
+func listTyped[T any](ctx context.Context, c *cluster.Client, kind string) ([]T, error) {
+	_, found, err := listKind(ctx, c, kind, cluster.ListOptions{})
+	out := make([]T, len(found))
+	for i, u := range found {
+		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &out[i]); err != nil {
+			return nil, fmt.Errorf("read %s %s: %w", kind, u.GetName(), err)
+		}
+	}
+	return out, err
+}
