@@ -70,7 +70,7 @@ func TakesSecret(generator string) bool {
 func (s Sample) constants() map[string]any {
 	funcs := map[string]any{
 		"now":          s.now,
-		"ago":          func(date any) string { return fmt.Sprintf("%dh0m0s", s) },
+		"ago":          func(any) string { return fmt.Sprintf("%dh0m0s", s) },
 		"randAlpha":    s.repeat("ab"),
 		"randAlphaNum": s.repeat("cd"),
 		"randAscii":    s.repeat("ef"),

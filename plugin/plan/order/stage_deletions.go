@@ -13,6 +13,9 @@ import (
 func (s *stager) linkDeletions(stages []Stage) {
 	needs := map[object.Ref][]string{} // manifests whose work needs a Namespace
 	for _, stage := range stages {
+		if stage.Deletion { // a chart of only hooks has no object that would add the group
+			s.addDeleted(stage.Manifest)
+		}
 		for _, name := range stage.Namespaces {
 			ref := object.Ref{Kind: "Namespace", Name: name}
 			needs[ref] = append(needs[ref], stage.Manifest)
