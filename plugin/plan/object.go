@@ -112,6 +112,8 @@ type Diff struct {
 	// FullBefore and FullAfter are the complete live object and dry-run result. FullAfter is nil
 	// without a dry-run.
 	FullBefore, FullAfter map[string]any
+	// Requested is the After of a new object before its dry-run. It is nil without a dry-run.
+	Requested map[string]any
 	// LeftToCluster has the paths that the cluster decides, even if the files have the same value.
 	LeftToCluster []fieldpath.Path
 	// Explanation is nil unless the planner was asked for it and compared the object.

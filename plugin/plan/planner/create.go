@@ -55,6 +55,7 @@ func checkNew(ctx context.Context, t *target, desired map[string]any) error {
 	case err != nil:
 		handleRefusedCreate(t, faults, err)
 	default:
+		t.Diff.Requested = t.Diff.After
 		_, t.Diff.After = compare.Sides(nil, compare.Normalize(result.Object), desired, nil, t.schema, true)
 	}
 	return nil

@@ -41,7 +41,7 @@ func Make(p *plan.Plan, d Digester, about About) (*File, error) {
 		ToolVersion: about.ToolVersion, Flags: about.Flags, KeyedBy: about.KeyedBy, Releases: about.Releases,
 		Cluster:   NewCluster(p, about.ClusterUID),
 		Manifests: []Manifest{}, Objects: []Object{},
-		Report: report.New(p, masker), Format: formatWithGenerated, leftToCluster: map[object.Ref][]fieldpath.Path{},
+		Report: report.New(withoutDryRuns(p), masker), Format: formatWithGenerated, leftToCluster: map[object.Ref][]fieldpath.Path{},
 	}
 	var err error
 	if f.Hooks, err = digestHooks(about.Hooks, d); err != nil {
@@ -63,6 +63,20 @@ func Make(p *plan.Plan, d Digester, about About) (*File, error) {
 		f.Objects, f.leftToCluster[bound.ref()] = append(f.Objects, bound), o.Diff.LeftToCluster
 	}
 	return f, nil
+}
+
+// withoutDryRuns returns a plan that shows new objects as they are sent. Their dry-run is optional, and
+// the server respells and drops values, so two reports of the same plan would differ.
+func withoutDryRuns(p *plan.Plan) *plan.Plan {
+	out := *p
+	out.Objects = slices.Clone(p.Objects)
+	for i, o := range p.Objects {
+		if o.Diff.Requested != nil && o.Diff.Before == nil {
+			out.Objects[i] = new(*o)
+			out.Objects[i].Diff.After = o.Diff.Requested
+		}
+	}
+	return &out
 }
 
 // NewCluster returns the cluster of a plan. uid may be empty.
