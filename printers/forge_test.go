@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
@@ -59,7 +60,12 @@ func hostileState(s string) []interface{ Print(printers.Options) error } {
 		StateResource: r, Status: s, LiveHash: s, StoredHash: s,
 		Differences: []plan.Difference{{Path: s, Verdict: plan.VerdictDrift, Live: s, HasLive: true, Authors: []compare.Author{{Manager: s}}}},
 	}
+	added := []report.AddedField{{
+		Kind: s, Namespace: s, Name: s, At: fieldpath.MakePathOrDie(s), Path: s, Value: s, Protected: s, Author: compare.Author{Manager: s, Subresource: s},
+	}}
 	return []interface{ Print(printers.Options) error }{
+		&record.StateDrift{Added: added},
+		&record.Status{Added: added},
 		record.NewStateList([]record.StateManifest{{
 			Manifest: s, LastSyncedAt: s, GitCommitHash: s, Notes: []string{s},
 			Entries: []record.StateEntry{{StateResource: r, ContentHash: s}, {RawKey: s}},

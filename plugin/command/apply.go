@@ -59,6 +59,7 @@ func (o *writeOptions) addApplyFlags(cmd *cobra.Command) {
 	addSourceFlags(cmd, &o.run.Source)
 	o.view.addFlags(cmd)
 	addPlanFlags(cmd, &o.run.Plan)
+	addOverrideFlags(cmd, &o.run.Plan)
 	o.addFlags(cmd)
 	o.addSelectFlags(cmd)
 	f := cmd.Flags()

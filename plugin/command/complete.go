@@ -37,6 +37,7 @@ func addCompletions(root *cobra.Command, env *cli.Env) {
 	for flag, words := range map[string][]cobra.Completion{
 		"color":    {"auto", "always", "never"},
 		"profile":  cli.ProfileKinds,
+		failOnFlag: failOnWords(),
 		"pager":    {"auto", "never"},
 		"progress": {progressAuto, "table", "lines", "none"},
 		"validate": {"strict", "warn", "ignore"},

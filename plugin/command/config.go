@@ -73,7 +73,7 @@ func (o *explainOptions) run(ctx context.Context, env *cli.Env, args []string) e
 	if len(args) == 2 {
 		path = args[1]
 	}
-	o.plan.Refresh, o.plan.Explain = true, true
+	o.plan.Refresh, o.plan.Explain, o.plan.RemoveAdded = true, true, new(false)
 	planned, err := env.Host().Plan(ctx, o.source, o.plan)
 	if err != nil {
 		return err

@@ -37,7 +37,7 @@ func newDiff(env *cli.Env) *cobra.Command {
 		Long: `Compares the desired, last applied and live objects, and shows only the
 differences. It writes nothing.
 
-Exit codes: 0 no difference, 1 differences, 2 an error.`,
+Exit codes: 0 no difference, 1 differences, 2 an error, 3 a finding of --fail-on.`,
 		Example: fmt.Sprintf(`  # the tazuna.yaml of this directory
   %[1]s diff
 
@@ -61,7 +61,7 @@ operations. It writes nothing to the cluster.
 --save writes a masked plan for "apply --plan". Only its owner can read the file.
 The plan is valid only for this cluster, these files and the observed objects.
 
-Exit codes: 0 nothing to do, 1 something to do, 2 an error.`,
+Exit codes: 0 nothing to do, 1 something to do, 2 an error, 3 a finding of --fail-on.`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			o.view.table = true
@@ -82,6 +82,7 @@ func (o *diffOptions) addFlags(cmd *cobra.Command) {
 	o.view.addFlags(cmd)
 	o.selected.addFlags(cmd)
 	addPlanFlags(cmd, &o.plan)
+	addOverrideFlags(cmd, &o.plan)
 	cmd.Flags().StringSliceVar(&o.against, "against", nil, "Compare with these files or directories instead of a cluster")
 	cmd.Flags().BoolVar(&o.exitCode, "exit-code", true, "Exit with 1 when there are differences")
 	cmd.Flags().StringVar(&o.dryRun, "dry-run", "server", "Validation of new objects: client (against the server's schemas), server (also with a server-side dry run)")
@@ -125,6 +126,9 @@ func (o *diffOptions) compare(ctx context.Context, env *cli.Env) (*report.Plan, 
 // makePlan compares the files with the cluster or with other files.
 func (o *diffOptions) makePlan(ctx context.Context, env *cli.Env) (*plan.Plan, error) {
 	if len(o.against) > 0 {
+		if o.plan.RemoveAdded != nil || o.plan.FailOn != nil {
+			return nil, errors.New("--remove-added and --fail-on need a cluster, so they can't be used with --against")
+		}
 		other := run.Source{Files: o.against, Recursive: o.source.Recursive, AllowEmpty: o.source.AllowEmpty}
 		return env.Host().CompareFiles(ctx, other, o.source)
 	}
@@ -156,6 +160,9 @@ func (o *diffOptions) verdict(env *cli.Env, r *report.Plan) error {
 	}
 	if err := errors.Join(append(r.Failed(), plan.UncheckedError(r.Leftover))...); err != nil {
 		return cli.Exit(cli.ExitDiffFailed, err)
+	}
+	if err := r.CheckFailOn(); err != nil {
+		return cli.Exit(cli.ExitRefused, err)
 	}
 	if r.Differs() && o.exitCode {
 		return &cli.ExitError{Code: cli.ExitFailed}

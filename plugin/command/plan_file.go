@@ -25,6 +25,7 @@ func planFlagNames() []string {
 	c := &cobra.Command{}
 	addSourceFlags(c, &run.Source{})
 	addPlanFlags(c, &run.PlanOptions{})
+	addOverrideFlags(c, &run.PlanOptions{})
 	names := []string{namespaceFlag}
 	c.Flags().VisitAll(func(f *pflag.Flag) {
 		if f.Name != "refresh" { // refresh doesn't change the resulting plan
@@ -69,7 +70,7 @@ func readPlan(cmd *cobra.Command, path string) (*run.SavedPlan, error) {
 	}
 	given := planFlagsOf(cmd)
 	for name, value := range given {
-		if _, was := f.Flags[name]; !was && name == namespaceFlag {
+		if _, was := f.Flags[name]; !was && name == namespaceFlag || name == failOnFlag { // --fail-on doesn't change the plan
 			continue
 		} else if !was {
 			return nil, cli.Exit(cli.ExitRefused, fmt.Errorf("the plan was saved without --%s: omit the flag, or save a new plan", name))

@@ -12,51 +12,87 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
 )
 
+type driftOptions struct {
+	records        recordOptions
+	output         cli.Output
+	view           string
+	failOn         []string
+	exitCode, show bool
+}
+
 func newStateDrift(env *cli.Env) *cobra.Command {
-	s := &recordOptions{}
-	var output cli.Output
-	var exitCode bool
+	o := &driftOptions{}
 	cmd := &cobra.Command{
 		Use:   "drift",
 		Short: "Show changes that others made to recorded objects since the last apply",
 		Long: `Lists recorded objects that changed since the last apply: live-drifted, with the fields
-and their managers, or live-missing. It builds and writes nothing, and needs no charts or
-secret providers. An object that a run planned but didn't reach is "announced", and
-doesn't count as drift.
+and their managers, or live-missing. It also lists the fields that people added. It builds
+and writes nothing, and needs no charts or secret providers. An object that a run planned
+but didn't reach is "announced", and doesn't count as drift.
 
 A record has only hashes if the original tool wrote it, or if you can't read its Secret.
 An object then counts as unchanged if the fields that this tool owns match the hash.
 Other objects are reported as "unknown", with the managers that wrote them since.`,
 		Args: noArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			drifts, err := stateDrift(cmd.Context(), env, s, output)
-			if err == nil && drifts && exitCode {
-				return &cli.ExitError{Code: cli.ExitFailed}
-			}
-			return err
-		},
+		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
-	s.addFlags(cmd)
-	output.AddFlag(cmd, &record.StateDrift{})
-	cmd.Flags().BoolVar(&exitCode, "exit-code", false, "Exit with 1 when there is drift, or --manifest has no record")
+	o.records.addFlags(cmd)
+	o.output.AddFlag(cmd, &record.StateDrift{})
+	f := cmd.Flags()
+	f.BoolVar(&o.exitCode, "exit-code", false, "Exit with 1 when there is drift, or --manifest has no record")
+	f.StringVar(&o.view, "view", "", "Layout: changes (default on a terminal), text (a table with hashes, default elsewhere)")
+	f.BoolVar(&o.show, "show-secrets", false, showAddedHelp)
+	addFailOnFlag(cmd, &o.failOn)
+	_ = cmd.RegisterFlagCompletionFunc("view", cobra.FixedCompletions([]string{viewChanges, viewText}, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
 	return cmd
 }
 
-func stateDrift(ctx context.Context, env *cli.Env, s *recordOptions, output cli.Output) (drifts bool, err error) {
-	set, err := s.find(ctx, env)
-	if err != nil {
-		return false, err
+func (o *driftOptions) run(ctx context.Context, env *cli.Env) error {
+	if o.view != "" && o.view != viewChanges && o.view != viewText {
+		return fmt.Errorf("--view: wanted %s or %s, found %q", viewChanges, viewText, o.view)
 	}
+	set, err := o.records.find(ctx, env)
+	if err != nil {
+		return err
+	}
+	result, failed := o.compare(ctx, env, set)
+	if len(result.Manifests) == 0 {
+		noteNoRecords(env, set)
+	}
+	noteOrphans(env, set.Orphans)
+	unrecorded := o.records.warnAboutUnrecorded(env, set)
+	printText := result.Print
+	if o.view == viewChanges || o.view == "" && cli.IsTerminal(env.Out) {
+		printText = func(p printers.Options) error { return result.Review(set.Client.Context().Context, p) }
+	}
+	if err := errors.Join(failed, env.PrintResult(o.output, result, printText)); err != nil {
+		return err
+	}
+	if err := (&report.Plan{Added: result.Added, FailOn: set.FailOn(o.failOn)}).CheckFailOn(); err != nil {
+		return cli.Exit(cli.ExitRefused, err)
+	}
+	if o.exitCode && (unrecorded || len(result.Names()) > 0) {
+		return &cli.ExitError{Code: cli.ExitFailed}
+	}
+	return nil
+}
+
+// compare returns the drift of all records, also if some can't be compared.
+func (o *driftOptions) compare(ctx context.Context, env *cli.Env, set *records.Set) (*record.StateDrift, error) {
 	key, keyErr := set.Store.HashKey(ctx, false)
 	if errors.Is(keyErr, state.ErrNoHashKey) {
 		keyErr = nil
 	}
-	comparison := inventory.Comparison{Client: set.Client, Rules: &set.Rules, Hasher: mask.Hasher{Key: key}, ToolVersion: env.Version}
+	comparison := inventory.Comparison{Client: set.Client, Rules: &set.Rules, Hasher: mask.Hasher{Key: key}, ToolVersion: env.Version, ShowAdded: o.show}
+	var added []report.AddedField
 	var list []record.StateDriftManifest
 	var failed []error
 	for _, name := range set.Manifests {
@@ -69,30 +105,28 @@ func stateDrift(ctx context.Context, env *cli.Env, s *recordOptions, output cli.
 			if keyErr != nil && slices.ContainsFunc(rec.Entries, inventory.HasHashedValues) {
 				env.Note("note: manifest %s: values of Secrets can't be compared: %v", name, keyErr)
 			}
-			err = addDrift(ctx, &m, comparison, rec)
+			var drift inventory.Drift
+			drift, err = comparison.Drift(ctx, rec)
+			addDrift(&m, drift, rec)
+			added = append(added, drift.Added...)
 		}
 		if err != nil {
 			m.Failed = true
 			failed = append(failed, err)
 		}
-		drifts = drifts || slices.ContainsFunc(m.Objects, record.StateDrifted.Drifts)
 		list = append(list, m)
 	}
-	if len(list) == 0 {
-		noteNoRecords(env, set)
-	}
-	noteOrphans(env, set.Orphans)
-	drifts = s.warnAboutUnrecorded(env, set) || drifts
-	return drifts, errors.Join(append(failed, printResult(env, output, record.NewStateDrift(list)))...)
+	result := record.NewStateDrift(list)
+	result.Added = added
+	return result, errors.Join(failed...)
 }
 
 // addDrift adds the drift of one record to the output for its manifest.
-func addDrift(ctx context.Context, m *record.StateDriftManifest, c inventory.Comparison, rec *state.Record) error {
-	drift, err := c.Drift(ctx, rec)
+func addDrift(m *record.StateDriftManifest, drift inventory.Drift, rec *state.Record) {
 	for _, o := range drift.Objects {
 		m.Objects = append(m.Objects, record.StateDrifted{
 			StateResource: toStateResource(o.Key), Status: o.Status, Reason: o.Reason,
-			StoredHash: o.StoredHash, LiveHash: o.LiveHash, Differences: o.Differences,
+			StoredHash: o.StoredHash, LiveHash: o.LiveHash, Differences: o.Planned.Differences, Planned: o.Planned,
 		})
 	}
 	slices.SortStableFunc(m.Objects, func(a, b record.StateDrifted) int {
@@ -102,5 +136,4 @@ func addDrift(ctx context.Context, m *record.StateDriftManifest, c inventory.Com
 		m.Notes = append(rec.Notes, fmt.Sprintf("the record has only the last applied hash for %s: unlisted objects match their hash", wording.Count(drift.HashOnly, "object")))
 	}
 	m.Notes = append(m.Notes, drift.Notes...)
-	return err
 }

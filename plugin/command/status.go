@@ -22,6 +22,7 @@ type statusOptions struct {
 	object   string
 	tree     bool
 	logs     bool
+	show     bool
 	output   cli.Output
 	exitCode bool
 	watch    bool
@@ -35,7 +36,8 @@ func newStatus(env *cli.Env) *cobra.Command {
 		Short: "Show which recorded objects are ready, and why the others aren't",
 		Long: `Shows whether each recorded object is Ready, NotReady or Missing, with the cause from its
 Pods, events and logs. It reads the records of the file, or all records if there is no
-file. -n selects a namespace. It builds and writes nothing.
+file. -n selects a namespace. It also lists the fields that people added. It builds and
+writes nothing.
 
 With KIND/NAME it explains one object: its steps, why it isn't ready, and what to do next.
 
@@ -61,6 +63,7 @@ Exit codes: 0, or 1 with --exit-code if an object isn't ready or --manifest has 
 	o.output.AddFlag(cmd, &record.Status{}).Usage += "; name lists the unready objects"
 	f.BoolVar(&o.exitCode, "exit-code", false, "Exit with 1 when an object isn't ready")
 	f.BoolVar(&o.logs, "logs", true, "Show the end of the log of a Pod that isn't ready")
+	f.BoolVar(&o.show, "show-secrets", false, showAddedHelp)
 	f.BoolVar(&o.tree, "tree", false, "Also show the objects that each object owns, such as ReplicaSets and Pods")
 	f.BoolVarP(&o.watch, "watch", "w", false, "Watch until everything is ready")
 	f.DurationVar(&o.timeout, "timeout", 0, "Time limit for --watch; 0 is no limit")
@@ -80,7 +83,7 @@ func (o *statusOptions) run(ctx context.Context, env *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	set.Filter.Object, set.Logs = o.object, o.logs
+	set.Filter.Object, set.Logs, set.ShowAdded = o.object, o.logs, o.show
 	found, err := set.Status(ctx)
 	if err == nil && o.tree {
 		err = set.AddDependents(ctx, found)
@@ -97,6 +100,7 @@ func (o *statusOptions) run(ctx context.Context, env *cli.Env) error {
 	if len(found) == 0 {
 		noteNoRecords(env, set)
 	}
+	warnAboutUnchecked(env, found)
 	unrecorded := o.records.warnAboutUnrecorded(env, set)
 	result := o.statusOf(found)
 	if o.watch {
@@ -108,6 +112,18 @@ func (o *statusOptions) run(ctx context.Context, env *cli.Env) error {
 		return &cli.ExitError{Code: cli.ExitFailed}
 	}
 	return err
+}
+
+// warnAboutUnchecked prints one line for each manifest with objects whose added fields are unknown.
+func warnAboutUnchecked(env *cli.Env, found []records.ManifestStatus) {
+	for _, m := range found {
+		switch n := len(m.Unchecked); {
+		case n == 1:
+			env.Warn(m.Unchecked[0].Error())
+		case n > 1:
+			env.Warn(fmt.Sprintf("%v (and %s)", m.Unchecked[0], wording.Count(n-1, "more object")))
+		}
+	}
 }
 
 // follow shows the status until all objects are ready. It returns the last status.
@@ -169,5 +185,9 @@ func (o *statusOptions) statusOf(found []records.ManifestStatus) *record.Status 
 		}
 		list = append(list, out)
 	}
-	return record.NewStatus(list)
+	status := record.NewStatus(list)
+	for _, m := range found {
+		status.Added = append(status.Added, m.Added...)
+	}
+	return status
 }

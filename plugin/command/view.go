@@ -54,7 +54,7 @@ type viewOptions struct {
 func (o *viewOptions) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	o.output.AddFlag(cmd, &report.Plan{})
-	f.BoolVar(&o.showSecrets, "show-secrets", false, "Don't mask the values of Secrets")
+	f.BoolVar(&o.showSecrets, "show-secrets", false, "Don't mask the values of Secrets, and of fields that were added by hand")
 	o.addTextFlags(cmd)
 }
 
@@ -129,6 +129,7 @@ func (o *viewOptions) write(ctx context.Context, env *cli.Env, r *report.Plan) e
 	case o.output.Format() != nil:
 		return printTo(env.Out, func(r *report.Plan, p printers.Options) error { return o.output.Format()(r, p) })
 	case tool != "" && !o.summary && !o.table:
+		noteAdded(env, r)
 		return externalDiff(ctx, env, tool, r)
 	}
 	out, wait, err := env.Page(ctx, env.Out, env.PagerCommand(env.Out, o.pager, ""))
@@ -136,6 +137,13 @@ func (o *viewOptions) write(ctx context.Context, env *cli.Env, r *report.Plan) e
 		return err
 	}
 	return wait(printTo(out, o.printer(env)))
+}
+
+// noteAdded prints the fields added by hand to stderr, for an output that has no place for them.
+func noteAdded(env *cli.Env, r *report.Plan) {
+	for _, line := range printers.AddedLines(r.Added, printers.RemoveAddedInPlan) {
+		env.Note("%s", line)
+	}
 }
 
 // reviews reports whether the output has the content of the view "changes".

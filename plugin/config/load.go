@@ -175,6 +175,8 @@ func (d *document) spec(n *yamlio.Node, at string) {
 		{Key: "manifests", Read: func(v *yamlio.Node, at string) { d.List(v, at, d.entry) }},
 		{Key: "tfstates", Read: func(v *yamlio.Node, at string) { d.states(v, at) }},
 		{Key: "rules", Read: d.rules},
+		{Key: "removeAdded", Read: d.removeAdded},
+		{Key: "failOn", Read: d.failOn},
 		{Key: "tests", Read: func(v *yamlio.Node, at string) { s.Tests = append(s.Tests, d.Tests(v, at)...) }},
 		{Key: "providers", Read: func(v *yamlio.Node, at string) { d.providers(v, at) }},
 	}...)

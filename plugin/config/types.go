@@ -49,6 +49,10 @@ type Spec struct {
 	// distinguished from records of manifests that were removed from this file. Project
 	// is a valid label value or empty. The value in an included file is ignored.
 	Project string
+	// RemoveAdded and FailOn are the defaults of --remove-added and --fail-on. The values in an
+	// included file are ignored.
+	RemoveAdded bool
+	FailOn      []string
 	// ContextMatches are regular expressions for the names of allowed contexts, in Go
 	// syntax and without anchors. They are from the selected environment, or else from
 	// the file. If the list is empty, every context is allowed.

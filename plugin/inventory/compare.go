@@ -1,7 +1,6 @@
 package inventory
 
 import (
-	"cmp"
 	"context"
 	"errors"
 
@@ -11,7 +10,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -24,12 +22,16 @@ type Comparison struct {
 	Hasher mask.Hasher
 	// ToolVersion is the version of this program.
 	ToolVersion string
+	// ShowAdded doesn't mask the values of fields that were added by hand.
+	ShowAdded bool
 }
 
 // Drift is the difference between a record and the live objects.
 type Drift struct {
 	// Objects are the objects that have drifted, and objects that couldn't be compared.
 	Objects []DriftedObject
+	// Added has the fields that people added.
+	Added []report.AddedField
 	// HashOnly is the number of applied objects for which the record only has a hash.
 	HashOnly int
 	// Notes name the facts that couldn't be checked.
@@ -44,13 +46,14 @@ type DriftedObject struct {
 	// StoredHash is the content hash in the record. LiveHash is the content hash of the
 	// live object.
 	StoredHash, LiveHash string
-	Differences          []plan.Difference
+	// Planned is the object in a plan that restores it. It is empty if the record only has a hash.
+	Planned report.Object
 }
 
 // Drift compares one record with the live objects. If some objects can't be compared,
 // it returns an error that lists them, together with the result for the others.
 func (c Comparison) Drift(ctx context.Context, rec *state.Record) (Drift, error) {
-	untouched, err := Untouched(ctx, c.Client, rec)
+	untouched, err := Untouched(ctx, c.Client, rec, c.Rules)
 	if err != nil {
 		return Drift{}, err
 	}
@@ -60,12 +63,11 @@ func (c Comparison) Drift(ctx context.Context, rec *state.Record) (Drift, error)
 		return Drift{}, err
 	}
 	desired, hashed := Wanted(rec, live, c.Hasher)
-	out, failed := c.compareBodies(ctx, rec, desired)
-	others, err := c.compareHashes(ctx, rec, hashed, live)
-	if err != nil {
+	var out Drift
+	failed := c.compareBodies(ctx, rec, desired, &out)
+	if err := c.compareHashes(ctx, rec, hashed, live, &out); err != nil {
 		return Drift{}, err
 	}
-	out.Objects = append(out.Objects, others...)
 	for _, e := range hashed {
 		if e.ContentHash != "" {
 			out.HashOnly++
@@ -94,28 +96,29 @@ func HasHashedValues(e state.Entry) bool {
 
 // compareBodies plans an apply of the last applied objects. An object has drifted if
 // the plan would change it. The error lists objects that couldn't be compared.
-func (c Comparison) compareBodies(ctx context.Context, rec *state.Record, desired []object.Object) (Drift, error) {
+func (c Comparison) compareBodies(ctx context.Context, rec *state.Record, desired []object.Object, out *Drift) error {
 	policy := planner.ManifestPolicy()
 	policy.Rules = c.Rules
-	policy.FieldManager = cmp.Or(rec.FieldManager, policy.FieldManager)
+	policy.FieldManager = fieldManager(rec)
 	settings := planner.Planner{Cluster: c.Client, Policy: policy, Hasher: c.Hasher, ToolVersion: c.ToolVersion, Refresh: true}
 	current, err := settings.Plan(ctx, []planner.Input{{Manifest: rec.Manifest, Objects: desired, Record: c.asApplied(rec, desired), DefaultNamespace: rec.DefaultNamespace}})
 	if err != nil {
-		return Drift{}, err
+		return err
 	}
-	out := Drift{Notes: current.Notes}
+	out.Notes = current.Notes
 	for i, shown := range report.New(current.Plan, mask.Default()).Objects {
 		o := current.Objects[i]
+		out.Added = append(out.Added, c.maskAdded(o)...)
 		status := DriftOf(shown)
 		if status == "" || o.Leaves() || o.Op == plan.OpError {
 			continue
 		}
 		entry, _ := rec.Find(o.Ref)
 		out.Objects = append(out.Objects, DriftedObject{
-			Key: o.Key, Status: status, StoredHash: entry.ContentHash, Differences: shown.Differences, LiveHash: c.liveHash(entry, o.Live),
+			Key: o.Key, Status: status, StoredHash: entry.ContentHash, Planned: shown, LiveHash: c.liveHash(entry, o.Live),
 		})
 	}
-	return out, errors.Join(current.Failed()...)
+	return errors.Join(current.Failed()...)
 }
 
 // asApplied returns a copy of the record whose hashes match the desired objects. These have
@@ -137,9 +140,8 @@ func (c Comparison) asApplied(rec *state.Record, desired []object.Object) *state
 }
 
 // compareHashes compares the objects for which the record only has a hash.
-func (c Comparison) compareHashes(ctx context.Context, rec *state.Record, entries []state.Entry, live map[state.Key]Found) ([]DriftedObject, error) {
-	hashed := takeover.Hashed{Reader: c.Client, Hasher: c.Hasher, Manager: cmp.Or(rec.FieldManager, planner.ManifestPolicy().FieldManager)}
-	var out []DriftedObject
+func (c Comparison) compareHashes(ctx context.Context, rec *state.Record, entries []state.Entry, live map[state.Key]Found, out *Drift) error {
+	hashed := c.newHashed(rec)
 	for _, e := range entries {
 		found := live[e.Key]
 		o := DriftedObject{Key: e.Key, Status: Undecided, StoredHash: e.ContentHash}
@@ -153,10 +155,15 @@ func (c Comparison) compareHashes(ctx context.Context, rec *state.Record, entrie
 			o.Status = Gone
 		default:
 			same, reason, err := hashed.IsUnchanged(ctx, found.Mapping, found.Object, e)
-			if err != nil && ctx.Err() != nil {
-				return nil, err
-			}
 			if same {
+				var list []report.AddedField
+				list, err = c.Added(ctx, rec, e, found)
+				out.Added = append(out.Added, list...)
+			}
+			if err != nil && ctx.Err() != nil {
+				return err
+			}
+			if same && err == nil {
 				continue
 			}
 			o.LiveHash = c.liveHash(e, found.Object.Object)
@@ -164,9 +171,9 @@ func (c Comparison) compareHashes(ctx context.Context, rec *state.Record, entrie
 				o.Reason = err.Error()
 			}
 		}
-		out = append(out, o)
+		out.Objects = append(out.Objects, o)
 	}
-	return out, nil
+	return nil
 }
 
 // liveHash returns the hash that the record would have for the live object.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -13,7 +14,7 @@ import (
 // unchanged. It only reads metadata, so it is cheap even for a large record. Objects
 // that aren't in the result may or may not have changed. The function only fails if the
 // context ends.
-func Untouched(ctx context.Context, c Client, rec *state.Record) (map[object.Ref]bool, error) {
+func Untouched(ctx context.Context, c Client, rec *state.Record, config *rules.Config) (map[object.Ref]bool, error) {
 	best := map[state.Key]state.Entry{}
 	var entries []state.Entry
 	for _, e := range rec.Entries {
@@ -38,7 +39,7 @@ func Untouched(ctx context.Context, c Client, rec *state.Record) (map[object.Ref
 	}
 	out := map[object.Ref]bool{}
 	for key, found := range live {
-		if planner.IsUntouched(best[key], found.Object) {
+		if planner.IsUntouched(best[key], found.Object, config) {
 			out[key.Ref()] = true
 		}
 	}

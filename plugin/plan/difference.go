@@ -49,6 +49,8 @@ type Difference struct {
 	Origin string `json:"origin,omitempty"`
 	// RestartsPods is set if writing the difference starts a rollout.
 	RestartsPods bool `json:"-"`
+	// Added is set in a report if the field was added by hand.
+	Added bool `json:"-"`
 }
 
 // Under reports whether a path lies at or below a prefix, as users write it:

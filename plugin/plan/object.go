@@ -61,6 +61,8 @@ type Object struct {
 	Differences, Hidden []Difference
 	Diff                Diff
 	Masking             Masking
+	// Added has the fields that people added to the live object.
+	Added []AddedField
 
 	// Dependents are claims and other users' objects that are deleted with the object. For a
 	// StatefulSet that is replaced by orphaning, they are the Pods that the run deletes afterwards.

@@ -24,10 +24,13 @@ type Set struct {
 	Filter inventory.Filter
 	// Logs adds the logs of Pods to a status.
 	Logs bool
+	// ShowAdded doesn't mask the values of fields that were added by hand.
+	ShowAdded bool
 	// Unrecorded has the manifests for which Read has found no record.
 	Unrecorded []string
 
 	host   *run.Host
+	loaded *run.Loaded
 	reader *state.Reader
 	causes map[state.Key]*foundCause
 	// secretEntries are the entries with secret values by manifest, also outside the Filter.
@@ -52,7 +55,7 @@ func Find(ctx context.Context, h *run.Host, s run.Source) (*Set, error) {
 	if err := l.CheckContext(client); err != nil {
 		return nil, err
 	}
-	switch r.Manifests = names; {
+	switch r.Manifests, r.loaded = names, l; {
 	case l.File != nil:
 		r.Rules = r.Rules.With(l.File.Tazuna.Spec.Rules)
 		r.Orphans = h.Orphans(ctx, r.Store, l)
@@ -64,6 +67,9 @@ func Find(ctx context.Context, h *run.Host, s run.Source) (*Set, error) {
 	}
 	return r, err
 }
+
+// FailOn returns the values of --fail-on. If flag is nil, they come from the tazuna.yaml.
+func (r *Set) FailOn(flag []string) []string { return r.loaded.FailOn(flag) }
 
 // Read reads a record and warns about its unreadable parts.
 func (r *Set) Read(ctx context.Context, manifest string) (*state.Record, error) {

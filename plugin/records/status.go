@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -17,6 +18,10 @@ import (
 type ManifestStatus struct {
 	Manifest string
 	Objects  []*ObjectStatus
+	// Added has the fields that people added. Unchecked has an error for each object whose added
+	// fields are unknown.
+	Added     []report.AddedField
+	Unchecked []error
 }
 
 // ObjectStatus is the status of a recorded object, see inventory.Judge.
@@ -58,11 +63,16 @@ func (r *Set) Status(ctx context.Context) ([]ManifestStatus, error) {
 func (r *Set) judge(ctx context.Context, records []*state.Record, live map[state.Key]inventory.Found) []ManifestStatus {
 	var out []ManifestStatus
 	var all []*ObjectStatus
+	comparison := inventory.Comparison{Client: r.Client, Rules: &r.Rules, ShowAdded: r.ShowAdded}
 	for _, rec := range slices.DeleteFunc(slices.Clone(records), r.IsFilteredOut) {
 		m := ManifestStatus{Manifest: rec.Manifest}
 		for _, e := range rec.Entries {
 			verdict := inventory.Judge(e, live[e.Key], r.Rules.WaitRules)
 			m.Objects = append(m.Objects, &ObjectStatus{Key: e.Key, Verdict: verdict, live: live[e.Key].Object})
+			added, err := comparison.Added(ctx, rec, e, live[e.Key])
+			if m.Added = append(m.Added, added...); err != nil {
+				m.Unchecked = append(m.Unchecked, err)
+			}
 		}
 		out, all = append(out, m), append(all, m.Objects...)
 	}

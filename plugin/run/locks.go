@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -80,7 +81,7 @@ func (r *Run) planAgain(ctx context.Context, changed *changedRecordError) error 
 		return err
 	}
 	r.planned = next
-	switch reason := unwritableError(next.Plan, false); {
+	switch reason := cmp.Or(next.refuseFindings(), unwritableError(next.Plan, false)); {
 	case reason != nil:
 		return reason
 	case !hasWork(next.Plan), plan.Same(shown, next.Plan):

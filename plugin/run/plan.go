@@ -32,6 +32,9 @@ type PlanOptions struct {
 	Explain bool
 	// WriteUnchanged also writes unchanged objects.
 	WriteUnchanged bool
+	// RemoveAdded and FailOn override the settings of the tazuna.yaml, unless they are nil.
+	RemoveAdded *bool
+	FailOn      []string
 	// Only selects the objects of the plan, and Except omits some of them.
 	Only   report.Selection
 	Except map[object.Ref]bool
@@ -53,7 +56,7 @@ func (h *Host) Plan(ctx context.Context, s Source, o PlanOptions) (*Planned, err
 	if err != nil {
 		return nil, err
 	}
-	planned, err := p.Plan(ctx, o)
+	planned, err := p.Plan(ctx, o.withSettings(p.loaded))
 	if err == nil && !p.loaded.recorded && slices.ContainsFunc(planned.Plan.Objects, isRefusedObject) {
 		h.Note("without --manifest, drift may be shown as a conflict: use --manifest NAME to compare with the record")
 	}
@@ -105,6 +108,7 @@ func (p *Prepared) Plan(ctx context.Context, o PlanOptions) (*Planned, error) {
 	if err := p.refuseUnstableSecrets(ctx, result); err != nil {
 		return nil, err
 	}
+	result.FailOn = o.FailOn
 	if incomplete {
 		explainUnpruned(result.Leftover)
 	}

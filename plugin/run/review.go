@@ -19,7 +19,9 @@ func (r *Run) findObstacle() error {
 	p := r.planned.Plan
 	refused, unwritable := cmp.Or(refusalError(p, r.options.ReasonsShown), plan.UncheckedError(p.Leftover)), unwritableError(p, r.options.ReasonsShown)
 	moves := r.planned.refuseMoves()
-	switch {
+	switch findings := r.planned.refuseFindings(); {
+	case findings != nil:
+		return findings
 	case moves != nil && !r.options.Plan.Policy.ChangeNamespace:
 		return moves
 	case r.options.Atomic && refused != nil:

@@ -94,7 +94,7 @@ func planApply(ctx context.Context, r *Run) (*Planned, error) {
 		}
 	}
 	p.store.Wait = o.LockTimeout
-	return p.Plan(ctx, o.Plan)
+	return p.Plan(ctx, o.Plan.withSettings(p.loaded))
 }
 
 // start returns a copy of the run with a new plan, and with the reasons not to execute it.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
@@ -163,6 +164,8 @@ type StateDrifted struct {
 	StoredHash string `json:"storedHash"`
 	// Differences are the drifted fields with their authors. Secret values are masked.
 	Differences []plan.Difference `json:"differences,omitempty"`
+	// Planned has both versions of a drifted object, for Review.
+	Planned report.Object `json:"-"`
 }
 
 // Drifts reports whether the object certainly differs from its last applied state.
@@ -184,6 +187,8 @@ type StateDrift struct {
 	APIVersion string               `json:"apiVersion"`
 	Kind       string               `json:"kind"`
 	Manifests  []StateDriftManifest `json:"manifests"`
+	// Added has the fields that people added to the objects.
+	Added []report.AddedField `json:"added,omitempty"`
 }
 
 // NewStateDrift creates a result from drifted objects.

@@ -141,6 +141,9 @@ func (d *StateDrift) Print(o printers.Options) error {
 		p.stateNotes(m.Notes)
 		p.Line()
 	}
+	for _, line := range printers.AddedLines(d.Added, printers.RemoveAddedElsewhere) {
+		p.Line(line)
+	}
 	if d.empty() {
 		p.Line("No drift detected.")
 	}
@@ -149,7 +152,7 @@ func (d *StateDrift) Print(o printers.Options) error {
 
 // empty reports whether all objects were compared and none has drifted.
 func (d *StateDrift) empty() bool {
-	return !slices.ContainsFunc(d.Manifests, func(m StateDriftManifest) bool { return m.Failed || len(m.Objects) > 0 })
+	return len(d.Added) == 0 && !slices.ContainsFunc(d.Manifests, func(m StateDriftManifest) bool { return m.Failed || len(m.Objects) > 0 })
 }
 
 func (p *printer) drifted(o StateDrifted, width int) {
@@ -161,7 +164,7 @@ func (p *printer) drifted(o StateDrifted, width int) {
 		hash = shortHash(o.LiveHash) + " " + hash
 	}
 	c := p.Paint.Warn
-	if o.Status == "live-missing" {
+	if o.Status == driftMissing {
 		c = p.Paint.Removed
 	}
 	if !o.Drifts() {

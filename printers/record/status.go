@@ -12,8 +12,10 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	planreport "github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/review"
 )
 
 // StatusKind is the kind of the result of status.
@@ -64,6 +66,8 @@ type Status struct {
 	APIVersion string           `json:"apiVersion"`
 	Kind       string           `json:"kind"`
 	Manifests  []StatusManifest `json:"manifests"`
+	// Added has the fields that people added to the objects.
+	Added []planreport.AddedField `json:"added,omitempty"`
 	// Ready is the number of ready objects. Total is the number of all objects.
 	Ready int `json:"ready"`
 	Total int `json:"total"`
@@ -118,6 +122,7 @@ func (s *Status) Print(o printers.Options) error {
 		}
 		p.Line()
 	}
+	review.PrintAdded(p.Printer, s.Added, printers.RemoveAddedElsewhere)
 	return p.Flush()
 }
 

@@ -47,6 +47,8 @@ type item struct {
 	// brief replaces the values.
 	brief  styled
 	remark piece
+	// asLines shows the values as removed and added lines, even if they fit on one line.
+	asLines bool
 	// shareable says that it may be shown once for all objects that have it.
 	shareable bool
 }
@@ -100,6 +102,9 @@ func (o layout) describeChange(r report.Object, c report.Change) item {
 	if n := len(c.Path); n > 2 && c.Path[n-3].Name == "env" {
 		it.label = strings.TrimSuffix(it.label, ".value")
 	}
+	if c.Difference.Added && !c.After.OK { // the section of added fields has the value
+		it.brief = as(styleOld, "- added by hand")
+	}
 	if c.Reordered {
 		it.label += ", order"
 	}
@@ -145,12 +150,15 @@ func (o layout) authors(all []compare.Author) string {
 	return strings.Join(parts, "; ")
 }
 
+func newTitle(symbol string, s style, r report.Object) styled {
+	return styled{{symbol, s}, {" " + printers.ShortTitle(r.Kind, r.Namespace, r.Name), styleName}}
+}
+
 // head sets the first line of an entry.
 func (e *entry) head(changes []report.Change, destroys bool) {
 	r := e.object
 	set := func(symbol string, s style, a attention, facts styled) {
-		name := printers.CleanCell(r.Kind + " " + strings.TrimPrefix(r.Namespace+"/"+r.Name, "/"))
-		e.title, e.attention, e.facts = styled{{symbol, s}, {" " + name, styleName}}, a, facts
+		e.title, e.attention, e.facts = newTitle(symbol, s, r), a, facts
 	}
 	switch r.Op {
 	case plan.OpCreate:

@@ -39,7 +39,7 @@ type page struct {
 	ScriptHash string
 }
 
-// pageEntry is an object, or shared changes if it has no ID.
+// pageEntry is an object. Without an ID, it has shared changes or fields that were added by hand.
 type pageEntry struct {
 	ID, Op, Kind, Namespace string
 	Drift, Open             bool
@@ -93,6 +93,9 @@ func (o layout) pageEntries(r *report.Plan) ([]pageEntry, error) {
 			return nil, fmt.Errorf("print %s: %w", printers.ObjectTitle(r), err)
 		}
 		out = append(out, shown)
+	}
+	for _, s := range printers.GroupAdded(r.Added, printers.RemoveAddedInPlan) {
+		out = append(out, pageEntry{Open: true, Drift: true, Title: as(styleDrift, s.Title), Lines: o.addedLines(s)})
 	}
 	return out, nil
 }

@@ -97,7 +97,7 @@ func (it item) marker() styled {
 // fieldLines shows a change beside its path, below it, or as removed and added lines.
 func (o layout) fieldLines(it item, label styled, column int) []styled {
 	value, remark := it.brief, styled{it.remark}
-	if value == nil {
+	if value == nil && !it.asLines {
 		value = formatInline(it.change, o.TerminalColumns()-valueIndent)
 	}
 	if value != nil {

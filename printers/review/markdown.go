@@ -42,6 +42,13 @@ func Markdown(r *report.Plan, o printers.Options) error {
 	if notes := documentNotes(r, o); len(notes) > 0 {
 		folds = append(folds, fold{wording.Count(len(notes), "note"), notes})
 	}
+	for _, s := range printers.GroupAdded(r.Added, printers.RemoveAddedInPlan) {
+		f := fold{summary: "<b>" + s.Title + "</b>"}
+		for _, line := range (layout{o}).addedLines(s) {
+			f.lines = append(f.lines, line.String())
+		}
+		folds = append(folds, f)
+	}
 	for _, e := range urgentFirst(share(layout{o}.entries(r))) {
 		f := fold{summary: "<b>" + codeElement(e.title.String()) + "</b> " + codeElement(e.facts.String())}
 		for _, line := range (layout{o}).itemLines(e) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
@@ -41,7 +42,24 @@ func (o layout) entries(r *report.Plan) []entry {
 
 func printReview(r *report.Plan, entries []entry, notes []string, o printers.Options) error {
 	slices.SortStableFunc(entries, func(a, b entry) int { return cmp.Compare(a.attention, b.attention) })
-	p, column := printers.NewPrinter(o), 0
+	p := printers.NewPrinter(o)
+	printEntries(p, entries)
+	if len(r.Added) > 0 {
+		p.Part()
+		PrintAdded(p, r.Added, printers.RemoveAddedInPlan)
+	}
+	p.Part()
+	for _, note := range notes {
+		for line := range strings.SplitSeq(note, "\n") {
+			printLines(p, as(styleNote, line).wrap(o.TerminalColumns(), gap))
+		}
+	}
+	printClosing(p, closing(r), r.Context)
+	return p.Flush()
+}
+
+func printEntries(p *printers.Printer, entries []entry) {
+	o, column := layout{p.Options}, 0
 	for _, e := range entries {
 		if end := e.title.width() + gap; end <= o.TerminalColumns()/2 {
 			column = max(column, end)
@@ -51,21 +69,16 @@ func printReview(r *report.Plan, entries []entry, notes []string, o printers.Opt
 		if i > 0 && (e.attention != entries[i-1].attention || e.attention == attentionShared) {
 			p.Part()
 		}
-		printLines(p, layout{o}.headLines(e, column))
-		printLines(p, layout{o}.itemLines(e))
+		printLines(p, o.headLines(e, column))
+		printLines(p, o.itemLines(e))
 	}
-	p.Part()
-	for _, note := range notes {
-		for line := range strings.SplitSeq(note, "\n") {
-			printLines(p, as(styleNote, line).wrap(o.TerminalColumns(), gap))
-		}
+}
+
+func printClosing(p *printers.Printer, sentence styled, context string) {
+	if context != "" {
+		sentence = append(sentence, piece{Text: " Context: "}, piece{printers.CleanCell(context), styleName})
 	}
-	sentence := closing(r)
-	if r.Context != "" {
-		sentence = append(sentence, piece{Text: " Context: "}, piece{printers.CleanCell(r.Context), styleName})
-	}
-	printLines(p, sentence.wrap(o.TerminalColumns(), 0))
-	return p.Flush()
+	printLines(p, sentence.wrap(p.Options.TerminalColumns(), 0))
 }
 
 // closing sums up a plan in one sentence. It contains no text of the user.
@@ -99,6 +112,9 @@ func closing(r *report.Plan) styled {
 		out = styled{{}, {Text: "No object changes"}}
 	}
 	add(s.Leftover, "left over", "")
+	if n := len(r.Added); n > 0 {
+		out = append(out, piece{Text: ", "}, piece{wording.Count(n, "field") + " added by hand", styleDrift})
+	}
 	return append(out[1:], piece{Text: "."})
 }
 

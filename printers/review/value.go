@@ -24,7 +24,7 @@ const (
 	// longestChange limits one changed stretch of a line, such as a certificate.
 	longestChange = 600
 	arrow         = " → "
-	hiddenValue   = "(hidden)"
+	hiddenValue   = printers.HiddenValue
 )
 
 // token is a word, a number or a version, or any other character. The limit keeps a change in a

@@ -65,7 +65,7 @@ var mayImport = map[string][]string{
 	"plugin/run/hooks":     {"plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply"},
 	"plugin/run/rollback":  {"plugin/object", "plugin/mask", "plugin/state", "plugin/plan"},
 	// Commands that use the environment of a run, but plan nothing.
-	"plugin/records":      {"plugin/run", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/inventory", "plugin/cause", "plugin/fields", "plugin/readiness"},
+	"plugin/records":      {"plugin/run", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan/report", "plugin/inventory", "plugin/cause", "plugin/fields", "plugin/readiness"},
 	"plugin/secretexport": {"plugin/run", "plugin/cluster", "plugin/state", "plugin/build/secretsource", "plugin/wording"},
 	// Application packages. Each package only uses those in its list.
 	"plugin/packages/api":       {},

@@ -13,7 +13,7 @@ const (
 	ExitOK          = 0
 	ExitFailed      = 1 // diff and plan: there are differences
 	ExitDiffFailed  = 2 // diff and plan: the comparison failed
-	ExitRefused     = 3 // a guard or a conflict prevents the change
+	ExitRefused     = 3 // a guard, a conflict or --fail-on prevents the change
 	ExitInterrupted = 130
 )
 

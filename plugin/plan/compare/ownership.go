@@ -199,6 +199,9 @@ type Author struct {
 	Operation   string     `json:"operation"`
 	Subresource string     `json:"subresource,omitempty"`
 	Time        *time.Time `json:"time,omitempty"`
+	// OnlyAdded marks the part of an entry with the fields that were added by hand. It is never
+	// adopted.
+	OnlyAdded bool `json:"-"`
 }
 
 // IsServerSideTool reports whether the author is a server-side apply of kubectl or Helm. Only

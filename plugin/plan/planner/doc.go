@@ -8,19 +8,21 @@
 //
 //	prepare   rewrite the desired object            the list in prepare.go, prepare_*.go
 //	compare   find the fields that differ           compare.go, dryrun.go, admitted.go
+//	          and those that people added           added.go, added_remove.go
 //	decide    a verdict for each field, one         verdict.go, overrule.go, decide.go
 //	          operation for the object
 //	adjust    refuse, block, replace or skip it     the list in adjust.go, adjust_*.go
 //
 // A new object is checked against its schema or by the server instead (create.go).
 //
-// An existing object is written with one server-side apply. In three cases that isn't enough, and the
+// An existing object is written with one server-side apply. In four cases that isn't enough, and the
 // plan has a patch instead:
 //
 //   - The run takes over fields of kubectl, Helm or kapp, see package takeover.
 //   - The server refuses the apply because of a field that isn't in the files. obstacles.go checks
 //     whether that field is a default or drift, which can be removed.
 //   - The files and the live object repeat a variable or a port, see prepare_repeated.go.
+//   - The run removes fields that people added.
 //
 // Invariants:
 //
@@ -29,6 +31,6 @@
 //   - Operation, differences and text come from the same values, so they can't
 //     contradict each other.
 //   - Fields outside the files and the last apply are never compared, shown or changed. The
-//     exceptions are fields that the dry-run changes, and fields that make the server refuse the
-//     desired values.
+//     exceptions are fields that people added, fields that the dry-run changes, and fields that
+//     make the server refuse the desired values.
 package planner

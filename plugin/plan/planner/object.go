@@ -86,7 +86,10 @@ func planAgainstLive(ctx context.Context, t *target, live *unstructured.Unstruct
 
 // planExisting runs the stages for an object that exists.
 func planExisting(ctx context.Context, t *target) error {
-	stages := []step{prepareDesired, compareWithLive, planTakeover, dryRunUpdate, keepAdmitted, decideOp, adjustOp}
+	stages := []step{
+		prepareDesired, findAdded, compareWithLive, planTakeover, dryRunUpdate, keepAdmitted,
+		findOverwrittenAdded, removeAdded, decideOp, adjustOp,
+	}
 	if err := runSteps(ctx, t, stages); err != nil {
 		return err
 	}

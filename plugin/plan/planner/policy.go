@@ -43,6 +43,9 @@ type Policy struct {
 	Adopted func(compare.Author) bool
 	// AdoptApplied also adopts the server-side applies of kubectl and Helm.
 	AdoptApplied bool
+	// FindAdded reports the fields that people added to recorded objects. RemoveAdded also removes
+	// them.
+	FindAdded, RemoveAdded bool
 	// Rules has the default and user rules of kapp's configuration. It may be nil.
 	Rules *rules.Config
 	// Guards protect objects from pruning. If it is nil, prune.DefaultFilters is used.
@@ -62,6 +65,7 @@ func ManifestPolicy() Policy {
 	return Policy{
 		FieldManager: plan.DefaultFieldManager,
 		Adopted:      takeover.IsEarlierTool,
+		FindAdded:    true,
 		Policy:       deletion.Policy{KeepUsed: true},
 		Excluded:     []fieldpath.Path{fieldpath.MakePathOrDie("status")},
 	}
@@ -99,10 +103,7 @@ func (p Policy) readStrategy(body map[string]any) (rules.Strategy, error) {
 
 // adopts reports whether a manager's fields count as ours.
 func (p Policy) adopts(a compare.Author) bool {
-	if p.Adopted != nil && p.Adopted(a) {
-		return true
-	}
-	return p.AdoptApplied && a.IsServerSideTool()
+	return !a.OnlyAdded && (p.Adopted != nil && p.Adopted(a) || p.AdoptApplied && a.IsServerSideTool())
 }
 
 // digest changes whenever the policy may judge an object differently.

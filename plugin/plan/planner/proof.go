@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -31,10 +32,10 @@ func newProof(t *target, live map[string]any) string {
 		return "" // IsUntouched wouldn't notice the removal of the autoscaler
 	}
 	key := inputKey(t)
-	if key == "" || len(t.Hidden) > 0 || !t.proven && !hasSentValues(t, live) || !isReady(t, live) {
+	if key == "" || len(t.Hidden) > 0 || !t.proven && (!hasSentValues(t, live) || mayHaveAdded(t, live)) || !isReady(t, live) {
 		return ""
 	}
-	return key + stamp(live)
+	return key + stamp(live, t.planner.Policy.Rules)
 }
 
 // rememberUnchanged caches an object that was compared and is unchanged.
@@ -43,8 +44,8 @@ func rememberUnchanged(t *target) {
 	if cache == nil || t.Op != plan.OpNone || len(t.Hidden) > 0 || t.UID == "" || t.Unverified != "" || !isReady(t, t.Live) {
 		return
 	}
-	if key := inputKey(t); key != "" {
-		cache.Remember(string(t.UID), t.ResourceVersion, key+stamp(t.Live))
+	if key := inputKey(t); key != "" && !mayHaveAdded(t, t.Live) {
+		cache.Remember(string(t.UID), t.ResourceVersion, key+stamp(t.Live, t.planner.Policy.Rules))
 	}
 }
 
@@ -63,7 +64,7 @@ func hasSentValues(t *target, live map[string]any) bool {
 
 // stamp is a fingerprint of metadata that writes change. It is needed because a cluster restored
 // from a backup reuses resourceVersions. It omits annotations, which may be secret.
-func stamp(live map[string]any) string {
+func stamp(live map[string]any, c *rules.Config) string {
 	u := unstructured.Unstructured{Object: live}
 	text := fmt.Appendf(nil, "%d %s\n", u.GetGeneration(), u.GetCreationTimestamp().UTC())
 	managers, _, _ := unstructured.NestedFieldNoCopy(live, "metadata", "managedFields")
@@ -71,6 +72,10 @@ func stamp(live map[string]any) string {
 	for _, entry := range list {
 		e, _ := entry.(map[string]any)
 		text = fmt.Appendf(text, "%q %q %q %q\n", e["manager"], e["operation"], e["subresource"], e["time"])
+		if c.IsByHand(fields.TextAt(e, "manager"), fields.TextAt(e, "operation")) {
+			// A proof of an older version, or with other rules, may hide fields of this manager.
+			text = append(text, "by hand\n"...)
+		}
 	}
 	sum := sha256.Sum256(text)
 	return "-" + hex.EncodeToString(sum[:8])
@@ -102,14 +107,14 @@ func readSchemaVersion(ctx context.Context, t *target) {
 }
 
 // IsUntouched reports whether the metadata shows no write since the object was recorded as unchanged.
-// It ignores the current rules. It is false if the record has no proof. It is also false for custom
-// resources, because their schema may have changed.
-func IsUntouched(e state.Entry, meta *unstructured.Unstructured) bool {
+// Of the rules, it only uses the names of people's tools. It is false if the record has no proof.
+// It is also false for custom resources, because their schema may have changed.
+func IsUntouched(e state.Entry, meta *unstructured.Unstructured, c *rules.Config) bool {
 	if meta == nil || meta.GetDeletionTimestamp() != nil || !object.IsBuiltIn(e.Key.Group) {
 		return false
 	}
 	_, mark, proven := strings.Cut(e.InputKey, "-")
-	return proven && e.ContentHash != "" && e.UID == string(meta.GetUID()) && e.ResourceVersion == meta.GetResourceVersion() && "-"+mark == stamp(meta.Object)
+	return proven && e.ContentHash != "" && e.UID == string(meta.GetUID()) && e.ResourceVersion == meta.GetResourceVersion() && "-"+mark == stamp(meta.Object, c)
 }
 
 // provableKey returns the input key if the record has the same content and a proof may be used.
@@ -137,6 +142,6 @@ func isProven(t *target, meta *unstructured.Unstructured) bool {
 	if key == "" {
 		return false
 	}
-	proof, version, cache := key+stamp(meta.Object), meta.GetResourceVersion(), t.planner.Verdicts
+	proof, version, cache := key+stamp(meta.Object, t.planner.Policy.Rules), meta.GetResourceVersion(), t.planner.Verdicts
 	return t.entry.InputKey == proof && t.entry.ResourceVersion == version || cache != nil && cache.Equal(t.entry.UID, version, proof)
 }

@@ -140,10 +140,10 @@ func TestUntouched(t *testing.T) {
 			if tt.live != nil {
 				text = tt.live(text)
 			}
-			assert.Equal(t, tt.want, IsUntouched(w.entry, &unstructured.Unstructured{Object: fixture.Body(t, text)}))
+			assert.Equal(t, tt.want, IsUntouched(w.entry, &unstructured.Unstructured{Object: fixture.Body(t, text)}, nil))
 		})
 	}
-	assert.False(t, IsUntouched(state.Entry{}, nil), "a missing object")
+	assert.False(t, IsUntouched(state.Entry{}, nil, nil), "a missing object")
 }
 
 func replace(old, now string) func(string) string {

@@ -56,9 +56,12 @@ func (b builder) build(p *plan.Plan) *Plan {
 	r := &Plan{
 		APIVersion: plan.APIVersion, Kind: Kind,
 		Context: p.Context.Context, Server: p.Context.Server,
-		Objects: b.objects(p.Objects), Leftover: p.Leftover, Warnings: p.Warnings, Notes: p.Notes,
+		Objects: b.objects(p.Objects), Leftover: p.Leftover, Warnings: p.Warnings, Notes: p.Notes, FailOn: p.FailOn,
 	}
 	for _, o := range p.Objects {
+		if len(o.Added) > 0 {
+			r.Added = append(r.Added, NewAdded(o, b.maskerFor(o))...)
+		}
 		if o.Op.Writes() && o.Desired.Generated != nil {
 			r.Notes = append(slices.Clip(r.Notes), describeGenerated(o))
 		}
@@ -110,12 +113,12 @@ func (b builder) object(o *plan.Object) Object {
 	if b.full && o.Diff.FullAfter != nil {
 		before, after = o.Diff.FullBefore, o.Diff.FullAfter
 	}
-	out.Before, out.After = masker.Pair(before, after)
+	out.Before, out.After = masker.Pair(hideAdded(before, o, masker), hideAdded(after, o, masker))
 	out.After = o.WithoutGenerated(out.After)
 	if plan.HasGeneratedName(o.Desired) {
 		out.Name = plan.GeneratedValue
 	}
-	out.Differences = maskDifferences(o.Differences, out.Before, out.After, masker, o)
+	out.Differences = maskDifferences(markAdded(o, masker), out.Before, out.After, masker, o)
 	out.Hidden = maskDifferences(o.Hidden, nil, nil, masker, o)
 	return out
 }

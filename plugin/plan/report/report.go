@@ -27,7 +27,11 @@ type Plan struct {
 	Notes []string `json:"notes,omitempty"`
 	// RecordOnly lists the manifests where only the record would be written, with the reason.
 	RecordOnly []RecordOnly `json:"recordOnly,omitempty"`
-	Summary    Summary      `json:"summary"`
+	// Added has the fields that people added to the objects.
+	Added   []AddedField `json:"added,omitempty"`
+	Summary Summary      `json:"summary"`
+	// FailOn is that of plan.Plan.
+	FailOn []string `json:"-"`
 }
 
 // Object is the masked form of one planned object.

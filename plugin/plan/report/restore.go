@@ -15,6 +15,9 @@ import (
 
 // Restore completes a report that was decoded from JSON, which has its paths only as text.
 func (r *Plan) Restore() {
+	for i, f := range r.Added {
+		r.Added[i].At = parsePath(&fields.Finder{}, f.Path, nil, nil)
+	}
 	for _, o := range r.Objects {
 		var finder fields.Finder
 		for _, list := range [][]plan.Difference{o.Differences, o.Hidden} {

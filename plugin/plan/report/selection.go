@@ -39,7 +39,7 @@ func (r *Plan) Select(s Selection) *Plan {
 	}
 	out := *r
 	out.Objects = slices.DeleteFunc(slices.Clone(r.Objects), func(o Object) bool { return !s.selects(o) })
-	out.Leftover, out.RecordOnly = nil, nil
+	out.Leftover, out.RecordOnly, out.Added = nil, nil, selectAdded(r.Added, out.Objects)
 	out.Summary = summarise(&out)
 	return &out
 }

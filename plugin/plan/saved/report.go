@@ -62,11 +62,16 @@ func samePaths(a, b report.Object) bool {
 }
 
 // sameValues compares the values of the differences, and the written object without the fields that
-// are left to the cluster.
+// are left to the cluster. It skips values that were added by hand, which older versions didn't mask.
 func sameValues(a, b report.Object, left []fieldpath.Path) bool {
+	for _, d := range b.Differences {
+		if d.Added {
+			left = append(slices.Clip(left), d.At)
+		}
+	}
 	a.After, b.After = fields.Remove(a.After, left...), fields.Remove(b.After, left...)
 	return sameMasked(a.After, b.After) && slices.EqualFunc(a.Differences, b.Differences, func(x, y plan.Difference) bool {
-		return sameMasked(x.Live, y.Live) && sameMasked(x.Desired, y.Desired)
+		return y.Added || sameMasked(x.Live, y.Live) && sameMasked(x.Desired, y.Desired)
 	})
 }
 

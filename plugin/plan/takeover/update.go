@@ -73,6 +73,14 @@ func (u Update) Merge() map[string]any {
 	return u.withoutHistory(body, theirs)
 }
 
+// Without removes fields from a body, even if other managers own them.
+func (u Update) Without(body map[string]any, paths []fieldpath.Path) map[string]any {
+	for _, p := range paths {
+		body = u.withoutField(body, p, fieldpath.NewSet())
+	}
+	return body
+}
+
 // outermostRemoved replaces each removed path by its outermost missing field, because a default
 // inside that field would otherwise keep it.
 func (u Update) outermostRemoved() []fieldpath.Path {

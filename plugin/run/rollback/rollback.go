@@ -84,6 +84,9 @@ func (b *Rollback) lose(ref object.Ref, reason string) {
 
 // reportLosses reports the changes that restoring the fields doesn't undo.
 func (b *Rollback) reportLosses(o *plan.Object) {
+	if o.Op == plan.OpUpdate && slices.ContainsFunc(o.Added, o.Removes) {
+		b.lose(o.Ref, "fields that were added by hand were removed, and are not restored")
+	}
 	switch {
 	case o.Op == plan.OpDelete && o.Live != nil, o.Op == plan.OpReplace:
 		b.lose(o.Ref, "the object was deleted, so it is recreated from the record as a new object")

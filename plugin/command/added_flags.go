@@ -1,0 +1,62 @@
+package command
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+)
+
+const (
+	failOnFlag    = "fail-on"
+	showAddedHelp = "Show the values of fields that were added by hand"
+)
+
+// addOverrideFlags adds the flags that override settings of a tazuna.yaml.
+func addOverrideFlags(cmd *cobra.Command, o *run.PlanOptions) {
+	cmd.Flags().VarPF(optionalBool{&o.RemoveAdded}, "remove-added", "", "Remove the fields that people added to recorded objects (default spec.removeAdded)").NoOptDefVal = "true"
+	addFailOnFlag(cmd, &o.FailOn)
+}
+
+func addFailOnFlag(cmd *cobra.Command, values *[]string) {
+	cmd.Flags().Var(failOnValue{values}, failOnFlag, "Exit with 3, before any write, on these findings: added (fields that people added), none (default spec.failOn)")
+}
+
+// optionalBool is a boolean flag that is nil unless it is given.
+type optionalBool struct{ value **bool }
+
+func (b optionalBool) Type() string     { return "bool" }
+func (b optionalBool) IsBoolFlag() bool { return true }
+func (b optionalBool) String() string   { return strconv.FormatBool(*b.value != nil && **b.value) }
+
+func (b optionalBool) Set(text string) error {
+	value, err := strconv.ParseBool(text)
+	*b.value = &value
+	return err
+}
+
+// failOnValue is the list of --fail-on. It is nil unless the flag is given.
+type failOnValue struct{ values *[]string }
+
+// failOnNone is no type of finding, so it only replaces spec.failOn.
+const failOnNone = "none"
+
+func failOnWords() []string { return append(config.FailOnValues(), failOnNone) }
+
+func (v failOnValue) Type() string   { return "strings" }
+func (v failOnValue) String() string { return strings.Join(*v.values, ",") }
+
+func (v failOnValue) Set(text string) error {
+	for word := range strings.SplitSeq(text, ",") {
+		if !slices.Contains(failOnWords(), word) {
+			return fmt.Errorf("wanted %s, found %q", strings.Join(failOnWords(), " or "), word)
+		}
+		*v.values = append(*v.values, word)
+	}
+	return nil
+}

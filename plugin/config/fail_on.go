@@ -1,0 +1,30 @@
+package config
+
+import (
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+)
+
+// FailOnValues returns the values of --fail-on and spec.failOn.
+func FailOnValues() []string { return []string{"added"} }
+
+func (d *document) failOn(n *yamlio.Node, at string) {
+	var values []string
+	d.List(n, at, func(v *yamlio.Node, at string) { values = append(values, d.Word(v, at, FailOnValues()...)) })
+	if d.isRootSetting(n, at) {
+		d.loader.file.Tazuna.Spec.FailOn = values
+	}
+}
+
+func (d *document) removeAdded(n *yamlio.Node, at string) {
+	if remove := d.Bool(n, at); d.isRootSetting(n, at) {
+		d.loader.file.Tazuna.Spec.RemoveAdded = remove
+	}
+}
+
+// isRootSetting warns if an included file has a setting for the whole run.
+func (d *document) isRootSetting(n *yamlio.Node, at string) bool {
+	if d.within != nil {
+		d.Warn(n, at, "has no effect in an included file: set it in %s", d.within.File)
+	}
+	return d.within == nil
+}

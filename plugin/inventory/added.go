@@ -1,0 +1,74 @@
+package inventory
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/added"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// Added returns the fields that people added to the live object of an entry. It reads the schema of
+// the kind only if it finds such fields without one.
+func (c Comparison) Added(ctx context.Context, rec *state.Record, e state.Entry, f Found) ([]report.AddedField, error) {
+	if f.Object == nil || f.Object.GetDeletionTimestamp() != nil || !added.IsTouchedByHand(f.Object.Object, c.Rules) {
+		return nil, nil
+	}
+	list, err := c.findAdded(ctx, rec, e, f)
+	if err != nil {
+		return nil, fmt.Errorf("%s: fields added by hand are not checked: %w", e.Key.Ref(), err)
+	}
+	return c.maskAdded(&plan.Object{
+		Manifest: rec.Manifest, Ref: e.Key.Ref(), Key: e.Key, Live: f.Object.Object, Added: list,
+		Masking: plan.Masking{Recorded: e.MaskRules(), Unknown: e.Secrecy == state.HiddenUnknown},
+	}), nil
+}
+
+func (c Comparison) findAdded(ctx context.Context, rec *state.Record, e state.Entry, f Found) ([]plan.AddedField, error) {
+	search := added.Search{Live: f.Object.Object, Rules: c.Rules, Manager: fieldManager(rec), RecordedUID: e.UID}
+	if body := e.LastApplied(); body != nil {
+		if strategy, err := rules.StrategyOf(body); err != nil || strategy.LeftAlone() {
+			return nil, err
+		}
+		search.Desired = compare.Normalize(body)
+	}
+	list, err := search.Find()
+	if err != nil || len(list) == 0 {
+		return nil, err
+	}
+	if search.Desired == nil {
+		// Only if our fields match the hash, no person has taken over a field of the files.
+		same, reason, err := c.newHashed(rec).IsUnchanged(ctx, f.Mapping, f.Object, e)
+		if !same {
+			return nil, cmp.Or(err, errors.New(reason))
+		}
+	}
+	if search.Schema, err = c.Client.Schema(ctx, f.Mapping.GVK); err != nil {
+		return nil, err
+	}
+	return search.Find()
+}
+
+func (c Comparison) maskAdded(o *plan.Object) []report.AddedField {
+	if len(o.Added) == 0 {
+		return nil
+	}
+	masker := o.Masker(c.Rules)
+	masker.Show = c.ShowAdded
+	return report.NewAdded(o, masker)
+}
+
+func (c Comparison) newHashed(rec *state.Record) takeover.Hashed {
+	return takeover.Hashed{Reader: c.Client, Hasher: c.Hasher, Manager: fieldManager(rec)}
+}
+
+func fieldManager(rec *state.Record) string {
+	return cmp.Or(rec.FieldManager, plan.DefaultFieldManager)
+}

@@ -1,0 +1,91 @@
+package planner
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/added"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+)
+
+// findAdded finds the fields that people added to a recorded object.
+func findAdded(_ context.Context, t *target) (err error) {
+	c := t.comparison
+	if !t.recorded || !c.policy.FindAdded {
+		return nil
+	}
+	if t.Added, err = newAddedSearch(t, c.files, t.Live).Find(); err == nil && len(t.Added) > 0 {
+		err = exemptFromTakeover(c, t.Added)
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", t.Ref, err)
+	}
+	return nil
+}
+
+func newAddedSearch(t *target, desired, live map[string]any) added.Search {
+	p := t.planner.Policy
+	return added.Search{Live: live, Desired: desired, Schema: t.schema, Rules: p.Rules, Manager: p.FieldManager, RecordedUID: t.entry.UID}
+}
+
+// mayHaveAdded reports whether a later run may find added fields in this version of the object.
+// Such an object gets no proof, so that every run compares it.
+func mayHaveAdded(t *target, live map[string]any) bool {
+	if !t.planner.Policy.FindAdded || !added.IsTouchedByHand(live, t.planner.Policy.Rules) {
+		return false
+	}
+	found, err := newAddedSearch(t, compare.Normalize(t.Desired.Body), live).Find()
+	return err != nil || len(found) > 0
+}
+
+// exemptFromTakeover moves the added fields of adopted managers to entries that aren't adopted. A
+// takeover would leave them without an owner, and no later run could report them.
+func exemptFromTakeover(c *comparison, list []plan.AddedField) error {
+	paths := fieldpath.NewSet()
+	for _, f := range list {
+		if !c.finder.Lookup(c.applied, f.At).OK {
+			paths = paths.Union(fieldpath.NewSet(f.Paths()...))
+		}
+	}
+	own := &c.ownership
+	for i, e := range own.Entries {
+		rest := e.Fields.RecursiveDifference(paths)
+		if !own.Adopted(e.Author) || rest.Equals(e.Fields) {
+			continue
+		}
+		own.Entries[i].Fields, e.Fields, e.Author.OnlyAdded = rest, e.Fields.Difference(rest), true
+		raw, err := e.Fields.ToJSON()
+		if err != nil {
+			return fmt.Errorf("encode the fields of manager %q: %w", e.Author.Manager, err)
+		}
+		e.Raw.FieldsV1 = metav1.NewFieldsV1(string(raw))
+		own.Entries = append(own.Entries, e)
+	}
+	return nil
+}
+
+// findOverwrittenAdded finds the added fields that the write removes in any case. They are
+// differences of the object. A port that replaced an applied one, or a field that left the files, is
+// an ordinary difference.
+func findOverwrittenAdded(_ context.Context, t *target) error {
+	c := t.comparison
+	if len(t.Added) == 0 || !c.mayDiffer() {
+		return nil
+	}
+	after := c.result
+	if after == nil {
+		after = newUpdate(t).Merge()
+	}
+	for i, f := range t.Added {
+		t.Added[i].Overwritten = !c.finder.Lookup(after, f.At).OK
+	}
+	t.Added = slices.DeleteFunc(t.Added, func(f plan.AddedField) bool {
+		return f.Overwritten && (compare.IsItem(f.At) || c.finder.Lookup(c.applied, f.At).OK)
+	})
+	return nil
+}

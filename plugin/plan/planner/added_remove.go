@@ -1,0 +1,150 @@
+package planner
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/apierror"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+)
+
+const becauseAdded = "the field was added by hand, and --remove-added removes it"
+
+// removal is a write that removes added fields, with the answer to its dry-run.
+type removal struct {
+	fields []*plan.AddedField
+	patch  *plan.Patch
+	send   map[string]any
+	result map[string]any
+	err    error
+}
+
+// removeAdded makes the update remove the added fields, if the policy asks for that. A field stays
+// if the server refuses or undoes its removal, so a removal never blocks or replaces an object.
+func removeAdded(ctx context.Context, t *target) error {
+	c := t.comparison
+	if !c.policy.RemoveAdded {
+		return nil
+	}
+	candidates := listRemovable(t)
+	if len(candidates) == 0 {
+		return nil
+	}
+	r := dryRunRemoval(ctx, t, candidates)
+	if isRefusedRemoval(r.err) {
+		r = findAcceptedRemoval(ctx, t, candidates)
+	}
+	switch {
+	case apierrors.IsConflict(r.err):
+		return fmt.Errorf("%w: %s", errChangedMeanwhile, t.Scrub(r.err.Error()))
+	case isInterrupted(r.err):
+		return r.err
+	}
+	for _, f := range candidates {
+		switch after := fields.Lookup(r.result, f.At); {
+		case r.fields == nil && c.dryRunErr != nil: // the server refuses the update itself
+		case !slices.Contains(r.fields, f):
+			f.Protected = "the server refuses its removal"
+		case after.OK && object.Equal(after.V, c.finder.Lookup(c.live, f.At).V):
+			f.Protected = "the server restores it"
+		default:
+			f.Remove = true
+		}
+	}
+	if slices.ContainsFunc(candidates, func(f *plan.AddedField) bool { return f.Remove }) {
+		planRemoval(t, r)
+	}
+	return nil
+}
+
+func listRemovable(t *target) []*plan.AddedField {
+	var out []*plan.AddedField
+	for i := range t.Added {
+		switch f := &t.Added[i]; {
+		case f.Protected != "" || f.Overwritten:
+		case t.Strategy.Update == rules.UpdateSkip:
+			f.Protected = "the object is never updated"
+		default:
+			out = append(out, f)
+		}
+	}
+	return out
+}
+
+func isRefusedRemoval(err error) bool {
+	return err != nil && (apierrors.IsInvalid(err) || apierror.IsAdmissionDenied(err))
+}
+
+// findAcceptedRemoval adds one field after the other to a removal, and leaves out those that the
+// server refuses. It tries each field twice, because a volume can only be removed after its mount.
+func findAcceptedRemoval(ctx context.Context, t *target, candidates []*plan.AddedField) (accepted removal) {
+	for _, f := range slices.Concat(candidates, candidates) {
+		if slices.Contains(accepted.fields, f) {
+			continue
+		}
+		switch r := dryRunRemoval(ctx, t, append(slices.Clip(accepted.fields), f)); {
+		case r.err == nil:
+			accepted = r
+		case !isRefusedRemoval(r.err):
+			return r
+		}
+	}
+	return accepted
+}
+
+// dryRunRemoval asks the server about the update without these fields. It leaves t unchanged.
+func dryRunRemoval(ctx context.Context, t *target, list []*plan.AddedField) removal {
+	var paths []fieldpath.Path
+	for _, f := range list {
+		paths = append(paths, f.Paths()...)
+	}
+	c, update := t.comparison, newUpdate(t)
+	for _, o := range c.obstacles {
+		paths = append(paths, o.path)
+	}
+	for _, f := range c.local.Findings {
+		if c.result != nil && !f.Desired.OK && !c.finder.Lookup(c.result, f.Path).OK {
+			paths = append(paths, f.Path) // an apply would remove it, although others own a part of it
+		}
+	}
+	trial, o := *t, *t.Object
+	trial.Object = &o
+	r := removal{fields: list}
+	if body := update.Without(update.Merge(), paths); t.Mapping.SupportsOnlyPut() {
+		trial.Send = body
+		r.result, r.err = dryRunPut(ctx, &trial)
+	} else {
+		r.result, r.err = dryRunPatch(ctx, &trial, body)
+	}
+	r.patch, r.send = trial.Patch, trial.Send
+	return r
+}
+
+// planRemoval replaces the planned write by r, and makes each removed field a finding without other
+// owners.
+func planRemoval(t *target, r removal) {
+	c := t.comparison
+	t.Patch, t.Send, c.result, c.dryRunErr = r.patch, r.send, r.result, r.err
+	removed, known := fieldpath.NewSet(), compare.NewIndex(c.local.Findings)
+	for _, f := range t.Added {
+		if !f.Remove {
+			continue
+		}
+		removed.Insert(f.At)
+		c.obstacles = append(c.obstacles, obstacle{path: f.At, verdict: plan.VerdictRemove, because: becauseAdded})
+		if finding := (compare.Finding{Path: f.At, Live: c.finder.Lookup(c.live, f.At)}); !known.Overlaps(finding) {
+			c.local.Findings = append(c.local.Findings, finding)
+		}
+	}
+	for i, e := range c.ownership.Entries {
+		c.ownership.Entries[i].Fields = e.Fields.RecursiveDifference(removed)
+	}
+}

@@ -1,0 +1,134 @@
+package review
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+)
+
+// Drift is the difference between records and the cluster.
+type Drift struct {
+	Context   string
+	Manifests []DriftedManifest
+	Added     []report.AddedField
+	// Incomplete is set if objects that aren't listed may have drifted too.
+	Incomplete bool
+}
+
+// DriftedManifest has the objects of one record that differ or couldn't be compared.
+type DriftedManifest struct {
+	Name    string
+	Objects []DriftedObject
+	Notes   []string
+}
+
+// DriftedObject is an object as a plan to restore it would show it.
+type DriftedObject struct {
+	report.Object
+	// Unknown is the reason why the object has no verdict, or "".
+	Unknown string
+}
+
+// PrintDrift prints drift in the layout of Review.
+func PrintDrift(d Drift, options printers.Options) error {
+	p, o := printers.NewPrinter(options), layout{options}
+	for _, m := range d.Manifests {
+		if len(m.Objects)+len(m.Notes) == 0 {
+			continue
+		}
+		p.Part()
+		printLines(p, as(styleNote, "Manifest "+printers.CleanCell(m.Name)).wrap(o.TerminalColumns(), gap))
+		var entries []entry
+		for _, object := range m.Objects {
+			entries = append(entries, o.driftEntry(object))
+		}
+		printEntries(p, entries)
+		for _, note := range m.Notes {
+			printLines(p, as(styleNote, "note: "+printers.CleanCell(note)).wrap(o.TerminalColumns(), gap))
+		}
+	}
+	if len(d.Added) > 0 {
+		p.Part()
+		PrintAdded(p, d.Added, printers.RemoveAddedElsewhere)
+	}
+	p.Part()
+	printClosing(p, closeDrift(d), d.Context)
+	return p.Flush()
+}
+
+func (o layout) driftEntry(r DriftedObject) entry {
+	e := entry{title: newTitle("~", styleUpdate, r.Object)}
+	switch {
+	case r.Unknown != "":
+		e.title, e.facts = newTitle("?", styleBad, r.Object), as(styleBad, "not checked")
+		e.remark(styleNote, r.Unknown)
+	case r.Missing:
+		e.title, e.facts = newTitle("-", styleOld, r.Object), as(styleOld, "deleted since the last apply")
+	default:
+		for _, c := range r.Changes() {
+			e.items = append(e.items, o.driftItem(r.Object, c))
+		}
+		e.facts = as(styleDrift, wording.Count(len(e.items), "field")+" drifted")
+		e.remark(styleBad, r.Reason)
+	}
+	return e
+}
+
+// driftItem names both values. An arrow could mean the edit as well as its correction.
+func (o layout) driftItem(r report.Object, c report.Change) item {
+	it := o.describeChange(r, c)
+	live, applied := formatValues(c)
+	if !c.Before.OK {
+		live = printers.NotSet
+	}
+	if !c.After.OK {
+		applied = printers.NotSet
+	}
+	both := styled{{"applied: ", ""}, {applied, styleOld}, {", live: ", ""}, {live, styleNew}}
+	switch {
+	case live == hiddenValue && applied == hiddenValue:
+	case both.width() <= o.TerminalColumns()-valueIndent && !isMultiline(c.Before) && !isMultiline(c.After):
+		it.brief = both
+	default:
+		it.label += " (- applied, + live)"
+		it.brief, it.asLines, it.change.Before, it.change.After = nil, true, c.After, c.Before
+	}
+	return it
+}
+
+// closeDrift sums up the drift in one sentence.
+func closeDrift(d Drift) styled {
+	var drifted, missing, unknown int
+	for _, m := range d.Manifests {
+		for _, o := range m.Objects {
+			switch {
+			case o.Unknown != "":
+				unknown++
+			case o.Missing:
+				missing++
+			default:
+				drifted++
+			}
+		}
+	}
+	var out styled
+	add := func(n int, noun, words string, s style) {
+		if n > 0 {
+			out = append(out, piece{Text: ", "}, piece{fmt.Sprint(wording.Count(n, noun), " ", words), s})
+		}
+	}
+	add(drifted, "object", "drifted", styleDrift)
+	add(missing, "object", "missing", styleOld)
+	add(len(d.Added), "field", "added by hand", styleDrift)
+	add(unknown, "object", "not checked", styleBad)
+	if d.Incomplete {
+		out = append(out, piece{Text: ", "}, piece{"the comparison is incomplete", styleBad})
+	}
+	if out == nil {
+		return unstyled("No drift detected.")
+	}
+	return slices.Concat(out[1:], unstyled("."))
+}
