@@ -64,6 +64,9 @@ func rebuildObjects(s *openapi.Schema, live map[string]any, own compare.Ownershi
 	}
 	owned, _ := extract(s, compare.WithoutStatus(compare.Normalize(live)), set).(map[string]any)
 	body := withKindAndName(owned, live)
+	if len(fields.MapAt(body, "metadata", "labels")) == 0 { // we only own the ApplySet label
+		body = fields.Remove(body, fieldpath.MakePathOrDie("metadata", "labels"))
+	}
 	if k.Namespace != "" && fields.MapAt(body, "metadata")["namespace"] == nil {
 		body = fields.Set(body, fieldpath.MakePathOrDie("metadata", "namespace"), k.Namespace)
 	}
