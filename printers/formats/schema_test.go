@@ -12,8 +12,7 @@ import (
 
 // The output of -o json matches the schema in docs/schemas.
 func TestPlanJSONFollowsItsSchema(t *testing.T) {
-	schema, err := jsonschema.NewCompiler().Compile("../../docs/schemas/plan.v1alpha1.json")
-	require.NoError(t, err)
+	schema := printertest.StrictSchema(t, "../../docs/schemas/plan.v1alpha1.json")
 	var out bytes.Buffer
 	require.NoError(t, Write(&out, "json", printertest.SampleReport(t)))
 	value, err := jsonschema.UnmarshalJSON(&out)
@@ -21,5 +20,5 @@ func TestPlanJSONFollowsItsSchema(t *testing.T) {
 	require.NoError(t, schema.Validate(value))
 
 	value.(map[string]any)["surprise"] = true
-	require.Error(t, schema.Validate(value), "the schema refuses unknown fields")
+	require.Error(t, schema.Validate(value), "the test finds a field that the schema lacks")
 }

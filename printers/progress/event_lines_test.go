@@ -8,13 +8,14 @@ import (
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
 	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/printertest"
 )
 
 // The output of -o events matches the schema in docs/schemas for every event type in
 // it.
 func TestEventLinesFollowTheirSchema(t *testing.T) {
-	schema, err := jsonschema.NewCompiler().Compile("../../docs/schemas/events.v1alpha1.json")
-	require.NoError(t, err)
+	schema := printertest.StrictSchema(t, "../../docs/schemas/events.v1alpha1.json")
 	var named, seen []string
 	for _, branch := range schema.Properties["type"].OneOf {
 		named = append(named, (*branch.Const).(string))
