@@ -130,25 +130,30 @@ shown 'image: registry.example.com/shop/web:1.5.0'
 shown 'keep: 14'
 hidden 'replicas'
 
-say "Meanwhile another user changes two applied fields, and makes two unrelated changes"
+say "Meanwhile another user changes two applied fields, and adds two fields"
 run 0 kubectl -n shop scale deployment/web --replicas=5
 run 0 kubectl -n shop patch networkpolicy/closed --type=merge -p '{"spec":{"ingress":[{}]}}'
 run 0 kubectl -n shop set env deployment/web DEBUG=1
 run 0 kubectl -n shop annotate service/web example.com/owner=ops
 run 0 kubectl -n shop rollout status deployment/web
 
-say "The diff compares the files, the last apply and the live objects. It names the author of drift"
+say "The diff compares the files, the last apply and the live objects. It names who changed and added fields"
 tazuna 1 diff
 shown 'replicas: 5 .*drift: changed by kubectl (scale)'
 shown 'drift: changed by kubectl-patch'
-hidden 'DEBUG'
-hidden 'example.com/owner'
+shown 'DEBUG.*kubectl-set'
+shown 'example.com/owner.*kubectl-annotate'
 
-say "apply writes the edit and reverts the drift. The unrelated changes stay"
+say "apply writes the edit and reverts the drift. The added fields stay"
 tazuna 0 apply --yes
 run 0 kubectl -n shop get deployment/web -o 'jsonpath={.spec.replicas}{" "}{..image}{" "}{..env}'
 shown '^2 registry.example.com/shop/web:1.5.0 .*DEBUG'
 tazuna 0 diff
+
+say "They are only removed on request"
+tazuna 0 apply --yes --remove-added
+run 0 kubectl -n shop get deployment/web -o 'jsonpath={.spec.template.spec}'
+hidden 'DEBUG'
 
 say "If another manager owns a field with a different value, apply refuses to overwrite it"
 cat >theirs.yaml <<'EOF'

@@ -22,6 +22,8 @@ kind: Tazuna
 spec:
   minimumSupportedTazunaVersion: v1.0.0
   project: shop
+  removeAdded: true
+  failOn: [added]
   context_matches: [^dev-]
   context_match_mode: and
   environments: {prod: {context_matches: [^prod-], context_match_mode: or}}
