@@ -10,8 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 )
 
-// HasClaims reports whether a release has volume claims, or a StatefulSet that creates some. A revision
-// that can't be read completely counts as having them.
+// HasClaims reports whether a release has volume claims, or a StatefulSet that creates some.
 func (s *Service) HasClaims(ctx context.Context, namespace, instance string) (bool, error) {
 	r, err := s.record(ctx, identity{namespace, instance, api.InstanceName(namespace, instance)})
 	if err != nil {
@@ -24,5 +23,5 @@ func (s *Service) HasClaims(ctx context.Context, namespace, instance string) (bo
 		_, hasTemplates, _ := unstructured.NestedFieldNoCopy(o.Body, "spec", "volumeClaimTemplates")
 		return o.Ref().Kind == "PersistentVolumeClaim" || hasTemplates
 	}
-	return slices.ContainsFunc(since(r.revisions), func(v *Revision) bool { return v.Unread != "" || slices.ContainsFunc(v.Objects, isClaim) }), nil
+	return slices.ContainsFunc(since(r.revisions), func(v *Revision) bool { return slices.ContainsFunc(v.Objects, isClaim) }), nil
 }
