@@ -29,7 +29,7 @@ func (r *facts) readPlatform(ctx context.Context) (Platform, error) {
 	}
 	values, err := parsePlatform(m.Data)
 	if err != nil {
-		err = fmt.Errorf("ConfigMap %s is invalid, so no object changes until it is corrected: %w", name, err)
+		err = fmt.Errorf("ConfigMap %s is invalid, so nothing is applied until it is corrected: %w", name, err)
 		r.log.Error("applications wait", "error", err.Error())
 	}
 	return Platform{Values: values, Err: err}, nil
