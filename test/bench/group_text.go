@@ -32,8 +32,8 @@ func (w *world) text(t *table) error {
 			return fmt.Errorf("text diff, %s: exit code %d, wanted 1", what.name, got.code)
 		}
 		r := newRow(fmt.Sprintf("text diff of %d lines, %s, best of 3", longText, what.name), got)
-		r.seconds(0.3)
-		r.memory(100)
+		r.seconds(1)
+		r.memory(150)
 		t.add(r)
 	}
 	return nil

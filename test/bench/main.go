@@ -28,8 +28,9 @@ type options struct {
 // sizes has the numbers of objects in a set.
 var sizes = []int{100, 1000, 10000}
 
-// allGroups has the names of the groups in their order.
-var allGroups = []string{"life", "median", "far", "many", "charts", "state", "text", "controller", "start"}
+// allGroups has the names of the groups in their order. state lists all records, so it comes before
+// the groups that leave many.
+var allGroups = []string{"life", "median", "far", "state", "many", "charts", "text", "controller", "start"}
 
 func main() {
 	var o options
