@@ -18,8 +18,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
-// inflated renders one chart. Its hooks are ordinary objects, as in kustomize.
-func (b Builder) inflated(ctx context.Context, m Manifest, c types.HelmChart, dir, home string) (object.Set, error) {
+// renderHelmChart renders one chart. Its hooks are ordinary objects, as in kustomize.
+func (b Builder) renderHelmChart(ctx context.Context, m Manifest, c types.HelmChart, dir, home string) (object.Set, error) {
 	if c.Name == "" || c.NameTemplate != "" {
 		return object.Set{}, errors.New("wanted name, and releaseName instead of nameTemplate")
 	}

@@ -47,7 +47,7 @@ func (in *inflater) inflate(ctx context.Context, path string, data []byte) ([]by
 	b := in.Builder
 	b.Cluster, b.History, b.Namespace = nil, nil, in.namespace // kustomize renders without a cluster
 	for i, c := range k.HelmCharts {
-		set, err := b.inflated(ctx, in.manifest, c, dir, below(dir, home))
+		set, err := b.renderHelmChart(ctx, in.manifest, c, dir, below(dir, home))
 		name := fmt.Sprintf("helmCharts[%d]", i)
 		if err == nil {
 			in.disk.files[filepath.Join(dir, name)], err = encodeForKustomize(set.Objects)

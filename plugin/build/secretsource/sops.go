@@ -84,7 +84,7 @@ func Decrypt(ctx context.Context, run Command, data []byte, name string) (plain 
 		return nil, nil, fmt.Errorf("decrypt %s: the output of sops doesn't match the documents of the file", name)
 	}
 	for i := range after {
-		secrets = append(secrets, findDecryptedPaths(before[i], after[i], child(after[i], "kind").Value)...)
+		secrets = append(secrets, findDecryptedValues(before[i], after[i], child(after[i], "kind").Value)...)
 	}
 	return plain, secrets, nil
 }
@@ -115,7 +115,7 @@ func listAllValues(plain []byte) []string {
 	}
 	documents, _ := yamlio.Scan(plain) // the reader of the file reports a syntax error
 	for _, root := range documents {
-		all = append(all, findDecryptedPaths(&yamlio.Node{}, root, child(root, "kind").Value)...)
+		all = append(all, findDecryptedValues(&yamlio.Node{}, root, child(root, "kind").Value)...)
 	}
 	return all
 }
@@ -123,20 +123,20 @@ func listAllValues(plain []byte) []string {
 // identity matches the paths of fields that name an object. Every message shows them.
 var identity = regexp.MustCompile(`^(\w+\.(apiVersion|kind|metadata\.name(space)?)|Secret\.type)$`)
 
-// findDecryptedPaths lists the scalars that differ from those in the encrypted file. path begins with the
+// findDecryptedValues lists the scalars that differ from those in the encrypted file. path begins with the
 // kind of the object, if the file has one.
-func findDecryptedPaths(before, after *yamlio.Node, path string) []string {
+func findDecryptedValues(before, after *yamlio.Node, path string) []string {
 	var all []string
 	for i, c := range after.Content {
 		switch {
 		case after.Kind == yamlio.MappingNode && i%2 == 1:
 			key := after.Content[i-1].Value
-			all = append(all, findDecryptedPaths(child(before, key), c, path+"."+key)...)
+			all = append(all, findDecryptedValues(child(before, key), c, path+"."+key)...)
 		case after.Kind == yamlio.MappingNode:
 		case len(before.Content) == len(after.Content):
-			all = append(all, findDecryptedPaths(before.Content[i], c, path)...)
+			all = append(all, findDecryptedValues(before.Content[i], c, path)...)
 		default: // an encrypted comment is an item of its list
-			all = append(all, findDecryptedPaths(&yamlio.Node{}, c, path)...)
+			all = append(all, findDecryptedValues(&yamlio.Node{}, c, path)...)
 		}
 	}
 	if after.Value == before.Value || identity.MatchString(path) {
