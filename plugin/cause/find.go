@@ -50,6 +50,8 @@ type Cause struct {
 	Trouble readiness.Trouble
 	// PodsRefused is set if the server refuses to create the Pods of a workload.
 	PodsRefused bool
+	// isStuck is set if only the deletion of Pod can help.
+	isStuck bool
 }
 
 // failedCreate is the reason with which controllers report a refused Pod.
@@ -74,6 +76,7 @@ func (f Finder) Find(ctx context.Context, live *unstructured.Unstructured, repor
 		c.Details = append(c.Details, c.Brief...)
 	case c.Pod != nil:
 		f.addPod(ctx, &c, c.Pod != live)
+		c.addStuckPod(live)
 	case failure >= 0:
 		c.Brief, c.PodsRefused = []string{c.Details[failure]}, conditions[failure].Reason == failedCreate
 	case len(events) > 0:

@@ -43,6 +43,14 @@ func (c Cause) Advise(live *unstructured.Unstructured) Advice {
 		}
 		return Advice{Next: kubectl("describe", live)}
 	}
+	advice := c.adviseOnPod()
+	if c.isStuck {
+		advice.Failed, advice.Next = true, kubectl("delete", c.Pod)
+	}
+	return advice
+}
+
+func (c Cause) adviseOnPod() Advice {
 	waitsFor := func(word string) bool { return strings.Contains(c.Trouble.Waiting, word) }
 	logs := kubectl("logs", c.Pod) + " -c " + c.Trouble.Container
 	if c.Trouble.Previous {
