@@ -1,8 +1,10 @@
 package command
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -15,12 +17,13 @@ import (
 // exists below the current command is suggested.
 func otherCommands() map[string][]string {
 	list, remove := []string{"list", "state list"}, []string{"destroy", "uninstall", "forget"}
-	look, write := []string{"status", "show"}, []string{"apply", "install", "sync"}
+	look, write, past := []string{"status", "show"}, []string{"apply", "install", "sync"}, []string{"logs", "history"}
 	return map[string][]string{
 		"deploy": write, "install": write, "upgrade": write, "sync": write,
 		"inspect": look, "get": look, "describe": look,
 		"ls": list, "list": list, "delete": remove, "uninstall": remove, "rm": remove,
 		"template": {"build", "render"}, "lint": {"check"}, "drift": {"state drift"},
+		"log": past, "revisions": past, "releases": past, "undo": {"rollback"}, "revert": {"rollback"}, "restore": {"rollback"},
 	}
 }
 
@@ -79,7 +82,7 @@ func unknownCommand(cmd *cobra.Command, args []string) error {
 			known = append(known, sub.Name())
 		}
 	}
-	hint := wording.DidYouMean(args[0], known)
+	hint := cmp.Or(wording.Near(args[0], withoutDeleting(args[0], known)), "; known: "+strings.Join(known, ", "))
 	for _, equivalent := range otherCommands()[args[0]] {
 		if _, rest, err := cmd.Find(strings.Fields(equivalent)); err == nil && len(rest) == 0 {
 			hint = fmt.Sprintf("; did you mean %q?", equivalent)
@@ -111,5 +114,25 @@ func suggestFlag(cmd *cobra.Command, err error) error {
 			known = append(known, "--"+f.Name)
 		}
 	})
-	return fmt.Errorf("%w%s", err, wording.Near("--"+name, known))
+	return fmt.Errorf("%w%s", err, wording.Near("--"+name, withoutDeleting("--"+name, known)))
+}
+
+// withoutDeleting removes the commands and flags that delete something, unless the word is a slip of
+// one letter. A word that only looks similar, such as "history" and "destroy", may mean to read.
+func withoutDeleting(word string, names []string) []string {
+	deleting := []string{"destroy", "forget", "unlock", "uninstall", "disable", "--prune", "--recreate", "--remove-added", "--force"}
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+		return slices.Contains(deleting, name) && !isSlip(strings.ToLower(word), name)
+	})
+}
+
+// isSlip reports whether a word has one wrong, missing or extra letter, or two swapped ones.
+func isSlip(word, name string) bool {
+	for word != "" && name != "" && word[0] == name[0] {
+		word, name = word[1:], name[1:]
+	}
+	for word != "" && name != "" && word[len(word)-1] == name[len(name)-1] {
+		word, name = word[:len(word)-1], name[:len(name)-1]
+	}
+	return len(word) < 2 && len(name) < 2 || len(word) == 2 && name == word[1:]+word[:1]
 }
