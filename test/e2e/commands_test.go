@@ -197,7 +197,8 @@ func cmdWaitfor(ts *testscript.TestScript, neg bool, args []string) {
 	deadline := time.Now().Add(patience)
 	for {
 		err := ts.Exec(args[0], args[1:]...)
-		if err == nil && match.MatchString(ts.ReadFile("stdout")) {
+		// With its last newline, every output would end in an empty line, which matches "^$".
+		if err == nil && match.MatchString(strings.TrimSuffix(ts.ReadFile("stdout"), "\n")) {
 			return
 		}
 		if time.Now().After(deadline) {
