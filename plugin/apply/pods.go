@@ -64,7 +64,13 @@ func (p *podWatch) listAll() {
 		return
 	}
 	for ns, nodes := range byNamespace {
-		go p.list(ns, nodes)
+		if p.run.exec.Policy.OwnerLabel == "" {
+			go p.list(ns, nodes)
+			continue
+		}
+		for n, selector := range nodes {
+			go p.list(ns, map[*node]labels.Selector{n: selector})
+		}
 	}
 	p.run.schedule(podsEvery, p.listAll)
 }

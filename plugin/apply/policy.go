@@ -43,6 +43,9 @@ type Policy struct {
 	// WaitRules are the user's conditions for readiness. The first rule that matches an object
 	// decides, before any built-in rule.
 	WaitRules []rules.WaitRule
+	// OwnerLabel is the key of a label that tells the objects of this run from many others in their
+	// namespace. If it is set, waits read no objects and Pods of the others, with more requests.
+	OwnerLabel string
 	// CollectLogs adds the last log lines of a failed Pod to the failure.
 	CollectLogs bool
 }

@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -77,7 +78,7 @@ func newTracker(r *run) *tracker {
 
 func (t *tracker) findScopeKey(n *node) scopeKey {
 	o := n.planned
-	key := scopeKey{resource: o.Mapping.GVR, namespace: o.Ref.Namespace, selector: newSelector(o.Send)}
+	key := scopeKey{resource: o.Mapping.GVR, namespace: o.Ref.Namespace, selector: newSelector(o, t.run.exec.Policy.OwnerLabel)}
 	if t.wide[key.resource] && !t.narrow[key.resource] {
 		key.namespace = ""
 	}
@@ -85,10 +86,14 @@ func (t *tracker) findScopeKey(n *node) scopeKey {
 }
 
 // newSelector limits a watch to the objects of this manifest, by the label that each of them
-// was just given.
-func newSelector(send map[string]any) string {
-	if value := (&unstructured.Unstructured{Object: send}).GetLabels()[state.PartOfLabel]; send != nil && value != "" {
-		return state.PartOfLabel + "=" + value
+// was just given, or by Policy.OwnerLabel.
+func newSelector(o *plan.Object, ownerLabel string) string {
+	key, body := cmp.Or(ownerLabel, state.PartOfLabel), o.Send
+	if body == nil && ownerLabel != "" {
+		body = o.Live
+	}
+	if value := (&unstructured.Unstructured{Object: body}).GetLabels()[key]; value != "" {
+		return key + "=" + value
 	}
 	return ""
 }

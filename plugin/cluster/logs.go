@@ -2,8 +2,10 @@ package cluster
 
 import (
 	"context"
+	"net/url"
 	"strconv"
 	"strings"
+	"time"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
@@ -14,18 +16,11 @@ const maxLogBytes = 64 << 10
 // Logs returns the last lines of a container's log. If previous is set, it reads the
 // log of the previous instance of the container. The text isn't masked.
 func (c *Client) Logs(ctx context.Context, namespace, pod, container string, previous bool, lines int64) ([]string, error) {
-	r := c.newRequest(verbGet, podMapping(), namespace, pod, "log")
-	if err := validTarget(podMapping(), namespace, pod); err != nil {
-		return nil, r.fail(err)
-	}
-	r.accept = "text/plain, */*"
-	r.query.Set("container", container)
-	r.query.Set("tailLines", strconv.FormatInt(lines, 10))
-	r.query.Set("limitBytes", strconv.Itoa(maxLogBytes))
+	query := url.Values{"container": {container}, "tailLines": {strconv.FormatInt(lines, 10)}, "limitBytes": {strconv.Itoa(maxLogBytes)}}
 	if previous {
-		r.query.Set("previous", "true")
+		query.Set("previous", "true")
 	}
-	body, err := c.do(ctx, r, nil)
+	body, err := c.readLog(ctx, namespace, pod, query)
 	if err != nil {
 		return nil, err
 	}
@@ -34,6 +29,25 @@ func (c *Client) Logs(ctx context.Context, namespace, pod, container string, pre
 		return nil, nil
 	}
 	return strings.Split(text, "\n"), nil
+}
+
+// LogSince returns a container's log from the second of a time on, or all of it if the time is
+// zero. Each line begins with its time in RFC 3339 format and a space. The text isn't masked.
+func (c *Client) LogSince(ctx context.Context, namespace, pod, container string, since time.Time) ([]byte, error) {
+	query := url.Values{"container": {container}, "timestamps": {"true"}}
+	if !since.IsZero() {
+		query.Set("sinceTime", since.UTC().Format(time.RFC3339))
+	}
+	return c.readLog(ctx, namespace, pod, query)
+}
+
+func (c *Client) readLog(ctx context.Context, namespace, pod string, query url.Values) ([]byte, error) {
+	r := c.newRequest(verbGet, podMapping(), namespace, pod, "log")
+	if err := validTarget(podMapping(), namespace, pod); err != nil {
+		return nil, r.fail(err)
+	}
+	r.accept, r.query = "text/plain, */*", query
+	return c.do(ctx, r, nil)
 }
 
 func podMapping() Mapping {

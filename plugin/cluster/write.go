@@ -20,6 +20,8 @@ type WriteOptions struct {
 	Validation string
 	// Subresource is "status" or "scale". If it is empty, the object itself is written.
 	Subresource string
+	// MetadataOnly asks the server to answer with only the metadata of the written object.
+	MetadataOnly bool
 }
 
 // Create creates an object. If it exists already, apierrors.IsAlreadyExists recognises the error.
@@ -63,6 +65,9 @@ func (c *Client) write(r *request, m Mapping, body map[string]any, data []byte, 
 	}
 	if o.DryRun {
 		r.query.Set("dryRun", "All")
+	}
+	if o.MetadataOnly {
+		r.accept = mediaMetadata
 	}
 	if o.Validation != "" {
 		r.query.Set("fieldValidation", o.Validation)

@@ -19,8 +19,8 @@ import (
 // background is a packages controller that runs while its cost is measured.
 type background struct {
 	cmd *exec.Cmd
-	// metrics is the URL of its metrics.
-	metrics string
+	// metrics is the URL of its metrics, and socket the path for queries.
+	metrics, socket string
 	// ended is closed when the process has ended. Then err has the reason.
 	ended chan struct{}
 	err   error
@@ -29,7 +29,7 @@ type background struct {
 }
 
 // controller starts a packages controller, which writes only into its own directory.
-func (w *world) controller() (*background, error) {
+func (w *world) controller(kubeconfig string, drift time.Duration) (*background, error) {
 	dir := w.path("controller")
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
@@ -38,10 +38,10 @@ func (w *world) controller() (*background, error) {
 	if err != nil {
 		return nil, err
 	}
-	b := &background{metrics: "http://" + address + "/metrics", ended: make(chan struct{})}
+	b := &background{metrics: "http://" + address + "/metrics", socket: filepath.Join(dir, "s"), ended: make(chan struct{})}
 	b.cmd = exec.Command(filepath.Join(w.bin, "kubectl-tazuna"), "packages", "controller", "--log-level", "warn", //nolint:noctx // stop ends it
-		"--packages-dir", filepath.Join(dir, "packages"), "--socket", filepath.Join(dir, "s"), "--metrics-bind-address", address,
-		"--drift-interval", driftInterval.String())
+		"--packages-dir", filepath.Join(dir, "packages"), "--socket", b.socket, "--metrics-bind-address", address,
+		"--drift-interval", drift.String(), "--kubeconfig", kubeconfig)
 	b.cmd.Env = w.environment()
 	b.cmd.Stderr = &b.log
 	if err := b.cmd.Start(); err != nil {
@@ -84,19 +84,23 @@ func (b *background) stop() {
 }
 
 // outcome returns its current memory and its CPU time.
-func (b *background) outcome() (outcome, error) {
-	out := outcome{requests: -1, writes: -1}
-	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", b.cmd.Process.Pid))
-	if err != nil {
+func (b *background) outcome() (out outcome, err error) {
+	out = outcome{requests: -1, writes: -1}
+	if out.mebibyte, err = b.memory("VmRSS:"); err != nil {
 		return out, err
 	}
-	resident, err := valueOf(bytes.NewReader(status), "VmRSS:")
-	if err != nil {
-		return out, err
-	}
-	out.mebibyte = resident / 1024
 	out.cpu, err = b.metric("process_cpu_seconds_total")
 	return out, err
+}
+
+// memory returns a field of the process's status, in MiB.
+func (b *background) memory(field string) (float64, error) {
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", b.cmd.Process.Pid))
+	if err != nil {
+		return 0, err
+	}
+	kibibytes, err := valueOf(bytes.NewReader(status), field)
+	return kibibytes / 1024, err
 }
 
 // metric returns the value of a metric without labels.

@@ -21,6 +21,6 @@
 //     other.
 //   - Nothing is measured several times to choose the best result. The exceptions are start-up and
 //     the text diff, and their rows note that.
-//   - Applications are only added, and one controller runs them all. Its memory is the current value,
-//     not the maximum.
+//   - Applications are only added. A controller's memory is the current value, and the maximum for
+//     a restart. relay.go counts the bytes that it reads.
 package main

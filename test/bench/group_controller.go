@@ -65,35 +65,51 @@ spec:
 `,
 }
 
-// idle measures one controller with a growing number of applications: until all of them are ready,
-// and while nothing changes.
-func (w *world) idle(t *table, sizes []int, during time.Duration) error {
+// applications measures a controller with a growing number of applications: until all of them are
+// ready, while nothing changes, and after a restart. The restart with one application shows the cost
+// that doesn't depend on their number.
+func (w *world) applications(t *table, sizes []int, during time.Duration) error {
 	if err := w.repository(); err != nil {
 		return err
 	}
-	b, err := w.controller()
+	relay, err := w.startRelay()
+	if err != nil {
+		return err
+	}
+	defer relay.stop()
+	var restarts []restart
+	from := 0
+	for _, n := range append([]int{1}, sizes...) {
+		if err := w.grow(t, relay, from, n, during); err != nil {
+			return fmt.Errorf("%d applications: %w", n, err)
+		}
+		measured, err := w.restart(relay, n)
+		if err != nil {
+			return fmt.Errorf("restart with %d applications: %w", n, err)
+		}
+		restarts, from = append(restarts, measured), n
+		t.add(newRestartRow(restarts))
+	}
+	return nil
+}
+
+// grow starts a controller, adds applications, and measures it. The first application isn't measured.
+func (w *world) grow(t *table, relay *relay, from, to int, during time.Duration) error {
+	b, err := w.controller(relay.kubeconfig, driftInterval)
 	if err != nil {
 		return err
 	}
 	defer b.stop()
-	if err := b.until("its kinds are served", func() (bool, error) {
-		_, err := w.run(kubectl("get", "applications", "-A"))
-		return err == nil, nil
-	}); err != nil {
+	if err := w.awaitRuns(b, from); err != nil {
 		return err
 	}
-	if err := w.all(kubectl("apply", "--server-side", "-f", w.path("repository.yaml"))); err != nil {
-		return err
+	if from == 0 {
+		return steps(
+			func() error { return w.all(kubectl("apply", "--server-side", "-f", w.path("repository.yaml"))) },
+			func() error { return w.becomeReady(&table{}, b, relay, from, to) },
+		)
 	}
-	for from, i := 0, 0; i < len(sizes) && sizes[i] <= idleApplications; from, i = sizes[i], i+1 {
-		if err := steps(
-			func() error { return w.becomeReady(t, b, from, sizes[i]) },
-			func() error { return w.rest(t, b, sizes[i], during) },
-		); err != nil {
-			return fmt.Errorf("%d applications: %w", sizes[i], err)
-		}
-	}
-	return nil
+	return steps(func() error { return w.becomeReady(t, b, relay, from, to) }, func() error { return w.rest(t, b, to, during) })
 }
 
 // repository writes the package, its repository and the namespaces of the applications.
@@ -117,7 +133,7 @@ func (w *world) repository() error {
 }
 
 // becomeReady creates applications and waits until all are ready.
-func (w *world) becomeReady(t *table, b *background, from, to int) error {
+func (w *world) becomeReady(t *table, b *background, relay *relay, from, to int) error {
 	var text strings.Builder
 	for i := from; i < to; i++ {
 		fmt.Fprintf(&text, "---\napiVersion: deckhouse.io/v1alpha1\nkind: Application\nmetadata: {name: a-%05d, namespace: apps-%d}\n"+
@@ -134,7 +150,7 @@ func (w *world) becomeReady(t *table, b *background, from, to int) error {
 	if _, err := w.cp("requests", "--reset"); err != nil {
 		return err
 	}
-	began := time.Now()
+	began, read := time.Now(), relay.read.Load()
 	if err := w.all(kubectl("create", "-f", file)); err != nil {
 		return err
 	}
@@ -150,7 +166,9 @@ func (w *world) becomeReady(t *table, b *background, from, to int) error {
 	if err != nil {
 		return err
 	}
-	t.add(newRow(fmt.Sprintf("%d applications, %d more until all are ready", to, to-from), cost.outcome))
+	r := newRow(fmt.Sprintf("%d applications, %d more until all are ready", to, to-from), cost.outcome)
+	r.lines = append(r.lines, line{program: "it reads", instead: fmt.Sprintf("%d bytes per new application", (relay.read.Load()-read)/int64(to-from))})
+	t.add(r)
 	return nil
 }
 

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 )
@@ -23,6 +24,8 @@ type options struct {
 	counts    bool
 	// idle is how long an idle controller is measured.
 	idle time.Duration
+	// applications has the numbers of applications for the group controller, in ascending order.
+	applications []int
 }
 
 // sizes has the numbers of objects in a set.
@@ -42,12 +45,31 @@ func main() {
 	flag.BoolVar(&o.counts, "counts", false, "Check only request budgets, not time and memory; use on a busy machine")
 	groups := flag.String("groups", strings.Join(allGroups, ","), "Groups to measure: life (install to destroy), median (install and diff in turns with kubectl), far (life with 20 ms a request), many (300 manifests), charts (20 from one repository), state (its commands), text, controller, start")
 	flag.DurationVar(&o.idle, "idle", 30*time.Second, "Time to watch an idle controller")
+	flag.Func("applications", "Numbers of applications in the group controller, such as 20,60 (default: those of -least and -most, up to 1000)", o.setApplications)
 	flag.Parse()
 	o.groups = strings.Split(*groups, ",")
 	if err := run(o); err != nil {
 		fmt.Fprintln(os.Stderr, "bench:", err)
 		os.Exit(1)
 	}
+}
+
+func (o *options) setApplications(text string) error {
+	for word := range strings.SplitSeq(text, ",") {
+		n, err := strconv.Atoi(word)
+		if err != nil || n <= slices.Max(append([]int{1}, o.applications...)) || n > idleApplications {
+			return fmt.Errorf("wanted ascending numbers from 2 to %d, found %q", idleApplications, word)
+		}
+		o.applications = append(o.applications, n)
+	}
+	return nil
+}
+
+func (o options) applicationCounts() []int {
+	if o.applications != nil {
+		return o.applications
+	}
+	return slices.DeleteFunc(o.sizes(), func(n int) bool { return n > idleApplications })
 }
 
 // check refuses options that select nothing.
@@ -112,7 +134,7 @@ func (w *world) measure(o options, t *table) error {
 		},
 		"state":      func() error { return w.stateCommands(t, slices.Max(o.sizes())) },
 		"text":       func() error { return w.text(t) },
-		"controller": func() error { return w.idle(t, o.sizes(), o.idle) },
+		"controller": func() error { return w.applications(t, o.applicationCounts(), o.idle) },
 		"start": func() error {
 			return steps(func() error { return w.startUp(t) }, func() error { return w.binarySize(t) })
 		},

@@ -270,7 +270,7 @@ func TestControllersShareOneKey(t *testing.T) {
 	w := newWorld(t)
 	var all sync.WaitGroup
 	for range 5 {
-		all.Go(func() { assert.NoError(t, PrepareKey(t.Context(), w.client, w.ns)) })
+		all.Go(func() { assert.NoError(t, (&Service{Cluster: w.client}).PrepareKey(t.Context(), w.ns)) })
 	}
 	all.Wait()
 	w.upgrade(config)

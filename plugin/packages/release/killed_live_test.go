@@ -93,6 +93,7 @@ func (w *world) kill(at int64, behind bool, work func(ctx context.Context, s *Se
 	defer cancel()
 	m := &mortal{Cluster: w.client, at: at, behind: behind, die: cancel}
 	err := work(ctx, &Service{Cluster: m, Limit: time.Minute, KeyNamespace: w.ns})
+	w.service = &Service{Cluster: w.client, Limit: time.Minute, KeyNamespace: w.ns} // the next leader
 	if m.writes.Load() < at {
 		require.NoError(w.t, err)
 		return false

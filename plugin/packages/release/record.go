@@ -121,7 +121,7 @@ func (r *record) claim(ctx context.Context, number int) error {
 			}
 		}
 	}
-	if err := r.index.enter(ctx, r.id.name, next); err != nil {
+	if err := r.index.enter(ctx, r.id.name, r.seal, next); err != nil {
 		return err
 	}
 	r.seal = next

@@ -85,7 +85,7 @@ func (r *runner) executor(st *stage) *apply.Executor {
 		Client: r.Cluster, Clock: r.clock(), Concurrency: r.Concurrency, Replan: st.replan, Heartbeat: heartbeat,
 		Policy: apply.Policy{
 			FieldManager: fieldManager, Timeout: left, ObjectTimeout: r.limit(), Replan: true, RequireAllReady: st.requireAllReady, IgnoreUnchanged: true,
-			Propagation: "Foreground", Guards: guardsOf(r.id),
+			Propagation: "Foreground", Guards: guardsOf(r.id), OwnerLabel: api.LabelInstance,
 		},
 	}
 }

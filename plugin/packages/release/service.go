@@ -2,6 +2,7 @@ package release
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -63,6 +64,9 @@ type Service struct {
 	// Warn receives warnings about objects that an uninstall leaves alone. An upgrade
 	// returns its warnings in the Outcome. Warn may be nil.
 	Warn func(release, text string)
+
+	indexOnce sync.Once
+	index     *signedIndex
 }
 
 // Defaults of Service.
@@ -100,7 +104,12 @@ func (s *Service) limit() time.Duration {
 }
 
 func (s *Service) store() store {
-	return store{cluster: s.Cluster, clock: s.clock(), index: signedIndex{s.Cluster, s.KeyNamespace}}
+	s.indexOnce.Do(func() {
+		if s.index == nil {
+			s.index = newSignedIndex(s.Cluster, s.KeyNamespace)
+		}
+	})
+	return store{cluster: s.Cluster, clock: s.clock(), index: s.index}
 }
 
 func (s *Service) warn(id identity, warnings []string) {

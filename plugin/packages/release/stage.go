@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
@@ -33,6 +34,7 @@ type stage struct {
 func newPolicy(id identity, rules map[object.Ref]nelm.Rules) planner.Policy {
 	p := planner.PackagePolicy()
 	p.FieldManager = fieldManager
+	p.Selector = api.LabelInstance + "=" + id.instance
 	p.Guards = guardsOf(id)
 	p.Strategies = nelm.Strategies(rules)
 	p.Foreign = func(o *plan.Object) string { return id.foreign(o, rules[o.Ref]) }

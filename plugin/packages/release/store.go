@@ -27,7 +27,7 @@ import (
 type store struct {
 	cluster Cluster
 	clock   clock.PassiveClock
-	index   signedIndex
+	index   *signedIndex
 }
 
 // secrets returns the mapping of Secrets without discovery requests.

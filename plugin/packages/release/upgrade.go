@@ -156,7 +156,7 @@ func (u *upgrade) decide(ctx context.Context, last *Revision) (bool, error) {
 	u.warn(u.arranged.warnings)
 	u.outcome.Expected = u.arranged.expected()
 	if decision.Look {
-		missing, err := drift.Absent(ctx, u.Cluster, u.outcome.Expected)
+		missing, err := drift.Absent(ctx, u.Cluster, u.Instance, u.outcome.Expected)
 		if err != nil {
 			return false, fmt.Errorf("look for missing objects: %w", err)
 		}

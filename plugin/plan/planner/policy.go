@@ -56,6 +56,9 @@ type Policy struct {
 	// Foreign returns why a compared object must not be written because it has another owner,
 	// or "". It may be nil.
 	Foreign func(o *plan.Object) string
+	// Selector is a label selector that the objects have once they are applied. If it is set, the
+	// planner never lists other objects of their kinds, and reads each missing object by name.
+	Selector string
 	// Excluded paths are only compared between the desired and last-applied object.
 	Excluded []fieldpath.Path
 }

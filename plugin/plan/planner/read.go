@@ -53,6 +53,8 @@ type kindRead struct {
 	// used if unlabelled is set, which means that an object may have no label yet.
 	labels     map[string]bool
 	unlabelled bool
+	// only is Policy.Selector.
+	only string
 }
 
 func newKindRead(c Reader, m cluster.Mapping) *kindRead {
@@ -102,6 +104,7 @@ func groupByKind(d *draft) []*kindRead {
 	find := func(m cluster.Mapping) *kindRead {
 		if byKind[m.GVR] == nil {
 			byKind[m.GVR] = newKindRead(d.planner.Cluster, m)
+			byKind[m.GVR].only = d.planner.Policy.Selector
 			reads = append(reads, byKind[m.GVR])
 		}
 		return byKind[m.GVR]

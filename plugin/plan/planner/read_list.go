@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -21,14 +22,14 @@ const maxLookUps = 3
 
 // list lists the kind with a selector, and looks up the objects that the selector missed.
 func (r *kindRead) list(ctx context.Context, metadataOnly bool) ([]*unstructured.Unstructured, error) {
-	o := cluster.ListOptions{MetadataOnly: metadataOnly, LabelSelector: r.selector()}
+	o := cluster.ListOptions{MetadataOnly: metadataOnly, LabelSelector: cmp.Or(r.only, r.selector())}
 	list, err := r.listNamespaces(ctx, o)
 	if err != nil || o.LabelSelector == "" {
 		return list, r.wrap(err)
 	}
 	found := r.index(list)
 	missing := r.refsWhere(func(ref object.Ref) bool { return found[ref] == nil })
-	if len(missing) > maxLookUps {
+	if len(missing) > maxLookUps && r.only == "" {
 		o.LabelSelector = "" // many labels are missing, so one list is cheaper
 		list, err = r.listNamespaces(ctx, o)
 		return list, r.wrap(err)

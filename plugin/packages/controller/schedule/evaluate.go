@@ -16,27 +16,34 @@ const (
 // evaluate decides about all nodes again and returns the resulting events.
 func (s *Scheduler) evaluate() []Event {
 	s.decideModules()
-	modules := s.enabledModules()
+	s.modules = nil
 	for _, n := range s.nodes {
-		if n.Kind == Application {
-			n.decision = s.addModuleReason(n, Decide(n.Requirements, s.facts, modules))
-			if n.Installed {
-				n.decision = n.decision.forInstalled()
-			}
+		if n.Kind == Module && n.decision.Enabled() {
+			s.modules = append(s.modules, n)
 		}
 		n.effective = s.effective(n, nil)
 	}
 	s.settleModules()
-	if !s.running {
-		return nil
-	}
 	var events []Event
 	for _, n := range s.nodesInOrder() {
 		if n.Kind == Application {
-			events = append(events, s.updateState(n)...)
+			events = append(events, s.evaluateApplication(n)...)
 		}
 	}
 	return events
+}
+
+// evaluateApplication decides about one application, without looking at the others.
+func (s *Scheduler) evaluateApplication(n *node) []Event {
+	n.decision = s.addModuleReason(n, Decide(n.Requirements, s.facts, s.enabledModules()))
+	if n.Installed {
+		n.decision = n.decision.forInstalled()
+	}
+	n.effective = s.effective(n, nil)
+	if !s.running {
+		return nil
+	}
+	return s.updateState(n)
 }
 
 // addModuleReason adds the reason why a required module isn't enabled, if it is known.
@@ -172,8 +179,8 @@ func (s *Scheduler) mayRun(n *node) bool {
 	if !n.decision.Enabled() || !s.areDependenciesActive(n) {
 		return false
 	}
-	for _, m := range s.nodes {
-		if m.Kind == Module && m.decision.Enabled() && m.effective < n.effective && m.state != Active {
+	for _, m := range s.modules {
+		if m.effective < n.effective && m.state != Active {
 			return false
 		}
 	}

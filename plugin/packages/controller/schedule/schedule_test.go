@@ -373,3 +373,22 @@ func TestUnknownFactsNeverUninstall(t *testing.T) {
 		})
 	}
 }
+
+func TestCostOfAnApplicationDoesNotGrowWithTheOthers(t *testing.T) {
+	allocations := func(others int) float64 {
+		s := New()
+		s.SetFacts(Facts{Bootstrapped: true})
+		s.Resume()
+		run := func(name string) {
+			events, err := s.Put(Node{Kind: Application, Name: name, Order: ApplicationOrder})
+			require.NoError(t, err)
+			require.Len(t, events, 2, "decided and scheduled")
+			s.Complete(name)
+		}
+		for i := range others {
+			run(fmt.Sprint("demo.other-", i))
+		}
+		return testing.AllocsPerRun(20, func() { run("demo.shop"); s.Remove("demo.shop") })
+	}
+	assert.InDelta(t, allocations(1), allocations(500), 1)
+}

@@ -40,6 +40,8 @@ type Scheduler struct {
 	nodes   map[string]*node
 	facts   Facts
 	running bool
+	// modules are the enabled modules as of the last evaluate.
+	modules []*node
 }
 
 // New returns a paused Scheduler.
@@ -73,7 +75,11 @@ func (s *Scheduler) Put(n Node) ([]Event, error) {
 	if err := s.Check(n); err != nil {
 		return nil, err
 	}
-	s.nodes[n.Name] = &node{Node: n, state: Idle}
+	added := &node{Node: n, state: Idle}
+	s.nodes[n.Name] = added
+	if n.Kind == Application { // no other node depends on it
+		return s.evaluateApplication(added), nil
+	}
 	return s.evaluate(), nil
 }
 
@@ -82,28 +88,24 @@ func (s *Scheduler) Check(n Node) error {
 	if old, ok := s.nodes[n.Name]; ok && old.Kind != n.Kind {
 		return fmt.Errorf("schedule %s %s: a %s with that name already exists", n.Kind, n.Name, old.Kind)
 	}
-	with := maps.Clone(s.nodes)
-	with[n.Name] = &node{Node: n}
-	if path := cycle(with, n.Name, []string{n.Name}); path != nil {
+	if path := s.findCycle(&n, []string{n.Name}); path != nil {
 		return &CycleError{Path: path}
 	}
 	return nil
 }
 
-// cycle returns a path that leads from the first name in path back to it, or nil.
-func cycle(nodes map[string]*node, at string, path []string) []string {
-	n, ok := nodes[at]
-	if !ok {
-		return nil
-	}
+// findCycle returns a path that leads from the first name in path back to it, or nil. n is the
+// last node of path.
+func (s *Scheduler) findCycle(n *Node, path []string) []string {
 	for _, e := range n.edges() {
+		next, exists := s.nodes[e.name]
 		switch {
 		case e.name == path[0]:
 			return append(slices.Clone(path), e.name)
-		case slices.Contains(path, e.name):
-			continue // can't happen: Check refused that cycle earlier
+		case !exists, slices.Contains(path, e.name): // Check refused other cycles earlier
+			continue
 		}
-		if found := cycle(nodes, e.name, append(slices.Clone(path), e.name)); found != nil {
+		if found := s.findCycle(&next.Node, append(slices.Clone(path), e.name)); found != nil {
 			return found
 		}
 	}
@@ -144,10 +146,14 @@ func (s *Scheduler) SetModules(modules []Node) ([]Event, error) {
 // Remove deletes a node. There is no TakeAway event for it: the caller uninstalls the
 // application.
 func (s *Scheduler) Remove(name string) []Event {
-	if n, ok := s.nodes[name]; !ok || n.Kind == Root {
+	n, ok := s.nodes[name]
+	if !ok || n.Kind == Root {
 		return nil
 	}
 	delete(s.nodes, name)
+	if n.Kind == Application {
+		return nil
+	}
 	return s.evaluate()
 }
 
@@ -155,7 +161,7 @@ func (s *Scheduler) Remove(name string) []Event {
 func (s *Scheduler) Complete(name string) []Event {
 	if n, ok := s.nodes[name]; ok && n.state == Scheduled {
 		n.state = Active
-		return s.evaluate()
+		return s.evaluateApplication(n)
 	}
 	return nil
 }
@@ -181,10 +187,8 @@ func (s *Scheduler) nodesInOrder() []*node {
 // enabledModules maps enabled modules to their versions.
 func (s *Scheduler) enabledModules() map[string]string {
 	all := map[string]string{}
-	for _, n := range s.nodes {
-		if n.Kind == Module && n.decision.Enabled() {
-			all[n.Name] = n.Version
-		}
+	for _, n := range s.modules {
+		all[n.Name] = n.Version
 	}
 	return all
 }

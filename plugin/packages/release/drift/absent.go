@@ -44,7 +44,12 @@ const (
 
 // Absent returns the objects that are missing in the cluster, in the given order. An error
 // means that some kinds couldn't be checked. The returned objects are missing even then.
-func Absent(ctx context.Context, c Cluster, objects []Object) ([]object.Ref, error) {
+// If all objects belong to one instance, its name spares listing the objects of the others.
+func Absent(ctx context.Context, c Cluster, instance string, objects []Object) ([]object.Ref, error) {
+	selector := api.LabelInstance
+	if instance != "" {
+		selector += "=" + instance
+	}
 	kinds := map[schema.GroupVersionKind][]object.Ref{}
 	for _, o := range objects {
 		gvk := o.Ref.GroupKind().WithVersion(o.Version)
@@ -59,7 +64,7 @@ func Absent(ctx context.Context, c Cluster, objects []Object) ([]object.Ref, err
 		g.Go(func() error {
 			ctx, cancel := context.WithTimeout(ctx, listTimeout)
 			defer cancel()
-			absent, err := absentOf(ctx, c, gvk, refs)
+			absent, err := absentOf(ctx, c, gvk, refs, selector)
 			mu.Lock()
 			defer mu.Unlock()
 			if err != nil {
@@ -84,7 +89,7 @@ func Absent(ctx context.Context, c Cluster, objects []Object) ([]object.Ref, err
 
 // absentOf checks the objects of one kind. If the cluster no longer serves the kind, all of
 // them are missing.
-func absentOf(ctx context.Context, c Cluster, gvk schema.GroupVersionKind, refs []object.Ref) ([]object.Ref, error) {
+func absentOf(ctx context.Context, c Cluster, gvk schema.GroupVersionKind, refs []object.Ref, selector string) ([]object.Ref, error) {
 	m, err := c.Mapping(ctx, gvk.GroupKind(), gvk.Version)
 	var none *cluster.ErrNoKind
 	switch {
@@ -96,7 +101,7 @@ func absentOf(ctx context.Context, c Cluster, gvk schema.GroupVersionKind, refs 
 	if err != nil {
 		return nil, err
 	}
-	missing, err := lookFor(ctx, c, m, refs, api.LabelInstance)
+	missing, err := lookFor(ctx, c, m, refs, selector)
 	switch {
 	case err != nil || len(missing) == 0:
 		return nil, err

@@ -121,7 +121,7 @@ func (m *Monitor) Check(ctx context.Context) {
 	if len(all) == 0 {
 		return
 	}
-	missing, err := Absent(ctx, m.Cluster, all)
+	missing, err := Absent(ctx, m.Cluster, "", all)
 	if err != nil && m.Failed != nil && ctx.Err() == nil {
 		m.Failed(err)
 	}

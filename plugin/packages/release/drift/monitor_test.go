@@ -84,7 +84,7 @@ func storeOf(objects ...Object) *store {
 func TestAbsent(t *testing.T) {
 	a, b, c := obj("Secret", "x", "a"), obj("Secret", "y", "b"), obj("Service", "x", "c")
 	s := storeOf(a, c)
-	missing, err := Absent(t.Context(), s, []Object{a, b, c})
+	missing, err := Absent(t.Context(), s, "", []Object{a, b, c})
 	require.NoError(t, err)
 	assert.Equal(t, []object.Ref{b.Ref}, missing)
 	slices.Sort(s.lists)
@@ -94,18 +94,18 @@ func TestAbsent(t *testing.T) {
 
 	s = storeOf(a, b)
 	s.bare[b.Ref] = true
-	missing, err = Absent(t.Context(), s, []Object{a, b})
+	missing, err = Absent(t.Context(), s, "", []Object{a, b})
 	require.NoError(t, err)
 	assert.Empty(t, missing, "an object without the label still exists")
 
 	s = storeOf(a)
 	s.narrow = true
-	missing, err = Absent(t.Context(), s, []Object{a, b})
+	missing, err = Absent(t.Context(), s, "", []Object{a, b})
 	require.NoError(t, err)
 	assert.Equal(t, []object.Ref{b.Ref}, missing, "the user may only list in namespaces")
 
 	s.unserved = "Service"
-	missing, err = Absent(t.Context(), s, []Object{a, c})
+	missing, err = Absent(t.Context(), s, "", []Object{a, c})
 	require.NoError(t, err)
 	assert.Equal(t, []object.Ref{c.Ref}, missing, "without its kind, the object is missing")
 }
@@ -114,7 +114,7 @@ func TestUnreadableObjectsAreNotMissing(t *testing.T) {
 	a, b := obj("Secret", "x", "a"), obj("Service", "x", "b")
 	s := storeOf()
 	s.broken = "Secret"
-	missing, err := Absent(t.Context(), s, []Object{a, b})
+	missing, err := Absent(t.Context(), s, "", []Object{a, b})
 	assert.EqualError(t, err, "list kind Secret: the server is away")
 	assert.Equal(t, []object.Ref{b.Ref}, missing)
 }

@@ -1,0 +1,82 @@
+package main
+
+import (
+	"fmt"
+	"strings"
+	"time"
+)
+
+const (
+	// maxRestartBytes limits the bytes that a restart reads for each application.
+	maxRestartBytes = 32_000
+	// maxRestartGrowth limits these bytes relative to the smallest number of applications. It allows
+	// for the renewals of the Lease.
+	maxRestartGrowth = 1.05
+)
+
+// restart is the cost of a controller from its start until it has run all applications.
+type restart struct {
+	outcome
+	applications int
+	bytes        int64
+}
+
+// restart measures a new controller. It doesn't search for missing objects, because the number of
+// searches would depend on the speed of the machine.
+func (w *world) restart(relay *relay, n int) (restart, error) {
+	if _, err := w.cp("requests", "--reset"); err != nil {
+		return restart{}, err
+	}
+	began, read := time.Now(), relay.read.Load()
+	b, err := w.controller(relay.kubeconfig, time.Hour)
+	if err != nil {
+		return restart{}, err
+	}
+	defer b.stop()
+	if err := w.awaitRuns(b, n); err != nil {
+		return restart{}, err
+	}
+	seconds := time.Since(began).Seconds()
+	if err := b.until("the statuses are written", func() (bool, error) {
+		before := relay.read.Load()
+		time.Sleep(time.Second)
+		return relay.read.Load() == before, nil
+	}); err != nil {
+		return restart{}, err
+	}
+	cost, err := w.since(b, outcome{}, began)
+	if err != nil {
+		return restart{}, err
+	}
+	cost.seconds = seconds
+	cost.mebibyte, err = b.memory("VmHWM:")
+	return restart{cost.outcome, n, relay.read.Load() - read}, err
+}
+
+// awaitRuns waits until the controller answers and has run n applications.
+func (w *world) awaitRuns(b *background, n int) error {
+	return b.until("all applications have run", func() (bool, error) {
+		out, err := w.run(tazuna("packages", "scheduler", "dump", "--socket", b.socket, "-o", "jsonpath={.nodes.*.state}"))
+		return err == nil && strings.Count(out.stdout, "active") == n+1, nil // the platform is a node too
+	})
+}
+
+// newRestartRow returns the row of the last restart. The first restart has one application.
+func newRestartRow(all []restart) *row {
+	last := all[len(all)-1]
+	r := newRow(fmt.Sprintf("%d applications, restart", last.applications), last.outcome)
+	r.memory(idleBudget)
+	if len(all) == 1 {
+		r.work = "1 application, restart"
+		r.lines = append(r.lines, line{program: "it reads", instead: fmt.Sprintf("%d bytes", last.bytes)})
+		return r
+	}
+	perApplication := func(of restart) float64 { return float64(of.bytes-all[0].bytes) / float64(of.applications-1) }
+	got := perApplication(last)
+	r.lines = append(r.lines, line{program: "it reads", instead: fmt.Sprintf("%.0f bytes per further application", got)})
+	r.note(got <= maxRestartBytes, true, "≤ %d bytes per application (found %.0f)", maxRestartBytes, got)
+	if len(all) > 2 {
+		r.note(got <= maxRestartGrowth*perApplication(all[1]), true, "≤ %g× the bytes with %d", maxRestartGrowth, all[1].applications)
+	}
+	return r
+}
