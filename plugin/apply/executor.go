@@ -83,6 +83,9 @@ func (r *run) execute(ctx context.Context) (Result, error) {
 	unsaved, err := r.save(ctx)
 	shared := r.recheckShared(ctx, unsaved)
 	out := r.result(shared...)
-	out.Unsaved = unsaved
+	out.Unsaved, out.Succeeded = unsaved, map[string]bool{}
+	for name := range r.exec.Sessions {
+		out.Succeeded[name] = r.hasSucceeded(name)
+	}
 	return out, err
 }

@@ -160,7 +160,7 @@ func saveTimeoutError(limit time.Duration) error {
 
 // metadata returns the sync metadata to record, and whether this run counts as a complete sync.
 func (r *run) metadata(manifest string) (state.Metadata, bool) {
-	m, complete := r.exec.Metadata, r.isComplete(manifest)
+	m, complete := r.exec.Metadata, r.hasSucceeded(manifest) && !r.plan.Partial(manifest)
 	if r.exec.Undoes != nil {
 		m = r.exec.Undoes[manifest]
 		return m, complete && !m.LastSyncedAt.IsZero()
@@ -171,8 +171,8 @@ func (r *run) metadata(manifest string) (state.Metadata, bool) {
 	return m, complete
 }
 
-// isComplete reports whether every object and gate of a manifest succeeded.
-func (r *run) isComplete(manifest string) bool {
+// hasSucceeded reports whether every object and gate of a manifest succeeded.
+func (r *run) hasSucceeded(manifest string) bool {
 	if slices.ContainsFunc(r.failedGates, func(f GateError) bool {
 		return f.Name == order.GateBefore(manifest) || f.Name == order.GateBehind(manifest) || f.Name == order.GateTests || f.Name == order.GateLastTests
 	}) || slices.Contains(r.skippedGates, order.GateBefore(manifest)) || slices.Contains(r.skippedGates, order.GateBehind(manifest)) {
@@ -183,7 +183,7 @@ func (r *run) isComplete(manifest string) bool {
 			return false
 		}
 		return !n.outcome.isSuccess() && n.outcome != OutcomeKept
-	}) && !r.interrupted && !r.plan.Partial(manifest)
+	}) && !r.interrupted
 }
 
 // setEntry sets an entry for the next save.

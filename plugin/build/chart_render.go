@@ -58,6 +58,7 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 		return content{}, mask.Default().ScrubError(err, answers.Objects()...)
 	}
 	of := &all.releases[0]
+	of.Chart = c.Metadata()
 	rendered := slices.Clone(all.Objects)
 	for _, hook := range of.Hooks {
 		rendered = append(rendered, hook.Object)

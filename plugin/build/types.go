@@ -172,6 +172,8 @@ type Release struct {
 	// the namespace of the chart's objects that have none. If it is empty, they use the
 	// namespace of the run.
 	Name, Namespace string
+	// Chart is empty if the program helmfile has rendered the release.
+	Chart chart.Metadata
 	// Hooks are objects that only exist for an event.
 	Hooks []helm.Hook
 	// Objects identifies the other objects of the release. Namespace is empty if

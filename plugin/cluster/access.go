@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -30,22 +31,37 @@ func (r Right) String() string {
 
 // IsAllowed asks the server whether the user has a right, as `kubectl auth can-i` does.
 func (c *Client) IsAllowed(ctx context.Context, right Right) (bool, error) {
-	gv := schema.GroupVersion{Group: "authorization.k8s.io", Version: "v1"}
-	m := Mapping{GVR: gv.WithResource("selfsubjectaccessreviews"), GVK: gv.WithKind("SelfSubjectAccessReview")}
-	body := map[string]any{"apiVersion": gv.String(), "kind": m.GVK.Kind, "spec": map[string]any{"resourceAttributes": map[string]any{
+	answer, err := c.review(ctx, "authorization.k8s.io", "SelfSubjectAccessReview", map[string]any{"spec": map[string]any{"resourceAttributes": map[string]any{
 		"verb": right.Verb, "group": right.Resource.Group, "resource": right.Resource.Resource, "namespace": right.Namespace, "name": right.Name,
-	}}}
-	r := c.newRequest(verbCreate, m, "", "", "")
-	data, err := object.EncodeJSON(body)
-	if err != nil {
-		return false, r.fail(err)
-	}
-	c.write(r, m, body, data, WriteOptions{DryRun: true}) // nothing is stored, so it may be repeated
-	r.contentType = mediaJSON
-	answer, err := c.doObject(ctx, r, nil)
+	}}})
 	if err != nil {
 		return false, err
 	}
 	allowed, _, err := unstructured.NestedBool(answer.Object, "status", "allowed")
 	return allowed, err
+}
+
+// Username asks the server for the name of the user, as `kubectl auth whoami` does.
+func (c *Client) Username(ctx context.Context) (string, error) {
+	answer, err := c.review(ctx, "authentication.k8s.io", "SelfSubjectReview", map[string]any{})
+	if err != nil {
+		return "", err
+	}
+	name, _, err := unstructured.NestedString(answer.Object, "status", "userInfo", "username")
+	return name, err
+}
+
+// review sends a question in the form of an object.
+func (c *Client) review(ctx context.Context, group, kind string, body map[string]any) (*unstructured.Unstructured, error) {
+	gv := schema.GroupVersion{Group: group, Version: "v1"}
+	m := Mapping{GVR: gv.WithResource(strings.ToLower(kind) + "s"), GVK: gv.WithKind(kind)}
+	body["apiVersion"], body["kind"] = gv.String(), kind
+	r := c.newRequest(verbCreate, m, "", "", "")
+	data, err := object.EncodeJSON(body)
+	if err != nil {
+		return nil, r.fail(err)
+	}
+	c.write(r, m, body, data, WriteOptions{DryRun: true}) // nothing is stored, so it may be repeated
+	r.contentType = mediaJSON
+	return c.doObject(ctx, r, nil)
 }

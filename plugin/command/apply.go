@@ -62,6 +62,7 @@ func (o *writeOptions) addApplyFlags(cmd *cobra.Command) {
 	addOverrideFlags(cmd, &o.run.Plan)
 	o.addFlags(cmd)
 	o.addSelectFlags(cmd)
+	o.addHistoryFlags(cmd)
 	f := cmd.Flags()
 	f.StringVar(&o.dryRun, "dry-run", "none", "Dry run: none, client (only show the diff), server (also validate new objects)")
 	f.BoolVar(&o.wait, "wait", true, "Wait for applied objects to be ready")

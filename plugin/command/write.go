@@ -12,6 +12,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
@@ -53,6 +54,17 @@ func (o *writeOptions) addFlags(cmd *cobra.Command) {
 	f.DurationVar(&r.LockTimeout, "lock-timeout", 0, "Time to wait for other runs on the same record; 0 fails if another run is active")
 }
 
+// addHistoryFlags adds the flags for the revision that a run stores.
+func (o *writeOptions) addHistoryFlags(cmd *cobra.Command) {
+	f := cmd.Flags()
+	f.StringVar(&o.run.Message, "message", "", "Text to store with the revision, which history shows")
+	f.IntVar(&o.run.MaxRevisions, "history-max", 0,
+		fmt.Sprintf("Number of revisions to keep, also in later runs (default: the last value, at first %d)", history.DefaultMaxRevisions))
+}
+
+// maxMessageBytes keeps messages from filling the history.
+const maxMessageBytes = 1000
+
 // complete validates the flags and sets the remaining options of the run.
 func (o *writeOptions) complete() error {
 	if err := o.validate(); err != nil {
@@ -84,6 +96,10 @@ func (o *writeOptions) validate() error {
 	switch r := o.run; {
 	case r.Requests < 1:
 		return fmt.Errorf("--concurrency: wanted 1 or more, found %d", r.Requests)
+	case r.MaxRevisions < 0 || r.MaxRevisions == 1:
+		return fmt.Errorf("--history-max: wanted 2 or more, found %d", r.MaxRevisions)
+	case len(r.Message) > maxMessageBytes:
+		return fmt.Errorf("--message: wanted at most %d bytes, found %d", maxMessageBytes, len(r.Message))
 	case r.Apply.WaitTimeout < 0:
 		return fmt.Errorf("--wait-timeout: wanted a duration such as 90s, found %s", r.Apply.WaitTimeout)
 	case r.Apply.Timeout < 0:

@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os/exec"
-	"path/filepath"
 	"strings"
 	"time"
 
@@ -77,7 +75,7 @@ func (r *Run) executor(ctx context.Context, p *Planned, held locks) *apply.Execu
 		Logs: p.client.Logs, Replan: p.replan, Holders: p.owners().readAll, Hasher: p.result.Planner.Hasher, Proof: p.result.Proof, Masker: &mask,
 		Admitted:  p.result.Admitted,
 		FindUsers: deletion.Recheck(p.client, p.Plan, r.host.Clock.Now),
-		Metadata:  state.Metadata{GitCommitHash: p.loaded.gitCommit(ctx)},
+		Metadata:  state.Metadata{GitCommitHash: r.origin.Commit},
 	}
 }
 
@@ -106,19 +104,6 @@ func (p *Planned) makeHashKey(ctx context.Context) error {
 	p.hasher.Key = key
 	p.result.Planner.Hasher = p.hasher
 	return p.Plan.Rehash(p.hasher)
-}
-
-// gitCommit returns the current commit of the directory with the files; empty without git.
-func (l *Loaded) gitCommit(ctx context.Context) string {
-	dir := "."
-	if l.File != nil {
-		dir = filepath.Dir(l.File.Path)
-	}
-	out, err := exec.CommandContext(ctx, "git", "-C", dir, "rev-parse", "HEAD").Output()
-	if err != nil {
-		return ""
-	}
-	return strings.TrimSpace(string(out))
 }
 
 // reportOutcome prints the result. It returns an error unless all objects have succeeded.

@@ -139,17 +139,17 @@ func (p *Prepared) readRecordsToDestroy(ctx context.Context, names []string) err
 
 // deleteRecords deletes the empty records. It returns an error if a record still has objects, since
 // these couldn't be deleted.
-func (h *Host) deleteRecords(ctx context.Context, held locks) error {
+func (r *Run) deleteRecords(ctx context.Context, held locks) error {
 	var left []string
 	for _, name := range slices.Sorted(maps.Keys(held)) {
-		err := held[name].Delete(ctx)
+		err := r.deleteRecord(ctx, name, held[name])
 		switch {
 		case errors.Is(err, state.ErrRecordNotEmpty):
 			left = append(left, name)
 		case err != nil:
 			return err
 		default:
-			h.Say("Removed the record of manifest %s.", name)
+			r.host.Say("Removed the record of manifest %s.", name)
 		}
 	}
 	if len(left) == 0 {

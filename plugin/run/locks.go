@@ -130,13 +130,18 @@ const (
 	interruptedUnlockTimeout = 3 * time.Second
 )
 
-// release unlocks the records, even if ctx was cancelled.
-func (l locks) release(ctx context.Context, h *Host) {
+// newCleanupContext returns a context for the last requests of a run, even if ctx was cancelled.
+func newCleanupContext(ctx context.Context) (context.Context, context.CancelFunc) {
 	limit := unlockTimeout
 	if ctx.Err() != nil {
 		limit = interruptedUnlockTimeout
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), limit)
+	return context.WithTimeout(context.WithoutCancel(ctx), limit)
+}
+
+// release unlocks the records, even if ctx was cancelled.
+func (l locks) release(ctx context.Context, h *Host) {
+	ctx, cancel := newCleanupContext(ctx)
 	defer cancel()
 	for name, session := range l {
 		for _, n := range session.Notes() {
@@ -161,6 +166,7 @@ func (h *Host) RewriteRecord(ctx context.Context, store *state.Store, rec *state
 		return &changedRecordError{manifest: rec.Manifest}
 	}
 	changeErr := change(s)
+	h.followRecord(context.WithoutCancel(ctx), store, s) // first, since only a record leads to its history
 	if err := s.Save(context.WithoutCancel(ctx), true, rec.Metadata); err != nil {
 		return errors.Join(changeErr, err)
 	}

@@ -33,7 +33,7 @@ func isReserved(ref object.Ref) bool {
 	case object.Ref{Kind: "ConfigMap"}:
 		return strings.HasPrefix(ref.Name, state.StateName(""))
 	case object.Ref{Kind: "Secret"}:
-		return strings.HasPrefix(ref.Name, state.BodiesName("")) || ref.Name == state.HashKeyName
+		return strings.HasPrefix(ref.Name, state.BodiesName("")) || strings.HasPrefix(ref.Name, state.HistoryName("")) || ref.Name == state.HashKeyName
 	case object.Ref{Group: "coordination.k8s.io", Kind: "Lease"}:
 		return strings.HasPrefix(ref.Name, state.LockName(""))
 	default:

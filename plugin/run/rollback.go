@@ -236,7 +236,7 @@ func (r *Run) deleteNewRecords(ctx context.Context, held locks) error {
 		if r.planned.records[name].Exists {
 			continue
 		}
-		if err := session.Delete(ctx); err != nil && !errors.Is(err, state.ErrRecordNotEmpty) {
+		if err := r.deleteRecord(ctx, name, session); err != nil && !errors.Is(err, state.ErrRecordNotEmpty) {
 			return err
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -40,6 +41,10 @@ type Options struct {
 	ReasonsShown bool
 	// Saved is the only plan that the run may apply; nil allows any plan.
 	Saved *SavedPlan
+	// Message is stored with the revisions of the run.
+	Message string
+	// MaxRevisions sets the number of revisions that the histories keep; 0 doesn't change it.
+	MaxRevisions int
 }
 
 // Display shows a run to the user.
@@ -71,6 +76,12 @@ type Run struct {
 	// display is set by Execute. ended is the last event of the first executor.
 	display Display
 	ended   *apply.Event
+	// restores is the revision that a rollback returns to, and leaves the number of the current one.
+	restores *history.Revision
+	leaves   int
+	// histories and origin are set under the locks. A history that can't be read is missing.
+	histories map[string]*history.Writer
+	origin    state.Origin
 }
 
 // PlanApply builds the manifests of a source and plans to apply them. It writes nothing.
@@ -174,8 +185,11 @@ func (r *Run) write(ctx context.Context) error {
 		return err
 	}
 	held.describe(r.planned, r.options.Saved.digest())
+	r.beginRevisions(ctx, held)
 	pods := r.podsWithLogs(ctx)
 	result, err := r.apply(ctx, held)
+	r.markEnd()
+	defer r.finishRevisions(ctx, held, result)
 	r.printLogs(ctx, pods)
 	if err != nil {
 		return r.explainUnsaved(result, err)
@@ -191,7 +205,7 @@ func (r *Run) write(ctx context.Context) error {
 		maps.DeleteFunc(whole, func(name string, _ *state.Session) bool {
 			return !slices.ContainsFunc(r.planned.Plan.Manifests, func(m plan.Manifest) bool { return m.Name == name && r.removesRecord(m) })
 		})
-		return r.host.deleteRecords(ctx, whole)
+		return r.deleteRecords(ctx, whole)
 	}
 	if r.options.Atomic {
 		r.updateFormerOwners(ctx, result)

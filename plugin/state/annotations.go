@@ -49,6 +49,18 @@ type Run struct {
 	Session     string    `json:"session,omitempty"`
 	// ListsHidden says that the run has left AnnotationHiddenValues complete.
 	ListsHidden bool `json:"listsHidden,omitempty"`
+	Origin
+}
+
+// Origin links a run to its user, its files and its revision. Older versions record none.
+type Origin struct {
+	// Revision is the number of the run in the history; 0 if it has none.
+	Revision int `json:"revision,omitempty"`
+	// Username is the name that the API server reported.
+	Username string `json:"username,omitempty"`
+	// Uncommitted is set if the files differed from Commit.
+	Commit      string `json:"commit,omitempty"`
+	Uncommitted bool   `json:"uncommitted,omitempty"`
 }
 
 // RunInfo holds the caller's data about a run, for the annotations. An empty DefaultNamespace or

@@ -157,7 +157,7 @@ func encodeBody(e Entry) (text []byte, note string, err error) {
 	switch {
 	case e.Body == nil:
 		b.Body = e.packed // as it was stored
-	case !storable(e.Body, e.Hidden):
+	case !IsStorable(e.Body, e.Hidden):
 		note = fmt.Sprintf("the last-applied body of %s is not recorded: it contains secret values", e.Key.Ref())
 	default:
 		if b.Body, err = object.EncodeJSON(e.Body); err != nil {

@@ -325,7 +325,7 @@ func TestStorable(t *testing.T) {
 		"no annotations":      secret(func(b map[string]any) { b["metadata"] = map[string]any{"name": "a"} }),
 		"other kind":          {"apiVersion": "v1", "kind": "ConfigMap", "data": map[string]any{"k": "v"}},
 	} {
-		assert.True(t, storable(body, nil), name)
+		assert.True(t, IsStorable(body, nil), name)
 	}
 	for name, body := range map[string]map[string]any{
 		"plain":               secret(func(b map[string]any) { b["data"] = map[string]any{"k": mac, "l": "cGxhaW4="} }),
@@ -360,7 +360,7 @@ func TestStorable(t *testing.T) {
 			}},
 		},
 	} {
-		assert.False(t, storable(body, nil), name)
+		assert.False(t, IsStorable(body, nil), name)
 	}
 }
 
@@ -373,7 +373,7 @@ func TestSecretValuesAreNotRecorded(t *testing.T) {
 	}
 	keyed, err := mask.Hasher{Key: make([]byte, 32)}.Keyed(plain)
 	require.NoError(t, err)
-	assert.True(t, storable(keyed, nil))
+	assert.True(t, IsStorable(keyed, nil))
 
 	e := entry(t, "m//v1/Secret/n/a", hashA)
 	e.Body = plain

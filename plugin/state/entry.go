@@ -69,8 +69,14 @@ func (e Entry) LastApplied() map[string]any {
 	return body
 }
 
-// hasBody reports whether the last-applied object is known.
-func (e Entry) hasBody() bool { return e.Body != nil || e.packed != nil }
+// WithPackedBody returns the entry with a body as JSON, which LastApplied decodes on demand.
+func (e Entry) WithPackedBody(text []byte) Entry {
+	e.Body, e.packed = nil, text
+	return e
+}
+
+// HasBody reports whether the last-applied object is known.
+func (e Entry) HasBody() bool { return e.Body != nil || e.packed != nil }
 
 // Metadata has the time and the commit of the manifest's last sync. Zero values mean unknown.
 type Metadata struct {

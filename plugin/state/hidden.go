@@ -52,7 +52,7 @@ func (r *Record) markSecrecy(annotation string) {
 	for i := range r.Entries {
 		e := &r.Entries[i]
 		switch {
-		case e.UID != "" || e.hasBody():
+		case e.UID != "" || e.HasBody():
 		case len(listed) > 0 && (listed[allFound] || listed[foundMark(e.Key)]):
 			e.Secrecy, hides = HiddenUnread, true
 		case unlisted:

@@ -16,6 +16,10 @@ const (
 	bodyPrefix  = "tazuna-record-"
 	lockPrefix  = "tazuna-lock-"
 
+	historyPrefix = "tazuna-history-"
+	// HistoryType is the type of the Secrets of package history.
+	HistoryType = "tazuna.pepabo.com/history"
+
 	// maxDerived leaves room for a shard's suffix below the API server's 253.
 	maxDerived = 240
 	// keptOfLongName is the length to which a long manifest name is cut.
@@ -43,6 +47,9 @@ func StateName(manifest string) string { return derivedName(statePrefix, manifes
 
 // BodiesName returns the name of the Secret with the last-applied bodies.
 func BodiesName(manifest string) string { return derivedName(bodyPrefix, manifest) }
+
+// HistoryName returns the name of the Secret with the revisions.
+func HistoryName(manifest string) string { return derivedName(historyPrefix, manifest) }
 
 // LockName returns the name of the Lease.
 func LockName(manifest string) string { return derivedName(lockPrefix, manifest) }

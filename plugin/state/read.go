@@ -117,6 +117,7 @@ func newRecord(l *draft, damaged []DamagedEntry) *Record {
 		Exists:    len(l.shards) > 0,
 		Entries:   l.entries(),
 		legacy:    l.legacy(),
+		PartBytes: l.partSize,
 		Damaged:   damaged,
 		revision:  revisionOf(l.shards),
 		configMap: StateName(l.manifest),

@@ -81,7 +81,11 @@ func listRecords(ctx context.Context, c Client, wanted int) Client {
 	}
 	listed := listedClient{Client: c, objects: map[string]map[string]*unstructured.Unstructured{}}
 	for _, m := range []cluster.Mapping{configMaps(), secrets()} { // in the order of a single read
-		items, err := c.List(ctx, m, cluster.ListOptions{Namespace: Namespace})
+		options := cluster.ListOptions{Namespace: Namespace}
+		if m.GVK == secrets().GVK {
+			options.FieldSelector = "type!=" + HistoryType
+		}
+		items, err := c.List(ctx, m, options)
 		if err != nil {
 			continue
 		}

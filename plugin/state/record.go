@@ -37,6 +37,8 @@ type Record struct {
 	// BodiesLost reports that a Secret with bodies is missing or damaged, although this tool wrote
 	// the record. The next write recreates it.
 	BodiesLost bool
+	// PartBytes is the value of AnnotationPartSize, or 0.
+	PartBytes int
 	// Notes are warnings about parts that couldn't be used.
 	Notes []string
 
@@ -67,7 +69,7 @@ func (r *Record) Find(ref object.Ref) (Entry, bool) {
 	}
 	best := found[0]
 	for _, i := range found[1:] {
-		if r.Entries[best].ContentHash == "" || r.Entries[i].hasBody() {
+		if r.Entries[best].ContentHash == "" || r.Entries[i].HasBody() {
 			best = i
 		}
 	}

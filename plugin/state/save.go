@@ -123,6 +123,8 @@ func (s *Session) result(final bool) string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch {
+	case s.info.Result == ResultPartial && s.hasFailure:
+		return ResultFailed
 	case s.info.Result != "":
 		return s.info.Result
 	case final:
@@ -275,6 +277,6 @@ func (s *Session) run(result string) Run {
 	return Run{
 		User: who.User, Host: who.Host, PID: who.PID, ToolVersion: who.ToolVersion,
 		Operation: s.operation, Session: s.lease.session, Time: s.store.clock().Now(),
-		PlanDigest: s.info.PlanDigest, Result: result, ListsHidden: s.listsHidden(),
+		PlanDigest: s.info.PlanDigest, Result: result, ListsHidden: s.listsHidden(), Origin: s.origin,
 	}
 }

@@ -32,9 +32,12 @@ type Session struct {
 	announced bool
 	// failed says that the failure of this run has to be recorded.
 	failed bool
-	parts  []bodyPart
-	info   RunInfo
-	notes  []string
+	// hasFailure says that an object has failed, also after that was recorded.
+	hasFailure bool
+	parts      []bodyPart
+	info       RunInfo
+	origin     Origin
+	notes      []string
 	// savedRenderings are the renderings in the cluster.
 	savedRenderings []Rendering
 
@@ -86,7 +89,7 @@ func (s *Session) load(ctx context.Context, manifest string, fresh bool) error {
 		if e.FoundByLabel {
 			s.found[e.Key] = true
 		}
-		if e.UID != "" || e.hasBody() {
+		if e.UID != "" || e.HasBody() {
 			s.bodies[e.Key.Ref()] = e
 		}
 	}
@@ -110,7 +113,7 @@ func (s *Session) Hold(ctx context.Context) error { return s.lease.hold(ctx) }
 func (s *Session) Failed() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.failed = s.record.Exists && s.info.PlanDigest == ""
+	s.failed, s.hasFailure = s.record.Exists && s.info.PlanDigest == "", true
 }
 
 // Describe sets the data about this run that are saved with the record.
@@ -122,6 +125,40 @@ func (s *Session) Describe(info RunInfo) {
 	s.info = info
 	s.touched = s.touched || s.record.Exists && (info.Project != "" && s.record.Project != info.Project ||
 		info.DeleteHooks != nil && !EqualHooks(s.record.DeleteHooks, info.DeleteHooks))
+}
+
+// SetOrigin sets the origin that is saved with this run.
+func (s *Session) SetOrigin(o Origin) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.origin = o
+}
+
+// Result returns the result that the last call of Describe has set.
+func (s *Session) Result() string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.info.Result
+}
+
+// Entries returns the entries with the changes of this run, sorted by state key.
+func (s *Session) Entries() []Entry {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	entries := s.draft.entries()
+	for i, e := range entries {
+		if detailed := s.bodies[e.Key.Ref()]; detailed.Key == e.Key && detailed.ContentHash == e.ContentHash {
+			entries[i] = detailed
+		}
+	}
+	return entries
+}
+
+// IsEmpty reports whether the record has no entry left, readable or not.
+func (s *Session) IsEmpty() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.draft.empty()
 }
 
 // Applied notes that an object was applied. The entry is complete, with masked values hashed. It

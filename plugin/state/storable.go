@@ -10,10 +10,10 @@ import (
 // hashedValue is the prefix of the text that mask.Hasher.Keyed substitutes for a value.
 const hashedValue = "hmac:"
 
-// storable reports whether a body contains no secret value and so may be recorded. Values at the
+// IsStorable reports whether a body contains no secret value and so may be recorded. Values at the
 // hidden paths are secret too. Callers hash secret values first, so this is a second check. In
 // doubt the body isn't recorded, which only makes the next diff less precise.
-func storable(body map[string]any, hidden []object.Path) bool {
+func IsStorable(body map[string]any, hidden []object.Path) bool {
 	masker := mask.Default()
 	masker.Rules = append(masker.Rules, mask.HidePaths(object.RefOf(body), hidden)...)
 	if hiddenByAnnotation(body) || !hashedWhereMasked(body, masker.One(body)) {

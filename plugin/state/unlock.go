@@ -25,6 +25,13 @@ func (s *Store) Holder(ctx context.Context, manifest string) (Lock, bool, error)
 	return readLock(manifest, u), leaseHolder(u) != "", nil
 }
 
+// IsRunning reports whether a run has renewed the lock of a manifest recently. It compares the clocks
+// of two machines, so it is for messages only. It is false if the lock can't be read.
+func (s *Store) IsRunning(ctx context.Context, manifest string) bool {
+	lock, held, _ := s.Holder(ctx, manifest)
+	return held && s.clock().Since(lock.Renewed) < lockTTL
+}
+
 // Unlock removes the lock of a manifest from its holder. Call Holder first to show the holder to
 // the user. If there is no lock, nothing happens. Unless force is set, Unlock first watches the
 // lock for longer than the time between two renewals. If the holder renews it, the error is a

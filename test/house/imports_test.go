@@ -33,6 +33,7 @@ var mayImport = map[string][]string{
 	"plugin/cluster": {"plugin/object", "plugin/mask"},
 	"plugin/cause":   {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/readiness"},
 	"plugin/state":   {"plugin/object", "plugin/mask", "plugin/cluster"},
+	"plugin/history": {"plugin/mask", "plugin/cluster", "plugin/state"},
 	// Helm's conventions, and its releases in a cluster.
 	"plugin/helm":         {"plugin/object", "plugin/yamlio"},
 	"plugin/helm/storage": {"plugin/helm", "plugin/object", "plugin/cluster"},
@@ -57,15 +58,15 @@ var mayImport = map[string][]string{
 	// A run from files to record. The packages below it don't depend on it.
 	"plugin/run": {
 		"plugin/helm", "plugin/object", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state",
-		"plugin/plan", "plugin/apply", "plugin/inventory", "plugin/trace", "plugin/cause", "plugin/fields",
+		"plugin/plan", "plugin/apply", "plugin/inventory", "plugin/trace", "plugin/cause", "plugin/fields", "plugin/history",
 	},
-	"plugin/run/releases":  {"plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build", "plugin/rules", "plugin/plan", "plugin/inventory"},
+	"plugin/run/releases":  {"plugin/history", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build", "plugin/rules", "plugin/plan", "plugin/inventory"},
 	"plugin/run/unchanged": {},
 	"plugin/run/filetest":  {"plugin/cluster", "plugin/config", "plugin/expression"},
 	"plugin/run/hooks":     {"plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply"},
-	"plugin/run/rollback":  {"plugin/object", "plugin/mask", "plugin/state", "plugin/plan"},
+	"plugin/run/rollback":  {"plugin/history", "plugin/object", "plugin/mask", "plugin/state", "plugin/plan"},
 	// Commands that use the environment of a run, but plan nothing.
-	"plugin/records":      {"plugin/run", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan/report", "plugin/inventory", "plugin/cause", "plugin/fields", "plugin/readiness"},
+	"plugin/records":      {"plugin/run", "plugin/history", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan/report", "plugin/inventory", "plugin/cause", "plugin/fields", "plugin/readiness"},
 	"plugin/secretexport": {"plugin/run", "plugin/cluster", "plugin/state", "plugin/build/secretsource", "plugin/wording"},
 	// Application packages. Each package only uses those in its list.
 	"plugin/packages/api":       {},
@@ -95,7 +96,7 @@ var mayImport = map[string][]string{
 	// The command line: flags, one call, and the output. Only main imports it.
 	"plugin/command": {
 		"plugin/run", "plugin/records", "plugin/secretexport", "plugin/packages", "plugin/inventory", "plugin/plan", "plugin/apply", "plugin/state", "plugin/cluster", "plugin/object", "plugin/mask",
-		"plugin/rules", "plugin/config", "plugin/build", "plugin/readiness", "plugin/trace", "printers",
+		"plugin/rules", "plugin/config", "plugin/build", "plugin/readiness", "plugin/trace", "plugin/history", "printers",
 	},
 	"cmd":                {"plugin/command"},
 	"test/tools/gendocs": {"plugin/command"},

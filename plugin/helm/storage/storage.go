@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -31,6 +32,19 @@ type Release struct {
 	Objects []object.Object
 	// ServerSide reports whether Helm applied them server-side. Helm then owns their fields.
 	ServerSide bool
+	// Revision is Helm's number. IsDeployed is false for a revision that failed.
+	Revision   int
+	IsDeployed bool
+	// Time is zero if it is unknown.
+	Time  time.Time
+	Chart Chart
+}
+
+// Chart has the fields of Chart.yaml that identify a chart.
+type Chart struct {
+	Name       string `json:"name"`
+	Version    string `json:"version"`
+	AppVersion string `json:"appVersion"`
 }
 
 // Read reads a release. If no revision was ever deployed completely, it is the newest one that
@@ -72,6 +86,14 @@ func decode(stored map[string]any) (Release, error) {
 	var release struct {
 		Manifest    string `json:"manifest"`
 		ApplyMethod string `json:"apply_method"` // only Helm 4 has it
+		Version     int    `json:"version"`
+		Info        struct {
+			Status       string `json:"status"`
+			LastDeployed string `json:"last_deployed"`
+		} `json:"info"`
+		Chart struct {
+			Metadata Chart `json:"metadata"`
+		} `json:"chart"`
 	}
 	if err := helm.Decode(stored, &release, helm.MaxReleaseBytes); err != nil {
 		return Release{}, err
@@ -80,7 +102,11 @@ func decode(stored map[string]any) (Release, error) {
 	if unread != "" {
 		return Release{}, errors.New(strings.TrimSuffix(unread, "; "))
 	}
-	return Release{Objects: objects, ServerSide: release.ApplyMethod == "ssa"}, nil
+	deployed, _ := time.Parse(time.RFC3339, release.Info.LastDeployed) // zero if Helm left it empty
+	return Release{
+		Objects: objects, ServerSide: release.ApplyMethod == "ssa", Chart: release.Chart.Metadata,
+		Revision: release.Version, IsDeployed: release.Info.Status != "failed", Time: deployed.UTC().Truncate(time.Second),
+	}, nil
 }
 
 // findNewest returns the revision with the highest number, or nil and 0.

@@ -29,6 +29,9 @@ type Takeover struct {
 	former []formerObject
 	// incomplete is the reason why some of these objects are unknown. Helm then keeps the release.
 	incomplete error
+	// stored is Helm's revision, and deployed has its objects with their namespaces.
+	stored   storage.Release
+	deployed []object.Object
 }
 
 // formerObject is a live object of a release. rendered is the object in Helm's manifest.
@@ -113,14 +116,14 @@ func (s takeoverPlanner) planTakeover(ctx context.Context, manifest string, key 
 		command = "With --adopt, apply"
 	}
 	s.Log.Note("%s. %s takes over the release's objects, and removes their meta.helm.sh annotations. Helm will then no longer list the release", found, command)
-	t := &Takeover{Key: key, Manifest: manifest}
-	return t, s.findFormerObjects(ctx, t, stored.Objects)
+	t := &Takeover{Key: key, Manifest: manifest, stored: stored}
+	return t, s.findFormerObjects(ctx, t)
 }
 
 // findFormerObjects finds the live objects of a release that no manifest of the run has. Objects that
 // belong to another release or to another record by now are left alone.
-func (s takeoverPlanner) findFormerObjects(ctx context.Context, t *Takeover, rendered []object.Object) error {
-	missing, err := s.findMissingObjects(ctx, t.Manifest, t.Key, rendered)
+func (s takeoverPlanner) findFormerObjects(ctx context.Context, t *Takeover) error {
+	missing, err := s.findMissingObjects(ctx, t)
 	if err != nil || len(missing) == 0 {
 		return err
 	}
@@ -157,17 +160,20 @@ func (s takeoverPlanner) findFormerObjects(ctx context.Context, t *Takeover, ren
 }
 
 // findMissingObjects returns the objects of a release that no manifest of the run has. It ignores kinds
-// that the cluster doesn't serve, since their objects can't exist.
-func (s takeoverPlanner) findMissingObjects(ctx context.Context, manifest string, key helm.Key, rendered []object.Object) (map[state.Key]object.Object, error) {
+// that the cluster doesn't serve, since their objects can't exist. It also sets t.deployed.
+func (s takeoverPlanner) findMissingObjects(ctx context.Context, t *Takeover) (map[state.Key]object.Object, error) {
 	desired, out := s.collectDesiredRefs(), map[state.Key]object.Object{}
-	for _, o := range rendered {
-		keys, err := inventory.OfRelease(ctx, s.Client, manifest, key.Namespace, []object.Object{o})
+	for _, o := range t.stored.Objects {
+		keys, err := inventory.OfRelease(ctx, s.Client, t.Manifest, t.Namespace, []object.Object{o})
 		if plan.IsUnserved(err) {
 			continue
 		}
 		if err != nil {
 			return nil, err
 		}
+		placed := o.DeepCopy()
+		placed.Unstructured().SetNamespace(keys[0].Namespace)
+		t.deployed = append(t.deployed, placed)
 		if !desired[keys[0].Ref()] {
 			out[keys[0]] = o
 		}

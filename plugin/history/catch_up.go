@@ -1,0 +1,68 @@
+package history
+
+import (
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// catchUp adds the changes of a record that the history lacks. No run may be active.
+func (h *History) catchUp(rec *state.Record) {
+	if !rec.Exists { // an older version has deleted the record and left its history
+		h.Revisions, h.versions, h.maxRevisions = nil, nil, 0
+		clear(h.bodies)
+		return
+	}
+	h.learn(rec.Entries)
+	if last, _ := h.Last(); last.Result == Running {
+		h.endKilledRun(rec)
+	}
+	if countChanges(h.versions.at(latest), h.versions.convert(latest, rec.Entries)) != (Counts{}) {
+		h.add(describeRecord(rec), rec.Entries)
+	}
+}
+
+// endKilledRun ends the newest revision. If the record has the end of its run, the revision gets that
+// result and those objects. Otherwise it keeps the planned objects, since any of them may be live.
+func (h *History) endKilledRun(rec *state.Record) {
+	last, recorded := &h.Revisions[len(h.Revisions)-1], DescribeLastRun(rec)
+	last.Result = Interrupted
+	switch next := startOf(last.Number + 1); {
+	case recorded.Number != last.Number:
+		h.versions = h.versions.set(next, h.versions.at(startOf(last.Number)))
+	case recorded.Result == RolledBack:
+		last.Result = RolledBack
+		fallthrough
+	case recorded.Result == Running, recorded.Result == Interrupted:
+		h.versions = h.versions.set(next, h.versions.convert(startOf(last.Number), rec.Entries))
+	default:
+		last.Result = recorded.Result
+		h.set(endOf(last.Number), rec.Entries)
+	}
+}
+
+// describeRecord returns the revision for a record that was written without a history.
+func describeRecord(rec *state.Record) Revision {
+	r := DescribeLastRun(rec)
+	switch {
+	case r.Result == Running:
+		r.Result = Interrupted
+	case r.Result == RolledBack, r.Time.IsZero(): // the objects are those of the last sync
+		r = Revision{Result: Done, Time: rec.LastSyncedAt, Commit: rec.GitCommitHash}
+	}
+	r.Imported = FromRecord
+	r.Settings = Settings{
+		DefaultNamespace: rec.DefaultNamespace, FieldManager: rec.FieldManager, Renderings: rec.Renderings, DeleteHooks: rec.DeleteHooks,
+	}
+	return r
+}
+
+// add appends a revision with the entries of the record after it, and counts its changes. A number
+// that isn't higher than the last one is replaced.
+func (h *History) add(r Revision, entries []state.Entry) {
+	last, _ := h.Last()
+	r.Number = max(r.Number, last.Number+1)
+	h.set(endOf(r.Number), entries)
+	if r.Imported != "" {
+		r.Counts = countChanges(h.versions.at(startOf(r.Number)), h.versions.at(endOf(r.Number)))
+	}
+	h.Revisions = append(h.Revisions, r)
+}

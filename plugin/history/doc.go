@@ -1,0 +1,29 @@
+// Package history stores the revisions of a manifest in the cluster, beside its record.
+//
+// # Data
+//
+// Secret tazuna-history-<manifest> has one compressed document:
+//
+//	revisions   who ran what, when, and with which result
+//	versions    for each content of an object, the moments between which the record had it
+//	bodies      the contents that the record no longer has
+//
+// Each revision has two moments: the start of its run and the end. The record can also change
+// between two revisions, for example when --atomic rolls a run back.
+//
+// # Flow
+//
+//	Read ─► History ─► Objects, Before                             never writes
+//	Open ─► Writer ─► Begin ─► (the run) ─► MarkEnd ─► Finish      under the lock of the record
+//
+// Begin stores the planned revision as running, with the bodies that the run is going to replace.
+// MarkEnd and Finish replace the plan by the result. Read and Open both compare the history with the record.
+// They end the revision of a killed run, and import a record that was written without a history.
+//
+// # Invariants
+//
+//   - Only the record decides which objects belong to a manifest. A run succeeds without a history.
+//   - A Secret is read before it is created. A user who may not read it creates none.
+//   - No secret value is stored. A place that is hidden in one revision is hidden in all.
+//   - The newest revision and the last good one before it are never dropped.
+package history

@@ -1,0 +1,117 @@
+package history
+
+import (
+	"bytes"
+	"cmp"
+	"compress/gzip"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+const (
+	// format changes if older versions can't read and rewrite the document correctly.
+	format = 1
+	// maxPlainBytes limits the unpacked text, so that a damaged Secret can't exhaust the memory.
+	maxPlainBytes = 1 << 30
+)
+
+// ErrDamaged means that a history isn't in the format of any version.
+var ErrDamaged = errors.New("it is damaged")
+
+// document is the stored form of a History, before compression.
+type document struct {
+	Format       int          `json:"format"`
+	MaxRevisions int          `json:"maxRevisions,omitempty"`
+	Revisions    []Revision   `json:"revisions"`
+	Versions     timeline     `json:"versions"`
+	Bodies       []storedBody `json:"bodies,omitempty"`
+}
+
+// storedBody is one content of an object.
+type storedBody struct {
+	Key         string `json:"key"`
+	ContentHash string `json:"contentHash"`
+	Order       int    `json:"order,omitempty"`
+	// Hidden has the places that the apply of this content hid. Body can have more hashes.
+	Hidden []object.Path   `json:"hidden,omitempty"`
+	Body   json.RawMessage `json:"body,omitempty"`
+}
+
+// encodeBody hides the values of an entry. It omits a body that still has a secret value.
+func encodeBody(e state.Entry, x hider) (storedBody, error) {
+	b := storedBody{Key: e.Key.String(), ContentHash: e.ContentHash, Order: e.Order, Hidden: e.Hidden}
+	body := x.hide(e)
+	if isNew := e.Body != nil; body == nil || isNew && !state.IsStorable(body, e.Hidden) { // stored bodies were checked before
+		return b, nil
+	}
+	var err error
+	if b.Body, err = object.EncodeJSON(body); err != nil {
+		return b, fmt.Errorf("encoding %s: %w", e.Key.Ref(), err)
+	}
+	return b, nil
+}
+
+// encode compresses the document. The contents of an object are neighbours, so each further one
+// costs little.
+func (d document) encode() ([]byte, error) {
+	slices.SortFunc(d.Bodies, func(a, b storedBody) int {
+		return cmp.Or(cmp.Compare(a.Key, b.Key), cmp.Compare(a.ContentHash, b.ContentHash))
+	})
+	var packed bytes.Buffer
+	zip := gzip.NewWriter(&packed)
+	err := errors.Join(json.NewEncoder(zip).Encode(d), zip.Close())
+	return packed.Bytes(), err
+}
+
+// decode reads a compressed document. Its errors quote nothing from it.
+func decode(manifest string, packed []byte) (*History, error) {
+	unzip, err := gzip.NewReader(bytes.NewReader(packed))
+	if err != nil {
+		return nil, ErrDamaged
+	}
+	plain, err := io.ReadAll(io.LimitReader(unzip, maxPlainBytes))
+	if err != nil {
+		return nil, ErrDamaged
+	}
+	var d document
+	err = json.Unmarshal(plain, &d)
+	if d.Format > format {
+		return nil, fmt.Errorf("it has format %d, and this version supports format %d: upgrade the plugin", d.Format, format)
+	}
+	if err != nil || !d.isValid() {
+		return nil, ErrDamaged
+	}
+	h := newHistory(manifest)
+	h.Revisions, h.versions, h.maxRevisions = d.Revisions, d.Versions, d.MaxRevisions
+	for _, b := range d.Bodies {
+		key, err := state.ParseKey(b.Key)
+		if err != nil {
+			return nil, ErrDamaged
+		}
+		h.learn([]state.Entry{state.Entry{Key: key, ContentHash: b.ContentHash, Order: b.Order, Hidden: b.Hidden}.WithPackedBody(b.Body)})
+	}
+	return h, nil
+}
+
+// maxNumber keeps the moments of revisions far from an overflow.
+const maxNumber = 1 << 29
+
+func (d document) isValid() bool {
+	last := 0
+	for _, r := range d.Revisions {
+		if r.Number <= last || r.Number > maxNumber {
+			return false
+		}
+		last = r.Number
+	}
+	return d.Format == format && !slices.ContainsFunc(d.Versions, func(v version) bool {
+		_, err := state.ParseKey(v.Key)
+		return err != nil
+	})
+}

@@ -1,0 +1,139 @@
+package history
+
+import (
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// generatedSuffix matches the hash that kustomize appends to a name, and kapp's version.
+var generatedSuffix = regexp.MustCompile(`(-[2456789bcdfghkmt]{10}|-ver-\d+)$`)
+
+// familyOf is equal for objects that replace each other under generated names.
+func familyOf(ref object.Ref) object.Ref {
+	ref.Name = generatedSuffix.ReplaceAllString(ref.Name, "")
+	return ref
+}
+
+// hiddenPlace is a place that one version of an object hides. anchored finds it in other versions.
+type hiddenPlace struct{ path, anchored object.Path }
+
+// hider replaces values by hashes in all places that any version of their object hides.
+type hider struct {
+	history *History
+	places  map[object.Ref][]hiddenPlace
+	// hasDesired has the families whose places include those of the desired objects.
+	hasDesired map[object.Ref]bool
+}
+
+func (h *History) newHider() hider {
+	x := hider{history: h, places: map[object.Ref][]hiddenPlace{}, hasDesired: map[object.Ref]bool{}}
+	for _, e := range h.bodies {
+		if len(e.Hidden) > 0 {
+			x.addPlaces(familyOf(e.Key.Ref()), e.LastApplied(), e.Hidden)
+		}
+	}
+	return x
+}
+
+func (x hider) addPlaces(family object.Ref, body map[string]any, paths []object.Path) {
+	for i, anchored := range mask.AnchorPaths(body, paths) {
+		x.places[family] = append(x.places[family], hiddenPlace{paths[i], anchored})
+	}
+}
+
+// findPaths returns the paths to hide in one version of an object.
+func (x hider) findPaths(ref object.Ref, body map[string]any) (paths []object.Path) {
+	family := familyOf(ref)
+	if !x.hasDesired[family] {
+		x.hasDesired[family] = true
+		for _, desired := range x.history.desired[family] {
+			x.addPlaces(family, desired, x.history.hasher.Hidden(desired))
+		}
+	}
+	isNamedItem := func(step string) bool { return strings.HasPrefix(step, mask.ItemNamed("")) }
+	for _, p := range x.places[family] {
+		// In a list without names, the anchored path selects every item that differs between the
+		// versions. That isn't necessary if this version has a hash at the same position.
+		if slices.ContainsFunc(p.anchored, isNamedItem) || !mask.IsKeyed(p.path.In(body)) {
+			paths = append(paths, p.anchored)
+		}
+	}
+	return paths
+}
+
+// hide returns the body of an entry with hashes in all hidden places. It returns nil if the body is
+// unknown, or if a value needs a hash and the key is missing.
+func (x hider) hide(e state.Entry) map[string]any {
+	body, ref, current := e.LastApplied(), e.Key.Ref(), x.history.hasher
+	if body == nil {
+		return nil
+	}
+	paths := append(x.findPaths(ref, body), current.Hidden(body)...)
+	if len(paths) == 0 {
+		return body
+	}
+	hasher := mask.Hasher{Key: current.Key, Hide: func(map[string]any) []mask.Rule { return mask.HidePaths(ref, paths) }}
+	if len(current.Key) == 0 {
+		hasher.Key = []byte("only to find the values")
+	}
+	keyed, err := hasher.Keyed(body)
+	if err != nil {
+		return nil
+	}
+	keepHashes(keyed, body)
+	if len(current.Key) == 0 && !object.Equal(keyed, body) {
+		return nil
+	}
+	return keyed
+}
+
+// keepHashes undoes the hashing of values that were hashes before. It changes keyed in place.
+func keepHashes(keyed, before any) any {
+	if mask.IsKeyed(before) {
+		return before
+	}
+	switch v := keyed.(type) {
+	case map[string]any:
+		for key, item := range v {
+			v[key] = keepHashes(item, object.Child(before, key))
+		}
+	case []any:
+		for i, item := range v {
+			v[i] = keepHashes(item, object.Child(before, strconv.Itoa(i)))
+		}
+	}
+	return keyed
+}
+
+// findHashes returns the paths of the hashes in a body. Like state.Entry.Hidden, it omits the values of
+// a Secret.
+func findHashes(body map[string]any) (paths []object.Path) {
+	var walk func(value any, at object.Path)
+	walk = func(value any, at object.Path) {
+		switch v := value.(type) {
+		case map[string]any:
+			for _, key := range slices.Sorted(maps.Keys(v)) {
+				if len(at) > 0 || body["kind"] != "Secret" || key != "data" && key != "stringData" {
+					walk(v[key], append(at, key))
+				}
+			}
+		case []any:
+			for i, item := range v {
+				walk(item, append(at, strconv.Itoa(i)))
+			}
+		default:
+			if mask.IsKeyed(value) {
+				paths = append(paths, slices.Clone(at))
+			}
+		}
+	}
+	walk(body, nil)
+	return paths
+}

@@ -1,0 +1,132 @@
+package history
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// History has the revisions of a manifest and their objects.
+type History struct {
+	Manifest string
+	// Revisions start with the oldest. Their numbers can have gaps.
+	Revisions []Revision
+
+	// maxRevisions is the limit that a user has set, or 0.
+	maxRevisions int
+	versions     timeline
+	// bodies has the contents that the history or the record knows.
+	bodies map[contentID]state.Entry
+	// encoded caches the stored form of bodies between the writes of one run.
+	encoded map[contentID]storedBody
+	hasher  mask.Hasher
+	// desired has the objects of the current build, by family.
+	desired map[object.Ref][]map[string]any
+}
+
+// Read returns the history of a record. If the cluster has none, the record is the only revision.
+// hasher needs only its key.
+func Read(ctx context.Context, store *state.Store, rec *state.Record, hasher mask.Hasher) (*History, error) {
+	h, err := newSecret(store.Client, rec).read(ctx)
+	if err != nil {
+		return nil, err
+	}
+	h.hasher = hasher
+	last, _ := h.Last()
+	if last.Result == Running && rec.Exists && store.IsRunning(ctx, rec.Manifest) {
+		h.learn(rec.Entries)
+		return h, nil
+	}
+	h.catchUp(rec)
+	return h, nil
+}
+
+func newHistory(manifest string) *History {
+	return &History{Manifest: manifest, bodies: map[contentID]state.Entry{}, encoded: map[contentID]storedBody{}}
+}
+
+// Last returns the newest revision, and false if there is none.
+func (h *History) Last() (Revision, bool) {
+	if len(h.Revisions) == 0 {
+		return Revision{}, false
+	}
+	return h.Revisions[len(h.Revisions)-1], true
+}
+
+// Find returns a revision. The error lists the revisions that exist.
+func (h *History) Find(number int) (Revision, error) {
+	var numbers []string
+	for _, r := range h.Revisions {
+		if r.Number == number {
+			return r, nil
+		}
+		numbers = append(numbers, strconv.Itoa(r.Number))
+	}
+	if len(numbers) == 0 {
+		return Revision{}, fmt.Errorf("manifest %s has no revisions", h.Manifest)
+	}
+	return Revision{}, fmt.Errorf("manifest %s has no revision %d: use one of %s", h.Manifest, number, strings.Join(numbers, ", "))
+}
+
+// Objects returns the entries of the record after a revision, sorted by key. The Body of an entry is
+// nil if it is unknown. Hidden has the places that any revision hides.
+//
+// For a run that --atomic rolled back, they are the entries before that rollback. For a run that
+// didn't record its end, they are the planned ones.
+func (h *History) Objects(number int) ([]state.Entry, error) {
+	_, err := h.Find(number)
+	if err != nil {
+		return nil, err
+	}
+	return h.entriesAt(endOf(number)), nil
+}
+
+// Before is like Objects, but returns the entries at the start of the revision's run.
+func (h *History) Before(number int) ([]state.Entry, error) {
+	_, err := h.Find(number)
+	if err != nil {
+		return nil, err
+	}
+	return h.entriesAt(startOf(number)), nil
+}
+
+func (h *History) entriesAt(at moment) []state.Entry {
+	var entries []state.Entry
+	hider := h.newHider()
+	for _, v := range h.versions.at(at) {
+		key, err := state.ParseKey(v.Key)
+		if err != nil {
+			continue // decode has checked the keys
+		}
+		e := state.Entry{Key: key, ContentHash: v.Hash, Environments: v.Environments}
+		if known, ok := h.bodies[v.contentID]; ok {
+			e.ContentHash, e.Order, e.Body = known.ContentHash, known.Order, hider.hide(known)
+			e.Hidden = findHashes(e.Body)
+		}
+		entries = append(entries, e)
+	}
+	slices.SortFunc(entries, func(a, b state.Entry) int { return state.CompareKeys(a.Key, b.Key) })
+	return entries
+}
+
+// learn notes the bodies of entries. An entry without a body doesn't replace a known one.
+func (h *History) learn(entries []state.Entry) {
+	for _, e := range entries {
+		id := identify(e)
+		if _, known := h.bodies[id]; e.ContentHash != "" && (e.HasBody() || !known && len(e.Hidden) > 0) {
+			h.bodies[id] = e
+		}
+	}
+}
+
+// set makes the entries the content of the record from a moment on.
+func (h *History) set(at moment, entries []state.Entry) {
+	h.learn(entries)
+	h.versions = h.versions.set(at, h.versions.convert(at-1, entries))
+}

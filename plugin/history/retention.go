@@ -1,0 +1,123 @@
+package history
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// DefaultMaxRevisions is the number of revisions that a history keeps, unless the user sets another.
+const DefaultMaxRevisions = 10
+
+// pack drops the oldest revisions until the history is within its limits, and returns the compressed
+// document. The result exceeds maxBytes if the protected revisions need more. recorded are the
+// contents that the record has and keeps.
+func (h *History) pack(recorded map[contentID]bool, maxBytes int) ([]byte, error) {
+	for len(h.Revisions) > cmp.Or(h.maxRevisions, DefaultMaxRevisions) {
+		if !h.dropOldest() {
+			break
+		}
+	}
+	hider, encoded := h.newHider(), h.encoded
+	for withSpares := true; ; withSpares = false {
+		d := document{Format: format, MaxRevisions: h.maxRevisions, Revisions: h.Revisions, Versions: h.versions}
+		for _, id := range h.selectBodies(recorded, withSpares) {
+			if _, done := encoded[id]; !done {
+				b, err := encodeBody(h.bodies[id], hider)
+				if err != nil {
+					return nil, err
+				}
+				encoded[id] = b
+			}
+			d.Bodies = append(d.Bodies, encoded[id])
+		}
+		packed, err := d.encode()
+		if err != nil || len(packed) <= maxBytes || !withSpares && !h.dropOldest() {
+			return packed, err
+		}
+	}
+}
+
+// selectBodies returns the contents to store. Spares are copies that a rollback usually doesn't need:
+//
+//   - The current content of an object that has changed before. It survives if a run without a
+//     history overwrites the record.
+//   - The planned contents of a running revision, unless it is the first. They describe a killed run.
+func (h *History) selectBodies(recorded map[contentID]bool, withSpares bool) []contentID {
+	last, _ := h.Last()
+	hasChanged, selected := map[string]bool{}, map[contentID]bool{}
+	for _, v := range h.versions {
+		hasChanged[v.Key] = hasChanged[v.Key] || v.To != 0
+	}
+	for _, v := range h.versions {
+		isPlanned := last.Result == Running && v.From == endOf(last.Number)
+		switch _, known := h.bodies[v.contentID]; {
+		case !known:
+		case !recorded[v.contentID] && !isPlanned:
+			selected[v.contentID] = true
+		case withSpares && (hasChanged[v.Key] || isPlanned && len(h.Revisions) > 1):
+			selected[v.contentID] = true
+		}
+	}
+	return slices.Collect(maps.Keys(selected))
+}
+
+// dropOldest drops the oldest revision that isn't protected, and reports whether there was one.
+func (h *History) dropOldest() bool {
+	protected := findProtected(h.Revisions)
+	i := slices.IndexFunc(h.Revisions, func(r Revision) bool { return !protected[r.Number] })
+	if i < 0 {
+		return false
+	}
+	h.Revisions = slices.Delete(h.Revisions, i, i+1)
+	h.dropVersions(func(v version) bool {
+		return v.To != 0 && !slices.ContainsFunc(h.Revisions, func(r Revision) bool {
+			return v.existsAt(startOf(r.Number)) || v.existsAt(endOf(r.Number))
+		})
+	})
+	return true
+}
+
+// findProtected returns the newest revision and the targets of a rollback from it: the last good one
+// before it, and the last good one that no rollback has left.
+func findProtected(revisions []Revision) map[int]bool {
+	protected, left := map[int]bool{}, map[int]bool{}
+	for i, r := range slices.Backward(revisions) {
+		left[r.RollbackFrom] = true
+		switch {
+		case i == len(revisions)-1:
+			protected[r.Number] = true
+		case r.IsGood() && !left[r.Number]:
+			protected[r.Number] = true
+			return protected
+		case r.IsGood() && len(protected) == 1:
+			protected[r.Number] = true
+		}
+	}
+	return protected
+}
+
+// dropVersions removes versions, and the bodies that no other version has.
+func (h *History) dropVersions(drop func(version) bool) {
+	h.versions = slices.DeleteFunc(h.versions, drop)
+	used := map[contentID]bool{}
+	for _, v := range h.versions {
+		used[v.contentID] = true
+	}
+	maps.DeleteFunc(h.bodies, func(id contentID, _ state.Entry) bool { return !used[id] })
+}
+
+// forget removes the objects from all revisions that the record had and the entries lack.
+func (h *History) forget(entries []state.Entry) {
+	removed := map[object.Ref]bool{}
+	for _, v := range h.versions.at(latest) {
+		removed[v.ref()] = true
+	}
+	for _, e := range entries {
+		delete(removed, e.Key.Ref())
+	}
+	h.dropVersions(func(v version) bool { return removed[v.ref()] })
+}

@@ -1,0 +1,140 @@
+package history
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// Result is how the run of a revision ended.
+type Result string
+
+// The results of a revision.
+const (
+	Done        Result = "done"
+	Partial     Result = "partial" // the run succeeded for the objects that the user selected
+	Failed      Result = "failed"
+	Interrupted Result = "interrupted" // the run was cancelled or killed
+	RolledBack  Result = "rolled-back" // the run failed, and --atomic restored the objects
+	Running     Result = "running"
+)
+
+// FromRecord is the value of Revision.Imported for a record that was written without a history.
+const FromRecord = "record"
+
+// Revision describes one run that changed the objects of a manifest.
+type Revision struct {
+	Number    int       `json:"revision"`
+	Time      time.Time `json:"time,omitzero"`
+	Result    Result    `json:"result"`
+	Operation string    `json:"operation,omitempty"`
+	// User is the name that the API server reported. Otherwise it is the result of LocalUser.
+	User string `json:"user,omitempty"`
+	// Uncommitted is set if the files differed from Commit.
+	Commit      string `json:"commit,omitempty"`
+	Uncommitted bool   `json:"uncommitted,omitempty"`
+	JobURL      string `json:"jobURL,omitempty"`
+	Message     string `json:"message,omitempty"`
+	Environment string `json:"environment,omitempty"`
+	// Counts are those of the plan if the run didn't store its end.
+	Counts Counts  `json:"counts"`
+	Charts []Chart `json:"charts,omitempty"`
+	Drift  []Drift `json:"drift,omitempty"`
+	// Imported names the source of a revision that no run has stored: FromRecord, or a Helm release.
+	Imported string `json:"imported,omitempty"`
+	// RollbackTo is the revision that a rollback restored, and RollbackFrom the one that it left.
+	RollbackTo   int `json:"rollbackTo,omitempty"`
+	RollbackFrom int `json:"rollbackFrom,omitempty"`
+	// FilesDigest is the Digest of the built objects. It is empty if the run had no files.
+	FilesDigest string `json:"filesDigest,omitempty"`
+	// Leftover are the recorded objects that the files of the revision didn't have.
+	Leftover []object.Ref `json:"leftover,omitempty"`
+	Settings Settings     `json:"settings,omitzero"`
+}
+
+// Counts has the number of objects that a run wrote, and of those that failed or were refused.
+type Counts struct {
+	Created int `json:"created"`
+	Updated int `json:"updated"`
+	Deleted int `json:"deleted"`
+	Failed  int `json:"failed"`
+}
+
+// Chart is the chart of one release. Name and versions are empty if the program helmfile rendered it.
+type Chart struct {
+	Release    string `json:"release"`
+	Namespace  string `json:"namespace,omitempty"`
+	Name       string `json:"name,omitempty"`
+	Version    string `json:"version,omitempty"`
+	AppVersion string `json:"appVersion,omitempty"`
+	// RollbackHooks names the hooks that Helm would run for a rollback: event and object.
+	RollbackHooks []string `json:"rollbackHooks,omitempty"`
+}
+
+// Drift is a change in the cluster that a run overwrote. It has no value, because that may be secret.
+type Drift struct {
+	Object string `json:"object"`
+	// Path is empty for an object that was deleted.
+	Path     string   `json:"path,omitempty"`
+	Managers []string `json:"managers,omitempty"`
+}
+
+// Settings has the data besides the objects that a rollback needs. It must not be printed.
+type Settings struct {
+	DefaultNamespace string               `json:"defaultNamespace,omitempty"`
+	FieldManager     string               `json:"fieldManager,omitempty"`
+	Renderings       []state.Rendering    `json:"renderings,omitempty"`
+	DeleteHooks      []state.ReleaseHooks `json:"deleteHooks,omitempty"`
+	// Rules are the user's rules as a document of kapp's Config.
+	Rules string `json:"rules,omitempty"`
+}
+
+// IsGood reports whether the run succeeded.
+func (r Revision) IsGood() bool { return r.Result == Done || r.Result == Partial }
+
+// Digest identifies a set of objects by their content hashes.
+func Digest(hashes map[object.Ref]string) string {
+	sum := sha256.New()
+	for _, ref := range slices.SortedFunc(maps.Keys(hashes), object.CompareRefs) {
+		_, _ = fmt.Fprintln(sum, ref, hashes[ref]) // a hash can't fail
+	}
+	return hex.EncodeToString(sum.Sum(nil))[:2*hashDigits]
+}
+
+// LocalUser marks the name of an account on the machine of a run, which no server has verified.
+func LocalUser(name string) string {
+	if name == "" {
+		return ""
+	}
+	return name + " (local)"
+}
+
+// DescribeLastRun returns the facts that a record has about the last run that wrote it. Number is 0
+// if that run stored no revision, and Time is zero if the record names no run.
+func DescribeLastRun(rec *state.Record) Revision {
+	run := rec.LastRun
+	r := Revision{
+		Number: run.Revision, Time: run.Time, Result: Failed, Operation: run.Operation,
+		User: cmp.Or(run.Username, LocalUser(run.User)), Commit: run.Commit, Uncommitted: run.Uncommitted,
+	}
+	switch run.Result {
+	case state.ResultDone, "": // the original tool records no result
+		r.Result, r.Commit = Done, cmp.Or(r.Commit, rec.GitCommitHash)
+	case state.ResultPartial:
+		r.Result = Partial
+	case state.ResultUndone:
+		r.Result = RolledBack
+	case state.ResultInterrupted:
+		r.Result = Interrupted
+	case state.ResultRunning:
+		r.Result = Running
+	}
+	return r
+}

@@ -1,0 +1,183 @@
+package history
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// LockedRecord is the part of *state.Session that a Writer uses.
+type LockedRecord interface {
+	// Record returns the record from before the run, and Entries its current entries.
+	Record() *state.Record
+	Entries() []state.Entry
+	// Hold fails if the lock may be lost.
+	Hold(ctx context.Context) error
+}
+
+// Options are the options of a Writer.
+type Options struct {
+	// Hasher and Desired are those of the current build. All revisions hide the places that it hides.
+	Hasher  mask.Hasher
+	Desired []object.Object
+	// MaxRevisions replaces the stored limit, unless it is 0.
+	MaxRevisions int
+}
+
+// Writer changes the history of a locked record during one run.
+type Writer struct {
+	// WasDamaged is set if the stored history couldn't be read, and the Writer starts a new one.
+	WasDamaged bool
+
+	history *History
+	secret  *secret
+	record  LockedRecord
+	// number is the revision of the run, or 0.
+	number int
+}
+
+// Open reads the history of a locked record. It writes nothing.
+func Open(ctx context.Context, client state.Client, record LockedRecord, o Options) (*Writer, error) {
+	rec := record.Record()
+	w := &Writer{secret: newSecret(client, rec), record: record}
+	h, err := w.secret.read(ctx)
+	if w.WasDamaged = errors.Is(err, ErrDamaged); w.WasDamaged {
+		h = newHistory(rec.Manifest)
+	} else if err != nil {
+		return nil, err
+	}
+	h.catchUp(rec)
+	h.hasher, h.maxRevisions = o.Hasher, cmp.Or(o.MaxRevisions, h.maxRevisions)
+	h.desired = map[object.Ref][]map[string]any{}
+	for _, d := range o.Desired {
+		family := familyOf(d.Ref())
+		h.desired[family] = append(h.desired[family], d.Body)
+	}
+	w.history = h
+	return w, nil
+}
+
+// History returns the history with the changes of the Writer.
+func (w *Writer) History() *History { return w.history }
+
+// Number returns the revision of the run, or 0 if it has none.
+func (w *Writer) Number() int { return w.number }
+
+// Import adds a revision that another tool has applied. It has the recorded objects, and the given
+// ones that the record lacks. If the record has all of them, or the history has a revision from the
+// same source, Import does nothing.
+func (w *Writer) Import(r Revision, entries []state.Entry) {
+	rec := w.record.Record()
+	entries = slices.DeleteFunc(slices.Clone(entries), func(e state.Entry) bool {
+		recorded, _ := rec.Find(e.Key.Ref())
+		return recorded.ContentHash != ""
+	})
+	if len(entries) == 0 || slices.ContainsFunc(w.history.Revisions, func(old Revision) bool { return old.Imported == r.Imported }) {
+		return
+	}
+	w.history.add(r, slices.Concat(rec.Entries, entries))
+}
+
+// Begin stores a running revision before the first write of a run. planned are the entries that the
+// record will have. If the run writes no object and leaves a good revision unchanged, it gets no
+// revision. After an error Finish can still store the revision.
+func (w *Writer) Begin(ctx context.Context, r Revision, planned []state.Entry) error {
+	h := w.history
+	last, exists := h.Last()
+	changes := countChanges(h.versions.at(latest), h.versions.convert(latest, planned))
+	if r.Counts != (Counts{}) || changes != (Counts{}) || exists && !last.IsGood() {
+		r.Number, r.Result = w.record.Record().LastRun.Revision+1, Running
+		h.add(r, planned)
+		w.number = h.Revisions[len(h.Revisions)-1].Number
+	}
+	kept := collectContents(planned)
+	return w.save(ctx, slices.DeleteFunc(slices.Clone(w.record.Record().Entries), func(e state.Entry) bool { return !kept[identify(e)] }))
+}
+
+// MarkEnd makes the current entries the objects of the revision. Later changes of the record, such as
+// the rollback of a failed run, aren't part of the revision.
+func (w *Writer) MarkEnd() {
+	if w.number > 0 {
+		w.history.set(endOf(w.number), w.record.Entries())
+	}
+}
+
+// Finish stores the end of the run, after MarkEnd and after the record was saved. complete adds the
+// result to the revision, if the run has one.
+func (w *Writer) Finish(ctx context.Context, complete func(*Revision)) error {
+	if revisions := w.history.Revisions; w.number > 0 {
+		complete(&revisions[len(revisions)-1])
+	}
+	return w.amend(ctx, w.record.Entries())
+}
+
+// Forget follows a command that edits the record and changes no object. It removes the objects that
+// left the record from all revisions, so that no rollback takes them back. It creates no history.
+func (w *Writer) Forget(ctx context.Context) error {
+	if w.secret.first == nil {
+		return nil
+	}
+	entries := w.record.Entries()
+	w.history.forget(entries)
+	return w.amend(ctx, entries)
+}
+
+// amend stores the entries of the record without a new revision.
+func (w *Writer) amend(ctx context.Context, entries []state.Entry) error {
+	last, _ := w.history.Last()
+	w.history.set(startOf(last.Number+1), entries)
+	return w.save(ctx, entries)
+}
+
+// Delete deletes the history.
+func (w *Writer) Delete(ctx context.Context) error {
+	err := w.record.Hold(ctx)
+	if err == nil {
+		err = w.secret.delete(ctx)
+	}
+	if err != nil {
+		return fmt.Errorf("deleting the history in Secret %s/%s: %w", state.Namespace, w.secret.name(0), err)
+	}
+	return nil
+}
+
+// save writes the history if it has changed. recorded are the entries whose bodies stay in the record.
+func (w *Writer) save(ctx context.Context, recorded []state.Entry) error {
+	if len(w.history.Revisions) == 0 && w.secret.first == nil {
+		return nil
+	}
+	recorded = slices.DeleteFunc(slices.Clone(recorded), func(e state.Entry) bool { return !e.HasBody() })
+	for s := w.secret; ; {
+		packed, err := w.history.pack(collectContents(recorded), s.partBytes)
+		if err == nil && !bytes.Equal(packed, s.packed) {
+			if err = w.record.Hold(ctx); err == nil {
+				err = s.write(ctx, packed)
+			}
+		}
+		if refused := min(len(packed), s.partBytes); apierrors.IsRequestEntityTooLargeError(err) && refused > minPartBytes {
+			s.partBytes = max(refused*2/3, minPartBytes)
+			continue
+		}
+		if err != nil {
+			return fmt.Errorf("saving the history in Secret %s/%s: %w", state.Namespace, s.name(0), err)
+		}
+		return nil
+	}
+}
+
+func collectContents(entries []state.Entry) map[contentID]bool {
+	ids := make(map[contentID]bool, len(entries))
+	for _, e := range entries {
+		ids[identify(e)] = true
+	}
+	return ids
+}

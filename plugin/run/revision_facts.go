@@ -1,0 +1,208 @@
+package run
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// maxDriftFields limits the overwritten fields that one revision lists.
+const maxDriftFields = 100
+
+// describeRevision returns the revision of a manifest as it is planned.
+func (r *Run) describeRevision(manifest string) history.Revision {
+	p, masker := r.planned, r.masker()
+	masker.Show, masker.Secrets = false, p.Plan.Secrets
+	m := p.Plan.Manifests[slices.IndexFunc(p.Plan.Manifests, func(m plan.Manifest) bool { return m.Name == manifest })]
+	rev := history.Revision{
+		Time: r.host.Clock.Now().UTC().Truncate(time.Second), Operation: r.options.Operation,
+		User: cmp.Or(r.origin.Username, history.LocalUser(r.host.Identity.User)), Commit: r.origin.Commit, Uncommitted: r.origin.Uncommitted,
+		JobURL: findJobURL(r.host.Getenv), Message: masker.Scrub(r.options.Message), Environment: r.options.Source.Environment,
+		Charts: p.releases().DescribeCharts(manifest), FilesDigest: p.filesDigest(manifest), Leftover: p.findLeftover(manifest),
+		Settings: history.Settings{
+			DefaultNamespace: p.namespaceToRecord(m), FieldManager: p.client.FieldManager(),
+			Renderings: p.releases().Renderings(manifest), DeleteHooks: p.releases().HooksToRecord(p.Plan, manifest),
+		},
+	}
+	if to := r.restores; to != nil {
+		rev.RollbackTo, rev.RollbackFrom = to.Number, r.leaves
+		rev.Charts, rev.FilesDigest, rev.Settings = to.Charts, to.FilesDigest, to.Settings
+	}
+	rev.Counts, rev.Drift = p.summarizeWrites(manifest, func(o *plan.Object) bool { return o.Op.Writes() })
+	return rev
+}
+
+// completeRevision replaces the planned facts of a revision by the result of the run.
+func (r *Run) completeRevision(rev *history.Revision, manifest string, session *state.Session, result apply.Result) {
+	written := findWrittenObjects(result)
+	rev.Counts, rev.Drift = r.planned.summarizeWrites(manifest, func(o *plan.Object) bool { return written[o.Ref] })
+	for _, o := range result.Objects {
+		if o.Manifest == manifest && (o.Outcome == apply.OutcomeFailed || o.Outcome == apply.OutcomeRefused) {
+			rev.Counts.Failed++
+		}
+	}
+	recorded := map[object.Ref]bool{}
+	for _, e := range session.Entries() {
+		recorded[e.Key.Ref()] = true
+	}
+	rev.Leftover = slices.DeleteFunc(rev.Leftover, func(ref object.Ref) bool { return !recorded[ref] })
+	rev.Result = judgeRevision(session.Result(), result.Succeeded[manifest], result.Interrupted)
+}
+
+// judgeRevision returns the result of a run for one manifest. recorded is the result that the run has
+// set in the record, if it differs from the default.
+func judgeRevision(recorded string, hasSucceeded, isInterrupted bool) history.Result {
+	switch {
+	case recorded == state.ResultUndone:
+		return history.RolledBack
+	case recorded == state.ResultInterrupted || isInterrupted:
+		return history.Interrupted
+	case recorded == state.ResultFailed || !hasSucceeded:
+		return history.Failed
+	case recorded == state.ResultPartial:
+		return history.Partial
+	}
+	return history.Done
+}
+
+// summarizeWrites counts the written objects of a manifest, and lists the drift that they overwrite.
+func (p *Planned) summarizeWrites(manifest string, isWritten func(*plan.Object) bool) (c history.Counts, drift []history.Drift) {
+	for _, o := range p.Plan.Objects {
+		switch {
+		case o.Manifest != manifest || !isWritten(o):
+			continue
+		case o.Op == plan.OpDelete:
+			c.Deleted++
+			continue
+		case o.Op == plan.OpCreate:
+			c.Created++
+		default:
+			c.Updated++
+		}
+		if len(drift) < maxDriftFields {
+			drift = append(drift, p.findOverwritten(o)...)
+		}
+	}
+	return c, drift[:min(len(drift), maxDriftFields)]
+}
+
+// findOverwritten returns the changes of other users that the write of an object undoes.
+func (p *Planned) findOverwritten(o *plan.Object) (drift []history.Drift) {
+	if o.Missing {
+		return []history.Drift{{Object: o.Ref.String()}}
+	}
+	add := func(at fieldpath.Path, authors ...compare.Author) {
+		if i := slices.IndexFunc(at, func(e fieldpath.PathElement) bool { return e.Value != nil }); i >= 0 {
+			at = at[:i] // the item of a set is a value
+		}
+		path := o.Masker(p.rules).Scrub(strings.TrimPrefix(at.String(), "."), o.Desired.Body, o.Live)
+		d := history.Drift{Object: o.Ref.String(), Path: path}
+		for _, a := range authors {
+			d.Managers = append(d.Managers, a.Manager)
+		}
+		d.Managers = slices.Compact(slices.Sorted(slices.Values(d.Managers)))
+		if !slices.ContainsFunc(drift, func(other history.Drift) bool { return other.Path == path }) {
+			drift = append(drift, d)
+		}
+	}
+	for _, f := range o.Added {
+		if o.Removes(f) {
+			add(f.At, f.Author)
+		}
+	}
+	for _, d := range o.Differences {
+		if (d.Verdict == plan.VerdictDrift || d.Verdict == plan.VerdictConflict) && len(drift) < maxDriftFields {
+			add(d.At, d.Authors...)
+		}
+	}
+	return drift
+}
+
+// findObjects returns the objects of a manifest, including those that the user didn't select.
+func (p *Planned) findObjects(manifest string) []*plan.Object {
+	return slices.DeleteFunc(slices.Concat(p.Plan.Objects, p.Plan.Omitted), func(o *plan.Object) bool { return o.Manifest != manifest })
+}
+
+func (p *Planned) findDesired(manifest string) (desired []object.Object) {
+	for _, o := range p.findObjects(manifest) {
+		if !o.Leaves() {
+			desired = append(desired, o.Desired)
+		}
+	}
+	return desired
+}
+
+// filesDigest identifies the built objects of a manifest. It is empty if there are none.
+func (p *Planned) filesDigest(manifest string) string {
+	hashes := map[object.Ref]string{}
+	for _, o := range p.findObjects(manifest) {
+		if !o.Leaves() {
+			hashes[o.Ref] = o.ContentHash
+		}
+	}
+	if len(hashes) == 0 || slices.Contains(p.recordOnly, manifest) {
+		return ""
+	}
+	return history.Digest(hashes)
+}
+
+// findLeftover returns the recorded objects that the files of a manifest no longer have.
+func (p *Planned) findLeftover(manifest string) (refs []object.Ref) {
+	for _, o := range p.findObjects(manifest) {
+		if o.Leaves() {
+			refs = append(refs, o.Ref)
+		}
+	}
+	for _, l := range p.Plan.Leftover {
+		if l.Manifest == manifest {
+			group := schema.FromAPIVersionAndKind(l.APIVersion, l.Kind).Group
+			refs = append(refs, object.Ref{Group: group, Kind: l.Kind, Namespace: l.Namespace, Name: l.Name})
+		}
+	}
+	slices.SortFunc(refs, object.CompareRefs)
+	return slices.Compact(refs)
+}
+
+// planEntries returns the entries that a record will have if the run succeeds. Only with withBodies do
+// the new entries have a body.
+func (p *Planned) planEntries(manifest string, rec *state.Record, withBodies bool) []state.Entry {
+	entries := map[state.Key]state.Entry{}
+	for _, e := range rec.Entries {
+		entries[e.Key] = e
+	}
+	for _, m := range p.Plan.Manifests {
+		for _, key := range m.Gone {
+			delete(entries, key)
+		}
+	}
+	for _, o := range p.Plan.Objects {
+		old, _ := rec.Find(o.Ref)
+		isRecordedAgain := o.Op == plan.OpNone && o.UID != "" && !o.Strategy.LeftAlone()
+		if o.Manifest != manifest || !o.Op.Writes() && !isRecordedAgain || o.Op != plan.OpDelete && old.ContentHash == o.ContentHash {
+			continue
+		}
+		delete(entries, old.Key)
+		if o.Leaves() {
+			continue
+		}
+		e := state.Entry{Key: o.Key, ContentHash: o.ContentHash, Environments: o.Environments}
+		if withBodies {
+			e.Body, _ = p.hasher.Keyed(compare.WithoutHistory(o.Desired.Body)) // without a key the body is unknown
+			e.Hidden = p.hasher.Hidden(o.Desired.Body)
+		}
+		entries[e.Key] = e
+	}
+	return slices.SortedFunc(maps.Values(entries), func(a, b state.Entry) int { return object.CompareRefs(a.Key.Ref(), b.Key.Ref()) })
+}

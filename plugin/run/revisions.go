@@ -1,0 +1,155 @@
+package run
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"golang.org/x/sync/errgroup"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/klog/v2"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+)
+
+// maxParallelHistories limits the histories that are read or written at the same time.
+const maxParallelHistories = 8
+
+// forEachHistory calls do for each index of names, several at a time. It returns the errors by index.
+func forEachHistory(names []string, do func(i int) error) []error {
+	failed := make([]error, len(names))
+	var group errgroup.Group
+	group.SetLimit(maxParallelHistories)
+	for i := range names {
+		group.Go(func() error {
+			failed[i] = do(i)
+			return nil
+		})
+	}
+	_ = group.Wait() // failed has the errors
+	return failed
+}
+
+// beginRevisions stores a running revision for each locked manifest. A history that can't be read or
+// written doesn't stop the run.
+func (r *Run) beginRevisions(ctx context.Context, held locks) {
+	r.origin, r.histories = r.findOrigin(ctx), map[string]*history.Writer{}
+	names := slices.Sorted(maps.Keys(held))
+	writers := make([]*history.Writer, len(names))
+	failed := forEachHistory(names, func(i int) (err error) {
+		writers[i], err = r.beginRevision(ctx, names[i], held[names[i]])
+		return err
+	})
+	var forbidden []string
+	for i, name := range names {
+		origin, w := r.origin, writers[i]
+		switch err := failed[i]; {
+		case isMissingRight(err):
+			forbidden, w = append(forbidden, name), nil
+		case err != nil && ctx.Err() == nil:
+			r.host.Warn("manifest %s: this run may be missing in the history: %v", name, err)
+		case w != nil && w.WasDamaged:
+			r.host.Warn("manifest %s: Secret %s/%s was damaged, so the history starts again", name, state.Namespace, state.HistoryName(name))
+		}
+		if w != nil {
+			r.histories[name], origin.Revision = w, w.Number()
+		}
+		held[name].SetOrigin(origin)
+	}
+	if len(forbidden) > 0 && !r.destroys {
+		r.host.Note("this run stores no revision for %s: the user needs get, create, update and delete for Secret %s/%s (docs/rbac.md)",
+			wording.List(forbidden, 3), state.Namespace, state.HistoryName(forbidden[0]))
+	}
+}
+
+// isMissingRight tells a refusal of RBAC from one of a quota or a policy, which gives its own reason.
+func isMissingRight(err error) bool {
+	return apierrors.IsForbidden(err) && strings.Contains(err.Error(), " cannot ")
+}
+
+// beginRevision returns the writer even with an error, if it could read the history.
+func (r *Run) beginRevision(ctx context.Context, manifest string, session *state.Session) (*history.Writer, error) {
+	p := r.planned
+	w, err := history.Open(ctx, p.client, session, history.Options{Hasher: p.hasher, Desired: p.findDesired(manifest), MaxRevisions: r.options.MaxRevisions})
+	if err != nil {
+		return nil, err
+	}
+	for _, t := range p.takeovers {
+		if t.Manifest == manifest {
+			w.Import(t.Revision(p.hasher))
+		}
+	}
+	isFirst := len(w.History().Revisions) == 0 // Begin stores no bodies then
+	return w, w.Begin(ctx, r.describeRevision(manifest), p.planEntries(manifest, session.Record(), !isFirst))
+}
+
+// markEnd notes the objects that the run has written, before --atomic rolls them back.
+func (r *Run) markEnd() {
+	for _, w := range r.histories {
+		w.MarkEnd()
+	}
+}
+
+// finishRevisions stores the results. The revision of an unsaved record stays open, like that of a
+// killed run.
+func (r *Run) finishRevisions(ctx context.Context, held locks, result apply.Result) {
+	ctx, cancel := newCleanupContext(ctx)
+	defer cancel()
+	names := slices.Sorted(maps.Keys(r.histories))
+	failed := forEachHistory(names, func(i int) error {
+		name, hasStarted := names[i], result.Succeeded != nil
+		switch session := held[name]; {
+		case !hasStarted && !session.Record().Exists:
+			return r.histories[name].Delete(ctx)
+		case hasStarted && session.Pending(false):
+			return nil
+		}
+		return r.histories[name].Finish(ctx, func(rev *history.Revision) { r.completeRevision(rev, name, held[name], result) })
+	})
+	for i, err := range failed {
+		if err != nil {
+			r.host.Warn("manifest %s: the end of this run is missing in the history: %v", names[i], err)
+		}
+	}
+}
+
+// deleteRecord deletes an empty record and its history. The history is first, since only the record
+// leads to it.
+func (r *Run) deleteRecord(ctx context.Context, manifest string, session *state.Session) error {
+	if w := r.histories[manifest]; w != nil && session.IsEmpty() {
+		if err := w.Delete(ctx); err != nil {
+			r.host.Warn("manifest %s: %v", manifest, err)
+		}
+		delete(r.histories, manifest)
+	}
+	return session.Delete(ctx)
+}
+
+// followRecord updates the history after a command has edited its record, or deletes it if the record
+// is empty. A record that is rebuilt keeps the history that it had.
+func (h *Host) followRecord(ctx context.Context, store *state.Store, session *state.Session) {
+	if !session.Record().Exists {
+		return
+	}
+	key, err := store.HashKey(ctx, false)
+	if err != nil { // the history then omits the bodies that need a new hash
+		klog.V(2).InfoS("the hash key for Secrets is unknown", "error", err)
+	}
+	w, err := history.Open(ctx, store.Client, session, history.Options{Hasher: mask.Hasher{Key: key}})
+	switch {
+	case isMissingRight(err):
+		return
+	case err == nil && session.IsEmpty():
+		err = w.Delete(ctx)
+	case err == nil:
+		err = w.Forget(ctx)
+	}
+	if err != nil {
+		h.Warn("manifest %s: %v", session.Record().Manifest, err)
+	}
+}
