@@ -26,7 +26,7 @@ spec:
   failOn: [added]
   context_matches: [^dev-]
   context_match_mode: and
-  environments: {prod: {context_matches: [^prod-], context_match_mode: or}}
+  environments: {prod: {context_matches: [^prod-], context_match_mode: or, context: prod-eu, namespace: shop, cluster: 5f0c, vars: {tag: "1.0"}}}
   rules: []
   tests:
   - {type: ExistNonExist, existNonExist: {resource: {apiVersion: v1, kind: Pod}, namespace: a, name: b, shouldExist: true}}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
@@ -25,7 +24,7 @@ func newBuild(env *cli.Env) *cobra.Command {
 		Use:   "build [-f FILE|DIR|-] [-k DIR]",
 		Short: "Print the objects built from the files",
 		Long: `Builds the manifests and prints their objects as YAML. An object has a namespace only
-if its manifest sets one. Values of Secrets and all values from 1Password are masked
+if its manifest or its environment sets one. Values of Secrets and all values from 1Password are masked
 unless you use --show-secrets. Only that flag makes the command read 1Password and
 other sources of generated Secrets.
 
@@ -42,11 +41,7 @@ looks up. With --offline, or without a context, charts see Helm's defaults.`,
 }
 
 func (o *buildOptions) run(ctx context.Context, env *cli.Env) error {
-	client, err := clusterForCharts(env, o.source.Offline)
-	if err != nil {
-		return err
-	}
-	objects, err := env.Host().Print(ctx, o.source, client, o.showSecrets)
+	objects, err := env.Host().Print(ctx, o.source, o.showSecrets)
 	if err != nil {
 		return err
 	}
@@ -61,22 +56,4 @@ func (o *buildOptions) run(ctx context.Context, env *cli.Env) error {
 	}
 	_, err = env.Out.Write(out.Bytes())
 	return err
-}
-
-// clusterForCharts returns the client for the selected context. It returns nil if there
-// is no context or the command is offline.
-func clusterForCharts(env *cli.Env, offline bool) (*cluster.Client, error) {
-	if offline {
-		return nil, nil
-	}
-	loader := env.Flags.ToRawKubeConfigLoader()
-	raw, err := loader.RawConfig()
-	if err != nil {
-		return nil, fmt.Errorf("read the kubeconfig: %w", err)
-	}
-	named := func(flag *string) bool { return flag != nil && *flag != "" }
-	if raw.CurrentContext == "" && !named(env.Flags.Context) && !named(env.Flags.APIServer) {
-		return nil, nil
-	}
-	return env.Connect()
 }

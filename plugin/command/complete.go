@@ -139,10 +139,9 @@ func (c completer) tags(cmd *cobra.Command, _ []string, _ string) ([]cobra.Compl
 }
 
 func (c completer) environments(cmd *cobra.Command, _ []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
-	if file := c.file(cmd); file != nil {
-		return file.Tazuna.Spec.Environments, cobra.ShellCompDirectiveNoFileComp
-	}
-	return nil, cobra.ShellCompDirectiveNoFileComp
+	files, _ := cmd.Flags().GetStringSlice("filename") // nil if the command has no such flag
+	all, _ := run.Source{Files: files}.Environments()  // empty after an error
+	return config.Names(all), cobra.ShellCompDirectiveNoFileComp
 }
 
 // file returns the tazuna.yaml for the current command line. It returns nil if the file

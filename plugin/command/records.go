@@ -30,7 +30,7 @@ func addAllNamespaces(cmd *cobra.Command, all *bool) {
 func (o *recordOptions) find(ctx context.Context, env *cli.Env) (*records.Set, error) {
 	set, err := records.Find(ctx, env.Host(), o.source)
 	if err == nil && !o.allNamespaces {
-		set.Filter.Namespace = namespaceOf(set.Client.Namespace())
+		set.Filter.Namespace = env.Namespace()
 	}
 	return set, err
 }

@@ -29,7 +29,7 @@ func addSourceFlags(cmd *cobra.Command, s *run.Source) {
 // addFileFlags adds the flags for reading a tazuna.yaml.
 func addFileFlags(cmd *cobra.Command, s *run.Source) {
 	f := cmd.Flags()
-	f.StringVarP(&s.Environment, "environment", "e", "", "Environment of the tazuna.yaml. Sets the template variable and the allowed contexts")
+	f.StringVarP(&s.Environment, "environment", "e", "", "Environment of the tazuna.yaml. Selects its context, namespace and variables")
 	f.BoolVar(&s.Lenient, "lenient", false, "Only warn about mistakes that the original tazuna or kapp accept, such as unknown fields")
 }
 

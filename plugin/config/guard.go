@@ -6,7 +6,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
@@ -20,15 +19,6 @@ type guard struct {
 	Environment string
 	Patterns    []string
 	Mode        MatchMode
-}
-
-// guardOf is an entry of environments.
-type guardOf struct {
-	name string
-	guard
-	// hasMode is set if the entry has its own mode. Otherwise it inherits the mode of
-	// the file.
-	hasMode bool
 }
 
 // ContextError reports that the file doesn't allow the selected context.
@@ -139,56 +129,4 @@ func (r Reader) matchMode(n *yamlio.Node, at string) MatchMode {
 		r.Found(n, at, "wanted or, and; found %s", strconv.Quote(string(mode)))
 	}
 	return mode
-}
-
-// environments reads the entries of environments in the order of the file.
-func (d *document) environments(n *yamlio.Node, at string) []guardOf {
-	var all []guardOf
-	d.Entries(n, at, func(key, value *yamlio.Node, at string) {
-		if strings.TrimSpace(key.Value) == "" {
-			d.Found(key, at, "the name of an environment is empty")
-		}
-		g := guardOf{name: key.Value, guard: guard{File: d.File, Line: d.Line(key), Environment: key.Value}}
-		if !yamlio.IsNull(value) {
-			d.Mapping(value, at, []yamlio.Field{
-				{Key: "context_matches", Read: func(v *yamlio.Node, at string) { g.Line = d.Line(v); g.Patterns = d.patterns(v, at) }},
-				{Key: "context_match_mode", Read: func(v *yamlio.Node, at string) { g.Mode, g.hasMode = d.matchMode(v, at), d.Text(v, at) != "" }},
-			}...)
-		}
-		all = append(all, g)
-	})
-	return all
-}
-
-// guard selects the patterns for the run. The patterns of the selected environment
-// replace the patterns of the file.
-func (d *document) guard(n *yamlio.Node, at string, g guard, environments []guardOf) {
-	asked := d.loader.options.Environment
-	var names []string
-	for _, e := range environments {
-		names = append(names, e.name)
-		if e.name == asked && asked != "" {
-			if !e.hasMode {
-				e.Mode = g.Mode
-			}
-			g = e.guard
-			asked = ""
-		}
-	}
-	if len(g.Patterns) > 0 {
-		d.loader.file.guards = append(d.loader.file.guards, g)
-	}
-	if d.within != nil {
-		return
-	}
-	s := &d.loader.file.Tazuna.Spec
-	s.ContextMatches, s.ContextMatchMode, s.Environments = g.Patterns, g.Mode, names
-	if asked == "" {
-		return
-	}
-	report := d.Loose // older files without environments only use -e in templates
-	if len(names) > 0 {
-		report = d.Found // a misspelt environment would disable its context_matches
-	}
-	report(n, yamlio.Join(at, "environments"), "-e names the unknown environment %s%s", strconv.Quote(asked), wording.DidYouMean(asked, names))
 }

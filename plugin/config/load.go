@@ -28,7 +28,7 @@ func Load(path string, o LoadOptions) (*File, error) {
 func Parse(data []byte, path string, o LoadOptions) (*File, error) {
 	l, err := load(data, path, o)
 	if err != nil {
-		return nil, err
+		return nil, l.file.SuggestEnvironment(err)
 	}
 	yamlio.SortFindings(l.warnings)
 	l.file.Warnings = l.warnings
@@ -41,8 +41,12 @@ func Parse(data []byte, path string, o LoadOptions) (*File, error) {
 // load reads a file and then checks names and dependencies, which needs the whole
 // content.
 func load(data []byte, path string, o LoadOptions) (*loader, error) {
-	l := &loader{options: o.withDefaults(), file: &File{Path: path, Environment: o.Environment}}
-	l.readStates(data, path)
+	l := &loader{options: o.withDefaults(), file: &File{Path: path, Environment: Environment{Name: o.Environment}}}
+	l.readVars(data, path)
+	if l.readStates(data, path); l.file.States != nil {
+		l.readVars(data, path) // variables may locate a state, and may come from one
+	}
+	l.file.Tazuna.Spec.Environments = Names(l.declared)
 	l.document(data, path, nil)
 	l.names()
 	l.dependencies()
@@ -75,6 +79,9 @@ type loader struct {
 	// parallel maps the name of an entry of type parallel to the names of its children.
 	// Other manifests may depend on the entry.
 	parallel map[string][]string
+	// declared are the environments, and vars the variables of the selected one.
+	declared []Environment
+	vars     map[string]any
 }
 
 // document reads one file. within is the including file, or nil for the root.
@@ -104,12 +111,22 @@ type document struct {
 func (d *document) expand(data []byte) *yamlio.Node {
 	inserted := map[string]string{}
 	functions := stateFunctions(d.loader.lookUp, func(address, text string) { inserted[text] = address })
-	text, ok := d.Reader.expand(data, plainTemplate().Funcs(functions), variables{Environment: d.loader.options.Environment})
-	ok = ok && d.checkInserted(text, inserted)
+	text, ok := d.Reader.expand(data, plainTemplate().Funcs(functions), d.loader.variables())
+	if d.loader.options.Environment == "" && environmentUse.Match(data) {
+		d.loader.file.lacksEnvironment = true
+	}
 	if !ok {
+		last := &d.Faults[len(d.Faults)-1]
+		last.Text = d.loader.explainMissingVar(last.Text)
+	}
+	if !ok || !d.checkInserted(text, inserted) {
 		return nil
 	}
 	return d.Reader.document([]byte(text), "a Tazuna document with a spec")
+}
+
+func (l *loader) variables() variables {
+	return variables{Environment: l.options.Environment, Vars: l.vars}
 }
 
 // expand executes the text as a template. ok is false if there is a finding.
@@ -165,7 +182,7 @@ func (r Reader) constant(n *yamlio.Node, at, want string) string {
 func (d *document) spec(n *yamlio.Node, at string) {
 	s := &d.loader.file.Tazuna.Spec
 	g := guard{File: d.File, Mode: MatchOr}
-	var environments []guardOf
+	var environments []Environment
 	d.Mapping(n, at, []yamlio.Field{
 		{Key: "minimumSupportedTazunaVersion", Read: d.minimumVersion},
 		{Key: "project", Read: d.project},
@@ -180,7 +197,7 @@ func (d *document) spec(n *yamlio.Node, at string) {
 		{Key: "tests", Read: func(v *yamlio.Node, at string) { s.Tests = append(s.Tests, d.Tests(v, at)...) }},
 		{Key: "providers", Read: func(v *yamlio.Node, at string) { d.providers(v, at) }},
 	}...)
-	d.guard(n, at, g, environments)
+	d.selectEnvironment(n, at, g, environments)
 }
 
 // project reads the project name, which distinguishes this file from other files for

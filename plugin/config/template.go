@@ -13,6 +13,8 @@ import (
 type variables struct {
 	// Environment is the value of -e.
 	Environment string
+	// Vars are the variables of that environment.
+	Vars map[string]any
 }
 
 // lineMark surrounds line numbers in the text of a template while the template is

@@ -61,11 +61,11 @@ func TestFileIsExpandedAsTemplate(t *testing.T) {
 
 func TestTemplateErrorsHaveFileAndLine(t *testing.T) {
 	for text, want := range map[string]string{
-		"spec:\n  {{ if }}\n":              "t.yaml:2: template: missing value for if",
-		"spec:\n  {{ .Name }}\n":           `t.yaml:2: template: <.Name>: can't evaluate field Name in type config.variables`,
-		"spec: {{ env \"HOME\" }}\n":       `t.yaml:1: template: function "env" not defined`,
-		"spec: {}\n\n{{ .Environment.X }}": `t.yaml:3: template: <.Environment.X>: can't evaluate field X in type string`,
-		"spec: {{ 1 }}\x00\n":              "t.yaml: template: the file contains a NUL byte",
+		"spec:\n  {{ if }}\n":        "t.yaml:2: template: missing value for if",
+		"spec:\n  {{ .Name }}\n":     `t.yaml:2: template: <.Name>: can't evaluate field Name in type config.variables`,
+		"spec: {{ env \"HOME\" }}\n": `t.yaml:1: template: function "env" not defined`,
+		"spec: {}\n\n{{ len 1 }}":    `t.yaml:3: template: <len 1>: error calling len: len of type int`,
+		"spec: {{ 1 }}\x00\n":        "t.yaml: template: the file contains a NUL byte",
 	} {
 		_, err := Parse([]byte(text), "t.yaml", withTypes())
 		assert.EqualError(t, err, want)

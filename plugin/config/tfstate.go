@@ -40,14 +40,16 @@ func (l *loader) lookUp(name, address string) (any, error) {
 	return l.file.States.Lookup(ctx, name, address)
 }
 
+func noLookUp(_, _ string) (any, error) { return "", nil }
+
 // readStates reads spec.tfstates before templates need them. Lookups are empty in this pass.
 func (l *loader) readStates(data []byte, path string) {
 	if !bytes.Contains(data, []byte("tfstates")) {
 		return
 	}
 	d := &document{Reader: Reader{Reader: &yamlio.Reader{File: path, Lenient: l.options.Lenient}, Dir: filepath.Dir(path)}}
-	empty := stateFunctions(func(string, string) (any, error) { return "", nil }, func(string, string) {})
-	text, _ := d.Reader.expand(data, plainTemplate().Funcs(empty), variables{Environment: l.options.Environment})
+	empty := stateFunctions(noLookUp, func(string, string) {})
+	text, _ := d.Reader.expand(data, plainTemplate().Funcs(empty), l.variables())
 	if states := d.Lookup(d.document([]byte(text), ""), "spec", "tfstates"); states != nil {
 		l.file.States = &tfstate.States{Run: l.options.Run, Sources: d.states(states, "")}
 	} // the second pass reports all mistakes

@@ -20,8 +20,8 @@ type File struct {
 	// Path is the path that was passed to Load.
 	Path   string
 	Tazuna Tazuna
-	// Environment is the selected environment. It may be empty.
-	Environment string
+	// Environment is the selected environment. It only has a name if the file doesn't declare it.
+	Environment Environment
 	// Warnings report content that is valid but probably a mistake, and content that
 	// some versions of the tool don't support. They are in the order of the file.
 	Warnings []yamlio.Finding
@@ -29,6 +29,8 @@ type File struct {
 	States *tfstate.States
 
 	guards []guard
+	// lacksEnvironment is set if a template depends on the environment, and none is selected.
+	lacksEnvironment bool
 }
 
 // Tazuna is the root of the document.
@@ -190,7 +192,7 @@ type LoadOptions struct {
 	// version ("dev"), minimumSupportedTazunaVersion isn't enforced.
 	Version string
 	// Environment is the value of -e. Templates can read it, and it selects the entry
-	// of spec.environments that restricts the context. It may be empty.
+	// of spec.environments. It may be empty.
 	Environment string
 	// Lenient turns errors about errors that older versions accepted into warnings:
 	// unknown fields, manifests without a name, and options without effect.

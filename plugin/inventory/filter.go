@@ -13,6 +13,8 @@ type Filter struct {
 	Namespace string
 	// Object is an argument as for Pick.
 	Object string
+	// Environment omits the objects that only other environments have.
+	Environment string
 }
 
 // Of returns the selected part of a record.
@@ -22,14 +24,14 @@ func (f Filter) Of(ctx context.Context, c Client, rec *state.Record) *state.Reco
 	}
 	others := map[object.Ref]bool{}
 	for _, e := range rec.Entries {
-		others[e.Key.Ref()] = !f.selects(ctx, c, e.Key)
+		others[e.Key.Ref()] = e.IsOnlyOfOthers(f.Environment) || !f.selects(ctx, c, e.Key)
 	}
 	return rec.Without(others)
 }
 
 func (f Filter) selects(ctx context.Context, c Client, k state.Key) bool {
 	if f.Object == "" {
-		return k.Namespace == f.Namespace || k.Ref() == object.Ref{Kind: "Namespace", Name: f.Namespace}
+		return f.Namespace == "" || k.Namespace == f.Namespace || k.Ref() == object.Ref{Kind: "Namespace", Name: f.Namespace}
 	}
 	return names(ctx, c, f.Object, k, f.Namespace)
 }

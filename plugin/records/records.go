@@ -40,7 +40,11 @@ type Set struct {
 // Find finds the records of a source. Without a file or a manifest, it returns all records of
 // the cluster.
 func Find(ctx context.Context, h *run.Host, s run.Source) (*Set, error) {
-	client, err := h.Connect(0)
+	names, l, err := h.FindRecorded(s)
+	if err != nil {
+		return nil, err
+	}
+	client, err := h.ConnectFor(ctx, l, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -48,13 +52,7 @@ func Find(ctx context.Context, h *run.Host, s run.Source) (*Set, error) {
 	if r.Rules, err = rules.Defaults(); err != nil {
 		return nil, err
 	}
-	names, l, err := h.FindRecorded(s)
-	if err != nil {
-		return nil, err
-	}
-	if err := l.CheckContext(client); err != nil {
-		return nil, err
-	}
+	r.Filter.Environment = s.Environment
 	switch r.Manifests, r.loaded = names, l; {
 	case l.File != nil:
 		r.Rules = r.Rules.With(l.File.Tazuna.Spec.Rules)
@@ -92,5 +90,5 @@ func (r *Set) Read(ctx context.Context, manifest string) (*state.Record, error) 
 
 // IsFilteredOut reports whether the Filter excludes all entries of a record.
 func (r *Set) IsFilteredOut(rec *state.Record) bool {
-	return r.Filter != (inventory.Filter{}) && len(rec.Entries) == 0
+	return (r.Filter.Namespace != "" || r.Filter.Object != "") && len(rec.Entries) == 0
 }

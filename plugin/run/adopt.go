@@ -56,7 +56,7 @@ func (h *Host) PlanAdoption(ctx context.Context, o Options, a Adoption) (*Run, e
 
 // planAdoption plans a run in which the desired objects equal the live ones.
 func (r *Run) planAdoption(ctx context.Context, a Adoption) (*Planned, error) {
-	client, err := r.host.Connect(r.options.Requests)
+	client, err := r.host.Connect(Target{}, r.options.Requests)
 	if err != nil {
 		return nil, err
 	}

@@ -123,7 +123,7 @@ func (h *Host) buildEach(ctx context.Context, l *Loaded, o BuildOptions) (*Built
 		}
 		out.emptyFiles = append(out.emptyFiles, h.warnEmptyFiles(r.EmptyFiles, l.source.AllowEmptyFiles)...)
 	}
-	return out, errors.Join(failed...)
+	return out, l.File.SuggestEnvironment(errors.Join(failed...))
 }
 
 // warnEmptyFiles warns about files without content. It returns those that keep the run from
@@ -180,7 +180,7 @@ func (h *Host) newBuilder(l *Loaded, o BuildOptions) (build.Builder, error) {
 		b.Cluster = &chartCluster{client: o.Client, host: h}
 		b.Context = cmp.Or(o.Client.Context().Context, unnamedContext)
 	}
-	if b.Namespace, err = h.Namespace(); err != nil {
+	if b.Namespace, err = h.Namespace(l.Target()); err != nil {
 		return b, fmt.Errorf("read the namespace of the kubeconfig: %w", err)
 	}
 	return b, nil

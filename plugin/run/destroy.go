@@ -33,15 +33,12 @@ func (h *Host) PlanDestroy(ctx context.Context, o Options, noHooks bool) (*Run, 
 
 // planDeletion plans the deletion of all recorded objects.
 func (r *Run) planDeletion(ctx context.Context, noHooks bool) (*Planned, error) {
-	client, err := r.host.Connect(r.options.Requests)
-	if err != nil {
-		return nil, err
-	}
 	names, l, err := r.host.recordsToDestroy(r.options.Source)
 	if err != nil {
 		return nil, err
 	}
-	if err := l.CheckContext(client); err != nil {
+	client, err := r.host.ConnectFor(ctx, l, r.options.Requests)
+	if err != nil {
 		return nil, err
 	}
 	rules, err := rules.Defaults()

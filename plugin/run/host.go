@@ -35,11 +35,13 @@ type Host struct {
 	Identity state.Identity
 	// CacheDir is the user's cache directory, or "" if it is unavailable.
 	CacheDir string
-	// Connect returns a client for the selected context. It sends no request. requests limits the
-	// number of concurrent requests; 0 means the default of the client.
-	Connect func(requests int) (*cluster.Client, error)
-	// Namespace returns the namespace of the kubeconfig.
-	Namespace func() (string, error)
+	// Connect returns a client without sending a request. requests limits the number of concurrent
+	// requests; 0 means the default of the client. Commands with a tazuna.yaml use ConnectFor.
+	Connect func(t Target, requests int) (*cluster.Client, error)
+	// HasCluster reports whether a cluster is configured for a target.
+	HasCluster func(t Target) (bool, error)
+	// Namespace returns the namespace of -n, of the target or of the kubeconfig.
+	Namespace func(t Target) (string, error)
 	// Registries returns the options for registries and chart repositories.
 	Registries func(offline, noCache bool) (registry.Options, error)
 

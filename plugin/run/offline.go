@@ -9,7 +9,6 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
@@ -94,24 +93,28 @@ func (h *Host) checkFile(file *config.File) error {
 }
 
 // Print builds the selected manifests and returns their objects. It masks values of Secrets unless
-// showSecrets is set. Only charts use the client.
-func (h *Host) Print(ctx context.Context, s Source, client *cluster.Client, showSecrets bool) ([]map[string]any, error) {
+// showSecrets is set.
+func (h *Host) Print(ctx context.Context, s Source, showSecrets bool) ([]map[string]any, error) {
 	l, err := h.Load(s)
 	if err != nil {
 		return nil, err
 	}
 	l.Manifests = slices.DeleteFunc(l.Manifests, func(m build.Manifest) bool { return !l.Selected[m.Name] })
-	if client != nil && l.CheckContext(client) != nil {
-		client = nil // printing is harmless, but charts must not read the wrong cluster
-		if slices.ContainsFunc(l.Manifests, func(m build.Manifest) bool { return build.HasReleases(m.Type) }) {
-			h.Note("the file doesn't allow this context, so charts are rendered without a cluster")
-		}
+	client, err := h.connectForCharts(ctx, l)
+	if err != nil {
+		return nil, err
 	}
 	built, err := h.Build(ctx, l, BuildOptions{Client: client, Unresolved: !showSecrets})
 	if err != nil {
 		return nil, err
 	}
-	results, err := h.finishOffline(ctx, built.Results, "")
+	namespace := ""
+	if l.Target().Namespace != "" {
+		if namespace, err = h.Namespace(l.Target()); err != nil {
+			return nil, err
+		}
+	}
+	results, err := h.finishOffline(ctx, built.Results, namespace)
 	if err != nil {
 		return nil, err
 	}
@@ -159,7 +162,7 @@ func (h *Host) buildForComparison(ctx context.Context, s Source) (comparisonSide
 	if err != nil {
 		return comparisonSide{}, err
 	}
-	namespace, err := h.Namespace()
+	namespace, err := h.Namespace(l.Target())
 	if err != nil {
 		return comparisonSide{}, fmt.Errorf("read the namespace of the kubeconfig: %w", err)
 	}

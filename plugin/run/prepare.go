@@ -63,11 +63,8 @@ func (h *Host) prepare(ctx context.Context, s Source, requests int, planned []sa
 	if err != nil {
 		return nil, err
 	}
-	client, err := h.Connect(requests)
+	client, err := h.ConnectFor(ctx, l, requests)
 	if err != nil {
-		return nil, err
-	}
-	if err := l.CheckContext(client); err != nil {
 		return nil, err
 	}
 	p := &Prepared{host: h, loaded: l, client: client, store: h.Store(client), useProofs: l.recorded, saved: planned}
@@ -100,22 +97,6 @@ func (p *Prepared) releases() releases.Set {
 		Client: p.client, Results: p.results, Records: p.records, Selected: p.loaded.Selected, RecordOnly: p.recordOnly,
 		Saved: p.saved, Listed: p.helmReleases, HashKey: p.hasher.Key, Log: p.host,
 	}
-}
-
-// CheckContext refuses a context that the tazuna.yaml doesn't allow. It checks the context that the
-// client really uses.
-func (l *Loaded) CheckContext(client *cluster.Client) error {
-	if l.File == nil {
-		return nil
-	}
-	if err := l.File.CheckContext(client.Context().Context); err != nil {
-		return &Error{Refused, err}
-	}
-	if flag := client.OverridingFlag(); flag != "" && l.File.Guarded() {
-		return refusal("%s: %s overrides the cluster of context %q, "+
-			"so context_matches can't check it: use --context to select a context for that cluster", l.File.Path, flag, client.Context().Context)
-	}
-	return nil
 }
 
 // readRecords reads the record of each manifest once.
@@ -198,9 +179,8 @@ func (p *Prepared) build(ctx context.Context) error {
 func (p *Prepared) defaultNamespaces() map[string]string {
 	out := map[string]string{}
 	for name, rec := range p.records {
-		own := p.loaded.source.Environment
-		isOfOthers := func(e state.Entry) bool { return len(e.Environments) > 0 && !slices.Contains(e.Environments, own) }
-		if own == "" || !slices.ContainsFunc(rec.Entries, isOfOthers) { // otherwise it may be another environment's
+		isOfOthers := func(e state.Entry) bool { return e.IsOnlyOfOthers(p.loaded.source.Environment) }
+		if !slices.ContainsFunc(rec.Entries, isOfOthers) { // otherwise it may be another environment's
 			out[name] = rec.DefaultNamespace
 		}
 	}

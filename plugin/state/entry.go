@@ -2,6 +2,7 @@ package state
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -102,4 +103,10 @@ func (d DamagedEntry) String() string {
 		return fmt.Sprintf("ConfigMap %s/%s: %s", Namespace, d.ConfigMap, d.Reason)
 	}
 	return fmt.Sprintf("ConfigMap %s/%s, key %s: %s", Namespace, d.ConfigMap, d.DataKey, d.Reason)
+}
+
+// IsOnlyOfOthers reports whether the entry belongs to environments, but not to this one. Without a
+// name, there are no others.
+func (e Entry) IsOnlyOfOthers(environment string) bool {
+	return environment != "" && len(e.Environments) > 0 && !slices.Contains(e.Environments, environment)
 }

@@ -79,28 +79,24 @@ func (e *Env) Host() *run.Host {
 	return &run.Host{
 		In: e.In, Out: e.Out, Notify: e.notify, Hide: e.hide, Clock: e.Clock, Version: e.Version, Program: e.Name,
 		Getenv: e.Getenv, LookupEnv: e.lookupEnv, Identity: e.identity(), CacheDir: cacheDir(),
-		Connect: e.connectLimited, Registries: e.registries,
-		Namespace: func() (string, error) {
-			namespace, _, err := e.Flags.ToRawKubeConfigLoader().Namespace()
-			return namespace, err
-		},
+		Connect: e.connectTo, HasCluster: e.HasCluster, Namespace: e.namespaceFor, Registries: e.registries,
 	}
 }
 
 // Connect creates a client for the selected context without sending a request.
-func (e *Env) Connect() (*cluster.Client, error) { return e.connectLimited(0) }
+func (e *Env) Connect() (*cluster.Client, error) { return e.connectTo(run.Target{}, 0) }
 
 // Namespace returns the value of -n, or "".
 func (e *Env) Namespace() string { return *e.Flags.Namespace }
 
-// connectLimited limits the number of concurrent requests. 0 means no limit.
-func (e *Env) connectLimited(requests int) (*cluster.Client, error) {
+// connectTo limits the number of concurrent requests. 0 means no limit.
+func (e *Env) connectTo(t run.Target, requests int) (*cluster.Client, error) {
 	plugins, err := e.credentialPlugins()
 	if err != nil {
 		return nil, err
 	}
 	client, err := cluster.Connect(cluster.Options{
-		Getter: e.Flags, Plugins: plugins, UserAgent: e.UserAgent(), FieldManager: "tazuna", CacheDir: cacheDir(),
+		Getter: e.flagsFor(t), Plugins: plugins, UserAgent: e.UserAgent(), FieldManager: "tazuna", CacheDir: cacheDir(),
 		Warn: e.Warn, Clock: e.Clock, MaxRequests: requests, Scrub: e.scrubAnswer,
 	})
 	e.unconfigured.Store(err == nil && !client.IsConfigured())

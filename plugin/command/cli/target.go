@@ -1,0 +1,59 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+
+	"k8s.io/cli-runtime/pkg/genericclioptions"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+)
+
+// flagsFor returns the connection flags with the defaults of an environment.
+func (e *Env) flagsFor(t run.Target) *genericclioptions.ConfigFlags {
+	if t == (run.Target{}) {
+		return e.Flags
+	}
+	flags := copyFlags(e.Flags)
+	flags.Context, flags.Namespace = new(cmp.Or(*flags.Context, t.Context)), new(cmp.Or(*flags.Namespace, t.Namespace))
+	return flags
+}
+
+// copyFlags returns the values of the flags without the configuration and the clients that they have
+// cached. All values are exported pointers, and new versions of kubectl add more.
+func copyFlags(flags *genericclioptions.ConfigFlags) *genericclioptions.ConfigFlags {
+	out := cluster.Flags()
+	from, to := reflect.ValueOf(flags).Elem(), reflect.ValueOf(out).Elem()
+	for i := range from.NumField() {
+		if field := to.Field(i); field.CanSet() && field.Kind() == reflect.Pointer {
+			field.Set(from.Field(i))
+		}
+	}
+	return out
+}
+
+// namespaceFor returns the namespace for objects without one. A build without a cluster also works on
+// a machine that lacks the context of the environment.
+func (e *Env) namespaceFor(t run.Target) (string, error) {
+	if has, err := e.HasCluster(t); t.Context != "" && !has {
+		return cmp.Or(e.Namespace(), t.Namespace, "default"), err
+	}
+	namespace, _, err := e.flagsFor(t).ToRawKubeConfigLoader().Namespace()
+	return namespace, err
+}
+
+// HasCluster reports whether a flag names a cluster, or the kubeconfig has the context of a target.
+func (e *Env) HasCluster(t run.Target) (bool, error) {
+	raw, err := e.Flags.ToRawKubeConfigLoader().RawConfig()
+	switch {
+	case err != nil:
+		return false, fmt.Errorf("read the kubeconfig: %w", err)
+	case *e.Flags.Context != "" || *e.Flags.APIServer != "":
+		return true, nil
+	case t.Context != "":
+		return raw.Contexts[t.Context] != nil, nil
+	}
+	return raw.CurrentContext != "", nil
+}

@@ -1,0 +1,171 @@
+package config
+
+import (
+	"bytes"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+)
+
+// Environment is an entry of spec.environments.
+type Environment struct {
+	Name string
+	// Context and Namespace are the defaults of --context and -n. They may be empty.
+	Context, Namespace string
+	// Cluster is the UID of the namespace kube-system in the only allowed cluster. It may be empty.
+	Cluster string
+	// Vars are the variables for templates.
+	Vars map[string]any
+
+	guard guard
+	// hasMode is set if the guard has its own mode. Otherwise it has the mode of the file.
+	hasMode bool
+}
+
+// Environments returns the environments of a tazuna.yaml in the order of the file. It needs no
+// selected environment, and reports no mistakes: Load does that.
+func Environments(data []byte) []Environment {
+	return (&loader{file: &File{}}).previewEnvironments(data, "")
+}
+
+// previewEnvironments reads spec.environments before templates need their variables.
+func (l *loader) previewEnvironments(data []byte, path string) []Environment {
+	if !bytes.Contains(data, []byte("environments")) {
+		return nil
+	}
+	d := &document{Reader: Reader{Reader: &yamlio.Reader{File: path, Lenient: true}, Dir: filepath.Dir(path)}, loader: l}
+	lookUp := noLookUp
+	if l.file.States != nil {
+		lookUp = l.lookUp
+	}
+	base := plainTemplate().Funcs(stateFunctions(lookUp, func(string, string) {}))
+	text, _ := d.Reader.expand([]byte(withoutVars(string(yamlio.Text(data)), base)), base, variables{Environment: l.options.Environment})
+	if n := d.Lookup(d.document([]byte(text), ""), "spec", "environments"); n != nil {
+		return d.environments(n, "")
+	}
+	return nil
+}
+
+// readVars sets the variables of the selected environment.
+func (l *loader) readVars(data []byte, path string) {
+	l.declared = l.previewEnvironments(data, path)
+	if e, ok := findEnvironment(l.declared, l.options.Environment); ok {
+		l.vars = e.Vars
+	}
+}
+
+func findEnvironment(all []Environment, name string) (Environment, bool) {
+	i := slices.IndexFunc(all, func(e Environment) bool { return e.Name == name })
+	if i < 0 || name == "" {
+		return Environment{}, false
+	}
+	return all[i], true
+}
+
+// Names returns the names of environments.
+func Names(all []Environment) []string {
+	var names []string
+	for _, e := range all {
+		names = append(names, e.Name)
+	}
+	return names
+}
+
+// environments reads the entries of environments in the order of the file.
+func (d *document) environments(n *yamlio.Node, at string) []Environment {
+	var all []Environment
+	d.Entries(n, at, func(key, value *yamlio.Node, at string) {
+		if strings.TrimSpace(key.Value) == "" {
+			d.Found(key, at, "the name of an environment is empty")
+		}
+		e := Environment{Name: key.Value, guard: guard{File: d.File, Line: d.Line(key), Environment: key.Value}}
+		if !yamlio.IsNull(value) {
+			d.Mapping(value, at, []yamlio.Field{
+				{Key: "context_matches", Read: func(v *yamlio.Node, at string) { e.guard.Line, e.guard.Patterns = d.Line(v), d.patterns(v, at) }},
+				{Key: "context_match_mode", Read: func(v *yamlio.Node, at string) { e.guard.Mode, e.hasMode = d.matchMode(v, at), d.Text(v, at) != "" }},
+				d.rootField("context", func(v *yamlio.Node, at string) { e.Context = d.Text(v, at) }),
+				d.rootField("namespace", func(v *yamlio.Node, at string) { e.Namespace = d.namespace(v, at) }),
+				d.rootField("cluster", func(v *yamlio.Node, at string) { e.Cluster = d.Filled(v, at) }),
+				d.rootField("vars", func(v *yamlio.Node, at string) { e.Vars = d.vars(v, at) }),
+			}...)
+		}
+		all = append(all, e)
+	})
+	return all
+}
+
+// rootField returns a field that an included file must not have. Ignoring it could send the objects
+// to the wrong cluster.
+func (d *document) rootField(key string, read func(n *yamlio.Node, at string)) yamlio.Field {
+	if d.within != nil {
+		read = func(n *yamlio.Node, at string) {
+			d.Found(n, at, "can't be set in an included file: set it in %s", d.within.File)
+		}
+	}
+	return yamlio.Field{Key: key, Read: read}
+}
+
+// selectEnvironment selects the environment of -e. Its patterns replace g, the patterns of the file.
+func (d *document) selectEnvironment(n *yamlio.Node, at string, g guard, all []Environment) {
+	asked := d.loader.options.Environment
+	e, found := findEnvironment(all, asked)
+	if found {
+		if !e.hasMode {
+			e.guard.Mode = g.Mode
+		}
+		g = e.guard
+	}
+	if len(g.Patterns) > 0 {
+		d.loader.file.guards = append(d.loader.file.guards, g)
+	}
+	if d.within != nil {
+		return
+	}
+	s := &d.loader.file.Tazuna.Spec
+	s.ContextMatches, s.ContextMatchMode, s.Environments = g.Patterns, g.Mode, Names(all)
+	switch {
+	case found:
+		d.loader.file.Environment = e
+	case asked != "" && len(all) > 0: // a misspelt environment would disable its guards
+		d.Found(n, yamlio.Join(at, "environments"), "%s", describeUnknown(asked, all))
+	case asked != "": // older files without environments only use -e in templates
+		d.Loose(n, yamlio.Join(at, "environments"), "%s", describeUnknown(asked, all))
+	}
+}
+
+func describeUnknown(asked string, all []Environment) string {
+	return "-e names the unknown environment " + strconv.Quote(asked) + wording.DidYouMean(asked, Names(all))
+}
+
+// SuggestEnvironment adds a line to an error if a template of the file depends on -e and the flag is
+// missing.
+func (f *File) SuggestEnvironment(err error) error {
+	if err == nil || f == nil || !f.lacksEnvironment {
+		return err
+	}
+	advice := "-e NAME"
+	if names := f.Tazuna.Spec.Environments; len(names) > 0 {
+		advice = "-e with one of " + strings.Join(names, ", ")
+	}
+	return fmt.Errorf("%w\n%s depends on the environment: use %s", err, f.Path, advice)
+}
+
+// CheckCluster refuses another cluster than that of the selected environment. uid is the UID of the
+// namespace kube-system, or "" if the user may not read it.
+func (f *File) CheckCluster(context, uid string) error {
+	switch e := f.Environment; {
+	case e.Cluster == "" || e.Cluster == uid:
+		return nil
+	case uid == "":
+		return fmt.Errorf("%s: can't check that context %q is the cluster of environment %s: you need the right to get namespace kube-system",
+			f.Path, context, e.Name)
+	default:
+		return fmt.Errorf("%s: context %q is refused: environment %s needs the cluster %s, found %s; select another with --context",
+			f.Path, context, e.Name, e.Cluster, uid)
+	}
+}

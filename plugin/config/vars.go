@@ -1,0 +1,126 @@
+package config
+
+import (
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"text/template"
+	"text/template/parse"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+)
+
+var (
+	varName = regexp.MustCompile(`^[A-Za-z_]\w*$`)
+	// environmentUse matches an action of a template that depends on -e.
+	environmentUse = regexp.MustCompile(`\{\{[^}]*\.(Environment|Vars)\b`)
+	// varsUse matches an action that may depend on the variables, also through a variable of its own.
+	varsUse = regexp.MustCompile(`\.Vars\b|\$\w`)
+	// missingVar matches the error of text/template for an unknown variable.
+	missingVar = regexp.MustCompile(`<\$?\.Vars\.(\w+)[^>]*>: map has no entry for key "(\w+)"`)
+)
+
+// vars reads the variables of an environment.
+func (r Reader) vars(n *yamlio.Node, at string) map[string]any {
+	all := map[string]any{}
+	r.Entries(n, at, func(key, value *yamlio.Node, at string) {
+		if !varName.MatchString(key.Value) {
+			r.Found(key, at, "wanted a name of letters, digits and _, found %s", strconv.Quote(key.Value))
+		}
+		all[key.Value] = r.varValue(value, at)
+	})
+	return all
+}
+
+// varValue reads a value that prints as it is written: the version 1.10 stays 1.10.
+func (r Reader) varValue(n *yamlio.Node, at string) any {
+	switch n.Kind {
+	case yamlio.MappingNode:
+		fields := map[string]any{}
+		r.Entries(n, at, func(key, value *yamlio.Node, at string) { fields[key.Value] = r.varValue(value, at) })
+		return fields
+	case yamlio.SequenceNode:
+		var items []any
+		r.List(n, at, func(value *yamlio.Node, at string) { items = append(items, r.varValue(value, at)) })
+		return items
+	default:
+	}
+	switch number, err := strconv.Atoi(n.Value); {
+	case yamlio.IsNull(n):
+		return ""
+	case n.ShortTag() == "!!bool":
+		return strings.EqualFold(n.Value, "true")
+	case n.ShortTag() == "!!int" && err == nil && strconv.Itoa(number) == n.Value:
+		return number
+	}
+	return n.Value
+}
+
+// explainMissingVar replaces the message of text/template about an unknown variable.
+func (l *loader) explainMissingVar(message string) string {
+	m, asked := missingVar.FindStringSubmatch(message), l.options.Environment
+	if m == nil || m[1] != m[2] {
+		return message
+	}
+	if asked == "" {
+		return "the variable " + m[1] + " is not set"
+	}
+	if _, ok := findEnvironment(l.declared, asked); !ok {
+		return describeUnknown(asked, l.declared)
+	}
+	return fmt.Sprintf("environment %s has no variable %s%s", asked, m[1], wording.DidYouMean(m[1], slices.Sorted(maps.Keys(l.vars))))
+}
+
+// withoutVars returns a template without the parts that depend on .Vars. The variables are in the
+// same file, so it must be readable without them.
+func withoutVars(text string, base *template.Template) string {
+	if !strings.Contains(text, ".Vars") {
+		return text
+	}
+	t, err := base.New("file").Parse(text)
+	if err != nil {
+		return text
+	}
+	dropVars(t.Root)
+	return t.Root.String()
+}
+
+// dropVars replaces actions with a word, and removes conditions and loops.
+func dropVars(list *parse.ListNode) {
+	if list == nil {
+		return
+	}
+	for i, n := range list.Nodes {
+		var branch *parse.BranchNode
+		switch n := n.(type) {
+		case *parse.IfNode:
+			branch = &n.BranchNode
+		case *parse.RangeNode:
+			branch = &n.BranchNode
+		case *parse.WithNode:
+			branch = &n.BranchNode
+		case *parse.TemplateNode:
+			list.Nodes[i] = textNode("")
+		case *parse.ActionNode:
+			if len(n.Pipe.Decl) > 0 {
+				list.Nodes[i] = textNode("")
+			} else if varsUse.MatchString(n.String()) {
+				list.Nodes[i] = textNode("x")
+			}
+		}
+		if branch != nil && varsUse.MatchString(branch.Pipe.String()) {
+			list.Nodes[i] = textNode("")
+		} else if branch != nil {
+			dropVars(branch.List)
+			dropVars(branch.ElseList)
+		}
+	}
+}
+
+func textNode(text string) parse.Node {
+	return &parse.TextNode{NodeType: parse.NodeText, Text: []byte(text)}
+}
