@@ -7,7 +7,7 @@ rules:
 - {apiGroups: [""], resources: [configmaps], verbs: [list, create]}
 - {apiGroups: [""], resources: [configmaps], resourceNames: [tazuna-state-APP], verbs: [get, update, delete]}
 - {apiGroups: [""], resources: [secrets], verbs: [create]}
-- {apiGroups: [""], resources: [secrets], resourceNames: [tazuna-record-APP], verbs: [get, update, delete]}
+- {apiGroups: [""], resources: [secrets], resourceNames: [tazuna-record-APP, tazuna-history-APP], verbs: [get, update, delete]}
 - {apiGroups: [""], resources: [secrets], resourceNames: [tazuna-hash-key], verbs: [get]}
 - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create]}
 - {apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [tazuna-lock-APP], verbs: [get, update, delete]}

@@ -2,9 +2,9 @@
 # of the objects and the name of the manifest (--manifest, or name in tazuna.yaml).
 # Namespace tazuna must exist.
 #
-# A record over 900 KiB has more parts, named tazuna-state-APP.1, tazuna-record-APP.1 and
-# so on. Add these names. RBAC can't limit create to names. list is for --prune. It reveals
-# the object names and hashes of other manifests, but no content.
+# A record over 900 KiB has more parts, named tazuna-state-APP.1, tazuna-record-APP.1,
+# tazuna-history-APP.1 and so on. Add these names. RBAC can't limit create to names. list is
+# for --prune. It reveals the object names and hashes of other manifests, but no content.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {name: tazuna-manifest-deployer, namespace: tazuna}
@@ -12,7 +12,7 @@ rules:
 - {apiGroups: [""], resources: [configmaps], verbs: [list, create]}
 - {apiGroups: [""], resources: [configmaps], resourceNames: [tazuna-state-APP], verbs: [get, update, delete]}
 - {apiGroups: [""], resources: [secrets], verbs: [create]}
-- {apiGroups: [""], resources: [secrets], resourceNames: [tazuna-record-APP], verbs: [get, update, delete]}
+- {apiGroups: [""], resources: [secrets], resourceNames: [tazuna-record-APP, tazuna-history-APP], verbs: [get, update, delete]}
 - {apiGroups: [""], resources: [secrets], resourceNames: [tazuna-hash-key], verbs: [get]}
 - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create]}
 - {apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [tazuna-lock-APP], verbs: [get, update, delete]}

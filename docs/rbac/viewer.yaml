@@ -1,8 +1,8 @@
-# For users who only read: diff, plan, state list, state diff. A dry run needs write
-# rights, so differences are marked "not verified by the server".
+# For users who only read: diff, plan, history, state list, state diff. A dry run needs
+# write rights, so differences are marked "not verified by the server".
 #
 # In namespace tazuna. Without the right to read Secrets, the plugin knows only the hashes
-# of the last apply, and can't detect changed Secrets.
+# of the last apply, can't detect changed Secrets, and can't read the history.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {name: tazuna-viewer, namespace: tazuna}

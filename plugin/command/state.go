@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
@@ -37,7 +37,8 @@ func newStateList(env *cli.Env) *cobra.Command {
 		Use:   "list",
 		Short: "List applied objects by manifest",
 		Long: `Lists the records of the file's manifests, and of manifests that the file doesn't name.
-Without a file, it lists every record in the cluster. It writes nothing.`,
+Without a file, it lists every record in the cluster. It also shows the last run of each
+manifest. It writes nothing.`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return stateList(cmd.Context(), env, s, output) },
 	}
@@ -52,7 +53,7 @@ func stateList(ctx context.Context, env *cli.Env, s *recordOptions, output cli.O
 		return err
 	}
 	var list []record.StateManifest
-	for i, name := range slices.Concat(set.Manifests, set.Orphans) {
+	for i, name := range set.WithOrphans(ctx) {
 		orphan := i >= len(set.Manifests)
 		rec, err := set.Read(ctx, name)
 		if err != nil && orphan { // another program may have created it
@@ -66,7 +67,7 @@ func stateList(ctx context.Context, env *cli.Env, s *recordOptions, output cli.O
 			continue
 		}
 		m := toStateManifest(rec)
-		m.Orphan = orphan
+		m.Orphan, m.LastRun = orphan, record.NewLastRun(env.Name, name, history.DescribeLastRun(rec))
 		list = append(list, m)
 	}
 	if len(list) == 0 {

@@ -36,8 +36,8 @@ func newStatus(env *cli.Env) *cobra.Command {
 		Short: "Show which recorded objects are ready, and why the others aren't",
 		Long: `Shows whether each recorded object is Ready, NotReady or Missing, with the cause from its
 Pods, events and logs. It reads the records of the file, or all records if there is no
-file. -n selects a namespace. It also lists the fields that people added. It builds and
-writes nothing.
+file. -n selects a namespace. It also shows the last run, and the fields that people added.
+It builds and writes nothing.
 
 With KIND/NAME it explains one object: its steps, why it isn't ready, and what to do next.
 
@@ -102,7 +102,7 @@ func (o *statusOptions) run(ctx context.Context, env *cli.Env) error {
 	}
 	warnAboutUnchecked(env, found)
 	unrecorded := o.records.warnAboutUnrecorded(env, set)
-	result := o.statusOf(found)
+	result := o.statusOf(env, found)
 	if o.watch {
 		result, err = o.follow(ctx, env, set, result)
 	} else {
@@ -136,7 +136,7 @@ func (o *statusOptions) follow(ctx context.Context, env *cli.Env, set *records.S
 	if err == nil && last.Ready < last.Total {
 		err = set.FollowStatus(ctx, o.timeout, func(found []records.ManifestStatus) (bool, error) {
 			before := last
-			last = o.statusOf(found)
+			last = o.statusOf(env, found)
 			return last.Ready == last.Total, showStatus(env, screen, last, before)
 		})
 	}
@@ -166,10 +166,10 @@ func showStatus(env *cli.Env, screen *printers.Redrawn, s, before *record.Status
 	return screen.Draw(lines, options.Columns)
 }
 
-func (o *statusOptions) statusOf(found []records.ManifestStatus) *record.Status {
+func (o *statusOptions) statusOf(env *cli.Env, found []records.ManifestStatus) *record.Status {
 	var list []record.StatusManifest
 	for _, m := range found {
-		out := record.StatusManifest{Manifest: m.Manifest}
+		out := record.StatusManifest{Manifest: m.Manifest, LastRun: record.NewLastRun(env.Name, m.Manifest, m.LastRun)}
 		for _, s := range m.Objects {
 			shown := record.ObjectStatus{StateResource: toStateResource(s.Key), Status: s.Status, Reason: s.Reason, Cause: s.Cause}
 			for _, d := range s.Dependents {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -47,6 +48,8 @@ type viewOptions struct {
 	destroys bool
 	// concludes is set if an unchanged plan gets a closing line below its table.
 	concludes bool
+	// heading has escaped lines for the top of the text. Other outputs get them as a note.
+	heading []string
 	// given reports whether a flag is on the command line.
 	given func(flag string) bool
 }
@@ -109,6 +112,9 @@ func (o *viewOptions) print(ctx context.Context, env *cli.Env, r *report.Plan) e
 }
 
 func (o *viewOptions) write(ctx context.Context, env *cli.Env, r *report.Plan) error {
+	if len(o.heading) > 0 && (o.output.Format() != nil || o.usesExternalDiff(env)) {
+		r.Notes = append([]string{strings.Join(o.heading, "\n")}, r.Notes...)
+	}
 	for _, w := range r.Warnings {
 		env.Warn(w)
 	}
@@ -125,18 +131,27 @@ func (o *viewOptions) write(ctx context.Context, env *cli.Env, r *report.Plan) e
 			return printer(r, p)
 		})
 	}
-	switch tool := env.Getenv("KUBECTL_EXTERNAL_DIFF"); {
+	switch {
 	case o.output.Format() != nil:
 		return printTo(env.Out, func(r *report.Plan, p printers.Options) error { return o.output.Format()(r, p) })
-	case tool != "" && !o.summary && !o.table:
+	case o.usesExternalDiff(env):
 		noteAdded(env, r)
-		return externalDiff(ctx, env, tool, r)
+		return externalDiff(ctx, env, env.Getenv("KUBECTL_EXTERNAL_DIFF"), r)
 	}
 	out, wait, err := env.Page(ctx, env.Out, env.PagerCommand(env.Out, o.pager, ""))
 	if err != nil {
 		return err
 	}
+	if len(o.heading) > 0 {
+		if _, err := io.WriteString(out, strings.Join(o.heading, "\n")+"\n\n"); err != nil {
+			return wait(err)
+		}
+	}
 	return wait(printTo(out, o.printer(env)))
+}
+
+func (o *viewOptions) usesExternalDiff(env *cli.Env) bool {
+	return env.Getenv("KUBECTL_EXTERNAL_DIFF") != "" && !o.summary && !o.table
 }
 
 // noteAdded prints the fields added by hand to stderr, for an output that has no place for them.

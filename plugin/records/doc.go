@@ -1,9 +1,9 @@
-// Package records has the commands on records that build no manifests: status, and the state
-// commands that read or repair a record.
+// Package records has the commands on records that build no manifests: status, history, and the
+// state commands that read or repair a record.
 //
 // # Flow
 //
-//	run.Source ─ Find ─► Set ─► Set.Read, Set.Status, Set.FollowStatus
+//	run.Source ─ Find ─► Set ─► Set.Read, Set.Status, Set.FollowStatus, Set.Revisions, Set.CompareRevisions
 //	record ─ Forget ─► record
 //
 // # Invariants

@@ -69,8 +69,24 @@ func Find(ctx context.Context, h *run.Host, s run.Source) (*Set, error) {
 // FailOn returns the values of --fail-on. If flag is nil, they come from the tazuna.yaml.
 func (r *Set) FailOn(flag []string) []string { return r.loaded.FailOn(flag) }
 
-// Read reads a record and warns about its unreadable parts.
+// WithOrphans returns Manifests and Orphans, and reads all of their records ahead.
+func (r *Set) WithOrphans(ctx context.Context) []string {
+	names := slices.Concat(r.Manifests, r.Orphans)
+	r.reader = r.Store.ReadAhead(ctx, names)
+	return names
+}
+
+// Read reads the entries of a record that the Filter selects.
 func (r *Set) Read(ctx context.Context, manifest string) (*state.Record, error) {
+	rec, err := r.readWhole(ctx, manifest)
+	if err != nil {
+		return nil, err
+	}
+	return r.Filter.Of(ctx, r.Client, rec), nil
+}
+
+// readWhole reads a record and warns about its unreadable parts.
+func (r *Set) readWhole(ctx context.Context, manifest string) (*state.Record, error) {
 	if r.reader == nil {
 		r.reader = r.Store.ReadAhead(ctx, r.Manifests)
 	}
@@ -85,7 +101,7 @@ func (r *Set) Read(ctx context.Context, manifest string) (*state.Record, error) 
 		r.Unrecorded = append(r.Unrecorded, manifest)
 	}
 	r.secretEntries[manifest] = slices.DeleteFunc(slices.Clone(rec.Entries), func(e state.Entry) bool { return !inventory.HasHashedValues(e) })
-	return r.Filter.Of(ctx, r.Client, rec), nil
+	return rec, nil
 }
 
 // IsFilteredOut reports whether the Filter excludes all entries of a record.

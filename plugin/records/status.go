@@ -9,6 +9,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -18,6 +19,8 @@ import (
 type ManifestStatus struct {
 	Manifest string
 	Objects  []*ObjectStatus
+	// LastRun has no time if the record names no run.
+	LastRun history.Revision
 	// Added has the fields that people added. Unchecked has an error for each object whose added
 	// fields are unknown.
 	Added     []report.AddedField
@@ -65,7 +68,7 @@ func (r *Set) judge(ctx context.Context, records []*state.Record, live map[state
 	var all []*ObjectStatus
 	comparison := inventory.Comparison{Client: r.Client, Rules: &r.Rules, ShowAdded: r.ShowAdded}
 	for _, rec := range slices.DeleteFunc(slices.Clone(records), r.IsFilteredOut) {
-		m := ManifestStatus{Manifest: rec.Manifest}
+		m := ManifestStatus{Manifest: rec.Manifest, LastRun: history.DescribeLastRun(rec)}
 		for _, e := range rec.Entries {
 			verdict := inventory.Judge(e, live[e.Key], r.Rules.WaitRules)
 			m.Objects = append(m.Objects, &ObjectStatus{Key: e.Key, Verdict: verdict, live: live[e.Key].Object})

@@ -165,6 +165,8 @@ func (h *Host) RewriteRecord(ctx context.Context, store *state.Store, rec *state
 	if s.Record().Revision() != rec.Revision() {
 		return &changedRecordError{manifest: rec.Manifest}
 	}
+	last := rec.LastRun // the record keeps its commit, and so the mark for it
+	s.SetOrigin(state.Origin{Commit: rec.GitCommitHash, Uncommitted: last.Uncommitted && last.Commit == rec.GitCommitHash})
 	changeErr := change(s)
 	h.followRecord(context.WithoutCancel(ctx), store, s) // first, since only a record leads to its history
 	if err := s.Save(context.WithoutCancel(ctx), true, rec.Metadata); err != nil {

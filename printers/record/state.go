@@ -59,6 +59,8 @@ type StateManifest struct {
 	LastSyncedAt  string       `json:"lastSyncedAt,omitempty"`
 	GitCommitHash string       `json:"gitCommitHash,omitempty"`
 	Entries       []StateEntry `json:"entries"`
+	// LastRun is nil if the record names no run.
+	LastRun *LastRun `json:"lastRun,omitempty"`
 	// Notes report parts of the record that couldn't be read or used.
 	Notes []string `json:"notes,omitempty"`
 }

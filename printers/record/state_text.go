@@ -20,6 +20,7 @@ func (l *StateList) Print(o printers.Options) error {
 		} else {
 			p.entries(m)
 		}
+		p.lastRun(m.LastRun)
 		p.stateNotes(m.Notes)
 		p.Line()
 	}

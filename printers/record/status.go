@@ -59,6 +59,8 @@ type StatusManifest struct {
 	Manifest string         `json:"manifest"`
 	Orphan   bool           `json:"orphan,omitempty"`
 	Objects  []ObjectStatus `json:"objects"`
+	// LastRun is nil if the record names no run.
+	LastRun *LastRun `json:"lastRun,omitempty"`
 }
 
 // Status is the result of status.
@@ -120,6 +122,7 @@ func (s *Status) Print(o printers.Options) error {
 			p.Line("  ", p.objectStatus(object))
 			p.dependents(object.Dependents)
 		}
+		p.lastRun(m.LastRun)
 		p.Line()
 	}
 	review.PrintAdded(p.Printer, s.Added, printers.RemoveAddedElsewhere)

@@ -95,15 +95,18 @@ func closing(r *report.Plan) styled {
 			out = append(out, piece{fmt.Sprintf(" (%d %s)", n, words), s})
 		}
 	}
-	s := r.Summary
-	add(s.Create, "to create", styleNew)
+	s, create, update, remove := r.Summary, "to create", "to update", "to delete"
+	if r.IsPast {
+		create, update, remove = "created", "updated", "deleted"
+	}
+	add(s.Create, create, styleNew)
 	among(plan.OpCreate, plan.VerdictDrift, "drifted", styleDrift)
-	add(s.Update, "to update", styleUpdate)
+	add(s.Update, update, styleUpdate)
 	among(plan.OpUpdate, plan.VerdictDrift, "drifted", styleDrift)
 	among(plan.OpUpdate, plan.VerdictConflict, "by force", styleBad)
 	add(s.Adopt, "to adopt", "")
 	add(s.Replace, "to replace", styleReplace)
-	add(s.Delete, "to delete", styleOld)
+	add(s.Delete, remove, styleOld)
 	add(s.Exists, "to wait for", "")
 	add(s.Skip, "skipped", "")
 	add(s.Refused+s.Blocked, "refused", styleBad)

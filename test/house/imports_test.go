@@ -66,7 +66,7 @@ var mayImport = map[string][]string{
 	"plugin/run/hooks":     {"plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply"},
 	"plugin/run/rollback":  {"plugin/history", "plugin/object", "plugin/mask", "plugin/state", "plugin/plan"},
 	// Commands that use the environment of a run, but plan nothing.
-	"plugin/records":      {"plugin/run", "plugin/history", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan/report", "plugin/inventory", "plugin/cause", "plugin/fields", "plugin/readiness"},
+	"plugin/records":      {"plugin/run", "plugin/history", "plugin/plan", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/inventory", "plugin/cause", "plugin/fields", "plugin/readiness"},
 	"plugin/secretexport": {"plugin/run", "plugin/cluster", "plugin/state", "plugin/build/secretsource", "plugin/wording"},
 	// Application packages. Each package only uses those in its list.
 	"plugin/packages/api":       {},
@@ -91,7 +91,7 @@ var mayImport = map[string][]string{
 		"plugin/helm", "plugin/object", "plugin/cluster", "plugin/packages/api", "plugin/packages/bundle", "plugin/packages/release", "plugin/packages/controller",
 	},
 	// Output. It depends on reports, not on a cluster.
-	"printers":             {"plugin/fields", "plugin/linediff", "plugin/object", "plugin/mask", "plugin/state", "plugin/plan", "plugin/packages/report"},
+	"printers":             {"plugin/fields", "plugin/linediff", "plugin/object", "plugin/mask", "plugin/state", "plugin/history", "plugin/plan", "plugin/packages/report"},
 	"printers/printertest": {"printers", "plugin/plan"},
 	// The command line: flags, one call, and the output. Only main imports it.
 	"plugin/command": {

@@ -30,6 +30,8 @@ type Plan struct {
 	// Added has the fields that people added to the objects.
 	Added   []AddedField `json:"added,omitempty"`
 	Summary Summary      `json:"summary"`
+	// IsPast is set for changes that a run has already made.
+	IsPast bool `json:"-"`
 	// FailOn is that of plan.Plan.
 	FailOn []string `json:"-"`
 }

@@ -1,0 +1,153 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
+)
+
+type historyOptions struct {
+	source            run.Source
+	view              viewOptions
+	selected          selectOptions
+	revision, against int
+	// diffFlags are the flags that need --revision.
+	diffFlags []string
+}
+
+func newHistory(env *cli.Env) *cobra.Command {
+	o := &historyOptions{}
+	cmd := &cobra.Command{
+		Use:   "history [--manifest NAME] [--revision N]",
+		Short: "List the revisions of manifests, or show the changes of one",
+		Long: `Lists the revisions of the file's manifests, or of all records if there is no file. Each
+run that changes objects stores a revision, also if it fails.
+
+--revision shows who ran a revision and what it changed, in the views of diff. Secret values
+stay masked, because revisions have only their hashes. The command builds and writes nothing.`,
+		Example: fmt.Sprintf(`  # the revisions of one manifest
+  %[1]s history --manifest web
+
+  # the changes of revision 14
+  %[1]s history --manifest web --revision 14
+
+  # all changes from revision 9 to revision 14
+  %[1]s history --manifest web --revision 14 --against-revision 9`, env.Name),
+		Args: noArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
+	}
+	f := cmd.Flags()
+	o.view.addTextFlags(cmd)
+	o.selected.addFlags(cmd)
+	f.IntVar(&o.against, "against-revision", 0, "Compare --revision with this revision, instead of showing its own changes")
+	f.VisitAll(func(flag *pflag.Flag) { o.diffFlags = append(o.diffFlags, flag.Name) })
+	f.IntVar(&o.revision, "revision", 0, "Show the changes of this revision")
+	o.view.output.AddFlag(cmd, &report.Plan{}).Usage += "; markdown, html and name need --revision"
+	addRecordFlags(cmd, &o.source)
+	hideFlags(cmd, "explain", "show-ignored") // revisions have no field owners and no ignored differences
+	return cmd
+}
+
+func (o *historyOptions) validate() error {
+	for flag, number := range map[string]int{"revision": o.revision, "against-revision": o.against} {
+		if o.view.given(flag) && number < 1 {
+			return fmt.Errorf("--%s: wanted 1 or more, found %d", flag, number)
+		}
+	}
+	if i := slices.IndexFunc(o.diffFlags, o.view.given); i >= 0 && o.revision == 0 {
+		return fmt.Errorf("--%s needs --revision", o.diffFlags[i])
+	}
+	if format := o.view.output.Value; o.revision == 0 && slices.Contains([]string{outputMarkdown, outputHTML, "name"}, format) {
+		return fmt.Errorf("-o %s needs --revision", format)
+	}
+	return o.view.validate()
+}
+
+func (o *historyOptions) run(ctx context.Context, env *cli.Env) error {
+	if err := o.validate(); err != nil {
+		return err
+	}
+	set, err := records.Find(ctx, env.Host(), o.source)
+	switch {
+	case err != nil:
+		return err
+	case o.revision == 0:
+		return o.list(ctx, env, set)
+	case len(set.Manifests) != 1:
+		return errors.New("--revision needs one manifest: use --manifest NAME")
+	}
+	return o.show(ctx, env, set)
+}
+
+// list prints the histories that can be read, and returns the errors of the others.
+func (o *historyOptions) list(ctx context.Context, env *cli.Env, set *records.Set) error {
+	var list []record.Revision
+	var failed []error
+	for _, name := range set.WithOrphans(ctx) {
+		revisions, err := set.Revisions(ctx, name)
+		if slices.Contains(set.Unrecorded, name) && slices.Contains(o.source.Manifests, name) {
+			err = fmt.Errorf("manifest %s has no record. `%s state list` shows the recorded manifests", name, env.Name)
+		}
+		failed = append(failed, err)
+		for _, r := range slices.Backward(revisions) {
+			if wanted := o.source.Environment; wanted == "" || r.Environment == "" || r.Environment == wanted {
+				list = append(list, record.NewRevision(name, r))
+			}
+		}
+	}
+	err := errors.Join(failed...)
+	switch {
+	case len(list) == 0 && err != nil:
+		return err
+	case len(list) == 0:
+		env.Note("No revisions in context %q. `%s apply` stores one.", set.Client.Context().Context, env.Name)
+	}
+	result := record.NewHistory(list)
+	text := func(p printers.Options) error { return result.Print(p, len(o.source.Manifests) == 1) }
+	return errors.Join(env.PrintResult(o.view.output, result, text), err)
+}
+
+// show prints the facts and the changes of one revision.
+func (o *historyOptions) show(ctx context.Context, env *cli.Env, set *records.Set) error {
+	selection, err := o.selected.selection()
+	if err != nil {
+		return err
+	}
+	manifest := set.Manifests[0]
+	revision, changes, err := set.CompareRevisions(ctx, manifest, o.revision, o.against)
+	if err != nil {
+		return err
+	}
+	r, err := o.selected.narrow(env, o.view.report(changes), selection)
+	if err != nil {
+		return err
+	}
+	r.IsPast, o.view.concludes = true, selection.Empty() && o.view.view != viewFields
+	o.view.heading = append(record.NewRevision(manifest, revision).Describe(), o.explainDiff(revision)...)
+	return o.view.print(ctx, env, r)
+}
+
+// explainDiff describes a diff that isn't simply what the run has written.
+func (o *historyOptions) explainDiff(r history.Revision) []string {
+	switch {
+	case o.against > 0:
+		return []string{fmt.Sprintf("The diff leads from revision %d to revision %d.", o.against, o.revision)}
+	case r.Result == history.RolledBack:
+		return []string{"The diff has the changes that --atomic rolled back."}
+	case r.Result == history.Running, r.Result == history.Interrupted:
+		return []string{"The diff may have changes that the run planned but didn't write."}
+	}
+	return nil
+}

@@ -1,0 +1,209 @@
+package record
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/fatih/color"
+	"k8s.io/apimachinery/pkg/util/duration"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+)
+
+// HistoryKind is the kind of the result of history.
+const HistoryKind = "History"
+
+// History is the result of history.
+type History struct {
+	APIVersion string `json:"apiVersion"`
+	Kind       string `json:"kind"`
+	// Revisions are grouped by manifest, and start with the newest.
+	Revisions []Revision `json:"revisions"`
+}
+
+// Revision is one revision of a manifest, without the data that only a rollback needs.
+type Revision struct {
+	Manifest string `json:"manifest"`
+	history.Revision
+}
+
+// NewRevision returns the printable part of a revision.
+func NewRevision(manifest string, r history.Revision) Revision {
+	r.Settings, r.FilesDigest, r.Leftover = history.Settings{}, "", nil
+	return Revision{Manifest: manifest, Revision: r}
+}
+
+// NewHistory creates a result. It keeps the order of the revisions.
+func NewHistory(revisions []Revision) *History {
+	return &History{APIVersion: plan.APIVersion, Kind: HistoryKind, Revisions: printers.OrEmpty(revisions)}
+}
+
+// historyColumn is a column of the table. An optional one is omitted if it is empty in all rows.
+type historyColumn struct {
+	title      string
+	isOptional bool
+	text       func(Revision) string
+}
+
+func historyColumns(now time.Time, hasOneManifest bool) []historyColumn {
+	columns := []historyColumn{
+		{"MANIFEST", false, func(r Revision) string { return r.Manifest }},
+		{"REVISION", false, func(r Revision) string { return strconv.Itoa(r.Number) }},
+		{"APPLIED", false, func(r Revision) string { return formatAge(r.Time, now) }},
+		{"BY", false, func(r Revision) string { return r.User }},
+		{"RESULT", false, func(r Revision) string { return string(r.Result) }},
+		{"ENVIRONMENT", true, func(r Revision) string { return r.Environment }},
+		{"COMMIT", false, func(r Revision) string { return formatCommit(r.Commit, r.Uncommitted, "+") }},
+		{"CHART", true, Revision.summarizeCharts},
+		{"CHANGES", false, Revision.summarizeChanges},
+		{"MESSAGE", false, func(r Revision) string { return joinTexts(": ", r.describeOperation(), r.Message) }},
+	}
+	if hasOneManifest {
+		return columns[1:]
+	}
+	return columns
+}
+
+// Print prints a table. It names the manifests unless the user has named the only one.
+func (h *History) Print(o printers.Options, isNamed bool) error {
+	p := newPrinter(o)
+	if len(h.Revisions) == 0 {
+		return nil
+	}
+	columns := slices.DeleteFunc(historyColumns(o.Now, isNamed), func(c historyColumn) bool {
+		return c.isOptional && !slices.ContainsFunc(h.Revisions, func(r Revision) bool { return c.text(r) != "" })
+	})
+	table := &printers.Table{}
+	for _, c := range columns {
+		table.Header = append(table.Header, c.title)
+	}
+	for _, r := range h.Revisions {
+		cells := make([]printers.Cell, len(columns))
+		for i, c := range columns {
+			if cells[i].Text = printers.CleanCell(c.text(r)); c.title == "RESULT" {
+				cells[i].Color = p.resultColor(r.Result)
+			}
+		}
+		table.Add(cells...)
+	}
+	p.Table(table)
+	if slices.ContainsFunc(h.Revisions, func(r Revision) bool { return r.Uncommitted }) {
+		p.Line()
+		p.Line(printers.Paint(p.Paint.Comment, "A + after a commit marks uncommitted changes."))
+	}
+	return p.Flush()
+}
+
+func (p *printer) resultColor(result history.Result) *color.Color {
+	switch result {
+	case history.Done:
+		return nil
+	case history.Partial, history.Running:
+		return p.Paint.Warn
+	default:
+		return p.Paint.Bad
+	}
+}
+
+func formatAge(at, now time.Time) string {
+	if at.IsZero() {
+		return ""
+	}
+	return duration.HumanDuration(max(now.Sub(at), 0)) + " ago"
+}
+
+// formatCommit shortens a commit as git does, and appends mark if the files differed from it.
+func formatCommit(commit string, isUncommitted bool, mark string) string {
+	if !isUncommitted {
+		mark = ""
+	}
+	return fmt.Sprintf("%.7s%s", commit, mark)
+}
+
+// joinTexts joins the texts that aren't empty.
+func joinTexts(separator string, texts ...string) string {
+	return strings.Join(slices.DeleteFunc(texts, func(text string) bool { return text == "" }), separator)
+}
+
+// withPrefix returns nothing for an empty text.
+func withPrefix(prefix, text string) string {
+	if text == "" {
+		return ""
+	}
+	return prefix + text
+}
+
+func (r Revision) summarizeCharts() string {
+	if len(r.Charts) > 1 {
+		return fmt.Sprintf("%d charts", len(r.Charts))
+	}
+	for _, c := range r.Charts {
+		return joinTexts("-", c.Name, c.Version)
+	}
+	return ""
+}
+
+func (r Revision) summarizeChanges() string {
+	count := func(sign string, n int) string {
+		if n == 0 {
+			return ""
+		}
+		return sign + strconv.Itoa(n)
+	}
+	return joinTexts(" ", count("+", r.Counts.Created), count("~", r.Counts.Updated), count("-", r.Counts.Deleted))
+}
+
+// describeOperation is empty for an apply.
+func (r Revision) describeOperation() string {
+	switch {
+	case r.Imported == history.FromRecord:
+		return "imported from the record"
+	case r.Imported != "":
+		return "imported from " + r.Imported
+	case r.RollbackTo > 0:
+		return fmt.Sprintf("rollback to %d", r.RollbackTo)
+	case r.Operation == "apply", r.Operation == "state sync":
+		return ""
+	}
+	return r.Operation
+}
+
+// Describe returns the facts of a revision as escaped lines, for the top of its diff.
+func (r Revision) Describe() []string {
+	c := r.Counts
+	lines := []string{fmt.Sprintf("Revision %d of manifest %s: %s", r.Number, r.Manifest, joinTexts(", ", string(r.Result), r.describeOperation()))}
+	add := func(label, text string) {
+		if text != "" {
+			lines = append(lines, fmt.Sprintf("  %-13s%s", label+":", text))
+		}
+	}
+	add("Applied", joinTexts(" ", formatTime(r.Time), withPrefix("by ", r.User)))
+	add("Message", r.Message)
+	add("Environment", r.Environment)
+	add("Commit", formatCommit(r.Commit, r.Uncommitted, uncommittedMark))
+	add("Job", r.JobURL)
+	for _, chart := range r.Charts {
+		add("Chart", joinTexts(", ", joinTexts(" ", chart.Name, chart.Version), withPrefix("app version ", chart.AppVersion), "release "+chart.Release))
+	}
+	add("Objects", fmt.Sprintf("%d created, %d updated, %d deleted, %d failed", c.Created, c.Updated, c.Deleted, c.Failed))
+	for _, d := range r.Drift {
+		add("Overwrote", joinTexts(" ", d.Object+":", cmp.Or(d.Path, "its deletion"), withPrefix("by ", strings.Join(d.Managers, ", "))))
+	}
+	for i, line := range lines {
+		lines[i] = printers.CleanCell(line)
+	}
+	return lines
+}
+
+func formatTime(at time.Time) string {
+	if at.IsZero() {
+		return ""
+	}
+	return at.UTC().Format(time.RFC3339)
+}
