@@ -18,7 +18,7 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: tazuna-p
 subjects: [{apiGroup: rbac.authorization.k8s.io, kind: User, name: USER}]
 ---
 # With Deckhouse, use the namespace d8-system and add the verb list for pods. The Lease
-# isn't needed there.
+# isn't needed there. "packages logs" also needs get on pods/log.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {name: tazuna-packages-viewer, namespace: tazuna-system}

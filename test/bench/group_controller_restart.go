@@ -37,10 +37,11 @@ func (w *world) restart(relay *relay, n int) (restart, error) {
 		return restart{}, err
 	}
 	seconds := time.Since(began).Seconds()
-	if err := b.until("the statuses are written", func() (bool, error) {
-		before := relay.read.Load()
-		time.Sleep(time.Second)
-		return relay.read.Load() == before, nil
+	written := -1
+	if err := b.until("the statuses are written", func() (_ bool, err error) {
+		before := written
+		written, err = w.count("--resource", "applications/status", "--count")
+		return written == before, err
 	}); err != nil {
 		return restart{}, err
 	}

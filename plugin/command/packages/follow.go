@@ -8,9 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/journal"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/overview"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/remote"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -29,7 +27,7 @@ func newFollow(env *cli.Env) *cobra.Command {
 		Short: "Show a live timeline of an application",
 		Long: `Prints each step as it happens, until Ctrl-C: the trigger of a run, hooks and their output,
 changed values, changed objects, the revision, and the objects that the apply waits for.
-Times are in UTC. Secrets are masked.
+It continues after a restart of the controller. Times are in UTC. Secrets are masked.
 NAME is ` + nameUsage + `.`,
 		Example: fmt.Sprintf("  %s packages follow demo.shop --since 10m", env.Name),
 		Args:    oneArg(nameUsage), ValidArgsFunction: completeApplications(env),
@@ -48,8 +46,9 @@ func (o *followOptions) run(ctx context.Context, env *cli.Env, text string) erro
 	if err != nil {
 		return err
 	}
+	f := newFollower(env, &o.ask, client)
 	if _, deckhouse := client.Transport.(remote.Platform); deckhouse {
-		return followDumps(ctx, env, client, name)
+		return f.dumps(ctx, name)
 	}
 	logs, err := client.Logs(ctx, name, journal.Query{Since: env.Clock.Now().Add(-o.since)}, 0)
 	if err != nil {
@@ -61,34 +60,9 @@ func (o *followOptions) run(ctx context.Context, env *cli.Env, text string) erro
 	if err := printTimeline(env, logs); err != nil {
 		return err
 	}
-	return followLines(ctx, env, client, name, logs.Next, printTimeline)
+	return f.lines(ctx, name, logs, printTimeline)
 }
 
 func printTimeline(env *cli.Env, logs *report.Logs) error {
 	return env.PrintResult(cli.Output{}, logs, func(p printers.Options) error { return packageprinters.Timeline(logs.Items, p) })
-}
-
-// followDumps builds a timeline from repeated dumps.
-func followDumps(ctx context.Context, env *cli.Env, client debug.Client, name string) error {
-	env.Note("Deckhouse keeps no timeline: showing changes of conditions, tasks and values from now on.")
-	for before := (overview.Facts{}); ; {
-		var now overview.Facts
-		if err := askController(ctx, client, name, &now); err != nil && ctx.Err() == nil {
-			return err
-		} else if err == nil {
-			logs := &report.Logs{}
-			for _, change := range overview.Changes(before, now) {
-				logs.Items = append(logs.Items, report.LogLine{Time: env.Clock.Now().UTC().Format(time.RFC3339), Source: "controller", Message: change})
-			}
-			if err := printTimeline(env, logs); err != nil {
-				return err
-			}
-		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-time.After(2 * time.Second):
-			before = now
-		}
-	}
 }

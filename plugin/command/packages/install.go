@@ -98,7 +98,7 @@ func (o *installOptions) addFlags(cmd *cobra.Command) {
 	o.output.AddFlag(cmd, nil, "yaml", "json").Usage += " instead of the diff. It needs --dry-run=client"
 	f.StringVar(&i.Image, "image", i.Image, "Controller image (default: the image of this release)")
 	f.StringSliceVar(&i.PullSecrets, "image-pull-secret", nil, "Image pull Secret in the controller's namespace")
-	f.IntVar(&i.Replicas, "replicas", i.Replicas, "Number of controllers. One leads, the others stand by")
+	f.IntVar(&i.Replicas, "replicas", i.Replicas, "Number of controllers. One leads, the others stand by. Several spread over nodes and get a disruption budget")
 	f.StringToStringVar(&i.Requests, "requests", i.Requests, "Container resource requests")
 	f.StringToStringVar(&i.Limits, "limits", i.Limits, "Container resource limits, including hooks")
 	f.StringToStringVar(&i.Annotations, "pod-annotation", nil, "Annotations of the Pods")
@@ -109,6 +109,8 @@ func (o *installOptions) addFlags(cmd *cobra.Command) {
 	f.StringVar(&i.PlatformVersion, "platform-version", "", "Version to check deckhouse requirements against. If unset, new applications with such a requirement wait")
 	f.BoolVar(&i.Webhook, "webhook", i.Webhook, "Install the admission webhook that validates Applications")
 	f.BoolVar(&i.Protect, "protect", i.Protect, "Install admission policies that let only the controller change objects of applications")
+	addOperatorsFlag(cmd, &i.Operators)
+	f.BoolVar(&i.FixedUser, "fixed-user", i.FixedUser, "Run the Pod as user and group 65532. If omitted, it is false on a cluster that serves security.openshift.io, but not with -o")
 	f.StringVar(&o.monitors, "prometheus", "auto", "Create a PrometheusRule and a ServiceMonitor: auto (if the cluster serves them, but not with -o), true or false")
 	completeFlag(cmd, "rbac", cobra.FixedCompletions(install.AllRights(), cobra.ShellCompDirectiveNoFileComp))
 	completeFlag(cmd, "prometheus", cobra.FixedCompletions([]string{"auto", "true", "false"}, cobra.ShellCompDirectiveNoFileComp))
@@ -151,6 +153,13 @@ func (o *installOptions) run(ctx context.Context, env *cli.Env, isGiven func(fla
 	}
 	if err := o.findMonitoring(ctx, client); err != nil {
 		return err
+	}
+	if !isGiven("fixed-user") {
+		assigns, err := install.AssignsUsers(ctx, client)
+		if err != nil {
+			return fmt.Errorf("check whether the cluster assigns users to Pods: %w (use --fixed-user to skip this check)", err)
+		}
+		o.install.FixedUser = !assigns
 	}
 	objects, err := install.Objects(o.install)
 	if err != nil {

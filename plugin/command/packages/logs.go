@@ -9,15 +9,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/journal"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	packageprinters "github.com/kubectl-tazuna/kubectl-tazuna/printers/packages"
 )
-
-// followWait is how long one request waits for new lines.
-const followWait = 20 * time.Second
 
 type logsOptions struct {
 	ask       askOptions
@@ -35,7 +31,8 @@ func newLogs(env *cli.Env) *cobra.Command {
 		Short: "Print the controller's log for an application, or its Pod logs",
 		Long: `Prints the controller's latest log lines for an application, including hook output,
 newest last. The log begins at the start of the current leader. Lines of a removed
-application are kept for some time.
+application are kept for some time. On Deckhouse, it prints the lines of the leader's log
+that name the application. --follow continues after a restart of the controller.
 
 --workloads prints the last log lines of each container in the application's Pods instead.
 For a crashed container, it uses the previous run. The application's Secrets are masked.
@@ -101,7 +98,7 @@ func (o *logsOptions) run(ctx context.Context, env *cli.Env, text string) error 
 	if err := o.print(env, logs); err != nil || !o.follow {
 		return err
 	}
-	return followLines(ctx, env, client, name, logs.Next, o.print)
+	return newFollower(env, &o.ask, client).lines(ctx, name, logs, o.print)
 }
 
 // printWorkloads prints the logs of the application's Pods.
@@ -118,28 +115,6 @@ func (o *logsOptions) printWorkloads(ctx context.Context, env *cli.Env, name str
 		env.Note("application %s has no Pods", name)
 	}
 	return o.print(env, lines)
-}
-
-// followLines prints new lines until the context ends.
-func followLines(ctx context.Context, env *cli.Env, client debug.Client, name string, after uint64, show func(*cli.Env, *report.Logs) error) error {
-	for {
-		logs, err := client.Logs(ctx, name, journal.Query{After: after}, followWait)
-		switch {
-		case ctx.Err() != nil:
-			return nil
-		case err != nil:
-			return err
-		case logs.Next < after:
-			return errors.New("the controller restarted or the leader changed, so the log can't be continued: run the command again")
-		}
-		if logs.Missed {
-			env.Warn("some lines were dropped because they arrived too fast")
-		}
-		if err := show(env, logs); err != nil {
-			return err
-		}
-		after = logs.Next
-	}
 }
 
 func (o *logsOptions) print(env *cli.Env, logs *report.Logs) error {

@@ -18,6 +18,7 @@ import (
 type webhookOptions struct {
 	address, url, service string
 	protect               bool
+	operators             admission.Operators
 }
 
 func (o *webhookOptions) addFlags(cmd *cobra.Command) {
@@ -26,10 +27,18 @@ func (o *webhookOptions) addFlags(cmd *cobra.Command) {
 	f.StringVar(&o.url, "webhook-url", "", "Webhook URL for the API server: https://HOST:PORT (default: from the bind address)")
 	f.StringVar(&o.service, "webhook-service", "", "Service in front of the webhook: NAMESPACE/NAME")
 	f.BoolVar(&o.protect, "protect", false, "Install policies that let only the controller change objects of applications")
+	addOperatorsFlag(cmd, &o.operators)
+}
+
+func addOperatorsFlag(cmd *cobra.Command, operators *admission.Operators) {
+	cmd.Flags().StringSliceVar((*[]string)(operators), "trusted-operator", nil, "ServiceAccounts that may change objects of applications despite --protect, as NAMESPACE/NAME")
 }
 
 func (o *webhookOptions) admission() (serve.Admission, error) {
-	a := serve.Admission{Address: o.address, Protect: o.protect}
+	a := serve.Admission{Address: o.address, Protect: o.protect, Operators: o.operators}
+	if err := o.operators.Validate(o.protect); err != nil {
+		return a, err
+	}
 	switch {
 	case o.address == "" && o.url == "" && o.service == "":
 		return a, nil

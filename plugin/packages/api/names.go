@@ -57,6 +57,16 @@ const (
 	TriggerManual         = "manual"
 )
 
+// Names in an installation of the controller.
+const (
+	// ControllerName is the name of its Deployment and ServiceAccount.
+	ControllerName = "tazuna-packages"
+	// ApplicationsRole is the ClusterRole with its rights in the namespaces of applications.
+	ApplicationsRole = ControllerName + "-applications"
+	// LabelAggregate, with the value "true", marks ClusterRoles whose rules ApplicationsRole gets.
+	LabelAggregate = "packages.tazuna.pepabo.com/aggregate-to-controller"
+)
+
 // Annotations.
 const (
 	// AnnotationRegistryChecksum of a PackageRepository is a checksum of its registry settings

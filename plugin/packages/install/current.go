@@ -17,7 +17,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/admission"
 )
 
@@ -33,20 +32,48 @@ func ReadCurrent(ctx context.Context, c *cluster.Client, namespace string) (*Opt
 		return nil, fmt.Errorf("read Deployment %s/%s: %w", namespace, name, err)
 	}
 	o := readDeployment(&d)
-	guard := object.RefOf(admission.Policies(nil)[0])
-	policy, err := get(ctx, c, guard.GroupKind(), "", guard.Name)
+	monitoring := func(kind string) schema.GroupKind { return schema.GroupKind{Group: MonitoringGroup, Kind: kind} }
+	for _, part := range []struct {
+		installed       *bool
+		kind            schema.GroupKind
+		namespace, name string
+	}{
+		{&o.CreateNamespace, schema.GroupKind{Kind: "Namespace"}, "", namespace},
+		{&o.Rules, monitoring(KindRule), namespace, name},
+		{&o.Monitor, monitoring(KindMonitor), namespace, name},
+	} {
+		found, err := get(ctx, c, part.kind, part.namespace, part.name)
+		if err != nil {
+			return nil, err
+		}
+		*part.installed = found != nil && found.GetLabels()["app.kubernetes.io/name"] == name
+	}
+	policy, err := get(ctx, c, schema.GroupKind{Group: "admissionregistration.k8s.io", Kind: "ValidatingAdmissionPolicy"}, "", admission.PolicyHeritage)
 	if err != nil {
 		return nil, err
 	}
-	o.Protect = policy != nil
+	if policy != nil {
+		o.Protect, o.Operators = true, admission.ReadOperators(policy)
+	}
 	o.Rights, err = readRights(ctx, c)
 	return &o, err
+}
+
+// AssignsUsers reports whether the cluster chooses the user of each Pod, as OpenShift does. Such a
+// cluster refuses a Pod that names a user outside the range of its namespace.
+func AssignsUsers(ctx context.Context, c *cluster.Client) (bool, error) {
+	served, unreadable, err := c.ListServed(ctx)
+	return slices.ContainsFunc(append(served, unreadable...), func(api string) bool {
+		group, _, _ := strings.Cut(api, "/")
+		return group == "security.openshift.io"
+	}), err
 }
 
 func readDeployment(d *appsv1.Deployment) Options {
 	pod := d.Spec.Template
 	o := Options{Namespace: d.Namespace, Replicas: int(*d.Spec.Replicas), Annotations: maps.Clone(pod.Annotations)}
 	maps.DeleteFunc(o.Annotations, func(key, _ string) bool { return strings.HasPrefix(key, "kubectl.kubernetes.io/") })
+	o.FixedUser = pod.Spec.SecurityContext != nil && pod.Spec.SecurityContext.RunAsUser != nil
 	for _, s := range pod.Spec.ImagePullSecrets {
 		o.PullSecrets = append(o.PullSecrets, s.Name)
 	}
@@ -109,6 +136,9 @@ func Resets(current, next Options, isGiven func(flag string) bool) []string {
 	if strings.HasPrefix(current.Image, imageRepository+":") {
 		current.Image = next.Image // that is the upgrade
 	}
+	if !next.Protect {
+		current.Operators = nil // the flag would be refused
+	}
 	before, after := current.flags(), next.flags()
 	var out []string
 	for _, flag := range slices.Sorted(maps.Keys(before)) {
@@ -135,6 +165,8 @@ func (o Options) flags() map[string]string {
 		"image": o.Image, "image-pull-secret": strings.Join(o.PullSecrets, ","), "replicas": strconv.Itoa(o.Replicas),
 		"requests": pairs(o.Requests, plain), "limits": pairs(o.Limits, plain), "pod-annotation": pairs(o.Annotations, hidden),
 		"namespaces": strings.Join(o.Namespaces, ","), "rbac": string(o.Rights), "platform-version": o.PlatformVersion,
-		"webhook": strconv.FormatBool(o.Webhook), "protect": strconv.FormatBool(o.Protect),
+		"webhook": strconv.FormatBool(o.Webhook), "protect": strconv.FormatBool(o.Protect), "trusted-operator": o.Operators.String(),
+		"fixed-user": strconv.FormatBool(o.FixedUser), "create-namespace": strconv.FormatBool(o.CreateNamespace),
+		"prometheus": strconv.FormatBool(o.Rules || o.Monitor),
 	}
 }

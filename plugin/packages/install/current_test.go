@@ -14,7 +14,7 @@ func TestResetsNameTheOmittedFlags(t *testing.T) {
 		var d appsv1.Deployment
 		require.NoError(t, runtime.DefaultUnstructuredConverter.FromUnstructured(deployment(o).Body, &d))
 		read := readDeployment(&d)
-		read.Rights, read.Protect = o.Rights, o.Protect
+		read.Rights, read.Protect, read.CreateNamespace, read.Rules, read.Operators = o.Rights, o.Protect, o.CreateNamespace, o.Rules, o.Operators
 		return read
 	}
 	next, none := DefaultOptions("v1.1.0"), func(string) bool { return false }
@@ -25,8 +25,14 @@ func TestResetsNameTheOmittedFlags(t *testing.T) {
 		Annotations: map[string]string{"token": "secret"}, Args: []string{"--drift-interval=1m"},
 	})
 	assert.Equal(t, []string{
-		"--image=own:1", "--image-pull-secret=pull", "--limits=memory=2Gi", "--namespaces=a,b", "--platform-version=v1.70.0",
+		"--create-namespace=false", "--fixed-user=false", "--image=own:1", "--image-pull-secret=pull", "--limits=memory=2Gi", "--namespaces=a,b", "--platform-version=v1.70.0",
 		"--pod-annotation=token=…", "--protect=false", "--rbac=minimal", "--replicas=2", "--webhook=false", "the arguments after --",
 	}, Resets(current, next, none))
 	assert.Equal(t, []string{"--replicas=2", "the arguments after --"}, Resets(current, next, func(flag string) bool { return flag != "replicas" }))
+
+	current = install(some(func(o *Options) { o.Operators = []string{"b/x", "a/y"} }))
+	next.Rules = true
+	assert.Equal(t, []string{"--prometheus=false", "--trusted-operator=a/y,b/x"}, Resets(current, next, none))
+	next.Protect = false
+	assert.Empty(t, Resets(current, next, func(flag string) bool { return flag == "protect" || flag == "prometheus" }))
 }

@@ -8,10 +8,11 @@
 //	options.go     options and their validation
 //	objects.go     all objects, in the order in which they are applied
 //	rights.go      the rules of the roles, each with its purpose
-//	workload.go    Deployment and Service
+//	workload.go    Deployment, Service and PodDisruptionBudget
 //	monitoring.go  PrometheusRule and ServiceMonitor
 //	print.go       YAML and JSON output
-//	left.go        objects that an installation leaves behind, but that aren't in its records
+//	current.go     the options of an existing installation, and facts about its cluster
+//	remaining.go   objects that an installation leaves behind, but that aren't in its records
 //
 // # Two records
 //

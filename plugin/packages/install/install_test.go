@@ -76,10 +76,12 @@ func TestObjects(t *testing.T) {
 		"default": DefaultOptions("v1.2.3"),
 		"namespaces": some(func(o *Options) {
 			o.Namespaces, o.Rights, o.Webhook, o.Protect, o.CreateNamespace = []string{"shop", "blog", "shop"}, RightsMinimal, false, false, false
+			o.FixedUser = false
 			o.PlatformVersion, o.Args = "v1.70.0", []string{"--drift-interval=15m", "--log-level=debug"}
 		}),
 		"all": some(func(o *Options) {
 			o.Namespace, o.Rights, o.Rules, o.Monitor, o.Replicas = "elsewhere", RightsAll, true, true, 3
+			o.Operators = []string{"cert-manager/cert-manager"}
 			o.PullSecrets, o.Annotations, o.Requests, o.Limits = []string{"pull"}, map[string]string{"a.example/b": "c"}, nil, nil
 		}),
 	} {
@@ -194,6 +196,8 @@ func TestRefusedOptions(t *testing.T) {
 		"--image-pull-secret":                           func(o *Options) { o.PullSecrets = []string{"A_b"} },
 		"--pod-annotation":                              func(o *Options) { o.Annotations = map[string]string{"a b": ""} },
 		"--limits memory: wanted a quantity":            func(o *Options) { o.Limits = map[string]string{"memory": "much"} },
+		"--trusted-operator: wanted a ServiceAccount":   func(o *Options) { o.Operators = []string{"cert-manager"} },
+		"--trusted-operator a/b needs --protect":        func(o *Options) { o.Operators, o.Protect = []string{"a/b"}, false },
 		"--socket is set by install":                    func(o *Options) { o.Args = []string{"--log-level=debug", "--socket=/s"} },
 	} {
 		t.Run(want, func(t *testing.T) {

@@ -41,7 +41,7 @@ func Objects(o Options) ([]Object, error) {
 	}})
 	out = append(out, roles(o, names)...)
 	if o.Protect {
-		for _, body := range admission.Policies([]string{o.User()}) {
+		for _, body := range admission.Policies(o.User(), o.Operators) {
 			out = append(out, Object{Body: body, Why: protectReason(body)})
 		}
 	}
@@ -52,6 +52,9 @@ func Objects(o Options) ([]Object, error) {
 		})
 	}
 	out = append(out, service(o), deployment(o))
+	if o.Replicas > 1 {
+		out = append(out, disruptionBudget(o))
+	}
 	return append(out, monitoring(o)...), nil
 }
 
@@ -68,7 +71,7 @@ func protectReason(body map[string]any) string {
 	if body["kind"] != "ValidatingAdmissionPolicy" {
 		return ""
 	}
-	return "Only the controller and Kubernetes itself change objects of applications,\nunless they are in maintenance."
+	return "Only the controller, trusted operators and Kubernetes itself change objects of\napplications, unless they are in maintenance. Users may restart workloads."
 }
 
 func metadata(namespace, name string) map[string]any {

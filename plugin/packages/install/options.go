@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/admission"
 )
 
 // Names of the records of an installation.
@@ -39,10 +40,10 @@ type Rights string
 
 const (
 	// RightsCommon allows the kinds that most packages use, and the rules of roles with
-	// AggregationLabel.
+	// api.LabelAggregate.
 	RightsCommon Rights = "common"
 	// RightsMinimal allows only the controller's own work in the namespaces of applications,
-	// and the rules of roles with AggregationLabel.
+	// and the rules of roles with api.LabelAggregate.
 	RightsMinimal Rights = "minimal"
 	// RightsAll binds the role cluster-admin.
 	RightsAll Rights = "cluster-admin"
@@ -95,6 +96,10 @@ type Options struct {
 	// Webhook lets the API server validate Applications with the controller. Protect prevents
 	// other users from changing objects of applications.
 	Webhook, Protect bool
+	// Operators may change these objects despite Protect.
+	Operators admission.Operators
+	// FixedUser names the user and groups of the Pod. Otherwise the cluster or the image chooses them.
+	FixedUser bool
 	// Rules adds alerts for Prometheus. Monitor lets Prometheus scrape the controller.
 	Rules, Monitor bool
 	// Requests and Limits are the resources of the container.
@@ -109,7 +114,7 @@ type Options struct {
 func DefaultOptions(version string) Options {
 	return Options{
 		Namespace: controller.DefaultSystemNamespace, CreateNamespace: true, Image: DefaultImage(version), Replicas: 1, Rights: RightsCommon,
-		Webhook: true, Protect: true,
+		Webhook: true, Protect: true, FixedUser: true,
 		// An idle controller uses 60 MiB, and 150 KiB more for each application. Hooks run in
 		// the same container.
 		Requests: map[string]string{"cpu": "50m", "memory": "128Mi"}, Limits: map[string]string{"memory": "1Gi"},
@@ -145,7 +150,7 @@ func (o Options) Validate() error {
 			return fmt.Errorf("--pod-annotation %q: %s", name, reasons[0])
 		}
 	}
-	return errors.Join(quantities("--requests", o.Requests), quantities("--limits", o.Limits), o.checkArgs())
+	return errors.Join(quantities("--requests", o.Requests), quantities("--limits", o.Limits), o.Operators.Validate(o.Protect), o.checkArgs())
 }
 
 func quantities(flag string, of map[string]string) error {

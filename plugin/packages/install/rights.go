@@ -10,10 +10,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release"
 )
 
-// AggregationLabel, with the value "true", marks ClusterRoles whose rules the controller gets
-// in the namespaces of applications.
-const AggregationLabel = "packages.tazuna.pepabo.com/aggregate-to-controller"
-
 // The cluster writes the aggregated role whenever a role with the label changes or is deleted,
 // even if the aggregated role was deleted a moment ago. With these annotations, the aggregated
 // role is deleted first, and the other roles only when it no longer exists.
@@ -193,8 +189,8 @@ func roles(o Options, definitions []string) []Object {
 
 // Names of the objects.
 const (
-	name             = "tazuna-packages"
-	nameApplications = name + "-applications"
+	name             = api.ControllerName
+	nameApplications = api.ApplicationsRole
 	nameMinimal      = nameApplications + "-minimal"
 	nameCommon       = nameApplications + "-common"
 )
@@ -220,7 +216,7 @@ func aggregate() Object {
 		Body: map[string]any{
 			"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "ClusterRole", "metadata": meta,
 			"aggregationRule": map[string]any{"clusterRoleSelectors": []any{
-				map[string]any{"matchLabels": map[string]any{AggregationLabel: "true"}},
+				map[string]any{"matchLabels": map[string]any{api.LabelAggregate: "true"}},
 			}},
 		},
 	}
@@ -231,7 +227,7 @@ func added(name, why string, rules []rule) Object {
 	o := role("ClusterRole", "", name, why, rules)
 	meta := metadata("", name)
 	labels := labels()
-	labels[AggregationLabel] = "true"
+	labels[api.LabelAggregate] = "true"
 	meta["labels"], meta["annotations"] = labels, map[string]any{groupAnnotation: rightsGroup}
 	o.Body["metadata"] = meta
 	return o

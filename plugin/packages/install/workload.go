@@ -54,7 +54,7 @@ func args(o Options) []any {
 func ownFlags() []string {
 	return []string{
 		"--install-crds", "--system-namespace", "--packages-dir", "--socket", "--metrics-bind-address", "--health-probe-bind-address",
-		"--webhook-bind-address", "--webhook-service", "--webhook-url", "--protect", "--namespaces", "--platform-version", "--leader-elect",
+		"--webhook-bind-address", "--webhook-service", "--webhook-url", "--protect", "--trusted-operator", "--namespaces", "--platform-version", "--leader-elect",
 	}
 }
 
@@ -94,12 +94,16 @@ func pod(o Options) map[string]any {
 		"serviceAccountName":            account,
 		"terminationGracePeriodSeconds": int64(terminationSeconds),
 		"nodeSelector":                  map[string]any{"kubernetes.io/os": "linux"},
-		"securityContext": map[string]any{
-			"runAsNonRoot": true, "runAsUser": int64(unprivileged), "runAsGroup": int64(unprivileged), "fsGroup": int64(unprivileged),
-			"seccompProfile": map[string]any{"type": "RuntimeDefault"},
-		},
-		"containers": []any{container(o)},
-		"volumes":    volumes,
+		"securityContext":               podSecurity(o),
+		"containers":                    []any{container(o)},
+		"volumes":                       volumes,
+	}
+	if o.Replicas > 1 {
+		// Pods of the previous version don't count. A full node doesn't keep a replica from starting.
+		spec["topologySpreadConstraints"] = []any{map[string]any{
+			"topologyKey": "kubernetes.io/hostname", "maxSkew": int64(1), "whenUnsatisfiable": "ScheduleAnyway",
+			"labelSelector": map[string]any{"matchLabels": selector()}, "matchLabelKeys": []any{"pod-template-hash"},
+		}}
 	}
 	if len(o.PullSecrets) > 0 {
 		var secrets []any
@@ -109,6 +113,29 @@ func pod(o Options) map[string]any {
 		spec["imagePullSecrets"] = secrets
 	}
 	return spec
+}
+
+func podSecurity(o Options) map[string]any {
+	security := map[string]any{"runAsNonRoot": true, "seccompProfile": map[string]any{"type": "RuntimeDefault"}}
+	if o.FixedUser {
+		for _, key := range []string{"runAsUser", "runAsGroup", "fsGroup"} {
+			security[key] = int64(unprivileged)
+		}
+	}
+	return security
+}
+
+// disruptionBudget is only for several replicas. It wouldn't protect a single one.
+func disruptionBudget(o Options) Object {
+	return Object{
+		Body: map[string]any{
+			"apiVersion": "policy/v1", "kind": "PodDisruptionBudget", "metadata": metadata(o.Namespace, name),
+			"spec": map[string]any{
+				"selector": map[string]any{"matchLabels": selector()}, "maxUnavailable": int64(1), "unhealthyPodEvictionPolicy": "AlwaysAllow",
+			},
+		},
+		Why: "A drain of nodes evicts one replica at a time.",
+	}
 }
 
 type mount struct{ name, path string }

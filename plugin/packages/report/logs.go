@@ -6,6 +6,8 @@ type Logs struct {
 	// Next is the number of the last line. A request for later lines passes it. It is 0 if
 	// lines have no numbers.
 	Next uint64 `json:"next,omitempty"`
+	// Journal identifies the log in which Next counts. It changes when the controller restarts.
+	Journal string `json:"journal,omitempty"`
 	// Missed means that some earlier lines are no longer stored.
 	Missed bool `json:"missed,omitempty"`
 }

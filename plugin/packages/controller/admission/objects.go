@@ -75,12 +75,14 @@ func labels() map[string]any {
 // others, as on Deckhouse. They cover objects with the label heritage: deckhouse, and
 // objects whose names begin with d8a-.
 //
-// These users may still change them: the trusted users, such as the controller itself, the
-// controllers of the control plane, and kubelets. Objects in maintenance aren't protected.
-// The subresource status and debug containers stay open.
-func Policies(trusted []string) []map[string]any {
+// These users may still change them: the controller's user, the operators, the controllers of
+// the control plane, and kubelets. Objects in maintenance aren't protected. The subresource
+// status, debug containers and "kubectl rollout restart" stay open.
+func Policies(controller string, operators Operators) []map[string]any {
+	trusted := append([]string{controller}, operators.users()...)
 	heritage := policy(PolicyHeritage, map[string]any{"matchLabels": map[string]any{api.LabelHeritage: "deckhouse"}}, trusted, nil,
 		"this object belongs to an application: change the Application's settings, or set spec.maintenance to NoResourceReconciliation")
+	operators.annotate(heritage[0])
 	named := policy(PolicyInstanceName, map[string]any{}, trusted, []any{
 		condition("named-for-an-instance", "("+subject+").metadata.name.startsWith('d8a-')"),
 		// Users delete Pods to restart them.
@@ -133,7 +135,7 @@ func condition(name, expression string) any {
 }
 
 // policy returns a ValidatingAdmissionPolicy and its binding. The policy refuses every
-// request that matches all conditions.
+// request that matches all conditions, except a restart.
 func policy(name string, selector map[string]any, trusted []string, conditions []any, message string) []map[string]any {
 	operations := []any{"UPDATE", "DELETE"}
 	if len(conditions) > 0 {
@@ -160,9 +162,10 @@ func policy(name string, selector map[string]any, trusted []string, conditions [
 		},
 		"matchConditions": conditions,
 		"validations": []any{map[string]any{
-			"expression":        "false",
-			"messageExpression": fmt.Sprintf("request.resource.resource + ' ' + request.namespace + '/' + (%s).metadata.name + ': ' + %s", subject, quote(message)),
-			"message":           message, "reason": "Forbidden",
+			"expression": isRestart(),
+			"messageExpression": fmt.Sprintf("request.resource.resource + ' ' + request.namespace + '/' + (%s).metadata.name + ': ' + %s + (%s)",
+				subject, quote(message), operatorAdvice),
+			"message": message, "reason": "Forbidden",
 		}},
 	}, map[string]any{})
 }

@@ -15,7 +15,7 @@ import (
 func TestMaintenanceLabelLiftsTheProtection(t *testing.T) {
 	assert.Equal(t, "maintenance.deckhouse.io/no-resource-reconciliation", api.LabelMaintenance)
 	found := 0
-	for _, body := range Policies([]string{"me"}) {
+	for _, body := range Policies("me", nil) {
 		if body["kind"] != "ValidatingAdmissionPolicy" {
 			continue
 		}

@@ -30,7 +30,7 @@ func (s server) logs(ctx context.Context, q question) (any, error) {
 	if j == nil {
 		return nil, &statusError{http.StatusConflict, "this controller doesn't store log lines: read its own log instead"}
 	}
-	query, wait, err := readLogQuery(q.more)
+	query, wait, err := ReadLogQuery(q.more)
 	if err != nil {
 		return nil, &statusError{http.StatusBadRequest, err.Error()}
 	}
@@ -43,10 +43,13 @@ func (s server) logs(ctx context.Context, q question) (any, error) {
 		defer cancel()
 		page = j.Follow(ctx, q.name, query)
 	}
-	return MaskLogs(s, q.name, page), nil // the log is always masked
+	logs := MaskLogs(s, q.name, page) // the log is always masked
+	logs.Journal = j.ID()
+	return logs, nil
 }
 
-func readLogQuery(values url.Values) (q journal.Query, wait time.Duration, err error) {
+// ReadLogQuery parses the parameters that Client.Logs sends.
+func ReadLogQuery(values url.Values) (q journal.Query, wait time.Duration, err error) {
 	for _, p := range []struct {
 		name string
 		read func(text string) error

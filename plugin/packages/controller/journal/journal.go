@@ -2,6 +2,7 @@ package journal
 
 import (
 	"context"
+	"crypto/rand"
 	"log/slog"
 	"slices"
 	"sync"
@@ -47,6 +48,7 @@ func (l Line) size() int {
 // Journal keeps log lines. It is safe for concurrent use.
 type Journal struct {
 	limits Limits
+	id     string
 
 	mu      sync.Mutex
 	number  uint64
@@ -68,8 +70,11 @@ func New(l Limits) *Journal {
 	if l == (Limits{}) {
 		l = DefaultLimits()
 	}
-	return &Journal{limits: l, all: map[string]*pages{}, changed: make(chan struct{})}
+	return &Journal{limits: l, id: rand.Text(), all: map[string]*pages{}, changed: make(chan struct{})}
 }
+
+// ID tells this journal from those of other processes, whose lines have the same numbers.
+func (j *Journal) ID() string { return j.id }
 
 // add stores a line.
 func (j *Journal) add(name string, l Line) {

@@ -29,6 +29,8 @@ type Admission struct {
 	Target admission.Target
 	// Protect applies the policies that protect the objects of applications.
 	Protect bool
+	// Operators may change these objects too.
+	Operators admission.Operators
 }
 
 // admit runs the webhook, if configured, until the context ends.
@@ -91,7 +93,7 @@ func (w *worker) protect(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for _, body := range admission.Policies([]string{name}) {
+	for _, body := range admission.Policies(name, w.options.Admission.Operators) {
 		if err := w.write(ctx, body); err != nil {
 			return err
 		}

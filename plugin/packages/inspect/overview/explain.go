@@ -66,9 +66,12 @@ func steps() []step {
 // is the command that the user runs, for use in advice.
 func Explain(o *report.Overview, program string) *report.Explanation {
 	e := explain(o)
+	right := adviseOnRight(e.Why)
 	switch {
 	case o.Unattended:
 		e.Next = startController
+	case right != "":
+		e.Next = right + retry
 	case e.Next == nothing && runningHook(o, "") != nil:
 		e.Next = "The application is ready, and a hook is running. " + follow
 	case e.Next == nothing && len(e.Warnings) > 0:

@@ -21,6 +21,7 @@
 // differ between versions. spelling.go has all forms of each command. The newest is tried
 // first, and an older one if the container doesn't know it. shape.go, application.go and
 // newest.go convert the output of each version to the types of package report.
+// platform_log.go selects the lines about an application from the log of the leading Pod.
 //
 // # Invariants
 //

@@ -172,6 +172,27 @@ const (
 
 // platform finds the leading Pod of Deckhouse.
 func (f Finder) platform(ctx context.Context) (debug.Transport, error) {
+	c, err := f.findPlatformLeader(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return Platform{Runner: f.Runner, Container: *c, ReadLog: f.readPlatformLog}, nil
+}
+
+// readPlatformLog finds the leader again, because a former leader still has a log.
+func (f Finder) readPlatformLog(ctx context.Context, since time.Time) ([]byte, error) {
+	c, err := f.findPlatformLeader(ctx)
+	if err != nil {
+		return nil, err
+	}
+	text, err := f.Client.LogSince(ctx, c.Namespace, c.Pod, c.Name, since)
+	if apierrors.IsForbidden(err) {
+		return nil, fmt.Errorf("can't read the log of %s: you need permission to get pods/log in namespace %s: %w", c, c.Namespace, err)
+	}
+	return text, err
+}
+
+func (f Finder) findPlatformLeader(ctx context.Context) (*Container, error) {
 	all, err := f.Client.List(ctx, pods(), cluster.ListOptions{Namespace: platformNamespace, LabelSelector: platformLabels})
 	switch {
 	case apierrors.IsForbidden(err):
@@ -187,7 +208,7 @@ func (f Finder) platform(ctx context.Context) (debug.Transport, error) {
 			return nil, err
 		}
 		if pod.Labels[leaderLabel] == "true" && isUp(pod) {
-			return Platform{Runner: f.Runner, Container: containerOf(pod, platformContainer)}, nil
+			return new(containerOf(pod, platformContainer)), nil
 		}
 	}
 	return nil, fmt.Errorf("none of the %d Deckhouse Pods in namespace %s is a running leader (label %s=true): wait for a Pod to take over", len(all), platformNamespace, leaderLabel)

@@ -111,6 +111,10 @@ func TestFind(t *testing.T) {
 				return
 			}
 			require.NoError(t, err)
+			if p, is := got.(Platform); is {
+				p.ReadLog = nil // functions can't be compared
+				got = p
+			}
 			assert.Equal(t, c.want, got)
 		})
 	}

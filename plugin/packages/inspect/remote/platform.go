@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
@@ -24,6 +25,8 @@ const platformProgram = "deckhouse-controller"
 type Platform struct {
 	Runner    Runner
 	Container Container
+	// ReadLog returns the log of the current leader, like cluster.Client.LogSince.
+	ReadLog func(ctx context.Context, since time.Time) ([]byte, error)
 }
 
 var _ debug.Transport = Platform{}
@@ -62,6 +65,9 @@ func (p Platform) Get(ctx context.Context, path string, query url.Values) (int, 
 type notRunError struct{ error }
 
 func (p Platform) get(ctx context.Context, q question) (answer, error) {
+	if q.topic == logs {
+		return p.logs(ctx, q)
+	}
 	out, err := p.run(ctx, q)
 	if err != nil {
 		return answer{}, err

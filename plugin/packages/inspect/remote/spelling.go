@@ -14,6 +14,7 @@ type topic string
 const (
 	dumps     topic = "packages/dump"
 	snapshots topic = "packages/snapshots"
+	logs      topic = "packages/logs"
 	renders   topic = "packages/render"
 	queues    topic = "queues/dump"
 	converge  topic = "converge"
@@ -27,6 +28,8 @@ type question struct {
 	// name is the name of the application. "" means all.
 	name string
 	show bool
+	// more has all parameters.
+	more url.Values
 }
 
 // parseQuestion parses a path and query of debug.Client. ok is false if Deckhouse has no
@@ -36,12 +39,12 @@ func parseQuestion(path string, query url.Values) (q question, ok bool) {
 	if !ok {
 		return q, false
 	}
-	q = question{topic: topic(path), name: query.Get("name"), show: query.Get("secrets") == "show"}
+	q = question{topic: topic(path), name: query.Get("name"), show: query.Get("secrets") == "show", more: query}
 	switch q.topic {
 	case dumps, queues, nodes, converge, global:
 		return q, true
 	}
-	for _, t := range []topic{snapshots, renders} {
+	for _, t := range []topic{snapshots, renders, logs} {
 		if name, found := strings.CutPrefix(path, string(t)+"/"); found {
 			plain, err := url.PathUnescape(name)
 			q.topic, q.name = t, plain

@@ -23,6 +23,7 @@ func TestParseQuestion(t *testing.T) {
 		assert.NoError(t, err)
 		got, ok := parseQuestion(where.EscapedPath(), where.Query())
 		assert.True(t, ok, path)
+		want.more = where.Query()
 		assert.Equal(t, want, got, path)
 	}
 	for _, path := range []string{"/metrics", debug.Prefix + "requirements/dump", debug.Prefix + "packages/diff/x", debug.Prefix + "packages/render/"} {

@@ -36,11 +36,13 @@ subjects:
   name: tazuna-packages
   namespace: elsewhere
 ---
-# Only the controller and Kubernetes itself change objects of applications,
-# unless they are in maintenance.
+# Only the controller, trusted operators and Kubernetes itself change objects of
+# applications, unless they are in maintenance. Users may restart workloads.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
+  annotations:
+    packages.tazuna.pepabo.com/trusted-operators: cert-manager/cert-manager
   labels:
     app.kubernetes.io/managed-by: kubectl-tazuna
     app.kubernetes.io/part-of: tazuna-packages
@@ -49,8 +51,8 @@ spec:
   failurePolicy: Fail
   matchConditions:
   - expression: '!(request.userInfo.username in [''system:kube-controller-manager'',
-      ''system:kube-scheduler'', ''system:apiserver'', ''system:serviceaccount:elsewhere:tazuna-packages''])
-      && !request.userInfo.username.startsWith(''system:serviceaccount:kube-system:'')
+      ''system:kube-scheduler'', ''system:apiserver'', ''system:serviceaccount:elsewhere:tazuna-packages'',
+      ''system:serviceaccount:cert-manager:cert-manager'']) && !request.userInfo.username.startsWith(''system:serviceaccount:kube-system:'')
       && !(''system:nodes'' in request.userInfo.groups)'
     name: not-trusted
   - expression: '!has((request.operation == ''CREATE'' ? object : oldObject).metadata.labels)
@@ -93,13 +95,24 @@ spec:
       - pods/resize
       scope: Namespaced
   validations:
-  - expression: "false"
+  - expression: |-
+      request.operation == 'UPDATE' && request.resource.group == 'apps' && request.resource.resource in ['deployments', 'statefulsets', 'daemonsets'] &&
+      object.spec.template.metadata.?annotations[?'kubectl.kubernetes.io/restartedAt'] != oldObject.spec.template.metadata.?annotations[?'kubectl.kubernetes.io/restartedAt'] &&
+      [object, oldObject].all(o, o.metadata.all(k, k in ['annotations', 'generation', 'managedFields'] || object.metadata[?k] == oldObject.metadata[?k])) &&
+      [object, oldObject].all(o, o.metadata.?annotations.orValue({}).all(k, k in ['deprecated.daemonset.template.generation'] || object.metadata.?annotations.orValue({})[?k] == oldObject.metadata.?annotations.orValue({})[?k])) &&
+      [object, oldObject].all(o, o.spec.all(k, k in ['template'] || object.spec[?k] == oldObject.spec[?k])) &&
+      [object, oldObject].all(o, o.spec.template.all(k, k in ['metadata'] || object.spec.template[?k] == oldObject.spec.template[?k])) &&
+      [object, oldObject].all(o, o.spec.template.metadata.all(k, k in ['annotations'] || object.spec.template.metadata[?k] == oldObject.spec.template.metadata[?k])) &&
+      [object, oldObject].all(o, o.spec.template.metadata.?annotations.orValue({}).all(k, k in ['kubectl.kubernetes.io/restartedAt'] || object.spec.template.metadata.?annotations.orValue({})[?k] == oldObject.spec.template.metadata.?annotations.orValue({})[?k]))
     message: 'this object belongs to an application: change the Application''s settings,
       or set spec.maintenance to NoResourceReconciliation'
     messageExpression: 'request.resource.resource + '' '' + request.namespace + ''/''
       + (request.operation == ''CREATE'' ? object : oldObject).metadata.name + '':
       '' + ''this object belongs to an application: change the Application\''s settings,
-      or set spec.maintenance to NoResourceReconciliation'''
+      or set spec.maintenance to NoResourceReconciliation'' + (request.userInfo.username.matches(''^system:serviceaccount:[^:]+:[^:]+$'')
+      ? ''. To allow this operator, install the controller with --trusted-operator=''
+      + request.userInfo.username.split('':'')[2] + ''/'' + request.userInfo.username.split('':'')[3]
+      : '''')'
     reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1
@@ -114,8 +127,8 @@ spec:
   validationActions:
   - Deny
 ---
-# Only the controller and Kubernetes itself change objects of applications,
-# unless they are in maintenance.
+# Only the controller, trusted operators and Kubernetes itself change objects of
+# applications, unless they are in maintenance. Users may restart workloads.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -127,8 +140,8 @@ spec:
   failurePolicy: Fail
   matchConditions:
   - expression: '!(request.userInfo.username in [''system:kube-controller-manager'',
-      ''system:kube-scheduler'', ''system:apiserver'', ''system:serviceaccount:elsewhere:tazuna-packages''])
-      && !request.userInfo.username.startsWith(''system:serviceaccount:kube-system:'')
+      ''system:kube-scheduler'', ''system:apiserver'', ''system:serviceaccount:elsewhere:tazuna-packages'',
+      ''system:serviceaccount:cert-manager:cert-manager'']) && !request.userInfo.username.startsWith(''system:serviceaccount:kube-system:'')
       && !(''system:nodes'' in request.userInfo.groups)'
     name: not-trusted
   - expression: '!has((request.operation == ''CREATE'' ? object : oldObject).metadata.labels)
@@ -177,13 +190,24 @@ spec:
       - pods/resize
       scope: Namespaced
   validations:
-  - expression: "false"
+  - expression: |-
+      request.operation == 'UPDATE' && request.resource.group == 'apps' && request.resource.resource in ['deployments', 'statefulsets', 'daemonsets'] &&
+      object.spec.template.metadata.?annotations[?'kubectl.kubernetes.io/restartedAt'] != oldObject.spec.template.metadata.?annotations[?'kubectl.kubernetes.io/restartedAt'] &&
+      [object, oldObject].all(o, o.metadata.all(k, k in ['annotations', 'generation', 'managedFields'] || object.metadata[?k] == oldObject.metadata[?k])) &&
+      [object, oldObject].all(o, o.metadata.?annotations.orValue({}).all(k, k in ['deprecated.daemonset.template.generation'] || object.metadata.?annotations.orValue({})[?k] == oldObject.metadata.?annotations.orValue({})[?k])) &&
+      [object, oldObject].all(o, o.spec.all(k, k in ['template'] || object.spec[?k] == oldObject.spec[?k])) &&
+      [object, oldObject].all(o, o.spec.template.all(k, k in ['metadata'] || object.spec.template[?k] == oldObject.spec.template[?k])) &&
+      [object, oldObject].all(o, o.spec.template.metadata.all(k, k in ['annotations'] || object.spec.template.metadata[?k] == oldObject.spec.template.metadata[?k])) &&
+      [object, oldObject].all(o, o.spec.template.metadata.?annotations.orValue({}).all(k, k in ['kubectl.kubernetes.io/restartedAt'] || object.spec.template.metadata.?annotations.orValue({})[?k] == oldObject.spec.template.metadata.?annotations.orValue({})[?k]))
     message: 'names that begin with d8a- belong to applications: change the Application''s
       settings, or set its spec.maintenance to NoResourceReconciliation'
     messageExpression: 'request.resource.resource + '' '' + request.namespace + ''/''
       + (request.operation == ''CREATE'' ? object : oldObject).metadata.name + '':
       '' + ''names that begin with d8a- belong to applications: change the Application\''s
-      settings, or set its spec.maintenance to NoResourceReconciliation'''
+      settings, or set its spec.maintenance to NoResourceReconciliation'' + (request.userInfo.username.matches(''^system:serviceaccount:[^:]+:[^:]+$'')
+      ? ''. To allow this operator, install the controller with --trusted-operator=''
+      + request.userInfo.username.split('':'')[2] + ''/'' + request.userInfo.username.split('':'')[3]
+      : '''')'
     reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1
@@ -198,8 +222,8 @@ spec:
   validationActions:
   - Deny
 ---
-# Only the controller and Kubernetes itself change objects of applications,
-# unless they are in maintenance.
+# Only the controller, trusted operators and Kubernetes itself change objects of
+# applications, unless they are in maintenance. Users may restart workloads.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -211,8 +235,8 @@ spec:
   failurePolicy: Ignore
   matchConditions:
   - expression: '!(request.userInfo.username in [''system:kube-controller-manager'',
-      ''system:kube-scheduler'', ''system:apiserver'', ''system:serviceaccount:elsewhere:tazuna-packages''])
-      && !request.userInfo.username.startsWith(''system:serviceaccount:kube-system:'')
+      ''system:kube-scheduler'', ''system:apiserver'', ''system:serviceaccount:elsewhere:tazuna-packages'',
+      ''system:serviceaccount:cert-manager:cert-manager'']) && !request.userInfo.username.startsWith(''system:serviceaccount:kube-system:'')
       && !(''system:nodes'' in request.userInfo.groups)'
     name: not-trusted
   - expression: '!request.userInfo.username.matches(''^system:serviceaccount:[^:]+:(d8a-|keda-operator$)'')'
@@ -396,6 +420,15 @@ spec:
           type: RuntimeDefault
       serviceAccountName: tazuna-packages
       terminationGracePeriodSeconds: 60
+      topologySpreadConstraints:
+      - labelSelector:
+          matchLabels:
+            app.kubernetes.io/name: tazuna-packages
+        matchLabelKeys:
+        - pod-template-hash
+        maxSkew: 1
+        topologyKey: kubernetes.io/hostname
+        whenUnsatisfiable: ScheduleAnyway
       volumes:
       - emptyDir: {}
         name: work
@@ -403,6 +436,23 @@ spec:
         name: run
       - emptyDir: {}
         name: tmp
+---
+# A drain of nodes evicts one replica at a time.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  labels:
+    app.kubernetes.io/component: controller
+    app.kubernetes.io/name: tazuna-packages
+    app.kubernetes.io/part-of: kubectl-tazuna
+  name: tazuna-packages
+  namespace: elsewhere
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: tazuna-packages
+  unhealthyPodEvictionPolicy: AlwaysAllow
 ---
 # Prometheus scrapes the leading controller.
 apiVersion: monitoring.coreos.com/v1

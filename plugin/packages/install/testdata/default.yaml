@@ -532,8 +532,8 @@ subjects:
   name: tazuna-packages
   namespace: tazuna-system
 ---
-# Only the controller and Kubernetes itself change objects of applications,
-# unless they are in maintenance.
+# Only the controller, trusted operators and Kubernetes itself change objects of
+# applications, unless they are in maintenance. Users may restart workloads.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -589,13 +589,24 @@ spec:
       - pods/resize
       scope: Namespaced
   validations:
-  - expression: "false"
+  - expression: |-
+      request.operation == 'UPDATE' && request.resource.group == 'apps' && request.resource.resource in ['deployments', 'statefulsets', 'daemonsets'] &&
+      object.spec.template.metadata.?annotations[?'kubectl.kubernetes.io/restartedAt'] != oldObject.spec.template.metadata.?annotations[?'kubectl.kubernetes.io/restartedAt'] &&
+      [object, oldObject].all(o, o.metadata.all(k, k in ['annotations', 'generation', 'managedFields'] || object.metadata[?k] == oldObject.metadata[?k])) &&
+      [object, oldObject].all(o, o.metadata.?annotations.orValue({}).all(k, k in ['deprecated.daemonset.template.generation'] || object.metadata.?annotations.orValue({})[?k] == oldObject.metadata.?annotations.orValue({})[?k])) &&
+      [object, oldObject].all(o, o.spec.all(k, k in ['template'] || object.spec[?k] == oldObject.spec[?k])) &&
+      [object, oldObject].all(o, o.spec.template.all(k, k in ['metadata'] || object.spec.template[?k] == oldObject.spec.template[?k])) &&
+      [object, oldObject].all(o, o.spec.template.metadata.all(k, k in ['annotations'] || object.spec.template.metadata[?k] == oldObject.spec.template.metadata[?k])) &&
+      [object, oldObject].all(o, o.spec.template.metadata.?annotations.orValue({}).all(k, k in ['kubectl.kubernetes.io/restartedAt'] || object.spec.template.metadata.?annotations.orValue({})[?k] == oldObject.spec.template.metadata.?annotations.orValue({})[?k]))
     message: 'this object belongs to an application: change the Application''s settings,
       or set spec.maintenance to NoResourceReconciliation'
     messageExpression: 'request.resource.resource + '' '' + request.namespace + ''/''
       + (request.operation == ''CREATE'' ? object : oldObject).metadata.name + '':
       '' + ''this object belongs to an application: change the Application\''s settings,
-      or set spec.maintenance to NoResourceReconciliation'''
+      or set spec.maintenance to NoResourceReconciliation'' + (request.userInfo.username.matches(''^system:serviceaccount:[^:]+:[^:]+$'')
+      ? ''. To allow this operator, install the controller with --trusted-operator=''
+      + request.userInfo.username.split('':'')[2] + ''/'' + request.userInfo.username.split('':'')[3]
+      : '''')'
     reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1
@@ -610,8 +621,8 @@ spec:
   validationActions:
   - Deny
 ---
-# Only the controller and Kubernetes itself change objects of applications,
-# unless they are in maintenance.
+# Only the controller, trusted operators and Kubernetes itself change objects of
+# applications, unless they are in maintenance. Users may restart workloads.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -673,13 +684,24 @@ spec:
       - pods/resize
       scope: Namespaced
   validations:
-  - expression: "false"
+  - expression: |-
+      request.operation == 'UPDATE' && request.resource.group == 'apps' && request.resource.resource in ['deployments', 'statefulsets', 'daemonsets'] &&
+      object.spec.template.metadata.?annotations[?'kubectl.kubernetes.io/restartedAt'] != oldObject.spec.template.metadata.?annotations[?'kubectl.kubernetes.io/restartedAt'] &&
+      [object, oldObject].all(o, o.metadata.all(k, k in ['annotations', 'generation', 'managedFields'] || object.metadata[?k] == oldObject.metadata[?k])) &&
+      [object, oldObject].all(o, o.metadata.?annotations.orValue({}).all(k, k in ['deprecated.daemonset.template.generation'] || object.metadata.?annotations.orValue({})[?k] == oldObject.metadata.?annotations.orValue({})[?k])) &&
+      [object, oldObject].all(o, o.spec.all(k, k in ['template'] || object.spec[?k] == oldObject.spec[?k])) &&
+      [object, oldObject].all(o, o.spec.template.all(k, k in ['metadata'] || object.spec.template[?k] == oldObject.spec.template[?k])) &&
+      [object, oldObject].all(o, o.spec.template.metadata.all(k, k in ['annotations'] || object.spec.template.metadata[?k] == oldObject.spec.template.metadata[?k])) &&
+      [object, oldObject].all(o, o.spec.template.metadata.?annotations.orValue({}).all(k, k in ['kubectl.kubernetes.io/restartedAt'] || object.spec.template.metadata.?annotations.orValue({})[?k] == oldObject.spec.template.metadata.?annotations.orValue({})[?k]))
     message: 'names that begin with d8a- belong to applications: change the Application''s
       settings, or set its spec.maintenance to NoResourceReconciliation'
     messageExpression: 'request.resource.resource + '' '' + request.namespace + ''/''
       + (request.operation == ''CREATE'' ? object : oldObject).metadata.name + '':
       '' + ''names that begin with d8a- belong to applications: change the Application\''s
-      settings, or set its spec.maintenance to NoResourceReconciliation'''
+      settings, or set its spec.maintenance to NoResourceReconciliation'' + (request.userInfo.username.matches(''^system:serviceaccount:[^:]+:[^:]+$'')
+      ? ''. To allow this operator, install the controller with --trusted-operator=''
+      + request.userInfo.username.split('':'')[2] + ''/'' + request.userInfo.username.split('':'')[3]
+      : '''')'
     reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1
@@ -694,8 +716,8 @@ spec:
   validationActions:
   - Deny
 ---
-# Only the controller and Kubernetes itself change objects of applications,
-# unless they are in maintenance.
+# Only the controller, trusted operators and Kubernetes itself change objects of
+# applications, unless they are in maintenance. Users may restart workloads.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
