@@ -22,8 +22,10 @@ type release struct {
 	name, namespace string
 	source          chartsource.Source
 	values          map[string]any
-	includeCRDs     bool
-	skipSchema      bool
+	// sharedValues are the part of values that other releases get too.
+	sharedValues map[string]any
+	includeCRDs  bool
+	skipSchema   bool
 	// kubeVersion replaces the version of the cluster. apiVersions are served besides
 	// those of the cluster.
 	kubeVersion string
@@ -67,6 +69,12 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 	of.NotesSecrets = append(answers.Objects(), mask.AsSecret(mask.FindByName(r.values)...))
 	of.InstallOnly = append(of.InstallOnly, modes{Builder: b, release: r, chart: c, request: request}.findOmittedSecrets(ctx, answers.FoundSecrets(), all.Objects)...)
 	of.Unanswered = slices.Concat(of.Unanswered, unanswered, unread(c, r, capabilities.Unread))
+	if b.FindUnusedValues {
+		request.Release.Revision, request.Release.Upgrade = of.Revision, of.Revision > 1
+		for _, key := range c.FindUnusedKeys(ctx, request, rendered, r.sharedValues) {
+			of.UnusedValues = append(of.UnusedValues, fmt.Sprintf("release %s: %s", r.name, key))
+		}
+	}
 	return all, nil
 }
 

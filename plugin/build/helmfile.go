@@ -212,7 +212,7 @@ func (b Builder) helmfileRelease(ctx context.Context, o *helmfileOptions, m Mani
 	for _, extra := range o.extraValueFiles {
 		list = append(list, helmfile.ValuesOf{File: extra})
 	}
-	all := map[string]any{}
+	all, shared := map[string]any{}, map[string]any{}
 	var warnings []object.Warning
 	for i, v := range list {
 		values, err := v.Read(dir, b.reader(ctx, m))
@@ -222,10 +222,12 @@ func (b Builder) helmfileRelease(ctx context.Context, o *helmfileOptions, m Mani
 		if i < len(r.Values) && helmfile.HasAddress(values) {
 			warnings = append(warnings, object.Warning{Origin: object.Origin{File: file.Path, Line: r.Line}, Text: "release " + r.Name + unresolvedAddress})
 		}
-		all = chart.MergeValues(all, values)
+		if all = chart.MergeValues(all, values); i >= len(r.Values) {
+			shared = chart.MergeValues(shared, values)
+		}
 	}
 	rendered, err := b.render(ctx, release{
-		name: r.Name, namespace: cmp.Or(r.Namespace, m.DefaultNamespace), source: source, values: all,
+		name: r.Name, namespace: cmp.Or(r.Namespace, m.DefaultNamespace), source: source, values: all, sharedValues: shared,
 		includeCRDs: o.includesCRDs(), kubeVersion: o.kubeVersion,
 	})
 	rendered.Warnings = append(rendered.Warnings, slices.Compact(warnings)...)

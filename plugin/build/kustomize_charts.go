@@ -41,13 +41,18 @@ func (b Builder) renderHelmChart(ctx context.Context, m Manifest, c types.HelmCh
 				all.Objects = append(all.Objects, h.Object)
 			}
 		}
-		return content{Set: object.Set{Objects: all.Objects}}, nil
+		set := object.Set{Objects: all.Objects}
+		for _, text := range all.releases[0].UnusedValues {
+			set.Warnings = append(set.Warnings, object.Warning{Text: text})
+		}
+		return content{Set: set}, nil
 	}
 	first, err := render()
 	secrets := first.listSecretValues()
 	if err != nil || len(secrets) == 0 {
 		return first.Set, err
 	}
+	b.FindUnusedValues = false
 	second, err := render()
 	if err != nil {
 		return object.Set{}, err

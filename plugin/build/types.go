@@ -183,6 +183,8 @@ type Release struct {
 	// answer. The chart may have left out objects that the cluster needs, so nothing must
 	// be deleted.
 	Unanswered []string
+	// UnusedValues are warnings about keys of the values that have no effect.
+	UnusedValues []string
 	// FindUnstable renders the release again, and returns the Secrets that differ. It is only set if
 	// the chart's lookup can't see the cluster.
 	FindUnstable func(ctx context.Context) ([]UnstableSecret, error)
@@ -246,6 +248,8 @@ type Builder struct {
 	History History
 	// FindGenerated sets Object.Generated for the objects and hooks of charts.
 	FindGenerated bool
+	// FindUnusedValues sets Release.UnusedValues.
+	FindUnusedValues bool
 	// Cluster is the cluster for which charts are rendered. It may be nil.
 	Cluster Cluster
 	// Context is the name of the cluster's context in the kubeconfig. It is empty without a cluster.

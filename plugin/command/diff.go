@@ -125,6 +125,7 @@ func (o *diffOptions) compare(ctx context.Context, env *cli.Env) (*report.Plan, 
 
 // makePlan compares the files with the cluster or with other files.
 func (o *diffOptions) makePlan(ctx context.Context, env *cli.Env) (*plan.Plan, error) {
+	o.source.FindUnusedValues = true
 	if len(o.against) > 0 {
 		if o.plan.RemoveAdded != nil || o.plan.FailOn != nil {
 			return nil, errors.New("--remove-added and --fail-on need a cluster, so they can't be used with --against")

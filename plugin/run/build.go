@@ -100,6 +100,7 @@ func (h *Host) buildEach(ctx context.Context, l *Loaded, o BuildOptions) (*Built
 	for _, m := range l.Manifests {
 		b := builder
 		b.Unresolved = b.Unresolved || !l.Selected[m.Name]
+		b.FindUnusedValues = l.source.FindUnusedValues && l.Selected[m.Name]
 		b.Namespace = cmp.Or(o.namespaces[m.Name], b.Namespace)
 		if o.history != nil {
 			b.History = o.history(m.Name)
@@ -153,6 +154,16 @@ func (h *Host) warnFailedLookups(r build.Result) bool {
 		}
 	}
 	return found
+}
+
+// listUnusedValues returns the warnings about keys of values that have no effect.
+func listUnusedValues(results []build.Result) (warnings []string) {
+	for _, r := range results {
+		for _, release := range r.Releases {
+			warnings = append(warnings, release.UnusedValues...)
+		}
+	}
+	return warnings
 }
 
 // unnamedContext stands for a cluster that has no context, such as that of a Pod.

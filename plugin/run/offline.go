@@ -23,6 +23,7 @@ import (
 // Check loads and builds all manifests without a cluster, compiles their tests, and checks
 // that their objects have an order. It returns the built manifests.
 func (h *Host) Check(ctx context.Context, s Source) ([]build.Result, error) {
+	s.FindUnusedValues = true
 	l, err := h.Load(s)
 	if err != nil {
 		return nil, err
@@ -34,6 +35,9 @@ func (h *Host) Check(ctx context.Context, s Source) ([]build.Result, error) {
 	results, err := h.finishOffline(ctx, built.Results, "")
 	if err != nil {
 		return nil, err
+	}
+	for _, text := range listUnusedValues(results) {
+		h.Warn("%s", text)
 	}
 	return results, h.checkOrder(l, results, &built.Rules)
 }
@@ -143,14 +147,17 @@ func (h *Host) CompareFiles(ctx context.Context, from, to Source) (*plan.Plan, e
 	}
 	// If one side masks a value, the other side masks it too.
 	rules := desired.rules.With(base.rules)
-	return planner.Against(desired.objects, base.objects, &rules, desired.secrets.With(base.secrets)), nil
+	out := planner.Against(desired.objects, base.objects, &rules, desired.secrets.With(base.secrets))
+	out.Warnings = desired.warnings
+	return out, nil
 }
 
 // comparisonSide is one side of a comparison without a cluster.
 type comparisonSide struct {
-	objects []object.Object
-	rules   rules.Config
-	secrets *mask.Secrets
+	objects  []object.Object
+	rules    rules.Config
+	secrets  *mask.Secrets
+	warnings []string
 }
 
 func (h *Host) buildForComparison(ctx context.Context, s Source) (comparisonSide, error) {
@@ -170,7 +177,7 @@ func (h *Host) buildForComparison(ctx context.Context, s Source) (comparisonSide
 	if err != nil {
 		return comparisonSide{}, err
 	}
-	out := comparisonSide{rules: built.Rules, secrets: build.SecretsOf(results)}
+	out := comparisonSide{rules: built.Rules, secrets: build.SecretsOf(results), warnings: listUnusedValues(results)}
 	for _, r := range results {
 		if l.Selected[r.Manifest] {
 			out.objects = append(out.objects, r.Objects...)

@@ -109,6 +109,7 @@ func (p *Prepared) Plan(ctx context.Context, o PlanOptions) (*Planned, error) {
 		return nil, err
 	}
 	result.FailOn = o.FailOn
+	result.Warnings = append(result.Warnings, listUnusedValues(p.results)...)
 	if incomplete {
 		explainUnpruned(result.Leftover)
 	}

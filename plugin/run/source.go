@@ -48,6 +48,8 @@ type Source struct {
 	Validate string
 	// FindGenerated finds the fields that charts generate, which a saved plan can't bind.
 	FindGenerated bool
+	// FindUnusedValues warns about keys of charts' values that have no effect.
+	FindUnusedValues bool
 	// Generated replaces all files, even if it is empty. Commands that only read records then
 	// select them with Manifests.
 	Generated []Generated

@@ -50,8 +50,8 @@ type Dependency struct {
 type Chart struct {
 	files    []File
 	metadata Metadata
-	defaults map[string]any // values.yaml of the chart itself, without sub-charts
-	texts    [][]byte       // templates and values of the chart and its sub-charts
+	loaded   *helmchart.Chart // only read, since a render changes the chart that it gets
+	texts    [][]byte         // templates and values of the chart and its sub-charts
 }
 
 // New creates a chart from files, which must include Chart.yaml. The caller must not
@@ -64,7 +64,7 @@ func New(files []File) (*Chart, error) {
 		return nil, err
 	}
 	c.metadata = toMetadata(loaded)
-	c.defaults = loaded.Values
+	c.loaded = loaded
 	c.texts = textsOf(loaded)
 	return c, nil
 }
@@ -104,7 +104,7 @@ func (c *Chart) Files() []File { return slices.Clone(c.files) }
 // Defaults returns a copy of the chart's own values.yaml, without the values of
 // sub-charts.
 func (c *Chart) Defaults() map[string]any {
-	return MergeValues(nil, c.defaults)
+	return MergeValues(nil, c.loaded.Values)
 }
 
 // load creates Helm's representation of the chart. Each render needs a new one, because

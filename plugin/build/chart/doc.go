@@ -7,7 +7,8 @@
 // Helm's own loader and template engine do the work, so a chart renders as it does with
 // Helm. This package adds what the engine leaves to its caller: dependencies and their
 // conditions, values and their schema, capabilities, additional top-level names next to
-// .Values, lookup, hooks, and objects instead of text.
+// .Values, lookup, hooks, and objects instead of text. [Chart.FindUnusedKeys] finds
+// keys of the values that have no effect.
 //
 // # Flow
 //
