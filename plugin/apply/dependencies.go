@@ -128,7 +128,7 @@ func (r *run) startNode(n *node) {
 		}
 		r.handleUnchanged(n)
 	case plan.OpRefuse, plan.OpBlocked:
-		r.setOutcome(n, OutcomeRefused, explanation{reason: DescribeRefusal(n.planned)})
+		r.setOutcome(n, OutcomeRefused, explanation{reason: n.planned.DescribeRefusal()})
 	case plan.OpError:
 		r.fail(n, r.explainError(n, "", n.planned.Err))
 	case plan.OpDelete:

@@ -3,7 +3,6 @@ package apply
 import (
 	"errors"
 	"fmt"
-	"strconv"
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -123,54 +122,12 @@ func describeReplanned(before, after *plan.Object) string {
 	case after.Op != before.Op && after.Reason != "":
 		return fmt.Sprintf("it would now be %s (%s)", opWord(after.Op), after.Reason)
 	case after.Op == plan.OpRefuse:
-		return "it would now be refused" + describeConflicts(after)
+		return "it would now be refused" + plan.ListConflicts(after.Differences)
 	case after.Op != before.Op:
 		return fmt.Sprintf("it would now be %s", opWord(after.Op))
 	default:
 		return "the new diff doesn't match the diff that was shown"
 	}
-}
-
-// DescribeRefusal explains why a plan refuses an object. For a conflict it names the fields and their
-// owners, and --adopt if that flag resolves the conflict. It contains no values.
-func DescribeRefusal(o *plan.Object) string {
-	owners := describeConflicts(o)
-	if o.Reason != "" || owners == "" {
-		return o.Reason
-	}
-	if tools := plan.OwnersToAdopt(o.Differences); len(tools) > 0 {
-		separator := ": "
-		if strings.Contains(owners, "\n") {
-			separator = "\n"
-		}
-		owners += separator + "use --adopt to take over the fields that " + strings.Join(tools, " and ") + " applied server-side"
-	}
-	return "conflict" + owners
-}
-
-// describeConflicts names the conflicting fields with their managers, one on each line.
-func describeConflicts(o *plan.Object) string {
-	var fields []string
-	for _, d := range o.Differences {
-		if d.Verdict != plan.VerdictConflict {
-			continue
-		}
-		managers := make([]string, 0, len(d.Authors))
-		for _, a := range d.Authors {
-			managers = append(managers, strconv.Quote(a.Manager))
-		}
-		fields = append(fields, strings.TrimPrefix(d.Path, ".")+" is owned by "+strings.Join(managers, ", "))
-	}
-	const most = 5
-	switch more := len(fields) - most; {
-	case len(fields) == 0:
-		return ""
-	case len(fields) == 1:
-		return " (" + fields[0] + ")"
-	case more > 1:
-		fields = append(fields[:most], fmt.Sprintf("and %d more", more))
-	}
-	return ":\n" + strings.Join(fields, "\n")
 }
 
 func opWord(op plan.Op) string {

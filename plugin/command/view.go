@@ -31,6 +31,9 @@ const (
 	outputHTML     = "html"
 )
 
+// outputName is the value of -o that only lists the changed objects.
+const outputName = "name"
+
 // viewOptions configure how a plan is printed.
 type viewOptions struct {
 	output      cli.Output
@@ -133,8 +136,12 @@ func (o *viewOptions) write(ctx context.Context, env *cli.Env, r *report.Plan) e
 	}
 	switch {
 	case o.output.Format() != nil:
+		if o.output.Value == outputName {
+			noteRefusals(env, r)
+		}
 		return printTo(env.Out, func(r *report.Plan, p printers.Options) error { return o.output.Format()(r, p) })
 	case o.usesExternalDiff(env):
+		noteRefusals(env, r)
 		noteAdded(env, r)
 		return externalDiff(ctx, env, env.Getenv("KUBECTL_EXTERNAL_DIFF"), r)
 	}
@@ -161,6 +168,13 @@ func noteAdded(env *cli.Env, r *report.Plan) {
 	}
 }
 
+// noteRefusals prints the reasons of refusals to stderr, for an output that has no place for them.
+func noteRefusals(env *cli.Env, r *report.Plan) {
+	for _, line := range printers.RefusalLines(r) {
+		env.Note("%s", line)
+	}
+}
+
 // reviews reports whether the output has the content of the view "changes".
 func (o *viewOptions) reviews(env *cli.Env) bool {
 	return o.view == viewChanges || o.view == "" && cli.IsTerminal(env.Out) || o.output.Value == outputMarkdown || o.output.Value == outputHTML
@@ -171,7 +185,7 @@ func (o *viewOptions) brief(env *cli.Env) bool { return o.summary || o.table && 
 
 // showsReasons reports whether a reader of stderr has seen the reasons of refusals in the diff.
 func (o *viewOptions) showsReasons(env *cli.Env) bool {
-	return o.output.Value == "" && o.view != viewFields && !o.brief(env) && env.Getenv("KUBECTL_EXTERNAL_DIFF") == "" &&
+	return o.output.Value == "" && o.view != viewFields && env.Getenv("KUBECTL_EXTERNAL_DIFF") == "" &&
 		env.PagerCommand(env.Out, o.pager, "") == "" && cli.SameFile(env.Out, env.ErrOut)
 }
 

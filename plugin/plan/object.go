@@ -61,6 +61,9 @@ type Object struct {
 	Differences, Hidden []Difference
 	Diff                Diff
 	Masking             Masking
+	// Predecessor is the object of another name that had this object's place before, or nil. Its Diff
+	// compares the two. That Diff is empty for a versioned object, whose own Diff does so.
+	Predecessor *Object
 	// Added has the fields that people added to the live object.
 	Added []AddedField
 

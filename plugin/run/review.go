@@ -122,10 +122,10 @@ func refusalError(p *plan.Plan, shown bool) error {
 	}
 	var refused []string
 	for _, o := range p.Objects {
-		if o.Op == plan.OpRefuse || o.Op == plan.OpBlocked {
+		if o.Op.IsRefusal() {
 			reason := SeeAbove
 			if !shown {
-				reason = strings.ReplaceAll(apply.DescribeRefusal(o), "\n", "\n    ")
+				reason = strings.ReplaceAll(o.DescribeRefusal(), "\n", "\n    ")
 			}
 			refused = append(refused, fmt.Sprintf("%s: %s", o.Ref, reason))
 		}

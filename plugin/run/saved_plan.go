@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -9,8 +10,10 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // PlanKeyVariable is an environment variable with the secret key for the hashes in a saved plan.
@@ -43,8 +46,34 @@ func (p *Planned) Save(ctx context.Context, path string, flags map[string][]stri
 	if err := saved.Write(path, f); err != nil {
 		return err
 	}
+	if obstacle := p.describeObstacle(); obstacle != "" {
+		p.host.Say("Saved the plan, but apply would refuse %s\nResolve that, and save a new plan.", obstacle)
+		return nil
+	}
 	p.host.Say("Saved the plan. To apply it, run: %s apply --plan %s", p.host.Program, path)
 	return nil
+}
+
+// describeObstacle returns what apply would refuse, as the end of a sentence. It is empty if the
+// complete plan can be applied.
+func (p *Planned) describeObstacle() string {
+	whole := cmp.Or(p.refuseFindings(), p.Plan.OrderErr)
+	if !p.result.Planner.Policy.ChangeNamespace {
+		whole = cmp.Or(whole, p.refuseMoves())
+	}
+	if whole != nil {
+		return "it: " + strings.TrimSuffix(whole.Error(), "\nnothing was written")
+	}
+	var refused []object.Ref
+	for _, o := range p.Plan.Objects {
+		if o.Op.IsRefusal() {
+			refused = append(refused, o.Ref)
+		}
+	}
+	if len(refused) == 0 {
+		return ""
+	}
+	return wording.List(refused, maxRefusals) + "."
 }
 
 // makePlanFile returns the content of a plan file. keyFrom is the required source of the hash key; nil

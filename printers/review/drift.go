@@ -72,7 +72,7 @@ func (o layout) driftEntry(r DriftedObject) entry {
 			e.items = append(e.items, o.driftItem(r.Object, c))
 		}
 		e.facts = as(styleDrift, wording.Count(len(e.items), "field")+" drifted")
-		e.remark(styleBad, r.Reason)
+		e.remark(styleBad, r.ReasonBesidesConflicts())
 	}
 	return e
 }

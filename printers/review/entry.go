@@ -51,6 +51,8 @@ type item struct {
 	asLines bool
 	// shareable says that it may be shown once for all objects that have it.
 	shareable bool
+	// folds is the number of changes that the item stands for, or 0 for an ordinary item.
+	folds int
 }
 
 // describeObject describes one object.
@@ -79,6 +81,7 @@ func (o layout) describeObject(r report.Object) entry {
 		}
 	}
 	e.head(changes, o.Destroys)
+	o.addPredecessor(&e)
 	e.advise()
 	return e
 }
@@ -210,7 +213,7 @@ func (e *entry) countDrift(format string) {
 // advise adds the reason of a refusal with its solutions, and the notes of the plan.
 func (e *entry) advise() {
 	r := e.object
-	e.remark(styleBad, r.Reason)
+	e.remark(styleBad, r.ReasonBesidesConflicts())
 	if r.Op == plan.OpRefuse && conflicts(r) > 0 {
 		e.remark(styleNote, "Keep the live value: edit the files. Overwrite it: --force-conflicts.")
 		if tools := plan.OwnersToAdopt(r.Differences); len(tools) > 0 {
@@ -242,3 +245,8 @@ func (e *entry) remark(s style, text string) {
 }
 
 func conflicts(r report.Object) int { return r.CountVerdict(plan.VerdictConflict) }
+
+// showsMainFacts reports whether the entry is a new object without changes to show.
+func (e *entry) showsMainFacts() bool {
+	return e.object.Op == plan.OpCreate && (e.object.Predecessor == nil || e.object.Missing)
+}

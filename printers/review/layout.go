@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
@@ -43,9 +42,10 @@ func (o layout) stacked(left, right styled, column, indent int) []styled {
 	return out
 }
 
-// headLines shows the name and the facts of an entry.
+// headLines shows the name and the facts of an entry. A new object takes one line, but the subjects
+// of a binding aren't cut.
 func (o layout) headLines(e entry, column int) []styled {
-	if room := o.TerminalColumns() - e.title.width() - gap; e.object.Op == plan.OpCreate && room > wordContext {
+	if room := o.TerminalColumns() - e.title.width() - gap; e.showsMainFacts() && e.object.After["subjects"] == nil && room > wordContext {
 		e.facts = unstyled(printers.MiddleCut(e.facts.String(), room))
 	}
 	return o.stacked(e.title, e.facts, column, gap)

@@ -3,6 +3,7 @@ package review
 import (
 	"fmt"
 	"html"
+	"math"
 	"regexp"
 	"slices"
 	"sort"
@@ -17,17 +18,22 @@ const (
 	// mostMarkdown is below the 65,536 characters of a comment on GitHub. It is counted in bytes.
 	mostMarkdown = 65000
 	// markdownReserve is the room for the note about omitted entries.
-	markdownReserve = 300
+	markdownReserve = 400
 	// leastFolded is the number of bytes that each part keeps before whole parts are left out.
 	leastFolded = 600
 	// markdownColumns fit into a comment without scrolling.
 	markdownColumns = 100
+	// maxUnfoldedLines is the size of a small plan, which a comment shows unfolded.
+	maxUnfoldedLines = 50
 )
 
 // fold is a part of a comment. Without lines it has nothing to unfold.
 type fold struct {
 	summary string
 	lines   []string
+	// content is the YAML of a new object. It only gets the room that the lines of all parts leave.
+	content []string
+	open    bool
 }
 
 // Markdown prints a plan as a comment for a pull request, with the most urgent objects first. Text
@@ -40,7 +46,7 @@ func Markdown(r *report.Plan, o printers.Options) error {
 	}
 	var folds []fold
 	if notes := documentNotes(r, o); len(notes) > 0 {
-		folds = append(folds, fold{wording.Count(len(notes), "note"), notes})
+		folds = append(folds, fold{summary: wording.Count(len(notes), "note"), lines: notes})
 	}
 	for _, s := range printers.GroupAdded(r.Added, printers.RemoveAddedInPlan) {
 		f := fold{summary: "<b>" + s.Title + "</b>"}
@@ -50,20 +56,53 @@ func Markdown(r *report.Plan, o printers.Options) error {
 		folds = append(folds, f)
 	}
 	for _, e := range urgentFirst(share(layout{o}.entries(r))) {
-		f := fold{summary: "<b>" + codeElement(e.title.String()) + "</b> " + codeElement(e.facts.String())}
-		for _, line := range (layout{o}).itemLines(e) {
-			f.lines = append(f.lines, signedLine.ReplaceAllString(line.String(), "$2$1"))
+		f, err := layout{o}.newFold(e)
+		if err != nil {
+			return fmt.Errorf("print %s: %w", printers.ObjectTitle(e.object), err)
 		}
 		folds = append(folds, f)
 	}
+	unfoldIfSmall(folds)
 	p := printers.NewPrinter(o)
 	p.Write(head + fitFolds(folds, mostMarkdown-markdownReserve-len(head)))
 	return p.Flush()
 }
 
+// newFold returns the part for an entry. A refusal is unfolded. It starts with its reason, since a long
+// part loses its end.
+func (o layout) newFold(e entry) (fold, error) {
+	f := fold{summary: "<b>" + codeElement(e.title.String()) + "</b> " + codeElement(e.facts.String()), open: e.attention == attentionRefusal}
+	if f.open {
+		isReason := func(it item) bool { return it.remark.Style == styleBad }
+		isOther := func(it item) bool { return !isReason(it) }
+		e.items = append(slices.DeleteFunc(slices.Clone(e.items), isOther), slices.DeleteFunc(slices.Clone(e.items), isReason)...)
+	}
+	for _, line := range o.itemLines(e) {
+		f.lines = append(f.lines, signedLine.ReplaceAllString(line.String(), "$2$1$3"))
+	}
+	if !e.showsMainFacts() {
+		return f, nil
+	}
+	content, err := yamlLines(e.object)
+	for _, line := range content {
+		f.content = append(f.content, limitLength(line.String()))
+	}
+	return f, err
+}
+
+func unfoldIfSmall(folds []fold) {
+	lines := 0
+	for _, f := range folds {
+		lines += 1 + len(f.lines) + len(f.content)
+	}
+	for i := range folds {
+		folds[i].open = folds[i].open || lines <= maxUnfoldedLines
+	}
+}
+
 var (
 	// signedLine finds the sign of a line. It has to be in the first column to get its colour.
-	signedLine = regexp.MustCompile(`^( {6}| {2})([-+!])`)
+	signedLine = regexp.MustCompile(`^( {6}| {2})([-+!])( |$)`)
 	backticks  = regexp.MustCompile("`{3,}")
 )
 
@@ -75,27 +114,64 @@ func codeElement(text string) string {
 }
 
 // fitFolds shortens the longest parts until all fit. If that isn't enough, it leaves out the last.
+// The content of new objects gets the remaining room.
 func fitFolds(folds []fold, room int) string {
-	join := func(each int) (text string, shortened, dropped int) {
-		var b strings.Builder
-		for i, f := range folds {
+	fit := func(each int) (parts []string, size, shortened int) {
+		for _, f := range folds {
 			part, whole := f.markdown(each)
-			if b.Len()+len(part) > room {
-				return b.String(), shortened, len(folds) - i
+			if size+len(part) > room {
+				break
 			}
-			if b.WriteString(part); !whole {
+			if parts, size = append(parts, part), size+len(part); !whole {
 				shortened++
 			}
 		}
-		return b.String(), shortened, 0
+		return parts, size, shortened
 	}
-	tooLong := sort.Search(room, func(each int) bool { _, _, dropped := join(each); return dropped > 0 })
-	text, shortened, dropped := join(max(tooLong-1, leastFolded))
-	if shortened+dropped == 0 {
-		return text
+	tooLong := sort.Search(room, func(each int) bool { parts, _, _ := fit(each); return len(parts) < len(folds) })
+	parts, size, shortened := fit(max(tooLong-1, leastFolded))
+	var gaps []string
+	if dropped := len(folds) - len(parts); shortened+dropped > 0 {
+		gaps = append(gaps, fmt.Sprintf("%d of %d entries are shortened, and the last %d are left out. ", shortened, len(folds), dropped))
 	}
-	return text + fmt.Sprintf("> **This comment is incomplete:** %d of %d entries are shortened, and the last %d are left out. "+
-		"The first line counts all objects. `-o html` shows everything.\n", shortened, len(folds), dropped)
+	if cut := addContents(folds, parts, room-size); cut > 0 {
+		gaps = append(gaps, "The content of "+wording.Count(cut, "new object")+" is shortened or left out. ")
+	}
+	if gaps != nil {
+		parts = append(parts, "> **This comment is incomplete:** "+strings.Join(gaps, "")+"The first line counts all objects. `-o html` shows everything.\n")
+	}
+	return strings.Join(parts, "")
+}
+
+// addContents adds the content of new objects to their parts, the smallest first. Those that don't fit
+// share the last room. It returns their number.
+func addContents(folds []fold, parts []string, room int) (cut int) {
+	var order []int
+	complete := map[int]string{}
+	for i, f := range folds[:len(parts)] {
+		if len(f.content) > 0 {
+			order = append(order, i)
+			complete[i], _ = f.withContent().markdown(math.MaxInt)
+		}
+	}
+	slices.SortStableFunc(order, func(a, b int) int { return len(complete[a]) - len(complete[b]) })
+	for done, i := range order {
+		part := complete[i]
+		if len(part)-len(parts[i]) > room {
+			cut++
+			share := room / (len(order) - done)
+			if part, _ = folds[i].withContent().markdown(share - leastFolded/2); share < leastFolded || len(part)-len(parts[i]) > room {
+				continue
+			}
+		}
+		room, parts[i] = room-len(part)+len(parts[i]), part
+	}
+	return cut
+}
+
+func (f fold) withContent() fold {
+	f.lines = slices.Concat(f.lines, f.content)
+	return f
 }
 
 // markdown returns the part, with its lines cut to the given number of bytes.
@@ -112,5 +188,9 @@ func (f fold) markdown(most int) (text string, whole bool) {
 	for _, run := range backticks.FindAllString(body, -1) {
 		fence = max(fence, run+"`")
 	}
-	return "<details><summary>" + f.summary + "</summary>\n\n" + fence + "diff\n" + body + "\n" + fence + "\n\n</details>\n\n", over < 0
+	start := "<details>"
+	if f.open {
+		start = "<details open>"
+	}
+	return start + "<summary>" + f.summary + "</summary>\n\n" + fence + "diff\n" + body + "\n" + fence + "\n\n</details>\n\n", over < 0
 }

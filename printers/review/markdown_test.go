@@ -11,6 +11,7 @@ import (
 	"github.com/yuin/goldmark"
 	"github.com/yuin/goldmark/renderer/html"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/printertest"
 )
@@ -49,4 +50,46 @@ func TestLongCommentKeepsDeletions(t *testing.T) {
 	assert.LessOrEqual(t, len(text), 65000)
 	assert.Contains(t, text, "no longer in the files")
 	assert.Regexp(t, `incomplete.* of 1001 entries are shortened, and the last \d+ are left out`, text)
+}
+
+func newConfigMap(name string, lines int) report.Object {
+	return report.Object{Kind: "ConfigMap", Name: name, Op: plan.OpCreate, After: map[string]any{"v": strings.Repeat("line of "+name+"\n", lines)}}
+}
+
+func TestCommentHasTheContentOfNewObjects(t *testing.T) {
+	binding := report.Object{Kind: "RoleBinding", Name: "readers", Op: plan.OpCreate, After: printertest.Body(t,
+		"{roleRef: {name: admin}, subjects: [{kind: Group, name: interns}, {kind: ServiceAccount, namespace: ci, name: builder}]}")}
+	small := shownBy(t, Markdown, 0, binding)
+	assert.Regexp(t, `<details open><summary>.*grants admin, to Group interns, ServiceAccount ci/builder</code></summary>`, small)
+	assert.Contains(t, small, "+   name: interns\n")
+	assert.Contains(t, shownBy(t, Review, 70, binding), "Group interns, ServiceAccount ci/builder")
+
+	large := shownBy(t, Markdown, 0, binding, newConfigMap("a", 100))
+	assert.NotContains(t, large, "<details open>")
+	assert.NotContains(t, large, "incomplete")
+	assert.Equal(t, 100, strings.Count(large, "line of a"))
+}
+
+func TestContentOfNewObjectsOnlyGetsTheRemainingRoom(t *testing.T) {
+	for _, size := range [][2]int{{1, 20000}, {20, 500}, {300, 30}, {3000, 1}} {
+		all := []report.Object{updateOf("changed", "", strings.Repeat("a changed line\n", 500)), newConfigMap("tiny", 1)}
+		for i := range size[0] {
+			all = append(all, newConfigMap(fmt.Sprint("large-", i), size[1]))
+		}
+		text := shownBy(t, Markdown, 0, all...)
+		assert.LessOrEqual(t, len(text), mostMarkdown, size)
+		assert.Regexp(t, `incomplete.*The content of \d+ new objects? is shortened or left out`, text, size)
+		if size[0] <= 300 {
+			assert.Equal(t, 500, strings.Count(text, "a changed line"), size)
+			assert.Equal(t, len(all), strings.Count(text, "<b><code>"), size)
+			assert.Contains(t, text, "line of tiny", size)
+			assert.Contains(t, text, "line of large-", size)
+		}
+	}
+}
+
+func TestShortenedRefusalKeepsItsReason(t *testing.T) {
+	refused := updateOf("refused", "", strings.Repeat("a changed line\n", 10000))
+	refused.Op, refused.Reason = plan.OpBlocked, "the policy denies it"
+	assert.Regexp(t, `(?s)<details open>.*the policy denies it.*more lines`, shownBy(t, Markdown, 0, refused))
 }

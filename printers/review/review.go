@@ -26,16 +26,23 @@ func ReviewSummary(r *report.Plan, o printers.Options) error {
 	for i := range entries {
 		entries[i].items = nil
 	}
-	return printReview(r, entries, printers.NoteLines(r, o.ShowIgnored), o)
+	return printReview(r, entries, append(printers.RefusalLines(r), printers.NoteLines(r, o.ShowIgnored)...), o)
 }
 
-// entries describes the objects that change, have failed or are waited for.
+// entries describes the objects that change, have failed, are waited for or take another's place.
 func (o layout) entries(r *report.Plan) []entry {
 	var out []entry
+	successors := r.Successors()
 	for _, object := range r.Objects {
-		if object.Op != plan.OpNone || object.State != "" || o.ShowIgnored && len(object.Hidden) > 0 {
-			out = append(out, o.describeObject(object))
+		if object.Op == plan.OpNone && object.State == "" && object.Predecessor == nil && (!o.ShowIgnored || len(object.Hidden) == 0) {
+			continue
 		}
+		e := o.describeObject(object)
+		e.foldConsequences(successors)
+		if next := successors.Find(object.Kind, object.Namespace, object.Name); next != nil && object.Op == plan.OpDelete {
+			e.facts = as(styleOld, "succeeded by "+printers.CleanCell(next.Name))
+		}
+		out = append(out, e)
 	}
 	return out
 }

@@ -25,7 +25,7 @@ func (it item) signature() string {
 		return ""
 	}
 	c := it.change
-	return printers.CompactJSON([]any{formatPath(c.Path), it.label, it.remark.Text, c.Before.OK, c.Before.V, c.After.OK, c.After.V})
+	return printers.CompactJSON([]any{formatPath(c.Path), it.label, it.brief.String(), it.remark.Text, c.Before.OK, c.Before.V, c.After.OK, c.After.V})
 }
 
 // share moves the items that many objects have into entries of their own. An update without other
@@ -65,9 +65,14 @@ func share(all []entry) []entry {
 	return out
 }
 
-// fieldsIn counts the items that aren't remarks.
-func fieldsIn(items []item) int {
-	return len(slices.DeleteFunc(slices.Clone(items), func(it item) bool { return it.label == "" }))
+// fieldsIn counts the changed fields that items show.
+func fieldsIn(items []item) (n int) {
+	for _, it := range items {
+		if it.label != "" {
+			n += max(it.folds, 1)
+		}
+	}
+	return n
 }
 
 // sharing has the items that the same objects share.

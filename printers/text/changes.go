@@ -15,6 +15,9 @@ func (p *printer) changes(r *report.Plan) error {
 		if err := p.block(o); err != nil {
 			return fmt.Errorf("print %s: %w", printers.ObjectTitle(o), err)
 		}
+		if err := p.predecessor(o); err != nil {
+			return fmt.Errorf("print %s: %w", printers.ObjectTitle(o), err)
+		}
 		if p.Options.ShowIgnored && len(o.Hidden) > 0 {
 			p.printIgnored(o)
 		}
@@ -49,6 +52,40 @@ func (p *printer) block(o report.Object) error {
 		p.Note("not verified by the server: " + printers.CleanParagraph(o.Unverified, "    "))
 	}
 	return nil
+}
+
+// predecessor prints the changes since the predecessor of an object, below the object's own block.
+func (p *printer) predecessor(o report.Object) error {
+	if o.Predecessor == nil {
+		return nil
+	}
+	changed, ok := o.SincePredecessor()
+	if !ok {
+		p.Note("a new version: the diff is against " + printers.CleanCell(o.Predecessor.Name))
+		return nil
+	}
+	before, after, err := printers.EncodePair(changed)
+	if err != nil {
+		return err
+	}
+	if o.Op == plan.OpNone {
+		p.heading(printers.HeadingWord(o), o)
+	}
+	rows := printers.NewRows(before.Lines, after.Lines, linediff.Compare(before.Lines, after.Lines), p.Options.Context)
+	printers.MarkChanges(rows)
+	p.Note(describePredecessor(o, len(rows) > 0))
+	for _, r := range rows {
+		p.DiffRow(r)
+	}
+	return nil
+}
+
+func describePredecessor(o report.Object, differs bool) string {
+	text := "it takes the place of " + printers.CleanCell(o.Predecessor.Name)
+	if differs {
+		return text + ", with these changes:"
+	}
+	return text + ", with the same content"
 }
 
 // printExplanations prints the reason for the verdict on each path of an object.

@@ -16,7 +16,7 @@ func Fields(r *report.Plan, o printers.Options) error {
 	p := newPrinter(o)
 	for _, obj := range r.Objects {
 		hidden := o.ShowIgnored && len(obj.Hidden) > 0
-		if obj.Op == plan.OpNone && !hidden {
+		if obj.Op == plan.OpNone && !hidden && obj.Predecessor == nil {
 			continue
 		}
 		p.heading(printers.HeadingWord(obj), obj)
@@ -25,6 +25,9 @@ func Fields(r *report.Plan, o printers.Options) error {
 			p.fieldLine(d)
 		}
 		p.printExplanations(obj)
+		if err := p.predecessor(obj); err != nil {
+			return fmt.Errorf("print %s: %w", printers.ObjectTitle(obj), err)
+		}
 		if hidden {
 			for _, d := range obj.Hidden {
 				p.fieldLine(d)

@@ -18,7 +18,7 @@ import (
 // counts the other differences, because nothing of the object is written.
 func (p *printer) printConflicts(o report.Object) {
 	p.heading(string(o.Op), o)
-	p.reason(o.Reason)
+	p.reason(o.ReasonBesidesConflicts())
 	contested := 0
 	for _, d := range o.Differences {
 		if d.Verdict != plan.VerdictConflict {
@@ -56,7 +56,7 @@ func ownersHave(authors []compare.Author) string {
 // printImmutable prints an object with changes to immutable fields.
 func (p *printer) printImmutable(o report.Object) {
 	p.heading(string(o.Op), o)
-	p.reason(o.Reason)
+	p.reason(o.ReasonBesidesConflicts())
 	immutable := 0
 	for _, d := range o.Differences {
 		if d.Verdict != plan.VerdictImmutable {

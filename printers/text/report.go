@@ -1,6 +1,8 @@
 package text
 
 import (
+	"strings"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
@@ -19,10 +21,14 @@ func Report(r *report.Plan, o printers.Options) error {
 	return p.Flush()
 }
 
-// Summary prints the table of operations and the notes, without blocks.
+// Summary prints the table of operations, the reasons of refusals and the notes, without blocks.
 func Summary(r *report.Plan, o printers.Options) error {
 	p := newPrinter(o)
 	p.summary(r)
+	if lines := printers.RefusalLines(r); len(lines) > 0 {
+		p.Part()
+		p.Line(strings.Join(lines, "\n"))
+	}
 	p.notes(r)
 	return p.Flush()
 }

@@ -30,6 +30,11 @@ func Against(desired, base []object.Object, config *rules.Config, secrets *mask.
 			out.Objects = append(out.Objects, deleted)
 		}
 	}
+	for o, ref := range findPredecessors(out.Objects[:len(desired)], out.Objects[len(desired):]) {
+		if body := old[ref]; body != nil {
+			setPredecessor(o, &plan.Object{Ref: ref, Live: body}, body)
+		}
+	}
 	return out
 }
 

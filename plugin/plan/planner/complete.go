@@ -15,6 +15,7 @@ import (
 //   - checkDeletions: a deletion or replacement would also delete claims, or objects that must stay.
 func complete(ctx context.Context, d *draft) error {
 	guards := newGuards(ctx, d) // they must know the omitted objects too
+	pairPredecessors(ctx, d)
 	if err := omitUnselected(d); err != nil {
 		return err
 	}

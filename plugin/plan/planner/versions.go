@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -181,7 +182,7 @@ func diffPreviousVersion(ctx context.Context, t *target, desired map[string]any)
 	}
 	t.Differences = judgeWithoutOwners(compare.Bodies(desired, last, live, t.schema, !object.IsBuiltIn(t.Ref.Group), t.planner.Policy.Excluded).Findings)
 	t.Diff.Before, t.Diff.After = compare.Sides(compare.WithoutStatus(live), compare.WithoutStatus(desired), desired, last, t.schema, false)
-	t.note(fmt.Sprintf("a new version: the diff is against %s", t.previous.ref.Name))
+	t.Predecessor = &plan.Object{Ref: t.previous.ref}
 }
 
 func withName(body map[string]any, name string) map[string]any {

@@ -103,6 +103,9 @@ func (b builder) object(o *plan.Object) Object {
 		out.Origin, labelled = o.Desired.Origin.String(), o.Desired.Body
 	}
 	out.names, out.allLabels, out.Labels = o.Mapping.Names, readLabels(labelled), visibleLabels(labelled, masker)
+	if o.Op.IsRefusal() {
+		out.Reason = o.DescribeRefusal()
+	}
 	if o.Err != nil {
 		out.Reason, out.failure = o.Err.Error(), o.Failure()
 		out.ScopeUnknown = o.Ref.Namespace == "" && plan.IsUnserved(o.Err)
@@ -119,6 +122,7 @@ func (b builder) object(o *plan.Object) Object {
 		out.Name = plan.GeneratedValue
 	}
 	out.Differences = maskDifferences(markAdded(o, masker), out.Before, out.After, masker, o)
+	out.Predecessor = b.predecessor(o)
 	out.Hidden = maskDifferences(o.Hidden, nil, nil, masker, o)
 	return out
 }

@@ -49,10 +49,23 @@ func (o Object) MainFacts() []Fact {
 		count("egress rule", len(asList(spec["egress"])))
 	}
 	add("grants", object.Field(body, "roleRef", "name"))
+	add("to", nameSubjects(body["subjects"])...)
 	count("key", len(asMap(body["data"]))+len(asMap(body["stringData"]))+len(asMap(body["binaryData"])))
 	count("rule", len(asList(body["rules"])))
 	count("webhook", len(asList(body["webhooks"])))
 	return facts
+}
+
+// nameSubjects returns the kind and name of each subject of a binding.
+func nameSubjects(subjects any) []any {
+	var out []any
+	for _, subject := range asList(subjects) {
+		name := strings.TrimPrefix(itemName(subject, "namespace")+"/", "/") + itemName(subject, "name")
+		if text := strings.TrimSpace(itemName(subject, "kind") + " " + name); text != "" {
+			out = append(out, text)
+		}
+	}
+	return out
 }
 
 // collectField returns one field of every item of a list.

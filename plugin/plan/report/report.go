@@ -71,12 +71,22 @@ type Object struct {
 	// last apply. Before is nil for a creation, and After is nil for a deletion.
 	Before map[string]any `json:"before,omitempty"`
 	After  map[string]any `json:"after,omitempty"`
+	// Predecessor is set for a generated or versioned object that takes the place of another one.
+	Predecessor *Predecessor `json:"predecessor,omitempty"`
 	// allLabels includes the masked labels, which selections need. It is nil in a report from a file.
 	allLabels map[string]string
 	// names are the cluster's other names for the kind.
 	names []string
 	// failure is set if the object couldn't be planned. It has the object's name.
 	failure error
+}
+
+// ReasonBesidesConflicts is Reason for the views that show each conflict themselves.
+func (o Object) ReasonBesidesConflicts() string {
+	if o.Reason == plan.DescribeConflicts(o.Differences) {
+		return ""
+	}
+	return o.Reason
 }
 
 // RecordOnly is a manifest whose objects are unchanged but whose record must be written.

@@ -1,0 +1,160 @@
+package planner
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+)
+
+// pairPredecessors compares each generated ConfigMap and Secret with the one that had its place
+// before. It only adds to what the views show, and changes no operation.
+func pairPredecessors(ctx context.Context, d *draft) {
+	var removed []*plan.Object
+	for _, e := range d.removed {
+		if isConfig(e.ref) && d.live[e.ref] != nil && e.movedTo == "" {
+			removed = append(removed, newDeletion(d, e))
+		}
+	}
+	refs := findPredecessors(d.plan.Objects, removed)
+	for _, t := range d.targets {
+		ref, found := refs[t.Object]
+		if !found {
+			continue
+		}
+		live := d.live[ref]
+		if live == nil { // no record lists it, for example without --manifest
+			var err error
+			if live, err = getOne(ctx, d.planner.Cluster, t.Mapping, ref); err != nil {
+				t.note(fmt.Sprintf("not compared with %s: %s", ref.Name, t.Scrub(err.Error())))
+			}
+		}
+		if live != nil {
+			entry, _ := d.inputs[slices.IndexFunc(d.inputs, func(in Input) bool { return in.Manifest == t.Manifest })].findEntry(ref)
+			setPredecessor(t.Object, &plan.Object{Ref: ref, Live: live.Object, Masking: newMasking(d.planner, entry)}, entry.LastApplied())
+		}
+	}
+}
+
+// findPredecessors returns the predecessor of each desired ConfigMap and Secret that has one. A
+// reference that changes to the object names it. Without such a reference, the predecessor is the
+// newest removed object whose name differs only in the hash.
+func findPredecessors(desired, removed []*plan.Object) map[*plan.Object]object.Ref {
+	configs, families := map[object.Ref]*plan.Object{}, map[object.Ref]int{}
+	for _, o := range desired {
+		if isConfig(o.Ref) {
+			configs[o.Ref] = o
+			families[withoutSuffix(o.Ref)]++
+		}
+	}
+	out, renames := map[*plan.Object]object.Ref{}, findRenamedReferences(desired, configs)
+	isRemoved, newest := map[object.Ref]bool{}, map[object.Ref]*plan.Object{}
+	for _, o := range removed {
+		isRemoved[o.Ref] = true
+		if family := withoutSuffix(o.Ref); hasHash(o.Ref) && (newest[family] == nil || isNewer(o, newest[family])) {
+			newest[family] = o
+		}
+	}
+	for ref, o := range configs {
+		old, isReferenced := renames[ref]
+		family := withoutSuffix(ref)
+		switch last := newest[family]; {
+		case o.Predecessor != nil || o.Op == plan.OpError:
+		case isReferenced && (isRemoved[old] || hasHash(old)):
+			out[o] = old
+		case o.Op == plan.OpCreate && !o.Missing && hasHash(ref) && families[family] == 1 && last != nil && last.Manifest == o.Manifest:
+			out[o] = last.Ref
+		}
+	}
+	return out
+}
+
+// findRenamedReferences maps ConfigMaps and Secrets to the similar name that a changed object has
+// in their place now. The object with that name isn't desired.
+func findRenamedReferences(desired []*plan.Object, configs map[object.Ref]*plan.Object) map[object.Ref]object.Ref {
+	out := map[object.Ref]object.Ref{}
+	for _, o := range desired {
+		if len(configs) == 0 || o.Ref.Namespace == "" || len(o.Differences) == 0 {
+			continue
+		}
+		for _, c := range (report.Object{Before: o.Diff.Before, After: o.Diff.After}).Changes() {
+			before, after, isText := c.Texts()
+			for _, kind := range []string{"ConfigMap", "Secret"} {
+				old := object.Ref{Kind: kind, Namespace: o.Ref.Namespace, Name: before}
+				next := object.Ref{Kind: kind, Namespace: o.Ref.Namespace, Name: after}
+				if isText && configs[next] != nil && configs[old] == nil && isSameFamily(old, next) {
+					out[next] = old
+				}
+			}
+		}
+	}
+	return out
+}
+
+func isConfig(ref object.Ref) bool {
+	return ref.Group == "" && (ref.Kind == "ConfigMap" || ref.Kind == "Secret")
+}
+
+// hashSuffix matches the hash of kustomize, or a hexadecimal one.
+var hashSuffix = regexp.MustCompile(`-([2456789bcdfghkmt]{10}|[0-9a-f]{6,64})$`)
+
+func hasHash(ref object.Ref) bool { return hashSuffix.MatchString(ref.Name) }
+
+func withoutSuffix(ref object.Ref) object.Ref {
+	if at := strings.LastIndex(ref.Name, "-"); at > 0 {
+		ref.Name = ref.Name[:at]
+	}
+	return ref
+}
+
+// isSameFamily reports whether two names differ only in their last part, which one of them may lack.
+func isSameFamily(a, b object.Ref) bool {
+	return withoutSuffix(a) == withoutSuffix(b) || withoutSuffix(a) == b || a == withoutSuffix(b)
+}
+
+func isNewer(a, b *plan.Object) bool {
+	first, second := (&unstructured.Unstructured{Object: a.Live}).GetCreationTimestamp(), (&unstructured.Unstructured{Object: b.Live}).GetCreationTimestamp()
+	if !first.Equal(&second) {
+		return second.Before(&first)
+	}
+	// Times have no fractions of a second.
+	return len(a.ResourceVersion) > len(b.ResourceVersion) || len(a.ResourceVersion) == len(b.ResourceVersion) && a.ResourceVersion > b.ResourceVersion
+}
+
+// setPredecessor compares an object with its predecessor. applied is the last apply of the
+// predecessor, or nil. It compares all keys, but only those labels and annotations that were in the files.
+func setPredecessor(o, old *plan.Object, applied map[string]any) {
+	live, desired := withName(compare.Normalize(old.Live), o.Ref.Name), compare.NormalizeApplied(o.Desired.Body)
+	if applied != nil {
+		applied = compare.NormalizeApplied(applied)
+	}
+	compared := fields.Copy(desired)
+	if applied != nil {
+		compared["metadata"] = applied["metadata"]
+	}
+	var addedByHand []object.Path
+	for _, field := range []string{"data", "binaryData"} {
+		keys := fields.MapAt(live, field)
+		if keys != nil {
+			compared[field] = keys
+		}
+		for key := range keys {
+			if applied != nil && !fields.Get(fields.MapAt(applied, field), key).OK {
+				addedByHand = append(addedByHand, object.Path{field, key})
+			}
+		}
+	}
+	old.Masking.Recorded = append(old.Masking.Recorded, mask.HidePaths(old.Ref, addedByHand)...)
+	old.Diff.Before, old.Diff.After = compare.Sides(live, desired, desired, compared, nil, false)
+	o.Predecessor = old
+}

@@ -1,0 +1,63 @@
+package plan
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+)
+
+// maxConflictsNamed limits the fields in the description of a refusal.
+const maxConflictsNamed = 5
+
+// IsRefusal reports whether the operation leaves an object unwritten because of a conflict, a guard
+// or the server.
+func (op Op) IsRefusal() bool { return op == OpRefuse || op == OpBlocked }
+
+// DescribeConflicts explains a refusal by its conflicts. It names the fields and their owners, and
+// --adopt if that flag resolves them. It contains no values, and is empty without conflicts.
+func DescribeConflicts(list []Difference) string {
+	owners := ListConflicts(list)
+	if owners == "" {
+		return ""
+	}
+	if tools := OwnersToAdopt(list); len(tools) > 0 {
+		separator := ": "
+		if strings.Contains(owners, "\n") {
+			separator = "\n"
+		}
+		owners += separator + "use --adopt to take over the fields that " + strings.Join(tools, " and ") + " applied server-side"
+	}
+	return "conflict" + owners
+}
+
+// ListConflicts returns the end of a sentence that names the conflicting fields with their managers.
+func ListConflicts(list []Difference) string {
+	var fields []string
+	for _, d := range list {
+		if d.Verdict != VerdictConflict {
+			continue
+		}
+		managers := make([]string, 0, len(d.Authors))
+		for _, a := range d.Authors {
+			managers = append(managers, strconv.Quote(a.Manager))
+		}
+		fields = append(fields, strings.TrimPrefix(d.Path, ".")+" is owned by "+strings.Join(managers, ", "))
+	}
+	switch more := len(fields) - maxConflictsNamed; {
+	case len(fields) == 0:
+		return ""
+	case len(fields) == 1:
+		return " (" + fields[0] + ")"
+	case more > 1:
+		fields = append(fields[:maxConflictsNamed], fmt.Sprintf("and %d more", more))
+	}
+	return ":\n" + strings.Join(fields, "\n")
+}
+
+// DescribeRefusal explains why the plan refuses the object.
+func (o *Object) DescribeRefusal() string {
+	if o.Reason != "" {
+		return o.Reason
+	}
+	return DescribeConflicts(o.Differences)
+}
