@@ -3,6 +3,7 @@ package chart
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	"helm.sh/helm/v4/pkg/chart/common"
@@ -35,14 +36,20 @@ func (c *Chart) render(ctx context.Context, r Request) (*Result, error) {
 		return nil, err
 	}
 	files := prepared.files() // before addRoots adds a template
-	guardTemplates(prepared.chart)
+	generating := &generators{sample: r.Sample}
+	funcs := generating.funcs()
+	funcs[guardFunc] = guardText
+	if r.DebugFunctions {
+		rewriteTemplates(prepared.chart, rewriteDebugCalls)
+		maps.Copy(funcs, r.Debug.funcs())
+		funcs[guardFunc] = func(text string) (string, error) { return guardText(rewriteDebugCalls(text)) }
+	}
+	rewriteTemplates(prepared.chart, guardCalls)
 	addRoots(prepared.chart)
 	top, _ := prepared.values["Values"].(common.Values)
 	seen := object.Copy(map[string]any(top)) // templates may change their values
 	asked := &lookups{ctx: ctx, answer: r.Lookup}
-	generating := &generators{sample: r.Sample}
-	funcs := generating.funcs()
-	funcs["lookup"], funcs[guardFunc], funcs[rootsFunc] = asked.lookup, guardText, rootsFrom(r.Roots)
+	funcs["lookup"], funcs[rootsFunc] = asked.lookup, rootsFrom(r.Roots)
 	e := engine.Engine{Strict: r.Strict, CustomTemplateFuncs: funcs}
 	texts, err := e.RenderWithContext(ctx, prepared.chart, prepared.values)
 	if err != nil {

@@ -34,6 +34,10 @@ type Request struct {
 	// LongNames accepts release names with dots and with more than 53 characters, which
 	// is Helm's limit.
 	LongNames bool
+	// DebugFunctions adds Nelm's functions dump_debug, printf_debug, include_debug and tpl_debug.
+	DebugFunctions bool
+	// Debug receives their output. It may be nil.
+	Debug DebugFunc `cbor:"-"` // package apart discards the output
 }
 
 // Release holds the values that templates read from .Release.

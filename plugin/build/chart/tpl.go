@@ -21,14 +21,14 @@ const (
 	maxTplDepth = 100
 )
 
-// guardTemplates rewrites the templates of a chart and its sub-charts.
-func guardTemplates(c *helmchart.Chart) {
+// rewriteTemplates rewrites the templates of a chart and its sub-charts.
+func rewriteTemplates(c *helmchart.Chart, rewrite func(string) string) {
 	c.Templates = slices.Clone(c.Templates)
 	for i, t := range c.Templates {
-		c.Templates[i] = &common.File{Name: t.Name, Data: []byte(guardCalls(string(t.Data)))}
+		c.Templates[i] = &common.File{Name: t.Name, Data: []byte(rewrite(string(t.Data)))}
 	}
 	for _, child := range c.Dependencies() {
-		guardTemplates(child)
+		rewriteTemplates(child, rewrite)
 	}
 }
 
@@ -59,6 +59,11 @@ func guardCalls(text string) string {
 	if !strings.Contains(text, "tpl") {
 		return text
 	}
+	return rewriteActions(text, guardAction)
+}
+
+// rewriteActions calls rewrite with the text after each "{{". rewrite returns the text after the action.
+func rewriteActions(text string, rewrite func(out *strings.Builder, text string) string) string {
 	var out strings.Builder
 	for {
 		before, action, found := strings.Cut(text, "{{")
@@ -66,7 +71,7 @@ func guardCalls(text string) string {
 			return out.String()
 		}
 		out.WriteString("{{")
-		text = guardAction(&out, action)
+		text = rewrite(&out, action)
 	}
 }
 

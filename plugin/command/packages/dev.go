@@ -52,7 +52,7 @@ The command needs no controller. Ctrl-C removes the instance.`,
 		Example: fmt.Sprintf("  %s packages dev ./shop -n sandbox --settings settings.yaml", env.Name),
 		Args:    oneArg("DIR"), ValidArgsFunction: completeDirectory,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o.sources = args[0]
+			o.sources, o.lint.sources = args[0], args[0]
 			return o.run(cmd.Context(), env)
 		},
 	}

@@ -1,8 +1,10 @@
 package packages
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"os"
 
 	"github.com/spf13/cobra"
 
@@ -22,6 +24,9 @@ type lintOptions struct {
 	hooks    hookOptions
 	strict   bool
 	output   cli.Output
+	config   string
+	// sources is the original directory if the package is a copy that will be installed.
+	sources string
 }
 
 func newLint(env *cli.Env) *cobra.Command {
@@ -33,7 +38,7 @@ func newLint(env *cli.Env) *cobra.Command {
 It runs the hooks with --config or "hook config" to read their configuration.
 PACKAGE defaults to the current directory.
 The exit code is 1 for errors, and with --strict also for warnings.
-See docs/packages.md for the rules.`,
+.pkglint.yaml lowers or switches off rules. See docs/packages.md for the rules.`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 && hasDefinition(".") {
 				return nil
@@ -54,6 +59,7 @@ See docs/packages.md for the rules.`,
 	o.platform.addFlags(cmd)
 	o.hooks.addFlags(cmd)
 	cmd.Flags().BoolVar(&o.strict, "strict", false, "Fail on warnings too")
+	cmd.Flags().StringVar(&o.config, "lint-config", "", "File that lowers or switches off rules (default: the nearest "+lint.ConfigFile+")")
 	o.output.AddFlag(cmd, &report.Findings{})
 	return cmd
 }
@@ -76,8 +82,13 @@ func (o *lintOptions) inspect(ctx context.Context, env *cli.Env) (*report.Findin
 	if err != nil {
 		return nil, err
 	}
+	config, configFindings, err := o.readConfig(p.Origin.Directory == "")
+	if err != nil {
+		return nil, fmt.Errorf("read the lint configuration: %w", err)
+	}
 	result, err := lint.Inspect(ctx, p.Bundle, lint.Inspection{
 		Dir: p.Dir, Findings: findings, Settings: settings, Loader: loader, Request: request,
+		Config: config, ConfigFindings: configFindings, Placeholders: o.sources == "",
 	})
 	if err != nil {
 		return nil, err
@@ -86,6 +97,26 @@ func (o *lintOptions) inspect(ctx context.Context, env *cli.Env) (*report.Findin
 		result.Package = o.of.bundle
 	}
 	return result, nil
+}
+
+// readConfig reads --lint-config, or else the nearest configuration. A built package has no
+// directory, so the search starts in the current one.
+func (o *lintOptions) readConfig(isBuilt bool) (config lint.Config, findings []report.Finding, err error) {
+	file, dir := o.config, cmp.Or(o.sources, o.of.bundle)
+	if isBuilt {
+		dir = "."
+	}
+	if file == "" {
+		if file, err = lint.FindConfig(dir); file == "" {
+			return nil, nil, err
+		}
+	}
+	data, err := os.ReadFile(file)
+	if err != nil {
+		return nil, nil, err
+	}
+	config, findings = lint.ParseConfig(data, file, isBuilt)
+	return config, findings, nil
 }
 
 func (o *lintOptions) run(ctx context.Context, env *cli.Env) error {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/lint"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/pack"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/repository"
@@ -34,7 +35,9 @@ func newBuild(env *cli.Env) *cobra.Command {
 		Short: "Build a package's images in an OCI layout directory",
 		Long: `Builds the bundle image and the metadata image of a package in an OCI layout directory.
 The same files and version give the same digests everywhere. VERSION defaults to the
-version in package.yaml. To send the images to a registry, use "packages push".`,
+version in package.yaml, and may be a pre-release such as v1.2.0-rc.1. The command doesn't build
+container images or compile hooks, and refuses a package that lacks them.
+To send the images to a registry, use "packages push".`,
 		Args:              oneArg("DIR"),
 		ValidArgsFunction: completeDirectory,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -127,6 +130,9 @@ func (o *publishOptions) build(ctx context.Context, env *cli.Env, client *regist
 		return nil, err
 	}
 	defer closePackage(env, p)
+	if err := checkBuilt(ctx, env, p.Bundle); err != nil {
+		return nil, err
+	}
 	images, findings, err := pack.Build(p.FS, pack.Options{Version: version})
 	warnFindings(env, bundle.Warnings(findings))
 	if err != nil {
@@ -136,6 +142,22 @@ func (o *publishOptions) build(ctx context.Context, env *cli.Env, client *regist
 		env.Note("skipped: %s (%s)", left.Path, left.Reason)
 	}
 	return images, nil
+}
+
+// checkBuilt refuses a source tree whose images or hooks aren't built yet.
+func checkBuilt(ctx context.Context, env *cli.Env, b *bundle.Bundle) error {
+	var missing []string
+	for _, f := range lint.CheckBuilt(ctx, b) {
+		if text := f.Place() + ": " + f.Text; f.Severity == report.Error {
+			missing = append(missing, text)
+		} else {
+			env.Warn(text)
+		}
+	}
+	if len(missing) > 0 {
+		return fmt.Errorf("package %s is incomplete, so nothing was written:\n  %s", b.Definition.Name, strings.Join(missing, "\n  "))
+	}
+	return nil
 }
 
 // rootOf returns the repository without the name of the package.

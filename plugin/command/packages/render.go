@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 
@@ -17,6 +18,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/inspect/remote"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
 type renderOptions struct {
@@ -26,6 +28,7 @@ type renderOptions struct {
 	platform    platformOptions
 	maintenance bool
 	upgrade     bool
+	debug       bool
 	output      cli.Output
 }
 
@@ -70,6 +73,7 @@ Secret values are masked in both cases.`,
 	f := cmd.Flags()
 	f.BoolVar(&o.maintenance, "maintenance", false, "Add the maintenance mode label")
 	f.BoolVar(&o.upgrade, "upgrade", false, "Render as an upgrade (.Release.IsUpgrade), not an install")
+	f.BoolVar(&o.debug, "debug-templates", false, "Print the output of dump_debug, printf_debug, include_debug and tpl_debug to standard error")
 	o.output.AddFlag(cmd, &report.Objects{}).Usage += " (default: a stream of YAML documents)"
 	return cmd
 }
@@ -99,6 +103,10 @@ func (o *renderOptions) run(ctx context.Context, env *cli.Env) error {
 		return err
 	}
 	defer closePackage(env, p)
+	if unbuilt := slices.Sorted(maps.Values(p.UnbuiltImages())); len(unbuilt) > 0 {
+		env.Note("not built yet, so the digests are placeholders: %s", strings.Join(unbuilt, ", "))
+		p.Bundle = p.WithPlaceholders()
+	}
 	prepared, err := o.in.prepareAndValidate(ctx, env, p)
 	if err != nil {
 		return err
@@ -111,6 +119,12 @@ func (o *renderOptions) run(ctx context.Context, env *cli.Env) error {
 	request.Maintenance = o.maintenance
 	if o.upgrade {
 		request.Revision = 2
+	}
+	if o.debug {
+		request.ShowSecrets = o.in.showSecrets
+		request.Debug = func(function, text string) {
+			env.Note("%s: %s", function, printers.CleanParagraph(strings.TrimSpace(text), "  "))
+		}
 	}
 	result, err := prepared.Render(ctx, request)
 	if err != nil {

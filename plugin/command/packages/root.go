@@ -63,6 +63,14 @@ func (o *registryOptions) addOfflineFlag(cmd *cobra.Command) {
 
 // client creates a client without sending a request.
 func (o *registryOptions) client(env *cli.Env) (*registry.Client, error) {
+	options, err := o.options(env)
+	if err != nil {
+		return nil, err
+	}
+	return registry.New(options)
+}
+
+func (o *registryOptions) options(env *cli.Env) (registry.Options, error) {
 	home, err := os.UserHomeDir()
 	if err != nil {
 		home = "" // without a home directory, no credential files are read
@@ -73,14 +81,14 @@ func (o *registryOptions) client(env *cli.Env) (*registry.Client, error) {
 	}
 	options, err := registry.FromEnvironment(env.Getenv, home, cache)
 	if err != nil {
-		return nil, err
+		return options, err
 	}
 	if o.caFile != "" {
 		options.CAFile = o.caFile
 	}
 	options.PlainHTTP, options.Insecure, options.Offline = o.plainHTTP, o.insecure, o.offline
 	options.UserAgent, options.Warn = env.UserAgent(), env.Warn
-	return registry.New(options)
+	return options, nil
 }
 
 // packageOptions select a package and one of its instances.

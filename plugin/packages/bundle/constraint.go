@@ -2,6 +2,7 @@ package bundle
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 
 	"github.com/Masterminds/semver/v3"
@@ -71,8 +72,24 @@ func coreVersion(text string) (*semver.Version, error) {
 	return semver.New(v.Major(), v.Minor(), v.Patch(), "", ""), nil
 }
 
-// IsVersion reports whether a text is a valid tag for a version of a package:
-// vMAJOR.MINOR.PATCH, without a suffix.
+// preRelease matches the suffix of a pre-release that may be part of an object's name.
+var preRelease = regexp.MustCompile(`^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$`)
+
+// maxVersionBytes is the limit for the value of a label.
+const maxVersionBytes = 63
+
+// IsPackageVersion reports whether a text is a valid tag for a version of a package:
+// vMAJOR.MINOR.PATCH, or a pre-release in lower case such as v1.2.3-rc.1.
+func IsPackageVersion(text string) bool {
+	core, suffix, isPreRelease := strings.Cut(text, "-")
+	if !isPreRelease {
+		return IsVersion(text)
+	}
+	_, err := semver.StrictNewVersion(strings.TrimPrefix(text, "v"))
+	return err == nil && IsVersion(core) && preRelease.MatchString(suffix) && len(text) <= maxVersionBytes
+}
+
+// IsVersion reports whether a text is vMAJOR.MINOR.PATCH, without a suffix.
 func IsVersion(text string) bool {
 	rest, ok := strings.CutPrefix(text, "v")
 	if !ok {

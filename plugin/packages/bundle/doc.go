@@ -25,6 +25,7 @@
 //	templates/, charts/       a chart; Chart.yaml is optional. A package with neither
 //	                          templates/ nor Chart.yaml renders nothing
 //	hooks/                    programs
+//	images/NAME/              sources of an image; only in a source tree
 //	changelog.yaml, docs/, oss.yaml, icon   for catalogues
 //
 // # Invariants

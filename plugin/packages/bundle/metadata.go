@@ -59,7 +59,7 @@ func (r *bundleReader) version(into *string) error {
 	if *into == "" && p.Findings() == 0 {
 		p.Found(value, "", "version is missing")
 	}
-	if *into != "" && !IsVersion(*into) {
+	if *into != "" && !IsPackageVersion(*into) {
 		p.Found(value, "version", "wanted vMAJOR.MINOR.PATCH, found %q", *into)
 	}
 	r.findings = append(r.findings, p.findings()...)

@@ -91,7 +91,7 @@ func (p *parser) label(value *yamlio.Node, at string) string {
 
 func (p *parser) version(value *yamlio.Node, at string) string {
 	version := p.Filled(value, at)
-	if version == "" || version == devVersion || IsVersion(version) {
+	if version == "" || version == devVersion || IsPackageVersion(version) {
 		return version
 	}
 	if _, err := coreVersion(version); err != nil {

@@ -22,6 +22,8 @@
 //	.Release.Name                            NAMESPACE.INSTANCE
 //	.Capabilities, .Chart, .Files, .Template as in Helm
 //
+// Templates have Nelm's debug functions; see Request.Debug.
+//
 // Numbers are float64 if that doesn't change them, as on the platform and in Helm.
 //
 // # What always holds

@@ -48,6 +48,10 @@ type Request struct {
 	Maintenance bool
 	// Sizes are spec.resourceRequests.
 	Sizes []api.ResourceRequest
+	// Debug receives the output of debug functions, also if rendering fails. It may be nil. Known
+	// secrets are masked, unless ShowSecrets is set.
+	Debug       chart.DebugFunc
+	ShowSecrets bool
 }
 
 // maxInstanceName is the maximum length of an application's name.

@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -82,7 +83,13 @@ func (t *Template) Render(ctx context.Context, r Request) (*Result, error) {
 	if r.Lookup != nil {
 		r.Lookup = answers.Record(r.Lookup)
 	}
-	result, err := t.render(ctx, r)
+	var log debugLog
+	logged := r
+	if r.Debug != nil {
+		logged.Debug = log.add
+	}
+	result, err := t.render(ctx, logged)
+	log.flush(r, result, answers.Objects())
 	if err == nil {
 		result.Secrets = answers.Secrets(result.All())
 		err = result.resize(r.Sizes)
@@ -123,13 +130,24 @@ func (t *Template) render(ctx context.Context, r Request) (*Result, error) {
 		Release: chart.Release{
 			Name: r.Instance.String(), Namespace: r.Instance.Namespace, Revision: r.Revision, Upgrade: r.Revision > 1,
 		},
-		Values: chart.Numbers(r.Values), Capabilities: r.Capabilities, Roots: roots, Lookup: r.lookup,
-		SkipCRDs: true, LongNames: true,
+		Values: withoutEmptySections(made, chart.Numbers(r.Values)), Capabilities: r.Capabilities, Roots: roots, Lookup: r.lookup,
+		SkipCRDs: true, LongNames: true, DebugFunctions: true, Debug: r.Debug,
 	})
 	if err != nil {
 		return nil, err
 	}
 	return newResult(rendered, labels)
+}
+
+// withoutEmptySections removes the nulls that values.yaml has in place of the values of a sub-chart.
+// Helm accepts them as defaults, but here the defaults are passed as values too.
+func withoutEmptySections(c *chart.Chart, values map[string]any) map[string]any {
+	for _, d := range c.Metadata().Dependencies {
+		if name := cmp.Or(d.Alias, d.Name); values[name] == nil {
+			delete(values, name)
+		}
+	}
+	return values
 }
 
 // scrubbed removes secrets from the text of an error. It drops the original error if that

@@ -7,6 +7,8 @@
 //
 // Each rule is a function that checks a Package. To add a rule, write its function and add a
 // line in rules(). Rules are grouped in files by their subject: files, workloads, names.
+// A Config from .pkglint.yaml lowers the rules that have a setting. CheckBuilt finds the parts that
+// a source tree lacks for publishing.
 //
 // What always holds:
 //

@@ -33,7 +33,8 @@ const (
 // isIcon reports whether a file is an icon.
 func isIcon(name string) bool { return strings.HasPrefix(name, "icon.") }
 
-func icon(p *Package, found func(report.Severity, string, string)) {
+// readIcons calls visit for each icon, with its content or the reason why it can't be read.
+func readIcons(p *Package, visit func(name string, data []byte, err error)) {
 	entries, err := fs.ReadDir(p.Files, ".")
 	if err != nil {
 		return // already reported when the bundle was read
@@ -54,23 +55,46 @@ func icon(p *Package, found func(report.Severity, string, string)) {
 		if bundle.LeadsOut(err) {
 			err = errors.New(bundle.LinkOut)
 		}
+		visit(name, data, err)
+	}
+}
+
+func unreadableIcons(p *Package, found func(report.Severity, string, string)) {
+	readIcons(p, func(name string, _ []byte, err error) {
 		if err != nil {
 			found(report.Error, name, err.Error())
-			continue
 		}
-		if len(data) > maxIconBytes {
-			found(report.Error, name, fmt.Sprintf("wanted at most %d bytes, found %d", maxIconBytes, len(data)))
-		}
-		if path.Ext(name) == ".svg" {
-			continue
-		}
-		config, _, err := image.DecodeConfig(bytes.NewReader(data))
-		switch {
-		case err != nil:
-			found(report.Error, name, "wanted PNG, JPEG or SVG: "+err.Error())
-		case config.Width > maxIconPixels || config.Height > maxIconPixels:
-			found(report.Error, name, fmt.Sprintf("wanted at most %d×%d pixels, found %d×%d",
-				maxIconPixels, maxIconPixels, config.Width, config.Height))
-		}
+	})
+}
+
+// icon makes a rule of a function that returns the mistake in an icon, or "".
+func icon(mistake func(name string, data []byte) string) func(*Package, func(report.Severity, string, string)) {
+	return func(p *Package, found func(report.Severity, string, string)) {
+		readIcons(p, func(name string, data []byte, err error) {
+			if text := mistake(name, data); err == nil && text != "" {
+				found(report.Error, name, text)
+			}
+		})
 	}
+}
+
+func iconFormat(name string, data []byte) string {
+	if _, _, err := image.DecodeConfig(bytes.NewReader(data)); err != nil && path.Ext(name) != ".svg" {
+		return "wanted PNG, JPEG or SVG: " + err.Error()
+	}
+	return ""
+}
+
+func iconSize(_ string, data []byte) string {
+	if len(data) > maxIconBytes {
+		return fmt.Sprintf("wanted at most %d bytes, found %d", maxIconBytes, len(data))
+	}
+	return ""
+}
+
+func iconShape(_ string, data []byte) string {
+	if c, _, err := image.DecodeConfig(bytes.NewReader(data)); err == nil && max(c.Width, c.Height) > maxIconPixels {
+		return fmt.Sprintf("wanted at most %d×%d pixels, found %d×%d", maxIconPixels, maxIconPixels, c.Width, c.Height)
+	}
+	return ""
 }

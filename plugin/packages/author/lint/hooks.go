@@ -9,9 +9,18 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/kubernetes/scheme"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/binding"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
+
+func portableHooks(p *Package, found func(report.Severity, string, string)) {
+	for _, h := range p.Hooks {
+		if h.Kind == hook.Shell {
+			found(report.Warning, h.File, `Deckhouse doesn't run this hook: use a file without an extension that answers "hook config"`)
+		}
+	}
+}
 
 // blindHooks finds hooks without bindings, and kubernetes bindings that can never match an object.
 func blindHooks(p *Package, found func(report.Severity, string, string)) {

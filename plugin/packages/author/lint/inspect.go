@@ -3,6 +3,8 @@ package lint
 import (
 	"context"
 	"errors"
+	"fmt"
+	"hash/crc32"
 	"io/fs"
 	"slices"
 	"strings"
@@ -30,15 +32,26 @@ type Inspection struct {
 	Loader hook.Loader
 	// Request has the instance and the platform for rendering.
 	Request render.Request
+	// Config lowers rules. ConfigFindings are the mistakes in its file.
+	Config         Config
+	ConfigFindings []report.Finding
+	// Placeholders gives the unbuilt images of a source tree a digest. Don't set it before an
+	// installation.
+	Placeholders bool
 }
 
 // Inspect reads and renders a package, loads its hooks, and returns all findings, sorted. If a
 // step fails, that is a finding, and checks that depend on the step are skipped. Inspect
 // returns an error only if the context ends.
 func Inspect(ctx context.Context, b *bundle.Bundle, in Inspection) (*report.Findings, error) {
-	i := &inspector{in: in, looked: &Package{
-		Files: b.FS, Instance: in.Request.Instance.Name, Images: b.Digests, Kinds: in.Request.Kinds,
+	i := &inspector{in: in, found: slices.Clone(in.ConfigFindings), looked: &Package{
+		Files: b.FS, Instance: in.Request.Instance.Name, Kinds: in.Request.Kinds,
+		UncompiledHooks: b.UncompiledHooks(), Config: in.Config,
 	}}
+	if in.Placeholders {
+		i.looked.UnbuiltImages, b = b.UnbuiltImages(), b.WithPlaceholders()
+	}
+	i.looked.Images = b.Digests
 	i.ofFiles(in.Findings, "package")
 	i.render(ctx, b)
 	i.hooks(ctx)
@@ -68,12 +81,15 @@ func (i *inspector) add(severity report.Severity, rule, file string, line int, t
 // ofFiles adds findings about files.
 func (i *inspector) ofFiles(findings []yamlio.Finding, rule string) {
 	for _, f := range findings {
-		text := f.Text
-		if f.Key != "" {
-			text = f.Key + ": " + text
-		}
-		i.add(report.Severity(f.Severity), rule, f.File, f.Line, text)
+		i.found = append(i.found, convertFinding(f, report.Severity(f.Severity), rule))
 	}
+}
+
+func convertFinding(f yamlio.Finding, severity report.Severity, rule string) report.Finding {
+	if f.Key != "" {
+		f.Text = f.Key + ": " + f.Text
+	}
+	return report.Finding{Severity: severity, Rule: rule, File: f.File, Line: f.Line, Text: f.Text}
 }
 
 // render computes settings and values, and renders the objects.
@@ -115,9 +131,25 @@ func (i *inspector) render(ctx context.Context, b *bundle.Bundle) {
 	// An error here means that objects are outside the instance's space. Other rules report
 	// that.
 	i.looked.Objects = rendered.All()
+	if slices.ContainsFunc(i.looked.Objects, func(o object.Object) bool { return o.Namespace() != "" }) {
+		i.looked.FollowsNamespace = findNamespaceFollowers(ctx, p, i.in.Request)
+	}
 	for _, w := range rendered.Warnings {
 		i.add(report.Warning, "template", inPackage(w.Origin.File), 0, withoutPlace(w))
 	}
+}
+
+// findNamespaceFollowers renders the package for another namespace, and returns the objects that
+// move there. If that fails, every namespace counts as fixed.
+func findNamespaceFollowers(ctx context.Context, p *render.Prepared, r render.Request) map[object.Origin]bool {
+	r.Instance.Namespace = fmt.Sprintf("lint-%x", crc32.ChecksumIEEE([]byte(r.Instance.Namespace)))
+	follows := map[object.Origin]bool{}
+	if moved, _ := p.Render(ctx, r); moved != nil {
+		for _, o := range moved.All() {
+			follows[o.Origin] = o.Namespace() == r.Instance.Namespace
+		}
+	}
+	return follows
 }
 
 // lacksFile reports whether a file other than package.yaml couldn't be read at all.
@@ -217,11 +249,6 @@ func (i *inspector) hooks(ctx context.Context) {
 		return
 	}
 	i.looked.Hooks = set.Hooks
-	for _, h := range set.Hooks {
-		if h.Kind == hook.Shell {
-			i.add(report.Warning, "portable-hooks", h.File, 0, `Deckhouse doesn't run this hook: use a file without an extension that answers "hook config"`)
-		}
-	}
 	for _, w := range set.Warnings {
 		file, text, _ := strings.Cut(w, ": ")
 		i.add(report.Warning, "hooks", file, 0, text)

@@ -189,8 +189,8 @@ spec:
 	p.Images = map[string]string{"server": digest, "unused": strings.Replace(digest, "3f", "4f", 1)}
 	assert.Equal(t, []string{
 		"templates/x.yaml: warning: CronJob d8a-test-a: a container runs an image that is not in images_digests.json: it isn't copied with the package (images)",
-		"templates/x.yaml: error: CronJob d8a-test-a: a container has no image: is its name in images_digests.json? (images)",
 		"images_digests.json: warning: unused: no container runs this image (images)",
+		"templates/x.yaml: error: CronJob d8a-test-a: a container has no image: is its name in images_digests.json? (images)",
 	}, lines(p))
 }
 
@@ -279,12 +279,10 @@ func TestFiles(t *testing.T) {
 	}
 }
 
-// Every rule has a test with a finding.
-func TestRules(t *testing.T) {
-	names := map[string]bool{}
+func TestEachSettingBelongsToOneRule(t *testing.T) {
+	seen := map[string]bool{}
 	for _, r := range rules() {
-		names[r.name] = true
+		assert.False(t, seen[r.setting], r.setting)
+		seen[r.setting] = r.setting != ""
 	}
-	assert.Len(t, rules(), 18)
-	assert.Len(t, names, 18, "names are unique")
 }

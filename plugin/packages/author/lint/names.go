@@ -49,17 +49,16 @@ func nameLength(p *Package, found func(report.Severity, string, string)) {
 	}
 }
 
-// reach reports objects that the controller would reject. It also reports objects that set the
-// namespace of the instance, because lint can't distinguish that from a fixed namespace with
-// the same name.
-func reach(r confine.Rule) func(*Package, func(report.Severity, string, string)) {
+// reach reports objects that the controller would reject. With follows, it instead reports objects
+// that set the namespace of their instance. The controller accepts them, but Deckhouse's linter doesn't.
+func reach(r confine.Rule, follows bool) func(*Package, func(report.Severity, string, string)) {
 	return func(p *Package, found func(report.Severity, string, string)) {
 		faults, err := confine.Space{Kinds: p.Kinds}.Faults(p.Objects)
-		if err != nil {
+		if err != nil && !follows {
 			found(report.Error, "templates", err.Error())
 		}
 		for _, f := range faults {
-			if f.Rule == r {
+			if f.Rule == r && follows == (r == confine.Namespace && p.FollowsNamespace[f.Object.Origin]) {
 				found(report.Error, templateOf(f.Object), called(f.Object)+": "+f.Text)
 			}
 		}

@@ -30,36 +30,53 @@ type Package struct {
 	Hooks []*hook.Hook
 	// Kinds reports the scope of a kind, if it is known.
 	Kinds confine.Kinds
+	// FollowsNamespace has the objects that set the namespace of the instance, whichever that is.
+	FollowsNamespace map[object.Origin]bool
+	// UnbuiltImages maps the images with a placeholder digest to the directories of their sources.
+	UnbuiltImages map[string]string
+	// UncompiledHooks is a directory with Go hooks that aren't compiled, or "".
+	UncompiledHooks string
+	Config          Config
 }
 
 // rule is a lint rule. It sets either check or lines.
 type rule struct {
-	name  string
-	check func(p *Package, found func(report.Severity, string, string))
+	name string
+	// setting is LINTER.RULE in the Config. A rule without it can't be lowered.
+	setting string
+	check   func(p *Package, found func(report.Severity, string, string))
 	// lines is used by rules that know the line of a finding.
 	lines func(p *Package) []report.Finding
 }
 
 func rules() []rule {
 	return []rule{
-		{name: "docs", check: docs},
-		{name: "icon", check: icon},
-		{name: "instance-prefix", check: instancePrefix},
-		{name: "name-length", check: nameLength},
-		{name: string(confine.Namespace), check: reach(confine.Namespace)},
-		{name: string(confine.Scope), check: reach(confine.Scope)},
-		{name: "workload", check: workload},
-		{name: "pdb", check: disruptionBudget},
-		{name: "service-port", check: servicePort},
-		{name: "images", check: images},
-		{name: "annotations", check: annotations},
-		{name: "keep-data", check: keepData},
-		{name: "orphans", check: orphans},
-		{name: "endpoint", check: endpoint},
-		{name: "tpl-settings", lines: tplSettings},
-		{name: "undeclared-value", lines: undeclaredValues},
-		{name: "null", check: nulls},
-		{name: "blind-hook", check: blindHooks},
+		{name: "docs", setting: "docs.readme", check: docs},
+		{name: "icon", setting: "icon.ext", check: icon(iconFormat)},
+		{name: "icon", setting: "icon.shape", check: icon(iconShape)},
+		{name: "icon", setting: "icon.size", check: icon(iconSize)},
+		{name: "icon", check: unreadableIcons},
+		{name: "instance-prefix", setting: "templates.instance-prefix", check: instancePrefix},
+		{name: "name-length", setting: "templates.name-length", check: nameLength},
+		{name: string(confine.Namespace), setting: "templates.instance-namespace", check: reach(confine.Namespace, true)},
+		{name: string(confine.Namespace), check: reach(confine.Namespace, false)},
+		{name: string(confine.Scope), check: reach(confine.Scope, false)},
+		{name: "workload", setting: "templates.workload", check: workload},
+		{name: "pdb", setting: "templates.pdb", check: disruptionBudget},
+		{name: "service-port", setting: "templates.service-port", check: servicePort},
+		{name: "images", setting: "images.images", check: images},
+		{name: "images", check: emptyImages},
+		{name: unbuiltRule, setting: "images.unbuilt", check: unbuiltImages},
+		{name: unbuiltRule, setting: "hooks.unbuilt", check: uncompiledHooks},
+		{name: "portable-hooks", setting: "hooks.portable-hooks", check: portableHooks},
+		{name: "annotations", setting: "templates.annotations", check: annotations},
+		{name: "keep-data", setting: "templates.keep-data", check: keepData},
+		{name: "orphans", setting: "templates.orphans", check: orphans},
+		{name: "endpoint", setting: "templates.endpoint", check: endpoint},
+		{name: "tpl-settings", setting: "templates.tpl-settings", lines: tplSettings},
+		{name: "undeclared-value", setting: "templates.undeclared-value", lines: undeclaredValues},
+		{name: "null", setting: "templates.null", check: nulls},
+		{name: "blind-hook", setting: "hooks.blind-hook", check: blindHooks},
 	}
 }
 
@@ -67,17 +84,23 @@ func rules() []rule {
 func Check(p *Package) []report.Finding {
 	var all []report.Finding
 	for _, r := range rules() {
-		if r.lines != nil {
-			for _, f := range r.lines(p) {
-				f.Rule = r.name
+		for _, f := range r.run(p) {
+			if severity, isReported := p.Config.limit(r.setting, f.Severity); isReported {
+				f.Rule, f.Severity = r.name, severity
 				all = append(all, f)
 			}
-			continue
 		}
-		r.check(p, func(severity report.Severity, file, text string) {
-			all = append(all, report.Finding{Severity: severity, Rule: r.name, File: file, Text: text})
-		})
 	}
+	return all
+}
+
+func (r rule) run(p *Package) (all []report.Finding) {
+	if r.lines != nil {
+		return r.lines(p)
+	}
+	r.check(p, func(severity report.Severity, file, text string) {
+		all = append(all, report.Finding{Severity: severity, File: file, Text: text})
+	})
 	return all
 }
 

@@ -67,10 +67,7 @@ func images(p *Package, found func(report.Severity, string, string)) {
 		for _, image := range imagesOf(o.Body) {
 			name := p.imageName(image)
 			used[name] = true
-			switch {
-			case image == "":
-				found(report.Error, templateOf(o), called(o)+": a container has no image: is its name in images_digests.json?")
-			case name == "":
+			if image != "" && name == "" {
 				found(report.Warning, templateOf(o), called(o)+": a container runs an image that is not in images_digests.json: it isn't copied with the package")
 			}
 		}
@@ -79,8 +76,16 @@ func images(p *Package, found func(report.Severity, string, string)) {
 		return
 	}
 	for _, name := range slices.Sorted(maps.Keys(p.Images)) {
-		if !used[name] {
+		if !used[name] && p.UnbuiltImages[name] == "" {
 			found(report.Warning, "images_digests.json", name+": no container runs this image")
+		}
+	}
+}
+
+func emptyImages(p *Package, found func(report.Severity, string, string)) {
+	for _, o := range p.Objects {
+		if slices.Contains(imagesOf(o.Body), "") {
+			found(report.Error, templateOf(o), called(o)+": a container has no image: is its name in images_digests.json?")
 		}
 	}
 }

@@ -14,7 +14,7 @@ import (
 
 // Options are the options for Build.
 type Options struct {
-	// Version is vMAJOR.MINOR.PATCH. Empty means the version in package.yaml.
+	// Version is vMAJOR.MINOR.PATCH or a pre-release. Empty means the version in package.yaml.
 	Version string
 	// MaxBytes limits the total size of the files. Zero means defaultMaxBytes.
 	MaxBytes int64
@@ -70,8 +70,8 @@ func (o Options) version(d bundle.Definition) (string, error) {
 	switch {
 	case version == "":
 		return "", errors.New("the version is missing: end -t with a version such as :v1.0.0, or set version in package.yaml")
-	case !bundle.IsVersion(version):
-		return "", fmt.Errorf("wanted a version such as v1.2.3, found %q", version)
+	case !bundle.IsPackageVersion(version):
+		return "", fmt.Errorf("wanted a version such as v1.2.3 or v1.2.3-rc.1 in lower case, found %q", version)
 	}
 	return version, nil
 }

@@ -173,8 +173,8 @@ func TestVersionOfABuild(t *testing.T) {
 		"the same version":    {own, "v2.0.0", own, "", ""},
 		"added in flow style": {flow, "v1.0.0", "{apiVersion: v1, type: Application, name: web, version: v1.0.0}\n", "", ""},
 		"none":                {definition, "", "", "", "the version is missing: end -t with a version such as :v1.0.0, or set version in package.yaml"},
-		"a branch":            {definition, "main", "", "", `wanted a version such as v1.2.3, found "main"`},
-		"a pre-release":       {definition, "v1.0.0-rc.1", "", "", `found "v1.0.0-rc.1"`},
+		"a branch":            {definition, "main", "", "", `wanted a version such as v1.2.3 or v1.2.3-rc.1 in lower case, found "main"`},
+		"a pre-release":       {definition, "v1.0.0-rc.1", definition + "version: v1.0.0-rc.1\n", "", ""},
 		"dev can't be built":  {"version: dev\n" + definition, "", "", "", `found "dev"`},
 	} {
 		t.Run(name, func(t *testing.T) {

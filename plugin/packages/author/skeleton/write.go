@@ -10,10 +10,11 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 )
 
-//go:embed all:files
-var files embed.FS
+//go:embed all:files all:wrapper
+var embedded embed.FS
 
 // placeholder is replaced by the name of the package.
 const placeholder = "PACKAGE_NAME"
@@ -32,27 +33,47 @@ func CheckName(name string) error {
 	return nil
 }
 
-// Write creates a package in a directory. It returns the slash-separated paths of the files,
-// sorted. It returns an error if the directory isn't empty.
-func Write(dir, name string) ([]string, error) {
+// File is a file of a new package. Name is its slash-separated path.
+type File struct {
+	Name string
+	Data []byte
+}
+
+// Example returns the files of a small, complete package.
+func Example(name string) ([]File, error) {
 	if err := CheckName(name); err != nil {
 		return nil, err
 	}
+	return readEmbedded("files", name)
+}
+
+// readEmbedded returns the files of an embedded directory, with the name of the package in them.
+func readEmbedded(dir, name string) (files []File, err error) {
+	err = fs.WalkDir(embedded, dir, func(from string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
+		data, err := embedded.ReadFile(from)
+		files = append(files, File{Name: from[len(dir)+1:], Data: bytes.ReplaceAll(data, []byte(placeholder), []byte(name))})
+		return err
+	})
+	return files, err
+}
+
+// Write creates the files in a directory. It returns their slash-separated paths, sorted. It
+// returns an error if the directory isn't empty.
+func Write(dir string, files []File) ([]string, error) {
 	if err := isFree(dir); err != nil {
 		return nil, err
 	}
 	var written []string
-	err := fs.WalkDir(files, "files", func(from string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() {
-			return err
+	for _, f := range files {
+		if err := writeFile(dir, f); err != nil {
+			return nil, fmt.Errorf("write the package: %w", err)
 		}
-		inside := from[len("files/"):]
-		written = append(written, inside)
-		return writeFile(from, filepath.Join(dir, filepath.FromSlash(inside)), name)
-	})
-	if err != nil {
-		return nil, fmt.Errorf("write the package %s: %w", name, err)
+		written = append(written, f.Name)
 	}
+	slices.Sort(written)
 	return written, nil
 }
 
@@ -70,17 +91,18 @@ func isFree(dir string) error {
 	return nil
 }
 
-func writeFile(from, to, name string) error {
-	content, err := files.ReadFile(from)
+func writeFile(dir string, f File) error {
+	local, err := filepath.Localize(f.Name)
 	if err != nil {
-		return err
+		return fmt.Errorf("%q: %w", f.Name, err)
 	}
+	to := filepath.Join(dir, local)
 	if err := os.MkdirAll(filepath.Dir(to), 0o755); err != nil {
 		return err
 	}
 	mode := fs.FileMode(0o644)
-	if path.Base(path.Dir(from)) == "hooks" {
+	if path.Dir(f.Name) == "hooks" {
 		mode = 0o755 // only executable files are hooks
 	}
-	return os.WriteFile(to, bytes.ReplaceAll(content, []byte(placeholder), []byte(name)), mode)
+	return os.WriteFile(to, f.Data, mode)
 }

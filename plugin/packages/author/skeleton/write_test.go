@@ -13,7 +13,9 @@ import (
 
 func TestWrite(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "deep", "shop")
-	written, err := Write(dir, "shop")
+	files, err := Example("shop")
+	require.NoError(t, err)
+	written, err := Write(dir, files)
 	require.NoError(t, err)
 	assert.Contains(t, written, "package.yaml")
 	assert.Contains(t, written, "templates/_helpers.tpl")
@@ -36,9 +38,10 @@ func TestWriteTouchesNothing(t *testing.T) {
 	dir := t.TempDir()
 	mine := filepath.Join(dir, "mine")
 	require.NoError(t, os.WriteFile(mine, []byte("x"), 0o600))
-	_, err := Write(dir, "shop")
+	files := []File{{Name: "mine"}}
+	_, err := Write(dir, files)
 	require.EqualError(t, err, "directory of the package: wanted a new or empty one, found mine in "+dir)
-	_, err = Write(mine, "shop")
+	_, err = Write(mine, files)
 	require.ErrorContains(t, err, "directory of the package: ")
 	entries, err := os.ReadDir(dir)
 	require.NoError(t, err)

@@ -13,7 +13,7 @@
 //
 //   - A package without any version is an error (ErrNoVersions), not an empty list.
 //   - Listings return ignored tags with the reason. Only the six release channels are valid
-//     channels, and only vMAJOR.MINOR.PATCH are valid versions.
+//     channels, and only vMAJOR.MINOR.PATCH and its pre-releases are valid versions.
 //   - After an incremental listing, packages that it didn't find stay known (Merge).
 //   - Versions are sorted as versions, and names as text.
 package repository

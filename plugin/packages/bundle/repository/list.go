@@ -48,7 +48,7 @@ func (r Repository) Versions(ctx context.Context, name string) (Offer, error) {
 	if r.Root.IsLayout() {
 		tags = layoutVersions(tags)
 	}
-	o := partition(tags, bundle.IsVersion, "isn't a version (vMAJOR.MINOR.PATCH)")
+	o := partition(tags, bundle.IsPackageVersion, "isn't a version (vMAJOR.MINOR.PATCH)")
 	slices.SortFunc(o.Names, compareVersions)
 	if len(o.Names) == 0 {
 		return o, fmt.Errorf("versions of package %s: %w: wanted tags such as v1.2.3 in %s, found %s",
@@ -93,7 +93,7 @@ func partition(tags []string, wanted func(string) bool, reason string) (o Offer)
 	return o
 }
 
-// compareVersions compares two versions that bundle.IsVersion accepts.
+// compareVersions compares two versions that bundle.IsPackageVersion accepts.
 func compareVersions(a, b string) int {
 	va, errA := semver.NewVersion(a)
 	vb, errB := semver.NewVersion(b)

@@ -74,8 +74,8 @@ func TestListings(t *testing.T) {
 	assert.Equal(t, []Ignored{{"Not-A-Name", "isn't a valid package name"}, {"v1_0", "isn't a valid package name"}}, packages.Ignored)
 	versions, err := r.Versions(t.Context(), "web")
 	require.NoError(t, err)
-	assert.Equal(t, []string{"v1.9.0", "v1.10.0"}, versions.Names)
-	assert.Len(t, versions.Ignored, 3)
+	assert.Equal(t, []string{"v1.9.0", "v1.9.1-rc.1", "v1.10.0"}, versions.Names)
+	assert.Len(t, versions.Ignored, 2)
 }
 
 // TestOnlySixReleaseChannels checks that other tags, such as "main", aren't release channels.

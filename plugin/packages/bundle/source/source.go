@@ -222,14 +222,14 @@ func (p *Package) version(tag string) []yamlio.Finding {
 	switch {
 	case tag == "" || strings.TrimPrefix(tag, "v") == strings.TrimPrefix(d.Version, "v"):
 		return nil
-	case !bundle.IsVersion(tag):
+	case !bundle.IsPackageVersion(tag):
 		finding.Text = fmt.Sprintf("the image has the tag %q, which isn't a version (vMAJOR.MINOR.PATCH): it is never listed", tag)
 	case d.Version == "":
 		finding.Text = "is missing; using the image tag " + tag
 	default:
 		finding.Text = fmt.Sprintf("is %s, but the image tag %s overrides it", d.Version, tag)
 	}
-	if bundle.IsVersion(tag) {
+	if bundle.IsPackageVersion(tag) {
 		d.Version = tag
 	}
 	return []yamlio.Finding{finding}

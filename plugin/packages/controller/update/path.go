@@ -11,11 +11,12 @@ import (
 // Versions are the versions of one package in one repository, by name.
 type Versions map[string]Version
 
-// above lists the versions that a mode may install after start, the lowest first.
+// above lists the versions that a mode may install after start, the lowest first. No mode
+// installs a pre-release.
 func (all Versions) above(start, mode string) []Version {
 	var out []Version
 	for _, v := range all {
-		if !v.Installable || !api.IsHigher(v.Name, start) {
+		if !v.Installable || !api.IsHigher(v.Name, start) || semver.MustParse(v.Name).Prerelease() != "" {
 			continue
 		}
 		if part, _ := distance(semver.MustParse(start), semver.MustParse(v.Name)); mode == api.UpdateAuto || part == "patches" {

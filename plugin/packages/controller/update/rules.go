@@ -54,7 +54,8 @@ func Check(from, to Version) Refusal {
 		return refuse(false, "the versions can't be compared")
 	}
 	if b.GreaterThan(a) && to.Upgrade.From != "" {
-		if c, err := semver.NewConstraint(to.Upgrade.From); err != nil || !c.Check(a) {
+		final := semver.New(a.Major(), a.Minor(), a.Patch(), "", "") // most constraints exclude all pre-releases
+		if c, err := semver.NewConstraint(to.Upgrade.From); err != nil || !c.Check(a) && !c.Check(final) {
 			return refuse(true, "its upgrade.from is %q", to.Upgrade.From)
 		}
 		return Refusal{}

@@ -5,9 +5,9 @@ import "text/template/parse"
 // call returns the origin of a function's result.
 func (f *frame) call(function *parse.IdentifierNode, nodes []parse.Node, arguments []value) value {
 	switch function.Ident {
-	case "tpl":
+	case "tpl", "tpl_debug":
 		return f.tpl(function, arguments)
-	case "include":
+	case "include", "include_debug":
 		if len(arguments) == 2 && f.defined[arguments[0].text] != nil {
 			return f.run(f.defined[arguments[0].text], arguments[1])
 		}
@@ -85,7 +85,8 @@ func isHarmless(function string) bool {
 	case "eq", "ne", "lt", "le", "gt", "ge", "not", "len", "empty", "has", "hasKey", "contains", "hasPrefix", "hasSuffix",
 		"int", "int64", "float64", "atoi", "add", "add1", "sub", "mul", "div", "mod", "max", "min", "ceil", "floor", "round",
 		"kindOf", "kindIs", "typeOf", "typeIs", "typeIsLike", "regexMatch", "semverCompare",
-		"sha1sum", "sha256sum", "sha512sum", "adler32sum", "b64enc", "b32enc", "bcrypt", "htpasswd", "lookup", "fail":
+		"sha1sum", "sha256sum", "sha512sum", "adler32sum", "b64enc", "b32enc", "bcrypt", "htpasswd", "lookup", "fail",
+		"dump_debug", "printf_debug":
 		return true
 	}
 	return false

@@ -1,0 +1,99 @@
+package lint
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/lint/flow"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+)
+
+const unbuiltRule = "unbuilt"
+
+// unbuiltImages warns that lint has used placeholders.
+func unbuiltImages(p *Package, found func(report.Severity, string, string)) {
+	for _, name := range slices.Sorted(maps.Keys(p.UnbuiltImages)) {
+		found(report.Warning, p.UnbuiltImages[name], missingDigestText(name))
+	}
+}
+
+// uncompiledHooks warns that lint couldn't check the hooks.
+func uncompiledHooks(p *Package, found func(report.Severity, string, string)) {
+	if p.UncompiledHooks != "" {
+		found(report.Warning, p.UncompiledHooks, uncompiledText(p.UncompiledHooks))
+	}
+}
+
+func missingDigestText(name string) string {
+	return fmt.Sprintf("image %q has no digest: push the image, and add its digest to %s", name, bundle.DigestsFile)
+}
+
+func uncompiledText(dir string) string {
+	up := strings.Repeat("../", strings.Count(dir, "/"))
+	return fmt.Sprintf("the Go hooks aren't compiled: run CGO_ENABLED=0 GOOS=linux go build -C %s -o %s", dir, up+path.Base(bundle.CompiledHooksFile))
+}
+
+// CheckBuilt finds the parts that a package lacks for publishing: digests of images and compiled
+// hooks. A finding is only a Warning if the package may work without the part.
+func CheckBuilt(ctx context.Context, b *bundle.Bundle) []report.Finding {
+	var all []report.Finding
+	add := func(severity report.Severity, file string, line int, text string) {
+		all = append(all, report.Finding{Severity: severity, Rule: unbuiltRule, File: file, Line: line, Text: text})
+	}
+	if dir := b.UncompiledHooks(); dir != "" {
+		add(report.Error, dir, 0, uncompiledText(dir))
+	}
+	unbuilt, reads := b.UnbuiltImages(), missingImageReads(b)
+	for name, dir := range unbuilt {
+		if _, isRead := reads[name]; isRead {
+			add(report.Error, dir, 0, missingDigestText(name))
+		} else {
+			add(report.Warning, dir, 0, missingDigestText(name))
+		}
+	}
+	for name, read := range reads {
+		if name != anyKey && unbuilt[name] == "" { // the template may have a fallback
+			add(report.Warning, read.File, read.Line, missingDigestText(name))
+		}
+	}
+	if len(unbuilt)+len(reads) > 0 {
+		for _, f := range findEmptyImages(ctx, b) {
+			add(f.Severity, f.File, 0, f.Text)
+		}
+	}
+	return report.NewFindings("", all).Items
+}
+
+// anyKey stands for a key that a template computes.
+const anyKey = "*"
+
+// missingImageReads returns the places where templates read an image without a digest, by its name.
+func missingImageReads(b *bundle.Bundle) map[string]flow.Read {
+	reads := map[string]flow.Read{}
+	for _, read := range flow.Reads(b.FS) {
+		name, isImage := strings.CutPrefix(strings.Join(read.Path, "."), "Application.Package.Images.")
+		if isImage && b.Digests[name] == "" {
+			reads[name] = read
+		}
+	}
+	return reads
+}
+
+// findEmptyImages renders the package with example settings, and finds containers without an image.
+func findEmptyImages(ctx context.Context, b *bundle.Bundle) []report.Finding {
+	var rendered *render.Result
+	p, _, err := render.Prepare(ctx, b, render.Inputs{Complete: true})
+	if err == nil {
+		rendered, err = p.Render(ctx, render.Request{Instance: render.Instance{Namespace: "default", Name: "test"}})
+	}
+	if rendered == nil { // the package may need real settings
+		return []report.Finding{{Severity: report.Warning, File: bundle.TemplatesDir, Text: "the images of containers aren't checked: " + err.Error()}}
+	}
+	return rule{check: emptyImages}.run(&Package{Objects: rendered.All()})
+}

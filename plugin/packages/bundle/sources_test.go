@@ -1,0 +1,50 @@
+package bundle
+
+import (
+	"testing"
+	"testing/fstest"
+
+	"github.com/stretchr/testify/assert"
+)
+
+func TestOnlyImagesWithoutADigestGetAPlaceholder(t *testing.T) {
+	b := &Bundle{Digests: map[string]string{"built": "sha256:1"}, FS: fstest.MapFS{
+		"images/built/Dockerfile": {}, "images/my-server/Dockerfile": {}, "images/db/werf.inc.yaml": {},
+		"images/screenshots/a.png": {}, "images/.old/Dockerfile": {},
+	}}
+	assert.Equal(t, map[string]string{"myServer": "images/my-server", "db": "images/db"}, b.UnbuiltImages())
+	digests := b.WithPlaceholders().Digests
+	assert.Equal(t, "sha256:1", digests["built"])
+	assert.Regexp(t, imageDigest, digests["myServer"])
+	assert.NotEqual(t, digests["db"], digests["myServer"])
+	assert.Len(t, b.Digests, 1, "the original has no placeholders")
+}
+
+func TestUncompiledHooks(t *testing.T) {
+	source := &fstest.MapFile{Data: []byte("// A hook.\npackage main\n")}
+	script := &fstest.MapFile{Data: []byte("#!/bin/sh"), Mode: 0o755}
+	program := &fstest.MapFile{Data: []byte("\x7fELF"), Mode: 0o755}
+	for name, c := range map[string]struct {
+		files fstest.MapFS
+		want  string
+	}{
+		"no hooks":             {fstest.MapFS{}, ""},
+		"only sources":         {fstest.MapFS{"hooks/batch/main.go": source}, "hooks/batch"},
+		"beside a script":      {fstest.MapFS{"hooks/batch/main.go": source, "hooks/other": script}, "hooks/batch"},
+		"not executable":       {fstest.MapFS{"hooks/main.go": source, "hooks/batchhooks": {Data: program.Data}}, "hooks"},
+		"compiled":             {fstest.MapFS{"hooks/src/main.go": source, "hooks/members": program}, ""},
+		"a script as a result": {fstest.MapFS{"hooks/batch/main.go": source, "hooks/batchhooks": script}, ""},
+		"a library":            {fstest.MapFS{"hooks/lib/tool/main.go": source, "hooks/a/a.go": {Data: []byte("package a")}}, ""},
+	} {
+		assert.Equal(t, c.want, (&Bundle{FS: c.files}).UncompiledHooks(), name)
+	}
+}
+
+func TestPackageVersionsIncludePreReleases(t *testing.T) {
+	for version, want := range map[string]bool{
+		"v1.2.3": true, "v1.2.3-rc.1": true, "v1.2.3-0.my-branch": true,
+		"v1.2.3-RC1": false, "v1.2.3-rc-": false, "v1.2.3-": false, "v1.2.3-rc.01": false, "v1.2.3-rc+x": false, "v1.2-rc": false, "1.2.3-rc": false,
+	} {
+		assert.Equal(t, want, IsPackageVersion(version), version)
+	}
+}
