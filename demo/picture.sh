@@ -35,6 +35,7 @@ edit() {
 	cat "$dir/edited" >"$1"
 }
 edit shop/web.yaml 'web:1.4.2' 'web:1.5.0'
+edit shop/web.yaml '^    app: web$' '    app: wbe'
 edit shop/login.yaml 'correct-horse' 'battery-staple'
 edit platform/backups.yaml 'keep: 7' 'keep: 14'
 kubectl -n shop scale deployment/web --replicas=5 >"$dir/output"

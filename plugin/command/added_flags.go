@@ -9,6 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/effects"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 )
 
@@ -20,11 +22,13 @@ const (
 // addOverrideFlags adds the flags that override settings of a tazuna.yaml.
 func addOverrideFlags(cmd *cobra.Command, o *run.PlanOptions) {
 	cmd.Flags().VarPF(optionalBool{&o.RemoveAdded}, "remove-added", "", "Remove the fields that people added to recorded objects (default spec.removeAdded)").NoOptDefVal = "true"
-	addFailOnFlag(cmd, &o.FailOn)
+	cmd.Flags().Var(failOnValue{&o.FailOn, failOnWords()}, failOnFlag, "Exit with 3, before any write, on these findings: added (fields that people added), "+
+		"warning (any effect that is a warning), the effects "+strings.Join(effects.Types(), ", ")+", or none (default spec.failOn)")
 }
 
-func addFailOnFlag(cmd *cobra.Command, values *[]string) {
-	cmd.Flags().Var(failOnValue{values}, failOnFlag, "Exit with 3, before any write, on these findings: added (fields that people added), none (default spec.failOn)")
+// addFailOnAddedFlag adds --fail-on to a command that plans nothing, and so has no effects.
+func addFailOnAddedFlag(cmd *cobra.Command, values *[]string) {
+	cmd.Flags().Var(failOnValue{values, []string{plan.FailOnAdded, failOnNone}}, failOnFlag, "Exit with 3 on these findings: added (fields that people added), none (default spec.failOn)")
 }
 
 // optionalBool is a boolean flag that is nil unless it is given.
@@ -41,7 +45,10 @@ func (b optionalBool) Set(text string) error {
 }
 
 // failOnValue is the list of --fail-on. It is nil unless the flag is given.
-type failOnValue struct{ values *[]string }
+type failOnValue struct {
+	values  *[]string
+	allowed []string
+}
 
 // failOnNone is no type of finding, so it only replaces spec.failOn.
 const failOnNone = "none"
@@ -53,8 +60,8 @@ func (v failOnValue) String() string { return strings.Join(*v.values, ",") }
 
 func (v failOnValue) Set(text string) error {
 	for word := range strings.SplitSeq(text, ",") {
-		if !slices.Contains(failOnWords(), word) {
-			return fmt.Errorf("wanted %s, found %q", strings.Join(failOnWords(), " or "), word)
+		if !slices.Contains(v.allowed, word) {
+			return fmt.Errorf("wanted one of %s, found %q", strings.Join(v.allowed, ", "), word)
 		}
 		*v.values = append(*v.values, word)
 	}

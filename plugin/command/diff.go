@@ -116,7 +116,7 @@ func (o *diffOptions) compare(ctx context.Context, env *cli.Env) (*report.Plan, 
 	}
 	o.view.concludes = selection.Empty() && o.view.view != viewFields
 	defer delayGC()()
-	result, err := o.makePlan(ctx, env)
+	result, err := o.makePlan(ctx, env, selection)
 	if err != nil {
 		return nil, err
 	}
@@ -124,20 +124,23 @@ func (o *diffOptions) compare(ctx context.Context, env *cli.Env) (*report.Plan, 
 }
 
 // makePlan compares the files with the cluster or with other files.
-func (o *diffOptions) makePlan(ctx context.Context, env *cli.Env) (*plan.Plan, error) {
+func (o *diffOptions) makePlan(ctx context.Context, env *cli.Env, only report.Selection) (*plan.Plan, error) {
 	o.source.FindUnusedValues = true
 	if len(o.against) > 0 {
 		if o.plan.RemoveAdded != nil || o.plan.FailOn != nil {
 			return nil, errors.New("--remove-added and --fail-on need a cluster, so they can't be used with --against")
 		}
 		other := run.Source{Files: o.against, Recursive: o.source.Recursive, AllowEmpty: o.source.AllowEmpty}
-		return env.Host().CompareFiles(ctx, other, o.source)
+		return env.Host().CompareFiles(ctx, other, o.source, only)
 	}
 	o.plan.DryRunCreates = o.dryRun != "client"
 	o.plan.Refresh = o.plan.Refresh || o.view.showIgnored // only compared objects have ignored differences
 	o.source.FindGenerated = o.save != ""
 	planned, err := env.Host().Plan(ctx, o.source, o.plan)
 	if err != nil {
+		return nil, err
+	}
+	if err := planned.FindEffects(ctx, only); err != nil {
 		return nil, err
 	}
 	if o.save != "" {

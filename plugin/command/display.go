@@ -43,7 +43,7 @@ func (d *display) streamPlan(p *plan.Plan, report *report.Plan) error {
 	for _, w := range report.Warnings {
 		d.env.Warn(w)
 	}
-	noteAdded(d.env, report)
+	noteFindings(d.env, report)
 	w, err := d.progress.writer(d.env, d.view.output.Value)
 	if err != nil {
 		return err

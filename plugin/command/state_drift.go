@@ -50,7 +50,7 @@ Other objects are reported as "unknown", with the managers that wrote them since
 	f.BoolVar(&o.exitCode, "exit-code", false, "Exit with 1 when there is drift, or --manifest has no record")
 	f.StringVar(&o.view, "view", "", "Layout: changes (default on a terminal), text (a table with hashes, default elsewhere)")
 	f.BoolVar(&o.show, "show-secrets", false, showAddedHelp)
-	addFailOnFlag(cmd, &o.failOn)
+	addFailOnAddedFlag(cmd, &o.failOn)
 	_ = cmd.RegisterFlagCompletionFunc("view", cobra.FixedCompletions([]string{viewChanges, viewText}, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
 	return cmd
 }

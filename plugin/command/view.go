@@ -142,7 +142,7 @@ func (o *viewOptions) write(ctx context.Context, env *cli.Env, r *report.Plan) e
 		return printTo(env.Out, func(r *report.Plan, p printers.Options) error { return o.output.Format()(r, p) })
 	case o.usesExternalDiff(env):
 		noteRefusals(env, r)
-		noteAdded(env, r)
+		noteFindings(env, r)
 		return externalDiff(ctx, env, env.Getenv("KUBECTL_EXTERNAL_DIFF"), r)
 	}
 	out, wait, err := env.Page(ctx, env.Out, env.PagerCommand(env.Out, o.pager, ""))
@@ -161,9 +161,10 @@ func (o *viewOptions) usesExternalDiff(env *cli.Env) bool {
 	return env.Getenv("KUBECTL_EXTERNAL_DIFF") != "" && !o.summary && !o.table
 }
 
-// noteAdded prints the fields added by hand to stderr, for an output that has no place for them.
-func noteAdded(env *cli.Env, r *report.Plan) {
-	for _, line := range printers.AddedLines(r.Added, printers.RemoveAddedInPlan) {
+// noteFindings prints the fields added by hand and the effects to stderr, for an output that has no
+// place for them.
+func noteFindings(env *cli.Env, r *report.Plan) {
+	for _, line := range append(printers.AddedLines(r.Added, printers.RemoveAddedInPlan), printers.EffectLines(r.Effects)...) {
 		env.Note("%s", line)
 	}
 }

@@ -5,7 +5,9 @@ import (
 )
 
 // FailOnValues returns the values of --fail-on and spec.failOn.
-func FailOnValues() []string { return []string{"added"} }
+func FailOnValues() []string {
+	return []string{"added", "warning", "data", "endpoints", "missing-reference", "pods-refused", "stored-objects", "rights", "stale-config", "restart"}
+}
 
 func (d *document) failOn(n *yamlio.Node, at string) {
 	var values []string

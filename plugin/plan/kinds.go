@@ -1,6 +1,8 @@
 package plan
 
 import (
+	"slices"
+
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
@@ -15,6 +17,11 @@ func RestartsPods(after map[string]any, d Difference) bool {
 	return after["apiVersion"] == "apps/v1" && after["kind"] != "ReplicaSet" &&
 		len(d.At) > len(template) && fields.Related(d.At, template) && d.Verdict != VerdictRelease &&
 		object.Field(after, "spec", "paused") != true && object.Field(after, "spec", "updateStrategy", "type") != "OnDelete"
+}
+
+// RestartsPods reports whether one of the object's differences starts a rollout.
+func (o *Object) RestartsPods() bool {
+	return slices.ContainsFunc(o.Differences, func(d Difference) bool { return d.RestartsPods })
 }
 
 // HoldsData reports whether replacing an object of a kind loses data or contained objects.

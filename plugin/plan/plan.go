@@ -33,6 +33,8 @@ type Plan struct {
 	OrderErr error
 	// Notes describe other actions of the run, such as chart hooks.
 	Notes []string
+	// Effects are what the plan will do to the running cluster, see package effects.
+	Effects []Effect
 	// FailOn lists the types of findings that stop the run, see config.FailOnValues.
 	FailOn []string
 	// Rules are the rules used for planning. They may be nil.

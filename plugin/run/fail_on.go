@@ -1,10 +1,5 @@
 package run
 
-import (
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
-)
-
 // FailOn returns the values of --fail-on. If flag is nil, they come from the tazuna.yaml.
 func (l *Loaded) FailOn(flag []string) []string {
 	if flag != nil || l.File == nil {
@@ -24,10 +19,7 @@ func (o PlanOptions) withSettings(l *Loaded) PlanOptions {
 
 // refuseFindings refuses a plan that has a finding of --fail-on.
 func (p *Planned) refuseFindings() error {
-	if len(p.Plan.FailOn) == 0 {
-		return nil
-	}
-	if err := report.New(p.Plan, mask.Default()).CheckFailOn(); err != nil {
+	if err := p.Plan.CheckFailOn(); err != nil {
 		return refusal("%w\nnothing was written", err)
 	}
 	return nil

@@ -76,7 +76,7 @@ func (r *Run) manifestsToLock() []plan.Manifest {
 func (r *Run) planAgain(ctx context.Context, changed *changedRecordError) error {
 	r.host.Say("Another run has changed the record of manifest %s: comparing again.", changed.manifest)
 	shown := r.planned.Plan
-	next, err := r.plan(ctx, r)
+	next, err := r.planWithEffects(ctx)
 	if err != nil {
 		return err
 	}

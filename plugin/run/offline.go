@@ -14,8 +14,10 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/effects"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 )
@@ -135,8 +137,9 @@ func (h *Host) Print(ctx context.Context, s Source, showSecrets bool) ([]map[str
 	return out, nil
 }
 
-// CompareFiles plans the changes between two sets of files without a cluster.
-func (h *Host) CompareFiles(ctx context.Context, from, to Source) (*plan.Plan, error) {
+// CompareFiles plans the changes between two sets of files without a cluster. The effects are
+// those of the selected objects.
+func (h *Host) CompareFiles(ctx context.Context, from, to Source, only report.Selection) (*plan.Plan, error) {
 	desired, err := h.buildForComparison(ctx, to)
 	if err != nil {
 		return nil, err
@@ -147,9 +150,13 @@ func (h *Host) CompareFiles(ctx context.Context, from, to Source) (*plan.Plan, e
 	}
 	// If one side masks a value, the other side masks it too.
 	rules := desired.rules.With(base.rules)
-	out := planner.Against(desired.objects, base.objects, &rules, desired.secrets.With(base.secrets))
-	out.Warnings = desired.warnings
-	return out, nil
+	p := planner.Against(desired.objects, base.objects, &rules, desired.secrets.With(base.secrets))
+	selected, err := selectObjects(p, only)
+	if err != nil {
+		return nil, err
+	}
+	p.Warnings, p.Effects = desired.warnings, effects.Finder{}.Find(ctx, selected)
+	return p, nil
 }
 
 // comparisonSide is one side of a comparison without a cluster.

@@ -30,6 +30,7 @@ type page struct {
 	Context string
 	Closing styled
 	Notes   []string
+	Effects []styled
 	Entries []pageEntry
 	// Ops, Kinds and Namespaces are the values of the filters.
 	Ops, Kinds, Namespaces []string
@@ -57,7 +58,7 @@ func HTML(r *report.Plan, o printers.Options) error {
 	o.Columns = printers.DefaultColumns
 	hash := sha256.Sum256([]byte(pageScript))
 	data := page{
-		Context: printers.CleanCell(r.Context), Closing: closing(r), Notes: documentNotes(r, o),
+		Context: printers.CleanCell(r.Context), Closing: closing(r), Notes: documentNotes(r, o), Effects: effectLines(r.Effects),
 		Style: template.CSS(pageStyle), Script: template.JS(pageScript), ScriptHash: base64.StdEncoding.EncodeToString(hash[:]),
 	}
 	if data.Entries, err = (layout{o}).pageEntries(r); err != nil {

@@ -44,6 +44,7 @@ func Markdown(r *report.Plan, o printers.Options) error {
 	if r.Context != "" {
 		head += "<p>Context: " + codeElement(printers.CleanCell(r.Context)) + "</p>\n\n"
 	}
+	head += markdownEffects(r.Effects)
 	var folds []fold
 	if notes := documentNotes(r, o); len(notes) > 0 {
 		folds = append(folds, fold{summary: wording.Count(len(notes), "note"), lines: notes})

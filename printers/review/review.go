@@ -61,6 +61,10 @@ func printReview(r *report.Plan, entries []entry, notes []string, o printers.Opt
 			printLines(p, as(styleNote, line).wrap(o.TerminalColumns(), gap))
 		}
 	}
+	if len(notes) > 0 && len(r.Effects) > 0 {
+		p.Line()
+	}
+	printEffects(p, r.Effects)
 	printClosing(p, closing(r), r.Context)
 	return p.Flush()
 }
@@ -124,6 +128,9 @@ func closing(r *report.Plan) styled {
 	add(s.Leftover, "left over", "")
 	if n := len(r.Added); n > 0 {
 		out = append(out, piece{Text: ", "}, piece{wording.Count(n, "field") + " added by hand", styleDrift})
+	}
+	if n := r.CountWarnings(); n > 0 {
+		out = append(out, piece{Text: ", "}, piece{wording.Count(n, "warning"), styleBad})
 	}
 	return append(out[1:], piece{Text: "."})
 }

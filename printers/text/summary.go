@@ -113,6 +113,7 @@ func waitCounts(s report.Summary) string {
 // differences, changes that only affect records, and leftover objects.
 func (p *printer) notes(r *report.Plan) {
 	lines := append(printers.AddedLines(r.Added, printers.RemoveAddedInPlan), printers.NoteLines(r, p.Options.ShowIgnored)...)
+	lines = append(lines, printers.EffectLines(r.Effects)...)
 	if len(lines) == 0 && p.Options.Concludes && !r.Differs() {
 		lines = []string{"No differences."}
 	}

@@ -33,7 +33,7 @@ var sizes = []int{100, 1000, 10000}
 
 // allGroups has the names of the groups in their order. state lists all records, so it comes before
 // the groups that leave many.
-var allGroups = []string{"life", "median", "far", "state", "many", "charts", "text", "controller", "start"}
+var allGroups = []string{"life", "median", "far", "state", "effects", "many", "charts", "text", "controller", "start"}
 
 func main() {
 	var o options
@@ -43,7 +43,7 @@ func main() {
 	flag.IntVar(&o.othersFar, "others-far", 1000, "Largest number of objects for kubectl and helm with added latency")
 	flag.IntVar(&o.rounds, "rounds", 5, "Number of runs of each program in the group median")
 	flag.BoolVar(&o.counts, "counts", false, "Check only request budgets, not time and memory; use on a busy machine")
-	groups := flag.String("groups", strings.Join(allGroups, ","), "Groups to measure: life (install to destroy), median (install and diff in turns with kubectl), far (life with 20 ms a request), many (300 manifests), charts (20 from one repository), state (its commands), text, controller, start")
+	groups := flag.String("groups", strings.Join(allGroups, ","), "Groups to measure: life (install to destroy), median (install and diff in turns with kubectl), far (life with 20 ms a request), effects (running Pods), many (300 manifests), charts (20 from one repository), state (its commands), text, controller, start")
 	flag.DurationVar(&o.idle, "idle", 30*time.Second, "Time to watch an idle controller")
 	flag.Func("applications", "Numbers of applications in the group controller, such as 20,60 (default: those of -least and -most, up to 1000)", o.setApplications)
 	flag.Parse()
@@ -123,9 +123,10 @@ func run(o options) (err error) {
 // measure runs the selected groups.
 func (w *world) measure(o options, t *table) error {
 	groups := map[string]func() error{
-		"median": func() error { return w.median(t, o.rounds) },
-		"many":   func() error { return w.many(t) },
-		"charts": func() error { return w.charts(t) },
+		"median":  func() error { return w.median(t, o.rounds) },
+		"effects": func() error { return w.effects(t) },
+		"many":    func() error { return w.many(t) },
+		"charts":  func() error { return w.charts(t) },
 		"life": func() error {
 			return forEach(o.sizes(), func(n int) error { return w.life(t, n, 0, true) })
 		},

@@ -51,6 +51,8 @@ var mayImport = map[string][]string{
 	"plugin/plan/check":    {"plugin/object"},
 	"plugin/plan/deletion": {"plugin/helm", "plugin/object", "plugin/cluster", "plugin/fields", "plugin/plan", "plugin/wording"},
 	"plugin/plan/order":    {"plugin/object", "plugin/fields", "plugin/rules", "plugin/plan"},
+	"plugin/plan/effects":  {"plugin/cluster", "plugin/fields", "plugin/plan"},
+	"plugin/plan/workload": {"plugin/fields"},
 	"plugin/plan/prune":    {"plugin/helm", "plugin/object", "plugin/cluster", "plugin/state"},
 	"plugin/apply":         {"plugin/helm", "plugin/fields", "plugin/cause", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
 	// The live objects of records, and objects that could be recorded.

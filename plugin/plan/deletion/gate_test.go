@@ -121,7 +121,9 @@ func TestClaimsThatGoWithTheirOwner(t *testing.T) {
 func TestObjectsInUseStay(t *testing.T) {
 	const byPod = "it is still used by Pod x/web-0"
 	rolled := func(o *plan.Object) {
-		write(o, plan.OpUpdate).Differences = []plan.Difference{{Path: ".spec.template.spec"}}
+		d := plan.Difference{At: fields.Path([]string{"spec", "template", "spec"})}
+		d.RestartsPods = plan.RestartsPods(o.Live, d)
+		write(o, plan.OpUpdate).Differences = []plan.Difference{d}
 	}
 	for name, test := range map[string]struct {
 		pod, workload string

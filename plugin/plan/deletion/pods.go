@@ -6,12 +6,10 @@ import (
 	"sync"
 	"time"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
 )
 
 // maxPodListAge is how long Recheck reuses a list of Pods.
@@ -24,7 +22,7 @@ func (a ancestry) findUsingPods(ctx context.Context, used object.Ref) (users []o
 	pods, unread := a.lists.list(ctx, podKind, used.Namespace)
 	for _, pod := range pods {
 		ref := object.Ref{Kind: podKind.Kind, Namespace: pod.GetNamespace(), Name: pod.GetName()}
-		if hasEnded(pod) || a.planned[pod.GetUID()] != nil || !slices.Contains(order.PodNeeds(ref, pod.Object), used) {
+		if workload.HasEnded(pod.Object) || a.planned[pod.GetUID()] != nil || !slices.Contains(order.PodNeeds(ref, pod.Object), used) {
 			continue
 		}
 		switch _, gone, err := a.findRoots(ctx, pod, 0); {
@@ -35,11 +33,6 @@ func (a ancestry) findUsingPods(ctx context.Context, used object.Ref) (users []o
 		}
 	}
 	return users, unread
-}
-
-func hasEnded(pod *unstructured.Unstructured) bool {
-	phase := fields.TextAt(pod.Object, "status", "phase")
-	return pod.GetDeletionTimestamp() != nil || phase == "Succeeded" || phase == "Failed"
 }
 
 // Recheck returns a function that looks at the Pods just before a deletion. It returns the reason to

@@ -106,11 +106,6 @@ func listReferences(user object.Ref, body map[string]any) []object.Ref {
 
 // rollsAllPods reports whether writing a workload replaces all of its Pods.
 func rollsAllPods(o *plan.Object) bool {
-	if o.Op != plan.OpUpdate && o.Op != plan.OpReplace || o.Ref.Group != "apps" || o.Ref.Kind == "ReplicaSet" {
-		return false
-	}
-	spec := fields.MapAt(o.Desired.Body, "spec")
-	partition := object.Field(spec, "updateStrategy", "rollingUpdate", "partition")
-	return spec["paused"] != true && fields.TextAt(spec, "updateStrategy", "type") != "OnDelete" && (partition == nil || partition == int64(0)) &&
-		slices.ContainsFunc(o.Differences, func(d plan.Difference) bool { return d.Under("spec.template") })
+	partition := object.Field(o.Desired.Body, "spec", "updateStrategy", "rollingUpdate", "partition")
+	return (o.Op == plan.OpUpdate || o.Op == plan.OpReplace) && o.RestartsPods() && (partition == nil || partition == int64(0))
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
 )
 
 const (
@@ -100,7 +101,7 @@ func afterStorage(s *orderSide) {
 		switch ref := s.objects[i].Ref; {
 		case ref.Group == "storage.k8s.io", ref.Group == "" && ref.Kind == "PersistentVolume":
 			s.link(s.group(name), Edge{On: i})
-		case ref.Group == "" && ref.Kind == "PersistentVolumeClaim", isWorkload(ref):
+		case ref.Group == "" && ref.Kind == "PersistentVolumeClaim", workload.Is(ref):
 			s.link(i, Edge{On: s.group(name), Why: "storage comes before claims and workloads"})
 		}
 	}
@@ -118,7 +119,7 @@ func afterConfiguration(s *orderSide) {
 			s.link(s.group(name), Edge{On: i})
 		case ref.Group == "scheduling.k8s.io", ref.Group == "node.k8s.io":
 			s.link(s.group(wide), Edge{On: i})
-		case isWorkload(ref):
+		case workload.Is(ref):
 			s.link(i, Edge{On: s.group(name), Why: "configuration comes before workloads"})
 			s.link(i, Edge{On: s.group(wide), Why: "configuration comes before workloads"})
 		}
@@ -158,22 +159,8 @@ func afterAccess(s *orderSide) {
 				to.Namespace = ref.Namespace
 			}
 			s.linkRef(i, to, Edge{Hard: true, Origin: Preferred, Why: "the role that it binds"})
-		case isWorkload(ref):
+		case workload.Is(ref):
 			s.link(i, Edge{On: s.group(name), Why: "access rights come before workloads"})
 		}
-	}
-}
-
-// isWorkload reports whether an object is a Pod or creates Pods.
-func isWorkload(ref object.Ref) bool {
-	switch ref.Group {
-	case "":
-		return ref.Kind == "Pod" || ref.Kind == "ReplicationController"
-	case groupApps:
-		return ref.Kind == "Deployment" || ref.Kind == "StatefulSet" || ref.Kind == "DaemonSet" || ref.Kind == "ReplicaSet"
-	case "batch":
-		return ref.Kind == "Job" || ref.Kind == "CronJob"
-	default:
-		return false
 	}
 }

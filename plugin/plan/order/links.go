@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
 )
 
 // Link is an edge that a caller adds to a graph.
@@ -50,11 +51,11 @@ func (g Graph) WithLinks(groups []string, links []Link) (Graph, error) {
 // PodNeeds lists the objects that the Pods of a workload need to start. It is nil for
 // other kinds.
 func PodNeeds(ref object.Ref, body map[string]any) []object.Ref {
-	if !isWorkload(ref) {
+	if !workload.Is(ref) {
 		return nil
 	}
 	var out []object.Ref
-	for _, to := range podReferences(podSpec(ref, body)) {
+	for _, to := range podReferences(workload.PodSpec(ref, body)) {
 		to.Namespace = ref.Namespace
 		out = append(out, to)
 	}

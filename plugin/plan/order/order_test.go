@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
@@ -202,7 +203,7 @@ spec:
 	assert.NotContains(t, edges, "Secret maybe, hard", "optional")
 	assert.NotContains(t, edges, "Secret s1, hard", "another namespace")
 
-	pod := podSpec(objects[0].Ref, objects[0].Body)
+	pod := workload.PodSpec(objects[0].Ref, objects[0].Body)
 	var names []string
 	for _, ref := range podReferences(pod) {
 		names = append(names, ref.Kind+" "+ref.Name)

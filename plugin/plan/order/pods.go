@@ -1,8 +1,11 @@
 package order
 
 import (
+	"slices"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
 )
 
 // afterReferences lets workloads wait for the objects that their Pods need to start. If such
@@ -11,10 +14,10 @@ import (
 func afterReferences(s *orderSide) {
 	for _, i := range s.members {
 		ref := s.objects[i].Ref
-		if !isWorkload(ref) {
+		if !workload.Is(ref) {
 			continue
 		}
-		pod := podSpec(ref, s.body(i))
+		pod := workload.PodSpec(ref, s.body(i))
 		for _, to := range podReferences(pod) {
 			to.Namespace = ref.Namespace
 			s.linkRef(i, to, Edge{Hard: true, Why: "its Pods need it"})
@@ -26,79 +29,14 @@ func afterReferences(s *orderSide) {
 	}
 }
 
-// podTemplate returns the template of a workload's Pods, or the Pod itself.
-func podTemplate(ref object.Ref, body map[string]any) map[string]any {
-	switch ref.Kind {
-	case "Pod":
-		return body
-	case "CronJob":
-		return fields.MapAt(body, "spec", "jobTemplate", "spec", "template")
-	default:
-		return fields.MapAt(body, "spec", "template")
-	}
-}
-
-func podSpec(ref object.Ref, body map[string]any) map[string]any {
-	return fields.MapAt(podTemplate(ref, body), "spec")
-}
-
 // podReferences lists the objects that a Pod needs to start, each once. Optional references
 // don't count.
 func podReferences(pod map[string]any) []object.Ref {
-	found := podRefs{seen: map[object.Ref]bool{}}
-	found.add("ServiceAccount", pod, "serviceAccountName")
-	for _, secret := range fields.MapsAt(pod, "imagePullSecrets") {
-		found.add("Secret", secret, "name")
-	}
-	for _, volume := range fields.MapsAt(pod, "volumes") {
-		found.source(volume)
-		for _, part := range fields.MapsAt(fields.MapAt(volume, "projected"), "sources") {
-			found.source(part)
+	var list []object.Ref
+	for _, r := range workload.References(pod) {
+		if ref := (object.Ref{Kind: r.Kind, Name: r.Name}); !r.Optional && !slices.Contains(list, ref) {
+			list = append(list, ref)
 		}
 	}
-	for _, list := range []string{"initContainers", "containers", "ephemeralContainers"} {
-		for _, container := range fields.MapsAt(pod, list) {
-			found.environment(container)
-		}
-	}
-	return found.list
-}
-
-// podRefs collects references in their order in the Pod.
-type podRefs struct {
-	list []object.Ref
-	seen map[object.Ref]bool
-}
-
-// add adds the object that is named under a key.
-func (p *podRefs) add(kind string, from map[string]any, key string) {
-	name := fields.TextAt(from, key)
-	if optional, _ := from["optional"].(bool); name == "" || optional {
-		return
-	}
-	ref := object.Ref{Kind: kind, Name: name}
-	if !p.seen[ref] {
-		p.seen[ref] = true
-		p.list = append(p.list, ref)
-	}
-}
-
-// source reads a volume, or one source of a projected volume.
-func (p *podRefs) source(volume map[string]any) {
-	p.add("ConfigMap", fields.MapAt(volume, "configMap"), "name")
-	p.add("Secret", fields.MapAt(volume, "secret"), "secretName")
-	p.add("Secret", fields.MapAt(volume, "secret"), "name")
-	p.add("PersistentVolumeClaim", fields.MapAt(volume, "persistentVolumeClaim"), "claimName")
-}
-
-func (p *podRefs) environment(container map[string]any) {
-	for _, from := range fields.MapsAt(container, "envFrom") {
-		p.add("ConfigMap", fields.MapAt(from, "configMapRef"), "name")
-		p.add("Secret", fields.MapAt(from, "secretRef"), "name")
-	}
-	for _, variable := range fields.MapsAt(container, "env") {
-		from := fields.MapAt(variable, "valueFrom")
-		p.add("ConfigMap", fields.MapAt(from, "configMapKeyRef"), "name")
-		p.add("Secret", fields.MapAt(from, "secretKeyRef"), "name")
-	}
+	return list
 }

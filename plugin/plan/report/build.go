@@ -71,7 +71,7 @@ func (b builder) build(p *plan.Plan) *Plan {
 			r.RecordOnly = append(r.RecordOnly, RecordOnly{Manifest: m.Name, Reason: m.Repair})
 		}
 	}
-	r.Summary = summarise(r)
+	r.Effects, r.Summary = b.effects(p.Effects), summarise(r)
 	r.Summary.Omitted = p.OmittedChanges()
 	return r
 }

@@ -28,8 +28,10 @@ type Plan struct {
 	// RecordOnly lists the manifests where only the record would be written, with the reason.
 	RecordOnly []RecordOnly `json:"recordOnly,omitempty"`
 	// Added has the fields that people added to the objects.
-	Added   []AddedField `json:"added,omitempty"`
-	Summary Summary      `json:"summary"`
+	Added []AddedField `json:"added,omitempty"`
+	// Effects are what the plan will do to the running cluster.
+	Effects []plan.Effect `json:"effects,omitempty"`
+	Summary Summary       `json:"summary"`
 	// IsPast is set for changes that a run has already made.
 	IsPast bool `json:"-"`
 	// FailOn is that of plan.Plan.

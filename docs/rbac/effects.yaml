@@ -1,0 +1,33 @@
+# Optional, beside another role: lets diff, plan and apply check all effects. Without one of
+# these rights, its check reports "not checked" and the run goes on.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: {name: tazuna-effects, namespace: APP}
+rules:
+- apiGroups: [""]
+  resources: [pods, services, configmaps, secrets, serviceaccounts, persistentvolumeclaims, resourcequotas, limitranges]
+  verbs: [list]
+- {apiGroups: [apps], resources: [deployments, statefulsets, daemonsets], verbs: [list]}
+- {apiGroups: [rbac.authorization.k8s.io], resources: [roles, rolebindings], verbs: [list]}
+# For the dry run of a Pod. It also allows real Pods, so omit it for users who only read.
+- {apiGroups: [""], resources: [pods], verbs: [create]}
+---
+# Add the kinds that your CustomResourceDefinitions define.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: tazuna-effects}
+rules:
+- {apiGroups: [""], resources: [persistentvolumes], verbs: [list]}
+- {apiGroups: [rbac.authorization.k8s.io], resources: [clusterroles, clusterrolebindings, rolebindings], verbs: [list]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {name: tazuna-effects, namespace: APP}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: tazuna-effects}
+subjects: [{apiGroup: rbac.authorization.k8s.io, kind: User, name: USER}]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: {name: tazuna-effects}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: tazuna-effects}
+subjects: [{apiGroup: rbac.authorization.k8s.io, kind: User, name: USER}]

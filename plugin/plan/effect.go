@@ -1,0 +1,101 @@
+package plan
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+)
+
+// Severity is the importance of an effect.
+type Severity string
+
+// The severities of an effect.
+const (
+	SeverityWarning Severity = "warning"
+	SeverityInfo    Severity = "info"
+	// SeverityNotChecked marks a question that has no answer, usually because a right is missing.
+	SeverityNotChecked Severity = "not-checked"
+)
+
+// Effect is something that a plan will do to the running cluster (docs/effects.md).
+type Effect struct {
+	Type     string       `json:"type"`
+	Object   EffectObject `json:"object"`
+	Severity Severity     `json:"severity"`
+	// Message is a sentence that begins with Object.String and a blank. It is only masked in a report.
+	Message string `json:"message"`
+	// Accepted is set if an annotation accepts the effect. It is then no warning, and stops no run.
+	Accepted bool `json:"accepted,omitempty"`
+	// Sources are the objects whose values Message may quote. A report doesn't have them.
+	Sources []*Object `json:"-"`
+}
+
+// EffectObject is the affected object or subject. It may be outside the plan.
+type EffectObject struct {
+	Group     string `json:"group,omitempty"`
+	Kind      string `json:"kind"`
+	Namespace string `json:"namespace,omitempty"`
+	Name      string `json:"name"`
+}
+
+// String returns a text such as "Deployment shop/web".
+func (o EffectObject) String() string {
+	return object.Ref{Kind: o.Kind, Namespace: o.Namespace, Name: o.Name}.String()
+}
+
+// Predicate returns the message without the object.
+func (e Effect) Predicate() string { return strings.TrimPrefix(e.Message, e.Object.String()+" ") }
+
+// The values of --fail-on besides the types of effects.
+const (
+	FailOnAdded   = "added"
+	FailOnWarning = "warning"
+)
+
+// maxNamedFindings limits the objects in an error of --fail-on.
+const maxNamedFindings = 3
+
+// CheckFailOn returns an error if the plan has a finding of a type in FailOn.
+func (p *Plan) CheckFailOn() error {
+	kept := 0
+	for _, o := range p.Objects {
+		for _, f := range o.Added {
+			if !f.Overwritten && !o.Removes(f) {
+				kept++
+			}
+		}
+	}
+	return CheckFindings(p.FailOn, kept, p.Effects)
+}
+
+// CheckFindings returns an error for the findings that failOn names. added is the number of fields
+// that were added by hand and stay. The error quotes no values.
+func CheckFindings(failOn []string, added int, effects []Effect) error {
+	var all []error
+	if added > 0 && slices.Contains(failOn, FailOnAdded) {
+		all = append(all, fmt.Errorf("%s added by hand (--fail-on added): copy each one into the files, or remove it", wording.Count(added, "field")))
+	}
+	var found []string
+	for _, e := range effects {
+		name := fmt.Sprintf("%s (%s)", e.Object, e.Type)
+		if e.Severity == SeverityNotChecked {
+			name = fmt.Sprintf("%s (%s, not checked)", e.Object, e.Type)
+		}
+		isNamed := slices.Contains(failOn, e.Type) || e.Severity == SeverityWarning && slices.Contains(failOn, FailOnWarning)
+		if isNamed && !e.Accepted && !slices.Contains(found, name) {
+			found = append(found, name)
+		}
+	}
+	if len(found) > 0 {
+		all = append(all, fmt.Errorf("--fail-on %s refuses the effects on %s: change the files, or accept an effect with the annotation %s: TYPE",
+			strings.Join(failOn, ","), wording.List(found, maxNamedFindings), AcceptAnnotation))
+	}
+	return errors.Join(all...)
+}
+
+// AcceptAnnotation names the types of effects that are accepted for an object, separated by commas.
+const AcceptAnnotation = "tazuna.pepabo.com/accept-effect"

@@ -1,0 +1,270 @@
+package effects
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+)
+
+var volumeKind = schema.GroupKind{Kind: "PersistentVolume"}
+
+// findDataLoss reports workloads that leave their data behind, and volumes that are destroyed.
+func findDataLoss(ctx context.Context, w *world) []finding {
+	var out []finding
+	for _, c := range w.changes {
+		if workload.Is(c.Ref) && c.after != nil {
+			out = append(out, w.checkStorage(ctx, c)...)
+		}
+		for _, claim := range listDeletedClaims(c) {
+			out = append(out, w.checkDeletedClaim(ctx, claim, c)...)
+		}
+	}
+	return out
+}
+
+// storage is a volume that is backed by claims, or that starts empty in each Pod.
+type storage struct {
+	name   string
+	mounts []string
+	// claims has one name for each Pod of a StatefulSet if template is set.
+	claims   []string
+	template map[string]any
+}
+
+func listClaimTemplates(body map[string]any) []map[string]any {
+	return fields.MapsAt(fields.MapAt(body, "spec"), "volumeClaimTemplates")
+}
+
+// maxOrdinals limits the work for a StatefulSet with an absurd number of replicas.
+const maxOrdinals = 1000
+
+func listOrdinals(statefulSet map[string]any) []int {
+	var out []int
+	for i := range min(readInt(statefulSet, 1, "spec", "replicas"), maxOrdinals) {
+		out = append(out, readInt(statefulSet, 0, "spec", "ordinals", "start")+i)
+	}
+	return out
+}
+
+func listStorage(ref object.Ref, body map[string]any) []storage {
+	var all []storage
+	pod := workload.PodSpec(ref, body)
+	add := func(s storage) {
+		for _, mount := range listMounts(pod, s.name) {
+			s.mounts = append(s.mounts, fields.TextAt(mount, "mountPath"))
+		}
+		if !slices.ContainsFunc(all, func(other storage) bool { return other.name == s.name }) {
+			all = append(all, s)
+		}
+	}
+	for _, template := range listClaimTemplates(body) {
+		s := storage{name: fields.TextAt(template, "metadata", "name"), template: template}
+		for _, ordinal := range listOrdinals(body) {
+			s.claims = append(s.claims, fmt.Sprintf("%s-%s-%d", s.name, ref.Name, ordinal))
+		}
+		add(s)
+	}
+	for _, volume := range fields.MapsAt(pod, "volumes") {
+		s := storage{name: fields.TextAt(volume, "name")}
+		if claim := fields.TextAt(volume, "persistentVolumeClaim", "claimName"); claim != "" {
+			s.claims = []string{claim}
+		}
+		if s.claims != nil || volume["emptyDir"] != nil || volume["ephemeral"] != nil || len(volume) == 1 {
+			add(s)
+		}
+	}
+	return all
+}
+
+// checkStorage compares the volumes of a workload with its former ones. A new workload is compared
+// with the workloads that left the files, because it may only have another name.
+func (w *world) checkStorage(ctx context.Context, c *change) []finding {
+	after := listStorage(c.Ref, c.after)
+	if c.before != nil {
+		return w.compareStorage(ctx, c, listStorage(c.Ref, c.before), after)
+	}
+	if !slices.ContainsFunc(after, func(s storage) bool { return s.claims != nil }) {
+		return nil
+	}
+	var out []finding
+	for _, ref := range w.listDeparted(c) {
+		if body, err := w.findBefore(ctx, ref); err != nil {
+			out = append(out, notChecked(c.Ref, "empty volumes", err))
+		} else if overlap(listPrograms(ref, body), listPrograms(c.Ref, c.after)) {
+			out = append(out, w.compareStorage(ctx, c, listStorage(ref, body), after)...)
+		}
+	}
+	return out
+}
+
+// listPrograms returns the images of the main containers without registry, tag and digest.
+func listPrograms(ref object.Ref, body map[string]any) []string {
+	var names []string
+	for _, container := range fields.MapsAt(workload.PodSpec(ref, body), "containers") {
+		image, _, _ := strings.Cut(fields.TextAt(container, "image"), "@")
+		name, _, _ := strings.Cut(path.Base(image), ":")
+		names = append(names, name)
+	}
+	return names
+}
+
+// listDeparted returns the workloads in the same manifest and namespace that left the files.
+func (w *world) listDeparted(c *change) []object.Ref {
+	var refs []object.Ref
+	for _, other := range w.changes {
+		if other.after == nil && other.Manifest == c.Manifest {
+			refs = append(refs, other.Ref)
+		}
+	}
+	for _, l := range w.plan.Leftover {
+		if l.Manifest == c.Manifest {
+			refs = append(refs, newRef(schema.FromAPIVersionAndKind(l.APIVersion, l.Kind).GroupKind(), l.Namespace, l.Name))
+		}
+	}
+	return slices.DeleteFunc(refs, func(ref object.Ref) bool { return !runsContinuously(ref) || ref.Namespace != c.Ref.Namespace })
+}
+
+func (w *world) compareStorage(ctx context.Context, c *change, before, after []storage) []finding {
+	var out []finding
+	for _, old := range before {
+		next, found := findSuccessor(old, before, after, c.before != nil)
+		if !found {
+			continue
+		}
+		switch filled, isEmpty, err := w.inspectClaims(ctx, c.Ref.Namespace, old, next); {
+		case err != nil:
+			out = append(out, notChecked(c.Ref, "empty volumes", err))
+		case len(filled) > 0 && isEmpty:
+			out = append(out, warn(c.Ref, "gets %s instead of %s", describeEmpty(next), describeClaims("", filled)))
+		}
+	}
+	return out
+}
+
+// findSuccessor returns the volume that takes the place of one whose claims are no longer used.
+func findSuccessor(old storage, before, after []storage, isSameWorkload bool) (storage, bool) {
+	sharesClaim := func(list []storage, s storage) bool {
+		return slices.ContainsFunc(list, func(other storage) bool { return overlap(other.claims, s.claims) })
+	}
+	if old.claims == nil || sharesClaim(after, old) {
+		return storage{}, false
+	}
+	for _, isSuccessor := range []func(storage) bool{
+		func(s storage) bool { return overlap(s.mounts, old.mounts) },
+		func(s storage) bool { return s.name == old.name && (isSameWorkload || s.mounts == nil) },
+		func(s storage) bool { return isSameWorkload && s.claims != nil && !sharesClaim(before, s) },
+	} {
+		if i := slices.IndexFunc(after, isSuccessor); i >= 0 {
+			isScaledToZero := after[i].template != nil && after[i].claims == nil
+			return after[i], !isScaledToZero
+		}
+	}
+	return storage{}, false
+}
+
+func overlap(a, b []string) bool {
+	return slices.ContainsFunc(a, func(item string) bool { return slices.Contains(b, item) })
+}
+
+// inspectClaims describes the bound claims of old, and reports whether next starts without data.
+func (w *world) inspectClaims(ctx context.Context, namespace string, old, next storage) (filled []string, isEmpty bool, err error) {
+	live, err := w.listBefore(ctx, claimKind, namespace)
+	if err != nil {
+		return nil, false, err
+	}
+	for _, name := range old.claims {
+		if claim := live[newRef(claimKind, namespace, name)]; isBound(claim) {
+			filled = append(filled, name+" ("+readSize(claim)+")")
+		}
+	}
+	return filled, !slices.ContainsFunc(next.claims, func(name string) bool {
+		ref, claim := newRef(claimKind, namespace, name), next.template
+		if live[ref] != nil {
+			claim = live[ref]
+		} else if w.creates(ref) {
+			claim = w.changed[ref].after
+		}
+		return claim == nil || w.mayHaveData(ref, claim) // a missing claim is another type of effect
+	}), nil
+}
+
+func isBound(claim map[string]any) bool { return fields.TextAt(claim, "spec", "volumeName") != "" }
+
+func readSize(claim map[string]any) string {
+	return cmp.Or(fields.TextAt(claim, "status", "capacity", "storage"), fields.TextAt(claim, "spec", "resources", "requests", "storage"))
+}
+
+// mayHaveData reports whether a claim is filled from a source, or gets an existing volume.
+func (w *world) mayHaveData(ref object.Ref, claim map[string]any) bool {
+	spec := fields.MapAt(claim, "spec")
+	return isBound(claim) || spec["dataSource"] != nil || spec["dataSourceRef"] != nil || spec["selector"] != nil ||
+		slices.ContainsFunc(w.changes, func(c *change) bool {
+			reserved := fields.MapAt(c.after, "spec", "claimRef")
+			return c.is(volumeKind) && reserved["namespace"] == ref.Namespace && reserved["name"] == ref.Name
+		})
+}
+
+func describeEmpty(s storage) string {
+	if s.claims == nil {
+		return "the empty, temporary volume " + s.name
+	}
+	return describeClaims("new, empty ", s.claims)
+}
+
+func describeClaims(adjectives string, names []string) string {
+	if len(names) == 1 {
+		return "the " + adjectives + "claim " + names[0]
+	}
+	return "the " + adjectives + "claims " + wording.List(names, maxNames)
+}
+
+// listDeletedClaims returns the claims that a change deletes, also through their owner or namespace.
+func listDeletedClaims(c *change) []object.Ref {
+	var refs []object.Ref
+	if c.is(claimKind) && (c.Op == plan.OpDelete || c.Op == plan.OpReplace) {
+		refs = append(refs, c.Ref)
+	}
+	for _, d := range c.Dependents {
+		if d.Ref().GroupKind() == claimKind {
+			refs = append(refs, d.Ref())
+		}
+	}
+	if !c.is(statefulSetKind) || fields.TextAt(c.after, "spec", "persistentVolumeClaimRetentionPolicy", "whenScaled") != "Delete" {
+		return refs
+	}
+	kept := listOrdinals(c.after)
+	for _, template := range listClaimTemplates(c.before) {
+		for _, ordinal := range listOrdinals(c.before) {
+			if !slices.Contains(kept, ordinal) {
+				refs = append(refs, newRef(claimKind, c.Ref.Namespace, fmt.Sprintf("%s-%s-%d", fields.TextAt(template, "metadata", "name"), c.Ref.Name, ordinal)))
+			}
+		}
+	}
+	return refs
+}
+
+func (w *world) checkDeletedClaim(ctx context.Context, ref object.Ref, cause *change) []finding {
+	claim, err := w.findBefore(ctx, ref)
+	var volume map[string]any
+	if isBound(claim) {
+		volume, err = w.findAfter(ctx, newRef(volumeKind, "", fields.TextAt(claim, "spec", "volumeName")))
+	}
+	switch policy := fields.TextAt(volume, "spec", "persistentVolumeReclaimPolicy"); {
+	case err != nil:
+		return []finding{notChecked(ref, "a destroyed volume", err).causedBy(cause)}
+	case policy == "" || policy == "Retain":
+		return nil
+	}
+	return []finding{warn(ref, "is deleted, and its volume (%s) is destroyed: the reclaim policy isn't Retain", readSize(claim)).causedBy(cause)}
+}

@@ -1,0 +1,13 @@
+// Package effects predicts what a plan will do to the running cluster (docs/effects.md). Each type
+// of effect is one file, and one line in effects.go.
+//
+//	plan.Plan ─ newWorld ─→ the cluster before and after the plan ─ each check ─→ []plan.Effect
+//
+// # Invariants
+//
+//   - A check judges live objects. If it can't know that something breaks, it reports nothing.
+//   - A question without an answer is reported as "not checked", unless the Finder has no cluster.
+//   - A plan without changes causes no request. Each kind is listed at most once in a namespace, and
+//     each changed Pod template gets one dry run.
+//   - The package doesn't change the plan or the cluster. Messages are unmasked.
+package effects

@@ -1,0 +1,180 @@
+package effects
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/apierror"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+)
+
+// effectType has the check for one type of effect.
+type effectType struct {
+	name string
+	find func(context.Context, *world) []finding
+}
+
+// allChecks returns the checks in the order of their output.
+func allChecks() []effectType {
+	return []effectType{
+		{"data", findDataLoss},
+		{"endpoints", findLostEndpoints},
+		{"missing-reference", findMissingReferences},
+		{"pods-refused", findRefusedPods},
+		{"stored-objects", findDroppedFields},
+		{"rights", findGainedRights},
+		{"stale-config", findStaleConfig},
+		{"restart", findRestarts},
+	}
+}
+
+// Types returns the types of effects.
+func Types() []string {
+	var names []string
+	for _, c := range allChecks() {
+		names = append(names, c.name)
+	}
+	return names
+}
+
+// Cluster is the access that the checks need. Create is only called as a dry run.
+type Cluster interface {
+	Mapping(ctx context.Context, gk schema.GroupKind, version string) (cluster.Mapping, error)
+	List(ctx context.Context, m cluster.Mapping, o cluster.ListOptions) ([]*unstructured.Unstructured, error)
+	Create(ctx context.Context, m cluster.Mapping, body map[string]any, o cluster.WriteOptions) (*unstructured.Unstructured, error)
+}
+
+// Finder finds the effects of plans.
+type Finder struct {
+	// Cluster may be nil. The checks that need requests are then skipped.
+	Cluster Cluster
+	// Hooks are the objects that the hooks of charts create during the run.
+	Hooks map[object.Ref]map[string]any
+}
+
+// Find returns the effects of a plan, warnings first. The result is incomplete if ctx has ended.
+func (f Finder) Find(ctx context.Context, p *plan.Plan) []plan.Effect {
+	if !slices.ContainsFunc(p.Objects, isChange) {
+		return nil
+	}
+	w, checks := newWorld(f, p), allChecks()
+	results := make([][]finding, len(checks))
+	var running sync.WaitGroup
+	for i, c := range checks {
+		running.Go(func() { results[i] = c.find(ctx, w) })
+	}
+	running.Wait()
+	var out []plan.Effect
+	seen := map[[2]string]bool{}
+	for i, c := range checks {
+		for _, found := range results[i] {
+			e := w.newEffect(c.name, found)
+			if key := [2]string{e.Type, e.Message}; !seen[key] && !errors.Is(found.err, errNoCluster) {
+				seen[key], out = true, append(out, e)
+			}
+		}
+	}
+	order := []plan.Severity{plan.SeverityWarning, plan.SeverityInfo, plan.SeverityNotChecked}
+	slices.SortStableFunc(out, func(a, b plan.Effect) int {
+		return cmp.Compare(slices.Index(order, a.Severity), slices.Index(order, b.Severity))
+	})
+	return out
+}
+
+// finding is an effect without its type.
+type finding struct {
+	ref      object.Ref
+	severity plan.Severity
+	// text continues a sentence that begins with the object.
+	text string
+	// causes are the changes of other objects that lead to the finding.
+	causes []*change
+	// quoted is the live object if it may be outside the plan, and text quotes its values.
+	quoted map[string]any
+	// err is the reason for SeverityNotChecked.
+	err error
+}
+
+func warn(ref object.Ref, format string, args ...any) finding {
+	return finding{ref: ref, severity: plan.SeverityWarning, text: fmt.Sprintf(format, args...)}
+}
+
+func inform(ref object.Ref, format string, args ...any) finding {
+	return finding{ref: ref, severity: plan.SeverityInfo, text: fmt.Sprintf(format, args...)}
+}
+
+// notChecked reports that err prevents the search for a risk, such as "lost endpoints".
+func notChecked(ref object.Ref, risk string, err error) finding {
+	why := apierror.Shorten(apierror.Message(err))
+	if request := (*cluster.Error)(nil); errors.As(err, &request) && apierrors.IsForbidden(err) && apierror.IsPermissionDenied(err) {
+		why = fmt.Sprintf("you may not %s %ss", request.Verb, request.GroupKind.Kind)
+	}
+	return finding{ref: ref, severity: plan.SeverityNotChecked, text: "is not checked for " + risk + ": " + why, err: err}
+}
+
+func (f finding) causedBy(causes ...*change) finding {
+	f.causes = causes
+	return f
+}
+
+// newEffect applies the annotations of the object and of the causes.
+func (w *world) newEffect(name string, f finding) plan.Effect {
+	e := plan.Effect{Type: name, Object: plan.EffectObject(f.ref), Severity: f.severity}
+	e.Message, e.Accepted = e.Object.String()+" "+f.text, len(f.causes) > 0
+	for _, c := range f.causes {
+		e.Sources = append(e.Sources, c.Object)
+		e.Accepted = e.Accepted && slices.Contains(readAccepted(c.Object), name)
+	}
+	if o := w.planned[f.ref]; o != nil {
+		e.Sources = append(e.Sources, o)
+		e.Accepted = e.Accepted || slices.Contains(readAccepted(o), name)
+	} else if f.quoted != nil {
+		e.Sources = append(e.Sources, &plan.Object{Ref: f.ref, Live: f.quoted})
+	}
+	if e.Accepted && e.Severity == plan.SeverityWarning {
+		e.Severity = plan.SeverityInfo
+	}
+	return e
+}
+
+// readAccepted returns the types that the desired object accepts, or the live one for a deletion.
+func readAccepted(o *plan.Object) []string {
+	body := o.Desired.Body
+	if o.Leaves() {
+		body = o.Live
+	}
+	return splitList(fields.TextAt(body, "metadata", "annotations", plan.AcceptAnnotation))
+}
+
+func splitList(text string) []string {
+	return strings.FieldsFunc(text, func(r rune) bool { return r == ',' || r == ' ' })
+}
+
+// CheckAnnotations returns a warning for each accepted type that doesn't exist.
+func CheckAnnotations(p *plan.Plan) []string {
+	var out []string
+	for _, o := range p.Objects {
+		for _, name := range readAccepted(o) {
+			if !slices.Contains(Types(), name) {
+				out = append(out, fmt.Sprintf("%s: the annotation %s names an unknown type of effect%s", o.Ref, plan.AcceptAnnotation, wording.Near(name, Types())))
+			}
+		}
+	}
+	return out
+}
+
+// maxNames limits the names in one message.
+const maxNames = 3

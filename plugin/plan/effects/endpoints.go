@@ -1,0 +1,268 @@
+package effects
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+)
+
+// backend is a Pod as a Service sees it.
+type backend struct {
+	labels labels.Set
+	// ports are the names of its ports.
+	ports          sets.Set[string]
+	ready, running bool
+	// source is the change of its workload, or nil.
+	source *change
+}
+
+func newBackend(pod map[string]any) backend {
+	b := backend{labels: readLabels(fields.MapAt(pod, "metadata", "labels")), ports: sets.New[string]()}
+	for _, container := range workload.Containers(fields.MapAt(pod, "spec")) {
+		for _, port := range fields.MapsAt(container, "ports") {
+			b.ports.Insert(fields.TextAt(port, "name"))
+		}
+	}
+	b.ports.Delete("")
+	return b
+}
+
+func readLabels(values map[string]any) labels.Set {
+	out := labels.Set{}
+	for key := range values {
+		out[key] = fields.TextAt(values, key)
+	}
+	return out
+}
+
+// findLostEndpoints reports the Services that have ready Pods, and lose all of them or a port.
+func findLostEndpoints(ctx context.Context, w *world) []finding {
+	var out []finding
+	namespaces, suspects := w.groupByNamespace(mayLoseEndpoints)
+	for _, namespace := range namespaces {
+		services, err := w.listBefore(ctx, serviceKind, namespace)
+		var pods []pod
+		if len(services) > 0 {
+			var podsErr error
+			if pods, podsErr = w.listPods(ctx, namespace); podsErr != nil {
+				pods, err = nil, podsErr
+			}
+		}
+		for _, c := range suspects[namespace] {
+			if err != nil {
+				out = append(out, notChecked(c.Ref, "lost endpoints", err))
+			}
+		}
+		now, later := w.predictBackends(namespace, pods)
+		for _, ref := range sortRefs(services) {
+			out = append(out, w.checkService(ref, services[ref], now, later)...)
+		}
+	}
+	return out
+}
+
+func mayLoseEndpoints(c *change) bool {
+	if c.is(serviceKind) {
+		return c.isEdit() && (c.differsAt("spec", "selector") || !listTargetNames(c.before).IsSuperset(listTargetNames(c.after)))
+	}
+	if !runsContinuously(c.Ref) || c.countPodsBefore() == 0 {
+		return false
+	}
+	before, after := newBackend(workload.Template(c.Ref, c.before)), newBackend(workload.Template(c.Ref, c.after))
+	return c.countPodsAfter() == 0 || !after.matches(before.labels) || !after.ports.IsSuperset(before.ports)
+}
+
+func listTargetNames(service map[string]any) sets.Set[string] {
+	names := sets.New[string]()
+	for _, port := range fields.MapsAt(fields.MapAt(service, "spec"), "ports") {
+		names.Insert(fields.TextAt(port, "targetPort"))
+	}
+	return names.Delete("")
+}
+
+func (b backend) matches(selector labels.Set) bool {
+	return labels.SelectorFromValidatedSet(selector).Matches(b.labels)
+}
+
+// predictBackends returns the Pods of a namespace now and after all rollouts. New Pods count as ready.
+func (w *world) predictBackends(namespace string, pods []pod) (now, later []backend) {
+	for _, p := range pods {
+		b, c := newBackend(p.body), w.changed[p.owner]
+		b.ready, b.running, b.source = p.isReady(), p.isRunning(), c
+		now = append(now, b)
+		switch {
+		case c != nil && c.is(podKind) && c.isEdit():
+			b.labels = newBackend(c.after).labels
+			later = append(later, b)
+		case !c.endsAllPods():
+			later = append(later, b)
+		case c.countPodsAfter() > 0:
+			later = append(later, b.replace(c))
+		}
+	}
+	for _, c := range w.changes {
+		if c.Ref.Namespace == namespace && runsContinuously(c.Ref) && c.startsPods() {
+			later = append(later, listNewBackends(c)...)
+		}
+	}
+	return now, later
+}
+
+// replace returns the Pod of the new template. It keeps the labels and ports that controllers and
+// webhooks have added.
+func (b backend) replace(c *change) backend {
+	before, after := newBackend(workload.Template(c.Ref, c.before)), newBackend(workload.Template(c.Ref, c.after))
+	added := maps.Clone(b.labels)
+	maps.DeleteFunc(added, func(key, _ string) bool {
+		return before.labels.Has(key) || key == "pod-template-hash" || key == "controller-revision-hash"
+	})
+	return backend{labels.Merge(added, after.labels), b.ports.Difference(before.ports).Union(after.ports), true, true, c}
+}
+
+func listNewBackends(c *change) []backend {
+	b := newBackend(workload.Template(c.Ref, c.after))
+	b.ready, b.running, b.source = true, true, c
+	if !c.is(statefulSetKind) {
+		return slices.Repeat([]backend{b}, min(c.countPodsAfter(), 1))
+	}
+	var out []backend
+	for _, ordinal := range listOrdinals(c.after) {
+		b.labels = labels.Merge(b.labels, labels.Set{
+			"statefulset.kubernetes.io/pod-name": c.Ref.Name + "-" + strconv.Itoa(ordinal), "apps.kubernetes.io/pod-index": strconv.Itoa(ordinal),
+		})
+		out = append(out, b)
+	}
+	return out
+}
+
+// readSelector is empty for a Service whose endpoints don't come from Pods.
+func readSelector(service map[string]any) labels.Set {
+	if fields.TextAt(service, "spec", "type") == "ExternalName" {
+		return nil
+	}
+	return readLabels(fields.MapAt(service, "spec", "selector"))
+}
+
+// selectBackends returns the Pods that get the traffic of a Service.
+func selectBackends(service map[string]any, all []backend) []backend {
+	selector, takesUnready := readSelector(service), object.Field(service, "spec", "publishNotReadyAddresses") == true
+	return slices.DeleteFunc(slices.Clone(all), func(b backend) bool {
+		return len(selector) == 0 || !b.matches(selector) || !b.ready && (!takesUnready || !b.running)
+	})
+}
+
+func (w *world) checkService(ref object.Ref, before map[string]any, now, later []backend) []finding {
+	after, own := before, w.changed[ref]
+	if own != nil {
+		after = own.after
+	}
+	served, selector := selectBackends(before, now), readSelector(after)
+	if len(served) == 0 || len(selector) == 0 {
+		return nil
+	}
+	first, last := selectBackends(after, now), selectBackends(after, later)
+	var text string
+	report := warn
+	switch all := describeAll(len(served), "ready Pod"); {
+	case len(last) == 0 && w.mayOperatorLabel(ref.Namespace, selector, served[0]):
+	case len(last) == 0 && w.mayLabelItself(selector, served[0]):
+		report, text = inform, fmt.Sprintf("loses %s until a new Pod labels itself with %s", all, findUnmatched(selector, later))
+	case len(last) == 0 && slices.ContainsFunc(later, func(b backend) bool { return b.matches(selector) }):
+		text = fmt.Sprintf("loses %s: no Pod with %s is ready", all, selector)
+	case len(last) == 0:
+		text = fmt.Sprintf("loses %s: no Pod will have %s", all, findUnmatched(selector, later))
+		if len(first) == 0 {
+			text = fmt.Sprintf("loses %s: no Pod has %s", all, findUnmatched(selector, later))
+		}
+	case len(first) == 0:
+		text = fmt.Sprintf("loses %s until the rollout has a ready Pod with %s", all, findUnmatched(selector, served))
+	default:
+		text = describeLostPorts(before, after, served, first, last)
+	}
+	if text == "" {
+		return nil
+	}
+	f := report(ref, "%s", text).causedBy(listCauses(own, served)...)
+	f.quoted = before
+	return []finding{f}
+}
+
+// listCauses returns the change of a Service, or else the changes of its workloads.
+func listCauses(service *change, served []backend) []*change {
+	if service != nil && mayLoseEndpoints(service) {
+		return []*change{service}
+	}
+	var causes []*change
+	for _, b := range served {
+		if b.source != nil && !slices.Contains(causes, b.source) {
+			causes = append(causes, b.source)
+		}
+	}
+	return causes
+}
+
+// findUnmatched returns the labels of a selector that no Pod has, or else the whole selector.
+func findUnmatched(selector labels.Set, pods []backend) labels.Set {
+	unmatched := maps.Clone(selector)
+	maps.DeleteFunc(unmatched, func(key, value string) bool {
+		return slices.ContainsFunc(pods, func(b backend) bool { return b.matches(labels.Set{key: value}) })
+	})
+	if len(unmatched) == 0 {
+		return selector
+	}
+	return unmatched
+}
+
+// mayOperatorLabel reports whether the plan writes a custom resource with all values that a selector
+// newly asks for. Its operator probably gives them to its Pods.
+func (w *world) mayOperatorLabel(namespace string, selector labels.Set, served backend) bool {
+	return slices.ContainsFunc(w.changes, func(c *change) bool {
+		isUnknown := func(value string) bool { return value != c.Ref.Name && !mentions(c.after["spec"], value) }
+		return c.Ref.Namespace == namespace && c.after != nil && mayHaveOperator(c.Ref) &&
+			!slices.ContainsFunc(slices.Collect(maps.Values(findUnmatched(selector, []backend{served}))), isUnknown)
+	})
+}
+
+// mayLabelItself reports whether a selector only asks for additional labels, and the Pods restart
+// with the right to change Pods. Leaders often mark themselves in this way.
+func (w *world) mayLabelItself(selector labels.Set, served backend) bool {
+	c := served.source
+	if c == nil || !c.startsPods() || slices.ContainsFunc(slices.Collect(maps.Keys(findUnmatched(selector, []backend{served}))), served.labels.Has) {
+		return false
+	}
+	files, pod, pods := newCreators(w), workload.PodSpec(c.Ref, c.after), newRef(podKind, c.Ref.Namespace, "")
+	return files.isGranted(c.Ref, pod, "patch", pods) || files.isGranted(c.Ref, pod, "update", pods)
+}
+
+// describeLostPorts names the ports that work now, and whose named target port will be missing.
+func describeLostPorts(before, after map[string]any, served, first, last []backend) string {
+	resolves := func(port map[string]any, pods []backend) bool {
+		name := fields.TextAt(port, "targetPort")
+		return name == "" || slices.ContainsFunc(pods, func(b backend) bool { return b.ports.Has(name) })
+	}
+	var lost []string
+	for _, port := range fields.MapsAt(fields.MapAt(after, "spec"), "ports") {
+		switch worked := slices.ContainsFunc(fields.MapsAt(fields.MapAt(before, "spec"), "ports"), func(old map[string]any) bool {
+			return (object.Equal(old["port"], port["port"]) || old["name"] == port["name"]) && resolves(old, served)
+		}); {
+		case worked && !resolves(port, last):
+			lost = append(lost, fmt.Sprintf("port %v: no Pod will have a port named %s", port["port"], port["targetPort"]))
+		case worked && !resolves(port, first):
+			lost = append(lost, fmt.Sprintf("port %v until the rollout has a ready Pod with a port named %s", port["port"], port["targetPort"]))
+		}
+	}
+	if len(lost) == 0 {
+		return ""
+	}
+	return "loses " + wording.List(lost, maxNames)
+}

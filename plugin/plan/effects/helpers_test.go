@@ -1,0 +1,171 @@
+package effects
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
+)
+
+// scenario has objects in flow style, one on each line.
+type scenario struct {
+	// files are applied and live. edits are pairs of an old and a new text in them.
+	files string
+	edits []string
+	// added is new in the files. others only exist in the cluster.
+	added, others, hooks string
+	// replaces turns updates into replacements.
+	replaces bool
+	// refusal answers the dry runs. forbidden is a kind that can't be listed.
+	refusal, forbidden string
+	want               []string
+}
+
+// stubCluster lists fixed objects. The scripts effect-*.txtar use a real server.
+type stubCluster struct {
+	scenario
+	objects  []object.Object
+	mu       sync.Mutex
+	requests []string
+}
+
+func (s *stubCluster) Mapping(_ context.Context, gk schema.GroupKind, version string) (cluster.Mapping, error) {
+	return cluster.Mapping{GVK: gk.WithVersion(version)}, nil
+}
+
+func (s *stubCluster) record(request string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.requests = append(s.requests, request)
+}
+
+func (s *stubCluster) List(_ context.Context, m cluster.Mapping, o cluster.ListOptions) (out []*unstructured.Unstructured, err error) {
+	s.record("list " + m.GVK.Kind + " " + o.Namespace)
+	if m.GVK.Kind == s.forbidden {
+		return nil, &cluster.Error{Verb: "list", GroupKind: m.GVK.GroupKind(), Err: apierrors.NewForbidden(schema.GroupResource{}, "", errors.New("User cannot list"))}
+	}
+	for _, live := range s.objects {
+		if (listKey{kind: m.GVK.GroupKind(), namespace: o.Namespace}).covers(live.Ref()) {
+			out = append(out, &unstructured.Unstructured{Object: live.Body})
+		}
+	}
+	return out, nil
+}
+
+func (s *stubCluster) Create(_ context.Context, _ cluster.Mapping, body map[string]any, o cluster.WriteOptions) (*unstructured.Unstructured, error) {
+	s.record(fmt.Sprint("create ", object.RefOf(body), " ", o.DryRun))
+	if s.refusal != "" {
+		return nil, errors.New(s.refusal)
+	}
+	return &unstructured.Unstructured{Object: body}, nil
+}
+
+// parse reads lines of the form "Kind name FIELDS". A field meta is added to the metadata.
+func parse(t *testing.T, text string) []object.Object {
+	t.Helper()
+	groups := map[string]string{
+		"Deployment": "apps", "StatefulSet": "apps", "DaemonSet": "apps", "Job": "batch", "CronJob": "batch",
+		"Certificate": "cert-manager.io", "Database": "example.com", "ServiceMonitor": "monitoring.coreos.com",
+		"CustomResourceDefinition": "apiextensions.k8s.io", "ValidatingAdmissionPolicy": "admissionregistration.k8s.io",
+		"Role": roleKind.Group, "ClusterRole": roleKind.Group, "RoleBinding": roleKind.Group, "ClusterRoleBinding": roleKind.Group,
+	}
+	var out []object.Object
+	for line := range strings.Lines(text) {
+		words := strings.SplitN(strings.TrimSpace(line)+" ", " ", 3)
+		if words[0] == "" {
+			continue
+		}
+		kind, version := words[0], strings.TrimPrefix(groups[words[0]]+"/v1", "/")
+		o := fixture.Objects(t, fmt.Sprintf("---\n{apiVersion: %s, kind: %s, metadata: {name: %s}, %s}", version, kind, words[1], words[2]))[0]
+		meta := o.Body["metadata"].(map[string]any)
+		more, _ := o.Body["meta"].(map[string]any)
+		for key, value := range more {
+			meta[key] = value
+		}
+		delete(o.Body, "meta")
+		if !strings.HasPrefix(kind, "Cluster") && !slices.Contains([]string{"Namespace", "PersistentVolume", "CustomResourceDefinition"}, kind) {
+			meta["namespace"] = "n"
+		}
+		out = append(out, o)
+	}
+	return out
+}
+
+func (s scenario) find(t *testing.T) ([]plan.Effect, []string) {
+	t.Helper()
+	for i := 0; i < len(s.edits); i += 2 {
+		assert.Contains(t, s.files, s.edits[i])
+	}
+	live := parse(t, s.files)
+	p := planner.Against(parse(t, strings.NewReplacer(s.edits...).Replace(s.files)+"\n"+s.added), live, nil, nil)
+	for _, o := range p.Objects {
+		if o.Live != nil {
+			o.UID, o.Live = "uid", object.Copy(o.Live)
+			o.Live["status"] = map[string]any{"replicas": object.Field(o.Live, "spec", "replicas"), "currentNumberScheduled": int64(3), "desiredNumberScheduled": int64(3)}
+		}
+		if s.replaces && o.Op == plan.OpUpdate {
+			o.SetOp(plan.OpReplace, "")
+		}
+	}
+	stub, hooks := &stubCluster{scenario: s, objects: append(live, parse(t, s.others)...)}, bodies{}
+	for _, o := range parse(t, s.hooks) {
+		hooks[o.Ref()] = o.Body
+	}
+	return Finder{Cluster: stub, Hooks: hooks}.Find(t.Context(), p), stub.requests
+}
+
+// checkScenarios compares the effects of one type. No request may be sent twice.
+func checkScenarios(t *testing.T, effectType string, all map[string]scenario) {
+	t.Helper()
+	for name, s := range all {
+		t.Run(name, func(t *testing.T) {
+			found, requests := s.find(t)
+			var got []string
+			for _, e := range found {
+				if e.Type == effectType {
+					got = append(got, string(e.Severity)+" "+e.Message)
+				}
+			}
+			assert.Equal(t, s.want, got)
+			assert.ElementsMatch(t, requests, slices.Compact(slices.Sorted(slices.Values(requests))))
+		})
+	}
+}
+
+func texts(list ...string) []string { return list }
+
+// web returns a workload with two Pods. container and pod are additional fields.
+func web(kind, container, pod string) string {
+	return fmt.Sprintf("%s web spec: {replicas: 2, template: {metadata: {labels: {app: web}}, spec: %s}}\n", kind, podSpec(container, pod))
+}
+
+func podSpec(container, pod string) string {
+	return fmt.Sprintf("{containers: [{name: c, image: web-1, %s}], %s}", container, pod)
+}
+
+// webPod returns a ready Pod of the Deployment web.
+func webPod(container, pod string) string {
+	return "Pod web-h-1 meta: {labels: {app: web, pod-template-hash: h, role: leader}, " +
+		"ownerReferences: [{apiVersion: apps/v1, kind: ReplicaSet, name: web-h, controller: true}]}, " +
+		"status: {phase: Running, conditions: [{type: Ready, status: 'True'}]}, spec: " + podSpec(container, pod) + "\n"
+}
+
+// grant returns a Role with one rule, and its binding to an account.
+func grant(account, verb, resource string) string {
+	return fmt.Sprintf("Role r rules: [{apiGroups: [''], resources: [%s], verbs: [%s]}]\n"+
+		"RoleBinding b roleRef: {kind: Role, name: r}, subjects: [{kind: ServiceAccount, name: %s}]\n", resource, verb, account)
+}

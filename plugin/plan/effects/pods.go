@@ -1,0 +1,160 @@
+package effects
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
+)
+
+// pod is a live Pod that hasn't ended.
+type pod struct {
+	body map[string]any
+	// owner is the workload of the Pod, or the Pod itself.
+	owner object.Ref
+}
+
+func (w *world) listPods(ctx context.Context, namespace string) ([]pod, error) {
+	all, err := w.listBefore(ctx, podKind, namespace)
+	var out []pod
+	for _, ref := range sortRefs(all) {
+		if !workload.HasEnded(all[ref]) {
+			out = append(out, pod{all[ref], findOwner(ref, all[ref])})
+		}
+	}
+	return out, err
+}
+
+// findOwner needs no request for a Deployment, whose ReplicaSets are named after it.
+func findOwner(ref object.Ref, body map[string]any) object.Ref {
+	owner := metav1.GetControllerOf(&unstructured.Unstructured{Object: body})
+	if owner == nil {
+		return ref
+	}
+	hash := fields.TextAt(body, "metadata", "labels", "pod-template-hash")
+	if name, found := strings.CutSuffix(owner.Name, "-"+hash); found && owner.Kind == "ReplicaSet" {
+		return newRef(deploymentKind, ref.Namespace, name)
+	}
+	return newRef(schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind).GroupKind(), ref.Namespace, owner.Name)
+}
+
+func (p pod) isRunning() bool { return fields.TextAt(p.body, "status", "phase") == "Running" }
+
+func (p pod) isReady() bool {
+	return slices.ContainsFunc(fields.MapsAt(fields.MapAt(p.body, "status"), "conditions"), func(c map[string]any) bool {
+		return c["type"] == "Ready" && c["status"] == "True"
+	})
+}
+
+// runsContinuously reports whether an object is a workload other than a Job or CronJob.
+func runsContinuously(ref object.Ref) bool { return workload.Is(ref) && ref.Group != "batch" }
+
+func readInt(body map[string]any, fallback int, keys ...string) int {
+	if n, ok := object.Field(body, keys...).(int64); ok {
+		return int(n)
+	}
+	return fallback
+}
+
+// countPodsBefore returns the number of Pods that a workload has now.
+func (c *change) countPodsBefore() int {
+	switch {
+	case c.before == nil:
+		return 0
+	case c.UID == "": // a file has no status
+		return readInt(c.before, 1, "spec", "replicas")
+	case c.is(podKind) && !workload.HasEnded(c.before):
+		return 1
+	case c.is(daemonSetKind):
+		return readInt(c.before, 0, "status", "currentNumberScheduled")
+	}
+	return readInt(c.before, 0, "status", "replicas")
+}
+
+// countPodsAfter returns the number of Pods that a workload will want. It is 1 if that is unknown.
+func (c *change) countPodsAfter() int {
+	switch {
+	case c.after == nil:
+		return 0
+	case c.is(daemonSetKind):
+		return readInt(c.before, 1, "status", "desiredNumberScheduled")
+	}
+	return readInt(c.after, 1, "spec", "replicas")
+}
+
+// changesTemplate reports whether an update or replacement changes the template of new Pods.
+func (c *change) changesTemplate() bool {
+	return slices.ContainsFunc(c.Differences, func(d plan.Difference) bool {
+		return d.Verdict != plan.VerdictRelease && (d.Under("spec.template") || d.Under("spec.jobTemplate.spec.template"))
+	})
+}
+
+// scalesUp reports whether an existing workload gets more replicas.
+func (c *change) scalesUp() bool {
+	return c.isEdit() && readInt(c.after, 1, "spec", "replicas") > readInt(c.before, 1, "spec", "replicas")
+}
+
+// startsPods reports whether a workload gets new Pods or a new template.
+func (c *change) startsPods() bool {
+	return workload.Is(c.Ref) && c.after != nil && (c.Op != plan.OpUpdate || c.changesTemplate() || c.scalesUp())
+}
+
+// deletesPods reports whether the Pods of a deleted or replaced workload are deleted with it.
+func (c *change) deletesPods() bool {
+	isPod := func(d plan.Dependent) bool { return d.Kind == podKind.Kind }
+	return (c.Op == plan.OpDelete || c.Op == plan.OpReplace) &&
+		(c.Strategy.Propagation != metav1.DeletePropagationOrphan || slices.ContainsFunc(c.Dependents, isPod))
+}
+
+// readPartition returns the number of Pods that the rollout of a StatefulSet leaves alone.
+func (c *change) readPartition() int {
+	return readInt(c.after, 0, "spec", "updateStrategy", "rollingUpdate", "partition")
+}
+
+// endsAllPods reports whether none of the present Pods of a workload remains. c may be nil.
+func (c *change) endsAllPods() bool {
+	if c == nil || !workload.Is(c.Ref) {
+		return false
+	}
+	return c.deletesPods() || c.isEdit() && (c.countPodsAfter() == 0 || c.RestartsPods() && c.readPartition() == 0)
+}
+
+// readRollout returns the numbers of additional and of unavailable Pods that a rollout allows.
+func (c *change) readRollout() (surge, unavailable int) {
+	total := c.countPodsAfter()
+	read := func(strategy, field string, fallback intstr.IntOrString, roundUp bool) int {
+		switch v := object.Field(c.after, "spec", strategy, "rollingUpdate", field).(type) {
+		case string:
+			fallback = intstr.FromString(v)
+		case int64:
+			return int(v)
+		}
+		n, _ := intstr.GetScaledValueFromIntOrPercent(&fallback, total, roundUp) // the server refuses invalid values
+		return n
+	}
+	switch quarter := intstr.FromString("25%"); {
+	case c.deletesPods() || c.isRecreated():
+		return 0, total
+	case c.is(deploymentKind):
+		surge, unavailable = read("strategy", "maxSurge", quarter, true), read("strategy", "maxUnavailable", quarter, false)
+	case c.is(daemonSetKind):
+		surge, unavailable = read("updateStrategy", "maxSurge", intstr.FromInt32(0), true), read("updateStrategy", "maxUnavailable", intstr.FromInt32(1), true)
+	}
+	if surge == 0 {
+		unavailable = max(unavailable, 1)
+	}
+	return surge, unavailable
+}
+
+func (c *change) isRecreated() bool {
+	return fields.TextAt(c.after, "spec", "strategy", "type") == "Recreate"
+}

@@ -1,0 +1,148 @@
+package effects
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"golang.org/x/sync/errgroup"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/apierror"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
+)
+
+const (
+	maxParallelDryRuns = 16
+	refusedPods        = "refused Pods"
+	enforceLabel       = "pod-security.kubernetes.io/enforce"
+)
+
+// findRefusedPods reports existing workloads whose new Pods admission or a quota will refuse.
+func findRefusedPods(ctx context.Context, w *world) []finding {
+	if w.cluster == nil {
+		return nil
+	}
+	results := make([][]finding, len(w.changes))
+	var running errgroup.Group
+	running.SetLimit(maxParallelDryRuns)
+	for i, c := range w.changes {
+		if !c.isEdit() || !c.startsPods() || c.is(podKind) || c.countPodsAfter() == 0 {
+			continue
+		}
+		running.Go(func() error {
+			if c.changesTemplate() {
+				results[i] = w.checkAdmission(ctx, c)
+			}
+			if !slices.ContainsFunc(results[i], isWarning) {
+				quotas := w.checkQuotas(ctx, c)
+				if len(results[i]) == 0 || slices.ContainsFunc(quotas, isWarning) { // one "not checked" is enough
+					results[i] = append(results[i], quotas...)
+				}
+			}
+			return nil
+		})
+	}
+	_ = running.Wait() // errors are findings
+	return slices.Concat(results...)
+}
+
+func isWarning(f finding) bool { return f.severity == plan.SeverityWarning }
+
+// checkAdmission sends one Pod of the new template as a dry run.
+func (w *world) checkAdmission(ctx context.Context, c *change) []finding {
+	m, err := w.cluster.Mapping(ctx, podKind, "v1")
+	if err == nil {
+		_, err = w.cluster.Create(ctx, m, newProbe(c), cluster.WriteOptions{DryRun: true})
+	}
+	text := ""
+	if err != nil {
+		text = apierror.Message(err)
+	}
+	judge, isStale := w.findJudge(c.Ref.Namespace, text)
+	switch account := fields.TextAt(workload.PodSpec(c.Ref, c.after), "serviceAccountName"); {
+	case isStale:
+		return []finding{notChecked(c.Ref, refusedPods, errors.New("the plan also changes "+judge))}
+	case judge != "":
+		return []finding{warn(c.Ref, "can't start new Pods: %s", apierror.Shorten(strings.Join(strings.Fields(text), " ")))}
+	case err == nil, strings.Contains(text, "exceeded quota"): // quotas are the last step of admission, see checkQuotas
+		return nil
+	case strings.Contains(text, "error looking up service account") && w.creates(newRef(accountKind, c.Ref.Namespace, account)):
+		err = errors.New("its ServiceAccount doesn't exist yet")
+	case strings.Contains(text, "error looking up service account") && w.hooks[newRef(accountKind, c.Ref.Namespace, account)] == nil:
+		return nil // a missing reference
+	}
+	return []finding{notChecked(c.Ref, refusedPods, err)}
+}
+
+// findJudge names the policy that has refused a Pod, or returns "". isStale is set if the plan changes
+// a policy, so that the answer may be different afterwards.
+func (w *world) findJudge(namespace, answer string) (judge string, isStale bool) {
+	has := func(words ...string) bool {
+		return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(answer, word) })
+	}
+	changes := func(selects func(object.Ref) bool) bool {
+		return slices.ContainsFunc(w.changes, func(c *change) bool { return selects(c.Ref) })
+	}
+	home := w.changed[newRef(namespaceKind, "", namespace)]
+	hasNewLevel := home != nil && home.differsAt("metadata", "labels", enforceLabel)
+	switch {
+	case has("violates PodSecurity"), answer == "" && hasNewLevel && !isPrivileged(home.after):
+		return "the Pod Security level of its namespace", hasNewLevel
+	case has("denied the request", "denied request"):
+		return "an admission policy", changes(isPolicy) || home != nil && home.differsAt("metadata", "labels")
+	case has(" per Container is ", " per Pod is ", "must specify"):
+		return "a LimitRange or ResourceQuota", changes(func(ref object.Ref) bool {
+			return ref.Namespace == namespace && slices.Contains([]schema.GroupKind{limitRangeKind, quotaKind}, ref.GroupKind())
+		})
+	}
+	return "", false
+}
+
+func isPrivileged(namespace map[string]any) bool {
+	level := fields.TextAt(namespace, "metadata", "labels", enforceLabel)
+	return level == "" || level == "privileged"
+}
+
+func isPolicy(ref object.Ref) bool {
+	return ref.Group == "admissionregistration.k8s.io" || strings.HasSuffix(ref.Group, "kyverno.io") ||
+		strings.HasSuffix(ref.Group, "gatekeeper.sh") || strings.HasSuffix(ref.Group, "kubewarden.io")
+}
+
+// maxProbePrefix leaves room for a suffix in the 63 bytes of a host name.
+const maxProbePrefix = 48
+
+// newProbe returns a Pod as the controller of a workload would create it. It has an owner, since
+// policies often refuse bare Pods.
+func newProbe(c *change) map[string]any {
+	template := workload.Template(c.Ref, c.after)
+	meta, spec := fields.Copy(fields.MapAt(template, "metadata")), fields.Copy(fields.MapAt(template, "spec"))
+	owner := map[string]any{"apiVersion": c.Key.APIVersion(), "kind": c.Ref.Kind, "name": c.Ref.Name, "uid": string(c.UID), "controller": true}
+	if kind := map[string]string{"Deployment": "ReplicaSet", "CronJob": "Job"}[c.Ref.Kind]; kind != "" {
+		owner["kind"] = kind
+	}
+	meta["name"] = strings.TrimRight(c.Ref.Name[:min(len(c.Ref.Name), maxProbePrefix)], ".-") + "-tazuna-dry-run"
+	meta["namespace"], meta["ownerReferences"] = c.Ref.Namespace, []any{owner}
+	var volumes []any
+	fromTemplates := map[string]bool{}
+	for _, s := range listStorage(c.Ref, c.after) {
+		if s.template != nil && s.claims != nil {
+			fromTemplates[s.name] = true
+			volumes = append(volumes, map[string]any{"name": s.name, "persistentVolumeClaim": map[string]any{"claimName": s.claims[0]}})
+		}
+	}
+	for _, volume := range fields.MapsAt(spec, "volumes") {
+		if !fromTemplates[fields.TextAt(volume, "name")] {
+			volumes = append(volumes, volume)
+		}
+	}
+	if volumes != nil {
+		spec["volumes"] = volumes
+	}
+	return map[string]any{"apiVersion": "v1", "kind": "Pod", "metadata": meta, "spec": spec}
+}

@@ -1,0 +1,191 @@
+package effects
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	podresource "k8s.io/component-helpers/resource"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
+)
+
+var (
+	quotaKind      = schema.GroupKind{Kind: "ResourceQuota"}
+	limitRangeKind = schema.GroupKind{Kind: "LimitRange"}
+)
+
+// decode returns the typed form of a body. An invalid body gives an empty value, and so no finding.
+func decode[T any](body map[string]any) T {
+	var typed, empty T
+	if runtime.DefaultUnstructuredConverter.FromUnstructured(body, &typed) != nil {
+		return empty
+	}
+	return typed
+}
+
+// budget is one resource of a quota. Amounts are in thousandths.
+type budget struct {
+	quota      corev1.ResourceQuota
+	name       corev1.ResourceName
+	hard, used float64
+	defaults   []corev1.LimitRangeItem
+}
+
+// checkQuotas returns the worst finding about the quotas in the namespace of a workload.
+func (w *world) checkQuotas(ctx context.Context, c *change) []finding {
+	if !runsContinuously(c.Ref) {
+		return nil
+	}
+	budgets, err := w.listBudgets(ctx, c.Ref.Namespace)
+	if err != nil {
+		return []finding{notChecked(c.Ref, "quotas", err)}
+	}
+	var slow []finding
+	for _, b := range budgets {
+		others := 0.0
+		for _, other := range w.changes {
+			if other != c && other.Ref.Namespace == c.Ref.Namespace && runsContinuously(other.Ref) {
+				others += b.measureGrowth(other)
+			}
+		}
+		final, least, most := b.used+others+b.measureGrowth(c), b.measurePeak(c, false)+min(others, 0), b.measurePeak(c, true)+min(others, 0)
+		switch {
+		case final > b.hard && b.measureGrowth(c) > 0:
+			return []finding{warn(c.Ref, "can't start all new Pods: %s", b.describe("the plan", final))}
+		case least > b.hard:
+			return []finding{warn(c.Ref, "can't finish its rollout: %s", b.describe("the surge", least))}
+		case most > b.hard:
+			slow = []finding{inform(c.Ref, "rolls out more slowly: %s", b.describe("the full surge", most))}
+		}
+	}
+	return slow
+}
+
+func (w *world) listBudgets(ctx context.Context, namespace string) ([]budget, error) {
+	quotas, err := w.listAfter(ctx, quotaKind, namespace)
+	if err != nil || len(quotas) == 0 {
+		return nil, err
+	}
+	ranges, err := w.listAfter(ctx, limitRangeKind, namespace)
+	var defaults []corev1.LimitRangeItem
+	for _, ref := range sortRefs(ranges) {
+		defaults = append(defaults, decode[corev1.LimitRange](ranges[ref]).Spec.Limits...)
+	}
+	live, _ := w.listBefore(ctx, quotaKind, namespace) // listAfter has read it
+	var out []budget
+	for _, ref := range sortRefs(quotas) {
+		quota, status := decode[corev1.ResourceQuota](quotas[ref]), decode[corev1.ResourceQuotaStatus](fields.MapAt(live[ref], "status"))
+		for _, name := range slices.Sorted(maps.Keys(quota.Spec.Hard)) {
+			if used, isCounted := status.Used[name]; isCounted {
+				out = append(out, budget{quota, name, toMilli(quota.Spec.Hard[name]), toMilli(used), defaults})
+			}
+		}
+	}
+	return out, err
+}
+
+func toMilli(q resource.Quantity) float64 { return float64(q.MilliValue()) }
+
+func (b budget) describe(who string, amount float64) string {
+	hard := b.quota.Spec.Hard[b.name]
+	return who + " needs " + string(b.name) + "=" + resource.NewMilliQuantity(int64(amount), hard.Format).String() +
+		", and ResourceQuota " + b.quota.Name + " allows " + hard.String()
+}
+
+// measureGrowth returns how much more a workload uses after its rollout.
+func (b budget) measureGrowth(c *change) float64 {
+	before, after := b.measurePod(c, c.before), b.measurePod(c, c.after)
+	kept := min(c.countPodsBefore(), c.countPodsAfter())
+	if c.endsAllPods() {
+		kept = 0
+	}
+	return float64(kept-c.countPodsBefore())*before + float64(c.countPodsAfter()-kept)*after
+}
+
+// measurePeak returns the highest use during a rollout, either with the full surge or with as few
+// Pods as maxUnavailable allows.
+func (b budget) measurePeak(c *change, withSurge bool) float64 {
+	before, after := b.measurePod(c, c.before), b.measurePod(c, c.after)
+	if !c.endsAllPods() || after == 0 {
+		return 0
+	}
+	surge, unavailable := c.readRollout()
+	old, wanted, peak := c.countPodsBefore(), c.countPodsAfter(), 0.0
+	total := wanted - unavailable + 1 // one Pod starts while the others are available
+	if withSurge && surge > 0 {
+		total = wanted + surge
+	}
+	for started := 1; started <= min(wanted, maxOrdinals); started++ {
+		remaining := min(max(total-started, 0), old)
+		peak = max(peak, b.used+float64(remaining-old)*before+float64(started)*after)
+	}
+	return peak
+}
+
+// measurePod returns the amount that one Pod of a workload uses. body may be nil.
+func (b budget) measurePod(c *change, body map[string]any) float64 {
+	pod := &corev1.Pod{Spec: decode[corev1.PodSpec](workload.PodSpec(c.Ref, body))}
+	for _, list := range [][]corev1.Container{pod.Spec.InitContainers, pod.Spec.Containers} {
+		for i := range list {
+			addDefaults(&list[i].Resources, b.defaults)
+		}
+	}
+	requests, limits := podresource.PodRequests(pod, podresource.PodResourcesOptions{}), podresource.PodLimits(pod, podresource.PodResourcesOptions{})
+	switch name, isLimit := strings.CutPrefix(string(b.name), "limits."); {
+	case body == nil || !isInScope(b.quota.Spec, pod.Spec, requests.Cpu().IsZero() && requests.Memory().IsZero()):
+		return 0
+	case name == "pods" || name == "count/pods":
+		return toMilli(resource.MustParse("1"))
+	case isLimit:
+		return toMilli(limits[corev1.ResourceName(name)])
+	default:
+		return toMilli(requests[corev1.ResourceName(strings.TrimPrefix(name, "requests."))])
+	}
+}
+
+// addDefaults completes the resources of a container as the server does.
+func addDefaults(r *corev1.ResourceRequirements, ranges []corev1.LimitRangeItem) {
+	withDefaults := func(own, defaults corev1.ResourceList) corev1.ResourceList {
+		all := corev1.ResourceList{}
+		maps.Copy(all, defaults)
+		maps.Copy(all, own)
+		return all
+	}
+	r.Requests = withDefaults(r.Requests, r.Limits)
+	for _, item := range ranges {
+		if item.Type == corev1.LimitTypeContainer {
+			r.Requests, r.Limits = withDefaults(r.Requests, item.DefaultRequest), withDefaults(r.Limits, item.Default)
+		}
+	}
+}
+
+// isInScope reports whether a quota counts a Pod. It is false for scopes that it doesn't know.
+func isInScope(quota corev1.ResourceQuotaSpec, pod corev1.PodSpec, isBestEffort bool) bool {
+	var all []corev1.ScopedResourceSelectorRequirement
+	if quota.ScopeSelector != nil {
+		all = slices.Clone(quota.ScopeSelector.MatchExpressions)
+	}
+	for _, scope := range quota.Scopes {
+		all = append(all, corev1.ScopedResourceSelectorRequirement{ScopeName: scope, Operator: corev1.ScopeSelectorOpExists})
+	}
+	return !slices.ContainsFunc(all, func(r corev1.ScopedResourceSelectorRequirement) bool {
+		hasClass, isListed := pod.PriorityClassName != "", slices.Contains(r.Values, pod.PriorityClassName)
+		return !map[corev1.ResourceQuotaScope]bool{
+			corev1.ResourceQuotaScopeBestEffort:     isBestEffort,
+			corev1.ResourceQuotaScopeNotBestEffort:  !isBestEffort,
+			corev1.ResourceQuotaScopeTerminating:    pod.ActiveDeadlineSeconds != nil,
+			corev1.ResourceQuotaScopeNotTerminating: pod.ActiveDeadlineSeconds == nil,
+			corev1.ResourceQuotaScopePriorityClass: map[corev1.ScopeSelectorOperator]bool{
+				corev1.ScopeSelectorOpIn: isListed, corev1.ScopeSelectorOpNotIn: !isListed,
+				corev1.ScopeSelectorOpExists: hasClass, corev1.ScopeSelectorOpDoesNotExist: !hasClass,
+			}[r.Operator],
+		}[r.ScopeName]
+	})
+}

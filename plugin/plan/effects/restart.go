@@ -1,0 +1,44 @@
+package effects
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+)
+
+// findRestarts reports the Pods that a plan restarts or stops. It needs no request.
+func findRestarts(_ context.Context, w *world) []finding {
+	var out []finding
+	for _, c := range w.changes {
+		running := c.countPodsBefore()
+		if !runsContinuously(c.Ref) || !c.isEdit() || running == 0 {
+			continue
+		}
+		all, restarted := describeAll(running, "Pod"), min(running, c.countPodsAfter())-c.readPartition()
+		switch _, unavailable := c.readRollout(); {
+		case c.countPodsAfter() == 0 && c.differsAt("spec", "replicas"):
+			out = append(out, warn(c.Ref, "stops %s: replicas is 0", all))
+		case c.deletesPods():
+			out = append(out, warn(c.Ref, "stops %s before a new one starts: it is replaced", all))
+		case !c.RestartsPods() || restarted <= 0:
+		case c.is(daemonSetKind) && c.UID == "":
+			out = append(out, inform(c.Ref, "restarts its Pods"))
+		case c.isRecreated():
+			out = append(out, warn(c.Ref, "stops %s before a new one starts: its strategy is Recreate", all))
+		case running > 1 && restarted > 1 && unavailable >= restarted:
+			out = append(out, warn(c.Ref, "stops %s at once: maxUnavailable allows that", all))
+		default:
+			out = append(out, inform(c.Ref, "restarts %s", wording.Count(restarted, "Pod")))
+		}
+	}
+	return out
+}
+
+// describeAll returns "its only Pod" or "all 3 Pods".
+func describeAll(n int, noun string) string {
+	if n == 1 {
+		return "its only " + noun
+	}
+	return fmt.Sprintf("all %s", wording.Count(n, noun))
+}

@@ -1,0 +1,253 @@
+package effects
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	rbacv1 "k8s.io/api/rbac/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/component-helpers/auth/rbac/validation"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+)
+
+const gainedRights = "gained rights"
+
+// right is one verb on one resource. An empty namespace means the whole cluster.
+type right struct {
+	namespace, resource, verb string
+	isSensitive               bool
+}
+
+// gain has the new rights of one subject, each with the changes that grant it.
+type gain map[right][]*change
+
+// rightsCheck compares the rights of subjects before and after a plan.
+type rightsCheck struct {
+	*world
+	before, after roleSet
+	// old has the live bindings that may matter.
+	old       []binding
+	gains     map[object.Ref]gain
+	unchecked []finding
+}
+
+// findGainedRights reports each subject that gets a right that none of its bindings grants now.
+func findGainedRights(ctx context.Context, w *world) []finding {
+	namespaces, suspects := w.groupByNamespace(mayGrant)
+	if len(namespaces) == 0 {
+		return nil
+	}
+	r := &rightsCheck{
+		world: w, gains: map[object.Ref]gain{},
+		before: roleSet{w.findBefore, w.listBefore, map[object.Ref]resolvedRole{}},
+		after:  roleSet{w.findAfter, w.listAfter, map[object.Ref]resolvedRole{}},
+	}
+	bindings := r.listBindings(ctx, namespaces, suspects)
+	for _, ref := range sortRefs(bindings) {
+		r.old = append(r.old, readBinding(ref, bindings[ref]))
+	}
+	for _, c := range w.changes {
+		if isBinding(c.Ref) {
+			bindings[c.Ref] = c.after
+		}
+	}
+	changesClusterRole := slices.ContainsFunc(suspects[""], func(c *change) bool { return c.is(clusterRoleKind) })
+	for _, ref := range sortRefs(bindings) {
+		b := readBinding(ref, bindings[ref])
+		if len(b.subjects) > 0 && (mayGrant(w.changed[ref]) || mayGrant(w.changed[b.role]) || changesClusterRole && b.role.Namespace == "") {
+			r.addGains(ctx, b)
+		}
+	}
+	return append(r.describeGains(), r.unchecked...)
+}
+
+// mayGrant reports whether a change may add rights. c may be nil.
+func mayGrant(c *change) bool {
+	switch {
+	case c == nil || c.after == nil:
+		return false
+	case isBinding(c.Ref):
+		return c.differsAt("subjects") || c.differsAt("roleRef")
+	case !c.is(roleKind, clusterRoleKind):
+		return false
+	}
+	isCovered, _ := validation.Covers(readRules(c.before), readRules(c.after))
+	return !isCovered || c.is(clusterRoleKind) && (c.differsAt("aggregationRule") || c.differsAt("metadata", "labels"))
+}
+
+// listBindings returns the live bindings that may refer to a changed role, or already grant a right.
+func (r *rightsCheck) listBindings(ctx context.Context, namespaces []string, suspects map[string][]*change) bodies {
+	clusterWide, clusterErr := r.listBefore(ctx, clusterRoleBindingKind, "")
+	all := maps.Clone(clusterWide)
+	for _, namespace := range namespaces {
+		roles := slices.DeleteFunc(slices.Clone(suspects[namespace]), func(c *change) bool { return isBinding(c.Ref) })
+		if namespace == "" && len(roles) == 0 {
+			continue
+		}
+		found, err := r.listBefore(ctx, roleBindingKind, namespace)
+		maps.Copy(all, found)
+		if namespace == "" && err == nil && clusterErr == nil {
+			break // the list covers all namespaces
+		} else if namespace == "" {
+			err = cmp.Or(clusterErr, err)
+		}
+		for _, c := range roles {
+			if err != nil {
+				r.unchecked = append(r.unchecked, notChecked(c.Ref, gainedRights, err))
+			}
+		}
+	}
+	return all
+}
+
+// addGains adds the rights of a binding that its subjects don't have yet.
+func (r *rightsCheck) addGains(ctx context.Context, b binding) {
+	role, causes := r.after.resolve(ctx, b.role), []*change(nil)
+	if c := r.changed[b.ref]; mayGrant(c) {
+		causes = append(causes, c)
+		if role.err != nil {
+			r.unchecked = append(r.unchecked, notChecked(b.ref, gainedRights, role.err))
+		}
+	} else {
+		for _, ref := range role.parts {
+			if mayGrant(r.changed[ref]) {
+				causes = append(causes, r.changed[ref])
+			}
+		}
+	}
+	if len(causes) == 0 {
+		return
+	}
+	for _, subject := range b.subjects {
+		var held []rbacv1.PolicyRule
+		for _, old := range r.old {
+			if (old.ref.Namespace == "" || old.ref.Namespace == b.ref.Namespace) && old.includes(subject) {
+				held = append(held, r.before.resolve(ctx, old.role).rules...)
+			}
+		}
+		_, gained := validation.Covers(held, role.rules)
+		for _, rule := range gained {
+			if r.gains[subject] == nil {
+				r.gains[subject] = gain{}
+			}
+			added := newRight(b.ref.Namespace, rule)
+			r.gains[subject][added] = append(r.gains[subject][added], causes...)
+		}
+	}
+}
+
+// newRight converts a rule with one verb, and with one resource or URL.
+func newRight(namespace string, rule rbacv1.PolicyRule) right {
+	verb, group := rule.Verbs[0], strings.Join(rule.APIGroups, "")
+	resource := strings.Join(slices.Concat(rule.Resources, rule.NonResourceURLs), "")
+	isSensitive := slices.Contains([]string{"*", "escalate", "bind", "impersonate"}, verb) || resource == "*" || group == "*" || group == "" && resource == "secrets"
+	if base, sub, _ := strings.Cut(resource, "/"); group != "" {
+		resource = strings.TrimSuffix(base+"."+group+"/"+sub, "/")
+	}
+	if len(rule.ResourceNames) > 0 {
+		resource += " named " + rule.ResourceNames[0]
+	}
+	return right{namespace, resource, verb, isSensitive}
+}
+
+func (r *rightsCheck) describeGains() []finding {
+	var out []finding
+	var installed []object.Ref
+	sensitive := sets.New[string]()
+	for _, subject := range sortRefs(r.gains) {
+		g := r.gains[subject]
+		if !r.isNewlyInstalled(subject) {
+			out = append(out, g.describe(subject))
+			continue
+		}
+		installed = append(installed, subject)
+		for added := range g {
+			if added.isSensitive {
+				sensitive.Insert(added.resource)
+			}
+		}
+	}
+	if len(installed) == 0 {
+		return out
+	}
+	f := inform(installed[0], "is new and gets its rights")
+	if len(installed) > 1 {
+		f = inform(installed[0], "and %s get their rights", wording.Count(len(installed)-1, "other new account"))
+	}
+	if len(sensitive) > 0 {
+		f.text += ", also on " + wording.List(sets.List(sensitive), maxNames)
+	}
+	return append(out, f)
+}
+
+// isNewlyInstalled reports whether a ServiceAccount is created by the first installation of a manifest.
+func (r *rightsCheck) isNewlyInstalled(subject object.Ref) bool {
+	creation := cmp.Or(r.changed[subject], r.changed[newRef(namespaceKind, "", subject.Namespace)])
+	if creation == nil || creation.before != nil {
+		return false
+	}
+	isOld := func(o *plan.Object) bool {
+		kind := o.Ref.GroupKind()
+		return o.Manifest == creation.Manifest && (o.Live != nil || o.Missing) && kind != namespaceKind && kind != object.CustomResourceDefinition
+	}
+	return !slices.ContainsFunc(r.plan.Objects, isOld) && !slices.ContainsFunc(r.plan.Omitted, isOld) &&
+		!slices.ContainsFunc(r.plan.Leftover, func(l plan.Leftover) bool { return l.Manifest == creation.Manifest })
+}
+
+// describe names the sensitive rights first. Their changes are the causes of a warning.
+func (g gain) describe(subject object.Ref) finding {
+	sensitive, other := gain{}, gain{}
+	for added, causes := range g {
+		if _, isEverywhere := g[right{"", added.resource, added.verb, added.isSensitive}]; isEverywhere && added.namespace != "" {
+			continue
+		}
+		if added.isSensitive {
+			sensitive[added] = causes
+		} else {
+			other[added] = causes
+		}
+	}
+	parts := wording.Shorten(append(sensitive.listPhrases(), other.listPhrases()...), maxNames)
+	f, reasons := warn(subject, "gains %s", strings.Join(parts, "; ")), sensitive
+	if len(sensitive) == 0 {
+		f.severity, reasons = plan.SeverityInfo, other
+	}
+	causes := sets.New[*change]()
+	for _, list := range reasons {
+		causes.Insert(list...)
+	}
+	return f.causedBy(causes.UnsortedList()...)
+}
+
+// listPhrases returns texts such as "get, list on pods, services in namespace shop".
+func (g gain) listPhrases() []string {
+	verbs := map[right][]string{}
+	for added := range g {
+		key := right{namespace: added.namespace, resource: added.resource}
+		verbs[key] = append(verbs[key], added.verb)
+	}
+	resources := map[string][]string{} // by namespace and verbs
+	for key, list := range verbs {
+		slices.Sort(list)
+		group := key.namespace + " " + strings.Join(list, ", ")
+		resources[group] = append(resources[group], key.resource)
+	}
+	var out []string
+	for _, group := range fields.SortedKeys(resources) {
+		namespace, verbs, _ := strings.Cut(group, " ")
+		scope := "in the whole cluster"
+		if namespace != "" {
+			scope = "in namespace " + namespace
+		}
+		slices.Sort(resources[group])
+		out = append(out, verbs+" on "+wording.List(resources[group], maxNames)+" "+scope)
+	}
+	return out
+}

@@ -1,0 +1,118 @@
+package effects
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	rbacv1 "k8s.io/api/rbac/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+var (
+	roleKind               = schema.GroupKind{Group: rbacv1.GroupName, Kind: "Role"}
+	clusterRoleKind        = schema.GroupKind{Group: rbacv1.GroupName, Kind: "ClusterRole"}
+	roleBindingKind        = schema.GroupKind{Group: rbacv1.GroupName, Kind: "RoleBinding"}
+	clusterRoleBindingKind = schema.GroupKind{Group: rbacv1.GroupName, Kind: "ClusterRoleBinding"}
+	groupKind              = schema.GroupKind{Group: rbacv1.GroupName, Kind: rbacv1.GroupKind}
+)
+
+// binding is a RoleBinding or ClusterRoleBinding.
+type binding struct {
+	ref, role object.Ref
+	subjects  []object.Ref
+}
+
+func isBinding(ref object.Ref) bool {
+	return ref.GroupKind() == roleBindingKind || ref.GroupKind() == clusterRoleBindingKind
+}
+
+func readBinding(ref object.Ref, body map[string]any) binding {
+	b := binding{ref: ref, role: newRef(clusterRoleKind, "", fields.TextAt(body, "roleRef", "name"))}
+	if fields.TextAt(body, "roleRef", "kind") == roleKind.Kind {
+		b.role = newRef(roleKind, ref.Namespace, b.role.Name)
+	}
+	for _, s := range fields.MapsAt(body, "subjects") {
+		subject := object.Ref{Group: rbacv1.GroupName, Kind: fields.TextAt(s, "kind"), Name: fields.TextAt(s, "name")}
+		if subject.Kind == accountKind.Kind {
+			subject = newRef(accountKind, cmp.Or(fields.TextAt(s, "namespace"), ref.Namespace), subject.Name)
+		}
+		b.subjects = append(b.subjects, subject)
+	}
+	return b
+}
+
+// includes reports whether a binding names a subject, or a group that it always belongs to.
+func (b binding) includes(subject object.Ref) bool {
+	var groups []string
+	if subject.GroupKind() == accountKind {
+		groups = []string{"system:serviceaccounts", "system:serviceaccounts:" + subject.Namespace}
+	}
+	if subject.GroupKind() == accountKind || !strings.HasPrefix(subject.Name, "system:") {
+		groups = append(groups, "system:authenticated")
+	}
+	return slices.ContainsFunc(b.subjects, func(s object.Ref) bool {
+		return s == subject || s.GroupKind() == groupKind && slices.Contains(groups, s.Name)
+	})
+}
+
+func readRules(role map[string]any) []rbacv1.PolicyRule {
+	return decode[rbacv1.ClusterRole](map[string]any{"rules": role["rules"]}).Rules
+}
+
+// roleSet reads the roles before or after the plan. It isn't safe for concurrent use.
+type roleSet struct {
+	find func(context.Context, object.Ref) (map[string]any, error)
+	list func(context.Context, schema.GroupKind, string) (bodies, error)
+	done map[object.Ref]resolvedRole
+}
+
+type resolvedRole struct {
+	rules []rbacv1.PolicyRule
+	// parts are the role and the roles that it aggregates.
+	parts []object.Ref
+	err   error
+}
+
+// resolve returns the rules of a role. It aggregates them as the controller will.
+func (s roleSet) resolve(ctx context.Context, ref object.Ref) resolvedRole {
+	if role, found := s.done[ref]; found {
+		return role
+	}
+	role := resolvedRole{parts: []object.Ref{ref}}
+	for i := 0; i < len(role.parts); i++ {
+		body, err := s.find(ctx, role.parts[i])
+		selectors := fields.MapsAt(fields.MapAt(body, "aggregationRule"), "clusterRoleSelectors")
+		if role.err = cmp.Or(role.err, err); len(selectors) == 0 {
+			role.rules = append(role.rules, readRules(body)...)
+			continue
+		}
+		all, err := s.list(ctx, clusterRoleKind, "")
+		role.err = cmp.Or(role.err, err)
+		for _, part := range selectRoles(all, selectors) {
+			if !slices.Contains(role.parts, part) {
+				role.parts = append(role.parts, part)
+			}
+		}
+	}
+	s.done[ref] = role
+	return role
+}
+
+func selectRoles(all bodies, selectors []map[string]any) []object.Ref {
+	var out []object.Ref
+	for _, body := range selectors {
+		selector, err := metav1.LabelSelectorAsSelector(new(decode[metav1.LabelSelector](body)))
+		for _, ref := range sortRefs(all) {
+			if err == nil && selector.Matches(readLabels(fields.MapAt(all[ref], "metadata", "labels"))) {
+				out = append(out, ref)
+			}
+		}
+	}
+	return out
+}

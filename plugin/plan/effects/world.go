@@ -1,0 +1,242 @@
+package effects
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"sync"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+)
+
+var (
+	podKind         = schema.GroupKind{Kind: "Pod"}
+	serviceKind     = schema.GroupKind{Kind: "Service"}
+	secretKind      = schema.GroupKind{Kind: "Secret"}
+	configMapKind   = schema.GroupKind{Kind: "ConfigMap"}
+	accountKind     = schema.GroupKind{Kind: "ServiceAccount"}
+	claimKind       = schema.GroupKind{Kind: "PersistentVolumeClaim"}
+	namespaceKind   = schema.GroupKind{Kind: "Namespace"}
+	deploymentKind  = schema.GroupKind{Group: "apps", Kind: "Deployment"}
+	statefulSetKind = schema.GroupKind{Group: "apps", Kind: "StatefulSet"}
+	daemonSetKind   = schema.GroupKind{Group: "apps", Kind: "DaemonSet"}
+)
+
+func newRef(kind schema.GroupKind, namespace, name string) object.Ref {
+	return object.Ref{Group: kind.Group, Kind: kind.Kind, Namespace: namespace, Name: name}
+}
+
+// errNoCluster is the result of each request of a Finder without a cluster.
+var errNoCluster = errors.New("no cluster")
+
+// change is an object that the plan writes. before is nil for a creation, and after for a deletion.
+type change struct {
+	*plan.Object
+	before, after map[string]any
+}
+
+func (c *change) is(kinds ...schema.GroupKind) bool { return slices.Contains(kinds, c.Ref.GroupKind()) }
+
+// isEdit reports whether the object exists before and after the plan.
+func (c *change) isEdit() bool { return c.before != nil && c.after != nil }
+
+func (c *change) differsAt(keys ...string) bool {
+	return !object.Equal(object.Field(c.before, keys...), object.Field(c.after, keys...))
+}
+
+func isChange(o *plan.Object) bool {
+	return o.Op == plan.OpCreate || o.Op == plan.OpReplace || o.Op == plan.OpDelete || o.Op == plan.OpUpdate && len(o.Differences) > 0
+}
+
+func newChange(o *plan.Object) *change {
+	c := &change{Object: o, before: object.FoldStringData(o.Live)}
+	switch {
+	case o.Op == plan.OpDelete:
+	case o.Send == nil: // files are compared with files
+		c.after = o.Diff.After
+	case o.Op != plan.OpUpdate:
+		c.after = o.Send
+	case o.Diff.FullAfter != nil:
+		c.after = o.Diff.FullAfter
+	default:
+		c.after = predictUpdate(o)
+	}
+	return c
+}
+
+// predictUpdate returns the result of an update that had no dry run. A list with a difference
+// becomes the desired list.
+func predictUpdate(o *plan.Object) map[string]any {
+	var edits []fields.Edit
+	for _, d := range o.Differences {
+		at := d.At
+		if i := slices.IndexFunc(at, func(e fieldpath.PathElement) bool { return e.FieldName == nil }); i >= 0 {
+			at = at[:i]
+		}
+		if d.Verdict != plan.VerdictRelease {
+			edits = append(edits, fields.Edit{Path: at, To: fields.Lookup(o.Send, at)})
+		}
+	}
+	return fields.Apply(o.Live, edits)
+}
+
+// bodies are objects by their identity.
+type bodies map[object.Ref]map[string]any
+
+func sortRefs[T any](all map[object.Ref]T) []object.Ref {
+	return slices.SortedFunc(maps.Keys(all), object.CompareRefs)
+}
+
+// world is the cluster before and after a plan. It is safe for concurrent use.
+type world struct {
+	cluster Cluster
+	plan    *plan.Plan
+	hooks   bodies
+	// changes are in the order of the plan.
+	changes []*change
+	changed map[object.Ref]*change
+	// planned also has the unchanged and omitted objects.
+	planned map[object.Ref]*plan.Object
+	// known has the objects of planned that exist. For an unchanged object whose metadata proved
+	// that, it has the desired body.
+	known bodies
+
+	mu    sync.Mutex
+	lists map[listKey]func() (bodies, error)
+}
+
+type listKey struct {
+	kind               schema.GroupKind
+	version, namespace string
+}
+
+// identityFields counts apiVersion, kind and metadata.
+const identityFields = 3
+
+func newWorld(f Finder, p *plan.Plan) *world {
+	w := &world{
+		cluster: f.Cluster, plan: p, hooks: f.Hooks, changed: map[object.Ref]*change{},
+		planned: map[object.Ref]*plan.Object{}, known: bodies{}, lists: map[listKey]func() (bodies, error){},
+	}
+	for _, o := range slices.Concat(p.Omitted, p.Objects) {
+		w.planned[o.Ref] = o
+		switch hasOnlyMetadata := len(o.Live) <= identityFields; {
+		case o.Live == nil:
+		case o.Op == plan.OpNone && hasOnlyMetadata && !o.Leaves():
+			w.known[o.Ref] = object.FoldStringData(o.Desired.Body)
+		default:
+			w.known[o.Ref] = o.Live
+		}
+	}
+	for _, o := range p.Objects {
+		if isChange(o) {
+			w.changed[o.Ref] = newChange(o)
+			w.changes = append(w.changes, w.changed[o.Ref])
+		}
+	}
+	return w
+}
+
+// listBefore returns the live objects of a kind. An empty namespace means all namespaces. With an
+// error, it returns the objects that the plan knows. The caller must not change the result.
+func (w *world) listBefore(ctx context.Context, kind schema.GroupKind, namespace string) (bodies, error) {
+	return w.listVersion(ctx, listKey{kind: kind, namespace: namespace})
+}
+
+func (w *world) listVersion(ctx context.Context, key listKey) (bodies, error) {
+	w.mu.Lock()
+	if w.lists[key] == nil {
+		w.lists[key] = sync.OnceValues(func() (bodies, error) {
+			found, err := w.request(ctx, key)
+			if err != nil {
+				found = maps.Clone(w.known)
+				maps.DeleteFunc(found, func(ref object.Ref, _ map[string]any) bool { return !key.covers(ref) })
+			}
+			return found, err
+		})
+	}
+	read := w.lists[key]
+	w.mu.Unlock()
+	return read()
+}
+
+func (k listKey) covers(ref object.Ref) bool {
+	return ref.GroupKind() == k.kind && (k.namespace == "" || ref.Namespace == k.namespace)
+}
+
+func (w *world) request(ctx context.Context, key listKey) (bodies, error) {
+	if w.cluster == nil {
+		return nil, errNoCluster
+	}
+	found := bodies{}
+	if w.creates(newRef(namespaceKind, "", key.namespace)) {
+		return found, nil
+	}
+	m, err := w.cluster.Mapping(ctx, key.kind, key.version)
+	if err != nil {
+		return nil, err
+	}
+	options := cluster.ListOptions{Namespace: key.namespace}
+	if key.kind == secretKind {
+		options.FieldSelector = "type!=helm.sh/release.v1" // they are large, and no Pod uses them
+	}
+	items, err := w.cluster.List(ctx, m, options)
+	for _, item := range items {
+		found[newRef(key.kind, item.GetNamespace(), item.GetName())] = item.Object
+	}
+	return found, err
+}
+
+// listAfter is listBefore with the changes of the plan.
+func (w *world) listAfter(ctx context.Context, kind schema.GroupKind, namespace string) (bodies, error) {
+	before, err := w.listBefore(ctx, kind, namespace)
+	after := maps.Clone(before)
+	for _, c := range w.changes {
+		if c.after == nil {
+			delete(after, c.Ref)
+		} else if (listKey{kind: kind, namespace: namespace}).covers(c.Ref) {
+			after[c.Ref] = c.after
+		}
+	}
+	return after, err
+}
+
+// findBefore returns a live object, or nil if it doesn't exist. An object of the plan needs no request.
+func (w *world) findBefore(ctx context.Context, ref object.Ref) (map[string]any, error) {
+	if body := w.known[ref]; body != nil || w.creates(ref) {
+		return body, nil
+	}
+	all, err := w.listBefore(ctx, ref.GroupKind(), ref.Namespace)
+	return all[ref], err
+}
+
+// findAfter is findBefore with the changes of the plan.
+func (w *world) findAfter(ctx context.Context, ref object.Ref) (map[string]any, error) {
+	if c := w.changed[ref]; c != nil {
+		return c.after, nil
+	}
+	return w.findBefore(ctx, ref)
+}
+
+func (w *world) creates(ref object.Ref) bool {
+	c := w.changed[ref]
+	return c != nil && c.before == nil
+}
+
+// groupByNamespace returns the sorted namespaces of the selected changes, and the changes in each.
+func (w *world) groupByNamespace(selects func(*change) bool) ([]string, map[string][]*change) {
+	groups := map[string][]*change{}
+	for _, c := range w.changes {
+		if selects(c) {
+			groups[c.Ref.Namespace] = append(groups[c.Ref.Namespace], c)
+		}
+	}
+	return fields.SortedKeys(groups), groups
+}

@@ -1,0 +1,27 @@
+package releases
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+)
+
+// ListHookObjects returns the objects that the hooks around a plan create.
+func (s Set) ListHookObjects(current *plan.Plan) map[object.Ref]map[string]any {
+	namespace, _ := s.Client.Namespace()
+	out := map[object.Ref]map[string]any{}
+	for _, r := range s.ToHook(current) {
+		result, _ := s.findResult(r.manifest)
+		for _, h := range slices.Concat(r.hooksAt(r.before), r.hooksAt(r.after)) {
+			ref := hookRef(h, cmp.Or(result.DefaultNamespace, namespace))
+			if strings.HasPrefix(ref.Kind, "ClusterRole") {
+				ref.Namespace = ""
+			}
+			out[ref] = h.Object.Body
+		}
+	}
+	return out
+}

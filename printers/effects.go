@@ -1,0 +1,87 @@
+package printers
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+)
+
+// EffectsTitle is the heading of the effects in every view.
+const EffectsTitle = "Effects"
+
+const (
+	// maxMinorEffects limits the lines that aren't warnings, for each severity.
+	maxMinorEffects = 8
+	maxFoldedNames  = 3
+)
+
+// EffectLine is one effect, or several equal ones. Text is escaped.
+type EffectLine struct {
+	Severity plan.Severity
+	Text     string
+}
+
+// Sign returns "!" for a warning, "?" for a question without an answer, and otherwise a blank.
+func (l EffectLine) Sign() string {
+	switch l.Severity {
+	case plan.SeverityWarning:
+		return "!"
+	case plan.SeverityNotChecked:
+		return "?"
+	}
+	return " "
+}
+
+// FoldEffects returns the lines of the block. It keeps all warnings, and counts the other lines if
+// there are many.
+func FoldEffects(list []plan.Effect) []EffectLine {
+	var out []EffectLine
+	for _, severity := range []plan.Severity{plan.SeverityWarning, plan.SeverityInfo, plan.SeverityNotChecked} {
+		texts := foldEqualEffects(slices.DeleteFunc(slices.Clone(list), func(e plan.Effect) bool { return e.Severity != severity }))
+		if more := len(texts) - maxMinorEffects; more > 1 && severity != plan.SeverityWarning {
+			texts = append(texts[:maxMinorEffects], fmt.Sprintf("… and %d more lines (-o json lists all effects)", more))
+		}
+		for _, text := range texts {
+			out = append(out, EffectLine{severity, CleanCell(text)})
+		}
+	}
+	return out
+}
+
+func foldEqualEffects(list []plan.Effect) []string {
+	var predicates []string
+	objects := map[string][]plan.EffectObject{}
+	for _, e := range list {
+		predicate := e.Predicate()
+		if e.Accepted {
+			predicate += " (accepted)"
+		}
+		if objects[predicate] == nil {
+			predicates = append(predicates, predicate)
+		}
+		objects[predicate] = append(objects[predicate], e.Object)
+	}
+	var out []string
+	for _, predicate := range predicates {
+		if len(objects[predicate]) > 1 {
+			out = append(out, "Each of "+wording.List(objects[predicate], maxFoldedNames)+" "+predicate)
+			continue
+		}
+		out = append(out, objects[predicate][0].String()+" "+predicate)
+	}
+	return out
+}
+
+// EffectLines returns the block for a log, or nil.
+func EffectLines(list []plan.Effect) []string {
+	if len(list) == 0 {
+		return nil
+	}
+	lines := []string{EffectsTitle}
+	for _, l := range FoldEffects(list) {
+		lines = append(lines, "  "+l.Sign()+" "+l.Text)
+	}
+	return lines
+}
