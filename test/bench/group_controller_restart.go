@@ -10,8 +10,8 @@ const (
 	// maxRestartBytes limits the bytes that a restart reads for each application.
 	maxRestartBytes = 32_000
 	// maxRestartGrowth limits these bytes relative to the smallest number of applications. It allows
-	// for the renewals of the Lease.
-	maxRestartGrowth = 1.05
+	// for renewals of the Lease and of discovery, which depend on the duration.
+	maxRestartGrowth = 1.1
 )
 
 // restart is the cost of a controller from its start until it has run all applications.

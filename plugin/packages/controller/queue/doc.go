@@ -20,6 +20,7 @@
 //     retry. A running task is canceled through its context and dropped when it returns.
 //   - Each added task ends exactly once (Task.Done): with nil, or with the reason why it
 //     was dropped. Done is called without locks, so it may add and drop tasks.
+//   - At most 16 running tasks of all queues are younger than three seconds. Others wait.
 //   - An empty queue has no goroutine and needs little memory. The clock is injected.
 //   - A panic counts as a failure of the task. The panic value is never printed.
 //   - Dump prints error texts unchanged. The code that creates a task must remove secrets

@@ -57,7 +57,7 @@ func (q *fifo) work() {
 		case head == nil:
 			q.pause(pause)
 		default:
-			q.done(head, head.run(q.ctx, payload))
+			q.done(head, head.run(q.ctx, q.set.slots, payload))
 		}
 	}
 }

@@ -26,6 +26,7 @@ type Set struct {
 	clock clock.Clock
 	retry Retry
 	log   *slog.Logger
+	slots slots
 
 	mu      sync.Mutex
 	queues  map[string]*fifo
@@ -35,7 +36,7 @@ type Set struct {
 
 // New returns a Set without queues.
 func New(o Options) *Set {
-	s := &Set{clock: o.Clock, retry: o.Retry, log: o.Log, queues: map[string]*fifo{}}
+	s := &Set{clock: o.Clock, retry: o.Retry, log: o.Log, slots: make(slots, maxYoungTasks), queues: map[string]*fifo{}}
 	if s.clock == nil {
 		s.clock = clock.RealClock{}
 	}

@@ -102,13 +102,18 @@ func (e *entry) finish(err error) {
 
 // run runs the task once. Its context ends with the queue or the operation, whichever ends
 // first.
-func (e *entry) run(queue context.Context, payload any) (err error) {
+func (e *entry) run(queue context.Context, free slots, payload any) (err error) {
 	ctx, cancel := context.WithCancelCause(queue)
 	defer cancel(nil)
 	if e.Context != nil {
 		stop := context.AfterFunc(e.Context, func() { cancel(context.Cause(e.Context)) })
 		defer stop()
 	}
+	release, err := free.take(ctx)
+	if err != nil {
+		return err
+	}
+	defer release()
 	defer func() {
 		if caught := recover(); caught != nil {
 			err = &PanicError{Text: mask.PanicText(caught), Stack: debug.Stack()}
