@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
@@ -77,20 +78,25 @@ func (b Builder) Build(ctx context.Context, m Manifest) (Result, error) {
 	if !known {
 		return Result{}, fmt.Errorf("manifest %s has the unknown type %s; known: %s", m.Name, m.Type, strings.Join(typeNames(), ", "))
 	}
-	b.decrypted = &decrypted{}
+	b.collected = &collected{unused: map[override.Item]string{}}
+	b.hide(b.Overrides.Values.Secrets())
 	set, err := t.build(ctx, b, m)
+	if err == nil {
+		err = b.overrideImages(&set)
+	}
 	if err != nil {
 		return Result{}, fmt.Errorf("build %s: %w%s", named(m.Name, m.Path), b.withoutSecrets(err), valuesHint(m))
 	}
-	if set.empty() && !m.AllowEmpty {
+	if set.empty() && !m.AllowEmpty && !b.hasUnreadFiles() {
 		return Result{}, &EmptyError{Manifest: m.Name, Path: m.Path, Reason: emptyReason(m), hint: valuesHint(m)}
 	}
 	if set.empty() { // the caller allows that
 		set.emptyFiles = nil
 	}
 	return Result{
-		Manifest: m.Name, DefaultNamespace: m.DefaultNamespace, EmptyFiles: set.emptyFiles, EmptyValues: b.decrypted.empty,
+		Manifest: m.Name, DefaultNamespace: m.DefaultNamespace, EmptyFiles: set.emptyFiles, EmptyValues: b.collected.empty,
 		Objects: set.Objects, Warnings: set.Warnings, Rules: set.rules,
+		Overrides: b.collected.matched, UnusedOverrides: b.collected.unused, HasCharts: b.collected.hasCharts, SecretFiles: b.collected.secretFiles,
 		Releases: set.releases, OtherContexts: set.otherContexts, Text: set.text, AlwaysSync: set.alwaysSync, Secrets: set.secrets.With(b.secrets()),
 	}, nil
 }

@@ -40,6 +40,9 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 	if err != nil {
 		return content{}, err
 	}
+	if r.values, err = b.overrideValues(ctx, r.values); err != nil {
+		return content{}, err
+	}
 	capabilities, unanswered, err := b.capabilities(ctx, r)
 	if err != nil {
 		return content{}, err
@@ -49,7 +52,7 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 		Values:       r.values,
 		Capabilities: capabilities,
 		SkipCRDs:     !r.includeCRDs,
-		SkipSchema:   r.skipSchema,
+		SkipSchema:   r.skipSchema || b.hasUnreadFiles(),
 	}
 	var answers chart.Answers
 	if b.Cluster != nil {
@@ -69,9 +72,13 @@ func (b Builder) render(ctx context.Context, r release) (content, error) {
 	of.NotesSecrets = append(answers.Objects(), mask.AsSecret(mask.FindByName(r.values)...))
 	of.InstallOnly = append(of.InstallOnly, modes{Builder: b, release: r, chart: c, request: request}.findOmittedSecrets(ctx, answers.FoundSecrets(), all.Objects)...)
 	of.Unanswered = slices.Concat(of.Unanswered, unanswered, unread(c, r, capabilities.Unread))
-	if b.FindUnusedValues {
+	var unused []chart.UnusedKey
+	if b.FindUnusedValues || len(b.Overrides.Values.Keys) > 0 {
 		request.Release.Revision, request.Release.Upgrade = of.Revision, of.Revision > 1
-		for _, key := range c.FindUnusedKeys(ctx, request, rendered, r.sharedValues) {
+		unused = c.FindUnusedKeys(ctx, request, rendered, r.sharedValues)
+	}
+	for _, key := range b.matchValues(unused) {
+		if b.FindUnusedValues {
 			of.UnusedValues = append(of.UnusedValues, fmt.Sprintf("release %s: %s", r.name, key))
 		}
 	}

@@ -11,6 +11,7 @@
 //	chart          renders Helm charts
 //	chartsource    finds and fetches charts
 //	helmfile       reads helmfiles
+//	override       parses --image, --set and --values
 //	registry       pulls and pushes OCI artifacts
 //	secretsource   reads the values of generated Secrets
 //

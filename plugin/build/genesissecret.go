@@ -3,10 +3,12 @@ package build
 import (
 	"context"
 	"maps"
+	"os"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
@@ -41,6 +43,16 @@ func buildGenesis(ctx context.Context, b Builder, m Manifest) (content, error) {
 		err = b.providers().Check(secret)
 	} else {
 		values, concealed, err = b.providers().Resolve(ctx, secret)
+	}
+	if b.AllowsUnread && ctx.Err() == nil && b.providers().Check(secret) == nil {
+		isRead := err == nil
+		if !isRead {
+			all.Warnings = append(all.Warnings, object.Warning{Text: err.Error()})
+			values = placeholders(secret)
+		}
+		var text []byte
+		text, err = os.ReadFile(m.Path)
+		b.addSecretFile(m.Path, text, isRead)
 	}
 	if err != nil {
 		return content{}, err

@@ -12,6 +12,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/helmfile"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 )
 
 // usesProgram reports whether the program helmfile renders a manifest. Only the files decide,
@@ -21,7 +22,7 @@ func (b Builder) usesProgram(ctx context.Context, m Manifest) bool {
 	if !ok || !o.allowProgram && !b.HelmfileProgram {
 		return false
 	}
-	b.Lenient, b.decrypted = false, &decrypted{}
+	b.Lenient, b.collected = false, &collected{}
 	_, file, err := b.readHelmfile(ctx, m)
 	if err != nil {
 		var unreadable *helmfile.UnreadableError
@@ -105,6 +106,27 @@ func (b Builder) helmfileProgram(ctx context.Context, m Manifest) (helmfile.Prog
 	for _, file := range o.extraValueFiles {
 		p.ValuesFiles = append(p.ValuesFiles, below(filepath.Dir(p.Path), file))
 	}
-	p.Vars, err = b.helmfileVars(ctx, o, m, path)
-	return p, err
+	if p.Vars, err = b.helmfileVars(ctx, o, m, path); err != nil {
+		return p, err
+	}
+	return p, b.passOverrides(ctx, &p)
+}
+
+// passOverrides gives --values and --set to the program. It renders the charts itself, so every key
+// counts as used.
+func (b Builder) passOverrides(ctx context.Context, p *helmfile.Program) error {
+	given := b.Overrides.Values
+	if len(given.SetString) > 0 {
+		return fmt.Errorf("this helmfile needs the program helmfile, which has no --%s: use --%s", override.FlagSetString, override.FlagValues)
+	}
+	for _, file := range given.Files {
+		data, err := b.plainValues(ctx, Manifest{}, file.Data, file.Path)
+		if err != nil {
+			return err
+		}
+		p.Values = append(p.Values, data)
+	}
+	p.Set = given.Set
+	b.matchValues(nil)
+	return nil
 }

@@ -96,6 +96,15 @@ func kustomizable(m Manifest, fetched bool) error {
 	return err
 }
 
+// FindKustomization returns the directory of a kustomization, if path is that directory or its file.
+func FindKustomization(path string) (dir string, found bool) {
+	if isKustomization(filepath.Base(path)) {
+		return filepath.Dir(path), true
+	}
+	_, err := kustomizationFile(path)
+	return path, err == nil
+}
+
 // isKustomization reports whether name is a file name of a kustomization.
 func isKustomization(name string) bool {
 	return slices.Contains(konfig.RecognizedKustomizationFileNames(), name)

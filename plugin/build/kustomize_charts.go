@@ -88,7 +88,7 @@ func (b Builder) inflationValues(ctx context.Context, m Manifest, c types.HelmCh
 		if err != nil {
 			return nil, fmt.Errorf("wanted a file in or below the directory of the kustomization: %w", err)
 		}
-		return b.plain(ctx, m, data, file)
+		return b.plain(ctx, m, data, below(dir, file))
 	}
 	values, err := mergedValues(slices.DeleteFunc([]string{c.ValuesFile}, func(f string) bool { return f == "" }), read, nil, "")
 	if err != nil {

@@ -108,6 +108,11 @@ func (m modes) as(ctx context.Context, revision int, upgrade bool, inputs string
 	if err != nil {
 		return content{}, err
 	}
+	if m.Constants && len(result.Generators) > 0 {
+		if sample, err := m.renderSample(ctx, chart.FirstSample); err == nil { // a chart may refuse the constants
+			result = sample
+		}
+	}
 	hookSamples := m.compareSamples(ctx, result, inputs)
 	all := m.rendered(m.release, result)
 	all.releases[0].Revision, all.releases[0].Inputs, all.releases[0].HookSamples = revision, inputs, hookSamples

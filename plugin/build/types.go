@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chartsource"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
@@ -127,6 +128,14 @@ type Result struct {
 	// Secrets are values from a secret source. Objects of other manifests may contain
 	// them too.
 	Secrets *mask.Secrets
+	// SecretFiles is only set with Builder.AllowsUnread.
+	SecretFiles []SecretFile
+	// Overrides are those of Builder.Overrides that the manifest uses. An item may be repeated.
+	Overrides []override.Item
+	// UnusedOverrides has the reason for each key of --set or --set-string that a chart doesn't use.
+	UnusedOverrides map[override.Item]string
+	// HasCharts is set if the manifest has rendered a chart, even in a kustomization.
+	HasCharts bool
 	// Claimed maps objects to the earlier manifest that also contains them, with
 	// different content. The earlier manifest owns these objects. Finish sets it.
 	Claimed map[object.Ref]Place
@@ -155,6 +164,8 @@ func (r *Result) Add(part Result) {
 	r.AlwaysSync = r.AlwaysSync || part.AlwaysSync
 	r.Secrets = r.Secrets.With(part.Secrets)
 	r.EmptyFiles = append(r.EmptyFiles, part.EmptyFiles...)
+	r.SecretFiles = append(r.SecretFiles, part.SecretFiles...)
+	r.Overrides = append(r.Overrides, part.Overrides...)
 }
 
 // SecretsOf returns the secrets of all results.
@@ -266,8 +277,14 @@ type Builder struct {
 	HelmfileProgram bool
 	// States are the Terraform states for variables. It may be nil.
 	States *tfstate.States
+	// Overrides change the images of all objects and the values of all charts.
+	Overrides override.Overrides
+	// Constants replaces random values and the time in charts, so that two builds can be compared.
+	// AllowsUnread replaces secret values that can't be read with placeholders. The objects of such
+	// builds must not be applied.
+	Constants, AllowsUnread bool
 
-	decrypted *decrypted
+	collected *collected
 }
 
 // providers returns the providers for secret values.

@@ -34,6 +34,7 @@ looks up. With --offline, or without a context, charts see Helm's defaults.`,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
 	addSourceFlags(cmd, &o.source)
+	addBuildOverrideFlags(cmd, &o.source)
 	cmd.Flags().String("cluster-name", "", "Accepted for old scripts")
 	hideFlags(cmd, "cluster-name")
 	cmd.Flags().BoolVar(&o.showSecrets, "show-secrets", false, "Don't mask the values of Secrets")

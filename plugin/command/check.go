@@ -42,6 +42,7 @@ unchanged.`,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
 	addSourceFlags(cmd, &o.source)
+	addBuildOverrideFlags(cmd, &o.source)
 	cmd.Flags().BoolVar(&o.fix, "fix", false, "Add missing manifest names to the tazuna.yaml")
 	cmd.Flags().StringVar(&o.dryRun, "dry-run", "none", "Also check the objects with a cluster: none, client or server")
 	return cmd

@@ -32,7 +32,7 @@ func addCompletions(root *cobra.Command, env *cli.Env) {
 	c := completer{env}
 	flags := map[string]cobra.CompletionFunc{
 		"context": c.contexts, "namespace": c.namespaces,
-		"manifest": c.manifests, "tags": c.tags, "environment": c.environments,
+		"manifest": c.manifests, "tags": c.tags, "environment": c.environments, "against-environment": c.environments,
 	}
 	for flag, words := range map[string][]cobra.Completion{
 		"color":    {"auto", "always", "never"},

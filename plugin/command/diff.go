@@ -21,7 +21,7 @@ type diffOptions struct {
 	view     viewOptions
 	selected selectOptions
 	exitCode bool
-	against  []string
+	against  run.Baseline
 	dryRun   string
 	// save is the file for the saved plan. flags returns the flags that are saved with
 	// it.
@@ -42,7 +42,10 @@ Exit codes: 0 no difference, 1 differences, 2 an error, 3 a finding of --fail-on
   %[1]s diff
 
   # plain files, compared with the last apply of the manifest "web"
-  %[1]s diff -f manifests/ -R --manifest web`, env.Name),
+  %[1]s diff -f manifests/ -R --manifest web
+
+  # the changes of this branch, without a cluster
+  %[1]s diff --against-ref origin/main...`, env.Name),
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
@@ -83,7 +86,8 @@ func (o *diffOptions) addFlags(cmd *cobra.Command) {
 	o.selected.addFlags(cmd)
 	addPlanFlags(cmd, &o.plan)
 	addOverrideFlags(cmd, &o.plan)
-	cmd.Flags().StringSliceVar(&o.against, "against", nil, "Compare with these files or directories instead of a cluster")
+	addBuildOverrideFlags(cmd, &o.source)
+	addBaselineFlags(cmd, &o.against)
 	cmd.Flags().BoolVar(&o.exitCode, "exit-code", true, "Exit with 1 when there are differences")
 	cmd.Flags().StringVar(&o.dryRun, "dry-run", "server", "Validation of new objects: client (against the server's schemas), server (also with a server-side dry run)")
 }
@@ -111,8 +115,8 @@ func (o *diffOptions) compare(ctx context.Context, env *cli.Env) (*report.Plan, 
 	if err != nil {
 		return nil, err
 	}
-	if o.save != "" && (!selection.Empty() || len(o.against) > 0) {
-		return nil, errors.New("--save needs a complete plan for a cluster, so it can't be used with --against, --only, --kind, --name, --selector or --diff-filter")
+	if o.save != "" && (!selection.Empty() || o.against.IsSet()) {
+		return nil, errors.New("--save needs a complete plan for a cluster, so it can't be used with --against, --against-ref, --against-environment, --only, --kind, --name, --selector or --diff-filter")
 	}
 	o.view.concludes = selection.Empty() && o.view.view != viewFields
 	defer delayGC()()
@@ -126,12 +130,11 @@ func (o *diffOptions) compare(ctx context.Context, env *cli.Env) (*report.Plan, 
 // makePlan compares the files with the cluster or with other files.
 func (o *diffOptions) makePlan(ctx context.Context, env *cli.Env, only report.Selection) (*plan.Plan, error) {
 	o.source.FindUnusedValues = true
-	if len(o.against) > 0 {
+	if o.against.IsSet() {
 		if o.plan.RemoveAdded != nil || o.plan.FailOn != nil {
-			return nil, errors.New("--remove-added and --fail-on need a cluster, so they can't be used with --against")
+			return nil, errors.New("--remove-added and --fail-on need a cluster, so they can't be used with " + againstFlags)
 		}
-		other := run.Source{Files: o.against, Recursive: o.source.Recursive, AllowEmpty: o.source.AllowEmpty}
-		return env.Host().CompareFiles(ctx, other, o.source, only)
+		return env.Host().Compare(ctx, o.source, o.against, only)
 	}
 	o.plan.DryRunCreates = o.dryRun != "client"
 	o.plan.Refresh = o.plan.Refresh || o.view.showIgnored // only compared objects have ignored differences

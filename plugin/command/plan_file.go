@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
@@ -26,7 +27,7 @@ func planFlagNames() []string {
 	addSourceFlags(c, &run.Source{})
 	addPlanFlags(c, &run.PlanOptions{})
 	addOverrideFlags(c, &run.PlanOptions{})
-	names := []string{namespaceFlag}
+	names := []string{namespaceFlag, override.FlagImage, override.FlagValues} // values of --set may be secret
 	c.Flags().VisitAll(func(f *pflag.Flag) {
 		if f.Name != "refresh" { // refresh doesn't change the resulting plan
 			names = append(names, f.Name)

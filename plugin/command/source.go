@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 )
 
@@ -24,6 +25,15 @@ func addSourceFlags(cmd *cobra.Command, s *run.Source) {
 	f.BoolVar(&s.RemoteBases, "remote-bases", false, "Let kustomizations fetch remote files and bases on every run, using git for repositories")
 	f.BoolVar(&s.HelmfileProgram, "helmfile-program", false, "Run the helmfile program for helmfiles that the built-in engine can't read")
 	f.BoolVar(&s.NoCache, "no-cache", false, "Fetch charts and artifacts without using the cache")
+}
+
+// addBuildOverrideFlags adds the flags that change a build without a change of its files.
+func addBuildOverrideFlags(cmd *cobra.Command, s *run.Source) {
+	f, o := cmd.Flags(), &s.Overrides
+	f.StringArrayVar(&o.Images, override.FlagImage, nil, "Replace an image in all containers: NAME=IMAGE:TAG, NAME=IMAGE@DIGEST or NAME:TAG. NAME is the image in the files without its tag")
+	f.StringSliceVar(&o.Values, override.FlagValues, nil, "Merge these files over the values of the selected chart; - is standard input")
+	f.StringArrayVar(&o.Set, override.FlagSet, nil, "Set values of the selected chart, with Helm's syntax: KEY=VALUE,...")
+	f.StringArrayVar(&o.SetString, override.FlagSetString, nil, "Set values of the selected chart as strings: KEY=VALUE,...")
 }
 
 // addFileFlags adds the flags for reading a tazuna.yaml.

@@ -47,6 +47,8 @@ type Revision struct {
 	Counts Counts  `json:"counts"`
 	Charts []Chart `json:"charts,omitempty"`
 	Drift  []Drift `json:"drift,omitempty"`
+	// Overrides are the flags that changed the build.
+	Overrides []Override `json:"overrides,omitempty"`
 	// Imported names the source of a revision that no run has stored: FromRecord, or a Helm release.
 	Imported string `json:"imported,omitempty"`
 	// RollbackTo is the revision that a rollback restored, and RollbackFrom the one that it left.
@@ -76,6 +78,16 @@ type Chart struct {
 	AppVersion string `json:"appVersion,omitempty"`
 	// RollbackHooks names the hooks that Helm would run for a rollback: event and object.
 	RollbackHooks []string `json:"rollbackHooks,omitempty"`
+}
+
+// Override is one image of --image, one file of --values, or one key of --set or --set-string.
+type Override struct {
+	Flag string `json:"flag"`
+	// Key is the name of the image, the path of the file, or the key of the value.
+	Key   string `json:"key"`
+	Image string `json:"image,omitempty"`
+	// Hash is a keyed hash of the value. It is empty if the run couldn't read the cluster's hash key.
+	Hash string `json:"hash,omitempty"`
 }
 
 // Drift is a change in the cluster that a run overwrote. It has no value, because that may be secret.

@@ -87,15 +87,20 @@ func (p *Planned) replan(ctx context.Context, o *plan.Object) (*plan.Object, err
 	return result.Replan(ctx, o)
 }
 
-// makeHashKey creates the cluster's key for hashes of Secrets and hooks, if the plan needs one.
+// makeHashKey creates the cluster's key for hashes of Secrets, hooks and --set, if the plan needs one.
 func (p *Planned) makeHashKey(ctx context.Context) error {
 	needed := p.Plan.NeedsHashKey()
-	if len(p.hasher.Key) > 0 || !needed && !p.releases().HasHooksToHash() {
+	hasHooks := p.releases().HasHooksToHash()
+	if len(p.hasher.Key) > 0 || !needed && !hasHooks && len(p.loaded.overrides.Values.Keys) == 0 {
 		return nil
 	}
 	key, err := p.store.HashKey(ctx, true)
 	if err != nil && !needed && ctx.Err() == nil {
-		p.host.Note("the record gets no hashes of hooks, so any change of a chart or its values runs them: %v", err)
+		if hasHooks {
+			p.host.Note("the record gets no hashes of hooks, so any change of a chart or its values runs them: %v", err)
+		} else {
+			p.host.Note("the revision gets no hashes of the values of --set: %v", err)
+		}
 		return nil
 	}
 	if err != nil {

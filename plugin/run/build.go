@@ -29,6 +29,8 @@ type BuildOptions struct {
 	// history returns how the releases of a manifest were rendered before. Without it, all charts
 	// are installed.
 	history func(manifest string) build.History
+	// isComparison and allowsUnread set Constants and AllowsUnread of build.Builder.
+	isComparison, allowsUnread bool
 }
 
 // Built is the result of Build.
@@ -53,6 +55,9 @@ func (h *Host) Build(ctx context.Context, l *Loaded, o BuildOptions) (*Built, er
 	}
 	if h.Hide != nil {
 		h.Hide(build.SecretsOf(out.Results))
+	}
+	if err := l.checkOverrides(out.Results); err != nil {
+		return nil, err
 	}
 	if out.Rules, err = rules.Defaults(); err != nil {
 		return nil, err
@@ -90,6 +95,9 @@ func (h *Host) addRules(b *Built, rules rules.Config) {
 // identities of its objects matter. So the values of its generated Secrets stay unresolved. If it
 // can't be built, the run deletes nothing.
 func (h *Host) buildEach(ctx context.Context, l *Loaded, o BuildOptions) (*Built, error) {
+	if err := l.checkChartsBeforeBuild(); err != nil {
+		return nil, err
+	}
 	builder, err := h.newBuilder(l, o)
 	if err != nil {
 		return nil, err
@@ -102,6 +110,7 @@ func (h *Host) buildEach(ctx context.Context, l *Loaded, o BuildOptions) (*Built
 		b.Unresolved = b.Unresolved || !l.Selected[m.Name]
 		b.FindUnusedValues = l.source.FindUnusedValues && l.Selected[m.Name]
 		b.Namespace = cmp.Or(o.namespaces[m.Name], b.Namespace)
+		b.Overrides = l.selectOverrides(m.Name)
 		if o.history != nil {
 			b.History = o.history(m.Name)
 		}
@@ -175,7 +184,7 @@ func (h *Host) newBuilder(l *Loaded, o BuildOptions) (build.Builder, error) {
 		Stdin: &standardInput{host: h}, Environment: l.source.Environment, Lenient: l.source.Lenient, LookupEnv: h.LookupEnv,
 		Unresolved: o.Unresolved, Remote: l.source.RemoteBases, Run: secretsource.RunCommand, HelmfileProgram: l.source.HelmfileProgram,
 		Repositories:  &h.repositories,
-		FindGenerated: l.source.FindGenerated,
+		FindGenerated: l.source.FindGenerated, Constants: o.isComparison, AllowsUnread: o.allowsUnread,
 	}
 	var declared []config.Provider
 	if l.File != nil {

@@ -6,6 +6,7 @@
 //	Source ─ Load ─► Loaded ─ Build ─► Built             source.go, build.go
 //	                    └──── prepare ─► Prepared        adds the cluster and the records; prepare.go
 //	                              └ Plan ─► Planned      plan.go
+//	Source, Baseline ─ Compare ─► plan.Plan              two builds, no cluster; compare.go
 //
 //	PlanApply, PlanDestroy, PlanAdoption ─► Run          adds the reasons not to write; review.go
 //	Run.Show, and the caller asks Run.Question

@@ -3,7 +3,6 @@ package run
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
@@ -13,11 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/effects"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 )
@@ -132,62 +127,6 @@ func (h *Host) Print(ctx context.Context, s Source, showSecrets bool) ([]map[str
 			masker.Secrets = secrets
 			masker.Rules, masker.Show = append(masker.Rules, rules.MaskRulesFor(&built.Rules, o.Body)...), showSecrets
 			out = append(out, masker.One(o.Body))
-		}
-	}
-	return out, nil
-}
-
-// CompareFiles plans the changes between two sets of files without a cluster. The effects are
-// those of the selected objects.
-func (h *Host) CompareFiles(ctx context.Context, from, to Source, only report.Selection) (*plan.Plan, error) {
-	desired, err := h.buildForComparison(ctx, to)
-	if err != nil {
-		return nil, err
-	}
-	base, err := h.buildForComparison(ctx, from)
-	if err != nil {
-		return nil, err
-	}
-	// If one side masks a value, the other side masks it too.
-	rules := desired.rules.With(base.rules)
-	p := planner.Against(desired.objects, base.objects, &rules, desired.secrets.With(base.secrets))
-	selected, err := selectObjects(p, only)
-	if err != nil {
-		return nil, err
-	}
-	p.Warnings, p.Effects = desired.warnings, effects.Finder{}.Find(ctx, selected)
-	return p, nil
-}
-
-// comparisonSide is one side of a comparison without a cluster.
-type comparisonSide struct {
-	objects  []object.Object
-	rules    rules.Config
-	secrets  *mask.Secrets
-	warnings []string
-}
-
-func (h *Host) buildForComparison(ctx context.Context, s Source) (comparisonSide, error) {
-	l, err := h.Load(s)
-	if err != nil {
-		return comparisonSide{}, err
-	}
-	built, err := h.Build(ctx, l, BuildOptions{})
-	if err != nil {
-		return comparisonSide{}, err
-	}
-	namespace, err := h.Namespace(l.Target())
-	if err != nil {
-		return comparisonSide{}, fmt.Errorf("read the namespace of the kubeconfig: %w", err)
-	}
-	results, err := h.finishOffline(ctx, built.Results, namespace)
-	if err != nil {
-		return comparisonSide{}, err
-	}
-	out := comparisonSide{rules: built.Rules, secrets: build.SecretsOf(results), warnings: listUnusedValues(results)}
-	for _, r := range results {
-		if l.Selected[r.Manifest] {
-			out.objects = append(out.objects, r.Objects...)
 		}
 	}
 	return out, nil

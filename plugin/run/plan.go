@@ -57,10 +57,14 @@ func (h *Host) Plan(ctx context.Context, s Source, o PlanOptions) (*Planned, err
 		return nil, err
 	}
 	planned, err := p.Plan(ctx, o.withSettings(p.loaded))
-	if err == nil && !p.loaded.recorded && slices.ContainsFunc(planned.Plan.Objects, isRefusedObject) {
+	if err != nil {
+		return nil, err
+	}
+	planned.warnAboutMissingOverrides()
+	if !p.loaded.recorded && slices.ContainsFunc(planned.Plan.Objects, isRefusedObject) {
 		h.Note("without --manifest, drift may be shown as a conflict: use --manifest NAME to compare with the record")
 	}
-	return planned, err
+	return planned, nil
 }
 
 func isRefusedObject(o *plan.Object) bool { return o.Op == plan.OpRefuse }

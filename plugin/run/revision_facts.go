@@ -31,6 +31,7 @@ func (r *Run) describeRevision(manifest string) history.Revision {
 		User: cmp.Or(r.origin.Username, history.LocalUser(r.host.Identity.User)), Commit: r.origin.Commit, Uncommitted: r.origin.Uncommitted,
 		JobURL: findJobURL(r.host.Getenv), Message: masker.Scrub(r.options.Message), Environment: r.options.Source.Environment,
 		Charts: p.releases().DescribeCharts(manifest), FilesDigest: p.filesDigest(manifest), Leftover: p.findLeftover(manifest),
+		Overrides: r.describeOverrides(manifest),
 		Settings: history.Settings{
 			DefaultNamespace: p.namespaceToRecord(m), FieldManager: p.client.FieldManager(),
 			Renderings: p.releases().Renderings(manifest), DeleteHooks: p.releases().HooksToRecord(p.Plan, manifest),

@@ -59,6 +59,7 @@ func (r *Run) beginRevisions(ctx context.Context, held locks) {
 		if w != nil {
 			r.histories[name], origin.Revision = w, w.Number()
 		}
+		origin.Overrides = r.nameOverrides(name)
 		held[name].SetOrigin(origin)
 	}
 	if len(forbidden) > 0 && !r.destroys {

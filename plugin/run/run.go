@@ -92,6 +92,9 @@ func (h *Host) PlanApply(ctx context.Context, o Options) (*Run, error) {
 func planApply(ctx context.Context, r *Run) (*Planned, error) {
 	o := r.options
 	o.Source.FindGenerated = o.Saved != nil && o.Saved.File.AllowsGenerated()
+	if err := o.Saved.checkValueKeys(o.Source.Overrides); err != nil {
+		return nil, err
+	}
 	p, err := r.host.prepare(ctx, o.Source, o.Requests, o.Saved.releases())
 	if err != nil {
 		return nil, err
@@ -105,7 +108,11 @@ func planApply(ctx context.Context, r *Run) (*Planned, error) {
 		}
 	}
 	p.store.Wait = o.LockTimeout
-	return p.Plan(ctx, o.Plan.withSettings(p.loaded))
+	planned, err := p.Plan(ctx, o.Plan.withSettings(p.loaded))
+	if err == nil {
+		planned.warnAboutMissingOverrides()
+	}
+	return planned, err
 }
 
 // start returns a copy of the run with a new plan, and with the reasons not to execute it.

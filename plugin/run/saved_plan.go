@@ -96,7 +96,11 @@ func (p *Planned) makePlanFile(ctx context.Context, flags map[string][]string, k
 	if errors.Is(err, saved.ErrNoKey) {
 		return nil, fmt.Errorf("the plan can't be saved: %w. The cluster has no hash key until the first apply of a Secret: set %s to a secret of at least %d bytes, both here and for apply", err, PlanKeyVariable, minPlanKey)
 	}
-	return f, err
+	if err != nil {
+		return nil, err
+	}
+	f.Values = hashValues(p.loaded.overrides.Values, key)
+	return f, nil
 }
 
 // planKey returns the hash key for a saved plan and its source. required is the source to use. If
@@ -141,6 +145,9 @@ func (r *Run) checkSavedPlan(ctx context.Context) error {
 	}
 	current, err := r.planned.makePlanFile(ctx, r.options.Saved.File.Flags, &r.options.Saved.File.KeyedBy)
 	if err != nil {
+		return err
+	}
+	if err := r.options.Saved.checkValues(current.Values); err != nil {
 		return err
 	}
 	if changes := saved.Changes(r.options.Saved.File, current); len(changes) > 0 {

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
@@ -53,6 +54,11 @@ type Source struct {
 	// Generated replaces all files, even if it is empty. Commands that only read records then
 	// select them with Manifests.
 	Generated []Generated
+	// Overrides change images and the values of charts.
+	Overrides override.Flags
+
+	// isBaseline marks the old side of a comparison.
+	isBaseline bool
 }
 
 // Generated is a manifest with objects that the caller has generated.
@@ -72,7 +78,8 @@ type Loaded struct {
 	Manifests []build.Manifest
 	Selected  map[string]bool
 
-	source Source
+	source    Source
+	overrides override.Overrides
 	// recorded is false for plain objects without a record.
 	recorded bool
 }
@@ -90,6 +97,9 @@ func (h *Host) Load(s Source) (*Loaded, error) {
 		return nil, err
 	}
 	l.source = s
+	if err := h.loadOverrides(l); err != nil {
+		return nil, err
+	}
 	return l, nil
 }
 

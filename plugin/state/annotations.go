@@ -61,6 +61,8 @@ type Origin struct {
 	// Uncommitted is set if the files differed from Commit.
 	Commit      string `json:"commit,omitempty"`
 	Uncommitted bool   `json:"uncommitted,omitempty"`
+	// Overrides names flags such as "--set image.tag", without their values.
+	Overrides []string `json:"overrides,omitempty"`
 }
 
 // RunInfo holds the caller's data about a run, for the annotations. An empty DefaultNamespace or

@@ -191,6 +191,9 @@ func (r Revision) Describe() []string {
 	for _, chart := range r.Charts {
 		add("Chart", joinTexts(", ", joinTexts(" ", chart.Name, chart.Version), withPrefix("app version ", chart.AppVersion), "release "+chart.Release))
 	}
+	for _, o := range r.Overrides {
+		add("Override", "--"+o.Flag+" "+joinTexts("=", o.Key, o.Image))
+	}
 	add("Objects", fmt.Sprintf("%d created, %d updated, %d deleted, %d failed", c.Created, c.Updated, c.Deleted, c.Failed))
 	for _, d := range r.Drift {
 		add("Overwrote", joinTexts(" ", d.Object+":", cmp.Or(d.Path, "its deletion"), withPrefix("by ", strings.Join(d.Managers, ", "))))

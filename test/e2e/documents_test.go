@@ -295,6 +295,7 @@ func TestEveryDocumentedCommandIsTested(t *testing.T) {
 	elsewhere := map[string]string{
 		"docs/ci.md": "TestRecipesOfCI", "docs/packages.md": "TestPackagesDocument",
 		"docs/packages-objects.md": "packages-release.txtar, which runs Helm",
+		"docs/pull-requests.md":    "TestPullRequestGuide",
 		"docs/performance.md":      "make bench",
 	}
 	files, err := filepath.Glob(filepath.Join(repository(t), "docs", "*.md"))

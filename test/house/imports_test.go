@@ -29,6 +29,7 @@ var mayImport = map[string][]string{
 	"plugin/linediff":   {},
 	"plugin/wording":    {},
 	"plugin/openapi":    {},
+	"plugin/gitref":     {},
 	// Access to the cluster, and the records in it.
 	"plugin/cluster": {"plugin/object", "plugin/mask"},
 	"plugin/cause":   {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/readiness"},
@@ -60,7 +61,7 @@ var mayImport = map[string][]string{
 	// A run from files to record. The packages below it don't depend on it.
 	"plugin/run": {
 		"plugin/helm", "plugin/object", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state",
-		"plugin/plan", "plugin/apply", "plugin/inventory", "plugin/trace", "plugin/cause", "plugin/fields", "plugin/history",
+		"plugin/plan", "plugin/apply", "plugin/inventory", "plugin/trace", "plugin/cause", "plugin/fields", "plugin/history", "plugin/gitref",
 	},
 	"plugin/run/releases":  {"plugin/history", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build", "plugin/rules", "plugin/plan", "plugin/inventory"},
 	"plugin/run/unchanged": {},
@@ -179,6 +180,7 @@ func goPackages(t *testing.T) []goPackage {
 var writesYAML = []string{
 	"plugin/build/helmfile/template.go",          // toYaml, as in helmfile
 	"plugin/build/kustomize_output.go",           // the nodes of kustomize
+	"plugin/build/override/image.go",             // the nodes of kustomize
 	"plugin/packages/author/pack/version.go",     // sets one key and keeps all comments
 	"plugin/packages/controller/debug/server.go", // answers as Deckhouse does
 	"plugin/packages/install/print.go",           // as kubectl prints objects

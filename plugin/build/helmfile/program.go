@@ -33,6 +33,9 @@ type Program struct {
 	IncludeCRDs bool
 	// ValuesFiles are merged over the values of every release.
 	ValuesFiles []string
+	// Values are texts that are merged after ValuesFiles. Set has the arguments for Helm's --set.
+	Values [][]byte
+	Set    []string
 	// Read reads a file, and decrypts it if it is encrypted with SOPS.
 	Read func(path string) ([]byte, error)
 
@@ -78,15 +81,11 @@ func (p Program) template(ctx context.Context, in *inputs, states []state) ([]Re
 	if p.IncludeCRDs || omitsCRDs {
 		flags = append(flags, "--include-crds")
 	}
-	for i, file := range p.ValuesFiles {
-		plain := filepath.Join(p.dir, fmt.Sprintf("extra-%d.yaml", i))
-		data, err := p.Read(file)
-		if err := cmp.Or(err, os.WriteFile(plain, data, 0o600)); err != nil {
-			return nil, fmt.Errorf("read values: %w", err)
-		}
-		flags = append(flags, "--values="+plain)
+	values, err := p.valueFlags()
+	if err != nil {
+		return nil, err
 	}
-	if _, err := p.runOnFile(ctx, in, "template", flags...); err != nil {
+	if _, err := p.runOnFile(ctx, in, "template", append(flags, values...)...); err != nil {
 		return nil, err
 	}
 	all, err := collect(os.DirFS(out), releases)
@@ -94,6 +93,29 @@ func (p Program) template(ctx context.Context, in *inputs, states []state) ([]Re
 		all[i].omitCRDs()
 	}
 	return all, err
+}
+
+// valueFlags writes the values for all releases to files, and returns the flags that pass them.
+func (p Program) valueFlags() (flags []string, err error) {
+	var texts [][]byte
+	for _, file := range p.ValuesFiles {
+		data, err := p.Read(file)
+		if err != nil {
+			return nil, fmt.Errorf("read values: %w", err)
+		}
+		texts = append(texts, data)
+	}
+	for i, data := range append(texts, p.Values...) {
+		plain := filepath.Join(p.dir, fmt.Sprintf("extra-%d.yaml", i))
+		if err := os.WriteFile(plain, data, 0o600); err != nil {
+			return nil, err
+		}
+		flags = append(flags, "--values="+plain)
+	}
+	for _, argument := range p.Set {
+		flags = append(flags, "--set="+argument)
+	}
+	return flags, nil
 }
 
 func (p Program) valuesDir() string { return filepath.Join(p.dir, "values") }

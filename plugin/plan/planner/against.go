@@ -13,10 +13,15 @@ import (
 // last-applied objects. Lists are compared by position, and fields have no owners. Only the mask
 // rules of config are used, and it may be nil. The values in secrets are masked too.
 func Against(desired, base []object.Object, config *rules.Config, secrets *mask.Secrets) *plan.Plan {
+	return Pairs{}.Against(desired, base, config, secrets)
+}
+
+// Against is like the function Against, and also compares the paired objects.
+func (p Pairs) Against(desired, base []object.Object, config *rules.Config, secrets *mask.Secrets) *plan.Plan {
 	out := &plan.Plan{Rules: config, Secrets: secrets}
 	old := make(map[object.Ref]map[string]any, len(base))
 	for _, o := range base {
-		old[o.Ref()] = o.Body
+		old[p.resolve(o.Ref())] = o.Body
 	}
 	isDesired := map[object.Ref]bool{}
 	for _, o := range desired {
@@ -24,7 +29,7 @@ func Against(desired, base []object.Object, config *rules.Config, secrets *mask.
 		out.Objects = append(out.Objects, planAgainstFile(o, old[o.Ref()]))
 	}
 	for _, o := range base {
-		if !isDesired[o.Ref()] {
+		if !isDesired[p.resolve(o.Ref())] {
 			deleted := &plan.Object{Ref: o.Ref(), Key: state.KeyOf("", o), Live: o.Body, Diff: plan.Diff{Before: compare.Normalize(o.Body)}}
 			deleted.SetOp(plan.OpDelete, "")
 			out.Objects = append(out.Objects, deleted)

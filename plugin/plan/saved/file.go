@@ -26,6 +26,8 @@ type File struct {
 	Cluster Cluster `json:"cluster"`
 	// Flags are the flags that affect the plan, by name, with the user's values.
 	Flags map[string][]string `json:"flags,omitempty"`
+	// Values are the keys of --set and --set-string. Apply needs these flags again.
+	Values []Value `json:"values,omitempty"`
 	// KeyedBy is the source of the key for the digests.
 	KeyedBy KeySource `json:"keyedBy,omitempty"`
 	// Manifests and Objects are in the order of the plan.
@@ -55,6 +57,15 @@ type Cluster struct {
 	UID     string `json:"uid,omitempty"`
 	Server  string `json:"server"`
 	Context string `json:"context,omitempty"`
+}
+
+// Value is one key of --set or --set-string.
+type Value struct {
+	Flag string `json:"flag"`
+	Key  string `json:"key"`
+	// Hash is a keyed hash of the value. It is empty in a plan without a key, where only the digests of
+	// the objects bind the value.
+	Hash string `json:"hash,omitempty"`
 }
 
 // Release is a release of a chart. Namespace is empty for the namespace of the run.

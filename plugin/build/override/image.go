@@ -1,0 +1,156 @@
+package override
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"sigs.k8s.io/kustomize/api/filters/imagetag"
+	"sigs.k8s.io/kustomize/api/pkg/util"
+	"sigs.k8s.io/kustomize/api/types"
+	"sigs.k8s.io/kustomize/kyaml/yaml"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+// Images are the arguments of --image.
+type Images []image
+
+type image struct {
+	Item
+	change types.Image
+}
+
+var (
+	// newImage matches [NAME][:TAG][@DIGEST]. An unset variable in a pipeline leaves a part empty.
+	newImage = regexp.MustCompile(`^(\*|(\w[\w.-]*(:\d+)?/)?(\w[\w.-]*/)*\w[\w.-]*)?(:\w[\w.-]*)?(@[a-z0-9]+:[0-9a-fA-F]{32,})?$`)
+	// bareTag matches a version, a commit or a digest that was given in the place of an image.
+	bareTag = regexp.MustCompile(`^(v?\d[\w.-]*|[0-9a-f]{7,}|latest|sha\d+:\w+)$`)
+)
+
+func parseImages(arguments []string) (Images, error) {
+	var all Images
+	for _, argument := range arguments {
+		parsed, err := parseImage(argument)
+		if err == nil && slices.ContainsFunc(all, func(i image) bool { return i.Key == parsed.Key }) {
+			err = fmt.Errorf("the image %s is given twice", parsed.Key)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("--%s %s: %w", FlagImage, argument, err)
+		}
+		all = append(all, parsed)
+	}
+	return all, nil
+}
+
+// parseImage reads NAME=NEW, or NAME:TAG for a new tag.
+func parseImage(argument string) (image, error) {
+	name, replacement, hasName := strings.Cut(argument, "=")
+	bareName, _, _ := util.SplitImageName(name)
+	if !hasName {
+		name, replacement = bareName, argument
+	}
+	newName, tag, digest := util.SplitImageName(replacement)
+	switch {
+	case name == "" || replacement == "" || replacement == "*" || !hasName && name == argument || !newImage.MatchString(replacement):
+		return image{}, errors.New("wanted NAME=IMAGE:TAG, NAME=IMAGE@DIGEST or NAME:TAG")
+	case name != bareName:
+		return image{}, fmt.Errorf("wanted the name without a tag or digest: %s=%s", bareName, replacement)
+	case bareTag.MatchString(replacement):
+		return image{}, fmt.Errorf("%s looks like a tag or digest, not like an image: use %s:TAG or %[2]s@DIGEST", replacement, name)
+	}
+	return image{
+		Item:   Item{Flag: FlagImage, Key: name, Value: replacement},
+		change: types.Image{Name: regexp.QuoteMeta(name), NewName: strings.TrimPrefix(newName, "*"), NewTag: tag, Digest: digest},
+	}, nil
+}
+
+// Items lists the images.
+func (images Images) Items() []Item {
+	var all []Item
+	for _, i := range images {
+		all = append(all, i.Item)
+	}
+	return all
+}
+
+// Apply returns an object with the new images, and the items that match it. Each image changes at
+// most once, so two items can swap their images.
+func (images Images) Apply(body map[string]any) (changed map[string]any, matched []Item, err error) {
+	if len(images) == 0 || len(findImageFields(body)) == 0 {
+		return body, nil, nil
+	}
+	changed = object.Copy(body)
+	for _, field := range findImageFields(changed) {
+		for _, i := range images {
+			replaced, isMatch, err := i.replace(field.image())
+			if err != nil {
+				return nil, nil, fmt.Errorf("%s: %s: %w", i, object.RefOf(body), err)
+			}
+			if isMatch {
+				field.parent[field.key], matched = replaced, append(matched, i.Item)
+				break
+			}
+		}
+	}
+	return changed, matched, nil
+}
+
+// replace runs kustomize's transformer on one image. On a whole object it would respell numbers.
+func (i image) replace(old string) (replaced string, isMatch bool, err error) {
+	filter := imagetag.Filter{ImageTag: i.change, FsSlice: types.FsSlice{{Path: "image"}}}
+	filter.WithMutationTracker(func(_, value, _ string, _ *yaml.RNode) { replaced, isMatch = value, true })
+	_, err = filter.Filter([]*yaml.RNode{yaml.NewMapRNode(&map[string]string{"image": old})})
+	return replaced, isMatch, err
+}
+
+// ListImageNames returns the names of the images that Apply can replace in an object.
+func ListImageNames(body map[string]any) []string {
+	var names []string
+	for _, field := range findImageFields(body) {
+		name, _, _ := util.SplitImageName(field.image())
+		names = append(names, name)
+	}
+	return names
+}
+
+// imageField is a key of a map whose value is an image.
+type imageField struct {
+	parent map[string]any
+	key    string
+}
+
+func (f imageField) image() string {
+	text, _ := f.parent[f.key].(string)
+	return text
+}
+
+// findImageFields returns the images of containers and volumes at any depth, also in custom kinds.
+func findImageFields(body map[string]any) []imageField {
+	if body["kind"] == "CustomResourceDefinition" {
+		return nil
+	}
+	return slices.DeleteFunc(appendImageFields(nil, "", body), func(f imageField) bool { return f.image() == "" })
+}
+
+// appendImageFields searches a value. key is the nearest key above it.
+func appendImageFields(all []imageField, key string, value any) []imageField {
+	switch value := value.(type) {
+	case []any:
+		for _, item := range value {
+			all = appendImageFields(all, key, item)
+		}
+	case map[string]any:
+		if volume, isMap := value["image"].(map[string]any); isMap && key == "volumes" {
+			all = append(all, imageField{volume, "reference"})
+		} else if key == "containers" || key == "initContainers" {
+			all = append(all, imageField{value, "image"})
+		}
+		for name, child := range value {
+			all = appendImageFields(all, name, child)
+		}
+	}
+	return all
+}

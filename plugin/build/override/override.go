@@ -1,0 +1,73 @@
+package override
+
+import (
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"slices"
+)
+
+// The names of the flags.
+const (
+	FlagImage     = "image"
+	FlagValues    = "values"
+	FlagSet       = "set"
+	FlagSetString = "set-string"
+)
+
+// Flags has the arguments of the flags, in the order of the command line.
+type Flags struct {
+	Images, Values, Set, SetString []string
+}
+
+// Item is one image, one values file, or one key of --set or --set-string.
+type Item struct {
+	Flag string
+	// Key is the name of the image, the path of the file, or the key of the value.
+	Key string
+	// Value is the new image, or the value as text. It is empty for a file.
+	Value string
+}
+
+// String returns the flag with the key.
+func (i Item) String() string { return "--" + i.Flag + " " + i.Key }
+
+// Hash returns a keyed hash of the item. It is empty without a key, since a plain hash could confirm a
+// guessed secret.
+func (i Item) Hash(key []byte) string {
+	if len(key) == 0 {
+		return ""
+	}
+	mac := hmac.New(sha256.New, key)
+	_, _ = fmt.Fprintf(mac, "override %q %q %q", i.Flag, i.Key, i.Value) // a hash can't fail
+	return hex.EncodeToString(mac.Sum(nil)[:16])
+}
+
+// IsValue reports whether the item comes from --set or --set-string.
+func (i Item) IsValue() bool { return i.Flag == FlagSet || i.Flag == FlagSetString }
+
+// Overrides are parsed Flags. The zero value changes nothing.
+type Overrides struct {
+	Images Images
+	Values Values
+}
+
+// Parse checks the flags. It uses read for the files of --values.
+func Parse(f Flags, read func(path string) ([]byte, error)) (Overrides, error) {
+	images, imageErr := parseImages(f.Images)
+	values, valueErr := ParseValues(f.Set, f.SetString)
+	errs := []error{imageErr, valueErr}
+	for _, path := range f.Values {
+		data, err := read(path)
+		if err != nil {
+			errs = append(errs, fmt.Errorf("--%s: %w", FlagValues, err))
+		}
+		values.Files = append(values.Files, File{Path: path, Data: data})
+	}
+	return Overrides{Images: images, Values: values}, errors.Join(errs...)
+}
+
+// Items lists all overrides.
+func (o Overrides) Items() []Item { return slices.Concat(o.Images.Items(), o.Values.Items()) }

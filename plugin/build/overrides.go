@@ -1,0 +1,123 @@
+package build
+
+import (
+	"context"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chart"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+// overrideValues returns the values of a release with --values, --set and --set-string.
+func (b Builder) overrideValues(ctx context.Context, values map[string]any) (map[string]any, error) {
+	given := b.Overrides.Values
+	if len(given.Items()) == 0 {
+		return values, nil
+	}
+	for _, file := range given.Files {
+		data, err := b.plainValues(ctx, Manifest{}, file.Data, file.Path)
+		if err != nil {
+			return nil, err
+		}
+		more, err := chart.ReadValues(data, file.Path)
+		if err != nil {
+			return nil, err
+		}
+		values = chart.MergeValues(values, more)
+	}
+	return given.Apply(values)
+}
+
+// matchValues records the overrides that a chart uses. Any chart uses a values file. It returns the
+// unused keys that don't come from --set or --set-string.
+func (b Builder) matchValues(unused []chart.UnusedKey) (others []chart.UnusedKey) {
+	b.collected.mu.Lock()
+	defer b.collected.mu.Unlock()
+	given := b.Overrides.Values
+	given.Keys = slices.Clone(given.Keys)
+	for _, u := range unused {
+		isBelow := func(k override.Key) bool {
+			return len(k.Path) >= len(u.Path) && slices.Equal(k.Path[:len(u.Path)], u.Path)
+		}
+		if !slices.ContainsFunc(given.Keys, isBelow) {
+			others = append(others, u)
+		}
+		for _, k := range given.Keys {
+			if isBelow(k) {
+				b.collected.unused[k.Item] = u.String()
+			}
+		}
+		given.Keys = slices.DeleteFunc(given.Keys, isBelow)
+	}
+	b.collected.matched, b.collected.hasCharts = append(b.collected.matched, given.Items()...), true
+	return others
+}
+
+// overrideImages replaces the images of the objects and hooks.
+func (b Builder) overrideImages(c *content) (err error) {
+	if len(b.Overrides.Images) == 0 {
+		return nil
+	}
+	for i := range c.Objects {
+		if err := b.overrideImagesOfObject(&c.Objects[i]); err != nil {
+			return err
+		}
+	}
+	for i := range c.releases {
+		r := &c.releases[i]
+		if r.Hooks, err = b.overrideImagesOfHooks(r.Hooks); err != nil {
+			return err
+		}
+		// The samples show whether a hook has changed since the last apply.
+		if r.HookSamples, err = b.overrideImagesOfHooks(r.HookSamples); err != nil {
+			return err
+		}
+		if find := r.FindHookSamples; find != nil {
+			r.FindHookSamples = func(ctx context.Context) ([]helm.Hook, error) {
+				samples, err := find(ctx)
+				if err != nil {
+					return nil, err
+				}
+				return b.overrideImagesOfHooks(samples)
+			}
+		}
+	}
+	return nil
+}
+
+func (b Builder) overrideImagesOfHooks(hooks []helm.Hook) ([]helm.Hook, error) {
+	hooks = slices.Clone(hooks)
+	for i := range hooks {
+		if err := b.overrideImagesOfObject(&hooks[i].Object); err != nil {
+			return nil, err
+		}
+	}
+	return hooks, nil
+}
+
+func (b Builder) overrideImagesOfObject(o *object.Object) error {
+	body, matched, err := b.Overrides.Images.Apply(o.Body)
+	o.Body = body
+	b.collected.mu.Lock()
+	defer b.collected.mu.Unlock()
+	b.collected.matched = append(b.collected.matched, matched...)
+	return err
+}
+
+// ListImageNames returns the sorted names of the images in the objects and hooks.
+func ListImageNames(results []Result) []string {
+	var names []string
+	for _, r := range results {
+		objects := listTemplated(r.Objects, nil)
+		for _, release := range r.Releases {
+			objects = append(objects, listTemplated(nil, release.Hooks)...)
+		}
+		for _, o := range objects {
+			names = append(names, override.ListImageNames(o.Body)...)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}

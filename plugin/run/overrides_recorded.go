@@ -1,0 +1,101 @@
+package run
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+)
+
+// A revision has the overrides of its run. The record has only their names, so that the next run can
+// warn without a request for the history.
+
+const (
+	// maxRecordedOverrides limits the size of the record's annotation.
+	maxRecordedOverrides = 100
+	maxOverridesInText   = 5
+)
+
+// listOverrides returns the overrides that a manifest uses, in the order of the flags.
+func (p *Prepared) listOverrides(manifest string) []override.Item {
+	return slices.DeleteFunc(p.loaded.overrides.Items(), func(item override.Item) bool {
+		return !slices.ContainsFunc(p.results, func(r build.Result) bool { return r.Manifest == manifest && slices.Contains(r.Overrides, item) })
+	})
+}
+
+// describeOverrides returns the overrides for the revision of a manifest.
+func (r *Run) describeOverrides(manifest string) (all []history.Override) {
+	if r.restores != nil {
+		return r.restores.Overrides
+	}
+	for _, item := range r.planned.listOverrides(manifest) {
+		o := history.Override{Flag: item.Flag, Key: item.Key}
+		if item.IsValue() {
+			o.Hash = item.Hash(r.planned.hasher.Key)
+		} else {
+			o.Image = item.Value
+		}
+		all = append(all, o)
+	}
+	return all
+}
+
+// nameOverrides returns the names for the record of a manifest. Objects that the run leaves out still
+// have the earlier overrides.
+func (r *Run) nameOverrides(manifest string) (names []string) {
+	for _, o := range r.describeOverrides(manifest) {
+		names = append(names, override.Item{Flag: o.Flag, Key: o.Key}.String())
+	}
+	if rec := r.planned.records[manifest]; rec != nil && r.planned.Plan.Partial(manifest) {
+		names = append(names, findMissingOverrides(rec.LastRun.Overrides, names)...)
+	}
+	return names[:min(len(names), maxRecordedOverrides)]
+}
+
+// warnAboutMissingOverrides adds a warning for each manifest that changes and lacks an override of its
+// last run. An unchanged manifest gets none, since its files now have the same values.
+func (p *Planned) warnAboutMissingOverrides() {
+	for _, m := range p.Plan.Manifests {
+		differs := func(o *plan.Object) bool { return o.Manifest == m.Name && o.Op != plan.OpNone }
+		isLeftOver := func(l plan.Leftover) bool { return l.Manifest == m.Name }
+		if m.Record == nil || m.Repair == "" && !slices.ContainsFunc(p.Plan.Objects, differs) && !slices.ContainsFunc(p.Plan.Leftover, isLeftOver) {
+			continue
+		}
+		var given []string
+		for _, item := range p.listOverrides(m.Name) {
+			given = append(given, item.String())
+		}
+		if missing := findMissingOverrides(m.Record.LastRun.Overrides, given); len(missing) > 0 {
+			p.Plan.Warnings = append(p.Plan.Warnings, fmt.Sprintf(
+				"manifest %s: the last run had %s, and this run doesn't. Overrides aren't reused, so the values of the files apply",
+				m.Name, wording.List(missing, maxOverridesInText)))
+		}
+	}
+}
+
+// findMissingOverrides returns the names in last that aren't given.
+func findMissingOverrides(last, given []string) []string {
+	return slices.DeleteFunc(slices.Clone(last), func(name string) bool {
+		return slices.ContainsFunc(given, func(other string) bool { return normalizeOverride(other) == normalizeOverride(name) })
+	})
+}
+
+// normalizeOverride removes the parts of a name that may change between two runs with the same intent.
+func normalizeOverride(name string) string {
+	flag, key, _ := strings.Cut(strings.TrimPrefix(name, "--"), " ")
+	switch {
+	case flag == override.FlagSetString:
+		flag = override.FlagSet
+	case flag == override.FlagValues && (key == "-" || filepath.IsAbs(key)): // a pipe or a temporary file
+		key = ""
+	case flag == override.FlagValues:
+		key = filepath.Clean(key)
+	}
+	return flag + " " + key
+}

@@ -1,0 +1,100 @@
+package e2e
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+)
+
+// pullRequest creates a branch that changes a timeout. The guide has written tazuna.yaml before.
+const pullRequest = `kubectl config rename-context "$(kubectl config current-context)" prod
+mkdir -p chart/templates
+echo '{apiVersion: v2, name: shop, version: 1.0.0}' >chart/Chart.yaml
+echo '{replicas: 1, timeout: 30s, build: ""}' >chart/values.yaml
+echo 'timeout: 5s' >canary.yaml
+cat >chart/templates/web.yaml <<EOF
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web}
+spec:
+  replicas: {{ .Values.replicas }}
+  selector: {matchLabels: {app: web}}
+  template:
+    metadata: {labels: {app: web}}
+    spec:
+      containers:
+      - {name: web, image: "registry.example.com/shop/web:1.0.0", env: [{name: TIMEOUT, value: {{ .Values.timeout }} }]}
+EOF
+git init -q
+git add tazuna.yaml chart canary.yaml
+git -c user.name=a -c user.email=a@example.test commit -qm first
+git update-ref refs/remotes/origin/main HEAD
+echo '{replicas: 1, timeout: 10s, build: ""}' >chart/values.yaml
+`
+
+// jobVariables stands in for the variables and secrets of both CI systems.
+const jobVariables = `export IMAGE=registry.example.com/shop/web TAZUNA_PLAN_KEY=0123456789abcdef KUBECONFIG_TEXT="$(cat "$KUBECONFIG")"
+export GITHUB_BASE_REF=main GITHUB_SHA=aaaaaaa GITHUB_STEP_SUMMARY=summary.md RUNNER_TEMP=.
+export CI_COMMIT_SHA=bbbbbbb CI_MERGE_REQUEST_DIFF_BASE_SHA="$(git rev-parse HEAD)"
+`
+
+func TestPullRequestGuide(t *testing.T) {
+	t.Parallel()
+	b := newSlowSite(t).newSandbox(t, "pull-requests")
+	text, err := os.ReadFile(filepath.Join(repository(t), "docs", "pull-requests.md"))
+	require.NoError(t, err)
+	document := strings.ReplaceAll(string(text), "storefront", b.namespace) // the control plane is shared
+	b.file(t, "tazuna.yaml", fence.FindStringSubmatch(document)[2])
+	b.follow(t, reader{prepare: pullRequest}, document)
+
+	const workflow = ".github/workflows/deploy.yaml"
+	for _, pipeline := range []struct{ file, diff, tag string }{{workflow, "comment.md", "aaaaaaa"}, {".gitlab-ci.yml", "diff.html", "bbbbbbb"}} {
+		for _, job := range []string{"diff", "plan", "apply"} {
+			script := findPluginSteps(t, b.read(t, pipeline.file), job)
+			if job == "diff" {
+				script = "export KUBECONFIG=none\n" + script
+			}
+			require.Zero(t, b.inHome(t, jobVariables+script), script)
+		}
+		assert.Contains(t, b.read(t, pipeline.diff), "TIMEOUT")
+		assert.Contains(t, b.read(t, pipeline.diff), "without a cluster")
+		out, _ := b.shell(t, "kubectl get deployment web -o 'jsonpath={..image}'")
+		assert.Equal(t, "registry.example.com/shop/web:"+pipeline.tag, out)
+	}
+
+	t.Run("actionlint", func(t *testing.T) {
+		if _, code := b.shell(t, "command -v actionlint"); code != 0 {
+			t.Skip("needs actionlint")
+		}
+		out, code := b.shell(t, "actionlint "+workflow)
+		assert.Zero(t, code, out)
+	})
+}
+
+// findPluginSteps returns the steps of a job that run the plugin, for GitHub or GitLab.
+func findPluginSteps(t *testing.T, pipeline, name string) string {
+	t.Helper()
+	type job struct {
+		Steps  []struct{ Run string }
+		Script []string
+	}
+	var file struct {
+		Jobs              map[string]job
+		Diff, Plan, Apply job
+	}
+	require.NoError(t, yamlio.Unmarshal([]byte(pipeline), name, &file))
+	steps := map[string]job{"diff": file.Diff, "plan": file.Plan, "apply": file.Apply}[name].Script
+	for _, step := range file.Jobs[name].Steps {
+		if strings.Contains(step.Run, "kubectl-tazuna "+name) {
+			steps = append(steps, step.Run)
+		}
+	}
+	require.NotEmpty(t, steps, name)
+	return strings.Join(steps, "\n")
+}
