@@ -39,7 +39,9 @@ func Read(ctx context.Context, store *state.Store, rec *state.Record, hasher mas
 	}
 	h.hasher = hasher
 	last, _ := h.Last()
-	if last.Result == Running && rec.Exists && store.IsRunning(ctx, rec.Manifest) {
+	recorded := DescribeLastRun(rec)
+	hasEnded := recorded.Number == last.Number && recorded.IsGood()
+	if last.Result == Running && rec.Exists && !hasEnded && store.IsRunning(ctx, rec.Manifest) {
 		h.learn(rec.Entries)
 		return h, nil
 	}
@@ -51,7 +53,7 @@ func newHistory(manifest string) *History {
 	return &History{Manifest: manifest, bodies: map[contentID]state.Entry{}, encoded: map[contentID]storedBody{}}
 }
 
-// Last returns the newest revision, and false if there is none.
+// Last returns the newest revision, and false for an empty history.
 func (h *History) Last() (Revision, bool) {
 	if len(h.Revisions) == 0 {
 		return Revision{}, false

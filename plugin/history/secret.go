@@ -69,7 +69,7 @@ func (s *secret) name(part int) string {
 	return state.HistoryName(s.manifest) + "." + strconv.Itoa(part)
 }
 
-// read returns the stored history; an empty one if there is none.
+// read returns the stored history; an empty one if the Secret is missing.
 func (s *secret) read(ctx context.Context) (*History, error) {
 	h, err := newHistory(s.manifest), s.fetch(ctx)
 	if err == nil && len(s.packed) > 0 {

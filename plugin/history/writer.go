@@ -88,19 +88,25 @@ func (w *Writer) Import(r Revision, entries []state.Entry) {
 }
 
 // Begin stores a running revision before the first write of a run. planned are the entries that the
-// record will have. If the run writes no object and leaves a good revision unchanged, it gets no
-// revision. After an error Finish can still store the revision.
+// record will have. If the run writes no object, and has the objects and charts of the last revision,
+// it gets no revision, unless that revision isn't good. After an error Finish can still store the revision.
 func (w *Writer) Begin(ctx context.Context, r Revision, planned []state.Entry) error {
 	h := w.history
 	last, exists := h.Last()
 	changes := countChanges(h.versions.at(latest), h.versions.convert(latest, planned))
-	if r.Counts != (Counts{}) || changes != (Counts{}) || exists && !last.IsGood() {
+	if r.Counts != (Counts{}) || changes != (Counts{}) || exists && (!last.IsGood() || hasOtherCharts(last, r)) {
 		r.Number, r.Result = w.record.Record().LastRun.Revision+1, Running
 		h.add(r, planned)
 		w.number = h.Revisions[len(h.Revisions)-1].Number
 	}
 	kept := collectContents(planned)
 	return w.save(ctx, slices.DeleteFunc(slices.Clone(w.record.Record().Entries), func(e state.Entry) bool { return !kept[identify(e)] }))
+}
+
+// hasOtherCharts reports whether a chart or its values have changed, which can run hooks.
+func hasOtherCharts(last, next Revision) bool {
+	a, b := last.Settings.Renderings, next.Settings.Renderings
+	return len(a) > 0 && len(b) > 0 && !slices.EqualFunc(a, b, func(x, y state.Rendering) bool { return x.Inputs == y.Inputs })
 }
 
 // MarkEnd makes the current entries the objects of the revision. Later changes of the record, such as
@@ -121,11 +127,8 @@ func (w *Writer) Finish(ctx context.Context, complete func(*Revision)) error {
 }
 
 // Forget follows a command that edits the record and changes no object. It removes the objects that
-// left the record from all revisions, so that no rollback takes them back. It creates no history.
+// left the record from all revisions, so that no rollback takes them back.
 func (w *Writer) Forget(ctx context.Context) error {
-	if w.secret.first == nil {
-		return nil
-	}
 	entries := w.record.Entries()
 	w.history.forget(entries)
 	return w.amend(ctx, entries)

@@ -145,7 +145,7 @@ func (p *Planned) findDesired(manifest string) (desired []object.Object) {
 	return desired
 }
 
-// filesDigest identifies the built objects of a manifest. It is empty if there are none.
+// filesDigest identifies the built objects of a manifest. It is empty for a run without files.
 func (p *Planned) filesDigest(manifest string) string {
 	hashes := map[object.Ref]string{}
 	for _, o := range p.findObjects(manifest) {

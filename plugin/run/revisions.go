@@ -49,7 +49,7 @@ func (r *Run) beginRevisions(ctx context.Context, held locks) {
 	for i, name := range names {
 		origin, w := r.origin, writers[i]
 		switch err := failed[i]; {
-		case isMissingRight(err):
+		case apierrors.IsForbidden(err) && (w == nil || isMissingRight(err)):
 			forbidden, w = append(forbidden, name), nil
 		case err != nil && ctx.Err() == nil:
 			r.host.Warn("manifest %s: this run may be missing in the history: %v", name, err)
@@ -62,16 +62,14 @@ func (r *Run) beginRevisions(ctx context.Context, held locks) {
 		origin.Overrides = r.nameOverrides(name)
 		held[name].SetOrigin(origin)
 	}
-	if len(forbidden) > 0 && !r.destroys {
-		r.host.Note("this run stores no revision for %s: the user needs get, create, update and delete for Secret %s/%s (docs/rbac.md)",
+	if len(forbidden) > 0 {
+		r.host.Note("this run doesn't update the history of %s: the user needs get, create, update and delete for Secret %s/%s (docs/rbac.md)",
 			wording.List(forbidden, 3), state.Namespace, state.HistoryName(forbidden[0]))
 	}
 }
 
-// isMissingRight tells a refusal of RBAC from one of a quota or a policy, which gives its own reason.
-func isMissingRight(err error) bool {
-	return apierrors.IsForbidden(err) && strings.Contains(err.Error(), " cannot ")
-}
+// isMissingRight tells a write that RBAC forbids from one that a quota or a policy forbids.
+func isMissingRight(forbidden error) bool { return strings.Contains(forbidden.Error(), " cannot ") }
 
 // beginRevision returns the writer even with an error, if it could read the history.
 func (r *Run) beginRevision(ctx context.Context, manifest string, session *state.Session) (*history.Writer, error) {
@@ -143,7 +141,7 @@ func (h *Host) followRecord(ctx context.Context, store *state.Store, session *st
 	}
 	w, err := history.Open(ctx, store.Client, session, history.Options{Hasher: mask.Hasher{Key: key}})
 	switch {
-	case isMissingRight(err):
+	case apierrors.IsForbidden(err):
 		return
 	case err == nil && session.IsEmpty():
 		err = w.Delete(ctx)

@@ -91,6 +91,14 @@ func (l *life) against(r *row, step func(*rival) func(*world, int, int) (command
 	return nil
 }
 
+const (
+	// revisionRequests are sent by a run with changes: one for the name of the user, and one read and
+	// two writes of the history.
+	revisionRequests = 4
+	// forgetRequests read the hash key and the history, and delete the history.
+	forgetRequests = 3
+)
+
 // parts returns the number of additional parts in the record of a large set. Each part is written
 // before and after a run, and sometimes in between.
 func (l *life) parts() int { return max(l.n/1000-1, 0) }
@@ -100,7 +108,7 @@ func (l *life) install() error {
 	if err != nil {
 		return err
 	}
-	r.requests(l.n + kinds + schemas + 12 + l.parts())
+	r.requests(l.n + kinds + schemas + 12 + l.parts() + revisionRequests)
 	least := 2.0
 	if l.delay > 0 {
 		least = 8
@@ -187,7 +195,7 @@ func (l *life) changed() error {
 	if r, err = l.tazuna("apply with 1 %% of %d changed", "apply", 2, "-y", "--wait=false"); err != nil {
 		return err
 	}
-	r.requests(budget + 2*asked)
+	r.requests(budget + 2*asked + revisionRequests)
 	return l.against(r, updates, 2, 2, 1)
 }
 
@@ -199,6 +207,6 @@ func (l *life) destroy() error {
 	}
 	r := newRow(l.name("destroy of %d"), got)
 	l.t.add(r)
-	r.requests(l.n + 2*kinds + l.n/500 + 16 + 2*l.parts())
+	r.requests(l.n + 2*kinds + l.n/500 + 16 + 2*l.parts() + revisionRequests)
 	return l.against(r, func(o *rival) func(*world, int, int) (command, error) { return o.remove }, 2, 2, 1)
 }

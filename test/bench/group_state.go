@@ -113,7 +113,7 @@ func (s *recorded) drifts() error {
 	if err != nil {
 		return err
 	}
-	r.requests(live + 2*touched + 2*s.parts() + 8)
+	r.requests(live + 2*touched + 2*s.parts() + 8 + revisionRequests)
 	s.large(r, 10, 400)
 	return nil
 }
@@ -140,7 +140,7 @@ func (s *recorded) lost() error {
 	if r, err = s.measure("apply that completes the record", "apply", "-y", "--wait=false", "--summary"); err != nil {
 		return err
 	}
-	r.requests(2*(kinds+s.n/500) + 16 + 3*s.parts())
+	r.requests(2*(kinds+s.n/500) + 16 + 3*s.parts() + revisionRequests)
 	s.large(r, 10, 600)
 	return nil
 }
@@ -151,12 +151,12 @@ func (s *recorded) forgets() error {
 	if err != nil {
 		return err
 	}
-	r.requests(s.n + 2*(kinds+s.n/500) + 2*s.parts() + 16)
+	r.requests(s.n + 2*(kinds+s.n/500) + 2*s.parts() + 16 + forgetRequests)
 	s.large(r, 25, 400)
 	if r, err = s.measure("apply of existing objects", "apply", "-y", "--wait=false", "--summary"); err != nil {
 		return err
 	}
-	r.requests(s.n + 2*(kinds+s.n/500) + 16 + 3*s.parts()) // each object gets the label
+	r.requests(s.n + 2*(kinds+s.n/500) + 16 + 3*s.parts() + revisionRequests) // each object gets the label
 	s.large(r, 10, 600)
 	return nil
 }
@@ -166,7 +166,7 @@ func (s *recorded) destroys() error {
 	if err != nil {
 		return err
 	}
-	r.requests(s.n + 2*(kinds+s.n/500) + 16 + 2*s.parts())
+	r.requests(s.n + 2*(kinds+s.n/500) + 16 + 2*s.parts() + revisionRequests)
 	s.large(r, 30, 400)
 	return nil
 }
@@ -185,7 +185,7 @@ func (s *recorded) adopts() error {
 	if err != nil {
 		return err
 	}
-	r.requests(3*s.n + 2*(kinds+s.n/500) + 120 + 3*s.parts())
+	r.requests(3*s.n + 2*(kinds+s.n/500) + 120 + 3*s.parts() + revisionRequests)
 	s.large(r, 60, 600)
 	return nil
 }

@@ -9,13 +9,17 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 )
 
 // sampleKills is the number of kills in `make test-all`.
 const sampleKills = 10
 
 // TestKillAtEveryRequest kills a run at its k-th request. The run creates, updates and prunes
-// objects. After the next run, objects and record must be the same as without the kill.
+// objects. After the next run, objects and record must be the same as without the kill, and the history
+// must be complete.
 func TestKillAtEveryRequest(t *testing.T) {
 	w := newWorld(t, startPlane(t, "--without-controllers"), "kill")
 	one, two := w.write(t, "one.yaml", before()), w.write(t, "two.yaml", after())
@@ -37,9 +41,32 @@ func TestKillAtEveryRequest(t *testing.T) {
 		killed[fmt.Sprintf("%s, killed %v", k.when, o.killed)]++
 		w.recover(t, two)
 		w.snapshot(t).requireEqual(t, want, "after the kill at "+k.String())
+		w.checkHistory(t, "after the kill at "+k.String())
 	}
 	t.Logf("kills: %v", killed)
 	assert.NotZero(t, killed["before, killed true"]+killed["after, killed true"])
+}
+
+// checkHistory checks that the runs themselves have stored all revisions, that the last one is good,
+// and that none has lost an object.
+func (w *world) checkHistory(t *testing.T, when string) {
+	t.Helper()
+	store := w.store(t)
+	record, err := store.Read(t.Context(), w.id)
+	require.NoError(t, err)
+	h, err := history.Read(t.Context(), store, record, mask.Hasher{})
+	require.NoError(t, err)
+	last, _ := h.Last()
+	require.Equal(t, history.Done, last.Result, when)
+	for _, r := range h.Revisions {
+		require.Empty(t, r.Imported, "revision %d %s", r.Number, when)
+		entries, err := h.Objects(r.Number)
+		require.NoError(t, err)
+		require.Contains(t, []int{20, 26}, len(entries), "revision %d %s", r.Number, when)
+		for _, e := range entries {
+			require.NotNil(t, e.Body, "%s in revision %d %s", e.Key, r.Number, when)
+		}
+	}
 }
 
 // kill is the moment at which a run is killed.

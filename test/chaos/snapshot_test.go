@@ -91,14 +91,19 @@ func (w *world) add(t *testing.T, s *snapshot, u *unstructured.Unstructured) {
 	s.Objects[w.anonymous(ref.String())] = w.text(t, u.Object)
 }
 
-// addRecord reads the record like the plugin.
-func (w *world) addRecord(t *testing.T, s *snapshot) {
+// store reads records like the plugin.
+func (w *world) store(t *testing.T) *state.Store {
 	t.Helper()
 	flags := cluster.Flags()
 	flags.KubeConfig = &w.kubeconfig
 	client, err := cluster.Connect(cluster.Options{Getter: flags, UserAgent: "chaos", FieldManager: "chaos"})
 	require.NoError(t, err)
-	store := &state.Store{Client: client}
+	return &state.Store{Client: client}
+}
+
+func (w *world) addRecord(t *testing.T, s *snapshot) {
+	t.Helper()
+	store := w.store(t)
 	_, held, err := store.Holder(t.Context(), w.id)
 	require.NoError(t, err)
 	assert.False(t, held, "the lock is still there")

@@ -413,6 +413,8 @@ func (w *masking) kept(t *testing.T) {
 	require.Subset(t, []string{"record", "releases"}, slices.Collect(maps.Keys(secret.Data)))
 	w.clean(t, "the record, unpacked", gunzip(t, secret.Data["record"]))
 	w.clean(t, "the releases of the record", string(secret.Data["releases"]))
+	require.NoError(t, json.Unmarshal([]byte(w.kubectl(t, "-n", "tazuna", "get", "secret/tazuna-history-"+w.manifest, "-o", "json")), &secret))
+	w.clean(t, "the history, unpacked", gunzip(t, secret.Data["history"]))
 }
 
 // files checks the files on the disk, and those that the external diff tool has received.

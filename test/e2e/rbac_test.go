@@ -86,6 +86,7 @@ func TestDocumentedRolesAreSufficient(t *testing.T) {
 		assert.Contains(t, diff.stdout, "@@ delete deployment/web")
 		assert.Contains(t, diff.stdout, "not verified by the server")
 		assert.Contains(t, viewer.must(t, "state", "list").stdout, b.namespace)
+		assert.Contains(t, viewer.must(t, "history", "--manifest", b.namespace, "--revision", "1").stdout, "@@ create configmap/settings")
 		viewer.must(t, "state", "diff", "-f", changed, "--manifest", b.namespace)
 		apply := viewer.tazuna(t, "apply", "--yes", "-f", changed, "--manifest", b.namespace)
 		assert.Equal(t, 1, apply.code)
@@ -151,6 +152,7 @@ func (b *sandbox) applyAndDestroy(t *testing.T) {
 	assert.NotContains(t, diff.stdout, "not verified")
 	pruned := b.must(t, apply...)
 	assert.Contains(t, pruned.stderr, "2 deleted")
+	assert.Equal(t, "2 1", b.must(t, "history", "--manifest", b.namespace, "-o", "jsonpath={.revisions[*].revision}").stdout)
 	destroyed := b.must(t, "destroy", "--yes", "--manifest", b.namespace)
 	assert.Contains(t, destroyed.stderr, "Removed the record of manifest "+b.namespace+".")
 }
