@@ -79,7 +79,7 @@ func TestUndeclaredKeyWithoutEffectIsFound(t *testing.T) {
 		"ingress: {enable: true}":              "ingress.enable>ingress.enabled",
 		"store: {sizes: 2}":                    "store.sizes>store.size",
 		"db: {size: 2}":                        "db>",
-		"global: {registery: b}":               "global.registery>global.registry",
+		"global: {registr: b}":                 "global.registr>global.registry",
 		"options: {verbose: false, extra: {}}": "options.extra>",
 	} {
 		keys, _ := findUnusedKeys(t, values, nil)
