@@ -4,6 +4,9 @@ import (
 	"regexp"
 	"slices"
 
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
@@ -27,6 +30,9 @@ func (b builder) predecessor(o *plan.Object) *Predecessor {
 		masker.Rules = slices.Concat(masker.Rules, old.MaskRules(b.rules))
 		out.Before, out.After = masker.Pair(old.Diff.Before, old.Diff.After)
 		out.After = o.WithoutGenerated(out.After)
+		if plan.HasGeneratedName(o.Desired) {
+			out.Before = fields.Set(out.Before, fieldpath.MakePathOrDie("metadata", "name"), plan.GeneratedValue)
+		}
 	}
 	return out
 }
