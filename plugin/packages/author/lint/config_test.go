@@ -15,7 +15,7 @@ func TestConfigLowersRules(t *testing.T) {
 	const all = "warning docs, error icon, error icon, error instance-prefix, error scope, warning service-port"
 	for text, want := range map[string]string{
 		"version: '1'": all,
-		"static: {linters: {templates: {rules: {service-port: {impact: error}, 'null': {impact: warn}, vpa: {impact: ignored}}}}}":                                                                     all,
+		"static: {linters: {templates: {rules: {service-port: {impact: error}, 'null': {impact: warn}, vpa: {impact: ignored}}}}}":                                             all,
 		"remote: {bundle: {linters: {templates: {impact: ignored}}}}":                                                                                                          all,
 		"static: {linters: {templates: {impact: ignored}, icon: {impact: ignored}}}":                                                                                           "warning docs, error scope",
 		"linters: {templates: {impact: ignored}, icon: {impact: warn}, docs: {rules: {readme: {impact: ignored}}}}":                                                            "warning icon, warning icon, error scope",
