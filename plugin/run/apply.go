@@ -40,7 +40,7 @@ func (r *Run) apply(ctx context.Context, held locks) (apply.Result, error) {
 	if graph, err = graph.WithStages(stages, testGates...); err != nil {
 		return apply.Result{}, err
 	}
-	executor := r.executor(ctx, r.planned, held)
+	executor := r.executor(r.planned, held)
 	executor.Gates = gates
 	ctx, span := trace.Start(ctx, "tazuna.ApplyToCluster", trace.Attribute{Key: "objects", Value: len(objects)})
 	result, err := r.execute(ctx, executor, r.planned.Plan, graph)
@@ -65,7 +65,7 @@ func (r *Run) execute(ctx context.Context, executor *apply.Executor, p *plan.Pla
 	return executor.Run(ctx, p, graph)
 }
 
-func (r *Run) executor(ctx context.Context, p *Planned, held locks) *apply.Executor {
+func (r *Run) executor(p *Planned, held locks) *apply.Executor {
 	policy := r.options.Apply
 	policy.WaitRules = p.rules.WaitRules
 	mask := r.masker()

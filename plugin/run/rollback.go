@@ -87,7 +87,7 @@ func (r *Run) applyRollback(ctx context.Context, held locks, back *rollback.Roll
 	if err != nil {
 		return err
 	}
-	executor := r.executor(ctx, planned, held)
+	executor := r.executor(planned, held)
 	executor.Policy.MaxPrune = prune.Limit{} // it only deletes objects that the run has created
 	executor.Undoes = before
 	result, err := r.execute(ctx, executor, planned.Plan, graph)

@@ -162,7 +162,7 @@ func (r *Run) restoreShared(ctx context.Context, held locks, manifest string, h 
 	if err != nil {
 		return err
 	}
-	executor := r.executor(ctx, r.planned, held)
+	executor := r.executor(r.planned, held)
 	executor.Events = report
 	result, err := executor.Run(ctx, again, graph)
 	if err == nil && result.Verdict != apply.VerdictDone {
