@@ -1,6 +1,7 @@
 package printers
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -76,10 +77,11 @@ func unverified(objects []report.Object) int {
 }
 
 func leftoverLine(l plan.Leftover) string {
-	why := "removed from the files; --prune deletes"
-	if l.Reason != "" {
-		why = "removed from the files; " + CleanParagraph(l.Reason, "    ")
+	why := "removed from the files; "
+	if l.Revision > 0 {
+		why = fmt.Sprintf("not in revision %d; ", l.Revision)
 	}
+	why += CleanParagraph(cmp.Or(l.Reason, "--prune deletes"), "    ")
 	if l.Destroy {
 		why = CleanParagraph(l.Reason, "    ")
 	}

@@ -84,6 +84,8 @@ type Leftover struct {
 	Reason     string `json:"reason,omitempty"`
 	// Destroy is set if the run deletes the recorded objects regardless of the files.
 	Destroy bool `json:"destroy,omitempty"`
+	// Revision is the target of a rollback, which doesn't have the object. It is 0 in other runs.
+	Revision int `json:"revision,omitempty"`
 	// InUse is set if the object only stays because others refer to it.
 	InUse bool `json:"-"`
 	// Unchecked is set if the run should prune the object and couldn't check whether it may.

@@ -133,6 +133,7 @@ func newTarget(ctx context.Context, p *Planner, run *runFacts, in Input, o objec
 		t.previous.entry, _ = in.findEntry(t.previous.ref)
 	}
 	t.Awaited, t.Masking = t.entry.Awaited, newMasking(p, t.entry, t.previous.entry)
+	t.Masking.Recorded = append(t.Masking.Recorded, in.Hidden[ref]...)
 	t.Environments = p.Policy.environmentsAfter(t.entry)
 	var err error
 	t.Strategy, err = p.Policy.readStrategy(o.Body)

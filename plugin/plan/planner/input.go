@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -31,6 +32,10 @@ type Input struct {
 	// Refused has the objects that must not be written because another manifest has them, with the
 	// reason.
 	Refused map[object.Ref]string
+	// Kept has recorded objects that aren't among Objects, and stay as they are.
+	Kept []object.Ref
+	// Hidden selects secret values of Objects that neither the rules nor the record may know.
+	Hidden map[object.Ref][]mask.Rule
 	// Implicit has the Namespaces that only exist for the objects of the charts.
 	Implicit []object.Ref
 	// Namespaces are those of the files, for a run that doesn't plan their objects.

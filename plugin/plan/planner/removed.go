@@ -50,7 +50,7 @@ func collectRemoved(ctx context.Context, p *Planner, inputs []Input) []*removedE
 			return slices.ContainsFunc(holders[ref], func(by Input) bool { return by.Manifest == in.Manifest })
 		}
 		for _, e := range in.entries() {
-			if ref := e.Key.Ref(); isDesired(ref) || in.Versions.Keeps(ref) {
+			if ref := e.Key.Ref(); isDesired(ref) || in.Versions.Keeps(ref) || slices.Contains(in.Kept, ref) {
 				continue
 			}
 			// The original tool records cluster-scoped objects with a namespace, which the ref of
