@@ -64,15 +64,21 @@ func (o *writeOptions) addApplyFlags(cmd *cobra.Command) {
 	o.addFlags(cmd)
 	o.addSelectFlags(cmd)
 	o.addHistoryFlags(cmd)
-	f := cmd.Flags()
-	f.StringVar(&o.dryRun, "dry-run", "none", "Dry run: none, client (only show the diff), server (also validate new objects)")
-	f.BoolVar(&o.wait, "wait", true, "Wait for applied objects to be ready")
-	f.BoolVar(&o.run.Apply.Replan, "replan", false, "Use a new plan for objects that changed since the diff")
+	o.addUpdateFlags(cmd)
 	addValidateFlag(cmd, &o.run.Source)
-	f.StringVar(&o.maxPrune, "max-prune", "", "Refuse to delete more objects than this number or percentage (10, 20%)")
-	addChangeNamespaceFlag(cmd, &o.run.Plan)
+	f := cmd.Flags()
 	f.BoolVar(&o.run.Atomic, "atomic", false, "Refuse a plan that can't be applied completely, and roll back a failed run")
 	f.BoolVar(&o.run.Plan.WriteUnchanged, "always-write", false, "Also write unchanged objects")
 	f.Bool("sync", false, "Accepted for old scripts: apply always writes only changes")
 	hideFlags(cmd, "sync")
+}
+
+// addUpdateFlags adds the flags that rollback has too.
+func (o *writeOptions) addUpdateFlags(cmd *cobra.Command) {
+	f := cmd.Flags()
+	f.StringVar(&o.dryRun, "dry-run", "none", "Dry run: none, client (only show the diff), server (also validate new objects)")
+	f.BoolVar(&o.wait, "wait", true, "Wait for applied objects to be ready")
+	f.BoolVar(&o.run.Apply.Replan, "replan", false, "Use a new plan for objects that changed since the diff")
+	f.StringVar(&o.maxPrune, "max-prune", "", "Refuse to delete more objects than this number or percentage (10, 20%)")
+	addChangeNamespaceFlag(cmd, &o.run.Plan)
 }

@@ -106,6 +106,8 @@ type Settings struct {
 	DeleteHooks      []state.ReleaseHooks `json:"deleteHooks,omitempty"`
 	// Rules are the user's rules as a document of kapp's Config.
 	Rules string `json:"rules,omitempty"`
+	// RecreateRuns is set if the run recreated changed Jobs, as runs of a tazuna.yaml do.
+	RecreateRuns bool `json:"recreateRuns,omitempty"`
 }
 
 // IsGood reports whether the run succeeded.

@@ -40,6 +40,8 @@ type Built struct {
 	// Rules are the built-in rules and those in the files. They apply to the whole run, so their
 	// documents aren't among the objects.
 	Rules rules.Config
+	// ownRules are Rules without the built-in ones.
+	ownRules rules.Config
 	// failed has the manifests whose objects are unknown. They can't be built, or a lookup of their
 	// charts has failed.
 	failed []string
@@ -88,7 +90,7 @@ func (h *Host) addRules(b *Built, rules rules.Config) {
 	for _, n := range rules.Notes() {
 		h.Note("%s", n)
 	}
-	b.Rules = b.Rules.With(rules)
+	b.Rules, b.ownRules = b.Rules.With(rules), b.ownRules.With(rules)
 }
 
 // buildEach builds each manifest and joins its parts. If a manifest isn't selected, only the

@@ -1,5 +1,5 @@
-// Package run performs one run, from files to record. The commands apply, destroy, diff and plan
-// use it, and so do state sync, state adopt and packages install.
+// Package run performs one run, from files to record. The commands apply, rollback, destroy, diff
+// and plan use it, and so do state sync, state adopt and packages install.
 //
 // # Flow
 //
@@ -9,6 +9,7 @@
 //	Source, Baseline ─ Compare ─► plan.Plan              two builds, no cluster; compare.go
 //
 //	PlanApply, PlanDestroy, PlanAdoption ─► Run          adds the reasons not to write; review.go
+//	PlanRollback ─► Run                                  plans from a revision; rollback_to.go
 //	Run.Show, and the caller asks Run.Question
 //	Run.Execute: lock ─► apply and record ─► roll back   locks.go, apply.go, rollback.go
 //

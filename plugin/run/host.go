@@ -28,6 +28,8 @@ type Host struct {
 	// Version is the version of this program. Program is its name on the command line, for commands
 	// in messages.
 	Version, Program string
+	// ClusterFlags returns the flags that select the cluster, for commands in messages. Each starts with a space.
+	ClusterFlags func(Target) string
 	// Getenv and LookupEnv read the environment.
 	Getenv    func(string) string
 	LookupEnv func(string) (string, bool)

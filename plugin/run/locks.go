@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -81,7 +82,7 @@ func (r *Run) planAgain(ctx context.Context, changed *changedRecordError) error 
 		return err
 	}
 	r.planned = next
-	switch reason := cmp.Or(next.refuseFindings(), unwritableError(next.Plan, false)); {
+	switch reason := cmp.Or(next.unrestorable, next.refuseFindings(), unwritableError(next.Plan, false)); {
 	case reason != nil:
 		return reason
 	case !hasWork(next.Plan), plan.Same(shown, next.Plan):
@@ -94,8 +95,9 @@ func (r *Run) planAgain(ctx context.Context, changed *changedRecordError) error 
 	return r.display.ShowPlan(ctx, next.Plan)
 }
 
-// describe adds the known facts about the run to the locked records.
-func (l locks) describe(p *Planned, planDigest string) {
+// describe adds the known facts about the run to the locked records. restores is the target of a
+// rollback, or nil.
+func (l locks) describe(p *Planned, planDigest string, restores *history.Revision) {
 	for _, m := range p.Plan.Manifests {
 		session := l[m.Name]
 		if session == nil {
@@ -105,9 +107,12 @@ func (l locks) describe(p *Planned, planDigest string) {
 			DefaultNamespace: p.namespaceToRecord(m), FieldManager: p.client.FieldManager(), PlanDigest: planDigest,
 			Project: p.loaded.project(), DeleteHooks: p.releases().HooksToRecord(p.Plan, m.Name),
 		}
-		if p.Plan.Partial(m.Name) {
+		switch {
+		case p.Plan.Partial(m.Name):
 			info.Result = state.ResultPartial
-		} else {
+		case restores != nil:
+			info.Renderings, info.DeleteHooks = restores.Settings.Renderings, restoreDeleteHooks(*restores, m.Record, p.Plan)
+		default:
 			info.Renderings = p.releases().Renderings(m.Name)
 		}
 		session.Describe(info)

@@ -48,6 +48,8 @@ type Planned struct {
 	result planner.Result
 	// takeovers are the releases that the run takes over from Helm.
 	takeovers []releases.Takeover
+	// unrestorable is the reason why a rollback must not start, or nil.
+	unrestorable error
 }
 
 // Plan prepares a source and compares it with the cluster. It writes nothing.
@@ -80,7 +82,7 @@ func (h *Host) CheckObjects(ctx context.Context, s Source, o PlanOptions) error 
 
 // Plan compares the prepared manifests with the cluster.
 func (p *Prepared) Plan(ctx context.Context, o PlanOptions) (*Planned, error) {
-	o.Policy.RecreateRuns = p.loaded.File != nil
+	o.Policy.RecreateRuns = o.Policy.RecreateRuns || p.loaded.File != nil
 	if p.loaded.File != nil {
 		o.Policy.Environment = p.loaded.source.Environment
 	}
@@ -124,7 +126,9 @@ func (p *Prepared) Plan(ctx context.Context, o PlanOptions) (*Planned, error) {
 	takeovers = slices.DeleteFunc(takeovers, func(t releases.Takeover) bool { return result.Partial(t.Manifest) })
 	releases.AnnounceTakeovers(result, takeovers, o.Policy.Prune)
 	p.releases().WarnAboutOthers(result)
-	return &Planned{Prepared: p, Plan: result, result: *made, takeovers: takeovers}, nil
+	planned := &Planned{Prepared: p, Plan: result, result: *made, takeovers: takeovers}
+	planned.warnAboutRolledBackFiles(ctx)
+	return planned, nil
 }
 
 // refuseUnstableSecrets keeps the run from replacing generated passwords by mistake.

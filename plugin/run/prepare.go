@@ -32,6 +32,8 @@ type Prepared struct {
 	rules   *rules.Config
 	hasher  mask.Hasher
 	inputs  []planner.Input
+	// ownRules are the rules without the built-in ones.
+	ownRules rules.Config
 	// saved are the releases of a saved plan.
 	saved []saved.Release
 	// recordOnly has the manifests that are planned only from their records, without files.
@@ -80,7 +82,7 @@ func (h *Host) prepare(ctx context.Context, s Source, requests int, planned []sa
 	}
 	var more rules.Config
 	if p.records, more = p.releases().KeepInstallOnly(); len(more.RebaseRules) > 0 {
-		p.rules = new(p.rules.With(more))
+		p.rules, p.ownRules = new(p.rules.With(more)), p.ownRules.With(more)
 	}
 	if err := p.makeInputs(ctx); err != nil {
 		return nil, err
@@ -158,6 +160,7 @@ func (p *Prepared) build(ctx context.Context) error {
 		return err
 	}
 	p.results, p.rules, p.failed, p.emptyFiles = built.Results, &built.Rules, built.failed, built.emptyFiles
+	p.ownRules = built.ownRules
 	p.helmReleases = p.releases().FindListed(ctx)
 	for i := range p.results {
 		r := &p.results[i]

@@ -19,7 +19,7 @@ func (r *Run) findObstacle() error {
 	p := r.planned.Plan
 	refused, unwritable := cmp.Or(refusalError(p, r.options.ReasonsShown), plan.UncheckedError(p.Leftover)), unwritableError(p, r.options.ReasonsShown)
 	moves := r.planned.refuseMoves()
-	switch findings := r.planned.refuseFindings(); {
+	switch findings := cmp.Or(r.planned.unrestorable, r.planned.refuseFindings()); {
 	case findings != nil:
 		return findings
 	case moves != nil && !r.options.Plan.Policy.ChangeNamespace:
@@ -91,6 +91,8 @@ func (r *Run) reportUnchanged() error {
 		r.host.Say("Nothing to do for the selected objects.")
 	case r.destroys:
 		r.host.Say("Nothing to do: no object was deleted.")
+	case r.restores != nil:
+		r.host.Say("Nothing to do: the objects that a rollback restores already match revision %d.", r.restores.Number)
 	case left > 0:
 		r.host.Say("Nothing to do: the objects of the files are up to date. %s left over: see above.", wording.Count(left, "object"))
 	default:

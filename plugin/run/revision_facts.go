@@ -35,10 +35,12 @@ func (r *Run) describeRevision(manifest string) history.Revision {
 		Settings: history.Settings{
 			DefaultNamespace: p.namespaceToRecord(m), FieldManager: p.client.FieldManager(),
 			Renderings: p.releases().Renderings(manifest), DeleteHooks: p.releases().HooksToRecord(p.Plan, manifest),
+			Rules: p.encodeOwnRules(), RecreateRuns: p.result.Planner.Policy.RecreateRuns,
 		},
 	}
 	if to := r.restores; to != nil {
 		rev.RollbackTo, rev.RollbackFrom = to.Number, r.leaves
+		rev.Environment = p.environment() // without -e, it is the only one of the record
 		rev.Charts, rev.FilesDigest, rev.Settings = to.Charts, to.FilesDigest, to.Settings
 	}
 	rev.Counts, rev.Drift = p.summarizeWrites(manifest, func(o *plan.Object) bool { return o.Op.Writes() })

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -157,6 +158,8 @@ func (r *Run) Question() string {
 		return ""
 	case r.destroys:
 		return "Destroy these objects"
+	case r.restores != nil && hasWrites(r.planned.Plan):
+		return fmt.Sprintf("Roll back to revision %d", r.restores.Number)
 	case hasWrites(r.planned.Plan):
 		return "Apply these changes"
 	}
@@ -175,7 +178,7 @@ func (r *Run) Execute(ctx context.Context, d Display) error {
 	default:
 		err = r.write(ctx)
 	}
-	return r.end(ctx, err)
+	return r.suggestRollback(ctx, r.end(ctx, err))
 }
 
 // write locks the records and applies the plan. If this fails, it rolls back.
@@ -191,7 +194,7 @@ func (r *Run) write(ctx context.Context) error {
 	if err := r.planned.makeHashKey(ctx); err != nil {
 		return err
 	}
-	held.describe(r.planned, r.options.Saved.digest())
+	held.describe(r.planned, r.options.Saved.digest(), r.restores)
 	r.beginRevisions(ctx, held)
 	pods := r.podsWithLogs(ctx)
 	result, err := r.apply(ctx, held)

@@ -13,6 +13,7 @@
 //	random_test.go            random faults for some time
 //	owners_test.go            several actors compete for objects; a [model] says who owns them
 //	deletions_test.go         environments prune objects with claims, owners and references
+//	rollback_test.go          random applies and rollbacks, with kills; a second namespace is the oracle
 //	controller_test.go        SIGKILL of the packages controller at random moments
 //	controller_hooks_test.go  SIGKILL of the packages controller while hooks run
 //

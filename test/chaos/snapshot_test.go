@@ -46,7 +46,15 @@ func (w *world) kinds() []schema.GroupVersionResource {
 // complete, and that its last run has succeeded.
 func (w *world) snapshot(t *testing.T) snapshot {
 	t.Helper()
-	s := snapshot{Objects: map[string]string{}, Entries: map[string]string{}}
+	s := snapshot{Objects: w.readObjects(t), Entries: map[string]string{}}
+	w.addRecord(t, &s)
+	return s
+}
+
+// readObjects returns the objects of a snapshot.
+func (w *world) readObjects(t *testing.T) map[string]string {
+	t.Helper()
+	s := snapshot{Objects: map[string]string{}}
 	for _, gvr := range w.kinds() {
 		list, err := w.client.Resource(gvr).Namespace(w.id).List(t.Context(), metav1.ListOptions{})
 		if apierrors.IsNotFound(err) {
@@ -64,8 +72,7 @@ func (w *world) snapshot(t *testing.T) snapshot {
 		unstructured.RemoveNestedField(crd.Object, "status")
 		w.add(t, &s, crd)
 	}
-	w.addRecord(t, &s)
-	return s
+	return s.Objects
 }
 
 func (w *world) add(t *testing.T, s *snapshot, u *unstructured.Unstructured) {

@@ -44,6 +44,21 @@ kubectl annotate --field-manager=kapp configmap settings "kapp.k14s.io/identity=
 `
 )
 
+// failedRelease applies two good commits and a bad one.
+const failedRelease = `git init -q .
+printf '%s\n' 'spec:' '  manifests:' '  - {name: shop, type: yaml, path: web.yaml}' >tazuna.yaml
+release() {
+	printf '%s\n' 'apiVersion: apps/v1' 'kind: Deployment' 'metadata: {name: web}' 'spec:' '  replicas: 1' '  selector: {matchLabels: {app: web}}' \
+		"  template: {metadata: {labels: {app: web}, annotations: {$2}}, spec: {containers: [{name: web, image: 'web:$1'}]}}" >web.yaml
+	git add tazuna.yaml web.yaml
+	git -c user.name=dev -c user.email=dev@example.com commit -qm "release $1"
+	kubectl tazuna apply --yes --wait-timeout "$3"
+}
+release 1 "" 5m
+release 2 "" 5m
+! release 3 "standin.tazuna.dev/fail: '2'" 1s
+`
+
 // installPackageCRDs runs the controller until its CRDs are served.
 const installPackageCRDs = `dir=$(mktemp -d)
 kubectl tazuna packages controller --socket "$dir/s" --packages-dir "$dir" --metrics-bind-address= >"$dir/log" 2>&1 &
@@ -100,6 +115,7 @@ echo 'resources: [b.yaml]' >overlays/prod/kustomization.yaml
 			},
 		},
 		"docs/troubleshooting.md": {until: applicationsHeading, prepare: applied, fill: []string{"KIND/NAME", "configmap/settings"}},
+		"docs/incidents.md":       {prepare: failedRelease, fill: []string{"git revert", "git -c user.name=dev -c user.email=dev@example.com revert"}},
 		"docs/rules.md":           {prepare: applied},
 		"docs/packages-controller.md": {
 			prepare: installPackageCRDs,
@@ -231,7 +247,7 @@ func shows(out, want string) bool {
 
 var (
 	// asks matches commands of the plugin that ask for confirmation.
-	asks     = regexp.MustCompile(`^(kubectl tazuna (?:apply|destroy|state (?:adopt|forget|rebuild|sync))\b[^#|]*)`)
+	asks     = regexp.MustCompile(`^(kubectl tazuna (?:apply|rollback|destroy|state (?:adopt|forget|rebuild|sync))\b[^#|]*)`)
 	compares = regexp.MustCompile(`^kubectl tazuna (diff|plan)\b`)
 )
 

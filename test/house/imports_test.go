@@ -67,7 +67,7 @@ var mayImport = map[string][]string{
 	"plugin/run/unchanged": {},
 	"plugin/run/filetest":  {"plugin/cluster", "plugin/config", "plugin/expression"},
 	"plugin/run/hooks":     {"plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply"},
-	"plugin/run/rollback":  {"plugin/history", "plugin/object", "plugin/mask", "plugin/state", "plugin/plan"},
+	"plugin/run/rollback":  {"plugin/history", "plugin/fields", "plugin/object", "plugin/mask", "plugin/state", "plugin/plan"},
 	// Commands that use the environment of a run, but plan nothing.
 	"plugin/records":      {"plugin/run", "plugin/history", "plugin/plan", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/inventory", "plugin/cause", "plugin/fields", "plugin/readiness"},
 	"plugin/secretexport": {"plugin/run", "plugin/cluster", "plugin/state", "plugin/build/secretsource", "plugin/wording"},

@@ -4,10 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"reflect"
+	"strings"
+	"unicode"
 
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 )
 
@@ -56,4 +59,25 @@ func (e *Env) HasCluster(t run.Target) (bool, error) {
 		return raw.Contexts[t.Context] != nil, nil
 	}
 	return raw.CurrentContext != "", nil
+}
+
+// clusterFlags returns the flags that select the cluster of a target, as a shell reads them.
+func (e *Env) clusterFlags(t run.Target) (text string) {
+	needsQuotes := func(r rune) bool {
+		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("-_./:@", r)
+	}
+	add := func(name, value string) {
+		if strings.ContainsFunc(value, needsQuotes) {
+			value = "'" + strings.ReplaceAll(value, "'", `'\''`) + "'"
+		}
+		if value != "" {
+			text += " --" + name + " " + value
+		}
+	}
+	flags := e.flagsFor(t)
+	add("kubeconfig", *flags.KubeConfig)
+	add("context", *flags.Context)
+	add("cluster", *flags.ClusterName)
+	add("server", mask.BareURL(*flags.APIServer))
+	return text
 }

@@ -1,17 +1,29 @@
-// Package rollback plans the rollback of a failed atomic run.
+// Package rollback decides what objects return to: after a failed atomic run, and for the command
+// rollback. Package run applies the resulting plan like any other. The package doesn't access the
+// cluster, and no desired object contains a hash.
 //
-// # Flow
+// # To a revision
+//
+//	revisions ─ Timeline.DefaultTarget ─► Target                              target.go
+//	live objects ─ Target.Restore ─► Restoration: objects for the planner     restore.go, restore_values.go
+//	plan ─ RefuseBrokenPods, Announce, Check ─► notes, and reasons to refuse  needed_secrets.go, review.go
+//
+// These invariants hold:
+//
+//   - Secret values only come from the live object that has them. A Secret with other values isn't
+//     written.
+//   - An existing CustomResourceDefinition is neither written nor deleted.
+//   - If a selected object can't be restored, the whole rollback is refused.
+//
+// # After a failed atomic run
 //
 //	plan of the run ─────┐
 //	written objects ─────┼─ Run.Rollback ─► Rollback: desired objects for planner.Planner, and losses
 //	records from before ─┘                     │
 //	                                           └ Rollback.Restrict: removes other objects from the new plan
 //
-// Package run then applies the new plan like any other.
+// These invariants hold:
 //
-// # Invariants
-//
-//   - The package doesn't access the cluster.
 //   - An object returns to its recorded state from before the run. Changes that others had made to
 //     the live object are not restored.
 //   - Only objects that the run has written are changed. An object that the run has created is

@@ -2,6 +2,8 @@ package rollback
 
 import (
 	"encoding/base64"
+	"maps"
+	"slices"
 	"unicode/utf8"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
@@ -49,20 +51,16 @@ func encodeForField(field string, value any) (any, bool) {
 }
 
 // containsHash reports whether any value is still a hash.
-func containsHash(value any) bool {
+func containsHash(value any) bool { return containsValue(value, mask.IsKeyed) }
+
+// containsValue reports whether any scalar in a value matches.
+func containsValue(value any, matches func(any) bool) bool {
+	contains := func(item any) bool { return containsValue(item, matches) }
 	switch v := value.(type) {
 	case map[string]any:
-		for _, item := range v {
-			if containsHash(item) {
-				return true
-			}
-		}
+		return slices.ContainsFunc(slices.Collect(maps.Values(v)), contains)
 	case []any:
-		for _, item := range v {
-			if containsHash(item) {
-				return true
-			}
-		}
+		return slices.ContainsFunc(v, contains)
 	}
-	return mask.IsKeyed(value)
+	return matches(value)
 }

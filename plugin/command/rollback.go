@@ -1,0 +1,76 @@
+package command
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+)
+
+func newRollback(env *cli.Env) *cobra.Command {
+	o := newWriteOptions(run.OperationRollback)
+	var back run.RollbackOptions
+	cmd := &cobra.Command{
+		Use:   "rollback --manifest NAME [--to REVISION]",
+		Short: "Return a manifest to an earlier revision, without its files",
+		Long: `Compares the objects of an earlier revision with the cluster, asks, and applies
+that diff like apply. The result is a new revision.
+
+Without --to, it returns to the newest good revision before the current one that
+wasn't rolled back. Right after a rollback, another one needs --to.
+
+CustomResourceDefinitions stay at their current version. Objects that later revisions
+added need --prune. No hooks run, and data isn't restored. The history has only hashes
+of secret values. If they have changed, use --keep-current-secrets.
+
+Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused.`,
+		Example: fmt.Sprintf(`  # return to the last good revision
+  %[1]s rollback --manifest shop
+
+  # show the changes back to revision 4, including deletions
+  %[1]s rollback --manifest shop --to 4 --prune --dry-run`, env.Name),
+		Args: o.noArgsButDryRun,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if cmd.Flags().Changed("to") && back.To < 1 {
+				return fmt.Errorf("--to: wanted the number of a revision, found %d", back.To)
+			}
+			return o.start(cmd.Context(), env, func(h *run.Host) (*run.Run, error) { return h.PlanRollback(cmd.Context(), o.run, back) })
+		},
+	}
+	addRecordFlags(cmd, &o.run.Source)
+	o.view.addFlags(cmd)
+	addPlanFlags(cmd, &o.run.Plan)
+	addOverrideFlags(cmd, &o.run.Plan)
+	o.addFlags(cmd)
+	o.addSelectFlags(cmd)
+	o.addUpdateFlags(cmd)
+	o.addHistoryFlags(cmd)
+	f := cmd.Flags()
+	f.IntVar(&back.To, "to", 0, "Revision to return to (default: the last good one)")
+	f.BoolVar(&back.KeepSecrets, "keep-current-secrets", false, "Keep the secret values that differ from the revision, and roll back everything else")
+	cmd.Flag("dry-run").NoOptDefVal = "client"
+	for name, usage := range map[string]string{
+		"manifest": "Manifest to roll back", "environment": "Environment to roll back, if the record has several",
+		"filename": "Path of a tazuna.yaml that selects and limits the context (default ./tazuna.yaml, if it exists)",
+		"prune":    "Delete recorded objects that the revision doesn't have",
+	} {
+		cmd.Flag(name).Usage = usage
+	}
+	for _, name := range []string{"remove-added", failOnFlag} { // a rollback ignores the settings of a tazuna.yaml
+		cmd.Flag(name).Usage, _, _ = strings.Cut(cmd.Flag(name).Usage, " (default spec.")
+	}
+	hideFlags(cmd, "tags", "refresh")
+	return cmd
+}
+
+// noArgsButDryRun accepts "--dry-run client" as apply does, although the flag needs no value here.
+func (o *writeOptions) noArgsButDryRun(cmd *cobra.Command, args []string) error {
+	if len(args) == 1 && cmd.Flags().Changed("dry-run") && slices.Contains([]string{"client", "server"}, args[0]) {
+		o.dryRun, args = args[0], nil
+	}
+	return noArgs(cmd, args)
+}

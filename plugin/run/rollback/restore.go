@@ -1,0 +1,157 @@
+package rollback
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// Target is the revision that the command rollback returns to.
+type Target struct {
+	history.Revision
+	// Entries is the record after that revision, and Record is the current one.
+	Entries []state.Entry
+	Record  *state.Record
+	// For is the environment of the rollback, or "".
+	For string
+	// HashKey is the key for the hashes in the entries. It is empty if it is unknown.
+	HashKey []byte
+}
+
+// Live is the result of reading an object. If both fields are nil, the object doesn't exist.
+type Live struct {
+	Body map[string]any
+	Err  error
+}
+
+func (l Live) isMissing() bool { return l.Body == nil && l.Err == nil }
+
+// Restoration has the desired state of a rollback to a revision.
+type Restoration struct {
+	// Objects are the desired objects. They contain no hashes.
+	Objects []object.Object
+	// Kept are objects that the rollback neither writes nor deletes.
+	Kept []object.Ref
+	// Refused has the objects that can't be restored, with the reason. Objects has only their names.
+	Refused map[object.Ref]string
+
+	target Target
+	// hidden has the paths of the secret values in Objects.
+	hidden map[object.Ref][]object.Path
+	// secrets are the objects whose secret values differ from the revision.
+	secrets []Lost
+	// definitions stay at a newer version, and the revision lacks the bodies of the unknown objects.
+	definitions, unknown []object.Ref
+}
+
+// ToRead returns the entries whose live objects Restore needs.
+func (t Target) ToRead() []state.Entry {
+	return slices.DeleteFunc(t.selectEntries(), func(e state.Entry) bool {
+		return !isDefinition(e.Key.Ref()) && !isSecret(e.Key.Ref()) && !containsHash(e.LastApplied())
+	})
+}
+
+// selectEntries returns the objects that the files of the revision had for the environment, in the
+// order of that apply.
+func (t Target) selectEntries() []state.Entry {
+	out := slices.DeleteFunc(slices.Clone(t.Entries), func(e state.Entry) bool {
+		environments := e.Environments
+		if now, _ := t.Record.Find(e.Key.Ref()); len(environments) == 0 {
+			environments = now.Environments
+		}
+		return slices.Contains(t.Leftover, e.Key.Ref()) || t.For != "" && len(environments) > 0 && !slices.Contains(environments, t.For)
+	})
+	slices.SortStableFunc(out, func(a, b state.Entry) int { return cmp.Compare(a.Order, b.Order) })
+	return out
+}
+
+// Restore decides what each object returns to. live has the objects of ToRead.
+func (t Target) Restore(live map[object.Ref]Live) *Restoration {
+	r := &Restoration{target: t, hidden: map[object.Ref][]object.Path{}, Refused: map[object.Ref]string{}}
+	selected := map[object.Ref]bool{}
+	for _, e := range t.selectEntries() {
+		selected[e.Key.Ref()] = true
+		r.restoreEntry(e, live[e.Key.Ref()])
+	}
+	for _, e := range t.Record.Entries {
+		if ref := e.Key.Ref(); isDefinition(ref) && !selected[ref] {
+			r.Kept, r.definitions = append(r.Kept, ref), append(r.definitions, ref)
+		}
+	}
+	return r
+}
+
+func (r *Restoration) restoreEntry(e state.Entry, live Live) {
+	ref, body := e.Key.Ref(), e.LastApplied()
+	now, _ := r.target.Record.Find(ref)
+	isUnchanged := e.ContentHash != "" && strings.HasPrefix(now.ContentHash, e.ContentHash) // the history may shorten hashes
+	switch {
+	case isDefinition(ref) && !live.isMissing(): // an earlier schema would drop fields of stored objects
+		r.Kept = append(r.Kept, ref)
+		if !isUnchanged {
+			r.definitions = append(r.definitions, ref)
+		}
+	case body == nil && (isUnchanged || e.ContentHash == ""):
+		r.Kept, r.unknown = append(r.Kept, ref), append(r.unknown, ref)
+	case body == nil:
+		r.refuse(e, "the history doesn't have its content")
+	case isUnchanged && r.target.For != "" && len(now.Environments) == 0: // it may belong to another environment
+		r.Kept = append(r.Kept, ref)
+	default:
+		r.restoreValues(e, now.LastApplied(), live)
+	}
+}
+
+func (r *Restoration) add(e state.Entry, body map[string]any) {
+	r.hidden[e.Key.Ref()] = e.Hidden
+	r.Objects = append(r.Objects, object.Object{Body: body, Origin: object.Origin{File: fmt.Sprintf("revision %d", r.target.Number)}})
+}
+
+func (r *Restoration) refuse(e state.Entry, reason string) {
+	meta := map[string]any{"name": e.Key.Name}
+	if e.Key.Namespace != "" {
+		meta["namespace"] = e.Key.Namespace
+	}
+	r.add(e, map[string]any{"apiVersion": e.Key.APIVersion(), "kind": e.Key.Kind, "metadata": meta})
+	r.Refused[e.Key.Ref()] = reason
+}
+
+// Hasher returns the hasher for the record, which hides the same values as the revision. byRules is
+// the result of rules.HiddenBy. Paths that the rules cover aren't repeated, so that the entries equal
+// those of an apply of the files.
+func (r *Restoration) Hasher(byRules func(map[string]any) []mask.Rule) mask.Hasher {
+	plain, more := mask.Hasher{Key: r.target.HashKey, Hide: byRules}, map[object.Ref][]object.Path{}
+	for _, o := range r.Objects {
+		if paths := r.hidden[o.Ref()]; len(paths) > 0 {
+			keyed, _ := plain.Keyed(o.Body) // without a key, all paths stay
+			more[o.Ref()] = slices.DeleteFunc(slices.Clone(paths), func(p object.Path) bool { return mask.IsKeyed(p.In(keyed)) })
+		}
+	}
+	return mask.Hasher{Key: plain.Key, Hide: func(body map[string]any) []mask.Rule {
+		ref := object.RefOf(body)
+		all := mask.HidePaths(ref, more[ref])
+		if byRules != nil {
+			all = append(all, byRules(body)...)
+		}
+		return all
+	}}
+}
+
+// MaskRules returns the rules that hide the secret values in any version of the desired objects.
+func (r *Restoration) MaskRules() map[object.Ref][]mask.Rule {
+	out := map[object.Ref][]mask.Rule{}
+	for _, o := range r.Objects {
+		out[o.Ref()] = mask.HidePaths(o.Ref(), mask.AnchorPaths(o.Body, r.hidden[o.Ref()]))
+	}
+	return out
+}
+
+func isDefinition(ref object.Ref) bool { return ref.GroupKind() == object.CustomResourceDefinition }
+
+func isSecret(ref object.Ref) bool { return ref.Group == "" && ref.Kind == "Secret" }

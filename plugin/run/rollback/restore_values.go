@@ -1,0 +1,137 @@
+package rollback
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+)
+
+// maxNames limits the lists in messages.
+const maxNames = 5
+
+// restoreValues replaces the hashes of an entry with live values. A Secret with other values stays
+// as it is. Any other object gets its current secret values. recorded is the last-applied object.
+func (r *Restoration) restoreValues(e state.Entry, recorded map[string]any, live Live) {
+	ref, hasher := e.Key.Ref(), mask.Hasher{Key: r.target.HashKey}
+	body := revealSecret(hasher, hasher.Reveal(e.LastApplied(), e.HiddenPaths(), live.Body), live.Body)
+	if keys := findChangedKeys(body, recorded, live.Body); isSecret(ref) && len(keys) > 0 {
+		r.Kept, r.secrets = append(r.Kept, ref), append(r.secrets, Lost{ref, r.describeChange(keys, live)})
+		return
+	}
+	var current currentValues
+	filled, _ := current.fill(nil, body, recorded, live.Body).(map[string]any)
+	describe := func(paths []object.Path) (names []string) {
+		for _, path := range paths {
+			names = append(names, path.Describe(e.LastApplied())) // the name of an item may be secret too
+		}
+		return names
+	}
+	switch {
+	case len(current.lost) > 0 && live.Err != nil:
+		r.refuse(e, fmt.Sprintf("the history has only hashes of its secret values, and the live object can't be read: %v", live.Err))
+		return
+	case len(current.lost) > 0:
+		r.refuse(e, "the history has only hashes of secret values that the cluster no longer has: "+wording.List(describe(current.lost), maxNames))
+		return
+	case len(current.taken) > 0:
+		r.secrets = append(r.secrets, Lost{ref, r.describeChange(describe(current.taken), live)})
+	}
+	r.add(e, filled)
+}
+
+func (r *Restoration) describeChange(names []string, live Live) string {
+	switch {
+	case live.isMissing():
+		return "it is missing, and the history has only hashes of its values"
+	case live.Err != nil:
+		return fmt.Sprintf("its values can't be read, so they weren't compared with revision %d", r.target.Number)
+	case len(r.target.HashKey) == 0:
+		return fmt.Sprintf("the key for hashes is unavailable, so its secret values weren't compared with revision %d", r.target.Number)
+	}
+	return fmt.Sprintf("its secret values differ from revision %d: %s", r.target.Number, wording.List(names, maxNames))
+}
+
+// findChangedKeys returns the keys of a Secret that still have a hash, and those that a later apply
+// has added. The value of such a key would be lost for good.
+func findChangedKeys(desired, recorded, live map[string]any) (keys []string) {
+	values := func(body map[string]any) map[string]any {
+		out := fields.Copy(fields.MapAt(body, "data"))
+		for key, value := range fields.MapAt(body, "stringData") {
+			out[key] = value
+		}
+		return out
+	}
+	want, applied, have := values(desired), values(recorded), values(live)
+	for _, key := range fields.Keys(want, applied) {
+		if mask.IsKeyed(want[key]) || want[key] == nil && have[key] != nil {
+			keys = append(keys, key)
+		}
+	}
+	return keys
+}
+
+// currentValues replaces hashes with the live values at the same place.
+type currentValues struct {
+	// taken has the places that got a live value, and lost those without one.
+	taken, lost []object.Path
+}
+
+// fill returns a copy of a value without hashes. recorded and live are the values at the same place.
+func (c *currentValues) fill(at object.Path, value, recorded, live any) any {
+	switch v := value.(type) {
+	case map[string]any:
+		out := make(map[string]any, len(v))
+		for _, key := range fields.SortedKeys(v) {
+			out[key] = c.fill(append(slices.Clip(at), key), v[key], object.Field(recorded, key), object.Field(live, key))
+		}
+		return out
+	case []any:
+		out := make([]any, len(v))
+		for i, item := range v {
+			recordedItem, liveItem := findItem(v, i, recorded), findItem(v, i, live)
+			if itemName(item) == "" && !containsHash(recordedItem) {
+				liveItem = nil // only the position is the same, so it may be another argument
+			}
+			out[i] = c.fill(append(slices.Clip(at), strconv.Itoa(i)), item, recordedItem, liveItem)
+		}
+		return out
+	}
+	switch {
+	case !mask.IsKeyed(value):
+		return value
+	case live == nil || mask.IsKeyed(live) && live != value:
+		c.lost = append(c.lost, at)
+	case live != value: // otherwise a plain value only looks like a hash
+		c.taken = append(c.taken, at)
+	}
+	return live
+}
+
+// findItem returns the item of another version of a list that corresponds to list[i], or nil. An item
+// without a name is found by its position, if both lists have the same length.
+func findItem(list []any, i int, other any) any {
+	items, _ := other.([]any)
+	name := itemName(list[i])
+	if name == "" && len(items) == len(list) {
+		return items[i]
+	}
+	for _, item := range slices.Backward(items) { // the last of two variables wins
+		if name != "" && itemName(item) == name {
+			return item
+		}
+	}
+	return nil
+}
+
+func itemName(item any) string {
+	if name, ok := object.Field(item, "name").(string); ok && !mask.IsKeyed(name) {
+		return name
+	}
+	return ""
+}

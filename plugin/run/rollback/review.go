@@ -1,0 +1,120 @@
+package rollback
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+)
+
+// Announce adds to a plan what the rollback from the current revision doesn't restore.
+func (r *Restoration) Announce(p *plan.Plan, current history.Revision) {
+	t := r.target
+	notes := []string{fmt.Sprintf("manifest %s returns from revision %d (%s) to revision %d (%s)", t.Record.Manifest, current.Number, current.Result, t.Number, describe(t.Revision))}
+	if !t.IsGood() {
+		p.Warnings = append(p.Warnings, fmt.Sprintf("revision %d didn't succeed: its result is %s", t.Number, t.Result))
+	}
+	for _, s := range r.findChangedSecrets(p) {
+		p.Warnings = append(p.Warnings, s.String())
+	}
+	for _, o := range p.Objects {
+		if text := describeRecreation(o); text != "" {
+			p.Warnings = append(p.Warnings, fmt.Sprintf("%s %s", o.Ref, text))
+		}
+	}
+	if len(r.definitions) > 0 {
+		notes = append(notes, "a rollback leaves these definitions at their current version: "+wording.List(r.definitions, maxNames))
+	}
+	if len(r.unknown) > 0 {
+		notes = append(notes, "not checked, because the history doesn't have their content: "+wording.List(r.unknown, maxNames))
+	}
+	if p.Writes() {
+		notes = slices.Concat(notes, describeHooks(slices.Concat(t.Charts, current.Charts)), []string{"a rollback doesn't undo hooks and migrations"})
+	}
+	p.Notes = append(notes, p.Notes...)
+	for i := range p.Leftover {
+		p.Leftover[i].Revision = t.Number
+	}
+}
+
+func describe(r history.Revision) string {
+	text := string(r.Result)
+	if !r.Time.IsZero() {
+		text += ", " + r.Time.UTC().Format("2006-01-02 15:04Z")
+	}
+	if r.User != "" {
+		text += ", by " + r.User
+	}
+	return text
+}
+
+// describeRecreation returns the surprising effect of creating an object again, or "".
+func describeRecreation(o *plan.Object) string {
+	spec := o.Desired.Body["spec"]
+	hasSource := object.Field(spec, "volumeName") != nil || object.Field(spec, "dataSource") != nil || object.Field(spec, "dataSourceRef") != nil
+	switch kind := o.Ref.GroupKind().String(); {
+	case o.Op != plan.OpCreate && o.Op != plan.OpReplace:
+	case kind == "PersistentVolumeClaim" && hasSource:
+		return "is recreated from its volume or data source, and may be empty: a rollback doesn't restore data"
+	case kind == "PersistentVolumeClaim":
+		return "is recreated empty: a rollback doesn't restore data"
+	case kind == "Job.batch":
+		return "is recreated, so it runs again"
+	}
+	return ""
+}
+
+func describeHooks(charts []history.Chart) (notes []string) {
+	for _, c := range charts {
+		if len(c.RollbackHooks) > 0 {
+			notes = appendOnce(notes, fmt.Sprintf("the rollback hooks of release %s don't run: %s", c.Release, strings.Join(c.RollbackHooks, ", ")))
+		}
+	}
+	return notes
+}
+
+func appendOnce(lines []string, line string) []string {
+	if slices.Contains(lines, line) {
+		return lines
+	}
+	return append(lines, line)
+}
+
+// findChangedSecrets returns the objects with other secret values, except those that aren't selected.
+func (r *Restoration) findChangedSecrets(p *plan.Plan) []Lost {
+	return slices.DeleteFunc(slices.Clone(r.secrets), func(s Lost) bool {
+		return slices.ContainsFunc(p.Omitted, func(o *plan.Object) bool { return o.Ref == s.Ref })
+	})
+}
+
+// Check returns the reasons not to start a planned rollback, or nil. Half a rollback would be a
+// combination of objects that has never run.
+func (r *Restoration) Check(p *plan.Plan, keepsSecrets bool) error {
+	var refused []string
+	for _, o := range p.Objects {
+		if reason := r.Refused[o.Ref]; reason != "" {
+			refused = append(refused, fmt.Sprintf("%s can't be rolled back: %s", o.Ref, reason))
+		}
+	}
+	var changed []object.Ref
+	for _, s := range r.findChangedSecrets(p) {
+		changed = append(changed, s.Ref)
+	}
+	var all []error
+	for _, line := range wording.Shorten(refused, maxNames) {
+		all = append(all, errors.New(line))
+	}
+	if len(refused) > 0 {
+		all = append(all, fmt.Errorf("apply the files of revision %d instead, or select other objects with --only", r.target.Number))
+	}
+	if len(changed) > 0 && !keepsSecrets {
+		all = append(all, fmt.Errorf("a rollback can't restore the secret values of %s: use --keep-current-secrets to roll back everything else",
+			wording.List(changed, maxNames)))
+	}
+	return errors.Join(all...)
+}

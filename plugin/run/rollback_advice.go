@@ -1,0 +1,76 @@
+package run
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"k8s.io/klog/v2"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// warnAboutRolledBackFiles warns if the plan applies the files again that a rollback has undone. It only
+// reads the history of a changed manifest whose last run may be that rollback.
+func (p *Planned) warnAboutRolledBackFiles(ctx context.Context) {
+	for _, m := range p.Plan.Manifests {
+		differs := func(o *plan.Object) bool { return o.Manifest == m.Name && o.Op != plan.OpNone }
+		if m.Record == nil || slices.Contains(p.recordOnly, m.Name) || !slices.ContainsFunc(p.Plan.Objects, differs) ||
+			m.Record.LastRun.Operation != OperationRollback && len(rollback.Environments(m.Record)) < 2 {
+			continue
+		}
+		timeline := p.readTimeline(ctx, m.Record)
+		if undone, ok := timeline.FindRolledBack(p.filesDigest(m.Name)); ok {
+			p.Plan.Warnings = append(p.Plan.Warnings, fmt.Sprintf(
+				"manifest %s: the files are those of revision %d, which was rolled back to revision %d. Applying them undoes the rollback",
+				m.Name, undone.Number, timeline.Current().RollbackTo))
+		}
+	}
+}
+
+// readTimeline returns the revisions of the run's environment. It returns nil if they can't be read,
+// because they only serve an advice.
+func (p *Planned) readTimeline(ctx context.Context, rec *state.Record) rollback.Timeline {
+	past, err := history.Read(ctx, p.store, rec, p.hasher)
+	if err != nil {
+		klog.V(2).InfoS("the history can't be read", "manifest", rec.Manifest, "error", err)
+		return nil
+	}
+	return rollback.NewTimeline(past.Revisions, rec, p.environment())
+}
+
+func (p *Planned) environment() string { return p.result.Planner.Policy.Environment }
+
+// suggestRollback ends the error of a failed apply with the commands that roll back its manifests.
+func (r *Run) suggestRollback(ctx context.Context, failure error) error {
+	if failure == nil || ctx.Err() != nil || isRefused(ctx, failure) || r.destroys || r.restores != nil || r.options.Atomic || r.options.DryRun ||
+		r.planned.loaded.source.Generated != nil {
+		return failure
+	}
+	for _, m := range r.planned.Plan.Manifests {
+		var timeline rollback.Timeline
+		if written := r.histories[m.Name]; written != nil {
+			timeline = rollback.NewTimeline(written.History().Revisions, m.Record, r.planned.environment())
+		} else if r.obstacle == nil && r.forbidden == nil && m.Record != nil && m.Record.LastRun.Result == state.ResultFailed {
+			timeline = r.planned.readTimeline(ctx, m.Record) // the run has only waited again
+		}
+		if timeline.CanUndoFailure() {
+			failure = fmt.Errorf("%w\nNext: %s", failure, r.rollbackCommand(m.Name))
+		}
+	}
+	return failure
+}
+
+func (r *Run) rollbackCommand(manifest string) string {
+	command := r.host.Program + " rollback --manifest " + manifest
+	if environment := r.planned.environment(); environment != "" {
+		command += " -e " + environment
+	}
+	if manager := r.options.Plan.Policy.FieldManager; manager != plan.DefaultFieldManager {
+		command += " --field-manager " + manager
+	}
+	return command + r.host.ClusterFlags(r.planned.loaded.Target())
+}
