@@ -87,7 +87,7 @@ func (o *lintOptions) inspect(ctx context.Context, env *cli.Env) (*report.Findin
 		return nil, fmt.Errorf("read the lint configuration: %w", err)
 	}
 	result, err := lint.Inspect(ctx, p.Bundle, lint.Inspection{
-		Dir: p.Dir, Findings: findings, Settings: settings, Loader: loader, Request: request,
+		Dir: p.Dir, Findings: findings, Settings: settings, Format: o.in.format, Loader: loader, Request: request,
 		Config: config, ConfigFindings: configFindings, Placeholders: o.sources == "",
 	})
 	if err != nil {

@@ -32,7 +32,6 @@ type inputOptions struct {
 func (o *inputOptions) addFlags(cmd *cobra.Command) {
 	o.addSettingsFlag(cmd)
 	cmd.Flags().BoolVar(&o.complete, "complete", true, "Generate values that hooks would set")
-	cmd.Flags().IntVar(&o.format, "settings-version", 0, "Convert --settings from this settingsVersion (default: the latest)")
 	o.addSecretsFlag(cmd)
 }
 
@@ -42,6 +41,7 @@ func (o *inputOptions) addSecretsFlag(cmd *cobra.Command) {
 
 func (o *inputOptions) addSettingsFlag(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&o.settings, "settings", "", "YAML or JSON file with the settings of the instance; - is standard input (default: the schema's examples and defaults)")
+	cmd.Flags().IntVar(&o.format, "settings-version", 1, "Convert --settings from this settingsVersion, as the controller does with spec.settingsVersion; 0 is the latest")
 	_ = cmd.MarkFlagFilename("settings", "yaml", "yml", "json") // only fails if the flag doesn't exist
 }
 
@@ -102,6 +102,9 @@ func (o *inputOptions) prepare(ctx context.Context, env *cli.Env, p *source.Pack
 	}
 	if prepared.Guessed && prepared.Sources.Schemas.Settings != nil {
 		env.Note("no --settings: using the schema's examples and defaults")
+	}
+	if latest := len(p.Conversions) + 1; !prepared.Guessed && o.format > 0 && o.format < latest {
+		env.Note("--settings is read as settingsVersion %d and converted to %d: use --settings-version for another format", o.format, latest)
 	}
 	return prepared, nil
 }

@@ -118,7 +118,7 @@ func (o *renderOptions) run(ctx context.Context, env *cli.Env) error {
 	o.platform.warnUnmetRequirements(env, p.Definition.Requirements)
 	request.Maintenance = o.maintenance
 	if o.upgrade {
-		request.Revision = 2
+		request.Revision, request.Upgrade = 2, true
 	}
 	if o.debug {
 		request.ShowSecrets = o.in.showSecrets

@@ -24,13 +24,15 @@ import (
 // applications reconciles Applications: it submits them to the Runtime and writes their
 // status.
 type applications struct {
-	client  client.Client
-	runtime Runtime
-	store   *status.Store
-	gauge   *maintenanceGauge
-	quota   *SettingsQuota
-	clock   clock.PassiveClock
-	log     *slog.Logger
+	client client.Client
+	// uncached reads the schemas of versions, which the cache omits.
+	uncached client.Reader
+	runtime  Runtime
+	store    *status.Store
+	gauge    *maintenanceGauge
+	quota    *SettingsQuota
+	clock    clock.PassiveClock
+	log      *slog.Logger
 }
 
 // Reconcile handles one Application.
@@ -78,6 +80,9 @@ func (r *applications) submit(ctx context.Context, app *api.Application) (reconc
 		return reconcile.Result{}, err
 	}
 	if missing != nil && !r.isLoaded(app) {
+		if desired.Installed {
+			r.runtime.Keep(desired)
+		}
 		r.store.Set(name, *missing)
 		return reconcile.Result{}, r.writeStatus(ctx, app)
 	}
@@ -96,7 +101,7 @@ func (r *applications) submit(ctx context.Context, app *api.Application) (reconc
 	if err := r.runtime.Update(desired); err != nil {
 		return reconcile.Result{}, fmt.Errorf("submit Application %s/%s: %w", app.Namespace, app.Name, err)
 	}
-	if err := r.writeStatus(ctx, app); err != nil || !r.isHeld(app) {
+	if err := r.writeStatus(ctx, app); err != nil || !r.waitsForTarget(app) {
 		return reconcile.Result{}, err
 	}
 	return reconcile.Result{RequeueAfter: heldPause}, nil

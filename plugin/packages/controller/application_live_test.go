@@ -107,6 +107,28 @@ func TestApplicationInstallsAndUpdates(t *testing.T) {
 	eventually(w, app, state(api.StateReady))
 }
 
+func TestAutomaticUpdateWaitsForSettingsThatFit(t *testing.T) {
+	w := newWorld(t)
+	web := w.id + "-web"
+	w.push(web, "v1.0.0", "")
+	w.pushWithSchema(web, "v1.0.1", "", "type: object\nproperties: {replicas: {type: integer, minimum: 2}}\n")
+	w.repository()
+	eventually(w, version(w, web, "v1.0.0"), isLoaded)
+	eventually(w, version(w, web, "v1.0.1"), isLoaded)
+	app := w.application("shop", web, "v1.0.0")
+	app.Spec.Update, app.Spec.Settings = &api.UpdatePolicy{Mode: api.UpdateAutoPatch}, &runtime.RawExtension{Raw: []byte(`{"replicas":1}`)}
+	w.create(app)
+	app = eventually(w, app, state(api.StatePending))
+	w.good("shop", "v1.0.0")
+	app = eventually(w, app, func(a *api.Application) string { return wantCondition(a.Status.Conditions, "UpdateInstalled=False") })
+	assert.Equal(t, api.StateReady, app.Status.Summary.State)
+	assert.Regexp(t, "^the automatic update skips v1.0.1: .*replicas", app.Status.Summary.Message)
+	assert.Equal(t, "v1.0.0", app.Status.Update.AutomaticVersion)
+
+	patch(w, app, `{"spec":{"settings":{"replicas":2}}}`)
+	w.waitFor("the runtime has received the new version", func() bool { d, _ := w.runtime.last(w.id + ".shop"); return d.Version == "v1.0.1" })
+}
+
 func TestMissingPackageIsReported(t *testing.T) {
 	w := newWorld(t)
 	web := w.id + "-web"

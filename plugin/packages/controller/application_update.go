@@ -7,6 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
@@ -39,24 +40,69 @@ func (r *applications) planUpdate(ctx context.Context, app *api.Application) err
 	if err != nil {
 		return err
 	}
-	versions, base, conditions := update.Versions{}, app.DeepCopy(), app.Status.Conditions
+	versions, base := update.Versions{}, app.DeepCopy()
 	for name, v := range published {
 		versions[name] = update.ReadVersion(v)
 	}
-	settled := meta.IsStatusConditionTrue(conditions, status.ExternalReady) && !meta.IsStatusConditionFalse(conditions, status.ExternalUpdateInstalled)
-	app.Status.Update = versions.Status(app, settled && app.Spec.Maintenance == "")
+	versions, refusal, err := r.skipRefusing(ctx, app, versions)
+	if err != nil {
+		return err
+	}
+	app.Status.Update = versions.Status(app, isSettled(app))
 	if !equality.Semantic.DeepEqual(base.Status.Update, app.Status.Update) {
 		if err := r.client.Status().Patch(ctx, app, client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{})); err != nil {
 			return fmt.Errorf("write the update plan of Application %s/%s: %w", app.Namespace, app.Name, err)
 		}
 	}
 	name := api.InstanceName(app.Namespace, app.Name)
-	if reason, message := r.obstacle(app, published[app.InstalledVersion()], published[app.TargetVersion()]); reason != "" {
+	reason, message := r.obstacle(app, published[app.InstalledVersion()], published[app.TargetVersion()])
+	if refusal != "" && app.TargetVersion() == app.InstalledVersion() {
+		reason, message = status.ReasonIncompatibleSettings, refusal
+	}
+	if reason != "" {
 		r.store.Set(name, status.False(status.UpdateAllowed, reason, message))
 	} else if r.isHeld(app) {
 		r.store.Forget(name, status.UpdateAllowed)
 	}
 	return nil
+}
+
+// skipRefusing removes the versions that an automatic update must not choose, because they refuse
+// the settings. refusal is about the first of them, or "".
+func (r *applications) skipRefusing(ctx context.Context, app *api.Application, all update.Versions) (_ update.Versions, refusal string, err error) {
+	if r.hasUpdateStarted(app) { // choosing again could be a downgrade
+		return all, "", nil
+	}
+	read := func(version string) *api.ApplicationPackageVersion {
+		v := &api.ApplicationPackageVersion{}
+		if err == nil {
+			err = r.uncached.Get(ctx, client.ObjectKey{Name: api.VersionName(app.Spec.Repository(), app.Spec.PackageName, version)}, v)
+		}
+		return v
+	}
+	rest, refused := all.SkipRefusing(app, func(version string) error {
+		return admission.CheckUpdate(ctx, app, read(app.InstalledVersion()), read(version))
+	})
+	if err != nil {
+		return nil, "", fmt.Errorf("read the schemas of package %s: %w", app.Spec.PackageName, err)
+	}
+	if refused != nil {
+		refusal = refused.Error()
+	}
+	return rest, refusal, nil
+}
+
+func (r *applications) hasUpdateStarted(app *api.Application) bool {
+	known, _ := r.store.Get(api.InstanceName(app.Namespace, app.Name))
+	target := app.TargetVersion()
+	return target != app.InstalledVersion() && (known.Version == target || status.UpdateHasStarted(app.Status.Conditions))
+}
+
+// isSettled reports whether an automatic update may choose its next version.
+func isSettled(app *api.Application) bool {
+	c := meta.FindStatusCondition(app.Status.Conditions, status.ExternalUpdateInstalled)
+	isUpdating := c != nil && c.Status == metav1.ConditionFalse && c.Reason != status.ReasonIncompatibleSettings
+	return meta.IsStatusConditionTrue(app.Status.Conditions, status.ExternalReady) && !isUpdating && app.Spec.Maintenance == ""
 }
 
 // obstacle returns why an update must not start. An update that has started continues.
@@ -89,6 +135,11 @@ func (r *applications) obstacle(app *api.Application, from, to *api.ApplicationP
 func (r *applications) isHeld(app *api.Application) bool {
 	known, _ := r.store.Get(api.InstanceName(app.Namespace, app.Name))
 	return known.Failed(status.UpdateAllowed)
+}
+
+// waitsForTarget reports whether a chosen version is held back, which time alone may change.
+func (r *applications) waitsForTarget(app *api.Application) bool {
+	return r.isHeld(app) && app.TargetVersion() != app.InstalledVersion()
 }
 
 // versionToRun returns the target version, or the installed one if the update must not start.

@@ -73,6 +73,8 @@ func (s *stub) Remove(d Desired) (done bool, err error) {
 	return done, nil
 }
 
+func (*stub) Keep(Desired) {}
+
 func (s *stub) SetFacts(f Facts) { s.locked(func() { s.facts = append(s.facts, f) }) }
 
 func (s *stub) SetPlatform(p Platform) { s.locked(func() { s.platform = p }) }
@@ -210,11 +212,16 @@ func (w *world) root() registry.Reference {
 
 func (w *world) push(name, version, more string) {
 	w.t.Helper()
+	w.pushWithSchema(name, version, more, "type: object\nproperties: {replicas: {type: integer, default: 1}}\n")
+}
+
+func (w *world) pushWithSchema(name, version, more, settings string) {
+	w.t.Helper()
 	dir := w.t.TempDir()
 	require.NoError(w.t, os.MkdirAll(filepath.Join(dir, "openapi"), 0o755))
 	for file, text := range map[string]string{
 		"package.yaml":          "apiVersion: v1\ntype: Application\nname: " + name + "\n" + more,
-		"openapi/settings.yaml": "type: object\nproperties: {replicas: {type: integer, default: 1}}\n",
+		"openapi/settings.yaml": settings,
 	} {
 		require.NoError(w.t, os.WriteFile(filepath.Join(dir, file), []byte(text), 0o644))
 	}

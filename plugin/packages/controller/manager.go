@@ -158,7 +158,9 @@ func newCache(o Options, k *definitionRestorer) cache.Options {
 // withoutSchemas removes large fields that the controller doesn't read from cached objects.
 func withoutSchemas(o any) (any, error) {
 	if v, ok := o.(*api.ApplicationPackageVersion); ok {
-		v.Status.PackageSchemas = nil
+		if s := v.Status.PackageSchemas; s != nil { // the conversions tell the format of applied settings
+			v.Status.PackageSchemas = &api.PackageSchemas{SettingsConversions: s.SettingsConversions}
+		}
 		v.ManagedFields = nil
 		if v.Status.PackageMetadata != nil {
 			v.Status.PackageMetadata.Changelog = nil

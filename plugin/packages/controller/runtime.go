@@ -25,6 +25,8 @@ type Runtime interface {
 	Run(ctx context.Context, applications []Desired) error
 	// Update sets the desired state of an application. An unchanged state has no effect.
 	Update(d Desired) error
+	// Keep restores the objects of an installed application whose desired version isn't available.
+	Keep(d Desired)
 	// Remove starts to uninstall an application and reports whether that is finished. It
 	// may be called repeatedly.
 	Remove(d Desired) (done bool, err error)

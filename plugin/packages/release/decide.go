@@ -22,7 +22,7 @@ type Decision struct {
 // the last revision isn't deployed, or if the rendered objects have changed. Otherwise it
 // does only if objects are missing. In maintenance, nothing is applied after the apply that
 // starts it. last is nil if there is no revision.
-func Decide(last *Revision, checksum string, maintenance bool) Decision {
+func Decide(last *Revision, isUnchanged, maintenance bool) Decision {
 	switch {
 	case last == nil:
 		return Decision{Upgrade: true, Why: "first installation"}
@@ -30,7 +30,7 @@ func Decide(last *Revision, checksum string, maintenance bool) Decision {
 		return Decision{Why: "the application is in maintenance"}
 	case !last.Deployed():
 		return Decision{Upgrade: true, Why: fmt.Sprintf("the last revision, %d, is %s", last.Number, last.Status)}
-	case last.Checksum == "" || last.Checksum != checksum:
+	case !isUnchanged:
 		return Decision{Upgrade: true, Why: "the rendered objects have changed"}
 	default:
 		return Decision{Look: true, Why: "the release is up to date"}

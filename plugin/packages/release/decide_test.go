@@ -49,7 +49,7 @@ func TestDecide(t *testing.T) {
 		"out of maintenance":                 {resting, "b", false, nil, true, "the rendered objects have changed"},
 		"pending":                            {&Revision{Number: 1, Status: common.StatusPendingInstall}, "a", false, nil, true, "the last revision, 1, is pending-install"},
 	} {
-		got := Decide(test.last, test.checksum, test.maintenance).Looked(test.missing)
+		got := Decide(test.last, test.checksum == "a", test.maintenance).Looked(test.missing)
 		assert.Equal(t, test.upgrade, got.Upgrade, name)
 		assert.Equal(t, test.why, got.Why, name)
 	}
@@ -82,7 +82,7 @@ func TestRecordRoundTrip(t *testing.T) {
 	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	r := &Revision{
 		Namespace: "x", Name: "x.shop", Number: 4, Status: common.StatusDeployed, Description: "d", Package: "store", Version: "v1.0.0",
-		Checksum: "abc", Maintenance: true, First: at, Last: at,
+		Checksum: "abc", Maintenance: true, First: at, Last: at, rendering: rendering{Mode: firstInstall()},
 		Objects: load(t, configMap("a", "")+"---\n{apiVersion: v1, kind: Secret, metadata: {name: s}, data: {a: MQ==}}"),
 		Hooks: []helm.Hook{{
 			Object: load(t, configMap("h", "helm.sh/hook: pre-install"))[0], Events: []helm.Event{helm.PreInstall, helm.PostUpgrade},

@@ -3,11 +3,13 @@
 //
 // # Flow
 //
-//	Request (objects, hooks) ─ Service.Upgrade
+//	Request (templates) ─ Service.Upgrade
 //	    │ record: Secrets sh.helm.release.v1.NAME.vN      store.go, encode.go
 //	    │   checked against the controller's own Secret   record.go, signed_index.go, seal.go
 //	    │   without objects that it must not change       confine.go
+//	    ├ render as the last revision, and compare        mode.go, unchanged.go
 //	    ├ Decide: is an upgrade necessary?                decide.go
+//	    ├ render as the next revision                     mode.go, install_only.go
 //	    ├ arrange: assign objects to stages               arrange.go
 //	    ├ one plan per stage (planner.Planner)               stage.go, order.go
 //	    ├ write revision N+1 as pending
@@ -17,6 +19,8 @@
 //
 //	Service.Uninstall: run delete hooks, delete the objects and wait for their deletion,
 //	run the remaining hooks, delete the record
+//
+//	Service.Restore: create the missing objects of the installed revision, from the record
 //
 // # What it changes
 //
@@ -45,6 +49,8 @@
 //     annotation is invalid, or if the server refuses a change during planning.
 //   - Once the run has started, the revision ends as deployed or failed, even if the
 //     context ends.
+//   - A new mode, a test or the random part of a hook never causes an upgrade.
+//   - An upgrade keeps the claims and Secrets that only an installation renders.
 //   - The record is deleted last, after all objects are deleted.
 //   - An uninstall never deletes hooks, objects with shared ownership, or objects that a
 //     policy protects.

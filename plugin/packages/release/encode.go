@@ -139,7 +139,7 @@ func outlineOf(secret *unstructured.Unstructured) *Revision {
 	labels := secret.GetLabels()
 	return &Revision{
 		Namespace: secret.GetNamespace(), Name: release, Number: number, Status: common.Status(labels[helm.StatusLabel]),
-		Checksum: labels[checksumLabel], Maintenance: labels[maintenanceLabel] == "true", stored: secret,
+		Checksum: labels[checksumLabel], Maintenance: labels[maintenanceLabel] == "true", stored: secret, rendering: readRendering(secret),
 	}
 }
 

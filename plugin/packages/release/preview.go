@@ -19,11 +19,10 @@ import (
 // (blocked, refuse, error) or in Plan.OrderErr. Notes say whether an upgrade is necessary
 // and which hooks would run. Hooks aren't listed as objects.
 func (s *Service) Preview(ctx context.Context, r Request) (*plan.Plan, error) {
-	r = r.withDeletionHooks()
 	if err := r.check(); err != nil {
 		return nil, err
 	}
-	u := &upgrade{Service: s, Request: r, id: identity{r.Namespace, r.Instance, r.Name()}}
+	u := &upgrade{Service: s, Request: r, id: identity{r.Namespace, r.Instance, r.Name()}, isPreview: true}
 	merged, err := u.preview(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("compare release '%s': %w", u.id.name, withCause(ctx, err))
@@ -32,24 +31,22 @@ func (s *Service) Preview(ctx context.Context, r Request) (*plan.Plan, error) {
 }
 
 func (u *upgrade) preview(ctx context.Context) (*plan.Plan, error) {
-	var err error
-	if u.checksum, err = u.Checksum(); err != nil {
-		return nil, err
-	}
 	if err := u.read(ctx); err != nil {
 		return nil, err
 	}
 	if err := u.load(ctx); err != nil {
 		return nil, err
 	}
-	due, err := u.decide(ctx, u.last())
+	due, err := u.decide(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if u.arranged.parts == nil { // decide skips them in maintenance
-		if u.arranged, err = u.arrange(ctx, u.id, u.Objects, u.Hooks); err != nil {
-			return nil, err
-		}
+	mode := u.nextMode()
+	if !due {
+		mode = u.last().rendering.Mode
+	}
+	if err := u.prepare(ctx, mode); err != nil {
+		return nil, err
 	}
 	stages, faults, err := u.compare(ctx)
 	if err != nil {

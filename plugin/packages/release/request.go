@@ -1,6 +1,7 @@
 package release
 
 import (
+	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
@@ -24,6 +25,11 @@ type Request struct {
 	// Objects and Hooks are the rendered objects with their labels. They aren't modified.
 	Objects []object.Object
 	Hooks   []helm.Hook
+	// Render returns Objects and Hooks for a mode. It may be called several times. If it is nil,
+	// they are the same in every mode.
+	Render func(context.Context, Mode) ([]object.Object, []helm.Hook, error)
+	// IsChanged reports whether the version or the settings have changed since the last apply.
+	IsChanged bool
 	// Maintenance reports whether they were rendered for maintenance.
 	Maintenance bool
 	// Progress receives reports about the apply: one at the start, then at most one per
@@ -68,6 +74,8 @@ type Outcome struct {
 	// deployed.
 	Revision int
 	Deployed bool
+	// Mode is the mode of the objects that were applied or found unchanged.
+	Mode Mode
 	// Expected are the objects that must exist in the cluster from now on.
 	Expected []drift.Object
 	// Warnings list settings without effect and ignored failures.

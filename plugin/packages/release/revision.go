@@ -36,6 +36,7 @@ type Revision struct {
 	// these parts don't count as part of the release.
 	Unread string
 
+	rendering  rendering
 	hookValues []byte // only set while the revision is written
 	// trust says whether the signature was verified.
 	trust trust

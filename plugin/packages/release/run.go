@@ -27,6 +27,8 @@ type runner struct {
 	waits func([]Waiting)
 	// swept are objects to delete after all stages.
 	swept []*plan.Object
+	// isPastMain reports whether the stage after the main one has started.
+	isPastMain bool
 }
 
 // errFailed is the reason for stopping a run at its first failed object.
@@ -38,6 +40,7 @@ var errFailed = errors.New("an object failed")
 func (r *runner) stages(ctx context.Context, stages []*stage) error {
 	var failed error
 	for i, st := range stages {
+		r.isPastMain = st.name == nelm.After
 		if failed = r.stage(ctx, i, st); failed != nil {
 			break
 		}

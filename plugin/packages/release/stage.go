@@ -28,16 +28,19 @@ type stage struct {
 	// requireAllReady means that the last revision isn't deployed. Then unchanged objects have
 	// to become ready too.
 	requireAllReady bool
+	// removesAdded removes the fields that people added, as --remove-added does.
+	removesAdded bool
 }
 
 // newPolicy returns the policy for planning a release.
-func newPolicy(id identity, rules map[object.Ref]nelm.Rules) planner.Policy {
+func newPolicy(id identity, st *stage) planner.Policy {
 	p := planner.PackagePolicy()
+	p.FindAdded, p.RemoveAdded = st.removesAdded, st.removesAdded
 	p.FieldManager = fieldManager
 	p.Selector = api.LabelInstance + "=" + id.instance
 	p.Guards = guardsOf(id)
-	p.Strategies = nelm.Strategies(rules)
-	p.Foreign = func(o *plan.Object) string { return id.foreign(o, rules[o.Ref]) }
+	p.Strategies = nelm.Strategies(st.rules)
+	p.Foreign = func(o *plan.Object) string { return id.foreign(o, st.rules[o.Ref]) }
 	return p
 }
 
@@ -57,8 +60,8 @@ func guardsOf(id identity) []prune.Filter {
 
 // planStage compares the objects of a stage with the cluster and orders them. If entries is
 // nil, nothing is deleted. It writes nothing.
-func (s *Service) planStage(ctx context.Context, id identity, name nelm.Stage, parts []part, entries []state.Entry, requireAllReady bool) (*stage, error) {
-	st, faults, err := s.compareStage(ctx, id, name, parts, entries, requireAllReady)
+func (s *Service) planStage(ctx context.Context, id identity, name nelm.Stage, parts []part, entries []state.Entry) (*stage, error) {
+	st, faults, err := s.compareStage(ctx, id, stage{name: name}, parts, entries)
 	if err != nil {
 		return nil, err
 	}
@@ -67,14 +70,15 @@ func (s *Service) planStage(ctx context.Context, id identity, name nelm.Stage, p
 
 // compareStage is planStage without the order. faults name the objects that can't be
 // created or changed as desired.
-func (s *Service) compareStage(ctx context.Context, id identity, name nelm.Stage, parts []part, entries []state.Entry, requireAllReady bool) (st *stage, faults, err error) {
-	st = &stage{name: name, rules: map[object.Ref]nelm.Rules{}, requireAllReady: requireAllReady}
+func (s *Service) compareStage(ctx context.Context, id identity, options stage, parts []part, entries []state.Entry) (st *stage, faults, err error) {
+	st = &options
+	st.rules = map[object.Ref]nelm.Rules{}
 	input := planner.Input{Manifest: id.name, DefaultNamespace: id.namespace, Marks: id.marks(), Record: state.RecordOf(id.name, entries)}
 	for _, p := range parts {
 		st.rules[p.object.Ref()] = p.rules
 		input.Objects = append(input.Objects, p.object)
 	}
-	result, err := planner.Planner{Cluster: s.Cluster, Policy: newPolicy(id, st.rules), Concurrency: s.Concurrency}.Plan(ctx, []planner.Input{input})
+	result, err := planner.Planner{Cluster: s.Cluster, Policy: newPolicy(id, st), Concurrency: s.Concurrency}.Plan(ctx, []planner.Input{input})
 	if err != nil {
 		return nil, nil, err
 	}

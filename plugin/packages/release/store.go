@@ -89,6 +89,9 @@ func (s store) create(ctx context.Context, known seal, r *Revision) error {
 		return err
 	}
 	secret := &unstructured.Unstructured{Object: body}
+	if err := r.rendering.writeTo(secret); err != nil {
+		return err
+	}
 	if err := known.attachValues(secret, r); err != nil {
 		return err
 	}

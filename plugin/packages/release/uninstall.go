@@ -117,7 +117,7 @@ func (s *Service) uninstallStage(ctx context.Context, run *runner, name nelm.Sta
 	if len(parts) == 0 && len(entries) == 0 {
 		return nil
 	}
-	st, err := s.planStage(ctx, run.id, name, parts, entries, false)
+	st, err := s.planStage(ctx, run.id, name, parts, entries)
 	if err != nil {
 		return err
 	}

@@ -3,6 +3,7 @@ package release
 import (
 	"context"
 	"encoding/json"
+	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 
@@ -40,16 +41,23 @@ func (u *upgrade) unsigned(ctx context.Context) (due bool, err error) {
 }
 
 // lists reports whether a revision has exactly the objects and hooks that this program
-// would record for the request.
+// would record for the request. Tests don't count, because they never run.
 func (u *upgrade) lists(r *Revision) (bool, error) {
 	stored := &helmrelease.Release{}
 	if err := helm.Decode(r.stored.Object, stored, maxUnsignedBytes); err != nil {
 		return false, err
 	}
-	desired, err := helmHooks(u.Hooks)
+	desired, err := helmHooks(withoutTests(u.Hooks))
 	if err != nil {
 		return false, err
 	}
+	stored.Hooks = slices.DeleteFunc(stored.Hooks, func(h *helmrelease.Hook) bool {
+		if h == nil {
+			return false
+		}
+		hooks, unread := chartHooks(h)
+		return unread == "" && len(withoutTests(hooks)) == 0
+	})
 	a, err := json.Marshal(desired)
 	if err != nil {
 		return false, err

@@ -25,7 +25,6 @@ const concludeTimeout = 30 * time.Second
 // the record or about objects, which it names. It can also be a *TimeoutError or the cause
 // of the end of ctx.
 func (s *Service) Upgrade(ctx context.Context, r Request) (Outcome, error) {
-	r = r.withDeletionHooks()
 	if err := r.check(); err != nil {
 		return Outcome{}, err
 	}
@@ -66,13 +65,14 @@ type upgrade struct {
 	record   *record
 	arranged arranged
 	outcome  Outcome
+	// kept and spared are the results of keepInstallOnly.
+	kept   []keptObject
+	spared []object.Object
+	// isPreview means that nothing is applied.
+	isPreview bool
 }
 
 func (u *upgrade) run(ctx context.Context) error {
-	var err error
-	if u.checksum, err = u.Checksum(); err != nil {
-		return err
-	}
 	if err := u.read(ctx); err != nil {
 		return err
 	}
@@ -81,16 +81,21 @@ func (u *upgrade) run(ctx context.Context) error {
 			return err
 		}
 	}
-	due, err := u.decide(ctx, u.last())
+	due, err := u.decide(ctx)
 	if err == nil && !due {
 		due, err = u.unsigned(ctx)
 	}
 	if err != nil || !due {
+		u.warn(u.arranged.warnings)
 		return err
 	}
 	if err := u.load(ctx); err != nil {
 		return err
 	}
+	if err := u.prepare(ctx, u.nextMode()); err != nil {
+		return err
+	}
+	u.outcome.Expected = u.arranged.expected()
 	stages, err := u.plan(ctx)
 	if err != nil {
 		return err
@@ -141,28 +146,40 @@ func (u *upgrade) finishUninstall(ctx context.Context) error {
 	return u.read(ctx)
 }
 
-// decide determines whether an upgrade is necessary. It examines the rendered objects only
-// if the decision needs them.
-func (u *upgrade) decide(ctx context.Context, last *Revision) (bool, error) {
-	decision := Decide(last, u.checksum, u.Maintenance)
-	defer func() { u.outcome.Why = decision.Why }()
-	if !decision.Upgrade && !decision.Look {
-		return false, nil // in maintenance, no objects are expected
+// decide determines whether an upgrade is necessary.
+func (u *upgrade) decide(ctx context.Context) (due bool, err error) {
+	isUnchanged := false
+	if last := u.last(); last.Deployed() && last.Checksum != "" {
+		if isUnchanged, err = u.isUnchanged(ctx, last); err != nil {
+			return false, err
+		}
 	}
-	var err error
-	if u.arranged, err = u.arrange(ctx, u.id, u.Objects, u.Hooks); err != nil {
-		return false, err
-	}
-	u.warn(u.arranged.warnings)
-	u.outcome.Expected = u.arranged.expected()
+	decision := Decide(u.last(), isUnchanged, u.Maintenance)
 	if decision.Look {
+		if u.arranged, err = u.arrange(ctx, u.id, u.Objects, u.Hooks); err != nil {
+			return false, err
+		}
+		u.outcome.Expected = append(u.arranged.expected(), u.last().listKept()...)
 		missing, err := drift.Absent(ctx, u.Cluster, u.Instance, u.outcome.Expected)
 		if err != nil {
 			return false, fmt.Errorf("look for missing objects: %w", err)
 		}
 		decision = decision.Looked(missing)
 	}
+	u.outcome.Why = decision.Why
 	return decision.Upgrade, nil
+}
+
+// prepare renders and arranges the objects to plan. The record must be loaded.
+func (u *upgrade) prepare(ctx context.Context, m Mode) (err error) {
+	if err := u.useMode(ctx, m); err != nil {
+		return err
+	}
+	if u.arranged, err = u.arrange(ctx, u.id, u.Objects, u.Hooks); err != nil {
+		return err
+	}
+	u.warn(u.arranged.warnings)
+	return u.keepInstallOnly(ctx)
 }
 
 // action returns Install until a revision has been deployed, then Upgrade.
@@ -173,6 +190,12 @@ func (u *upgrade) action() nelm.Action {
 		return nelm.Upgrade
 	}
 	return nelm.Install
+}
+
+// endsMaintenance reports whether people were allowed to change the objects until now. A preview
+// during maintenance shows what its end would change.
+func (u *upgrade) endsMaintenance() bool {
+	return (!u.Maintenance || u.isPreview) && slices.ContainsFunc(since(u.record.revisions), func(r *Revision) bool { return r.Maintenance })
 }
 
 // plan plans all stages. It finds all problems that can be known before anything is
@@ -200,6 +223,9 @@ func (u *upgrade) eachStage(ctx context.Context, conclude func(st *stage, faults
 	for _, name := range nelm.Stages() {
 		parts := u.arranged.at(u.action(), name)
 		desired, elsewhere := map[object.Ref]bool{}, u.arranged.hooks()
+		for _, o := range u.spared {
+			elsewhere[object.Ref{Kind: o.Ref().Kind, Namespace: u.Namespace, Name: o.Name()}] = true
+		}
 		for _, other := range nelm.Stages() {
 			for _, p := range u.arranged.at(u.action(), other) {
 				if other == name {
@@ -216,7 +242,7 @@ func (u *upgrade) eachStage(ctx context.Context, conclude func(st *stage, faults
 		if len(parts) == 0 && len(entries) == 0 {
 			continue
 		}
-		st, faults, err := u.compareStage(ctx, u.id, name, parts, entries, requireAllReady)
+		st, faults, err := u.compareStage(ctx, u.id, stage{name: name, requireAllReady: requireAllReady, removesAdded: u.endsMaintenance()}, parts, entries)
 		if err == nil {
 			err = conclude(st, faults)
 		}
@@ -252,7 +278,11 @@ func (u *upgrade) perform(ctx context.Context, stages []*stage) error {
 	u.outcome.Warnings = run.warnings
 	after, cancel := context.WithTimeout(context.WithoutCancel(ctx), concludeTimeout)
 	defer cancel()
-	err = errors.Join(failed, u.conclude(after, revision, failed))
+	if failed != nil && run.isPastMain {
+		revision.rendering.Applied = true
+		err = revision.rendering.writeTo(revision.stored) // conclude stores it
+	}
+	err = errors.Join(failed, err, u.conclude(after, revision, failed))
 	u.outcome.Tracking = run.tracking.end(err == nil)
 	if run.tracking.panicked != nil {
 		u.outcome.Warnings = append(u.outcome.Warnings, fmt.Sprintf("the progress listener panicked and got no further reports: %s", mask.PanicText(run.tracking.panicked)))
@@ -267,7 +297,7 @@ func (u *upgrade) begin(ctx context.Context) (*Revision, error) {
 	revision := &Revision{
 		Namespace: u.Namespace, Name: u.id.name, Number: 1, Status: common.StatusPendingInstall, Description: "Initial install underway",
 		Package: u.Package, Version: u.Version, Checksum: u.checksum, Maintenance: u.Maintenance, First: now, Last: now,
-		Objects: u.recorded(u.arranged, u.action()), Hooks: u.Hooks,
+		Objects: append(u.recorded(u.arranged, u.action()), u.spared...), Hooks: u.Hooks, rendering: rendering{Mode: u.outcome.Mode, Kept: u.kept},
 	}
 	if len(u.HookValues) <= mostHookValues {
 		revision.hookValues = u.HookValues

@@ -62,6 +62,7 @@ func TestRoots(t *testing.T) {
 		Capabilities: chart.Capabilities{KubeVersion: "v1.36.3"},
 		Registry:     Registry{Repository: "registry.example/apps/", Login: "me", Password: "hunter2-hunter2", Scheme: "http", CA: "PEM"},
 		Revision:     2,
+		Upgrade:      true,
 	})
 	require.Len(t, result.Objects, 1, "files in crds/ and hooks/ aren't rendered")
 	auth := base64.StdEncoding.EncodeToString([]byte("me:hunter2-hunter2"))

@@ -42,8 +42,10 @@ type Request struct {
 	// Kinds reports which kinds are cluster-scoped. An application can't create or read their
 	// objects. Nil knows no kinds.
 	Kinds confine.Kinds
-	// Revision is the number of the release, from 1. Any later revision is an upgrade.
+	// Revision is the number of the release, from 1. Upgrade sets .Release.IsUpgrade instead of
+	// .Release.IsInstall.
 	Revision int
+	Upgrade  bool
 	// Maintenance adds the label that allows users to change objects manually.
 	Maintenance bool
 	// Sizes are spec.resourceRequests.

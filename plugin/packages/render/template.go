@@ -128,7 +128,7 @@ func (t *Template) render(ctx context.Context, r Request) (*Result, error) {
 	}
 	rendered, err := engine(ctx, made, chart.Request{
 		Release: chart.Release{
-			Name: r.Instance.String(), Namespace: r.Instance.Namespace, Revision: r.Revision, Upgrade: r.Revision > 1,
+			Name: r.Instance.String(), Namespace: r.Instance.Namespace, Revision: r.Revision, Upgrade: r.Upgrade,
 		},
 		Values: withoutEmptySections(made, chart.Numbers(r.Values)), Capabilities: r.Capabilities, Roots: roots, Lookup: r.lookup,
 		SkipCRDs: true, LongNames: true, DebugFunctions: true, Debug: r.Debug,

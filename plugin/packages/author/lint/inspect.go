@@ -28,6 +28,8 @@ type Inspection struct {
 	Findings []yamlio.Finding
 	// Settings are the user's settings. If they are nil, example settings are used.
 	Settings map[string]any
+	// Format is their settingsVersion. 0 is the latest.
+	Format int
 	// Loader reads the configuration of the hooks.
 	Loader hook.Loader
 	// Request has the instance and the platform for rendering.
@@ -45,7 +47,7 @@ type Inspection struct {
 // returns an error only if the context ends.
 func Inspect(ctx context.Context, b *bundle.Bundle, in Inspection) (*report.Findings, error) {
 	i := &inspector{in: in, found: slices.Clone(in.ConfigFindings), looked: &Package{
-		Files: b.FS, Instance: in.Request.Instance.Name, Kinds: in.Request.Kinds,
+		Files: b.FS, Instance: in.Request.Instance.Name, Kinds: in.Request.Kinds, Conversions: b.Conversions,
 		UncompiledHooks: b.UncompiledHooks(), Config: in.Config,
 	}}
 	if in.Placeholders {
@@ -94,7 +96,7 @@ func convertFinding(f yamlio.Finding, severity report.Severity, rule string) rep
 
 // render computes settings and values, and renders the objects.
 func (i *inspector) render(ctx context.Context, b *bundle.Bundle) {
-	p, findings, err := render.Prepare(ctx, b, render.Inputs{Settings: i.in.Settings, Complete: true})
+	p, findings, err := render.Prepare(ctx, b, render.Inputs{Settings: i.in.Settings, Format: i.in.Format, Complete: true})
 	i.ofFiles(findings, "schema")
 	if bundle.AsError(findings) != nil {
 		return // the error has the same findings

@@ -4,6 +4,7 @@ import (
 	"io/fs"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/confine"
@@ -26,6 +27,7 @@ type Package struct {
 	// SettingsProperties lists the properties at the top of the settings schema.
 	SettingsProperties []string
 	Schemas            schema.Set
+	Conversions        []bundle.Conversion
 	// Hooks are the hooks that could be loaded.
 	Hooks []*hook.Hook
 	// Kinds reports the scope of a kind, if it is known.
@@ -75,6 +77,7 @@ func rules() []rule {
 		{name: "endpoint", setting: "templates.endpoint", check: endpoint},
 		{name: "tpl-settings", setting: "templates.tpl-settings", lines: tplSettings},
 		{name: "undeclared-value", setting: "templates.undeclared-value", lines: undeclaredValues},
+		{name: "conversions", setting: "openapi.conversions", check: conversions},
 		{name: "null", setting: "templates.null", check: nulls},
 		{name: "blind-hook", setting: "hooks.blind-hook", check: blindHooks},
 	}

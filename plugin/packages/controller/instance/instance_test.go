@@ -244,13 +244,10 @@ func TestHooksChangeValues(t *testing.T) {
 	configure(t, i, map[string]any{"replicas": int64(3)})
 	assert.Equal(t, map[string]any{"replicas": int64(3), "internal": map[string]any{"count": int64(5)}}, i.Values())
 
-	digest, err := i.Digest()
-	require.NoError(t, err)
+	unchanged := i.Values()
 	_, err = run(i.Stage(binding.AfterHelm)[0])
 	require.ErrorContains(t, err, "count", "the schema allows at most 9")
-	now, err := i.Digest()
-	require.NoError(t, err)
-	assert.Equal(t, digest, now)
+	assert.Equal(t, unchanged, i.Values())
 
 	nearly := hook.Pending{Hook: i.Hooks().Find("hooks/nearly.sh"), Triggers: []hook.Trigger{hook.Scheduled("s")}}
 	assert.Equal(t, "side", Queue(nearly))

@@ -8,7 +8,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render/values"
 )
 
 // Render renders the templates with the current settings and values. It fills in Instance,
@@ -58,6 +57,3 @@ func IsInvalid(err error) bool {
 	var large *LargeError
 	return errors.As(err, &invalid) || errors.As(err, &refused) || errors.As(err, &large)
 }
-
-// Digest returns a digest of the current values.
-func (i *Instance) Digest() (string, error) { return values.Digest(i.Values()) }

@@ -13,6 +13,8 @@ type Desired struct {
 	// that determines its content, such as the address and credentials of the repository.
 	Repository, Package, Version string
 	Source                       string
+	// Edit changes when the user edits the files of the version.
+	Edit string
 	// Settings are spec.settings without defaults.
 	Settings map[string]any
 	Format   int
@@ -21,16 +23,6 @@ type Desired struct {
 	// them.
 	Maintenance bool
 }
-
-// Kind is the operation that a change needs.
-type Kind string
-
-// The kinds, from the smallest to the largest operation.
-const (
-	Nothing     Kind = "nothing"
-	Reconfigure Kind = "reconfigure"
-	Replace     Kind = "update"
-)
 
 // Trigger is the reason for a reconciliation.
 type Trigger string
@@ -46,38 +38,26 @@ const (
 	DesiredChanged     Trigger = "DesiredStateChanged"
 )
 
-// Decision is an operation with its reasons.
-type Decision struct {
-	Kind     Kind
-	Triggers []Trigger
-}
-
-// Decide compares the previous desired state with the current one. before is nil for a new
+// Decide returns the events that a change of the desired state causes. before is nil for a new
 // application.
-func Decide(before *Desired, now Desired) Decision {
+func Decide(before *Desired, now Desired) []Occurrence {
 	if before == nil {
-		return Decision{Replace, []Trigger{DesiredChanged}}
+		return []Occurrence{{NewVersion, string(DesiredChanged)}}
 	}
-	d := Decision{Kind: Nothing}
-	add := func(kind Kind, trigger Trigger) {
-		if d.Kind != Replace {
-			d.Kind = kind
-		}
-		d.Triggers = append(d.Triggers, trigger)
+	if before.Repository != now.Repository || before.Package != now.Package || before.Version != now.Version || before.Edit != now.Edit {
+		return []Occurrence{{NewVersion, string(VersionChanged)}}
 	}
-	if before.Repository != now.Repository || before.Package != now.Package || before.Version != now.Version {
-		add(Replace, VersionChanged)
-	}
+	var all []Occurrence
 	if before.Source != now.Source {
-		add(Replace, DesiredChanged)
+		all = append(all, Occurrence{NewSource, string(DesiredChanged)})
 	}
-	if !object.Equal(orEmpty(before.Settings), orEmpty(now.Settings)) || before.Format != now.Format || !reflect.DeepEqual(before.Sizes, now.Sizes) {
-		add(Reconfigure, SettingsChanged)
+	switch {
+	case !object.Equal(orEmpty(before.Settings), orEmpty(now.Settings)) || before.Format != now.Format || !reflect.DeepEqual(before.Sizes, now.Sizes):
+		all = append(all, Occurrence{NewSpec, string(SettingsChanged)})
+	case before.Maintenance != now.Maintenance:
+		all = append(all, Occurrence{NewSpec, string(MaintenanceChanged)})
 	}
-	if before.Maintenance != now.Maintenance {
-		add(Reconfigure, MaintenanceChanged)
-	}
-	return d
+	return all
 }
 
 // orEmpty makes nil settings equal to {}.

@@ -16,30 +16,33 @@ func TestDecide(t *testing.T) {
 	}
 	for name, tt := range map[string]struct {
 		change func(d *Desired)
-		want   Decision
+		want   []Event
 	}{
-		"no change":                  {func(*Desired) {}, Decision{Kind: Nothing}},
-		"equal settings":             {func(d *Desired) { d.Settings = map[string]any{"replicas": int64(2)} }, Decision{Kind: Nothing}},
-		"settings":                   {func(d *Desired) { d.Settings["replicas"] = int64(3) }, Decision{Reconfigure, []Trigger{SettingsChanged}}},
-		"no settings":                {func(d *Desired) { d.Settings = nil }, Decision{Reconfigure, []Trigger{SettingsChanged}}},
-		"maintenance":                {func(d *Desired) { d.Maintenance = true }, Decision{Reconfigure, []Trigger{MaintenanceChanged}}},
-		"version":                    {func(d *Desired) { d.Version = "v1.1.0" }, Decision{Replace, []Trigger{VersionChanged}}},
-		"another package":            {func(d *Desired) { d.Package = "shop" }, Decision{Replace, []Trigger{VersionChanged}}},
-		"another repository":         {func(d *Desired) { d.Repository = "other" }, Decision{Replace, []Trigger{VersionChanged}}},
-		"another repository address": {func(d *Desired) { d.Source = "http" }, Decision{Replace, []Trigger{DesiredChanged}}},
-		"version and settings": {
-			func(d *Desired) { d.Version = "v1.1.0"; d.Settings = nil; d.Maintenance = true },
-			Decision{Replace, []Trigger{VersionChanged, SettingsChanged, MaintenanceChanged}},
-		},
+		"no change":                  {func(*Desired) {}, nil},
+		"equal settings":             {func(d *Desired) { d.Settings = map[string]any{"replicas": int64(2)} }, nil},
+		"settings":                   {func(d *Desired) { d.Settings["replicas"] = int64(3) }, []Event{NewSpec}},
+		"no settings":                {func(d *Desired) { d.Settings = nil }, []Event{NewSpec}},
+		"maintenance":                {func(d *Desired) { d.Maintenance = true }, []Event{NewSpec}},
+		"version":                    {func(d *Desired) { d.Version = "v1.1.0" }, []Event{NewVersion}},
+		"edited files":               {func(d *Desired) { d.Edit = "2" }, []Event{NewVersion}},
+		"another package":            {func(d *Desired) { d.Package = "shop" }, []Event{NewVersion}},
+		"another repository":         {func(d *Desired) { d.Repository = "other" }, []Event{NewVersion}},
+		"another repository address": {func(d *Desired) { d.Source = "http" }, []Event{NewSource}},
+		"address and settings":       {func(d *Desired) { d.Source, d.Settings = "http", nil }, []Event{NewSource, NewSpec}},
+		"version and settings":       {func(d *Desired) { d.Version, d.Settings = "v1.1.0", nil }, []Event{NewVersion}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			before, now := base(), base()
 			tt.change(&now)
-			assert.Equal(t, tt.want, Decide(&before, now))
+			var got []Event
+			for _, o := range Decide(&before, now) {
+				got = append(got, o.Event)
+			}
+			assert.Equal(t, tt.want, got)
 		})
 	}
-	assert.Equal(t, Decision{Replace, []Trigger{DesiredChanged}}, Decide(nil, base()), "a new application")
-	assert.Equal(t, Nothing, Decide(&Desired{}, Desired{Settings: map[string]any{}}).Kind)
+	assert.Equal(t, []Occurrence{{NewVersion, string(DesiredChanged)}}, Decide(nil, base()), "a new application")
+	assert.Empty(t, Decide(&Desired{}, Desired{Settings: map[string]any{}}))
 }
 
 // TestCancellationsNameTheirCause: errors.Is also matches them with context.Canceled.

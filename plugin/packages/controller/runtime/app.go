@@ -1,17 +1,31 @@
 package runtime
 
 import (
+	"context"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/instance"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/lifecycle"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render/values"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
 
-// app is the state of one application. Runtime.mu protects it. Only tasks in the
-// application's queue change fields other than desired.
+// app is the state of one application. Runtime.mu protects it.
 type app struct {
 	name, namespace, instance string
 	operations                lifecycle.Operations
+	// machine decides what each event causes. stopTimer stops the timer of its state.
+	machine   lifecycle.Machine
+	stopTimer func()
+	// releaseLock is held by the task that may write the release.
+	releaseLock chan struct{}
+	// changedBy is the hook that last changed the values outside a run.
+	changedBy string
+	// mode is the mode in which the last apply has rendered the templates.
+	mode release.Mode
+	// isSubmitted reports whether Update was called.
+	isSubmitted bool
 
 	desired Desired
 	// dir is the directory of the desired version's bundle, or "" before Download.
@@ -56,11 +70,24 @@ const (
 )
 
 func newApp(d Desired) *app {
-	return &app{name: d.InstanceName(), namespace: d.Namespace, instance: d.Name, desired: d}
+	return &app{name: d.InstanceName(), namespace: d.Namespace, instance: d.Name, desired: d, stopTimer: func() {}, releaseLock: make(chan struct{}, 1)}
+}
+
+// lockRelease calls do while no other task writes the release.
+func (a *app) lockRelease(ctx context.Context, do func() error) error {
+	select {
+	case a.releaseLock <- struct{}{}:
+		defer func() { <-a.releaseLock }()
+		return do()
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
 }
 
 // view is a snapshot of an application's state at the start of a task.
 type view struct {
+	state   lifecycle.State
+	mode    release.Mode
 	desired Desired
 	dir     string
 	loaded  *instance.Instance
@@ -82,12 +109,18 @@ func (r *Runtime) view(a *app) view {
 		applied, version = a.desired.Applied, a.desired.AppliedVersion
 	}
 	return view{
+		state: a.machine.State(), mode: a.mode,
 		desired: a.desired, dir: a.dir, loaded: a.loaded, monitor: a.monitor, armed: a.armed, stopped: a.stopped, taken: a.taken,
 		change: values.Change{
 			Applied: applied, NewVersion: version != "" && version != a.desired.Version, Format: a.desired.Format, AppliedFormat: a.desired.AppliedFormat,
 		},
 		before: a.ran || version != "",
 	}
+}
+
+// isChanged reports whether the version or the settings differ from those of the last apply.
+func (v view) isChanged() bool {
+	return v.change.NewVersion || v.change.Applied != nil && v.loaded != nil && !object.Equal(v.change.Applied, v.loaded.Settings())
 }
 
 // set changes the state of an application under the lock.

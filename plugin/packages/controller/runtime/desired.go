@@ -49,7 +49,7 @@ func (d Desired) InstanceName() string { return api.InstanceName(d.Namespace, d.
 // lifecycleFields returns the fields that lifecycle.Decide compares.
 func (d Desired) lifecycleFields() lifecycle.Desired {
 	return lifecycle.Desired{
-		Repository: d.Repository, Package: d.Package, Version: d.Version, Source: d.source() + d.Edit,
+		Repository: d.Repository, Package: d.Package, Version: d.Version, Source: d.source(), Edit: d.Edit,
 		Settings: d.Settings, Format: d.Format, Sizes: d.Sizes, Maintenance: d.Maintenance,
 	}
 }

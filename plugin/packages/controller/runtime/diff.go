@@ -1,22 +1,24 @@
 package runtime
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/instance"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
 // Diff returns what an apply would change in the objects of an application, optionally with
 // another version or other settings. It writes nothing and runs no hooks.
-func (r *Runtime) Diff(ctx context.Context, name string, w debug.Wanted) (debug.Comparison, error) {
+func (r *Runtime) Diff(ctx context.Context, name string, w debug.Wanted) (_ debug.Comparison, err error) {
 	v, ok := r.find(name)
 	if !ok {
 		return debug.Comparison{}, debug.ErrNotLoaded
@@ -24,94 +26,92 @@ func (r *Runtime) Diff(ctx context.Context, name string, w debug.Wanted) (debug.
 	if w.Version == "" {
 		w.Version = v.desired.Version
 	}
-	seen, notes, err := r.look(ctx, v, w)
+	look, done, err := r.previewFunc(ctx, v, w)
 	if err != nil {
-		return newComparison(seen, nil), err
+		return debug.Comparison{}, err
 	}
-	if seen.Result == nil {
-		return debug.Comparison{}, render.ErrNoChart
-	}
-	p, err := r.Releases.Preview(ctx, release.Request{
-		Namespace: v.desired.Namespace, Instance: v.desired.Name, Package: v.desired.Package, Version: w.Version,
-		Objects: seen.Result.Objects, Hooks: seen.Result.Hooks, Maintenance: v.desired.Maintenance,
+	defer func() { err = errors.Join(err, done()) }()
+	var c debug.Comparison
+	var seen *instance.Preview
+	var unrendered error
+	c.Plan, err = r.Releases.Preview(ctx, release.Request{
+		Namespace: v.desired.Namespace, Instance: v.desired.Name, Package: v.desired.Package, Version: w.Version, Maintenance: v.desired.Maintenance,
+		IsChanged: v.isChanged() || w.Version != v.desired.Version || w.Settings != nil && !object.Equal(w.Settings, v.desired.Settings),
+		Render: func(ctx context.Context, mode release.Mode) ([]object.Object, []helm.Hook, error) {
+			one, err := look(ctx, mode)
+			if one != nil {
+				c.Secrets = append(c.Secrets, mask.AsSecret(one.Secrets))
+			}
+			if err == nil && one.Result == nil {
+				err = render.ErrNoChart
+			}
+			if unrendered = err; err != nil {
+				return nil, nil, err
+			}
+			seen, c.Secrets = one, append(c.Secrets, mask.AsSecret(one.Result.Secrets))
+			return one.Result.Objects, one.Result.Hooks, nil
+		},
 	})
 	if err != nil {
-		return newComparison(seen, nil), err
+		return c, cmp.Or(unrendered, err)
 	}
+	p := c.Plan
 	for _, warning := range seen.Result.Warnings {
 		p.Warnings = append(p.Warnings, warning.String())
 	}
 	if d := r.Requirements(name, seen.Definition.Requirements); !d.Enabled() {
 		p.Warnings = append(p.Warnings, fmt.Sprintf("the requirements of %s are not met, so these changes won't be applied: %s", w.Version, d.Message))
 	}
-	p.Notes = append(p.Notes, notes...)
-	return newComparison(seen, p), nil
+	p.Notes = append(p.Notes, hookNotes(seen, v, w)...)
+	return c, nil
 }
 
-// newComparison adds the secrets to mask.
-func newComparison(seen *instance.Preview, p *plan.Plan) debug.Comparison {
-	c := debug.Comparison{Plan: p}
-	if seen != nil {
-		c.Secrets = append(c.Secrets, mask.AsSecret(seen.Secrets))
-	}
-	if p != nil {
-		c.Secrets = append(c.Secrets, mask.AsSecret(seen.Result.Secrets))
-	}
-	return c
-}
+// previewer renders the requested version and settings in a mode.
+type previewer func(context.Context, release.Mode) (*instance.Preview, error)
 
-// look renders the requested version and settings. The notes say what hooks may still
-// change.
-func (r *Runtime) look(ctx context.Context, v view, w debug.Wanted) (*instance.Preview, []string, error) {
-	same := w.Version == v.desired.Version
+// previewFunc returns the previewer for a request. It downloads another version once, and done
+// deletes it.
+func (r *Runtime) previewFunc(ctx context.Context, v view, w debug.Wanted) (_ previewer, done func() error, _ error) {
+	done = func() error { return nil }
+	isSame, look := w.Version == v.desired.Version, v.loaded.Look
 	switch {
-	case same && v.loaded == nil:
+	case isSame && v.loaded == nil:
 		return nil, nil, debug.ErrNotLoaded
-	case same && w.Settings == nil:
-		result, err := r.renderCurrent(ctx, v)
-		if errors.Is(err, render.ErrNoChart) {
-			err = nil
+	case isSame && w.Settings == nil:
+		return func(ctx context.Context, mode release.Mode) (*instance.Preview, error) {
+			result, err := r.renderCurrent(ctx, v, mode)
+			return &instance.Preview{Definition: v.loaded.Definition(), Result: result}, err
+		}, done, nil
+	case !isSame:
+		p, err := r.Bundles.Bundle(ctx, v.desired.Registry, v.desired.Package, w.Version)
+		if err != nil {
+			return nil, nil, fmt.Errorf("fetch %s of %s: %w", w.Version, v.desired.Package, err)
 		}
-		return &instance.Preview{Definition: v.loaded.Definition(), Result: result}, nil, err
-	}
-	request, err := r.renderRequest(ctx, v)
-	if err != nil {
-		return nil, nil, err
+		if name := p.Definition.Name; name != v.desired.Package {
+			return nil, nil, errors.Join(fmt.Errorf("package.yaml of %s: name: wanted %s, found %s", w.Version, v.desired.Package, name), p.Close())
+		}
+		done = p.Close
+		look = func(ctx context.Context, w instance.Wanted) (*instance.Preview, error) {
+			return instance.Look(ctx, p, w)
+		}
 	}
 	wanted := instance.Wanted{
-		Namespace: v.desired.Namespace, Name: v.desired.Name, Version: w.Version, Settings: w.Settings,
-		Change: v.change, Render: request, Former: v.loaded,
+		Namespace: v.desired.Namespace, Name: v.desired.Name, Version: w.Version, Settings: w.Settings, Change: v.change, Former: v.loaded,
 	}
-	wanted.Change.NewVersion = wanted.Change.NewVersion || !same
+	wanted.Change.NewVersion = wanted.Change.NewVersion || !isSame
 	if w.Settings == nil {
 		wanted.Settings = v.desired.Settings
 	}
-	if same {
-		seen, err := v.loaded.Look(ctx, wanted)
-		return seen, hookNotes(seen, v, w), err
-	}
-	seen, err := r.lookAt(ctx, v, wanted)
-	return seen, hookNotes(seen, v, w), err
-}
-
-// lookAt downloads another version and previews it.
-func (r *Runtime) lookAt(ctx context.Context, v view, w instance.Wanted) (_ *instance.Preview, err error) {
-	p, err := r.Bundles.Bundle(ctx, v.desired.Registry, v.desired.Package, w.Version)
-	if err != nil {
-		return nil, fmt.Errorf("fetch %s of %s: %w", w.Version, v.desired.Package, err)
-	}
-	defer func() { err = errors.Join(err, p.Close()) }()
-	if name := p.Definition.Name; name != v.desired.Package {
-		return nil, fmt.Errorf("package.yaml of %s: name: wanted %s, found %s", w.Version, v.desired.Package, name)
-	}
-	return instance.Look(ctx, p, w)
+	return func(ctx context.Context, mode release.Mode) (_ *instance.Preview, err error) {
+		if wanted.Render, err = r.renderRequest(ctx, v, mode); err != nil {
+			return nil, err
+		}
+		return look(ctx, wanted)
+	}, done, nil
 }
 
 // hookNotes returns notes about values that hooks may still change.
 func hookNotes(seen *instance.Preview, v view, w debug.Wanted) []string {
-	if seen == nil {
-		return nil
-	}
 	var notes []string
 	if len(seen.Programs) > 0 {
 		notes = append(notes, "this diff doesn't run hooks, so their values may be missing or outdated: "+strings.Join(seen.Programs, ", "))

@@ -3,21 +3,22 @@
 //
 // # Flow
 //
-//	Update(Desired) ──lifecycle.Decide──► [Disable] ─ Download ─ Load ──► schedule.Put
-//	                                                                         │ Run
-//	values changed by hooks, drift, settings ──schedule.Again────────────────┤
-//	                                                                         ▼
-//	                                          Configure ─ Enable ─ Run ──► schedule.Complete
-//	schedule.TakeAway ──► Disable                      (suspension)
-//	Remove ──► Disable ─ Purge ─ Undeploy              (loaded)
-//	           Uninstall ─ Undeploy                    (not loaded)
+//	Update, Remove, the scheduler, hooks, drift, tasks ──events──► lifecycle.Machine ──► actions
+//
+//	Load      [Disable] ─ Download ─ Load ──► schedule.Put
+//	Run       Configure ─ Enable ─ Run
+//	Restore   Restore                        (in a sub-queue, while no run can succeed)
+//	Suspend   Disable
+//	Remove    Disable ─ Purge ─ Undeploy     (loaded)
+//	          Uninstall ─ Undeploy           (not loaded)
 //
 // Each step is a task in the application's queue (package queue) and has its own file.
 // Tasks use other packages only through the small interfaces in parts.go. Results are
 // reported to status.Store.
 //
 //	app.go       state of one application
-//	events.go    turns decisions of the scheduler into tasks
+//	rules.go     passes events to the rules of package lifecycle, and performs their actions
+//	events.go    the tasks of each action, and the decisions of the scheduler
 //	task.go      code that all tasks share
 //	hooks.go     runs hooks for events and schedules
 //	disk.go      stores bundles, cleans up after killed processes

@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/schedule"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook/live"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/render"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 )
@@ -146,13 +147,13 @@ func (r *Runtime) Snapshots(name string) map[string]map[string]live.State {
 	return none
 }
 
-// Render renders the templates of an application with its current values.
+// Render renders the templates of an application with its current values, in the mode of its last apply.
 func (r *Runtime) Render(ctx context.Context, name string) (*render.Result, error) {
 	v, ok := r.find(name)
 	if !ok || v.loaded == nil {
 		return nil, debug.ErrNotLoaded
 	}
-	return r.renderCurrent(ctx, v)
+	return r.renderCurrent(ctx, v, v.mode)
 }
 
 // Hide returns the secrets to mask for an application.
@@ -187,6 +188,6 @@ func (r *Runtime) Scheduler() schedule.Dump {
 
 // Platform returns the values that templates see as .Platform.
 func (r *Runtime) Platform(ctx context.Context) (map[string]any, error) {
-	request, err := r.renderRequest(ctx, view{})
+	request, err := r.renderRequest(ctx, view{}, release.Mode{})
 	return request.PlatformValues(), err
 }

@@ -22,10 +22,13 @@ func (r *Runtime) dispatch(events []schedule.Event) {
 		switch e.Kind {
 		case schedule.Decided:
 			r.reportDecision(a, e.Decision)
+			if !e.Decision.Enabled() && e.Decision.Unchecked {
+				r.handle(a, lifecycle.VersionWaits, "")
+			}
 		case schedule.Run:
-			r.reconcile(a, e.Reason)
+			r.handle(a, lifecycle.RequirementsMet, e.Reason)
 		case schedule.TakeAway:
-			r.suspend(a)
+			r.handle(a, lifecycle.RequirementsUnmet, "")
 		}
 	}
 }
@@ -52,46 +55,39 @@ func runConditions() []status.Type {
 
 // replace starts an update to another bundle. The hooks of the previous package are
 // stopped. Its objects stay.
-func (r *Runtime) replace(a *app) {
+func (r *Runtime) replace(a *app, reason string) {
 	ctx, ok := a.operations.Update(r.ctx)
 	if !ok {
 		return
 	}
+	r.Log.Info("update", "application", a.name, "version", a.desired.Version, "because", []string{reason})
 	r.dispatch(r.scheduler.Remove(a.name))
 	r.Store.SetVersion(a.name, a.desired.Version)
-	r.Store.Forget(a.name, append(runConditions(), status.ReadyOnFilesystem, status.Loaded)...)
+	r.Store.Forget(a.name, status.Configured, status.HooksProcessed, status.IsReady, status.ReadyOnFilesystem, status.Loaded)
+	if !r.hasApplyError(a) {
+		r.Store.Forget(a.name, status.ManifestsApplied)
+	}
 	if a.loaded != nil {
 		r.add(ctx, a, r.disable(a, true))
 	}
 	r.add(ctx, a, r.download(a))
-	r.add(ctx, a, r.load(a, true))
+	t := r.load(a, true)
+	t.done = func() { r.ifCurrent(ctx, func() { r.schedule(a) }) }
+	r.add(ctx, a, t)
 }
 
-// again runs a scheduled application once more. An application that isn't scheduled reads the
-// change once it is scheduled.
-func (r *Runtime) again(a *app, trigger lifecycle.Trigger) {
-	if events, ok := r.scheduler.Again(a.name, string(trigger)); ok {
-		r.dispatch(events)
-	}
-}
-
-// Again runs an application once more.
-func (r *Runtime) Again(name string, trigger lifecycle.Trigger) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if a, ok := r.apps[name]; ok {
-		r.again(a, trigger)
-	}
-}
-
-// ReportMissing reports missing objects of an application and starts a run that restores them.
+// ReportMissing reports missing objects of an application, so that they are restored.
 func (r *Runtime) ReportMissing(name string, refs []object.Ref) {
 	names := make([]string, len(refs))
 	for i, ref := range refs {
 		names[i] = ref.String()
 	}
 	r.Log.Info("objects are missing", "application", name, "objects", names)
-	r.Again(name, lifecycle.DriftDetected)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if a, ok := r.apps[name]; ok {
+		r.handle(a, lifecycle.ObjectsMissing, string(lifecycle.DriftDetected))
+	}
 }
 
 // reconcile configures and applies the loaded package.
@@ -101,17 +97,15 @@ func (r *Runtime) reconcile(a *app, reason string) {
 		return
 	}
 	r.Log.Info("reconciliation", "application", a.name, "because", reason)
+	r.scheduler.Again(a.name, reason)
 	if a.stale {
 		r.add(ctx, a, r.load(a, false))
 	}
 	r.add(ctx, a, r.configure(a))
 	r.add(ctx, a, r.enable(a))
 	t := r.run(a)
-	t.done = func() {
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		r.dispatch(r.scheduler.Complete(a.name))
-	}
+	t.begin = func() { r.report(ctx, a, lifecycle.ApplyStarted) }
+	t.done = func() { r.report(ctx, a, lifecycle.RunSucceeded) }
 	r.add(ctx, a, t)
 }
 
@@ -125,6 +119,20 @@ func (r *Runtime) suspend(a *app) {
 	t := r.disable(a, false)
 	t.done = func() { r.set(func() { a.stale = true }) }
 	r.add(ctx, a, t)
+}
+
+// remove starts to uninstall a deleted application. If this process hasn't loaded the package yet,
+// it tries that first.
+func (r *Runtime) remove(a *app) {
+	ctx, _ := a.operations.Remove(r.ctx)
+	r.Log.Info("removal", "application", a.name)
+	r.Store.Forget(a.name, append(runConditions(), status.Pending, status.RequirementsMet, status.ReadyOnFilesystem, status.Loaded)...)
+	r.dispatch(r.scheduler.Remove(a.name))
+	if !a.isSubmitted && a.desired.Package != "" {
+		r.attempt(ctx, a, r.download(a))
+		r.attempt(ctx, a, r.load(a, false))
+	}
+	r.add(ctx, a, task{name: "Remove", do: func(context.Context) error { return nil }, done: func() { r.teardown(ctx, a) }})
 }
 
 // teardown uninstalls an application. Its hooks run and its orphans are deleted only if the

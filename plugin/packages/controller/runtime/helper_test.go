@@ -60,6 +60,9 @@ type world struct {
 	limit time.Duration
 	// hang is the timeout for downloads that never end. If 0, all downloads end.
 	hang time.Duration
+	// signs makes the controller sign its revisions. wrap replaces its Releases, unless it is nil.
+	signs bool
+	wrap  func(Releases) Releases
 
 	*Runtime
 	store *status.Store
@@ -133,6 +136,19 @@ func newWorld(t *testing.T) *world {
 	return w
 }
 
+// useNamespace replaces the namespace by one with a fixed name. It waits until that of an earlier
+// test is deleted.
+func (w *world) useNamespace(name string) {
+	w.t.Helper()
+	namespaces := w.mapping("v1", "Namespace")
+	require.NoError(w.t, w.client.Delete(w.t.Context(), namespaces, "", w.ns, cluster.DeleteOptions{}))
+	require.Eventually(w.t, func() bool {
+		_, err := w.client.Create(w.t.Context(), namespaces, map[string]any{"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": name}}, cluster.WriteOptions{})
+		return err == nil
+	}, patience, 200*time.Millisecond)
+	w.ns = name
+}
+
 // start starts a controller with the existing applications, and submits them.
 func (w *world) start(all ...Desired) {
 	w.t.Helper()
@@ -151,8 +167,16 @@ func (w *world) begin(all ...Desired) {
 	pool := &follow.Pool{Client: w.client}
 	workloads := &health.Monitor{Pool: pool, Report: func(name string, c status.Condition) { w.store.Set(name, c) }}
 	missing := &drift.Monitor{Cluster: w.client}
+	service := &release.Service{Cluster: w.client, Limit: w.limit}
+	if w.signs {
+		service.KeyNamespace = w.ns
+	}
+	var releases Releases = service
+	if w.wrap != nil {
+		releases = w.wrap(service)
+	}
 	r, err := New(Options{
-		Bundles: w, Releases: &release.Service{Cluster: w.client, Limit: w.limit}, Drift: missing,
+		Bundles: w, Releases: releases, Drift: missing,
 		Orphans: &orphans.Purger{Cluster: w.client, Log: log}, Health: workloads,
 		Hooks:   LiveHooks{Sink: &live.Sink{Client: w.client, Kinds: &live.Kinds{Discovery: w.client}}, Watches: pool},
 		Cluster: &LiveCluster{Client: w.client}, Store: w.store, Dir: w.dir, Namespaces: []string{w.ns}, Retry: w.retry, Log: log, Download: w.hang,
@@ -248,6 +272,11 @@ func (w *world) mapping(apiVersion, kind string) cluster.Mapping {
 // create creates objects as another user.
 func (w *world) create(text string) {
 	w.t.Helper()
+	w.createAs("another-user", text)
+}
+
+func (w *world) createAs(manager, text string) {
+	w.t.Helper()
 	set, err := yamlio.Load(strings.NewReader(text), "test.yaml")
 	require.NoError(w.t, err)
 	for _, o := range set.Objects {
@@ -256,7 +285,7 @@ func (w *world) create(text string) {
 		if m.Namespaced {
 			u.SetNamespace(w.ns)
 		}
-		_, err := w.client.Apply(w.t.Context(), m, u.Object, cluster.ApplyOptions{Manager: "another-user", Force: true})
+		_, err := w.client.Apply(w.t.Context(), m, u.Object, cluster.ApplyOptions{Manager: manager, Force: true})
 		require.NoError(w.t, err)
 	}
 }

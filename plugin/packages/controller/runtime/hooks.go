@@ -169,13 +169,16 @@ func (r *Runtime) synchronize(ctx context.Context, a *app, loaded *instance.Inst
 }
 
 // synchronization returns the task for one synchronization run.
-func (r *Runtime) synchronization(ctx context.Context, a *app, loaded *instance.Instance, s instance.Synchronization, done func(error)) queue.Task {
+func (r *Runtime) synchronization(run context.Context, a *app, loaded *instance.Instance, s instance.Synchronization, done func(error)) queue.Task {
 	return queue.Task{
-		Name: s.Hook.ID + ":Sync", Context: ctx, Done: done,
+		Name: s.Hook.ID + ":Sync", Context: run, Done: done,
 		Do: func(ctx context.Context, _ any) error {
 			changed, err := r.hookTask(ctx, a, loaded, s.Pending, status.ReasonSyncHookFailed)
 			if changed && !s.Wait { // the run that started it may have ended
-				r.Again(a.name, lifecycle.HookValuesChanged)
+				r.reportNewValues(a, s.Hook.ID)
+			}
+			if err != nil && s.Wait { // Enable keeps waiting, so its own task doesn't fail
+				r.report(run, a, lifecycle.TaskFailed)
 			}
 			return err
 		},
@@ -205,7 +208,7 @@ func (r *Runtime) triggerFunc(a *app, loaded *instance.Instance) func(hook.Pendi
 				}
 				changed, err := r.hookTask(ctx, a, loaded, p, status.ReasonEventHookFailed)
 				if changed {
-					r.Again(a.name, lifecycle.HookValuesChanged)
+					r.reportNewValues(a, p.Hook.ID)
 				}
 				return err
 			},

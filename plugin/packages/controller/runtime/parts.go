@@ -25,6 +25,7 @@ type Bundles interface {
 type Releases interface {
 	Upgrade(ctx context.Context, r release.Request) (release.Outcome, error)
 	Preview(ctx context.Context, r release.Request) (*plan.Plan, error)
+	Restore(ctx context.Context, namespace, instance string) (release.Restored, error)
 	Uninstall(ctx context.Context, namespace, instance string, waits func([]release.Waiting)) error
 	SavedValues(ctx context.Context, of release.Request) ([]byte, error)
 	Installed(ctx context.Context) ([]release.Found, error)

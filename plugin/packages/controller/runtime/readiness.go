@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/instance"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/lifecycle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/queue"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
@@ -56,7 +55,7 @@ func (r *Runtime) addReadiness(a *app, loaded *instance.Instance, call hook.Pend
 			}
 			r.storeReadiness(a, loaded, p.Hook.ID, err)
 			if changed && err == nil {
-				r.Again(a.name, lifecycle.HookValuesChanged)
+				r.reportNewValues(a, p.Hook.ID)
 			}
 			return nil
 		},

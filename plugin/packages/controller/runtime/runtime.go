@@ -102,6 +102,9 @@ func New(o Options) (*Runtime, error) {
 	if o.Log == nil {
 		o.Log = slog.New(slog.DiscardHandler)
 	}
+	if o.Retry == (queue.Retry{}) {
+		o.Retry = queue.DefaultRetry()
+	}
 	if o.Shutdown == 0 {
 		o.Shutdown = DefaultShutdown
 	}
@@ -187,74 +190,70 @@ func (r *Runtime) SetPlatform(p Platform) {
 	r.platform = p
 	if p.Err == nil && isNew {
 		for _, a := range r.apps {
-			r.again(a, lifecycle.PlatformChanged)
+			r.handle(a, lifecycle.NewPlatform, string(lifecycle.PlatformChanged))
 		}
 	}
 }
 
 // Update sets the desired state of an application. An unchanged state has no effect.
 func (r *Runtime) Update(d Desired) error {
-	name := d.InstanceName()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	delete(r.removed, name)
-	a, known := r.apps[name]
-	var before *lifecycle.Desired
-	if known {
-		asked := a.desired.lifecycleFields()
-		before = &asked
-	} else {
-		a = newApp(d)
-		r.apps[name] = a
-		r.queues.Open(name)
-	}
+	delete(r.removed, d.InstanceName())
+	a := r.findOrAdd(d)
 	if a.operations.IsRemoving() {
 		return nil // the removal continues; an Application created afterwards is a new one
 	}
-	decision := lifecycle.Decide(before, d.lifecycleFields())
+	var before *lifecycle.Desired
+	if a.isSubmitted {
+		before = new(a.desired.lifecycleFields())
+	}
 	r.retry(a, d)
-	a.desired = d
+	a.desired, a.isSubmitted = d, true
 	r.reportMaintenance(a)
-	switch decision.Kind {
-	case lifecycle.Replace:
-		r.Log.Info("update", "application", name, "version", d.Version, "because", decision.Triggers)
-		r.replace(a)
-	case lifecycle.Reconfigure:
-		r.again(a, decision.Triggers[0])
-	case lifecycle.Nothing:
+	for _, o := range lifecycle.Decide(before, d.lifecycleFields()) {
+		r.handle(a, o.Event, o.Reason)
 	}
 	return nil
+}
+
+// Keep restores the objects of an installed application whose desired version isn't available. It
+// has no effect on an application that Update has started.
+func (r *Runtime) Keep(d Desired) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	_, isKnown := r.apps[d.InstanceName()]
+	if a := r.findOrAdd(d); a.machine.State() == lifecycle.Unloaded {
+		isNew := !isKnown || a.desired.Maintenance != d.Maintenance
+		if a.desired = d; isNew {
+			r.handle(a, lifecycle.VersionWaits, "")
+		}
+	}
 }
 
 // Remove starts to uninstall an application and reports whether that is finished. It may be
 // called repeatedly.
 func (r *Runtime) Remove(d Desired) (done bool, err error) {
-	name := d.InstanceName()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.removed[name] {
+	if r.removed[d.InstanceName()] {
 		return true, nil
 	}
-	a, known := r.apps[name]
-	if !known {
-		a = newApp(d)
-		r.apps[name] = a
-		r.queues.Open(name)
-	}
+	a := r.findOrAdd(d)
 	r.retry(a, d)
-	ctx, first := a.operations.Remove(r.ctx)
-	if !first {
-		return false, nil
-	}
-	r.Log.Info("removal", "application", name)
-	r.Store.Forget(name, append(runConditions(), status.Pending, status.RequirementsMet, status.ReadyOnFilesystem, status.Loaded)...)
-	r.dispatch(r.scheduler.Remove(name))
-	if !known && d.Package != "" {
-		r.attempt(ctx, a, r.download(a))
-		r.attempt(ctx, a, r.load(a, false))
-	}
-	r.add(ctx, a, task{name: "Remove", do: func(context.Context) error { return nil }, done: func() { r.teardown(ctx, a) }})
+	r.handle(a, lifecycle.Deleted, "")
 	return false, nil
+}
+
+// findOrAdd returns the state of an application. The caller holds Runtime.mu.
+func (r *Runtime) findOrAdd(d Desired) *app {
+	a, ok := r.apps[d.InstanceName()]
+	if !ok {
+		a = newApp(d)
+		r.apps[a.name] = a
+		r.queues.Open(a.name)
+	}
+	return a
 }
 
 // retry runs the failed tasks of an application now, if the user has asked for that.

@@ -8,7 +8,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/lifecycle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
 )
 
@@ -47,7 +46,7 @@ func TestNothingIsRenderedWithInvalidPlatformValues(t *testing.T) {
 	w.update(shop)
 	w.ready(shop)
 	w.SetPlatform(Platform{Err: errors.New("a typo")})
-	w.Again(shop.InstanceName(), lifecycle.DriftDetected)
+	w.ReportMissing(shop.InstanceName(), nil)
 	w.waitFor("the status has the error", func() bool { return strings.Contains(w.condition(shop, status.ManifestsApplied).Message, "a typo") })
 	assert.Equal(t, "first", w.data("d8a-shop-class", "class"))
 	for _, name := range []string{"second", "third"} {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/instance"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/lifecycle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/queue"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
@@ -17,6 +18,10 @@ import (
 type task struct {
 	name string
 	do   func(ctx context.Context) error
+	// writes means that the task may write the release.
+	writes bool
+	// begin is called before each attempt of a task that writes. It may be nil.
+	begin func()
 	// done is called after success. It may be nil.
 	done func()
 	// of is the condition that becomes False while the task fails, with this reason. If it
@@ -27,6 +32,19 @@ type task struct {
 	clears bool
 }
 
+// run makes one attempt.
+func (t task) run(ctx context.Context, a *app) error {
+	if !t.writes {
+		return t.do(ctx)
+	}
+	return a.lockRelease(ctx, func() error {
+		if t.begin != nil {
+			t.begin()
+		}
+		return t.do(ctx)
+	})
+}
+
 // add appends a task to the queue of an application.
 func (r *Runtime) add(ctx context.Context, a *app, t task) {
 	r.queues.Add(a.name, queue.Task{
@@ -34,9 +52,12 @@ func (r *Runtime) add(ctx context.Context, a *app, t task) {
 		Do: func(ctx context.Context, _ any) error {
 			r.Log.Debug("task", "application", a.name, "task", t.name)
 			defer queue.SetActivity(ctx, report.Activity{What: "task " + t.name, Since: r.Clock.Now()})()
-			return r.withoutSecrets(a, t.do(ctx))
+			return r.withoutSecrets(a, t.run(ctx, a))
 		},
-		Failed: func(err error, next time.Time) { r.reportFailure(a, t, err, next) },
+		Failed: func(err error, next time.Time) {
+			r.reportFailure(a, t, err, next)
+			r.report(ctx, a, failureEvent(err))
+		},
 		Done: func(err error) {
 			switch {
 			case err != nil:
@@ -87,6 +108,16 @@ type reasonError struct {
 	of     status.Type
 	reason string
 	err    error
+	// wroteRevision means that an apply has failed after it started to change objects.
+	wroteRevision bool
+}
+
+func failureEvent(err error) lifecycle.Event {
+	var failed *reasonError
+	if errors.As(err, &failed) && failed.wroteRevision {
+		return lifecycle.ApplyFailed
+	}
+	return lifecycle.TaskFailed
 }
 
 func (e *reasonError) Error() string { return e.err.Error() }
@@ -98,7 +129,7 @@ func because(of status.Type, reason string, err error) error {
 	if err == nil {
 		return nil
 	}
-	return &reasonError{of, reason, err}
+	return &reasonError{of: of, reason: reason, err: err}
 }
 
 // withoutSecrets removes secrets of the package and credentials of the repository from an error.
@@ -112,7 +143,7 @@ func (r *Runtime) withoutSecrets(a *app, err error) error {
 	}
 	var failed *reasonError
 	if errors.As(err, &failed) {
-		return &reasonError{failed.of, failed.reason, errors.New(text)}
+		return &reasonError{failed.of, failed.reason, errors.New(text), failed.wroteRevision}
 	}
 	return errors.New(text) // don't wrap err: its text contains the secret
 }

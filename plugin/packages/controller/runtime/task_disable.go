@@ -13,9 +13,9 @@ import (
 // disable stops the hooks. Unless keep is set, it first runs the hooks of beforeDeleteHelm,
 // uninstalls the release, and runs the hooks of afterDeleteHelm.
 func (r *Runtime) disable(a *app, keep bool) task {
-	return task{name: "Disable", of: status.HooksProcessed, reason: status.ReasonHookFailed, clears: true, do: func(ctx context.Context) error {
-		r.Drift.Forget(a.name)
+	return task{name: "Disable", of: status.HooksProcessed, reason: status.ReasonHookFailed, clears: !keep, writes: !keep, do: func(ctx context.Context) error {
 		if !keep {
+			r.Drift.Forget(a.name)
 			if err := r.takeAway(ctx, a); err != nil {
 				return err
 			}

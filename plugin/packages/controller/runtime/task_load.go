@@ -12,7 +12,7 @@ import (
 )
 
 // load reads the bundle and runs its hooks to get their configuration. With register, it
-// also adds the application to the scheduler.
+// also checks that the scheduler accepts the application.
 func (r *Runtime) load(a *app, register bool) task {
 	return task{name: "Load", of: status.Loaded, reason: status.ReasonLoadFailed, do: func(ctx context.Context) error {
 		v := r.view(a)
@@ -35,9 +35,6 @@ func (r *Runtime) load(a *app, register bool) task {
 			r.Log.Warn("package warning", "application", a.name, "warning", warning)
 		}
 		r.Store.Set(a.name, status.True(status.Loaded))
-		if register {
-			r.schedule(a, loaded)
-		}
 		return nil
 	}}
 }
@@ -73,14 +70,9 @@ func (r *Runtime) register(a *app, loaded *instance.Instance) error {
 	return r.scheduler.Check(r.node(a, loaded))
 }
 
-// schedule adds the application to the scheduler.
-func (r *Runtime) schedule(a *app, loaded *instance.Instance) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if a.operations.IsRemoving() {
-		return
-	}
-	events, err := r.scheduler.Put(r.node(a, loaded))
+// schedule adds the application to the scheduler. The caller holds Runtime.mu.
+func (r *Runtime) schedule(a *app) {
+	events, err := r.scheduler.Put(r.node(a, a.loaded))
 	if err != nil {
 		r.Log.Error("can't schedule the application", "application", a.name, "error", err.Error())
 		return

@@ -2,11 +2,14 @@ package runtime
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/instance"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
@@ -18,7 +21,8 @@ import (
 // run runs the beforeHelm hooks, applies the objects and runs the afterHelm hooks. If the
 // afterHelm hooks have changed values, it applies once more.
 func (r *Runtime) run(a *app) task {
-	return task{name: "Run", of: status.ManifestsApplied, reason: status.ReasonApplyManifestsFailed, do: func(ctx context.Context) error {
+	afterHelmFailed := false
+	return task{name: "Run", of: status.ManifestsApplied, reason: status.ReasonApplyManifestsFailed, writes: true, do: func(ctx context.Context) error {
 		loaded := r.view(a).loaded
 		if loaded == nil {
 			return errNotLoaded
@@ -29,31 +33,34 @@ func (r *Runtime) run(a *app) task {
 		if err := r.stage(ctx, a, binding.BeforeHelm); err != nil {
 			return because(status.HooksProcessed, status.ReasonHookFailed, err)
 		}
-		r.Store.Set(a.name, status.True(status.HooksProcessed))
-		before, err := loaded.Digest()
-		if err != nil {
-			return err
+		if !afterHelmFailed { // that error stays until the hook succeeds
+			r.Store.Set(a.name, status.True(status.HooksProcessed))
 		}
 		if err := r.apply(ctx, a, loaded); err != nil {
 			return err
 		}
+		before := loaded.Values()
 		if err := r.stage(ctx, a, binding.AfterHelm); err != nil {
+			afterHelmFailed = true
 			return because(status.HooksProcessed, status.ReasonHookFailed, err)
 		}
-		after, err := loaded.Digest()
-		if err == nil && after != before {
-			err = r.apply(ctx, a, loaded)
+		if afterHelmFailed {
+			afterHelmFailed = false
+			r.Store.Set(a.name, status.True(status.HooksProcessed))
 		}
-		if err == nil {
-			r.askReady(a, loaded)
+		if !object.Equal(before, loaded.Values()) {
+			if err := r.apply(ctx, a, loaded); err != nil {
+				return err
+			}
 		}
-		return err
+		r.askReady(a, loaded)
+		return nil
 	}}
 }
 
 // renderCurrent renders an application with the current values.
-func (r *Runtime) renderCurrent(ctx context.Context, v view) (*render.Result, error) {
-	request, err := r.renderRequest(ctx, v)
+func (r *Runtime) renderCurrent(ctx context.Context, v view, mode release.Mode) (*render.Result, error) {
+	request, err := r.renderRequest(ctx, v, mode)
 	if err != nil {
 		return nil, err
 	}
@@ -61,7 +68,7 @@ func (r *Runtime) renderCurrent(ctx context.Context, v view) (*render.Result, er
 }
 
 // renderRequest returns the data for templates, except for settings and values.
-func (r *Runtime) renderRequest(ctx context.Context, v view) (render.Request, error) {
+func (r *Runtime) renderRequest(ctx context.Context, v view, mode release.Mode) (render.Request, error) {
 	capabilities, err := r.Cluster.Capabilities(ctx)
 	if err != nil {
 		return render.Request{}, fmt.Errorf("discover the cluster's APIs: %w", err)
@@ -77,9 +84,7 @@ func (r *Runtime) renderRequest(ctx context.Context, v view) (render.Request, er
 		Kinds: func(gk schema.GroupKind, version string) (namespaced, known bool, err error) {
 			return r.Cluster.Namespaced(ctx, gk, version)
 		},
-		// The revision is constant, so that an upgrade alone doesn't change the rendered
-		// objects.
-		Revision: 1, Sizes: v.desired.Sizes, Maintenance: v.desired.Maintenance,
+		Revision: mode.Revision, Upgrade: mode.Upgrade, Sizes: v.desired.Sizes, Maintenance: v.desired.Maintenance,
 	}, nil
 }
 
@@ -99,24 +104,8 @@ func (r *Runtime) apply(ctx context.Context, a *app, loaded *instance.Instance) 
 	if err != nil {
 		return err
 	}
-	result, err := r.renderCurrent(ctx, v)
+	outcome, result, err := r.upgrade(ctx, a, v, saved)
 	if err != nil {
-		return because(status.ManifestsApplied, status.ReasonRenderFailed, err)
-	}
-	for _, w := range result.Warnings {
-		r.Log.Warn("rendered", "application", a.name, "warning", r.scrub(a, w.String()))
-	}
-	r.set(func() { a.ran = true })
-	outcome, err := r.Releases.Upgrade(ctx, release.Request{
-		Namespace: a.namespace, Instance: a.instance, Package: v.desired.Package, Version: v.desired.Version,
-		Objects: result.Objects, Hooks: result.Hooks, Maintenance: v.desired.Maintenance, Progress: r.progress(a),
-		Begun: r.begun(ctx, a), HookValues: saved,
-	})
-	for _, w := range outcome.Warnings {
-		r.Log.Warn("release", "application", a.name, "warning", r.scrub(a, w))
-	}
-	if err != nil {
-		r.Drift.Forget(a.name)
 		return err
 	}
 	r.Log.Info("release", "application", a.name, "revision", outcome.Revision, "upgraded", outcome.Upgraded, "why", outcome.Why)
@@ -125,6 +114,42 @@ func (r *Runtime) apply(ctx context.Context, a *app, loaded *instance.Instance) 
 		r.Store.Set(a.name, status.TrueBecause(status.ManifestsApplied, status.ReasonRecordIgnored, r.scrub(a, strings.Join(outcome.Ignored, "; "))))
 	}
 	return nil
+}
+
+// upgrade calls Releases.Upgrade. It also returns the rendering that the release has now.
+func (r *Runtime) upgrade(ctx context.Context, a *app, v view, hookValues []byte) (release.Outcome, *render.Result, error) {
+	results := map[release.Mode]*render.Result{}
+	outcome, err := r.Releases.Upgrade(ctx, release.Request{
+		Namespace: a.namespace, Instance: a.instance, Package: v.desired.Package, Version: v.desired.Version, IsChanged: v.isChanged(),
+		Maintenance: v.desired.Maintenance, Progress: r.progress(a), Begun: r.begun(ctx, a), HookValues: hookValues,
+		Render: func(ctx context.Context, mode release.Mode) ([]object.Object, []helm.Hook, error) {
+			result, err := r.renderCurrent(ctx, v, mode)
+			if err != nil {
+				return nil, nil, because(status.ManifestsApplied, status.ReasonRenderFailed, err)
+			}
+			results[mode] = result
+			r.set(func() { a.ran = true })
+			return result.Objects, result.Hooks, nil
+		},
+	})
+	r.set(func() { a.mode = outcome.Mode })
+	result := results[outcome.Mode]
+	if result != nil {
+		for _, w := range result.Warnings {
+			r.Log.Warn("rendered", "application", a.name, "warning", r.scrub(a, w.String()))
+		}
+	}
+	for _, w := range outcome.Warnings {
+		r.Log.Warn("release", "application", a.name, "warning", r.scrub(a, w))
+	}
+	var unrendered *reasonError
+	switch {
+	case err == nil:
+		return outcome, result, nil
+	case errors.As(err, &unrendered):
+		return outcome, nil, unrendered
+	}
+	return outcome, nil, &reasonError{status.ManifestsApplied, status.ReasonApplyManifestsFailed, err, outcome.Upgraded}
 }
 
 // progress returns a function that reports the progress of an apply. The first report marks
@@ -136,12 +161,18 @@ func (r *Runtime) progress(a *app) func(api.Tracking) {
 			waits = now
 			r.note(a, "%s", r.scrub(a, waits))
 		}
-		if !begun {
-			begun = true
+		if !begun && !r.hasApplyError(a) {
 			r.Store.Set(a.name, status.Applying())
 		}
+		begun = true
 		r.Store.Track(a.name, t)
 	}
+}
+
+// hasApplyError reports whether the status has an error that only a successful apply clears.
+func (r *Runtime) hasApplyError(a *app) bool {
+	known, _ := r.Store.Get(a.name)
+	return known.Failed(status.ManifestsApplied)
 }
 
 // recordSuccess records a successful apply, or that none was necessary.

@@ -22,7 +22,7 @@ func (r *Runtime) waits(a *app) func([]release.Waiting) {
 // uninstall deletes the release without the package. Its hooks don't run and its orphans
 // stay.
 func (r *Runtime) uninstall(a *app) task {
-	return task{name: "Uninstall", of: status.ManifestsApplied, reason: status.ReasonApplyManifestsFailed, clears: true, do: func(ctx context.Context) error {
+	return task{name: "Uninstall", of: status.ManifestsApplied, reason: status.ReasonApplyManifestsFailed, clears: true, writes: true, do: func(ctx context.Context) error {
 		r.Drift.Forget(a.name)
 		r.Health.Forget(a.namespace, a.instance)
 		return r.Releases.Uninstall(ctx, a.namespace, a.instance, r.waits(a))

@@ -150,13 +150,13 @@ func TestScheduleFollowsModuleChanges(t *testing.T) {
 	assert.Empty(t, texts(s.Complete("demo.shop")), "a run that ends after the suspension doesn't activate the application")
 	assert.Equal(t, Idle, s.Dump().Nodes["demo.shop"].State)
 	assert.Equal(t, []string{"decided demo.shop enable", "schedule demo.shop RequirementsMet"}, setModules(t, s, "ingress v1.2.0"))
-	events, ok := s.Again("demo.shop", "HookValuesChanged")
-	assert.True(t, ok)
-	assert.Equal(t, []string{"schedule demo.shop HookValuesChanged"}, texts(events))
+	s.Complete("demo.shop")
+	s.Again("demo.shop", "HookValuesChanged")
+	assert.Equal(t, Scheduled, s.Dump().Nodes["demo.shop"].State)
 	assert.Equal(t, []string{"decided demo.shop enable", "schedule demo.shop RequirementsMet"}, put(t, s, shop), "another version restarts the schedule")
 	assert.Empty(t, s.Remove("demo.shop"))
-	_, ok = s.Again("demo.shop", "x")
-	assert.False(t, ok)
+	s.Again("demo.shop", "x")
+	assert.NotContains(t, s.Dump().Nodes, "demo.shop")
 	assert.Empty(t, texts(s.Remove(RootName)))
 }
 

@@ -166,15 +166,12 @@ func (s *Scheduler) Complete(name string) []Event {
 	return nil
 }
 
-// Again schedules an application once more. It returns false if the application is idle.
-// Then its next run uses the current state anyway.
-func (s *Scheduler) Again(name, reason string) ([]Event, bool) {
-	n, ok := s.nodes[name]
-	if !ok || n.Kind != Application || n.state == Idle || !s.running {
-		return nil, false
+// Again marks an application as scheduled once more, for a run that the caller starts. An idle
+// application stays idle.
+func (s *Scheduler) Again(name, reason string) {
+	if n, ok := s.nodes[name]; ok && n.Kind == Application && n.state != Idle {
+		n.state, n.reason = Scheduled, reason
 	}
-	n.state, n.reason = Scheduled, reason
-	return []Event{{Kind: Run, Name: name, Reason: reason}}, true
 }
 
 // nodesInOrder returns the nodes by effective order, then by name.

@@ -33,6 +33,8 @@ const (
 	// UpdateAllowed is False while the installed version stays although another one is desired.
 	// Otherwise it is missing.
 	UpdateAllowed Type = "UpdateAllowed"
+	// ValuesSettled is False while hooks keep changing the values. Otherwise it is missing.
+	ValuesSettled Type = "ValuesSettled"
 	// MaintenanceMode is True while the application is in maintenance.
 	MaintenanceMode Type = "MaintenanceMode"
 )
@@ -41,7 +43,7 @@ const (
 func Types() []Type {
 	return []Type{
 		Pending, RequirementsMet, ReadyOnFilesystem, Loaded, Configured, HooksProcessed, ManifestsApplied, Scaled,
-		IsReady, UpdateAllowed, MaintenanceMode,
+		IsReady, UpdateAllowed, ValuesSettled, MaintenanceMode,
 	}
 }
 
@@ -57,6 +59,10 @@ const (
 	// reasons.
 	ReasonWaitingWindow       = "WaitingWindow"
 	ReasonIncompatibleVersion = "IncompatibleVersion"
+	// ReasonIncompatibleSettings of UpdateAllowed means that an automatic update skips a version.
+	ReasonIncompatibleSettings = "IncompatibleSettings"
+	// ReasonValuesNotSettled is the reason of ValuesSettled.
+	ReasonValuesNotSettled = "ValuesNotSettled"
 	// ReasonNoRoom of Configured means that the settings would exceed the limit of the
 	// namespace.
 	ReasonNoRoom                   = "NamespaceSettingsLimit"

@@ -24,6 +24,7 @@
 //   - The summary is Ready only if ManifestsApplied and Scaled are True for the desired
 //     version. After a restart, the conditions keep their values until the runtime has
 //     reported.
+//   - The error of an apply stays until an apply succeeds, even across a restart.
 //   - The transition time of a condition changes only with its status.
 //   - Every summary except Ready has a message and a tip, even for unknown reasons.
 //   - Judge changes nothing and uses only the time that it is given.

@@ -80,6 +80,9 @@ type Verdict struct {
 // Judge derives the status of an Application from the reports of the runtime.
 func Judge(in Internal, reported Reported) Verdict {
 	j := &judge{in: in, reported: reported, phase: findPhase(in, reported)}
+	if j.phase != PhaseDeleting && j.phase != PhaseSuspended {
+		j.in = keepApplyError(in, reported)
+	}
 	switch j.phase {
 	case PhaseDeleting:
 		j.reportDeleting()
@@ -91,6 +94,22 @@ func Judge(in Internal, reported Reported) Verdict {
 		j.reportInstalled()
 	}
 	return Verdict{Phase: j.phase, Conditions: j.conditions(), Summary: j.summary()}
+}
+
+// keepApplyError adds the error of an apply that an earlier process has reported. It stays until
+// this process has a result of its own.
+func keepApplyError(in Internal, reported Reported) Internal {
+	if in.Applied != nil || in.Is(ManifestsApplied) || in.Failed(ManifestsApplied) {
+		return in
+	}
+	for _, c := range reported.Conditions {
+		if c.Reason == ExternalManifestsApplyFailed {
+			in.Conditions = slices.Clone(in.Conditions)
+			in.set(False(ManifestsApplied, c.Reason, c.Message))
+			break
+		}
+	}
+	return in
 }
 
 // findPhase returns the phase of an instance. An instance was installed before if it has the
@@ -135,6 +154,6 @@ func order() []string {
 // UpdateHasStarted reports whether the conditions of an Application show an update in progress.
 func UpdateHasStarted(conditions []metav1.Condition) bool {
 	c := Reported{Conditions: conditions}.get(ExternalUpdateInstalled)
-	waits := []string{ExternalPending, ExternalRequirementsUnmet, ReasonWaitingWindow, ReasonIncompatibleVersion}
+	waits := []string{ExternalPending, ExternalRequirementsUnmet, ReasonWaitingWindow, ReasonIncompatibleVersion, ReasonIncompatibleSettings}
 	return c != nil && c.Status == metav1.ConditionFalse && !slices.Contains(waits, c.Reason)
 }

@@ -322,3 +322,26 @@ func TestLongMessagesAreTruncated(t *testing.T) {
 		assert.Equal(t, strings.ToValidUTF8(c.Message, "?"), c.Message)
 	}
 }
+
+func TestApplyErrorSurvivesARestart(t *testing.T) {
+	for name, reported := range map[string]Reported{"installation": reportedFirst(), "update": reportedUpdating(), "new settings": reportedReady()} {
+		failed := Judge(allGood(False(ManifestsApplied, ReasonApplyManifestsFailed, "timed out")), reported)
+		reported.Conditions = failed.Conditions
+		for _, in := range []Internal{fresh(), allGood(Applying())} {
+			assert.Equal(t, failed.Summary, Judge(in, reported).Summary, name)
+		}
+		reported.CurrentVersion = reported.WantedVersion
+		assert.Equal(t, api.StateReady, Judge(allGood(), reported).Summary.State, name)
+	}
+}
+
+func TestValuesThatNeverSettleAreReported(t *testing.T) {
+	restless := False(ValuesSettled, ReasonValuesNotSettled, "hook a changes them")
+	v := Judge(allGood(restless), reportedReady())
+	assert.Equal(t, api.StateDegraded, v.Summary.State)
+	assert.Contains(t, show(v), "ConfigurationApplied=False(ValuesNotSettled)")
+	assert.Contains(t, show(v), "Ready=True")
+	for _, reported := range []Reported{reportedFirst(), reportedReady()} {
+		assert.Equal(t, "The values don't settle: hook a changes them", Judge(allGood(restless, Applying()), reported).Summary.Message)
+	}
+}

@@ -199,7 +199,7 @@ func (j *judge) configuration() {
 		j.isUnknown(ExternalConfigurationApplied, f)
 		return
 	}
-	if f = blocker(j.in, configPipeline()); f == nil {
+	if f = blocker(j.in, append(configPipeline(), ValuesSettled)); f == nil {
 		f = progress(j.in, configPipeline())
 	}
 	if f == nil && j.phase == PhaseUpdate {

@@ -28,11 +28,14 @@ type finding struct {
 	failed bool
 }
 
-// blocker returns the first failed condition of a pipeline, or nil. Pending comes before
-// all others. An apply in progress isn't a failure.
+// blocker returns the first failed condition of a pipeline, or nil. Pending and an unknown
+// requirement come before all others. An apply in progress isn't a failure.
 func blocker(in Internal, pipeline []Type) *finding {
 	if c := in.Get(Pending); c.Status == metav1.ConditionTrue {
 		return &finding{reason: ExternalPending, message: findMessage(c), tip: c.Tip, internal: Pending}
+	}
+	if c := in.Get(RequirementsMet); c.Status == metav1.ConditionUnknown && c.Message != "" {
+		return &finding{reason: ExternalRequirementsUnmet, message: findMessage(c), internal: RequirementsMet}
 	}
 	for _, t := range pipeline {
 		if in.Failed(t) {
@@ -49,9 +52,6 @@ func found(c Condition) *finding {
 
 // progress returns the first step that a pipeline hasn't completed, or nil.
 func progress(in Internal, pipeline []Type) *finding {
-	if c := in.Get(RequirementsMet); c.Status == metav1.ConditionUnknown && c.Message != "" {
-		return &finding{reason: ExternalRequirementsUnmet, message: findMessage(c), internal: RequirementsMet}
-	}
 	if in.Get(Configured).Reason == ReasonSettingsChanged {
 		return &finding{reason: ReasonSettingsChanged, internal: Configured}
 	}
@@ -130,7 +130,7 @@ func externalReason(c Condition) string {
 		return ExternalReconciling
 	case IsReady:
 		return ExternalReconciling
-	case UpdateAllowed:
+	case UpdateAllowed, ValuesSettled:
 		return c.Reason
 	case MaintenanceMode:
 	}

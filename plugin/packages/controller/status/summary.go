@@ -9,6 +9,12 @@ import (
 
 // summary returns the state, the reason and a tip for the user.
 func (j *judge) summary() api.Summary {
+	if j.in.Failed(ValuesSettled) && (j.why == nil || !j.why.failed) {
+		j.why = found(j.in.Get(ValuesSettled))
+	}
+	if c := j.in.Get(UpdateAllowed); j.why == nil && c.Reason == ReasonIncompatibleSettings {
+		return api.Summary{State: api.StateReady, Message: shorten(c.Message), Tip: suggestNextStep(j.phase, found(c), j.reported.Name)}
+	}
 	if j.why == nil && j.in.Failed(UpdateAllowed) {
 		j.phase, j.why = PhaseUpdate, found(j.in.Get(UpdateAllowed))
 	}
@@ -31,7 +37,7 @@ func toState(phase Phase, f *finding) api.State {
 	case PhaseSuspended:
 		return api.StateSuspended
 	case PhaseInstall:
-		if f.failed && f.reason != ExternalRequirementsUnmet {
+		if f.failed && f.reason != ExternalRequirementsUnmet && f.reason != ReasonValuesNotSettled {
 			return api.StateFailed
 		}
 		return api.StatePending
@@ -84,6 +90,8 @@ func truncateMessage(phase Phase, state api.State, f *finding) string {
 		return "Waiting"
 	case ReasonIncompatibleVersion:
 		return "The package forbids this change"
+	case ReasonValuesNotSettled:
+		return "The values don't settle"
 	case ReasonSettingsChanged:
 		return "New settings are being applied"
 	case ExternalRequirementsUnmet:
@@ -148,6 +156,10 @@ func suggestNextStep(phase Phase, f *finding, name string) string {
 		return "Fix the error that the hook reports. The hook is retried. To see its input, run " + command("snapshots") + "."
 	case ReasonWaitingWindow:
 		return "Wait, or set the annotation " + api.AnnotationApplyNow + " to that version."
+	case ReasonValuesNotSettled:
+		return "Fix the hook, so that it sets the same values when nothing else changes. To see its changes, run " + command("follow") + "."
+	case ReasonIncompatibleSettings:
+		return "Change spec.settings so that the new version accepts them. If the installed version refuses that, set spec.packageVersion in the same change."
 	case ReasonIncompatibleVersion:
 		return "Set another spec.packageVersion. status.update.plan lists the steps of an upgrade."
 	case ExternalApplyingManifests, ReasonSettingsChanged:

@@ -1,6 +1,8 @@
 package update
 
 import (
+	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/Masterminds/semver/v3"
@@ -45,6 +47,29 @@ func (all Versions) Path(start, mode string) []string {
 		out = append(out, line[i].Name)
 	}
 	return out
+}
+
+// SkipRefusing returns the versions without those that an automatic update would choose next,
+// although check refuses them. refusal is about the first of them, or nil.
+func (all Versions) SkipRefusing(app *api.Application, check func(version string) error) (_ Versions, refusal error) {
+	if _, known := all[app.InstalledVersion()]; !known || !app.Spec.Update.Automatic() {
+		return all, nil
+	}
+	rest := maps.Clone(all)
+	for {
+		next := rest.Status(app, true).AutomaticVersion
+		if next == app.InstalledVersion() {
+			return rest, refusal
+		}
+		err := check(next)
+		if err == nil {
+			return rest, refusal
+		}
+		delete(rest, next)
+		if refusal == nil {
+			refusal = fmt.Errorf("the automatic update skips %s: %w", next, err)
+		}
+	}
 }
 
 // Status returns status.update, or nil. An automatic mode keeps a chosen version until it is

@@ -78,3 +78,19 @@ func TestNextStart(t *testing.T) {
 		assert.Equal(t, want, NextStart([]api.UpdateWindow{w}, monday).UTC().Format("01-02 15:04"))
 	}
 }
+
+func TestAutomaticUpdateSkipsRefusingVersions(t *testing.T) {
+	for refusing, want := range map[string]string{"": "v1.0.2", "v1.0.1": "v1.0.2", "v1.0.2": "v1.0.1", "v1.0.1 v1.0.2": "v1.0.0"} {
+		app := &api.Application{}
+		app.Spec.Update, app.Status.CurrentVersion = &api.UpdatePolicy{Mode: api.UpdateAutoPatch}, &api.CurrentVersion{Version: "v1.0.0"}
+		app.Status.Update = &api.UpdateStatus{AutomaticVersion: "v1.0.2"} // it waits for its window
+		rest, refusal := versions("v1.0.0 v1.0.1 v1.0.2").SkipRefusing(app, func(version string) error {
+			if strings.Contains(refusing, version) {
+				return assert.AnError
+			}
+			return nil
+		})
+		assert.Equal(t, want, rest.Status(app, true).AutomaticVersion, refusing)
+		assert.Equal(t, want != "v1.0.2", refusal != nil, refusing)
+	}
+}

@@ -131,7 +131,9 @@ func explain(o *report.Overview) *report.Explanation {
 		e.Why = o.Unmet
 	}
 	e.Next = next(o, e, stood)
-	if _, held := find(o.Conditions, string(status.UpdateAllowed)); held && e.Stands == "" {
+	_, held := find(o.Conditions, string(status.UpdateAllowed))
+	_, isRestless := find(o.Conditions, string(status.ValuesSettled))
+	if held && e.Stands == "" || isRestless && failedOf(e) != Failed {
 		e.Why, e.Next = o.Message, o.Tip
 	}
 	return e

@@ -1,0 +1,90 @@
+package runtime
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/lifecycle"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
+)
+
+// handle looks up an event in the rules of package lifecycle, and performs the actions. Nothing
+// else starts or cancels an operation. The caller holds Runtime.mu.
+func (r *Runtime) handle(a *app, event lifecycle.Event, reason string) {
+	wasRestless := a.machine.IsRestless()
+	steps, restartsTimer := a.machine.Handle(lifecycle.Occurrence{Event: event, Reason: reason})
+	if restartsTimer {
+		r.restartTimer(a)
+	}
+	switch {
+	case a.machine.IsRestless():
+		r.Store.Set(a.name, status.False(status.ValuesSettled, status.ReasonValuesNotSettled,
+			fmt.Sprintf("hook %s changes them again and again, so runs are delayed", a.changedBy)))
+	case wasRestless:
+		r.Store.Forget(a.name, status.ValuesSettled)
+	}
+	for _, s := range steps {
+		r.perform(a, s)
+	}
+}
+
+func (r *Runtime) perform(a *app, s lifecycle.Step) {
+	switch s.Action {
+	case lifecycle.Load:
+		r.replace(a, s.Reason)
+	case lifecycle.Run:
+		r.reconcile(a, s.Reason)
+	case lifecycle.Restore:
+		r.startRestore(a)
+	case lifecycle.Complete:
+		r.queues.Remove(a.name+restoreQueue, nil)
+		r.dispatch(r.scheduler.Complete(a.name))
+	case lifecycle.Suspend:
+		r.suspend(a)
+	case lifecycle.Remove:
+		r.remove(a)
+	}
+}
+
+// ifCurrent calls do under the lock, unless an operation has been canceled. Cancellations happen
+// under the same lock, so the events of a replaced operation never reach the rules.
+func (r *Runtime) ifCurrent(operation context.Context, do func()) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if operation.Err() == nil {
+		do()
+	}
+}
+
+// report handles an event of an operation.
+func (r *Runtime) report(operation context.Context, a *app, event lifecycle.Event) {
+	r.ifCurrent(operation, func() { r.handle(a, event, "") })
+}
+
+// reportNewValues handles a change of the values by a hook.
+func (r *Runtime) reportNewValues(a *app, hook string) {
+	r.set(func() {
+		a.changedBy = hook
+		r.handle(a, lifecycle.NewValues, string(lifecycle.HookValuesChanged))
+	})
+}
+
+// restartTimer replaces the timer of an application by that of its current state.
+func (r *Runtime) restartTimer(a *app) {
+	a.stopTimer()
+	timeout := a.machine.Timeout(r.Retry.First)
+	if timeout == 0 {
+		return
+	}
+	ctx, stop := context.WithCancel(r.ctx)
+	a.stopTimer = stop
+	timer := r.Clock.NewTimer(timeout)
+	go func() {
+		defer timer.Stop()
+		select {
+		case <-timer.C():
+			r.ifCurrent(ctx, func() { r.handle(a, lifecycle.TimerExpired, string(lifecycle.HookValuesChanged)) })
+		case <-ctx.Done():
+		}
+	}()
+}

@@ -1,0 +1,110 @@
+package release
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/drift"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release/nelm"
+)
+
+// keptObject is a claim or Secret in the namespace of the release.
+type keptObject struct {
+	Kind string `json:"kind"`
+	Name string `json:"name"`
+}
+
+func isClaimOrSecret(ref object.Ref) bool {
+	return ref.Group == "" && (ref.Kind == "PersistentVolumeClaim" || ref.Kind == "Secret")
+}
+
+// keepInstallOnly keeps the claims and Secrets that an upgrade would delete only because the
+// templates render them for an installation alone. They stay in the release and are restored, but
+// never updated.
+func (u *upgrade) keepInstallOnly(ctx context.Context) error {
+	dropped := u.findDroppedData()
+	if u.action() != nelm.Upgrade || len(dropped) == 0 {
+		return nil
+	}
+	install, err := u.render(ctx, firstInstall())
+	var installed arranged
+	if err == nil {
+		installed, err = u.arrange(ctx, u.id, install.Objects, nil)
+	}
+	if ctx.Err() != nil {
+		return context.Cause(ctx)
+	}
+	if err != nil {
+		u.spare(dropped, err)
+		return nil
+	}
+	for i, p := range installed.parts {
+		if _, isDropped := dropped[p.object.Ref()]; isDropped && p.rules.During(nelm.Install) && !p.rules.Passing() {
+			u.keep(p, install.Objects[i])
+		}
+	}
+	return nil
+}
+
+// findDroppedData returns the recorded claims and Secrets that the upgrade doesn't deploy.
+func (u *upgrade) findDroppedData() map[object.Ref]object.Object {
+	dropped := map[object.Ref]object.Object{}
+	for _, r := range since(u.record.revisions) {
+		for _, o := range r.Objects {
+			if ref := o.Ref(); isClaimOrSecret(ref) {
+				ref.Namespace = u.Namespace
+				dropped[ref] = o
+			}
+		}
+	}
+	for _, p := range u.arranged.parts {
+		if p.hook != nil || p.rules.During(nelm.Upgrade) {
+			delete(dropped, p.object.Ref())
+		}
+	}
+	return dropped
+}
+
+// keep adds a part of the installation to the upgrade. rendered is its object before arrange.
+func (u *upgrade) keep(p part, rendered object.Object) {
+	stage := nelm.Main
+	if p.rules.At(nelm.Install, nelm.Before) {
+		stage = nelm.Before
+	}
+	p.rules.On = []nelm.Moment{{Action: nelm.Upgrade, Stage: stage}}
+	p.rules.DeletePolicies, p.rules.ResourcePolicies = nil, append(p.rules.ResourcePolicies, nelm.SkipUpdate)
+	ref := p.object.Ref()
+	if at := slices.IndexFunc(u.arranged.parts, func(other part) bool { return other.object.Ref() == ref }); at >= 0 {
+		u.arranged.parts[at] = p // its annotation deploy-on excludes upgrades
+	} else {
+		u.arranged.parts, u.Objects = append(u.arranged.parts, p), append(u.Objects, rendered)
+	}
+	if !p.rules.Has(nelm.SkipCreate) {
+		u.kept = append(u.kept, keptObject{ref.Kind, ref.Name})
+	}
+}
+
+// spare leaves objects alone because it is unknown whether an installation renders them. They stay
+// in the record, so the next upgrade checks them again.
+func (u *upgrade) spare(objects map[object.Ref]object.Object, why error) {
+	refs := slices.SortedFunc(maps.Keys(objects), func(a, b object.Ref) int { return strings.Compare(a.String(), b.String()) })
+	for _, ref := range refs {
+		u.spared = append(u.spared, objects[ref])
+	}
+	u.warn([]string{fmt.Sprintf("keeping %s, because the templates can't be rendered as an installation: %v", names(refs, mostNamed), why)})
+}
+
+// listKept returns the kept objects of a revision for the check for missing objects.
+func (r *Revision) listKept() []drift.Object {
+	var out []drift.Object
+	for _, k := range r.rendering.Kept {
+		if ref := (object.Ref{Kind: k.Kind, Namespace: r.Namespace, Name: k.Name}); isClaimOrSecret(ref) {
+			out = append(out, drift.Object{Ref: ref, Version: "v1"})
+		}
+	}
+	return out
+}
