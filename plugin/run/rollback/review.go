@@ -110,7 +110,7 @@ func (r *Restoration) Check(p *plan.Plan, keepsSecrets bool) error {
 		all = append(all, errors.New(line))
 	}
 	if len(refused) > 0 {
-		all = append(all, fmt.Errorf("apply the files of revision %d instead, or select other objects with --only", r.target.Number))
+		all = append(all, fmt.Errorf("apply the files of revision %d instead, or select other objects with --kind or --name", r.target.Number))
 	}
 	if len(changed) > 0 && !keepsSecrets {
 		all = append(all, fmt.Errorf("a rollback can't restore the secret values of %s: use --keep-current-secrets to roll back everything else",
