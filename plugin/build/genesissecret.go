@@ -44,7 +44,7 @@ func buildGenesis(ctx context.Context, b Builder, m Manifest) (content, error) {
 	} else {
 		values, concealed, err = b.providers().Resolve(ctx, secret)
 	}
-	if b.AllowsUnread && ctx.Err() == nil && b.providers().Check(secret) == nil {
+	if b.AllowsUnread && ctx.Err() == nil {
 		isRead := err == nil
 		if !isRead {
 			all.Warnings = append(all.Warnings, object.Warning{Text: err.Error()})

@@ -47,7 +47,7 @@ func (b *baseline) compareSecretFiles(desired, old []build.SecretFile) (desiredF
 	}
 	if len(names) > 0 {
 		notes = []string{"the secret values of " + strings.Join(names, ", ") + " can't be read here, so placeholders stand for them. " +
-			"Objects that depend on these values may differ more than shown"}
+			"Objects that depend on these values may differ in other ways than shown"}
 	}
 	return desiredFiles, oldFiles, notes
 }
