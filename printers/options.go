@@ -32,6 +32,8 @@ type Options struct {
 	Destroys bool
 	// Concludes adds a line to the text of a plan that has no differences and no notes.
 	Concludes bool
+	// Parts is the number of plans that share the size limit of a comment. Zero means one.
+	Parts int
 	// Now is the current time, for the age of objects.
 	Now time.Time
 	// FieldManager is this tool's field manager. Authors of a value are only printed if

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"context"
 	"errors"
 	"fmt"
 
@@ -51,6 +52,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 	}
 	o.addApplyFlags(cmd)
 	cmd.Flags().StringVar(&planFile, "plan", "", "Apply exactly this plan, written by plan --save")
+	addEnvironmentsFlag(cmd, func(ctx context.Context, names []string) error { return o.applyEach(ctx, env, names) }, "plan")
 	return cmd
 }
 

@@ -33,6 +33,7 @@ func addCompletions(root *cobra.Command, env *cli.Env) {
 	flags := map[string]cobra.CompletionFunc{
 		"context": c.contexts, "namespace": c.namespaces,
 		"manifest": c.manifests, "tags": c.tags, "environment": c.environments, "against-environment": c.environments,
+		environmentsFlag: c.environments,
 	}
 	for flag, words := range map[string][]cobra.Completion{
 		"color":    {"auto", "always", "never"},
@@ -139,8 +140,7 @@ func (c completer) tags(cmd *cobra.Command, _ []string, _ string) ([]cobra.Compl
 }
 
 func (c completer) environments(cmd *cobra.Command, _ []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
-	files, _ := cmd.Flags().GetStringSlice("filename") // nil if the command has no such flag
-	all, _ := run.Source{Files: files}.Environments()  // empty after an error
+	all, _ := declaredEnvironments(cmd) // empty after an error
 	return config.Names(all), cobra.ShellCompDirectiveNoFileComp
 }
 

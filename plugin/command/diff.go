@@ -50,6 +50,8 @@ Exit codes: 0 no difference, 1 differences, 2 an error, 3 a finding of --fail-on
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
 	o.addFlags(cmd)
+	several := func(ctx context.Context, names []string) error { return o.runEach(ctx, env, names) }
+	addEnvironmentsFlag(cmd, several, "against", "against-ref", "against-environment")
 	return cmd
 }
 

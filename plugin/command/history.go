@@ -57,6 +57,13 @@ stay masked, because revisions have only their hashes. The command builds and wr
 	o.view.output.AddFlag(cmd, &report.Plan{}).Usage += "; markdown, html and name need --revision"
 	addRecordFlags(cmd, &o.source)
 	hideFlags(cmd, "explain", "show-ignored") // revisions have no field owners and no ignored differences
+	addEnvironmentsFlag(cmd, func(ctx context.Context, names []string) error {
+		return readEnvironments(ctx, env, names, o.view.output, func(env *cli.Env, name string) error {
+			own := *o
+			own.source.Environment = name
+			return own.run(ctx, env)
+		})
+	}, "revision")
 	return cmd
 }
 

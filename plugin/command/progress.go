@@ -112,6 +112,7 @@ func (w *progressWriter) write(e progress.Event) {
 	if w.print == nil {
 		return
 	}
+	e.Environment = w.env.Environment
 	e.Reason, e.Details = w.env.Scrub(e.Reason), slices.Clone(e.Details)
 	for i, line := range e.Details {
 		e.Details[i] = w.env.Scrub(line)

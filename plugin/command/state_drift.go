@@ -51,6 +51,13 @@ Other objects are reported as "unknown", with the managers that wrote them since
 	f.StringVar(&o.view, "view", "", "Layout: changes (default on a terminal), text (a table with hashes, default elsewhere)")
 	f.BoolVar(&o.show, "show-secrets", false, showAddedHelp)
 	addFailOnAddedFlag(cmd, &o.failOn)
+	addEnvironmentsFlag(cmd, func(ctx context.Context, names []string) error {
+		return readEnvironments(ctx, env, names, o.output, func(env *cli.Env, name string) error {
+			own := *o
+			own.records.source.Environment = name
+			return own.run(ctx, env)
+		})
+	})
 	_ = cmd.RegisterFlagCompletionFunc("view", cobra.FixedCompletions([]string{viewChanges, viewText}, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
 	return cmd
 }

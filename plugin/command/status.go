@@ -67,6 +67,13 @@ Exit codes: 0, or 1 with --exit-code if an object isn't ready or --manifest has 
 	f.BoolVar(&o.tree, "tree", false, "Also show the objects that each object owns, such as ReplicaSets and Pods")
 	f.BoolVarP(&o.watch, "watch", "w", false, "Watch until everything is ready")
 	f.DurationVar(&o.timeout, "timeout", 0, "Time limit for --watch; 0 is no limit")
+	addEnvironmentsFlag(cmd, func(ctx context.Context, names []string) error {
+		return readEnvironments(ctx, env, names, o.output, func(env *cli.Env, name string) error {
+			own := *o
+			own.records.source.Environment, own.object = name, f.Arg(0)
+			return own.run(ctx, env)
+		})
+	}, "watch")
 	return cmd
 }
 

@@ -118,12 +118,7 @@ func (o *viewOptions) write(ctx context.Context, env *cli.Env, r *report.Plan) e
 	if len(o.heading) > 0 && (o.output.Format() != nil || o.usesExternalDiff(env)) {
 		r.Notes = append([]string{strings.Join(o.heading, "\n")}, r.Notes...)
 	}
-	for _, w := range r.Warnings {
-		env.Warn(w)
-	}
-	for _, n := range r.Notes {
-		env.Note("note: %s", n)
-	}
+	printMessages(env, r)
 	p, err := o.options(env)
 	if err != nil {
 		return err
@@ -161,6 +156,16 @@ func (o *viewOptions) usesExternalDiff(env *cli.Env) bool {
 	return env.Getenv("KUBECTL_EXTERNAL_DIFF") != "" && !o.summary && !o.table
 }
 
+// printMessages prints the warnings and notes of a plan to stderr.
+func printMessages(env *cli.Env, r *report.Plan) {
+	for _, w := range r.Warnings {
+		env.Warn(w)
+	}
+	for _, n := range r.Notes {
+		env.Note("note: %s", n)
+	}
+}
+
 // noteFindings prints the fields added by hand and the effects to stderr, for an output that has no
 // place for them.
 func noteFindings(env *cli.Env, r *report.Plan) {
@@ -186,7 +191,7 @@ func (o *viewOptions) brief(env *cli.Env) bool { return o.summary || o.table && 
 
 // showsReasons reports whether a reader of stderr has seen the reasons of refusals in the diff.
 func (o *viewOptions) showsReasons(env *cli.Env) bool {
-	return o.output.Value == "" && o.view != viewFields && env.Getenv("KUBECTL_EXTERNAL_DIFF") == "" &&
+	return env.Environment == "" && o.output.Value == "" && o.view != viewFields && env.Getenv("KUBECTL_EXTERNAL_DIFF") == "" &&
 		env.PagerCommand(env.Out, o.pager, "") == "" && cli.SameFile(env.Out, env.ErrOut)
 }
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
@@ -49,9 +50,15 @@ type Built struct {
 	emptyFiles []string
 }
 
+// building lets the runs of several environments build in turn. Kustomize keeps its schemas in global
+// variables, and the later builds find their charts in the cache.
+var building sync.Mutex
+
 // Build builds all manifests.
 func (h *Host) Build(ctx context.Context, l *Loaded, o BuildOptions) (*Built, error) {
+	building.Lock()
 	out, err := h.buildEach(ctx, l, o)
+	building.Unlock()
 	if err != nil {
 		return nil, err
 	}

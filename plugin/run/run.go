@@ -150,6 +150,9 @@ func (r *Run) Show(ctx context.Context, d Display) error {
 	return nil
 }
 
+// Obstacle returns the reason why Execute would refuse to start, or nil.
+func (r *Run) Obstacle() error { return cmp.Or(r.forbidden, r.obstacle) }
+
 // Question returns the question that the user must confirm before Execute. It is empty if Execute
 // writes nothing.
 func (r *Run) Question() string {
@@ -170,7 +173,7 @@ func (r *Run) Question() string {
 func (r *Run) Execute(ctx context.Context, d Display) error {
 	r.display = d
 	var err error
-	switch reason := cmp.Or(r.forbidden, r.obstacle); {
+	switch reason := r.Obstacle(); {
 	case reason != nil || r.options.DryRun:
 		err = reason
 	case !r.hasWork():

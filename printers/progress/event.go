@@ -29,6 +29,8 @@ type Event struct {
 	Time time.Time `json:"time"`
 	// Type is the kind of step: EventApplied, "Ready", "Failed" and so on.
 	Type string `json:"type"`
+	// Environment is set if the command applies several.
+	Environment string `json:"environment,omitempty"`
 	// Manifest is set for events about one manifest or its objects.
 	Manifest string `json:"manifest,omitempty"`
 	// Object is nil for events about a manifest or the whole run.

@@ -65,7 +65,7 @@ func Markdown(r *report.Plan, o printers.Options) error {
 	}
 	unfoldIfSmall(folds)
 	p := printers.NewPrinter(o)
-	p.Write(head + fitFolds(folds, mostMarkdown-markdownReserve-len(head)))
+	p.Write(head + fitFolds(folds, mostMarkdown/max(o.Parts, 1)-markdownReserve-len(head)))
 	return p.Flush()
 }
 

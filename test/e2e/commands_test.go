@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
+	"k8s.io/client-go/tools/clientcmd"
 	"k8s.io/client-go/util/jsonpath"
 )
 
@@ -209,19 +210,40 @@ func cmdWaitfor(ts *testscript.TestScript, neg bool, args []string) {
 }
 
 func cmdOwnControlplane(ts *testscript.TestScript, neg bool, args []string) {
-	if neg || len(args) > 0 {
-		ts.Fatalf("usage: own-controlplane")
+	if neg || len(args) > 1 {
+		ts.Fatalf("usage: own-controlplane [CONTEXT]")
 	}
-	run := of(ts)
-	run.controlplane = ts.MkAbs("cp")
+	run, dir := of(ts), ts.MkAbs("cp"+strings.Join(args, ""))
 	program := filepath.Join(run.bin, "controlplane")
 	ts.Defer(func() {
-		if out, err := exec.Command(program, "stop", "--dir", run.controlplane).CombinedOutput(); err != nil {
+		if out, err := exec.Command(program, "stop", "--dir", dir).CombinedOutput(); err != nil {
 			ts.Logf("stop the control plane: %v\n%s", err, out)
 		}
 	})
-	out, err := exec.Command(program, "start", "--dir", run.controlplane, "--max-age", "30m", "--timeout", "5m").Output()
+	out, err := exec.Command(program, "start", "--dir", dir, "--max-age", "30m", "--timeout", "5m").Output()
 	ts.Check(err)
 	lines := strings.Split(strings.TrimSpace(string(out)), "\n")
+	if len(args) == 1 {
+		ts.Check(addContext(ts.Getenv("KUBECONFIG"), args[0], lines[len(lines)-1]))
+		return
+	}
+	run.controlplane = dir
 	ts.Check(run.use(ts, lines[len(lines)-1]))
+}
+
+// addContext adds the current context of another kubeconfig under a name.
+func addContext(path, name, otherPath string) error {
+	config, err := clientcmd.LoadFromFile(path)
+	if err != nil {
+		return err
+	}
+	other, err := clientcmd.LoadFromFile(otherPath)
+	if err != nil {
+		return err
+	}
+	context := other.Contexts[other.CurrentContext]
+	config.Clusters[name], config.AuthInfos[name] = other.Clusters[context.Cluster], other.AuthInfos[context.AuthInfo]
+	context.Cluster, context.AuthInfo = name, name
+	config.Contexts[name] = context
+	return clientcmd.WriteToFile(*config, path)
 }

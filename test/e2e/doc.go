@@ -46,7 +46,9 @@
 //	                          repeat until the program succeeds (and its output matches)
 //	terminal FILE COMMAND     run a shell command on a terminal; FILE has lines `see REGEXP` and
 //	                          `type "KEYS"`
-//	own-controlplane          start a control plane for this script alone
+//	own-controlplane [CONTEXT]
+//	                          start a control plane for this script alone; with a name, it is an
+//	                          additional context, and its directory is $WORK/cpCONTEXT
 //	package NAME              copy test/testdata/packages/NAME and build its batch binary
 //	deckhouse                 copy test/testdata/deckhouse, programs that answer like Deckhouse
 //	role NAME USER            write docs/rbac/NAME.yaml for this user to NAME.yaml

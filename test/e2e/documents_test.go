@@ -115,8 +115,18 @@ echo 'resources: [b.yaml]' >overlays/prod/kustomization.yaml
 			},
 		},
 		"docs/troubleshooting.md": {until: applicationsHeading, prepare: applied, fill: []string{"KIND/NAME", "configmap/settings"}},
-		"docs/incidents.md":       {prepare: failedRelease, fill: []string{"git revert", "git -c user.name=dev -c user.email=dev@example.com revert"}},
-		"docs/rules.md":           {prepare: applied},
+		"docs/environments.md": {
+			prepare: `current=$(kubectl config current-context)
+for name in staging-1 prod-1; do
+	kubectl config set-context $name --cluster "$(kubectl config view -o "jsonpath={.contexts[?(@.name=='$current')].context.cluster}")" \
+		--user "$(kubectl config view -o "jsonpath={.contexts[?(@.name=='$current')].context.user}")"
+done
+kubectl create namespace shop-staging
+kubectl create namespace shop-prod
+`,
+		},
+		"docs/incidents.md": {prepare: failedRelease, fill: []string{"git revert", "git -c user.name=dev -c user.email=dev@example.com revert"}},
+		"docs/rules.md":     {prepare: applied},
 		"docs/packages-controller.md": {
 			prepare: installPackageCRDs,
 			skip: map[string]string{

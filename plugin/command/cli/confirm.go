@@ -8,6 +8,8 @@ import (
 	"io"
 	"os"
 	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
 // ErrQuestionInterrupted reports a signal while the run waits for an answer.
@@ -37,12 +39,17 @@ func (e *Env) CanAsk() bool {
 
 // Ask prints a question and returns the answer. more lists answers other than yes and no.
 func (e *Env) Ask(ctx context.Context, question, contextName, more string) (string, error) {
+	return e.Prompt(ctx, fmt.Sprintf("%s in context %q? [y/N] %s", question, contextName, more))
+}
+
+// Prompt prints a text and returns the answer.
+func (e *Env) Prompt(ctx context.Context, text string) (string, error) {
 	in, done, err := e.AnswerSource()
 	if err != nil {
 		return "", err
 	}
 	defer done()
-	fmt.Fprintf(e.ErrOut, "%s in context %q? [y/N] %s", question, contextName, more)
+	fmt.Fprint(e.ErrOut, printers.Message(text))
 	return ReadAnswer(ctx, in)
 }
 

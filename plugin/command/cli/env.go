@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"k8s.io/cli-runtime/pkg/genericclioptions"
@@ -53,6 +54,12 @@ type Env struct {
 	unconfigured atomic.Bool
 	// LostEvents is the first error from writing events to stdout.
 	LostEvents error
+	// Environment, Result and parent are only set by For.
+	Environment string
+	Result      Result
+	parent      *Env
+	// mu orders the messages and the new secrets of several environments.
+	mu sync.Mutex
 }
 
 // SystemEnv returns the environment of the running process. exit ends the process.
@@ -104,12 +111,17 @@ func (e *Env) connectTo(t run.Target, requests int) (*cluster.Client, error) {
 }
 
 // hide adds values that must be masked in all further output.
-func (e *Env) hide(more *mask.Secrets) { e.secrets.Store(e.secrets.Load().With(more)) }
+func (e *Env) hide(more *mask.Secrets) {
+	p := e.process()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.secrets.Store(p.secrets.Load().With(more))
+}
 
 // mask returns a masker that also masks the run's secrets.
 func (e *Env) mask() mask.Masker {
 	m := mask.Default()
-	m.Secrets = e.secrets.Load()
+	m.Secrets = e.process().secrets.Load()
 	return m
 }
 
@@ -191,8 +203,15 @@ func (e *Env) notify(n run.Notice) {
 
 // Note prints a masked message to stderr.
 func (e *Env) Note(format string, args ...any) {
-	text := printers.Message(e.Scrub(fmt.Sprintf(format, args...)))
-	if live := e.live.Load(); live != nil {
+	text := fmt.Sprintf(format, args...)
+	if e.Environment != "" {
+		text = "[" + e.Environment + "] " + text
+	}
+	text = printers.Message(e.Scrub(text))
+	p := e.process()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if live := p.live.Load(); live != nil {
 		live.Println(text)
 		return
 	}

@@ -87,6 +87,10 @@ func (o Output) Format() formats.Print { return o.format }
 // PrintResult prints a result to stdout in the selected format, or else with text. If text is nil,
 // the default is YAML. If the reader closes the output early, that isn't an error.
 func (e *Env) PrintResult(o Output, result any, text func(printers.Options) error) error {
+	if e.parent != nil {
+		e.Result = Result{Value: result, Print: text}
+		return nil
+	}
 	if o.format != nil {
 		return printers.IgnoreClosed(o.format(result, printers.DefaultOptions(e.Out)))
 	}

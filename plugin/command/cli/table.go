@@ -22,11 +22,11 @@ func (e *Env) ShowTable(colors bool) (show func(progress.Event) error, end func(
 	if f, ok := e.In.(*os.File); ok && IsTerminal(f) && IsTerminal(e.Out) { // a pager behind a pipe needs the keys
 		t.terminal = f
 	}
-	e.live.Store(t)
+	e.process().live.Store(t)
 	return t.print, func() {
 		t.releaseKeys()
 		t.Close()
-		e.live.Store(nil)
+		e.process().live.Store(nil)
 	}
 }
 

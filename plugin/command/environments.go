@@ -1,0 +1,184 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/formats"
+)
+
+const (
+	environmentsFlag = "environments"
+	allEnvironments  = "all"
+	// parallelEnvironments limits the clusters that are read at the same time.
+	parallelEnvironments = 8
+)
+
+// addEnvironmentsFlag adds --environments to a command. With the flag, the command calls several
+// instead of its own function. conflicts are the flags that need a single environment.
+func addEnvironmentsFlag(cmd *cobra.Command, several func(ctx context.Context, names []string) error, conflicts ...string) {
+	var asked []string
+	cmd.Flags().StringSliceVar(&asked, environmentsFlag, nil, "Several environments of the tazuna.yaml, or all")
+	single := cmd.RunE
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if !cmd.Flags().Changed(environmentsFlag) {
+			return single(cmd, args)
+		}
+		names, err := selectEnvironments(cmd, asked, append(conflicts, "environment"))
+		if err != nil {
+			return cmd.FlagErrorFunc()(cmd, err)
+		}
+		return several(cmd.Context(), names)
+	}
+}
+
+// selectEnvironments returns the names for --environments, and refuses the flags that don't suit it.
+func selectEnvironments(cmd *cobra.Command, asked, conflicts []string) ([]string, error) {
+	if i := slices.IndexFunc(conflicts, cmd.Flags().Changed); i >= 0 {
+		return nil, fmt.Errorf("--environments can't be used with --%s", conflicts[i])
+	}
+	switch output := cmd.Flag("output").Value.String(); output {
+	case "", outputMarkdown, outputEvents:
+	default:
+		if _, err := formats.Parse(output, &printers.Environments{}); err != nil {
+			return nil, fmt.Errorf("--environments can't be used with -o %s", output)
+		}
+	}
+	declared, err := declaredEnvironments(cmd)
+	if err != nil {
+		return nil, err
+	}
+	selected, err := pickEnvironments(declared, asked)
+	if err != nil {
+		return nil, err
+	}
+	differ := func(field func(config.Environment) string) bool {
+		return slices.ContainsFunc(selected, func(e config.Environment) bool { return field(e) != field(selected[0]) })
+	}
+	for _, flag := range []string{"context", "cluster", "server"} {
+		if cmd.Flags().Changed(flag) && differ(func(e config.Environment) string { return e.Context }) {
+			return nil, fmt.Errorf("--%s would send environments with different contexts to one cluster: use -e for each", flag)
+		}
+	}
+	if cmd.Flags().Changed("namespace") && cmd.Flag("all-namespaces") == nil && differ(func(e config.Environment) string { return e.Namespace }) {
+		return nil, errors.New("-n would send environments with different namespaces to one namespace: use -e for each")
+	}
+	return config.Names(selected), nil
+}
+
+// declaredEnvironments returns the environments of the tazuna.yaml that a command line names.
+func declaredEnvironments(cmd *cobra.Command) ([]config.Environment, error) {
+	files, _ := cmd.Flags().GetStringSlice("filename") // empty if the command has no such flag
+	kustomization, _ := cmd.Flags().GetString("kustomize")
+	return run.Source{Files: files, Kustomize: kustomization}.Environments()
+}
+
+// pickEnvironments returns the environments in the order of their names. An environment may be called
+// "all" too, and then the word means only that one.
+func pickEnvironments(declared []config.Environment, asked []string) ([]config.Environment, error) {
+	names := config.Names(declared)
+	switch {
+	case len(declared) == 0:
+		return nil, errors.New("--environments needs a valid tazuna.yaml with spec.environments")
+	case len(asked) == 0:
+		return nil, errors.New("--environments: wanted names or all, found nothing")
+	case slices.Equal(asked, []string{allEnvironments}) && !slices.Contains(names, allEnvironments):
+		return declared, nil
+	}
+	var selected []config.Environment
+	for n, name := range asked {
+		i := slices.Index(names, name)
+		if i < 0 {
+			return nil, fmt.Errorf("--environments names the unknown environment %q%s", name, wording.DidYouMean(name, names))
+		}
+		if slices.Index(asked, name) < n {
+			return nil, fmt.Errorf("--environments names %s twice", name)
+		}
+		selected = append(selected, declared[i])
+	}
+	return selected, nil
+}
+
+// outcome is the result of a command in one environment.
+type outcome struct {
+	name string
+	env  *cli.Env
+	// report is the result for -o, or nil.
+	report any
+	err    error
+}
+
+// inEnvironments calls do for several environments at a time, each with its own Env.
+func inEnvironments(env *cli.Env, names []string, do func(i int, env *cli.Env) error) []outcome {
+	all := make([]outcome, len(names))
+	var group errgroup.Group
+	group.SetLimit(parallelEnvironments)
+	for i, name := range names {
+		all[i] = outcome{name: name, env: env.For(name)}
+		group.Go(func() error {
+			all[i].err = do(i, all[i].env)
+			return nil // an error doesn't stop the others
+		})
+	}
+	_ = group.Wait()
+	return all
+}
+
+// readEnvironments runs a command that only reads in each environment, and prints all results.
+func readEnvironments(ctx context.Context, env *cli.Env, names []string, output cli.Output, read func(env *cli.Env, name string) error) error {
+	all := inEnvironments(env, names, func(i int, env *cli.Env) error { return read(env, names[i]) })
+	var sections []printers.Section
+	for i, o := range all {
+		all[i].report = o.env.Result.Value
+		sections = append(sections, printers.Section{Environments: []string{o.name}, Print: o.env.Result.Print})
+	}
+	printText := func(p printers.Options) error { return printers.PrintSections(sections, false, p) }
+	return cmp.Or(env.PrintResult(output, toResults(ctx, all), printText), worstOf(ctx, all))
+}
+
+// toResults returns the outcomes as data.
+func toResults(ctx context.Context, all []outcome) *printers.Environments {
+	out := &printers.Environments{APIVersion: plan.APIVersion, Kind: "Environments"}
+	for _, o := range all {
+		code, message := cli.ExitCode(ctx, o.err)
+		out.Environments = append(out.Environments, printers.EnvironmentResult{Environment: o.name, ExitCode: code, Error: o.env.Scrub(message), Report: o.report})
+	}
+	return out
+}
+
+// worstOf returns an error with the messages of all environments and the worst exit code. A failed
+// comparison is worse than a finding, as in a single environment.
+func worstOf(ctx context.Context, all []outcome) error {
+	order := []int{cli.ExitOK, cli.ExitFailed, cli.ExitRefused, cli.ExitDiffFailed, cli.ExitInterrupted}
+	worst := &cli.ExitError{}
+	var messages []string
+	for _, o := range all {
+		code, message := cli.ExitCode(ctx, o.err)
+		if slices.Index(order, code) > slices.Index(order, worst.Code) {
+			worst.Code = code
+		}
+		if prefix := "environment " + o.name + ": "; message != "" {
+			messages = append(messages, prefix+strings.TrimPrefix(message, prefix))
+		}
+	}
+	if len(messages) > 0 {
+		worst.Err = errors.New(strings.Join(messages, "\n"))
+	}
+	if worst.Code == cli.ExitOK {
+		return nil
+	}
+	return worst
+}

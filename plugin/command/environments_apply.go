@@ -1,0 +1,120 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+)
+
+// applyEach plans all environments, asks once, and applies them one after the other.
+func (o *writeOptions) applyEach(ctx context.Context, env *cli.Env, names []string) error {
+	if !o.wait {
+		return errors.New("--environments waits for each environment before it starts the next, so it can't be used with --wait=false")
+	}
+	if err := errors.Join(o.complete(), o.readSelection()); err != nil {
+		return err
+	}
+	defer delayGC()()
+	runs := make([]*run.Run, len(names))
+	all := inEnvironments(env, names, func(i int, env *cli.Env) (err error) {
+		options := o.run
+		options.Source.Environment = names[i]
+		if runs[i], err = env.Host().PlanApply(ctx, options); err != nil {
+			return err
+		}
+		return runs[i].Obstacle()
+	})
+	if err := o.showEach(ctx, env, all, runs); err != nil {
+		return err
+	}
+	if err := worstOf(ctx, all); err != nil {
+		return fmt.Errorf("%w\nno environment was changed", err)
+	}
+	if question := askForEach(names, runs); question != "" && !o.run.Agreed {
+		answer, err := env.Prompt(ctx, question)
+		if err = cmp.Or(err, cli.CheckAnswer(answer)); err != nil {
+			return err
+		}
+	}
+	return o.executeEach(ctx, env, all, runs)
+}
+
+// planKeeper is a display that keeps the plan, so that it can be printed together with others.
+type planKeeper struct {
+	*display
+	report **report.Plan
+}
+
+func (k planKeeper) ShowPlan(ctx context.Context, p *plan.Plan) error {
+	if k.streamsEvents() {
+		return k.display.ShowPlan(ctx, p)
+	}
+	if *k.report = k.view.report(p); k.view.brief(k.env) {
+		k.noteDeletions(p)
+	}
+	return nil
+}
+
+// showEach shows the plans of all environments. A run is nil if its environment has failed.
+func (o *writeOptions) showEach(ctx context.Context, env *cli.Env, all []outcome, runs []*run.Run) error {
+	plans := make([]*report.Plan, len(runs))
+	for i, r := range runs {
+		if r == nil {
+			continue
+		}
+		if err := r.Show(ctx, planKeeper{o.displayIn(all[i].env), &plans[i]}); err != nil {
+			return err
+		}
+	}
+	if o.view.output.Value == outputEvents {
+		return nil
+	}
+	return o.view.printEach(ctx, env, all, plans)
+}
+
+func (o *writeOptions) displayIn(env *cli.Env) *display {
+	return &display{env: env, view: &o.view, progress: &o.progress}
+}
+
+// askForEach returns the question for all runs that write, or "".
+func askForEach(names []string, runs []*run.Run) string {
+	var places []string
+	for i, r := range runs {
+		if r.Question() != "" {
+			places = append(places, fmt.Sprintf("%s (context %q)", names[i], r.Plan().Context.Context))
+		}
+	}
+	if len(places) == 0 {
+		return ""
+	}
+	return "Apply these changes to " + strings.Join(places, ", then ") + "? [y/N] "
+}
+
+// executeEach executes the runs in their order, until one fails.
+func (o *writeOptions) executeEach(ctx context.Context, env *cli.Env, all []outcome, runs []*run.Run) error {
+	for i, r := range runs {
+		own := &all[i]
+		if !o.run.DryRun && o.view.output.Value != outputEvents {
+			env.Note("== Environment %s (%d of %d)", own.name, i+1, len(all))
+		}
+		if own.err = errors.Join(r.Execute(ctx, o.displayIn(own.env)), own.env.LostEvents); own.err == nil {
+			continue
+		}
+		var rest []string
+		for _, later := range all[i+1:] {
+			rest = append(rest, later.name)
+		}
+		if len(rest) == 0 {
+			break
+		}
+		return fmt.Errorf("%w\nnot started: %s. Run the command again to continue", worstOf(ctx, all), strings.Join(rest, ", "))
+	}
+	return worstOf(ctx, all)
+}
