@@ -1,6 +1,7 @@
 package command
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -12,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/repository"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 )
 
@@ -37,14 +39,15 @@ spec:
   #   - ^kind-
   # context_match_mode: or
 
-  # With -e NAME, the contexts of that environment are allowed instead, and
-  # {{ .Environment }} expands to NAME anywhere in this file.
+  # -e NAME selects the context, namespace and variables of an environment.
   # environments:
-  #   staging:
-  #     context_matches: [-staging$]
+  #   staging: {context: staging-1, namespace: shop, vars: {size: small}}
 
   # The manifests to install. Each has its own record in the cluster.
-  manifests: []
+  manifests:`
+
+// examples follows the skeleton if the directory has no manifests.
+const examples = ` []
   #   - name: cni
   #     type: kustomize          # also yaml, helm, helmfile, oras, genesissecret
   #     path: cni/overlays/base
@@ -83,32 +86,79 @@ func newInit(env *cli.Env) *cobra.Command {
 	o := &initOptions{}
 	cmd := &cobra.Command{
 		Use:   "init [-f FILE]",
-		Short: "Create a starter tazuna.yaml",
-		Args:  noArgs,
-		RunE:  func(*cobra.Command, []string) error { return o.run(env) },
+		Short: "Create a tazuna.yaml for the kustomizations, charts and helmfiles of a directory",
+		Long: `Looks for kustomizations, charts and helmfiles below the file's directory, and lists them in
+the file. It leaves out bases, components and charts that others include.
+
+It builds each of them, as check does. A manifest that doesn't build, or that has an object
+of an earlier one, becomes a comment.`,
+		Args: noArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
 	cmd.Flags().StringVarP(&o.file, "filename", "f", run.DefaultFile, "The file to write")
 	cmd.Flags().BoolVar(&o.force, "force", false, "Overwrite an existing file")
 	return cmd
 }
 
-func (o *initOptions) run(env *cli.Env) error {
+func (o *initOptions) run(ctx context.Context, env *cli.Env) error {
+	found, err := repository.Find(os.DirFS(filepath.Dir(o.file)), projectOf(o.file))
+	if err != nil {
+		return fmt.Errorf("look for manifests in %s: %w", filepath.Dir(o.file), err)
+	}
+	head := fmt.Sprintf(skeleton, schemaAddress, minimumVersion(env.Version), projectOf(o.file))
+	if err := writeNewFile(o.file, head+listManifests(found, nil), o.force); err != nil {
+		return err
+	}
+	failed, err := env.Host().CheckEach(ctx, run.Source{Files: []string{o.file}})
+	if err == nil && len(failed) > 0 {
+		err = writeNewFile(o.file, head+listManifests(found, failed), true)
+	}
+	if err != nil {
+		return err
+	}
+	for _, m := range found {
+		if err := failed[m.Name]; err != nil {
+			env.Warn(fmt.Sprintf("%s is only a comment: %v", m.Path, err))
+			continue
+		}
+		env.Note("manifest %s: %s %s", m.Name, m.Type, m.Path)
+	}
+	fmt.Fprintf(env.Out, "created: %s\n", o.file)
+	return nil
+}
+
+// listManifests returns the value of spec.manifests. The failed ones are comments.
+func listManifests(found []repository.Manifest, failed map[string]error) string {
+	if len(found) == 0 {
+		return examples
+	}
+	text := "\n"
+	for _, m := range found {
+		prefix := "    "
+		if failed[m.Name] != nil {
+			prefix += "# "
+		}
+		text += fmt.Sprintf("%s- {name: %q, type: %s, path: %q}\n", prefix, m.Name, m.Type, m.Path)
+	}
+	return text
+}
+
+func writeNewFile(path, text string, overwrite bool) error {
 	flags := os.O_WRONLY | os.O_CREATE | os.O_EXCL
-	if o.force {
+	if overwrite {
 		flags = os.O_WRONLY | os.O_CREATE | os.O_TRUNC
 	}
-	f, err := os.OpenFile(o.file, flags, 0o644)
+	f, err := os.OpenFile(path, flags, 0o644)
 	switch {
 	case errors.Is(err, fs.ErrExist):
-		return fmt.Errorf("%s already exists: use --force to overwrite it", o.file)
+		return fmt.Errorf("%s already exists: use --force to overwrite it", path)
 	case err != nil:
 		return err
 	}
-	_, err = fmt.Fprintf(f, skeleton, schemaAddress, minimumVersion(env.Version), projectOf(o.file))
+	_, err = f.WriteString(text)
 	if err := errors.Join(err, f.Close()); err != nil {
-		return fmt.Errorf("write %s: %w", o.file, err)
+		return fmt.Errorf("write %s: %w", path, err)
 	}
-	fmt.Fprintf(env.Out, "created: %s\n", o.file)
 	return nil
 }
 

@@ -25,7 +25,7 @@ func newState(env *cli.Env) *cobra.Command {
 	}
 	cmd.AddCommand(
 		newStateList(env), newStateDiff(env), newStateDrift(env), newStateSync(env), newStateShow(env), newStateForget(env),
-		newStateAdopt(env), newStateRebuild(env), newStateMigrate(env), newStateUnlock(env),
+		newStateAdopt(env), newStateRename(env), newStateRebuild(env), newStateMigrate(env), newStateUnlock(env),
 	)
 	return cmd
 }

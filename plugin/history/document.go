@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -87,16 +88,25 @@ func decode(manifest string, packed []byte) (*History, error) {
 	if err != nil || !d.isValid() {
 		return nil, ErrDamaged
 	}
+	for i, v := range d.Versions {
+		d.Versions[i].Key = keyOf(manifest, v.Key)
+	}
 	h := newHistory(manifest)
 	h.Revisions, h.versions, h.maxRevisions = d.Revisions, d.Versions, d.MaxRevisions
 	for _, b := range d.Bodies {
-		key, err := state.ParseKey(b.Key)
+		key, err := state.ParseKey(keyOf(manifest, b.Key))
 		if err != nil {
 			return nil, ErrDamaged
 		}
 		h.learn([]state.Entry{state.Entry{Key: key, ContentHash: b.ContentHash, Order: b.Order, Hidden: b.Hidden}.WithPackedBody(b.Body)})
 	}
 	return h, nil
+}
+
+// keyOf returns a state key for a manifest. After a rename, the document has the old name in its keys.
+func keyOf(manifest, key string) string {
+	_, rest, _ := strings.Cut(key, "/")
+	return manifest + "/" + rest
 }
 
 // maxNumber keeps the moments of revisions far from an overflow.

@@ -61,6 +61,16 @@ type Manifest struct {
 	HasOtherEnvironments bool
 	// DefaultNamespace is used for objects without a namespace.
 	DefaultNamespace string
+	// FormerNames are the records that the run renames to Name at its end. Record may be one of them.
+	FormerNames []string
+}
+
+// RecordName returns the name under which the run writes the record.
+func (m Manifest) RecordName() string {
+	if m.Record != nil && slices.Contains(m.FormerNames, m.Record.Manifest) {
+		return m.Record.Manifest
+	}
+	return m.Name
 }
 
 // Shared is an object that one record drops while another record still lists it.

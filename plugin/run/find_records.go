@@ -69,7 +69,7 @@ func (s Source) selectRecordsByName() ([]string, *Loaded, error) {
 	return s.Manifests, &Loaded{source: s}, nil
 }
 
-// Orphans returns the recorded manifests of the file's project that aren't in the file. For a file
+// Orphans returns the recorded manifests of the file's project that no environment has. For a file
 // without a project, these are all records without a project, although they may belong to other
 // files. If the source selects only some manifests, there are no orphans.
 func (h *Host) Orphans(ctx context.Context, store *state.Store, l *Loaded) []string {
@@ -77,11 +77,12 @@ func (h *Host) Orphans(ctx context.Context, store *state.Store, l *Loaded) []str
 		return nil
 	}
 	projects, err := store.Projects(ctx)
+	names := slices.DeleteFunc(slices.Sorted(maps.Keys(projects)), func(name string) bool { return projects[name] != l.project() })
+	if err == nil {
+		names, err = h.withoutDeclared(l, names)
+	}
 	if err != nil {
 		h.Note("can't find the manifests that were removed from the file: %v", err)
-		return nil
 	}
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(projects)), func(name string) bool {
-		return projects[name] != l.project() || l.hasManifest(name)
-	})
+	return names
 }

@@ -86,6 +86,14 @@ func (h *Host) Warn(format string, args ...any) {
 	h.Notify(Notice{Warning, fmt.Sprintf(format, args...)})
 }
 
+// withoutNotices repeats a step whose messages the user has already seen.
+func (h *Host) withoutNotices(step func() error) error {
+	notify := h.Notify
+	h.Notify = func(Notice) {}
+	defer func() { h.Notify = notify }()
+	return step()
+}
+
 // print writes text for the user. Errors don't end the run, since the reader of a pipe may close it
 // early.
 func (h *Host) print(text string) { _, _ = io.WriteString(h.Out, text) }

@@ -40,13 +40,13 @@ func (r *Run) lockAll(ctx context.Context, held locks) error {
 	manifests := r.manifestsToLock()
 	names := make([]string, 0, len(manifests))
 	for _, m := range manifests {
-		names = append(names, m.Name)
+		names = append(names, m.RecordName())
 	}
 	store := r.planned.store
 	store.Expect(names...)
 	for _, m := range manifests {
 		if held[m.Name] == nil {
-			s, err := store.Begin(ctx, m.Name, r.options.Operation)
+			s, err := store.Begin(ctx, m.RecordName(), r.options.Operation)
 			if err != nil {
 				return err
 			}

@@ -13,13 +13,24 @@ import (
 
 // warnAboutMove warns if -n names another namespace than the record. A manifest with a
 // defaultNamespace of its own doesn't depend on -n.
-func (p *Prepared) warnAboutMove(r *build.Result, namespace string) {
+func (p *Prepared) warnAboutMove(r *build.Result, namespace string, kinds *scopes) {
 	switch recorded := p.recordedIn[r.Manifest]; {
 	case r.DefaultNamespace != "":
 		delete(p.recordedIn, r.Manifest)
-	case recorded != "" && recorded != namespace:
+	case recorded != "" && recorded != namespace && needsDefaultNamespace(r, kinds):
 		p.host.Warn("manifest %s: its record has objects in namespace %s, but -n is %s", r.Manifest, recorded, namespace)
 	}
+}
+
+// needsDefaultNamespace reports whether a manifest may have a namespaced object without a namespace.
+func needsDefaultNamespace(r *build.Result, kinds *scopes) bool {
+	return slices.ContainsFunc(r.Objects, func(o object.Object) bool {
+		if o.Namespace() != "" {
+			return false
+		}
+		namespaced, known, _ := kinds.Namespaced(o.Ref().GroupKind(), o.GVK().Version) // kinds keeps the error
+		return namespaced || !known
+	})
 }
 
 // refuseMoves refuses a plan that would move objects to another namespace because of -n, and so

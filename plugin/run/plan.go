@@ -119,6 +119,7 @@ func (p *Prepared) Plan(ctx context.Context, o PlanOptions) (*Planned, error) {
 	if incomplete {
 		explainUnpruned(result.Leftover)
 	}
+	p.announceRemovedManifests(ctx, result, o.Policy.Prune || incomplete)
 	p.releases().AnnounceHooks(result)
 	p.releases().UpdateDeletionHooks(result)
 	order.CheckStages(result, p.loaded.stages(p.releases().ToHook(result)))
@@ -178,6 +179,9 @@ func (p *Prepared) manifests() map[string]bool {
 	}
 	for _, name := range p.recordOnly {
 		out[name] = true
+	}
+	for _, m := range p.removed {
+		out[m.record.Manifest] = m.isRenamed()
 	}
 	return out
 }

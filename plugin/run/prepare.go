@@ -52,6 +52,10 @@ type Prepared struct {
 	// useProofs allows the plan to skip objects that are unchanged according to their record or the
 	// local cache.
 	useProofs bool
+	// removed are the manifests that were removed from the file. searchErr says why more may be missing.
+	removed     []removedManifest
+	hasSearched bool
+	searchErr   error
 }
 
 // prepare loads and builds the manifests of a source for the cluster, and reads their records. It
@@ -76,9 +80,10 @@ func (h *Host) prepare(ctx context.Context, s Source, requests int, planned []sa
 	if err := p.build(ctx); err != nil {
 		return nil, err
 	}
-	go p.rules.Digest() // the planner needs it later
-	if err := p.setNamespaces(ctx); err != nil {
-		return nil, err
+	if p.useRenamedRecords(ctx) {
+		if err := h.withoutNotices(func() error { return p.build(ctx) }); err != nil {
+			return nil, err
+		}
 	}
 	var more rules.Config
 	if p.records, more = p.releases().KeepInstallOnly(); len(more.RebaseRules) > 0 {
@@ -162,20 +167,22 @@ func (p *Prepared) build(ctx context.Context) error {
 	p.results, p.rules, p.failed, p.emptyFiles = built.Results, &built.Rules, built.failed, built.emptyFiles
 	p.ownRules = built.ownRules
 	p.helmReleases = p.releases().FindListed(ctx)
+	go built.Rules.Digest() // the planner needs it later
+	kinds := &scopes{ctx: ctx, client: p.client}
 	for i := range p.results {
 		r := &p.results[i]
-		p.warnAboutMove(r, current)
+		p.warnAboutMove(r, current, kinds)
 		recorded := namespaces[r.Manifest]
 		if recorded == "" || r.DefaultNamespace != "" {
 			continue
 		}
-		if recorded != current && slices.ContainsFunc(r.Objects, func(o object.Object) bool { return o.Namespace() == "" }) {
+		if recorded != current && needsDefaultNamespace(r, kinds) {
 			p.host.Warn("manifest %s: objects without a namespace stay in their recorded namespace %q, although the context's namespace is %q (use -n to choose a namespace)",
 				r.Manifest, recorded, current)
 		}
 		r.DefaultNamespace = recorded
 	}
-	return nil
+	return p.setNamespaces(ctx, kinds)
 }
 
 // defaultNamespaces returns the recorded default namespaces by manifest.
@@ -191,9 +198,8 @@ func (p *Prepared) defaultNamespaces() map[string]string {
 }
 
 // setNamespaces sets the namespaces of the objects.
-func (p *Prepared) setNamespaces(ctx context.Context) error {
+func (p *Prepared) setNamespaces(ctx context.Context, kinds *scopes) error {
 	namespace, _ := p.client.Namespace()
-	kinds := &scopes{ctx: ctx, client: p.client}
 	results, err := build.Finish(ctx, p.results, kinds, namespace)
 	if kinds.failed != nil { // one error for the connection, not one for each object
 		return fmt.Errorf("discover the kinds that %s serves: %w", p.client.Context().Server, kinds.failed)

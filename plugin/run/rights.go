@@ -57,7 +57,7 @@ func recordRights(manifests []plan.Manifest) []cluster.Right {
 			continue
 		}
 		add("create", "leases.coordination.k8s.io", "")
-		add("update", "configmaps", state.StateName(m.Name))
+		add("update", "configmaps", state.StateName(m.RecordName()))
 		if !m.Record.Exists {
 			add("create", "configmaps", "")
 			add("create", "secrets", "")

@@ -179,7 +179,9 @@ func (r *Run) Execute(ctx context.Context, d Display) error {
 	case !r.hasWork():
 		err = r.finishUnchanged(ctx)
 	default:
-		err = r.write(ctx)
+		if err = r.write(ctx); r.ended != nil && ctx.Err() == nil { // also after a failure, for the next rollback
+			err = errors.Join(err, r.finishRenames(ctx))
+		}
 	}
 	return r.suggestRollback(ctx, r.end(ctx, err))
 }

@@ -166,11 +166,7 @@ func IsTazunaFile(path string) (bool, error) {
 }
 
 func (h *Host) loadTazunaFile(s Source, path string) (*Loaded, error) {
-	options := config.LoadOptions{Version: h.Version, Environment: s.Environment, Lenient: s.Lenient, Types: build.ConfigTypes()}
-	if !s.Offline {
-		options.Run = secretsource.RunCommand
-	}
-	file, err := config.Load(path, options)
+	file, err := config.Load(path, h.loadOptions(s))
 	if err != nil {
 		return nil, suggestLenient(err)
 	}
@@ -191,6 +187,14 @@ func (h *Host) loadTazunaFile(s Source, path string) (*Loaded, error) {
 		l.Manifests = append(l.Manifests, b)
 	}
 	return l, nil
+}
+
+func (h *Host) loadOptions(s Source) config.LoadOptions {
+	options := config.LoadOptions{Version: h.Version, Environment: s.Environment, Lenient: s.Lenient, Types: build.ConfigTypes()}
+	if !s.Offline {
+		options.Run = secretsource.RunCommand
+	}
+	return options
 }
 
 // suggestLenient adds the flag that accepts the file, if there is one. It doesn't for a typo, since

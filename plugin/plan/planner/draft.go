@@ -124,7 +124,7 @@ func collectTargets(ctx context.Context, p *Planner, inputs []Input) []*target {
 func newTarget(ctx context.Context, p *Planner, run *runFacts, in Input, o object.Object) *target {
 	ref := o.Ref()
 	t := &target{
-		Object:  &plan.Object{Manifest: in.Manifest, Ref: ref, Desired: o, Key: state.KeyOf(in.Manifest, o)},
+		Object:  &plan.Object{Manifest: in.Manifest, Ref: ref, Desired: o, Key: state.KeyOf(in.recordName(), o)},
 		planner: p, run: run, definition: run.definitions[ref.GroupKind()],
 		tracked: in.Record != nil, recordExists: in.Record != nil && in.Record.Exists,
 	}

@@ -83,6 +83,15 @@ func (in Input) findMarks(ref object.Ref) map[string]string {
 	return in.Former[i].Marks
 }
 
+// recordName returns the manifest in the keys of the record. A renamed manifest has its old record
+// until the run ends.
+func (in Input) recordName() string {
+	if in.Record == nil {
+		return in.Manifest
+	}
+	return cmp.Or(in.Record.Manifest, in.Manifest)
+}
+
 // applySetID returns the value of the ApplySet label, or "" if the input has no record.
 func (in Input) applySetID() string {
 	if in.Record == nil {

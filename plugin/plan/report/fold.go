@@ -77,22 +77,25 @@ func findEqualChanges(plans []*Plan) [][]place {
 // describeRoutineChange returns a text that is the same for equal changes. ok is false if the object
 // needs attention in each cluster, or if a masked value could hide a difference.
 func (o Object) describeRoutineChange() (text string, ok bool) {
-	if o.Missing || o.Reason != "" || o.Unverified != "" || o.Info != "" || len(o.Notes)+len(o.Dependents) > 0 {
+	if o.Op != plan.OpCreate && o.Op != plan.OpUpdate || o.Missing || o.Reason != "" || o.Unverified != "" || o.Info != "" || len(o.Notes)+len(o.Dependents) > 0 {
 		return "", false
 	}
 	text = fmt.Sprintf("%q", []string{o.APIVersion, o.Kind, o.Name, string(o.Op), o.OpStrategy})
-	switch o.Op { //nolint:exhaustive // all other operations need attention
-	case plan.OpCreate:
+	if o.Op == plan.OpCreate {
 		text += fmt.Sprintf("%#v", inNamespace(o.After, ""))
-	case plan.OpUpdate:
-		for _, c := range o.Changes() {
-			if !c.IsRoutine() {
-				return "", false
-			}
-			text += fmt.Sprintf("%s %#v %#v %s\n", c.Path.id(), c.Before, c.After, c.Difference.Verdict)
+	}
+	if o.Predecessor != nil {
+		text += o.Predecessor.Name
+	}
+	changes := o.Changes()
+	if changed, ok := o.SincePredecessor(); ok {
+		changes = append(changes, changed.Changes()...)
+	}
+	for _, c := range changes {
+		if !c.IsRoutine() {
+			return "", false
 		}
-	default:
-		return "", false
+		text += fmt.Sprintf("%s %#v %#v %s\n", c.Path.id(), c.Before, c.After, c.Difference.Verdict)
 	}
 	return text, !mask.IsMark(text)
 }

@@ -35,6 +35,7 @@ func TestFoldJoinsOnlyEqualRoutineChanges(t *testing.T) {
 		{"another new value", func(o *Object, i int) { *o = settingsChange(o.Namespace, "a", i) }, false},
 		{"a number and a text", func(o *Object, i int) { *o = settingsChange(o.Namespace, "a", []any{1, "1"}[i]) }, false},
 		{"another name", func(o *Object, _ int) { o.Name += o.Namespace }, false},
+		{"another predecessor", func(o *Object, _ int) { o.Predecessor = &Predecessor{Name: o.Namespace} }, false},
 		{"drift", func(o *Object, _ int) { o.Differences = []plan.Difference{{Verdict: plan.VerdictDrift}} }, false},
 		{"a conflict", func(o *Object, _ int) { o.Differences = []plan.Difference{{Verdict: plan.VerdictConflict}} }, false},
 		{"a deletion", func(o *Object, _ int) { o.Op, o.After = plan.OpDelete, nil }, false},

@@ -1,0 +1,45 @@
+package repository
+
+import (
+	"testing"
+	"testing/fstest"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+func TestFindLeavesOutWhatOthersInclude(t *testing.T) {
+	t.Parallel()
+	for _, test := range []struct {
+		name  string
+		files map[string]string
+		want  []Manifest
+	}{
+		{"overlays without their base and components", map[string]string{
+			"web/base/kustomization.yaml":          "resources: [deployment.yaml]",
+			"web/tls/kustomization.yaml":           "kind: Component",
+			"web/overlays/prod/kustomization.yaml": "resources:\n- ../../base/\n# - ../dev",
+			"web/overlays/dev/kustomization.yml":   `bases: ["../../base"]`,
+		}, []Manifest{{"web-dev", "kustomize", "web/overlays/dev"}, {"web-prod", "kustomize", "web/overlays/prod"}}},
+		{"a kustomization in the root, and its chart", map[string]string{
+			"kustomization.yaml": "helmCharts: [{name: db}]", "charts/db/Chart.yaml": "name: db",
+		}, []Manifest{{"shop", "kustomize", "."}}},
+		{"charts without subcharts, dependencies and libraries", map[string]string{
+			"charts/API/Chart.yaml": "dependencies: [{repository: 'file://../cache'}]", "charts/API/charts/db/Chart.yaml": "",
+			"charts/cache/Chart.yaml": "", "charts/common/Chart.yaml": "type: library", "old/api/Chart.yaml": "",
+		}, []Manifest{{"api", "helm", "charts/API"}, {"api-2", "helm", "old/api"}}},
+		{"a helmfile without its charts and helmfiles", map[string]string{
+			"helmfile.yaml.gotmpl":  "helmfiles: [teams/*/helmfile.yaml]\nreleases:\n- chart: ./web\n  name: {{ .Environment.Name }}",
+			"teams/a/helmfile.yaml": "", "web/Chart.yaml": "",
+		}, []Manifest{{"shop", "helmfile", "helmfile.yaml.gotmpl"}}},
+		{"directories of other tools", map[string]string{".git/a/Chart.yaml": "", "node_modules/a/Chart.yaml": "", "README.md": ""}, nil},
+	} {
+		dir := fstest.MapFS{}
+		for name, text := range test.files {
+			dir[name] = &fstest.MapFile{Data: []byte(text)}
+		}
+		found, err := Find(dir, "shop")
+		require.NoError(t, err, test.name)
+		assert.Equal(t, test.want, found, test.name)
+	}
+}
