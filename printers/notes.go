@@ -29,6 +29,9 @@ func NoteLines(r *report.Plan, showIgnored bool) []string {
 		lines = append(lines, "not selected: "+wording.Count(n, "changed object"))
 	}
 	for _, only := range r.RecordOnly {
+		if only.Reason == plan.RepairForMoves { // a warning names each object
+			continue
+		}
 		lines = append(lines, fmt.Sprintf("record only: manifest %s: %s", CleanCell(only.Manifest), CleanParagraph(only.Reason, "    ")))
 	}
 	for _, l := range r.Leftover {

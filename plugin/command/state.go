@@ -67,7 +67,7 @@ func stateList(ctx context.Context, env *cli.Env, s *recordOptions, output cli.O
 			continue
 		}
 		m := toStateManifest(rec)
-		m.Orphan, m.LastRun = orphan, record.NewLastRun(env.Name, name, history.DescribeLastRun(rec))
+		m.Orphan, m.LastRun = orphan, record.NewLastRun(env.Name, set.ClusterFlags(), name, history.DescribeLastRun(rec))
 		list = append(list, m)
 	}
 	if len(list) == 0 {

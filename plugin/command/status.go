@@ -109,7 +109,7 @@ func (o *statusOptions) run(ctx context.Context, env *cli.Env) error {
 	}
 	warnAboutUnchecked(env, found)
 	unrecorded := o.records.warnAboutUnrecorded(env, set)
-	result := o.statusOf(env, found)
+	result := o.statusOf(env, set, found)
 	if o.watch {
 		result, err = o.follow(ctx, env, set, result)
 	} else {
@@ -143,7 +143,7 @@ func (o *statusOptions) follow(ctx context.Context, env *cli.Env, set *records.S
 	if err == nil && last.Ready < last.Total {
 		err = set.FollowStatus(ctx, o.timeout, func(found []records.ManifestStatus) (bool, error) {
 			before := last
-			last = o.statusOf(env, found)
+			last = o.statusOf(env, set, found)
 			return last.Ready == last.Total, showStatus(env, screen, last, before)
 		})
 	}
@@ -173,10 +173,10 @@ func showStatus(env *cli.Env, screen *printers.Redrawn, s, before *record.Status
 	return screen.Draw(lines, options.Columns)
 }
 
-func (o *statusOptions) statusOf(env *cli.Env, found []records.ManifestStatus) *record.Status {
+func (o *statusOptions) statusOf(env *cli.Env, set *records.Set, found []records.ManifestStatus) *record.Status {
 	var list []record.StatusManifest
 	for _, m := range found {
-		out := record.StatusManifest{Manifest: m.Manifest, LastRun: record.NewLastRun(env.Name, m.Manifest, m.LastRun)}
+		out := record.StatusManifest{Manifest: m.Manifest, LastRun: record.NewLastRun(env.Name, set.ClusterFlags(), m.Manifest, m.LastRun)}
 		for _, s := range m.Objects {
 			shown := record.ObjectStatus{StateResource: toStateResource(s.Key), Status: s.Status, Reason: s.Reason, Cause: s.Cause}
 			for _, d := range s.Dependents {

@@ -53,6 +53,8 @@ type Manifest struct {
 	// Gone lists the entries that the next write removes from the record. Their objects are missing
 	// or no longer tracked.
 	Gone []state.Key
+	// Moved counts the entries of Gone whose objects move to other manifests.
+	Moved int
 	// Shared has the entries of Gone that another record lists too.
 	Shared []Shared
 	// Released has entries that stay for other environments, without the environment of the run.
@@ -64,6 +66,9 @@ type Manifest struct {
 	// FormerNames are the records that the run renames to Name at its end. Record may be one of them.
 	FormerNames []string
 }
+
+// RepairForMoves is the Repair of a record that only loses objects to other manifests.
+const RepairForMoves = "objects move to other manifests"
 
 // RecordName returns the name under which the run writes the record.
 func (m Manifest) RecordName() string {

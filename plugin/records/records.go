@@ -108,3 +108,12 @@ func (r *Set) readWhole(ctx context.Context, manifest string) (*state.Record, er
 func (r *Set) IsFilteredOut(rec *state.Record) bool {
 	return (r.Filter.Namespace != "" || r.Filter.Object != "") && len(rec.Entries) == 0
 }
+
+// ClusterFlags returns the flags that select the same environment and cluster in a suggested command.
+func (r *Set) ClusterFlags() string {
+	flags := r.host.ClusterFlags(r.loaded.Target())
+	if r.Filter.Environment != "" {
+		flags = " -e " + r.Filter.Environment + flags
+	}
+	return flags
+}

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chartsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
@@ -189,10 +190,11 @@ const unnamedContext = "(none)"
 
 // newBuilder creates the builder for the manifests.
 func (h *Host) newBuilder(l *Loaded, o BuildOptions) (build.Builder, error) {
+	h.repositories = cmp.Or(h.repositories, &chartsource.Repositories{})
 	b := build.Builder{
 		Stdin: &standardInput{host: h}, Environment: l.source.Environment, Lenient: l.source.Lenient, LookupEnv: h.LookupEnv,
 		Unresolved: o.Unresolved, Remote: l.source.RemoteBases, Run: secretsource.RunCommand, HelmfileProgram: l.source.HelmfileProgram,
-		Repositories:  &h.repositories,
+		Repositories:  h.repositories,
 		FindGenerated: l.source.FindGenerated, Constants: o.isComparison, AllowsUnread: o.allowsUnread,
 	}
 	var declared []config.Provider

@@ -52,7 +52,7 @@ type Host struct {
 	// streams has the content of files that can only be read once.
 	streams map[string][]byte
 	// repositories has the indexes of the chart repositories that the run has read.
-	repositories chartsource.Repositories
+	repositories *chartsource.Repositories
 }
 
 // Severity is how important a Notice is.

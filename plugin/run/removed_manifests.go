@@ -132,11 +132,11 @@ func (p *Prepared) announceRemovedManifests(ctx context.Context, current *plan.P
 }
 
 func (p *Prepared) describeRemoved(m removedManifest) string {
-	name, program := m.record.Manifest, p.host.Program
+	name, program, cluster := m.record.Manifest, p.host.Program, p.host.ClusterFlags(p.loaded.Target())
 	text := fmt.Sprintf("manifest %s was removed from %s, and its record still lists %s", name, p.loaded.File.Path, wording.Count(m.objects, "object"))
 	if rec := p.records[m.heir]; rec != nil && !rec.Exists {
 		return fmt.Sprintf("%s. Manifest %s builds %d of them. If it is the new name, first run: %s state rename %s %[2]s%[6]s",
-			text, m.heir, m.inherited, program, name, p.contextFlag())
+			text, m.heir, m.inherited, program, name, cluster)
 	}
 	flags := ""
 	if environment := p.loaded.source.Environment; environment != "" {
@@ -145,15 +145,7 @@ func (p *Prepared) describeRemoved(m removedManifest) string {
 	if p.loaded.File.Path != DefaultFile {
 		flags += " -f " + p.loaded.File.Path
 	}
-	return fmt.Sprintf("%s. To delete them, run: %s=true %s destroy --manifest %s%s%s", text, DestroyVariable, program, name, flags, p.contextFlag())
-}
-
-// contextFlag names the cluster in a suggested command, since the run may not use the current context.
-func (p *Prepared) contextFlag() string {
-	if name := p.client.Context().Context; name != "" {
-		return " --context " + name
-	}
-	return ""
+	return fmt.Sprintf("%s. To delete them, run: %s=true %s destroy --manifest %s%s%s", text, DestroyVariable, program, name, flags, cluster)
 }
 
 // describeReleaseRenames warns if a new manifest would install a release in place of one that was named

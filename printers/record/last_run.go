@@ -25,14 +25,15 @@ type LastRun struct {
 	Next string `json:"-"`
 }
 
-// NewLastRun returns nil if the record names no run. program is the name of this program.
-func NewLastRun(program, manifest string, r history.Revision) *LastRun {
+// NewLastRun returns nil if the record names no run. program is the name of this program, and flags
+// select the cluster.
+func NewLastRun(program, flags, manifest string, r history.Revision) *LastRun {
 	if r.Time.IsZero() {
 		return nil
 	}
 	run := &LastRun{Revision: r.Number, Time: r.Time, Result: r.Result, Operation: r.Operation, User: r.User, Commit: r.Commit, Uncommitted: r.Uncommitted}
 	if !r.IsGood() && r.Number > 0 {
-		run.Next = fmt.Sprintf("%s history --manifest %s --revision %d", program, manifest, r.Number)
+		run.Next = fmt.Sprintf("%s history --manifest %s --revision %d%s", program, manifest, r.Number, flags)
 	}
 	return run
 }

@@ -38,14 +38,19 @@ func (c Claims) findByLabel(ctx context.Context, ref object.Ref, live map[string
 	return claim, nil
 }
 
+// hasLabelOfSibling reports whether the live object has the label of another manifest of the files.
+func (t *target) hasLabelOfSibling() bool {
+	label := applySetLabel(t.Live)
+	return label != t.label && t.run.labels[label]
+}
+
 // findClaim finds the claim on an object that the record doesn't list yet. The label isn't enough.
 // It may be missing, or name a record that dropped the object while another record still lists it.
 // If the user can't read all records, only the label is used.
 func findClaim(ctx context.Context, t *target) (Claim, error) {
-	claims, label := t.planner.Claims, applySetLabel(t.Live)
+	claims := t.planner.Claims
 	claim, err := claims.findByLabel(ctx, t.Ref, t.Live, t.label, t.run.labels)
-	moves := label != t.label && t.run.labels[label]
-	if claim.Manifest != "" || err != nil || claims == nil || t.label == "" || moves {
+	if claim.Manifest != "" || err != nil || claims == nil || t.label == "" || t.hasLabelOfSibling() {
 		return claim, err
 	}
 	switch claim, err = claims(ctx, "", t.Ref); {

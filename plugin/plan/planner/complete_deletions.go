@@ -59,6 +59,10 @@ func planDeletions(d *draft, guards []prune.Filter) {
 		case kept.Forget:
 			d.plan.Warnings = append(d.plan.Warnings, describeKept(e.ref, kept.Reason))
 			m.Gone = append(m.Gone, e.entry.Key)
+			if e.movedTo != "" {
+				m.Moved++
+				d.dropMovesNote(e.ref)
+			}
 			if live != nil && kept.Filter == (prune.OtherRecord{}).Name() {
 				m.Shared = append(m.Shared, newShared(d, e, guards))
 			}
@@ -66,6 +70,14 @@ func planDeletions(d *draft, guards []prune.Filter) {
 			stays := plan.NewLeftover(e.manifest, e.entry.Key)
 			stays.Reason, stays.Unchecked = kept.Reason, kept.Unchecked && d.planner.Policy.Prune
 			d.plan.Leftover = append(d.plan.Leftover, stays)
+		}
+	}
+}
+
+func (d *draft) dropMovesNote(ref object.Ref) {
+	for _, t := range d.targets {
+		if t.Ref == ref {
+			t.Notes = slices.DeleteFunc(t.Notes, func(note string) bool { return note == movesNote })
 		}
 	}
 }

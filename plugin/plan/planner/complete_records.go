@@ -51,15 +51,15 @@ func planRepairs(d *draft) {
 		}
 		m := d.manifest(in.Manifest)
 		if !d.plan.Partial(m.Name) || len(m.Gone) > 0 || slices.ContainsFunc(d.plan.Objects, func(o *plan.Object) bool { return o.Manifest == m.Name }) {
-			m.Repair = findRepair(in, targets[m.Name], m.Gone)
+			m.Repair = findRepair(in, targets[m.Name], m)
 		}
 	}
 }
 
 // findRepair returns the reason to write the record of a manifest, or "". It marks the unchanged
 // objects whose entries are out of date.
-func findRepair(in Input, targets []*target, gone []state.Key) string {
-	stale, unmasked := 0, 0
+func findRepair(in Input, targets []*target, m *plan.Manifest) string {
+	gone, stale, unmasked := m.Gone, 0, 0
 	for _, t := range targets {
 		switch {
 		case t.Op != plan.OpNone || t.Strategy.LeftAlone():
@@ -83,6 +83,8 @@ func findRepair(in Input, targets []*target, gone []state.Key) string {
 		return fmt.Sprintf("the record is out of date for %s", wording.Count(stale, "object"))
 	case unmasked > 0:
 		return fmt.Sprintf("the record has unmasked values of %s that mask rules now hide", wording.Count(unmasked, "object"))
+	case len(gone) > 0 && len(gone) == m.Moved:
+		return plan.RepairForMoves
 	case len(gone) == 1:
 		return fmt.Sprintf("apply drops %s from the record, because it is missing or no longer tracked", gone[0].Ref())
 	case len(gone) > 1:

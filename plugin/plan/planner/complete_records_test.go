@@ -33,7 +33,7 @@ func TestRepairRestoresLostPartsOfTheRecord(t *testing.T) {
 			w := &target{recorded: true, planner: &p, Object: &plan.Object{Manifest: "m", Desired: o, Key: state.KeyOf("m", o), Op: plan.OpNone}}
 			w.entry = state.Entry{Key: w.Key, ContentHash: hash}
 			require.NoError(t, hashTarget(w))
-			require.Equal(t, tt.want, findRepair(Input{Manifest: "m", Record: &state.Record{BodiesLost: tt.lost}}, []*target{w}, nil))
+			require.Equal(t, tt.want, findRepair(Input{Manifest: "m", Record: &state.Record{BodiesLost: tt.lost}}, []*target{w}, &plan.Manifest{}))
 		})
 	}
 }

@@ -17,6 +17,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
+// movesNote is replaced by a warning with both names if the former manifest is part of the run.
+const movesNote = "it moves from another manifest of the file"
+
 // planTakeover finds out whether the run takes over the object from another tool or record.
 func planTakeover(ctx context.Context, t *target) (err error) {
 	c := t.comparison
@@ -24,7 +27,11 @@ func planTakeover(ctx context.Context, t *target) (err error) {
 		if t.claim, err = findClaim(ctx, t); err != nil {
 			return err
 		}
-		if t.claim.Manifest == "" && t.tracked {
+		switch {
+		case t.claim.Manifest != "" || !t.tracked:
+		case t.hasLabelOfSibling():
+			t.note(movesNote)
+		default:
 			t.note(describeUntracked(t.Manifest, c.ownership))
 		}
 	}
