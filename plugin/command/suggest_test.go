@@ -16,7 +16,7 @@ func TestUnknownCommandsAndFlagsGetSuggestions(t *testing.T) {
 		"deploy -a web -f x": "apply", "inspect": "status", "ls": "state list", "list": "state list", "delete": "destroy",
 		"aply": "apply", "state ls": "list", "state drfit": "drift", "packages lsit": "list",
 		"diff --prnue": "--prune", "apply -a web": "--manifest", "status --kube-context x": "--context",
-		"destory": "destroy", "state forgt": "forget",
+		"desrtoy": "destroy", "state forgt": "forget",
 	} {
 		root := NewRoot(cli.SystemEnv("dev", nil))
 		root.PersistentPreRunE = func(*cobra.Command, []string) error { return errors.New("the command exists") }

@@ -27,6 +27,8 @@ import (
 // TestRollbacksFollowTheModel applies random files, rolls back, and kills runs. A rollback to revision N
 // with --prune must give the objects that an apply of N's files gives in a second namespace. Secret
 // values and the definition must stay as they were, and the history must hold no secret value.
+//
+//nolint:tparallel // the tests of this package start one control plane at a time
 func TestRollbacksFollowTheModel(t *testing.T) {
 	p := startPlane(t, "--without-controllers")
 	seed, steps := uint64(1), 20
