@@ -17,8 +17,8 @@ func TestRootHelpGroupsCommands(t *testing.T) {
 			listed[title] = append(listed[title], name)
 		}
 	}
-	assert.ElementsMatch(t, []string{"diff", "plan", "status", "build", "check"}, listed["Look"])
-	assert.ElementsMatch(t, []string{"apply", "destroy"}, listed["Change"])
+	assert.ElementsMatch(t, []string{"diff", "plan", "status", "history", "build", "check"}, listed["Look"])
+	assert.ElementsMatch(t, []string{"apply", "rollback", "destroy"}, listed["Change"])
 	assert.Equal(t, []string{"state"}, listed["Record"])
 	assert.Equal(t, []string{"packages"}, listed["Packages"])
 	assert.Subset(t, listed["Other"], []string{"completion", "help", "init", "version"})
