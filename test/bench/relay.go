@@ -46,13 +46,13 @@ func (r *relay) serve(address string) {
 
 // forward copies until one side closes its connection. The client reports any error.
 func (r *relay) forward(client net.Conn, address string) {
-	defer client.Close()
+	defer func() { _ = client.Close() }()
 	server, err := net.Dial("tcp", address) //nolint:noctx // on loopback
 	if err != nil {
 		return
 	}
 	go func() {
-		defer server.Close()
+		defer func() { _ = server.Close() }()
 		_, _ = io.Copy(server, client)
 	}()
 	_, _ = io.Copy(client, io.TeeReader(server, r))

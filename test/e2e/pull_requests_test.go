@@ -69,6 +69,7 @@ func TestPullRequestGuide(t *testing.T) {
 	}
 
 	t.Run("actionlint", func(t *testing.T) {
+		t.Parallel()
 		if _, code := b.shell(t, "command -v actionlint"); code != 0 {
 			t.Skip("needs actionlint")
 		}

@@ -95,7 +95,7 @@ func (b *Bundle) readStart(name string, maxBytes int64) string {
 	if err != nil {
 		return ""
 	}
-	defer in.Close()
+	defer func() { _ = in.Close() }() // it was only read
 	data, _ := io.ReadAll(io.LimitReader(in, maxBytes))
 	return string(data)
 }

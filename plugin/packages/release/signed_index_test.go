@@ -126,6 +126,7 @@ func TestConcurrentEntriesCauseNoConflict(t *testing.T) {
 }
 
 func TestLeaderNoticesChangesOfTheIndexAtItsNextPatch(t *testing.T) {
+	t.Parallel()
 	deleteIndex := func(w *world) { w.delete("v1", "Secret", IndexName) }
 	for name, c := range map[string]struct {
 		change func(w *world)

@@ -67,10 +67,10 @@ func TestRestlessValuesArePausedUntilTheySettle(t *testing.T) {
 		require.False(t, m.IsRestless())
 		play(m, ApplyStarted)
 	}
-	for _, want := range []time.Duration{1, 2, 4, 8, 16, 16} {
+	for _, want := range []int{1, 2, 4, 8, 16, 16} {
 		require.Equal(t, "Complete", play(m, NewValues, RunSucceeded))
 		require.True(t, m.IsRestless())
-		assert.Equal(t, want*time.Second, m.Timeout(time.Second))
+		assert.Equal(t, time.Duration(want)*time.Second, m.Timeout(time.Second))
 		require.Equal(t, "Run", play(m, NewValues, TimerExpired))
 		play(m, ApplyStarted)
 	}
