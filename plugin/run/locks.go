@@ -45,6 +45,10 @@ func (r *Run) lockAll(ctx context.Context, held locks) error {
 	store := r.planned.store
 	store.Expect(names...)
 	for _, m := range manifests {
+		if s := held[m.Name]; s != nil && s.Record().Manifest != m.RecordName() { // another run has renamed it
+			locks{m.Name: s}.release(ctx, r.host)
+			delete(held, m.Name)
+		}
 		if held[m.Name] == nil {
 			s, err := store.Begin(ctx, m.RecordName(), r.options.Operation)
 			if err != nil {

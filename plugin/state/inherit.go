@@ -1,7 +1,7 @@
 package state
 
 // Inherit adds the entries of another record that this one lacks. A new record also gets everything
-// else that the other one stores. Save writes the change.
+// else that the other one stores, including its last run. Save writes the change.
 func (s *Session) Inherit(old *Record) {
 	for _, e := range old.Entries {
 		own, _ := s.record.Find(e.Key.Ref())
@@ -20,9 +20,11 @@ func (s *Session) Inherit(old *Record) {
 	if s.record.Exists {
 		from = s.record
 	}
-	s.SetOrigin(from.LastRun.Origin)
+	s.mu.Lock()
+	s.inherited = from.LastRun
+	s.mu.Unlock()
 	s.Describe(RunInfo{
 		DefaultNamespace: from.DefaultNamespace, FieldManager: from.FieldManager, Project: from.Project,
-		DeleteHooks: from.DeleteHooks, Renderings: from.Renderings, Result: from.LastRun.Result,
+		DeleteHooks: from.DeleteHooks, Renderings: from.Renderings,
 	})
 }

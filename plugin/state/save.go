@@ -273,6 +273,10 @@ func (s *Session) describeRecord(sh *shard, labels, annotations map[string]strin
 
 // run describes this run for the annotation.
 func (s *Session) run(result string) Run {
+	if kept := s.inherited; !kept.Time.IsZero() {
+		kept.Session, kept.ListsHidden = s.lease.session, s.listsHidden()
+		return kept
+	}
 	who := s.store.Identity
 	return Run{
 		User: who.User, Host: who.Host, PID: who.PID, ToolVersion: who.ToolVersion,

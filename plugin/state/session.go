@@ -38,6 +38,8 @@ type Session struct {
 	info       RunInfo
 	origin     Origin
 	notes      []string
+	// inherited is the last run that the record keeps instead of this one. Only Inherit sets it.
+	inherited Run
 	// savedRenderings are the renderings in the cluster.
 	savedRenderings []Rendering
 
