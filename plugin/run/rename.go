@@ -47,7 +47,7 @@ func (h *Host) Rename(ctx context.Context, client *cluster.Client, from, to stri
 	return nil
 }
 
-// CheckRenamable refuses a record of which a rename would lose a part.
+// CheckRenamable refuses a record if a rename would lose a part of it.
 func CheckRenamable(rec *state.Record) error {
 	switch {
 	case !rec.Exists:

@@ -30,6 +30,7 @@ var mayImport = map[string][]string{
 	"plugin/wording":    {},
 	"plugin/openapi":    {},
 	"plugin/gitref":     {},
+	"plugin/repository": {},
 	// Access to the cluster, and the records in it.
 	"plugin/cluster": {"plugin/object", "plugin/mask"},
 	"plugin/cause":   {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/readiness"},
@@ -99,7 +100,7 @@ var mayImport = map[string][]string{
 	// The command line: flags, one call, and the output. Only main imports it.
 	"plugin/command": {
 		"plugin/run", "plugin/records", "plugin/secretexport", "plugin/packages", "plugin/inventory", "plugin/plan", "plugin/apply", "plugin/state", "plugin/cluster", "plugin/object", "plugin/mask",
-		"plugin/rules", "plugin/config", "plugin/build", "plugin/readiness", "plugin/trace", "plugin/history", "printers",
+		"plugin/rules", "plugin/config", "plugin/build", "plugin/readiness", "plugin/trace", "plugin/history", "plugin/repository", "printers",
 	},
 	"cmd":                {"plugin/command"},
 	"test/tools/gendocs": {"plugin/command"},

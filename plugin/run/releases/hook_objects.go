@@ -11,9 +11,9 @@ import (
 
 // ListHookObjects returns the objects that the hooks around a plan create.
 func (s Set) ListHookObjects(current *plan.Plan) map[object.Ref]map[string]any {
-	namespace, _ := s.Client.Namespace()
 	out := map[object.Ref]map[string]any{}
 	for _, r := range s.ToHook(current) {
+		namespace, _ := s.Client.Namespace()
 		result, _ := s.findResult(r.manifest)
 		for _, h := range slices.Concat(r.hooksAt(r.before), r.hooksAt(r.after)) {
 			ref := hookRef(h, cmp.Or(result.DefaultNamespace, namespace))

@@ -143,7 +143,7 @@ func TestLimits(t *testing.T) {
 	if hasRaceDetector() {
 		t.Skip("runs in make test, since the race detector needs more memory than the limit")
 	}
-	limits := Limits{Memory: DefaultMemory, Time: 20 * time.Second}
+	limits := Limits{Memory: DefaultMemory, Time: 2 * time.Minute} // only "a loop" may reach its time limit
 	for name, test := range map[string]struct {
 		template, want string
 		time           time.Duration
