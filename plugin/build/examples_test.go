@@ -54,8 +54,8 @@ func readExamples(t *testing.T) []example {
 func TestExamplesOfDocuments(t *testing.T) {
 	seen := map[string]int{}
 	for _, e := range readExamples(t) {
-		// Examples of packages have their own test, and templates aren't valid YAML.
-		if strings.HasPrefix(e.name, "packages.md") || strings.HasPrefix(e.name, "troubleshooting.md packages/") {
+		// Examples of packages and pipelines have their own tests, and templates aren't valid YAML.
+		if strings.HasPrefix(e.name, "packages.md") || strings.HasPrefix(e.name, "pull-requests.md .") || strings.HasPrefix(e.name, "troubleshooting.md packages/") {
 			continue
 		}
 		what := e.check(t)
@@ -79,7 +79,7 @@ func (e example) check(t *testing.T) string {
 	}
 	var document any
 	first, _, _ := strings.Cut(e.text, "\n---\n")
-	require.NoError(t, yaml.UnmarshalStrict([]byte(first), &document), "%s:\n%s", e.name, e.text)
+	require.NoError(t, yaml.UnmarshalStrict(withoutVars(first), &document), "%s:\n%s", e.name, e.text)
 	if list, ok := document.([]any); ok {
 		if first, _ := list[0].(map[string]any); first["type"] == nil {
 			return "part" // part of a Prometheus rule
@@ -120,10 +120,15 @@ func (e example) check(t *testing.T) string {
 	return "objects"
 }
 
+// withoutVars replaces each variable of an environment with a word, so that the text is YAML.
+func withoutVars(text string) []byte {
+	return regexp.MustCompile(`\{\{ \.Vars\.\w+ }}`).ReplaceAll([]byte(text), []byte("word"))
+}
+
 func (e example) checkTazuna(t *testing.T) {
 	t.Helper()
 	var document any
-	require.NoError(t, yaml.UnmarshalStrict([]byte(e.text), &document), "%s:\n%s", e.name, e.text)
+	require.NoError(t, yaml.UnmarshalStrict(withoutVars(e.text), &document), "%s:\n%s", e.name, e.text)
 	require.NoError(t, schemaOf(t, "tazuna.v1.json").Validate(document), "%s:\n%s", e.name, e.text)
 	options := config.LoadOptions{
 		Types:    ConfigTypes(),

@@ -153,6 +153,8 @@ func (b *sandbox) applyAndDestroy(t *testing.T) {
 	pruned := b.must(t, apply...)
 	assert.Contains(t, pruned.stderr, "2 deleted")
 	assert.Equal(t, "2 1", b.must(t, "history", "--manifest", b.namespace, "-o", "jsonpath={.revisions[*].revision}").stdout)
+	rolledBack := b.must(t, "rollback", "--yes", "--manifest", b.namespace, "--keep-current-secrets")
+	assert.Contains(t, rolledBack.stderr, "from revision 2 (done) to revision 1")
 	destroyed := b.must(t, "destroy", "--yes", "--manifest", b.namespace)
 	assert.Contains(t, destroyed.stderr, "Removed the record of manifest "+b.namespace+".")
 }
