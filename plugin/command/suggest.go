@@ -38,10 +38,7 @@ func otherFlags() map[string]string {
 
 // flagAdvice has the advice for flags that users expect on a command, and that have no equivalent.
 func flagAdvice(cmd *cobra.Command) map[string]string {
-	const (
-		values   = "set the values of a chart in tazuna.yaml, with helm.values or helm.valueFiles"
-		settings = "put the settings in a file, and use --settings FILE"
-	)
+	const settings = "put the settings in a file, and use --settings FILE"
 	advice := map[string]string{}
 	if strings.Contains(cmd.Use, "PACKAGE") || strings.Contains(cmd.Use, " DIR") {
 		advice["bundle"] = "name the directory of the package as an argument"
@@ -50,7 +47,6 @@ func flagAdvice(cmd *cobra.Command) map[string]string {
 		advice["set"], advice["values"] = settings, settings
 	}
 	if cmd.Flag("manifest") != nil {
-		advice["set"], advice["values"] = values, values
 		advice["server-side"] = "remove it, because every apply is server-side"
 		advice["save"] = `use "plan --save FILE" to save a plan`
 		advice["detailed-exitcode"] = "remove it, because diff always exits with 1 for differences and with 2 for an error"

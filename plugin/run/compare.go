@@ -57,11 +57,7 @@ func (h *Host) Compare(ctx context.Context, s Source, b Baseline, only report.Se
 	if b.Environment != "" { // no run changes one environment into another
 		return p, nil
 	}
-	selected, err := selectObjects(p, only)
-	if err != nil {
-		return nil, err
-	}
-	p.Effects = effects.Finder{}.Find(ctx, selected)
+	p.Effects = effects.Finder{}.Find(ctx, selectObjects(p, only))
 	return p, nil
 }
 

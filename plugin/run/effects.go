@@ -18,23 +18,21 @@ func (p *Planned) FindEffects(ctx context.Context, only report.Selection) error 
 
 // findEffects skips the checks that need requests if reader is nil.
 func (p *Planned) findEffects(ctx context.Context, reader effects.Cluster, only report.Selection) error {
-	selected, err := selectObjects(p.Plan, only)
-	if err != nil {
-		return err
-	}
+	selected := selectObjects(p.Plan, only)
 	p.Plan.Effects = effects.Finder{Cluster: reader, Hooks: p.releases().ListHookObjects(selected)}.Find(ctx, selected)
 	p.Plan.Warnings = append(p.Plan.Warnings, effects.CheckAnnotations(selected)...)
 	return ctx.Err()
 }
 
-// selectObjects returns a plan that omits the objects outside a selection.
-func selectObjects(whole *plan.Plan, only report.Selection) (*plan.Plan, error) {
+// selectObjects returns a plan that omits the objects outside a selection. If a part of the selection
+// matches nothing, it returns the whole plan: the command refuses that part, or reads it as a log level.
+func selectObjects(whole *plan.Plan, only report.Selection) *plan.Plan {
 	if only.Empty() {
-		return whole, nil
+		return whole
 	}
 	isSelected, err := report.New(whole, mask.Default()).Matches(only)
 	if err != nil {
-		return nil, err
+		return whole
 	}
 	part := *whole
 	part.Objects, part.Omitted = nil, slices.Clone(whole.Omitted)
@@ -45,7 +43,7 @@ func selectObjects(whole *plan.Plan, only report.Selection) (*plan.Plan, error) 
 			part.Omitted = append(part.Omitted, o)
 		}
 	}
-	return &part, nil
+	return &part
 }
 
 // planWithEffects returns a new plan of the run. Requests for effects are only worth their time if

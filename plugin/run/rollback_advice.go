@@ -54,7 +54,7 @@ func (r *Run) suggestRollback(ctx context.Context, failure error) error {
 		var timeline rollback.Timeline
 		if written := r.histories[m.Name]; written != nil {
 			timeline = rollback.NewTimeline(written.History().Revisions, m.Record, r.planned.environment())
-		} else if r.obstacle == nil && r.forbidden == nil && m.Record != nil && m.Record.LastRun.Result == state.ResultFailed {
+		} else if r.Obstacle() == nil && len(r.planned.Plan.NotReady()) > 0 && m.Record != nil && m.Record.LastRun.Result == state.ResultFailed {
 			timeline = r.planned.readTimeline(ctx, m.Record) // the run has only waited again
 		}
 		if timeline.CanUndoFailure() {
