@@ -23,8 +23,8 @@ import (
 const (
 	environmentsFlag = "environments"
 	allEnvironments  = "all"
-	// parallelEnvironments limits the clusters that are read at the same time.
-	parallelEnvironments = 8
+	// maxParallelEnvironments limits the clusters that are read at the same time.
+	maxParallelEnvironments = 8
 )
 
 // addEnvironmentsFlag adds --environments to a command. With the flag, the command calls several
@@ -125,7 +125,7 @@ type outcome struct {
 func inEnvironments(env *cli.Env, names []string, do func(i int, env *cli.Env) error) []outcome {
 	all := make([]outcome, len(names))
 	var group errgroup.Group
-	group.SetLimit(parallelEnvironments)
+	group.SetLimit(maxParallelEnvironments)
 	for i, name := range names {
 		all[i] = outcome{name: name, env: env.For(name)}
 		group.Go(func() error {
@@ -146,7 +146,7 @@ func readEnvironments(ctx context.Context, env *cli.Env, names []string, output 
 		sections = append(sections, printers.Section{Environments: []string{o.name}, Print: o.env.Result.Print})
 	}
 	printText := func(p printers.Options) error { return printers.PrintSections(sections, false, p) }
-	return cmp.Or(env.PrintResult(output, toResults(ctx, all), printText), worstOf(ctx, all))
+	return cmp.Or(env.PrintResult(output, toResults(ctx, all), printText), joinFailures(ctx, all))
 }
 
 // toResults returns the outcomes as data.
@@ -159,9 +159,9 @@ func toResults(ctx context.Context, all []outcome) *printers.Environments {
 	return out
 }
 
-// worstOf returns an error with the messages of all environments and the worst exit code. A failed
+// joinFailures returns an error with the messages of all environments and the worst exit code. A failed
 // comparison is worse than a finding, as in a single environment.
-func worstOf(ctx context.Context, all []outcome) error {
+func joinFailures(ctx context.Context, all []outcome) error {
 	order := []int{cli.ExitOK, cli.ExitFailed, cli.ExitRefused, cli.ExitDiffFailed, cli.ExitInterrupted}
 	worst := &cli.ExitError{}
 	var messages []string

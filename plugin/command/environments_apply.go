@@ -34,7 +34,7 @@ func (o *writeOptions) applyEach(ctx context.Context, env *cli.Env, names []stri
 	if err := o.showEach(ctx, env, all, runs); err != nil {
 		return err
 	}
-	if err := worstOf(ctx, all); err != nil {
+	if err := joinFailures(ctx, all); err != nil {
 		return fmt.Errorf("%w\nno environment was changed", err)
 	}
 	if question := askForEach(names, runs); question != "" && !o.run.Agreed {
@@ -114,7 +114,7 @@ func (o *writeOptions) executeEach(ctx context.Context, env *cli.Env, all []outc
 		if len(rest) == 0 {
 			break
 		}
-		return fmt.Errorf("%w\nnot started: %s. Run the command again to continue", worstOf(ctx, all), strings.Join(rest, ", "))
+		return fmt.Errorf("%w\nnot started: %s. Run the command again to continue", joinFailures(ctx, all), strings.Join(rest, ", "))
 	}
-	return worstOf(ctx, all)
+	return joinFailures(ctx, all)
 }

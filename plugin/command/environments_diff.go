@@ -23,7 +23,7 @@ func (o *diffOptions) runEach(ctx context.Context, env *cli.Env, names []string)
 	if err := o.view.printEach(ctx, env, all, plans); err != nil {
 		return cli.Exit(cli.ExitDiffFailed, err)
 	}
-	return worstOf(ctx, all)
+	return joinFailures(ctx, all)
 }
 
 // printEach prints the plans of several environments. A change that is equal in several is shown

@@ -25,17 +25,17 @@ func (h *History) catchUp(rec *state.Record) {
 func (h *History) endKilledRun(rec *state.Record) {
 	last, recorded := &h.Revisions[len(h.Revisions)-1], DescribeLastRun(rec)
 	last.Result = Interrupted
-	switch next := startOf(last.Number + 1); {
+	switch next := runStart(last.Number + 1); {
 	case recorded.Number != last.Number:
-		h.versions = h.versions.set(next, h.versions.at(startOf(last.Number)))
+		h.versions = h.versions.set(next, h.versions.at(runStart(last.Number)))
 	case recorded.Result == RolledBack:
 		last.Result = RolledBack
 		fallthrough
 	case recorded.Result == Running, recorded.Result == Interrupted:
-		h.versions = h.versions.set(next, h.versions.convert(startOf(last.Number), rec.Entries))
+		h.versions = h.versions.set(next, h.versions.convert(runStart(last.Number), rec.Entries))
 	default:
 		last.Result = recorded.Result
-		h.set(endOf(last.Number), rec.Entries)
+		h.set(runEnd(last.Number), rec.Entries)
 	}
 }
 
@@ -60,9 +60,9 @@ func describeRecord(rec *state.Record) Revision {
 func (h *History) add(r Revision, entries []state.Entry) {
 	last, _ := h.Last()
 	r.Number = max(r.Number, last.Number+1)
-	h.set(endOf(r.Number), entries)
+	h.set(runEnd(r.Number), entries)
 	if r.Imported != "" {
-		r.Counts = countChanges(h.versions.at(startOf(r.Number)), h.versions.at(endOf(r.Number)))
+		r.Counts = countChanges(h.versions.at(runStart(r.Number)), h.versions.at(runEnd(r.Number)))
 	}
 	h.Revisions = append(h.Revisions, r)
 }

@@ -89,12 +89,12 @@ func decode(manifest string, packed []byte) (*History, error) {
 		return nil, ErrDamaged
 	}
 	for i, v := range d.Versions {
-		d.Versions[i].Key = keyOf(manifest, v.Key)
+		d.Versions[i].Key = renameKey(manifest, v.Key)
 	}
 	h := newHistory(manifest)
 	h.Revisions, h.versions, h.maxRevisions = d.Revisions, d.Versions, d.MaxRevisions
 	for _, b := range d.Bodies {
-		key, err := state.ParseKey(keyOf(manifest, b.Key))
+		key, err := state.ParseKey(renameKey(manifest, b.Key))
 		if err != nil {
 			return nil, ErrDamaged
 		}
@@ -103,8 +103,8 @@ func decode(manifest string, packed []byte) (*History, error) {
 	return h, nil
 }
 
-// keyOf returns a state key for a manifest. After a rename, the document has the old name in its keys.
-func keyOf(manifest, key string) string {
+// renameKey returns a state key for a manifest. After a rename, the document has the old name in its keys.
+func renameKey(manifest, key string) string {
 	_, rest, _ := strings.Cut(key, "/")
 	return manifest + "/" + rest
 }

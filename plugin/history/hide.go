@@ -15,8 +15,8 @@ import (
 // generatedSuffix matches the hash that kustomize appends to a name, and kapp's version.
 var generatedSuffix = regexp.MustCompile(`(-[2456789bcdfghkmt]{10}|-ver-\d+)$`)
 
-// familyOf is equal for objects that replace each other under generated names.
-func familyOf(ref object.Ref) object.Ref {
+// findFamily is equal for objects that replace each other under generated names.
+func findFamily(ref object.Ref) object.Ref {
 	ref.Name = generatedSuffix.ReplaceAllString(ref.Name, "")
 	return ref
 }
@@ -36,7 +36,7 @@ func (h *History) newHider() hider {
 	x := hider{history: h, places: map[object.Ref][]hiddenPlace{}, hasDesired: map[object.Ref]bool{}}
 	for _, e := range h.bodies {
 		if len(e.Hidden) > 0 {
-			x.addPlaces(familyOf(e.Key.Ref()), e.LastApplied(), e.Hidden)
+			x.addPlaces(findFamily(e.Key.Ref()), e.LastApplied(), e.Hidden)
 		}
 	}
 	return x
@@ -50,7 +50,7 @@ func (x hider) addPlaces(family object.Ref, body map[string]any, paths []object.
 
 // findPaths returns the paths to hide in one version of an object.
 func (x hider) findPaths(ref object.Ref, body map[string]any) (paths []object.Path) {
-	family := familyOf(ref)
+	family := findFamily(ref)
 	if !x.hasDesired[family] {
 		x.hasDesired[family] = true
 		for _, desired := range x.history.desired[family] {

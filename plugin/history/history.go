@@ -86,7 +86,7 @@ func (h *History) Objects(number int) ([]state.Entry, error) {
 	if err != nil {
 		return nil, err
 	}
-	return h.entriesAt(endOf(number)), nil
+	return h.entriesAt(runEnd(number)), nil
 }
 
 // Before is like Objects, but returns the entries at the start of the revision's run.
@@ -95,7 +95,7 @@ func (h *History) Before(number int) ([]state.Entry, error) {
 	if err != nil {
 		return nil, err
 	}
-	return h.entriesAt(startOf(number)), nil
+	return h.entriesAt(runStart(number)), nil
 }
 
 func (h *History) entriesAt(at moment) []state.Entry {

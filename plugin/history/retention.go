@@ -53,7 +53,7 @@ func (h *History) selectBodies(recorded map[contentID]bool, withSpares bool) []c
 		hasChanged[v.Key] = hasChanged[v.Key] || v.To != 0
 	}
 	for _, v := range h.versions {
-		isPlanned := last.Result == Running && v.From == endOf(last.Number)
+		isPlanned := last.Result == Running && v.From == runEnd(last.Number)
 		switch _, known := h.bodies[v.contentID]; {
 		case !known:
 		case !recorded[v.contentID] && !isPlanned:
@@ -75,7 +75,7 @@ func (h *History) dropOldest() bool {
 	h.Revisions = slices.Delete(h.Revisions, i, i+1)
 	h.dropVersions(func(v version) bool {
 		return v.To != 0 && !slices.ContainsFunc(h.Revisions, func(r Revision) bool {
-			return v.existsAt(startOf(r.Number)) || v.existsAt(endOf(r.Number))
+			return v.existsAt(runStart(r.Number)) || v.existsAt(runEnd(r.Number))
 		})
 	})
 	return true

@@ -15,8 +15,8 @@ type moment int
 // latest is after every other moment.
 const latest moment = math.MaxInt
 
-func startOf(revision int) moment { return moment(2*revision - 1) }
-func endOf(revision int) moment   { return moment(2 * revision) }
+func runStart(revision int) moment { return moment(2*revision - 1) }
+func runEnd(revision int) moment   { return moment(2 * revision) }
 
 // hashDigits is the length to which content hashes are cut. They only tell the contents of one
 // object apart, and they can't be compressed.

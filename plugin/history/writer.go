@@ -59,7 +59,7 @@ func Open(ctx context.Context, client state.Client, record LockedRecord, o Optio
 	h.hasher, h.maxRevisions = o.Hasher, cmp.Or(o.MaxRevisions, h.maxRevisions)
 	h.desired = map[object.Ref][]map[string]any{}
 	for _, d := range o.Desired {
-		family := familyOf(d.Ref())
+		family := findFamily(d.Ref())
 		h.desired[family] = append(h.desired[family], d.Body)
 	}
 	w.history = h
@@ -113,7 +113,7 @@ func hasOtherCharts(last, next Revision) bool {
 // the rollback of a failed run, aren't part of the revision.
 func (w *Writer) MarkEnd() {
 	if w.number > 0 {
-		w.history.set(endOf(w.number), w.record.Entries())
+		w.history.set(runEnd(w.number), w.record.Entries())
 	}
 }
 
@@ -137,7 +137,7 @@ func (w *Writer) Forget(ctx context.Context) error {
 // amend stores the entries of the record without a new revision.
 func (w *Writer) amend(ctx context.Context, entries []state.Entry) error {
 	last, _ := w.history.Last()
-	w.history.set(startOf(last.Number+1), entries)
+	w.history.set(runStart(last.Number+1), entries)
 	return w.save(ctx, entries)
 }
 
