@@ -50,6 +50,9 @@ func selectEnvironments(cmd *cobra.Command, asked, conflicts []string) ([]string
 	if i := slices.IndexFunc(conflicts, cmd.Flags().Changed); i >= 0 {
 		return nil, fmt.Errorf("--environments can't be used with --%s", conflicts[i])
 	}
+	if values, _ := cmd.Flags().GetStringSlice("values"); slices.ContainsFunc(values, run.IsStream) { // empty without the flag
+		return nil, errors.New("--environments reads --values once for each environment: use a file instead of standard input or a pipe")
+	}
 	switch output := cmd.Flag("output").Value.String(); output {
 	case "", outputMarkdown, outputEvents:
 	default:

@@ -108,7 +108,7 @@ func (b *baseline) useRevision(ctx context.Context, ref string) (err error) {
 	if s.Kustomize != "" {
 		paths = []string{s.Kustomize}
 	}
-	if at := slices.IndexFunc(paths, func(path string) bool { return isStream(path) || strings.Contains(path, "://") }); at >= 0 {
+	if at := slices.IndexFunc(paths, func(path string) bool { return IsStream(path) || strings.Contains(path, "://") }); at >= 0 {
 		return fmt.Errorf("wanted files of a git repository, found %s", mask.BareURL(streamName(paths[at])))
 	}
 	dir := paths[0]

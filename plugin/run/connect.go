@@ -89,7 +89,7 @@ func (s Source) Environments() ([]config.Environment, error) {
 	switch {
 	case s.IsEmpty():
 		return nil, ErrNoInput
-	case len(s.Files) == 1 && !isStream(s.Files[0]):
+	case len(s.Files) == 1 && !IsStream(s.Files[0]):
 		path = s.Files[0]
 	case len(s.Files) > 0 || s.Kustomize != "":
 		return nil, nil

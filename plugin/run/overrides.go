@@ -19,7 +19,7 @@ const maxImageNames = 10
 // loadOverrides parses the overrides of the source and reads their files.
 func (h *Host) loadOverrides(l *Loaded) (err error) {
 	l.overrides, err = override.Parse(l.source.Overrides, func(path string) ([]byte, error) {
-		if isStream(path) {
+		if IsStream(path) {
 			return h.readStream(path)
 		}
 		if strings.Contains(path, "://") {

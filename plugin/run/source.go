@@ -120,7 +120,7 @@ func (h *Host) find(s Source) (*Loaded, error) {
 		}
 		return h.loadTazunaFile(s, DefaultFile)
 	}
-	if len(s.Files) == 1 && !isStream(s.Files[0]) {
+	if len(s.Files) == 1 && !IsStream(s.Files[0]) {
 		is, err := IsTazunaFile(s.Files[0])
 		if err != nil {
 			return nil, err
@@ -213,7 +213,7 @@ func (h *Host) loadPlainFiles(s Source) (*Loaded, error) {
 	var parts []build.Manifest
 	for _, path := range s.Files {
 		m := build.Manifest{Type: "yaml", Path: path, Recursive: s.Recursive}
-		if isStream(path) {
+		if IsStream(path) {
 			data, err := h.readStream(path)
 			if err != nil {
 				return nil, err
@@ -250,9 +250,9 @@ func (s Source) loadPlain(parts ...build.Manifest) (*Loaded, error) {
 	return l, nil
 }
 
-// isStream reports whether a file can only be read once. It is either standard input, or a pipe
+// IsStream reports whether a file can only be read once. It is either standard input, or a pipe
 // that a shell creates for <(…).
-func isStream(path string) bool {
+func IsStream(path string) bool {
 	if path == "-" {
 		return true
 	}
