@@ -145,7 +145,11 @@ func (p *Prepared) describeRemoved(m removedManifest) string {
 	if p.loaded.File.Path != DefaultFile {
 		flags += " -f " + p.loaded.File.Path
 	}
-	return fmt.Sprintf("%s. To delete them, run: %s=true %s destroy --manifest %s%s%s", text, DestroyVariable, program, name, flags, cluster)
+	advice := "To delete them"
+	if m.inherited > 0 { // destroy only keeps the objects that another record already lists
+		advice = fmt.Sprintf("Manifest %s builds %d of them, so apply it first. To delete the others", m.heir, m.inherited)
+	}
+	return fmt.Sprintf("%s. %s, run: %s=true %s destroy --manifest %s%s%s", text, advice, DestroyVariable, program, name, flags, cluster)
 }
 
 // describeReleaseRenames warns if a new manifest would install a release in place of one that was named
