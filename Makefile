@@ -117,8 +117,8 @@ fmt: ## Format all Go code
 	bin/tools/gofumpt -l -w cmd plugin printers test
 
 .PHONY: docs
-docs: ## Write docs/reference from the commands
-	go run ./test/tools/gendocs docs/reference
+docs: ## Write docs/commands from the commands
+	go run ./test/tools/gendocs docs/commands
 
 .PHONY: release
 release: ## Publish the release of the current tag; needs GITHUB_TOKEN and a login at the registry
@@ -144,7 +144,7 @@ vuln: ## Look for known vulnerabilities; fails if their database can't be read
 	@sh test/tools/vuln.sh bin/tools/govulncheck
 
 .PHONY: picture
-picture: build build-controlplane ## Draw the pictures of the README and docs/views.md from real diffs
+picture: build build-controlplane ## Draw the pictures of the README and docs/reference/views.md from real diffs
 	@sh demo/picture.sh
 
 .PHONY: chaos

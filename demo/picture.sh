@@ -1,5 +1,5 @@
 #!/bin/sh
-# Draws the pictures of the README and of docs/views.md: the built plugin on a real
+# Draws the pictures of the README and of docs/reference/views.md: the built plugin on a real
 # control plane, with the files of the demo. `make picture` builds what it needs.
 set -eu
 

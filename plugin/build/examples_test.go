@@ -23,7 +23,7 @@ type example struct{ name, kind, text string }
 
 var (
 	blocks   = regexp.MustCompile("(?ms)^```(yaml|json)([^\n]*)\n(.*?)^```$")
-	examples = []string{"../../README.md", "../../docs/*.md", "../../demo/*.yaml", "../../docs/rbac/*.yaml"}
+	examples = []string{"../../README.md", "../../docs/*.md", "../../docs/*/*.md", "../../demo/*.yaml", "../../docs/rbac/*.yaml"}
 )
 
 // readExamples returns all YAML and JSON examples that users may copy.

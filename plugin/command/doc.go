@@ -14,6 +14,6 @@
 //
 //   - Nothing is written to a cluster without a confirmation or --yes.
 //   - A command returns a *cli.ExitError or a *run.Error if the exit code isn't 0
-//     (success) or 1 (failure). See docs/ci.md#exit-codes.
+//     (success) or 1 (failure). See docs/reference/exit-codes.md#exit-codes.
 //   - Only cmd imports this package.
 package command

@@ -9,7 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 )
 
-// Verdict is the result of the three-way comparison for one path (docs/concepts.md).
+// Verdict is the result of the three-way comparison for one path (docs/concepts/diff.md).
 type Verdict string
 
 // Verdicts of a path.
@@ -96,7 +96,7 @@ type ExplainedPath struct {
 // Basis is the source of the last-applied values of an object.
 type Basis string
 
-// Sources of the last-applied values, best first (docs/state.md).
+// Sources of the last-applied values, best first (docs/reference/record.md).
 const (
 	BasisUnchanged  Basis = "the record: the files are as they were applied last"
 	BasisRecord     Basis = "the record's copy of the last apply"

@@ -21,7 +21,7 @@ const (
 	SeverityNotChecked Severity = "not-checked"
 )
 
-// Effect is something that a plan will do to the running cluster (docs/effects.md).
+// Effect is something that a plan will do to the running cluster (docs/concepts/effects.md).
 type Effect struct {
 	Type     string       `json:"type"`
 	Object   EffectObject `json:"object"`

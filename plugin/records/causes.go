@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/manual"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -89,7 +90,7 @@ func (o *ObjectStatus) explain(live *unstructured.Unstructured, c *foundCause, p
 	case o.Status == inventory.Missing:
 		advice = cause.Advice{Step: exists, Failed: true, Next: program + " apply creates it, if the files of manifest " + o.Key.Manifest + " still contain it"}
 	case o.Status == inventory.Unknown:
-		advice = cause.Advice{Step: exists, Failed: true, Next: "fix this error. docs/rbac.md lists the required read permissions"}
+		advice = cause.Advice{Step: exists, Failed: true, Next: "fix this error. For the required rights, see " + manual.RBAC}
 	case c != nil:
 		o.Cause, o.Details, advice = c.Brief, c.Details, c.Advise(live)
 		o.Since = c.Since(live)

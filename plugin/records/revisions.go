@@ -10,6 +10,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/manual"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -37,7 +38,7 @@ func (r *Set) readHistory(ctx context.Context, manifest string, hasher mask.Hash
 	h, err := history.Read(ctx, r.Store, rec, hasher)
 	switch {
 	case apierrors.IsForbidden(err):
-		err = fmt.Errorf("%w\nthe user needs get for this Secret (docs/rbac.md). `%s state list` shows the last run without it", err, r.host.Program)
+		err = fmt.Errorf("%w\nthe user needs get for this Secret (%s). `%s state list` shows the last run without it", err, manual.RBAC, r.host.Program)
 	case errors.Is(err, history.ErrDamaged):
 		err = fmt.Errorf("%w\nthe next apply that changes an object starts a new history", err)
 	}

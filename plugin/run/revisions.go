@@ -12,6 +12,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/manual"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
@@ -63,8 +64,8 @@ func (r *Run) beginRevisions(ctx context.Context, held locks) {
 		held[name].SetOrigin(origin)
 	}
 	if len(forbidden) > 0 {
-		r.host.Note("this run doesn't update the history of %s: the user needs get, create, update and delete for Secret %s/%s (docs/rbac.md)",
-			wording.List(forbidden, 3), state.Namespace, state.HistoryName(forbidden[0]))
+		r.host.Note("this run doesn't update the history of %s: the user needs get, create, update and delete for Secret %s/%s (%s)",
+			wording.List(forbidden, 3), state.Namespace, state.HistoryName(forbidden[0]), manual.RBAC)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/manual"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -25,7 +26,7 @@ func (r *Run) checkRights(ctx context.Context) error {
 	if err != nil || len(missing) == 0 {
 		return err
 	}
-	text := "forbidden: this run needs rights that you don't have (see docs/rbac.md):\n  cannot " + strings.Join(missing, "\n  cannot ")
+	text := "forbidden: this run needs rights that you don't have (see " + manual.RBAC + "):\n  cannot " + strings.Join(missing, "\n  cannot ")
 	if r.options.DryRun || r.mayGrantRights(ctx) {
 		r.host.Warn("%s", text)
 		return nil

@@ -8,7 +8,7 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// The limits for one document. docs/files.md lists them.
+// The limits for one document. docs/reference/limits.md lists them.
 const (
 	// MaxDocumentBytes is five times the largest request that an API server accepts.
 	MaxDocumentBytes = 16 << 20

@@ -6,7 +6,7 @@ import (
 )
 
 // model says which objects exist and who owns them, by name. It is the table "Who wants an object"
-// of docs/concepts.md, and shares no code with the program.
+// of docs/concepts/diff.md, and shares no code with the program.
 type model map[string]modelled
 
 // modelled is one object.

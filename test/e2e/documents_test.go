@@ -1,6 +1,8 @@
 package e2e
 
 import (
+	"io/fs"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -44,97 +46,13 @@ kubectl annotate --field-manager=kapp configmap settings "kapp.k14s.io/identity=
 `
 )
 
-// failedRelease applies two good commits and a bad one.
-const failedRelease = `git init -q .
-printf '%s\n' 'spec:' '  manifests:' '  - {name: shop, type: yaml, path: web.yaml}' >tazuna.yaml
-release() {
-	printf '%s\n' 'apiVersion: apps/v1' 'kind: Deployment' 'metadata: {name: web}' 'spec:' '  replicas: 1' '  selector: {matchLabels: {app: web}}' \
-		"  template: {metadata: {labels: {app: web}, annotations: {$2}}, spec: {containers: [{name: web, image: 'web:$1'}]}}" >web.yaml
-	git add tazuna.yaml web.yaml
-	git -c user.name=dev -c user.email=dev@example.com commit -qm "release $1"
-	kubectl tazuna apply --yes --wait-timeout "$3"
-}
-release 1 "" 5m
-release 2 "" 5m
-! release 3 "standin.tazuna.dev/fail: '2'" 1s
-`
-
-// installPackageCRDs runs the controller until its CRDs are served.
-const installPackageCRDs = `dir=$(mktemp -d)
-kubectl tazuna packages controller --socket "$dir/s" --packages-dir "$dir" --metrics-bind-address= >"$dir/log" 2>&1 &
-controller=$!
-tries=0
-until kubectl wait --for=condition=Established crd/applications.deckhouse.io crd/modules.deckhouse.io crd/packagerepositories.deckhouse.io crd/packagerepositoryoperations.deckhouse.io; do
-	tries=$((tries + 1))
-	[ $tries -lt 120 ] || { cat "$dir/log"; exit 1; }
-	sleep 0.5
-done
-kill -INT $controller
-wait $controller
-rm -rf "$dir"
-`
-
-// readers returns the documents whose commands need a cluster. ci.md and packages.md have their own
-// tests.
+// readers returns the documents that TestDocuments runs.
 func readers() map[string]reader {
-	return map[string]reader{
-		"docs/quick-start.md": {},
-		"README.md": {
-			prepare: `kubectl config rename-context "$(kubectl config current-context)" prod-1
-mkdir -p platform overlays/prod manifests
-` + oneObject + `platform/a.yaml
-sed s/settings/more/ platform/a.yaml >overlays/prod/b.yaml
-sed s/settings/plain/ platform/a.yaml >manifests/c.yaml
-echo 'resources: [b.yaml]' >overlays/prod/kustomization.yaml
-`,
-			skip: map[string]string{
-				"make": "make targets are tested separately", "cp bin/": "writes outside the sandbox", "kubectl tazuna completion kubectl --install": "see completion.txtar",
-			},
-		},
-		"docs/install.md": {
-			skip: map[string]string{
-				"kubectl krew": "see release-check", "make build": "the binary under test is already built", "cp bin/": "writes outside the sandbox",
-				"curl ": "there is no release yet", "sha256sum ": "there is no release yet", "tar ": "there is no release yet",
-				"kubectl-tazuna completion bash >": "writes outside the sandbox", "kubectl tazuna completion kubectl --install": "see completion.txtar and release-check",
-				"source ": "needs an interactive shell",
-			},
-		},
-		"docs/coming-from.md": {
-			prepare: kappApp + oneObject + "old.yaml\nkubectl label --local -f old.yaml app=legacy -o yaml | sed s/settings/old/ | kubectl apply -f -\n",
-			fill: []string{
-				"web        # or: helm RELEASE, applyset ID", "web",
-				"label KIND NAME", "label configmap settings",
-				"delete namespace tazuna", "delete namespace tazuna; kubectl create namespace tazuna",
-			},
-		},
-		"docs/state.md": {
-			prepare: kappApp + oneObject + "old.yaml\nkubectl label --local -f old.yaml app=web -o yaml | sed s/settings/old/ | kubectl apply -f -\n",
-			fill:    []string{"APP", "web"},
-			skip: map[string]string{
-				"kubectl tazuna state adopt web --from helm": "see state-adopt.txtar", "kubectl tazuna state adopt web --from applyset": "see state-adopt.txtar",
-			},
-		},
-		"docs/troubleshooting.md": {until: applicationsHeading, prepare: applied, fill: []string{"KIND/NAME", "configmap/settings"}},
-		"docs/environments.md": {
-			prepare: `current=$(kubectl config current-context)
-for name in staging-1 prod-1; do
-	kubectl config set-context $name --cluster "$(kubectl config view -o "jsonpath={.contexts[?(@.name=='$current')].context.cluster}")" \
-		--user "$(kubectl config view -o "jsonpath={.contexts[?(@.name=='$current')].context.user}")"
-done
-kubectl create namespace shop-staging
-kubectl create namespace shop-prod
-`,
-		},
-		"docs/incidents.md": {prepare: failedRelease, fill: []string{"git revert", "git -c user.name=dev -c user.email=dev@example.com revert"}},
-		"docs/rules.md":     {prepare: applied},
-		"docs/packages-controller.md": {
-			prepare: installPackageCRDs,
-			skip: map[string]string{
-				"kubectl tazuna packages controller": "runs until it is stopped: see packages-controller.txtar",
-				"kubectl tazuna packages install":    "there is no image: see packages-install.txtar", "kubectl tazuna packages uninstall": "see packages-install.txtar",
-			},
-		},
-	}
+	all := startReaders()
+	maps.Copy(all, guideReaders())
+	maps.Copy(all, referenceReaders())
+	maps.Copy(all, packageReaders())
+	return all
 }
 
 // TestDocuments runs the examples in the documents, each document in an empty home directory. If a
@@ -319,19 +237,23 @@ func TestCommandsAreSplitAndConfirmed(t *testing.T) {
 // TestEveryDocumentedCommandIsTested fails if no test runs the commands of a document.
 func TestEveryDocumentedCommandIsTested(t *testing.T) {
 	elsewhere := map[string]string{
-		"docs/ci.md": "TestRecipesOfCI", "docs/packages.md": "TestPackagesDocument",
-		"docs/packages-objects.md": "packages-release.txtar, which runs Helm",
-		"docs/pull-requests.md":    "TestPullRequestGuide",
-		"docs/performance.md":      "make bench",
+		"docs/reference/exit-codes.md": "TestRecipesOfCI", "docs/packages/write.md": "TestPackagesDocument",
+		"docs/packages/reference.md":    "packages-release.txtar, which runs Helm",
+		"docs/guides/pull-requests.md":  "TestPullRequestGuide",
+		"docs/reference/performance.md": "make bench",
 	}
-	files, err := filepath.Glob(filepath.Join(repository(t), "docs", "*.md"))
-	require.NoError(t, err)
-	require.NotEmpty(t, files)
-	read := readers()
-	for _, file := range files {
-		document, err := os.ReadFile(file)
+	root := os.DirFS(repository(t))
+	var files []string
+	for _, dir := range []string{"docs", "docs/guides", "docs/concepts", "docs/reference", "docs/packages"} {
+		pages, err := fs.Glob(root, dir+"/*.md")
 		require.NoError(t, err)
-		name := "docs/" + filepath.Base(file)
+		require.NotEmpty(t, pages)
+		files = append(files, pages...)
+	}
+	read := readers()
+	for _, name := range files {
+		document, err := fs.ReadFile(root, name)
+		require.NoError(t, err)
 		if _, ok := read[name]; ok || elsewhere[name] != "" {
 			continue
 		}

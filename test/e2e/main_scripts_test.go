@@ -33,7 +33,7 @@ func TestMainScriptsRunEveryCommand(t *testing.T) {
 	for _, name := range readMainScripts(t) {
 		scripts.WriteString(comments.ReplaceAllString(readText(t, "testdata/script/"+name+".txtar"), ""))
 	}
-	pages, err := filepath.Glob("../../docs/reference/[a-z]*.md")
+	pages, err := filepath.Glob("../../docs/commands/[a-z]*.md")
 	require.NoError(t, err)
 	require.NotEmpty(t, pages)
 	for _, page := range pages {

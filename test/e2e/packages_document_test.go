@@ -14,12 +14,12 @@ import (
 // fence matches a code block in a document, with its info string and its text.
 var fence = regexp.MustCompile("(?ms)^```([^\n]*)\n(.*?)^```$")
 
-// TestPackagesDocument runs the examples in docs/packages.md. If a block has a file name, it writes
+// TestPackagesDocument runs the examples in docs/packages/write.md. If a block has a file name, it writes
 // the file. It runs the commands in console blocks and compares their output. In an output, "..."
 // matches any text.
 func TestPackagesDocument(t *testing.T) {
 	s := newSlowSite(t)
-	document, err := os.ReadFile("../../docs/packages.md")
+	document, err := os.ReadFile("../../docs/packages/write.md")
 	require.NoError(t, err)
 	dir, commands := t.TempDir(), 0
 	t.Chdir(dir)
@@ -68,16 +68,16 @@ func checkExample(t *testing.T, s site, command, want string) {
 	assert.Regexp(t, "(?s)^"+strings.Join(parts, ".*")+"\n*$", text, "%s\n%s", command, got.stderr)
 }
 
-// applicationsHeading starts the part of docs/troubleshooting.md that needs a packages controller.
+// applicationsHeading starts the part of docs/reference/troubleshooting.md that needs a packages controller.
 const applicationsHeading = "\n## An application isn't ready\n"
 
-// TestPackagesTroubleshooting runs the examples for applications in docs/troubleshooting.md while a
+// TestPackagesTroubleshooting runs the examples for applications in docs/reference/troubleshooting.md while a
 // controller runs. The node simulates Pods that can't start. If an output appears with a
 // delay, the test waits for it.
 func TestPackagesTroubleshooting(t *testing.T) {
 	t.Parallel()
 	s := newSlowSite(t).startOwn(t)
-	const name = "docs/troubleshooting.md"
+	const name = "docs/reference/troubleshooting.md"
 	text, err := os.ReadFile(filepath.Join(repository(t), name))
 	require.NoError(t, err)
 	_, examples, found := strings.Cut(string(text), applicationsHeading)

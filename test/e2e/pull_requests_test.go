@@ -47,7 +47,7 @@ export CI_COMMIT_SHA=bbbbbbb CI_MERGE_REQUEST_DIFF_BASE_SHA="$(git rev-parse HEA
 func TestPullRequestGuide(t *testing.T) {
 	t.Parallel()
 	b := newSlowSite(t).newSandbox(t, "pull-requests")
-	text, err := os.ReadFile(filepath.Join(repository(t), "docs", "pull-requests.md"))
+	text, err := os.ReadFile(filepath.Join(repository(t), "docs", "guides", "pull-requests.md"))
 	require.NoError(t, err)
 	document := strings.ReplaceAll(string(text), "storefront", b.namespace) // the control plane is shared
 	b.file(t, "tazuna.yaml", fence.FindStringSubmatch(document)[2])

@@ -22,7 +22,7 @@ func TestDocumentedCommandsExist(t *testing.T) {
 	files := textFiles(t)
 	looked := 0
 	for _, name := range namesOf(files, ".md") {
-		if strings.HasPrefix(name, "docs/reference/") {
+		if strings.HasPrefix(name, "docs/commands/") {
 			continue
 		}
 		for _, code := range quotedCode.FindAllString(files[name], -1) {
@@ -53,7 +53,7 @@ func unknownWords(files map[string]string, words []string, rest string) []string
 	}
 	page, depth := "", 0
 	for depth < len(words) {
-		content, ok := files[path.Join("docs/reference", strings.Join(words[:depth+1], "_")+".md")]
+		content, ok := files[path.Join("docs/commands", strings.Join(words[:depth+1], "_")+".md")]
 		if !ok {
 			break
 		}
@@ -64,7 +64,7 @@ func unknownWords(files map[string]string, words []string, rest string) []string
 		return []string{"there is no command " + strings.Join(words[:depth+1], " ")}
 	}
 	var wrong []string
-	global := files["docs/reference/README.md"]
+	global := files["docs/commands/README.md"]
 	for _, flag := range flagOfLine.FindAllStringSubmatch(rest, -1) {
 		row := "`" + flag[1] + "`"
 		if !strings.Contains(page, row) && !strings.Contains(global, row) && flag[1] != "--help" && flag[1] != "-h" {

@@ -28,6 +28,7 @@ var mayImport = map[string][]string{
 	"plugin/yamlio":     {},
 	"plugin/linediff":   {},
 	"plugin/wording":    {},
+	"plugin/manual":     {},
 	"plugin/openapi":    {},
 	"plugin/gitref":     {},
 	"plugin/repository": {},
@@ -115,7 +116,7 @@ var mayImport = map[string][]string{
 }
 
 // shared lists the packages that every package may import. They only work on values.
-var shared = []string{"plugin/object", "plugin/openapi", "plugin/wording", "plugin/yamlio"}
+var shared = []string{"plugin/manual", "plugin/object", "plugin/openapi", "plugin/wording", "plugin/yamlio"}
 
 // goPackage has the output of `go list -json` for one package.
 type goPackage struct {

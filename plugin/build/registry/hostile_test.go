@@ -249,9 +249,9 @@ func TestExtractEndsWithItsContext(t *testing.T) {
 	assert.Empty(t, left)
 }
 
-// TestDocumentedLimitsMatchTheDefaults compares docs/tazuna-yaml.md with the default limits.
+// TestDocumentedLimitsMatchTheDefaults compares docs/reference/tazuna-yaml.md with the default limits.
 func TestDocumentedLimitsMatchTheDefaults(t *testing.T) {
-	document, err := os.ReadFile("../../../docs/tazuna-yaml.md")
+	document, err := os.ReadFile("../../../docs/reference/tazuna-yaml.md")
 	require.NoError(t, err)
 	text := strings.Join(strings.Fields(string(document)), " ")
 	l, unpacked := DefaultLimits(), archive.DefaultLimits()

@@ -15,6 +15,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/manual"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
@@ -61,7 +62,9 @@ controllers run, one leads and the others stand by.
 
 The controller installs its CRDs and logs to stderr. Commands such as "packages dump"
 reach it through a socket, which only the user who started it can use. It refuses to start
-in a cluster that runs Deckhouse. See docs/packages-controller.md.`,
+in a cluster that runs Deckhouse.
+
+Manual: ` + manual.RunPackages,
 		Args: noArg,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}

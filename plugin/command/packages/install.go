@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/manual"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/admission"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/install"
@@ -53,7 +54,7 @@ protect their objects.
 
 Use --namespaces to limit the controller's permissions to the namespaces of your
 applications. Otherwise the controller can create Pods and read Secrets in all
-namespaces, and other users can do so through it. See docs/rbac.md.
+namespaces, and other users can do so through it.
 
 The command runs "apply" with the records packages-crds and packages-controller. It
 shows the diff, asks, and waits until the controller is ready. Run it again to change
@@ -64,7 +65,8 @@ It writes only changed objects and prunes obsolete ones.
 --dry-run=client -o yaml prints the objects without contacting a cluster, with the
 purpose of each role rule. Arguments after -- are passed to "packages controller".
 The command refuses to install in a cluster that runs Deckhouse.
-See docs/packages-controller.md and docs/rbac.md.`,
+Manual: ` + manual.RunPackages + `
+Rights: ` + manual.RBAC,
 		Example: fmt.Sprintf(`  # manage two namespaces, with permissions only there (recommended);
   # run again to upgrade to this version
   %[1]s packages install --namespaces shop,blog
@@ -174,7 +176,7 @@ func (o *installOptions) run(ctx context.Context, env *cli.Env, isGiven func(fla
 		return err
 	}
 	if o.applier.DryRun() == "none" {
-		env.Note("The controller runs in namespace %s. Next, create a PackageRepository and then Applications. See docs/packages-controller.md", o.install.Namespace)
+		env.Note("The controller runs in namespace %s. Next, create a PackageRepository and then Applications. See %s", o.install.Namespace, manual.RunPackages)
 	}
 	return nil
 }

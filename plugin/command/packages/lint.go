@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/manual"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/lint"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
@@ -38,7 +39,9 @@ func newLint(env *cli.Env) *cobra.Command {
 It runs the hooks with --config or "hook config" to read their configuration.
 PACKAGE defaults to the current directory.
 The exit code is 1 for errors, and with --strict also for warnings.
-.pkglint.yaml lowers or switches off rules. See docs/packages.md for the rules.`,
+.pkglint.yaml lowers or switches off rules.
+
+Rules: ` + manual.PackageReference,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 && hasDefinition(".") {
 				return nil

@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/manual"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/source"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
@@ -27,7 +28,7 @@ func New(env *cli.Env, engine Engine) *cobra.Command {
 		Long: `Creates, lints, renders and publishes application packages (package.yaml, schemas,
 templates, hooks), and tests their hooks. init, lint, build, push and commands with --bundle
 need no cluster. The other commands run or inspect applications in a cluster.
-See docs/packages.md.`,
+Manual: ` + manual.WritePackages,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}

@@ -1,4 +1,4 @@
-// Package effects predicts what a plan will do to the running cluster (docs/effects.md). Each type
+// Package effects predicts what a plan will do to the running cluster (docs/concepts/effects.md). Each type
 // of effect is one file, and one line in effects.go.
 //
 //	plan.Plan ─ newWorld ─→ the cluster before and after the plan ─ each check ─→ []plan.Effect

@@ -63,7 +63,7 @@ type Policy struct {
 	Excluded []fieldpath.Path
 }
 
-// ManifestPolicy is the policy of diff, apply and state sync (docs/concepts.md).
+// ManifestPolicy is the policy of diff, apply and state sync (docs/concepts/diff.md).
 func ManifestPolicy() Policy {
 	return Policy{
 		FieldManager: plan.DefaultFieldManager,

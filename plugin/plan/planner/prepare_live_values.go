@@ -11,7 +11,7 @@ import (
 )
 
 // keepLiveValues makes an update keep the fields that are left to the cluster or ignored. They
-// don't count as differences (docs/concepts.md).
+// don't count as differences (docs/concepts/diff.md).
 func keepLiveValues(_ context.Context, t *target) error {
 	c := t.comparison
 	t.Diff.LeftToCluster = slices.Concat(c.left, c.byRules.Copied, t.Diff.LeftToCluster)

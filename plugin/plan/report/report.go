@@ -98,7 +98,7 @@ type RecordOnly struct {
 }
 
 // Differs reports whether a run would change anything. It decides the exit code of diff and plan.
-// Leftover objects don't count (docs/ci.md#exit-codes).
+// Leftover objects don't count (docs/reference/exit-codes.md#exit-codes).
 func (r *Plan) Differs() bool {
 	for _, o := range r.Objects {
 		if o.Op != plan.OpNone {

@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/manual"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
@@ -293,7 +294,7 @@ func (s Set) FinishTakeovers(ctx context.Context, takeovers []Takeover) error {
 		s.Log.Say("Took over release %s in namespace %s from Helm.\n"+
 			"Helm's stored revisions stay, and block \"helm install %[1]s\". If you don't need that history, delete the revisions:\n"+
 			"  kubectl delete secret,configmap -n %[2]s -l owner=tazuna,name=%[1]s\n"+
-			"To return to Helm, see \"Back to Helm\" in docs/coming-from.md.", t.Name, t.Namespace)
+			"To return to Helm, see %s", t.Name, t.Namespace, manual.BackToHelm)
 	}
 	return errors.Join(failed...)
 }

@@ -20,7 +20,7 @@ import (
 	"time"
 )
 
-// Lifetime is how long an entry is valid, see --refresh in docs/troubleshooting.md.
+// Lifetime is how long an entry is valid, see --refresh in docs/reference/troubleshooting.md.
 const Lifetime = 24 * time.Hour
 
 // Cache is safe for concurrent use. A nil Cache is empty and remembers nothing.

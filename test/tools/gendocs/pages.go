@@ -39,7 +39,7 @@ func pages(root *cobra.Command) map[string]string {
 	out := map[string]string{}
 	var index strings.Builder
 	fmt.Fprintf(&index, "# Commands\n\nGenerated from the program by `make docs`. ")
-	fmt.Fprintf(&index, "Exit codes are in [ci.md](../ci.md#exit-codes).\n\n| command | what it does |\n|---|---|\n")
+	fmt.Fprintf(&index, "Exit codes are in [the reference](../reference/exit-codes.md#exit-codes).\n\n| command | what it does |\n|---|---|\n")
 	walk(root, func(c *cobra.Command) {
 		out[fileName(c)] = page(c)
 		if c != root {

@@ -10,9 +10,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestReferenceIsCurrent compares docs/reference with the commands.
+// TestReferenceIsCurrent compares docs/commands with the commands.
 func TestReferenceIsCurrent(t *testing.T) {
-	dir := filepath.Join("..", "..", "..", "docs", "reference")
+	dir := filepath.Join("..", "..", "..", "docs", "commands")
 	want := pages(newRoot())
 	for name, text := range want {
 		got, err := os.ReadFile(filepath.Join(dir, name))

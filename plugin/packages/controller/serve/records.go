@@ -6,6 +6,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/manual"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
 )
 
@@ -18,7 +19,7 @@ func (w *worker) signRecords(ctx context.Context) error {
 	case err == nil:
 	case ctx.Err() != nil: // the process ends before it has started
 	case apierrors.IsForbidden(err), apierrors.IsNotFound(err):
-		w.options.Log.Warn("release records are not signed, so their hooks don't run on uninstall. Allow this controller to get, create and patch the Secret, then restart it. See docs/rbac.md",
+		w.options.Log.Warn("release records are not signed, so their hooks don't run on uninstall. Allow this controller to get, create and patch the Secret, then restart it. See "+manual.RBAC,
 			"error", err.Error())
 	default:
 		return err

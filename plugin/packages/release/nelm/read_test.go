@@ -178,7 +178,7 @@ func TestNotes(t *testing.T) {
 
 // TestCatalogueIsDocumented: the documentation lists the whole catalogue.
 func TestCatalogueIsDocumented(t *testing.T) {
-	data, err := os.ReadFile("../../../../docs/packages-objects.md")
+	data, err := os.ReadFile("../../../../docs/packages/reference.md")
 	require.NoError(t, err)
 	for _, e := range Catalogue() {
 		effect := e.Effect
