@@ -22,6 +22,8 @@ type reader struct {
 	until string
 	// prepare is a shell script that creates what the document expects.
 	prepare string
+	// env has additional environment variables for all commands, as NAME=value.
+	env []string
 	// fill has pairs of a placeholder and its value.
 	fill []string
 	// skip has the prefixes of commands that can't be run in this test, with the reason.
@@ -92,6 +94,7 @@ func keysOf(m map[string]reader) []string {
 // follow runs the examples of one document.
 func (b *sandbox) follow(t *testing.T, r reader, document string) {
 	t.Helper()
+	b.more = append(b.more, r.env...)
 	if r.prepare != "" {
 		out, code := b.shell(t, r.prepare)
 		require.Zero(t, code, out)
