@@ -19,6 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	apiversion "k8s.io/apimachinery/pkg/version"
+	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -89,6 +90,7 @@ func TestApplicationInstallsAndUpdates(t *testing.T) {
 	assert.Equal(t, []string{}, app.Status.Tracking.Report.Operations[0].DependsOn)
 
 	patch(w, app, `{"spec":{"packageVersion":"v1.1.0","maintenance":"NoResourceReconciliation"}}`)
+	outdated := app.DeepCopy()
 	app = eventually(w, app, state(api.StateUpdating))
 	assert.Equal(t, "v1.0.0", app.Status.CurrentVersion.Version, "the status never shows a version before its objects are applied")
 	w.waitFor("the runtime has received the new version", func() bool {
@@ -98,6 +100,11 @@ func TestApplicationInstallsAndUpdates(t *testing.T) {
 	w.good("shop", "v1.1.0")
 	app = eventually(w, app, state(api.StateReady))
 	assert.Empty(t, wantCondition(app.Status.Conditions, "UpdateInstalled=True"))
+
+	late := &applications{client: w.client, store: w.store, clock: clock.RealClock{}, log: slog.New(slog.DiscardHandler)}
+	require.NoError(t, late.writeStatus(t.Context(), outdated))
+	require.NoError(t, w.client.Get(t.Context(), client.ObjectKeyFromObject(app), app))
+	assert.Empty(t, wantCondition(app.Status.Conditions, "UpdateInstalled=True"), "an outdated cache removes no condition")
 
 	w.store.Set(full, status.False(status.RequirementsMet, status.ReasonDependencyNotEnabled, "dependency 'ingress' not enabled"))
 	app = eventually(w, app, state(api.StateSuspended))

@@ -41,8 +41,8 @@ func (r *applications) writeStatus(ctx context.Context, app *api.Application) er
 	if equality.Semantic.DeepEqual(base.Status, app.Status) {
 		return nil
 	}
-	if err := r.write(ctx, app, base); client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("write the status of Application %s/%s: %w", app.Namespace, app.Name, err)
+	if err := r.write(ctx, app, base); err != nil {
+		return ignoreStale(fmt.Errorf("write the status of Application %s/%s: %w", app.Namespace, app.Name, err))
 	}
 	if before := base.Status.Summary; before == nil || before.State != verdict.Summary.State {
 		r.log.Info("status changed", "application", name, "state", verdict.Summary.State, "message", verdict.Summary.Message)
@@ -54,7 +54,9 @@ func (r *applications) writeStatus(ctx context.Context, app *api.Application) er
 // tracking and the new lastAppliedConfiguration, and logs that.
 func (r *applications) write(ctx context.Context, app, base *api.Application) error {
 	whole := app.DeepCopy()
-	err := r.client.Status().Patch(ctx, app, client.MergeFrom(base))
+	// The new conditions are derived from the previous ones, so these must be the latest.
+	patch := client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{})
+	err := r.client.Status().Patch(ctx, app, patch)
 	if !isTooLarge(err) {
 		return err
 	}
@@ -62,7 +64,7 @@ func (r *applications) write(ctx context.Context, app, base *api.Application) er
 		"application", api.InstanceName(app.Namespace, app.Name), "error", err.Error())
 	whole.Status.Tracking, whole.Status.LastAppliedConfiguration = nil, base.Status.LastAppliedConfiguration
 	whole.DeepCopyInto(app)
-	return r.client.Status().Patch(ctx, app, client.MergeFrom(base))
+	return r.client.Status().Patch(ctx, app, patch)
 }
 
 // isTooLarge reports whether the API server or its database rejected an object because of
