@@ -2,6 +2,7 @@ package printers
 
 import (
 	"io"
+	"strings"
 	"time"
 )
 
@@ -28,6 +29,10 @@ type Options struct {
 	Width int
 	// Columns is the width of the terminal. Zero means 120.
 	Columns int
+	// Terminal is set if Out is a terminal. Texts are then wrapped, and use Names.
+	Terminal bool
+	// Names spells objects. A screen adds its own objects with Names.With.
+	Names Names
 	// Destroys says that the plan deletes all objects, whatever the files have.
 	Destroys bool
 	// Concludes adds a line to the text of a plan that has no differences and no notes.
@@ -77,6 +82,15 @@ func (o Options) TerminalColumns() int {
 		return DefaultColumns
 	}
 	return max(o.Columns, leastColumns)
+}
+
+// Fit returns an escaped message as a terminal shows it: with the objects spelled by Names, and
+// wrapped as by Wrap. Off a terminal, the message stays as it is.
+func (o Options) Fit(text string, hang int) string {
+	if !o.Terminal {
+		return text
+	}
+	return strings.Join(Wrap(o.Names.Shorten(text), o.TerminalColumns(), hang), "\n")
 }
 
 func (o Options) fieldManager() string {

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"fmt"
 	"io"
+	"strings"
 )
 
 // Printer collects the output of one call. Only flush returns write errors.
@@ -41,6 +42,9 @@ func (p *Printer) Line(parts ...string) {
 	p.Write("\n")
 	p.wrote = true
 }
+
+// Text prints a sentence like Line, after Options.Fit.
+func (p *Printer) Text(parts ...string) { p.Line(p.Options.Fit(strings.Join(parts, ""), Gap)) }
 
 // Part starts a new part of the output.
 func (p *Printer) Part() {

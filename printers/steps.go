@@ -1,23 +1,37 @@
 package printers
 
-import "github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+import (
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+)
 
 // Steps prints the steps of an explanation with their states, the cause and the next step.
 func (p *Printer) Steps(steps []report.Step, why, next string) {
 	for _, s := range steps {
-		mark, paint := "·", p.Paint.Comment
+		mark := MarkPending
 		switch s.State {
 		case "done":
-			mark, paint = "✓", p.Paint.Good
+			mark = MarkDone
 		case "failed":
-			mark, paint = "✗", p.Paint.Bad
+			mark = MarkProblem
 		case "underway":
-			mark, paint = "…", p.Paint.Warn
+			mark = MarkWaiting
 		}
-		p.Line("  ", Paint(paint, mark+" "+CleanCell(s.Name)), "  ", s.State)
+		symbol := string(mark)
+		if mark == MarkProblem && !p.Options.Terminal {
+			symbol = "✗" // scripts search logs for it
+		}
+		p.Line("  ", Paint(p.Paint.ForMark(mark), symbol+" "+CleanCell(s.Name)), "  ", s.State)
 	}
 	if why != "" {
-		p.Line("Why:  ", CleanParagraph(why, "      "))
+		p.Labelled("Why:  ", why)
 	}
-	p.Line("Next: ", CleanParagraph(next, "      "))
+	p.Labelled("Next: ", next)
+}
+
+// Labelled escapes and prints a text after a label. All its lines start in one column.
+func (p *Printer) Labelled(label, text string) {
+	indent := strings.Repeat(" ", len(label))
+	p.Line(label, strings.TrimPrefix(p.Options.Fit(indent+CleanParagraph(text, indent), 0), indent))
 }

@@ -15,7 +15,7 @@ func (e *Env) PrintOptions() (printers.Options, error) {
 	p := printers.DefaultOptions(e.Out)
 	var err error
 	p.Color, err = e.Colors(e.Out)
-	p.Now, p.Columns = e.Clock.Now(), e.Columns()
+	p.Now, p.Columns, p.Terminal = e.Clock.Now(), e.Columns(), IsTerminal(e.Out)
 	return p, err
 }
 

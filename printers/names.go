@@ -1,0 +1,80 @@
+package printers
+
+import (
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+// coreKinds have no group. A kind of the same name in another group always needs its group.
+var coreKinds = []string{
+	"Binding", "ConfigMap", "Endpoints", "Event", "LimitRange", "Namespace", "Node", "PersistentVolume", "PersistentVolumeClaim",
+	"Pod", "PodTemplate", "ReplicationController", "ResourceQuota", "Secret", "Service", "ServiceAccount",
+}
+
+// Names spells objects for people: Kind namespace/name. A kind has its group only if another kind
+// has the same name. The zero value only knows the kinds of the core group.
+type Names struct {
+	// groups has the groups of each kind.
+	groups map[string][]string
+}
+
+// With returns names that also know the kinds of the objects. Pass all objects of a screen.
+func (n Names) With(refs ...object.Ref) Names {
+	groups := map[string][]string{}
+	maps.Copy(groups, n.groups)
+	for _, r := range refs {
+		if !slices.Contains(groups[r.Kind], r.Group) {
+			groups[r.Kind] = append(slices.Clip(groups[r.Kind]), r.Group)
+		}
+	}
+	return Names{groups}
+}
+
+// Object returns the escaped name of an object.
+func (n Names) Object(r object.Ref) string {
+	if !n.isShared(r.Kind, r.Group) {
+		r.Group = ""
+	}
+	return CleanCell(r.String())
+}
+
+func (n Names) isShared(kind, group string) bool {
+	return slices.Contains(coreKinds, kind) || slices.ContainsFunc(n.groups[kind], func(other string) bool { return other != group })
+}
+
+var (
+	// longName matches the text of an object.Ref with a group, up to the start of its name. The parts
+	// are the text before it, the kind, the group and the namespace.
+	longName     = regexp.MustCompile(`(?m)(^|\bkind |[\s(\[])([A-Z][A-Za-z0-9]*)\.([a-z0-9][a-z0-9.-]*[a-z0-9]) ([a-z0-9-]+/)?\b`)
+	builtinGroup = regexp.MustCompile(`^(apps|autoscaling|batch|policy|.+\.k8s\.io)$`)
+)
+
+// Shorten respells the objects in a message, which names them as object.Ref does. It leaves words
+// that only look like an object, such as "Chart.yaml is".
+func (n Names) Shorten(text string) string {
+	var refs []object.Ref
+	var groupStarts []int
+	for _, at := range longName.FindAllStringSubmatchIndex(text, -1) {
+		r := object.Ref{Kind: text[at[4]:at[5]], Group: text[at[6]:at[7]]}
+		isCustom := at[8] >= 0 && strings.Contains(r.Group, ".")
+		if text[at[2]:at[3]] != "kind " && (isCustom || builtinGroup.MatchString(r.Group) || slices.Contains(n.groups[r.Kind], r.Group)) {
+			refs, groupStarts = append(refs, r), append(groupStarts, at[5])
+		}
+	}
+	if refs == nil {
+		return text
+	}
+	var b strings.Builder
+	all, from := n.With(refs...), 0
+	for i, r := range refs {
+		if !all.isShared(r.Kind, r.Group) {
+			b.WriteString(text[from:groupStarts[i]])
+			from = groupStarts[i] + len("."+r.Group)
+		}
+	}
+	return b.String() + text[from:]
+}
