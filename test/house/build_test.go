@@ -2,6 +2,7 @@ package house
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -60,4 +61,15 @@ func TestReleaseIsCompiledLikeMakeBuild(t *testing.T) {
 	assert.Equal(t, flags, strings.Join(build.Flags, " "))
 	linker, _, _ := strings.Cut(strings.Join(build.Ldflags, " "), "main.version=")
 	assert.Contains(t, files["Makefile"], "LDFLAGS := "+linker+"main.version=")
+}
+
+// A renamed test would silently run with the race detector again.
+func TestBulkTestsExist(t *testing.T) {
+	files := textFiles(t)
+	names := regexp.MustCompile(`(?m)^Test\w+$`).FindAllString(files["test/tools/bulk-tests.txt"], -1)
+	require.NotEmpty(t, names)
+	for _, name := range names {
+		isDefined := func(file string) bool { return strings.Contains(files[file], "func "+name+"(") }
+		assert.True(t, slices.ContainsFunc(namesOf(files, "_test.go"), isDefined), "%s doesn't exist", name)
+	}
 }

@@ -106,7 +106,7 @@ stage_race() {
 		return 1
 	}
 	start_cluster "$newest"
-	CGO_ENABLED=1 go_test -race ./plugin/... ./printers/...
+	CGO_ENABLED=1 go_test -race -skip "^($(sed '/^#/d' test/tools/bulk-tests.txt | paste -s -d '|' -))\$" ./plugin/... ./printers/...
 }
 
 # cover: the unit and integration tests and the scripts, with an instrumented plugin. On the newest
@@ -135,11 +135,20 @@ stage_cover() {
 
 # demos: the demo on the oldest and on the newest Kubernetes.
 stage_demos() {
-	for version in "$oldest" "$newest"; do
-		prepare "$version"
-		sh demo/demo.sh "$bin" >"$dir/demo" 2>&1 || { cat "$dir/demo" && return 1; }
-		echo "ok  	demo on Kubernetes $version"
-	done
+	code=0
+	prepare "$oldest"
+	run_demo "$oldest" "$bin" &
+	first=$!
+	prepare "$newest"
+	run_demo "$newest" "$bin" || code=1
+	wait "$first" || code=1
+	return "$code"
+}
+
+# run_demo VERSION BIN prints the output of the demo only if it fails.
+run_demo() {
+	sh demo/demo.sh "$2" >"$dir/demo-$1" 2>&1 || { cat "$dir/demo-$1" && return 1; }
+	echo "ok  	demo on Kubernetes $1"
 }
 
 go build -o "$dir/summary" ./test/tools/summary
