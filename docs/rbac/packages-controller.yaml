@@ -112,6 +112,8 @@ rules:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
+  annotations:
+    kapp.k14s.io/update-strategy: fallback-on-replace
   labels:
     app.kubernetes.io/component: controller
     app.kubernetes.io/name: tazuna-packages

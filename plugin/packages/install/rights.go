@@ -161,13 +161,12 @@ func roles(o Options, definitions []string) []Object {
 	case RightsNone:
 		return nil
 	case RightsAll:
-		return []Object{binding(o, "ClusterRoleBinding", "", name, "cluster-admin",
-			"All permissions in the whole cluster, because of --rbac=cluster-admin.")}
+		return []Object{clusterBinding(o, "cluster-admin", "All permissions in the whole cluster, because of --rbac=cluster-admin.")}
 	case RightsCommon, RightsMinimal:
 	}
 	out := []Object{
 		role("ClusterRole", "", name, "Cluster-wide permissions of the controller.", clusterRules(o, definitions)),
-		binding(o, "ClusterRoleBinding", "", name, name, ""),
+		clusterBinding(o, name, ""),
 		role("Role", o.Namespace, name, "Permissions in the controller's own namespace.", ownRules()),
 		binding(o, "RoleBinding", o.Namespace, name, name, ""),
 		role("Role", "default", name, "Permissions in the namespace default.", bootstrapRules()),
@@ -231,6 +230,15 @@ func added(name, why string, rules []rule) Object {
 	meta["labels"], meta["annotations"] = labels, map[string]any{groupAnnotation: rightsGroup}
 	o.Body["metadata"] = meta
 	return o
+}
+
+// clusterBinding returns the binding whose role depends on --rbac. The role of a binding is
+// immutable, so another choice replaces the binding.
+func clusterBinding(o Options, to, why string) Object {
+	b, meta := binding(o, "ClusterRoleBinding", "", name, to, why), metadata("", name)
+	meta["annotations"] = map[string]any{"kapp.k14s.io/update-strategy": "fallback-on-replace"}
+	b.Body["metadata"] = meta
+	return b
 }
 
 func binding(o Options, kind, namespace, name, to, why string) Object {

@@ -22,6 +22,8 @@ metadata:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
+  annotations:
+    kapp.k14s.io/update-strategy: fallback-on-replace
   labels:
     app.kubernetes.io/component: controller
     app.kubernetes.io/name: tazuna-packages
