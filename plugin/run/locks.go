@@ -108,7 +108,7 @@ func (l locks) describe(p *Planned, planDigest string, restores *history.Revisio
 			continue
 		}
 		info := state.RunInfo{
-			DefaultNamespace: p.namespaceToRecord(m), FieldManager: p.client.FieldManager(), PlanDigest: planDigest,
+			DefaultNamespace: p.namespaceToRecord(m), FieldManager: p.result.Planner.Policy.FieldManager, PlanDigest: planDigest,
 			Project: p.loaded.project(), DeleteHooks: p.releases().HooksToRecord(p.Plan, m.Name),
 		}
 		switch {

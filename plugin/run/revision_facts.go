@@ -33,7 +33,7 @@ func (r *Run) describeRevision(manifest string) history.Revision {
 		Charts: p.releases().DescribeCharts(manifest), FilesDigest: p.filesDigest(manifest), Leftover: p.findLeftover(manifest),
 		Overrides: r.describeOverrides(manifest),
 		Settings: history.Settings{
-			DefaultNamespace: p.namespaceToRecord(m), FieldManager: p.client.FieldManager(),
+			DefaultNamespace: p.namespaceToRecord(m), FieldManager: p.result.Planner.Policy.FieldManager,
 			Renderings: p.releases().Renderings(manifest), DeleteHooks: p.releases().HooksToRecord(p.Plan, manifest),
 			Rules: p.encodeOwnRules(), RecreateRuns: p.result.Planner.Policy.RecreateRuns,
 		},

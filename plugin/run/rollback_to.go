@@ -83,6 +83,9 @@ func (r *Run) prepareRollback(ctx context.Context) (*Prepared, error) {
 	}
 	p.loaded, p.records = &Loaded{source: source}, map[string]*state.Record{rec.Manifest: rec}
 	p.warnAboutDamage(rec)
+	if manager := rec.FieldManager; manager != "" && manager != r.options.Plan.Policy.FieldManager {
+		r.host.Warn("the last run of manifest %s had another field manager: to avoid conflicts with it, use --field-manager %s", rec.Manifest, manager)
+	}
 	return p, p.readHashKeyOnly(ctx)
 }
 
