@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"io"
 	"net/url"
 	"strconv"
 	"strings"
@@ -34,20 +35,60 @@ func (c *Client) Logs(ctx context.Context, namespace, pod, container string, pre
 // LogSince returns a container's log from the second of a time on, or all of it if the time is
 // zero. Each line begins with its time in RFC 3339 format and a space. The text isn't masked.
 func (c *Client) LogSince(ctx context.Context, namespace, pod, container string, since time.Time) ([]byte, error) {
-	query := url.Values{"container": {container}, "timestamps": {"true"}}
-	if !since.IsZero() {
-		query.Set("sinceTime", since.UTC().Format(time.RFC3339))
+	return c.readLog(ctx, namespace, pod, LogOptions{Since: since, Tail: -1}.query(container))
+}
+
+// LogOptions select a part of a container's log.
+type LogOptions struct {
+	Follow, Previous bool
+	// Since is the time of the first line, rounded down to the second. It may be zero.
+	Since time.Time
+	// Tail is the number of last lines. A negative value selects all.
+	Tail int64
+}
+
+// OpenLog opens a container's log. Each line begins with its time, as for LogSince. The text isn't
+// masked. The request timeout only applies to opening the log.
+func (c *Client) OpenLog(ctx context.Context, namespace, pod, container string, o LogOptions) (io.ReadCloser, error) {
+	r, err := c.logRequest(namespace, pod, o.query(container))
+	if err != nil {
+		return nil, err
 	}
-	return c.readLog(ctx, namespace, pod, query)
+	return c.openStream(ctx, r)
+}
+
+func (o LogOptions) query(container string) url.Values {
+	query := url.Values{"container": {container}, "timestamps": {"true"}}
+	if o.Follow {
+		query.Set("follow", "true")
+	}
+	if o.Previous {
+		query.Set("previous", "true")
+	}
+	if !o.Since.IsZero() {
+		query.Set("sinceTime", o.Since.UTC().Format(time.RFC3339))
+	}
+	if o.Tail >= 0 {
+		query.Set("tailLines", strconv.FormatInt(o.Tail, 10))
+	}
+	return query
 }
 
 func (c *Client) readLog(ctx context.Context, namespace, pod string, query url.Values) ([]byte, error) {
+	r, err := c.logRequest(namespace, pod, query)
+	if err != nil {
+		return nil, err
+	}
+	return c.do(ctx, r, nil)
+}
+
+func (c *Client) logRequest(namespace, pod string, query url.Values) (*request, error) {
 	r := c.newRequest(verbGet, podMapping(), namespace, pod, "log")
 	if err := validTarget(podMapping(), namespace, pod); err != nil {
 		return nil, r.fail(err)
 	}
 	r.accept, r.query = "text/plain, */*", query
-	return c.do(ctx, r, nil)
+	return r, nil
 }
 
 func podMapping() Mapping {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -33,34 +32,12 @@ func (c *Client) Watch(ctx context.Context, m Mapping, namespace string, o ListO
 	if o.ResourceVersion != "" {
 		r.query.Set("resourceVersion", o.ResourceVersion)
 	}
-	var stream *watchStream
-	err := c.retry(ctx, verbWatch, func(ctx context.Context) error {
-		var err error
-		stream, err = c.openWatch(ctx, m, r)
-		return err
-	})
+	body, err := c.openStream(ctx, r)
 	if err != nil {
-		return nil, r.fail(c.final(ctx, r, err, false))
-	}
-	stream.metadataOnly = o.MetadataOnly
-	return watch.NewStreamWatcher(stream, apierrors.NewClientErrorReporter(http.StatusInternalServerError, "watch", "ClientWatchDecoding")), nil
-}
-
-// openWatch opens a watch and waits for the response header, at most for the request
-// timeout.
-func (c *Client) openWatch(ctx context.Context, m Mapping, r *request) (*watchStream, error) {
-	ctx, cancel := context.WithCancelCause(ctx)
-	if c.timeout > 0 {
-		timer := time.AfterFunc(c.timeout, func() { cancel(errRequestTimeout) })
-		defer timer.Stop()
-	}
-	resp, err := c.open(ctx, r) //nolint:bodyclose // the watch closes it, see Close
-	if err != nil {
-		err = preferContextCause(ctx, ctx, err)
-		cancel(nil)
 		return nil, err
 	}
-	return &watchStream{mapping: m, body: resp.Body, decoder: json.NewDecoder(resp.Body), cancel: func() { cancel(nil) }}, nil
+	stream := &watchStream{mapping: m, metadataOnly: o.MetadataOnly, body: body, decoder: json.NewDecoder(body)}
+	return watch.NewStreamWatcher(stream, apierrors.NewClientErrorReporter(http.StatusInternalServerError, "watch", "ClientWatchDecoding")), nil
 }
 
 type watchStream struct {
@@ -68,7 +45,6 @@ type watchStream struct {
 	metadataOnly bool
 	body         io.Closer
 	decoder      *json.Decoder
-	cancel       func()
 }
 
 // Decode reads the next event. It returns io.EOF at the end of the watch.
@@ -102,7 +78,4 @@ func (s *watchStream) Decode() (watch.EventType, runtime.Object, error) {
 }
 
 // Close ends the request.
-func (s *watchStream) Close() {
-	s.cancel()
-	drop(s.body)
-}
+func (s *watchStream) Close() { drop(s.body) }

@@ -33,7 +33,7 @@ objects in the cluster.`,
 	addOldFlags(root, env)
 	hideGlobalFlags(root, env)
 	root.AddCommand(
-		newDiff(env), newPlan(env), newApply(env), newRollback(env), newDestroy(env), newStatus(env), newHistory(env), newBuild(env), newCheck(env), newChart(env), newInit(env), newTags(env), newSecretToGenesisSecret(env),
+		newDiff(env), newPlan(env), newApply(env), newRollback(env), newDestroy(env), newStatus(env), newLogs(env), newHistory(env), newBuild(env), newCheck(env), newChart(env), newInit(env), newTags(env), newSecretToGenesisSecret(env),
 		newState(env), newConfig(env), newVersion(env), newOptions(env),
 	)
 	addOldLevelLetter(root)
@@ -56,7 +56,7 @@ func groupCommands(root *cobra.Command) {
 	}
 	for _, cmd := range root.Commands() {
 		switch cmd.Name() {
-		case "diff", "plan", "status", "history", "build", "check":
+		case "diff", "plan", "status", "logs", "history", "build", "check":
 			cmd.GroupID = look
 		case "apply", "rollback", "destroy":
 			cmd.GroupID = change

@@ -17,7 +17,7 @@ func TestRootHelpGroupsCommands(t *testing.T) {
 			listed[title] = append(listed[title], name)
 		}
 	}
-	assert.ElementsMatch(t, []string{"diff", "plan", "status", "history", "build", "check"}, listed["Look"])
+	assert.ElementsMatch(t, []string{"diff", "plan", "status", "logs", "history", "build", "check"}, listed["Look"])
 	assert.ElementsMatch(t, []string{"apply", "rollback", "destroy"}, listed["Change"])
 	assert.Equal(t, []string{"state"}, listed["Record"])
 	assert.Equal(t, []string{"packages"}, listed["Packages"])

@@ -60,6 +60,7 @@ var mayImport = map[string][]string{
 	"plugin/apply":         {"plugin/helm", "plugin/fields", "plugin/cause", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
 	// The live objects of records, and objects that could be recorded.
 	"plugin/inventory": {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
+	"plugin/logs":      {"plugin/mask", "plugin/cluster", "plugin/state", "plugin/inventory", "plugin/cause", "plugin/plan/workload"},
 	// A run from files to record. The packages below it don't depend on it.
 	"plugin/run": {
 		"plugin/helm", "plugin/object", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state",
@@ -100,7 +101,7 @@ var mayImport = map[string][]string{
 	"printers/printertest": {"printers", "plugin/plan"},
 	// The command line: flags, one call, and the output. Only main imports it.
 	"plugin/command": {
-		"plugin/run", "plugin/records", "plugin/secretexport", "plugin/packages", "plugin/inventory", "plugin/plan", "plugin/apply", "plugin/state", "plugin/cluster", "plugin/object", "plugin/mask",
+		"plugin/run", "plugin/records", "plugin/logs", "plugin/secretexport", "plugin/packages", "plugin/inventory", "plugin/plan", "plugin/apply", "plugin/state", "plugin/cluster", "plugin/object", "plugin/mask",
 		"plugin/rules", "plugin/config", "plugin/build", "plugin/readiness", "plugin/trace", "plugin/history", "plugin/repository", "printers",
 	},
 	"cmd":                {"plugin/command"},

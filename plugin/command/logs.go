@@ -1,0 +1,151 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/fatih/color"
+	"github.com/spf13/cobra"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/logs"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+)
+
+// logTimeFormat has a fixed width, so that sort can order lines by it.
+const logTimeFormat = "2006-01-02T15:04:05.000000000Z"
+
+type logsOptions struct {
+	source                   run.Source
+	selection                logs.Selection
+	since                    time.Duration
+	maxStreams               int
+	follow, timestamps, show bool
+}
+
+func newLogs(env *cli.Env) *cobra.Command {
+	o := &logsOptions{}
+	cmd := &cobra.Command{
+		Use:   "logs [KIND/NAME] [--manifest NAME] [-f]",
+		Short: "Print the logs of a manifest's Pods",
+		Long: `Prints the logs of all Pods that the recorded objects own, each line with its Pod and
+container. KIND/NAME selects one workload or Pod. It needs no files.
+
+The values of the manifest's Secrets and of the Pod's Secrets are masked. If you can't read
+a Secret of a Pod, its log needs --show-secrets.
+
+Exit codes: 0, or 1 if a log can't be shown.`,
+		Example: fmt.Sprintf(`  # follow all Pods of a manifest, also through a rollout
+  %[1]s logs --manifest shop -f --since 10m
+
+  # the last lines before the containers of one workload crashed
+  %[1]s logs --manifest shop deploy/api --previous --tail 20`, env.Name),
+		Args: wantArgs(cobra.MaximumNArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			o.selection.Object = strings.Join(args, "")
+			return printers.IgnoreClosed(o.run(cmd.Context(), env))
+		},
+	}
+	f := cmd.Flags()
+	f.StringSliceVar(&o.source.Manifests, "manifest", nil, "Manifests to select")
+	f.StringSliceVar(&o.source.Files, "filename", nil, "Path of the tazuna.yaml (default ./tazuna.yaml)")
+	f.StringSliceVarP(&o.source.Tags, "tags", "t", nil, "Select manifests by any of these tags")
+	addFileFlags(cmd, &o.source)
+	f.StringVarP(&o.selection.Container, "container", "c", "", "Select the containers with this name")
+	f.BoolVarP(&o.follow, "follow", "f", false, "Print new lines until Ctrl-C, also of new Pods and restarted containers")
+	f.BoolVarP(&o.selection.Log.Previous, "previous", "p", false, "Print the logs of restarted containers from before their last restart")
+	f.DurationVar(&o.since, "since", 0, "Maximum age of lines, such as 10m; 0 is no limit")
+	f.Int64Var(&o.selection.Log.Tail, "tail", -1, "Number of last lines of each container, or -1 for all")
+	f.BoolVar(&o.timestamps, "timestamps", false, "Begin each line with its time")
+	f.IntVar(&o.maxStreams, "max-log-requests", 50, "Maximum number of containers to follow")
+	f.BoolVar(&o.show, "show-secrets", false, "Don't mask the values of Secrets")
+	return cmd
+}
+
+func (o *logsOptions) validate() error {
+	switch object := o.selection.Object; {
+	case strings.HasSuffix(object, "tazuna.yaml"):
+		return errors.New("-f means --follow for logs: use --filename to name a tazuna.yaml")
+	case object != "" && !strings.Contains(object, "/"):
+		return fmt.Errorf("wanted KIND/NAME, found %q: use pod/%[2]s for a Pod, or --manifest %[2]s for a manifest", object, object)
+	case o.follow && o.selection.Log.Previous:
+		return errors.New("--previous can't be used with --follow")
+	case o.since < 0:
+		return fmt.Errorf("--since: wanted 0 or more, found %s", o.since)
+	case o.maxStreams < 1:
+		return fmt.Errorf("--max-log-requests: wanted 1 or more, found %d", o.maxStreams)
+	}
+	return nil
+}
+
+func (o *logsOptions) run(ctx context.Context, env *cli.Env) error {
+	if err := o.validate(); err != nil {
+		return err
+	}
+	colors, err := env.Colors(env.Out)
+	if err != nil {
+		return err
+	}
+	set, err := records.Find(ctx, env.Host(), o.source)
+	if err != nil {
+		return err
+	}
+	if len(set.Manifests) == 0 {
+		noteNoRecords(env, set)
+		return nil
+	}
+	if len(set.Manifests) > 1 && o.source.IsEmpty() && len(o.source.Manifests) == 0 && o.selection.Object == "" && env.Namespace() == "" {
+		return fmt.Errorf("the cluster has several manifests: use --manifest NAME. `%s status` lists them", env.Name)
+	}
+	reader := &logs.Reader{
+		Selection: o.selection, Client: set.Client, Clock: env.Clock, Masker: mask.Default(),
+		Entries: func(ctx context.Context) ([]state.Entry, error) { return o.readEntries(ctx, env, set) },
+		Print:   o.printer(env, printers.NewPalette(colors)),
+		Note:    func(text string) { env.Note("%s", text) }, Warn: env.Warn,
+	}
+	reader.Namespace, reader.Masker.Show = env.Namespace(), o.show
+	if o.since > 0 {
+		reader.Log.Since = env.Clock.Now().Add(-o.since)
+	}
+	if o.follow {
+		return reader.Follow(ctx, o.maxStreams)
+	}
+	return reader.Read(ctx)
+}
+
+func (o *logsOptions) readEntries(ctx context.Context, env *cli.Env, set *records.Set) ([]state.Entry, error) {
+	var entries []state.Entry
+	for _, name := range set.Manifests {
+		rec, err := set.Read(ctx, name)
+		if err != nil {
+			return nil, err
+		}
+		if !rec.Exists && slices.Contains(o.source.Manifests, name) {
+			return nil, fmt.Errorf("manifest %s has no record. `%s state list` shows the recorded manifests", name, env.Name)
+		}
+		entries = append(entries, rec.Entries...)
+	}
+	return entries, nil
+}
+
+// printer prints lines with their source, which keeps its colour.
+func (o *logsOptions) printer(env *cli.Env, p printers.Palette) func(logs.Line) error {
+	colors := []*color.Color{p.Comment, p.Good, p.Other, p.Warn}
+	return func(line logs.Line) error {
+		prefix := printers.Paint(colors[crc32.ChecksumIEEE([]byte(line.Source))%uint32(len(colors))], printers.Clean(line.Source)+":")
+		if o.timestamps {
+			prefix = line.Time.UTC().Format(logTimeFormat) + " " + prefix
+		}
+		_, err := fmt.Fprintln(env.Out, prefix, printers.Clean(line.Text))
+		return err
+	}
+}

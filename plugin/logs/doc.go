@@ -1,0 +1,19 @@
+// Package logs reads the logs of the Pods that recorded objects own.
+//
+// # Flow
+//
+//	entries ─→ Pods of their namespaces ─→ containers with a recorded owner ─→ lines ─→ masked lines
+//
+// Reader.Read reads one container after another. Reader.Follow watches the Pods and keeps a stream
+// open for each running container. Its goroutines only send events, and one loop holds all state.
+//
+// # Invariants
+//
+//   - Owner references select Pods. Labels don't, because selectors of two manifests may overlap.
+//   - A log is only opened after the Secrets of its Pod were read for masking.
+//   - A line is never cut, because a part of a secret can't be masked.
+//   - A stream that is opened again repeats no line.
+//
+// The helpers of k8s.io/kubectl for logs select by label, know no CronJobs, create their own client
+// and follow no new Pods. So this package only uses kubectl's helpers for single Pods.
+package logs
