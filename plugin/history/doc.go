@@ -20,10 +20,22 @@
 // MarkEnd and Finish replace the plan by the result. Read and Open both compare the history with the record.
 // They end the revision of a killed run, and import a record that was written without a history.
 //
+// A run with changes sends three requests for each history of one part, and one for the user's name.
+//
+// # Older versions
+//
+// They write the record and ignore the history. Several of their runs become one imported revision.
+// An object loses its earlier body if such a run is the first to change it. A place that such a run
+// hides stays readable here until this version writes. Their destroy leaves the Secret.
+//
 // # Invariants
 //
 //   - Only the record decides which objects belong to a manifest. A run succeeds without a history.
 //   - A Secret is read before it is created. A user who may not read it creates none.
-//   - No secret value is stored. A place that is hidden in one revision is hidden in all.
-//   - The newest revision and the last good one before it are never dropped.
+//   - No secret value is stored. A place that is hidden in one revision is hidden in all. That
+//     includes older objects whose name differs only by kustomize's hash or by kapp's -ver-N.
+//   - The newest revision and the last good one before it are never dropped. If a rollback has left
+//     that one, the last good one that no rollback has left stays too. Only these revisions may
+//     continue in further Secrets.
+//   - A damaged history is replaced. A history in a newer format is left unchanged.
 package history

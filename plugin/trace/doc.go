@@ -10,6 +10,12 @@
 // add 4.5 MB and thirty modules, with batches, samplers and retries that a command of a few seconds
 // doesn't need.
 //
+// # Spans
+//
+//	tazuna.Apply, tazuna.Plan, …     tazuna.yaml.path, manifests.count, apply.sync, apply.prune, apply.atomic, exit.code
+//	Kustomize.Build, ORAS.Build, …   manifest.name, manifest.type, manifest.path, manifest.objects
+//	tazuna.ApplyToCluster            objects
+//
 // # Invariants
 //
 //   - Nothing is opened, read or started before Export.

@@ -9,6 +9,38 @@
 // It isn't a test, since times on a shared machine vary. The program fails if a budget is exceeded.
 // With -counts only the budgets for numbers of requests count, which don't vary.
 //
+// # Method
+//
+// Every ten objects are a Deployment without Pods, a Service, a ServiceAccount, a Role, two Secrets
+// and four ConfigMaps of 600 bytes. The chart for helm has the same objects as plain templates. Time
+// and peak memory are those of the program, and the time includes the server's work. The server needs
+// most of the CPU time of an install, so single ratios vary. kubectl delete waits for one object at a
+// time.
+//
+// -groups selects these groups:
+//
+//	life        install, diff, apply, destroy
+//	median      install and diff, five times in turns with kubectl
+//	far         life with 20 ms added to each request; kubectl and helm run up to -others-far objects
+//	effects     20 applications with running Pods
+//	many        300 manifests
+//	charts      20 charts of ten objects, with an index of 1,000 versions; needs helmfile in -bin
+//	state       the commands that read or repair a record
+//	text        one object of 20,000 lines
+//	controller  100 and then 1,000 Applications (-applications) in ten namespaces
+//	start       start-up and size
+//
+// The package of the group controller has a hook that prints 16 kB, and 100 MB for one application.
+// At each size the group waits until all applications are ready, and stays idle for -idle. It fails
+// on any request beyond watches, Lease renewals and one search for missing objects per
+// --drift-interval. Then it restarts the controller and counts the uncompressed bytes from the API
+// server, less those of a restart with one application. An application may cost 32 kB, and 10% more
+// than at the smallest size. The budget for memory is 300 MiB.
+//
+// Three costs of an application depend on the others. A new application or version rewrites the lists
+// usedBy of its package. A new revision rewrites the Secret of signed releases. An unsigned or missing
+// revision needs the metadata of the namespace's objects.
+//
 // # Flow
 //
 // main.go starts the control plane and runs the groups. Each group_*.go lets programs work

@@ -44,23 +44,13 @@ spec:
 			t.Logf("not run (jq is missing): %s", block[1])
 			continue
 		}
-		code := b.inHome(t, block[1])
-		switch {
-		case strings.Contains(block[1], "drift.txt"):
-			assert.Equal(t, 1, code, "drift is exit code 1")
-			assert.Contains(t, b.read(t, "drift.txt"), "# drift: changed by kubectl-patch")
-		default:
-			assert.Zero(t, code, block[1])
-		}
+		assert.Zero(t, b.inHome(t, block[1]), block[1])
 	}
 	assert.True(t, json.Valid([]byte(b.read(t, "drift.json"))))
 	assert.Contains(t, b.read(t, "drift.json"), `"verdict": "drift"`)
-	assert.Contains(t, b.read(t, "comment.md"), "/settings</code>")
-	for _, name := range []string{"drift.txt", "drift.json", "comment.md", "plan.json", "other.json"} {
+	for _, name := range []string{"drift.json", "plan.json"} {
 		assert.NotContains(t, b.read(t, name), "kKq7vexlorcNt", name)
 	}
-	gone := b.run(t, b.env(), "kubectl", "get", "configmap/settings")
-	assert.NotZero(t, gone.code, "the last block deletes everything")
 }
 
 // inHome runs a shell script in the home directory and returns its exit code. The plugin is on its

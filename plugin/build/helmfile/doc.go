@@ -16,7 +16,11 @@
 //   - For Parse, templates have no functions that read the environment, files or the network,
 //     because a helmfile may come from an untrusted source.
 //   - Parse stays a small subset. Within it, inline values mean what they mean to helmfile 1.
+//   - For Parse, templates follow the original tazuna where it differs from helmfile 1: missing keys,
+//     toYaml and get. A ref+ address stays unresolved, with a warning.
+//   - The program's output stays in a private temporary directory until it is read.
 //   - Each release has the context that helmfile would apply it to. The caller selects the releases.
+//     Without a cluster, it builds the first of the releases that share a name.
 //   - Error texts never contain values of secret variables.
 //   - If the program may fetch secrets, each value that it passes to Helm is reported as secret,
 //     unless the value is written in an input file. The program's error messages are then hidden.

@@ -249,11 +249,15 @@ func TestExtractEndsWithItsContext(t *testing.T) {
 	assert.Empty(t, left)
 }
 
-// TestDocumentedLimitsMatchTheDefaults compares docs/reference/tazuna-yaml.md with the default limits.
+// TestDocumentedLimitsMatchTheDefaults compares the reference with the default limits.
 func TestDocumentedLimitsMatchTheDefaults(t *testing.T) {
-	document, err := os.ReadFile("../../../docs/reference/tazuna-yaml.md")
-	require.NoError(t, err)
-	text := strings.Join(strings.Fields(string(document)), " ")
+	var words []string
+	for _, page := range []string{"tazuna-yaml.md", "limits.md"} {
+		document, err := os.ReadFile("../../../docs/reference/" + page)
+		require.NoError(t, err)
+		words = append(words, strings.Fields(string(document))...)
+	}
+	text := strings.Join(words, " ")
 	l, unpacked := DefaultLimits(), archive.DefaultLimits()
 	assert.Contains(t, text, fmt.Sprintf("over %d MiB per layer, %d GiB in total, %d layers, or %d MiB per manifest or config",
 		l.Layer>>20, l.Total>>30, l.Layers, l.Manifest>>20))
