@@ -26,6 +26,9 @@ var (
 	examples = []string{"../../README.md", "../../docs/*.md", "../../docs/*/*.md", "../../demo/*.yaml", "../../docs/rbac/*.yaml"}
 )
 
+// packagePage matches the names of examples in docs/packages.
+var packagePage = regexp.MustCompile(`^(write|run|reference)\.md`)
+
 // readExamples returns all YAML and JSON examples that users may copy.
 func readExamples(t *testing.T) []example {
 	t.Helper()
@@ -55,7 +58,7 @@ func TestExamplesOfDocuments(t *testing.T) {
 	seen := map[string]int{}
 	for _, e := range readExamples(t) {
 		// Examples of packages and pipelines have their own tests, and templates aren't valid YAML.
-		if strings.HasPrefix(e.name, "packages.md") || strings.HasPrefix(e.name, "pull-requests.md .") || strings.HasPrefix(e.name, "troubleshooting.md packages/") {
+		if packagePage.MatchString(e.name) || strings.HasPrefix(e.name, "pull-requests.md .") || strings.HasPrefix(e.name, "troubleshooting.md packages/") {
 			continue
 		}
 		what := e.check(t)

@@ -53,7 +53,6 @@ func readers() map[string]reader {
 	all := startReaders()
 	maps.Copy(all, guideReaders())
 	maps.Copy(all, referenceReaders())
-	maps.Copy(all, packageReaders())
 	return all
 }
 
@@ -241,7 +240,7 @@ func TestCommandsAreSplitAndConfirmed(t *testing.T) {
 func TestEveryDocumentedCommandIsTested(t *testing.T) {
 	elsewhere := map[string]string{
 		"docs/reference/exit-codes.md": "TestRecipesOfCI", "docs/packages/write.md": "TestPackagesDocument",
-		"docs/packages/reference.md":    "packages-release.txtar, which runs Helm",
+		"docs/packages/run.md": "TestPackagesTroubleshooting", "docs/packages/debug.md": "TestPackagesTroubleshooting",
 		"docs/guides/pull-requests.md":  "TestPullRequestGuide",
 		"docs/reference/performance.md": "make bench",
 	}

@@ -64,6 +64,18 @@ The controller installs its CRDs and logs to stderr. Commands such as "packages 
 reach it through a socket, which only the user who started it can use. It refuses to start
 in a cluster that runs Deckhouse.
 
+A deleted CRD is recreated, but its applications are removed. With --install-crds=false,
+the controller exits instead.
+
+With --webhook-bind-address, it manages the certificate and the ValidatingWebhookConfiguration
+tazuna-applications. While no controller runs, that configuration blocks new Applications and
+changes of their spec. Delete it to disable the webhook.
+
+"packages uninstall" doesn't clean up after a local controller. Delete all Applications while
+it runs, and stop it. Then delete the namespace tazuna-system and these CRDs of deckhouse.io:
+applications, applicationpackages, applicationpackageversions, modules, packagerepositories,
+packagerepositoryoperations. Never delete them in a cluster that runs Deckhouse.
+
 Manual: ` + manual.RunPackages,
 		Args: noArg,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },

@@ -48,7 +48,12 @@ func newDev(env *cli.Env) *cobra.Command {
 		Short: "Lint and apply a package on every save",
 		Long: `Installs a test instance of the package in DIR, and updates it whenever a file is saved.
 A save with lint errors isn't applied. Hooks run on this machine and see the cluster.
-The command needs no controller. Ctrl-C removes the instance.`,
+The command needs no controller. Ctrl-C removes the instance.
+
+It ignores the package's requirements, and each save resets the values of hooks. It doesn't
+work in a cluster that protects the objects of applications (--protect). A running controller
+doesn't know the instance. A controller that starts uninstalls it, like every instance that
+has no Application and no volume claims.`,
 		Example: fmt.Sprintf("  %s packages dev ./shop -n sandbox --settings settings.yaml", env.Name),
 		Args:    oneArg("DIR"), ValidArgsFunction: completeDirectory,
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -11,9 +11,23 @@ import (
 func newGlobal(env *cli.Env) *cobra.Command {
 	o := &askOptions{}
 	dump := &cobra.Command{
-		Use:     "dump",
-		Short:   "Show the values that all packages share",
-		Long:    "Shows the values that templates see as .Platform. On Deckhouse, it shows the global values.",
+		Use:   "dump",
+		Short: "Show the values that all packages share",
+		Long: `Shows the values that templates see as .Platform. On Deckhouse, it shows the global values.
+
+To override the defaults, create the ConfigMap platform in tazuna-system with the key
+platform.yaml:
+
+  applications:
+    publicDomainTemplate: "%s-%s.example.com"  # instance, namespace
+    ingressClass: nginx
+    https:
+      mode: CertManager
+      certManager: {clusterIssuerName: letsencrypt}
+  discovery: {clusterDomain: cluster.local}
+
+A change runs every application. While the ConfigMap is invalid, nothing is applied.
+.Platform also has discovery.kubernetesVersion, deckhouseVersion and deckhouseEdition.`,
 		Example: fmt.Sprintf("  %s packages global dump", env.Name),
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/manual"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/offline"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/author/trial"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/bundle/schema"
@@ -26,10 +27,44 @@ import (
 	packageprinters "github.com/kubectl-tazuna/kubectl-tazuna/printers/packages"
 )
 
+const hooksHelp = `A hook program is an executable under hooks/. The controller calls it with:
+
+  hook config     print the hooks of this file and their bindings
+  hook run INDEX  run one hook
+  hook check      validate the settings in SETTINGS_PATH (has_settings_check)
+  hook ready      report readiness (readiness), after each apply and by
+                  default every 15 s. An error makes the application Degraded
+
+The last two run only if the configuration has the key in parentheses.
+
+A run gets APPLICATION_NAME, APPLICATION_NAMESPACE, MODULE_NAME, LOG_LEVEL and the files
+that the reference lists. Its binding context is a list such as:
+
+  [{"binding": "beforeHelm", "snapshots": {"pods": [{"filterResult": "a"}]}}]
+
+Entries also have "object", unless keepFullObjectsInMemory is false. A kind that the cluster
+doesn't serve has no objects. A crontab with six fields begins with the seconds.
+settings.executionMinInterval and executionBurst delay events and schedules, but no stage.
+
+KUBERNETES_PATCH_PATH takes documents such as {operation: CreateOrUpdate, object: ...}.
+The other operations are Create, CreateIfNotExists, Delete, DeleteInBackground,
+DeleteNonCascading, MergePatch, JSONPatch and JQPatch. Names get the prefix d8a-INSTANCE-.
+METRICS_PATH is checked, but the controller doesn't serve these metrics. Settings are
+read-only. Invalid output fails the run before any of it takes effect. Values of up to
+128 KiB survive a restart of the controller. A new version of the package resets them.
+
+Programs built with Deckhouse's module-sdk work unchanged. Register an ApplicationHookConfig,
+and keep /hooks/ in the source path, or the SDK panics. Don't use app.WithReadiness: it needs
+a Module object, so the application never becomes ready. Hooks of shell-operator, which
+answer --config, work too, but Deckhouse ignores them.
+
+Reference: ` + manual.PackageReference
+
 func newHooks(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "hooks",
 		Short: "List the hooks of a package, or try them out",
+		Long:  hooksHelp,
 		Args:  cobra.NoArgs,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}

@@ -31,7 +31,19 @@ func newInit(env *cli.Env) *cobra.Command {
 endpoint, a hook, and example objects. It never overwrites existing files.
 
 With --from-chart, the package installs an ordinary Helm chart instead. The values of the chart
-are its settings. NAME defaults to the name of the chart.`,
+are its settings. NAME defaults to the name of the chart.
+CHART is a directory, an archive, its URL, oci://HOST/REPOSITORY, or a chart of --repo.
+The package gets a copy of the chart and its dependencies. To change a default, edit
+values.yaml. For a new version of the chart, wrap it again and repeat your edits.
+
+Check openapi/settings.yaml, because the command guesses from their names which values are
+secret. Then run "packages lint", and fix these errors:
+
+  scope        switch off cluster-scoped objects in values.yaml
+  name-length  use a shorter NAME, or set a subchart's nameOverride
+  template     set the chart's required values, or pass --settings
+
+Publish it with "packages push". "d8 package build" drops Chart.yaml and values.yaml.`,
 		Example: fmt.Sprintf(`  # a package in ./shop
   %[1]s packages init shop
 

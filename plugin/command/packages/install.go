@@ -62,11 +62,16 @@ the version or flags. Omitted flags return to their defaults, with a warning.
 It writes only changed objects and prunes obsolete ones.
 "packages uninstall" removes the installation.
 
+The Pod meets the Pod security level restricted. With --fixed-user=false, your image needs a
+numeric USER other than 0, unless the cluster assigns one. While another Pod takes over, the
+webhook blocks new Applications and changes of their spec, for up to 15 s after a crash.
+If a local controller wrote the policies of --protect, use --force-conflicts.
+
 --dry-run=client -o yaml prints the objects without contacting a cluster, with the
 purpose of each role rule. Arguments after -- are passed to "packages controller".
 The command refuses to install in a cluster that runs Deckhouse.
 Manual: ` + manual.RunPackages + `
-Rights: ` + manual.RBAC,
+Rights: ` + manual.PackageReference + "#rights-of-the-controller",
 		Example: fmt.Sprintf(`  # manage two namespaces, with permissions only there (recommended);
   # run again to upgrade to this version
   %[1]s packages install --namespaces shop,blog

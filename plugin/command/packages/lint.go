@@ -39,7 +39,30 @@ func newLint(env *cli.Env) *cobra.Command {
 It runs the hooks with --config or "hook config" to read their configuration.
 PACKAGE defaults to the current directory.
 The exit code is 1 for errors, and with --strict also for warnings.
-.pkglint.yaml lowers or switches off rules.
+
+The nearest .pkglint.yaml in the package's directory or its parents lowers rules. For a
+built package, the search starts in the current directory, and remote.bundle replaces static.
+
+  version: "1"
+  static:
+    linters:
+      docs: {impact: ignored}
+      templates:
+        impact: warn
+        rules: {pdb: {impact: ignored}}
+
+impact is error, warn or ignored. It never raises a severity. The linters have these rules:
+
+  templates  instance-prefix, instance-namespace, name-length, workload,
+             pdb, service-port, annotations, keep-data, orphans, endpoint,
+             undeclared-value, "null" (in quotes), tpl-settings
+  images     images, unbuilt
+  hooks      portable-hooks, blind-hook, unbuilt
+  openapi    conversions
+  docs       readme
+  icon       ext, size, shape
+
+Other rules can't be lowered. Rules that only Deckhouse has, such as vpa, have no effect.
 
 Rules: ` + manual.PackageReference,
 		Args: func(cmd *cobra.Command, args []string) error {

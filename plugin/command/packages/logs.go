@@ -34,6 +34,10 @@ newest last. The log begins at the start of the current leader. Lines of a remov
 application are kept for some time. On Deckhouse, it prints the lines of the leader's log
 that name the application. --follow continues after a restart of the controller.
 
+The controller keeps 400 lines or 48 KiB for each application, regardless of --log-level.
+A running hook may print a secret that it hasn't stored yet. So its live output also hides
+words of 12 or more characters that mix letters and digits. Other new secrets are visible.
+
 --workloads prints the last log lines of each container in the application's Pods instead.
 For a crashed container, it uses the previous run. The application's Secrets are masked.
 

@@ -37,7 +37,16 @@ func newBuild(env *cli.Env) *cobra.Command {
 The same files and version give the same digests everywhere. VERSION defaults to the
 version in package.yaml, and may be a pre-release such as v1.2.0-rc.1. The command doesn't build
 container images or compile hooks, and refuses a package that lacks them.
-To send the images to a registry, use "packages push".`,
+To send the images to a registry, use "packages push".
+
+To complete a source tree with images/NAME/Dockerfile and Go hooks, push each image to
+REPOSITORY/PACKAGE and add its digest to images_digests.json. The key of images/my-server is
+myServer. Then compile the hooks:
+
+  CGO_ENABLED=0 GOOS=linux go build -C hooks/batch -o ../batchhooks
+
+A local controller can run the result. Set the repo of a PackageRepository to
+oci:/ABSOLUTE/PATH/LAYOUT.`,
 		Args:              oneArg("DIR"),
 		ValidArgsFunction: completeDirectory,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -62,7 +71,11 @@ func newPush(env *cli.Env) *cobra.Command {
 registry. REPOSITORY/NAME:VERSION is the bundle, and REPOSITORY/NAME/version:VERSION is
 its metadata. The tag NAME of REPOSITORY lists the package. To replace an existing
 version that has different content, use --overwrite. Credentials come from docker,
-podman or helm login, or from TAZUNA_REGISTRY_HOST, _USERNAME, _PASSWORD and _TOKEN.`,
+podman or helm login, or from TAZUNA_REGISTRY_HOST, _USERNAME, _PASSWORD and _TOKEN.
+
+After --overwrite, a running application keeps the old content until the controller restarts
+or the Application is recreated. Neither a scan nor "packages retry" reloads it.
+Automatic updates never pick a pre-release, and Deckhouse doesn't list one.`,
 		Args:              oneArg("DIR or LAYOUT"),
 		ValidArgsFunction: completeDirectory,
 		RunE: func(cmd *cobra.Command, args []string) error {

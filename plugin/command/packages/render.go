@@ -45,7 +45,22 @@ and Helm hooks with the labels of the platform. Endpoints and the templates' clu
 lookups go to standard error. The same input gives the same output, unless a template
 uses the time or random values.
 
-Secret values are masked in both cases.`,
+Secret values are masked in both cases. Templates see:
+
+  .Values                not nested under the name of the package
+  .Application.Instance  Name, Namespace
+  .Application.Package   Name, Version, Images.NAME, Registry
+  .Application.Settings  the settings with their defaults
+  .Platform              see "packages global dump --help"
+
+.Capabilities, .Files and .Release work as in Helm, but the release name has a dot, so don't
+use it in object names. .Release.IsInstall is true until a revision is deployed. Every later
+revision is an upgrade and runs the upgrade hooks, even if it only restores an object.
+Without a cluster, lookup finds nothing. --debug-templates shows the output of dump_debug
+VALUE, printf_debug FORMAT ARG..., include_debug and tpl_debug.
+
+An Ingress or HTTPRoute is an endpoint of the application if it has the annotation
+packages.deckhouse.io/application-endpoint-description.`,
 		Example: fmt.Sprintf(`  # a running application
   %[1]s packages render demo.shop
 

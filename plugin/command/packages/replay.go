@@ -25,7 +25,8 @@ func newHooksRuns(env *cli.Env) *cobra.Command {
 		Use:   "runs NAME [RUN]",
 		Short: "List the recorded hook runs of an application, or show one",
 		Long: `Lists the last runs of each hook. With RUN, prints the input and the result of that run.
-Stand-ins replace secrets.
+Stand-ins replace secrets. The controller keeps the last five runs of each hook and its last
+failed run in memory, for 24 hours.
 NAME is ` + nameUsage + `.`,
 		Example: fmt.Sprintf("  %s packages hooks runs demo.shop", env.Name),
 		Args:    cobra.RangeArgs(1, 2), ValidArgsFunction: completeApplications(env),

@@ -28,6 +28,20 @@ func New(env *cli.Env, engine Engine) *cobra.Command {
 		Long: `Creates, lints, renders and publishes application packages (package.yaml, schemas,
 templates, hooks), and tests their hooks. init, lint, build, push and commands with --bundle
 need no cluster. The other commands run or inspect applications in a cluster.
+
+To query the controller, a command uses the first available connection, or that of --via:
+
+  socket     your own controller for this cluster, on this machine
+  exec       the leader's Pod. Only the Lease in --system-namespace counts
+  deckhouse  deckhouse-controller in the leader's Pod in d8-system
+
+The controller knows an application only after its package and version exist. list, status,
+explain and events also work without a controller.
+
+Unless you use --show-secrets, the commands mask secret settings, repository credentials and
+the data of Secrets, also inside other texts. Deckhouse doesn't mark secrets, so all strings
+in its settings, values and filter results are masked.
+
 Manual: ` + manual.WritePackages,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },

@@ -18,9 +18,13 @@ import (
 func newScan(env *cli.Env) *cobra.Command {
 	var timeout time.Duration
 	cmd := &cobra.Command{
-		Use:     "scan REPOSITORY",
-		Short:   "Look for new versions in a PackageRepository now",
-		Long:    "Creates a PackageRepositoryOperation, waits for the controller to complete it, and prints the result.",
+		Use:   "scan REPOSITORY",
+		Short: "Look for new versions in a PackageRepository now",
+		Long: `Creates a PackageRepositoryOperation, waits for the controller to complete it, and prints the result.
+
+The controller also scans a new repository, after each spec.scanInterval, and when the access
+settings change. It retries a failed scan after 15 s, and then with longer pauses.
+A scan skips a tag that isn't a version, or whose name REPOSITORY-PACKAGE-VERSION is taken.`,
 		Example: fmt.Sprintf("  %s packages scan main", env.Name),
 		Args:    oneArg("REPOSITORY"), ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -38,6 +38,9 @@ func newStatus(env *cli.Env) *cobra.Command {
 errors and retries, unmet requirements, hooks and latest events. If no controller
 answers, the command reports that and omits the controller's data.
 
+The conditions are the controller's detailed ones, such as Loaded and ManifestsApplied. If it
+hasn't loaded the package or doesn't answer, they are those of the Application.
+
 NAME is ` + nameUsage + `.`,
 		Example: fmt.Sprintf(`  %[1]s packages status demo.shop
   %[1]s packages status shop -n demo --watch`, env.Name),

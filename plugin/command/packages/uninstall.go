@@ -51,7 +51,7 @@ scan results.
 The command refuses to run while Applications exist, because deleting their CRD would
 delete them and orphan their objects. Delete the Applications first, or use --crds=keep to
 keep the CRDs and Applications. Their workloads then run unmanaged, and the deletion of an
-Application waits for a controller.
+Application waits for a controller. The namespace tazuna stays, because it may hold other records.
 
 Exit codes: 0 done or nothing to do, 1 something failed, 3 refused.`,
 		Args: noArg,

@@ -30,7 +30,17 @@ prints it: .Values, or with --settings-only the effective settings. Values that 
 schema marks as secret (format: password, writeOnly, x-secret) are masked.
 
 With NAME, prints a table of the values of a running application, each with its origin:
-default, settings or a hook.`,
+default, settings or a hook.
+
+When the format of the settings changes, add openapi/conversions/v2.yaml, then v3.yaml:
+
+  version: 2
+  conversions:  # jq programs, from version 1 to 2
+  - if has("size") then .storage.size = .size | del(.size) end
+
+The controller converts spec.settings from spec.settingsVersion, whose default is 1, and
+never changes the spec. So a conversion must leave settings in the new format unchanged.
+This command converts --settings in the same way.`,
 		Args: atMostName, ValidArgsFunction: completeInstances(env, &o.ask),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 1 {

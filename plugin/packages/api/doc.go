@@ -15,6 +15,10 @@
 // The package also defines names that all parts of the program share: labels, annotations,
 // finalizers, InstanceName and VersionName. The CustomResourceDefinitions are in crds/.
 //
+// spec.update, spec.settingsVersion, spec.resourceRequests and versionCompatibilityRules follow
+// Deckhouse 1.78. spec.update.blockOnAlerts, the annotation apply-now, the printer columns and the
+// state Configuring follow its main branch.
+//
 // # Usage
 //
 //	AddToScheme(scheme)  adds the types to the scheme of a client

@@ -32,9 +32,13 @@
 // revision. Its own namespace holds the key, and the number of the newest revision of every
 // signed release. The type trust describes how unsigned revisions are treated.
 //
+// An unsigned record that lists exactly the rendered objects is signed without an upgrade.
+// Otherwise the release is upgraded once.
+//
 // # Invariants
 //
 //   - A release neither changes nor deletes an object of another owner (foreign.go).
+//     A hook may replace another hook, and an object with shared ownership may be changed.
 //   - A stored revision never creates or deletes objects outside the release's namespace.
 //   - The number of a revision is stored in the controller's namespace before the revision
 //     is written. So a missing newest revision is noticed.
@@ -50,6 +54,7 @@
 //   - Once the run has started, the revision ends as deployed or failed, even if the
 //     context ends.
 //   - A new mode, a test or the random part of a hook never causes an upgrade.
+//     A name with the current time does.
 //   - An upgrade keeps the claims and Secrets that only an installation renders.
 //   - The record is deleted last, after all objects are deleted.
 //   - An uninstall never deletes hooks, objects with shared ownership, or objects that a

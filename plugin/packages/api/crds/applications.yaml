@@ -75,7 +75,7 @@ spec:
                   minLength: 1
                   maxLength: 253
                 packageVersion:
-                  description: The version of the package, such as v1.2.3. A change upgrades or downgrades the release.
+                  description: 'The version of the package, such as v1.2.3. A change upgrades or downgrades the release, if the package''s versionCompatibilityRules allow it.'
                   type: string
                   minLength: 1
                   maxLength: 128
@@ -96,12 +96,12 @@ spec:
                   type: integer
                   minimum: 0
                 update:
-                  description: Which versions are installed automatically, and when.
+                  description: 'Which versions are installed automatically, and when. An automatic mode takes one step at a time, within the package''s version rules. It takes a step when the application is ready and not in maintenance, the requirements are met, and a window is open. It skips pre-releases, and versions whose schema refuses the settings. The condition UpdateInstalled says why an update waits.'
                   type: object
                   properties:
                     mode: {description: The default is Manual., type: string, enum: [AutoPatch, Auto, Manual]}
                     windows:
-                      description: The times at which an automatic mode starts updates. The default is always.
+                      description: 'The times at which an automatic mode starts updates. The default is always. A version that you set waits too, unless the annotation application.deckhouse.io/apply-now names it.'
                       type: array
                       items:
                         description: One window.
@@ -121,7 +121,7 @@ spec:
                         enabled: {description: Has no effect., type: boolean}
                         severity: {description: Has no effect., type: integer, minimum: 0, maximum: 9, default: 4}
                 resourceRequests:
-                  description: Sizes that override those of the rendered workloads.
+                  description: 'Sizes that override those of the rendered workloads. VerticalPodAutoscalers aren''t changed. A package can forbid other or fewer replicas with packages.deckhouse.io/scale-disabled or scale-down-disabled.'
                   type: array
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [kind, name]
@@ -150,7 +150,7 @@ spec:
                         type: array
                         items: {description: Has no effect., type: object, x-kubernetes-preserve-unknown-fields: true}
                 maintenance:
-                  description: With NoResourceReconciliation, templates aren't applied and deleted objects aren't restored. Hooks keep running.
+                  description: 'With NoResourceReconciliation, templates aren''t applied and deleted objects aren''t restored. Hooks keep running. The objects get the label maintenance.deckhouse.io/no-resource-reconciliation, and users may change them.'
                   type: string
                   enum:
                     - NoResourceReconciliation
@@ -183,7 +183,7 @@ spec:
                       description: The suggested next step.
                       type: string
                 conditions:
-                  description: 'In detail: Installed, UpdateInstalled, ConfigurationApplied, Scaled, Managed, Ready.'
+                  description: 'In detail: Installed, UpdateInstalled, ConfigurationApplied, Scaled, Managed, Ready. Before the installation, only Installed exists. If hooks keep changing values, runs slow down and ConfigurationApplied has the reason ValuesNotSettled.'
                   type: array
                   items:
                     description: One condition.
@@ -247,7 +247,7 @@ spec:
                         description: Its address.
                         type: string
                       description:
-                        description: The observed state.
+                        description: The purpose of the endpoint.
                         type: string
                 update:
                   description: The versions ahead.
@@ -269,7 +269,7 @@ spec:
                   type: array
                   items: {description: One warning., type: string}
                 tracking:
-                  description: The operations of the current or last apply, with their states and dependencies.
+                  description: 'The operations of the current or last apply, with their states and dependencies. Of more than 500, it lists the unfinished ones and some others.'
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
                 lastAppliedConfiguration:

@@ -87,7 +87,7 @@ spec:
                       type: string
                       pattern: ^([hH][tT][tT][pP][sS]?)?$
                     repo:
-                      description: HOST/PATH of the packages. For tests, use oci:DIRECTORY or the DIRECTORY of a package on the controller's machine.
+                      description: 'HOST/PATH of the packages. For tests, use oci:DIRECTORY, or the absolute DIRECTORY of one or several packages on the controller''s machine. There, an edited hook takes effect with its next run. Other edits need a new version, a restart of the controller, or a new Application.'
                       type: string
                       minLength: 1
                       maxLength: 1024

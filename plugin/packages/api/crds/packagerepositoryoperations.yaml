@@ -92,7 +92,7 @@ spec:
                   type: object
                   properties:
                     fullScan:
-                      description: Scan all versions, not only new ones.
+                      description: 'Scan all versions, not only new ones. Missing versions get the label packages.deckhouse.io/exist-in-registry=false.'
                       type: boolean
                     timeout:
                       description: The time limit of a scan. The default is 5m.

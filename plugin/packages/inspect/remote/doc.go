@@ -26,8 +26,10 @@
 // # Invariants
 //
 //   - Only one Lease counts: that in controller.DefaultSystemNamespace, or in the namespace
-//     that the user names. Its holder must be a Pod in the same namespace.
+//     that the user names. Its holder must be a Pod in the same namespace. Any user
+//     could create a Lease elsewhere, and would then receive the questions, including settings.
 //   - Nothing in the cluster is changed, and no shell is used. Names are passed as arguments.
+//     The API server's audit log has the command, but not a question on standard input.
 //   - Output and time are limited. An incomplete answer is an error.
 //   - Deckhouse masks nothing and doesn't report which values are secret. So all texts in
 //     settings and values count as secret, and so do all results of filters, unless the user

@@ -176,16 +176,15 @@ func TestNotes(t *testing.T) {
 	}())
 }
 
-// TestCatalogueIsDocumented: the documentation lists the whole catalogue.
+// TestCatalogueIsDocumented: the documentation lists every annotation that has an effect.
 func TestCatalogueIsDocumented(t *testing.T) {
 	data, err := os.ReadFile("../../../../docs/packages/reference.md")
 	require.NoError(t, err)
 	for _, e := range Catalogue() {
-		effect := e.Effect
 		if e.Without != "" {
-			effect = "none: " + e.Without
+			continue
 		}
-		row := "| `" + strings.ReplaceAll(e.Name, "*", "ID") + "` | " + strings.ReplaceAll(e.Values, "|", `\|`) + " | " + effect + " |"
+		row := "| `" + strings.ReplaceAll(e.Name, "*", "ID") + "` | " + strings.ReplaceAll(e.Values, "|", `\|`) + " | " + e.Effect + " |"
 		assert.Contains(t, string(data), row)
 	}
 }
