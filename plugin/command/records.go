@@ -35,6 +35,14 @@ func (o *recordOptions) find(ctx context.Context, env *cli.Env) (*records.Set, e
 	return set, err
 }
 
+// isChangesView reads --view of a command that only has the views changes and text.
+func isChangesView(env *cli.Env, view string) (bool, error) {
+	if view != "" && view != viewChanges && view != viewText {
+		return false, fmt.Errorf("--view: wanted %s or %s, found %q", viewChanges, viewText, view)
+	}
+	return view == viewChanges || view == "" && cli.IsTerminal(env.Out), nil
+}
+
 // warnAboutUnrecorded warns about each name of --manifest that has no record, and reports whether
 // there is one. Such a name is often mistyped, so it must not pass as ready or free of drift.
 func (o *recordOptions) warnAboutUnrecorded(env *cli.Env, set *records.Set) (found bool) {

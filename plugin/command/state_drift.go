@@ -63,8 +63,9 @@ Other objects are reported as "unknown", with the managers that wrote them since
 }
 
 func (o *driftOptions) run(ctx context.Context, env *cli.Env) error {
-	if o.view != "" && o.view != viewChanges && o.view != viewText {
-		return fmt.Errorf("--view: wanted %s or %s, found %q", viewChanges, viewText, o.view)
+	showsChanges, err := isChangesView(env, o.view)
+	if err != nil {
+		return err
 	}
 	set, err := o.records.find(ctx, env)
 	if err != nil {
@@ -77,7 +78,7 @@ func (o *driftOptions) run(ctx context.Context, env *cli.Env) error {
 	noteOrphans(env, set.Orphans)
 	unrecorded := o.records.warnAboutUnrecorded(env, set)
 	printText := result.Print
-	if o.view == viewChanges || o.view == "" && cli.IsTerminal(env.Out) {
+	if showsChanges {
 		printText = func(p printers.Options) error { return result.Review(set.Client.Context().Context, p) }
 	}
 	if err := errors.Join(failed, env.PrintResult(o.output, result, printText)); err != nil {

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,6 +21,8 @@ import (
 type statusOptions struct {
 	records  recordOptions
 	object   string
+	view     string
+	all      bool
 	tree     bool
 	logs     bool
 	show     bool
@@ -34,14 +37,19 @@ func newStatus(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status [KIND/NAME] [-f FILE]",
 		Short: "Show which recorded objects are ready, and why the others aren't",
-		Long: `Shows whether each recorded object is Ready, NotReady or Missing, with the cause from its
-Pods, events and logs. It reads the records of the file, or all records if there is no
-file. -n selects a namespace. It also shows the last run, and the fields that people added.
-It builds and writes nothing.
+		Long: `Shows whether the recorded objects are ready, with the cause from their Pods, events and
+logs. It reads the records of the file, or all records if there is no file. -n selects a
+namespace. It builds and writes nothing.
+
+On a terminal, it prints a row for each manifest: ready objects, drift and the last run.
+Then it lists the objects with a problem. Elsewhere, it lists every object as Ready,
+NotReady or Missing, and doesn't check for drift.
 
 With KIND/NAME it explains one object: its steps, why it isn't ready, and what to do next.
+If several objects match, it prefers the namespace of the context.
 
---watch continues until everything is ready. It redraws a terminal, and prints changes elsewhere.
+--watch continues until everything is ready. It redraws a terminal, where q ends it, and
+prints changes elsewhere.
 
 Exit codes: 0, or 1 with --exit-code if an object isn't ready or --manifest has no record.`,
 		Example: fmt.Sprintf(`  # everything that this tool has installed in the cluster
@@ -61,6 +69,8 @@ Exit codes: 0, or 1 with --exit-code if an object isn't ready or --manifest has 
 	o.records.addFlags(cmd)
 	f := cmd.Flags()
 	o.output.AddFlag(cmd, &record.Status{}).Usage += "; name lists the unready objects"
+	f.BoolVar(&o.all, "all", false, "List every object. This is the default off a terminal")
+	f.StringVar(&o.view, "view", "", "Layout: changes (manifests and problems, default on a terminal), text (every object, default elsewhere). $TAZUNA_VIEW sets the default")
 	f.BoolVar(&o.exitCode, "exit-code", false, "Exit with 1 when an object isn't ready")
 	f.BoolVar(&o.logs, "logs", true, "Show the end of the log of a Pod that isn't ready")
 	f.BoolVar(&o.show, "show-secrets", false, showAddedHelp)
@@ -74,10 +84,11 @@ Exit codes: 0, or 1 with --exit-code if an object isn't ready or --manifest has 
 			return own.run(ctx, env)
 		})
 	}, "watch")
+	_ = cmd.RegisterFlagCompletionFunc("view", cobra.FixedCompletions([]string{viewChanges, viewText}, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
 	return cmd
 }
 
-func (o *statusOptions) run(ctx context.Context, env *cli.Env) error {
+func (o *statusOptions) validate() error {
 	switch {
 	case o.watch && o.output.Value != "":
 		return errors.New("--watch can't be used with -o")
@@ -86,15 +97,30 @@ func (o *statusOptions) run(ctx context.Context, env *cli.Env) error {
 	case o.timeout != 0 && !o.watch:
 		return errors.New("--timeout needs --watch")
 	}
+	return nil
+}
+
+// read returns the records and their first status. set.Drift says that the view is the overview.
+func (o *statusOptions) read(ctx context.Context, env *cli.Env) (*records.Set, []records.ManifestStatus, error) {
+	isOverview, err := isChangesView(env, o.view)
+	if err = cmp.Or(err, o.validate()); err != nil {
+		return nil, nil, err
+	}
 	set, err := o.records.find(ctx, env)
 	if err != nil {
-		return err
+		return nil, nil, err
 	}
 	set.Filter.Object, set.Logs, set.ShowAdded = o.object, o.logs, o.show
+	set.PrefersNamespace, set.Drift = !o.records.allNamespaces, isOverview && o.output.Value == ""
 	found, err := set.Status(ctx)
 	if err == nil && o.tree {
 		err = set.AddDependents(ctx, found)
 	}
+	return set, found, err
+}
+
+func (o *statusOptions) run(ctx context.Context, env *cli.Env) error {
+	set, found, err := o.read(ctx, env)
 	if err != nil {
 		return err
 	}
@@ -107,13 +133,18 @@ func (o *statusOptions) run(ctx context.Context, env *cli.Env) error {
 	if len(found) == 0 {
 		noteNoRecords(env, set)
 	}
-	warnAboutUnchecked(env, found)
+	if !set.Drift { // the overview lists them
+		warnAboutUnchecked(env, found)
+	}
 	unrecorded := o.records.warnAboutUnrecorded(env, set)
 	result := o.statusOf(env, set, found)
-	if o.watch {
-		result, err = o.follow(ctx, env, set, result)
-	} else {
-		err = printResult(env, o.output, result)
+	switch _, height := env.Size(); {
+	case !o.watch:
+		err = o.print(env, set, result)
+	case set.Drift && env.Redraws(env.Out) && height > 0:
+		result, err = o.watchScreen(ctx, env, set, result)
+	default:
+		result, err = o.watchLines(ctx, env, set, result)
 	}
 	if err == nil && o.exitCode && (result.Ready < result.Total || unrecorded) {
 		return &cli.ExitError{Code: cli.ExitFailed}
@@ -133,52 +164,68 @@ func warnAboutUnchecked(env *cli.Env, found []records.ManifestStatus) {
 	}
 }
 
-// follow shows the status until all objects are ready. It returns the last status.
-func (o *statusOptions) follow(ctx context.Context, env *cli.Env, set *records.Set, last *record.Status) (*record.Status, error) {
-	var screen *printers.Redrawn
-	if _, height := env.Size(); env.Redraws(env.Out) && height > 0 {
-		screen = &printers.Redrawn{Out: env.Out}
-	}
-	err := showStatus(env, screen, last, nil)
-	if err == nil && last.Ready < last.Total {
+// watchLines prints the status, and then its changes until all objects are ready. It returns the
+// last status.
+func (o *statusOptions) watchLines(ctx context.Context, env *cli.Env, set *records.Set, last *record.Status) (*record.Status, error) {
+	err := o.print(env, set, last)
+	if set.Drift = false; err == nil && last.Ready < last.Total {
 		err = set.FollowStatus(ctx, o.timeout, func(found []records.ManifestStatus) (bool, error) {
 			before := last
 			last = o.statusOf(env, set, found)
-			return last.Ready == last.Total, showStatus(env, screen, last, before)
+			options, err := env.PrintOptions()
+			if err == nil {
+				err = last.PrintChanged(options, before)
+			}
+			return last.Ready == last.Total, err
 		})
 	}
-	if err == nil && screen == nil {
+	if err == nil {
 		env.Note("%d of %s ready", last.Ready, wording.Count(last.Total, "object"))
 	}
 	return last, printers.IgnoreClosed(err)
 }
 
-// showStatus redraws the screen. Without one, it prints the changes since before, which may be nil.
-func showStatus(env *cli.Env, screen *printers.Redrawn, s, before *record.Status) error {
-	options, err := env.PrintOptions()
-	switch {
-	case err != nil:
-		return err
-	case screen == nil && before == nil:
-		return s.Print(options)
-	case screen == nil:
-		return s.PrintChanged(options, before)
+// watchScreen redraws the status until all objects are ready or the user quits. Then it prints and
+// returns the last status.
+func (o *statusOptions) watchScreen(ctx context.Context, env *cli.Env, set *records.Set, last *record.Status) (*record.Status, error) {
+	var err error
+	if last.Ready < last.Total {
+		watching, quit := context.WithCancel(ctx)
+		defer quit()
+		screen := env.ShowScreen(quit)
+		if err = screen.Show(o.newOverview(env, set, last).Screen); err == nil {
+			err = set.FollowStatus(watching, o.timeout, func(found []records.ManifestStatus) (bool, error) {
+				last = o.statusOf(env, set, found)
+				return last.Ready == last.Total, screen.Show(o.newOverview(env, set, last).Screen)
+			})
+		}
+		if watching.Err() != nil {
+			err = ctx.Err() // nil after q
+		}
+		err = cmp.Or(err, screen.Close())
 	}
-	var height int
-	options.Columns, height = env.Size()
-	lines, err := s.Screen(options, height)
-	if err != nil {
-		return err
+	return last, cmp.Or(err, o.print(env, set, last))
+}
+
+func (o *statusOptions) print(env *cli.Env, set *records.Set, s *record.Status) error {
+	if set.Drift {
+		return env.PrintResult(o.output, s, o.newOverview(env, set, s).Print)
 	}
-	return screen.Draw(lines, options.Columns)
+	return printResult(env, o.output, s)
+}
+
+func (o *statusOptions) newOverview(env *cli.Env, set *records.Set, s *record.Status) record.Overview {
+	return record.Overview{Status: s, Context: set.Client.Context().Context, Program: env.Name, Flags: set.ClusterFlags(), All: o.all || o.tree}
 }
 
 func (o *statusOptions) statusOf(env *cli.Env, set *records.Set, found []records.ManifestStatus) *record.Status {
 	var list []record.StatusManifest
 	for _, m := range found {
 		out := record.StatusManifest{Manifest: m.Manifest, LastRun: record.NewLastRun(env.Name, set.ClusterFlags(), m.Manifest, m.LastRun)}
+		out.DriftUnknown, out.Notes = m.DriftUnknown, m.Notes
 		for _, s := range m.Objects {
 			shown := record.ObjectStatus{StateResource: toStateResource(s.Key), Status: s.Status, Reason: s.Reason, Cause: s.Cause}
+			shown.Failed, shown.Drift = s.Failed, record.ObjectDrift(s.Drift)
 			for _, d := range s.Dependents {
 				shown.Dependents = append(shown.Dependents, record.Dependent(d))
 			}

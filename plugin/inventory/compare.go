@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -62,9 +64,14 @@ func (c Comparison) Drift(ctx context.Context, rec *state.Record) (Drift, error)
 	if err != nil {
 		return Drift{}, err
 	}
+	return c.DriftFrom(ctx, rec, live)
+}
+
+// DriftFrom is Drift for a caller that has read live objects. They aren't read again.
+func (c Comparison) DriftFrom(ctx context.Context, rec *state.Record, live map[state.Key]Found) (Drift, error) {
 	desired, hashed := Wanted(rec, live, c.Hasher)
 	var out Drift
-	failed := c.compareBodies(ctx, rec, desired, &out)
+	failed := c.compareBodies(ctx, rec, desired, live, &out)
 	if err := c.compareHashes(ctx, rec, hashed, live, &out); err != nil {
 		return Drift{}, err
 	}
@@ -96,11 +103,15 @@ func HasHashedValues(e state.Entry) bool {
 
 // compareBodies plans an apply of the last applied objects. An object has drifted if
 // the plan would change it. The error lists objects that couldn't be compared.
-func (c Comparison) compareBodies(ctx context.Context, rec *state.Record, desired []object.Object, out *Drift) error {
+func (c Comparison) compareBodies(ctx context.Context, rec *state.Record, desired []object.Object, live map[state.Key]Found, out *Drift) error {
 	policy := planner.ManifestPolicy()
 	policy.Rules = c.Rules
 	policy.FieldManager = fieldManager(rec)
 	settings := planner.Planner{Cluster: c.Client, Policy: policy, Hasher: c.Hasher, ToolVersion: c.ToolVersion, Refresh: true}
+	settings.Live = map[object.Ref]*unstructured.Unstructured{}
+	for _, e := range rec.Entries {
+		settings.Live[e.Key.Ref()] = live[e.Key].Object
+	}
 	current, err := settings.Plan(ctx, []planner.Input{{Manifest: rec.Manifest, Objects: desired, Record: c.asApplied(rec, desired), DefaultNamespace: rec.DefaultNamespace}})
 	if err != nil {
 		return err

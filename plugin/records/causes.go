@@ -95,6 +95,7 @@ func (o *ObjectStatus) explain(live *unstructured.Unstructured, c *foundCause, p
 		o.Cause, o.Details, advice = c.Brief, c.Details, c.Advise(live)
 		o.Since = c.Since(live)
 		advice.Failed = advice.Failed || o.Failed
+		o.Failed = advice.Failed
 	}
 	if advice.Step == "" { // no Pod has shown the steps in between
 		names = slices.Delete(names, 2, len(names)-1)

@@ -24,6 +24,10 @@ type Set struct {
 	Filter inventory.Filter
 	// Logs adds the logs of Pods to a status.
 	Logs bool
+	// Drift adds the drift of each object to a status.
+	Drift bool
+	// PrefersNamespace selects the context's namespace if Filter.Object matches objects in several.
+	PrefersNamespace bool
 	// ShowAdded doesn't mask the values of fields that were added by hand.
 	ShowAdded bool
 	// Unrecorded has the manifests for which Read has found no record.
@@ -33,6 +37,10 @@ type Set struct {
 	loaded *run.Loaded
 	reader *state.Reader
 	causes map[state.Key]*foundCause
+	drifts map[string]*foundDrift
+	// key and keyErr are the result of hashKey.
+	key    []byte
+	keyErr error
 	// secretEntries are the entries with secret values by manifest, also outside the Filter.
 	secretEntries map[string][]state.Entry
 }
@@ -48,7 +56,7 @@ func Find(ctx context.Context, h *run.Host, s run.Source) (*Set, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &Set{Client: client, Store: h.Store(client), host: h, secretEntries: map[string][]state.Entry{}}
+	r := &Set{Client: client, Store: h.Store(client), host: h, drifts: map[string]*foundDrift{}, secretEntries: map[string][]state.Entry{}}
 	if r.Rules, err = rules.Defaults(); err != nil {
 		return nil, err
 	}

@@ -1,7 +1,9 @@
 package records
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -13,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // ManifestStatus has the status of all objects in a record.
@@ -25,6 +28,10 @@ type ManifestStatus struct {
 	// fields are unknown.
 	Added     []report.AddedField
 	Unchecked []error
+	// DriftUnknown is the reason why objects may have drifted although their Drift is empty.
+	DriftUnknown string
+	// Notes name other facts that the comparison couldn't check.
+	Notes []string
 }
 
 // ObjectStatus is the status of a recorded object, see inventory.Judge.
@@ -38,6 +45,8 @@ type ObjectStatus struct {
 	Steps []Step
 	// Next is the next thing to do.
 	Next string
+	// Drift is only set with Set.Drift.
+	Drift Drift
 	// Dependents are set by AddDependents.
 	Dependents []inventory.Dependent
 
@@ -47,21 +56,51 @@ type ObjectStatus struct {
 // Status returns the status of the live objects in the records.
 func (r *Set) Status(ctx context.Context) ([]ManifestStatus, error) {
 	var records []*state.Record
-	live := map[state.Key]inventory.Found{}
 	for _, name := range r.Manifests {
 		rec, err := r.Read(ctx, name)
 		if err != nil {
 			return nil, err
 		}
+		records = append(records, rec)
+	}
+	r.preferNamespace(ctx, records)
+	live := map[state.Key]inventory.Found{}
+	for _, rec := range records {
 		found, err := inventory.Live(ctx, r.Client, rec.Entries)
 		if err != nil {
 			return nil, err
 		}
-		records = append(records, rec)
 		maps.Copy(live, found)
 	}
-	return r.judge(ctx, records, live), nil
+	return r.judge(ctx, records, live), ctx.Err()
 }
+
+// preferNamespace narrows the Filter and the records, see PrefersNamespace.
+func (r *Set) preferNamespace(ctx context.Context, records []*state.Record) {
+	if !r.PrefersNamespace || r.Filter.Object == "" {
+		return
+	}
+	namespaces := map[string]bool{}
+	for _, rec := range records {
+		for _, e := range rec.Entries {
+			namespaces[e.Key.Namespace] = true
+		}
+	}
+	delete(namespaces, "")
+	preferred, _ := r.Client.Namespace()
+	if !namespaces[preferred] || len(namespaces) == 1 {
+		return
+	}
+	delete(namespaces, preferred)
+	r.host.Note("%s is also recorded in namespace %s: use -n or -A", r.Filter.Object, wording.List(slices.Sorted(maps.Keys(namespaces)), maxNamespaces))
+	r.Filter.Namespace = preferred
+	for i, rec := range records {
+		records[i] = r.Filter.Of(ctx, r.Client, rec)
+	}
+}
+
+// maxNamespaces limits the namespaces in a message.
+const maxNamespaces = 5
 
 func (r *Set) judge(ctx context.Context, records []*state.Record, live map[state.Key]inventory.Found) []ManifestStatus {
 	var out []ManifestStatus
@@ -69,13 +108,15 @@ func (r *Set) judge(ctx context.Context, records []*state.Record, live map[state
 	comparison := inventory.Comparison{Client: r.Client, Rules: &r.Rules, ShowAdded: r.ShowAdded}
 	for _, rec := range slices.DeleteFunc(slices.Clone(records), r.IsFilteredOut) {
 		m := ManifestStatus{Manifest: rec.Manifest, LastRun: history.DescribeLastRun(rec)}
+		drift := r.findDrift(ctx, rec, live)
+		m.DriftUnknown, m.Notes = drift.unknown, drift.notes
 		for _, e := range rec.Entries {
-			verdict := inventory.Judge(e, live[e.Key], r.Rules.WaitRules)
-			m.Objects = append(m.Objects, &ObjectStatus{Key: e.Key, Verdict: verdict, live: live[e.Key].Object})
+			o := &ObjectStatus{Key: e.Key, Verdict: inventory.Judge(e, live[e.Key], r.Rules.WaitRules), Drift: drift.objects[e.Key.Ref()], live: live[e.Key].Object}
 			added, err := comparison.Added(ctx, rec, e, live[e.Key])
 			if m.Added = append(m.Added, added...); err != nil {
-				m.Unchecked = append(m.Unchecked, err)
+				m.Unchecked, o.Drift.Unknown = append(m.Unchecked, err), cmp.Or(o.Drift.Unknown, errors.Unwrap(err).Error())
 			}
+			m.Objects = append(m.Objects, o)
 		}
 		out, all = append(out, m), append(all, m.Objects...)
 	}
@@ -129,7 +170,11 @@ func (r *Set) FollowStatus(ctx context.Context, timeout time.Duration, show func
 		if followed, err = r.follow(ctx, followed); err != nil {
 			return err
 		}
-		if done, err := show(r.judge(ctx, followed.records, followed.follower.Live())); done || err != nil {
+		found := r.judge(ctx, followed.records, followed.follower.Live())
+		if ctx.Err() != nil { // the causes only say that their requests were cancelled
+			return ctx.Err()
+		}
+		if done, err := show(found); done || err != nil {
 			return err
 		}
 		select {

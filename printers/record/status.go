@@ -6,20 +6,26 @@ import (
 	"strings"
 	"time"
 
-	"github.com/charmbracelet/x/ansi"
 	"github.com/fatih/color"
 	"k8s.io/apimachinery/pkg/util/duration"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	planreport "github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/review"
 )
 
 // StatusKind is the kind of the result of status.
 const StatusKind = "Status"
+
+// These are the values of ObjectStatus.Status.
+const (
+	statusReady    = "Ready"
+	statusNotReady = "NotReady"
+	statusMissing  = "Missing"
+	statusError    = "Error"
+)
 
 // ObjectStatus is the status of one recorded object.
 type ObjectStatus struct {
@@ -32,11 +38,30 @@ type ObjectStatus struct {
 	Cause []string `json:"cause,omitempty"`
 	// Dependents are only set with --tree.
 	Dependents []Dependent `json:"dependents,omitempty"`
+	// Failed is set if waiting won't make the object ready. Failed and Drift are for the Overview.
+	Failed bool        `json:"-"`
+	Drift  ObjectDrift `json:"-"`
 	// The other fields are only set if the user has named the object.
 	Since   time.Time     `json:"since,omitzero"`
 	Steps   []report.Step `json:"steps,omitempty"`
 	Details []string      `json:"details,omitempty"`
 	Next    string        `json:"next,omitempty"`
+}
+
+// ObjectDrift is the difference between a live object and its last apply. The zero value is no drift.
+type ObjectDrift struct {
+	// Planned is the object in a plan that restores its fields. It is nil if none has drifted.
+	Planned   *planreport.Object
+	IsDeleted bool
+	// Unknown is the reason why the object isn't compared.
+	Unknown string
+}
+
+func (d ObjectDrift) countFields() int {
+	if d.Planned == nil {
+		return 0
+	}
+	return max(len(d.Planned.Changes()), 1)
 }
 
 // Dependent is an object that another one owns. It follows its owner, whose Depth is one less.
@@ -61,6 +86,10 @@ type StatusManifest struct {
 	Objects  []ObjectStatus `json:"objects"`
 	// LastRun is nil if the record names no run.
 	LastRun *LastRun `json:"lastRun,omitempty"`
+	// DriftUnknown is the reason why more objects may have drifted. Notes name other facts that
+	// aren't checked. Both are for the Overview.
+	DriftUnknown string   `json:"-"`
+	Notes        []string `json:"-"`
 }
 
 // Status is the result of status.
@@ -82,7 +111,7 @@ func NewStatus(manifests []StatusManifest) *Status {
 		s.Manifests[i].Objects = printers.OrEmpty(s.Manifests[i].Objects)
 		for _, o := range s.Manifests[i].Objects {
 			s.Total++
-			if o.Status == "Ready" {
+			if o.Status == statusReady {
 				s.Ready++
 			}
 		}
@@ -95,7 +124,7 @@ func (s *Status) Names() []string {
 	var names []string
 	for _, m := range s.Manifests {
 		for _, o := range m.Objects {
-			if o.Status != "Ready" {
+			if o.Status != statusReady {
 				names = append(names, kubectlName(o.Group, o.Kind, o.Name))
 			}
 		}
@@ -107,8 +136,10 @@ func (s *Status) Names() []string {
 func (s *Status) Print(o printers.Options) error {
 	p := newPrinter(o)
 	for _, m := range s.Manifests {
-		if len(m.Objects) > 0 && m.Objects[0].Steps != nil {
-			p.explainObjects(m)
+		if m.isExplanation() {
+			for _, object := range m.Objects {
+				p.explainObject(m.Manifest, printers.CleanCell(object.Kind+" "+object.place()), object)
+			}
 			continue
 		}
 		p.manifest(m.Manifest, m.Orphan)
@@ -142,47 +173,20 @@ func (p *printer) objectStatus(o ObjectStatus) string {
 	return strings.Join(lines, "\n            ")
 }
 
-// explainObjects prints the steps of each object, why it isn't ready, and what to do next.
-func (p *printer) explainObjects(m StatusManifest) {
-	for _, o := range m.Objects {
-		status := printers.Paint(p.statusColor(o.Status), printers.CleanCell(o.Status))
-		if !o.Since.IsZero() {
-			status += " for " + duration.HumanDuration(max(p.Options.Now.Sub(o.Since), 0))
-		}
-		p.Line(printers.Paint(p.Paint.Header, printers.CleanCell(o.Kind+" "+o.place())), "  ", status, "  (manifest ", printers.CleanCell(m.Manifest), ")")
-		p.Steps(o.Steps, strings.TrimSpace(strings.Join(append([]string{o.Reason}, o.Cause...), "\n")), o.Next)
-		p.dependents(o.Dependents)
-		if len(o.Details) > len(o.Cause) {
-			p.Line("More: ", printers.CleanParagraph(strings.Join(o.Details, "\n"), "      "))
-		}
-	}
-}
+func (m StatusManifest) isExplanation() bool { return len(m.Objects) > 0 && m.Objects[0].Steps != nil }
 
-// Screen returns the lines of the status for a terminal of this height. If they don't fit, it
-// omits the ready objects first.
-func (s *Status) Screen(o printers.Options, height int) ([]string, error) {
-	shown, lines := *s, []string(nil)
-	for range 2 {
-		var text strings.Builder
-		o.Out = &text
-		if err := shown.Print(o); err != nil {
-			return nil, err
-		}
-		if lines = strings.Split(ansi.Hardwrap(strings.TrimRight(text.String(), "\n"), o.TerminalColumns()-1, true), "\n"); len(lines) < height-1 {
-			break
-		}
-		shown.Manifests = nil
-		for _, m := range s.Manifests {
-			if m.Objects = slices.DeleteFunc(slices.Clone(m.Objects), func(o ObjectStatus) bool { return o.Status == "Ready" }); len(m.Objects) > 0 {
-				shown.Manifests = append(shown.Manifests, m)
-			}
-		}
+// explainObject prints the steps of an object, why it isn't ready, and what to do next. name is escaped.
+func (p *printer) explainObject(manifest, name string, o ObjectStatus) {
+	status := printers.Paint(p.statusColor(o.Status), printers.CleanCell(o.Status))
+	if !o.Since.IsZero() {
+		status += " for " + duration.HumanDuration(max(p.Options.Now.Sub(o.Since), 0))
 	}
-	last := fmt.Sprintf("%d of %s ready", s.Ready, wording.Count(s.Total, "object"))
-	if room := max(height-2, 0); len(lines) > room {
-		last, lines = last+", "+wording.Count(len(lines)-room, "more line"), lines[:room]
+	p.Text(printers.Paint(p.Paint.Header, name), "  ", status, "  (manifest ", printers.CleanCell(manifest), ")")
+	p.Steps(o.Steps, strings.TrimSpace(strings.Join(append([]string{o.Reason}, o.Cause...), "\n")), o.Next)
+	p.dependents(o.Dependents)
+	if len(o.Details) > len(o.Cause) {
+		p.Labelled("More: ", strings.Join(o.Details, "\n"))
 	}
-	return append(lines, last), nil
 }
 
 func (r StateResource) place() string {
@@ -194,9 +198,9 @@ func (r StateResource) place() string {
 
 func (p *printer) statusColor(status string) *color.Color {
 	switch status {
-	case "Ready":
+	case statusReady:
 		return p.Paint.Added
-	case "NotReady":
+	case statusNotReady:
 		return p.Paint.Warn
 	}
 	return p.Paint.Bad

@@ -46,8 +46,8 @@ type Env struct {
 	profile profile
 	// tracing has the value of --otlp-endpoint.
 	tracing tracing
-	// live is the progress table on stderr. It is nil if there is no table.
-	live atomic.Pointer[table]
+	// live is the progress table or the Screen. It is nil if there is neither.
+	live atomic.Pointer[overlay]
 	// secrets are the values from secret sources. It is nil without such values.
 	secrets atomic.Pointer[mask.Secrets]
 	// unconfigured is set if no kubeconfig or flag names a server.
@@ -212,7 +212,7 @@ func (e *Env) Note(format string, args ...any) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if live := p.live.Load(); live != nil {
-		live.Println(text)
+		live.println(text)
 		return
 	}
 	fmt.Fprintln(e.ErrOut, text)

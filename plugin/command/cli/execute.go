@@ -30,8 +30,7 @@ func (e *Env) Execute(root *cobra.Command, args []string) (int, string) {
 	context.AfterFunc(ctx, func() {
 		<-signals
 		if live := e.live.Load(); live != nil {
-			live.Kill()
-			live.releaseKeys()
+			live.abort()
 		}
 		e.Exit(ExitInterrupted)
 	})

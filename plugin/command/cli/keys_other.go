@@ -2,11 +2,7 @@
 
 package cli
 
-import (
-	"os"
+import "os"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/printers/progress"
-)
-
-// readKeys reads nothing: the progress table only has keys on Unix.
-func readKeys(*os.File, func(progress.Key)) (stop func()) { return func() {} }
+// readKeys reads nothing: keys only work on Unix.
+func readKeys(*os.File, func([]byte)) (stop func(), isReading bool) { return func() {}, false }

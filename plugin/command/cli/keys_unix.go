@@ -4,27 +4,23 @@ package cli
 
 import (
 	"os"
-	"regexp"
 	"sync"
 	"sync/atomic"
 
 	"github.com/charmbracelet/x/termios"
 	"golang.org/x/sys/unix"
-
-	"github.com/kubectl-tazuna/kubectl-tazuna/printers/progress"
 )
 
-// readKeys passes the keys of a terminal to press until stop is called. Ctrl-C and Ctrl-Z remain
+// readKeys passes the input of a terminal to press until stop is called. Ctrl-C and Ctrl-Z remain
 // signals. A process in the background leaves the terminal alone, since it would be suspended.
-func readKeys(terminal *os.File, press func(progress.Key)) (stop func()) {
+func readKeys(terminal *os.File, press func(input []byte)) (stop func(), isReading bool) {
 	fd := int(terminal.Fd())
 	var stopped atomic.Bool
 	var reader sync.WaitGroup
 	if !setLineMode(fd, false) {
-		return func() {}
+		return func() {}, false
 	}
 	reader.Go(func() {
-		press(progress.KeysAvailable)
 		for buffer := make([]byte, 64); !stopped.Load(); {
 			var readable unix.FdSet
 			if setLineMode(fd, false) { // again, because a shell resets the mode after Ctrl-Z
@@ -37,16 +33,14 @@ func readKeys(terminal *os.File, press func(progress.Key)) (stop func()) {
 			if err != nil || n == 0 {
 				return
 			}
-			for _, key := range keysIn(buffer[:n]) {
-				press(key)
-			}
+			press(buffer[:n])
 		}
 	})
 	return sync.OnceFunc(func() {
 		stopped.Store(true)
 		reader.Wait()
 		setLineMode(fd, true)
-	})
+	}), true
 }
 
 // setLineMode switches line editing and echo. It reports whether it succeeded.
@@ -58,17 +52,4 @@ func setLineMode(fd int, on bool) bool {
 	mode, err := termios.GetTermios(fd)
 	return err == nil && termios.SetTermios(fd, uint32(mode.Ispeed), uint32(mode.Ospeed), //nolint:unconvert // wider on macOS
 		nil, nil, nil, nil, map[termios.L]bool{termios.ICANON: on, termios.ECHO: on}) == nil
-}
-
-var keyPattern = regexp.MustCompile("\x1b[\\[O][AB]|[jk\r\n]")
-
-func keysIn(input []byte) []progress.Key {
-	byLast := map[byte]progress.Key{
-		'A': progress.KeyUp, 'k': progress.KeyUp, 'B': progress.KeyDown, 'j': progress.KeyDown, '\r': progress.KeyEnter, '\n': progress.KeyEnter,
-	}
-	var out []progress.Key
-	for _, found := range keyPattern.FindAll(input, -1) {
-		out = append(out, byLast[found[len(found)-1]])
-	}
-	return out
 }

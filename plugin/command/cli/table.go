@@ -2,6 +2,7 @@ package cli
 
 import (
 	"os"
+	"regexp"
 	"sync"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/progress"
@@ -18,11 +19,8 @@ type table struct {
 
 // ShowTable starts the progress table on stderr. Until end is called, messages are printed above it.
 func (e *Env) ShowTable(colors bool) (show func(progress.Event) error, end func()) {
-	t := &table{Live: progress.NewLive(e.ErrOut, colors, os.Environ()), stopKeys: func() {}}
-	if f, ok := e.In.(*os.File); ok && IsTerminal(f) && IsTerminal(e.Out) { // a pager behind a pipe needs the keys
-		t.terminal = f
-	}
-	e.process().live.Store(t)
+	t := &table{Live: progress.NewLive(e.ErrOut, colors, os.Environ()), terminal: e.keyboard(), stopKeys: func() {}}
+	e.process().live.Store(&overlay{println: t.Println, abort: func() { t.Kill(); t.releaseKeys() }})
 	return t.print, func() {
 		t.releaseKeys()
 		t.Close()
@@ -34,9 +32,34 @@ func (e *Env) ShowTable(colors bool) (show func(progress.Event) error, end func(
 // that the user types during a short run.
 func (t *table) print(e progress.Event) error {
 	if e.Type == progress.EventWaiting && t.terminal != nil {
-		t.start.Do(func() { t.stopKeys = readKeys(t.terminal, t.Press) })
+		t.start.Do(t.startKeys)
 	}
 	return t.Print(e)
+}
+
+func (t *table) startKeys() {
+	var isReading bool
+	t.stopKeys, isReading = readKeys(t.terminal, func(input []byte) {
+		for _, key := range keysIn(input) {
+			t.Press(key)
+		}
+	})
+	if isReading {
+		t.Press(progress.KeysAvailable)
+	}
+}
+
+var keyPattern = regexp.MustCompile("\x1b[\\[O][AB]|[jk\r\n]")
+
+func keysIn(input []byte) []progress.Key {
+	byLast := map[byte]progress.Key{
+		'A': progress.KeyUp, 'k': progress.KeyUp, 'B': progress.KeyDown, 'j': progress.KeyDown, '\r': progress.KeyEnter, '\n': progress.KeyEnter,
+	}
+	var out []progress.Key
+	for _, found := range keyPattern.FindAll(input, -1) {
+		out = append(out, byLast[found[len(found)-1]])
+	}
+	return out
 }
 
 // releaseKeys restores the mode of the terminal.

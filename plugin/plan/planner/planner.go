@@ -48,6 +48,8 @@ type Planner struct {
 	Verdicts VerdictCache
 	// Claims finds other records that list an object. If it is nil, the check is skipped.
 	Claims Claims
+	// Live has objects that the caller has just read. A kind is only read if one of its objects isn't here.
+	Live map[object.Ref]*unstructured.Unstructured
 	// Refresh compares every object, even if the record or the cache shows that it is unchanged.
 	Refresh bool
 	// Explain keeps a verdict for every path of the compared objects. It takes most of a large

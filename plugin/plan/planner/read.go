@@ -76,6 +76,9 @@ func readLive(ctx context.Context, d *draft) error {
 	reads := groupByKind(d)
 	lists := make([][]*unstructured.Unstructured, len(reads))
 	if err := forEach(ctx, d.planner.Concurrency, len(reads), func(i int) (err error) {
+		if lists[i] = reads[i].findAll(d.planner.Live); lists[i] != nil {
+			return nil
+		}
 		if lists[i], err = reads[i].read(ctx); err != nil {
 			lists[i], err = reads[i].handleError(ctx, err)
 		}
@@ -127,6 +130,19 @@ func groupByKind(d *draft) []*kindRead {
 		}
 	}
 	return reads
+}
+
+// findAll returns the objects from a map, or nil if the map lacks one in the version of the kind.
+func (r *kindRead) findAll(known map[object.Ref]*unstructured.Unstructured) []*unstructured.Unstructured {
+	var list []*unstructured.Unstructured
+	for ref := range r.refs {
+		u := known[ref]
+		if u == nil || u.GroupVersionKind() != r.mapping.GVK {
+			return nil
+		}
+		list = append(list, u)
+	}
+	return list
 }
 
 // read lists only metadata if that proves every object unchanged. Otherwise it lists the full

@@ -1,0 +1,119 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+)
+
+// overlay is a text that is redrawn at the end of the terminal.
+type overlay struct {
+	// println prints a message above the text.
+	println func(string)
+	// abort restores the terminal before the process ends.
+	abort func()
+}
+
+// keyboard returns the terminal to read keys from, or nil. A pager behind a pipe needs the keys itself.
+func (e *Env) keyboard() *os.File {
+	if f, ok := e.In.(*os.File); ok && IsTerminal(f) && IsTerminal(e.Out) {
+		return f
+	}
+	return nil
+}
+
+// resizeInterval is the time between two checks of the terminal's size. Windows has no signal for it.
+const resizeInterval = 200 * time.Millisecond
+
+// Layout returns at most rows lines. quitKey is the key that ends the screen.
+type Layout func(o printers.Options, rows int, quitKey string) []string
+
+// Screen is a text at the end of stdout that always fits the terminal. Messages are printed above it.
+type Screen struct {
+	env      *Env
+	quitKey  string
+	stopKeys func()
+	closed   chan struct{}
+
+	mu            sync.Mutex
+	text          printers.Redrawn
+	layout        Layout
+	width, height int
+	err           error
+}
+
+// ShowScreen starts an empty screen. It calls quit when the user presses q. The caller must call Close.
+func (e *Env) ShowScreen(quit func()) *Screen {
+	s := &Screen{env: e, quitKey: "Ctrl-C", stopKeys: func() {}, closed: make(chan struct{}), text: printers.Redrawn{Out: e.Out}}
+	if terminal := e.keyboard(); terminal != nil {
+		var isReading bool
+		if s.stopKeys, isReading = readKeys(terminal, func(input []byte) {
+			if slices.Contains(input, 'q') {
+				quit()
+			}
+		}); isReading {
+			s.quitKey = "q"
+		}
+	}
+	e.process().live.Store(&overlay{println: s.println, abort: s.stopKeys})
+	go s.followSize()
+	return s
+}
+
+// Show replaces the text. It returns the first error of the screen.
+func (s *Screen) Show(layout Layout) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.layout = layout
+	s.draw(layout)
+	return s.err
+}
+
+// Close restores the terminal and erases the text.
+func (s *Screen) Close() error {
+	s.stopKeys()
+	close(s.closed)
+	s.env.process().live.Store(nil)
+	return s.Show(nil)
+}
+
+func (s *Screen) followSize() {
+	ticker := s.env.Clock.NewTicker(resizeInterval)
+	defer ticker.Stop()
+	for {
+		select {
+		case <-s.closed:
+			return
+		case <-ticker.C():
+		}
+		s.mu.Lock()
+		if width, height := s.env.Size(); width != s.width || height != s.height {
+			s.draw(s.layout)
+		}
+		s.mu.Unlock()
+	}
+}
+
+func (s *Screen) println(message string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.draw(nil)
+	fmt.Fprintln(s.env.ErrOut, message)
+	s.draw(s.layout)
+}
+
+// draw erases the text if layout is nil.
+func (s *Screen) draw(layout Layout) {
+	s.width, s.height = s.env.Size()
+	var lines []string
+	options, err := s.env.PrintOptions()
+	if options.Columns = s.width; err == nil && layout != nil {
+		lines = layout(options, max(s.height-1, 1), s.quitKey) // the cursor needs a row
+	}
+	s.err = cmp.Or(s.err, err, s.text.Draw(lines, s.width))
+}

@@ -1,0 +1,124 @@
+package records
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// Drift is the difference between a live object and its last apply. The zero value is no drift.
+type Drift struct {
+	// Planned is the object in a plan that restores its fields. It is nil if none has drifted.
+	Planned *report.Object
+	// IsDeleted is set if the object was applied and is missing.
+	IsDeleted bool
+	// Unknown is the reason why the object isn't compared.
+	Unknown string
+}
+
+// foundDrift is the drift of a record, with the objects that were compared.
+type foundDrift struct {
+	objects map[object.Ref]Drift
+	// unknown is set if the comparison has failed or can't be made.
+	unknown string
+	notes   []string
+
+	record *state.Record
+	live   map[state.Key]inventory.Found
+}
+
+// findDrift compares a record with live objects. It reuses the last result while only the status of
+// objects changes, as in a rollout.
+func (r *Set) findDrift(ctx context.Context, rec *state.Record, live map[state.Key]inventory.Found) *foundDrift {
+	switch {
+	case !r.Drift:
+		return &foundDrift{}
+	case rec.LastRun.Result == state.ResultRunning: // its writes aren't recorded yet
+		return &foundDrift{unknown: "a run is underway or was killed"}
+	}
+	found := r.drifts[rec.Manifest]
+	if found == nil || found.record != rec || found.unknown != "" || slices.ContainsFunc(rec.Entries, func(e state.Entry) bool {
+		return !isSameSpec(found.live[e.Key].Object, live[e.Key].Object)
+	}) {
+		found = r.compareRecord(ctx, rec, live)
+	}
+	found.record, found.live, r.drifts[rec.Manifest] = rec, live, found
+	return found
+}
+
+// isSameSpec reports whether two versions of an object differ at most in their status. Both may be nil.
+func isSameSpec(a, b *unstructured.Unstructured) bool {
+	if a == nil || b == nil || a == b {
+		return a == b
+	}
+	return a.GetUID() == b.GetUID() && (a.GetResourceVersion() == b.GetResourceVersion() ||
+		object.Equal(compare.WithoutStatus(compare.Normalize(a.Object)), compare.WithoutStatus(compare.Normalize(b.Object))))
+}
+
+// compareRecord only sends requests for objects that were written since the record found them unchanged.
+func (r *Set) compareRecord(ctx context.Context, rec *state.Record, live map[state.Key]inventory.Found) *foundDrift {
+	out := &foundDrift{objects: map[object.Ref]Drift{}}
+	comparison := inventory.Comparison{Client: r.Client, Rules: &r.Rules, ToolVersion: r.host.Version}
+	decided := map[object.Ref]bool{}
+	for _, e := range rec.Entries {
+		ref, found := e.Key.Ref(), live[e.Key]
+		switch {
+		case found.Err != nil:
+			out.objects[ref] = Drift{Unknown: found.Err.Error()}
+		case found.Object == nil:
+			out.objects[ref] = Drift{IsDeleted: e.ContentHash != "" && inventory.Judge(e, found, nil).Status == inventory.Missing}
+		case planner.IsUntouched(e, found.Object, &r.Rules):
+		case inventory.HasHashedValues(e):
+			var err error
+			comparison.Hasher.Key, err = r.hashKey(ctx)
+			if err == nil || e.LastApplied() == nil && errors.Is(err, state.ErrNoHashKey) { // the original tool hashes without a key
+				continue
+			}
+			out.objects[ref] = Drift{Unknown: err.Error()}
+		default:
+			continue
+		}
+		decided[ref] = true
+	}
+	if rest := rec.Without(decided); len(rest.Entries) > 0 {
+		drift, err := comparison.DriftFrom(ctx, rest, live)
+		maps.Copy(out.objects, toDrifts(drift))
+		if out.notes = drift.Notes; err != nil {
+			out.unknown = err.Error()
+		}
+	}
+	return out
+}
+
+func toDrifts(drift inventory.Drift) map[object.Ref]Drift {
+	out := map[object.Ref]Drift{}
+	for _, o := range drift.Objects {
+		switch o.Status {
+		case inventory.Drifted:
+			out[o.Key.Ref()] = Drift{Planned: &o.Planned}
+		case inventory.Gone:
+			out[o.Key.Ref()] = Drift{IsDeleted: true}
+		default:
+			out[o.Key.Ref()] = Drift{Unknown: o.Reason}
+		}
+	}
+	return out
+}
+
+// hashKey reads the key for hashes once.
+func (r *Set) hashKey(ctx context.Context) ([]byte, error) {
+	if r.key == nil && r.keyErr == nil {
+		r.key, r.keyErr = r.Store.HashKey(ctx, false)
+	}
+	return r.key, r.keyErr
+}

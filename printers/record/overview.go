@@ -1,0 +1,279 @@
+package record
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/charmbracelet/x/ansi"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers/review"
+)
+
+// Overview is the view of a status for a terminal: a row for each manifest, then the objects with
+// a problem, and the next command.
+type Overview struct {
+	*Status
+	// Context is the name of the kubeconfig context.
+	Context string
+	// Program and Flags start and end a suggested command.
+	Program, Flags string
+	// All also lists the objects without a problem.
+	All bool
+}
+
+// These limit the lists of an overview without All.
+const (
+	maxDriftedFields = 3
+	maxUnchecked     = 5
+)
+
+// urgency sorts objects, the most urgent first.
+type urgency int
+
+const (
+	urgencyFailed urgency = iota
+	urgencyWaiting
+	urgencyDrifted
+	urgencyUnchecked
+	urgencyNone
+)
+
+func (o ObjectStatus) urgency() urgency {
+	switch {
+	case o.Status == statusError:
+		return urgencyUnchecked
+	case o.Status == statusMissing, o.Failed:
+		return urgencyFailed
+	case o.Status != statusReady:
+		return urgencyWaiting
+	case o.Drift.Planned != nil:
+		return urgencyDrifted
+	case o.Drift.Unknown != "":
+		return urgencyUnchecked
+	}
+	return urgencyNone
+}
+
+func (o ObjectStatus) ref() object.Ref {
+	return object.Ref{Group: o.Group, Kind: o.Kind, Namespace: o.Namespace, Name: o.Name}
+}
+
+// Print prints the overview, or the explanation of the objects that the user has named.
+func (v Overview) Print(o printers.Options) error {
+	p := v.newPrinter(o)
+	switch {
+	case len(v.Manifests) == 0:
+		return nil
+	case v.isExplanation():
+		v.explain(p)
+		return p.Flush()
+	}
+	p.Table(v.newTable(p, v.Manifests))
+	v.printBody(p, v.listObjects(p))
+	p.Part()
+	summary, context, separator := v.summarize(p), withPrefix("Context: ", printers.Paint(p.Paint.Header, printers.CleanCell(v.Context))), " "
+	if ansi.StringWidth(summary+separator+context) > p.Options.TerminalColumns() {
+		separator = "\n"
+	}
+	p.Line(strings.Join(printers.Wrap(joinTexts(separator, summary, context), p.Options.TerminalColumns(), 0), "\n"))
+	if next := v.suggestCommand(); next != "" {
+		p.Labelled("Next: ", next)
+	}
+	return p.Flush()
+}
+
+// newPrinter returns a printer that knows the names of all objects.
+func (v Overview) newPrinter(o printers.Options) *printer {
+	var refs []object.Ref
+	for _, m := range v.Manifests {
+		for _, object := range m.Objects {
+			refs = append(refs, object.ref())
+		}
+	}
+	o.Names = o.Names.With(refs...)
+	return newPrinter(o)
+}
+
+func (v Overview) isExplanation() bool {
+	return slices.ContainsFunc(v.Manifests, StatusManifest.isExplanation)
+}
+
+func (v Overview) explain(p *printer) {
+	for _, m := range v.Manifests {
+		for _, o := range m.Objects {
+			if o.Status == statusReady && (o.Drift.Planned != nil || len(v.Added) > 0) {
+				o.Next = v.driftCommand(m.Manifest)
+			}
+			p.Part()
+			p.explainObject(m.Manifest, p.Options.Names.Object(o.ref()), o)
+			if o.Drift.Planned != nil || o.Drift.Unknown != "" && o.Status != statusError {
+				p.Part()
+				p.Objects([]printers.ObjectRow{p.driftRow(o, true)})
+			}
+		}
+	}
+	v.printBody(p, listNotes(v.Manifests))
+}
+
+func (v Overview) printBody(p *printer, rows []printers.ObjectRow) {
+	if len(rows) > 0 {
+		p.Part()
+		p.Objects(rows)
+	}
+	if len(v.Added) > 0 {
+		p.Part()
+		review.PrintAdded(p.Printer, v.Added, printers.RemoveAddedElsewhere)
+	}
+}
+
+// listObjects returns the rows of the objects, the most urgent first.
+func (v Overview) listObjects(p *printer) []printers.ObjectRow {
+	var byUrgency [urgencyNone + 1][]printers.ObjectRow
+	for _, m := range v.Manifests {
+		for _, o := range m.Objects {
+			if u := o.urgency(); u != urgencyNone || v.All {
+				byUrgency[u] = append(byUrgency[u], p.objectRow(o, v.All))
+			}
+		}
+	}
+	if rows := byUrgency[urgencyUnchecked]; len(rows) > maxUnchecked && !v.All {
+		more := printers.ObjectRow{Mark: printers.MarkUnknown, Name: wording.Count(len(rows)-maxUnchecked+1, "more object"), Facts: "not checked: --all lists them"}
+		byUrgency[urgencyUnchecked] = append(rows[:maxUnchecked-1], more)
+	}
+	byUrgency[urgencyUnchecked] = append(byUrgency[urgencyUnchecked], listNotes(v.Manifests)...)
+	return slices.Concat(byUrgency[:]...)
+}
+
+// listNotes returns rows for the facts of whole manifests that aren't checked.
+func listNotes(manifests []StatusManifest) []printers.ObjectRow {
+	var rows []printers.ObjectRow
+	for _, m := range manifests {
+		for _, text := range slices.Concat([]string{withPrefix("drift not checked: ", m.DriftUnknown)}, m.Notes) {
+			if text != "" {
+				rows = append(rows, printers.ObjectRow{Mark: printers.MarkUnknown, Name: "Manifest " + printers.CleanCell(m.Manifest), Facts: printers.CleanParagraph(text, "")})
+			}
+		}
+	}
+	return rows
+}
+
+func (p *printer) objectRow(o ObjectStatus, all bool) printers.ObjectRow {
+	row := printers.ObjectRow{Name: p.Options.Names.Object(o.ref())}
+	reason := p.Options.Names.Shorten(printers.CleanCell(o.Reason))
+	switch u := o.urgency(); {
+	case o.Status == statusError:
+		row.Mark, row.Facts = printers.MarkUnknown, "not checked: "+reason
+	case u == urgencyFailed:
+		row.Mark, row.Facts = printers.MarkProblem, printers.Paint(p.Paint.Bad, cmp.Or(reason, "missing"))
+	case u == urgencyWaiting:
+		row.Mark, row.Facts = printers.MarkWaiting, printers.Paint(p.Paint.Warn, cmp.Or(reason, "not ready"))
+	case u == urgencyNone:
+		row.Mark, row.Facts = printers.MarkDone, joinTexts(": ", "ready", reason)
+	default:
+		row = p.driftRow(o, all)
+	}
+	for _, line := range o.Cause {
+		row.Details = append(row.Details, p.Options.Names.Shorten(printers.CleanCell(line)))
+	}
+	if o.Status == statusNotReady && o.Drift.Planned != nil {
+		for _, line := range p.driftRow(o, all).Details {
+			row.Details = append(row.Details, p.Paint.Mark(printers.MarkDrift)+" drift: "+line)
+		}
+	}
+	for _, d := range o.Dependents {
+		name := printers.CleanCell(d.Kind + " " + StateResource{Namespace: o.Namespace, Name: d.Name}.place())
+		row.Details = append(row.Details, strings.Repeat("  ", d.Depth-1)+"└ "+name+"  "+printers.Paint(p.statusColor(d.Status), printers.CleanCell(d.Status)))
+	}
+	return row
+}
+
+// driftRow shows an object that has drifted, or whose drift is unknown.
+func (p *printer) driftRow(o ObjectStatus, all bool) printers.ObjectRow {
+	row := printers.ObjectRow{Mark: printers.MarkUnknown, Name: p.Options.Names.Object(o.ref())}
+	if o.Drift.Planned == nil {
+		row.Facts = "drift not checked: " + p.Options.Names.Shorten(printers.CleanCell(o.Drift.Unknown))
+		return row
+	}
+	row.Mark = printers.MarkDrift
+	row.Facts = printers.Paint(p.Paint.ForMark(row.Mark), wording.Count(o.Drift.countFields(), "field")+" drifted")
+	for _, f := range review.ListDriftedFields(*o.Drift.Planned, p.Options) {
+		row.Details = append(row.Details, joinTexts("  ", f.Path, printers.Paint(p.Paint.Comment, f.Authors)))
+	}
+	if !all {
+		row.Details = wording.Shorten(row.Details, maxDriftedFields)
+	}
+	return row
+}
+
+// summarize counts the objects in one sentence.
+func (v Overview) summarize(p *printer) string {
+	var sum counts
+	isIncomplete := false
+	for _, m := range v.Manifests {
+		sum.add(m.Objects)
+		isIncomplete = isIncomplete || m.DriftUnknown != ""
+	}
+	text := fmt.Sprintf("%d of %s ready", v.Ready, wording.Count(v.Total, "object"))
+	add := func(n int, mark printers.Mark, words string) {
+		if n > 0 {
+			text += ", " + printers.Paint(p.Paint.ForMark(mark), words)
+		}
+	}
+	add(sum.failed, printers.MarkProblem, fmt.Sprintf("%d failing", sum.failed))
+	add(sum.missing, printers.MarkProblem, fmt.Sprintf("%d missing", sum.missing))
+	add(sum.drifted, printers.MarkDrift, fmt.Sprintf("%d drifted", sum.drifted))
+	add(len(v.Added), printers.MarkDrift, wording.Count(len(v.Added), "field")+" added by hand")
+	add(sum.unchecked, printers.MarkUnknown, fmt.Sprintf("%d not checked", sum.unchecked))
+	if isIncomplete {
+		add(1, printers.MarkUnknown, "the comparison is incomplete")
+	}
+	return text + "."
+}
+
+// suggestCommand returns the command for the most urgent problem, or "". A run that failed comes
+// first, since it is the likely cause of the others.
+func (v Overview) suggestCommand() string {
+	next, best := "", urgencyUnchecked
+	if len(v.Added) > 0 {
+		next = v.driftCommand(v.Added[0].Manifest)
+	}
+	for _, m := range sortByUrgency(v.Manifests) {
+		if m.LastRun != nil && m.LastRun.Next != "" && m.urgency() <= best {
+			return m.LastRun.Next
+		}
+		for _, o := range m.Objects {
+			if o.urgency() >= best {
+				continue
+			}
+			if best, next = o.urgency(), v.driftCommand(m.Manifest); best != urgencyDrifted {
+				next = fmt.Sprintf("%s status %s/%s%s --manifest %s%s", v.Program, strings.ToLower(o.Kind), o.Name, withPrefix(" -n ", o.Namespace), m.Manifest, v.Flags)
+			}
+		}
+	}
+	return next
+}
+
+func (v Overview) driftCommand(manifest string) string {
+	return v.Program + " state drift --manifest " + manifest + v.Flags
+}
+
+// urgency is that of the most urgent object. A run that didn't succeed counts like drift.
+func (m StatusManifest) urgency() urgency {
+	u := urgencyNone
+	if m.LastRun != nil && m.LastRun.Next != "" {
+		u = urgencyDrifted
+	}
+	for _, o := range m.Objects {
+		u = min(u, o.urgency())
+	}
+	return u
+}
+
+func sortByUrgency(manifests []StatusManifest) []StatusManifest {
+	return slices.SortedStableFunc(slices.Values(manifests), func(a, b StatusManifest) int { return cmp.Compare(a.urgency(), b.urgency()) })
+}

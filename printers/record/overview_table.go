@@ -1,0 +1,147 @@
+package record
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/charmbracelet/x/ansi"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+)
+
+// counts sums up objects. fields counts their drifted fields, and the others count objects.
+type counts struct{ ready, failed, missing, deleted, drifted, fields, unchecked int }
+
+func (c *counts) add(objects []ObjectStatus) {
+	count := func(n *int, is bool) {
+		if is {
+			*n++
+		}
+	}
+	for _, o := range objects {
+		count(&c.ready, o.Status == statusReady)
+		count(&c.failed, o.Status == statusNotReady && o.Failed)
+		count(&c.missing, o.Status == statusMissing)
+		count(&c.deleted, o.Drift.IsDeleted)
+		count(&c.drifted, o.Drift.Planned != nil)
+		count(&c.unchecked, o.Status == statusError || o.Drift.Unknown != "")
+		c.fields += o.Drift.countFields()
+	}
+}
+
+// newTable returns a row for each manifest. The table fits the terminal.
+func (v Overview) newTable(p *printer, manifests []StatusManifest) *printers.Table {
+	t := &printers.Table{Header: []string{"MANIFEST", "READY", "DRIFT", "REVISION", "APPLIED", "COMMIT"}}
+	for _, m := range manifests {
+		var c counts
+		c.add(m.Objects)
+		for _, f := range v.Added {
+			if f.Manifest == m.Manifest {
+				c.fields++
+			}
+		}
+		t.Add(append([]printers.Cell{{Text: printers.CleanCell(m.Manifest)}, p.readyCell(m, c), p.driftCell(m, c)}, p.runCells(m)...)...)
+	}
+	fitTable(t, p.Options.TerminalColumns())
+	return t
+}
+
+func (p *printer) readyCell(m StatusManifest, c counts) printers.Cell {
+	cell := printers.Cell{Text: fmt.Sprintf("%d/%d", c.ready, len(m.Objects))}
+	switch {
+	case c.failed+c.missing > 0:
+		cell.Color = p.Paint.Bad
+	case c.ready < len(m.Objects):
+		cell.Color = p.Paint.Warn
+	}
+	return cell
+}
+
+// driftCell is only empty if all objects were compared and none has drifted.
+func (p *printer) driftCell(m StatusManifest, c counts) printers.Cell {
+	var found []string
+	if c.fields > 0 {
+		found = append(found, wording.Count(c.fields, "field"))
+	}
+	if c.deleted > 0 {
+		found = append(found, fmt.Sprintf("%d missing", c.deleted))
+	}
+	unknown := printers.Cell{Color: p.Paint.ForMark(printers.MarkUnknown)}
+	switch {
+	case found != nil:
+		return printers.Cell{Text: joinTexts(", ", found...), Color: p.Paint.ForMark(printers.MarkDrift)}
+	case m.DriftUnknown != "", c.unchecked > 0 && c.unchecked == len(m.Objects):
+		unknown.Text = "not checked"
+	case c.unchecked > 0:
+		unknown.Text = fmt.Sprintf("%d not checked", c.unchecked)
+	default:
+		return printers.Cell{}
+	}
+	return unknown
+}
+
+// runCells returns the revision, the time and user, and the commit of the last run.
+func (p *printer) runCells(m StatusManifest) []printers.Cell {
+	r := m.LastRun
+	if r == nil {
+		if len(m.Objects) == 0 {
+			return []printers.Cell{{}, {Text: "not applied", Color: p.Paint.Warn}, {}}
+		}
+		return make([]printers.Cell, 3)
+	}
+	var number, result string
+	if r.Revision > 0 {
+		number = strconv.Itoa(r.Revision)
+	}
+	if r.Result != history.Done {
+		result = printers.CleanCell(string(r.Result))
+	}
+	return []printers.Cell{
+		{Text: joinTexts(" ", number, result), Color: p.resultColor(r.Result)},
+		{Text: printers.CleanCell(joinTexts(" by ", formatAge(r.Time, p.Options.Now), r.User))},
+		{Text: printers.CleanCell(formatCommit(r.Commit, r.Uncommitted, "+"))},
+	}
+}
+
+// fitTable shortens and removes columns until the table fits, the least important first.
+func fitTable(t *printers.Table, columns int) {
+	steps := []struct {
+		title string
+		// minWidth is 0 for a column that is removed.
+		minWidth int
+	}{{"APPLIED", 24}, {"COMMIT", 0}, {"MANIFEST", 20}, {"APPLIED", 0}, {"REVISION", 0}, {"MANIFEST", 8}}
+	for _, step := range steps {
+		widths, excess := measureColumns(t), -printers.Gap-columns
+		for _, width := range widths {
+			excess += width + printers.Gap
+		}
+		if excess <= 0 {
+			return
+		}
+		i := slices.Index(t.Header, step.title)
+		if step.minWidth > 0 {
+			for _, row := range t.Rows {
+				row[i].Text = printers.MiddleCut(row[i].Text, max(widths[i]-excess, step.minWidth))
+			}
+			continue
+		}
+		t.Header = slices.Delete(t.Header, i, i+1)
+		for n, row := range t.Rows {
+			t.Rows[n] = slices.Delete(row, i, i+1)
+		}
+	}
+}
+
+func measureColumns(t *printers.Table) []int {
+	widths := make([]int, len(t.Header))
+	for i, title := range t.Header {
+		widths[i] = len(title)
+		for _, row := range t.Rows {
+			widths[i] = max(widths[i], ansi.StringWidth(row[i].Text))
+		}
+	}
+	return widths
+}
