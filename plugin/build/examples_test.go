@@ -58,7 +58,7 @@ func TestExamplesOfDocuments(t *testing.T) {
 	seen := map[string]int{}
 	for _, e := range readExamples(t) {
 		// Examples of packages and pipelines have their own tests, and templates aren't valid YAML.
-		if packagePage.MatchString(e.name) || strings.HasPrefix(e.name, "pull-requests.md .") || strings.HasPrefix(e.name, "troubleshooting.md packages/") {
+		if packagePage.MatchString(e.name) || strings.HasPrefix(e.name, "pull-requests.md .") {
 			continue
 		}
 		what := e.check(t)

@@ -22,6 +22,3 @@ func writeExample(t *testing.T, path, text string) {
 	require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o755))
 	require.NoError(t, os.WriteFile(path, []byte(text), mode))
 }
-
-// applicationsHeading starts the part of docs/reference/troubleshooting.md that needs a packages controller.
-const applicationsHeading = "\n## An application isn't ready\n"
