@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
@@ -26,20 +27,22 @@ type AddedObject struct {
 
 // GroupAdded sorts fields into sections, and keeps their order. flag is how the reader of this
 // output spells --remove-added.
-func GroupAdded(list []report.AddedField, flag string) []AddedSection {
+func GroupAdded(list []report.AddedField, flag string, names Names) []AddedSection {
 	sections := []AddedSection{
 		{Title: "Added by hand (kept; " + flag + " removes them)"},
 		{Title: "Added by hand (kept, even with " + flag + ")"},
 		{Title: "Added by hand (this plan removes them)"},
 	}
-	for _, f := range list {
+	refs := listAddedRefs(list)
+	names = names.With(refs...)
+	for i, f := range list {
 		s := &sections[0]
 		if f.Removed {
 			s = &sections[2]
 		} else if f.Protected != "" {
 			s = &sections[1]
 		}
-		name := ShortTitle(f.Kind, f.Namespace, f.Name)
+		name := names.Object(refs[i])
 		if len(s.Objects) == 0 || s.Objects[len(s.Objects)-1].Name != name {
 			s.Objects = append(s.Objects, AddedObject{Name: name})
 		}
@@ -47,6 +50,14 @@ func GroupAdded(list []report.AddedField, flag string) []AddedSection {
 		last.Fields = append(last.Fields, f)
 	}
 	return slices.DeleteFunc(sections, func(s AddedSection) bool { return s.Objects == nil })
+}
+
+func listAddedRefs(list []report.AddedField) []object.Ref {
+	refs := make([]object.Ref, len(list))
+	for i, f := range list {
+		refs[i] = NewRef(f.APIVersion, f.Kind, f.Namespace, f.Name)
+	}
+	return refs
 }
 
 // The spellings of --remove-added below a plan, and below the output of other commands.
@@ -58,7 +69,7 @@ const (
 // AddedLines returns the fields added by hand for a log, with complete paths and times.
 func AddedLines(list []report.AddedField, flag string) []string {
 	var lines []string
-	for _, s := range GroupAdded(list, flag) {
+	for _, s := range GroupAdded(list, flag, Names{}) {
 		lines = append(lines, s.Title)
 		for _, o := range s.Objects {
 			lines = append(lines, "  "+o.Name)

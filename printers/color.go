@@ -86,19 +86,8 @@ func NewPalette(on bool) Palette {
 
 // ForOp returns the colour of an operation, or nil.
 func (p Palette) ForOp(op plan.Op) *color.Color {
-	switch op {
-	case plan.OpCreate:
-		return p.Added
-	case plan.OpDelete:
-		return p.Removed
-	case plan.OpUpdate:
-		return p.Warn
-	case plan.OpAdopt:
-		return p.Comment
-	case plan.OpReplace:
-		return p.Other
-	case plan.OpRefuse, plan.OpBlocked, plan.OpError:
-		return p.Bad
+	if mark := MarkForOp(op); op == plan.OpAdopt || mark != MarkSame && mark != MarkUnknown {
+		return p.ForMark(mark)
 	}
 	return nil
 }

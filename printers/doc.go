@@ -5,6 +5,12 @@
 // Printers lay out facts. They don't access a cluster and make no decisions. Verdicts and text come
 // from the same report.Plan, so they can't contradict each other.
 //
+// # On a terminal
+//
+// Every screen takes the names of objects from [Names], its symbols and their colours from [Mark],
+// and its line breaks from [Wrap]. Messages name objects as object.Ref does, since logs and programs
+// need the group. [Options.Fit] respells and wraps them for a terminal.
+//
 // # Invariants
 //
 //   - Text from files or a cluster is escaped by [Clean] before it is printed. Plain

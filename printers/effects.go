@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
@@ -27,19 +28,19 @@ type EffectLine struct {
 func (l EffectLine) Sign() string {
 	switch l.Severity {
 	case plan.SeverityWarning:
-		return "!"
+		return string(MarkProblem)
 	case plan.SeverityNotChecked:
-		return "?"
+		return string(MarkUnknown)
 	}
 	return " "
 }
 
 // FoldEffects returns the lines of the block. It keeps all warnings, and counts the other lines if
 // there are many.
-func FoldEffects(list []plan.Effect) []EffectLine {
+func FoldEffects(list []plan.Effect, names Names) []EffectLine {
 	var out []EffectLine
 	for _, severity := range []plan.Severity{plan.SeverityWarning, plan.SeverityInfo, plan.SeverityNotChecked} {
-		texts := foldEqualEffects(slices.DeleteFunc(slices.Clone(list), func(e plan.Effect) bool { return e.Severity != severity }))
+		texts := foldEqualEffects(slices.DeleteFunc(slices.Clone(list), func(e plan.Effect) bool { return e.Severity != severity }), names)
 		if more := len(texts) - maxMinorEffects; more > 1 && severity != plan.SeverityWarning {
 			texts = append(texts[:maxMinorEffects], fmt.Sprintf("… and %d more lines (-o json lists all effects)", more))
 		}
@@ -50,9 +51,9 @@ func FoldEffects(list []plan.Effect) []EffectLine {
 	return out
 }
 
-func foldEqualEffects(list []plan.Effect) []string {
+func foldEqualEffects(list []plan.Effect, names Names) []string {
 	var predicates []string
-	objects := map[string][]plan.EffectObject{}
+	objects := map[string][]string{}
 	for _, e := range list {
 		predicate := e.Predicate()
 		if e.Accepted {
@@ -61,7 +62,7 @@ func foldEqualEffects(list []plan.Effect) []string {
 		if objects[predicate] == nil {
 			predicates = append(predicates, predicate)
 		}
-		objects[predicate] = append(objects[predicate], e.Object)
+		objects[predicate] = append(objects[predicate], names.Object(object.Ref(e.Object)))
 	}
 	var out []string
 	for _, predicate := range predicates {
@@ -69,7 +70,7 @@ func foldEqualEffects(list []plan.Effect) []string {
 			out = append(out, "Each of "+wording.List(objects[predicate], maxFoldedNames)+" "+predicate)
 			continue
 		}
-		out = append(out, objects[predicate][0].String()+" "+predicate)
+		out = append(out, objects[predicate][0]+" "+predicate)
 	}
 	return out
 }
@@ -80,7 +81,7 @@ func EffectLines(list []plan.Effect) []string {
 		return nil
 	}
 	lines := []string{EffectsTitle}
-	for _, l := range FoldEffects(list) {
+	for _, l := range FoldEffects(list, Names{}) {
 		lines = append(lines, "  "+l.Sign()+" "+l.Text)
 	}
 	return lines

@@ -43,7 +43,7 @@ func PrintSections(sections []Section, markdown bool, o Options) error {
 		if p.Part(); markdown {
 			p.Line("<h3>", html.EscapeString(title), "</h3>\n")
 		} else {
-			p.Line(Paint(p.Paint.Header, "== "+title))
+			p.Text(Paint(p.Paint.Header, "== "+title))
 		}
 		if err := p.Flush(); err != nil {
 			return err

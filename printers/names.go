@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 )
 
 // coreKinds have no group. A kind of the same name in another group always needs its group.
@@ -24,14 +25,43 @@ type Names struct {
 
 // With returns names that also know the kinds of the objects. Pass all objects of a screen.
 func (n Names) With(refs ...object.Ref) Names {
-	groups := map[string][]string{}
-	maps.Copy(groups, n.groups)
+	isCopy := false
 	for _, r := range refs {
-		if !slices.Contains(groups[r.Kind], r.Group) {
-			groups[r.Kind] = append(slices.Clip(groups[r.Kind]), r.Group)
+		if r.Group == "" || slices.Contains(n.groups[r.Kind], r.Group) {
+			continue
 		}
+		if !isCopy {
+			known := n.groups
+			n.groups, isCopy = map[string][]string{}, true
+			maps.Copy(n.groups, known)
+		}
+		n.groups[r.Kind] = append(slices.Clip(n.groups[r.Kind]), r.Group)
 	}
-	return Names{groups}
+	return n
+}
+
+// NewRef identifies an object that has an API version instead of a group.
+func NewRef(apiVersion, kind, namespace, name string) object.Ref {
+	group, _, found := strings.Cut(apiVersion, "/")
+	if !found {
+		group = ""
+	}
+	return object.Ref{Group: group, Kind: kind, Namespace: namespace, Name: name}
+}
+
+// ListRefs returns all objects that a plan names.
+func ListRefs(r *report.Plan) []object.Ref {
+	refs := listAddedRefs(r.Added)
+	for _, o := range r.Objects {
+		refs = append(refs, NewRef(o.APIVersion, o.Kind, o.Namespace, o.Name))
+	}
+	for _, l := range r.Leftover {
+		refs = append(refs, NewRef(l.APIVersion, l.Kind, l.Namespace, l.Name))
+	}
+	for _, e := range r.Effects {
+		refs = append(refs, object.Ref(e.Object))
+	}
+	return refs
 }
 
 // Object returns the escaped name of an object.

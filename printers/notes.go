@@ -11,7 +11,28 @@ import (
 )
 
 // NoteLines returns the escaped notes about hidden differences, records and left-over objects.
+// It spells objects as kapp does.
 func NoteLines(r *report.Plan, showIgnored bool) []string {
+	return listNotes(r, showIgnored, func(l plan.Leftover) string {
+		return Title(l.Kind, l.Name, l.APIVersion, l.Namespace) + prefixed(" manifest: ", l.Manifest)
+	})
+}
+
+// NoteLines is the function NoteLines with the spelling of the changes view.
+func (n Names) NoteLines(r *report.Plan, showIgnored bool) []string {
+	return listNotes(r, showIgnored, func(l plan.Leftover) string {
+		return n.Object(NewRef(l.APIVersion, l.Kind, l.Namespace, l.Name)) + prefixed(" of manifest ", l.Manifest)
+	})
+}
+
+func prefixed(prefix, text string) string {
+	if text == "" {
+		return ""
+	}
+	return prefix + CleanCell(text)
+}
+
+func listNotes(r *report.Plan, showIgnored bool, name func(plan.Leftover) string) []string {
 	var lines []string
 	byRules := hiddenByRules(r.Objects)
 	for _, hidden := range []struct {
@@ -35,7 +56,7 @@ func NoteLines(r *report.Plan, showIgnored bool) []string {
 		lines = append(lines, fmt.Sprintf("record only: manifest %s: %s", CleanCell(only.Manifest), CleanParagraph(only.Reason, "    ")))
 	}
 	for _, l := range r.Leftover {
-		lines = append(lines, leftoverLine(l))
+		lines = append(lines, "left over: "+name(l)+" ("+explainLeftover(l)+")")
 	}
 	if i := slices.IndexFunc(r.Objects, report.Object.IsChartSecretChanged); i >= 0 {
 		lines = append(lines, "hint: a chart changes Secret "+CleanCell(r.Objects[i].Name)+
@@ -79,7 +100,7 @@ func unverified(objects []report.Object) int {
 	return n
 }
 
-func leftoverLine(l plan.Leftover) string {
+func explainLeftover(l plan.Leftover) string {
 	why := "removed from the files; "
 	if l.Revision > 0 {
 		why = fmt.Sprintf("not in revision %d; ", l.Revision)
@@ -88,9 +109,5 @@ func leftoverLine(l plan.Leftover) string {
 	if l.Destroy {
 		why = CleanParagraph(l.Reason, "    ")
 	}
-	text := "left over: " + Title(l.Kind, l.Name, l.APIVersion, l.Namespace)
-	if l.Manifest != "" {
-		text += " manifest: " + CleanCell(l.Manifest)
-	}
-	return text + " (" + why + ")"
+	return why
 }

@@ -15,7 +15,7 @@ func TestNotes(t *testing.T) {
 	require.Equal(t, []string{"2 differences that the server undoes are hidden (--show-ignored)"}, NoteLines(r, false))
 	require.Empty(t, NoteLines(r, true))
 	require.Equal(t, "left over: configmap/a (v1) cluster (removed from the files; --prune deletes)",
-		leftoverLine(plan.Leftover{APIVersion: "v1", Kind: "ConfigMap", Name: "a"}))
+		NoteLines(&report.Plan{Leftover: []plan.Leftover{{APIVersion: "v1", Kind: "ConfigMap", Name: "a"}}}, false)[0])
 	require.Equal(t, "left over: configmap/a (v1) cluster (it can't be read)",
-		leftoverLine(plan.Leftover{APIVersion: "v1", Kind: "ConfigMap", Name: "a", Reason: "it can't be read", Destroy: true}))
+		NoteLines(&report.Plan{Leftover: []plan.Leftover{{APIVersion: "v1", Kind: "ConfigMap", Name: "a", Reason: "it can't be read", Destroy: true}}}, false)[0])
 }

@@ -26,9 +26,12 @@ type ObjectRow struct {
 // ObjectLines lays out objects as the changes view does. Their facts start in one column, or
 // below the name if they don't fit beside it.
 func ObjectLines(rows []ObjectRow, paint Palette, columns int) []string {
-	column := 0
+	column, limit := 0, columns*2/3
 	for _, r := range rows {
-		if end := ansi.StringWidth(string(r.Mark)+" "+r.Name) + Gap; end <= columns/2 {
+		limit = min(limit, columns-ansi.StringWidth(r.Facts))
+	}
+	for _, r := range rows {
+		if end := ansi.StringWidth(string(r.Mark)+" "+r.Name) + Gap; end <= max(limit, columns/2) {
 			column = max(column, end)
 		}
 	}

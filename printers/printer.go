@@ -46,6 +46,12 @@ func (p *Printer) Line(parts ...string) {
 // Text prints a sentence like Line, after Options.Fit.
 func (p *Printer) Text(parts ...string) { p.Line(p.Options.Fit(strings.Join(parts, ""), Gap)) }
 
+// Manifest prints the heading above the objects of a manifest. name is escaped here.
+func (p *Printer) Manifest(name string) {
+	p.Part()
+	p.Line(strings.Join(Wrap(Paint(p.Paint.Comment, "Manifest "+CleanCell(name)), p.Options.TerminalColumns(), Gap), "\n"))
+}
+
 // Part starts a new part of the output.
 func (p *Printer) Part() {
 	if p.wrote {

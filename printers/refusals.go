@@ -11,6 +11,7 @@ import (
 // only list objects.
 func RefusalLines(r *report.Plan) []string {
 	var lines []string
+	names := Names{}.With(ListRefs(r)...)
 	for _, o := range r.Objects {
 		word := "refused"
 		if o.Op == plan.OpError {
@@ -18,7 +19,7 @@ func RefusalLines(r *report.Plan) []string {
 		} else if !o.Op.IsRefusal() {
 			continue
 		}
-		lines = append(lines, strings.TrimSuffix(word+": "+ShortTitle(o.Kind, o.Namespace, o.Name)+": "+CleanParagraph(o.Reason, "    "), ": "))
+		lines = append(lines, strings.TrimSuffix(word+": "+names.Object(NewRef(o.APIVersion, o.Kind, o.Namespace, o.Name))+": "+CleanParagraph(o.Reason, "    "), ": "))
 		switch {
 		case o.Op == plan.OpRefuse && o.CountVerdict(plan.VerdictConflict) > 0:
 			lines = append(lines, "    to resolve: copy the live value into the files, or overwrite it with --force-conflicts")

@@ -1,6 +1,7 @@
 package printers
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
@@ -8,6 +9,12 @@ import (
 
 // Steps prints the steps of an explanation with their states, the cause and the next step.
 func (p *Printer) Steps(steps []report.Step, why, next string) {
+	width := 0
+	for _, s := range steps {
+		if p.Options.Terminal {
+			width = max(width, len(CleanCell(s.Name)))
+		}
+	}
 	for _, s := range steps {
 		mark := MarkPending
 		switch s.State {
@@ -22,7 +29,7 @@ func (p *Printer) Steps(steps []report.Step, why, next string) {
 		if mark == MarkProblem && !p.Options.Terminal {
 			symbol = "✗" // scripts search logs for it
 		}
-		p.Line("  ", Paint(p.Paint.ForMark(mark), symbol+" "+CleanCell(s.Name)), "  ", s.State)
+		p.Line("  ", Paint(p.Paint.ForMark(mark), fmt.Sprintf("%s %-*s", symbol, width, CleanCell(s.Name))), "  ", s.State)
 	}
 	if why != "" {
 		p.Labelled("Why:  ", why)

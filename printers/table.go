@@ -1,9 +1,11 @@
 package printers
 
 import (
+	"slices"
 	"strings"
 	"unicode/utf8"
 
+	"github.com/charmbracelet/x/ansi"
 	"github.com/fatih/color"
 )
 
@@ -44,20 +46,58 @@ func (t *Table) Ditto() {
 	}
 }
 
-// Table prints a table.
+// Table prints a table. On a terminal, it fits the table to the width, unless the table has its own Wrap.
 func (p *Printer) Table(t *Table) {
 	lines := [][]Cell{t.headerCells()}
 	for _, cells := range t.Rows {
 		lines = append(lines, t.wrapped(cells)...)
 	}
+	isFitted := p.Options.Terminal && t.Wrap == nil
 	widths := make([]int, len(t.Header))
 	for _, cells := range lines {
-		for i, c := range cells {
-			widths[i] = max(widths[i], utf8.RuneCountInString(c.Text))
+		for i := range cells {
+			if isFitted {
+				cells[i].Text = p.Options.Names.Shorten(cells[i].Text)
+			}
+			widths[i] = max(widths[i], ansi.StringWidth(cells[i].Text))
 		}
+	}
+	if isFitted {
+		p.fitTable(lines, widths)
+		return
 	}
 	for _, cells := range lines {
 		p.Line(tableLine(cells, widths))
+	}
+}
+
+// minWrappedColumn is the narrowest last column in which wrapped text is easy to read.
+const minWrappedColumn = 30
+
+// fitTable wraps the last column. If there is no room for that, the columns at the end move below
+// their rows. The first line is the header.
+func (p *Printer) fitTable(lines [][]Cell, widths []int) {
+	kept, start, columns := 0, 0, p.Options.TerminalColumns()
+	for ; kept < len(widths) && (kept == 0 || start+widths[kept] <= columns); kept++ {
+		start += widths[kept] + Gap
+	}
+	wrapsLast := kept == len(widths)-1 && columns-start >= minWrappedColumn
+	for n, cells := range lines {
+		if wrapsLast {
+			last, cells := cells[kept], slices.Clone(cells)
+			for _, text := range Wrap(last.Text, columns-start, 0) {
+				cells[kept] = Cell{text, last.Color}
+				p.Line(tableLine(cells, widths))
+				clear(cells)
+			}
+			continue
+		}
+		p.Line(tableLine(cells[:kept], widths))
+		for i := kept; n > 0 && i < len(cells); i++ {
+			if c := cells[i]; c.Text != "-" && c.Text != "" {
+				p.Text(strings.Repeat(" ", DetailIndent), strings.ToLower(lines[0][i].Text), ": ", Paint(c.Color, c.Text))
+			}
+		}
 	}
 }
 
@@ -95,7 +135,7 @@ func tableLine(cells []Cell, widths []int) string {
 			b.WriteString(Paint(c.Color, c.Text))
 			pending = 0
 		}
-		pending += widths[i] - utf8.RuneCountInString(c.Text) + 2
+		pending += widths[i] - ansi.StringWidth(c.Text) + Gap
 	}
 	return b.String()
 }

@@ -29,7 +29,7 @@ func TestTable(t *testing.T) {
 		"A   Long  C\n"+
 		"x   -     one two\n"+
 		"          three four\n"+
-		"^   値段    five\n"+
+		"^   値段  five\n"+
 		"yy  b     -\n"+
 		"x   b     averylongw\n"+
 		"          ord\n", printedTable(t, table, false))

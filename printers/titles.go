@@ -17,11 +17,6 @@ func Title(kind, name, apiVersion, namespace string) string {
 	return formatName(kind, name, apiVersion) + " " + scope
 }
 
-// ShortTitle formats the name of an object for a terminal: Service shop/app.
-func ShortTitle(kind, namespace, name string) string {
-	return CleanCell(kind + " " + strings.TrimPrefix(namespace+"/"+name, "/"))
-}
-
 // formatName returns the title without the namespace.
 func formatName(kind, name, apiVersion string) string {
 	return fmt.Sprintf("%s/%s (%s)", strings.ToLower(CleanCell(kind)), CleanCell(name), CleanCell(apiVersion))

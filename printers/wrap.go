@@ -8,7 +8,8 @@ import (
 )
 
 // Wrap breaks the lines of an escaped text between words. The text may have colours. The rest of a
-// line is indented by hang more than its start. See FindLines for the texts that stay whole.
+// line is indented by hang more than its start, or stands below its value if the line is an aligned
+// field. See FindLines for the texts that stay whole.
 func Wrap(text string, columns, hang int) []string {
 	var out []string
 	for line := range strings.SplitSeq(text, "\n") {
@@ -17,7 +18,7 @@ func Wrap(text string, columns, hang int) []string {
 			out = append(out, line)
 			continue
 		}
-		indent := min(len(plain)-len(strings.TrimLeft(plain, " "))+hang, columns/2)
+		indent := min(max(len(plain)-len(strings.TrimLeft(plain, " "))+hang, len(fieldLabel.FindString(plain))), columns/2)
 		for i, span := range FindLines(plain, columns, indent) {
 			out = append(out, strings.Repeat(" ", min(i, 1)*indent)+cutPainted(line, span))
 		}
@@ -25,7 +26,10 @@ func Wrap(text string, columns, hang int) []string {
 	return out
 }
 
-var colorSequence = regexp.MustCompile("\x1b\\[[0-9;]*m")
+var (
+	colorSequence = regexp.MustCompile("\x1b\\[[0-9;]*m")
+	fieldLabel    = regexp.MustCompile(`^ *\w[\w ]*: {2,}`)
+)
 
 // cutPainted returns a span of the visible text. It keeps all colour sequences, so that each line
 // starts and ends its own colours.
@@ -74,7 +78,7 @@ func FindLines(text string, columns, indent int) []Span {
 
 var (
 	// word also matches a number with its noun, and a kind with its object.
-	word = regexp.MustCompile(`^(?:\(?\d+ [a-z]|[A-Z][\w.-]* [a-z0-9-]+/)?[^ ]*`)
+	word = regexp.MustCompile(`^(?:\(?\d+ (?:to )?[a-z]|[A-Z][\w.-]* [a-z0-9-]+/)?[^ ]*`)
 	// address matches a URL or an absolute path.
 	address = regexp.MustCompile(`^[("']?(?:[a-z+]+://|/[\w.-]+/)`)
 	// commandStart doesn't match a sentence about a program, such as "kubectl owns the field".

@@ -10,6 +10,7 @@ func TestWrapBreaksBetweenWords(t *testing.T) {
 		"short":       {"a  b ", "a  b "},
 		"words":       {"one two three four five six seven", "one two three four|  five six seven"},
 		"indented":    {"top\n  one two three four five", "top|  one two three four|    five"},
+		"field":       {"By:   one two three four five", "By:   one two three|      four five"},
 		"count":       {"1 to create and 12 refused", "1 to create and|  12 refused"},
 		"object":      {"can't get Service shop/web", "can't get|  Service shop/web"},
 		"long word":   {"x " + strings.Repeat("a", 20), "x|  " + strings.Repeat("a", 18) + "|  aa"},

@@ -21,7 +21,7 @@ func main() {
 	env := cli.SystemEnv(version, os.Exit)
 	code, message := env.Execute(command.NewRoot(env), os.Args[1:])
 	if message != "" {
-		fmt.Fprintln(os.Stderr, "error: "+message)
+		fmt.Fprintln(os.Stderr, env.FitMessage("error: "+message))
 	}
 	os.Exit(code)
 }

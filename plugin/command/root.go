@@ -31,6 +31,7 @@ objects in the cluster.`,
 	root.SetErr(env.ErrOut)
 	env.AddFlags(root)
 	addOldFlags(root, env)
+	addViewVariable(root, env)
 	hideGlobalFlags(root, env)
 	root.AddCommand(
 		newDiff(env), newPlan(env), newApply(env), newRollback(env), newDestroy(env), newStatus(env), newLogs(env), newHistory(env), newBuild(env), newCheck(env), newChart(env), newInit(env), newTags(env), newSecretToGenesisSecret(env),

@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
@@ -90,6 +91,11 @@ func (o *forgetOptions) run(ctx context.Context, env *cli.Env, manifest string, 
 func (o *forgetOptions) mayForget(env *cli.Env, entries []state.Entry, live map[state.Key]inventory.Found) error {
 	var there []string
 	why := "still in the cluster"
+	refs := make([]object.Ref, len(entries))
+	for i, e := range entries {
+		refs[i] = e.Key.Ref()
+	}
+	env.AddKinds(refs)
 	for _, e := range entries {
 		f := live[e.Key]
 		word := "missing"

@@ -24,8 +24,8 @@ func newStateShow(env *cli.Env) *cobra.Command {
 		Short: "Show record entries: the last applied object, its hash, and the live managers",
 		Long: `Shows the content hash, uid, last applied state and live managers of recorded objects.
 Values of Secrets and values hidden by mask rules are never recorded, and are marked in
-the output. Name an object as KIND/NAME, KIND.GROUP/NAME or its line in "state list".
-The command writes nothing.`,
+the output. Name an object as KIND/NAME, KIND.GROUP/NAME or its line in the piped
+output of "state list". The command writes nothing.`,
 		Args: wantArgs(cobra.MinimumNArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return stateShow(cmd.Context(), env, args[0], args[1:], output, all)

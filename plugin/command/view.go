@@ -68,7 +68,8 @@ func (o *viewOptions) addFlags(cmd *cobra.Command) {
 func (o *viewOptions) addTextFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	o.given = f.Changed
-	f.StringVar(&o.view, "view", "", "Layout of the diff: changes (default on a terminal), text (lines of YAML, default elsewhere), fields (one line for each path), server (the whole live object against the server's dry run)")
+	f.StringVar(&o.view, "view", "", "Layout of the diff: changes (default on a terminal), text (lines of YAML, default elsewhere), fields (one line for each path), server (the whole live object against the server's dry run). $TAZUNA_VIEW sets the default")
+	_ = f.SetAnnotation("view", hasAllViews, nil) // the flag exists
 	f.IntVar(&o.context, "context-lines", 2, "Number of unchanged lines around a change, or -1 for all. With --view changes, the default is 1")
 	f.BoolVar(&o.lineNumbers, "line-numbers", true, "Number the lines of a diff")
 	f.BoolVar(&o.summary, "summary", false, "List the objects without their changes")
@@ -78,10 +79,8 @@ func (o *viewOptions) addTextFlags(cmd *cobra.Command) {
 }
 
 func (o *viewOptions) validate() error {
-	switch o.view {
-	case "", viewChanges, viewText, viewFields, viewServer:
-	default:
-		return fmt.Errorf("--view: wanted %s, %s, %s or %s, found %q", viewChanges, viewText, viewFields, viewServer, o.view)
+	if err := checkView("--view", o.view); err != nil {
+		return err
 	}
 	if o.summary && (o.output.Value == outputMarkdown || o.output.Value == outputHTML) {
 		return fmt.Errorf("--summary can't be used with -o %s, which already collapses the objects", o.output.Value)
@@ -145,7 +144,7 @@ func (o *viewOptions) write(ctx context.Context, env *cli.Env, r *report.Plan) e
 		return err
 	}
 	if len(o.heading) > 0 {
-		if _, err := io.WriteString(out, strings.Join(o.heading, "\n")+"\n\n"); err != nil {
+		if _, err := io.WriteString(out, p.Fit(strings.Join(o.heading, "\n"), printers.Gap)+"\n\n"); err != nil {
 			return wait(err)
 		}
 	}
@@ -158,6 +157,7 @@ func (o *viewOptions) usesExternalDiff(env *cli.Env) bool {
 
 // printMessages prints the warnings and notes of a plan to stderr.
 func printMessages(env *cli.Env, r *report.Plan) {
+	env.AddKinds(printers.ListRefs(r))
 	for _, w := range r.Warnings {
 		env.Warn(w)
 	}

@@ -25,10 +25,10 @@ func Findings(f *report.Findings, o printers.Options) error {
 		places[same] = append(places[same], cmp.Or(item.Place(), "package.yaml"))
 	}
 	for _, item := range distinct {
-		p.Line(printers.CleanCell(places[item][0]), ": ", printers.Paint(p.severity(item.Severity), printers.CleanCell(string(item.Severity))), ": ",
+		p.Text(printers.CleanCell(places[item][0]), ": ", printers.Paint(p.severity(item.Severity), printers.CleanCell(string(item.Severity))), ": ",
 			printers.CleanParagraph(item.Text, "    "), " ", printers.Paint(p.Paint.Comment, "("+printers.CleanCell(item.Rule)+")"))
 		if others := places[item][1:]; len(others) > 0 {
-			p.Line("    also in ", printers.CleanCell(strings.Join(others, ", ")))
+			p.Text("    also in ", printers.CleanCell(strings.Join(others, ", ")))
 		}
 	}
 	if len(f.Items) == 0 {

@@ -39,7 +39,7 @@ func Hooks(l *report.HookList, o printers.Options) error {
 		p.Line(printers.CleanCell(id), " reports whether the instance is ready")
 	}
 	for _, s := range l.Skipped {
-		p.Line(printers.Paint(p.Paint.Comment, "# "+printers.CleanCell(s.File)+" isn't a hook: "+printers.CleanCell(s.Reason)))
+		p.Text(printers.Paint(p.Paint.Comment, "# "+printers.CleanCell(s.File)+" isn't a hook: "+printers.CleanCell(s.Reason)))
 	}
 	if len(l.Hooks)+len(l.Checks)+len(l.Ready) == 0 {
 		p.Line("No hooks.")
@@ -87,7 +87,7 @@ func HookRuns(r *report.HookRuns, o printers.Options) error {
 	}
 	for _, ready := range r.Ready {
 		p.Part()
-		p.Line(p.readiness(ready))
+		p.Text(p.readiness(ready))
 	}
 	return p.Flush()
 }
@@ -103,6 +103,9 @@ func (p *printer) hookRun(run report.HookRun) error {
 	}
 	for _, change := range run.Objects {
 		what := printers.Title(change.Kind, change.Name, change.APIVersion, change.Namespace)
+		if p.Options.Terminal {
+			what = p.Options.Names.Object(printers.NewRef(change.APIVersion, change.Kind, change.Namespace, change.Name))
+		}
 		if err := p.bodies("@@ "+printers.CleanCell(change.Operation)+" "+what+" @@", change.Before, change.After); err != nil {
 			return err
 		}
@@ -115,9 +118,9 @@ func (p *printer) hookRun(run report.HookRun) error {
 	}
 	switch {
 	case run.Error != "" && run.Allowed:
-		p.Line("  ", printers.Paint(p.Paint.Warn, "failed (allowed): "), printers.CleanParagraph(run.Error, "    "))
+		p.Text("  ", printers.Paint(p.Paint.Warn, "failed (allowed): "), printers.CleanParagraph(run.Error, "    "))
 	case run.Error != "":
-		p.Line("  ", printers.Paint(p.Paint.Bad, "failed: "), printers.CleanParagraph(run.Error, "    "))
+		p.Text("  ", printers.Paint(p.Paint.Bad, "failed: "), printers.CleanParagraph(run.Error, "    "))
 	case !run.ChangedValues() && len(run.Objects) == 0 && len(run.Metrics) == 0:
 		p.Note("changes nothing")
 	}

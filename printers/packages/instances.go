@@ -64,7 +64,7 @@ func conditionText(c report.Condition) string {
 // Instance prints the controller's information about one application.
 func Instance(i *report.Instance, o printers.Options) error {
 	p := newPrinter(o)
-	p.Line(printers.Paint(p.Paint.Header, printers.CleanCell(i.Namespace+"."+i.Name)))
+	p.Line(p.applicationName(i.Namespace + "." + i.Name))
 	p.field("package", fmt.Sprintf("%s %s", i.Definition.Name, i.Definition.Version))
 	p.field("running", strconv.FormatBool(i.Running))
 	p.field("path", i.Path)
@@ -101,15 +101,13 @@ func pairLines(pairs map[string]string) []string {
 }
 
 func (p *printer) field(name, value string) {
-	if value != "" {
-		p.Line(fmt.Sprintf("  %-13s", name+":"), printers.CleanCell(value))
-	}
+	p.paragraph(name, printers.CleanCell(value))
 }
 
 // paragraph prints a field whose value may have several lines.
 func (p *printer) paragraph(name, value string) {
 	if value != "" {
-		p.Line(fmt.Sprintf("  %-13s", name+":"), printers.CleanParagraph(value, strings.Repeat(" ", 15)))
+		p.Labelled(fmt.Sprintf("  %-13s", name+":"), value)
 	}
 }
 

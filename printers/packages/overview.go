@@ -6,8 +6,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/fatih/color"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
@@ -28,7 +26,7 @@ func Applications(all *report.Applications, o printers.Options) error {
 	for _, a := range all.Items {
 		if len(a.Running)+len(a.Warnings) > 0 {
 			p.Part()
-			p.Line(printers.Paint(p.Paint.Header, printers.CleanCell(a.Namespace+"."+a.Name)))
+			p.Line(p.applicationName(a.Namespace + "." + a.Name))
 			p.packageNotes(a.Running, a.Warnings)
 		}
 	}
@@ -51,7 +49,7 @@ func (p *printer) state(state string) printers.Cell {
 func Overview(v *report.Overview, o printers.Options) error {
 	p := newPrinter(o)
 	state := p.state(v.State)
-	p.Line(printers.Paint(p.Paint.Header, printers.CleanCell(v.Namespace+"."+v.Name)), "  ", printers.Paint(state.Color, state.Text))
+	p.Line(p.applicationName(v.Namespace+"."+v.Name), "  ", printers.Paint(state.Color, state.Text))
 	p.paragraph("message", v.Message)
 	p.field("tip", v.Tip)
 	p.field("package", versions(v))
@@ -62,7 +60,7 @@ func Overview(v *report.Overview, o printers.Options) error {
 	}
 	p.packageNotes(v.Running, v.Warnings)
 	for _, w := range v.Without {
-		p.Line("  ", printers.Paint(p.Paint.Warn, "not shown: "), printers.CleanParagraph(w, "    "))
+		p.Text("  ", printers.Paint(p.Paint.Warn, "not shown: "), printers.CleanParagraph(w, "    "))
 	}
 	printed := p.conditionTable(v.Conditions, v.Message)
 	p.operations(v)
@@ -71,16 +69,16 @@ func Overview(v *report.Overview, o printers.Options) error {
 	}
 	p.queueTable(v.Queue, printed)
 	p.hookTable(v)
-	p.eventTable(v.Events)
+	p.eventTable(v.Namespace, v.Events)
 	return p.Flush()
 }
 
 func (p *printer) packageNotes(running, warnings []string) {
 	for _, text := range running {
-		p.Line("  now: ", printers.CleanCell(text))
+		p.Text("  now: ", printers.CleanCell(text))
 	}
 	for _, w := range warnings {
-		p.Line("  ", printers.Paint(p.Paint.Warn, "warning: "), printers.CleanParagraph(w, "    "))
+		p.Text("  ", printers.Paint(p.Paint.Warn, "warning: "), printers.CleanParagraph(w, "    "))
 	}
 }
 
@@ -121,7 +119,7 @@ type paragraph struct{ name, text string }
 func (p *printer) rest(texts []paragraph, printed string) string {
 	for _, t := range texts {
 		if strings.Contains(t.text, "\n") && !strings.Contains(printed, t.text) {
-			p.Line("  ", printers.Paint(p.Paint.Bad, printers.CleanCell(t.name)+": "), printers.CleanParagraph(t.text, "    "))
+			p.Text("  ", printers.Paint(p.Paint.Bad, printers.CleanCell(t.name)+": "), printers.CleanParagraph(t.text, "    "))
 			printed += "\n" + t.text
 		}
 	}
@@ -147,24 +145,25 @@ func (p *printer) operations(v *report.Overview) {
 	}
 	p.Part()
 	p.Line(printers.Paint(p.Paint.Header, fmt.Sprintf("apply: %d of %d done", v.Completed, v.Completed+v.Remaining)))
-	p.operationNodes(v.Operations, "  ")
+	p.operationNodes(v.Namespace, v.Operations, "  ")
 }
 
-func (p *printer) operationNodes(nodes []report.OperationNode, indent string) {
+func (p *printer) operationNodes(namespace string, nodes []report.OperationNode, indent string) {
 	for _, n := range nodes {
 		if !isOpen(n) {
 			continue
 		}
 		if isFrame(n) {
-			p.operationNodes(n.Below, indent)
+			p.operationNodes(namespace, n.Below, indent)
 			continue
 		}
-		line := fmt.Sprintf("%s (%s)", n.Object, n.Type)
-		if len(n.WaitsFor) > 0 {
-			line += ", waits for " + strings.Join(n.WaitsFor, ", ")
+		line := p.objectName(namespace, n.Object) + " (" + printers.CleanCell(n.Type) + ")"
+		separator := ", waits for "
+		for _, other := range n.WaitsFor {
+			line, separator = line+separator+p.objectName(namespace, other), ", "
 		}
-		p.Line(indent, printers.Paint(p.progress(n.Status), fmt.Sprintf("%-11s", printers.CleanCell(n.Status))), " ", printers.CleanCell(line))
-		p.operationNodes(n.Below, indent+"  ")
+		p.Text(indent, p.operationStatus(n.Status), " ", line)
+		p.operationNodes(namespace, n.Below, indent+"  ")
 	}
 }
 
@@ -177,18 +176,6 @@ func isOpen(n report.OperationNode) bool {
 // isFrame reports whether an operation concerns the apply itself instead of an object.
 func isFrame(n report.OperationNode) bool {
 	return n.Category == "release" || n.Category == "meta" && n.Type == "stage"
-}
-
-func (p *printer) progress(status string) *color.Color {
-	switch status {
-	case "Completed":
-		return p.Paint.Good
-	case "Failed":
-		return p.Paint.Bad
-	case "Progressing":
-		return p.Paint.Warn
-	}
-	return nil
 }
 
 // headline returns the first line of a text.
@@ -244,26 +231,25 @@ func (p *printer) queueTable(tasks []report.QueuedTask, printed string) {
 	p.rest(more, printed)
 }
 
-func (p *printer) eventTable(events []report.EventLine) {
+func (p *printer) eventTable(namespace string, events []report.EventLine) {
 	t := &printers.Table{Header: []string{"LAST", "TYPE", "REASON", "OBJECT", "MESSAGE"}}
 	for _, e := range events {
 		kind := printers.Cell{Text: printers.CleanCell(e.Type)}
 		if e.Type == "Warning" {
 			kind.Color = p.Paint.Warn
 		}
-		t.Add(printers.Cell{Text: printers.CleanCell(e.Last)}, kind, printers.Cell{Text: printers.CleanCell(e.Reason)}, printers.Cell{Text: printers.CleanCell(e.Object)}, printers.Cell{Text: printers.CleanCell(e.Message)})
+		t.Add(printers.Cell{Text: printers.CleanCell(e.Last)}, kind, printers.Cell{Text: printers.CleanCell(e.Reason)}, printers.Cell{Text: p.objectName(namespace, e.Object)}, printers.Cell{Text: printers.CleanCell(e.Message)})
 	}
 	p.below("events", t)
 }
 
-// Events prints the events about an application, with the latest event at the
-// end.
-func Events(events []report.EventLine, o printers.Options) error {
+// Events prints the events about an application in a namespace, with the latest event at the end.
+func Events(namespace string, events []report.EventLine, o printers.Options) error {
 	p := newPrinter(o)
 	if len(events) == 0 {
 		p.Line("No events.")
 	}
-	p.eventTable(events)
+	p.eventTable(namespace, events)
 	return p.Flush()
 }
 
@@ -272,7 +258,7 @@ func Events(events []report.EventLine, o printers.Options) error {
 func Explanation(e *report.Explanation, o printers.Options) error {
 	p := newPrinter(o)
 	state := p.state(e.State)
-	p.Line(printers.Paint(p.Paint.Header, printers.CleanCell(e.Name)), "  ", printers.Paint(state.Color, state.Text))
+	p.Line(p.applicationName(e.Name), "  ", printers.Paint(state.Color, state.Text))
 	p.packageNotes(e.Running, e.Warnings)
 	p.Steps(e.Steps, e.Why, e.Next)
 	return p.Flush()

@@ -19,6 +19,7 @@ func TestPackageFindings(t *testing.T) {
 		{Severity: report.Warning, Rule: "docs", Text: "there is no docs/README.md"},
 	})
 	printertest.GoldenPlainAndColored(t, "package-findings", func(o printers.Options) error { return Findings(f, o) })
+	printertest.GoldenOnTerminals(t, "package-findings", func(o printers.Options) error { return Findings(f, o) })
 	var out bytes.Buffer
 	require.NoError(t, Findings(report.NewFindings("shop", nil), printertest.Options(&out)))
 	assert.Equal(t, "shop: no findings\n", out.String())
@@ -39,6 +40,7 @@ func TestPackageHooks(t *testing.T) {
 		Skipped: []report.Skipped{{File: "hooks/lib", Reason: "library directory"}},
 	}
 	printertest.GoldenPlainAndColored(t, "package-hooks", func(o printers.Options) error { return Hooks(l, o) })
+	printertest.GoldenOnTerminals(t, "package-hooks", func(o printers.Options) error { return Hooks(l, o) })
 	var out bytes.Buffer
 	require.NoError(t, Hooks(&report.HookList{}, printertest.Options(&out)))
 	assert.Equal(t, "No hooks.\n", out.String())
@@ -78,6 +80,7 @@ func TestPackageHookRuns(t *testing.T) {
 		Ready:  []report.Readiness{{Hook: "hooks/a:ready", Ready: true}, {Hook: "hooks/b:ready", Message: "not\nyet"}},
 	}
 	printertest.GoldenPlainAndColored(t, "package-hook-runs", func(o printers.Options) error { return HookRuns(r, o) })
+	printertest.GoldenOnTerminals(t, "package-hook-runs", func(o printers.Options) error { return HookRuns(r, o) })
 	var out bytes.Buffer
 	require.NoError(t, HookRuns(&report.HookRuns{}, printertest.Options(&out)))
 	assert.Equal(t, "No hook runs.\n", out.String())
@@ -135,6 +138,7 @@ func TestPackageScheduler(t *testing.T) {
 		"dns":       {Version: "v1.2.0", Order: 10, EffectiveOrder: 10, State: "active", Decision: report.Decision{Kind: "enable"}},
 	}}
 	printertest.GoldenPlainAndColored(t, "package-scheduler", func(o printers.Options) error { return Scheduler(s, o) })
+	printertest.GoldenOnTerminals(t, "package-scheduler", func(o printers.Options) error { return Scheduler(s, o) })
 	var out bytes.Buffer
 	require.NoError(t, Scheduler(&report.Scheduler{}, printertest.Options(&out)))
 	assert.Equal(t, "No nodes.\n", out.String())
@@ -183,6 +187,7 @@ func TestPackageSnapshots(t *testing.T) {
 		},
 	}
 	printertest.GoldenPlainAndColored(t, "package-snapshots", func(o printers.Options) error { return Snapshots(s, o) })
+	printertest.GoldenOnTerminals(t, "package-snapshots", func(o printers.Options) error { return Snapshots(s, o) })
 }
 
 func overviewSample() *report.Overview {
@@ -211,6 +216,7 @@ func overviewSample() *report.Overview {
 
 func TestPackageOverview(t *testing.T) {
 	printertest.GoldenPlainAndColored(t, "package-overview", func(o printers.Options) error { return Overview(overviewSample(), o) })
+	printertest.GoldenOnTerminals(t, "package-overview", func(o printers.Options) error { return Overview(overviewSample(), o) })
 	lines := overviewSample()
 	lines.Message = "A hook failed: hook a: exit code 3\n  no licence"
 	lines.Conditions[0].Message = "hook a: exit code 3\n  no licence"
@@ -222,10 +228,11 @@ func TestPackageOverview(t *testing.T) {
 	printertest.GoldenPlainAndColored(t, "package-overview-lines", func(o printers.Options) error { return Overview(lines, o) })
 	all := &report.Applications{Items: []report.ApplicationLine{overviewSample().ApplicationLine, {Namespace: "demo", Name: "blog", State: "Ready", Age: "1d"}, {Namespace: "demo", Name: "wiki", State: "Failed", Age: "1d", Message: "A hook failed: exit code 3\n  no licence"}}}
 	printertest.GoldenPlainAndColored(t, "package-applications", func(o printers.Options) error { return Applications(all, o) })
-	printertest.GoldenPlainAndColored(t, "package-events", func(o printers.Options) error { return Events(overviewSample().Events, o) })
+	printertest.GoldenOnTerminals(t, "package-applications", func(o printers.Options) error { return Applications(all, o) })
+	printertest.GoldenPlainAndColored(t, "package-events", func(o printers.Options) error { return Events("demo", overviewSample().Events, o) })
 	var out bytes.Buffer
 	require.NoError(t, Applications(&report.Applications{}, printertest.Options(&out)))
-	require.NoError(t, Events(nil, printertest.Options(&out)))
+	require.NoError(t, Events("demo", nil, printertest.Options(&out)))
 	assert.Equal(t, "No applications.\nNo events.\n", out.String())
 }
 
@@ -234,4 +241,5 @@ func TestPackageExplanation(t *testing.T) {
 		{Name: "Download", State: "done"}, {Name: "Load", State: "underway"}, {Name: "Scheduling", State: "failed"}, {Name: "Configuration", State: "waiting"},
 	}}
 	printertest.GoldenPlainAndColored(t, "package-explanation", func(o printers.Options) error { return Explanation(e, o) })
+	printertest.GoldenOnTerminals(t, "package-explanation", func(o printers.Options) error { return Explanation(e, o) })
 }

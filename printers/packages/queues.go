@@ -26,12 +26,12 @@ func Queues(q *report.Queues, o printers.Options) error {
 				t.Name += fmt.Sprintf(" and %d more", n)
 				i += n
 			}
-			p.Line(fmt.Sprintf("  %d. %s (enqueued %s, next retry %s)", t.Index, printers.CleanCell(t.Name), printers.CleanCell(t.Enqueued), printers.CleanCell(t.NextRetry)))
+			p.Text(fmt.Sprintf("  %d. %s (enqueued %s, next retry %s)", t.Index, printers.CleanCell(t.Name), printers.CleanCell(t.Enqueued), printers.CleanCell(t.NextRetry)))
 			if t.Running != nil {
-				p.Line("     now: ", printers.CleanCell(t.Running.String()))
+				p.Text("     now: ", printers.CleanCell(t.Running.String()))
 			}
 			if t.Error != "" {
-				p.Line("     ", printers.Paint(p.Paint.Bad, "error: "), printers.CleanParagraph(t.Error, "       "))
+				p.Text("     ", printers.Paint(p.Paint.Bad, "error: "), printers.CleanParagraph(t.Error, "       "))
 			}
 		}
 	}

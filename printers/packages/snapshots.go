@@ -35,10 +35,10 @@ func Snapshots(all report.Snapshots, o printers.Options) error {
 
 func (p *printer) snapshot(name string, s report.Snapshot) error {
 	fresh := s.Operations.SinceLastExecution
-	p.Line(fmt.Sprintf("  %s: %d object(s); since the last run %d added, %d modified, %d deleted",
+	p.Text(fmt.Sprintf("  %s: %d object(s); since the last run %d added, %d modified, %d deleted",
 		printers.CleanCell(name), len(s.Snapshot), fresh.Added, fresh.Modified, fresh.Deleted))
 	if s.Error != "" {
-		p.Line("    ", printers.Paint(p.Paint.Bad, "error: "), printers.CleanParagraph(s.Error, "      "))
+		p.Text("    ", printers.Paint(p.Paint.Bad, "error: "), printers.CleanParagraph(s.Error, "      "))
 	}
 	for i, e := range s.Snapshot {
 		if err := p.snapshotEntry(i, e); err != nil {
@@ -52,7 +52,7 @@ func (p *printer) snapshot(name string, s report.Snapshot) error {
 func (p *printer) snapshotEntry(index int, e report.SnapshotEntry) error {
 	title := fmt.Sprintf("    [%d]", index)
 	if e.Object != nil {
-		title += " " + printers.CleanCell(object.RefOf(e.Object).String())
+		title = p.Options.Fit(title+" "+printers.CleanCell(object.RefOf(e.Object).String()), printers.Gap)
 	}
 	switch result := e.FilterResult.(type) {
 	case nil:

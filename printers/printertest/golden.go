@@ -5,9 +5,11 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/charmbracelet/x/ansi"
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
@@ -56,6 +58,24 @@ func GoldenPlainAndColored(t *testing.T, name string, write func(printers.Option
 			Golden(t, name, out.Bytes())
 		}
 	}
+}
+
+// GoldenOnTerminals compares the output for terminals with 80 and 120 columns with the file
+// name-terminal. No line may be wider than its terminal.
+func GoldenOnTerminals(t *testing.T, name string, write func(printers.Options) error) {
+	t.Helper()
+	var all bytes.Buffer
+	for _, columns := range []int{80, 120} {
+		var out bytes.Buffer
+		o := Options(&out)
+		o.Terminal, o.Columns, o.Color = true, columns, true
+		require.NoError(t, write(o))
+		for line := range strings.Lines(out.String()) {
+			require.LessOrEqual(t, ansi.StringWidth(line), columns, line)
+		}
+		all.WriteString(strings.Repeat("=", columns) + "\n" + StripColor(out.String()))
+	}
+	Golden(t, name+"-terminal", all.Bytes())
 }
 
 func readGolden(t *testing.T, name string) string {

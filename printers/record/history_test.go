@@ -32,6 +32,7 @@ func sampleRevisions() []Revision {
 func TestHistory(t *testing.T) {
 	h := NewHistory(sampleRevisions())
 	printertest.GoldenPlainAndColored(t, "history", func(o printers.Options) error { return h.Print(o, false) })
+	printertest.GoldenOnTerminals(t, "history", func(o printers.Options) error { return h.Print(o, false) })
 	printertest.Golden(t, "revision", []byte(strings.Join(h.Revisions[1].Describe(), "\n")+"\n"))
 	assert.NotContains(t, structured(t, "json", h), "only for a rollback")
 	assert.Contains(t, structured(t, "json", NewHistory(nil)), `"revisions": []`)

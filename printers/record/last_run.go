@@ -51,8 +51,8 @@ func (p *printer) lastRun(r *LastRun) {
 		revision = fmt.Sprintf("revision %d", r.Revision)
 	}
 	facts := joinTexts(", ", revision, joinTexts(" ", formatTime(r.Time), withPrefix("by ", r.User)), withPrefix("commit ", formatCommit(r.Commit, r.Uncommitted, uncommittedMark)))
-	p.Line("  Last run: ", printers.Paint(p.resultColor(r.Result), printers.CleanCell(cmp.Or(r.Operation, "apply")+" "+result)), ", ", printers.CleanCell(facts))
+	p.Text("  Last run: ", printers.Paint(p.resultColor(r.Result), printers.CleanCell(cmp.Or(r.Operation, "apply")+" "+result)), ", ", printers.CleanCell(facts))
 	if r.Next != "" {
-		p.Line("  Its changes: ", printers.CleanCell(r.Next))
+		p.Text("  Its changes: ", printers.CleanCell(r.Next))
 	}
 }

@@ -2,7 +2,10 @@ package record
 
 import (
 	"cmp"
+	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/review"
 )
@@ -18,6 +21,7 @@ func (d *StateDrift) Review(context string, o printers.Options) error {
 		for _, object := range m.Objects {
 			r := review.DriftedObject{Object: object.Planned}
 			r.Kind, r.Namespace, r.Name, r.Missing = object.Kind, object.Namespace, object.Name, object.Status == driftMissing
+			r.APIVersion = object.Group + "/" + object.Version
 			if !object.Drifts() {
 				r.Unknown = cmp.Or(object.Reason, object.Status)
 			}
@@ -26,4 +30,85 @@ func (d *StateDrift) Review(context string, o printers.Options) error {
 		out.Manifests, out.Incomplete = append(out.Manifests, shown), out.Incomplete || m.Failed
 	}
 	return review.PrintDrift(out, o)
+}
+
+func (r StateResource) ref() object.Ref {
+	return object.Ref{Group: r.Group, Kind: r.Kind, Namespace: r.Namespace, Name: r.Name}
+}
+
+// review prints the records for a terminal.
+func (l *StateList) review(o printers.Options) error {
+	for _, m := range l.Manifests {
+		for _, e := range m.Entries {
+			o.Names = o.Names.With(e.ref())
+		}
+	}
+	p := newPrinter(o)
+	for _, m := range l.Manifests {
+		p.Manifest(m.Manifest)
+		table := &printers.Table{Header: []string{"  OBJECT", "HASH"}}
+		for _, e := range m.Entries {
+			table.Add(printers.Cell{Text: "  " + p.entryName(e)}, printers.Cell{Text: printers.CleanCell(e.hash())})
+		}
+		if len(m.Entries) == 0 {
+			p.Line("  No recorded objects")
+		} else {
+			p.Table(table)
+		}
+		if p.lastRun(m.LastRun); m.LastRun == nil && m.LastSyncedAt != "" {
+			p.Text("  Last synced: ", printers.CleanCell(joinTexts(", ", m.LastSyncedAt, withPrefix("commit ", formatCommit(m.GitCommitHash, false, "")))))
+		}
+		if m.Orphan {
+			p.stateNotes([]string{"no file names this manifest"})
+		}
+		p.stateNotes(m.Notes)
+	}
+	return p.Flush()
+}
+
+func (p *printer) entryName(e StateEntry) string {
+	if e.RawKey != "" {
+		return printers.CleanCell(e.RawKey)
+	}
+	return p.Options.Names.Object(e.ref())
+}
+
+// changeMarks has the marks for StateChange.Status.
+var changeMarks = map[string]printers.Mark{
+	"added": printers.MarkCreate, "modified": printers.MarkUpdate, "removed": printers.MarkDelete, "unknown": printers.MarkUnknown,
+}
+
+func (c StateChange) mark() printers.Mark { return cmp.Or(changeMarks[c.Status], printers.MarkSame) }
+
+// review prints the changes for a terminal.
+func (d *StateDiff) review(o printers.Options) error {
+	counts := map[string]int{}
+	for _, m := range d.Manifests {
+		for _, c := range m.Changes {
+			o.Names = o.Names.With(c.ref())
+			counts[c.Status]++
+		}
+	}
+	p := newPrinter(o)
+	for _, m := range d.Manifests {
+		if len(m.Changes)+len(m.Notes) == 0 {
+			continue
+		}
+		var rows []printers.ObjectRow
+		for _, c := range m.Changes {
+			rows = append(rows, printers.ObjectRow{Mark: c.mark(), Name: o.Names.Object(c.ref()), Facts: printers.CleanCell(c.Status)})
+		}
+		p.Manifest(m.Manifest)
+		p.Objects(rows)
+		p.stateNotes(m.Notes)
+	}
+	var parts []string
+	for _, status := range []string{"added", "modified", "removed", "always-sync", "unknown"} {
+		if counts[status] > 0 {
+			parts = append(parts, printers.Paint(p.Paint.ForMark(StateChange{Status: status}.mark()), wording.Count(counts[status], "object")+" "+status))
+		}
+	}
+	p.Part()
+	p.Text(cmp.Or(strings.Join(parts, ", "), "No changes detected"), ".")
+	return p.Flush()
 }

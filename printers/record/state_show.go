@@ -58,6 +58,9 @@ func (s *StateShow) Names() []string {
 // Print prints each entry with its record, the authors of the live object, and the last
 // applied object as YAML.
 func (s *StateShow) Print(o printers.Options) error {
+	for _, e := range s.Entries {
+		o.Names = o.Names.With(e.ref())
+	}
 	p := newPrinter(o)
 	for _, e := range s.Entries {
 		if err := p.shownEntry(e); err != nil {
@@ -68,18 +71,24 @@ func (s *StateShow) Print(o printers.Options) error {
 }
 
 func (p *printer) shownEntry(e ShownEntry) error {
-	p.manifest(e.Manifest, false)
-	p.Line("  Resource: ", printers.CleanCell(e.label()))
-	p.Line("  Hash: ", printers.CleanCell(cmp.Or(e.ContentHash, e.hash())))
-	if e.UID != "" {
-		p.Line("  UID: ", printers.CleanCell(e.UID), ", resource version ", printers.CleanCell(e.ResourceVersion))
+	if p.Options.Terminal {
+		p.Line(printers.Paint(p.Paint.Header, p.entryName(e.StateEntry)))
+		p.field("Manifest", e.Manifest)
+		p.field("API version", strings.TrimPrefix(e.Group+"/"+e.Version, "/"))
+	} else {
+		p.manifest(e.Manifest, false)
+		p.field("Resource", e.label())
 	}
-	p.Line("  Live: ", printers.CleanCell(e.Live))
+	p.field("Hash", cmp.Or(e.ContentHash, e.hash()))
+	if e.UID != "" {
+		p.field("UID", e.UID+", resource version "+e.ResourceVersion)
+	}
+	p.field("Live", e.Live)
 	for _, a := range e.Authors {
-		p.Line("  Written by: ", printers.CleanCell(authorLine(a)))
+		p.field("Written by", authorLine(a))
 	}
 	if e.LastApplied == nil {
-		p.Line("  Last applied: unknown")
+		p.field("Last applied", "unknown")
 		p.Line()
 		return nil
 	}
@@ -93,6 +102,14 @@ func (p *printer) shownEntry(e ShownEntry) error {
 	}
 	p.Line()
 	return nil
+}
+
+// field prints a labelled value. On a terminal, the values stand in one column.
+func (p *printer) field(label, value string) {
+	if label += ": "; p.Options.Terminal {
+		label = fmt.Sprintf("%-*s", len("Last applied: "), label)
+	}
+	p.Labelled("  "+label, printers.CleanCell(value))
 }
 
 func authorLine(a compare.Author) string {

@@ -50,6 +50,7 @@ func sampleStateList() *StateList {
 
 func TestStateListGolden(t *testing.T) {
 	printertest.GoldenPlainAndColored(t, "state-list", sampleStateList().Print)
+	printertest.GoldenOnTerminals(t, "state-list", sampleStateList().Print)
 	printertest.Golden(t, "state-list-json", []byte(structured(t, "json", sampleStateList())))
 	require.Equal(t, "configmap/my-cm\ndeployment.apps/nginx\n"+
 		"clusterrole.rbac.authorization.k8s.io/cert-manager:leaderelection-and-more\nconfigmap/my-cm\n",
@@ -103,6 +104,7 @@ func sampleStateDiff() *StateDiff {
 
 func TestStateDiffGolden(t *testing.T) {
 	printertest.GoldenPlainAndColored(t, "state-diff", sampleStateDiff().Print)
+	printertest.GoldenOnTerminals(t, "state-diff", sampleStateDiff().Print)
 	printertest.Golden(t, "state-diff-json", []byte(structured(t, "json", sampleStateDiff())))
 	require.Equal(t, "deployment.apps/nginx", strings.SplitN(structured(t, "name", sampleStateDiff()), "\n", 2)[0])
 }

@@ -10,8 +10,11 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-// Print prints records in the original tool's layout.
+// Print prints records. Off a terminal, it has the original tool's layout.
 func (l *StateList) Print(o printers.Options) error {
+	if o.Terminal {
+		return l.review(o)
+	}
 	p := newPrinter(o)
 	for _, m := range l.Manifests {
 		p.manifest(m.Manifest, m.Orphan)
@@ -76,8 +79,11 @@ func shortHash(hash string) string { return fmt.Sprintf("%.12s", hash) }
 // notApplied is printed instead of a missing hash.
 const notApplied = "(not applied yet)"
 
-// Print prints the changes in the original tool's layout.
+// Print prints the changes. Off a terminal, it has the original tool's layout.
 func (d *StateDiff) Print(o printers.Options) error {
+	if o.Terminal {
+		return d.review(o)
+	}
 	p := newPrinter(o)
 	for _, m := range d.Manifests {
 		if len(m.Changes) == 0 && len(m.Notes) == 0 {
@@ -87,7 +93,7 @@ func (d *StateDiff) Print(o printers.Options) error {
 		width := resourceWidth(m.Changes, func(c StateChange) string { return c.StateResource.String() })
 		p.statusHeader(len(m.Changes), width)
 		for _, c := range m.Changes {
-			p.statusRow(p.changeColor(c.Status), c.Status, c.StateResource, c.hash(), width)
+			p.statusRow(p.Paint.ForMark(c.mark()), c.Status, c.StateResource, c.hash(), width)
 		}
 		p.stateNotes(m.Notes)
 		p.Line()
@@ -109,20 +115,6 @@ func (c StateChange) hash() string {
 
 func (d *StateDiff) empty() bool {
 	return !slices.ContainsFunc(d.Manifests, func(m StateDiffManifest) bool { return len(m.Changes) > 0 })
-}
-
-func (p *printer) changeColor(status string) *color.Color {
-	switch status {
-	case "added":
-		return p.Paint.Added
-	case "modified":
-		return p.Paint.Warn
-	case "removed":
-		return p.Paint.Removed
-	case "unknown":
-		return p.Paint.Bad
-	}
-	return p.Paint.Comment
 }
 
 // Print prints the drift in the original tool's layout. Below each object, it lists the
@@ -206,6 +198,6 @@ func (p *printer) statusRow(c *color.Color, status string, r StateResource, hash
 
 func (p *printer) stateNotes(notes []string) {
 	for _, note := range notes {
-		p.Line("  note: ", printers.CleanParagraph(note, "    "))
+		p.Text("  note: ", printers.CleanParagraph(note, "    "))
 	}
 }

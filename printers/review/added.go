@@ -11,25 +11,46 @@ import (
 
 // PrintAdded prints the fields that were added by hand. See printers.GroupAdded for flag.
 func PrintAdded(p *printers.Printer, list []report.AddedField, flag string) {
-	for i, s := range printers.GroupAdded(list, flag) {
+	o := layout{Options: p.Options}
+	sections := printers.GroupAdded(list, flag, o.Names)
+	o = o.alignedFor(o.addedEntries(sections...)...)
+	for i, s := range sections {
 		if i > 0 {
 			p.Line()
 		}
-		printLines(p, as(styleDrift, s.Title).wrap(p.Options.TerminalColumns(), gap))
-		printLines(p, layout{p.Options}.addedLines(s))
+		o.printAdded(p, s)
 	}
 }
 
-// addedLines shows the objects of a section with their fields.
+func (o layout) printAdded(p *printers.Printer, s printers.AddedSection) {
+	printLines(p, as(styleDrift, s.Title).wrap(o.TerminalColumns(), gap))
+	for _, e := range o.addedEntries(s) {
+		printLines(p, append(o.headLines(e), o.itemLines(e)...))
+	}
+}
+
+// addedLines shows the objects of a section that stands alone.
 func (o layout) addedLines(s printers.AddedSection) []styled {
 	var out []styled
-	for _, object := range s.Objects {
-		var e entry
-		for _, f := range object.Fields {
-			e.items = append(e.items, o.addedItem(f))
+	entries := o.addedEntries(s)
+	o = o.alignedFor(entries...)
+	for _, e := range entries {
+		out = append(append(out, o.headLines(e)...), o.itemLines(e)...)
+	}
+	return out
+}
+
+// addedEntries returns an entry for each object of the sections.
+func (o layout) addedEntries(sections ...printers.AddedSection) []entry {
+	var out []entry
+	for _, s := range sections {
+		for _, object := range s.Objects {
+			e := entry{title: append(blanks(gap), piece{object.Name, styleName})}
+			for _, f := range object.Fields {
+				e.items = append(e.items, o.addedItem(f))
+			}
+			out = append(out, e)
 		}
-		out = append(out, append(blanks(gap), piece{object.Name, styleName}).wrap(o.TerminalColumns(), itemIndent)...)
-		out = append(out, o.itemLines(e)...)
 	}
 	return out
 }

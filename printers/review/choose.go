@@ -49,7 +49,7 @@ type chooser struct {
 }
 
 func newChooser(choices []Choice, o printers.Options) *chooser {
-	m := &chooser{o: layout{o}, choices: slices.Clone(choices), height: 24}
+	m := &chooser{o: layout{Options: o}, choices: slices.Clone(choices), height: 24}
 	for _, c := range choices {
 		m.entries = append(m.entries, m.o.describeObject(c.Object))
 	}
@@ -106,7 +106,7 @@ func (m *chooser) View() tea.View {
 	for i := first; i < min(first+m.page(), len(m.choices)); i++ {
 		lines = append(lines, m.row(i))
 	}
-	lines = append(append(lines, nil), m.o.itemLines(m.entries[m.cursor])...)
+	lines = append(append(lines, nil), m.o.ownItemLines(m.entries[m.cursor])...)
 	if room := max(m.height-1, 3); len(lines) > room+1 {
 		lines = append(lines[:room], as(styleNote, fmt.Sprintf("    and %d more lines", len(lines)-room)))
 	}

@@ -34,39 +34,40 @@ type DriftedObject struct {
 
 // PrintDrift prints drift in the layout of Review.
 func PrintDrift(d Drift, options printers.Options) error {
-	p, o := printers.NewPrinter(options), layout{options}
+	all := &report.Plan{Added: d.Added}
 	for _, m := range d.Manifests {
-		if len(m.Objects)+len(m.Notes) == 0 {
-			continue
-		}
-		p.Part()
-		printLines(p, as(styleNote, "Manifest "+printers.CleanCell(m.Name)).wrap(o.TerminalColumns(), gap))
-		var entries []entry
 		for _, object := range m.Objects {
-			entries = append(entries, o.driftEntry(object))
+			all.Objects = append(all.Objects, object.Object)
 		}
-		printEntries(p, entries)
+	}
+	p, o := printers.NewPrinter(options), newLayout(all, options)
+	var groups []group
+	for _, m := range d.Manifests {
+		g := group{manifest: m.Name}
+		for _, object := range m.Objects {
+			g.entries = append(g.entries, o.driftEntry(object))
+		}
 		for _, note := range m.Notes {
-			printLines(p, as(styleNote, "note: "+printers.CleanCell(note)).wrap(o.TerminalColumns(), gap))
+			g.notes = append(g.notes, "note: "+printers.CleanCell(note))
+		}
+		if len(g.entries)+len(g.notes) > 0 {
+			groups = append(groups, g)
 		}
 	}
-	if len(d.Added) > 0 {
-		p.Part()
-		PrintAdded(p, d.Added, printers.RemoveAddedElsewhere)
-	}
+	o.printGroups(p, groups, printers.GroupAdded(d.Added, printers.RemoveAddedElsewhere, o.Names))
 	p.Part()
 	printClosing(p, closeDrift(d), d.Context)
 	return p.Flush()
 }
 
 func (o layout) driftEntry(r DriftedObject) entry {
-	e := entry{title: newTitle("~", styleUpdate, r.Object)}
+	e := entry{title: o.newTitle(printers.MarkUpdate, r.Object)}
 	switch {
 	case r.Unknown != "":
-		e.title, e.facts = newTitle("?", styleBad, r.Object), as(styleBad, "not checked")
+		e.title, e.facts = o.newTitle(printers.MarkUnknown, r.Object), as(styleBad, "not checked")
 		e.remark(styleNote, r.Unknown)
 	case r.Missing:
-		e.title, e.facts = newTitle("-", styleOld, r.Object), as(styleOld, "deleted since the last apply")
+		e.title, e.facts = o.newTitle(printers.MarkDelete, r.Object), as(styleOld, "deleted since the last apply")
 	default:
 		for _, c := range r.Changes() {
 			e.items = append(e.items, o.driftItem(r.Object, c))

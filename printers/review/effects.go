@@ -15,33 +15,33 @@ const (
 )
 
 // effectLines returns one line for each folded effect.
-func effectLines(list []plan.Effect) []styled {
+func (o layout) effectLines(list []plan.Effect) []styled {
 	styles := map[plan.Severity]style{plan.SeverityWarning: styleBad, plan.SeverityNotChecked: styleNote}
 	var out []styled
-	for _, l := range printers.FoldEffects(list) {
-		out = append(out, as(styles[l.Severity], l.Sign()+" "+l.Text))
+	for _, l := range printers.FoldEffects(list, o.Names) {
+		out = append(out, as(styles[l.Severity], l.Sign()+" "+o.Names.Shorten(l.Text)))
 	}
 	return out
 }
 
-func printEffects(p *printers.Printer, list []plan.Effect) {
+func (o layout) printEffects(p *printers.Printer, list []plan.Effect) {
 	if len(list) == 0 {
 		return
 	}
 	printLines(p, []styled{as(styleName, printers.EffectsTitle)})
-	for _, line := range effectLines(list) {
+	for _, line := range o.effectLines(list) {
 		printLines(p, append(blanks(gap), line...).wrap(p.Options.TerminalColumns(), effectIndent+gap))
 	}
 	p.Line()
 }
 
 // markdownEffects returns the block of a comment. It is never folded.
-func markdownEffects(list []plan.Effect) string {
+func (o layout) markdownEffects(list []plan.Effect) string {
 	if len(list) == 0 {
 		return ""
 	}
 	var body strings.Builder
-	lines := effectLines(list)
+	lines := o.effectLines(list)
 	for i, line := range lines {
 		if body.Len()+len(line.String()) > maxMarkdownEffectBytes {
 			fmt.Fprintf(&body, "  … and %d more lines (-o html shows them)\n", len(lines)-i)

@@ -80,7 +80,7 @@ func (o layout) describeObject(r report.Object) entry {
 			})
 		}
 	}
-	e.head(changes, o.Destroys)
+	o.head(&e, changes)
 	o.addPredecessor(&e)
 	e.advise()
 	return e
@@ -153,23 +153,22 @@ func (o layout) authors(all []compare.Author) string {
 	return strings.Join(parts, "; ")
 }
 
-func newTitle(symbol string, s style, r report.Object) styled {
-	return styled{{symbol, s}, {" " + printers.ShortTitle(r.Kind, r.Namespace, r.Name), styleName}}
+func (o layout) newTitle(m printers.Mark, r report.Object) styled {
+	return styled{markPiece(m), {" " + o.Names.Object(printers.NewRef(r.APIVersion, r.Kind, r.Namespace, r.Name)), styleName}}
 }
 
 // head sets the first line of an entry.
-func (e *entry) head(changes []report.Change, destroys bool) {
+func (o layout) head(e *entry, changes []report.Change) {
 	r := e.object
-	set := func(symbol string, s style, a attention, facts styled) {
-		e.title, e.attention, e.facts = newTitle(symbol, s, r), a, facts
-	}
+	e.title = o.newTitle(printers.MarkForOp(r.Op), r)
+	set := func(a attention, facts styled) { e.attention, e.facts = a, facts }
 	switch r.Op {
 	case plan.OpCreate:
-		if set("+", styleNew, attentionNew, unstyled(describeNew(r))); r.Missing {
+		if set(attentionNew, unstyled(describeNew(r))); r.Missing {
 			e.attention, e.facts = attentionDrift, as(styleDrift, printers.MissingNote)
 		}
 	case plan.OpUpdate:
-		set("~", styleUpdate, attentionChange, unstyled(wording.Count(len(changes), "change")))
+		set(attentionChange, unstyled(wording.Count(len(changes), "change")))
 		e.countDrift(" (%d drifted)")
 		if slices.ContainsFunc(changes, func(c report.Change) bool { return c.Difference.RestartsPods }) {
 			e.facts = append(e.facts, piece{Text: ", restarts Pods"})
@@ -178,25 +177,25 @@ func (e *entry) head(changes []report.Change, destroys bool) {
 			e.attention, e.facts = attentionDrift, append(e.facts, piece{", overwrites " + wording.Count(n, "conflict"), styleBad})
 		}
 	case plan.OpAdopt:
-		set("=", styleNote, attentionNew, unstyled("adopted, no value changes"))
+		set(attentionNew, unstyled("adopted, no value changes"))
 	case plan.OpReplace:
-		set("±", styleReplace, attentionLoss, as(styleReplace, "replaced: "+describeLoss(r)))
+		set(attentionLoss, as(styleReplace, "replaced: "+describeLoss(r)))
 	case plan.OpDelete:
-		if set("-", styleOld, attentionLoss, as(styleOld, "no longer in the files")); destroys {
+		if set(attentionLoss, as(styleOld, "no longer in the files")); o.Destroys {
 			e.facts = nil
 		}
 	case plan.OpRefuse, plan.OpBlocked:
-		if set("!", styleBad, attentionRefusal, as(styleBad, "refused")); conflicts(r) > 0 {
+		if set(attentionRefusal, as(styleBad, "refused")); conflicts(r) > 0 {
 			e.facts[0].Text += ": " + wording.Count(conflicts(r), "conflict")
 		}
 	case plan.OpError:
-		set("!", styleBad, attentionRefusal, as(styleBad, "failed"))
+		set(attentionRefusal, as(styleBad, "failed"))
 	case plan.OpExists:
-		set("?", styleNote, attentionNew, unstyled("missing: the run waits until it is created"))
+		set(attentionNew, unstyled("missing: the run waits until it is created"))
 	case plan.OpSkip:
-		set("=", styleNote, attentionChange, unstyled("differs, but is never updated"))
+		set(attentionChange, unstyled("differs, but is never updated"))
 	default:
-		set("=", styleNote, attentionChange, unstyled("unchanged"))
+		set(attentionChange, unstyled("unchanged"))
 	}
 	if r.Op != plan.OpUpdate {
 		e.countDrift(", %d drifted")

@@ -50,24 +50,25 @@ type pageEntry struct {
 
 // HTML prints a plan as one page that makes no requests. Every object has all its changes there,
 // and the lines of the text view.
-func HTML(r *report.Plan, o printers.Options) error {
+func HTML(r *report.Plan, options printers.Options) error {
 	t, err := template.New("page").Parse(pageTemplate)
 	if err != nil {
 		return err
 	}
+	o := newLayout(r, options)
 	o.Columns = printers.DefaultColumns
 	hash := sha256.Sum256([]byte(pageScript))
 	data := page{
-		Context: printers.CleanCell(r.Context), Closing: closing(r), Notes: documentNotes(r, o), Effects: effectLines(r.Effects),
+		Context: printers.CleanCell(r.Context), Closing: closing(r), Notes: o.documentNotes(r), Effects: o.effectLines(r.Effects),
 		Style: template.CSS(pageStyle), Script: template.JS(pageScript), ScriptHash: base64.StdEncoding.EncodeToString(hash[:]),
 	}
-	if data.Entries, err = (layout{o}).pageEntries(r); err != nil {
+	if data.Entries, err = o.pageEntries(r); err != nil {
 		return err
 	}
 	data.Ops = distinct(data.Entries, func(e pageEntry) string { return e.Op })
 	data.Kinds = distinct(data.Entries, func(e pageEntry) string { return e.Kind })
 	data.Namespaces = distinct(data.Entries, func(e pageEntry) string { return e.Namespace })
-	p := printers.NewPrinter(o)
+	p := printers.NewPrinter(options)
 	if err := t.Execute(p.Out, data); err != nil {
 		return fmt.Errorf("write output: %w", err)
 	}
@@ -85,7 +86,7 @@ func (o layout) pageEntries(r *report.Plan) ([]pageEntry, error) {
 	var out []pageEntry
 	for _, e := range urgentFirst(entries) {
 		r := e.object
-		shown := pageEntry{ID: anchor(r), Open: open[anchor(r)], Drift: e.drift > 0 || r.Missing, Title: e.title, Facts: e.facts, Lines: o.itemLines(e)}
+		shown := pageEntry{ID: anchor(r), Open: open[anchor(r)], Drift: e.drift > 0 || r.Missing, Title: e.title, Facts: e.facts, Lines: o.ownItemLines(e)}
 		if shown.ID != "" {
 			shown.Op, shown.Kind, shown.Namespace = printers.HeadingWord(r), printers.CleanCell(r.Kind), cmp.Or(printers.CleanCell(r.Namespace), "(cluster)")
 		}
@@ -95,7 +96,7 @@ func (o layout) pageEntries(r *report.Plan) ([]pageEntry, error) {
 		}
 		out = append(out, shown)
 	}
-	for _, s := range printers.GroupAdded(r.Added, printers.RemoveAddedInPlan) {
+	for _, s := range printers.GroupAdded(r.Added, printers.RemoveAddedInPlan, o.Names) {
 		out = append(out, pageEntry{Open: true, Drift: true, Title: as(styleDrift, s.Title), Lines: o.addedLines(s)})
 	}
 	return out, nil

@@ -2,108 +2,168 @@ package review
 
 import (
 	"fmt"
+	"math"
 	"slices"
-	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
 // Items are indented below their entry, and the lines of a value below their item.
 const (
-	itemIndent  = 4
-	valueIndent = 6
-	gap         = 2
+	itemIndent  = printers.DetailIndent
+	valueIndent = itemIndent + gap
+	gap         = printers.Gap
+	// maxColumn keeps values near their labels on a wide terminal.
+	maxColumn = 64
 )
 
 // layout lays out the entries of a review.
-type layout struct{ printers.Options }
-
-// beside puts two texts on one line. The second one starts at a column if it fits there.
-func (o layout) beside(left, right styled, column int) (line styled, fits bool) {
-	if right.width() == 0 {
-		return left, left.width() <= o.TerminalColumns()
-	}
-	room := o.TerminalColumns() - left.width() - right.width()
-	if pad := max(column-left.width(), gap); pad <= room {
-		return slices.Concat(left, blanks(pad), right), true
-	}
-	return slices.Concat(left, blanks(gap), right), room >= gap
+type layout struct {
+	printers.Options
+	// column is where facts and values start. See alignedFor.
+	column int
 }
 
-// stacked works like beside, but puts the second text below the first one if they don't fit.
-func (o layout) stacked(left, right styled, column, indent int) []styled {
-	if line, fits := o.beside(left, right, column); fits {
-		return []styled{line}
-	}
-	out := left.wrap(o.TerminalColumns(), indent)
-	if right.width() > 0 {
-		out = append(out, append(blanks(indent), right...).wrap(o.TerminalColumns(), indent)...)
-	}
-	return out
+func newLayout(r *report.Plan, o printers.Options) layout {
+	o.Names = o.Names.With(printers.ListRefs(r)...)
+	return layout{Options: o}
 }
 
-// headLines shows the name and the facts of an entry. A new object takes one line, but the subjects
-// of a binding aren't cut.
-func (o layout) headLines(e entry, column int) []styled {
-	if room := o.TerminalColumns() - e.title.width() - gap; e.showsMainFacts() && e.object.After["subjects"] == nil && room > wordContext {
+// row has the widths of the parts of a line.
+type row struct{ label, value, remark int }
+
+// measureRows counts the rows of each size.
+func (o layout) measureRows(entries []entry) map[row]int {
+	rows := map[row]int{}
+	for _, e := range entries {
+		facts := e.facts.width()
+		if e.hasCuttableFacts() {
+			facts = min(facts, wordContext)
+		}
+		rows[row{label: e.title.width(), value: facts}]++
+		for _, it := range e.items {
+			if it.label == "" {
+				continue
+			}
+			r := row{itemIndent + unstyled(it.label).width(), o.inlineValue(it).width(), styled{it.remark}.width()}
+			if r.value == 0 { // the remark takes the place of the value
+				r.value, r.remark = r.remark, 0
+			}
+			rows[r]++
+		}
+	}
+	return rows
+}
+
+// alignedFor returns a layout with one column for the facts and values of all entries. It takes the
+// column that needs the fewest additional lines.
+func (o layout) alignedFor(entries ...entry) layout {
+	rows, columns, fewest := o.measureRows(entries), o.TerminalColumns(), math.MaxInt
+	for column := valueIndent; column <= min(columns*2/3, maxColumn); column++ {
+		lines := 0
+		for r, n := range rows {
+			if r.value > 0 && (r.label+gap > column || column+r.value > columns) {
+				lines += 2 * n // a value outside the column is worse than a remark on its own line
+			}
+			if r.value > 0 && r.remark > 0 && column+r.value+gap+r.remark > columns {
+				lines += n
+			}
+		}
+		if lines < fewest {
+			o.column, fewest = column, lines
+		}
+	}
+	return o
+}
+
+// beside puts two texts on one line, the second one at a column or after a gap. If they don't fit,
+// the second text gets its own line.
+func (o layout) beside(left, right styled, column int) []styled {
+	columns, start := o.TerminalColumns(), max(column, left.width()+gap)
+	if right.width() > 0 && start+right.width() <= columns {
+		return []styled{slices.Concat(left, blanks(start-left.width()), right)}
+	}
+	return append(left.split(columns, valueIndent), o.below(right)...)
+}
+
+// below shows a text on its own line, in the column if it fits there.
+func (o layout) below(text styled) []styled {
+	if text.width() == 0 {
+		return nil
+	}
+	indent := valueIndent
+	if o.column+text.width() <= o.TerminalColumns() {
+		indent = o.column
+	}
+	return append(blanks(indent), text...).wrap(o.TerminalColumns(), valueIndent)
+}
+
+// hasCuttableFacts reports whether the entry is a new object, which takes one line. The subjects of
+// a binding aren't cut.
+func (e *entry) hasCuttableFacts() bool {
+	return e.showsMainFacts() && e.object.After["subjects"] == nil
+}
+
+// headLines shows the name and the facts of an entry.
+func (o layout) headLines(e entry) []styled {
+	if room := o.TerminalColumns() - max(e.title.width()+gap, o.column); e.hasCuttableFacts() && room >= wordContext {
 		e.facts = unstyled(printers.MiddleCut(e.facts.String(), room))
 	}
-	return o.stacked(e.title, e.facts, column, gap)
+	return o.beside(e.title, e.facts, o.column)
 }
 
 // itemLines shows the items of an entry.
 func (o layout) itemLines(e entry) []styled {
-	labels, column := shortLabels(e.items), 0
-	for _, label := range labels {
-		if end := itemIndent + unstyled(label).width() + gap; end <= o.TerminalColumns()/2+itemIndent {
-			column = max(column, end)
-		}
-	}
 	var out []styled
-	for i, it := range e.items {
+	for _, it := range e.items {
 		if it.label == "" {
+			it.remark.Text = o.Names.Shorten(it.remark.Text)
 			out = append(out, append(blanks(itemIndent), it.remark).wrap(o.TerminalColumns(), valueIndent)...)
 			continue
 		}
-		out = append(out, o.fieldLines(it, append(it.marker(), piece{Text: labels[i]}), column)...)
+		out = append(out, o.fieldLines(it, append(it.marker(), piece{Text: it.label}))...)
 	}
 	return out
 }
 
-// shortLabels replaces the container of a path by "…" if the path before has the same one.
-func shortLabels(items []item) []string {
-	labels, last := make([]string, len(items)), ""
-	for i, it := range items {
-		container, rest, found := strings.Cut(it.label, "].")
-		if labels[i] = it.label; found && container == last && strings.Contains(strings.ToLower(container), "containers[") {
-			labels[i] = "…" + rest
-		}
-		last = container
-	}
-	return labels
+// ownItemLines shows the items of an entry that stands alone.
+func (o layout) ownItemLines(e entry) []styled {
+	return o.alignedFor(entry{items: e.items}).itemLines(e)
 }
 
 // marker is the indentation of a field. Drift and conflicts have a symbol in it.
 func (it item) marker() styled {
 	switch it.remark.Style {
 	case styleDrift:
-		return as(styleDrift, "  * ")
+		return as(styleDrift, "  "+string(printers.MarkDrift)+" ")
 	case styleBad:
-		return as(styleBad, "  ! ")
+		return as(styleBad, "  "+string(printers.MarkProblem)+" ")
 	}
 	return blanks(itemIndent)
 }
 
-// fieldLines shows a change beside its path, below it, or as removed and added lines.
-func (o layout) fieldLines(it item, label styled, column int) []styled {
-	value, remark := it.brief, styled{it.remark}
-	if value == nil && !it.asLines {
-		value = formatInline(it.change, o.TerminalColumns()-valueIndent)
+// inlineValue returns the change of an item on one line, or nil.
+func (o layout) inlineValue(it item) styled {
+	if it.brief != nil || it.asLines {
+		return it.brief
 	}
-	if value != nil {
-		out := o.stacked(label, value, column, valueIndent)
+	return formatInline(it.change, o.TerminalColumns()-valueIndent)
+}
+
+// fieldLines shows a change beside its path, below it, or as removed and added lines.
+func (o layout) fieldLines(it item, label styled) []styled {
+	remark := styled{it.remark}
+	if value := o.inlineValue(it); value != nil {
+		out := o.beside(label, value, o.column)
+		if label.width()+gap > o.column {
+			out = append(label.split(o.TerminalColumns(), valueIndent), o.below(value)...)
+		}
+		if remark.width() == 0 {
+			return out
+		}
 		last := len(out) - 1
-		return append(out[:last], o.stacked(out[last], remark, 0, valueIndent)...)
+		return append(out[:last], o.beside(out[last], remark, 0)...)
 	}
 	var out []styled
 	for _, h := range formatHunks(it.change, o.TerminalColumns()-valueIndent-gap, o.Context) {
@@ -111,9 +171,9 @@ func (o layout) fieldLines(it item, label styled, column int) []styled {
 		if o.LineNumbers && isMultiline(it.change.Before) && it.change.After.OK {
 			head = slices.Concat(label, unstyled(fmt.Sprintf(", line %d", h.line)))
 		}
-		out = append(out, o.stacked(head, remark, 0, valueIndent)...)
+		out = append(out, o.beside(head, remark, o.column)...)
 		for _, line := range h.lines {
-			out = append(out, append(blanks(valueIndent), line...).wrap(o.TerminalColumns(), valueIndent+2*gap)...)
+			out = append(out, append(blanks(valueIndent), line...).split(o.TerminalColumns(), valueIndent+2*gap)...)
 		}
 	}
 	return out

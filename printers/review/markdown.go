@@ -38,33 +38,34 @@ type fold struct {
 
 // Markdown prints a plan as a comment for a pull request, with the most urgent objects first. Text
 // of users only appears in code blocks and in escaped HTML.
-func Markdown(r *report.Plan, o printers.Options) error {
+func Markdown(r *report.Plan, options printers.Options) error {
+	o := newLayout(r, options)
 	o.Columns = markdownColumns
 	head := "**" + closing(r).String() + "**\n\n"
 	if r.Context != "" {
 		head += "<p>Context: " + codeElement(printers.CleanCell(r.Context)) + "</p>\n\n"
 	}
-	head += markdownEffects(r.Effects)
+	head += o.markdownEffects(r.Effects)
 	var folds []fold
-	if notes := documentNotes(r, o); len(notes) > 0 {
+	if notes := o.documentNotes(r); len(notes) > 0 {
 		folds = append(folds, fold{summary: wording.Count(len(notes), "note"), lines: notes})
 	}
-	for _, s := range printers.GroupAdded(r.Added, printers.RemoveAddedInPlan) {
+	for _, s := range printers.GroupAdded(r.Added, printers.RemoveAddedInPlan, o.Names) {
 		f := fold{summary: "<b>" + s.Title + "</b>"}
-		for _, line := range (layout{o}).addedLines(s) {
+		for _, line := range o.addedLines(s) {
 			f.lines = append(f.lines, line.String())
 		}
 		folds = append(folds, f)
 	}
-	for _, e := range urgentFirst(share(layout{o}.entries(r))) {
-		f, err := layout{o}.newFold(e)
+	for _, e := range urgentFirst(share(o.entries(r))) {
+		f, err := o.newFold(e)
 		if err != nil {
 			return fmt.Errorf("print %s: %w", printers.ObjectTitle(e.object), err)
 		}
 		folds = append(folds, f)
 	}
 	unfoldIfSmall(folds)
-	p := printers.NewPrinter(o)
+	p := printers.NewPrinter(options)
 	p.Write(head + fitFolds(folds, mostMarkdown/max(o.Parts, 1)-markdownReserve-len(head)))
 	return p.Flush()
 }
@@ -78,7 +79,7 @@ func (o layout) newFold(e entry) (fold, error) {
 		isOther := func(it item) bool { return !isReason(it) }
 		e.items = append(slices.DeleteFunc(slices.Clone(e.items), isOther), slices.DeleteFunc(slices.Clone(e.items), isReason)...)
 	}
-	for _, line := range o.itemLines(e) {
+	for _, line := range o.ownItemLines(e) {
 		f.lines = append(f.lines, signedLine.ReplaceAllString(line.String(), "$2$1$3"))
 	}
 	if !e.showsMainFacts() {

@@ -29,7 +29,7 @@ func (o layout) addPredecessor(e *entry) {
 		}
 	}
 	if r.Op == plan.OpCreate && !r.Missing {
-		e.title, e.attention = newTitle("~", styleUpdate, r), attentionChange
+		e.title, e.attention = o.newTitle(printers.MarkUpdate, r), attentionChange
 		e.facts = unstyled(wording.Count(fieldsIn(e.items), "change") + ", new name (was " + name + ")")
 	}
 }

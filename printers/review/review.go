@@ -13,20 +13,50 @@ import (
 )
 
 // Review prints a plan for a reviewer: the changed fields of each object, changes of many objects
-// once, and a closing sentence. Drift, deletions and refusals come last, next to the question.
-func Review(r *report.Plan, o printers.Options) error {
+// once, and a closing sentence. Drift, deletions and refusals come last in their manifest.
+func Review(r *report.Plan, options printers.Options) error {
+	o := newLayout(r, options)
+	groups := groupByManifest(r, o.entries(r))
+	for i := range groups {
+		groups[i].entries = share(groups[i].entries)
+	}
 	// The entries already name the objects that the server didn't verify.
-	notes := slices.DeleteFunc(printers.NoteLines(r, o.ShowIgnored), func(line string) bool { return line == printers.UnverifiedLine(r) })
-	return printReview(r, share(layout{o}.entries(r)), notes, o)
+	notes := slices.DeleteFunc(o.Names.NoteLines(r, o.ShowIgnored), func(line string) bool { return line == printers.UnverifiedLine(r) })
+	return o.printReview(r, groups, notes)
 }
 
 // ReviewSummary is Review with one line for each object.
-func ReviewSummary(r *report.Plan, o printers.Options) error {
-	entries := layout{o}.entries(r)
+func ReviewSummary(r *report.Plan, options printers.Options) error {
+	o := newLayout(r, options)
+	entries := o.entries(r)
 	for i := range entries {
 		entries[i].items = nil
 	}
-	return printReview(r, entries, append(printers.RefusalLines(r), printers.NoteLines(r, o.ShowIgnored)...), o)
+	return o.printReview(r, groupByManifest(r, entries), append(printers.RefusalLines(r), o.Names.NoteLines(r, o.ShowIgnored)...))
+}
+
+// group has the entries of one manifest. Without a name, it has no heading.
+type group struct {
+	manifest string
+	entries  []entry
+	notes    []string
+}
+
+// groupByManifest keeps the order of the manifests, and omits those without entries. The only
+// manifest of a plan gets no heading.
+func groupByManifest(r *report.Plan, entries []entry) []group {
+	if !slices.ContainsFunc(r.Objects, func(o report.Object) bool { return o.Manifest != r.Objects[0].Manifest }) {
+		return []group{{entries: entries}}
+	}
+	var groups []group
+	for _, e := range entries {
+		i := slices.IndexFunc(groups, func(g group) bool { return g.manifest == e.object.Manifest })
+		if i < 0 {
+			i, groups = len(groups), append(groups, group{manifest: e.object.Manifest})
+		}
+		groups[i].entries = append(groups[i].entries, e)
+	}
+	return groups
 }
 
 // entries describes the objects that change, have failed, are waited for or take another's place.
@@ -47,49 +77,70 @@ func (o layout) entries(r *report.Plan) []entry {
 	return out
 }
 
-func printReview(r *report.Plan, entries []entry, notes []string, o printers.Options) error {
-	slices.SortStableFunc(entries, func(a, b entry) int { return cmp.Compare(a.attention, b.attention) })
-	p := printers.NewPrinter(o)
-	printEntries(p, entries)
-	if len(r.Added) > 0 {
-		p.Part()
-		PrintAdded(p, r.Added, printers.RemoveAddedInPlan)
-	}
+func (o layout) printReview(r *report.Plan, groups []group, notes []string) error {
+	p := printers.NewPrinter(o.Options)
+	o.printGroups(p, groups, printers.GroupAdded(r.Added, printers.RemoveAddedInPlan, o.Names))
 	p.Part()
-	for _, note := range notes {
-		for line := range strings.SplitSeq(note, "\n") {
-			printLines(p, as(styleNote, line).wrap(o.TerminalColumns(), gap))
-		}
-	}
+	o.printNotes(p, notes)
 	if len(notes) > 0 && len(r.Effects) > 0 {
 		p.Line()
 	}
-	printEffects(p, r.Effects)
+	o.printEffects(p, r.Effects)
 	printClosing(p, closing(r), r.Context)
 	return p.Flush()
 }
 
-func printEntries(p *printers.Printer, entries []entry) {
-	o, column := layout{p.Options}, 0
-	for _, e := range entries {
-		if end := e.title.width() + gap; end <= o.TerminalColumns()/2 {
-			column = max(column, end)
-		}
+// printGroups prints the entries and the fields added by hand, with all values in one column.
+func (o layout) printGroups(p *printers.Printer, groups []group, added []printers.AddedSection) {
+	all := o.addedEntries(added...)
+	for _, g := range groups {
+		all = append(all, g.entries...)
 	}
+	o = o.alignedFor(all...)
+	for _, g := range groups {
+		if g.manifest != "" {
+			p.Manifest(g.manifest)
+		}
+		o.printEntries(p, g.entries)
+		o.printNotes(p, g.notes)
+	}
+	for _, s := range added {
+		p.Part()
+		o.printAdded(p, s)
+	}
+}
+
+func (o layout) printEntries(p *printers.Printer, entries []entry) {
+	slices.SortStableFunc(entries, func(a, b entry) int { return cmp.Compare(a.attention, b.attention) })
 	for i, e := range entries {
 		if i > 0 && (e.attention != entries[i-1].attention || e.attention == attentionShared) {
 			p.Part()
 		}
-		printLines(p, o.headLines(e, column))
+		printLines(p, o.headLines(e))
 		printLines(p, o.itemLines(e))
 	}
 }
 
-func printClosing(p *printers.Printer, sentence styled, context string) {
-	if context != "" {
-		sentence = append(sentence, piece{Text: " Context: "}, piece{printers.CleanCell(context), styleName})
+func (o layout) printNotes(p *printers.Printer, notes []string) {
+	for _, note := range notes {
+		for line := range strings.SplitSeq(o.Names.Shorten(note), "\n") {
+			printLines(p, as(styleNote, line).wrap(o.TerminalColumns(), gap))
+		}
 	}
-	printLines(p, sentence.wrap(p.Options.TerminalColumns(), 0))
+}
+
+func printClosing(p *printers.Printer, sentence styled, context string) {
+	columns := p.Options.TerminalColumns()
+	lines := sentence.wrap(columns, 0)
+	if context != "" {
+		last, suffix := len(lines)-1, styled{{Text: "Context: "}, {printers.CleanCell(context), styleName}}
+		if joined := slices.Concat(lines[last], blanks(1), suffix); joined.width() <= columns {
+			lines[last] = joined
+		} else {
+			lines = append(lines, suffix.wrap(columns, 0)...)
+		}
+	}
+	printLines(p, lines)
 }
 
 // closing sums up a plan in one sentence. It contains no text of the user.
@@ -142,13 +193,13 @@ func urgentFirst(entries []entry) []entry {
 }
 
 // documentNotes returns all notes of a plan, also those that a terminal gets on stderr.
-func documentNotes(r *report.Plan, o printers.Options) []string {
+func (o layout) documentNotes(r *report.Plan) []string {
 	var out []string
 	for _, w := range r.Warnings {
-		out = append(out, "warning: "+printers.CleanParagraph(w, "    "))
+		out = append(out, "warning: "+printers.CleanParagraph(o.Names.Shorten(w), "    "))
 	}
 	for _, n := range r.Notes {
-		out = append(out, "note: "+printers.CleanParagraph(n, "    "))
+		out = append(out, "note: "+printers.CleanParagraph(o.Names.Shorten(n), "    "))
 	}
-	return append(out, printers.NoteLines(r, o.ShowIgnored)...)
+	return append(out, o.Names.NoteLines(r, o.ShowIgnored)...)
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"io"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -61,7 +62,8 @@ func TestReviewShowsValues(t *testing.T) {
 		"a hidden value":        {`"<-- value not shown (#1)"`, `"<-- value not shown (#2)"`, "changed (hidden)"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			assert.Contains(t, shownBy(t, Review, 80, updateOf("a", printertest.Body(t, "v: "+c.before)["v"], printertest.Body(t, "v: "+c.after)["v"])), c.want)
+			got := shownBy(t, Review, 80, updateOf("a", printertest.Body(t, "v: "+c.before)["v"], printertest.Body(t, "v: "+c.after)["v"]))
+			assert.Contains(t, regexp.MustCompile(`(\S) {2,}`).ReplaceAllString(got, "$1  "), c.want)
 		})
 	}
 }
@@ -74,7 +76,7 @@ func TestSharedChangesNeverHideDrift(t *testing.T) {
 	all[7].Differences = []plan.Difference{{Path: ".v", Verdict: plan.VerdictDrift}}
 	text := shownBy(t, Review, 120, all...)
 	assert.Contains(t, text, "The same change in 999 objects")
-	assert.Regexp(t, `shop/o7 +1 change \(1 drifted\)\n  \* v  1.0 → 2.0  drift: author unknown`, text)
+	assert.Regexp(t, `shop/o7 +1 change \(1 drifted\)\n  \* v +1.0 → 2.0  drift: author unknown`, text)
 	assert.Less(t, strings.Count(text, "\n"), 10)
 }
 
@@ -134,5 +136,49 @@ func TestWorkOfEveryViewGrowsLinearlyWithAList(t *testing.T) {
 			return testing.AllocsPerRun(1, func() { require.NoError(t, view(r, printers.DefaultOptions(io.Discard))) })
 		}
 		assert.Less(t, allocations(changedList(800)), 5*allocations(changedList(200)), name)
+	}
+}
+
+// twoManifests has long paths, kinds that share a name, and messages that name objects.
+func twoManifests(t *testing.T) *report.Plan {
+	t.Helper()
+	pod := func(tag, level string) map[string]any {
+		return printertest.Body(t, "spec: {template: {spec: {containers: [{name: web, image: 'web:"+tag+"', env: [{name: LOG, value: "+level+"}], "+
+			"readinessProbe: {httpGet: {httpHeaders: [{name: X-Forwarded-Proto, value: "+level+"}]}}}]}}}")
+	}
+	gateway := func(manifest, group string) report.Object {
+		return report.Object{Manifest: manifest, APIVersion: group + "/v1", Kind: "Gateway", Namespace: "shop", Name: "in", Op: plan.OpDelete}
+	}
+	settings := updateOf("settings", "30s", "30ms")
+	settings.Manifest = "platform"
+	r := &report.Plan{Context: "prod", Summary: report.Summary{Update: 2, Delete: 2}, Objects: []report.Object{
+		gateway("platform", "networking.istio.io"),
+		{Manifest: "unchanged", APIVersion: "v1", Kind: "Service", Namespace: "shop", Name: "db", Op: plan.OpNone},
+		{
+			Manifest: "shop", APIVersion: "apps/v1", Kind: "Deployment", Namespace: "shop", Name: "web", Op: plan.OpUpdate, Before: pod("1", "info"), After: pod("2", "debug"),
+			Notes: []string{"HorizontalPodAutoscaler.autoscaling shop/web sets the replicas: use kubectl describe hpa/web -n shop to see its events"},
+		},
+		settings,
+		gateway("shop", "gateway.networking.k8s.io"),
+	}}
+	affected := plan.EffectObject{Group: "networking.istio.io", Kind: "Gateway", Namespace: "shop", Name: "in"}
+	r.Effects = []plan.Effect{{Object: affected, Severity: plan.SeverityWarning, Message: affected.String() + " no longer reaches Deployment.apps shop/web"}}
+	return printertest.Restored(r)
+}
+
+func TestReviewGroupsByManifest(t *testing.T) {
+	printertest.GoldenOnTerminals(t, "manifests", func(o printers.Options) error { return Review(twoManifests(t), o) })
+	var out strings.Builder
+	require.NoError(t, ReviewSummary(twoManifests(t), printers.Options{Out: &out}))
+	assert.Regexp(t, `^Manifest platform\n~ ConfigMap .*\n\n- Gateway.*\n\nManifest shop\n~ Deployment `, out.String())
+}
+
+func TestMarksHaveTheColoursOfOtherScreens(t *testing.T) {
+	paint := printers.NewPalette(true)
+	for _, m := range []printers.Mark{
+		printers.MarkCreate, printers.MarkUpdate, printers.MarkReplace, printers.MarkDelete,
+		printers.MarkSame, printers.MarkDrift, printers.MarkProblem, printers.MarkUnknown,
+	} {
+		assert.Equal(t, paint.Mark(m), render(paint, styled{markPiece(m)}))
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
@@ -108,9 +107,9 @@ func (g sharing) entry(all []entry) entry {
 	if n := fieldsIn(g.items); n > 0 {
 		what = "The same " + strings.TrimPrefix(wording.Count(n, "change"), "1 ") + " in"
 	}
-	var objects []report.Object
+	var objects []entry
 	for _, i := range g.who {
-		objects = append(objects, all[i].object)
+		objects = append(objects, all[i])
 	}
 	facts := describeSharers(objects)
 	if len(g.restarted) > 0 {
@@ -121,10 +120,11 @@ func (g sharing) entry(all []entry) entry {
 }
 
 // describeSharers names a few objects, and counts the most frequent kinds of many.
-func describeSharers(objects []report.Object) string {
+func describeSharers(objects []entry) string {
 	names := map[string][]string{}
-	for _, o := range objects {
-		names[o.Kind] = append(names[o.Kind], strings.TrimPrefix(o.Namespace+"/"+o.Name, "/"))
+	for _, e := range objects {
+		kind, name, _ := strings.Cut(strings.TrimPrefix(e.title[1].Text, " "), " ")
+		names[kind] = append(names[kind], name)
 	}
 	kinds := slices.SortedFunc(maps.Keys(names), func(a, b string) int { return cmp.Or(len(names[b])-len(names[a]), cmp.Compare(a, b)) })
 	var parts []string

@@ -1,6 +1,7 @@
 package review
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/charmbracelet/x/ansi"
@@ -63,9 +64,17 @@ func (s styled) slice(from, to int) styled {
 	return out
 }
 
-// wrap breaks a line, after a blank or a punctuation mark if one is near. It drops no character.
-// All lines but the first are indented.
+// wrap breaks a sentence between words. All lines but the first are indented.
 func (s styled) wrap(columns, indent int) []styled {
+	var out []styled
+	for i, span := range printers.FindLines(s.String(), columns, indent) {
+		out = append(out, append(blanks(min(i, 1)*indent), s.slice(span.From, span.To)...))
+	}
+	return out
+}
+
+// split is wrap for a name or a value. It drops no blank, and no line is too long.
+func (s styled) split(columns, indent int) []styled {
 	var out []styled
 	text, lead := s.String(), 0
 	for at := 0; at < len(text) || out == nil; lead = indent {
@@ -75,6 +84,14 @@ func (s styled) wrap(columns, indent int) []styled {
 	}
 	return out
 }
+
+// markStyles has the style of each mark that has its own colour.
+var markStyles = map[printers.Mark]style{
+	printers.MarkCreate: styleNew, printers.MarkUpdate: styleUpdate, printers.MarkReplace: styleReplace,
+	printers.MarkDelete: styleOld, printers.MarkDrift: styleDrift, printers.MarkProblem: styleBad,
+}
+
+func markPiece(m printers.Mark) piece { return piece{string(m), cmp.Or(markStyles[m], styleNote)} }
 
 func styleColor(p printers.Palette, s style) *color.Color {
 	switch s {

@@ -49,7 +49,8 @@ func (e *Env) Prompt(ctx context.Context, text string) (string, error) {
 		return "", err
 	}
 	defer done()
-	fmt.Fprint(e.ErrOut, printers.Message(text))
+	question := strings.TrimRight(text, " ") // wrapping would drop the blank before the answer
+	fmt.Fprint(e.ErrOut, e.FitMessage(printers.Message(question)), text[len(question):])
 	return ReadAnswer(ctx, in)
 }
 

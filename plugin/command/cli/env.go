@@ -50,6 +50,8 @@ type Env struct {
 	live atomic.Pointer[overlay]
 	// secrets are the values from secret sources. It is nil without such values.
 	secrets atomic.Pointer[mask.Secrets]
+	// names knows the kinds of the run. It is nil before AddKinds.
+	names atomic.Pointer[printers.Names]
 	// unconfigured is set if no kubeconfig or flag names a server.
 	unconfigured atomic.Bool
 	// LostEvents is the first error from writing events to stdout.
@@ -207,7 +209,7 @@ func (e *Env) Note(format string, args ...any) {
 	if e.Environment != "" {
 		text = "[" + e.Environment + "] " + text
 	}
-	text = printers.Message(e.Scrub(text))
+	text = e.FitMessage(printers.Message(e.Scrub(text)))
 	p := e.process()
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -7,16 +7,45 @@ import (
 
 	"golang.org/x/term"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
 // PrintOptions returns the options for text on stdout.
 func (e *Env) PrintOptions() (printers.Options, error) {
-	p := printers.DefaultOptions(e.Out)
+	p := e.layoutOptions(e.Out)
 	var err error
 	p.Color, err = e.Colors(e.Out)
-	p.Now, p.Columns, p.Terminal = e.Clock.Now(), e.Columns(), IsTerminal(e.Out)
+	p.Now = e.Clock.Now()
 	return p, err
+}
+
+// ErrOptions returns the options for text without colours on stderr.
+func (e *Env) ErrOptions() printers.Options { return e.layoutOptions(e.ErrOut) }
+
+func (e *Env) layoutOptions(w io.Writer) printers.Options {
+	p := printers.DefaultOptions(w)
+	p.Columns, p.Terminal = e.columns(w), IsTerminal(w)
+	if names := e.process().names.Load(); names != nil {
+		p.Names = *names
+	}
+	return p
+}
+
+// AddKinds makes the kinds of the objects known to the spelling of all further output.
+func (e *Env) AddKinds(refs []object.Ref) {
+	p := e.process()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.names.Store(new(e.ErrOptions().Names.With(refs...)))
+}
+
+// FitMessage prepares an escaped and masked message for stderr. See printers.Options.Fit.
+func (e *Env) FitMessage(text string) string {
+	if !IsTerminal(e.ErrOut) {
+		return text
+	}
+	return e.ErrOptions().Fit(text, printers.Gap)
 }
 
 // Colors reports whether to use colours on a stream.
@@ -24,18 +53,22 @@ func (e *Env) Colors(w io.Writer) (bool, error) {
 	return printers.ColorEnabled(e.color, e.Getenv, IsTerminal(w))
 }
 
-// Columns returns $COLUMNS or the width of the terminal. It returns 0 if neither is known.
-func (e *Env) Columns() int {
+// Columns returns $COLUMNS or the width of the terminal on stdout. It returns 0 if neither is known.
+func (e *Env) Columns() int { return e.columns(e.Out) }
+
+func (e *Env) columns(w io.Writer) int {
 	if n, err := strconv.Atoi(e.Getenv("COLUMNS")); err == nil {
 		return n
 	}
-	width, _ := e.Size()
+	width, _ := measure(w)
 	return width
 }
 
 // Size returns the size of the terminal on stdout, or zeros.
-func (e *Env) Size() (width, height int) {
-	if f, ok := e.Out.(*os.File); ok {
+func (e *Env) Size() (width, height int) { return measure(e.Out) }
+
+func measure(w io.Writer) (width, height int) {
+	if f, ok := w.(*os.File); ok {
 		if width, height, err := term.GetSize(int(f.Fd())); err == nil {
 			return width, height
 		}
