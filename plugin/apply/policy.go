@@ -50,7 +50,7 @@ type Policy struct {
 	CollectLogs bool
 }
 
-// DefaultPolicy is the policy for manifests, see docs/concepts/diff.md. pruneProtected allows the
+// DefaultPolicy is the policy for manifests, see docs/concepts/ownership.md. pruneProtected allows the
 // deletion of Namespaces, CustomResourceDefinitions and volumes.
 func DefaultPolicy(pruneProtected bool) Policy {
 	return Policy{
