@@ -1,5 +1,5 @@
 #!/bin/sh
-# Shows the main job on a real control plane, step by step:
+# Tells the story of an application on a real control plane:
 #
 #	sh demo/demo.sh BIN
 #
@@ -29,59 +29,89 @@ fail() {
 	exit 1
 }
 
-# Use colours when the plugin would. It can't decide itself, since its output is written to a file
-# here.
-color=never bold='' plain=''
-if { [ -t 1 ] && [ -z "${NO_COLOR:-}" ]; } || [ "${CLICOLOR_FORCE:-0}" != 0 ]; then
-	color=always bold=$(printf '\033[1m') plain=$(printf '\033[0m')
+escape=$(printf '\033')
+bold='' plain='' pause=0 columns=100
+if [ -t 1 ]; then
+	pause=4 # seconds to read a screen
+	columns=$(stty size 2>/dev/null </dev/tty | awk '$2 > 0 { n = $2 } END { print n ? n : 100 }')
+	[ -n "${NO_COLOR:-}" ] || bold="${escape}[1m" plain="${escape}[0m"
+else
+	export TERM=dumb # no colours, and no redrawn lines
 fi
+export COLUMNS="$columns" TAZUNA_VIEW=changes TAZUNA_PAGER=cat
 
-# say TEXT: announces the next step.
+# on_terminal COMMAND: runs a line of shell on a pseudo terminal, so that the demo can check the
+# screens that a user sees. Without util-linux, only TAZUNA_VIEW selects them.
+on_terminal() {
+	if script --version 2>/dev/null </dev/null | grep -q util-linux; then
+		SHELL=/bin/sh script -qc "stty cols $columns rows 24; $1" /dev/null </dev/null
+	else
+		sh -c "$1" 2>&1
+	fi
+}
+
+# display prints a screen. In a log, it omits the steps that a terminal draws over.
+display() {
+	if [ -t 1 ]; then
+		cat
+	else
+		tr -d '\r' | sed -E '/^[0-9:]{8} (create|update|waiting|ready|saved) /d'
+	fi
+}
+
+# chapter TITLE: starts the next part of the story.
+chapter() {
+	sleep "$pause"
+	printf '\n\n%s# %s%s\n' "$bold" "$*" "$plain"
+}
+
+# say TEXT: tells what happens out of sight.
 say() {
-	printf '\n%s# %s%s\n' "$bold" "$*" "$plain"
+	printf '# %s\n' "$*"
 }
 
-# show prints the output of the last command, ending its last line.
-show() {
-	cat "$dir/output"
-	[ -z "$(tail -c 1 "$dir/output")" ] || echo
-}
-
-# run CODE COMMAND ARG...: shows a command and its output and checks its exit code.
-run() {
-	wanted=$1 code=0
-	shift
+prompt() {
 	printf '\n%s$ %s%s\n' "$bold" "$*" "$plain"
-	"$@" >"$dir/output" 2>&1 || code=$?
-	show
-	[ "$code" -eq "$wanted" ] || fail "exit code $code, wanted $wanted: $*"
 }
 
-# tazuna CODE ARG...: runs the plugin as a user does, through kubectl.
-tazuna() {
-	wanted=$1 code=0
-	shift
-	printf '\n%s$ kubectl tazuna %s%s\n' "$bold" "$*" "$plain"
-	kubectl tazuna "$@" --color="$color" >"$dir/output" 2>&1 || code=$?
-	show
-	[ "$code" -eq "$wanted" ] || fail "exit code $code, wanted $wanted: kubectl tazuna $*"
-	# No value of a Secret in this demo may appear in the output.
+# run CODE COMMAND: shows a command and its output, and checks its exit code.
+run() {
+	prompt "$2"
+	rm -f "$dir/code"
+	on_terminal "$2 </dev/null; echo \$? >'$dir/code'" | tee "$dir/output" | display
+	code=$(cat "$dir/code")
+	[ "$code" -eq "$1" ] || fail "exit code $code, wanted $1: $2"
 	! grep -q "$secrets" "$dir/output" || fail "the value of a Secret was shown"
 }
 secrets='correct-horse\|battery-staple\|Y29ycmVjdC1ob3JzZQ\|YmF0dGVyeS1zdGFwbGU'
 
-# shown PATTERN: checks that the last command printed the pattern. hidden PATTERN: checks that it
-# didn't.
+# shown PATTERN...: checks that the last command printed each pattern. Lines may break anywhere
+# between words.
 shown() {
-	grep -q -- "$1" "$dir/output" || fail "not in the output: $1"
-}
-hidden() {
-	! grep -q -- "$1" "$dir/output" || fail "in the output: $1"
+	for pattern; do
+		sed "s/$escape\[[0-9;]*m//g" "$dir/output" | tr -s ' \r\n' '   ' | grep -q -- "$pattern" ||
+			fail "not in the output: $pattern"
+	done
 }
 
-# change FILE FROM TO: an edit of one line, shown as a command.
-change() {
-	printf '\n%s$ sed -i "s/%s/%s/" %s%s\n' "$bold" "$2" "$3" "$1" "$plain"
+# await PATTERN COMMAND ARG...: repeats a command silently until its output has the pattern.
+await() {
+	pattern=$1 deadline=$(($(date +%s) + 180))
+	shift
+	until "$@" >"$dir/output" 2>&1 && grep -q -- "$pattern" "$dir/output"; do
+		[ "$(date +%s)" -lt "$deadline" ] || fail "waited three minutes for \"$pattern\" from $*: $(cat "$dir/output")"
+		sleep 0.5
+	done
+}
+
+# await_web STATE: waits until web has no other Pods than these: "IMAGE-TAG DESIRED ALL READY".
+await_web() {
+	await "web:$1\$" kubectl -n shop get deployment/web \
+		-o 'jsonpath={..image} {.spec.replicas} {.status.replicas} {.status.readyReplicas}'
+}
+
+# edit FILE FROM TO
+edit() {
 	sed "s/$2/$3/" "$1" >"$dir/edited"
 	! cmp -s "$1" "$dir/edited" || fail "nothing to change in $1"
 	cat "$dir/edited" >"$1"
@@ -90,97 +120,95 @@ change() {
 # The demo changes its files, so it works on a copy.
 cp -R "$here" "$dir/demo"
 cd "$dir/demo"
-export PATH="$bin:$PATH" HOME="$dir/home"
+export PATH="$bin:$PATH" HOME="$dir/home" XDG_CACHE_HOME="$dir/cache" XDG_RUNTIME_DIR="$dir"
 mkdir "$HOME"
 
-say "A real Kubernetes: etcd, kube-apiserver, controllers, scheduler, stand-in nodes"
-"$bin/controlplane" start --dir "$dir/cp" --timeout 5m >"$dir/output"
+say "Starting a real Kubernetes. Only its containers are simulated."
+"$bin/controlplane" start --dir "$dir/cp" --timeout 5m >"$dir/output" 2>"$dir/log" || fail "$(cat "$dir/log")"
 KUBECONFIG=$(tail -n 1 "$dir/output")
 export KUBECONFIG
-run 0 kubectl get nodes
-tazuna 0 version
 
-say "Two manifests: plain YAML with a custom resource and its definition, and a kustomization"
-run 0 cat tazuna.yaml
-tazuna 0 check
+chapter "1. Apply"
+say "The tazuna.yaml lists two manifests: plain YAML and a kustomization."
+run 0 'kubectl tazuna apply --yes --message "first release"'
+shown 'Deployment shop/web' '8 created'
 
-say "On an empty cluster everything is new"
-tazuna 1 plan
-shown '8 create'
+chapter "2. A risky change"
+say "You change a password, and mistype the selector of the Service."
+edit shop/login.yaml 'correct-horse' 'battery-staple'
+edit shop/web.yaml '^    app: web$' '    app: wbe'
+run 1 'kubectl tazuna diff'
+shown 'password' 'Service shop/web loses all 2 ready Pods'
+say "Nothing was written. You undo both edits."
+cp "$here"/shop/*.yaml shop
 
-say "apply shows the full diff, writes the objects in the right order, and waits until they are ready."
-say "The values of the Secret are not shown"
-tazuna 0 apply --yes
-shown 'create secret/login'
-shown 'password: <-- value not shown'
-run 0 kubectl -n shop get deployment/web service/web backup/orders
-tazuna 0 apply --yes
-shown 'Nothing to do'
+chapter "3. A hand edit"
+run 0 'kubectl -n shop scale deployment/web --replicas=5'
+run 0 'kubectl -n shop set env deployment/web DEBUG=1'
+await_web '1.4.2 5 5 5'
+run 1 'kubectl tazuna diff'
+shown '5 → 2 .*drift.*scale' 'DEBUG'
+sleep "$pause"
+run 0 'kubectl tazuna apply --yes --remove-added --message "undo a hand edit"'
+await_web '1.4.2 2 2 2'
 
-say "The applied objects are recorded in the cluster"
-tazuna 0 state list
-shown 'shop'
-
-say "After an edit of the files, the diff shows only that edit"
-change shop/web.yaml 'web:1.4.2' 'web:1.5.0'
-change shop/login.yaml 'correct-horse' 'battery-staple'
-change platform/backups.yaml 'keep: 7' 'keep: 14'
-tazuna 1 diff
-shown 'image: registry.example.com/shop/web:1.5.0'
-shown 'keep: 14'
-hidden 'replicas'
-
-say "Meanwhile another user changes two applied fields, and adds two fields"
-run 0 kubectl -n shop scale deployment/web --replicas=5
-run 0 kubectl -n shop patch networkpolicy/closed --type=merge -p '{"spec":{"ingress":[{}]}}'
-run 0 kubectl -n shop set env deployment/web DEBUG=1
-run 0 kubectl -n shop annotate service/web example.com/owner=ops
-run 0 kubectl -n shop rollout status deployment/web
-
-say "The diff compares the files, the last apply and the live objects. It names who changed and added fields"
-tazuna 1 diff
-shown 'replicas: 5 .*drift: changed by kubectl (scale)'
-shown 'drift: changed by kubectl-patch'
-shown 'DEBUG.*kubectl-set'
-shown 'example.com/owner.*kubectl-annotate'
-
-say "apply writes the edit and reverts the drift. The added fields stay"
-tazuna 0 apply --yes
-run 0 kubectl -n shop get deployment/web -o 'jsonpath={.spec.replicas}{" "}{..image}{" "}{..env}'
-shown '^2 registry.example.com/shop/web:1.5.0 .*DEBUG'
-tazuna 0 diff
-
-say "They are only removed on request"
-tazuna 0 apply --yes --remove-added
-run 0 kubectl -n shop get deployment/web -o 'jsonpath={.spec.template.spec}'
-hidden 'DEBUG'
-
-say "If another manager owns a field with a different value, apply refuses to overwrite it"
-cat >theirs.yaml <<'EOF'
-apiVersion: v1
-kind: ConfigMap
-metadata: {name: settings, namespace: shop}
-data: {theme: dark}
+chapter "4. A bad release"
+say "Version 1.5.0 crashes. Two annotations simulate that."
+edit shop/web.yaml 'web:1.4.2' 'web:1.5.0'
+cat >>shop/kustomization.yaml <<'EOF'
+patches:
+  - target: {kind: Deployment}
+    patch: |
+      - op: add
+        path: /spec/template/metadata/annotations
+        value:
+          standin.tazuna.dev/fail: "2"
+          standin.tazuna.dev/log: "panic: no such table: carts"
 EOF
-run 0 kubectl apply --server-side --field-manager=theme-operator -f theirs.yaml
-change shop/kustomization.yaml 'greeting=hello' 'theme=light'
-tazuna 3 apply --yes
-shown '@@ refuse configmap/settings'
-shown 'theme-operator'
-run 0 kubectl -n shop get configmap/settings -o 'jsonpath={.data}'
-shown '"theme":"dark"'
-change shop/kustomization.yaml 'theme=light' 'greeting=hello'
+run 1 'kubectl tazuna apply --yes --timeout 15s --message "release 1.5.0"'
+shown 'rollback --manifest shop'
 
-say "A wrong context is refused before any request"
-run 0 kubectl config rename-context controlplane production
-tazuna 3 apply --yes
-shown 'context_matches'
-run 0 kubectl config rename-context production controlplane
+chapter "5. History"
+say "A colleague has no files. The cluster knows what is broken, and who applied it."
+cd "$HOME"
+run 0 'kubectl tazuna status'
+shown 'Deployment.*shop/web'
+run 0 'kubectl tazuna history --manifest shop'
+shown 'failed.*release 1.5.0' 'done.*first release'
 
-say "Now the files, the record and the cluster match"
-tazuna 0 diff
-tazuna 0 state diff
+chapter "6. Rollback"
+run 0 'kubectl tazuna rollback --manifest shop --yes'
+shown '1.5.0 → .*1.4.2'
+await_web '1.4.2 2 2 2'
 
-. ./packages.sh
+chapter "7. A package"
+say "A package is an application that a controller installs and keeps running."
+run 0 'kubectl tazuna packages init blog'
+prompt "kubectl tazuna packages controller &"
+kubectl tazuna packages controller >"$dir/controller.log" 2>&1 &
+controller=$!
+cat >blog.yaml <<EOF
+apiVersion: deckhouse.io/v1alpha1
+kind: PackageRepository
+metadata: {name: local}
+spec: {registry: {repo: "$HOME/blog"}}
+---
+apiVersion: deckhouse.io/v1alpha1
+kind: Application
+metadata: {name: news, namespace: shop}
+spec: {packageRepositoryName: local, packageName: blog, packageVersion: dev}
+EOF
+await '^No resources' kubectl get applications,packagerepositories -A
+echo
+say "blog.yaml asks for the instance news of that package."
+run 0 'kubectl apply -f blog.yaml'
+await '^Ready$' kubectl -n shop get application/news -o 'jsonpath={.status.summary.state}'
+run 0 'kubectl tazuna packages list -n shop'
+shown 'news.*Ready'
+run 0 'kubectl -n shop get deployments'
+shown 'd8a-news-server 2/2' 'web 2/2'
+kill -INT "$controller"
+wait "$controller" || fail "the controller ended with an error: $(tail -n 3 "$dir/controller.log")"
+controller=
 
-say "Done. The control plane is stopped and its data is removed"
+chapter "Done. To try it on your own cluster, read docs/quick-start.md."
