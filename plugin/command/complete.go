@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -22,7 +23,7 @@ import (
 const completionTime = 2 * time.Second
 
 // completer completes the values of flags and arguments. It reads the kubeconfig and a
-// tazuna.yaml. It only asks a cluster for namespaces and the names of records. If it
+// tazuna.yaml. It only asks a cluster for namespaces, kinds and records, and builds nothing. If it
 // can't find values, it returns none, without an error. The command itself reports the
 // error when it runs.
 type completer struct{ env *cli.Env }
@@ -33,12 +34,16 @@ func addCompletions(root *cobra.Command, env *cli.Env) {
 	flags := map[string]cobra.CompletionFunc{
 		"context": c.contexts, "namespace": c.namespaces,
 		"manifest": c.manifests, "tags": c.tags, "environment": c.environments, "against-environment": c.environments,
-		environmentsFlag: c.environments,
+		environmentsFlag: c.environmentsOrAll, "kind": c.kinds, "name": c.names,
+		"revision": c.revisions, "against-revision": c.revisions, "to": c.revisions,
 	}
 	for flag, words := range map[string][]cobra.Completion{
 		"color":    {"auto", "always", "never"},
 		"profile":  cli.ProfileKinds,
 		failOnFlag: failOnWords(),
+		"dry-run":  {"none", "client", "server"},
+		"from":     {"kapp", "helm", "applyset", "kubectl"},
+		"only":     {"create", "update", "adopt", "replace", "delete", "refuse", "blocked", "error"},
 		"pager":    {"auto", "never"},
 		"progress": {progressAuto, "table", "lines", "none"},
 		"validate": {"strict", "warn", "ignore"},
@@ -54,12 +59,17 @@ func addCompletions(root *cobra.Command, env *cli.Env) {
 // themselves.
 func (c completer) register(cmd *cobra.Command, flags map[string]cobra.CompletionFunc) {
 	for name, complete := range flags {
-		if cmd.Flags().Lookup(name) != nil || cmd.PersistentFlags().Lookup(name) != nil {
-			_ = cmd.RegisterFlagCompletionFunc(name, withTimeLimit(complete)) // only fails if the command defines its own
+		f := cmp.Or(cmd.Flags().Lookup(name), cmd.PersistentFlags().Lookup(name))
+		if f == nil || f.Value.Type() == "bool" || name == "name" && cmd.Flag("kind") == nil { // packages has another --name
+			continue
 		}
+		if f.Value.Type() == "stringSlice" {
+			complete = afterLastComma(complete)
+		}
+		_ = cmd.RegisterFlagCompletionFunc(name, withTimeLimit(complete)) // only fails if the command defines its own
 	}
-	if strings.Contains(cmd.Use, " MANIFEST") && cmd.ValidArgsFunction == nil {
-		cmd.ValidArgsFunction = c.firstRecord
+	if cmd.ValidArgsFunction == nil && (strings.Contains(cmd.Use, manifestArg) || strings.Contains(cmd.Use, objectArg)) {
+		cmd.ValidArgsFunction = c.arguments
 	}
 	if cmd.ValidArgsFunction != nil {
 		cmd.ValidArgsFunction = withTimeLimit(cmd.ValidArgsFunction)
@@ -81,13 +91,42 @@ func withTimeLimit(complete cobra.CompletionFunc) cobra.CompletionFunc {
 	}
 }
 
-// firstRecord completes the first argument of commands that expect the name of a
-// record.
-func (c completer) firstRecord(cmd *cobra.Command, args []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
-	if len(args) > 0 {
-		return nil, cobra.ShellCompDirectiveNoFileComp
+// afterLastComma completes the last value of a list.
+func afterLastComma(complete cobra.CompletionFunc) cobra.CompletionFunc {
+	return func(cmd *cobra.Command, args []string, word string) ([]cobra.Completion, cobra.ShellCompDirective) {
+		before := word[:strings.LastIndex(word, ",")+1]
+		values, directive := complete(cmd, args, word[len(before):])
+		var lists []cobra.Completion
+		for _, value := range values {
+			if name, _, _ := strings.Cut(value, "\t"); !slices.Contains(strings.Split(before, ","), name) {
+				lists = append(lists, before+value)
+			}
+		}
+		return lists, directive
 	}
-	return c.records(cmd.Context()), cobra.ShellCompDirectiveNoFileComp
+}
+
+// These words in the usage line of a command stand for arguments that complete.
+const (
+	manifestArg = "MANIFEST"
+	objectArg   = "KIND/NAME"
+)
+
+// arguments completes the next argument by its word in the usage line.
+func (c completer) arguments(cmd *cobra.Command, args []string, word string) ([]cobra.Completion, cobra.ShellCompDirective) {
+	usage := strings.Fields(strings.NewReplacer("[", "", "]", "").Replace(cmd.Use))[1:]
+	next, repeats := strings.CutSuffix(usage[min(len(args), len(usage)-1)], "...")
+	var values []cobra.Completion
+	switch {
+	case len(args) >= len(usage) && !repeats:
+	case next == manifestArg:
+		values = c.records(cmd.Context())
+	case next == objectArg && usage[0] == manifestArg:
+		values = c.objects(cmd, run.Source{Manifests: args[:1]}, word)
+	case next == objectArg:
+		values = c.objects(cmd, c.source(cmd), word)
+	}
+	return slices.DeleteFunc(values, func(value string) bool { return slices.Contains(args, value) }), cobra.ShellCompDirectiveNoFileComp
 }
 
 func (c completer) contexts(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {
@@ -142,6 +181,14 @@ func (c completer) tags(cmd *cobra.Command, _ []string, _ string) ([]cobra.Compl
 func (c completer) environments(cmd *cobra.Command, _ []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
 	all, _ := declaredEnvironments(cmd) // empty after an error
 	return config.Names(all), cobra.ShellCompDirectiveNoFileComp
+}
+
+func (c completer) environmentsOrAll(cmd *cobra.Command, args []string, word string) ([]cobra.Completion, cobra.ShellCompDirective) {
+	names, directive := c.environments(cmd, args, word)
+	if len(names) > 0 && !slices.Contains(names, allEnvironments) {
+		names = append(names, allEnvironments)
+	}
+	return names, directive
 }
 
 // file returns the tazuna.yaml for the current command line. It returns nil if the file

@@ -55,7 +55,10 @@ func TestCompletionSuggestsValues(t *testing.T) {
 		"manifests of an environment":   {"plan -e prod --manifest ", []string{"cni\tthe network", "shop"}},
 		"records without a cluster":     {"state show --kubeconfig none ", nil},
 		"no suggestion after the name of a record": {"state unlock web ", nil},
-		"views": {"diff --view ", []string{"changes", "text", "fields", "server"}},
+		"several environments":                     {"status --environments ", []string{"prod", "all"}},
+		"the next value of a list":                 {"apply -t base,", []string{"base,apps\tshop"}},
+		"objects without a cluster":                {"status --kubeconfig none ", nil},
+		"views":                                    {"diff --view ", []string{"changes", "text", "fields", "server"}},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

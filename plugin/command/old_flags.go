@@ -120,6 +120,3 @@ func oldVerbosity(env *cli.Env, level string) int {
 	}
 	return env.Verbosity
 }
-
-// isOldFlag reports whether a flag is hidden in all commands.
-func isOldFlag(name string) bool { return name == oldLogLevel }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/packages"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/manual"
 
 	_ "k8s.io/client-go/plugin/pkg/client/auth" // every kubeconfig that works with kubectl works here
 
@@ -19,7 +20,9 @@ func NewRoot(env *cli.Env) *cobra.Command {
 		Short: "Diff, apply and track sets of manifests",
 		Long: `Shows how a set of manifests would change a cluster, and what others changed
 since the last apply. Applies exactly that diff, and records the installed
-objects in the cluster.`,
+objects in the cluster.
+
+Manual: ` + manual.Start,
 		Annotations:   map[string]string{cobra.CommandDisplayNameAnnotation: env.Name},
 		SilenceErrors: true,
 		SilenceUsage:  true,
@@ -32,7 +35,7 @@ objects in the cluster.`,
 	env.AddFlags(root)
 	addOldFlags(root, env)
 	addViewVariable(root, env)
-	hideGlobalFlags(root, env)
+	setHelp(root, env)
 	root.AddCommand(
 		newDiff(env), newPlan(env), newApply(env), newRollback(env), newDestroy(env), newStatus(env), newLogs(env), newHistory(env), newBuild(env), newCheck(env), newChart(env), newInit(env), newTags(env), newSecretToGenesisSecret(env),
 		newState(env), newConfig(env), newVersion(env), newOptions(env),

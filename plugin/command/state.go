@@ -24,7 +24,7 @@ func newState(env *cli.Env) *cobra.Command {
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(
-		newStateList(env), newStateDiff(env), newStateDrift(env), newStateSync(env), newStateShow(env), newStateForget(env),
+		newStateList(env), newStateDiff(env), newStateDrift(env), newStateSync(env), newStateShow(env), newStateWhich(env), newStateForget(env),
 		newStateAdopt(env), newStateRename(env), newStateRebuild(env), newStateMigrate(env), newStateUnlock(env),
 	)
 	return cmd

@@ -3,15 +3,20 @@ package command
 import (
 	"bytes"
 	"io"
+	"slices"
 	"strings"
 	"testing"
+	"unicode/utf8"
 
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 	"k8s.io/utils/clock"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/manual"
 )
 
 // output runs a command that needs no cluster and returns its output.
@@ -39,4 +44,73 @@ func TestHelpOmitsGlobalFlags(t *testing.T) {
 		assert.Contains(t, all, flag)
 	}
 	assert.Contains(t, output(t, "__complete", "diff", "--kube"), "--kubeconfig", "completion still offers global flags")
+}
+
+// visitCommands visits every command with the words that select it.
+func visitCommands(cmd *cobra.Command, words []string, visit func(*cobra.Command, []string)) {
+	visit(cmd, words)
+	for _, sub := range cmd.Commands() {
+		if sub.IsAvailableCommand() {
+			visitCommands(sub, append(slices.Clip(words), sub.Name()), visit)
+		}
+	}
+}
+
+func TestEveryFlagOfALargeCommandHasAGroup(t *testing.T) {
+	visitCommands(commandTree(), nil, func(cmd *cobra.Command, _ []string) {
+		var grouped []*pflag.Flag
+		for _, group := range GroupFlags(cmd) {
+			grouped = append(grouped, group.Flags...)
+			assert.NotEqual(t, otherFlagsTitle, group.Title, "%s: add --%s to flagOrder", cmd.CommandPath(), group.Flags[0].Name)
+		}
+		assert.ElementsMatch(t, ListVisibleFlags(cmd.LocalNonPersistentFlags()), grouped, cmd.CommandPath())
+	})
+}
+
+func TestHelpGroupsFlags(t *testing.T) {
+	assert.Regexp(t, `(?s)\nCommon flags:\n  -f, --filename .*--yes .*\nInput:\n.*--set .*\nSelection:\n.*--kind .*`+
+		`\nDeletion:\n.*--max-prune .*\nWaiting:\n +--wait .*\nOutput:\n.*--view `, output(t, "apply", "--help"))
+	assert.Regexp(t, `(?s)\nController:\n +--image `, output(t, "packages", "install", "--help"))
+	assert.Contains(t, output(t, "state", "forget", "--help"), "\nFlags:\n")
+}
+
+func TestHelpFitsTheTerminal(t *testing.T) {
+	var out bytes.Buffer
+	root := NewRoot(&cli.Env{
+		Name: "kubectl tazuna", IOStreams: genericiooptions.IOStreams{Out: &out, ErrOut: io.Discard},
+		Getenv: func(name string) string { return map[string]string{"COLUMNS": "80"}[name] },
+	})
+	visitCommands(root, nil, func(cmd *cobra.Command, words []string) {
+		out.Reset()
+		require.NoError(t, cmd.Help())
+		assert.Contains(t, out.String(), strings.Join(append([]string{"Usage:\n  kubectl tazuna"}, words...), " "))
+		for line := range strings.SplitSeq(out.String(), "\n") {
+			if !strings.Contains(line, "://") && !strings.HasPrefix(line, "\t") { // cobra indents its commands with tabs
+				assert.LessOrEqual(t, utf8.RuneCountInString(line), 80, "%v: %s", words, line)
+			}
+		}
+	})
+}
+
+func TestHelpFillsOnlyParagraphs(t *testing.T) {
+	page := &helpPage{columns: 12}
+	page.addText("one\ntwo three four\n  a\n  b\nfive\nRules: c\n\nsix")
+	assert.Equal(t, []string{"one two\nthree four\n  a\n  b\nfive\nRules: c\n\nsix"}, page.sections)
+}
+
+func TestHelpOfEveryViewNamesItsVariable(t *testing.T) {
+	visitCommands(commandTree(), nil, func(cmd *cobra.Command, _ []string) {
+		if f := cmd.Flag("view"); f != nil {
+			assert.Contains(t, f.Usage, viewVariable, cmd.CommandPath())
+		}
+	})
+}
+
+func TestBreakCommandKeepsArgumentsWhole(t *testing.T) {
+	assert.Equal(t, []string{`  apply --yes \`, `      -f a.yaml \`, `      --message 'a b c d e' \`, `      [-k DIR]`},
+		breakCommand(`  apply --yes -f a.yaml --message 'a b c d e' [-k DIR]`, 20, ` \`))
+}
+
+func TestRootHelpLinksToTheManual(t *testing.T) {
+	assert.Contains(t, output(t, "--help"), manual.Start)
 }

@@ -180,15 +180,3 @@ func requestTimeout(env *cli.Env, otherwise time.Duration) time.Duration {
 	}
 	return otherwise
 }
-
-func newOptions(env *cli.Env) *cobra.Command {
-	return &cobra.Command{
-		Use:   "options",
-		Short: "List the flags that every command accepts",
-		Args:  noArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			_, err := fmt.Fprintf(env.Out, "These flags can be passed to any command:\n\n%s", cmd.InheritedFlags().FlagUsages())
-			return err
-		},
-	}
-}

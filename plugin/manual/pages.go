@@ -1,9 +1,13 @@
 package manual
 
-const base = "https://github.com/kubectl-tazuna/kubectl-tazuna/blob/main/docs/"
+const (
+	repository = "https://github.com/kubectl-tazuna/kubectl-tazuna/blob/main/"
+	base       = repository + "docs/"
+)
 
 // Pages of the manual. test/house checks that each page and heading exists.
 const (
+	Start            = repository + "README.md"
 	BackToHelm       = base + "guides/adopt-and-leave.md#back-to-helm"
 	RBAC             = base + "reference/rbac.md"
 	WritePackages    = base + "packages/write.md"

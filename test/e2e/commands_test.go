@@ -34,6 +34,7 @@ func commands() map[string]func(*testscript.TestScript, bool, []string) {
 		"package":          cmdPackage,
 		"deckhouse":        cmdDeckhouse,
 		"role":             cmdRole,
+		"k9s":              cmdK9s,
 		"registry":         cmdRegistry,
 		"chart-repository": cmdChartRepository,
 		"serve":            cmdServe,

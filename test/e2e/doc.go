@@ -52,6 +52,8 @@
 //	package NAME              copy test/testdata/packages/NAME and build its batch binary
 //	deckhouse                 copy test/testdata/deckhouse, programs that answer like Deckhouse
 //	role NAME USER            write docs/rbac/NAME.yaml for this user to NAME.yaml
+//	k9s KEY RESOURCE GROUP NAMESPACE NAME
+//	                          run the plugin of docs/k9s/plugins.yaml for a key and an object
 //	registry [secure]         start an OCI registry for this script at $REGISTRY; with secure, it
 //	                          has TLS (ca.pem) and only accepts robot with c0rrect-horse
 //	chart-repository DIR      serve the charts in DIR from a chart repository at $CHARTS

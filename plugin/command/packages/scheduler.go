@@ -53,7 +53,7 @@ modules: whether each may run, its unmet requirement, and its dependencies.
 --bundle needs no controller or cluster. It checks the package's requirements against
 --kube-version, --platform-version and the modules of --module and --graph.
 --graph also works without a package. Its file is a YAML list of modules:
-[{name: ingress, version: v1.2.0, needs: [certificates]}]
+  [{name: ingress, version: v1.2.0, needs: [certificates]}]
 Modules in a dependency cycle are refused. The other modules are still used.
 
 NAME is ` + nameUsage + `.`,

@@ -46,7 +46,7 @@ func pages(root *cobra.Command) map[string]string {
 			fmt.Fprintf(&index, "| [%s](%s) | %s |\n", c.CommandPath(), fileName(c), cell(c.Short))
 		}
 	})
-	fmt.Fprintf(&index, "\n## Flags of every command\n\n%s", flagTable(root.PersistentFlags()))
+	fmt.Fprintf(&index, "\n## Flags of every command\n\n%s", flagTable(command.ListVisibleFlags(root.PersistentFlags())))
 	out[indexName] = index.String()
 	delete(out, fileName(root))
 	return out
@@ -84,8 +84,8 @@ func page(c *cobra.Command) string {
 		fmt.Fprintf(&b, "\nAlso: `%s`.\n", strings.Join(c.Aliases, "`, `"))
 	}
 	subcommands(&b, c)
-	if table := flagTable(c.NonInheritedFlags()); table != "" {
-		fmt.Fprintf(&b, "\n## Flags\n\n%s", table)
+	for _, group := range command.GroupFlags(c) {
+		fmt.Fprintf(&b, "\n## %s\n\n%s", group.Title, flagTable(group.Flags))
 	}
 	fmt.Fprintf(&b, "\nThe flags of every command are in the [list of commands](%s#flags-of-every-command).\n", indexName)
 	return b.String()
@@ -103,24 +103,16 @@ func subcommands(b *strings.Builder, c *cobra.Command) {
 	}
 }
 
-// flagTable returns a table of the flags, or "" if there are no flags to show.
-func flagTable(flags *pflag.FlagSet) string {
+func flagTable(flags []*pflag.Flag) string {
 	var rows []string
-	flags.VisitAll(func(f *pflag.Flag) {
-		if f.Hidden || f.Name == "help" {
-			return
-		}
+	for _, f := range flags {
 		name := "`--" + f.Name + "`"
 		if f.Shorthand != "" {
 			name = "`-" + f.Shorthand + "`, " + name
 		}
 		kind, usage := pflag.UnquoteUsage(f)
 		rows = append(rows, fmt.Sprintf("| %s | %s | %s | %s |", name, kind, defaultOf(f), cell(usage)))
-	})
-	if len(rows) == 0 {
-		return ""
 	}
-	slices.Sort(rows)
 	return "| flag | value | default | |\n|---|---|---|---|\n" + strings.Join(rows, "\n") + "\n"
 }
 

@@ -1,0 +1,129 @@
+package command
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
+)
+
+// source returns the flags that select records. It omits files other than a tazuna.yaml, so that
+// completion reads neither standard input nor a URL.
+func (c completer) source(cmd *cobra.Command) run.Source {
+	s, f := run.Source{Lenient: true}, cmd.Flags() // a command may lack each flag
+	s.Manifests, _ = f.GetStringSlice("manifest")
+	s.Manifests = slices.Compact(slices.Sorted(slices.Values(s.Manifests))) // cobra parses the flags twice
+	if c.file(cmd) != nil {
+		s.Files, _ = f.GetStringSlice("filename")
+		s.Files = s.Files[:min(len(s.Files), 1)]
+		s.Tags, _ = f.GetStringSlice("tags")
+		s.Environment, _ = f.GetString("environment")
+	}
+	return s
+}
+
+// recorded returns the recorded objects that the command line selects. The set is nil after an error.
+func (c completer) recorded(cmd *cobra.Command, source run.Source) (*records.Set, []object.Ref) {
+	all, _ := cmd.Flags().GetBool("all-namespaces")
+	// For a command that builds, -n is only the default namespace.
+	o := recordOptions{source: source, allNamespaces: all || cmd.Flag("image") != nil}
+	set, err := o.find(cmd.Context(), c.env)
+	if err != nil {
+		return nil, nil
+	}
+	var refs []object.Ref
+	for _, name := range set.Manifests {
+		if rec, err := set.Read(cmd.Context(), name); err == nil {
+			for _, e := range rec.Entries {
+				refs = append(refs, e.Key.Ref())
+			}
+		}
+	}
+	return set, refs
+}
+
+// objects completes KIND/NAME. It keeps the user's spelling of the kind, such as deploy.
+func (c completer) objects(cmd *cobra.Command, source run.Source, word string) []cobra.Completion {
+	set, refs := c.recorded(cmd, source)
+	kind, _, hasKind := strings.Cut(word, "/")
+	var words []string
+	for _, ref := range refs {
+		switch {
+		case cmd.Name() == "logs" && !workload.Is(ref):
+		case !hasKind:
+			words = append(words, strings.ToLower(ref.Kind)+"/"+ref.Name)
+		case inventory.IsNamedBy(cmd.Context(), set.Client, kind+"/"+ref.Name, ref):
+			words = append(words, kind+"/"+ref.Name)
+		}
+	}
+	return toCompletions(words)
+}
+
+// kinds completes the recorded kinds. If none begins with the word, it completes the served kinds,
+// since the files may have new objects.
+func (c completer) kinds(cmd *cobra.Command, _ []string, word string) ([]cobra.Completion, cobra.ShellCompDirective) {
+	set, refs := c.recorded(cmd, c.source(cmd))
+	var kinds []string
+	add := func(kind string) {
+		if kind = strings.ToLower(kind); strings.HasPrefix(kind, word) {
+			kinds = append(kinds, kind)
+		}
+	}
+	for _, ref := range refs {
+		add(ref.Kind)
+	}
+	if len(kinds) == 0 && set != nil {
+		served, _, _ := set.Client.Kinds(cmd.Context()) // empty after an error
+		for _, m := range served {
+			add(m.GVK.Kind)
+		}
+	}
+	return toCompletions(kinds), cobra.ShellCompDirectiveNoFileComp
+}
+
+// names completes the names of recorded objects that have one of the kinds of --kind.
+func (c completer) names(cmd *cobra.Command, _ []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
+	set, refs := c.recorded(cmd, c.source(cmd))
+	kinds, _ := cmd.Flags().GetStringSlice("kind")
+	var names []string
+	for _, ref := range refs {
+		isKind := func(kind string) bool { return inventory.IsNamedBy(cmd.Context(), set.Client, kind+"/"+ref.Name, ref) }
+		if len(kinds) == 0 || slices.ContainsFunc(kinds, isKind) {
+			names = append(names, ref.Name)
+		}
+	}
+	return toCompletions(names), cobra.ShellCompDirectiveNoFileComp
+}
+
+// revisions completes the revisions of the only selected manifest, the newest first.
+func (c completer) revisions(cmd *cobra.Command, _ []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
+	set, err := records.Find(cmd.Context(), c.env.Host(), c.source(cmd))
+	if err != nil || len(set.Manifests) != 1 {
+		return nil, cobra.ShellCompDirectiveNoFileComp
+	}
+	revisions, _ := set.Revisions(cmd.Context(), set.Manifests[0]) // empty after an error
+	var numbers []cobra.Completion
+	for _, r := range slices.Backward(revisions) {
+		description := fmt.Sprintf("%s %s %s", r.Time.UTC().Format("2006-01-02 15:04Z"), r.Result, r.Message)
+		numbers = append(numbers, cobra.CompletionWithDesc(strconv.Itoa(r.Number), printers.CleanCell(description)))
+	}
+	return numbers, cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveKeepOrder
+}
+
+// toCompletions sorts and escapes words from a cluster, and drops repeated ones.
+func toCompletions(words []string) []cobra.Completion {
+	for i, word := range words {
+		words[i] = printers.CleanCell(word)
+	}
+	slices.Sort(words)
+	return slices.Compact(words)
+}
