@@ -173,11 +173,14 @@ func (r *run) handleUnchanged(n *node) {
 
 // handleStopped ends an object whose attempt was cut short because the run stops.
 func (r *run) handleStopped(n *node) {
-	if r.interrupted {
+	switch {
+	case r.interrupted:
 		r.setOutcome(n, OutcomeLeft, explanation{reason: leftReason(n), err: n.lastErr})
-		return
+	case r.failedFast:
+		r.abandon(n)
+	default:
+		r.failByTimeout(n)
 	}
-	r.failByTimeout(n)
 }
 
 // tryLater schedules another attempt, unless the object's time limit is reached.

@@ -179,4 +179,9 @@ func (r *run) setOutcome(n *node, o Outcome, why explanation) {
 }
 
 // fail sets the outcome of a node to failed.
-func (r *run) fail(n *node, why explanation) { r.setOutcome(n, OutcomeFailed, why) }
+func (r *run) fail(n *node, why explanation) {
+	if n.stuckPod != "" && n.phase == phaseExplaining {
+		r.failFast() // first, so that no dependant starts
+	}
+	r.setOutcome(n, OutcomeFailed, why)
+}

@@ -33,6 +33,7 @@
 //   - A create never overwrites fields of other managers. An update does so only if the plan
 //     requires it.
 //   - An object that fails or is refused stops only the objects that depend on it by a hard edge.
+//     With [FailIfStuck], an object whose new Pods keep failing stops the run.
 //   - Deletions start after every write and every wait has succeeded. They require the uid, and
 //     the version that the guards have seen.
 //   - No write starts before the write-ahead was saved, after the context has ended, or while the

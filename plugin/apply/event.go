@@ -25,7 +25,7 @@ const (
 	EventSkipped   EventType = "Skipped" // a dependency failed
 	EventDeleted   EventType = "Deleted"
 	EventKept      EventType = "Kept" // a guard prevented the deletion
-	EventLeft      EventType = "Left" // not started because of an interrupt
+	EventLeft      EventType = "Left" // not finished because of an interrupt or FailIfStuck
 	EventWarning   EventType = "Warning"
 	EventSaved     EventType = "Saved" // the record of Manifest was written
 	EventBegan     EventType = "Began" // the run starts to write
@@ -51,6 +51,11 @@ type Event struct {
 	Reason string
 	// Details are further lines about a failure: conditions, events, the end of a log.
 	Details []string
+	// Summary can replace Reason and Details of a failure. Its first line is the state of the object, and
+	// the next one the most telling cause. It may be nil.
+	Summary []string
+	// Stuck is set if the new Pods of the object keep failing, see StuckPolicy.
+	Stuck bool
 	// Inspect reads the current details of an EventWaiting. The receiver of events must call it in
 	// another goroutine.
 	Inspect func() []string `json:"-"`

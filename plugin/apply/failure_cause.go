@@ -1,6 +1,8 @@
 package apply
 
 import (
+	"strings"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cause"
 )
 
@@ -17,15 +19,25 @@ func (r *run) failWithCause(n *node, why explanation) {
 		r.fail(n, why)
 		return
 	}
-	r.findDetails(n, why.reason, func(details []string) {
-		why.details = details
+	r.findCause(n, why.reason, func(c cause.Cause) {
+		why.details, why.hasLog = c.Details, c.HasLog()
+		why.summary = append([]string{r.omitPodReason(n, why.reason, c)}, c.Summary...)
 		r.fail(n, why)
 	})
 }
 
-// findDetails looks for the cause outside the loop, and then calls found in the loop.
-func (r *run) findDetails(n *node, told string, found func(details []string)) {
-	finder, live := cause.Finder{Client: r.exec.Client, Masker: r.masker()}, n.latest
+// omitPodReason removes the trouble of a Pod from the end of a reason, if the cause has it.
+func (r *run) omitPodReason(n *node, reason string, c cause.Cause) string {
+	if c.Pod == nil {
+		return reason
+	}
+	reason = strings.TrimSuffix(reason, "; "+r.scrub(n.planned, n.podReason))
+	return strings.TrimSuffix(reason, ": "+r.scrub(n.planned, c.Trouble.Reason))
+}
+
+// findCause looks for the cause outside the loop, and then calls found in the loop.
+func (r *run) findCause(n *node, told string, found func(cause.Cause)) {
+	finder, live := cause.Finder{Client: r.exec.Client, Masker: r.masker(), Pod: n.stuckPod}, n.latest
 	if r.exec.Policy.CollectLogs {
 		finder.Logs = r.exec.Logs
 	}
@@ -36,7 +48,7 @@ func (r *run) findDetails(n *node, told string, found func(details []string)) {
 		}
 		r.post(func() {
 			c.Mask(func(text string) string { return r.scrubAll(n.planned, text) })
-			found(c.Details)
+			found(c)
 		})
 	}()
 }
@@ -45,7 +57,7 @@ func (r *run) findDetails(n *node, told string, found func(details []string)) {
 func (r *run) inspector(n *node) func() []string {
 	return func() []string {
 		answer := make(chan []string, 1)
-		r.post(func() { r.findDetails(n, "", func(details []string) { answer <- details }) })
+		r.post(func() { r.findCause(n, "", func(c cause.Cause) { answer <- c.Details }) })
 		select {
 		case details := <-answer:
 			return details

@@ -60,7 +60,7 @@ func (r *run) relay(n *node, e Event) {
 		n.gated = &e
 	case EventWarning:
 	default:
-		n.gated = nil
+		n.gated, n.isGateStuck = nil, n.isGateStuck || e.Stuck
 	}
 	r.send(e)
 }
@@ -77,6 +77,9 @@ func (r *run) passGate(n *node, err error) {
 	first, _, _ := strings.Cut(err.Error(), "\n")
 	n.blocked = &explanation{reason: fmt.Sprintf("%s: %s", n.group, first), err: err}
 	r.send(Event{Type: EventWarning, Reason: n.blocked.reason}) // the error has the details
+	if n.isGateStuck {
+		r.failFast()
+	}
 	r.endEdges(n)
 }
 

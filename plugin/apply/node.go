@@ -46,10 +46,11 @@ type node struct {
 	dependants       []dependant
 	openDependencies int // number of open dependencies
 
-	phase   phase
-	step    step
-	blocked *explanation // why the node can't start; nil if it can
-	gated   *Event       // the last event of the object that a gate works on; nil for none
+	phase       phase
+	step        step
+	blocked     *explanation // why the node can't start; nil if it can
+	gated       *Event       // the last event of the object that a gate works on; nil for none
+	isGateStuck bool         // an object of the gate has failed because it was stuck
 
 	started, applied time.Time
 	moved            time.Time // time of the last change during the wait
@@ -65,6 +66,9 @@ type node struct {
 	podReason  string
 	failure    explanation
 	failing    failingCondition
+	// faults has the time at which each fault was first seen. stuckPod is the Pod that makes the object stuck.
+	faults   map[podFault]time.Time
+	stuckPod string
 	// entry is the new entry of the record; nil if it doesn't change.
 	entry *state.Entry
 
@@ -73,7 +77,7 @@ type node struct {
 	written bool
 	unready bool // the object failed during the wait
 	arrived bool // see tracker.markArrived
-	// interrupted is set if an interrupt ended the wait.
+	// interrupted is set if an interrupt or failFast ended the wait.
 	interrupted bool
 	explanation explanation
 	notes       []string
@@ -92,6 +96,9 @@ type explanation struct {
 	reason  string
 	details []string
 	err     error
+	// summary and hasLog are only set with details.
+	summary []string
+	hasLog  bool
 }
 
 // buildNodes inverts the edges of the graph: each node gets its dependants.

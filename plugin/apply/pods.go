@@ -25,11 +25,12 @@ type podWatch struct {
 	run     *run
 	pending map[*node]labels.Selector
 	running bool
-	denied  bool
+	// denied has the namespaces whose Pods the user may not list.
+	denied map[string]bool
 }
 
 func newPodWatch(r *run) *podWatch {
-	return &podWatch{run: r, pending: map[*node]labels.Selector{}}
+	return &podWatch{run: r, pending: map[*node]labels.Selector{}, denied: map[string]bool{}}
 }
 
 // add registers an object that the run waits for. Objects without Pods are ignored.
@@ -49,17 +50,17 @@ func (p *podWatch) add(n *node) {
 func (p *podWatch) listAll() {
 	byNamespace := map[string]map[*node]labels.Selector{}
 	for n, selector := range p.pending {
-		if n.phase != phaseWaiting {
+		ns := n.planned.Ref.Namespace
+		if n.phase != phaseWaiting || p.denied[ns] {
 			delete(p.pending, n)
 			continue
 		}
-		ns := n.planned.Ref.Namespace
 		if byNamespace[ns] == nil {
 			byNamespace[ns] = map[*node]labels.Selector{}
 		}
 		byNamespace[ns][n] = selector
 	}
-	p.running = len(byNamespace) > 0 && !p.denied
+	p.running = len(byNamespace) > 0
 	if !p.running {
 		return
 	}
@@ -84,20 +85,23 @@ func (p *podWatch) list(namespace string, nodes map[*node]labels.Selector) {
 	}
 	pods, err := p.run.exec.Client.List(p.run.work, cause.PodMapping(), options)
 	p.run.post(func() {
-		if err != nil {
-			p.denied = p.denied || apierrors.IsForbidden(err)
-			return
-		}
+		p.denied[namespace] = p.denied[namespace] || apierrors.IsForbidden(err)
 		for n, selector := range nodes {
-			p.run.setPodReason(n, describePods(pods, selector))
-			p.run.countFailures(n, selectPods(pods, selector))
+			if err != nil {
+				p.run.warnUnchecked(n, err)
+				continue
+			}
+			own := selectPods(pods, selector)
+			p.run.setPodReason(n, describePods(cause.PutFirst(own, n.stuckPod)))
+			p.run.countFailures(n, own)
+			p.run.checkStuck(n, own)
 		}
 	})
 }
 
-// describePods describes the worst problem among the selected Pods.
-func describePods(pods []*unstructured.Unstructured, selector labels.Selector) string {
-	pod, t := readiness.WorstPod(selectPods(pods, selector))
+// describePods describes the worst problem among the Pods.
+func describePods(pods []*unstructured.Unstructured) string {
+	pod, t := readiness.WorstPod(pods)
 	if pod == nil {
 		return ""
 	}

@@ -48,6 +48,8 @@ type Policy struct {
 	OwnerLabel string
 	// CollectLogs adds the last log lines of a failed Pod to the failure.
 	CollectLogs bool
+	// Stuck is the reaction if the new Pods of an object keep failing.
+	Stuck StuckPolicy
 }
 
 // DefaultPolicy is the policy for manifests, see docs/concepts/ownership.md. pruneProtected allows the
@@ -58,6 +60,7 @@ func DefaultPolicy(pruneProtected bool) Policy {
 		Propagation:   metav1.DeletePropagationBackground,
 		Guards:        prune.DefaultFilters(pruneProtected),
 		CollectLogs:   true,
+		Stuck:         WarnIfStuck,
 	}
 }
 

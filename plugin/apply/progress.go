@@ -19,7 +19,8 @@ func (r *run) sendEvent(n *node, t EventType, reason string) {
 func (r *run) newEvent(n *node, t EventType, why explanation) Event {
 	o := n.planned
 	e := Event{
-		Type: t, Manifest: o.Manifest, Op: o.Op, Reason: why.reason, Details: why.details,
+		Type: t, Manifest: o.Manifest, Op: o.Op, Reason: why.reason, Details: why.details, Summary: why.summary,
+		Stuck: n.stuckPod != "" && (t == EventWaiting || t == EventFailed),
 		Group: o.Ref.Group, Kind: o.Ref.Kind, Namespace: o.Ref.Namespace, Name: o.Ref.Name,
 	}
 	if t == EventWaiting {
@@ -92,7 +93,7 @@ func (r *run) result(others ...ObjectResult) Result {
 	for i, o := range r.plan.Objects {
 		n := r.nodes[i]
 		out.Objects[i] = ObjectResult{
-			Manifest: o.Manifest, Ref: o.Ref, Op: o.Op, Outcome: n.outcome, Ready: n.ready, Written: n.written, Unready: n.unready,
+			Manifest: o.Manifest, Ref: o.Ref, Op: o.Op, Outcome: n.outcome, Ready: n.ready, Written: n.written, Unready: n.unready, HasLog: n.explanation.hasLog,
 			Reason: n.explanation.reason, Details: n.explanation.details, Notes: n.notes, Elapsed: n.elapsed, Err: n.explanation.err,
 		}
 	}

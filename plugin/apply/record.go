@@ -182,7 +182,7 @@ func (r *run) hasSucceeded(manifest string) bool {
 		if n.planned == nil || n.planned.Manifest != manifest {
 			return false
 		}
-		return !n.outcome.isSuccess() && n.outcome != OutcomeKept
+		return !n.outcome.isSuccess() && n.outcome != OutcomeKept || n.interrupted
 	}) && !r.interrupted
 }
 

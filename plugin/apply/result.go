@@ -35,6 +35,8 @@ type ObjectResult struct {
 	Written bool `json:"written,omitempty"`
 	// Unready is set if the object was written, or unchanged, and then didn't become ready.
 	Unready bool `json:"unready,omitempty"`
+	// HasLog is set if the object failed, and the container in trouble has a log.
+	HasLog bool `json:"-"`
 	// Reason explains every outcome except a plain success.
 	Reason  string   `json:"reason,omitempty"`
 	Details []string `json:"details,omitempty"`

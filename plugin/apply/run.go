@@ -49,7 +49,10 @@ type run struct {
 	explained    int // failures with details
 	interrupted  bool
 	timedOut     bool
+	failedFast   bool
 	lastEvent    time.Time // time of the last event
+	// hasWarnedUnchecked is set by warnUnchecked.
+	hasWarnedUnchecked bool
 
 	// Shared with attempts and watches, and not changed while they run.
 	inbox       chan func()

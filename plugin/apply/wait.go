@@ -79,6 +79,9 @@ func (r *run) wait(n *node, u *unstructured.Unstructured, reason string) {
 	case r.interrupted:
 		r.interruptWaiting(n)
 		return
+	case r.failedFast:
+		r.abandon(n)
+		return
 	case r.timedOut:
 		r.timeOut(n, r.exec.Policy.Timeout)
 		return
@@ -96,6 +99,7 @@ func (r *run) wait(n *node, u *unstructured.Unstructured, reason string) {
 	r.watchIdle(n)
 	r.tracker.add(n)
 	r.pods.add(n)
+	r.watchOwnPod(n, podsAfter)
 	r.claims.add(n)
 	if n.planned.Op == plan.OpNone && isDefinition(n.planned.Ref) {
 		// Definitions can be very large, and most are ready. A single GET is likely faster
@@ -291,7 +295,9 @@ func (r *run) setReason(n *node, reason string) {
 
 func (r *run) setPodReason(n *node, reason string) {
 	if n.phase == phaseWaiting && n.podReason != reason {
-		n.podReason = reason
+		if n.podReason = reason; reason == "" {
+			n.stuckPod = ""
+		}
 		r.markActive(n)
 		r.sendEvent(n, EventWaiting, r.scrub(n.planned, n.reason()))
 	}

@@ -37,6 +37,8 @@ type Finder struct {
 	// Logs is cluster.Client.Logs. If it is nil, no log is read.
 	Logs   func(ctx context.Context, namespace, pod, container string, previous bool, lines int64) ([]string, error)
 	Masker mask.Masker
+	// Pod is the name of the Pod that Find prefers if several are equally bad.
+	Pod string
 }
 
 // Cause explains why an object isn't ready.
@@ -45,6 +47,8 @@ type Cause struct {
 	Brief []string
 	// Details are the conditions and events of the object, then the events and the log of its Pod.
 	Details []string
+	// Summary is for people. It starts with the most telling line, and repeats nothing.
+	Summary []string
 	// Pod is the worst Pod, or nil. Trouble isn't masked.
 	Pod     *unstructured.Unstructured
 	Trouble readiness.Trouble
@@ -75,20 +79,24 @@ func (f Finder) Find(ctx context.Context, live *unstructured.Unstructured, repor
 		c.Brief = []string{"its Pods can't be read: " + err.Error()}
 		c.Details = append(c.Details, c.Brief...)
 	case c.Pod != nil:
-		f.addPod(ctx, &c, c.Pod != live)
+		f.addPod(ctx, &c, c.Pod != live, events, newest)
 		c.addStuckPod(live)
 	case failure >= 0:
 		c.Brief, c.PodsRefused = []string{c.Details[failure]}, conditions[failure].Reason == failedCreate
 	case len(events) > 0:
 		c.Brief, c.PodsRefused = events[:1], newest.Reason == failedCreate
 	}
+	if c.Pod == nil {
+		c.Summary = slices.Concat(c.Brief, slices.DeleteFunc(slices.Clone(c.Details), func(line string) bool { return slices.Contains(c.Brief, line) }))
+	}
 	return c
 }
 
 // addPod adds the events and the log of the Pod. other says that the object isn't the Pod itself.
-func (f Finder) addPod(ctx context.Context, c *Cause, other bool) {
+// events and newest are about the object.
+func (f Finder) addPod(ctx context.Context, c *Cause, other bool, events []string, newest readiness.Event) {
 	if other {
-		events, newest := f.events(ctx, c.Pod)
+		events, newest = f.events(ctx, c.Pod)
 		c.Brief = []string{fmt.Sprintf("Pod %s: %s", c.Pod.GetName(), c.Trouble.Reason)}
 		c.Details = slices.Concat(c.Details, c.Brief, events)
 		if newest.Type == "Warning" && !c.Trouble.Broken() && c.Trouble.Container != "" { // a probe or a volume only leaves an event
@@ -101,12 +109,16 @@ func (f Finder) addPod(ctx context.Context, c *Cause, other bool) {
 		log = []string{"the log isn't shown: it may quote Secret " + unread + ", which can't be read for masking"}
 	}
 	c.Brief, c.Details = append(c.Brief, log[max(0, len(log)-1):]...), append(c.Details, log...)
+	if newest.Type != "Warning" {
+		events = nil
+	}
+	c.Summary = c.summarizePod(events, log)
 	c.Mask(f.Masker.Scrubber(secrets...))
 }
 
 // Mask passes all texts through a function that hides secrets.
 func (c *Cause) Mask(scrub func(string) string) {
-	for _, lines := range [][]string{c.Brief, c.Details} {
+	for _, lines := range [][]string{c.Brief, c.Details, c.Summary} {
 		for i := range lines {
 			lines[i] = scrub(lines[i])
 		}
@@ -179,10 +191,12 @@ func (f Finder) log(ctx context.Context, pod *unstructured.Unstructured, t readi
 	}
 	lines := make([]string, 0, len(read))
 	for _, line := range read[max(0, len(read)-logLines):] {
-		lines = append(lines, fmt.Sprintf("log %s/%s: %s", pod.GetName(), t.Container, line))
+		lines = append(lines, logPrefix(pod.GetName(), t.Container)+line)
 	}
 	return lines
 }
+
+func logPrefix(pod, container string) string { return "log " + pod + "/" + container + ": " }
 
 func coreMapping(kind string) cluster.Mapping {
 	v1 := schema.GroupVersion{Version: "v1"}

@@ -51,7 +51,7 @@ func (f Finder) worstPod(ctx context.Context, live *unstructured.Unstructured) (
 			return nil, readiness.Trouble{}, err
 		}
 	}
-	if pod, t := readiness.WorstPod(pods); pod != nil {
+	if pod, t := readiness.WorstPod(PutFirst(pods, f.Pod)); pod != nil {
 		return pod, t, nil
 	}
 	for _, pod := range pods {
@@ -60,6 +60,15 @@ func (f Finder) worstPod(ctx context.Context, live *unstructured.Unstructured) (
 		}
 	}
 	return nil, readiness.Trouble{}, nil
+}
+
+// PutFirst moves the Pod with this name to the front. readiness.WorstPod returns the first of equally
+// bad Pods.
+func PutFirst(pods []*unstructured.Unstructured, name string) []*unstructured.Unstructured {
+	if i := slices.IndexFunc(pods, func(pod *unstructured.Unstructured) bool { return pod.GetName() == name }); i > 0 {
+		pods[0], pods[i] = pods[i], pods[0]
+	}
+	return pods
 }
 
 // secretsOf reads the Secrets that a Pod uses. unread names one that can't be read.

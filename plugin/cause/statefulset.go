@@ -13,7 +13,7 @@ import (
 func (c *Cause) addStuckPod(live *unstructured.Unstructured) {
 	if c.isStuck = live.GroupVersionKind().GroupKind().String() == "StatefulSet.apps" && hasEarlierTemplate(live, c.Pod); c.isStuck {
 		text := "the StatefulSet doesn't replace a broken Pod that has an earlier template: delete Pod " + c.Pod.GetName()
-		c.Brief, c.Details = append(c.Brief, text), append(c.Details, text)
+		c.Brief, c.Details, c.Summary = append(c.Brief, text), append(c.Details, text), append([]string{text}, c.Summary...)
 	}
 }
 

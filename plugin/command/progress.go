@@ -113,20 +113,28 @@ func (w *progressWriter) write(e progress.Event) {
 		return
 	}
 	e.Environment = w.env.Environment
-	e.Reason, e.Details = w.env.Scrub(e.Reason), slices.Clone(e.Details)
-	for i, line := range e.Details {
-		e.Details[i] = w.env.Scrub(line)
+	e.Reason, e.Details, e.Summary = w.env.Scrub(e.Reason), w.scrubLines(e.Details), w.scrubLines(e.Summary)
+	if inspect := e.Inspect; inspect != nil {
+		e.Inspect = func() []string { return w.scrubLines(inspect()) }
 	}
 	if err := printers.IgnoreClosed(w.print(e)); err != nil && w.stream && w.env.LostEvents == nil {
 		w.env.LostEvents = fmt.Errorf("some events could not be written: %w", err)
 	}
 }
 
+func (w *progressWriter) scrubLines(lines []string) []string {
+	lines = slices.Clone(lines)
+	for i, line := range lines {
+		lines[i] = w.env.Scrub(line)
+	}
+	return lines
+}
+
 // toProgressEvent converts an event of package apply for printers.
 func toProgressEvent(ev apply.Event) progress.Event {
 	out := progress.Event{
 		Time: ev.Time, Type: string(ev.Type), Manifest: ev.Manifest, Op: ev.Op, Reason: ev.Reason, Details: ev.Details, Inspect: ev.Inspect,
-		Seconds: seconds(ev.Elapsed), Settled: ev.Settled, Total: ev.Total, Verdict: string(ev.Verdict),
+		Summary: ev.Summary, Stuck: ev.Stuck, Seconds: seconds(ev.Elapsed), Settled: ev.Settled, Total: ev.Total, Verdict: string(ev.Verdict),
 	}
 	if ev.Kind != "" {
 		out.Object = eventObject(ev.Ref())

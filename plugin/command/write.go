@@ -27,6 +27,7 @@ type writeOptions struct {
 	// selected is nil for commands that can't leave objects out.
 	selected *selectOptions
 	wait     bool
+	failFast bool
 	dryRun   string
 	maxPrune string
 }
@@ -66,7 +67,7 @@ func (o *writeOptions) addHistoryFlags(cmd *cobra.Command) {
 const maxMessageBytes = 1000
 
 // complete validates the flags and sets the remaining options of the run.
-func (o *writeOptions) complete() error {
+func (o *writeOptions) complete(env *cli.Env) error {
 	if err := o.validate(); err != nil {
 		return err
 	}
@@ -84,6 +85,10 @@ func (o *writeOptions) complete() error {
 	r.Apply.Guards = append(prune.DefaultFilters(r.Plan.Policy.PruneProtected), prune.TakenOver{Manager: r.Plan.Policy.FieldManager})
 	r.Apply.MaxPrune = limit
 	r.Apply.NoWait, r.ShowSecrets = !o.wait, o.view.showSecrets
+	if o.failFast {
+		r.Apply.Stuck = apply.FailIfStuck
+	}
+	r.CausesShown = o.view.output.Value != outputEvents && o.progress.drawsTable(env)
 	return nil
 }
 
@@ -94,6 +99,8 @@ func (o *writeOptions) validate() error {
 		return fmt.Errorf("--dry-run: wanted none, client or server, found %q", o.dryRun)
 	}
 	switch r := o.run; {
+	case o.failFast && !o.wait:
+		return errors.New("--fail-fast checks Pods while the run waits, so it can't be used with --wait=false")
 	case r.Requests < 1:
 		return fmt.Errorf("--concurrency: wanted 1 or more, found %d", r.Requests)
 	case r.MaxRevisions < 0 || r.MaxRevisions == 1:
@@ -132,7 +139,7 @@ func (o *writeOptions) readSelection() (err error) {
 // start completes the options and starts a run. It also returns an error if events are
 // missing in the stream on stdout.
 func (o *writeOptions) start(ctx context.Context, env *cli.Env, plan func(*run.Host) (*run.Run, error)) error {
-	if err := o.complete(); err != nil {
+	if err := o.complete(env); err != nil {
 		return err
 	}
 	if err := o.readSelection(); err != nil {

@@ -43,6 +43,10 @@ type Object struct {
 	// Unverified is the reason why no dry-run confirmed the operation.
 	Unverified string
 	Notes      []string
+	// Untracked is set for a live object that no record lists yet. FormerManagers are the field managers
+	// whose fields the run takes over with it.
+	Untracked      bool
+	FormerManagers []string
 
 	// Send is the body of the server-side apply. It is the built object without server-owned
 	// metadata, nulls and status. It has the ApplySet label, and stringData is folded into data. It

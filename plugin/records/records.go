@@ -56,7 +56,7 @@ func Find(ctx context.Context, h *run.Host, s run.Source) (*Set, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &Set{Client: client, Store: h.Store(client), host: h, drifts: map[string]*foundDrift{}, secretEntries: map[string][]state.Entry{}}
+	r := &Set{Client: client, Store: h.StoreFor(client, l.Target()), host: h, drifts: map[string]*foundDrift{}, secretEntries: map[string][]state.Entry{}}
 	if r.Rules, err = rules.Defaults(); err != nil {
 		return nil, err
 	}

@@ -90,6 +90,7 @@ func (r *Run) planAdoption(ctx context.Context, a Adoption) (*Planned, error) {
 	if a.Tool == Helm {
 		planned.takeovers = []releases.Takeover{{Key: helm.Key{Name: a.Name, Namespace: namespace}, Manifest: a.Manifest}}
 		releases.AnnounceTakeovers(planned.Plan, planned.takeovers, false)
+		planned.Plan.Notes = append(planned.Plan.Notes, fmt.Sprintf("Helm will no longer list release %s in namespace %s", a.Name, namespace))
 	}
 	return planned, nil
 }

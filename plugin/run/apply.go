@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
@@ -113,13 +115,13 @@ func (p *Planned) makeHashKey(ctx context.Context) error {
 
 // reportOutcome prints the result. It returns an error unless all objects have succeeded.
 func (r *Run) reportOutcome(result apply.Result) error {
-	r.host.reportCounts(result.Counts, r.planned.Plan)
+	r.reportCounts(result.Counts)
 	left := wording.Count(len(result.Left), "object")
 	switch result.Verdict {
 	case apply.VerdictDone:
 		return nil
 	case apply.VerdictRefused:
-		return refusal("some objects were refused")
+		return refusal("%s", listObjects(result, apply.OutcomeRefused, apply.OutcomeSkipped))
 	case apply.VerdictInterrupted:
 		if len(result.Left) == 0 {
 			return &Error{Interrupted, errors.New("interrupted while waiting; run the same command again to continue")}
@@ -132,9 +134,39 @@ func (r *Run) reportOutcome(result apply.Result) error {
 		all = append(all, g)
 	}
 	if result.Counts.Failed > 0 || len(all) == 0 {
-		all = append(all, errors.New("some objects failed"))
+		all = append(all, errors.New(listObjects(result, apply.OutcomeFailed, apply.OutcomeSkipped)))
 	}
 	return errors.Join(all...)
+}
+
+// listObjects names the objects with the first outcome that any object has.
+func listObjects(result apply.Result, outcomes ...apply.Outcome) string {
+	for _, outcome := range outcomes {
+		var refs []object.Ref
+		for _, o := range result.Objects {
+			if o.Outcome == outcome {
+				refs = append(refs, o.Ref)
+			}
+		}
+		if len(refs) > 0 {
+			return fmt.Sprintf("%d of %s %s: %s%s", len(refs), wording.Count(len(result.Objects), "object"), outcome, wording.List(refs, maxRefusals), describeSkippedDeletions(result))
+		}
+	}
+	return "the run has reached its time limit"
+}
+
+// describeSkippedDeletions returns a sentence if the plan had deletions, and none of them was started.
+func describeSkippedDeletions(result apply.Result) string {
+	text := ""
+	for _, o := range result.Objects {
+		switch {
+		case o.Op == plan.OpDelete && o.Outcome == apply.OutcomeSkipped:
+			text = ". Nothing was deleted"
+		case o.Op == plan.OpDelete, o.Op == plan.OpReplace && o.Outcome != apply.OutcomeSkipped:
+			return ""
+		}
+	}
+	return text
 }
 
 // explainUnsaved describes the result of a run that couldn't write its record at the end, and how
@@ -143,7 +175,7 @@ func (r *Run) explainUnsaved(result apply.Result, err error) error {
 	if len(result.Unsaved) == 0 {
 		return err
 	}
-	r.host.reportCounts(result.Counts, r.planned.Plan)
+	r.reportCounts(result.Counts)
 	if result.Interrupted {
 		err = errors.Join(err, fmt.Errorf("interrupted: %s not started", wording.Count(len(result.Left), "object")))
 	}
@@ -164,15 +196,27 @@ func adviseOnUnsavedRecord(err error) string {
 	}
 }
 
-// reportCounts prints the last line of a run. Rare outcomes only appear if there are any.
-func (h *Host) reportCounts(c apply.Counts, p *plan.Plan) {
-	rare := func(n int, words string) string {
-		if n == 0 {
-			return ""
+// reportCounts prints the last line of a run. In a log, scripts find the usual outcomes even if
+// their count is 0.
+func (r *Run) reportCounts(c apply.Counts) {
+	var parts []string
+	add := func(n int, words string, isUsual bool) {
+		if n > 0 || isUsual && !r.options.CausesShown {
+			parts = append(parts, fmt.Sprintf("%d %s", n, words))
 		}
-		return fmt.Sprintf(", %d %s", n, words)
 	}
-	h.Say("%d created, %d updated, %d replaced, %d deleted, %d unchanged, %d refused, %d failed, %d skipped%s",
-		c.Created, c.Updated-c.Adopted, c.Replaced, c.Deleted, c.Unchanged, c.Refused, c.Failed, c.Skipped,
-		rare(c.Adopted, "adopted")+rare(c.Kept, "kept")+rare(c.Left, "left")+rare(len(p.Leftover), "left over")+rare(p.OmittedChanges(), "not selected"))
+	add(c.Created, "created", true)
+	add(c.Updated-c.Adopted, "updated", true)
+	add(c.Replaced, "replaced", true)
+	add(c.Deleted, "deleted", true)
+	add(c.Unchanged, "unchanged", true)
+	add(c.Refused, "refused", true)
+	add(c.Failed, "failed", true)
+	add(c.Skipped, "skipped", true)
+	add(c.Adopted, "adopted", false)
+	add(c.Kept, "kept", false)
+	add(c.Left, "left", false)
+	add(len(r.planned.Plan.Leftover), "left over", false)
+	add(r.planned.Plan.OmittedChanges(), "not selected", false)
+	r.host.Say("%s", cmp.Or(strings.Join(parts, ", "), "No object was changed."))
 }

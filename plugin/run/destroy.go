@@ -45,7 +45,7 @@ func (r *Run) planDeletion(ctx context.Context, noHooks bool) (*Planned, error) 
 	if err != nil {
 		return nil, err
 	}
-	p := &Prepared{host: r.host, loaded: l, client: client, store: r.host.Store(client), rules: &rules, records: map[string]*state.Record{}}
+	p := &Prepared{host: r.host, loaded: l, client: client, store: r.host.StoreFor(client, l.Target()), rules: &rules, records: map[string]*state.Record{}}
 	p.store.Wait = r.options.LockTimeout
 	if err := p.readRecordsToDestroy(ctx, names); err != nil {
 		return nil, err

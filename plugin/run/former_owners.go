@@ -37,7 +37,7 @@ func (r *Run) updateFormerOwners(ctx context.Context, result apply.Result) {
 
 // removeEntries removes objects from the record of a manifest that isn't part of the run.
 func (r *Run) removeEntries(ctx context.Context, manifest string, refs []object.Ref) error {
-	store := r.host.Store(r.planned.client)
+	store := r.host.StoreFor(r.planned.client, r.planned.loaded.Target())
 	rec, err := store.Read(ctx, manifest)
 	if err != nil {
 		return err

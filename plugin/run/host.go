@@ -98,12 +98,17 @@ func (h *Host) withoutNotices(step func() error) error {
 // early.
 func (h *Host) print(text string) { _, _ = io.WriteString(h.Out, text) }
 
-// Store returns the store for the records of a cluster.
-func (h *Host) Store(c *cluster.Client) *state.Store {
-	return &state.Store{
-		Client: c, Clock: h.Clock, Identity: h.Identity, LazyBodies: true,
-		OnWait: func(l state.Lock) {
-			h.Say("waiting for another run: %s. If that run has died, its lock expires soon, or `%s state unlock %s` removes it", l, h.Program, l.Manifest)
-		},
+// Store returns the store for the records of a cluster that only the flags select.
+func (h *Host) Store(c *cluster.Client) *state.Store { return h.StoreFor(c, Target{}) }
+
+// StoreFor returns the store for a client of ConnectFor.
+func (h *Host) StoreFor(c *cluster.Client, t Target) *state.Store {
+	store := &state.Store{Client: c, Clock: h.Clock, Identity: h.Identity, LazyBodies: true}
+	if h.ClusterFlags != nil {
+		store.ClusterFlags = h.ClusterFlags(t)
 	}
+	store.OnWait = func(l state.Lock) {
+		h.Say("waiting for another run: %s. If that run has died, its lock expires soon, or `%s state unlock %s%s` removes it", l, h.Program, l.Manifest, store.ClusterFlags)
+	}
+	return store
 }

@@ -73,7 +73,7 @@ func (h *Host) prepare(ctx context.Context, s Source, requests int, planned []sa
 	if err != nil {
 		return nil, err
 	}
-	p := &Prepared{host: h, loaded: l, client: client, store: h.Store(client), useProofs: l.recorded, saved: planned}
+	p := &Prepared{host: h, loaded: l, client: client, store: h.StoreFor(client, l.Target()), useProofs: l.recorded, saved: planned}
 	if err := p.readRecords(ctx); err != nil {
 		return nil, err
 	}

@@ -88,7 +88,8 @@ func (r *Run) applyRollback(ctx context.Context, held locks, back *rollback.Roll
 		return err
 	}
 	executor := r.executor(planned, held)
-	executor.Policy.MaxPrune = prune.Limit{} // it only deletes objects that the run has created
+	executor.Policy.MaxPrune = prune.Limit{}                              // it only deletes objects that the run has created
+	executor.Policy.Stuck = min(executor.Policy.Stuck, apply.WarnIfStuck) // it must write all objects
 	executor.Undoes = before
 	result, err := r.execute(ctx, executor, planned.Plan, graph)
 	if err != nil {

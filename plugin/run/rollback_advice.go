@@ -44,11 +44,10 @@ func (p *Planned) readTimeline(ctx context.Context, rec *state.Record) rollback.
 
 func (p *Planned) environment() string { return p.result.Planner.Policy.Environment }
 
-// suggestRollback ends the error of a failed apply with the commands that roll back its manifests.
-func (r *Run) suggestRollback(ctx context.Context, failure error) error {
-	if failure == nil || ctx.Err() != nil || isRefused(ctx, failure) || r.destroys || r.restores != nil || r.options.Atomic || r.options.DryRun ||
-		r.planned.loaded.source.Generated != nil {
-		return failure
+// findManifestsToRollBack returns the manifests of a failed apply that have a good revision to return to.
+func (r *Run) findManifestsToRollBack(ctx context.Context) (names []string) {
+	if r.destroys || r.restores != nil || r.options.Atomic {
+		return nil
 	}
 	for _, m := range r.planned.Plan.Manifests {
 		var timeline rollback.Timeline
@@ -58,19 +57,8 @@ func (r *Run) suggestRollback(ctx context.Context, failure error) error {
 			timeline = r.planned.readTimeline(ctx, m.Record) // the run has only waited again
 		}
 		if timeline.CanUndoFailure() {
-			failure = fmt.Errorf("%w\nNext: %s", failure, r.rollbackCommand(m.Name))
+			names = append(names, m.Name)
 		}
 	}
-	return failure
-}
-
-func (r *Run) rollbackCommand(manifest string) string {
-	command := r.host.Program + " rollback --manifest " + manifest
-	if environment := r.planned.environment(); environment != "" {
-		command += " -e " + environment
-	}
-	if manager := r.options.Plan.Policy.FieldManager; manager != plan.DefaultFieldManager {
-		command += " --field-manager " + manager
-	}
-	return command + r.host.ClusterFlags(r.planned.loaded.Target())
+	return names
 }

@@ -66,7 +66,7 @@ func (r *Run) prepareRollback(ctx context.Context) (*Prepared, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &Prepared{host: r.host, client: client, store: r.host.Store(client)}
+	p := &Prepared{host: r.host, client: client, store: r.host.StoreFor(client, file.Target())}
 	p.store.Wait = r.options.LockTimeout
 	rec, err := p.store.Read(ctx, source.Manifests[0])
 	if err != nil {

@@ -40,6 +40,9 @@ type Options struct {
 	ShowSecrets bool
 	// ReasonsShown says that the user sees the reasons of refusals in the plan. Errors omit them.
 	ReasonsShown bool
+	// CausesShown says that the display of the progress ends with the cause of each failure. The last lines
+	// of the run are shorter then.
+	CausesShown bool
 	// Saved is the only plan that the run may apply; nil allows any plan.
 	Saved *SavedPlan
 	// Message is stored with the revisions of the run.
@@ -77,6 +80,8 @@ type Run struct {
 	// display is set by Execute. ended is the last event of the first executor.
 	display Display
 	ended   *apply.Event
+	// results are the outcomes of the first executor.
+	results []apply.ObjectResult
 	// restores is the revision that a rollback returns to, and leaves the number of the current one.
 	restores *history.Revision
 	leaves   int
@@ -183,7 +188,7 @@ func (r *Run) Execute(ctx context.Context, d Display) error {
 			err = errors.Join(err, r.finishRenames(ctx))
 		}
 	}
-	return r.suggestRollback(ctx, r.end(ctx, err))
+	return r.suggestNext(ctx, r.end(ctx, err))
 }
 
 // write locks the records and applies the plan. If this fails, it rolls back.
@@ -204,6 +209,7 @@ func (r *Run) write(ctx context.Context) error {
 	pods := r.podsWithLogs(ctx)
 	result, err := r.apply(ctx, held)
 	r.markEnd()
+	r.results = result.Objects
 	defer r.finishRevisions(ctx, held, result)
 	r.printLogs(ctx, pods)
 	if err != nil {

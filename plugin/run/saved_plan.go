@@ -50,7 +50,7 @@ func (p *Planned) Save(ctx context.Context, path string, flags map[string][]stri
 		p.host.Say("Saved the plan, but apply would refuse %s\nResolve that, and save a new plan.", obstacle)
 		return nil
 	}
-	p.host.Say("Saved the plan. To apply it, run: %s apply --plan %s", p.host.Program, path)
+	p.host.Say("Saved the plan. To apply it, run: %s apply --plan %s%s", p.host.Program, QuoteArgument(path), p.host.ClusterFlags(Target{}))
 	return nil
 }
 

@@ -134,7 +134,7 @@ func (r *Run) runHooks(ctx context.Context, held locks, manifest string, list []
 	policy.WaitRules = r.planned.rules.WaitRules
 	runner := hooks.Runner{
 		Cluster: r.planned.client, Clock: r.host.Clock, Manifest: manifest, Record: r.planned.records[manifest], Namespace: namespace, Policy: policy, Logs: r.planned.client.Logs,
-		Lock: session, Report: report, Tell: func(text string) { r.host.Say("%s", text) },
+		Lock: session, Report: report, CausesShown: r.options.CausesShown, Tell: func(text string) { r.host.Say("%s", text) },
 	}
 	for _, h := range list {
 		err := runner.Run(ctx, h.Release, h.Hooks, h.Event)

@@ -61,7 +61,7 @@ func (s *Store) takeOver(ctx context.Context, l *lease, sentAt time.Time, watche
 				return taken, err
 			} // otherwise another run was faster: read it again
 		case leaseHeld:
-			return false, &LockedError{Lock: readLock(l.manifest, u)}
+			return false, &LockedError{Lock: readLock(l.manifest, u), ClusterFlags: s.ClusterFlags}
 		case leaseUnclear:
 			if err := s.pauseBeforeRead(ctx, readLock(l.manifest, u), watched); err != nil {
 				return false, err

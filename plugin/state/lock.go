@@ -45,12 +45,16 @@ func (l Lock) String() string {
 }
 
 // LockedError is returned by Begin if another run holds the lock.
-type LockedError struct{ Lock Lock }
+type LockedError struct {
+	Lock Lock
+	// ClusterFlags is Store.ClusterFlags.
+	ClusterFlags string
+}
 
 // Error names the holder and what to do.
 func (e *LockedError) Error() string {
 	return fmt.Sprintf("another run is in progress: %s; wait for that run, or if it is no longer running, use: "+
-		"kubectl tazuna state unlock %s", e.Lock, e.Lock.Manifest)
+		"kubectl tazuna state unlock %s%s", e.Lock, e.Lock.Manifest, e.ClusterFlags)
 }
 
 // LostError is returned if a Session may have lost its lock.

@@ -26,6 +26,8 @@ type Store struct {
 	LazyBodies bool
 	// OnWait, if set, is called once if Begin has to wait for another run.
 	OnWait func(Lock)
+	// ClusterFlags select the connection of Client in a suggested command. Each starts with a space.
+	ClusterFlags string
 
 	// ahead has the Leases that the run takes later, see Expect.
 	ahead ahead

@@ -18,6 +18,11 @@ const (
 	EventUnchanged = "Unchanged"
 	EventWaiting   = "Waiting"
 	EventRetrying  = "Retrying"
+	EventReady     = "Ready"
+	EventFailed    = "Failed"
+	EventRefused   = "Refused"
+	EventDeleted   = "Deleted"
+	EventWarning   = "Warning"
 	EventProgress  = "Progress"
 	EventSaved     = "Saved"
 	EventEnded     = "Ended"
@@ -42,6 +47,11 @@ type Event struct {
 	// Details are additional lines about a failure, such as conditions, events and the
 	// last lines of logs.
 	Details []string `json:"details,omitempty"`
+	// Summary replaces Reason and Details on a terminal. Its first line is the state of the object.
+	// It may be nil.
+	Summary []string `json:"-"`
+	// Stuck is set if the new Pods of the object keep failing.
+	Stuck bool `json:"stuck,omitempty"`
 	// Inspect reads the current details of an object that the run waits for. It may be nil.
 	Inspect func() []string `json:"-"`
 	// Seconds is the time since the object was started. For EventProgress and
@@ -67,8 +77,10 @@ type EventObject struct {
 }
 
 // String returns a text such as "Deployment.apps shop/web".
-func (o EventObject) String() string {
-	return object.Ref{Group: o.Group, Kind: o.Kind, Namespace: o.Namespace, Name: o.Name}.String()
+func (o EventObject) String() string { return o.ref().String() }
+
+func (o EventObject) ref() object.Ref {
+	return object.Ref{Group: o.Group, Kind: o.Kind, Namespace: o.Namespace, Name: o.Name}
 }
 
 // Pending is an object that isn't finished yet.

@@ -10,18 +10,18 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/colorprofile"
+	"golang.org/x/term"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-// Live displays a run on a terminal. It redraws a table of the unfinished objects, and
-// prints finished objects as permanent lines above the table. If the table can't be
+// Live displays a run on a terminal. It redraws a table with a line for each object, and
+// replaces it by the results at the end. If the table can't be
 // drawn, it prints the lines of Progress. It gets keys from Press, and handles no signals. It
 // is safe for concurrent use.
 type Live struct {
 	program *tea.Program
 	lines   *Progress
-	paint   printers.Palette
 	// over is closed after the table has been removed.
 	over  chan struct{}
 	close sync.Once
@@ -43,10 +43,16 @@ func NewLive(out io.Writer, colors bool, environment []string) *Live {
 		profile = colorprofile.ANSI
 	}
 	l := &Live{
-		lines: NewProgress(out, colors), paint: printers.NewPalette(colors),
-		over: make(chan struct{}), drawn: make(chan struct{}),
+		lines: NewProgress(out, colors),
+		over:  make(chan struct{}), drawn: make(chan struct{}),
 	}
-	l.program = tea.NewProgram(newLiveModel(l.paint), tea.WithOutput(watched(out, sync.OnceFunc(l.release))), tea.WithInput(nil),
+	model := newLiveModel(printers.NewPalette(colors))
+	if f, ok := out.(*os.File); ok { // a short run may end before the program reports the size
+		if width, height, err := term.GetSize(int(f.Fd())); err == nil && width > 0 {
+			model.width, model.height = width, height
+		}
+	}
+	l.program = tea.NewProgram(model, tea.WithOutput(watched(out, sync.OnceFunc(l.release))), tea.WithInput(nil),
 		tea.WithoutSignalHandler(), tea.WithEnvironment(environment), tea.WithColorProfile(profile), tea.WithFPS(framesPerSecond))
 	go func() {
 		// If the table fails, Print continues with plain lines, so the error is
@@ -54,7 +60,7 @@ func NewLive(out io.Writer, colors bool, environment []string) *Live {
 		_, _ = l.program.Run()
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		for _, text := range l.held {
+		for _, text := range append(l.held, model.results()...) {
 			_, _ = fmt.Fprintln(out, text)
 		}
 		l.held = nil
@@ -73,8 +79,9 @@ func (l *Live) Print(e Event) error {
 	default:
 	}
 	l.program.Send(e)
-	if staysOnScreen(e) {
-		l.Println(eventLine(l.paint, e))
+	// A warning without a manifest is about a gate, and the error of the run repeats it.
+	if e.Type == EventWarning && e.Object == nil && e.Manifest != "" {
+		l.Println("Warning: " + printers.Message(e.Reason))
 	}
 	return nil
 }
@@ -124,7 +131,7 @@ func (l *Live) release() {
 	}()
 }
 
-// Close removes the table and waits until that is done.
+// Close replaces the table by the results, and waits until that is done.
 func (l *Live) Close() {
 	l.close.Do(func() {
 		l.mu.Lock()
@@ -167,16 +174,6 @@ type watchedWriter struct {
 func (w *watchedWriter) Write(p []byte) (int, error) {
 	defer w.wrote()
 	return w.Writer.Write(p)
-}
-
-// staysOnScreen reports whether an event is printed permanently.
-func staysOnScreen(e Event) bool {
-	switch e.Type {
-	case EventWaiting, EventRetrying, EventProgress:
-		return false
-	default:
-		return !isQuiet(e)
-	}
 }
 
 // liveEnd is the message that ends the table.

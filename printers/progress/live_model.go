@@ -9,54 +9,50 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/x/ansi"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
-const (
-	// mostRows is the maximum number of lines for rows. The table also leaves a third of the
-	// screen free.
-	mostRows = 15
-	barWidth = 20
-)
+const barWidth = 20
 
-// liveModel is the table of unfinished objects. Update processes a message, and View
-// draws the table. Neither has side effects.
+// liveModel is the table of a run's objects. Update processes a message, and View draws the table.
 type liveModel struct {
 	paint          printers.Palette
+	names          printers.Names
 	width, height  int
 	begun, now     time.Time
 	settled, total int
-	unchanged      int       // of the settled objects
-	rows           []liveRow // in the order in which they were started
-	ended          bool
-	// keys is set once the table reads keys. cursor is the selected row.
+	// unchanged and undone count settled objects. An undone object has failed or was skipped.
+	unchanged, undone int
+	rows              []*row // in the order in which they were started
+	byRef             map[object.Ref]*row
+	ended             bool
+	// keys is set once the table reads keys. cursor is the row that the user has selected, or nil.
 	keys   bool
-	cursor int
+	cursor *row
 }
 
-type liveRow struct {
-	ref, word, reason string
-	since             time.Time
-	inspect           func() []string
+func newLiveModel(p printers.Palette) *liveModel {
+	return &liveModel{paint: p, width: 80, height: 24, byRef: map[object.Ref]*row{}}
 }
-
-func newLiveModel(p printers.Palette) liveModel { return liveModel{paint: p, width: 80, height: 24} }
 
 // Init implements tea.Model.
-func (m liveModel) Init() tea.Cmd { return tick() }
+func (m *liveModel) Init() tea.Cmd { return tick() }
 
 // Update implements tea.Model.
-func (m liveModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
+func (m *liveModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	switch msg := msg.(type) {
 	case tea.WindowSizeMsg:
-		m.width, m.height = msg.Width, msg.Height
+		if msg.Width > 0 {
+			m.width, m.height = msg.Width, msg.Height
+		}
 	case liveTick:
 		m.now = time.Time(msg)
 		return m, tick()
 	case Event:
-		return m.take(msg), nil
+		m.take(msg)
 	case Key:
-		return m.press(msg)
+		return m, m.press(msg)
 	case liveEnd:
 		m.ended = true
 		return m, tea.Quit
@@ -75,82 +71,83 @@ const (
 	KeyEnter
 )
 
-// press moves the cursor, or prints the details of its row above the table.
-func (m liveModel) press(key Key) (tea.Model, tea.Cmd) {
-	switch m.keys = true; {
-	case len(m.rows) == 0:
+// press moves the cursor among the busy rows, or prints the details of its row above the table.
+func (m *liveModel) press(key Key) tea.Cmd {
+	m.keys = true
+	busy := slices.DeleteFunc(slices.Clone(m.rows), func(r *row) bool { return !r.isBusy() })
+	switch at := slices.Index(busy, m.selected()); {
+	case at < 0:
 	case key == KeyUp:
-		m.cursor = max(m.cursor-1, 0)
+		m.cursor = busy[max(at-1, 0)]
 	case key == KeyDown:
-		m.cursor = min(m.cursor+1, len(m.rows)-1)
+		m.cursor = busy[min(at+1, len(busy)-1)]
 	case key == KeyEnter:
-		return m, func() tea.Msg { return tea.Println(m.details(m.rows[m.cursor]))() }
+		return m.printDetails(busy[at])
 	}
-	return m, nil
+	return nil
 }
 
-func (m liveModel) details(r liveRow) string {
-	var found []string
-	if r.inspect != nil {
-		found = r.inspect()
+// selected returns the row at the cursor. If that isn't busy, it returns the first busy row, or nil.
+func (m *liveModel) selected() *row {
+	if m.cursor != nil && m.cursor.isBusy() {
+		return m.cursor
 	}
-	if len(found) == 0 {
-		found = []string{"no events and no log"}
+	if i := slices.IndexFunc(m.rows, (*row).isBusy); i >= 0 {
+		return m.rows[i]
 	}
-	lines := []string{printers.Paint(m.paint.Header, printers.CleanCell(r.ref))}
-	for _, text := range append([]string{r.reason}, found...) {
-		lines = append(lines, m.wrapped(text)...)
+	return nil
+}
+
+// printDetails returns a command that runs beside the table, so it doesn't use the model.
+func (m *liveModel) printDetails(r *row) tea.Cmd {
+	shown, inspect, paint, width := m.describe(r), r.last.Inspect, m.paint, m.width-1
+	return func() tea.Msg {
+		var found []string
+		if inspect != nil {
+			found = inspect()
+		}
+		if len(found) == 0 {
+			found = []string{"no events and no log"}
+		}
+		shown.Details = cleanLines(found)
+		return tea.Println(strings.Join(printers.ObjectLines([]printers.ObjectRow{shown}, paint, width), "\n"))()
 	}
-	return strings.Join(lines, "\n")
 }
 
 // take updates the table after an event.
-func (m liveModel) take(e Event) liveModel {
+func (m *liveModel) take(e Event) {
 	if m.begun.IsZero() {
 		m.begun = e.Time
 	}
 	if e.Time.After(m.now) {
 		m.now = e.Time
 	}
+	isSettled := e.Settled > m.settled // the objects of hooks don't count
 	m.settled, m.total = e.Settled, e.Total
-	if e.Type == EventUnchanged {
+	if e.Object == nil || e.Type == EventPlanned {
+		return
+	}
+	ref := e.Object.ref()
+	m.names = m.names.With(ref)
+	r := m.byRef[ref]
+	if r == nil {
+		r = &row{ref: ref}
+	}
+	r.take(e)
+	switch {
+	case !isSettled:
+	case e.Type == EventUnchanged:
 		m.unchanged++
+	case r.isUndone():
+		m.undone++
 	}
-	ref := e.ref()
-	if ref == "" || e.Type == EventPlanned || e.Type == "Warning" {
-		return m
-	}
-	at := slices.IndexFunc(m.rows, func(r liveRow) bool { return r.ref == ref })
-	begun := e.Time.Add(-time.Duration(e.Seconds * float64(time.Second)))
-	switch row := (liveRow{ref: ref, word: e.word(), reason: e.Reason, since: begun, inspect: e.Inspect}); {
-	case !isBusy(e) && at < 0:
-	case !isBusy(e):
-		m.rows = slices.Delete(slices.Clone(m.rows), at, at+1)
-		if at < m.cursor || m.cursor == len(m.rows) {
-			m.cursor = max(0, m.cursor-1)
-		}
-	case at < 0:
-		m.rows = append(slices.Clone(m.rows), row)
-	default:
-		m.rows = slices.Clone(m.rows)
-		m.rows[at] = row
-	}
-	return m
-}
-
-// isBusy reports whether more events about the object will follow. After a write, the
-// run may not have to wait for the object.
-func isBusy(e Event) bool {
-	switch e.Type {
-	case EventStarted, EventWaiting, EventRetrying:
-		return true
-	default:
-		return false
+	if m.byRef[ref] == nil && !r.isHidden() {
+		m.rows, m.byRef[ref] = append(m.rows, r), r
 	}
 }
 
 // View implements tea.Model.
-func (m liveModel) View() tea.View {
+func (m *liveModel) View() tea.View {
 	v := tea.View{DisableBracketedPasteMode: true}
 	if !m.ended {
 		v.Content = strings.Join(m.lines(), "\n")
@@ -158,27 +155,18 @@ func (m liveModel) View() tea.View {
 	return v
 }
 
-// lines returns the lines of the table. No line is wider than the screen. It shows fewer rows
+// lines returns the lines of the table, which leaves a third of the screen free. It shows fewer rows
 // rather than a part of a reason.
-func (m liveModel) lines() []string {
-	wide := 0
-	for _, r := range m.rows {
-		wide = max(wide, min(ansi.StringWidth(printers.CleanCell(r.ref)), m.width/2))
-	}
-	var body []string
-	room, shown := min(mostRows, max(1, m.height*2/3-2)), 0
-	for i := range m.rows {
-		next := m.row(i, wide)
-		if len(body)+len(next) > room && i > m.cursor {
-			break
-		}
-		if len(body)+len(next) > room { // the cursor is on a later page
-			body, shown = nil, 0
-		}
-		body, shown = append(body, next...), shown+1
+func (m *liveModel) lines() []string {
+	room := max(1, m.height*2/3-2)
+	chosen, all := m.chooseRows(room)
+	body := m.layOut(chosen)
+	for len(body) > room && len(chosen) > 1 {
+		chosen = chosen[:len(chosen)-1]
+		body = m.layOut(chosen)
 	}
 	lines := append([]string{m.header()}, body[:min(len(body), max(1, m.height-2))]...)
-	if more := len(m.rows) - shown; more > 0 {
+	if more := all - len(chosen); more > 0 {
 		lines = append(lines, fmt.Sprintf("  and %d more", more))
 	}
 	for i := range lines {
@@ -187,50 +175,64 @@ func (m liveModel) lines() []string {
 	return lines
 }
 
-func (m liveModel) header() string {
-	done := 0
-	if m.total > 0 {
-		done = barWidth * m.settled / m.total
+// chooseRows returns the positions of the most important rows, and the number of all visible rows.
+func (m *liveModel) chooseRows(limit int) (chosen []int, all int) {
+	var first, problems, busy, finished []int
+	selected := m.selected()
+	for i, r := range m.rows {
+		switch {
+		case r.isHidden():
+			continue
+		case m.keys && r == selected:
+			first = append(first, i)
+		case r.isProblem() || r.last.Stuck:
+			problems = append(problems, i)
+		case r.isBusy():
+			busy = append(busy, i)
+		default:
+			finished = append(finished, i)
+		}
+		all++
 	}
-	bar := "[" + strings.Repeat("#", done) + strings.Repeat("-", barWidth-done) + "]"
-	line := fmt.Sprintf("%s %d of %d done", printers.Paint(m.paint.Good, bar), m.settled, m.total)
+	slices.Reverse(finished)
+	return slices.Concat(first, problems, busy, finished)[:min(all, limit)], all
+}
+
+// layOut returns the lines of the rows at these positions, in the order of the table.
+func (m *liveModel) layOut(positions []int) []string {
+	var rows []printers.ObjectRow
+	selected := m.selected()
+	for _, i := range slices.Sorted(slices.Values(positions)) {
+		shown := m.describe(m.rows[i])
+		shown.Name = printers.MiddleCut(shown.Name, m.width-3)
+		if m.rows[i].isProblem() {
+			shown.Details = shown.Details[:min(len(shown.Details), 1)]
+		}
+		if m.keys && m.rows[i] == selected {
+			shown.Mark = ">"
+		}
+		rows = append(rows, shown)
+	}
+	return printers.ObjectLines(rows, m.paint, max(1, m.width-1))
+}
+
+func (m *liveModel) header() string {
+	filled := 0
+	if m.total > 0 {
+		filled = barWidth * m.settled / m.total
+	}
+	bar := "[" + strings.Repeat("#", filled) + strings.Repeat("-", barWidth-filled) + "]"
+	line := fmt.Sprintf("%s %d of %d done", printers.Paint(m.paint.Good, bar), m.settled-m.undone, m.total)
 	if m.unchanged > 0 {
 		line += fmt.Sprintf(" (%d unchanged)", m.unchanged)
 	}
 	line += ", " + m.age(m.begun).String()
-	if m.keys && len(m.rows) > 0 {
+	if m.keys && m.selected() != nil {
 		line += printers.Paint(m.paint.Comment, "  ↑↓ Enter: events and log")
 	}
 	return line
 }
 
-// row returns the lines of a row. A reason that doesn't fit after the name is printed below it.
-func (m liveModel) row(i, wide int) []string {
-	r, cursor := m.rows[i], " "
-	if m.keys && i == m.cursor {
-		cursor = ">"
-	}
-	ref := printers.MiddleCut(printers.CleanCell(r.ref), wide)
-	ref += strings.Repeat(" ", max(0, wide-ansi.StringWidth(ref)))
-	line := fmt.Sprintf("%s %s  %s  %5s", cursor, ref, printers.Paint(eventColor(m.paint, r.word), fmt.Sprintf("%-8s", r.word)), m.age(r.since))
-	if whole := line + "  " + printers.CleanCell(r.reason); r.reason != "" && ansi.StringWidth(whole) < m.width && !strings.Contains(r.reason, "\n") {
-		return []string{whole}
-	}
-	return append([]string{line}, m.wrapped(r.reason)...)
-}
-
-func (m liveModel) wrapped(text string) []string {
-	var out []string
-	for line := range strings.Lines(text) {
-		const indent = "    "
-		for rest, lead := indent+printers.CleanCell(strings.TrimRight(line, "\r\n")), ""; rest != ""; lead = indent {
-			end := printers.BreakAt(rest, max(m.width-1-len(lead), 2))
-			out, rest = append(out, lead+rest[:end]), rest[end:]
-		}
-	}
-	return out
-}
-
-func (m liveModel) age(since time.Time) time.Duration {
+func (m *liveModel) age(since time.Time) time.Duration {
 	return max(0, m.now.Sub(since)).Round(time.Second)
 }

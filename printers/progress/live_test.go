@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/printertest"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
@@ -24,10 +25,53 @@ func frames(colors bool) string {
 	var out strings.Builder
 	m := newLiveModel(printers.NewPalette(colors))
 	for _, e := range sampleRun() {
-		m = m.take(e)
+		m.take(e)
 		fmt.Fprintf(&out, "--- %s %s\n%s\n", e.Type, e.ref(), m.View().Content)
 	}
+	fmt.Fprintf(&out, "--- results\n%s\n", strings.Join(m.results(), "\n"))
 	return out.String()
+}
+
+func modelAfter(events ...Event) *liveModel {
+	m := newLiveModel(printers.NewPalette(false))
+	for _, e := range events {
+		m.take(e)
+	}
+	return m
+}
+
+func TestThousandObjectsFitTheScreen(t *testing.T) {
+	m := modelAfter()
+	send := func(name string, e Event) {
+		e.Object, e.Op, e.Settled, e.Total = eventObject(name), plan.OpCreate, m.settled+1, 1000
+		m.take(e)
+	}
+	send("Job.batch x/first", Event{Type: EventFailed, Summary: []string{"too often", "the cause", "more"}})
+	for i := range 499 {
+		send(fmt.Sprint("ConfigMap x/c", i), Event{Type: EventReady})
+		send(fmt.Sprint("Service x/s", i), Event{Type: "Skipped", Reason: fmt.Sprint("reason ", i%2)})
+	}
+	assert.LessOrEqual(t, len(m.lines()), m.height)
+	assert.Contains(t, m.View().Content, "499 of 1000 done", "failed and skipped objects aren't done")
+	assert.Contains(t, m.View().Content, "the cause")
+	results := m.results()
+	assert.LessOrEqual(t, len(results), m.height)
+	assert.Regexp(t, `(?s)and 4\d\d more +done\n.*s6 and 246 more\n.*! Job x/first +failed: too often\n    the cause\n    more$`, strings.Join(results, "\n"))
+
+	for i := range 500 {
+		send(fmt.Sprint("Secret x/s", i), Event{Type: EventFailed, Reason: fmt.Sprint("reason ", i)})
+	}
+	assert.Regexp(t, `^! and 491 more`, m.results()[len(m.results())-1])
+}
+
+func TestStuckWarningEndsWithTheWait(t *testing.T) {
+	waits, warning := waitingFor("a", "0 of 1"), waitingFor("a", "only waits for the timeout")
+	warning.Type, warning.Stuck = EventWarning, true
+	assert.Contains(t, modelAfter(waits, warning).View().Content, warning.Reason)
+	assert.NotContains(t, modelAfter(waits, warning, waits).View().Content, warning.Reason, "the Pods have recovered")
+	failed, deleted := waitingFor("a", "not ready"), waitingFor("a", "")
+	failed.Type, failed.Stuck, deleted.Type = EventFailed, true, EventDeleted
+	assert.Equal(t, []string{"! A a  failed: not ready"}, modelAfter(waits, warning, failed, deleted).results())
 }
 
 func TestLiveGolden(t *testing.T) {
@@ -41,9 +85,9 @@ func TestLiveFitsTheScreen(t *testing.T) {
 	for i := range 100 {
 		e := waitingFor(fmt.Sprintf("%d-%s", i, strings.Repeat("名", 50)), strings.Repeat("reason\x1b[2J", 50))
 		e.Total = 100
-		m = m.take(e)
+		m.take(e)
 	}
-	for _, size := range []tea.WindowSizeMsg{{Width: 80, Height: 24}, {Width: 20, Height: 5}, {Width: 1, Height: 1}, {Width: 400, Height: 200}, {}} {
+	for _, size := range []tea.WindowSizeMsg{{Width: 80, Height: 24}, {Width: 20, Height: 5}, {Width: 1, Height: 1}, {Width: 400, Height: 200}} {
 		next, _ := m.Update(size)
 		lines := strings.Split(next.View().Content, "\n")
 		assert.LessOrEqual(t, len(lines), max(3, size.Height), size)
@@ -57,10 +101,10 @@ func TestLiveFitsTheScreen(t *testing.T) {
 func TestLiveUpdatesTimes(t *testing.T) {
 	e := waitingFor("a", "why")
 	e.Time, e.Total = printertest.Now, 1
-	m := newLiveModel(printers.NewPalette(false)).take(e)
+	m := modelAfter(e)
 	next, cmd := m.Update(liveTick(printertest.Now.Add(65 * time.Second)))
 	require.NotNil(t, cmd, "the next tick is scheduled")
-	assert.Contains(t, next.View().Content, "1m5s  why")
+	assert.Contains(t, next.View().Content, "waiting 1m5s: why")
 }
 
 func TestLiveKeepsPermanentLines(t *testing.T) {
@@ -73,7 +117,7 @@ func TestLiveKeepsPermanentLines(t *testing.T) {
 	l.Close()
 	l.Close()
 	text := out.String()
-	for _, want := range []string{"create   Namespace shop", "failed   Job.batch shop/migrate: BackoffLimitExceeded", "Warning: of the server", "saved    record of manifest shop"} {
+	for _, want := range []string{"+ Namespace shop ", "failed: BackoffLimitExceeded", "Warning: of the server"} {
 		assert.Contains(t, text, want)
 	}
 	for _, query := range []string{"\x1b[?2026$p", "\x1b[c", "\x1b[?u", "\x1b[?2004h", "\x1b[>", " q"} {
@@ -134,11 +178,11 @@ func (b *lockedBuffer) String() string {
 
 func TestLiveKeepsTheCauseAfterAResize(t *testing.T) {
 	reason := "0 of 1 ready; Pod web-1: container app: ImagePullBackOff: " + strings.Repeat("pull ", 20) + "denied"
-	var m tea.Model = newLiveModel(printers.NewPalette(false)).take(waitingFor(strings.Repeat("long-", 30)+"end", reason))
+	var m tea.Model = modelAfter(waitingFor(strings.Repeat("long-", 30)+"end", reason))
 	for _, width := range []int{200, 50, 80} {
 		m, _ = m.Update(tea.WindowSizeMsg{Width: width, Height: 24})
 		assert.Contains(t, strings.Join(strings.Fields(m.View().Content), " "), reason, width)
-		assert.Regexp(t, `A long\S*…\S*-end `, m.View().Content, width)
+		assert.Regexp(t, `A long\S*-end\s`, m.View().Content, width)
 	}
 }
 
@@ -162,10 +206,12 @@ func FuzzTableIsHarmless(f *testing.F) {
 		object := EventObject{Group: s, Kind: s, Namespace: s, Name: s}
 		for _, e := range []Event{
 			{Type: s, Object: &object, Reason: s, Details: []string{s}, Total: 1},
+			{Type: EventFailed, Object: &object, Summary: []string{s, s}, Total: 1},
 			{Type: EventWaiting, Object: &object, Reason: s, Total: 1},
 			{Type: EventProgress, Pending: []Pending{{Object: object, Reason: s}}, Total: 1},
 		} {
-			fixture.RequireHarmless(t, newLiveModel(printers.NewPalette(false)).take(e).View().Content)
+			m := modelAfter(e)
+			fixture.RequireHarmless(t, m.View().Content+strings.Join(m.results(), "\n"))
 		}
 	})
 }

@@ -177,7 +177,7 @@ func (o layout) head(e *entry, changes []report.Change) {
 			e.attention, e.facts = attentionDrift, append(e.facts, piece{", overwrites " + wording.Count(n, "conflict"), styleBad})
 		}
 	case plan.OpAdopt:
-		set(attentionNew, unstyled("adopted, no value changes"))
+		set(attentionNew, unstyled("to adopt, no value changes"))
 	case plan.OpReplace:
 		set(attentionLoss, as(styleReplace, "replaced: "+describeLoss(r)))
 	case plan.OpDelete:

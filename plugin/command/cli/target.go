@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"reflect"
-	"strings"
-	"unicode"
 
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
@@ -61,17 +59,14 @@ func (e *Env) HasCluster(t run.Target) (bool, error) {
 	return raw.CurrentContext != "", nil
 }
 
-// clusterFlags returns the flags that select the cluster of a target, as a shell reads them.
+// clusterFlags returns the flags that select the cluster of a target and the user, as a shell reads
+// them. A token is secret, so it becomes a variable.
 func (e *Env) clusterFlags(t run.Target) (text string) {
-	needsQuotes := func(r rune) bool {
-		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("-_./:@", r)
-	}
-	add := func(name, value string) {
-		if strings.ContainsFunc(value, needsQuotes) {
-			value = "'" + strings.ReplaceAll(value, "'", `'\''`) + "'"
-		}
-		if value != "" {
-			text += " --" + name + " " + value
+	add := func(name string, values ...string) {
+		for _, value := range values {
+			if value != "" {
+				text += " --" + name + " " + run.QuoteArgument(value)
+			}
 		}
 	}
 	flags := e.flagsFor(t)
@@ -79,5 +74,20 @@ func (e *Env) clusterFlags(t run.Target) (text string) {
 	add("context", *flags.Context)
 	add("cluster", *flags.ClusterName)
 	add("server", mask.BareURL(*flags.APIServer))
+	add("tls-server-name", *flags.TLSServerName)
+	add("certificate-authority", *flags.CAFile)
+	if *flags.Insecure {
+		text += " --insecure-skip-tls-verify"
+	}
+	add("user", *flags.AuthInfoName)
+	add("client-certificate", *flags.CertFile)
+	add("client-key", *flags.KeyFile)
+	if *flags.BearerToken != "" {
+		text += ` --token "$TOKEN"`
+	}
+	add("as", *flags.Impersonate)
+	add("as-group", *flags.ImpersonateGroup...)
+	add("as-uid", *flags.ImpersonateUID)
+	add("as-user-extra", *flags.ImpersonateUserExtra...)
 	return text
 }

@@ -32,7 +32,7 @@ func planTakeover(ctx context.Context, t *target) (err error) {
 		case t.hasLabelOfSibling():
 			t.note(movesNote)
 		default:
-			t.note(describeUntracked(t.Manifest, c.ownership))
+			t.Untracked, t.FormerManagers = true, findAdoptedManagers(c.ownership)
 		}
 	}
 	if !t.Mapping.SupportsOnlyPut() {
@@ -54,21 +54,15 @@ func newUpdate(t *target) takeover.Update {
 	return u
 }
 
-// describeUntracked returns a note for an existing object that the record doesn't list, so that the
-// user sees the takeover in the plan.
-func describeUntracked(manifest string, own compare.Ownership) string {
+// findAdoptedManagers returns the managers whose fields the run takes over.
+func findAdoptedManagers(own compare.Ownership) []string {
 	var managers []string
 	for _, e := range own.Entries {
 		if !own.IsOurs(e.Author) && own.Adopted(e.Author) {
 			managers = append(managers, e.Author.Manager)
 		}
 	}
-	note := fmt.Sprintf("the object exists and is not tracked yet: manifest %s will track it", manifest)
-	if len(managers) > 0 {
-		slices.Sort(managers)
-		note += ", and take over the fields owned by " + strings.Join(slices.Compact(managers), ", ")
-	}
-	return note
+	return managers
 }
 
 // needsRecordLabel reports whether the record starts to track a live object that another record or

@@ -84,19 +84,19 @@ func parsedJSON(t *testing.T, body map[string]any) []byte {
 	return data
 }
 
-func TestUntrackedObjectsAreNoted(t *testing.T) {
-	const note = "the object exists and is not tracked yet: manifest m will track it"
+func TestUntrackedObjectsAreMarked(t *testing.T) {
 	byKubectl := managerEntry(t, "kubectl-client-side-apply", "Update", `{"f:data":{}}`)
 	byOperator := managerEntry(t, "operator", "Apply", `{"f:data":{}}`)
-	notes := func(record *state.Record, owners ...map[string]any) []string {
+	planned := func(record *state.Record, owners ...map[string]any) *plan.Object {
 		reader := &busyCluster{live: &unstructured.Unstructured{Object: liveWith(t, shopConfig, owners...)}}
 		in := Input{Manifest: "m", Objects: fixture.Objects(t, shopConfig), Record: record}
 		got, err := Planner{Cluster: reader, Policy: ManifestPolicy()}.Plan(t.Context(), []Input{in})
 		require.NoError(t, err)
-		return got.Objects[0].Notes
+		return got.Objects[0]
 	}
-	require.Equal(t, []string{note + ", and take over the fields owned by kubectl-client-side-apply"}, notes(recordOf(), byKubectl, byOperator))
-	require.Equal(t, []string{note}, notes(recordOf(), byOperator))
-	require.Empty(t, notes(state.RecordOf("m", recordOf(object.RefOf(fixture.Body(t, shopConfig))).Entries), byOperator))
-	require.Empty(t, notes(nil, byOperator), "without a record, no object becomes tracked")
+	require.Equal(t, []string{"kubectl-client-side-apply"}, planned(recordOf(), byKubectl, byOperator).FormerManagers)
+	require.Empty(t, planned(recordOf(), byOperator).FormerManagers)
+	require.True(t, planned(recordOf(), byOperator).Untracked)
+	require.False(t, planned(state.RecordOf("m", recordOf(object.RefOf(fixture.Body(t, shopConfig))).Entries), byOperator).Untracked)
+	require.False(t, planned(nil, byOperator).Untracked, "without a record, no object becomes tracked")
 }

@@ -71,6 +71,7 @@ func (b builder) build(p *plan.Plan) *Plan {
 			r.RecordOnly = append(r.RecordOnly, RecordOnly{Manifest: m.Name, Reason: m.Repair})
 		}
 	}
+	r.noteAdoptions(p.Objects)
 	r.Effects, r.Summary = b.effects(p.Effects), summarise(r)
 	r.Summary.Omitted = p.OmittedChanges()
 	return r
@@ -96,7 +97,7 @@ func (b builder) object(o *plan.Object) Object {
 	out := Object{
 		Manifest: o.Manifest, Kind: o.Ref.Kind, Namespace: o.Ref.Namespace, Name: o.Ref.Name,
 		APIVersion: o.Key.APIVersion(), Op: o.Op, Created: creationTime(o),
-		Missing: o.Missing, Unverified: o.Unverified, Reason: o.Reason, Notes: o.Notes, Dependents: o.Dependents,
+		Missing: o.Missing, Untracked: o.Untracked, Unverified: o.Unverified, Reason: o.Reason, Notes: o.Notes, Dependents: o.Dependents,
 	}
 	labelled := o.Live
 	if o.Desired.Body != nil {

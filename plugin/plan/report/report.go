@@ -64,6 +64,8 @@ type Object struct {
 	Dependents []plan.Dependent `json:"dependents,omitempty"`
 	// Missing is set for an object to create that was applied before and then deleted.
 	Missing bool `json:"missing,omitempty"`
+	// Untracked is set for a live object that no record lists yet.
+	Untracked bool `json:"untracked,omitempty"`
 	// Unverified explains why no dry-run confirmed the verdict.
 	Unverified string `json:"unverified,omitempty"`
 	// Reason explains why an object is refused, blocked or failed.

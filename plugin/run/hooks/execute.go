@@ -49,7 +49,7 @@ func (h *hook) execute(ctx context.Context, p *plan.Plan) error {
 	}
 	policy := apply.Policy{
 		FieldManager: h.Policy.FieldManager, Validation: h.Policy.Validation, WaitRules: h.Policy.WaitRules, CollectLogs: h.Policy.CollectLogs,
-		ObjectTimeout: h.Policy.ObjectTimeout, WaitTimeout: h.Policy.WaitTimeout, RequireAllReady: true,
+		ObjectTimeout: h.Policy.ObjectTimeout, WaitTimeout: h.Policy.WaitTimeout, RequireAllReady: true, Stuck: h.Policy.Stuck,
 	}
 	executor := apply.Executor{
 		Client: h.Cluster, Clock: h.Clock, Logs: h.Logs, Policy: policy, Events: h.report,
@@ -59,7 +59,7 @@ func (h *hook) execute(ctx context.Context, p *plan.Plan) error {
 	if err != nil {
 		return err
 	}
-	return failure(ctx, result.Objects[0])
+	return h.failure(ctx, result.Objects[0])
 }
 
 // report passes on an event. A replacement is shown as one step, as for any other object.
@@ -74,12 +74,14 @@ func (h *hook) report(e apply.Event) {
 }
 
 // failure returns the error of an object that isn't done, with its cause if known.
-func failure(ctx context.Context, o apply.ObjectResult) error {
+func (h *hook) failure(ctx context.Context, o apply.ObjectResult) error {
 	switch {
 	case ctx.Err() != nil:
 		return errors.Join(context.Cause(ctx), errors.New(o.Reason))
 	case o.Outcome == apply.OutcomeApplied, o.Outcome == apply.OutcomeUnchanged, o.Outcome == apply.OutcomeDeleted:
 		return nil
+	case h.CausesShown:
+		return errors.New(string(o.Outcome))
 	default:
 		return errors.New(strings.Join(append([]string{o.Reason}, o.Details...), "\n  "))
 	}

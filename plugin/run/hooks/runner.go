@@ -42,6 +42,8 @@ type Runner struct {
 	Lock apply.Lock
 	// Report receives the events of each hook; may be nil.
 	Report func(apply.Event)
+	// CausesShown says that the user sees the causes in the events. Errors omit them.
+	CausesShown bool
 	// Tell receives messages for the user; may be nil.
 	Tell func(text string)
 }

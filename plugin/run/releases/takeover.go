@@ -294,7 +294,7 @@ func (s Set) FinishTakeovers(ctx context.Context, takeovers []Takeover) error {
 		s.Log.Say("Took over release %s in namespace %s from Helm.\n"+
 			"Helm's stored revisions stay, and block \"helm install %[1]s\". If you don't need that history, delete the revisions:\n"+
 			"  kubectl delete secret,configmap -n %[2]s -l owner=tazuna,name=%[1]s\n"+
-			"To return to Helm, see %s", t.Name, t.Namespace, manual.BackToHelm)
+			"To return to Helm, see %[3]s", t.Name, t.Namespace, manual.BackToHelm)
 	}
 	return errors.Join(failed...)
 }

@@ -1,0 +1,19 @@
+package cli
+
+import (
+	"testing"
+
+	"github.com/spf13/cobra"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+)
+
+func TestSuggestedCommandsKeepTheConnection(t *testing.T) {
+	env, root := &Env{}, &cobra.Command{}
+	env.AddFlags(root)
+	require.NoError(t, root.ParseFlags([]string{"--as", "it's me", "--as-group", "a", "--as-group", "b", "--user", "u", "--token", "hunter-two", "--insecure-skip-tls-verify"}))
+	assert.Equal(t, ` --context prod --insecure-skip-tls-verify --user u --token "$TOKEN" --as 'it'\''s me' --as-group a --as-group b`,
+		env.Host().StoreFor(nil, run.Target{Context: "prod"}).ClusterFlags)
+}

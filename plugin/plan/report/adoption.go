@@ -1,0 +1,65 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+)
+
+// maxAdoptedNames limits the names in the note about an adoption.
+const maxAdoptedNames = 5
+
+// noteAdoptions adds one note for each manifest that adopts several objects. A single object, and an
+// object that the plan refuses, gets its own note.
+func (r *Plan) noteAdoptions(planned []*plan.Object) {
+	var manifests []string
+	adopted := map[string][]*plan.Object{}
+	isAdopted := func(o *plan.Object) bool { return o.Untracked && (o.Op.Writes() || o.Op == plan.OpNone) }
+	for _, o := range planned {
+		if !isAdopted(o) {
+			continue
+		}
+		if adopted[o.Manifest] = append(adopted[o.Manifest], o); len(adopted[o.Manifest]) == 2 {
+			manifests = append(manifests, o.Manifest)
+		}
+	}
+	for i, o := range planned {
+		if o.Untracked && (!isAdopted(o) || len(adopted[o.Manifest]) == 1) {
+			note := fmt.Sprintf("the object exists and is not tracked yet: manifest %s will track it%s", o.Manifest, describeManagers(o))
+			r.Objects[i].Notes = append([]string{note}, o.Notes...)
+		}
+	}
+	for _, manifest := range manifests {
+		r.Notes = append(slices.Clip(r.Notes), describeAdoption(manifest, adopted[manifest]))
+	}
+}
+
+func describeAdoption(manifest string, objects []*plan.Object) string {
+	var changed []object.Ref
+	for _, o := range objects {
+		if o.Op == plan.OpUpdate || o.Op == plan.OpReplace {
+			changed = append(changed, o.Ref)
+		}
+	}
+	text := fmt.Sprintf("%d objects exist and are not tracked yet: manifest %s will adopt them%s", len(objects), manifest, describeManagers(objects...))
+	if len(changed) == 0 {
+		return text + ". Their values stay"
+	}
+	return fmt.Sprintf("%s. Values will change in %d of them: %s", text, len(changed), wording.List(changed, maxAdoptedNames))
+}
+
+func describeManagers(objects ...*plan.Object) string {
+	var managers []string
+	for _, o := range objects {
+		managers = append(managers, o.FormerManagers...)
+	}
+	if len(managers) == 0 {
+		return ""
+	}
+	slices.Sort(managers)
+	return ", and take over the fields owned by " + strings.Join(slices.Compact(managers), ", ")
+}
