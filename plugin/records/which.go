@@ -48,8 +48,10 @@ func Which(ctx context.Context, c *cluster.Client, store *state.Store, word stri
 	switch {
 	case len(chain) > 0:
 		return recorded[chain[len(chain)-1]], chain, nil
-	case err != nil || unread != nil:
+	case err != nil:
 		return nil, nil, fmt.Errorf("the manifest of %s is unknown: %w", word, errors.Join(err, unread))
+	case unread != nil:
+		return nil, nil, fmt.Errorf("no manifest records %s or one of its owners, unless an unreadable record does: %w", ref, unread)
 	}
 	return nil, nil, fmt.Errorf("no manifest records %s or one of its owners", ref)
 }
