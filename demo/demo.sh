@@ -165,14 +165,14 @@ patches:
           standin.tazuna.dev/fail: "2"
           standin.tazuna.dev/log: "panic: no such table: carts"
 EOF
-run 1 'kubectl tazuna apply --yes --timeout 15s --message "release 1.5.0"'
-shown 'rollback --manifest shop'
+run 1 'kubectl tazuna apply --yes --fail-fast --timeout 3m --message "release 1.5.0"'
+shown 'CrashLoopBackOff' 'rollback --manifest shop'
 
 chapter "5. History"
 say "A colleague has no files. The cluster knows what is broken, and who applied it."
 cd "$HOME"
 run 0 'kubectl tazuna status'
-shown 'Deployment.*shop/web'
+shown '3/4' 'Deployment shop/web'
 run 0 'kubectl tazuna history --manifest shop'
 shown 'failed.*release 1.5.0' 'done.*first release'
 
