@@ -96,7 +96,7 @@ type ExplainedPath struct {
 // Basis is the source of the last-applied values of an object.
 type Basis string
 
-// Sources of the last-applied values, best first (docs/reference/record.md).
+// Sources of the last-applied values, best first.
 const (
 	BasisUnchanged  Basis = "the record: the files are as they were applied last"
 	BasisRecord     Basis = "the record's copy of the last apply"
