@@ -57,8 +57,9 @@ func readExamples(t *testing.T) []example {
 func TestExamplesOfDocuments(t *testing.T) {
 	seen := map[string]int{}
 	for _, e := range readExamples(t) {
-		// Examples of packages and pipelines have their own tests, and templates aren't valid YAML.
-		if packagePage.MatchString(e.name) || strings.HasPrefix(e.name, "pull-requests.md .") {
+		// Examples of packages have their own tests, and templates aren't valid YAML. TestDocuments
+		// renders the values and helmfiles of the guides.
+		if packagePage.MatchString(e.name) || strings.HasSuffix(e.name, "values.yaml") || strings.HasSuffix(e.name, " helmfile.yaml") {
 			continue
 		}
 		what := e.check(t)

@@ -1,41 +1,146 @@
 package e2e
 
-// failedRelease applies two good commits and a bad one.
-const failedRelease = `git init -q .
-printf '%s\n' 'spec:' '  manifests:' '  - {name: shop, type: yaml, path: web.yaml}' >tazuna.yaml
-release() {
-	printf '%s\n' 'apiVersion: apps/v1' 'kind: Deployment' 'metadata: {name: web}' 'spec:' '  replicas: 1' '  selector: {matchLabels: {app: web}}' \
-		"  template: {metadata: {labels: {app: web}, annotations: {$2}}, spec: {containers: [{name: web, image: 'web:$1'}]}}" >web.yaml
-	git add tazuna.yaml web.yaml
-	git -c user.name=dev -c user.email=dev@example.com commit -qm "release $1"
-	kubectl tazuna apply --yes --wait-timeout "$3"
+// The guides share one cluster with the other documents, so each guide has its own namespaces.
+const (
+	// inProd names the context prod, and gives it the new namespace $1.
+	inProd = `in_prod() {
+	kubectl config rename-context "$(kubectl config current-context)" prod
+	kubectl create namespace "$1"
+	kubectl config set-context prod --namespace "$1"
 }
-release 1 "" 5m
-release 2 "" 5m
-! release 3 "standin.tazuna.dev/fail: '2'" 1s
+in_prod `
+	// gitUser creates a repository that can commit.
+	gitUser = `git init -q
+git config user.name dev
+git config user.email dev@example.com
 `
+	// webChart writes a chart with one Deployment.
+	webChart = `mkdir -p chart/templates
+echo '{apiVersion: v2, name: web, version: 1.0.0}' >chart/Chart.yaml
+echo '{replicas: 1, timeout: 30s, tag: 1.0.0}' >chart/values.yaml
+cat >chart/templates/web.yaml <<EOF
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web}
+spec:
+  replicas: {{ .Values.replicas }}
+  selector: {matchLabels: {app: web}}
+  template:
+    metadata: {labels: {app: web}}
+    spec:
+      containers:
+      - {name: web, image: "registry.example.com/shop/web:{{ .Values.tag }}", env: [{name: TIMEOUT, value: {{ .Values.timeout }} }]}
+EOF
+`
+	// migrationHook adds a hook to webChart.
+	migrationHook = `cat >chart/templates/migrate.yaml <<EOF
+apiVersion: batch/v1
+kind: Job
+metadata: {name: migrate, annotations: {helm.sh/hook: pre-upgrade}}
+spec: {template: {spec: {restartPolicy: Never, containers: [{name: migrate, image: migrate}]}}}
+EOF
+`
+	// otherTools deploys with Helm and kubectl, and creates the same objects as `kapp deploy -a api`.
+	otherTools = webChart + `helm install blog ./chart --set replicas=2
+mkdir manifests
+kubectl create configmap legacy --from-literal=mode=fast --dry-run=client -o yaml >manifests/legacy.yaml
+kubectl apply -f manifests
+kubectl create configmap api --from-literal='spec={"labelKey":"kapp.k14s.io/app","labelValue":"17"}'
+kubectl label configmap api kapp.k14s.io/is-app=
+kubectl create --field-manager=kapp configmap settings --from-literal=mode=fast
+kubectl label --field-manager=kapp configmap settings kapp.k14s.io/app=17 kapp.k14s.io/association=v1.1
+kubectl annotate --field-manager=kapp configmap settings 'kapp.k14s.io/identity=v1;blog//ConfigMap/settings;v1'
+`
+	// stagingContext adds a second context for the same cluster.
+	stagingContext = `kubectl create namespace shop-staging
+kubectl config set-context staging --cluster "$(kubectl config view --minify -o jsonpath={..context.cluster})" \
+	--user "$(kubectl config view --minify -o jsonpath={..context.user})"
+`
+	// threeConfigMaps writes the directory web.
+	threeConfigMaps = `mkdir web
+for name in settings worker banner; do
+	kubectl create configmap $name --dry-run=client -o yaml >web/$name.yaml
+done
+`
+	// sopsKey sets sops up with a new key.
+	sopsKey = `age-keygen -o key.txt
+echo "creation_rules: [{age: $(age-keygen -y key.txt)}]" >.sops.yaml
+`
+	// crashingImage lets the stand-in nodes crash the Pods of image web:3. A policy adds the annotations
+	// for that, so that they don't appear in the diffs of the guide.
+	crashingImage = `kubectl create -f - <<EOF
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicy
+metadata: {name: crash}
+spec:
+  reinvocationPolicy: Never
+  matchConstraints:
+    namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: checkout}}
+    resourceRules: [{apiGroups: [""], apiVersions: [v1], resources: [pods], operations: [CREATE]}]
+  matchConditions: [{name: image, expression: 'object.spec.containers[0].image == "web:3"'}]
+  mutations:
+  - patchType: ApplyConfiguration
+    applyConfiguration:
+      expression: >-
+        Object{metadata: Object.metadata{annotations: {
+        "standin.tazuna.dev/restarts": "3", "standin.tazuna.dev/log": "panic: no route to database"}}}
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicyBinding
+metadata: {name: crash}
+spec: {policyName: crash}
+EOF
+eventually() {
+	for _ in $(seq 600); do eval "$1" && return; sleep 0.2; done
+	return 1
+}
+eventually 'kubectl run probe --image web:3 --dry-run=server -o yaml | grep -q standin'
+`
+	// failedRelease applies two good commits and a bad one.
+	failedRelease = gitUser + crashingImage + `echo 'spec: {manifests: [{name: checkout, type: yaml, path: web.yaml}]}' >tazuna.yaml
+release() {
+	printf '%s\n' 'apiVersion: apps/v1' 'kind: Deployment' 'metadata: {name: web}' 'spec:' '  replicas: 1' \
+		'  selector: {matchLabels: {app: web}}' \
+		"  template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: 'web:$1'}]}}" >web.yaml
+	git add tazuna.yaml web.yaml
+	git commit -qm "release $1"
+	kubectl tazuna apply --yes --message "release $1" --wait-timeout "$2"
+}
+release 1 5m
+release 2 5m
+release 3 1s && exit 1
+eventually 'kubectl get pods | grep -q CrashLoopBackOff'
+`
+)
+
+// asOnTerminal selects the view that the guides show.
+func asOnTerminal() []string { return []string{"TAZUNA_VIEW=changes"} }
 
 // guideReaders returns the guides whose commands need a cluster.
 func guideReaders() map[string]reader {
 	return map[string]reader{
 		"docs/guides/adopt-and-leave.md": {
-			prepare: kappApp + oneObject + "old.yaml\nkubectl label --local -f old.yaml app=legacy -o yaml | sed s/settings/old/ | kubectl apply -f -\n",
-			fill: []string{
-				"web        # or: helm RELEASE, applyset ID", "web",
-				"label KIND NAME", "label configmap settings",
-				"delete namespace tazuna", "delete namespace tazuna; kubectl create namespace tazuna",
-			},
+			env: asOnTerminal(), prepare: inProd + "blog\n" + otherTools,
+			fill: []string{"delete namespace tazuna", "delete namespace tazuna; kubectl create namespace tazuna"},
+		},
+		"docs/guides/charts.md": {
+			env: asOnTerminal(), prepare: inProd + "charts\n" + webChart + migrationHook,
 		},
 		"docs/guides/environments.md": {
-			prepare: `current=$(kubectl config current-context)
-for name in staging-1 prod-1; do
-	kubectl config set-context $name --cluster "$(kubectl config view -o "jsonpath={.contexts[?(@.name=='$current')].context.cluster}")" \
-		--user "$(kubectl config view -o "jsonpath={.contexts[?(@.name=='$current')].context.user}")"
-done
-kubectl create namespace shop-staging
-kubectl create namespace shop-prod
-`,
+			env: asOnTerminal(), prepare: inProd + "shop-prod\n" + stagingContext + webChart,
 		},
-		"docs/guides/incidents.md": {prepare: failedRelease, fill: []string{"git revert", "git -c user.name=dev -c user.email=dev@example.com revert"}},
+		"docs/guides/incidents.md": {
+			env: asOnTerminal(), prepare: inProd + "checkout\n" + failedRelease,
+			needs: "kubectl get mutatingadmissionpolicies",
+		},
+		"docs/guides/rename-and-remove.md": {
+			env: asOnTerminal(), prepare: inProd + "wiki\n" + threeConfigMaps,
+			// The guide has just renamed the manifest with apply.
+			fill: []string{"state rename web frontend", "state rename frontend web --yes; kubectl tazuna state rename web frontend --yes"},
+		},
+		"docs/guides/secrets.md": {
+			env: append(asOnTerminal(), "SOPS_AGE_KEY_FILE=key.txt"), prepare: inProd + "billing\n" + sopsKey,
+			needs: "command -v sops && command -v age-keygen",
+		},
 	}
 }

@@ -20,6 +20,8 @@ import (
 type reader struct {
 	// until is the heading at which the test stops. Another test runs the rest of the document.
 	until string
+	// needs is a shell command. If it fails, the document is skipped.
+	needs string
 	// prepare is a shell script that creates what the document expects.
 	prepare string
 	// env has additional environment variables for all commands, as NAME=value.
@@ -39,13 +41,6 @@ mkdir web
 ` + oneObject + `web/settings.yaml
 `
 	applied = oneFile + "kubectl tazuna apply --yes\n"
-	// kappApp creates the same objects as `kapp deploy -a web`.
-	kappApp = `kubectl create configmap web --from-literal='spec={"labelKey":"kapp.k14s.io/app","labelValue":"17"}'
-kubectl label configmap web kapp.k14s.io/is-app=
-kubectl create --field-manager=kapp configmap settings --from-literal=mode=fast
-kubectl label --field-manager=kapp configmap settings kapp.k14s.io/app=17 kapp.k14s.io/association=v1.1
-kubectl annotate --field-manager=kapp configmap settings "kapp.k14s.io/identity=v1;$NAMESPACE//ConfigMap/settings;v1"
-`
 )
 
 // readers returns the documents that TestDocuments runs.
@@ -94,6 +89,11 @@ func keysOf(m map[string]reader) []string {
 func (b *sandbox) follow(t *testing.T, r reader, document string) {
 	t.Helper()
 	b.more = append(b.more, r.env...)
+	if r.needs != "" {
+		if _, code := b.shell(t, r.needs); code != 0 {
+			t.Skip("needs: " + r.needs)
+		}
+	}
 	if r.prepare != "" {
 		out, code := b.shell(t, r.prepare)
 		require.Zero(t, code, out)
@@ -177,7 +177,7 @@ func shows(out, want string) bool {
 
 var (
 	// asks matches commands of the plugin that ask for confirmation.
-	asks     = regexp.MustCompile(`^(kubectl tazuna (?:apply|rollback|destroy|state (?:adopt|forget|rebuild|sync))\b[^#|]*)`)
+	asks     = regexp.MustCompile(`^((?:\w+=\w+ )?kubectl tazuna (?:apply|rollback|destroy|state (?:adopt|forget|rebuild|sync))\b[^#|]*)`)
 	compares = regexp.MustCompile(`^kubectl tazuna (diff|plan)\b`)
 )
 

@@ -33,7 +33,7 @@ func differencesFromHelm() []string {
 }
 
 func TestDocsListTheDifferencesFromHelm(t *testing.T) {
-	text, err := os.ReadFile(filepath.Join(repository(t), "docs", "reference", "tazuna-yaml.md"))
+	text, err := os.ReadFile(filepath.Join(repository(t), "docs", "guides", "charts.md"))
 	require.NoError(t, err)
 	assert.Contains(t, string(text), "\n\n- "+strings.Join(differencesFromHelm(), "\n- ")+"\n\n")
 }

@@ -14,28 +14,11 @@ import (
 
 // pullRequest creates a branch that changes a timeout. The guide has written tazuna.yaml before.
 const pullRequest = `kubectl config rename-context "$(kubectl config current-context)" prod
-mkdir -p chart/templates
-echo '{apiVersion: v2, name: shop, version: 1.0.0}' >chart/Chart.yaml
-echo '{replicas: 1, timeout: 30s, build: ""}' >chart/values.yaml
-echo 'timeout: 5s' >canary.yaml
-cat >chart/templates/web.yaml <<EOF
-apiVersion: apps/v1
-kind: Deployment
-metadata: {name: web}
-spec:
-  replicas: {{ .Values.replicas }}
-  selector: {matchLabels: {app: web}}
-  template:
-    metadata: {labels: {app: web}}
-    spec:
-      containers:
-      - {name: web, image: "registry.example.com/shop/web:1.0.0", env: [{name: TIMEOUT, value: {{ .Values.timeout }} }]}
-EOF
-git init -q
+` + webChart + gitUser + `echo 'timeout: 5s' >canary.yaml
 git add tazuna.yaml chart canary.yaml
-git -c user.name=a -c user.email=a@example.test commit -qm first
+git commit -qm first
 git update-ref refs/remotes/origin/main HEAD
-echo '{replicas: 1, timeout: 10s, build: ""}' >chart/values.yaml
+echo '{replicas: 1, timeout: 10s, tag: 1.0.0}' >chart/values.yaml
 `
 
 // jobVariables stands in for the variables and secrets of both CI systems.
@@ -46,17 +29,24 @@ export CI_COMMIT_SHA=bbbbbbb CI_MERGE_REQUEST_DIFF_BASE_SHA="$(git rev-parse HEA
 
 func TestPullRequestGuide(t *testing.T) {
 	t.Parallel()
-	b := newSlowSite(t).newSandbox(t, "pull-requests")
-	text, err := os.ReadFile(filepath.Join(repository(t), "docs", "guides", "pull-requests.md"))
-	require.NoError(t, err)
-	document := strings.ReplaceAll(string(text), "storefront", b.namespace) // the control plane is shared
+	b := newSlowSite(t).newSandbox(t, "guide")
+	guides := filepath.Join(repository(t), "docs", "guides")
+	read := func(name string) string {
+		text, err := os.ReadFile(filepath.Join(guides, name))
+		require.NoError(t, err)
+		return string(text)
+	}
+	// The control plane is shared. Both names have the same length, so the columns of the output stay.
+	document := strings.ReplaceAll(read("pull-requests.md"), "storefront", b.namespace)
 	b.file(t, "tazuna.yaml", fence.FindStringSubmatch(document)[2])
-	b.follow(t, reader{prepare: pullRequest}, document)
+	b.follow(t, reader{env: asOnTerminal(), prepare: pullRequest}, document)
+	assert.Contains(t, b.read(t, "plan.md"), "web:1.4.2")
 
-	const workflow = ".github/workflows/deploy.yaml"
-	for _, pipeline := range []struct{ file, diff, tag string }{{workflow, "comment.md", "aaaaaaa"}, {".gitlab-ci.yml", "diff.html", "bbbbbbb"}} {
+	const workflow = "github-actions.yaml"
+	for _, pipeline := range []struct{ file, diff, tag string }{{workflow, "comment.md", "aaaaaaa"}, {"gitlab-ci.yaml", "diff.html", "bbbbbbb"}} {
+		b.file(t, pipeline.diff, "")
 		for _, job := range []string{"diff", "plan", "apply"} {
-			script := findPluginSteps(t, b.read(t, pipeline.file), job)
+			script := findPluginSteps(t, read(pipeline.file), job)
 			if job == "diff" {
 				script = "export KUBECONFIG=none\n" + script
 			}
@@ -73,7 +63,7 @@ func TestPullRequestGuide(t *testing.T) {
 		if _, code := b.shell(t, "command -v actionlint"); code != 0 {
 			t.Skip("needs actionlint")
 		}
-		out, code := b.shell(t, "actionlint "+workflow)
+		out, code := b.shell(t, "actionlint "+b.file(t, workflow, read(workflow)))
 		assert.Zero(t, code, out)
 	})
 }

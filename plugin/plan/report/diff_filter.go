@@ -12,7 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
-// DiffFilter is the JSON tree of kapp's --diff-filter (docs/guides/adopt-and-leave.md). A node matches if all
+// DiffFilter is the JSON tree of kapp's --diff-filter. A node matches if all
 // its set fields match. Ops matches if it contains the object's operation.
 type DiffFilter struct {
 	And []DiffFilter `json:"and,omitempty"`

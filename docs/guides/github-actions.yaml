@@ -1,0 +1,87 @@
+# Save as .github/workflows/deploy.yaml.
+#
+# Create the environments prod-plan and prod in the repository, each with the secrets KUBECONFIG and
+# TAZUNA_PLAN_KEY. Limit both to the branch main, and let prod require a reviewer.
+name: deploy
+
+on:
+  pull_request:
+  push:
+    branches: [main]
+
+permissions:
+  contents: read
+
+concurrency: deploy-${{ github.ref }}
+
+defaults:
+  run:
+    shell: bash
+
+env:
+  ARCHIVE: https://github.com/kubectl-tazuna/kubectl-tazuna/releases/download/v0.1.0/kubectl-tazuna_linux_amd64.tar.gz
+  IMAGE: registry.example.com/shop/web
+  TAZUNA_VIEW: changes
+
+jobs:
+  diff:
+    if: github.event_name == 'pull_request'
+    runs-on: ubuntu-latest
+    permissions:
+      contents: read
+      pull-requests: write
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - run: curl -fsSL "$ARCHIVE" | sudo tar -xz -C /usr/local/bin kubectl-tazuna
+      - run: |
+          kubectl-tazuna diff -e prod --against-ref "origin/$GITHUB_BASE_REF..." --exit-code=false -o markdown >comment.md
+          cat comment.md >>"$GITHUB_STEP_SUMMARY"
+      - if: github.event.pull_request.head.repo.full_name == github.repository # a fork can't comment
+        run: gh pr comment "$NUMBER" --body-file comment.md --edit-last --create-if-none
+        env:
+          GH_TOKEN: ${{ github.token }}
+          NUMBER: ${{ github.event.number }}
+
+  plan:
+    if: github.event_name == 'push'
+    runs-on: ubuntu-latest
+    environment: prod-plan
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - run: curl -fsSL "$ARCHIVE" | sudo tar -xz -C /usr/local/bin kubectl-tazuna
+      - run: |
+          export KUBECONFIG="$RUNNER_TEMP/kubeconfig"
+          printenv KUBECONFIG_TEXT >"$KUBECONFIG"
+          kubectl-tazuna plan -e prod --prune --image "$IMAGE:$GITHUB_SHA" --exit-code=false --save plan.json -o markdown >>"$GITHUB_STEP_SUMMARY"
+        env:
+          KUBECONFIG_TEXT: ${{ secrets.KUBECONFIG }}
+          TAZUNA_PLAN_KEY: ${{ secrets.TAZUNA_PLAN_KEY }}
+      - uses: actions/upload-artifact@v4
+        with:
+          name: plan
+          path: plan.json
+
+  apply:
+    needs: plan
+    runs-on: ubuntu-latest
+    environment: prod
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@v4
+        with:
+          name: plan
+      - run: curl -fsSL "$ARCHIVE" | sudo tar -xz -C /usr/local/bin kubectl-tazuna
+      - run: |
+          export KUBECONFIG="$RUNNER_TEMP/kubeconfig"
+          printenv KUBECONFIG_TEXT >"$KUBECONFIG"
+          kubectl-tazuna apply --plan plan.json --yes --lock-timeout 10m
+        env:
+          KUBECONFIG_TEXT: ${{ secrets.KUBECONFIG }}
+          TAZUNA_PLAN_KEY: ${{ secrets.TAZUNA_PLAN_KEY }}

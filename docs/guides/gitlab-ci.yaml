@@ -1,0 +1,48 @@
+# Save as .gitlab-ci.yml.
+#
+# Add two protected variables to the project: KUBECONFIG of the type File, and TAZUNA_PLAN_KEY.
+# The merge request links to the diff. A maintainer starts apply after reading the log of plan.
+stages: [plan, apply]
+
+variables:
+  ARCHIVE: https://github.com/kubectl-tazuna/kubectl-tazuna/releases/download/v0.1.0/kubectl-tazuna_linux_amd64.tar.gz
+  IMAGE: registry.example.com/shop/web
+  TAZUNA_VIEW: changes
+
+default:
+  image: alpine:3
+  before_script:
+    - apk add --no-cache curl git
+    - curl -fsSL "$ARCHIVE" | tar -xz -C /usr/local/bin kubectl-tazuna
+
+diff:
+  stage: plan
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "merge_request_event"
+  variables:
+    GIT_DEPTH: "0"
+  script:
+    - kubectl-tazuna diff -e prod --against-ref "$CI_MERGE_REQUEST_DIFF_BASE_SHA" --exit-code=false -o html >diff.html
+  artifacts:
+    expose_as: diff
+    paths: [diff.html]
+
+plan:
+  stage: plan
+  rules:
+    - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+  script:
+    - kubectl-tazuna plan -e prod --prune --image "$IMAGE:$CI_COMMIT_SHA" --exit-code=false --save plan.json --color=always
+  artifacts:
+    paths: [plan.json]
+
+apply:
+  stage: apply
+  needs: [plan]
+  rules:
+    - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+      when: manual
+  environment: prod
+  resource_group: prod
+  script:
+    - kubectl-tazuna apply --plan plan.json --yes --lock-timeout 10m
