@@ -2,6 +2,7 @@ package records
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -79,6 +80,17 @@ func (r *Set) scrubber(ctx context.Context) (func(string) string, error) {
 	return masker.Scrubber(bodies...), err
 }
 
+// describeState counts the Pods of a Deployment that lacks ready ones, as the reasons of other workloads
+// do. Its own reason names a step of the rollout, such as "Pending termination: 1".
+func describeState(live *unstructured.Unstructured, v inventory.Verdict) string {
+	desired, _, _ := unstructured.NestedInt64(live.Object, "spec", "replicas")
+	ready, _, _ := unstructured.NestedInt64(live.Object, "status", "readyReplicas")
+	if live.GroupVersionKind().GroupKind().String() != "Deployment.apps" || ready >= desired || v.Failed || live.GetDeletionTimestamp() != nil {
+		return v.Reason
+	}
+	return fmt.Sprintf("%d of %d Pods ready", ready, desired)
+}
+
 // Step is a step on the way to a ready object. State is done, failed, underway or waiting.
 type Step struct{ Name, State string }
 
@@ -93,7 +105,10 @@ func (o *ObjectStatus) explain(live *unstructured.Unstructured, c *foundCause, p
 		advice = cause.Advice{Step: exists, Failed: true, Next: "fix this error. For the required rights, see " + manual.RBAC}
 	case c != nil:
 		o.Cause, o.Details, advice = c.Brief, c.Details, c.Advise(live)
-		o.Since = c.Since(live)
+		o.Since, o.Summary = c.Since(live), append([]string{describeState(live, o.Verdict)}, c.Summary...)
+		if c.Summary == nil {
+			o.Summary = append(o.Summary, c.Brief...)
+		}
 		advice.Failed = advice.Failed || o.Failed
 		o.Failed = advice.Failed
 	}

@@ -1,6 +1,7 @@
 package records
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
@@ -25,6 +27,9 @@ type Drift struct {
 	// Unknown is the reason why the object isn't compared.
 	Unknown string
 }
+
+// unrecordedRun is the reason why the writes of a run don't count as drift. A run only records them at its end.
+const unrecordedRun = "a run is underway or was killed"
 
 // foundDrift is the drift of a record, with the objects that were compared.
 type foundDrift struct {
@@ -43,8 +48,8 @@ func (r *Set) findDrift(ctx context.Context, rec *state.Record, live map[state.K
 	switch {
 	case !r.Drift:
 		return &foundDrift{}
-	case rec.LastRun.Result == state.ResultRunning: // its writes aren't recorded yet
-		return &foundDrift{unknown: "a run is underway or was killed"}
+	case rec.LastRun.Result == state.ResultRunning:
+		return &foundDrift{unknown: unrecordedRun}
 	}
 	found := r.drifts[rec.Manifest]
 	if found == nil || found.record != rec || found.unknown != "" || slices.ContainsFunc(rec.Entries, func(e state.Entry) bool {
@@ -92,7 +97,7 @@ func (r *Set) compareRecord(ctx context.Context, rec *state.Record, live map[sta
 	}
 	if rest := rec.Without(decided); len(rest.Entries) > 0 {
 		drift, err := comparison.DriftFrom(ctx, rest, live)
-		maps.Copy(out.objects, toDrifts(drift))
+		maps.Copy(out.objects, toDrifts(drift, live, cmp.Or(rec.FieldManager, plan.DefaultFieldManager)))
 		if out.notes = drift.Notes; err != nil {
 			out.unknown = err.Error()
 		}
@@ -100,19 +105,41 @@ func (r *Set) compareRecord(ctx context.Context, rec *state.Record, live map[sta
 	return out
 }
 
-func toDrifts(drift inventory.Drift) map[object.Ref]Drift {
+func toDrifts(drift inventory.Drift, live map[state.Key]inventory.Found, manager string) map[object.Ref]Drift {
 	out := map[object.Ref]Drift{}
 	for _, o := range drift.Objects {
-		switch o.Status {
-		case inventory.Drifted:
+		switch {
+		case o.Status == inventory.Drifted && isWrittenBy(manager, live[o.Key].Object, o.Planned.Differences):
+			out[o.Key.Ref()] = Drift{Unknown: unrecordedRun}
+		case o.Status == inventory.Drifted:
 			out[o.Key.Ref()] = Drift{Planned: &o.Planned}
-		case inventory.Gone:
+		case o.Status == inventory.Gone:
 			out[o.Key.Ref()] = Drift{IsDeleted: true}
 		default:
 			out[o.Key.Ref()] = Drift{Unknown: o.Reason}
 		}
 	}
 	return out
+}
+
+// isWrittenBy reports whether a manager has applied a differing value, and no other manager has written one.
+func isWrittenBy(manager string, live *unstructured.Unstructured, differences []plan.Difference) bool {
+	if live == nil || slices.ContainsFunc(differences, func(d plan.Difference) bool { return len(d.Authors) > 0 }) {
+		return false
+	}
+	owners, err := compare.Owners(live.Object)
+	if err != nil { // without owners, the difference stays drift
+		return false
+	}
+	applied := compare.Ownership{Manager: manager, Entries: owners}.Owned().Leaves()
+	return slices.ContainsFunc(differences, func(d plan.Difference) bool {
+		for n := len(d.At); n > 0 && d.HasLive; n-- { // an atomic value is owned as a whole
+			if applied.Has(d.At[:n]) {
+				return true
+			}
+		}
+		return false
+	})
 }
 
 // hashKey reads the key for hashes once.

@@ -24,7 +24,7 @@ type Set struct {
 	Filter inventory.Filter
 	// Logs adds the logs of Pods to a status.
 	Logs bool
-	// Drift adds the drift of each object to a status.
+	// Drift adds the drift of each object to a status, and the last sync of the original tool.
 	Drift bool
 	// PrefersNamespace selects the context's namespace if Filter.Object matches objects in several.
 	PrefersNamespace bool

@@ -40,6 +40,9 @@ type ObjectStatus struct {
 	inventory.Verdict
 	// Cause and Details are the short and the long explanation, see cause.Cause.
 	Cause, Details []string
+	// Summary replaces Reason and Cause for people. Its first line is the state of the object. It is
+	// nil unless the status is NotReady.
+	Summary []string
 	// Since is the time when the object stopped being ready. It may be zero.
 	Since time.Time
 	Steps []Step
@@ -108,6 +111,9 @@ func (r *Set) judge(ctx context.Context, records []*state.Record, live map[state
 	comparison := inventory.Comparison{Client: r.Client, Rules: &r.Rules, ShowAdded: r.ShowAdded}
 	for _, rec := range slices.DeleteFunc(slices.Clone(records), r.IsFilteredOut) {
 		m := ManifestStatus{Manifest: rec.Manifest, LastRun: history.DescribeLastRun(rec)}
+		if r.Drift && m.LastRun.Time.IsZero() { // the original tool only records a time and a commit
+			m.LastRun.Time = rec.LastSyncedAt
+		}
 		drift := r.findDrift(ctx, rec, live)
 		m.DriftUnknown, m.Notes = drift.unknown, drift.notes
 		for _, e := range rec.Entries {

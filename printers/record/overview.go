@@ -32,6 +32,8 @@ const (
 	maxUnchecked     = 5
 )
 
+const maxCauseLines = 3
+
 // urgency sorts objects, the most urgent first.
 type urgency int
 
@@ -61,6 +63,26 @@ func (o ObjectStatus) urgency() urgency {
 
 func (o ObjectStatus) ref() object.Ref {
 	return object.Ref{Group: o.Group, Kind: o.Kind, Namespace: o.Namespace, Name: o.Name}
+}
+
+// withSummary returns the object with its Summary as reason and cause, and with the conditions and
+// events that the summary doesn't have.
+func (o ObjectStatus) withSummary() ObjectStatus {
+	if o.Summary != nil {
+		o.Reason, o.Cause = o.Summary[0], o.Summary[1:]
+	}
+	o.Details = slices.DeleteFunc(slices.Clone(o.Details), func(line string) bool {
+		return slices.Contains(o.Cause, line) || !strings.HasPrefix(line, "condition ") && !strings.HasPrefix(line, "event ")
+	})
+	return o
+}
+
+// omitLog returns the start of a cause, without the indented lines of a log and their heading.
+func omitLog(cause []string) []string {
+	if i := slices.IndexFunc(cause, func(line string) bool { return strings.HasPrefix(line, " ") }); i > 1 {
+		cause = cause[:i-1]
+	}
+	return cause[:min(len(cause), maxCauseLines)]
 }
 
 // Print prints the overview, or the explanation of the objects that the user has named.
@@ -110,7 +132,7 @@ func (v Overview) explain(p *printer) {
 				o.Next = v.driftCommand(m.Manifest)
 			}
 			p.Part()
-			p.explainObject(m.Manifest, p.Options.Names.Object(o.ref()), o)
+			p.explainObject(m.Manifest, p.Options.Names.Object(o.ref()), o.withSummary())
 			if o.Drift.Planned != nil || o.Drift.Unknown != "" && o.Status != statusError {
 				p.Part()
 				p.Objects([]printers.ObjectRow{p.driftRow(o, true)})
@@ -163,6 +185,7 @@ func listNotes(manifests []StatusManifest) []printers.ObjectRow {
 }
 
 func (p *printer) objectRow(o ObjectStatus, all bool) printers.ObjectRow {
+	o = o.withSummary()
 	row := printers.ObjectRow{Name: p.Options.Names.Object(o.ref())}
 	reason := p.Options.Names.Shorten(printers.CleanCell(o.Reason))
 	switch u := o.urgency(); {
@@ -177,7 +200,7 @@ func (p *printer) objectRow(o ObjectStatus, all bool) printers.ObjectRow {
 	default:
 		row = p.driftRow(o, all)
 	}
-	for _, line := range o.Cause {
+	for _, line := range omitLog(o.Cause) {
 		row.Details = append(row.Details, p.Options.Names.Shorten(printers.CleanCell(line)))
 	}
 	if o.Status == statusNotReady && o.Drift.Planned != nil {
@@ -201,8 +224,15 @@ func (p *printer) driftRow(o ObjectStatus, all bool) printers.ObjectRow {
 	}
 	row.Mark = printers.MarkDrift
 	row.Facts = printers.Paint(p.Paint.ForMark(row.Mark), wording.Count(o.Drift.countFields(), "field")+" drifted")
-	for _, f := range review.ListDriftedFields(*o.Drift.Planned, p.Options) {
-		row.Details = append(row.Details, joinTexts("  ", f.Path, printers.Paint(p.Paint.Comment, f.Authors)))
+	fields, width := review.ListDriftedFields(*o.Drift.Planned, p.Options), 0
+	for i, f := range fields {
+		if end := ansi.StringWidth(f.Path); end <= p.Options.TerminalColumns()/2 && (all || i < maxDriftedFields) {
+			width = max(width, end)
+		}
+	}
+	for _, f := range fields {
+		gap := strings.Repeat(" ", max(width-ansi.StringWidth(f.Path), 0)+printers.Gap)
+		row.Details = append(row.Details, joinTexts(gap, f.Path, printers.Paint(p.Paint.Comment, f.Authors)))
 	}
 	if !all {
 		row.Details = wording.Shorten(row.Details, maxDriftedFields)

@@ -69,18 +69,22 @@ func (p *printer) driftCell(m StatusManifest, c counts) printers.Cell {
 	if c.deleted > 0 {
 		found = append(found, fmt.Sprintf("%d missing", c.deleted))
 	}
-	unknown := printers.Cell{Color: p.Paint.ForMark(printers.MarkUnknown)}
+	mark := printers.MarkDrift
+	if found == nil {
+		mark = printers.MarkUnknown
+	}
 	switch {
-	case found != nil:
-		return printers.Cell{Text: joinTexts(", ", found...), Color: p.Paint.ForMark(printers.MarkDrift)}
-	case m.DriftUnknown != "", c.unchecked > 0 && c.unchecked == len(m.Objects):
-		unknown.Text = "not checked"
+	case m.DriftUnknown != "" && found != nil:
+		found = append(found, "incomplete")
+	case m.DriftUnknown != "", c.unchecked == len(m.Objects) && c.unchecked > 0:
+		found = append(found, "not checked")
 	case c.unchecked > 0:
-		unknown.Text = fmt.Sprintf("%d not checked", c.unchecked)
-	default:
+		found = append(found, fmt.Sprintf("%d not checked", c.unchecked))
+	}
+	if found == nil {
 		return printers.Cell{}
 	}
-	return unknown
+	return printers.Cell{Text: joinTexts(", ", found...), Color: p.Paint.ForMark(mark)}
 }
 
 // runCells returns the revision, the time and user, and the commit of the last run.
@@ -112,7 +116,7 @@ func fitTable(t *printers.Table, columns int) {
 		title string
 		// minWidth is 0 for a column that is removed.
 		minWidth int
-	}{{"APPLIED", 24}, {"COMMIT", 0}, {"MANIFEST", 20}, {"APPLIED", 0}, {"REVISION", 0}, {"MANIFEST", 8}}
+	}{{"APPLIED", 24}, {"COMMIT", 0}, {"MANIFEST", 20}, {"APPLIED", 0}, {"REVISION", 0}, {"MANIFEST", 8}, {"DRIFT", 8}}
 	for _, step := range steps {
 		widths, excess := measureColumns(t), -printers.Gap-columns
 		for _, width := range widths {

@@ -25,7 +25,7 @@ func newWorkload(name, status string) ObjectStatus {
 // sampleObjects has an object for each kind of problem.
 func sampleObjects() map[string]ObjectStatus {
 	failed, waiting := newWorkload("api", statusNotReady), newWorkload("slow", statusNotReady)
-	failed.Failed, failed.Reason, failed.Cause = true, "Available: 1/3", []string{"panic: timeout\x1b[2J\nforged line"}
+	failed.Failed, failed.Summary = true, []string{"1 of 3 Pods ready", "panic: timeout\x1b[2J\nforged line", "other lines in the log:", "  started"}
 	waiting.Reason = "Updated: 1/2"
 	drifted, unchecked := newWorkload("web", statusReady), newWorkload("old", statusReady)
 	drifted.Drift.Planned = &report.Object{Before: map[string]any{"a": 1, "b": 1, "c": 1, "d": 1, "e": 1}, After: map[string]any{}}
@@ -76,7 +76,7 @@ func TestOverviewShowsDriftAndTheNextCommand(t *testing.T) {
 		"one is not compared":   {newManifest("shop", history.Done, "ready", "unchecked"), "1 not checked", ""},
 		"none can be read":      {newManifest("shop", history.Done, "unreadable"), "not checked", ""},
 		"a run is underway":     {running, "not checked", revision},
-		"drift":                 {newManifest("shop", history.Done, "drifted", "unchecked"), "5 fields", drift},
+		"drift":                 {newManifest("shop", history.Done, "drifted", "unchecked"), "5 fields, 1 not checked", drift},
 		"deleted":               {newManifest("shop", history.Done, "drifted", "missing"), "5 fields, 1 missing", status + "gone -n shop --manifest shop"},
 		"a failure comes first": {newManifest("shop", history.Done, "waiting", "failed"), "-", status + "api -n shop --manifest shop"},
 		"a failed run":          {newManifest("shop", history.Failed, "failed"), "-", revision},

@@ -38,9 +38,11 @@ type ObjectStatus struct {
 	Cause []string `json:"cause,omitempty"`
 	// Dependents are only set with --tree.
 	Dependents []Dependent `json:"dependents,omitempty"`
-	// Failed is set if waiting won't make the object ready. Failed and Drift are for the Overview.
-	Failed bool        `json:"-"`
-	Drift  ObjectDrift `json:"-"`
+	// These are for the Overview. Failed is set if waiting won't make the object ready. Summary replaces
+	// Reason and Cause: it has the state of the object, the most telling line, and ends with the log.
+	Failed  bool        `json:"-"`
+	Summary []string    `json:"-"`
+	Drift   ObjectDrift `json:"-"`
 	// The other fields are only set if the user has named the object.
 	Since   time.Time     `json:"since,omitzero"`
 	Steps   []report.Step `json:"steps,omitempty"`
@@ -138,6 +140,9 @@ func (s *Status) Print(o printers.Options) error {
 	for _, m := range s.Manifests {
 		if m.isExplanation() {
 			for _, object := range m.Objects {
+				if len(object.Details) <= len(object.Cause) {
+					object.Details = nil
+				}
 				p.explainObject(m.Manifest, printers.CleanCell(object.Kind+" "+object.place()), object)
 			}
 			continue
@@ -184,7 +189,7 @@ func (p *printer) explainObject(manifest, name string, o ObjectStatus) {
 	p.Text(printers.Paint(p.Paint.Header, name), "  ", status, "  (manifest ", printers.CleanCell(manifest), ")")
 	p.Steps(o.Steps, strings.TrimSpace(strings.Join(append([]string{o.Reason}, o.Cause...), "\n")), o.Next)
 	p.dependents(o.Dependents)
-	if len(o.Details) > len(o.Cause) {
+	if len(o.Details) > 0 {
 		p.Labelled("More: ", strings.Join(o.Details, "\n"))
 	}
 }
