@@ -65,5 +65,5 @@ func (p *Printer) Write(text string) { _, _ = p.Out.WriteString(text) }
 // Note prints a line below a block. It begins with two blanks and "#". Encoded YAML
 // never contains such a line.
 func (p *Printer) Note(text string) {
-	p.Line("  ", Paint(p.Paint.Comment, "# "+text))
+	p.Text("  ", Paint(p.Paint.Comment, "# "+text))
 }

@@ -93,12 +93,21 @@ func (p *Printer) fitTable(lines [][]Cell, widths []int) {
 			continue
 		}
 		p.Line(tableLine(cells[:kept], widths))
-		for i := kept; n > 0 && i < len(cells); i++ {
-			if c := cells[i]; c.Text != "-" && c.Text != "" {
-				p.Text(strings.Repeat(" ", DetailIndent), strings.ToLower(lines[0][i].Text), ": ", Paint(c.Color, c.Text))
-			}
+		if text := labelCells(lines[0][kept:], cells[kept:]); n > 0 && text != "" {
+			p.Line(p.Options.Fit(strings.Repeat(" ", DetailIndent)+text, 0))
 		}
 	}
+}
+
+// labelCells joins the cells that aren't empty, each after the title of its column.
+func labelCells(header, cells []Cell) string {
+	var parts []string
+	for i, c := range cells {
+		if c.Text != "-" && c.Text != "" {
+			parts = append(parts, strings.ToLower(header[i].Text)+": "+Paint(c.Color, c.Text))
+		}
+	}
+	return strings.Join(parts, "; ")
 }
 
 func (t *Table) headerCells() []Cell {

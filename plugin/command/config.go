@@ -13,7 +13,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
-	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/text"
 )
 
@@ -87,12 +86,5 @@ func (o *explainOptions) run(ctx context.Context, env *cli.Env, args []string) e
 	if len(list.Items) == 0 {
 		return fmt.Errorf("%s not found in the files: use a kind and name that the build command prints", args[0])
 	}
-	if o.output.Value != "" {
-		return env.PrintResult(o.output, list, nil)
-	}
-	opts := printers.DefaultOptions(env.Out)
-	if opts.Color, err = env.Colors(env.Out); err != nil {
-		return err
-	}
-	return list.Print(opts)
+	return printResult(env, o.output, list)
 }

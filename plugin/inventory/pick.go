@@ -10,7 +10,7 @@ import (
 )
 
 // Pick returns the entries for the user's arguments. An argument is KIND/NAME,
-// KIND.GROUP/NAME, or a line of `state list`. KIND may also be a plural or a short name.
+// KIND.GROUP/NAME, or a line of the piped `state list`. KIND may also be a plural or a short name.
 // namespace restricts the first two forms. If it is empty, all namespaces match. Without
 // arguments, Pick returns all entries.
 func Pick(ctx context.Context, c Client, rec *state.Record, words []string, namespace string) ([]state.Entry, error) {
@@ -30,7 +30,7 @@ func Pick(ctx context.Context, c Client, rec *state.Record, words []string, name
 			}
 		}
 		if !found {
-			return nil, fmt.Errorf("the record of manifest %s lists no %q: wanted KIND/NAME, or a line of `state list`", rec.Manifest, word)
+			return nil, fmt.Errorf("the record of manifest %s lists no %q: wanted KIND/NAME of an object that `state list` shows", rec.Manifest, word)
 		}
 	}
 	return out, nil

@@ -16,6 +16,8 @@ const (
 	gap         = printers.Gap
 	// maxColumn keeps values near their labels on a wide terminal.
 	maxColumn = 64
+	// minWrappedFacts is the narrowest column in which wrapped facts are easy to read.
+	minWrappedFacts = 40
 )
 
 // layout lays out the entries of a review.
@@ -110,7 +112,11 @@ func (o layout) headLines(e entry) []styled {
 	if room := o.TerminalColumns() - max(e.title.width()+gap, o.column); e.hasCuttableFacts() && room >= wordContext {
 		e.facts = unstyled(printers.MiddleCut(e.facts.String(), room))
 	}
-	return o.beside(e.title, e.facts, o.column)
+	room := o.TerminalColumns() - o.column
+	if e.facts.width() <= room || e.title.width()+gap > o.column || room < minWrappedFacts {
+		return o.beside(e.title, e.facts, o.column)
+	}
+	return slices.Concat(e.title, blanks(o.column-e.title.width()), e.facts).wrap(o.TerminalColumns(), o.column)
 }
 
 // itemLines shows the items of an entry.

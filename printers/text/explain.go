@@ -33,13 +33,18 @@ func (l *ExplanationList) Print(o printers.Options) error {
 	p := newPrinter(o)
 	for _, e := range l.Items {
 		p.Part()
-		p.heading(printers.HeadingWord(e.Object), e.Object)
+		if word := printers.HeadingWord(e.Object); o.Terminal {
+			name := o.Names.Object(printers.NewRef(e.APIVersion, e.Kind, e.Namespace, e.Name))
+			p.Objects([]printers.ObjectRow{{Mark: printers.MarkForOp(e.Op), Name: name, Facts: printers.CleanCell(word)}})
+		} else {
+			p.heading(word, e.Object)
+		}
 		if e.Basis != "" {
 			p.Note("last applied values come from " + string(e.Basis))
 		}
 		p.reason(e.Reason)
 		for _, d := range e.Paths {
-			p.Line(printers.Paint(p.verdict(d.Verdict), fmt.Sprintf("  %-11s %s: live %s, files %s%s",
+			p.Text(printers.Paint(p.verdict(d.Verdict), fmt.Sprintf("  %-11s %s: live %s, files %s%s",
 				d.Verdict, printers.Clean(d.Path), printers.OneLine(d.HasLive, d.Live), printers.OneLine(d.HasDesired, d.Desired), appliedLast(e, d))))
 			p.Note("  " + printers.CleanParagraph(d.Because, "      "))
 			if len(d.Owners) > 0 {

@@ -27,7 +27,7 @@ func Summary(r *report.Plan, o printers.Options) error {
 	p.summary(r)
 	if lines := printers.RefusalLines(r); len(lines) > 0 {
 		p.Part()
-		p.Line(strings.Join(lines, "\n"))
+		p.Text(strings.Join(lines, "\n"))
 	}
 	p.notes(r)
 	return p.Flush()

@@ -121,5 +121,5 @@ func (p *printer) notes(r *report.Plan) {
 		return
 	}
 	p.Part()
-	p.Line(strings.Join(lines, "\n"))
+	p.Text(strings.Join(lines, "\n"))
 }
