@@ -69,7 +69,7 @@ cluster-stop: ## Stop that control plane and remove its data
 	@[ ! -d $(CLUSTER) ] || { bin/controlplane stop --dir $(CLUSTER) && rm -rf $(CLUSTER); }
 
 .PHONY: demo
-demo: ## Show the main job on a real control plane, from first apply to drift
+demo: ## Tell the story of an application on a real control plane, from apply to rollback
 	@LDFLAGS='$(LDFLAGS)' sh demo/build.sh bin/demo $(KUBERNETES)
 	@sh demo/demo.sh bin/demo
 
