@@ -130,8 +130,18 @@ func (r *run) failFast() {
 	if r.exec.Policy.Stuck != FailIfStuck || r.stopping.Load() {
 		return
 	}
+	if slices.ContainsFunc(r.nodes, (*node).isBeingReplaced) { // it must not stay deleted
+		r.schedule(time.Second, r.failFast)
+		return
+	}
 	r.failedFast = true
 	r.stopAll(r.abandon)
+}
+
+// isBeingReplaced reports whether the deletion of an object has begun, and its creation hasn't ended.
+func (n *node) isBeingReplaced() bool {
+	return n.planned != nil && n.planned.Op == plan.OpReplace && !n.started.IsZero() && n.phase != phaseSettled &&
+		(n.step != stepCreate || n.phase != phaseWaiting && n.phase != phaseExplaining)
 }
 
 // abandon ends an object after failFast. The next run continues its wait.
@@ -148,8 +158,6 @@ func (r *run) abandon(n *node) {
 		r.setOutcome(n, n.successOutcome(), explanation{reason: why + " before it was ready: " + r.scrub(n.planned, n.reason())})
 	case n.lastErr != nil:
 		r.fail(n, r.explainError(n, why+" while retrying: ", n.lastErr))
-	case n.step == stepCreate:
-		r.fail(n, explanation{reason: why + " after it was deleted and before it was recreated"})
 	case n.planned.Op == plan.OpNone:
 		r.setOutcome(n, OutcomeUnchanged, explanation{})
 	default:

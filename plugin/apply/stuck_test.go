@@ -102,6 +102,17 @@ func TestFailFastEndsTheWholeRun(t *testing.T) {
 	})
 }
 
+func TestFailFastFinishesAReplacement(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h, objects := newStuckHarness(t, "Deployment", func(h *harness) { h.putPod("ReplicaSet x/d-2", "", crashLoop) })
+		h.cluster.put(t, strings.Replace(aJob, "name: j,", "name: j, finalizers: [slow],", 1))
+		time.AfterFunc(20500*time.Millisecond, func() { h.cluster.remove("Job x/j") })
+		r := h.run(append(objects, h.cluster.over(t, plan.OpReplace, aJob))...)
+		assert.Equal(t, 21*time.Second, r.Elapsed)
+		assert.True(t, h.cluster.has("Job x/j"))
+	})
+}
+
 func TestStuckObjectIsReportedOnceAndMayRecover(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h, objects := newStuckHarness(t, "Deployment", func(h *harness) { h.putPod("ReplicaSet x/d-2", "", crashLoop) })
