@@ -64,6 +64,13 @@ func TestThousandObjectsFitTheScreen(t *testing.T) {
 	assert.Regexp(t, `^! and 491 more`, m.results()[len(m.results())-1])
 }
 
+func TestOnlyAWaitHasItsDuration(t *testing.T) {
+	ready := waitingFor("a", "")
+	ready.Type, ready.Op, ready.Seconds = EventReady, plan.OpCreate, 2
+	assert.Equal(t, []string{"+ A a  created"}, modelAfter(ready).results())
+	assert.Equal(t, []string{"+ A a  created, ready after 2s"}, modelAfter(waitingFor("a", "why"), ready).results())
+}
+
 func TestStuckWarningEndsWithTheWait(t *testing.T) {
 	waits, warning := waitingFor("a", "0 of 1"), waitingFor("a", "only waits for the timeout")
 	warning.Type, warning.Stuck = EventWarning, true

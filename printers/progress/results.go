@@ -16,7 +16,7 @@ const (
 	maxExplained = 3
 	// maxFailures and maxUndone limit the different reasons of failed and of skipped objects.
 	maxFailures = 10
-	maxUndone = 3
+	maxUndone   = 3
 	// closingLines are the lines that the command prints after the results.
 	closingLines = 6
 )

@@ -15,8 +15,9 @@ import (
 type row struct {
 	ref object.Ref
 	// last is the last event, apart from warnings.
-	last     Event
-	warnings []string
+	last      Event
+	warnings  []string
+	hasWaited bool
 	// stuckWarning is only shown while the object is stuck.
 	stuckWarning string
 }
@@ -28,7 +29,7 @@ func (r *row) take(e Event) {
 	case e.Type == EventWarning:
 		r.warnings = append(r.warnings, e.Reason)
 	case !r.isProblem(): // the deletion of a failed hook must not hide its failure
-		r.last = e
+		r.last, r.hasWaited = e, r.hasWaited || e.Type == EventWaiting
 	}
 }
 
@@ -62,7 +63,7 @@ func (m *liveModel) state(r *row) (printers.Mark, string) {
 		return printers.MarkProblem, word
 	case r.isUndone():
 		return printers.MarkPending, word
-	case isWrite && e.Type == EventReady && elapsed > 0:
+	case isWrite && e.Type == EventReady && r.hasWaited && elapsed > 0:
 		return printers.MarkForOp(e.Op), fmt.Sprintf("%s, ready after %s", written, elapsed)
 	case isWrite && (e.Type == EventReady || e.Type == EventApplied):
 		return printers.MarkForOp(e.Op), written
