@@ -125,7 +125,7 @@ func (r *run) warnUnchecked(n *node, err error) {
 	}
 }
 
-// failFast ends the run because of a stuck object, if the policy says so.
+// failFast ends the run because of a stuck object. It needs the policy FailIfStuck.
 func (r *run) failFast() {
 	if r.exec.Policy.Stuck != FailIfStuck || r.stopping.Load() {
 		return
