@@ -144,7 +144,7 @@ vuln: ## Look for known vulnerabilities; fails if their database can't be read
 	@sh test/tools/vuln.sh bin/tools/govulncheck
 
 .PHONY: picture
-picture: build build-controlplane ## Draw the pictures of the README and docs/reference/views.md from real diffs
+picture: build build-controlplane ## Draw every screen at 80 and 120 columns into bin/screens, and update docs/images
 	@sh demo/picture.sh
 
 .PHONY: chaos

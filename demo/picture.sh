@@ -1,16 +1,26 @@
 #!/bin/sh
-# Draws the pictures of the README and of docs/reference/views.md: the built plugin on a real
-# control plane, with the files of the demo. `make picture` builds what it needs.
+# Draws every screen of the plugin from real runs on a terminal, at 80 and 120 columns:
+#
+#	make picture
+#
+# bin/screens/index.html shows the two widths side by side. The pictures of the manual are copied to
+# docs/images. The script fails if a line is wider than the terminal, except for a URL.
 set -eu
 
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/.." && pwd)
+screens=$root/bin/screens
 dir=$(mktemp -d "${TMPDIR:-/tmp}/tazuna-picture.XXXXXX")
 
+stop_cluster() {
+	[ -z "${controller:-}" ] || { kill "$controller" && wait "$controller"; } 2>/dev/null || true
+	controller=
+	"$root/bin/controlplane" stop --dir "$dir/cp" >/dev/null 2>&1 || true
+}
 finish() {
 	status=$?
 	trap - EXIT
-	"$root/bin/controlplane" stop --dir "$dir/cp" >/dev/null 2>&1 || true
+	stop_cluster
 	rm -rf "$dir"
 	[ "$status" -eq 0 ] || echo "picture: FAILED" >&2
 	exit "$status"
@@ -18,59 +28,189 @@ finish() {
 trap finish EXIT
 trap 'exit 130' HUP INT TERM
 
-cp -R "$here" "$dir/demo"
-cd "$dir/demo"
-tools=$HOME
-export PATH="$root/bin:$PATH" HOME="$dir/home"
-mkdir "$HOME"
-"$root/bin/controlplane" start --dir "$dir/cp" >"$dir/output"
-KUBECONFIG=$(tail -n 1 "$dir/output")
-export KUBECONFIG
-kubectl tazuna apply --yes >"$dir/output" 2>&1 || { cat "$dir/output" >&2; exit 1; }
+fail() {
+	echo "picture: $*" >&2
+	exit 1
+}
+
+# quiet COMMAND ARG...: only shows the output if the command fails.
+quiet() {
+	"$@" >"$dir/output" 2>&1 || fail "$*: $(cat "$dir/output")"
+}
+
+# await PATTERN COMMAND ARG...: repeats a command until its output matches.
+await() {
+	pattern=$1 tries=0
+	shift
+	until "$@" >"$dir/output" 2>&1 && grep -q -- "$pattern" "$dir/output"; do
+		tries=$((tries + 1))
+		[ "$tries" -lt 240 ] || fail "$*: not in the output: $pattern"
+		sleep 0.5
+	done
+}
 
 # edit FILE FROM TO
 edit() {
 	sed "s/$2/$3/" "$1" >"$dir/edited"
-	! cmp -s "$1" "$dir/edited" || { echo "picture: nothing to change in $1" >&2; exit 1; }
+	! cmp -s "$1" "$dir/edited" || fail "nothing to change in $1"
 	cat "$dir/edited" >"$1"
 }
-edit shop/web.yaml 'web:1.4.2' 'web:1.5.0'
-edit shop/web.yaml '^    app: web$' '    app: wbe'
-edit shop/login.yaml 'correct-horse' 'battery-staple'
-edit platform/backups.yaml 'keep: 7' 'keep: 14'
-kubectl -n shop scale deployment/web --replicas=5 >"$dir/output"
-kubectl -n shop set env deployment/web DEBUG=1 >"$dir/output"
-kubectl -n shop rollout status deployment/web >"$dir/output"
 
-(cd "$root" && HOME=$tools go build -o "$dir/picture" ./test/tools/picture)
-
-# draw NAME COLUMNS LIGHT CODE ARGUMENT...: draws the output of a command that exits with CODE.
-draw() {
-	name=$1 columns=$2 light=$3 wanted=$4 code=0 view=
-	shift 4
-	[ "$1" != diff ] || view=--view=changes # the default of a terminal
-	command=$1
-	shift
-	COLUMNS=$columns kubectl tazuna "$command" $view --color=always "$@" >"$dir/text" 2>"$dir/output" || code=$?
-	[ "$code" -eq "$wanted" ] || { cat "$dir/text" "$dir/output" >&2; exit 1; }
-	"$dir/picture" -light="$light" -command "kubectl tazuna $command${*:+ $*}" <"$dir/text" >"$dir/drawn"
-	cat "$dir/drawn" >"$root/docs/images/$name.svg"
-	echo "docs/images/$name.svg is up to date"
+commit() {
+	quiet git add .
+	quiet git -c user.name=demo -c user.email=demo@example.com commit -m "$1"
 }
-draw diff 100 false 1 diff
-draw diff-text 100 false 1 diff --view=text --kind=deployment
 
-cd gallery
-kubectl config set-context --current --namespace=shop >"$dir/output"
-kubectl tazuna apply --yes -f old.yaml --manifest store >"$dir/output" 2>&1 || { cat "$dir/output" >&2; exit 1; }
-kubectl scale deployment/checkout --replicas=4 >"$dir/output"
-kubectl patch configmap/limits --field-manager=tuner -p '{"data":{"burst":"50"}}' >"$dir/output"
-kubectl rollout status deployment/checkout >"$dir/output"
-draw upgrade-120 120 false 1 diff -f new.yaml --manifest store --prune --recreate
-draw upgrade-80 80 true 1 diff -f new.yaml --manifest store --prune --recreate
-draw upgrade-200 200 true 1 diff -f new.yaml --manifest store --prune --recreate --color=never
+# draw NAME [FLAG...] -- COMMAND ARG...: see test/tools/picture for the flags. A line that is too wide
+# only fails the script at its end, so that one run shows all of them.
+draw() {
+	name=$1 code=0
+	shift
+	"$dir/picture" -columns "$columns" -out "$screens/$name-$columns" "$@" || code=$?
+	case $code in
+	0) ;;
+	3) too_wide="$too_wide $name-$columns" ;;
+	*) exit 1 ;;
+	esac
+	[ "$columns" != 80 ] || names="$names $name"
+}
 
-kubectl patch deployment/checkout --patch-file crash.yaml >"$dir/output"
-kubectl wait pod -l crashes --for=create >"$dir/output"
-kubectl wait pod -l crashes --for='jsonpath={.status.containerStatuses[0].state.waiting.reason}=CrashLoopBackOff' >"$dir/output"
-draw status 100 false 0 status deploy/checkout
+draw_help() {
+	draw help -- kubectl tazuna --help
+	draw apply-help -- kubectl tazuna apply --help
+	draw usage-error -code 1 -- kubectl tazuna apply --prun
+}
+
+draw_first_apply() {
+	draw plan-manifests -code 1 -- kubectl tazuna diff
+	draw apply -during '\[y/N\]' -type 'y\n' -- kubectl tazuna apply
+	draw apply-unchanged -- kubectl tazuna apply
+	draw status-ready -- kubectl tazuna status
+	draw state-list -- kubectl tazuna state list
+}
+
+draw_drift() {
+	edit shop/web.yaml 'web:1.4.2' 'web:1.5.0'
+	edit shop/web.yaml '^    app: web$' '    app: wbe'
+	edit shop/login.yaml 'correct-horse' 'battery-staple'
+	edit platform/backups.yaml 'keep: 7' 'keep: 14'
+	quiet kubectl -n shop scale deployment/web --replicas=5
+	# The text view is for logs and never breaks a line, so this one has no long path of an added field.
+	draw diff-text -code 1 -- kubectl tazuna diff --view=text --kind=deployment
+	quiet kubectl -n shop set env deployment/web DEBUG=1
+	quiet kubectl -n shop rollout status deployment/web
+	draw diff -code 1 -- kubectl tazuna diff
+	draw state-drift -- kubectl tazuna state drift
+	edit shop/web.yaml 'app: wbe' 'app: web'
+	commit "Release 1.5.0"
+	draw apply-update -- kubectl tazuna apply --yes --remove-added --message=release-1.5.0
+}
+
+draw_bad_release() {
+	edit shop/web.yaml 'web:1.5.0' 'web:1.6.0'
+	cp gallery/crash.yaml shop
+	echo 'patches: [{path: crash.yaml}]' >>shop/kustomization.yaml
+	commit "Release 1.6.0"
+	draw apply-failed -code 1 -during 'CrashLoopBackOff' -- kubectl tazuna apply --yes --summary --fail-fast
+	quiet kubectl -n shop patch backup/orders --type=merge -p '{"spec":{"keep":3}}'
+	draw status -- kubectl tazuna status
+	draw status-all -- kubectl tazuna status --all
+	draw status-tree -- kubectl tazuna status --tree --manifest shop
+	draw status-object -- kubectl tazuna status deploy/web
+	draw status-watch -rows 12 -during 'q quits' -type q -- kubectl tazuna status --watch
+	draw logs -- kubectl tazuna logs --manifest shop
+	draw history -- kubectl tazuna history
+	draw revision -- kubectl tazuna history --manifest shop --revision 3
+	draw rollback -during '\[y/N\]' -type 'y\n' -- kubectl tazuna rollback --manifest shop
+}
+
+draw_adoption() {
+	cd gallery
+	quiet kubectl config set-context --current --namespace=shop
+	quiet kubectl apply -f old.yaml
+	draw adoption -during '\[y/N\]' -type 'y\n' -- kubectl tazuna apply -f old.yaml --manifest store
+	quiet kubectl scale deployment/checkout --replicas=4
+	quiet kubectl patch configmap/limits --field-manager=tuner -p '{"data":{"burst":"50"}}'
+	quiet kubectl rollout status deployment/checkout
+	draw upgrade -code 1 -- kubectl tazuna diff -f new.yaml --manifest store --prune --recreate
+	draw apply-refused -code 3 -- kubectl tazuna apply --yes -f new.yaml --manifest store
+	draw destroy -- env TAZUNA_DESTROY_EXECUTABLE=true kubectl tazuna destroy --yes --manifest store
+	cd ..
+}
+
+draw_packages() {
+	cp -R "$root/test/testdata/packages/web" web
+	draw packages-lint -- kubectl tazuna packages lint web
+	quiet kubectl tazuna packages build web -t oci:store:v1.0.0
+	printf '{{ fail "this version is broken" }}\n' >web/templates/broken.yaml
+	quiet kubectl tazuna packages build web -t oci:store:v2.0.0
+	kubectl tazuna packages controller --socket ctl/socket --packages-dir bundles >"$dir/controller.log" 2>&1 &
+	controller=$!
+	cat >applications.yaml <<-YAML
+		apiVersion: deckhouse.io/v1alpha1
+		kind: PackageRepository
+		metadata: {name: store}
+		spec: {registry: {repo: "oci:$PWD/store"}}
+		---
+		apiVersion: deckhouse.io/v1alpha1
+		kind: Application
+		metadata: {name: orders, namespace: shop}
+		spec: {packageName: web, packageVersion: v1.0.0, packageRepositoryName: store}
+	YAML
+	await orders kubectl apply -f applications.yaml
+	await '^Ready' kubectl get application/orders -o 'jsonpath={.status.summary.state}'
+	draw packages-status -- kubectl tazuna packages status shop.orders --socket ctl/socket
+	quiet kubectl patch application/orders --type=merge -p '{"spec":{"packageVersion":"v2.0.0"}}'
+	await 'is broken' kubectl get application/orders -o 'jsonpath={.status.summary.message}'
+	draw packages-list -- kubectl tazuna packages list --socket ctl/socket
+	draw packages-explain -- kubectl tazuna packages explain shop.orders --socket ctl/socket
+}
+
+write_index() {
+	echo '<!doctype html><meta charset="utf-8"><title>Screens</title>'
+	echo '<style>body{font-family:sans-serif}div{display:flex;gap:1em;align-items:start}</style>'
+	for name in $names; do
+		for frame in -during ''; do
+			[ -e "$screens/$name-80$frame.svg" ] || continue
+			echo "<h2 id=\"$name$frame\">$name$frame</h2><div>"
+			echo "<img src=\"$name-80$frame.svg\" alt=\"80 columns\"><img src=\"$name-120$frame.svg\" alt=\"120 columns\"></div>"
+		done
+	done
+}
+
+(cd "$root" && go build -o "$dir/picture" ./test/tools/picture)
+rm -rf "$screens"
+mkdir -p "$screens"
+unset COLUMNS NO_COLOR PAGER TAZUNA_PAGER TAZUNA_VIEW
+export PATH="$root/bin:$PATH" HOME="$dir/home"
+names='' too_wide=''
+
+# The commands change the cluster and the files, so each width starts anew.
+for columns in 80 120; do
+	echo "Drawing at $columns columns"
+	cd "$dir"
+	rm -rf cp demo home
+	mkdir home
+	cp -R "$here" demo
+	cd demo
+	quiet git init
+	commit "Release 1.4.2"
+	quiet "$root/bin/controlplane" start --dir "$dir/cp" --timeout 5m
+	KUBECONFIG=$(tail -n 1 "$dir/output")
+	export KUBECONFIG
+	draw_help
+	draw_first_apply
+	draw_drift
+	draw_bad_release
+	draw_adoption
+	draw_packages
+	stop_cluster
+done
+
+write_index >"$screens/index.html"
+echo "Open $screens/index.html"
+[ -z "$too_wide" ] || fail "wider than the terminal:$too_wide"
+cp "$screens/diff-80.svg" "$root/docs/images/diff.svg"
+cp "$screens/status-80.svg" "$root/docs/images/status.svg"
+cp "$screens/apply-failed-80.svg" "$root/docs/images/apply-failed.svg"
+cp "$screens/upgrade-120.svg" "$root/docs/images/upgrade-120.svg"

@@ -1,7 +1,9 @@
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web}
 spec:
   template:
     metadata:
-      labels: {crashes: "true"}
       annotations:
         standin.tazuna.dev/fail: "1"
-        standin.tazuna.dev/log: "connect to db:5432: connection refused"
+        standin.tazuna.dev/log: "panic: no table carts"

@@ -1,35 +1,55 @@
 package main
 
 import (
+	"errors"
 	"flag"
 	"fmt"
-	"io"
 	"os"
+	"regexp"
+	"strings"
 )
 
+const exitTooWide = 3
+
+var errTooWide = errors.New("wider than the terminal")
+
 func main() {
-	command := flag.String("command", "", "Command to show in the title bar")
-	light := flag.Bool("light", false, "Use a light background")
+	var s session
+	out := flag.String("out", "picture", "Path of the files, without an extension")
+	flag.IntVar(&s.columns, "columns", 80, "Width of the terminal")
+	flag.IntVar(&s.rows, "rows", 40, "Height of the terminal. The picture also has the lines that scrolled away")
+	flag.IntVar(&s.code, "code", 0, "Expected exit code of the command")
+	flag.Func("during", "Also draw the first screen that matches this regular expression", func(text string) (err error) {
+		s.during, err = regexp.Compile(text)
+		return err
+	})
+	flag.StringVar(&s.keys, "type", "", `Keys to type after -during has matched; \n is Enter`)
 	flag.Parse()
-	colors := darkTheme()
-	if *light {
-		colors = lightTheme()
+	s.command, s.keys = flag.Args(), strings.ReplaceAll(s.keys, `\n`, "\n")
+	during, last, err := s.run()
+	if err == nil && during != nil {
+		err = save(during, *out+"-during", s.command)
 	}
-	if err := colors.run(os.Stdin, os.Stdout, *command); err != nil {
+	if err == nil || errors.Is(err, errTooWide) {
+		err = errors.Join(err, save(last, *out, s.command))
+	}
+	if err != nil {
 		fmt.Fprintln(os.Stderr, "picture:", err)
+		if errors.Is(err, errTooWide) {
+			os.Exit(exitTooWide)
+		}
 		os.Exit(1)
 	}
 }
 
-// run draws a terminal with this text.
-func (t theme) run(in io.Reader, out io.Writer, command string) error {
-	text, err := io.ReadAll(in)
-	if err != nil {
+// save writes the screen as a picture and as text, also if it is too wide.
+func save(t *terminal, path string, command []string) error {
+	picture := darkTheme().draw(t.spans(), t.columns, strings.Join(command, " "))
+	if err := errors.Join(os.WriteFile(path+".svg", []byte(picture), 0o644), os.WriteFile(path+".txt", []byte(t.text()), 0o644)); err != nil {
 		return err
 	}
-	lines, err := parse(string(text))
-	if err != nil {
-		return err
+	if lines := t.findTooWide(); len(lines) > 0 {
+		return fmt.Errorf("%s: %w:\n%s", path, errTooWide, strings.Join(lines, "\n"))
 	}
-	return t.draw(out, lines, command)
+	return nil
 }

@@ -4,6 +4,8 @@ import (
 	"encoding/xml"
 	"errors"
 	"io"
+	"regexp"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -11,40 +13,59 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestParse(t *testing.T) {
-	red := style{color: 2}
-	tests := map[string]struct {
-		in   string
-		want [][]span
-	}{
-		"plain":             {"a\nb\n", [][]span{{{style{}, "a"}}, {{style{}, "b"}}}},
-		"an empty line":     {"a\n\nb", [][]span{{{style{}, "a"}}, nil, {{style{}, "b"}}}},
-		"a colour and back": {"\x1b[31m- a\x1b[0m b", [][]span{{{red, "- a"}, {style{}, " b"}}}},
-		"codes together":    {"\x1b[31;7mx\x1b[0;22;27m", [][]span{{{style{color: 2, reverse: true}, "x"}}}},
-		"a short reset":     {"\x1b[1mx\x1b[my", [][]span{{{style{bold: true}, "x"}, {style{}, "y"}}}},
-		"over lines":        {"\x1b[31ma\nb\x1b[0m", [][]span{{{red, "a"}}, {{red, "b"}}}},
-		"bright":            {"\x1b[91mx\x1b[39my", [][]span{{{style{color: 10}, "x"}, {style{}, "y"}}}},
+func TestTerminalShowsTheLastFrame(t *testing.T) {
+	tests := map[string]struct{ output, want string }{
+		"a full line":       {"0123456789\r\nb", "0123456789\nb\n"},
+		"a long line":       {"0123456789ab", "0123456789\nab\n"},
+		"a redrawn text":    {"a\r\nbbb\r\nc\r\n\r\x1b[2A\x1b[Jd", "a\nd\n"},
+		"a changed word":    {"waiting\r\x1b[?25ldone\x1b[K", "done\n"},
+		"an inserted line":  {"a\r\nb\x1b[A\x1b[Lc", "c\na\nb\n"},
+		"a deleted line":    {"a\r\nb\x1bM\x1b[M", "b\n"},
+		"edits in a line":   {"abcd\x1b[2G\x1b[P\x1b[2@x\x1b[2C\x1b[X\ty\x1b[b", "ax c    yy\n"},
+		"scrolled lines":    {"a\r\nb\r\nc\r\nd\x1b[9A\rx", "a\nx\nc\nd\n"},
+		"a wide character":  {"界\x1b[4Gx", "界 x\n"},
+		"empty lines after": {"a\r\n\r\n", "a\n"},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
-			got, err := parse(tt.in)
+			got, err := play(tt.output, 10, 3)
 			require.NoError(t, err)
-			require.Equal(t, tt.want, got)
+			assert.Equal(t, tt.want, got.text())
 		})
 	}
 }
 
-func TestParseRejectsUnsupportedSequences(t *testing.T) {
-	for _, in := range []string{"\x1b[2J", "a\x1b[48;5;1mb", "\x1b[31", "\x1b[4mx"} {
-		_, err := parse(in)
-		require.ErrorContains(t, err, "line 1: escape sequence", "%q", in)
+func TestTerminalRejectsUnsupportedSequences(t *testing.T) {
+	for _, output := range []string{"\x1b[2J", "a\x1b[48;5;1mb", "\x1b[31", "\x1b[4mx", "\x1b[?1049h"} {
+		_, err := play(output, 10, 3)
+		require.ErrorContains(t, err, "line 1: the sequence", "%q", output)
 	}
 }
 
-func TestRunDrawsAllText(t *testing.T) {
-	var out strings.Builder
-	require.NoError(t, darkTheme().run(strings.NewReader("\x1b[31m  1 - a: <b>\x1b[0m\n\x1b[32;7mnew\x1b[0m\n"), &out, "kubectl tazuna diff & more"))
-	got := out.String()
+func TestOnlyURLsMayBeTooWide(t *testing.T) {
+	got, err := play("0123456789\r\nsee https://example.com/long\r\none word too many\r\nfar too long https://example.com\r\n", 10, 3)
+	require.NoError(t, err)
+	assert.Equal(t, []string{"one word too many", "far too long https://example.com"}, got.findTooWide())
+}
+
+func TestSessionRunsOnATerminal(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("needs a terminal")
+	}
+	s := session{command: []string{"sh", "-c", `stty size; read word; echo "got $word"; exit 4`}, columns: 30, rows: 7, code: 4, during: regexp.MustCompile("7 30"), keys: "q\n"}
+	during, last, err := s.run()
+	require.NoError(t, err)
+	assert.Equal(t, "7 30\n", during.text())
+	assert.Contains(t, last.text(), "got q\n")
+	s.code = 0
+	_, _, err = s.run()
+	require.ErrorContains(t, err, "wanted exit code 0, found 4")
+}
+
+func TestPictureHasAllText(t *testing.T) {
+	screen, err := play("\x1b[31m  1 - a: <b>\x1b[0m\r\n\x1b[32;7mnew\x1b[0;22;27m\r\n", 80, 3)
+	require.NoError(t, err)
+	got := darkTheme().draw(screen.spans(), 80, "kubectl tazuna diff & more")
 	assert.NotContains(t, got, "\x1b")
 	for _, want := range []string{
 		`>kubectl tazuna diff &amp; more<`, `fill="#ff8f87">  1 - a: &lt;b&gt;<`,

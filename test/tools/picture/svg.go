@@ -3,7 +3,6 @@ package main
 import (
 	"encoding/xml"
 	"fmt"
-	"io"
 	"strings"
 
 	"github.com/charmbracelet/x/ansi"
@@ -35,16 +34,6 @@ func darkTheme() theme {
 	}
 }
 
-func lightTheme() theme {
-	return theme{
-		background: "#ffffff", bar: "#f3f4f6", edge: "#d1d5db", text: "#1f2328",
-		colors: [16]string{
-			"#24292f", "#c4202c", "#12702e", "#8a5a00", "#0a5fc9", "#7c45d6", "#17747c", "#6e7781",
-			"#57606a", "#a40e26", "#1a7f37", "#633c01", "#218bff", "#a475f9", "#3192aa", "#8c959f",
-		},
-	}
-}
-
 func (t theme) color(n int) string {
 	if n == 0 {
 		return t.text
@@ -53,21 +42,20 @@ func (t theme) color(n int) string {
 }
 
 // draw draws the lines in a terminal window.
-func (t theme) draw(out io.Writer, lines [][]span, title string) error {
-	width := 2*margin + column*float64(max(widest(lines), ansi.StringWidth(title)+8))
+func (t theme) draw(lines [][]span, columns int, title string) string {
+	width := 2*margin + column*float64(columns)
 	height := titleBar + 2*margin + row*float64(len(lines)) - (row - fontSize)
 	var b strings.Builder
 	fmt.Fprintf(&b, `<svg xmlns="http://www.w3.org/2000/svg" width="%.0f" height="%.0f" viewBox="0 0 %.0f %.0f" role="img" aria-label="%s">`+"\n",
 		width, height, width, height, escape(title))
 	b.WriteString(`<style>text{font-family:ui-monospace,SFMono-Regular,"SF Mono",Menlo,Consolas,"DejaVu Sans Mono","Liberation Mono",monospace;font-size:` +
 		fmt.Sprintf("%.0fpx;white-space:pre}.b{font-weight:bold}</style>\n", fontSize))
-	t.window(&b, width, height, title)
+	t.window(&b, width, height, ansi.Truncate(title, columns-16, "…"))
 	for i, line := range lines {
 		t.line(&b, titleBar+margin+fontSize+row*float64(i)-3, line)
 	}
 	b.WriteString("</svg>\n")
-	_, err := io.WriteString(out, b.String())
-	return err
+	return b.String()
 }
 
 // window draws the frame and the title bar with the command.
@@ -102,18 +90,6 @@ func (t theme) line(b *strings.Builder, y float64, spans []span) {
 		fmt.Fprintf(b, `<text xml:space="preserve" x="%.1f" y="%.1f" textLength="%.1f" lengthAdjust="spacingAndGlyphs" fill="%s"%s>%s</text>`+"\n",
 			x, y, length, fill, class, escape(s.text))
 	}
-}
-
-func widest(lines [][]span) int {
-	out := 0
-	for _, line := range lines {
-		n := 0
-		for _, s := range line {
-			n += ansi.StringWidth(s.text)
-		}
-		out = max(out, n)
-	}
-	return out
 }
 
 func escape(text string) string {

@@ -19,32 +19,6 @@ type span struct {
 	text  string
 }
 
-// parse splits the output of a program into lines of spans.
-func parse(text string) ([][]span, error) {
-	var lines [][]span
-	var at style
-	for number, line := range strings.Split(strings.TrimSuffix(text, "\n"), "\n") {
-		var spans []span
-		for line != "" {
-			plain, sequence, found := strings.Cut(line, "\x1b[")
-			if plain != "" {
-				spans = append(spans, span{at, plain})
-			}
-			if !found {
-				break
-			}
-			codes, rest, ended := strings.Cut(sequence, "m")
-			next, err := at.with(codes)
-			if !ended || err != nil {
-				return nil, fmt.Errorf("line %d: escape sequence %q: only colours and bold can be drawn", number+1, "ESC["+codes)
-			}
-			at, line = next, rest
-		}
-		lines = append(lines, spans)
-	}
-	return lines, nil
-}
-
 // with applies the codes of an SGR sequence.
 func (s style) with(codes string) (style, error) {
 	for _, text := range strings.Split(codes, ";") {
