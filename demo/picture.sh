@@ -185,7 +185,7 @@ unset COLUMNS NO_COLOR PAGER TAZUNA_PAGER TAZUNA_VIEW
 export PATH="$root/bin:$PATH" HOME="$dir/home"
 names='' too_wide=''
 
-# The commands change the cluster and the files, so each width starts anew.
+# The commands change the cluster and the files, so each width gets new ones.
 for columns in 80 120; do
 	echo "Drawing at $columns columns"
 	cd "$dir"
