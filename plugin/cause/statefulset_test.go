@@ -35,9 +35,9 @@ func TestAdvisesToDeleteAPodWithAnEarlierTemplate(t *testing.T) {
 		pod := parse(`{"apiVersion":"v1","kind":"Pod","metadata":{"name":%q,"namespace":"shop","labels":{"controller-revision-hash":%q}}}`, c.pod, c.template)
 		cause := Cause{Pod: pod}
 		cause.addStuckPod(set)
-		next := cause.Advise(set).Next
+		next := cause.Advise(set, Commands{Plugin: "tazuna", Flags: " --context prod"}).Next
 		if c.deletes {
-			assert.Contains(t, next, "kubectl delete pod/db-1 -n shop", name)
+			assert.Contains(t, next, "kubectl delete pod/db-1 -n shop --context prod", name)
 			assert.Contains(t, cause.Details[0], "delete Pod db-1", name)
 		} else {
 			assert.NotContains(t, next, "delete", name)

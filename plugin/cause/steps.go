@@ -35,50 +35,56 @@ type Advice struct {
 	Next   string
 }
 
+// Commands spells the commands of an advice.
+type Commands struct {
+	// Plugin is the name of this program. Flags select the cluster, and start with a space.
+	Plugin, Flags string
+}
+
 // Advise returns the advice for a live object with this cause.
-func (c Cause) Advise(live *unstructured.Unstructured) Advice {
+func (c Cause) Advise(live *unstructured.Unstructured, with Commands) Advice {
 	if c.Pod == nil {
 		if PodSelector(live) != nil && c.PodsRefused {
 			return Advice{stepCreated, true, "fix the Pod template, or the quota or policy that refuses its Pods"}
 		}
-		return Advice{Next: kubectl("describe", live)}
+		return Advice{Next: with.spell("kubectl describe", live)}
 	}
-	advice := c.adviseOnPod()
+	advice := c.adviseOnPod(with)
 	if c.isStuck {
-		advice.Failed, advice.Next = true, kubectl("delete", c.Pod)
+		advice.Failed, advice.Next = true, with.spell("kubectl delete", c.Pod)
 	}
 	return advice
 }
 
-func (c Cause) adviseOnPod() Advice {
+func (c Cause) adviseOnPod(with Commands) Advice {
 	waitsFor := func(word string) bool { return strings.Contains(c.Trouble.Waiting, word) }
-	logs := kubectl("logs", c.Pod) + " -c " + c.Trouble.Container
+	logs := with.spell(with.Plugin+" logs", c.Pod) + " -c " + c.Trouble.Container
 	if c.Trouble.Previous {
 		logs += " --previous"
 	}
 	switch {
 	case c.Trouble.Container == "" && !c.Trouble.Broken():
-		return Advice{stepScheduled, true, "compare its requests, node selector, tolerations and volumes with the nodes: kubectl describe nodes"}
+		return Advice{stepScheduled, true, "compare its requests, node selector, tolerations and volumes with the nodes: kubectl describe nodes" + with.Flags}
 	case waitsFor("ImagePull"), waitsFor("ErrImage"), waitsFor("InvalidImageName"):
 		return Advice{stepPulled, true, "check the name and tag of the image, and the Pod's imagePullSecrets"}
 	case waitsFor("ContainerCreating"), waitsFor("PodInitializing"):
-		return Advice{stepPulled, false, "wait, or check its volumes and init containers: " + kubectl("describe", c.Pod)}
+		return Advice{stepPulled, false, "wait, or check its volumes and init containers: " + with.spell("kubectl describe", c.Pod)}
 	case c.Trouble.OOMKilled:
 		return Advice{stepRunning, true, "raise the memory limit of container " + c.Trouble.Container}
 	case c.Trouble.Exited:
 		return Advice{stepRunning, true, logs}
 	case c.Trouble.Broken():
-		return Advice{stepRunning, true, kubectl("describe", c.Pod)}
+		return Advice{stepRunning, true, with.spell("kubectl describe", c.Pod)}
 	}
 	return Advice{stepReady, false, logs + " --follow"}
 }
 
-func kubectl(verb string, u *unstructured.Unstructured) string {
-	command := fmt.Sprintf("kubectl %s %s/%s", verb, strings.ToLower(u.GroupVersionKind().GroupKind().String()), u.GetName())
+func (c Commands) spell(command string, u *unstructured.Unstructured) string {
+	command += fmt.Sprintf(" %s/%s", strings.ToLower(u.GroupVersionKind().GroupKind().String()), u.GetName())
 	if u.GetNamespace() != "" {
 		command += " -n " + u.GetNamespace()
 	}
-	return command
+	return command + c.Flags
 }
 
 // Since returns when the Pod, or else the object, was last ready or available. If it never was,

@@ -95,16 +95,16 @@ func describeState(live *unstructured.Unstructured, v inventory.Verdict) string 
 type Step struct{ Name, State string }
 
 // explain adds the steps of an object, its cause and the advice. c may be nil.
-func (o *ObjectStatus) explain(live *unstructured.Unstructured, c *foundCause, program string) {
+func (o *ObjectStatus) explain(live *unstructured.Unstructured, c *foundCause, commands cause.Commands) {
 	const exists = "exists"
 	names, advice := append([]string{"recorded", exists}, cause.Steps(live)...), cause.Advice{Next: "nothing to do"}
 	switch {
 	case o.Status == inventory.Missing:
-		advice = cause.Advice{Step: exists, Failed: true, Next: program + " apply creates it, if the files of manifest " + o.Key.Manifest + " still contain it"}
+		advice = cause.Advice{Step: exists, Failed: true, Next: commands.Plugin + " apply creates it, if the files of manifest " + o.Key.Manifest + " still contain it"}
 	case o.Status == inventory.Unknown:
 		advice = cause.Advice{Step: exists, Failed: true, Next: "fix this error. For the required rights, see " + manual.RBAC}
 	case c != nil:
-		o.Cause, o.Details, advice = c.Brief, c.Details, c.Advise(live)
+		o.Cause, o.Details, advice = c.Brief, c.Details, c.Advise(live, commands)
 		o.Since, o.Summary = c.Since(live), append([]string{describeState(live, o.Verdict)}, c.Summary...)
 		if c.Summary == nil {
 			o.Summary = append(o.Summary, c.Brief...)

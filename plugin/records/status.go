@@ -11,6 +11,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
@@ -127,8 +128,9 @@ func (r *Set) judge(ctx context.Context, records []*state.Record, live map[state
 		out, all = append(out, m), append(all, m.Objects...)
 	}
 	r.findCauses(ctx, all, live)
+	commands := cause.Commands{Plugin: r.host.Program, Flags: r.host.ClusterFlags(r.loaded.Target())}
 	for _, o := range all {
-		o.explain(live[o.Key].Object, r.causes[o.Key], r.host.Program)
+		o.explain(live[o.Key].Object, r.causes[o.Key], commands)
 	}
 	return out
 }
