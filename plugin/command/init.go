@@ -13,8 +13,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/manual"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/repository"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // schemaAddress is the URL of the schema of tazuna.yaml, for editors.
@@ -122,6 +124,10 @@ func (o *initOptions) run(ctx context.Context, env *cli.Env) error {
 			continue
 		}
 		env.Note("manifest %s: %s %s", m.Name, m.Type, m.Path)
+	}
+	if overlays := repository.FindOverlays(found); overlays != nil {
+		env.Warn(fmt.Sprintf("%s look like environments, but apply installs all manifests of the file in one context. "+
+			"Declare them as environments instead: %s", wording.List(overlays, 3), manual.Environments))
 	}
 	fmt.Fprintf(env.Out, "created: %s\n", o.file)
 	return nil

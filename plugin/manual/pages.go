@@ -9,6 +9,7 @@ const (
 const (
 	Start            = repository + "README.md"
 	BackToHelm       = base + "guides/adopt-and-leave.md#back-to-helm"
+	Environments     = base + "guides/environments.md"
 	RBAC             = base + "reference/rbac.md"
 	WritePackages    = base + "packages/write.md"
 	RunPackages      = base + "packages/run.md"

@@ -2,6 +2,7 @@ package repository
 
 import (
 	"io/fs"
+	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -109,4 +110,21 @@ func withNames(all []Manifest, rootName string) []Manifest {
 		all[i].Name, taken[name] = name, true
 	}
 	return all
+}
+
+// FindOverlays returns the paths of the first kustomizations that share a directory named overlays,
+// envs or environments. They are usually environments of one application.
+func FindOverlays(all []Manifest) []string {
+	siblings := map[string][]string{}
+	for _, m := range all {
+		if parent := path.Dir(m.Path); m.Type == "kustomize" && slices.Contains([]string{"overlays", "envs", "environments"}, path.Base(parent)) {
+			siblings[parent] = append(siblings[parent], m.Path)
+		}
+	}
+	for _, parent := range slices.Sorted(maps.Keys(siblings)) {
+		if len(siblings[parent]) > 1 {
+			return siblings[parent]
+		}
+	}
+	return nil
 }

@@ -43,3 +43,12 @@ func TestFindLeavesOutWhatOthersInclude(t *testing.T) {
 		assert.Equal(t, test.want, found, test.name)
 	}
 }
+
+func TestFindOverlaysNeedsSiblings(t *testing.T) {
+	t.Parallel()
+	all := []Manifest{
+		{"api", "kustomize", "api/overlays/prod"}, {"a", "kustomize", "apps/a"}, {"b", "kustomize", "apps/b"}, {"dev", "kustomize", "web/envs/dev"},
+	}
+	assert.Empty(t, FindOverlays(all))
+	assert.Equal(t, []string{"web/envs/dev", "web/envs/prod"}, FindOverlays(append(all, Manifest{"prod", "kustomize", "web/envs/prod"})))
+}
