@@ -22,6 +22,7 @@ func (o *writeOptions) applyEach(ctx context.Context, env *cli.Env, names []stri
 		return err
 	}
 	defer delayGC()()
+	o.run.ReasonsShown = o.view.showsReasons(env)
 	runs := make([]*run.Run, len(names))
 	all := inEnvironments(env, names, func(i int, env *cli.Env) (err error) {
 		options := o.run
