@@ -63,6 +63,7 @@ const (
 	Message Severity = iota // reports what the run does
 	Note                    // explains something that may surprise the user
 	Warning
+	Quote // text of a chart, which keeps its lines
 )
 
 // Notice is a message for the user.
@@ -75,6 +76,9 @@ type Notice struct {
 func (h *Host) Say(format string, args ...any) {
 	h.Notify(Notice{Message, fmt.Sprintf(format, args...)})
 }
+
+// Quote prints the text of a chart.
+func (h *Host) Quote(text string) { h.Notify(Notice{Quote, text}) }
 
 // Note explains something that may surprise the user.
 func (h *Host) Note(format string, args ...any) {

@@ -200,16 +200,22 @@ func (e *Env) notify(n run.Notice) {
 		e.Note("note: %s", n.Text)
 	case run.Message:
 		e.Note("%s", n.Text)
+	case run.Quote:
+		e.printMessage(n.Text, func(text string) string { return text })
 	}
 }
 
 // Note prints a masked message to stderr.
 func (e *Env) Note(format string, args ...any) {
-	text := fmt.Sprintf(format, args...)
+	e.printMessage(fmt.Sprintf(format, args...), e.FitMessage)
+}
+
+// printMessage masks and escapes a message, and prints it to stderr in the layout that fit returns.
+func (e *Env) printMessage(text string, fit func(string) string) {
 	if e.Environment != "" {
 		text = "[" + e.Environment + "] " + text
 	}
-	text = e.FitMessage(printers.Message(e.Scrub(text)))
+	text = fit(printers.Message(e.Scrub(text)))
 	p := e.process()
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -31,6 +31,6 @@ func (s Set) PrintNotes(applied *plan.Plan, masker mask.Masker) {
 	masker.Secrets = masker.Secrets.With(build.SecretsOf(s.Results))
 	scrub := masker.Scrubber(bodies...)
 	for _, r := range deployed {
-		s.Log.Say("Notes of release %s:\n%s", r.Name, strings.Trim(scrub(r.Notes), "\n"))
+		s.Log.Quote("Notes of release " + r.Name + ":\n" + strings.Trim(scrub(r.Notes), "\n"))
 	}
 }

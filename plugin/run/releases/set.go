@@ -37,6 +37,7 @@ type Set struct {
 // Log receives messages for the user.
 type Log interface {
 	Say(format string, args ...any)
+	Quote(text string)
 	Note(format string, args ...any)
 	Warn(format string, args ...any)
 }
