@@ -66,14 +66,19 @@ func (o Options) DescribeForeignAuthors(d plan.Difference) string {
 	return "live value set by " + withLastWrite(foreign)
 }
 
+// FormatAuthor names a manager with the subresource that it wrote, as in "kubectl (scale)".
+func FormatAuthor(a compare.Author) string {
+	if a.Subresource == "" {
+		return QuoteManager(a.Manager)
+	}
+	return QuoteManager(a.Manager) + " (" + CleanCell(a.Subresource) + ")"
+}
+
 // withLastWrite lists authors with the time of their last write. The change itself may be older.
 func withLastWrite(authors []compare.Author) string {
 	parts := make([]string, len(authors))
 	for i, a := range authors {
-		parts[i] = QuoteManager(a.Manager)
-		if a.Subresource != "" {
-			parts[i] += " (" + Clean(a.Subresource) + ")"
-		}
+		parts[i] = FormatAuthor(a)
 		if a.Time != nil {
 			parts[i] += ", last write " + a.Time.UTC().Format(time.RFC3339)
 		}

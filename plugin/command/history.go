@@ -11,9 +11,11 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
 )
@@ -142,12 +144,18 @@ func (o *historyOptions) show(ctx context.Context, env *cli.Env, set *records.Se
 		return err
 	}
 	r.IsPast, o.view.concludes = true, selection.Empty() && o.view.view != viewFields
-	o.view.heading = append(record.NewRevision(manifest, revision).Describe(), o.explainDiff(revision)...)
+	o.view.heading = append(record.NewRevision(manifest, revision).Describe(), o.explainDiff(revision, changes)...)
 	return o.view.print(ctx, env, r)
 }
 
 // explainDiff describes a diff that isn't simply what the run has written.
-func (o *historyOptions) explainDiff(r history.Revision) []string {
+func (o *historyOptions) explainDiff(r history.Revision, changes *plan.Plan) []string {
+	omitted := r.Counts.Created + r.Counts.Updated
+	for _, object := range changes.Objects {
+		if object.Op == plan.OpCreate || object.Op == plan.OpUpdate {
+			omitted--
+		}
+	}
 	switch {
 	case o.against > 0:
 		return []string{fmt.Sprintf("The diff leads from revision %d to revision %d.", o.against, o.revision)}
@@ -155,6 +163,8 @@ func (o *historyOptions) explainDiff(r history.Revision) []string {
 		return []string{"The diff has the changes that --atomic rolled back."}
 	case r.Result == history.Running, r.Result == history.Interrupted:
 		return []string{"The diff may have changes that the run planned but didn't write."}
+	case omitted > 0 && r.Imported == "":
+		return []string{fmt.Sprintf("The diff omits %s with unchanged files, which the run adopted or restored.", wording.Count(omitted, "object"))}
 	}
 	return nil
 }

@@ -19,7 +19,8 @@ import (
 )
 
 // unknownWithoutCluster ends the first note of every comparison.
-const unknownWithoutCluster = "Not checked: drift, conflicts, immutable fields, the server's defaults and validation, and what --prune would delete"
+const unknownWithoutCluster = "Not checked: drift, conflicts, immutable fields, the server's defaults and validation, what --prune would delete, " +
+	"and the effects that depend on live objects (endpoints, volumes, missing references, refused Pods)"
 
 // Compare builds a source and its baseline, and plans the changes between them without a cluster.
 // The effects are those of the selected objects.
@@ -57,7 +58,7 @@ func (h *Host) Compare(ctx context.Context, s Source, b Baseline, only report.Se
 	if b.Environment != "" { // no run changes one environment into another
 		return p, nil
 	}
-	p.Effects = effects.Finder{}.Find(ctx, selectObjects(p, only))
+	p.Effects = effects.Finder{ComparesFiles: true}.Find(ctx, selectObjects(p, only))
 	return p, nil
 }
 

@@ -144,7 +144,7 @@ func (o layout) remarkOn(d plan.Difference) piece {
 func (o layout) authors(all []compare.Author) string {
 	var parts []string
 	for _, a := range all {
-		text := strings.TrimSpace(printers.QuoteManager(a.Manager) + " " + printers.CleanCell(a.Subresource))
+		text := printers.FormatAuthor(a)
 		if a.Time != nil {
 			text += ", " + duration.ShortHumanDuration(max(o.Now.Sub(*a.Time), 0)) + " ago"
 		}

@@ -19,8 +19,11 @@ func (o layout) addPredecessor(e *entry) {
 	name := printers.CleanCell(r.Predecessor.Name)
 	if changed, ok := r.SincePredecessor(); ok {
 		changes := changed.Changes()
-		if r.Op != plan.OpCreate || r.Missing {
-			e.remark(styleNote, "takes the place of "+name+", with "+wording.Count(len(changes), "change"))
+		switch count := wording.Count(len(changes), "change"); {
+		case r.Op == plan.OpNone:
+			e.facts = unstyled("used again, " + count + " from " + name)
+		case r.Op != plan.OpCreate || r.Missing:
+			e.remark(styleNote, "takes the place of "+name+", with "+count)
 		}
 		for _, c := range changes {
 			it := o.describeChange(changed, c)

@@ -29,6 +29,10 @@ func TestReferencesAndChecksumsTakeOneLine(t *testing.T) {
 	assert.Contains(t, shownBy(t, Review, 200, successor, user("a"), user("b"), user("c")), "The same 4 changes in 3 objects")
 	assert.Contains(t, shownBy(t, Review, 200, user("web")), "c-old → c-new", "the selection lacks the ConfigMap")
 
+	existing := successor
+	existing.Op = plan.OpNone
+	assert.Regexp(t, `= ConfigMap shop/c-new +used again, 1 change from c-old\n +timeout +30s → 30ms\n`, shownBy(t, Review, 200, existing))
+
 	drifted := user("web")
 	drifted.Differences = []plan.Difference{{Path: ".a", Verdict: plan.VerdictDrift}}
 	assert.Regexp(t, `\* a +c-old → c-new +drift`, shownBy(t, Review, 200, successor, drifted))

@@ -116,9 +116,9 @@ func formatInline(c report.Change, columns int) styled {
 		forms = []styled{unstyled(formatValue(c.Before)), unstyled("same value")}
 	case isMultiline(c.Before) || isMultiline(c.After):
 	case !c.Before.OK && isNumber(after):
-		forms = []styled{{{printers.NotSet + arrow, ""}, {after, styleNew}}}
+		forms = []styled{{{"+ " + after, styleNew}, {" (added)", styleNote}}}
 	case !c.After.OK && isNumber(before):
-		forms = []styled{{{before, styleOld}, {arrow + printers.NotSet, ""}}}
+		forms = []styled{{{"- " + before, styleOld}, {" (removed)", styleNote}}}
 	case !c.Before.OK:
 		forms = []styled{as(styleNew, "+ "+after)}
 	case !c.After.OK:

@@ -180,11 +180,13 @@ func overlap(a, b []string) bool {
 // inspectClaims describes the bound claims of old, and reports whether next starts without data.
 func (w *world) inspectClaims(ctx context.Context, namespace string, old, next storage) (filled []string, isEmpty bool, err error) {
 	live, err := w.listBefore(ctx, claimKind, namespace)
-	if err != nil {
+	if err != nil && !w.comparesFiles {
 		return nil, false, err
 	}
+	// A claim of the older files counts as bound.
+	isFilled := func(claim map[string]any) bool { return isBound(claim) || w.comparesFiles && claim != nil }
 	for _, name := range old.claims {
-		if claim := live[newRef(claimKind, namespace, name)]; isBound(claim) {
+		if claim := live[newRef(claimKind, namespace, name)]; isFilled(claim) {
 			filled = append(filled, name+" ("+readSize(claim)+")")
 		}
 	}
@@ -195,7 +197,7 @@ func (w *world) inspectClaims(ctx context.Context, namespace string, old, next s
 		} else if w.creates(ref) {
 			claim = w.changed[ref].after
 		}
-		return claim == nil || w.mayHaveData(ref, claim) // a missing claim is another type of effect
+		return claim == nil || isFilled(live[ref]) || w.mayHaveData(ref, claim) // a missing claim is another type of effect
 	}), nil
 }
 

@@ -5,7 +5,8 @@
 //
 // # Invariants
 //
-//   - A check judges live objects. If it can't know that something breaks, it reports nothing.
+//   - A check judges live objects, or older files in their place. If it can't know that something
+//     breaks, it reports nothing.
 //   - A question without an answer is reported as "not checked", unless the Finder has no cluster.
 //   - A plan without changes causes no request. Each kind is listed at most once in a namespace, and
 //     each changed Pod template gets one dry run.

@@ -61,6 +61,8 @@ type Cluster interface {
 type Finder struct {
 	// Cluster may be nil. The checks that need requests are then skipped.
 	Cluster Cluster
+	// ComparesFiles is set if the plan has older files in place of live objects.
+	ComparesFiles bool
 	// Hooks are the objects that the hooks of charts create during the run.
 	Hooks map[object.Ref]map[string]any
 }

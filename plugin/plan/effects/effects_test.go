@@ -43,6 +43,7 @@ func TestRestart(t *testing.T) {
 	with := func(spec string) []string { return append(texts("replicas: 2", "replicas: 2, "+spec), image...) }
 	checkScenarios(t, "restart", map[string]scenario{
 		"rolling":     {files: deployment, edits: image, want: texts("info Deployment n/web restarts 2 Pods")},
+		"stuck":       {files: deployment, edits: image, isStuck: true, want: texts("info Deployment n/web restarts up to 2 Pods: its last rollout is unfinished")},
 		"scaling":     {files: deployment, edits: texts("replicas: 2", "replicas: 1")},
 		"paused":      {files: deployment, edits: with("paused: true")},
 		"no Pods":     {files: strings.Replace(deployment, "2", "0", 1), edits: image},
@@ -52,6 +53,37 @@ func TestRestart(t *testing.T) {
 		"replaced":    {files: deployment, edits: image, replaces: true, want: texts("warning Deployment n/web stops all 2 Pods before a new one starts: it is replaced")},
 		"all at once": {files: web("DaemonSet", "", ""), edits: with("updateStrategy: {rollingUpdate: {maxUnavailable: 100%}}"), want: texts("warning DaemonSet n/web stops all 3 Pods at once: maxUnavailable allows that")},
 		"partition":   {files: web("StatefulSet", "", ""), edits: with("updateStrategy: {rollingUpdate: {partition: 1}}"), want: texts("info StatefulSet n/web restarts 1 Pod")},
+	})
+}
+
+func TestEffectsOfFilesAlone(t *testing.T) {
+	const service, claim = "Service s spec: {selector: {app: web}}\n", "PersistentVolumeClaim old spec: {resources: {requests: {storage: 1Gi}}}\n"
+	deployment := web("Deployment", "", "volumes: [{name: d, persistentVolumeClaim: {claimName: old}}]")
+	edit := func(added string, edits []string, want ...string) scenario {
+		return scenario{comparesFiles: true, files: service + deployment + claim + "PersistentVolumeClaim spare", added: added, edits: edits, want: want}
+	}
+	const unmatched = "warning Service n/s no longer selects a workload of the files: no Pod template has "
+	selects := func(selector string) []string { return texts("selector: {app: web", "selector: {"+selector) }
+	checkScenarios(t, "endpoints", map[string]scenario{
+		"typo":              edit("", selects("app: wbe"), unmatched+"app=wbe"),
+		"other key":         edit("", selects("name: web"), unmatched+"name=web"),
+		"only the labels":   edit("", texts("labels: {app: web", "labels: {app: v2"), unmatched+"app=web"),
+		"with the labels":   edit("", texts("app: web", "app: v2")),
+		"other workload":    edit(strings.ReplaceAll(deployment, "web", "v2"), selects("app: v2")),
+		"label at run time": edit("", selects("app: web, role: leader")),
+		"label by operator": edit("Database db spec: {}", selects("app: db")),
+		"without selector":  edit("", texts("selector: {app: web}", "type: ClusterIP")),
+		"workload leaves":   edit("", texts(deployment, "")),
+	})
+	checkScenarios(t, "data", map[string]scenario{
+		"renamed claim":  edit("", texts("old", "new"), "warning Deployment n/web gets the new, empty claim new instead of the claim old (1Gi)"),
+		"clone":          edit("PersistentVolumeClaim new spec: {dataSource: {name: old}}", texts("claimName: old", "claimName: new")),
+		"existing claim": edit("", texts("claimName: old", "claimName: spare")),
+		"unknown claim":  edit("", texts("claimName: old", "claimName: other")),
+	})
+	checkScenarios(t, "restart", map[string]scenario{
+		"same replicas":  edit("", texts("web-1", "web-2"), "info Deployment n/web restarts 2 Pods"),
+		"other replicas": edit("", texts("web-1", "web-2", "replicas: 2", "replicas: 3"), "info Deployment n/web restarts its Pods"),
 	})
 }
 

@@ -47,6 +47,9 @@ func readLabels(values map[string]any) labels.Set {
 
 // findLostEndpoints reports the Services that have ready Pods, and lose all of them or a port.
 func findLostEndpoints(ctx context.Context, w *world) []finding {
+	if w.comparesFiles {
+		return w.findUnmatchedServices()
+	}
 	var out []finding
 	namespaces, suspects := w.groupByNamespace(mayLoseEndpoints)
 	for _, namespace := range namespaces {

@@ -30,6 +30,8 @@ type scenario struct {
 	added, others, hooks string
 	// replaces turns updates into replacements.
 	replaces bool
+	// comparesFiles leaves out the cluster. isStuck gives workloads Pods of an earlier template.
+	comparesFiles, isStuck bool
 	// refusal answers the dry runs. forbidden is a kind that can't be listed.
 	refusal, forbidden string
 	want               []string
@@ -112,10 +114,16 @@ func (s scenario) find(t *testing.T) ([]plan.Effect, []string) {
 	}
 	live := parse(t, s.files)
 	p := planner.Against(parse(t, strings.NewReplacer(s.edits...).Replace(s.files)+"\n"+s.added), live, nil, nil)
+	if s.comparesFiles {
+		return Finder{ComparesFiles: true}.Find(t.Context(), p), nil
+	}
 	for _, o := range p.Objects {
 		if o.Live != nil {
 			o.UID, o.Live = "uid", object.Copy(o.Live)
 			o.Live["status"] = map[string]any{"replicas": object.Field(o.Live, "spec", "replicas"), "currentNumberScheduled": int64(3), "desiredNumberScheduled": int64(3)}
+			if status := o.Live["status"].(map[string]any); !s.isStuck {
+				status["updatedReplicas"], status["updatedNumberScheduled"] = status["replicas"], int64(3)
+			}
 		}
 		if s.replaces && o.Op == plan.OpUpdate {
 			o.SetOp(plan.OpReplace, "")

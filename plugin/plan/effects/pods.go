@@ -91,6 +91,15 @@ func (c *change) countPodsAfter() int {
 	return readInt(c.after, 1, "spec", "replicas")
 }
 
+// isRollingOut reports whether a live workload still has Pods of an earlier template.
+func (c *change) isRollingOut() bool {
+	field := "updatedReplicas"
+	if c.is(daemonSetKind) {
+		field = "updatedNumberScheduled"
+	}
+	return c.UID != "" && c.is(deploymentKind, statefulSetKind, daemonSetKind) && readInt(c.before, 0, "status", field) < c.countPodsBefore()
+}
+
 // changesTemplate reports whether an update or replacement changes the template of new Pods.
 func (c *change) changesTemplate() bool {
 	return slices.ContainsFunc(c.Differences, func(d plan.Difference) bool {

@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
 )
 
 var (
@@ -55,8 +56,16 @@ func isChange(o *plan.Object) bool {
 	return o.Op == plan.OpCreate || o.Op == plan.OpReplace || o.Op == plan.OpDelete || o.Op == plan.OpUpdate && len(o.Differences) > 0
 }
 
+// isMoved reports whether a comparison of files has paired an object with one of another namespace.
+func isMoved(o *plan.Object) bool {
+	return slices.ContainsFunc(o.Differences, func(d plan.Difference) bool { return d.Under("metadata.namespace") })
+}
+
 func newChange(o *plan.Object) *change {
 	c := &change{Object: o, before: object.FoldStringData(o.Live)}
+	if workload.Is(o.Ref) && isMoved(o) { // Pods and volumes don't follow it
+		c.before = nil
+	}
 	switch {
 	case o.Op == plan.OpDelete:
 	case o.Send == nil: // files are compared with files
@@ -99,6 +108,8 @@ type world struct {
 	cluster Cluster
 	plan    *plan.Plan
 	hooks   bodies
+	// comparesFiles is Finder.ComparesFiles.
+	comparesFiles bool
 	// changes are in the order of the plan.
 	changes []*change
 	changed map[object.Ref]*change
@@ -122,7 +133,7 @@ const identityFields = 3
 
 func newWorld(f Finder, p *plan.Plan) *world {
 	w := &world{
-		cluster: f.Cluster, plan: p, hooks: f.Hooks, changed: map[object.Ref]*change{},
+		cluster: f.Cluster, plan: p, hooks: f.Hooks, comparesFiles: f.ComparesFiles, changed: map[object.Ref]*change{},
 		planned: map[object.Ref]*plan.Object{}, known: bodies{}, lists: map[listKey]func() (bodies, error){},
 	}
 	for _, o := range slices.Concat(p.Omitted, p.Objects) {

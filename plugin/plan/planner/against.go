@@ -56,6 +56,11 @@ func planAgainstFile(o object.Object, base map[string]any) *plan.Object {
 		out.SetOp(plan.OpUpdate, "")
 		addFacts(out)
 	}
+	if object.RefOf(base).Namespace != out.Ref.Namespace { // Pods don't restart in another namespace
+		for i := range out.Differences {
+			out.Differences[i].RestartsPods = false
+		}
+	}
 	return out
 }
 

@@ -39,17 +39,29 @@ func (r *Plan) noteAdoptions(planned []*plan.Object) {
 }
 
 func describeAdoption(manifest string, objects []*plan.Object) string {
-	var changed []object.Ref
+	var changed, relabeled []object.Ref
+	isValue := func(d plan.Difference) bool {
+		return d.Verdict != plan.VerdictRelease && !d.Under("metadata.labels") && !d.Under("metadata.annotations")
+	}
 	for _, o := range objects {
-		if o.Op == plan.OpUpdate || o.Op == plan.OpReplace {
+		switch {
+		case o.Op == plan.OpUpdate && len(o.Differences) > 0 && !slices.ContainsFunc(o.Differences, isValue):
+			relabeled = append(relabeled, o.Ref)
+		case o.Op == plan.OpUpdate || o.Op == plan.OpReplace:
 			changed = append(changed, o.Ref)
 		}
 	}
 	text := fmt.Sprintf("%d objects exist and are not tracked yet: manifest %s will adopt them%s", len(objects), manifest, describeManagers(objects...))
-	if len(changed) == 0 {
+	if len(changed)+len(relabeled) == 0 {
 		return text + ". Their values stay"
 	}
-	return fmt.Sprintf("%s. Values will change in %d of them: %s", text, len(changed), wording.List(changed, maxAdoptedNames))
+	if len(changed) > 0 {
+		text += fmt.Sprintf(". Values will change in %d of them: %s", len(changed), wording.List(changed, maxAdoptedNames))
+	}
+	if len(relabeled) > 0 {
+		text += fmt.Sprintf(". Only labels or annotations will change in %d of them: %s", len(relabeled), wording.List(relabeled, maxAdoptedNames))
+	}
+	return text
 }
 
 func describeManagers(objects ...*plan.Object) string {

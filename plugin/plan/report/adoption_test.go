@@ -30,3 +30,17 @@ func TestAdoptionIsSummedUpOnce(t *testing.T) {
 		"the object exists and is not tracked yet: manifest single will track it, and take over the fields owned by helm",
 	}, notes)
 }
+
+func TestAdoptionTellsLabelsFromValues(t *testing.T) {
+	update := func(name string, paths ...string) *plan.Object {
+		o := &plan.Object{Ref: object.Ref{Kind: "Secret", Name: name}, Op: plan.OpUpdate}
+		for _, path := range paths {
+			o.Differences = append(o.Differences, plan.Difference{Path: path, Verdict: plan.VerdictRemove})
+		}
+		return o
+	}
+	const label = ".metadata.labels.app.kubernetes.io/managed-by"
+	assert.Equal(t, "2 objects exist and are not tracked yet: manifest m will adopt them. Values will change in 1 of them: Secret b. "+
+		"Only labels or annotations will change in 1 of them: Secret a",
+		describeAdoption("m", []*plan.Object{update("a", label), update("b", label, ".data.password")}))
+}

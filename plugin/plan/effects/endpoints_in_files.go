@@ -1,0 +1,52 @@
+package effects
+
+import (
+	"maps"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
+)
+
+// findUnmatchedServices reports the Services that select a Pod template in the old files, and none in
+// the new files. A workload that leaves the files doesn't count, because it may run on.
+func (w *world) findUnmatchedServices() []finding {
+	var services []object.Ref
+	before, after := map[string][]backend{}, map[string][]backend{}
+	for _, ref := range sortRefs(w.planned) {
+		switch o := w.planned[ref]; {
+		case o.Desired.Body == nil:
+		case ref.GroupKind() == serviceKind && !isMoved(o):
+			services = append(services, ref)
+		case runsContinuously(ref):
+			after[ref.Namespace] = append(after[ref.Namespace], newBackend(workload.Template(ref, o.Desired.Body)))
+			after[ref.Namespace] = append(after[ref.Namespace], listNewBackends(&change{Object: o, after: o.Desired.Body})...)
+			old := newBackend(workload.Template(ref, o.Live))
+			old.ready, old.source = true, w.changed[ref]
+			before[ref.Namespace] = append(before[ref.Namespace], old)
+		}
+	}
+	var out []finding
+	for _, ref := range services {
+		o, later := w.planned[ref], after[ref.Namespace]
+		served, selector := selectBackends(o.Live, before[ref.Namespace]), readSelector(o.Desired.Body)
+		causes := listCauses(w.changed[ref], served)
+		if len(served) == 0 || len(selector) == 0 || len(causes) == 0 || slices.ContainsFunc(later, func(b backend) bool { return b.matches(selector) }) {
+			continue
+		}
+		if !addsUnknownLabels(selector, served[0]) && !w.mayOperatorLabel(ref.Namespace, selector, served[0]) {
+			out = append(out, warn(ref, "no longer selects a workload of the files: no Pod template has %s", findUnmatched(selector, later)).causedBy(causes...))
+		}
+	}
+	return out
+}
+
+// addsUnknownLabels reports whether a selector still matches a template, except for labels that the
+// template doesn't set. Pods may get such labels at run time.
+func addsUnknownLabels(selector labels.Set, template backend) bool {
+	known := maps.Clone(selector)
+	maps.DeleteFunc(known, func(key, _ string) bool { return !template.labels.Has(key) })
+	return len(known) > 0 && len(known) < len(selector) && template.matches(known)
+}
