@@ -116,10 +116,14 @@ func (o *logsOptions) run(ctx context.Context, env *cli.Env) error {
 	if o.since > 0 {
 		reader.Log.Since = env.Clock.Now().Add(-o.since)
 	}
-	if o.follow {
-		return reader.Follow(ctx, o.maxStreams)
+	if !o.follow {
+		return reader.Read(ctx)
 	}
-	return reader.Read(ctx)
+	err = reader.Follow(ctx, o.maxStreams)
+	if ctx.Err() != nil && errors.Is(err, context.Canceled) { // Ctrl-C is the normal end, so it needs no message
+		return &cli.ExitError{Code: cli.ExitInterrupted}
+	}
+	return err
 }
 
 func (o *logsOptions) readEntries(ctx context.Context, env *cli.Env, set *records.Set) ([]state.Entry, error) {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -13,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
 )
 
@@ -67,7 +67,11 @@ func stateList(ctx context.Context, env *cli.Env, s *recordOptions, output cli.O
 			continue
 		}
 		m := toStateManifest(rec)
-		m.Orphan, m.LastRun = orphan, record.NewLastRun(env.Name, set.ClusterFlags(), name, history.DescribeLastRun(rec))
+		last := history.DescribeLastRun(rec) // also a run that only changed the record
+		if s.source.Environment != "" {
+			last = set.LastRun(name)
+		}
+		m.Orphan, m.LastRun = orphan, record.NewLastRun(env.Name, set.ClusterFlags(), name, last)
 		list = append(list, m)
 	}
 	if len(list) == 0 {
@@ -138,10 +142,13 @@ func stateDiff(ctx context.Context, env *cli.Env, s *run.Source, output cli.Outp
 	return differs, printResult(env, output, record.NewStateDiff(list))
 }
 
+// maxOrphanNames limits the names that noteOrphans prints.
+const maxOrphanNames = 5
+
 // noteOrphans prints the records whose manifests aren't in the file.
 func noteOrphans(env *cli.Env, names []string) {
 	if len(names) > 0 {
-		env.Note("note: the cluster has records of manifests that aren't in this file: %s. `state list` shows their objects", strings.Join(names, ", "))
+		env.Note("note: the cluster has records of manifests that aren't in this file: %s. `state list` shows their objects", wording.List(names, maxOrphanNames))
 	}
 }
 

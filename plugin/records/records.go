@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
@@ -36,8 +37,12 @@ type Set struct {
 	host   *run.Host
 	loaded *run.Loaded
 	reader *state.Reader
-	causes map[state.Key]*foundCause
-	drifts map[string]*foundDrift
+	// unread has the records that Find has read, until Read returns them.
+	unread map[string]*state.Record
+	// lastRuns are the results of LastRun.
+	lastRuns map[string]history.Revision
+	causes   map[state.Key]*foundCause
+	drifts   map[string]*foundDrift
 	// key and keyErr are the result of hashKey.
 	key    []byte
 	keyErr error
@@ -60,7 +65,7 @@ func Find(ctx context.Context, h *run.Host, s run.Source) (*Set, error) {
 	if r.Rules, err = rules.Defaults(); err != nil {
 		return nil, err
 	}
-	r.Filter.Environment = s.Environment
+	r.Filter.Environment, r.unread, r.lastRuns = s.Environment, map[string]*state.Record{}, map[string]history.Revision{}
 	switch r.Manifests, r.loaded = names, l; {
 	case l.File != nil:
 		r.Rules = r.Rules.With(l.File.Tazuna.Spec.Rules)
@@ -71,6 +76,9 @@ func Find(ctx context.Context, h *run.Host, s run.Source) (*Set, error) {
 	default:
 		err = l.NeedRecord()
 	}
+	if err == nil && s.Environment != "" && l.File == nil { // a tazuna.yaml has checked the name
+		err = r.checkEnvironment(ctx)
+	}
 	return r, err
 }
 
@@ -80,7 +88,9 @@ func (r *Set) FailOn(flag []string) []string { return r.loaded.FailOn(flag) }
 // WithOrphans returns Manifests and Orphans, and reads all of their records ahead.
 func (r *Set) WithOrphans(ctx context.Context) []string {
 	names := slices.Concat(r.Manifests, r.Orphans)
-	r.reader = r.Store.ReadAhead(ctx, names)
+	if r.reader == nil {
+		r.reader = r.Store.ReadAhead(ctx, names)
+	}
 	return names
 }
 
@@ -95,13 +105,14 @@ func (r *Set) Read(ctx context.Context, manifest string) (*state.Record, error) 
 
 // readWhole reads a record and warns about its unreadable parts.
 func (r *Set) readWhole(ctx context.Context, manifest string) (*state.Record, error) {
-	if r.reader == nil {
-		r.reader = r.Store.ReadAhead(ctx, r.Manifests)
-	}
-	rec, err := r.reader.Read(ctx, manifest)
+	rec, err := r.fetch(ctx, manifest)
 	if err != nil {
 		return nil, err
 	}
+	if _, wasRead := r.lastRuns[manifest]; !wasRead {
+		r.noteUnapplied(rec)
+	}
+	r.lastRuns[manifest] = r.describeLastRun(rec)
 	for _, d := range rec.Damaged {
 		r.host.Warn("%s", d)
 	}
@@ -110,6 +121,17 @@ func (r *Set) readWhole(ctx context.Context, manifest string) (*state.Record, er
 	}
 	r.secretEntries[manifest] = slices.DeleteFunc(slices.Clone(rec.Entries), func(e state.Entry) bool { return !inventory.HasHashedValues(e) })
 	return rec, nil
+}
+
+func (r *Set) fetch(ctx context.Context, manifest string) (*state.Record, error) {
+	if rec := r.unread[manifest]; rec != nil {
+		delete(r.unread, manifest)
+		return rec, nil
+	}
+	if r.reader == nil {
+		r.reader = r.Store.ReadAhead(ctx, r.Manifests)
+	}
+	return r.reader.Read(ctx, manifest)
 }
 
 // IsFilteredOut reports whether the Filter excludes all entries of a record.

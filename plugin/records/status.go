@@ -23,7 +23,7 @@ import (
 type ManifestStatus struct {
 	Manifest string
 	Objects  []*ObjectStatus
-	// LastRun has no time if the record names no run.
+	// LastRun has no time if the run is unknown.
 	LastRun history.Revision
 	// Added has the fields that people added. Unchecked has an error for each object whose added
 	// fields are unknown.
@@ -111,10 +111,7 @@ func (r *Set) judge(ctx context.Context, records []*state.Record, live map[state
 	var all []*ObjectStatus
 	comparison := inventory.Comparison{Client: r.Client, Rules: &r.Rules, ShowAdded: r.ShowAdded}
 	for _, rec := range slices.DeleteFunc(slices.Clone(records), r.IsFilteredOut) {
-		m := ManifestStatus{Manifest: rec.Manifest, LastRun: history.DescribeLastRun(rec)}
-		if r.Drift && m.LastRun.Time.IsZero() { // the original tool only records a time and a commit
-			m.LastRun.Time = rec.LastSyncedAt
-		}
+		m := ManifestStatus{Manifest: rec.Manifest, LastRun: r.LastRun(rec.Manifest)}
 		drift := r.findDrift(ctx, rec, live)
 		m.DriftUnknown, m.Notes = drift.unknown, drift.notes
 		for _, e := range rec.Entries {

@@ -43,7 +43,11 @@ func isRefused(ctx context.Context, err error) bool {
 
 // changedRecordError reports that another run wrote a record between the plan and the
 // lock of this run.
-type changedRecordError struct{ manifest string }
+type changedRecordError struct {
+	manifest string
+	// isExpected is set if the command itself may have made the change.
+	isExpected bool
+}
 
 // Error names the manifest and tells the user to run the command again.
 func (e *changedRecordError) Error() string {

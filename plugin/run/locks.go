@@ -57,7 +57,7 @@ func (r *Run) lockAll(ctx context.Context, held locks) error {
 			held[m.Name] = s
 		}
 		if m.Record != nil && held[m.Name].Record().Revision() != m.Record.Revision() {
-			return &changedRecordError{manifest: m.Name}
+			return &changedRecordError{manifest: m.Name, isExpected: r.isExpectedChange(m, held[m.Name].Record())}
 		}
 	}
 	return nil
@@ -66,20 +66,37 @@ func (r *Run) lockAll(ctx context.Context, held locks) error {
 // manifestsToLock returns the manifests with a changed object or record, sorted by name. Destroy
 // locks all manifests, since it deletes their records.
 func (r *Run) manifestsToLock() []plan.Manifest {
-	written := map[string]bool{}
-	for _, o := range r.planned.Plan.Objects {
-		written[o.Manifest] = written[o.Manifest] || o.Op.Writes()
-	}
+	written := r.findWrittenManifests()
 	out := slices.Clone(r.planned.Plan.Manifests)
 	out = slices.DeleteFunc(out, func(m plan.Manifest) bool { return !written[m.Name] && m.Repair == "" && !r.removesRecord(m) })
 	slices.SortFunc(out, func(a, b plan.Manifest) int { return strings.Compare(a.Name, b.Name) })
 	return out
 }
 
+// findWrittenManifests returns the manifests of the objects that the run writes.
+func (r *Run) findWrittenManifests() map[string]bool {
+	written := map[string]bool{}
+	for _, o := range r.planned.Plan.Objects {
+		written[o.Manifest] = written[o.Manifest] || o.Op.Writes()
+	}
+	return written
+}
+
+// isExpectedChange reports whether this process has written a record, as the step of an earlier
+// environment does, or whether the planned rename has removed it.
+func (r *Run) isExpectedChange(m plan.Manifest, rec *state.Record) bool {
+	if !rec.Exists {
+		return slices.Contains(m.FormerNames, rec.Manifest)
+	}
+	return rec.LastRun.PID == r.host.Identity.PID && rec.LastRun.Host == r.host.Identity.Host
+}
+
 // planAgain replaces an outdated plan. If the changes differ, the user must confirm them, so the
 // run ends. Only runs without confirmation show the new plan and continue.
 func (r *Run) planAgain(ctx context.Context, changed *changedRecordError) error {
-	r.host.Say("Another run has changed the record of manifest %s: comparing again.", changed.manifest)
+	if !changed.isExpected {
+		r.host.Say("Another run has changed the record of manifest %s: comparing again.", changed.manifest)
+	}
 	shown := r.planned.Plan
 	next, err := r.planWithEffects(ctx)
 	if err != nil {
@@ -95,6 +112,8 @@ func (r *Run) planAgain(ctx context.Context, changed *changedRecordError) error 
 		return r.options.Saved.outdatedError([]string{"another run changed the record, so the planned changes differ"})
 	case !r.options.Agreed:
 		return changed
+	case changed.isExpected:
+		r.host.Say("The plan of manifest %s has changed since it was shown.", changed.manifest)
 	}
 	return r.display.ShowPlan(ctx, next.Plan)
 }
@@ -175,7 +194,7 @@ func (h *Host) RewriteRecord(ctx context.Context, store *state.Store, rec *state
 		return &changedRecordError{manifest: rec.Manifest}
 	}
 	last := rec.LastRun // the record keeps its commit, and so the mark for it
-	s.SetOrigin(state.Origin{Commit: rec.GitCommitHash, Uncommitted: last.Uncommitted && last.Commit == rec.GitCommitHash})
+	s.SetOrigin(state.Origin{Commit: rec.GitCommitHash, Uncommitted: last.Uncommitted && last.Commit == rec.GitCommitHash, RecordOnly: true})
 	changeErr := change(s)
 	h.followRecord(context.WithoutCancel(ctx), store, s) // first, since only a record leads to its history
 	if err := s.Save(context.WithoutCancel(ctx), true, rec.Metadata); err != nil {

@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -47,6 +48,7 @@ func (r *Run) beginRevisions(ctx context.Context, held locks) {
 		return err
 	})
 	var forbidden []string
+	written := r.findWrittenManifests()
 	for i, name := range names {
 		origin, w := r.origin, writers[i]
 		switch err := failed[i]; {
@@ -60,7 +62,8 @@ func (r *Run) beginRevisions(ctx context.Context, held locks) {
 		if w != nil {
 			r.histories[name], origin.Revision = w, w.Number()
 		}
-		origin.Overrides = r.nameOverrides(name)
+		origin.Overrides, origin.Environment = r.nameOverrides(name), cmp.Or(r.options.Source.Environment, r.planned.environment())
+		origin.RecordOnly = origin.Revision == 0 && !written[name]
 		held[name].SetOrigin(origin)
 	}
 	if len(forbidden) > 0 {

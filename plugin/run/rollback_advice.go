@@ -19,7 +19,7 @@ func (p *Planned) warnAboutRolledBackFiles(ctx context.Context) {
 	for _, m := range p.Plan.Manifests {
 		differs := func(o *plan.Object) bool { return o.Manifest == m.Name && o.Op != plan.OpNone }
 		if m.Record == nil || slices.Contains(p.recordOnly, m.Name) || !slices.ContainsFunc(p.Plan.Objects, differs) ||
-			m.Record.LastRun.Operation != OperationRollback && len(rollback.Environments(m.Record)) < 2 {
+			m.Record.LastRun.Operation != OperationRollback && len(m.Record.Environments()) < 2 {
 			continue
 		}
 		timeline := p.readTimeline(ctx, m.Record)

@@ -50,12 +50,19 @@ type Run struct {
 	// ListsHidden says that the run has left AnnotationHiddenValues complete.
 	ListsHidden bool `json:"listsHidden,omitempty"`
 	Origin
+	// Earlier has the last runs of other environments, the oldest first. After a RecordOnly run, it
+	// also has the last run of the same environment. Older versions drop it.
+	Earlier []Run `json:"earlier,omitempty"`
 }
 
 // Origin links a run to its user, its files and its revision. Older versions record none.
 type Origin struct {
 	// Revision is the number of the run in the history; 0 if it has none.
 	Revision int `json:"revision,omitempty"`
+	// Environment is empty for a run without one.
+	Environment string `json:"environment,omitempty"`
+	// RecordOnly is set if the run has written no object and has stored no revision.
+	RecordOnly bool `json:"recordOnly,omitempty"`
 	// Username is the name that the API server reported.
 	Username string `json:"username,omitempty"`
 	// Uncommitted is set if the files differed from Commit.

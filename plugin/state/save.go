@@ -282,5 +282,6 @@ func (s *Session) run(result string) Run {
 		User: who.User, Host: who.Host, PID: who.PID, ToolVersion: who.ToolVersion,
 		Operation: s.operation, Session: s.lease.session, Time: s.store.clock().Now(),
 		PlanDigest: s.info.PlanDigest, Result: result, ListsHidden: s.listsHidden(), Origin: s.origin,
+		Earlier: s.record.LastRun.keepFor(s.origin),
 	}
 }

@@ -256,7 +256,7 @@ func (v Overview) summarize(p *printer) string {
 	}
 	add(sum.failed, printers.MarkProblem, fmt.Sprintf("%d failing", sum.failed))
 	add(sum.missing, printers.MarkProblem, fmt.Sprintf("%d missing", sum.missing))
-	add(sum.drifted, printers.MarkDrift, fmt.Sprintf("%d drifted", sum.drifted))
+	add(sum.drifted, printers.MarkDrift, wording.Count(sum.drifted, "object")+" drifted")
 	add(len(v.Added), printers.MarkDrift, wording.Count(len(v.Added), "field")+" added by hand")
 	add(sum.unchecked, printers.MarkUnknown, fmt.Sprintf("%d not checked", sum.unchecked))
 	if isIncomplete {

@@ -94,7 +94,7 @@ func (p *printer) runCells(m StatusManifest) []printers.Cell {
 		if len(m.Objects) == 0 {
 			return []printers.Cell{{}, {Text: "not applied", Color: p.Paint.Warn}, {}}
 		}
-		return make([]printers.Cell, 3)
+		return []printers.Cell{{}, {Text: "unknown"}, {}}
 	}
 	var number, result string
 	if r.Revision > 0 {

@@ -90,6 +90,12 @@ func TestOverviewShowsDriftAndTheNextCommand(t *testing.T) {
 	}
 }
 
+func TestOverviewSaysThatTheLastRunIsUnknown(t *testing.T) {
+	m := newManifest("shop", history.Done, "ready")
+	m.LastRun = nil
+	assert.Equal(t, "unknown", newPrinter(printers.Options{}).runCells(m)[1].Text)
+}
+
 func TestOverviewListsEveryObjectOnlyWithAll(t *testing.T) {
 	v := newOverview(newManifest("shop", history.Done, strings.Fields("ready "+strings.Repeat("unchecked ", 9))...))
 	rows := v.listObjects(newPrinter(printers.Options{}))

@@ -50,6 +50,8 @@ func ExitCode(ctx context.Context, err error) (code int, message string) {
 	var e *ExitError
 	var ended *run.Error
 	switch {
+	case errors.As(err, &e) && e.Err == nil && e.Code == ExitInterrupted:
+		return ExitInterrupted, ""
 	case errors.Is(context.Cause(ctx), errInterrupted) && errors.Is(err, context.Canceled):
 		return ExitInterrupted, errInterrupted.Error()
 	case errors.Is(context.Cause(ctx), errInterrupted):

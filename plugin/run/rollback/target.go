@@ -10,18 +10,9 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// Environments returns the sorted environments that share a record.
-func Environments(rec *state.Record) []string {
-	var all []string
-	for _, e := range rec.Entries {
-		all = append(all, e.Environments...)
-	}
-	return slices.Compact(slices.Sorted(slices.Values(all)))
-}
-
 // ChooseEnvironment returns the environment of a rollback, or "" for none. given is the value of -e.
 func ChooseEnvironment(rec *state.Record, given string) (string, error) {
-	switch all := Environments(rec); {
+	switch all := rec.Environments(); {
 	case given == "" && len(all) > 1:
 		return "", fmt.Errorf("its record has the environments %s: use -e to choose one", strings.Join(all, ", "))
 	case given == "" && len(all) == 1:
@@ -40,7 +31,7 @@ func NewTimeline(all []history.Revision, rec *state.Record, environment string) 
 	if environment == "" {
 		return all
 	}
-	if !slices.ContainsFunc(all, isOwn) && !slices.Contains(Environments(rec), environment) {
+	if !slices.ContainsFunc(all, isOwn) && !slices.Contains(rec.Environments(), environment) {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(all), func(r history.Revision) bool { return r.Environment != "" && !isOwn(r) })
