@@ -2,9 +2,12 @@ package readiness
 
 import (
 	"fmt"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 func deploymentKind() schema.GroupKind { return schema.GroupKind{Group: "apps", Kind: "Deployment"} }
@@ -16,6 +19,10 @@ func deploymentRule(live *unstructured.Unstructured) Verdict {
 		return pausedRule(live)
 	}
 	verdict := byKstatus(live)
+	// kstatus calls old Pods "pending termination", also if they stay because the new ones crash.
+	if old := counts(live)("replicas") - counts(live)("updatedReplicas"); old > 0 && strings.HasPrefix(verdict.Reason, "Pending termination") {
+		verdict.Reason = wording.Count(int(old), "old Pod") + " not replaced yet"
+	}
 	if c := conditionOf(live.Object, "ReplicaFailure"); verdict.State == Waiting && c.Status == "True" {
 		verdict.Reason += "; " + c.Text()
 	}

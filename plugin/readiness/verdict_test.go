@@ -75,7 +75,7 @@ func TestOf(t *testing.T) {
 		"Deployment new": {dep, waiting("Replicas: 0/1")},
 		"Deployment with an old Pod ready": {
 			dep + "status: {observedGeneration: 1, replicas: 2, updatedReplicas: 1, readyReplicas: 1, availableReplicas: 1, unavailableReplicas: 1}",
-			waiting("Pending termination: 1"),
+			waiting("1 old Pod not replaced yet"),
 		},
 		"Deployment paused before its first Pod": {
 			paused + "status: {observedGeneration: 1}",

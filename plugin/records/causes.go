@@ -81,7 +81,7 @@ func (r *Set) scrubber(ctx context.Context) (func(string) string, error) {
 }
 
 // describeState counts the Pods of a Deployment that lacks ready ones, as the reasons of other workloads
-// do. Its own reason names a step of the rollout, such as "Pending termination: 1".
+// do. Its own reason names a step of the rollout, such as "Updated: 1/2".
 func describeState(live *unstructured.Unstructured, v inventory.Verdict) string {
 	desired, _, _ := unstructured.NestedInt64(live.Object, "spec", "replicas")
 	ready, _, _ := unstructured.NestedInt64(live.Object, "status", "readyReplicas")
