@@ -184,9 +184,6 @@ func Flags() *genericclioptions.ConfigFlags {
 // Limiter returns the limiter that this client informs about throttled requests.
 func (c *Client) Limiter() *Limiter { return c.limiter }
 
-// FieldManager returns the default field manager of writes.
-func (c *Client) FieldManager() string { return c.fieldManager }
-
 // manager returns the field manager of one write.
 func (c *Client) manager(wanted string) string {
 	if wanted != "" {

@@ -227,7 +227,9 @@ func (e *entry) advise() {
 	}
 	first := len(e.items)
 	for _, note := range r.Notes {
-		e.remark(styleNote, note)
+		if note != r.Unverified { // the next line has it
+			e.remark(styleNote, note)
+		}
 	}
 	if r.Unverified != "" && r.Op != plan.OpError {
 		e.remark(styleNote, "not verified by the server: "+r.Unverified)

@@ -114,7 +114,7 @@ func TestReviewShowsDeprecationsAndPolicies(t *testing.T) {
 		{Kind: "NetworkPolicy", Op: plan.OpCreate, After: printertest.Body(t, "spec: {podSelector: {}, ingress: [{}]}")},
 	}}, printers.DefaultOptions(&out)))
 	require.Contains(t, out.String(), "Deprecated")
-	require.Contains(t, out.String(), "restricts Pods {}, 1 ingress rule")
+	require.Contains(t, out.String(), "restricts all Pods, 1 ingress rule")
 }
 
 // Allocations stand in for time, which a test can't measure reliably.

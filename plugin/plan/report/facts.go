@@ -44,7 +44,11 @@ func (o Object) MainFacts() []Fact {
 	add("", collectField(spec["versions"], "name")...)
 	add("", object.Field(spec, "resources", "requests", "storage"))
 	if o.Kind == "NetworkPolicy" {
-		add("restricts Pods", spec["podSelector"])
+		if selector, isMap := spec["podSelector"].(map[string]any); isMap && len(selector) == 0 {
+			add("restricts", "all Pods")
+		} else {
+			add("restricts Pods", spec["podSelector"])
+		}
 		count("ingress rule", len(asList(spec["ingress"])))
 		count("egress rule", len(asList(spec["egress"])))
 	}
