@@ -39,10 +39,10 @@ func TestViewVariable(t *testing.T) {
 		{"changes", "diff --view text", viewText, ""},
 		{"server", "diff -o json", "", ""},
 		{"fields", "state drift", viewText, ""},
-		{"chnages", "diff", "", `$TAZUNA_VIEW: wanted changes, text, fields or server, found "chnages"`},
-		{"chnages", "diff --view fields", viewFields, ""},
-		{"chnages", "apply -o events", "", ""},
-		{"chnages", "state list", "", ""},
+		{"changez", "diff", "", `$TAZUNA_VIEW: wanted changes, text, fields or server, found "chnages"`},
+		{"changez", "diff --view fields", viewFields, ""},
+		{"changez", "apply -o events", "", ""},
+		{"changez", "state list", "", ""},
 	} {
 		view, err := resolveView(t, c.variable, strings.Fields(c.args)...)
 		if c.err != "" {
