@@ -39,7 +39,7 @@ func TestViewVariable(t *testing.T) {
 		{"changes", "diff --view text", viewText, ""},
 		{"server", "diff -o json", "", ""},
 		{"fields", "state drift", viewText, ""},
-		{"changez", "diff", "", `$TAZUNA_VIEW: wanted changes, text, fields or server, found "chnages"`},
+		{"changez", "diff", "", `$TAZUNA_VIEW: wanted changes, text, fields or server, found "changez"`},
 		{"changez", "diff --view fields", viewFields, ""},
 		{"changez", "apply -o events", "", ""},
 		{"changez", "state list", "", ""},
