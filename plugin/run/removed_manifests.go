@@ -118,9 +118,11 @@ func (p *Prepared) announceRemovedManifests(ctx context.Context, current *plan.P
 		current.Notes = append(current.Notes, fmt.Sprintf("removed manifests are not checked: %v", p.searchErr))
 	}
 	for _, m := range p.removed {
-		current.Warnings = append(current.Warnings, p.describeReleaseRenames(m)...)
+		renames := p.describeReleaseRenames(m)
+		current.Warnings = append(current.Warnings, renames...)
 		i := slices.IndexFunc(current.Manifests, func(planned plan.Manifest) bool { return planned.Name == m.heir })
 		switch {
+		case len(renames) > 0 && m.inherited == 0: // advice to destroy it would hit the release that is meant to stay
 		case !m.isRenamed():
 			current.Warnings = append(current.Warnings, p.describeRemoved(m))
 		case i >= 0:

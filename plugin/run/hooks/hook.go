@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 
@@ -89,7 +90,7 @@ func (h *hook) belongsToRelease(live *unstructured.Unstructured) bool {
 	a := live.GetAnnotations()
 	switch {
 	case a[MarkAnnotation] != "":
-		return a[MarkAnnotation] == h.mark()
+		return strings.HasSuffix(a[MarkAnnotation], "/"+h.release) // its manifest may have been renamed
 	case a[helm.HookAnnotation] != "":
 		return true
 	case a[helm.ReleaseNameAnnotation] == h.release && a[helm.ReleaseNamespaceAnnotation] == h.Object.Home:
