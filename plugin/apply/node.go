@@ -69,6 +69,8 @@ type node struct {
 	// faults has the time at which each fault was first seen. stuckPod is the Pod that makes the object stuck.
 	faults   map[podFault]time.Time
 	stuckPod string
+	// blockingPods are the Pods of an earlier revision that a warning has named.
+	blockingPods []string
 	// entry is the new entry of the record; nil if it doesn't change.
 	entry *state.Entry
 

@@ -3,6 +3,7 @@ package apply
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -50,6 +51,7 @@ func (r *run) checkStuck(n *node, pods []*unstructured.Unstructured) {
 	if r.exec.Policy.Stuck == IgnoreStuck || n.phase != phaseWaiting || n.stuckPod != "" {
 		return
 	}
+	r.warnIfBlocked(n, pods)
 	faulty, live := r.findLastingFaults(n, pods), n.latest
 	if len(faulty) == 0 {
 		return
@@ -64,6 +66,20 @@ func (r *run) checkStuck(n *node, pods []*unstructured.Unstructured) {
 			}
 		})
 	}()
+}
+
+// warnIfBlocked reports each Pod once that keeps a StatefulSet from its new revision. The object
+// doesn't fail, because the Pod may recover.
+func (r *run) warnIfBlocked(n *node, pods []*unstructured.Unstructured) {
+	if n.latest == nil {
+		return
+	}
+	names := slices.DeleteFunc(cause.FindBlockingPods(n.latest, pods), func(name string) bool { return slices.Contains(n.blockingPods, name) })
+	if len(names) > 0 {
+		n.blockingPods = append(n.blockingPods, names...)
+		r.warn(n, "the StatefulSet doesn't replace broken Pods that have an earlier template. "+
+			"The run waits until they recover, or until you delete them: "+strings.Join(names, ", "))
+	}
 }
 
 // findLastingFaults returns the Pods whose fault has outlasted its grace time.

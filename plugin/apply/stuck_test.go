@@ -71,6 +71,21 @@ func TestFailFastOnlyCountsPodsOfTheNewRevision(t *testing.T) {
 	}
 }
 
+func TestPodThatBlocksAStatefulSetIsNamedAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h, objects := newStuckHarness(t, "StatefulSet", func(h *harness) {
+			h.putPod("StatefulSet x/d", `controller-revision-hash: "1"`, crashLoop)
+			h.cluster.change("StatefulSet x/d", func(u *unstructured.Unstructured) {
+				u.Object["status"] = map[string]any{"updateRevision": "2", "observedGeneration": u.GetGeneration()}
+			})
+		})
+		r := h.run(objects...)
+		assert.Equal(t, []string{"StatefulSet.apps x/d: the StatefulSet doesn't replace broken Pods that have an earlier template. " +
+			"The run waits until they recover, or until you delete them: d-1"}, r.Warnings)
+		assert.True(t, slices.ContainsFunc(h.events, func(e Event) bool { return e.Type == EventWarning && e.Elapsed == podsAfter }))
+	})
+}
+
 func TestFailFastIgnoresPodsFromBeforeTheWrite(t *testing.T) {
 	for written, want := range map[string]time.Duration{"2025-12-31T23:59:59Z": podsAfter, "2026-01-01T00:00:01Z": 5 * time.Minute} {
 		synctest.Test(t, func(t *testing.T) {
