@@ -225,7 +225,7 @@ func (o *statusOptions) statusOf(env *cli.Env, set *records.Set, found []records
 		out.DriftUnknown, out.Notes = m.DriftUnknown, m.Notes
 		for _, s := range m.Objects {
 			shown := record.ObjectStatus{StateResource: toStateResource(s.Key), Status: s.Status, Reason: s.Reason, Cause: s.Cause}
-			shown.Failed, shown.Summary, shown.Drift = s.Failed, s.Summary, record.ObjectDrift(s.Drift)
+			shown.Failed, shown.Summary, shown.Drift = s.Failed, s.Summary, record.ObjectDrift{Planned: s.Drift.Planned, IsDeleted: s.Drift.IsDeleted, Unknown: s.Drift.Unknown}
 			for _, d := range s.Dependents {
 				shown.Dependents = append(shown.Dependents, record.Dependent(d))
 			}

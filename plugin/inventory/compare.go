@@ -50,6 +50,8 @@ type DriftedObject struct {
 	StoredHash, LiveHash string
 	// Planned is the object in a plan that restores it. It is empty if the record only has a hash.
 	Planned report.Object
+	// Added has the added fields that this plan keeps.
+	Added []report.AddedField
 }
 
 // Drift compares one record with the live objects. If some objects can't be compared,
@@ -119,14 +121,15 @@ func (c Comparison) compareBodies(ctx context.Context, rec *state.Record, desire
 	out.Notes = current.Notes
 	for i, shown := range report.New(current.Plan, mask.Default()).Objects {
 		o := current.Objects[i]
-		out.Added = append(out.Added, c.maskAdded(o)...)
+		added := c.maskAdded(o)
+		out.Added = append(out.Added, added...)
 		status := DriftOf(shown)
 		if status == "" || o.Leaves() || o.Op == plan.OpError {
 			continue
 		}
 		entry, _ := rec.Find(o.Ref)
 		out.Objects = append(out.Objects, DriftedObject{
-			Key: o.Key, Status: status, StoredHash: entry.ContentHash, Planned: shown, LiveHash: c.liveHash(entry, o.Live),
+			Key: o.Key, Status: status, StoredHash: entry.ContentHash, Planned: shown, Added: added, LiveHash: c.liveHash(entry, o.Live),
 		})
 	}
 	return errors.Join(current.Failed()...)

@@ -22,6 +22,8 @@ import (
 type Drift struct {
 	// Planned is the object in a plan that restores its fields. It is nil if none has drifted.
 	Planned *report.Object
+	// added has the fields that people added, and that this plan keeps.
+	added []report.AddedField
 	// IsDeleted is set if the object was applied and is missing.
 	IsDeleted bool
 	// Unknown is the reason why the object isn't compared.
@@ -73,7 +75,7 @@ func isSameSpec(a, b *unstructured.Unstructured) bool {
 // compareRecord only sends requests for objects that were written since the record found them unchanged.
 func (r *Set) compareRecord(ctx context.Context, rec *state.Record, live map[state.Key]inventory.Found) *foundDrift {
 	out := &foundDrift{objects: map[object.Ref]Drift{}}
-	comparison := inventory.Comparison{Client: r.Client, Rules: &r.Rules, ToolVersion: r.host.Version}
+	comparison := inventory.Comparison{Client: r.Client, Rules: &r.Rules, ToolVersion: r.host.Version, ShowAdded: r.ShowAdded}
 	decided := map[object.Ref]bool{}
 	for _, e := range rec.Entries {
 		ref, found := e.Key.Ref(), live[e.Key]
@@ -112,7 +114,7 @@ func toDrifts(drift inventory.Drift, live map[state.Key]inventory.Found, manager
 		case o.Status == inventory.Drifted && isWrittenBy(manager, live[o.Key].Object, o.Planned.Differences):
 			out[o.Key.Ref()] = Drift{Unknown: unrecordedRun}
 		case o.Status == inventory.Drifted:
-			out[o.Key.Ref()] = Drift{Planned: &o.Planned}
+			out[o.Key.Ref()] = Drift{Planned: &o.Planned, added: o.Added}
 		case o.Status == inventory.Gone:
 			out[o.Key.Ref()] = Drift{IsDeleted: true}
 		default:

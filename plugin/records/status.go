@@ -117,6 +117,9 @@ func (r *Set) judge(ctx context.Context, records []*state.Record, live map[state
 		for _, e := range rec.Entries {
 			o := &ObjectStatus{Key: e.Key, Verdict: inventory.Judge(e, live[e.Key], r.Rules.WaitRules), Drift: drift.objects[e.Key.Ref()], live: live[e.Key].Object}
 			added, err := comparison.Added(ctx, rec, e, live[e.Key])
+			if o.Drift.Planned != nil && e.LastApplied() != nil { // an item that displaces one of the files is drift
+				added = o.Drift.added
+			}
 			if m.Added = append(m.Added, added...); err != nil {
 				m.Unchecked, o.Drift.Unknown = append(m.Unchecked, err), cmp.Or(o.Drift.Unknown, errors.Unwrap(err).Error())
 			}
