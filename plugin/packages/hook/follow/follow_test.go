@@ -186,6 +186,7 @@ func TestListenerPanicDoesNotAffectOthers(t *testing.T) {
 	w.Modify(configMap("a", "2"))
 	assert.Equal(t, "the filter panics", <-caught)
 	bad.waitFor(t, "reset a", "reset a")
+	good.waitFor(t, "reset a", "set a=2") // a newer state would replace one that still waits
 	w.Modify(configMap("a", "3"))
 	bad.waitFor(t, "reset a", "reset a", "set a=3")
 	good.waitFor(t, "reset a", "set a=2", "set a=3")
