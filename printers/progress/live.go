@@ -185,3 +185,10 @@ type liveTick time.Time
 func tick() tea.Cmd {
 	return tea.Tick(time.Second, func(t time.Time) tea.Msg { return liveTick(t) })
 }
+
+// liveFrame is the message that draws the events since the last frame.
+type liveFrame struct{}
+
+func nextFrame() tea.Cmd {
+	return tea.Tick(time.Second/framesPerSecond, func(time.Time) tea.Msg { return liveFrame{} })
+}

@@ -3,6 +3,7 @@ package progress
 import (
 	"fmt"
 	"slices"
+	"sort"
 	"strings"
 	"time"
 
@@ -30,6 +31,10 @@ type liveModel struct {
 	// keys is set once the table reads keys. cursor is the row that the user has selected, or nil.
 	keys   bool
 	cursor *row
+	// frame is the table as it was last drawn. Events after the first one set keepsFrame: a run
+	// sends thousands of them and waits for each, so the next frame draws them together.
+	frame      string
+	keepsFrame bool
 }
 
 func newLiveModel(p printers.Palette) *liveModel {
@@ -41,6 +46,8 @@ func (m *liveModel) Init() tea.Cmd { return tick() }
 
 // Update implements tea.Model.
 func (m *liveModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
+	isFrameDue := m.keepsFrame
+	m.keepsFrame = false
 	switch msg := msg.(type) {
 	case tea.WindowSizeMsg:
 		if msg.Width > 0 {
@@ -50,7 +57,11 @@ func (m *liveModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 		m.now = time.Time(msg)
 		return m, tick()
 	case Event:
+		m.keepsFrame = m.total > 0
 		m.take(msg)
+		if m.keepsFrame && !isFrameDue {
+			return m, nextFrame()
+		}
 	case Key:
 		return m, m.press(msg)
 	case liveEnd:
@@ -149,9 +160,13 @@ func (m *liveModel) take(e Event) {
 // View implements tea.Model.
 func (m *liveModel) View() tea.View {
 	v := tea.View{DisableBracketedPasteMode: true}
-	if !m.ended {
-		v.Content = strings.Join(m.lines(), "\n")
+	if m.ended {
+		return v
 	}
+	if !m.keepsFrame {
+		m.frame = strings.Join(m.lines(), "\n")
+	}
+	v.Content = m.frame
 	return v
 }
 
@@ -160,11 +175,9 @@ func (m *liveModel) View() tea.View {
 func (m *liveModel) lines() []string {
 	room := max(1, m.height*2/3-2)
 	chosen, all := m.chooseRows(room)
+	fitting := sort.Search(len(chosen), func(i int) bool { return i > 0 && len(m.layOut(chosen[:i+1])) > room })
+	chosen = chosen[:fitting]
 	body := m.layOut(chosen)
-	for len(body) > room && len(chosen) > 1 {
-		chosen = chosen[:len(chosen)-1]
-		body = m.layOut(chosen)
-	}
 	lines := append([]string{m.header()}, body[:min(len(body), max(1, m.height-2))]...)
 	if more := all - len(chosen); more > 0 {
 		lines = append(lines, fmt.Sprintf("  and %d more", more))

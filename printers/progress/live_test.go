@@ -222,3 +222,18 @@ func FuzzTableIsHarmless(f *testing.F) {
 		}
 	})
 }
+
+func TestLiveDrawsEventsTogetherInTheNextFrame(t *testing.T) {
+	m := newLiveModel(printers.NewPalette(false))
+	e := waitingFor("web", "0/2 ready")
+	e.Total = 1
+	m.Update(e)
+	assert.Contains(t, m.View().Content, "0/2 ready", "the first event is drawn at once")
+	e.Reason = "1/2 ready"
+	_, frame := m.Update(e)
+	_, second := m.Update(e)
+	assert.Nil(t, second, "a frame is already due")
+	assert.Contains(t, m.View().Content, "0/2 ready")
+	m.Update(frame())
+	assert.Contains(t, m.View().Content, "1/2 ready")
+}
