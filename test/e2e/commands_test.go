@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"os/exec"
-	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
@@ -214,22 +212,20 @@ func cmdOwnControlplane(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) > 1 {
 		ts.Fatalf("usage: own-controlplane [CONTEXT]")
 	}
-	run, dir := of(ts), ts.MkAbs("cp"+strings.Join(args, ""))
-	program := filepath.Join(run.bin, "controlplane")
+	run := of(ts)
+	own, err := run.start(ts.MkAbs("cp" + strings.Join(args, "")))
+	ts.Check(err)
 	ts.Defer(func() {
-		if out, err := exec.Command(program, "stop", "--dir", dir).CombinedOutput(); err != nil {
-			ts.Logf("stop the control plane: %v\n%s", err, out)
+		if err := own.stop(); err != nil {
+			ts.Logf("%v", err)
 		}
 	})
-	out, err := exec.Command(program, "start", "--dir", dir, "--max-age", "30m", "--timeout", "5m").Output()
-	ts.Check(err)
-	lines := strings.Split(strings.TrimSpace(string(out)), "\n")
 	if len(args) == 1 {
-		ts.Check(addContext(ts.Getenv("KUBECONFIG"), args[0], lines[len(lines)-1]))
+		ts.Check(addContext(ts.Getenv("KUBECONFIG"), args[0], own.kubeconfig))
 		return
 	}
-	run.controlplane = dir
-	ts.Check(run.use(ts, lines[len(lines)-1]))
+	run.controlplane = own.controlplane
+	ts.Check(run.use(ts, own.kubeconfig))
 }
 
 // addContext adds the current context of another kubeconfig under a name.

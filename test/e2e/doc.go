@@ -15,9 +15,9 @@
 // TAZUNA_TEST_SEQUENCES (rounds) make them run longer. TestHelmOracle compares the hooks of random
 // charts with Helm's. It uses the same seed, and TAZUNA_TEST_CHARTS is its number of charts.
 //
-// Scripts run concurrently on one control plane. Each has its own name $ID, which consists of the
-// script's name and four random characters. Everything outside its namespace $NS must have a name
-// that starts with $ID. Both words are also replaced in the files of the script.
+// Scripts run concurrently, and fifty of them share a control plane. Each has its own name $ID, which
+// consists of the script's name and four random characters. Everything outside its namespace $NS must
+// have a name that starts with $ID. Both words are also replaced in the files of the script.
 //
 // $KUBECONFIG is a copy of the administrator's kubeconfig with the default namespace $NS. $CONTEXT,
 // $CLUSTER and $USER are the names in it. $CONTROLPLANE is the directory of the control plane, and

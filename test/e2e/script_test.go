@@ -27,13 +27,19 @@ func TestScripts(t *testing.T) {
 	t.Cleanup(func() {
 		assert.Empty(t, s.unasked.names, "the last apply or destroy of these scripts wasn't reached, so it wasn't repeated")
 	})
+	shared := newSharedSites(t, s)
 	testscript.Run(t, testscript.Params{
 		Dir: filepath.Join("testdata", "script"),
 		Setup: func(env *testscript.Env) error {
 			if testing.Short() && !slices.Contains(main, scriptName(env)) {
 				env.T().Skip(slowReason)
 			}
-			return s.setUp(env)
+			taken, err := shared.take()
+			if err != nil {
+				return err
+			}
+			env.Defer(func() { shared.release(taken) })
+			return taken.setUp(env)
 		},
 		Condition:          s.newCondition(t),
 		Cmds:               commands(),

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -66,21 +65,6 @@ func testSet(t *testing.T, s site, set string) {
 func exists(file string) bool {
 	_, err := os.Stat(file)
 	return err == nil
-}
-
-// startOwn starts a control plane for this test alone.
-func (s site) startOwn(t *testing.T) site {
-	t.Helper()
-	s.controlplane = t.TempDir()
-	t.Cleanup(func() {
-		stopped := s.cleanUp(t, "controlplane", "stop", "--dir", s.controlplane)
-		assert.Zero(t, stopped.code, stopped.stderr)
-	})
-	started := s.run(t, nil, "controlplane", "start", "--dir", s.controlplane, "--max-age", "30m", "--timeout", "5m")
-	require.Zero(t, started.code, started.stderr)
-	lines := strings.Split(strings.TrimSpace(started.stdout), "\n")
-	s.kubeconfig = lines[len(lines)-1]
-	return s
 }
 
 // requests returns the requests with a user agent as JSON texts, or only the write requests.

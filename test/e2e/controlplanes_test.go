@@ -1,0 +1,99 @@
+package e2e
+
+import (
+	"fmt"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// scriptsPerControlplane limits what scripts leave on one control plane. The objects of all scripts
+// would make the last ones a third slower.
+const scriptsPerControlplane = 50
+
+// start starts another control plane in a directory, and returns its site.
+func (s site) start(dir string) (site, error) {
+	var stderr strings.Builder
+	command := exec.Command(filepath.Join(s.bin, "controlplane"), "start", "--dir", dir, "--max-age", "30m", "--timeout", "5m")
+	command.Stderr = &stderr
+	out, err := command.Output()
+	if err != nil {
+		return site{}, fmt.Errorf("start a control plane: %w\n%s", err, &stderr)
+	}
+	lines := strings.Split(strings.TrimSpace(string(out)), "\n")
+	s.controlplane, s.kubeconfig = dir, lines[len(lines)-1]
+	return s, nil
+}
+
+func (s site) stop() error {
+	if out, err := exec.Command(filepath.Join(s.bin, "controlplane"), "stop", "--dir", s.controlplane).CombinedOutput(); err != nil {
+		return fmt.Errorf("stop the control plane: %w\n%s", err, out)
+	}
+	return nil
+}
+
+// startOwn starts a control plane for this test alone.
+func (s site) startOwn(t *testing.T) site {
+	t.Helper()
+	own, err := s.start(t.TempDir())
+	require.NoError(t, err)
+	t.Cleanup(func() { assert.NoError(t, own.stop()) })
+	return own
+}
+
+// sharedSites gives scripts a control plane to share: first the given one, and then new ones.
+type sharedSites struct {
+	t       *testing.T
+	dir     string
+	mu      sync.Mutex
+	given   site
+	current site
+	scripts int
+	// users counts the running scripts of each control plane.
+	users map[site]int
+}
+
+func newSharedSites(t *testing.T, given site) *sharedSites {
+	t.Helper()
+	shared := &sharedSites{t: t, dir: t.TempDir(), given: given, current: given, users: map[site]int{}}
+	t.Cleanup(func() { shared.stopIfUnused(shared.current) })
+	return shared
+}
+
+// take returns the site for a script, which must release it.
+func (s *sharedSites) take() (site, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.scripts == scriptsPerControlplane {
+		next, err := s.given.start(filepath.Join(s.dir, strconv.Itoa(len(s.users))))
+		if err != nil {
+			return site{}, err
+		}
+		s.stopIfUnused(s.current)
+		s.current, s.scripts = next, 0
+	}
+	s.scripts++
+	s.users[s.current]++
+	return s.current, nil
+}
+
+func (s *sharedSites) release(taken site) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.users[taken]--
+	if taken != s.current {
+		s.stopIfUnused(taken)
+	}
+}
+
+func (s *sharedSites) stopIfUnused(old site) {
+	if old != s.given && s.users[old] == 0 {
+		assert.NoError(s.t, old.stop())
+	}
+}
