@@ -94,7 +94,7 @@ test-unit: ## Run the tests that need no control plane
 	go test -short -vet=off ./plugin/... ./printers/...
 
 .PHONY: test-race
-test-race: build ## Run the unit and integration tests with the race detector
+test-race: build ## Run the tests of concurrent packages with the race detector
 	@sh test/tools/test.sh race
 
 .PHONY: cover

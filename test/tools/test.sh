@@ -98,7 +98,8 @@ stage_controlplane() {
 	go_test -count=1 . # Go's cache doesn't see the sources of the program
 }
 
-# race: all unit and integration tests of the plugin, with the race detector.
+# race: the tests of packages that use goroutines or locks, with the race detector. It also runs
+# the packages whose tests skip something with -short.
 stage_race() {
 	compiler=$(go env CC)
 	command -v "${compiler%% *}" >/dev/null 2>&1 || {
@@ -106,7 +107,10 @@ stage_race() {
 		return 1
 	}
 	start_cluster "$newest"
-	CGO_ENABLED=1 go_test -race -skip "^($(sed '/^#/d' test/tools/bulk-tests.txt | paste -s -d '|' -))\$" ./plugin/... ./printers/...
+	packages=$(grep -rlE --include='*.go' '^[[:space:]]*go [a-zA-Z]|\.Go\(|"sync(/atomic)?"|AfterFunc|testing\.Short' ./plugin ./printers |
+		sed 's|/[^/]*$||' | grep -v /testdata/ | sort -u)
+	# shellcheck disable=SC2086 # each word is a package
+	CGO_ENABLED=1 go_test -race -skip "^($(sed '/^#/d' test/tools/bulk-tests.txt | paste -s -d '|' -))\$" $packages
 }
 
 # cover: the unit and integration tests and the scripts, with an instrumented plugin. On the newest
