@@ -43,13 +43,12 @@ flags="$flags -X k8s.io/component-base/version.gitMinor=${minor%%.*}"
 # What clients call themselves.
 flags="$flags -X k8s.io/client-go/pkg/version.gitVersion=$version"
 
-# Flags are the same everywhere, since the compiler's cache depends on them. The plugin imports nothing
-# of k8s.io/kubernetes, which compiles much faster without inlining. GOGC trades memory for
+# Flags are the same everywhere, since the compiler's cache depends on them. GOGC trades memory for
 # compile time. exec lets the caller end the compiler by the id of the background process.
 compile() {
 	cd "$module"
 	exec env GOGC=400 GOWORK=off CGO_ENABLED=0 GOFLAGS="$(cat ../tools/goflags)" go build -v -mod=readonly \
-		-gcflags 'k8s.io/kubernetes/...=-dwarf=false -l' -ldflags "$flags" -o "$1" "$2"
+		-ldflags "$flags" -o "$1" "$2"
 }
 
 # Runs compile with a line now and then, so that a log shows life.
