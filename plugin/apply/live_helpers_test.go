@@ -21,6 +21,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 // The live tests of this package need a real control plane with controllers and nodes, since they
@@ -166,6 +167,35 @@ func (w *world) run(ctx context.Context, planned *planner.Result) Result {
 	result, err := e.Run(ctx, p, graph)
 	require.NoError(w.t, err)
 	return result
+}
+
+// applyUntil applies documents. It uses up Policy.ObjectTimeout when the events of each named object
+// contain its text.
+func (w *world) applyUntil(texts map[string]string, documents string) Result {
+	w.t.Helper()
+	c := fixture.RunningClock(w.t.Context())
+	timeOut := sync.OnceFunc(func() { c.Step(w.policy.ObjectTimeout) })
+	defer func() { w.executor = nil }()
+	w.executor = func(e *Executor) {
+		collect := e.Events
+		e.Clock, e.Heartbeat = c, 50*time.Millisecond
+		e.Events = func(event Event) {
+			collect(event)
+			if event.Type != EventProgress { // the time limit of a wait starts after its first event
+				return
+			}
+			for name, text := range texts {
+				if !strings.Contains(w.reasons(name), text) {
+					return
+				}
+			}
+			timeOut()
+		}
+	}
+	begun := time.Now()
+	r := w.apply(documents)
+	require.Less(w.t, time.Since(begun), w.policy.ObjectTimeout, "no such events before the time limit: %v", texts)
+	return r
 }
 
 // requireEmpty checks that nothing is left to do.

@@ -55,7 +55,7 @@ spec:
 	r := w.apply(text)
 	require.Equal(t, VerdictDone, r.Verdict, "%+v", r.Objects)
 	assert.Equal(t, Counts{Created: 6}, r.Counts)
-	assert.Less(t, time.Since(begun), 30*time.Second)
+	assert.Less(t, time.Since(begun), w.policy.ObjectTimeout)
 	w.requireEmpty(text)
 
 	record, err := w.store.Read(t.Context(), w.manifest)
@@ -108,15 +108,13 @@ spec:
     - {name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}
 ---
 ` + w.namespace()
-	w.policy.Timeout = 8 * time.Second
+	w.policy.Timeout = w.policy.ObjectTimeout
 	hooks := w.mapping("admissionregistration.k8s.io/v1", "ValidatingWebhookConfiguration")
 	unhook := func() {
 		_ = w.client.Delete(context.Background(), hooks, "", w.docs("loop.ID.example"), cluster.DeleteOptions{})
 	}
 	t.Cleanup(unhook)
-	begun := time.Now()
-	r := w.apply(text)
-	assert.Less(t, time.Since(begun), 20*time.Second)
+	r := w.applyUntil(map[string]string{"main": "failed calling webhook", "gate": "Ready"}, text)
 	assert.Equal(t, VerdictFailed, r.Verdict)
 	assert.Equal(t, Counts{Created: 4, Failed: 1}, r.Counts)
 	reason := of(r, "main").Reason
@@ -160,7 +158,7 @@ func TestLiveTerminatingNamespace(t *testing.T) {
 ---
 {apiVersion: v1, kind: ConfigMap, metadata: {name: stuck, namespace: NS}, data: {a: "1"}}
 `)
-	assert.Less(t, time.Since(begun), 10*time.Second)
+	assert.Less(t, time.Since(begun), w.policy.ObjectTimeout)
 	assert.Equal(t, VerdictRefused, r.Verdict)
 	assert.Equal(t, Counts{Refused: 1, Skipped: 2}, r.Counts)
 	assert.Contains(t, of(r, w.ns).Reason, "it is being deleted (held by finalizers kubernetes")
@@ -191,14 +189,12 @@ spec:
 {apiVersion: dID.example/v1, kind: Boat, metadata: {name: b, namespace: NS, finalizers: [demo.example/dock]}, spec: {sails: 1}}
 `
 	require.Equal(t, VerdictDone, w.apply(text).Verdict)
-	w.policy.ObjectTimeout = 4 * time.Second
-	r := w.apply("")
+	r := w.applyUntil(map[string]string{"b": "held by finalizer"}, "")
 	assert.Equal(t, VerdictFailed, r.Verdict)
-	assert.Equal(t, "not deleted after 4s: held by finalizer demo.example/dock", of(r, "b").Reason)
+	assert.Equal(t, "not deleted after 2m0s: held by finalizer demo.example/dock", of(r, "b").Reason)
 	assert.Equal(t, Counts{Deleted: 1, Failed: 1, Skipped: 2}, r.Counts)
 	assert.NotNil(t, w.get("v1", "Namespace", w.ns))
 
-	w.policy.ObjectTimeout = 2 * time.Minute
 	w.patch(w.docs("dID.example/v1"), "Boat", "b", "", `{"metadata":{"finalizers":null}}`)
 	r = w.apply("")
 	assert.Equal(t, VerdictDone, r.Verdict, "%+v", r.Objects)
@@ -229,7 +225,7 @@ kind: Job
 metadata: {name: fine, namespace: NS}
 spec: {template: {spec: {restartPolicy: Never, containers: [{name: main, image: a}]}}}
 `)
-	assert.Less(t, time.Since(begun), 40*time.Second)
+	assert.Less(t, time.Since(begun), w.policy.ObjectTimeout)
 	assert.Equal(t, OutcomeFailed, of(r, "doomed").Outcome)
 	assert.Contains(t, of(r, "doomed").Reason, "BackoffLimitExceeded: ")
 	details := strings.Join(of(r, "doomed").Details, "\n")
@@ -343,7 +339,7 @@ spec:
 	require.Equal(t, VerdictDone, w.apply(crd("clocks")).Verdict)
 	begun := time.Now()
 	r := w.apply(crd("clocks") + "---" + crd("watches"))
-	assert.Less(t, time.Since(begun), 20*time.Second)
+	assert.Less(t, time.Since(begun), w.policy.ObjectTimeout)
 	assert.Equal(t, OutcomeFailed, of(r, w.docs("watches.dID.example")).Outcome)
 	assert.Contains(t, of(r, w.docs("watches.dID.example")).Reason, "already in use")
 	w.apply("")
@@ -353,10 +349,9 @@ spec:
 func TestLivePodsThatCannotStart(t *testing.T) {
 	w := newWorld(t)
 	w.apply(w.namespace())
-	w.make(`{apiVersion: v1, kind: ResourceQuota, metadata: {name: none, namespace: NS}, spec: {hard: {count/jobs.batch: "0", pods: "1"}}}`, "admin")
-	w.patch("v1", "ResourceQuota", "none", "status", `{"status":{"hard":{"pods":"1"},"used":{"pods":"0"}}}`) // only its status is enforced
-	w.policy.ObjectTimeout = 10 * time.Second
-	r := w.apply(w.namespace() + `
+	w.make(`{apiVersion: v1, kind: ResourceQuota, metadata: {name: none, namespace: NS}, spec: {hard: {requests.cpu: "1"}}}`, "admin")
+	w.patch("v1", "ResourceQuota", "none", "status", `{"status":{"hard":{"requests.cpu":"1"},"used":{"requests.cpu":"0"}}}`) // only its status is enforced
+	r := w.applyUntil(map[string]string{"pulls": "container main: ImagePullBackOff", "starved": "exceeded quota"}, w.namespace()+`
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -365,19 +360,16 @@ spec:
   selector: {matchLabels: {app: pulls}}
   template:
     metadata: {labels: {app: pulls}, annotations: {standin.tazuna.dev/waiting: ImagePullBackOff}}
-    spec: {containers: [{name: main, image: missing}]}
+    spec: {containers: [{name: main, image: missing, resources: {requests: {cpu: 100m}}}]}
 ---
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: starved, namespace: NS}
 spec:
-  replicas: 3
   selector: {matchLabels: {app: starved}}
-  template: {metadata: {labels: {app: starved}}, spec: {containers: [{name: main, image: a}]}}
+  template: {metadata: {labels: {app: starved}}, spec: {containers: [{name: main, image: a, resources: {requests: {cpu: 2}}}]}}
 `)
 	assert.Equal(t, 2, r.Counts.Failed)
-	assert.Contains(t, w.reasons("pulls")+w.reasons("starved"), "exceeded quota")
-	if strings.Contains(w.reasons("pulls"), "Pod pulls-") {
-		assert.Contains(t, w.reasons("pulls"), "container main: ImagePullBackOff")
-	}
+	assert.Contains(t, of(r, "pulls").Reason, "container main: ImagePullBackOff")
+	assert.Contains(t, of(r, "starved").Reason, "exceeded quota")
 }

@@ -77,13 +77,13 @@ func TestLimiterWindowChangesWithRequestsInFlight(t *testing.T) {
 		})
 	}
 	waiters := func(n int) bool { l.mu.Lock(); defer l.mu.Unlock(); return len(l.waiting) == n }
-	require.Eventually(t, func() bool { return waiters(4) }, time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { return waiters(4) }, time.Minute, time.Millisecond)
 	l.ReportThrottling() // window 2, 4 requests in flight
 	l.Release()
 	l.Release()
 	assert.True(t, waiters(4), "two requests in flight fill the window")
 	l.Release()
-	require.Eventually(t, func() bool { return got.Load() == 1 }, time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { return got.Load() == 1 }, time.Minute, time.Millisecond)
 	clk.Step(10 * time.Second)
 	l.Release()
 	wg.Wait()

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -14,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"helm.sh/helm/v4/pkg/release/common"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/watch"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
@@ -46,36 +48,54 @@ func (w *world) fail(text string) (Outcome, error) {
 	return out, err
 }
 
+// failWhileWaiting runs an upgrade, and calls end whenever it reports a wait for a Job.
+func (w *world) failWhileWaiting(ctx context.Context, text string, end func()) (Outcome, error) {
+	w.t.Helper()
+	r := w.request(text)
+	r.Progress = func(report api.Tracking) {
+		if slices.Contains(jobOperations(report), "track-readiness Progressing") {
+			end()
+		}
+	}
+	out, err := w.service.Upgrade(ctx, r)
+	require.Error(w.t, err)
+	return out, err
+}
+
+// jobOperations returns the type and the status of the operations on Jobs.
+func jobOperations(report api.Tracking) []string {
+	var out []string
+	for _, op := range report.Report.Operations {
+		if op.Kind == "Job" {
+			out = append(out, op.Type+" "+string(op.Status))
+		}
+	}
+	return out
+}
+
 // TestTimeoutNamesUnfinishedObjects: the error names the object and its state.
 func TestTimeoutNamesUnfinishedObjects(t *testing.T) {
 	w := newWorld(t)
-	w.service.Limit = 4 * time.Second
 	text := job("d8a-shop-migrate", "", neverStarts) +
 		configMap("d8a-shop-later", `werf.io/weight: "5"`)
-	out, err := w.fail(text)
+	out, err := w.failWhileWaiting(t.Context(), text, w.timeOutOnCall())
 	var timeout *TimeoutError
 	require.ErrorAs(t, err, &timeout)
 	first, rest, _ := strings.Cut(err.Error(), "\n")
-	assert.Equal(t, "install release '"+w.ns+".shop': apply timed out after 4s, waiting for Job/d8a-shop-migrate, ConfigMap/d8a-shop-later", first)
+	assert.Equal(t, "install release '"+w.ns+".shop': apply timed out after 2m0s, waiting for Job/d8a-shop-migrate, ConfigMap/d8a-shop-later", first)
 	assert.Contains(t, rest, "Job/d8a-shop-migrate: not ready after ", "its last state")
 	assert.True(t, out.Upgraded)
 	assert.False(t, out.Deployed)
 	last := latest(w.history())
 	assert.Equal(t, common.StatusFailed, last.Status)
-	assert.Contains(t, last.Description, "timed out after 4s, waiting for Job/d8a-shop-migrate")
+	assert.Contains(t, last.Description, "timed out after 2m0s, waiting for Job/d8a-shop-migrate")
 
 	// A failed revision doesn't block the next one, which still waits for unchanged
 	// objects.
-	out, err = w.fail(text)
+	out, err = w.failWhileWaiting(t.Context(), text, w.timeOutOnCall())
 	require.ErrorAs(t, err, &timeout)
 	assert.Equal(t, "1 failed, 2 failed", standing(w.history()))
-	for _, op := range out.Tracking.Report.Operations {
-		if op.Kind == "Job" {
-			assert.Equal(t, "track-readiness", op.Type, "the Job doesn't change, it is only tracked")
-			assert.Equal(t, api.OperationFailed, op.Status, "an object that didn't become ready has failed")
-		}
-	}
-	w.service.Limit = time.Minute
+	assert.Equal(t, []string{"track-readiness Failed"}, jobOperations(out.Tracking), "the Job doesn't change, it is only tracked")
 	w.upgrade(job("d8a-shop-migrate", "", "") + configMap("d8a-shop-later", ""))
 	assert.Equal(t, "1 failed, 2 failed, 3 deployed", standing(w.history()))
 	w.uninstall()
@@ -106,15 +126,7 @@ func TestInterruptedReleaseIsFailed(t *testing.T) {
 	w := newWorld(t)
 	ctx, cancel := context.WithCancelCause(t.Context())
 	superseded := errors.New("update superseded")
-	r := w.request(job("d8a-shop-migrate", "", neverStarts))
-	r.Progress = func(report api.Tracking) {
-		for _, op := range report.Report.Operations {
-			if op.Category == api.CategoryTrack && op.Status == api.OperationProgressing {
-				cancel(superseded)
-			}
-		}
-	}
-	_, err := w.service.Upgrade(ctx, r)
+	_, err := w.failWhileWaiting(ctx, job("d8a-shop-migrate", "", neverStarts), func() { cancel(superseded) })
 	require.ErrorIs(t, err, superseded)
 	assert.Contains(t, err.Error(), "install release '"+w.ns+".shop': update superseded")
 	assert.Equal(t, "1 failed", standing(w.history()))
@@ -302,16 +314,19 @@ func TestFinalizerHoldsUninstall(t *testing.T) {
 	w := newWorld(t)
 	w.upgrade(config)
 	w.make(`{apiVersion: v1, kind: ConfigMap, metadata: {name: d8a-shop-config, finalizers: [example.com/hold]}}`, "holder")
-	w.service.Limit = 2 * time.Second
-	var reported []string // reported before the timeout
-	err := w.service.Uninstall(t.Context(), w.ns, "shop", func(waiting []Waiting) { reported = append(reported, Names(waiting)) })
-	require.NotEmpty(t, reported)
-	assert.Equal(t, "ConfigMap/d8a-shop-config (held by finalizer example.com/hold)", reported[len(reported)-1])
-	require.ErrorContains(t, err, "uninstall release '"+w.ns+".shop': not done after 2s, waiting for ConfigMap/d8a-shop-config")
+	timeOut := w.timeOutOnCall()
+	const want = "ConfigMap/d8a-shop-config (held by finalizer example.com/hold)"
+	var reported string // the last report before the timeout
+	err := w.service.Uninstall(t.Context(), w.ns, "shop", func(waiting []Waiting) {
+		if reported = Names(waiting); reported == want {
+			timeOut()
+		}
+	})
+	assert.Equal(t, want, reported)
+	require.ErrorContains(t, err, "uninstall release '"+w.ns+".shop': not done after 2m0s, waiting for ConfigMap/d8a-shop-config")
 	assert.ErrorContains(t, err, "example.com/hold")
 	assert.Equal(t, "1 uninstalling", standing(w.history()))
 	w.make(`{apiVersion: v1, kind: ConfigMap, metadata: {name: d8a-shop-config}}`, "holder")
-	w.service.Limit = time.Minute
 	w.uninstall()
 	assert.Empty(t, w.history())
 }
@@ -348,10 +363,24 @@ func TestExternalDependency(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, map[string]bool{"db": true, "cache": true}, made)
 	assert.False(t, w.get("v1", "ConfigMap", "d8a-shop-a").GetCreationTimestamp().Time.Before(w.get("v1", "ConfigMap", "db").GetCreationTimestamp().Time))
+}
 
-	w.service.Limit = 5 * time.Second
-	_, err = w.fail(configMap("d8a-shop-a", "no.external-dependency.werf.io/resource: 'secret/none'"))
-	assert.ErrorContains(t, err, "waiting for external object secret/none")
+// watchHook is a cluster that calls a function before it opens a watch.
+type watchHook struct {
+	Cluster
+	before func()
+}
+
+func (h watchHook) Watch(ctx context.Context, m cluster.Mapping, namespace string, o cluster.ListOptions) (watch.Interface, error) {
+	h.before()
+	return h.Cluster.Watch(ctx, m, namespace, o)
+}
+
+func TestTimeoutNamesMissingExternalObject(t *testing.T) {
+	w := newWorld(t)
+	w.service.Cluster = watchHook{w.client, w.timeOutOnCall()} // the watch starts after the object wasn't found
+	_, err := w.fail(configMap("d8a-shop-a", "no.external-dependency.werf.io/resource: 'secret/none'"))
+	require.ErrorContains(t, err, "waiting for external object secret/none")
 	assert.ErrorContains(t, err, "not found")
 }
 

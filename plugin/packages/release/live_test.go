@@ -26,6 +26,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 // The live tests need a real control plane with controllers and nodes, see
@@ -65,6 +66,14 @@ func newWorld(t *testing.T) *world {
 		_ = client.Delete(ctx, w.mapping("v1", "Namespace"), "", w.ns, cluster.DeleteOptions{})
 	})
 	return w
+}
+
+// timeOutOnCall returns a function that uses up the time limit of the service. Only its first call
+// has an effect.
+func (w *world) timeOutOnCall() func() {
+	c := fixture.RunningClock(w.t.Context())
+	w.service.Clock = c
+	return sync.OnceFunc(func() { c.Step(w.service.Limit) })
 }
 
 func (w *world) mapping(apiVersion, kind string) cluster.Mapping {

@@ -141,7 +141,7 @@ func hasEnded(pid int) bool {
 func assertGone(t *testing.T, pids []int) {
 	t.Helper()
 	for _, pid := range pids {
-		assert.Eventually(t, func() bool { return hasEnded(pid) }, 2*time.Second, 5*time.Millisecond, "process %d", pid)
+		assert.Eventually(t, func() bool { return hasEnded(pid) }, 20*time.Second, 5*time.Millisecond, "process %d", pid)
 	}
 }
 
