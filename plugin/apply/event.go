@@ -54,6 +54,8 @@ type Event struct {
 	// Summary can replace Reason and Details of a failure. Its first line is the state of the object, and
 	// the next one the most telling cause. It may be nil.
 	Summary []string
+	// Ready is set if the run has seen the object ready. An EventUnchanged may also end a wait in vain.
+	Ready bool
 	// Stuck is set if the new Pods of the object keep failing, see StuckPolicy.
 	Stuck bool
 	// Inspect reads the current details of an EventWaiting. The receiver of events must call it in

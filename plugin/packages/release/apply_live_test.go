@@ -132,6 +132,17 @@ func TestInterruptedReleaseIsFailed(t *testing.T) {
 	assert.Equal(t, "1 failed", standing(w.history()))
 }
 
+// TestInterruptedWaitIsNotCompleted: an unchanged object has no change to report, but it isn't ready.
+func TestInterruptedWaitIsNotCompleted(t *testing.T) {
+	w := newWorld(t)
+	text := job("d8a-shop-migrate", "", neverStarts)
+	for _, want := range [][]string{{"create Completed", "track-readiness Canceled"}, {"track-readiness Canceled"}} {
+		ctx, cancel := context.WithCancel(t.Context())
+		out, _ := w.failWhileWaiting(ctx, text, cancel)
+		assert.Equal(t, want, jobOperations(out.Tracking))
+	}
+}
+
 // TestUnfinishedRevisionsBlockNothing: an upgrade continues after a crashed one.
 func TestUnfinishedRevisionsBlockNothing(t *testing.T) {
 	w := newWorld(t)

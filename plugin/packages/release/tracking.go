@@ -235,6 +235,9 @@ func (t *tracking) event(stage int, e apply.Event) {
 		t.set(s.do, api.OperationCompleted)
 		t.set(s.wait, api.OperationProgressing)
 	case apply.EventReady, apply.EventDeleted, apply.EventUnchanged:
+		if e.Type == apply.EventUnchanged && !e.Ready {
+			t.set(s.wait, api.OperationCanceled) // this status is final
+		}
 		t.set(s.do, api.OperationCompleted)
 		t.set(s.wait, api.OperationCompleted)
 	case apply.EventFailed, apply.EventRefused:
