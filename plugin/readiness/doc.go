@@ -3,7 +3,7 @@
 // Flow:
 //
 //	live object ─→ Of ─→ Verdict: Ready, Waiting or Failed, and why
-//	               ├ an object that is being deleted is never ready
+//	               ├ an object that is being deleted isn't ready, except a complete Job after its TTL
 //	               ├ the rules of the user, passed to Of; the first match decides
 //	               └ the built-in rule of the kind (rules.go), else kstatus
 //

@@ -12,7 +12,7 @@ func jobRule(live *unstructured.Unstructured) Verdict {
 	if c := conditionOf(live.Object, "Failed"); c.Status == "True" {
 		return failed(c.Text())
 	}
-	if conditionOf(live.Object, "Complete").Status == "True" {
+	if isComplete(live) {
 		return Verdict{State: Ready}
 	}
 	if suspended, _, _ := unstructured.NestedBool(live.Object, "spec", "suspend"); suspended {
@@ -20,6 +20,10 @@ func jobRule(live *unstructured.Unstructured) Verdict {
 	}
 	count := counts(live)
 	return waiting(fmt.Sprintf("not complete: %d active, %d succeeded, %d failed", count("active"), count("succeeded"), count("failed")))
+}
+
+func isComplete(job *unstructured.Unstructured) bool {
+	return conditionOf(job.Object, "Complete").Status == "True"
 }
 
 // CleansUp reports whether an object is a Job that Kubernetes deletes some time after it

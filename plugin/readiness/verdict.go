@@ -44,6 +44,9 @@ func Of(live *unstructured.Unstructured, rules ...Rule) Verdict {
 		return waiting("not seen yet")
 	}
 	if reason := UnwantedDeletion(live.Object); reason != "" {
+		if CleansUp(live) && isComplete(live) {
+			return Verdict{State: Ready}
+		}
 		return failed(reason)
 	}
 	if verdict, ok := firstMatch(rules, live); ok {

@@ -34,6 +34,8 @@ func TestOf(t *testing.T) {
 	const carvel = "apiVersion: kappctrl.k14s.io/v1alpha1\nkind: App\nmetadata: {name: a, namespace: x, generation: 2}\n"
 	const onDelete = "spec: {updateStrategy: {type: OnDelete}}\n"
 	unseen := waiting("its controller has not seen it yet")
+	dyingJob := "apiVersion: batch/v1\nkind: Job\nmetadata: {name: a, deletionTimestamp: \"2026-01-01T00:00:00Z\", finalizers: [foregroundDeletion]}\n"
+	dyingJobVerdict := failed("it is being deleted (held by finalizer foregroundDeletion): apply again after its deletion")
 	for name, c := range map[string]struct {
 		text string
 		want Verdict
@@ -70,6 +72,10 @@ func TestOf(t *testing.T) {
 			job + "status: {failed: 1, conditions: [{type: FailureTarget, status: \"True\", reason: BackoffLimitExceeded}]}",
 			waiting("not complete: 0 active, 0 succeeded, 1 failed"),
 		},
+		"Job complete, and deleted after its TTL": {dyingJob + "spec: {ttlSecondsAfterFinished: 0}\nstatus: {conditions: [{type: Complete, status: \"True\"}]}", ready("")},
+		"Job with a TTL, deleted while it runs":   {dyingJob + "spec: {ttlSecondsAfterFinished: 0}", dyingJobVerdict},
+		"Job complete, and deleted by a user":     {dyingJob + "status: {conditions: [{type: Complete, status: \"True\"}]}", dyingJobVerdict},
+
 		"Job suspended": {job + "spec: {suspend: true}", ready("it is suspended and doesn't run until a user resumes it")},
 
 		"Deployment new": {dep, waiting("Replicas: 0/1")},

@@ -61,6 +61,9 @@ func planObject(ctx context.Context, t *target, live *unstructured.Unstructured)
 }
 
 func planAgainstLive(ctx context.Context, t *target, live *unstructured.Unstructured) error {
+	if live != nil && live.GetDeletionTimestamp() != nil && hasFinished(t) {
+		live = nil // Kubernetes deletes the Pods of the Job first
+	}
 	if live != nil {
 		setLive(t.Object, live)
 	}
@@ -123,7 +126,7 @@ func setLive(o *plan.Object, live *unstructured.Unstructured) {
 	o.Live, o.UID, o.ResourceVersion = live.Object, live.GetUID(), live.GetResourceVersion()
 }
 
-// hasFinished reports whether a missing Job was applied with the desired content and has
+// hasFinished reports whether a deleted Job was applied with the desired content and has
 // ttlSecondsAfterFinished. Recreating such a Job would run it again.
 func hasFinished(t *target) bool {
 	return t.recorded && readiness.CleansUp(t.Desired.Unstructured()) && t.hasRecordedContent()
