@@ -3,7 +3,6 @@ package home
 import (
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"net"
 )
 
@@ -15,23 +14,17 @@ const (
 	portAttempts = 200
 )
 
-// freePorts picks n distinct free loopback ports. All are held open until the
-// last one is found, so the same port is never given twice.
-func freePorts(n int) ([]int, error) {
+// freePorts picks n distinct free loopback ports for a process. Its servers listen only seconds
+// later. Processes that start meanwhile have nearby IDs, so each ID gets its own block of ports.
+func freePorts(n, pid int) ([]int, error) {
 	ports := make([]int, 0, n)
-	var held []net.Listener
-	defer func() {
-		for _, l := range held {
-			_ = l.Close() // nothing was accepted on it
-		}
-	}()
-	for range portAttempts {
-		port := firstPort + rand.IntN(portCount)
+	for i := range portAttempts {
+		port := firstPort + (pid*n+i)%portCount
 		listener, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
 		if err != nil {
 			continue
 		}
-		held = append(held, listener)
+		_ = listener.Close() // nothing was accepted on it
 		ports = append(ports, port)
 		if len(ports) == n {
 			return ports, nil

@@ -67,7 +67,7 @@ func (h Home) EnsureState() (State, error) {
 }
 
 func newState() (State, error) {
-	ports, err := freePorts(6)
+	ports, err := freePorts(6, os.Getpid())
 	if err != nil {
 		return State{}, err
 	}
