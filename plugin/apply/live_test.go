@@ -55,7 +55,7 @@ spec:
 	r := w.apply(text)
 	require.Equal(t, VerdictDone, r.Verdict, "%+v", r.Objects)
 	assert.Equal(t, Counts{Created: 6}, r.Counts)
-	assert.Less(t, time.Since(begun), w.policy.ObjectTimeout)
+	assert.Less(t, time.Since(begun), 30*time.Second)
 	w.requireEmpty(text)
 
 	record, err := w.store.Read(t.Context(), w.manifest)
@@ -158,7 +158,7 @@ func TestLiveTerminatingNamespace(t *testing.T) {
 ---
 {apiVersion: v1, kind: ConfigMap, metadata: {name: stuck, namespace: NS}, data: {a: "1"}}
 `)
-	assert.Less(t, time.Since(begun), w.policy.ObjectTimeout)
+	assert.Less(t, time.Since(begun), 10*time.Second)
 	assert.Equal(t, VerdictRefused, r.Verdict)
 	assert.Equal(t, Counts{Refused: 1, Skipped: 2}, r.Counts)
 	assert.Contains(t, of(r, w.ns).Reason, "it is being deleted (held by finalizers kubernetes")
@@ -225,7 +225,7 @@ kind: Job
 metadata: {name: fine, namespace: NS}
 spec: {template: {spec: {restartPolicy: Never, containers: [{name: main, image: a}]}}}
 `)
-	assert.Less(t, time.Since(begun), w.policy.ObjectTimeout)
+	assert.Less(t, time.Since(begun), 40*time.Second)
 	assert.Equal(t, OutcomeFailed, of(r, "doomed").Outcome)
 	assert.Contains(t, of(r, "doomed").Reason, "BackoffLimitExceeded: ")
 	details := strings.Join(of(r, "doomed").Details, "\n")
@@ -339,7 +339,7 @@ spec:
 	require.Equal(t, VerdictDone, w.apply(crd("clocks")).Verdict)
 	begun := time.Now()
 	r := w.apply(crd("clocks") + "---" + crd("watches"))
-	assert.Less(t, time.Since(begun), w.policy.ObjectTimeout)
+	assert.Less(t, time.Since(begun), 20*time.Second)
 	assert.Equal(t, OutcomeFailed, of(r, w.docs("watches.dID.example")).Outcome)
 	assert.Contains(t, of(r, w.docs("watches.dID.example")).Reason, "already in use")
 	w.apply("")
