@@ -61,8 +61,8 @@ func planObject(ctx context.Context, t *target, live *unstructured.Unstructured)
 }
 
 func planAgainstLive(ctx context.Context, t *target, live *unstructured.Unstructured) error {
-	if live != nil && live.GetDeletionTimestamp() != nil && hasFinished(t) {
-		live = nil // Kubernetes deletes the Pods of the Job first
+	if live != nil && live.GetDeletionTimestamp() != nil && hasFinished(t) && readiness.Of(live).State == readiness.Ready {
+		live = nil // the Job is complete, and Kubernetes deletes its Pods first
 	}
 	if live != nil {
 		setLive(t.Object, live)
