@@ -13,5 +13,6 @@ const (
 	RBAC             = base + "reference/rbac.md"
 	WritePackages    = base + "packages/write.md"
 	RunPackages      = base + "packages/run.md"
+	ImageForHooks    = base + "packages/run.md#an-image-for-hooks"
 	PackageReference = base + "packages/reference.md"
 )

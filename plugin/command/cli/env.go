@@ -31,7 +31,7 @@ type Env struct {
 	Environ func() []string
 	// LookupEnv distinguishes an empty variable from a missing one. It may be nil.
 	LookupEnv func(string) (string, bool)
-	// Exit ends the process immediately. It is called on the second signal.
+	// Exit ends the process immediately. It is called on the second signal, and by an init process.
 	Exit    func(code int)
 	Clock   clock.WithTicker
 	Version string

@@ -78,7 +78,7 @@ packagerepositoryoperations. Never delete them in a cluster that runs Deckhouse.
 
 Manual: ` + manual.RunPackages,
 		Args: noArg,
-		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
+		RunE: func(cmd *cobra.Command, _ []string) error { return runSupervised(cmd.Context(), env, o.run) },
 	}
 	o.addFlags(cmd)
 	return cmd

@@ -58,7 +58,7 @@ has no Application and no volume claims.`,
 		Args:    oneArg("DIR"), ValidArgsFunction: completeDirectory,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.sources, o.lint.sources = args[0], args[0]
-			return o.run(cmd.Context(), env)
+			return runSupervised(cmd.Context(), env, o.run)
 		},
 	}
 	o.lint.of.addInstanceFlag(cmd)

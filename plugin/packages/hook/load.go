@@ -43,8 +43,8 @@ type LoadError struct {
 type LoadFailure struct { //nolint:errname // an element of LoadError, which is the error type
 	// File is the path within the bundle.
 	File string
-	// Err is a *yamlio.Error with all mistakes of a configuration, or an *Error with the end
-	// of standard error if the program failed.
+	// Err is a *yamlio.Error with all mistakes of a configuration, an *InterpreterError, or an
+	// *Error with the end of standard error if the program failed.
 	Err error
 }
 
@@ -119,6 +119,9 @@ func (l Loader) Load(ctx context.Context, bundle string) (*Set, error) {
 
 // ask detects which protocol a program implements, and adds its hooks to the set.
 func (l Loader) ask(ctx context.Context, c candidate, set *Set) error {
+	if err := checkInterpreter(c.path, l.Env); err != nil {
+		return err
+	}
 	var listErr error
 	if c.mayBatch() {
 		var count int

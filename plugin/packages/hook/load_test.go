@@ -139,6 +139,7 @@ func TestLoadFailures(t *testing.T) {
 		"a-exit.sh":    "hook hooks/a-exit.sh (--config): exit code 1\n  module foo not found",
 		"b-silent.sh":  "hooks/b-silent.sh: wanted a configuration on standard output, found no output",
 		"c-words.sh":   "hooks/c-words.sh: the output isn't a valid configuration: line 1: not YAML: did not find expected ',' or ']'",
+		"d-interp.sh":  "hooks/d-interp.sh: its interpreter /no/such/interpreter isn't installed",
 		"e-long.sh":    "hook hooks/e-long.sh (--config): printed more than 65536 bytes",
 		"g-stdout.sh":  "hook hooks/g-stdout.sh (--config): exit code 3\n  the reason is on standard output",
 		"f-config.sh":  "hooks/f-config.sh: binding \"cms\": kubernetes[0].jqFilter: filter \"(\": unexpected EOF\nhooks/f-config.sh: unknown field \"foo\"",
@@ -146,7 +147,6 @@ func TestLoadFailures(t *testing.T) {
 	} {
 		assert.Equal(t, want, texts[file], file)
 	}
-	assert.Contains(t, texts["d-interp.sh"], "the interpreter in its first line, doesn't exist")
 	assert.Contains(t, texts["h-binary"], "hook hooks/h-binary (--config): start ")
 	assert.Len(t, failure.Failures, 9)
 	assert.Equal(t, strings.Count(err.Error(), "hooks/0-good"), 0)

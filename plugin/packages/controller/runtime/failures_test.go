@@ -135,6 +135,15 @@ func TestHungDownloadTimesOut(t *testing.T) {
 	assert.Equal(t, 30*time.Minute, DefaultDownload)
 }
 
+func TestMissingInterpreterHasItsOwnReason(t *testing.T) {
+	w := newWorld(t)
+	w.pack("v9.0.0", map[string]string{"hooks/peers": "#!/no/sh\n"})
+	w.start()
+	shop := w.desired("shop", "v9.0.0")
+	w.update(shop)
+	assert.Equal(t, "hooks/peers: its interpreter /no/sh isn't installed", w.waitFalse(shop, status.Loaded, status.ReasonInterpreterNotFound))
+}
+
 // TestDeletionAfterRestart: a controller that never ran the application loads its package
 // for the removal, to run its hooks and delete its orphans.
 func TestDeletionAfterRestart(t *testing.T) {

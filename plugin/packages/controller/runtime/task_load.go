@@ -9,6 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/instance"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/schedule"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/status"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/hook"
 )
 
 // load reads the bundle and runs its hooks to get their configuration. With register, it
@@ -20,6 +21,9 @@ func (r *Runtime) load(a *app, register bool) task {
 			return errors.New("the package has not been downloaded")
 		}
 		loaded, err := r.open(ctx, v)
+		if _, isMissing := errors.AsType[*hook.InterpreterError](err); isMissing {
+			return because(status.Loaded, status.ReasonInterpreterNotFound, err)
+		}
 		if err != nil {
 			return err
 		}

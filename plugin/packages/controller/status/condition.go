@@ -53,6 +53,8 @@ const (
 	ReasonLoadFailed      = "LoadFailed"
 	ReasonDependencyCycle = "DependencyCycle"
 	ReasonSettingsInvalid = "SettingsInvalid"
+	// ReasonInterpreterNotFound of Loaded means that the controller's system can't run a hook.
+	ReasonInterpreterNotFound = "InterpreterNotFound"
 	// ReasonSettingsChanged of Configured is used while it is True, until the next commit.
 	ReasonSettingsChanged = "SettingsChanged"
 	// Reasons of UpdateAllowed, besides ExternalRequirementsUnmet. UpdateInstalled uses the same

@@ -204,6 +204,13 @@ func TestTipNamesTheApplication(t *testing.T) {
 	assert.Contains(t, tip, `"kubectl tazuna packages snapshots demo.shop"`)
 }
 
+func TestMissingInterpreterIsNotBlamedOnThePackage(t *testing.T) {
+	summary := Judge(fresh(False(Loaded, ReasonInterpreterNotFound, "no /bin/sh")), reportedFirst()).Summary
+	assert.Contains(t, summary.Message, "no /bin/sh")
+	assert.Contains(t, summary.Tip, "--image")
+	assert.NotContains(t, summary.Tip, "invalid")
+}
+
 func TestSummaries(t *testing.T) {
 	for _, c := range []struct {
 		name     string

@@ -47,7 +47,11 @@ func blocker(in Internal, pipeline []Type) *finding {
 
 // found returns the finding for a condition that is False.
 func found(c Condition) *finding {
-	return &finding{reason: externalReason(c), message: findMessage(c), internal: c.Type, failed: true}
+	f := &finding{reason: externalReason(c), message: findMessage(c), internal: c.Type, failed: true}
+	if c.Reason == ReasonInterpreterNotFound {
+		f.tip = InterpreterTip
+	}
+	return f
 }
 
 // progress returns the first step that a pipeline hasn't completed, or nil.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/manual"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 )
 
@@ -131,6 +132,10 @@ func truncateMessage(phase Phase, state api.State, f *finding) string {
 
 // unknownHead is for unknown reasons.
 const unknownHead = "The application is not ready"
+
+// InterpreterTip is the advice for ReasonInterpreterNotFound.
+const InterpreterTip = `The controller's image lacks this interpreter. Build an image that has it, and run "kubectl tazuna packages install" again with --image. ` +
+	"For a local controller, install the interpreter on its machine. See " + manual.ImageForHooks
 
 // suggestNextStep returns what the user can do about the named application.
 func suggestNextStep(phase Phase, f *finding, name string) string {

@@ -13,7 +13,7 @@
 //     time limit. Only a process that leaves the group (setsid) survives. On Linux, EndStrays
 //     kills such processes later.
 //   - Run waits only for its own children, so other code of this program can start processes
-//     too. If this program is process 1, Run also reaps orphans of the group.
+//     too. Orphans become children of process 1, which can reap them with Supervise.
 //   - Programs of one owner share a memory limit. If they exceed it, the largest process group
 //     is killed. That works only on Linux. It takes up to 20 ms if the system has few
 //     processes.

@@ -331,6 +331,8 @@ func next(o *report.Overview, e *report.Explanation, s step) string {
 		text = hookFailed
 	case status.ReasonRenderFailed:
 		text = renderFailed
+	case status.ReasonInterpreterNotFound:
+		text = status.InterpreterTip
 	}
 	if c, _ := find(o.Conditions, string(s.condition)); c.Reason == status.ReasonDependencyNotEnabled {
 		text += " Declare an installed module with \"PROGRAM packages module enable MODULE --version VERSION\"."

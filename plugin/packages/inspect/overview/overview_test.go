@@ -63,6 +63,14 @@ func TestExplain(t *testing.T) {
 			"Download", Failed, "connection refused", "registry",
 		},
 		{
+			"the controller's image lacks an interpreter",
+			Facts{
+				Application: application(api.StateFailed, "x"),
+				Instance:    instance(conditionsUntil(status.Loaded, "False", status.ReasonInterpreterNotFound, "no /bin/sh")),
+			},
+			"Load", Failed, "no /bin/sh", "The controller's image lacks this interpreter",
+		},
+		{
 			"a module is missing",
 			Facts{
 				Application: application(api.StatePending, "x"),

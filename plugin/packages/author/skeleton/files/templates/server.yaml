@@ -16,6 +16,8 @@ spec:
       annotations:
         checksum/config: {{ include (print $.Template.BasePath "/config.yaml") . | sha256sum }}
     spec:
+      imagePullSecrets:
+      - name: {{ include "name" (list . "registry") }}
       containers:
       - name: server
         image: {{ .Application.Package.Images.server }}
