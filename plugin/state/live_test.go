@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
@@ -85,12 +87,28 @@ func cleanUp(t *testing.T, manifest string) {
 	})
 }
 
+// useEmptyCluster starts an API server for this test alone, and makes live connect to it.
+func useEmptyCluster(t *testing.T) {
+	t.Helper()
+	bin := os.Getenv("TAZUNA_TEST_BIN")
+	if bin == "" {
+		t.Skip("TAZUNA_TEST_BIN is not set")
+	}
+	dir := t.TempDir()
+	control := func(args ...string) {
+		out, err := exec.Command(filepath.Join(bin, "controlplane"), append(args, "--dir", dir)...).CombinedOutput()
+		require.NoError(t, err, "controlplane %s: %s", args[0], out)
+	}
+	control("start", "--without-controllers", "--max-age", "10m", "--timeout", "5m")
+	t.Cleanup(func() { control("stop") })
+	t.Setenv("TAZUNA_TEST_KUBECONFIG", filepath.Join(dir, "kubeconfig"))
+}
+
 // Many first runs start concurrently on a cluster without the namespace of the records.
 func TestLiveFirstRuns(t *testing.T) {
-	c := live(t)
-	if _, err := c.Get(t.Context(), namespaces(), "", Namespace); err == nil {
-		t.Log("the namespace already exists, so only the rest of the race is tested")
-	}
+	useEmptyCluster(t)
+	_, err := live(t).Get(t.Context(), namespaces(), "", Namespace)
+	require.True(t, apierrors.IsNotFound(err), "the namespace must be missing: %v", err)
 	names := make([]string, 6)
 	for i := range names {
 		names[i] = freshManifest(t, "first")

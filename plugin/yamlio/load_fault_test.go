@@ -232,28 +232,40 @@ f.yaml:12: B: apiVersion: missing
 f.yaml:12: B: metadata.name: missing`)
 }
 
-// TestLoadHostileShapes checks that reading these inputs ends quickly, with or without
-// an error.
+// TestLoadHostileShapes checks that huge or deeply nested inputs give no object, and at most a short
+// error.
 func TestLoadHostileShapes(t *testing.T) {
-	const n = 200_000
-	for name, text := range map[string]string{
-		"open brackets":      strings.Repeat("[", n),
-		"open braces":        strings.Repeat("{", n),
-		"open JSON":          strings.Repeat(`{"a":`, n),
-		"dashes":             strings.Repeat("- ", n),
-		"question marks":     strings.Repeat("? ", n),
-		"comments":           strings.Repeat("#\n", n),
-		"comments, indented": "a:\n" + strings.Repeat("  # x\n", n),
-		"blank lines":        strings.Repeat("\n", n),
-		"markers":            strings.Repeat("---\n", n/10),
-		"end markers":        strings.Repeat("...\n", n),
-		"one long key":       strings.Repeat("a", n) + ": b\n",
-		"many keys":          "{" + strings.Repeat("a, ", n/10) + "}",
-		"quotes":             strings.Repeat("'", n),
-		"backslashes":        "a: \"" + strings.Repeat(`\\`, n) + "\"\n",
-	} {
+	const (
+		n             = 200_000
+		maxErrorBytes = 2000
+		tooDeep       = "f.yaml:1: not YAML: exceeded max depth of 10000"
+	)
+	tests := map[string]struct{ text, wantError string }{
+		"open brackets":      {strings.Repeat("[", n), tooDeep},
+		"open braces":        {strings.Repeat("{", n), tooDeep},
+		"open JSON":          {strings.Repeat(`{"a":`, n), "exceeded max depth"},
+		"dashes":             {strings.Repeat("- ", n), tooDeep},
+		"question marks":     {strings.Repeat("? ", n), tooDeep},
+		"comments":           {strings.Repeat("#\n", n), ""},
+		"comments, indented": {"a:\n" + strings.Repeat("  # x\n", n), "f.yaml:1: kind: missing"},
+		"blank lines":        {strings.Repeat("\n", n), ""},
+		"markers":            {strings.Repeat("---\n", n/10), ""},
+		"end markers":        {strings.Repeat("...\n", n), ""},
+		"one long key":       {strings.Repeat("a", n) + ": b\n", "f.yaml:1: not YAML"},
+		"many keys":          {"{" + strings.Repeat("a, ", n/10) + "}", `f.yaml:1: key "a" is defined twice`},
+		"quotes":             {strings.Repeat("'", n), "f.yaml:1: the document is text"},
+		"backslashes":        {"a: \"" + strings.Repeat(`\\`, n) + "\"\n", "f.yaml:1: kind: missing"},
+	}
+	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			_, _ = Load(strings.NewReader(text), "f.yaml")
+			set, err := Load(strings.NewReader(test.text), "f.yaml")
+			assert.Empty(t, set.Objects)
+			if test.wantError == "" {
+				assert.NoError(t, err)
+				return
+			}
+			require.ErrorContains(t, err, test.wantError)
+			assert.Less(t, len(err.Error()), maxErrorBytes)
 		})
 	}
 }
