@@ -8,7 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
@@ -46,34 +47,17 @@ func (a attempt) mapping(o *plan.Object) (cluster.Mapping, error) {
 	return a.exec.Client.Mapping(a.requests, gvk.GroupKind(), gvk.Version)
 }
 
-func isDefinition(ref object.Ref) bool {
-	return ref.GroupKind() == schema.GroupKind{Group: "apiextensions.k8s.io", Kind: "CustomResourceDefinition"}
-}
-
-// definedKind returns the kind that a CustomResourceDefinition defines.
-func definedKind(crd map[string]any) schema.GroupKind {
-	spec, _ := crd["spec"].(map[string]any)
-	names, _ := spec["names"].(map[string]any)
-	group, _ := spec["group"].(string)
-	kind, _ := names["kind"].(string)
-	return schema.GroupKind{Group: group, Kind: kind}
-}
-
 // definedMapping returns the resource that a CustomResourceDefinition serves in a version.
 func definedMapping(crd map[string]any, gvk schema.GroupVersionKind) (cluster.Mapping, bool) {
-	spec, _ := crd["spec"].(map[string]any)
-	names, _ := spec["names"].(map[string]any)
-	plural, _ := names["plural"].(string)
-	versions, _ := spec["versions"].([]any)
-	for _, item := range versions {
-		version, _ := item.(map[string]any)
+	defined := kinds.ReadDefinition(crd)
+	for _, version := range fields.MapsAt(fields.MapAt(crd, "spec"), "versions") {
 		served, _ := version["served"].(bool)
-		if version["name"] != gvk.Version || !served || plural == "" {
+		if version["name"] != gvk.Version || !served || defined.Plural == "" {
 			continue
 		}
 		subresources, _ := version["subresources"].(map[string]any)
 		return cluster.Mapping{
-			GVK: gvk, GVR: gvk.GroupVersion().WithResource(plural), Namespaced: spec["scope"] == "Namespaced",
+			GVK: gvk, GVR: gvk.GroupVersion().WithResource(defined.Plural), Namespaced: defined.IsNamespaced(),
 			Verbs:        sets.New("get", "list", "watch", "create", "update", "patch", "delete", "deletecollection"),
 			Subresources: sets.KeySet(subresources),
 		}, true

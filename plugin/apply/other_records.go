@@ -32,10 +32,12 @@ type otherRecords struct {
 	ask   Holders
 	clock clock.Clock
 
-	mu    sync.Mutex
-	asked time.Time // when the last answer was requested
-	found map[object.Ref]string
-	err   error
+	mu sync.Mutex
+	// asked and answered are the start and the end of the last request. Its age counts from the end, so that a
+	// slow server isn't asked again for each object.
+	asked, answered time.Time
+	found           map[object.Ref]string
+	err             error
 }
 
 // findManifest finds the manifest that lists an object. The result is newer than read, the time when the
@@ -46,9 +48,10 @@ func (o *otherRecords) findManifest(ctx context.Context, ref object.Ref, read ti
 	}
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if now := o.clock.Now(); o.found == nil || !o.asked.After(read) || now.Sub(o.asked) > maxHoldersAge {
+	if now := o.clock.Now(); o.found == nil || !o.asked.After(read) || now.Sub(o.answered) > maxHoldersAge {
 		o.asked = now
 		o.found, o.err = o.ask(ctx)
+		o.answered = o.clock.Now()
 	}
 	return o.found[ref], o.err
 }

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
@@ -111,8 +112,8 @@ func (r *run) indexPlan() {
 		switch {
 		case o.Ref.GroupKind() == schema.GroupKind{Kind: "Namespace"}:
 			r.namespaces[o.Ref.Name] = true
-		case isDefinition(o.Ref):
-			gk := definedKind(o.Desired.Body)
+		case kinds.IsDefinition(o.Ref):
+			gk := kinds.ReadDefinition(o.Desired.Body).GroupKind
 			if _, twice := r.definitions[gk]; gk.Kind != "" && !twice {
 				r.definitions[gk] = o
 			}

@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/resourceversion"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
@@ -101,7 +102,7 @@ func (r *run) wait(n *node, u *unstructured.Unstructured, reason string) {
 	r.pods.add(n)
 	r.watchOwnPod(n, podsAfter)
 	r.claims.add(n)
-	if n.planned.Op == plan.OpNone && isDefinition(n.planned.Ref) {
+	if n.planned.Op == plan.OpNone && kinds.IsDefinition(n.planned.Ref) {
 		// Definitions can be very large, and most are ready. A single GET is likely faster
 		// than a watch that first shows all of them.
 		r.tracker.readNow(n)
@@ -244,7 +245,7 @@ func (r *run) becomeReady(n *node, verdict readiness.Verdict) {
 	if verdict.Note != "" {
 		n.notes = append(n.notes, verdict.Note)
 	}
-	if isDefinition(n.planned.Ref) && n.written {
+	if kinds.IsDefinition(n.planned.Ref) && n.written {
 		r.exec.Client.InvalidateDiscovery()
 	}
 	r.setOutcome(n, n.successOutcome(), explanation{reason: verdict.Note})

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/helmfile"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -93,8 +94,7 @@ func inEveryCluster(namespace string) bool {
 // with equal content. Two releases of one chart have the same CRDs.
 func withoutKnownCRDs(known, objects []object.Object) []object.Object {
 	return slices.DeleteFunc(objects, func(o object.Object) bool {
-		_, _, isCRD := defines(o)
-		return isCRD && slices.ContainsFunc(known, func(k object.Object) bool {
+		return kinds.IsDefinition(o.Ref()) && slices.ContainsFunc(known, func(k object.Object) bool {
 			return k.Ref() == o.Ref() && object.Equal(k.Body, o.Body)
 		})
 	})

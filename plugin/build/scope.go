@@ -3,10 +3,9 @@ package build
 import (
 	"slices"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 )
 
 // scopes looks for the scope of a kind in the CRDs of the input first, then in the
@@ -26,25 +25,12 @@ func newScopes(results []Result, s Scoper) scopes {
 	all := scopes{local: map[schema.GroupKind]bool{}, asked: map[schema.GroupVersionKind]scope{}, other: s}
 	for _, r := range results {
 		for _, o := range r.Objects {
-			if gk, namespaced, ok := defines(o); ok {
-				all.local[gk] = namespaced
+			if d := kinds.ReadDefinition(o.Body); kinds.IsDefinition(o.Ref()) && d.Kind != "" && d.Scope != "" {
+				all.local[d.GroupKind] = d.IsNamespaced()
 			}
 		}
 	}
 	return all
-}
-
-// defines returns the kind and scope that a CRD defines. ok is false if the object
-// isn't a CRD or lacks these fields.
-func defines(o object.Object) (gk schema.GroupKind, namespaced, ok bool) {
-	gvk := o.GVK()
-	if gvk.Group != "apiextensions.k8s.io" || gvk.Kind != "CustomResourceDefinition" {
-		return gk, false, false
-	}
-	gk.Group, _, _ = unstructured.NestedString(o.Body, "spec", "group")
-	gk.Kind, _, _ = unstructured.NestedString(o.Body, "spec", "names", "kind")
-	where, _, _ := unstructured.NestedString(o.Body, "spec", "scope")
-	return gk, where == "Namespaced", gk.Kind != "" && where != ""
 }
 
 func (s scopes) namespaced(gvk schema.GroupVersionKind) (namespaced, known bool, err error) {

@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 )
 
 // These are the levels of field validation on the server.
@@ -56,7 +56,7 @@ func (c *Client) Apply(ctx context.Context, m Mapping, body map[string]any, o Ap
 	if manager == "" {
 		return nil, r.fail(errors.New("no field manager was given"))
 	}
-	if o.Validation != "" && object.IsBuiltIn(m.GVK.Group) {
+	if o.Validation != "" && kinds.IsBuiltIn(m.GVK.Group) {
 		// kube-apiserver refuses unknown fields of an apply at every level. The other levels only make
 		// it parse the body again to find duplicate keys, which a map can't have.
 		o.Validation = ValidateIgnore

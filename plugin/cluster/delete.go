@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -70,7 +71,7 @@ func confirmsDeletion(answer []byte, m Mapping, uid types.UID) bool {
 	if said.Kind == "Status" {
 		return said.Status == metav1.StatusSuccess && said.Details.UID == uid
 	}
-	return object.IsBuiltIn(m.GVK.Group) && said.Kind == m.GVK.Kind && said.Metadata.UID == uid && said.Metadata.DeletionTimestamp == ""
+	return kinds.IsBuiltIn(m.GVK.Group) && said.Kind == m.GVK.Kind && said.Metadata.UID == uid && said.Metadata.DeletionTimestamp == ""
 }
 
 // body returns the DeleteOptions object of the API.

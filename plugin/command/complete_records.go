@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -58,7 +58,7 @@ func (c completer) objects(cmd *cobra.Command, source run.Source, word string) [
 	var words []string
 	for _, ref := range refs {
 		switch {
-		case cmd.Name() == "logs" && !workload.Is(ref):
+		case cmd.Name() == "logs" && !kinds.IsWorkload(ref):
 		case !hasKind:
 			words = append(words, strings.ToLower(ref.Kind)+"/"+ref.Name)
 		case inventory.IsNamedBy(cmd.Context(), set.Client, kind+"/"+ref.Name, ref):

@@ -6,6 +6,7 @@ import (
 
 	"helm.sh/helm/v4/pkg/release/v1/util"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -52,7 +53,7 @@ func (h Hook) On(e Event) bool { return slices.Contains(h.Events, e) }
 // Deletes reports whether policy p deletes the hook's object. A CustomResourceDefinition is
 // never deleted, since all objects of its kind would be deleted with it.
 func (h Hook) Deletes(p DeletePolicy) bool {
-	return slices.Contains(h.DeletePolicies, p) && h.Object.Ref().GroupKind() != object.CustomResourceDefinition
+	return slices.Contains(h.DeletePolicies, p) && !kinds.IsDefinition(h.Object.Ref())
 }
 
 // HooksAt returns the hooks of an event in the order in which Helm runs them: by

@@ -43,7 +43,7 @@ func (h *History) newHider() hider {
 }
 
 func (x hider) addPlaces(family object.Ref, body map[string]any, paths []object.Path) {
-	for i, anchored := range mask.AnchorPaths(body, paths) {
+	for i, anchored := range mask.AnchorEach(body, paths) {
 		x.places[family] = append(x.places[family], hiddenPlace{paths[i], anchored})
 	}
 }

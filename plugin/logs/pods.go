@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -19,8 +18,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
 )
 
 // readRecords reads the entries, and adds the namespaces in which they may have Pods.
@@ -34,7 +33,7 @@ func (r *Reader) readRecords(ctx context.Context) error {
 	for _, e := range entries {
 		ref := e.Key.Ref()
 		r.recorded[ref] = true
-		if mayOwnPods(ref) && (r.Namespace == "" || r.Namespace == ref.Namespace) {
+		if kinds.MayOwnPods(ref) && (r.Namespace == "" || r.Namespace == ref.Namespace) {
 			all[ref.Namespace] = true
 			if r.Object != "" && inventory.IsNamedBy(ctx, r.Client, r.Object, ref) {
 				named[ref.Namespace] = true
@@ -50,12 +49,6 @@ func (r *Reader) readRecords(ctx context.Context) error {
 		}
 	}
 	return nil
-}
-
-// mayOwnPods reports whether an object is a workload, or a custom resource in a namespace.
-func mayOwnPods(ref object.Ref) bool {
-	isCustom := strings.Contains(ref.Group, ".") && !strings.HasSuffix(ref.Group, ".k8s.io")
-	return ref.Namespace != "" && (isCustom || workload.Is(ref))
 }
 
 // listPods fails only if no namespace can be read.
@@ -126,7 +119,7 @@ func (r *Reader) selects(ctx context.Context, ref object.Ref) bool {
 // checkSelection refuses an object or a container that can't match.
 func (r *Reader) checkSelection(ctx context.Context, pods []*corev1.Pod) error {
 	isWorkload := func(ref object.Ref) bool {
-		return mayOwnPods(ref) && slices.Contains(r.namespaces, ref.Namespace) && r.selects(ctx, ref)
+		return kinds.MayOwnPods(ref) && slices.Contains(r.namespaces, ref.Namespace) && r.selects(ctx, ref)
 	}
 	hasContainer := func(pod *corev1.Pod) bool {
 		found, _ := podcmd.FindContainerByName(pod, r.Container)

@@ -13,7 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -76,8 +76,8 @@ func (r *Reader) readSecrets(ctx context.Context, entries []state.Entry) (map[st
 func findSecrets(pod *corev1.Pod) []state.Key {
 	spec, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(&pod.Spec) // it was converted from this form
 	var keys []state.Key
-	for _, reference := range workload.References(spec) {
-		if reference.Kind == "Secret" && reference.Use != workload.AsPullSecret {
+	for _, reference := range kinds.References(spec) {
+		if reference.Kind == "Secret" && reference.Use != kinds.AsPullSecret {
 			keys = append(keys, state.Key{Version: "v1", Kind: "Secret", Namespace: pod.Namespace, Name: reference.Name})
 		}
 	}

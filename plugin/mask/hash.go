@@ -3,6 +3,7 @@ package mask
 import (
 	"errors"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -67,7 +68,7 @@ func (h Hasher) Matches(body map[string]any, stored string) (bool, error) {
 // withoutNulls removes nulls from built-in kinds. In a custom resource, a null may have
 // a meaning, so it stays.
 func withoutNulls(body map[string]any) map[string]any {
-	if !object.IsBuiltIn(object.GVKOf(body).Group) {
+	if !kinds.IsBuiltIn(object.GVKOf(body).Group) {
 		return body
 	}
 	return object.DropNulls(body, nil)

@@ -1,6 +1,7 @@
 package mask
 
 import (
+	"bytes"
 	"slices"
 	"strings"
 )
@@ -9,18 +10,22 @@ import (
 // secret would match parts of many words.
 const minSecretBytes = 4
 
-// matcher finds whole secrets in texts. It groups them by their first bytes. This is fast
-// because a text is short, but a Secret may have a megabyte.
+// matcher finds whole secrets in texts. The cost of a search doesn't depend on the number of secrets,
+// even if they begin alike.
 type matcher struct {
 	begins [1 << 16 / 8]byte // a bit for the first two bytes, which exclude nearly all positions
-	runs   map[string][]secretRun
+	root   runNode
 }
 
-// secretRun is one notation of a value.
-type secretRun struct {
-	text string
-	// word means that the run only counts without a letter, a digit or one of -_./ next to it.
-	word bool
+// runNode is a node of a radix tree of runs. A run is one notation of a value.
+type runNode struct {
+	// text follows the text of the parent. firsts has the first byte of each child's text.
+	text     string
+	firsts   []byte
+	children []*runNode
+	// endsRun marks the end of a run. endsWord marks a run that only counts without a letter, a digit or
+	// one of -_./ next to it.
+	endsRun, endsWord bool
 }
 
 // add adds a run exactly as it is.
@@ -28,13 +33,31 @@ func (m *matcher) add(text string, word bool) {
 	if len(text) < minSecretBytes {
 		return
 	}
-	if m.runs == nil {
-		m.runs = map[string][]secretRun{}
-	}
 	m.begins[int(text[0])<<5|int(text[1]>>3)] |= 1 << (text[1] & 7)
-	if key, run := text[:minSecretBytes], (secretRun{text, word}); !slices.Contains(m.runs[key], run) {
-		m.runs[key] = append(m.runs[key], run)
+	n := &m.root
+	for text != "" {
+		n = n.addChild(text)
+		text = text[len(n.text):]
 	}
+	n.endsRun, n.endsWord = n.endsRun || !word, n.endsWord || word
+}
+
+// addChild returns a child whose text is the start of this text. It adds or splits one if necessary.
+func (n *runNode) addChild(text string) *runNode {
+	i := bytes.IndexByte(n.firsts, text[0])
+	if i < 0 {
+		n.firsts, n.children = append(n.firsts, text[0]), append(n.children, &runNode{text: text})
+		return n.children[len(n.children)-1]
+	}
+	child, common := n.children[i], 1
+	for common < min(len(text), len(child.text)) && text[common] == child.text[common] {
+		common++
+	}
+	if common < len(child.text) {
+		child.text = child.text[common:]
+		n.children[i] = &runNode{text: text[:common], firsts: []byte{child.text[0]}, children: []*runNode{child}}
+	}
+	return n.children[i]
 }
 
 // addSecret adds a secret for a search in the layers of a text. A secret may itself look escaped,
@@ -55,10 +78,15 @@ func (m *matcher) at(text string, i int) int {
 		return 0
 	}
 	longest := 0
-	for _, run := range m.runs[text[i:i+minSecretBytes]] {
-		end := i + len(run.text)
-		if strings.HasPrefix(text[i:], run.text) && (!run.word || !isWordByte(text, i-1) && !isWordByte(text, end)) {
-			longest = max(longest, len(run.text))
+	for n, end := &m.root, i; end < len(text); {
+		next := bytes.IndexByte(n.firsts, text[end])
+		if next < 0 || !strings.HasPrefix(text[end:], n.children[next].text) {
+			break
+		}
+		n = n.children[next]
+		end += len(n.text)
+		if n.endsRun || n.endsWord && !isWordByte(text, i-1) && !isWordByte(text, end) {
+			longest = end - i
 		}
 	}
 	return longest

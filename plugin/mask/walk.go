@@ -15,6 +15,8 @@ type walk struct {
 	replace func(maskedValue) any
 	seen    map[string]bool // places that are done, because several rules may select the same place
 	found   []maskedValue   // values that were hidden outside of annotations
+	// names has the positions of the items in lists, see findNamed. A list is identified by its first item.
+	names map[*any]map[string][]int
 }
 
 // object applies the rules to one object. It then processes the objects inside it: the
@@ -61,31 +63,54 @@ func (w *walk) items(list map[string]any, name kindName, at object.Path) {
 // hideEmbedded masks Secrets inside of other objects, such as templates. A mapping that
 // only refers to a Secret has neither data nor stringData and isn't masked.
 func (w *walk) hideEmbedded(value any, at object.Path) {
+	if !hasEmbeddedSecret(value) { // the usual case needs no paths and no sorted keys
+		return
+	}
+	visit := func(step string, inner any) {
+		here := extend(at, step)
+		if body, ok := inner.(map[string]any); ok && isEmbeddedSecret(body) {
+			w.hideEmbeddedSecret(body, here)
+		}
+		w.hideEmbedded(inner, here)
+	}
 	switch v := value.(type) {
 	case map[string]any:
 		for _, key := range sortedKeys(v) {
-			here := extend(at, key)
-			if inner, ok := v[key].(map[string]any); ok {
-				w.hideEmbeddedSecret(inner, here)
-			}
-			w.hideEmbedded(v[key], here)
+			visit(key, v[key])
 		}
 	case []any:
 		for i, item := range v {
-			here := extend(at, strconv.Itoa(i))
-			if inner, ok := item.(map[string]any); ok {
-				w.hideEmbeddedSecret(inner, here)
-			}
-			w.hideEmbedded(item, here)
+			visit(strconv.Itoa(i), item)
 		}
 	}
 }
 
+// hasEmbeddedSecret reports whether a Secret is anywhere below a value.
+func hasEmbeddedSecret(value any) bool {
+	isOrHas := func(inner any) bool {
+		body, _ := inner.(map[string]any)
+		return isEmbeddedSecret(body) || hasEmbeddedSecret(inner)
+	}
+	switch v := value.(type) {
+	case map[string]any:
+		for _, inner := range v {
+			if isOrHas(inner) {
+				return true
+			}
+		}
+	case []any:
+		return slices.ContainsFunc(v, isOrHas)
+	}
+	return false
+}
+
+func isEmbeddedSecret(body map[string]any) bool {
+	kind, _ := body["kind"].(string)
+	return strings.EqualFold(kind, "Secret") && (body["data"] != nil || body["stringData"] != nil)
+}
+
 func (w *walk) hideEmbeddedSecret(body map[string]any, at object.Path) {
 	gvk := object.GVKOf(body)
-	if !strings.EqualFold(gvk.Kind, "Secret") || body["data"] == nil && body["stringData"] == nil {
-		return
-	}
 	for _, rule := range w.rules {
 		if rule.Kind != "" && rule.selects(gvk.Group, gvk.Kind) {
 			w.rule(body, rule, at)
@@ -121,10 +146,9 @@ func (w *walk) descend(value any, path, at object.Path, set func(any)) {
 			w.descend(v[key], path[1:], extend(at, key), func(n any) { v[key] = n })
 		}
 	case []any:
-		for i := range v {
-			if rest, selected := listStep(path, i, v[i]); selected {
-				w.descend(v[i], rest, extend(at, strconv.Itoa(i)), func(n any) { v[i] = n })
-			}
+		positions, rest := w.selectItems(v, path)
+		for _, i := range positions {
+			w.descend(v[i], rest, extend(at, strconv.Itoa(i)), func(n any) { v[i] = n })
 		}
 	case nil:
 	default:
@@ -134,9 +158,15 @@ func (w *walk) descend(value any, path, at object.Path, set func(any)) {
 
 // matchingKeys returns the sorted keys that match one element of a path.
 func matchingKeys(m map[string]any, element string) []string {
+	prefix, isPattern := strings.CutSuffix(element, "*")
+	if _, exists := m[element]; !isPattern && exists {
+		return []string{element}
+	} else if !isPattern {
+		return nil
+	}
 	var keys []string
 	for key := range m {
-		if matches(element, key) {
+		if strings.HasPrefix(key, prefix) {
 			keys = append(keys, key)
 		}
 	}
@@ -169,13 +199,8 @@ func (w *walk) hideValue(value any, at object.Path, set func(any)) {
 	if len(at) < 2 || at[len(at)-2] != "annotations" {
 		w.found = append(w.found, hidden)
 	}
-	set(w.replace(hidden))
-}
-
-// matches reports whether a path element matches a key.
-func matches(element, key string) bool {
-	if prefix, ok := strings.CutSuffix(element, "*"); ok {
-		return strings.HasPrefix(key, prefix)
+	if len(at) > 0 && at[len(at)-1] == "name" {
+		w.names = nil
 	}
-	return element == key
+	set(w.replace(hidden))
 }

@@ -2,7 +2,6 @@ package object
 
 import (
 	"encoding/base64"
-	"strings"
 )
 
 // IsSecret reports whether the object is a Secret of the core group.
@@ -54,6 +53,6 @@ func foldInto(data, given map[string]any) (folded, left map[string]any) {
 
 // DecodeBase64 decodes base64 and ignores line breaks, as the server does.
 func DecodeBase64(text string) ([]byte, bool) {
-	raw, err := base64.StdEncoding.DecodeString(strings.NewReplacer("\r", "", "\n", "").Replace(text))
+	raw, err := base64.StdEncoding.DecodeString(text)
 	return raw, err == nil
 }

@@ -135,12 +135,3 @@ func TestNormalise(t *testing.T) {
 	}
 	assert.Nil(t, Normalise(nil))
 }
-
-func TestBuiltIn(t *testing.T) {
-	for _, group := range []string{"", "apps", "batch", "rbac.authorization.k8s.io", "apiextensions.k8s.io", "resource.k8s.io"} {
-		assert.True(t, IsBuiltIn(group), group)
-	}
-	for _, group := range []string{"demo.example", "gateway.networking.k8s.io", "snapshot.storage.k8s.io", "metrics.k8s.io", "cluster.x-k8s.io"} {
-		assert.False(t, IsBuiltIn(group), group)
-	}
-}

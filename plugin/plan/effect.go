@@ -80,14 +80,15 @@ func CheckFindings(failOn []string, added int, effects []Effect) error {
 		all = append(all, fmt.Errorf("%s added by hand (--fail-on added): copy each one into the files, or remove it", wording.Count(added, "field")))
 	}
 	var found []string
+	seen := map[string]bool{}
 	for _, e := range effects {
 		name := fmt.Sprintf("%s (%s)", e.Object, e.Type)
 		if e.Severity == SeverityNotChecked {
 			name = fmt.Sprintf("%s (%s, not checked)", e.Object, e.Type)
 		}
 		isNamed := slices.Contains(failOn, e.Type) || e.Severity == SeverityWarning && slices.Contains(failOn, FailOnWarning)
-		if isNamed && !e.Accepted && !slices.Contains(found, name) {
-			found = append(found, name)
+		if isNamed && !e.Accepted && !seen[name] {
+			found, seen[name] = append(found, name), true
 		}
 	}
 	if len(found) > 0 {

@@ -4,18 +4,18 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // RestartsPods reports whether writing a difference starts a rollout. after is the object with the
 // change, or the part of it that the diff shows.
 func RestartsPods(after map[string]any, d Difference) bool {
-	template := fieldpath.MakePathOrDie("spec", "template")
-	return after["apiVersion"] == "apps/v1" && after["kind"] != "ReplicaSet" &&
-		len(d.At) > len(template) && fields.Related(d.At, template) && d.Verdict != VerdictRelease &&
+	workload := kinds.FindWorkload(object.GVKOf(after).GroupKind())
+	template := fields.Path(workload.Template)
+	return workload.RollsOut && len(d.At) > len(template) && fields.Related(d.At, template) && d.Verdict != VerdictRelease &&
 		object.Field(after, "spec", "paused") != true && object.Field(after, "spec", "updateStrategy", "type") != "OnDelete"
 }
 
@@ -28,7 +28,7 @@ func (o *Object) RestartsPods() bool {
 // --recreate doesn't cover these kinds. They need an annotation on the object.
 func HoldsData(gk schema.GroupKind) bool {
 	switch gk {
-	case object.CustomResourceDefinition, schema.GroupKind{Group: "apps", Kind: "StatefulSet"}:
+	case kinds.CustomResourceDefinition, schema.GroupKind{Group: "apps", Kind: "StatefulSet"}:
 		return true
 	case schema.GroupKind{Kind: "PersistentVolumeClaim"}, schema.GroupKind{Kind: "PersistentVolume"}, schema.GroupKind{Kind: "Namespace"}:
 		return true

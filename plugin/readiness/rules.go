@@ -4,7 +4,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 )
 
 // builtInRule returns the rule of a kind; nil for a kind that kstatus judges correctly.
@@ -12,9 +12,9 @@ func builtInRule(kind schema.GroupKind) func(*unstructured.Unstructured) Verdict
 	switch kind {
 	case schema.GroupKind{Kind: "PersistentVolumeClaim"}:
 		return claimRule
-	case schema.GroupKind{Kind: "Pod"}:
+	case kinds.Pod:
 		return podRule
-	case schema.GroupKind{Group: "apiextensions.k8s.io", Kind: "CustomResourceDefinition"}:
+	case kinds.CustomResourceDefinition:
 		return byKstatus
 	case schema.GroupKind{Group: "apiregistration.k8s.io", Kind: "APIService"}:
 		return apiServiceRule
@@ -40,5 +40,5 @@ func builtInRule(kind schema.GroupKind) func(*unstructured.Unstructured) Verdict
 // NeedsStatus reports whether the readiness of a kind is in its status. Objects of the
 // other kinds are ready as soon as they exist, so their metadata is enough.
 func NeedsStatus(kind schema.GroupKind) bool {
-	return !object.IsBuiltIn(kind.Group) || builtInRule(kind) != nil
+	return !kinds.IsBuiltIn(kind.Group) || builtInRule(kind) != nil
 }

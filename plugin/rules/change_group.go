@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
@@ -94,9 +94,9 @@ func placeholders(body map[string]any) map[string]string {
 	out := map[string]string{
 		"{api-group}": ref.Group, "{kind}": ref.Kind, "{name}": ref.Name, "{namespace}": ref.Namespace,
 	}
-	if ref.GroupKind() == object.CustomResourceDefinition {
-		out["{crd-group}"] = fields.TextAt(body, "spec", "group")
-		out["{crd-kind}"] = fields.TextAt(body, "spec", "names", "kind")
+	if kinds.IsDefinition(ref) {
+		defined := kinds.ReadDefinition(body)
+		out["{crd-group}"], out["{crd-kind}"] = defined.Group, defined.Kind
 	}
 	return out
 }

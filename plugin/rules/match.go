@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -65,7 +66,7 @@ func (s *subject) isChosen(m *ResourceMatcher) bool {
 	case MatchNamespace:
 		return s.ref.Namespace != "" && (len(m.Names) == 0 || slices.Contains(m.Names, s.ref.Namespace))
 	case MatchCustomResource:
-		return !object.IsBuiltIn(s.ref.Group)
+		return !kinds.IsBuiltIn(s.ref.Group)
 	case MatchEmptyField:
 		return emptyField(s.body, m.Path)
 	default:

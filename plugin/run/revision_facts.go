@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -106,11 +107,15 @@ func (p *Planned) findOverwritten(o *plan.Object) (drift []history.Drift) {
 	if o.Missing {
 		return []history.Drift{{Object: o.Ref.String()}}
 	}
+	scrubber := sync.OnceValue(func() func(string) string { return o.Masker(p.rules).Scrubber(o.Desired.Body, o.Live) })
 	add := func(at fieldpath.Path, authors ...compare.Author) {
+		if len(drift) >= maxDriftFields {
+			return
+		}
 		if i := slices.IndexFunc(at, func(e fieldpath.PathElement) bool { return e.Value != nil }); i >= 0 {
 			at = at[:i] // the item of a set is a value
 		}
-		path := o.Masker(p.rules).Scrub(strings.TrimPrefix(at.String(), "."), o.Desired.Body, o.Live)
+		path := scrubber()(strings.TrimPrefix(at.String(), "."))
 		d := history.Drift{Object: o.Ref.String(), Path: path}
 		for _, a := range authors {
 			d.Managers = append(d.Managers, a.Manager)
@@ -126,7 +131,7 @@ func (p *Planned) findOverwritten(o *plan.Object) (drift []history.Drift) {
 		}
 	}
 	for _, d := range o.Differences {
-		if (d.Verdict == plan.VerdictDrift || d.Verdict == plan.VerdictConflict) && len(drift) < maxDriftFields {
+		if d.Verdict == plan.VerdictDrift || d.Verdict == plan.VerdictConflict {
 			add(d.At, d.Authors...)
 		}
 	}

@@ -214,21 +214,23 @@ func (p *printer) statusColor(status string) *color.Color {
 // PrintChanged prints a line for each object whose status or reason has changed. It
 // ignores objects that are no longer in the result.
 func (s *Status) PrintChanged(o printers.Options, before *Status) error {
+	type key struct {
+		manifest string
+		StateResource
+	}
+	former := map[key]ObjectStatus{}
+	for _, m := range before.Manifests {
+		for _, object := range m.Objects {
+			former[key{m.Manifest, object.StateResource}] = object
+		}
+	}
 	p := newPrinter(o)
 	for _, m := range s.Manifests {
 		for _, object := range m.Objects {
-			if !before.has(m.Manifest, object) {
+			if old := former[key{m.Manifest, object.StateResource}]; old.Status != object.Status || old.Reason != object.Reason || !slices.Equal(old.Cause, object.Cause) {
 				p.Line(printers.CleanCell(m.Manifest), ": ", p.objectStatus(object))
 			}
 		}
 	}
 	return p.Flush()
-}
-
-func (s *Status) has(manifest string, o ObjectStatus) bool {
-	return slices.ContainsFunc(s.Manifests, func(m StatusManifest) bool {
-		return m.Manifest == manifest && slices.ContainsFunc(m.Objects, func(old ObjectStatus) bool {
-			return old.StateResource == o.StateResource && old.Status == o.Status && old.Reason == o.Reason && slices.Equal(old.Cause, o.Cause)
-		})
-	})
 }

@@ -58,7 +58,7 @@ document.title = [...seen, page.querySelector(".entry[open]").id, "elements=" + 
 
 func TestHTMLWorksInChromium(t *testing.T) {
 	if testing.Short() {
-		t.Skip("runs in make test-all")
+		t.Skip("runs in make test-rest")
 	}
 	program, err := exec.LookPath("chromium")
 	if err != nil {

@@ -49,10 +49,12 @@ func groupByManifest(r *report.Plan, entries []entry) []group {
 		return []group{{entries: entries}}
 	}
 	var groups []group
+	positions := map[string]int{}
 	for _, e := range entries {
-		i := slices.IndexFunc(groups, func(g group) bool { return g.manifest == e.object.Manifest })
-		if i < 0 {
+		i, found := positions[e.object.Manifest]
+		if !found {
 			i, groups = len(groups), append(groups, group{manifest: e.object.Manifest})
+			positions[e.object.Manifest] = i
 		}
 		groups[i].entries = append(groups[i].entries, e)
 	}

@@ -22,6 +22,7 @@ var mayImport = map[string][]string{
 	// Values without access to a cluster.
 	"plugin/object":     {},
 	"plugin/mask":       {"plugin/object"},
+	"plugin/kinds":      {"plugin/fields"},
 	"plugin/expression": {},
 	"plugin/readiness":  {"plugin/object"},
 	"plugin/trace":      {},
@@ -55,12 +56,11 @@ var mayImport = map[string][]string{
 	"plugin/plan/deletion": {"plugin/helm", "plugin/object", "plugin/cluster", "plugin/fields", "plugin/plan", "plugin/wording"},
 	"plugin/plan/order":    {"plugin/object", "plugin/fields", "plugin/rules", "plugin/plan"},
 	"plugin/plan/effects":  {"plugin/cluster", "plugin/fields", "plugin/plan"},
-	"plugin/plan/workload": {"plugin/fields"},
 	"plugin/plan/prune":    {"plugin/helm", "plugin/object", "plugin/cluster", "plugin/state"},
 	"plugin/apply":         {"plugin/helm", "plugin/fields", "plugin/cause", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
 	// The live objects of records, and objects that could be recorded.
 	"plugin/inventory": {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
-	"plugin/logs":      {"plugin/mask", "plugin/cluster", "plugin/state", "plugin/inventory", "plugin/cause", "plugin/plan/workload"},
+	"plugin/logs":      {"plugin/mask", "plugin/cluster", "plugin/state", "plugin/inventory", "plugin/cause"},
 	// A run from files to record. The packages below it don't depend on it.
 	"plugin/run": {
 		"plugin/helm", "plugin/object", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state",
@@ -117,7 +117,7 @@ var mayImport = map[string][]string{
 }
 
 // shared lists the packages that every package may import. They only work on values.
-var shared = []string{"plugin/manual", "plugin/object", "plugin/openapi", "plugin/wording", "plugin/yamlio"}
+var shared = []string{"plugin/kinds", "plugin/manual", "plugin/object", "plugin/openapi", "plugin/wording", "plugin/yamlio"}
 
 // goPackage has the output of `go list -json` for one package.
 type goPackage struct {

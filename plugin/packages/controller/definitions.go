@@ -16,6 +16,7 @@ import (
 	"k8s.io/client-go/discovery"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 )
 
@@ -91,7 +92,7 @@ func waitForDiscovery(ctx context.Context, of discovery.ServerResourcesInterface
 // findUndiscovered returns the first definition whose kind is missing in a discovery list.
 func findUndiscovered(crds []*unstructured.Unstructured, list *metav1.APIResourceList) string {
 	for _, crd := range crds {
-		kind, _, _ := unstructured.NestedString(crd.Object, "spec", "names", "kind")
+		kind := kinds.ReadDefinition(crd.Object).Kind
 		if list == nil || !slices.ContainsFunc(list.APIResources, func(r metav1.APIResource) bool { return r.Kind == kind }) {
 			return crd.GetName()
 		}

@@ -9,6 +9,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 )
@@ -87,8 +88,7 @@ func setCount(o, workload object.Object, field string, n *int64) error {
 
 // setResources merges requests and limits into those of a container.
 func setResources(workload object.Object, c api.ContainerRequest, ignore func(string)) error {
-	path := cmp.Or(map[string]string{"Pod": "spec", "CronJob": "spec.jobTemplate.spec.template.spec"}[workload.GVK().Kind], "spec.template.spec")
-	pod, _ := object.ParsePath(path).In(workload.Body).(map[string]any)
+	pod := kinds.PodSpec(workload.Ref(), workload.Body)
 	containers := append(mappings(pod["containers"]), mappings(pod["initContainers"])...)
 	i := slices.IndexFunc(containers, func(m map[string]any) bool { return m["name"] == c.Name })
 	if i < 0 || c.Resources == nil {

@@ -8,19 +8,20 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // isDefault reports whether a field has the value that the server gives it. The server fills in
 // defaults before it records the owner of an update, so a person's tool owns them too.
 func (w *walker) isDefault(n node) bool {
-	if n.live.V == nil || n.schema.Default() != nil && !object.IsBuiltIn(w.ref.Group) && object.Equal(n.schema.Default(), n.live.V) {
+	if n.live.V == nil || n.schema.Default() != nil && !kinds.IsBuiltIn(w.ref.Group) && object.Equal(n.schema.Default(), n.live.V) {
 		return true
 	}
 	if m, ok := n.live.V.(map[string]any); ok && len(m) > 0 {
 		return !slices.ContainsFunc(fields.SortedKeys(m), func(key string) bool { return !w.isDefault(w.child(n, fields.Name(key))) })
 	}
-	if !object.IsBuiltIn(w.ref.Group) {
+	if !kinds.IsBuiltIn(w.ref.Group) {
 		return false
 	}
 	name, parent := nameFromEnd(n.path, 0), nameFromEnd(n.path, 1)

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
@@ -148,7 +149,7 @@ byHandManagers: {add: [portal], remove: [kubectl-patch]}`,
 				Desired: fixture.Body(t, fmt.Sprintf("{%s, metadata: {name: a}, %s}", kind, test.desired)),
 				Rules:   &config, Manager: "tazuna", RecordedUID: test.recordedUID,
 			}
-			if !object.IsBuiltIn(object.RefOf(s.Live).Group) {
+			if !kinds.IsBuiltIn(object.RefOf(s.Live).Group) {
 				s.Schema = openapi.DefinedSchema(fixture.Body(t, widgets), "v1")
 			}
 			found, err := s.Find()

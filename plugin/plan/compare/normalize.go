@@ -2,6 +2,7 @@ package compare
 
 import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -101,7 +102,7 @@ func WhyStatusIsIgnored(body map[string]any) string {
 		return ""
 	case isExported(body):
 		return "it belongs to the object that the file was exported from"
-	case object.RefOf(body).GroupKind() == object.CustomResourceDefinition:
+	case kinds.IsDefinition(object.RefOf(body)):
 		return "the API server writes it for CustomResourceDefinitions"
 	case hasOnlyZeros(status):
 		return "it has only empty values"

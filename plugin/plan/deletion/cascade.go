@@ -7,16 +7,15 @@ import (
 	"slices"
 	"strings"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
-
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // checkCascades notes what is deleted with each definition and Namespace, even if the user hasn't
@@ -119,8 +118,8 @@ func Contains(home object.Ref, body map[string]any, ref object.Ref) bool {
 	switch home.GroupKind() {
 	case schema.GroupKind{Kind: "Namespace"}:
 		return ref.Namespace == home.Name
-	case object.CustomResourceDefinition:
-		return ref.Group == fields.TextAt(body, "spec", "group") && ref.Kind == fields.TextAt(body, "spec", "names", "kind")
+	case kinds.CustomResourceDefinition:
+		return ref.GroupKind() == kinds.ReadDefinition(body).GroupKind
 	}
 	return false
 }

@@ -4,17 +4,16 @@ import (
 	"cmp"
 	"context"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
-
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // checkClaims finds the claims that the cluster deletes with their owners.
@@ -57,7 +56,7 @@ func (c *check) judgeClaims(o *plan.Object, claims []*unstructured.Unstructured,
 	case unread == nil:
 	case deletesItsClaims(o):
 		refuseOrNote(o, "deleting it also deletes its claims (whenDeleted: Delete), which can't be listed", allowed, "--prune-protected")
-	case !object.IsBuiltIn(o.Ref.Group): // operators own the claims of their resources
+	case !kinds.IsBuiltIn(o.Ref.Group): // operators own the claims of their resources
 		c.noteUnchecked("claims that are deleted with their owner in namespace "+o.Ref.Namespace, unread)
 	}
 }

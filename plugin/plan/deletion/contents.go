@@ -6,18 +6,17 @@ import (
 	"slices"
 
 	"golang.org/x/sync/errgroup"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
-
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // maxParallelLists limits the kinds of a Namespace that are listed at the same time.
@@ -46,7 +45,7 @@ type kindLister interface {
 func (c *check) readContents(ctx context.Context, o *plan.Object) contents {
 	switch {
 	case !o.Leaves():
-	case o.Ref.GroupKind() == object.CustomResourceDefinition:
+	case kinds.IsDefinition(o.Ref):
 		return c.readDefinition(ctx, o)
 	case o.Ref.GroupKind() == namespaceKind:
 		return c.readNamespace(ctx, o.Ref.Name)
@@ -55,7 +54,7 @@ func (c *check) readContents(ctx context.Context, o *plan.Object) contents {
 }
 
 func (c *check) readDefinition(ctx context.Context, o *plan.Object) (inside contents) {
-	kind := schema.GroupKind{Group: fields.TextAt(o.Live, "spec", "group"), Kind: fields.TextAt(o.Live, "spec", "names", "kind")}
+	kind := kinds.ReadDefinition(o.Live).GroupKind
 	objects, err := c.lists.list(ctx, kind, "")
 	if err != nil {
 		return contents{notes: []string{fmt.Sprintf("deleting it also deletes every %s; counting them failed: %v", kind.Kind, err)}}
@@ -71,14 +70,14 @@ func (c *check) readNamespace(ctx context.Context, name string) (inside contents
 	if !ok {
 		return contents{notes: []string{all}}
 	}
-	kinds, complete, err := lister.NamespacedKinds(ctx)
+	served, complete, err := lister.NamespacedKinds(ctx)
 	if err != nil {
 		return contents{notes: []string{all + "; listing them failed: " + err.Error()}}
 	}
-	results := make([]listResult, len(kinds))
+	results := make([]listResult, len(served))
 	var lists errgroup.Group
 	lists.SetLimit(maxParallelLists)
-	for i, m := range kinds {
+	for i, m := range served {
 		lists.Go(func() error {
 			options := cluster.ListOptions{Namespace: name, MetadataOnly: m.GVK.GroupKind() != claimKind}
 			results[i].objects, results[i].err = c.Cluster.List(ctx, m, options)
@@ -87,7 +86,7 @@ func (c *check) readNamespace(ctx context.Context, name string) (inside contents
 	}
 	complete = lists.Wait() == nil && complete
 	var claims []*unstructured.Unstructured
-	for i, m := range kinds {
+	for i, m := range served {
 		c.sort(ctx, &inside, m.GVK.GroupKind(), results[i].objects)
 		if m.GVK.GroupKind() == claimKind {
 			claims = slices.DeleteFunc(results[i].objects, isEphemeral)

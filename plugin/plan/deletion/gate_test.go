@@ -10,22 +10,21 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
-
-	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 )
 
 // world is a cluster that only lists.
@@ -211,7 +210,7 @@ func TestCascadesIntoObjectsThatMustStay(t *testing.T) {
 		"deleting it also deletes Database.db.example x/theirs of manifest shop" + flag: func(w *world) (*plan.Object, []*plan.Object) {
 			w.add("Database/theirs", "")
 			o := w.add("CustomResourceDefinition/databases", definition)
-			o.Ref.Group = object.CustomResourceDefinition.Group
+			o.Ref.Group = kinds.CustomResourceDefinition.Group
 			return o, nil
 		},
 	} {

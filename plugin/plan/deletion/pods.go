@@ -6,10 +6,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
 )
 
 // maxPodListAge is how long Recheck reuses a list of Pods.
@@ -22,7 +22,7 @@ func (a ancestry) findUsingPods(ctx context.Context, used object.Ref) (users []o
 	pods, unread := a.lists.list(ctx, podKind, used.Namespace)
 	for _, pod := range pods {
 		ref := object.Ref{Kind: podKind.Kind, Namespace: pod.GetNamespace(), Name: pod.GetName()}
-		if workload.HasEnded(pod.Object) || a.planned[pod.GetUID()] != nil || !slices.Contains(order.PodNeeds(ref, pod.Object), used) {
+		if kinds.HasEnded(pod.Object) || a.planned[pod.GetUID()] != nil || !slices.Contains(order.PodNeeds(ref, pod.Object), used) {
 			continue
 		}
 		switch _, gone, err := a.findRoots(ctx, pod, 0); {

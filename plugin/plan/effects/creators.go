@@ -10,16 +10,27 @@ import (
 	"k8s.io/component-helpers/auth/rbac/validation"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
 )
 
 // creators recognises the objects that hooks, Jobs, operators and StatefulSets create later.
 type creators struct {
 	*world
 	// all returns the hooks and the objects of the plan, as they will be.
-	all      func() bodies
-	bindings func() []binding
+	all   func() bodies
+	index func() creatorIndex
+	// bindings are by their namespace, and then by each subject.
+	bindings func() map[string]map[object.Ref][]binding
+	// granted has the workloads that may create a kind in a namespace.
+	granted cache[object.Ref, []object.Ref]
+	answers cache[question, bool]
+}
+
+// question has the facts that the search of mayCreate depends on.
+type question struct {
+	wanted           object.Ref
+	isMissing, isNew bool
 }
 
 func newCreators(w *world) *creators {
@@ -36,14 +47,8 @@ func newCreators(w *world) *creators {
 		}
 		return all
 	})
-	c.bindings = sync.OnceValue(func() (list []binding) {
-		for ref, body := range c.all() {
-			if isBinding(ref) {
-				list = append(list, readBinding(ref, body))
-			}
-		}
-		return list
-	})
+	c.index = sync.OnceValue(func() creatorIndex { return newCreatorIndex(c.all(), w.hooks) })
+	c.bindings = sync.OnceValue(func() map[string]map[object.Ref][]binding { return indexBindings(c.all()) })
 	return c
 }
 
@@ -51,20 +56,40 @@ func newCreators(w *world) *creators {
 // lacks the key, or nil. isNew is set if the workload didn't have the need before.
 func (c *creators) mayCreate(n need, holder map[string]any, isNew bool) bool {
 	// Controllers fill empty objects, and objects whose annotations name the key.
-	if holder != nil && (len(readData(holder)) == 0 || holder["type"] == "kubernetes.io/service-account-token" ||
+	if holder != nil && (len(fields.MapAt(holder, "data"))+len(fields.MapAt(holder, "binaryData")) == 0 || holder["type"] == "kubernetes.io/service-account-token" ||
 		mentions(fields.MapAt(holder, "metadata", "annotations"), n.key)) {
 		return true
 	}
-	for ref, body := range c.all() {
-		// A new need isn't met by a program that doesn't change.
-		isActive := c.changed[ref] != nil || c.hooks[ref] != nil || !isNew
-		isNear := ref.Namespace == n.ref.Namespace || ref.Namespace == ""
-		if isNear && declares(ref, body, n.ref, isActive && holder == nil) && (holder == nil || c.changed[ref] != nil) ||
-			workload.Is(ref) && isActive && holder == nil && c.isProgramFor(ref, body, n.ref) {
-			return true
+	q := question{n.ref, holder == nil, isNew}
+	found, _ := c.answers.get(q, func() (bool, error) { // it has no errors
+		isCreator := func(ref object.Ref) bool { return c.isCreator(ref, q) }
+		return slices.ContainsFunc(c.index().findByName(n.ref), isCreator) || q.isMissing && slices.ContainsFunc(c.listGranted(n.ref), isCreator), nil
+	})
+	return found
+}
+
+func (c *creators) isCreator(ref object.Ref, q question) bool {
+	// A new need isn't met by a program that doesn't change.
+	isActive := c.changed[ref] != nil || c.hooks[ref] != nil || !q.isNew
+	body, isNear := c.all()[ref], ref.Namespace == q.wanted.Namespace || ref.Namespace == ""
+	return isNear && declares(ref, body, q.wanted, isActive && q.isMissing) && (q.isMissing || c.changed[ref] != nil) ||
+		kinds.IsWorkload(ref) && isActive && q.isMissing && c.isProgramFor(ref, body, q.wanted)
+}
+
+// listGranted returns the workloads that may create objects of this kind in this namespace.
+func (c *creators) listGranted(wanted object.Ref) []object.Ref {
+	wanted.Name = ""
+	found, _ := c.granted.get(wanted, func() (workloads []object.Ref, _ error) { // it has no errors
+		for _, namespace := range []string{"", wanted.Namespace} {
+			for account := range c.bindings()[namespace] {
+				if c.isGranted(account, "create", wanted) {
+					workloads = append(workloads, c.index().byAccount[account]...)
+				}
+			}
 		}
-	}
-	return false
+		return workloads, nil
+	})
+	return found
 }
 
 // declares reports whether an object asks a controller to create another one. With byName, it is
@@ -92,15 +117,14 @@ func declares(ref object.Ref, body map[string]any, wanted object.Ref, byName boo
 		return isSecret && ref.Name == wanted.Name
 	}
 	// Operators name their objects after the resource: db-app, or owner.db.credentials.
-	separate := strings.NewReplacer(".", "-")
 	return mayHaveOperator(ref) && (ref.Name == wanted.Name || mentions(spec, wanted.Name) ||
-		byName && strings.Contains(separate.Replace("-"+wanted.Name+"-"), separate.Replace("-"+ref.Name+"-")))
+		byName && strings.Contains(withDashes("-"+wanted.Name+"-"), withDashes("-"+ref.Name+"-")))
 }
 
 // mayHaveOperator reports whether an object is a custom resource that may lead to other objects. The
 // listed kinds are often named after a workload, and only configure something.
 func mayHaveOperator(ref object.Ref) bool {
-	return !object.IsBuiltIn(ref.Group) && !slices.Contains([]string{
+	return !kinds.IsBuiltIn(ref.Group) && !slices.Contains([]string{
 		"ServiceMonitor", "PodMonitor", "PrometheusRule", "Probe", "HTTPRoute", "GRPCRoute", "Route", "IngressRoute", "Middleware",
 		"VirtualService", "DestinationRule", "AuthorizationPolicy", "PeerAuthentication", "CiliumNetworkPolicy",
 		"ScaledObject", "VerticalPodAutoscaler", "Issuer", "ClusterIssuer", "SecretStore", "ClusterSecretStore",
@@ -110,14 +134,8 @@ func mayHaveOperator(ref object.Ref) bool {
 // isProgramFor reports whether a workload may create an object. Either the files grant that to its
 // ServiceAccount, or it is a Job whose command names the object.
 func (c *creators) isProgramFor(ref object.Ref, body map[string]any, wanted object.Ref) bool {
-	pod := workload.PodSpec(ref, body)
-	isNamed := slices.ContainsFunc(workload.Containers(pod), func(container map[string]any) bool {
-		words := []any{container["command"], container["args"]}
-		for _, variable := range fields.MapsAt(container, "env") {
-			words = append(words, variable["value"])
-		}
-		return mentions(words, wanted.Name)
-	})
+	pod := kinds.PodSpec(ref, body)
+	isNamed := mentions(listArguments(pod), wanted.Name)
 	isUser := slices.ContainsFunc(listNeeds(ref, body), func(n need) bool { return n.ref == wanted })
 	if isNamed && !isUser && (ref.Group == "batch" || c.hooks[ref] != nil) {
 		return true
@@ -125,37 +143,29 @@ func (c *creators) isProgramFor(ref object.Ref, body map[string]any, wanted obje
 	if isUser && len(fields.MapsAt(pod, "initContainers")) == 0 {
 		return false // it can't start without the object
 	}
-	return c.isGranted(ref, pod, "create", wanted)
+	return c.isGranted(readAccount(ref, pod), "create", wanted)
 }
 
-// isGranted reports whether the files allow the Pods of a workload a verb on a core kind in a namespace.
-func (c *creators) isGranted(user object.Ref, pod map[string]any, verb string, target object.Ref) bool {
-	account := newRef(accountKind, user.Namespace, cmp.Or(fields.TextAt(pod, "serviceAccountName"), "default"))
+// listArguments returns the commands, arguments and values of variables in all containers.
+func listArguments(pod map[string]any) (words []any) {
+	for _, container := range kinds.Containers(pod) {
+		words = append(words, container["command"], container["args"])
+		for _, variable := range fields.MapsAt(container, "env") {
+			words = append(words, variable["value"])
+		}
+	}
+	return words
+}
+
+func readAccount(user object.Ref, pod map[string]any) object.Ref {
+	return newRef(accountKind, user.Namespace, cmp.Or(fields.TextAt(pod, "serviceAccountName"), "default"))
+}
+
+// isGranted reports whether the files allow a ServiceAccount a verb on a core kind in a namespace.
+func (c *creators) isGranted(account object.Ref, verb string, target object.Ref) bool {
 	wanted := []rbacv1.PolicyRule{{APIGroups: []string{""}, Resources: []string{strings.ToLower(target.Kind) + "s"}, Verbs: []string{verb}}}
-	for _, b := range c.bindings() {
-		if !slices.Contains(b.subjects, account) || b.ref.Namespace != "" && b.ref.Namespace != target.Namespace {
-			continue
-		}
-		if isCovered, _ := validation.Covers(readRules(c.all()[b.role]), wanted); isCovered || slices.Contains([]string{"cluster-admin", "admin", "edit"}, b.role.Name) {
-			return true
-		}
-	}
-	return false
-}
-
-// mentions reports whether a text in a value has this word.
-func mentions(value any, word string) bool {
-	switch v := value.(type) {
-	case string:
-		return strings.Contains(v, word) && slices.Contains(strings.FieldsFunc(v, func(r rune) bool { return strings.ContainsRune("=/,;\"' \t\n", r) }), word)
-	case []any:
-		return slices.ContainsFunc(v, func(item any) bool { return mentions(item, word) })
-	case map[string]any:
-		for _, inner := range v {
-			if mentions(inner, word) {
-				return true
-			}
-		}
-	}
-	return false
+	return slices.ContainsFunc(slices.Concat(c.bindings()[""][account], c.bindings()[target.Namespace][account]), func(b binding) bool {
+		isCovered, _ := validation.Covers(readRules(c.all()[b.role]), wanted)
+		return isCovered || slices.Contains([]string{"cluster-admin", "admin", "edit"}, b.role.Name)
+	})
 }

@@ -4,16 +4,14 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"path"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
@@ -22,9 +20,10 @@ var volumeKind = schema.GroupKind{Kind: "PersistentVolume"}
 // findDataLoss reports workloads that leave their data behind, and volumes that are destroyed.
 func findDataLoss(ctx context.Context, w *world) []finding {
 	var out []finding
+	left := &departures{world: w, refs: w.indexDeparted()}
 	for _, c := range w.changes {
-		if workload.Is(c.Ref) && c.after != nil {
-			out = append(out, w.checkStorage(ctx, c)...)
+		if kinds.IsWorkload(c.Ref) && c.after != nil {
+			out = append(out, w.checkStorage(ctx, c, left)...)
 		}
 		for _, claim := range listDeletedClaims(c) {
 			out = append(out, w.checkDeletedClaim(ctx, claim, c)...)
@@ -59,13 +58,14 @@ func listOrdinals(statefulSet map[string]any) []int {
 
 func listStorage(ref object.Ref, body map[string]any) []storage {
 	var all []storage
-	pod := workload.PodSpec(ref, body)
+	pod := kinds.PodSpec(ref, body)
+	mounts, seen := indexMounts(pod), map[string]bool{}
 	add := func(s storage) {
-		for _, mount := range listMounts(pod, s.name) {
+		for _, mount := range mounts[s.name] {
 			s.mounts = append(s.mounts, fields.TextAt(mount, "mountPath"))
 		}
-		if !slices.ContainsFunc(all, func(other storage) bool { return other.name == s.name }) {
-			all = append(all, s)
+		if !seen[s.name] {
+			all, seen[s.name] = append(all, s), true
 		}
 	}
 	for _, template := range listClaimTemplates(body) {
@@ -89,7 +89,7 @@ func listStorage(ref object.Ref, body map[string]any) []storage {
 
 // checkStorage compares the volumes of a workload with its former ones. A new workload is compared
 // with the workloads that left the files, because it may only have another name.
-func (w *world) checkStorage(ctx context.Context, c *change) []finding {
+func (w *world) checkStorage(ctx context.Context, c *change, left *departures) []finding {
 	after := listStorage(c.Ref, c.after)
 	if c.before != nil {
 		return w.compareStorage(ctx, c, listStorage(c.Ref, c.before), after)
@@ -98,41 +98,14 @@ func (w *world) checkStorage(ctx context.Context, c *change) []finding {
 		return nil
 	}
 	var out []finding
-	for _, ref := range w.listDeparted(c) {
-		if body, err := w.findBefore(ctx, ref); err != nil {
-			out = append(out, notChecked(c.Ref, "empty volumes", err))
-		} else if overlap(listPrograms(ref, body), listPrograms(c.Ref, c.after)) {
-			out = append(out, w.compareStorage(ctx, c, listStorage(ref, body), after)...)
-		}
+	predecessors, err := left.findPredecessors(ctx, c)
+	if err != nil {
+		out = append(out, notChecked(c.Ref, "empty volumes", err))
+	}
+	for _, p := range predecessors {
+		out = append(out, w.compareStorage(ctx, c, listStorage(p.ref, p.body), after)...)
 	}
 	return out
-}
-
-// listPrograms returns the images of the main containers without registry, tag and digest.
-func listPrograms(ref object.Ref, body map[string]any) []string {
-	var names []string
-	for _, container := range fields.MapsAt(workload.PodSpec(ref, body), "containers") {
-		image, _, _ := strings.Cut(fields.TextAt(container, "image"), "@")
-		name, _, _ := strings.Cut(path.Base(image), ":")
-		names = append(names, name)
-	}
-	return names
-}
-
-// listDeparted returns the workloads in the same manifest and namespace that left the files.
-func (w *world) listDeparted(c *change) []object.Ref {
-	var refs []object.Ref
-	for _, other := range w.changes {
-		if other.after == nil && other.Manifest == c.Manifest {
-			refs = append(refs, other.Ref)
-		}
-	}
-	for _, l := range w.plan.Leftover {
-		if l.Manifest == c.Manifest {
-			refs = append(refs, newRef(schema.FromAPIVersionAndKind(l.APIVersion, l.Kind).GroupKind(), l.Namespace, l.Name))
-		}
-	}
-	return slices.DeleteFunc(refs, func(ref object.Ref) bool { return !runsContinuously(ref) || ref.Namespace != c.Ref.Namespace })
 }
 
 func (w *world) compareStorage(ctx context.Context, c *change, before, after []storage) []finding {
@@ -210,11 +183,7 @@ func readSize(claim map[string]any) string {
 // mayHaveData reports whether a claim is filled from a source, or gets an existing volume.
 func (w *world) mayHaveData(ref object.Ref, claim map[string]any) bool {
 	spec := fields.MapAt(claim, "spec")
-	return isBound(claim) || spec["dataSource"] != nil || spec["dataSourceRef"] != nil || spec["selector"] != nil ||
-		slices.ContainsFunc(w.changes, func(c *change) bool {
-			reserved := fields.MapAt(c.after, "spec", "claimRef")
-			return c.is(volumeKind) && reserved["namespace"] == ref.Namespace && reserved["name"] == ref.Name
-		})
+	return isBound(claim) || spec["dataSource"] != nil || spec["dataSourceRef"] != nil || spec["selector"] != nil || w.reservedClaims[ref]
 }
 
 func describeEmpty(s storage) string {

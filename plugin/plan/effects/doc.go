@@ -10,5 +10,6 @@
 //   - A question without an answer is reported as "not checked", unless the Finder has no cluster.
 //   - A plan without changes causes no request. Each kind is listed at most once in a namespace, and
 //     each changed Pod template gets one dry run.
+//   - No check searches the plan or the Pods for each object. It uses an index of the world.
 //   - The package doesn't change the plan or the cluster. Messages are unmasked.
 package effects

@@ -11,8 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
@@ -28,7 +28,7 @@ type backend struct {
 
 func newBackend(pod map[string]any) backend {
 	b := backend{labels: readLabels(fields.MapAt(pod, "metadata", "labels")), ports: sets.New[string]()}
-	for _, container := range workload.Containers(fields.MapAt(pod, "spec")) {
+	for _, container := range kinds.Containers(fields.MapAt(pod, "spec")) {
 		for _, port := range fields.MapsAt(container, "ports") {
 			b.ports.Insert(fields.TextAt(port, "name"))
 		}
@@ -81,7 +81,7 @@ func mayLoseEndpoints(c *change) bool {
 	if !runsContinuously(c.Ref) || c.countPodsBefore() == 0 {
 		return false
 	}
-	before, after := newBackend(workload.Template(c.Ref, c.before)), newBackend(workload.Template(c.Ref, c.after))
+	before, after := newBackend(kinds.Template(c.Ref, c.before)), newBackend(kinds.Template(c.Ref, c.after))
 	return c.countPodsAfter() == 0 || !after.matches(before.labels) || !after.ports.IsSuperset(before.ports)
 }
 
@@ -98,7 +98,8 @@ func (b backend) matches(selector labels.Set) bool {
 }
 
 // predictBackends returns the Pods of a namespace now and after all rollouts. New Pods count as ready.
-func (w *world) predictBackends(namespace string, pods []pod) (now, later []backend) {
+func (w *world) predictBackends(namespace string, pods []pod) (backends, backends) {
+	var now, later []backend
 	for _, p := range pods {
 		b, c := newBackend(p.body), w.changed[p.owner]
 		b.ready, b.running, b.source = p.isReady(), p.isRunning(), c
@@ -113,18 +114,18 @@ func (w *world) predictBackends(namespace string, pods []pod) (now, later []back
 			later = append(later, b.replace(c))
 		}
 	}
-	for _, c := range w.changes {
-		if c.Ref.Namespace == namespace && runsContinuously(c.Ref) && c.startsPods() {
+	for _, c := range w.workloadChanges[namespace] {
+		if c.startsPods() {
 			later = append(later, listNewBackends(c)...)
 		}
 	}
-	return now, later
+	return newBackends(now...), newBackends(later...)
 }
 
 // replace returns the Pod of the new template. It keeps the labels and ports that controllers and
 // webhooks have added.
 func (b backend) replace(c *change) backend {
-	before, after := newBackend(workload.Template(c.Ref, c.before)), newBackend(workload.Template(c.Ref, c.after))
+	before, after := newBackend(kinds.Template(c.Ref, c.before)), newBackend(kinds.Template(c.Ref, c.after))
 	added := maps.Clone(b.labels)
 	maps.DeleteFunc(added, func(key, _ string) bool {
 		return before.labels.Has(key) || key == "pod-template-hash" || key == "controller-revision-hash"
@@ -133,7 +134,7 @@ func (b backend) replace(c *change) backend {
 }
 
 func listNewBackends(c *change) []backend {
-	b := newBackend(workload.Template(c.Ref, c.after))
+	b := newBackend(kinds.Template(c.Ref, c.after))
 	b.ready, b.running, b.source = true, true, c
 	if !c.is(statefulSetKind) {
 		return slices.Repeat([]backend{b}, min(c.countPodsAfter(), 1))
@@ -157,14 +158,12 @@ func readSelector(service map[string]any) labels.Set {
 }
 
 // selectBackends returns the Pods that get the traffic of a Service.
-func selectBackends(service map[string]any, all []backend) []backend {
-	selector, takesUnready := readSelector(service), object.Field(service, "spec", "publishNotReadyAddresses") == true
-	return slices.DeleteFunc(slices.Clone(all), func(b backend) bool {
-		return len(selector) == 0 || !b.matches(selector) || !b.ready && (!takesUnready || !b.running)
-	})
+func selectBackends(service map[string]any, all backends) []backend {
+	takesUnready := object.Field(service, "spec", "publishNotReadyAddresses") == true
+	return slices.DeleteFunc(all.find(readSelector(service)), func(b backend) bool { return !b.ready && (!takesUnready || !b.running) })
 }
 
-func (w *world) checkService(ref object.Ref, before map[string]any, now, later []backend) []finding {
+func (w *world) checkService(ref object.Ref, before map[string]any, now, later backends) []finding {
 	after, own := before, w.changed[ref]
 	if own != nil {
 		after = own.after
@@ -180,7 +179,7 @@ func (w *world) checkService(ref object.Ref, before map[string]any, now, later [
 	case len(last) == 0 && w.mayOperatorLabel(ref.Namespace, selector, served[0]):
 	case len(last) == 0 && w.mayLabelItself(selector, served[0]):
 		report, text = inform, fmt.Sprintf("loses %s until a new Pod labels itself with %s", all, findUnmatched(selector, later))
-	case len(last) == 0 && slices.ContainsFunc(later, func(b backend) bool { return b.matches(selector) }):
+	case len(last) == 0 && len(later.find(selector)) > 0:
 		text = fmt.Sprintf("loses %s: no Pod with %s is ready", all, selector)
 	case len(last) == 0:
 		text = fmt.Sprintf("loses %s: no Pod will have %s", all, findUnmatched(selector, later))
@@ -188,7 +187,7 @@ func (w *world) checkService(ref object.Ref, before map[string]any, now, later [
 			text = fmt.Sprintf("loses %s: no Pod has %s", all, findUnmatched(selector, later))
 		}
 	case len(first) == 0:
-		text = fmt.Sprintf("loses %s until the rollout has a ready Pod with %s", all, findUnmatched(selector, served))
+		text = fmt.Sprintf("loses %s until the rollout has a ready Pod with %s", all, findUnmatched(selector, newBackends(served...)))
 	default:
 		text = describeLostPorts(before, after, served, first, last)
 	}
@@ -206,20 +205,19 @@ func listCauses(service *change, served []backend) []*change {
 		return []*change{service}
 	}
 	var causes []*change
+	seen := map[*change]bool{nil: true}
 	for _, b := range served {
-		if b.source != nil && !slices.Contains(causes, b.source) {
-			causes = append(causes, b.source)
+		if !seen[b.source] {
+			causes, seen[b.source] = append(causes, b.source), true
 		}
 	}
 	return causes
 }
 
 // findUnmatched returns the labels of a selector that no Pod has, or else the whole selector.
-func findUnmatched(selector labels.Set, pods []backend) labels.Set {
+func findUnmatched(selector labels.Set, pods backends) labels.Set {
 	unmatched := maps.Clone(selector)
-	maps.DeleteFunc(unmatched, func(key, value string) bool {
-		return slices.ContainsFunc(pods, func(b backend) bool { return b.matches(labels.Set{key: value}) })
-	})
+	maps.DeleteFunc(unmatched, func(key, value string) bool { return len(pods[label{key, value}]) > 0 })
 	if len(unmatched) == 0 {
 		return selector
 	}
@@ -229,10 +227,11 @@ func findUnmatched(selector labels.Set, pods []backend) labels.Set {
 // mayOperatorLabel reports whether the plan writes a custom resource with all values that a selector
 // newly asks for. Its operator probably gives them to its Pods.
 func (w *world) mayOperatorLabel(namespace string, selector labels.Set, served backend) bool {
-	return slices.ContainsFunc(w.changes, func(c *change) bool {
-		isUnknown := func(value string) bool { return value != c.Ref.Name && !mentions(c.after["spec"], value) }
-		return c.Ref.Namespace == namespace && c.after != nil && mayHaveOperator(c.Ref) &&
-			!slices.ContainsFunc(slices.Collect(maps.Values(findUnmatched(selector, []backend{served}))), isUnknown)
+	values := slices.Collect(maps.Values(findUnmatched(selector, newBackends(served))))
+	return slices.ContainsFunc(w.creators.index().findByName(object.Ref{Namespace: namespace, Name: slices.Max(values)}), func(ref object.Ref) bool {
+		c := w.changed[ref]
+		isUnknown := func(value string) bool { return value != ref.Name && !mentions(c.after["spec"], value) }
+		return c != nil && ref.Namespace == namespace && mayHaveOperator(ref) && !slices.ContainsFunc(values, isUnknown)
 	})
 }
 
@@ -240,11 +239,11 @@ func (w *world) mayOperatorLabel(namespace string, selector labels.Set, served b
 // with the right to change Pods. Leaders often mark themselves in this way.
 func (w *world) mayLabelItself(selector labels.Set, served backend) bool {
 	c := served.source
-	if c == nil || !c.startsPods() || slices.ContainsFunc(slices.Collect(maps.Keys(findUnmatched(selector, []backend{served}))), served.labels.Has) {
+	if c == nil || !c.startsPods() || slices.ContainsFunc(slices.Collect(maps.Keys(findUnmatched(selector, newBackends(served)))), served.labels.Has) {
 		return false
 	}
-	files, pod, pods := newCreators(w), workload.PodSpec(c.Ref, c.after), newRef(podKind, c.Ref.Namespace, "")
-	return files.isGranted(c.Ref, pod, "patch", pods) || files.isGranted(c.Ref, pod, "update", pods)
+	account, pods := readAccount(c.Ref, kinds.PodSpec(c.Ref, c.after)), newRef(podKind, c.Ref.Namespace, "")
+	return w.creators.isGranted(account, "patch", pods) || w.creators.isGranted(account, "update", pods)
 }
 
 // describeLostPorts names the ports that work now, and whose named target port will be missing.

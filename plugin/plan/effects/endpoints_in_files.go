@@ -2,12 +2,11 @@ package effects
 
 import (
 	"maps"
-	"slices"
 
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
 )
 
 // findUnmatchedServices reports the Services that select a Pod template in the old files, and none in
@@ -21,19 +20,23 @@ func (w *world) findUnmatchedServices() []finding {
 		case ref.GroupKind() == serviceKind && !isMoved(o):
 			services = append(services, ref)
 		case runsContinuously(ref):
-			after[ref.Namespace] = append(after[ref.Namespace], newBackend(workload.Template(ref, o.Desired.Body)))
+			after[ref.Namespace] = append(after[ref.Namespace], newBackend(kinds.Template(ref, o.Desired.Body)))
 			after[ref.Namespace] = append(after[ref.Namespace], listNewBackends(&change{Object: o, after: o.Desired.Body})...)
-			old := newBackend(workload.Template(ref, o.Live))
+			old := newBackend(kinds.Template(ref, o.Live))
 			old.ready, old.source = true, w.changed[ref]
 			before[ref.Namespace] = append(before[ref.Namespace], old)
 		}
 	}
+	old, next := map[string]backends{}, map[string]backends{}
+	for namespace := range after {
+		old[namespace], next[namespace] = newBackends(before[namespace]...), newBackends(after[namespace]...)
+	}
 	var out []finding
 	for _, ref := range services {
-		o, later := w.planned[ref], after[ref.Namespace]
-		served, selector := selectBackends(o.Live, before[ref.Namespace]), readSelector(o.Desired.Body)
+		o, later := w.planned[ref], next[ref.Namespace]
+		served, selector := selectBackends(o.Live, old[ref.Namespace]), readSelector(o.Desired.Body)
 		causes := listCauses(w.changed[ref], served)
-		if len(served) == 0 || len(selector) == 0 || len(causes) == 0 || slices.ContainsFunc(later, func(b backend) bool { return b.matches(selector) }) {
+		if len(served) == 0 || len(selector) == 0 || len(causes) == 0 || len(later.find(selector)) > 0 {
 			continue
 		}
 		if !addsUnknownLabels(selector, served[0]) && !w.mayOperatorLabel(ref.Namespace, selector, served[0]) {

@@ -61,7 +61,7 @@ func (s *stubCluster) List(_ context.Context, m cluster.Mapping, o cluster.ListO
 		return nil, &cluster.Error{Verb: "list", GroupKind: m.GVK.GroupKind(), Err: apierrors.NewForbidden(schema.GroupResource{}, "", errors.New("User cannot list"))}
 	}
 	for _, live := range s.objects {
-		if (listKey{kind: m.GVK.GroupKind(), namespace: o.Namespace}).covers(live.Ref()) {
+		if ref := live.Ref(); ref.GroupKind() == m.GVK.GroupKind() && (o.Namespace == "" || ref.Namespace == o.Namespace) {
 			out = append(out, &unstructured.Unstructured{Object: live.Body})
 		}
 	}

@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
@@ -22,11 +24,11 @@ type need struct {
 // if the node can pull its image.
 func listNeeds(user object.Ref, body map[string]any) []need {
 	var out []need
-	for _, r := range workload.References(workload.PodSpec(user, body)) {
-		isFromTemplate := r.Use == workload.AsVolume && slices.ContainsFunc(listClaimTemplates(body), func(t map[string]any) bool {
+	for _, r := range kinds.References(kinds.PodSpec(user, body)) {
+		isFromTemplate := r.Use == kinds.AsVolume && slices.ContainsFunc(listClaimTemplates(body), func(t map[string]any) bool {
 			return fields.TextAt(t, "metadata", "name") == r.Parent["name"]
 		})
-		if r.Optional || r.Use == workload.AsPullSecret || isFromTemplate {
+		if r.Optional || r.Use == kinds.AsPullSecret || isFromTemplate {
 			continue
 		}
 		if len(r.Keys) == 0 {
@@ -40,18 +42,17 @@ func listNeeds(user object.Ref, body map[string]any) []need {
 }
 
 func (n need) isMetBy(body map[string]any) bool {
-	return body != nil && (n.key == "" || fields.Get(readData(body), n.key).OK)
+	return body != nil && (n.key == "" || readKey(body, n.key).OK || object.IsSecret(body) && fields.MapAt(body, "stringData")[n.key] != nil)
 }
 
 // findMissingReferences checks all needs of the workloads that get new Pods. For other workloads,
 // it checks the keys that the plan removes.
 func findMissingReferences(ctx context.Context, w *world) []finding {
 	var out []finding
-	others := newCreators(w)
 	for _, c := range w.changes {
 		switch {
 		case c.startsPods():
-			out = append(out, w.checkNeeds(ctx, c, others)...)
+			out = append(out, w.checkNeeds(ctx, c)...)
 		case c.is(configMapKind, secretKind) && c.isEdit():
 			out = append(out, w.checkRemovedKeys(ctx, c)...)
 		}
@@ -60,15 +61,16 @@ func findMissingReferences(ctx context.Context, w *world) []finding {
 }
 
 // checkNeeds returns one finding for all missing objects and keys of a workload.
-func (w *world) checkNeeds(ctx context.Context, c *change, others *creators) []finding {
+func (w *world) checkNeeds(ctx context.Context, c *change) []finding {
 	var out []finding
 	var missing []string
+	old, seen := sets.New(listNeeds(c.Ref, c.before)...), sets.New[string]()
 	for _, n := range listNeeds(c.Ref, c.after) {
-		isNew := !slices.Contains(listNeeds(c.Ref, c.before), n)
-		switch text, err := w.describeMissing(ctx, n, func(holder map[string]any) bool { return others.mayCreate(n, holder, isNew) }); {
+		switch text, err := w.describeMissing(ctx, n, func(holder map[string]any) bool { return w.creators.mayCreate(n, holder, !old.Has(n)) }); {
 		case err != nil:
 			out = append(out, notChecked(c.Ref, "missing references", err))
-		case text != "" && !slices.Contains(missing, text):
+		case text != "" && !seen.Has(text):
+			seen.Insert(text)
 			missing = append(missing, text)
 		}
 	}
@@ -100,8 +102,8 @@ func (w *world) describeMissing(ctx context.Context, n need, isExpected func(hol
 		return "", nil
 	}
 	o, c := w.planned[n.ref], w.changed[n.ref]
-	isOmitted := o != nil && slices.Contains(w.plan.Omitted, o)
-	if o != nil && c == nil && !isOmitted && (o.Op != plan.OpNone || o.Strategy.LeftAlone()) && (o.Live == nil || n.isMetBy(object.FoldStringData(o.Desired.Body))) {
+	isOmitted := w.omitted[o]
+	if o != nil && c == nil && !isOmitted && (o.Op != plan.OpNone || o.Strategy.LeftAlone()) && (o.Live == nil || n.isMetBy(o.Desired.Body)) {
 		return "", nil // the plan shows that it waits for the object, or can't write it
 	}
 	holder, err := w.findAfter(ctx, n.ref)
@@ -113,7 +115,7 @@ func (w *world) describeMissing(ctx context.Context, n need, isExpected func(hol
 	switch {
 	case n.isMetBy(holder):
 		return "", nil
-	case isOmitted && n.isMetBy(object.FoldStringData(o.Desired.Body)):
+	case isOmitted && n.isMetBy(o.Desired.Body):
 		return n.String() + " (not selected)", nil
 	case (c == nil || !n.isMetBy(c.before)) && isExpected(holder):
 		return "", nil
@@ -131,19 +133,20 @@ func isBuiltIn(ref object.Ref) bool {
 
 // checkRemovedKeys finds the unchanged workloads and the Pods of others that need a removed key.
 func (w *world) checkRemovedKeys(ctx context.Context, config *change) []finding {
-	isRemoved := func(n need) bool { return n.ref == config.Ref && n.isMetBy(config.before) && !n.isMetBy(config.after) }
-	if !slices.ContainsFunc(findChangedKeys(config), func(key string) bool { return isRemoved(need{config.Ref, key}) }) {
+	isRemoved := func(n need) bool { return n.isMetBy(config.before) && !n.isMetBy(config.after) }
+	if !slices.ContainsFunc(findChangedKeys(config).UnsortedList(), func(key string) bool { return isRemoved(need{config.Ref, key}) }) {
 		return nil
 	}
 	var out []finding
-	users, err := w.listNeedsByUser(ctx, config.Ref.Namespace)
+	index, err := w.users.get(config.Ref.Namespace, func() (map[object.Ref]map[object.Ref][]need, error) { return w.indexUsers(ctx, config.Ref.Namespace) })
+	users := index[config.Ref]
 	if err != nil {
 		out = append(out, notChecked(config.Ref, "Pods that need its removed keys", err))
 	}
 	for _, user := range sortRefs(users) {
 		var missing []string
 		for _, n := range users[user] {
-			if isRemoved(n) && !slices.Contains(missing, n.String()) {
+			if isRemoved(n) {
 				missing = append(missing, n.String())
 			}
 		}
@@ -154,22 +157,32 @@ func (w *world) checkRemovedKeys(ctx context.Context, config *change) []finding 
 	return out
 }
 
-// listNeedsByUser returns the needs of the workloads that get no new Pods.
-func (w *world) listNeedsByUser(ctx context.Context, namespace string) (map[object.Ref][]need, error) {
+// indexUsers returns the needs of the workloads that get no new Pods, by the needed object and the
+// workload. Each need occurs once.
+func (w *world) indexUsers(ctx context.Context, namespace string) (map[object.Ref]map[object.Ref][]need, error) {
 	users := map[object.Ref][]need{}
 	pods, err := w.listPods(ctx, namespace)
 	for _, p := range pods {
 		users[p.owner] = listNeeds(newRef(podKind, namespace, ""), p.body)
 	}
-	for ref, body := range w.known {
-		if workload.Is(ref) && ref.Namespace == namespace {
-			users[ref] = listNeeds(ref, body)
+	for _, ref := range w.knownWorkloads()[namespace] {
+		users[ref] = listNeeds(ref, w.known[ref])
+	}
+	index := map[object.Ref]map[object.Ref][]need{}
+	for user, needs := range users {
+		if c := w.changed[user]; user.Kind == "Job" || c != nil && (c.after == nil || c.startsPods()) {
+			continue
+		}
+		seen := sets.New[need]()
+		for _, n := range needs {
+			if index[n.ref] == nil {
+				index[n.ref] = map[object.Ref][]need{}
+			}
+			if !seen.Has(n) {
+				index[n.ref][user] = append(index[n.ref][user], n)
+			}
+			seen.Insert(n)
 		}
 	}
-	for ref := range users {
-		if c := w.changed[ref]; ref.Kind == "Job" || c != nil && (c.after == nil || c.startsPods()) {
-			delete(users, ref)
-		}
-	}
-	return users, err
+	return index, err
 }

@@ -7,13 +7,12 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
 )
 
 // pod is a live Pod that hasn't ended.
@@ -27,24 +26,11 @@ func (w *world) listPods(ctx context.Context, namespace string) ([]pod, error) {
 	all, err := w.listBefore(ctx, podKind, namespace)
 	var out []pod
 	for _, ref := range sortRefs(all) {
-		if !workload.HasEnded(all[ref]) {
-			out = append(out, pod{all[ref], findOwner(ref, all[ref])})
+		if !kinds.HasEnded(all[ref]) {
+			out = append(out, pod{all[ref], kinds.GuessOwner(&unstructured.Unstructured{Object: all[ref]})})
 		}
 	}
 	return out, err
-}
-
-// findOwner needs no request for a Deployment, whose ReplicaSets are named after it.
-func findOwner(ref object.Ref, body map[string]any) object.Ref {
-	owner := metav1.GetControllerOf(&unstructured.Unstructured{Object: body})
-	if owner == nil {
-		return ref
-	}
-	hash := fields.TextAt(body, "metadata", "labels", "pod-template-hash")
-	if name, found := strings.CutSuffix(owner.Name, "-"+hash); found && owner.Kind == "ReplicaSet" {
-		return newRef(deploymentKind, ref.Namespace, name)
-	}
-	return newRef(schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind).GroupKind(), ref.Namespace, owner.Name)
 }
 
 func (p pod) isRunning() bool { return fields.TextAt(p.body, "status", "phase") == "Running" }
@@ -56,7 +42,9 @@ func (p pod) isReady() bool {
 }
 
 // runsContinuously reports whether an object is a workload other than a Job or CronJob.
-func runsContinuously(ref object.Ref) bool { return workload.Is(ref) && ref.Group != "batch" }
+func runsContinuously(ref object.Ref) bool {
+	return kinds.IsWorkload(ref) && !kinds.FindWorkload(ref.GroupKind()).Ends
+}
 
 func readInt(body map[string]any, fallback int, keys ...string) int {
 	if n, ok := object.Field(body, keys...).(int64); ok {
@@ -72,7 +60,7 @@ func (c *change) countPodsBefore() int {
 		return 0
 	case c.UID == "": // a file has no status
 		return readInt(c.before, 1, "spec", "replicas")
-	case c.is(podKind) && !workload.HasEnded(c.before):
+	case c.is(podKind) && !kinds.HasEnded(c.before):
 		return 1
 	case c.is(daemonSetKind):
 		return readInt(c.before, 0, "status", "currentNumberScheduled")
@@ -97,13 +85,14 @@ func (c *change) isRollingOut() bool {
 	if c.is(daemonSetKind) {
 		field = "updatedNumberScheduled"
 	}
-	return c.UID != "" && c.is(deploymentKind, statefulSetKind, daemonSetKind) && readInt(c.before, 0, "status", field) < c.countPodsBefore()
+	return c.UID != "" && kinds.FindWorkload(c.Ref.GroupKind()).RollsOut && readInt(c.before, 0, "status", field) < c.countPodsBefore()
 }
 
 // changesTemplate reports whether an update or replacement changes the template of new Pods.
 func (c *change) changesTemplate() bool {
-	return slices.ContainsFunc(c.Differences, func(d plan.Difference) bool {
-		return d.Verdict != plan.VerdictRelease && (d.Under("spec.template") || d.Under("spec.jobTemplate.spec.template"))
+	template := strings.Join(kinds.TemplatePath(c.Ref), ".")
+	return template != "" && slices.ContainsFunc(c.Differences, func(d plan.Difference) bool {
+		return d.Verdict != plan.VerdictRelease && d.Under(template)
 	})
 }
 
@@ -114,7 +103,7 @@ func (c *change) scalesUp() bool {
 
 // startsPods reports whether a workload gets new Pods or a new template.
 func (c *change) startsPods() bool {
-	return workload.Is(c.Ref) && c.after != nil && (c.Op != plan.OpUpdate || c.changesTemplate() || c.scalesUp())
+	return kinds.IsWorkload(c.Ref) && c.after != nil && (c.Op != plan.OpUpdate || c.changesTemplate() || c.scalesUp())
 }
 
 // deletesPods reports whether the Pods of a deleted or replaced workload are deleted with it.
@@ -131,7 +120,7 @@ func (c *change) readPartition() int {
 
 // endsAllPods reports whether none of the present Pods of a workload remains. c may be nil.
 func (c *change) endsAllPods() bool {
-	if c == nil || !workload.Is(c.Ref) {
+	if c == nil || !kinds.IsWorkload(c.Ref) {
 		return false
 	}
 	return c.deletesPods() || c.isEdit() && (c.countPodsAfter() == 0 || c.RestartsPods() && c.readPartition() == 0)

@@ -11,10 +11,10 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/apierror"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
 )
 
 const (
@@ -65,7 +65,7 @@ func (w *world) checkAdmission(ctx context.Context, c *change) []finding {
 		text = apierror.Message(err)
 	}
 	judge, isStale := w.findJudge(c.Ref.Namespace, text)
-	switch account := fields.TextAt(workload.PodSpec(c.Ref, c.after), "serviceAccountName"); {
+	switch account := fields.TextAt(kinds.PodSpec(c.Ref, c.after), "serviceAccountName"); {
 	case isStale:
 		return []finding{notChecked(c.Ref, refusedPods, errors.New("the plan also changes "+judge))}
 	case judge != "":
@@ -86,8 +86,8 @@ func (w *world) findJudge(namespace, answer string) (judge string, isStale bool)
 	has := func(words ...string) bool {
 		return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(answer, word) })
 	}
-	changes := func(selects func(object.Ref) bool) bool {
-		return slices.ContainsFunc(w.changes, func(c *change) bool { return selects(c.Ref) })
+	changes := func(kind schema.GroupKind) bool {
+		return len(w.changesByList[listKey{kind: kind, namespace: namespace}]) > 0
 	}
 	home := w.changed[newRef(namespaceKind, "", namespace)]
 	hasNewLevel := home != nil && home.differsAt("metadata", "labels", enforceLabel)
@@ -95,11 +95,9 @@ func (w *world) findJudge(namespace, answer string) (judge string, isStale bool)
 	case has("violates PodSecurity"), answer == "" && hasNewLevel && !isPrivileged(home.after):
 		return "the Pod Security level of its namespace", hasNewLevel
 	case has("denied the request", "denied request"):
-		return "an admission policy", changes(isPolicy) || home != nil && home.differsAt("metadata", "labels")
+		return "an admission policy", w.changesPolicy || home != nil && home.differsAt("metadata", "labels")
 	case has(" per Container is ", " per Pod is ", "must specify"):
-		return "a LimitRange or ResourceQuota", changes(func(ref object.Ref) bool {
-			return ref.Namespace == namespace && slices.Contains([]schema.GroupKind{limitRangeKind, quotaKind}, ref.GroupKind())
-		})
+		return "a LimitRange or ResourceQuota", changes(limitRangeKind) || changes(quotaKind)
 	}
 	return "", false
 }
@@ -120,10 +118,10 @@ const maxProbePrefix = 48
 // newProbe returns a Pod as the controller of a workload would create it. It has an owner, since
 // policies often refuse bare Pods.
 func newProbe(c *change) map[string]any {
-	template := workload.Template(c.Ref, c.after)
+	template := kinds.Template(c.Ref, c.after)
 	meta, spec := fields.Copy(fields.MapAt(template, "metadata")), fields.Copy(fields.MapAt(template, "spec"))
 	owner := map[string]any{"apiVersion": c.Key.APIVersion(), "kind": c.Ref.Kind, "name": c.Ref.Name, "uid": string(c.UID), "controller": true}
-	if kind := map[string]string{"Deployment": "ReplicaSet", "CronJob": "Job"}[c.Ref.Kind]; kind != "" {
+	if kind := kinds.FindWorkload(c.Ref.GroupKind()).Child.Kind; kind != "" {
 		owner["kind"] = kind
 	}
 	meta["name"] = strings.TrimRight(c.Ref.Name[:min(len(c.Ref.Name), maxProbePrefix)], ".-") + "-tazuna-dry-run"

@@ -13,7 +13,7 @@ import (
 	podresource "k8s.io/component-helpers/resource"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 )
 
 var (
@@ -35,7 +35,9 @@ type budget struct {
 	quota      corev1.ResourceQuota
 	name       corev1.ResourceName
 	hard, used float64
-	defaults   []corev1.LimitRangeItem
+	// growth is the sum of measureGrowth for all workloads of the namespace.
+	growth   float64
+	defaults []corev1.LimitRangeItem
 }
 
 // checkQuotas returns the worst finding about the quotas in the namespace of a workload.
@@ -43,18 +45,13 @@ func (w *world) checkQuotas(ctx context.Context, c *change) []finding {
 	if !runsContinuously(c.Ref) {
 		return nil
 	}
-	budgets, err := w.listBudgets(ctx, c.Ref.Namespace)
+	budgets, err := w.budgets.get(c.Ref.Namespace, func() ([]budget, error) { return w.listBudgets(ctx, c.Ref.Namespace) })
 	if err != nil {
 		return []finding{notChecked(c.Ref, "quotas", err)}
 	}
 	var slow []finding
 	for _, b := range budgets {
-		others := 0.0
-		for _, other := range w.changes {
-			if other != c && other.Ref.Namespace == c.Ref.Namespace && runsContinuously(other.Ref) {
-				others += b.measureGrowth(other)
-			}
-		}
+		others := b.growth - b.measureGrowth(c)
 		final, least, most := b.used+others+b.measureGrowth(c), b.measurePeak(c, false)+min(others, 0), b.measurePeak(c, true)+min(others, 0)
 		switch {
 		case final > b.hard && b.measureGrowth(c) > 0:
@@ -84,7 +81,11 @@ func (w *world) listBudgets(ctx context.Context, namespace string) ([]budget, er
 		quota, status := decode[corev1.ResourceQuota](quotas[ref]), decode[corev1.ResourceQuotaStatus](fields.MapAt(live[ref], "status"))
 		for _, name := range slices.Sorted(maps.Keys(quota.Spec.Hard)) {
 			if used, isCounted := status.Used[name]; isCounted {
-				out = append(out, budget{quota, name, toMilli(quota.Spec.Hard[name]), toMilli(used), defaults})
+				b := budget{quota: quota, name: name, hard: toMilli(quota.Spec.Hard[name]), used: toMilli(used), defaults: defaults}
+				for _, c := range w.workloadChanges[namespace] {
+					b.growth += b.measureGrowth(c)
+				}
+				out = append(out, b)
 			}
 		}
 	}
@@ -131,7 +132,7 @@ func (b budget) measurePeak(c *change, withSurge bool) float64 {
 
 // measurePod returns the amount that one Pod of a workload uses. body may be nil.
 func (b budget) measurePod(c *change, body map[string]any) float64 {
-	pod := &corev1.Pod{Spec: decode[corev1.PodSpec](workload.PodSpec(c.Ref, body))}
+	pod := &corev1.Pod{Spec: decode[corev1.PodSpec](kinds.PodSpec(c.Ref, body))}
 	for _, list := range [][]corev1.Container{pod.Spec.InitContainers, pod.Spec.Containers} {
 		for i := range list {
 			addDefaults(&list[i].Resources, b.defaults)

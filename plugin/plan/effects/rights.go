@@ -12,6 +12,7 @@ import (
 	"k8s.io/component-helpers/auth/rbac/validation"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
@@ -32,10 +33,17 @@ type gain map[right][]*change
 type rightsCheck struct {
 	*world
 	before, after roleSet
-	// old has the live bindings that may matter.
-	old       []binding
+	// old has the live bindings that may matter, see indexBindings.
+	old map[string]map[object.Ref][]binding
+	// held has the rules that a subject has now in a namespace.
+	held      map[heldKey][]rbacv1.PolicyRule
 	gains     map[object.Ref]gain
 	unchecked []finding
+}
+
+type heldKey struct {
+	namespace string
+	subject   object.Ref
 }
 
 // findGainedRights reports each subject that gets a right that none of its bindings grants now.
@@ -45,14 +53,12 @@ func findGainedRights(ctx context.Context, w *world) []finding {
 		return nil
 	}
 	r := &rightsCheck{
-		world: w, gains: map[object.Ref]gain{},
+		world: w, gains: map[object.Ref]gain{}, held: map[heldKey][]rbacv1.PolicyRule{},
 		before: roleSet{w.findBefore, w.listBefore, map[object.Ref]resolvedRole{}},
 		after:  roleSet{w.findAfter, w.listAfter, map[object.Ref]resolvedRole{}},
 	}
 	bindings := r.listBindings(ctx, namespaces, suspects)
-	for _, ref := range sortRefs(bindings) {
-		r.old = append(r.old, readBinding(ref, bindings[ref]))
-	}
+	r.old = indexBindings(bindings)
 	for _, c := range w.changes {
 		if isBinding(c.Ref) {
 			bindings[c.Ref] = c.after
@@ -126,13 +132,7 @@ func (r *rightsCheck) addGains(ctx context.Context, b binding) {
 		return
 	}
 	for _, subject := range b.subjects {
-		var held []rbacv1.PolicyRule
-		for _, old := range r.old {
-			if (old.ref.Namespace == "" || old.ref.Namespace == b.ref.Namespace) && old.includes(subject) {
-				held = append(held, r.before.resolve(ctx, old.role).rules...)
-			}
-		}
-		_, gained := validation.Covers(held, role.rules)
+		_, gained := validation.Covers(r.listHeld(ctx, b.ref.Namespace, subject), role.rules)
 		for _, rule := range gained {
 			if r.gains[subject] == nil {
 				r.gains[subject] = gain{}
@@ -141,6 +141,23 @@ func (r *rightsCheck) addGains(ctx context.Context, b binding) {
 			r.gains[subject][added] = append(r.gains[subject][added], causes...)
 		}
 	}
+}
+
+// listHeld returns the rules that a subject has now in a namespace, or in the whole cluster.
+func (r *rightsCheck) listHeld(ctx context.Context, namespace string, subject object.Ref) []rbacv1.PolicyRule {
+	held, isKnown := r.held[heldKey{namespace, subject}]
+	if isKnown {
+		return held
+	}
+	for _, scope := range slices.Compact([]string{"", namespace}) {
+		for _, member := range withGroups(subject) {
+			for _, old := range r.old[scope][member] {
+				held = append(held, r.before.resolve(ctx, old.role).rules...)
+			}
+		}
+	}
+	r.held[heldKey{namespace, subject}] = held
+	return held
 }
 
 // newRight converts a rule with one verb, and with one resource or URL.
@@ -160,10 +177,10 @@ func newRight(namespace string, rule rbacv1.PolicyRule) right {
 func (r *rightsCheck) describeGains() []finding {
 	var out []finding
 	var installed []object.Ref
-	sensitive := sets.New[string]()
+	sensitive, applied := sets.New[string](), r.listAppliedManifests()
 	for _, subject := range sortRefs(r.gains) {
 		g := r.gains[subject]
-		if !r.isNewlyInstalled(subject) {
+		if !r.isNewlyInstalled(subject, applied) {
 			out = append(out, g.describe(subject))
 			continue
 		}
@@ -188,17 +205,23 @@ func (r *rightsCheck) describeGains() []finding {
 }
 
 // isNewlyInstalled reports whether a ServiceAccount is created by the first installation of a manifest.
-func (r *rightsCheck) isNewlyInstalled(subject object.Ref) bool {
+func (r *rightsCheck) isNewlyInstalled(subject object.Ref, applied sets.Set[string]) bool {
 	creation := cmp.Or(r.changed[subject], r.changed[newRef(namespaceKind, "", subject.Namespace)])
-	if creation == nil || creation.before != nil {
-		return false
+	return creation != nil && creation.before == nil && !applied.Has(creation.Manifest)
+}
+
+// listAppliedManifests returns the manifests that were installed before the plan.
+func (r *rightsCheck) listAppliedManifests() sets.Set[string] {
+	applied := sets.New[string]()
+	for _, o := range slices.Concat(r.plan.Objects, r.plan.Omitted) {
+		if kind := o.Ref.GroupKind(); (o.Live != nil || o.Missing) && kind != namespaceKind && kind != kinds.CustomResourceDefinition {
+			applied.Insert(o.Manifest)
+		}
 	}
-	isOld := func(o *plan.Object) bool {
-		kind := o.Ref.GroupKind()
-		return o.Manifest == creation.Manifest && (o.Live != nil || o.Missing) && kind != namespaceKind && kind != object.CustomResourceDefinition
+	for _, l := range r.plan.Leftover {
+		applied.Insert(l.Manifest)
 	}
-	return !slices.ContainsFunc(r.plan.Objects, isOld) && !slices.ContainsFunc(r.plan.Omitted, isOld) &&
-		!slices.ContainsFunc(r.plan.Leftover, func(l plan.Leftover) bool { return l.Manifest == creation.Manifest })
+	return applied
 }
 
 // describe names the sensitive rights first. Their changes are the causes of a warning.

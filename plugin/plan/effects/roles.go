@@ -3,7 +3,6 @@ package effects
 import (
 	"cmp"
 	"context"
-	"slices"
 	"strings"
 
 	rbacv1 "k8s.io/api/rbac/v1"
@@ -47,18 +46,34 @@ func readBinding(ref object.Ref, body map[string]any) binding {
 	return b
 }
 
-// includes reports whether a binding names a subject, or a group that it always belongs to.
-func (b binding) includes(subject object.Ref) bool {
-	var groups []string
+// indexBindings returns the bindings among objects by their namespace, and then by each subject.
+func indexBindings(all bodies) map[string]map[object.Ref][]binding {
+	index := map[string]map[object.Ref][]binding{}
+	for ref, body := range all {
+		if !isBinding(ref) {
+			continue
+		}
+		if index[ref.Namespace] == nil {
+			index[ref.Namespace] = map[object.Ref][]binding{}
+		}
+		b := readBinding(ref, body)
+		for _, subject := range b.subjects {
+			index[ref.Namespace][subject] = append(index[ref.Namespace][subject], b)
+		}
+	}
+	return index
+}
+
+// withGroups returns a subject, and the groups that it always belongs to.
+func withGroups(subject object.Ref) []object.Ref {
+	all := []object.Ref{subject}
 	if subject.GroupKind() == accountKind {
-		groups = []string{"system:serviceaccounts", "system:serviceaccounts:" + subject.Namespace}
+		all = append(all, newRef(groupKind, "", "system:serviceaccounts"), newRef(groupKind, "", "system:serviceaccounts:"+subject.Namespace))
 	}
 	if subject.GroupKind() == accountKind || !strings.HasPrefix(subject.Name, "system:") {
-		groups = append(groups, "system:authenticated")
+		all = append(all, newRef(groupKind, "", "system:authenticated"))
 	}
-	return slices.ContainsFunc(b.subjects, func(s object.Ref) bool {
-		return s == subject || s.GroupKind() == groupKind && slices.Contains(groups, s.Name)
-	})
+	return all
 }
 
 func readRules(role map[string]any) []rbacv1.PolicyRule {
@@ -84,7 +99,7 @@ func (s roleSet) resolve(ctx context.Context, ref object.Ref) resolvedRole {
 	if role, found := s.done[ref]; found {
 		return role
 	}
-	role := resolvedRole{parts: []object.Ref{ref}}
+	role, isPart := resolvedRole{parts: []object.Ref{ref}}, map[object.Ref]bool{ref: true}
 	for i := 0; i < len(role.parts); i++ {
 		body, err := s.find(ctx, role.parts[i])
 		selectors := fields.MapsAt(fields.MapAt(body, "aggregationRule"), "clusterRoleSelectors")
@@ -95,8 +110,8 @@ func (s roleSet) resolve(ctx context.Context, ref object.Ref) resolvedRole {
 		all, err := s.list(ctx, clusterRoleKind, "")
 		role.err = cmp.Or(role.err, err)
 		for _, part := range selectRoles(all, selectors) {
-			if !slices.Contains(role.parts, part) {
-				role.parts = append(role.parts, part)
+			if !isPart[part] {
+				role.parts, isPart[part] = append(role.parts, part), true
 			}
 		}
 	}

@@ -2,16 +2,18 @@ package effects
 
 import (
 	"context"
+	"maps"
 	"path"
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
@@ -26,7 +28,7 @@ func findStaleConfig(ctx context.Context, w *world) []finding {
 		if len(changed) == 0 {
 			continue
 		}
-		pods, err := w.listPods(ctx, c.Ref.Namespace)
+		pods, err := w.listReaders(ctx, c.Ref)
 		if err != nil {
 			out = append(out, notChecked(c.Ref, "Pods that keep old values", err))
 			continue
@@ -36,27 +38,42 @@ func findStaleConfig(ctx context.Context, w *world) []finding {
 	return out
 }
 
-// readData returns the values of a ConfigMap or Secret.
-func readData(body map[string]any) map[string]any {
-	data := fields.Copy(fields.MapAt(body, "data"))
-	for key, value := range fields.MapAt(body, "binaryData") {
-		data[key] = value
+// readKey returns one value of a ConfigMap or Secret.
+func readKey(body map[string]any, key string) fields.Value {
+	if value := fields.Get(fields.MapAt(body, "binaryData"), key); value.OK {
+		return value
 	}
-	return data
+	return fields.Get(fields.MapAt(body, "data"), key)
 }
 
-func findChangedKeys(c *change) []string {
-	before, after := readData(c.before), readData(c.after)
-	return slices.DeleteFunc(fields.Keys(before, after), func(key string) bool { return object.Equal(before[key], after[key]) })
+// listKeys returns the keys of ConfigMaps or Secrets.
+func listKeys(all ...map[string]any) sets.Set[string] {
+	keys := sets.New[string]()
+	for _, body := range all {
+		for _, field := range []string{"data", "binaryData"} {
+			for key := range fields.MapAt(body, field) {
+				keys.Insert(key)
+			}
+		}
+	}
+	return keys
 }
 
-func (w *world) findStaleReaders(ctx context.Context, config *change, changed []string, pods []pod) []finding {
+func findChangedKeys(c *change) sets.Set[string] {
+	keys := listKeys(c.before, c.after)
+	maps.DeleteFunc(keys, func(key string, _ sets.Empty) bool {
+		return object.Equal(readKey(c.before, key).V, readKey(c.after, key).V)
+	})
+	return keys
+}
+
+func (w *world) findStaleReaders(ctx context.Context, config *change, changed sets.Set[string], pods []reader) []finding {
 	owners, keys, counts := bodies{}, map[object.Ref]sets.Set[string]{}, map[object.Ref]int{}
 	for _, p := range pods {
 		if !p.isRunning() || p.owner.Group == "batch" || w.changed[p.owner].endsAllPods() {
 			continue
 		}
-		if stale := findKeysReadAtStart(fields.MapAt(p.body, "spec"), config.Ref, changed); len(stale) > 0 {
+		if stale := findKeysReadAtStart(fields.MapAt(p.body, "spec"), p.references, changed); len(stale) > 0 {
 			owners[p.owner], keys[p.owner] = p.body, keys[p.owner].Union(stale)
 			counts[p.owner]++
 		}
@@ -77,8 +94,8 @@ func (w *world) findStaleReaders(ctx context.Context, config *change, changed []
 }
 
 func describeStale(owner object.Ref, pods int, config *change, keys []string) finding {
-	verb, until, before := "doesn't get the new", "its "+wording.Count(pods, "Pod")+" restart", readData(config.before)
-	if slices.ContainsFunc(keys, func(key string) bool { return before[key] != nil }) {
+	verb, until := "doesn't get the new", "its "+wording.Count(pods, "Pod")+" restart"
+	if slices.ContainsFunc(keys, func(key string) bool { return readKey(config.before, key).V != nil }) {
 		verb = "keeps the old"
 	}
 	if owner.GroupKind() == podKind {
@@ -91,16 +108,24 @@ func describeStale(owner object.Ref, pods int, config *change, keys []string) fi
 
 // findKeysReadAtStart returns the keys that a Pod reads by env, envFrom or subPath. The kubelet
 // updates other mounts.
-func findKeysReadAtStart(pod map[string]any, config object.Ref, keys []string) sets.Set[string] {
-	found := sets.New[string]()
-	for _, r := range workload.References(pod) {
-		if r.Kind != config.Kind || r.Name != config.Name {
-			continue
+func findKeysReadAtStart(pod map[string]any, references []kinds.Reference, keys sets.Set[string]) sets.Set[string] {
+	found, mounts := sets.New[string](), sync.OnceValue(func() map[string][]map[string]any { return indexMounts(pod) })
+	for _, r := range references {
+		var read []string
+		switch r.Use {
+		case kinds.AsVariable:
+			read = r.Keys
+		case kinds.AsEnvFrom:
+			overridden := sets.New[string]()
+			for _, variable := range fields.MapsAt(r.Parent, "env") {
+				overridden.Insert(fields.TextAt(variable, "name"))
+			}
+			read = slices.DeleteFunc(keys.UnsortedList(), func(key string) bool { return overridden.Has(r.Prefix + key) })
+		case kinds.AsVolume:
+			read = listSubPathKeys(r, mounts()[fields.TextAt(r.Parent, "name")])
 		}
-		for _, key := range keys {
-			isOverridden := slices.ContainsFunc(fields.MapsAt(r.Parent, "env"), func(v map[string]any) bool { return v["name"] == r.Prefix+key })
-			if r.Use == workload.AsVariable && slices.Contains(r.Keys, key) || r.Use == workload.AsEnvFrom && !isOverridden ||
-				r.Use == workload.AsVolume && isMountedBySubPath(pod, r, key) {
+		for _, key := range read {
+			if keys.Has(key) {
 				found.Insert(key)
 			}
 		}
@@ -108,32 +133,35 @@ func findKeysReadAtStart(pod map[string]any, config object.Ref, keys []string) s
 	return found
 }
 
-func isMountedBySubPath(pod map[string]any, volume workload.Reference, key string) bool {
-	var files []string
+// listSubPathKeys returns the keys of a volume that are mounted by subPath, alone or with their directory.
+func listSubPathKeys(volume kinds.Reference, mounts []map[string]any) []string {
+	subPaths := sets.New[string]()
+	for _, mount := range mounts {
+		subPaths.Insert(path.Clean(fields.TextAt(mount, "subPath")))
+	}
 	if len(volume.Keys) == 0 {
-		files = []string{key}
+		return subPaths.UnsortedList()
 	}
+	var keys []string
 	for _, item := range fields.MapsAt(volume.Source, "items") {
-		if item["key"] == key {
-			files = append(files, path.Clean(fields.TextAt(item, "path")))
+		for file := path.Clean(fields.TextAt(item, "path")); file != path.Dir(file); file = path.Dir(file) {
+			if subPaths.Has(file) {
+				keys = append(keys, fields.TextAt(item, "key"))
+			}
 		}
 	}
-	for _, mount := range listMounts(pod, fields.TextAt(volume.Parent, "name")) {
-		sub := path.Clean(fields.TextAt(mount, "subPath"))
-		if slices.ContainsFunc(files, func(file string) bool { return file == sub || strings.HasPrefix(file, sub+"/") }) {
-			return true
-		}
-	}
-	return false
+	return keys
 }
 
-// listMounts returns the mounts of a volume in all containers.
-func listMounts(pod map[string]any, volume string) []map[string]any {
-	var all []map[string]any
-	for _, container := range workload.Containers(pod) {
-		all = append(all, fields.MapsAt(container, "volumeMounts")...)
+// indexMounts returns the mounts of all containers by their volume.
+func indexMounts(pod map[string]any) map[string][]map[string]any {
+	index := map[string][]map[string]any{}
+	for _, container := range kinds.Containers(pod) {
+		for _, mount := range fields.MapsAt(container, "volumeMounts") {
+			index[fields.TextAt(mount, "name")] = append(index[fields.TextAt(mount, "name")], mount)
+		}
 	}
-	return slices.DeleteFunc(all, func(mount map[string]any) bool { return mount["name"] != volume })
+	return index
 }
 
 // isReloaded reports whether an annotation makes Stakater's Reloader or Wave restart a workload.

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -21,7 +22,7 @@ import (
 func findDroppedFields(ctx context.Context, w *world) []finding {
 	var out []finding
 	for _, c := range w.changes {
-		if !c.is(object.CustomResourceDefinition) || c.Op != plan.OpUpdate {
+		if !c.is(kinds.CustomResourceDefinition) || c.Op != plan.OpUpdate {
 			continue
 		}
 		d := newDefinitionChange(c)
@@ -52,7 +53,7 @@ type definitionChange struct {
 
 func newDefinitionChange(c *change) definitionChange {
 	d := definitionChange{change: c, narrowed: map[string]*openapi.Schema{}}
-	d.kind = schema.GroupKind{Group: fields.TextAt(c.before, "spec", "group"), Kind: fields.TextAt(c.before, "spec", "names", "kind")}
+	d.kind = kinds.ReadDefinition(c.before).GroupKind
 	before, after := indexVersions(c.before), indexVersions(c.after)
 	for _, name := range fields.SortedKeys(before) {
 		if before[name]["served"] == true && (d.listed == "" || before[name]["storage"] == true) {
@@ -113,7 +114,7 @@ func (w *world) checkStored(d definitionChange, stored bodies) []finding {
 	dropped, users := sets.New[string](), []string(nil)
 	for _, ref := range sortRefs(stored) {
 		body, versions := stored[ref], listWrittenVersions(stored[ref])
-		if o := w.planned[ref]; o != nil && !o.Leaves() && !slices.Contains(w.plan.Omitted, o) {
+		if o := w.planned[ref]; o != nil && !o.Leaves() && !w.omitted[o] {
 			versions = sets.New(o.Desired.GVK().Version)
 		}
 		if c := w.changed[ref]; c != nil {

@@ -12,9 +12,9 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
 )
 
 var (
@@ -43,7 +43,7 @@ type change struct {
 	before, after map[string]any
 }
 
-func (c *change) is(kinds ...schema.GroupKind) bool { return slices.Contains(kinds, c.Ref.GroupKind()) }
+func (c *change) is(oneOf ...schema.GroupKind) bool { return slices.Contains(oneOf, c.Ref.GroupKind()) }
 
 // isEdit reports whether the object exists before and after the plan.
 func (c *change) isEdit() bool { return c.before != nil && c.after != nil }
@@ -63,7 +63,7 @@ func isMoved(o *plan.Object) bool {
 
 func newChange(o *plan.Object) *change {
 	c := &change{Object: o, before: object.FoldStringData(o.Live)}
-	if workload.Is(o.Ref) && isMoved(o) { // Pods and volumes don't follow it
+	if kinds.IsWorkload(o.Ref) && isMoved(o) { // Pods and volumes don't follow it
 		c.before = nil
 	}
 	switch {
@@ -119,8 +119,24 @@ type world struct {
 	// that, it has the desired body.
 	known bodies
 
-	mu    sync.Mutex
-	lists map[listKey]func() (bodies, error)
+	omitted map[*plan.Object]bool
+
+	// The other fields are indexes and caches, so that no check searches the plan for each object.
+	changesByList map[listKey][]*change
+	knownByList   func() map[listKey][]object.Ref
+	// knownWorkloads are by namespace.
+	knownWorkloads func() map[string][]object.Ref
+	// workloadChanges has the workloads that run continuously, by namespace.
+	workloadChanges map[string][]*change
+	// reservedClaims are the claims that a volume of the plan refers to.
+	reservedClaims map[object.Ref]bool
+	changesPolicy  bool
+	creators       *creators
+	lists          cache[listKey, bodies]
+	// readers, users and budgets are by namespace.
+	readers cache[string, map[object.Ref][]reader]
+	users   cache[string, map[object.Ref]map[object.Ref][]need]
+	budgets cache[string, []budget]
 }
 
 type listKey struct {
@@ -134,7 +150,7 @@ const identityFields = 3
 func newWorld(f Finder, p *plan.Plan) *world {
 	w := &world{
 		cluster: f.Cluster, plan: p, hooks: f.Hooks, comparesFiles: f.ComparesFiles, changed: map[object.Ref]*change{},
-		planned: map[object.Ref]*plan.Object{}, known: bodies{}, lists: map[listKey]func() (bodies, error){},
+		planned: map[object.Ref]*plan.Object{}, known: bodies{}, omitted: map[*plan.Object]bool{}, reservedClaims: map[object.Ref]bool{},
 	}
 	for _, o := range slices.Concat(p.Omitted, p.Objects) {
 		w.planned[o.Ref] = o
@@ -152,7 +168,35 @@ func newWorld(f Finder, p *plan.Plan) *world {
 			w.changes = append(w.changes, w.changed[o.Ref])
 		}
 	}
+	w.buildIndexes()
 	return w
+}
+
+func (w *world) buildIndexes() {
+	for _, o := range w.plan.Omitted {
+		w.omitted[o] = true
+	}
+	for _, c := range w.changes {
+		if reserved := fields.MapAt(c.after, "spec", "claimRef"); c.is(volumeKind) {
+			w.reservedClaims[newRef(claimKind, fields.TextAt(reserved, "namespace"), fields.TextAt(reserved, "name"))] = true
+		}
+		w.changesPolicy = w.changesPolicy || isPolicy(c.Ref)
+	}
+	w.changesByList = indexByList(w.changes, func(c *change) object.Ref { return c.Ref })
+	w.knownByList = sync.OnceValue(func() map[listKey][]object.Ref {
+		return indexByList(slices.Collect(maps.Keys(w.known)), func(ref object.Ref) object.Ref { return ref })
+	})
+	w.knownWorkloads = sync.OnceValue(func() map[string][]object.Ref {
+		index := map[string][]object.Ref{}
+		for ref := range w.known {
+			if kinds.IsWorkload(ref) {
+				index[ref.Namespace] = append(index[ref.Namespace], ref)
+			}
+		}
+		return index
+	})
+	_, w.workloadChanges = w.groupByNamespace(func(c *change) bool { return runsContinuously(c.Ref) })
+	w.creators = newCreators(w)
 }
 
 // listBefore returns the live objects of a kind. An empty namespace means all namespaces. With an
@@ -162,24 +206,16 @@ func (w *world) listBefore(ctx context.Context, kind schema.GroupKind, namespace
 }
 
 func (w *world) listVersion(ctx context.Context, key listKey) (bodies, error) {
-	w.mu.Lock()
-	if w.lists[key] == nil {
-		w.lists[key] = sync.OnceValues(func() (bodies, error) {
-			found, err := w.request(ctx, key)
-			if err != nil {
-				found = maps.Clone(w.known)
-				maps.DeleteFunc(found, func(ref object.Ref, _ map[string]any) bool { return !key.covers(ref) })
+	return w.lists.get(key, func() (bodies, error) {
+		found, err := w.request(ctx, key)
+		if err != nil {
+			found = bodies{}
+			for _, ref := range w.knownByList()[listKey{kind: key.kind, namespace: key.namespace}] {
+				found[ref] = w.known[ref]
 			}
-			return found, err
-		})
-	}
-	read := w.lists[key]
-	w.mu.Unlock()
-	return read()
-}
-
-func (k listKey) covers(ref object.Ref) bool {
-	return ref.GroupKind() == k.kind && (k.namespace == "" || ref.Namespace == k.namespace)
+		}
+		return found, err
+	})
 }
 
 func (w *world) request(ctx context.Context, key listKey) (bodies, error) {
@@ -209,10 +245,10 @@ func (w *world) request(ctx context.Context, key listKey) (bodies, error) {
 func (w *world) listAfter(ctx context.Context, kind schema.GroupKind, namespace string) (bodies, error) {
 	before, err := w.listBefore(ctx, kind, namespace)
 	after := maps.Clone(before)
-	for _, c := range w.changes {
+	for _, c := range w.changesByList[listKey{kind: kind, namespace: namespace}] {
 		if c.after == nil {
 			delete(after, c.Ref)
-		} else if (listKey{kind: kind, namespace: namespace}).covers(c.Ref) {
+		} else {
 			after[c.Ref] = c.after
 		}
 	}

@@ -4,8 +4,8 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
 )
 
 // backend is the Service that answers calls of the API server.
@@ -32,7 +32,7 @@ func afterBackends(s *orderSide) {
 	for _, i := range s.members {
 		switch ref := s.objects[i].Ref; {
 		case ref.Group == "batch" && linkPatched(s, callers, i):
-		case workload.Is(ref):
+		case kinds.IsWorkload(ref):
 			s.link(s.group(name), Edge{On: i, Why: name})
 		}
 	}
@@ -92,7 +92,7 @@ func linkBackend(s *orderSide, pods map[string][]int, caller int, b backend) {
 // linkPatched lets a Job wait for the webhook configurations and APIServices that it
 // patches. It reports whether there are any.
 func linkPatched(s *orderSide, callers []int, job int) bool {
-	words := podWords(workload.PodSpec(s.objects[job].Ref, s.body(job)))
+	words := podWords(kinds.PodSpec(s.objects[job].Ref, s.body(job)))
 	found := false
 	for _, i := range callers {
 		ref := s.objects[i].Ref
@@ -139,7 +139,7 @@ func mentionsObject(words []string, kind, name string) bool {
 func workloadsByNamespace(s *orderSide) map[string][]int {
 	out := map[string][]int{}
 	for _, i := range s.members {
-		if ref := s.objects[i].Ref; workload.Is(ref) && ref.Group != "batch" {
+		if ref := s.objects[i].Ref; kinds.IsWorkload(ref) && !kinds.FindWorkload(ref.GroupKind()).Ends {
 			out[ref.Namespace] = append(out[ref.Namespace], i)
 		}
 	}
@@ -151,7 +151,7 @@ func workloadsByNamespace(s *orderSide) map[string][]int {
 func selectWorkloads(s *orderSide, candidates []int, selector map[string]any) []int {
 	var out []int
 	for _, i := range candidates {
-		labels := fields.MapAt(workload.Template(s.objects[i].Ref, s.body(i)), "metadata", "labels")
+		labels := fields.MapAt(kinds.Template(s.objects[i].Ref, s.body(i)), "metadata", "labels")
 		if len(selector) > 0 && hasAll(labels, selector) {
 			out = append(out, i)
 		}

@@ -6,8 +6,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
 )
 
 const (
@@ -32,14 +32,14 @@ func afterNamespace(s *orderSide) {
 // afterDefinition lets custom objects wait for the CustomResourceDefinition or the APIService
 // that serves them.
 func afterDefinition(s *orderSide) {
-	kinds, groups, services := definitions(s)
+	defined, groups, services := definitions(s)
 	for _, i := range s.members {
 		o := s.objects[i]
-		if object.IsBuiltIn(o.Ref.Group) {
-			linkDuplicateDefinition(s, kinds, i)
+		if kinds.IsBuiltIn(o.Ref.Group) {
+			linkDuplicateDefinition(s, defined, i)
 			continue
 		}
-		crd, ok := kinds[o.Ref.GroupKind()]
+		crd, ok := defined[o.Ref.GroupKind()]
 		if !ok {
 			crd, ok = groups[o.Ref.Group]
 		}
@@ -54,31 +54,26 @@ func afterDefinition(s *orderSide) {
 
 // linkDuplicateDefinition lets the second definition of a kind wait for the first one. Only one of them
 // can be established, and the order of the files decides which.
-func linkDuplicateDefinition(s *orderSide, kinds map[schema.GroupKind]int, i int) {
-	if s.objects[i].Ref.GroupKind() != object.CustomResourceDefinition {
+func linkDuplicateDefinition(s *orderSide, defined map[schema.GroupKind]int, i int) {
+	if !kinds.IsDefinition(s.objects[i].Ref) {
 		return
 	}
-	if first, ok := kinds[kindDefinedBy(s.body(i))]; ok && first < i {
+	if first, ok := defined[kinds.ReadDefinition(s.body(i)).GroupKind]; ok && first < i {
 		s.link(i, Edge{On: first, Need: NeedReady, Why: "another definition of its kind"})
 	}
 }
 
-// kindDefinedBy returns the kind that a CustomResourceDefinition defines.
-func kindDefinedBy(crd map[string]any) schema.GroupKind {
-	return schema.GroupKind{Group: fields.TextAt(crd, "spec", "group"), Kind: fields.TextAt(crd, "spec", "names", "kind")}
-}
-
 // definitions maps kinds and groups to the objects that serve them. groups has the
 // CustomResourceDefinitions whose kind is unknown, because a deletion may have only metadata.
-func definitions(s *orderSide) (kinds map[schema.GroupKind]int, groups, services map[string]int) {
-	kinds, groups, services = map[schema.GroupKind]int{}, map[string]int{}, map[string]int{}
+func definitions(s *orderSide) (defined map[schema.GroupKind]int, groups, services map[string]int) {
+	defined, groups, services = map[schema.GroupKind]int{}, map[string]int{}, map[string]int{}
 	for _, i := range s.members {
 		ref, body := s.objects[i].Ref, s.body(i)
 		switch {
-		case ref.GroupKind() == object.CustomResourceDefinition:
-			if gk := kindDefinedBy(body); gk.Kind != "" {
-				if _, twice := kinds[gk]; !twice {
-					kinds[gk] = i
+		case kinds.IsDefinition(ref):
+			if gk := kinds.ReadDefinition(body).GroupKind; gk.Kind != "" {
+				if _, twice := defined[gk]; !twice {
+					defined[gk] = i
 				}
 			} else if _, group, ok := strings.Cut(ref.Name, "."); ok {
 				groups[group] = i
@@ -91,7 +86,7 @@ func definitions(s *orderSide) (kinds map[schema.GroupKind]int, groups, services
 			}
 		}
 	}
-	return kinds, groups, services
+	return defined, groups, services
 }
 
 // afterStorage writes storage classes and volumes before claims and workloads.
@@ -101,7 +96,7 @@ func afterStorage(s *orderSide) {
 		switch ref := s.objects[i].Ref; {
 		case ref.Group == "storage.k8s.io", ref.Group == "" && ref.Kind == "PersistentVolume":
 			s.link(s.group(name), Edge{On: i})
-		case ref.Group == "" && ref.Kind == "PersistentVolumeClaim", workload.Is(ref):
+		case ref.Group == "" && ref.Kind == "PersistentVolumeClaim", kinds.IsWorkload(ref):
 			s.link(i, Edge{On: s.group(name), Why: "storage comes before claims and workloads"})
 		}
 	}
@@ -119,7 +114,7 @@ func afterConfiguration(s *orderSide) {
 			s.link(s.group(name), Edge{On: i})
 		case ref.Group == "scheduling.k8s.io", ref.Group == "node.k8s.io":
 			s.link(s.group(wide), Edge{On: i})
-		case workload.Is(ref):
+		case kinds.IsWorkload(ref):
 			s.link(i, Edge{On: s.group(name), Why: "configuration comes before workloads"})
 			s.link(i, Edge{On: s.group(wide), Why: "configuration comes before workloads"})
 		}
@@ -159,7 +154,7 @@ func afterAccess(s *orderSide) {
 				to.Namespace = ref.Namespace
 			}
 			s.linkRef(i, to, Edge{Hard: true, Origin: Preferred, Why: "the role that it binds"})
-		case workload.Is(ref):
+		case kinds.IsWorkload(ref):
 			s.link(i, Edge{On: s.group(name), Why: "access rights come before workloads"})
 		}
 	}

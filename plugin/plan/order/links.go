@@ -4,8 +4,8 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
 )
 
 // Link is an edge that a caller adds to a graph.
@@ -51,11 +51,11 @@ func (g Graph) WithLinks(groups []string, links []Link) (Graph, error) {
 // PodNeeds lists the objects that the Pods of a workload need to start. It is nil for
 // other kinds.
 func PodNeeds(ref object.Ref, body map[string]any) []object.Ref {
-	if !workload.Is(ref) {
+	if !kinds.IsWorkload(ref) {
 		return nil
 	}
 	var out []object.Ref
-	for _, to := range podReferences(workload.PodSpec(ref, body)) {
+	for _, to := range podReferences(kinds.PodSpec(ref, body)) {
 		to.Namespace = ref.Namespace
 		out = append(out, to)
 	}

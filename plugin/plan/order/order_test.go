@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
@@ -203,7 +203,7 @@ spec:
 	assert.NotContains(t, edges, "Secret maybe, hard", "optional")
 	assert.NotContains(t, edges, "Secret s1, hard", "another namespace")
 
-	pod := workload.PodSpec(objects[0].Ref, objects[0].Body)
+	pod := kinds.PodSpec(objects[0].Ref, objects[0].Body)
 	var names []string
 	for _, ref := range podReferences(pod) {
 		names = append(names, ref.Kind+" "+ref.Name)
@@ -374,7 +374,7 @@ func TestOrderAcceptsMalformedBodies(t *testing.T) {
 			{Group: "apps", Kind: "Deployment", Name: "a"},
 			{Kind: "Pod", Name: "a"},
 			{Group: "batch", Kind: "CronJob", Name: "a"},
-			{Group: object.CustomResourceDefinition.Group, Kind: object.CustomResourceDefinition.Kind, Name: "a"},
+			{Group: kinds.CustomResourceDefinition.Group, Kind: kinds.CustomResourceDefinition.Kind, Name: "a"},
 			{Group: groupAdmission, Kind: "MutatingWebhookConfiguration", Name: "a"},
 			{Group: groupRegistration, Kind: "APIService", Name: "a"},
 			{Group: groupRBAC, Kind: "RoleBinding", Name: "a"},

@@ -1,11 +1,9 @@
 package order
 
 import (
-	"slices"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
 )
 
 // afterReferences lets workloads wait for the objects that their Pods need to start. If such
@@ -14,10 +12,10 @@ import (
 func afterReferences(s *orderSide) {
 	for _, i := range s.members {
 		ref := s.objects[i].Ref
-		if !workload.Is(ref) {
+		if !kinds.IsWorkload(ref) {
 			continue
 		}
-		pod := workload.PodSpec(ref, s.body(i))
+		pod := kinds.PodSpec(ref, s.body(i))
 		for _, to := range podReferences(pod) {
 			to.Namespace = ref.Namespace
 			s.linkRef(i, to, Edge{Hard: true, Why: "its Pods need it"})
@@ -33,9 +31,10 @@ func afterReferences(s *orderSide) {
 // don't count.
 func podReferences(pod map[string]any) []object.Ref {
 	var list []object.Ref
-	for _, r := range workload.References(pod) {
-		if ref := (object.Ref{Kind: r.Kind, Name: r.Name}); !r.Optional && !slices.Contains(list, ref) {
-			list = append(list, ref)
+	seen := map[object.Ref]bool{}
+	for _, r := range kinds.References(pod) {
+		if ref := (object.Ref{Kind: r.Kind, Name: r.Name}); !r.Optional && !seen[ref] {
+			list, seen[ref] = append(list, ref), true
 		}
 	}
 	return list

@@ -7,6 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -176,9 +177,7 @@ func (s *stager) linkObject(i int, o *Object) {
 
 // PrecedesHooks reports whether an object comes before the hooks of a chart.
 func PrecedesHooks(ref object.Ref) bool {
-	gk := ref.GroupKind()
-	return gk == schema.GroupKind{Kind: "Namespace"} ||
-		gk == schema.GroupKind{Group: "apiextensions.k8s.io", Kind: "CustomResourceDefinition"}
+	return ref.GroupKind() == schema.GroupKind{Kind: "Namespace"} || kinds.IsDefinition(ref)
 }
 
 // depend makes a manifest wait for its dependencies.

@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -34,20 +35,20 @@ func afterWebhooks(s *orderSide) {
 			s.link(s.group(hookGroup(r)), Edge{On: i, Hard: failsClosed(s.body(i)), Origin: Preferred, Why: "its webhooks"})
 		}
 	}
-	kinds, _, _ := definitions(s)
+	defined, _, _ := definitions(s)
 	for _, i := range s.members {
 		ref := s.objects[i].Ref
-		if object.IsBuiltIn(ref.Group) {
+		if kinds.IsBuiltIn(ref.Group) {
 			continue
 		}
-		name := findResource(s, kinds, i)
+		name := findResource(s, defined, i)
 		for _, r := range []resource{{ref.Group, "*"}, {ref.Group, name}, {"*", "*"}, {"*", name}} {
 			if hooked[r] {
 				s.link(i, Edge{On: s.group(hookGroup(r)), Hard: r.group != "*", Origin: Preferred, Why: "webhooks are called for it"})
 			}
 		}
 	}
-	afterConversion(s, kinds)
+	afterConversion(s, defined)
 }
 
 func hookGroup(r resource) string { return "webhooks of " + r.String() }
@@ -65,10 +66,10 @@ func failsClosed(configuration map[string]any) bool {
 
 // findResource returns the plural name of an object's kind. It is guessed if the definition
 // isn't part of the run.
-func findResource(s *orderSide, kinds map[schema.GroupKind]int, i int) string {
+func findResource(s *orderSide, defined map[schema.GroupKind]int, i int) string {
 	gk := s.objects[i].Ref.GroupKind()
-	if crd, ok := kinds[gk]; ok {
-		if plural := fields.TextAt(fields.MapAt(s.body(crd), "spec", "names"), "plural"); plural != "" {
+	if crd, ok := defined[gk]; ok {
+		if plural := kinds.ReadDefinition(s.body(crd)).Plural; plural != "" {
 			return plural
 		}
 	}
@@ -87,7 +88,7 @@ func listHookedResources(configuration map[string]any) []resource {
 				for _, name := range readStrings(rule["resources"]) {
 					name, sub, _ := strings.Cut(name, "/")
 					r := resource{group, name}
-					if !seen[r] && !object.IsBuiltIn(group) && (sub == "" || sub == "*") {
+					if !seen[r] && !kinds.IsBuiltIn(group) && (sub == "" || sub == "*") {
 						seen[r] = true
 						out = append(out, r)
 					}
@@ -111,11 +112,11 @@ func readStrings(value any) []string {
 
 // afterConversion lets custom objects wait for the workloads that convert them between
 // versions. The API server doesn't convert an object in the version that it stores.
-func afterConversion(s *orderSide, kinds map[schema.GroupKind]int) {
+func afterConversion(s *orderSide, defined map[schema.GroupKind]int) {
 	pods := workloadsByNamespace(s)
 	linked := map[int]bool{}
 	for _, i := range s.members {
-		crd, ok := kinds[s.objects[i].Ref.GroupKind()]
+		crd, ok := defined[s.objects[i].Ref.GroupKind()]
 		if !ok {
 			continue
 		}

@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -21,7 +21,7 @@ import (
 // desired one would drop a field or version that stored objects use. Charts often carry an old copy
 // of a definition that others have installed.
 func skipOlderDefinition(ctx context.Context, t *target) error {
-	isTakeover := t.Ref.GroupKind() == object.CustomResourceDefinition && !t.recorded && t.Op != plan.OpNone && t.Op != plan.OpAdopt
+	isTakeover := kinds.IsDefinition(t.Ref) && !t.recorded && t.Op != plan.OpNone && t.Op != plan.OpAdopt
 	if !isTakeover || t.Op == plan.OpError || t.planner.Policy.ForceConflicts {
 		return nil
 	}
@@ -37,7 +37,7 @@ func skipOlderDefinition(ctx context.Context, t *target) error {
 
 // findDefinitionLoss names a field or version that the desired definition lacks, or returns "".
 func findDefinitionLoss(ctx context.Context, t *target) (string, error) {
-	kind := schema.GroupKind{Group: fields.TextAt(t.Live, "spec", "group"), Kind: fields.TextAt(t.Live, "spec", "names", "kind")}
+	kind := kinds.ReadDefinition(t.Live).GroupKind
 	versions, _ := object.Field(t.Live, "status", "storedVersions").([]any)
 	for _, version := range versions {
 		name, _ := version.(string)

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
@@ -18,10 +19,10 @@ func TestMayReplace(t *testing.T) {
 		annotated bool
 		yes, no   []schema.GroupKind
 	}{
-		"not requested":           {no: []schema.GroupKind{job, pod, config, claim, object.CustomResourceDefinition}},
-		"the flag":                {policy: Policy{Recreate: true}, yes: []schema.GroupKind{job, pod, config}, no: []schema.GroupKind{claim, object.CustomResourceDefinition}},
-		"a tazuna.yaml":           {policy: Policy{RecreateRuns: true}, yes: []schema.GroupKind{job, pod}, no: []schema.GroupKind{config, claim, object.CustomResourceDefinition}},
-		"the object's annotation": {annotated: true, yes: []schema.GroupKind{job, config, claim, object.CustomResourceDefinition}},
+		"not requested":           {no: []schema.GroupKind{job, pod, config, claim, kinds.CustomResourceDefinition}},
+		"the flag":                {policy: Policy{Recreate: true}, yes: []schema.GroupKind{job, pod, config}, no: []schema.GroupKind{claim, kinds.CustomResourceDefinition}},
+		"a tazuna.yaml":           {policy: Policy{RecreateRuns: true}, yes: []schema.GroupKind{job, pod}, no: []schema.GroupKind{config, claim, kinds.CustomResourceDefinition}},
+		"the object's annotation": {annotated: true, yes: []schema.GroupKind{job, config, claim, kinds.CustomResourceDefinition}},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {

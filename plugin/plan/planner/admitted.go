@@ -8,6 +8,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
@@ -92,7 +93,7 @@ func mustKeepAdmitted(c *comparison, f compare.Finding, a state.Admitted, isRewr
 // additions to atomic values.
 func findRewritten(t *target, sent, stored map[string]any) []compare.Finding {
 	var finder fields.Finder
-	schema, custom := cmp.Or(t.schema, t.schemaAtWrite()), !object.IsBuiltIn(t.Ref.Group)
+	schema, custom := cmp.Or(t.schema, t.schemaAtWrite()), !kinds.IsBuiltIn(t.Ref.Group)
 	local := compare.Bodies(sent, sent, stored, schema, custom, nil)
 	out := slices.DeleteFunc(local.Findings, func(f compare.Finding) bool { return f.Guessed || fields.Related(f.Path, statusPath()) })
 	if !local.Suspect {

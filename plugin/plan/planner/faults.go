@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -23,7 +24,7 @@ func findFaults(t *target) []check.Fault {
 	if t.planner.IgnoreSchema || t.MappingKnown && t.Mapping.SupportsOnlyPut() {
 		return nil
 	}
-	all := check.Fields(compare.WithoutStatus(t.Send), t.schemaAtWrite(), object.IsBuiltIn(t.Ref.Group))
+	all := check.Fields(compare.WithoutStatus(t.Send), t.schemaAtWrite(), kinds.IsBuiltIn(t.Ref.Group))
 	if certain := slices.DeleteFunc(slices.Clone(all), func(f check.Fault) bool { return !f.Certain }); len(certain) > 0 {
 		return certain
 	}
@@ -86,7 +87,7 @@ func quoteServer(t *target, text string) string { return apierror.Shorten(t.Scru
 // "deploy.yaml:14: Deployment shop/web: spec.replicas: must be a whole number".
 func locate(o *plan.Object, path object.Path, text string) string {
 	ref := o.Ref
-	if object.IsBuiltIn(ref.Group) {
+	if kinds.IsBuiltIn(ref.Group) {
 		ref.Group = ""
 	}
 	parts := []string{ref.String(), text}

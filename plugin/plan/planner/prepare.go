@@ -7,7 +7,7 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 )
 
@@ -40,7 +40,7 @@ func prepareDesired(ctx context.Context, t *target) error {
 	policy := t.planner.Policy
 	policy.ForceConflicts = policy.ForceConflicts || t.Strategy.Authoritative
 	t.comparison = &comparison{
-		policy: policy, schema: t.schema, custom: !object.IsBuiltIn(t.Ref.Group), live: compare.Normalize(t.Live),
+		policy: policy, schema: t.schema, custom: !kinds.IsBuiltIn(t.Ref.Group), live: compare.Normalize(t.Live),
 		ownership: compare.Ownership{Manager: policy.FieldManager, Adopted: policy.adopts, Entries: entries, Puts: t.Mapping.SupportsOnlyPut()},
 	}
 	t.comparison.desired, t.comparison.status = buildRequest(t)

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
@@ -33,7 +34,7 @@ func dropRepeatedItems(_ context.Context, t *target) error {
 	}
 	if len(findRepeats(t.Ref, c.live)) > 0 {
 		changes := compare.NewIndex(compare.Bodies(c.desired, c.applied, c.live, c.schema, c.custom, nil).Findings)
-		isSame := !changes.Touches(fields.Path(podTemplateKeys(t.Ref))) && !t.planner.WriteUnchanged
+		isSame := !changes.Touches(fields.Path(kinds.TemplatePath(t.Ref))) && !t.planner.WriteUnchanged
 		c.sendsRepeats = len(inFiles) > 0 && isSame || len(removals(inFiles)) < len(inFiles)
 		if inApplied = nil; c.sendsRepeats {
 			return nil
@@ -62,24 +63,10 @@ func removals(repeats []repeat) (out []fields.Edit) {
 	return out
 }
 
-// podTemplateKeys returns the path to the Pod template of a built-in kind. It is empty for a Pod.
-func podTemplateKeys(ref object.Ref) []string {
-	switch ref.Kind {
-	case "Pod":
-		return nil
-	case "PodTemplate":
-		return []string{"template"}
-	case "CronJob":
-		return []string{"spec", "jobTemplate", "spec", "template"}
-	default:
-		return []string{"spec", "template"}
-	}
-}
-
 func findRepeats(ref object.Ref, body map[string]any) (out []repeat) {
-	keys := podTemplateKeys(ref)
+	keys := kinds.TemplatePath(ref)
 	pod := fields.MapAt(fields.MapAt(body, keys...), "spec")
-	if pod == nil || !object.IsBuiltIn(ref.Group) {
+	if pod == nil || !kinds.IsBuiltIn(ref.Group) {
 		return nil
 	}
 	for _, list := range []string{"initContainers", "containers"} {

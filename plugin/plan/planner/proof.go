@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
@@ -58,7 +59,7 @@ func isReady(t *target, live map[string]any) bool {
 // webhook changed a value, or if only a dry-run could show that.
 func hasSentValues(t *target, live map[string]any) bool {
 	sent := compare.Normalize(t.Send)
-	c := compare.Bodies(sent, sent, compare.Normalize(live), t.schema, !object.IsBuiltIn(t.Ref.Group), nil)
+	c := compare.Bodies(sent, sent, compare.Normalize(live), t.schema, !kinds.IsBuiltIn(t.Ref.Group), nil)
 	return len(c.Findings) == 0 && !c.Suspect
 }
 
@@ -100,7 +101,7 @@ func inputKey(t *target) string {
 // readSchemaVersion stores the schema version of a tracked custom resource, which affects its
 // verdict. Built-in schemas only change with the server version.
 func readSchemaVersion(ctx context.Context, t *target) {
-	if t.tracked && !object.IsBuiltIn(t.Ref.Group) {
+	if t.tracked && !kinds.IsBuiltIn(t.Ref.Group) {
 		version, err := t.planner.Cluster.SchemaVersion(ctx, t.Mapping.GVK.GroupVersion())
 		t.schemaVersion, t.schemaUnknown = version, err != nil
 	}
@@ -110,7 +111,7 @@ func readSchemaVersion(ctx context.Context, t *target) {
 // Of the rules, it only uses the names of people's tools. It is false if the record has no proof.
 // It is also false for custom resources, because their schema may have changed.
 func IsUntouched(e state.Entry, meta *unstructured.Unstructured, c *rules.Config) bool {
-	if meta == nil || meta.GetDeletionTimestamp() != nil || !object.IsBuiltIn(e.Key.Group) {
+	if meta == nil || meta.GetDeletionTimestamp() != nil || !kinds.IsBuiltIn(e.Key.Group) {
 		return false
 	}
 	_, mark, proven := strings.Cut(e.InputKey, "-")

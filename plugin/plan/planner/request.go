@@ -4,6 +4,7 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
@@ -15,7 +16,7 @@ import (
 // includes the status, and the status for the subresource.
 func buildRequest(t *target) (desired, status map[string]any) {
 	var isNullable func(fieldpath.Path) bool
-	if !object.IsBuiltIn(t.Ref.Group) {
+	if !kinds.IsBuiltIn(t.Ref.Group) {
 		isNullable = func(p fieldpath.Path) bool { return allowsNull(t.schemaAtWrite(), p) }
 	}
 	desired = object.DropNulls(compare.Normalize(t.Desired.Body), isNullable)

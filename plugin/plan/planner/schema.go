@@ -6,9 +6,9 @@ import (
 	"slices"
 	"sync"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/check"
@@ -64,12 +64,10 @@ func findDefinedKinds(inputs []Input) map[schema.GroupKind]*definedKind {
 	out := map[schema.GroupKind]*definedKind{}
 	for _, in := range inputs {
 		for _, o := range in.Objects {
-			if o.Ref().GroupKind() != object.CustomResourceDefinition {
+			if !kinds.IsDefinition(o.Ref()) {
 				continue
 			}
-			group, _, _ := unstructured.NestedString(o.Body, "spec", "group")
-			kind, _, _ := unstructured.NestedString(o.Body, "spec", "names", "kind")
-			gk := schema.GroupKind{Group: group, Kind: kind}
+			gk := kinds.ReadDefinition(o.Body).GroupKind
 			if out[gk] == nil {
 				out[gk] = &definedKind{definition: o.Body, schemas: map[string]*openapi.Schema{}}
 			}
@@ -91,7 +89,7 @@ func DropUndeclared(ctx context.Context, c Reader, inputs []Input, objects []*ob
 		} else if s, err = c.Schema(ctx, o.GVK()); err != nil {
 			continue // the server decides
 		}
-		faults := slices.DeleteFunc(check.Fields(o.Body, s, object.IsBuiltIn(o.Ref().Group)), func(f check.Fault) bool { return !f.Undeclared })
+		faults := slices.DeleteFunc(check.Fields(o.Body, s, kinds.IsBuiltIn(o.Ref().Group)), func(f check.Fault) bool { return !f.Undeclared })
 		if len(faults) > 0 {
 			o.Body = o.DeepCopy().Body
 		}

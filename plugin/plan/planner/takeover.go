@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
@@ -107,7 +107,7 @@ func moveUnservedOwners(ctx context.Context, t *target) error {
 // refuses every server-side apply of a custom resource with such an entry. It accepts that of
 // built-in kinds.
 func findUnservedOwners(ctx context.Context, t *target) []string {
-	if object.IsBuiltIn(t.Ref.Group) {
+	if kinds.IsBuiltIn(t.Ref.Group) {
 		return nil
 	}
 	var out []string

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -180,7 +181,7 @@ func diffPreviousVersion(ctx context.Context, t *target, desired map[string]any)
 	if known {
 		last = withName(last, t.Ref.Name)
 	}
-	t.Differences = judgeWithoutOwners(compare.Bodies(desired, last, live, t.schema, !object.IsBuiltIn(t.Ref.Group), t.planner.Policy.Excluded).Findings)
+	t.Differences = judgeWithoutOwners(compare.Bodies(desired, last, live, t.schema, !kinds.IsBuiltIn(t.Ref.Group), t.planner.Policy.Excluded).Findings)
 	t.Diff.Before, t.Diff.After = compare.Sides(compare.WithoutStatus(live), compare.WithoutStatus(desired), desired, last, t.schema, false)
 	t.Predecessor = &plan.Object{Ref: t.previous.ref}
 }

@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 )
 
 // ProtectedKinds keeps kinds whose deletion also deletes other objects or data, such as Namespaces,
@@ -16,7 +18,7 @@ func DefaultProtectedKinds() []schema.GroupKind {
 		{Kind: "Namespace"},
 		{Kind: "PersistentVolume"},
 		{Kind: "PersistentVolumeClaim"},
-		{Group: "apiextensions.k8s.io", Kind: "CustomResourceDefinition"},
+		kinds.CustomResourceDefinition,
 	}
 }
 

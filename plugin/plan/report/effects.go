@@ -12,20 +12,35 @@ import (
 // effects masks the messages with the rules and the secret values of their sources.
 func (b builder) effects(list []plan.Effect) []plan.Effect {
 	out := slices.Clone(list)
+	hides := map[*plan.Object]bool{} // many effects may have the same large source
+	hidesValues := func(o *plan.Object) bool {
+		if _, isKnown := hides[o]; !isKnown {
+			hides[o] = slices.ContainsFunc(listQuotedBodies(o), b.maskerFor(o).Hides)
+		}
+		return hides[o]
+	}
 	for i, e := range out {
 		masker := b.masker
 		var bodies []map[string]any
-		for _, o := range e.Sources {
-			if o.Ref.GroupKind().String() != "Secret" { // a message only names the keys of a Secret
-				masker.Rules = slices.Concat(masker.Rules, o.MaskRules(b.rules))
-				bodies = append(bodies, o.Live, o.Desired.Body, o.Diff.FullAfter)
+		if slices.ContainsFunc(e.Sources, hidesValues) {
+			for _, o := range e.Sources {
+				if quoted := listQuotedBodies(o); len(quoted) > 0 {
+					masker.Rules, bodies = append(slices.Clip(masker.Rules), o.MaskRules(b.rules)...), append(bodies, quoted...)
+				}
 			}
 		}
-		bodies = slices.DeleteFunc(bodies, func(body map[string]any) bool { return body == nil })
 		text := hideShortWords(masker.ScrubAnswer(e.Predicate(), bodies...), masker.With(bodies...))
 		out[i].Message, out[i].Sources = e.Object.String()+" "+text, nil
 	}
 	return out
+}
+
+// listQuotedBodies returns the versions of an object whose values a message may quote.
+func listQuotedBodies(o *plan.Object) []map[string]any {
+	if o.Ref.GroupKind().String() == "Secret" { // a message only names the keys of a Secret
+		return nil
+	}
+	return slices.DeleteFunc([]map[string]any{o.Live, o.Desired.Body, o.Diff.FullAfter}, func(body map[string]any) bool { return body == nil })
 }
 
 // messageWord matches a word of a message, with the equals sign before a value.

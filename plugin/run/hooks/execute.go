@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
@@ -34,7 +35,7 @@ func readStrategy(body map[string]any) (rules.Strategy, error) {
 	s, err := rules.StrategyOf(body)
 	s.RunsOnce = true
 	switch (object.Object{Body: body}).Ref().GroupKind() {
-	case schema.GroupKind{Group: "batch", Kind: "Job"}, schema.GroupKind{Kind: "Pod"}, object.CustomResourceDefinition:
+	case schema.GroupKind{Group: "batch", Kind: "Job"}, schema.GroupKind{Kind: "Pod"}, kinds.CustomResourceDefinition:
 	default:
 		s.NoWait = true
 	}

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/workload"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -21,7 +21,7 @@ func (r *Restoration) RefuseBrokenPods(p *plan.Plan, read func(object.Ref) Live)
 		if !startsPods(o) {
 			continue
 		}
-		for _, use := range workload.References(workload.PodSpec(o.Ref, o.Desired.Body)) {
+		for _, use := range kinds.References(kinds.PodSpec(o.Ref, o.Desired.Body)) {
 			ref := object.Ref{Kind: use.Kind, Namespace: o.Ref.Namespace, Name: use.Name}
 			if !isSecret(ref) || use.Optional || restored[ref] {
 				continue
@@ -41,11 +41,11 @@ func (r *Restoration) RefuseBrokenPods(p *plan.Plan, read func(object.Ref) Live)
 // startsPods reports whether writing an object may start Pods.
 func startsPods(o *plan.Object) bool {
 	changesSpec := o.Op == plan.OpUpdate && slices.ContainsFunc(o.Differences, func(d plan.Difference) bool { return d.Under("spec") })
-	return workload.Is(o.Ref) && (changesSpec || o.Op == plan.OpCreate || o.Op == plan.OpReplace)
+	return kinds.IsWorkload(o.Ref) && (changesSpec || o.Op == plan.OpCreate || o.Op == plan.OpReplace)
 }
 
 // checkSecret returns why the Pods of a workload can't start with a live Secret, or "".
-func (r *Restoration) checkSecret(p *plan.Plan, user object.Ref, use workload.Reference, live Live) string {
+func (r *Restoration) checkSecret(p *plan.Plan, user object.Ref, use kinds.Reference, live Live) string {
 	ref := object.Ref{Kind: use.Kind, Namespace: user.Namespace, Name: use.Name}
 	isOwn := slices.ContainsFunc(r.target.Entries, func(e state.Entry) bool { return e.Key.Ref() == ref })
 	switch {
@@ -57,7 +57,7 @@ func (r *Restoration) checkSecret(p *plan.Plan, user object.Ref, use workload.Re
 				return fmt.Sprintf("its Pods need the key %s, which %s no longer has: add the key first", key, ref)
 			}
 		}
-	case use.Use == workload.AsPullSecret && !isOwn: // Pods often name one that they don't need
+	case use.Use == kinds.AsPullSecret && !isOwn: // Pods often name one that they don't need
 	case !isOwn && mayBeGenerated(p, ref):
 		p.Warnings = appendOnce(p.Warnings, fmt.Sprintf("%s needs %s, which is missing until a controller creates it", user, ref))
 	default:
@@ -70,7 +70,7 @@ func (r *Restoration) checkSecret(p *plan.Plan, user object.Ref, use workload.Re
 // Certificate or an ExternalSecret does.
 func mayBeGenerated(p *plan.Plan, secret object.Ref) bool {
 	return slices.ContainsFunc(p.Objects, func(o *plan.Object) bool {
-		return o.Op.Writes() && !object.IsBuiltIn(o.Ref.Group) && o.Ref.Namespace == secret.Namespace &&
+		return o.Op.Writes() && !kinds.IsBuiltIn(o.Ref.Group) && o.Ref.Namespace == secret.Namespace &&
 			containsValue(o.Desired.Body, func(value any) bool { return value == secret.Name })
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -53,7 +54,7 @@ type Restoration struct {
 // ToRead returns the entries whose live objects Restore needs.
 func (t Target) ToRead() []state.Entry {
 	return slices.DeleteFunc(t.selectEntries(), func(e state.Entry) bool {
-		return !isDefinition(e.Key.Ref()) && !isSecret(e.Key.Ref()) && !containsHash(e.LastApplied())
+		return !kinds.IsDefinition(e.Key.Ref()) && !isSecret(e.Key.Ref()) && !containsHash(e.LastApplied())
 	})
 }
 
@@ -80,7 +81,7 @@ func (t Target) Restore(live map[object.Ref]Live) *Restoration {
 		r.restoreEntry(e, live[e.Key.Ref()])
 	}
 	for _, e := range t.Record.Entries {
-		if ref := e.Key.Ref(); isDefinition(ref) && !selected[ref] {
+		if ref := e.Key.Ref(); kinds.IsDefinition(ref) && !selected[ref] {
 			r.Kept, r.definitions = append(r.Kept, ref), append(r.definitions, ref)
 		}
 	}
@@ -92,7 +93,7 @@ func (r *Restoration) restoreEntry(e state.Entry, live Live) {
 	now, _ := r.target.Record.Find(ref)
 	isUnchanged := e.ContentHash != "" && strings.HasPrefix(now.ContentHash, e.ContentHash) // the history may shorten hashes
 	switch {
-	case isDefinition(ref) && !live.isMissing(): // an earlier schema would drop fields of stored objects
+	case kinds.IsDefinition(ref) && !live.isMissing(): // an earlier schema would drop fields of stored objects
 		r.Kept = append(r.Kept, ref)
 		if !isUnchanged {
 			r.definitions = append(r.definitions, ref)
@@ -151,7 +152,5 @@ func (r *Restoration) MaskRules() map[object.Ref][]mask.Rule {
 	}
 	return out
 }
-
-func isDefinition(ref object.Ref) bool { return ref.GroupKind() == object.CustomResourceDefinition }
 
 func isSecret(ref object.Ref) bool { return ref.Group == "" && ref.Kind == "Secret" }

@@ -1,6 +1,4 @@
-package object
-
-import "k8s.io/apimachinery/pkg/runtime/schema"
+package kinds
 
 // IsBuiltIn reports whether kube-apiserver itself defines the kinds of a group. All other
 // groups are served by a CustomResourceDefinition or an aggregated API server. The
@@ -19,6 +17,3 @@ func IsBuiltIn(group string) bool {
 		return false
 	}
 }
-
-// CustomResourceDefinition is the kind whose objects define other kinds.
-var CustomResourceDefinition = schema.GroupKind{Group: "apiextensions.k8s.io", Kind: "CustomResourceDefinition"}

@@ -1,4 +1,4 @@
-package workload
+package kinds
 
 import "github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 

@@ -1,0 +1,95 @@
+package effects
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+// creatorIndex finds the few objects that may create a missing one, so that mayCreate needn't ask all.
+type creatorIndex struct {
+	// byWord has the objects that declares or isProgramFor may connect with a name.
+	byWord map[word][]object.Ref
+	// byAccount has the workloads of each ServiceAccount.
+	byAccount map[object.Ref][]object.Ref
+}
+
+// word is a name or a part of a text. An empty namespace means all namespaces.
+type word struct{ namespace, text string }
+
+func newCreatorIndex(all, hooks bodies) creatorIndex {
+	index := creatorIndex{map[word][]object.Ref{}, map[object.Ref][]object.Ref{}}
+	for ref, body := range all {
+		add := func(namespace string, value any) {
+			visitWords(value, func(text string) {
+				if key := (word{namespace, text}); len(index.byWord[key]) == 0 || index.byWord[key][len(index.byWord[key])-1] != ref {
+					index.byWord[key] = append(index.byWord[key], ref)
+				}
+			})
+		}
+		switch {
+		case kinds.IsWorkload(ref):
+			pod := kinds.PodSpec(ref, body)
+			index.byAccount[readAccount(ref, pod)] = append(index.byAccount[readAccount(ref, pod)], ref)
+			if ref.Group == "batch" || hooks[ref] != nil {
+				add("", listArguments(pod))
+			}
+			for _, s := range listStorage(ref, body) {
+				if s.template != nil {
+					add(ref.Namespace, strings.Join(s.claims, " "))
+				}
+			}
+		case ref.GroupKind() != kinds.CustomResourceDefinition:
+			add(ref.Namespace, []any{withDashes(ref.Name), body["spec"], fields.MapAt(body, "metadata", "annotations")})
+		}
+	}
+	return index
+}
+
+// findByName returns the objects that mention a name, or are named like a part of it.
+func (index creatorIndex) findByName(wanted object.Ref) []object.Ref {
+	texts, parts := []string{wanted.Name}, strings.Split(withDashes(wanted.Name), "-")
+	for from := range parts {
+		for to := from; to < len(parts); to++ {
+			texts = append(texts, strings.Join(parts[from:to+1], "-"))
+		}
+	}
+	var found []object.Ref
+	for _, text := range texts {
+		for _, ref := range slices.Concat(index.byWord[word{wanted.Namespace, text}], index.byWord[word{"", text}]) {
+			if text == wanted.Name || withDashes(ref.Name) == text {
+				found = append(found, ref)
+			}
+		}
+	}
+	return found
+}
+
+func withDashes(name string) string { return strings.ReplaceAll(name, ".", "-") }
+
+// visitWords calls visit with each word of the texts in a value.
+func visitWords(value any, visit func(string)) {
+	switch v := value.(type) {
+	case string:
+		for text := range strings.FieldsFuncSeq(v, func(r rune) bool { return strings.ContainsRune("=/,;\"' \t\n", r) }) {
+			visit(text)
+		}
+	case []any:
+		for _, item := range v {
+			visitWords(item, visit)
+		}
+	case map[string]any:
+		for _, inner := range v {
+			visitWords(inner, visit)
+		}
+	}
+}
+
+// mentions reports whether a text in a value has this word.
+func mentions(value any, wanted string) (found bool) {
+	visitWords(value, func(text string) { found = found || text == wanted })
+	return found
+}
