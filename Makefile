@@ -21,13 +21,16 @@ GOVULNCHECK := golang.org/x/vuln/cmd/govulncheck@v1.9.0
 # The gofumpt of the golangci-lint above, so that the two agree.
 GOFUMPT := mvdan.cc/gofumpt@v0.12.0
 
-# These linters look at one package only. The others would first read all of
-# Kubernetes for test/controlplane. So vet runs there without the package that imports it.
+# These linters look at one package only. The others would first analyse every import of
+# test/controlplane.
 LIGHT_LINTERS := errcheck,forcetypeassert,gochecknoinits,ineffassign,intrange,misspell,nolintlint,reassign,revive,testifylint,unconvert,wastedassign
+# The packages of test/controlplane that don't import the servers of Kubernetes.
+LAUNCHER_PACKAGES := . ./cmd/launcher $$(ls -d ./internal/* | grep -v /linked)
+# GOGC trades memory for time, also in the compilers that the linter starts.
+LINT := GOGC=300 "$(CURDIR)/bin/tools/golangci-lint" run --config "$(CURDIR)/.golangci.yml"
 
-# The version of Kubernetes for demo, test, test-script and cover: 1.29, 1.34, 1.37 or any.
+# The version of Kubernetes for demo, test, test-rest, test-script, cover and bench: 1.29, 1.34, 1.37 or any.
 export KUBERNETES ?= any
-REST := oldest newest controlplane race demos
 
 # Where `make cluster` keeps its control plane.
 CLUSTER ?= .cluster
@@ -78,12 +81,12 @@ test: build ## Run all unit and integration tests, and the main scripts
 	@sh test/tools/test.sh main
 
 .PHONY: test-all
-test-all: build ## Run everything: test and test-rest
-	@sh test/tools/test.sh main $(REST)
+test-all: build lint-servers vet-platforms ## Run every test, also on the oldest and the newest Kubernetes
+	@sh test/tools/test.sh main rest race oldest newest controlplane demos
 
 .PHONY: test-rest
-test-rest: build ## Run all scripts, chaos, the race detector, and the oldest and newest Kubernetes
-	@sh test/tools/test.sh $(REST)
+test-rest: build ## Run the other scripts, the documents, short chaos tests and the race detector
+	@sh test/tools/test.sh rest race
 
 .PHONY: test-script
 test-script: build ## Run one script of test/e2e (SCRIPT=drift)
@@ -105,11 +108,19 @@ cover: ## Measure the coverage of unit tests and scripts together (KUBERNETES=1.
 lint: ## Run golangci-lint, gofumpt, go vet and actionlint as CI does
 	@sh test/tools/install.sh bin/tools $(GOLANGCI_LINT)
 	@sh test/tools/actionlint.sh
-	bin/tools/golangci-lint run ./...
-	cd test/controlplane && ../../bin/tools/golangci-lint run --config ../../.golangci.yml \
-		--enable-only=$(LIGHT_LINTERS) ./...
-	cd test/controlplane && ../../bin/tools/golangci-lint run --config ../../.golangci.yml \
-		--enable-only=govet $$(ls -d . ./internal/* | grep -v /linked)
+	$(LINT) ./...
+	cd test/controlplane && $(LINT) --enable-only=govet,$(LIGHT_LINTERS) $(LAUNCHER_PACKAGES)
+
+.PHONY: lint-servers
+lint-servers: ## Lint the packages of test/controlplane that import all of Kubernetes
+	@sh test/tools/install.sh bin/tools $(GOLANGCI_LINT)
+	cd test/controlplane && $(LINT) --enable-only=$(LIGHT_LINTERS) ./cmd/controlplane ./internal/linked
+
+.PHONY: vet-platforms
+vet-platforms: ## Run go vet for Windows and macOS, also on the tests
+	GOOS=windows go vet ./...
+	GOOS=darwin go vet ./...
+	cd test/controlplane && GOOS=darwin go vet $(LAUNCHER_PACKAGES)
 
 .PHONY: fmt
 fmt: ## Format all Go code
@@ -153,8 +164,16 @@ chaos: build build-controlplane ## Kill runs at every request, then random fault
 		go test -ldflags '-s -w' -count 1 -v -timeout 0 ./test/chaos
 
 .PHONY: bench
-bench: build build-controlplane build-helm ## Measure requests, time and memory against kubectl and helm (BENCH=most objects)
-	go run ./test/bench -bin bin -most $(BENCH) $(BENCHFLAGS)
+bench: build ## Measure requests, time, memory and growth against kubectl and helm, in six minutes
+	@sh test/bench/run.sh -most $(BENCH) $(BENCHFLAGS)
+
+.PHONY: bench-all
+bench-all: build ## Measure everything, also the slow commands of kubectl and helm, and the controller (BENCH=most objects)
+	@sh test/bench/run.sh -suite all -most $(BENCH) $(BENCHFLAGS)
+
+.PHONY: bench-requests
+bench-requests: build ## Check only the budgets for requests
+	@sh test/bench/run.sh -suite requests -requests-only $(BENCHFLAGS)
 
 .PHONY: bench-go
 bench-go: ## Run the Go benchmarks of the packages

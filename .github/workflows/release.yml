@@ -8,7 +8,24 @@ permissions:
   contents: read
 
 jobs:
+  test-all:
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version: 1.26.x
+          cache-dependency-path: "**/go.sum"
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: make test-all
+
   release:
+    needs: test-all
     runs-on: ubuntu-latest
     timeout-minutes: 120
     permissions:
@@ -23,10 +40,6 @@ jobs:
         with:
           go-version: 1.26.x
           cache: false # a release is built from the sources alone
-      - uses: mamba-org/setup-micromamba@v2
-        with:
-          init-shell: none
-      - run: make test
       - uses: docker/login-action@v3
         with:
           registry: ghcr.io

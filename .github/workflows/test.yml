@@ -20,7 +20,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [lint, test, test-rest]
+        target: [lint, test, bench-requests, test-rest]
     steps:
       - uses: actions/checkout@v5
         with:

@@ -42,7 +42,7 @@ func (w *world) controller(kubeconfig string, drift time.Duration) (*background,
 	b.cmd = exec.Command(filepath.Join(w.bin, "kubectl-tazuna"), "packages", "controller", "--log-level", "warn", //nolint:noctx // stop ends it
 		"--packages-dir", filepath.Join(dir, "packages"), "--socket", b.socket, "--metrics-bind-address", address,
 		"--drift-interval", drift.String(), "--kubeconfig", kubeconfig)
-	b.cmd.Env = append(w.environment(), "GOGC=", "GOMEMLIMIT=") // as in its Pod
+	b.cmd.Env = w.environment()
 	b.cmd.Stderr = &b.log
 	if err := b.cmd.Start(); err != nil {
 		return nil, err

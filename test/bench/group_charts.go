@@ -59,14 +59,17 @@ func (w *world) charts(t *table) error {
 		return err
 	}
 	r := newRow(fmt.Sprintf("diff of %d unchanged charts from one repository", chartsInRepository), ours)
-	t.add(r)
+	defer t.add(r)
 	r.noWrites()
 	r.note(ours.code == 0, true, "no differences")
 	r.note(indexes.Load() == 1, true, "1 download of the index")
+	if w.peers == noPeers {
+		return nil
+	}
 	template := command{program: "helmfile", args: []string{"template", "--quiet", "--helm-binary", filepath.Join(w.bin, "helm")}}.in(dir)
 	theirs := line{program: title(template)}
 	if _, err := os.Stat(filepath.Join(w.bin, template.program)); err != nil {
-		theirs.instead = "not installed: run sh test/tools/neighbours.sh bin"
+		theirs.instead = "not installed: run sh test/tools/neighbours.sh " + w.bin
 	} else if err := w.all(template); err != nil { // fills its caches
 		return err
 	} else if theirs.outcome, err = w.run(template); err != nil {

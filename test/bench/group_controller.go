@@ -1,8 +1,8 @@
 package main
 
 import (
-	"encoding/json"
 	"fmt"
+	"io"
 	"maps"
 	"os"
 	"path/filepath"
@@ -106,7 +106,7 @@ func (w *world) grow(t *table, relay *relay, from, to int, during time.Duration)
 	if from == 0 {
 		return steps(
 			func() error { return w.all(kubectl("apply", "--server-side", "-f", w.path("repository.yaml"))) },
-			func() error { return w.becomeReady(&table{}, b, relay, from, to) },
+			func() error { return w.becomeReady(newTable(io.Discard), b, relay, from, to) },
 		)
 	}
 	return steps(func() error { return w.becomeReady(t, b, relay, from, to) }, func() error { return w.rest(t, b, to, during) })
@@ -232,17 +232,13 @@ func (w *world) since(b *background, before outcome, began time.Time) (s spent, 
 		return s, err
 	}
 	s.seconds, s.cpu = time.Since(began).Seconds(), s.cpu-before.cpu
-	text, err := w.cp("requests", "--list", "--user-agent", "kubectl-tazuna/")
+	all, err := w.listRequests("--user-agent", "kubectl-tazuna/")
 	if err != nil {
 		return s, err
 	}
 	s.writes = 0
 	var others []string
-	for line := range strings.Lines(text) {
-		var r request
-		if err := json.Unmarshal([]byte(line), &r); err != nil {
-			return s, fmt.Errorf("a request in the list of the control plane: %w", err)
-		}
+	for _, r := range all {
 		s.kinds = append(s.kinds, r.String())
 		if r.writes() {
 			s.writes++

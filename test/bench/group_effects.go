@@ -65,8 +65,8 @@ func (w *world) effects(t *table) error {
 			return err
 		}
 		r := newRow(fmt.Sprintf(step.work, runningApps), got)
-		t.add(r)
 		r.requests(step.requests)
+		t.add(r)
 	}
 	return nil
 }

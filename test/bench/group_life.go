@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -16,14 +17,18 @@ type life struct {
 	others []*rival
 }
 
+// maxFarPeerObjects limits the objects of other programs with added latency. Each of their commands
+// needs a minute for 1,000 objects.
+const maxFarPeerObjects = 1000
+
 // life measures a first installation, an unchanged set, a set with 1 % changes, and the deletion.
-func (w *world) life(t *table, n int, delay time.Duration, withOthers bool) error {
+func (w *world) life(t *table, n int, delay time.Duration) error {
 	set := fmt.Sprintf("%d", n)
 	if delay > 0 {
 		set = "far-" + set
 	}
 	l := &life{w: w, t: t, n: n, delay: delay, ours: "ours-" + set}
-	if withOthers {
+	if delay == 0 && w.peers != noPeers || w.peers == allPeers && n <= maxFarPeerObjects {
 		l.others = rivals(set)
 	}
 	if err := w.all(kubectl("create", "namespace", l.ours)); err != nil {
@@ -62,14 +67,13 @@ func (l *life) tazuna(work, verb string, version int, flags ...string) (*row, er
 	if err != nil {
 		return nil, err
 	}
-	r := newRow(l.name(work), got)
-	l.t.add(r)
-	return r, nil
+	return newRow(l.name(work), got), nil
 }
 
-// against measures the same step of the other programs. Small sets have no time budget, since most
-// of the time is the start of the programs.
-func (l *life) against(r *row, step func(*rival) func(*world, int, int) (command, error), version int, kubectlLeast, helmLeast float64) error {
+// finish measures the same step of the other programs, and adds the row. Small sets have no time
+// budget, since most of the time is the start of the programs.
+func (l *life) finish(r *row, step func(*rival) func(*world, int, int) (command, error), version int, kubectlLeast, helmLeast float64) error {
+	defer l.t.add(r)
 	for _, other := range l.others {
 		do := step(other)
 		if do == nil {
@@ -113,7 +117,7 @@ func (l *life) install() error {
 	if l.delay > 0 {
 		least = 8
 	}
-	return l.against(r, func(o *rival) func(*world, int, int) (command, error) { return o.install }, 1, least, 1)
+	return l.finish(r, func(o *rival) func(*world, int, int) (command, error) { return o.install }, 1, least, 1)
 }
 
 // unchanged measures diff and apply without changes. The second diff may use the local cache of the
@@ -132,7 +136,7 @@ func (l *life) unchanged() error {
 			r.memory(400)
 		}
 		if what.verb == "apply" {
-			if err := l.against(r, updates, 1, 5, 5); err != nil {
+			if err := l.finish(r, updates, 1, 5, 5); err != nil {
 				return err
 			}
 			continue
@@ -145,6 +149,7 @@ func (l *life) unchanged() error {
 		for _, d := range theirDiffs {
 			r.against(d, l.unlessSmall(15))
 		}
+		l.t.add(r)
 	}
 	return nil
 }
@@ -192,11 +197,12 @@ func (l *life) changed() error {
 	for _, d := range theirs {
 		r.against(d, l.unlessSmall(5))
 	}
+	l.t.add(r)
 	if r, err = l.tazuna("apply with 1 %% of %d changed", "apply", 2, "-y", "--wait=false"); err != nil {
 		return err
 	}
 	r.requests(budget + 2*asked + revisionRequests)
-	return l.against(r, updates, 2, 2, 1)
+	return l.finish(r, updates, 2, 2, 1)
 }
 
 // destroy measures the deletion of all objects until they no longer exist.
@@ -206,7 +212,9 @@ func (l *life) destroy() error {
 		return err
 	}
 	r := newRow(l.name("destroy of %d"), got)
-	l.t.add(r)
-	r.requests(l.n + 2*kinds + l.n/500 + 16 + 2*l.parts() + revisionRequests)
-	return l.against(r, func(o *rival) func(*world, int, int) (command, error) { return o.remove }, 2, 2, 1)
+	if l.w.peers != allPeers { // kubectl deletes five objects a second
+		l.others = slices.DeleteFunc(l.others, func(o *rival) bool { return o.name == "kubectl" })
+	}
+	r.requestsOfDeletion(l.n + 2*kinds + l.n/500 + 16 + 2*l.parts() + revisionRequests)
+	return l.finish(r, func(o *rival) func(*world, int, int) (command, error) { return o.remove }, 2, 2, 1)
 }

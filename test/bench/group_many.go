@@ -37,9 +37,12 @@ func (w *world) many(t *table) error {
 		return err
 	}
 	r := newRow(fmt.Sprintf("diff of %d unchanged manifests", manyManifests), ours)
-	t.add(r)
+	defer t.add(r)
 	r.requests(kinds + 14)
 	r.noWrites()
+	if w.peers == noPeers {
+		return nil
+	}
 	diff := command{program: "kubectl", args: []string{"diff", "--server-side", "-f", "objects"}, differs: true}.in(dir)
 	theirs, err := w.counted(diff)
 	r.against(line{program: title(diff), outcome: theirs}, 5)

@@ -3,70 +3,99 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"os"
 	"slices"
 )
 
-// medianObjects is the size of the set in the group median.
+// medianObjects is the size of the sets in the groups median and installs.
 const medianObjects = 1000
 
-// median lets the plugin and kubectl take turns, and reports the median of each step. Single runs
-// on a shared machine differ too much for the figures of the README.
-func (w *world) median(t *table, rounds int) error {
-	runs := map[string][]outcome{}
-	for round := range rounds {
-		if err := w.medianRound(round, runs); err != nil {
-			return err
+// medians lets programs take turns, and returns the median run of each. Single runs on a shared machine
+// differ too much for the figures of the README. next returns the commands of a round. A stopped run ends the
+// rounds, and is the result of its program.
+func (w *world) medians(rounds int, next func(round int) ([]command, error)) ([]outcome, error) {
+	var runs [][]outcome
+	for round, isStopped := 0, false; round < rounds && !isStopped; round++ {
+		commands, err := next(round)
+		if err != nil {
+			return nil, err
+		}
+		if runs == nil {
+			runs = make([][]outcome, len(commands))
+		}
+		for i, c := range commands {
+			got, err := w.counted(c)
+			if err != nil {
+				return nil, err
+			}
+			if got.stopped {
+				runs[i], isStopped = nil, true
+			}
+			runs[i] = append(runs[i], got)
 		}
 	}
-	middle := func(step string) outcome {
-		slices.SortFunc(runs[step], func(a, b outcome) int { return cmp.Compare(a.seconds, b.seconds) })
-		return runs[step][rounds/2]
+	var out []outcome
+	for _, list := range runs {
+		slices.SortFunc(list, func(a, b outcome) int { return cmp.Compare(a.seconds, b.seconds) })
+		out = append(out, list[len(list)/2])
 	}
-	for _, step := range []struct {
-		work, ours, theirs string
-		least              float64
-	}{
-		{"first install", "install", "kubectl apply", 1.5},
-		{"unchanged diff without the cache", "first diff", "kubectl diff", 15},
-		{"unchanged diff", "diff", "kubectl diff", 20},
-	} {
-		r := newRow(fmt.Sprintf("%s of %d, median of %d", step.work, medianObjects, rounds), middle(step.ours))
-		r.against(line{program: step.theirs + " --server-side", outcome: middle(step.theirs)}, step.least)
-		t.add(r)
-	}
-	return nil
+	return out, nil
 }
 
-// medianRound runs each step once, in new namespaces.
-func (w *world) medianRound(round int, runs map[string][]outcome) error {
-	name, other := fmt.Sprint("median-", round), fmt.Sprint("median-kubectl-", round)
+// newInstalls creates two namespaces. It returns the commands that install a set into them, for the plugin
+// and for kubectl.
+func (w *world) newInstalls(name string) ([]command, error) {
+	other := "kubectl-" + name
 	ours, err := w.mixed(name, medianObjects, 1)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	theirs, err := w.mixed(other, medianObjects, 1)
 	if err != nil {
+		return nil, err
+	}
+	installs := []command{tazuna("apply", "-y", "--wait=false", "--summary", "--manifest", name, "-f", ours), kubectl("apply", "--server-side", "-f", theirs)}
+	return installs, w.all(kubectl("create", "namespace", name), kubectl("create", "namespace", other))
+}
+
+// medianInstalls measures first installations, each in a new namespace.
+func (w *world) medianInstalls(t *table, rounds int) error {
+	got, err := w.medians(rounds, func(round int) ([]command, error) { return w.newInstalls(fmt.Sprint("installs-", round)) })
+	if err != nil {
 		return err
 	}
-	if err := w.all(kubectl("create", "namespace", name), kubectl("create", "namespace", other)); err != nil {
+	r := newRow(fmt.Sprintf("first install of %d, median of %d", medianObjects, rounds), got[0])
+	r.against(line{program: "kubectl apply --server-side", outcome: got[1]}, 1.5)
+	t.add(r)
+	return nil
+}
+
+// medianDiffs measures unchanged diffs, without and with the local cache of unchanged objects.
+func (w *world) medianDiffs(t *table, rounds int) error {
+	const name = "median"
+	installs, err := w.newInstalls(name)
+	if err == nil {
+		err = w.all(installs...)
+	}
+	if err != nil {
 		return err
 	}
-	diff := tazuna("diff", "-f", ours, "--manifest", name, "--summary")
-	for _, step := range []struct {
-		name string
-		command
-	}{
-		{"install", tazuna("apply", "-f", ours, "--manifest", name, "--summary", "-y", "--wait=false")},
-		{"kubectl apply", kubectl("apply", "--server-side", "-f", theirs)},
-		{"first diff", diff},
-		{"kubectl diff", kubectl("diff", "--server-side", "-f", theirs)},
-		{"diff", diff},
-	} {
-		got, err := w.counted(step.command)
-		if err != nil {
-			return err
-		}
-		runs[step.name] = append(runs[step.name], got)
+	file := func(c command) string { return c.args[len(c.args)-1] }
+	diff := tazuna("diff", "--summary", "--manifest", name, "-f", file(installs[0]))
+	got, err := w.medians(rounds, func(int) ([]command, error) {
+		return []command{diff, diff, kubectl("diff", "--server-side", "-f", file(installs[1]))}, os.RemoveAll(w.path("cache/kubectl-tazuna/memo"))
+	})
+	if err != nil {
+		return err
+	}
+	for i, step := range []struct {
+		work  string
+		least float64
+	}{{"unchanged diff without the cache", 15}, {"unchanged diff", 20}} {
+		r := newRow(fmt.Sprintf("%s of %d, median of %d", step.work, medianObjects, rounds), got[i])
+		r.note(got[i].code == 0, true, "no differences")
+		r.against(line{program: "kubectl diff --server-side", outcome: got[2]}, step.least)
+		t.add(r)
 	}
 	return nil
 }

@@ -26,27 +26,26 @@ func (w *world) stateCommands(t *table, n int) error {
 	return steps(s.looks, s.drifts, s.lost, s.forgets, s.destroys, s.adopts)
 }
 
-// measure adds a row for a command of this plugin.
+// measure returns a row for a command of this plugin.
 func (s *recorded) measure(work string, args ...string) (*row, error) {
 	got, err := s.w.counted(tazuna(args...).in(s.dir))
 	if err != nil {
 		return nil, err
 	}
-	r := newRow(fmt.Sprintf("%s, %d recorded", work, s.n), got)
-	s.t.add(r)
-	return r, nil
+	return newRow(fmt.Sprintf("%s, %d recorded", work, s.n), got), nil
 }
 
 // parts returns the maximum number of ConfigMaps and of Secrets in the record.
 func (s *recorded) parts() int { return 2 + s.n/2000 }
 
-// large sets budgets for a command with 10,000 objects. With fewer objects, most of the time is the
+// finish adds a row, with budgets for 10,000 objects. With fewer objects, most of the time is the
 // start of the program.
-func (s *recorded) large(r *row, seconds, mebibyte float64) {
+func (s *recorded) finish(r *row, seconds, mebibyte float64) {
 	if s.n == 10000 {
 		r.seconds(seconds)
 		r.memory(mebibyte)
 	}
+	s.t.add(r)
 }
 
 // look is a read-only command.
@@ -66,7 +65,7 @@ func (s *recorded) run(looks []look) error {
 		}
 		r.requests(l.requests + s.parts())
 		r.noWrites()
-		s.large(r, l.seconds, l.mebibyte)
+		s.finish(r, l.seconds, l.mebibyte)
 	}
 	return nil
 }
@@ -114,7 +113,7 @@ func (s *recorded) drifts() error {
 		return err
 	}
 	r.requests(live + 2*touched + 2*s.parts() + 8 + revisionRequests)
-	s.large(r, 10, 400)
+	s.finish(r, 10, 400)
 	return nil
 }
 
@@ -136,12 +135,12 @@ func (s *recorded) lost() error {
 	}
 	// This searches all kinds of the server.
 	r.requests(120 + s.n/500 + 2*s.parts())
-	s.large(r, 6, 400)
+	s.finish(r, 6, 400)
 	if r, err = s.measure("apply that completes the record", "apply", "-y", "--wait=false", "--summary"); err != nil {
 		return err
 	}
 	r.requests(2*(kinds+s.n/500) + 16 + 3*s.parts() + revisionRequests)
-	s.large(r, 10, 600)
+	s.finish(r, 10, 600)
 	return nil
 }
 
@@ -152,12 +151,12 @@ func (s *recorded) forgets() error {
 		return err
 	}
 	r.requests(s.n + 2*(kinds+s.n/500) + 2*s.parts() + 16 + forgetRequests)
-	s.large(r, 25, 400)
+	s.finish(r, 25, 400)
 	if r, err = s.measure("apply of existing objects", "apply", "-y", "--wait=false", "--summary"); err != nil {
 		return err
 	}
 	r.requests(s.n + 2*(kinds+s.n/500) + 16 + 3*s.parts() + revisionRequests) // each object gets the label
-	s.large(r, 10, 600)
+	s.finish(r, 10, 600)
 	return nil
 }
 
@@ -166,8 +165,8 @@ func (s *recorded) destroys() error {
 	if err != nil {
 		return err
 	}
-	r.requests(s.n + 2*(kinds+s.n/500) + 16 + 2*s.parts() + revisionRequests)
-	s.large(r, 30, 400)
+	r.requestsOfDeletion(s.n + 2*(kinds+s.n/500) + 16 + 2*s.parts() + revisionRequests)
+	s.finish(r, 30, 400)
 	return nil
 }
 
@@ -186,6 +185,6 @@ func (s *recorded) adopts() error {
 		return err
 	}
 	r.requests(3*s.n + 2*(kinds+s.n/500) + 120 + 3*s.parts() + revisionRequests)
-	s.large(r, 60, 600)
+	s.finish(r, 60, 600)
 	return nil
 }

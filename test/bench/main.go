@@ -1,27 +1,28 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"flag"
 	"fmt"
+	"io"
 	"os"
+	"os/signal"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 )
 
 // options has the values of the flags.
 type options struct {
-	bin         string
-	least, most int
-	rounds      int
-	// othersFar is the maximum number of objects for other programs on the slow network. Each of
-	// their commands needs a minute for 1,000 objects there.
-	othersFar int
-	groups    []string
-	counts    bool
+	suite
+	bin          string
+	least, most  int
+	rounds       int
+	requestsOnly bool
 	// idle is how long an idle controller is measured.
 	idle time.Duration
 	// applications has the numbers of applications for the group controller, in ascending order.
@@ -31,24 +32,23 @@ type options struct {
 // sizes has the numbers of objects in a set.
 var sizes = []int{100, 1000, 10000}
 
-// allGroups has the names of the groups in their order. state lists all records, so it comes before
-// the groups that leave many.
-var allGroups = []string{"life", "median", "far", "state", "effects", "many", "charts", "text", "controller", "start"}
-
 func main() {
 	var o options
 	flag.StringVar(&o.bin, "bin", "bin", "Directory of kubectl-tazuna, kubectl, helm and controlplane")
+	name := flag.String("suite", "quick", "Suite to run: requests, quick, all")
+	groups := flag.String("groups", "", "Groups to measure instead of those of the suite: "+strings.Join(allGroups, ", "))
 	flag.IntVar(&o.most, "most", 1000, "Largest number of objects: 100, 1000 or 10000")
 	flag.IntVar(&o.least, "least", 100, "Smallest number of objects")
-	flag.IntVar(&o.othersFar, "others-far", 1000, "Largest number of objects for kubectl and helm with added latency")
-	flag.IntVar(&o.rounds, "rounds", 5, "Number of runs of each program in the group median")
-	flag.BoolVar(&o.counts, "counts", false, "Check only request budgets, not time and memory; use on a busy machine")
-	groups := flag.String("groups", strings.Join(allGroups, ","), "Groups to measure: life (install to destroy), median (install and diff in turns with kubectl), far (life with 20 ms a request), effects (running Pods), many (300 manifests), charts (20 from one repository), state (its commands), text, controller, start")
+	flag.IntVar(&o.rounds, "rounds", 5, "Number of runs for a median")
+	flag.BoolVar(&o.requestsOnly, "requests-only", false, "Check only request budgets, not time and memory; use on a busy machine")
 	flag.DurationVar(&o.idle, "idle", 30*time.Second, "Time to watch an idle controller")
 	flag.Func("applications", "Numbers of applications in the group controller, such as 20,60 (default: those of -least and -most, up to 1000)", o.setApplications)
 	flag.Parse()
-	o.groups = strings.Split(*groups, ",")
-	if err := run(o); err != nil {
+	var err error
+	if o.suite, err = findSuite(*name, *groups); err == nil {
+		err = run(o)
+	}
+	if err != nil {
 		fmt.Fprintln(os.Stderr, "bench:", err)
 		os.Exit(1)
 	}
@@ -74,11 +74,6 @@ func (o options) applicationCounts() []int {
 
 // check refuses options that select nothing.
 func (o options) check() error {
-	for _, g := range o.groups {
-		if !slices.Contains(allGroups, g) {
-			return fmt.Errorf("-groups: wanted some of %s, found %q", strings.Join(allGroups, ","), g)
-		}
-	}
 	if o.rounds < 1 {
 		return fmt.Errorf("-rounds: wanted 1 or more, found %d", o.rounds)
 	}
@@ -92,8 +87,8 @@ func (o options) sizes() []int {
 	return slices.DeleteFunc(slices.Clone(sizes), func(n int) bool { return n < o.least || n > o.most })
 }
 
-// run measures everything with a new control plane. If a group fails, it still prints the results
-// so far.
+// run measures everything with a new control plane. An interrupt stops the running program and the
+// control plane.
 func run(o options) (err error) {
 	if err := o.check(); err != nil {
 		return err
@@ -106,7 +101,9 @@ func run(o options) (err error) {
 	if o.bin, err = filepath.Abs(o.bin); err != nil {
 		return err
 	}
-	w := &world{bin: o.bin, dir: dir}
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	w := &world{ctx: ctx, bin: o.bin, dir: dir, peers: o.peers, pluginLimit: limitPerThousand * time.Duration(max(o.most/1000, 1))}
 	if err := w.start(); err != nil {
 		return err
 	}
@@ -114,38 +111,47 @@ func run(o options) (err error) {
 	if err := w.warmUp(); err != nil {
 		return err
 	}
-	var t table
-	err = w.measure(o, &t)
-	t.print(os.Stdout)
-	return errors.Join(err, t.verdict(o.counts))
+	t := newTable(os.Stdout)
+	err = measure(ctx, w.listGroups(o, t), o.groups, os.Stdout)
+	return errors.Join(err, t.verdict(o.requestsOnly))
 }
 
-// measure runs the selected groups.
-func (w *world) measure(o options, t *table) error {
-	groups := map[string]func() error{
-		"median":  func() error { return w.median(t, o.rounds) },
-		"effects": func() error { return w.effects(t) },
-		"many":    func() error { return w.many(t) },
-		"charts":  func() error { return w.charts(t) },
+// listGroups returns the functions that measure the groups, by name.
+func (w *world) listGroups(o options, t *table) map[string]func() error {
+	return map[string]func() error{
+		"median":   func() error { return w.medianDiffs(t, o.rounds) },
+		"installs": func() error { return w.medianInstalls(t, o.rounds) },
+		"effects":  func() error { return w.effects(t) },
+		"many":     func() error { return w.many(t) },
+		"charts":   func() error { return w.charts(t) },
 		"life": func() error {
-			return forEach(o.sizes(), func(n int) error { return w.life(t, n, 0, true) })
+			return forEach(o.sizes(), func(n int) error { return w.life(t, n, 0) })
 		},
-		"far": func() error {
-			return forEach(o.sizes(), func(n int) error { return w.life(t, n, 20*time.Millisecond, n <= o.othersFar) })
-		},
-		"state":      func() error { return w.stateCommands(t, slices.Max(o.sizes())) },
+		"far":        func() error { return w.life(t, slices.Max(o.sizes()), 20*time.Millisecond) },
+		"state":      func() error { return w.stateCommands(t, min(slices.Max(o.sizes()), o.maxRecorded)) },
 		"text":       func() error { return w.text(t) },
 		"controller": func() error { return w.applications(t, o.applicationCounts(), o.idle) },
 		"start": func() error {
 			return steps(func() error { return w.startUp(t) }, func() error { return w.binarySize(t) })
 		},
 	}
-	for _, name := range o.groups {
-		if err := groups[name](); err != nil {
-			return fmt.Errorf("%s: %w", name, err)
+}
+
+// measure runs the named groups, also after one of them has failed.
+func measure(ctx context.Context, groups map[string]func() error, names []string, out io.Writer) error {
+	var failed []error
+	for _, name := range names {
+		if ctx.Err() != nil {
+			break
 		}
+		began := time.Now()
+		if err := groups[name](); err != nil {
+			failed = append(failed, fmt.Errorf("%s: %w", name, err))
+			fmt.Fprintf(out, "== %s failed: %v\n", name, err)
+		}
+		fmt.Fprintf(out, "== %s: %.0f s\n", name, time.Since(began).Seconds())
 	}
-	return nil
+	return errors.Join(append(failed, ctx.Err())...)
 }
 
 func forEach(numbers []int, do func(n int) error) error {

@@ -74,9 +74,11 @@ func (r *rival) do(w *world, step func(w *world, n, version int) (command, error
 	}
 	if l.outcome, err = w.counted(c); err != nil {
 		r.gave = "can't: " + reason(err)
-		l.instead = r.gave
+	} else if l.stopped {
+		r.gave = fmt.Sprintf("stopped after %.0f s", l.seconds)
 	}
-	return l, nil
+	l.instead = r.gave
+	return l, w.ctx.Err()
 }
 
 var (

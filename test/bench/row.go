@@ -24,10 +24,16 @@ type row struct {
 	work    string
 	lines   []line
 	budgets []budget
+	// comparesCPU marks a row whose lines are the plugin at two sizes.
+	comparesCPU bool
 }
 
 func newRow(work string, ours outcome) *row {
-	return &row{work: work, lines: []line{{program: "kubectl tazuna", outcome: ours}}}
+	r := &row{work: work, lines: []line{{program: "kubectl tazuna", outcome: ours}}}
+	if ours.stopped { // its requests are then unknown
+		r.note(false, ours.requests >= 0, "stopped after %.0f s", ours.seconds)
+	}
+	return r
 }
 
 func (r *row) ours() outcome { return r.lines[0].outcome }
@@ -50,7 +56,16 @@ func (r *row) note(kept, count bool, format string, args ...any) {
 }
 
 func (r *row) requests(most int) { r.note(r.ours().requests <= most, true, "≤ %d requests", most) }
-func (r *row) noWrites()         { r.note(r.ours().writes == 0, true, "no writes") }
+
+// recheckRequests are sent once a second during deletions. They list the other records and the Pods.
+const recheckRequests = 2
+
+// requestsOfDeletion is requests for a run that deletes. Its budget doesn't depend on the speed of the machine.
+func (r *row) requestsOfDeletion(most int) {
+	r.note(r.ours().requests <= most+recheckRequests*int(r.ours().seconds), true, "≤ %d requests and %d a second", most, recheckRequests)
+}
+
+func (r *row) noWrites() { r.note(r.ours().writes == 0, true, "no writes") }
 func (r *row) seconds(most float64) {
 	r.note(r.ours().seconds <= most, false, "≤ %g s", most)
 }

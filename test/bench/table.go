@@ -5,33 +5,40 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"text/tabwriter"
 )
 
-type table struct{ rows []*row }
+// table prints rows, and keeps them for the verdict.
+type table struct {
+	out  io.Writer
+	rows []*row
+}
 
-func (t *table) add(r *row) { t.rows = append(t.rows, r) }
+func newTable(out io.Writer) *table {
+	t := &table{out: out}
+	t.printLine("PROGRAM", "SECONDS", "CPU S", "MIB", "REQUESTS", "WRITES", "TOOK")
+	return t
+}
 
-// print writes a line for each program. The first line of a row has the budgets.
-func (t *table) print(out io.Writer) {
-	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "WORK\tPROGRAM\tSECONDS\tCPU S\tMIB\tREQUESTS\tWRITES\tTOOK\tBUDGETS")
-	for _, r := range t.rows {
-		for i, l := range r.lines {
-			work, took, budgets := r.work, "", r.marked()
-			if i > 0 {
-				work, budgets = "", ""
-				took = times(l.seconds, r.ours().seconds)
-			}
-			if l.instead != "" {
-				fmt.Fprintf(w, "%s\t%s\t%s\n", work, l.program, l.instead)
-				continue
-			}
-			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%.0f\t%s\t%s\t%s\t%s\n", work, l.program, figure(l.seconds), figure(l.cpu), l.mebibyte,
-				number(l.requests), number(l.writes), took, budgets)
+// add prints a complete row: its work and its budgets, and a line for each program.
+func (t *table) add(r *row) {
+	t.rows = append(t.rows, r)
+	fmt.Fprintln(t.out, strings.TrimSuffix(r.work+": "+r.marked(), ": "))
+	for i, l := range r.lines {
+		took := ""
+		if i > 0 && !r.comparesCPU {
+			took = times(l.seconds, r.ours().seconds)
 		}
+		if l.instead != "" {
+			fmt.Fprintf(t.out, "  %-30s %s\n", l.program, l.instead)
+			continue
+		}
+		t.printLine(l.program, figure(l.seconds), figure(l.cpu), fmt.Sprintf("%.0f", l.mebibyte), number(l.requests), number(l.writes), took)
 	}
-	_ = w.Flush() // stdout
+}
+
+// printLine uses fixed widths, since the later rows aren't known yet.
+func (t *table) printLine(cells ...any) {
+	fmt.Fprintln(t.out, strings.TrimRight(fmt.Sprintf("  %-30s %8s %7s %5s %9s %7s %6s", cells...), " "))
 }
 
 // times returns the time of another program relative to this plugin.
@@ -74,13 +81,13 @@ func (r *row) marked() string {
 	return strings.Join(all, ", ")
 }
 
-// verdict returns an error with all exceeded budgets. countsOnly ignores budgets that depend on the
+// verdict returns an error with all exceeded budgets. requestsOnly ignores budgets that depend on the
 // speed of the machine.
-func (t *table) verdict(countsOnly bool) error {
+func (t *table) verdict(requestsOnly bool) error {
 	var all []error
 	for _, r := range t.rows {
 		for _, b := range r.budgets {
-			if !b.kept && (b.count || !countsOnly) {
+			if !b.kept && (b.count || !requestsOnly) {
 				got := r.ours()
 				all = append(all, fmt.Errorf("over budget: %s: %s, found %.2f s, %.0f MiB, %s requests, %s writes",
 					r.work, b.text, got.seconds, got.mebibyte, number(got.requests), number(got.writes)))

@@ -1,8 +1,13 @@
 package main
 
 import (
+	"context"
+	"io"
+	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -16,11 +21,13 @@ func measured(seconds, mebibyte float64, requests, writes int) outcome {
 func TestVerdictNamesExceededBudgets(t *testing.T) {
 	tests := map[string]struct {
 		budget func(r *row)
-		counts string // with -counts
+		counts string // with -requests-only
 		all    string
 	}{
 		"kept":                  {budget: func(r *row) { r.requests(10); r.noWrites(); r.seconds(2); r.memory(100) }},
 		"requests":              {func(r *row) { r.requests(9) }, "≤ 9 requests, found 2.00 s, 100 MiB, 10 requests, 0 writes", "≤ 9 requests"},
+		"a slow deletion":       {budget: func(r *row) { r.requestsOfDeletion(6) }},
+		"a deletion":            {func(r *row) { r.requestsOfDeletion(5) }, "≤ 5 requests and 2 a second", "≤ 5 requests"},
 		"seconds":               {func(r *row) { r.seconds(1.5) }, "", "≤ 1.5 s"},
 		"memory":                {func(r *row) { r.memory(99) }, "", "≤ 99 MiB"},
 		"another program":       {func(r *row) { r.against(line{program: "kubectl", outcome: measured(7, 1, 1, 1)}, 4) }, "", "≤ 1/4 of kubectl"},
@@ -32,7 +39,7 @@ func TestVerdictNamesExceededBudgets(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			r := newRow("work", measured(2, 100, 10, 0))
 			tt.budget(r)
-			var all table
+			all := newTable(io.Discard)
 			all.add(r)
 			for countsOnly, want := range map[bool]string{true: tt.counts, false: tt.all} {
 				err := all.verdict(countsOnly)
@@ -56,17 +63,22 @@ func TestPrintShowsCostsAndBudgets(t *testing.T) {
 	r.against(line{program: "helm install", instead: "the release does not fit"}, 1)
 	size := newRow("size", outcome{seconds: -1, cpu: -1, mebibyte: 60, requests: -1, writes: -1})
 	var out strings.Builder
-	(&table{rows: []*row{r, size}}).print(&out)
+	all := newTable(&out)
+	all.add(r)
+	require.Contains(t, out.String(), "kubectl apply", "a row is printed at once")
+	all.add(size)
 	var got []string
 	for line := range strings.Lines(out.String()) {
 		got = append(got, strings.Join(strings.Fields(line), " "))
 	}
 	assert.Equal(t, []string{
-		"WORK PROGRAM SECONDS CPU S MIB REQUESTS WRITES TOOK BUDGETS",
-		"first install of 10 kubectl tazuna 2.00 1.00 100 10 3 ≤ 9 requests OVER, ≤ 1/2 of kubectl apply ok",
+		"PROGRAM SECONDS CPU S MIB REQUESTS WRITES TOOK",
+		"first install of 10: ≤ 9 requests OVER, ≤ 1/2 of kubectl apply ok",
+		"kubectl tazuna 2.00 1.00 100 10 3",
 		"kubectl apply 5.00 2.50 50 20 10 2.5×",
 		"helm install the release does not fit",
-		"size kubectl tazuna - - 60 - -",
+		"size",
+		"kubectl tazuna - - 60 - -",
 	}, got)
 }
 
@@ -79,6 +91,27 @@ func TestReasonShortensErrors(t *testing.T) {
 	} {
 		assert.Equal(t, want, strings.Join(strings.Fields(reason(saidError(text))), " "))
 	}
+}
+
+func TestGroupsRunAfterAFailedGroup(t *testing.T) {
+	hasRun := false
+	groups := map[string]func() error{"a": func() error { return context.DeadlineExceeded }, "b": func() error { hasRun = true; return nil }}
+	require.ErrorContains(t, measure(t.Context(), groups, []string{"a", "b"}, io.Discard), "a: context deadline exceeded")
+	assert.True(t, hasRun)
+}
+
+func TestProgramOverItsLimitIsStopped(t *testing.T) {
+	sleep, err := exec.LookPath("sleep")
+	if err != nil {
+		t.Skip("needs the program sleep")
+	}
+	w, slow := &world{ctx: t.Context(), bin: filepath.Dir(sleep)}, command{program: filepath.Base(sleep), args: []string{"600"}, limit: 50 * time.Millisecond}
+	got, err := w.run(slow)
+	require.NoError(t, err)
+	all := newTable(io.Discard)
+	all.add(newRow("work", got))
+	require.ErrorContains(t, all.verdict(false), "work: stopped after")
+	require.ErrorContains(t, w.all(slow), "600: stopped after")
 }
 
 type saidError string

@@ -2,7 +2,9 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -11,20 +13,30 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"syscall"
 	"time"
 )
 
-// limit is the maximum duration of every program.
-const limit = 45 * time.Minute
+const (
+	// limit is the maximum duration of other programs.
+	limit = 45 * time.Minute
+	// limitPerThousand is the maximum duration of the plugin for each 1,000 objects. Its slowest command
+	// needs a tenth of that.
+	limitPerThousand = time.Minute
+	// stopGrace is the time between the interrupt of a program and its kill. The plugin releases its locks in it.
+	stopGrace = 3 * time.Second
+)
 
 // world has the control plane and the programs that use it.
 type world struct {
+	// ctx ends when the user interrupts the benchmark.
+	ctx                  context.Context
 	bin, dir, kubeconfig string
+	peers                peers
+	pluginLimit          time.Duration
 }
 
 func (w *world) start() error {
-	out, err := w.run(command{program: "controlplane", args: []string{"start", "--dir", w.path("cp")}})
+	out, err := w.run(command{program: "controlplane", args: []string{"start", "--dir", w.path("cp"), "--timeout", "5m"}})
 	if err != nil {
 		return fmt.Errorf("start the control plane: %w", err)
 	}
@@ -34,7 +46,8 @@ func (w *world) start() error {
 }
 
 func (w *world) stop() {
-	if _, err := w.cp("stop"); err != nil {
+	w.ctx = context.WithoutCancel(w.ctx)
+	if _, err := w.cp("stop", "--kill"); err != nil {
 		fmt.Fprintln(os.Stderr, "bench: stop the control plane:", err)
 	}
 }
@@ -49,7 +62,11 @@ type command struct {
 	differs bool
 	// dir is the working directory; empty means the current one.
 	dir string
+	// limit is the time after which the program is stopped; 0 means the default for the program.
+	limit time.Duration
 }
+
+func (c command) String() string { return c.program + " " + strings.Join(c.args, " ") }
 
 func kubectl(args ...string) command { return command{program: "kubectl", args: args} }
 func helm(args ...string) command    { return command{program: "helm", args: args} }
@@ -73,40 +90,38 @@ type outcome struct {
 	mebibyte float64
 	// requests and writes are counted by the server; -1 means not counted.
 	requests, writes int
+	// stopped is set if the program has exceeded its limit.
+	stopped bool
 }
 
-// run runs a program and waits for its end.
+// run runs a program and waits for its end. A program that exceeds its limit is stopped, which isn't an error.
 func (w *world) run(c command) (outcome, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), limit)
+	if c.program == "kubectl-tazuna" {
+		c.limit = cmp.Or(c.limit, w.pluginLimit)
+	}
+	ctx, cancel := context.WithTimeout(w.ctx, cmp.Or(c.limit, limit))
 	defer cancel()
 	var stdout, stderr bytes.Buffer
 	cmd := exec.CommandContext(ctx, filepath.Join(w.bin, c.program), c.args...)
-	cmd.Stdout, cmd.Stderr, cmd.Dir = &stdout, &stderr, c.dir
-	cmd.Env = w.environment()
+	cmd.Stdout, cmd.Stderr, cmd.Dir, cmd.Env = &stdout, &stderr, c.dir, w.environment()
+	cmd.Cancel, cmd.WaitDelay = func() error { return cmd.Process.Signal(os.Interrupt) }, stopGrace
 	began := time.Now()
 	err := cmd.Run()
 	out := outcome{stdout: stdout.String(), seconds: time.Since(began).Seconds(), requests: -1, writes: -1}
-	if cmd.ProcessState != nil {
-		out.cpu = (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds()
-		if usage, ok := cmd.ProcessState.SysUsage().(*syscall.Rusage); ok {
-			out.mebibyte = float64(usage.Maxrss) / 1024
-		}
+	if state := cmd.ProcessState; state != nil {
+		out.code, out.cpu, out.mebibyte = state.ExitCode(), (state.UserTime() + state.SystemTime()).Seconds(), peakMebibytes(state)
 	}
-	var exited *exec.ExitError
-	if errors.As(err, &exited) && exited.ExitCode() == 1 && c.differs {
-		out.code = 1
+	out.stopped = err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded)
+	if err == nil || out.stopped || out.code == 1 && c.differs {
 		return out, nil
 	}
-	if err != nil {
-		return out, fmt.Errorf("%s %s: %w: %s", c.program, strings.Join(c.args, " "), err, end(stderr.String()))
-	}
-	return out, nil
+	return out, fmt.Errorf("%s: %w: %s", c, err, end(stderr.String()))
 }
 
 // environment returns the environment of every program. All their files are in the directory of the
-// world.
+// world. The garbage collector has its defaults, as on a user's machine.
 func (w *world) environment() []string {
-	return append(os.Environ(), "KUBECONFIG="+w.kubeconfig, "XDG_CACHE_HOME="+w.path("cache"), "HOME="+w.dir, "TAZUNA_DESTROY_EXECUTABLE=true")
+	return append(os.Environ(), "KUBECONFIG="+w.kubeconfig, "XDG_CACHE_HOME="+w.path("cache"), "HOME="+w.dir, "TAZUNA_DESTROY_EXECUTABLE=true", "GOGC=", "GOMEMLIMIT=")
 }
 
 // end returns the end of a long text.
@@ -119,8 +134,12 @@ func end(text string) string {
 // all runs commands that aren't measured.
 func (w *world) all(commands ...command) error {
 	for _, c := range commands {
-		if _, err := w.run(c); err != nil {
+		out, err := w.run(c)
+		if err != nil {
 			return err
+		}
+		if out.stopped {
+			return fmt.Errorf("%s: stopped after %.0f s", c, out.seconds)
 		}
 	}
 	return nil
@@ -130,8 +149,8 @@ func (w *world) all(commands ...command) error {
 func (w *world) bestOf(n int, c command) (out outcome, err error) {
 	for i := range n {
 		got, err := w.run(c)
-		if err != nil {
-			return out, err
+		if err != nil || got.stopped {
+			return got, err
 		}
 		if i == 0 || got.seconds < out.seconds {
 			out = got
@@ -150,22 +169,36 @@ func (w *world) counted(c command) (outcome, error) {
 	if err != nil {
 		return out, err
 	}
-	if out.requests, err = w.count("--clients", "--count"); err != nil {
-		return out, err
+	all, err := w.listRequests("--clients")
+	out.requests, out.writes = countRequests(all)
+	return out, err
+}
+
+// countRequests leaves out the renewals of locks. A renewal is an update, and may need a read.
+func countRequests(all []request) (requests, writes int) {
+	leases := map[string]int{}
+	for _, r := range all {
+		if r.writes() {
+			writes++
+		}
+		if r.Resource == "leases" {
+			leases[r.Verb]++
+		}
 	}
-	if out.writes, err = w.count("--clients", "--writes", "--count"); err != nil {
-		return out, err
+	return len(all) - leases["update"] - min(leases["get"], leases["update"]), writes - leases["update"]
+}
+
+// listRequests returns the requests since the last reset.
+func (w *world) listRequests(flags ...string) (all []request, err error) {
+	text, err := w.cp("requests", append(flags, "--list")...)
+	for line := range strings.Lines(text) {
+		var r request
+		if err := json.Unmarshal([]byte(line), &r); err != nil {
+			return nil, fmt.Errorf("a request in the list of the control plane: %w", err)
+		}
+		all = append(all, r)
 	}
-	updates, err := w.count("--clients", "--resource", "leases", "--verb", "update", "--count")
-	if err != nil {
-		return out, err
-	}
-	reads, err := w.count("--clients", "--resource", "leases", "--verb", "get", "--count")
-	if err != nil {
-		return out, err
-	}
-	out.requests, out.writes = out.requests-updates-min(reads, updates), out.writes-updates
-	return out, nil
+	return all, err
 }
 
 func (w *world) count(args ...string) (int, error) {

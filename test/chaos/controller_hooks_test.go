@@ -163,7 +163,7 @@ func (h *hooked) release(t *testing.T) {
 func (h *hooked) ended(t *testing.T, what string, pid int) {
 	t.Helper()
 	h.eventually(t, what+" ends", func() string {
-		if syscall.Kill(pid, 0) != nil {
+		if process, err := os.FindProcess(pid); err != nil || process.Signal(syscall.Signal(0)) != nil {
 			return ""
 		}
 		stat, err := os.ReadFile(filepath.Join("/proc", strconv.Itoa(pid), "stat"))

@@ -21,11 +21,11 @@ type plane struct {
 func startPlane(t *testing.T, flags ...string) plane {
 	t.Helper()
 	if testing.Short() {
-		t.Skip("runs in make test-all")
+		t.Skip("runs in make test-rest")
 	}
 	bin := os.Getenv("TAZUNA_TEST_BIN")
 	if bin == "" || os.Getenv("TAZUNA_TEST_KUBECONFIG") == "" {
-		t.Skip("TAZUNA_TEST_BIN and TAZUNA_TEST_KUBECONFIG are not set: run `make test-all` or `make chaos`")
+		t.Skip("TAZUNA_TEST_BIN and TAZUNA_TEST_KUBECONFIG are not set: run `make test-rest` or `make chaos`")
 	}
 	dir, err := os.MkdirTemp("", "tazuna-chaos-") // a short path, since it contains sockets
 	require.NoError(t, err)

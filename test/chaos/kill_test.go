@@ -14,7 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 )
 
-// sampleKills is the number of kills in `make test-all`.
+// sampleKills is the number of kills in `make test-rest`.
 const sampleKills = 10
 
 // TestKillAtEveryRequest kills a run at its k-th request. The run creates, updates and prunes

@@ -176,8 +176,12 @@ func query(document, template string) (string, error) {
 	return out.String(), err
 }
 
-// waitPause is the time between two attempts of waitfor.
-const waitPause = 200 * time.Millisecond
+// waitPause is the time between two attempts. Each attempt of waitfor starts a program, which takes
+// CPU time from the servers. So its pause grows to maxWaitPause.
+const (
+	waitPause    = 200 * time.Millisecond
+	maxWaitPause = time.Second
+)
 
 func cmdWaitfor(ts *testscript.TestScript, neg bool, args []string) {
 	patience, match := 30*time.Second, regexp.MustCompile("")
@@ -195,7 +199,7 @@ func cmdWaitfor(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Fatalf("usage: waitfor [-t DURATION] [-m REGEXP] PROGRAM ARG...")
 	}
 	deadline := time.Now().Add(patience)
-	for {
+	for pause := waitPause; ; pause = min(pause*3/2, maxWaitPause) {
 		err := ts.Exec(args[0], args[1:]...)
 		// With its last newline, every output would end in an empty line, which matches "^$".
 		if err == nil && match.MatchString(strings.TrimSuffix(ts.ReadFile("stdout"), "\n")) {
@@ -204,7 +208,7 @@ func cmdWaitfor(ts *testscript.TestScript, neg bool, args []string) {
 		if time.Now().After(deadline) {
 			ts.Fatalf("still failing after %s: %v", patience, err)
 		}
-		time.Sleep(waitPause)
+		time.Sleep(pause)
 	}
 }
 

@@ -131,7 +131,7 @@ func guideReaders() map[string]reader {
 		},
 		"docs/guides/incidents.md": {
 			env: asOnTerminal(), prepare: inProd + "checkout\n" + failedRelease,
-			needs: "kubectl get mutatingadmissionpolicies",
+			needs: "kubectl get mutatingadmissionpolicies # Kubernetes 1.36",
 		},
 		"docs/guides/rename-and-remove.md": {
 			env: asOnTerminal(), prepare: inProd + "wiki\n" + threeConfigMaps,

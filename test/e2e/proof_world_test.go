@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -161,6 +162,9 @@ func (p *proofs) rewriteRecord(t *testing.T, change func(string) string) {
 // policy makes the API server change every write of one resource in the namespace.
 func (p *proofs) policy(t *testing.T, group, resource, patch string) {
 	t.Helper()
+	if _, err := p.client.Resource(policies).List(t.Context(), metav1.ListOptions{Limit: 1}); apierrors.IsNotFound(err) {
+		t.Skip("MutatingAdmissionPolicy needs Kubernetes 1.36")
+	}
 	name := p.namespace + "-" + resource
 	create := func(gvr schema.GroupVersionResource, body map[string]any) {
 		_, err := p.client.Resource(gvr).Create(t.Context(), &unstructured.Unstructured{Object: body}, metav1.CreateOptions{})

@@ -47,7 +47,7 @@ func TestScripts(t *testing.T) {
 	})
 }
 
-// newCondition evaluates [kubernetes:1.30], which holds on that version and later ones.
+// newCondition evaluates the conditions [kubernetes:1.30] and [ready-made], which doc.go describes.
 func (s site) newCondition(t *testing.T) func(string) (bool, error) {
 	t.Helper()
 	var versions struct{ ServerVersion struct{ GitVersion string } }
@@ -56,6 +56,10 @@ func (s site) newCondition(t *testing.T) func(string) (bool, error) {
 	server, err := version.ParseGeneric(versions.ServerVersion.GitVersion)
 	require.NoError(t, err)
 	return func(condition string) (bool, error) {
+		if condition == "ready-made" {
+			_, err := os.Stat(filepath.Join(s.bin, "kube-apiserver"))
+			return err == nil, nil
+		}
 		text, known := strings.CutPrefix(condition, "kubernetes:")
 		wanted, err := version.ParseGeneric(text)
 		if !known || err != nil {

@@ -63,13 +63,15 @@ func TestReleaseIsCompiledLikeMakeBuild(t *testing.T) {
 	assert.Contains(t, files["Makefile"], "LDFLAGS := "+linker+"main.version=")
 }
 
-// A renamed test would silently run with the race detector again.
-func TestBulkTestsExist(t *testing.T) {
+// A renamed test would silently return to the stage that skips it.
+func TestListedTestsExist(t *testing.T) {
 	files := textFiles(t)
-	names := regexp.MustCompile(`(?m)^Test\w+$`).FindAllString(files["test/tools/bulk-tests.txt"], -1)
-	require.NotEmpty(t, names)
-	for _, name := range names {
-		isDefined := func(file string) bool { return strings.Contains(files[file], "func "+name+"(") }
-		assert.True(t, slices.ContainsFunc(namesOf(files, "_test.go"), isDefined), "%s doesn't exist", name)
+	for _, list := range []string{"test/tools/bulk-tests.txt", "test/tools/long-tests.txt"} {
+		names := regexp.MustCompile(`(?m)^Test\w+$`).FindAllString(files[list], -1)
+		require.NotEmpty(t, names, list)
+		for _, name := range names {
+			isDefined := func(file string) bool { return strings.Contains(files[file], "func "+name+"(") }
+			assert.True(t, slices.ContainsFunc(namesOf(files, "_test.go"), isDefined), "%s: %s doesn't exist", list, name)
+		}
 	}
 }

@@ -20,26 +20,7 @@ dir=$(mktemp -d "${TMPDIR:-/tmp}/tazuna-test.XXXXXX")
 trap 'rm -rf "$dir"' EXIT
 trap 'exit 130' HUP INT TERM
 
-# prepare VERSION puts all programs for a version of Kubernetes into a directory, and sets bin. The
-# newest version is compiled. So is "any" on a machine without ready-made servers.
-prepare() {
-	sh test/tools/neighbours.sh bin
-	if [ "$1" = "$newest" ] || { [ "$1" = any ] && ! sh test/tools/servers.sh any; }; then
-		bin=$root/bin
-		sh test/controlplane/build.sh bin
-		sh test/helm/build.sh bin
-		return
-	fi
-	bin=$root/bin/kubernetes-$1
-	sh test/tools/servers.sh "$1" "$bin" || {
-		echo "test.sh: found no servers of Kubernetes $1: see CONTRIBUTING.md" >&2
-		return 1
-	}
-	(cd test/controlplane && sh ../tools/build.sh "$bin/controlplane" ./cmd/launcher)
-	sh test/tools/neighbours.sh "$bin"
-	[ -e "$bin/helm" ] || sh test/helm/build.sh "$bin"
-	ln -sf "$root/bin/kubectl-tazuna" "$bin"
-}
+. test/tools/prepare.sh
 
 # start_cluster VERSION starts a control plane that ends with the stage.
 start_cluster() {
@@ -58,6 +39,11 @@ go_test() {
 		tee -a "$events" | "$dir/summary"
 }
 
+# match_names FILE prints a regular expression for the names in a file with comments.
+match_names() {
+	echo "^($(sed '/^#/d' "$1" | xargs | tr ' ' '|'))\$"
+}
+
 # main: all unit and integration tests, and the main scripts.
 stage_main() {
 	start_cluster "$chosen"
@@ -68,6 +54,13 @@ stage_main() {
 	# shellcheck disable=SC2046 # each word is a package
 	go_test -short $(find . -name '*_test.go' -exec dirname {} \; | sort -u) || code=1
 	return "$code"
+}
+
+# rest: the scripts and documents that main leaves out, and the chaos tests.
+stage_rest() {
+	start_cluster "$chosen"
+	in_main="^TestScripts\$/$(match_names test/e2e/testdata/main-scripts.txt)|^TestDocuments\$/^README"
+	go_test -skip "$in_main|$(match_names test/tools/long-tests.txt)" ./test/e2e ./test/chaos
 }
 
 # script: the scripts that match the regular expression $SCRIPT.
@@ -86,10 +79,10 @@ stage_oldest() {
 	go_test -short -run '^TestScripts$' ./test/e2e
 }
 
-# newest: all scripts, the oracles and the chaos tests.
+# newest: all tests on the newest Kubernetes, including those in long-tests.txt.
 stage_newest() {
 	start_cluster "$newest"
-	go_test ./test/e2e ./test/chaos
+	go_test ./test/e2e ./test/chaos ./plugin/...
 }
 
 # controlplane: the tests of the compiled control plane itself.
@@ -106,11 +99,11 @@ stage_race() {
 		echo "test.sh: the race detector needs a C compiler, and $compiler is missing" >&2
 		return 1
 	}
-	start_cluster "$newest"
+	start_cluster "$chosen"
 	packages=$(grep -rlE --include='*.go' '^[[:space:]]*go [a-zA-Z]|\.Go\(|"sync(/atomic)?"|AfterFunc|testing\.Short' ./plugin ./printers |
 		sed 's|/[^/]*$||' | grep -v /testdata/ | sort -u)
 	# shellcheck disable=SC2086 # each word is a package
-	CGO_ENABLED=1 go_test -race -skip "^($(sed '/^#/d' test/tools/bulk-tests.txt | paste -s -d '|' -))\$" $packages
+	CGO_ENABLED=1 go_test -race -skip "$(match_names test/tools/bulk-tests.txt)" $packages
 }
 
 # cover: the unit and integration tests and the scripts, with an instrumented plugin. On the newest
