@@ -88,6 +88,10 @@ test-all: build lint-servers vet-platforms ## Run every test, also on the oldest
 test-rest: build ## Run the other scripts, the documents, short chaos tests and the race detector
 	@sh test/tools/test.sh rest race
 
+.PHONY: test-node
+test-node: build ## Run real containers in the test cluster of KUBECONFIG, see test/node/doc.go
+	PATH="$(CURDIR)/bin:$$PATH" TAZUNA_TEST_NODE=1 go test -vet=off -count 1 -v -parallel 12 -timeout 30m ./test/node
+
 .PHONY: test-script
 test-script: build ## Run one script of test/e2e (SCRIPT=drift)
 	@SCRIPT='$(SCRIPT)' sh test/tools/test.sh script

@@ -54,7 +54,3 @@ type Session interface {
 	// Save writes the record. final says that the manifest was applied completely.
 	Save(ctx context.Context, final bool, m state.Metadata) error
 }
-
-// LogReader reads the last log lines of a container, or of its previous run. It is called only to
-// explain a failure.
-type LogReader func(ctx context.Context, namespace, pod, container string, previous bool, lines int64) ([]string, error)

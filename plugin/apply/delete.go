@@ -176,6 +176,9 @@ func (a attempt) propagation() metav1.DeletionPropagation {
 	if p := a.planned.Strategy.Propagation; p != "" {
 		return p
 	}
+	if readiness.IsUnfinishedJob(a.planned.Ref, a.planned.Live) { // its successor must not run beside its Pods
+		return metav1.DeletePropagationForeground
+	}
 	if p := a.exec.Policy.Propagation; p != "" {
 		return p
 	}

@@ -132,7 +132,7 @@ func (r *run) startNode(n *node) {
 	case plan.OpError:
 		r.fail(n, r.explainError(n, "", n.planned.Err))
 	case plan.OpDelete:
-		r.startDeletion(n)
+		r.recheck.precede(n)
 	case plan.OpCreate, plan.OpUpdate, plan.OpAdopt, plan.OpReplace, plan.OpExists:
 		r.enqueue(n)
 	default:
@@ -180,7 +180,7 @@ func (r *run) setOutcome(n *node, o Outcome, why explanation) {
 
 // fail sets the outcome of a node to failed.
 func (r *run) fail(n *node, why explanation) {
-	if n.stuckPod != "" && n.phase == phaseExplaining {
+	if n.isStuck && n.phase == phaseExplaining {
 		r.failFast() // first, so that no dependant starts
 	}
 	r.setOutcome(n, OutcomeFailed, why)

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/apierror"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/podlog"
 )
 
 // explainReport explains the outcome of an attempt.
@@ -36,19 +37,14 @@ func (r *run) scrub(o *plan.Object, text string) string {
 	return r.masker().ScrubAnswer(text, o.Desired.Body, o.Send, o.Live)
 }
 
-// scrubAll hides the secret values of all objects of the run. Events and logs may contain any
+// newLogReader hides the secret values of all objects of the run. Events and logs may contain any
 // of them.
-func (r *run) scrubAll(o *plan.Object, text string) string {
-	masker := r.masker()
-	bodies := []map[string]any{o.Desired.Body, o.Send, o.Live}
-	for _, other := range r.plan.Objects {
-		for _, body := range []map[string]any{other.Desired.Body, other.Live} {
-			if body != nil && masker.HasRuleFor(body) {
-				bodies = append(bodies, body)
-			}
-		}
+func (r *run) newLogReader() *podlog.Reader {
+	var bodies []map[string]any
+	for _, o := range r.plan.Objects {
+		bodies = append(bodies, o.Desired.Body, o.Live)
 	}
-	return masker.Scrub(text, bodies...)
+	return podlog.NewReader(r.exec.Logs, r.masker().With(bodies...))
 }
 
 func (r *run) masker() mask.Masker {

@@ -9,6 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/podlog"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -51,7 +52,7 @@ type Executor struct {
 	// Masker hides secret values in texts. If it is nil, the run uses the default masker.
 	Masker *mask.Masker
 	// Logs reads logs of failed Pods. It may be nil.
-	Logs LogReader
+	Logs podlog.Client
 	// Metadata is recorded for manifests that were applied completely. If LastSyncedAt is zero,
 	// the time of the save is used.
 	Metadata state.Metadata

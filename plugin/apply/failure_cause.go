@@ -1,9 +1,12 @@
 package apply
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cause"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 
 // maxExplained limits how many failures the run investigates. If everything fails, there is usually
@@ -20,36 +23,37 @@ func (r *run) failWithCause(n *node, why explanation) {
 		return
 	}
 	r.findCause(n, why.reason, func(c cause.Cause) {
-		why.details, why.hasLog = c.Details, c.HasLog()
-		why.summary = append([]string{r.omitPodReason(n, why.reason, c)}, c.Summary...)
+		state := why.reason
+		if c.Headline != "" { // it replaces the trouble that the wait has seen
+			state = strings.TrimSuffix(strings.TrimSuffix(state, r.scrub(n.planned, n.podReason)), "; ")
+			state = strings.TrimSuffix(state, r.scrub(n.planned, readiness.TroubleSuffix(n.latest)))
+			why.reason = state + "; " + c.Headline
+		}
+		why.details = slices.DeleteFunc(c.Details, func(line string) bool { return line == c.Headline })
+		why.summary, why.hasLog = append([]string{state}, c.Summary...), c.Trouble.HasLog() && (c.HasLogLines || !r.showsLogs())
 		r.fail(n, why)
 	})
 }
 
-// omitPodReason removes the trouble of a Pod from the end of a reason, if the cause has it.
-func (r *run) omitPodReason(n *node, reason string, c cause.Cause) string {
-	if c.Pod == nil {
-		return reason
-	}
-	reason = strings.TrimSuffix(reason, "; "+r.scrub(n.planned, n.podReason))
-	return strings.TrimSuffix(reason, ": "+r.scrub(n.planned, c.Trouble.Reason))
+func (r *run) showsLogs() bool { return r.exec.Policy.CollectLogs && r.exec.Logs != nil }
+
+func (r *run) newFinder(live *pods.Reader) cause.Finder {
+	return cause.Finder{Pods: live, Logs: r.logs(), ShowsLogs: r.showsLogs()}
 }
 
 // findCause looks for the cause outside the loop, and then calls found in the loop.
-func (r *run) findCause(n *node, told string, found func(cause.Cause)) {
-	finder, live := cause.Finder{Client: r.exec.Client, Masker: r.masker(), Pod: n.stuckPod}, n.latest
-	if r.exec.Policy.CollectLogs {
-		finder.Logs = r.exec.Logs
-	}
+func (r *run) findCause(n *node, reported string, found func(cause.Cause)) {
+	live, lastCrash := n.latest, n.lastCrash
 	go func() {
 		var c cause.Cause
 		if live != nil {
-			c = finder.Find(r.work, live, told)
+			c = r.newFinder(pods.NewReader(r.exec.Client)).Find(r.work, live, reported)
 		}
-		r.post(func() {
-			c.Mask(func(text string) string { return r.scrubAll(n.planned, text) })
-			found(c)
-		})
+		if lastCrash != nil && c.Headline == "" { // its Pod was deleted
+			kept := lastCrash()
+			c.Headline, c.Details, c.Summary = kept.Headline, slices.Concat(c.Details, kept.Details), slices.Concat(kept.Summary, c.Summary)
+		}
+		r.post(func() { found(c) })
 	}()
 }
 

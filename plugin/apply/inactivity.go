@@ -1,16 +1,14 @@
 package apply
 
 import (
-	"cmp"
 	"fmt"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 
@@ -78,19 +76,11 @@ func (r *run) failIdle(n *node, unread error) {
 // findLastEvent lists the events about an object outside the loop, and then calls found in the
 // loop. The time is zero if there are no events.
 func (r *run) findLastEvent(about *unstructured.Unstructured, found func(at time.Time, err error)) {
-	v1 := corev1.SchemeGroupVersion
-	mapping := cluster.Mapping{GVR: v1.WithResource("events"), GVK: v1.WithKind("Event"), Namespaced: true}
-	options := cluster.ListOptions{
-		Namespace:     cmp.Or(about.GetNamespace(), metav1.NamespaceDefault),
-		FieldSelector: "involvedObject.uid=" + string(about.GetUID()),
-	}
 	go func() {
-		events, err := r.exec.Client.List(r.work, mapping, options)
+		events, err := pods.NewReader(r.exec.Client).ListEvents(r.work, about)
 		var last time.Time
-		for _, event := range events {
-			if at := readiness.EventOf(event.Object).Last; at.After(last) {
-				last = at
-			}
+		if len(events) > 0 {
+			last = events[0].Last
 		}
 		r.post(func() { found(last, err) })
 	}()
@@ -98,21 +88,25 @@ func (r *run) findLastEvent(about *unstructured.Unstructured, found func(at time
 
 // countOwnFailures applies the failure limit to an object that is a Pod itself.
 func (r *run) countOwnFailures(n *node) {
-	if n.planned.Ref.GroupKind() == (schema.GroupKind{Kind: "Pod"}) {
-		r.limitFailures(n, countPodFailures([]*unstructured.Unstructured{n.latest}, time.Time{}))
+	if n.planned.Ref.GroupKind() == kinds.Pod {
+		r.limitFailures(n, readiness.Pod{Unstructured: n.latest}.CountFailures())
 	}
 }
 
 // countFailures applies the failure limit to the Pods of a workload, and records their activity.
-func (r *run) countFailures(n *node, pods []*unstructured.Unstructured) {
-	for _, pod := range pods {
+func (r *run) countFailures(n *node, all []readiness.Pod) {
+	failures := 0
+	for _, pod := range all {
+		if r.isResultOfWrite(n, pod) {
+			failures += pod.CountFailures()
+		}
 		for _, e := range pod.GetManagedFields() {
 			if e.Time != nil {
 				r.markActiveAt(n, e.Time.Time)
 			}
 		}
 	}
-	r.limitFailures(n, countPodFailures(pods, r.lastWriteTime(n)))
+	r.limitFailures(n, failures)
 }
 
 // limitFailures fails an object whose containers have failed more often than it allows.
@@ -149,44 +143,4 @@ func readReplicas(u *unstructured.Unstructured) int {
 		}
 	}
 	return 1
-}
-
-// countPodFailures counts the failures of containers in Pods created since a time. Pods that have failed
-// or are being deleted don't count: their controller decides whether to replace them.
-func countPodFailures(pods []*unstructured.Unstructured, since time.Time) int {
-	count := 0
-	for _, pod := range pods {
-		phase, _, _ := unstructured.NestedString(pod.Object, "status", "phase")
-		if phase == "Failed" || pod.GetDeletionTimestamp() != nil || pod.GetCreationTimestamp().Time.Before(since) {
-			continue
-		}
-		for _, field := range []string{"initContainerStatuses", "containerStatuses"} {
-			list, _, _ := unstructured.NestedSlice(pod.Object, "status", field)
-			for _, item := range list {
-				status, _ := item.(map[string]any)
-				count += countContainerFailures(status)
-			}
-		}
-	}
-	return count
-}
-
-// countContainerFailures counts the back-offs and failed pulls of a container. The kubelet restarts a
-// container at once after its first crash, so a crashed container has as many back-offs as
-// restarts. A container that runs again has no failures, so that a later run can wait for it.
-func countContainerFailures(status map[string]any) int {
-	restarts, _, _ := unstructured.NestedInt64(status, "restartCount")
-	if code, _, _ := unstructured.NestedInt64(status, "state", "terminated", "exitCode"); code != 0 {
-		return int(restarts)
-	}
-	switch reason, _, _ := unstructured.NestedString(status, "state", "waiting", "reason"); reason {
-	case "CrashLoopBackOff":
-		return max(1, int(restarts))
-	case "ErrImagePull":
-		return 1
-	case "ImagePullBackOff", "ErrImageNeverPull": // a back-off follows a failed pull; the other error is final
-		return 2
-	default:
-		return 0
-	}
 }

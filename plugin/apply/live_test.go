@@ -12,10 +12,11 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 // One run applies objects that the files list in the worst order.
@@ -204,9 +205,7 @@ spec:
 func TestLiveFailedJob(t *testing.T) {
 	w := newWorld(t)
 	w.executor = func(e *Executor) {
-		e.Logs = func(_ context.Context, _, pod, container string, _ bool, _ int64) ([]string, error) {
-			return []string{"the last words of " + container}, nil
-		}
+		e.Logs = fixture.Log("the last words of main\n")
 	}
 	begun := time.Now()
 	r := w.apply(w.namespace() + `
@@ -229,8 +228,8 @@ spec: {template: {spec: {restartPolicy: Never, containers: [{name: main, image: 
 	assert.Equal(t, OutcomeFailed, of(r, "doomed").Outcome)
 	assert.Contains(t, of(r, "doomed").Reason, "BackoffLimitExceeded: ")
 	details := strings.Join(of(r, "doomed").Details, "\n")
-	assert.Contains(t, details, "event ")
-	assert.Contains(t, details, "exit code 3")
+	assert.NotContains(t, details, "BackoffLimitExceeded")
+	assert.Contains(t, of(r, "doomed").Reason, "exit code 3")
 	assert.Contains(t, details, "the last words of main")
 	assert.True(t, of(r, "fine").Ready)
 }
@@ -309,7 +308,7 @@ spec:
 	require.Equal(t, VerdictDone, r.Verdict, "%+v", r.Objects)
 	assert.Equal(t, 5, r.Counts.Updated)
 	assert.Contains(t, strings.Join(of(r, "ondelete").Notes, ""), "until they are deleted")
-	old, err := w.client.List(t.Context(), cause.PodMapping(), cluster.ListOptions{Namespace: w.ns, LabelSelector: "app=web"})
+	old, err := w.client.List(t.Context(), pods.Mapping(), cluster.ListOptions{Namespace: w.ns, LabelSelector: "app=web"})
 	require.NoError(t, err)
 	for _, pod := range old {
 		if pod.GetDeletionTimestamp() == nil {

@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -66,9 +67,15 @@ type node struct {
 	podReason  string
 	failure    explanation
 	failing    failingCondition
-	// faults has the time at which each fault was first seen. stuckPod is the Pod that makes the object stuck.
-	faults   map[podFault]time.Time
-	stuckPod string
+	// faults has the time at which each fault was first seen.
+	faults  map[podFault]time.Time
+	isStuck bool
+	// crashes has the counts of the Pods at the last look.
+	crashes map[types.UID]int
+	// restartsAtRepair has the counts of older Pods after the run's writes, see mayRecover.
+	restartsAtRepair map[types.UID]int
+	// lastCrash explains a Job's Pod that may be deleted by now. It may be nil, and may block.
+	lastCrash func() cause.Cause
 	// blockingPods are the Pods of an earlier revision that a warning has named.
 	blockingPods []string
 	// entry is the new entry of the record; nil if it doesn't change.

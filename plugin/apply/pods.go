@@ -1,21 +1,23 @@
 package apply
 
 import (
+	"maps"
+	"slices"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/labels"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cause"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 
 const (
 	// podsAfter is the time after which the Pods of a waiting workload are listed.
 	podsAfter = 3 * time.Second
-	// podsEvery is the time between two lists.
+	// podsEvery is the time between two lists. Events are read once a workload has waited that long.
 	podsEvery = 10 * time.Second
 )
 
@@ -23,97 +25,106 @@ const (
 // been waiting for a while, once for each namespace.
 type podWatch struct {
 	run     *run
-	pending map[*node]labels.Selector
+	pending map[*node]bool
 	running bool
 	// denied has the namespaces whose Pods the user may not list.
 	denied map[string]bool
 }
 
+// podReport is the result of one look at the Pods of an object.
+type podReport struct {
+	all      []readiness.Pod
+	troubles []readiness.Trouble
+	// reason is the first trouble as a masked line. It is empty during a normal start.
+	reason string
+	err    error
+}
+
 func newPodWatch(r *run) *podWatch {
-	return &podWatch{run: r, pending: map[*node]labels.Selector{}, denied: map[string]bool{}}
+	return &podWatch{run: r, pending: map[*node]bool{}, denied: map[string]bool{}}
 }
 
 // add registers an object that the run waits for. Objects without Pods are ignored.
 func (p *podWatch) add(n *node) {
-	selector := cause.PodSelector(n.latest)
-	if selector == nil || n.step == stepGone || n.planned.Strategy.NoAssociatedWait {
+	if !kinds.IsWorkload(n.planned.Ref) || n.step == stepGone || n.planned.Strategy.NoAssociatedWait {
 		return
 	}
-	p.pending[n] = selector
+	p.pending[n] = true
 	if !p.running {
 		p.running = true
-		p.run.schedule(podsAfter, p.listAll)
+		p.run.schedule(podsAfter, p.lookAtAll)
 	}
 }
 
-// listAll lists the Pods of each namespace with pending workloads.
-func (p *podWatch) listAll() {
-	byNamespace := map[string]map[*node]labels.Selector{}
-	for n, selector := range p.pending {
-		ns := n.planned.Ref.Namespace
-		if n.phase != phaseWaiting || p.denied[ns] {
-			delete(p.pending, n)
-			continue
-		}
-		if byNamespace[ns] == nil {
-			byNamespace[ns] = map[*node]labels.Selector{}
-		}
-		byNamespace[ns][n] = selector
-	}
-	p.running = len(byNamespace) > 0
-	if !p.running {
+func (p *podWatch) lookAtAll() {
+	r := p.run
+	maps.DeleteFunc(p.pending, func(n *node, _ bool) bool {
+		return n.phase != phaseWaiting || p.denied[n.planned.Ref.Namespace] && n.planned.Ref.GroupKind() != kinds.Pod
+	})
+	if p.running = len(p.pending) > 0; !p.running {
 		return
 	}
-	for ns, nodes := range byNamespace {
-		if p.run.exec.Policy.OwnerLabel == "" {
-			go p.list(ns, nodes)
-			continue
-		}
-		for n, selector := range nodes {
-			go p.list(ns, map[*node]labels.Selector{n: selector})
-		}
+	reader := r.newPodReader(slices.Collect(maps.Keys(p.pending)))
+	for n := range p.pending {
+		live, readsEvents := n.latest, r.clock.Since(n.applied) >= podsEvery
+		go func() {
+			found := r.lookAtPods(reader, live, readsEvents)
+			r.post(func() { p.handleReport(n, found) })
+		}()
 	}
-	p.run.schedule(podsEvery, p.listAll)
+	r.schedule(podsEvery, p.lookAtAll)
 }
 
-func (p *podWatch) list(namespace string, nodes map[*node]labels.Selector) {
-	options := cluster.ListOptions{Namespace: namespace}
-	if len(nodes) == 1 {
-		for _, selector := range nodes {
-			options.LabelSelector = selector.String()
+func (r *run) newPodReader(nodes []*node) *pods.Reader {
+	var expected []object.Ref
+	for _, n := range nodes {
+		if r.exec.Policy.OwnerLabel == "" {
+			expected = append(expected, n.planned.Ref)
 		}
 	}
-	pods, err := p.run.exec.Client.List(p.run.work, cause.PodMapping(), options)
-	p.run.post(func() {
-		p.denied[namespace] = p.denied[namespace] || apierrors.IsForbidden(err)
-		for n, selector := range nodes {
-			if err != nil {
-				p.run.warnUnchecked(n, err)
-				continue
-			}
-			own := selectPods(pods, selector)
-			p.run.setPodReason(n, describePods(cause.PutFirst(own, n.stuckPod)))
-			p.run.countFailures(n, own)
-			p.run.checkStuck(n, own)
-		}
-	})
+	return pods.NewReader(r.exec.Client, expected...)
 }
 
-// describePods describes the worst problem among the Pods.
-func describePods(pods []*unstructured.Unstructured) string {
-	pod, t := readiness.WorstPod(pods)
-	if pod == nil {
-		return ""
+// lookAtPods runs outside the loop.
+func (r *run) lookAtPods(reader *pods.Reader, live *unstructured.Unstructured, readsEvents bool) (found podReport) {
+	found.all, found.err = reader.Find(r.work, live)
+	if found.troubles = readiness.JudgePods(live, found.all); len(found.troubles) == 0 {
+		return found
 	}
-	return "Pod " + pod.GetName() + ": " + t.Reason
+	finder := r.newFinder(reader)
+	if readsEvents {
+		found.troubles = finder.Judge(r.work, live, found.all)
+	}
+	if t := found.troubles[0]; !t.IsOrdinary() {
+		found.reason = finder.Describe(r.work, live, t)
+	}
+	return found
 }
 
-func selectPods(pods []*unstructured.Unstructured, selector labels.Selector) []*unstructured.Unstructured {
-	var out []*unstructured.Unstructured
-	for _, pod := range pods {
-		if selector.Matches(labels.Set(pod.GetLabels())) {
-			out = append(out, pod)
-		}
+func (p *podWatch) handleReport(n *node, found podReport) {
+	r := p.run
+	r.warnUnchecked(n, found.err)
+	if found.err != nil && found.all == nil {
+		p.denied[n.planned.Ref.Namespace] = apierrors.IsForbidden(found.err)
+		return
 	}
-	return out
+	if n.phase != phaseWaiting {
+		return
+	}
+	for _, pod := range found.all {
+		if r.mayLoseLog(n) {
+			r.keepLastCrash(n, pod)
+		}
+		n.noteCrashes(pod)
+	}
+	before := n.reason()
+	if n.podReason = found.reason; found.reason == "" {
+		n.isStuck = false
+	}
+	r.countFailures(n, found.all)
+	r.checkStuck(n, found.troubles)
+	if n.phase == phaseWaiting && n.reason() != before {
+		r.markActive(n)
+		r.sendEvent(n, EventWaiting, r.scrub(n.planned, n.reason()))
+	}
 }

@@ -20,7 +20,7 @@ func (r *run) newEvent(n *node, t EventType, why explanation) Event {
 	o := n.planned
 	e := Event{
 		Type: t, Manifest: o.Manifest, Op: o.Op, Reason: why.reason, Details: why.details, Summary: why.summary,
-		Ready: n.ready, Stuck: n.stuckPod != "" && (t == EventWaiting || t == EventFailed),
+		Ready: n.ready, Stuck: n.isStuck && (t == EventWaiting || t == EventFailed),
 		Group: o.Ref.Group, Kind: o.Ref.Kind, Namespace: o.Ref.Namespace, Name: o.Ref.Name,
 	}
 	if t == EventWaiting {

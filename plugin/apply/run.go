@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -15,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/podlog"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -36,6 +38,7 @@ type run struct {
 	timers   timerQueue
 	tracker  *tracker
 	pods     *podWatch
+	recheck  *recheck
 	claims   *volumeClaims
 	guards   *guards
 	// shared are objects that deletions have left to other records, by manifest.
@@ -66,6 +69,7 @@ type run struct {
 	namespaces  map[string]bool                   // Namespaces of the plan
 	records     map[string]*state.Record
 	others      *otherRecords
+	logs        func() *podlog.Reader
 	stopping    atomic.Bool // no write may start
 }
 
@@ -94,6 +98,8 @@ func newRun(e *Executor, p *plan.Plan, g order.Graph) *run {
 	r.countGates()
 	r.tracker = newTracker(r)
 	r.pods = newPodWatch(r)
+	r.recheck = &recheck{run: r, seenAt: map[*node]time.Time{}}
+	r.logs = sync.OnceValue(r.newLogReader)
 	r.claims = newVolumeClaims(r)
 	return r
 }
@@ -133,6 +139,12 @@ func (r *run) loop(ctx context.Context) {
 	}
 	r.watchCredentials()
 	r.openRoots()
+	r.handlePending(ctx)
+	r.recheck.start()
+	r.handlePending(ctx)
+}
+
+func (r *run) handlePending(ctx context.Context) {
 	for r.hasPending() {
 		if ctx.Err() != nil && !r.interrupted {
 			r.interrupt()

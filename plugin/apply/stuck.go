@@ -1,21 +1,23 @@
 package apply
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cause"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 
-// An object is stuck if a Pod of its new revision has a lasting cause.Fault.
+// An object is stuck if a Pod of its new revision has a lasting readiness.Fault.
 
 // StuckPolicy is the reaction to a stuck object.
 type StuckPolicy int
@@ -30,93 +32,83 @@ const (
 // podFault is a fault of one Pod.
 type podFault struct {
 	uid types.UID
-	cause.Fault
+	readiness.Fault
 }
 
-// watchOwnPod checks an object that is a Pod itself, as often as podWatch checks workloads.
-func (r *run) watchOwnPod(n *node, after time.Duration) {
-	if n.planned.Ref.GroupKind() != (schema.GroupKind{Kind: "Pod"}) || n.step == stepGone || r.exec.Policy.Stuck == IgnoreStuck {
+// checkStuck decides whether an object is stuck.
+func (r *run) checkStuck(n *node, troubles []readiness.Trouble) {
+	if r.exec.Policy.Stuck == IgnoreStuck || n.phase != phaseWaiting || n.isStuck {
 		return
 	}
-	r.schedule(after, func() {
-		if n.phase == phaseWaiting {
-			r.checkStuck(n, []*unstructured.Unstructured{n.latest})
-			r.watchOwnPod(n, podsEvery)
+	r.warnIfBlocked(n, troubles)
+	earlier := n.faults
+	n.faults = map[podFault]time.Time{}
+	for _, t := range troubles {
+		if t.Fault.Text == "" || t.Pod.Age != readiness.New || r.mayRecover(n, t) {
+			continue
 		}
-	})
+		key := podFault{t.Pod.GetUID(), t.Fault}
+		if n.faults[key] = cmp.Or(earlier[key], r.clock.Now()); r.clock.Since(n.faults[key]) >= t.Fault.Grace {
+			r.handleStuck(n, t)
+			return
+		}
+	}
 }
 
-// checkStuck decides whether an object is stuck. pods are all Pods that its selector matches.
-func (r *run) checkStuck(n *node, pods []*unstructured.Unstructured) {
-	if r.exec.Policy.Stuck == IgnoreStuck || n.phase != phaseWaiting || n.stuckPod != "" {
-		return
-	}
-	r.warnIfBlocked(n, pods)
-	faulty, live := r.findLastingFaults(n, pods), n.latest
-	if len(faulty) == 0 {
-		return
-	}
-	go func() {
-		pod, err := cause.Finder{Client: r.exec.Client}.FindNewPod(r.work, live, faulty)
-		r.post(func() {
-			if err != nil {
-				r.warnUnchecked(n, err)
-			} else if pod != nil && n.phase == phaseWaiting && n.stuckPod == "" {
-				r.handleStuck(n, pod)
-			}
-		})
-	}()
-}
-
-// warnIfBlocked reports each Pod once that keeps a StatefulSet from its new revision. The object
+// warnIfBlocked reports each Pod once that keeps a workload from its new revision. The object
 // doesn't fail, because the Pod may recover.
-func (r *run) warnIfBlocked(n *node, pods []*unstructured.Unstructured) {
-	if n.latest == nil {
-		return
+func (r *run) warnIfBlocked(n *node, troubles []readiness.Trouble) {
+	var names []string
+	for _, t := range troubles {
+		if t.NeedsDeletion && t.Fault.Text != "" && !slices.Contains(n.blockingPods, t.Pod.GetName()) {
+			names = append(names, t.Pod.GetName())
+		}
 	}
-	names := slices.DeleteFunc(cause.FindBlockingPods(n.latest, pods), func(name string) bool { return slices.Contains(n.blockingPods, name) })
-	if len(names) > 0 {
+	if slices.Sort(names); len(names) > 0 {
 		n.blockingPods = append(n.blockingPods, names...)
-		r.warn(n, "the StatefulSet doesn't replace broken Pods that have an earlier template. "+
+		r.warn(n, "the "+n.planned.Ref.Kind+" doesn't replace broken Pods that have an earlier template. "+
 			"The run waits until they recover, or until you delete them: "+strings.Join(names, ", "))
 	}
 }
 
-// findLastingFaults returns the Pods whose fault has outlasted its grace time.
-func (r *run) findLastingFaults(n *node, pods []*unstructured.Unstructured) []*unstructured.Unstructured {
-	var out []*unstructured.Unstructured
-	seen := map[podFault]time.Time{}
-	for _, pod := range pods {
-		fault, found := cause.FindFault(pod)
-		if !found || !r.isResultOfWrite(n, pod) {
-			continue
-		}
-		key := podFault{pod.GetUID(), fault}
-		if seen[key] = n.faults[key]; seen[key].IsZero() {
-			seen[key] = r.clock.Now()
-		}
-		if r.clock.Since(seen[key]) >= fault.Grace {
-			out = append(out, pod)
-		}
-	}
-	n.faults = seen
-	return out
-}
-
-// isResultOfWrite reports whether a Pod was created after the write that the run waits for. An older Pod
-// may recover at its next restart, because the run may have repaired its ConfigMap or its database.
-func (r *run) isResultOfWrite(n *node, pod *unstructured.Unstructured) bool {
-	if n.isUntouched() && (!n.planned.Awaited || slices.ContainsFunc(r.plan.Objects, func(o *plan.Object) bool { return o.Op.Writes() })) {
+// mayRecover reports whether the run may still repair a Pod from before its writes. That holds while it
+// works on another object, such as the Pod's database. If it writes the Pod's own workload or
+// configuration, the Pod also gets one more restart.
+func (r *run) mayRecover(n *node, t readiness.Trouble) bool {
+	if !n.isUntouched() && r.isResultOfWrite(n, t.Pod) {
 		return false
 	}
-	return !pod.GetCreationTimestamp().Time.Before(r.lastWriteTime(n))
+	isRepaired, references := !n.isUntouched(), kinds.References(fields.MapAt(t.Pod.Object, "spec"))
+	for _, other := range r.nodes {
+		if o := other.planned; o == nil || other == n || !o.Op.Writes() || o.Leaves() {
+			continue
+		} else if other.isBusy() || other.phase == phaseQueued {
+			return true
+		}
+		isRepaired = isRepaired || slices.ContainsFunc(references, func(used kinds.Reference) bool {
+			return other.planned.Ref == object.Ref{Kind: used.Kind, Namespace: t.Pod.GetNamespace(), Name: used.Name}
+		})
+	}
+	if n.restartsAtRepair == nil {
+		n.restartsAtRepair = map[types.UID]int{}
+	}
+	if _, isKnown := n.restartsAtRepair[t.Pod.GetUID()]; !isKnown {
+		n.restartsAtRepair[t.Pod.GetUID()] = t.Restarts
+	}
+	return isRepaired && t.Restarts <= n.restartsAtRepair[t.Pod.GetUID()]
 }
 
-func (r *run) handleStuck(n *node, pod *unstructured.Unstructured) {
-	fault, _ := cause.FindFault(pod)
-	text := "its new Pods " + fault.Text
-	n.stuckPod = pod.GetName()
-	r.setPodReason(n, describePods([]*unstructured.Unstructured{pod}))
+// isResultOfWrite reports whether a Pod was created for the write that the run waits for.
+func (r *run) isResultOfWrite(n *node, pod readiness.Pod) bool {
+	return pod.GetUID() == n.uid || pod.Age != readiness.Old && !pod.GetCreationTimestamp().Time.Before(r.lastWriteTime(n))
+}
+
+func (r *run) handleStuck(n *node, t readiness.Trouble) {
+	text := "its new Pods " + t.Fault.Text
+	if n.isUntouched() && !n.planned.Awaited {
+		text = "its Pods " + t.Fault.Text
+	}
+	n.isStuck = true
 	if r.exec.Policy.Stuck == FailIfStuck {
 		r.failWithCause(n, explanation{reason: text + ": " + r.scrub(n.planned, n.reason())})
 		return

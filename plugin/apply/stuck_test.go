@@ -167,3 +167,56 @@ func TestFailFastChecksABarePod(t *testing.T) {
 		assert.Contains(t, of(r, "p").Reason, "can't pull an image")
 	})
 }
+
+func TestFailFastEndsTheWaitForAnUnchangedWorkload(t *testing.T) {
+	const config = "{apiVersion: v1, kind: ConfigMap, metadata: {name: %s, namespace: x}}"
+	for written, want := range map[string]time.Duration{
+		fmt.Sprintf(config, "unused"): podsAfter,
+		aJob:                          podsAfter + 3*podsEvery,
+		fmt.Sprintf(config, "used"):   podsAfter + 6*podsEvery,
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			h, _ := newStuckHarness(t, "Deployment", func(h *harness) {
+				h.putPod("ReplicaSet x/d-2", "", crashLoop)
+				h.changePod("spec", "{volumes: [{configMap: {name: used}}]}")
+			})
+			if written == aJob {
+				h.completeJobAfter(30 * time.Second)
+			}
+			time.AfterFunc(time.Minute, func() { h.changePod("status", "{containerStatuses: ["+strings.Replace(crashLoop, "3", "4", 1)+"]}") })
+			old := fmt.Sprintf(config, "old")
+			h.cluster.put(t, aDeployment)
+			h.cluster.put(t, old)
+			r := h.run(append(creates(t, written), h.cluster.over(t, plan.OpNone, aDeployment), h.cluster.over(t, plan.OpDelete, old))...)
+			assert.Equal(t, want, r.Elapsed, written)
+			assert.Contains(t, of(r, "d").Reason, "its Pods keep crashing")
+		})
+	}
+}
+
+func TestKubeletWarningIsShownAndEndsTheRun(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h, objects := newStuckHarness(t, "Deployment", func(h *harness) {
+			h.putPod("ReplicaSet x/d-2", "", "{name: c, state: {waiting: {reason: ContainerCreating}}}")
+			h.cluster.put(t, fmt.Sprintf(`{apiVersion: v1, kind: Event, metadata: {name: e, namespace: x}, type: Warning, reason: FailedMount,
+  message: 'secret "tls" not found', involvedObject: {uid: %s}}`, h.uid("Pod x/d-1")))
+		})
+		r := h.run(objects...)
+		first := slices.IndexFunc(h.events, func(e Event) bool { return strings.Contains(e.Reason, `"tls" not found`) })
+		assert.Equal(t, podsAfter+podsEvery, h.events[first].Elapsed)
+		assert.Equal(t, podsAfter+podsEvery+time.Minute, r.Elapsed)
+		assert.Contains(t, of(r, "d").Reason, "can't mount a volume")
+	})
+}
+
+func (h *harness) changePod(field, value string) {
+	h.cluster.change("Pod x/d-1", func(u *unstructured.Unstructured) {
+		u.Object[field] = load(h.t, "{apiVersion: v1, kind: Pod, metadata: {name: p}, v: "+value+"}").Body["v"]
+	})
+}
+
+func (h *harness) completeJobAfter(delay time.Duration) {
+	time.AfterFunc(delay, func() {
+		h.cluster.change("Job x/j", func(u *unstructured.Unstructured) { setCondition(u, "Complete", "True", "", "") })
+	})
+}

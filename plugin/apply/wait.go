@@ -2,6 +2,7 @@ package apply
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -100,7 +101,7 @@ func (r *run) wait(n *node, u *unstructured.Unstructured, reason string) {
 	r.watchIdle(n)
 	r.tracker.add(n)
 	r.pods.add(n)
-	r.watchOwnPod(n, podsAfter)
+	r.watchJobPods(n)
 	r.claims.add(n)
 	if n.planned.Op == plan.OpNone && kinds.IsDefinition(n.planned.Ref) {
 		// Definitions can be very large, and most are ready. A single GET is likely faster
@@ -241,6 +242,7 @@ func (r *run) judgePaused(n *node, reason string) {
 
 func (r *run) becomeReady(n *node, verdict readiness.Verdict) {
 	n.ready = true
+	r.recheck.add(n)
 	r.recordAwaited(n, false)
 	if verdict.Note != "" {
 		n.notes = append(n.notes, verdict.Note)
@@ -283,23 +285,13 @@ func (n *node) reason() string {
 	if n.podReason == "" {
 		return n.waitReason
 	}
-	return n.waitReason + "; " + n.podReason
+	return strings.TrimSuffix(n.waitReason, readiness.TroubleSuffix(n.latest)) + "; " + n.podReason
 }
 
 // setReason reports why the run still waits for an object, if the reason is new.
 func (r *run) setReason(n *node, reason string) {
 	if n.waitReason != reason {
 		n.waitReason = reason
-		r.sendEvent(n, EventWaiting, r.scrub(n.planned, n.reason()))
-	}
-}
-
-func (r *run) setPodReason(n *node, reason string) {
-	if n.phase == phaseWaiting && n.podReason != reason {
-		if n.podReason = reason; reason == "" {
-			n.stuckPod = ""
-		}
-		r.markActive(n)
 		r.sendEvent(n, EventWaiting, r.scrub(n.planned, n.reason()))
 	}
 }

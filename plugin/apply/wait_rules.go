@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -12,7 +13,7 @@ import (
 
 // judgeReadiness judges a state of the node's object by the user's rules and the built-in ones.
 func (r *run) judgeReadiness(n *node, u *unstructured.Unstructured) readiness.Verdict {
-	return readiness.Of(u, r.readinessRules(n)...)
+	return readiness.Of(u, append(slices.Clip(r.readinessRules(n)), readiness.NewImagesRun(n.planned.Live))...)
 }
 
 // hasReadinessRule reports whether a rule of the user decides when the object is ready.

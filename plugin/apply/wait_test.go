@@ -1,7 +1,6 @@
 package apply
 
 import (
-	"context"
 	"fmt"
 	"strings"
 	"sync/atomic"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 const (
@@ -423,15 +423,13 @@ func TestWaitReportsPodProblems(t *testing.T) {
 		h.cluster.put(t, `
 apiVersion: v1
 kind: Pod
-metadata: {name: d-1, namespace: x, labels: {app: d}}
+metadata: {name: d-1, namespace: x, labels: {app: d, pod-template-hash: h}, ownerReferences: [{kind: ReplicaSet, name: d-h, uid: h, controller: true}]}
 status:
   phase: Pending
   initContainerStatuses: [{name: prepare, state: {terminated: {exitCode: 0, reason: Completed}}}]
   containerStatuses: [{name: main, state: {waiting: {reason: ImagePullBackOff, message: Back-off pulling image}}}]
 `)
-		h.exec.Logs = func(_ context.Context, namespace, pod, container string, previous bool, _ int64) ([]string, error) {
-			return []string{fmt.Sprintf("%s/%s %s %v", namespace, pod, container, previous)}, nil
-		}
+		h.exec.Logs = fixture.Log("a container that never ran has no log\n")
 		h.cluster.put(t, fmt.Sprintf(`{apiVersion: v1, kind: Event, metadata: {name: e1, namespace: x}, type: Warning, reason: Failed,
   message: no such image, lastTimestamp: "2026-01-01T00:00:00Z", involvedObject: {uid: %s}}`, h.cluster.objects["Pod x/d-1"].GetUID()))
 		r := h.run(creates(t, aDeployment)...)
@@ -440,11 +438,7 @@ status:
 			"Waiting: Replicas: 0/1; Pod d-1: container main: ImagePullBackOff: Back-off pulling image",
 			"Failed: not ready after 1m0s: Replicas: 0/1; Pod d-1: container main: ImagePullBackOff: Back-off pulling image",
 		}, h.told("d"))
-		assert.Equal(t, []string{
-			"Pod d-1: container main: ImagePullBackOff: Back-off pulling image",
-			"event Failed: no such image",
-			"log d-1/main: x/d-1 main false",
-		}, of(r, "d").Details)
+		assert.Equal(t, []string{"event Failed: no such image"}, of(r, "d").Details)
 		assert.Equal(t, []string{"list Pod x app=d"}, h.cluster.matching("list Pod")[:1])
 	})
 }

@@ -7,12 +7,11 @@ import (
 	"strings"
 	"time"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/podlog"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 
@@ -25,37 +24,30 @@ const (
 	logLines      = 10
 )
 
-// Reader is the part of *cluster.Client that reads objects.
-type Reader interface {
-	Get(ctx context.Context, m cluster.Mapping, namespace, name string) (*unstructured.Unstructured, error)
-	List(ctx context.Context, m cluster.Mapping, o cluster.ListOptions) ([]*unstructured.Unstructured, error)
-}
-
-// Finder looks for causes.
+// Finder looks for causes at one moment. It is safe for concurrent use.
 type Finder struct {
-	Client Reader
-	// Logs is cluster.Client.Logs. If it is nil, no log is read.
-	Logs   func(ctx context.Context, namespace, pod, container string, previous bool, lines int64) ([]string, error)
-	Masker mask.Masker
-	// Pod is the name of the Pod that Find prefers if several are equally bad.
-	Pod string
+	Pods *pods.Reader
+	// Logs masks all texts. It reads logs only with ShowsLogs.
+	Logs      *podlog.Reader
+	ShowsLogs bool
 }
 
 // Cause explains why an object isn't ready.
 type Cause struct {
+	// Headline is the trouble of the Pod in one line. It is empty without a Pod.
+	Headline string
 	// Brief has the trouble of the Pod and its last log line, or else the most useful detail.
 	Brief []string
-	// Details are the conditions and events of the object, then the events and the log of its Pod.
+	// Details are the conditions and warnings of the object, then the Headline, the warnings and the log of its Pod.
 	Details []string
 	// Summary is for people. It starts with the most telling line, and repeats nothing.
 	Summary []string
-	// Pod is the worst Pod, or nil. Trouble isn't masked.
-	Pod     *unstructured.Unstructured
+	// Trouble is that of the most telling Pod. It isn't masked.
 	Trouble readiness.Trouble
+	// HasLogLines is set if Details have lines of a log.
+	HasLogLines bool
 	// PodsRefused is set if the server refuses to create the Pods of a workload.
 	PodsRefused bool
-	// isStuck is set if only the deletion of Pod can help.
-	isStuck bool
 }
 
 // failedCreate is the reason with which controllers report a refused Pod.
@@ -65,62 +57,43 @@ const failedCreate = "FailedCreate"
 func (f Finder) Find(ctx context.Context, live *unstructured.Unstructured, reported string) Cause {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	events, newest := f.events(ctx, live)
 	conditions := findUnreported(live.Object, reported)
-	var c Cause
+	var own, warnings []string
 	for _, condition := range conditions {
-		c.Details = append(c.Details, fmt.Sprintf("condition %s=%s: %s", condition.Type, condition.Status, condition.Text()))
+		own = append(own, fmt.Sprintf("condition %s=%s: %s", condition.Type, condition.Status, condition.Text()))
 	}
-	c.Details = append(c.Details, events...)
+	all, err := f.Pods.Find(ctx, live)
+	troubles := f.Judge(ctx, live, all)
+	if len(troubles) == 0 || troubles[0].Pod.Unstructured != live {
+		warnings = f.listWarnings(ctx, live, reported+strings.Join(own, "\n"), false)
+	}
+	own = append(own, warnings...)
 	failure := slices.IndexFunc(conditions, func(c readiness.Condition) bool { return c.Type == "ReplicaFailure" && c.Status == "True" })
-	var err error
-	switch c.Pod, c.Trouble, err = f.worstPod(ctx, live); {
+	var c Cause
+	switch {
+	case len(troubles) > 0:
+		c = f.ExplainPod(ctx, live, troubles[0])
+		c.addOtherPods(live, troubles)
 	case err != nil:
 		c.Brief = []string{"its Pods can't be read: " + err.Error()}
-		c.Details = append(c.Details, c.Brief...)
-	case c.Pod != nil:
-		f.addPod(ctx, &c, c.Pod != live, events, newest)
-		c.addStuckPod(live)
+		own = append(own, c.Brief...)
 	case failure >= 0:
-		c.Brief, c.PodsRefused = []string{c.Details[failure]}, conditions[failure].Reason == failedCreate
-	case len(events) > 0:
-		c.Brief, c.PodsRefused = events[:1], newest.Reason == failedCreate
+		c.Brief = []string{own[failure]}
+	case len(warnings) > 0:
+		c.Brief = warnings[:1]
 	}
-	if c.Pod == nil {
-		c.Summary = slices.Concat(c.Brief, slices.DeleteFunc(slices.Clone(c.Details), func(line string) bool { return slices.Contains(c.Brief, line) }))
+	if c.Details = append(own, c.Details...); c.Headline == "" {
+		c.PodsRefused = strings.Contains(reported+strings.Join(c.Brief, ""), failedCreate+": ")
+		c.Summary = slices.Concat(c.Brief, slices.DeleteFunc(slices.Clone(own), func(line string) bool { return slices.Contains(c.Brief, line) }))
 	}
+	f.scrub(c.Brief, c.Details, c.Summary)
 	return c
 }
 
-// addPod adds the events and the log of the Pod. other says that the object isn't the Pod itself.
-// events and newest are about the object.
-func (f Finder) addPod(ctx context.Context, c *Cause, other bool, events []string, newest readiness.Event) {
-	if other {
-		events, newest = f.events(ctx, c.Pod)
-		c.Brief = []string{fmt.Sprintf("Pod %s: %s", c.Pod.GetName(), c.Trouble.Reason)}
-		c.Details = slices.Concat(c.Details, c.Brief, events)
-		if newest.Type == "Warning" && !c.Trouble.Broken() && c.Trouble.Container != "" { // a probe or a volume only leaves an event
-			c.Brief = append(c.Brief, events[0])
-		}
-	}
-	secrets, unread := f.secretsOf(ctx, c.Pod)
-	log := f.log(ctx, c.Pod, c.Trouble)
-	if len(log) > 0 && unread != "" {
-		log = []string{"the log isn't shown: it may quote Secret " + unread + ", which can't be read for masking"}
-	}
-	c.Brief, c.Details = append(c.Brief, log[max(0, len(log)-1):]...), append(c.Details, log...)
-	if newest.Type != "Warning" {
-		events = nil
-	}
-	c.Summary = c.summarizePod(events, log)
-	c.Mask(f.Masker.Scrubber(secrets...))
-}
-
-// Mask passes all texts through a function that hides secrets.
-func (c *Cause) Mask(scrub func(string) string) {
-	for _, lines := range [][]string{c.Brief, c.Details, c.Summary} {
+func (f Finder) scrub(lists ...[]string) {
+	for _, lines := range lists {
 		for i := range lines {
-			lines[i] = scrub(lines[i])
+			lines[i] = f.Logs.Scrub(lines[i])
 		}
 	}
 }
@@ -140,65 +113,21 @@ func findUnreported(body map[string]any, reported string) []readiness.Condition 
 	return out
 }
 
-// events lists the last warnings about an object. Without warnings, it lists the last other events.
-// newest is the event of the first line.
-func (f Finder) events(ctx context.Context, about *unstructured.Unstructured) (lines []string, newest readiness.Event) {
-	namespace := about.GetNamespace()
-	if namespace == "" {
-		namespace = "default" // where events about cluster-scoped objects are kept
-	}
-	found, err := f.Client.List(ctx, coreMapping("Event"), cluster.ListOptions{
-		Namespace: namespace, FieldSelector: "involvedObject.uid=" + string(about.GetUID()),
-	})
+// listWarnings returns the last warnings about an object, unless they are part of the reported text.
+func (f Finder) listWarnings(ctx context.Context, about *unstructured.Unstructured, reported string, showsOutput bool) (lines []string) {
+	events, err := f.Pods.ListEvents(ctx, about)
 	if err != nil {
-		return []string{"events can't be read: " + err.Error()}, newest
+		return []string{"events can't be read: " + err.Error()}
 	}
-	slices.SortStableFunc(found, func(a, b *unstructured.Unstructured) int {
-		return readiness.EventOf(b.Object).Last.Compare(readiness.EventOf(a.Object).Last)
-	})
-	for _, kind := range []string{"Warning", "Normal"} {
-		for _, event := range found {
-			e := readiness.EventOf(event.Object)
-			if text := "event " + e.Text(); e.Type == kind && len(lines) < maxEvents && !slices.Contains(lines, text) {
-				if len(lines) == 0 {
-					newest = e
-				}
-				lines = append(lines, text)
-			}
+	for _, e := range events {
+		if !e.IsWarning() || isRepetition(e, reported) || len(lines) == maxEvents {
+			continue
 		}
-		if len(lines) > 0 {
-			break
+		reported += "\n" + e.Message
+		if output := e.Output(); output != "" && !showsOutput {
+			e.Message = strings.TrimSuffix(e.Message, output) + mask.Hidden
 		}
-	}
-	return lines, newest
-}
-
-// log reads the last lines of the container in trouble.
-func (f Finder) log(ctx context.Context, pod *unstructured.Unstructured, t readiness.Trouble) []string {
-	if f.Logs == nil || t.Container == "" {
-		return nil
-	}
-	read, err := f.Logs(ctx, pod.GetNamespace(), pod.GetName(), t.Container, t.Previous, logLines)
-	if err != nil && t.Previous {
-		// The runtime may have deleted the log of the previous run.
-		read, err = f.Logs(ctx, pod.GetNamespace(), pod.GetName(), t.Container, false, logLines)
-	}
-	if apierrors.IsForbidden(err) {
-		return []string{"the log can't be read: " + err.Error()}
-	}
-	if err != nil { // a container that never started has no log
-		return nil
-	}
-	lines := make([]string, 0, len(read))
-	for _, line := range read[max(0, len(read)-logLines):] {
-		lines = append(lines, logPrefix(pod.GetName(), t.Container)+line)
+		lines = append(lines, "event "+e.Text())
 	}
 	return lines
-}
-
-func logPrefix(pod, container string) string { return "log " + pod + "/" + container + ": " }
-
-func coreMapping(kind string) cluster.Mapping {
-	v1 := schema.GroupVersion{Version: "v1"}
-	return cluster.Mapping{GVR: v1.WithResource(strings.ToLower(kind) + "s"), GVK: v1.WithKind(kind), Namespaced: true}
 }

@@ -8,6 +8,9 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 
 // These are the steps of an object with Pods. Other objects only have the last one.
@@ -21,7 +24,7 @@ const (
 
 // Steps lists the steps from a live object to its readiness.
 func Steps(live *unstructured.Unstructured) []string {
-	if PodSelector(live) == nil && (live == nil || live.GetKind() != "Pod") {
+	if !pods.HasPods(live) {
 		return []string{stepReady}
 	}
 	return []string{stepCreated, stepScheduled, stepPulled, stepRunning, stepReady}
@@ -43,38 +46,47 @@ type Commands struct {
 
 // Advise returns the advice for a live object with this cause.
 func (c Cause) Advise(live *unstructured.Unstructured, with Commands) Advice {
-	if c.Pod == nil {
-		if PodSelector(live) != nil && c.PodsRefused {
+	if c.Headline == "" {
+		if pods.HasPods(live) && c.PodsRefused {
 			return Advice{stepCreated, true, "fix the Pod template, or the quota or policy that refuses its Pods"}
 		}
 		return Advice{Next: with.spell("kubectl describe", live)}
 	}
 	advice := c.adviseOnPod(with)
-	if c.isStuck {
-		advice.Failed, advice.Next = true, with.spell("kubectl delete", c.Pod)
+	if c.Trouble.NeedsDeletion {
+		advice.Failed, advice.Next = true, with.spell("kubectl delete", c.Trouble.Pod.Unstructured)
 	}
 	return advice
 }
 
 func (c Cause) adviseOnPod(with Commands) Advice {
 	waitsFor := func(word string) bool { return strings.Contains(c.Trouble.Waiting, word) }
-	logs := with.spell(with.Plugin+" logs", c.Pod) + " -c " + c.Trouble.Container
+	logs := with.spell(with.Plugin+" logs", c.Trouble.Pod.Unstructured) + " -c " + c.Trouble.Container
 	if c.Trouble.Previous {
 		logs += " --previous"
 	}
 	switch {
-	case c.Trouble.Container == "" && !c.Trouble.Broken():
+	case c.Trouble.Pod.GetDeletionTimestamp() != nil:
+		return Advice{stepCreated, false, "wait, or check its finalizers and its node: " + with.spell("kubectl describe", c.Trouble.Pod.Unstructured)}
+	case c.Trouble.Container == "" && !c.Trouble.IsBroken():
 		return Advice{stepScheduled, true, "compare its requests, node selector, tolerations and volumes with the nodes: kubectl describe nodes" + with.Flags}
 	case waitsFor("ImagePull"), waitsFor("ErrImage"), waitsFor("InvalidImageName"):
 		return Advice{stepPulled, true, "check the name and tag of the image, and the Pod's imagePullSecrets"}
 	case waitsFor("ContainerCreating"), waitsFor("PodInitializing"):
-		return Advice{stepPulled, false, "wait, or check its volumes and init containers: " + with.spell("kubectl describe", c.Pod)}
-	case c.Trouble.OOMKilled:
+		if c.Trouble.Fault.Text != "" {
+			return Advice{stepRunning, true, "create the Secret or ConfigMap, or fix the volume"}
+		}
+		return Advice{stepPulled, false, "wait, or check its volumes: " + with.spell("kubectl describe", c.Trouble.Pod.Unstructured)}
+	case c.Trouble.Ending == readiness.OutOfMemory:
 		return Advice{stepRunning, true, "raise the memory limit of container " + c.Trouble.Container}
-	case c.Trouble.Exited:
+	case c.Trouble.Ending == readiness.NotStarted:
+		return Advice{stepRunning, true, "check the command and the image of container " + c.Trouble.Container}
+	case c.Trouble.Ending == readiness.KilledByProbe:
+		return Advice{stepRunning, true, "check the port, path and delay of the probe, then the log: " + logs}
+	case c.Trouble.Ending == readiness.Exited && c.Trouble.HasLog():
 		return Advice{stepRunning, true, logs}
-	case c.Trouble.Broken():
-		return Advice{stepRunning, true, with.spell("kubectl describe", c.Pod)}
+	case c.Trouble.IsBroken():
+		return Advice{stepRunning, true, with.spell("kubectl describe", c.Trouble.Pod.Unstructured)}
 	}
 	return Advice{stepReady, false, logs + " --follow"}
 }
@@ -90,7 +102,7 @@ func (c Commands) spell(command string, u *unstructured.Unstructured) string {
 // Since returns when the Pod, or else the object, was last ready or available. If it never was,
 // that is its creation. The time is zero if no condition has that information.
 func (c Cause) Since(live *unstructured.Unstructured) time.Time {
-	conditions, _, _ := unstructured.NestedSlice(cmp.Or(c.Pod, live).Object, "status", "conditions")
+	conditions, _, _ := unstructured.NestedSlice(cmp.Or(c.Trouble.Pod.Unstructured, live).Object, "status", "conditions")
 	for _, item := range conditions {
 		condition, _ := item.(map[string]any)
 		text, _ := condition["lastTransitionTime"].(string)

@@ -4,29 +4,26 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
 
 // errorLine matches a log line that probably names the reason of a crash.
 var errorLine = regexp.MustCompile(`(?i)^\S.*\b(panic|fatal|\w*error|\w*exception)\b|^(panic|fatal|\w*error|\w*exception)\b`)
 
-// summarizePod returns the Summary for a Pod. warnings and log are lines of Details.
-func (c Cause) summarizePod(warnings, log []string) []string {
-	first, pod := c.Trouble.Reason, "Pod "+c.Pod.GetName()
-	var lines, unread []string
-	for _, line := range log {
-		if text, isLog := strings.CutPrefix(line, logPrefix(c.Pod.GetName(), c.Trouble.Container)); !isLog {
-			unread = append(unread, line)
-		} else if strings.TrimSpace(text) != "" {
-			lines = append(lines, text)
-		}
-	}
+// summarizePod returns the Summary for a Pod. first describes its trouble.
+func summarizePod(t readiness.Trouble, first string, remarks, log []string) []string {
+	pod := "Pod " + t.Pod.GetName()
 	heading := "the end of the log of " + pod + ":"
-	if len(lines) > 0 && c.Trouble.Exited && !c.Trouble.OOMKilled {
-		at := findErrorLine(lines)
-		first, heading = first+": "+strings.TrimSpace(lines[at]), "other lines in the log of "+pod+":"
-		lines = slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return line == lines[at] })
+	lines := slices.DeleteFunc(slices.Clone(log), func(line string) bool { return strings.TrimSpace(line) == "" })
+	if len(lines) > 0 && t.Ending == readiness.Exited && t.Output == "" {
+		first += ": " + strings.TrimSpace(lines[findErrorLine(lines)])
 	}
-	out := slices.Concat([]string{first}, slices.DeleteFunc(slices.Clone(warnings), c.isRepetition), unread)
+	if isShown := func(line string) bool { return strings.HasSuffix(first, ": "+strings.TrimSpace(line)) }; slices.ContainsFunc(lines, isShown) {
+		lines, heading = slices.DeleteFunc(lines, isShown), "other lines in the log of "+pod+":"
+	}
+	out := append([]string{first}, remarks...)
 	if len(lines) == 0 {
 		return append(out, "in "+pod)
 	}
@@ -48,13 +45,12 @@ func findErrorLine(lines []string) int {
 	return len(lines) - 1
 }
 
-// isRepetition reports whether the line of an event adds nothing to the trouble of the Pod.
-func (c Cause) isRepetition(event string) bool {
-	reason, message, _ := strings.Cut(event, ": ")
-	return reason == "event BackOff" || strings.Contains(c.Trouble.Reason, strings.TrimPrefix(message, "Error: "))
-}
-
-// HasLog reports whether the container in trouble has run.
-func (c Cause) HasLog() bool {
-	return c.Trouble.Container != "" && (c.Trouble.Exited || c.Trouble.Waiting == "")
+// isRepetition reports whether an event adds nothing to a text.
+func isRepetition(e readiness.Event, reported string) bool {
+	if e.Kind == kinds.Pod.Kind && e.Reason == "Failed" { // the kubelet words the reason of the status differently
+		parts := strings.Split(strings.TrimSuffix(e.Message, ": unknown"), ": ")
+		end := strings.Join(parts[min(len(parts)-1, max(1, len(parts)-2)):], ": ")
+		return strings.Contains(reported, end) || end == "ErrImagePull" || end == "ImagePullBackOff"
+	}
+	return e.Kind == kinds.Pod.Kind && e.Reason == "BackOff" || e.Message != "" && strings.Contains(reported, e.Message)
 }

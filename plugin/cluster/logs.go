@@ -5,38 +5,10 @@ import (
 	"io"
 	"net/url"
 	"strconv"
-	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
-
-// maxLogBytes limits how much of a log is read, because a line can have any length.
-const maxLogBytes = 64 << 10
-
-// Logs returns the last lines of a container's log. If previous is set, it reads the
-// log of the previous instance of the container. The text isn't masked.
-func (c *Client) Logs(ctx context.Context, namespace, pod, container string, previous bool, lines int64) ([]string, error) {
-	query := url.Values{"container": {container}, "tailLines": {strconv.FormatInt(lines, 10)}, "limitBytes": {strconv.Itoa(maxLogBytes)}}
-	if previous {
-		query.Set("previous", "true")
-	}
-	body, err := c.readLog(ctx, namespace, pod, query)
-	if err != nil {
-		return nil, err
-	}
-	text := strings.TrimRight(string(body), "\n")
-	if text == "" {
-		return nil, nil
-	}
-	return strings.Split(text, "\n"), nil
-}
-
-// LogSince returns a container's log from the second of a time on, or all of it if the time is
-// zero. Each line begins with its time in RFC 3339 format and a space. The text isn't masked.
-func (c *Client) LogSince(ctx context.Context, namespace, pod, container string, since time.Time) ([]byte, error) {
-	return c.readLog(ctx, namespace, pod, LogOptions{Since: since, Tail: -1}.query(container))
-}
 
 // LogOptions select a part of a container's log.
 type LogOptions struct {
@@ -47,13 +19,14 @@ type LogOptions struct {
 	Tail int64
 }
 
-// OpenLog opens a container's log. Each line begins with its time, as for LogSince. The text isn't
-// masked. The request timeout only applies to opening the log.
+// OpenLog opens a container's log. Each line begins with its time in RFC 3339 format and a space. The
+// text isn't masked, so only package podlog may call it. The request timeout only applies to opening the log.
 func (c *Client) OpenLog(ctx context.Context, namespace, pod, container string, o LogOptions) (io.ReadCloser, error) {
-	r, err := c.logRequest(namespace, pod, o.query(container))
-	if err != nil {
-		return nil, err
+	r := c.newRequest(verbGet, podMapping(), namespace, pod, "log")
+	if err := validTarget(podMapping(), namespace, pod); err != nil {
+		return nil, r.fail(err)
 	}
+	r.accept, r.query = "text/plain, */*", o.query(container)
 	return c.openStream(ctx, r)
 }
 
@@ -72,23 +45,6 @@ func (o LogOptions) query(container string) url.Values {
 		query.Set("tailLines", strconv.FormatInt(o.Tail, 10))
 	}
 	return query
-}
-
-func (c *Client) readLog(ctx context.Context, namespace, pod string, query url.Values) ([]byte, error) {
-	r, err := c.logRequest(namespace, pod, query)
-	if err != nil {
-		return nil, err
-	}
-	return c.do(ctx, r, nil)
-}
-
-func (c *Client) logRequest(namespace, pod string, query url.Values) (*request, error) {
-	r := c.newRequest(verbGet, podMapping(), namespace, pod, "log")
-	if err := validTarget(podMapping(), namespace, pod); err != nil {
-		return nil, r.fail(err)
-	}
-	r.accept, r.query = "text/plain, */*", query
-	return r, nil
 }
 
 func podMapping() Mapping {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -53,4 +54,9 @@ func names(ctx context.Context, c Client, word string, k state.Key, namespace st
 	}
 	m, err := c.Mapping(ctx, k.Ref().GroupKind(), "") // a kind that isn't served has no other names
 	return err == nil && slices.ContainsFunc(m.Names, is)
+}
+
+// IsNamedBy reports whether a KIND/NAME, as for Pick, names an object.
+func IsNamedBy(ctx context.Context, c Client, word string, ref object.Ref) bool {
+	return names(ctx, c, word, state.Key{Group: ref.Group, Kind: ref.Kind, Namespace: ref.Namespace, Name: ref.Name}, "")
 }

@@ -1,11 +1,13 @@
 package kinds
 
 import (
+	"strconv"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -21,6 +23,8 @@ type Workload struct {
 	RollsOut bool
 	// ReplacesInPlace is set if a new Pod only starts after the old one was deleted.
 	ReplacesInPlace bool
+	// KeepsBrokenPods is set if an old Pod that isn't ready stops the rollout.
+	KeepsBrokenPods bool
 	// Child is the kind between the workload and its Pods. It is zero if the workload owns them itself.
 	Child schema.GroupVersionKind
 	// HashLabel is the Pod's label with the end of its Child's name. The beginning is the workload's name.
@@ -49,7 +53,7 @@ var workloads = map[schema.GroupKind]Workload{
 		Revision: annotation("deployment.kubernetes.io/revision"), ChildRevision: annotation("deployment.kubernetes.io/revision"),
 	},
 	{Group: "apps", Kind: "StatefulSet"}: {
-		Template: specTemplate, HasSelector: true, RollsOut: true, ReplacesInPlace: true,
+		Template: specTemplate, HasSelector: true, RollsOut: true, ReplacesInPlace: true, KeepsBrokenPods: true,
 		Revision: []string{"status", "updateRevision"}, ChildRevision: label("controller-revision-hash"),
 	},
 	{Group: "apps", Kind: "DaemonSet"}: {
@@ -92,4 +96,15 @@ func GuessOwner(pod metav1.Object) object.Ref {
 		}
 	}
 	return ref
+}
+
+// DesiredRevision returns the revision that a live workload wants for one of its Pods. A partition
+// keeps the first Pods at the current revision.
+func DesiredRevision(workload map[string]any, pod string) string {
+	partition, _ := object.Field(workload, "spec", "updateStrategy", "rollingUpdate", "partition").(int64)
+	first, _ := object.Field(workload, "spec", "ordinals", "start").(int64)
+	if ordinal, err := strconv.ParseInt(pod[strings.LastIndex(pod, "-")+1:], 10, 64); err == nil && ordinal < first+partition {
+		return fields.TextAt(workload, "status", "currentRevision")
+	}
+	return fields.TextAt(workload, workloads[object.RefOf(workload).GroupKind()].Revision...)
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"iter"
 	"slices"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/podlog"
 )
 
 type containerKey struct {
@@ -80,14 +82,14 @@ func (r *Reader) track(pod *corev1.Pod, status corev1.ContainerStatus, options c
 	return c
 }
 
-// request returns the request for the lines that haven't been printed.
-func (c *container) request(follow bool) request {
+// read returns the lines that haven't been printed.
+func (c *container) read(ctx context.Context, from *podlog.Reader, follow bool) iter.Seq2[podlog.Line, error] {
 	options := c.options
 	options.Follow = follow
 	if last := c.position.rewind(); !last.IsZero() {
 		options.Since, options.Tail = last, -1
 	}
-	return request{c.pod.Namespace, c.pod.Name, c.status.Name, options}
+	return from.Lines(ctx, podlog.Source{Namespace: c.pod.Namespace, Pod: c.pod.Name, Container: c.status.Name}, options)
 }
 
 // fail reports why a log can't be read. A Pod that was deleted meanwhile isn't a failure.

@@ -10,8 +10,7 @@
 // # Invariants
 //
 //   - Owner references select Pods. Labels don't, because selectors of two manifests may overlap.
-//   - A log is only opened after the Secrets of its Pod were read for masking.
-//   - A line is never cut, because a part of a secret can't be masked.
+//   - Package podlog reads and masks every line.
 //   - A stream that is opened again repeats no line.
 //
 // The helpers of k8s.io/kubectl for logs select by label, know no CronJobs, create their own client

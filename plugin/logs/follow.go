@@ -8,8 +8,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 )
 
 // refreshEvery is the time after which Follow reads the records and Secrets again, and opens broken
@@ -66,6 +66,9 @@ func (f *follower) refresh(ctx context.Context) error {
 	if err := f.readRecords(ctx); err != nil {
 		f.warn(ctx, err.Error(), err)
 	}
+	if f.hasOwnerError { // the reader keeps its errors
+		f.owners, f.hasOwnerError = pods.NewReader(f.Client), false
+	}
 	var open []*container
 	for _, c := range f.containers {
 		if c.isOpen {
@@ -116,7 +119,7 @@ func (f *follower) sync(ctx context.Context) error {
 }
 
 func (f *follower) watch(ctx context.Context, namespace string) {
-	for change, err := range cluster.Follow(ctx, f.Client, f.Clock, cause.PodMapping(), cluster.ListOptions{Namespace: namespace}) {
+	for change, err := range cluster.Follow(ctx, f.Client, f.Clock, pods.Mapping(), cluster.ListOptions{Namespace: namespace}) {
 		f.send(ctx, func() error {
 			if err == nil {
 				err = f.update(namespace, change)
@@ -131,13 +134,13 @@ func (f *follower) watch(ctx context.Context, namespace string) {
 
 func (f *follower) open(ctx context.Context, c *container) {
 	follows := c.state().isRunning
-	request := c.request(follows)
 	stream, cancel := context.WithCancel(ctx)
+	lines := c.read(stream, f.logs, follows)
 	c.isOpen, c.close = true, cancel
 	f.streams[follows]++
 	f.workers.Go(func() {
 		defer cancel()
-		for line, err := range readLines(stream, f.Client, request) {
+		for line, err := range lines {
 			f.send(ctx, func() error {
 				switch {
 				case stream.Err() != nil:

@@ -217,7 +217,7 @@ func TestLongLineIsOmittedInsteadOfCut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := follow(t, 5, newPod("web", "running", 0))
 		long := strings.Repeat("x", 10000)
-		s.write(t, "web", "1 "+strings.Repeat("x", maxLineBytes), "2 "+long)
+		s.write(t, "web", "1 "+strings.Repeat("x", 1<<20), "2 "+long)
 		assert.Equal(t, []string{"web/app (a line of more than 1 MiB is omitted)", "web/app " + long}, s.printed)
 	})
 }

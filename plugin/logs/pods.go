@@ -11,11 +11,11 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/kubectl/pkg/cmd/util/podcmd"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
@@ -55,7 +55,7 @@ func (r *Reader) readRecords(ctx context.Context) error {
 func (r *Reader) listPods(ctx context.Context) error {
 	var failed []error
 	for _, namespace := range r.namespaces {
-		pods, err := r.Client.List(ctx, cause.PodMapping(), cluster.ListOptions{Namespace: namespace})
+		pods, err := r.owners.List(ctx, namespace, "")
 		if err == nil {
 			err = r.update(namespace, cluster.Change{Type: cluster.Listed, Objects: pods})
 		}
@@ -98,8 +98,9 @@ func (r *Reader) update(namespace string, change cluster.Change) error {
 func (r *Reader) selectPods(ctx context.Context) []*corev1.Pod {
 	var selected []*corev1.Pod
 	for _, pod := range r.pods {
-		chain, err := r.owners.Chain(ctx, podRef(pod), pod, func(ref object.Ref) bool { return r.recorded[ref] })
+		chain, err := r.owners.FindChain(ctx, podRef(pod), pod, func(ref object.Ref, _ labels.Set) bool { return r.recorded[ref] })
 		if err != nil {
+			r.hasOwnerError = r.hasOwnerError || !apierrors.IsForbidden(err)
 			r.warn(ctx, "owners in "+pod.Namespace+string(apierrors.ReasonForError(err)), fmt.Errorf("Pods with an unreadable owner are omitted: %w", err))
 		}
 		if slices.ContainsFunc(chain, func(ref object.Ref) bool { return r.selects(ctx, ref) }) {

@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -15,6 +13,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/podlog"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -22,16 +22,14 @@ import (
 type Client interface {
 	inventory.Client
 	cluster.ListWatcher
-	OpenLog(ctx context.Context, namespace, pod, container string, o cluster.LogOptions) (io.ReadCloser, error)
+	podlog.Client
 }
 
 // Line is a line of a log. Text is masked, but not escaped.
 type Line struct {
 	// Source is POD/CONTAINER. It begins with the namespace if there are several.
 	Source string
-	// Time is zero for a message of the kubelet.
-	Time time.Time
-	Text string
+	podlog.Line
 }
 
 // Selection selects logs. Its texts may be empty.
@@ -60,14 +58,15 @@ type Reader struct {
 	entries    []state.Entry
 	recorded   map[object.Ref]bool
 	namespaces []string
-	owners     *inventory.Owners
+	owners     *pods.Reader
+	logs       *podlog.Reader
 	// pods has all Pods of the namespaces.
 	pods       map[types.UID]*corev1.Pod
 	containers map[containerKey]*container
-	// versions has the resource versions of the objects whose secret values are in the Masker.
-	versions map[state.Key]string
-	reported map[string]bool
-	failed   bool
+	reported   map[string]bool
+	failed     bool
+	// hasOwnerError is set if another attempt to read an owner may succeed.
+	hasOwnerError bool
 }
 
 // ErrIncomplete says that logs are missing. Warn has received the reasons.
@@ -80,7 +79,7 @@ func (r *Reader) Read(ctx context.Context) error {
 		return err
 	}
 	for _, c := range r.keepMasked(ctx, found) {
-		for line, err := range readLines(ctx, r.Client, c.request(false)) {
+		for line, err := range c.read(ctx, r.logs, false) {
 			if err != nil {
 				r.fail(ctx, c, err)
 			} else if err := r.print(c, line); err != nil {
@@ -96,21 +95,21 @@ func (r *Reader) Read(ctx context.Context) error {
 
 // start reads the records and the Pods, and returns the containers that have a log.
 func (r *Reader) start(ctx context.Context) ([]*container, error) {
-	r.owners, r.pods, r.containers = inventory.NewOwners(r.Client), map[types.UID]*corev1.Pod{}, map[containerKey]*container{}
-	r.versions, r.reported = map[state.Key]string{}, map[string]bool{}
+	r.owners, r.pods, r.containers = pods.NewReader(r.Client), map[types.UID]*corev1.Pod{}, map[containerKey]*container{}
+	r.logs, r.reported = podlog.NewReader(r.Client, r.Masker), map[string]bool{}
 	if err := r.readRecords(ctx); err != nil {
 		return nil, err
 	}
 	if err := r.listPods(ctx); err != nil {
 		return nil, err
 	}
-	pods := r.selectPods(ctx)
-	if err := r.checkSelection(ctx, pods); err != nil {
+	selected := r.selectPods(ctx)
+	if err := r.checkSelection(ctx, selected); err != nil {
 		return nil, err
 	}
-	found := r.findContainers(pods, r.Log)
+	found := r.findContainers(selected, r.Log)
 	switch {
-	case len(pods) == 0:
+	case len(selected) == 0:
 		r.note("No Pods found.")
 	case len(found) == 0 && r.Log.Previous:
 		r.note("No container has restarted, so there is no previous log.")
@@ -119,15 +118,15 @@ func (r *Reader) start(ctx context.Context) ([]*container, error) {
 }
 
 // print prints a line, unless an earlier stream has printed it.
-func (r *Reader) print(c *container, line Line) error {
+func (r *Reader) print(c *container, line podlog.Line) error {
 	if !c.position.advance(line.Time) {
 		return nil
 	}
-	line.Source, line.Text = c.pod.Name+"/"+c.status.Name, r.Masker.Scrub(line.Text)
+	source := c.pod.Name + "/" + c.status.Name
 	if len(r.namespaces) > 1 {
-		line.Source = c.pod.Namespace + "/" + line.Source
+		source = c.pod.Namespace + "/" + source
 	}
-	return r.Print(line)
+	return r.Print(Line{source, line})
 }
 
 func (r *Reader) note(format string, args ...any) {
@@ -145,6 +144,6 @@ func (r *Reader) warn(ctx context.Context, topic string, err error) {
 func (r *Reader) report(to func(string), topic, text string) {
 	if !r.reported[topic] {
 		r.reported[topic] = true
-		to(r.Masker.Scrub(text))
+		to(r.logs.Scrub(text))
 	}
 }

@@ -9,8 +9,9 @@
 //
 // A new built-in rule is a function in a file of its own and one line in rules.go.
 //
-// The package also explains why a workload isn't ready. TroubleOf describes the problem of a Pod,
-// and EventOf reads an event.
+// JudgePods is the only judge of a workload's Pods. It explains why the workload isn't ready, for
+// apply, --fail-fast, status and applications. The files judge_*.go have its three levels: workload,
+// Pod and container.
 //
 // Invariants:
 //

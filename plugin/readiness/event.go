@@ -1,6 +1,8 @@
 package readiness
 
 import (
+	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -13,6 +15,8 @@ type Event struct {
 	Type string
 	// Kind and Name belong to the object that the event is about.
 	Kind, Name string
+	// Container is empty unless the event is about one container of a Pod.
+	Container string
 	// Reason is a word, Message a sentence for people.
 	Reason, Message string
 	// Last is the time of the last occurrence; zero if the event has no readable time.
@@ -22,8 +26,9 @@ type Event struct {
 // EventOf reads an event of the core API or of events.k8s.io. Missing fields are empty.
 func EventOf(body map[string]any) Event {
 	text := func(path ...string) string { s, _, _ := unstructured.NestedString(body, path...); return s }
+	_, container, _ := strings.Cut(text("involvedObject", "fieldPath"), "{")
 	return Event{
-		Type: text("type"), Kind: text("involvedObject", "kind"), Name: text("involvedObject", "name"),
+		Type: text("type"), Kind: text("involvedObject", "kind"), Name: text("involvedObject", "name"), Container: strings.TrimSuffix(container, "}"),
 		Reason: text("reason"), Message: strings.TrimSpace(text("message")), Last: lastSeen(text),
 	}
 }
@@ -45,3 +50,18 @@ func lastSeen(text func(path ...string) string) time.Time {
 
 // Text joins reason and message.
 func (e Event) Text() string { return Condition{Reason: e.Reason, Message: e.Message}.Text() }
+
+// IsWarning reports whether the type of the event is Warning.
+func (e Event) IsWarning() bool { return e.Type == "Warning" }
+
+// networkProbe matches the kubelet's own words about a probe.
+var networkProbe = regexp.MustCompile(`^(HTTP probe failed with statuscode: \d+|(Get "[^"]*": )?(dial tcp \S+ [a-z/: ]+|context deadline exceeded[\w (.)]*))$`)
+
+// Output returns the end of the message if a program in the Pod may have written it.
+func (e Event) Output() string {
+	_, output, _ := strings.Cut(e.Message, ": ")
+	if !slices.Contains([]string{"Unhealthy", "ProbeWarning", "FailedPostStartHook", "FailedPreStopHook"}, e.Reason) || networkProbe.MatchString(output) {
+		return ""
+	}
+	return output
+}

@@ -4,6 +4,9 @@ import (
 	"fmt"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // jobRule calls a Job ready when it is complete. kstatus already does so while it runs.
@@ -31,4 +34,10 @@ func isComplete(job *unstructured.Unstructured) bool {
 func CleansUp(u *unstructured.Unstructured) bool {
 	_, found, _ := unstructured.NestedFieldNoCopy(u.Object, "spec", "ttlSecondsAfterFinished")
 	return found && u.GetKind() == "Job"
+}
+
+// IsUnfinishedJob reports whether an object runs to completion, and may still have running Pods.
+func IsUnfinishedJob(ref object.Ref, live map[string]any) bool {
+	kind := kinds.FindWorkload(ref.GroupKind())
+	return kind.Ends && kind.Child.Empty() && !isComplete(&unstructured.Unstructured{Object: live})
 }

@@ -1,16 +1,17 @@
 package readiness
 
 import (
+	"slices"
+
 	"github.com/fluxcd/cli-utils/pkg/kstatus/status"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
 // podRule differs from kstatus in two cases: a Pod that has failed isn't ready, and a Pod
 // without a node may still get one.
 func podRule(live *unstructured.Unstructured) Verdict {
 	if podPhase(live) == "Failed" {
-		return failed("the Pod has failed" + troubleSuffix(live))
+		return failed("the Pod has failed" + TroubleSuffix(live))
 	}
 	result, err := status.Compute(live)
 	if err != nil {
@@ -20,14 +21,18 @@ func podRule(live *unstructured.Unstructured) Verdict {
 	case result.Status == status.CurrentStatus:
 		return Verdict{State: Ready}
 	case result.Status == status.FailedStatus && conditionOf(live.Object, "PodScheduled").Status != "False":
-		return failed(result.Message + troubleSuffix(live))
+		return failed(result.Message + TroubleSuffix(live))
 	default:
-		return waiting(result.Message + troubleSuffix(live))
+		return waiting(result.Message + TroubleSuffix(live))
 	}
 }
 
-func troubleSuffix(live *unstructured.Unstructured) string {
-	if t := TroubleOf(live); t.Reason != "" {
+// TroubleSuffix is the end of the reason in the verdict on a bare Pod. It may be empty.
+func TroubleSuffix(live *unstructured.Unstructured) string {
+	if !isBarePod(live) {
+		return ""
+	}
+	if t := JudgePod(Pod{Unstructured: live}); t.Reason != "" && !t.IsOrdinary() {
 		return ": " + t.Reason
 	}
 	return ""
@@ -41,15 +46,35 @@ func podPhase(live *unstructured.Unstructured) string {
 // PodHasRun is a rule for Pods that run to completion, such as hooks of charts. They are only ready
 // when they have succeeded.
 func PodHasRun(live *unstructured.Unstructured) (Verdict, bool) {
-	if live.GroupVersionKind().GroupKind() != (schema.GroupKind{Kind: "Pod"}) {
+	if !isBarePod(live) {
 		return Verdict{}, false
 	}
 	switch phase := podPhase(live); phase {
 	case "Succeeded":
 		return Verdict{State: Ready}, true
 	case "Failed":
-		return failed("the Pod has failed" + troubleSuffix(live)), true
+		return failed("the Pod has failed" + TroubleSuffix(live)), true
 	default:
-		return waiting("the Pod has not succeeded yet" + troubleSuffix(live)), true
+		return waiting("the Pod has not succeeded yet" + TroubleSuffix(live)), true
+	}
+}
+
+// NewImagesRun is a rule for a Pod whose images a write may have changed. The kubelet reports the Pod
+// as ready until the old container has stopped, and only then pulls the new image. The status alone
+// can't show that, because it may name any tag of an image. before is the Pod before the write.
+func NewImagesRun(before map[string]any) Rule {
+	return func(live *unstructured.Unstructured) (Verdict, bool) {
+		if !isBarePod(live) {
+			return Verdict{}, false
+		}
+		old := listContainers(readPod(&unstructured.Unstructured{Object: before}))
+		for _, c := range listContainers(readPod(live)) {
+			if c.State.Running != nil && slices.ContainsFunc(old, func(was container) bool {
+				return was.Name == c.Name && was.spec.Image != c.spec.Image && was.ContainerID == c.ContainerID && was.Image == c.Image
+			}) {
+				return waiting(c.role + " " + c.Name + " still runs its old image"), true
+			}
+		}
+		return Verdict{}, false
 	}
 }

@@ -13,6 +13,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/manual"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/podlog"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -32,12 +34,8 @@ type foundCause struct {
 
 // findCauses updates the causes of the objects that aren't ready.
 func (r *Set) findCauses(ctx context.Context, objects []*ObjectStatus, live map[state.Key]inventory.Found) {
-	finder, now := cause.Finder{Client: r.Client, Masker: mask.Default()}, r.host.Clock.Now()
-	if r.Logs {
-		finder.Logs = r.Client.Logs
-	}
-	scrubber := sync.OnceValues(func() (func(string) string, error) { return r.scrubber(ctx) })
-	known := r.causes
+	newFinder := sync.OnceValues(func() (cause.Finder, error) { return r.newFinder(ctx) })
+	known, now := r.causes, r.host.Clock.Now()
 	r.causes = map[state.Key]*foundCause{}
 	var searches sync.WaitGroup
 	for _, o := range objects {
@@ -50,11 +48,10 @@ func (r *Set) findCauses(ctx context.Context, objects []*ObjectStatus, live map[
 		case c == nil || c.version != u.GetResourceVersion() || now.Sub(c.at) >= causeAge:
 			c = &foundCause{version: u.GetResourceVersion(), at: now}
 			searches.Go(func() {
-				if scrub, err := scrubber(); err != nil {
+				if finder, err := newFinder(); err != nil {
 					c.Brief = []string{"the cause can't be masked: " + err.Error()}
 				} else {
 					c.Cause = finder.Find(ctx, u, o.Reason)
-					c.Mask(scrub)
 				}
 			})
 		}
@@ -63,8 +60,8 @@ func (r *Set) findCauses(ctx context.Context, objects []*ObjectStatus, live map[
 	searches.Wait()
 }
 
-// scrubber hides the secret values of all recorded objects that the user may read.
-func (r *Set) scrubber(ctx context.Context) (func(string) string, error) {
+// newFinder returns a Finder that hides the secret values of all recorded objects that the user may read.
+func (r *Set) newFinder(ctx context.Context) (cause.Finder, error) {
 	masker := mask.Default()
 	var entries []state.Entry
 	for _, ofManifest := range r.secretEntries {
@@ -77,7 +74,7 @@ func (r *Set) scrubber(ctx context.Context) (func(string) string, error) {
 			masker.Rules, bodies = append(masker.Rules, e.MaskRules()...), append(bodies, u.Object)
 		}
 	}
-	return masker.Scrubber(bodies...), err
+	return cause.Finder{Pods: pods.NewReader(r.Client), Logs: podlog.NewReader(r.Client, masker.With(bodies...)), ShowsLogs: r.Logs}, err
 }
 
 // describeState counts the Pods of a Deployment that lacks ready ones, as the reasons of other workloads

@@ -8,10 +8,12 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -43,7 +45,7 @@ func Which(ctx context.Context, c *cluster.Client, store *state.Store, word stri
 	}
 	ref, live, err := findLive(ctx, c, word, namespace)
 	if err == nil {
-		chain, err = inventory.NewOwners(c).Chain(ctx, ref, live, func(ref object.Ref) bool { return recorded[ref] != nil })
+		chain, err = pods.NewReader(c).FindChain(ctx, ref, live, func(ref object.Ref, _ labels.Set) bool { return recorded[ref] != nil })
 	}
 	switch {
 	case len(chain) > 0:

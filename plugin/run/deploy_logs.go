@@ -1,15 +1,18 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cause"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/podlog"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
 
@@ -17,46 +20,63 @@ import (
 const deployLogLines = 200
 
 // podsWithLogs lists the Pods of the plan's objects that ask for kapp's deploy-logs.
-func (r *Run) podsWithLogs(ctx context.Context) []*unstructured.Unstructured {
-	var all []*unstructured.Unstructured
-	annotation := object.Path{"spec", "template", "metadata", "annotations", rules.KappDeployLogs}
+func (r *Run) podsWithLogs(ctx context.Context) []readiness.Pod {
+	var all []readiness.Pod
+	live := pods.NewReader(r.planned.client)
 	for _, o := range r.planned.Plan.Objects {
-		if !r.options.Apply.CollectLogs || ctx.Err() != nil || annotation.In(o.Desired.Body) == nil && annotation[2:].In(o.Desired.Body) == nil {
+		if !r.options.Apply.CollectLogs || ctx.Err() != nil || object.Field(kinds.Template(o.Ref, o.Desired.Body), "metadata", "annotations", rules.KappDeployLogs) == nil {
 			continue
 		}
 		gvk := o.Desired.GVK()
 		body, err := r.planned.client.Lookup(ctx, gvk.GroupVersion().String(), gvk.Kind, o.Ref.Namespace, o.Ref.Name)
-		pods := []*unstructured.Unstructured{{Object: body}}
-		if selector := cause.PodSelector(pods[0]); selector != nil {
-			pods, err = r.planned.client.List(ctx, cause.PodMapping(), cluster.ListOptions{Namespace: o.Ref.Namespace, LabelSelector: selector.String()})
-		}
-		if err != nil {
+		found, unread := live.Find(ctx, &unstructured.Unstructured{Object: body})
+		if err = cmp.Or(err, unread); err != nil && len(found) == 0 {
 			r.host.Warn("the logs of %s aren't shown: %v", o.Ref, err)
 		}
-		all = append(all, pods...)
+		all = append(all, found...)
 	}
 	return all
 }
 
 // printLogs prints the logs of these Pods after an apply. before are the Pods that existed.
-func (r *Run) printLogs(ctx context.Context, before []*unstructured.Unstructured) {
-	finder := cause.Finder{Client: r.planned.client, Logs: r.planned.client.Logs, Masker: r.masker()}
-	for _, pod := range r.podsWithLogs(ctx) {
+func (r *Run) printLogs(ctx context.Context, before []readiness.Pod) {
+	all := r.podsWithLogs(ctx)
+	if len(all) == 0 {
+		return
+	}
+	var bodies []map[string]any
+	for _, o := range r.planned.Plan.Objects {
+		bodies = append(bodies, o.Desired.Body)
+	}
+	live, reader := pods.NewReader(r.planned.client), podlog.NewReader(r.planned.client, r.masker().With(bodies...))
+	for _, pod := range all {
 		modes := []string{"", "for-new", "for-new-or-existing"}
-		if slices.ContainsFunc(before, func(old *unstructured.Unstructured) bool { return old.GetUID() == pod.GetUID() }) {
+		if slices.ContainsFunc(before, func(old readiness.Pod) bool { return old.GetUID() == pod.GetUID() }) {
 			modes = []string{"for-existing", "for-new-or-existing"}
 		}
 		if when, asked := pod.GetAnnotations()[rules.KappDeployLogs]; !asked || !slices.Contains(modes, when) {
 			continue
 		}
-		var bodies []map[string]any
-		for _, o := range r.planned.Plan.Objects {
-			bodies = append(bodies, o.Desired.Body)
+		if err := reader.Unlock(ctx, live, pod.Unstructured); err != nil {
+			r.host.Say("log %s: %s", pod.GetName(), podlog.DescribeError(err))
+			continue
 		}
-		scrub := finder.Masker.Scrubber(bodies...)
-		only := strings.Fields(strings.ReplaceAll(pod.GetAnnotations()[rules.KappLogContainers], ",", " "))
-		for _, line := range finder.Log(ctx, pod, only, deployLogLines) {
-			r.host.Say("log %s", scrub(line))
+		r.printPodLog(ctx, reader, pod)
+	}
+}
+
+func (r *Run) printPodLog(ctx context.Context, reader *podlog.Reader, pod readiness.Pod) {
+	only := strings.Fields(strings.ReplaceAll(pod.GetAnnotations()[rules.KappLogContainers], ",", " "))
+	for _, name := range pod.ListStarted() {
+		if len(only) > 0 && !slices.Contains(only, name) {
+			continue
+		}
+		lines, err := reader.Tail(ctx, podlog.Source{Namespace: pod.GetNamespace(), Pod: pod.GetName(), Container: name}, false, deployLogLines)
+		if err != nil {
+			lines = []string{podlog.DescribeError(err)}
+		}
+		for _, line := range lines {
+			r.host.Say("log %s/%s: %s", pod.GetName(), name, line)
 		}
 	}
 }

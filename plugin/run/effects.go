@@ -19,7 +19,7 @@ func (p *Planned) FindEffects(ctx context.Context, only report.Selection) error 
 // findEffects skips the checks that need requests if reader is nil.
 func (p *Planned) findEffects(ctx context.Context, reader effects.Cluster, only report.Selection) error {
 	selected := selectObjects(p.Plan, only)
-	p.Plan.Effects = effects.Finder{Cluster: reader, Hooks: p.releases().ListHookObjects(selected)}.Find(ctx, selected)
+	p.Plan.Effects = effects.Finder{Cluster: reader, Pods: p.result.Pods, Hooks: p.releases().ListHookObjects(selected)}.Find(ctx, selected)
 	p.Plan.Warnings = append(p.Plan.Warnings, effects.CheckAnnotations(selected)...)
 	return ctx.Err()
 }

@@ -10,10 +10,10 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cause"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
@@ -64,7 +64,7 @@ func (p *Prepared) listClaims(ctx context.Context, set *unstructured.Unstructure
 			names = append(names, regexp.QuoteMeta(fields.TextAt(template, "metadata", "name")+"-"+set.GetName()))
 		}
 	}
-	selector := cause.PodSelector(set)
+	selector := kinds.PodSelector(set.Object)
 	if len(names) == 0 || selector == nil {
 		return nil, nil
 	}

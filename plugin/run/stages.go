@@ -133,7 +133,7 @@ func (r *Run) runHooks(ctx context.Context, held locks, manifest string, list []
 	policy := r.options.Apply
 	policy.WaitRules = r.planned.rules.WaitRules
 	runner := hooks.Runner{
-		Cluster: r.planned.client, Clock: r.host.Clock, Manifest: manifest, Record: r.planned.records[manifest], Namespace: namespace, Policy: policy, Logs: r.planned.client.Logs,
+		Cluster: r.planned.client, Clock: r.host.Clock, Manifest: manifest, Record: r.planned.records[manifest], Namespace: namespace, Policy: policy, Logs: r.planned.client,
 		Lock: session, Report: report, CausesShown: r.options.CausesShown, Tell: func(text string) { r.host.Say("%s", text) },
 	}
 	for _, h := range list {

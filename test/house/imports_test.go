@@ -35,7 +35,9 @@ var mayImport = map[string][]string{
 	"plugin/repository": {},
 	// Access to the cluster, and the records in it.
 	"plugin/cluster": {"plugin/object", "plugin/mask"},
-	"plugin/cause":   {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/readiness"},
+	"plugin/pods":    {"plugin/cluster", "plugin/fields", "plugin/readiness"},
+	"plugin/podlog":  {"plugin/cluster", "plugin/mask", "plugin/pods"},
+	"plugin/cause":   {"plugin/pods", "plugin/podlog", "plugin/mask", "plugin/cluster", "plugin/readiness"},
 	"plugin/state":   {"plugin/object", "plugin/mask", "plugin/cluster"},
 	"plugin/history": {"plugin/mask", "plugin/cluster", "plugin/state"},
 	// Helm's conventions, and its releases in a cluster.
@@ -49,30 +51,30 @@ var mayImport = map[string][]string{
 	"plugin/config":  {"plugin/object", "plugin/mask", "plugin/tfstate", "plugin/rules"},
 	"plugin/build":   {"plugin/helm", "plugin/object", "plugin/mask", "plugin/rules", "plugin/config", "plugin/tfstate"},
 	// Plans and their execution.
-	"plugin/plan":          {"plugin/linediff", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/fields", "plugin/rules", "plugin/readiness"},
+	"plugin/plan":          {"plugin/pods", "plugin/linediff", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/fields", "plugin/rules", "plugin/readiness"},
 	"plugin/plan/compare":  {"plugin/object", "plugin/cluster", "plugin/state", "plugin/fields"},
 	"plugin/plan/apierror": {},
 	"plugin/plan/check":    {"plugin/object"},
-	"plugin/plan/deletion": {"plugin/helm", "plugin/object", "plugin/cluster", "plugin/fields", "plugin/plan", "plugin/wording"},
+	"plugin/plan/deletion": {"plugin/pods", "plugin/helm", "plugin/object", "plugin/cluster", "plugin/fields", "plugin/plan", "plugin/wording"},
 	"plugin/plan/order":    {"plugin/object", "plugin/fields", "plugin/rules", "plugin/plan"},
-	"plugin/plan/effects":  {"plugin/cluster", "plugin/fields", "plugin/plan"},
+	"plugin/plan/effects":  {"plugin/pods", "plugin/cluster", "plugin/fields", "plugin/plan"},
 	"plugin/plan/prune":    {"plugin/helm", "plugin/object", "plugin/cluster", "plugin/state"},
-	"plugin/apply":         {"plugin/helm", "plugin/fields", "plugin/cause", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
+	"plugin/apply":         {"plugin/podlog", "plugin/pods", "plugin/helm", "plugin/fields", "plugin/cause", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
 	// The live objects of records, and objects that could be recorded.
 	"plugin/inventory": {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
-	"plugin/logs":      {"plugin/mask", "plugin/cluster", "plugin/state", "plugin/inventory", "plugin/cause"},
+	"plugin/logs":      {"plugin/podlog", "plugin/pods", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/inventory"},
 	// A run from files to record. The packages below it don't depend on it.
 	"plugin/run": {
-		"plugin/helm", "plugin/object", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state",
-		"plugin/plan", "plugin/apply", "plugin/inventory", "plugin/trace", "plugin/cause", "plugin/fields", "plugin/history", "plugin/gitref",
+		"plugin/podlog", "plugin/pods", "plugin/helm", "plugin/object", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state",
+		"plugin/plan", "plugin/apply", "plugin/inventory", "plugin/trace", "plugin/readiness", "plugin/fields", "plugin/history", "plugin/gitref",
 	},
 	"plugin/run/releases":  {"plugin/history", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build", "plugin/rules", "plugin/plan", "plugin/inventory"},
 	"plugin/run/unchanged": {},
 	"plugin/run/filetest":  {"plugin/cluster", "plugin/config", "plugin/expression"},
-	"plugin/run/hooks":     {"plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply"},
+	"plugin/run/hooks":     {"plugin/podlog", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply"},
 	"plugin/run/rollback":  {"plugin/history", "plugin/fields", "plugin/object", "plugin/mask", "plugin/state", "plugin/plan"},
 	// Commands that use the environment of a run, but plan nothing.
-	"plugin/records":      {"plugin/run", "plugin/history", "plugin/plan", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/inventory", "plugin/cause", "plugin/fields", "plugin/readiness"},
+	"plugin/records":      {"plugin/podlog", "plugin/pods", "plugin/run", "plugin/history", "plugin/plan", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/inventory", "plugin/cause", "plugin/fields", "plugin/readiness"},
 	"plugin/secretexport": {"plugin/run", "plugin/cluster", "plugin/state", "plugin/build/secretsource", "plugin/wording"},
 	// Application packages. Each package only uses those in its list.
 	"plugin/packages/api":       {},
@@ -88,13 +90,13 @@ var mayImport = map[string][]string{
 		"plugin/helm", "plugin/object", "plugin/mask", "plugin/build", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/render", "plugin/packages/release",
 	},
 	"plugin/packages/controller": {
-		"plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/plan", "plugin/readiness", "plugin/build", "plugin/packages/recording", "plugin/packages/api", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/render", "plugin/packages/release",
+		"plugin/pods", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/plan", "plugin/readiness", "plugin/build", "plugin/packages/recording", "plugin/packages/api", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/render", "plugin/packages/release",
 	},
 	"plugin/packages/inspect": {
-		"plugin/object", "plugin/mask", "plugin/cluster", "plugin/readiness", "plugin/packages/api", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/controller",
+		"plugin/podlog", "plugin/pods", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/readiness", "plugin/packages/api", "plugin/packages/report", "plugin/packages/bundle", "plugin/packages/hook", "plugin/packages/controller",
 	},
 	"plugin/packages/install": {
-		"plugin/helm", "plugin/object", "plugin/cluster", "plugin/packages/api", "plugin/packages/bundle", "plugin/packages/release", "plugin/packages/controller",
+		"plugin/pods", "plugin/helm", "plugin/object", "plugin/cluster", "plugin/packages/api", "plugin/packages/bundle", "plugin/packages/release", "plugin/packages/controller",
 	},
 	// Output. It depends on reports, not on a cluster.
 	"printers":             {"plugin/fields", "plugin/linediff", "plugin/object", "plugin/mask", "plugin/state", "plugin/history", "plugin/plan", "plugin/packages/report"},
@@ -112,8 +114,10 @@ var mayImport = map[string][]string{
 	"test/e2e":           {},
 	"test/fixture":       {"plugin/object", "plugin/cluster"},
 	"test/house":         {},
+	"test/node":          {},
 	"test/chaos":         {},
-	"test/bench":         {},
+	"test/bench":         {"test/growth"},
+	"test/growth":        {},
 }
 
 // shared lists the packages that every package may import. They only work on values.
@@ -201,4 +205,21 @@ func TestOnlyYamlioParsesYAML(t *testing.T) {
 		}
 	}
 	assert.ElementsMatch(t, writesYAML, importers, "read files with plugin/yamlio")
+}
+
+// The method that opens a log belongs to the client, which most packages import. So the rule is about its name.
+func TestPodsAndLogsHaveOneReader(t *testing.T) {
+	for pattern, allowed := range map[string][]string{
+		`\.OpenLog\b|\.GetLogs\(|(newRequest|JoinPath|SubResource)\(.*"log"`: {"plugin/cluster/logs.go", "plugin/podlog/lines.go"},
+		`Resource(: |\()"pods"|\.(List|Collect)\(.*pods\.Mapping`:            {"plugin/cluster/logs.go"},
+	} {
+		var found []string
+		use := regexp.MustCompile(pattern)
+		for name, text := range textFiles(t) {
+			if within(name, "plugin") && strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go") && use.MatchString(text) {
+				found = append(found, name)
+			}
+		}
+		assert.ElementsMatch(t, allowed, found, "read Pods with plugin/pods, and logs with plugin/podlog")
+	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/journal"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -16,12 +17,13 @@ import (
 )
 
 type logsOptions struct {
-	ask       askOptions
-	follow    bool
-	since     time.Duration
-	tail      int
-	workloads bool
-	output    cli.Output
+	ask         askOptions
+	follow      bool
+	since       time.Duration
+	tail        int
+	workloads   bool
+	showSecrets bool
+	output      cli.Output
 }
 
 func newLogs(env *cli.Env) *cobra.Command {
@@ -39,7 +41,8 @@ A running hook may print a secret that it hasn't stored yet. So its live output 
 words of 12 or more characters that mix letters and digits. Other new secrets are visible.
 
 --workloads prints the last log lines of each container in the application's Pods instead.
-For a crashed container, it uses the previous run. The application's Secrets are masked.
+For a crashed container, it uses the previous run. The Secrets of the application and of its
+Pods are masked. If you can't read a Secret of a Pod, its log needs --show-secrets.
 
 NAME is ` + nameUsage + `.`,
 		Example: fmt.Sprintf(`  %[1]s packages logs demo.shop --since 10m
@@ -55,6 +58,7 @@ NAME is ` + nameUsage + `.`,
 	f.DurationVar(&o.since, "since", 0, "Maximum age of lines, such as 10m (default all stored lines)")
 	f.IntVar(&o.tail, "tail", -1, "Maximum number of lines (default all, or 20 per container with --workloads)")
 	f.BoolVar(&o.workloads, "workloads", false, "Print Pod logs instead of controller logs")
+	f.BoolVar(&o.showSecrets, "show-secrets", false, "Don't mask the logs of --workloads")
 	o.output.AddFlag(cmd, &report.Logs{})
 	return cmd
 }
@@ -65,6 +69,8 @@ func (o *logsOptions) check() error {
 		return fmt.Errorf("--since: wanted more than 0, found %s", o.since)
 	case o.follow && o.workloads:
 		return errors.New("--follow can't be used with --workloads: use kubectl logs -f to follow Pods")
+	case o.showSecrets && !o.workloads:
+		return errors.New("--show-secrets needs --workloads: the controller stores only masked lines")
 	case o.since > 0 && o.workloads:
 		return errors.New("--since can't be used with --workloads")
 	case o.follow && o.output.Value != "":
@@ -111,7 +117,9 @@ func (o *logsOptions) printWorkloads(ctx context.Context, env *cli.Env, name str
 	if err != nil {
 		return err
 	}
-	lines, pods, err := apps.Logs(ctx, name, o.tail, env.Warn)
+	masker := mask.Default()
+	masker.Show = o.showSecrets
+	lines, pods, err := apps.Logs(ctx, name, o.tail, masker, env.Warn)
 	if err != nil {
 		return err
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/release"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 )
 
 // Remaining lists objects that an installation leaves in the cluster and that aren't in its records.
@@ -135,12 +136,9 @@ const stopEvery = 500 * time.Millisecond
 // AwaitStop waits until all Pods of the controller have stopped, so that it can finish its
 // current work.
 func AwaitStop(ctx context.Context, c *cluster.Client, namespace string) error {
-	m := cluster.Mapping{
-		GVK: schema.GroupVersionKind{Version: "v1", Kind: "Pod"}, GVR: schema.GroupVersionResource{Version: "v1", Resource: "pods"}, Namespaced: true,
-	}
 	var names []string
 	err := wait.PollUntilContextTimeout(ctx, stopEvery, 2*terminationSeconds*time.Second, true, func(ctx context.Context) (bool, error) {
-		found, err := c.List(ctx, m, cluster.ListOptions{Namespace: namespace, LabelSelector: "app.kubernetes.io/name=" + name, MetadataOnly: true})
+		found, err := pods.NewReader(c).List(ctx, namespace, "app.kubernetes.io/name="+name)
 		names = nil
 		for _, u := range found {
 			names = append(names, u.GetName())

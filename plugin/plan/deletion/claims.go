@@ -19,11 +19,11 @@ import (
 // checkClaims finds the claims that the cluster deletes with their owners.
 func checkClaims(ctx context.Context, c *check) {
 	cascading := findCascading(c.plan)
-	owners := newAncestry(c.lists, c.plan, cascading)
+	owners := newAncestry(c.Pods, c.plan, cascading)
 	taken, unread := map[*plan.Object][]*unstructured.Unstructured{}, map[string]error{}
 	for _, namespace := range findNamespaces(cascading) {
 		var claims []*unstructured.Unstructured
-		claims, unread[namespace] = c.lists.list(ctx, claimKind, namespace)
+		claims, unread[namespace] = c.list(ctx, claimKind, namespace)
 		for _, claim := range claims {
 			if isEphemeral(claim) || claim.GetDeletionTimestamp() != nil || cascading[claim.GetUID()] != nil {
 				continue

@@ -55,7 +55,7 @@ func (c *check) readContents(ctx context.Context, o *plan.Object) contents {
 
 func (c *check) readDefinition(ctx context.Context, o *plan.Object) (inside contents) {
 	kind := kinds.ReadDefinition(o.Live).GroupKind
-	objects, err := c.lists.list(ctx, kind, "")
+	objects, err := c.list(ctx, kind, "")
 	if err != nil {
 		return contents{notes: []string{fmt.Sprintf("deleting it also deletes every %s; counting them failed: %v", kind.Kind, err)}}
 	}
@@ -117,7 +117,7 @@ func (c *check) sort(ctx context.Context, inside *contents, kind schema.GroupKin
 		default:
 			inside.untracked++
 		}
-		if kind != podKind {
+		if kind != kinds.Pod {
 			inside.dependents = append(inside.dependents, newDependent(u, kind))
 		}
 		if kind == claimKind || u.GetAnnotations()[helm.HookAnnotation] == "" {
@@ -176,4 +176,18 @@ func describeUntracked(count int, complete bool) string {
 		return "deleting it also deletes " + wording.Count(count, "untracked object")
 	}
 	return "deleting it also deletes at least " + wording.Count(count, "untracked object")
+}
+
+type listResult struct {
+	objects []*unstructured.Unstructured
+	err     error
+}
+
+// list returns complete claims, and only the metadata of other kinds.
+func (c *check) list(ctx context.Context, kind schema.GroupKind, namespace string) ([]*unstructured.Unstructured, error) {
+	m, err := c.Cluster.Mapping(ctx, kind, "")
+	if err != nil {
+		return nil, err
+	}
+	return c.Cluster.List(ctx, m, cluster.ListOptions{Namespace: namespace, MetadataOnly: kind != claimKind})
 }

@@ -4,24 +4,14 @@ import (
 	"context"
 	"slices"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 )
-
-// Reader is the cluster access of the gate.
-type Reader interface {
-	Mapping(ctx context.Context, gk schema.GroupKind, version string) (cluster.Mapping, error)
-	List(ctx context.Context, m cluster.Mapping, o cluster.ListOptions) ([]*unstructured.Unstructured, error)
-}
 
 // Policy has the user's choices about deletions.
 type Policy struct {
@@ -39,7 +29,8 @@ type Policy struct {
 
 // Gate checks the deletions and replacements of one plan.
 type Gate struct {
-	Cluster Reader
+	Cluster pods.Client
+	Pods    *pods.Reader
 	Policy  Policy
 	// Desired has the objects of all manifests, also of those that aren't part of the run.
 	Desired []object.Object
@@ -54,8 +45,7 @@ type Gate struct {
 // check is a plan in the gate.
 type check struct {
 	Gate
-	plan  *plan.Plan
-	lists *lists
+	plan *plan.Plan
 }
 
 // Check changes the plan. It keeps or refuses objects, and adds notes.
@@ -63,7 +53,7 @@ func (g Gate) Check(ctx context.Context, p *plan.Plan) {
 	if !slices.ContainsFunc(p.Objects, isChecked) {
 		return
 	}
-	c := &check{Gate: g, plan: p, lists: newLists(g.Cluster)}
+	c := &check{Gate: g, plan: p}
 	for _, step := range []func(context.Context, *check){
 		orphanStatefulSets, // a replaced StatefulSet leaves its claims behind
 		noteLostFields,     // a replacement drops the fields of other managers

@@ -23,12 +23,14 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 // world is a cluster that only lists.
 type world struct {
+	pods.Client
 	t         *testing.T
 	objects   []*unstructured.Unstructured
 	forbidden string
@@ -67,7 +69,7 @@ func apiVersion(kind string) string {
 }
 
 func (w *world) check(policy Policy, p *plan.Plan, desired ...object.Object) {
-	Gate{Cluster: w, Policy: policy, Desired: desired, FieldManager: "tazuna", FindHolder: func(_ context.Context, ref object.Ref) (string, error) {
+	Gate{Cluster: w, Pods: pods.NewReader(w), Policy: policy, Desired: desired, FieldManager: "tazuna", FindHolder: func(_ context.Context, ref object.Ref) (string, error) {
 		return map[string]string{"theirs": "shop"}[ref.Name], nil
 	}}.Check(w.t.Context(), p)
 }

@@ -10,76 +10,28 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 )
 
-// maxOwnerDepth limits a chain of owners, which may be a cycle.
-const maxOwnerDepth = 8
-
 var (
-	podKind         = schema.GroupKind{Kind: "Pod"}
 	claimKind       = schema.GroupKind{Kind: "PersistentVolumeClaim"}
 	namespaceKind   = schema.GroupKind{Kind: "Namespace"}
 	statefulSetKind = schema.GroupKind{Group: "apps", Kind: "StatefulSet"}
 )
 
-// lists lists each kind once for each namespace. It isn't safe for concurrent use.
-type lists struct {
-	cluster Reader
-	done    map[listKey]listResult
-}
-
-type listKey struct {
-	kind      schema.GroupKind
-	namespace string
-}
-
-type listResult struct {
-	objects []*unstructured.Unstructured
-	err     error
-}
-
-func newLists(c Reader) *lists { return &lists{cluster: c, done: map[listKey]listResult{}} }
-
-// list returns complete Pods and claims, and only the metadata of other kinds.
-func (l *lists) list(ctx context.Context, kind schema.GroupKind, namespace string) ([]*unstructured.Unstructured, error) {
-	key := listKey{kind, namespace}
-	result, known := l.done[key]
-	if !known {
-		var m cluster.Mapping
-		if m, result.err = l.cluster.Mapping(ctx, kind, ""); result.err == nil {
-			options := cluster.ListOptions{MetadataOnly: kind != podKind && kind != claimKind}
-			if m.Namespaced {
-				options.Namespace = namespace
-			}
-			result.objects, result.err = l.cluster.List(ctx, m, options)
-		}
-		l.done[key] = result
-	}
-	return result.objects, result.err
-}
-
-// findOwner returns the owner that a reference names, or nil if it no longer exists.
-func (l *lists) findOwner(ctx context.Context, namespace string, ref metav1.OwnerReference) (*unstructured.Unstructured, error) {
-	all, err := l.list(ctx, schema.FromAPIVersionAndKind(ref.APIVersion, ref.Kind).GroupKind(), namespace)
-	if i := slices.IndexFunc(all, func(u *unstructured.Unstructured) bool { return u.GetUID() == ref.UID }); i >= 0 {
-		return all[i], nil
-	}
-	return nil, err
-}
-
 // ancestry follows the owners of objects upward to the objects of a plan.
 type ancestry struct {
-	lists *lists
+	live *pods.Reader
 	// planned are the objects at which a chain ends. stays has the other objects of the plan, whose
 	// owners aren't read.
 	planned map[types.UID]*plan.Object
 	stays   map[types.UID]bool
+	// users has the Pods of a namespace by the objects that they need.
+	users *cluster.Cache[string, usersByObject]
 }
 
-func newAncestry(l *lists, p *plan.Plan, planned map[types.UID]*plan.Object) ancestry {
-	a := ancestry{lists: l, planned: planned, stays: map[types.UID]bool{}}
+func newAncestry(live *pods.Reader, p *plan.Plan, planned map[types.UID]*plan.Object) ancestry {
+	a := ancestry{live: live, planned: planned, stays: map[types.UID]bool{}, users: &cluster.Cache[string, usersByObject]{}}
 	for _, o := range slices.Concat(p.Objects, p.Omitted) {
 		a.stays[o.UID] = planned[o.UID] == nil && len((&unstructured.Unstructured{Object: o.Live}).GetOwnerReferences()) == 0
 	}
@@ -91,7 +43,7 @@ func newAncestry(l *lists, p *plan.Plan, planned map[types.UID]*plan.Object) anc
 // gone, because the cluster then deletes its dependents.
 func (a ancestry) findRoots(ctx context.Context, u *unstructured.Unstructured, depth int) (roots []*plan.Object, gone bool, err error) {
 	refs := u.GetOwnerReferences()
-	if len(refs) == 0 || depth == maxOwnerDepth {
+	if len(refs) == 0 || depth == pods.MaxOwners {
 		return nil, false, nil
 	}
 	for _, ref := range refs {
@@ -102,7 +54,7 @@ func (a ancestry) findRoots(ctx context.Context, u *unstructured.Unstructured, d
 		if a.stays[ref.UID] {
 			return nil, false, nil
 		}
-		owner, err := a.lists.findOwner(ctx, u.GetNamespace(), ref)
+		owner, err := a.live.FindOwner(ctx, u.GetNamespace(), ref)
 		if err != nil {
 			return nil, false, err
 		}

@@ -6,10 +6,13 @@ import (
 	"sync"
 	"time"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 )
 
 // maxPodListAge is how long Recheck reuses a list of Pods.
@@ -19,39 +22,51 @@ const maxPodListAge = time.Second
 // finished Pods don't, and neither do the Pods of the planned objects. If the owners of a Pod can't
 // be read, it is left out and the error is returned with the other Pods.
 func (a ancestry) findUsingPods(ctx context.Context, used object.Ref) (users []object.Ref, unread error) {
-	pods, unread := a.lists.list(ctx, podKind, used.Namespace)
-	for _, pod := range pods {
-		ref := object.Ref{Kind: podKind.Kind, Namespace: pod.GetNamespace(), Name: pod.GetName()}
-		if kinds.HasEnded(pod.Object) || a.planned[pod.GetUID()] != nil || !slices.Contains(order.PodNeeds(ref, pod.Object), used) {
-			continue
-		}
+	index, unread := a.users.Get(used.Namespace, func() (usersByObject, error) { return a.indexUsers(ctx, used.Namespace) })
+	for _, pod := range slices.Compact(slices.Clone(index[used])) {
 		switch _, gone, err := a.findRoots(ctx, pod, 0); {
 		case err != nil:
 			unread = err
 		case !gone:
-			users = append(users, ref)
+			users = append(users, object.RefOf(pod.Object))
 		}
 	}
 	return users, unread
 }
 
+type usersByObject map[object.Ref][]*unstructured.Unstructured
+
+func (a ancestry) indexUsers(ctx context.Context, namespace string) (usersByObject, error) {
+	all, err := a.live.List(ctx, namespace, "")
+	index := usersByObject{}
+	for _, pod := range all {
+		if !kinds.HasEnded(pod.Object) && a.planned[pod.GetUID()] == nil {
+			for _, used := range order.PodNeeds(object.RefOf(pod.Object), pod.Object) {
+				index[used] = append(index[used], pod)
+			}
+		}
+	}
+	return index, err
+}
+
 // Recheck returns a function that looks at the Pods just before a deletion. It returns the reason to
 // keep the object, or "". Unlike the plan, it counts the Pods of rolled workloads, since the run may
 // not have waited for their end. It is safe for concurrent use.
-func Recheck(c Reader, p *plan.Plan, now func() time.Time) func(context.Context, *plan.Object) string {
+func Recheck(c pods.Client, p *plan.Plan, now func() time.Time) func(context.Context, *plan.Object) string {
+	mayBeUsed := newUsageTest(p)
 	var mu sync.Mutex
-	var pods ancestry
+	var owners ancestry
 	var read time.Time
 	return func(ctx context.Context, o *plan.Object) string {
-		if !mayBeUsed(p, o) {
+		if !mayBeUsed(o) {
 			return ""
 		}
 		mu.Lock()
 		defer mu.Unlock()
-		if pods.lists == nil || now().Sub(read) > maxPodListAge {
-			pods, read = newAncestry(newLists(c), p, findCascading(p)), now()
+		if owners.live == nil || now().Sub(read) > maxPodListAge {
+			owners, read = newAncestry(pods.NewReader(c), p, findCascading(p)), now()
 		}
-		users, _ := pods.findUsingPods(ctx, o.Ref) // the plan has reported what it can't check
+		users, _ := owners.findUsingPods(ctx, o.Ref) // the plan has reported what it can't check
 		if len(users) == 0 {
 			return ""
 		}

@@ -7,16 +7,16 @@ import (
 	"slices"
 	"strings"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
-
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // orphanStatefulSets replaces StatefulSets by orphaning, so that their claims stay. The new
@@ -31,14 +31,14 @@ func orphanStatefulSets(ctx context.Context, c *check) {
 			o.Notes = append(o.Notes, "its Pods and claims stay, and the new StatefulSet adopts them")
 			continue
 		}
-		pods, err := c.lists.list(ctx, podKind, o.Ref.Namespace)
+		pods, err := c.Pods.List(ctx, o.Ref.Namespace, "")
 		if err != nil { // its Pods would block the new ones, so the cluster deletes them
 			c.noteUnchecked("the Pods of "+o.Ref.String(), err)
 			continue
 		}
 		for _, pod := range pods {
 			if owner := metav1.GetControllerOf(pod); owner != nil && owner.UID == o.UID {
-				o.Dependents = append(o.Dependents, newDependent(pod, podKind))
+				o.Dependents = append(o.Dependents, newDependent(pod, kinds.Pod))
 			}
 		}
 		o.Strategy.Propagation = metav1.DeletePropagationOrphan

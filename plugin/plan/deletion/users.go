@@ -24,15 +24,15 @@ func keepUsed(ctx context.Context, c *check) {
 			ending[o.UID] = o
 		}
 	}
-	pods := newAncestry(c.lists, c.plan, ending)
+	owners, mayBeUsed := newAncestry(c.Pods, c.plan, ending), newUsageTest(c.plan)
 	c.plan.Objects = slices.DeleteFunc(c.plan.Objects, func(o *plan.Object) bool {
-		if !mayBeUsed(c.plan, o) {
+		if !mayBeUsed(o) {
 			return false
 		}
 		found := users[o.Ref]
 		if len(found) == 0 {
 			var err error
-			if found, err = pods.findUsingPods(ctx, o.Ref); err != nil {
+			if found, err = owners.findUsingPods(ctx, o.Ref); err != nil {
 				c.noteUnchecked("whether Pods in namespace "+o.Ref.Namespace+" use the deleted objects", err)
 			}
 		}
@@ -45,15 +45,19 @@ func keepUsed(ctx context.Context, c *check) {
 	})
 }
 
-// mayBeUsed reports whether the run deletes an object of a kind that Pods refer to. If it deletes
-// the Namespace too, no user remains.
-func mayBeUsed(p *plan.Plan, o *plan.Object) bool {
-	kinds := []string{"ConfigMap", "Secret", "ServiceAccount", claimKind.Kind}
-	if o.Op != plan.OpDelete || o.Ref.Group != "" || !slices.Contains(kinds, o.Ref.Kind) {
-		return false
+// newUsageTest returns a function that reports whether the run deletes an object of a kind that Pods refer
+// to. If it deletes the Namespace too, no user remains.
+func newUsageTest(p *plan.Plan) func(*plan.Object) bool {
+	isDeleted := map[string]bool{}
+	for _, o := range p.Objects {
+		if o.Op == plan.OpDelete && o.Ref.GroupKind() == namespaceKind {
+			isDeleted[o.Ref.Name] = true
+		}
 	}
-	home := object.Ref{Kind: namespaceKind.Kind, Name: o.Ref.Namespace}
-	return !slices.ContainsFunc(p.Objects, func(other *plan.Object) bool { return other.Op == plan.OpDelete && other.Ref == home })
+	usable := []string{"ConfigMap", "Secret", "ServiceAccount", claimKind.Kind}
+	return func(o *plan.Object) bool {
+		return o.Op == plan.OpDelete && o.Ref.Group == "" && slices.Contains(usable, o.Ref.Kind) && !isDeleted[o.Ref.Namespace]
+	}
 }
 
 func describeUsers(users []object.Ref) string {
@@ -63,11 +67,11 @@ func describeUsers(users []object.Ref) string {
 // findReferences maps objects to the desired objects that refer to them, and to the live objects
 // that the run doesn't write.
 func findReferences(p *plan.Plan, desired []object.Object) map[object.Ref][]object.Ref {
-	users := map[object.Ref][]object.Ref{}
+	users, seen := map[object.Ref][]object.Ref{}, map[[2]object.Ref]bool{}
 	add := func(user object.Ref, body map[string]any) {
 		for _, used := range listReferences(user, body) {
-			if !slices.Contains(users[used], user) {
-				users[used] = append(users[used], user)
+			if link := [2]object.Ref{user, used}; !seen[link] {
+				users[used], seen[link] = append(users[used], user), true
 			}
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/component-helpers/auth/rbac/validation"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -23,8 +24,8 @@ type creators struct {
 	// bindings are by their namespace, and then by each subject.
 	bindings func() map[string]map[object.Ref][]binding
 	// granted has the workloads that may create a kind in a namespace.
-	granted cache[object.Ref, []object.Ref]
-	answers cache[question, bool]
+	granted cluster.Cache[object.Ref, []object.Ref]
+	answers cluster.Cache[question, bool]
 }
 
 // question has the facts that the search of mayCreate depends on.
@@ -61,7 +62,7 @@ func (c *creators) mayCreate(n need, holder map[string]any, isNew bool) bool {
 		return true
 	}
 	q := question{n.ref, holder == nil, isNew}
-	found, _ := c.answers.get(q, func() (bool, error) { // it has no errors
+	found, _ := c.answers.Get(q, func() (bool, error) { // it has no errors
 		isCreator := func(ref object.Ref) bool { return c.isCreator(ref, q) }
 		return slices.ContainsFunc(c.index().findByName(n.ref), isCreator) || q.isMissing && slices.ContainsFunc(c.listGranted(n.ref), isCreator), nil
 	})
@@ -79,7 +80,7 @@ func (c *creators) isCreator(ref object.Ref, q question) bool {
 // listGranted returns the workloads that may create objects of this kind in this namespace.
 func (c *creators) listGranted(wanted object.Ref) []object.Ref {
 	wanted.Name = ""
-	found, _ := c.granted.get(wanted, func() (workloads []object.Ref, _ error) { // it has no errors
+	found, _ := c.granted.Get(wanted, func() (workloads []object.Ref, _ error) { // it has no errors
 		for _, namespace := range []string{"", wanted.Namespace} {
 			for account := range c.bindings()[namespace] {
 				if c.isGranted(account, "create", wanted) {

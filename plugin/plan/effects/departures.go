@@ -9,6 +9,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -22,7 +23,7 @@ type departures struct {
 	*world
 	refs map[place][]object.Ref
 	// byProgram has the workloads of a place, sorted by name.
-	byProgram cache[place, map[string][]departed]
+	byProgram cluster.Cache[place, map[string][]departed]
 }
 
 type place struct{ manifest, namespace string }
@@ -54,7 +55,7 @@ func (w *world) indexDeparted() map[place][]object.Ref {
 // of a new one. Of many, it returns its neighbours in the order of names. With an error, some are missing.
 func (d *departures) findPredecessors(ctx context.Context, c *change) ([]departed, error) {
 	at := place{c.Manifest, c.Ref.Namespace}
-	index, err := d.byProgram.get(at, func() (index map[string][]departed, unread error) {
+	index, err := d.byProgram.Get(at, func() (index map[string][]departed, unread error) {
 		index = map[string][]departed{}
 		for _, ref := range slices.SortedStableFunc(slices.Values(d.refs[at]), func(a, b object.Ref) int { return cmp.Compare(a.Name, b.Name) }) {
 			body, err := d.findBefore(ctx, ref)

@@ -18,6 +18,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/apierror"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
@@ -61,6 +62,8 @@ type Cluster interface {
 type Finder struct {
 	// Cluster may be nil. The checks that need requests are then skipped.
 	Cluster Cluster
+	// Pods is needed with Cluster.
+	Pods *pods.Reader
 	// ComparesFiles is set if the plan has older files in place of live objects.
 	ComparesFiles bool
 	// Hooks are the objects that the hooks of charts create during the run.

@@ -105,7 +105,7 @@ func (w *world) predictBackends(namespace string, pods []pod) (backends, backend
 		b.ready, b.running, b.source = p.isReady(), p.isRunning(), c
 		now = append(now, b)
 		switch {
-		case c != nil && c.is(podKind) && c.isEdit():
+		case c != nil && c.is(kinds.Pod) && c.isEdit():
 			b.labels = newBackend(c.after).labels
 			later = append(later, b)
 		case !c.endsAllPods():
@@ -217,7 +217,7 @@ func listCauses(service *change, served []backend) []*change {
 // findUnmatched returns the labels of a selector that no Pod has, or else the whole selector.
 func findUnmatched(selector labels.Set, pods backends) labels.Set {
 	unmatched := maps.Clone(selector)
-	maps.DeleteFunc(unmatched, func(key, value string) bool { return len(pods[label{key, value}]) > 0 })
+	maps.DeleteFunc(unmatched, func(key, value string) bool { return pods.index.Has(key, value) })
 	if len(unmatched) == 0 {
 		return selector
 	}
@@ -242,7 +242,7 @@ func (w *world) mayLabelItself(selector labels.Set, served backend) bool {
 	if c == nil || !c.startsPods() || slices.ContainsFunc(slices.Collect(maps.Keys(findUnmatched(selector, newBackends(served)))), served.labels.Has) {
 		return false
 	}
-	account, pods := readAccount(c.Ref, kinds.PodSpec(c.Ref, c.after)), newRef(podKind, c.Ref.Namespace, "")
+	account, pods := readAccount(c.Ref, kinds.PodSpec(c.Ref, c.after)), newRef(kinds.Pod, c.Ref.Namespace, "")
 	return w.creators.isGranted(account, "patch", pods) || w.creators.isGranted(account, "update", pods)
 }
 

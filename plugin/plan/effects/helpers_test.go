@@ -18,6 +18,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
@@ -39,6 +40,7 @@ type scenario struct {
 
 // stubCluster lists fixed objects. The scripts effect-*.txtar use a real server.
 type stubCluster struct {
+	pods.Client
 	scenario
 	objects  []object.Object
 	mu       sync.Mutex
@@ -133,7 +135,7 @@ func (s scenario) find(t *testing.T) ([]plan.Effect, []string) {
 	for _, o := range parse(t, s.hooks) {
 		hooks[o.Ref()] = o.Body
 	}
-	return Finder{Cluster: stub, Hooks: hooks}.Find(t.Context(), p), stub.requests
+	return Finder{Cluster: stub, Pods: pods.NewReader(stub), Hooks: hooks}.Find(t.Context(), p), stub.requests
 }
 
 // checkScenarios compares the effects of one type. No request may be sent twice.

@@ -2,31 +2,11 @@ package effects
 
 import (
 	"context"
-	"sync"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
-
-// cache computes each value once. The zero value is empty, and safe for concurrent use.
-type cache[K comparable, V any] struct {
-	mu      sync.Mutex
-	entries map[K]func() (V, error)
-}
-
-func (c *cache[K, V]) get(key K, compute func() (V, error)) (V, error) {
-	c.mu.Lock()
-	if c.entries == nil {
-		c.entries = map[K]func() (V, error){}
-	}
-	if c.entries[key] == nil {
-		c.entries[key] = sync.OnceValues(compute)
-	}
-	read := c.entries[key]
-	c.mu.Unlock()
-	return read()
-}
 
 // indexByList groups items by the lists that have their objects: that of the namespace, and that of
 // all namespaces.
@@ -50,7 +30,7 @@ type reader struct {
 
 // listReaders returns the Pods that refer to an object.
 func (w *world) listReaders(ctx context.Context, used object.Ref) ([]reader, error) {
-	index, err := w.readers.get(used.Namespace, func() (map[object.Ref][]reader, error) {
+	index, err := w.readers.Get(used.Namespace, func() (map[object.Ref][]reader, error) {
 		pods, err := w.listPods(ctx, used.Namespace)
 		index := map[object.Ref][]reader{}
 		for _, p := range pods {

@@ -138,7 +138,7 @@ func (w *world) checkRemovedKeys(ctx context.Context, config *change) []finding 
 		return nil
 	}
 	var out []finding
-	index, err := w.users.get(config.Ref.Namespace, func() (map[object.Ref]map[object.Ref][]need, error) { return w.indexUsers(ctx, config.Ref.Namespace) })
+	index, err := w.users.Get(config.Ref.Namespace, func() (map[object.Ref]map[object.Ref][]need, error) { return w.indexUsers(ctx, config.Ref.Namespace) })
 	users := index[config.Ref]
 	if err != nil {
 		out = append(out, notChecked(config.Ref, "Pods that need its removed keys", err))
@@ -163,7 +163,7 @@ func (w *world) indexUsers(ctx context.Context, namespace string) (map[object.Re
 	users := map[object.Ref][]need{}
 	pods, err := w.listPods(ctx, namespace)
 	for _, p := range pods {
-		users[p.owner] = listNeeds(newRef(podKind, namespace, ""), p.body)
+		users[p.owner] = listNeeds(newRef(kinds.Pod, namespace, ""), p.body)
 	}
 	for _, ref := range w.knownWorkloads()[namespace] {
 		users[ref] = listNeeds(ref, w.known[ref])

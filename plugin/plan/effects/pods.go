@@ -23,7 +23,7 @@ type pod struct {
 }
 
 func (w *world) listPods(ctx context.Context, namespace string) ([]pod, error) {
-	all, err := w.listBefore(ctx, podKind, namespace)
+	all, err := w.listBefore(ctx, kinds.Pod, namespace)
 	var out []pod
 	for _, ref := range sortRefs(all) {
 		if !kinds.HasEnded(all[ref]) {
@@ -60,7 +60,7 @@ func (c *change) countPodsBefore() int {
 		return 0
 	case c.UID == "": // a file has no status
 		return readInt(c.before, 1, "spec", "replicas")
-	case c.is(podKind) && !kinds.HasEnded(c.before):
+	case c.is(kinds.Pod) && !kinds.HasEnded(c.before):
 		return 1
 	case c.is(daemonSetKind):
 		return readInt(c.before, 0, "status", "currentNumberScheduled")
@@ -108,7 +108,7 @@ func (c *change) startsPods() bool {
 
 // deletesPods reports whether the Pods of a deleted or replaced workload are deleted with it.
 func (c *change) deletesPods() bool {
-	isPod := func(d plan.Dependent) bool { return d.Kind == podKind.Kind }
+	isPod := func(d plan.Dependent) bool { return d.Kind == kinds.Pod.Kind }
 	return (c.Op == plan.OpDelete || c.Op == plan.OpReplace) &&
 		(c.Strategy.Propagation != metav1.DeletePropagationOrphan || slices.ContainsFunc(c.Dependents, isPod))
 }

@@ -32,7 +32,7 @@ func findRefusedPods(ctx context.Context, w *world) []finding {
 	var running errgroup.Group
 	running.SetLimit(maxParallelDryRuns)
 	for i, c := range w.changes {
-		if !c.isEdit() || !c.startsPods() || c.is(podKind) || c.countPodsAfter() == 0 {
+		if !c.isEdit() || !c.startsPods() || c.is(kinds.Pod) || c.countPodsAfter() == 0 {
 			continue
 		}
 		running.Go(func() error {
@@ -56,7 +56,7 @@ func isWarning(f finding) bool { return f.severity == plan.SeverityWarning }
 
 // checkAdmission sends one Pod of the new template as a dry run.
 func (w *world) checkAdmission(ctx context.Context, c *change) []finding {
-	m, err := w.cluster.Mapping(ctx, podKind, "v1")
+	m, err := w.cluster.Mapping(ctx, kinds.Pod, "v1")
 	if err == nil {
 		_, err = w.cluster.Create(ctx, m, newProbe(c), cluster.WriteOptions{DryRun: true})
 	}

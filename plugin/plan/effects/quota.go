@@ -45,7 +45,7 @@ func (w *world) checkQuotas(ctx context.Context, c *change) []finding {
 	if !runsContinuously(c.Ref) {
 		return nil
 	}
-	budgets, err := w.budgets.get(c.Ref.Namespace, func() ([]budget, error) { return w.listBudgets(ctx, c.Ref.Namespace) })
+	budgets, err := w.budgets.Get(c.Ref.Namespace, func() ([]budget, error) { return w.listBudgets(ctx, c.Ref.Namespace) })
 	if err != nil {
 		return []finding{notChecked(c.Ref, "quotas", err)}
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
@@ -18,7 +19,7 @@ func findRestarts(_ context.Context, w *world) []finding {
 		}
 		all, restarted := describeAll(running, "Pod"), min(running, c.countPodsAfter())-c.readPartition()
 		// Files don't show which of two numbers is running, or what an autoscaler has set.
-		isUncounted := w.comparesFiles && !c.is(podKind) && (c.differsAt("spec", "replicas") || object.Field(c.after, "spec", "replicas") == nil)
+		isUncounted := w.comparesFiles && !c.is(kinds.Pod) && (c.differsAt("spec", "replicas") || object.Field(c.after, "spec", "replicas") == nil)
 		if isUncounted {
 			all = "all its Pods"
 		}

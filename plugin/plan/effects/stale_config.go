@@ -98,7 +98,7 @@ func describeStale(owner object.Ref, pods int, config *change, keys []string) fi
 	if slices.ContainsFunc(keys, func(key string) bool { return readKey(config.before, key).V != nil }) {
 		verb = "keeps the old"
 	}
-	if owner.GroupKind() == podKind {
+	if owner.GroupKind() == kinds.Pod {
 		until = "it restarts"
 	} else if pods == 1 {
 		until = "its Pod restarts"

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
@@ -15,10 +16,10 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 )
 
 var (
-	podKind         = schema.GroupKind{Kind: "Pod"}
 	serviceKind     = schema.GroupKind{Kind: "Service"}
 	secretKind      = schema.GroupKind{Kind: "Secret"}
 	configMapKind   = schema.GroupKind{Kind: "ConfigMap"}
@@ -106,6 +107,7 @@ func sortRefs[T any](all map[object.Ref]T) []object.Ref {
 // world is the cluster before and after a plan. It is safe for concurrent use.
 type world struct {
 	cluster Cluster
+	pods    *pods.Reader
 	plan    *plan.Plan
 	hooks   bodies
 	// comparesFiles is Finder.ComparesFiles.
@@ -132,11 +134,11 @@ type world struct {
 	reservedClaims map[object.Ref]bool
 	changesPolicy  bool
 	creators       *creators
-	lists          cache[listKey, bodies]
+	lists          cluster.Cache[listKey, bodies]
 	// readers, users and budgets are by namespace.
-	readers cache[string, map[object.Ref][]reader]
-	users   cache[string, map[object.Ref]map[object.Ref][]need]
-	budgets cache[string, []budget]
+	readers cluster.Cache[string, map[object.Ref][]reader]
+	users   cluster.Cache[string, map[object.Ref]map[object.Ref][]need]
+	budgets cluster.Cache[string, []budget]
 }
 
 type listKey struct {
@@ -149,7 +151,7 @@ const identityFields = 3
 
 func newWorld(f Finder, p *plan.Plan) *world {
 	w := &world{
-		cluster: f.Cluster, plan: p, hooks: f.Hooks, comparesFiles: f.ComparesFiles, changed: map[object.Ref]*change{},
+		cluster: f.Cluster, pods: f.Pods, plan: p, hooks: f.Hooks, comparesFiles: f.ComparesFiles, changed: map[object.Ref]*change{},
 		planned: map[object.Ref]*plan.Object{}, known: bodies{}, omitted: map[*plan.Object]bool{}, reservedClaims: map[object.Ref]bool{},
 	}
 	for _, o := range slices.Concat(p.Omitted, p.Objects) {
@@ -206,7 +208,7 @@ func (w *world) listBefore(ctx context.Context, kind schema.GroupKind, namespace
 }
 
 func (w *world) listVersion(ctx context.Context, key listKey) (bodies, error) {
-	return w.lists.get(key, func() (bodies, error) {
+	return w.lists.Get(key, func() (bodies, error) {
 		found, err := w.request(ctx, key)
 		if err != nil {
 			found = bodies{}
@@ -226,6 +228,17 @@ func (w *world) request(ctx context.Context, key listKey) (bodies, error) {
 	if w.creates(newRef(namespaceKind, "", key.namespace)) {
 		return found, nil
 	}
+	items, err := w.listItems(ctx, key)
+	for _, item := range items {
+		found[newRef(key.kind, item.GetNamespace(), item.GetName())] = item.Object
+	}
+	return found, err
+}
+
+func (w *world) listItems(ctx context.Context, key listKey) ([]*unstructured.Unstructured, error) {
+	if key.kind == kinds.Pod {
+		return w.pods.List(ctx, key.namespace, "")
+	}
 	m, err := w.cluster.Mapping(ctx, key.kind, key.version)
 	if err != nil {
 		return nil, err
@@ -234,11 +247,7 @@ func (w *world) request(ctx context.Context, key listKey) (bodies, error) {
 	if key.kind == secretKind {
 		options.FieldSelector = "type!=helm.sh/release.v1" // they are large, and no Pod uses them
 	}
-	items, err := w.cluster.List(ctx, m, options)
-	for _, item := range items {
-		found[newRef(key.kind, item.GetNamespace(), item.GetName())] = item.Object
-	}
-	return found, err
+	return w.cluster.List(ctx, m, options)
 }
 
 // listAfter is listBefore with the changes of the plan.

@@ -10,7 +10,7 @@ import (
 // checkDeletions passes all deletions and replacements through the gate of package deletion.
 func checkDeletions(ctx context.Context, d *draft) {
 	p := d.planner
-	gate := deletion.Gate{Cluster: p.Cluster, Policy: p.Policy.Policy, FieldManager: p.Policy.FieldManager}
+	gate := deletion.Gate{Cluster: p.Cluster, Pods: d.pods, Policy: p.Policy.Policy, FieldManager: p.Policy.FieldManager}
 	for _, in := range d.inputs {
 		gate.Desired, gate.Implicit = append(gate.Desired, in.Objects...), append(gate.Implicit, in.Implicit...)
 	}

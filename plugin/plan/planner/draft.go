@@ -18,6 +18,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -33,6 +34,7 @@ type draft struct {
 	elsewhere []*removedEntry
 	// live has the existing objects of both.
 	live map[object.Ref]*unstructured.Unstructured
+	pods *pods.Reader
 }
 
 // target is a desired object that is being planned.
@@ -88,7 +90,7 @@ type runFacts struct {
 // removed from the files.
 func newDraft(ctx context.Context, p *Planner, inputs []Input) (*draft, error) {
 	d := &draft{
-		planner: p, inputs: inputs,
+		planner: p, inputs: inputs, pods: pods.NewReader(p.Cluster),
 		plan:    &plan.Plan{Context: p.Cluster.Context(), Rules: p.Policy.Rules, Secrets: p.Hasher.Secrets},
 		targets: collectTargets(ctx, p, inputs), removed: collectRemoved(ctx, p, inputs),
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 )
 
 // Reader is the cluster access that planning needs. Apply, Create, Update and Patch are only called
@@ -79,7 +80,7 @@ func (p Planner) Plan(ctx context.Context, inputs []Input) (*Result, error) {
 	if err := planObjects(ctx, d); err != nil {
 		return nil, err
 	}
-	result := &Result{Plan: d.plan, Planner: p, targets: map[targetKey]*target{}}
+	result := &Result{Plan: d.plan, Planner: p, Pods: d.pods, targets: map[targetKey]*target{}}
 	for _, t := range d.targets {
 		d.plan.Objects = append(d.plan.Objects, t.Object)
 		result.targets[targetKey{t.Manifest, t.Ref}] = t
@@ -95,6 +96,8 @@ type Result struct {
 	*plan.Plan
 	// Planner has the settings for Replan.
 	Planner Planner
+	// Pods has the Pods that the plan has read.
+	Pods    *pods.Reader
 	targets map[targetKey]*target
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/podlog"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -37,7 +38,7 @@ type Runner struct {
 	// Policy is the run's policy. Its ObjectTimeout limits the wait for each hook.
 	Policy apply.Policy
 	// Logs reads logs of failed Pods; may be nil.
-	Logs apply.LogReader
+	Logs podlog.Client
 	// Lock is the lock of the manifest.
 	Lock apply.Lock
 	// Report receives the events of each hook; may be nil.

@@ -5,11 +5,11 @@ import (
 	"encoding/json"
 	"fmt"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 )
 
 // label sets or removes the leader label on the controller's own Pod, if there is one.
@@ -26,9 +26,7 @@ func (w *worker) label(ctx context.Context, leads bool) error {
 	if err != nil {
 		return err
 	}
-	gvk := corev1.SchemeGroupVersion.WithKind("Pod")
-	m := cluster.Mapping{GVK: gvk, GVR: gvk.GroupVersion().WithResource("pods"), Namespaced: true}
-	_, err = w.options.Client.Patch(ctx, m, w.options.SystemNamespace, w.options.Pod, types.MergePatchType, patch, cluster.WriteOptions{Manager: controller.FieldManager})
+	_, err = w.options.Client.Patch(ctx, pods.Mapping(), w.options.SystemNamespace, w.options.Pod, types.MergePatchType, patch, cluster.WriteOptions{Manager: controller.FieldManager})
 	if err != nil {
 		return fmt.Errorf("label the controller's Pod %s/%s: %w", w.options.SystemNamespace, w.options.Pod, err)
 	}

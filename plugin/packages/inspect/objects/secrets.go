@@ -6,9 +6,11 @@ import (
 	"fmt"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/api"
@@ -52,14 +54,26 @@ func (a *Applications) secretSettings(ctx context.Context, app *api.Application)
 	if err != nil {
 		return nil, err
 	}
-	var all []map[string]any
+	return hideSettings(app, func(settings map[string]any) any { return schemas.Secrets(settings) }), nil
+}
+
+// hideSettings returns a part of the desired and of the applied settings as Secrets.
+func hideSettings(app *api.Application, pick func(map[string]any) any) (all []map[string]any) {
 	for _, raw := range []*runtime.RawExtension{app.Spec.Settings, app.Status.LastAppliedConfiguration} {
 		if raw == nil {
 			continue
 		}
 		if settings, err := object.DecodeJSON(raw.Raw); err == nil { // invalid settings have no secret fields
-			all = append(all, mask.AsSecret(schemas.Secrets(settings)))
+			all = append(all, mask.AsSecret(pick(settings)))
 		}
 	}
-	return all, nil
+	return all
+}
+
+func (a *Applications) of(ctx context.Context, kind schema.GroupKind, namespace, selector string) ([]*unstructured.Unstructured, error) {
+	m, err := a.Client.Mapping(ctx, kind, "v1")
+	if err != nil {
+		return nil, err
+	}
+	return a.Client.List(ctx, m, cluster.ListOptions{Namespace: namespace, LabelSelector: selector})
 }

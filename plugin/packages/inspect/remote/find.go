@@ -17,6 +17,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/podlog"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 )
 
 // Finder finds the controller for the applications of a cluster.
@@ -124,7 +126,7 @@ func podsOf(l *controller.Leader) []string {
 }
 
 func (f Finder) pod(ctx context.Context, namespace, name string) (*corev1.Pod, error) {
-	live, err := f.Client.Get(ctx, pods(), namespace, name)
+	live, err := f.Client.Get(ctx, pods.Mapping(), namespace, name)
 	if err != nil {
 		return nil, err
 	}
@@ -137,12 +139,6 @@ func podOf(live *unstructured.Unstructured) (*corev1.Pod, error) {
 		return nil, fmt.Errorf("read Pod %s/%s: %w", live.GetNamespace(), live.GetName(), err)
 	}
 	return pod, nil
-}
-
-// pods returns the mapping of Pods. It is a constant, to save the requests for the discovery.
-func pods() cluster.Mapping {
-	gvk := corev1.SchemeGroupVersion.WithKind("Pod")
-	return cluster.Mapping{GVK: gvk, GVR: gvk.GroupVersion().WithResource("pods"), Namespaced: true}
 }
 
 func isUp(pod *corev1.Pod) bool {
@@ -180,20 +176,20 @@ func (f Finder) platform(ctx context.Context) (debug.Transport, error) {
 }
 
 // readPlatformLog finds the leader again, because a former leader still has a log.
-func (f Finder) readPlatformLog(ctx context.Context, since time.Time) ([]byte, error) {
+func (f Finder) readPlatformLog(ctx context.Context, log podlog.ControllerLog) (records []podlog.Record, end time.Time, err error) {
 	c, err := f.findPlatformLeader(ctx)
 	if err != nil {
-		return nil, err
+		return nil, end, err
 	}
-	text, err := f.Client.LogSince(ctx, c.Namespace, c.Pod, c.Name, since)
-	if apierrors.IsForbidden(err) {
-		return nil, fmt.Errorf("can't read the log of %s: you need permission to get pods/log in namespace %s: %w", c, c.Namespace, err)
+	log.Source = podlog.Source{Namespace: c.Namespace, Pod: c.Pod, Container: c.Name}
+	if records, end, err = log.Read(ctx, f.Client); apierrors.IsForbidden(err) {
+		err = fmt.Errorf("can't read the log of %s: you need permission to get pods/log in namespace %s: %w", c, c.Namespace, err)
 	}
-	return text, err
+	return records, end, err
 }
 
 func (f Finder) findPlatformLeader(ctx context.Context) (*Container, error) {
-	all, err := f.Client.List(ctx, pods(), cluster.ListOptions{Namespace: platformNamespace, LabelSelector: platformLabels})
+	all, err := pods.NewReader(f.Client).List(ctx, platformNamespace, platformLabels)
 	switch {
 	case apierrors.IsForbidden(err):
 		return nil, absent(Deckhouse, err, fmt.Sprintf("can't list Pods in %s: you need permission to list pods in that namespace", platformNamespace))

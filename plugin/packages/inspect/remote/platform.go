@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/podlog"
 )
 
 // platformProgram is the command in the container of Deckhouse.
@@ -25,8 +26,8 @@ const platformProgram = "deckhouse-controller"
 type Platform struct {
 	Runner    Runner
 	Container Container
-	// ReadLog returns the log of the current leader, like cluster.Client.LogSince.
-	ReadLog func(ctx context.Context, since time.Time) ([]byte, error)
+	// ReadLog reads a log with the current leader as its source.
+	ReadLog func(ctx context.Context, log podlog.ControllerLog) ([]podlog.Record, time.Time, error)
 }
 
 var _ debug.Transport = Platform{}

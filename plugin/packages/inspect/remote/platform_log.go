@@ -1,7 +1,6 @@
 package remote
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"maps"
@@ -9,22 +8,16 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/podlog"
 )
 
 // logPause is the time between two reads of a log that is followed.
 const logPause = 2 * time.Second
-
-// rawLine is a line of Deckhouse's log that isn't masked yet.
-type rawLine struct {
-	at   time.Time
-	text []byte
-}
 
 // logs returns the lines of Deckhouse's log that name an application. The number of a line is its
 // time in nanoseconds, so it stays valid when the leader changes.
@@ -42,89 +35,47 @@ func (p Platform) logs(ctx context.Context, q question) (answer, error) {
 	case <-ctx.Done():
 		return answer{}, ctx.Err()
 	}
-	text, err := p.ReadLog(ctx, after)
-	if err != nil {
-		return answer{}, &notRunError{err}
-	}
-	lines, last := selectLines(text, q.name, after)
-	if query.Last > 0 {
-		lines = lines[max(len(lines)-query.Last, 0):]
-	}
-	found := &report.Logs{Items: []report.LogLine{}, Journal: string(Deckhouse)}
-	if !last.IsZero() {
-		found.Next = uint64(last.UnixNano()) //nolint:gosec // it is after 1970
-	}
-	if len(lines) > 0 || wait == 0 {
+	var refusal *answer
+	readSecrets := sync.OnceValues(func() ([]map[string]any, error) {
 		held, err := p.all(ctx)
 		if err != nil {
-			return answer{}, err
+			return nil, err
 		}
 		if _, known := held.apps[q.name]; !known { // its secrets are unknown too
-			return newRefusal(http.StatusNotFound, debug.Unknown(q.name, held.names())), nil
+			refusal = new(newRefusal(http.StatusNotFound, debug.Unknown(q.name, held.names())))
+			return nil, podlog.ErrWithheld
 		}
-		if found.Items, err = maskLines(lines, held.secrets); err != nil {
-			return answer{}, err
-		}
+		return held.secrets, nil
+	})
+	records, last, err := p.ReadLog(ctx, podlog.ControllerLog{
+		After: after, Last: query.Last, ReadSecrets: readSecrets,
+		Pattern: regexp.MustCompile(`(^|[^a-z0-9-]|\\[nt])` + regexp.QuoteMeta(q.name) + `($|[^a-z0-9-])`),
+	})
+	if err == nil && wait == 0 { // a wrong name must not look like an empty log
+		_, err = readSecrets()
 	}
-	body, err := json.Marshal(found)
+	if refusal != nil {
+		return *refusal, nil
+	} else if err != nil {
+		return answer{}, &notRunError{err}
+	}
+	body, err := json.Marshal(convertRecords(records, last))
 	return answer{http.StatusOK, body}, err
 }
 
-// selectLines returns the lines after a time that name an application, and the time of the log's last line.
-func selectLines(log []byte, name string, after time.Time) (lines []rawLine, last time.Time) {
-	whole := regexp.MustCompile(`(^|[^a-z0-9-]|\\[nt])` + regexp.QuoteMeta(name) + `($|[^a-z0-9-])`)
-	last = after
-	for line := range bytes.Lines(log) {
-		stamp, text, _ := bytes.Cut(bytes.TrimRight(line, "\r\n"), []byte(" "))
-		at, err := time.Parse(time.RFC3339Nano, string(stamp))
-		if err != nil || !at.After(after) {
-			continue
-		}
-		if at.After(last) {
-			last = at
-		}
-		if bytes.Contains(text, []byte(name)) && whole.Match(text) {
-			lines = append(lines, rawLine{at, text})
-		}
+func convertRecords(records []podlog.Record, last time.Time) *report.Logs {
+	logs := &report.Logs{Items: []report.LogLine{}, Journal: string(Deckhouse)}
+	if !last.IsZero() {
+		logs.Next = uint64(last.UnixNano()) //nolint:gosec // it is after 1970
 	}
-	return lines, last
-}
-
-// maskLines converts lines. Besides the given secrets, it hides the values of keys that look like
-// secrets in any line, because a line may be older than the current settings.
-func maskLines(lines []rawLine, secrets []map[string]any) ([]report.LogLine, error) {
-	records := make([]map[string]any, len(lines))
-	var named []any
-	for i, l := range lines {
-		var err error
-		if records[i], err = object.DecodeJSON(l.text); err != nil {
-			records[i] = map[string]any{"msg": string(l.text)}
-		}
-		named = append(named, mask.FindByName(records[i])...)
-	}
-	scrub := mask.Default().Scrubber(append(slices.Clone(secrets), mask.AsSecret(named...))...)
-	out := make([]report.LogLine, len(lines))
-	for i, record := range records {
-		out[i] = report.LogLine{Time: lines[i].at.UTC().Format(time.RFC3339), Source: "controller"}
-		for _, key := range slices.Sorted(maps.Keys(record)) {
-			text, isText := record[key].(string)
-			if !isText { // strings are masked before JSON escapes them, and numbers afterwards
-				data, err := object.EncodeJSON(cleanValue(record[key], scrub))
-				if err != nil {
-					return nil, err
-				}
-				text = string(bytes.TrimSpace(data))
-			}
-			switch text = scrub(text); key {
-			case "time":
-			case "level":
-				out[i].Level = strings.ToUpper(text)
-			case "msg":
-				out[i].Message = text
-			default:
-				out[i].Fields = append(out[i].Fields, report.LogField{Key: scrub(key), Value: text})
+	for _, r := range records {
+		line := report.LogLine{Time: r.Time.UTC().Format(time.RFC3339), Source: "controller", Level: strings.ToUpper(r.Fields["level"]), Message: r.Fields["msg"]}
+		for _, key := range slices.Sorted(maps.Keys(r.Fields)) {
+			if key != "time" && key != "level" && key != "msg" {
+				line.Fields = append(line.Fields, report.LogField{Key: key, Value: r.Fields[key]})
 			}
 		}
+		logs.Items = append(logs.Items, line)
 	}
-	return out, nil
+	return logs
 }

@@ -11,6 +11,8 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/debug"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/journal"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/podlog"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 func TestLogOfDeckhouseHasTheMaskedLinesOfOneApplication(t *testing.T) {
@@ -21,7 +23,9 @@ func TestLogOfDeckhouseHasTheMaskedLinesOfOneApplication(t *testing.T) {
 2026-01-02T03:04:05.1Z {"msg":"demo.gone has the password unkn0wn"}
 `
 	p := platform(t, "newer")
-	p.ReadLog = func(context.Context, time.Time) ([]byte, error) { return []byte(log), nil }
+	p.ReadLog = func(ctx context.Context, l podlog.ControllerLog) ([]podlog.Record, time.Time, error) {
+		return l.Read(ctx, fixture.Log(log))
+	}
 	read := func(q journal.Query) *report.Logs {
 		logs, err := debug.Client{Transport: p}.Logs(t.Context(), "demo.shop", q, 0)
 		require.NoError(t, err)

@@ -1,4 +1,4 @@
-package logs
+package podlog
 
 import (
 	"bufio"
@@ -14,16 +14,25 @@ import (
 
 const maxLineBytes = 1 << 20
 
-type request struct {
-	namespace, pod, container string
-	options                   cluster.LogOptions
+// Client is the part of *cluster.Client that opens logs.
+type Client interface {
+	OpenLog(ctx context.Context, namespace, pod, container string, o cluster.LogOptions) (io.ReadCloser, error)
+}
+
+// Source is a container.
+type Source struct{ Namespace, Pod, Container string }
+
+// Line is a line of a log. Its text isn't escaped.
+type Line struct {
+	Time time.Time
+	Text string
 }
 
 // readLines returns the unmasked lines of a log. An error is the last value. It drops the
 // incomplete line of a broken stream.
-func readLines(ctx context.Context, c Client, r request) iter.Seq2[Line, error] {
+func readLines(ctx context.Context, c Client, s Source, options cluster.LogOptions) iter.Seq2[Line, error] {
 	return func(yield func(Line, error) bool) {
-		body, err := c.OpenLog(ctx, r.namespace, r.pod, r.container, r.options)
+		body, err := c.OpenLog(ctx, s.Namespace, s.Pod, s.Container, options)
 		if err != nil {
 			yield(Line{}, err)
 			return
@@ -31,9 +40,14 @@ func readLines(ctx context.Context, c Client, r request) iter.Seq2[Line, error] 
 		defer body.Close()
 		for reader := bufio.NewReader(body); err == nil; {
 			var text string
-			if text, err = readLine(reader); err != nil && !errors.Is(err, io.EOF) {
+			text, err = readLine(reader)
+			switch line := parseLine(text); {
+			case err != nil && !errors.Is(err, io.EOF):
 				yield(Line{}, err)
-			} else if text != "" && !yield(parseLine(text), nil) {
+			case text == "":
+			case err != nil && line.Time.IsZero(): // the kubelet has already sent the status 200, so it appends its error
+				yield(Line{}, errors.New("the kubelet reports: "+line.Text))
+			case !yield(line, nil):
 				return
 			}
 		}

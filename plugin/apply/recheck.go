@@ -1,0 +1,133 @@
+package apply
+
+import (
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
+)
+
+const (
+	// minCrashes is the number of crashes after which a workload that was ready fails the run. The
+	// kubelet needs more than minCrashTime to report them.
+	minCrashes   = 2
+	minCrashTime = time.Second
+)
+
+// recheck looks again at workloads that were ready, before the run deletes anything and before it
+// succeeds. A container without a readiness probe is ready until its first crash.
+type recheck struct {
+	run *run
+	// seenAt has the time of the last look at each workload.
+	seenAt map[*node]time.Time
+	// pending counts the looks in flight. The deletions in held wait for them.
+	pending int
+	held    []*node
+	// failed is a workload that has failed a look.
+	failed                 *node
+	hasPreceded, hasWarned bool
+}
+
+// add registers an object that has become ready, if the run has waited for Pods that it replaced. A first
+// installation often crashes until its database is up, so it only counts with FailIfStuck.
+func (c *recheck) add(n *node) {
+	o, policy := n.planned, c.run.exec.Policy.Stuck
+	hasNewPods := o.RestartsPods() || o.Op == plan.OpReplace || o.Awaited || o.Op == plan.OpCreate && policy == FailIfStuck ||
+		o.Op == plan.OpUpdate && o.Ref.GroupKind() == kinds.Pod
+	if hasNewPods && n.phase == phaseWaiting && policy != IgnoreStuck && pods.HasPods(n.latest) &&
+		!kinds.FindWorkload(o.Ref.GroupKind()).Ends && !o.Strategy.NoAssociatedWait {
+		c.seenAt[n] = c.run.clock.Now()
+	}
+}
+
+// precede starts a deletion after the workloads were checked.
+func (c *recheck) precede(deletion *node) {
+	if !c.hasPreceded {
+		c.hasPreceded = true
+		c.start()
+	}
+	switch {
+	case c.pending > 0:
+		c.held = append(c.held, deletion)
+	case deletion.phase == phaseSettled:
+	case c.failed != nil:
+		c.run.setOutcome(deletion, OutcomeSkipped, explanation{reason: "it depends on " + c.failed.name() + ", which failed"})
+	default:
+		c.run.startDeletion(deletion)
+	}
+}
+
+// start looks at the workloads outside the loop.
+func (c *recheck) start() {
+	r := c.run
+	due := slices.DeleteFunc(slices.Collect(maps.Keys(c.seenAt)), func(n *node) bool {
+		return r.stopping.Load() || r.clock.Since(c.seenAt[n]) < minCrashTime
+	})
+	reader := r.newPodReader(due)
+	for _, n := range due {
+		c.pending++
+		c.seenAt[n] = r.clock.Now()
+		o, live, crashes := n.planned, n.latest, maps.Clone(n.crashes)
+		go func() {
+			crashed, err := r.readIfCrashed(reader, o, live, crashes)
+			r.post(func() { c.handleAnswer(n, crashed, err) })
+		}()
+	}
+}
+
+// readIfCrashed returns the current workload if one of its new Pods has crashed often enough, and else nil.
+// crashes has the counts from the wait.
+func (r *run) readIfCrashed(reader *pods.Reader, o *plan.Object, live *unstructured.Unstructured, crashes map[types.UID]int) (*unstructured.Unstructured, error) {
+	read := sync.OnceValues(func() (*unstructured.Unstructured, error) {
+		return r.exec.Client.Get(r.requests, o.Mapping, o.Ref.Namespace, o.Ref.Name)
+	})
+	if o.Ref.GroupKind() == kinds.Pod {
+		var err error
+		if live, err = read(); err != nil {
+			return nil, err
+		}
+	}
+	all, err := reader.Find(r.requests, live)
+	if all == nil {
+		return nil, err
+	}
+	for _, pod := range all {
+		if pod.Age != readiness.Old && !kinds.HasEnded(pod.Object) && pod.CountCrashes()-crashes[pod.GetUID()] >= minCrashes {
+			return read()
+		}
+	}
+	return nil, nil
+}
+
+func (c *recheck) handleAnswer(n *node, crashed *unstructured.Unstructured, err error) {
+	r := c.run
+	switch {
+	case r.stopping.Load():
+	case err != nil && !c.hasWarned:
+		c.hasWarned = true
+		r.warn(n, "not checked: whether its Pods still run: "+errorText(err))
+	case crashed != nil:
+		if verdict := r.judgeReadiness(n, crashed); verdict.State != readiness.Ready {
+			delete(c.seenAt, n)
+			c.failed, n.ready, n.latest, n.podReason = n, false, crashed, ""
+			r.open++
+			r.recordAwaited(n, true)
+			r.failWithCause(n, explanation{reason: "it was ready, but its new Pods keep crashing: " + r.scrub(n.planned, verdict.Reason)})
+		}
+	}
+	if c.pending--; c.pending == 0 {
+		held := c.held
+		c.held = nil
+		for _, deletion := range held {
+			c.precede(deletion)
+		}
+	}
+}

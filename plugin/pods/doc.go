@@ -1,0 +1,8 @@
+// Package pods is the only reader of live Pods and their owners: the Pods of a workload, and the
+// owners, Secrets and events of a Pod.
+//
+// A Reader is one look at the cluster, and sends each request once. A plan has one Reader, which the
+// deletion gate and the effects share. A caller that waits for changes takes a new Reader for each look.
+//
+// The package knows no kind of workload. Those facts are in package kinds.
+package pods

@@ -1,0 +1,215 @@
+package readiness
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+)
+
+// Fault is a state of a Pod that rarely ends without a change. It is zero for other states.
+type Fault struct {
+	// Text completes the sentence "The Pods …".
+	Text string
+	// Grace is how long the fault must last before it counts.
+	Grace time.Duration
+}
+
+const (
+	// minRestarts takes a kubelet about half a minute. Many programs crash once or twice until
+	// another workload has started.
+	minRestarts = 3
+	// pullGrace covers the kubelet's second attempt, which follows after 10 seconds.
+	pullGrace = 15 * time.Second
+	// createGrace lets a controller create a Secret that the container needs.
+	createGrace = time.Minute
+)
+
+var (
+	crashLoop     = Fault{Text: "keep crashing"}
+	missingVolume = Fault{"can't mount a volume", createGrace}
+	// waitingFaults are by the reason why a container waits.
+	waitingFaults = map[string]Fault{
+		"InvalidImageName":           {"can't pull an image", 0},
+		"ErrImageNeverPull":          {"can't pull an image", 0},
+		"ErrImagePull":               {"can't pull an image", pullGrace},
+		"ImagePullBackOff":           {"can't pull an image", pullGrace},
+		"CreateContainerConfigError": {"can't create a container", createGrace},
+		"CreateContainerError":       {"can't create a container", createGrace},
+	}
+	missingSource = regexp.MustCompile(`(secret|configmap) "[^"]*" not found|references non-existent (secret|config) key`)
+)
+
+// The roles of containers, as messages name them.
+const (
+	roleInit    = "init container"
+	roleSidecar = "sidecar"
+	roleMain    = "container"
+)
+
+// container is the status of a container, with the facts of its spec.
+type container struct {
+	corev1.ContainerStatus
+	role string
+	// mustKeepRunning is set if even exit code 0 is a crash.
+	mustKeepRunning bool
+	spec            corev1.Container
+}
+
+// listContainers leaves out the sidecars of a Pod whose work is over, because the kubelet stops them.
+func listContainers(pod *corev1.Pod) []container {
+	specs := map[string]corev1.Container{}
+	for _, c := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
+		specs[c.Name] = c
+	}
+	restartsAll := pod.Spec.RestartPolicy == corev1.RestartPolicyAlways
+	isOver := pod.Status.Phase == corev1.PodFailed || !restartsAll && len(pod.Status.ContainerStatuses) > 0 &&
+		!slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool { return c.State.Terminated == nil })
+	var all []container
+	for _, status := range pod.Status.InitContainerStatuses {
+		if spec := specs[status.Name]; ptr.Deref(spec.RestartPolicy, "") != corev1.ContainerRestartPolicyAlways {
+			all = append(all, container{status, roleInit, false, spec})
+		} else if !isOver {
+			all = append(all, container{status, roleSidecar, true, spec})
+		}
+	}
+	for _, status := range pod.Status.ContainerStatuses {
+		all = append(all, container{status, roleMain, restartsAll, specs[status.Name]})
+	}
+	return all
+}
+
+func (c container) waitingReason() string {
+	return ptr.Deref(c.State.Waiting, corev1.ContainerStateWaiting{}).Reason
+}
+
+func isCreating(reason string) bool {
+	return reason == "" || reason == "ContainerCreating" || reason == "PodInitializing"
+}
+
+// isDown reports whether the container has crashed, and doesn't run again yet.
+func (c container) isDown() bool {
+	if end := c.State.Terminated; end != nil {
+		return end.ExitCode != 0 || c.mustKeepRunning
+	}
+	return slices.Contains([]string{"CrashLoopBackOff", "RunContainerError", "PostStartHookError"}, c.waitingReason())
+}
+
+func (c container) judge(events []Event) Trouble {
+	events = slices.DeleteFunc(slices.Clone(events), func(e Event) bool { return e.Container != "" && e.Container != c.Name })
+	t := Trouble{Container: c.Name, Waiting: c.waitingReason(), Restarts: int(c.RestartCount), Fault: waitingFaults[c.waitingReason()], rank: rankBroken}
+	switch last := c.LastTerminationState.Terminated; {
+	case c.isDown() && c.State.Terminated != nil:
+		c.addEnding(&t, c.State.Terminated, events)
+	case c.State.Waiting != nil && last != nil && t.Fault == Fault{}:
+		t.Reason, t.Previous = t.Waiting+", last ", true
+		c.addEnding(&t, last, events)
+	case c.State.Waiting != nil:
+		c.addWaiting(&t, events)
+	case c.State.Running == nil, c.Ready && c.role == roleSidecar:
+		return Trouble{}
+	case !c.Ready && last != nil && !c.hasRecovered(events):
+		t.Reason, t.Previous = "restarted "+wording.Count(t.Restarts, "time")+", last ", true
+		c.addEnding(&t, last, events)
+	default:
+		c.addRunning(&t, events)
+	}
+	if c.isDown() && t.Restarts >= minRestarts {
+		t.Fault = crashLoop
+	}
+	if t.Fault != (Fault{}) {
+		t.rank = rankFaulty
+	}
+	t.Reason = c.role + " " + c.Name + ": " + t.Reason
+	return t
+}
+
+// hasRecovered reports whether a running container has outlived its last crash for so long that the
+// kubelet resets its back-off.
+func (c container) hasRecovered(events []Event) bool {
+	started := c.State.Running.StartedAt
+	return len(events) > 0 && !started.IsZero() && events[0].Last.Sub(started.Time) > 10*time.Minute
+}
+
+func (c container) addWaiting(t *Trouble, events []Event) {
+	if t.Reason = joinTexts(t.Waiting, c.State.Waiting.Message); !isCreating(t.Waiting) {
+		return
+	}
+	t.rank = rankCreating
+	for _, e := range events {
+		switch {
+		case e.Reason == "FailedMount" && missingSource.MatchString(e.Message):
+			t.Reason, t.Fault = joinTexts(t.Waiting, e.Message), missingVolume
+			return
+		case e.IsWarning() && e.Reason != "FailedScheduling" && e.Reason != "Unhealthy" && e.Output() == "" && t.rank != rankWarned:
+			t.Reason, t.rank = joinTexts(t.Waiting, e.Message), rankWarned
+		}
+	}
+}
+
+func (c container) addRunning(t *Trouble, events []Event) {
+	switch t.Reason, t.rank = "running, but not ready", rankUnready; {
+	case c.role == roleInit:
+		t.Reason, t.rank = "still running", rankInit
+		return
+	case c.Ready:
+		t.Reason, t.rank = "still running", rankReady
+		return
+	case c.role == roleSidecar:
+		t.rank = rankSidecar
+	}
+	if i := slices.IndexFunc(events, func(e Event) bool { return e.Reason == "Unhealthy" }); i >= 0 {
+		t.rank = rankWarned
+		t.addEvent(events[i])
+	}
+}
+
+func (t *Trouble) addEvent(e Event) {
+	t.Output, t.OutputIsLog = e.Output(), false
+	t.Reason = joinTexts(t.Reason, strings.TrimRight(strings.TrimSuffix(e.Message, t.Output), ": "))
+}
+
+func (c container) addEnding(t *Trouble, end *corev1.ContainerStateTerminated, events []Event) {
+	t.Reason += fmt.Sprintf("exit code %d", end.ExitCode)
+	if !slices.Contains([]string{"", "Error", "Completed"}, end.Reason) {
+		t.Reason += " (" + end.Reason + ")"
+	}
+	t.Ending, t.Output = Exited, end.Message
+	t.OutputIsLog = c.spec.TerminationMessagePolicy == corev1.TerminationMessageFallbackToLogsOnError
+	switch end.Reason {
+	case "OOMKilled":
+		t.Ending = OutOfMemory
+	case "StartError", "ContainerCannotRun":
+		parts := strings.Split(end.Message, "unable to start container process: ") // each layer of the runtime adds a prefix
+		t.Ending, t.Reason, t.Output = NotStarted, joinTexts(t.Reason, strings.TrimSuffix(parts[len(parts)-1], ": unknown")), ""
+	default:
+		t.addKill(end, events)
+	}
+}
+
+// addKill finds the probe for which the kubelet has stopped a container. The kubelet drops frequent
+// events, so an older one counts too if the exit code is that of a stop.
+func (t *Trouble) addKill(end *corev1.ContainerStateTerminated, events []Event) {
+	const byKill, byTerm = 137, 143
+	wasStopped := end.ExitCode == 0 || end.ExitCode == byKill || end.ExitCode == byTerm
+	for _, probe := range []string{"liveness probe", "startup probe"} {
+		find := func(reason string) int {
+			return slices.IndexFunc(events, func(e Event) bool { return e.Reason == reason && strings.Contains(strings.ToLower(e.Message), probe) })
+		}
+		kill, failure := find("Killing"), find("Unhealthy")
+		// A startup probe also fails during a normal start.
+		if kill >= 0 && (wasStopped || events[kill].Last.After(end.StartedAt.Time)) || failure >= 0 && wasStopped && probe == "liveness probe" {
+			t.Ending, t.Reason = KilledByProbe, t.Reason+", killed by its "+probe
+			if failure >= 0 {
+				t.addEvent(events[failure])
+			}
+			return
+		}
+	}
+}
