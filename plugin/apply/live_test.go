@@ -16,7 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
-	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture/stub"
 )
 
 // One run applies objects that the files list in the worst order.
@@ -205,7 +205,7 @@ spec:
 func TestLiveFailedJob(t *testing.T) {
 	w := newWorld(t)
 	w.executor = func(e *Executor) {
-		e.Logs = fixture.Log("the last words of main\n")
+		e.Logs = stub.Log("the last words of main\n")
 	}
 	begun := time.Now()
 	r := w.apply(w.namespace() + `

@@ -14,7 +14,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
-	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture/stub"
 )
 
 const (
@@ -429,7 +429,7 @@ status:
   initContainerStatuses: [{name: prepare, state: {terminated: {exitCode: 0, reason: Completed}}}]
   containerStatuses: [{name: main, state: {waiting: {reason: ImagePullBackOff, message: Back-off pulling image}}}]
 `)
-		h.exec.Logs = fixture.Log("a container that never ran has no log\n")
+		h.exec.Logs = stub.Log("a container that never ran has no log\n")
 		h.cluster.put(t, fmt.Sprintf(`{apiVersion: v1, kind: Event, metadata: {name: e1, namespace: x}, type: Warning, reason: Failed,
   message: no such image, lastTimestamp: "2026-01-01T00:00:00Z", involvedObject: {uid: %s}}`, h.cluster.objects["Pod x/d-1"].GetUID()))
 		r := h.run(creates(t, aDeployment)...)

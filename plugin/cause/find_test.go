@@ -16,12 +16,13 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture/stub"
 )
 
-func findFirst(t *testing.T, c *fixture.Reader, log string) Cause {
+func findFirst(t *testing.T, c *stub.Reader, log string) Cause {
 	t.Helper()
 	live := c.Objects[0].Unstructured()
-	f := Finder{Pods: pods.NewReader(c), Logs: podlog.NewReader(fixture.Log(log), mask.Default()), ShowsLogs: log != ""}
+	f := Finder{Pods: pods.NewReader(c), Logs: podlog.NewReader(stub.Log(log), mask.Default()), ShowsLogs: log != ""}
 	return f.Find(t.Context(), live, readiness.Of(live).Reason)
 }
 
@@ -51,7 +52,7 @@ func TestCausesOnARealNode(t *testing.T) {
 			text, err := os.ReadFile(filepath.Join("testdata", name+".jsonl"))
 			require.NoError(t, err)
 			objects := fixture.Objects(t, strings.ReplaceAll(string(text), "\n", "\n---\n"))
-			c := findFirst(t, &fixture.Reader{Objects: objects}, "")
+			c := findFirst(t, &stub.Reader{Objects: objects}, "")
 			assert.Regexp(t, want.brief, strings.Join(c.Brief, "\n"))
 			assert.Equal(t, want.fault, c.Trouble.Fault.Text)
 			assert.Contains(t, c.Advise(objects[0].Unstructured(), Commands{Plugin: "tazuna"}).Next, want.next)
@@ -85,7 +86,7 @@ status: {containerStatuses: [{name: c, state: {terminated: {exitCode: 1, message
 			exit + ": message <hidden>", probe, "the log can't be read: the kubelet reports: unable to retrieve container logs",
 		}},
 	} {
-		found := findFirst(t, &fixture.Reader{Objects: fixture.Objects(t, objects), Forbidden: c.forbidden}, c.log)
+		found := findFirst(t, &stub.Reader{Objects: fixture.Objects(t, objects), Forbidden: c.forbidden}, c.log)
 		assert.Equal(t, c.want, found.Details, name)
 		assert.NotContains(t, fmt.Sprint(found.Headline, found.Brief, found.Summary), "Kq7v", name)
 	}

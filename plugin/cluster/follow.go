@@ -103,13 +103,13 @@ func FollowOne(ctx context.Context, source ListWatcher, c clock.Clock, m Mapping
 // Rewatch watches the selected objects without a list, because each watch begins with
 // all existing objects. This needs only one request, so it suits a short wait. A broken or
 // silent watch starts again from the beginning. If the user may not watch the objects, Rewatch
-// reports the error.
+// reports the error. o.ResourceVersion is empty, or "0" to accept a state that may be slightly old.
 func Rewatch(ctx context.Context, watcher Watcher, c clock.Clock, m Mapping, o ListOptions) iter.Seq2[Change, error] {
 	return func(yield func(Change, error) bool) {
 		f := &follower{watcher: watcher, clock: c, mapping: m, options: o, maxSilence: maxWaitSilence, yield: yield}
-		f.options.ResourceVersion = ""
 		first := true
 		f.repeat(ctx, func() (received bool) {
+			f.options.ResourceVersion = o.ResourceVersion
 			again := !first
 			first = false
 			w, err := f.watch(ctx)

@@ -80,7 +80,7 @@ func (o *writeOptions) addUpdateFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.StringVar(&o.dryRun, "dry-run", "none", "Dry run: none, client (only show the diff), server (also validate new objects)")
 	f.BoolVar(&o.wait, "wait", true, "Wait for applied objects to be ready")
-	f.BoolVar(&o.failFast, "fail-fast", false, "End the run as soon as new Pods keep crashing or can't pull their image")
+	f.BoolVar(&o.failFast, "fail-fast", false, "End the run as soon as Pods keep crashing, or lack their image, Secret or ConfigMap")
 	f.BoolVar(&o.run.Apply.Replan, "replan", false, "Use a new plan for objects that changed since the diff")
 	f.StringVar(&o.maxPrune, "max-prune", "", "Refuse to delete more objects than this number or percentage (10, 20%)")
 	addChangeNamespaceFlag(cmd, &o.run.Plan)

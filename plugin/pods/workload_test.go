@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture/stub"
 )
 
 func newObject(kind, name, owner, metadata, rest string) string {
@@ -54,7 +55,7 @@ func TestFindSortsPodsByOwnerAndRevision(t *testing.T) {
 		"unreadable owners":  {newDeployment("web", "new") + others, "ReplicaSet", ages{"web-new-1": readiness.UnknownAge}, 2},
 		"partition":          {set + others, "", ages{"db-0": readiness.New, "db-1": readiness.Old, "db-2": readiness.Old, "db-3": readiness.New}, 1},
 	} {
-		client := &fixture.Reader{Objects: fixture.Objects(t, c.objects), Forbidden: c.forbidden}
+		client := &stub.Reader{Objects: fixture.Objects(t, c.objects), Forbidden: c.forbidden}
 		reader, got := NewReader(client), ages{}
 		for range 2 {
 			found, err := reader.Find(t.Context(), client.Objects[0].Unstructured())
@@ -71,7 +72,7 @@ func TestFindSortsPodsByOwnerAndRevision(t *testing.T) {
 func TestChainReachesTheWorkloadWithoutItsChildren(t *testing.T) {
 	for _, forbidden := range []string{"", "ReplicaSet"} {
 		all := fixture.Objects(t, newDeployment("web", "new"))
-		chain, err := NewReader(&fixture.Reader{Objects: all, Forbidden: forbidden}).FindChain(t.Context(), all[2].Ref(), all[2].Unstructured(),
+		chain, err := NewReader(&stub.Reader{Objects: all, Forbidden: forbidden}).FindChain(t.Context(), all[2].Ref(), all[2].Unstructured(),
 			func(ref object.Ref, _ labels.Set) bool { return ref == all[0].Ref() })
 		require.NoError(t, err)
 		assert.Equal(t, []object.Ref{all[2].Ref(), all[1].Ref(), all[0].Ref()}, chain)

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -23,6 +22,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
 )
 
 // The tests in live_*_test.go need a real API server, since they check which objects it accepts and
@@ -87,26 +87,9 @@ func cleanUp(t *testing.T, manifest string) {
 	})
 }
 
-// useEmptyCluster starts an API server for this test alone, and makes live connect to it.
-func useEmptyCluster(t *testing.T) {
-	t.Helper()
-	bin := os.Getenv("TAZUNA_TEST_BIN")
-	if bin == "" {
-		t.Skip("TAZUNA_TEST_BIN is not set")
-	}
-	dir := t.TempDir()
-	control := func(args ...string) {
-		out, err := exec.Command(filepath.Join(bin, "controlplane"), append(args, "--dir", dir)...).CombinedOutput()
-		require.NoError(t, err, "controlplane %s: %s", args[0], out)
-	}
-	control("start", "--without-controllers", "--max-age", "10m", "--timeout", "5m")
-	t.Cleanup(func() { control("stop") })
-	t.Setenv("TAZUNA_TEST_KUBECONFIG", filepath.Join(dir, "kubeconfig"))
-}
-
 // Many first runs start concurrently on a cluster without the namespace of the records.
 func TestLiveFirstRuns(t *testing.T) {
-	useEmptyCluster(t)
+	t.Setenv("TAZUNA_TEST_KUBECONFIG", fixture.StartEmptyCluster(t))
 	_, err := live(t).Get(t.Context(), namespaces(), "", Namespace)
 	require.True(t, apierrors.IsNotFound(err), "the namespace must be missing: %v", err)
 	names := make([]string, 6)

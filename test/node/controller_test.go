@@ -72,7 +72,7 @@ func (s *scenario) pushPackage() string {
 	login := auth.Credential{Username: registry.User.Username()}
 	login.Password, _ = registry.User.Password()
 	repository, dir := path.Join(registry.Host, registry.Path, s.namespace), s.TempDir()
-	s.tazuna(0, "packages", "init", filepath.Join(dir, "shop"))
+	s.tazuna(0, "packages", "init", "shop", "--dir", filepath.Join(dir, "shop"))
 	for file, text := range map[string]string{
 		"shop/hooks/tick":          orphanHook,
 		"shop/images_digests.json": fmt.Sprintf(`{"server": %q}`, s.copyBusyBox(repository+"/shop", login, registry.Scheme == "http")),

@@ -12,7 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/controller/journal"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/packages/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/podlog"
-	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture"
+	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture/stub"
 )
 
 func TestLogOfDeckhouseHasTheMaskedLinesOfOneApplication(t *testing.T) {
@@ -24,7 +24,7 @@ func TestLogOfDeckhouseHasTheMaskedLinesOfOneApplication(t *testing.T) {
 `
 	p := platform(t, "newer")
 	p.ReadLog = func(ctx context.Context, l podlog.ControllerLog) ([]podlog.Record, time.Time, error) {
-		return l.Read(ctx, fixture.Log(log))
+		return l.Read(ctx, stub.Log(log))
 	}
 	read := func(q journal.Query) *report.Logs {
 		logs, err := debug.Client{Transport: p}.Logs(t.Context(), "demo.shop", q, 0)
