@@ -143,7 +143,7 @@ func objectsOfInstall(install, upgrade []object.Object) []InstallOnly {
 func fieldsOfInstall(install []object.Object, upgrade map[object.Ref]map[string]any) []InstallOnly {
 	var all []InstallOnly
 	for _, o := range install {
-		if other := upgrade[o.Ref()]; other != nil {
+		if other := upgrade[o.Ref()]; other != nil && !object.Equal(o.Body, other) {
 			if paths := missingFields(o.Body, other, nil); len(paths) > 0 {
 				all = append(all, InstallOnly{Ref: o.Ref(), Paths: paths})
 			}

@@ -68,7 +68,7 @@ func (h Hasher) Matches(body map[string]any, stored string) (bool, error) {
 // withoutNulls removes nulls from built-in kinds. In a custom resource, a null may have
 // a meaning, so it stays.
 func withoutNulls(body map[string]any) map[string]any {
-	if !kinds.IsBuiltIn(object.GVKOf(body).Group) {
+	if !kinds.IsBuiltIn(object.GVKOf(body).Group) || !object.HasScalar(body, func(v any) bool { return v == nil }) {
 		return body
 	}
 	return object.DropNulls(body, nil)

@@ -36,9 +36,9 @@ func (m Masker) Hides(body map[string]any) bool {
 	if body == nil || m.HasRuleFor(body) {
 		return body != nil
 	}
-	found := false
-	m.replace(nil, func(maskedValue) any { found = true; return nil }, body)
-	return found
+	w := walk{rules: m.Rules, seen: map[string]bool{}}
+	w.object(body, kindOr(body, kindHint(body)), nil, nil)
+	return w.hasHidden || len(m.Secrets.paths(body)) > 0
 }
 
 // openValues collects the keys and values that are visible in the masked body.

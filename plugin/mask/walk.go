@@ -11,10 +11,12 @@ import (
 // walk applies mask rules to a body in place, so callers pass a copy. No other code
 // knows where masked values are.
 type walk struct {
-	rules   []Rule
-	replace func(maskedValue) any
-	seen    map[string]bool // places that are done, because several rules may select the same place
-	found   []maskedValue   // values that were hidden outside of annotations
+	rules []Rule
+	// replace is nil for a walk that changes nothing, and only sets hasHidden.
+	replace   func(maskedValue) any
+	hasHidden bool
+	seen      map[string]bool // places that are done, because several rules may select the same place
+	found     []maskedValue   // values that were hidden outside of annotations
 	// names has the positions of the items in lists, see findNamed. A list is identified by its first item.
 	names map[*any]map[string][]int
 }
@@ -202,5 +204,7 @@ func (w *walk) hideValue(value any, at object.Path, set func(any)) {
 	if len(at) > 0 && at[len(at)-1] == "name" {
 		w.names = nil
 	}
-	set(w.replace(hidden))
+	if w.hasHidden = true; w.replace != nil {
+		set(w.replace(hidden))
+	}
 }

@@ -3,6 +3,7 @@ package object
 import (
 	"math"
 	"reflect"
+	"slices"
 	"strconv"
 )
 
@@ -84,4 +85,20 @@ func equalFloats(x, y string) bool {
 	fx, errX := strconv.ParseFloat(x, 64)
 	fy, errY := strconv.ParseFloat(y, 64)
 	return errX == nil && errY == nil && fx == fy && !math.IsInf(fx, 0)
+}
+
+// HasScalar reports whether any scalar or null in a JSON value matches.
+func HasScalar(value any, matches func(any) bool) bool {
+	switch v := value.(type) {
+	case map[string]any:
+		for _, item := range v {
+			if HasScalar(item, matches) {
+				return true
+			}
+		}
+		return false
+	case []any:
+		return slices.ContainsFunc(v, func(item any) bool { return HasScalar(item, matches) })
+	}
+	return matches(value)
 }

@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strconv"
 )
 
@@ -19,11 +21,7 @@ func Hash(body map[string]any) (string, error) {
 		content = map[string]any{}
 	}
 	delete(content, "status")
-	settled, err := apimachineryNumbers(content)
-	if err != nil {
-		return "", fmt.Errorf("content hash of %s: %w", RefOf(body), err)
-	}
-	data, err := json.Marshal(settled)
+	data, err := appendHashed(make([]byte, 0, 1024), content)
 	if err != nil {
 		return "", fmt.Errorf("content hash of %s: %w", RefOf(body), err)
 	}
@@ -31,36 +29,50 @@ func Hash(body map[string]any) (string, error) {
 	return hex.EncodeToString(sum[:]), nil
 }
 
-// apimachineryNumbers copies a value and converts its numbers as apimachinery's decoder
-// does: to int64 if possible, otherwise to float64. The hash covers the output of Go's
-// encoding/json for these types.
-func apimachineryNumbers(value any) (any, error) {
+// appendHashed appends the output of Go's encoding/json, without a copy and without reflection. It converts
+// numbers as apimachinery's decoder does: to int64 if possible, otherwise to float64.
+func appendHashed(out []byte, value any) (_ []byte, err error) {
 	switch v := value.(type) {
 	case map[string]any:
-		out := make(map[string]any, len(v))
-		for key, item := range v {
-			settled, err := apimachineryNumbers(item)
-			if err != nil {
+		keys := slices.AppendSeq(make([]string, 0, len(v)), maps.Keys(v))
+		slices.Sort(keys)
+		out = append(out, '{')
+		for _, key := range keys {
+			if out, err = appendHashed(append(appendText(out, key), ':'), v[key]); err != nil {
 				return nil, err
 			}
-			out[key] = settled
+			out = append(out, ',')
 		}
-		return out, nil
+		return append(out[:len(out)-min(len(v), 1)], '}'), nil
 	case []any:
-		out := make([]any, len(v))
-		for i, item := range v {
-			settled, err := apimachineryNumbers(item)
-			if err != nil {
+		out = append(out, '[')
+		for _, item := range v {
+			if out, err = appendHashed(out, item); err != nil {
 				return nil, err
 			}
-			out[i] = settled
+			out = append(out, ',')
 		}
-		return out, nil
+		return append(out[:len(out)-min(len(v), 1)], ']'), nil
+	case string:
+		return appendText(out, v), nil
 	case json.Number:
-		return apimachineryNumber(v)
-	default:
-		return value, nil
+		if value, err = apimachineryNumber(v); err != nil {
+			return nil, err
+		}
 	}
+	text, err := json.Marshal(value)
+	return append(out, text...), err
+}
+
+// appendText leaves every text that may need an escape to encoding/json.
+func appendText(out []byte, text string) []byte {
+	for _, c := range []byte(text) {
+		if c < ' ' || c > '~' || c == '"' || c == '\\' || c == '<' || c == '>' || c == '&' {
+			quoted, _ := json.Marshal(text) // a string can't fail
+			return append(out, quoted...)
+		}
+	}
+	return append(append(append(out, '"'), text...), '"')
 }
 
 func apimachineryNumber(n json.Number) (any, error) {

@@ -54,7 +54,7 @@ type Planned struct {
 
 // Plan prepares a source and compares it with the cluster. It writes nothing.
 func (h *Host) Plan(ctx context.Context, s Source, o PlanOptions) (*Planned, error) {
-	p, err := h.prepare(ctx, s, 0, nil)
+	p, err := h.prepare(ctx, s, 0, nil, true)
 	if err != nil {
 		return nil, err
 	}
@@ -97,7 +97,7 @@ func (p *Prepared) Plan(ctx context.Context, o PlanOptions) (*Planned, error) {
 		Claims: p.owners().find, Only: o.Only, Except: o.Except,
 		Cluster: p.client, Policy: o.Policy, Hasher: p.hasher, ToolVersion: p.host.Version,
 		DryRunCreates: o.DryRunCreates, IgnoreSchema: o.IgnoreSchema, Refresh: o.Refresh,
-		Explain: o.Explain, WriteUnchanged: o.WriteUnchanged, ClusterFingerprint: p.clusterFingerprint(ctx),
+		Explain: o.Explain, WriteUnchanged: o.WriteUnchanged, ClusterFingerprint: p.clusterFingerprint(),
 	}
 	cache := p.openCache(settings.ClusterFingerprint, o.Refresh)
 	if cache != nil {
@@ -188,11 +188,11 @@ func (p *Prepared) manifests() map[string]bool {
 
 // clusterFingerprint returns a hash of everything in the cluster that a proof of an unchanged object
 // depends on. It is empty if the user may not read this. Then every object is compared.
-func (p *Prepared) clusterFingerprint(ctx context.Context) string {
-	if !p.useProofs {
+func (p *Prepared) clusterFingerprint() string {
+	if p.fingerprint == nil {
 		return ""
 	}
-	found, err := planner.ClusterFingerprint(ctx, p.client)
+	found, err := p.fingerprint()
 	if err != nil {
 		klog.V(2).InfoS("every object is compared", "error", err)
 		return ""

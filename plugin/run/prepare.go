@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
@@ -49,9 +50,11 @@ type Prepared struct {
 	claimOwners map[object.Ref]object.Ref
 	// recordedIn are the default namespaces of the records, by manifest, if -n gives another one.
 	recordedIn map[string]string
-	// useProofs allows the plan to skip objects that are unchanged according to their record or the
-	// local cache.
-	useProofs bool
+	// fingerprint allows the plan to skip objects that are unchanged according to their record or the
+	// local cache. It may be nil.
+	fingerprint func() (string, error)
+	// hashKey is nil unless the key is read ahead.
+	hashKey func() ([]byte, error)
 	// removed are the manifests that were removed from the file. searchErr says why more may be missing.
 	removed     []removedManifest
 	hasSearched bool
@@ -61,7 +64,7 @@ type Prepared struct {
 // prepare loads and builds the manifests of a source for the cluster, and reads their records. It
 // writes nothing. requests limits the number of concurrent requests, see Host.Connect. planned are
 // the releases of a saved plan.
-func (h *Host) prepare(ctx context.Context, s Source, requests int, planned []saved.Release) (*Prepared, error) {
+func (h *Host) prepare(ctx context.Context, s Source, requests int, planned []saved.Release, willPlan bool) (*Prepared, error) {
 	if h.started.IsZero() {
 		h.started = h.Clock.Now()
 	}
@@ -73,9 +76,14 @@ func (h *Host) prepare(ctx context.Context, s Source, requests int, planned []sa
 	if err != nil {
 		return nil, err
 	}
-	p := &Prepared{host: h, loaded: l, client: client, store: h.StoreFor(client, l.Target()), useProofs: l.recorded, saved: planned}
+	p := &Prepared{host: h, loaded: l, client: client, store: h.StoreFor(client, l.Target()), saved: planned}
 	if err := p.readRecords(ctx); err != nil {
 		return nil, err
+	}
+	// These requests run during the build. The key follows the records, since another run creates it first.
+	p.hashKey = readAhead(func() ([]byte, error) { return p.store.HashKey(ctx, false) })
+	if willPlan && l.recorded {
+		p.fingerprint = readAhead(func() (string, error) { return planner.ClusterFingerprint(ctx, client) })
 	}
 	if err := p.build(ctx); err != nil {
 		return nil, err
@@ -96,6 +104,13 @@ func (h *Host) prepare(ctx context.Context, s Source, requests int, planned []sa
 		return nil, err
 	}
 	return p, nil
+}
+
+// readAhead starts a request, and returns a function that waits for its answer.
+func readAhead[T any](read func() (T, error)) func() (T, error) {
+	once := sync.OnceValues(read)
+	go once() //nolint:errcheck // the next call returns it
+	return once
 }
 
 // releases returns the releases of the run's charts.
@@ -260,7 +275,11 @@ func (p *Prepared) dropUndeclared(ctx context.Context) {
 // readHashKey reads the key for hashes of Secrets. An error only matters if the run has hashed
 // values. A cluster without a key isn't an error.
 func (p *Prepared) readHashKey(ctx context.Context) error {
-	key, err := p.store.HashKey(ctx, false)
+	read := p.hashKey
+	if read == nil {
+		read = func() ([]byte, error) { return p.store.HashKey(ctx, false) }
+	}
+	key, err := read()
 	p.hasher = mask.Hasher{Key: key, Hide: rules.HiddenBy(p.rules), Secrets: build.SecretsOf(p.results)}
 	if errors.Is(err, state.ErrNoHashKey) || !p.hasHashedValues() {
 		return nil

@@ -16,7 +16,7 @@ type RecordChanges struct {
 // CompareWithRecords builds the selected manifests and compares them with their records. It doesn't
 // read live objects. orphans has recorded manifests that aren't in the file.
 func (h *Host) CompareWithRecords(ctx context.Context, s Source) (changes []RecordChanges, orphans []string, err error) {
-	p, err := h.prepare(ctx, s, 0, nil)
+	p, err := h.prepare(ctx, s, 0, nil, false)
 	if err != nil {
 		return nil, nil, err
 	}

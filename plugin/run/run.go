@@ -101,7 +101,7 @@ func planApply(ctx context.Context, r *Run) (*Planned, error) {
 	if err := o.Saved.checkValueKeys(o.Source.Overrides); err != nil {
 		return nil, err
 	}
-	p, err := r.host.prepare(ctx, o.Source, o.Requests, o.Saved.releases())
+	p, err := r.host.prepare(ctx, o.Source, o.Requests, o.Saved.releases(), true)
 	if err != nil {
 		return nil, err
 	}

@@ -193,10 +193,24 @@ func shiftLines(n *Node, lines int) {
 // bareTag matches the tag "!", which makes text of any scalar. It also matches inside of strings.
 var bareTag = regexp.MustCompile(`(^|[\s\[{,:])!(\s|$)`)
 
+// hasBareTag only matches the bytes around each "!", since the expression is slow for a large CRD.
+func hasBareTag(text []byte) bool {
+	for end := 0; ; {
+		at := bytes.IndexByte(text[end:], '!')
+		if at < 0 {
+			return false
+		}
+		end += at + 1
+		if around := text[max(0, end-2):min(len(text), end+1)]; bytes.Count(around, []byte("!")) == 1 && bareTag.Match(around) {
+			return true
+		}
+	}
+}
+
 // restoreBareTags marks scalars with the tag "!" as text. The parser drops this tag, so it reads
 // the text again with "!!str" instead.
 func restoreBareTags(root *Node, text []byte) {
-	if !bytes.Contains(text, []byte("!")) || !bareTag.Match(text) {
+	if !hasBareTag(text) {
 		return
 	}
 	if tagged, _ := decodeYAML(bareTag.ReplaceAll(text, []byte("$1!!str$2"))); tagged != nil {

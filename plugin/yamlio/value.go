@@ -62,6 +62,9 @@ func (r *Reader) Map(n *Node, at string) map[string]any {
 func (r *Reader) value(n *Node, at *path) any {
 	switch n = Resolve(n); n.Kind {
 	case MappingNode:
+		if m := r.readSimpleMapping(n, at); m != nil {
+			return m
+		}
 		return r.values(r.pairs(n, at), at)
 	case SequenceNode:
 		list, here := make([]any, len(n.Content)), &path{parent: at, isIndex: true}
@@ -72,6 +75,24 @@ func (r *Reader) value(n *Node, at *path) any {
 		return list
 	}
 	return r.scalar(n, at)
+}
+
+// readSimpleMapping returns nil unless all keys are different plain texts. Nearly all mappings are like
+// that, and need no list of pairs.
+func (r *Reader) readSimpleMapping(n *Node, at *path) map[string]any {
+	m := make(map[string]any, len(n.Content)/2)
+	for i := 0; i+1 < len(n.Content); i += 2 {
+		key := n.Content[i]
+		if m[key.Value] = nil; len(m) <= i/2 || key.Kind != ScalarNode || key.Style != 0 || isMergeKey(key) || classify(key.Value) != textScalar {
+			return nil
+		}
+	}
+	here := &path{parent: at}
+	for i := 0; i+1 < len(n.Content); i += 2 {
+		here.key = n.Content[i].Value
+		m[here.key] = r.value(n.Content[i+1], here)
+	}
+	return m
 }
 
 func (r *Reader) values(pairs []Pair, at *path) map[string]any {

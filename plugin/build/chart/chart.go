@@ -65,21 +65,23 @@ func New(files []File) (*Chart, error) {
 	}
 	c.metadata = toMetadata(loaded)
 	c.loaded = loaded
-	c.texts = textsOf(loaded)
+	c.texts = textsOf(loaded, false)
 	return c, nil
 }
 
 // textsOf returns all files of a chart and its sub-charts that can have templates.
 // Charts also use text from values and from other files as templates.
-func textsOf(c *helmchart.Chart) [][]byte {
+func textsOf(c *helmchart.Chart, withComments bool) [][]byte {
 	var texts [][]byte
 	for _, f := range c.Raw {
-		if !strings.HasPrefix(f.Name, "charts/") && !strings.HasPrefix(f.Name, "crds/") && path.Ext(f.Name) != ".md" {
+		if f.Name == "values.yaml" && !withComments { // its comments never reach a template
+			texts = append(texts, fmt.Append(nil, c.Values))
+		} else if !strings.HasPrefix(f.Name, "charts/") && !strings.HasPrefix(f.Name, "crds/") && path.Ext(f.Name) != ".md" {
 			texts = append(texts, f.Data)
 		}
 	}
 	for _, child := range c.Dependencies() {
-		texts = append(texts, textsOf(child)...)
+		texts = append(texts, textsOf(child, withComments)...)
 	}
 	return texts
 }
@@ -107,8 +109,7 @@ func (c *Chart) Defaults() map[string]any {
 	return MergeValues(nil, c.loaded.Values)
 }
 
-// load creates Helm's representation of the chart. Each render needs a new one, because
-// Helm removes disabled sub-charts from it and moves values between sub-charts.
+// load creates Helm's representation of the chart.
 func (c *Chart) load() (*helmchart.Chart, error) {
 	files := make([]*archive.BufferedFile, len(c.files))
 	for i, f := range c.files {
@@ -120,6 +121,24 @@ func (c *Chart) load() (*helmchart.Chart, error) {
 	}
 	sortDependencies(loaded)
 	return loaded, keepKeys(loaded)
+}
+
+// copyChart copies the parts that a render changes. Helm removes disabled sub-charts, renames others
+// and moves values between them. A template can sort a list in place.
+func copyChart(c *helmchart.Chart) *helmchart.Chart {
+	out, metadata := *c, *c.Metadata
+	metadata.Keywords, metadata.Sources, metadata.Dependencies = slices.Clone(metadata.Keywords), slices.Clone(metadata.Sources), slices.Clone(metadata.Dependencies)
+	for i, d := range metadata.Dependencies {
+		own := *d
+		own.Tags, own.ImportValues = slices.Clone(d.Tags), object.Copy(d.ImportValues)
+		metadata.Dependencies[i] = &own
+	}
+	out.Metadata, out.Values = &metadata, object.Copy(c.Values)
+	out.SetDependencies()
+	for _, child := range c.Dependencies() {
+		out.AddDependency(copyChart(child))
+	}
+	return &out
 }
 
 // sortDependencies gives sub-charts a stable order. Helm's loader returns them in

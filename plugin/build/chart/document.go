@@ -1,11 +1,13 @@
 package chart
 
 import (
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
-	"helm.sh/helm/v4/pkg/release/v1/util"
+	"golang.org/x/sync/errgroup"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
@@ -20,24 +22,45 @@ type document struct {
 	line   int // line of the output where it begins, counted from 1
 }
 
-// documents splits output as Helm does. Helm differs from YAML: text may follow "---"
-// on the same line, and leading blanks of a document are dropped.
-func documents(file, text string) []document {
-	parts := util.SplitManifests(text)
-	var all []document
-	position := 0
-	for i := range len(parts) {
-		part := parts["manifest-"+strconv.Itoa(i)]
-		if at := strings.Index(text[position:], part); at >= 0 {
-			position += at
+// documents splits output as Helm does, without its slow regular expression. Helm differs from YAML:
+// text may follow "---" on the same line, and leading blanks of a document are dropped.
+func documents(file, text string) (all []document) {
+	const marker = "---"
+	line := 1
+	skipBlanks := func(part string) string {
+		rest := strings.TrimLeftFunc(part, unicode.IsSpace)
+		line += strings.Count(part[:len(part)-len(rest)], "\n")
+		return rest
+	}
+	parts := strings.SplitAfter(strings.TrimPrefix(skipBlanks(text), marker), "\n"+marker)
+	for i, part := range parts {
+		if i < len(parts)-1 {
+			part = strings.TrimSuffix(part, marker)
 		}
-		all = append(all, document{
-			file: file, text: part, number: i + 1,
-			line: 1 + strings.Count(text[:position], "\n"),
-		})
-		position = min(position+len(part), len(text))
+		if part = skipBlanks(part); part != "" {
+			all = append(all, document{file: file, text: part, number: len(all) + 1, line: line})
+		}
+		line += strings.Count(part, "\n")
 	}
 	return all
+}
+
+// loadAll reads documents on all cores, and keeps their order.
+func loadAll(all []document, load func(document) (object.Set, []yamlio.Finding)) (set object.Set, findings []yamlio.Finding) {
+	sets, faults := make([]object.Set, len(all)), make([][]yamlio.Finding, len(all))
+	var loads errgroup.Group
+	loads.SetLimit(runtime.GOMAXPROCS(0))
+	for i, d := range all {
+		loads.Go(func() error {
+			sets[i], faults[i] = load(d)
+			return nil
+		})
+	}
+	_ = loads.Wait() // the faults are the errors
+	for _, one := range sets {
+		set.Objects, set.Warnings = append(set.Objects, one.Objects...), append(set.Warnings, one.Warnings...)
+	}
+	return set, slices.Concat(faults...)
 }
 
 // loadRendered reads a document of a template's output with the line break that Helm

@@ -24,10 +24,7 @@ type prepared struct {
 }
 
 func (c *Chart) prepare(r Request) (*prepared, error) {
-	loaded, err := c.load()
-	if err != nil {
-		return nil, err
-	}
+	loaded := copyChart(c.loaded)
 	capabilities, err := r.Capabilities.helm()
 	if err != nil {
 		return nil, err

@@ -19,20 +19,15 @@ const notesFile = "NOTES.txt"
 // read turns the output of the templates into objects and hooks. texts maps each
 // template to its output.
 func (r *Result) read(texts map[string]string, strictKeys bool) error {
-	var findings []yamlio.Finding
-	var objects []object.Object
+	var all []document
 	for _, file := range slices.Sorted(maps.Keys(texts)) {
-		if isRoots(file) || strings.HasSuffix(file, notesFile) {
-			continue
-		}
-		for _, d := range documents(file, texts[file]) {
-			set, faults := d.loadRendered(strictKeys)
-			findings = append(findings, faults...)
-			objects = append(objects, set.Objects...)
-			r.Warnings = append(r.Warnings, set.Warnings...)
+		if !isRoots(file) && !strings.HasSuffix(file, notesFile) {
+			all = append(all, documents(file, texts[file])...)
 		}
 	}
-	for _, o := range objects {
+	set, findings := loadAll(all, func(d document) (object.Set, []yamlio.Finding) { return d.loadRendered(strictKeys) })
+	r.Warnings = append(r.Warnings, set.Warnings...)
+	for _, o := range set.Objects {
 		hook, isHook, warnings := helm.ReadHook(o)
 		r.Warnings = append(r.Warnings, warnings...)
 		switch {
@@ -54,15 +49,12 @@ func (r *Result) read(texts map[string]string, strictKeys bool) error {
 func (r *Result) readCRDs(c *helmchart.Chart) error {
 	files := c.CRDObjects()
 	slices.SortFunc(files, func(a, b helmchart.CRD) int { return cmp.Compare(a.Filename, b.Filename) })
-	var findings []yamlio.Finding
+	var all []document
 	for _, f := range files {
-		for _, d := range documents(f.Filename, string(f.File.Data)) {
-			set, faults := d.load(false)
-			findings = append(findings, faults...)
-			r.CRDs = append(r.CRDs, set.Objects...)
-			r.Warnings = append(r.Warnings, set.Warnings...)
-		}
+		all = append(all, documents(f.Filename, string(f.File.Data))...)
 	}
+	set, findings := loadAll(all, func(d document) (object.Set, []yamlio.Finding) { return d.load(false) })
+	r.CRDs, r.Warnings = set.Objects, append(r.Warnings, set.Warnings...)
 	if len(findings) > 0 {
 		return &OutputError{Findings: findings}
 	}

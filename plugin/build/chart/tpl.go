@@ -80,6 +80,11 @@ var actionToken = regexp.MustCompile(`(?s)^(?:/\*.*?\*/|"(?:[^"\\]|\\.)*"|'(?:[^
 
 // guardAction rewrites the action at the start of text, and returns the text after it.
 func guardAction(out *strings.Builder, text string) string {
+	// Most actions need no tokens. This "}}" ends the action, unless it may be in a literal or a comment.
+	if action, rest, _ := strings.Cut(text, "}}"); !strings.Contains(action, "tpl") && !strings.ContainsAny(action, "\\'`*") && strings.Count(action, `"`)%2 == 0 {
+		out.WriteString(text[:len(text)-len(rest)])
+		return rest
+	}
 	var open []int // the depth of parentheses at which each unfinished argument begins
 	depth, afterTpl := 0, false
 	for token := ""; text != "" && token != "}}"; text = text[len(token):] {

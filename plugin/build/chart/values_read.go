@@ -1,6 +1,7 @@
 package chart
 
 import (
+	"bytes"
 	"regexp"
 
 	helmchart "helm.sh/helm/v4/pkg/chart/v2"
@@ -37,11 +38,22 @@ func readValues(data []byte, file string, integer func(int64) any) (map[string]a
 // boolKeys finds text that may have a key that Helm reads as a boolean, or an alias of one.
 var boolKeys = regexp.MustCompile(`(\b(?i:y|n|yes|no|on|off)|\*\S+)\s*:`)
 
+// mayHaveBoolKeys only matches the word before each colon, because most of a values file is comments.
+func mayHaveBoolKeys(text []byte) bool {
+	for part := range bytes.SplitAfterSeq(text, []byte(":")) {
+		start := bytes.LastIndexAny(bytes.TrimRight(part, ": \t\r\n"), " \t\r\n") + 1
+		if boolKeys.Match(part[start:]) {
+			return true
+		}
+	}
+	return false
+}
+
 // keepKeys reads the values of a chart and its sub-charts again if Helm's loader has
 // read keys in them as booleans.
 func keepKeys(c *helmchart.Chart) error {
 	for _, f := range c.Raw {
-		if f.Name != "values.yaml" || !boolKeys.Match(f.Data) {
+		if f.Name != "values.yaml" || !mayHaveBoolKeys(f.Data) {
 			continue
 		}
 		values, err := ReadValues(f.Data, c.ChartFullPath()+"/values.yaml")

@@ -73,20 +73,25 @@ func describeCascade(desired []object.Ref, inside contents, partial bool) string
 // desiredDependents finds the desired objects that the cluster would delete together with one that
 // the run deletes.
 type desiredDependents struct {
-	// all has the objects in the files, in order, and the omitted deletions.
-	all []object.Ref
+	// byNamespace and byKind have the objects in the files, in order, and the omitted deletions.
+	byNamespace map[string][]object.Ref
+	byKind      map[schema.GroupKind][]object.Ref
 	// owned has the desired objects whose owners are all deleted by the run, by owner.
 	owned map[types.UID][]object.Ref
 }
 
 func newDesiredDependents(p *plan.Plan, desired []object.Object) desiredDependents {
-	d := desiredDependents{owned: map[types.UID][]object.Ref{}}
+	d := desiredDependents{owned: map[types.UID][]object.Ref{}, byNamespace: map[string][]object.Ref{}, byKind: map[schema.GroupKind][]object.Ref{}}
+	add := func(ref object.Ref) {
+		d.byNamespace[ref.Namespace] = append(d.byNamespace[ref.Namespace], ref)
+		d.byKind[ref.GroupKind()] = append(d.byKind[ref.GroupKind()], ref)
+	}
 	for _, o := range desired {
-		d.all = append(d.all, o.Ref())
+		add(o.Ref())
 	}
 	for _, o := range p.Omitted {
 		if o.Leaves() && o.Live != nil {
-			d.all = append(d.all, o.Ref)
+			add(o.Ref)
 		}
 	}
 	deleted := findCascading(p)
@@ -104,13 +109,17 @@ func newDesiredDependents(p *plan.Plan, desired []object.Object) desiredDependen
 
 // find lists the desired objects that the cluster deletes with an object.
 func (d desiredDependents) find(o *plan.Object) []object.Ref {
-	out := slices.Clone(d.owned[o.UID])
-	for _, ref := range d.all {
-		if Contains(o.Ref, o.Live, ref) && !slices.Contains(out, ref) {
-			out = append(out, ref)
-		}
+	var inside []object.Ref
+	if o.Ref.GroupKind() == namespaceKind {
+		inside = d.byNamespace[o.Ref.Name]
+	} else if kinds.IsDefinition(o.Ref) {
+		inside = d.byKind[kinds.ReadDefinition(o.Live).GroupKind]
 	}
-	return out
+	count := map[object.Ref]int{}
+	return slices.DeleteFunc(slices.Concat(d.owned[o.UID], inside), func(ref object.Ref) bool {
+		count[ref]++
+		return count[ref] > 1
+	})
 }
 
 // Contains reports whether home is the Namespace or the definition of an object.

@@ -9,7 +9,6 @@ import (
 
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
-	"k8s.io/component-helpers/auth/rbac/validation"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
@@ -36,7 +35,7 @@ type rightsCheck struct {
 	// old has the live bindings that may matter, see indexBindings.
 	old map[string]map[object.Ref][]binding
 	// held has the rules that a subject has now in a namespace.
-	held      map[heldKey][]rbacv1.PolicyRule
+	held      map[heldKey]ruleIndex
 	gains     map[object.Ref]gain
 	unchecked []finding
 }
@@ -53,7 +52,7 @@ func findGainedRights(ctx context.Context, w *world) []finding {
 		return nil
 	}
 	r := &rightsCheck{
-		world: w, gains: map[object.Ref]gain{}, held: map[heldKey][]rbacv1.PolicyRule{},
+		world: w, gains: map[object.Ref]gain{}, held: map[heldKey]ruleIndex{},
 		before: roleSet{w.findBefore, w.listBefore, map[object.Ref]resolvedRole{}},
 		after:  roleSet{w.findAfter, w.listAfter, map[object.Ref]resolvedRole{}},
 	}
@@ -84,8 +83,7 @@ func mayGrant(c *change) bool {
 	case !c.is(roleKind, clusterRoleKind):
 		return false
 	}
-	isCovered, _ := validation.Covers(readRules(c.before), readRules(c.after))
-	return !isCovered || c.is(clusterRoleKind) && (c.differsAt("aggregationRule") || c.differsAt("metadata", "labels"))
+	return c.widensRole() || c.is(clusterRoleKind) && (c.differsAt("aggregationRule") || c.differsAt("metadata", "labels"))
 }
 
 // listBindings returns the live bindings that may refer to a changed role, or already grant a right.
@@ -132,8 +130,7 @@ func (r *rightsCheck) addGains(ctx context.Context, b binding) {
 		return
 	}
 	for _, subject := range b.subjects {
-		_, gained := validation.Covers(r.listHeld(ctx, b.ref.Namespace, subject), role.rules)
-		for _, rule := range gained {
+		for _, rule := range r.listHeld(ctx, b.ref.Namespace, subject).findUncovered(role.rules) {
 			if r.gains[subject] == nil {
 				r.gains[subject] = gain{}
 			}
@@ -144,11 +141,12 @@ func (r *rightsCheck) addGains(ctx context.Context, b binding) {
 }
 
 // listHeld returns the rules that a subject has now in a namespace, or in the whole cluster.
-func (r *rightsCheck) listHeld(ctx context.Context, namespace string, subject object.Ref) []rbacv1.PolicyRule {
-	held, isKnown := r.held[heldKey{namespace, subject}]
-	if isKnown {
-		return held
+func (r *rightsCheck) listHeld(ctx context.Context, namespace string, subject object.Ref) ruleIndex {
+	key := heldKey{namespace, subject}
+	if index := r.held[key]; index != nil {
+		return index
 	}
+	var held []rbacv1.PolicyRule
 	for _, scope := range slices.Compact([]string{"", namespace}) {
 		for _, member := range withGroups(subject) {
 			for _, old := range r.old[scope][member] {
@@ -156,8 +154,8 @@ func (r *rightsCheck) listHeld(ctx context.Context, namespace string, subject ob
 			}
 		}
 	}
-	r.held[heldKey{namespace, subject}] = held
-	return held
+	r.held[key] = indexRules(held)
+	return r.held[key]
 }
 
 // newRight converts a rule with one verb, and with one resource or URL.

@@ -42,6 +42,8 @@ var errNoCluster = errors.New("no cluster")
 type change struct {
 	*plan.Object
 	before, after map[string]any
+	// widensRole keeps its answer, since each binding of a role asks.
+	widensRole func() bool
 }
 
 func (c *change) is(oneOf ...schema.GroupKind) bool { return slices.Contains(oneOf, c.Ref.GroupKind()) }
@@ -64,6 +66,7 @@ func isMoved(o *plan.Object) bool {
 
 func newChange(o *plan.Object) *change {
 	c := &change{Object: o, before: object.FoldStringData(o.Live)}
+	c.widensRole = sync.OnceValue(func() bool { return len(indexRules(readRules(c.before)).findUncovered(readRules(c.after))) > 0 })
 	if kinds.IsWorkload(o.Ref) && isMoved(o) { // Pods and volumes don't follow it
 		c.before = nil
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -59,8 +60,11 @@ func newSelectable(d *draft, e *removedEntry) *plan.Object {
 // refuseWithoutParent refuses new objects whose new Namespace or definition is omitted.
 func refuseWithoutParent(p *plan.Plan) {
 	for _, home := range p.Omitted {
+		if home.Op != plan.OpCreate || home.Ref.Kind != "Namespace" && !kinds.IsDefinition(home.Ref) {
+			continue
+		}
 		for _, o := range p.Objects {
-			if home.Op == plan.OpCreate && o.Op == plan.OpCreate && deletion.Contains(home.Ref, home.Desired.Body, o.Ref) {
+			if o.Op == plan.OpCreate && deletion.Contains(home.Ref, home.Desired.Body, o.Ref) {
 				o.SetOp(plan.OpRefuse, fmt.Sprintf("it needs %s, which doesn't exist and isn't selected", home.Ref))
 			}
 		}

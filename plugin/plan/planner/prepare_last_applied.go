@@ -2,6 +2,7 @@ package planner
 
 import (
 	"context"
+	"maps"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
@@ -76,31 +77,18 @@ func reveal(h mask.Hasher, entry state.Entry, a, desired, live map[string]any) m
 	}
 	known := map[string]any{}
 	for _, field := range []string{"data", "stringData"} {
-		values, _ := a[field].(map[string]any)
-		for k, v := range values {
-			known[k] = revealValue(h, k, v, desired, live)
+		maps.Copy(known, fields.MapAt(a, field))
+	}
+	for _, candidate := range []map[string]any{desired, live} {
+		keyed, _ := h.Keyed(candidate) // without a key, all hashes stay
+		for key, hash := range fields.MapAt(keyed, "data") {
+			if stored, found := known[key]; found && stored == hash {
+				known[key] = object.Field(candidate, "data", key)
+			}
 		}
 	}
 	out := fields.Copy(object.StripServerFields(a))
 	delete(out, "stringData")
 	out["data"] = known
 	return out
-}
-
-func revealValue(h mask.Hasher, key string, hashed any, candidates ...map[string]any) any {
-	for _, c := range candidates {
-		keyed, err := h.Keyed(c)
-		if err != nil {
-			continue
-		}
-		if have := lookupData(keyed, key); have.OK && have.V == hashed {
-			return lookupData(c, key).V
-		}
-	}
-	return hashed
-}
-
-func lookupData(body map[string]any, key string) fields.Value {
-	data, _ := body["data"].(map[string]any)
-	return fields.Get(data, key)
 }

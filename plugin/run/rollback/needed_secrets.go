@@ -7,13 +7,16 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // RefuseBrokenPods refuses the workloads that would start Pods which need a missing Secret or key.
 // read returns a live Secret.
 func (r *Restoration) RefuseBrokenPods(p *plan.Plan, read func(object.Ref) Live) {
-	restored, known := map[object.Ref]bool{}, map[object.Ref]Live{}
+	restored, isOwn, known := map[object.Ref]bool{}, map[object.Ref]bool{}, map[object.Ref]neededSecret{}
+	for _, e := range r.target.Entries {
+		isOwn[e.Key.Ref()] = true
+	}
+	named := findNamedSecrets(p)
 	for _, o := range p.Objects {
 		restored[o.Ref] = !o.Leaves() && (o.Op == plan.OpNone && o.Live != nil || o.Op.Writes() || o.Op == plan.OpExists)
 	}
@@ -27,15 +30,21 @@ func (r *Restoration) RefuseBrokenPods(p *plan.Plan, read func(object.Ref) Live)
 				continue
 			}
 			if _, ok := known[ref]; !ok {
-				known[ref] = read(ref)
+				known[ref] = neededSecret{read(ref), isOwn[ref], named[ref]}
 			}
-			if reason := r.checkSecret(p, o.Ref, use, known[ref]); reason != "" {
+			if reason := checkSecret(p, o.Ref, use, known[ref]); reason != "" {
 				o.SetOp(plan.OpRefuse, reason)
 				r.Refused[o.Ref] = reason
 				break
 			}
 		}
 	}
+}
+
+type neededSecret struct {
+	Live
+	// isOwn is set if the revision has the Secret.
+	isOwn, mayBeGenerated bool
 }
 
 // startsPods reports whether writing an object may start Pods.
@@ -45,9 +54,8 @@ func startsPods(o *plan.Object) bool {
 }
 
 // checkSecret returns why the Pods of a workload can't start with a live Secret, or "".
-func (r *Restoration) checkSecret(p *plan.Plan, user object.Ref, use kinds.Reference, live Live) string {
+func checkSecret(p *plan.Plan, user object.Ref, use kinds.Reference, live neededSecret) string {
 	ref := object.Ref{Kind: use.Kind, Namespace: user.Namespace, Name: use.Name}
-	isOwn := slices.ContainsFunc(r.target.Entries, func(e state.Entry) bool { return e.Key.Ref() == ref })
 	switch {
 	case live.Err != nil:
 		p.Notes = appendOnce(p.Notes, fmt.Sprintf("not checked: whether %s, which %s needs, exists", ref, user))
@@ -57,8 +65,8 @@ func (r *Restoration) checkSecret(p *plan.Plan, user object.Ref, use kinds.Refer
 				return fmt.Sprintf("its Pods need the key %s, which %s no longer has: add the key first", key, ref)
 			}
 		}
-	case use.Use == kinds.AsPullSecret && !isOwn: // Pods often name one that they don't need
-	case !isOwn && mayBeGenerated(p, ref):
+	case use.Use == kinds.AsPullSecret && !live.isOwn: // Pods often name one that they don't need
+	case !live.isOwn && live.mayBeGenerated:
 		p.Warnings = appendOnce(p.Warnings, fmt.Sprintf("%s needs %s, which is missing until a controller creates it", user, ref))
 	default:
 		return fmt.Sprintf("its Pods need %s, which is missing: create it first", ref)
@@ -66,11 +74,18 @@ func (r *Restoration) checkSecret(p *plan.Plan, user object.Ref, use kinds.Refer
 	return ""
 }
 
-// mayBeGenerated reports whether the plan writes a custom resource that names a Secret, as a
-// Certificate or an ExternalSecret does.
-func mayBeGenerated(p *plan.Plan, secret object.Ref) bool {
-	return slices.ContainsFunc(p.Objects, func(o *plan.Object) bool {
-		return o.Op.Writes() && !kinds.IsBuiltIn(o.Ref.Group) && o.Ref.Namespace == secret.Namespace &&
-			containsValue(o.Desired.Body, func(value any) bool { return value == secret.Name })
-	})
+// findNamedSecrets returns the Secrets that a written custom resource may name, as a Certificate or an
+// ExternalSecret does.
+func findNamedSecrets(p *plan.Plan) map[object.Ref]bool {
+	named := map[object.Ref]bool{}
+	for _, o := range p.Objects {
+		if o.Op.Writes() && !kinds.IsBuiltIn(o.Ref.Group) {
+			object.HasScalar(o.Desired.Body, func(value any) bool {
+				name, _ := value.(string)
+				named[object.Ref{Kind: "Secret", Namespace: o.Ref.Namespace, Name: name}] = true
+				return false
+			})
+		}
+	}
+	return named
 }

@@ -92,9 +92,9 @@ func (c *currentValues) fill(at object.Path, value, recorded, live any) any {
 		}
 		return out
 	case []any:
-		out := make([]any, len(v))
+		out, findRecorded, findLive := make([]any, len(v)), matchItems(v, recorded), matchItems(v, live)
 		for i, item := range v {
-			recordedItem, liveItem := findItem(v, i, recorded), findItem(v, i, live)
+			recordedItem, liveItem := findRecorded(i), findLive(i)
 			if itemName(item) == "" && !containsHash(recordedItem) {
 				liveItem = nil // only the position is the same, so it may be another argument
 			}
@@ -113,20 +113,22 @@ func (c *currentValues) fill(at object.Path, value, recorded, live any) any {
 	return live
 }
 
-// findItem returns the item of another version of a list that corresponds to list[i], or nil. An item
-// without a name is found by its position, if both lists have the same length.
-func findItem(list []any, i int, other any) any {
+// matchItems returns a function that finds the item for list[i] in another version of the list, or nil. An
+// item without a name is found by its position, if both lists have the same length.
+func matchItems(list []any, other any) func(i int) any {
 	items, _ := other.([]any)
-	name := itemName(list[i])
-	if name == "" && len(items) == len(list) {
-		return items[i]
+	byName := map[string]any{}
+	for _, item := range items { // the last of two variables wins
+		byName[itemName(item)] = item
 	}
-	for _, item := range slices.Backward(items) { // the last of two variables wins
-		if name != "" && itemName(item) == name {
-			return item
+	return func(i int) any {
+		if name := itemName(list[i]); name != "" {
+			return byName[name]
+		} else if len(items) == len(list) {
+			return items[i]
 		}
+		return nil
 	}
-	return nil
 }
 
 func itemName(item any) string {

@@ -2,8 +2,6 @@ package rollback
 
 import (
 	"encoding/base64"
-	"maps"
-	"slices"
 	"unicode/utf8"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
@@ -51,16 +49,4 @@ func encodeForField(field string, value any) (any, bool) {
 }
 
 // containsHash reports whether any value is still a hash.
-func containsHash(value any) bool { return containsValue(value, mask.IsKeyed) }
-
-// containsValue reports whether any scalar in a value matches.
-func containsValue(value any, matches func(any) bool) bool {
-	contains := func(item any) bool { return containsValue(item, matches) }
-	switch v := value.(type) {
-	case map[string]any:
-		return slices.ContainsFunc(slices.Collect(maps.Values(v)), contains)
-	case []any:
-		return slices.ContainsFunc(v, contains)
-	}
-	return matches(value)
-}
+func containsHash(value any) bool { return object.HasScalar(value, mask.IsKeyed) }

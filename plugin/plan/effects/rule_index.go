@@ -1,0 +1,50 @@
+package effects
+
+import (
+	"slices"
+	"strings"
+
+	rbacv1 "k8s.io/api/rbac/v1"
+	"k8s.io/component-helpers/auth/rbac/validation"
+)
+
+// ruleIndex has the rules of roles by their target, because Kubernetes' own comparison tries every pair
+// of rules. The zero target has the rules with a wildcard or a URL.
+type ruleIndex map[ruleTarget][]rbacv1.PolicyRule
+
+type ruleTarget struct{ group, resource, name string }
+
+// readTarget reads a rule with one verb, and with one resource or URL.
+func readTarget(rule rbacv1.PolicyRule) ruleTarget {
+	target := ruleTarget{strings.Join(rule.APIGroups, ""), strings.Join(rule.Resources, ""), strings.Join(rule.ResourceNames, "")}
+	if strings.Contains(target.group+target.resource, "*") {
+		return ruleTarget{}
+	}
+	return target
+}
+
+func indexRules(rules []rbacv1.PolicyRule) ruleIndex {
+	index := ruleIndex{}
+	for _, rule := range rules {
+		for _, part := range validation.BreakdownRule(rule) {
+			index[readTarget(part)] = append(index[readTarget(part)], part)
+		}
+	}
+	return index
+}
+
+// findUncovered returns the single rights of the rules that the index doesn't grant.
+func (index ruleIndex) findUncovered(rules []rbacv1.PolicyRule) (uncovered []rbacv1.PolicyRule) {
+	for _, rule := range rules {
+		for _, part := range validation.BreakdownRule(rule) {
+			target := readTarget(part)
+			if !slices.ContainsFunc([]ruleTarget{target, {target.group, target.resource, ""}, {}}, func(t ruleTarget) bool {
+				isCovered, _ := validation.Covers(index[t], []rbacv1.PolicyRule{part})
+				return isCovered
+			}) {
+				uncovered = append(uncovered, part)
+			}
+		}
+	}
+	return uncovered
+}
