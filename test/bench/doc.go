@@ -2,12 +2,14 @@
 // budgets of the design. Its table has the time, memory and requests of each program. It also shows
 // how much longer kubectl and helm take for the same work.
 //
-//	make bench                 # up to 1,000 objects
-//	make bench BENCH=10000     # up to 10,000; takes most of an hour
-//	go run ./test/bench -bin bin -groups state -least 10000 -most 10000
+//	make bench                   # up to 1,000 objects, in six minutes
+//	make bench-all               # all groups, and the slow commands of other programs
+//	make bench-all BENCH=10000   # takes hours
+//	make bench BENCHFLAGS='-groups growth'
 //
 // It isn't a test, since times on a shared machine vary. The program fails if a budget is exceeded.
-// With -counts only the budgets for numbers of requests count, which don't vary.
+// It stops a run that takes many times too long, and continues with the other rows.
+// With -requests-only only the budgets for numbers of requests count, which don't vary.
 //
 // # Method
 //
@@ -20,14 +22,18 @@
 // -groups selects these groups:
 //
 //	life        install, diff, apply, destroy
-//	median      install and diff, five times in turns with kubectl
-//	far         life with 20 ms added to each request; kubectl and helm run up to -others-far objects
+//	median      unchanged diff, five times in turns with kubectl
+//	installs    the same for the first installation (bench-all)
+//	large-chart a generated chart with three large CRDs, five times in turns with helm template
+//	growth      CPU time for the shapes of test/growth, at two sizes
+//	more-growth the same in all views, and with many live objects (bench-all)
+//	far         life with 20 ms added to each request; kubectl and helm run only in bench-all
 //	effects     20 applications with running Pods
 //	many        300 manifests
 //	charts      20 charts of ten objects, with an index of 1,000 versions; needs helmfile in -bin
 //	state       the commands that read or repair a record
 //	text        one object of 20,000 lines
-//	controller  100 and then 1,000 Applications (-applications) in ten namespaces
+//	controller  100 and then 1,000 Applications (-applications) in ten namespaces (bench-all)
 //	start       start-up and size
 //
 // The package of the group controller has a hook that prints 16 kB, and 100 MB for one application.

@@ -119,11 +119,14 @@ func run(o options) (err error) {
 // listGroups returns the functions that measure the groups, by name.
 func (w *world) listGroups(o options, t *table) map[string]func() error {
 	return map[string]func() error{
-		"median":   func() error { return w.medianDiffs(t, o.rounds) },
-		"installs": func() error { return w.medianInstalls(t, o.rounds) },
-		"effects":  func() error { return w.effects(t) },
-		"many":     func() error { return w.many(t) },
-		"charts":   func() error { return w.charts(t) },
+		"median":      func() error { return w.medianDiffs(t, o.rounds) },
+		"installs":    func() error { return w.medianInstalls(t, o.rounds) },
+		"effects":     func() error { return w.effects(t) },
+		"large-chart": func() error { return w.largeChart(t, o.rounds) },
+		"growth":      func() error { return w.growth(t) },
+		"more-growth": func() error { return w.moreGrowth(t) },
+		"many":        func() error { return w.many(t) },
+		"charts":      func() error { return w.charts(t) },
 		"life": func() error {
 			return forEach(o.sizes(), func(n int) error { return w.life(t, n, 0) })
 		},

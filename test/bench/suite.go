@@ -9,7 +9,9 @@ import (
 
 // allGroups has the names of the groups in their order. The groups that leave many objects or records
 // come last, since they slow down the others.
-var allGroups = []string{"start", "text", "median", "life", "far", "state", "effects", "charts", "many", "installs", "controller"}
+var allGroups = []string{
+	"start", "text", "state", "median", "life", "far", "effects", "charts", "large-chart", "many", "installs", "controller", "more-growth", "growth",
+}
 
 // peers selects the commands of kubectl, helm and helmfile that run beside the plugin.
 type peers int
@@ -33,7 +35,7 @@ type suite struct {
 func findSuite(name, groups string) (suite, error) {
 	s, found := map[string]suite{
 		"requests": {[]string{"life", "state", "effects", "charts", "many"}, noPeers, 100},
-		"quick":    {allGroups[:slices.Index(allGroups, "installs")], fastPeers, 100},
+		"quick":    {append(slices.Clone(allGroups[:slices.Index(allGroups, "installs")]), "growth"), fastPeers, 100},
 		"all":      {allGroups, allPeers, math.MaxInt},
 	}[name]
 	if !found {

@@ -56,11 +56,11 @@ stage_main() {
 	return "$code"
 }
 
-# rest: the scripts and documents that main leaves out, and the chaos tests.
+# rest: the scripts and documents that main leaves out, the short chaos tests and the tests of growth.
 stage_rest() {
 	start_cluster "$chosen"
 	in_main="^TestScripts\$/$(match_names test/e2e/testdata/main-scripts.txt)|^TestDocuments\$/^README"
-	go_test -skip "$in_main|$(match_names test/tools/long-tests.txt)" ./test/e2e ./test/chaos
+	go_test -skip "$in_main|$(match_names test/tools/long-tests.txt)" ./test/e2e ./test/chaos ./test/growth
 }
 
 # script: the scripts that match the regular expression $SCRIPT.
