@@ -82,7 +82,7 @@ test: build ## Run all unit and integration tests, and the main scripts
 
 .PHONY: test-all
 test-all: build lint-servers vet-platforms ## Run every test, also on the oldest and the newest Kubernetes
-	@sh test/tools/test.sh main rest race oldest newest controlplane demos
+	@sh test/tools/test.sh main rest race_live oldest newest controlplane demos
 
 .PHONY: test-rest
 test-rest: build ## Run the other scripts, the documents, short chaos tests and the race detector
@@ -102,7 +102,7 @@ test-unit: ## Run the tests that need no control plane
 
 .PHONY: test-race
 test-race: build ## Run the tests of concurrent packages with the race detector
-	@sh test/tools/test.sh race
+	@sh test/tools/test.sh race_live
 
 .PHONY: cover
 cover: ## Measure the coverage of unit tests and scripts together (KUBERNETES=1.37: all scripts)

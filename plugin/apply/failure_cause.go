@@ -27,9 +27,11 @@ func (r *run) failWithCause(n *node, why explanation) {
 		if c.Headline != "" { // it replaces the trouble that the wait has seen
 			state = strings.TrimSuffix(strings.TrimSuffix(state, r.scrub(n.planned, n.podReason)), "; ")
 			state = strings.TrimSuffix(state, r.scrub(n.planned, readiness.TroubleSuffix(n.latest)))
-			why.reason = state + "; " + c.Headline
 		}
-		why.details = slices.DeleteFunc(c.Details, func(line string) bool { return line == c.Headline })
+		if why.details = c.Details; state != why.reason {
+			why.reason = state + "; " + c.Headline
+			why.details = slices.DeleteFunc(c.Details, func(line string) bool { return line == c.Headline })
+		}
 		why.summary, why.hasLog = append([]string{state}, c.Summary...), c.Trouble.HasLog() && (c.HasLogLines || !r.showsLogs())
 		r.fail(n, why)
 	})

@@ -229,7 +229,7 @@ spec: {template: {spec: {restartPolicy: Never, containers: [{name: main, image: 
 	assert.Contains(t, of(r, "doomed").Reason, "BackoffLimitExceeded: ")
 	details := strings.Join(of(r, "doomed").Details, "\n")
 	assert.NotContains(t, details, "BackoffLimitExceeded")
-	assert.Contains(t, of(r, "doomed").Reason, "exit code 3")
+	assert.Equal(t, 1, strings.Count(of(r, "doomed").Reason+details, "exit code 3"))
 	assert.Contains(t, details, "the last words of main")
 	assert.True(t, of(r, "fine").Ready)
 }

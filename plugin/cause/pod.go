@@ -16,6 +16,9 @@ import (
 // minCutBytes is the length from which the kubelet may have cut off the start of a termination message.
 const minCutBytes = 2048
 
+// maxShownBytes limits a line of a log in a cause.
+const maxShownBytes = 4096
+
 // Judge returns the troubles of a workload's Pods. It reads the events of the most telling Pod, since
 // a probe or a volume leaves no trace in a status.
 func (f Finder) Judge(ctx context.Context, live *unstructured.Unstructured, all []readiness.Pod) []readiness.Trouble {
@@ -44,8 +47,7 @@ func (f Finder) describeTrouble(ctx context.Context, t readiness.Trouble) string
 	if t.OutputIsLog && !f.ShowsLogs {
 		output = ""
 	}
-	// The error of a start may quote a variable.
-	isLocked := (output != "" || t.Ending == readiness.NotStarted) && f.Logs.Unlock(ctx, f.Pods, t.Pod.Unstructured) != nil
+	isLocked := output != "" && f.Logs.Unlock(ctx, f.Pods, t.Pod.Unstructured) != nil
 	if output = strings.TrimSpace(f.Logs.Scrub(output)); output == "" {
 		return f.Logs.Scrub(t.Reason)
 	} else if isLocked {
@@ -83,6 +85,11 @@ func (f Finder) readLog(ctx context.Context, t readiness.Trouble, locked error) 
 	lines, err := f.Logs.Tail(ctx, podlog.Source{Namespace: t.Pod.GetNamespace(), Pod: t.Pod.GetName(), Container: t.Container}, t.Previous, logLines)
 	if err != nil {
 		return nil, []string{podlog.DescribeError(cmp.Or(locked, err))}
+	}
+	for i, line := range lines { // they are masked, so they may be cut
+		if len(line) > maxShownBytes {
+			lines[i] = strings.ToValidUTF8(line[:maxShownBytes], "") + "…"
+		}
 	}
 	return lines, nil
 }

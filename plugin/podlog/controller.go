@@ -34,6 +34,8 @@ type Record struct {
 
 // Read returns the selected lines, and the time of the log's last line.
 func (l ControllerLog) Read(ctx context.Context, c Client) (records []Record, end time.Time, err error) {
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
 	var lines []Line
 	end = l.After
 	for line, err := range readLines(ctx, c, l.Source, cluster.LogOptions{Since: l.After, Tail: -1}) {

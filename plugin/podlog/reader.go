@@ -6,6 +6,7 @@ import (
 	"iter"
 	"slices"
 	"sync"
+	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -27,6 +28,9 @@ type Reader struct {
 	versions   map[object.Ref]string
 	isUnlocked map[types.NamespacedName]bool
 }
+
+// readTimeout limits a read whose lines are only shown at its end.
+const readTimeout = 2 * time.Minute
 
 // ErrWithheld is the error for the log of a Pod that isn't unlocked.
 var ErrWithheld = errors.New("the Secrets of the Pod weren't read for masking")
@@ -94,6 +98,8 @@ func (r *Reader) Lines(ctx context.Context, s Source, options cluster.LogOptions
 
 // Tail returns the last masked lines of a log. With previous, it prefers the container's last run.
 func (r *Reader) Tail(ctx context.Context, s Source, previous bool, maxLines int) ([]string, error) {
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
 	var texts []string
 	for line, err := range r.Lines(ctx, s, cluster.LogOptions{Previous: previous, Tail: int64(maxLines)}) {
 		if err != nil && previous && !apierrors.IsForbidden(err) { // the runtime may have deleted that log

@@ -187,7 +187,7 @@ func (c container) addEnding(t *Trouble, end *corev1.ContainerStateTerminated, e
 		t.Ending = OutOfMemory
 	case "StartError", "ContainerCannotRun":
 		parts := strings.Split(end.Message, "unable to start container process: ") // each layer of the runtime adds a prefix
-		t.Ending, t.Reason, t.Output = NotStarted, joinTexts(t.Reason, strings.TrimSuffix(parts[len(parts)-1], ": unknown")), ""
+		t.Ending, t.Output, t.OutputIsLog = NotStarted, strings.TrimSuffix(parts[len(parts)-1], ": unknown"), false
 	default:
 		t.addKill(end, events)
 	}

@@ -16,7 +16,7 @@ type Trouble struct {
 	Pod Pod
 	// Reason is empty for a Pod without trouble.
 	Reason string
-	// Output was written by a program in the Pod: a termination message, or the output of a probe. It
+	// Output may quote the Pod's variables: a termination message, a start error or the output of a probe. It
 	// needs the same masking as a log. OutputIsLog says that the kubelet has copied it from the log.
 	Output      string
 	OutputIsLog bool

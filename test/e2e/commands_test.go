@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -71,6 +72,9 @@ func cmdKubectl(ts *testscript.TestScript, neg bool, args []string) {
 	run := of(ts)
 	// kubectl may run the plugin.
 	run.beginRun(ts)
+	if at := slices.Index(args, "delete"); at >= 0 && args[0] != "tazuna" { // its own limit is a week
+		args = slices.Insert(args, at+1, "--timeout=3m")
+	}
 	run.exec(ts, neg, "kubectl", args...)
 	if !neg && len(args) > 0 && args[0] == "tazuna" {
 		run.applied(ts, args[1:])

@@ -120,6 +120,6 @@ func TestOldPodBlocksAStatefulSet(t *testing.T) {
 	s.apply(1, newWorkload("StatefulSet", "web", runs("exit 1", neverReady)), failFast)
 	assert.Contains(t, s.apply(1, newWorkload("StatefulSet", "web", runs(forever)), "--timeout=15s"), "delete Pod web-0")
 	s.record("StatefulSet", "stuck-statefulset")
-	s.kubectl("delete", "pod", "web-0")
+	s.kubectl("delete", "pod", "web-0", "--wait=false")
 	s.apply(0, newWorkload("StatefulSet", "web", runs(forever)))
 }

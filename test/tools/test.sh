@@ -91,19 +91,34 @@ stage_controlplane() {
 	go_test -count=1 . # Go's cache doesn't see the sources of the program
 }
 
-# race: the tests of packages that use goroutines or locks, with the race detector. It also runs
-# the packages whose tests skip something with -short.
+# race: the unit tests of packages that start goroutines, with the race detector. It also runs the
+# packages whose tests skip something with -short.
+starts_goroutine='^[[:space:]]*go [a-zA-Z]|\.Go\(|AfterFunc'
 stage_race() {
+	unset TAZUNA_TEST_KUBECONFIG TAZUNA_TEST_CONTROLPLANE TAZUNA_TEST_BIN
+	# shellcheck disable=SC2046 # each word is a package
+	race_test $(find_packages "$starts_goroutine" --exclude='*_test.go') $(find_packages 'testing\.Short')
+}
+
+# race_live: the same for all packages with goroutines or locks, and with a control plane.
+stage_race_live() {
+	start_cluster "$chosen"
+	# shellcheck disable=SC2046 # each word is a package
+	race_test $(find_packages "$starts_goroutine"'|"sync(/atomic)?"|testing\.Short')
+}
+
+# find_packages PATTERN [FLAG] prints the packages with a Go file that matches.
+find_packages() {
+	grep -rlE --include='*.go' -e "$@" ./plugin ./printers | sed 's|/[^/]*$||' | grep -v /testdata/ | sort -u
+}
+
+race_test() {
 	compiler=$(go env CC)
 	command -v "${compiler%% *}" >/dev/null 2>&1 || {
 		echo "test.sh: the race detector needs a C compiler, and $compiler is missing" >&2
 		return 1
 	}
-	start_cluster "$chosen"
-	packages=$(grep -rlE --include='*.go' '^[[:space:]]*go [a-zA-Z]|\.Go\(|"sync(/atomic)?"|AfterFunc|testing\.Short' ./plugin ./printers |
-		sed 's|/[^/]*$||' | grep -v /testdata/ | sort -u)
-	# shellcheck disable=SC2086 # each word is a package
-	CGO_ENABLED=1 go_test -race -skip "$(match_names test/tools/bulk-tests.txt)" $packages
+	CGO_ENABLED=1 go_test -race -skip "$(match_names test/tools/bulk-tests.txt)" "$@"
 }
 
 # cover: the unit and integration tests and the scripts, with an instrumented plugin. On the newest

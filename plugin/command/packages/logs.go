@@ -58,7 +58,7 @@ NAME is ` + nameUsage + `.`,
 	f.DurationVar(&o.since, "since", 0, "Maximum age of lines, such as 10m (default all stored lines)")
 	f.IntVar(&o.tail, "tail", -1, "Maximum number of lines (default all, or 20 per container with --workloads)")
 	f.BoolVar(&o.workloads, "workloads", false, "Print Pod logs instead of controller logs")
-	f.BoolVar(&o.showSecrets, "show-secrets", false, "Don't mask the logs of --workloads")
+	f.BoolVar(&o.showSecrets, "show-secrets", false, "Don't mask secret values")
 	o.output.AddFlag(cmd, &report.Logs{})
 	return cmd
 }

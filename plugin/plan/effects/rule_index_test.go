@@ -16,9 +16,12 @@ func TestRuleIndexAgreesWithKubernetes(t *testing.T) {
 		return slices.DeleteFunc(words, func(string) bool { return r.IntN(2) == 0 })
 	}
 	newRule := func() rbacv1.PolicyRule {
+		if r.IntN(4) == 0 { // the server refuses a rule with both URLs and resources
+			return rbacv1.PolicyRule{Verbs: some("get", "*"), NonResourceURLs: some("/metrics", "/m*")}
+		}
 		return rbacv1.PolicyRule{
 			Verbs: some("get", "list", "*"), APIGroups: some("", "apps", "*"), Resources: some("pods", "pods/log", "*/log", "*"),
-			ResourceNames: some("a", "b"), NonResourceURLs: some("/metrics", "/m*"),
+			ResourceNames: some("a", "b"),
 		}
 	}
 	for range 1000 {

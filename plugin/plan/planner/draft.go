@@ -54,8 +54,6 @@ type target struct {
 	claim Claim
 	// proven is set if the metadata alone showed that the object is unchanged.
 	proven bool
-	// provableKey keeps the result of that function while the live objects are read.
-	provableKey string
 	// scaled is set if an autoscaler in the input targets the object.
 	scaled bool
 	// newNamespace is set if the same run creates the object's namespace.

@@ -123,10 +123,7 @@ func provableKey(t *target) string {
 	if t.planner.Refresh || t.Op == plan.OpError || !t.recorded || t.entry.UID == "" || t.entry.ContentHash != t.ContentHash || t.entry.Awaited {
 		return ""
 	}
-	if t.provableKey == "" {
-		t.provableKey = inputKey(t)
-	}
-	return t.provableKey
+	return inputKey(t)
 }
 
 // isProvable reports whether the record or the cache saw the object unchanged for the same input.
