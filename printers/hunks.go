@@ -1,6 +1,10 @@
 package printers
 
-import "github.com/kubectl-tazuna/kubectl-tazuna/plugin/linediff"
+import (
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/linediff"
+)
 
 // RowKind is the type of a row in a diff.
 type RowKind byte
@@ -41,6 +45,7 @@ func NewRows(a, b []string, edits []linediff.Edit, context int) []Row {
 	}
 	for i, e := range edits {
 		common(max(x, first(e.A0, context)), e.A0)
+		out = slices.Grow(out, e.A1-e.A0+e.B1-e.B0)
 		for ; x < e.A1; x++ {
 			out = append(out, Row{Kind: RowRemoved, Left: x, Text: a[x]})
 		}

@@ -49,7 +49,7 @@ func newSite(t *testing.T) site {
 }
 
 // slowReason is the reason for skipping a test with -short.
-const slowReason = "runs in make test-all"
+const slowReason = "runs in make test-rest or test-all"
 
 // newSlowSite does the same as newSite for a test that `make test` leaves out.
 func newSlowSite(t *testing.T) site {

@@ -1,6 +1,8 @@
 package planner
 
 import (
+	"slices"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -66,7 +68,7 @@ func planAgainstFile(o object.Object, base map[string]any) *plan.Object {
 
 // judgeWithoutOwners returns the differences between two objects that no manager has written.
 func judgeWithoutOwners(findings []compare.Finding) []plan.Difference {
-	var out []plan.Difference
+	out := slices.Grow([]plan.Difference(nil), len(findings))
 	for _, f := range findings {
 		verdict := plan.VerdictChange
 		if !f.Desired.OK {

@@ -29,11 +29,16 @@ func walk(path Path, a, b fields.Value) []Change {
 }
 
 func walkMaps(path Path, a, b map[string]any) []Change {
-	var out []Change
+	var parts [][]Change // a Change is large, so they are copied only once
 	for _, key := range fields.Keys(a, b) {
-		out = append(out, walk(path.with(Step{Name: key}), fields.Get(a, key), fields.Get(b, key))...)
+		if changes := walk(path.with(Step{Name: key}), fields.Get(a, key), fields.Get(b, key)); len(changes) > 0 {
+			parts = append(parts, changes)
+		}
 	}
-	return out
+	if len(parts) == 1 {
+		return parts[0]
+	}
+	return slices.Concat(parts...)
 }
 
 func walkByKey(path Path, a, b []any, key string) []Change {

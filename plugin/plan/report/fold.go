@@ -91,12 +91,14 @@ func (o Object) describeRoutineChange() (text string, ok bool) {
 	if changed, ok := o.SincePredecessor(); ok {
 		changes = append(changes, changed.Changes()...)
 	}
+	all := []byte(text)
 	for _, c := range changes {
 		if !c.IsRoutine() {
 			return "", false
 		}
-		text += fmt.Sprintf("%s %#v %#v %s\n", c.Path.id(), c.Before, c.After, c.Difference.Verdict)
+		all = fmt.Appendf(all, "%s %#v %#v %s\n", c.Path.id(), c.Before, c.After, c.Difference.Verdict)
 	}
+	text = string(all)
 	return text, !mask.IsMark(text)
 }
 
