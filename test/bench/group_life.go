@@ -31,6 +31,9 @@ func (w *world) life(t *table, n int, delay time.Duration) error {
 	if delay == 0 && w.peers != noPeers || w.peers == allPeers && n <= maxFarPeerObjects {
 		l.others = rivals(set)
 	}
+	if w.peers != allPeers && n >= 1000 { // one helm upgrade needs 25 seconds
+		l.others = slices.DeleteFunc(l.others, func(o *rival) bool { return o.name == "helm" })
+	}
 	if err := w.all(kubectl("create", "namespace", l.ours)); err != nil {
 		return err
 	}

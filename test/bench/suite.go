@@ -18,7 +18,7 @@ type peers int
 
 const (
 	noPeers peers = iota
-	// fastPeers leaves out kubectl delete, and all commands with added latency.
+	// fastPeers leaves out kubectl delete, helm with 1,000 objects, and all commands with added latency.
 	fastPeers
 	allPeers
 )
