@@ -118,7 +118,7 @@ func (l *life) install() error {
 	r.requests(l.n + kinds + schemas + 12 + l.parts() + revisionRequests)
 	least := 2.0
 	if l.delay > 0 {
-		least = 8
+		least = 5 // the requests overlap, so the CPU time of the server is the limit
 	}
 	return l.finish(r, func(o *rival) func(*world, int, int) (command, error) { return o.install }, 1, least, 1)
 }
