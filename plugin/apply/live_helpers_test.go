@@ -129,7 +129,7 @@ func (w *world) plan(text string) *planner.Result {
 	w.t.Helper()
 	set, err := yamlio.Load(strings.NewReader(w.docs(text)), "test.yaml")
 	require.NoError(w.t, err)
-	record, err := w.store.Read(w.t.Context(), w.manifest)
+	record, err := w.store.Read(w.t.Context(), state.Address{Manifest: w.manifest})
 	require.NoError(w.t, err)
 	p, err := planner.Planner{Cluster: w.client, Policy: w.planned}.Plan(w.t.Context(), []planner.Input{{Manifest: w.manifest, Objects: set.Objects, Record: record}})
 	require.NoError(w.t, err)
@@ -148,7 +148,7 @@ func (w *world) run(ctx context.Context, planned *planner.Result) Result {
 	p := planned.Plan
 	graph, err := order.ForPlan(p.Objects, nil)
 	require.NoError(w.t, err)
-	session, err := w.store.Begin(w.t.Context(), w.manifest, "apply")
+	session, err := w.store.Begin(w.t.Context(), state.Address{Manifest: w.manifest}, "apply")
 	require.NoError(w.t, err)
 	defer func() { _ = session.End(context.WithoutCancel(ctx)) }()
 	w.events = nil

@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/test/fixture/stub"
 )
 
@@ -59,7 +60,7 @@ spec:
 	assert.Less(t, time.Since(begun), 30*time.Second)
 	w.requireEmpty(text)
 
-	record, err := w.store.Read(t.Context(), w.manifest)
+	record, err := w.store.Read(t.Context(), state.Address{Manifest: w.manifest})
 	require.NoError(t, err)
 	require.Len(t, record.Entries, 6)
 	for _, e := range record.Entries {
@@ -73,7 +74,7 @@ spec:
 	r = w.apply("")
 	require.Equal(t, VerdictDone, r.Verdict, "%+v", r.Objects)
 	assert.Equal(t, 6, r.Counts.Deleted)
-	record, err = w.store.Read(t.Context(), w.manifest)
+	record, err = w.store.Read(t.Context(), state.Address{Manifest: w.manifest})
 	require.NoError(t, err)
 	assert.Empty(t, record.Entries)
 }
@@ -122,7 +123,7 @@ spec:
 	assert.Contains(t, reason, "failed calling webhook")
 	assert.Contains(t, reason, w.docs("loop.ID.example"))
 
-	record, err := w.store.Read(t.Context(), w.manifest)
+	record, err := w.store.Read(t.Context(), state.Address{Manifest: w.manifest})
 	require.NoError(t, err)
 	e, ok := record.Find(object.Ref{Group: w.docs("dID.example"), Kind: "Pond", Namespace: w.ns, Name: "main"})
 	require.True(t, ok, "the record has an unfinished entry")

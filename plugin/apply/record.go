@@ -54,9 +54,6 @@ func (r *run) writeAhead(ctx context.Context) error {
 	stuck := r.findUnwritable()
 	for _, m := range r.plan.Manifests {
 		if session := r.exec.Sessions[m.Name]; session != nil {
-			for _, e := range m.Released {
-				session.Applied(e)
-			}
 			for _, key := range m.Gone {
 				if !stuck[key.Ref()] {
 					session.Removed(key)
@@ -214,7 +211,7 @@ func (r *run) recordUnchanged(n *node) {
 	if rec := r.records[o.Manifest]; rec != nil {
 		e, ok := rec.Find(o.Ref)
 		if ok && o.Key.Names(e.Key) && e.ContentHash == o.ContentHash && e.UID == string(o.UID) &&
-			e.ResourceVersion == o.ResourceVersion && e.InputKey == r.proof(o, o.Live) && !e.Awaited && slices.Equal(e.Environments, o.Environments) &&
+			e.ResourceVersion == o.ResourceVersion && e.InputKey == r.proof(o, o.Live) && !e.Awaited &&
 			slices.EqualFunc(e.Hidden, r.exec.Hasher.Hidden(o.Desired.Body), slices.Equal) {
 			return
 		}
@@ -249,7 +246,7 @@ func (r *run) newEntry(o *plan.Object, live map[string]any) *state.Entry {
 	u := unstructured.Unstructured{Object: live}
 	e := &state.Entry{
 		Key: o.Key, ContentHash: o.ContentHash, UID: string(u.GetUID()), ResourceVersion: u.GetResourceVersion(), InputKey: r.proof(o, live),
-		Environments: o.Environments, Admitted: o.Admitted,
+		Admitted: o.Admitted,
 	}
 	if e.ContentHash == "" {
 		e.ContentHash, _ = r.exec.Hasher.Content(o.Desired.Body)

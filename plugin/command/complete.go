@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // completionTime is the time limit for completions that ask a cluster, because the user
@@ -217,6 +218,6 @@ func (c completer) records(ctx context.Context) []cobra.Completion {
 	if err != nil {
 		return nil
 	}
-	names, _ := c.env.Host().Store(client).Manifests(ctx) // empty after an error
+	names, _ := (&state.Store{Client: client}).NewReader().Manifests(ctx) // empty after an error
 	return names
 }

@@ -26,8 +26,8 @@ func (c completer) source(cmd *cobra.Command) run.Source {
 		s.Files, _ = f.GetStringSlice("filename")
 		s.Files = s.Files[:min(len(s.Files), 1)]
 		s.Tags, _ = f.GetStringSlice("tags")
-		s.Environment, _ = f.GetString("environment")
 	}
+	s.Environment, _ = f.GetString("environment")
 	return s
 }
 
@@ -41,8 +41,8 @@ func (c completer) recorded(cmd *cobra.Command, source run.Source) (*records.Set
 		return nil, nil
 	}
 	var refs []object.Ref
-	for _, name := range set.Manifests {
-		if rec, err := set.Read(cmd.Context(), name); err == nil {
+	for _, at := range set.Records {
+		if rec, err := set.Read(cmd.Context(), at); err == nil {
 			for _, e := range rec.Entries {
 				refs = append(refs, e.Key.Ref())
 			}
@@ -107,10 +107,10 @@ func (c completer) names(cmd *cobra.Command, _ []string, _ string) ([]cobra.Comp
 // revisions completes the revisions of the only selected manifest, the newest first.
 func (c completer) revisions(cmd *cobra.Command, _ []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
 	set, err := records.Find(cmd.Context(), c.env.Host(), c.source(cmd))
-	if err != nil || len(set.Manifests) != 1 {
+	if err != nil || len(set.Records) != 1 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
-	revisions, _ := set.Revisions(cmd.Context(), set.Manifests[0]) // empty after an error
+	revisions, _ := set.Revisions(cmd.Context(), set.Records[0]) // empty after an error
 	var numbers []cobra.Completion
 	for _, r := range slices.Backward(revisions) {
 		description := fmt.Sprintf("%s %s %s", r.Time.UTC().Format("2006-01-02 15:04Z"), r.Result, r.Message)

@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
@@ -94,7 +95,13 @@ func (o *historyOptions) run(ctx context.Context, env *cli.Env) error {
 		return err
 	case o.revision == 0:
 		return o.list(ctx, env, set)
-	case len(set.Manifests) != 1:
+	case len(set.Records) > 1 && set.Records[0].Manifest == set.Records[len(set.Records)-1].Manifest:
+		rec, err := set.Find(ctx, set.Records[0].Manifest)
+		if err != nil {
+			return err
+		}
+		set.Records = []state.Address{rec.Address()}
+	case len(set.Records) != 1:
 		return errors.New("--revision needs one manifest: use --manifest NAME")
 	}
 	return o.show(ctx, env, set)
@@ -104,16 +111,15 @@ func (o *historyOptions) run(ctx context.Context, env *cli.Env) error {
 func (o *historyOptions) list(ctx context.Context, env *cli.Env, set *records.Set) error {
 	var list []record.Revision
 	var failed []error
-	for _, name := range set.WithOrphans(ctx) {
-		revisions, err := set.Revisions(ctx, name)
+	for _, at := range set.Records {
+		name := at.Manifest
+		revisions, err := set.Revisions(ctx, at)
 		if slices.Contains(set.Unrecorded, name) && slices.Contains(o.source.Manifests, name) {
 			err = fmt.Errorf("manifest %s has no record. `%s state list` shows the recorded manifests", name, env.Name)
 		}
 		failed = append(failed, err)
 		for _, r := range slices.Backward(revisions) {
-			if wanted := o.source.Environment; wanted == "" || r.Environment == "" || r.Environment == wanted {
-				list = append(list, record.NewRevision(name, r))
-			}
+			list = append(list, record.NewRevision(name, r))
 		}
 	}
 	err := errors.Join(failed...)
@@ -134,8 +140,8 @@ func (o *historyOptions) show(ctx context.Context, env *cli.Env, set *records.Se
 	if err != nil {
 		return err
 	}
-	manifest := set.Manifests[0]
-	revision, changes, err := set.CompareRevisions(ctx, manifest, o.revision, o.against)
+	at := set.Records[0]
+	revision, changes, err := set.CompareRevisions(ctx, at, o.revision, o.against)
 	if err != nil {
 		return err
 	}
@@ -144,7 +150,7 @@ func (o *historyOptions) show(ctx context.Context, env *cli.Env, set *records.Se
 		return err
 	}
 	r.IsPast, o.view.concludes = true, selection.Empty() && o.view.view != viewFields
-	o.view.heading = append(record.NewRevision(manifest, revision).Describe(), o.explainDiff(revision, changes)...)
+	o.view.heading = append(record.NewRevision(at.Manifest, revision).Describe(), o.explainDiff(revision, changes)...)
 	return o.view.print(ctx, env, r)
 }
 

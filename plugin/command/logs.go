@@ -99,11 +99,11 @@ func (o *logsOptions) run(ctx context.Context, env *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	if len(set.Manifests) == 0 {
+	if len(set.Records) == 0 {
 		noteNoRecords(env, set)
 		return nil
 	}
-	if len(set.Manifests) > 1 && o.source.IsEmpty() && len(o.source.Manifests) == 0 && o.selection.Object == "" && env.Namespace() == "" {
+	if len(set.Records) > 1 && o.source.IsEmpty() && len(o.source.Manifests) == 0 && o.selection.Object == "" && env.Namespace() == "" {
 		return fmt.Errorf("the cluster has several manifests: use --manifest NAME. `%s status` lists them", env.Name)
 	}
 	reader := &logs.Reader{
@@ -128,13 +128,13 @@ func (o *logsOptions) run(ctx context.Context, env *cli.Env) error {
 
 func (o *logsOptions) readEntries(ctx context.Context, env *cli.Env, set *records.Set) ([]state.Entry, error) {
 	var entries []state.Entry
-	for _, name := range set.Manifests {
-		rec, err := set.Read(ctx, name)
+	for _, at := range set.Records {
+		rec, err := set.Read(ctx, at)
 		if err != nil {
 			return nil, err
 		}
-		if !rec.Exists && slices.Contains(o.source.Manifests, name) {
-			return nil, fmt.Errorf("manifest %s has no record. `%s state list` shows the recorded manifests", name, env.Name)
+		if !rec.Exists && slices.Contains(o.source.Manifests, at.Manifest) {
+			return nil, fmt.Errorf("manifest %s has no record. `%s state list` shows the recorded manifests", at, env.Name)
 		}
 		entries = append(entries, rec.Entries...)
 	}

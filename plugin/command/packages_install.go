@@ -9,6 +9,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/packages"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // packagesApplier applies the objects of "packages install". It deletes objects that
@@ -88,7 +89,7 @@ func (r *packagesRemover) Recorded(ctx context.Context, manifest string) ([]obje
 	if err != nil {
 		return nil, false, err
 	}
-	record, err := r.env.Host().Store(client).Read(ctx, manifest)
+	record, err := (&state.Store{Client: client, LazyBodies: true}).NewReader().Find(ctx, manifest, "")
 	if err != nil {
 		return nil, false, err
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // recordOptions select records, and the entries of one namespace.
@@ -57,9 +58,43 @@ func (o *recordOptions) warnAboutUnrecorded(env *cli.Env, set *records.Set) (fou
 
 // noteNoRecords explains an empty result.
 func noteNoRecords(env *cli.Env, set *records.Set) {
-	if namespace := set.Filter.Namespace; namespace != "" && len(set.Manifests) > 0 {
+	if namespace := set.Filter.Namespace; namespace != "" && len(set.Records) > 0 {
 		env.Note("No recorded objects in namespace %s. Use -A for all namespaces.", namespace)
 		return
 	}
 	env.Note("No records in context %q. `%s apply` creates one.", set.Client.Context().Context, env.Name)
+}
+
+// stateOptions select the records of the commands that name a manifest as an argument.
+type stateOptions struct{ environment string }
+
+func addEnvironmentFlag(cmd *cobra.Command, environment *string) {
+	cmd.Flags().StringVarP(environment, "environment", "e", "", "Environment of the record. With a ./tazuna.yaml, it also selects the context and namespace")
+}
+
+// connect returns the lookup for the environment and the tazuna.yaml of the directory.
+func (o stateOptions) connect(ctx context.Context, env *cli.Env) (*run.Lookup, error) {
+	host := env.Host()
+	l, err := host.LoadForState(o.environment)
+	if err != nil {
+		return nil, err
+	}
+	return host.NewLookup(ctx, l, 0)
+}
+
+// findExisting returns the record that an argument names, and fails if it doesn't exist.
+func (o stateOptions) findExisting(ctx context.Context, env *cli.Env, word string) (*run.Lookup, *state.Record, error) {
+	k, err := o.connect(ctx, env)
+	if err != nil {
+		return nil, nil, err
+	}
+	rec, err := k.FindByName(ctx, word)
+	if err == nil && !rec.Exists {
+		err = explainMissing(rec)
+	}
+	return k, rec, err
+}
+
+func explainMissing(rec *state.Record) error {
+	return fmt.Errorf("%s: use `state list` to see all records", run.DescribeMissing(rec))
 }

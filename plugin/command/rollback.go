@@ -54,7 +54,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 	f.BoolVar(&back.KeepSecrets, "keep-current-secrets", false, "Keep the secret values that differ from the revision, and roll back everything else")
 	cmd.Flag("dry-run").NoOptDefVal = "client"
 	for name, usage := range map[string]string{
-		"manifest": "Manifest to roll back", "environment": "Environment to roll back, if the record has several",
+		"manifest": "Manifest to roll back", "environment": "Environment to roll back, if the manifest has several",
 		"filename": "Path of a tazuna.yaml that selects and limits the context (default ./tazuna.yaml, if it exists)",
 		"prune":    "Delete recorded objects that the revision doesn't have",
 	} {

@@ -53,9 +53,9 @@ func stateList(ctx context.Context, env *cli.Env, s *recordOptions, output cli.O
 		return err
 	}
 	var list []record.StateManifest
-	for i, name := range set.WithOrphans(ctx) {
-		orphan := i >= len(set.Manifests)
-		rec, err := set.Read(ctx, name)
+	for i, at := range set.WithOrphans(ctx) {
+		orphan := i >= len(set.Records)
+		rec, err := set.Read(ctx, at)
 		if err != nil && orphan { // another program may have created it
 			env.Warn(err.Error())
 			continue
@@ -69,9 +69,9 @@ func stateList(ctx context.Context, env *cli.Env, s *recordOptions, output cli.O
 		m := toStateManifest(rec)
 		last := history.DescribeLastRun(rec) // also a run that only changed the record
 		if s.source.Environment != "" {
-			last = set.LastRun(name)
+			last = set.DescribeLastRun(rec)
 		}
-		m.Orphan, m.LastRun = orphan, record.NewLastRun(env.Name, set.ClusterFlags(), name, last)
+		m.Environment, m.Orphan, m.LastRun = set.ShownEnvironment(at), orphan, record.NewLastRun(env.Name, set.Flags(at), at.Manifest, last)
 		list = append(list, m)
 	}
 	if len(list) == 0 {
@@ -146,7 +146,7 @@ func stateDiff(ctx context.Context, env *cli.Env, s *run.Source, output cli.Outp
 const maxOrphanNames = 5
 
 // noteOrphans prints the records whose manifests aren't in the file.
-func noteOrphans(env *cli.Env, names []string) {
+func noteOrphans(env *cli.Env, names []state.Address) {
 	if len(names) > 0 {
 		env.Note("note: the cluster has records of manifests that aren't in this file: %s. `state list` shows their objects", wording.List(names, maxOrphanNames))
 	}
@@ -170,6 +170,7 @@ func newStateSync(env *cli.Env) *cobra.Command {
 }
 
 func newStateUnlock(env *cli.Env) *cobra.Command {
+	var o stateOptions
 	var yes, force bool
 	cmd := &cobra.Command{
 		Use:   "unlock MANIFEST",
@@ -179,21 +180,27 @@ needed. The command first watches the lock for 12 seconds. It refuses to remove 
 lock that its run still renews.`,
 		Args: wantArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return unlock(cmd.Context(), env, args[0], yes, force)
+			return o.unlock(cmd.Context(), env, args[0], yes, force)
 		},
 	}
+	addEnvironmentFlag(cmd, &o.environment)
 	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "Don't ask for confirmation")
 	cmd.Flags().BoolVar(&force, "force", false, "Remove the lock at once, even if its run is active. Objects it creates later aren't recorded")
 	return cmd
 }
 
-func unlock(ctx context.Context, env *cli.Env, manifest string, yes, force bool) error {
-	client, err := env.Connect()
+func (o stateOptions) unlock(ctx context.Context, env *cli.Env, manifest string, yes, force bool) error {
+	k, err := o.connect(ctx, env)
 	if err != nil {
 		return err
 	}
-	store := env.Host().Store(client)
-	lock, held, err := store.Holder(ctx, manifest)
+	at := state.Address{Manifest: manifest} // the record may be too damaged to be read
+	if rec, err := k.FindByName(ctx, manifest); err == nil {
+		at = rec.Address()
+	} else if _, isRefusal := errors.AsType[*run.Error](err); isRefusal || o.environment != "" {
+		return err
+	}
+	lock, held, err := k.Store.Holder(ctx, at)
 	if err != nil {
 		return err
 	}
@@ -202,13 +209,13 @@ func unlock(ctx context.Context, env *cli.Env, manifest string, yes, force bool)
 		return nil
 	}
 	env.Note("%s", lock)
-	if err := env.Confirm(ctx, yes, fmt.Sprintf("Remove the lock of manifest %s", manifest), client.Context().Context); err != nil {
+	if err := env.Confirm(ctx, yes, fmt.Sprintf("Remove the lock of manifest %s", manifest), k.Client.Context().Context); err != nil {
 		return err
 	}
 	if !force {
 		env.Note("Checking whether the run still renews its lock …")
 	}
-	err = store.Unlock(ctx, manifest, force)
+	err = k.Store.Unlock(ctx, at, force)
 	if _, alive := errors.AsType[*state.LockedError](err); alive {
 		return fmt.Errorf("the run is active and renews its lock: wait for it, stop it, or use --force to remove the lock anyway (%s)", lock)
 	}

@@ -43,6 +43,7 @@ apps, releases and kubectl's objects in the namespace of -n or the kubeconfig.`,
 	}
 	o.view.addFlags(cmd)
 	o.addFlags(cmd)
+	addEnvironmentFlag(cmd, &o.run.Source.Environment)
 	f := cmd.Flags()
 	f.StringVar((*string)(&from.Tool), "from", "", "Tool that deployed the objects: kapp, helm, applyset or kubectl")
 	f.StringVarP(&from.Selector, "selector", "l", "", "Label selector for --from kubectl")

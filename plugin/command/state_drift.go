@@ -75,7 +75,7 @@ func (o *driftOptions) run(ctx context.Context, env *cli.Env) error {
 	if len(result.Manifests) == 0 {
 		noteNoRecords(env, set)
 	}
-	noteOrphans(env, set.Orphans)
+	noteOrphans(env, set.Orphans(ctx))
 	unrecorded := o.records.warnAboutUnrecorded(env, set)
 	printText := result.Print
 	if showsChanges {
@@ -103,15 +103,15 @@ func (o *driftOptions) compare(ctx context.Context, env *cli.Env, set *records.S
 	var added []report.AddedField
 	var list []record.StateDriftManifest
 	var failed []error
-	for _, name := range set.Manifests {
-		m := record.StateDriftManifest{Manifest: name}
-		rec, err := set.Read(ctx, name)
+	for _, at := range set.Records {
+		m := record.StateDriftManifest{Manifest: at.Manifest, Environment: set.ShownEnvironment(at)}
+		rec, err := set.Read(ctx, at)
 		if err == nil && set.IsFilteredOut(rec) {
 			continue
 		}
 		if err == nil {
 			if keyErr != nil && slices.ContainsFunc(rec.Entries, inventory.HasHashedValues) {
-				env.Note("note: manifest %s: values of Secrets can't be compared: %v", name, keyErr)
+				env.Note("note: manifest %s: values of Secrets can't be compared: %v", at.Manifest, keyErr)
 			}
 			var drift inventory.Drift
 			drift, err = comparison.Drift(ctx, rec)

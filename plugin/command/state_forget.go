@@ -8,16 +8,17 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 type forgetOptions struct {
+	stateOptions
 	heir                      string
 	keepObjects, damaged, yes bool
 }
@@ -47,6 +48,7 @@ may have written them.`,
 			return o.run(cmd.Context(), env, args[0], args[1:])
 		},
 	}
+	addEnvironmentFlag(cmd, &o.environment)
 	f := cmd.Flags()
 	f.BoolVar(&o.keepObjects, "keep-objects", false, "Also forget objects that still exist, without deleting them")
 	f.StringVar(&o.heir, "hand-over", "", "Give the applied fields to this field manager, such as helm or kubectl")
@@ -57,18 +59,15 @@ may have written them.`,
 }
 
 func (o *forgetOptions) run(ctx context.Context, env *cli.Env, manifest string, words []string) error {
-	client, err := env.Connect()
+	k, rec, err := o.findExisting(ctx, env, manifest)
 	if err != nil {
 		return err
 	}
-	rec, err := readExistingRecord(ctx, env.Host().Store(client), manifest)
-	if err != nil {
-		return err
-	}
+	client := k.Client
 	if o.damaged {
-		return o.forgetDamaged(ctx, env, client, rec, words)
+		return o.forgetDamaged(ctx, env, k, rec, words)
 	}
-	entries, err := inventory.Pick(ctx, client, rec, words, namespaceOf(client.Namespace()))
+	entries, err := inventory.Pick(ctx, client, rec, words, env.Namespace())
 	if err != nil {
 		return err
 	}
@@ -83,7 +82,7 @@ func (o *forgetOptions) run(ctx context.Context, env *cli.Env, manifest string, 
 	if err := env.Confirm(ctx, o.yes, question, client.Context().Context); err != nil {
 		return err
 	}
-	return records.Forget(ctx, env.Host(), client, rec, entries, live, o.heir)
+	return records.Forget(ctx, k, rec, entries, live, o.heir)
 }
 
 // mayForget prints the entries that will be removed from the record. It refuses if an
@@ -118,7 +117,7 @@ func (o *forgetOptions) mayForget(env *cli.Env, entries []state.Entry, live map[
 	return cli.Exit(cli.ExitRefused, fmt.Errorf("%s: %s: use --keep-objects to keep and stop tracking them, or destroy to delete them; nothing was written", strings.Join(there, ", "), why))
 }
 
-func (o *forgetOptions) forgetDamaged(ctx context.Context, env *cli.Env, client *cluster.Client, rec *state.Record, words []string) error {
+func (o *forgetOptions) forgetDamaged(ctx context.Context, env *cli.Env, k *run.Lookup, rec *state.Record, words []string) error {
 	if len(words) > 0 {
 		return errors.New("--damaged removes all unreadable entries, so it can't be used with names")
 	}
@@ -129,10 +128,10 @@ func (o *forgetOptions) forgetDamaged(ctx context.Context, env *cli.Env, client 
 	for _, d := range rec.Damaged {
 		env.Note("%s", d)
 	}
-	if err := env.Confirm(ctx, o.yes, fmt.Sprintf("Remove these entries from the record of manifest %s", rec.Manifest), client.Context().Context); err != nil {
+	if err := env.Confirm(ctx, o.yes, fmt.Sprintf("Remove these entries from the record of manifest %s", rec.Manifest), k.Client.Context().Context); err != nil {
 		return err
 	}
-	return env.Host().RewriteRecord(ctx, env.Host().Store(client), rec, "state forget", func(s *state.Session) error {
+	return k.Rewrite(ctx, rec, "state forget", func(s *state.Session) error {
 		for _, d := range rec.Damaged {
 			if err := s.Forget(d); err != nil {
 				return err

@@ -4,13 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/util/validation"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
@@ -19,23 +21,29 @@ func newStateMigrate(env *cli.Env) *cobra.Command {
 	o := &migrateOptions{}
 	cmd := &cobra.Command{
 		Use:   "migrate [MANIFEST...]",
-		Short: "Convert the original tool's records to the new format",
-		Long: `Rewrites old data keys in the current encoding, and adds the labels and annotations of a
+		Short: "Convert the records of older versions and of the original tool",
+		Long: `If several environments of a manifest share the objects of one record, the command moves
+all but the first into objects of their own, with a lock of their own. It changes only the
+record's label on their live objects, and prints the rules that a limited Role needs.
+If it was interrupted, run it again.
+
+It also rewrites old data keys in the current encoding, and adds the labels and annotations of a
 record. Migration is optional. Old records stay readable, and each apply converts the
 entries that it touches. The original tool reads the result since version 0.4. Older
 versions misread names with characters other than letters, digits, "-" and ".".
-The command writes no objects.
 
 --project assigns the named records to a project, even if they belong to another one.
 The next apply of a tazuna.yaml with spec.project also sets the project.`,
 		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args) },
 	}
+	addEnvironmentFlag(cmd, &o.environment)
 	cmd.Flags().StringVar(&o.project, "project", "", "Project to assign the named manifests to")
 	cmd.Flags().BoolVarP(&o.yes, "yes", "y", false, "Don't ask for confirmation")
 	return cmd
 }
 
 type migrateOptions struct {
+	stateOptions
 	project string
 	yes     bool
 }
@@ -47,35 +55,70 @@ func (o *migrateOptions) run(ctx context.Context, env *cli.Env, names []string) 
 	if o.project != "" && len(names) == 0 {
 		return errors.New("--project needs the names of the manifests to assign")
 	}
-	client, err := env.Connect()
+	k, err := o.connect(ctx, env)
 	if err != nil {
 		return err
 	}
-	store := env.Host().Store(client)
-	if len(names) == 0 {
-		if names, err = store.Manifests(ctx); err != nil {
+	isNamed := len(names) > 0
+	if !isNamed {
+		if names, err = k.Reader.Manifests(ctx); err != nil {
 			return err
 		}
 	}
 	var failed []error
 	for _, name := range names {
-		rec, err := readExistingRecord(ctx, store, name)
-		if err == nil {
-			err = o.one(ctx, env, client, store, rec)
+		all, err := records.ListNewestFirst(ctx, k, name)
+		all = slices.DeleteFunc(all, func(at state.Address) bool { return o.environment != "" && at.Environment != o.environment })
+		if err == nil && len(all) == 0 && isNamed {
+			err = explainMissing(&state.Record{Manifest: name})
+		}
+		for i := 0; i < len(all) && err == nil; i++ {
+			err = o.migrate(ctx, env, k, all[i])
 		}
 		failed = append(failed, err)
 	}
 	return errors.Join(failed...)
 }
 
-func (o *migrateOptions) one(ctx context.Context, env *cli.Env, client *cluster.Client, store *state.Store, rec *state.Record) error {
+// migrate moves one record into objects of its own, or else converts its keys.
+func (o *migrateOptions) migrate(ctx context.Context, env *cli.Env, k *run.Lookup, at state.Address) error {
+	rec, err := k.Reader.FindExactly(ctx, at.Manifest, at.Environment)
+	if err != nil {
+		return err
+	}
+	moves := rec.HasOldCopy || rec.Environment != "" && rec.NeedsMigration()
+	if moves {
+		move, to := k.Migrate, rec.AtOwnName().Address()
+		if rec.HasOldCopy {
+			move, to = k.FinishMigration, rec.Address()
+		}
+		env.Note("Environment %s of manifest %s moves to ConfigMap %s/%s. A Role that is limited to names needs these rules:", at.Environment, at.Manifest, state.Namespace, state.StateName(to.Name()))
+		env.Host().Quote(to.FormatRoleRules())
+		if err := env.Confirm(ctx, o.yes, "Move the record with "+wording.Count(len(rec.Entries), "object"), k.Client.Context().Context); err != nil {
+			return err
+		}
+		if err := move(ctx, rec); err != nil {
+			return err
+		}
+		env.Note("Moved the record of manifest %s.", at)
+		k.Refresh()
+		if rec, err = k.Reader.Read(ctx, to); err != nil {
+			return err
+		}
+	}
+	return o.rewrite(ctx, env, k, rec, moves)
+}
+
+func (o *migrateOptions) rewrite(ctx context.Context, env *cli.Env, k *run.Lookup, rec *state.Record, isQuiet bool) error {
 	for _, d := range rec.Damaged {
 		env.Warn(fmt.Sprintf("left unchanged: %s", d))
 	}
 	old := rec.Legacy()
 	moves := o.project != "" && rec.Project != o.project
 	if len(old) == 0 && !moves {
-		env.Note("The record of manifest %s already has the current format: nothing to do.", rec.Manifest)
+		if !isQuiet {
+			env.Note("The record of manifest %s already has the current format: nothing to do.", rec.Address())
+		}
 		return nil
 	}
 	for _, k := range old {
@@ -85,10 +128,11 @@ func (o *migrateOptions) one(ctx context.Context, env *cli.Env, client *cluster.
 		env.Note("The record of manifest %s will be assigned to project %s.", rec.Manifest, o.project)
 	}
 	question := fmt.Sprintf("Rewrite %s of the record of manifest %s", wording.Count(len(old), "entry"), rec.Manifest)
-	if err := env.Confirm(ctx, o.yes, question, client.Context().Context); err != nil {
+	if err := env.Confirm(ctx, o.yes, question, k.Client.Context().Context); err != nil {
 		return err
 	}
-	return env.Host().RewriteRecord(ctx, store, rec, "state migrate", func(s *state.Session) error {
+	defer k.Refresh()
+	return k.Rewrite(ctx, rec, "state migrate", func(s *state.Session) error {
 		s.Migrate()
 		s.Describe(state.RunInfo{Project: o.project})
 		return nil

@@ -9,11 +9,13 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 type rebuildOptions struct {
+	stateOptions
 	manager string
 	yes     bool
 }
@@ -33,23 +35,18 @@ apply finds them in the files and completes their entries.`,
 		Args: wantArgs(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), env, args[0]) },
 	}
+	addEnvironmentFlag(cmd, &o.environment)
 	cmd.Flags().StringVar(&o.manager, "field-manager", "tazuna", "The field manager that the objects were applied with")
 	cmd.Flags().BoolVarP(&o.yes, "yes", "y", false, "Don't ask for confirmation")
 	return cmd
 }
 
 func (o *rebuildOptions) run(ctx context.Context, env *cli.Env, manifest string) error {
-	client, err := env.Connect()
+	k, err := o.connect(ctx, env)
 	if err != nil {
 		return err
 	}
-	host := env.Host()
-	store := host.Store(client)
-	rec, err := store.Read(ctx, manifest)
-	if err != nil {
-		return err
-	}
-	added, err := records.FindUnlisted(ctx, host, client, rec, o.manager)
+	rec, added, err := o.search(ctx, env, k, manifest)
 	if err != nil {
 		return err
 	}
@@ -65,10 +62,10 @@ func (o *rebuildOptions) run(ctx context.Context, env *cli.Env, manifest string)
 		return nil
 	}
 	question := fmt.Sprintf("Add %s to the record of manifest %s", wording.Count(len(added), "object"), manifest)
-	if err := env.Confirm(ctx, o.yes, question, client.Context().Context); err != nil {
+	if err := env.Confirm(ctx, o.yes, question, k.Client.Context().Context); err != nil {
 		return err
 	}
-	return host.RewriteRecord(ctx, store, rec, "state rebuild", func(s *state.Session) error {
+	return k.Rewrite(ctx, rec, "state rebuild", func(s *state.Session) error {
 		for _, d := range lost { // the remaining lost entries have no labelled object
 			if err := s.Forget(d); err != nil {
 				return err
@@ -81,4 +78,22 @@ func (o *rebuildOptions) run(ctx context.Context, env *cli.Env, manifest string)
 		}
 		return err
 	})
+}
+
+// search returns a record and the objects that it lacks. The label tells which name a lost record had.
+func (o *rebuildOptions) search(ctx context.Context, env *cli.Env, k *run.Lookup, manifest string) (*state.Record, []state.Found, error) {
+	rec, err := k.FindByName(ctx, manifest)
+	if err != nil {
+		return nil, nil, err
+	}
+	places := []*state.Record{rec}
+	if plain := rec.AtPlainName(); !rec.Exists && rec.Environment != "" && plain != nil {
+		places = []*state.Record{rec.AtOwnName(), plain}
+	}
+	for _, place := range places {
+		if found, err := records.FindUnlisted(ctx, env.Host(), k, place, o.manager); err != nil || len(found) > 0 {
+			return place, found, err
+		}
+	}
+	return rec, nil, nil
 }

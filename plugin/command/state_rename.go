@@ -5,8 +5,10 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
@@ -16,6 +18,7 @@ import (
 )
 
 func newStateRename(env *cli.Env) *cobra.Command {
+	var o stateOptions
 	var yes bool
 	cmd := &cobra.Command{
 		Use:   "rename MANIFEST NEW-NAME",
@@ -23,55 +26,65 @@ func newStateRename(env *cli.Env) *cobra.Command {
 		Long: `Moves the record and the history of a manifest to a new name. It changes only the record's
 label on the objects. If the command was interrupted, run it again.
 
-In a tazuna.yaml with spec.project, apply does this when you rename a manifest.`,
+In a tazuna.yaml with spec.project, apply does this when you rename a manifest.
+
+To change the environment, write a name as MANIFEST/ENVIRONMENT. MANIFEST/ is the record
+without an environment.`,
+		Example: fmt.Sprintf(`  %[1]s state rename web shop -e prod
+  %[1]s state rename web/prod web/production`, env.Name),
 		Args: wantArgs(cobra.ExactArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return renameRecord(cmd.Context(), env, args[0], args[1], yes)
+			return o.rename(cmd.Context(), env, args[0], args[1], yes)
 		},
 	}
+	addEnvironmentFlag(cmd, &o.environment)
 	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "Don't ask for confirmation")
 	return cmd
 }
 
-func renameRecord(ctx context.Context, env *cli.Env, from, to string, yes bool) error {
-	if err := config.CheckName(to); err != nil {
+func (o stateOptions) rename(ctx context.Context, env *cli.Env, from, to string, yes bool) error {
+	manifest, environment, hasEnvironment := strings.Cut(to, "/")
+	if err := config.CheckName(manifest); err != nil {
 		return err
 	}
+	same := fmt.Errorf("wanted two different names, found %s twice. To change the environment, use %s/ENVIRONMENT", from, manifest)
 	if from == to {
-		return fmt.Errorf("wanted two different names, found %s twice", from)
+		return same
 	}
-	client, err := env.Connect()
+	k, old, err := o.findExisting(ctx, env, from)
 	if err != nil {
 		return err
 	}
-	store := env.Host().Store(client)
-	old, err := readExistingRecord(ctx, store, from)
+	if !hasEnvironment {
+		environment = old.Environment
+	}
+	next, err := k.FindByName(ctx, manifest+"/"+environment)
 	if err != nil {
 		return err
 	}
-	next, err := store.Read(ctx, to)
-	if err != nil {
-		return err
+	if next.Address() == old.Address() {
+		return same
 	}
 	if err := cmp.Or(run.CheckRenamable(old), refuseOtherRecord(old, next)); err != nil {
 		return err
 	}
-	if slices.ContainsFunc(old.Renderings, func(r state.Rendering) bool { return r.Release == from }) {
-		env.Warn(fmt.Sprintf("release %s is named after its manifest: set helm.release: %[1]s, or the next apply installs a new release", from))
+	if slices.ContainsFunc(old.Renderings, func(r state.Rendering) bool { return r.Release == old.Manifest && r.Release != manifest }) {
+		env.Warn(fmt.Sprintf("release %s is named after its manifest: set helm.release: %[1]s, or the next apply installs a new release", old.Manifest))
 	}
 	question := fmt.Sprintf("Rename manifest %s with %s to %s", from, wording.Count(len(old.Entries), "object"), to)
-	if err := env.Confirm(ctx, yes, question, client.Context().Context); err != nil {
+	if err := env.Confirm(ctx, yes, question, k.Client.Context().Context); err != nil {
 		return err
 	}
-	return env.Host().Rename(ctx, client, from, to, refuseOtherRecord)
+	return k.Rename(ctx, old, next)
 }
 
 // refuseOtherRecord refuses a new name that is in use. The record of an interrupted rename has only
-// objects of the old one.
+// objects of the old one. An environment may also take left-over entries in its own namespaces.
 func refuseOtherRecord(old, next *state.Record) error {
 	isOwn := func(e state.Entry) bool { _, ok := old.Find(e.Key.Ref()); return !ok }
-	if slices.ContainsFunc(next.Entries, isOwn) {
-		return cli.Exit(cli.ExitRefused, fmt.Errorf("manifest %s already has a record with other objects: choose another name", next.Manifest))
+	isRest := old.Manifest == next.Manifest && (old.IsUnclear || sets.New(next.Namespaces()...).HasAll(old.Namespaces()...))
+	if !isRest && slices.ContainsFunc(next.Entries, isOwn) {
+		return cli.Exit(cli.ExitRefused, fmt.Errorf("manifest %s already has a record with other objects: choose another name", next.Address()))
 	}
 	return nil
 }

@@ -2,6 +2,7 @@ package command
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -12,12 +13,14 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
 )
 
 func newStateShow(env *cli.Env) *cobra.Command {
 	var output cli.Output
+	var o stateOptions
 	var all bool
 	cmd := &cobra.Command{
 		Use:   "show MANIFEST KIND/NAME...",
@@ -28,41 +31,35 @@ the output. Name an object as KIND/NAME, KIND.GROUP/NAME or its line in the pipe
 output of "state list". The command writes nothing.`,
 		Args: wantArgs(cobra.MinimumNArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return stateShow(cmd.Context(), env, args[0], args[1:], output, all)
+			return o.show(cmd.Context(), env, args[0], args[1:], output, all)
 		},
 	}
 	output.AddFlag(cmd, &record.StateShow{})
+	addEnvironmentFlag(cmd, &o.environment)
 	addAllNamespaces(cmd, &all)
 	return cmd
 }
 
-// readExistingRecord reads a record and fails if it doesn't exist.
-func readExistingRecord(ctx context.Context, store *state.Store, manifest string) (*state.Record, error) {
-	rec, err := store.Read(ctx, manifest)
-	if err == nil && !rec.Exists {
-		err = fmt.Errorf("manifest %s has no record: use `state list` to see all records", manifest)
+func (o stateOptions) show(ctx context.Context, env *cli.Env, manifest string, words []string, output cli.Output, allNamespaces bool) error {
+	namespace := env.Namespace()
+	if allNamespaces {
+		namespace = ""
 	}
-	return rec, err
-}
-
-func stateShow(ctx context.Context, env *cli.Env, manifest string, words []string, output cli.Output, allNamespaces bool) error {
-	client, err := env.Connect()
-	if err != nil {
-		return err
+	k, rec, err := o.findExisting(ctx, env, manifest)
+	if several, ok := errors.AsType[*state.AmbiguousError](err); ok { // the command only reads
+		rec, err = joinEnvironments(ctx, k, several)
 	}
-	rec, err := readExistingRecord(ctx, env.Host().Store(client), manifest)
 	if err != nil {
 		return err
 	}
 	for _, n := range rec.Notes {
 		env.Note("note: %s", n)
 	}
-	namespace, explicit := client.Namespace()
-	entries, err := inventory.Pick(ctx, client, rec, words, namespaceOf(namespace, explicit && !allNamespaces))
+	entries, err := inventory.Pick(ctx, k.Client, rec, words, namespace)
 	if err != nil {
 		return err
 	}
-	live, err := inventory.Live(ctx, client, entries)
+	live, err := inventory.Live(ctx, k.Client, entries)
 	if err != nil {
 		return err
 	}
@@ -71,15 +68,6 @@ func stateShow(ctx context.Context, env *cli.Env, manifest string, words []strin
 		shown = append(shown, showEntry(e, live[e.Key]))
 	}
 	return printResult(env, output, record.NewStateShow(shown))
-}
-
-// namespaceOf returns the namespace from -n. It ignores the namespace of the
-// kubeconfig.
-func namespaceOf(namespace string, explicit bool) string {
-	if explicit {
-		return namespace
-	}
-	return ""
 }
 
 func showEntry(e state.Entry, f inventory.Found) record.ShownEntry {
@@ -117,4 +105,17 @@ func authorsOf(entries []metav1.ManagedFieldsEntry) []compare.Author {
 		out = append(out, a)
 	}
 	return out
+}
+
+// joinEnvironments returns a record with the entries of all environments of a manifest.
+func joinEnvironments(ctx context.Context, k *run.Lookup, several *state.AmbiguousError) (*state.Record, error) {
+	var entries []state.Entry
+	for _, environment := range several.Environments {
+		rec, err := k.Reader.FindExactly(ctx, several.Manifest, environment)
+		if err != nil {
+			return nil, err
+		}
+		entries = append(entries, rec.Entries...)
+	}
+	return state.RecordOf(several.Manifest, entries), nil
 }

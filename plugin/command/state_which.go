@@ -3,6 +3,7 @@ package command
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -13,34 +14,43 @@ import (
 )
 
 func newStateWhich(env *cli.Env) *cobra.Command {
-	return &cobra.Command{
+	var o stateOptions
+	cmd := &cobra.Command{
 		Use:   "which KIND/NAME",
 		Short: "Print the manifest that records an object or its owner",
 		Long: `Prints the name of the manifest that records an object. For an object that a controller
-created, such as a Pod, it follows the owners. It reads all records and no files.
+created, such as a Pod, it follows the owners. It reads all records and builds no files.
 
 Exit codes: 0, or 1 if no manifest records the object.`,
 		Example: fmt.Sprintf("  %s state which pod/web-5d8f7c9b6-x2k4q -n shop", env.Name),
 		Args:    wantArgs(cobra.ExactArgs(1)),
-		RunE:    func(cmd *cobra.Command, args []string) error { return stateWhich(cmd.Context(), env, args[0]) },
+		RunE:    func(cmd *cobra.Command, args []string) error { return o.which(cmd.Context(), env, args[0]) },
 	}
+	addEnvironmentFlag(cmd, &o.environment)
+	return cmd
 }
 
-func stateWhich(ctx context.Context, env *cli.Env, word string) error {
+func (o stateOptions) which(ctx context.Context, env *cli.Env, word string) error {
 	if kind, name, _ := strings.Cut(word, "/"); kind == "" || name == "" {
 		return fmt.Errorf("wanted KIND/NAME, found %q", word)
 	}
-	client, err := env.Connect()
+	k, err := o.connect(ctx, env)
 	if err != nil {
 		return err
 	}
-	manifests, chain, err := records.Which(ctx, client, env.Host().Store(client), word)
+	found, chain, err := records.Which(ctx, k, o.environment, word)
 	if err != nil {
 		return err
 	}
 	if len(chain) > 1 {
 		env.Note("%s belongs to %s.", chain[0], chain[len(chain)-1])
 	}
-	_, err = fmt.Fprintln(env.Out, printers.Message(strings.Join(manifests, "\n")))
+	var manifests []string
+	for _, at := range found {
+		if manifests = append(manifests, at.Manifest); at.Environment != o.environment {
+			env.Note("Manifest %s records it for environment %s.", at.Manifest, at.Environment)
+		}
+	}
+	_, err = fmt.Fprintln(env.Out, printers.Message(strings.Join(slices.Compact(manifests), "\n")))
 	return printers.IgnoreClosed(err)
 }

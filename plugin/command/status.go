@@ -215,13 +215,14 @@ func (o *statusOptions) print(env *cli.Env, set *records.Set, s *record.Status) 
 }
 
 func (o *statusOptions) newOverview(env *cli.Env, set *records.Set, s *record.Status) record.Overview {
-	return record.Overview{Status: s, Context: set.Client.Context().Context, Program: env.Name, Flags: set.ClusterFlags(), All: o.all || o.tree}
+	return record.Overview{Status: s, Context: set.Client.Context().Context, Program: env.Name, All: o.all || o.tree}
 }
 
 func (o *statusOptions) statusOf(env *cli.Env, set *records.Set, found []records.ManifestStatus) *record.Status {
 	var list []record.StatusManifest
 	for _, m := range found {
-		out := record.StatusManifest{Manifest: m.Manifest, LastRun: record.NewLastRun(env.Name, set.ClusterFlags(), m.Manifest, m.LastRun)}
+		out := record.StatusManifest{Manifest: m.Manifest, Environment: set.ShownEnvironment(m.Address), Flags: set.Flags(m.Address)}
+		out.LastRun = record.NewLastRun(env.Name, out.Flags, m.Manifest, m.LastRun)
 		out.DriftUnknown, out.Notes = m.DriftUnknown, m.Notes
 		for _, s := range m.Objects {
 			shown := record.ObjectStatus{StateResource: toStateResource(s.Key), Status: s.Status, Reason: s.Reason, Cause: s.Cause}

@@ -33,6 +33,13 @@ func Environments(data []byte) []Environment {
 	return (&loader{file: &File{}}).previewEnvironments(data, "")
 }
 
+// Accepts reports whether -e may name an environment for a tazuna.yaml. A file without environments
+// accepts every name.
+func Accepts(data []byte, name string) bool {
+	all := (&loader{file: &File{}, options: LoadOptions{Environment: name}}).previewEnvironments(data, "")
+	return len(all) == 0 || slices.Contains(Names(all), name)
+}
+
 // previewEnvironments reads spec.environments before templates need their variables.
 func (l *loader) previewEnvironments(data []byte, path string) []Environment {
 	if !bytes.Contains(data, []byte("environments")) {
@@ -126,6 +133,7 @@ func (d *document) selectEnvironment(n *yamlio.Node, at string, g guard, all []E
 	if d.within != nil {
 		return
 	}
+	d.loader.file.Declared = all
 	s := &d.loader.file.Tazuna.Spec
 	s.ContextMatches, s.ContextMatchMode, s.Environments = g.Patterns, g.Mode, Names(all)
 	switch {

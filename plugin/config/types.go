@@ -22,6 +22,8 @@ type File struct {
 	Tazuna Tazuna
 	// Environment is the selected environment. It only has a name if the file doesn't declare it.
 	Environment Environment
+	// Declared are all environments of the file.
+	Declared []Environment
 	// Warnings report content that is valid but probably a mistake, and content that
 	// some versions of the tool don't support. They are in the order of the file.
 	Warnings []yamlio.Finding

@@ -59,7 +59,7 @@ func describeRecord(rec *state.Record) Revision {
 // that isn't higher than the last one is replaced.
 func (h *History) add(r Revision, entries []state.Entry) {
 	last, _ := h.Last()
-	r.Number = max(r.Number, last.Number+1)
+	r.Number, r.Environment = max(r.Number, last.Number+1), h.environment
 	h.set(runEnd(r.Number), entries)
 	if r.Imported != "" {
 		r.Counts = countChanges(h.versions.at(runStart(r.Number)), h.versions.at(runEnd(r.Number)))

@@ -11,6 +11,9 @@
 // Each revision has two moments: the start of its run and the end. The record can also change
 // between two revisions, for example when --atomic rolls a run back.
 //
+// Records that share their objects share this Secret too. Each has a part of the document, with its own
+// numbers and limits (environments.go).
+//
 // # Flow
 //
 //	Read ─► History ─► Objects, Before                             never writes

@@ -18,6 +18,8 @@ import (
 const (
 	// format changes if older versions can't read and rewrite the document correctly.
 	format = 1
+	// sharedFormat is that of a document with Parts. Older versions leave it unchanged.
+	sharedFormat = 2
 	// maxPlainBytes limits the unpacked text, so that a damaged Secret can't exhaust the memory.
 	maxPlainBytes = 1 << 30
 )
@@ -32,6 +34,10 @@ type document struct {
 	Revisions    []Revision   `json:"revisions"`
 	Versions     timeline     `json:"versions"`
 	Bodies       []storedBody `json:"bodies,omitempty"`
+	// Environment is nil in a document of an older version, which may mix environments.
+	Environment *string `json:"environment,omitempty"`
+	// Parts replaces the other fields if several records share the Secret.
+	Parts map[string]document `json:"parts,omitempty"`
 }
 
 // storedBody is one content of an object.
@@ -71,7 +77,7 @@ func (d document) encode() ([]byte, error) {
 }
 
 // decode reads a compressed document. Its errors quote nothing from it.
-func decode(manifest string, packed []byte) (*History, error) {
+func decode(packed []byte) (*document, error) {
 	unzip, err := gzip.NewReader(bytes.NewReader(packed))
 	if err != nil {
 		return nil, ErrDamaged
@@ -82,16 +88,25 @@ func decode(manifest string, packed []byte) (*History, error) {
 	}
 	var d document
 	err = json.Unmarshal(plain, &d)
-	if d.Format > format {
-		return nil, fmt.Errorf("it has format %d, and this version supports format %d: upgrade the plugin", d.Format, format)
+	if d.Format > sharedFormat {
+		return nil, fmt.Errorf("it has format %d, and this version supports format %d: upgrade the plugin", d.Format, sharedFormat)
 	}
 	if err != nil || !d.isValid() {
 		return nil, ErrDamaged
 	}
+	return &d, nil
+}
+
+// toHistory returns the history of a record. The document may be from before a rename.
+func (d document) toHistory(rec *state.Record) (*History, error) {
+	manifest := rec.Manifest
 	for i, v := range d.Versions {
-		d.Versions[i].Key = renameKey(manifest, v.Key)
+		d.Versions[i].Key, d.Versions[i].Environments = renameKey(manifest, v.Key), nil
 	}
-	h := newHistory(manifest)
+	for i := range d.Revisions {
+		d.Revisions[i].Environment = rec.Environment
+	}
+	h := newHistory(rec)
 	h.Revisions, h.versions, h.maxRevisions = d.Revisions, d.Versions, d.MaxRevisions
 	for _, b := range d.Bodies {
 		key, err := state.ParseKey(renameKey(manifest, b.Key))
@@ -113,6 +128,11 @@ func renameKey(manifest, key string) string {
 const maxNumber = 1 << 29
 
 func (d document) isValid() bool {
+	for _, part := range d.Parts {
+		if part.Format != format || !part.isValid() {
+			return false
+		}
+	}
 	last := 0
 	for _, r := range d.Revisions {
 		if r.Number <= last || r.Number > maxNumber {
@@ -120,7 +140,7 @@ func (d document) isValid() bool {
 		}
 		last = r.Number
 	}
-	return d.Format == format && !slices.ContainsFunc(d.Versions, func(v version) bool {
+	return d.Format >= format && !slices.ContainsFunc(d.Versions, func(v version) bool {
 		_, err := state.ParseKey(v.Key)
 		return err != nil
 	})

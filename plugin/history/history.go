@@ -20,6 +20,7 @@ type History struct {
 
 	// maxRevisions is the limit that a user has set, or 0.
 	maxRevisions int
+	environment  string
 	versions     timeline
 	// bodies has the contents that the history or the record knows.
 	bodies map[contentID]state.Entry
@@ -41,7 +42,7 @@ func Read(ctx context.Context, store *state.Store, rec *state.Record, hasher mas
 	last, _ := h.Last()
 	recorded := DescribeLastRun(rec)
 	hasEnded := recorded.Number == last.Number && recorded.IsGood()
-	if last.Result == Running && rec.Exists && !hasEnded && store.IsRunning(ctx, rec.Manifest) {
+	if last.Result == Running && rec.Exists && !hasEnded && store.IsRunning(ctx, rec.Address()) {
 		h.learn(rec.Entries)
 		return h, nil
 	}
@@ -49,8 +50,8 @@ func Read(ctx context.Context, store *state.Store, rec *state.Record, hasher mas
 	return h, nil
 }
 
-func newHistory(manifest string) *History {
-	return &History{Manifest: manifest, bodies: map[contentID]state.Entry{}, encoded: map[contentID]storedBody{}}
+func newHistory(rec *state.Record) *History {
+	return &History{Manifest: rec.Manifest, environment: rec.Environment, bodies: map[contentID]state.Entry{}, encoded: map[contentID]storedBody{}}
 }
 
 // Last returns the newest revision, and false for an empty history.
@@ -106,7 +107,7 @@ func (h *History) entriesAt(at moment) []state.Entry {
 		if err != nil {
 			continue // decode has checked the keys
 		}
-		e := state.Entry{Key: key, ContentHash: v.Hash, Environments: v.Environments}
+		e := state.Entry{Key: key, ContentHash: v.Hash}
 		if known, ok := h.bodies[v.contentID]; ok {
 			e.ContentHash, e.Order, e.Body = known.ContentHash, known.Order, hider.hide(known)
 			e.Hidden = findHashes(e.Body)

@@ -12,10 +12,10 @@ import (
 // DefaultMaxRevisions is the number of revisions that a history keeps, unless the user sets another.
 const DefaultMaxRevisions = 10
 
-// pack drops the oldest revisions until the history is within its limits, and returns the compressed
-// document. The result exceeds maxBytes if the protected revisions need more. recorded are the
+// pack drops the oldest revisions until the history is within its limits, and returns the document, also
+// compressed. The result exceeds maxBytes if the protected revisions need more. recorded are the
 // contents that the record has and keeps.
-func (h *History) pack(recorded map[contentID]bool, maxBytes int) ([]byte, error) {
+func (h *History) pack(recorded map[contentID]bool, maxBytes int) (*document, []byte, error) {
 	for len(h.Revisions) > cmp.Or(h.maxRevisions, DefaultMaxRevisions) {
 		if !h.dropOldest() {
 			break
@@ -23,12 +23,12 @@ func (h *History) pack(recorded map[contentID]bool, maxBytes int) ([]byte, error
 	}
 	hider, encoded := h.newHider(), h.encoded
 	for withSpares := true; ; withSpares = false {
-		d := document{Format: format, MaxRevisions: h.maxRevisions, Revisions: h.Revisions, Versions: h.versions}
+		d := document{Format: format, MaxRevisions: h.maxRevisions, Revisions: h.Revisions, Versions: h.versions, Environment: &h.environment}
 		for _, id := range h.selectBodies(recorded, withSpares) {
 			if _, done := encoded[id]; !done {
 				b, err := encodeBody(h.bodies[id], hider)
 				if err != nil {
-					return nil, err
+					return nil, nil, err
 				}
 				encoded[id] = b
 			}
@@ -36,7 +36,7 @@ func (h *History) pack(recorded map[contentID]bool, maxBytes int) ([]byte, error
 		}
 		packed, err := d.encode()
 		if err != nil || len(packed) <= maxBytes || !withSpares && !h.dropOldest() {
-			return packed, err
+			return &d, packed, err
 		}
 	}
 }

@@ -37,7 +37,9 @@ const (
 // secret reads and writes the Secrets of one history. A document gets new further parts at each
 // write, so the write of the first Secret replaces the document at once.
 type secret struct {
-	client    state.Client
+	client state.Client
+	record *state.Record
+	// manifest is the name under which the record is stored.
 	manifest  string
 	partBytes int
 	// first is the first Secret as it was last read or written; nil if it doesn't exist.
@@ -47,10 +49,12 @@ type secret struct {
 	lastPart int
 	// packed is the document in the cluster.
 	packed []byte
+	// others has the histories of the record's neighbours.
+	others map[string]document
 }
 
 func newSecret(client state.Client, rec *state.Record) *secret {
-	s := &secret{client: client, manifest: rec.Manifest, partBytes: MaxBytes}
+	s := &secret{client: client, record: rec, manifest: rec.Address().Name(), partBytes: MaxBytes}
 	if rec.PartBytes > 0 {
 		s.partBytes = min(rec.PartBytes, MaxBytes)
 	}
@@ -71,14 +75,44 @@ func (s *secret) name(part int) string {
 
 // read returns the stored history; an empty one if the Secret is missing.
 func (s *secret) read(ctx context.Context) (*History, error) {
-	h, err := newHistory(s.manifest), s.fetch(ctx)
-	if err == nil && len(s.packed) > 0 {
-		h, err = decode(s.manifest, s.packed)
+	h := newHistory(s.record)
+	own, err := s.readOwn(ctx)
+	if own != nil {
+		h, err = own.toHistory(s.record)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("reading the history in Secret %s/%s: %w", state.Namespace, s.name(0), err)
 	}
 	return h, nil
+}
+
+// readOwn returns the record's part of the document, or nil.
+func (s *secret) readOwn(ctx context.Context) (*document, error) {
+	if err := s.fetch(ctx); err != nil || len(s.packed) == 0 {
+		return nil, err
+	}
+	d, err := decode(s.packed)
+	if err != nil {
+		return nil, err
+	}
+	s.others = d.divide(s.record)
+	own, found := s.others[s.record.Environment]
+	if delete(s.others, s.record.Environment); !found {
+		return nil, nil
+	}
+	return &own, nil
+}
+
+// replace writes the record's part of the document. If own is nil, it deletes that part.
+func (s *secret) replace(ctx context.Context, own *document) error {
+	if own == nil && len(s.others) == 0 {
+		return s.delete(ctx)
+	}
+	packed, err := s.join(own)
+	if err != nil {
+		return err
+	}
+	return s.write(ctx, packed)
 }
 
 func (s *secret) fetch(ctx context.Context) (err error) {

@@ -3,7 +3,6 @@ package history
 import (
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -41,6 +40,7 @@ func (id contentID) ref() object.Ref {
 // version is an entry of the record during a period.
 type version struct {
 	contentID
+	// Environments is only read from documents of older versions.
 	Environments []string `json:"environments,omitempty"`
 	// From is the first moment with this entry, and To the first one without it. To is 0 for an
 	// entry that the record still has.
@@ -49,11 +49,6 @@ type version struct {
 }
 
 func (v version) existsAt(at moment) bool { return v.From <= at && (v.To == 0 || at < v.To) }
-
-// name is equal for versions that differ only in their period.
-func (v version) name() string {
-	return v.Key + "\x00" + v.Hash + "\x00" + strings.Join(v.Environments, "\x00")
-}
 
 // timeline has the versions of all objects of a manifest.
 type timeline []version
@@ -73,7 +68,7 @@ func (t timeline) convert(before moment, entries []state.Entry) []version {
 			unknown[e.Key.Ref()] = true
 			continue
 		}
-		out = append(out, version{contentID: identify(e), Environments: e.Environments})
+		out = append(out, version{contentID: identify(e)})
 	}
 	for _, v := range t {
 		if len(unknown) > 0 && v.existsAt(before) && unknown[v.ref()] {
@@ -85,7 +80,7 @@ func (t timeline) convert(before moment, entries []state.Entry) []version {
 
 // set returns a timeline that has exactly the wanted versions from a moment on.
 func (t timeline) set(at moment, wanted []version) timeline {
-	missing := collectNames(wanted)
+	missing := collectIDs(wanted)
 	var out timeline
 	for _, v := range t {
 		if v.From >= at {
@@ -93,27 +88,27 @@ func (t timeline) set(at moment, wanted []version) timeline {
 		}
 		if v.existsAt(at - 1) {
 			v.To = at
-			if missing[v.name()] {
-				v.To, missing[v.name()] = 0, false
+			if missing[v.contentID] {
+				v.To, missing[v.contentID] = 0, false
 			}
 		}
 		out = append(out, v)
 	}
 	for _, v := range wanted {
-		if missing[v.name()] {
-			v.From, v.To, missing[v.name()] = at, 0, false
+		if missing[v.contentID] {
+			v.From, v.To, missing[v.contentID] = at, 0, false
 			out = append(out, v)
 		}
 	}
 	return out
 }
 
-func collectNames(versions []version) map[string]bool {
-	names := make(map[string]bool, len(versions))
+func collectIDs(versions []version) map[contentID]bool {
+	ids := make(map[contentID]bool, len(versions))
 	for _, v := range versions {
-		names[v.name()] = true
+		ids[v.contentID] = true
 	}
-	return names
+	return ids
 }
 
 // countChanges compares the contents of two sets of versions.

@@ -51,7 +51,7 @@ func Open(ctx context.Context, client state.Client, record LockedRecord, o Optio
 	w := &Writer{secret: newSecret(client, rec), record: record}
 	h, err := w.secret.read(ctx)
 	if w.WasDamaged = errors.Is(err, ErrDamaged); w.WasDamaged {
-		h = newHistory(rec.Manifest)
+		h = newHistory(rec)
 	} else if err != nil {
 		return nil, err
 	}
@@ -145,7 +145,7 @@ func (w *Writer) amend(ctx context.Context, entries []state.Entry) error {
 func (w *Writer) Delete(ctx context.Context) error {
 	err := w.record.Hold(ctx)
 	if err == nil {
-		err = w.secret.delete(ctx)
+		err = w.secret.replace(ctx, nil)
 	}
 	if err != nil {
 		return fmt.Errorf("deleting the history in Secret %s/%s: %w", state.Namespace, w.secret.name(0), err)
@@ -160,7 +160,10 @@ func (w *Writer) save(ctx context.Context, recorded []state.Entry) error {
 	}
 	recorded = slices.DeleteFunc(slices.Clone(recorded), func(e state.Entry) bool { return !e.HasBody() })
 	for s := w.secret; ; {
-		packed, err := w.history.pack(collectContents(recorded), s.partBytes)
+		own, packed, err := w.history.pack(collectContents(recorded), s.partBytes/(1+len(s.others)))
+		if err == nil && len(s.record.Neighbours()) > 0 {
+			packed, err = s.join(own)
+		}
 		if err == nil && !bytes.Equal(packed, s.packed) {
 			if err = w.record.Hold(ctx); err == nil {
 				err = s.write(ctx, packed)

@@ -234,7 +234,7 @@ func TestRecordsOfReleasedVersionsBecomeTheFirstRevision(t *testing.T) {
 			for _, u := range objects {
 				w.server.objects[u.GetName()] = u
 			}
-			w.saved, err = (&state.Store{Client: w.server, LazyBodies: true}).Read(t.Context(), "shop-"+commit)
+			w.saved, err = (&state.Store{Client: w.server, LazyBodies: true}).Read(t.Context(), state.Address{Manifest: "shop-" + commit})
 			require.NoError(t, err)
 
 			w.options.Hasher.Hide = func(map[string]any) []mask.Rule {
@@ -271,7 +271,7 @@ func TestRunWithoutAHistoryIsImported(t *testing.T) {
 }
 
 func TestSecretsOfOthersAreLeftAlone(t *testing.T) {
-	newer, err := document{Format: format + 1}.encode()
+	newer, err := document{Format: sharedFormat + 1}.encode()
 	require.NoError(t, err)
 	for want, change := range map[string]func(*world, *secret){
 		"upgrade the plugin": func(_ *world, s *secret) { require.NoError(t, s.write(t.Context(), newer)) },
@@ -290,9 +290,15 @@ func TestSecretsOfOthersAreLeftAlone(t *testing.T) {
 func FuzzDecode(f *testing.F) {
 	f.Add(`{"format":1,"revisions":[{"revision":1,"result":"running"}],"versions":[{"key":"m//v1/Pod/a","hash":"1","from":2}],` +
 		`"bodies":[{"key":"m//v1/Pod/a","contentHash":"1","hidden":[["a","0"]],"body":{"a":[1]}}]}`)
+	f.Add(`{"format":2,"parts":{"":{"format":1,"revisions":[{"revision":1}]}}}`)
 	f.Add(`{"format":1,"revisions":[{"revision":-1}],"versions":[{"key":""}]}`)
 	f.Fuzz(func(t *testing.T, text string) {
-		h, err := decode("m", compress(t, text))
+		d, err := decode(compress(t, text))
+		if err != nil {
+			return
+		}
+		rec := state.RecordOf("m", nil)
+		h, err := d.divide(rec)[""].toHistory(rec)
 		if err != nil {
 			return
 		}

@@ -13,8 +13,6 @@ type Filter struct {
 	Namespace string
 	// Object is an argument as for Pick.
 	Object string
-	// Environment omits the objects that only other environments have.
-	Environment string
 }
 
 // Of returns the selected part of a record.
@@ -24,7 +22,7 @@ func (f Filter) Of(ctx context.Context, c Client, rec *state.Record) *state.Reco
 	}
 	others := map[object.Ref]bool{}
 	for _, e := range rec.Entries {
-		others[e.Key.Ref()] = e.IsOnlyOfOthers(f.Environment) || !f.selects(ctx, c, e.Key)
+		others[e.Key.Ref()] = !f.selects(ctx, c, e.Key)
 	}
 	return rec.Without(others)
 }

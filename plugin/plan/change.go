@@ -6,6 +6,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // Change identifies what a plan does to one object. Two plans of an object are the same if their
@@ -30,6 +31,10 @@ func (o *Object) FullChange() Change {
 	for _, d := range o.Differences {
 		c.Differences = append(c.Differences, string(d.Verdict)+" "+d.Path)
 		c.Overwritten = append(c.Overwritten, d.Live)
+	}
+	if fields.TextAt(c.Send, "metadata", "labels", state.PartOfLabel) != "" {
+		// The name of a new record depends on which environment is applied first.
+		c.Send = fields.SetLabel(c.Send, state.PartOfLabel, state.Address{Manifest: o.Key.Manifest}.ApplySetID())
 	}
 	if o.Patch != nil {
 		c.TakesOver, c.Removed = o.Patch.TakesOver, o.Patch.Removed
@@ -58,10 +63,20 @@ func SameChange(a, b *Object) bool {
 
 // Same reports whether two plans make the same changes to the same objects and records.
 func Same(a, b *Plan) bool {
-	sameObject := func(x, y *Object) bool {
-		return x.Manifest == y.Manifest && x.Ref == y.Ref && x.UID == y.UID && slices.Equal(x.Dependents, y.Dependents) && SameChange(x, y)
+	return len(a.changedObjects()) == len(b.changedObjects()) && a.Covers(b) && maps.Equal(a.repairs(), b.repairs())
+}
+
+// Covers reports whether p has all changes that another plan makes to objects.
+func (p *Plan) Covers(other *Plan) bool {
+	shown := map[object.Ref][]*Object{}
+	for _, o := range p.changedObjects() {
+		shown[o.Ref] = append(shown[o.Ref], o)
 	}
-	return slices.EqualFunc(a.changedObjects(), b.changedObjects(), sameObject) && maps.Equal(a.repairs(), b.repairs())
+	return !slices.ContainsFunc(other.changedObjects(), func(y *Object) bool {
+		return !slices.ContainsFunc(shown[y.Ref], func(x *Object) bool {
+			return x.Manifest == y.Manifest && x.UID == y.UID && slices.Equal(x.Dependents, y.Dependents) && SameChange(x, y)
+		})
+	})
 }
 
 func (p *Plan) changedObjects() []*Object {

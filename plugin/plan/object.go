@@ -74,15 +74,12 @@ type Object struct {
 	// Dependents are claims and other users' objects that are deleted with the object. For a
 	// StatefulSet that is replaced by orphaning, they are the Pods that the run deletes afterwards.
 	Dependents []Dependent
-	// Environments are the environments that the record will list for the object.
-	Environments []string
 	// Admitted has the fields of the record that are still as admission rewrote them.
 	Admitted []state.Admitted
 	// Marks are the annotations that link a deleted object to the record.
 	Marks map[string]string
-	// TakenFrom is the manifest that tracked the object with other content before
-	// --force-conflicts; empty for none.
-	TakenFrom string
+	// TakenFrom has the records that tracked the object with other content before --force-conflicts.
+	TakenFrom []state.Address
 	// Disputed is set if the object is refused because another manifest in the file has it.
 	Disputed bool
 	// Joins is set for an unchanged object that its record lists for the first time.

@@ -57,26 +57,12 @@ type Manifest struct {
 	Moved int
 	// Shared has the entries of Gone that another record lists too.
 	Shared []Shared
-	// Released has entries that stay for other environments, without the environment of the run.
-	Released []state.Entry
-	// HasOtherEnvironments is set if the record lists objects that only other environments have now.
-	HasOtherEnvironments bool
 	// DefaultNamespace is used for objects without a namespace.
 	DefaultNamespace string
-	// FormerNames are the records that the run renames to Name at its end. Record may be one of them.
-	FormerNames []string
 }
 
 // RepairForMoves is the Repair of a record that only loses objects to other manifests.
 const RepairForMoves = "objects move to other manifests"
-
-// RecordName returns the name under which the run writes the record.
-func (m Manifest) RecordName() string {
-	if m.Record != nil && slices.Contains(m.FormerNames, m.Record.Manifest) {
-		return m.Record.Manifest
-	}
-	return m.Name
-}
 
 // Shared is an object that one record drops while another record still lists it.
 // If both drop it at the same time, the run that ends last deletes it.

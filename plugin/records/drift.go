@@ -53,13 +53,13 @@ func (r *Set) findDrift(ctx context.Context, rec *state.Record, live map[state.K
 	case rec.LastRun.Result == state.ResultRunning:
 		return &foundDrift{unknown: unrecordedRun}
 	}
-	found := r.drifts[rec.Manifest]
+	found := r.drifts[rec.Address()]
 	if found == nil || found.record != rec || found.unknown != "" || slices.ContainsFunc(rec.Entries, func(e state.Entry) bool {
 		return !isSameSpec(found.live[e.Key].Object, live[e.Key].Object)
 	}) {
 		found = r.compareRecord(ctx, rec, live)
 	}
-	found.record, found.live, r.drifts[rec.Manifest] = rec, live, found
+	found.record, found.live, r.drifts[rec.Address()] = rec, live, found
 	return found
 }
 

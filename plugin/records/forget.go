@@ -7,12 +7,14 @@ import (
 	"fmt"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -20,12 +22,16 @@ import (
 // Forget removes entries from a record, and the label of the record from their live objects. It
 // deletes no object. If heir isn't empty, that field manager gets the applied fields. If an object
 // can't be written, its entry is kept.
-func Forget(ctx context.Context, h *run.Host, client *cluster.Client, rec *state.Record, entries []state.Entry, live map[state.Key]inventory.Found, heir string) error {
-	return h.RewriteRecord(ctx, h.Store(client), rec, "state forget", func(s *state.Session) error {
+func Forget(ctx context.Context, k *run.Lookup, rec *state.Record, entries []state.Entry, live map[state.Key]inventory.Found, heir string) error {
+	return k.Rewrite(ctx, rec, "state forget", func(s *state.Session) error {
 		u := untracking{label: rec.ApplySetID(), manager: cmp.Or(rec.FieldManager, "tazuna"), heir: heir}
 		var failed []error
 		for _, e := range entries {
-			if err := u.write(ctx, client, live[e.Key]); err != nil {
+			if len(rec.FindEnvironments(e.Key.Ref())) > 1 { // another environment has the same label
+				s.Removed(e.Key)
+				continue
+			}
+			if err := u.write(ctx, k.Client, live[e.Key]); err != nil {
 				failed = append(failed, fmt.Errorf("%s stays in the record: %w", e.Key.Ref(), err))
 				continue
 			}
@@ -73,7 +79,7 @@ func (u untracking) patch(live *unstructured.Unstructured) ([]byte, error) {
 	var ops fields.Patch
 	if u.heir != "" {
 		var err error
-		if ops, err = handOver(live.GetManagedFields(), u.manager, u.heir); err != nil {
+		if ops, err = takeover.HandOver(live.GetManagedFields(), u.manager, metav1.ManagedFieldsOperationApply, u.heir); err != nil {
 			return nil, err
 		}
 	}

@@ -1,11 +1,10 @@
 package records
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
@@ -14,12 +13,9 @@ import (
 
 // Set gives commands access to records without building manifests.
 type Set struct {
-	Client *cluster.Client
-	Store  *state.Store
-	// Manifests has the names of the records.
-	Manifests []string
-	// Orphans has recorded manifests of the file's project that aren't in the file.
-	Orphans []string
+	*run.Lookup
+	// Records are the selected records. They may not exist.
+	Records []state.Address
 	Rules   rules.Config
 	// Filter selects the entries that Read returns.
 	Filter inventory.Filter
@@ -36,18 +32,18 @@ type Set struct {
 
 	host   *run.Host
 	loaded *run.Loaded
-	reader *state.Reader
-	// unread has the records that Find has read, until Read returns them.
-	unread map[string]*state.Record
-	// lastRuns are the results of LastRun.
-	lastRuns map[string]history.Revision
-	causes   map[state.Key]*foundCause
-	drifts   map[string]*foundDrift
+	// environment is the value of -e, and environments has those of each manifest's records.
+	environment  string
+	environments map[string][]string
+	// wasRead has the records that Read has returned. It reads them from the cluster again.
+	wasRead map[state.Address]bool
+	causes  map[state.Key]*foundCause
+	drifts  map[state.Address]*foundDrift
 	// key and keyErr are the result of hashKey.
 	key    []byte
 	keyErr error
-	// secretEntries are the entries with secret values by manifest, also outside the Filter.
-	secretEntries map[string][]state.Entry
+	// secretEntries are the entries with secret values by record, also outside the Filter.
+	secretEntries map[state.Address][]state.Entry
 }
 
 // Find finds the records of a source. Without a file or a manifest, it returns all records of
@@ -57,27 +53,43 @@ func Find(ctx context.Context, h *run.Host, s run.Source) (*Set, error) {
 	if err != nil {
 		return nil, err
 	}
-	client, err := h.ConnectFor(ctx, l, 0)
+	return FindNamed(ctx, h, l, s, names)
+}
+
+// FindNamed is Find for a source that is loaded.
+func FindNamed(ctx context.Context, h *run.Host, l *run.Loaded, s run.Source, names []string) (_ *Set, err error) {
+	r := &Set{
+		host: h, loaded: l, environment: s.Environment, environments: map[string][]string{}, wasRead: map[state.Address]bool{},
+		drifts: map[state.Address]*foundDrift{}, secretEntries: map[state.Address][]state.Entry{},
+	}
+	if r.Lookup, err = h.NewLookup(ctx, l, 0); err != nil {
+		return nil, err
+	}
+	coversCluster := len(names) == 0 && s.IsEmpty()
+	switch r.Rules, err = rules.Defaults(); {
+	case err != nil:
+	case l.File != nil:
+		r.Rules = r.Rules.With(l.File.Tazuna.Spec.Rules)
+	case coversCluster:
+		names, err = r.Reader.Manifests(ctx)
+	case len(names) == 0:
+		err = l.NeedRecord()
+	}
 	if err != nil {
 		return nil, err
 	}
-	r := &Set{Client: client, Store: h.StoreFor(client, l.Target()), host: h, drifts: map[string]*foundDrift{}, secretEntries: map[string][]state.Entry{}}
-	if r.Rules, err = rules.Defaults(); err != nil {
-		return nil, err
+	r.Reader.ReadAhead(ctx, names, s.Environment)
+	for _, name := range names {
+		found, err := r.findAddresses(ctx, name)
+		if err != nil {
+			return nil, err
+		}
+		if !coversCluster || s.Environment == "" || r.isRecorded(found[0]) {
+			r.Records = append(r.Records, found...)
+		}
 	}
-	r.Filter.Environment, r.unread, r.lastRuns = s.Environment, map[string]*state.Record{}, map[string]history.Revision{}
-	switch r.Manifests, r.loaded = names, l; {
-	case l.File != nil:
-		r.Rules = r.Rules.With(l.File.Tazuna.Spec.Rules)
-		r.Orphans = h.Orphans(ctx, r.Store, l)
-	case len(names) > 0:
-	case s.IsEmpty():
-		r.Manifests, err = r.Store.Manifests(ctx)
-	default:
-		err = l.NeedRecord()
-	}
-	if err == nil && s.Environment != "" && l.File == nil { // a tazuna.yaml has checked the name
-		err = r.checkEnvironment(ctx)
+	if s.Environment != "" && l.File == nil { // a tazuna.yaml has checked the name
+		err = r.checkEnvironment()
 	}
 	return r, err
 }
@@ -85,53 +97,46 @@ func Find(ctx context.Context, h *run.Host, s run.Source) (*Set, error) {
 // FailOn returns the values of --fail-on. If flag is nil, they come from the tazuna.yaml.
 func (r *Set) FailOn(flag []string) []string { return r.loaded.FailOn(flag) }
 
-// WithOrphans returns Manifests and Orphans, and reads all of their records ahead.
-func (r *Set) WithOrphans(ctx context.Context) []string {
-	names := slices.Concat(r.Manifests, r.Orphans)
-	if r.reader == nil {
-		r.reader = r.Store.ReadAhead(ctx, names)
+// WithOrphans returns Records and Orphans, and reads the latter ahead.
+func (r *Set) WithOrphans(ctx context.Context) []state.Address {
+	orphans := r.Orphans(ctx)
+	var names []string
+	for _, at := range orphans {
+		names, r.environments[at.Manifest] = append(names, at.Manifest), append(r.environments[at.Manifest], at.Environment)
 	}
-	return names
+	r.Reader.ReadAhead(ctx, names, r.environment)
+	return slices.Concat(r.Records, orphans)
 }
 
 // Read reads the entries of a record that the Filter selects.
-func (r *Set) Read(ctx context.Context, manifest string) (*state.Record, error) {
-	rec, err := r.readWhole(ctx, manifest)
+func (r *Set) Read(ctx context.Context, at state.Address) (*state.Record, error) {
+	rec, err := r.readWhole(ctx, at)
 	if err != nil {
 		return nil, err
 	}
-	return r.Filter.Of(ctx, r.Client, rec), nil
+	return r.Filter.Of(ctx, r.Client, r.withoutOthers(rec)), nil
 }
 
 // readWhole reads a record and warns about its unreadable parts.
-func (r *Set) readWhole(ctx context.Context, manifest string) (*state.Record, error) {
-	rec, err := r.fetch(ctx, manifest)
+func (r *Set) readWhole(ctx context.Context, at state.Address) (*state.Record, error) {
+	read := r.Reader.Read
+	if r.wasRead[at] {
+		read = r.Store.Read
+	}
+	rec, err := read(ctx, at)
 	if err != nil {
 		return nil, err
 	}
-	if _, wasRead := r.lastRuns[manifest]; !wasRead {
-		r.noteUnapplied(rec)
-	}
-	r.lastRuns[manifest] = r.describeLastRun(rec)
+	r.wasRead[at] = true
+	r.SuggestMigration(rec)
 	for _, d := range rec.Damaged {
 		r.host.Warn("%s", d)
 	}
-	if !rec.Exists && !slices.Contains(r.Unrecorded, manifest) {
-		r.Unrecorded = append(r.Unrecorded, manifest)
+	if !rec.Exists && !slices.Contains(r.Unrecorded, at.Manifest) {
+		r.Unrecorded = append(r.Unrecorded, at.Manifest)
 	}
-	r.secretEntries[manifest] = slices.DeleteFunc(slices.Clone(rec.Entries), func(e state.Entry) bool { return !inventory.HasHashedValues(e) })
+	r.secretEntries[at] = slices.DeleteFunc(slices.Clone(rec.Entries), func(e state.Entry) bool { return !inventory.HasHashedValues(e) })
 	return rec, nil
-}
-
-func (r *Set) fetch(ctx context.Context, manifest string) (*state.Record, error) {
-	if rec := r.unread[manifest]; rec != nil {
-		delete(r.unread, manifest)
-		return rec, nil
-	}
-	if r.reader == nil {
-		r.reader = r.Store.ReadAhead(ctx, r.Manifests)
-	}
-	return r.reader.Read(ctx, manifest)
 }
 
 // IsFilteredOut reports whether the Filter excludes all entries of a record.
@@ -139,11 +144,10 @@ func (r *Set) IsFilteredOut(rec *state.Record) bool {
 	return (r.Filter.Namespace != "" || r.Filter.Object != "") && len(rec.Entries) == 0
 }
 
-// ClusterFlags returns the flags that select the same environment and cluster in a suggested command.
-func (r *Set) ClusterFlags() string {
-	flags := r.host.ClusterFlags(r.loaded.Target())
-	if r.Filter.Environment != "" {
-		flags = " -e " + r.Filter.Environment + flags
+// Flags returns the flags that select the environment and the cluster of a record in a suggested command.
+func (r *Set) Flags(at state.Address) string {
+	if environment := cmp.Or(r.environment, r.ShownEnvironment(at)); environment != "" {
+		return " -e " + run.QuoteArgument(environment) + r.Store.ClusterFlags
 	}
-	return flags
+	return r.Store.ClusterFlags
 }

@@ -1,6 +1,7 @@
 package records
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,25 +16,26 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // Revisions returns the revisions of a manifest, the oldest first. It ignores the Filter.
-func (r *Set) Revisions(ctx context.Context, manifest string) ([]history.Revision, error) {
-	h, err := r.readHistory(ctx, manifest, mask.Hasher{})
+func (r *Set) Revisions(ctx context.Context, at state.Address) ([]history.Revision, error) {
+	h, err := r.readHistory(ctx, at, mask.Hasher{})
 	if err != nil {
 		return nil, err
 	}
 	return h.Revisions, nil
 }
 
-func (r *Set) readHistory(ctx context.Context, manifest string, hasher mask.Hasher) (*history.History, error) {
-	rec, err := r.readWhole(ctx, manifest)
+func (r *Set) readHistory(ctx context.Context, at state.Address, hasher mask.Hasher) (*history.History, error) {
+	rec, err := r.readWhole(ctx, at)
 	if err != nil {
 		return nil, err
 	}
 	if !rec.Exists {
-		return &history.History{Manifest: manifest}, nil
+		return &history.History{Manifest: at.Manifest}, nil
 	}
 	h, err := history.Read(ctx, r.Store, rec, hasher)
 	switch {
@@ -47,12 +49,12 @@ func (r *Set) readHistory(ctx context.Context, manifest string, hasher mask.Hash
 
 // CompareRevisions returns a revision, and the changes from another revision to it. If against is 0,
 // they are the changes that the revision's own run made.
-func (r *Set) CompareRevisions(ctx context.Context, manifest string, number, against int) (history.Revision, *plan.Plan, error) {
+func (r *Set) CompareRevisions(ctx context.Context, at state.Address, number, against int) (history.Revision, *plan.Plan, error) {
 	key, err := r.Store.HashKey(ctx, false)
 	if err != nil && !errors.Is(err, state.ErrNoHashKey) && !apierrors.IsForbidden(err) {
 		return history.Revision{}, nil, err
 	}
-	h, err := r.readHistory(ctx, manifest, mask.Hasher{Key: key})
+	h, err := r.readHistory(ctx, at, mask.Hasher{Key: key})
 	if err != nil {
 		return history.Revision{}, nil, err
 	}
@@ -111,4 +113,27 @@ func toObjects(entries []state.Entry, isUnknown func(object.Ref) bool) []object.
 		}
 	}
 	return objects
+}
+
+// ListNewestFirst returns the records of a manifest. Of those that share their objects, the one with the
+// oldest revision is last.
+func ListNewestFirst(ctx context.Context, k *run.Lookup, manifest string) ([]state.Address, error) {
+	all, err := k.Reader.FindAll(ctx, manifest)
+	first := map[state.Address]history.Revision{}
+	for _, at := range all {
+		rec, err := k.Reader.Read(ctx, at)
+		if err != nil {
+			return nil, err
+		}
+		if first[at] = (history.Revision{Time: k.Store.Clock.Now()}); !rec.NeedsMigration() {
+			continue
+		}
+		if h, err := history.Read(ctx, k.Store, rec, mask.Hasher{}); err == nil && len(h.Revisions) > 0 { // otherwise any order works
+			first[at] = h.Revisions[0]
+		}
+	}
+	slices.SortStableFunc(all, func(a, b state.Address) int {
+		return cmp.Or(first[b].Time.Compare(first[a].Time), cmp.Compare(first[b].Number, first[a].Number))
+	})
+	return all, err
 }

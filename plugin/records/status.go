@@ -21,8 +21,8 @@ import (
 
 // ManifestStatus has the status of all objects in a record.
 type ManifestStatus struct {
-	Manifest string
-	Objects  []*ObjectStatus
+	state.Address
+	Objects []*ObjectStatus
 	// LastRun has no time if the run is unknown.
 	LastRun history.Revision
 	// Added has the fields that people added. Unchecked has an error for each object whose added
@@ -60,8 +60,8 @@ type ObjectStatus struct {
 // Status returns the status of the live objects in the records.
 func (r *Set) Status(ctx context.Context) ([]ManifestStatus, error) {
 	var records []*state.Record
-	for _, name := range r.Manifests {
-		rec, err := r.Read(ctx, name)
+	for _, at := range r.Records {
+		rec, err := r.Read(ctx, at)
 		if err != nil {
 			return nil, err
 		}
@@ -111,7 +111,7 @@ func (r *Set) judge(ctx context.Context, records []*state.Record, live map[state
 	var all []*ObjectStatus
 	comparison := inventory.Comparison{Client: r.Client, Rules: &r.Rules, ShowAdded: r.ShowAdded}
 	for _, rec := range slices.DeleteFunc(slices.Clone(records), r.IsFilteredOut) {
-		m := ManifestStatus{Manifest: rec.Manifest, LastRun: r.LastRun(rec.Manifest)}
+		m := ManifestStatus{Address: rec.Address(), LastRun: r.DescribeLastRun(rec)}
 		drift := r.findDrift(ctx, rec, live)
 		m.DriftUnknown, m.Notes = drift.unknown, drift.notes
 		for _, e := range rec.Entries {
@@ -226,8 +226,8 @@ func (r *Set) follow(ctx context.Context, current *followedRecords) (*followedRe
 	inner, cancel := context.WithCancel(ctx)
 	next := &followedRecords{versions: map[state.Key]string{}, stop: cancel}
 	var entries []state.Entry
-	for _, name := range r.Manifests {
-		key := state.Key{Manifest: name, Version: "v1", Kind: "ConfigMap", Namespace: state.Namespace, Name: state.StateName(name)}
+	for _, at := range r.Records {
+		key := state.Key{Manifest: at.Manifest, Version: "v1", Kind: "ConfigMap", Namespace: state.Namespace, Name: state.StateName(at.Name())}
 		next.versions[key] = ""
 		entries = append(entries, state.Entry{Key: key})
 	}
@@ -237,15 +237,15 @@ func (r *Set) follow(ctx context.Context, current *followedRecords) (*followedRe
 		return next, err
 	}
 	next.versions = readVersions(first, next.versions)
-	for _, name := range r.Manifests {
-		rec, err := r.Read(ctx, name)
+	for _, at := range r.Records {
+		rec, err := r.Read(ctx, at)
 		if err != nil {
 			return next, err
 		}
 		next.records = append(next.records, rec)
 		entries = append(entries, rec.Entries...)
 	}
-	live, err := inventory.Live(ctx, r.Client, entries[len(r.Manifests):])
+	live, err := inventory.Live(ctx, r.Client, entries[len(r.Records):])
 	if err != nil {
 		return next, err
 	}

@@ -2,6 +2,7 @@ package records
 
 import (
 	"context"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -14,18 +15,26 @@ import (
 
 // FindUnlisted finds objects that have the label of a record and were applied by the field manager,
 // but aren't in the record.
-func FindUnlisted(ctx context.Context, h *run.Host, client *cluster.Client, rec *state.Record, manager string) ([]state.Found, error) {
+func FindUnlisted(ctx context.Context, h *run.Host, lookup *run.Lookup, rec *state.Record, manager string) ([]state.Found, error) {
 	uids := map[object.Ref]string{}
-	keys, err := h.Search(ctx, client, inventory.Search{
+	keys, err := h.Search(ctx, lookup.Client, inventory.Search{
 		Manifest: rec.Manifest, Selector: state.PartOfLabel + "=" + rec.ApplySetID(),
 		Belongs: func(m cluster.Mapping, u *unstructured.Unstructured) bool {
 			uids[object.Ref{Group: m.GVK.Group, Kind: m.GVK.Kind, Namespace: u.GetNamespace(), Name: u.GetName()}] = string(u.GetUID())
 			return inventory.AppliedBy(manager, m, u)
 		},
 	})
+	if err != nil {
+		return nil, err
+	}
+	var holders map[object.Ref][]state.Holder
+	if len(rec.Siblings) > 0 { // they may have the same label
+		holders, err = lookup.Store.Holders(ctx, []state.Address{rec.Address()})
+	}
+	isSibling := func(other state.Holder) bool { return other.Name() == rec.Address().Name() }
 	var out []state.Found
 	for _, k := range keys {
-		if _, listed := rec.Find(k.Ref()); !listed {
+		if _, listed := rec.Find(k.Ref()); !listed && !slices.ContainsFunc(holders[k.Ref()], isSibling) {
 			out = append(out, state.Found{Key: k, UID: uids[k.Ref()]})
 		}
 	}

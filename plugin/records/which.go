@@ -14,30 +14,37 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // Which returns the manifests that record the object KIND/NAME of the client's namespace, or else
 // one of its owners. chain leads from the object to that owner. It is an error if there is no manifest.
-func Which(ctx context.Context, c *cluster.Client, store *state.Store, word string) (manifests []string, chain []object.Ref, err error) {
-	names, err := store.Manifests(ctx)
+func Which(ctx context.Context, k *run.Lookup, environment, word string) (manifests []state.Address, chain []object.Ref, err error) {
+	names, err := k.Reader.Manifests(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
+	c, recorded := k.Client, map[object.Ref][]state.Address{}
 	namespace, _ := c.Namespace()
-	reader, recorded := store.ReadAhead(ctx, names), map[object.Ref][]string{}
+	k.Reader.ReadAhead(ctx, names, environment)
+	var all []state.Address
 	var unread error
 	for _, name := range names {
-		rec, err := reader.Read(ctx, name)
+		found, err := k.Reader.FindAll(ctx, name)
+		all, unread = append(all, found...), errors.Join(unread, err)
+	}
+	for _, at := range slices.DeleteFunc(all, func(at state.Address) bool { return environment != "" && at.Environment != environment }) {
+		rec, err := k.Reader.Read(ctx, at)
 		if err != nil {
 			unread = errors.Join(unread, err)
 			continue
 		}
 		for _, e := range rec.Entries {
-			recorded[e.Key.Ref()] = append(recorded[e.Key.Ref()], name)
+			recorded[e.Key.Ref()] = append(recorded[e.Key.Ref()], at)
 		}
 		if _, err := inventory.Pick(ctx, c, rec, []string{word}, namespace); err == nil {
-			manifests = append(manifests, name)
+			manifests = append(manifests, at)
 		}
 	}
 	if len(manifests) > 0 {

@@ -18,7 +18,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -56,22 +55,26 @@ func (h *Host) PlanAdoption(ctx context.Context, o Options, a Adoption) (*Run, e
 
 // planAdoption plans a run in which the desired objects equal the live ones.
 func (r *Run) planAdoption(ctx context.Context, a Adoption) (*Planned, error) {
-	client, err := r.host.Connect(Target{}, r.options.Requests)
+	l, err := r.host.LoadForState(r.options.Source.Environment)
 	if err != nil {
 		return nil, err
 	}
-	rules, err := rules.Defaults()
+	p, err := r.host.newPrepared(ctx, l, r.options.Requests)
 	if err != nil {
 		return nil, err
 	}
-	p := &Prepared{host: r.host, loaded: &Loaded{}, client: client, store: r.host.Store(client), rules: &rules, records: map[string]*state.Record{}}
+	client := p.client
+	p.loaded = &Loaded{source: l.source} // the file only selects and guards the cluster
 	p.store.Wait = r.options.LockTimeout
 	key, err := p.store.HashKey(ctx, false)
 	if err != nil && !errors.Is(err, state.ErrNoHashKey) {
 		return nil, err
 	}
 	p.hasher = mask.Hasher{Key: key}
-	rec, err := p.store.Read(ctx, a.Manifest)
+	rec, err := p.lookup.Find(ctx, a.Manifest)
+	if err == nil {
+		rec, err = p.lookup.Place(ctx, rec)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -74,7 +74,7 @@ func (r *Run) executor(p *Planned, held locks) *apply.Executor {
 	return &apply.Executor{
 		Client: p.client, Sessions: held.sessions(), Policy: policy,
 		Concurrency: r.options.Requests, Window: p.client.Limiter().Window, Clock: r.host.Clock,
-		Logs: p.client, Replan: p.replan, Holders: p.owners().readAll, Hasher: p.result.Planner.Hasher, Proof: p.result.Proof, Masker: &mask,
+		Logs: p.client, Replan: p.replan, Holders: p.listOutsideHolders, Hasher: p.result.Planner.Hasher, Proof: p.result.Proof, Masker: &mask,
 		Admitted:  p.result.Admitted,
 		FindUsers: deletion.Recheck(p.client, p.Plan, r.host.Clock.Now),
 		Metadata:  state.Metadata{GitCommitHash: r.origin.Commit},
@@ -85,7 +85,7 @@ func (r *Run) executor(p *Planned, held locks) *apply.Executor {
 // it over, so the records are read again.
 func (p *Planned) replan(ctx context.Context, o *plan.Object) (*plan.Object, error) {
 	result := p.result
-	result.Planner.Claims = p.owners().find
+	result.Planner.Claims = p.readClaims()
 	return result.Replan(ctx, o)
 }
 

@@ -16,7 +16,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -37,15 +36,10 @@ func (r *Run) planDeletion(ctx context.Context, noHooks bool) (*Planned, error) 
 	if err != nil {
 		return nil, err
 	}
-	client, err := r.host.ConnectFor(ctx, l, r.options.Requests)
+	p, err := r.host.newPrepared(ctx, l, r.options.Requests)
 	if err != nil {
 		return nil, err
 	}
-	rules, err := rules.Defaults()
-	if err != nil {
-		return nil, err
-	}
-	p := &Prepared{host: r.host, loaded: l, client: client, store: r.host.StoreFor(client, l.Target()), rules: &rules, records: map[string]*state.Record{}}
 	p.store.Wait = r.options.LockTimeout
 	if err := p.readRecordsToDestroy(ctx, names); err != nil {
 		return nil, err
@@ -58,7 +52,6 @@ func (r *Run) planDeletion(ctx context.Context, noHooks bool) (*Planned, error) 
 			return nil, err
 		}
 	}
-	p.findNamespacesOfEnvironment(ctx)
 	if err := p.releases().CheckLostHooks(noHooks); err != nil {
 		return nil, &Error{Refused, err}
 	}
@@ -108,21 +101,23 @@ func (p *Prepared) readRecordsToDestroy(ctx context.Context, names []string) err
 		klog.V(2).InfoS("the hash key for Secrets is unknown", "error", err)
 	}
 	p.hasher, p.claimOwners = mask.Hasher{Key: key}, map[object.Ref]object.Ref{}
-	reader := p.store.ReadAhead(ctx, names)
+	if err := p.findRecordsToDestroy(ctx, names); err != nil {
+		return err
+	}
 	for _, name := range slices.Backward(names) {
-		rec, err := reader.Read(ctx, name)
-		if err != nil {
-			return err
-		}
+		rec := p.records[name]
 		if err := p.loaded.checkProject(rec); err != nil {
 			return err
 		}
 		p.warnAboutDamage(rec)
 		if !rec.Exists {
-			p.host.Say("Manifest %s has no record: nothing to destroy.", name)
+			for _, text := range p.lookup.describeStrays(rec) {
+				p.host.Warn("%s", text)
+			}
+			p.host.Say("%s: nothing to destroy.", upperFirst(DescribeMissing(rec)))
 			continue
 		}
-		if err := p.loaded.checkOwnsRecord(rec); err != nil {
+		if err := cmp.Or(p.loaded.checkOwnsRecord(rec), p.checkTypedNamespace(rec)); err != nil {
 			return err
 		}
 		claims, err := p.findOwnedClaims(ctx, rec)
@@ -160,7 +155,7 @@ func (r *Run) deleteRecords(ctx context.Context, held locks) error {
 func (p *Prepared) renderDeletionHooks(ctx context.Context, names []string) error {
 	charts := *p.loaded
 	charts.Manifests = slices.DeleteFunc(slices.Clone(p.loaded.Manifests), func(m build.Manifest) bool {
-		return !slices.Contains(names, m.Name) || p.records[m.Name] == nil || !build.HasReleases(m.Type)
+		return !slices.Contains(names, m.Name) || !p.records[m.Name].Exists || !build.HasReleases(m.Type)
 	})
 	built, err := p.host.buildEach(ctx, &charts, BuildOptions{Client: p.client, namespaces: p.defaultNamespaces(), history: p.releases().History})
 	if err != nil {
@@ -177,24 +172,26 @@ func (p *Prepared) renderDeletionHooks(ctx context.Context, names []string) erro
 	return nil
 }
 
-// findNamespacesOfEnvironment builds the files if a record has entries without an environment. Only
-// those in the namespaces of the files are destroyed with -e. If the files can't be built, none is.
-func (p *Prepared) findNamespacesOfEnvironment(ctx context.Context) {
-	hasUnassigned := func(in planner.Input) bool {
-		return slices.ContainsFunc(in.Record.Entries, func(e state.Entry) bool { return len(e.Environments) == 0 })
+// findRecordsToDestroy reads the records. It only builds the files if one may continue a stray record.
+func (p *Prepared) findRecordsToDestroy(ctx context.Context, names []string) (err error) {
+	p.lookup.Reader.ReadAhead(ctx, names, p.loaded.source.Environment)
+	hasStrays := false
+	for _, name := range names {
+		if p.records[name], err = p.lookup.Find(ctx, name); err != nil {
+			return err
+		}
+		hasStrays = hasStrays || !p.records[name].Exists && len(p.lookup.findStrays(p.records[name])) > 0
 	}
-	if p.loaded.File == nil || p.loaded.source.Environment == "" || !slices.ContainsFunc(p.inputs, hasUnassigned) {
-		return
+	if !hasStrays || p.loaded.File == nil {
+		return nil
 	}
 	built, err := p.host.buildEach(ctx, p.loaded, BuildOptions{Client: p.client, Unresolved: true})
+	if namespace, _ := p.client.Namespace(); err == nil {
+		built.Results, err = build.Finish(ctx, built.Results, &scopes{ctx: ctx, client: p.client}, namespace)
+	}
 	if err != nil {
-		p.host.Warn("the namespaces of the files are unknown: %v", err)
-		return
+		return fmt.Errorf("find the objects of environment %s: %w", p.loaded.source.Environment, err)
 	}
-	current, _ := p.client.Namespace()
-	for _, r := range built.Results {
-		for _, o := range r.Objects {
-			p.inputs[0].Namespaces = append(p.inputs[0].Namespaces, cmp.Or(o.Namespace(), o.Home, r.DefaultNamespace, current))
-		}
-	}
+	_, err = p.continueRecords(ctx, built.Results)
+	return err
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"slices"
 
@@ -69,20 +68,58 @@ func (s Source) selectRecordsByName() ([]string, *Loaded, error) {
 	return s.Manifests, &Loaded{source: s}, nil
 }
 
-// Orphans returns the recorded manifests of the file's project that no environment has. For a file
-// without a project, these are all records without a project, although they may belong to other
-// files. If the source selects only some manifests, there are no orphans.
-func (h *Host) Orphans(ctx context.Context, store *state.Store, l *Loaded) []string {
-	if len(l.source.Manifests) > 0 || len(l.source.Tags) > 0 {
+// LoadForState loads the tazuna.yaml of the directory for a command that only names records. Without -e,
+// the command also works if the file can't be loaded, since its templates may need an environment.
+func (h *Host) LoadForState(environment string) (*Loaded, error) {
+	s := Source{Environment: environment, Lenient: true}
+	if s.IsEmpty() {
+		return &Loaded{source: s}, nil
+	}
+	file, err := config.Load(DefaultFile, h.loadOptions(s))
+	if err != nil && environment != "" {
+		return nil, err
+	}
+	return &Loaded{File: file, source: s, path: DefaultFile}, nil
+}
+
+// Orphans returns the records of the file's project whose manifests aren't in the file. For a file without
+// a project, they may belong to other files. If the source selects only some manifests, there are none.
+func (k *Lookup) Orphans(ctx context.Context) []state.Address {
+	if s := k.loaded.source; k.loaded.File == nil || len(s.Manifests) > 0 || len(s.Tags) > 0 {
 		return nil
 	}
-	projects, err := store.Projects(ctx)
-	names := slices.DeleteFunc(slices.Sorted(maps.Keys(projects)), func(name string) bool { return projects[name] != l.project() })
-	if err == nil {
-		names, err = h.withoutDeclared(l, names)
-	}
+	found, err := k.findRemoved(ctx)
 	if err != nil {
-		h.Note("can't find the manifests that were removed from the file: %v", err)
+		k.host.Note("can't find the manifests that were removed from the file: %v", err)
 	}
-	return names
+	return found
+}
+
+// findRemoved returns the records of the project whose own environment's files lack their manifest. With
+// -e, it omits those of other environments.
+func (k *Lookup) findRemoved(ctx context.Context) (found []state.Address, err error) {
+	headers, err := k.Reader.List(ctx)
+	selected := k.loaded.source.Environment
+	for _, h := range headers {
+		if h.Project != k.loaded.project() || k.loaded.hasManifest(h.Manifest) || selected != "" && h.Environment != "" && h.Environment != selected {
+			continue
+		}
+		environments, isRemoved := []string{h.Environment}, true
+		if h.Environment == "" {
+			environments = k.loaded.File.Tazuna.Spec.Environments
+		}
+		for _, name := range environments {
+			if name != selected && isRemoved {
+				l, err := k.loadEnvironment(name)
+				if err != nil {
+					return nil, err
+				}
+				isRemoved = l == nil || !l.hasManifest(h.Manifest)
+			}
+		}
+		if isRemoved {
+			found = append(found, h.Address)
+		}
+	}
+	return found, err
 }

@@ -1,48 +1,46 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // updateFormerOwners removes objects from the records of other manifests after this run has taken
 // them over with --force-conflicts. A record that can't be written keeps them. Its manifest still
 // can't change or delete them, since the label of an object names the new owner.
-func (r *Run) updateFormerOwners(ctx context.Context, result apply.Result) {
-	written, taken := findWrittenObjects(result), map[string][]object.Ref{}
+func (r *Run) updateFormerOwners(ctx context.Context) {
+	written, taken := findWrittenObjects(apply.Result{Objects: r.results}), map[state.Address][]object.Ref{}
 	for _, o := range r.planned.Plan.Objects {
-		if o.TakenFrom != "" && written[o.Ref] {
-			taken[o.TakenFrom] = append(taken[o.TakenFrom], o.Ref)
+		for _, at := range o.TakenFrom {
+			if written[o.Ref] {
+				taken[at] = append(taken[at], o.Ref)
+			}
 		}
 	}
-	for _, manifest := range slices.Sorted(maps.Keys(taken)) {
-		names := make([]string, 0, len(taken[manifest]))
-		for _, ref := range taken[manifest] {
-			names = append(names, ref.String())
-		}
-		list := strings.Join(names, ", ")
-		if err := r.removeEntries(ctx, manifest, taken[manifest]); err != nil {
-			r.host.Warn("%s: taken over, but the record of manifest %s still lists it: %v", list, manifest, err)
+	for _, at := range slices.SortedFunc(maps.Keys(taken), func(a, b state.Address) int { return cmp.Compare(a.String(), b.String()) }) {
+		list := wording.List(taken[at], len(taken[at]))
+		if err := r.removeEntries(ctx, at, taken[at]); err != nil {
+			r.host.Warn("%s: taken over, but the record of manifest %s still lists it: %v", list, at, err)
 			continue
 		}
-		r.host.Say("Taken over from manifest %s: %s.", manifest, list)
+		r.host.Say("Taken over from manifest %s: %s.", at, list)
 	}
 }
 
-// removeEntries removes objects from the record of a manifest that isn't part of the run.
-func (r *Run) removeEntries(ctx context.Context, manifest string, refs []object.Ref) error {
-	store := r.host.StoreFor(r.planned.client, r.planned.loaded.Target())
-	rec, err := store.Read(ctx, manifest)
+// removeEntries removes objects from a record that isn't part of the run.
+func (r *Run) removeEntries(ctx context.Context, at state.Address, refs []object.Ref) error {
+	rec, err := r.planned.store.Read(ctx, at)
 	if err != nil {
 		return err
 	}
-	return r.host.RewriteRecord(ctx, store, rec, r.options.Operation, func(s *state.Session) error {
+	return r.planned.lookup.Rewrite(ctx, rec, r.options.Operation, func(s *state.Session) error {
 		for _, ref := range refs {
 			if e, listed := rec.Find(ref); listed {
 				s.Removed(e.Key)

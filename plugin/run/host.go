@@ -44,6 +44,8 @@ type Host struct {
 	HasCluster func(t Target) (bool, error)
 	// Namespace returns the namespace of -n, of the target or of the kubeconfig.
 	Namespace func(t Target) (string, error)
+	// TypedNamespace is the value of -n, or "".
+	TypedNamespace string
 	// Registries returns the options for registries and chart repositories.
 	Registries func(offline, noCache bool) (registry.Options, error)
 
@@ -102,17 +104,14 @@ func (h *Host) withoutNotices(step func() error) error {
 // early.
 func (h *Host) print(text string) { _, _ = io.WriteString(h.Out, text) }
 
-// Store returns the store for the records of a cluster that only the flags select.
-func (h *Host) Store(c *cluster.Client) *state.Store { return h.StoreFor(c, Target{}) }
-
-// StoreFor returns the store for a client of ConnectFor.
-func (h *Host) StoreFor(c *cluster.Client, t Target) *state.Store {
+// newStore returns the store for a client of ConnectFor.
+func (h *Host) newStore(c *cluster.Client, t Target) *state.Store {
 	store := &state.Store{Client: c, Clock: h.Clock, Identity: h.Identity, LazyBodies: true}
 	if h.ClusterFlags != nil {
 		store.ClusterFlags = h.ClusterFlags(t)
 	}
 	store.OnWait = func(l state.Lock) {
-		h.Say("waiting for another run: %s. If that run has died, its lock expires soon, or `%s state unlock %s%s` removes it", l, h.Program, l.Manifest, store.ClusterFlags)
+		h.Say("waiting for another run: %s. If that run has died, its lock expires soon, or `%s state unlock %s%s` removes it", l, h.Program, l.Address, store.ClusterFlags)
 	}
 	return store
 }

@@ -25,7 +25,7 @@ func (r *Run) lock(ctx context.Context) (locks, error) {
 	for tries := 0; ; tries++ {
 		err := r.lockAll(ctx, held)
 		var changed *changedRecordError
-		if !errors.As(err, &changed) || tries > len(r.planned.Plan.Manifests) {
+		if !errors.As(err, &changed) || tries > 2*len(r.planned.Plan.Manifests) {
 			return held, err
 		}
 		if err := r.planAgain(ctx, changed); err != nil {
@@ -40,24 +40,39 @@ func (r *Run) lockAll(ctx context.Context, held locks) error {
 	manifests := r.manifestsToLock()
 	names := make([]string, 0, len(manifests))
 	for _, m := range manifests {
-		names = append(names, m.RecordName())
+		names = append(names, m.Record.Address().Name())
 	}
 	store := r.planned.store
 	store.Expect(names...)
 	for _, m := range manifests {
-		if s := held[m.Name]; s != nil && s.Record().Manifest != m.RecordName() { // another run has renamed it
+		if s := held[m.Name]; s != nil && s.Record().Address() != m.Record.Address() { // another run has moved it, or taken its name
 			locks{m.Name: s}.release(ctx, r.host)
 			delete(held, m.Name)
 		}
 		if held[m.Name] == nil {
-			s, err := store.Begin(ctx, m.RecordName(), r.options.Operation)
+			s, err := store.Begin(ctx, m.Record.Address(), r.options.Operation)
 			if err != nil {
 				return err
 			}
 			held[m.Name] = s
 		}
-		if m.Record != nil && held[m.Name].Record().Revision() != m.Record.Revision() {
-			return &changedRecordError{manifest: m.Name, isExpected: r.isExpectedChange(m, held[m.Name].Record())}
+		if held[m.Name].Record().Revision() != m.Record.Revision() {
+			return &changedRecordError{manifest: m.Name, isExpected: isExpectedChange(m.Record, held[m.Name].Record())}
+		}
+	}
+	return r.checkStillNew(ctx, manifests)
+}
+
+// checkStillNew looks for the new records of an environment again. Another run may have stored one under
+// another name, which has another lock.
+func (r *Run) checkStillNew(ctx context.Context, manifests []plan.Manifest) error {
+	reader := r.planned.store.NewReader()
+	for _, m := range manifests {
+		if m.Record.Exists || m.Record.Environment == "" {
+			continue
+		}
+		if rec, err := reader.Find(ctx, m.Name, m.Record.Environment); err != nil || rec.Exists {
+			return cmp.Or[error](err, &changedRecordError{manifest: m.Name})
 		}
 	}
 	return nil
@@ -82,13 +97,10 @@ func (r *Run) findWrittenManifests() map[string]bool {
 	return written
 }
 
-// isExpectedChange reports whether this process has written a record, as the step of an earlier
-// environment does, or whether the planned rename has removed it.
-func (r *Run) isExpectedChange(m plan.Manifest, rec *state.Record) bool {
-	if !rec.Exists {
-		return slices.Contains(m.FormerNames, rec.Manifest)
-	}
-	return rec.LastRun.PID == r.host.Identity.PID && rec.LastRun.Host == r.host.Identity.Host
+// isExpectedChange reports whether a record only has a new revision because of another environment, or
+// because this run has finished its migration.
+func isExpectedChange(planned, now *state.Record) bool {
+	return planned.HasOldCopy || len(now.Neighbours()) > 0 && now.LastRun.Time.Equal(planned.LastRun.Time) && now.LastRun.Revision == planned.LastRun.Revision
 }
 
 // planAgain replaces an outdated plan. If the changes differ, the user must confirm them, so the
@@ -106,7 +118,7 @@ func (r *Run) planAgain(ctx context.Context, changed *changedRecordError) error 
 	switch reason := cmp.Or(next.unrestorable, next.refuseFindings(), unwritableError(next.Plan, false)); {
 	case reason != nil:
 		return reason
-	case !hasWork(next.Plan), plan.Same(shown, next.Plan):
+	case !hasWork(next.Plan), plan.Same(shown, next.Plan), changed.isExpected && shown.Covers(next.Plan):
 		return nil
 	case r.options.Saved != nil:
 		return r.options.Saved.outdatedError([]string{"another run changed the record, so the planned changes differ"})
@@ -181,11 +193,12 @@ func (l locks) release(ctx context.Context, h *Host) {
 	}
 }
 
-// RewriteRecord changes a record under its lock, without a run. It saves the record even if change
+// Rewrite changes a record under its lock, without a run. It saves the record even if change
 // returns an error, since a part of the change may have succeeded. It deletes a record without
 // entries.
-func (h *Host) RewriteRecord(ctx context.Context, store *state.Store, rec *state.Record, operation string, change func(s *state.Session) error) error {
-	s, err := store.Begin(ctx, rec.Manifest, operation)
+func (k *Lookup) Rewrite(ctx context.Context, rec *state.Record, operation string, change func(s *state.Session) error) error {
+	h, store := k.host, k.Store
+	s, err := store.Begin(ctx, rec.Address(), operation)
 	if err != nil {
 		return err
 	}

@@ -5,9 +5,12 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
@@ -87,4 +90,30 @@ func (p *Planned) namespaceToRecord(m plan.Manifest) string {
 		return ""
 	}
 	return m.DefaultNamespace
+}
+
+// warnAboutIgnoredNamespace returns a warning if -n applies to none of the namespaced objects.
+func (p *Prepared) warnAboutIgnoredNamespace() []string {
+	typed, used := p.host.TypedNamespace, sets.New[string]()
+	for _, r := range p.results {
+		for _, o := range r.Objects {
+			if p.loaded.Selected[r.Manifest] && o.Namespace() != "" {
+				used.Insert(o.Namespace())
+			}
+		}
+	}
+	if typed == "" || len(used) == 0 || used.Has(typed) || p.loaded.source.Generated != nil {
+		return nil
+	}
+	return []string{fmt.Sprintf("-n %s has no effect: the files put all objects into namespace %s", typed, wording.List(sets.List(used), maxRefusals))}
+}
+
+// checkTypedNamespace refuses a record whose namespaced objects are all outside the namespace of -n.
+func (p *Prepared) checkTypedNamespace(rec *state.Record) error {
+	typed, used := p.host.TypedNamespace, rec.Namespaces()
+	if typed == "" || len(used) == 0 || slices.Contains(used, typed) || p.loaded.source.Generated != nil {
+		return nil
+	}
+	return refusal("manifest %s has no objects in namespace %s, only in %s: omit -n, or select another manifest or environment\nnothing was written",
+		rec.Address(), typed, wording.List(used, maxRefusals))
 }

@@ -77,7 +77,7 @@ func (r *Run) rollbackCommand(manifest string) string {
 // connection. Each of the arguments starts with a space.
 func (r *Run) command(verb, manifest, arguments string) string {
 	command := fmt.Sprintf("%s %s --manifest %s%s", r.host.Program, verb, manifest, arguments)
-	if environment := r.planned.environment(); environment != "" {
+	if environment := r.planned.records[manifest].Environment; environment != "" {
 		command += " -e " + QuoteArgument(environment)
 	}
 	// Without the flag, the command would obey the guards of a tazuna.yaml that this run didn't use.

@@ -63,6 +63,9 @@ func (h *Host) Plan(ctx context.Context, s Source, o PlanOptions) (*Planned, err
 		return nil, err
 	}
 	planned.warnAboutMissingOverrides()
+	if err := p.checkUnnamedEnvironments(); err != nil {
+		planned.Plan.Warnings = append(planned.Plan.Warnings, err.Error())
+	}
 	if !p.loaded.recorded && slices.ContainsFunc(planned.Plan.Objects, isRefusedObject) {
 		h.Note("without --manifest, drift may be shown as a conflict: use --manifest NAME to compare with the record")
 	}
@@ -83,18 +86,22 @@ func (h *Host) CheckObjects(ctx context.Context, s Source, o PlanOptions) error 
 // Plan compares the prepared manifests with the cluster.
 func (p *Prepared) Plan(ctx context.Context, o PlanOptions) (*Planned, error) {
 	o.Policy.RecreateRuns = o.Policy.RecreateRuns || p.loaded.File != nil
-	if p.loaded.File != nil {
-		o.Policy.Environment = p.loaded.source.Environment
+	whyUnpruned := p.explainNoPruning(o.Policy)
+	incomplete := whyUnpruned != ""
+	for i, in := range p.inputs {
+		if o.Policy.ChangeNamespace && o.Policy.Prune && in.Record != nil {
+			p.inputs[i].Record = in.Record.WithUnclear()
+			p.records[in.Manifest] = p.inputs[i].Record
+		}
 	}
-	incomplete := o.Policy.Prune && p.isIncomplete()
 	o.Policy.Prune = o.Policy.Prune && !incomplete
 	o.Policy.Rules = p.rules
-	inputs, takeovers, err := p.releases().PlanTakeovers(ctx, p.inputs, o.Policy, p.owners().find)
+	inputs, takeovers, err := p.releases().PlanTakeovers(ctx, p.inputs, o.Policy, p.readClaims())
 	if err != nil {
 		return nil, err
 	}
 	settings := planner.Planner{
-		Claims: p.owners().find, Only: o.Only, Except: o.Except,
+		Claims: p.readClaims(), Only: o.Only, Except: o.Except,
 		Cluster: p.client, Policy: o.Policy, Hasher: p.hasher, ToolVersion: p.host.Version,
 		DryRunCreates: o.DryRunCreates, IgnoreSchema: o.IgnoreSchema, Refresh: o.Refresh,
 		Explain: o.Explain, WriteUnchanged: o.WriteUnchanged, ClusterFingerprint: p.clusterFingerprint(),
@@ -116,9 +123,11 @@ func (p *Prepared) Plan(ctx context.Context, o PlanOptions) (*Planned, error) {
 	}
 	result.FailOn = o.FailOn
 	result.Warnings = append(result.Warnings, listUnusedValues(p.results)...)
-	if incomplete {
-		explainUnpruned(result.Leftover)
+	for i, l := range result.Leftover {
+		result.Leftover[i].Reason = cmp.Or(l.Reason, whyUnpruned)
 	}
+	p.announceStrays(result, o.Policy.Prune)
+	result.Warnings = append(result.Warnings, p.warnAboutIgnoredNamespace()...)
 	p.announceRemovedManifests(ctx, result, o.Policy.Prune || incomplete)
 	p.releases().AnnounceHooks(result)
 	p.releases().UpdateDeletionHooks(result)
@@ -153,11 +162,16 @@ func (p *Prepared) isIncomplete() bool {
 	return p.releases().WarnAboutOtherContexts() || len(p.failed)+len(p.emptyFiles)+len(emptyValues) > 0
 }
 
-// explainUnpruned gives a reason to the objects that --prune would delete if the input were complete.
-func explainUnpruned(all []plan.Leftover) {
-	for i := range all {
-		all[i].Reason = cmp.Or(all[i].Reason, "not pruned, because a file is empty, a manifest failed or a release is left out")
+// explainNoPruning returns why a run with --prune must delete nothing, or "".
+func (p *Prepared) explainNoPruning(policy planner.Policy) string {
+	switch unnamed := p.findUnnamedEnvironments(); {
+	case !policy.Prune:
+	case p.isIncomplete():
+		return "not pruned, because a file is empty, a manifest failed or a release is left out"
+	case len(unnamed) > 0 && len(p.recordOnly) == 0 && !policy.ChangeNamespace:
+		return "not pruned, because the files of environment " + unnamed[0].Environment + " may have it: use -e"
 	}
+	return ""
 }
 
 // setTimeouts sets the timeout of the manifest for objects without their own.
@@ -169,21 +183,6 @@ func (p *Prepared) setTimeouts(current *plan.Plan) {
 	for _, o := range current.Objects {
 		o.Strategy.WaitTimeout = cmp.Or(o.Strategy.WaitTimeout, timeouts[o.Manifest])
 	}
-}
-
-// manifests returns the names of all manifests of the run, including those that aren't selected.
-func (p *Prepared) manifests() map[string]bool {
-	out := map[string]bool{}
-	for _, r := range p.results {
-		out[r.Manifest] = true
-	}
-	for _, name := range p.recordOnly {
-		out[name] = true
-	}
-	for _, m := range p.removed {
-		out[m.record.Manifest] = m.isRenamed()
-	}
-	return out
 }
 
 // clusterFingerprint returns a hash of everything in the cluster that a proof of an unchanged object

@@ -27,6 +27,7 @@ type Prepared struct {
 	loaded *Loaded
 	client *cluster.Client
 	store  *state.Store
+	lookup *Lookup
 	// results has the built manifests, and records their records.
 	results []build.Result
 	records map[string]*state.Record
@@ -72,23 +73,27 @@ func (h *Host) prepare(ctx context.Context, s Source, requests int, planned []sa
 	if err != nil {
 		return nil, err
 	}
-	client, err := h.ConnectFor(ctx, l, requests)
+	p, err := h.newPrepared(ctx, l, requests)
 	if err != nil {
 		return nil, err
 	}
-	p := &Prepared{host: h, loaded: l, client: client, store: h.StoreFor(client, l.Target()), saved: planned}
+	p.saved = planned
 	if err := p.readRecords(ctx); err != nil {
 		return nil, err
 	}
 	// These requests run during the build. The key follows the records, since another run creates it first.
 	p.hashKey = readAhead(func() ([]byte, error) { return p.store.HashKey(ctx, false) })
 	if willPlan && l.recorded {
-		p.fingerprint = readAhead(func() (string, error) { return planner.ClusterFingerprint(ctx, client) })
+		p.fingerprint = readAhead(func() (string, error) { return planner.ClusterFingerprint(ctx, p.client) })
 	}
 	if err := p.build(ctx); err != nil {
 		return nil, err
 	}
-	if p.useRenamedRecords(ctx) {
+	continues, err := p.continueRecords(ctx, p.results)
+	if err != nil {
+		return nil, err
+	}
+	if p.useRenamedRecords(ctx) || continues {
 		if err := h.withoutNotices(func() error { return p.build(ctx) }); err != nil {
 			return nil, err
 		}
@@ -104,6 +109,27 @@ func (h *Host) prepare(ctx context.Context, s Source, requests int, planned []sa
 		return nil, err
 	}
 	return p, nil
+}
+
+// newPrepared connects to the cluster. The result has the built-in rules, and no records yet.
+func (h *Host) newPrepared(ctx context.Context, l *Loaded, requests int) (*Prepared, error) {
+	k, err := h.NewLookup(ctx, l, requests)
+	if err != nil {
+		return nil, err
+	}
+	defaults, err := rules.Defaults()
+	return &Prepared{host: h, loaded: l, lookup: k, client: k.Client, store: k.Store, rules: &defaults, records: map[string]*state.Record{}}, err
+}
+
+// placeRecords decides where the new records of a run that writes are stored.
+func (p *Prepared) placeRecords(ctx context.Context) (err error) {
+	for i := range p.inputs {
+		if in := &p.inputs[i]; in.Record != nil && !in.Unselected && err == nil {
+			in.Record, err = p.lookup.Place(ctx, in.Record)
+			p.records[in.Manifest] = in.Record
+		}
+	}
+	return err
 }
 
 // readAhead starts a request, and returns a function that waits for its answer.
@@ -123,7 +149,6 @@ func (p *Prepared) releases() releases.Set {
 
 // readRecords reads the record of each manifest once.
 func (p *Prepared) readRecords(ctx context.Context) error {
-	p.records = map[string]*state.Record{}
 	if !p.loaded.recorded {
 		return nil
 	}
@@ -131,12 +156,15 @@ func (p *Prepared) readRecords(ctx context.Context) error {
 	for _, m := range p.loaded.Manifests {
 		names = append(names, m.Name)
 	}
-	reader := p.store.ReadAhead(ctx, names)
+	p.lookup.Reader.ReadAhead(ctx, names, p.loaded.source.Environment)
 	for _, m := range p.loaded.Manifests {
 		if p.records[m.Name] != nil {
 			continue
 		}
-		rec, err := reader.Read(ctx, m.Name)
+		rec, err := p.lookup.Find(ctx, m.Name)
+		if isRefused(ctx, err) && !p.loaded.Selected[m.Name] { // the run doesn't write it
+			rec, err = p.lookup.Reader.FindExactly(ctx, m.Name, "")
+		}
 		if err != nil {
 			return err
 		}
@@ -147,6 +175,7 @@ func (p *Prepared) readRecords(ctx context.Context) error {
 			p.host.Note("manifest %s: %s", m.Name, n)
 		}
 		p.warnAboutDamage(rec)
+		p.lookup.SuggestMigration(rec)
 		p.records[m.Name] = rec
 	}
 	return nil
@@ -204,10 +233,7 @@ func (p *Prepared) build(ctx context.Context) error {
 func (p *Prepared) defaultNamespaces() map[string]string {
 	out := map[string]string{}
 	for name, rec := range p.records {
-		isOfOthers := func(e state.Entry) bool { return e.IsOnlyOfOthers(p.loaded.source.Environment) }
-		if !slices.ContainsFunc(rec.Entries, isOfOthers) { // otherwise it may be another environment's
-			out[name] = rec.DefaultNamespace
-		}
+		out[name] = rec.DefaultNamespace
 	}
 	return out
 }
@@ -242,6 +268,7 @@ func (p *Prepared) makeInputs(ctx context.Context) error {
 			Manifest: r.Manifest, Objects: r.Objects, Record: p.records[r.Manifest],
 			DefaultNamespace: r.DefaultNamespace, Unselected: !p.loaded.Selected[r.Manifest],
 			Authoritative: r.AlwaysSync, Project: p.loaded.project(), Refused: duplicateObjects(r), Hooks: p.releases().HookRefs(r),
+			Releases: p.releases().Keys(r),
 		})
 	}
 	p.dropUndeclared(ctx)

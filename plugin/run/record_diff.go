@@ -15,7 +15,7 @@ type RecordChanges struct {
 
 // CompareWithRecords builds the selected manifests and compares them with their records. It doesn't
 // read live objects. orphans has recorded manifests that aren't in the file.
-func (h *Host) CompareWithRecords(ctx context.Context, s Source) (changes []RecordChanges, orphans []string, err error) {
+func (h *Host) CompareWithRecords(ctx context.Context, s Source) (changes []RecordChanges, orphans []state.Address, err error) {
 	p, err := h.prepare(ctx, s, 0, nil, false)
 	if err != nil {
 		return nil, nil, err
@@ -43,8 +43,5 @@ func (h *Host) CompareWithRecords(ctx context.Context, s Source) (changes []Reco
 		}
 		changes = append(changes, m)
 	}
-	if p.loaded.File != nil {
-		orphans = h.Orphans(ctx, p.store, p.loaded)
-	}
-	return changes, orphans, nil
+	return changes, p.lookup.Orphans(ctx), nil
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"golang.org/x/sync/errgroup"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -17,6 +16,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -26,7 +26,8 @@ const (
 	maxParallelRelabels = 16
 )
 
-// relabel replaces the label of one record by that of another on all its live objects.
+// relabel replaces the label of one record by that of another on its live objects. An object that stays
+// in the old ConfigMap for another environment keeps it.
 func relabel(ctx context.Context, client *cluster.Client, old, next *state.Record) error {
 	live, err := inventory.Live(ctx, client, old.Entries)
 	if err != nil {
@@ -36,6 +37,9 @@ func relabel(ctx context.Context, client *cluster.Client, old, next *state.Recor
 	var group errgroup.Group
 	group.SetLimit(maxParallelRelabels)
 	for i, e := range old.Entries {
+		if len(old.FindEnvironments(e.Key.Ref())) > 1 {
+			continue
+		}
 		group.Go(func() error {
 			var unserved *cluster.ErrNoKind
 			if err := relabelObject(ctx, client, live[e.Key], old, next); err != nil && !apierrors.IsNotFound(err) && !errors.As(err, &unserved) {
@@ -49,9 +53,9 @@ func relabel(ctx context.Context, client *cluster.Client, old, next *state.Recor
 }
 
 // relabelObject patches the label. The server then takes it away from the manager of the applies, so a
-// second patch returns it. Without that patch, the next apply adopts the object.
+// second patch returns it. A second call sends the patches that a killed one has left out.
 func relabelObject(ctx context.Context, client *cluster.Client, f inventory.Found, old, next *state.Record) error {
-	if f.Object == nil || f.Object.GetLabels()[state.PartOfLabel] != old.ApplySetID() {
+	if f.Object == nil {
 		return f.Err
 	}
 	send := func(ops fields.Patch) (*unstructured.Unstructured, error) {
@@ -62,29 +66,15 @@ func relabelObject(ctx context.Context, client *cluster.Client, f inventory.Foun
 		return client.Patch(ctx, f.Mapping, f.Object.GetNamespace(), f.Object.GetName(), types.JSONPatchType, patch, cluster.WriteOptions{Manager: relabelManager})
 	}
 	path := fields.Pointer("metadata", "labels", state.PartOfLabel)
-	written, err := send(fields.Patch{}.Test(path, old.ApplySetID()).Replace(path, next.ApplySetID()))
-	if err != nil {
-		return err
+	live, err := f.Object, error(nil)
+	if live.GetLabels()[state.PartOfLabel] == old.ApplySetID() {
+		if live, err = send(fields.Patch{}.Test(path, old.ApplySetID()).Replace(path, next.ApplySetID())); err != nil {
+			return err
+		}
 	}
-	if ops := returnLabel(f.Object.GetManagedFields(), written.GetManagedFields(), cmp.Or(old.FieldManager, plan.DefaultFieldManager)); ops != nil {
+	ops, err := takeover.HandOver(live.GetManagedFields(), relabelManager, metav1.ManagedFieldsOperationUpdate, cmp.Or(old.FieldManager, plan.DefaultFieldManager))
+	if ops != nil {
 		_, err = send(ops)
 	}
 	return err
-}
-
-// returnLabel returns the patch that restores the entry of a manager in managedFields, or nil.
-func returnLabel(before, after []metav1.ManagedFieldsEntry, manager string) fields.Patch {
-	applies := func(e metav1.ManagedFieldsEntry) bool {
-		return e.Manager == manager && e.Operation == metav1.ManagedFieldsOperationApply && e.Subresource == ""
-	}
-	at := func(i int) string { return fmt.Sprintf("/metadata/managedFields/%d", i) }
-	was, taken := slices.IndexFunc(before, applies), slices.IndexFunc(after, func(e metav1.ManagedFieldsEntry) bool { return e.Manager == relabelManager })
-	if was < 0 || taken < 0 {
-		return nil
-	}
-	ops := fields.Patch{}.Test(at(taken), after[taken]).Replace(at(taken), before[was])
-	if rest := slices.IndexFunc(after, applies); rest >= 0 {
-		ops = ops.Test(at(rest), after[rest]).Remove(at(rest))
-	}
-	return ops
 }

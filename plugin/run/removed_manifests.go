@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,17 +9,16 @@ import (
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
-// removedManifest is a record of the file's project that no environment of the file has.
+// removedManifest is a record of the file's project whose manifest its environment no longer has.
 type removedManifest struct {
 	record *state.Record
-	// objects counts the recorded objects of the run's environment. The manifest heir builds the most
+	// objects counts the recorded objects. The manifest heir builds the most
 	// of them, and inherited is their number.
 	objects, inherited int
 	heir               string
@@ -36,52 +36,27 @@ func (p *Prepared) findRemovedManifests(ctx context.Context) {
 		return
 	}
 	p.hasSearched = true
-	projects, err := p.store.Projects(ctx)
-	names := slices.DeleteFunc(slices.Sorted(maps.Keys(projects)), func(name string) bool { return projects[name] != p.loaded.project() })
-	if err == nil {
-		names, err = p.host.withoutDeclared(p.loaded, names)
-	}
-	reader := p.store.ReadAhead(ctx, names)
-	for _, name := range names {
-		rec, readErr := reader.Read(ctx, name)
+	found, err := p.lookup.findRemoved(ctx)
+	for _, at := range found {
+		rec, readErr := p.lookup.Reader.FindExactly(ctx, at.Manifest, at.Environment)
 		if err = errors.Join(err, readErr); readErr == nil && rec.Exists {
-			p.removed = append(p.removed, findHeir(rec, p.results, p.loaded.source.Environment))
+			p.removed = append(p.removed, findHeir(rec, p.results))
 		}
 	}
 	p.searchErr = err
 }
 
-// withoutDeclared returns the names of the manifests that no environment of the tazuna.yaml has.
-func (h *Host) withoutDeclared(l *Loaded, names []string) ([]string, error) {
-	names = slices.DeleteFunc(names, l.hasManifest)
-	for _, environment := range l.File.Tazuna.Spec.Environments {
-		if len(names) == 0 || environment == l.source.Environment {
-			continue
-		}
-		other := l.source
-		other.Environment = environment
-		file, err := config.Load(l.File.Path, h.loadOptions(other))
-		if err != nil { // its text may quote a secret of that environment
-			return nil, fmt.Errorf("the file is invalid for environment %s: see check -e %[1]s", environment)
-		}
-		names = slices.DeleteFunc(names, (&Loaded{File: file}).hasManifest)
-	}
-	return names, nil
-}
-
 // findHeir compares a record with the built manifests.
-func findHeir(rec *state.Record, results []build.Result, environment string) removedManifest {
+func findHeir(rec *state.Record, results []build.Result) removedManifest {
 	own := map[object.Ref]bool{}
 	for _, e := range rec.Entries {
-		if !e.IsOnlyOfOthers(environment) {
-			own[e.Key.Ref()] = true
-		}
+		own[e.Key.Ref()] = true
 	}
 	m := removedManifest{record: rec, objects: len(own)}
 	for _, r := range results {
 		built := 0
 		for _, o := range r.Objects {
-			if e, ok := rec.Find(o.Ref()); ok && own[e.Key.Ref()] {
+			if _, ok := rec.Find(o.Ref()); ok {
 				built++
 			}
 		}
@@ -101,7 +76,7 @@ func (p *Prepared) useRenamedRecords(ctx context.Context) (found bool) {
 		p.findRemovedManifests(ctx)
 	}
 	for _, m := range p.removed {
-		if m.isRenamed() && isNew(m.heir) {
+		if m.isRenamed() && isNew(m.heir) && p.lookup.CheckGuards(ctx, m.record.Address()) == nil {
 			p.records[m.heir], found = m.record, true
 		}
 	}
@@ -126,9 +101,7 @@ func (p *Prepared) announceRemovedManifests(ctx context.Context, current *plan.P
 		case !m.isRenamed():
 			current.Warnings = append(current.Warnings, p.describeRemoved(m))
 		case i >= 0:
-			heir := &current.Manifests[i]
-			heir.FormerNames = append(heir.FormerNames, m.record.Manifest)
-			heir.Repair = "renamed from " + wording.List(heir.FormerNames, len(heir.FormerNames))
+			current.Manifests[i].Repair = "renamed from " + m.record.Manifest
 		}
 	}
 }
@@ -138,10 +111,10 @@ func (p *Prepared) describeRemoved(m removedManifest) string {
 	text := fmt.Sprintf("manifest %s was removed from %s, and its record still lists %s", name, p.loaded.File.Path, wording.Count(m.objects, "object"))
 	if rec := p.records[m.heir]; rec != nil && !rec.Exists {
 		return fmt.Sprintf("%s. Manifest %s builds %d of them. If it is the new name, first run: %s state rename %s %[2]s%[6]s",
-			text, m.heir, m.inherited, program, name, cluster)
+			text, m.heir, m.inherited, program, m.record.Address(), cluster)
 	}
 	flags := ""
-	if environment := p.loaded.source.Environment; environment != "" {
+	if environment := m.record.Environment; environment != "" {
 		flags = " -e " + environment
 	}
 	if p.loaded.File.Path != DefaultFile {
@@ -174,9 +147,9 @@ func (p *Prepared) describeReleaseRenames(m removedManifest) []string {
 // finishRenames renames the records after the run has written them.
 func (r *Run) finishRenames(ctx context.Context) error {
 	var failed []error
-	for _, m := range r.planned.Plan.Manifests {
-		for _, former := range m.FormerNames {
-			failed = append(failed, r.host.Rename(ctx, r.planned.client, former, m.Name, nil))
+	for _, m := range r.planned.removed {
+		if old := m.record; m.isRenamed() && r.planned.loaded.Selected[m.heir] {
+			failed = append(failed, r.planned.lookup.renameTo(ctx, old.Address(), m.heir, cmp.Or(old.Environment, r.options.Source.Environment)))
 		}
 	}
 	return errors.Join(failed...)

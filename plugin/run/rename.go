@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -13,38 +14,91 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// Rename gives the entries, the objects and the history of a record to another manifest, and deletes
-// the record. It only changes the record's label on the objects. The old record is deleted last, so
-// a second call completes a killed one. check may refuse the locked records; it may be nil.
-func (h *Host) Rename(ctx context.Context, client *cluster.Client, from, to string, check func(old, next *state.Record) error) error {
-	store, held := h.Store(client), locks{}
-	defer held.release(ctx, h)
-	for _, name := range slices.Sorted(slices.Values([]string{from, to})) {
-		session, err := store.Begin(ctx, name, "state rename")
+// Rename gives the entries, the objects and the history of a record to another manifest or environment,
+// and deletes the record. It only changes the record's label on the objects.
+func (k *Lookup) Rename(ctx context.Context, old, next *state.Record) (err error) {
+	from, to := old.Address().String(), next.Address().String()
+	if old.Environment == next.Environment {
+		from, to = old.Manifest, next.Manifest
+	}
+	if old.Manifest == next.Manifest && (!next.Exists || old.Address().Name() == next.Address().Name()) {
+		err = k.Rewrite(ctx, next.TakeOver(old), "state rename", func(*state.Session) error { return nil })
+	} else if next, err = k.Place(ctx, next); err == nil {
+		err = k.move(ctx, old.Address(), next, "state rename")
+	}
+	if err != nil {
+		return fmt.Errorf("rename manifest %s to %s: %w", from, to, err)
+	}
+	k.host.Say("Renamed manifest %s to %s.", from, to)
+	return nil
+}
+
+// renameTo is Rename for records that may have changed since they were read.
+func (k *Lookup) renameTo(ctx context.Context, from state.Address, manifest, environment string) error {
+	k.Refresh()
+	old, err := k.Reader.Read(ctx, from)
+	if err != nil {
+		return err
+	}
+	next, err := k.Reader.FindExactly(ctx, manifest, environment)
+	if err != nil {
+		return err
+	}
+	return k.Rename(ctx, old, next)
+}
+
+// Migrate moves a record out of the objects that it shares with other environments.
+func (k *Lookup) Migrate(ctx context.Context, rec *state.Record) error {
+	next := rec.AtOwnName()
+	if err := k.checkNames(ctx, next.Address()); err != nil {
+		return err
+	}
+	return k.move(ctx, rec.Address(), next, "state migrate")
+}
+
+// FinishMigration completes a killed call of Migrate. For any other record it does nothing.
+func (k *Lookup) FinishMigration(ctx context.Context, rec *state.Record) error {
+	if !rec.HasOldCopy {
+		return nil
+	}
+	old, err := k.Store.Read(ctx, state.Address{Manifest: rec.Manifest, Environment: rec.Environment})
+	if err == nil && old.Exists {
+		err = k.move(ctx, old.Address(), rec, "state migrate")
+	}
+	if err != nil {
+		return fmt.Errorf("finish the migration of manifest %s: %w", rec.Address(), err)
+	}
+	return nil
+}
+
+// move stores a record under another name. The old record is deleted last, so a second call completes a
+// killed one.
+func (k *Lookup) move(ctx context.Context, from state.Address, to *state.Record, operation string) error {
+	held, both := locks{}, map[string]state.Address{from.Name(): from, to.Address().Name(): to.Address()}
+	defer held.release(ctx, k.host)
+	k.Store.Expect(from.Name(), to.Address().Name())
+	for _, name := range slices.Sorted(maps.Keys(both)) {
+		session, err := k.Store.Begin(ctx, both[name], operation)
 		if err != nil {
 			return err
 		}
 		held[name] = session
 	}
-	old, next := held[from].Record(), held[to].Record()
-	err := CheckRenamable(old)
-	if err == nil && check != nil {
-		err = check(old, next)
+	old, next := held[from.Name()], held[to.Address().Name()]
+	if next.Record().Revision() != to.Revision() {
+		return &changedRecordError{manifest: to.Manifest}
+	}
+	err := CheckRenamable(old.Record())
+	if err == nil {
+		err = k.host.inherit(ctx, k.Client, old.Record(), next)
 	}
 	if err == nil {
-		err = h.inherit(ctx, client, old, held[to])
+		err = relabel(ctx, k.Client, old.Record(), next.Record())
 	}
 	if err == nil {
-		err = relabel(ctx, client, old, next)
+		err = k.host.dropRecord(ctx, k.Store, old)
 	}
-	if err == nil {
-		err = h.dropRecord(ctx, store, held[from])
-	}
-	if err != nil {
-		return fmt.Errorf("rename manifest %s to %s: %w", from, to, err)
-	}
-	h.Say("Renamed manifest %s to %s.", from, to)
-	return nil
+	return err
 }
 
 // CheckRenamable refuses a record if a rename would lose a part of it.
@@ -54,8 +108,8 @@ func CheckRenamable(rec *state.Record) error {
 		return fmt.Errorf("manifest %s has no record", rec.Manifest)
 	case len(rec.Damaged) > 0:
 		return refusal("the record of manifest %s has unreadable entries: see state show", rec.Manifest)
-	case !rec.BodiesKnown && !rec.BodiesLost && !rec.LastRun.Time.IsZero():
-		return refusal("the last applied objects in Secret %s/%s can't be read", state.Namespace, state.BodiesName(rec.Manifest))
+	case !rec.BodiesKnown && !rec.BodiesLost && !rec.LastRun.Time.IsZero() && len(relevantNotes(rec)) > 0:
+		return refusal("the last applied objects in Secret %s/%s can't be read", state.Namespace, state.BodiesName(rec.Address().Name()))
 	}
 	return nil
 }

@@ -30,7 +30,7 @@ func (r *Run) describeRevision(manifest string) history.Revision {
 	rev := history.Revision{
 		Time: r.host.Clock.Now().UTC().Truncate(time.Second), Operation: r.options.Operation,
 		User: cmp.Or(r.origin.Username, history.LocalUser(r.host.Identity.User)), Commit: r.origin.Commit, Uncommitted: r.origin.Uncommitted,
-		JobURL: findJobURL(r.host.Getenv), Message: masker.Scrub(r.options.Message), Environment: r.options.Source.Environment,
+		JobURL: findJobURL(r.host.Getenv), Message: masker.Scrub(r.options.Message),
 		Charts: p.releases().DescribeCharts(manifest), FilesDigest: p.filesDigest(manifest), Leftover: p.findLeftover(manifest),
 		Overrides: r.describeOverrides(manifest),
 		Settings: history.Settings{
@@ -41,7 +41,6 @@ func (r *Run) describeRevision(manifest string) history.Revision {
 	}
 	if to := r.restores; to != nil {
 		rev.RollbackTo, rev.RollbackFrom = to.Number, r.leaves
-		rev.Environment = p.environment() // without -e, it is the only one of the record
 		rev.Charts, rev.FilesDigest, rev.Settings = to.Charts, to.FilesDigest, to.Settings
 	}
 	rev.Counts, rev.Drift = p.summarizeWrites(manifest, func(o *plan.Object) bool { return o.Op.Writes() })
@@ -205,7 +204,7 @@ func (p *Planned) planEntries(manifest string, rec *state.Record, withBodies boo
 		if o.Leaves() {
 			continue
 		}
-		e := state.Entry{Key: o.Key, ContentHash: o.ContentHash, Environments: o.Environments}
+		e := state.Entry{Key: o.Key, ContentHash: o.ContentHash}
 		if withBodies {
 			e.Body, _ = p.hasher.Keyed(compare.WithoutHistory(o.Desired.Body)) // without a key the body is unknown
 			e.Hidden = p.hasher.Hidden(o.Desired.Body)

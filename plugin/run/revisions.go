@@ -1,7 +1,6 @@
 package run
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -57,18 +56,18 @@ func (r *Run) beginRevisions(ctx context.Context, held locks) {
 		case err != nil && ctx.Err() == nil:
 			r.host.Warn("manifest %s: this run may be missing in the history: %v", name, err)
 		case w != nil && w.WasDamaged:
-			r.host.Warn("manifest %s: Secret %s/%s was damaged, so the history starts again", name, state.Namespace, state.HistoryName(name))
+			r.host.Warn("manifest %s: Secret %s/%s was damaged, so the history starts again", name, state.Namespace, state.HistoryName(held[name].Record().Address().Name()))
 		}
 		if w != nil {
 			r.histories[name], origin.Revision = w, w.Number()
 		}
-		origin.Overrides, origin.Environment = r.nameOverrides(name), cmp.Or(r.options.Source.Environment, r.planned.environment())
+		origin.Overrides = r.nameOverrides(name)
 		origin.RecordOnly = origin.Revision == 0 && !written[name]
 		held[name].SetOrigin(origin)
 	}
 	if len(forbidden) > 0 {
 		r.host.Note("this run doesn't update the history of %s: the user needs get, create, update and delete for Secret %s/%s (%s)",
-			wording.List(forbidden, 3), state.Namespace, state.HistoryName(forbidden[0]), manual.RBAC)
+			wording.List(forbidden, 3), state.Namespace, state.HistoryName(held[forbidden[0]].Record().Address().Name()), manual.RBAC)
 	}
 }
 

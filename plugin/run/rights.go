@@ -18,7 +18,7 @@ import (
 // a dry run, or if the run itself may grant the rights.
 func (r *Run) checkRights(ctx context.Context) error {
 	objects := r.planned.Plan.Objects
-	missing, err := findMissingRights(ctx, r.planned.client.IsAllowed, append(recordRights(r.manifestsToLock()), objectRights(objects)...))
+	missing, err := r.planned.lookup.findMissingRights(ctx, append(recordRights(r.manifestsToLock()), objectRights(objects)...))
 	if err != nil && ctx.Err() == nil {
 		r.host.Note("the rights for this run can't be checked: %v", err)
 		return nil
@@ -43,7 +43,7 @@ func (r *Run) mayGrantRights(ctx context.Context) bool {
 	if i := slices.IndexFunc(granting, func(o *plan.Object) bool { return o.Ref.Kind == "Namespace" }); i >= 0 {
 		granting = granting[i : i+1]
 	}
-	missing, err := findMissingRights(ctx, r.planned.client.IsAllowed, objectRights(granting))
+	missing, err := r.planned.lookup.findMissingRights(ctx, objectRights(granting))
 	return err == nil && len(granting) > 0 && len(missing) == 0
 }
 
@@ -58,7 +58,7 @@ func recordRights(manifests []plan.Manifest) []cluster.Right {
 			continue
 		}
 		add("create", "leases.coordination.k8s.io", "")
-		add("update", "configmaps", state.StateName(m.RecordName()))
+		add("update", "configmaps", state.StateName(m.Record.Address().Name()))
 		if !m.Record.Exists {
 			add("create", "configmaps", "")
 			add("create", "secrets", "")
@@ -97,19 +97,20 @@ func objectRights(objects []*plan.Object) []cluster.Right {
 
 // findMissingRights describes the rights that the user lacks, one for each verb, resource and
 // namespace. It asks for wide rights first, so an administrator needs one request.
-func findMissingRights(ctx context.Context, allowed func(context.Context, cluster.Right) (bool, error), needed []cluster.Right) ([]string, error) {
+func (k *Lookup) findMissingRights(ctx context.Context, needed []cluster.Right) ([]string, error) {
 	var out []string
-	answers, reported := map[cluster.Right]bool{}, map[cluster.Right]bool{}
+	answers, reported := k.rights, map[cluster.Right]bool{}
 	everything := cluster.Right{Verb: "*", Resource: schema.GroupResource{Group: "*", Resource: "*"}}
 	for _, right := range needed {
 		inNamespace := cluster.Right{Verb: right.Verb, Resource: right.Resource, Namespace: right.Namespace}
 		settled := reported[inNamespace]
 		for _, question := range []cluster.Right{everything, inNamespace, right} {
 			if _, known := answers[question]; !known && !settled {
-				var err error
-				if answers[question], err = allowed(ctx, question); err != nil {
+				isAllowed, err := k.Client.IsAllowed(ctx, question)
+				if err != nil {
 					return nil, err
 				}
+				answers[question] = isAllowed
 			}
 			settled = settled || answers[question]
 		}

@@ -122,14 +122,15 @@ func (r *Run) planRollback(ctx context.Context, held locks, back *rollback.Rollb
 		if held[m.Name] == nil {
 			continue // the run didn't write it
 		}
-		rec, err := p.store.Read(ctx, m.Name)
+		rec, err := p.store.Read(ctx, m.Record.Address())
 		if err != nil {
 			return nil, err
 		}
-		p.addRecorded(rec, planner.Input{Objects: back.Objects[m.Name], DefaultNamespace: m.DefaultNamespace})
+		rec.Siblings = m.Record.Siblings
+		p.addRecorded(rec, planner.Input{Manifest: m.Name, Objects: back.Objects[rec.Manifest], DefaultNamespace: m.DefaultNamespace})
 	}
 	options := PlanOptions{Policy: r.options.Plan.Policy, Refresh: true}
-	options.Policy.Prune, options.Policy.ChangeNamespace = true, true
+	options.Policy.Prune, options.Policy.ChangeNamespace = true, false
 	planned, err := p.Plan(ctx, options)
 	if err != nil {
 		return nil, err
@@ -140,9 +141,9 @@ func (r *Run) planRollback(ctx context.Context, held locks, back *rollback.Rollb
 
 // addRecorded adds a manifest that is planned only from its record, without files.
 func (p *Prepared) addRecorded(rec *state.Record, in planner.Input) {
-	in.Manifest, in.Record = rec.Manifest, rec
-	p.records[rec.Manifest] = rec
-	p.recordOnly = append(p.recordOnly, rec.Manifest)
+	in.Manifest, in.Record = cmp.Or(in.Manifest, rec.Manifest), rec
+	p.records[in.Manifest] = rec
+	p.recordOnly = append(p.recordOnly, in.Manifest)
 	p.inputs = append(p.inputs, in)
 }
 

@@ -19,7 +19,7 @@ func (p *Planned) warnAboutRolledBackFiles(ctx context.Context) {
 	for _, m := range p.Plan.Manifests {
 		differs := func(o *plan.Object) bool { return o.Manifest == m.Name && o.Op != plan.OpNone }
 		if m.Record == nil || slices.Contains(p.recordOnly, m.Name) || !slices.ContainsFunc(p.Plan.Objects, differs) ||
-			m.Record.LastRun.Operation != OperationRollback && len(m.Record.Environments()) < 2 {
+			m.Record.LastRun.Operation != OperationRollback {
 			continue
 		}
 		timeline := p.readTimeline(ctx, m.Record)
@@ -31,7 +31,7 @@ func (p *Planned) warnAboutRolledBackFiles(ctx context.Context) {
 	}
 }
 
-// readTimeline returns the revisions of the run's environment. It returns nil if they can't be read,
+// readTimeline returns the revisions of a record. It returns nil if they can't be read,
 // because they only serve an advice.
 func (p *Planned) readTimeline(ctx context.Context, rec *state.Record) rollback.Timeline {
 	past, err := history.Read(ctx, p.store, rec, p.hasher)
@@ -39,10 +39,8 @@ func (p *Planned) readTimeline(ctx context.Context, rec *state.Record) rollback.
 		klog.V(2).InfoS("the history can't be read", "manifest", rec.Manifest, "error", err)
 		return nil
 	}
-	return rollback.NewTimeline(past.Revisions, rec, p.environment())
+	return past.Revisions
 }
-
-func (p *Planned) environment() string { return p.result.Planner.Policy.Environment }
 
 // findManifestsToRollBack returns the manifests of a failed apply that have a good revision to return to.
 func (r *Run) findManifestsToRollBack(ctx context.Context) (names []string) {
@@ -52,7 +50,7 @@ func (r *Run) findManifestsToRollBack(ctx context.Context) (names []string) {
 	for _, m := range r.planned.Plan.Manifests {
 		var timeline rollback.Timeline
 		if written := r.histories[m.Name]; written != nil {
-			timeline = rollback.NewTimeline(written.History().Revisions, m.Record, r.planned.environment())
+			timeline = written.History().Revisions
 		} else if r.Obstacle() == nil && len(r.planned.Plan.NotReady()) > 0 && m.Record != nil && m.Record.LastRun.Result == state.ResultFailed {
 			timeline = r.planned.readTimeline(ctx, m.Record) // the run has only waited again
 		}

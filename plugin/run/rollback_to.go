@@ -5,7 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
+	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
@@ -62,24 +62,23 @@ func (r *Run) prepareRollback(ctx context.Context) (*Prepared, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w\nrollback needs no files: it also works in a directory without a %s", err, DefaultFile)
 	}
-	client, err := r.host.ConnectFor(ctx, file, r.options.Requests)
+	p, err := r.host.newPrepared(ctx, file, r.options.Requests)
 	if err != nil {
 		return nil, err
 	}
-	p := &Prepared{host: r.host, client: client, store: r.host.StoreFor(client, file.Target())}
 	p.store.Wait = r.options.LockTimeout
-	rec, err := p.store.Read(ctx, source.Manifests[0])
+	rec, err := p.lookup.Find(ctx, source.Manifests[0])
 	if err != nil {
 		return nil, err
+	}
+	if !rec.Exists && len(rec.Siblings) > 0 {
+		return nil, errors.New(strings.Join(append([]string{DescribeMissing(rec)}, p.lookup.describeStrays(rec)...), "\n"))
 	}
 	if !rec.Exists {
-		return nil, fmt.Errorf("it has no record in context %q: \"state list\" shows the recorded manifests", client.Context().Context)
+		return nil, fmt.Errorf("it has no record in context %q: \"state list\" shows the recorded manifests", p.client.Context().Context)
 	}
-	if err := file.checkProject(rec); err != nil {
+	if err := cmp.Or(file.checkProject(rec), p.checkTypedNamespace(rec)); err != nil {
 		return nil, err
-	}
-	if source.Environment, err = rollback.ChooseEnvironment(rec, source.Environment); err != nil {
-		return nil, &Error{Refused, err}
 	}
 	p.loaded, p.records = &Loaded{source: source}, map[string]*state.Record{rec.Manifest: rec}
 	p.warnAboutDamage(rec)
@@ -101,15 +100,12 @@ func (p *Prepared) readHashKeyOnly(ctx context.Context) error {
 
 // findTarget reads the history, and returns the revision with this number or the default target.
 func (p *Prepared) findTarget(ctx context.Context, rec *state.Record, number int) (rollback.Target, rollback.Timeline, error) {
-	target := rollback.Target{Record: rec, For: p.loaded.source.Environment, HashKey: p.hasher.Key}
+	target := rollback.Target{Record: rec, HashKey: p.hasher.Key}
 	past, err := history.Read(ctx, p.store, rec, p.hasher)
 	if err != nil {
 		return target, nil, err
 	}
-	timeline := rollback.NewTimeline(past.Revisions, rec, target.For)
-	if len(timeline) == 0 && target.For != "" {
-		return target, nil, fmt.Errorf("it has no revision of environment %s", target.For)
-	}
+	timeline := rollback.Timeline(past.Revisions)
 	if number == 0 {
 		if number, err = timeline.DefaultTarget(); err != nil {
 			return target, nil, &Error{Refused, err}
@@ -117,9 +113,6 @@ func (p *Prepared) findTarget(ctx context.Context, rec *state.Record, number int
 	}
 	if target.Revision, err = past.Find(number); err != nil {
 		return target, nil, err
-	}
-	if !slices.ContainsFunc(timeline, func(r history.Revision) bool { return r.Number == number }) {
-		return target, nil, fmt.Errorf("revision %d belongs to environment %s, not to %s", number, target.Environment, target.For)
 	}
 	if now := timeline.Current().Settings; target.Imported != "" { // it was made without these settings
 		target.Settings.Rules, target.Settings.RecreateRuns = now.Rules, now.RecreateRuns
@@ -143,7 +136,7 @@ func (p *Prepared) planRestoration(ctx context.Context, target rollback.Target, 
 		Objects: restoration.Objects, Kept: restoration.Kept, Refused: restoration.Refused, Hidden: restoration.MaskRules(),
 		DefaultNamespace: cmp.Or(target.Settings.DefaultNamespace, target.Record.DefaultNamespace),
 	})
-	o.Policy.Environment, o.Policy.RecreateRuns, o.Refresh = target.For, target.Settings.RecreateRuns, true
+	o.Policy.RecreateRuns, o.Refresh = target.Settings.RecreateRuns, true
 	planned, err := p.Plan(ctx, o)
 	if err != nil {
 		return nil, err

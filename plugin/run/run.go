@@ -113,6 +113,9 @@ func planApply(ctx context.Context, r *Run) (*Planned, error) {
 			return nil, err
 		}
 	}
+	if err := cmp.Or(p.checkUnnamedEnvironments(), p.placeRecords(ctx)); err != nil {
+		return nil, err
+	}
 	p.store.Wait = o.LockTimeout
 	planned, err := p.Plan(ctx, o.Plan.withSettings(p.loaded))
 	if err == nil {
@@ -185,6 +188,9 @@ func (r *Run) Execute(ctx context.Context, d Display) error {
 		err = r.finishUnchanged(ctx)
 	default:
 		if err = r.write(ctx); r.ended != nil && ctx.Err() == nil { // also after a failure, for the next rollback
+			if err == nil || !r.options.Atomic {
+				r.updateFormerOwners(ctx)
+			}
 			err = errors.Join(err, r.finishRenames(ctx))
 		}
 	}
@@ -193,6 +199,11 @@ func (r *Run) Execute(ctx context.Context, d Display) error {
 
 // write locks the records and applies the plan. If this fails, it rolls back.
 func (r *Run) write(ctx context.Context) error {
+	for _, m := range r.manifestsToLock() {
+		if err := r.planned.lookup.FinishMigration(ctx, m.Record); err != nil {
+			r.host.Warn("%v", err)
+		}
+	}
 	held, err := r.lock(ctx)
 	defer held.release(ctx, r.host)
 	if err != nil {
@@ -215,9 +226,6 @@ func (r *Run) write(ctx context.Context) error {
 	if err != nil {
 		return r.explainUnsaved(result, err)
 	}
-	if !r.options.Atomic {
-		r.updateFormerOwners(ctx, result)
-	}
 	if err := r.reportOutcome(result); err != nil {
 		return r.rollBack(ctx, held, result, err)
 	}
@@ -227,9 +235,6 @@ func (r *Run) write(ctx context.Context) error {
 			return !slices.ContainsFunc(r.planned.Plan.Manifests, func(m plan.Manifest) bool { return m.Name == name && r.removesRecord(m) })
 		})
 		return r.deleteRecords(ctx, whole)
-	}
-	if r.options.Atomic {
-		r.updateFormerOwners(ctx, result)
 	}
 	incomplete := r.planned.releases().FinishTakeovers(ctx, r.planned.takeovers)
 	r.planned.releases().PrintNotes(r.planned.Plan, r.masker())
@@ -246,7 +251,7 @@ func (r *Run) hasWork() bool {
 
 // removesRecord reports whether the run deletes the record of a manifest.
 func (r *Run) removesRecord(m plan.Manifest) bool {
-	return r.destroys && m.Record != nil && m.Record.Exists && !m.HasOtherEnvironments && !r.planned.Plan.Partial(m.Name)
+	return r.destroys && m.Record != nil && m.Record.Exists && !r.planned.Plan.Partial(m.Name)
 }
 
 // hasWork reports whether a plan writes, or waits for objects that another user or a controller

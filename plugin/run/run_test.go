@@ -65,7 +65,7 @@ func TestARunWithoutAQuestionWritesNothing(t *testing.T) {
 			h := &Host{Clock: clock.RealClock{}, Notify: func(n Notice) { t.Log(n.Text) }}
 			seen := &observer{}
 			r, err := Run{options: c.options, host: h, destroys: c.destroys, plan: func(context.Context, *Run) (*Planned, error) {
-				return &Planned{Prepared: &Prepared{host: h, loaded: &Loaded{}}, Plan: &c.plan}, nil
+				return &Planned{Prepared: &Prepared{host: h, loaded: &Loaded{}, lookup: &Lookup{}}, Plan: &c.plan}, nil
 			}}.start(t.Context())
 			require.NoError(t, err)
 			require.Equal(t, c.question, r.Question())

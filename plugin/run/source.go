@@ -78,6 +78,8 @@ type Loaded struct {
 	Manifests []build.Manifest
 	Selected  map[string]bool
 
+	// path is that of the tazuna.yaml, also if File is nil because the file needs -e.
+	path      string
 	source    Source
 	overrides override.Overrides
 	// recorded is false for plain objects without a record.
@@ -177,7 +179,7 @@ func (h *Host) loadTazunaFile(s Source, path string) (*Loaded, error) {
 	if err != nil {
 		return nil, err
 	}
-	l := &Loaded{File: file, Selected: map[string]bool{}, recorded: true}
+	l := &Loaded{File: file, path: path, Selected: map[string]bool{}, recorded: true}
 	for _, m := range picked {
 		l.Selected[m.Name] = true
 	}

@@ -17,8 +17,9 @@ import (
 
 // acquire takes the Lease of a manifest. createdNamespace reports that the namespace of the records
 // didn't exist, so there can be no record.
-func (s *Store) acquire(ctx context.Context, manifest, operation string) (l *lease, createdNamespace bool, err error) {
-	l, err = s.newLease(manifest, operation)
+func (s *Store) acquire(ctx context.Context, at Address, operation string) (l *lease, createdNamespace bool, err error) {
+	manifest := at.Name()
+	l, err = s.newLease(at, operation)
 	if err != nil {
 		return nil, false, err
 	}
@@ -61,9 +62,9 @@ func (s *Store) takeOver(ctx context.Context, l *lease, sentAt time.Time, watche
 				return taken, err
 			} // otherwise another run was faster: read it again
 		case leaseHeld:
-			return false, &LockedError{Lock: readLock(l.manifest, u), ClusterFlags: s.ClusterFlags}
+			return false, &LockedError{Lock: readLock(l.address, u), ClusterFlags: s.ClusterFlags}
 		case leaseUnclear:
-			if err := s.pauseBeforeRead(ctx, readLock(l.manifest, u), watched); err != nil {
+			if err := s.pauseBeforeRead(ctx, readLock(l.address, u), watched); err != nil {
 				return false, err
 			}
 		}
@@ -88,7 +89,7 @@ func (s *Store) reportWait(ctx context.Context, held Lock) {
 	if s.OnWait != nil {
 		s.OnWait(held)
 	}
-	s.readAhead(ctx, held.Manifest)
+	s.readAhead(ctx, held.Name())
 }
 
 // update takes over a free or expired Lease. It returns false if another run was faster.
@@ -106,15 +107,16 @@ func (s *Store) update(ctx context.Context, l *lease, u *unstructured.Unstructur
 }
 
 // newLease prepares a Lease with a random session name.
-func (s *Store) newLease(manifest, operation string) (*lease, error) {
+func (s *Store) newLease(at Address, operation string) (*lease, error) {
 	name := make([]byte, 16)
 	if _, err := io.ReadFull(s.rand(), name); err != nil {
-		return nil, fmt.Errorf("locking manifest %q: %w", manifest, err)
+		return nil, fmt.Errorf("locking manifest %q: %w", at, err)
 	}
 	return &lease{
 		client:   s.Client,
 		clock:    s.clock(),
-		manifest: manifest,
+		manifest: at.Name(),
+		address:  at,
 		holder:   s.Identity.holder(operation),
 		session:  hex.EncodeToString(name),
 		renewing: make(chan struct{}, 1),

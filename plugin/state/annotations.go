@@ -12,6 +12,15 @@ import (
 const (
 	// AnnotationManifest has the full manifest name, which may be shortened in the object's name.
 	AnnotationManifest = "tazuna.pepabo.com/manifest"
+	// AnnotationRecordOf has the manifest of a record that is stored under another name. AnnotationManifest
+	// then has that name, so older versions see another manifest.
+	AnnotationRecordOf = "tazuna.pepabo.com/record-of"
+	// AnnotationEnvironment has the environment of a record that is alone in its objects.
+	AnnotationEnvironment = "tazuna.pepabo.com/environment"
+	// AnnotationEnvironments replaces it if several records share the objects. It has their facts as JSON.
+	// AnnotationMembers then lists the entries of each in every ConfigMap, as short hashes of their keys.
+	AnnotationEnvironments = "tazuna.pepabo.com/environments"
+	AnnotationMembers      = "tazuna.pepabo.com/members"
 	// AnnotationLastRun has a Run as JSON.
 	AnnotationLastRun = "tazuna.pepabo.com/last-run"
 	// AnnotationDefaultNamespace and AnnotationFieldManager have the options of the last apply.
@@ -20,7 +29,8 @@ const (
 	// AnnotationDeleteHooks has a list of ReleaseHooks as JSON.
 	AnnotationDeleteHooks = "tazuna.pepabo.com/delete-hooks"
 	// ProjectLabel is on the first object of a record. It has the name of the tazuna.yaml with the
-	// manifest, if that file has a name.
+	// manifest, if that file has a name. With AnnotationRecordOf it is an annotation, since older versions
+	// would call the record removed from that file, and advise destroying it.
 	ProjectLabel = "tazuna.pepabo.com/project"
 	// AnnotationShards is on the first object of a record. It has the number of objects that the
 	// record consists of; one if it is missing.
@@ -36,6 +46,9 @@ const (
 // killed.
 const ResultRunning = "running"
 
+// currentFormat is the number of the stored format in docs/reference/upgrading.md.
+const currentFormat = 4
+
 // Run describes the last run that wrote a record.
 type Run struct {
 	User        string    `json:"user,omitempty"`
@@ -50,8 +63,10 @@ type Run struct {
 	// ListsHidden says that the run has left AnnotationHiddenValues complete.
 	ListsHidden bool `json:"listsHidden,omitempty"`
 	Origin
-	// Earlier has the last runs of other environments, the oldest first. After a RecordOnly run, it
-	// also has the last run of the same environment. Older versions drop it.
+	// Format is currentFormat if the annotations about environments are up to date. Older versions keep
+	// those annotations, but drop this field.
+	Format int `json:"format,omitempty"`
+	// Earlier has the run before a RecordOnly run. In format 3, it also has those of other environments.
 	Earlier []Run `json:"earlier,omitempty"`
 }
 
@@ -100,4 +115,23 @@ func (r Run) encode() string {
 	r.Time = r.Time.UTC().Truncate(time.Second)
 	text, _ := json.Marshal(r) // strings, a number and a time always encode
 	return string(text)
+}
+
+// Effective returns the run that the objects come from. It skips a RecordOnly run after a successful one.
+func (r Run) Effective() Run {
+	if n := len(r.Earlier); n > 0 && r.RecordOnly && r.Result == ResultDone {
+		if previous := r.Earlier[n-1]; previous.Result == ResultDone || previous.Result == ResultPartial {
+			return previous
+		}
+	}
+	return r
+}
+
+// keepFor returns the value of Earlier for the run that follows r.
+func (r Run) keepFor(next Origin) []Run {
+	if r = r.Effective(); !next.RecordOnly || r.Time.IsZero() {
+		return nil
+	}
+	r.Overrides = nil
+	return []Run{{User: r.User, Operation: r.Operation, Time: r.Time, Result: r.Result, Origin: r.Origin}}
 }

@@ -95,3 +95,16 @@ func checkTooling(configMap, tooling string) error {
 	return fmt.Errorf("ConfigMap %s/%s is the parent of an ApplySet that %s manages (annotation %s); "+
 		"release the ConfigMap with that tool first", Namespace, configMap, tooling, ToolingAnnotation)
 }
+
+// ListApplySetIDs returns the labels that the objects of the record may have. A shared object has that of
+// the environment that wrote it last.
+func (r *Record) ListApplySetIDs() []string {
+	ids := []string{r.ApplySetID()}
+	for _, at := range r.Siblings {
+		ids = append(ids, at.ApplySetID())
+	}
+	if r.name != "" {
+		ids = append(ids, Address{Manifest: r.Manifest}.ApplySetID())
+	}
+	return ids
+}

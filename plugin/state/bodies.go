@@ -26,17 +26,19 @@ const (
 
 // bodyEntry is an Entry in the Secret with the bodies.
 type bodyEntry struct {
-	Key             string          `json:"key"`
-	ContentHash     string          `json:"contentHash"`
-	UID             string          `json:"uid,omitempty"`
-	ResourceVersion string          `json:"resourceVersion,omitempty"`
-	InputKey        string          `json:"inputKey,omitempty"`
-	Order           int             `json:"order,omitempty"`
-	Awaited         bool            `json:"awaited,omitempty"`
-	Environments    []string        `json:"environments,omitempty"`
-	Admitted        []Admitted      `json:"admitted,omitempty"`
-	Hidden          []object.Path   `json:"hidden,omitempty"`
-	Body            json.RawMessage `json:"body,omitempty"`
+	Key             string `json:"key"`
+	ContentHash     string `json:"contentHash"`
+	UID             string `json:"uid,omitempty"`
+	ResourceVersion string `json:"resourceVersion,omitempty"`
+	InputKey        string `json:"inputKey,omitempty"`
+	Order           int    `json:"order,omitempty"`
+	Awaited         bool   `json:"awaited,omitempty"`
+	// Environments are all that have the object. Owner is one of them, if several records share the Secret.
+	Environments []string        `json:"environments,omitempty"`
+	Owner        *string         `json:"owner,omitempty"`
+	Admitted     []Admitted      `json:"admitted,omitempty"`
+	Hidden       []object.Path   `json:"hidden,omitempty"`
+	Body         json.RawMessage `json:"body,omitempty"`
 }
 
 // bodiesDocument is the text of one Secret before compression.
@@ -95,7 +97,7 @@ func (r *Record) fill(found []bodyEntry, lazy bool) {
 func (b bodyEntry) entry(k Key) Entry {
 	return Entry{
 		Key: k, ContentHash: b.ContentHash, UID: b.UID, ResourceVersion: b.ResourceVersion, InputKey: b.InputKey,
-		Order: b.Order, Hidden: b.Hidden, Awaited: b.Awaited, Environments: b.Environments, Admitted: b.Admitted, packed: b.Body,
+		Order: b.Order, Hidden: b.Hidden, Awaited: b.Awaited, environments: b.Environments, Admitted: b.Admitted, packed: b.Body,
 	}
 }
 
@@ -151,7 +153,7 @@ func encodeEach(entries []Entry) (texts [][]byte, notes []string, err error) {
 func encodeBody(e Entry) (text []byte, note string, err error) {
 	b := bodyEntry{
 		Key: e.Key.String(), ContentHash: e.ContentHash, UID: e.UID,
-		ResourceVersion: e.ResourceVersion, InputKey: e.InputKey, Order: e.Order, Hidden: e.Hidden, Awaited: e.Awaited, Environments: e.Environments,
+		ResourceVersion: e.ResourceVersion, InputKey: e.InputKey, Order: e.Order, Hidden: e.Hidden, Awaited: e.Awaited, Environments: e.environments, Owner: e.owner,
 		Admitted: e.Admitted,
 	}
 	switch {

@@ -38,7 +38,7 @@ func TestReadDistinguishesLostFromForbiddenBodies(t *testing.T) {
 			}
 			return nil
 		}
-		rec, err := newStore(f).Read(t.Context(), "m")
+		rec, err := newStore(f).Read(t.Context(), Address{Manifest: "m"})
 		require.NoError(t, err, name)
 		require.Len(t, rec.Entries, 1, name)
 		assert.Equal(t, c.want, rec.BodiesLost, name)

@@ -20,22 +20,50 @@ type bodyPart struct {
 	packed []byte
 }
 
+// storedBodies is the content of all Secrets with bodies.
+type storedBodies struct {
+	parts   []bodyPart
+	entries []bodyEntry
+}
+
+// selectEntries returns the entries that name an environment as their owner.
+func (b storedBodies) selectEntries(environment string) (own []bodyEntry) {
+	for _, e := range b.entries {
+		if e.Owner != nil && *e.Owner == environment {
+			own = append(own, e)
+		}
+	}
+	return own
+}
+
+// selectRenderings returns the renderings of an environment. Without an owner, the namespace decides.
+func (b storedBodies) selectRenderings(environment string, g *group, wroteLast bool) (own []Rendering) {
+	if len(b.parts) == 0 {
+		return nil
+	}
+	for _, r := range renderings(b.parts[0].live) {
+		if r.Owner == nil && !g.isOfOthers(r.Namespace, environment) || r.Owner != nil && *r.Owner == environment {
+			r.IsBorrowed = r.IsBorrowed || r.Owner == nil && !wroteLast
+			own = append(own, r.Rendering)
+		}
+	}
+	return own
+}
+
 // readBodies adds the bodies to a record. An error is only a note, since everything works without
 // bodies.
-func (s *Store) readBodies(ctx context.Context, rec *Record) []bodyPart {
+func (s *Store) readBodies(ctx context.Context, rec *Record) storedBodies {
 	parts, found, err := s.fetchBodies(ctx, rec.Manifest)
-	if len(parts) > 0 {
-		rec.Renderings = renderings(parts[0].live)
-	}
+	bodies := storedBodies{parts, found}
 	rec.fill(found, s.LazyBodies) // also after an error: some parts may have been read
 	rec.BodiesKnown = err == nil
 	if err == nil {
-		return parts
+		return bodies
 	}
 	why := err.Error()
 	switch {
 	case apierrors.IsNotFound(err) && !rec.applied():
-		return parts // nothing was applied yet, so no body is missing
+		return bodies // nothing was applied yet, so no body is missing
 	case apierrors.IsNotFound(err):
 		why = "it does not exist"
 		// The original tool records neither a field manager nor bodies.
@@ -47,7 +75,7 @@ func (s *Store) readBodies(ctx context.Context, rec *Record) []bodyPart {
 	}
 	rec.Notes = append(rec.Notes, fmt.Sprintf("the previously applied fields are inferred from field owners, "+
 		"since the bodies in Secret %s/%s are unavailable: %s", Namespace, BodiesName(rec.Manifest), why))
-	return parts
+	return bodies
 }
 
 // applied reports whether any object was applied successfully. Only those have a body.

@@ -2,12 +2,10 @@ package state
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/base64"
 	"errors"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -24,7 +22,7 @@ const bodiesType = "tazuna.pepabo.com/record"
 func (s *Session) saveBodies(ctx context.Context, final bool) {
 	s.mu.Lock()
 	renderings := s.renderingsToSave(final)
-	dirty, entries := s.bodiesDirty || !s.isSaved(renderings), s.bodyEntries()
+	dirty, entries := s.bodiesDirty || !s.isSaved(renderings), s.listBodies()
 	s.bodiesDirty = false
 	s.mu.Unlock()
 	if !dirty {
@@ -47,20 +45,6 @@ func (s *Session) saveBodies(ctx context.Context, final bool) {
 	}
 }
 
-// bodyEntries returns the entries with a hash, sorted by state key.
-func (s *Session) bodyEntries() []Entry {
-	var entries []Entry
-	texts := map[Key]string{}
-	for _, e := range s.bodies {
-		if e.ContentHash != "" {
-			entries = append(entries, e)
-			texts[e.Key] = e.Key.String()
-		}
-	}
-	slices.SortFunc(entries, func(a, b Entry) int { return cmp.Compare(texts[a.Key], texts[b.Key]) })
-	return entries
-}
-
 // writeBodies writes the Secrets that differ from those in the cluster.
 func (s *Session) writeBodies(ctx context.Context, entries []Entry, renderings []Rendering) error {
 	packed, notes, err := encodeBodies(entries, s.draft.maxBodiesBytes())
@@ -68,12 +52,13 @@ func (s *Session) writeBodies(ctx context.Context, entries []Entry, renderings [
 		return err
 	}
 	s.addNotes(notes...)
-	if len(packed) == 0 && len(renderings) > 0 { // a chart of only hooks
+	s.mu.Lock()
+	stored, isSaved := s.listRenderings(renderings), s.isSaved(renderings)
+	s.mu.Unlock()
+	if len(packed) == 0 && len(stored) > 0 { // a chart of only hooks
 		packed = [][]byte{packNoEntries()}
 	}
-	s.mu.Lock()
-	changed := len(packed) != len(s.parts) || !s.isSaved(renderings)
-	s.mu.Unlock()
+	changed := len(packed) != len(s.parts) || !isSaved
 	for len(s.parts) < len(packed) {
 		s.parts = append(s.parts, bodyPart{})
 	}
@@ -82,7 +67,7 @@ func (s *Session) writeBodies(ctx context.Context, entries []Entry, renderings [
 		if part.live != nil && bytes.Equal(part.packed, packed[i]) && !(i == 0 && changed) {
 			continue
 		}
-		u, err := s.writePart(ctx, i, len(packed), packed[i], renderings)
+		u, err := s.writePart(ctx, i, len(packed), packed[i], stored)
 		if apierrors.IsRequestEntityTooLargeError(err) && s.shrink(len(packed[i])) {
 			return errShrunk
 		}
@@ -105,7 +90,7 @@ func (s *Session) shrink(refusedBytes int) bool {
 
 // writePart writes one Secret, even if that overwrites the version of another run. This is safe,
 // since bodies that don't match the ConfigMap are ignored.
-func (s *Session) writePart(ctx context.Context, i, count int, packed []byte, renderings []Rendering) (*unstructured.Unstructured, error) {
+func (s *Session) writePart(ctx context.Context, i, count int, packed []byte, renderings []storedRendering) (*unstructured.Unstructured, error) {
 	live := s.parts[i].live
 	for range 3 {
 		u, err := s.sendPart(ctx, live, s.renderPart(i, count, packed, renderings, live))
@@ -148,7 +133,7 @@ func (s *Session) foreignPart(ctx context.Context, i int) (*unstructured.Unstruc
 }
 
 // renderPart returns the Secret to send.
-func (s *Session) renderPart(i, count int, packed []byte, renderings []Rendering, live *unstructured.Unstructured) map[string]any {
+func (s *Session) renderPart(i, count int, packed []byte, renderings []storedRendering, live *unstructured.Unstructured) map[string]any {
 	u := &unstructured.Unstructured{Object: map[string]any{
 		"apiVersion": "v1", "kind": "Secret", "type": bodiesType,
 		"metadata": map[string]any{"name": shardName(BodiesName(s.draft.manifest), i), "namespace": Namespace},

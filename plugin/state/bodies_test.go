@@ -86,7 +86,7 @@ func TestLazyBodies(t *testing.T) {
 	s.Applied(entry(t, "m//v1/Namespace/b", hashB))
 	require.NoError(t, s.Save(t.Context(), true, Metadata{}))
 
-	rec, err := newStore(f).Read(t.Context(), "m")
+	rec, err := newStore(f).Read(t.Context(), Address{Manifest: "m"})
 	require.NoError(t, err)
 	assert.Equal(t, []Entry{entry(t, "m//v1/Namespace/a", hashA), entry(t, "m//v1/Namespace/b", hashB)}, rec.Entries)
 	assert.Equal(t, rec.Entries[0].Body, rec.Entries[0].LastApplied())
@@ -177,7 +177,7 @@ func TestReadBodiesNotes(t *testing.T) {
 		if c.secret != nil {
 			f.put(c.secret)
 		}
-		rec, err := newStore(f).Read(t.Context(), "m")
+		rec, err := newStore(f).Read(t.Context(), Address{Manifest: "m"})
 		require.NoError(t, err, name)
 		require.NotEmpty(t, rec.Notes, name)
 		assert.Contains(t, rec.Notes[0], c.reason, name)
@@ -209,7 +209,7 @@ func TestReadBodiesOutage(t *testing.T) {
 		}
 		return nil
 	}
-	rec, err := newStore(f).Read(t.Context(), "m")
+	rec, err := newStore(f).Read(t.Context(), Address{Manifest: "m"})
 	require.NoError(t, err)
 	require.Len(t, rec.Notes, 1)
 	assert.Contains(t, rec.Notes[0], "boom")
@@ -296,7 +296,7 @@ func TestManyBodiesInSeveralSecrets(t *testing.T) {
 	}
 	require.NoError(t, s.Save(t.Context(), true, Metadata{}))
 	assert.Equal(t, []string{"tazuna-record-m"}, f.names("Secret"))
-	rec, err := newStore(f).Read(t.Context(), "m")
+	rec, err := newStore(f).Read(t.Context(), Address{Manifest: "m"})
 	require.NoError(t, err)
 	assert.Equal(t, []Entry{last}, rec.Entries)
 	assert.Empty(t, rec.Notes)

@@ -122,7 +122,7 @@ func TestSaveMergesAForgottenShard(t *testing.T) {
 		keys = append(keys, mustKey(t, "m//v1/Namespace/"+name))
 	}
 	require.NoError(t, s.WriteAhead(t.Context(), keys))
-	rec, err := newStore(f).Read(t.Context(), "m")
+	rec, err := newStore(f).Read(t.Context(), Address{Manifest: "m"})
 	require.NoError(t, err)
 	hashes := map[string]string{}
 	for _, e := range rec.Entries {

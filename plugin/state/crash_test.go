@@ -53,7 +53,7 @@ func TestSessionKilledAnywhere(t *testing.T) {
 				f.before, f.after = nil, nil
 				f.remove("Lease", "tazuna-lock-m") // expired
 
-				rec, err := newStore(f).Read(t.Context(), "m")
+				rec, err := newStore(f).Read(t.Context(), Address{Manifest: "m"})
 				require.NoError(t, err)
 				require.Empty(t, rec.Damaged)
 				checkNothingLost(t, rec, touched)
@@ -70,7 +70,7 @@ func TestSessionKilledAnywhere(t *testing.T) {
 // the objects that it had started to write.
 func runUntilKilled(t *testing.T, f *fakeCluster) (touched []string, finished bool) {
 	t.Helper()
-	s, err := newStore(f).Begin(t.Context(), "m", "apply")
+	s, err := newStore(f).Begin(t.Context(), Address{Manifest: "m"}, "apply")
 	if err != nil {
 		return nil, false
 	}
@@ -137,7 +137,7 @@ func converge(t *testing.T, f *fakeCluster) {
 	s.Removed(mustKey(t, "m//v1/Namespace/gone"))
 	require.NoError(t, s.Save(t.Context(), true, Metadata{}))
 	require.NoError(t, s.End(t.Context()))
-	rec, err := newStore(f).Read(t.Context(), "m")
+	rec, err := newStore(f).Read(t.Context(), Address{Manifest: "m"})
 	require.NoError(t, err)
 	got := map[string]string{}
 	for _, e := range rec.Entries {

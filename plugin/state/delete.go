@@ -21,11 +21,14 @@ func (s *Session) Delete(ctx context.Context) error {
 	if err := s.holdLock(ctx); err != nil {
 		return err
 	}
-	s.mu.Lock()
-	empty, shards := s.draft.empty(), s.draft.shards
-	s.mu.Unlock()
-	if !empty {
+	if !s.IsEmpty() {
 		return fmt.Errorf("deleting the record of manifest %q: %w", s.draft.manifest, ErrRecordNotEmpty)
+	}
+	s.mu.Lock()
+	shards, isShared := s.draft.shards, s.own != nil
+	s.mu.Unlock()
+	if isShared {
+		return s.leaveToNeighbours(ctx)
 	}
 	for i := len(shards) - 1; i >= 0; i-- { // the first shard is deleted last, since readers need it to find the others
 		if err := s.deleteShard(ctx, shards[i]); err != nil {
@@ -40,6 +43,18 @@ func (s *Session) Delete(ctx context.Context) error {
 	s.draft, _ = newDraft(s.draft.manifest, nil)
 	s.touched, s.bodiesDirty = false, false
 	return nil
+}
+
+// leaveToNeighbours removes the record from objects that other records still use.
+func (s *Session) leaveToNeighbours(ctx context.Context) error {
+	s.mu.Lock()
+	s.isDeleted, s.touched, s.info.Renderings = true, false, []Rendering{}
+	s.mu.Unlock()
+	err := s.saveConfigMaps(ctx, ResultDone)
+	if err == nil {
+		s.saveBodies(ctx, true)
+	}
+	return err
 }
 
 // deleteBodies deletes the Secrets, including one that couldn't be read.

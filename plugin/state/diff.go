@@ -148,6 +148,7 @@ func asRecorded(o object.Object, k Key) map[string]any {
 
 // damaged reports whether there is a damaged entry for a key.
 func (r *Record) damaged(k Key) bool {
+	k.Manifest = r.Address().Name()
 	return slices.ContainsFunc(r.Damaged, func(d DamagedEntry) bool { return d.DataKey == k.DataKey() })
 }
 

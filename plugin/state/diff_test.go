@@ -229,7 +229,7 @@ func TestDiffDamaged(t *testing.T) {
 	for _, o := range loadObjects(t, "damaged.yaml") {
 		f.put(o.Body)
 	}
-	rec, err := newStore(f).Read(t.Context(), "m")
+	rec, err := newStore(f).Read(t.Context(), Address{Manifest: "m"})
 	require.NoError(t, err)
 	changes, err := Diff(rec, []object.Object{build(t, "v1 ConfigMap default/ghost", "1")}, mask.Hasher{})
 	assert.Equal(t, []string{

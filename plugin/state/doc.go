@@ -13,9 +13,20 @@
 //
 // The package never reads or writes the installed objects themselves.
 //
+// # Environments
+//
+// A record belongs to one manifest in one environment. The first environment has the names above. A
+// further one has another name in place of <manifest>, also in its stored keys. Reader.Find is the only
+// lookup (find.go). Callers see the manifest's real name in all keys.
+//
+// Several records can share the objects of the plain name: format 3 stored them so, and a role may allow
+// no other names. The ConfigMaps then have the entries of all, and annotations say whose they are. Callers
+// get one Record for each, and only the lock is shared (group*.go). Entries that fit no environment are a
+// record of their own, so no other record deletes their objects.
+//
 // # Flow
 //
-//	Store.Read ──► Record ──► Diff (pure)          never writes
+//	Reader.Find ─► Record ──► Diff (pure)          never writes
 //	Store.Begin ─► Session ─► WriteAhead ─► Applied/Removed … ─► Save ─► End
 //
 // Begin takes the Lease and reads the record again, as a draft that the Session changes.

@@ -1,9 +1,12 @@
 package state
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
+
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
@@ -39,9 +42,9 @@ type Entry struct {
 	InputKey string
 	// Order is the position of the object in that apply. Deletions go in the reverse order.
 	Order int
-	// Environments are the sorted environments that have the object. It is empty if none was given,
-	// and in entries of older versions.
-	Environments []string
+	// environments and owner are only set while the bodies are read or written, see bodyEntry.
+	environments []string
+	owner        *string
 	// Awaited says that the run ended while it waited for the object to become ready.
 	Awaited bool
 	// Admitted has the fields that the server stored with another value than was sent. It is empty in
@@ -105,8 +108,22 @@ func (d DamagedEntry) String() string {
 	return fmt.Sprintf("ConfigMap %s/%s, key %s: %s", Namespace, d.ConfigMap, d.DataKey, d.Reason)
 }
 
-// IsOnlyOfOthers reports whether the entry belongs to environments, but not to this one. Without a
-// name, there are no others.
-func (e Entry) IsOnlyOfOthers(environment string) bool {
-	return environment != "" && len(e.Environments) > 0 && !slices.Contains(e.Environments, environment)
+// hasDetails reports whether the bodies had the entry.
+func (e Entry) hasDetails() bool { return e.UID != "" || e.HasBody() }
+
+// sortEntries sorts by state key, and keeps the order of equal keys.
+func sortEntries(entries []Entry) {
+	texts := make(map[Key]string, len(entries))
+	for _, e := range entries {
+		texts[e.Key] = e.Key.String()
+	}
+	slices.SortStableFunc(entries, func(a, b Entry) int { return cmp.Compare(texts[a.Key], texts[b.Key]) })
+}
+
+func collectNamespaces(entries []Entry) sets.Set[string] {
+	names := sets.New[string]()
+	for _, e := range entries {
+		names.Insert(e.Key.Namespace)
+	}
+	return names.Delete("")
 }

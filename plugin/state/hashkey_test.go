@@ -85,7 +85,7 @@ func TestHashKeyNeedsRandomness(t *testing.T) {
 	s.Rand = strings.NewReader("too little")
 	_, err := s.HashKey(t.Context(), true)
 	require.Error(t, err)
-	_, err = s.Begin(t.Context(), "m", "apply")
+	_, err = s.Begin(t.Context(), Address{Manifest: "m"}, "apply")
 	require.Error(t, err)
 	assert.Empty(t, writes(f.requests()))
 

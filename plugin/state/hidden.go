@@ -52,7 +52,7 @@ func (r *Record) markSecrecy(annotation string) {
 	for i := range r.Entries {
 		e := &r.Entries[i]
 		switch {
-		case e.UID != "" || e.HasBody():
+		case e.hasDetails():
 		case len(listed) > 0 && (listed[allFound] || listed[foundMark(e.Key)]):
 			e.Secrecy, hides = HiddenUnread, true
 		case unlisted:
@@ -68,7 +68,7 @@ func (r *Record) markSecrecy(annotation string) {
 func (s *Session) hiddenAnnotation() string {
 	var marks []string
 	for k := range s.draft.keys() {
-		if len(s.bodies[k.Ref()].Hidden) > 0 || s.secrecy(k) == HiddenUnread {
+		if other, _ := s.findInNeighbours(k.Ref()); len(s.bodies[k.Ref()].Hidden)+len(other.Hidden) > 0 || s.secrecy(k) == HiddenUnread {
 			marks = append(marks, foundMark(k))
 		}
 	}
@@ -94,6 +94,9 @@ func (s *Session) secrecy(k Key) Secrecy {
 	if _, known := s.bodies[k.Ref()]; known {
 		return HiddenKnown
 	}
-	e, _ := s.record.Find(k.Ref())
+	e, isOwn := s.record.Find(k.Ref())
+	if !isOwn {
+		e, _ = s.findInNeighbours(k.Ref())
+	}
 	return e.Secrecy
 }

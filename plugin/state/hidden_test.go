@@ -26,7 +26,7 @@ func TestAUserWithoutTheBodiesKnowsWhichEntriesHaveHiddenValues(t *testing.T) {
 		require.NoError(t, s.End(t.Context()))
 	}
 	read := func() (all []Secrecy) {
-		rec, err := newStore(f).Read(t.Context(), "m")
+		rec, err := newStore(f).Read(t.Context(), Address{Manifest: "m"})
 		require.NoError(t, err)
 		for _, e := range rec.Entries {
 			all = append(all, e.Secrecy)

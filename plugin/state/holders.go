@@ -4,41 +4,68 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// Holders maps every recorded object of the cluster to the manifests whose records list it, in
-// order. Entries whose value can't be read count too. It costs one LIST.
-func (s *Store) Holders(ctx context.Context) (map[object.Ref][]string, error) {
+// Holder is a record that lists an object.
+type Holder struct {
+	Address
+	// ContentHash is empty unless the record has applied the object.
+	ContentHash string
+	// IsUnclear is as for a Record.
+	IsUnclear bool
+}
+
+// Holders maps every recorded object of the cluster to the records that list it, in order. Entries whose
+// value can't be read count too. own are the records of the caller. It costs one list, and a read for
+// each of their manifests that an older version has written last.
+func (s *Store) Holders(ctx context.Context, own []Address) (map[object.Ref][]Holder, error) {
 	list, err := s.Client.List(ctx, configMaps(), cluster.ListOptions{Namespace: Namespace})
 	if err != nil {
 		return nil, fmt.Errorf("reading all records: %w", err)
 	}
-	out := map[object.Ref][]string{}
-	for _, u := range list {
-		base, index, ok := splitShardName(u.GetName())
-		manifest, isRecord := strings.CutPrefix(base, statePrefix)
-		if !ok || !isRecord {
-			continue
+	byManifest := map[string]Address{}
+	for _, at := range own {
+		byManifest[at.Manifest] = at
+	}
+	out := map[object.Ref][]Holder{}
+	for name, parts := range sortByRecord(list) {
+		g := s.parseGroup(ctx, name, parts, byManifest[name] != Address{})
+		if at := byManifest[g.manifest]; at.Name() == name {
+			g = g.open(at).group
 		}
-		if full := u.GetAnnotations()[AnnotationManifest]; full != "" {
-			manifest = full
-		}
-		for dataKey, value := range readShard(index, u).data {
-			if dataKey == metadataKey {
-				continue
+		for _, rec := range g.records {
+			for _, e := range rec.Entries {
+				out[e.Key.Ref()] = append(out[e.Key.Ref()], Holder{rec.Address(), e.ContentHash, rec.IsUnclear})
 			}
-			k, _, _ := parseEntry(manifest, dataKey, value) // the key may be valid even if the value isn't
-			if ref := k.Ref(); ref.Kind != "" && !slices.Contains(out[ref], manifest) {
-				out[ref] = append(out[ref], manifest)
+			for _, d := range rec.Damaged {
+				if d.Key.Kind != "" {
+					out[d.Key.Ref()] = append(out[d.Key.Ref()], Holder{Address: rec.Address()})
+				}
 			}
 		}
 	}
-	for _, manifests := range out {
-		slices.Sort(manifests)
+	for _, holders := range out {
+		slices.SortFunc(holders, func(a, b Holder) int { return compareAddresses(a.Address, b.Address) })
 	}
 	return out, nil
+}
+
+// parseGroup returns the records in listed ConfigMaps. With isExact, it reads the bodies if only they know
+// the environments of the entries.
+func (s *Store) parseGroup(ctx context.Context, name string, parts []*unstructured.Unstructured, isExact bool) *group {
+	shards := make([]*shard, len(parts))
+	for i, u := range parts {
+		shards[i] = readShard(i, u)
+	}
+	d, damaged := newDraft(name, shards)
+	whole, bodies := newRecord(d, damaged), storedBodies{}
+	if isExact && whole.LastRun.Format < currentFormat {
+		bodies = s.readBodies(ctx, whole)
+	}
+	return s.newGroup(whole, d, bodies)
 }

@@ -25,7 +25,13 @@ func TestHolders(t *testing.T) {
 	record("tazuna-state-b.1", "b", map[string]any{"b__apps__v1__Deployment__x__web": `{"contentHash":"00"}`})
 	record("other-tool", "c", map[string]any{"c____v1__ConfigMap__x__one": `{"contentHash":"00"}`})
 
-	got, err := newStore(f).Holders(t.Context())
+	holders, err := newStore(f).Holders(t.Context(), nil)
+	got := map[object.Ref][]string{}
+	for ref, list := range holders {
+		for _, h := range list {
+			got[ref] = append(got[ref], h.Manifest)
+		}
+	}
 	require.NoError(t, err)
 	assert.Equal(t, map[object.Ref][]string{
 		{Kind: "ConfigMap", Namespace: "x", Name: "one"}:                 {"a"},

@@ -8,11 +8,10 @@ func (s *Session) Inherit(old *Record) {
 		if best, _ := old.Find(e.Key.Ref()); own.ContentHash != "" || best.Key != e.Key {
 			continue
 		}
-		e.Key.Manifest = s.record.Manifest
 		s.Applied(e)
 		if e.FoundByLabel {
 			s.mu.Lock()
-			s.found[e.Key] = true
+			s.found[s.toStoredKey(e.Key)] = true
 			s.mu.Unlock()
 		}
 	}
@@ -21,7 +20,7 @@ func (s *Session) Inherit(old *Record) {
 		from = s.record
 	}
 	s.mu.Lock()
-	s.inherited = from.LastRun
+	s.inherited, s.touched = from.LastRun, true
 	s.mu.Unlock()
 	s.Describe(RunInfo{
 		DefaultNamespace: from.DefaultNamespace, FieldManager: from.FieldManager, Project: from.Project,

@@ -15,9 +15,11 @@ import (
 
 // lease is a Lease that this run holds.
 type lease struct {
-	client   Client
-	clock    clock.WithTicker
+	client Client
+	clock  clock.WithTicker
+	// manifest is the Name of address.
 	manifest string
+	address  Address
 	// holder is for messages. session identifies the run: two containers may have the same user,
 	// host and pid.
 	holder, session string

@@ -23,7 +23,7 @@ func TestLiveLock(t *testing.T) {
 	dead := liveStore(t)
 	theirs := testingclock.NewFakeClock(time.Now())
 	dead.Clock = theirs
-	first, err := dead.Begin(t.Context(), manifest, "apply")
+	first, err := dead.Begin(t.Context(), Address{Manifest: manifest}, "apply")
 	require.NoError(t, err)
 
 	// The holder is alive and renews the Lease while the second run waits.
@@ -35,7 +35,7 @@ func TestLiveLock(t *testing.T) {
 		assert.NoError(t, first.lease.renew(context.Background(), always))
 	}
 	stop := ticking(clock, pollEvery)
-	_, err = second.Begin(t.Context(), manifest, "state sync")
+	_, err = second.Begin(t.Context(), Address{Manifest: manifest}, "state sync")
 	stop()
 	var locked *LockedError
 	require.ErrorAs(t, err, &locked)
@@ -44,7 +44,7 @@ func TestLiveLock(t *testing.T) {
 	// The holder is dead and no longer renews the Lease.
 	second.OnWait = nil
 	stop = ticking(clock, pollEvery)
-	taken, err := second.Begin(t.Context(), manifest, "state sync")
+	taken, err := second.Begin(t.Context(), Address{Manifest: manifest}, "state sync")
 	stop()
 	require.NoError(t, err)
 	require.Error(t, first.lease.renew(t.Context(), always))
@@ -55,7 +55,7 @@ func TestLiveLock(t *testing.T) {
 	require.NoError(t, taken.lease.renew(t.Context(), always))
 	require.NoError(t, taken.Alive(), "ending the first session doesn't release the new lock")
 
-	require.NoError(t, second.Unlock(t.Context(), manifest, true))
+	require.NoError(t, second.Unlock(t.Context(), Address{Manifest: manifest}, true))
 	require.Error(t, taken.lease.renew(t.Context(), always))
 	require.ErrorAs(t, taken.Alive(), &lost)
 	require.NoError(t, taken.End(t.Context()))
@@ -100,12 +100,12 @@ func TestLiveLimitedUsers(t *testing.T) {
 	require.NoError(t, s.End(t.Context()))
 
 	for _, user := range []string{writer, reader} {
-		rec, err := liveStore(t, user).Read(t.Context(), manifest)
+		rec, err := liveStore(t, user).Read(t.Context(), Address{Manifest: manifest})
 		require.NoError(t, err)
 		assert.Len(t, rec.Entries, 1)
 		require.Len(t, rec.Notes, 1)
 		assert.Contains(t, rec.Notes[0], "this user may not read it")
-		all, err := liveStore(t, user).Manifests(t.Context())
+		all, err := liveStore(t, user).NewReader().Manifests(t.Context())
 		require.NoError(t, err)
 		assert.Contains(t, all, manifest)
 		key, err := liveStore(t, user).HashKey(t.Context(), false)
@@ -113,7 +113,7 @@ func TestLiveLimitedUsers(t *testing.T) {
 		assert.NotErrorIs(t, err, ErrNoHashKey)
 		assert.Nil(t, key)
 	}
-	_, err := liveStore(t, reader).Begin(t.Context(), manifest, "apply")
+	_, err := liveStore(t, reader).Begin(t.Context(), Address{Manifest: manifest}, "apply")
 	require.ErrorContains(t, err, "locking manifest")
 	assert.True(t, apierrors.IsForbidden(err))
 }

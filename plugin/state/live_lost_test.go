@@ -58,10 +58,10 @@ func TestLiveLostResponses(t *testing.T) {
 			require.NoError(t, s.End(t.Context()))
 			assert.Empty(t, s.Notes())
 
-			rec, err := store.Read(t.Context(), manifest)
+			rec, err := store.Read(t.Context(), Address{Manifest: manifest})
 			require.NoError(t, err)
 			assert.Equal(t, []Entry{entry(t, a.String(), hashA), entry(t, b.String(), hashB)}, rec.Entries)
-			_, locked, err := store.Holder(t.Context(), manifest)
+			_, locked, err := store.Holder(t.Context(), Address{Manifest: manifest})
 			require.NoError(t, err)
 			assert.False(t, locked)
 		})

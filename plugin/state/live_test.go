@@ -104,7 +104,7 @@ func TestLiveFirstRuns(t *testing.T) {
 			var err error
 			keys[i], err = s.HashKey(context.Background(), true)
 			assert.NoError(t, err)
-			session, err := s.Begin(context.Background(), name, "apply")
+			session, err := s.Begin(context.Background(), Address{Manifest: name}, "apply")
 			if !assert.NoError(t, err) {
 				return
 			}
@@ -116,7 +116,7 @@ func TestLiveFirstRuns(t *testing.T) {
 	for _, key := range keys[1:] {
 		assert.Equal(t, keys[0], key, "all runs get the same key")
 	}
-	all, err := liveStore(t).Manifests(t.Context())
+	all, err := liveStore(t).NewReader().Manifests(t.Context())
 	require.NoError(t, err)
 	for _, name := range names {
 		assert.Contains(t, all, name)
@@ -127,7 +127,7 @@ func TestLiveSession(t *testing.T) {
 	t.Parallel()
 	manifest := freshManifest(t, "session")
 	store := liveStore(t)
-	rec, err := store.Read(t.Context(), manifest)
+	rec, err := store.Read(t.Context(), Address{Manifest: manifest})
 	require.NoError(t, err)
 	assert.False(t, rec.Exists)
 
@@ -150,7 +150,7 @@ func TestLiveSession(t *testing.T) {
 	assert.Empty(t, s.Notes())
 	require.NoError(t, s.End(t.Context()))
 
-	rec, err = store.Read(t.Context(), manifest)
+	rec, err = store.Read(t.Context(), Address{Manifest: manifest})
 	require.NoError(t, err)
 	assert.Equal(t, want, rec.Entries)
 	assert.Empty(t, rec.Damaged)
@@ -159,7 +159,7 @@ func TestLiveSession(t *testing.T) {
 	assert.WithinDuration(t, time.Now(), rec.LastSyncedAt, time.Minute)
 	assert.Equal(t, "default", rec.DefaultNamespace)
 	assert.Equal(t, ResultDone, rec.LastRun.Result)
-	_, locked, err := store.Holder(t.Context(), manifest)
+	_, locked, err := store.Holder(t.Context(), Address{Manifest: manifest})
 	require.NoError(t, err)
 	assert.False(t, locked)
 
@@ -171,7 +171,7 @@ func TestLiveSession(t *testing.T) {
 	require.NoError(t, s.Save(t.Context(), true, Metadata{}))
 	require.NoError(t, s.Delete(t.Context()))
 	require.NoError(t, s.End(t.Context()))
-	rec, err = store.Read(t.Context(), manifest)
+	rec, err = store.Read(t.Context(), Address{Manifest: manifest})
 	require.NoError(t, err)
 	assert.False(t, rec.Exists)
 }
@@ -198,7 +198,7 @@ func TestLiveManyObjects(t *testing.T) {
 			require.NoError(t, s.Save(t.Context(), true, Metadata{}))
 			assert.Empty(t, s.Notes())
 			saved := time.Since(started)
-			rec, err := store.Read(t.Context(), manifest)
+			rec, err := store.Read(t.Context(), Address{Manifest: manifest})
 			require.NoError(t, err)
 			t.Logf("%d parts, written in %s, read in %s", len(s.draft.shards), saved, time.Since(started)-saved)
 			require.Len(t, rec.Entries, len(keys))
@@ -238,7 +238,7 @@ func TestLiveBodiesOfSeveralMegabytes(t *testing.T) {
 	require.NoError(t, s.Save(t.Context(), true, Metadata{}))
 	assert.Empty(t, s.Notes())
 	assert.Greater(t, len(s.parts), 2)
-	rec, err := store.Read(t.Context(), manifest)
+	rec, err := store.Read(t.Context(), Address{Manifest: manifest})
 	require.NoError(t, err)
 	require.Len(t, rec.Entries, len(want))
 	for i := range want {
@@ -263,17 +263,17 @@ func TestLiveLongManifestNames(t *testing.T) {
 			require.NoError(t, s.End(t.Context()))
 		}
 		for _, end := range []string{"1", "2"} {
-			rec, err := store.Read(t.Context(), first+end)
+			rec, err := store.Read(t.Context(), Address{Manifest: first + end})
 			require.NoError(t, err)
 			require.Len(t, rec.Entries, 1)
 			assert.Equal(t, "o"+end, rec.Entries[0].Key.Name)
-			all, err := store.Manifests(t.Context())
+			all, err := store.NewReader().Manifests(t.Context())
 			require.NoError(t, err)
 			assert.Contains(t, all, first+end)
 		}
-		a, err := store.Read(t.Context(), first+"1")
+		a, err := store.Read(t.Context(), Address{Manifest: first + "1"})
 		require.NoError(t, err)
-		b, err := store.Read(t.Context(), first+"2")
+		b, err := store.Read(t.Context(), Address{Manifest: first + "2"})
 		require.NoError(t, err)
 		assert.NotEqual(t, a.ApplySetID(), b.ApplySetID(), "no label value in common")
 	}
@@ -306,7 +306,7 @@ func TestLiveDamagedRecord(t *testing.T) {
 	require.NoError(t, s.End(t.Context()))
 	patchRecord(t, manifest, renamed(t, "live-damage.json", "m", manifest))
 
-	rec, err := store.Read(t.Context(), manifest)
+	rec, err := store.Read(t.Context(), Address{Manifest: manifest})
 	require.NoError(t, err)
 	assert.Len(t, rec.Entries, 1, "the others are still listed")
 	require.Len(t, rec.Damaged, 2)
@@ -317,7 +317,7 @@ func TestLiveDamagedRecord(t *testing.T) {
 	s.Applied(entry(t, a.String(), hashB))
 	require.NoError(t, s.Save(t.Context(), true, Metadata{}))
 	require.NoError(t, s.End(t.Context()))
-	again, err := store.Read(t.Context(), manifest)
+	again, err := store.Read(t.Context(), Address{Manifest: manifest})
 	require.NoError(t, err)
 	assert.Equal(t, rec.Damaged, again.Damaged, "kept")
 }
@@ -330,7 +330,7 @@ func TestLiveStaleVersionInTheRecord(t *testing.T) {
 	require.NoError(t, s.WriteAhead(t.Context(), []Key{{Manifest: manifest, Version: "v1", Kind: "Namespace", Name: "a"}}))
 	require.NoError(t, s.End(t.Context()))
 	patchRecord(t, manifest, renamed(t, "stale-entry.json", "demo", manifest))
-	rec, err := store.Read(t.Context(), manifest)
+	rec, err := store.Read(t.Context(), Address{Manifest: manifest})
 	require.NoError(t, err)
 	assert.Empty(t, rec.Damaged)
 	_, ok := rec.Find(object.Ref{Group: "policy", Kind: "PodDisruptionBudget", Namespace: "default", Name: "ancient"})
@@ -382,7 +382,7 @@ func TestLiveTheOriginalToolWrites(t *testing.T) {
 	_, err = c.Update(t.Context(), configMaps(), u.Object, cluster.WriteOptions{Manager: "tazuna-original"})
 	require.NoError(t, err)
 
-	rec, err := store.Read(t.Context(), manifest)
+	rec, err := store.Read(t.Context(), Address{Manifest: manifest})
 	require.NoError(t, err)
 	require.Len(t, rec.Entries, 2)
 	assert.NotNil(t, rec.Entries[0].Body, "the same content still has its body")
@@ -403,7 +403,7 @@ func TestLiveConcurrentRuns(t *testing.T) {
 		for i := range 3 {
 			store := liveStore(t)
 			wg.Go(func() {
-				session, err := store.Begin(context.Background(), manifest, "apply")
+				session, err := store.Begin(context.Background(), Address{Manifest: manifest}, "apply")
 				if !assert.NoError(t, err) {
 					return
 				}
@@ -416,7 +416,7 @@ func TestLiveConcurrentRuns(t *testing.T) {
 			})
 		}
 		wg.Wait()
-		rec, err := liveStore(t).Read(t.Context(), manifest)
+		rec, err := liveStore(t).Read(t.Context(), Address{Manifest: manifest})
 		require.NoError(t, err)
 		assert.Len(t, rec.Entries, 3, "no entry is lost")
 	}

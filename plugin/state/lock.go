@@ -28,7 +28,7 @@ const (
 // Lock describes a held Lease. Its times come from the holder's clock, so they are for messages
 // only.
 type Lock struct {
-	Manifest string
+	Address
 	// Holder names user, host, process and operation.
 	Holder   string
 	Acquired time.Time
@@ -37,7 +37,7 @@ type Lock struct {
 
 // String names the holder and the time.
 func (l Lock) String() string {
-	text := fmt.Sprintf("manifest %q is locked by %s", l.Manifest, l.Holder)
+	text := fmt.Sprintf("manifest %q is locked by %s", l.Address, l.Holder)
 	if !l.Acquired.IsZero() {
 		text += " since " + l.Acquired.UTC().Format(time.RFC3339)
 	}
@@ -54,7 +54,7 @@ type LockedError struct {
 // Error names the holder and what to do.
 func (e *LockedError) Error() string {
 	return fmt.Sprintf("another run is in progress: %s; wait for that run, or if it is no longer running, use: "+
-		"kubectl tazuna state unlock %s%s", e.Lock, e.Lock.Manifest, e.ClusterFlags)
+		"kubectl tazuna state unlock %s%s", e.Lock, e.Lock.Address, e.ClusterFlags)
 }
 
 // LostError is returned if a Session may have lost its lock.
@@ -91,9 +91,9 @@ func leaseHolder(u *unstructured.Unstructured) string {
 }
 
 // readLock reads a Lease for messages.
-func readLock(manifest string, u *unstructured.Unstructured) Lock {
+func readLock(at Address, u *unstructured.Unstructured) Lock {
 	return Lock{
-		Manifest: manifest,
+		Address:  at,
 		Holder:   leaseHolder(u),
 		Acquired: microTime(u, "acquireTime"),
 		Renewed:  microTime(u, "renewTime"),

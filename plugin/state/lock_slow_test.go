@@ -28,8 +28,8 @@ func TestLockSurvivesASlowWebhook(t *testing.T) {
 					time.Sleep(time.Second)
 				}
 				var locked *LockedError
-				require.ErrorAs(t, s.Unlock(t.Context(), "m", false), &locked)
-				_, err := s.Begin(t.Context(), "m", "apply")
+				require.ErrorAs(t, s.Unlock(t.Context(), Address{Manifest: "m"}, false), &locked)
+				_, err := s.Begin(t.Context(), Address{Manifest: "m"}, "apply")
 				require.ErrorAs(t, err, &locked)
 				require.NoError(t, session.Alive())
 			})
@@ -50,7 +50,7 @@ func TestUnlockWaitsForTheFirstSlowRenewal(t *testing.T) {
 		s.Clock = clock.RealClock{}
 		session := begin(t, s, "m")
 		var locked *LockedError
-		require.ErrorAs(t, s.Unlock(t.Context(), "m", false), &locked)
+		require.ErrorAs(t, s.Unlock(t.Context(), Address{Manifest: "m"}, false), &locked)
 		require.NoError(t, session.Hold(t.Context()))
 	})
 }

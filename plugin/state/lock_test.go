@@ -50,7 +50,7 @@ func beginWaiting(t *testing.T, s *Store) *waiting {
 	w := &waiting{clock: s.Clock.(*testingclock.FakeClock), done: make(chan struct{})}
 	go func() {
 		defer close(w.done)
-		w.session, w.err = s.Begin(context.Background(), "m", "apply")
+		w.session, w.err = s.Begin(context.Background(), Address{Manifest: "m"}, "apply")
 	}()
 	t.Cleanup(func() {
 		<-w.done
@@ -85,14 +85,14 @@ func TestLockText(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()
 	_ = begin(t, newStore(f), "m")
-	l, ok, err := newStore(f).Holder(t.Context(), "m")
+	l, ok, err := newStore(f).Holder(t.Context(), Address{Manifest: "m"})
 	require.NoError(t, err)
 	assert.True(t, ok)
 	assert.Equal(t, `manifest "m" is locked by alice@laptop pid 7 apply since 2026-11-29T12:00:00Z`, l.String())
 	assert.Contains(t, (&LockedError{Lock: l}).Error(), "kubectl tazuna state unlock")
 	assert.True(t, testTime.Equal(l.Renewed))
 
-	_, ok, err = newStore(f).Holder(t.Context(), "other")
+	_, ok, err = newStore(f).Holder(t.Context(), Address{Manifest: "other"})
 	require.NoError(t, err)
 	assert.False(t, ok)
 }
@@ -211,7 +211,7 @@ func TestBeginTakesLocksOfADeadRunTogether(t *testing.T) {
 	next := &waiting{clock: w.clock, done: make(chan struct{})}
 	go func() {
 		defer close(next.done)
-		next.session, next.err = s.Begin(context.Background(), "o", "apply")
+		next.session, next.err = s.Begin(context.Background(), Address{Manifest: "o"}, "apply")
 	}()
 	<-next.done
 	var locked *LockedError
@@ -255,7 +255,7 @@ func TestBeginIsCancelled(t *testing.T) {
 	ctx, cancel := context.WithCancelCause(t.Context())
 	s := newStore(f)
 	s.OnWait = func(Lock) { cancel(errors.New("ctrl-c")) }
-	_, err := s.Begin(ctx, "m", "apply")
+	_, err := s.Begin(ctx, Address{Manifest: "m"}, "apply")
 	require.ErrorContains(t, err, "waiting for the lock")
 	require.ErrorContains(t, err, "ctrl-c")
 }
@@ -274,7 +274,7 @@ func TestBeginRace(t *testing.T) {
 			s.Identity.PID = i
 			s.Rand = strings.NewReader(strings.Repeat(string(rune('a'+i)), 64))
 			for {
-				session, err := s.Begin(context.Background(), "m", "apply")
+				session, err := s.Begin(context.Background(), Address{Manifest: "m"}, "apply")
 				var locked *LockedError
 				if errors.As(err, &locked) {
 					continue
@@ -300,7 +300,7 @@ func TestBeginRace(t *testing.T) {
 		wg.Wait()
 	}
 	assert.Equal(t, 1, most)
-	rec, err := newStore(f).Read(t.Context(), "m")
+	rec, err := newStore(f).Read(t.Context(), Address{Manifest: "m"})
 	require.NoError(t, err)
 	assert.Len(t, rec.Entries, 8, "no entry is lost")
 }
@@ -323,7 +323,7 @@ func TestRenewal(t *testing.T) {
 		clock.Step(renewEvery)
 		until(t, "a renewal", func() bool { return f.get("Lease", "tazuna-lock-m").GetResourceVersion() != before })
 		until(t, "the answer", func() bool { return session.Alive() == nil })
-		assert.Equal(t, testTime.Add(time.Duration(i+1)*renewEvery), readLock("m", f.get("Lease", "tazuna-lock-m")).Renewed)
+		assert.Equal(t, testTime.Add(time.Duration(i+1)*renewEvery), readLock(Address{Manifest: "m"}, f.get("Lease", "tazuna-lock-m")).Renewed)
 	}
 	require.NoError(t, session.End(t.Context()))
 	assert.False(t, clock.HasWaiters(), "no renewal runs in the background")
@@ -442,7 +442,7 @@ func TestLeaseAfterLostResponses(t *testing.T) {
 	// The server performed the create, and the client repeated it.
 	s := newStore(f)
 	lose("create")
-	_, err := s.Begin(t.Context(), "m", "apply")
+	_, err := s.Begin(t.Context(), Address{Manifest: "m"}, "apply")
 	require.ErrorIs(t, err, gone)
 	f.remove("Lease", "tazuna-lock-m")
 
@@ -478,19 +478,19 @@ func TestUnlock(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()
 	s := newStore(f)
-	require.NoError(t, s.Unlock(t.Context(), "m", true), "nothing to do")
+	require.NoError(t, s.Unlock(t.Context(), Address{Manifest: "m"}, true), "nothing to do")
 	held(f, "tazuna-lock-m", "bob", "r")
-	require.NoError(t, s.Unlock(t.Context(), "m", true))
+	require.NoError(t, s.Unlock(t.Context(), Address{Manifest: "m"}, true))
 	assert.Empty(t, f.names("Lease"))
 	_ = begin(t, s, "m")
-	require.Error(t, s.Unlock(t.Context(), "M", true))
+	require.Error(t, s.Unlock(t.Context(), Address{Manifest: "M"}, true))
 	f.before = func(_, _, name string) error {
 		return apierrors.NewForbidden(resource(leases()), name, errors.New("no"))
 	}
-	err := s.Unlock(t.Context(), "m", true)
+	err := s.Unlock(t.Context(), Address{Manifest: "m"}, true)
 	require.ErrorContains(t, err, `unlocking manifest "m"`)
 	assert.True(t, apierrors.IsForbidden(err))
-	_, _, err = s.Holder(t.Context(), "m")
+	_, _, err = s.Holder(t.Context(), Address{Manifest: "m"})
 	assert.True(t, apierrors.IsForbidden(err))
 }
 
@@ -510,7 +510,7 @@ func TestUnlockRefusesALockThatIsRenewed(t *testing.T) {
 				return nil
 			}
 			stop := ticking(s.Clock.(*testingclock.FakeClock), pollEvery)
-			err := s.Unlock(t.Context(), "m", false)
+			err := s.Unlock(t.Context(), Address{Manifest: "m"}, false)
 			stop()
 			if !alive {
 				require.NoError(t, err)
@@ -544,10 +544,10 @@ func TestBeginWithoutRights(t *testing.T) {
 		}
 		return nil
 	}
-	_, err := newStore(f).Begin(t.Context(), "m", "apply")
+	_, err := newStore(f).Begin(t.Context(), Address{Manifest: "m"}, "apply")
 	require.ErrorContains(t, err, `kubectl create namespace tazuna`)
 	assert.True(t, apierrors.IsForbidden(err))
-	_, err = newStore(f).Begin(t.Context(), "m.1", "apply")
+	_, err = newStore(f).Begin(t.Context(), Address{Manifest: "m.1"}, "apply")
 	require.ErrorContains(t, err, "manifest name")
 }
 
@@ -561,7 +561,7 @@ func TestEndWithoutTheRightToDelete(t *testing.T) {
 		}
 		return nil
 	}
-	s, err := newStore(f).Begin(t.Context(), "m", "apply")
+	s, err := newStore(f).Begin(t.Context(), Address{Manifest: "m"}, "apply")
 	require.NoError(t, err)
 	require.NoError(t, s.End(t.Context()))
 	assert.Empty(t, leaseHolder(f.get("Lease", "tazuna-lock-m")))

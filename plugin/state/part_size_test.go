@@ -78,7 +78,7 @@ func TestARecordShrinksToFitAProxyAndKeepsThatSize(t *testing.T) {
 		assert.Empty(t, s.Notes())
 		assert.Equal(t, hash == hashA, p.refused > 0, "only the first run is refused")
 
-		rec, err := p.newStore().Read(t.Context(), "m")
+		rec, err := p.newStore().Read(t.Context(), Address{Manifest: "m"})
 		require.NoError(t, err)
 		require.Len(t, rec.Entries, 200)
 		assert.False(t, slices.ContainsFunc(rec.Entries, func(e Entry) bool { return e.ContentHash != hash || e.Body == nil }))
@@ -114,7 +114,7 @@ func TestARunKilledWhileItSplitsTheRecordLosesNoEntry(t *testing.T) {
 		s.lease.stop()
 		p.before = nil
 
-		rec, err := p.newStore().Read(t.Context(), "m")
+		rec, err := p.newStore().Read(t.Context(), Address{Manifest: "m"})
 		require.NoError(t, err)
 		require.Empty(t, rec.Damaged, "killed after %d requests", n)
 		require.Len(t, rec.Entries, 130, "killed after %d requests", n)

@@ -23,7 +23,7 @@ func TestProjectOfARecord(t *testing.T) {
 		require.NoError(t, session.End(t.Context()))
 	}
 	project := func() string {
-		rec, err := s.Read(t.Context(), "m")
+		rec, err := s.Read(t.Context(), Address{Manifest: "m"})
 		require.NoError(t, err)
 		return rec.Project
 	}
@@ -37,7 +37,7 @@ func TestProjectOfARecord(t *testing.T) {
 	save("shop")
 	assert.Equal(t, []string{"create Lease tazuna-lock-m", "delete Lease tazuna-lock-m"}, writes(f.requests()))
 
-	all, err := s.Projects(t.Context())
+	all, err := s.NewReader().List(t.Context())
 	require.NoError(t, err)
-	assert.Equal(t, map[string]string{"m": "shop"}, all)
+	assert.Equal(t, []Header{{Address{Manifest: "m"}, "shop"}}, all)
 }

@@ -14,30 +14,28 @@ import (
 // than two million objects.
 const maxShards = 1000
 
-// Read returns the record of a manifest; an empty one if it doesn't exist. If the bodies can't be
+// Read returns the record at an address; an empty one if it doesn't exist. If the bodies can't be
 // read, the record has a note about it.
-func (s *Store) Read(ctx context.Context, manifest string) (*Record, error) {
-	rec, _, _, err := s.read(ctx, manifest)
-	return rec, err
+func (s *Store) Read(ctx context.Context, at Address) (*Record, error) {
+	return s.NewReader().Read(ctx, at)
 }
 
-// read also returns the draft and the bodies for a Session.
-func (s *Store) read(ctx context.Context, manifest string) (*Record, *draft, []bodyPart, error) {
-	if err := ValidateManifest(manifest); err != nil {
+// read returns the records under a name, and the draft and the bodies for a Session.
+func (s *Store) read(ctx context.Context, name string) (*group, *draft, []bodyPart, error) {
+	if err := ValidateManifest(name); err != nil {
 		return nil, nil, nil, err
 	}
-	shards, err := s.readShards(ctx, manifest)
+	shards, err := s.readShards(ctx, name)
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	l, damaged := newDraft(manifest, shards)
-	rec := newRecord(l, damaged)
-	if !rec.Exists {
-		return rec, l, nil, nil
+	d, damaged := newDraft(name, shards)
+	whole, bodies := newRecord(d, damaged), storedBodies{}
+	if whole.Exists {
+		bodies = s.readBodies(ctx, whole)
+		whole.markSecrecy(d.first().annotation(AnnotationHiddenValues))
 	}
-	parts := s.readBodies(ctx, rec)
-	rec.markSecrecy(l.first().annotation(AnnotationHiddenValues))
-	return rec, l, parts, nil
+	return s.newGroup(whole, d, bodies), d, bodies.parts, nil
 }
 
 // readShards reads the ConfigMaps of a record; none if it doesn't exist.
@@ -132,7 +130,7 @@ func newRecord(l *draft, damaged []DamagedEntry) *Record {
 	rec.FieldManager = first.annotation(AnnotationFieldManager)
 	rec.markFound(first.annotation(AnnotationFoundByLabel))
 	rec.DeleteHooks = deleteHooks(first.live)
-	rec.Project = first.live.GetLabels()[ProjectLabel]
+	rec.Project = readProject(first.live)
 	rec.LastRun = lastRun(first.live)
 	if value, ok := first.data[metadataKey]; ok {
 		meta, err := parseMetadata(value)

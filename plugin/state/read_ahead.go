@@ -2,10 +2,15 @@ package state
 
 import (
 	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
 
 	"golang.org/x/sync/errgroup"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 )
@@ -13,53 +18,102 @@ import (
 const (
 	// minListedRecords is the number of records from which three lists are cheaper than single reads.
 	minListedRecords = 4
-	// maxListedShare limits the ConfigMaps in the namespace for each wanted record. A list also
+	// maxListedShare limits the recorded manifests for each wanted one. A list also
 	// returns the records of other users.
 	maxListedShare = 4
 	// maxParallelReads limits the records that are read at the same time.
 	maxParallelReads = 16
 )
 
-// Reader returns records that were read ahead. It isn't safe for concurrent use.
+// Reader finds and reads records. It reads each object once, so its answers don't change.
 type Reader struct {
 	store *Store
-	ahead map[string]*readResult
+	// wanted has the manifests of ReadAhead. No record takes the name of another one.
+	wanted sets.Set[string]
+	// groups has a function that returns the group of each name that was asked for.
+	groups sync.Map
+
+	listing    sync.Once
+	headers    []Header
+	listErr    error
+	byManifest map[string][]Header
+	// stored has the names of the headers.
+	stored sets.Set[string]
 }
 
-type readResult struct {
-	record *Record
-	err    error
+// NewReader returns a Reader that has read nothing yet.
+func (s *Store) NewReader() *Reader {
+	return &Reader{store: &Store{Client: s.Client, LazyBodies: s.LazyBodies, Namespaces: s.Namespaces}}
 }
 
-// ReadAhead reads many records with few requests. If the user may not list their objects, it reads
-// them one by one, several at a time.
-func (s *Store) ReadAhead(ctx context.Context, manifests []string) *Reader {
-	r := &Reader{store: s, ahead: map[string]*readResult{}}
-	for _, name := range manifests {
-		r.ahead[name] = &readResult{}
+// List returns the headers of all records in the cluster, sorted by manifest and environment.
+func (r *Reader) List(ctx context.Context) ([]Header, error) {
+	r.listing.Do(func() {
+		r.headers, r.listErr = listHeaders(ctx, r.store.Client)
+		r.byManifest, r.stored = map[string][]Header{}, sets.New[string]()
+		for _, h := range r.headers {
+			r.byManifest[h.Manifest] = append(r.byManifest[h.Manifest], h)
+			r.stored.Insert(h.Name())
+		}
+	})
+	return r.headers, r.listErr
+}
+
+// Manifests returns the sorted names of all manifests with a record in the cluster.
+func (r *Reader) Manifests(ctx context.Context) ([]string, error) {
+	_, err := r.List(ctx)
+	return slices.Sorted(maps.Keys(r.byManifest)), err
+}
+
+// Read does the same as [Store.Read].
+func (r *Reader) Read(ctx context.Context, at Address) (*Record, error) {
+	g, err := r.readGroup(ctx, at.Name())
+	switch {
+	case apierrors.IsForbidden(err) && at.Environment != "":
+		return nil, fmt.Errorf("%w\nfor environment %s of manifest %s, the user's Role in namespace %s needs these rules:\n%s",
+			err, at.Environment, at.Manifest, Namespace, at.FormatRoleRules())
+	case err != nil:
+		return nil, err
+	case g.manifest != at.Manifest:
+		g = newEmptyGroup(at)
 	}
-	listed := &Store{Client: listRecords(ctx, s.Client, len(r.ahead)), LazyBodies: s.LazyBodies}
+	return g.open(at), nil
+}
+
+func (r *Reader) readGroup(ctx context.Context, name string) (*group, error) {
+	read, _ := r.groups.LoadOrStore(name, sync.OnceValues(func() (*group, error) {
+		g, _, _, err := r.store.read(ctx, name)
+		return g, err
+	}))
+	return read.(func() (*group, error))() //nolint:forcetypeassert // the line above stores it
+}
+
+// ReadAhead prepares Find for many manifests with few requests. If the user may not list their objects,
+// it reads them one by one, several at a time. It must not run at the same time as other methods.
+func (r *Reader) ReadAhead(ctx context.Context, manifests []string, environment string) *Reader {
+	r.wanted = r.wanted.Union(sets.New(manifests...))
+	if _, isListed := r.store.Client.(listedClient); !isListed && r.isWorthListing(ctx) {
+		r.store.Client = listRecords(ctx, r.store.Client)
+	}
 	var reads errgroup.Group
 	reads.SetLimit(maxParallelReads)
-	for name, result := range r.ahead {
+	for name := range sets.New(manifests...) {
 		reads.Go(func() error {
-			result.record, result.err = listed.Read(ctx, name)
-			return nil
+			_, err := r.Find(ctx, name, environment)
+			return err
 		})
 	}
-	_ = reads.Wait() // Read returns the errors
+	_ = reads.Wait() // Find returns the errors again
 	return r
 }
 
-// Read does the same as [Store.Read]. Only the first call for a manifest returns the record that was
-// read ahead.
-func (r *Reader) Read(ctx context.Context, manifest string) (*Record, error) {
-	result := r.ahead[manifest]
-	if result == nil {
-		return r.store.Read(ctx, manifest)
+// isWorthListing reports whether lists of all records are cheaper than reading the wanted ones.
+func (r *Reader) isWorthListing(ctx context.Context) bool {
+	if len(r.wanted) < minListedRecords {
+		return false
 	}
-	delete(r.ahead, manifest)
-	return result.record, result.err
+	_, err := r.List(ctx)
+	return err == nil && len(r.byManifest) <= len(r.wanted)*maxListedShare
 }
 
 // listedClient answers Get from lists of the records' namespace.
@@ -69,16 +123,9 @@ type listedClient struct {
 	objects map[string]map[string]*unstructured.Unstructured
 }
 
-// listRecords lists the objects of all records if that is cheaper than reading the wanted ones. A
-// failed list isn't an error, because the single reads then report the cause.
-func listRecords(ctx context.Context, c Client, wanted int) Client {
-	if wanted < minListedRecords {
-		return c
-	}
-	all, err := c.List(ctx, configMaps(), cluster.ListOptions{Namespace: Namespace, MetadataOnly: true})
-	if err != nil || len(all) > wanted*maxListedShare {
-		return c
-	}
+// listRecords lists the objects of all records. A failed list isn't an error, because the single reads
+// then report the cause.
+func listRecords(ctx context.Context, c Client) Client {
 	listed := listedClient{Client: c, objects: map[string]map[string]*unstructured.Unstructured{}}
 	for _, m := range []cluster.Mapping{configMaps(), secrets()} { // in the order of a single read
 		options := cluster.ListOptions{Namespace: Namespace}

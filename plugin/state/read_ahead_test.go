@@ -37,21 +37,17 @@ func TestReadingAheadGivesTheSameRecordsWithFewRequests(t *testing.T) {
 				return nil
 			}
 			s := &Store{Client: f}
-			reader := s.ReadAhead(t.Context(), wanted)
+			reader := s.NewReader().ReadAhead(t.Context(), wanted, "")
 			assert.Len(t, f.requests(), test.requests)
 			for _, m := range wanted {
-				got, err := reader.Read(t.Context(), m)
+				got, err := reader.Read(t.Context(), Address{Manifest: m})
 				require.NoError(t, err)
 				require.Empty(t, f.requests())
-				want, err := s.Read(t.Context(), m)
+				want, err := s.Read(t.Context(), Address{Manifest: m})
 				require.NoError(t, err)
 				assert.Equal(t, want, got)
 				f.requests()
 			}
-			f.remove("ConfigMap", StateName("m0"))
-			again, err := reader.Read(t.Context(), "m0")
-			require.NoError(t, err)
-			assert.False(t, again.Exists, "a second read asks the cluster")
 		})
 	}
 }

@@ -63,7 +63,7 @@ func TestReadGolden(t *testing.T) {
 			if bodies, err := os.ReadFile(filepath.Join("testdata", file+"-bodies.json")); err == nil {
 				f.put(bodiesBody(t, manifest, string(bodies)))
 			}
-			rec, err := (&Store{Client: f}).Read(t.Context(), manifest)
+			rec, err := (&Store{Client: f}).Read(t.Context(), Address{Manifest: manifest})
 			require.NoError(t, err)
 			golden(t, file+".golden", describe(rec))
 			assert.Empty(t, writes(f.requests()))
@@ -74,7 +74,7 @@ func TestReadGolden(t *testing.T) {
 func TestReadAbsent(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t)
-	rec, err := (&Store{Client: f}).Read(t.Context(), "m")
+	rec, err := (&Store{Client: f}).Read(t.Context(), Address{Manifest: "m"})
 	require.NoError(t, err)
 	assert.False(t, rec.Exists)
 	assert.Empty(t, rec.Entries)
@@ -90,10 +90,10 @@ func TestReadFails(t *testing.T) {
 	f.before = func(_, kind, name string) error {
 		return apierrors.NewForbidden(resource(configMaps()), name, errors.New("no"))
 	}
-	_, err := (&Store{Client: f}).Read(t.Context(), "m")
+	_, err := (&Store{Client: f}).Read(t.Context(), Address{Manifest: "m"})
 	require.ErrorContains(t, err, `reading the record of manifest "m"`)
 	assert.True(t, apierrors.IsForbidden(err))
-	_, err = (&Store{Client: f}).Read(t.Context(), "M")
+	_, err = (&Store{Client: f}).Read(t.Context(), Address{Manifest: "M"})
 	require.ErrorContains(t, err, `manifest name "M"`)
 }
 
@@ -104,7 +104,7 @@ func TestReadShards(t *testing.T) {
 	f.put(configMapBody("tazuna-state-m.1", nil, map[string]any{"m____v1__Namespace__a": entryValue(hashB)}))
 	f.put(configMapBody("tazuna-state-m.2", nil, map[string]any{"m____v1__Namespace__c": entryValue(hashC)}))
 	s := &Store{Client: f}
-	rec, err := s.Read(t.Context(), "m")
+	rec, err := s.Read(t.Context(), Address{Manifest: "m"})
 	require.NoError(t, err)
 	var names []string
 	for _, e := range rec.Entries {
@@ -114,12 +114,12 @@ func TestReadShards(t *testing.T) {
 	before := rec.Revision()
 
 	f.put(configMapBody("tazuna-state-m.2", nil, map[string]any{}))
-	rec, err = s.Read(t.Context(), "m")
+	rec, err = s.Read(t.Context(), Address{Manifest: "m"})
 	require.NoError(t, err)
 	assert.NotEqual(t, before, rec.Revision(), "a write to any part is a new revision")
 
 	f.remove("ConfigMap", "tazuna-state-m.1")
-	rec, err = s.Read(t.Context(), "m")
+	rec, err = s.Read(t.Context(), Address{Manifest: "m"})
 	require.NoError(t, err)
 	require.Len(t, rec.Damaged, 1)
 	assert.Contains(t, rec.Damaged[0].String(), "tazuna-state-m.1: this part of the record is missing")
@@ -131,7 +131,7 @@ func TestReadBadShardCount(t *testing.T) {
 	for _, count := range []string{"0", "-1", "x", "", "1001", "99999999999999999999"} {
 		f := newFakeCluster(t).withNamespace()
 		f.put(configMapBody("tazuna-state-m", map[string]any{AnnotationShards: count}, nil))
-		_, err := (&Store{Client: f}).Read(t.Context(), "m")
+		_, err := (&Store{Client: f}).Read(t.Context(), Address{Manifest: "m"})
 		require.ErrorContains(t, err, fmt.Sprintf("wanted a number from 1 to 1000, found %q", count))
 	}
 }
@@ -141,7 +141,7 @@ func TestReadBadDefaultNamespace(t *testing.T) {
 	for namespace, ok := range map[string]bool{"shop": true, "": true, "../kube-system": false, "..": false, "Shop": false, "a b": false} {
 		f := newFakeCluster(t).withNamespace()
 		f.put(configMapBody("tazuna-state-m", map[string]any{AnnotationDefaultNamespace: namespace}, nil))
-		rec, err := (&Store{Client: f}).Read(t.Context(), "m")
+		rec, err := (&Store{Client: f}).Read(t.Context(), Address{Manifest: "m"})
 		if ok {
 			require.NoError(t, err)
 			assert.Equal(t, namespace, rec.DefaultNamespace)
@@ -155,7 +155,7 @@ func TestReadRefusesTheRecordOfAnotherManifest(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()
 	f.put(configMapBody("tazuna-state-m", map[string]any{AnnotationManifest: "other"}, nil))
-	_, err := (&Store{Client: f}).Read(t.Context(), "m")
+	_, err := (&Store{Client: f}).Read(t.Context(), Address{Manifest: "m"})
 	require.ErrorContains(t, err, `belongs to manifest "other"`)
 }
 
@@ -166,7 +166,7 @@ func TestReadOriginalLongName(t *testing.T) {
 	manifest := strings.Repeat("m", 240)
 	f := newFakeCluster(t).withNamespace()
 	f.put(configMapBody(statePrefix+manifest, nil, map[string]any{manifest[:1]: "junk"}))
-	rec, err := (&Store{Client: f}).Read(t.Context(), manifest)
+	rec, err := (&Store{Client: f}).Read(t.Context(), Address{Manifest: manifest})
 	require.NoError(t, err)
 	assert.True(t, rec.Exists)
 	assert.Equal(t, ApplySetID(statePrefix+manifest, Namespace), rec.ApplySetID())
@@ -184,7 +184,7 @@ func TestFind(t *testing.T) {
 	for _, o := range loadObjects(t, "original-old-encoding.yaml") {
 		f.put(o.Body)
 	}
-	rec, err := (&Store{Client: f}).Read(t.Context(), "ingress")
+	rec, err := (&Store{Client: f}).Read(t.Context(), Address{Manifest: "ingress"})
 	require.NoError(t, err)
 
 	e, ok := rec.Find(object.Ref{Group: "apps", Kind: "Deployment", Namespace: "ingress-nginx", Name: "controller"})
@@ -229,12 +229,12 @@ func TestManifests(t *testing.T) {
 		f.put(configMapBody(name, nil, nil))
 	}
 	f.put(configMapBody(StateName(long), map[string]any{AnnotationManifest: long}, nil))
-	got, err := (&Store{Client: f}).Manifests(t.Context())
+	got, err := (&Store{Client: f}).NewReader().Manifests(t.Context())
 	require.NoError(t, err)
 	assert.Equal(t, []string{"a", "b", long, "orphan"}, got)
 	assert.Equal(t, []string{"list ConfigMap"}, f.requests())
 
-	got, err = (&Store{Client: newFakeCluster(t)}).Manifests(t.Context())
+	got, err = (&Store{Client: newFakeCluster(t)}).NewReader().Manifests(t.Context())
 	require.NoError(t, err)
 	assert.Empty(t, got)
 }

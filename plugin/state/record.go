@@ -4,13 +4,23 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
-// Record lists the objects that a manifest has installed. It doesn't change after it was read from
-// the cluster.
+// Record lists the objects that a manifest has installed in one environment. It doesn't change after it
+// was read from the cluster.
 type Record struct {
 	Manifest string
+	// Environment is empty for a record without one. IsUnclear is then set if older versions have left its
+	// entries, which may belong to any environment.
+	Environment string
+	IsUnclear   bool
+	// Siblings are the records of the manifest's other environments. HasOldCopy is set if a killed
+	// migration has also left this one under the plain name. Only Find sets both.
+	Siblings   []Address
+	HasOldCopy bool
 	// Exists reports whether the cluster has this record. If not, it is empty.
 	Exists bool
 	// Entries are sorted by state key. In records of the original tool an object can have several,
@@ -49,8 +59,22 @@ type Record struct {
 	// legacy are the entries with data keys in the older encoding.
 	legacy []Key
 	// configMap is the name of the record's first ConfigMap, which may not exist yet.
-	configMap string
+	configMap  string
+	namespaces sets.Set[string]
+	// name and succession are those of the Address. group has all records under that name.
+	name       string
+	succession *succession
+	group      *group
+	// plain and ownName are the places that Find has found for the record.
+	plain   *group
+	ownName string
 }
+
+// Address returns the address at which the record is read and written.
+func (r *Record) Address() Address { return Address{r.Manifest, r.Environment, r.name, r.succession} }
+
+// Namespaces returns the namespaces of the objects, sorted.
+func (r *Record) Namespaces() []string { return sets.List(r.namespaces) }
 
 // RecordOf builds a Record from entries that are stored in another way, such as the release of a
 // package. This package neither reads nor writes such a record, and it isn't an ApplySet.
@@ -78,15 +102,14 @@ func (r *Record) Find(ref object.Ref) (Entry, bool) {
 
 // Without returns the record without the entries of some objects.
 func (r *Record) Without(objects map[object.Ref]bool) *Record {
-	rest := *r
-	rest.Entries = nil
-	for _, e := range r.Entries {
-		if !objects[e.Key.Ref()] {
-			rest.Entries = append(rest.Entries, e)
-		}
-	}
-	rest.indexEntries()
-	return &rest
+	return r.withEntries(slices.DeleteFunc(slices.Clone(r.Entries), func(e Entry) bool { return objects[e.Key.Ref()] }))
+}
+
+func (r *Record) withEntries(entries []Entry) *Record {
+	out := *r
+	out.Entries = entries
+	out.indexEntries()
+	return &out
 }
 
 // Revision changes with every write of the record's ConfigMaps. Two records with the same revision
@@ -109,6 +132,7 @@ func (r *Record) lookup(ref object.Ref) []int {
 
 // indexEntries builds the indexes for lookup.
 func (r *Record) indexEntries() {
+	r.namespaces = collectNamespaces(r.Entries)
 	r.index = make(map[object.Ref][]int, len(r.Entries))
 	r.namespaced = make(map[object.Ref][]int, len(r.Entries))
 	for i, e := range r.Entries {

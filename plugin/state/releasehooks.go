@@ -2,7 +2,6 @@ package state
 
 import (
 	"encoding/json"
-	"maps"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -42,16 +41,13 @@ func deleteHooks(u *unstructured.Unstructured) []ReleaseHooks {
 	return out
 }
 
-// withDeleteHooks sets the annotation. An empty list removes it, and nil doesn't change it.
-func withDeleteHooks(annotations map[string]string, hooks []ReleaseHooks) {
-	switch {
-	case hooks == nil:
-	case len(hooks) == 0:
-		maps.DeleteFunc(annotations, func(name, _ string) bool { return name == AnnotationDeleteHooks })
-	default:
-		text, _ := json.Marshal(hooks) // strings always encode
-		annotations[AnnotationDeleteHooks] = string(text)
+// encodeDeleteHooks returns the value of the annotation; empty without hooks.
+func encodeDeleteHooks(hooks []ReleaseHooks) string {
+	if len(hooks) == 0 {
+		return ""
 	}
+	text, _ := json.Marshal(hooks) // strings always encode
+	return string(text)
 }
 
 // EqualHooks compares two lists. An empty list equals nil.

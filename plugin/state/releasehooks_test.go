@@ -20,7 +20,7 @@ func TestDeleteHooksOfARecord(t *testing.T) {
 		}
 		require.NoError(t, session.Save(t.Context(), true, Metadata{}))
 		require.NoError(t, session.End(t.Context()))
-		rec, err := s.Read(t.Context(), "m")
+		rec, err := s.Read(t.Context(), Address{Manifest: "m"})
 		require.NoError(t, err)
 		return rec.DeleteHooks
 	}

@@ -26,6 +26,15 @@ type Rendering struct {
 	// Hooks describes the hooks at the last successful apply. It is nil if they are unknown, as in the
 	// records of older versions.
 	Hooks *HookHashes `json:"hooks,omitempty"`
+	// IsBorrowed is set if format 3 has replaced the rendering by that of another environment. It then
+	// doesn't show whether hooks have changed.
+	IsBorrowed bool `json:"borrowed,omitempty"`
+}
+
+// storedRendering has the environment of a Rendering if several records share the Secret.
+type storedRendering struct {
+	Rendering
+	Owner *string `json:"owner,omitempty"`
 }
 
 // HookHashes has keyed hashes of the hooks of a release. It is empty for a release without hooks.
@@ -45,13 +54,13 @@ func (r *Record) Rendering(release, namespace string) (last Rendering, ok bool) 
 }
 
 // renderings reads the data key. A damaged one counts as missing.
-func renderings(first *unstructured.Unstructured) []Rendering {
+func renderings(first *unstructured.Unstructured) []storedRendering {
 	text, _, _ := unstructured.NestedString(first.Object, "data", renderingsDataKey)
 	plain, err := base64.StdEncoding.DecodeString(text)
 	if err != nil {
 		return nil
 	}
-	var out []Rendering
+	var out []storedRendering
 	if json.Unmarshal(plain, &out) != nil {
 		return nil
 	}
@@ -59,7 +68,7 @@ func renderings(first *unstructured.Unstructured) []Rendering {
 }
 
 // encodeRenderings returns the value of the data key.
-func encodeRenderings(list []Rendering) string {
+func encodeRenderings(list []storedRendering) string {
 	text, _ := json.Marshal(list) // strings and numbers always encode
 	return base64.StdEncoding.EncodeToString(text)
 }

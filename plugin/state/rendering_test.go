@@ -17,7 +17,7 @@ func TestRenderingsAreRecordedWithTheBodies(t *testing.T) {
 		session.Applied(entry(t, "m//v1/ConfigMap/ns/a", hashA))
 		require.NoError(t, session.Save(t.Context(), true, Metadata{}))
 		require.NoError(t, session.End(t.Context()))
-		rec, err := store.Read(t.Context(), "m")
+		rec, err := store.Read(t.Context(), Address{Manifest: "m"})
 		require.NoError(t, err)
 		return rec
 	}
@@ -36,7 +36,7 @@ func TestRenderingsAreRecordedWithTheBodies(t *testing.T) {
 	u := f.get("Secret", BodiesName("m"))
 	unstructured.RemoveNestedField(u.Object, "data", renderingsDataKey)
 	f.put(u.Object)
-	rec, err := store.Read(t.Context(), "m")
+	rec, err := store.Read(t.Context(), Address{Manifest: "m"})
 	require.NoError(t, err)
 	assert.Empty(t, rec.Renderings)
 	assert.True(t, rec.BodiesKnown)
@@ -54,7 +54,7 @@ func TestHooksAreRecordedOnlyByASuccessfulRun(t *testing.T) {
 		}
 		require.NoError(t, session.Save(t.Context(), final, Metadata{}))
 		require.NoError(t, session.End(t.Context()))
-		rec, err := store.Read(t.Context(), "m")
+		rec, err := store.Read(t.Context(), Address{Manifest: "m"})
 		require.NoError(t, err)
 		require.Len(t, rec.Renderings, 1, "a record without entries has renderings too")
 		return rec.Renderings[0].Hooks

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -77,25 +79,32 @@ func (s *Session) Restore(ctx context.Context, objects []Found) (unconfirmed []K
 	if err != nil {
 		s.addNotes(fmt.Sprintf("the last-applied bodies can't be read: %v", err))
 	}
-	known := map[object.Ref]Entry{}
+	known, environments := map[object.Ref]Entry{}, sets.New(s.record.Environment).Delete("")
 	for _, b := range bodies {
 		if k, err := ParseKey(b.Key); err == nil && b.ContentHash != "" {
 			known[k.Ref()] = b.entry(k)
+			environments.Insert(b.Environments...)
 		}
+	}
+	if len(environments) > 1 && s.record.Environment == "" {
+		return nil, &AmbiguousError{s.record.Manifest, sets.List(environments)}
 	}
 	s.mu.Lock()
 	s.parts = parts
 	s.mu.Unlock()
 	for _, o := range objects {
-		if e := known[o.Key.Ref()]; e.UID != "" && e.UID == o.UID {
+		switch e := known[o.Key.Ref()]; {
+		case len(environments) > 1 && len(e.environments) > 0 && !slices.Contains(e.environments, s.record.Environment):
+			s.addNotes(fmt.Sprintf("%s is left out, because it belongs to environment %s", o.Key.Ref(), e.environments[0]))
+		case e.UID != "" && e.UID == o.UID:
 			s.Applied(e)
-			continue
+		default:
+			unconfirmed = append(unconfirmed, o.Key)
 		}
-		unconfirmed = append(unconfirmed, o.Key)
 	}
 	s.mu.Lock()
 	for _, k := range unconfirmed {
-		s.found[k] = true
+		s.found[s.toStoredKey(k)] = true
 	}
 	s.mu.Unlock()
 	return unconfirmed, s.WriteAhead(ctx, unconfirmed)

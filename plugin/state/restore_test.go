@@ -28,7 +28,7 @@ func TestRestoredEntriesAreConfirmedByTheBodies(t *testing.T) {
 	require.NoError(t, s.Save(t.Context(), true, Metadata{}))
 
 	found := func() map[string]bool {
-		rec, err := newStore(f).Read(t.Context(), "m")
+		rec, err := newStore(f).Read(t.Context(), Address{Manifest: "m"})
 		require.NoError(t, err)
 		out := map[string]bool{}
 		for _, e := range rec.Entries {

@@ -1,12 +1,14 @@
 package state
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strconv"
+	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -51,6 +53,7 @@ func (s *Session) Save(ctx context.Context, final bool, m Metadata) error {
 		}
 		s.mu.Lock()
 		first := s.draft.first()
+		s.metadata = Metadata{m.GitCommitHash, m.LastSyncedAt.UTC().Truncate(time.Second)}
 		first.put(metadataKey, encodeMetadata(m, first.data[metadataKey]))
 		s.mu.Unlock()
 	}
@@ -109,6 +112,9 @@ func (s *Session) saveShards(ctx context.Context, result string) error {
 	s.mu.Lock()
 	s.draft.first().dirty = true
 	shards := s.draft.shards
+	for _, sh := range shards[1:] {
+		sh.dirty = sh.dirty || !sh.missing && sh.annotation(AnnotationMembers) != s.encodeMembers(sh)
+	}
 	s.mu.Unlock()
 	for _, sh := range slices.Backward(shards) {
 		if err := s.saveShard(ctx, sh, result); err != nil {
@@ -223,12 +229,41 @@ func (s *Session) render(sh *shard, result string) map[string]any {
 	}
 	annotations[AnnotationManifest] = s.draft.manifest
 	annotations[AnnotationLastRun] = s.run(result).encode()
+	s.describeOwner(sh, result, annotations)
 	if sh.index == 0 {
 		labels = s.describeRecord(sh, labels, annotations)
 	}
 	u.SetAnnotations(annotations)
 	u.SetLabels(labels)
 	return u.Object
+}
+
+// describeOwner sets the annotations that say whose record a ConfigMap has, and that record's facts.
+func (s *Session) describeOwner(sh *shard, result string, annotations map[string]string) {
+	rec := s.record
+	own := facts{
+		LastRun: s.run(result), Commit: s.metadata.GitCommitHash, SyncedAt: s.metadata.LastSyncedAt, DeleteHooks: rec.DeleteHooks, IsUnclear: rec.IsUnclear,
+		DefaultNamespace: cmp.Or(s.info.DefaultNamespace, rec.DefaultNamespace), FieldManager: cmp.Or(s.info.FieldManager, rec.FieldManager),
+	}
+	if s.info.DeleteHooks != nil {
+		own.DeleteHooks = s.info.DeleteHooks
+	}
+	values := map[string]string{AnnotationMembers: s.encodeMembers(sh), AnnotationEnvironment: ""}
+	if values[AnnotationMembers] == "" {
+		values[AnnotationEnvironment] = rec.Environment
+	}
+	if rec.name != "" {
+		values[AnnotationRecordOf] = rec.Manifest
+	}
+	if sh.index == 0 {
+		values[AnnotationEnvironments], values[AnnotationDeleteHooks] = s.encodeFacts(own), encodeDeleteHooks(own.DeleteHooks)
+		values[AnnotationDefaultNamespace], values[AnnotationFieldManager] = own.DefaultNamespace, own.FieldManager
+	}
+	for name, value := range values {
+		if annotations[name] = value; value == "" {
+			delete(annotations, name)
+		}
+	}
 }
 
 // describeRecord sets the labels and annotations of the first ConfigMap, which describe the
@@ -247,13 +282,6 @@ func (s *Session) describeRecord(sh *shard, labels, annotations map[string]strin
 	set(AnnotationHiddenValues, hidden, hidden != "")
 	found := s.foundAnnotation()
 	set(AnnotationFoundByLabel, found, found != "")
-	if s.info.DefaultNamespace != "" {
-		annotations[AnnotationDefaultNamespace] = s.info.DefaultNamespace
-	}
-	withDeleteHooks(annotations, s.info.DeleteHooks)
-	if s.info.FieldManager != "" {
-		annotations[AnnotationFieldManager] = s.info.FieldManager
-	}
 	id, parent := parentMetadata(sh.name, s.store.Identity.ToolVersion, s.draft.keys())
 	for _, name := range []string{ToolingAnnotation, GroupKindsAnnotation, NamespacesAnnotation} {
 		value, wanted := parent[name]
@@ -265,7 +293,9 @@ func (s *Session) describeRecord(sh *shard, labels, annotations map[string]strin
 	}
 	delete(labels, ParentIDLabel)
 	maps.Copy(labels, id)
-	if s.info.Project != "" {
+	if s.info.Project != "" && s.record.name != "" {
+		annotations[ProjectLabel] = s.info.Project
+	} else if s.info.Project != "" {
 		labels[ProjectLabel] = s.info.Project
 	}
 	return labels
@@ -273,15 +303,14 @@ func (s *Session) describeRecord(sh *shard, labels, annotations map[string]strin
 
 // run describes this run for the annotation.
 func (s *Session) run(result string) Run {
-	if kept := s.inherited; !kept.Time.IsZero() {
-		kept.Session, kept.ListsHidden = s.lease.session, s.listsHidden()
-		return kept
+	who, run := s.store.Identity, s.inherited
+	if run.Time.IsZero() {
+		run = Run{
+			User: who.User, Host: who.Host, PID: who.PID, ToolVersion: who.ToolVersion, Operation: s.operation,
+			Time: s.store.clock().Now().UTC().Truncate(time.Second), PlanDigest: s.info.PlanDigest, Result: result,
+			Origin: s.origin, Earlier: s.record.LastRun.keepFor(s.origin),
+		}
 	}
-	who := s.store.Identity
-	return Run{
-		User: who.User, Host: who.Host, PID: who.PID, ToolVersion: who.ToolVersion,
-		Operation: s.operation, Session: s.lease.session, Time: s.store.clock().Now(),
-		PlanDigest: s.info.PlanDigest, Result: result, ListsHidden: s.listsHidden(), Origin: s.origin,
-		Earlier: s.record.LastRun.keepFor(s.origin),
-	}
+	run.Session, run.ListsHidden, run.Environment, run.Format = s.lease.session, s.listsHidden(), s.record.Environment, currentFormat
+	return run
 }

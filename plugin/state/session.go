@@ -21,6 +21,11 @@ type Session struct {
 	draft *draft
 	// bodies has the entries with their details, by object.
 	bodies map[object.Ref]Entry
+	// own has the content hashes of this record if the draft has other records too. Otherwise it is nil.
+	own map[object.Ref]string
+	// metadata is that of the last final save. isDeleted is set if only the other records remain.
+	metadata  Metadata
+	isDeleted bool
 	// found has the entries of AnnotationFoundByLabel, including those that were confirmed since.
 	found map[Key]bool
 	// touched says that the run changed something, so its end has to be recorded. bodiesDirty
@@ -47,21 +52,21 @@ type Session struct {
 	saving sync.Mutex
 }
 
-// Begin locks a manifest and reads its record again. Call it only for a run that has something to
+// Begin locks a record and reads it again. Call it only for a run that has something to
 // write, since it writes the Lease. If the holder of the lock is alive, the error is a
 // *LockedError. If it is dead, Begin waits until its Lease expires. operation names the command
 // for other users.
-func (s *Store) Begin(ctx context.Context, manifest, operation string) (*Session, error) {
-	if err := ValidateManifest(manifest); err != nil {
+func (s *Store) Begin(ctx context.Context, at Address, operation string) (*Session, error) {
+	if err := ValidateManifest(at.Name()); err != nil {
 		return nil, err
 	}
-	l, fresh, err := s.acquire(ctx, manifest, operation)
+	l, fresh, err := s.acquire(ctx, at, operation)
 	if err != nil {
 		return nil, err
 	}
 	l.keep(ctx)
 	session := &Session{store: s, lease: l, operation: operation, bodies: map[object.Ref]Entry{}, found: map[Key]bool{}}
-	if err := session.load(ctx, manifest, fresh); err != nil {
+	if err := session.load(ctx, at, fresh); err != nil {
 		_ = l.release(context.WithoutCancel(ctx)) // err is the more important error
 		return nil, err
 	}
@@ -70,32 +75,55 @@ func (s *Store) Begin(ctx context.Context, manifest, operation string) (*Session
 
 // load reads the record while the lock is held. fresh says that the namespace was just created, so
 // that there is no record.
-func (s *Session) load(ctx context.Context, manifest string, fresh bool) error {
-	if fresh {
-		s.draft, _ = newDraft(manifest, nil)
-		s.record = newRecord(s.draft, nil)
-		return nil
-	}
-	rec, l, parts, err := s.store.read(ctx, manifest)
-	if err != nil {
-		return err
-	}
-	s.savedRenderings = rec.Renderings
-	if rec.Exists {
-		if err := checkTooling(rec.configMap, l.shards[0].annotation(ToolingAnnotation)); err != nil {
+func (s *Session) load(ctx context.Context, at Address, fresh bool) (err error) {
+	g := newEmptyGroup(at)
+	if s.draft, _ = newDraft(at.Name(), nil); !fresh {
+		if g, s.draft, s.parts, err = s.store.read(ctx, at.Name()); err != nil {
 			return err
 		}
 	}
-	s.record, s.draft, s.parts = rec, l, parts
-	for _, e := range rec.Entries {
-		if e.FoundByLabel {
-			s.found[e.Key] = true
-		}
-		if e.UID != "" || e.HasBody() {
+	s.record = g.open(at)
+	if len(s.draft.shards) == 0 {
+		return nil
+	}
+	rec, first := s.record, s.draft.first()
+	if g.manifest != at.Manifest {
+		return fmt.Errorf("ConfigMap %s/%s belongs to manifest %q: run the command again to choose another name", Namespace, first.name, g.manifest)
+	}
+	s.savedRenderings, s.metadata = rec.Renderings, rec.Metadata
+	s.touched, s.bodiesDirty = at.succession != nil, at.succession != nil
+	if first.annotation(AnnotationEnvironments) != "" && rec.Exists { // the value may be that of another record
+		first.data[metadataKey] = encodeMetadata(rec.Metadata, first.data[metadataKey])
+	}
+	s.loadEntries()
+	return checkTooling(rec.configMap, first.annotation(ToolingAnnotation))
+}
+
+func (s *Session) loadEntries() {
+	if len(s.record.Neighbours()) > 0 {
+		s.own = map[object.Ref]string{}
+	}
+	for _, e := range s.record.Entries {
+		if e.Key = s.toStoredKey(e.Key); e.hasDetails() {
 			s.bodies[e.Key.Ref()] = e
 		}
+		if s.own != nil {
+			s.own[e.Key.Ref()] = e.ContentHash
+		}
 	}
-	return nil
+	for _, rec := range s.record.group.records {
+		for _, e := range rec.Entries {
+			if e.FoundByLabel {
+				s.found[s.toStoredKey(e.Key)] = true
+			}
+		}
+	}
+}
+
+// toStoredKey returns a key as the objects of the record have it. There it begins with Address.Name.
+func (s *Session) toStoredKey(k Key) Key {
+	k.Manifest = s.draft.manifest
+	return k
 }
 
 // Record returns the record as it was read after locking. If its Revision differs from the one
@@ -148,10 +176,18 @@ func (s *Session) Entries() []Entry {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	entries := s.draft.entries()
+	if s.own != nil {
+		entries = slices.DeleteFunc(entries, func(e Entry) bool { _, isOwn := s.own[e.Key.Ref()]; return !isOwn })
+	}
 	for i, e := range entries {
-		if detailed := s.bodies[e.Key.Ref()]; detailed.Key == e.Key && detailed.ContentHash == e.ContentHash {
-			entries[i] = detailed
+		if s.own != nil {
+			e.ContentHash = s.own[e.Key.Ref()]
 		}
+		if detailed := s.bodies[e.Key.Ref()]; detailed.Key == e.Key && detailed.ContentHash == e.ContentHash {
+			e = detailed
+		}
+		e.Key.Manifest = s.record.Manifest
+		entries[i] = e
 	}
 	return entries
 }
@@ -160,7 +196,7 @@ func (s *Session) Entries() []Entry {
 func (s *Session) IsEmpty() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.draft.empty()
+	return s.draft.empty() || s.own != nil && len(s.own) == 0
 }
 
 // Applied notes that an object was applied. The entry is complete, with masked values hashed. It
@@ -169,10 +205,11 @@ func (s *Session) Applied(e Entry) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	given := e.Key.Ref()
-	if e.Key = s.draft.finish(e.Key, e.ContentHash); e.Key.Ref() != given {
+	if e.Key = s.draft.finish(s.toStoredKey(e.Key), e.ContentHash); e.Key.Ref() != given {
 		delete(s.bodies, given)
 	}
 	s.bodies[e.Key.Ref()] = e
+	s.setOwn(e.Key.Ref(), e.ContentHash)
 	s.touched, s.bodiesDirty = true, true
 }
 
@@ -181,8 +218,15 @@ func (s *Session) Applied(e Entry) {
 func (s *Session) Removed(k Key) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.draft.drop(k) {
-		s.touched = true
+	k = s.toStoredKey(k)
+	if other, isShared := s.findInNeighbours(k.Ref()); isShared {
+		s.draft.finish(s.toStoredKey(other.Key), other.ContentHash)
+		delete(s.own, k.Ref())
+		s.touched, s.draft.first().dirty = true, true
+	} else if s.draft.drop(k) {
+		if s.touched = true; len(s.draft.find(k.Ref())) == 0 {
+			delete(s.own, k.Ref())
+		}
 	}
 	if e, ok := s.bodies[k.Ref()]; ok && e.Key == k {
 		delete(s.bodies, k.Ref())

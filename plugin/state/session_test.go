@@ -38,7 +38,7 @@ func newStore(f *fakeCluster) *Store {
 
 func begin(t *testing.T, s *Store, manifest string) *Session {
 	t.Helper()
-	session, err := s.Begin(t.Context(), manifest, "apply")
+	session, err := s.Begin(t.Context(), Address{Manifest: manifest}, "apply")
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = session.End(context.Background()) })
 	return session
@@ -161,14 +161,14 @@ func TestSessionSecondRun(t *testing.T) {
 	s.Removed(mustKey(t, "m//v1/Namespace/c"))
 	require.NoError(t, s.Save(t.Context(), false, Metadata{}))
 	assert.Contains(t, f.data("tazuna-state-m")[metadataKey], `"one"`, "_metadata is only written at the end of a complete run")
-	rec, err := newStore(f).Read(t.Context(), "m")
+	rec, err := newStore(f).Read(t.Context(), Address{Manifest: "m"})
 	require.NoError(t, err)
 	assert.Equal(t, ResultFailed, rec.LastRun.Result)
 	s.Applied(entry(t, "m//v1/Namespace/d", hashC))
 	require.NoError(t, s.Save(t.Context(), true, Metadata{GitCommitHash: "two"}))
 	require.NoError(t, s.End(t.Context()))
 
-	rec, err = newStore(f).Read(t.Context(), "m")
+	rec, err = newStore(f).Read(t.Context(), Address{Manifest: "m"})
 	require.NoError(t, err)
 	assert.Equal(t, []Entry{
 		entry(t, "m//v1/Namespace/a", hashA), entry(t, "m//v1/Namespace/b", hashB), entry(t, "m//v1/Namespace/d", hashC),
@@ -218,7 +218,7 @@ func TestSessionRefusesAnotherToolsApplySet(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster(t).withNamespace()
 	f.put(configMapBody("tazuna-state-m", map[string]any{ToolingAnnotation: "kubectl/v1.27"}, nil))
-	_, err := newStore(f).Begin(t.Context(), "m", "apply")
+	_, err := newStore(f).Begin(t.Context(), Address{Manifest: "m"}, "apply")
 	require.ErrorContains(t, err, "kubectl/v1.27 manages")
 	assert.Empty(t, f.names("Lease"), "a failed Begin leaves no lock")
 }
@@ -253,7 +253,7 @@ func TestSessionWithoutSecrets(t *testing.T) {
 	require.NoError(t, s.Save(t.Context(), true, Metadata{}))
 	require.Len(t, s.Notes(), 1)
 	assert.Contains(t, s.Notes()[0], "Secret tazuna/tazuna-record-m, so the next diff will be less precise: this user may not write it")
-	rec, err := newStore(f).Read(t.Context(), "m")
+	rec, err := newStore(f).Read(t.Context(), Address{Manifest: "m"})
 	require.NoError(t, err)
 	assert.False(t, rec.BodiesKnown)
 	require.Len(t, rec.Notes, 1)
@@ -272,7 +272,7 @@ func TestSessionOverwritesStaleBodies(t *testing.T) {
 	s.Applied(entry(t, "m//v1/Namespace/a", hashA))
 	require.NoError(t, s.Save(t.Context(), true, Metadata{}))
 	assert.Empty(t, s.Notes())
-	rec, err := newStore(f).Read(t.Context(), "m")
+	rec, err := newStore(f).Read(t.Context(), Address{Manifest: "m"})
 	require.NoError(t, err)
 	assert.NotNil(t, rec.Entries[0].Body)
 }
@@ -335,7 +335,7 @@ func TestSessionForget(t *testing.T) {
 		require.Error(t, s.Forget(d), "once")
 	}
 	require.NoError(t, s.Save(t.Context(), true, Metadata{}))
-	rec, err := newStore(f).Read(t.Context(), "m")
+	rec, err := newStore(f).Read(t.Context(), Address{Manifest: "m"})
 	require.NoError(t, err)
 	assert.Empty(t, rec.Damaged)
 	assert.Len(t, rec.Entries, 2)
@@ -367,7 +367,7 @@ func TestSessionIsSafeForConcurrentUse(t *testing.T) {
 	}
 	wg.Wait()
 	require.NoError(t, s.Save(t.Context(), true, Metadata{}))
-	rec, err := newStore(f).Read(t.Context(), "m")
+	rec, err := newStore(f).Read(t.Context(), Address{Manifest: "m"})
 	require.NoError(t, err)
 	assert.Len(t, rec.Entries, 30)
 	for _, e := range rec.Entries {
@@ -399,11 +399,11 @@ func TestShardsAreCountedOnceTheyExist(t *testing.T) {
 		return nil
 	}
 	require.NoError(t, s.Save(t.Context(), false, Metadata{}))
-	rec, err := newStore(f).Read(t.Context(), "m")
+	rec, err := newStore(f).Read(t.Context(), Address{Manifest: "m"})
 	require.NoError(t, err)
 	assert.Empty(t, rec.Damaged)
 	require.NoError(t, s.Save(t.Context(), true, Metadata{}))
-	rec, err = newStore(f).Read(t.Context(), "m")
+	rec, err = newStore(f).Read(t.Context(), Address{Manifest: "m"})
 	require.NoError(t, err)
 	assert.Empty(t, rec.Damaged)
 	assert.Len(t, rec.Entries, 4)
@@ -494,12 +494,12 @@ func TestRecordHasTheResultOfTheRun(t *testing.T) {
 		}, "refused"},
 	} {
 		f := newFakeCluster(t).withNamespace()
-		s, err := newStore(f).Begin(t.Context(), "m", "apply")
+		s, err := newStore(f).Begin(t.Context(), Address{Manifest: "m"}, "apply")
 		require.NoError(t, err, name)
 		require.NoError(t, s.WriteAhead(t.Context(), []Key{{Manifest: "m", Version: "v1", Kind: "ConfigMap", Namespace: "x", Name: "a"}}), name)
 		require.NoError(t, c.end(s), name)
 		require.NoError(t, s.End(t.Context()), name)
-		rec, err := newStore(f).Read(t.Context(), "m")
+		rec, err := newStore(f).Read(t.Context(), Address{Manifest: "m"})
 		require.NoError(t, err, name)
 		assert.Equal(t, c.want, rec.LastRun.Result, name)
 	}

@@ -29,6 +29,9 @@ type Store struct {
 	// ClusterFlags select the connection of Client in a suggested command. Each starts with a space.
 	ClusterFlags string
 
+	// Namespaces has the environments of the tazuna.yaml, each with its namespace or "". They assign the
+	// entries that older versions have stored without an environment.
+	Namespaces map[string]string
 	// ahead has the Leases that the run takes later, see Expect.
 	ahead ahead
 }

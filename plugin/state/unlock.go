@@ -11,24 +11,24 @@ import (
 )
 
 // Holder returns the lock of a manifest, and false if no run holds it. The holder may be dead.
-func (s *Store) Holder(ctx context.Context, manifest string) (Lock, bool, error) {
-	if err := ValidateManifest(manifest); err != nil {
+func (s *Store) Holder(ctx context.Context, at Address) (Lock, bool, error) {
+	if err := ValidateManifest(at.Name()); err != nil {
 		return Lock{}, false, err
 	}
-	u, err := s.Client.Get(ctx, leases(), Namespace, LockName(manifest))
+	u, err := s.Client.Get(ctx, leases(), Namespace, LockName(at.Name()))
 	if apierrors.IsNotFound(err) {
 		return Lock{}, false, nil
 	}
 	if err != nil {
-		return Lock{}, false, fmt.Errorf("reading the lock of manifest %q: %w", manifest, err)
+		return Lock{}, false, fmt.Errorf("reading the lock of manifest %q: %w", at, err)
 	}
-	return readLock(manifest, u), leaseHolder(u) != "", nil
+	return readLock(at, u), leaseHolder(u) != "", nil
 }
 
 // IsRunning reports whether a run has renewed the lock of a manifest recently. It compares the clocks
 // of two machines, so it is for messages only. It is false if the lock can't be read.
-func (s *Store) IsRunning(ctx context.Context, manifest string) bool {
-	lock, held, _ := s.Holder(ctx, manifest)
+func (s *Store) IsRunning(ctx context.Context, at Address) bool {
+	lock, held, _ := s.Holder(ctx, at)
 	return held && s.clock().Since(lock.Renewed) < lockTTL
 }
 
@@ -37,13 +37,13 @@ func (s *Store) IsRunning(ctx context.Context, manifest string) bool {
 // lock for longer than the time between two renewals. If the holder renews it, the error is a
 // *LockedError. With force, a holder that is alive notices the loss at its next renewal, and until
 // then it may still write.
-func (s *Store) Unlock(ctx context.Context, manifest string, force bool) error {
-	if err := ValidateManifest(manifest); err != nil {
+func (s *Store) Unlock(ctx context.Context, at Address, force bool) error {
+	if err := ValidateManifest(at.Name()); err != nil {
 		return err
 	}
-	u, err := s.Client.Get(ctx, leases(), Namespace, LockName(manifest))
+	u, err := s.Client.Get(ctx, leases(), Namespace, LockName(at.Name()))
 	if err == nil && !force {
-		u, err = s.watchDead(ctx, manifest, u)
+		u, err = s.watchDead(ctx, at, u)
 	}
 	if err == nil && u != nil {
 		// Without the UID this could remove the lock of a run that started in the meantime.
@@ -51,25 +51,25 @@ func (s *Store) Unlock(ctx context.Context, manifest string, force bool) error {
 		if !force {
 			o.ResourceVersion = u.GetResourceVersion()
 		}
-		err = s.Client.Delete(ctx, leases(), Namespace, LockName(manifest), o)
+		err = s.Client.Delete(ctx, leases(), Namespace, LockName(at.Name()), o)
 	}
 	switch {
 	case err == nil, apierrors.IsNotFound(err):
 		return nil
 	case apierrors.IsConflict(err): // it was renewed a moment ago
-		return &LockedError{Lock: readLock(manifest, u)}
+		return &LockedError{Lock: readLock(at, u)}
 	}
-	return fmt.Errorf("unlocking manifest %q: %w", manifest, err)
+	return fmt.Errorf("unlocking manifest %q: %w", at, err)
 }
 
 // watchDead watches a Lease until its holder should have renewed it. It returns the last state of
 // the Lease, nil if it was deleted, or a *LockedError if the holder is alive.
-func (s *Store) watchDead(ctx context.Context, manifest string, u *unstructured.Unstructured) (*unstructured.Unstructured, error) {
+func (s *Store) watchDead(ctx context.Context, at Address, u *unstructured.Unstructured) (*unstructured.Unstructured, error) {
 	watched := watchedLease{}
 	first := leaseHolder(u)
 	for watched.look(u, s.clock().Now()); first != ""; watched.look(u, s.clock().Now()) {
 		if watched.alive || leaseHolder(u) != first {
-			return nil, &LockedError{Lock: readLock(manifest, u)}
+			return nil, &LockedError{Lock: readLock(at, u)}
 		}
 		if watched.unchangedFor(s.clock().Now()) > leaseTTL(u)/3+retryEvery {
 			return u, s.outlastRenewal(ctx, u)
@@ -77,7 +77,7 @@ func (s *Store) watchDead(ctx context.Context, manifest string, u *unstructured.
 		if err := sleep(ctx, s.clock(), watched.pause()); err != nil {
 			return nil, err
 		}
-		next, err := s.Client.Get(ctx, leases(), Namespace, LockName(manifest))
+		next, err := s.Client.Get(ctx, leases(), Namespace, LockName(at.Name()))
 		if apierrors.IsNotFound(err) {
 			return nil, nil
 		}

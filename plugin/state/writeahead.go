@@ -16,9 +16,9 @@ func (s *Session) WriteAhead(ctx context.Context, wanted []Key) error {
 		} else if back != k {
 			return fmt.Errorf("%s can't be recorded: a part of its key contains a \"/\"", k.Ref())
 		}
-		if k.Manifest != s.draft.manifest {
+		if k.Manifest != s.record.Manifest {
 			return fmt.Errorf("%s can't be recorded for manifest %q: its key belongs to manifest %q",
-				k.Ref(), s.draft.manifest, k.Manifest)
+				k.Ref(), s.record.Manifest, k.Manifest)
 		}
 	}
 	if err := s.Hold(ctx); err != nil {
@@ -28,7 +28,11 @@ func (s *Session) WriteAhead(ctx context.Context, wanted []Key) error {
 	defer s.saving.Unlock()
 	s.mu.Lock()
 	for _, k := range wanted {
-		s.begun = s.draft.begin(k) || s.begun
+		s.begun = s.draft.begin(s.toStoredKey(k)) || s.begun
+		ref := keptNamespace(k, s.draft.find(k.Ref())).Ref()
+		if _, isListed := s.own[ref]; s.own != nil && !isListed {
+			s.own[ref], s.begun = "", true
+		}
 	}
 	needed := s.begun || len(wanted) > 0 && !s.isParent()
 	s.touched = s.touched || needed

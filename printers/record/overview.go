@@ -20,8 +20,8 @@ type Overview struct {
 	*Status
 	// Context is the name of the kubeconfig context.
 	Context string
-	// Program and Flags start and end a suggested command.
-	Program, Flags string
+	// Program starts a suggested command.
+	Program string
 	// All also lists the objects without a problem.
 	All bool
 }
@@ -129,10 +129,10 @@ func (v Overview) explain(p *printer) {
 	for _, m := range v.Manifests {
 		for _, o := range m.Objects {
 			if o.Status == statusReady && (o.Drift.Planned != nil || len(v.Added) > 0) {
-				o.Next = v.driftCommand(m.Manifest)
+				o.Next = v.driftCommand(m)
 			}
 			p.Part()
-			p.explainObject(m.Manifest, p.Options.Names.Object(o.ref()), o.withSummary())
+			p.explainObject(formatTitle(m.Manifest, m.Environment), p.Options.Names.Object(o.ref()), o.withSummary())
 			if o.Drift.Planned != nil || o.Drift.Unknown != "" && o.Status != statusError {
 				p.Part()
 				p.Objects([]printers.ObjectRow{p.driftRow(o, true)})
@@ -177,7 +177,7 @@ func listNotes(manifests []StatusManifest) []printers.ObjectRow {
 	for _, m := range manifests {
 		for _, text := range slices.Concat([]string{withPrefix("drift not checked: ", m.DriftUnknown)}, m.Notes) {
 			if text != "" {
-				rows = append(rows, printers.ObjectRow{Mark: printers.MarkUnknown, Name: "Manifest " + printers.CleanCell(m.Manifest), Facts: printers.CleanParagraph(text, "")})
+				rows = append(rows, printers.ObjectRow{Mark: printers.MarkUnknown, Name: "Manifest " + printers.CleanCell(formatTitle(m.Manifest, m.Environment)), Facts: printers.CleanParagraph(text, "")})
 			}
 		}
 	}
@@ -269,8 +269,8 @@ func (v Overview) summarize(p *printer) string {
 // first, since it is the likely cause of the others.
 func (v Overview) suggestCommand() string {
 	next, best := "", urgencyUnchecked
-	if len(v.Added) > 0 {
-		next = v.driftCommand(v.Added[0].Manifest)
+	if i := slices.IndexFunc(v.Manifests, func(m StatusManifest) bool { return slices.ContainsFunc(v.Added, m.hasField) }); i >= 0 {
+		next = v.driftCommand(v.Manifests[i])
 	}
 	for _, m := range sortByUrgency(v.Manifests) {
 		if m.LastRun != nil && m.LastRun.Next != "" && m.urgency() <= best {
@@ -280,16 +280,16 @@ func (v Overview) suggestCommand() string {
 			if o.urgency() >= best {
 				continue
 			}
-			if best, next = o.urgency(), v.driftCommand(m.Manifest); best != urgencyDrifted {
-				next = fmt.Sprintf("%s status %s/%s%s --manifest %s%s", v.Program, strings.ToLower(o.Kind), o.Name, withPrefix(" -n ", o.Namespace), m.Manifest, v.Flags)
+			if best, next = o.urgency(), v.driftCommand(m); best != urgencyDrifted {
+				next = fmt.Sprintf("%s status %s/%s%s --manifest %s%s", v.Program, strings.ToLower(o.Kind), o.Name, withPrefix(" -n ", o.Namespace), m.Manifest, m.Flags)
 			}
 		}
 	}
 	return next
 }
 
-func (v Overview) driftCommand(manifest string) string {
-	return v.Program + " state drift --manifest " + manifest + v.Flags
+func (v Overview) driftCommand(m StatusManifest) string {
+	return v.Program + " state drift --manifest " + m.Manifest + m.Flags
 }
 
 // urgency is that of the most urgent object. A run that didn't succeed counts like drift.

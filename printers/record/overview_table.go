@@ -8,6 +8,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
@@ -39,11 +40,11 @@ func (v Overview) newTable(p *printer, manifests []StatusManifest) *printers.Tab
 		var c counts
 		c.add(m.Objects)
 		for _, f := range v.Added {
-			if f.Manifest == m.Manifest {
+			if m.hasField(f) {
 				c.fields++
 			}
 		}
-		t.Add(append([]printers.Cell{{Text: printers.CleanCell(m.Manifest)}, p.readyCell(m, c), p.driftCell(m, c)}, p.runCells(m)...)...)
+		t.Add(append([]printers.Cell{{Text: printers.CleanCell(formatTitle(m.Manifest, m.Environment))}, p.readyCell(m, c), p.driftCell(m, c)}, p.runCells(m)...)...)
 	}
 	fitTable(t, p.Options.TerminalColumns())
 	return t
@@ -148,4 +149,11 @@ func measureColumns(t *printers.Table) []int {
 		}
 	}
 	return widths
+}
+
+// hasField reports whether an added field belongs to an object of the record.
+func (m StatusManifest) hasField(f report.AddedField) bool {
+	return f.Manifest == m.Manifest && (m.Environment == "" || slices.ContainsFunc(m.Objects, func(o ObjectStatus) bool {
+		return o.Kind == f.Kind && o.Namespace == f.Namespace && o.Name == f.Name
+	}))
 }

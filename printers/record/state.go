@@ -50,6 +50,8 @@ type StateEntry struct {
 // StateManifest is the record of one manifest.
 type StateManifest struct {
 	Manifest string `json:"manifest"`
+	// Environment is only set if the manifest has several.
+	Environment string `json:"environment,omitempty"`
 	// Orphan is set if the record exists but the file doesn't contain the manifest.
 	Orphan bool `json:"orphan,omitempty"`
 	// Project is the project of the file that contains the manifest.
@@ -176,7 +178,9 @@ func (o StateDrifted) Drifts() bool { return o.Status != DriftUnknown && o.Statu
 // StateDriftManifest contains the drift of one manifest in output order.
 type StateDriftManifest struct {
 	Manifest string `json:"manifest"`
-	Orphan   bool   `json:"orphan,omitempty"`
+	// Environment is only set if the manifest has several.
+	Environment string `json:"environment,omitempty"`
+	Orphan      bool   `json:"orphan,omitempty"`
 	// Failed is set if some objects couldn't be compared. Objects that aren't listed
 	// may have drifted too.
 	Failed  bool           `json:"failed,omitempty"`

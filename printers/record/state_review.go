@@ -17,7 +17,7 @@ const driftMissing = "live-missing"
 func (d *StateDrift) Review(context string, o printers.Options) error {
 	out := review.Drift{Context: context, Added: d.Added}
 	for _, m := range d.Manifests {
-		shown := review.DriftedManifest{Name: m.Manifest, Notes: m.Notes}
+		shown := review.DriftedManifest{Name: formatTitle(m.Manifest, m.Environment), Notes: m.Notes}
 		for _, object := range m.Objects {
 			r := review.DriftedObject{Object: object.Planned}
 			r.Kind, r.Namespace, r.Name, r.Missing = object.Kind, object.Namespace, object.Name, object.Status == driftMissing
@@ -45,7 +45,7 @@ func (l *StateList) review(o printers.Options) error {
 	}
 	p := newPrinter(o)
 	for _, m := range l.Manifests {
-		p.Manifest(m.Manifest)
+		p.Manifest(formatTitle(m.Manifest, m.Environment))
 		table := &printers.Table{Header: []string{"  OBJECT", "HASH"}}
 		for _, e := range m.Entries {
 			table.Add(printers.Cell{Text: "  " + p.entryName(e)}, printers.Cell{Text: printers.CleanCell(e.hash())})

@@ -76,7 +76,7 @@ func (p *printer) shownEntry(e ShownEntry) error {
 		p.field("Manifest", e.Manifest)
 		p.field("API version", strings.TrimPrefix(e.Group+"/"+e.Version, "/"))
 	} else {
-		p.manifest(e.Manifest, false)
+		p.manifest(e.Manifest, "", false)
 		p.field("Resource", e.label())
 	}
 	p.field("Hash", cmp.Or(e.ContentHash, e.hash()))

@@ -17,7 +17,7 @@ func (l *StateList) Print(o printers.Options) error {
 	}
 	p := newPrinter(o)
 	for _, m := range l.Manifests {
-		p.manifest(m.Manifest, m.Orphan)
+		p.manifest(m.Manifest, m.Environment, m.Orphan)
 		if len(m.Entries) == 0 {
 			p.Line("  No state found")
 		} else {
@@ -89,7 +89,7 @@ func (d *StateDiff) Print(o printers.Options) error {
 		if len(m.Changes) == 0 && len(m.Notes) == 0 {
 			continue
 		}
-		p.manifest(m.Manifest, m.Orphan)
+		p.manifest(m.Manifest, "", m.Orphan)
 		width := resourceWidth(m.Changes, func(c StateChange) string { return c.StateResource.String() })
 		p.statusHeader(len(m.Changes), width)
 		for _, c := range m.Changes {
@@ -125,7 +125,7 @@ func (d *StateDrift) Print(o printers.Options) error {
 		if len(m.Objects) == 0 && len(m.Notes) == 0 {
 			continue
 		}
-		p.manifest(m.Manifest, m.Orphan)
+		p.manifest(m.Manifest, m.Environment, m.Orphan)
 		width := resourceWidth(m.Objects, func(d StateDrifted) string { return d.StateResource.String() })
 		p.statusHeader(len(m.Objects), width)
 		for _, object := range m.Objects {
@@ -177,12 +177,15 @@ func (p *printer) drifted(o StateDrifted, width int) {
 	}
 }
 
-func (p *printer) manifest(name string, orphan bool) {
+func (p *printer) manifest(name, environment string, orphan bool) {
 	note := ""
 	if orphan {
 		note = "  (no file names this manifest)"
 	}
 	p.Line("Manifest: ", printers.CleanCell(name), note)
+	if environment != "" {
+		p.Line("  Environment: ", printers.CleanCell(environment))
+	}
 }
 
 func (p *printer) statusHeader(rows, width int) {

@@ -83,9 +83,13 @@ func (p *printer) dependents(all []Dependent) {
 
 // StatusManifest contains the objects of one manifest, sorted by state key.
 type StatusManifest struct {
-	Manifest string         `json:"manifest"`
-	Orphan   bool           `json:"orphan,omitempty"`
-	Objects  []ObjectStatus `json:"objects"`
+	Manifest string `json:"manifest"`
+	// Environment is only set if the manifest has several.
+	Environment string `json:"environment,omitempty"`
+	// Flags select the environment and the cluster in a suggested command.
+	Flags   string         `json:"-"`
+	Orphan  bool           `json:"orphan,omitempty"`
+	Objects []ObjectStatus `json:"objects"`
 	// LastRun is nil if the record names no run.
 	LastRun *LastRun `json:"lastRun,omitempty"`
 	// DriftUnknown is the reason why more objects may have drifted. Notes name other facts that
@@ -143,11 +147,11 @@ func (s *Status) Print(o printers.Options) error {
 				if len(object.Details) <= len(object.Cause) {
 					object.Details = nil
 				}
-				p.explainObject(m.Manifest, printers.CleanCell(object.Kind+" "+object.place()), object)
+				p.explainObject(formatTitle(m.Manifest, m.Environment), printers.CleanCell(object.Kind+" "+object.place()), object)
 			}
 			continue
 		}
-		p.manifest(m.Manifest, m.Orphan)
+		p.manifest(m.Manifest, m.Environment, m.Orphan)
 		if len(m.Objects) == 0 {
 			p.Line("  (no state)") // scripts of the original tool look for this line
 			p.Note("the record lists no objects: apply the manifest first")
@@ -221,14 +225,14 @@ func (s *Status) PrintChanged(o printers.Options, before *Status) error {
 	former := map[key]ObjectStatus{}
 	for _, m := range before.Manifests {
 		for _, object := range m.Objects {
-			former[key{m.Manifest, object.StateResource}] = object
+			former[key{formatTitle(m.Manifest, m.Environment), object.StateResource}] = object
 		}
 	}
 	p := newPrinter(o)
 	for _, m := range s.Manifests {
 		for _, object := range m.Objects {
-			if old := former[key{m.Manifest, object.StateResource}]; old.Status != object.Status || old.Reason != object.Reason || !slices.Equal(old.Cause, object.Cause) {
-				p.Line(printers.CleanCell(m.Manifest), ": ", p.objectStatus(object))
+			if old := former[key{formatTitle(m.Manifest, m.Environment), object.StateResource}]; old.Status != object.Status || old.Reason != object.Reason || !slices.Equal(old.Cause, object.Cause) {
+				p.Line(printers.CleanCell(formatTitle(m.Manifest, m.Environment)), ": ", p.objectStatus(object))
 			}
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // sampleKills is the number of kills in `make test-rest`.
@@ -52,7 +53,7 @@ func TestKillAtEveryRequest(t *testing.T) {
 func (w *world) checkHistory(t *testing.T, when string) {
 	t.Helper()
 	store := w.store(t)
-	record, err := store.Read(t.Context(), w.id)
+	record, err := store.Read(t.Context(), state.Address{Manifest: w.id})
 	require.NoError(t, err)
 	h, err := history.Read(t.Context(), store, record, mask.Hasher{})
 	require.NoError(t, err)

@@ -9,7 +9,6 @@ import (
 	"io"
 	"maps"
 	"math/rand/v2"
-	"os"
 	"regexp"
 	"slices"
 	"strconv"
@@ -31,13 +30,7 @@ import (
 //nolint:tparallel // the tests of this package start one control plane at a time
 func TestRollbacksFollowTheModel(t *testing.T) {
 	p := startPlane(t, "--without-controllers")
-	seed, steps := uint64(1), 20
-	if text := os.Getenv("TAZUNA_TEST_STEPS"); text != "" {
-		var err error
-		steps, err = strconv.Atoi(text)
-		require.NoError(t, err)
-		seed = seedOf(t)
-	}
+	seed, steps := readSteps(t, 20)
 	t.Run("random steps", func(t *testing.T) {
 		t.Parallel()
 		m := newPast(t, p, "random", seed)

@@ -111,10 +111,10 @@ func (w *world) store(t *testing.T) *state.Store {
 func (w *world) addRecord(t *testing.T, s *snapshot) {
 	t.Helper()
 	store := w.store(t)
-	_, held, err := store.Holder(t.Context(), w.id)
+	_, held, err := store.Holder(t.Context(), state.Address{Manifest: w.id})
 	require.NoError(t, err)
 	assert.False(t, held, "the lock is still there")
-	record, err := store.Read(t.Context(), w.id)
+	record, err := store.Read(t.Context(), state.Address{Manifest: w.id})
 	require.NoError(t, err)
 	assert.Empty(t, record.Damaged)
 	assert.Equal(t, state.ResultDone, record.LastRun.Result)

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -142,4 +143,16 @@ func (w *world) recover(t *testing.T, file string) {
 	w.must(t, w.apply(file)...)
 	again := w.must(t, w.apply(file)...)
 	require.Contains(t, again.text, "Nothing to do", "the second run has no changes")
+}
+
+// readSteps returns the seed and the number of steps of a model. Without TAZUNA_TEST_STEPS both are fixed.
+func readSteps(t *testing.T, usual int) (seed uint64, steps int) {
+	t.Helper()
+	text := os.Getenv("TAZUNA_TEST_STEPS")
+	if text == "" {
+		return 1, usual
+	}
+	steps, err := strconv.Atoi(text)
+	require.NoError(t, err)
+	return seedOf(t), steps
 }

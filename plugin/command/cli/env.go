@@ -89,6 +89,7 @@ func (e *Env) Host() *run.Host {
 		In: e.In, Out: e.Out, Notify: e.notify, Hide: e.hide, Clock: e.Clock, Version: e.Version, Program: e.Name,
 		Getenv: e.Getenv, LookupEnv: e.lookupEnv, Identity: e.identity(), CacheDir: cacheDir(),
 		Connect: e.connectTo, HasCluster: e.HasCluster, Namespace: e.namespaceFor, Registries: e.registries, ClusterFlags: e.clusterFlags,
+		TypedNamespace: e.Namespace(),
 	}
 }
 

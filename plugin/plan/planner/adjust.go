@@ -16,6 +16,8 @@ func adjustSteps() []step {
 		skipOlderDefinition, // skipped: it is a definition of others that would lose fields in use
 		applyUpdateStrategy, // skipped or replaced: its annotation asks for that
 		refuseForeign,       // refused: the policy finds another owner, such as an application
+		refuseOtherRelease,  // refused: a chart would change the values of another Helm release
+		respectEnvironments, // refused: another environment has it, and they never had it equal
 		refuseTakenOver,     // refused: it is recorded, but another manifest took it over
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // refuseClaimed refuses to change an object that another manifest tracks with different content,
@@ -19,13 +20,13 @@ func respectClaim(t *target, claim Claim) {
 	changes := func(d plan.Difference) bool { return d.Verdict != plan.VerdictRelease }
 	onlyLabel := (t.Op == plan.OpAdopt || t.Op == plan.OpUpdate && len(t.Differences) > 0) && t.Patch == nil && !slices.ContainsFunc(t.Differences, changes)
 	switch {
-	case claim.Manifest == "":
+	case claim.Manifest == "" || t.isOtherEnvironment(claim):
 	case t.Op == plan.OpNone || onlyLabel || t.planner.Policy.ForceConflicts:
-		t.note("it is also in the record of manifest " + claim.Manifest)
+		t.note("it is also in the record of manifest " + claim.String())
 		if t.Op == plan.OpUpdate && !onlyLabel || t.Op == plan.OpReplace {
-			t.TakenFrom = claim.Manifest
+			t.TakenFrom = []state.Address{claim.Address}
 		}
 	case t.Op.Writes():
-		t.SetOp(plan.OpRefuse, fmt.Sprintf("manifest %s tracks the object with different content: remove the object from one of the two manifests, or take it over with --force-conflicts", claim.Manifest))
+		t.SetOp(plan.OpRefuse, fmt.Sprintf("manifest %s tracks the object with different content: remove the object from one of the two manifests, or take it over with --force-conflicts", claim))
 	}
 }

@@ -3,6 +3,7 @@ package planner
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
@@ -11,14 +12,27 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// Claims checks whether another record lists an object. label is the ApplySet
-// label that the object carries. An empty label asks for any record outside the run.
-// The answer is empty if there is no such record, or if it doesn't list the object.
-type Claims func(ctx context.Context, label string, ref object.Ref) (Claim, error)
+// Claims returns the entries that all records have for an object.
+type Claims func(ctx context.Context, ref object.Ref) ([]Claim, error)
 
-// Claim is the entry that another record has for an object. ContentHash is only known if
-// the claim was found by the object's label.
-type Claim struct{ Manifest, ContentHash string }
+// Claim is the entry that a record has for an object. IsInRun is set for the records of the inputs.
+type Claim struct {
+	state.Holder
+	IsInRun bool
+}
+
+// FindOutside returns the claim of a record outside the run, or an empty one.
+func (c Claims) FindOutside(ctx context.Context, ref object.Ref) (Claim, error) {
+	return c.find(ctx, ref, func(claim Claim) bool { return !claim.IsInRun })
+}
+
+func (c Claims) find(ctx context.Context, ref object.Ref, matches func(Claim) bool) (Claim, error) {
+	all, err := c(ctx, ref)
+	if i := slices.IndexFunc(all, matches); i >= 0 {
+		return all[i], nil
+	}
+	return Claim{}, err
+}
 
 func applySetLabel(body map[string]any) string {
 	return fields.TextAt(body, "metadata", "labels", state.PartOfLabel)
@@ -31,7 +45,7 @@ func (c Claims) findByLabel(ctx context.Context, ref object.Ref, live map[string
 	if c == nil || ours == "" || label == "" || label == ours || run[label] {
 		return Claim{}, nil
 	}
-	claim, err := c(ctx, label, ref)
+	claim, err := c.find(ctx, ref, func(claim Claim) bool { return claim.ApplySetID() == label })
 	if err != nil {
 		return Claim{}, fmt.Errorf("%s: look up the record that lists the object: %w", ref, err)
 	}
@@ -53,7 +67,7 @@ func findClaim(ctx context.Context, t *target) (Claim, error) {
 	if claim.Manifest != "" || err != nil || claims == nil || t.label == "" || t.hasLabelOfSibling() {
 		return claim, err
 	}
-	switch claim, err = claims(ctx, "", t.Ref); {
+	switch claim, err = claims.FindOutside(ctx, t.Ref); {
 	case apierrors.IsForbidden(err):
 		return Claim{}, nil
 	case err != nil:

@@ -25,7 +25,6 @@ func complete(ctx context.Context, d *draft) error {
 	dropForeignEntries(d)
 	checkDeletions(ctx, d)
 	planRepairs(d)
-	releaseEntries(d)
 	warnAboutMistypedManifests(d)
 	order.Check(d.plan)
 	if d.planner.WriteUnchanged {

@@ -18,11 +18,11 @@ func newGuards(ctx context.Context, d *draft) []prune.Filter {
 	claims, policy := d.planner.Claims, d.planner.Policy
 	claimed := func(c prune.Candidate) (string, error) {
 		claim, err := claims.findByLabel(ctx, c.Ref, c.Live, c.Entry.Label, nil)
-		if claim.Manifest == "" && err == nil && policy.Prune && claims != nil {
+		if claim.Manifest == "" && err == nil && claims != nil && (policy.Prune || len(d.manifest(c.Entry.Manifest).Record.Siblings) > 0) {
 			// Another record may list the object even if it has our label.
-			claim, err = claims(ctx, "", c.Ref)
+			claim, err = claims.FindOutside(ctx, c.Ref)
 		}
-		return claim.Manifest, err
+		return claim.String(), err
 	}
 	var hooks prune.Hook
 	for _, in := range d.inputs {

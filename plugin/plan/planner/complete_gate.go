@@ -18,7 +18,7 @@ func checkDeletions(ctx context.Context, d *draft) {
 		if p.Claims == nil {
 			return "", nil
 		}
-		claim, err := p.Claims(ctx, "", ref)
+		claim, err := p.Claims.FindOutside(ctx, ref)
 		return claim.Manifest, err
 	}
 	gate.Check(ctx, d.plan)

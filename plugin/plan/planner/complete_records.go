@@ -118,9 +118,6 @@ func hasStaleEntry(t *target) bool {
 	if !t.recorded || t.entry.ContentHash == "" || !t.Key.Names(t.entry.Key) {
 		return true
 	}
-	if len(t.entry.Environments) > 0 && !slices.Equal(t.entry.Environments, t.Environments) {
-		return true // otherwise the other environments could delete it
-	}
 	if t.entry.ContentHash == t.ContentHash {
 		return false
 	}
@@ -132,7 +129,7 @@ func hasStaleEntry(t *target) bool {
 // another manifest.
 func warnAboutMistypedManifests(d *draft) {
 	for _, t := range d.targets {
-		if t.recordExists || t.claim.Manifest == "" || t.Op != plan.OpRefuse {
+		if t.recordExists || t.claim.Manifest == "" || t.isOtherEnvironment(t.claim) || t.Op != plan.OpRefuse {
 			continue
 		}
 		text := fmt.Sprintf("manifest %s has no record. Objects in its files belong to manifest %s. Did you mean %[2]s?", t.Manifest, t.claim.Manifest)

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
@@ -30,8 +31,6 @@ type draft struct {
 	// targets are the desired objects, and removed the entries that left the files.
 	targets []*target
 	removed []*removedEntry
-	// elsewhere has the entries that aren't in the files, but stay for other environments.
-	elsewhere []*removedEntry
 	// live has the existing objects of both.
 	live map[object.Ref]*unstructured.Unstructured
 	pods *pods.Reader
@@ -42,6 +41,9 @@ type target struct {
 	*plan.Object
 	planner *Planner
 	run     *runFacts
+	// record is nil for an object that isn't tracked. hasCharts is set if its manifest has releases.
+	record    *state.Record
+	hasCharts bool
 	// entry is the object's entry if recorded is set.
 	entry    state.Entry
 	recorded bool
@@ -82,6 +84,8 @@ type runFacts struct {
 	labels      map[string]bool
 	definitions map[schema.GroupKind]*definedKind
 	releases    takeover.Releases
+	// ownReleases has the releases of all manifests.
+	ownReleases map[helm.Key]bool
 	// autoscalers has a *liveAutoscalers for each namespace that was asked for.
 	autoscalers sync.Map
 }
@@ -94,7 +98,6 @@ func newDraft(ctx context.Context, p *Planner, inputs []Input) (*draft, error) {
 		plan:    &plan.Plan{Context: p.Cluster.Context(), Rules: p.Policy.Rules, Secrets: p.Hasher.Secrets},
 		targets: collectTargets(ctx, p, inputs), removed: collectRemoved(ctx, p, inputs),
 	}
-	leaveToOtherEnvironments(d)
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
@@ -104,11 +107,14 @@ func newDraft(ctx context.Context, p *Planner, inputs []Input) (*draft, error) {
 // collectTargets lists the objects of the manifests that are part of the run.
 func collectTargets(ctx context.Context, p *Planner, inputs []Input) []*target {
 	var out []*target
-	run := &runFacts{labels: map[string]bool{}, definitions: findDefinedKinds(inputs)}
+	run := &runFacts{labels: map[string]bool{}, definitions: findDefinedKinds(inputs), ownReleases: map[helm.Key]bool{}}
 	scaled, namespaces := findScaled(inputs), findNamespaces(inputs)
 	for _, in := range inputs {
 		label := in.applySetID()
 		run.labels[label] = true
+		for _, key := range in.Releases {
+			run.ownReleases[key] = true
+		}
 		if in.Unselected {
 			continue
 		}
@@ -128,7 +134,7 @@ func newTarget(ctx context.Context, p *Planner, run *runFacts, in Input, o objec
 	t := &target{
 		Object:  &plan.Object{Manifest: in.Manifest, Ref: ref, Desired: o, Key: state.KeyOf(in.recordName(), o)},
 		planner: p, run: run, definition: run.definitions[ref.GroupKind()],
-		tracked: in.Record != nil, recordExists: in.Record != nil && in.Record.Exists,
+		record: in.Record, hasCharts: len(in.Releases) > 0, tracked: in.Record != nil, recordExists: in.Record != nil && in.Record.Exists,
 	}
 	t.entry, t.recorded = in.findEntry(ref)
 	if t.previous.ref = in.Versions.previous[ref]; t.previous.ref != (object.Ref{}) {
@@ -136,7 +142,6 @@ func newTarget(ctx context.Context, p *Planner, run *runFacts, in Input, o objec
 	}
 	t.Awaited, t.Masking = t.entry.Awaited, newMasking(p, t.entry, t.previous.entry)
 	t.Masking.Recorded = append(t.Masking.Recorded, in.Hidden[ref]...)
-	t.Environments = p.Policy.environmentsAfter(t.entry)
 	var err error
 	t.Strategy, err = p.Policy.readStrategy(o.Body)
 	t.Strategy.Authoritative = in.Authoritative

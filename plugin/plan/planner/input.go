@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -38,8 +39,8 @@ type Input struct {
 	Hidden map[object.Ref][]mask.Rule
 	// Implicit has the Namespaces that only exist for the objects of the charts.
 	Implicit []object.Ref
-	// Namespaces are those of the files, for a run that doesn't plan their objects.
-	Namespaces []string
+	// Releases are those of the manifest's charts.
+	Releases []helm.Key
 	// Former are objects of another tool that the manifest takes over without containing them.
 	Former []Former
 	// Versions is filled in by Planner.WithVersions.

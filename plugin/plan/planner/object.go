@@ -78,7 +78,7 @@ func planAgainstLive(ctx context.Context, t *target, live *unstructured.Unstruct
 		t.Finished = true
 		t.note("the Job finished and was deleted (ttlSecondsAfterFinished); change it to run it again")
 	case live == nil:
-		return planNew(ctx, t)
+		return runSteps(ctx, t, []step{planNew, respectEnvironments})
 	case live.GetDeletionTimestamp() != nil:
 		t.SetOp(plan.OpBlocked, describeTerminating(live))
 	default:

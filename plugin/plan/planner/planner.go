@@ -126,7 +126,6 @@ func (r Result) Replan(ctx context.Context, old *plan.Object) (*plan.Object, err
 	t.Object = &plan.Object{
 		Manifest: old.Manifest, Ref: old.Ref, Key: old.Key, Mapping: old.Mapping, MappingKnown: true,
 		Desired: old.Desired, ContentHash: old.ContentHash, Strategy: old.Strategy, Masking: old.Masking, Awaited: old.Awaited,
-		Environments: old.Environments,
 	}
 	if err := planObject(ctx, &t, live); err != nil {
 		return nil, err

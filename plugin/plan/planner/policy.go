@@ -31,9 +31,7 @@ type Policy struct {
 	Prune bool
 	// Policy has the further choices about deletions.
 	deletion.Policy
-	// Environment is the environment of the run, or "". ChangeNamespace also deletes objects that
-	// may belong to another one.
-	Environment     string
+	// ChangeNamespace also deletes objects that -n moves, or that may belong to another environment.
 	ChangeNamespace bool
 	// DropKappLabels removes kapp's labels from selectors, Pod templates and claim templates. By
 	// default they are kept.

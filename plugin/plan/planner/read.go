@@ -101,6 +101,9 @@ func readLive(ctx context.Context, d *draft) error {
 	return nil
 }
 
+// maxSharedLabels limits the size of a selector that also has the labels of other environments.
+const maxSharedLabels = 100
+
 func groupByKind(d *draft) []*kindRead {
 	byKind := map[schema.GroupVersionResource]*kindRead{}
 	var reads []*kindRead
@@ -127,6 +130,19 @@ func groupByKind(d *draft) []*kindRead {
 			r := find(e.mapping)
 			r.removed = append(r.removed, e)
 			r.add(e.ref, e.label, e.entry.ContentHash != "")
+		}
+	}
+	for _, in := range d.inputs {
+		if in.Record == nil {
+			continue
+		}
+		ids := in.Record.ListApplySetIDs()
+		for _, r := range reads {
+			if r.labels[ids[0]] && len(r.labels) < maxSharedLabels {
+				for _, id := range ids[:min(len(ids), maxSharedLabels)] {
+					r.labels[id] = true
+				}
+			}
 		}
 	}
 	return reads

@@ -29,7 +29,6 @@ type removedEntry struct {
 	damaged      bool   // the record has entries that can't be read
 	surplus      bool   // a version beyond the number to keep
 	unserved     error
-	doubt        string // why it may belong to another environment
 }
 
 // collectRemoved lists the record entries that are missing from the files of their manifest.
@@ -41,7 +40,6 @@ func collectRemoved(ctx context.Context, p *Planner, inputs []Input) []*removedE
 		}
 	}
 	var out []*removedEntry
-	namespaces := findMentionedNamespaces(inputs)
 	for _, in := range inputs {
 		if in.Record == nil || in.Unselected {
 			continue
@@ -56,7 +54,6 @@ func collectRemoved(ctx context.Context, p *Planner, inputs []Input) []*removedE
 			// The original tool records cluster-scoped objects with a namespace, which the ref of
 			// a removed entry doesn't have.
 			if removed := newRemovedEntry(ctx, p.Cluster, in, e, holders[e.Key.Ref()]); !isDesired(removed.ref) {
-				removed.doubt = p.Policy.explainEnvironmentDoubt(removed, namespaces)
 				out = append(out, removed)
 			}
 		}
@@ -95,7 +92,6 @@ func (e *removedEntry) candidate(live *unstructured.Unstructured) prune.Candidat
 	c := prune.Candidate{Ref: e.ref, Entry: prune.Entry{
 		Manifest: e.manifest, UID: types.UID(e.entry.UID), Confirmed: e.entry.ContentHash != "", FoundByLabel: e.entry.FoundByLabel, Label: e.label, Marks: e.marks,
 		MovedTo: e.movedTo, Elsewhere: e.waits, Unread: e.unread, Damaged: e.damaged, Surplus: e.surplus,
-		EnvironmentDoubt: e.doubt,
 	}}
 	if !e.mappingKnown {
 		c.Entry.Unserved = e.unserved

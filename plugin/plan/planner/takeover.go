@@ -73,7 +73,7 @@ func needsRecordLabel(t *target) bool {
 	own, label, isClaimed := t.comparison.ownership, applySetLabel(t.Live), t.claim.Manifest != ""
 	ofApplication := slices.ContainsFunc(own.Entries, func(e compare.Owner) bool { return e.Author.Manager == PackagePolicy().FieldManager })
 	switch {
-	case t.label == "" || t.entry.ContentHash != "":
+	case t.label == "" || t.entry.ContentHash != "" || t.isOtherEnvironment(t.claim): // the user may lack the right to write a shared object
 		return false
 	case label == t.label: // the record listed the object earlier and left it to another record
 		return isClaimed || t.recordExists && !t.recorded

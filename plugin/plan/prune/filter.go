@@ -41,8 +41,6 @@ type Entry struct {
 	Unread, Unserved error
 	// Surplus is set for an old version beyond the number of versions to keep.
 	Surplus bool
-	// EnvironmentDoubt is the reason why the object may belong to another environment, or "".
-	EnvironmentDoubt string
 	// Damaged is set if the record has unreadable entries.
 	Damaged bool
 }
@@ -85,7 +83,6 @@ func EntryFilters(desired map[types.UID]object.Ref, manager string, claimedBy Cl
 		Unmarked{Manager: manager},
 		OtherRecord{ClaimedBy: claimedBy},
 		TakenOver{Manager: manager},
-		OtherEnvironment{},
 		NotRequested{Asked: asked},
 		DamagedRecord{},
 	}

@@ -79,7 +79,7 @@ func (s Set) HasHooksToHash() bool {
 // apply. Without comparable hashes, every hook counts if the chart or its values have changed.
 func (s Set) describeChangedHooks(r Hooked) (changes []string) {
 	last, recorded := findRendering(s.Records[r.manifest], r.Release)
-	if !recorded {
+	if !recorded || last.IsBorrowed {
 		return nil
 	}
 	isComparable := last.Hooks != nil && (len(last.Hooks.Hashes) == 0 || last.Hooks.KeyID == s.hash(nil) && r.HookSamples != nil)

@@ -82,3 +82,11 @@ func (s Set) findListedIn(ctx context.Context, namespace string, names ...string
 	}
 	return listed
 }
+
+// Keys returns the releases of a built manifest.
+func (s Set) Keys(result build.Result) (keys []helm.Key) {
+	for _, r := range result.Releases {
+		keys = append(keys, s.key(r))
+	}
+	return keys
+}

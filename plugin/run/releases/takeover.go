@@ -146,7 +146,7 @@ func (s takeoverPlanner) findFormerObjects(ctx context.Context, t *Takeover) err
 		if found.Object == nil || helm.FindRelease(found.Object.Object) != t.Key {
 			continue
 		}
-		owner, err := s.claims(ctx, "", e.Key.Ref())
+		owner, err := s.claims.FindOutside(ctx, e.Key.Ref())
 		if err != nil {
 			return err
 		}

@@ -19,8 +19,6 @@ type Target struct {
 	// Entries is the record after that revision, and Record is the current one.
 	Entries []state.Entry
 	Record  *state.Record
-	// For is the environment of the rollback, or "".
-	For string
 	// HashKey is the key for the hashes in the entries. It is empty if it is unknown.
 	HashKey []byte
 }
@@ -58,15 +56,11 @@ func (t Target) ToRead() []state.Entry {
 	})
 }
 
-// selectEntries returns the objects that the files of the revision had for the environment, in the
+// selectEntries returns the objects that the files of the revision had, in the
 // order of that apply.
 func (t Target) selectEntries() []state.Entry {
 	out := slices.DeleteFunc(slices.Clone(t.Entries), func(e state.Entry) bool {
-		environments := e.Environments
-		if now, _ := t.Record.Find(e.Key.Ref()); len(environments) == 0 {
-			environments = now.Environments
-		}
-		return slices.Contains(t.Leftover, e.Key.Ref()) || t.For != "" && len(environments) > 0 && !slices.Contains(environments, t.For)
+		return slices.Contains(t.Leftover, e.Key.Ref())
 	})
 	slices.SortStableFunc(out, func(a, b state.Entry) int { return cmp.Compare(a.Order, b.Order) })
 	return out
@@ -102,8 +96,6 @@ func (r *Restoration) restoreEntry(e state.Entry, live Live) {
 		r.Kept, r.unknown = append(r.Kept, ref), append(r.unknown, ref)
 	case body == nil:
 		r.refuse(e, "the history doesn't have its content")
-	case isUnchanged && r.target.For != "" && len(now.Environments) == 0: // it may belong to another environment
-		r.Kept = append(r.Kept, ref)
 	default:
 		r.restoreValues(e, now.LastApplied(), live)
 	}

@@ -111,33 +111,31 @@ func TestUnknownSecretValuesCountAsChanged(t *testing.T) {
 }
 
 func TestRestoreSelectsTheObjectsOfTheFiles(t *testing.T) {
-	names := []string{"own", "shared", "staging", "left-over", "since-staging", "unassigned", "unknown", "lost"}
+	names := []string{"own", "left-over", "unknown", "lost"}
 	record := func(changed string) []state.Entry {
 		var texts []string
 		for _, name := range names {
 			value := changed
-			if name == "unassigned" || name == "unknown" {
+			if name == "unknown" {
 				value = "same"
 			}
 			texts = append(texts, fmt.Sprintf("{apiVersion: v1, kind: ConfigMap, metadata: {name: %s}, data: {k: %s}}", name, value))
 		}
-		all := entries(t, texts...)
-		all[0].Environments, all[1].Environments, all[2].Environments = []string{"prod"}, []string{"prod", "staging"}, []string{"staging"}
-		return all
+		return entries(t, texts...)
 	}
 	then, now := record("old"), record("new")
-	now[4].Environments, then[6].Body, then[7].Body = []string{"staging"}, nil, nil
+	then[2].Body, then[3].Body = nil, nil
 	target := newTarget(then, now)
-	target.For, target.Leftover = "prod", []object.Ref{then[3].Key.Ref()}
+	target.Leftover = []object.Ref{then[1].Key.Ref()}
 	r := target.Restore(nil)
 	var got []string
 	for _, o := range r.Objects {
 		got = append(got, o.Name())
 	}
-	assert.Equal(t, []string{"own", "shared", "lost"}, got)
-	assert.Equal(t, []object.Ref{then[5].Key.Ref(), then[6].Key.Ref()}, r.Kept)
-	assert.ErrorContains(t, r.Check(&plan.Plan{Objects: []*plan.Object{{Ref: then[7].Key.Ref()}}}, true), "lost can't be rolled back")
-	assert.NoError(t, r.Check(&plan.Plan{Omitted: []*plan.Object{{Ref: then[7].Key.Ref()}}}, true))
+	assert.Equal(t, []string{"own", "lost"}, got)
+	assert.Equal(t, []object.Ref{then[2].Key.Ref()}, r.Kept)
+	assert.ErrorContains(t, r.Check(&plan.Plan{Objects: []*plan.Object{{Ref: then[3].Key.Ref()}}}, true), "lost can't be rolled back")
+	assert.NoError(t, r.Check(&plan.Plan{Omitted: []*plan.Object{{Ref: then[3].Key.Ref()}}}, true))
 }
 
 func TestNoPodStartsWithoutItsSecret(t *testing.T) {

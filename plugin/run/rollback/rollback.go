@@ -142,7 +142,6 @@ func (b *Rollback) Restrict(p *plan.Plan) {
 	}
 	for i := range p.Manifests {
 		m := &p.Manifests[i]
-		m.Released = slices.DeleteFunc(m.Released, func(e state.Entry) bool { return !b.allowed[e.Key.Ref()] })
 		m.Gone = slices.DeleteFunc(m.Gone, func(k state.Key) bool { return !b.allowed[k.Ref()] })
 	}
 }

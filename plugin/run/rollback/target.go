@@ -4,38 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// ChooseEnvironment returns the environment of a rollback, or "" for none. given is the value of -e.
-func ChooseEnvironment(rec *state.Record, given string) (string, error) {
-	switch all := rec.Environments(); {
-	case given == "" && len(all) > 1:
-		return "", fmt.Errorf("its record has the environments %s: use -e to choose one", strings.Join(all, ", "))
-	case given == "" && len(all) == 1:
-		return all[0], nil
-	}
-	return given, nil
-}
-
-// Timeline has the revisions of one environment, oldest first.
+// Timeline has the revisions of a record, oldest first.
 type Timeline []history.Revision
-
-// NewTimeline selects the revisions of an environment, and those without one. It is empty if neither
-// a revision nor the record has that environment, which may be mistyped.
-func NewTimeline(all []history.Revision, rec *state.Record, environment string) Timeline {
-	isOwn := func(r history.Revision) bool { return r.Environment == environment }
-	if environment == "" {
-		return all
-	}
-	if !slices.ContainsFunc(all, isOwn) && !slices.Contains(rec.Environments(), environment) {
-		return nil
-	}
-	return slices.DeleteFunc(slices.Clone(all), func(r history.Revision) bool { return r.Environment != "" && !isOwn(r) })
-}
 
 // Current returns the newest revision. It is zero for an empty timeline.
 func (t Timeline) Current() history.Revision {

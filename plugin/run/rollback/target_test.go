@@ -9,7 +9,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // timeline reads revisions such as "done failed done>1". The last one is a rollback to revision 1.
@@ -83,26 +82,4 @@ func TestFindRolledBack(t *testing.T) {
 		assert.Equal(t, c.want, got.Number, c)
 		assert.Equal(t, c.want > 0, ok, c)
 	}
-}
-
-func TestEnvironmentsHaveTheirOwnTimeline(t *testing.T) {
-	record := func(environments ...string) *state.Record {
-		return state.RecordOf("m", []state.Entry{{Environments: environments}})
-	}
-	_, err := ChooseEnvironment(record("prod", "staging"), "")
-	require.ErrorContains(t, err, "prod, staging: use -e")
-	only, err := ChooseEnvironment(record("prod"), "")
-	require.NoError(t, err)
-	assert.Equal(t, "prod", only)
-
-	all := timeline("done done done failed done")
-	for i, name := range []string{"", "prod", "staging", "prod", "staging"} {
-		all[i].Environment = name
-	}
-	for name, want := range map[string]int{"prod": 2, "staging": 3} {
-		got, err := NewTimeline(all, record(), name).DefaultTarget()
-		require.NoError(t, err)
-		assert.Equal(t, want, got, name)
-	}
-	assert.Empty(t, NewTimeline(all, record("prod"), "prdo"), "a mistyped environment doesn't get the revisions without one")
 }

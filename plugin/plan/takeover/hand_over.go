@@ -1,4 +1,4 @@
-package records
+package takeover
 
 import (
 	"bytes"
@@ -11,25 +11,25 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 )
 
-// handOver returns the operations of a JSON patch that give the applied fields of one manager to
+// HandOver returns the operations of a JSON patch that give the fields of one manager to the applies of
 // another. Otherwise the other manager would only share them: its changes would conflict, and it
 // couldn't remove a field.
-func handOver(entries []metav1.ManagedFieldsEntry, from, to string) (fields.Patch, error) {
-	find := func(manager string) int {
+func HandOver(entries []metav1.ManagedFieldsEntry, from string, by metav1.ManagedFieldsOperationType, to string) (fields.Patch, error) {
+	find := func(manager string, by metav1.ManagedFieldsOperationType) int {
 		return slices.IndexFunc(entries, func(e metav1.ManagedFieldsEntry) bool {
-			return e.Manager == manager && e.Operation == metav1.ManagedFieldsOperationApply && e.Subresource == "" && e.FieldsV1 != nil
+			return e.Manager == manager && e.Operation == by && e.Subresource == "" && e.FieldsV1 != nil
 		})
 	}
 	at := func(i int) string { return fmt.Sprintf("/metadata/managedFields/%d", i) }
-	own, other := find(from), find(to)
+	own, other := find(from, by), find(to, metav1.ManagedFieldsOperationApply)
 	if own < 0 || own == other {
 		return nil, nil
 	}
 	ops := fields.Patch{}.Test(at(own), entries[own])
 	if other < 0 {
-		return ops.Replace(at(own)+"/manager", to), nil
+		return ops.Replace(at(own)+"/manager", to).Replace(at(own)+"/operation", metav1.ManagedFieldsOperationApply), nil
 	}
-	if a, b := entries[own].APIVersion, entries[other].APIVersion; a != b {
+	if a, b := entries[own].APIVersion, entries[other].APIVersion; a != b && by == metav1.ManagedFieldsOperationApply {
 		return nil, fmt.Errorf("%s applied it as %s, but %s as %s: apply both with the same version first", from, a, to, b)
 	}
 	both, err := mergeFields(entries[own].FieldsV1, entries[other].FieldsV1)

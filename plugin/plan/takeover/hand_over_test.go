@@ -1,4 +1,4 @@
-package records
+package takeover
 
 import (
 	"testing"
@@ -13,6 +13,6 @@ func TestFieldsOfDifferentAPIVersionsAreNotHandedOver(t *testing.T) {
 			Manager: manager, Operation: metav1.ManagedFieldsOperationApply, APIVersion: version, FieldsV1: metav1.NewFieldsV1(`{"f:spec":{}}`),
 		}
 	}
-	_, err := handOver([]metav1.ManagedFieldsEntry{applied("tazuna", "autoscaling/v2"), applied("helm", "autoscaling/v1")}, "tazuna", "helm")
+	_, err := HandOver([]metav1.ManagedFieldsEntry{applied("tazuna", "autoscaling/v2"), applied("helm", "autoscaling/v1")}, "tazuna", metav1.ManagedFieldsOperationApply, "helm")
 	assert.EqualError(t, err, "tazuna applied it as autoscaling/v2, but helm as autoscaling/v1: apply both with the same version first")
 }

@@ -1,0 +1,80 @@
+package state
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+)
+
+// Address identifies the record of a manifest in an environment, and the place where it is stored.
+// Reader.Find knows that place. A literal means the objects that are named after the manifest.
+type Address struct {
+	Manifest string
+	// Environment is empty for a record without one.
+	Environment string
+
+	// name replaces Manifest in the names of the objects, unless it is empty.
+	name string
+	// succession is nil unless the next write gives the record the entries of another one.
+	succession *succession
+}
+
+// Name returns the suffix of the names of the record's objects. Older versions read it as the manifest.
+func (a Address) Name() string { return cmp.Or(a.name, a.Manifest) }
+
+// String returns MANIFEST or MANIFEST/ENVIRONMENT.
+func (a Address) String() string { return strings.TrimSuffix(a.Manifest+"/"+a.Environment, "/") }
+
+// ApplySetID returns the value of PartOfLabel for the objects of the record.
+func (a Address) ApplySetID() string { return ApplySetID(StateName(a.Name()), Namespace) }
+
+func newAddress(manifest, environment, name string) Address {
+	if name == manifest {
+		name = ""
+	}
+	return Address{Manifest: manifest, Environment: environment, name: name}
+}
+
+func compareAddresses(a, b Address) int {
+	return cmp.Or(cmp.Compare(a.Manifest, b.Manifest), cmp.Compare(a.Environment, b.Environment), cmp.Compare(a.name, b.name))
+}
+
+var invalidInName = regexp.MustCompile(`[^a-z0-9]+`)
+
+// chooseOwnName returns the first free name for a record that can't have its manifest's name.
+func chooseOwnName(manifest, environment string, isTaken func(name string) bool) string {
+	base := strings.TrimSuffix(manifest+invalidInName.ReplaceAllString("-"+strings.ToLower(environment), "-"), "-")
+	name := base
+	for n := 2; name == manifest || isTaken(name); n++ {
+		name = base + "-" + strconv.Itoa(n)
+	}
+	return name
+}
+
+// ListRights returns the rights on names that a user needs to keep a record up to date.
+func (a Address) ListRights() (rights []cluster.Right) {
+	add := func(m cluster.Mapping, name string) {
+		for _, verb := range []string{"get", "update"} {
+			rights = append(rights, cluster.Right{Verb: verb, Resource: m.GVR.GroupResource(), Namespace: Namespace, Name: name})
+		}
+	}
+	add(configMaps(), StateName(a.Name()))
+	add(secrets(), BodiesName(a.Name()))
+	add(secrets(), HistoryName(a.Name()))
+	add(leases(), LockName(a.Name()))
+	return rights
+}
+
+// FormatRoleRules returns the lines that a Role with resourceNames needs for the record.
+func (a Address) FormatRoleRules() string {
+	const rule = "- {apiGroups: [%s], resources: [%s], resourceNames: [%s], verbs: [get, update, delete]}"
+	return strings.Join([]string{
+		fmt.Sprintf(rule, `""`, "configmaps", StateName(a.Name())),
+		fmt.Sprintf(rule, `""`, "secrets", BodiesName(a.Name())+", "+HistoryName(a.Name())),
+		fmt.Sprintf(rule, "coordination.k8s.io", "leases", LockName(a.Name())),
+	}, "\n")
+}

@@ -1,0 +1,219 @@
+package state
+
+import (
+	"cmp"
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+// group has the records that are stored under one name. That is one record, unless an older version or
+// a user with a limited role has stored several environments together.
+type group struct {
+	manifest string
+	// blank has the facts that all records of the group have in common.
+	blank   Record
+	records map[string]*Record
+}
+
+// facts are the parts of a record that AnnotationEnvironments has for each environment.
+type facts struct {
+	LastRun          Run            `json:"lastRun,omitzero"`
+	Commit           string         `json:"commit,omitempty"`
+	SyncedAt         time.Time      `json:"syncedAt,omitzero"`
+	DefaultNamespace string         `json:"defaultNamespace,omitempty"`
+	FieldManager     string         `json:"fieldManager,omitempty"`
+	DeleteHooks      []ReleaseHooks `json:"deleteHooks,omitempty"`
+	IsUnclear        bool           `json:"unclear,omitempty"`
+}
+
+func (r *Record) facts() facts {
+	return facts{r.LastRun, r.GitCommitHash, r.LastSyncedAt, r.DefaultNamespace, r.FieldManager, r.DeleteHooks, r.IsUnclear}
+}
+
+func (r *Record) setFacts(f facts) {
+	r.LastRun, r.Metadata, r.IsUnclear = f.LastRun, Metadata{f.Commit, f.SyncedAt}, f.IsUnclear
+	r.DefaultNamespace, r.FieldManager, r.DeleteHooks = f.DefaultNamespace, f.FieldManager, f.DeleteHooks
+}
+
+// readFacts reads AnnotationEnvironments. A damaged one counts as missing.
+func readFacts(first *unstructured.Unstructured) (all map[string]facts) {
+	if json.Unmarshal([]byte(first.GetAnnotations()[AnnotationEnvironments]), &all) != nil {
+		return nil
+	}
+	return all
+}
+
+// readMembers returns the marks of AnnotationMembers with their environments. The value is the
+// environment's own content hash after a "=", or empty.
+func readMembers(shards []*shard) map[string]map[string]string {
+	members := map[string]map[string]string{}
+	for _, s := range shards {
+		var lists map[string]string
+		if json.Unmarshal([]byte(s.annotation(AnnotationMembers)), &lists) != nil {
+			continue // its entries are assigned like those of an older version
+		}
+		for environment, list := range lists {
+			for word := range strings.FieldsSeq(list) {
+				mark, _, _ := strings.Cut(word, "=")
+				if members[mark] == nil {
+					members[mark] = map[string]string{}
+				}
+				members[mark][environment] = word[len(mark):]
+			}
+		}
+	}
+	return members
+}
+
+func newEmptyGroup(at Address) *group {
+	d, _ := newDraft(at.Name(), nil)
+	g := new(Store).newGroup(newRecord(d, nil), d, storedBodies{})
+	g.manifest = at.Manifest
+	return g
+}
+
+// newGroup divides the content of a name's objects into records.
+func (s *Store) newGroup(whole *Record, d *draft, bodies storedBodies) *group {
+	g := &group{manifest: d.manifest, records: map[string]*Record{}, blank: Record{
+		Project: whole.Project, Damaged: whole.Damaged, PartBytes: whole.PartBytes, revision: whole.revision, configMap: whole.configMap,
+	}}
+	if !whole.Exists {
+		return g
+	}
+	g.manifest = cmp.Or(d.first().annotation(AnnotationRecordOf), d.manifest)
+	if environment, ok := findSoleEnvironment(d.first().live); ok {
+		g.records[environment] = whole
+	} else {
+		g.divide(whole, d, s.Namespaces)
+	}
+	for environment, rec := range g.records {
+		if own := bodies.selectEntries(environment); len(own) > 0 {
+			rec.fill(own, s.LazyBodies)
+		}
+		rec.Renderings = bodies.selectRenderings(environment, g, rec.LastRun.Effective().Environment == whole.LastRun.Effective().Environment)
+		rec.Manifest, rec.Environment, rec.name = g.manifest, environment, newAddress(g.manifest, "", d.manifest).name
+		for i := range rec.Entries {
+			rec.Entries[i].Key.Manifest, rec.Entries[i].environments = g.manifest, nil
+		}
+	}
+	return g
+}
+
+// divide gives each environment its entries and facts.
+func (g *group) divide(whole *Record, d *draft, declared map[string]string) {
+	stored, isOld := readFacts(d.first().live), whole.LastRun.Format < currentFormat
+	members, entries := readMembers(d.shards), map[string][]Entry{}
+	var unassigned []Entry
+	for _, e := range whole.Entries {
+		var owners map[string]string
+		if len(members) > 0 {
+			owners = members[foundMark(e.Key)]
+		}
+		environments := slices.Collect(maps.Keys(owners))
+		if len(e.environments) > 0 && (isOld || owners == nil) {
+			environments, owners = e.environments, nil
+		}
+		for _, environment := range environments {
+			entries[environment] = append(entries[environment], e.withOwnHash(owners[environment]))
+		}
+		if len(environments) == 0 {
+			unassigned = append(unassigned, e)
+		}
+	}
+	known := listEnvironments(d.first().live)
+	assign(entries, unassigned, whole, known, declared)
+	for _, environment := range known {
+		if _, found := entries[environment]; !found && (!isOld || len(whole.Entries) == 0) { // a chart may have only hooks
+			entries[environment] = nil
+		}
+	}
+	for environment, list := range entries {
+		g.records[environment] = whole.withEntries(list)
+	}
+	for environment, rec := range g.records {
+		f, found := stored[environment]
+		if !found || isOld {
+			f = g.deriveFacts(environment, whole, f, len(known))
+		}
+		rec.setFacts(f)
+	}
+}
+
+// withOwnHash returns the entry of an environment that has applied another content than the last one.
+func (e Entry) withOwnHash(suffix string) Entry {
+	hash, differs := strings.CutPrefix(suffix, "=")
+	if !differs {
+		return e
+	}
+	if len(e.Hidden) > 0 {
+		e.Secrecy = HiddenUnread
+	}
+	return Entry{Key: e.Key, ContentHash: hash, Secrecy: e.Secrecy}
+}
+
+// open returns the record at an address, which may not exist.
+func (g *group) open(at Address) *Record {
+	if at.succession != nil {
+		g = g.withSuccession(at.Environment, at.succession)
+	}
+	rec := new(*cmp.Or(g.records[at.Environment], &g.blank))
+	rec.Manifest, rec.Environment, rec.name, rec.succession, rec.group = at.Manifest, at.Environment, at.name, at.succession, g
+	return rec
+}
+
+// isOfOthers reports whether only other environments have objects in a namespace.
+func (g *group) isOfOthers(namespace, environment string) bool {
+	users := g.findUsers(namespace)
+	return len(users) > 0 && !slices.Contains(users, environment)
+}
+
+// findUsers returns the environments with objects in a namespace.
+func (g *group) findUsers(namespace string) (environments []string) {
+	for environment, rec := range g.records {
+		if rec.namespaces.Has(namespace) {
+			environments = append(environments, environment)
+		}
+	}
+	return environments
+}
+
+// Neighbours returns the other environments that are stored in the objects of this record, sorted.
+func (r *Record) Neighbours() []string {
+	if r.group == nil {
+		return nil
+	}
+	return sets.List(sets.KeySet(r.group.records).Delete(r.Environment))
+}
+
+// NeedsMigration reports whether the record shares its objects with that of another known environment.
+func (r *Record) NeedsMigration() bool {
+	return !r.IsUnclear && slices.ContainsFunc(r.Neighbours(), func(environment string) bool { return !r.group.records[environment].IsUnclear })
+}
+
+// FindEnvironments returns those of this record and its Neighbours that list an object. For any other
+// object it returns the only environment with objects in its namespace, or else "".
+func (r *Record) FindEnvironments(ref object.Ref) (environments []string) {
+	if r.group == nil {
+		return []string{r.Environment}
+	}
+	for environment, rec := range r.group.records {
+		if _, isListed := rec.Find(ref); isListed {
+			environments = append(environments, environment)
+		}
+	}
+	if environments != nil {
+		return environments
+	}
+	if users := r.group.findUsers(ref.Namespace); len(users) == 1 {
+		return users
+	}
+	return []string{""}
+}

@@ -1,0 +1,142 @@
+package state
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+// findNeighbours returns the other records in the objects of the session, as the next write leaves them.
+// The caller holds s.mu, as for all methods in this file.
+func (s *Session) findNeighbours() (all []*Record) {
+	for _, environment := range s.record.Neighbours() {
+		rec := s.record.group.records[environment]
+		if rec.IsUnclear {
+			rec = rec.withoutClaimed(func(ref object.Ref) bool { return s.own[ref] != "" })
+		}
+		if rec != nil {
+			all = append(all, rec)
+		}
+	}
+	return all
+}
+
+// findInNeighbours returns the entry that another record in the same objects has for an object.
+func (s *Session) findInNeighbours(ref object.Ref) (Entry, bool) {
+	if s.own == nil {
+		return Entry{}, false
+	}
+	for _, environment := range s.record.Neighbours() {
+		if e, isListed := s.record.group.records[environment].Find(ref); isListed {
+			return e, true
+		}
+	}
+	return Entry{}, false
+}
+
+// setOwn notes the session's content hash of an object, if the draft has the entries of others too.
+func (s *Session) setOwn(ref object.Ref, hash string) {
+	if old, isListed := s.own[ref]; s.own != nil && (!isListed || old != hash) {
+		s.own[ref], s.draft.first().dirty = hash, true
+	}
+}
+
+// encodeFacts returns the value of AnnotationEnvironments; empty for a record without neighbours.
+func (s *Session) encodeFacts(own facts) string {
+	all := map[string]facts{}
+	for _, rec := range s.findNeighbours() {
+		all[rec.Environment] = rec.facts()
+	}
+	if len(all) == 0 {
+		return ""
+	}
+	if !s.isDeleted {
+		all[s.record.Environment] = own
+	}
+	text, _ := json.Marshal(all) // strings, numbers and times always encode
+	return string(text)
+}
+
+// encodeMembers returns the value of AnnotationMembers for a shard; empty for a record without neighbours.
+func (s *Session) encodeMembers(sh *shard) string {
+	neighbours := s.findNeighbours()
+	if len(neighbours) == 0 {
+		return ""
+	}
+	words := map[string][]string{}
+	add := func(environment string, p place, hash string) {
+		word := foundMark(p.key)
+		if hash != p.hash {
+			word += "=" + hash
+		}
+		words[environment] = append(words[environment], word)
+	}
+	for ref, places := range s.draft.places {
+		for _, p := range places {
+			if hash, isListed := s.own[ref]; isListed && p.shard == sh.index {
+				add(s.record.Environment, p, hash)
+			}
+			for _, rec := range neighbours {
+				if e, isListed := rec.Find(ref); isListed && p.shard == sh.index {
+					add(rec.Environment, p, e.ContentHash)
+				}
+			}
+		}
+	}
+	lists := map[string]string{}
+	for environment, list := range words {
+		lists[environment] = strings.Join(slices.Sorted(slices.Values(list)), " ")
+	}
+	text, _ := json.Marshal(lists) // strings always encode
+	return string(text)
+}
+
+// listBodies returns the entries with details of all records in the session's objects. Each names all
+// environments of its object, so that an older version doesn't delete it for one of them.
+func (s *Session) listBodies() (all []Entry) {
+	neighbours, environments := s.findNeighbours(), map[object.Ref][]string{}
+	add := func(environment string, e Entry) {
+		if e.Key, e.owner = s.toStoredKey(e.Key), nil; len(neighbours) > 0 {
+			e.owner = &environment
+		}
+		if environment != "" {
+			environments[e.Key.Ref()] = append(environments[e.Key.Ref()], environment)
+		}
+		if e.ContentHash != "" {
+			all = append(all, e)
+		}
+	}
+	for _, rec := range neighbours {
+		for _, e := range rec.Entries {
+			if e.hasDetails() {
+				add(rec.Environment, e)
+			}
+		}
+	}
+	for _, e := range s.bodies {
+		add(s.record.Environment, e)
+	}
+	for i, e := range all {
+		all[i].environments = environments[e.Key.Ref()]
+		slices.Sort(all[i].environments)
+	}
+	sortEntries(all)
+	return all
+}
+
+// listRenderings returns the renderings of all records in the session's objects.
+func (s *Session) listRenderings(own []Rendering) (all []storedRendering) {
+	var owner *string
+	for _, rec := range s.findNeighbours() {
+		owner = &s.record.Environment
+		for _, r := range rec.Renderings {
+			all = append(all, storedRendering{r, &rec.Environment})
+		}
+	}
+	for _, r := range own {
+		all = append(all, storedRendering{r, owner})
+	}
+	return all
+}

@@ -1,0 +1,85 @@
+package state
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+)
+
+// Header has the facts about a record that the metadata of its ConfigMap shows. For a record of an
+// older version, the environment is that of a run, so reading it may find no record.
+type Header struct {
+	Address
+	Project string
+}
+
+// listHeaders returns the headers of all records in the cluster, sorted. It sends one request.
+func listHeaders(ctx context.Context, c Client) ([]Header, error) {
+	list, err := c.List(ctx, configMaps(), cluster.ListOptions{Namespace: Namespace, MetadataOnly: true})
+	if err != nil {
+		return nil, fmt.Errorf("listing records: %w", err)
+	}
+	var all []Header
+	for name, parts := range sortByRecord(list) {
+		first := parts[0]
+		manifest := cmp.Or(first.GetAnnotations()[AnnotationRecordOf], name)
+		for _, environment := range listEnvironments(first) {
+			all = append(all, Header{newAddress(manifest, environment, name), readProject(first)})
+		}
+	}
+	slices.SortFunc(all, func(a, b Header) int { return compareAddresses(a.Address, b.Address) })
+	return all, nil
+}
+
+// sortByRecord returns the ConfigMaps of each stored name, beginning with the first part.
+func sortByRecord(list []*unstructured.Unstructured) map[string][]*unstructured.Unstructured {
+	found := map[string][]*unstructured.Unstructured{}
+	for _, u := range list {
+		base, _, ok := splitShardName(u.GetName())
+		name, hasPrefix := strings.CutPrefix(base, statePrefix)
+		if name = cmp.Or(u.GetAnnotations()[AnnotationManifest], name); ok && hasPrefix && ValidateManifest(name) == nil {
+			found[name] = append(found[name], u)
+		}
+	}
+	for _, parts := range found {
+		slices.SortFunc(parts, func(a, b *unstructured.Unstructured) int { return cmp.Compare(a.GetName(), b.GetName()) })
+	}
+	return found
+}
+
+// listEnvironments returns the environments that the annotations of a first ConfigMap name, or else "".
+func listEnvironments(first *unstructured.Unstructured) []string {
+	if environment, ok := findSoleEnvironment(first); ok {
+		return []string{environment}
+	}
+	names := sets.KeySet(readFacts(first))
+	if last := lastRun(first); last.Format < currentFormat {
+		for _, run := range last.listRuns() {
+			if run.Environment != "" && (run.Operation != "destroy" || run.Result != ResultDone) {
+				names.Insert(run.Environment)
+			}
+		}
+	}
+	if environment := first.GetAnnotations()[AnnotationEnvironment]; environment != "" || len(names) == 0 {
+		names.Insert(environment)
+	}
+	return sets.List(names)
+}
+
+// findSoleEnvironment returns the environment of a ConfigMap that is known to have only one record.
+func findSoleEnvironment(first *unstructured.Unstructured) (environment string, ok bool) {
+	annotations := first.GetAnnotations()
+	isCurrent := lastRun(first).Format >= currentFormat || annotations[AnnotationRecordOf] != ""
+	return annotations[AnnotationEnvironment], isCurrent && annotations[AnnotationEnvironments] == ""
+}
+
+func readProject(first *unstructured.Unstructured) string {
+	return cmp.Or(first.GetAnnotations()[ProjectLabel], first.GetLabels()[ProjectLabel])
+}

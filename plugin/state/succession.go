@@ -1,0 +1,124 @@
+package state
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+// succession gives entries to another environment. They stay in the same objects.
+type succession struct {
+	from string
+	// objects is nil if the whole record changes its environment.
+	objects sets.Set[object.Ref]
+}
+
+// FormerEnvironment returns the environment whose entries the next write gives to this record, and
+// whether it gives all of them.
+func (r *Record) FormerEnvironment() (environment string, isWhole, ok bool) {
+	if r.succession == nil {
+		return "", false, false
+	}
+	return r.succession.from, r.succession.objects == nil, true
+}
+
+// TakeOver returns r with all entries of old, and in its place. If r exists, they must be Neighbours.
+func (r *Record) TakeOver(old *Record) *Record { return r.succeed(old, nil) }
+
+// Continue is TakeOver for a new record whose files build the objects of old. It returns nil if they
+// don't. home is the namespace that the environment declares, or "".
+//
+// The files must build an object of old in each of its namespaces. But an older version may have mixed
+// environments in old. r then takes only the built objects, and those in its own namespace.
+func (r *Record) Continue(old *Record, built []object.Ref, home string) *Record {
+	objects, matched, used := sets.New[object.Ref](), sets.New[string](), sets.New[string]()
+	for _, ref := range built {
+		used.Insert(ref.Namespace)
+		if e, isListed := old.Find(ref); isListed {
+			objects.Insert(e.Key.Ref())
+			matched.Insert(e.Key.Namespace)
+		}
+	}
+	used.Delete("")
+	switch {
+	case !old.Exists || len(objects) == 0 && len(old.Entries) > 0:
+		return nil
+	case matched.IsSuperset(old.namespaces) && !old.IsUnclear:
+		return r.TakeOver(old)
+	case !old.MayMixEnvironments() || !matched.IsSuperset(used) && !matched.Has(cmp.Or(home, "-")):
+		return nil
+	}
+	if home = cmp.Or(home, findOnly(used)); len(old.group.findUsers(home)) == 1 {
+		for _, e := range old.Entries {
+			if e.Key.Namespace == home {
+				objects.Insert(e.Key.Ref())
+			}
+		}
+	}
+	return r.succeed(old, objects)
+}
+
+// MayMixEnvironments reports whether an older version has stored the entries without their environments.
+func (r *Record) MayMixEnvironments() bool {
+	return r.IsUnclear || r.Exists && r.Environment == "" && r.LastRun.Format < currentFormat
+}
+
+// WithUnclear returns the record with the entries in its objects whose environment is unclear.
+func (r *Record) WithUnclear() *Record {
+	if r.Exists && r.Environment != "" && r.succession == nil && slices.Contains(r.Neighbours(), "") && r.group.records[""].IsUnclear {
+		return r.TakeOver(r.group.open(Address{Manifest: r.Manifest, name: r.name}))
+	}
+	return r
+}
+
+func (r *Record) succeed(old *Record, objects sets.Set[object.Ref]) *Record {
+	next := r.reopen(old.group, Address{r.Manifest, r.Environment, old.name, &succession{old.Environment, objects}})
+	next.Siblings = slices.DeleteFunc(slices.Clone(r.Siblings), func(at Address) bool {
+		return at.Environment == old.Environment && next.group.records[old.Environment] == nil
+	})
+	return next
+}
+
+// withSuccession returns the group after a succession.
+func (g *group) withSuccession(environment string, s *succession) *group {
+	old := g.records[s.from]
+	if old == nil {
+		return g
+	}
+	next := &group{manifest: g.manifest, blank: g.blank, records: maps.Clone(g.records)}
+	isTaken := func(ref object.Ref) bool { return s.objects == nil || s.objects.Has(ref) }
+	heir := cmp.Or(g.records[environment], old.withEntries(nil))
+	entries := slices.Clone(heir.Entries)
+	for _, e := range old.Entries {
+		if _, isListed := heir.Find(e.Key.Ref()); !isListed && isTaken(e.Key.Ref()) {
+			entries = append(entries, e)
+		}
+	}
+	sortEntries(entries)
+	heir = heir.withEntries(entries)
+	heir.Environment, heir.IsUnclear = environment, false
+	next.records[environment] = heir
+	delete(next.records, s.from)
+	if rest := old.withoutClaimed(isTaken); rest != nil {
+		rest.IsUnclear, next.records[s.from] = true, rest
+	}
+	if next.isOfOthers(heir.DefaultNamespace, environment) {
+		heir.DefaultNamespace = findOnly(heir.namespaces)
+	}
+	return next
+}
+
+// withoutClaimed returns the entries whose environment is still unclear, or nil. While namespaced ones
+// remain, their environment may need the cluster-scoped objects too.
+func (r *Record) withoutClaimed(isClaimed func(object.Ref) bool) *Record {
+	hasMore := slices.ContainsFunc(r.Entries, func(e Entry) bool { return e.Key.Namespace != "" && !isClaimed(e.Key.Ref()) })
+	rest := slices.DeleteFunc(slices.Clone(r.Entries), func(e Entry) bool { return isClaimed(e.Key.Ref()) && (e.Key.Namespace != "" || !hasMore) })
+	if len(rest) == 0 {
+		return nil
+	}
+	return r.withEntries(rest)
+}

@@ -1,0 +1,28 @@
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: settings}
+data: {v: "{{ .Values.v }}"}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: "{{ .Release.Name }}"}
+{{- if .Values.banner }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: banner}
+{{- end }}
+{{- if .Values.invalid }}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: invalid}
+spec: {ports: [{port: 70000}]}
+{{- end }}
+{{- range list "pre-install" "pre-upgrade" "pre-delete" }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: "{{ . }}", annotations: {helm.sh/hook: "{{ . }}"}}
+data: {v: "{{ $.Values.v }}"}
+{{- end }}
