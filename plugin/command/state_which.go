@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
@@ -34,7 +35,13 @@ func (o stateOptions) which(ctx context.Context, env *cli.Env, word string) erro
 	if kind, name, _ := strings.Cut(word, "/"); kind == "" || name == "" {
 		return fmt.Errorf("wanted KIND/NAME, found %q", word)
 	}
-	k, err := o.connect(ctx, env)
+	var k *run.Lookup
+	var err error
+	if o.environment == "" { // it searches all records, whatever the directory has
+		k, err = env.Host().NewLookup(ctx, &run.Loaded{}, 0)
+	} else {
+		k, err = o.connect(ctx, env)
+	}
 	if err != nil {
 		return err
 	}
