@@ -56,6 +56,8 @@ type Executor struct {
 	// Metadata is recorded for manifests that were applied completely. If LastSyncedAt is zero,
 	// the time of the save is used.
 	Metadata state.Metadata
+	// Announces calls WriteAhead of every session, also of one that only has deletions or hooks.
+	Announces bool
 	// Undoes is set for a rollback. It has the metadata from before the failed run, by manifest.
 	// Metadata without LastSyncedAt isn't recorded.
 	Undoes map[string]state.Metadata
@@ -69,13 +71,13 @@ type Executor struct {
 func (e *Executor) Run(ctx context.Context, p *plan.Plan, g order.Graph) (Result, error) {
 	r := newRun(e, p, g)
 	r.send(Event{Type: EventBegan})
-	out, err := r.execute(ctx)
+	out, err := r.writeAndRecord(ctx)
 	r.send(r.newEndEvent(out, err))
 	return out, err
 }
 
-// execute adds the objects to the records, runs the loop and saves the records.
-func (r *run) execute(ctx context.Context) (Result, error) {
+// writeAndRecord adds the objects to the records, runs the loop and saves the records.
+func (r *run) writeAndRecord(ctx context.Context) (Result, error) {
 	if err := r.writeAhead(ctx); err != nil {
 		return r.newUnstartedResult(err), err
 	}

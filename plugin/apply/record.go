@@ -45,7 +45,7 @@ func (e *UnsavedError) Unwrap() error { return e.Err }
 func (r *run) writeAhead(ctx context.Context) error {
 	keys := r.keysToWrite()
 	for _, m := range r.plan.Manifests {
-		if session := r.exec.Sessions[m.Name]; session != nil && len(keys[m.Name]) > 0 {
+		if session := r.exec.Sessions[m.Name]; session != nil && (len(keys[m.Name]) > 0 || r.exec.Announces) {
 			if err := session.WriteAhead(ctx, keys[m.Name]); err != nil {
 				return fmt.Errorf("record the objects to be written for manifest %s: %w", m.Name, err)
 			}
@@ -211,7 +211,7 @@ func (r *run) recordUnchanged(n *node) {
 	if rec := r.records[o.Manifest]; rec != nil {
 		e, ok := rec.Find(o.Ref)
 		if ok && o.Key.Names(e.Key) && e.ContentHash == o.ContentHash && e.UID == string(o.UID) &&
-			e.ResourceVersion == o.ResourceVersion && e.InputKey == r.proof(o, o.Live) && !e.Awaited &&
+			e.ResourceVersion == o.ResourceVersion && e.InputKey == r.proof(o, o.Live) && !e.Awaited && e.Secrecy == state.HiddenKnown &&
 			slices.EqualFunc(e.Hidden, r.exec.Hasher.Hidden(o.Desired.Body), slices.Equal) {
 			return
 		}

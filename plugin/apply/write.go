@@ -26,7 +26,7 @@ func (a attempt) write() attemptReport {
 		return a.reportFailure(rep, err)
 	}
 	for again := 0; ; again++ {
-		answer, err := a.apply(rep.planned)
+		answer, err := a.sendApply(rep.planned)
 		if err == nil {
 			return a.finishWrite(rep, answer)
 		}
@@ -48,8 +48,8 @@ func (a attempt) write() attemptReport {
 	}
 }
 
-// apply sends the planned request.
-func (a attempt) apply(o *plan.Object) (*unstructured.Unstructured, error) {
+// sendApply sends the planned request.
+func (a attempt) sendApply(o *plan.Object) (*unstructured.Unstructured, error) {
 	creates := a.mustCreate(o)
 	if o.Patch != nil && !creates {
 		return a.patch(o)

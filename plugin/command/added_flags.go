@@ -11,7 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/effects"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 )
 
 const (
@@ -20,7 +20,7 @@ const (
 )
 
 // addOverrideFlags adds the flags that override settings of a tazuna.yaml.
-func addOverrideFlags(cmd *cobra.Command, o *run.PlanOptions) {
+func addOverrideFlags(cmd *cobra.Command, o *planner.Policy) {
 	cmd.Flags().VarPF(optionalBool{&o.RemoveAdded}, "remove-added", "", "Remove the fields that people added to recorded objects (default spec.removeAdded)").NoOptDefVal = "true"
 	cmd.Flags().Var(failOnValue{&o.FailOn, failOnWords()}, failOnFlag, "Exit with 3, before any write, on these findings: added (fields that people added), "+
 		"warning (any effect that is a warning), the effects "+strings.Join(effects.Types(), ", ")+", or none (default spec.failOn)")

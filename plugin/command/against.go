@@ -5,14 +5,14 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 )
 
 // againstFlags names the flags that replace the cluster, for messages.
 const againstFlags = "--against, --against-ref or --against-environment"
 
 // addBaselineFlags adds the flags that compare with another build instead of a cluster.
-func addBaselineFlags(cmd *cobra.Command, b *run.Baseline) {
+func addBaselineFlags(cmd *cobra.Command, b *input.Baseline) {
 	f := cmd.Flags()
 	f.StringSliceVar(&b.Files, "against", nil, "Compare with these files, a kustomization or a tazuna.yaml instead of a cluster")
 	f.Var((*requiredText)(&b.Ref), "against-ref", "Compare with the same files at this git revision instead of a cluster. REF... is the merge base of REF and HEAD")

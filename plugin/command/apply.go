@@ -47,7 +47,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 					return err
 				}
 			}
-			return explainPlanMistake(o.apply(cmd.Context(), env), planFile, o.run.Source.Files)
+			return explainPlanMistake(o.applyFiles(cmd.Context(), env), planFile, o.run.Source.Files)
 		},
 	}
 	o.addApplyFlags(cmd)

@@ -8,13 +8,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/yamlio"
 )
 
 type buildOptions struct {
-	source      run.Source
+	source      input.Source
 	showSecrets bool
 }
 
@@ -42,7 +42,7 @@ looks up. With --offline, or without a context, charts see Helm's defaults.`,
 }
 
 func (o *buildOptions) run(ctx context.Context, env *cli.Env) error {
-	objects, err := env.Host().Print(ctx, o.source, o.showSecrets)
+	objects, err := env.Loader().Print(ctx, o.source, o.showSecrets)
 	if err != nil {
 		return err
 	}

@@ -7,14 +7,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/info"
 )
 
 type chartListOptions struct {
-	source      run.Source
+	source      input.Source
 	output      cli.Output
 	checkLatest bool
 }
@@ -61,7 +61,7 @@ Exit codes: 0 even if a chart is outdated, 1 if a version could not be looked up
 }
 
 func (o *chartListOptions) run(ctx context.Context, env *cli.Env) error {
-	uses, builder, err := env.Host().Charts(ctx, o.source)
+	uses, builder, err := env.Loader().Charts(ctx, o.source)
 	if err != nil {
 		return err
 	}

@@ -12,13 +12,15 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 type checkOptions struct {
-	source run.Source
+	source input.Source
 	fix    bool
 	dryRun string
 }
@@ -57,14 +59,22 @@ func (o *checkOptions) run(ctx context.Context, env *cli.Env) error {
 			return err
 		}
 	}
-	host := env.Host() // it keeps standard input for the second build
-	manifests, err := host.Check(ctx, o.source)
+	loader := env.Loader() // it keeps standard input for the second build
+	var remarks plan.Remarks
+	manifests, err := run.Check(ctx, loader, o.source, &remarks)
+	printRemarks(env, remarks)
 	if err != nil {
 		return err
 	}
 	if o.dryRun != "none" {
-		options := run.PlanOptions{Policy: planner.ManifestPolicy(), DryRunCreates: o.dryRun == "server"}
-		if err := host.CheckObjects(ctx, o.source, options); err != nil {
+		policy := planner.ManifestPolicy()
+		policy.DryRunCreates = o.dryRun == "server"
+		planned, err := run.Plan(ctx, loader, o.source, policy)
+		if err != nil {
+			return err
+		}
+		printRemarks(env, plan.Remarks{Warnings: planned.Plan.Warnings})
+		if err := errors.Join(planned.Plan.Failed()...); err != nil {
 			return err
 		}
 	}
@@ -78,14 +88,14 @@ func (o *checkOptions) run(ctx context.Context, env *cli.Env) error {
 
 // fixNames adds missing names to the manifests in the file and its included files.
 func (o *checkOptions) fixNames(env *cli.Env) error {
-	path := run.DefaultFile
+	path := input.DefaultFile
 	switch {
 	case o.source.Kustomize != "" || len(o.source.Files) > 1:
 		return errors.New("--fix needs exactly one tazuna.yaml: name it with -f")
 	case len(o.source.Files) == 1:
 		path = o.source.Files[0]
 	}
-	is, err := run.IsTazunaFile(path)
+	is, err := input.IsTazunaFile(path)
 	switch {
 	case errors.Is(err, os.ErrNotExist):
 		return err

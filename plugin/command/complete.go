@@ -15,7 +15,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -123,7 +123,7 @@ func (c completer) arguments(cmd *cobra.Command, args []string, word string) ([]
 	case next == manifestArg:
 		values = c.records(cmd.Context())
 	case next == objectArg && usage[0] == manifestArg:
-		values = c.objects(cmd, run.Source{Manifests: args[:1]}, word)
+		values = c.objects(cmd, input.Source{Manifests: args[:1]}, word)
 	case next == objectArg:
 		values = c.objects(cmd, c.source(cmd), word)
 	}
@@ -195,11 +195,11 @@ func (c completer) environmentsOrAll(cmd *cobra.Command, args []string, word str
 // file returns the tazuna.yaml for the current command line. It returns nil if the file
 // is missing or invalid.
 func (c completer) file(cmd *cobra.Command) *config.File {
-	path := run.DefaultFile
+	path := input.DefaultFile
 	if files, err := cmd.Flags().GetStringSlice("filename"); err == nil && len(files) > 0 {
 		path = files[0]
 	}
-	if is, err := run.IsTazunaFile(path); err != nil || !is {
+	if is, err := input.IsTazunaFile(path); err != nil || !is {
 		return nil
 	}
 	environment, _ := cmd.Flags().GetString("environment") // "" if the command has no such flag

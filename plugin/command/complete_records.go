@@ -8,18 +8,18 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
 // source returns the flags that select records. It omits files other than a tazuna.yaml, so that
 // completion reads neither standard input nor a URL.
-func (c completer) source(cmd *cobra.Command) run.Source {
-	s, f := run.Source{Lenient: true}, cmd.Flags() // a command may lack each flag
+func (c completer) source(cmd *cobra.Command) input.Source {
+	s, f := input.Source{Lenient: true}, cmd.Flags() // a command may lack each flag
 	s.Manifests, _ = f.GetStringSlice("manifest")
 	s.Manifests = slices.Compact(slices.Sorted(slices.Values(s.Manifests))) // cobra parses the flags twice
 	if c.file(cmd) != nil {
@@ -32,7 +32,7 @@ func (c completer) source(cmd *cobra.Command) run.Source {
 }
 
 // recorded returns the recorded objects that the command line selects. The set is nil after an error.
-func (c completer) recorded(cmd *cobra.Command, source run.Source) (*records.Set, []object.Ref) {
+func (c completer) recorded(cmd *cobra.Command, source input.Source) (*records.Set, []object.Ref) {
 	all, _ := cmd.Flags().GetBool("all-namespaces")
 	// For a command that builds, -n is only the default namespace.
 	o := recordOptions{source: source, allNamespaces: all || cmd.Flag("image") != nil}
@@ -52,7 +52,7 @@ func (c completer) recorded(cmd *cobra.Command, source run.Source) (*records.Set
 }
 
 // objects completes KIND/NAME. It keeps the user's spelling of the kind, such as deploy.
-func (c completer) objects(cmd *cobra.Command, source run.Source, word string) []cobra.Completion {
+func (c completer) objects(cmd *cobra.Command, source input.Source, word string) []cobra.Completion {
 	set, refs := c.recorded(cmd, source)
 	kind, _, hasKind := strings.Cut(word, "/")
 	var words []string
@@ -106,7 +106,7 @@ func (c completer) names(cmd *cobra.Command, _ []string, _ string) ([]cobra.Comp
 
 // revisions completes the revisions of the only selected manifest, the newest first.
 func (c completer) revisions(cmd *cobra.Command, _ []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
-	set, err := records.Find(cmd.Context(), c.env.Host(), c.source(cmd))
+	set, err := records.Find(cmd.Context(), c.env.Loader(), c.source(cmd))
 	if err != nil || len(set.Records) != 1 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}

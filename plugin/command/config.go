@@ -9,6 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
@@ -40,14 +42,14 @@ func newConfigDefaults(env *cli.Env) *cobra.Command {
 }
 
 type explainOptions struct {
-	source run.Source
-	plan   run.PlanOptions
+	source input.Source
+	plan   planner.Policy
 	output cli.Output
 	show   bool
 }
 
 func newConfigExplain(env *cli.Env) *cobra.Command {
-	o := &explainOptions{plan: run.PlanOptions{Policy: planner.ManifestPolicy()}}
+	o := &explainOptions{plan: planner.ManifestPolicy()}
 	cmd := &cobra.Command{
 		Use:   "explain KIND/NAME [PATH]",
 		Short: "Explain why each field of an object does or doesn't differ",
@@ -74,10 +76,11 @@ func (o *explainOptions) run(ctx context.Context, env *cli.Env, args []string) e
 		path = args[1]
 	}
 	o.plan.Refresh, o.plan.Explain, o.plan.RemoveAdded = true, true, new(false)
-	planned, err := env.Host().Plan(ctx, o.source, o.plan)
+	planned, err := run.Plan(ctx, env.Loader(), o.source, o.plan)
 	if err != nil {
 		return err
 	}
+	printRemarks(env, plan.Remarks{Warnings: planned.Plan.Warnings})
 	result, view := planned.Plan, viewOptions{showSecrets: o.show}
 	list := text.NewExplanationList(nil)
 	for _, e := range report.Explain(result, report.Selection{Kinds: []string{kind}, Names: []string{name}}, view.masker()) {

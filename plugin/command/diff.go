@@ -8,6 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
@@ -16,12 +18,12 @@ import (
 )
 
 type diffOptions struct {
-	source   run.Source
-	plan     run.PlanOptions
+	source   input.Source
+	plan     planner.Policy
 	view     viewOptions
 	selected selectOptions
 	exitCode bool
-	against  run.Baseline
+	against  input.Baseline
 	dryRun   string
 	// save is the file for the saved plan. flags returns the flags that are saved with
 	// it.
@@ -80,7 +82,7 @@ Exit codes: 0 nothing to do, 1 something to do, 2 an error, 3 a finding of --fai
 }
 
 func (o *diffOptions) addFlags(cmd *cobra.Command) {
-	o.plan.Policy = planner.ManifestPolicy()
+	o.plan = planner.ManifestPolicy()
 	addChangeNamespaceFlag(cmd, &o.plan)
 	addSourceFlags(cmd, &o.source)
 	addValidateFlag(cmd, &o.source)
@@ -136,12 +138,12 @@ func (o *diffOptions) makePlan(ctx context.Context, env *cli.Env, only report.Se
 		if o.plan.RemoveAdded != nil || o.plan.FailOn != nil {
 			return nil, errors.New("--remove-added and --fail-on need a cluster, so they can't be used with " + againstFlags)
 		}
-		return env.Host().Compare(ctx, o.source, o.against, only)
+		return env.Loader().Compare(ctx, o.source, o.against, only)
 	}
 	o.plan.DryRunCreates = o.dryRun != "client"
 	o.plan.Refresh = o.plan.Refresh || o.view.showIgnored // only compared objects have ignored differences
 	o.source.FindGenerated = o.save != ""
-	planned, err := env.Host().Plan(ctx, o.source, o.plan)
+	planned, err := run.Plan(ctx, env.Loader(), o.source, o.plan)
 	if err != nil {
 		return nil, err
 	}
@@ -151,6 +153,11 @@ func (o *diffOptions) makePlan(ctx context.Context, env *cli.Env, only report.Se
 	if o.save != "" {
 		if err := planned.Save(ctx, o.save, o.flags()); err != nil {
 			return nil, err
+		}
+		if obstacle := planned.DescribeObstacle(); obstacle != "" {
+			env.Note("Saved the plan, but apply would refuse %s\nResolve that, and save a new plan.", obstacle)
+		} else {
+			env.Note("Saved the plan. To apply it, run: %s apply --plan %s%s", env.Name, host.QuoteArgument(o.save), env.Host().ClusterFlags(host.Target{}))
 		}
 	}
 	return planned.Plan, nil
@@ -182,20 +189,20 @@ func (o *diffOptions) verdict(env *cli.Env, r *report.Plan) error {
 const pruneDependentsHelp = "Delete an object even if the deletion cascades to desired objects, or to objects that an annotation keeps"
 
 // addPlanFlags adds the flags that decide what a plan may change.
-func addPlanFlags(cmd *cobra.Command, o *run.PlanOptions) {
-	f, p := cmd.Flags(), &o.Policy
+func addPlanFlags(cmd *cobra.Command, p *planner.Policy) {
+	f := cmd.Flags()
 	f.BoolVar(&p.ForceConflicts, "force-conflicts", false, "Overwrite conflicting fields of other managers")
 	f.BoolVar(&p.Recreate, "recreate", false, "Replace objects whose update the server refuses; never PersistentVolumes, their claims, StatefulSets, Namespaces and CustomResourceDefinitions")
 	f.BoolVar(&p.Prune, "prune", false, "Delete recorded objects that are no longer in the files")
 	f.BoolVar(&p.PruneProtected, "prune-protected", false, "Let --prune delete Namespaces, CustomResourceDefinitions, PersistentVolumes and their claims too")
 	f.BoolVar(&p.PruneDependents, "prune-dependents", false, pruneDependentsHelp)
-	f.BoolVar(&o.Refresh, "refresh", false, "Compare every object, even those known to be unchanged")
+	f.BoolVar(&p.Refresh, "refresh", false, "Compare every object, even those known to be unchanged")
 	f.BoolVar(&p.AdoptApplied, "adopt", false, "Take over fields that kubectl or Helm applied server-side. Use it for objects that Helm 4 installed")
 	f.BoolVar(&p.DropKappLabels, "drop-kapp-labels", false, "Remove kapp's labels from selectors, Pod templates and claim templates instead of keeping them")
 	f.StringVar(&p.FieldManager, "field-manager", "tazuna", "Field manager for server-side apply")
 }
 
-func addChangeNamespaceFlag(cmd *cobra.Command, o *run.PlanOptions) {
-	cmd.Flags().BoolVar(&o.Policy.ChangeNamespace, "change-namespace", false,
+func addChangeNamespaceFlag(cmd *cobra.Command, o *planner.Policy) {
+	cmd.Flags().BoolVar(&o.ChangeNamespace, "change-namespace", false,
 		"Also delete objects that -n moves to another namespace, or that may belong to another environment")
 }

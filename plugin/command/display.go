@@ -1,22 +1,29 @@
 package command
 
 import (
+	"cmp"
 	"context"
+	"fmt"
+	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/progress"
 )
 
-// display implements run.Display with the streams of the process. With -o events, it
+// display implements run.Observer with the streams of the process. With -o events, it
 // prints everything as events on stdout.
 type display struct {
 	env      *cli.Env
 	view     *viewOptions
 	progress *progressOptions
+	// prunes is the value of --prune.
+	prunes bool
 	// selects offers the answer "select". except has the objects that the user has switched off.
 	selects bool
 	except  map[object.Ref]bool
@@ -24,8 +31,25 @@ type display struct {
 
 func (d *display) streamsEvents() bool { return d.view.output.Value == outputEvents }
 
-// ShowPlan implements run.Display.
-func (d *display) ShowPlan(ctx context.Context, p *plan.Plan) error {
+// drawsTable reports whether the progress is a table, which ends with the cause of each failure.
+func (d *display) drawsTable() bool { return !d.streamsEvents() && d.progress.drawsTable(d.env) }
+
+// showRun shows a planned run with showPlan, unless the user lacks the rights for it.
+func (d *display) showRun(ctx context.Context, r *run.Run, showPlan func(context.Context, *plan.Plan) error) error {
+	if r.IsForbidden() {
+		return nil
+	}
+	for _, rec := range r.Unrecorded() {
+		d.env.Note("M%s: nothing to destroy.", strings.TrimPrefix(records.DescribeMissing(rec), "m"))
+	}
+	err := showPlan(ctx, r.Plan())
+	if err == nil {
+		d.reportUnfinishedRuns(r.Plan())
+	}
+	return err
+}
+
+func (d *display) showPlan(ctx context.Context, p *plan.Plan) error {
 	report := d.view.report(p)
 	if d.streamsEvents() {
 		return d.streamPlan(p, report)
@@ -40,9 +64,7 @@ func (d *display) ShowPlan(ctx context.Context, p *plan.Plan) error {
 }
 
 func (d *display) streamPlan(p *plan.Plan, report *report.Plan) error {
-	for _, w := range report.Warnings {
-		d.env.Warn(w)
-	}
+	printMessages(d.env, report)
 	noteFindings(d.env, report)
 	w, err := d.progress.writer(d.env, d.view.output.Value)
 	if err != nil {
@@ -72,32 +94,41 @@ func (d *display) noteDeletions(p *plan.Plan) {
 	}
 }
 
-// ShowProgress implements run.Display.
-func (d *display) ShowProgress() (receive func(apply.Event), end func(), err error) {
-	w, err := d.progress.writer(d.env, d.view.output.Value)
-	if err != nil {
-		return nil, nil, err
-	}
-	w.reasonsShown = d.view.showsReasons(d.env)
-	return func(e apply.Event) {
-		if e.Type != apply.EventEnded || !w.stream { // a stream gets its only end from ShowEnd
-			w.receive(e)
+// reportUnfinishedRuns reports records whose last run didn't end. The current run continues it.
+func (d *display) reportUnfinishedRuns(p *plan.Plan) {
+	for _, m := range p.Manifests {
+		if m.Record != nil && m.Record.LastRun.Result == state.ResultInterrupted {
+			d.reportInterruptedRollback(p, m.Name)
 		}
-	}, w.close, nil
+		if m.Record == nil || m.Record.LastRun.Result != state.ResultRunning {
+			continue
+		}
+		begun := 0
+		for _, e := range m.Record.Entries {
+			if e.ContentHash == "" {
+				begun++
+			}
+		}
+		started := ""
+		if begun == 1 {
+			started = " 1 object was started but not confirmed."
+		} else if begun > 1 {
+			started = fmt.Sprintf(" %d objects were started but not confirmed.", begun)
+		}
+		last := m.Record.LastRun
+		d.env.Note("Manifest %s: the last run (%s by %s@%s, %s) was killed or is still running.%s This run continues from there.",
+			m.Name, last.Operation, last.User, last.Host, last.Time.UTC().Format("2006-01-02 15:04:05Z"), started)
+	}
 }
 
-// ShowEnd implements run.Display. It only prints events for -o events, because
-// otherwise the plan and the progress have shown everything.
-func (d *display) ShowEnd(events []apply.Event) error {
-	if !d.streamsEvents() {
-		return nil
+// reportInterruptedRollback says which objects of a manifest have the version of the files.
+func (d *display) reportInterruptedRollback(p *plan.Plan, manifest string) {
+	names := map[bool][]string{}
+	for _, o := range p.Objects {
+		if o.Manifest == manifest && o.Live != nil && !o.Leaves() {
+			names[o.Op == plan.OpNone] = append(names[o.Op == plan.OpNone], o.Ref.String())
+		}
 	}
-	w, err := d.progress.writer(d.env, d.view.output.Value)
-	if err != nil {
-		return err
-	}
-	for _, e := range events {
-		w.receive(e)
-	}
-	return nil
+	list := func(all []string) string { return cmp.Or(strings.Join(all, ", "), "none") }
+	d.env.Note("Manifest %s: the rollback of an earlier run was interrupted.\n  With the version of the files: %s\n  With another version: %s", manifest, list(names[true]), list(names[false]))
 }

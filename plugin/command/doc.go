@@ -3,7 +3,7 @@
 //
 // # Flow
 //
-//	flags ─→ run.Options ─→ run.Host.PlanApply, PlanDestroy, … ─→ question ─→ run.Run.Execute
+//	flags ─→ run.Options ─→ input.Loader.PlanApply, PlanDestroy, … ─→ question ─→ run.Run.Execute
 //	                                       └─ display: shows the plan and the progress ─┘
 //
 // Package cli below has the process that the commands run in, and package packages has the
@@ -13,7 +13,7 @@
 // # Invariants
 //
 //   - Nothing is written to a cluster without a confirmation or --yes.
-//   - A command returns a *cli.ExitError or a *run.Error if the exit code isn't 0
+//   - A command returns a *cli.ExitError or a *host.Error if the exit code isn't 0
 //     (success) or 1 (failure). See docs/reference/exit-codes.md#exit-codes.
 //   - Only cmd imports this package.
 package command

@@ -13,8 +13,8 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/formats"
@@ -50,7 +50,7 @@ func selectEnvironments(cmd *cobra.Command, asked, conflicts []string) ([]string
 	if i := slices.IndexFunc(conflicts, cmd.Flags().Changed); i >= 0 {
 		return nil, fmt.Errorf("--environments can't be used with --%s", conflicts[i])
 	}
-	if values, _ := cmd.Flags().GetStringSlice("values"); slices.ContainsFunc(values, run.IsStream) { // empty without the flag
+	if values, _ := cmd.Flags().GetStringSlice("values"); slices.ContainsFunc(values, input.IsStream) { // empty without the flag
 		return nil, errors.New("--environments reads --values once for each environment: use a file instead of standard input or a pipe")
 	}
 	switch output := cmd.Flag("output").Value.String(); output {
@@ -86,7 +86,7 @@ func selectEnvironments(cmd *cobra.Command, asked, conflicts []string) ([]string
 func declaredEnvironments(cmd *cobra.Command) ([]config.Environment, error) {
 	files, _ := cmd.Flags().GetStringSlice("filename") // empty if the command has no such flag
 	kustomization, _ := cmd.Flags().GetString("kustomize")
-	return run.Source{Files: files, Kustomize: kustomization}.Environments()
+	return input.Source{Files: files, Kustomize: kustomization}.Environments()
 }
 
 // pickEnvironments returns the environments in the order of their names. An environment may be called

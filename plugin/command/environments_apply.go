@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
@@ -22,15 +23,14 @@ func (o *writeOptions) applyEach(ctx context.Context, env *cli.Env, names []stri
 		return err
 	}
 	defer delayGC()()
-	o.run.ReasonsShown = o.view.showsReasons(env)
-	runs := make([]*run.Run, len(names))
+	runs, showsReasons := make([]*run.Run, len(names)), o.view.showsReasons(env)
 	all := inEnvironments(env, names, func(i int, env *cli.Env) (err error) {
 		options := o.run
 		options.Source.Environment = names[i]
-		if runs[i], err = env.Host().PlanApply(ctx, options); err != nil {
+		if runs[i], err = run.PlanApply(ctx, env.Loader(), options); err != nil {
 			return err
 		}
-		return runs[i].Obstacle()
+		return host.Shorten(runs[i].Obstacle(), showsReasons, false)
 	})
 	if err := o.showEach(ctx, env, all, runs); err != nil {
 		return err
@@ -53,9 +53,9 @@ type planKeeper struct {
 	report **report.Plan
 }
 
-func (k planKeeper) ShowPlan(ctx context.Context, p *plan.Plan) error {
+func (k planKeeper) showPlan(ctx context.Context, p *plan.Plan) error {
 	if k.streamsEvents() {
-		return k.display.ShowPlan(ctx, p)
+		return k.display.showPlan(ctx, p)
 	}
 	if *k.report = k.view.report(p); k.view.brief(k.env) {
 		k.noteDeletions(p)
@@ -70,7 +70,8 @@ func (o *writeOptions) showEach(ctx context.Context, env *cli.Env, all []outcome
 		if r == nil {
 			continue
 		}
-		if err := r.Show(ctx, planKeeper{o.displayIn(all[i].env), &plans[i]}); err != nil {
+		keeper := planKeeper{o.displayIn(all[i].env), &plans[i]}
+		if err := keeper.showRun(ctx, r, keeper.showPlan); err != nil {
 			return err
 		}
 	}
@@ -81,7 +82,7 @@ func (o *writeOptions) showEach(ctx context.Context, env *cli.Env, all []outcome
 }
 
 func (o *writeOptions) displayIn(env *cli.Env) *display {
-	return &display{env: env, view: &o.view, progress: &o.progress}
+	return &display{env: env, view: &o.view, progress: &o.progress, prunes: o.run.Plan.Prune}
 }
 
 // askForEach returns the question for all runs that write, or "".
@@ -105,7 +106,7 @@ func (o *writeOptions) executeEach(ctx context.Context, env *cli.Env, all []outc
 		if !o.run.DryRun && o.view.output.Value != outputEvents {
 			env.Note("== Environment %s (%d of %d)", own.name, i+1, len(all))
 		}
-		if own.err = errors.Join(r.Execute(ctx, o.displayIn(own.env)), own.env.LostEvents); own.err == nil {
+		if own.err = errors.Join(o.displayIn(own.env).execute(ctx, r), own.env.LostEvents); own.err == nil {
 			continue
 		}
 		var rest []string

@@ -31,7 +31,7 @@ func externalDiff(ctx context.Context, env *cli.Env, tool string, r *report.Plan
 			return fmt.Errorf("external diff: %w", err)
 		}
 	}
-	for _, o := range r.Objects {
+	for _, o := range r.WithHooks() {
 		if o.Op == plan.OpNone {
 			continue
 		}

@@ -11,10 +11,10 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
@@ -22,7 +22,7 @@ import (
 )
 
 type historyOptions struct {
-	source            run.Source
+	source            input.Source
 	view              viewOptions
 	selected          selectOptions
 	revision, against int
@@ -89,7 +89,7 @@ func (o *historyOptions) run(ctx context.Context, env *cli.Env) error {
 	if err := o.validate(); err != nil {
 		return err
 	}
-	set, err := records.Find(ctx, env.Host(), o.source)
+	set, err := records.Find(ctx, env.Loader(), o.source)
 	switch {
 	case err != nil:
 		return err

@@ -13,9 +13,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/manual"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/repository"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
@@ -97,7 +97,7 @@ of an earlier one, becomes a comment.`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(cmd.Context(), env) },
 	}
-	cmd.Flags().StringVarP(&o.file, "filename", "f", run.DefaultFile, "The file to write")
+	cmd.Flags().StringVarP(&o.file, "filename", "f", input.DefaultFile, "The file to write")
 	cmd.Flags().BoolVar(&o.force, "force", false, "Overwrite an existing file")
 	return cmd
 }
@@ -111,7 +111,7 @@ func (o *initOptions) run(ctx context.Context, env *cli.Env) error {
 	if err := writeNewFile(o.file, head+listManifests(found, nil), o.force); err != nil {
 		return err
 	}
-	failed, err := env.Host().CheckEach(ctx, run.Source{Files: []string{o.file}})
+	failed, err := env.Loader().CheckEach(ctx, input.Source{Files: []string{o.file}})
 	if err == nil && len(failed) > 0 {
 		err = writeNewFile(o.file, head+listManifests(found, failed), true)
 	}

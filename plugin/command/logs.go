@@ -13,10 +13,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/logs"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
@@ -25,7 +25,7 @@ import (
 const logTimeFormat = "2006-01-02T15:04:05.000000000Z"
 
 type logsOptions struct {
-	source                   run.Source
+	source                   input.Source
 	selection                logs.Selection
 	since                    time.Duration
 	maxStreams               int
@@ -95,7 +95,7 @@ func (o *logsOptions) run(ctx context.Context, env *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	set, err := records.Find(ctx, env.Host(), o.source)
+	set, err := records.Find(ctx, env.Loader(), o.source)
 	if err != nil {
 		return err
 	}

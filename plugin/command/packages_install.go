@@ -7,8 +7,8 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/packages"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -21,7 +21,7 @@ type packagesApplier struct {
 
 func newPackagesApplier(env *cli.Env) *packagesApplier {
 	a := &packagesApplier{writeOptions: newWriteOptions("packages install"), env: env}
-	a.run.Plan.Policy.Prune = true
+	a.run.Plan.Prune = true
 	return a
 }
 
@@ -32,7 +32,7 @@ func (a *packagesApplier) AddFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.StringVar(&a.dryRun, "dry-run", "none", "Dry run: none, client (only show the diff), server (also validate new objects)")
 	f.BoolVar(&a.wait, "wait", true, "Wait for the controller to be ready")
-	f.BoolVar(&a.run.Plan.Policy.ForceConflicts, "force-conflicts", false, "Overwrite conflicting fields of other managers")
+	f.BoolVar(&a.run.Plan.ForceConflicts, "force-conflicts", false, "Overwrite conflicting fields of other managers")
 }
 
 // DryRun returns the value of --dry-run.
@@ -40,11 +40,11 @@ func (a *packagesApplier) DryRun() string { return a.dryRun }
 
 // Apply applies objects under their records.
 func (a *packagesApplier) Apply(ctx context.Context, manifests []packages.Manifest) error {
-	a.run.Source.Generated = []run.Generated{}
+	a.run.Source.Generated = []input.Generated{}
 	for _, m := range manifests {
-		a.run.Source.Generated = append(a.run.Source.Generated, run.Generated{Name: m.Name, Origin: "packages install", YAML: m.YAML})
+		a.run.Source.Generated = append(a.run.Source.Generated, input.Generated{Name: m.Name, Origin: "packages install", YAML: m.YAML})
 	}
-	return a.apply(ctx, a.env)
+	return a.applyFiles(ctx, a.env)
 }
 
 // packagesRemover deletes the objects and records of "packages install".
@@ -55,8 +55,8 @@ type packagesRemover struct {
 
 func newPackagesRemover(env *cli.Env) *packagesRemover {
 	r := &packagesRemover{writeOptions: newWriteOptions("packages uninstall"), env: env}
-	r.run.Source.Generated = []run.Generated{} // no files are read
-	r.run.Plan.Policy.PruneProtected = true
+	r.run.Source.Generated = []input.Generated{} // no files are read
+	r.run.Plan.PruneProtected = true
 	return r
 }
 

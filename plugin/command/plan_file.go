@@ -12,7 +12,9 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 )
@@ -24,9 +26,9 @@ const namespaceFlag = "namespace"
 // built and what may be changed.
 func planFlagNames() []string {
 	c := &cobra.Command{}
-	addSourceFlags(c, &run.Source{})
-	addPlanFlags(c, &run.PlanOptions{})
-	addOverrideFlags(c, &run.PlanOptions{})
+	addSourceFlags(c, &input.Source{})
+	addPlanFlags(c, &planner.Policy{})
+	addOverrideFlags(c, &planner.Policy{})
 	names := []string{namespaceFlag, override.FlagImage, override.FlagValues} // values of --set may be secret
 	c.Flags().VisitAll(func(f *pflag.Flag) {
 		if f.Name != "refresh" { // refresh doesn't change the resulting plan
@@ -103,7 +105,7 @@ func readPlan(cmd *cobra.Command, path string) (*run.SavedPlan, error) {
 // saved plan as its file.
 func explainPlanMistake(err error, planFile string, files []string) error {
 	switch {
-	case planFile != "" && errors.Is(err, run.ErrNoInput):
+	case planFile != "" && errors.Is(err, input.ErrNoInput):
 		return errors.New("--plan needs the files from which the plan was made: run it in the same checkout")
 	case err != nil && len(files) == 1 && isSavedPlan(files[0]):
 		return fmt.Errorf("%s is a saved plan: use --plan instead of -f", files[0])

@@ -48,7 +48,7 @@ func TestSavedPlanRestoresFlags(t *testing.T) {
 			require.NoError(t, err)
 			assert.Equal(t, []string{"a", "b"}, o.run.Source.Files)
 			assert.Equal(t, []string{"m"}, o.run.Source.Manifests)
-			assert.True(t, o.run.Plan.Policy.Prune)
+			assert.True(t, o.run.Plan.Prune)
 			assert.False(t, o.run.Agreed)
 			assert.Equal(t, c.saved, planFlagsOf(cmd), "the flags are the same after another save")
 		})

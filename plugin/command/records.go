@@ -8,14 +8,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // recordOptions select records, and the entries of one namespace.
 type recordOptions struct {
-	source        run.Source
+	source        input.Source
 	allNamespaces bool
 }
 
@@ -29,7 +29,7 @@ func addAllNamespaces(cmd *cobra.Command, all *bool) {
 }
 
 func (o *recordOptions) find(ctx context.Context, env *cli.Env) (*records.Set, error) {
-	set, err := records.Find(ctx, env.Host(), o.source)
+	set, err := records.Find(ctx, env.Loader(), o.source)
 	if err == nil && !o.allNamespaces {
 		set.Filter.Namespace = env.Namespace()
 	}
@@ -73,17 +73,17 @@ func addEnvironmentFlag(cmd *cobra.Command, environment *string) {
 }
 
 // connect returns the lookup for the environment and the tazuna.yaml of the directory.
-func (o stateOptions) connect(ctx context.Context, env *cli.Env) (*run.Lookup, error) {
-	host := env.Host()
-	l, err := host.LoadForState(o.environment)
+func (o stateOptions) connect(ctx context.Context, env *cli.Env) (*records.Lookup, error) {
+	loader := env.Loader()
+	l, err := loader.LoadForState(o.environment)
 	if err != nil {
 		return nil, err
 	}
-	return host.NewLookup(ctx, l, 0)
+	return records.NewLookup(ctx, loader, l, 0)
 }
 
 // findExisting returns the record that an argument names, and fails if it doesn't exist.
-func (o stateOptions) findExisting(ctx context.Context, env *cli.Env, word string) (*run.Lookup, *state.Record, error) {
+func (o stateOptions) findExisting(ctx context.Context, env *cli.Env, word string) (*records.Lookup, *state.Record, error) {
 	k, err := o.connect(ctx, env)
 	if err != nil {
 		return nil, nil, err
@@ -96,5 +96,5 @@ func (o stateOptions) findExisting(ctx context.Context, env *cli.Env, word strin
 }
 
 func explainMissing(rec *state.Record) error {
-	return fmt.Errorf("%s: use `state list` to see all records", run.DescribeMissing(rec))
+	return fmt.Errorf("%s: use `state list` to see all records", records.DescribeMissing(rec))
 }

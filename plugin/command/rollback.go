@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 )
 
@@ -21,7 +22,8 @@ func newRollback(env *cli.Env) *cobra.Command {
 that diff like apply. The result is a new revision.
 
 Without --to, it returns to the newest good revision before the current one that
-wasn't rolled back. Right after a rollback, another one needs --to.
+wasn't rolled back, had no object that never became ready, and differs from the
+live objects. Right after a rollback, another one needs --to.
 
 CustomResourceDefinitions stay at their current version. Objects that later revisions
 added need --prune. No hooks run, and data isn't restored. The history has only hashes
@@ -38,7 +40,7 @@ Exit codes: 0 done or nothing to do, 1 something failed, 3 something was refused
 			if cmd.Flags().Changed("to") && back.To < 1 {
 				return fmt.Errorf("--to: wanted the number of a revision, found %d", back.To)
 			}
-			return o.start(cmd.Context(), env, func(h *run.Host) (*run.Run, error) { return h.PlanRollback(cmd.Context(), o.run, back) })
+			return o.start(cmd.Context(), env, func(h *input.Loader) (*run.Run, error) { return run.PlanRollback(cmd.Context(), h, o.run, back) })
 		},
 	}
 	addRecordFlags(cmd, &o.run.Source)

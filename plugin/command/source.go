@@ -7,11 +7,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 )
 
 // addSourceFlags adds the flags that select the input of a build.
-func addSourceFlags(cmd *cobra.Command, s *run.Source) {
+func addSourceFlags(cmd *cobra.Command, s *input.Source) {
 	f := cmd.Flags()
 	f.StringSliceVarP(&s.Files, "filename", "f", nil, "A tazuna.yaml, or files, directories and URLs with objects; - is standard input (default ./tazuna.yaml)")
 	f.StringVarP(&s.Kustomize, "kustomize", "k", "", "A directory with a kustomization, or its URL with --remote-bases")
@@ -28,7 +28,7 @@ func addSourceFlags(cmd *cobra.Command, s *run.Source) {
 }
 
 // addBuildOverrideFlags adds the flags that change a build without a change of its files.
-func addBuildOverrideFlags(cmd *cobra.Command, s *run.Source) {
+func addBuildOverrideFlags(cmd *cobra.Command, s *input.Source) {
 	f, o := cmd.Flags(), &s.Overrides
 	f.StringArrayVar(&o.Images, override.FlagImage, nil, "Replace an image in all containers: NAME=IMAGE:TAG, NAME=IMAGE@DIGEST or NAME:TAG. NAME is the image in the files without its tag")
 	f.StringSliceVar(&o.Values, override.FlagValues, nil, "Merge these files over the values of the selected chart; - is standard input")
@@ -37,7 +37,7 @@ func addBuildOverrideFlags(cmd *cobra.Command, s *run.Source) {
 }
 
 // addFileFlags adds the flags for reading a tazuna.yaml.
-func addFileFlags(cmd *cobra.Command, s *run.Source) {
+func addFileFlags(cmd *cobra.Command, s *input.Source) {
 	f := cmd.Flags()
 	f.StringVarP(&s.Environment, "environment", "e", "", "Environment of the tazuna.yaml. Selects its context, namespace and variables")
 	f.BoolVar(&s.Lenient, "lenient", false, "Only warn about mistakes that the original tazuna or kapp accept, such as unknown fields")
@@ -45,7 +45,7 @@ func addFileFlags(cmd *cobra.Command, s *run.Source) {
 
 // addRecordFlags adds the flags that select records. Flags that only affect a build are
 // accepted but hidden, so that scripts can use the same flags as for apply.
-func addRecordFlags(cmd *cobra.Command, s *run.Source) {
+func addRecordFlags(cmd *cobra.Command, s *input.Source) {
 	addSourceFlags(cmd, s)
 	cmd.Flag("filename").Usage = "Path of the tazuna.yaml (default ./tazuna.yaml)"
 	cmd.Flag("manifest").Usage = "Manifests to select"
@@ -64,7 +64,7 @@ func hideFlags(cmd *cobra.Command, names ...string) {
 // validateLevel is the value of --validate.
 type validateLevel string
 
-func addValidateFlag(cmd *cobra.Command, s *run.Source) {
+func addValidateFlag(cmd *cobra.Command, s *input.Source) {
 	s.Validate = "strict"
 	cmd.Flags().Var((*validateLevel)(&s.Validate), "validate", "Handling of unknown fields: strict (fail), warn (drop with a warning), ignore (drop)")
 }

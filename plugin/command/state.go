@@ -9,7 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
@@ -67,10 +68,7 @@ func stateList(ctx context.Context, env *cli.Env, s *recordOptions, output cli.O
 			continue
 		}
 		m := toStateManifest(rec)
-		last := history.DescribeLastRun(rec) // also a run that only changed the record
-		if s.source.Environment != "" {
-			last = set.DescribeLastRun(rec)
-		}
+		last := set.DescribeLastRun(ctx, rec)
 		m.Environment, m.Orphan, m.LastRun = set.ShownEnvironment(at), orphan, record.NewLastRun(env.Name, set.Flags(at), at.Manifest, last)
 		list = append(list, m)
 	}
@@ -96,7 +94,7 @@ func toStateResource(k state.Key) record.StateResource {
 }
 
 func newStateDiff(env *cli.Env) *cobra.Command {
-	s := &run.Source{}
+	s := &input.Source{}
 	var output cli.Output
 	var exitCode bool
 	cmd := &cobra.Command{
@@ -122,13 +120,14 @@ manifest. It writes nothing. Use diff to compare with the live objects too.`,
 	return cmd
 }
 
-func stateDiff(ctx context.Context, env *cli.Env, s *run.Source, output cli.Output) (differs bool, err error) {
-	manifests, orphans, err := env.Host().CompareWithRecords(ctx, *s)
+func stateDiff(ctx context.Context, env *cli.Env, s *input.Source, output cli.Output) (differs bool, err error) {
+	diff, err := run.CompareWithRecords(ctx, env.Loader(), *s)
 	if err != nil {
 		return false, err
 	}
 	var list []record.StateDiffManifest
-	for _, found := range manifests {
+	printRemarks(env, diff.Remarks)
+	for _, found := range diff.Manifests {
 		m := record.StateDiffManifest{Manifest: found.Manifest}
 		for _, c := range found.Changes {
 			m.Changes = append(m.Changes, record.StateChange{
@@ -138,7 +137,7 @@ func stateDiff(ctx context.Context, env *cli.Env, s *run.Source, output cli.Outp
 		differs = differs || len(m.Changes) > 0
 		list = append(list, m)
 	}
-	noteOrphans(env, orphans)
+	noteOrphans(env, diff.Orphans)
 	return differs, printResult(env, output, record.NewStateDiff(list))
 }
 
@@ -160,9 +159,9 @@ func newStateSync(env *cli.Env) *cobra.Command {
 		Args:  noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if env.Getenv("TAZUNA_STATE_SYNC_DELETE") == "true" {
-				o.run.Plan.Policy.Prune = true
+				o.run.Plan.Prune = true
 			}
-			return o.apply(cmd.Context(), env)
+			return o.applyFiles(cmd.Context(), env)
 		},
 	}
 	o.addApplyFlags(cmd)
@@ -197,7 +196,7 @@ func (o stateOptions) unlock(ctx context.Context, env *cli.Env, manifest string,
 	at := state.Address{Manifest: manifest} // the record may be too damaged to be read
 	if rec, err := k.FindByName(ctx, manifest); err == nil {
 		at = rec.Address()
-	} else if _, isRefusal := errors.AsType[*run.Error](err); isRefusal || o.environment != "" {
+	} else if _, isRefusal := errors.AsType[*host.Error](err); isRefusal || o.environment != "" {
 		return err
 	}
 	lock, held, err := k.Store.Holder(ctx, at)

@@ -8,13 +8,14 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 )
 
 func newStateAdopt(env *cli.Env) *cobra.Command {
 	o := newWriteOptions("state adopt")
 	o.wait = false // an adoption changes no values, so all objects stay ready
-	o.run.Plan.Policy.AdoptApplied = true
+	o.run.Plan.AdoptApplied = true
 	var from run.Adoption
 	cmd := &cobra.Command{
 		Use:   "adopt MANIFEST --from kapp APP | helm RELEASE | applyset ID | kubectl",
@@ -38,7 +39,7 @@ apps, releases and kubectl's objects in the namespace of -n or the kubeconfig.`,
 			if err := checkAdoption(from); err != nil {
 				return err
 			}
-			return o.start(cmd.Context(), env, func(h *run.Host) (*run.Run, error) { return h.PlanAdoption(cmd.Context(), o.run, from) })
+			return o.start(cmd.Context(), env, func(h *input.Loader) (*run.Run, error) { return run.PlanAdoption(cmd.Context(), h, o.run, from) })
 		},
 	}
 	o.view.addFlags(cmd)
@@ -47,7 +48,7 @@ apps, releases and kubectl's objects in the namespace of -n or the kubeconfig.`,
 	f := cmd.Flags()
 	f.StringVar((*string)(&from.Tool), "from", "", "Tool that deployed the objects: kapp, helm, applyset or kubectl")
 	f.StringVarP(&from.Selector, "selector", "l", "", "Label selector for --from kubectl")
-	f.StringVar(&o.run.Plan.Policy.FieldManager, "field-manager", "tazuna", "Field manager for server-side apply")
+	f.StringVar(&o.run.Plan.FieldManager, "field-manager", "tazuna", "Field manager for server-side apply")
 	return cmd
 }
 

@@ -12,7 +12,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
@@ -117,7 +116,7 @@ func (o *forgetOptions) mayForget(env *cli.Env, entries []state.Entry, live map[
 	return cli.Exit(cli.ExitRefused, fmt.Errorf("%s: %s: use --keep-objects to keep and stop tracking them, or destroy to delete them; nothing was written", strings.Join(there, ", "), why))
 }
 
-func (o *forgetOptions) forgetDamaged(ctx context.Context, env *cli.Env, k *run.Lookup, rec *state.Record, words []string) error {
+func (o *forgetOptions) forgetDamaged(ctx context.Context, env *cli.Env, k *records.Lookup, rec *state.Record, words []string) error {
 	if len(words) > 0 {
 		return errors.New("--damaged removes all unreadable entries, so it can't be used with names")
 	}

@@ -12,7 +12,6 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
@@ -81,16 +80,16 @@ func (o *migrateOptions) run(ctx context.Context, env *cli.Env, names []string) 
 }
 
 // migrate moves one record into objects of its own, or else converts its keys.
-func (o *migrateOptions) migrate(ctx context.Context, env *cli.Env, k *run.Lookup, at state.Address) error {
+func (o *migrateOptions) migrate(ctx context.Context, env *cli.Env, k *records.Lookup, at state.Address) error {
 	rec, err := k.Reader.FindExactly(ctx, at.Manifest, at.Environment)
 	if err != nil {
 		return err
 	}
-	moves := rec.HasOldCopy || rec.Environment != "" && rec.NeedsMigration()
+	moves := rec.OldCopy != nil || rec.Environment != "" && rec.NeedsMigration()
 	if moves {
 		move, to := k.Migrate, rec.AtOwnName().Address()
-		if rec.HasOldCopy {
-			move, to = k.FinishMigration, rec.Address()
+		if rec.OldCopy != nil {
+			move, to = k.FinishMove, rec.Address()
 		}
 		env.Note("Environment %s of manifest %s moves to ConfigMap %s/%s. A Role that is limited to names needs these rules:", at.Environment, at.Manifest, state.Namespace, state.StateName(to.Name()))
 		env.Host().Quote(to.FormatRoleRules())
@@ -109,7 +108,7 @@ func (o *migrateOptions) migrate(ctx context.Context, env *cli.Env, k *run.Looku
 	return o.rewrite(ctx, env, k, rec, moves)
 }
 
-func (o *migrateOptions) rewrite(ctx context.Context, env *cli.Env, k *run.Lookup, rec *state.Record, isQuiet bool) error {
+func (o *migrateOptions) rewrite(ctx context.Context, env *cli.Env, k *records.Lookup, rec *state.Record, isQuiet bool) error {
 	for _, d := range rec.Damaged {
 		env.Warn(fmt.Sprintf("left unchanged: %s", d))
 	}

@@ -9,7 +9,6 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
@@ -81,7 +80,7 @@ func (o *rebuildOptions) run(ctx context.Context, env *cli.Env, manifest string)
 }
 
 // search returns a record and the objects that it lacks. The label tells which name a lost record had.
-func (o *rebuildOptions) search(ctx context.Context, env *cli.Env, k *run.Lookup, manifest string) (*state.Record, []state.Found, error) {
+func (o *rebuildOptions) search(ctx context.Context, env *cli.Env, k *records.Lookup, manifest string) (*state.Record, []state.Found, error) {
 	rec, err := k.FindByName(ctx, manifest)
 	if err != nil {
 		return nil, nil, err
@@ -91,7 +90,7 @@ func (o *rebuildOptions) search(ctx context.Context, env *cli.Env, k *run.Lookup
 		places = []*state.Record{rec.AtOwnName(), plain}
 	}
 	for _, place := range places {
-		if found, err := records.FindUnlisted(ctx, env.Host(), k, place, o.manager); err != nil || len(found) > 0 {
+		if found, err := records.FindUnlisted(ctx, env.Loader(), k, place, o.manager); err != nil || len(found) > 0 {
 			return place, found, err
 		}
 	}

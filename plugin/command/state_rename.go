@@ -12,7 +12,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
@@ -65,7 +65,7 @@ func (o stateOptions) rename(ctx context.Context, env *cli.Env, from, to string,
 	if next.Address() == old.Address() {
 		return same
 	}
-	if err := cmp.Or(run.CheckRenamable(old), refuseOtherRecord(old, next)); err != nil {
+	if err := cmp.Or(records.CheckRenamable(old), refuseOtherRecord(old, next)); err != nil {
 		return err
 	}
 	if slices.ContainsFunc(old.Renderings, func(r state.Rendering) bool { return r.Release == old.Manifest && r.Release != manifest }) {

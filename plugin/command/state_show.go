@@ -13,7 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers/record"
 )
@@ -108,7 +108,7 @@ func authorsOf(entries []metav1.ManagedFieldsEntry) []compare.Author {
 }
 
 // joinEnvironments returns a record with the entries of all environments of a manifest.
-func joinEnvironments(ctx context.Context, k *run.Lookup, several *state.AmbiguousError) (*state.Record, error) {
+func joinEnvironments(ctx context.Context, k *records.Lookup, several *state.AmbiguousError) (*state.Record, error) {
 	var entries []state.Entry
 	for _, environment := range several.Environments {
 		rec, err := k.Reader.FindExactly(ctx, several.Manifest, environment)

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
 
@@ -35,10 +35,10 @@ func (o stateOptions) which(ctx context.Context, env *cli.Env, word string) erro
 	if kind, name, _ := strings.Cut(word, "/"); kind == "" || name == "" {
 		return fmt.Errorf("wanted KIND/NAME, found %q", word)
 	}
-	var k *run.Lookup
+	var k *records.Lookup
 	var err error
 	if o.environment == "" { // it searches all records, whatever the directory has
-		k, err = env.Host().NewLookup(ctx, &run.Loaded{}, 0)
+		k, err = records.NewLookup(ctx, env.Loader(), &input.Loaded{}, 0)
 	} else {
 		k, err = o.connect(ctx, env)
 	}

@@ -8,11 +8,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 )
 
 func newTags(env *cli.Env) *cobra.Command {
-	s := &run.Source{}
+	s := &input.Source{}
 	cmd := &cobra.Command{
 		Use:   "tags [-f FILE]",
 		Short: "List the tags of a tazuna.yaml and their manifests",
@@ -26,8 +26,8 @@ func newTags(env *cli.Env) *cobra.Command {
 }
 
 // listTags prints each tag with its manifests.
-func listTags(env *cli.Env, s *run.Source) error {
-	loaded, err := env.Host().Load(*s)
+func listTags(env *cli.Env, s *input.Source) error {
+	loaded, err := env.Loader().Load(*s)
 	if err != nil {
 		return err
 	}

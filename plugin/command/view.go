@@ -158,12 +158,7 @@ func (o *viewOptions) usesExternalDiff(env *cli.Env) bool {
 // printMessages prints the warnings and notes of a plan to stderr.
 func printMessages(env *cli.Env, r *report.Plan) {
 	env.AddKinds(printers.ListRefs(r))
-	for _, w := range r.Warnings {
-		env.Warn(w)
-	}
-	for _, n := range r.Notes {
-		env.Note("note: %s", n)
-	}
+	printRemarks(env, plan.Remarks{Warnings: r.Warnings, Notes: r.Notes})
 }
 
 // noteFindings prints the fields added by hand and the effects to stderr, for an output that has no

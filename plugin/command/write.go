@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
@@ -36,7 +37,7 @@ func newWriteOptions(operation string) *writeOptions {
 	return &writeOptions{
 		run: run.Options{
 			Operation: operation,
-			Plan:      run.PlanOptions{Policy: planner.ManifestPolicy()}, Apply: apply.DefaultPolicy(false),
+			Plan:      planner.ManifestPolicy(), Apply: apply.DefaultPolicy(false),
 		},
 		wait: true, dryRun: "none",
 	}
@@ -81,14 +82,13 @@ func (o *writeOptions) complete(env *cli.Env) error {
 	validate := cmp.Or(r.Source.Validate, "strict")
 	r.Plan.IgnoreSchema = validate != "strict"
 	r.Plan.Refresh = r.Plan.Refresh || o.view.showIgnored || r.Plan.WriteUnchanged
-	r.Apply.FieldManager, r.Apply.Validation = r.Plan.Policy.FieldManager, strings.ToUpper(validate[:1])+validate[1:]
-	r.Apply.Guards = append(prune.DefaultFilters(r.Plan.Policy.PruneProtected), prune.TakenOver{Manager: r.Plan.Policy.FieldManager})
+	r.Apply.FieldManager, r.Apply.Validation = r.Plan.FieldManager, strings.ToUpper(validate[:1])+validate[1:]
+	r.Apply.Guards = append(prune.DefaultFilters(r.Plan.PruneProtected), prune.TakenOver{Manager: r.Plan.FieldManager})
 	r.Apply.MaxPrune = limit
 	r.Apply.NoWait, r.ShowSecrets = !o.wait, o.view.showSecrets
 	if o.failFast {
 		r.Apply.Stuck = apply.FailIfStuck
 	}
-	r.CausesShown = o.view.output.Value != outputEvents && o.progress.drawsTable(env)
 	return nil
 }
 
@@ -138,7 +138,7 @@ func (o *writeOptions) readSelection() (err error) {
 
 // start completes the options and starts a run. It also returns an error if events are
 // missing in the stream on stdout.
-func (o *writeOptions) start(ctx context.Context, env *cli.Env, plan func(*run.Host) (*run.Run, error)) error {
+func (o *writeOptions) start(ctx context.Context, env *cli.Env, plan func(*input.Loader) (*run.Run, error)) error {
 	if err := o.complete(env); err != nil {
 		return err
 	}
@@ -146,14 +146,14 @@ func (o *writeOptions) start(ctx context.Context, env *cli.Env, plan func(*run.H
 		return err
 	}
 	defer delayGC()()
-	o.run.ReasonsShown = o.view.showsReasons(env)
-	r, err := plan(env.Host())
+	r, err := plan(env.Loader())
 	if err != nil {
 		return err
 	}
-	d := &display{env: env, view: &o.view, progress: &o.progress, selects: o.selected != nil && o.run.Saved == nil}
+	d := o.displayIn(env)
+	d.selects = o.selected != nil && o.run.Saved == nil
 	if r, err = o.review(ctx, r, d); err == nil {
-		err = r.Execute(ctx, d)
+		err = d.execute(ctx, r)
 	}
 	return errors.Join(err, env.LostEvents)
 }
@@ -162,7 +162,7 @@ func (o *writeOptions) start(ctx context.Context, env *cli.Env, plan func(*run.H
 // which may leave objects out.
 func (o *writeOptions) review(ctx context.Context, r *run.Run, d *display) (*run.Run, error) {
 	for {
-		if err := r.Show(ctx, d); err != nil || o.run.Agreed || r.Question() == "" {
+		if err := d.showRun(ctx, r, d.showPlan); err != nil || o.run.Agreed || r.Question() == "" {
 			return r, err
 		}
 		except, err := d.confirm(ctx, r.Question(), r.Plan())
@@ -175,12 +175,12 @@ func (o *writeOptions) review(ctx context.Context, r *run.Run, d *display) (*run
 	}
 }
 
-func (o *writeOptions) apply(ctx context.Context, env *cli.Env) error {
-	return o.start(ctx, env, func(h *run.Host) (*run.Run, error) { return h.PlanApply(ctx, o.run) })
+func (o *writeOptions) applyFiles(ctx context.Context, env *cli.Env) error {
+	return o.start(ctx, env, func(h *input.Loader) (*run.Run, error) { return run.PlanApply(ctx, h, o.run) })
 }
 
 // destroy deletes the objects in the records.
 func (o *writeOptions) destroy(ctx context.Context, env *cli.Env, noHooks bool) error {
 	o.view.destroys = true
-	return o.start(ctx, env, func(h *run.Host) (*run.Run, error) { return h.PlanDestroy(ctx, o.run, noHooks) })
+	return o.start(ctx, env, func(h *input.Loader) (*run.Run, error) { return run.PlanDestroy(ctx, h, o.run, noHooks) })
 }

@@ -26,6 +26,9 @@ func (h *History) endKilledRun(rec *state.Record) {
 	last, recorded := &h.Revisions[len(h.Revisions)-1], DescribeLastRun(rec)
 	last.Result = Interrupted
 	switch next := runStart(last.Number + 1); {
+	case last.Settings.IsAnnounced && recorded.Number < last.Number && !recorded.Time.After(last.Time): // it has written nothing
+		start := runStart(last.Number)
+		h.Revisions, h.versions = h.Revisions[:len(h.Revisions)-1], h.versions.set(start, h.versions.convert(start, rec.Entries))
 	case recorded.Number != last.Number:
 		h.versions = h.versions.set(next, h.versions.at(runStart(last.Number)))
 	case recorded.Result == RolledBack:

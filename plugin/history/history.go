@@ -78,7 +78,8 @@ func (h *History) Find(number int) (Revision, error) {
 }
 
 // Objects returns the entries of the record after a revision, sorted by key. The Body of an entry is
-// nil if it is unknown. Hidden has the places that any revision hides.
+// nil if it is unknown. Hidden has the places that any revision hides. Awaited is set for a content that
+// never became ready.
 //
 // For a run that --atomic rolled back, they are the entries before that rollback. For a run that
 // didn't record its end, they are the planned ones.
@@ -107,7 +108,7 @@ func (h *History) entriesAt(at moment) []state.Entry {
 		if err != nil {
 			continue // decode has checked the keys
 		}
-		e := state.Entry{Key: key, ContentHash: v.Hash}
+		e := state.Entry{Key: key, ContentHash: v.Hash, Awaited: v.IsNeverReady}
 		if known, ok := h.bodies[v.contentID]; ok {
 			e.ContentHash, e.Order, e.Body = known.ContentHash, known.Order, hider.hide(known)
 			e.Hidden = findHashes(e.Body)

@@ -67,7 +67,7 @@ func (h *History) selectBodies(recorded map[contentID]bool, withSpares bool) []c
 
 // dropOldest drops the oldest revision that isn't protected, and reports whether there was one.
 func (h *History) dropOldest() bool {
-	protected := findProtected(h.Revisions)
+	protected := findProtected(h.Revisions, h.HasRun)
 	i := slices.IndexFunc(h.Revisions, func(r Revision) bool { return !protected[r.Number] })
 	if i < 0 {
 		return false
@@ -83,14 +83,14 @@ func (h *History) dropOldest() bool {
 
 // findProtected returns the newest revision and the targets of a rollback from it: the last good one
 // before it, and the last good one that no rollback has left.
-func findProtected(revisions []Revision) map[int]bool {
+func findProtected(revisions []Revision, hasRun func(Revision) bool) map[int]bool {
 	protected, left := map[int]bool{}, map[int]bool{}
 	for i, r := range slices.Backward(revisions) {
 		left[r.RollbackFrom] = true
 		switch {
 		case i == len(revisions)-1:
 			protected[r.Number] = true
-		case r.IsGood() && !left[r.Number]:
+		case hasRun(r) && !left[r.Number]:
 			protected[r.Number] = true
 			return protected
 		case r.IsGood() && len(protected) == 1:

@@ -108,6 +108,9 @@ type Settings struct {
 	Rules string `json:"rules,omitempty"`
 	// RecreateRuns is set if the run recreated changed Jobs, as runs of a tazuna.yaml do.
 	RecreateRuns bool `json:"recreateRuns,omitempty"`
+	// IsAnnounced is set if the run marks its record as running before it writes an object. Such a run also
+	// notes which objects became ready.
+	IsAnnounced bool `json:"announced,omitempty"`
 }
 
 // IsGood reports whether the run succeeded.
@@ -149,6 +152,9 @@ func DescribeLastRun(rec *state.Record) Revision {
 		r.Result = Interrupted
 	case state.ResultRunning:
 		r.Result = Running
+	}
+	if run.IsCancelled && r.Result != RolledBack {
+		r.Result = Interrupted
 	}
 	return r
 }

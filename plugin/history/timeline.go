@@ -42,6 +42,8 @@ type version struct {
 	contentID
 	// Environments is only read from documents of older versions.
 	Environments []string `json:"environments,omitempty"`
+	// IsNeverReady is set if a run has waited for this content in vain, and none has seen it ready.
+	IsNeverReady bool `json:"neverReady,omitempty"`
 	// From is the first moment with this entry, and To the first one without it. To is 0 for an
 	// entry that the record still has.
 	From moment `json:"from"`

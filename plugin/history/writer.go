@@ -43,6 +43,8 @@ type Writer struct {
 	record  LockedRecord
 	// number is the revision of the run, or 0.
 	number int
+	// wasUnproven is set if the last revision had an object that had failed.
+	wasUnproven bool
 }
 
 // Open reads the history of a locked record. It writes nothing.
@@ -62,7 +64,8 @@ func Open(ctx context.Context, client state.Client, record LockedRecord, o Optio
 		family := findFamily(d.Ref())
 		h.desired[family] = append(h.desired[family], d.Body)
 	}
-	w.history = h
+	last, _ := h.Last()
+	w.history, w.wasUnproven = h, !h.HasRun(last)
 	return w, nil
 }
 
@@ -94,7 +97,7 @@ func (w *Writer) Begin(ctx context.Context, r Revision, planned []state.Entry) e
 	h := w.history
 	last, exists := h.Last()
 	changes := countChanges(h.versions.at(latest), h.versions.convert(latest, planned))
-	if r.Counts != (Counts{}) || changes != (Counts{}) || exists && (!last.IsGood() || hasOtherCharts(last, r)) {
+	if r.Counts != (Counts{}) || changes != (Counts{}) || exists && (!last.IsGood() || w.wasUnproven || hasOtherCharts(last, r)) {
 		r.Number, r.Result = w.record.Record().LastRun.Revision+1, Running
 		h.add(r, planned)
 		w.number = h.Revisions[len(h.Revisions)-1].Number

@@ -170,8 +170,8 @@ func TestFindProtected(t *testing.T) {
 	revisions := []Revision{
 		{Number: 1, Result: Done}, {Number: 2, Result: Done}, {Number: 3, Result: Done}, {Number: 4, Result: Failed, RollbackFrom: 3}, {Number: 5, Result: Failed},
 	}
-	assert.Equal(t, map[int]bool{5: true, 3: true, 2: true}, findProtected(revisions))
-	assert.Equal(t, map[int]bool{3: true, 2: true}, findProtected(revisions[:3]))
+	assert.Equal(t, map[int]bool{5: true, 3: true, 2: true}, findProtected(revisions, Revision.IsGood))
+	assert.Equal(t, map[int]bool{3: true, 2: true}, findProtected(revisions[:3], Revision.IsGood))
 }
 
 func TestPlaceThatOneRevisionHidesIsHiddenInAll(t *testing.T) {

@@ -107,9 +107,9 @@ func HasHashedValues(e state.Entry) bool {
 // the plan would change it. The error lists objects that couldn't be compared.
 func (c Comparison) compareBodies(ctx context.Context, rec *state.Record, desired []object.Object, live map[state.Key]Found, out *Drift) error {
 	policy := planner.ManifestPolicy()
-	policy.Rules = c.Rules
+	policy.Rules, policy.Refresh = c.Rules, true
 	policy.FieldManager = fieldManager(rec)
-	settings := planner.Planner{Cluster: c.Client, Policy: policy, Hasher: c.Hasher, ToolVersion: c.ToolVersion, Refresh: true}
+	settings := planner.Planner{Cluster: c.Client, Policy: policy, Hasher: c.Hasher, ToolVersion: c.ToolVersion}
 	settings.Live = map[object.Ref]*unstructured.Unstructured{}
 	for _, e := range rec.Entries {
 		settings.Live[e.Key.Ref()] = live[e.Key].Object

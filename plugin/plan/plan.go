@@ -4,8 +4,11 @@ import (
 	"fmt"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -25,7 +28,9 @@ type Plan struct {
 	// Objects are in input order, with deletions last.
 	Objects []*Object
 	// Omitted are the objects that the user didn't select. They and their entries stay unchanged.
-	Omitted  []*Object
+	Omitted []*Object
+	// Hooks are the changed hooks of charts. They are only shown: package hooks writes them.
+	Hooks    []*Object
 	Leftover []Leftover
 	Warnings []string
 	// OrderErr is set if the objects can't be ordered. It is an *order.CycleError or an error about
@@ -96,6 +101,11 @@ type Leftover struct {
 // NewLeftover names a recorded object as left over.
 func NewLeftover(manifest string, k state.Key) Leftover {
 	return Leftover{Manifest: manifest, APIVersion: k.APIVersion(), Kind: k.Kind, Namespace: k.Namespace, Name: k.Name}
+}
+
+// Ref returns the object's identity.
+func (l Leftover) Ref() object.Ref {
+	return object.Ref{Group: schema.FromAPIVersionAndKind(l.APIVersion, l.Kind).Group, Kind: l.Kind, Namespace: l.Namespace, Name: l.Name}
 }
 
 // Empty reports whether applying the plan would write nothing at all.

@@ -1,10 +1,10 @@
-// Package records has the commands on records that build no manifests: status, history, and the
-// state commands that read or repair a record.
+// Package records finds the records that a command means. It also has the commands that build no
+// manifests: status, history, and the state commands that read or repair a record.
 //
 // # Flow
 //
-//	run.Source ─ Find ─► Set ─► Set.Read, Set.Status, Set.FollowStatus, Set.Revisions, Set.CompareRevisions
-//	record ─ Forget ─► record
+//	input.Source ─ Find ─► Set ─► Set.Read, Set.Status, Set.FollowStatus, Set.Revisions, Set.CompareRevisions
+//	input.Loaded ─ NewLookup ─► Lookup.Find ─► record ─ Lookup.Rewrite, Rename, Migrate, Forget ─► record
 //
 // # Invariants
 //

@@ -88,12 +88,15 @@ func (r *Set) ShownEnvironment(at state.Address) string {
 
 // DescribeLastRun returns the run that the objects of a record come from. It has no time if that run is
 // unknown.
-func (r *Set) DescribeLastRun(whole *state.Record) history.Revision {
+func (r *Set) DescribeLastRun(ctx context.Context, whole *state.Record) history.Revision {
 	rec := *whole
 	if rec.LastRun = whole.LastRun.Effective(); whole.LastRun.RecordOnly && !rec.LastRun.RecordOnly {
 		rec.Metadata = state.Metadata{}
 	}
 	last := history.DescribeLastRun(&rec)
+	if last.Result == history.Running && !r.Store.IsRunning(ctx, rec.Address()) {
+		last.Result = history.Interrupted
+	}
 	if r.Drift && last.Time.IsZero() { // the original tool only records a time and a commit
 		last.Time = rec.LastSyncedAt
 	}

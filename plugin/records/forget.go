@@ -15,14 +15,13 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // Forget removes entries from a record, and the label of the record from their live objects. It
 // deletes no object. If heir isn't empty, that field manager gets the applied fields. If an object
 // can't be written, its entry is kept.
-func Forget(ctx context.Context, k *run.Lookup, rec *state.Record, entries []state.Entry, live map[state.Key]inventory.Found, heir string) error {
+func Forget(ctx context.Context, k *Lookup, rec *state.Record, entries []state.Entry, live map[state.Key]inventory.Found, heir string) error {
 	return k.Rewrite(ctx, rec, "state forget", func(s *state.Session) error {
 		u := untracking{label: rec.ApplySetID(), manager: cmp.Or(rec.FieldManager, "tazuna"), heir: heir}
 		var failed []error

@@ -5,15 +5,16 @@ import (
 	"context"
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // Set gives commands access to records without building manifests.
 type Set struct {
-	*run.Lookup
+	*Lookup
 	// Records are the selected records. They may not exist.
 	Records []state.Address
 	Rules   rules.Config
@@ -30,8 +31,8 @@ type Set struct {
 	// Unrecorded has the manifests for which Read has found no record.
 	Unrecorded []string
 
-	host   *run.Host
-	loaded *run.Loaded
+	host   *input.Loader
+	loaded *input.Loaded
 	// environment is the value of -e, and environments has those of each manifest's records.
 	environment  string
 	environments map[string][]string
@@ -48,7 +49,7 @@ type Set struct {
 
 // Find finds the records of a source. Without a file or a manifest, it returns all records of
 // the cluster.
-func Find(ctx context.Context, h *run.Host, s run.Source) (*Set, error) {
+func Find(ctx context.Context, h *input.Loader, s input.Source) (*Set, error) {
 	names, l, err := h.FindRecorded(s)
 	if err != nil {
 		return nil, err
@@ -57,12 +58,12 @@ func Find(ctx context.Context, h *run.Host, s run.Source) (*Set, error) {
 }
 
 // FindNamed is Find for a source that is loaded.
-func FindNamed(ctx context.Context, h *run.Host, l *run.Loaded, s run.Source, names []string) (_ *Set, err error) {
+func FindNamed(ctx context.Context, h *input.Loader, l *input.Loaded, s input.Source, names []string) (_ *Set, err error) {
 	r := &Set{
 		host: h, loaded: l, environment: s.Environment, environments: map[string][]string{}, wasRead: map[state.Address]bool{},
 		drifts: map[state.Address]*foundDrift{}, secretEntries: map[state.Address][]state.Entry{},
 	}
-	if r.Lookup, err = h.NewLookup(ctx, l, 0); err != nil {
+	if r.Lookup, err = NewLookup(ctx, h, l, 0); err != nil {
 		return nil, err
 	}
 	coversCluster := len(names) == 0 && s.IsEmpty()
@@ -147,7 +148,7 @@ func (r *Set) IsFilteredOut(rec *state.Record) bool {
 // Flags returns the flags that select the environment and the cluster of a record in a suggested command.
 func (r *Set) Flags(at state.Address) string {
 	if environment := cmp.Or(r.environment, r.ShownEnvironment(at)); environment != "" {
-		return " -e " + run.QuoteArgument(environment) + r.Store.ClusterFlags
+		return " -e " + host.QuoteArgument(environment) + r.Store.ClusterFlags
 	}
 	return r.Store.ClusterFlags
 }

@@ -16,7 +16,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -117,7 +116,7 @@ func toObjects(entries []state.Entry, isUnknown func(object.Ref) bool) []object.
 
 // ListNewestFirst returns the records of a manifest. Of those that share their objects, the one with the
 // oldest revision is last.
-func ListNewestFirst(ctx context.Context, k *run.Lookup, manifest string) ([]state.Address, error) {
+func ListNewestFirst(ctx context.Context, k *Lookup, manifest string) ([]state.Address, error) {
 	all, err := k.Reader.FindAll(ctx, manifest)
 	first := map[state.Address]history.Revision{}
 	for _, at := range all {

@@ -111,7 +111,7 @@ func (r *Set) judge(ctx context.Context, records []*state.Record, live map[state
 	var all []*ObjectStatus
 	comparison := inventory.Comparison{Client: r.Client, Rules: &r.Rules, ShowAdded: r.ShowAdded}
 	for _, rec := range slices.DeleteFunc(slices.Clone(records), r.IsFilteredOut) {
-		m := ManifestStatus{Address: rec.Address(), LastRun: r.DescribeLastRun(rec)}
+		m := ManifestStatus{Address: rec.Address(), LastRun: r.DescribeLastRun(ctx, rec)}
 		drift := r.findDrift(ctx, rec, live)
 		m.DriftUnknown, m.Notes = drift.unknown, drift.notes
 		for _, e := range rec.Entries {

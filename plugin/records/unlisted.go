@@ -7,17 +7,17 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // FindUnlisted finds objects that have the label of a record and were applied by the field manager,
 // but aren't in the record.
-func FindUnlisted(ctx context.Context, h *run.Host, lookup *run.Lookup, rec *state.Record, manager string) ([]state.Found, error) {
+func FindUnlisted(ctx context.Context, h *input.Loader, lookup *Lookup, rec *state.Record, manager string) ([]state.Found, error) {
 	uids := map[object.Ref]string{}
-	keys, err := h.Search(ctx, lookup.Client, inventory.Search{
+	keys, err := Search(ctx, h, lookup.Client, inventory.Search{
 		Manifest: rec.Manifest, Selector: state.PartOfLabel + "=" + rec.ApplySetID(),
 		Belongs: func(m cluster.Mapping, u *unstructured.Unstructured) bool {
 			uids[object.Ref{Group: m.GVK.Group, Kind: m.GVK.Kind, Namespace: u.GetNamespace(), Name: u.GetName()}] = string(u.GetUID())
@@ -39,4 +39,21 @@ func FindUnlisted(ctx context.Context, h *run.Host, lookup *run.Lookup, rec *sta
 		}
 	}
 	return out, err
+}
+
+// Search searches all kinds that the cluster serves. It warns about kinds that it can't read.
+func Search(ctx context.Context, h *input.Loader, client *cluster.Client, s inventory.Search) ([]state.Key, error) {
+	kinds, complete, err := client.Kinds(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if !complete {
+		h.Warn("some API groups can't be read, so their objects are not searched")
+	}
+	s.Kinds = kinds
+	found, err := inventory.Find(ctx, client, s)
+	for _, u := range found.Unread {
+		h.Warn("not searched: %s", u)
+	}
+	return found.Keys, err
 }

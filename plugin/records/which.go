@@ -14,13 +14,12 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // Which returns the manifests that record the object KIND/NAME of the client's namespace, or else
 // one of its owners. chain leads from the object to that owner. It is an error if there is no manifest.
-func Which(ctx context.Context, k *run.Lookup, environment, word string) (manifests []state.Address, chain []object.Ref, err error) {
+func Which(ctx context.Context, k *Lookup, environment, word string) (manifests []state.Address, chain []object.Ref, err error) {
 	names, err := k.Reader.Manifests(ctx)
 	if err != nil {
 		return nil, nil, err

@@ -12,12 +12,13 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -48,7 +49,7 @@ func (a Adoption) source() string { return strings.TrimSpace(string(a.Tool) + " 
 
 // PlanAdoption plans to record the objects of another tool and to take over their fields. The run
 // changes no values.
-func (h *Host) PlanAdoption(ctx context.Context, o Options, a Adoption) (*Run, error) {
+func PlanAdoption(ctx context.Context, h *input.Loader, o Options, a Adoption) (*Run, error) {
 	plan := func(ctx context.Context, r *Run) (*Planned, error) { return r.planAdoption(ctx, a) }
 	return Run{options: o, host: h, plan: plan}.start(ctx)
 }
@@ -59,13 +60,12 @@ func (r *Run) planAdoption(ctx context.Context, a Adoption) (*Planned, error) {
 	if err != nil {
 		return nil, err
 	}
-	p, err := r.host.newPrepared(ctx, l, r.options.Requests)
+	p, err := newPrepared(ctx, r.host, l, r.options)
 	if err != nil {
 		return nil, err
 	}
 	client := p.client
-	p.loaded = &Loaded{source: l.source} // the file only selects and guards the cluster
-	p.store.Wait = r.options.LockTimeout
+	p.loaded = &input.Loaded{Source: l.Source} // the file only selects and guards the cluster
 	key, err := p.store.HashKey(ctx, false)
 	if err != nil && !errors.Is(err, state.ErrNoHashKey) {
 		return nil, err
@@ -78,24 +78,21 @@ func (r *Run) planAdoption(ctx context.Context, a Adoption) (*Planned, error) {
 	if err != nil {
 		return nil, err
 	}
-	objects, err := r.host.objectsToAdopt(ctx, client, a)
+	objects, err := p.objectsToAdopt(ctx, a)
 	if err != nil {
 		return nil, err
 	}
 	namespace, _ := client.Namespace()
-	input := planner.Input{Objects: objects, DefaultNamespace: cmp.Or(rec.DefaultNamespace, chooseAdoptionNamespace(objects, namespace))}
-	p.addRecorded(rec.Without(otherEntries(rec, objects)), input)
-	planned, err := p.Plan(ctx, PlanOptions{Policy: r.options.Plan.Policy, Refresh: true})
-	if err != nil {
-		return nil, err
-	}
-	refuseChangedValues(planned.Plan)
+	p.addRecorded(rec.Without(otherEntries(rec, objects)), planner.Input{
+		Objects: objects, DefaultNamespace: cmp.Or(rec.DefaultNamespace, chooseAdoptionNamespace(objects, namespace)),
+	})
 	if a.Tool == Helm {
-		planned.takeovers = []releases.Takeover{{Key: helm.Key{Name: a.Name, Namespace: namespace}, Manifest: a.Manifest}}
-		releases.AnnounceTakeovers(planned.Plan, planned.takeovers, false)
-		planned.Plan.Notes = append(planned.Plan.Notes, fmt.Sprintf("Helm will no longer list release %s in namespace %s", a.Name, namespace))
+		p.takeovers = []releases.Takeover{{Key: helm.Key{Name: a.Name, Namespace: namespace}, Manifest: a.Manifest}}
+		p.remarks.AddNote("Helm will no longer list release %s in namespace %s", a.Name, namespace)
 	}
-	return planned, nil
+	policy := r.options.Plan
+	policy.Refresh, policy.OnlyAdopts = true, true
+	return p.plan(ctx, policy)
 }
 
 // chooseAdoptionNamespace returns the default namespace for the record of an adoption. Without one, files
@@ -129,18 +126,10 @@ func otherEntries(rec *state.Record, adopted []object.Object) map[object.Ref]boo
 	return others
 }
 
-// refuseChangedValues refuses every write that would change values, not only the owner of fields.
-func refuseChangedValues(p *plan.Plan) {
-	for _, o := range p.Objects {
-		if o.Op.Writes() && o.Op != plan.OpAdopt {
-			o.SetOp(plan.OpRefuse, "adopting the object would change its values: apply it from files instead")
-		}
-	}
-}
-
 // objectsToAdopt reads the objects of the tool in the form in which they can be applied.
-func (h *Host) objectsToAdopt(ctx context.Context, client *cluster.Client, a Adoption) ([]object.Object, error) {
-	keys, err := h.findAdoptable(ctx, client, a)
+func (p *Prepared) objectsToAdopt(ctx context.Context, a Adoption) ([]object.Object, error) {
+	client := p.client
+	keys, err := findAdoptable(ctx, p.host, client, a)
 	if err != nil {
 		return nil, err
 	}
@@ -167,7 +156,7 @@ func (h *Host) objectsToAdopt(ctx context.Context, client *cluster.Client, a Ado
 		case found.Err != nil:
 			return nil, fmt.Errorf("read %s: %w", k.Ref(), found.Err)
 		case found.Object == nil:
-			h.Warn("%s is missing and won't be recorded", k.Ref())
+			p.remarks.AddWarning("%s is missing and won't be recorded", k.Ref())
 			continue
 		}
 		body, err := adoptables.AppliedFields(ctx, found.Mapping, found.Object)
@@ -180,7 +169,7 @@ func (h *Host) objectsToAdopt(ctx context.Context, client *cluster.Client, a Ado
 }
 
 // findAdoptable finds the objects of the tool.
-func (h *Host) findAdoptable(ctx context.Context, client *cluster.Client, a Adoption) ([]state.Key, error) {
+func findAdoptable(ctx context.Context, h *input.Loader, client *cluster.Client, a Adoption) ([]state.Key, error) {
 	namespace, _ := client.Namespace()
 	var s inventory.Search
 	var err error
@@ -198,7 +187,7 @@ func (h *Host) findAdoptable(ctx context.Context, client *cluster.Client, a Adop
 		return nil, err
 	}
 	s.Manifest = a.Manifest
-	return h.Search(ctx, client, s)
+	return records.Search(ctx, h, client, s)
 }
 
 func findHelmObjects(ctx context.Context, client *cluster.Client, namespace string, a Adoption) ([]state.Key, error) {
@@ -214,21 +203,4 @@ func findHelmObjects(ctx context.Context, client *cluster.Client, namespace stri
 		return nil, fmt.Errorf("find the Helm release %s in namespace %s: %w", a.Name, namespace, err)
 	}
 	return keys, nil
-}
-
-// Search searches all kinds that the cluster serves. It warns about kinds that it can't read.
-func (h *Host) Search(ctx context.Context, client *cluster.Client, s inventory.Search) ([]state.Key, error) {
-	kinds, complete, err := client.Kinds(ctx)
-	if err != nil {
-		return nil, err
-	}
-	if !complete {
-		h.Warn("some API groups can't be read, so their objects are not searched")
-	}
-	s.Kinds = kinds
-	found, err := inventory.Find(ctx, client, s)
-	for _, u := range found.Unread {
-		h.Warn("not searched: %s", u)
-	}
-	return found.Keys, err
 }

@@ -31,18 +31,18 @@ func (r *Run) podsWithLogs(ctx context.Context) []readiness.Pod {
 		body, err := r.planned.client.Lookup(ctx, gvk.GroupVersion().String(), gvk.Kind, o.Ref.Namespace, o.Ref.Name)
 		found, unread := live.Find(ctx, &unstructured.Unstructured{Object: body})
 		if err = cmp.Or(err, unread); err != nil && len(found) == 0 {
-			r.host.Warn("the logs of %s aren't shown: %v", o.Ref, err)
+			r.result.AddWarning("the logs of %s aren't shown: %v", o.Ref, err)
 		}
 		all = append(all, found...)
 	}
 	return all
 }
 
-// printLogs prints the logs of these Pods after an apply. before are the Pods that existed.
-func (r *Run) printLogs(ctx context.Context, before []readiness.Pod) {
+// readLogs reads the logs of these Pods after an apply. before are the Pods that existed.
+func (r *Run) readLogs(ctx context.Context, before []readiness.Pod) (out []LogLine) {
 	all := r.podsWithLogs(ctx)
 	if len(all) == 0 {
-		return
+		return nil
 	}
 	var bodies []map[string]any
 	for _, o := range r.planned.Plan.Objects {
@@ -58,14 +58,15 @@ func (r *Run) printLogs(ctx context.Context, before []readiness.Pod) {
 			continue
 		}
 		if err := reader.Unlock(ctx, live, pod.Unstructured); err != nil {
-			r.host.Say("log %s: %s", pod.GetName(), podlog.DescribeError(err))
+			out = append(out, LogLine{pod.GetName(), podlog.DescribeError(err)})
 			continue
 		}
-		r.printPodLog(ctx, reader, pod)
+		out = append(out, readPodLog(ctx, reader, pod)...)
 	}
+	return out
 }
 
-func (r *Run) printPodLog(ctx context.Context, reader *podlog.Reader, pod readiness.Pod) {
+func readPodLog(ctx context.Context, reader *podlog.Reader, pod readiness.Pod) (out []LogLine) {
 	only := strings.Fields(strings.ReplaceAll(pod.GetAnnotations()[rules.KappLogContainers], ",", " "))
 	for _, name := range pod.ListStarted() {
 		if len(only) > 0 && !slices.Contains(only, name) {
@@ -76,7 +77,8 @@ func (r *Run) printPodLog(ctx context.Context, reader *podlog.Reader, pod readin
 			lines = []string{podlog.DescribeError(err)}
 		}
 		for _, line := range lines {
-			r.host.Say("log %s/%s: %s", pod.GetName(), name, line)
+			out = append(out, LogLine{pod.GetName() + "/" + name, line})
 		}
 	}
+	return out
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,6 +12,8 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
@@ -25,26 +26,26 @@ const DestroyVariable = "TAZUNA_DESTROY_EXECUTABLE"
 
 // PlanDestroy plans to delete the objects in the records of a source, and then the records. With
 // noHooks it renders no charts and skips their deletion hooks.
-func (h *Host) PlanDestroy(ctx context.Context, o Options, noHooks bool) (*Run, error) {
+func PlanDestroy(ctx context.Context, h *input.Loader, o Options, noHooks bool) (*Run, error) {
+	o.Plan.Prune, o.Plan.Destroys, o.Plan.Refresh = true, true, true
 	plan := func(ctx context.Context, r *Run) (*Planned, error) { return r.planDeletion(ctx, noHooks) }
-	return Run{options: o, host: h, plan: plan, destroys: true}.start(ctx)
+	return Run{options: o, host: h, plan: plan}.start(ctx)
 }
 
 // planDeletion plans the deletion of all recorded objects.
 func (r *Run) planDeletion(ctx context.Context, noHooks bool) (*Planned, error) {
-	names, l, err := r.host.recordsToDestroy(r.options.Source)
+	names, l, err := recordsToDestroy(r.host, r.options.Source)
 	if err != nil {
 		return nil, err
 	}
-	p, err := r.host.newPrepared(ctx, l, r.options.Requests)
+	p, err := newPrepared(ctx, r.host, l, r.options)
 	if err != nil {
 		return nil, err
 	}
-	p.store.Wait = r.options.LockTimeout
 	if err := p.readRecordsToDestroy(ctx, names); err != nil {
 		return nil, err
 	}
-	if err := r.host.checkMayDestroy(l); err != nil && !r.options.DryRun {
+	if err := checkMayDestroy(r.host, l); err != nil && !r.options.DryRun {
 		return nil, err
 	}
 	if l.File != nil && !noHooks {
@@ -53,19 +54,14 @@ func (r *Run) planDeletion(ctx context.Context, noHooks bool) (*Planned, error) 
 		}
 	}
 	if err := p.releases().CheckLostHooks(noHooks); err != nil {
-		return nil, &Error{Refused, err}
+		return nil, &host.Error{Ending: host.Refused, Err: err}
 	}
-	options := PlanOptions{Policy: r.options.Plan.Policy, Refresh: true, Only: r.options.Plan.Only, Except: r.options.Plan.Except}
-	options.Policy.Prune, options.Policy.Destroys = true, true
-	planned, err := p.Plan(ctx, options)
+	planned, err := p.plan(ctx, r.options.Plan)
 	if err == nil && p.dropKeptClaims(planned.Plan) {
-		planned, err = p.Plan(ctx, options)
+		planned, err = p.plan(ctx, r.options.Plan)
 	}
 	if err != nil {
 		return nil, err
-	}
-	for i := range planned.Plan.Leftover {
-		planned.Plan.Leftover[i].Destroy = true
 	}
 	p.releases().AnnounceDeletionHooks(planned.Plan)
 	return planned, nil
@@ -73,7 +69,7 @@ func (r *Run) planDeletion(ctx context.Context, noHooks bool) (*Planned, error) 
 
 // recordsToDestroy returns the manifests to destroy. Without a file the user must name them, since
 // deleting all records of a cluster is never intended.
-func (h *Host) recordsToDestroy(s Source) ([]string, *Loaded, error) {
+func recordsToDestroy(h *input.Loader, s input.Source) ([]string, *input.Loaded, error) {
 	names, l, err := h.FindRecorded(s)
 	if err == nil && len(names) == 0 && l.File == nil {
 		err = errors.New("destroy needs a record: use --manifest NAME, or -f with a tazuna.yaml. \"state list\" shows the names")
@@ -83,12 +79,12 @@ func (h *Host) recordsToDestroy(s Source) ([]string, *Loaded, error) {
 
 // checkMayDestroy requires DestroyVariable for a tazuna.yaml. It is checked after the allowed
 // contexts.
-func (h *Host) checkMayDestroy(l *Loaded) error {
+func checkMayDestroy(h *input.Loader, l *input.Loaded) error {
 	if l.File == nil {
 		return nil
 	}
 	if allowed, err := strconv.ParseBool(h.Getenv(DestroyVariable)); err != nil || !allowed {
-		return refusal("nothing was deleted: set %s=true to destroy the objects of %s", DestroyVariable, l.File.Path)
+		return host.Refuse("nothing was deleted: set %s=true to destroy the objects of %s", DestroyVariable, l.File.Path)
 	}
 	return nil
 }
@@ -106,18 +102,18 @@ func (p *Prepared) readRecordsToDestroy(ctx context.Context, names []string) err
 	}
 	for _, name := range slices.Backward(names) {
 		rec := p.records[name]
-		if err := p.loaded.checkProject(rec); err != nil {
+		if err := p.loaded.CheckProject(rec); err != nil {
 			return err
 		}
 		p.warnAboutDamage(rec)
 		if !rec.Exists {
-			for _, text := range p.lookup.describeStrays(rec) {
-				p.host.Warn("%s", text)
+			for _, text := range p.lookup.DescribeStrays(rec) {
+				p.remarks.AddWarning("%s", text)
 			}
-			p.host.Say("%s: nothing to destroy.", upperFirst(DescribeMissing(rec)))
+			p.unrecorded = append(p.unrecorded, rec)
 			continue
 		}
-		if err := cmp.Or(p.loaded.checkOwnsRecord(rec), p.checkTypedNamespace(rec)); err != nil {
+		if err := cmp.Or(p.loaded.CheckOwnsRecord(rec), p.checkTypedNamespace(rec)); err != nil {
 			return err
 		}
 		claims, err := p.findOwnedClaims(ctx, rec)
@@ -133,7 +129,11 @@ func (p *Prepared) readRecordsToDestroy(ctx context.Context, names []string) err
 // these couldn't be deleted.
 func (r *Run) deleteRecords(ctx context.Context, held locks) error {
 	var left []string
-	for _, name := range slices.Sorted(maps.Keys(held)) {
+	for _, m := range r.manifestsToLock() {
+		name := m.Name
+		if !r.removesRecord(m) {
+			continue
+		}
 		err := r.deleteRecord(ctx, name, held[name])
 		switch {
 		case errors.Is(err, state.ErrRecordNotEmpty):
@@ -141,13 +141,13 @@ func (r *Run) deleteRecords(ctx context.Context, held locks) error {
 		case err != nil:
 			return err
 		default:
-			r.host.Say("Removed the record of manifest %s.", name)
+			r.result.RemovedRecords = append(r.result.RemovedRecords, name)
 		}
 	}
 	if len(left) == 0 {
 		return nil
 	}
-	return refusal("some objects could not be deleted and remain in the records of %s: see above", strings.Join(left, ", "))
+	return host.Refuse("some objects could not be deleted and remain in the records of %s: see above", strings.Join(left, ", "))
 }
 
 // renderDeletionHooks renders the charts of the destroyed manifests to get their hooks. The objects
@@ -157,7 +157,7 @@ func (p *Prepared) renderDeletionHooks(ctx context.Context, names []string) erro
 	charts.Manifests = slices.DeleteFunc(slices.Clone(p.loaded.Manifests), func(m build.Manifest) bool {
 		return !slices.Contains(names, m.Name) || !p.records[m.Name].Exists || !build.HasReleases(m.Type)
 	})
-	built, err := p.host.buildEach(ctx, &charts, BuildOptions{Client: p.client, namespaces: p.defaultNamespaces(), history: p.releases().History})
+	built, err := p.host.BuildEach(ctx, &charts, input.BuildOptions{Client: p.client, Namespaces: p.defaultNamespaces(), History: p.releases().History})
 	if err != nil {
 		return fmt.Errorf("%w\nthe deletion hooks are unknown: use --no-hooks to delete without them", err)
 	}
@@ -174,23 +174,23 @@ func (p *Prepared) renderDeletionHooks(ctx context.Context, names []string) erro
 
 // findRecordsToDestroy reads the records. It only builds the files if one may continue a stray record.
 func (p *Prepared) findRecordsToDestroy(ctx context.Context, names []string) (err error) {
-	p.lookup.Reader.ReadAhead(ctx, names, p.loaded.source.Environment)
+	p.lookup.Reader.ReadAhead(ctx, names, p.loaded.Source.Environment)
 	hasStrays := false
 	for _, name := range names {
 		if p.records[name], err = p.lookup.Find(ctx, name); err != nil {
 			return err
 		}
-		hasStrays = hasStrays || !p.records[name].Exists && len(p.lookup.findStrays(p.records[name])) > 0
+		hasStrays = hasStrays || !p.records[name].Exists && len(p.lookup.FindStrays(p.records[name])) > 0
 	}
 	if !hasStrays || p.loaded.File == nil {
 		return nil
 	}
-	built, err := p.host.buildEach(ctx, p.loaded, BuildOptions{Client: p.client, Unresolved: true})
+	built, err := p.host.BuildEach(ctx, p.loaded, input.BuildOptions{Client: p.client, Unresolved: true})
 	if namespace, _ := p.client.Namespace(); err == nil {
 		built.Results, err = build.Finish(ctx, built.Results, &scopes{ctx: ctx, client: p.client}, namespace)
 	}
 	if err != nil {
-		return fmt.Errorf("find the objects of environment %s: %w", p.loaded.source.Environment, err)
+		return fmt.Errorf("find the objects of environment %s: %w", p.loaded.Source.Environment, err)
 	}
 	_, err = p.continueRecords(ctx, built.Results)
 	return err

@@ -8,6 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 )
 
 const twoManifests = `apiVersion: tazuna.pepabo.com/v1
@@ -21,29 +23,29 @@ spec:
 func TestDestroySelectsRecords(t *testing.T) {
 	for name, c := range map[string]struct {
 		file  string // content of tazuna.yaml; empty if the file is missing
-		from  Source
+		from  input.Source
 		want  []string
 		fails string
 	}{
 		"all manifests of the file":                 {file: twoManifests, want: []string{"base", "web"}},
-		"one manifest of the file":                  {file: twoManifests, from: Source{Manifests: []string{"web"}}, want: []string{"web"}},
-		"manifests with a tag":                      {file: twoManifests, from: Source{Tags: []string{"one"}}, want: []string{"base"}},
-		"a manifest that was removed from the file": {file: twoManifests, from: Source{Manifests: []string{"old"}}, want: []string{"old"}},
-		"a file that can't be read":                 {file: "spec: {", from: Source{Manifests: []string{"old"}}, fails: "tazuna.yaml"},
-		"no file and a name":                        {from: Source{Manifests: []string{"old"}}, want: []string{"old"}},
+		"one manifest of the file":                  {file: twoManifests, from: input.Source{Manifests: []string{"web"}}, want: []string{"web"}},
+		"manifests with a tag":                      {file: twoManifests, from: input.Source{Tags: []string{"one"}}, want: []string{"base"}},
+		"a manifest that was removed from the file": {file: twoManifests, from: input.Source{Manifests: []string{"old"}}, want: []string{"old"}},
+		"a file that can't be read":                 {file: "spec: {", from: input.Source{Manifests: []string{"old"}}, fails: "tazuna.yaml"},
+		"no file and a name":                        {from: input.Source{Manifests: []string{"old"}}, want: []string{"old"}},
 		"no file and no name":                       {fails: "--manifest NAME"},
-		"an invalid name":                           {from: Source{Manifests: []string{"a/b"}}, fails: "a/b"},
-		"plain objects, by their record":            {from: Source{Files: []string{"objects.yaml"}, Manifests: []string{"m"}}, want: []string{"m"}},
-		"plain objects that have no record":         {from: Source{Files: []string{"objects.yaml"}}, fails: "--manifest NAME"},
+		"an invalid name":                           {from: input.Source{Manifests: []string{"a/b"}}, fails: "a/b"},
+		"plain objects, by their record":            {from: input.Source{Files: []string{"objects.yaml"}, Manifests: []string{"m"}}, want: []string{"m"}},
+		"plain objects that have no record":         {from: input.Source{Files: []string{"objects.yaml"}}, fails: "--manifest NAME"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Chdir(t.TempDir())
 			require.NoError(t, os.WriteFile("objects.yaml", []byte("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n"), 0o600))
 			if c.file != "" {
-				require.NoError(t, os.WriteFile(DefaultFile, []byte(c.file), 0o600))
+				require.NoError(t, os.WriteFile(input.DefaultFile, []byte(c.file), 0o600))
 			}
-			h := &Host{Version: "v1.0.0", Notify: func(n Notice) { t.Log(n.Text) }}
-			got, _, err := h.recordsToDestroy(c.from)
+			h := &input.Loader{Host: host.Host{Version: "v1.0.0", Notify: func(n host.Notice) { t.Log(n.Text) }}}
+			got, _, err := recordsToDestroy(h, c.from)
 			if c.fails != "" {
 				require.ErrorContains(t, err, c.fails)
 				return
@@ -55,12 +57,12 @@ func TestDestroySelectsRecords(t *testing.T) {
 }
 
 func TestDestroyWithFileNeedsEnvironmentVariable(t *testing.T) {
-	fromFile := &Loaded{File: &config.File{Path: "tazuna.yaml"}}
+	fromFile := &input.Loaded{File: &config.File{Path: "tazuna.yaml"}}
 	for value, allowed := range map[string]bool{"true": true, "1": true, "T": true, "": false, "false": false, "yes": false, "0": false} {
-		h := &Host{Getenv: func(string) string { return value }}
-		err := h.checkMayDestroy(fromFile)
+		h := &input.Loader{Host: host.Host{Getenv: func(string) string { return value }}}
+		err := checkMayDestroy(h, fromFile)
 		assert.Equal(t, allowed, err == nil, value)
-		assert.Equal(t, !allowed, isRefused(t.Context(), err), "a missing variable is a refusal, not a success as in the original tool")
-		assert.NoError(t, h.checkMayDestroy(&Loaded{}), "without a file no variable is needed")
+		assert.Equal(t, !allowed, host.IsRefused(t.Context(), err), "a missing variable is a refusal, not a success as in the original tool")
+		assert.NoError(t, checkMayDestroy(h, &input.Loaded{}), "without a file no variable is needed")
 	}
 }

@@ -3,24 +3,20 @@
 //
 // # Flow
 //
-//	Source ─ Load ─► Loaded ─ Build ─► Built             source.go, build.go
-//	                    └──── prepare ─► Prepared        adds the cluster and the records; prepare.go
-//	                              └ Plan ─► Planned      plan.go
-//	Source, Baseline ─ Compare ─► plan.Plan              two builds, no cluster; compare.go
+//	prepare         files ─► built objects and their records       prepare.go
+//	Prepared.plan   ─► a plan                                      plan.go
+//	Run.start       adds effects, and the reasons not to write     run.go, obstacles.go
+//	                the caller shows Run.Plan, and asks Run.Question
+//	Run.write       lock, write, judge, record                     write.go
 //
-//	PlanApply, PlanDestroy, PlanAdoption ─► Run          adds the reasons not to write; review.go
-//	PlanRollback ─► Run                                  plans from a revision; rollback_to.go
-//	Run.Show, and the caller asks Run.Question
-//	Run.Execute: lock ─► apply and record ─► roll back   locks.go, apply.go, rollback.go
-//
-// Host provides streams, clock, environment and cluster. Display shows the plan and the progress.
+// plan and write each list all their steps. rollback.go, destroy.go and adopt.go only replace prepare.
 //
 // # Invariants
 //
-//   - Only Run.Execute writes. No step changes its Source.
+//   - Only Run.Execute writes.
 //   - A run writes only while it holds the locks of its records. If another run has changed a record
 //     since the plan was shown, the run plans again under the locks. It continues if the changes are
 //     the same.
-//   - All output goes through Host.Notify, Host.Out and Display.
-//   - An *Error reports whether a run failed, was refused or was interrupted.
+//   - The package prints nothing. Its facts are in the plan, in the calls of an Observer and in the Result.
+//   - A rollback only succeeds if a new comparison finds no difference (prove.go).
 package run

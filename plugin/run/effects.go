@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/effects"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
@@ -18,32 +17,10 @@ func (p *Planned) FindEffects(ctx context.Context, only report.Selection) error 
 
 // findEffects skips the checks that need requests if reader is nil.
 func (p *Planned) findEffects(ctx context.Context, reader effects.Cluster, only report.Selection) error {
-	selected := selectObjects(p.Plan, only)
+	selected := report.SelectObjects(p.Plan, only)
 	p.Plan.Effects = effects.Finder{Cluster: reader, Pods: p.result.Pods, Hooks: p.releases().ListHookObjects(selected)}.Find(ctx, selected)
 	p.Plan.Warnings = append(p.Plan.Warnings, effects.CheckAnnotations(selected)...)
 	return ctx.Err()
-}
-
-// selectObjects returns a plan that omits the objects outside a selection. If a part of the selection
-// matches nothing, it returns the whole plan: the command refuses that part, or reads it as a log level.
-func selectObjects(whole *plan.Plan, only report.Selection) *plan.Plan {
-	if only.Empty() {
-		return whole
-	}
-	isSelected, err := report.New(whole, mask.Default()).Matches(only)
-	if err != nil {
-		return whole
-	}
-	part := *whole
-	part.Objects, part.Omitted = nil, slices.Clone(whole.Omitted)
-	for i, o := range whole.Objects {
-		if isSelected[i] {
-			part.Objects = append(part.Objects, o)
-		} else {
-			part.Omitted = append(part.Omitted, o)
-		}
-	}
-	return &part
 }
 
 // planWithEffects returns a new plan of the run. Requests for effects are only worth their time if

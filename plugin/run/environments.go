@@ -4,25 +4,15 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
-
-// findStrays returns the other records of a manifest that -e can't select. They have no environment, or
-// one that the file no longer declares.
-func (k *Lookup) findStrays(rec *state.Record) []state.Address {
-	return slices.DeleteFunc(slices.Clone(rec.Siblings), func(at state.Address) bool {
-		if _, isDeclared := k.Store.Namespaces[at.Environment]; isDeclared || at.Environment == "" || k.loaded.File == nil {
-			return at.Environment != ""
-		}
-		l, err := k.loadEnvironment(at.Environment) // its name may be a template
-		return l != nil || err != nil
-	})
-}
 
 // continueRecords gives an environment without a record the stray record whose objects its files build.
 // It reports whether there is one.
@@ -36,7 +26,7 @@ func (p *Prepared) continueRecords(ctx context.Context, results []build.Result) 
 		for _, o := range r.Objects {
 			built = append(built, o.Ref())
 		}
-		for _, at := range p.lookup.findStrays(rec) {
+		for _, at := range p.lookup.FindStrays(rec) {
 			old, err := p.lookup.Reader.Read(ctx, at)
 			if err != nil {
 				return false, err
@@ -60,35 +50,19 @@ func (p *Prepared) announceStrays(current *plan.Plan, prunes bool) {
 		}
 		former, _, continues := rec.FormerEnvironment()
 		if continues {
-			current.Manifests[i].Repair = fmt.Sprintf("environment %s continues the record %s", rec.Environment, describeStray(former))
+			current.Manifests[i].Repair = fmt.Sprintf("environment %s continues the record %s", rec.Environment, records.DescribeStray(former))
 			current.Notes = append(current.Notes, fmt.Sprintf("manifest %s: %s", m.Name, current.Manifests[i].Repair))
 		}
 		if continues || prunes || !rec.Exists {
-			current.Warnings = append(current.Warnings, p.lookup.describeStrays(rec)...)
+			current.Warnings = append(current.Warnings, p.lookup.DescribeStrays(rec)...)
 		}
 	}
-}
-
-func (k *Lookup) describeStrays(rec *state.Record) (texts []string) {
-	for _, at := range k.findStrays(rec) {
-		texts = append(texts, fmt.Sprintf("manifest %s also has a record %s, whose objects stay. If they belong to %s, run: %s state rename %s %s%s",
-			rec.Manifest, describeStray(at.Environment), rec.Environment, k.host.Program,
-			QuoteArgument(at.Manifest+"/"+at.Environment), QuoteArgument(rec.Address().String()), k.Store.ClusterFlags))
-	}
-	return texts
-}
-
-func describeStray(environment string) string {
-	if environment == "" {
-		return "without an environment"
-	}
-	return "of the former environment " + environment
 }
 
 // findUnnamedEnvironments returns the selected records that have an environment, in a run without -e.
 func (p *Prepared) findUnnamedEnvironments() (all []*state.Record) {
 	for _, r := range p.results {
-		if rec := p.records[r.Manifest]; rec != nil && p.loaded.Selected[r.Manifest] && rec.Environment != "" && p.loaded.source.Environment == "" {
+		if rec := p.records[r.Manifest]; rec != nil && p.loaded.Selected[r.Manifest] && rec.Environment != "" && p.loaded.Source.Environment == "" {
 			all = append(all, rec)
 		}
 	}
@@ -101,20 +75,30 @@ func (p *Prepared) checkUnnamedEnvironments() error {
 	current := p.client.Context().Context
 	namespace, _ := p.client.Namespace()
 	for _, rec := range p.findUnnamedEnvironments() {
-		l, err := p.lookup.loadEnvironment(rec.Environment)
+		l, err := p.lookup.LoadEnvironment(rec.Environment)
 		if err != nil {
 			return err
 		}
-		wanted := cmp.Or(l, &Loaded{}).Target()
+		wanted := cmp.Or(l, &input.Loaded{}).Target()
 		if p.host.TypedNamespace != "" {
 			wanted.Namespace = cmp.Or(wanted.Namespace, p.recordedIn[rec.Manifest])
 		}
 		for _, c := range [][3]string{{"context", wanted.Context, current}, {"namespace", wanted.Namespace, namespace}} {
 			if c[1] != "" && c[1] != c[2] {
-				return refusal("manifest %s is recorded for environment %s, which has the %s %s, but this run has %s: use -e to choose an environment",
+				return host.Refuse("manifest %s is recorded for environment %s, which has the %s %s, but this run has %s: use -e to choose an environment",
 					rec.Manifest, rec.Environment, c[0], c[1], c[2])
 			}
 		}
 	}
 	return nil
+}
+
+// includeUnclearEntries implements --change-namespace for entries that may belong to another environment.
+func (p *Prepared) includeUnclearEntries() {
+	for i, in := range p.inputs {
+		if in.Record != nil {
+			p.inputs[i].Record = in.Record.WithUnclear()
+			p.records[in.Manifest] = p.inputs[i].Record
+		}
+	}
 }

@@ -1,26 +1,23 @@
 package run
 
-// FailOn returns the values of --fail-on. If flag is nil, they come from the tazuna.yaml.
-func (l *Loaded) FailOn(flag []string) []string {
-	if flag != nil || l.File == nil {
-		return flag
-	}
-	return l.File.Tazuna.Spec.FailOn
-}
+import (
+	"cmp"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+)
 
 // withSettings takes the values of flags that aren't given from the tazuna.yaml.
-func (o PlanOptions) withSettings(l *Loaded) PlanOptions {
-	o.FailOn, o.Policy.RemoveAdded = l.FailOn(o.FailOn), l.File != nil && l.File.Tazuna.Spec.RemoveAdded
-	if o.RemoveAdded != nil {
-		o.Policy.RemoveAdded = *o.RemoveAdded
-	}
-	return o
+func withSettings(policy planner.Policy, l *input.Loaded) planner.Policy {
+	policy.FailOn, policy.RemoveAdded = l.FailOn(policy.FailOn), cmp.Or(policy.RemoveAdded, new(l.File != nil && l.File.Tazuna.Spec.RemoveAdded))
+	return policy
 }
 
 // refuseFindings refuses a plan that has a finding of --fail-on.
 func (p *Planned) refuseFindings() error {
 	if err := p.Plan.CheckFailOn(); err != nil {
-		return refusal("%w\nnothing was written", err)
+		return host.Refuse("%w\nnothing was written", err)
 	}
 	return nil
 }

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
@@ -16,7 +15,7 @@ import (
 // them over with --force-conflicts. A record that can't be written keeps them. Its manifest still
 // can't change or delete them, since the label of an object names the new owner.
 func (r *Run) updateFormerOwners(ctx context.Context) {
-	written, taken := findWrittenObjects(apply.Result{Objects: r.results}), map[state.Address][]object.Ref{}
+	written, taken := findWrittenObjects(r.outcome), map[state.Address][]object.Ref{}
 	for _, o := range r.planned.Plan.Objects {
 		for _, at := range o.TakenFrom {
 			if written[o.Ref] {
@@ -27,10 +26,10 @@ func (r *Run) updateFormerOwners(ctx context.Context) {
 	for _, at := range slices.SortedFunc(maps.Keys(taken), func(a, b state.Address) int { return cmp.Compare(a.String(), b.String()) }) {
 		list := wording.List(taken[at], len(taken[at]))
 		if err := r.removeEntries(ctx, at, taken[at]); err != nil {
-			r.host.Warn("%s: taken over, but the record of manifest %s still lists it: %v", list, at, err)
+			r.result.AddWarning("%s: taken over, but the record of manifest %s still lists it: %v", list, at, err)
 			continue
 		}
-		r.host.Say("Taken over from manifest %s: %s.", at, list)
+		r.result.TakenObjects = append(r.result.TakenObjects, TakenObjects{at, taken[at]})
 	}
 }
 

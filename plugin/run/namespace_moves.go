@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -21,7 +22,7 @@ func (p *Prepared) warnAboutMove(r *build.Result, namespace string, kinds *scope
 	case r.DefaultNamespace != "":
 		delete(p.recordedIn, r.Manifest)
 	case recorded != "" && recorded != namespace && needsDefaultNamespace(r, kinds):
-		p.host.Warn("manifest %s: its record has objects in namespace %s, but -n is %s", r.Manifest, recorded, namespace)
+		p.remarks.AddWarning("manifest %s: its record has objects in namespace %s, but -n is %s", r.Manifest, recorded, namespace)
 	}
 }
 
@@ -56,7 +57,7 @@ func (p *Planned) refuseMoves() error {
 	if len(texts) == 0 {
 		return nil
 	}
-	return refusal("%s\nnothing was written", strings.Join(texts, "\n"))
+	return host.Refuse("%s\nnothing was written", strings.Join(texts, "\n"))
 }
 
 // countMoved counts the deletions in a namespace whose objects are new to the record in the default
@@ -102,7 +103,7 @@ func (p *Prepared) warnAboutIgnoredNamespace() []string {
 			}
 		}
 	}
-	if typed == "" || len(used) == 0 || used.Has(typed) || p.loaded.source.Generated != nil {
+	if typed == "" || len(used) == 0 || used.Has(typed) || p.loaded.Source.Generated != nil {
 		return nil
 	}
 	return []string{fmt.Sprintf("-n %s has no effect: the files put all objects into namespace %s", typed, wording.List(sets.List(used), maxRefusals))}
@@ -111,9 +112,9 @@ func (p *Prepared) warnAboutIgnoredNamespace() []string {
 // checkTypedNamespace refuses a record whose namespaced objects are all outside the namespace of -n.
 func (p *Prepared) checkTypedNamespace(rec *state.Record) error {
 	typed, used := p.host.TypedNamespace, rec.Namespaces()
-	if typed == "" || len(used) == 0 || slices.Contains(used, typed) || p.loaded.source.Generated != nil {
+	if typed == "" || len(used) == 0 || slices.Contains(used, typed) || p.loaded.Source.Generated != nil {
 		return nil
 	}
-	return refusal("manifest %s has no objects in namespace %s, only in %s: omit -n, or select another manifest or environment\nnothing was written",
+	return host.Refuse("manifest %s has no objects in namespace %s, only in %s: omit -n, or select another manifest or environment\nnothing was written",
 		rec.Address(), typed, wording.List(used, maxRefusals))
 }

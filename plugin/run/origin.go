@@ -20,8 +20,8 @@ func (r *Run) findOrigin(ctx context.Context) (o state.Origin) {
 	if o.Username, err = r.planned.client.Username(ctx); err != nil {
 		klog.V(2).InfoS("the name of the user is unknown", "error", err)
 	}
-	if r.restores != nil {
-		o.Commit, o.Uncommitted = r.restores.Commit, r.restores.Uncommitted
+	if r.target != nil {
+		o.Commit, o.Uncommitted = r.target.Commit, r.target.Uncommitted
 		return o
 	}
 	o.Commit, o.Uncommitted = findCommit(ctx, r.planned.listInputs())
@@ -31,7 +31,7 @@ func (r *Run) findOrigin(ctx context.Context) (o state.Origin) {
 // listInputs returns the files and directories that the user has named, and then the files with
 // objects.
 func (p *Prepared) listInputs() []string {
-	s := p.loaded.source
+	s := p.loaded.Source
 	paths := append([]string{s.Kustomize}, s.Files...)
 	if p.loaded.File != nil {
 		paths = []string{p.loaded.File.Path}

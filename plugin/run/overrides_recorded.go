@@ -24,15 +24,15 @@ const (
 
 // listOverrides returns the overrides that a manifest uses, in the order of the flags.
 func (p *Prepared) listOverrides(manifest string) []override.Item {
-	return slices.DeleteFunc(p.loaded.overrides.Items(), func(item override.Item) bool {
+	return slices.DeleteFunc(p.loaded.Overrides.Items(), func(item override.Item) bool {
 		return !slices.ContainsFunc(p.results, func(r build.Result) bool { return r.Manifest == manifest && slices.Contains(r.Overrides, item) })
 	})
 }
 
 // describeOverrides returns the overrides for the revision of a manifest.
 func (r *Run) describeOverrides(manifest string) (all []history.Override) {
-	if r.restores != nil {
-		return r.restores.Overrides
+	if r.target != nil {
+		return r.target.Overrides
 	}
 	for _, item := range r.planned.listOverrides(manifest) {
 		o := history.Override{Flag: item.Flag, Key: item.Key}

@@ -40,13 +40,16 @@ func (p *Prepared) listOutsideHolders(ctx context.Context) (map[object.Ref]strin
 func (p *Prepared) listClaimsOfRecords(ctx context.Context) (map[object.Ref][]planner.Claim, error) {
 	var own []state.Address
 	isInRun := map[string]bool{}
+	for _, m := range p.removed {
+		isInRun[m.record.Address().String()] = m.isRenamed()
+	}
 	for _, in := range p.inputs {
+		if in.Record != nil && in.Record.OldCopy != nil {
+			isInRun[in.Record.OldCopy.Address().String()] = true
+		}
 		if in.Record != nil {
 			own, isInRun[in.Record.Address().String()] = append(own, in.Record.Address()), true
 		}
-	}
-	for _, m := range p.removed {
-		isInRun[m.record.Address().String()] = m.isRenamed()
 	}
 	holders, err := p.store.Holders(ctx, own)
 	out := map[object.Ref][]planner.Claim{}

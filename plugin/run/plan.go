@@ -3,42 +3,23 @@ package run
 import (
 	"cmp"
 	"context"
-	"errors"
 	"path/filepath"
 	"slices"
-	"time"
 
 	"k8s.io/klog/v2"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/unchanged"
 )
-
-// PlanOptions are the options for a plan.
-type PlanOptions struct {
-	Policy planner.Policy
-	// DryRunCreates also sends new objects to the server as a dry run.
-	DryRunCreates bool
-	// IgnoreSchema doesn't compare new objects with the schema of their kind.
-	IgnoreSchema bool
-	// Refresh compares every object, even those known to be unchanged.
-	Refresh bool
-	// Explain keeps the reasons for the decision about each object.
-	Explain bool
-	// WriteUnchanged also writes unchanged objects.
-	WriteUnchanged bool
-	// RemoveAdded and FailOn override the settings of the tazuna.yaml, unless they are nil.
-	RemoveAdded *bool
-	FailOn      []string
-	// Only selects the objects of the plan, and Except omits some of them.
-	Only   report.Selection
-	Except map[object.Ref]bool
-}
 
 // Planned is a plan with everything that it depends on.
 type Planned struct {
@@ -46,118 +27,105 @@ type Planned struct {
 	Plan *plan.Plan
 	// result plans single objects of Plan again.
 	result planner.Result
-	// takeovers are the releases that the run takes over from Helm.
-	takeovers []releases.Takeover
 	// unrestorable is the reason why a rollback must not start, or nil.
 	unrestorable error
 }
 
 // Plan prepares a source and compares it with the cluster. It writes nothing.
-func (h *Host) Plan(ctx context.Context, s Source, o PlanOptions) (*Planned, error) {
-	p, err := h.prepare(ctx, s, 0, nil, true)
+func Plan(ctx context.Context, h *input.Loader, s input.Source, policy planner.Policy) (*Planned, error) {
+	p, err := prepare(ctx, h, Options{Source: s}, h.Clock.Now(), true)
 	if err != nil {
 		return nil, err
 	}
-	planned, err := p.Plan(ctx, o.withSettings(p.loaded))
-	if err != nil {
-		return nil, err
-	}
-	planned.warnAboutMissingOverrides()
 	if err := p.checkUnnamedEnvironments(); err != nil {
-		planned.Plan.Warnings = append(planned.Plan.Warnings, err.Error())
+		p.remarks.AddWarning("%v", err)
 	}
-	if !p.loaded.recorded && slices.ContainsFunc(planned.Plan.Objects, isRefusedObject) {
-		h.Note("without --manifest, drift may be shown as a conflict: use --manifest NAME to compare with the record")
-	}
-	return planned, nil
+	return p.plan(ctx, withSettings(policy, p.loaded))
 }
 
-func isRefusedObject(o *plan.Object) bool { return o.Op == plan.OpRefuse }
+// plan has all steps from desired objects and records to a plan, for every kind of run. Only the planner
+// decides about objects. The later steps add what the run does besides writing them.
+func (p *Prepared) plan(ctx context.Context, policy planner.Policy) (*Planned, error) {
+	charts, prunes := p.releases(), policy.Prune
 
-// CheckObjects returns an error with all objects of a source that the cluster would refuse.
-func (h *Host) CheckObjects(ctx context.Context, s Source, o PlanOptions) error {
-	p, err := h.Plan(ctx, s, o)
-	if err != nil {
-		return err
+	// Complete the policy and the inputs.
+	policy.Rules, policy.RecreateRuns = p.rules, policy.RecreateRuns || p.loaded.File != nil
+	policy.WhyUnpruned = p.explainNoPruning(policy)
+	policy.Prune = prunes && policy.WhyUnpruned == ""
+	if policy.Prune && policy.ChangeNamespace {
+		p.includeUnclearEntries()
 	}
-	return errors.Join(p.Plan.Failed()...)
-}
-
-// Plan compares the prepared manifests with the cluster.
-func (p *Prepared) Plan(ctx context.Context, o PlanOptions) (*Planned, error) {
-	o.Policy.RecreateRuns = o.Policy.RecreateRuns || p.loaded.File != nil
-	whyUnpruned := p.explainNoPruning(o.Policy)
-	incomplete := whyUnpruned != ""
-	for i, in := range p.inputs {
-		if o.Policy.ChangeNamespace && o.Policy.Prune && in.Record != nil {
-			p.inputs[i].Record = in.Record.WithUnclear()
-			p.records[in.Manifest] = p.inputs[i].Record
-		}
-	}
-	o.Policy.Prune = o.Policy.Prune && !incomplete
-	o.Policy.Rules = p.rules
-	inputs, takeovers, err := p.releases().PlanTakeovers(ctx, p.inputs, o.Policy, p.readClaims())
+	claims := p.readClaims()
+	inputs, takeovers, err := charts.PlanTakeovers(ctx, p.inputs, policy, claims)
 	if err != nil {
 		return nil, err
 	}
-	settings := planner.Planner{
-		Claims: p.readClaims(), Only: o.Only, Except: o.Except,
-		Cluster: p.client, Policy: o.Policy, Hasher: p.hasher, ToolVersion: p.host.Version,
-		DryRunCreates: o.DryRunCreates, IgnoreSchema: o.IgnoreSchema, Refresh: o.Refresh,
-		Explain: o.Explain, WriteUnchanged: o.WriteUnchanged, ClusterFingerprint: p.clusterFingerprint(),
+
+	// Compare them with the cluster.
+	result, err := p.compare(ctx, inputs, policy, claims)
+	if err != nil {
+		return nil, err
 	}
-	cache := p.openCache(settings.ClusterFingerprint, o.Refresh)
+	planned, current := &Planned{Prepared: p, Plan: result.Plan, result: *result}, result.Plan
+
+	// Add the work on records.
+	p.announceStrays(current, prunes)
+	p.announceRemovedManifests(ctx, current, prunes)
+
+	// Add the work of charts: hooks, and takeovers from Helm.
+	if reason, err := charts.FindUnstableHook(ctx, current); err != nil || reason != "" {
+		return nil, cmp.Or(err, host.Refuse("%s", reason))
+	}
+	charts.AnnounceHooks(current)
+	current.Hooks = charts.CompareHooks(current, func(manifest, release string, h helm.Hook) *plan.Object {
+		return p.newHookRunner(manifest, apply.Policy{FieldManager: policy.FieldManager}).Compare(ctx, release, h)
+	})
+	charts.UpdateDeletionHooks(current)
+	order.CheckStages(current, orderStages(p.loaded, charts.ToHook(current)))
+	p.takeovers = slices.DeleteFunc(append(p.takeovers, takeovers...), func(t releases.Takeover) bool { return current.Partial(t.Manifest) })
+	releases.AnnounceTakeovers(current, p.takeovers, policy.Prune)
+
+	// Warn about likely mistakes.
+	charts.WarnAboutOthers(current)
+	current.Warnings = slices.Concat(current.Warnings, input.ListUnusedValues(p.results), p.warnAboutIgnoredNamespace())
+	if len(p.recordOnly) == 0 {
+		planned.warnAboutRolledBackFiles(ctx)
+		planned.warnAboutMissingOverrides()
+	}
+	if len(p.records) == 0 && slices.ContainsFunc(current.Objects, isRefusedObject) {
+		p.remarks.AddNote("without --manifest, drift may be shown as a conflict: use --manifest NAME to compare with the record")
+	}
+	current.PrependRemarks(p.remarks)
+	return planned, ctx.Err()
+}
+
+// compare runs the planner with the local cache of unchanged objects.
+func (p *Prepared) compare(ctx context.Context, inputs []planner.Input, policy planner.Policy, claims planner.Claims) (*planner.Result, error) {
+	settings := planner.Planner{
+		Cluster: p.client, Policy: policy, Hasher: p.hasher, ToolVersion: p.host.Version, ClusterFingerprint: p.clusterFingerprint(),
+		Claims: claims, CheckGeneratedSecrets: p.releases().CheckGeneratedSecrets,
+	}
+	if p.restoration != nil {
+		settings.CheckNeededSecrets = p.restoration.CheckNeededSecrets(func(ref object.Ref) rollback.Live { return p.readSecret(ctx, ref) })
+	}
+	cache := p.openCache(settings.ClusterFingerprint, policy.Refresh)
 	if cache != nil {
 		settings.Verdicts = cache
 	}
-	made, err := settings.Plan(ctx, inputs)
+	result, err := settings.Plan(ctx, inputs)
 	if failed := cache.Close(); failed != nil {
 		klog.V(2).InfoS("unchanged objects are not cached", "error", failed)
 	}
-	if err != nil {
-		return nil, err
-	}
-	result := made.Plan
-	if err := p.refuseUnstableSecrets(ctx, result); err != nil {
-		return nil, err
-	}
-	result.FailOn = o.FailOn
-	result.Warnings = append(result.Warnings, listUnusedValues(p.results)...)
-	for i, l := range result.Leftover {
-		result.Leftover[i].Reason = cmp.Or(l.Reason, whyUnpruned)
-	}
-	p.announceStrays(result, o.Policy.Prune)
-	result.Warnings = append(result.Warnings, p.warnAboutIgnoredNamespace()...)
-	p.announceRemovedManifests(ctx, result, o.Policy.Prune || incomplete)
-	p.releases().AnnounceHooks(result)
-	p.releases().UpdateDeletionHooks(result)
-	order.CheckStages(result, p.loaded.stages(p.releases().ToHook(result)))
-	p.setTimeouts(result)
-	takeovers = slices.DeleteFunc(takeovers, func(t releases.Takeover) bool { return result.Partial(t.Manifest) })
-	releases.AnnounceTakeovers(result, takeovers, o.Policy.Prune)
-	p.releases().WarnAboutOthers(result)
-	planned := &Planned{Prepared: p, Plan: result, result: *made, takeovers: takeovers}
-	planned.warnAboutRolledBackFiles(ctx)
-	return planned, nil
+	return result, err
 }
 
-// refuseUnstableSecrets keeps the run from replacing generated passwords by mistake.
-func (p *Prepared) refuseUnstableSecrets(ctx context.Context, current *plan.Plan) error {
-	if err := p.releases().RefuseUnstableSecrets(ctx, current); err != nil {
-		return err
-	}
-	reason, err := p.releases().FindUnstableHook(ctx, current)
-	if reason != "" {
-		return refusal("%s", reason)
-	}
-	return err
-}
+func isRefusedObject(o *plan.Object) bool { return o.Op == plan.OpRefuse }
 
 // isIncomplete reports whether the files may lack objects by mistake. It warns about empty values files.
 func (p *Prepared) isIncomplete() bool {
 	var emptyValues []string
 	if len(p.recordOnly) == 0 {
-		emptyValues = p.host.warnEmptyFiles(p.releases().FindNewlyEmpty(), p.loaded.source.AllowEmptyFiles)
+		emptyValues = p.host.WarnEmptyFiles(p.releases().FindNewlyEmpty(), p.loaded.Source.AllowEmptyFiles)
 	}
 	return p.releases().WarnAboutOtherContexts() || len(p.failed)+len(p.emptyFiles)+len(emptyValues) > 0
 }
@@ -172,17 +140,6 @@ func (p *Prepared) explainNoPruning(policy planner.Policy) string {
 		return "not pruned, because the files of environment " + unnamed[0].Environment + " may have it: use -e"
 	}
 	return ""
-}
-
-// setTimeouts sets the timeout of the manifest for objects without their own.
-func (p *Prepared) setTimeouts(current *plan.Plan) {
-	timeouts := map[string]time.Duration{}
-	for _, m := range p.loaded.fileManifests() {
-		timeouts[m.Name] = m.Timeout
-	}
-	for _, o := range current.Objects {
-		o.Strategy.WaitTimeout = cmp.Or(o.Strategy.WaitTimeout, timeouts[o.Manifest])
-	}
 }
 
 // clusterFingerprint returns a hash of everything in the cluster that a proof of an unchanged object

@@ -2,32 +2,37 @@ package run
 
 import (
 	"context"
-	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // Prepared has everything that a run needs to plan: the built manifests, their records, and the
 // cluster.
 type Prepared struct {
-	host   *Host
-	loaded *Loaded
+	host   *input.Loader
+	loaded *input.Loaded
 	client *cluster.Client
 	store  *state.Store
-	lookup *Lookup
+	lookup *records.Lookup
 	// results has the built manifests, and records their records.
 	results []build.Result
 	records map[string]*state.Record
@@ -56,6 +61,13 @@ type Prepared struct {
 	fingerprint func() (string, error)
 	// hashKey is nil unless the key is read ahead.
 	hashKey func() ([]byte, error)
+	// takeovers are the releases that the run takes over from Helm.
+	takeovers []releases.Takeover
+	// restoration is set for the command rollback, and unrecorded for destroy.
+	restoration *rollback.Restoration
+	unrecorded  []*state.Record
+	// remarks become warnings and notes of the plan.
+	remarks plan.Remarks
 	// removed are the manifests that were removed from the file. searchErr says why more may be missing.
 	removed     []removedManifest
 	hasSearched bool
@@ -63,27 +75,23 @@ type Prepared struct {
 }
 
 // prepare loads and builds the manifests of a source for the cluster, and reads their records. It
-// writes nothing. requests limits the number of concurrent requests, see Host.Connect. planned are
-// the releases of a saved plan.
-func (h *Host) prepare(ctx context.Context, s Source, requests int, planned []saved.Release, willPlan bool) (*Prepared, error) {
-	if h.started.IsZero() {
-		h.started = h.Clock.Now()
-	}
-	l, err := h.Load(s)
+// writes nothing. started is the time for renewals.
+func prepare(ctx context.Context, h *input.Loader, o Options, started time.Time, willPlan bool) (*Prepared, error) {
+	l, err := h.Load(o.Source)
 	if err != nil {
 		return nil, err
 	}
-	p, err := h.newPrepared(ctx, l, requests)
+	p, err := newPrepared(ctx, h, l, o)
 	if err != nil {
 		return nil, err
 	}
-	p.saved = planned
+	p.saved = o.Saved.releases()
 	if err := p.readRecords(ctx); err != nil {
 		return nil, err
 	}
 	// These requests run during the build. The key follows the records, since another run creates it first.
 	p.hashKey = readAhead(func() ([]byte, error) { return p.store.HashKey(ctx, false) })
-	if willPlan && l.recorded {
+	if willPlan && l.IsRecorded {
 		p.fingerprint = readAhead(func() (string, error) { return planner.ClusterFingerprint(ctx, p.client) })
 	}
 	if err := p.build(ctx); err != nil {
@@ -94,7 +102,7 @@ func (h *Host) prepare(ctx context.Context, s Source, requests int, planned []sa
 		return nil, err
 	}
 	if p.useRenamedRecords(ctx) || continues {
-		if err := h.withoutNotices(func() error { return p.build(ctx) }); err != nil {
+		if err := h.WithoutNotices(func() error { return p.build(ctx) }); err != nil {
 			return nil, err
 		}
 	}
@@ -102,7 +110,7 @@ func (h *Host) prepare(ctx context.Context, s Source, requests int, planned []sa
 	if p.records, more = p.releases().KeepInstallOnly(); len(more.RebaseRules) > 0 {
 		p.rules, p.ownRules = new(p.rules.With(more)), p.ownRules.With(more)
 	}
-	if err := p.makeInputs(ctx); err != nil {
+	if err := p.makeInputs(ctx, started); err != nil {
 		return nil, err
 	}
 	if err := p.releases().AddHookSamples(ctx); err != nil {
@@ -112,11 +120,12 @@ func (h *Host) prepare(ctx context.Context, s Source, requests int, planned []sa
 }
 
 // newPrepared connects to the cluster. The result has the built-in rules, and no records yet.
-func (h *Host) newPrepared(ctx context.Context, l *Loaded, requests int) (*Prepared, error) {
-	k, err := h.NewLookup(ctx, l, requests)
+func newPrepared(ctx context.Context, h *input.Loader, l *input.Loaded, o Options) (*Prepared, error) {
+	k, err := records.NewLookup(ctx, h, l, o.Requests)
 	if err != nil {
 		return nil, err
 	}
+	k.Store.Wait = o.LockTimeout
 	defaults, err := rules.Defaults()
 	return &Prepared{host: h, loaded: l, lookup: k, client: k.Client, store: k.Store, rules: &defaults, records: map[string]*state.Record{}}, err
 }
@@ -143,36 +152,36 @@ func readAhead[T any](read func() (T, error)) func() (T, error) {
 func (p *Prepared) releases() releases.Set {
 	return releases.Set{
 		Client: p.client, Results: p.results, Records: p.records, Selected: p.loaded.Selected, RecordOnly: p.recordOnly,
-		Saved: p.saved, Listed: p.helmReleases, HashKey: p.hasher.Key, Log: p.host,
+		Saved: p.saved, Listed: p.helmReleases, HashKey: p.hasher.Key, Remarks: &p.remarks,
 	}
 }
 
 // readRecords reads the record of each manifest once.
 func (p *Prepared) readRecords(ctx context.Context) error {
-	if !p.loaded.recorded {
+	if !p.loaded.IsRecorded {
 		return nil
 	}
 	var names []string
 	for _, m := range p.loaded.Manifests {
 		names = append(names, m.Name)
 	}
-	p.lookup.Reader.ReadAhead(ctx, names, p.loaded.source.Environment)
+	p.lookup.Reader.ReadAhead(ctx, names, p.loaded.Source.Environment)
 	for _, m := range p.loaded.Manifests {
 		if p.records[m.Name] != nil {
 			continue
 		}
 		rec, err := p.lookup.Find(ctx, m.Name)
-		if isRefused(ctx, err) && !p.loaded.Selected[m.Name] { // the run doesn't write it
+		if host.IsRefused(ctx, err) && !p.loaded.Selected[m.Name] { // the run doesn't write it
 			rec, err = p.lookup.Reader.FindExactly(ctx, m.Name, "")
 		}
 		if err != nil {
 			return err
 		}
-		if err := p.loaded.checkProject(rec); err != nil {
+		if err := p.loaded.CheckProject(rec); err != nil {
 			return err
 		}
 		for _, n := range relevantNotes(rec) {
-			p.host.Note("manifest %s: %s", m.Name, n)
+			p.remarks.AddNote("manifest %s: %s", m.Name, n)
 		}
 		p.warnAboutDamage(rec)
 		p.lookup.SuggestMigration(rec)
@@ -183,7 +192,7 @@ func (p *Prepared) readRecords(ctx context.Context) error {
 
 func (p *Prepared) warnAboutDamage(rec *state.Record) {
 	for _, d := range rec.Damaged {
-		p.host.Warn("record of manifest %s: %s; nothing is deleted until this is fixed", rec.Manifest, d)
+		p.remarks.AddWarning("record of manifest %s: %s; nothing is deleted until this is fixed", rec.Manifest, d)
 	}
 }
 
@@ -204,12 +213,12 @@ func (p *Prepared) build(ctx context.Context) error {
 	if explicit {
 		p.recordedIn, namespaces = namespaces, nil
 	}
-	built, err := p.host.Build(ctx, p.loaded, BuildOptions{Client: p.client, namespaces: namespaces, history: p.releases().History})
+	built, err := p.host.Build(ctx, p.loaded, input.BuildOptions{Client: p.client, Namespaces: namespaces, History: p.releases().History})
 	if err != nil {
 		return err
 	}
-	p.results, p.rules, p.failed, p.emptyFiles = built.Results, &built.Rules, built.failed, built.emptyFiles
-	p.ownRules = built.ownRules
+	p.results, p.rules, p.failed, p.emptyFiles = built.Results, &built.Rules, built.Failed, built.EmptyFiles
+	p.ownRules = built.OwnRules
 	p.helmReleases = p.releases().FindListed(ctx)
 	go built.Rules.Digest() // the planner needs it later
 	kinds := &scopes{ctx: ctx, client: p.client}
@@ -221,7 +230,7 @@ func (p *Prepared) build(ctx context.Context) error {
 			continue
 		}
 		if recorded != current && needsDefaultNamespace(r, kinds) {
-			p.host.Warn("manifest %s: objects without a namespace stay in their recorded namespace %q, although the context's namespace is %q (use -n to choose a namespace)",
+			p.remarks.AddWarning("manifest %s: objects without a namespace stay in their recorded namespace %q, although the context's namespace is %q (use -n to choose a namespace)",
 				r.Manifest, recorded, current)
 		}
 		r.DefaultNamespace = recorded
@@ -254,111 +263,13 @@ func (p *Prepared) setNamespaces(ctx context.Context, kinds *scopes) error {
 	return refuseReserved(p.results)
 }
 
-// makeInputs sets the inputs of the planner.
-func (p *Prepared) makeInputs(ctx context.Context) error {
-	p.warnAboutRules()
-	if err := p.readHashKey(ctx); err != nil {
-		p.host.Note("Secrets are compared without their record: %v", err)
-	}
-	for _, r := range p.results {
-		for _, w := range r.Warnings {
-			p.host.Warn("%s", w)
+// checkMayPrune refuses to delete the objects of a project if the files belong to no project.
+func (p *Prepared) checkMayPrune() error {
+	for _, name := range slices.Sorted(maps.Keys(p.records)) {
+		if rec := p.records[name]; p.loaded.File == nil && rec.Project != "" {
+			return host.Refuse("the record of manifest %s belongs to project %s, but these files aren't part of a %s, so --prune would delete that project's objects: use another --manifest, or omit --prune",
+				rec.Manifest, rec.Project, input.DefaultFile)
 		}
-		p.inputs = append(p.inputs, planner.Input{
-			Manifest: r.Manifest, Objects: r.Objects, Record: p.records[r.Manifest],
-			DefaultNamespace: r.DefaultNamespace, Unselected: !p.loaded.Selected[r.Manifest],
-			Authoritative: r.AlwaysSync, Project: p.loaded.project(), Refused: duplicateObjects(r), Hooks: p.releases().HookRefs(r),
-			Releases: p.releases().Keys(r),
-		})
-	}
-	p.dropUndeclared(ctx)
-	return p.nameVersions(ctx)
-}
-
-// dropUndeclared implements --validate=warn and --validate=ignore.
-func (p *Prepared) dropUndeclared(ctx context.Context) {
-	level := p.loaded.source.Validate
-	if level != "warn" && level != "ignore" {
-		return
-	}
-	var all []*object.Object
-	for _, r := range p.results {
-		for i := range r.Objects {
-			all = append(all, &r.Objects[i])
-		}
-		for _, release := range r.Releases {
-			for i := range release.Hooks {
-				all = append(all, &release.Hooks[i].Object)
-			}
-		}
-	}
-	for _, text := range planner.DropUndeclared(ctx, p.client, p.inputs, all) {
-		if level == "warn" {
-			p.host.Warn("%s", text)
-		}
-	}
-}
-
-// readHashKey reads the key for hashes of Secrets. An error only matters if the run has hashed
-// values. A cluster without a key isn't an error.
-func (p *Prepared) readHashKey(ctx context.Context) error {
-	read := p.hashKey
-	if read == nil {
-		read = func() ([]byte, error) { return p.store.HashKey(ctx, false) }
-	}
-	key, err := read()
-	p.hasher = mask.Hasher{Key: key, Hide: rules.HiddenBy(p.rules), Secrets: build.SecretsOf(p.results)}
-	if errors.Is(err, state.ErrNoHashKey) || !p.hasHashedValues() {
-		return nil
-	}
-	return err
-}
-
-// hasHashedValues reports whether any built or recorded object has values that a record stores as
-// hashes.
-func (p *Prepared) hasHashedValues() bool {
-	for _, rec := range p.records {
-		if slices.ContainsFunc(rec.Entries, inventory.HasHashedValues) {
-			return true
-		}
-	}
-	for _, r := range p.results {
-		if slices.ContainsFunc(r.Objects, func(o object.Object) bool {
-			ref := o.Ref()
-			return ref.Group == "" && ref.Kind == "Secret" || len(p.hasher.Hidden(o.Body)) > 0
-		}) {
-			return true
-		}
-	}
-	return false
-}
-
-// nameVersions renames versioned objects to their current version, in the inputs and in the
-// results.
-func (p *Prepared) nameVersions(ctx context.Context) error {
-	policy := planner.ManifestPolicy()
-	policy.Rules = p.rules
-	versions := planner.Planner{Cluster: p.client, Policy: policy, Hasher: p.hasher}
-	for i := range p.inputs {
-		in, err := versions.WithRenewals(ctx, p.inputs[i], p.host.started)
-		if err == nil {
-			in, err = versions.WithVersions(ctx, in)
-		}
-		if err != nil {
-			return err
-		}
-		p.inputs[i], p.results[i].Objects = in, in.Objects
 	}
 	return nil
-}
-
-// warnAboutRules warns about rules and annotations that have no effect.
-func (p *Prepared) warnAboutRules() {
-	var all []object.Object
-	for _, r := range p.results {
-		all = append(all, r.Objects...)
-	}
-	for _, text := range rules.Warnings(p.rules, all) {
-		p.host.Warn("%s", text)
-	}
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -13,16 +15,24 @@ type RecordChanges struct {
 	Changes  []state.Change
 }
 
+// RecordDiff is the result of CompareWithRecords. Orphans are recorded manifests that aren't in the file.
+type RecordDiff struct {
+	Manifests []RecordChanges
+	Orphans   []state.Address
+	Remarks   plan.Remarks
+}
+
 // CompareWithRecords builds the selected manifests and compares them with their records. It doesn't
-// read live objects. orphans has recorded manifests that aren't in the file.
-func (h *Host) CompareWithRecords(ctx context.Context, s Source) (changes []RecordChanges, orphans []state.Address, err error) {
-	p, err := h.prepare(ctx, s, 0, nil, false)
+// read live objects.
+func CompareWithRecords(ctx context.Context, h *input.Loader, s input.Source) (*RecordDiff, error) {
+	p, err := prepare(ctx, h, Options{Source: s}, h.Clock.Now(), false)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	if err := p.loaded.NeedRecord(); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
+	var changes []RecordChanges
 	for i, r := range p.results {
 		if !p.loaded.Selected[r.Manifest] {
 			continue
@@ -33,7 +43,7 @@ func (h *Host) CompareWithRecords(ctx context.Context, s Source) (changes []Reco
 		}
 		found, err := compare(p.records[r.Manifest], r.Objects, p.hasher)
 		if err != nil {
-			return nil, nil, fmt.Errorf("compare manifest %s with its record: %w", r.Manifest, err)
+			return nil, fmt.Errorf("compare manifest %s with its record: %w", r.Manifest, err)
 		}
 		m := RecordChanges{Manifest: r.Manifest}
 		for _, c := range found {
@@ -43,5 +53,5 @@ func (h *Host) CompareWithRecords(ctx context.Context, s Source) (changes []Reco
 		}
 		changes = append(changes, m)
 	}
-	return changes, p.lookup.Orphans(ctx), nil
+	return &RecordDiff{changes, p.lookup.Orphans(ctx), p.remarks}, nil
 }

@@ -9,8 +9,10 @@ import (
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
@@ -26,17 +28,17 @@ type removedManifest struct {
 
 // isRenamed reports whether one manifest builds all its objects.
 func (m removedManifest) isRenamed() bool {
-	return m.objects > 0 && m.inherited == m.objects && CheckRenamable(m.record) == nil
+	return m.objects > 0 && m.inherited == m.objects && records.CheckRenamable(m.record) == nil
 }
 
 // findRemovedManifests looks for removed manifests, once in a run. Without a project, a record may
 // belong to any other file. A manifest that wasn't built may have its objects.
 func (p *Prepared) findRemovedManifests(ctx context.Context) {
-	if p.hasSearched || p.loaded.project() == "" || len(p.recordOnly)+len(p.failed) > 0 {
+	if p.hasSearched || p.loaded.Project() == "" || len(p.recordOnly)+len(p.failed) > 0 {
 		return
 	}
 	p.hasSearched = true
-	found, err := p.lookup.findRemoved(ctx)
+	found, err := p.lookup.FindRemoved(ctx)
 	for _, at := range found {
 		rec, readErr := p.lookup.Reader.FindExactly(ctx, at.Manifest, at.Environment)
 		if err = errors.Join(err, readErr); readErr == nil && rec.Exists {
@@ -89,6 +91,11 @@ func (p *Prepared) announceRemovedManifests(ctx context.Context, current *plan.P
 	if prunes || hasWrites(current) {
 		p.findRemovedManifests(ctx)
 	}
+	for i, m := range current.Manifests {
+		if m.Record != nil && m.Record.OldCopy != nil && m.Record.OldCopy.Manifest != m.Name {
+			current.Manifests[i].Repair = "renamed from " + m.Record.OldCopy.Manifest
+		}
+	}
 	if p.searchErr != nil && prunes {
 		current.Notes = append(current.Notes, fmt.Sprintf("removed manifests are not checked: %v", p.searchErr))
 	}
@@ -117,7 +124,7 @@ func (p *Prepared) describeRemoved(m removedManifest) string {
 	if environment := m.record.Environment; environment != "" {
 		flags = " -e " + environment
 	}
-	if p.loaded.File.Path != DefaultFile {
+	if p.loaded.File.Path != input.DefaultFile {
 		flags += " -f " + p.loaded.File.Path
 	}
 	advice := "To delete them"
@@ -144,12 +151,24 @@ func (p *Prepared) describeReleaseRenames(m removedManifest) []string {
 	return out
 }
 
+// finishKilledMoves completes the renames and migrations of the records that the run is going to write.
+func (r *Run) finishKilledMoves(ctx context.Context) {
+	for _, m := range r.manifestsToLock() {
+		if m.Record.OldCopy == nil {
+			continue
+		}
+		if err := r.planned.lookup.FinishMove(ctx, m.Record); err != nil {
+			r.result.AddWarning("%v", err)
+		}
+	}
+}
+
 // finishRenames renames the records after the run has written them.
 func (r *Run) finishRenames(ctx context.Context) error {
 	var failed []error
 	for _, m := range r.planned.removed {
 		if old := m.record; m.isRenamed() && r.planned.loaded.Selected[m.heir] {
-			failed = append(failed, r.planned.lookup.renameTo(ctx, old.Address(), m.heir, cmp.Or(old.Environment, r.options.Source.Environment)))
+			failed = append(failed, r.planned.lookup.RenameTo(ctx, old.Address(), m.heir, cmp.Or(old.Environment, r.options.Source.Environment)))
 		}
 	}
 	return errors.Join(failed...)

@@ -2,20 +2,23 @@ package run
 
 import (
 	"cmp"
+	"context"
 	"maps"
 	"slices"
 	"strings"
 	"sync"
 	"time"
 
-	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/klog/v2"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -34,15 +37,17 @@ func (r *Run) describeRevision(manifest string) history.Revision {
 		Charts: p.releases().DescribeCharts(manifest), FilesDigest: p.filesDigest(manifest), Leftover: p.findLeftover(manifest),
 		Overrides: r.describeOverrides(manifest),
 		Settings: history.Settings{
-			DefaultNamespace: p.namespaceToRecord(m), FieldManager: p.result.Planner.Policy.FieldManager,
+			DefaultNamespace: p.namespaceToRecord(m), FieldManager: p.result.Planner.FieldManager,
 			Renderings: p.releases().Renderings(manifest), DeleteHooks: p.releases().HooksToRecord(p.Plan, manifest),
-			Rules: p.encodeOwnRules(), RecreateRuns: p.result.Planner.Policy.RecreateRuns,
+			Rules: p.encodeOwnRules(), RecreateRuns: p.result.Planner.RecreateRuns,
 		},
 	}
-	if to := r.restores; to != nil {
-		rev.RollbackTo, rev.RollbackFrom = to.Number, r.leaves
+	if to := r.target; to != nil {
+		rev.RollbackTo, rev.RollbackFrom = to.Number, r.currentRevision
 		rev.Charts, rev.FilesDigest, rev.Settings = to.Charts, to.FilesDigest, to.Settings
+		rev.Leftover = append(rev.Leftover, to.Leftover...)
 	}
+	rev.Settings.IsAnnounced = true
 	rev.Counts, rev.Drift = p.summarizeWrites(manifest, func(o *plan.Object) bool { return o.Op.Writes() })
 	return rev
 }
@@ -174,8 +179,7 @@ func (p *Planned) findLeftover(manifest string) (refs []object.Ref) {
 	}
 	for _, l := range p.Plan.Leftover {
 		if l.Manifest == manifest {
-			group := schema.FromAPIVersionAndKind(l.APIVersion, l.Kind).Group
-			refs = append(refs, object.Ref{Group: group, Kind: l.Kind, Namespace: l.Namespace, Name: l.Name})
+			refs = append(refs, l.Ref())
 		}
 	}
 	slices.SortFunc(refs, object.CompareRefs)
@@ -212,4 +216,45 @@ func (p *Planned) planEntries(manifest string, rec *state.Record, withBodies boo
 		entries[e.Key] = e
 	}
 	return slices.SortedFunc(maps.Values(entries), func(a, b state.Entry) int { return object.CompareRefs(a.Key.Ref(), b.Key.Ref()) })
+}
+
+// findNewlyHidden returns the written objects of a manifest with hidden values in places that its record
+// doesn't know.
+func (p *Planned) findNewlyHidden(manifest string, rec *state.Record) map[object.Ref]bool {
+	found := map[object.Ref]bool{}
+	for _, o := range p.Plan.Objects {
+		if o.Manifest == manifest && o.Op.Writes() && !o.Leaves() {
+			e, _ := rec.Find(o.Ref)
+			hidden := p.hasher.Hidden(o.Desired.Body)
+			found[o.Ref] = len(hidden) > 0 && !slices.EqualFunc(mask.AnchorPaths(o.Desired.Body, hidden), mask.AnchorPaths(e.LastApplied(), e.Hidden), slices.Equal)
+		}
+	}
+	return found
+}
+
+// findMovedIn returns the entries that other manifests have for the objects that are new to a record, and
+// a revision for them.
+func (p *Planned) findMovedIn(ctx context.Context, manifest string, rec *state.Record) (r history.Revision, moved []state.Entry) {
+	reader := p.store.NewReader()
+	for _, o := range p.Plan.Objects {
+		if e, _ := rec.Find(o.Ref); o.Manifest != manifest || e.ContentHash != "" || o.Untracked || o.Live == nil || o.Leaves() || o.Op.IsRefusal() {
+			continue
+		}
+		claims, err := p.result.Planner.Claims(ctx, o.Ref)
+		if i := slices.IndexFunc(claims, func(c planner.Claim) bool { return c.Manifest != rec.Manifest && c.ContentHash != "" }); i >= 0 {
+			e := state.Entry{Key: o.Key, ContentHash: claims[i].ContentHash} // without its body, it still isn't deleted
+			var other *state.Record
+			if other, err = reader.Read(ctx, claims[i].Address); err == nil {
+				e, _ = other.Find(o.Ref)
+				r = history.DescribeLastRun(other)
+			}
+			e.Key.Manifest, r.Imported = rec.Manifest, "manifest "+claims[i].Manifest
+			moved = append(moved, e)
+		}
+		if err != nil {
+			klog.V(2).InfoS("the content from before a move is unknown", "object", o.Ref, "error", err)
+		}
+	}
+	r.Number, r.Result = 0, cmp.Or(r.Result, history.Done)
+	return r, slices.DeleteFunc(moved, func(e state.Entry) bool { return e.ContentHash == "" })
 }

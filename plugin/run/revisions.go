@@ -8,12 +8,13 @@ import (
 
 	"golang.org/x/sync/errgroup"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/klog/v2"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/manual"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
@@ -54,9 +55,9 @@ func (r *Run) beginRevisions(ctx context.Context, held locks) {
 		case apierrors.IsForbidden(err) && (w == nil || isMissingRight(err)):
 			forbidden, w = append(forbidden, name), nil
 		case err != nil && ctx.Err() == nil:
-			r.host.Warn("manifest %s: this run may be missing in the history: %v", name, err)
+			r.result.AddWarning("manifest %s: this run may be missing in the history: %v", name, err)
 		case w != nil && w.WasDamaged:
-			r.host.Warn("manifest %s: Secret %s/%s was damaged, so the history starts again", name, state.Namespace, state.HistoryName(held[name].Record().Address().Name()))
+			r.result.AddWarning("manifest %s: Secret %s/%s was damaged, so the history starts again", name, state.Namespace, state.HistoryName(held[name].Record().Address().Name()))
 		}
 		if w != nil {
 			r.histories[name], origin.Revision = w, w.Number()
@@ -64,9 +65,12 @@ func (r *Run) beginRevisions(ctx context.Context, held locks) {
 		origin.Overrides = r.nameOverrides(name)
 		origin.RecordOnly = origin.Revision == 0 && !written[name]
 		held[name].SetOrigin(origin)
+		if !origin.RecordOnly {
+			held[name].Announce(r.planned.findNewlyHidden(name, held[name].Record()))
+		}
 	}
 	if len(forbidden) > 0 {
-		r.host.Note("this run doesn't update the history of %s: the user needs get, create, update and delete for Secret %s/%s (%s)",
+		r.result.AddNote("this run doesn't update the history of %s: the user needs get, create, update and delete for Secret %s/%s (%s)",
 			wording.List(forbidden, 3), state.Namespace, state.HistoryName(held[forbidden[0]].Record().Address().Name()), manual.RBAC)
 	}
 }
@@ -86,21 +90,40 @@ func (r *Run) beginRevision(ctx context.Context, manifest string, session *state
 			w.Import(t.Revision(p.hasher))
 		}
 	}
+	w.Backdate(p.findMovedIn(ctx, manifest, session.Record()))
+	if w.History().HasNeverReady() {
+		wasReady := map[object.Ref]bool{}
+		for _, o := range p.findObjects(manifest) {
+			wasReady[o.Ref] = p.Plan.WasReady(o) && !slices.ContainsFunc(o.Differences, func(d plan.Difference) bool {
+				return d.Verdict == plan.VerdictDrift || d.Verdict == plan.VerdictConflict
+			})
+		}
+		w.NoteReadiness(func(ref object.Ref) (bool, bool) { return wasReady[ref], false })
+	}
 	isFirst := len(w.History().Revisions) == 0 // Begin stores no bodies then
 	return w, w.Begin(ctx, r.describeRevision(manifest), p.planEntries(manifest, session.Record(), !isFirst))
 }
 
-// markEnd notes the objects that the run has written, before --atomic rolls them back.
+// markEnd notes the objects that the run has written and seen ready, before --atomic rolls them back.
 func (r *Run) markEnd() {
+	outcomes := map[object.Ref]*apply.ObjectResult{}
+	for i, o := range r.outcome.Objects {
+		outcomes[o.Ref] = &r.outcome.Objects[i]
+	}
 	for _, w := range r.histories {
 		w.MarkEnd()
+		w.NoteReadiness(func(ref object.Ref) (isReady, hasFailed bool) {
+			o := outcomes[ref]
+			hasFailed = o != nil && o.Written && o.Outcome == apply.OutcomeFailed
+			return o != nil && o.Ready && !hasFailed, hasFailed
+		})
 	}
 }
 
 // finishRevisions stores the results. The revision of an unsaved record stays open, like that of a
 // killed run.
 func (r *Run) finishRevisions(ctx context.Context, held locks, result apply.Result) {
-	ctx, cancel := newCleanupContext(ctx)
+	ctx, cancel := host.NewCleanupContext(ctx)
 	defer cancel()
 	names := slices.Sorted(maps.Keys(r.histories))
 	failed := forEachHistory(names, func(i int) error {
@@ -115,7 +138,7 @@ func (r *Run) finishRevisions(ctx context.Context, held locks, result apply.Resu
 	})
 	for i, err := range failed {
 		if err != nil {
-			r.host.Warn("manifest %s: the end of this run is missing in the history: %v", names[i], err)
+			r.result.AddWarning("manifest %s: the end of this run is missing in the history: %v", names[i], err)
 		}
 	}
 }
@@ -125,33 +148,9 @@ func (r *Run) finishRevisions(ctx context.Context, held locks, result apply.Resu
 func (r *Run) deleteRecord(ctx context.Context, manifest string, session *state.Session) error {
 	if w := r.histories[manifest]; w != nil && session.IsEmpty() {
 		if err := w.Delete(ctx); err != nil {
-			r.host.Warn("manifest %s: %v", manifest, err)
+			r.result.AddWarning("manifest %s: %v", manifest, err)
 		}
 		delete(r.histories, manifest)
 	}
 	return session.Delete(ctx)
-}
-
-// followRecord updates the history after a command has edited its record, or deletes it if the record
-// is empty. A record that is rebuilt keeps the history that it had.
-func (h *Host) followRecord(ctx context.Context, store *state.Store, session *state.Session) {
-	if !session.Record().Exists {
-		return
-	}
-	key, err := store.HashKey(ctx, false)
-	if err != nil { // the history then omits the bodies that need a new hash
-		klog.V(2).InfoS("the hash key for Secrets is unknown", "error", err)
-	}
-	w, err := history.Open(ctx, store.Client, session, history.Options{Hasher: mask.Hasher{Key: key}})
-	switch {
-	case apierrors.IsForbidden(err):
-		return
-	case err == nil && session.IsEmpty():
-		err = w.Delete(ctx)
-	case err == nil:
-		err = w.Forget(ctx)
-	}
-	if err != nil {
-		h.Warn("manifest %s: %v", session.Record().Manifest, err)
-	}
 }

@@ -18,9 +18,9 @@ import (
 // a dry run, or if the run itself may grant the rights.
 func (r *Run) checkRights(ctx context.Context) error {
 	objects := r.planned.Plan.Objects
-	missing, err := r.planned.lookup.findMissingRights(ctx, append(recordRights(r.manifestsToLock()), objectRights(objects)...))
+	missing, err := r.planned.lookup.FindMissingRights(ctx, append(recordRights(r.manifestsToLock()), objectRights(objects)...))
 	if err != nil && ctx.Err() == nil {
-		r.host.Note("the rights for this run can't be checked: %v", err)
+		r.planned.Plan.Notes = append(r.planned.Plan.Notes, "the rights for this run can't be checked: "+err.Error())
 		return nil
 	}
 	if err != nil || len(missing) == 0 {
@@ -28,7 +28,7 @@ func (r *Run) checkRights(ctx context.Context) error {
 	}
 	text := "forbidden: this run needs rights that you don't have (see " + manual.RBAC + "):\n  cannot " + strings.Join(missing, "\n  cannot ")
 	if r.options.DryRun || r.mayGrantRights(ctx) {
-		r.host.Warn("%s", text)
+		r.planned.Plan.Warnings = append(r.planned.Plan.Warnings, text)
 		return nil
 	}
 	return fmt.Errorf("%s\nnothing was written", text)
@@ -43,7 +43,7 @@ func (r *Run) mayGrantRights(ctx context.Context) bool {
 	if i := slices.IndexFunc(granting, func(o *plan.Object) bool { return o.Ref.Kind == "Namespace" }); i >= 0 {
 		granting = granting[i : i+1]
 	}
-	missing, err := r.planned.lookup.findMissingRights(ctx, objectRights(granting))
+	missing, err := r.planned.lookup.FindMissingRights(ctx, objectRights(granting))
 	return err == nil && len(granting) > 0 && len(missing) == 0
 }
 
@@ -93,30 +93,4 @@ func objectRights(objects []*plan.Object) []cluster.Right {
 		}
 	}
 	return out
-}
-
-// findMissingRights describes the rights that the user lacks, one for each verb, resource and
-// namespace. It asks for wide rights first, so an administrator needs one request.
-func (k *Lookup) findMissingRights(ctx context.Context, needed []cluster.Right) ([]string, error) {
-	var out []string
-	answers, reported := k.rights, map[cluster.Right]bool{}
-	everything := cluster.Right{Verb: "*", Resource: schema.GroupResource{Group: "*", Resource: "*"}}
-	for _, right := range needed {
-		inNamespace := cluster.Right{Verb: right.Verb, Resource: right.Resource, Namespace: right.Namespace}
-		settled := reported[inNamespace]
-		for _, question := range []cluster.Right{everything, inNamespace, right} {
-			if _, known := answers[question]; !known && !settled {
-				isAllowed, err := k.Client.IsAllowed(ctx, question)
-				if err != nil {
-					return nil, err
-				}
-				answers[question] = isAllowed
-			}
-			settled = settled || answers[question]
-		}
-		if !settled {
-			reported[inNamespace], out = true, append(out, right.String())
-		}
-	}
-	return out, nil
 }

@@ -6,241 +6,252 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"slices"
 	"strings"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// rollBack rolls back a failed atomic run. It returns the failure with the result of the rollback.
-func (r *Run) rollBack(ctx context.Context, held locks, result apply.Result, failure error) error {
-	written := findWrittenObjects(result)
-	switch {
-	case !r.options.Atomic:
-		return failure
-	case result.Verdict == apply.VerdictInterrupted || ctx.Err() != nil:
-		return fmt.Errorf("%w\nthe changes were kept, because --atomic doesn't roll back an interrupted run", failure)
-	case len(written) == 0:
-		return fmt.Errorf("%w\nnothing was written, so there is nothing to roll back", failure)
-	}
-	r.host.Say("The run failed: rolling back its changes (--atomic).")
-	back := rollback.Run{Plan: r.planned.Plan, Written: written, Before: r.planned.records, Hasher: r.planned.hasher}.Rollback()
-	for _, ref := range back.Unready {
-		r.host.Note("%s was not ready before the run either, so the rollback doesn't wait for it", ref)
-	}
-	err := r.applyRollback(ctx, held, &back)
-	if ctx.Err() != nil {
-		return &Error{Interrupted, fmt.Errorf("%w\nthe rollback was interrupted, so some objects keep the changes of the run. diff shows the others", failure)}
-	}
-	for _, l := range back.Lost {
-		r.host.Warn("not rolled back: %s", l)
-	}
-	if err == nil && slices.ContainsFunc(r.planned.Plan.Manifests, wasInterrupted) {
-		return &Error{Failed, fmt.Errorf("%w\nthe objects are as before this run, but the rollback of an earlier run was interrupted: see above", failure)}
-	}
-	return describeRollback(failure, err, len(back.Lost) == 0)
+// OperationRollback is the Options.Operation of PlanRollback.
+const OperationRollback = "rollback"
+
+// RollbackOptions select the revision that a rollback returns to.
+type RollbackOptions struct {
+	// To is the number of the revision; 0 is the last good one.
+	To int
+	// KeepSecrets accepts that secret values which differ from the revision stay as they are.
+	KeepSecrets bool
 }
 
-// describeRollback adds the result of a rollback to the failure of the run.
-func describeRollback(failure, err error, complete bool) error {
-	var unready *unreadyError
-	switch {
-	case errors.As(err, &unready) && complete:
-		return &Error{Failed, fmt.Errorf("%w\nall changes of the run were rolled back: %w", failure, err)}
-	case err != nil:
-		return &Error{Failed, fmt.Errorf("%w\nthe run could not be rolled back completely: %w", failure, err)}
-	case !complete:
-		return &Error{Failed, fmt.Errorf("%w\nthe run could not be rolled back completely: see above", failure)}
+// PlanRollback plans to return the one manifest of o.Source.Manifests to a revision of its history. It
+// builds no files, and writes nothing.
+func PlanRollback(ctx context.Context, h *input.Loader, o Options, back RollbackOptions) (*Run, error) {
+	if len(o.Source.Manifests) != 1 {
+		return nil, errors.New("rollback needs one manifest: use --manifest NAME. \"history\" shows the names")
 	}
-	return fmt.Errorf("%w\nall changes of the run were rolled back", failure)
-}
-
-// findWrittenObjects returns the objects that a run has changed in the cluster.
-func findWrittenObjects(r apply.Result) map[object.Ref]bool {
-	out := map[object.Ref]bool{}
-	for _, o := range r.Objects {
-		if o.Written {
-			out[o.Ref] = true
+	name := o.Source.Manifests[0]
+	makePlan := func(ctx context.Context, r *Run) (*Planned, error) {
+		if r.target != nil { // if another run makes this one plan again, the target must not move
+			back.To = r.target.Number
 		}
-	}
-	return out
-}
-
-// applyRollback plans and applies a rollback, and deletes the records that the run has created.
-func (r *Run) applyRollback(ctx context.Context, held locks, back *rollback.Rollback) error {
-	before := r.restoreMetadata(held, state.ResultInterrupted) // until its end is saved
-	if err := r.saveResult(ctx, held); err != nil {
-		return err
-	}
-	planned, err := r.planRollback(ctx, held, back)
-	if err != nil {
-		return err
-	}
-	graph, err := order.ForPlan(planned.Plan.Objects, planned.rules)
-	if err != nil {
-		return err
-	}
-	executor := r.executor(planned, held)
-	executor.Policy.MaxPrune = prune.Limit{}                              // it only deletes objects that the run has created
-	executor.Policy.Stuck = min(executor.Policy.Stuck, apply.WarnIfStuck) // it must write all objects
-	executor.Undoes = before
-	result, err := r.execute(ctx, executor, planned.Plan, graph)
-	if err != nil {
-		return err
-	}
-	for _, o := range result.Objects {
-		if o.Outcome == apply.OutcomeKept {
-			back.Lost = append(back.Lost, rollback.Lost{Ref: o.Ref, Reason: o.Reason})
-		}
-	}
-	if err := r.saveRollbackResult(ctx, held, result); err != nil {
-		return err
-	}
-	failure := r.reportOutcome(result)
-	if refused := refusalError(planned.Plan, false); refused != nil {
-		return errors.Join(failure, refused)
-	}
-	if err := ignoreUnready(result, failure); err != nil {
-		return err
-	}
-	return r.deleteNewRecords(ctx, held)
-}
-
-// planRollback compares the recorded objects from before the run with the live ones. The plan only
-// contains objects that the run has written.
-func (r *Run) planRollback(ctx context.Context, held locks, back *rollback.Rollback) (*Planned, error) {
-	p := *r.planned.Prepared
-	p.results, p.inputs, p.failed, p.records = nil, nil, nil, maps.Clone(p.records)
-	for _, m := range r.planned.Plan.Manifests {
-		if held[m.Name] == nil {
-			continue // the run didn't write it
-		}
-		rec, err := p.store.Read(ctx, m.Record.Address())
+		planned, err := r.planReturn(ctx, name, back)
 		if err != nil {
-			return nil, err
+			return nil, fmt.Errorf("roll back manifest %s: %w", name, err)
 		}
-		rec.Siblings = m.Record.Siblings
-		p.addRecorded(rec, planner.Input{Manifest: m.Name, Objects: back.Objects[rec.Manifest], DefaultNamespace: m.DefaultNamespace})
+		return planned, nil
 	}
-	options := PlanOptions{Policy: r.options.Plan.Policy, Refresh: true}
-	options.Policy.Prune, options.Policy.ChangeNamespace = true, false
-	planned, err := p.Plan(ctx, options)
+	o.Plan.Refresh, o.Plan.Restores = true, true
+	return Run{options: o, host: h, plan: makePlan}.start(ctx)
+}
+
+// planReturn plans the rollback to the given revision, or else to the newest target that isn't live.
+func (r *Run) planReturn(ctx context.Context, name string, back RollbackOptions) (chosen *Planned, err error) {
+	p, err := r.prepareRollback(ctx)
 	if err != nil {
 		return nil, err
 	}
-	back.Restrict(planned.Plan)
+	past, err := history.Read(ctx, p.store, p.records[name], p.hasher)
+	if err != nil {
+		return nil, err
+	}
+	timeline, numbers := rollback.Timeline(past.Revisions), []int{back.To}
+	if back.To == 0 {
+		if numbers, err = timeline.ListTargets(past.HasRun); err != nil {
+			return nil, p.suggestHistory(host.Refuse("%w", err))
+		}
+	}
+	for _, number := range numbers {
+		target, err := p.readTarget(past, number)
+		if err != nil {
+			return nil, p.suggestHistory(err)
+		}
+		planned, err := p.planRestoration(ctx, target, timeline.Current(), r.options.Plan, back.KeepSecrets)
+		if err != nil {
+			return nil, err
+		}
+		isLive := planned.restoration.IsLive(planned.Plan)
+		if chosen == nil || !isLive {
+			chosen, r.target, r.currentRevision = planned, &target.Revision, timeline.Current().Number
+		}
+		if !isLive {
+			break
+		}
+		p.remarks.AddWarning("revision %d is skipped, because the live objects already match it", number)
+	}
+	return chosen, nil
+}
+
+// suggestHistory ends an error with the command that lists the revisions. err may be nil.
+func (p *Prepared) suggestHistory(err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("%w\nNext: %s", err, p.command("history", p.loaded.Source.Manifests[0], ""))
+}
+
+// prepareRollback reads the record and the key for its hashes. A tazuna.yaml only selects and guards
+// the cluster.
+func (r *Run) prepareRollback(ctx context.Context) (*Prepared, error) {
+	source := r.options.Source
+	_, file, err := r.host.FindRecorded(source)
+	if err != nil {
+		return nil, fmt.Errorf("%w\nrollback needs no files: it also works in a directory without a %s", err, input.DefaultFile)
+	}
+	p, err := newPrepared(ctx, r.host, file, r.options)
+	if err != nil {
+		return nil, err
+	}
+	rec, err := p.lookup.Find(ctx, source.Manifests[0])
+	if _, isAmbiguous := errors.AsType[*state.AmbiguousError](err); isAmbiguous {
+		err = p.suggestHistory(err)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if !rec.Exists && len(rec.Siblings) > 0 {
+		return nil, errors.New(strings.Join(append([]string{records.DescribeMissing(rec)}, p.lookup.DescribeStrays(rec)...), "\n"))
+	}
+	if !rec.Exists {
+		return nil, fmt.Errorf("it has no record in context %q: \"state list\" shows the recorded manifests", p.client.Context().Context)
+	}
+	if err := cmp.Or(file.CheckProject(rec), p.suggestHistory(p.checkTypedNamespace(rec))); err != nil {
+		return nil, err
+	}
+	p.loaded, p.records = &input.Loaded{Source: source}, map[string]*state.Record{rec.Manifest: rec}
+	p.warnAboutDamage(rec)
+	if manager := rec.FieldManager; manager != "" && manager != r.options.Plan.FieldManager {
+		p.remarks.AddWarning("the last run of manifest %s had another field manager: to avoid conflicts with it, use --field-manager %s", rec.Manifest, manager)
+	}
+	return p, p.readHashKeyOnly(ctx)
+}
+
+// readHashKeyOnly leaves the key empty if the cluster has none, or if the user may not read it.
+func (p *Prepared) readHashKeyOnly(ctx context.Context) error {
+	key, err := p.store.HashKey(ctx, false)
+	p.hasher = mask.Hasher{Key: key}
+	if errors.Is(err, state.ErrNoHashKey) || apierrors.IsForbidden(err) {
+		return nil
+	}
+	return err
+}
+
+// readTarget returns a revision with its objects, and the settings for the record after the rollback.
+func (p *Prepared) readTarget(past *history.History, number int) (target rollback.Target, err error) {
+	timeline := rollback.Timeline(past.Revisions)
+	target = rollback.Target{Record: p.records[past.Manifest], HashKey: p.hasher.Key, WasRecorded: past.HasHad}
+	if target.Revision, err = past.Find(number); err != nil {
+		return target, err
+	}
+	if now := timeline.Current().Settings; target.Imported != "" { // it was made without these settings
+		target.Settings.Rules, target.Settings.RecreateRuns = now.Rules, now.RecreateRuns
+	}
+	target.Settings.Renderings = timeline.RestoreRenderings(target.Revision, target.Record)
+	target.Entries, err = past.Objects(number)
+	return target, err
+}
+
+// planRestoration compares the objects of a revision with the cluster. It works on a copy of p.
+func (p *Prepared) planRestoration(ctx context.Context, target rollback.Target, current history.Revision, policy planner.Policy, keepsSecrets bool) (*Planned, error) {
+	p = new(*p)
+	live, err := p.readLive(ctx, target.ToRead())
+	if err != nil {
+		return nil, err
+	}
+	if p.rules, err = p.restoreRules(target.Revision, current); err != nil {
+		return nil, err
+	}
+	target.DeletesClaims, policy.RecreateRuns = policy.PruneProtected, target.Settings.RecreateRuns
+	back := target.Restore(live)
+	p.restoration, p.hasher = back, back.Hasher(rules.HiddenBy(p.rules))
+	p.addRecorded(target.Record, planner.Input{
+		Objects: back.Objects, Kept: back.Kept, Refused: maps.Clone(back.Refused), Hidden: back.MaskRules(),
+		DefaultNamespace: cmp.Or(target.Settings.DefaultNamespace, target.Record.DefaultNamespace),
+	})
+	planned, err := p.plan(ctx, policy)
+	if err == nil && back.LeaveUnwritable(planned.Plan) {
+		p.inputs[0].Objects, p.inputs[0].Kept = back.Objects, back.Kept
+		planned, err = p.plan(ctx, policy)
+	}
+	if err != nil {
+		return nil, err
+	}
+	back.Announce(planned.Plan, current)
+	if err := back.Check(planned.Plan, keepsSecrets); err != nil {
+		planned.unrestorable = host.Refuse("%w\nnothing was written", err)
+	}
 	return planned, nil
 }
 
-// addRecorded adds a manifest that is planned only from its record, without files.
-func (p *Prepared) addRecorded(rec *state.Record, in planner.Input) {
-	in.Manifest, in.Record = cmp.Or(in.Manifest, rec.Manifest), rec
-	p.records[in.Manifest] = rec
-	p.recordOnly = append(p.recordOnly, in.Manifest)
-	p.inputs = append(p.inputs, in)
+func (p *Prepared) readSecret(ctx context.Context, ref object.Ref) rollback.Live {
+	body, err := p.client.Lookup(ctx, "v1", ref.Kind, ref.Namespace, ref.Name)
+	if len(body) == 0 {
+		body = nil
+	}
+	return rollback.Live{Body: body, Err: err}
 }
 
-// restoreMetadata restores the options of the previous run in the records. It returns the other
-// metadata, which the executor writes at the end.
-func (r *Run) restoreMetadata(held locks, result string) map[string]state.Metadata {
-	out := map[string]state.Metadata{}
-	for name, session := range held {
-		before := r.planned.records[name]
-		session.Describe(state.RunInfo{
-			Result: result, DefaultNamespace: before.DefaultNamespace, FieldManager: before.FieldManager,
-			DeleteHooks: append([]state.ReleaseHooks{}, before.DeleteHooks...),
-			Renderings:  append([]state.Rendering{}, before.Renderings...),
-		})
-		out[name] = before.Metadata
-	}
-	return out
-}
-
-// saveRollbackResult records the end of a rollback that wasn't interrupted.
-func (r *Run) saveRollbackResult(ctx context.Context, held locks, result apply.Result) error {
-	if ctx.Err() != nil {
-		return nil
-	}
-	text := state.ResultUndone
-	if ignoreUnready(result, nil) == nil && result.Verdict != apply.VerdictDone {
-		text = state.ResultFailed
-	}
-	r.restoreMetadata(held, text)
-	return r.saveResult(ctx, held)
-}
-
-// saveResult writes the result of the run into its records.
-func (r *Run) saveResult(ctx context.Context, held locks) error {
-	var failed []error
-	for _, m := range r.planned.Plan.Manifests {
-		if session := held[m.Name]; session != nil && !wasInterrupted(m) { // otherwise its objects still have two versions
-			failed = append(failed, session.Save(ctx, false, state.Metadata{}))
+func (p *Prepared) readLive(ctx context.Context, entries []state.Entry) (map[object.Ref]rollback.Live, error) {
+	all, err := inventory.Live(ctx, p.client, entries)
+	out := map[object.Ref]rollback.Live{}
+	for key, found := range all {
+		live := rollback.Live{Err: found.Err}
+		if found.Object != nil {
+			live.Body = found.Object.Object
 		}
+		out[key.Ref()] = live
 	}
-	return errors.Join(failed...)
+	return out, err
 }
 
-func wasInterrupted(m plan.Manifest) bool {
-	return m.Record != nil && m.Record.LastRun.Result == state.ResultInterrupted
-}
-
-// reportInterruptedRollback says which objects of a manifest have the version of the files.
-func (p *Planned) reportInterruptedRollback(manifest string) {
-	names := map[bool][]string{}
-	for _, o := range p.Plan.Objects {
-		if o.Manifest == manifest && o.Live != nil && !o.Leaves() {
-			names[o.Op == plan.OpNone] = append(names[o.Op == plan.OpNone], o.Ref.String())
+// restoreRules returns the rules that the files of the target had. The values that the current revision
+// masks stay masked.
+func (p *Prepared) restoreRules(target, current history.Revision) (*rules.Config, error) {
+	all, err := rules.Defaults()
+	if err != nil {
+		return nil, err
+	}
+	parse := func(r history.Revision) rules.Config {
+		if r.Settings.Rules == "" {
+			return rules.Config{}
 		}
+		own, err := rules.Parse([]byte(r.Settings.Rules), fmt.Sprintf("the rules of revision %d", r.Number))
+		if err != nil {
+			p.remarks.AddWarning("these rules are ignored, so check the diff for fields that belong to the cluster: %v", err)
+			return rules.Config{}
+		}
+		return own
 	}
-	list := func(all []string) string { return cmp.Or(strings.Join(all, ", "), "none") }
-	p.host.Say("Manifest %s: the rollback of an earlier run was interrupted.\n  With the version of the files: %s\n  With another version: %s", manifest, list(names[true]), list(names[false]))
+	return new(all.With(parse(target)).With(rules.Config{MaskRules: parse(current).MaskRules})), nil
 }
 
-// unreadyError lists objects that were rolled back, but aren't ready again.
-type unreadyError struct{ refs []string }
-
-// Error names the objects.
-func (e *unreadyError) Error() string {
-	return "no longer ready: " + strings.Join(e.refs, ", ")
+// restoreDeleteHooks returns the deletion hooks for the record after a rollback. The hooks of later
+// releases stay while objects are left over, or if the revision doesn't know its own.
+func restoreDeleteHooks(target history.Revision, rec *state.Record, p *plan.Plan) []state.ReleaseHooks {
+	hooks := append([]state.ReleaseHooks{}, target.Settings.DeleteHooks...)
+	if len(p.Leftover) > 0 || target.Imported != "" {
+		hooks = append(hooks, state.Missing(rec.DeleteHooks, hooks)...)
+	}
+	return hooks
 }
 
-// ignoreUnready replaces the failure of a rollback by an *unreadyError if everything was written,
-// but some objects aren't ready.
-func ignoreUnready(result apply.Result, failure error) error {
-	if result.Verdict != apply.VerdictFailed {
-		return failure
+// encodeOwnRules returns the rules of the files for a revision, or "" if they have none.
+func (p *Prepared) encodeOwnRules() string {
+	own := p.ownRules
+	own.AdditionalLabels = nil // the objects have them
+	if len(own.Rules())+len(own.ByHandManagers) == 0 {
+		return ""
 	}
-	unready := &unreadyError{}
-	for _, o := range result.Objects {
-		switch {
-		case o.Unready:
-			unready.refs = append(unready.refs, o.Ref.String())
-		case o.Outcome != apply.OutcomeApplied && o.Outcome != apply.OutcomeUnchanged && o.Outcome != apply.OutcomeDeleted:
-			return failure
-		}
-	}
-	if len(unready.refs) == 0 {
-		return failure
-	}
-	return unready
-}
-
-// deleteNewRecords deletes the records that the run has created, if they are empty.
-func (r *Run) deleteNewRecords(ctx context.Context, held locks) error {
-	for name, session := range held {
-		if r.planned.records[name].Exists {
-			continue
-		}
-		if err := r.deleteRecord(ctx, name, session); err != nil && !errors.Is(err, state.ErrRecordNotEmpty) {
-			return err
-		}
-	}
-	return nil
+	return mask.Masker{Secrets: p.hasher.Secrets}.Scrub(string(own.Encode()))
 }

@@ -2,13 +2,17 @@ package run
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 
 	"k8s.io/klog/v2"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -18,11 +22,11 @@ import (
 func (p *Planned) warnAboutRolledBackFiles(ctx context.Context) {
 	for _, m := range p.Plan.Manifests {
 		differs := func(o *plan.Object) bool { return o.Manifest == m.Name && o.Op != plan.OpNone }
-		if m.Record == nil || slices.Contains(p.recordOnly, m.Name) || !slices.ContainsFunc(p.Plan.Objects, differs) ||
+		if m.Record == nil || !slices.ContainsFunc(p.Plan.Objects, differs) ||
 			m.Record.LastRun.Operation != OperationRollback {
 			continue
 		}
-		timeline := p.readTimeline(ctx, m.Record)
+		timeline := rollback.Timeline(p.readHistory(ctx, m.Record).Revisions)
 		if undone, ok := timeline.FindRolledBack(p.filesDigest(m.Name)); ok {
 			p.Plan.Warnings = append(p.Plan.Warnings, fmt.Sprintf(
 				"manifest %s: the files are those of revision %d, which was rolled back to revision %d. Applying them undoes the rollback",
@@ -31,32 +35,73 @@ func (p *Planned) warnAboutRolledBackFiles(ctx context.Context) {
 	}
 }
 
-// readTimeline returns the revisions of a record. It returns nil if they can't be read,
+// readHistory returns the revisions of a record. It has none if they can't be read,
 // because they only serve an advice.
-func (p *Planned) readTimeline(ctx context.Context, rec *state.Record) rollback.Timeline {
+func (p *Planned) readHistory(ctx context.Context, rec *state.Record) *history.History {
 	past, err := history.Read(ctx, p.store, rec, p.hasher)
 	if err != nil {
 		klog.V(2).InfoS("the history can't be read", "manifest", rec.Manifest, "error", err)
-		return nil
+		return &history.History{}
 	}
-	return past.Revisions
+	return past
 }
 
 // findManifestsToRollBack returns the manifests of a failed apply that have a good revision to return to.
 func (r *Run) findManifestsToRollBack(ctx context.Context) (names []string) {
-	if r.destroys || r.restores != nil || r.options.Atomic {
+	if r.options.Plan.Destroys || r.target != nil || r.options.Atomic {
 		return nil
 	}
 	for _, m := range r.planned.Plan.Manifests {
-		var timeline rollback.Timeline
+		past := &history.History{}
 		if written := r.histories[m.Name]; written != nil {
-			timeline = written.History().Revisions
+			past = written.History()
 		} else if r.Obstacle() == nil && len(r.planned.Plan.NotReady()) > 0 && m.Record != nil && m.Record.LastRun.Result == state.ResultFailed {
-			timeline = r.planned.readTimeline(ctx, m.Record) // the run has only waited again
+			past = r.planned.readHistory(ctx, m.Record) // the run has only waited again
 		}
-		if timeline.CanUndoFailure() {
+		if rollback.Timeline(past.Revisions).CanUndoFailure(past.HasRun) {
 			names = append(names, m.Name)
 		}
 	}
 	return names
+}
+
+// findRetryFlags returns the flags with which a refused rollback gets as far as it can.
+func (r *Run) findRetryFlags() string {
+	p, policy := r.planned, r.options.Plan
+	var wanted, impossible []string
+	for _, o := range p.Plan.Objects {
+		name := o.Ref.Kind + "/" + o.Ref.Name
+		switch {
+		case o.Leaves():
+			policy.Prune = policy.Prune && !o.Op.IsRefusal() && r.options.Apply.MaxPrune == prune.Limit{}
+		case o.Op == plan.OpRefuse && p.restoration.Refused[o.Ref] == "" && !r.options.Plan.ForceConflicts:
+			policy.ForceConflicts = true
+		case o.Op == plan.OpBlocked && !plan.HoldsData(o.Ref.GroupKind()) && !r.options.Plan.Recreate:
+			policy.Recreate = true
+		case o.Op.IsRefusal() || o.Op == plan.OpError:
+			impossible = append(impossible, name)
+			continue
+		}
+		wanted = append(wanted, name)
+	}
+	var flags []string
+	for flag, isSet := range map[string]bool{
+		" --prune": policy.Prune, " --force-conflicts": policy.ForceConflicts, " --recreate": policy.Recreate, " --keep-current-secrets": p.restoration.HasChangedSecrets(p.Plan),
+	} {
+		if isSet {
+			flags = append(flags, flag)
+		}
+	}
+	slices.Sort(flags)
+	filter := func(format string, names []string) string {
+		list, _ := json.Marshal(names) // strings always encode
+		return " --diff-filter " + host.QuoteArgument(fmt.Sprintf(format, list))
+	}
+	switch {
+	case len(p.Plan.Omitted) > 0 && len(wanted) > 0: // the user's selection stays
+		flags = append(flags, filter(`{"or":[{"newResource":{"kindNames":%[1]s}},{"existingResource":{"kindNames":%[1]s}}]}`, wanted))
+	case len(impossible) > 0:
+		flags = append(flags, filter(`{"not":{"newResource":{"kindNames":%s}}}`, impossible))
+	}
+	return fmt.Sprintf(" --to %d%s", r.target.Number, strings.Join(flags, ""))
 }

@@ -3,8 +3,6 @@ package run
 import (
 	"context"
 	"errors"
-	"io"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -13,25 +11,12 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/records"
 )
-
-// observer is a Display that keeps the last event.
-type observer struct {
-	ended *apply.Event
-}
-
-func (*observer) ShowPlan(context.Context, *plan.Plan) error { return nil }
-
-func (*observer) ShowProgress() (func(apply.Event), func(), error) {
-	return nil, nil, errors.New("nothing is written")
-}
-
-func (o *observer) ShowEnd(events []apply.Event) error {
-	o.ended = &events[len(events)-1]
-	return nil
-}
 
 // A run that writes has a question. Other runs end with a reason, or because nothing has
 // changed.
@@ -62,35 +47,23 @@ func TestARunWithoutAQuestionWritesNothing(t *testing.T) {
 		"no possible order":             {plan: plan.Plan{Objects: []*plan.Object{update}, OrderErr: circle}, fails: "a cycle", verdict: apply.VerdictFailed},
 	} {
 		t.Run(name, func(t *testing.T) {
-			h := &Host{Clock: clock.RealClock{}, Notify: func(n Notice) { t.Log(n.Text) }}
-			seen := &observer{}
-			r, err := Run{options: c.options, host: h, destroys: c.destroys, plan: func(context.Context, *Run) (*Planned, error) {
-				return &Planned{Prepared: &Prepared{host: h, loaded: &Loaded{}, lookup: &Lookup{}}, Plan: &c.plan}, nil
+			h := &input.Loader{Host: host.Host{Clock: clock.RealClock{}}}
+			c.options.Plan.Destroys = c.destroys
+			r, err := Run{options: c.options, host: h, plan: func(context.Context, *Run) (*Planned, error) {
+				return &Planned{Prepared: &Prepared{host: h, loaded: &input.Loaded{}, lookup: &records.Lookup{}}, Plan: &c.plan}, nil
 			}}.start(t.Context())
 			require.NoError(t, err)
 			require.Equal(t, c.question, r.Question())
 			if c.question != "" {
 				return
 			}
-			err = r.Execute(t.Context(), seen)
+			result, err := r.Execute(t.Context(), nil)
 			if c.fails == "" {
 				require.NoError(t, err)
 			} else {
 				require.ErrorContains(t, err, c.fails)
 			}
-			require.NotNil(t, seen.ended)
-			assert.Equal(t, c.verdict, seen.ended.Verdict)
+			assert.Equal(t, c.verdict, result.LastEvents[len(result.LastEvents)-1].Verdict)
 		})
-	}
-}
-
-func TestStandardInputCanBeLoadedTwice(t *testing.T) {
-	h := &Host{In: strings.NewReader("kind: A")}
-	for range 2 {
-		l, err := h.Load(Source{Files: []string{"-"}})
-		require.NoError(t, err)
-		data, err := io.ReadAll(io.MultiReader(l.Manifests[0].Inline, &standardInput{host: h}))
-		require.NoError(t, err)
-		assert.Equal(t, "kind: Akind: A", string(data))
 	}
 }

@@ -9,6 +9,8 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
@@ -43,22 +45,14 @@ func (p *Planned) Save(ctx context.Context, path string, flags map[string][]stri
 	if err != nil {
 		return err
 	}
-	if err := saved.Write(path, f); err != nil {
-		return err
-	}
-	if obstacle := p.describeObstacle(); obstacle != "" {
-		p.host.Say("Saved the plan, but apply would refuse %s\nResolve that, and save a new plan.", obstacle)
-		return nil
-	}
-	p.host.Say("Saved the plan. To apply it, run: %s apply --plan %s%s", p.host.Program, QuoteArgument(path), p.host.ClusterFlags(Target{}))
-	return nil
+	return saved.Write(path, f)
 }
 
-// describeObstacle returns what apply would refuse, as the end of a sentence. It is empty if the
+// DescribeObstacle returns what apply would refuse, as the end of a sentence. It is empty if the
 // complete plan can be applied.
-func (p *Planned) describeObstacle() string {
+func (p *Planned) DescribeObstacle() string {
 	whole := cmp.Or(p.refuseFindings(), p.Plan.OrderErr)
-	if !p.result.Planner.Policy.ChangeNamespace {
+	if !p.result.Planner.ChangeNamespace {
 		whole = cmp.Or(whole, p.refuseMoves())
 	}
 	if whole != nil {
@@ -79,7 +73,7 @@ func (p *Planned) describeObstacle() string {
 // makePlanFile returns the content of a plan file. keyFrom is the required source of the hash key; nil
 // allows any source.
 func (p *Planned) makePlanFile(ctx context.Context, flags map[string][]string, keyFrom *saved.KeySource) (*saved.File, error) {
-	key, from, err := p.host.planKey(p.hasher, keyFrom)
+	key, from, err := planKey(p.host, p.hasher, keyFrom)
 	if err != nil {
 		return nil, err
 	}
@@ -99,13 +93,13 @@ func (p *Planned) makePlanFile(ctx context.Context, flags map[string][]string, k
 	if err != nil {
 		return nil, err
 	}
-	f.Values = hashValues(p.loaded.overrides.Values, key)
+	f.Values = hashValues(p.loaded.Overrides.Values, key)
 	return f, nil
 }
 
 // planKey returns the hash key for a saved plan and its source. required is the source to use. If
 // it is nil, the environment is preferred to the cluster.
-func (h *Host) planKey(hasher mask.Hasher, required *saved.KeySource) ([]byte, saved.KeySource, error) {
+func planKey(h *input.Loader, hasher mask.Hasher, required *saved.KeySource) ([]byte, saved.KeySource, error) {
 	secret := h.Getenv(PlanKeyVariable)
 	from := saved.KeyNone
 	switch {
@@ -157,7 +151,7 @@ func (r *Run) checkSavedPlan(ctx context.Context) error {
 }
 
 func (s *SavedPlan) outdatedError(changes []string) error {
-	return refusal("the plan in %s is out of date, so nothing was written. Save a new plan:\n  %s", s.Path, strings.Join(changes, "\n  "))
+	return host.Refuse("the plan in %s is out of date, so nothing was written. Save a new plan:\n  %s", s.Path, strings.Join(changes, "\n  "))
 }
 
 // digest returns a hash of the saved plan for the record; empty without a saved plan.

@@ -6,6 +6,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 )
@@ -29,8 +31,8 @@ func TestPlanKey(t *testing.T) {
 		"saved with the environment's key":      {"0123456789abcdef", nil, &environment, environment, ""},
 		"the environment's key is missing":      {"", []byte("k"), &environment, environment, PlanKeyVariable},
 	} {
-		h := &Host{Getenv: func(string) string { return c.variable }}
-		key, from, err := h.planKey(mask.Hasher{Key: c.hashKey}, c.source)
+		h := &input.Loader{Host: host.Host{Getenv: func(string) string { return c.variable }}}
+		key, from, err := planKey(h, mask.Hasher{Key: c.hashKey}, c.source)
 		if c.fails != "" {
 			require.ErrorContains(t, err, c.fails, name)
 			continue

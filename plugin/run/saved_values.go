@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 )
 
@@ -55,6 +56,6 @@ func (s *SavedPlan) checkValues(given []saved.Value) error {
 	if len(problems) == 0 {
 		return nil
 	}
-	return refusal("%s doesn't store the values of --set and --set-string. Pass the same values as for plan --save, or save a new plan:\n  %s",
+	return host.Refuse("%s doesn't store the values of --set and --set-string. Pass the same values as for plan --save, or save a new plan:\n  %s",
 		s.Path, strings.Join(problems, "\n  "))
 }

@@ -7,27 +7,26 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/hooks"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
 // stages orders the selected manifests of the tazuna.yaml by their dependencies. hooked are
 // those whose hooks run around the objects.
-func (l *Loaded) stages(hooked []releases.Hooked) []order.Stage {
+func orderStages(l *input.Loaded, hooked []releases.Hooked) []order.Stage {
 	if l.File == nil {
 		return nil
 	}
 	dependencies := l.File.Dependencies()
 	var out []order.Stage
-	for _, m := range l.selectedManifests() {
+	for _, m := range l.SelectedManifests() {
 		why := fmt.Sprintf("the order in %s", filepath.Base(m.File))
 		if len(m.DependsOn) > 0 {
 			why = fmt.Sprintf("its dependsOn, %s:%d", filepath.Base(m.File), m.Line)
@@ -46,8 +45,8 @@ func (l *Loaded) stages(hooked []releases.Hooked) []order.Stage {
 func (r *Run) stages(held locks) (stages []order.Stage, gates map[string]apply.Gate, err error) {
 	loaded := r.planned.loaded
 	hooked := r.planned.releases().ToHook(r.planned.Plan)
-	stages, gates = loaded.stages(hooked), map[string]apply.Gate{}
-	for i, m := range loaded.selectedManifests() {
+	stages, gates = orderStages(loaded, hooked), map[string]apply.Gate{}
+	for i, m := range loaded.SelectedManifests() {
 		work, err := r.gates(held, m, hooked)
 		if err != nil {
 			return nil, nil, err
@@ -63,7 +62,7 @@ func (r *Run) stages(held locks) (stages []order.Stage, gates map[string]apply.G
 // gates is the work around the objects of one manifest. hooked are those of all
 // manifests.
 func (r *Run) gates(held locks, m config.Manifest, hooked []releases.Hooked) (map[string]apply.Gate, error) {
-	if r.destroys {
+	if r.options.Plan.Destroys {
 		return r.deletionGates(held, m), nil
 	}
 	if r.planned.Plan.OmittedChanges() > 0 {
@@ -85,7 +84,7 @@ func (r *Run) gates(held locks, m config.Manifest, hooked []releases.Hooked) (ma
 			if err := r.runHooks(ctx, held, m.Name, after, report); err != nil {
 				return err
 			}
-			return r.planned.runCompiled(ctx, tests) // last, since tests are about the final state
+			return r.runCompiled(ctx, tests) // last, since tests are about the final state
 		}
 	}
 	return out, nil
@@ -110,7 +109,7 @@ func (r *Run) deletionGates(held locks, m config.Manifest) map[string]apply.Gate
 
 // hookNamespaces are the namespaces in which the hooks around a deletion run.
 func (r *Run) hookNamespaces(manifest string) []string {
-	if !r.destroys {
+	if !r.options.Plan.Destroys {
 		return nil
 	}
 	current, _ := r.planned.client.Namespace()
@@ -129,13 +128,8 @@ func (r *Run) runHooks(ctx context.Context, held locks, manifest string, list []
 	if session == nil {
 		return nil
 	}
-	namespace, _ := r.planned.client.Namespace()
-	policy := r.options.Apply
-	policy.WaitRules = r.planned.rules.WaitRules
-	runner := hooks.Runner{
-		Cluster: r.planned.client, Clock: r.host.Clock, Manifest: manifest, Record: r.planned.records[manifest], Namespace: namespace, Policy: policy, Logs: r.planned.client,
-		Lock: session, Report: report, CausesShown: r.options.CausesShown, Tell: func(text string) { r.host.Say("%s", text) },
-	}
+	runner := r.planned.newHookRunner(manifest, r.options.Apply)
+	runner.Lock, runner.Report, runner.Done, runner.Masker = session, report, r.observer.HookDone, new(r.masker())
 	for _, h := range list {
 		err := runner.Run(ctx, h.Release, h.Hooks, h.Event)
 		if err := errors.Join(err, r.restoreShared(ctx, held, manifest, h, report)); err != nil {
@@ -171,15 +165,20 @@ func (r *Run) restoreShared(ctx context.Context, held locks, manifest string, h 
 	return err
 }
 
-// printTexts prints the text that manifests show to the user after an apply. The text is secret.
-func (p *Planned) printTexts(showSecrets bool) {
+// listTexts returns the texts that the selected manifests have for the user.
+func (p *Prepared) listTexts() (all []ManifestText) {
 	for _, r := range p.results {
-		switch {
-		case r.Text == "" || !p.loaded.Selected[r.Manifest]:
-		case showSecrets:
-			p.host.print(r.Text)
-		default:
-			p.host.Note("manifest %s prints %s, with --show-secrets", r.Manifest, wording.Count(strings.Count(r.Text, "\n"), "secret value"))
+		if r.Text != "" && p.loaded.Selected[r.Manifest] {
+			all = append(all, ManifestText{r.Manifest, r.Text})
 		}
+	}
+	return all
+}
+
+func (p *Prepared) newHookRunner(manifest string, policy apply.Policy) hooks.Runner {
+	namespace, _ := p.client.Namespace()
+	policy.WaitRules = p.rules.WaitRules
+	return hooks.Runner{
+		Cluster: p.client, Clock: p.host.Clock, Manifest: manifest, Record: p.records[manifest], Namespace: namespace, Policy: policy, Logs: p.client, Hasher: p.hasher,
 	}
 }

@@ -7,13 +7,14 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/filetest"
 )
 
 // fileTests returns the tests of the tazuna.yaml itself. They run after all manifests.
-func (l *Loaded) fileTests() []config.Test {
+func fileTests(l *input.Loaded) []config.Test {
 	if l.File == nil {
 		return nil
 	}
@@ -22,12 +23,12 @@ func (l *Loaded) fileTests() []config.Test {
 
 // allTests returns the tests of the selected manifests in their order, followed by those of the
 // file.
-func (l *Loaded) allTests() []config.Test {
+func allTests(l *input.Loaded) []config.Test {
 	var out []config.Test
-	for _, m := range l.selectedManifests() {
+	for _, m := range l.SelectedManifests() {
 		out = append(out, m.Tests...)
 	}
-	return slices.Concat(out, l.fileTests())
+	return slices.Concat(out, fileTests(l))
 }
 
 func compileTests(tests []config.Test) ([]*filetest.Test, error) {
@@ -41,33 +42,33 @@ func compileTests(tests []config.Test) ([]*filetest.Test, error) {
 	return all, errors.Join(errs...)
 }
 
-// skipsTests reports whether the user has left objects out, and prints a note then.
-func (p *Planned) skipsTests() bool {
-	skips := p.Plan.OmittedChanges() > 0 && len(p.loaded.allTests()) > 0
+// skipsTests reports whether the user has left objects out, and adds a note then.
+func (r *Run) skipsTests() bool {
+	skips := r.planned.Plan.OmittedChanges() > 0 && len(allTests(r.planned.loaded)) > 0
 	if skips {
-		p.host.Note("tests don't run, because they may need the objects that aren't selected")
+		r.result.AddNote("tests don't run, because they may need the objects that aren't selected")
 	}
 	return skips
 }
 
-func (p *Planned) runTests(ctx context.Context, tests []config.Test) error {
-	if p.skipsTests() {
+func (r *Run) runTests(ctx context.Context, tests []config.Test) error {
+	if r.skipsTests() {
 		return nil
 	}
 	compiled, err := compileTests(tests)
 	if err != nil {
 		return err
 	}
-	return p.runCompiled(ctx, compiled)
+	return r.runCompiled(ctx, compiled)
 }
 
 // runCompiled runs the tests in order until one fails.
-func (p *Planned) runCompiled(ctx context.Context, tests []*filetest.Test) error {
+func (r *Run) runCompiled(ctx context.Context, tests []*filetest.Test) error {
 	for _, t := range tests {
-		if err := t.Run(ctx, p.client, p.host.Clock); err != nil {
+		if err := t.Run(ctx, r.planned.client, r.host.Clock); err != nil {
 			return err
 		}
-		p.host.Say("test passed: %s", t)
+		r.observer.TestPassed(t.String())
 	}
 	return nil
 }
@@ -76,11 +77,11 @@ func (p *Planned) runCompiled(ctx context.Context, tests []*filetest.Test) error
 // Deletions wait for the tests, except for a test that waits for a deletion.
 func (r *Run) addTestGates(gates map[string]apply.Gate) (names []string, err error) {
 	p := r.planned
-	if r.destroys || p.skipsTests() {
+	if r.options.Plan.Destroys || r.skipsTests() {
 		return nil, nil
 	}
 	byGate := map[string][]config.Test{}
-	for _, t := range p.loaded.fileTests() {
+	for _, t := range fileTests(p.loaded) {
 		name := order.GateTests
 		if slices.ContainsFunc(p.Plan.Objects, func(o *plan.Object) bool { return isAwaitedDeletion(t, o) }) {
 			name = order.GateLastTests
@@ -94,7 +95,7 @@ func (r *Run) addTestGates(gates map[string]apply.Gate) (names []string, err err
 		}
 		if len(tests) > 0 {
 			names = append(names, name)
-			gates[name] = func(ctx context.Context, _ func(apply.Event)) error { return p.runCompiled(ctx, tests) }
+			gates[name] = func(ctx context.Context, _ func(apply.Event)) error { return r.runCompiled(ctx, tests) }
 		}
 	}
 	return names, nil

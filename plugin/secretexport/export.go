@@ -18,7 +18,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
@@ -48,7 +48,7 @@ type exportedSecret struct {
 }
 
 // Run copies live Secrets into 1Password and writes their GenesisSecret files.
-func Run(ctx context.Context, h *run.Host, client *cluster.Client, o Options) error {
+func Run(ctx context.Context, h *host.Host, client *cluster.Client, o Options) error {
 	found, err := o.secrets(ctx, client)
 	if err != nil {
 		return err
@@ -115,7 +115,7 @@ func isGeneratedSecret(u *unstructured.Unstructured) bool {
 }
 
 // prepareExports creates the export of each Secret and reports the planned steps.
-func prepareExports(h *run.Host, o Options, e *secretsource.Exporter, titles map[string]int, found []*unstructured.Unstructured) (list []exportedSecret, failed []error) {
+func prepareExports(h *host.Host, o Options, e *secretsource.Exporter, titles map[string]int, found []*unstructured.Unstructured) (list []exportedSecret, failed []error) {
 	for _, u := range found {
 		x, err := e.Prepare(u.Object, titles)
 		if err != nil {
@@ -138,7 +138,7 @@ func prepareExports(h *run.Host, o Options, e *secretsource.Exporter, titles map
 }
 
 // writeExport creates the item and the file. It never overwrites a file with different content.
-func writeExport(ctx context.Context, h *run.Host, x exportedSecret, e *secretsource.Exporter) error {
+func writeExport(ctx context.Context, h *host.Host, x exportedSecret, e *secretsource.Exporter) error {
 	have, err := os.ReadFile(x.path)
 	switch {
 	case err == nil && !bytes.Equal(have, x.File):

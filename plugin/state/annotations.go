@@ -63,6 +63,9 @@ type Run struct {
 	// ListsHidden says that the run has left AnnotationHiddenValues complete.
 	ListsHidden bool `json:"listsHidden,omitempty"`
 	Origin
+	// IsCancelled is set if the user has stopped the run. OldCopy is that of the Record.
+	IsCancelled bool     `json:"cancelled,omitempty"`
+	OldCopy     *OldCopy `json:"oldCopy,omitempty"`
 	// Format is currentFormat if the annotations about environments are up to date. Older versions keep
 	// those annotations, but drop this field.
 	Format int `json:"format,omitempty"`

@@ -89,6 +89,9 @@ func (r *Record) fill(found []bodyEntry, lazy bool) {
 		if !lazy {
 			e.Body, e.packed = e.LastApplied(), nil
 		}
+		if r.Entries[i].Secrecy == HiddenPending {
+			e.Secrecy = HiddenPending
+		}
 		r.Entries[i] = e
 	}
 }

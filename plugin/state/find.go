@@ -179,7 +179,9 @@ func (r *Reader) newRecord(ctx context.Context, at Address, plain *group, listed
 
 func (r *Reader) addSiblings(ctx context.Context, rec *Record, listed []Header) {
 	rec.Siblings = slices.DeleteFunc(listAddresses(listed), func(at Address) bool { return at.Environment == rec.Environment })
-	rec.HasOldCopy = rec.name != "" && slices.ContainsFunc(listed, func(h Header) bool { return h.Environment == rec.Environment && h.name == "" })
+	if rec.OldCopy == nil && rec.name != "" && slices.ContainsFunc(listed, func(h Header) bool { return h.Environment == rec.Environment && h.name == "" }) {
+		rec.OldCopy = &OldCopy{Manifest: rec.Manifest, Environment: rec.Environment} // an older version has stored it there again
+	}
 	_, _ = r.List(ctx) // without the list, Begin refuses a name that is taken
 	rec.ownName = chooseOwnName(rec.Manifest, rec.Environment, func(name string) bool { return r.wanted.Has(name) || r.stored.Has(name) })
 }

@@ -99,6 +99,7 @@ func (s *Store) newGroup(whole *Record, d *draft, bodies storedBodies) *group {
 			rec.fill(own, s.LazyBodies)
 		}
 		rec.Renderings = bodies.selectRenderings(environment, g, rec.LastRun.Effective().Environment == whole.LastRun.Effective().Environment)
+		rec.OldCopy = rec.LastRun.OldCopy
 		rec.Manifest, rec.Environment, rec.name = g.manifest, environment, newAddress(g.manifest, "", d.manifest).name
 		for i := range rec.Entries {
 			rec.Entries[i].Key.Manifest, rec.Entries[i].environments = g.manifest, nil
@@ -136,7 +137,7 @@ func (g *group) divide(whole *Record, d *draft, declared map[string]string) {
 		}
 	}
 	for environment, list := range entries {
-		g.records[environment] = whole.withEntries(list)
+		g.records[environment] = whole.WithEntries(list)
 	}
 	for environment, rec := range g.records {
 		f, found := stored[environment]

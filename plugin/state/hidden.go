@@ -22,7 +22,12 @@ const (
 	HiddenUnread
 	// HiddenUnknown means that the record doesn't tell whether the entry has hidden values.
 	HiddenUnknown
+	// HiddenPending means that a killed run may have written hidden values in other places.
+	HiddenPending
 )
+
+// pendingMark precedes the entries with HiddenPending in AnnotationHiddenValues.
+const pendingMark = "+"
 
 // HiddenPaths returns the rules that select the values of Hidden in any version of the object.
 func (e Entry) HiddenPaths() []mask.Rule {
@@ -34,7 +39,7 @@ func (e Entry) HiddenPaths() []mask.Rule {
 
 // MaskRules returns the rules for showing the live object of an entry.
 func (e Entry) MaskRules() []mask.Rule {
-	if e.Secrecy == HiddenUnread {
+	if e.Secrecy == HiddenUnread || e.Secrecy == HiddenPending {
 		return mask.HideValues(e.Key.Ref())
 	}
 	return e.HiddenPaths()
@@ -52,6 +57,8 @@ func (r *Record) markSecrecy(annotation string) {
 	for i := range r.Entries {
 		e := &r.Entries[i]
 		switch {
+		case len(listed) > 0 && (listed[pendingMark+allFound] || listed[pendingMark+foundMark(e.Key)]):
+			e.Secrecy = HiddenPending
 		case e.hasDetails():
 		case len(listed) > 0 && (listed[allFound] || listed[foundMark(e.Key)]):
 			e.Secrecy, hides = HiddenUnread, true
@@ -65,15 +72,19 @@ func (r *Record) markSecrecy(annotation string) {
 }
 
 // hiddenAnnotation returns the value of AnnotationHiddenValues.
-func (s *Session) hiddenAnnotation() string {
+func (s *Session) hiddenAnnotation(isRunning bool) string {
 	var marks []string
+	all := allFound
 	for k := range s.draft.keys() {
+		if isRunning && s.hiding[k.Ref()] || s.secrecy(k) == HiddenPending {
+			marks, all = append(marks, pendingMark+foundMark(k)), allFound+" "+pendingMark+allFound
+		}
 		if other, _ := s.findInNeighbours(k.Ref()); len(s.bodies[k.Ref()].Hidden)+len(other.Hidden) > 0 || s.secrecy(k) == HiddenUnread {
 			marks = append(marks, foundMark(k))
 		}
 	}
 	if len(marks) > maxFound {
-		return allFound
+		return all
 	}
 	slices.Sort(marks)
 	return strings.Join(marks, " ")
@@ -91,8 +102,8 @@ func (s *Session) listsHidden() bool {
 
 // secrecy returns what this session knows about an entry. An apply makes it known.
 func (s *Session) secrecy(k Key) Secrecy {
-	if _, known := s.bodies[k.Ref()]; known {
-		return HiddenKnown
+	if e, known := s.bodies[k.Ref()]; known {
+		return e.Secrecy
 	}
 	e, isOwn := s.record.Find(k.Ref())
 	if !isOwn {

@@ -1,5 +1,7 @@
 package state
 
+import "time"
+
 // Inherit adds the entries of another record that this one lacks. A new record also gets everything
 // else that the other one stores, including its last run. Save writes the change.
 func (s *Session) Inherit(old *Record) {
@@ -21,9 +23,39 @@ func (s *Session) Inherit(old *Record) {
 	}
 	s.mu.Lock()
 	s.inherited, s.touched = from.LastRun, true
+	s.oldCopy = &OldCopy{old.Manifest, old.Environment, old.name, old.LastRun.Time}
 	s.mu.Unlock()
 	s.Describe(RunInfo{
 		DefaultNamespace: from.DefaultNamespace, FieldManager: from.FieldManager, Project: from.Project,
 		DeleteHooks: from.DeleteHooks, Renderings: from.Renderings,
 	})
+}
+
+// OldCopy names the record that another one has inherited.
+type OldCopy struct {
+	Manifest    string `json:"manifest"`
+	Environment string `json:"environment,omitempty"`
+	Name        string `json:"name,omitempty"`
+	// LastRun tells that record from a later one with the same name.
+	LastRun time.Time `json:"lastRun,omitzero"`
+}
+
+// Address returns the address of the old record.
+func (c *OldCopy) Address() Address {
+	return Address{Manifest: c.Manifest, Environment: c.Environment, name: c.Name}
+}
+
+// ForgetOldCopy notes that the old record is deleted. Save writes the change.
+func (s *Session) ForgetOldCopy() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.oldCopy, s.touched = nil, s.touched || s.oldCopy != nil
+}
+
+// KeepLastRun is for a command that only edits the record. The record still names the run that has written
+// its objects.
+func (s *Session) KeepLastRun() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.inherited = s.record.LastRun
 }

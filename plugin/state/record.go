@@ -17,10 +17,10 @@ type Record struct {
 	// entries, which may belong to any environment.
 	Environment string
 	IsUnclear   bool
-	// Siblings are the records of the manifest's other environments. HasOldCopy is set if a killed
-	// migration has also left this one under the plain name. Only Find sets both.
-	Siblings   []Address
-	HasOldCopy bool
+	// Siblings are the records of the manifest's other environments. Only Find sets them.
+	Siblings []Address
+	// OldCopy is set while a rename or a migration hasn't deleted the record that this one replaces.
+	OldCopy *OldCopy
 	// Exists reports whether the cluster has this record. If not, it is empty.
 	Exists bool
 	// Entries are sorted by state key. In records of the original tool an object can have several,
@@ -102,10 +102,11 @@ func (r *Record) Find(ref object.Ref) (Entry, bool) {
 
 // Without returns the record without the entries of some objects.
 func (r *Record) Without(objects map[object.Ref]bool) *Record {
-	return r.withEntries(slices.DeleteFunc(slices.Clone(r.Entries), func(e Entry) bool { return objects[e.Key.Ref()] }))
+	return r.WithEntries(slices.DeleteFunc(slices.Clone(r.Entries), func(e Entry) bool { return objects[e.Key.Ref()] }))
 }
 
-func (r *Record) withEntries(entries []Entry) *Record {
+// WithEntries returns the record with other entries, which are sorted by state key.
+func (r *Record) WithEntries(entries []Entry) *Record {
 	out := *r
 	out.Entries = entries
 	out.indexEntries()

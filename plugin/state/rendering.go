@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"encoding/base64"
 	"encoding/json"
 	"reflect"
@@ -91,4 +92,22 @@ func (s *Session) renderingsToSave(final bool) []Rendering {
 // isSaved reports whether the cluster has these renderings. The caller holds s.mu.
 func (s *Session) isSaved(list []Rendering) bool {
 	return slices.EqualFunc(list, s.savedRenderings, func(a, b Rendering) bool { return reflect.DeepEqual(a, b) })
+}
+
+// KeepCommonHooks returns renderings that only claim the hooks that the others have too. It is for a run
+// that returns to them without running hooks, after a run of the others.
+func KeepCommonHooks(renderings, others []Rendering) []Rendering {
+	out := slices.Clone(renderings)
+	for i, r := range out {
+		other, found := (&Record{Renderings: others}).Rendering(r.Release, r.Namespace)
+		switch {
+		case !found || other.IsBorrowed:
+		case r.Hooks != nil && other.Hooks != nil:
+			isReplaced := func(hash string) bool { return !slices.Contains(other.Hooks.Hashes, hash) }
+			out[i].Hooks = &HookHashes{KeyID: r.Hooks.KeyID, Hashes: slices.DeleteFunc(slices.Clone(r.Hooks.Hashes), isReplaced)}
+		case r.Inputs != other.Inputs:
+			out[i].Hooks = cmp.Or(other.Hooks, &HookHashes{})
+		}
+	}
+	return out
 }

@@ -231,7 +231,7 @@ func (s *Session) render(sh *shard, result string) map[string]any {
 	annotations[AnnotationLastRun] = s.run(result).encode()
 	s.describeOwner(sh, result, annotations)
 	if sh.index == 0 {
-		labels = s.describeRecord(sh, labels, annotations)
+		labels = s.describeRecord(sh, result, labels, annotations)
 	}
 	u.SetAnnotations(annotations)
 	u.SetLabels(labels)
@@ -268,7 +268,7 @@ func (s *Session) describeOwner(sh *shard, result string, annotations map[string
 
 // describeRecord sets the labels and annotations of the first ConfigMap, which describe the
 // complete record.
-func (s *Session) describeRecord(sh *shard, labels, annotations map[string]string) map[string]string {
+func (s *Session) describeRecord(sh *shard, result string, labels, annotations map[string]string) map[string]string {
 	set := func(name, value string, wanted bool) {
 		delete(annotations, name)
 		if wanted {
@@ -278,7 +278,7 @@ func (s *Session) describeRecord(sh *shard, labels, annotations map[string]strin
 	count := s.draft.count()
 	set(AnnotationShards, strconv.Itoa(count), count > 1)
 	set(AnnotationPartSize, strconv.Itoa(s.draft.partSize), s.draft.partSize > 0)
-	hidden := s.hiddenAnnotation()
+	hidden := s.hiddenAnnotation(result == ResultRunning)
 	set(AnnotationHiddenValues, hidden, hidden != "")
 	found := s.foundAnnotation()
 	set(AnnotationFoundByLabel, found, found != "")
@@ -308,9 +308,10 @@ func (s *Session) run(result string) Run {
 		run = Run{
 			User: who.User, Host: who.Host, PID: who.PID, ToolVersion: who.ToolVersion, Operation: s.operation,
 			Time: s.store.clock().Now().UTC().Truncate(time.Second), PlanDigest: s.info.PlanDigest, Result: result,
-			Origin: s.origin, Earlier: s.record.LastRun.keepFor(s.origin),
+			IsCancelled: result != ResultDone && result != ResultRunning && s.isCancelled(), Origin: s.origin, Earlier: s.record.LastRun.keepFor(s.origin),
 		}
 	}
 	run.Session, run.ListsHidden, run.Environment, run.Format = s.lease.session, s.listsHidden(), s.record.Environment, currentFormat
+	run.OldCopy = s.oldCopy
 	return run
 }

@@ -43,8 +43,13 @@ type Session struct {
 	info       RunInfo
 	origin     Origin
 	notes      []string
-	// inherited is the last run that the record keeps instead of this one. Only Inherit sets it.
+	// inherited is the last run that the record keeps instead of this one.
 	inherited Run
+	oldCopy   *OldCopy
+	// isCancelled reports whether the user has stopped the run.
+	isCancelled func() bool
+	// hiding has the objects in which this run is going to hide further values.
+	hiding map[object.Ref]bool
 	// savedRenderings are the renderings in the cluster.
 	savedRenderings []Rendering
 
@@ -66,6 +71,7 @@ func (s *Store) Begin(ctx context.Context, at Address, operation string) (*Sessi
 	}
 	l.keep(ctx)
 	session := &Session{store: s, lease: l, operation: operation, bodies: map[object.Ref]Entry{}, found: map[Key]bool{}}
+	session.isCancelled = func() bool { return ctx.Err() != nil }
 	if err := session.load(ctx, at, fresh); err != nil {
 		_ = l.release(context.WithoutCancel(ctx)) // err is the more important error
 		return nil, err
@@ -90,7 +96,7 @@ func (s *Session) load(ctx context.Context, at Address, fresh bool) (err error) 
 	if g.manifest != at.Manifest {
 		return fmt.Errorf("ConfigMap %s/%s belongs to manifest %q: run the command again to choose another name", Namespace, first.name, g.manifest)
 	}
-	s.savedRenderings, s.metadata = rec.Renderings, rec.Metadata
+	s.savedRenderings, s.metadata, s.oldCopy = rec.Renderings, rec.Metadata, rec.LastRun.OldCopy
 	s.touched, s.bodiesDirty = at.succession != nil, at.succession != nil
 	if first.annotation(AnnotationEnvironments) != "" && rec.Exists { // the value may be that of another record
 		first.data[metadataKey] = encodeMetadata(rec.Metadata, first.data[metadataKey])
@@ -155,6 +161,13 @@ func (s *Session) Describe(info RunInfo) {
 	s.info = info
 	s.touched = s.touched || s.record.Exists && (info.Project != "" && s.record.Project != info.Project ||
 		info.DeleteHooks != nil && !EqualHooks(s.record.DeleteHooks, info.DeleteHooks))
+}
+
+// SetResult replaces the result of a run that was saved. Save writes it.
+func (s *Session) SetResult(result string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.info.Result, s.failed = result, true
 }
 
 // SetOrigin sets the origin that is saved with this run.

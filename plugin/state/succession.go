@@ -91,7 +91,7 @@ func (g *group) withSuccession(environment string, s *succession) *group {
 	}
 	next := &group{manifest: g.manifest, blank: g.blank, records: maps.Clone(g.records)}
 	isTaken := func(ref object.Ref) bool { return s.objects == nil || s.objects.Has(ref) }
-	heir := cmp.Or(g.records[environment], old.withEntries(nil))
+	heir := cmp.Or(g.records[environment], old.WithEntries(nil))
 	entries := slices.Clone(heir.Entries)
 	for _, e := range old.Entries {
 		if _, isListed := heir.Find(e.Key.Ref()); !isListed && isTaken(e.Key.Ref()) {
@@ -99,7 +99,7 @@ func (g *group) withSuccession(environment string, s *succession) *group {
 		}
 	}
 	sortEntries(entries)
-	heir = heir.withEntries(entries)
+	heir = heir.WithEntries(entries)
 	heir.Environment, heir.IsUnclear = environment, false
 	next.records[environment] = heir
 	delete(next.records, s.from)
@@ -120,5 +120,5 @@ func (r *Record) withoutClaimed(isClaimed func(object.Ref) bool) *Record {
 	if len(rest) == 0 {
 		return nil
 	}
-	return r.withEntries(rest)
+	return r.WithEntries(rest)
 }

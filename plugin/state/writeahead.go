@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"maps"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // WriteAhead records the objects that the run is going to write, before the first write. New ones
@@ -47,6 +49,14 @@ func (s *Session) WriteAhead(ctx context.Context, wanted []Key) error {
 	defer s.mu.Unlock()
 	s.announced = true
 	return nil
+}
+
+// Announce makes the next WriteAhead record the run as running, also without new objects. hiding has the
+// objects that get hidden values in new places. If the run is killed, all their values count as secret.
+func (s *Session) Announce(hiding map[object.Ref]bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.hiding, s.begun, s.touched = hiding, s.record.Exists, s.touched || s.record.Exists
 }
 
 // isParent reports whether the first ConfigMap is the ApplySet parent of all entries. KEP-3659

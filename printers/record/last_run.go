@@ -44,9 +44,6 @@ func (p *printer) lastRun(r *LastRun) {
 		return
 	}
 	result, revision := string(r.Result), ""
-	if r.Result == history.Running {
-		result = "running or killed"
-	}
 	if r.Revision > 0 {
 		revision = fmt.Sprintf("revision %d", r.Revision)
 	}

@@ -65,7 +65,7 @@ func groupByManifest(r *report.Plan, entries []entry) []group {
 func (o layout) entries(r *report.Plan) []entry {
 	var out []entry
 	successors := r.Successors()
-	for _, object := range r.Objects {
+	for _, object := range r.WithHooks() {
 		if object.Op == plan.OpNone && object.State == "" && object.Predecessor == nil && (!o.ShowIgnored || len(object.Hidden) == 0) {
 			continue
 		}

@@ -11,7 +11,7 @@ import (
 
 // changes prints one block for each object with an operation, in the order of the plan.
 func (p *printer) changes(r *report.Plan) error {
-	for _, o := range r.Objects {
+	for _, o := range r.WithHooks() {
 		if err := p.block(o); err != nil {
 			return fmt.Errorf("print %s: %w", printers.ObjectTitle(o), err)
 		}

@@ -14,7 +14,7 @@ import (
 // value and authors. The table and the notes follow, as in Report.
 func Fields(r *report.Plan, o printers.Options) error {
 	p := newPrinter(o)
-	for _, obj := range r.Objects {
+	for _, obj := range r.WithHooks() {
 		hidden := o.ShowIgnored && len(obj.Hidden) > 0
 		if obj.Op == plan.OpNone && !hidden && obj.Predecessor == nil {
 			continue

@@ -13,7 +13,7 @@
 //	random_test.go            random faults for some time
 //	owners_test.go            several actors compete for objects; a [model] says who owns them
 //	deletions_test.go         environments prune objects with claims, owners and references
-//	rollback_test.go          random applies and rollbacks, with kills; a second namespace is the oracle
+//	rollback_test.go          random applies and rollbacks, with kills; a second cluster is the oracle
 //	environments_test.go      two environments in one cluster; two clusters are the oracle
 //	migration_test.go         a shared record of format 3, and SIGKILL of its migration
 //	controller_test.go        SIGKILL of the packages controller at random moments

@@ -116,7 +116,7 @@ func (s *site) killMigrations() {
 			w.must(t, "state", "migrate", "--yes")
 			require.Equal(t, want, observe())
 			_, rec := s.observe("prod")
-			require.Equal(t, []any{"shop-prod", false}, []any{rec.Address().Name(), rec.HasOldCopy})
+			require.Equal(t, []any{"shop-prod", false}, []any{rec.Address().Name(), rec.OldCopy != nil})
 		}
 		s.must("staging", "destroy --yes")
 		s.must("prod", "diff --prune --set v=2")

@@ -1,97 +1,71 @@
 package chaos
 
 import (
-	"bytes"
-	"compress/gzip"
-	"encoding/base64"
 	"encoding/json"
 	"fmt"
-	"io"
 	"maps"
 	"math/rand/v2"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// TestRollbacksFollowTheModel applies random files, rolls back, and kills runs. A rollback to revision N
-// with --prune must give the objects that an apply of N's files gives in a second namespace. Secret
-// values and the definition must stay as they were, and the history must hold no secret value.
+// TestRollbacksFollowTheModel applies random files, also in part, leaves objects over, renames the manifest,
+// moves objects into it, rolls back, and kills runs. A rollback to revision N with --prune must give the
+// objects of a second cluster that only gets the files of what ran then. Secret values and the definition
+// must stay as they were, and no record, revision or output may hold a secret value.
 //
-//nolint:tparallel // the tests of this package start one control plane at a time
+//nolint:tparallel // the tests of this package start their control planes in turn
 func TestRollbacksFollowTheModel(t *testing.T) {
-	p := startPlane(t, "--without-controllers")
-	seed, steps := readSteps(t, 20)
+	p, twin := startPlane(t, "--without-controllers"), startPlane(t, "--without-controllers")
+	seed, steps := readSteps(t, 40)
 	t.Run("random steps", func(t *testing.T) {
 		t.Parallel()
-		m := newPast(t, p, "random", seed)
+		m := newPast(t, p, twin, "random", seed)
 		for range steps {
 			m.step()
 		}
-		m.checkRollback(pick(m.random, m.goodRevisions()))
 	})
 	t.Run("kills", func(t *testing.T) {
 		t.Parallel()
-		newPast(t, p, "killed", seed).killAtEveryRequest()
+		newPast(t, p, twin, "killed", seed).killAtEveryRequest()
 	})
 }
 
-// past is a manifest with the files of its good revisions.
+// past is a manifest with the objects of its good revisions.
 type past struct {
 	*world
 	t      *testing.T
 	random *rand.Rand
-	// twin only gets applies. results caches its objects by files.
-	twin    *world
-	results map[string]map[string]string
-	files   map[int]string
-	newest  int
+	twin   *world
+	// name is the manifest. side has the files of a second one.
+	name, side string
+	revisions  map[int]*ran
+	newest     int
+	// live is nil if a killed run or a rollback has made it unknown.
+	live *ran
 }
 
-func newPast(t *testing.T, p plane, id string, seed uint64) *past {
+// ran has the objects that were live after a run. leftSecrets names its left-over Secrets.
+type ran struct {
+	files       files
+	leftSecrets []string
+}
+
+func newPast(t *testing.T, p, twin plane, id string, seed uint64) *past {
 	t.Helper()
 	m := &past{
-		world: newWorld(t, p, id), twin: newWorld(t, p, "twin-"+id), t: t, random: rand.New(rand.NewPCG(seed, uint64(len(id)))),
-		results: map[string]map[string]string{}, files: map[int]string{},
+		world: newWorld(t, p, id), twin: newWorld(t, twin, id), t: t, random: rand.New(rand.NewPCG(seed, uint64(len(id)))),
+		name: id, revisions: map[int]*ran{},
 	}
-	m.applyFiles(randomFiles(m.random), nil, "--prune")
+	m.applyAll(randomFiles(m.random), nil)
 	return m
-}
-
-// secretValue matches the secret values of randomFiles, also in base64.
-var secretValue = regexp.MustCompile(`hunter2-|aHVudGVyMi`)
-
-// randomFiles returns objects that come and go, and change their fields, lists and secret values.
-func randomFiles(r *rand.Rand) string {
-	var b strings.Builder
-	add := func(likely int, format string, args ...any) {
-		if r.IntN(4) < likely {
-			fmt.Fprintf(&b, "---\n"+format+"\n", args...)
-		}
-	}
-	add(4, `{apiVersion: kapp.k14s.io/v1alpha1, kind: Config, diffMaskRules: [{path: [data, password], resourceMatchers: [{apiVersionKindMatcher: {apiVersion: v1, kind: ConfigMap}}]}]}`)
-	add(4, `{apiVersion: v1, kind: ConfigMap, metadata: {name: login}, data: {user: u%d, password: hunter2-%d}}`, r.IntN(3), r.IntN(2))
-	add(4, `{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: widgets.ID.example}, spec: {group: ID.example, scope: Namespaced,
-  names: {plural: widgets, kind: Widget}, versions: [{name: v1, served: true, storage: true,
-  schema: {openAPIV3Schema: {type: object, description: d%d, x-kubernetes-preserve-unknown-fields: true}}}]}}`, r.IntN(3))
-	for i := range 3 {
-		add(3, `{apiVersion: v1, kind: ConfigMap, metadata: {name: c%d, labels: {l%d: x}}, data: {k%d: v%d}}`, i, r.IntN(2), r.IntN(2), r.IntN(3))
-	}
-	for i := range 2 {
-		add(3, `{apiVersion: v1, kind: Secret, metadata: {name: s%d, labels: {l%d: x}}, stringData: {k%d: hunter2-%d}}`, i, r.IntN(2), r.IntN(5)/4, r.IntN(5)/4)
-	}
-	add(3, `{apiVersion: ID.example/v1, kind: Widget, metadata: {name: w}, spec: {f%d: [%d]}}`, r.IntN(2), r.IntN(3))
-	add(3, `{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {selector: {app: a%d}, ports: [{port: %d}]}}`, r.IntN(2), 80+r.IntN(3))
-	return b.String()
 }
 
 // step does one random thing. Any run may be killed, and no later run is obliged to repeat it.
@@ -100,142 +74,188 @@ func (m *past) step() {
 	if m.random.IntN(3) == 0 {
 		at = &kill{1 + m.random.IntN(45), pick(m.random, []string{"before", "after"})}
 	}
-	prune := fmt.Sprint("--prune=", m.random.IntN(3) > 0)
-	switch m.random.IntN(4) {
-	case 0:
-		m.rollBack(pick(m.random, m.goodRevisions()), at, prune)
-	case 1:
-		m.checkRollback(pick(m.random, m.goodRevisions()))
-	default:
-		m.applyFiles(randomFiles(m.random), at, prune)
+	next := randomFiles(m.random)
+	if len(m.revisions) == 0 {
+		m.applyAll(next, nil)
 	}
+	target := pick(m.random, slices.Sorted(maps.Keys(m.revisions)))
+	pick(m.random, []func(){
+		func() { m.checkRollback(target) },
+		func() { m.checkRollback(target) },
+		func() { m.rollBack(target, at, m.random.IntN(2) > 0) },
+		func() { m.applyAll(next, at) },
+		func() { m.applyPart(next, at, "") },
+		func() { m.applyPart(next, at, "ConfigMap") },
+		func() { m.killDuringWait(next); m.checkRollback(slices.Max(slices.Collect(maps.Keys(m.revisions)))) },
+		func() { m.rename(next, at) },
+		func() { m.move(next, at) },
+	})()
 }
 
 // killAtEveryRequest kills an apply, and the rollback of the complete apply. One more rollback must
-// then restore the earlier files.
+// then restore the earlier files. It also kills a rename.
 func (m *past) killAtEveryRequest() {
-	next := randomFiles(m.random)
-	good := func() int { return slices.Max(m.goodRevisions()) }
-	first := good()
-	applyKills := m.kills(m.t, m.applyFiles(next, nil, "--prune"))
-	rollbackKills := m.kills(m.t, m.rollBack(first, nil, "--prune"))
-	start := m.files[good()]
-	restore := func() {
-		m.checkRollback(slices.Max(slices.DeleteFunc(m.goodRevisions(), func(n int) bool { return m.files[n] != start })))
+	next, start := randomFiles(m.random), m.live
+	find := func() (number int) {
+		for n, r := range m.revisions {
+			if r == start {
+				number = max(number, n)
+			}
+		}
+		return number
 	}
+	applyKills := m.kills(m.t, m.applyAll(next, nil))
+	rollbackKills := m.kills(m.t, m.rollBack(find(), nil, true))
 	for _, k := range applyKills {
-		m.applyFiles(next, &k, "--prune")
-		restore()
+		m.applyAll(next, &k)
+		m.checkRollback(find())
 	}
 	for _, k := range rollbackKills {
-		target := good()
-		m.applyFiles(next, nil, "--prune")
-		m.rollBack(target, &k, "--prune")
-		restore()
+		m.applyAll(next, nil)
+		m.rollBack(find(), &k, true)
+		m.checkRollback(find())
+	}
+	for _, k := range m.kills(m.t, m.rename(next, nil)) {
+		m.rename(next, &k)
 	}
 }
 
-func (m *past) applyFiles(files string, at *kill, prune string) (agent string) {
-	return m.perform(files, at, m.apply(m.write(m.t, "files.yaml", files), prune)...)
+// writeFiles returns the command that applies them.
+func (m *past) writeFiles(f files, flags ...string) []string {
+	m.write(m.t, "files.yaml", f.String())
+	m.write(m.t, "side.yaml", "---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: side}}\n---\n"+m.side)
+	path := m.write(m.t, "tazuna.yaml", "spec: {project: ID, manifests: [{name: ID-side, type: yaml, path: side.yaml}, {name: "+m.name+", type: yaml, path: files.yaml}]}")
+	return append([]string{"apply", "--yes", "-f", path, "-n", m.id}, flags...)
 }
 
-func (m *past) rollBack(number int, at *kill, prune string) (agent string) {
-	return m.perform(m.files[number], at, "rollback", "--yes", "--manifest", m.id, "--to", strconv.Itoa(number), "--keep-current-secrets", prune)
+func (m *past) applyAll(f files, at *kill) (agent string) {
+	return m.perform(&ran{files: maps.Clone(f)}, at, m.writeFiles(f, "--prune"))
 }
 
-// perform runs a command, which may be killed. If it has stored a good revision, that has these files.
-func (m *past) perform(files string, at *kill, args ...string) (agent string) {
+// applyPart applies without --prune, and only one kind unless that is empty.
+func (m *past) applyPart(f files, at *kill, kind string) {
+	if m.live == nil {
+		m.applyAll(randomFiles(m.random), nil)
+	}
+	after, args := &ran{files: maps.Clone(m.live.files)}, m.writeFiles(f)
+	for name, text := range f {
+		if strings.Contains(text, "kind: "+kind) {
+			after.files[name] = text
+		}
+	}
+	for name, text := range after.files {
+		if f[name] == "" && strings.Contains(text, "kind: Secret") {
+			after.leftSecrets = append(after.leftSecrets, "Secret ID/"+strings.TrimPrefix(name, "name: "))
+		}
+	}
+	if kind != "" {
+		args = append(args, "--kind", kind)
+	}
+	m.perform(after, at, args)
+}
+
+// killDuringWait adds a Deployment, which never becomes ready without controllers.
+func (m *past) killDuringWait(f files) {
+	m.applyAll(randomFiles(m.random), nil)
+	f["slow"] = `{apiVersion: apps/v1, kind: Deployment, metadata: {name: slow}, spec: {selector: {matchLabels: {a: b}},
+  template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: i}]}}}}`
+	run := m.prepare(m.t, m.writeFiles(f, "--prune")...)
+	m.fault(m.t, run.agent, "verb=watch,resource=deployments", "--kill-pid-file", run.pidFile, "--when", "before")
+	require.True(m.t, m.finish(run, nil).killed)
+	m.readRevisions(nil)
+}
+
+// rename gives the manifest another name. The next run must finish a killed rename.
+func (m *past) rename(f files, at *kill) (agent string) {
+	m.applyAll(f, nil)
+	old := m.name
+	m.name = fmt.Sprint(m.id, "-", m.runs)
+	run := m.prepare(m.t, m.writeFiles(f)...)
+	m.finish(run, at)
+	m.must(m.t, "state", "unlock", "--yes", "--force", old)
+	m.perform(m.live, nil, m.writeFiles(f))
+	rec, err := m.store(m.t).Read(m.t.Context(), state.Address{Manifest: old})
+	require.NoError(m.t, err)
+	require.False(m.t, rec.Exists, "the old record is left")
+	require.NotEmpty(m.t, m.revisions, "the history is lost")
+	return run.agent
+}
+
+// move takes an object from the other manifest, and changes it. Any rollback then restores it.
+func (m *past) move(f files, at *kill) {
+	text := fmt.Sprintf("{apiVersion: v1, kind: ConfigMap, metadata: {name: m%d}, data: {v: before}}", m.runs)
+	m.side = text
+	m.applyAll(f, nil)
+	target, name := m.newest, objectName.FindString(text)
+	for _, r := range m.revisions {
+		r.files[name] = text
+	}
+	m.side, f[name] = "", strings.Replace(text, "before", "after", 1)
+	m.applyAll(f, at)
+	m.applyAll(f, nil)
+	m.checkRollback(target)
+}
+
+func (m *past) rollBack(number int, at *kill, prunes bool) (agent string) {
+	var after *ran
+	if prunes {
+		after = m.revisions[number]
+	}
+	defer func() { m.live = nil }()
+	return m.perform(after, at, []string{"rollback", "--yes", "--manifest", m.name, "--to", strconv.Itoa(number), "--keep-current-secrets", fmt.Sprint("--prune=", prunes)})
+}
+
+// perform runs a command, which may be killed. If it has stored a good revision, that has these objects.
+func (m *past) perform(after *ran, at *kill, args []string) (agent string) {
 	run := m.prepare(m.t, args...)
+	if m.live = after; m.finish(run, at).killed {
+		m.live = nil
+	}
+	m.readRevisions(after)
+	return run.agent
+}
+
+func (m *past) finish(run *started, at *kill) outcome {
 	if at != nil {
 		m.fault(m.t, run.agent, fmt.Sprintf("nth=%d", at.nth), "--kill-pid-file", run.pidFile, "--when", at.when)
 	}
 	o := run.run(m.t)
-	m.t.Logf("%s, kill at %v: %s", args, at, endOf(o))
+	m.t.Logf("%s, kill at %v: %s", run.command.Args[4:], at, endOf(o))
 	require.True(m.t, o.killed || o.code == 0, o.text)
 	require.NotRegexp(m.t, secretValue, o.text)
 	if o.killed {
-		m.must(m.t, "state", "unlock", "--yes", "--force", m.id)
+		for _, name := range []string{m.name, m.id + "-side"} {
+			require.NoError(m.t, m.store(m.t).Unlock(m.t.Context(), state.Address{Manifest: name}, true))
+		}
 	}
-	m.readRevisions(files)
-	m.checkHistoryHasNoSecret()
-	return run.agent
+	m.checkNoSecretIsStored()
+	return o
 }
 
-// readRevisions notes the files of a new good revision, and forgets those that the history has dropped.
-func (m *past) readRevisions(files string) {
-	var list struct {
-		Revisions []struct {
-			Revision int
-			Result   string
+// readRevisions notes the objects of a new good revision, and forgets those that the history has dropped.
+// It checks that state list and history agree about the last run.
+func (m *past) readRevisions(objects *ran) {
+	type run struct {
+		Revision int
+		Result   history.Result
+	}
+	var read struct {
+		Revisions []run
+		Manifests []struct{ LastRun run }
+	}
+	for _, command := range [][]string{{"history"}, {"state", "list"}} {
+		text := m.must(m.t, append(command, "--manifest", m.name, "-o", "json")...).text
+		require.NoError(m.t, json.Unmarshal([]byte(text), &read), text)
+	}
+	require.Equal(m.t, read.Revisions[0], read.Manifests[0].LastRun)
+	kept := map[int]*ran{}
+	for _, r := range read.Revisions {
+		if r.Revision > m.newest && (r.Result == history.Done || r.Result == history.Partial) {
+			m.revisions[r.Revision] = objects
+		}
+		if m.revisions[r.Revision] != nil {
+			kept[r.Revision] = m.revisions[r.Revision]
 		}
 	}
-	text := m.must(m.t, "history", "--manifest", m.id, "-o", "json").text
-	require.NoError(m.t, json.Unmarshal([]byte(text), &list), text)
-	kept, before := map[int]string{}, m.newest
-	for _, r := range list.Revisions {
-		if r.Revision > before && r.Result == "done" {
-			m.files[r.Revision] = files
-		}
-		if m.files[r.Revision] != "" {
-			kept[r.Revision] = m.files[r.Revision]
-		}
-		m.newest = max(m.newest, r.Revision)
-	}
-	m.files = kept
-	require.NotEmpty(m.t, kept, "the last good revision is never dropped: %s", text)
-}
-
-func (m *past) goodRevisions() []int { return slices.Sorted(maps.Keys(m.files)) }
-
-func (m *past) checkHistoryHasNoSecret() {
-	stored, err := m.client.Resource(schema.GroupVersionResource{Version: "v1", Resource: "secrets"}).Namespace(state.Namespace).
-		Get(m.t.Context(), state.HistoryName(m.id), metav1.GetOptions{})
-	require.NoError(m.t, err)
-	var all []byte
-	for key := range fields.MapAt(stored.Object, "data") {
-		data, err := base64.StdEncoding.DecodeString(fields.TextAt(stored.Object, "data", key))
-		require.NoError(m.t, err)
-		if unzip, err := gzip.NewReader(bytes.NewReader(data)); err == nil {
-			data, err = io.ReadAll(unzip)
-			require.NoError(m.t, err)
-		}
-		all = append(all, data...)
-	}
-	require.Contains(m.t, string(all), `"apply"`, "the test can read the history")
-	require.NotRegexp(m.t, secretValue, string(all))
-}
-
-// checkRollback rolls back with --prune, and compares the objects with those of the twin.
-func (m *past) checkRollback(number int) {
-	files, before := m.files[number], m.readObjects(m.t)
-	if m.results[files] == nil {
-		m.twin.must(m.t, m.twin.apply(m.twin.write(m.t, "files.yaml", files))...)
-		m.results[files] = m.twin.readObjects(m.t)
-	}
-	m.rollBack(number, nil, "--prune")
-	require.Empty(m.t, differing("object", m.readObjects(m.t), expectRollback(m.results[files], before)), "after the rollback to revision %d", number)
-}
-
-var (
-	secretData = regexp.MustCompile(`"data":\{[^}]*\}`)
-	password   = regexp.MustCompile(`"password":"[^"]*"`)
-)
-
-// expectRollback returns the applied objects, with the definition and the secret values from before the
-// rollback.
-func expectRollback(applied, before map[string]string) map[string]string {
-	want := maps.Clone(applied)
-	for name, text := range applied {
-		isSecret := strings.HasPrefix(name, "Secret ")
-		hasOtherValues := secretData.FindString(text) != secretData.FindString(before[name])
-		switch {
-		case isSecret && before[name] == "":
-			delete(want, name)
-		case isSecret && hasOtherValues, strings.HasPrefix(name, "CustomResourceDefinition"):
-			want[name] = before[name]
-		default:
-			want[name] = password.ReplaceAllLiteralString(text, password.FindString(before[name]))
-		}
-	}
-	return want
+	m.revisions, m.newest = kept, read.Revisions[0].Revision
 }

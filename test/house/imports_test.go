@@ -3,7 +3,9 @@ package house
 import (
 	"encoding/json"
 	"io"
+	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -63,19 +65,21 @@ var mayImport = map[string][]string{
 	// The live objects of records, and objects that could be recorded.
 	"plugin/inventory": {"plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/plan", "plugin/readiness"},
 	"plugin/logs":      {"plugin/podlog", "plugin/pods", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/inventory"},
+	"plugin/host":      {"plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/registry"},
+	"plugin/input":     {"plugin/host", "plugin/helm", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state", "plugin/plan", "plugin/trace", "plugin/gitref"},
 	// A run from files to record. The packages below it don't depend on it.
 	"plugin/run": {
 		"plugin/podlog", "plugin/pods", "plugin/helm", "plugin/object", "plugin/mask", "plugin/rules", "plugin/config", "plugin/build", "plugin/cluster", "plugin/state",
-		"plugin/plan", "plugin/apply", "plugin/inventory", "plugin/trace", "plugin/readiness", "plugin/fields", "plugin/history", "plugin/gitref",
+		"plugin/plan", "plugin/apply", "plugin/inventory", "plugin/trace", "plugin/readiness", "plugin/fields", "plugin/history", "plugin/host", "plugin/input", "plugin/records",
 	},
 	"plugin/run/releases":  {"plugin/history", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build", "plugin/rules", "plugin/plan", "plugin/inventory"},
 	"plugin/run/unchanged": {},
 	"plugin/run/filetest":  {"plugin/cluster", "plugin/config", "plugin/expression"},
-	"plugin/run/hooks":     {"plugin/podlog", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply"},
+	"plugin/run/hooks":     {"plugin/host", "plugin/podlog", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/build/chart", "plugin/rules", "plugin/plan", "plugin/apply"},
 	"plugin/run/rollback":  {"plugin/history", "plugin/fields", "plugin/object", "plugin/mask", "plugin/state", "plugin/plan"},
-	// Commands that use the environment of a run, but plan nothing.
-	"plugin/records":      {"plugin/podlog", "plugin/pods", "plugin/run", "plugin/history", "plugin/plan", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/inventory", "plugin/cause", "plugin/fields", "plugin/readiness"},
-	"plugin/secretexport": {"plugin/run", "plugin/cluster", "plugin/state", "plugin/build/secretsource", "plugin/wording"},
+	// Commands that plan nothing.
+	"plugin/records":      {"plugin/podlog", "plugin/pods", "plugin/host", "plugin/input", "plugin/config", "plugin/history", "plugin/plan", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/rules", "plugin/inventory", "plugin/cause", "plugin/fields", "plugin/readiness"},
+	"plugin/secretexport": {"plugin/host", "plugin/cluster", "plugin/state", "plugin/build/secretsource", "plugin/wording"},
 	// Application packages. Each package only uses those in its list.
 	"plugin/packages/api":       {},
 	"plugin/packages/report":    {"plugin/packages/api"},
@@ -103,7 +107,7 @@ var mayImport = map[string][]string{
 	"printers/printertest": {"printers", "plugin/plan"},
 	// The command line: flags, one call, and the output. Only main imports it.
 	"plugin/command": {
-		"plugin/run", "plugin/records", "plugin/logs", "plugin/secretexport", "plugin/packages", "plugin/inventory", "plugin/plan", "plugin/apply", "plugin/state", "plugin/cluster", "plugin/object", "plugin/mask",
+		"plugin/host", "plugin/input", "plugin/helm", "plugin/run", "plugin/records", "plugin/logs", "plugin/secretexport", "plugin/packages", "plugin/inventory", "plugin/plan", "plugin/apply", "plugin/state", "plugin/cluster", "plugin/object", "plugin/mask",
 		"plugin/rules", "plugin/config", "plugin/build", "plugin/readiness", "plugin/trace", "plugin/history", "plugin/repository", "printers",
 	},
 	"cmd":                {"plugin/command"},
@@ -221,5 +225,17 @@ func TestPodsAndLogsHaveOneReader(t *testing.T) {
 			}
 		}
 		assert.ElementsMatch(t, allowed, found, "read Pods with plugin/pods, and logs with plugin/podlog")
+	}
+}
+
+// Package run has a host.Host for its clock and its cluster, but returns its messages as facts.
+func TestRunPrintsNothing(t *testing.T) {
+	files, err := filepath.Glob("../../plugin/run/*.go")
+	require.NoError(t, err)
+	require.NotEmpty(t, files)
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		require.NoError(t, err)
+		require.Empty(t, string(regexp.MustCompile(`\b(h|host)\.(Say|Note|Warn|Quote|Notify|Out)\b`).Find(text)), file)
 	}
 }

@@ -16,8 +16,9 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
@@ -83,9 +84,12 @@ func invokedAs(arg0 string, getenv func(string) string) string {
 	return "kubectl-tazuna"
 }
 
-// Host returns the external dependencies for package run.
-func (e *Env) Host() *run.Host {
-	return &run.Host{
+// Loader returns a new loader of sources.
+func (e *Env) Loader() *input.Loader { return &input.Loader{Host: *e.Host()} }
+
+// Host returns the external dependencies of a command.
+func (e *Env) Host() *host.Host {
+	return &host.Host{
 		In: e.In, Out: e.Out, Notify: e.notify, Hide: e.hide, Clock: e.Clock, Version: e.Version, Program: e.Name,
 		Getenv: e.Getenv, LookupEnv: e.lookupEnv, Identity: e.identity(), CacheDir: cacheDir(),
 		Connect: e.connectTo, HasCluster: e.HasCluster, Namespace: e.namespaceFor, Registries: e.registries, ClusterFlags: e.clusterFlags,
@@ -94,13 +98,13 @@ func (e *Env) Host() *run.Host {
 }
 
 // Connect creates a client for the selected context without sending a request.
-func (e *Env) Connect() (*cluster.Client, error) { return e.connectTo(run.Target{}, 0) }
+func (e *Env) Connect() (*cluster.Client, error) { return e.connectTo(host.Target{}, 0) }
 
 // Namespace returns the value of -n, or "".
 func (e *Env) Namespace() string { return *e.Flags.Namespace }
 
 // connectTo limits the number of concurrent requests. 0 means no limit.
-func (e *Env) connectTo(t run.Target, requests int) (*cluster.Client, error) {
+func (e *Env) connectTo(t host.Target, requests int) (*cluster.Client, error) {
 	plugins, err := e.credentialPlugins()
 	if err != nil {
 		return nil, err
@@ -193,15 +197,15 @@ func (e *Env) identity() state.Identity {
 func (e *Env) Warn(text string) { e.Note("Warning: %s", text) }
 
 // notify prints a message of a run.
-func (e *Env) notify(n run.Notice) {
+func (e *Env) notify(n host.Notice) {
 	switch n.Severity {
-	case run.Warning:
+	case host.Warning:
 		e.Warn(n.Text)
-	case run.Note:
+	case host.Note:
 		e.Note("note: %s", n.Text)
-	case run.Message:
+	case host.Message:
 		e.Note("%s", n.Text)
-	case run.Quote:
+	case host.Quote:
 		e.printMessage(n.Text, func(text string) string { return text })
 	}
 }

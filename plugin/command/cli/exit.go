@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 )
 
 // These are the exit codes. See docs/reference/exit-codes.md#exit-codes.
@@ -48,7 +48,7 @@ func ExitCode(ctx context.Context, err error) (code int, message string) {
 		return ExitOK, ""
 	}
 	var e *ExitError
-	var ended *run.Error
+	var ended *host.Error
 	switch {
 	case errors.As(err, &e) && e.Err == nil && e.Code == ExitInterrupted:
 		return ExitInterrupted, ""
@@ -68,13 +68,13 @@ func ExitCode(ctx context.Context, err error) (code int, message string) {
 }
 
 // codeOf returns the exit code for the ending of a run.
-func codeOf(e run.Ending) int {
+func codeOf(e host.Ending) int {
 	switch e {
-	case run.Refused:
+	case host.Refused:
 		return ExitRefused
-	case run.Interrupted:
+	case host.Interrupted:
 		return ExitInterrupted
-	case run.Failed:
+	case host.Failed:
 	}
 	return ExitFailed
 }

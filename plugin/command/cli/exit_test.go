@@ -7,12 +7,12 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 )
 
 func TestExitCodeFollowsRunResult(t *testing.T) {
 	why := errors.New("why")
-	refused := &run.Error{Ending: run.Refused, Err: why}
+	refused := &host.Error{Ending: host.Refused, Err: why}
 	for name, c := range map[string]struct {
 		err  error
 		want int
@@ -20,8 +20,8 @@ func TestExitCodeFollowsRunResult(t *testing.T) {
 		"success":                      {nil, ExitOK},
 		"failure":                      {why, ExitFailed},
 		"refusal":                      {fmt.Errorf("more: %w", refused), ExitRefused},
-		"interrupt":                    {&run.Error{Ending: run.Interrupted, Err: why}, ExitInterrupted},
-		"failure that wraps a refusal": {&run.Error{Ending: run.Failed, Err: refused}, ExitFailed},
+		"interrupt":                    {&host.Error{Ending: host.Interrupted, Err: why}, ExitInterrupted},
+		"failure that wraps a refusal": {&host.Error{Ending: host.Failed, Err: refused}, ExitFailed},
 		"refused comparison":           {&ExitError{Code: ExitDiffFailed, Err: refused}, ExitDiffFailed},
 	} {
 		code, _ := ExitCode(t.Context(), c.err)

@@ -35,7 +35,7 @@ type stage struct {
 // newPolicy returns the policy for planning a release.
 func newPolicy(id identity, st *stage) planner.Policy {
 	p := planner.PackagePolicy()
-	p.FindAdded, p.RemoveAdded = st.removesAdded, st.removesAdded
+	p.FindAdded, p.RemoveAdded = st.removesAdded, new(st.removesAdded)
 	p.FieldManager = fieldManager
 	p.Selector = api.LabelInstance + "=" + id.instance
 	p.Guards = guardsOf(id)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
@@ -31,7 +32,7 @@ type removal struct {
 // if the server refuses or undoes its removal, so a removal never blocks or replaces an object.
 func removeAdded(ctx context.Context, t *target) error {
 	c := t.comparison
-	if !c.policy.RemoveAdded {
+	if !ptr.Deref(c.policy.RemoveAdded, false) {
 		return nil
 	}
 	candidates := listRemovable(t)

@@ -5,8 +5,8 @@ import "context"
 // adjustSteps returns the steps that may change the operation that decide chose, in order. Each
 // step is in a file adjust_*.go.
 //
-// An existing object is refused by a conflict (decide.go) or by one of these steps. For new and
-// removed objects, see complete.go.
+// Before these steps, an object is refused by Input.Refused (draft.go), blocked because it is being
+// deleted (object.go), or refused by a conflict (decide.go). The later steps are in complete.go.
 func adjustSteps() []step {
 	return []step{
 		markUnverified,      // the server can't judge the dry-run, so the local decision stands

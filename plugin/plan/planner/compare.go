@@ -4,6 +4,7 @@ import (
 	"context"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
@@ -79,6 +80,7 @@ func compareWithLive(_ context.Context, t *target) error {
 		c.local.Findings = append(c.local.Findings, findOwnedFields(c.desired, c.live, c.ownership)...)
 	} else {
 		c.local.Findings = append(c.local.Findings, findAppliedByOthers(c.desired, c.live, c.ownership, c.local.Findings)...)
+		c.local.Findings = append(c.local.Findings, findUnrecorded(t)...)
 	}
 	return nil
 }
@@ -103,6 +105,29 @@ func findOwnedFields(desired, live map[string]any, own compare.Ownership) []comp
 		if l := finder.Lookup(live, p); l.OK && !found.Covers(p) {
 			out = append(out, compare.Finding{Path: p, Live: l, Guessed: !compare.Holds(ours, p)})
 			found.Add(out[len(out)-1])
+		}
+	}
+	return out
+}
+
+// findUnrecorded lists the fields that only this tool owns, although neither the files nor the record have
+// them. A killed run has written them, and the next write removes them. The dry-run confirms that.
+func findUnrecorded(t *target) (out []compare.Finding) {
+	c := t.comparison
+	if !t.recorded || !t.record.BodiesKnown || c.ownership.Puts || IsUntouched(t.entry, &unstructured.Unstructured{Object: t.Live}, c.policy.Rules) {
+		return nil
+	}
+	ours := c.ownership
+	ours.Adopted = func(compare.Author) bool { return false }
+	found := findOwnedFields(c.desired, c.live, ours)
+	if len(found) == 0 {
+		return nil
+	}
+	known := compare.NewIndex(c.local.Findings)
+	for _, f := range found {
+		if !known.Overlaps(f) && len(c.ownership.AllButUs(f)) == 0 && !c.finder.Lookup(c.applied, f.Path).OK {
+			f.Guessed = true
+			out = append(out, f)
 		}
 	}
 	return out

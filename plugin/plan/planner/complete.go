@@ -11,6 +11,9 @@ import (
 //
 // These steps refuse objects:
 //   - omitUnselected: a new object needs a Namespace or a definition that isn't selected.
+//   - CheckGeneratedSecrets: a chart would replace a password only because its lookup finds nothing.
+//   - CheckNeededSecrets: a rollback would start Pods whose Secret is lost.
+//   - checkAdoption: state adopt would change a value.
 //   - planDeletions: a guard of package prune needs the user's permission.
 //   - checkDeletions: a deletion or replacement would also delete claims, or objects that must stay.
 func complete(ctx context.Context, d *draft) error {
@@ -19,11 +22,17 @@ func complete(ctx context.Context, d *draft) error {
 	if err := omitUnselected(d); err != nil {
 		return err
 	}
+	for _, check := range []Check{d.planner.CheckGeneratedSecrets, d.planner.CheckNeededSecrets, d.planner.checkAdoption} {
+		if err := refuseWrites(ctx, d, check); err != nil {
+			return err
+		}
+	}
 	listManifests(d)
 	collectRemarks(d)
 	planDeletions(d, guards)
 	dropForeignEntries(d)
 	checkDeletions(ctx, d)
+	describeLeftovers(d)
 	planRepairs(d)
 	warnAboutMistypedManifests(d)
 	order.Check(d.plan)

@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
 
 // newGuards returns the filters that a removed entry must pass before its object is deleted.
@@ -92,7 +94,7 @@ func newShared(d *draft, e *removedEntry, guards []prune.Filter) plan.Shared {
 func newDeletion(d *draft, e *removedEntry) *plan.Object {
 	o := &plan.Object{
 		Manifest: e.manifest, Ref: e.ref, Key: e.entry.Key, Mapping: e.mapping, MappingKnown: true,
-		Masking: newMasking(d.planner, e.entry), Marks: e.marks,
+		Masking: newMasking(d.planner, e.entry), Marks: e.marks, Strategy: rules.Strategy{WaitTimeout: e.waitTimeout},
 	}
 	o.SetOp(plan.OpDelete, "")
 	setLive(o, d.live[e.ref])
@@ -106,4 +108,11 @@ func describeKept(ref object.Ref, reason string) string {
 		return ref.String() + " " + rest
 	}
 	return ref.String() + " is not deleted: " + reason
+}
+
+// describeLeftovers adds the facts of the run to the left-over objects.
+func describeLeftovers(d *draft) {
+	for i, l := range d.plan.Leftover {
+		d.plan.Leftover[i].Reason, d.plan.Leftover[i].Destroy = cmp.Or(l.Reason, d.planner.WhyUnpruned), d.planner.Destroys
+	}
 }

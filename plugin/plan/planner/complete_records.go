@@ -118,6 +118,9 @@ func hasStaleEntry(t *target) bool {
 	if !t.recorded || t.entry.ContentHash == "" || !t.Key.Names(t.entry.Key) {
 		return true
 	}
+	if t.entry.UID != "" && t.UID != "" && t.entry.UID != string(t.UID) && slices.Contains(t.record.ListApplySetIDs(), applySetLabel(t.Live)) {
+		return true // it was restored from a backup
+	}
 	if t.entry.ContentHash == t.ContentHash {
 		return false
 	}

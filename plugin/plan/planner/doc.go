@@ -31,6 +31,7 @@
 //   - Operation, differences and text come from the same values, so they can't
 //     contradict each other.
 //   - Fields outside the files and the last apply are never compared, shown or changed. The
-//     exceptions are fields that people added, fields that the dry-run changes, and fields that
+//     exceptions are fields that this tool owns, fields that people added,
+//     fields that the dry-run changes, and fields that
 //     make the server refuse the desired values.
 package planner

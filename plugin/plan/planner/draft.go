@@ -95,7 +95,7 @@ type runFacts struct {
 func newDraft(ctx context.Context, p *Planner, inputs []Input) (*draft, error) {
 	d := &draft{
 		planner: p, inputs: inputs, pods: pods.NewReader(p.Cluster),
-		plan:    &plan.Plan{Context: p.Cluster.Context(), Rules: p.Policy.Rules, Secrets: p.Hasher.Secrets},
+		plan:    &plan.Plan{Context: p.Cluster.Context(), Rules: p.Policy.Rules, Secrets: p.Hasher.Secrets, FailOn: p.FailOn},
 		targets: collectTargets(ctx, p, inputs), removed: collectRemoved(ctx, p, inputs),
 	}
 	if err := ctx.Err(); err != nil {
@@ -144,7 +144,7 @@ func newTarget(ctx context.Context, p *Planner, run *runFacts, in Input, o objec
 	t.Masking.Recorded = append(t.Masking.Recorded, in.Hidden[ref]...)
 	var err error
 	t.Strategy, err = p.Policy.readStrategy(o.Body)
-	t.Strategy.Authoritative = in.Authoritative
+	t.Strategy.Authoritative, t.Strategy.WaitTimeout = in.Authoritative, cmp.Or(t.Strategy.WaitTimeout, in.WaitTimeout)
 	if err == nil {
 		err = findMapping(ctx, t)
 	}

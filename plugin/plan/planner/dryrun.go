@@ -156,5 +156,9 @@ func withoutGuesses(c *comparison) []compare.Finding {
 	if c.result != nil && slices.ContainsFunc(c.local.Findings, func(f compare.Finding) bool { return f.Guessed }) {
 		server = compare.NewIndex(compare.Exact(c.result, c.live, c.schema, c.custom).Findings)
 	}
-	return slices.DeleteFunc(slices.Clone(c.local.Findings), func(f compare.Finding) bool { return f.Guessed && !server.Overlaps(f) })
+	ours := c.ownership.Owned()
+	return slices.DeleteFunc(slices.Clone(c.local.Findings), func(f compare.Finding) bool {
+		isUnverifiedRemoval := c.result == nil && !f.Desired.OK && !f.Applied.OK && compare.Holds(ours, f.Path)
+		return f.Guessed && !isUnverifiedRemoval && !server.Overlaps(f)
+	})
 }

@@ -3,6 +3,7 @@ package planner
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
@@ -39,6 +40,8 @@ type Input struct {
 	Hidden map[object.Ref][]mask.Rule
 	// Implicit has the Namespaces that only exist for the objects of the charts.
 	Implicit []object.Ref
+	// WaitTimeout is that of objects without their own, or 0.
+	WaitTimeout time.Duration
 	// Releases are those of the manifest's charts.
 	Releases []helm.Key
 	// Former are objects of another tool that the manifest takes over without containing them.

@@ -13,7 +13,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/openapi"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 )
 
@@ -36,8 +35,8 @@ type Reader interface {
 // Planner makes plans. It never writes.
 type Planner struct {
 	Cluster Reader
-	Policy  Policy
-	Hasher  mask.Hasher
+	Policy
+	Hasher mask.Hasher
 	// Concurrency bounds the requests in flight; 0 means 16.
 	Concurrency int
 	// ToolVersion is part of the key of cached verdicts.
@@ -51,21 +50,8 @@ type Planner struct {
 	Claims Claims
 	// Live has objects that the caller has just read. A kind is only read if one of its objects isn't here.
 	Live map[object.Ref]*unstructured.Unstructured
-	// Refresh compares every object, even if the record or the cache shows that it is unchanged.
-	Refresh bool
-	// Explain keeps a verdict for every path of the compared objects. It takes most of a large
-	// plan's memory.
-	Explain bool
-	// WriteUnchanged also writes the compared objects that are unchanged.
-	WriteUnchanged bool
-	// DryRunCreates also asks the server about objects that don't exist yet. Without it,
-	// they are only compared with the schema of their kind.
-	DryRunCreates bool
-	// IgnoreSchema skips the schema check.
-	IgnoreSchema bool
-	// Only selects the objects of the plan, and Except omits some of them.
-	Only   report.Selection
-	Except map[object.Ref]bool
+	// CheckGeneratedSecrets and CheckNeededSecrets are steps of complete. They may be nil.
+	CheckGeneratedSecrets, CheckNeededSecrets Check
 }
 
 // Plan compares the inputs with their records and the cluster.

@@ -6,16 +6,18 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/deletion"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/takeover"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
 
-// Policy defines the allowed changes. Manifests and packages share one planner and differ in their
-// policies.
+// Policy has all choices of the user about a plan. Manifests and packages share one planner and differ in
+// their policies.
 type Policy struct {
 	// FieldManager is the manager of our server-side applies.
 	FieldManager string
@@ -42,8 +44,9 @@ type Policy struct {
 	// AdoptApplied also adopts the server-side applies of kubectl and Helm.
 	AdoptApplied bool
 	// FindAdded reports the fields that people added to recorded objects. RemoveAdded also removes
-	// them.
-	FindAdded, RemoveAdded bool
+	// them. It is nil if the user hasn't chosen.
+	FindAdded   bool
+	RemoveAdded *bool
 	// Rules has the default and user rules of kapp's configuration. It may be nil.
 	Rules *rules.Config
 	// Guards protect objects from pruning. If it is nil, prune.DefaultFilters is used.
@@ -59,6 +62,27 @@ type Policy struct {
 	Selector string
 	// Excluded paths are only compared between the desired and last-applied object.
 	Excluded []fieldpath.Path
+	// Refresh compares every object, even if the record or the cache shows that it is unchanged.
+	Refresh bool
+	// Explain keeps a verdict for every path of the compared objects. It takes most of a large
+	// plan's memory.
+	Explain bool
+	// WriteUnchanged also writes the compared objects that are unchanged.
+	WriteUnchanged bool
+	// DryRunCreates also asks the server about objects that don't exist yet. Without it,
+	// they are only compared with the schema of their kind.
+	DryRunCreates bool
+	// IgnoreSchema skips the schema check.
+	IgnoreSchema bool
+	// Only selects the objects of the plan, and Except omits some of them.
+	Only   report.Selection
+	Except map[object.Ref]bool
+	// FailOn is that of the plan.
+	FailOn []string
+	// WhyUnpruned is the reason for left-over objects that no guard keeps, if Prune was turned off.
+	WhyUnpruned string
+	// OnlyAdopts refuses changes of values. Restores is set for a rollback, in which a claim keeps its size.
+	OnlyAdopts, Restores bool
 }
 
 // ManifestPolicy is the policy of diff, apply and state sync (docs/concepts/diff.md).

@@ -25,6 +25,7 @@ func prepareSteps() []step {
 		keepInjected,      // platforms add items to lists, and replace placeholders
 		acceptRespelled,   // controllers write 1h back as 1h0m0s
 		leaveStatus,       // controllers decide a status without a subresource
+		revealStatus,      // a status in the files keeps or shows the live values
 		findIgnoredFields, // rules exclude fields from the comparison
 		keepLiveValues,    // the fields that the steps above left to the cluster keep their values
 	}

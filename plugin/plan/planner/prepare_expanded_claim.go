@@ -20,10 +20,14 @@ func leaveExpandedSize(_ context.Context, t *target) error {
 	c, p := t.comparison, fieldpath.MakePathOrDie("spec", "resources", "requests", "storage")
 	desired, applied, live := c.finder.Lookup(c.desired, p), c.finder.Lookup(c.applied, p), c.finder.Lookup(c.live, p)
 	// The files may also ask for less than they applied. The server refuses that, as it should.
-	isExpanded := object.IsLargerQuantity(live.V, applied.V) ||
+	isExpanded := c.policy.Restores || object.IsLargerQuantity(live.V, applied.V) ||
 		len(c.ownership.AllButUs(compare.Finding{Path: p})) > 0 && !compare.Holds(c.ownership.Owned(), p)
 	if isExpanded && object.IsLargerQuantity(live.V, desired.V) {
 		c.leave(p, "the claim was expanded in the cluster, and can't shrink")
+		if c.policy.Restores {
+			t.warn(fmt.Sprintf("the claim can't shrink to %v, so it keeps %v", desired.V, live.V))
+			return nil
+		}
 		t.warn(fmt.Sprintf("the claim was expanded to %v in the cluster, and the files have %v. It keeps its size: copy that size into the files", live.V, desired.V))
 	}
 	return nil

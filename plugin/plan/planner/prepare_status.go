@@ -5,6 +5,8 @@ import (
 
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
 )
 
@@ -15,6 +17,34 @@ func leaveStatus(_ context.Context, t *target) error {
 	if !t.Mapping.HasStatus() && c.desired["status"] == nil && compare.Holds(c.ownership.Owned(), statusPath()) {
 		c.left = append(c.left, statusPath())
 	}
+	return nil
+}
+
+// revealStatus makes sure that a status in the files overwrites no live value unseen. While it is unchanged in
+// the files, the live values stay. Otherwise the diff starts from them instead of the last applied ones.
+func revealStatus(_ context.Context, t *target) error {
+	c := t.comparison
+	if c.desired["status"] == nil || c.applied == nil {
+		return nil
+	}
+	isChanged, desired := !object.Equal(c.desired["status"], c.applied["status"]), map[string]any{"status": c.desired["status"]}
+	if !isChanged && t.Mapping.HasStatus() {
+		return nil // it isn't sent
+	}
+	var edits []fields.Edit
+	for _, f := range compare.Bodies(desired, desired, map[string]any{"status": c.live["status"]}, c.schema, c.custom, nil).Findings {
+		if live := c.finder.Lookup(c.live, f.Unit()); live.OK {
+			edits = append(edits, fields.Edit{Path: f.Unit(), To: live})
+		}
+	}
+	if isChanged {
+		c.applied = fields.Apply(c.applied, edits)
+		return nil
+	}
+	for _, e := range edits {
+		c.ignored = append(c.ignored, e.Path)
+	}
+	t.Diff.LeftToCluster = append(t.Diff.LeftToCluster, statusPath())
 	return nil
 }
 

@@ -63,11 +63,14 @@ func hasSentValues(t *target, live map[string]any) bool {
 	return len(c.Findings) == 0 && !c.Suspect
 }
 
+// proofVersion changes if the comparison finds differences that earlier proofs have missed.
+const proofVersion = 2
+
 // stamp is a fingerprint of metadata that writes change. It is needed because a cluster restored
 // from a backup reuses resourceVersions. It omits annotations, which may be secret.
 func stamp(live map[string]any, c *rules.Config) string {
 	u := unstructured.Unstructured{Object: live}
-	text := fmt.Appendf(nil, "%d %s\n", u.GetGeneration(), u.GetCreationTimestamp().UTC())
+	text := fmt.Appendf(nil, "%d %d %s\n", proofVersion, u.GetGeneration(), u.GetCreationTimestamp().UTC())
 	managers, _, _ := unstructured.NestedFieldNoCopy(live, "metadata", "managedFields")
 	list, _ := managers.([]any)
 	for _, entry := range list {

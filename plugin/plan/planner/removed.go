@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
@@ -29,6 +30,7 @@ type removedEntry struct {
 	damaged      bool   // the record has entries that can't be read
 	surplus      bool   // a version beyond the number to keep
 	unserved     error
+	waitTimeout  time.Duration
 }
 
 // collectRemoved lists the record entries that are missing from the files of their manifest.
@@ -64,7 +66,7 @@ func collectRemoved(ctx context.Context, p *Planner, inputs []Input) []*removedE
 // newRemovedEntry finds the resource of an entry. holders are the manifests that contain its object.
 func newRemovedEntry(ctx context.Context, c Reader, in Input, entry state.Entry, holders []Input) *removedEntry {
 	e := &removedEntry{manifest: in.Manifest, entry: entry, ref: entry.Key.Ref(), label: in.applySetID(), damaged: len(in.Record.Damaged) > 0}
-	e.marks = in.findMarks(e.ref)
+	e.marks, e.waitTimeout = in.findMarks(e.ref), in.WaitTimeout
 	e.surplus = slices.Contains(in.Versions.surplus, e.ref)
 	if len(holders) > 0 {
 		e.movedTo, e.waits = holders[0].Manifest, holders[0].Unselected

@@ -66,6 +66,9 @@ func (b builder) build(p *plan.Plan) *Plan {
 			r.Notes = append(slices.Clip(r.Notes), describeGenerated(o))
 		}
 	}
+	for _, o := range p.Hooks {
+		r.Hooks = append(r.Hooks, b.object(o))
+	}
 	for _, m := range p.Manifests {
 		if m.Repair != "" {
 			r.RecordOnly = append(r.RecordOnly, RecordOnly{Manifest: m.Name, Reason: m.Repair})

@@ -25,6 +25,8 @@ type Plan struct {
 	Warnings []string        `json:"warnings,omitempty"`
 	// Notes describe other actions of the run, such as chart hooks.
 	Notes []string `json:"notes,omitempty"`
+	// Hooks are the chart hooks that have changed. The summary doesn't count them.
+	Hooks []Object `json:"hooks,omitempty"`
 	// RecordOnly lists the manifests where only the record would be written, with the reason.
 	RecordOnly []RecordOnly `json:"recordOnly,omitempty"`
 	// Added has the fields that people added to the objects.
@@ -98,6 +100,9 @@ type RecordOnly struct {
 	Manifest string `json:"manifest"`
 	Reason   string `json:"reason"`
 }
+
+// WithHooks returns the objects and then the hooks, for the views that show contents.
+func (r *Plan) WithHooks() []Object { return append(slices.Clip(r.Objects), r.Hooks...) }
 
 // Differs reports whether a run would change anything. It decides the exit code of diff and plan.
 // Leftover objects don't count (docs/reference/exit-codes.md#exit-codes).

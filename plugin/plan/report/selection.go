@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
@@ -39,7 +40,7 @@ func (r *Plan) Select(s Selection) *Plan {
 	}
 	out := *r
 	out.Objects = slices.DeleteFunc(slices.Clone(r.Objects), func(o Object) bool { return !s.selects(o) })
-	out.Leftover, out.RecordOnly, out.Added = nil, nil, selectAdded(r.Added, out.Objects)
+	out.Hooks, out.Leftover, out.RecordOnly, out.Added = nil, nil, nil, selectAdded(r.Added, out.Objects)
 	out.Summary = summarise(&out)
 	return &out
 }
@@ -180,4 +181,26 @@ func singularKinds(r *Plan, kinds []string) []string {
 		out = append(out, word)
 	}
 	return out
+}
+
+// SelectObjects returns a plan that omits the objects outside a selection. If a part of the selection
+// matches nothing, it returns the whole plan: the command refuses that part, or reads it as a log level.
+func SelectObjects(whole *plan.Plan, only Selection) *plan.Plan {
+	if only.Empty() {
+		return whole
+	}
+	isSelected, err := New(whole, mask.Default()).Matches(only)
+	if err != nil {
+		return whole
+	}
+	part := *whole
+	part.Objects, part.Omitted = nil, slices.Clone(whole.Omitted)
+	for i, o := range whole.Objects {
+		if isSelected[i] {
+			part.Objects = append(part.Objects, o)
+		} else {
+			part.Omitted = append(part.Omitted, o)
+		}
+	}
+	return &part
 }

@@ -5,9 +5,11 @@ import (
 	"errors"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -17,16 +19,24 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
-// apply writes the object and waits until it is done.
-func (h *hook) apply(ctx context.Context) error {
-	policy := planner.ManifestPolicy()
-	policy.FieldManager, policy.ForceConflicts = h.Policy.FieldManager, true
-	policy.Strategies = readStrategy
-	planned, err := planner.Planner{Cluster: h.Cluster, Policy: policy}.Plan(ctx, []planner.Input{{Manifest: h.Manifest, Objects: []object.Object{h.withMark()}}})
+// writeAndWait writes the object and waits until it is done.
+func (h *hook) writeAndWait(ctx context.Context) error {
+	p, err := h.planWrite(ctx, h.withMark(), nil)
 	if err != nil {
 		return err
 	}
-	return h.execute(ctx, planned.Plan)
+	return h.runPlan(ctx, p)
+}
+
+// planWrite plans one object. live is as for planner.Planner.
+func (h *hook) planWrite(ctx context.Context, o object.Object, live map[object.Ref]*unstructured.Unstructured) (*plan.Plan, error) {
+	policy := planner.ManifestPolicy()
+	policy.FieldManager, policy.ForceConflicts, policy.Strategies = h.Policy.FieldManager, true, readStrategy
+	planned, err := planner.Planner{Cluster: h.Cluster, Policy: policy, Hasher: h.Hasher, Live: live}.Plan(ctx, []planner.Input{{Manifest: h.Manifest, Objects: []object.Object{o}}})
+	if err != nil {
+		return nil, err
+	}
+	return planned.Plan, nil
 }
 
 // readStrategy adds to the user's annotations that Jobs and Pods must succeed. The run also waits for
@@ -42,8 +52,8 @@ func readStrategy(body map[string]any) (rules.Strategy, error) {
 	return s, err
 }
 
-// execute applies a plan of one object.
-func (h *hook) execute(ctx context.Context, p *plan.Plan) error {
+// runPlan applies a plan of one object.
+func (h *hook) runPlan(ctx context.Context, p *plan.Plan) error {
 	graph, err := order.ForPlan(p.Objects, nil)
 	if err != nil {
 		return err
@@ -53,7 +63,7 @@ func (h *hook) execute(ctx context.Context, p *plan.Plan) error {
 		ObjectTimeout: h.Policy.ObjectTimeout, WaitTimeout: h.Policy.WaitTimeout, RequireAllReady: true, Stuck: h.Policy.Stuck,
 	}
 	executor := apply.Executor{
-		Client: h.Cluster, Clock: h.Clock, Logs: h.Logs, Policy: policy, Events: h.report,
+		Client: h.Cluster, Clock: h.Clock, Logs: h.Logs, Policy: policy, Events: h.report, Masker: h.Masker,
 		Sessions: map[string]apply.Session{h.Manifest: unrecorded{h.Lock}},
 	}
 	result, err := executor.Run(ctx, p, graph)
@@ -81,10 +91,8 @@ func (h *hook) failure(ctx context.Context, o apply.ObjectResult) error {
 		return errors.Join(context.Cause(ctx), errors.New(o.Reason))
 	case o.Outcome == apply.OutcomeApplied, o.Outcome == apply.OutcomeUnchanged, o.Outcome == apply.OutcomeDeleted:
 		return nil
-	case h.CausesShown:
-		return errors.New(string(o.Outcome))
 	default:
-		return errors.New(strings.Join(append([]string{o.Reason}, o.Details...), "\n  "))
+		return &host.RepeatError{Err: errors.New(strings.Join(append([]string{o.Reason}, o.Details...), "\n  ")), Brief: string(o.Outcome), IsCause: true}
 	}
 }
 

@@ -2,16 +2,17 @@ package hooks
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"strings"
-
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
@@ -51,7 +52,7 @@ func (h *hook) run(ctx context.Context) error {
 			return fmt.Errorf("delete the object of an earlier run: %w", err)
 		}
 	}
-	err = h.apply(ctx)
+	err = h.writeAndWait(ctx)
 	h.replaces = false
 	return err
 }
@@ -113,17 +114,20 @@ func (h *hook) isRecorded(live *unstructured.Unstructured) bool {
 
 func (h *hook) mark() string { return h.Manifest + "/" + h.release }
 
-// withMark returns the chart's object with its namespace and MarkAnnotation.
+// withMark returns the chart's object with its namespace, MarkAnnotation and HiddenAnnotation.
 func (h *hook) withMark() object.Object {
-	o := h.Object.DeepCopy()
-	u := o.Unstructured()
-	u.SetNamespace(h.namespace)
-	annotations := u.GetAnnotations()
-	if annotations == nil {
-		annotations = map[string]string{}
-	}
-	annotations[MarkAnnotation] = h.mark()
-	u.SetAnnotations(annotations)
+	hidden, _ := json.Marshal(append([]object.Path{}, h.Hasher.Hidden(h.Object.Body)...)) // strings always encode
+	o := withAnnotations(h.Object, h.mark(), string(hidden))
+	o.Unstructured().SetNamespace(h.namespace)
+	return o
+}
+
+func withAnnotations(o object.Object, mark, hidden string) object.Object {
+	o = o.DeepCopy()
+	annotations := map[string]string{}
+	maps.Copy(annotations, o.Unstructured().GetAnnotations())
+	annotations[MarkAnnotation], annotations[HiddenAnnotation] = mark, hidden
+	o.Unstructured().SetAnnotations(annotations)
 	return o
 }
 
@@ -157,5 +161,5 @@ func (h *hook) delete(ctx context.Context, live *unstructured.Unstructured) erro
 		Manifest: h.Manifest, Ref: h.ref(), Mapping: h.mapping, MappingKnown: true, Op: plan.OpDelete,
 		Live: live.Object, UID: live.GetUID(), ResourceVersion: live.GetResourceVersion(),
 	}
-	return h.execute(ctx, &plan.Plan{Objects: []*plan.Object{o}})
+	return h.runPlan(ctx, &plan.Plan{Objects: []*plan.Object{o}})
 }

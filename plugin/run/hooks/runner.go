@@ -3,13 +3,14 @@ package hooks
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"k8s.io/utils/clock"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/podlog"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
@@ -43,10 +44,11 @@ type Runner struct {
 	Lock apply.Lock
 	// Report receives the events of each hook; may be nil.
 	Report func(apply.Event)
-	// CausesShown says that the user sees the causes in the events. Errors omit them.
-	CausesShown bool
-	// Tell receives messages for the user; may be nil.
-	Tell func(text string)
+	// Done is called after each hook that has succeeded.
+	Done func(release string, event helm.Event, hook object.Ref)
+	// Hasher and Masker are those of the run. Masker may be nil.
+	Hasher mask.Hasher
+	Masker *mask.Masker
 }
 
 // Run runs the hooks of a release at an event. The error names the hook. Hooks are deleted
@@ -59,7 +61,7 @@ func (r Runner) Run(ctx context.Context, release string, hooks []helm.Hook, even
 			return errors.Join(one.explain(err), one.discard(ctx, helm.OnFailure), discardAll(ctx, done))
 		}
 		done = append(done, one)
-		r.tell(fmt.Sprintf("hook %s of release %s: %s is done", event, release, one.ref()))
+		r.Done(release, event, one.ref())
 	}
 	return discardAll(ctx, done)
 }
@@ -71,10 +73,4 @@ func discardAll(ctx context.Context, done []*hook) error {
 		failed = append(failed, h.discard(ctx, helm.OnSuccess))
 	}
 	return errors.Join(failed...)
-}
-
-func (r Runner) tell(text string) {
-	if r.Tell != nil {
-		r.Tell(text)
-	}
 }

@@ -139,7 +139,7 @@ func (s Set) CheckLostHooks(noHooks bool) error {
 		for _, lost := range state.Missing(s.Records[name].DeleteHooks, known) {
 			text := fmt.Sprintf("manifest %s: release %s has deletion hooks (%s)", name, lost.Release, strings.Join(lost.Hooks, ", "))
 			if noHooks {
-				s.Log.Note("%s: they don't run", text)
+				s.Remarks.AddNote("%s: they don't run", text)
 				continue
 			}
 			return fmt.Errorf("%s, but no file of this run has its chart: use the tazuna.yaml that has the chart, or --no-hooks to delete without them; nothing was deleted", text)

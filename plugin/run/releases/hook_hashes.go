@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -75,24 +76,46 @@ func (s Set) HasHooksToHash() bool {
 	return slices.ContainsFunc(s.listApplied(), func(r Hooked) bool { return len(r.HookSamples) > 0 })
 }
 
-// describeChangedHooks returns a sentence for each hook that is new or has changed since the last
-// apply. Without comparable hashes, every hook counts if the chart or its values have changed.
+// describeChangedHooks returns a sentence for each result of findChangedHooks.
 func (s Set) describeChangedHooks(r Hooked) (changes []string) {
-	last, recorded := findRendering(s.Records[r.manifest], r.Release)
-	if !recorded || last.IsBorrowed {
-		return nil
+	hooks, isCertain := s.findChangedHooks(r)
+	verdict := "may have changed"
+	if isCertain {
+		verdict = "is new or has changed"
 	}
-	isComparable := last.Hooks != nil && (len(last.Hooks.Hashes) == 0 || last.Hooks.KeyID == s.hash(nil) && r.HookSamples != nil)
-	for i, h := range r.Hooks {
-		switch {
-		case !canRun(h):
-		case !isComparable && last.Inputs != r.Inputs:
-			changes = append(changes, fmt.Sprintf("hook %s of release %s may have changed", nameHook(h), r.Name))
-		case isComparable && !s.isHookRecorded(last.Hooks.Hashes, r.Release, i):
-			changes = append(changes, fmt.Sprintf("hook %s of release %s is new or has changed", nameHook(h), r.Name))
-		}
+	for _, h := range hooks {
+		changes = append(changes, fmt.Sprintf("hook %s of release %s %s", nameHook(h), r.Name, verdict))
 	}
 	return changes
+}
+
+// CompareHooks returns the diffs of the changed hooks. compare returns nil for a hook that is already live.
+func (s Set) CompareHooks(current *plan.Plan, compare func(manifest, release string, h helm.Hook) *plan.Object) (all []*plan.Object) {
+	for _, r := range s.toDeploy(current) {
+		hooks, _ := s.findChangedHooks(r)
+		for _, h := range hooks {
+			if o := compare(r.manifest, r.Name, h); o != nil {
+				all = append(all, o)
+			}
+		}
+	}
+	return all
+}
+
+// findChangedHooks returns the hooks that are new or have changed since the last
+// apply. Without comparable hashes, every hook counts if the chart or its values have changed.
+func (s Set) findChangedHooks(r Hooked) (changed []helm.Hook, isComparable bool) {
+	last, recorded := findRendering(s.Records[r.manifest], r.Release)
+	if !recorded || last.IsBorrowed {
+		return nil, false
+	}
+	isComparable = last.Hooks != nil && (len(last.Hooks.Hashes) == 0 || last.Hooks.KeyID == s.hash(nil) && r.HookSamples != nil)
+	for i, h := range r.Hooks {
+		if canRun(h) && (!isComparable && last.Inputs != r.Inputs || isComparable && !s.isHookRecorded(last.Hooks.Hashes, r.Release, i)) {
+			changed = append(changed, h)
+		}
+	}
+	return changed, isComparable
 }
 
 func (s Set) isHookRecorded(hashes []string, r build.Release, i int) bool {

@@ -9,12 +9,15 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
-// PrintNotes prints NOTES.txt of each release that a plan has installed or upgraded. Notes often
+// ChartNotes is the masked NOTES.txt of a release.
+type ChartNotes struct{ Release, Text string }
+
+// ListNotes returns NOTES.txt of each release that a plan has installed or upgraded. Notes often
 // quote passwords, so it hides the secrets of all objects, hooks and values of the run.
-func (s Set) PrintNotes(applied *plan.Plan, masker mask.Masker) {
+func (s Set) ListNotes(applied *plan.Plan, masker mask.Masker) (all []ChartNotes) {
 	deployed := slices.DeleteFunc(s.toDeploy(applied), func(r Hooked) bool { return strings.TrimSpace(r.Notes) == "" })
 	if len(deployed) == 0 {
-		return
+		return nil
 	}
 	var bodies []map[string]any
 	for _, result := range s.Results {
@@ -31,6 +34,7 @@ func (s Set) PrintNotes(applied *plan.Plan, masker mask.Masker) {
 	masker.Secrets = masker.Secrets.With(build.SecretsOf(s.Results))
 	scrub := masker.Scrubber(bodies...)
 	for _, r := range deployed {
-		s.Log.Quote("Notes of release " + r.Name + ":\n" + strings.Trim(scrub(r.Notes), "\n"))
+		all = append(all, ChartNotes{r.Name, strings.Trim(scrub(r.Notes), "\n")})
 	}
+	return all
 }

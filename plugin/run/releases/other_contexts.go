@@ -21,7 +21,7 @@ func (s Set) WarnAboutOtherContexts() (found bool) {
 				has := func(r build.Release) bool { return contains(r, e.Key.Ref()) }
 				return has(other) && !slices.ContainsFunc(result.Releases, has)
 			}) {
-				s.Log.Warn("manifest %s: release %s is for another kubeContext, but was applied here: nothing is deleted in this run. "+
+				s.Remarks.AddWarning("manifest %s: release %s is for another kubeContext, but was applied here: nothing is deleted in this run. "+
 					"To delete its objects, disable the release for one run", result.Manifest, other.Name)
 				found = true
 			}

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/saved"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
@@ -31,15 +32,8 @@ type Set struct {
 	Listed map[helm.Key]int
 	// HashKey is the cluster's key for hashes. It is empty if it is missing or can't be read.
 	HashKey []byte
-	Log     Log
-}
-
-// Log receives messages for the user.
-type Log interface {
-	Say(format string, args ...any)
-	Quote(text string)
-	Note(format string, args ...any)
-	Warn(format string, args ...any)
+	// Remarks collects the messages for the plan.
+	Remarks *plan.Remarks
 }
 
 func (s Set) key(r build.Release) helm.Key {

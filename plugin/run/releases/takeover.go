@@ -10,7 +10,6 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm/storage"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/manual"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
@@ -93,12 +92,12 @@ func (s Set) noteUnknownReleases(manifest string) {
 	built, _ := s.findResult(manifest)
 	for _, r := range built.Releases {
 		if key := s.key(r); s.Listed[key] == 0 && s.Selected[manifest] {
-			s.Log.Note("manifest %s: found no Helm release %s in namespace %s. To take one over, check the release's name and namespace", manifest, key.Name, key.Namespace)
+			s.Remarks.AddNote("manifest %s: found no Helm release %s in namespace %s. To take one over, check the release's name and namespace", manifest, key.Name, key.Namespace)
 		}
 	}
 }
 
-// planTakeover reads a release. It returns nil if the release stays with Helm, and prints why.
+// planTakeover reads a release. It returns nil if the release stays with Helm, with a remark.
 func (s takeoverPlanner) planTakeover(ctx context.Context, manifest string, key helm.Key, adopt bool) (*Takeover, error) {
 	found := fmt.Sprintf("manifest %s: Helm has installed release %s in namespace %s", manifest, key.Name, key.Namespace)
 	stored, err := storage.Read(ctx, s.Client, key)
@@ -106,17 +105,17 @@ func (s takeoverPlanner) planTakeover(ctx context.Context, manifest string, key 
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
 	case err != nil:
-		s.Log.Warn("%s, but the release can't be read: %v. Objects that were removed from the chart can't be found.", found, err)
+		s.Remarks.AddWarning("%s, but the release can't be read: %v. Objects that were removed from the chart can't be found.", found, err)
 		return &Takeover{Key: key, Manifest: manifest, incomplete: fmt.Errorf("the release can't be read: %w", err)}, nil
 	case stored.ServerSide && !adopt:
-		s.Log.Note("%s and owns the fields of its objects: use --adopt to take them over. Without it, the release stays with Helm", found)
+		s.Remarks.AddNote("%s and owns the fields of its objects: use --adopt to take them over. Without it, the release stays with Helm", found)
 		return nil, nil
 	}
 	command := "An apply"
 	if stored.ServerSide {
 		command = "With --adopt, apply"
 	}
-	s.Log.Note("%s. %s takes over the release's objects, and removes their meta.helm.sh annotations. Helm will then no longer list the release", found, command)
+	s.Remarks.AddNote("%s. %s takes over the release's objects, and removes their meta.helm.sh annotations. Helm will then no longer list the release", found, command)
 	t := &Takeover{Key: key, Manifest: manifest, stored: stored}
 	return t, s.findFormerObjects(ctx, t)
 }
@@ -140,7 +139,7 @@ func (s takeoverPlanner) findFormerObjects(ctx context.Context, t *Takeover) err
 	for _, e := range entries {
 		found := live[e.Key]
 		if found.Err != nil {
-			s.Log.Warn("%s was removed from the chart of release %s and can't be read: %v", e.Key.Ref(), t.Name, found.Err)
+			s.Remarks.AddWarning("%s was removed from the chart of release %s and can't be read: %v", e.Key.Ref(), t.Name, found.Err)
 			t.incomplete = fmt.Errorf("%s can't be read", e.Key.Ref())
 		}
 		if found.Object == nil || helm.FindRelease(found.Object.Object) != t.Key {
@@ -151,7 +150,7 @@ func (s takeoverPlanner) findFormerObjects(ctx context.Context, t *Takeover) err
 			return err
 		}
 		if owner.Manifest != "" {
-			s.Log.Note("%s was removed from the chart of release %s and stays with manifest %s", e.Key.Ref(), t.Name, owner.Manifest)
+			s.Remarks.AddNote("%s was removed from the chart of release %s and stays with manifest %s", e.Key.Ref(), t.Name, owner.Manifest)
 			continue
 		}
 		e.UID = string(found.Object.GetUID())
@@ -278,7 +277,7 @@ func (t Takeover) hasFormer(ref object.Ref) bool {
 
 // FinishTakeovers makes Helm no longer list the releases that were taken over. It returns an error for
 // each release that Helm still lists, since Helm can still delete its objects.
-func (s Set) FinishTakeovers(ctx context.Context, takeovers []Takeover) error {
+func (s Set) FinishTakeovers(ctx context.Context, takeovers []Takeover) (taken []helm.Key, err error) {
 	var failed []error
 	for _, t := range takeovers {
 		err := t.incomplete
@@ -291,10 +290,7 @@ func (s Set) FinishTakeovers(ctx context.Context, takeovers []Takeover) error {
 				"  kubectl label secret,configmap -n %s -l owner=helm,name=%[1]s owner=tazuna --overwrite", t.Name, err, t.Namespace))
 			continue
 		}
-		s.Log.Say("Took over release %s in namespace %s from Helm.\n"+
-			"Helm's stored revisions stay, and block \"helm install %[1]s\". If you don't need that history, delete the revisions:\n"+
-			"  kubectl delete secret,configmap -n %[2]s -l owner=tazuna,name=%[1]s\n"+
-			"To return to Helm, see %[3]s", t.Name, t.Namespace, manual.BackToHelm)
+		taken = append(taken, t.Key)
 	}
-	return errors.Join(failed...)
+	return taken, errors.Join(failed...)
 }

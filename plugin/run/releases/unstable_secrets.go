@@ -12,30 +12,21 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 )
 
-// RefuseUnstableSecrets refuses to replace values of Secrets that a chart generates again only
+// CheckGeneratedSecrets refuses to replace values of Secrets that a chart generates again only
 // because its lookup finds nothing. A release is only rendered again if the plan replaces a value.
-func (s Set) RefuseUnstableSecrets(ctx context.Context, current *plan.Plan) error {
-	for _, o := range current.Objects {
-		if !o.Op.Writes() || o.Live == nil || !object.IsSecret(o.Send) {
-			continue
-		}
-		result, _ := s.findResult(o.Manifest)
-		at := slices.IndexFunc(result.Releases, func(r build.Release) bool { return r.FindUnstable != nil && contains(r, o.Ref) })
-		if at < 0 {
-			continue
-		}
-		reason, err := explainUnstable(ctx, result.Releases[at], o.Ref, o.Live, o.Send)
-		if err != nil {
-			return err
-		}
-		if reason != "" {
-			o.SetOp(plan.OpRefuse, reason)
-		}
+func (s Set) CheckGeneratedSecrets(ctx context.Context, _ *plan.Plan, o *plan.Object) (string, error) {
+	if o.Live == nil || !object.IsSecret(o.Send) {
+		return "", nil
 	}
-	return nil
+	result, _ := s.findResult(o.Manifest)
+	at := slices.IndexFunc(result.Releases, func(r build.Release) bool { return r.FindUnstable != nil && contains(r, o.Ref) })
+	if at < 0 {
+		return "", nil
+	}
+	return explainUnstable(ctx, result.Releases[at], o.Ref, o.Live, o.Send)
 }
 
-// FindUnstableHook is RefuseUnstableSecrets for the hooks that the plan runs. They aren't objects of
+// FindUnstableHook is CheckGeneratedSecrets for the hooks that the plan runs. They aren't objects of
 // the plan, so it returns the reason to refuse the run, or "".
 func (s Set) FindUnstableHook(ctx context.Context, current *plan.Plan) (reason string, err error) {
 	namespace, _ := s.Client.Namespace()

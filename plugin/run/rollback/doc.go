@@ -2,18 +2,20 @@
 // rollback. Package run applies the resulting plan like any other. The package doesn't access the
 // cluster, and no desired object contains a hash.
 //
+// Both ways have a Restoration, which reveals and masks secret values, and both end with ListRemaining.
+//
 // # To a revision
 //
-//	revisions ─ Timeline.DefaultTarget ─► Target                              target.go
+//	revisions ─ Timeline.ListTargets ─► Target                                target.go
 //	live objects ─ Target.Restore ─► Restoration: objects for the planner     restore.go, restore_values.go
-//	plan ─ RefuseBrokenPods, Announce, Check ─► notes, and reasons to refuse  needed_secrets.go, review.go
+//	plan ─ LeaveUnwritable, Announce, Check ─► notes, and reasons to refuse   review.go
 //
 // These invariants hold:
 //
 //   - Secret values only come from the live object that has them. A Secret with other values isn't
 //     written.
 //   - An existing CustomResourceDefinition is neither written nor deleted.
-//   - If a selected object can't be restored, the whole rollback is refused.
+//   - If a selected object has lost a value, the whole rollback is refused.
 //
 // # After a failed atomic run
 //

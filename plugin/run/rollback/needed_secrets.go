@@ -1,28 +1,30 @@
 package rollback
 
 import (
+	"context"
 	"fmt"
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 )
 
-// RefuseBrokenPods refuses the workloads that would start Pods which need a missing Secret or key.
-// read returns a live Secret.
-func (r *Restoration) RefuseBrokenPods(p *plan.Plan, read func(object.Ref) Live) {
-	restored, isOwn, known := map[object.Ref]bool{}, map[object.Ref]bool{}, map[object.Ref]neededSecret{}
-	for _, e := range r.target.Entries {
-		isOwn[e.Key.Ref()] = true
-	}
-	named := findNamedSecrets(p)
-	for _, o := range p.Objects {
-		restored[o.Ref] = !o.Leaves() && (o.Op == plan.OpNone && o.Live != nil || o.Op.Writes() || o.Op == plan.OpExists)
-	}
-	for _, o := range p.Objects {
+// CheckNeededSecrets returns a check that refuses a workload whose Pods need a missing Secret or key of a
+// revision. read returns a live Secret.
+func (r *Restoration) CheckNeededSecrets(read func(object.Ref) Live) planner.Check {
+	var restored map[object.Ref]bool
+	known := map[object.Ref]Live{}
+	return func(_ context.Context, p *plan.Plan, o *plan.Object) (string, error) {
 		if !startsPods(o) {
-			continue
+			return "", nil
+		}
+		if restored == nil {
+			restored = map[object.Ref]bool{}
+			for _, other := range p.Objects {
+				restored[other.Ref] = other.Op == plan.OpNone && other.Live != nil || other.Op.Writes() || other.Op == plan.OpExists
+			}
 		}
 		for _, use := range kinds.References(kinds.PodSpec(o.Ref, o.Desired.Body)) {
 			ref := object.Ref{Kind: use.Kind, Namespace: o.Ref.Namespace, Name: use.Name}
@@ -30,21 +32,21 @@ func (r *Restoration) RefuseBrokenPods(p *plan.Plan, read func(object.Ref) Live)
 				continue
 			}
 			if _, ok := known[ref]; !ok {
-				known[ref] = neededSecret{read(ref), isOwn[ref], named[ref]}
+				known[ref] = read(ref)
 			}
-			if reason := checkSecret(p, o.Ref, use, known[ref]); reason != "" {
-				o.SetOp(plan.OpRefuse, reason)
-				r.Refused[o.Ref] = reason
-				break
+			switch lack := describeLack(ref, use, known[ref]); {
+			case known[ref].Err != nil:
+				p.Notes = appendOnce(p.Notes, fmt.Sprintf("not checked: whether %s, which %s needs, exists", ref, o.Ref))
+			case lack == "":
+			case r.target.WasRecorded(ref):
+				r.Refused[o.Ref] = "its Pods need " + lack
+				return r.Refused[o.Ref], nil
+			case use.Use != kinds.AsPullSecret: // Pods often name one that they don't need
+				p.Warnings = appendOnce(p.Warnings, fmt.Sprintf("%s needs %s. No revision has that Secret, so a controller or a hook must create it", o.Ref, lack))
 			}
 		}
+		return "", nil
 	}
-}
-
-type neededSecret struct {
-	Live
-	// isOwn is set if the revision has the Secret.
-	isOwn, mayBeGenerated bool
 }
 
 // startsPods reports whether writing an object may start Pods.
@@ -53,39 +55,15 @@ func startsPods(o *plan.Object) bool {
 	return kinds.IsWorkload(o.Ref) && (changesSpec || o.Op == plan.OpCreate || o.Op == plan.OpReplace)
 }
 
-// checkSecret returns why the Pods of a workload can't start with a live Secret, or "".
-func checkSecret(p *plan.Plan, user object.Ref, use kinds.Reference, live neededSecret) string {
-	ref := object.Ref{Kind: use.Kind, Namespace: user.Namespace, Name: use.Name}
-	switch {
-	case live.Err != nil:
-		p.Notes = appendOnce(p.Notes, fmt.Sprintf("not checked: whether %s, which %s needs, exists", ref, user))
-	case live.Body != nil:
-		for _, key := range use.Keys {
-			if object.Field(live.Body, "data", key) == nil {
-				return fmt.Sprintf("its Pods need the key %s, which %s no longer has: add the key first", key, ref)
-			}
+// describeLack returns the Secret or the key that a Pod needs in vain, or "".
+func describeLack(ref object.Ref, use kinds.Reference, live Live) string {
+	if live.Body == nil {
+		return fmt.Sprintf("%s, which is missing", ref)
+	}
+	for _, key := range use.Keys {
+		if object.Field(live.Body, "data", key) == nil {
+			return fmt.Sprintf("the key %s, which %s no longer has", key, ref)
 		}
-	case use.Use == kinds.AsPullSecret && !live.isOwn: // Pods often name one that they don't need
-	case !live.isOwn && live.mayBeGenerated:
-		p.Warnings = appendOnce(p.Warnings, fmt.Sprintf("%s needs %s, which is missing until a controller creates it", user, ref))
-	default:
-		return fmt.Sprintf("its Pods need %s, which is missing: create it first", ref)
 	}
 	return ""
-}
-
-// findNamedSecrets returns the Secrets that a written custom resource may name, as a Certificate or an
-// ExternalSecret does.
-func findNamedSecrets(p *plan.Plan) map[object.Ref]bool {
-	named := map[object.Ref]bool{}
-	for _, o := range p.Objects {
-		if o.Op.Writes() && !kinds.IsBuiltIn(o.Ref.Group) {
-			object.HasScalar(o.Desired.Body, func(value any) bool {
-				name, _ := value.(string)
-				named[object.Ref{Kind: "Secret", Namespace: o.Ref.Namespace, Name: name}] = true
-				return false
-			})
-		}
-	}
-	return named
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
@@ -21,6 +22,10 @@ type Target struct {
 	Record  *state.Record
 	// HashKey is the key for the hashes in the entries. It is empty if it is unknown.
 	HashKey []byte
+	// WasRecorded reports whether any revision has an object.
+	WasRecorded func(object.Ref) bool
+	// DeletesClaims lets the rollback prune the claims of later revisions.
+	DeletesClaims bool
 }
 
 // Live is the result of reading an object. If both fields are nil, the object doesn't exist.
@@ -41,42 +46,47 @@ type Restoration struct {
 	Refused map[object.Ref]string
 
 	target Target
+	// origin names the source of the objects in messages.
+	origin string
 	// hidden has the paths of the secret values in Objects.
 	hidden map[object.Ref][]object.Path
 	// secrets are the objects whose secret values differ from the revision.
 	secrets []Lost
 	// definitions stay at a newer version, and the revision lacks the bodies of the unknown objects.
 	definitions, unknown []object.Ref
+	// left has further objects that stay as they are, with the reason.
+	left []Lost
 }
 
 // ToRead returns the entries whose live objects Restore needs.
 func (t Target) ToRead() []state.Entry {
-	return slices.DeleteFunc(t.selectEntries(), func(e state.Entry) bool {
+	return slices.DeleteFunc(t.sortEntries(), func(e state.Entry) bool {
 		return !kinds.IsDefinition(e.Key.Ref()) && !isSecret(e.Key.Ref()) && !containsHash(e.LastApplied())
 	})
 }
 
-// selectEntries returns the objects that the files of the revision had, in the
-// order of that apply.
-func (t Target) selectEntries() []state.Entry {
-	out := slices.DeleteFunc(slices.Clone(t.Entries), func(e state.Entry) bool {
-		return slices.Contains(t.Leftover, e.Key.Ref())
-	})
-	slices.SortStableFunc(out, func(a, b state.Entry) int { return cmp.Compare(a.Order, b.Order) })
-	return out
+// sortEntries returns the entries in the order of their apply.
+func (t Target) sortEntries() []state.Entry {
+	return slices.SortedStableFunc(slices.Values(t.Entries), func(a, b state.Entry) int { return cmp.Compare(a.Order, b.Order) })
+}
+
+func newRestoration(t Target, origin string) *Restoration {
+	return &Restoration{target: t, origin: origin, hidden: map[object.Ref][]object.Path{}, Refused: map[object.Ref]string{}}
 }
 
 // Restore decides what each object returns to. live has the objects of ToRead.
 func (t Target) Restore(live map[object.Ref]Live) *Restoration {
-	r := &Restoration{target: t, hidden: map[object.Ref][]object.Path{}, Refused: map[object.Ref]string{}}
+	r := newRestoration(t, fmt.Sprintf("revision %d", t.Number))
 	selected := map[object.Ref]bool{}
-	for _, e := range t.selectEntries() {
+	for _, e := range t.sortEntries() {
 		selected[e.Key.Ref()] = true
 		r.restoreEntry(e, live[e.Key.Ref()])
 	}
 	for _, e := range t.Record.Entries {
 		if ref := e.Key.Ref(); kinds.IsDefinition(ref) && !selected[ref] {
 			r.Kept, r.definitions = append(r.Kept, ref), append(r.definitions, ref)
+		} else if isClaim(ref) && !selected[ref] && !t.DeletesClaims {
+			r.leave(ref, "a later revision has added it, and it may hold data")
 		}
 	}
 	return r
@@ -86,7 +96,13 @@ func (r *Restoration) restoreEntry(e state.Entry, live Live) {
 	ref, body := e.Key.Ref(), e.LastApplied()
 	now, _ := r.target.Record.Find(ref)
 	isUnchanged := e.ContentHash != "" && strings.HasPrefix(now.ContentHash, e.ContentHash) // the history may shorten hashes
+	staysLeftOver := slices.Contains(r.target.Leftover, ref) &&
+		(body == nil || containsHash(body) || e.Awaited || isClaim(ref) || ref.GroupKind().String() == "Job.batch")
 	switch {
+	case staysLeftOver && isUnchanged:
+		r.Kept = append(r.Kept, ref)
+	case staysLeftOver:
+		r.leave(ref, "it was only left over in that revision, and is a Job or a claim, has secret values, or never became ready")
 	case kinds.IsDefinition(ref) && !live.isMissing(): // an earlier schema would drop fields of stored objects
 		r.Kept = append(r.Kept, ref)
 		if !isUnchanged {
@@ -101,9 +117,37 @@ func (r *Restoration) restoreEntry(e state.Entry, live Live) {
 	}
 }
 
+func (r *Restoration) leave(ref object.Ref, reason string) {
+	r.Kept, r.left = append(r.Kept, ref), append(r.left, Lost{ref, reason})
+}
+
+// LeaveUnwritable takes the objects out of the rollback that would only hold back the others. It reports
+// whether the plan has any.
+func (r *Restoration) LeaveUnwritable(p *plan.Plan) bool {
+	before := len(r.left)
+	for _, o := range p.Objects {
+		switch {
+		case plan.IsUnserved(o.Err):
+			r.leave(o.Ref, "the cluster no longer serves "+o.Key.APIVersion())
+		case isClaim(o.Ref) && o.Op == plan.OpBlocked:
+			r.leave(o.Ref, "the server refuses its earlier spec, and it may hold data")
+		}
+	}
+	r.Objects = slices.DeleteFunc(slices.Clone(r.Objects), func(o object.Object) bool {
+		return slices.ContainsFunc(r.left[before:], func(l Lost) bool { return l.Ref == o.Ref() })
+	})
+	return len(r.left) > before
+}
+
+// IsLive reports whether the cluster already has all objects of the revision, and no later ones.
+func (r *Restoration) IsLive(p *plan.Plan) bool {
+	differs := func(o *plan.Object) bool { return o.Op != plan.OpNone || o.Leaves() }
+	return len(p.Leftover)+len(r.secrets)+len(r.definitions)+len(r.left) == 0 && !slices.ContainsFunc(slices.Concat(p.Objects, p.Omitted), differs)
+}
+
 func (r *Restoration) add(e state.Entry, body map[string]any) {
 	r.hidden[e.Key.Ref()] = e.Hidden
-	r.Objects = append(r.Objects, object.Object{Body: body, Origin: object.Origin{File: fmt.Sprintf("revision %d", r.target.Number)}})
+	r.Objects = append(r.Objects, object.Object{Body: body, Origin: object.Origin{File: r.origin}})
 }
 
 func (r *Restoration) refuse(e state.Entry, reason string) {
@@ -144,5 +188,7 @@ func (r *Restoration) MaskRules() map[object.Ref][]mask.Rule {
 	}
 	return out
 }
+
+func isClaim(ref object.Ref) bool { return ref.Group == "" && ref.Kind == "PersistentVolumeClaim" }
 
 func isSecret(ref object.Ref) bool { return ref.Group == "" && ref.Kind == "Secret" }

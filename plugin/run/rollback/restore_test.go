@@ -38,7 +38,8 @@ func entries(t *testing.T, texts ...string) (out []state.Entry) {
 }
 
 func newTarget(then, now []state.Entry) Target {
-	return Target{Revision: history.Revision{Number: 2, Result: history.Done}, Entries: then, Record: state.RecordOf("m", now), HashKey: testHasher().Key}
+	wasRecorded := func(ref object.Ref) bool { _, ok := state.RecordOf("m", then).Find(ref); return ok }
+	return Target{WasRecorded: wasRecorded, Revision: history.Revision{Number: 2, Result: history.Done}, Entries: then, Record: state.RecordOf("m", now), HashKey: testHasher().Key}
 }
 
 func TestRestoreNeverWritesAHash(t *testing.T) {
@@ -110,7 +111,7 @@ func TestUnknownSecretValuesCountAsChanged(t *testing.T) {
 	assert.Contains(t, target.Restore(map[object.Ref]Live{ref: {Body: body(t, text)}}).secrets[0].Reason, "key for hashes")
 }
 
-func TestRestoreSelectsTheObjectsOfTheFiles(t *testing.T) {
+func TestRestoreSelectsTheObjectsThatRan(t *testing.T) {
 	names := []string{"own", "left-over", "unknown", "lost"}
 	record := func(changed string) []state.Entry {
 		var texts []string
@@ -132,7 +133,7 @@ func TestRestoreSelectsTheObjectsOfTheFiles(t *testing.T) {
 	for _, o := range r.Objects {
 		got = append(got, o.Name())
 	}
-	assert.Equal(t, []string{"own", "lost"}, got)
+	assert.Equal(t, []string{"own", "left-over", "lost"}, got)
 	assert.Equal(t, []object.Ref{then[2].Key.Ref()}, r.Kept)
 	assert.ErrorContains(t, r.Check(&plan.Plan{Objects: []*plan.Object{{Ref: then[3].Key.Ref()}}}, true), "lost can't be rolled back")
 	assert.NoError(t, r.Check(&plan.Plan{Omitted: []*plan.Object{{Ref: then[3].Key.Ref()}}}, true))
@@ -153,13 +154,13 @@ func TestNoPodStartsWithoutItsSecret(t *testing.T) {
 		op                                    plan.Op
 	}{
 		"it exists":                {pod: variable, live: secret, op: plan.OpCreate},
-		"it is missing":            {pod: variable, op: plan.OpCreate, refusal: "which is missing"},
-		"its key is missing":       {pod: variable, live: other, op: plan.OpCreate, refusal: "the key k"},
-		"a volume needs the key":   {pod: "volumes: [{secret: {secretName: s, items: [{key: k}]}}]", live: other, op: plan.OpReplace, refusal: "the key k"},
+		"it is missing":            {pod: variable, recorded: secret, op: plan.OpCreate, refusal: "which is missing"},
+		"its key is missing":       {pod: variable, live: other, recorded: secret, op: plan.OpCreate, refusal: "the key k"},
+		"a volume needs the key":   {pod: "volumes: [{secret: {secretName: s, items: [{key: k}]}}]", live: other, recorded: secret, op: plan.OpReplace, refusal: "the key k"},
 		"it is optional":           {pod: "containers: [{envFrom: [{secretRef: {name: s, optional: true}}]}]", op: plan.OpCreate},
 		"no Pod starts":            {pod: variable, op: plan.OpUpdate},
 		"the plan creates it":      {pod: variable, created: secret, op: plan.OpCreate},
-		"a controller creates it":  {pod: variable, created: "{apiVersion: x.io/v1, kind: Certificate, metadata: {name: c}, spec: {secretName: s}}", op: plan.OpCreate},
+		"no revision has it":       {pod: variable, op: plan.OpCreate},
 		"a dangling pull secret":   {pod: "imagePullSecrets: [{name: s}]", op: plan.OpCreate},
 		"a pull secret was pruned": {pod: "imagePullSecrets: [{name: s}]", recorded: secret, op: plan.OpCreate, refusal: "which is missing"},
 	} {
@@ -172,9 +173,25 @@ func TestNoPodStartsWithoutItsSecret(t *testing.T) {
 			live.Body = body(t, c.live)
 		}
 		r := newTarget(entries(t, c.recorded), nil).Restore(nil)
-		r.RefuseBrokenPods(p, func(object.Ref) Live { return live })
-		assert.Contains(t, workload.Reason, c.refusal, name)
-		assert.Equal(t, c.refusal != "", workload.Op == plan.OpRefuse, name)
+		reason, err := r.CheckNeededSecrets(func(object.Ref) Live { return live })(t.Context(), p, workload)
+		require.NoError(t, err)
+		assert.Contains(t, reason, c.refusal, name)
+		assert.Equal(t, c.refusal != "", reason != "", name)
 		assert.Equal(t, c.refusal != "", r.Check(p, true) != nil, name)
 	}
+}
+
+func TestPrunedLeftoversReturnUnlessTheyAreRisky(t *testing.T) {
+	then := entries(t, "{apiVersion: v1, kind: ConfigMap, metadata: {name: plain}}", "{apiVersion: batch/v1, kind: Job, metadata: {name: job}}",
+		"{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: claim}}", "{apiVersion: v1, kind: Secret, metadata: {name: secret}, data: {k: YQ==}}")
+	target, p := newTarget(then, nil), &plan.Plan{}
+	for _, e := range then {
+		target.Leftover = append(target.Leftover, e.Key.Ref())
+	}
+	r := target.Restore(nil)
+	r.Announce(p, history.Revision{})
+	require.Len(t, r.Objects, 1)
+	assert.Equal(t, "plain", r.Objects[0].Name())
+	assert.Len(t, p.Warnings, 3)
+	assert.NoError(t, r.Check(p, false))
 }

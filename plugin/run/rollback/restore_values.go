@@ -18,8 +18,7 @@ const maxNames = 5
 // restoreValues replaces the hashes of an entry with live values. A Secret with other values stays
 // as it is. Any other object gets its current secret values. recorded is the last-applied object.
 func (r *Restoration) restoreValues(e state.Entry, recorded map[string]any, live Live) {
-	ref, hasher := e.Key.Ref(), mask.Hasher{Key: r.target.HashKey}
-	body := revealSecret(hasher, hasher.Reveal(e.LastApplied(), e.HiddenPaths(), live.Body), live.Body)
+	ref, body := e.Key.Ref(), r.reveal(e, live.Body)
 	if keys := findChangedKeys(body, recorded, live.Body); isSecret(ref) && len(keys) > 0 {
 		r.Kept, r.secrets = append(r.Kept, ref), append(r.secrets, Lost{ref, r.describeChange(keys, live)})
 		return

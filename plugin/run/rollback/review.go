@@ -22,6 +22,9 @@ func (r *Restoration) Announce(p *plan.Plan, current history.Revision) {
 	for _, s := range r.findChangedSecrets(p) {
 		p.Warnings = append(p.Warnings, s.String())
 	}
+	for _, l := range r.left {
+		p.Warnings = append(p.Warnings, "not rolled back: "+l.String())
+	}
 	for _, o := range p.Objects {
 		if text := describeRecreation(o); text != "" {
 			p.Warnings = append(p.Warnings, fmt.Sprintf("%s %s", o.Ref, text))
@@ -92,6 +95,9 @@ func (r *Restoration) findChangedSecrets(p *plan.Plan) []Lost {
 	})
 }
 
+// HasChangedSecrets reports whether a plan needs --keep-current-secrets.
+func (r *Restoration) HasChangedSecrets(p *plan.Plan) bool { return len(r.findChangedSecrets(p)) > 0 }
+
 // Check returns the reasons not to start a planned rollback, or nil. Half a rollback would be a
 // combination of objects that has never run.
 func (r *Restoration) Check(p *plan.Plan, keepsSecrets bool) error {
@@ -110,7 +116,7 @@ func (r *Restoration) Check(p *plan.Plan, keepsSecrets bool) error {
 		all = append(all, errors.New(line))
 	}
 	if len(refused) > 0 {
-		all = append(all, fmt.Errorf("apply the files of revision %d instead, or select other objects with --kind or --name", r.target.Number))
+		all = append(all, fmt.Errorf("only the files of revision %d have the lost values. The next command rolls back the other objects", r.target.Number))
 	}
 	if len(changed) > 0 && !keepsSecrets {
 		all = append(all, fmt.Errorf("a rollback can't restore the secret values of %s: use --keep-current-secrets to roll back everything else",

@@ -6,7 +6,14 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
+
+// reveal returns the body of an entry with those values of other versions that match its hashes.
+func (r *Restoration) reveal(e state.Entry, from ...map[string]any) map[string]any {
+	hasher := mask.Hasher{Key: r.target.HashKey}
+	return revealSecret(hasher, hasher.Reveal(e.LastApplied(), e.HiddenPaths(), from...), from...)
+}
 
 // revealSecret replaces the hashes in a recorded Secret by values from other versions of it with
 // the same hash. It keeps data and stringData separate, so that the content hash of the object

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/history"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
 )
 
 // Timeline has the revisions of a record, oldest first.
@@ -19,35 +20,38 @@ func (t Timeline) Current() history.Revision {
 	return t[len(t)-1]
 }
 
-// DefaultTarget returns the number of the newest good revision before the current one that no
-// rollback has left. A rollback that didn't succeed is continued instead.
-func (t Timeline) DefaultTarget() (int, error) {
+// ListTargets returns the revisions before the current one that have run, and that no rollback has left,
+// the newest first. A rollback that didn't succeed is continued instead.
+func (t Timeline) ListTargets(hasRun func(history.Revision) bool) (numbers []int, err error) {
 	current := t.Current()
 	switch {
 	case current.RollbackTo > 0 && current.Result == history.Done:
-		return 0, fmt.Errorf("revision %d is already a rollback to revision %d: use --to to choose a revision", current.Number, current.RollbackTo)
+		return nil, fmt.Errorf("revision %d is already a rollback to revision %d: use --to to choose a revision", current.Number, current.RollbackTo)
 	case current.RollbackTo > 0:
-		return current.RollbackTo, nil
+		return []int{current.RollbackTo}, nil
 	case len(t) < 2:
-		return 0, errors.New("it has no earlier revision")
+		return nil, errors.New("it has no earlier revision")
 	}
 	for _, r := range slices.Backward(t[:len(t)-1]) {
 		isLeft := slices.ContainsFunc(t, func(later history.Revision) bool {
 			return later.RollbackFrom == r.Number && later.RollbackTo != r.Number
 		})
-		if r.IsGood() && !isLeft {
-			return r.Number, nil
+		if !isLeft && hasRun(r) {
+			numbers = append(numbers, r.Number)
 		}
 	}
-	return 0, fmt.Errorf("every revision before %d has failed or was rolled back: use --to to choose one", current.Number)
+	if len(numbers) > 0 {
+		return numbers, nil
+	}
+	return nil, fmt.Errorf("every revision before %d has failed or was rolled back: use --to to choose one", current.Number)
 }
 
 // CanUndoFailure reports whether the current revision has failed, and objects were written since the
 // default target.
-func (t Timeline) CanUndoFailure() bool {
-	target, err := t.DefaultTarget()
+func (t Timeline) CanUndoFailure(hasRun func(history.Revision) bool) bool {
+	targets, err := t.ListTargets(hasRun)
 	return err == nil && t.Current().Result == history.Failed && slices.ContainsFunc(t, func(r history.Revision) bool {
-		return r.Number > target && r.Counts.Created+r.Counts.Updated+r.Counts.Deleted > 0
+		return r.Number > targets[0] && r.Counts.Created+r.Counts.Updated+r.Counts.Deleted > 0
 	})
 }
 
@@ -63,4 +67,17 @@ func (t Timeline) FindRolledBack(filesDigest string) (undone history.Revision, o
 		}
 	}
 	return history.Revision{}, false
+}
+
+// RestoreRenderings returns the renderings for the record after a rollback. It runs no hooks, so they only
+// claim the hooks that the record claims now, and that no unfinished run since then may have replaced.
+func (t Timeline) RestoreRenderings(target history.Revision, rec *state.Record) []state.Rendering {
+	out := state.KeepCommonHooks(target.Settings.Renderings, rec.Renderings)
+	for _, r := range slices.Backward(t) {
+		if r.Result == history.Done {
+			break
+		}
+		out = state.KeepCommonHooks(out, r.Settings.Renderings)
+	}
+	return out
 }

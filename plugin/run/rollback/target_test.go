@@ -40,9 +40,9 @@ func TestDefaultTarget(t *testing.T) {
 		"done done done failed>1":        1,
 		"done done failed>2 failed":      2,
 	} {
-		got, err := timeline(revisions).DefaultTarget()
+		got, err := timeline(revisions).ListTargets(history.Revision.IsGood)
 		require.NoError(t, err, revisions)
-		assert.Equal(t, want, got, revisions)
+		assert.Equal(t, want, got[0], revisions)
 	}
 	for revisions, want := range map[string]string{
 		"":                      "no earlier revision",
@@ -50,7 +50,7 @@ func TestDefaultTarget(t *testing.T) {
 		"failed failed done":    "use --to",
 		"done done done done>2": "revision 4 is already a rollback to revision 2: use --to",
 	} {
-		_, err := timeline(revisions).DefaultTarget()
+		_, err := timeline(revisions).ListTargets(history.Revision.IsGood)
 		assert.ErrorContains(t, err, want, revisions)
 	}
 }
@@ -59,7 +59,7 @@ func TestOnlyAFailureThatWroteCanBeUndone(t *testing.T) {
 	for revisions, want := range map[string]bool{"done failed": true, "done failed failed": true, "done done": false, "done done failed": false, "failed failed": false} {
 		all := timeline(revisions)
 		all[1].Counts.Updated = 1
-		assert.Equal(t, want, all.CanUndoFailure(), revisions)
+		assert.Equal(t, want, all.CanUndoFailure(history.Revision.IsGood), revisions)
 	}
 }
 

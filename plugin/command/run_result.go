@@ -1,0 +1,105 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/command/cli"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/manual"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+)
+
+// execute runs a confirmed run, and prints its result.
+func (d *display) execute(ctx context.Context, r *run.Run) error {
+	result, err := r.Execute(ctx, d)
+	d.printResult(result)
+	err = errors.Join(host.Shorten(err, d.view.showsReasons(d.env), d.drawsTable()), d.streamEnd(result.LastEvents))
+	if lines := formatNext(result, d.drawsTable()); err != nil && len(lines) > 0 {
+		return fmt.Errorf("%w\n%s", err, strings.Join(lines, "\n"))
+	}
+	return err
+}
+
+func formatNext(result *run.Result, showsCauses bool) (lines []string) {
+	for _, command := range result.Next.Rollbacks {
+		lines = append(lines, "Next: "+command)
+	}
+	label, command := "Logs", result.Next.Logs
+	if command == "" {
+		label, command = "Status", result.Next.Status
+	}
+	switch {
+	case command != "" && len(lines) > 0:
+		return slices.Insert(lines, 0, label+": "+command)
+	case command != "":
+		return []string{"Next: " + command}
+	case len(lines) == 0 && showsCauses && result.HasFailedObjects:
+		return []string{"Next: fix the cause above, then run the same command again"}
+	}
+	return lines
+}
+
+func printRemarks(env *cli.Env, r plan.Remarks) {
+	for _, text := range r.Warnings {
+		env.Warn(text)
+	}
+	for _, text := range r.Notes {
+		env.Note("note: %s", text)
+	}
+}
+
+func (d *display) printResult(r *run.Result) {
+	env := d.env
+	printRemarks(env, r.Remarks)
+	for _, name := range r.Confirmed {
+		env.Note("The objects of manifest %s are ready now, so the run counts as a good revision.", name)
+	}
+	if r.IsUnchanged {
+		env.Note("%s", d.describeUnchanged(r))
+	}
+	for _, taken := range r.TakenObjects {
+		env.Note("Taken over from manifest %s: %s.", taken.From, wording.List(taken.Objects, len(taken.Objects)))
+	}
+	for _, name := range r.RemovedRecords {
+		env.Note("Removed the record of manifest %s.", name)
+	}
+	for _, key := range r.TakenReleases {
+		env.Note("Took over release %s in namespace %s from Helm.\n"+
+			"Helm's stored revisions stay, and block \"helm install %[1]s\". If you don't need that history, delete the revisions:\n"+
+			"  kubectl delete secret,configmap -n %[2]s -l owner=tazuna,name=%[1]s\n"+
+			"To return to Helm, see %[3]s", key.Name, key.Namespace, manual.BackToHelm)
+	}
+	for _, notes := range r.ChartNotes {
+		env.Host().Quote("Notes of release " + notes.Release + ":\n" + notes.Text)
+	}
+	for _, t := range r.Texts {
+		if d.view.showSecrets {
+			_, _ = io.WriteString(env.Out, t.Text) // the reader of a pipe may close it early
+			continue
+		}
+		env.Note("note: manifest %s prints %s, with --show-secrets", t.Manifest, wording.Count(strings.Count(t.Text, "\n"), "secret value"))
+	}
+}
+
+func (d *display) describeUnchanged(r *run.Result) string {
+	switch left := len(r.Plan.Leftover); {
+	case left > 0 && d.prunes:
+		return fmt.Sprintf("Nothing was written. %s left over and not pruned: see above.", wording.Count(left, "object"))
+	case len(r.Plan.Omitted) > 0:
+		return "Nothing to do for the selected objects."
+	case d.view.destroys:
+		return "Nothing to do: no object was deleted."
+	case r.Target > 0:
+		return fmt.Sprintf("Nothing to do: the objects that a rollback restores already match revision %d.", r.Target)
+	case left > 0:
+		return fmt.Sprintf("Nothing to do: the objects of the files are up to date. %s left over: see above.", wording.Count(left, "object"))
+	}
+	return "Nothing to do: everything is up to date."
+}

@@ -1,0 +1,89 @@
+package host
+
+import (
+	"fmt"
+	"io"
+
+	"k8s.io/utils/clock"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/registry"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// Host provides the environment of a run: streams, clock, variables and clusters.
+type Host struct {
+	// In is standard input, for -f -. Out receives the text that manifests print after they were
+	// applied.
+	In  io.Reader
+	Out io.Writer
+	// Notify receives messages for the user.
+	Notify func(Notice)
+	// Hide receives secret values before any message about their objects; may be nil.
+	Hide  func(*mask.Secrets)
+	Clock clock.WithTicker
+	// Version is the version of this program. Program is its name on the command line, for commands
+	// in messages.
+	Version, Program string
+	// ClusterFlags returns the flags that select the cluster, for commands in messages. Each starts with a space.
+	ClusterFlags func(Target) string
+	// Getenv and LookupEnv read the environment.
+	Getenv    func(string) string
+	LookupEnv func(string) (string, bool)
+	// Identity names this run in locks and records.
+	Identity state.Identity
+	// CacheDir is the user's cache directory, or "" if it is unavailable.
+	CacheDir string
+	// Connect returns a client without sending a request. requests limits the number of concurrent
+	// requests; 0 means the default of the client. Commands with a tazuna.yaml use ConnectFor.
+	Connect func(t Target, requests int) (*cluster.Client, error)
+	// HasCluster reports whether a cluster is configured for a target.
+	HasCluster func(t Target) (bool, error)
+	// Namespace returns the namespace of -n, of the target or of the kubeconfig.
+	Namespace func(t Target) (string, error)
+	// TypedNamespace is the value of -n, or "".
+	TypedNamespace string
+	// Registries returns the options for registries and chart repositories.
+	Registries func(offline, noCache bool) (registry.Options, error)
+}
+
+// Severity is how important a Notice is.
+type Severity int
+
+// The severities of a Notice.
+const (
+	Message Severity = iota // reports what the run does
+	Note                    // explains something that may surprise the user
+	Warning
+	Quote // text of a chart, which keeps its lines
+)
+
+// Notice is a message for the user.
+type Notice struct {
+	Severity Severity
+	Text     string
+}
+
+// Say reports what the run does.
+func (h *Host) Say(format string, args ...any) {
+	h.Notify(Notice{Message, fmt.Sprintf(format, args...)})
+}
+
+// Quote prints the text of a chart.
+func (h *Host) Quote(text string) { h.Notify(Notice{Quote, text}) }
+
+// Note explains something that may surprise the user.
+func (h *Host) Note(format string, args ...any) {
+	h.Notify(Notice{Note, fmt.Sprintf(format, args...)})
+}
+
+// Warn prints a warning.
+func (h *Host) Warn(format string, args ...any) {
+	h.Notify(Notice{Warning, fmt.Sprintf(format, args...)})
+}
+
+// Target has the defaults of --context and -n. Its zero value leaves both to the kubeconfig.
+type Target struct {
+	Context, Namespace string
+}

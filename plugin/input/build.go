@@ -1,0 +1,248 @@
+package input
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/chartsource"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/secretsource"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/trace"
+)
+
+// BuildOptions define for which cluster manifests are built.
+type BuildOptions struct {
+	// Client is the cluster that charts ask for APIs and objects. Without it, charts use Helm's
+	// defaults.
+	Client *cluster.Client
+	// Unresolved leaves out the values of generated Secrets.
+	Unresolved bool
+	// Namespaces has default namespaces by manifest. The default is the namespace of the
+	// kubeconfig.
+	Namespaces map[string]string
+	// History returns how the releases of a manifest were rendered before. Without it, all charts
+	// are installed.
+	History func(manifest string) build.History
+	// isComparison and allowsUnread set Constants and AllowsUnread of build.Builder.
+	isComparison, allowsUnread bool
+}
+
+// Built is the result of Build.
+type Built struct {
+	// Results has the objects of each manifest.
+	Results []build.Result
+	// Rules are the built-in rules and those in the files. They apply to the whole run, so their
+	// documents aren't among the objects.
+	Rules rules.Config
+	// OwnRules are Rules without the built-in ones.
+	OwnRules rules.Config
+	// Failed has the manifests whose objects are unknown. They can't be built, or a lookup of their
+	// charts has failed.
+	Failed []string
+	// EmptyFiles are files without content that may have had objects.
+	EmptyFiles []string
+}
+
+// building lets the runs of several environments build in turn. Kustomize keeps its schemas in global
+// variables, and the later builds find their charts in the cache.
+var building sync.Mutex
+
+// Build builds all manifests.
+func (h *Loader) Build(ctx context.Context, l *Loaded, o BuildOptions) (*Built, error) {
+	building.Lock()
+	out, err := h.BuildEach(ctx, l, o)
+	building.Unlock()
+	if err != nil {
+		return nil, err
+	}
+	if h.Hide != nil {
+		h.Hide(build.SecretsOf(out.Results))
+	}
+	if err := l.checkOverrides(out.Results); err != nil {
+		return nil, err
+	}
+	if out.Rules, err = rules.Defaults(); err != nil {
+		return nil, err
+	}
+	if l.File != nil {
+		h.addRules(out, l.File.Tazuna.Spec.Rules)
+	}
+	for i := range out.Results {
+		r := &out.Results[i]
+		loader := &rules.Loader{Lenient: l.Source.Lenient}
+		found, objects, err := loader.Extract(r.Objects)
+		for _, w := range loader.Warnings {
+			h.Warn("%s", w)
+		}
+		if err != nil {
+			return nil, err
+		}
+		h.addRules(out, r.Rules.With(found))
+		r.Objects = objects
+	}
+	for i := range out.Results {
+		out.Results[i].Objects = rules.WithAdditionalLabels(&out.Rules, out.Results[i].Objects)
+	}
+	return out, nil
+}
+
+func (h *Loader) addRules(b *Built, rules rules.Config) {
+	for _, n := range rules.Notes() {
+		h.Note("%s", n)
+	}
+	b.Rules, b.OwnRules = b.Rules.With(rules), b.OwnRules.With(rules)
+}
+
+// BuildEach builds each manifest and joins its parts. If a manifest isn't selected, only the
+// identities of its objects matter. So the values of its generated Secrets stay unresolved. If it
+// can't be built, the run deletes nothing.
+func (h *Loader) BuildEach(ctx context.Context, l *Loaded, o BuildOptions) (*Built, error) {
+	if err := l.checkChartsBeforeBuild(); err != nil {
+		return nil, err
+	}
+	builder, err := h.newBuilder(l, o)
+	if err != nil {
+		return nil, err
+	}
+	l.traceManifests(ctx)
+	out := &Built{}
+	var failed []error
+	for _, m := range l.Manifests {
+		b := builder
+		b.Unresolved = b.Unresolved || !l.Selected[m.Name]
+		b.FindUnusedValues = l.Source.FindUnusedValues && l.Selected[m.Name]
+		b.Namespace = cmp.Or(o.Namespaces[m.Name], b.Namespace)
+		b.Overrides = l.selectOverrides(m.Name)
+		if o.History != nil {
+			b.History = o.History(m.Name)
+		}
+		r, err := buildTraced(ctx, b, m)
+		if err == nil && h.warnFailedLookups(r) {
+			out.Failed = append(out.Failed, m.Name)
+		}
+		last := len(out.Results) - 1
+		switch {
+		case err != nil && !l.Selected[m.Name] && ctx.Err() == nil:
+			out.Failed = append(out.Failed, m.Name)
+			h.Warn("unselected manifest %s can't be built, so nothing is deleted in this run: %v", m.Name, err)
+		case err != nil:
+			failed = append(failed, err)
+		case last >= 0 && out.Results[last].Manifest == m.Name:
+			out.Results[last].Add(r)
+		default:
+			r.Manifest = m.Name
+			out.Results = append(out.Results, r)
+		}
+		out.EmptyFiles = append(out.EmptyFiles, h.WarnEmptyFiles(r.EmptyFiles, l.Source.AllowEmptyFiles)...)
+	}
+	return out, l.File.SuggestEnvironment(errors.Join(failed...))
+}
+
+// WarnEmptyFiles warns about files without content. It returns those that keep the run from
+// deleting objects.
+func (h *Loader) WarnEmptyFiles(files []string, allowed bool) []string {
+	for _, file := range files {
+		if allowed {
+			h.Warn("%s is empty", file)
+			continue
+		}
+		h.Warn("%s is empty: nothing is deleted in this run, because the file may be incomplete; delete the file, or use --allow-empty-files", file)
+	}
+	if allowed {
+		return nil
+	}
+	return files
+}
+
+// warnFailedLookups warns about charts whose cluster lookups have failed, and reports whether there
+// are any.
+func (h *Loader) warnFailedLookups(r build.Result) bool {
+	found := false
+	for _, release := range r.Releases {
+		for _, text := range release.Unanswered {
+			h.Warn("manifest %s: release %s: %s: nothing is deleted in this run", r.Manifest, release.Name, text)
+			found = true
+		}
+	}
+	return found
+}
+
+// ListUnusedValues returns the warnings about keys of values that have no effect.
+func ListUnusedValues(results []build.Result) (warnings []string) {
+	for _, r := range results {
+		for _, release := range r.Releases {
+			warnings = append(warnings, release.UnusedValues...)
+		}
+	}
+	return warnings
+}
+
+// unnamedContext stands for a cluster that has no context, such as that of a Pod.
+const unnamedContext = "(none)"
+
+// newBuilder creates the builder for the manifests.
+func (h *Loader) newBuilder(l *Loaded, o BuildOptions) (build.Builder, error) {
+	h.repositories = cmp.Or(h.repositories, &chartsource.Repositories{})
+	b := build.Builder{
+		Stdin: &standardInput{host: h}, Environment: l.Source.Environment, Lenient: l.Source.Lenient, LookupEnv: h.LookupEnv,
+		Unresolved: o.Unresolved, Remote: l.Source.RemoteBases, Run: secretsource.RunCommand, HelmfileProgram: l.Source.HelmfileProgram,
+		Repositories:  h.repositories,
+		FindGenerated: l.Source.FindGenerated, Constants: o.isComparison, AllowsUnread: o.allowsUnread,
+	}
+	var declared []config.Provider
+	if l.File != nil {
+		declared, b.States = l.File.Tazuna.Spec.Providers, l.File.States
+	}
+	b.Providers = secretsource.NewProviders(declared, secretsource.RunCommand)
+	b.Providers.Warn = func(text string) { h.Warn("%s", text) }
+	var err error
+	if b.Registry, err = h.Registries(l.Source.Offline, l.Source.NoCache); err != nil {
+		return b, err
+	}
+	if o.Client != nil {
+		b.Cluster = &chartCluster{client: o.Client, host: h}
+		b.Context = cmp.Or(o.Client.Context().Context, unnamedContext)
+	}
+	if b.Namespace, err = h.Namespace(l.Target()); err != nil {
+		return b, fmt.Errorf("read the namespace of the kubeconfig: %w", err)
+	}
+	return b, nil
+}
+
+// traceManifests adds facts about the manifests to the trace of the run.
+func (l *Loaded) traceManifests(ctx context.Context) {
+	facts := []trace.Attribute{{Key: "manifests.count", Value: len(l.Manifests)}}
+	if l.File != nil {
+		facts = append(facts, trace.Attribute{Key: "tazuna.yaml.path", Value: l.File.Path})
+	}
+	trace.Current(ctx).Set(facts...)
+}
+
+// buildTraced builds a manifest in a span, which has a name such as Kustomize.Build.
+func buildTraced(ctx context.Context, b build.Builder, m build.Manifest) (build.Result, error) {
+	names := map[string]string{"genesissecret": "GenesisSecret", "oras": "ORAS"}
+	ctx, span := trace.Start(ctx, cmp.Or(names[m.Type], upperFirst(m.Type))+".Build",
+		trace.Attribute{Key: "manifest.name", Value: m.Name},
+		trace.Attribute{Key: "manifest.type", Value: m.Type},
+		trace.Attribute{Key: "manifest.path", Value: mask.BareURL(m.Path)},
+	)
+	r, err := b.Build(ctx, m)
+	span.Set(trace.Attribute{Key: "manifest.objects", Value: len(r.Objects)})
+	span.End(err)
+	return r, err
+}
+
+func upperFirst(word string) string {
+	if word == "" {
+		return ""
+	}
+	return strings.ToUpper(word[:1]) + word[1:]
+}

@@ -1,0 +1,154 @@
+package input
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/effects"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+)
+
+// unknownWithoutCluster ends the first note of every comparison.
+const unknownWithoutCluster = "Not checked: drift, conflicts, immutable fields, the server's defaults and validation, what --prune would delete, " +
+	"and the effects that depend on live objects (endpoints, volumes, missing references, refused Pods)"
+
+// Compare builds a source and its baseline, and plans the changes between them without a cluster.
+// The effects are those of the selected objects.
+func (h *Loader) Compare(ctx context.Context, s Source, b Baseline, only report.Selection) (_ *plan.Plan, err error) {
+	l, err := h.Load(s)
+	if err != nil {
+		return nil, err
+	}
+	base, err := b.open(ctx, l)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, base.close()) }()
+
+	// A pull request often has no keys. Files of --against are the user's own.
+	o := BuildOptions{isComparison: true, allowsUnread: b.Ref != "" || b.Environment != ""}
+	var seen []host.Notice
+	desiredHost := *h
+	desiredHost.Notify = func(n host.Notice) { seen = append(seen, n); h.Notify(n) }
+	desired, err := desiredHost.buildSide(ctx, l, o)
+	if err != nil {
+		return nil, err
+	}
+	baseHost := desiredHost
+	baseHost.Notify = func(n host.Notice) {
+		if n.Text = base.shortenPaths(n.Text); !slices.Contains(seen, n) {
+			h.Notify(host.Notice{Severity: n.Severity, Text: base.name + ": " + n.Text})
+		}
+	}
+	old, err := baseHost.buildBaseline(ctx, base, l, o)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %s", base.name, base.shortenPaths(err.Error()))
+	}
+	p := base.compare(desired, old)
+	if b.Environment != "" { // no run changes one environment into another
+		return p, nil
+	}
+	p.Effects = effects.Finder{ComparesFiles: true}.Find(ctx, report.SelectObjects(p, only))
+	return p, nil
+}
+
+// side is one side of a comparison.
+type side struct {
+	// objects and hooks belong to the selected manifests.
+	objects, hooks []object.Object
+	// manifests has the manifest of each object and hook.
+	manifests   map[object.Ref]string
+	secretFiles []build.SecretFile
+	rules       rules.Config
+	secrets     *mask.Secrets
+	warnings    []string
+	// isTazunaFile is false for plain objects.
+	isTazunaFile bool
+	hasCharts    bool
+}
+
+func (h *Loader) buildSide(ctx context.Context, l *Loaded, o BuildOptions) (side, error) {
+	built, err := h.Build(ctx, l, o)
+	if err != nil {
+		return side{}, err
+	}
+	namespace, err := h.Namespace(l.Target())
+	if err != nil {
+		return side{}, fmt.Errorf("read the namespace of the kubeconfig: %w", err)
+	}
+	results, err := h.FinishOffline(ctx, built.Results, namespace)
+	if err != nil {
+		return side{}, err
+	}
+	out := side{rules: built.Rules, secrets: build.SecretsOf(results), manifests: map[object.Ref]string{}, isTazunaFile: l.File != nil}
+	results = slices.DeleteFunc(results, func(r build.Result) bool { return !l.Selected[r.Manifest] })
+	out.warnings = ListUnusedValues(results)
+	for _, r := range results {
+		out.objects, out.secretFiles = append(out.objects, r.Objects...), append(out.secretFiles, r.SecretFiles...)
+		out.hasCharts = out.hasCharts || r.HasCharts
+		for _, o := range r.Objects {
+			out.manifests[o.Ref()] = r.Manifest
+		}
+	}
+	for _, r := range results {
+		if err := out.addHooks(ctx, r); err != nil {
+			return side{}, err
+		}
+	}
+	return out, nil
+}
+
+// addHooks adds the hooks of a manifest's charts, except tests and second versions of an object.
+func (s *side) addHooks(ctx context.Context, r build.Result) error {
+	for _, release := range r.Releases {
+		for _, hook := range release.Hooks {
+			placed, err := build.Finish(ctx, []build.Result{{Objects: []object.Object{hook.Object}}}, build.Builtin{}, r.DefaultNamespace)
+			if err != nil {
+				return err
+			}
+			o := placed[0].Objects[0]
+			if _, exists := s.manifests[o.Ref()]; !exists && !slices.Equal(hook.Events, []helm.Event{helm.TestEvent}) {
+				s.hooks, s.manifests[o.Ref()] = append(s.hooks, o), r.Manifest
+			}
+		}
+	}
+	return nil
+}
+
+// compare plans the changes from the baseline's objects to the desired ones.
+func (b *baseline) compare(desired, old side) *plan.Plan {
+	if !b.hasFiles || desired.isTazunaFile && old.isTazunaFile { // the output of build has no hooks
+		desired.objects, old.objects = append(desired.objects, desired.hooks...), append(old.objects, old.hooks...)
+	}
+	notes := append([]string{fmt.Sprintf("compared with %s, without a cluster. %s", b.name, unknownWithoutCluster)}, b.notes...)
+	if desired.hasCharts || old.hasCharts {
+		notes = append(notes, "charts are rendered as a first installation with Helm's default APIs. Random values and times are constants")
+	}
+	var pairs planner.Pairs
+	if b.pairing != pairByName {
+		pairs = planner.PairAcrossNamespaces(desired.manifests, old.manifests)
+		if moves := pairs.DescribeNamespaces(); len(moves) > 0 {
+			notes = append(notes, "objects are paired across namespaces: "+strings.Join(moves, ", "))
+		}
+	}
+	if b.pairing == pairAndIgnoreNamespaces {
+		old.objects, pairs = pairs.Rename(old.objects), nil
+	}
+	newFiles, oldFiles, note := b.compareSecretFiles(desired.secretFiles, old.secretFiles)
+	// If one side masks a value, the other side masks it too.
+	out := pairs.Against(append(desired.objects, newFiles...), append(old.objects, oldFiles...),
+		new(desired.rules.With(old.rules)), desired.secrets.With(old.secrets))
+	out.Notes, out.Warnings = append(notes, note...), desired.warnings
+	return out
+}

@@ -1,0 +1,98 @@
+package input
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+)
+
+// Target returns the context and the namespace of the selected environment.
+func (l *Loaded) Target() host.Target {
+	if l.File == nil {
+		return host.Target{}
+	}
+	return host.Target{Context: l.File.Environment.Context, Namespace: l.File.Environment.Namespace}
+}
+
+// ConnectFor returns a client for the selected environment, unless the tazuna.yaml doesn't allow its
+// cluster: then it returns the client with an error. requests is as for Connect.
+func (h *Loader) ConnectFor(ctx context.Context, l *Loaded, requests int) (*cluster.Client, error) {
+	client, err := h.Connect(l.Target(), requests)
+	if err != nil && l.Target().Context != "" {
+		return nil, fmt.Errorf("environment %s: %w; select another context with --context", l.File.Environment.Name, err)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return client, l.CheckCluster(ctx, client)
+}
+
+// CheckCluster refuses a context or a cluster that the tazuna.yaml doesn't allow. It checks those that
+// the client really uses.
+func (l *Loaded) CheckCluster(ctx context.Context, client *cluster.Client) error {
+	if l.File == nil {
+		return nil
+	}
+	name := client.Context().Context
+	if err := l.File.CheckContext(name); err != nil {
+		return &host.Error{Ending: host.Refused, Err: err}
+	}
+	if flag := client.OverridingFlag(); flag != "" && l.File.Guarded() {
+		return host.Refuse("%s: %s overrides the cluster of context %q, "+
+			"so context_matches can't check it: use --context to select a context for that cluster", l.File.Path, flag, name)
+	}
+	if l.File.Environment.Cluster == "" {
+		return nil
+	}
+	uid, err := client.ClusterUID(ctx)
+	if err != nil {
+		return fmt.Errorf("identify the cluster of context %q: %w", name, err)
+	}
+	if err := l.File.CheckCluster(name, uid); err != nil {
+		return &host.Error{Ending: host.Refused, Err: err}
+	}
+	return nil
+}
+
+// connectForCharts returns the client for a build that only prints. It is nil if the build is offline,
+// or has no allowed cluster.
+func (h *Loader) connectForCharts(ctx context.Context, l *Loaded) (*cluster.Client, error) {
+	if l.Source.Offline {
+		return nil, nil
+	}
+	if has, err := h.HasCluster(l.Target()); !has {
+		return nil, err
+	}
+	client, err := h.ConnectFor(ctx, l, 0)
+	if client == nil || err == nil {
+		return client, err
+	}
+	if slices.ContainsFunc(l.Manifests, func(m build.Manifest) bool { return build.HasReleases(m.Type) }) {
+		h.Note("charts are rendered without a cluster: %v", err)
+	}
+	return nil, nil
+}
+
+// Environments returns the environments that the tazuna.yaml of a source declares.
+func (s Source) Environments() ([]config.Environment, error) {
+	path := DefaultFile
+	switch {
+	case s.IsEmpty():
+		return nil, ErrNoInput
+	case len(s.Files) == 1 && !IsStream(s.Files[0]):
+		path = s.Files[0]
+	case len(s.Files) > 0 || s.Kustomize != "":
+		return nil, nil
+	}
+	if is, err := IsTazunaFile(path); !is {
+		return nil, err
+	}
+	data, err := os.ReadFile(path)
+	return config.Environments(data), err
+}

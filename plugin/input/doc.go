@@ -1,0 +1,9 @@
+// Package input turns the flags that name files into built objects. It knows no records.
+//
+//	Source ─ Loader.Load ─► Loaded ─ Loader.Build ─► Built       source.go, build.go
+//	Source, Baseline ─ Loader.Compare ─► plan.Plan               two builds, no cluster; compare.go
+//	Loaded ─ Loader.ConnectFor ─► the cluster that the file allows      connect.go
+//
+// No step changes its Source or writes to a cluster. Warnings about files go to Host.Notify at once,
+// since a later error may end the build.
+package input

@@ -1,0 +1,81 @@
+package input
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+)
+
+// FindRecorded returns the manifests for a command that only reads records: those of the file, or
+// those of --manifest, which may be missing in the file. The result is empty if the source has
+// neither. The Loaded is for the guards of the file.
+func (h *Loader) FindRecorded(s Source) ([]string, *Loaded, error) {
+	if s.IsEmpty() {
+		return s.selectRecordsByName()
+	}
+	file := s
+	byName := len(s.Manifests) > 0 && len(s.Tags) == 0 && s.Kustomize == ""
+	if byName {
+		file.Manifests = nil // they may have been removed from the file
+	}
+	l, err := h.Load(file)
+	switch {
+	case err != nil:
+		return nil, nil, err
+	case l.File == nil:
+		return s.selectRecordsByName()
+	case byName:
+		names, _, err := s.selectRecordsByName()
+		l.Source = s
+		return names, l, err
+	}
+	var names []string
+	for _, m := range l.Manifests {
+		if l.Selected[m.Name] && !slices.Contains(names, m.Name) {
+			names = append(names, m.Name)
+		}
+	}
+	return names, l, nil
+}
+
+// IsEmpty reports whether the source has no file and there is no default file.
+func (s Source) IsEmpty() bool {
+	if len(s.Files) > 0 || s.Kustomize != "" {
+		return false
+	}
+	if s.Generated != nil {
+		return true
+	}
+	_, err := os.Stat(DefaultFile)
+	return errors.Is(err, os.ErrNotExist)
+}
+
+// selectRecordsByName returns the manifests of --manifest.
+func (s Source) selectRecordsByName() ([]string, *Loaded, error) {
+	if len(s.Tags) > 0 {
+		return nil, nil, errors.New("--tags selects manifests of a tazuna.yaml, but no such file is given")
+	}
+	for _, name := range s.Manifests {
+		if err := config.CheckName(name); err != nil {
+			return nil, nil, fmt.Errorf("--manifest: %w", err)
+		}
+	}
+	return s.Manifests, &Loaded{Source: s}, nil
+}
+
+// LoadForState loads the tazuna.yaml of the directory for a command that only names records. Without -e,
+// the command also works if the file can't be loaded, since its templates may need an environment.
+func (h *Loader) LoadForState(environment string) (*Loaded, error) {
+	s := Source{Environment: environment, Lenient: true}
+	if s.IsEmpty() {
+		return &Loaded{Source: s}, nil
+	}
+	file, err := config.Load(DefaultFile, h.LoadOptions(s))
+	if err != nil && environment != "" {
+		return nil, err
+	}
+	return &Loaded{File: file, Source: s, Path: DefaultFile}, nil
+}

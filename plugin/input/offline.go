@@ -1,0 +1,72 @@
+package input
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+)
+
+// Print builds the selected manifests and returns their objects. It masks values of Secrets unless
+// showSecrets is set.
+func (h *Loader) Print(ctx context.Context, s Source, showSecrets bool) ([]map[string]any, error) {
+	l, err := h.Load(s)
+	if err != nil {
+		return nil, err
+	}
+	l.Manifests = slices.DeleteFunc(l.Manifests, func(m build.Manifest) bool { return !l.Selected[m.Name] })
+	client, err := h.connectForCharts(ctx, l)
+	if err != nil {
+		return nil, err
+	}
+	built, err := h.Build(ctx, l, BuildOptions{Client: client, Unresolved: !showSecrets})
+	if err != nil {
+		return nil, err
+	}
+	namespace := ""
+	if l.Target().Namespace != "" {
+		if namespace, err = h.Namespace(l.Target()); err != nil {
+			return nil, err
+		}
+	}
+	results, err := h.FinishOffline(ctx, built.Results, namespace)
+	if err != nil {
+		return nil, err
+	}
+	secrets := build.SecretsOf(results)
+	var out []map[string]any
+	for _, r := range results {
+		for _, o := range r.Objects {
+			masker := mask.Default()
+			masker.Secrets = secrets
+			masker.Rules, masker.Show = append(masker.Rules, rules.MaskRulesFor(&built.Rules, o.Body)...), showSecrets
+			out = append(out, masker.One(o.Body))
+		}
+	}
+	return out, nil
+}
+
+// FinishOffline sets the default namespaces of objects: that of their manifest, or the given one.
+// It only knows the scopes of built-in kinds. An object in two manifests is an error.
+func (h *Loader) FinishOffline(ctx context.Context, results []build.Result, namespace string) ([]build.Result, error) {
+	results, err := build.Finish(ctx, results, build.Builtin{}, namespace)
+	if err != nil {
+		return nil, err
+	}
+	var disputes []error
+	for _, r := range results {
+		disputes = append(disputes, r.Disputes())
+	}
+	if err := errors.Join(disputes...); err != nil {
+		return nil, err
+	}
+	for _, r := range results {
+		for _, w := range r.Warnings {
+			h.Warn("%s", w)
+		}
+	}
+	return results, nil
+}

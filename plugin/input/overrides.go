@@ -1,0 +1,96 @@
+package input
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build/override"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+)
+
+// maxImageNames limits the number of images in an error.
+const maxImageNames = 10
+
+// loadOverrides parses the overrides of the source and reads their files.
+func (h *Loader) loadOverrides(l *Loaded) (err error) {
+	l.Overrides, err = override.Parse(l.Source.Overrides, func(path string) ([]byte, error) {
+		if IsStream(path) {
+			return h.readStream(path)
+		}
+		if strings.Contains(path, "://") {
+			return nil, fmt.Errorf("wanted a file, found the URL %s: download it first", mask.BareURL(path))
+		}
+		return os.ReadFile(path)
+	})
+	return err
+}
+
+// checkChartsBeforeBuild is checkSingleChart for the types that always have charts. Otherwise another
+// chart could first fail with values that aren't meant for it.
+func (l *Loaded) checkChartsBeforeBuild() error {
+	var charts []string
+	for _, m := range l.Manifests {
+		if l.Selected[m.Name] && (m.Type == build.TypeHelm || m.Type == build.TypeHelmfile) {
+			charts = append(charts, m.Name)
+		}
+	}
+	return l.checkSingleChart(charts)
+}
+
+// selectOverrides returns the overrides for a manifest. One that isn't selected still gets the images,
+// so that an object in two manifests stays equal.
+func (l *Loaded) selectOverrides(manifest string) override.Overrides {
+	if l.Selected[manifest] {
+		return l.Overrides
+	}
+	return override.Overrides{Images: l.Overrides.Images}
+}
+
+// checkSingleChart refuses values for several manifests, since most charts have keys such as image.tag.
+func (l *Loaded) checkSingleChart(manifests []string) error {
+	if len(manifests) < 2 || len(l.Overrides.Values.Items()) == 0 || l.Source.isBaseline {
+		return nil
+	}
+	return fmt.Errorf("%s would change the charts of the manifests %s: select one with --manifest",
+		l.Overrides.Values.Items()[0], strings.Join(manifests, ", "))
+}
+
+// checkOverrides returns an error for each override that matches nothing in the selected manifests.
+func (l *Loaded) checkOverrides(results []build.Result) error {
+	if l.Source.isBaseline {
+		return nil // it may be older than an image or a key
+	}
+	results = slices.DeleteFunc(slices.Clone(results), func(r build.Result) bool { return !l.Selected[r.Manifest] })
+	var charts []string
+	for _, r := range results {
+		if r.HasCharts {
+			charts = append(charts, r.Manifest)
+		}
+	}
+	errs := []error{l.checkSingleChart(charts)}
+	for _, item := range l.Overrides.Items() {
+		switch {
+		case slices.ContainsFunc(results, func(r build.Result) bool { return slices.Contains(r.Overrides, item) }):
+		case item.Flag == override.FlagImage:
+			errs = append(errs, explainUnmatchedImage(item, build.ListImageNames(results)))
+		case len(charts) == 0:
+			errs = append(errs, fmt.Errorf("%s matches nothing: no selected manifest has a chart", item))
+		default:
+			reason := results[slices.IndexFunc(results, func(r build.Result) bool { return r.HasCharts })].UnusedOverrides[item]
+			errs = append(errs, fmt.Errorf("%s matches nothing: %s", item, reason))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+func explainUnmatchedImage(item override.Item, names []string) error {
+	if len(names) == 0 {
+		return fmt.Errorf("%s matches nothing: the selected manifests have no containers", item)
+	}
+	return fmt.Errorf("%s matches nothing: wanted the name of an image without its tag. The selected manifests have %s", item, wording.List(names, maxImageNames))
+}

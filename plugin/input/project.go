@@ -1,0 +1,59 @@
+package input
+
+import (
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// Project returns spec.project of the tazuna.yaml. It distinguishes several files for one cluster.
+func (l *Loaded) Project() string {
+	if l.File == nil {
+		return ""
+	}
+	return l.File.Tazuna.Spec.Project
+}
+
+// HasManifest reports whether the tazuna.yaml has a manifest of this name.
+func (l *Loaded) HasManifest(manifest string) bool {
+	return slices.ContainsFunc(l.FileManifests(), func(m config.Manifest) bool { return m.Name == manifest })
+}
+
+// CheckProject refuses the record of another project. Otherwise the run would delete its objects,
+// since they aren't in this file.
+func (l *Loaded) CheckProject(rec *state.Record) error {
+	if l.File == nil || rec.Project == "" || rec.Project == l.Project() {
+		return nil
+	}
+	if l.Project() == "" {
+		return host.Refuse("%s: the record of manifest %s belongs to project %s, but this file has no spec.project: rename the manifest, or add spec.project: %s if the file belongs to that project",
+			l.File.Path, rec.Manifest, rec.Project, rec.Project)
+	}
+	return host.Refuse("%s: the record of manifest %s belongs to project %s, but this file belongs to project %s: rename the manifest, or if the project was renamed, run state migrate --project %s %s",
+		l.File.Path, rec.Manifest, rec.Project, l.Project(), l.Project(), rec.Manifest)
+}
+
+// CheckOwnsRecord refuses to destroy a record that may belong to another file. The file must have
+// the manifest, or the record must have the same project.
+func (l *Loaded) CheckOwnsRecord(rec *state.Record) error {
+	sameProject := l.Project() != "" && l.Project() == rec.Project
+	if l.File == nil || sameProject || l.HasManifest(rec.Manifest) {
+		return nil
+	}
+	whose := "and its record belongs to no project"
+	if rec.Project != "" {
+		whose = "and its record belongs to project " + rec.Project
+	}
+	return host.Refuse("%s doesn't name manifest %s, %s, so another file may own it. Nothing was deleted. "+
+		"To delete it anyway, run destroy --manifest %s without -f in a directory without a %s", l.File.Path, rec.Manifest, whose, rec.Manifest, DefaultFile)
+}
+
+// FailOn returns the values of --fail-on. If flag is nil, they come from the tazuna.yaml.
+func (l *Loaded) FailOn(flag []string) []string {
+	if flag != nil || l.File == nil {
+		return flag
+	}
+	return l.File.Tazuna.Spec.FailOn
+}

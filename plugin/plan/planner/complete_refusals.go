@@ -1,0 +1,35 @@
+package planner
+
+import (
+	"context"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+)
+
+// Check returns the reason to refuse the write of an object, or "".
+type Check func(ctx context.Context, p *plan.Plan, o *plan.Object) (string, error)
+
+// refuseWrites runs a check, which may be nil, on each object that the plan writes.
+func refuseWrites(ctx context.Context, d *draft, check Check) error {
+	for _, t := range d.targets {
+		if check == nil || !t.Op.Writes() {
+			continue
+		}
+		reason, err := check(ctx, d.plan, t.Object)
+		if err != nil {
+			return err
+		}
+		if reason != "" {
+			t.SetOp(plan.OpRefuse, reason)
+		}
+	}
+	return nil
+}
+
+// checkAdoption refuses a write that changes more than the owner of fields, if the policy allows no other.
+func (p Policy) checkAdoption(_ context.Context, _ *plan.Plan, o *plan.Object) (string, error) {
+	if p.OnlyAdopts && o.Op != plan.OpAdopt {
+		return "adopting the object would change its values: apply it from files instead", nil
+	}
+	return "", nil
+}

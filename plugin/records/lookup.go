@@ -1,0 +1,149 @@
+package records
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// Lookup finds the records that a command means: by manifest, by -e and by the tazuna.yaml. It reads each
+// record once.
+type Lookup struct {
+	Client *cluster.Client
+	Store  *state.Store
+	Reader *state.Reader
+
+	host   *input.Loader
+	loaded *input.Loaded
+	// files and guards have the results of LoadEnvironment and CheckGuards, by environment.
+	files  map[string]*input.Loaded
+	guards map[string]error
+	// rights has the answers of the server about the user's rights.
+	rights       map[cluster.Right]bool
+	hasSuggested bool
+}
+
+// NewLookup connects to the cluster of a source. requests is as for Connect.
+func NewLookup(ctx context.Context, h *input.Loader, l *input.Loaded, requests int) (*Lookup, error) {
+	client, err := h.ConnectFor(ctx, l, requests)
+	if err != nil {
+		return nil, err
+	}
+	k := &Lookup{
+		Client: client, Store: newStore(h, client, l.Target()), host: h, loaded: l,
+		files: map[string]*input.Loaded{}, guards: map[string]error{}, rights: map[cluster.Right]bool{},
+	}
+	if k.Store.Namespaces = map[string]string{}; l.File != nil {
+		for _, e := range l.File.Declared {
+			k.Store.Namespaces[e.Name] = e.Namespace
+		}
+	}
+	k.Refresh()
+	return k, nil
+}
+
+// Refresh makes the Lookup read records again.
+func (k *Lookup) Refresh() { k.Reader = k.Store.NewReader() }
+
+// Find returns the record of a manifest in the selected environment. It may not exist.
+func (k *Lookup) Find(ctx context.Context, manifest string) (*state.Record, error) {
+	rec, err := k.Reader.Find(ctx, manifest, k.loaded.Source.Environment)
+	if _, isAmbiguous := errors.AsType[*state.AmbiguousError](err); isAmbiguous {
+		return nil, &host.Error{Ending: host.Refused, Err: err}
+	}
+	if err != nil {
+		return nil, err
+	}
+	return rec, k.CheckGuards(ctx, rec.Address())
+}
+
+// FindByName is Find for an argument. MANIFEST/ENVIRONMENT overrides -e, and MANIFEST/ is the record
+// without an environment.
+func (k *Lookup) FindByName(ctx context.Context, word string) (*state.Record, error) {
+	manifest, environment, hasEnvironment := strings.Cut(word, "/")
+	if !hasEnvironment {
+		return k.Find(ctx, manifest)
+	}
+	rec, err := k.Reader.FindExactly(ctx, manifest, environment)
+	if err != nil {
+		return nil, err
+	}
+	return rec, k.CheckGuards(ctx, rec.Address())
+}
+
+// CheckGuards applies context_matches and cluster to a record whose environment -e doesn't name.
+func (k *Lookup) CheckGuards(ctx context.Context, at state.Address) error {
+	if at.Environment == "" || at.Environment == k.loaded.Source.Environment {
+		return nil
+	}
+	l, err := k.LoadEnvironment(at.Environment)
+	if l == nil {
+		return err
+	}
+	if _, isChecked := k.guards[at.Environment]; !isChecked {
+		k.guards[at.Environment] = l.CheckCluster(ctx, k.Client)
+	}
+	return k.guards[at.Environment]
+}
+
+// LoadEnvironment reads the tazuna.yaml for an environment. It returns nil without a file, or if the file
+// doesn't declare the environment.
+func (k *Lookup) LoadEnvironment(name string) (*input.Loaded, error) {
+	l, isKnown := k.files[name]
+	if isKnown || k.loaded.Path == "" {
+		return l, nil
+	}
+	s := k.loaded.Source
+	s.Environment = name
+	data, err := os.ReadFile(k.loaded.Path)
+	if err == nil && config.Accepts(data, name) {
+		l, s.Lenient = &input.Loaded{Source: s}, true
+		l.File, err = config.Parse(data, k.loaded.Path, k.host.LoadOptions(s))
+	}
+	if err != nil { // its text may quote a secret of that environment
+		return nil, fmt.Errorf("%s is invalid for environment %s: see check -e %[2]s", k.loaded.Path, name)
+	}
+	k.files[name] = l
+	return l, nil
+}
+
+// SuggestMigration prints one line for the first record that shares its objects with another environment.
+func (k *Lookup) SuggestMigration(rec *state.Record) {
+	if !k.hasSuggested && rec.NeedsMigration() {
+		k.hasSuggested = true
+		k.host.Note("the environments of manifest %s share one lock. `%s state migrate %[1]s%[3]s` separates them", rec.Manifest, k.host.Program, k.Store.ClusterFlags)
+	}
+}
+
+// DescribeMissing says that a record doesn't exist, and names the environments that have one.
+func DescribeMissing(rec *state.Record) string {
+	var others []string
+	for _, at := range rec.Siblings {
+		others = append(others, cmp.Or(at.Environment, "(none)"))
+	}
+	if len(others) == 0 {
+		return fmt.Sprintf("manifest %s has no record", rec.Manifest)
+	}
+	return fmt.Sprintf("manifest %s has no record for environment %s, only for %s", rec.Manifest, cmp.Or(rec.Environment, "(none)"), strings.Join(others, ", "))
+}
+
+// newStore returns the store for a client of ConnectFor.
+func newStore(h *input.Loader, c *cluster.Client, t host.Target) *state.Store {
+	store := &state.Store{Client: c, Clock: h.Clock, Identity: h.Identity, LazyBodies: true}
+	if h.ClusterFlags != nil {
+		store.ClusterFlags = h.ClusterFlags(t)
+	}
+	store.OnWait = func(l state.Lock) {
+		h.Say("waiting for another run: %s. If that run has died, its lock expires soon, or `%s state unlock %s%s` removes it", l, h.Program, l.Address, store.ClusterFlags)
+	}
+	return store
+}

@@ -1,0 +1,80 @@
+package records
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// FindStrays returns the other records of a manifest that -e can't select. They have no environment, or
+// one that the file no longer declares.
+func (k *Lookup) FindStrays(rec *state.Record) []state.Address {
+	return slices.DeleteFunc(slices.Clone(rec.Siblings), func(at state.Address) bool {
+		if _, isDeclared := k.Store.Namespaces[at.Environment]; isDeclared || at.Environment == "" || k.loaded.File == nil {
+			return at.Environment != ""
+		}
+		l, err := k.LoadEnvironment(at.Environment) // its name may be a template
+		return l != nil || err != nil
+	})
+}
+
+func (k *Lookup) DescribeStrays(rec *state.Record) (texts []string) {
+	for _, at := range k.FindStrays(rec) {
+		texts = append(texts, fmt.Sprintf("manifest %s also has a record %s, whose objects stay. If they belong to %s, run: %s state rename %s %s%s",
+			rec.Manifest, DescribeStray(at.Environment), rec.Environment, k.host.Program,
+			host.QuoteArgument(at.Manifest+"/"+at.Environment), host.QuoteArgument(rec.Address().String()), k.Store.ClusterFlags))
+	}
+	return texts
+}
+
+func DescribeStray(environment string) string {
+	if environment == "" {
+		return "without an environment"
+	}
+	return "of the former environment " + environment
+}
+
+// Orphans returns the records of the file's project whose manifests aren't in the file. For a file without
+// a project, they may belong to other files. If the source selects only some manifests, there are none.
+func (k *Lookup) Orphans(ctx context.Context) []state.Address {
+	if s := k.loaded.Source; k.loaded.File == nil || len(s.Manifests) > 0 || len(s.Tags) > 0 {
+		return nil
+	}
+	found, err := k.FindRemoved(ctx)
+	if err != nil {
+		k.host.Note("can't find the manifests that were removed from the file: %v", err)
+	}
+	return found
+}
+
+// FindRemoved returns the records of the project whose own environment's files lack their manifest. With
+// -e, it omits those of other environments.
+func (k *Lookup) FindRemoved(ctx context.Context) (found []state.Address, err error) {
+	headers, err := k.Reader.List(ctx)
+	selected := k.loaded.Source.Environment
+	for _, h := range headers {
+		if h.Project != k.loaded.Project() || k.loaded.HasManifest(h.Manifest) || selected != "" && h.Environment != "" && h.Environment != selected {
+			continue
+		}
+		environments, isRemoved := []string{h.Environment}, true
+		if h.Environment == "" {
+			environments = k.loaded.File.Tazuna.Spec.Environments
+		}
+		for _, name := range environments {
+			if name != selected && isRemoved {
+				l, err := k.LoadEnvironment(name)
+				if err != nil {
+					return nil, err
+				}
+				isRemoved = l == nil || !l.HasManifest(h.Manifest)
+			}
+		}
+		if isRemoved {
+			found = append(found, h.Address)
+		}
+	}
+	return found, err
+}

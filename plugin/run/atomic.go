@@ -1,0 +1,218 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// undo rolls back a failed atomic run. It returns the failure with the result of the rollback.
+func (r *Run) undo(ctx context.Context, held locks, failure error) error {
+	written := findWrittenObjects(r.outcome)
+	switch {
+	case r.outcome.Verdict == apply.VerdictInterrupted || ctx.Err() != nil:
+		return fmt.Errorf("%w\nthe changes were kept, because --atomic doesn't roll back an interrupted run", failure)
+	case len(written) == 0:
+		return fmt.Errorf("%w\nnothing was written, so there is nothing to roll back", failure)
+	}
+	back := rollback.Run{Plan: r.planned.Plan, Written: written, Before: r.planned.records, Hasher: r.planned.hasher}.Rollback()
+	for _, ref := range back.Unready {
+		r.result.AddNote("%s was not ready before the run either, so the rollback doesn't wait for it", ref)
+	}
+	err := r.applyRollback(ctx, held, &back)
+	if ctx.Err() != nil {
+		return &host.Error{Ending: host.Interrupted, Err: fmt.Errorf("%w\nthe rollback was interrupted, so some objects keep the changes of the run. diff shows the others", failure)}
+	}
+	for _, l := range back.Lost {
+		r.result.AddWarning("not rolled back: %s", l)
+	}
+	if err == nil && slices.ContainsFunc(r.planned.Plan.Manifests, wasInterrupted) {
+		return &host.Error{Ending: host.Failed, Err: fmt.Errorf("%w\nthe objects are as before this run, but the rollback of an earlier run was interrupted: see above", failure)}
+	}
+	return describeRollback(failure, err, len(back.Lost) == 0)
+}
+
+// describeRollback adds the result of a rollback to the failure of the run.
+func describeRollback(failure, err error, complete bool) error {
+	var unready *unreadyError
+	switch {
+	case errors.As(err, &unready) && complete:
+		return &host.Error{Ending: host.Failed, Err: fmt.Errorf("%w\nall changes of the run were rolled back: %w", failure, err)}
+	case err != nil:
+		return &host.Error{Ending: host.Failed, Err: fmt.Errorf("%w\nthe run could not be rolled back completely: %w", failure, err)}
+	case !complete:
+		return &host.Error{Ending: host.Failed, Err: fmt.Errorf("%w\nthe run could not be rolled back completely: see above", failure)}
+	}
+	return fmt.Errorf("%w\nall changes of the run were rolled back", failure)
+}
+
+// applyRollback plans and applies a rollback, and deletes the records that the run has created.
+func (r *Run) applyRollback(ctx context.Context, held locks, back *rollback.Rollback) error {
+	before := r.restoreMetadata(held, state.ResultInterrupted) // until its end is saved
+	if err := r.saveResult(ctx, held); err != nil {
+		return err
+	}
+	planned, err := r.planRollback(ctx, held, back)
+	if err != nil {
+		return err
+	}
+	graph, err := order.ForPlan(planned.Plan.Objects, planned.rules)
+	if err != nil {
+		return err
+	}
+	executor := r.executor(planned, held)
+	executor.Policy.MaxPrune = prune.Limit{}                              // it only deletes objects that the run has created
+	executor.Policy.Stuck = min(executor.Policy.Stuck, apply.WarnIfStuck) // it must write all objects
+	executor.Undoes = before
+	result, err := r.runExecutor(ctx, executor, planned.Plan, graph)
+	if err != nil {
+		return err
+	}
+	for _, o := range result.Objects {
+		if o.Outcome == apply.OutcomeKept {
+			back.Lost = append(back.Lost, rollback.Lost{Ref: o.Ref, Reason: o.Reason})
+		}
+	}
+	r.observer.Ended(Phase{Plan: r.planned.Plan, Counts: result.Counts})
+	remaining, err := planned.findRemaining(ctx, held)
+	back.Lost = append(back.Lost, remaining...)
+	if err = errors.Join(err, r.saveRollbackResult(ctx, held, result, err == nil && len(remaining) == 0)); err != nil {
+		return err
+	}
+	failure := judgeOutcome(result)
+	if refused := refusalError(planned.Plan); refused != nil {
+		return errors.Join(failure, errors.New(refused.Error())) // the user hasn't seen this plan
+	}
+	if err := ignoreUnready(result, failure); err != nil {
+		return err
+	}
+	return r.deleteNewRecords(ctx, held)
+}
+
+// planRollback compares the recorded objects from before the run with the live ones. The plan only
+// contains objects that the run has written.
+func (r *Run) planRollback(ctx context.Context, held locks, back *rollback.Rollback) (*Planned, error) {
+	p := *r.planned.Prepared
+	p.results, p.inputs, p.failed, p.records = nil, nil, nil, maps.Clone(p.records)
+	p.takeovers, p.hasher = nil, back.Hasher(p.hasher.Hide)
+	p.hasher.Secrets = r.planned.hasher.Secrets
+	for _, m := range r.planned.Plan.Manifests {
+		if held[m.Name] == nil {
+			continue // the run didn't write it
+		}
+		rec, err := p.store.Read(ctx, m.Record.Address())
+		if err != nil {
+			return nil, err
+		}
+		rec.Siblings = m.Record.Siblings
+		p.addRecorded(rec, planner.Input{Manifest: m.Name, Objects: back.ByManifest[m.Name], Hidden: back.MaskRules(), DefaultNamespace: m.DefaultNamespace})
+	}
+	policy := r.options.Plan
+	policy.Prune, policy.Refresh, policy.Restores = true, true, true
+	policy.ChangeNamespace, policy.WriteUnchanged, policy.DryRunCreates, policy.Only, policy.Except, policy.RemoveAdded = false, false, false, report.Selection{}, nil, nil
+	planned, err := p.plan(ctx, policy)
+	if err != nil {
+		return nil, err
+	}
+	back.Restrict(planned.Plan)
+	return planned, nil
+}
+
+// restoreMetadata restores the options of the previous run in the records. It returns the other
+// metadata, which the executor writes at the end.
+func (r *Run) restoreMetadata(held locks, result string) map[string]state.Metadata {
+	out := map[string]state.Metadata{}
+	for name, session := range held {
+		before := r.planned.records[name]
+		session.Describe(state.RunInfo{
+			Result: result, DefaultNamespace: before.DefaultNamespace, FieldManager: before.FieldManager,
+			DeleteHooks: append([]state.ReleaseHooks{}, before.DeleteHooks...),
+			Renderings:  append([]state.Rendering{}, state.KeepCommonHooks(before.Renderings, r.planned.releases().Renderings(name))...),
+		})
+		out[name] = before.Metadata
+	}
+	return out
+}
+
+// saveRollbackResult records the end of a rollback that wasn't interrupted.
+func (r *Run) saveRollbackResult(ctx context.Context, held locks, result apply.Result, isProven bool) error {
+	if ctx.Err() != nil {
+		return nil
+	}
+	text := state.ResultUndone
+	if !isProven || ignoreUnready(result, nil) == nil && result.Verdict != apply.VerdictDone {
+		text = state.ResultFailed
+	}
+	r.restoreMetadata(held, text)
+	return r.saveResult(ctx, held)
+}
+
+// saveResult writes the result of the run into its records.
+func (r *Run) saveResult(ctx context.Context, held locks) error {
+	var failed []error
+	for _, m := range r.planned.Plan.Manifests {
+		if session := held[m.Name]; session != nil && !wasInterrupted(m) { // otherwise its objects still have two versions
+			failed = append(failed, session.Save(ctx, false, state.Metadata{}))
+		}
+	}
+	return errors.Join(failed...)
+}
+
+func wasInterrupted(m plan.Manifest) bool {
+	return m.Record != nil && m.Record.LastRun.Result == state.ResultInterrupted
+}
+
+// unreadyError lists objects that were rolled back, but aren't ready again.
+type unreadyError struct{ refs []string }
+
+// Error names the objects.
+func (e *unreadyError) Error() string {
+	return "no longer ready: " + strings.Join(e.refs, ", ")
+}
+
+// ignoreUnready replaces the failure of a rollback by an *unreadyError if everything was written,
+// but some objects aren't ready.
+func ignoreUnready(result apply.Result, failure error) error {
+	if result.Verdict != apply.VerdictFailed {
+		return failure
+	}
+	unready := &unreadyError{}
+	for _, o := range result.Objects {
+		switch {
+		case o.Unready:
+			unready.refs = append(unready.refs, o.Ref.String())
+		case o.Outcome != apply.OutcomeApplied && o.Outcome != apply.OutcomeUnchanged && o.Outcome != apply.OutcomeDeleted:
+			return failure
+		}
+	}
+	if len(unready.refs) == 0 {
+		return failure
+	}
+	return unready
+}
+
+// deleteNewRecords deletes the records that the run has created, if they are empty.
+func (r *Run) deleteNewRecords(ctx context.Context, held locks) error {
+	for name, session := range held {
+		if r.planned.records[name].Exists {
+			continue
+		}
+		if err := r.deleteRecord(ctx, name, session); err != nil && !errors.Is(err, state.ErrRecordNotEmpty) {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,95 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/config"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
+)
+
+// Check loads and builds all manifests without a cluster, compiles their tests, and checks
+// that their objects have an order. It returns the built manifests, and adds its warnings to remarks.
+func Check(ctx context.Context, h *input.Loader, s input.Source, remarks *plan.Remarks) ([]build.Result, error) {
+	s.FindUnusedValues = true
+	l, err := h.Load(s)
+	if err != nil {
+		return nil, err
+	}
+	built, err := h.Build(ctx, l, input.BuildOptions{Unresolved: true})
+	if err := errors.Join(err, checkFile(remarks, l.File)); err != nil {
+		return nil, err
+	}
+	results, err := h.FinishOffline(ctx, built.Results, "")
+	if err != nil {
+		return nil, err
+	}
+	for _, text := range input.ListUnusedValues(results) {
+		remarks.AddWarning("%s", text)
+	}
+	return results, checkOrder(remarks, l, results, &built.Rules)
+}
+
+// checkOrder refuses objects that wait for each other in a cycle, as a first apply of the
+// selected manifests would. It warns about change rules without an effect.
+func checkOrder(remarks *plan.Remarks, l *input.Loaded, results []build.Result, changes *rules.Config) error {
+	var objects []*order.Object
+	var hooked []releases.Hooked
+	for _, r := range results {
+		if !l.Selected[r.Manifest] {
+			continue
+		}
+		for _, o := range r.Objects {
+			objects = append(objects, &order.Object{Ref: o.Ref(), Manifest: r.Manifest, Body: bodyInAnyNamespace(o)})
+		}
+		for _, release := range r.Releases {
+			hooked = append(hooked, releases.ForInstallation(r.Manifest, release))
+		}
+	}
+	graph, err := order.New(objects, changes)
+	if err != nil {
+		return err
+	}
+	for _, w := range graph.Warnings {
+		remarks.AddWarning("%s", w)
+	}
+	_, err = graph.WithStages(orderStages(l, hooked))
+	return err
+}
+
+// bodyInAnyNamespace gives an object the default namespace if a run would give it the one of its
+// context. Rules for the order may refer to the namespace.
+func bodyInAnyNamespace(o object.Object) map[string]any {
+	namespaced, _, err := build.Builtin{}.Namespaced(o.Ref().GroupKind(), o.GVK().Version)
+	if err != nil || !namespaced || o.Namespace() != "" {
+		return o.Body
+	}
+	return fields.Set(o.Body, fieldpath.MakePathOrDie("metadata", "namespace"), "default")
+}
+
+// checkFile compiles all tests of a tazuna.yaml. It warns about patterns for contexts that match
+// more than they seem to.
+func checkFile(remarks *plan.Remarks, file *config.File) error {
+	if file == nil {
+		return nil
+	}
+	for _, f := range file.Unanchored() {
+		remarks.AddWarning("%s", f)
+	}
+	tests := slices.Clone(file.Tazuna.Spec.Tests)
+	for _, m := range file.Tazuna.Spec.Manifests {
+		tests = append(tests, m.Tests...)
+	}
+	_, err := compileTests(tests)
+	return err
+}

@@ -1,0 +1,94 @@
+package run
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+)
+
+// findObstacle returns the reason why a run must end after the plan was shown, or nil.
+func (r *Run) findObstacle() error {
+	p := r.planned.Plan
+	refused, unwritable := cmp.Or(refusalError(p), plan.UncheckedError(p.Leftover)), unwritableError(p)
+	moves := r.planned.refuseMoves()
+	switch findings := cmp.Or(r.planned.unrestorable, r.planned.refuseFindings()); {
+	case findings != nil:
+		return findings
+	case moves != nil && !r.options.Plan.ChangeNamespace:
+		return moves
+	case r.options.Atomic && refused != nil:
+		return host.Refuse("%w\n--atomic needs a plan that can be applied completely: nothing was written", refused)
+	case r.options.DryRun:
+		return refused
+	case unwritable != nil:
+		return unwritable
+	case p.OrderErr != nil && r.hasWork():
+		return p.OrderErr
+	}
+	return nil
+}
+
+// resumesWaiting reports whether an earlier run ended while it waited for an object that still
+// isn't ready. Then this run waits for it too, although it writes nothing. Otherwise a repeated job
+// would succeed just because it was repeated. If an object has failed, waiting is useless.
+func (r *Run) resumesWaiting(p *plan.Plan) bool {
+	if r.options.Apply.NoWait || r.options.Plan.Destroys {
+		return false
+	}
+	unready := p.NotReady()
+	return !slices.ContainsFunc(unready, func(u plan.Unready) bool { return u.Failed }) &&
+		slices.ContainsFunc(unready, func(u plan.Unready) bool { return u.Awaited })
+}
+
+// maxRefusals limits the number of refused objects in an error.
+const maxRefusals = 5
+
+// refusalError returns an error with all objects that can't be compared or that the plan refuses to
+// write. Without such objects it returns nil.
+func refusalError(p *plan.Plan) error {
+	if failed := p.Failed(); len(failed) > 0 {
+		return joinFailures(failed)
+	}
+	var full, brief []string
+	for _, o := range p.Objects {
+		if o.Op.IsRefusal() {
+			full = append(full, fmt.Sprintf("%s: %s", o.Ref, strings.ReplaceAll(o.DescribeRefusal(), "\n", "\n    ")))
+			brief = append(brief, fmt.Sprintf("%s: %s", o.Ref, SeeAbove))
+		}
+	}
+	if len(full) == 0 {
+		return nil
+	}
+	join := func(lines []string) string { return strings.Join(wording.Shorten(lines, maxRefusals), "\n  ") }
+	return host.Refuse("refused: %d of %s\n  %w", len(full), wording.Count(len(p.Objects), "object"), &host.RepeatError{Err: errors.New(join(full)), Brief: join(brief)})
+}
+
+// SeeAbove replaces a reason that the plan has shown.
+const SeeAbove = "see the diff above"
+
+func joinFailures(failures []error) error {
+	return &host.RepeatError{Err: errors.Join(failures...), Brief: fmt.Sprintf("%s can't be applied: %s", wording.Count(len(failures), "object"), SeeAbove)}
+}
+
+// unwritableError returns an error with all objects that the cluster would refuse in any case, or nil. The
+// cluster doesn't serve their kind or version, or a new object is invalid. The run ends before its
+// first write, so that it doesn't stop half-way.
+func unwritableError(p *plan.Plan) error {
+	var all []error
+	for _, o := range p.Objects {
+		var invalid *plan.InvalidError
+		if plan.IsUnserved(o.Err) || errors.As(o.Err, &invalid) {
+			all = append(all, o.Err)
+		}
+	}
+	if len(all) == 0 {
+		return nil
+	}
+	return fmt.Errorf("%w\nnothing was written", joinFailures(all))
+}

@@ -1,0 +1,128 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/host"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+)
+
+// judgeOutcome returns an error unless all objects have succeeded.
+func judgeOutcome(result apply.Result) error {
+	left := wording.Count(len(result.Left), "object")
+	switch result.Verdict {
+	case apply.VerdictDone:
+		return nil
+	case apply.VerdictRefused:
+		return host.Refuse("%s", listObjects(result, apply.OutcomeRefused, apply.OutcomeSkipped))
+	case apply.VerdictInterrupted:
+		if len(result.Left) == 0 {
+			return &host.Error{Ending: host.Interrupted, Err: errors.New("interrupted while waiting; run the same command again to continue")}
+		}
+		return &host.Error{Ending: host.Interrupted, Err: fmt.Errorf("interrupted: %s not started; run the same command again to continue", left)}
+	case apply.VerdictFailed:
+	}
+	var all []error
+	for _, g := range result.Gates {
+		all = append(all, g)
+	}
+	if result.Counts.Failed > 0 || len(all) == 0 {
+		all = append(all, errors.New(listObjects(result, apply.OutcomeFailed, apply.OutcomeSkipped)))
+	}
+	return errors.Join(all...)
+}
+
+// listObjects names the objects with the first outcome that any object has.
+func listObjects(result apply.Result, outcomes ...apply.Outcome) string {
+	for _, outcome := range outcomes {
+		var refs []object.Ref
+		for _, o := range result.Objects {
+			if o.Outcome == outcome {
+				refs = append(refs, o.Ref)
+			}
+		}
+		if len(refs) > 0 {
+			return fmt.Sprintf("%d of %s %s: %s%s", len(refs), wording.Count(len(result.Objects), "object"), outcome, wording.List(refs, maxRefusals), describeSkippedDeletions(result))
+		}
+	}
+	return "the run has reached its time limit"
+}
+
+// describeSkippedDeletions returns a sentence if the plan had deletions, and none of them was started.
+func describeSkippedDeletions(result apply.Result) string {
+	text := ""
+	for _, o := range result.Objects {
+		switch {
+		case o.Op == plan.OpDelete && o.Outcome == apply.OutcomeSkipped:
+			text = ". Nothing was deleted"
+		case o.Op == plan.OpDelete, o.Op == plan.OpReplace && o.Outcome != apply.OutcomeSkipped:
+			return ""
+		}
+	}
+	return text
+}
+
+// explainUnsaved describes the result of a run that couldn't write its record at the end, and how
+// to continue.
+func explainUnsaved(result apply.Result, err error) error {
+	if len(result.Unsaved) == 0 {
+		return err
+	}
+	if result.Interrupted {
+		err = errors.Join(err, fmt.Errorf("interrupted: %s not started", wording.Count(len(result.Left), "object")))
+	}
+	return errors.Join(err, fmt.Errorf("the changes of this run are not yet recorded for manifest %s. %s", strings.Join(result.Unsaved, ", "), adviseOnUnsavedRecord(err)))
+}
+
+// adviseOnUnsavedRecord describes the state of a record that couldn't be saved, and what to do.
+func adviseOnUnsavedRecord(err error) string {
+	var moved *state.MovedError
+	var lost *state.LostError
+	switch {
+	case errors.As(err, &moved), errors.As(err, &lost) && lost.By != "":
+		return "Another user has changed the record or taken its lock, so it may lack objects of this run: run the same command again to record them"
+	case apierrors.IsUnauthorized(err):
+		return "The credentials have expired: log in, and run the same command again"
+	default:
+		return "The record already lists the objects of this run. Run the same command again when the server accepts writes"
+	}
+}
+
+// findWrittenObjects returns the objects that a run has changed in the cluster.
+func findWrittenObjects(r apply.Result) map[object.Ref]bool {
+	out := map[object.Ref]bool{}
+	for _, o := range r.Objects {
+		if o.Written {
+			out[o.Ref] = true
+		}
+	}
+	return out
+}
+
+// listLastEvents returns the last events with the verdict of the whole run. reason may be nil.
+func (r *Run) listLastEvents(ctx context.Context, reason error) []apply.Event {
+	events := apply.EventsWithoutWrites(r.planned.Plan, r.host.Clock.Now())
+	if r.ended != nil {
+		events = []apply.Event{*r.ended}
+	}
+	if last := &events[len(events)-1]; reason != nil {
+		var ended *host.Error
+		last.Time, last.Reason, last.Verdict = r.host.Clock.Now(), reason.Error(), apply.VerdictFailed
+		switch {
+		case ctx.Err() != nil || errors.As(reason, &ended) && ended.Ending == host.Interrupted:
+			last.Verdict = apply.VerdictInterrupted
+		case host.IsRefused(ctx, reason):
+			last.Verdict = apply.VerdictRefused
+		}
+	}
+	return events
+}

@@ -1,0 +1,146 @@
+package run
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/build"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/inventory"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// makeInputs sets the inputs of the planner.
+func (p *Prepared) makeInputs(ctx context.Context, started time.Time) error {
+	p.warnAboutRules()
+	if err := p.readHashKey(ctx); err != nil {
+		p.remarks.AddNote("Secrets are compared without their record: %v", err)
+	}
+	for _, r := range p.results {
+		for _, w := range r.Warnings {
+			p.remarks.AddWarning("%s", w)
+		}
+		p.inputs = append(p.inputs, planner.Input{
+			Manifest: r.Manifest, Objects: r.Objects, Record: p.records[r.Manifest],
+			DefaultNamespace: r.DefaultNamespace, Unselected: !p.loaded.Selected[r.Manifest],
+			Authoritative: r.AlwaysSync, Project: p.loaded.Project(), Refused: duplicateObjects(r), Hooks: p.releases().HookRefs(r),
+			Releases: p.releases().Keys(r), WaitTimeout: p.findTimeout(r.Manifest),
+		})
+	}
+	p.dropUndeclared(ctx)
+	return p.nameVersions(ctx, started)
+}
+
+// dropUndeclared implements --validate=warn and --validate=ignore.
+func (p *Prepared) dropUndeclared(ctx context.Context) {
+	level := p.loaded.Source.Validate
+	if level != "warn" && level != "ignore" {
+		return
+	}
+	var all []*object.Object
+	for _, r := range p.results {
+		for i := range r.Objects {
+			all = append(all, &r.Objects[i])
+		}
+		for _, release := range r.Releases {
+			for i := range release.Hooks {
+				all = append(all, &release.Hooks[i].Object)
+			}
+		}
+	}
+	for _, text := range planner.DropUndeclared(ctx, p.client, p.inputs, all) {
+		if level == "warn" {
+			p.remarks.AddWarning("%s", text)
+		}
+	}
+}
+
+// readHashKey reads the key for hashes of Secrets. An error only matters if the run has hashed
+// values. A cluster without a key isn't an error.
+func (p *Prepared) readHashKey(ctx context.Context) error {
+	read := p.hashKey
+	if read == nil {
+		read = func() ([]byte, error) { return p.store.HashKey(ctx, false) }
+	}
+	key, err := read()
+	p.hasher = mask.Hasher{Key: key, Hide: rules.HiddenBy(p.rules), Secrets: build.SecretsOf(p.results)}
+	if errors.Is(err, state.ErrNoHashKey) || !p.hasHashedValues() {
+		return nil
+	}
+	return err
+}
+
+// hasHashedValues reports whether any built or recorded object has values that a record stores as
+// hashes.
+func (p *Prepared) hasHashedValues() bool {
+	for _, rec := range p.records {
+		if slices.ContainsFunc(rec.Entries, inventory.HasHashedValues) {
+			return true
+		}
+	}
+	for _, r := range p.results {
+		if slices.ContainsFunc(r.Objects, func(o object.Object) bool {
+			ref := o.Ref()
+			return ref.Group == "" && ref.Kind == "Secret" || len(p.hasher.Hidden(o.Body)) > 0
+		}) {
+			return true
+		}
+	}
+	return false
+}
+
+// nameVersions renames versioned objects to their current version, in the inputs and in the
+// results.
+func (p *Prepared) nameVersions(ctx context.Context, started time.Time) error {
+	policy := planner.ManifestPolicy()
+	policy.Rules = p.rules
+	versions := planner.Planner{Cluster: p.client, Policy: policy, Hasher: p.hasher}
+	for i := range p.inputs {
+		in, err := versions.WithRenewals(ctx, p.inputs[i], started)
+		if err == nil {
+			in, err = versions.WithVersions(ctx, in)
+		}
+		if err != nil {
+			return err
+		}
+		p.inputs[i], p.results[i].Objects = in, in.Objects
+	}
+	return nil
+}
+
+// warnAboutRules warns about rules and annotations that have no effect.
+func (p *Prepared) warnAboutRules() {
+	var all []object.Object
+	for _, r := range p.results {
+		all = append(all, r.Objects...)
+	}
+	for _, text := range rules.Warnings(p.rules, all) {
+		p.remarks.AddWarning("%s", text)
+	}
+}
+
+// addRecorded adds a manifest that is planned only from its record, without files.
+func (p *Prepared) addRecorded(rec *state.Record, in planner.Input) {
+	in.Manifest, in.Record = cmp.Or(in.Manifest, rec.Manifest), rec
+	in.WaitTimeout = p.findTimeout(in.Manifest)
+	p.records[in.Manifest] = rec
+	p.recordOnly = append(p.recordOnly, in.Manifest)
+	p.inputs = append(p.inputs, in)
+}
+
+// findTimeout returns the timeout that the tazuna.yaml has for a manifest, or 0.
+func (p *Prepared) findTimeout(manifest string) time.Duration {
+	all := p.loaded.FileManifests()
+	for i := range all {
+		if all[i].Name == manifest {
+			return all[i].Timeout
+		}
+	}
+	return 0
+}

@@ -1,0 +1,79 @@
+package run
+
+import (
+	"context"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/apply"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/helm"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/state"
+)
+
+// Observer learns what a run does while it writes.
+type Observer interface {
+	// Replanning reports that another run has changed the record of a manifest since the plan.
+	Replanning(manifest string)
+	// Replanned receives the plan that replaces the confirmed one. An error ends the run.
+	Replanned(ctx context.Context, p *plan.Plan) error
+	// Begin is called before the run writes objects, and again before --atomic restores them. It returns a
+	// function for the events of that phase, and one for its end.
+	Begin(isUndo bool) (receive func(apply.Event), end func(), err error)
+	// Ended receives the outcome of such a phase.
+	Ended(Phase)
+	HookDone(release string, event helm.Event, hook object.Ref)
+	TestPassed(test string)
+}
+
+// Phase is the outcome of writing a plan.
+type Phase struct {
+	Plan   *plan.Plan
+	Counts apply.Counts
+	Logs   []LogLine
+}
+
+// LogLine is a masked line of a container that asks for kapp's deploy-logs.
+type LogLine struct{ Source, Text string }
+
+// Result has the facts about a run that has ended, also with an error.
+type Result struct {
+	plan.Remarks
+	// Plan is the last plan of the run.
+	Plan *plan.Plan
+	// IsUnchanged is set if the run found nothing to write, and no object has failed.
+	IsUnchanged bool
+	// HasFailedObjects is set if the run has tried to write, and an object or a hook didn't succeed.
+	HasFailedObjects bool
+	// Target is the revision that a rollback returns to, or 0.
+	Target int
+	// Confirmed has the manifests that got a good revision because their objects have become ready.
+	Confirmed      []string
+	RemovedRecords []string
+	TakenObjects   []TakenObjects
+	// TakenReleases are the releases that Helm no longer lists.
+	TakenReleases []helm.Key
+	ChartNotes    []releases.ChartNotes
+	// Texts are what manifests print after an apply. They are secret.
+	Texts []ManifestText
+	// LastEvents end with an EventEnded that has the verdict of the whole run.
+	LastEvents []apply.Event
+	Next       NextCommands
+}
+
+// TakenObjects have left another record because of --force-conflicts.
+type TakenObjects struct {
+	From    state.Address
+	Objects []object.Ref
+}
+
+// ManifestText is the output of a manifest.
+type ManifestText struct{ Manifest, Text string }
+
+// NextCommands help after a failed run. Each may be empty.
+type NextCommands struct {
+	// Logs or Status shows more about the first object in trouble.
+	Logs, Status string
+	// Rollbacks undo a failed apply, or get past the refusals of a rollback.
+	Rollbacks []string
+}
