@@ -9,6 +9,12 @@ rules:
   verbs: [list]
 - {apiGroups: [apps], resources: [deployments, statefulsets, daemonsets], verbs: [list]}
 - {apiGroups: [rbac.authorization.k8s.io], resources: [roles, rolebindings], verbs: [list]}
+- {apiGroups: [batch], resources: [cronjobs], verbs: [list]}
+- {apiGroups: [networking.k8s.io], resources: [ingresses, networkpolicies], verbs: [list]}
+- {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [list]}
+- apiGroups: [autoscaling, autoscaling.k8s.io, keda.sh]
+  resources: [horizontalpodautoscalers, verticalpodautoscalers, scaledobjects]
+  verbs: [list]
 # For the dry run of a Pod. It also allows real Pods, so omit it for users who only read.
 - {apiGroups: [""], resources: [pods], verbs: [create]}
 ---
@@ -17,7 +23,15 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata: {name: tazuna-effects}
 rules:
-- {apiGroups: [""], resources: [persistentvolumes], verbs: [list]}
+- {apiGroups: [""], resources: [persistentvolumes, nodes], verbs: [list]}
+- apiGroups: [admissionregistration.k8s.io, apiregistration.k8s.io, apiextensions.k8s.io]
+  resources: [validatingwebhookconfigurations, mutatingwebhookconfigurations, apiservices, customresourcedefinitions]
+  verbs: [list]
+- apiGroups: [networking.k8s.io, node.k8s.io, scheduling.k8s.io, storage.k8s.io]
+  resources: [ingressclasses, runtimeclasses, priorityclasses, storageclasses]
+  verbs: [list]
+- {apiGroups: [gateway.networking.k8s.io], resources: ["*"], verbs: [list]}
+- {apiGroups: [monitoring.coreos.com], resources: [servicemonitors, podmonitors], verbs: [list]}
 - {apiGroups: [rbac.authorization.k8s.io], resources: [clusterroles, clusterrolebindings, rolebindings], verbs: [list]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

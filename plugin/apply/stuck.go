@@ -10,9 +10,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
@@ -78,16 +76,14 @@ func (r *run) mayRecover(n *node, t readiness.Trouble) bool {
 	if !n.isUntouched() && r.isResultOfWrite(n, t.Pod) {
 		return false
 	}
-	isRepaired, references := !n.isUntouched(), kinds.References(fields.MapAt(t.Pod.Object, "spec"))
+	isRepaired, references := !n.isUntouched(), links.FindInPod(t.Pod.Object)
 	for _, other := range r.nodes {
 		if o := other.planned; o == nil || other == n || !o.Op.Writes() || o.Leaves() {
 			continue
 		} else if other.isBusy() || other.phase == phaseQueued {
 			return true
 		}
-		isRepaired = isRepaired || slices.ContainsFunc(references, func(used kinds.Reference) bool {
-			return other.planned.Ref == object.Ref{Kind: used.Kind, Namespace: t.Pod.GetNamespace(), Name: used.Name}
-		})
+		isRepaired = isRepaired || slices.ContainsFunc(references, func(used links.Link) bool { return other.planned.Ref == used.Target })
 	}
 	if n.restartsAtRepair == nil {
 		n.restartsAtRepair = map[types.UID]int{}

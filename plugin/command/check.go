@@ -31,8 +31,8 @@ func newCheck(env *cli.Env) *cobra.Command {
 		Use:   "check [-f FILE|DIR|-] [-k DIR]",
 		Short: "Validate and build the files, without a cluster",
 		Long: `Reads the files, builds every manifest, parses the conditions of tests, and checks
-the objects for dependency cycles. It also checks that the providers of generated
-Secrets exist, without reading their values.
+the objects for dependency cycles and forbidden names. It also checks that the
+providers of generated Secrets exist, without reading their values.
 
 --dry-run also reports the objects that a cluster would refuse. The value client checks
 new objects against the server's schemas. The value server also sends them as a dry

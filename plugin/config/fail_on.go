@@ -6,7 +6,10 @@ import (
 
 // FailOnValues returns the values of --fail-on and spec.failOn.
 func FailOnValues() []string {
-	return []string{"added", "warning", "data", "endpoints", "missing-reference", "pods-refused", "stored-objects", "rights", "stale-config", "restart"}
+	return []string{
+		"added", "warning", "data", "endpoints", "missing-reference", "pods-refused",
+		"broken-link", "no-node", "address", "no-eviction", "stored-objects", "rights", "stale-config", "restart",
+	}
 }
 
 func (d *document) failOn(n *yamlio.Node, at string) {

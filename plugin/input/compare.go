@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/mask"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/check"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/effects"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
@@ -149,6 +150,6 @@ func (b *baseline) compare(desired, old side) *plan.Plan {
 	// If one side masks a value, the other side masks it too.
 	out := pairs.Against(append(desired.objects, newFiles...), append(old.objects, oldFiles...),
 		new(desired.rules.With(old.rules)), desired.secrets.With(old.secrets))
-	out.Notes, out.Warnings = append(notes, note...), desired.warnings
+	out.Notes, out.Warnings = append(notes, note...), append(desired.warnings, check.Names(desired.objects)...)
 	return out
 }

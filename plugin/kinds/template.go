@@ -37,9 +37,17 @@ func PodSpec(ref object.Ref, body map[string]any) map[string]any {
 
 // PodSelector returns the selector of a workload's Pods. It returns nil for any other object.
 func PodSelector(body map[string]any) labels.Selector {
-	raw, parsed := fields.MapAt(body, "spec", "selector"), &metav1.LabelSelector{}
-	if len(raw) == 0 || !workloads[object.RefOf(body).GroupKind()].HasSelector ||
-		runtime.DefaultUnstructuredConverter.FromUnstructured(raw, parsed) != nil {
+	raw := fields.MapAt(body, "spec", "selector")
+	if len(raw) == 0 || !workloads[object.RefOf(body).GroupKind()].HasSelector {
+		return nil
+	}
+	return ParseSelector(raw)
+}
+
+// ParseSelector reads matchLabels and matchExpressions. It returns nil for a missing or invalid selector.
+func ParseSelector(raw map[string]any) labels.Selector {
+	parsed := &metav1.LabelSelector{}
+	if raw == nil || runtime.DefaultUnstructuredConverter.FromUnstructured(raw, parsed) != nil {
 		return nil
 	}
 	selector, err := metav1.LabelSelectorAsSelector(parsed)
@@ -47,6 +55,15 @@ func PodSelector(body map[string]any) labels.Selector {
 		return nil
 	}
 	return selector
+}
+
+// ReadLabels converts the labels of a body.
+func ReadLabels(values map[string]any) labels.Set {
+	out := labels.Set{}
+	for key := range values {
+		out[key] = fields.TextAt(values, key)
+	}
+	return out
 }
 
 // Containers returns the containers of all types in the spec of a Pod.

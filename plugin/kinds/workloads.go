@@ -1,6 +1,7 @@
 package kinds
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -107,4 +108,15 @@ func DesiredRevision(workload map[string]any, pod string) string {
 		return fields.TextAt(workload, "status", "currentRevision")
 	}
 	return fields.TextAt(workload, workloads[object.RefOf(workload).GroupKind()].Revision...)
+}
+
+// ListLastingWorkloads returns the kinds that may start Pods at any time, and that no other workload creates.
+func ListLastingWorkloads() (all []schema.GroupKind) {
+	for kind, w := range workloads {
+		if w.RollsOut || !w.Child.Empty() {
+			all = append(all, kind)
+		}
+	}
+	slices.SortFunc(all, func(a, b schema.GroupKind) int { return strings.Compare(a.Kind, b.Kind) })
+	return all
 }

@@ -50,6 +50,14 @@ func (o EffectObject) String() string {
 // Predicate returns the message without the object.
 func (e Effect) Predicate() string { return strings.TrimPrefix(e.Message, e.Object.String()+" ") }
 
+// RestartEffect is the type of the effects that restart or stop Pods.
+const RestartEffect = "restart"
+
+// IsPlainRestart reports whether an effect only counts the Pods of an ordinary rollout.
+func (e Effect) IsPlainRestart() bool {
+	return e.Type == RestartEffect && strings.HasPrefix(e.Predicate(), "restarts ") && !strings.Contains(e.Predicate(), ":")
+}
+
 // The values of --fail-on besides the types of effects.
 const (
 	FailOnAdded   = "added"

@@ -17,6 +17,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/readiness"
 )
@@ -147,12 +148,12 @@ func (e *SecretError) Unwrap() error { return e.Err }
 // ReadSecrets returns the existing Secrets that the containers of a Pod can read. With a *SecretError, it
 // returns the readable ones.
 func (r *Reader) ReadSecrets(ctx context.Context, pod *unstructured.Unstructured) (secrets []*unstructured.Unstructured, unread error) {
-	for _, reference := range kinds.References(fields.MapAt(pod.Object, "spec")) {
-		if reference.Kind != "Secret" || reference.Use == kinds.AsPullSecret {
+	for _, reference := range links.FindInPod(pod.Object) {
+		if reference.Target.Kind != "Secret" || !reference.IsContent() {
 			continue
 		}
-		if u, err := r.get(ctx, newMapping(corev1.SchemeGroupVersion.WithKind("Secret")), pod.GetNamespace(), reference.Name); err != nil {
-			unread = &SecretError{reference.Name, err}
+		if u, err := r.get(ctx, newMapping(corev1.SchemeGroupVersion.WithKind("Secret")), pod.GetNamespace(), reference.Target.Name); err != nil {
+			unread = &SecretError{reference.Target.Name, err}
 		} else if u != nil {
 			secrets = append(secrets, u)
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/check"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
@@ -36,6 +37,9 @@ func Check(ctx context.Context, h *input.Loader, s input.Source, remarks *plan.R
 	}
 	for _, text := range input.ListUnusedValues(results) {
 		remarks.AddWarning("%s", text)
+	}
+	for _, r := range results {
+		remarks.Warnings = append(remarks.Warnings, check.Names(r.Objects)...)
 	}
 	return results, checkOrder(remarks, l, results, &built.Rules)
 }

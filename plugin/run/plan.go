@@ -14,8 +14,10 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/input"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/effects"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/releases"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/rollback"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/run/unchanged"
@@ -104,6 +106,9 @@ func (p *Prepared) compare(ctx context.Context, inputs []planner.Input, policy p
 	settings := planner.Planner{
 		Cluster: p.client, Policy: policy, Hasher: p.hasher, ToolVersion: p.host.Version, ClusterFingerprint: p.clusterFingerprint(),
 		Claims: claims, CheckGeneratedSecrets: p.releases().CheckGeneratedSecrets,
+		FindHeldBack: func(ctx context.Context, current *plan.Plan, live *pods.Reader) map[*plan.Object]string {
+			return effects.Finder{Cluster: p.client, Pods: live}.FindHeldBack(ctx, current)
+		},
 	}
 	if p.restoration != nil {
 		settings.CheckNeededSecrets = p.restoration.CheckNeededSecrets(func(ref object.Ref) rollback.Live { return p.readSecret(ctx, ref) })

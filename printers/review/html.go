@@ -59,7 +59,7 @@ func HTML(r *report.Plan, options printers.Options) error {
 	o.Columns = printers.DefaultColumns
 	hash := sha256.Sum256([]byte(pageScript))
 	data := page{
-		Context: printers.CleanCell(r.Context), Closing: closing(r), Notes: o.documentNotes(r), Effects: o.effectLines(r.Effects),
+		Context: printers.CleanCell(r.Context), Closing: closing(r), Notes: o.documentNotes(r), Effects: o.effectLines(o.effects),
 		Style: template.CSS(pageStyle), Script: template.JS(pageScript), ScriptHash: base64.StdEncoding.EncodeToString(hash[:]),
 	}
 	if data.Entries, err = o.pageEntries(r); err != nil {

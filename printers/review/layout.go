@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/report"
 	"github.com/kubectl-tazuna/kubectl-tazuna/printers"
 )
@@ -25,11 +27,28 @@ type layout struct {
 	printers.Options
 	// column is where facts and values start. See alignedFor.
 	column int
+	// restarts has the effects that the line of their object shows, and effects the others.
+	restarts map[object.Ref]string
+	effects  []plan.Effect
 }
 
 func newLayout(r *report.Plan, o printers.Options) layout {
 	o.Names = o.Names.With(printers.ListRefs(r)...)
-	return layout{Options: o}
+	l := layout{Options: o, restarts: map[object.Ref]string{}}
+	hasLine := map[object.Ref]bool{}
+	for _, shown := range r.Objects {
+		if shown.Op == plan.OpUpdate && len(r.Effects) > 0 {
+			hasLine[printers.NewRef(shown.APIVersion, shown.Kind, shown.Namespace, shown.Name)] = true
+		}
+	}
+	for _, e := range r.Effects {
+		if e.IsPlainRestart() && hasLine[object.Ref(e.Object)] {
+			l.restarts[object.Ref(e.Object)] = printers.CleanCell(e.Predicate())
+		} else {
+			l.effects = append(l.effects, e)
+		}
+	}
+	return l
 }
 
 // row has the widths of the parts of a line.

@@ -45,7 +45,7 @@ func Markdown(r *report.Plan, options printers.Options) error {
 	if r.Context != "" {
 		head += "<p>Context: " + codeElement(printers.CleanCell(r.Context)) + "</p>\n\n"
 	}
-	head += o.markdownEffects(r.Effects)
+	head += o.markdownEffects(o.effects)
 	var folds []fold
 	if notes := o.documentNotes(r); len(notes) > 0 {
 		folds = append(folds, fold{summary: wording.Count(len(notes), "note"), lines: notes})

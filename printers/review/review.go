@@ -84,10 +84,10 @@ func (o layout) printReview(r *report.Plan, groups []group, notes []string) erro
 	o.printGroups(p, groups, printers.GroupAdded(r.Added, printers.RemoveAddedInPlan, o.Names))
 	p.Part()
 	o.printNotes(p, notes)
-	if len(notes) > 0 && len(r.Effects) > 0 {
+	if len(notes) > 0 && len(o.effects) > 0 {
 		p.Line()
 	}
-	o.printEffects(p, r.Effects)
+	o.printEffects(p, o.effects)
 	printClosing(p, closing(r), r.Context)
 	return p.Flush()
 }

@@ -113,10 +113,23 @@ func (g sharing) entry(all []entry) entry {
 	}
 	facts := describeSharers(objects)
 	if len(g.restarted) > 0 {
-		facts = fmt.Sprintf("restarts the Pods of %d; %s", len(g.restarted), facts)
+		facts = fmt.Sprintf("restarts %s of %d; %s", g.countPods(all), len(g.restarted), facts)
 	}
 	title := fmt.Sprintf("%s %d objects", what, len(objects))
 	return entry{title: as(styleName, title), facts: unstyled(printers.CleanCell(facts)), attention: attentionShared, items: g.items}
+}
+
+// countPods sums up the restarts, since an object whose changes are all shared has no line of its own.
+func (g sharing) countPods(all []entry) string {
+	sum := 0
+	for i := range g.restarted {
+		var n int
+		if _, err := fmt.Sscanf(all[i].restart, "restarts %d", &n); err != nil {
+			return "the Pods"
+		}
+		sum += n
+	}
+	return "the " + wording.Count(sum, "Pod")
 }
 
 // describeSharers names a few objects, and counts the most frequent kinds of many.

@@ -25,6 +25,7 @@ var mayImport = map[string][]string{
 	"plugin/object":     {},
 	"plugin/mask":       {"plugin/object"},
 	"plugin/kinds":      {"plugin/fields"},
+	"plugin/links":      {"plugin/fields"},
 	"plugin/expression": {},
 	"plugin/readiness":  {"plugin/object"},
 	"plugin/trace":      {},
@@ -37,7 +38,7 @@ var mayImport = map[string][]string{
 	"plugin/repository": {},
 	// Access to the cluster, and the records in it.
 	"plugin/cluster": {"plugin/object", "plugin/mask"},
-	"plugin/pods":    {"plugin/cluster", "plugin/fields", "plugin/readiness"},
+	"plugin/pods":    {"plugin/helm", "plugin/cluster", "plugin/fields", "plugin/readiness"},
 	"plugin/podlog":  {"plugin/cluster", "plugin/mask", "plugin/pods"},
 	"plugin/cause":   {"plugin/pods", "plugin/podlog", "plugin/mask", "plugin/cluster", "plugin/readiness"},
 	"plugin/state":   {"plugin/object", "plugin/mask", "plugin/cluster"},
@@ -56,7 +57,7 @@ var mayImport = map[string][]string{
 	"plugin/plan":          {"plugin/pods", "plugin/linediff", "plugin/helm", "plugin/object", "plugin/mask", "plugin/cluster", "plugin/state", "plugin/fields", "plugin/rules", "plugin/readiness"},
 	"plugin/plan/compare":  {"plugin/object", "plugin/cluster", "plugin/state", "plugin/fields"},
 	"plugin/plan/apierror": {},
-	"plugin/plan/check":    {"plugin/object"},
+	"plugin/plan/check":    {"plugin/fields"},
 	"plugin/plan/deletion": {"plugin/pods", "plugin/helm", "plugin/object", "plugin/cluster", "plugin/fields", "plugin/plan", "plugin/wording"},
 	"plugin/plan/order":    {"plugin/object", "plugin/fields", "plugin/rules", "plugin/plan"},
 	"plugin/plan/effects":  {"plugin/pods", "plugin/cluster", "plugin/fields", "plugin/plan"},
@@ -125,7 +126,7 @@ var mayImport = map[string][]string{
 }
 
 // shared lists the packages that every package may import. They only work on values.
-var shared = []string{"plugin/kinds", "plugin/manual", "plugin/object", "plugin/openapi", "plugin/wording", "plugin/yamlio"}
+var shared = []string{"plugin/kinds", "plugin/links", "plugin/manual", "plugin/object", "plugin/openapi", "plugin/wording", "plugin/yamlio"}
 
 // goPackage has the output of `go list -json` for one package.
 type goPackage struct {

@@ -4,7 +4,7 @@
 // [Fields] finds unknown fields, values of the wrong type, missing required fields and
 // values outside of an enum. The validator of kube-openapi, which the API server uses for
 // custom resources, judges each value. This package finds the schema of each value, and
-// returns the place of each fault.
+// returns the place of each fault. [Names] finds forbidden names, for commands without a cluster.
 //
 // # Invariants
 //

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -34,6 +35,7 @@ type world struct {
 	t         *testing.T
 	objects   []*unstructured.Unstructured
 	forbidden string
+	mu        sync.Mutex
 	requests  int
 }
 
@@ -42,6 +44,8 @@ func (w *world) Mapping(_ context.Context, gk schema.GroupKind, _ string) (clust
 }
 
 func (w *world) List(_ context.Context, m cluster.Mapping, _ cluster.ListOptions) ([]*unstructured.Unstructured, error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
 	if w.requests++; m.GVK.Kind == w.forbidden {
 		return nil, apierrors.NewForbidden(schema.GroupResource{}, "", errors.New("no"))
 	}

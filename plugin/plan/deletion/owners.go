@@ -24,14 +24,16 @@ type ancestry struct {
 	live *pods.Reader
 	// planned are the objects at which a chain ends. stays has the other objects of the plan, whose
 	// owners aren't read.
-	planned map[types.UID]*plan.Object
-	stays   map[types.UID]bool
+	planned           map[types.UID]*plan.Object
+	stays             map[types.UID]bool
+	deletedNamespaces map[string]bool
 	// users has the Pods of a namespace by the objects that they need.
 	users *cluster.Cache[string, usersByObject]
 }
 
 func newAncestry(live *pods.Reader, p *plan.Plan, planned map[types.UID]*plan.Object) ancestry {
 	a := ancestry{live: live, planned: planned, stays: map[types.UID]bool{}, users: &cluster.Cache[string, usersByObject]{}}
+	a.deletedNamespaces = findDeletedNamespaces(p)
 	for _, o := range slices.Concat(p.Objects, p.Omitted) {
 		a.stays[o.UID] = planned[o.UID] == nil && len((&unstructured.Unstructured{Object: o.Live}).GetOwnerReferences()) == 0
 	}

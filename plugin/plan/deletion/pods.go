@@ -9,9 +9,9 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/order"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/pods"
 )
 
@@ -40,8 +40,8 @@ func (a ancestry) indexUsers(ctx context.Context, namespace string) (usersByObje
 	all, err := a.live.List(ctx, namespace, "")
 	index := usersByObject{}
 	for _, pod := range all {
-		if !kinds.HasEnded(pod.Object) && a.planned[pod.GetUID()] == nil {
-			for _, used := range order.PodNeeds(object.RefOf(pod.Object), pod.Object) {
+		if !kinds.HasEnded(pod.Object) && a.planned[pod.GetUID()] == nil && !a.deletedNamespaces[pod.GetNamespace()] {
+			for _, used := range links.ListTargets(object.RefOf(pod.Object), pod.Object, links.Link.Keeps) {
 				index[used] = append(index[used], pod)
 			}
 		}

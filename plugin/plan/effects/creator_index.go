@@ -15,14 +15,17 @@ type creatorIndex struct {
 	byWord map[word][]object.Ref
 	// byAccount has the workloads of each ServiceAccount.
 	byAccount map[object.Ref][]object.Ref
+	// reflected has the kinds and names that a controller copies into other namespaces.
+	reflected map[object.Ref]bool
 }
 
 // word is a name or a part of a text. An empty namespace means all namespaces.
 type word struct{ namespace, text string }
 
 func newCreatorIndex(all, hooks bodies) creatorIndex {
-	index := creatorIndex{map[word][]object.Ref{}, map[object.Ref][]object.Ref{}}
+	index := creatorIndex{map[word][]object.Ref{}, map[object.Ref][]object.Ref{}, map[object.Ref]bool{}}
 	for ref, body := range all {
+		index.reflected[findReflected(ref, body)] = true
 		add := func(namespace string, value any) {
 			visitWords(value, func(text string) {
 				if key := (word{namespace, text}); len(index.byWord[key]) == 0 || index.byWord[key][len(index.byWord[key])-1] != ref {
@@ -47,6 +50,21 @@ func newCreatorIndex(all, hooks bodies) creatorIndex {
 		}
 	}
 	return index
+}
+
+// findReflected returns the kind and name that an object asks Reflector, Replicator or Config Syncer to
+// copy. The result is zero for other objects.
+func findReflected(ref object.Ref, body map[string]any) object.Ref {
+	copied, meta := object.Ref{Kind: ref.Kind, Name: ref.Name}, fields.MapAt(body, "metadata")
+	if ref.Kind == "Certificate" {
+		copied, meta = newRef(secretKind, "", fields.TextAt(body, "spec", "secretName")), fields.MapAt(body, "spec", "secretTemplate")
+	}
+	for key := range fields.MapAt(meta, "annotations") {
+		if key == "reflector.v1.k8s.emberstack.com/reflection-auto-enabled" || key == "kubed.appscode.com/sync" || strings.HasPrefix(key, "replicator.v1.mittwald.de/replicate-to") {
+			return copied
+		}
+	}
+	return object.Ref{}
 }
 
 // findByName returns the objects that mention a name, or are named like a part of it.

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -61,12 +62,32 @@ func (c *creators) mayCreate(n need, holder map[string]any, isNew bool) bool {
 		mentions(fields.MapAt(holder, "metadata", "annotations"), n.key)) {
 		return true
 	}
+	if holder == nil && c.index().reflected[object.Ref{Kind: n.ref.Kind, Name: n.ref.Name}] {
+		return true
+	}
 	q := question{n.ref, holder == nil, isNew}
 	found, _ := c.answers.Get(q, func() (bool, error) { // it has no errors
 		isCreator := func(ref object.Ref) bool { return c.isCreator(ref, q) }
 		return slices.ContainsFunc(c.index().findByName(n.ref), isCreator) || q.isMissing && slices.ContainsFunc(c.listGranted(n.ref), isCreator), nil
 	})
 	return found
+}
+
+// isDeclared reports whether the files ask a controller to create an object with exactly this name.
+func (c *creators) isDeclared(wanted object.Ref) bool {
+	return slices.ContainsFunc(c.index().findByName(wanted), func(ref object.Ref) bool {
+		isActive := c.creates(ref) || wanted.GroupKind() == secretKind
+		return isActive && declares(ref, c.all()[ref], wanted, false)
+	})
+}
+
+// maySync reports whether the Secrets Store CSI driver may create a Secret when it mounts a volume of
+// a workload. If the files have the class of the volume, declares decides.
+func (c *creators) maySync(user *change, wanted object.Ref) bool {
+	return wanted.GroupKind() == secretKind && slices.ContainsFunc(fields.MapsAt(kinds.PodSpec(user.Ref, user.after), "volumes"), func(volume map[string]any) bool {
+		name := fields.TextAt(volume, "csi", "volumeAttributes", "secretProviderClass")
+		return name != "" && c.all()[object.Ref{Group: "secrets-store.csi.x-k8s.io", Kind: "SecretProviderClass", Namespace: wanted.Namespace, Name: name}] == nil
+	})
 }
 
 func (c *creators) isCreator(ref object.Ref, q question) bool {
@@ -125,10 +146,10 @@ func declares(ref object.Ref, body map[string]any, wanted object.Ref, byName boo
 // mayHaveOperator reports whether an object is a custom resource that may lead to other objects. The
 // listed kinds are often named after a workload, and only configure something.
 func mayHaveOperator(ref object.Ref) bool {
-	return !kinds.IsBuiltIn(ref.Group) && !slices.Contains([]string{
-		"ServiceMonitor", "PodMonitor", "PrometheusRule", "Probe", "HTTPRoute", "GRPCRoute", "Route", "IngressRoute", "Middleware",
+	return !kinds.IsBuiltIn(ref.Group) && !links.IsSource(ref.GroupKind()) && !slices.Contains([]string{
+		"PrometheusRule", "Probe", "Route", "IngressRoute", "Middleware",
 		"VirtualService", "DestinationRule", "AuthorizationPolicy", "PeerAuthentication", "CiliumNetworkPolicy",
-		"ScaledObject", "VerticalPodAutoscaler", "Issuer", "ClusterIssuer", "SecretStore", "ClusterSecretStore",
+		"GatewayClass", "ReferenceGrant", "Issuer", "ClusterIssuer", "SecretStore", "ClusterSecretStore",
 	}, ref.Kind)
 }
 

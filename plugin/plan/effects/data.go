@@ -111,7 +111,7 @@ func (w *world) checkStorage(ctx context.Context, c *change, left *departures) [
 func (w *world) compareStorage(ctx context.Context, c *change, before, after []storage) []finding {
 	var out []finding
 	for _, old := range before {
-		next, found := findSuccessor(old, before, after, c.before != nil)
+		next, found := findSuccessor(old, after, c.before != nil)
 		if !found {
 			continue
 		}
@@ -126,17 +126,13 @@ func (w *world) compareStorage(ctx context.Context, c *change, before, after []s
 }
 
 // findSuccessor returns the volume that takes the place of one whose claims are no longer used.
-func findSuccessor(old storage, before, after []storage, isSameWorkload bool) (storage, bool) {
-	sharesClaim := func(list []storage, s storage) bool {
-		return slices.ContainsFunc(list, func(other storage) bool { return overlap(other.claims, s.claims) })
-	}
-	if old.claims == nil || sharesClaim(after, old) {
+func findSuccessor(old storage, after []storage, isSameWorkload bool) (storage, bool) {
+	if old.claims == nil || slices.ContainsFunc(after, func(s storage) bool { return overlap(s.claims, old.claims) }) {
 		return storage{}, false
 	}
 	for _, isSuccessor := range []func(storage) bool{
 		func(s storage) bool { return overlap(s.mounts, old.mounts) },
 		func(s storage) bool { return s.name == old.name && (isSameWorkload || s.mounts == nil) },
-		func(s storage) bool { return isSameWorkload && s.claims != nil && !sharesClaim(before, s) },
 	} {
 		if i := slices.IndexFunc(after, isSuccessor); i >= 0 {
 			isScaledToZero := after[i].template != nil && after[i].claims == nil

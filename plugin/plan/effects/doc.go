@@ -1,5 +1,5 @@
 // Package effects predicts what a plan will do to the running cluster (docs/concepts/effects.md). Each type
-// of effect is one file, and one line in effects.go.
+// of effect is one line in effects.go, with files of its own.
 //
 //	plan.Plan ─ newWorld ─→ the cluster before and after the plan ─ each check ─→ []plan.Effect
 //
@@ -8,6 +8,7 @@
 //   - A check judges live objects, or older files in their place. If it can't know that something
 //     breaks, it reports nothing.
 //   - A question without an answer is reported as "not checked", unless the Finder has no cluster.
+//     A check that joins a released type never does that, since --fail-on TYPE would then need more rights.
 //   - A plan without changes causes no request. Each kind is listed at most once in a namespace, and
 //     each changed Pod template gets one dry run.
 //   - No check searches the plan or the Pods for each object. It uses an index of the world.

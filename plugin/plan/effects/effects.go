@@ -12,6 +12,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
@@ -25,20 +26,30 @@ import (
 // effectType has the check for one type of effect.
 type effectType struct {
 	name string
-	find func(context.Context, *world) []finding
+	find search
+}
+
+type search func(context.Context, *world) []finding
+
+func combine(first, second search) search {
+	return func(ctx context.Context, w *world) []finding { return append(first(ctx, w), second(ctx, w)...) }
 }
 
 // allChecks returns the checks in the order of their output.
 func allChecks() []effectType {
 	return []effectType{
-		{"data", findDataLoss},
+		{"data", combine(findDataLoss, findUnmountedClaims)},
 		{"endpoints", findLostEndpoints},
 		{"missing-reference", findMissingReferences},
-		{"pods-refused", findRefusedPods},
+		{"pods-refused", combine(findRefusedPods, findStricterNamespaces)},
+		{"broken-link", findBrokenLinks},
+		{"no-node", findUnplacedPods},
+		{"address", findLostAddresses},
+		{"no-eviction", findBlockedEvictions},
 		{"stored-objects", findDroppedFields},
 		{"rights", findGainedRights},
 		{"stale-config", findStaleConfig},
-		{"restart", findRestarts},
+		{plan.RestartEffect, findRestarts},
 	}
 }
 
@@ -60,7 +71,7 @@ type Cluster interface {
 
 // Finder finds the effects of plans.
 type Finder struct {
-	// Cluster may be nil. The checks that need requests are then skipped.
+	// Cluster is nil for ComparesFiles. The checks that need requests are then skipped.
 	Cluster Cluster
 	// Pods is needed with Cluster.
 	Pods *pods.Reader
@@ -83,9 +94,13 @@ func (f Finder) Find(ctx context.Context, p *plan.Plan) []plan.Effect {
 	}
 	running.Wait()
 	var out []plan.Effect
-	seen := map[[2]string]bool{}
+	seen, stopped := map[[2]string]bool{}, map[object.Ref]bool{}
 	for i, c := range checks {
 		for _, found := range results[i] {
+			if found.mayRepeat && stopped[found.ref] {
+				continue
+			}
+			stopped[found.ref] = stopped[found.ref] || found.stopsPods
 			e := w.newEffect(c.name, found)
 			if key := [2]string{e.Type, e.Message}; !seen[key] && !errors.Is(found.err, errNoCluster) {
 				seen[key], out = true, append(out, e)
@@ -109,6 +124,8 @@ type finding struct {
 	causes []*change
 	// quoted is the live object if it may be outside the plan, and text quotes its values.
 	quoted map[string]any
+	// stopsPods is set if the object can't start Pods. A later finding with mayRepeat is then left out.
+	stopsPods, mayRepeat bool
 	// err is the reason for SeverityNotChecked.
 	err error
 }
@@ -121,13 +138,37 @@ func inform(ref object.Ref, format string, args ...any) finding {
 	return finding{ref: ref, severity: plan.SeverityInfo, text: fmt.Sprintf(format, args...)}
 }
 
-// notChecked reports that err prevents the search for a risk, such as "lost endpoints".
-func notChecked(ref object.Ref, risk string, err error) finding {
-	why := apierror.Shorten(apierror.Message(err))
-	if request := (*cluster.Error)(nil); errors.As(err, &request) && apierrors.IsForbidden(err) && apierror.IsPermissionDenied(err) {
-		why = fmt.Sprintf("you may not %s %ss", request.Verb, request.GroupKind.Kind)
+// cannotStart reports why a workload can't start new Pods.
+func cannotStart(ref object.Ref, why string) finding {
+	f := warn(ref, "can't start new Pods: %s", why)
+	f.stopsPods = true
+	return f
+}
+
+// notChecked reports that errors prevent the search for a risk, such as "lost endpoints". It needs at least one.
+func notChecked(ref object.Ref, risk string, all ...error) finding {
+	reasons, denied, verb := sets.New[string](), sets.New[string](), ""
+	for _, err := range all {
+		if request := (*cluster.Error)(nil); errors.As(err, &request) && apierrors.IsForbidden(err) && apierror.IsPermissionDenied(err) {
+			verb = request.Verb
+			denied.Insert(strings.NewReplacer("sss", "sses", "cys", "cies").Replace(request.GroupKind.Kind + "s"))
+		} else {
+			reasons.Insert(apierror.Shorten(apierror.Message(err)))
+		}
 	}
-	return finding{ref: ref, severity: plan.SeverityNotChecked, text: "is not checked for " + risk + ": " + why, err: err}
+	if len(denied) > 0 {
+		reasons.Insert("you may not " + verb + " " + wording.List(sets.List(denied), maxNames))
+	}
+	why := strings.Join(wording.Shorten(sets.List(reasons), maxNames), "; ")
+	return finding{ref: ref, severity: plan.SeverityNotChecked, text: "is not checked for " + risk + ": " + why, err: all[0]}
+}
+
+// noteIf turns a warning into a note.
+func (f finding) noteIf(isHarmless bool) finding {
+	if isHarmless {
+		f.severity = plan.SeverityInfo
+	}
+	return f
 }
 
 func (f finding) causedBy(causes ...*change) finding {

@@ -40,19 +40,25 @@ func TestMessagesAreMasked(t *testing.T) {
 
 func TestRestart(t *testing.T) {
 	deployment, image := web("Deployment", "", ""), texts("web-1", "web-2")
+	green := strings.NewReplacer("app: web", "app: green", "web-h", "green-h").Replace(webPod(httpPort, ""))
 	with := func(spec string) []string { return append(texts("replicas: 2", "replicas: 2, "+spec), image...) }
 	checkScenarios(t, "restart", map[string]scenario{
-		"rolling":     {files: deployment, edits: image, want: texts("info Deployment n/web restarts 2 Pods")},
-		"stuck":       {files: deployment, edits: image, isStuck: true, want: texts("info Deployment n/web restarts up to 2 Pods: its last rollout is unfinished")},
-		"scaling":     {files: deployment, edits: texts("replicas: 2", "replicas: 1")},
-		"paused":      {files: deployment, edits: with("paused: true")},
-		"no Pods":     {files: strings.Replace(deployment, "2", "0", 1), edits: image},
-		"new":         {added: deployment},
-		"Job":         {files: web("Job", "", ""), edits: image, replaces: true},
-		"zero":        {files: deployment, edits: texts("replicas: 2", "replicas: 0"), want: texts("warning Deployment n/web stops all 2 Pods: replicas is 0")},
-		"replaced":    {files: deployment, edits: image, replaces: true, want: texts("warning Deployment n/web stops all 2 Pods before a new one starts: it is replaced")},
-		"all at once": {files: web("DaemonSet", "", ""), edits: with("updateStrategy: {rollingUpdate: {maxUnavailable: 100%}}"), want: texts("warning DaemonSet n/web stops all 3 Pods at once: maxUnavailable allows that")},
-		"partition":   {files: web("StatefulSet", "", ""), edits: with("updateStrategy: {rollingUpdate: {partition: 1}}"), want: texts("info StatefulSet n/web restarts 1 Pod")},
+		"rolling":           {files: deployment, edits: image, want: texts("info Deployment n/web restarts 2 Pods")},
+		"stuck":             {files: deployment, edits: image, isStuck: true, want: texts("info Deployment n/web restarts up to 2 Pods: its last rollout is unfinished")},
+		"scaling":           {files: deployment, edits: texts("replicas: 2", "replicas: 1")},
+		"paused":            {files: deployment, edits: with("paused: true")},
+		"same Recreate":     {files: strings.Replace(deployment, "2", "2, strategy: {type: Recreate}", 1), edits: image, want: texts("info Deployment n/web stops all 2 Pods before a new one starts: its strategy is Recreate")},
+		"single Pod":        {files: strings.Replace(web("StatefulSet", "", ""), "2", "1", 1), edits: image, want: texts("info StatefulSet n/web stops its only Pod before a new one starts")},
+		"Service moves":     {files: deployment + "Service s spec: {selector: {app: web}}", edits: texts("replicas: 2", "replicas: 0", "selector: {app: web", "selector: {app: green"), others: webPod("", "") + green, want: texts("info Deployment n/web stops all 2 Pods: replicas is 0")},
+		"Service has moved": {files: web("Deployment", httpPort, ""), edits: texts("replicas: 2", "replicas: 0"), others: green + "Service s spec: {selector: {app: green}}", want: texts("info Deployment n/web stops all 2 Pods: replicas is 0")},
+		"worker stops":      {files: deployment, edits: texts("replicas: 2", "replicas: 0"), others: green + "Service s spec: {selector: {app: green}}", want: texts("warning Deployment n/web stops all 2 Pods: replicas is 0")},
+		"no Pods":           {files: strings.Replace(deployment, "2", "0", 1), edits: image},
+		"new":               {added: deployment},
+		"Job":               {files: web("Job", "", ""), edits: image, replaces: true},
+		"zero":              {files: deployment, edits: texts("replicas: 2", "replicas: 0"), want: texts("warning Deployment n/web stops all 2 Pods: replicas is 0")},
+		"replaced":          {files: deployment, edits: image, replaces: true, want: texts("warning Deployment n/web stops all 2 Pods before a new one starts: it is replaced")},
+		"all at once":       {files: web("DaemonSet", "", ""), edits: with("updateStrategy: {rollingUpdate: {maxUnavailable: 100%}}"), want: texts("warning DaemonSet n/web stops all 3 Pods at once: maxUnavailable allows that")},
+		"partition":         {files: web("StatefulSet", "", ""), edits: with("updateStrategy: {rollingUpdate: {partition: 1}}"), want: texts("info StatefulSet n/web restarts 1 Pod")},
 	})
 }
 
@@ -128,6 +134,8 @@ func TestMissingReference(t *testing.T) {
 		"removed key":         {files: "ConfigMap c data: {A: a}", edits: texts("A: a", ""), others: webPod(key, ""), want: lacks("the key A of ConfigMap c")},
 		"renamed key":         {files: web("Deployment", key, "") + "ConfigMap c data: {A: a}", edits: texts("A: a", "B: a", "key: A", "key: B"), others: webPod(key, "")},
 		"hook":                {added: needs("s"), hooks: "Secret s"},
+		"reflected":           {added: needs("s") + "Secret s meta: {namespace: other, annotations: {kubed.appscode.com/sync: ''}}"},
+		"CSI driver":          {added: web("Deployment", "envFrom: [{secretRef: {name: s}}]", "volumes: [{name: v, csi: {volumeAttributes: {secretProviderClass: vault}}}]")},
 		"named by a Job":      {added: needs("tls"), hooks: job},
 		"unrelated Job":       {added: needs("s"), hooks: job, want: lacks("Secret s")},
 		"Job with the right":  {added: needs("s"), hooks: job + grant("init", "create", "secrets")},
@@ -181,6 +189,12 @@ func TestData(t *testing.T) {
 		"emptyDir":         {files: deployment, edits: texts(source, "emptyDir: {}"), others: claim("old"), want: texts("warning Deployment n/web gets the empty, temporary volume d instead of the claim old (1Gi)")},
 		"clone":            {files: deployment, edits: next, added: "PersistentVolumeClaim new spec: {dataSource: {name: old}}", others: claim("old")},
 		"existing claim":   {files: deployment, edits: next, others: claim("old") + claim("new")},
+		"no mount":         {files: deployment, edits: texts(mount, ""), others: claim("old"), want: texts("warning Deployment n/web no longer mounts the claim old")},
+		"other subPath":    {files: deployment, edits: texts("/d}", "/d, subPath: v2}"), others: claim("old"), want: texts("warning Deployment n/web mounts the subPath v2 of the claim old instead of the root")},
+		"same files":       {files: deployment, edits: texts("/d}", "/d/v2, subPath: v2}"), others: claim("old")},
+		"other path":       {files: deployment, edits: texts("/d}", "/e}"), others: claim("old")},
+		"claim moves on":   {files: deployment, edits: texts(mount, ""), added: strings.ReplaceAll(deployment, "web", "db"), others: claim("old"), want: texts("info Deployment n/web no longer mounts the claim old")},
+		"unrelated claims": {files: deployment + claim("old"), edits: texts(claim("old"), "PersistentVolumeClaim new", "old", "new", "name: d", "name: e", "/d}", "/e}")},
 		"never bound":      {files: deployment, edits: next, added: "PersistentVolumeClaim new", others: "PersistentVolumeClaim old"},
 		"renamed volume":   {files: deployment, edits: texts("name: d", "name: e"), others: claim("old")},
 		"renamed template": {files: set, edits: texts("name: d", "name: e"), replaces: true, others: claims, want: texts("warning StatefulSet n/web gets the new, empty claims e-web-0, e-web-1 instead of the claims d-web-0 (1Gi), d-web-1 (1Gi)")},
@@ -207,23 +221,33 @@ func TestPodsRefused(t *testing.T) {
 	unchecked := func(why string) []string {
 		return texts("not-checked Deployment n/web is not checked for refused Pods: " + why)
 	}
+	level := func(name string) string { return "Namespace 'n' meta: {labels: {" + enforceLabel + ": " + name + "}}" }
+	refused := func(why string) []string { return texts("warning Deployment n/web can't start new Pods: " + why) }
 	stuck := texts("warning Deployment n/web can't finish its rollout: the surge needs requests.cpu=3, and ResourceQuota q allows 2")
 	checkScenarios(t, "pods-refused", map[string]scenario{
-		"policy":           {files: deployment, edits: image, refusal: denial, want: texts("warning Deployment n/web can't start new Pods: " + denial)},
-		"new workload":     {added: deployment, refusal: denial},
-		"changed policy":   {files: deployment, edits: image, added: "ValidatingAdmissionPolicy p", refusal: denial, want: unchecked("the plan also changes an admission policy")},
-		"changed level":    {files: deployment + "Namespace 'n' meta: {labels: {" + enforceLabel + ": baseline}}", edits: append(image, "baseline", "restricted"), want: unchecked("the plan also changes the Pod Security level of its namespace")},
-		"webhook is down":  {files: deployment, edits: image, refusal: "failed calling webhook", want: unchecked("failed calling webhook")},
-		"room for surge":   {files: deployment, edits: image, others: quota("3", "")},
-		"no room":          {files: deployment, edits: image, others: quota("2", ""), refusal: "exceeded quota", want: stuck},
-		"default requests": {files: web("Deployment", "", ""), edits: image, others: quota("2", "") + "LimitRange l spec: {limits: [{type: Container, defaultRequest: {cpu: 1}}]}", want: stuck},
-		"raised quota":     {files: deployment + quota("2", ""), edits: append(image, "hard: {requests.cpu: '2'", "hard: {requests.cpu: '3'"), refusal: "exceeded quota"},
-		"other scope":      {files: deployment, edits: image, others: quota("2", "scopes: [Terminating]")},
-		"Recreate":         {files: deployment, edits: strategy("{type: Recreate}"), others: quota("2", ""), refusal: "exceeded quota"},
-		"StatefulSet":      {files: strings.Replace(deployment, "Deployment", "StatefulSet", 1), edits: image, others: quota("2", "")},
-		"slower":           {files: deployment, edits: strategy("{rollingUpdate: {maxUnavailable: 1}}"), others: quota("2", ""), want: texts("info Deployment n/web rolls out more slowly: the full surge needs requests.cpu=3, and ResourceQuota q allows 2")},
-		"scaled up":        {files: deployment, edits: texts("replicas: 2", "replicas: 4"), others: quota("3", ""), want: texts("warning Deployment n/web can't start all new Pods: the plan needs requests.cpu=4, and ResourceQuota q allows 3")},
-		"scaled down":      {files: deployment, edits: texts("replicas: 2", "replicas: 1"), others: quota("1", "")},
+		"policy":            {files: deployment, edits: image, refusal: denial, want: texts("warning Deployment n/web can't start new Pods: " + denial)},
+		"new workload":      {added: deployment, refusal: denial},
+		"changed policy":    {files: deployment, edits: image, added: "ValidatingAdmissionPolicy p", refusal: denial, want: unchecked("the plan also changes an admission policy")},
+		"relaxed level":     {files: deployment + level("restricted"), edits: append(image, "restricted", "baseline"), refusal: "violates PodSecurity", want: unchecked("the plan also changes the Pod Security level of its namespace")},
+		"stricter level":    {files: web("Deployment", "", "hostNetwork: true") + level("privileged"), edits: texts("privileged", "baseline"), want: refused("they violate the new Pod Security level baseline (host namespaces)")},
+		"Pods of others":    {files: level("privileged"), edits: texts("privileged", "baseline"), others: webPod("", "hostPID: true"), want: refused("they violate the new Pod Security level baseline (host namespaces)")},
+		"level is met":      {files: deployment + level("privileged"), edits: texts("privileged", "baseline"), forbidden: "Pod"},
+		"unknown class":     {files: deployment, edits: image, refusal: "no PriorityClass with name x", want: refused("no PriorityClass with name x")},
+		"first quota":       {files: web("Deployment", "", ""), added: quota("3", ""), want: refused("ResourceQuota q requires requests.cpu in each container")},
+		"quota is met":      {files: deployment, added: quota("3", "")},
+		"quota and default": {files: web("Deployment", "", ""), added: quota("3", "") + "LimitRange l spec: {limits: [{type: Container, default: {cpu: 1}}]}"},
+		"lowered quota":     {files: quota("3", ""), edits: texts("'3'", "'1'"), others: webPod("resources: {limits: {cpu: 2}}", ""), want: texts("warning ResourceQuota n/q refuses new Pods: the namespace needs requests.cpu=2, and ResourceQuota q allows 1")},
+		"webhook is down":   {files: deployment, edits: image, refusal: "failed calling webhook", want: unchecked("failed calling webhook")},
+		"room for surge":    {files: deployment, edits: image, others: quota("3", "")},
+		"no room":           {files: deployment, edits: image, others: quota("2", ""), refusal: "exceeded quota", want: stuck},
+		"default requests":  {files: web("Deployment", "", ""), edits: image, others: quota("2", "") + "LimitRange l spec: {limits: [{type: Container, defaultRequest: {cpu: 1}}]}", want: stuck},
+		"raised quota":      {files: deployment + quota("2", ""), edits: append(image, "hard: {requests.cpu: '2'", "hard: {requests.cpu: '3'"), refusal: "exceeded quota"},
+		"other scope":       {files: deployment, edits: image, others: quota("2", "scopes: [Terminating]")},
+		"Recreate":          {files: deployment, edits: strategy("{type: Recreate}"), others: quota("2", ""), refusal: "exceeded quota"},
+		"StatefulSet":       {files: strings.Replace(deployment, "Deployment", "StatefulSet", 1), edits: image, others: quota("2", "")},
+		"slower":            {files: deployment, edits: strategy("{rollingUpdate: {maxUnavailable: 1}}"), others: quota("2", ""), want: texts("info Deployment n/web rolls out more slowly: the full surge needs requests.cpu=3, and ResourceQuota q allows 2")},
+		"scaled up":         {files: deployment, edits: texts("replicas: 2", "replicas: 4"), others: quota("3", ""), want: texts("warning Deployment n/web can't start all new Pods: the plan needs requests.cpu=4, and ResourceQuota q allows 3")},
+		"scaled down":       {files: deployment, edits: texts("replicas: 2", "replicas: 1"), others: quota("1", "")},
 	})
 }
 
@@ -236,8 +260,13 @@ func TestStoredObjects(t *testing.T) {
 	definition, two := "CustomResourceDefinition d spec: {group: example.com, names: {kind: Database}, versions: ["+v1+"]}\n", version("v1", "false", size)+", "+version("v2", "true", "properties: {}")
 	const stored = "Database db spec: {size: 1}, status: {phase: a}\n"
 	drops := texts("warning CustomResourceDefinition d drops the field spec.size, in use by 1 stored object: n/db")
+	written := func(later string) string {
+		return "Database db meta: {managedFields: [{manager: kubectl, apiVersion: example.com/v1, fieldsV1: {'f:spec': {}}}, {manager: " + later + ", apiVersion: example.com/v2}]}"
+	}
 	checkScenarios(t, "stored-objects", map[string]scenario{
 		"used field":      {files: definition, edits: texts("size", "count"), others: stored, want: drops},
+		"used version":    {files: definition, edits: texts("served: true", "served: false"), others: written("other"), want: texts("warning CustomResourceDefinition d drops the version v1, in use by 1 stored object: n/db")},
+		"migrated":        {files: definition, edits: texts("served: true", "served: false"), others: written("kubectl")},
 		"no objects":      {files: definition, edits: texts("size", "count")},
 		"status":          {files: definition, edits: texts("phase", "state"), others: stored},
 		"preserved":       {files: definition, edits: texts(size, "x-kubernetes-preserve-unknown-fields: true"), others: stored},
@@ -255,11 +284,17 @@ func TestRights(t *testing.T) {
 	const admin = "ClusterRoleBinding admin roleRef: {kind: ClusterRole, name: all}, subjects: [{kind: ServiceAccount, namespace: 'n', name: a}]\n"
 	const view = "ClusterRole view aggregationRule: {clusterRoleSelectors: [{matchLabels: {to: view}}]}\nRoleBinding v roleRef: {kind: ClusterRole, name: view}, subjects: [{kind: Group, name: dev}]"
 	const part = "ClusterRole part meta: {labels: {to: view}}, rules: [{apiGroups: [apps], resources: [deployments/scale], verbs: [get]}]"
+	team := func(name string) string {
+		return "\nRoleBinding v meta: {namespace: " + name + "}, roleRef: {kind: ClusterRole, name: view}, subjects: [{kind: Group, name: " + name + "}]"
+	}
 	checkScenarios(t, "rights", map[string]scenario{
 		"harmless":           {files: reader, edits: texts("[get]", "[get, list, watch]"), want: texts("info ServiceAccount n/a gains list, watch on pods in namespace n")},
 		"sensitive first":    {files: reader, edits: texts("[pods]", "[pods, nodes, secrets]"), want: texts("warning ServiceAccount n/a gains get on secrets in namespace n; get on nodes in namespace n")},
 		"impersonate":        {files: reader, edits: texts("[get]", "[impersonate]"), want: texts("warning ServiceAccount n/a gains impersonate on pods in namespace n")},
 		"already granted":    {files: reader, edits: texts("[pods]", "[secrets]"), others: all + admin},
+		"one Secret":         {files: reader, edits: texts("[pods]", "[secrets], resourceNames: [tls]"), want: texts("info ServiceAccount n/a gains get on secrets named tls in namespace n")},
+		"custom kind":        {files: reader, edits: texts("['']", "[example.com]", "[get]", "['*']"), want: texts("info ServiceAccount n/a gains * on pods.example.com in namespace n")},
+		"many namespaces":    {added: part, others: view + team("a") + team("b") + team("c"), want: texts("info Group a gains get on deployments.apps/scale in namespace a, like 3 other subjects; 4 namespaces bind the role")},
 		"unbound role":       {added: all},
 		"aggregated":         {added: part, others: view, want: texts("info Group dev gains get on deployments.apps/scale in namespace n")},
 		"not aggregated":     {added: strings.Replace(part, "view", "edit", 1), others: view},
@@ -267,5 +302,49 @@ func TestRights(t *testing.T) {
 		"account of upgrade": {files: "ConfigMap c", added: "ServiceAccount a\n" + admin, others: all, want: texts("warning ServiceAccount n/a gains * on *.* in the whole cluster")},
 		"accepted":           {added: strings.Replace(admin, "roleRef", "meta: {annotations: {"+plan.AcceptAnnotation+": rights}}, roleRef", 1), others: all, want: texts("info ServiceAccount n/a gains * on *.* in the whole cluster")},
 		"forbidden":          {added: admin, forbidden: "ClusterRole", want: texts("not-checked ClusterRoleBinding admin is not checked for gained rights: you may not list ClusterRoles")},
+	})
+}
+
+func TestNoNode(t *testing.T) {
+	const nodes = "Node a meta: {labels: {pool: a}}, spec: {taints: [{key: gpu, effect: NoSchedule}]}\n" +
+		"Node b meta: {labels: {pool: b}}, spec: {taints: [{key: node.kubernetes.io/unschedulable, effect: NoSchedule}]}\n"
+	const affinity = "affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [{matchExpressions: [{key: zone, operator: Exists}]}]}}}"
+	const none = "warning DaemonSet n/web has no node for its Pods: "
+	files, typo := web("DaemonSet", "", "nodeSelector: {pool: a}, tolerations: [{key: gpu, operator: Exists}]"), texts("pool: a", "pool: c")
+	checkScenarios(t, "no-node", map[string]scenario{
+		"selector":    {files: files, edits: typo, others: nodes, want: texts(none + "no node has pool=c")},
+		"toleration":  {files: files, edits: texts("gpu", "cpu"), others: nodes, want: texts(none + "they don't tolerate the taint gpu")},
+		"affinity":    {files: files, edits: texts("nodeSelector: {pool: a}", affinity), others: nodes, want: texts(none + "no node has the labels that they require")},
+		"cordoned":    {files: files, edits: texts("pool: a", "pool: b"), others: nodes},
+		"none before": {files: files, edits: typo, others: "Node a"},
+		"autoscaler":  {files: files, edits: typo, others: nodes + "ConfigMap cluster-autoscaler-status meta: {namespace: kube-system}", want: texts("info DaemonSet n/web needs a new node from the autoscaler: no node has pool=c")},
+		"forbidden":   {files: files, edits: typo, forbidden: "Node", want: texts("not-checked DaemonSet n/web is not checked for nodes that take its Pods: you may not list Nodes")},
+	})
+}
+
+func TestAddress(t *testing.T) {
+	const files = "Service s spec: {type: LoadBalancer, ports: [{port: 80}]}, status: {loadBalancer: {ingress: [{ip: 192.0.2.7}]}}"
+	lost := texts("warning Service n/s gives back its address 192.0.2.7")
+	checkScenarios(t, "address", map[string]scenario{
+		"renamed":    {files: files, edits: texts("Service s", "Service edge"), want: lost},
+		"other type": {files: files, edits: texts("LoadBalancer", "NodePort"), want: lost},
+		"replaced":   {files: files, edits: texts("80", "81"), replaces: true, want: lost},
+		"updated":    {files: files, edits: texts("80", "81")},
+		"reserved":   {files: strings.Replace(files, "ports", "loadBalancerIP: 192.0.2.7, ports", 1), edits: texts("80", "81"), replaces: true, want: texts("info Service n/s gives back its address 192.0.2.7")},
+	})
+}
+
+func TestNoEviction(t *testing.T) {
+	const budget = "PodDisruptionBudget b spec: {selector: {matchLabels: {app: web}}, minAvailable: 1}\n"
+	const blocks = "warning PodDisruptionBudget n/b allows no eviction, so nodes can't be drained: "
+	deployment, pods := web("Deployment", "", ""), webPod("", "")+strings.Replace(webPod("", ""), "h-1", "h-2", 1)
+	checkScenarios(t, "no-eviction", map[string]scenario{
+		"scaled down":        {files: deployment, edits: texts("replicas: 2", "replicas: 1"), others: pods + budget, want: texts(blocks + "minAvailable needs its only Pod")},
+		"percentage":         {files: budget, edits: texts(": 1", ": 60%"), others: pods, want: texts(blocks + "minAvailable needs all 2 Pods")},
+		"zero":               {files: budget, edits: texts("minAvailable: 1", "maxUnavailable: 0"), others: pods, want: texts(blocks + "maxUnavailable is 0")},
+		"scaled along":       {files: budget + deployment, edits: texts("Available: 1", "Available: 2", "replicas: 2", "replicas: 3"), others: pods},
+		"blocked before":     {files: budget, edits: texts(": 1", ": 2"), others: webPod("", "")},
+		"new budget":         {added: budget, others: pods},
+		"first installation": {added: budget + strings.Replace(deployment, "2", "1", 1), others: "Pod other spec: {}"},
 	})
 }

@@ -12,37 +12,25 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
 
-// backend is a Pod as a Service sees it.
+// backend is a Pod or a Service as a selector sees it.
 type backend struct {
 	labels labels.Set
-	// ports are the names of its ports.
+	spec   map[string]any
+	// ports has names and numbers.
 	ports          sets.Set[string]
 	ready, running bool
 	// source is the change of its workload, or nil.
 	source *change
 }
 
-func newBackend(pod map[string]any) backend {
-	b := backend{labels: readLabels(fields.MapAt(pod, "metadata", "labels")), ports: sets.New[string]()}
-	for _, container := range kinds.Containers(fields.MapAt(pod, "spec")) {
-		for _, port := range fields.MapsAt(container, "ports") {
-			b.ports.Insert(fields.TextAt(port, "name"))
-		}
-	}
-	b.ports.Delete("")
-	return b
-}
-
-func readLabels(values map[string]any) labels.Set {
-	out := labels.Set{}
-	for key := range values {
-		out[key] = fields.TextAt(values, key)
-	}
-	return out
+func newBackend(body map[string]any) backend {
+	spec := fields.MapAt(body, "spec")
+	return backend{labels: kinds.ReadLabels(fields.MapAt(body, "metadata", "labels")), spec: spec, ports: links.ListPorts(spec)}
 }
 
 // findLostEndpoints reports the Services that have ready Pods, and lose all of them or a port.
@@ -82,7 +70,8 @@ func mayLoseEndpoints(c *change) bool {
 		return false
 	}
 	before, after := newBackend(kinds.Template(c.Ref, c.before)), newBackend(kinds.Template(c.Ref, c.after))
-	return c.countPodsAfter() == 0 || !after.matches(before.labels) || !after.ports.IsSuperset(before.ports)
+	return c.countPodsAfter() == 0 || !after.matches(before.labels) ||
+		slices.ContainsFunc(before.ports.Difference(after.ports).UnsortedList(), func(port string) bool { return !links.IsNumber(port) })
 }
 
 func listTargetNames(service map[string]any) sets.Set[string] {
@@ -130,7 +119,7 @@ func (b backend) replace(c *change) backend {
 	maps.DeleteFunc(added, func(key, _ string) bool {
 		return before.labels.Has(key) || key == "pod-template-hash" || key == "controller-revision-hash"
 	})
-	return backend{labels.Merge(added, after.labels), b.ports.Difference(before.ports).Union(after.ports), true, true, c}
+	return backend{labels.Merge(added, after.labels), after.spec, b.ports.Difference(before.ports).Union(after.ports), true, true, c}
 }
 
 func listNewBackends(c *change) []backend {
@@ -151,10 +140,22 @@ func listNewBackends(c *change) []backend {
 
 // readSelector is empty for a Service whose endpoints don't come from Pods.
 func readSelector(service map[string]any) labels.Set {
-	if fields.TextAt(service, "spec", "type") == "ExternalName" {
+	return listExactLabels(links.FindSelector(newRef(serviceKind, "", ""), service))
+}
+
+// listExactLabels returns the labels for which a selector, which may be nil, allows one value.
+func listExactLabels(selector labels.Selector) labels.Set {
+	if selector == nil {
 		return nil
 	}
-	return readLabels(fields.MapAt(service, "spec", "selector"))
+	exact := labels.Set{}
+	requirements, _ := selector.Requirements()
+	for _, r := range requirements {
+		if value, isExact := selector.RequiresExactMatch(r.Key()); isExact {
+			exact[r.Key()] = value
+		}
+	}
+	return exact
 }
 
 // selectBackends returns the Pods that get the traffic of a Service.

@@ -15,6 +15,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
@@ -87,6 +89,11 @@ func parse(t *testing.T, text string) []object.Object {
 		"CustomResourceDefinition": "apiextensions.k8s.io", "ValidatingAdmissionPolicy": "admissionregistration.k8s.io",
 		"Role": roleKind.Group, "ClusterRole": roleKind.Group, "RoleBinding": roleKind.Group, "ClusterRoleBinding": roleKind.Group,
 	}
+	for _, row := range links.Rows() {
+		for _, kind := range slices.Concat(row.From, row.To) {
+			groups[kind.Kind] = kind.Group
+		}
+	}
 	var out []object.Object
 	for line := range strings.Lines(text) {
 		words := strings.SplitN(strings.TrimSpace(line)+" ", " ", 3)
@@ -101,7 +108,7 @@ func parse(t *testing.T, text string) []object.Object {
 			meta[key] = value
 		}
 		delete(o.Body, "meta")
-		if !strings.HasPrefix(kind, "Cluster") && !slices.Contains([]string{"Namespace", "PersistentVolume", "CustomResourceDefinition"}, kind) {
+		if !links.IsClusterScoped(o.Ref().GroupKind()) && meta["namespace"] == nil && !slices.Contains([]string{"Namespace", "PersistentVolume", "Node"}, kind) {
 			meta["namespace"] = "n"
 		}
 		out = append(out, o)
@@ -120,7 +127,7 @@ func (s scenario) find(t *testing.T) ([]plan.Effect, []string) {
 		return Finder{ComparesFiles: true}.Find(t.Context(), p), nil
 	}
 	for _, o := range p.Objects {
-		if o.Live != nil {
+		if o.Live != nil && kinds.IsWorkload(o.Ref) {
 			o.UID, o.Live = "uid", object.Copy(o.Live)
 			o.Live["status"] = map[string]any{"replicas": object.Field(o.Live, "spec", "replicas"), "currentNumberScheduled": int64(3), "desiredNumberScheduled": int64(3)}
 			if status := o.Live["status"].(map[string]any); !s.isStuck {

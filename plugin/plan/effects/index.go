@@ -3,8 +3,7 @@ package effects
 import (
 	"context"
 
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -25,7 +24,7 @@ func indexByList[T any](items []T, readRef func(T) object.Ref) map[listKey][]T {
 // reader is a Pod with its references to one object.
 type reader struct {
 	pod
-	references []kinds.Reference
+	references []links.Link
 }
 
 // listReaders returns the Pods that refer to an object.
@@ -34,10 +33,9 @@ func (w *world) listReaders(ctx context.Context, used object.Ref) ([]reader, err
 		pods, err := w.listPods(ctx, used.Namespace)
 		index := map[object.Ref][]reader{}
 		for _, p := range pods {
-			byObject := map[object.Ref][]kinds.Reference{}
-			for _, r := range kinds.References(fields.MapAt(p.body, "spec")) {
-				ref := object.Ref{Kind: r.Kind, Namespace: used.Namespace, Name: r.Name}
-				byObject[ref] = append(byObject[ref], r)
+			byObject := map[object.Ref][]links.Link{}
+			for _, l := range links.FindInPod(p.body) {
+				byObject[l.Target] = append(byObject[l.Target], l)
 			}
 			for ref, references := range byObject {
 				index[ref] = append(index[ref], reader{p, references})

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
@@ -24,22 +25,21 @@ type need struct {
 // if the node can pull its image.
 func listNeeds(user object.Ref, body map[string]any) []need {
 	var out []need
-	for _, r := range kinds.References(kinds.PodSpec(user, body)) {
-		isFromTemplate := r.Use == kinds.AsVolume && slices.ContainsFunc(listClaimTemplates(body), func(t map[string]any) bool {
-			return fields.TextAt(t, "metadata", "name") == r.Parent["name"]
-		})
-		if r.Optional || r.Use == kinds.AsPullSecret || isFromTemplate {
+	for _, r := range links.Find(user, body) {
+		if r.IsOptional || !isNeed(r.Row) {
 			continue
 		}
 		if len(r.Keys) == 0 {
 			r.Keys = []string{""}
 		}
 		for _, key := range r.Keys {
-			out = append(out, need{object.Ref{Kind: r.Kind, Namespace: user.Namespace, Name: r.Name}, key})
+			out = append(out, need{r.Target, key})
 		}
 	}
 	return out
 }
+
+func isNeed(r *links.Row) bool { return r.IsContent() || r.Use == links.AsAccount }
 
 func (n need) isMetBy(body map[string]any) bool {
 	return body != nil && (n.key == "" || readKey(body, n.key).OK || object.IsSecret(body) && fields.MapAt(body, "stringData")[n.key] != nil)
@@ -66,7 +66,10 @@ func (w *world) checkNeeds(ctx context.Context, c *change) []finding {
 	var missing []string
 	old, seen := sets.New(listNeeds(c.Ref, c.before)...), sets.New[string]()
 	for _, n := range listNeeds(c.Ref, c.after) {
-		switch text, err := w.describeMissing(ctx, n, func(holder map[string]any) bool { return w.creators.mayCreate(n, holder, !old.Has(n)) }); {
+		isExpected := func(holder map[string]any) bool {
+			return w.creators.mayCreate(n, holder, !old.Has(n)) || holder == nil && w.creators.maySync(c, n.ref)
+		}
+		switch text, err := w.describeMissing(ctx, n, isExpected); {
 		case err != nil:
 			out = append(out, notChecked(c.Ref, "missing references", err))
 		case text != "" && !seen.Has(text):
@@ -77,15 +80,11 @@ func (w *world) checkNeeds(ctx context.Context, c *change) []finding {
 	if len(missing) == 0 {
 		return out
 	}
-	f := describeNeeds(c.Ref, missing)
-	if c.countPodsAfter() == 0 || object.Field(c.after, "spec", "suspend") == true {
-		f.severity = plan.SeverityInfo
-	}
-	return append(out, f)
+	return append(out, describeNeeds(c.Ref, missing).noteIf(isIdle(c.after) || c.countPodsAfter() == 0))
 }
 
 func describeNeeds(user object.Ref, missing []string) finding {
-	return warn(user, "can't start new Pods: neither the cluster nor the plan has %s", wording.List(missing, maxNames))
+	return cannotStart(user, "neither the cluster nor the plan has "+wording.List(missing, maxNames))
 }
 
 func (n need) String() string {

@@ -2,6 +2,7 @@ package effects
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"strings"
 
@@ -155,4 +156,46 @@ func (c *change) readRollout() (surge, unavailable int) {
 
 func (c *change) isRecreated() bool {
 	return fields.TextAt(c.after, "spec", "strategy", "type") == "Recreate"
+}
+
+// isIdle reports whether a workload is suspended or has no replicas.
+func isIdle(body map[string]any) bool {
+	return readInt(body, 1, "spec", "replicas") == 0 || object.Field(body, "spec", "suspend") == true
+}
+
+// resident is a workload that exists before and after the plan, also outside the files.
+type resident struct {
+	// before and after are its Pod templates. A live Pod stands in for an unknown template.
+	before, after map[string]any
+	// admitted is after with the changes of webhooks, if a live Pod shows them.
+	admitted map[string]any
+}
+
+// listResidents returns the workloads of a namespace that will need new Pods at some time. With an error,
+// it returns those of the plan.
+func (w *world) listResidents(ctx context.Context, namespace string) (map[object.Ref]resident, error) {
+	all := map[object.Ref]resident{}
+	pods, err := w.listPods(ctx, namespace)
+	for _, p := range pods {
+		all[p.owner] = resident{p.body, p.body, p.body}
+	}
+	for _, ref := range w.knownWorkloads()[namespace] {
+		body, c := w.known[ref], w.changed[ref]
+		if c != nil {
+			body = c.after
+		}
+		r := resident{kinds.Template(ref, w.known[ref]), kinds.Template(ref, body), all[ref].admitted}
+		if r.admitted == nil || c != nil && c.changesTemplate() {
+			r.admitted = r.after
+		}
+		if all[ref] = r; body == nil || isIdle(body) {
+			delete(all, ref)
+		}
+	}
+	maps.DeleteFunc(all, func(ref object.Ref, _ resident) bool { return startsOnce(ref) })
+	return all, err
+}
+
+func startsOnce(ref object.Ref) bool {
+	return ref.GroupKind() == kinds.Pod || ref.Group == "batch" && ref.Kind == "Job"
 }

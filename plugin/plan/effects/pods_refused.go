@@ -7,11 +7,14 @@ import (
 	"strings"
 
 	"golang.org/x/sync/errgroup"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	podsecurity "k8s.io/pod-security-admission/api"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/apierror"
@@ -64,12 +67,12 @@ func (w *world) checkAdmission(ctx context.Context, c *change) []finding {
 	if err != nil {
 		text = apierror.Message(err)
 	}
-	judge, isStale := w.findJudge(c.Ref.Namespace, text)
+	judge, isStale := w.findJudge(c, text)
 	switch account := fields.TextAt(kinds.PodSpec(c.Ref, c.after), "serviceAccountName"); {
 	case isStale:
 		return []finding{notChecked(c.Ref, refusedPods, errors.New("the plan also changes "+judge))}
-	case judge != "":
-		return []finding{warn(c.Ref, "can't start new Pods: %s", apierror.Shorten(strings.Join(strings.Fields(text), " ")))}
+	case judge != "", apierrors.IsInvalid(err):
+		return []finding{cannotStart(c.Ref, apierror.Shorten(strings.Join(strings.Fields(text), " ")))}
 	case err == nil, strings.Contains(text, "exceeded quota"): // quotas are the last step of admission, see checkQuotas
 		return nil
 	case strings.Contains(text, "error looking up service account") && w.creates(newRef(accountKind, c.Ref.Namespace, account)):
@@ -82,7 +85,8 @@ func (w *world) checkAdmission(ctx context.Context, c *change) []finding {
 
 // findJudge names the policy that has refused a Pod, or returns "". isStale is set if the plan changes
 // a policy, so that the answer may be different afterwards.
-func (w *world) findJudge(namespace, answer string) (judge string, isStale bool) {
+func (w *world) findJudge(c *change, answer string) (judge string, isStale bool) {
+	namespace := c.Ref.Namespace
 	has := func(words ...string) bool {
 		return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(answer, word) })
 	}
@@ -90,21 +94,21 @@ func (w *world) findJudge(namespace, answer string) (judge string, isStale bool)
 		return len(w.changesByList[listKey{kind: kind, namespace: namespace}]) > 0
 	}
 	home := w.changed[newRef(namespaceKind, "", namespace)]
-	hasNewLevel := home != nil && home.differsAt("metadata", "labels", enforceLabel)
+	mayRelax := home != nil && podsecurity.CompareLevels(readLevel(home.after).Level, readLevel(home.before).Level) <= 0 &&
+		home.differsAt("metadata", "labels", enforceLabel)
 	switch {
-	case has("violates PodSecurity"), answer == "" && hasNewLevel && !isPrivileged(home.after):
-		return "the Pod Security level of its namespace", hasNewLevel
+	case has("violates PodSecurity"):
+		return "the Pod Security level of its namespace", mayRelax
 	case has("denied the request", "denied request"):
 		return "an admission policy", w.changesPolicy || home != nil && home.differsAt("metadata", "labels")
+	case has("no PriorityClass with name", "pod rejected: RuntimeClass"):
+		return "the class of its Pods", slices.ContainsFunc(links.Find(c.Ref, c.after), func(l links.Link) bool {
+			return l.Use == links.AsClass && (w.creates(l.Target) || w.hooks[l.Target] != nil)
+		})
 	case has(" per Container is ", " per Pod is ", "must specify"):
 		return "a LimitRange or ResourceQuota", changes(limitRangeKind) || changes(quotaKind)
 	}
 	return "", false
-}
-
-func isPrivileged(namespace map[string]any) bool {
-	level := fields.TextAt(namespace, "metadata", "labels", enforceLabel)
-	return level == "" || level == "privileged"
 }
 
 func isPolicy(ref object.Ref) bool {

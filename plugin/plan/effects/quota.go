@@ -70,11 +70,7 @@ func (w *world) listBudgets(ctx context.Context, namespace string) ([]budget, er
 	if err != nil || len(quotas) == 0 {
 		return nil, err
 	}
-	ranges, err := w.listAfter(ctx, limitRangeKind, namespace)
-	var defaults []corev1.LimitRangeItem
-	for _, ref := range sortRefs(ranges) {
-		defaults = append(defaults, decode[corev1.LimitRange](ranges[ref]).Spec.Limits...)
-	}
+	defaults, err := w.listDefaults(ctx, namespace)
 	live, _ := w.listBefore(ctx, quotaKind, namespace) // listAfter has read it
 	var out []budget
 	for _, ref := range sortRefs(quotas) {
@@ -102,7 +98,7 @@ func (b budget) describe(who string, amount float64) string {
 
 // measureGrowth returns how much more a workload uses after its rollout.
 func (b budget) measureGrowth(c *change) float64 {
-	before, after := b.measurePod(c, c.before), b.measurePod(c, c.after)
+	before, after := b.measureSpec(kinds.PodSpec(c.Ref, c.before)), b.measureSpec(kinds.PodSpec(c.Ref, c.after))
 	kept := min(c.countPodsBefore(), c.countPodsAfter())
 	if c.endsAllPods() {
 		kept = 0
@@ -113,7 +109,7 @@ func (b budget) measureGrowth(c *change) float64 {
 // measurePeak returns the highest use during a rollout, either with the full surge or with as few
 // Pods as maxUnavailable allows.
 func (b budget) measurePeak(c *change, withSurge bool) float64 {
-	before, after := b.measurePod(c, c.before), b.measurePod(c, c.after)
+	before, after := b.measureSpec(kinds.PodSpec(c.Ref, c.before)), b.measureSpec(kinds.PodSpec(c.Ref, c.after))
 	if !c.endsAllPods() || after == 0 {
 		return 0
 	}
@@ -130,25 +126,39 @@ func (b budget) measurePeak(c *change, withSurge bool) float64 {
 	return peak
 }
 
-// measurePod returns the amount that one Pod of a workload uses. body may be nil.
-func (b budget) measurePod(c *change, body map[string]any) float64 {
-	pod := &corev1.Pod{Spec: decode[corev1.PodSpec](kinds.PodSpec(c.Ref, body))}
+// measureSpec returns the amount that one Pod uses. spec may be nil.
+func (b budget) measureSpec(spec map[string]any) float64 {
+	pod, isCounted := b.completePod(spec)
+	switch name, isLimit := strings.CutPrefix(string(b.name), "limits."); {
+	case !isCounted:
+		return 0
+	case name == "pods" || name == "count/pods":
+		return toMilli(resource.MustParse("1"))
+	case isLimit:
+		return toMilli(podresource.PodLimits(pod, podresource.PodResourcesOptions{})[corev1.ResourceName(name)])
+	default:
+		return toMilli(podresource.PodRequests(pod, podresource.PodResourcesOptions{})[corev1.ResourceName(strings.TrimPrefix(name, "requests."))])
+	}
+}
+
+// completePod returns a Pod with its default resources, and whether the quota counts it.
+func (b budget) completePod(spec map[string]any) (pod *corev1.Pod, isCounted bool) {
+	pod = &corev1.Pod{Spec: decode[corev1.PodSpec](spec)}
 	for _, list := range [][]corev1.Container{pod.Spec.InitContainers, pod.Spec.Containers} {
 		for i := range list {
 			addDefaults(&list[i].Resources, b.defaults)
 		}
 	}
-	requests, limits := podresource.PodRequests(pod, podresource.PodResourcesOptions{}), podresource.PodLimits(pod, podresource.PodResourcesOptions{})
-	switch name, isLimit := strings.CutPrefix(string(b.name), "limits."); {
-	case body == nil || !isInScope(b.quota.Spec, pod.Spec, requests.Cpu().IsZero() && requests.Memory().IsZero()):
-		return 0
-	case name == "pods" || name == "count/pods":
-		return toMilli(resource.MustParse("1"))
-	case isLimit:
-		return toMilli(limits[corev1.ResourceName(name)])
-	default:
-		return toMilli(requests[corev1.ResourceName(strings.TrimPrefix(name, "requests."))])
+	requests := podresource.PodRequests(pod, podresource.PodResourcesOptions{})
+	return pod, spec != nil && isInScope(b.quota.Spec, pod.Spec, requests.Cpu().IsZero() && requests.Memory().IsZero())
+}
+
+func (w *world) listDefaults(ctx context.Context, namespace string) (defaults []corev1.LimitRangeItem, _ error) {
+	ranges, err := w.listAfter(ctx, limitRangeKind, namespace)
+	for _, ref := range sortRefs(ranges) {
+		defaults = append(defaults, decode[corev1.LimitRange](ranges[ref]).Spec.Limits...)
 	}
+	return defaults, err
 }
 
 // addDefaults completes the resources of a container as the server does.
@@ -162,7 +172,9 @@ func addDefaults(r *corev1.ResourceRequirements, ranges []corev1.LimitRangeItem)
 	r.Requests = withDefaults(r.Requests, r.Limits)
 	for _, item := range ranges {
 		if item.Type == corev1.LimitTypeContainer {
-			r.Requests, r.Limits = withDefaults(r.Requests, item.DefaultRequest), withDefaults(r.Limits, item.Default)
+			limits := withDefaults(item.Default, item.Max) // a LimitRange of the files doesn't have its own defaults yet
+			requests := withDefaults(item.DefaultRequest, withDefaults(limits, item.Min))
+			r.Requests, r.Limits = withDefaults(r.Requests, requests), withDefaults(r.Limits, limits)
 		}
 	}
 }

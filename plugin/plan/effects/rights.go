@@ -3,6 +3,7 @@ package effects
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -162,7 +163,10 @@ func (r *rightsCheck) listHeld(ctx context.Context, namespace string, subject ob
 func newRight(namespace string, rule rbacv1.PolicyRule) right {
 	verb, group := rule.Verbs[0], strings.Join(rule.APIGroups, "")
 	resource := strings.Join(slices.Concat(rule.Resources, rule.NonResourceURLs), "")
-	isSensitive := slices.Contains([]string{"*", "escalate", "bind", "impersonate"}, verb) || resource == "*" || group == "*" || group == "" && resource == "secrets"
+	isSensitive := slices.Contains([]string{"escalate", "bind", "impersonate"}, verb) || group == "*" || kinds.IsBuiltIn(group) && (verb == "*" || resource == "*")
+	if group == "" && resource == "secrets" {
+		isSensitive = len(rule.ResourceNames) == 0
+	}
 	if base, sub, _ := strings.Cut(resource, "/"); group != "" {
 		resource = strings.TrimSuffix(base+"."+group+"/"+sub, "/")
 	}
@@ -173,13 +177,12 @@ func newRight(namespace string, rule rbacv1.PolicyRule) right {
 }
 
 func (r *rightsCheck) describeGains() []finding {
-	var out []finding
-	var installed []object.Ref
+	var installed, existing []object.Ref
 	sensitive, applied := sets.New[string](), r.listAppliedManifests()
 	for _, subject := range sortRefs(r.gains) {
 		g := r.gains[subject]
 		if !r.isNewlyInstalled(subject, applied) {
-			out = append(out, g.describe(subject))
+			existing = append(existing, subject)
 			continue
 		}
 		installed = append(installed, subject)
@@ -189,6 +192,7 @@ func (r *rightsCheck) describeGains() []finding {
 			}
 		}
 	}
+	out := r.describeSubjects(existing)
 	if len(installed) == 0 {
 		return out
 	}
@@ -200,6 +204,41 @@ func (r *rightsCheck) describeGains() []finding {
 		f.text += ", also on " + wording.List(sets.List(sensitive), maxNames)
 	}
 	return append(out, f)
+}
+
+// describeSubjects returns a finding for each subject. Many subjects that gain the same from the same
+// changes, each in its namespaces, share one.
+func (r *rightsCheck) describeSubjects(subjects []object.Ref) (out []finding) {
+	var keys []string
+	groups := map[string][]object.Ref{}
+	for _, subject := range subjects {
+		parts := sets.New[string]()
+		for added, causes := range r.gains[subject] {
+			for _, c := range causes {
+				parts.Insert(fmt.Sprintln(c.Ref, added.resource, added.verb, added.namespace == ""))
+			}
+		}
+		key := strings.Join(sets.List(parts), "")
+		if groups[key] = append(groups[key], subject); len(groups[key]) == 1 {
+			keys = append(keys, key)
+		}
+	}
+	for _, key := range keys {
+		namespaces := sets.New[string]()
+		for _, subject := range groups[key] {
+			for added := range r.gains[subject] {
+				namespaces.Insert(added.namespace)
+			}
+		}
+		for _, subject := range groups[key] {
+			out = append(out, r.gains[subject].describe(subject))
+			if others := len(groups[key]) - 1; others > 0 && len(namespaces) > maxNames {
+				out[len(out)-1].text += fmt.Sprintf(", like %s; %d namespaces bind the role", wording.Count(others, "other subject"), len(namespaces))
+				break
+			}
+		}
+	}
+	return out
 }
 
 // isNewlyInstalled reports whether a ServiceAccount is created by the first installation of a manifest.

@@ -6,10 +6,11 @@ import (
 	"strings"
 
 	rbacv1 "k8s.io/api/rbac/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -32,9 +33,11 @@ func isBinding(ref object.Ref) bool {
 }
 
 func readBinding(ref object.Ref, body map[string]any) binding {
-	b := binding{ref: ref, role: newRef(clusterRoleKind, "", fields.TextAt(body, "roleRef", "name"))}
-	if fields.TextAt(body, "roleRef", "kind") == roleKind.Kind {
-		b.role = newRef(roleKind, ref.Namespace, b.role.Name)
+	b := binding{ref: ref, role: newRef(clusterRoleKind, "", "")}
+	for _, l := range links.Find(ref, body) {
+		if l.Use != links.AsSubject {
+			b.role = l.Target
+		}
 	}
 	for _, s := range fields.MapsAt(body, "subjects") {
 		subject := object.Ref{Group: rbacv1.GroupName, Kind: fields.TextAt(s, "kind"), Name: fields.TextAt(s, "name")}
@@ -122,9 +125,9 @@ func (s roleSet) resolve(ctx context.Context, ref object.Ref) resolvedRole {
 func selectRoles(all bodies, selectors []map[string]any) []object.Ref {
 	var out []object.Ref
 	for _, body := range selectors {
-		selector, err := metav1.LabelSelectorAsSelector(new(decode[metav1.LabelSelector](body)))
+		selector := kinds.ParseSelector(body)
 		for _, ref := range sortRefs(all) {
-			if err == nil && selector.Matches(readLabels(fields.MapAt(all[ref], "metadata", "labels"))) {
+			if selector != nil && selector.Matches(kinds.ReadLabels(fields.MapAt(all[ref], "metadata", "labels"))) {
 				out = append(out, ref)
 			}
 		}

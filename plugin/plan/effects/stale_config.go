@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
 )
@@ -108,21 +109,21 @@ func describeStale(owner object.Ref, pods int, config *change, keys []string) fi
 
 // findKeysReadAtStart returns the keys that a Pod reads by env, envFrom or subPath. The kubelet
 // updates other mounts.
-func findKeysReadAtStart(pod map[string]any, references []kinds.Reference, keys sets.Set[string]) sets.Set[string] {
+func findKeysReadAtStart(pod map[string]any, references []links.Link, keys sets.Set[string]) sets.Set[string] {
 	found, mounts := sets.New[string](), sync.OnceValue(func() map[string][]map[string]any { return indexMounts(pod) })
 	for _, r := range references {
 		var read []string
 		switch r.Use {
-		case kinds.AsVariable:
+		case links.AsVariable:
 			read = r.Keys
-		case kinds.AsEnvFrom:
+		case links.AsEnvFrom:
 			overridden := sets.New[string]()
-			for _, variable := range fields.MapsAt(r.Parent, "env") {
+			for _, variable := range fields.MapsAt(r.Holder, "env") {
 				overridden.Insert(fields.TextAt(variable, "name"))
 			}
-			read = slices.DeleteFunc(keys.UnsortedList(), func(key string) bool { return overridden.Has(r.Prefix + key) })
-		case kinds.AsVolume:
-			read = listSubPathKeys(r, mounts()[fields.TextAt(r.Parent, "name")])
+			read = slices.DeleteFunc(keys.UnsortedList(), func(key string) bool { return overridden.Has(fields.TextAt(r.Parent, "prefix") + key) })
+		case links.AsVolume:
+			read = listSubPathKeys(r, mounts()[fields.TextAt(r.Holder, "name")])
 		}
 		for _, key := range read {
 			if keys.Has(key) {
@@ -134,7 +135,7 @@ func findKeysReadAtStart(pod map[string]any, references []kinds.Reference, keys 
 }
 
 // listSubPathKeys returns the keys of a volume that are mounted by subPath, alone or with their directory.
-func listSubPathKeys(volume kinds.Reference, mounts []map[string]any) []string {
+func listSubPathKeys(volume links.Link, mounts []map[string]any) []string {
 	subPaths := sets.New[string]()
 	for _, mount := range mounts {
 		subPaths.Insert(path.Clean(fields.TextAt(mount, "subPath")))
@@ -143,7 +144,7 @@ func listSubPathKeys(volume kinds.Reference, mounts []map[string]any) []string {
 		return subPaths.UnsortedList()
 	}
 	var keys []string
-	for _, item := range fields.MapsAt(volume.Source, "items") {
+	for _, item := range fields.MapsAt(volume.Mapping, "items") {
 		for file := path.Clean(fields.TextAt(item, "path")); file != path.Dir(file); file = path.Dir(file) {
 			if subPaths.Has(file) {
 				keys = append(keys, fields.TextAt(item, "key"))

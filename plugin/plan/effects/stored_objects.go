@@ -132,12 +132,21 @@ func (w *world) checkStored(d definitionChange, stored bodies) []finding {
 		wording.List(sets.List(dropped), maxNames), wording.Count(len(users), "stored object"), wording.List(users, maxNames))}
 }
 
-// listWrittenVersions returns the versions in which managers have written an object, apart from
-// its status and metadata. Operators write these, and are upgraded together with their definitions.
+// listWrittenVersions returns the versions in which managers write an object, apart from its status and
+// metadata. Operators write these, and are upgraded together with their definitions. An entry stays in
+// managedFields as long as its values do, so a later write in another version outdates it.
 func listWrittenVersions(body map[string]any) sets.Set[string] {
-	versions := sets.New[string]()
-	for _, entry := range fields.MapsAt(fields.MapAt(body, "metadata"), "managedFields") {
-		if slices.ContainsFunc(fields.Keys(fields.MapAt(entry, "fieldsV1")), func(key string) bool { return key != "f:status" && key != "f:metadata" }) {
+	versions, entries := sets.New[string](), fields.MapsAt(fields.MapAt(body, "metadata"), "managedFields")
+	writesContent := func(entry map[string]any) bool {
+		return slices.ContainsFunc(fields.Keys(fields.MapAt(entry, "fieldsV1")), func(key string) bool { return key != "f:status" && key != "f:metadata" })
+	}
+	for _, entry := range entries {
+		isOutdated := slices.ContainsFunc(entries, func(other map[string]any) bool {
+			age := strings.Compare(fields.TextAt(other, "time"), fields.TextAt(entry, "time"))
+			return other["apiVersion"] != entry["apiVersion"] && other["subresource"] == nil &&
+				(other["manager"] == entry["manager"] && age >= 0 || writesContent(other) && age > 0)
+		})
+		if writesContent(entry) && !isOutdated {
 			versions.Insert(schema.FromAPIVersionAndKind(fields.TextAt(entry, "apiVersion"), "").Version)
 		}
 	}

@@ -55,6 +55,11 @@ func (c *change) differsAt(keys ...string) bool {
 	return !object.Equal(object.Field(c.before, keys...), object.Field(c.after, keys...))
 }
 
+// differsInPod is differsAt for a field in the spec of a workload's Pods.
+func (c *change) differsInPod(keys ...string) bool {
+	return kinds.IsWorkload(c.Ref) && c.isEdit() && c.differsAt(slices.Concat(kinds.TemplatePath(c.Ref), []string{"spec"}, keys)...)
+}
+
 func isChange(o *plan.Object) bool {
 	return o.Op == plan.OpCreate || o.Op == plan.OpReplace || o.Op == plan.OpDelete || o.Op == plan.OpUpdate && len(o.Differences) > 0
 }
@@ -239,18 +244,14 @@ func (w *world) request(ctx context.Context, key listKey) (bodies, error) {
 }
 
 func (w *world) listItems(ctx context.Context, key listKey) ([]*unstructured.Unstructured, error) {
-	if key.kind == kinds.Pod {
-		return w.pods.List(ctx, key.namespace, "")
+	if key.version == "" {
+		return w.pods.ListKind(ctx, key.kind, key.namespace)
 	}
 	m, err := w.cluster.Mapping(ctx, key.kind, key.version)
 	if err != nil {
 		return nil, err
 	}
-	options := cluster.ListOptions{Namespace: key.namespace}
-	if key.kind == secretKind {
-		options.FieldSelector = "type!=helm.sh/release.v1" // they are large, and no Pod uses them
-	}
-	return w.cluster.List(ctx, m, options)
+	return w.cluster.List(ctx, m, cluster.ListOptions{Namespace: key.namespace})
 }
 
 // listAfter is listBefore with the changes of the plan.
@@ -287,6 +288,11 @@ func (w *world) findAfter(ctx context.Context, ref object.Ref) (map[string]any, 
 func (w *world) creates(ref object.Ref) bool {
 	c := w.changed[ref]
 	return c != nil && c.before == nil
+}
+
+func (w *world) deletes(ref object.Ref) bool {
+	c := w.changed[ref]
+	return c != nil && c.after == nil
 }
 
 // groupByNamespace returns the sorted namespaces of the selected changes, and the changes in each.

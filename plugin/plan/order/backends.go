@@ -5,11 +5,9 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
-
-// backend is the Service that answers calls of the API server.
-type backend struct{ namespace, name string }
 
 // afterBackends lets webhook configurations and APIServices wait until the workloads behind
 // them are ready. A webhook without a server refuses every object that it matches, even
@@ -39,8 +37,8 @@ func afterBackends(s *orderSide) {
 	pods := workloadsByNamespace(s)
 	for _, i := range callers {
 		s.link(i, Edge{On: s.group(name), Why: "workloads come before webhooks"})
-		for _, b := range findBackends(s.body(i)) {
-			linkBackend(s, pods, i, b)
+		for _, service := range s.listEarlier(i) {
+			linkBackend(s, pods, i, service)
 		}
 	}
 }
@@ -58,33 +56,15 @@ func isWebhookConfiguration(ref object.Ref) bool {
 		(ref.Kind == "ValidatingWebhookConfiguration" || ref.Kind == "MutatingWebhookConfiguration")
 }
 
-// findBackends lists the Services that a webhook configuration or an APIService names.
-func findBackends(body map[string]any) []backend {
-	sources := []map[string]any{fields.MapAt(body, "spec", "service")}
-	for _, hook := range fields.MapsAt(body, "webhooks") {
-		sources = append(sources, fields.MapAt(hook, "clientConfig", "service"))
-	}
-	var out []backend
-	seen := map[backend]bool{}
-	for _, service := range sources {
-		b := backend{namespace: fields.TextAt(service, "namespace"), name: fields.TextAt(service, "name")}
-		if b.name != "" && !seen[b] {
-			seen[b] = true
-			out = append(out, b)
-		}
-	}
-	return out
-}
-
 // linkBackend lets a caller wait for the Service and the workloads that it selects.
-func linkBackend(s *orderSide, pods map[string][]int, caller int, b backend) {
-	at, ok := s.byRef[object.Ref{Kind: "Service", Namespace: b.namespace, Name: b.name}]
+func linkBackend(s *orderSide, pods map[string][]int, caller int, service object.Ref) {
+	at, ok := s.byRef[service]
 	if !ok {
 		return
 	}
 	hard := !isWebhookConfiguration(s.objects[caller].Ref) || failsClosed(s.body(caller))
 	s.link(caller, Edge{On: at, Hard: hard, Origin: Preferred, Why: "the Service behind it"})
-	for _, i := range selectWorkloads(s, pods[b.namespace], fields.MapAt(s.body(at), "spec", "selector")) {
+	for _, i := range selectWorkloads(s, pods, at) {
 		s.link(caller, Edge{On: i, Need: NeedReady, Hard: hard, Origin: Preferred, Why: "the workload behind it"})
 	}
 }
@@ -146,24 +126,15 @@ func workloadsByNamespace(s *orderSide) map[string][]int {
 	return out
 }
 
-// selectWorkloads lists the workloads whose Pods have all labels of a selector. An empty selector
-// selects nothing: the endpoints of such a Service are written by hand.
-func selectWorkloads(s *orderSide, candidates []int, selector map[string]any) []int {
-	var out []int
-	for _, i := range candidates {
-		labels := fields.MapAt(kinds.Template(s.objects[i].Ref, s.body(i)), "metadata", "labels")
-		if len(selector) > 0 && hasAll(labels, selector) {
+// selectWorkloads lists the workloads whose Pods a Service selects.
+func selectWorkloads(s *orderSide, pods map[string][]int, service int) (out []int) {
+	ref := s.objects[service].Ref
+	selector := links.FindSelector(ref, s.body(service))
+	for _, i := range pods[ref.Namespace] {
+		template := kinds.Template(s.objects[i].Ref, s.body(i))
+		if selector != nil && selector.Matches(kinds.ReadLabels(fields.MapAt(template, "metadata", "labels"))) {
 			out = append(out, i)
 		}
 	}
 	return out
-}
-
-func hasAll(labels, selector map[string]any) bool {
-	for key, want := range selector {
-		if have, ok := labels[key]; !ok || have != want {
-			return false
-		}
-	}
-	return true
 }

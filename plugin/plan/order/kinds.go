@@ -145,15 +145,9 @@ func afterAccess(s *orderSide) {
 		switch {
 		case ref.Group == groupRBAC:
 			s.link(s.group(name), Edge{On: i})
-			role := fields.MapAt(s.body(i), "roleRef")
-			if role == nil {
-				continue
+			for _, role := range s.listEarlier(i) {
+				s.linkRef(i, role, Edge{Hard: true, Origin: Preferred, Why: "the role that it binds"})
 			}
-			to := object.Ref{Group: groupRBAC, Kind: fields.TextAt(role, "kind"), Name: fields.TextAt(role, "name")}
-			if to.Kind == "Role" {
-				to.Namespace = ref.Namespace
-			}
-			s.linkRef(i, to, Edge{Hard: true, Origin: Preferred, Why: "the role that it binds"})
 		case kinds.IsWorkload(ref):
 			s.link(i, Edge{On: s.group(name), Why: "access rights come before workloads"})
 		}

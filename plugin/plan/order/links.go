@@ -3,9 +3,6 @@ package order
 import (
 	"errors"
 	"fmt"
-
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // Link is an edge that a caller adds to a graph.
@@ -46,18 +43,4 @@ func (g Graph) WithLinks(groups []string, links []Link) (Graph, error) {
 	}
 	out.Sequence = sequence
 	return out, nil
-}
-
-// PodNeeds lists the objects that the Pods of a workload need to start. It is nil for
-// other kinds.
-func PodNeeds(ref object.Ref, body map[string]any) []object.Ref {
-	if !kinds.IsWorkload(ref) {
-		return nil
-	}
-	var out []object.Ref
-	for _, to := range podReferences(kinds.PodSpec(ref, body)) {
-		to.Namespace = ref.Namespace
-		out = append(out, to)
-	}
-	return out
 }

@@ -3,6 +3,7 @@ package order
 import (
 	"fmt"
 
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/rules"
 )
@@ -244,4 +245,9 @@ func (s *orderSide) group(name string) int {
 		s.groups[name] = at
 	}
 	return at
+}
+
+// listEarlier returns the objects that the table of links puts before an object.
+func (s *orderSide) listEarlier(i int) []object.Ref {
+	return links.ListTargets(s.objects[i].Ref, s.body(i), func(l links.Link) bool { return l.Orders })
 }

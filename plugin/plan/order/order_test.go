@@ -203,14 +203,13 @@ spec:
 	assert.NotContains(t, edges, "Secret maybe, hard", "optional")
 	assert.NotContains(t, edges, "Secret s1, hard", "another namespace")
 
-	pod := kinds.PodSpec(objects[0].Ref, objects[0].Body)
 	var names []string
-	for _, ref := range podReferences(pod) {
+	for _, ref := range PodNeeds(objects[0].Ref, objects[0].Body) {
 		names = append(names, ref.Kind+" "+ref.Name)
 	}
 	assert.ElementsMatch(t, []string{
 		"ServiceAccount sa", "Secret pull", "ConfigMap cm1", "Secret s1", "ConfigMap cm2", "Secret s2",
-		"PersistentVolumeClaim pvc", "ConfigMap cm3", "Secret s3",
+		"PersistentVolumeClaim pvc", "ConfigMap cm3", "Secret s3", "PriorityClass high",
 	}, names)
 }
 

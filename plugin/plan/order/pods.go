@@ -1,8 +1,8 @@
 package order
 
 import (
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
@@ -11,31 +11,16 @@ import (
 // by themselves until it is bound.
 func afterReferences(s *orderSide) {
 	for _, i := range s.members {
-		ref := s.objects[i].Ref
-		if !kinds.IsWorkload(ref) {
-			continue
-		}
-		pod := kinds.PodSpec(ref, s.body(i))
-		for _, to := range podReferences(pod) {
-			to.Namespace = ref.Namespace
+		for _, to := range PodNeeds(s.objects[i].Ref, s.body(i)) {
 			s.linkRef(i, to, Edge{Hard: true, Why: "its Pods need it"})
-		}
-		if class := fields.TextAt(pod, "priorityClassName"); class != "" {
-			s.linkRef(i, object.Ref{Group: "scheduling.k8s.io", Kind: "PriorityClass", Name: class},
-				Edge{Hard: true, Why: "the class of its Pods"})
 		}
 	}
 }
 
-// podReferences lists the objects that a Pod needs to start, each once. Optional references
-// don't count.
-func podReferences(pod map[string]any) []object.Ref {
-	var list []object.Ref
-	seen := map[object.Ref]bool{}
-	for _, r := range kinds.References(pod) {
-		if ref := (object.Ref{Kind: r.Kind, Name: r.Name}); !r.Optional && !seen[ref] {
-			list, seen[ref] = append(list, ref), true
-		}
+// PodNeeds lists the objects that are written before a workload, because its Pods need them. It is nil for other kinds.
+func PodNeeds(ref object.Ref, body map[string]any) []object.Ref {
+	if !kinds.IsWorkload(ref) {
+		return nil
 	}
-	return list
+	return links.ListTargets(ref, body, func(l links.Link) bool { return l.Orders && !l.IsOptional })
 }

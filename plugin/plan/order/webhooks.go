@@ -8,7 +8,6 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
-	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 )
 
 // resource is a resource that webhooks are called for. "*" stands for all.
@@ -120,8 +119,11 @@ func afterConversion(s *orderSide, defined map[schema.GroupKind]int) {
 		if !ok {
 			continue
 		}
-		service := fields.MapAt(s.body(crd), "spec", "conversion", "webhook", "clientConfig", "service")
-		at, ok := s.byRef[object.Ref{Kind: "Service", Namespace: fields.TextAt(service, "namespace"), Name: fields.TextAt(service, "name")}]
+		servers := s.listEarlier(crd)
+		if len(servers) == 0 {
+			continue
+		}
+		at, ok := s.byRef[servers[0]]
 		if !ok || storedVersion(s.body(crd)) == readVersion(s.body(i)) {
 			continue
 		}
@@ -151,8 +153,7 @@ func readVersion(body map[string]any) string {
 
 func linkConversion(s *orderSide, group, service int, pods map[string][]int) {
 	s.link(group, Edge{On: service})
-	candidates := pods[s.objects[service].Ref.Namespace]
-	for _, i := range selectWorkloads(s, candidates, fields.MapAt(s.body(service), "spec", "selector")) {
+	for _, i := range selectWorkloads(s, pods, service) {
 		s.link(group, Edge{On: i, Need: NeedReady})
 	}
 }

@@ -16,6 +16,7 @@ import (
 //   - checkAdoption: state adopt would change a value.
 //   - planDeletions: a guard of package prune needs the user's permission.
 //   - checkDeletions: a deletion or replacement would also delete claims, or objects that must stay.
+//   - holdBack: a change would break a link, because the other end is refused.
 func complete(ctx context.Context, d *draft) error {
 	guards := newGuards(ctx, d) // they must know the omitted objects too
 	pairPredecessors(ctx, d)
@@ -32,6 +33,7 @@ func complete(ctx context.Context, d *draft) error {
 	planDeletions(d, guards)
 	dropForeignEntries(d)
 	checkDeletions(ctx, d)
+	holdBack(ctx, d)
 	describeLeftovers(d)
 	planRepairs(d)
 	warnAboutMistypedManifests(d)

@@ -33,3 +33,15 @@ func (p Policy) checkAdoption(_ context.Context, _ *plan.Plan, o *plan.Object) (
 	}
 	return "", nil
 }
+
+// holdBack refuses the changes that would break a link to a refused object. Each round refuses at least one
+// more change, which may hold back others.
+func holdBack(ctx context.Context, d *draft) {
+	for again := d.planner.FindHeldBack != nil; again; {
+		reasons := d.planner.FindHeldBack(ctx, d.plan, d.pods)
+		for o, reason := range reasons {
+			o.SetOp(plan.OpRefuse, reason)
+		}
+		again = len(reasons) > 0
+	}
+}

@@ -52,6 +52,8 @@ type Planner struct {
 	Live map[object.Ref]*unstructured.Unstructured
 	// CheckGeneratedSecrets and CheckNeededSecrets are steps of complete. They may be nil.
 	CheckGeneratedSecrets, CheckNeededSecrets Check
+	// FindHeldBack returns the changes that must wait for a refused object, with their reasons. It may be nil.
+	FindHeldBack func(context.Context, *plan.Plan, *pods.Reader) map[*plan.Object]string
 }
 
 // Plan compares the inputs with their records and the cluster.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/links"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/planner"
@@ -26,9 +27,9 @@ func (r *Restoration) CheckNeededSecrets(read func(object.Ref) Live) planner.Che
 				restored[other.Ref] = other.Op == plan.OpNone && other.Live != nil || other.Op.Writes() || other.Op == plan.OpExists
 			}
 		}
-		for _, use := range kinds.References(kinds.PodSpec(o.Ref, o.Desired.Body)) {
-			ref := object.Ref{Kind: use.Kind, Namespace: o.Ref.Namespace, Name: use.Name}
-			if !isSecret(ref) || use.Optional || restored[ref] {
+		for _, use := range links.Find(o.Ref, o.Desired.Body) {
+			ref := use.Target
+			if !isSecret(ref) || use.IsOptional || restored[ref] {
 				continue
 			}
 			if _, ok := known[ref]; !ok {
@@ -41,7 +42,7 @@ func (r *Restoration) CheckNeededSecrets(read func(object.Ref) Live) planner.Che
 			case r.target.WasRecorded(ref):
 				r.Refused[o.Ref] = "its Pods need " + lack
 				return r.Refused[o.Ref], nil
-			case use.Use != kinds.AsPullSecret: // Pods often name one that they don't need
+			case use.Use != links.AsPullSecret: // Pods often name one that they don't need
 				p.Warnings = appendOnce(p.Warnings, fmt.Sprintf("%s needs %s. No revision has that Secret, so a controller or a hook must create it", o.Ref, lack))
 			}
 		}
@@ -56,7 +57,7 @@ func startsPods(o *plan.Object) bool {
 }
 
 // describeLack returns the Secret or the key that a Pod needs in vain, or "".
-func describeLack(ref object.Ref, use kinds.Reference, live Live) string {
+func describeLack(ref object.Ref, use links.Link, live Live) string {
 	if live.Body == nil {
 		return fmt.Sprintf("%s, which is missing", ref)
 	}

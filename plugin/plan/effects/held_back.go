@@ -1,0 +1,63 @@
+package effects
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan"
+)
+
+// FindHeldBack returns the changes that would break a link only because its other end is refused, each
+// with the reason. A plan without refusals causes no request.
+func (f Finder) FindHeldBack(ctx context.Context, p *plan.Plan) map[*plan.Object]string {
+	if !slices.ContainsFunc(p.Objects, isRefusedWrite) || !slices.ContainsFunc(p.Objects, isChange) {
+		return nil
+	}
+	actual, intended := newLinkSearch(newWorld(f, p)), newLinkSearch(newWorld(f, withoutRefusals(p)))
+	actual.onlyPlanned, intended.onlyPlanned = true, true
+	// The order of writes already skips a workload whose needs are refused.
+	skips := func(source *change, l links.Link) bool {
+		return l.IsOptional || source != nil && l.IsOfPod() && l.Orders
+	}
+	type sourceLink struct {
+		source object.Ref
+		link   linkKey
+	}
+	breaksAnyway, reasons := sets.New[sourceLink](), map[*plan.Object]string{}
+	for _, b := range intended.findAll(ctx, skips) {
+		breaksAnyway.Insert(sourceLink{b.source, newLinkKey(b.Link)})
+	}
+	for _, b := range actual.findAll(ctx, skips) {
+		ends := []*plan.Object{actual.planned[b.source]}
+		for _, c := range intended.resolve(ctx, b.Link, afterPlan).listChanges() {
+			ends = append(ends, actual.planned[c.Ref])
+		}
+		i := slices.IndexFunc(ends, isRefusedWrite)
+		if i < 0 || breaksAnyway.Has(sourceLink{b.source, newLinkKey(b.Link)}) {
+			continue
+		}
+		for _, c := range b.causes {
+			reasons[c.Object] = fmt.Sprintf("held back until %s can be applied: %s would lose %s", plan.EffectObject(ends[i].Ref), plan.EffectObject(b.source), b.Purpose)
+		}
+	}
+	return reasons
+}
+
+func isRefusedWrite(o *plan.Object) bool { return o.Op.IsRefusal() && !o.Leaves() && !o.Disputed }
+
+// withoutRefusals returns a plan in which the refused objects get the content of their files.
+func withoutRefusals(p *plan.Plan) *plan.Plan {
+	intended := *p
+	intended.Objects = slices.Clone(p.Objects)
+	for i, o := range p.Objects {
+		if isRefusedWrite(o) {
+			intended.Objects[i] = &plan.Object{Ref: o.Ref, Op: plan.OpReplace, Live: o.Live, Desired: o.Desired, Send: o.Desired.Body}
+		}
+	}
+	return &intended
+}

@@ -1,0 +1,180 @@
+package effects
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+// moment is the cluster before or after the plan.
+type moment bool
+
+const (
+	beforePlan moment = false
+	afterPlan  moment = true
+)
+
+// linkKey is equal for two links that ask for the same thing.
+type linkKey struct {
+	row     *links.Row
+	target  object.Ref
+	details string
+}
+
+func newLinkKey(l links.Link) linkKey {
+	return linkKey{l.Row, l.Target, fmt.Sprintln(l.Selector, l.Namespaces, l.Port, l.Keys)}
+}
+
+// resolution is the state of a link at one moment. If it neither works nor has a lack, the state is unknown.
+type resolution struct {
+	works bool
+	lack  string
+	// isMissing is set if no object has the name or the labels.
+	isMissing bool
+	// targets are the objects that have them.
+	targets []backend
+}
+
+// listChanges returns the changes of the targets.
+func (r resolution) listChanges() []*change { return listCauses(nil, r.targets) }
+
+func (s *linkSearch) resolve(ctx context.Context, l links.Link, at moment) resolution {
+	if len(l.To) == 0 {
+		if links.IsNumber(l.Port) || links.ListPorts(l.Holder).Has(l.Port) {
+			return resolution{works: true}
+		}
+		return resolution{lack: "container " + l.Target.Name + " has no port " + l.Port}
+	}
+	key := newLinkKey(l)
+	r, isKnown := s.resolved[at][key]
+	switch {
+	case isKnown:
+	case l.Selector != nil:
+		r = s.resolveSelector(ctx, l, at)
+	default:
+		r = s.resolveName(ctx, l, at)
+	}
+	s.resolved[at][key] = r
+	return r
+}
+
+func (s *linkSearch) resolveName(ctx context.Context, l links.Link, at moment) resolution {
+	find, name := s.findBefore, need{ref: l.Target}.String()
+	if at == afterPlan {
+		find = s.findAfter
+	}
+	body, err := find(ctx, l.Target)
+	switch {
+	case s.hasFailed(err):
+		return resolution{}
+	case body == nil && s.comparesFiles:
+		return resolution{isMissing: true, lack: "the files have no " + name}
+	case body == nil && s.deletes(l.Target):
+		return resolution{isMissing: true, lack: name + " is deleted"}
+	case body == nil:
+		return resolution{isMissing: true, lack: "neither the cluster nor the plan has " + name}
+	}
+	target := newBackend(body)
+	target.source = s.changed[l.Target]
+	r := resolution{targets: []backend{target}}
+	if i := slices.IndexFunc(l.Keys, func(key string) bool { return !need{l.Target, key}.isMetBy(body) }); i >= 0 {
+		r.lack = name + " has no key " + l.Keys[i]
+	} else if l.Port != "" && !target.ports.Has(l.Port) && target.spec["type"] != "ExternalName" {
+		r.lack = name + map[bool]string{false: " has no port ", true: " has no listener "}[target.spec["listeners"] != nil] + l.Port
+	}
+	r.works = r.lack == ""
+	return r
+}
+
+func (s *linkSearch) resolveSelector(ctx context.Context, l links.Link, at moment) (r resolution) {
+	var unread error
+	for _, namespace := range l.Namespaces {
+		key := listKey{kind: l.Target.GroupKind(), namespace: namespace}
+		all, err := s.selectable.Get(key, func() (map[moment]*backends, error) { return s.listSelectable(ctx, key) })
+		r.targets, unread = append(r.targets, all[at].index.Find(l.Selector)...), cmp.Or(unread, err)
+	}
+	r.works = slices.ContainsFunc(r.targets, func(b backend) bool { return l.Port == "" || b.ports.Has(l.Port) })
+	kind := l.Target.Kind
+	if s.comparesFiles {
+		kind += " of the files"
+	}
+	switch {
+	case r.works || s.hasFailed(unread):
+	case l.Port == "":
+		r.isMissing, r.lack = true, fmt.Sprintf("no %s will match %s", kind, l.Selector)
+	case len(r.targets) == 0: // the link without a port reports that
+	case !slices.ContainsFunc(r.targets, func(b backend) bool { return b.mayListenOn(l.Port) }):
+		r.lack = fmt.Sprintf("no selected %s declares port %s", kind, l.Port)
+	}
+	return r
+}
+
+// mayListenOn reports whether a Pod may use a port number that it doesn't declare. Either it declares no
+// ports at all, or an argument, a variable or a probe has the number.
+func (b backend) mayListenOn(port string) bool {
+	if !links.IsNumber(port) {
+		return false
+	}
+	numbers := strings.FieldsFunc(fmt.Sprint(listArguments(b.spec)), func(r rune) bool { return r < '0' || r > '9' })
+	return len(b.ports) == 0 || slices.Contains(numbers, port) ||
+		slices.ContainsFunc(links.FindInPod(map[string]any{"spec": b.spec}), func(l links.Link) bool { return l.Port == port })
+}
+
+// listSelectable returns the Services or Pods of a list at both moments. Templates count as Pods, so that a
+// workload without replicas keeps its links.
+func (s *linkSearch) listSelectable(ctx context.Context, key listKey) (map[moment]*backends, error) {
+	all := map[moment]*backends{beforePlan: {}, afterPlan: {}}
+	add := func(at moment, b backend, c *change) {
+		if b.source = c; b.spec != nil {
+			all[at].index.Add(b.labels, b)
+		}
+	}
+	live, err := s.listBefore(ctx, key.kind, key.namespace)
+	for _, ref := range sortRefs(live) {
+		b, c := newBackend(live[ref]), s.changed[ref]
+		if key.kind == kinds.Pod {
+			c = s.changed[kinds.GuessOwner(&unstructured.Unstructured{Object: live[ref]})]
+		}
+		if kinds.HasEnded(live[ref]) {
+			continue
+		}
+		switch add(beforePlan, b, c); {
+		case c == nil, key.kind == kinds.Pod && !kinds.IsWorkload(c.Ref) && c.after != nil:
+			add(afterPlan, b, nil)
+		case key.kind == kinds.Pod && c.after != nil:
+			add(afterPlan, b.replace(c), c)
+		}
+	}
+	for _, ref := range s.plannedTargets()[key] {
+		before, c := readTargetOfSelector(ref, s.known[ref]), s.changed[ref]
+		if add(beforePlan, before, c); c == nil {
+			add(afterPlan, before, nil)
+		} else {
+			add(afterPlan, readTargetOfSelector(ref, c.after), c)
+		}
+	}
+	return all, err
+}
+
+// asTarget returns the identity under which selectors find an object: a workload counts as a Pod.
+func asTarget(ref object.Ref) object.Ref {
+	if kinds.IsWorkload(ref) {
+		return newRef(kinds.Pod, ref.Namespace, ref.Name)
+	}
+	return ref
+}
+
+func readTargetOfSelector(ref object.Ref, body map[string]any) backend {
+	if kinds.IsWorkload(ref) {
+		body = kinds.Template(ref, body)
+	}
+	return newBackend(body)
+}

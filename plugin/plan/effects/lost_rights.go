@@ -1,0 +1,122 @@
+package effects
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+// grants has the roles that are bound to each subject, at one moment.
+type grants struct {
+	roles map[object.Ref][]object.Ref
+	find  func(context.Context, object.Ref) (map[string]any, error)
+}
+
+// indexGrants returns the grants of live bindings before and after the plan.
+func (s *linkSearch) indexGrants(live ...bodies) (before, after grants) {
+	before, after = grants{map[object.Ref][]object.Ref{}, s.findBefore}, grants{map[object.Ref][]object.Ref{}, s.findAfter}
+	for _, all := range live {
+		for ref, body := range all {
+			if before.add(ref, body); s.changed[ref] == nil {
+				after.add(ref, body)
+			}
+		}
+	}
+	for _, c := range s.changes {
+		after.add(c.Ref, c.after)
+	}
+	return before, after
+}
+
+func (g grants) add(ref object.Ref, body map[string]any) {
+	if isBinding(ref) {
+		b := readBinding(ref, body)
+		for _, subject := range b.subjects {
+			g.roles[subject] = append(g.roles[subject], b.role)
+		}
+	}
+}
+
+// hasRights ignores the rights that all accounts of the cluster have. An unreadable role counts as rights.
+func (s *linkSearch) hasRights(ctx context.Context, g grants, account object.Ref) bool {
+	roles := slices.Concat(g.roles[account], g.roles[newRef(groupKind, "", "system:serviceaccounts:"+account.Namespace)])
+	return slices.ContainsFunc(roles, func(ref object.Ref) bool {
+		role, err := g.find(ctx, ref)
+		return s.hasFailed(err) || len(fields.MapsAt(role, "rules")) > 0 || role["aggregationRule"] != nil
+	})
+}
+
+// findEndangeredAccounts returns the accounts that lose a binding or a role of the plan, or get a workload
+// from another account. Each has the changes that cause it.
+func (s *linkSearch) findEndangeredAccounts() map[object.Ref][]*change {
+	accounts := map[object.Ref][]*change{}
+	for ref, body := range s.known {
+		c := s.changed[ref]
+		if c != nil && c.differsInPod("serviceAccountName") {
+			account := readAccount(ref, kinds.PodSpec(ref, c.after))
+			accounts[account] = append(accounts[account], c)
+		}
+		if !isBinding(ref) {
+			continue
+		}
+		b := readBinding(ref, body)
+		if role := s.changed[b.role]; role != nil && len(fields.MapsAt(role.after, "rules")) == 0 {
+			c = role
+		} else if c == nil || !c.differsAt("subjects") && !c.differsAt("roleRef") {
+			continue
+		}
+		for _, subject := range b.subjects {
+			if subject.GroupKind() == accountKind && !s.deletes(subject) {
+				accounts[subject] = append(accounts[subject], c)
+			}
+		}
+	}
+	return accounts
+}
+
+// findLostRights reports the workloads whose account has rights now, and none after the plan.
+func (s *linkSearch) findLostRights(ctx context.Context) (out []finding) {
+	accounts, namespaces := s.findEndangeredAccounts(), sets.New[string]()
+	if s.comparesFiles || len(accounts) == 0 {
+		return nil
+	}
+	_, inFiles := s.indexGrants(s.known)
+	for _, account := range sortRefs(accounts) {
+		if !s.hasRights(ctx, inFiles, account) && !s.deletes(newRef(namespaceKind, "", account.Namespace)) {
+			s.suspect = cmp.Or(s.suspect, accounts[account][0])
+			namespaces.Insert(account.Namespace)
+		}
+	}
+	if len(namespaces) == 0 {
+		return nil
+	}
+	wide, wideErr := s.listBefore(ctx, clusterRoleBindingKind, "")
+	narrow, narrowErr := s.listBefore(ctx, roleBindingKind, "")
+	if s.hasFailed(cmp.Or(wideErr, narrowErr)) {
+		return nil
+	}
+	before, after := s.indexGrants(wide, narrow)
+	for _, namespace := range sets.List(namespaces) {
+		residents, err := s.listResidents(ctx, namespace)
+		s.hasFailed(err) // the workloads of the plan are still judged
+		for _, ref := range sortRefs(residents) {
+			spec := fields.MapAt(residents[ref].after, "spec")
+			old, account := readAccount(ref, fields.MapAt(residents[ref].before, "spec")), readAccount(ref, spec)
+			if accounts[account] == nil || s.hasRights(ctx, after, account) || !s.hasRights(ctx, before, old) {
+				continue
+			}
+			// The author has given up the token, or the old account together with its rights.
+			isIntended := spec["automountServiceAccountToken"] == false || old != account && len(after.roles[old]) == 0
+			f := warn(ref, "loses all its rights: ServiceAccount %s will have none", account.Name).causedBy(accounts[account]...).noteIf(isIntended)
+			f.mayRepeat = true
+			out = append(out, f)
+		}
+	}
+	return out
+}

@@ -1,0 +1,90 @@
+package effects
+
+import (
+	"context"
+	"fmt"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/intstr"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/links"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
+)
+
+var disruptionBudgetKind = schema.GroupKind{Group: "policy", Kind: "PodDisruptionBudget"}
+
+// findBlockedEvictions reports the disruption budgets that newly allow no eviction of Pods that run now.
+func findBlockedEvictions(ctx context.Context, w *world) (out []finding) {
+	namespaces, suspects := w.groupByNamespace(func(c *change) bool {
+		scalesDown := runsContinuously(c.Ref) && c.countPodsAfter() > 0 && c.differsAt("spec", "replicas") && c.countPodsAfter() < c.countPodsBefore()
+		return scalesDown || c.is(disruptionBudgetKind) && c.after != nil && c.differsAt("spec")
+	})
+	for _, namespace := range namespaces {
+		found, err := w.checkBudgets(ctx, namespace)
+		if out = append(out, found...); err != nil {
+			out = append(out, notChecked(suspects[namespace][0].Ref, "blocked evictions", err))
+		}
+	}
+	return out
+}
+
+func (w *world) checkBudgets(ctx context.Context, namespace string) (out []finding, unread error) {
+	pods, err := w.listPods(ctx, namespace)
+	if err != nil || len(pods) == 0 {
+		return nil, err
+	}
+	now, later := w.predictBackends(namespace, pods)
+	before, unread := w.listBefore(ctx, disruptionBudgetKind, namespace)
+	after, _ := w.listAfter(ctx, disruptionBudgetKind, namespace) // it has the same error
+	blocked := sets.New[string]()                                 // names and selectors, since either may change
+	for ref, body := range before {
+		if selector := links.FindSelector(ref, body); selector != nil && explainNoEviction(body, len(now.index.Find(selector))) != "" {
+			blocked.Insert(ref.Name, selector.String())
+		}
+	}
+	for _, ref := range sortRefs(after) {
+		selector := links.FindSelector(ref, after[ref])
+		if selector == nil || blocked.HasAny(ref.Name, selector.String()) || before[ref] == nil && len(now.index.Find(selector)) == 0 {
+			continue
+		}
+		selected := later.index.Find(selector)
+		causes := listCauses(nil, selected)
+		if why := explainNoEviction(after[ref], countReplicas(selected)); why != "" && (len(causes) > 0 || w.changed[ref] != nil) {
+			f := warn(ref, "allows no eviction, so nodes can't be drained: %s", why).causedBy(causes...)
+			f.quoted = before[ref]
+			out = append(out, f)
+		}
+	}
+	return out, unread
+}
+
+// countReplicas counts the Pods of unchanged workloads, and the replicas of changed ones.
+func countReplicas(pods []backend) (n int) {
+	counted := sets.New[*change]()
+	for _, b := range pods {
+		if b.source == nil || !kinds.IsWorkload(b.source.Ref) {
+			n++
+		} else if !counted.Has(b.source) {
+			n += b.source.countPodsAfter()
+			counted.Insert(b.source)
+		}
+	}
+	return n
+}
+
+// explainNoEviction returns "" if a budget allows to evict one of so many healthy Pods.
+func explainNoEviction(body map[string]any, pods int) string {
+	read := func(field string) (int, bool) {
+		n, err := intstr.GetScaledValueFromIntOrPercent(new(intstr.Parse(fmt.Sprint(object.Field(body, "spec", field)))), pods, true)
+		return n, err == nil && pods > 0
+	}
+	if n, isSet := read("maxUnavailable"); isSet && n == 0 {
+		return "maxUnavailable is 0"
+	}
+	if n, isSet := read("minAvailable"); isSet && n >= pods {
+		return "minAvailable needs " + describeAll(pods, "Pod")
+	}
+	return ""
+}

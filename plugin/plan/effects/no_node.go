@@ -1,0 +1,103 @@
+package effects
+
+import (
+	"context"
+	"strings"
+	"sync"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
+	scheduling "k8s.io/component-helpers/scheduling/corev1"
+	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
+	"k8s.io/klog/v2"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+)
+
+var nodeKind = schema.GroupKind{Kind: "Node"}
+
+// findUnplacedPods reports the workloads whose Pods fit a node now, and none after the plan. It only
+// compares labels and taints.
+func findUnplacedPods(ctx context.Context, w *world) (out []finding) {
+	listNodes := sync.OnceValues(func() (nodes []corev1.Node, _ error) {
+		live, err := w.listAfter(ctx, nodeKind, "")
+		for _, body := range live {
+			nodes = append(nodes, decode[corev1.Node](map[string]any{"metadata": body["metadata"], "spec": body["spec"]}))
+		}
+		return nodes, err
+	})
+	isAutoscaled := sync.OnceValue(func() bool { return w.hasNodeAutoscaler(ctx) })
+	for _, c := range w.changes {
+		if !changesPlacement(c) {
+			continue
+		}
+		nodes, err := listNodes()
+		if err != nil {
+			out = append(out, notChecked(c.Ref, "nodes that take its Pods", err))
+			continue
+		}
+		switch why := explainNoNode(kinds.PodSpec(c.Ref, c.after), nodes); {
+		case why == "" || explainNoNode(kinds.PodSpec(c.Ref, c.before), nodes) != "":
+		case isAutoscaled():
+			out = append(out, inform(c.Ref, "needs a new node from the autoscaler: %s", why))
+		default:
+			out = append(out, warn(c.Ref, "has no node for its Pods: %s", why).noteIf(isIdle(c.after)))
+		}
+	}
+	return out
+}
+
+func changesPlacement(c *change) bool {
+	return c.differsInPod("nodeSelector") || c.differsInPod("tolerations") ||
+		c.differsInPod("affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution")
+}
+
+// explainNoNode returns "" if a node takes a Pod.
+func explainNoNode(spec map[string]any, nodes []corev1.Node) string {
+	pod := &corev1.Pod{Spec: decode[corev1.PodSpec](spec)}
+	required, taints := nodeaffinity.GetRequiredNodeAffinity(pod), sets.New[string]()
+	for i := range nodes {
+		if matches, err := required.Match(&nodes[i]); err != nil || !matches {
+			continue
+		}
+		taint, repels := scheduling.FindMatchingUntoleratedTaint(klog.Logger{}, nodes[i].Spec.Taints, pod.Spec.Tolerations, isLastingTaint, true)
+		if !repels {
+			return ""
+		}
+		taints.Insert(taint.Key)
+	}
+	switch {
+	case len(taints) > 0:
+		return "they don't tolerate the taint " + wording.List(sets.List(taints), maxNames)
+	case pod.Spec.Affinity == nil || pod.Spec.Affinity.NodeAffinity == nil:
+		return "no node has " + labels.Set(pod.Spec.NodeSelector).String()
+	}
+	return "no node has the labels that they require"
+}
+
+// isLastingTaint leaves out preferences, and the taints for the state of a node, such as a cordon.
+func isLastingTaint(t *corev1.Taint) bool {
+	return t.Effect != corev1.TaintEffectPreferNoSchedule && !strings.HasPrefix(t.Key, "node.kubernetes.io/")
+}
+
+// hasNodeAutoscaler looks for the traces of Karpenter and the Cluster Autoscaler. Unreadable ones don't count.
+func (w *world) hasNodeAutoscaler(ctx context.Context) bool {
+	nodes, _ := w.listBefore(ctx, nodeKind, "") // the caller has read them
+	for _, node := range nodes {
+		for _, key := range append(fields.Keys(fields.MapAt(node, "metadata", "labels")), fields.Keys(fields.MapAt(node, "metadata", "annotations"))...) {
+			if strings.HasPrefix(key, "karpenter.sh/") || strings.HasPrefix(key, "cluster-autoscaler.kubernetes.io/") {
+				return true
+			}
+		}
+	}
+	if pools, err := w.listBefore(ctx, schema.GroupKind{Group: "karpenter.sh", Kind: "NodePool"}, ""); err == nil && len(pools) > 0 {
+		return true
+	}
+	status, err := w.findBefore(ctx, newRef(configMapKind, metav1.NamespaceSystem, "cluster-autoscaler-status"))
+	return err == nil && status != nil
+}

@@ -1,0 +1,111 @@
+package effects
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	podsecurity "k8s.io/pod-security-admission/api"
+	"k8s.io/pod-security-admission/policy"
+
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/wording"
+)
+
+// findStricterNamespaces reports the workloads whose next Pods a new Pod Security level or quota will refuse.
+// It judges what the user may read, so that --fail-on pods-refused needs no further right.
+func findStricterNamespaces(ctx context.Context, w *world) (out []finding) {
+	for _, c := range w.changes {
+		switch {
+		case w.cluster == nil || c.after == nil:
+		case c.is(namespaceKind) && c.isEdit() && readLevel(c.before) != readLevel(c.after) && readLevel(c.after).Level != podsecurity.LevelPrivileged:
+			out = append(out, w.checkLevel(ctx, c)...)
+		case c.is(quotaKind) && c.differsAt("spec"):
+			out = append(out, w.checkNewQuota(ctx, c)...)
+		}
+	}
+	for i := range out {
+		out[i].mayRepeat = true
+	}
+	return out
+}
+
+func readLevel(namespace map[string]any) podsecurity.LevelVersion {
+	open := podsecurity.Policy{Enforce: podsecurity.LevelVersion{Level: podsecurity.LevelPrivileged, Version: podsecurity.LatestVersion()}}
+	found, _ := podsecurity.PolicyToEvaluate(kinds.ReadLabels(fields.MapAt(namespace, "metadata", "labels")), open) // the server refuses invalid labels
+	return found.Enforce
+}
+
+func (w *world) checkLevel(ctx context.Context, namespace *change) (out []finding) {
+	evaluator, err := policy.NewEvaluator(policy.DefaultChecks(), nil)
+	if err != nil {
+		return []finding{notChecked(namespace.Ref, refusedPods, err)}
+	}
+	residents, _ := w.listResidents(ctx, namespace.Ref.Name)
+	level := readLevel(namespace.after)
+	for _, ref := range sortRefs(residents) {
+		judge := func(level podsecurity.LevelVersion, body map[string]any) policy.AggregateCheckResult {
+			pod := decode[corev1.PodTemplateSpec](body)
+			return policy.AggregateCheckResults(evaluator.EvaluatePod(level, &pod.ObjectMeta, &pod.Spec))
+		}
+		if result := judge(level, residents[ref].admitted); !result.Allowed && judge(readLevel(namespace.before), residents[ref].before).Allowed {
+			why := fmt.Sprintf("they violate the new Pod Security level %s (%s)", level.Level, wording.List(result.ForbiddenReasons, maxNames))
+			out = append(out, cannotStart(ref, why).causedBy(namespace))
+		}
+	}
+	return out
+}
+
+// checkNewQuota finds the limits that are below the use, and the resources that containers must now declare.
+func (w *world) checkNewQuota(ctx context.Context, c *change) (out []finding) {
+	residents, _ := w.listResidents(ctx, c.Ref.Namespace)
+	if len(residents) == 0 {
+		return nil
+	}
+	defaults, unread := w.listDefaults(ctx, c.Ref.Namespace)
+	pods, _ := w.listPods(ctx, c.Ref.Namespace)
+	before, quota := decode[corev1.ResourceQuota](c.before).Spec.Hard, decode[corev1.ResourceQuota](c.after)
+	for _, name := range slices.Sorted(maps.Keys(quota.Spec.Hard)) {
+		b := budget{quota: quota, name: name, hard: toMilli(quota.Spec.Hard[name]), defaults: defaults}
+		old, wasLimited := before[name]
+		if wasLimited && toMilli(old) <= b.hard {
+			continue
+		}
+		for _, p := range pods {
+			b.used += b.measureSpec(fields.MapAt(p.body, "spec"))
+		}
+		for _, workload := range w.workloadChanges[c.Ref.Namespace] {
+			b.used += b.measureGrowth(workload)
+		}
+		if b.used > b.hard {
+			out = append(out, warn(c.Ref, "refuses new Pods: %s", b.describe("the namespace", b.used)))
+		}
+		for _, ref := range sortRefs(residents) {
+			if !wasLimited && unread == nil && b.isUndeclared(fields.MapAt(residents[ref].after, "spec")) {
+				out = append(out, cannotStart(ref, fmt.Sprintf("ResourceQuota %s requires %s in each container", quota.Name, name)).causedBy(c))
+			}
+		}
+	}
+	return out
+}
+
+// isUndeclared reports whether the quota counts the CPU or memory of a Pod, and a container has no amount.
+func (b budget) isUndeclared(spec map[string]any) bool {
+	pod, isCounted := b.completePod(spec)
+	name, isLimit := strings.CutPrefix(strings.TrimPrefix(string(b.name), "requests."), "limits.")
+	if !isCounted || pod.Spec.Resources != nil || name != "cpu" && name != "memory" {
+		return false
+	}
+	return slices.ContainsFunc(slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers), func(c corev1.Container) bool {
+		amounts := c.Resources.Requests
+		if isLimit {
+			amounts = c.Resources.Limits
+		}
+		_, isDeclared := amounts[corev1.ResourceName(name)]
+		return !isDeclared
+	})
+}
