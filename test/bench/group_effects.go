@@ -9,8 +9,9 @@ import (
 const (
 	// runningApps is the number of applications with a Pod in the group effects.
 	runningApps = 20
-	// effectLists are the lists of Pods, Services, ResourceQuotas and Secrets.
-	effectLists = 4
+	// effectLists are the lists of Pods, Services, ResourceQuotas and Secrets. The changed label of the Pods
+	// adds those of NetworkPolicies and PodDisruptionBudgets.
+	effectLists = 6
 )
 
 // runningApp has the arguments number and version. Its Secret isn't in the files.
@@ -58,7 +59,7 @@ func (w *world) effects(t *table) error {
 	}{
 		{"diff of %d unchanged running apps", "diff", 1, kinds + 8, nil},
 		{"diff of %d changed running apps, with effects", "diff", 2, fixed + changed + runningApps + effectLists, nil},
-		{"apply --yes of %d changed running apps", "apply", 2, fixed + 2*changed + 8, []string{"-y", "--wait=false"}},
+		{"apply --yes of %d changed running apps", "apply", 2, fixed + 2*changed + 8 + runningApps + effectLists, []string{"-y", "--wait=false"}},
 	} {
 		got, err := w.counted(command(step.verb, step.version, step.flags...))
 		if err != nil {

@@ -85,6 +85,8 @@ func ManyObjects() []Shape {
 		{"generated names", 100, "<<" + newObject("v1", "ConfigMap", "config#-HASH", `data: {v: "@"}`) +
 			newDeployment("reader-#", "envFrom: [{configMapRef: {name: config#-HASH}}]") + ">>"},
 		{"roles", 200, "<<" + newRole("role-#", `{apiGroups: [""], resources: [secrets], resourceNames: [s@], verbs: [get]}`) + ">>"},
+		{"broken links", 100, "<<" + newObject("v1", "Service", "app-#", "spec: {clusterIP: None, ports: [{name: p@, port: 80}]}") +
+			newObject("networking.k8s.io/v1", "Ingress", "app-#", "spec: {defaultBackend: {service: {name: app-#, port: {name: p1}}}}") + ">>"},
 		{"renamed objects", 100, "<<" + newDeployment("app-#-@", "") + newObject("v1", "ConfigMap", "app-#-@", "") + ">>"},
 	}
 }

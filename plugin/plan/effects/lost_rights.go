@@ -56,8 +56,8 @@ func (s *linkSearch) hasRights(ctx context.Context, g grants, account object.Ref
 // from another account. Each has the changes that cause it.
 func (s *linkSearch) findEndangeredAccounts() map[object.Ref][]*change {
 	accounts := map[object.Ref][]*change{}
-	for ref, body := range s.known {
-		c := s.changed[ref]
+	for _, ref := range sortRefs(s.known) {
+		body, c := s.known[ref], s.changed[ref]
 		if c != nil && c.differsInPod("serviceAccountName") {
 			account := readAccount(ref, kinds.PodSpec(ref, c.after))
 			accounts[account] = append(accounts[account], c)
