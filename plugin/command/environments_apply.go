@@ -19,7 +19,7 @@ func (o *writeOptions) applyEach(ctx context.Context, env *cli.Env, names []stri
 	if !o.wait {
 		return errors.New("--environments waits for each environment before it starts the next, so it can't be used with --wait=false")
 	}
-	if err := errors.Join(o.complete(env), o.readSelection()); err != nil {
+	if err := errors.Join(o.complete(), o.readSelection()); err != nil {
 		return err
 	}
 	defer delayGC()()

@@ -68,7 +68,7 @@ func (o *writeOptions) addHistoryFlags(cmd *cobra.Command) {
 const maxMessageBytes = 1000
 
 // complete validates the flags and sets the remaining options of the run.
-func (o *writeOptions) complete(env *cli.Env) error {
+func (o *writeOptions) complete() error {
 	if err := o.validate(); err != nil {
 		return err
 	}
@@ -139,7 +139,7 @@ func (o *writeOptions) readSelection() (err error) {
 // start completes the options and starts a run. It also returns an error if events are
 // missing in the stream on stdout.
 func (o *writeOptions) start(ctx context.Context, env *cli.Env, plan func(*input.Loader) (*run.Run, error)) error {
-	if err := o.complete(env); err != nil {
+	if err := o.complete(); err != nil {
 		return err
 	}
 	if err := o.readSelection(); err != nil {

@@ -210,6 +210,7 @@ func (h *Loader) loadTazunaFile(s Source, path string) (*Loaded, error) {
 	return l, nil
 }
 
+// LoadOptions returns the options for reading the tazuna.yaml of a source.
 func (h *Loader) LoadOptions(s Source) config.LoadOptions {
 	options := config.LoadOptions{Version: h.Version, Environment: s.Environment, Lenient: s.Lenient, Types: build.ConfigTypes()}
 	if !s.Offline {

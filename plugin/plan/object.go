@@ -94,6 +94,8 @@ type Object struct {
 	// Awaited is set if the run that last wrote the object ended before it was ready. Later runs
 	// keep waiting for it.
 	Awaited bool
+
+	heldBackBy *Object
 }
 
 // Dependent is an object that is deleted together with another one.

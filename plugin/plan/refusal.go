@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -60,4 +61,19 @@ func (o *Object) DescribeRefusal() string {
 		return o.Reason
 	}
 	return DescribeConflicts(o.Differences)
+}
+
+// Hold refuses a change because it depends on the refused object By.
+type Hold struct {
+	By     *Object
+	Reason string
+}
+
+// FindObstacle returns the object whose own refusal holds this one back, or else the object itself.
+func (o *Object) FindObstacle() *Object { return cmp.Or(o.heldBackBy, o) }
+
+// HoldBack refuses the object.
+func (o *Object) HoldBack(h Hold) {
+	o.SetOp(OpRefuse, h.Reason)
+	o.heldBackBy = h.By.FindObstacle()
 }

@@ -66,8 +66,9 @@ func relabelObject(ctx context.Context, client *cluster.Client, f inventory.Foun
 		return client.Patch(ctx, f.Mapping, f.Object.GetNamespace(), f.Object.GetName(), types.JSONPatchType, patch, cluster.WriteOptions{Manager: relabelManager})
 	}
 	path := fields.Pointer("metadata", "labels", state.PartOfLabel)
-	live, err := f.Object, error(nil)
+	live := f.Object
 	if live.GetLabels()[state.PartOfLabel] == old.ApplySetID() {
+		var err error
 		if live, err = send(fields.Patch{}.Test(path, old.ApplySetID()).Replace(path, next.ApplySetID())); err != nil {
 			return err
 		}

@@ -21,6 +21,7 @@ func (k *Lookup) FindStrays(rec *state.Record) []state.Address {
 	})
 }
 
+// DescribeStrays returns a text for each result of FindStrays, with the command that renames the record.
 func (k *Lookup) DescribeStrays(rec *state.Record) (texts []string) {
 	for _, at := range k.FindStrays(rec) {
 		texts = append(texts, fmt.Sprintf("manifest %s also has a record %s, whose objects stay. If they belong to %s, run: %s state rename %s %s%s",
@@ -30,6 +31,7 @@ func (k *Lookup) DescribeStrays(rec *state.Record) (texts []string) {
 	return texts
 }
 
+// DescribeStray completes the words "a record …".
 func DescribeStray(environment string) string {
 	if environment == "" {
 		return "without an environment"

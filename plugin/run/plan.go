@@ -106,7 +106,7 @@ func (p *Prepared) compare(ctx context.Context, inputs []planner.Input, policy p
 	settings := planner.Planner{
 		Cluster: p.client, Policy: policy, Hasher: p.hasher, ToolVersion: p.host.Version, ClusterFingerprint: p.clusterFingerprint(),
 		Claims: claims, CheckGeneratedSecrets: p.releases().CheckGeneratedSecrets,
-		FindHeldBack: func(ctx context.Context, current *plan.Plan, live *pods.Reader) map[*plan.Object]string {
+		FindHeldBack: func(ctx context.Context, current *plan.Plan, live *pods.Reader) map[*plan.Object]plan.Hold {
 			return effects.Finder{Cluster: p.client, Pods: live}.FindHeldBack(ctx, current)
 		},
 	}

@@ -71,7 +71,7 @@ func (r *Run) findRetryFlags() string {
 	var wanted, impossible []string
 	for _, o := range p.Plan.Objects {
 		name := o.Ref.Kind + "/" + o.Ref.Name
-		switch {
+		switch o = o.FindObstacle(); {
 		case o.Leaves():
 			policy.Prune = policy.Prune && !o.Op.IsRefusal() && r.options.Apply.MaxPrune == prune.Limit{}
 		case o.Op == plan.OpRefuse && p.restoration.Refused[o.Ref] == "" && !r.options.Plan.ForceConflicts:

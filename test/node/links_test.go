@@ -13,6 +13,7 @@ const (
 )
 
 func TestTrafficStopsAsPredicted(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct{ old, next, warning string }{
 		"target port": {"targetPort: 8080", "targetPort: 9090", "loses a target port"},
 		"selector":    {"selector: {app: web}", "selector: {app: wbe}", "loses its only ready Pod"},

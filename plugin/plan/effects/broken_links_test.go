@@ -151,9 +151,9 @@ func TestChangesWaitForARefusedEnd(t *testing.T) {
 		p := planner.Against(parse(t, strings.NewReplacer(c.edits...).Replace(files)), parse(t, files), nil, nil)
 		p.Objects[slices.IndexFunc(p.Objects, func(o *plan.Object) bool { return o.Ref.Kind == c.refused })].SetOp(plan.OpBlocked, "")
 		stub, held := &stubCluster{objects: parse(t, files+c.others)}, []string{}
-		for o, reason := range (Finder{Cluster: stub, Pods: pods.NewReader(stub)}).FindHeldBack(t.Context(), p) {
+		for o, hold := range (Finder{Cluster: stub, Pods: pods.NewReader(stub)}).FindHeldBack(t.Context(), p) {
 			held = append(held, o.Ref.Kind)
-			assert.Contains(t, reason, "held back until "+c.refused, name)
+			assert.Contains(t, hold.Reason, "held back until "+c.refused, name)
 		}
 		assert.Equal(t, c.held, strings.Join(held, ","), name)
 	}

@@ -14,7 +14,7 @@ import (
 
 // FindHeldBack returns the changes that would break a link only because its other end is refused, each
 // with the reason. A plan without refusals causes no request.
-func (f Finder) FindHeldBack(ctx context.Context, p *plan.Plan) map[*plan.Object]string {
+func (f Finder) FindHeldBack(ctx context.Context, p *plan.Plan) map[*plan.Object]plan.Hold {
 	if !slices.ContainsFunc(p.Objects, isRefusedWrite) || !slices.ContainsFunc(p.Objects, isChange) {
 		return nil
 	}
@@ -28,7 +28,7 @@ func (f Finder) FindHeldBack(ctx context.Context, p *plan.Plan) map[*plan.Object
 		source object.Ref
 		link   linkKey
 	}
-	breaksAnyway, reasons := sets.New[sourceLink](), map[*plan.Object]string{}
+	breaksAnyway, holds := sets.New[sourceLink](), map[*plan.Object]plan.Hold{}
 	for _, b := range intended.findAll(ctx, skips) {
 		breaksAnyway.Insert(sourceLink{b.source, newLinkKey(b.Link)})
 	}
@@ -42,10 +42,11 @@ func (f Finder) FindHeldBack(ctx context.Context, p *plan.Plan) map[*plan.Object
 			continue
 		}
 		for _, c := range b.causes {
-			reasons[c.Object] = fmt.Sprintf("held back until %s can be applied: %s would lose %s", plan.EffectObject(ends[i].Ref), plan.EffectObject(b.source), b.Purpose)
+			reason := fmt.Sprintf("held back until %s can be applied: %s would lose %s", plan.EffectObject(ends[i].Ref), plan.EffectObject(b.source), b.Purpose)
+			holds[c.Object] = plan.Hold{By: ends[i], Reason: reason}
 		}
 	}
-	return reasons
+	return holds
 }
 
 func isRefusedWrite(o *plan.Object) bool { return o.Op.IsRefusal() && !o.Leaves() && !o.Disputed }

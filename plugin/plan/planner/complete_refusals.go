@@ -38,10 +38,10 @@ func (p Policy) checkAdoption(_ context.Context, _ *plan.Plan, o *plan.Object) (
 // more change, which may hold back others.
 func holdBack(ctx context.Context, d *draft) {
 	for again := d.planner.FindHeldBack != nil; again; {
-		reasons := d.planner.FindHeldBack(ctx, d.plan, d.pods)
-		for o, reason := range reasons {
-			o.SetOp(plan.OpRefuse, reason)
+		holds := d.planner.FindHeldBack(ctx, d.plan, d.pods)
+		for o, hold := range holds {
+			o.HoldBack(hold)
 		}
-		again = len(reasons) > 0
+		again = len(holds) > 0
 	}
 }

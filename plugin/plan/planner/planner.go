@@ -53,7 +53,7 @@ type Planner struct {
 	// CheckGeneratedSecrets and CheckNeededSecrets are steps of complete. They may be nil.
 	CheckGeneratedSecrets, CheckNeededSecrets Check
 	// FindHeldBack returns the changes that must wait for a refused object, with their reasons. It may be nil.
-	FindHeldBack func(context.Context, *plan.Plan, *pods.Reader) map[*plan.Object]string
+	FindHeldBack func(context.Context, *plan.Plan, *pods.Reader) map[*plan.Object]plan.Hold
 }
 
 // Plan compares the inputs with their records and the cluster.
