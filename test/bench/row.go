@@ -60,8 +60,12 @@ func (r *row) requests(most int) { r.note(r.ours().requests <= most, true, "≤ 
 // recheckRequests are sent once a second during deletions. They list the other records and the Pods.
 const recheckRequests = 2
 
+// linkLists are the kinds that can point to the deleted objects. Each is listed once.
+const linkLists = 16
+
 // requestsOfDeletion is requests for a run that deletes. Its budget doesn't depend on the speed of the machine.
 func (r *row) requestsOfDeletion(most int) {
+	most += linkLists
 	r.note(r.ours().requests <= most+recheckRequests*int(r.ours().seconds), true, "≤ %d requests and %d a second", most, recheckRequests)
 }
 
