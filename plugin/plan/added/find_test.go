@@ -121,6 +121,11 @@ byHandManagers: {add: [portal], remove: [kubectl-patch]}`,
 			owners: []string{entry("kubectl-create", "'f:spec': {'f:a': {}}")},
 			want:   []string{".spec.a kubectl-create"},
 		},
+		"marks against deletion": {
+			kind: custom, meta: "annotations: {helm.sh/resource-policy: keep}", desired: "spec: {}", live: "spec: {}",
+			owners: []string{entry("kubectl-annotate", "'f:metadata': {'f:annotations': {.: {}, 'f:helm.sh/resource-policy': {}}}")},
+			want:   []string{".metadata.annotations.helm.sh/resource-policy kubectl-annotate protects from deletion"},
+		},
 		"protected fields": {
 			kind: custom, meta: "finalizers: [a/b], ownerReferences: [{uid: o}]", desired: "spec: {}",
 			live: "spec: {replicas: 2, minReplicas: 2, instances: 2, hook: {caBundle: x}}",

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/object"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/compare"
+	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/plan/prune"
 )
 
 // whyProtected returns why a field is never removed, or "". The planner asks the server about other
@@ -19,6 +20,8 @@ func (w *walker) whyProtected(n node, author compare.Author) string {
 		return "finalizer"
 	case list == "ownerReferences":
 		return "owner reference"
+	case (list == "annotations" || list == "labels") && prune.IsKeepMark(nameFromEnd(n.path, 0)):
+		return "protects from deletion"
 	case hasField(n, func(name string) bool { return name == "caBundle" }):
 		return "CA bundle"
 	case object.IsSecret(w.live) && list == "data":

@@ -49,3 +49,8 @@ func (f Annotations) Keep(c Candidate) *Kept {
 	}
 	return nil
 }
+
+// IsKeepMark reports whether an annotation or label can protect an object of a manifest or of a package from deletion.
+func IsKeepMark(key string) bool {
+	return DefaultAnnotations().Values[key] != nil || key == "werf.io/resource-policy" || key == "werf.io/ownership"
+}
