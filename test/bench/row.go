@@ -65,7 +65,6 @@ const linkLists = 16
 
 // requestsOfDeletion is requests for a run that deletes. Its budget doesn't depend on the speed of the machine.
 func (r *row) requestsOfDeletion(most int) {
-	most += linkLists
 	r.note(r.ours().requests <= most+recheckRequests*int(r.ours().seconds), true, "≤ %d requests and %d a second", most, recheckRequests)
 }
 
