@@ -71,7 +71,10 @@ func (r *Run) findRetryFlags() string {
 	var wanted, impossible []string
 	for _, o := range p.Plan.Objects {
 		name := o.Ref.Kind + "/" + o.Ref.Name
-		switch o = o.FindObstacle(); {
+		if !o.Leaves() { // a held-back deletion turns --prune off, since the filter below only omits desired objects
+			o = o.FindObstacle()
+		}
+		switch {
 		case o.Leaves():
 			policy.Prune = policy.Prune && !o.Op.IsRefusal() && r.options.Apply.MaxPrune == prune.Limit{}
 		case o.Op == plan.OpRefuse && p.restoration.Refused[o.Ref] == "" && !r.options.Plan.ForceConflicts:
