@@ -31,8 +31,8 @@ func (c completer) source(cmd *cobra.Command) input.Source {
 	return s
 }
 
-// recorded returns the recorded objects that the command line selects. The set is nil after an error.
-func (c completer) recorded(cmd *cobra.Command, source input.Source) (*records.Set, []object.Ref) {
+// listRecorded returns the recorded objects that the command line selects. The set is nil after an error.
+func (c completer) listRecorded(cmd *cobra.Command, source input.Source) (*records.Set, []object.Ref) {
 	all, _ := cmd.Flags().GetBool("all-namespaces")
 	// For a command that builds, -n is only the default namespace.
 	o := recordOptions{source: source, allNamespaces: all || cmd.Flag("image") != nil}
@@ -53,7 +53,7 @@ func (c completer) recorded(cmd *cobra.Command, source input.Source) (*records.S
 
 // objects completes KIND/NAME. It keeps the user's spelling of the kind, such as deploy.
 func (c completer) objects(cmd *cobra.Command, source input.Source, word string) []cobra.Completion {
-	set, refs := c.recorded(cmd, source)
+	set, refs := c.listRecorded(cmd, source)
 	kind, _, hasKind := strings.Cut(word, "/")
 	var words []string
 	for _, ref := range refs {
@@ -71,7 +71,7 @@ func (c completer) objects(cmd *cobra.Command, source input.Source, word string)
 // kinds completes the recorded kinds. If none begins with the word, it completes the served kinds,
 // since the files may have new objects.
 func (c completer) kinds(cmd *cobra.Command, _ []string, word string) ([]cobra.Completion, cobra.ShellCompDirective) {
-	set, refs := c.recorded(cmd, c.source(cmd))
+	set, refs := c.listRecorded(cmd, c.source(cmd))
 	var kinds []string
 	add := func(kind string) {
 		if kind = strings.ToLower(kind); strings.HasPrefix(kind, word) {
@@ -92,7 +92,7 @@ func (c completer) kinds(cmd *cobra.Command, _ []string, word string) ([]cobra.C
 
 // names completes the names of recorded objects that have one of the kinds of --kind.
 func (c completer) names(cmd *cobra.Command, _ []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
-	set, refs := c.recorded(cmd, c.source(cmd))
+	set, refs := c.listRecorded(cmd, c.source(cmd))
 	kinds, _ := cmd.Flags().GetStringSlice("kind")
 	var names []string
 	for _, ref := range refs {

@@ -3,7 +3,7 @@
 //
 // # Flow
 //
-//	flags ─→ run.Options ─→ input.Loader.PlanApply, PlanDestroy, … ─→ question ─→ run.Run.Execute
+//	flags ─→ run.Options ─→ run.PlanApply, PlanDestroy, … ─→ question ─→ run.Run.Execute
 //	                                       └─ display: shows the plan and the progress ─┘
 //
 // Package cli below has the process that the commands run in, and package packages has the

@@ -40,7 +40,7 @@ func DescribeStray(environment string) string {
 }
 
 // Orphans returns the records of the file's project whose manifests aren't in the file. For a file without
-// a project, they may belong to other files. If the source selects only some manifests, there are none.
+// a project, they may belong to other files. If the source selects only some manifests, the result is empty.
 func (k *Lookup) Orphans(ctx context.Context) []state.Address {
 	if s := k.loaded.Source; k.loaded.File == nil || len(s.Manifests) > 0 || len(s.Tags) > 0 {
 		return nil

@@ -61,14 +61,14 @@ func ExitCode(ctx context.Context, err error) (code int, message string) {
 	case errors.As(err, &e):
 		return e.Code, err.Error()
 	case errors.As(err, &ended):
-		return codeOf(ended.Ending), err.Error()
+		return chooseExitCode(ended.Ending), err.Error()
 	default:
 		return ExitFailed, err.Error()
 	}
 }
 
-// codeOf returns the exit code for the ending of a run.
-func codeOf(e host.Ending) int {
+// chooseExitCode returns the exit code for the ending of a run.
+func chooseExitCode(e host.Ending) int {
 	switch e {
 	case host.Refused:
 		return ExitRefused

@@ -69,7 +69,7 @@ func findUnmountedClaims(ctx context.Context, w *world) (out []finding) {
 func (w *world) listReleasedClaims() sets.Set[object.Ref] {
 	released := sets.New[object.Ref]()
 	for _, l := range w.plan.Leftover {
-		released.Insert(object.Ref{Kind: l.Kind, Namespace: l.Namespace, Name: l.Name})
+		released.Insert(l.Ref())
 	}
 	for _, c := range w.changes {
 		before := indexClaimMounts(c.Ref, c.before)

@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/runtime/schema"
-
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/cluster"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/fields"
 	"github.com/kubectl-tazuna/kubectl-tazuna/plugin/kinds"
@@ -46,7 +44,7 @@ func (w *world) indexDeparted() map[place][]object.Ref {
 		}
 	}
 	for _, l := range w.plan.Leftover {
-		add(l.Manifest, newRef(schema.FromAPIVersionAndKind(l.APIVersion, l.Kind).GroupKind(), l.Namespace, l.Name))
+		add(l.Manifest, l.Ref())
 	}
 	return index
 }
